@@ -25,8 +25,9 @@ func campaignCommand() *ucli.Command {
 			"acknowledged lost, no breach that never was, nobody honest convicted, records FINAL in time. Exit 1 if any run fails;\n" +
 			"run a seed again alone with --seeds 1 --seed N and the same --n (timers are not seeded: close to the same, not equal).\n\n" +
 			"With --decade accords follow one another in each run: nations join, leave and are hostile, keys are stolen, the line moves,\n" +
-			"drafts fail, exercises run on, and guns fire around every change. Every act must be judged by the accord of its time, and\n" +
-			"an observer must get from the first fingerprint to the last accord. A single run also prints what happened in it.",
+			"drafts fail, exercises run on, nodes restart for upgrades, new rules follow, and guns fire around every change. Every act\n" +
+			"must be judged by the accord of its time, and an observer must get from the first fingerprint to the last accord. A single\n" +
+			"run also prints what happened in it.",
 		Flags: []ucli.Flag{
 			&ucli.Uint64Flag{Name: "seeds", Value: 100, Usage: "how many runs"},
 			&ucli.Uint64Flag{Name: "seed", Value: 1, Usage: "the seed of the first; the others follow"},

@@ -15,7 +15,8 @@ import (
 )
 
 // decade is accords that follow one another, each played for some minutes around its changes: nations join and leave,
-// keys are stolen, the line moves, drafts fail, notices run on, and guns fire around every change.
+// keys are stolen, the line moves, drafts fail, notices run on, programs are upgraded, and guns fire around every
+// change.
 type decade struct {
 	*Run
 	t         *testing.T
@@ -26,6 +27,7 @@ type decade struct {
 	computers map[treaty.Nation]*computer
 	acts      []act
 	notices   []notice
+	upgraded  bool // all nations have upgraded once: drafts name the newest rules
 }
 
 // accord is one of a decade's, with its network.
@@ -69,7 +71,9 @@ func (r *Run) foundDecade(t *testing.T) *decade {
 	first := treatytest.NewWith(r.Nations, func(a *treaty.Accord) {
 		treatytest.Consulting(a) // the governments have keys
 		*a = *d.terms(a.Members, treatytest.Founded, 0)
+		a.Policy.Rules = d.rng.Uint32N(treaty.NewestRules + 1)
 	})
+	d.say("the first accord has rules %d", first.Net.Accord.Policy.Rules)
 	d.observed = first.Net
 	d.inForce = d.open(first, 0)
 	d.inForce.Ready()
@@ -146,6 +150,9 @@ func (d *decade) change() {
 	absent := d.mayFail(nil, old, next)
 	liar := d.mayFail([]treaty.Nation{absent}, old, next)
 	d.fire(at, absent, liar, old, next)
+	if d.rng.IntN(2) == 0 {
+		d.upgrade(old, at.Add(-70*time.Second))
+	}
 	d.pass(at.Add(-15 * time.Second))
 	if absent != "" {
 		d.computers[absent].cut()
@@ -171,6 +178,22 @@ func (d *decade) change() {
 	d.observe(old, next)
 	d.end(old)
 	d.inForce = next
+}
+
+// upgradeEvery is the time between two nations that upgrade.
+const upgradeEvery = 8 * time.Second
+
+// upgrade has an accord's nations restart their nodes one by one from a time on, as an upgrade of the package does. The
+// program stays the same: older ones run as real processes in the tests of package testnet.
+func (d *decade) upgrade(a *accord, at treaty.Time) {
+	nations := a.Net.Nations()
+	for _, i := range d.rng.Perm(len(nations)) {
+		d.pass(at)
+		d.computers[nations[i]].restart(nil)
+		d.say("%s upgrades", nations[i])
+		at = at.Add(upgradeEvery)
+	}
+	d.upgraded = true
 }
 
 // pass lets time pass. Each nation hands its sensors over as soon as another accord has taken over.

@@ -36,7 +36,11 @@ func (d *decade) draft(old *accord, at treaty.Time) (fix *treatytest.Fixture, no
 	if north = []float64{-2, 0, 2, old.north, old.north, old.north}[d.rng.IntN(6)]; north != old.north {
 		d.say("  the line is to lie %g km north of the first one", north)
 	}
-	return d.text(old, at, nations, north, ""), north
+	fix = d.text(old, at, nations, north, "")
+	if rules := fix.Net.Accord.Policy.Rules; rules != old.Net.Accord.Policy.Rules {
+		d.say("  it is to have rules %d", rules)
+	}
+	return fix, north
 }
 
 // text is the text of an accord that follows another one, with keys for its members.
@@ -47,6 +51,9 @@ func (d *decade) text(
 		if north != old.north {
 			moved := d.terms(a.Members, at, north)
 			a.Lines, a.Zones = moved.Lines, moved.Zones
+		}
+		if d.upgraded {
+			a.Policy.Rules = treaty.NewestRules
 		}
 		a.Name += name
 	})
