@@ -84,7 +84,7 @@ func (j *Judge) Assess(ev []Evidence, e Event) treaty.Assessment {
 
 // AssessWith is Assess with the notices that the ledger holds.
 func (j *Judge) AssessWith(ev []Evidence, e Event, docket *treaty.Docket) treaty.Assessment {
-	return j.Prepare(ev).Assess(e, docket)
+	return j.judge.Assess(j.shots.Prepare(event.Sort(below(ev))), *e.below(), docket)
 }
 
 // Ask says what the accord's rules make of something done at a place that is known, the drawn line's uncertainty aside:

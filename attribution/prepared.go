@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"truceline/attribution/event"
+	"truceline/attribution/sight"
 	"truceline/attribution/sound"
 	"truceline/treaty"
 )
@@ -14,11 +15,13 @@ import (
 type Prepared struct {
 	judge    *Judge
 	material *sound.PreparedEvidence
+	acts     []*sight.JointAct // what was seen done in it
 }
 
 // Prepare makes evidence ready. Its order does not matter.
 func (j *Judge) Prepare(ev []Evidence) *Prepared {
-	return &Prepared{j, j.shots.Prepare(event.Sort(below(ev)))}
+	sorted := event.Sort(below(ev))
+	return &Prepared{j, j.shots.Prepare(sorted), j.movers.JointActs(sorted)}
 }
 
 // Associate is Judge.Associate.
@@ -33,7 +36,10 @@ func (p *Prepared) AssociateAgain(last []Event, since treaty.Time) []Event {
 			heard = append(heard, *last[i].below())
 		}
 	}
-	found := append(p.judge.shots.Again(p.material, heard, since), p.judge.movers.Events(p.material.Evidence())...)
+	found := p.judge.shots.Again(p.material, heard, since)
+	for _, g := range p.acts {
+		found = append(found, g.Event())
+	}
 	slices.SortStableFunc(found, func(a, b event.Event) int {
 		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Position.LatE7, b.Position.LatE7),
 			cmp.Compare(a.Position.LonE7, b.Position.LonE7))
@@ -47,5 +53,8 @@ func (p *Prepared) AssociateAgain(last []Event, since treaty.Time) []Event {
 
 // Assess is Judge.AssessWith.
 func (p *Prepared) Assess(e Event, docket *treaty.Docket) treaty.Assessment {
+	if e.Act != 0 {
+		return p.judge.judge.AssessSeen(p.material.Evidence(), p.acts, e.below(), docket)
+	}
 	return p.judge.judge.Assess(p.material, *e.below(), docket)
 }

@@ -36,7 +36,7 @@ func New(a *treaty.Accord, rules *treaty.Rules, atlas *ground.Atlas, shots *soun
 // with all nations and once without every set of up to e of those that contributed.
 func (j *Judge) Assess(m *sound.PreparedEvidence, e event.Event, docket *treaty.Docket) treaty.Assessment {
 	if e.Act != 0 {
-		return j.assessSeen(m.Evidence(), &e, docket)
+		return j.AssessSeen(m.Evidence(), j.movers.JointActs(m.Evidence()), &e, docket)
 	}
 	q := j.inquire(m, &e, docket)
 	base := q.hear(q.review.Everybody())

@@ -10,17 +10,19 @@ import (
 	"truceline/treaty"
 )
 
-// assessSeen judges what was seen done. Each nation's sensors say by themselves who broke which clause, if anybody; a
-// finding is what e+2 of them say, so it stands without any e. Whose a thing is counts apart: who followed it over the
-// line is often not who could read its markings.
-func (j *Judge) assessSeen(ev []*event.Evidence, e *event.Event, docket *treaty.Docket) treaty.Assessment {
+// AssessSeen judges what was seen done; acts are all that sight.Finder.JointActs finds in the evidence. Each nation's
+// sensors say by themselves who broke which clause, if anybody; a finding is what e+2 of them say, so it stands without
+// any e. Whose a thing is counts apart: who followed it over the line is often not who could read its markings.
+func (j *Judge) AssessSeen(
+	ev []*event.Evidence, acts []*sight.JointAct, e *event.Event, docket *treaty.Docket,
+) treaty.Assessment {
 	a := treaty.Assessment{
 		Finding: treaty.Inconclusive, Class: e.ClassGuess, Time: e.Time, Position: e.Position, Covariance: e.Covariance,
 		Confidence: treaty.ConfidenceLow, Control: treaty.PartyOdds{Neither: treaty.Certain},
 		Cites: treaty.NewCites(event.Citable(e.Members)), Method: Method,
 		Reasons: []treaty.Reason{treaty.ReasonNotConfirmed},
 	}
-	g := j.same(e, j.movers.JointActs(ev))
+	g := j.same(e, acts)
 	if g == nil {
 		return a
 	}

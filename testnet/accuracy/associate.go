@@ -77,8 +77,9 @@ func nightOf(s *feed.Scenario, nations int) (*night, error) {
 // score has everything judged by one nation that holds all the evidence, and compares it with the truth.
 func (n *night) score() *feed.Table {
 	var judged []feed.Judged
-	for _, e := range n.judge.Associate(n.ev) {
-		a := n.judge.Assess(n.ev, e)
+	prepared := n.judge.Prepare(n.ev)
+	for _, e := range prepared.Associate() {
+		a := prepared.Assess(e, new(treaty.Docket))
 		judged = append(judged, feed.Judged{
 			Outcome: a.Finding, Party: a.Party, Clause: a.Clause, Class: a.Class,
 			Time: a.Time, Position: a.Position,

@@ -40,7 +40,8 @@ func control(ctx context.Context, r *run) ([]Row, error) {
 		if err != nil {
 			return nil, err
 		}
-		es := n.judge.Associate(n.ev)
+		prepared := n.judge.Prepare(n.ev)
+		es := prepared.Associate()
 		a := n.net.Accord.Parties[0].Code
 		for i, origin := range n.origins(es) {
 			if ctx.Err() != nil {
@@ -50,7 +51,7 @@ func control(ctx context.Context, r *run) ([]Row, error) {
 			if origin == nil {
 				origin = &feed.Event{}
 			}
-			got := n.judge.Assess(n.ev, es[i])
+			got := prepared.Assess(es[i], new(treaty.Docket))
 			events++
 			of[got.Finding]++
 			if got.Finding == treaty.Breach && got.Party != origin.Party {

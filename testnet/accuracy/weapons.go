@@ -87,7 +87,8 @@ func (t *findings) hear(ctx context.Context, n *night) error {
 			t.played++
 		}
 	}
-	es := n.judge.Associate(n.ev)
+	prepared := n.judge.Prepare(n.ev)
+	es := prepared.Associate()
 	for k, origin := range n.origins(es) {
 		if ctx.Err() != nil {
 			return ctx.Err()
@@ -95,7 +96,7 @@ func (t *findings) hear(ctx context.Context, n *night) error {
 		if origin == nil {
 			origin = &feed.Event{}
 		}
-		got := n.judge.Assess(n.ev, es[k])
+		got := prepared.Assess(es[k], new(treaty.Docket))
 		switch breach := got.Finding == treaty.Breach; {
 		case breach && got.Party != origin.Party:
 			t.blamed++
