@@ -30,12 +30,13 @@ const Diameter = 12_742_000
 // ECEF is a WGS-84 position in earth-centred coordinates.
 func ECEF(p treaty.Position) Vec {
 	lat, lon := p.Degrees()
-	return ecefOf(num.Mul(lat, rad), num.Mul(lon, rad), float64(p.HAEmm)/1000)
+	sf, cf := num.Sincos(num.Mul(lat, rad))
+	sl, cl := num.Sincos(num.Mul(lon, rad))
+	return ecefOf(sf, cf, sl, cl, float64(p.HAEmm)/1000)
 }
 
-func ecefOf(lat, lon, h float64) Vec {
-	sf, cf := num.Sincos(lat)
-	sl, cl := num.Sincos(lon)
+// ecefOf takes sine and cosine of the latitude, those of the longitude, and the height.
+func ecefOf(sf, cf, sl, cl, h float64) Vec {
 	n := wgsA / math.Sqrt(1-num.Mul(wgsE2, num.Sq(sf)))
 	return Vec{float64((n + h) * cf * cl), float64((n + h) * cf * sl), float64((num.Mul(n, 1-wgsE2) + h) * sf)}
 }
@@ -100,7 +101,7 @@ func (f *Frame) Position(v Vec) treaty.Position {
 	for range 6 {
 		sf, cf := num.Sincos(lat)
 		sl, cl := num.Sincos(lon)
-		d := target.Sub(ecefOf(lat, lon, h))
+		d := target.Sub(ecefOf(sf, cf, sl, cl, h))
 		w := 1 - num.Mul(wgsE2, num.Sq(sf))
 		n := wgsA / math.Sqrt(w)
 		m := num.Mul(n, 1-wgsE2) / w

@@ -86,9 +86,20 @@ func (g *Map) Spread(out []Spot, at Vec, cov *[3][3]float64, weight float64) []S
 	return out
 }
 
-// Point is what the map says about one point (metres in its frame). weight is how likely it was there.
-func (g *Map) Point(at Vec, weight float64) Spot {
-	return g.read(point{num.Round(float64(at[0] * 1000)), num.Round(float64(at[1] * 1000))}, weight, 0)
+// Points reads the map at points (metres in its frame), and appends that to out. weights are how likely it was at each.
+func (g *Map) Points(out []Spot, at []Vec, weights []float64) []Spot {
+	ps := make([]point, len(at))
+	for i, v := range at {
+		ps[i] = point{num.Round(float64(v[0] * 1000)), num.Round(float64(v[1] * 1000))}
+	}
+	low, high := box(ps)
+	diagonal := num.Norm3(float64(high.x-low.x), float64(high.y-low.y), 0) / 1000
+	near := g.near(point{(low.x + high.x) >> 1, (low.y + high.y) >> 1}, float64(diagonal/2))
+	near.within(low, high)
+	for i, p := range ps {
+		out = append(out, near.read(p, weights[i], 0))
+	}
+	return out
 }
 
 // Here is what the map says about its frame's own anchor.

@@ -90,3 +90,33 @@ func TestZonesOfASpot(t *testing.T) {
 		t.Fatalf("seed %d: only %v of the places were in the zones", seed, met)
 	}
 }
+
+// TestPointsAsOneByOne catches a stretch of the line, or a corner of a zone, that is left out though a point needs it.
+func TestPointsAsOneByOne(t *testing.T) {
+	r := rand.New(rand.NewPCG(3, 7))
+	some := func(metres float64) float64 { return metres * (r.Float64() - 0.5) }
+	for range 300 {
+		g, ring := &Map{}, []point{}
+		for x := int64(-20); x <= 20; x++ {
+			ring = append(ring, point{x * 1_000_000, int64(some(6e6))})
+			if n := len(ring); n > 1 {
+				g.segments = append(g.segments, segment{ring[n-2], ring[n-1], 40})
+			}
+		}
+		ring = append(ring, point{0, 30_000_000}, ring[0])
+		low, high := box(ring)
+		g.areas = []area{{kind: treaty.ZoneBuffer, ring: ring, low: low, high: high}}
+		x, y, wide := some(40_000), some(10_000), 10_000*r.Float64()
+		var at []Vec
+		var weights []float64
+		var want []Spot
+		for range 1 + r.IntN(50) {
+			e, n, w := math.Round(x+some(wide)), math.Round(y+some(wide)), r.Float64()
+			at, weights = append(at, Vec{e, n}), append(weights, w)
+			want = append(want, g.read(point{int64(e) * 1000, int64(n) * 1000}, w, 0))
+		}
+		if got := g.Points(nil, at, weights); !slices.Equal(got, want) {
+			t.Fatalf("at %v: %v, one by one %v", at, got, want)
+		}
+	}
+}

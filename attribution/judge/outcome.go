@@ -118,11 +118,11 @@ func (q *inquiry) readMap(out []ground.Spot, places []sound.Place, t treaty.Time
 
 // readPoints reads the map of a moment at points. It appends to out.
 func (q *inquiry) readPoints(out []ground.Spot, points []sound.Place, t treaty.Time) []ground.Spot {
-	m := q.mapAt(t)
+	at, weights := make([]ground.Vec, len(points)), make([]float64, len(points))
 	for i := range points {
-		out = append(out, m.Point(q.frame.Local(points[i].Position), points[i].Weight))
+		at[i], weights[i] = q.frame.Local(points[i].Position), points[i].Weight
 	}
-	return out
+	return q.mapAt(t).Points(out, at, weights)
 }
 
 // mapAt is the map of a moment around the event.

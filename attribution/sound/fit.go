@@ -44,13 +44,16 @@ type fit struct {
 // predict is the arrival time at a sensor and its derivatives by the unknowns.
 func (s *scene) predict(v *[nBase]float64, sn *sensor, d *[nBase]float64) float64 {
 	dx, dy, dz := sn.at[0]-v[nX], sn.at[1]-v[nY], sn.at[2]-v[nZ]
-	r := max(1, num.Norm3(dx, dy, dz))
-	ux, uy, uz := dx/r, dy/r, dz/r
+	r := num.Norm3(dx, dy, dz)
+	if r < 1 { // max, which heeds NaN, takes longer, and all that follows waits for it
+		r = 1
+	}
+	ux, uy := dx/r, dy/r
 	c := num.Mul(s.air.c, 1+v[nEps]) + num.Mul(v[nWE], ux) + num.Mul(v[nWN], uy)
 	t := r / c
 	if d != nil {
 		k := -r / num.Sq(c)
-		d[nX], d[nY], d[nZ], d[nT] = -ux/c, -uy/c, -uz/c, 1
+		d[nX], d[nY], d[nZ], d[nT] = -ux/c, -uy/c, -(dz/r)/c, 1
 		d[nEps], d[nWE], d[nWN] = num.Mul(k, s.air.c), num.Mul(k, ux), num.Mul(k, uy)
 	}
 	return v[nT] + t

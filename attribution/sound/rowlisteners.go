@@ -6,10 +6,10 @@ import (
 	"truceline/attribution/num"
 )
 
-// hearer is a voter and the square of how far it is.
+// hearer is a voter and the square of how far it is. It has no pointer, as a sweep writes millions.
 type hearer struct {
-	v *voter
-	r float64
+	voter int
+	r     float64
 }
 
 // rowListeners is who may hear the cells of one row of a grid. Most cells are heard by fewer than make an event, and a
@@ -31,7 +31,7 @@ func (a *rowListeners) enter(g *grid, y float64) {
 		if r2 > v.reach2 {
 			continue
 		}
-		a.row = append(a.row, hearer{v, r2})
+		a.row = append(a.row, hearer{i, r2})
 		wide := math.Sqrt(v.reach2 - r2)
 		// A column more on either side, for what rounding may do.
 		a.more[min(max(0, int((v.x-wide-g.x0)/g.size)-1), g.cols)]++

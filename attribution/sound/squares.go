@@ -129,6 +129,9 @@ func (h *squares) timing(x, y, half float64) float64 {
 			if k.follows {
 				others = sn.echoes
 			}
+			if hopeless(others, v, off) {
+				continue
+			}
 			odds := 1 / float64(others*math.Sqrt(v)*2.5066282746310002*cubed(1+num.Sq(off)/float64(tail*v)))
 			if odds > 1 && h.own[p] {
 				odds = float64(odds * ofEvent)
@@ -144,6 +147,13 @@ func (h *squares) timing(x, y, half float64) float64 {
 		return 0
 	}
 	return all
+}
+
+// hopeless says, without a root or a division, that timing would give an arrival odds below 1, as it does most: others
+// come so often, its time has the variance v, and it is so far off.
+func hopeless(others, v, off float64) bool {
+	w := float64(tail * v)
+	return float64(num.Sq(num.Mul(others, cubed(w+num.Sq(off))))*v*6.28) > num.Sq(cubed(w))
 }
 
 func cubed(x float64) float64 { return float64(num.Sq(x) * x) }
@@ -188,14 +198,14 @@ func (h *squares) hearing(half float64) (best float64) {
 		}
 		odds := 1.0
 		for _, l := range near {
-			if pd := l.hearingOdds(l.away, loud); l.heard {
-				odds = float64(odds * pd)
-			} else {
-				silence[l.nation] = max(least, float64(silence[l.nation]*(1-pd)))
+			if l.heard {
+				odds = float64(odds * l.hearingOdds(l.away, loud))
+			} else if silence[l.nation] > least {
+				silence[l.nation] = float64(silence[l.nation] * (1 - l.hearingOdds(l.away, loud)))
 			}
 		}
 		for _, quiet := range silence {
-			odds = float64(odds * quiet)
+			odds = float64(odds * max(least, quiet))
 		}
 		best = max(best, odds)
 	}

@@ -206,8 +206,9 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 		x, _ := g.centre(cell)
 		near = near[:0]
 		for _, n := range rows.row {
-			if r2 := num.Sq(n.v.x-x) + n.r; r2 <= n.v.reach2 {
-				near = append(near, hearer{n.v, r2})
+			v := &vs[n.voter]
+			if r2 := num.Sq(v.x-x) + n.r; r2 <= v.reach2 {
+				near = append(near, hearer{n.voter, r2})
 			}
 		}
 		if len(near) < need {
@@ -215,7 +216,7 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 		}
 		first, last := bins, -1
 		for _, n := range near {
-			v, r := n.v, math.Sqrt(n.r)
+			v, r := &vs[n.voter], math.Sqrt(n.r)
 			travel := r / speed
 			shift, base := travel+t0, own+num.Mul(g.tolB, travel)
 			open := -1 // last bin this sensor has voted for: it has one vote a bin

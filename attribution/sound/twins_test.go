@@ -185,3 +185,24 @@ func TestReachable(t *testing.T) {
 		t.Errorf("%d arrivals: this compares nothing", seen)
 	}
 }
+
+// TestHopeless catches an arrival that a square passes over though it would count there.
+func TestHopeless(t *testing.T) {
+	r := rand.New(rand.NewPCG(13, 13))
+	passed, below := 0, 0
+	for range 100_000 {
+		others, v, off := math.Pow(10, 4*r.Float64()-3), math.Pow(10, 6*r.Float64()-6), math.Pow(10, 5*r.Float64()-3)
+		odds := 1 / (others * math.Sqrt(2*math.Pi*v) * math.Pow(1+off*off/(tail*v), 3))
+		if odds < 1 {
+			below++
+		}
+		if hopeless(others, v, off) {
+			if passed++; odds >= 1 {
+				t.Fatalf("%g others a second, variance %g, %g s off: the odds are %g", others, v, off, odds)
+			}
+		}
+	}
+	if passed < below-below/100 {
+		t.Errorf("%d of %d passed over", passed, below)
+	}
+}

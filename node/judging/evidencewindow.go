@@ -89,7 +89,10 @@ func newEvidenceWindow(net *treaty.Network) *evidenceWindow {
 }
 
 func compareEvidence(a, b attribution.Evidence) int {
-	return cmp.Or(cmp.Compare(a.Detection.Time.Value, b.Detection.Time.Value), a.Ref.Compare(b.Ref))
+	if by := cmp.Compare(a.Detection.Time.Value, b.Detection.Time.Value); by != 0 {
+		return by
+	}
+	return a.Ref.Compare(b.Ref)
 }
 
 // perSpan is how many windows share a share.

@@ -3,6 +3,7 @@ package judging
 import (
 	"context"
 	"slices"
+	"sync"
 
 	"truceline/attribution"
 	"truceline/treaty"
@@ -52,19 +53,24 @@ type jobRunner struct {
 	accord   treaty.Hash
 	shared   *SharedWork // nil: none
 	evidence []attribution.Evidence
-	prepared *attribution.Prepared
+	prepared func() *attribution.Prepared // of evidence, once it is asked for
+	hash     func() treaty.Hash           // the same
 }
 
-func (r *jobRunner) prepare(j *attribution.Judge, evidence []attribution.Evidence) *attribution.Prepared {
-	if n := len(evidence); r.prepared == nil || n != len(r.evidence) || n > 0 && &evidence[0] != &r.evidence[0] {
-		r.evidence, r.prepared = evidence, j.Prepare(evidence)
+// use goes over to some evidence, unless that is the last job's.
+func (r *jobRunner) use(j *attribution.Judge, evidence []attribution.Evidence) {
+	if n := len(evidence); r.prepared != nil && n == len(r.evidence) && (n == 0 || &evidence[0] == &r.evidence[0]) {
+		return
 	}
-	return r.prepared
+	r.evidence = evidence
+	r.prepared = sync.OnceValue(func() *attribution.Prepared { return j.Prepare(evidence) })
+	r.hash = sync.OnceValue(func() treaty.Hash { return evidenceHash(evidence) })
 }
 
 func (r *jobRunner) run(j *attribution.Judge, job judgeJob) judgeResult {
-	f := r.shared.do(func() treaty.Hash { return job.inputHash(r.accord) }, func() (f judgeResult) {
-		p := r.prepare(j, job.evidence)
+	r.use(j, job.evidence)
+	f := r.shared.do(func() treaty.Hash { return job.inputHash(r.accord, r.hash()) }, func() (f judgeResult) {
+		p := r.prepared()
 		if job.event == nil {
 			f.events = p.AssociateAgain(job.last, job.newSince)
 			return f

@@ -56,19 +56,26 @@ func (s *SharedWork) result(key treaty.Hash) *sharedResult {
 	return r
 }
 
-// inputHash is the same for jobs of which the same comes. What a search found last time only saves it time.
-func (q *judgeJob) inputHash(accord treaty.Hash) treaty.Hash {
+// evidenceHash is the same for the same evidence: a seal's hash binds what was sealed.
+func evidenceHash(ev []attribution.Evidence) treaty.Hash {
 	h := sha256.New()
-	h.Write(accord[:])
-	for i := range q.evidence {
-		e := &q.evidence[i] // a seal's hash binds what was sealed
-		h.Write(e.Ref.Seal[:])
-		independent := uint32(0)
+	var b []byte
+	for i := range ev {
+		e, independent := &ev[i], byte(0)
 		if e.Independent {
 			independent = 1
 		}
-		h.Write(binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(nil, e.Ref.Index), independent))
+		b = append(binary.BigEndian.AppendUint32(append(b[:0], e.Ref.Seal[:]...), e.Ref.Index), independent)
+		h.Write(b)
 	}
+	return treaty.Hash(h.Sum(nil))
+}
+
+// inputHash is the same for jobs of which the same comes. What a search found last time only saves it time.
+func (q *judgeJob) inputHash(accord, evidence treaty.Hash) treaty.Hash {
+	h := sha256.New()
+	h.Write(accord[:])
+	h.Write(evidence[:])
 	if q.event != nil {
 		// What is encoded has no maps, and a hash takes all that is written.
 		_ = gob.NewEncoder(h).Encode(struct {

@@ -42,12 +42,12 @@ func TestSharedWorkTellsInputsApart(t *testing.T) {
 	}
 	seen := map[treaty.Hash]int{}
 	for i, in := range inputs {
-		key := in.inputHash(in.accord)
+		key := in.inputHash(in.accord, evidenceHash(in.evidence))
 		if before, known := seen[key]; known {
 			t.Errorf("inputs %d and %d have one hash", before, i)
 		}
 		seen[key] = i
-		if in.inputHash(in.accord) != key {
+		if in.inputHash(in.accord, evidenceHash(in.evidence)) != key {
 			t.Errorf("input %d has two hashes", i)
 		}
 	}
