@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"os/exec"
+	"runtime/debug"
 	"strconv"
 	"strings"
 	"testing"
@@ -22,6 +23,7 @@ func TestMain(m *testing.M) {
 		}
 		NewRun(seed, []int{4}).Alone(os.Stdout)
 	}
+	debug.SetGCPercent(400) // as in a campaign: nodes make much garbage, and keep little
 	os.Exit(m.Run())
 }
 

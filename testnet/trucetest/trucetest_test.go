@@ -33,6 +33,7 @@ func settled(v *observe.VerdictView) bool { return v.Settled }
 // A gun in somebody's own scenario must become a breach that stays one. This catches a part that is not wired to the
 // next.
 func TestGun(t *testing.T) {
+	t.Parallel()
 	net := trucetest.Start(t, trucetest.Options{Speed: 10})
 	net.Play(gun)
 	if v := net.Wait("a verdict", time.Minute, settled); v.Verdict.Outcome != treaty.Breach || v.Verdict.Party != "B" {
@@ -70,6 +71,7 @@ func TestSettled(t *testing.T) {
 // The example of docs/TESTING.md speaks only HTTP, in real time. This catches a line, or an answer, that is no longer
 // as it has them, and a node that does not know why there is a verdict.
 func TestExample(t *testing.T) {
+	t.Parallel()
 	python, err := exec.LookPath("python3")
 	if err != nil {
 		t.Skip("there is no python3")
@@ -128,6 +130,7 @@ func (f *failing) Fatalf(s string, args ...any) {
 
 // Whoever waits in vain must be told for what, and what the nodes did. This catches a failure that says nothing.
 func TestWaitsInVain(t *testing.T) {
+	t.Parallel()
 	f := &failing{TB: t}
 	func() {
 		defer func() {
