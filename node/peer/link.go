@@ -131,6 +131,9 @@ func (l *link) keepConnected() {
 	l.m.cfg.Host.Peerstore().AddAddrs(l.id, l.addrs, peerstore.PermanentAddrTTL)
 	failed, missed := 0, 0
 	for ctx.Err() == nil {
+		if len(l.addrs) == 0 && !l.await() { // it must dial us
+			return
+		}
 		up, changed := l.state()
 		wait := jitter(pingEvery)
 		if !up {
