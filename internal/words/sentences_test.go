@@ -66,7 +66,7 @@ var unprintable = regexp.MustCompile(`[{}]|\b[A-Z]+_[A-Z_]+\b|(?i:undetermined)|
 // It lists every sentence that pages and reports can make (go test -v -run Sentences), and would catch one that cannot
 // be printed.
 func TestSentences(t *testing.T) {
-	for _, w := range all {
+	for _, w := range all() {
 		n := 0
 		for _, key := range slices.Sorted(maps.Keys(w.texts)) {
 			for _, s := range w.sentences(t, key) {

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"golang.org/x/text/feature/plural"
@@ -74,7 +75,8 @@ type Words struct {
 	texts   map[string]text
 }
 
-var all = func() (out []*Words) {
+// all are read when they are first asked for: that would be a third of the time in which a command starts.
+var all = sync.OnceValue(func() (out []*Words) {
 	for _, l := range Languages() {
 		w := &Words{Language: l, tag: language.Make(l.Code)}
 		w.numbers = message.NewPrinter(w.tag)
@@ -88,15 +90,15 @@ var all = func() (out []*Words) {
 		out = append(out, w)
 	}
 	return out
-}()
+})
 
 // In are the messages of a language, by its code.
 func In(code string) (w *Words, ok bool) {
-	i := slices.IndexFunc(all, func(w *Words) bool { return w.Code == code })
+	i := slices.IndexFunc(all(), func(w *Words) bool { return w.Code == code })
 	if i < 0 {
 		return nil, false
 	}
-	return all[i], true
+	return all()[i], true
 }
 
 // For are the messages of the first language in an Accept-Language header that the catalogue has; English if there is
@@ -109,7 +111,7 @@ func For(accept string) *Words {
 			return w
 		}
 	}
-	return all[0]
+	return all()[0]
 }
 
 // Has says whether there is a message of that name.

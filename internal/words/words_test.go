@@ -13,8 +13,8 @@ var placeholder = regexp.MustCompile(`\{\w+\}`)
 // It would catch a message that one language lacks or has in addition, one that drops or invents a placeholder, a form
 // for numbers that is missing, and a language that does not say who translated it.
 func TestLanguagesAgree(t *testing.T) {
-	english := all[0]
-	for _, w := range all {
+	english := all()[0]
+	for _, w := range all() {
 		if len(w.texts) != len(english.texts) {
 			t.Errorf("%s has %d messages, English %d", w.Name, len(w.texts), len(english.texts))
 		}
@@ -73,7 +73,7 @@ func TestWriting(t *testing.T) {
 			t.Errorf("%s: %q, want %q", c.code, got, c.want)
 		}
 	}
-	if got := all[0].Text("outcome.by", Args{"party": "{n} <b>"}, Args{"n": 3}); got != "Breach by {n} <b>" {
+	if got := all()[0].Text("outcome.by", Args{"party": "{n} <b>"}, Args{"n": 3}); got != "Breach by {n} <b>" {
 		t.Errorf("a party's name was changed: %q", got)
 	}
 }
