@@ -16,9 +16,9 @@ func TestThinKeepsTheCosigned(t *testing.T) {
 	f := treatytest.New(4)
 	n := newNode(t, f, vfs.NewMem())
 	h := newHistory(f, 1)
-	h.grow(t, 2600)
-	at := 0
-	for _, e := range h.entries {
+	for certified := 0; certified < 1100; {
+		h.grow(t, 1)
+		e := h.entries[len(h.entries)-1]
 		n.apply(e)
 		if e.checkpoint.Size == 0 {
 			continue
@@ -27,9 +27,7 @@ func TestThinKeepsTheCosigned(t *testing.T) {
 		if n.height() == 5 {
 			n.cosign(n.Certified().Checkpoint)
 		}
-		if at++; at == 1100 {
-			break
-		}
+		certified++
 	}
 	if _, err := n.CosignedAt(n.CosignedSize()); err != nil {
 		t.Error(err)

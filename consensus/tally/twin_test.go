@@ -59,6 +59,9 @@ func (w *twin) closed(k treaty.Window) bool {
 	p := w.net.Accord.Policy
 	end := k.End(p.Window())
 	return slices.ContainsFunc(w.moments, func(m timeText) bool {
+		if m.now <= end {
+			return false
+		}
 		waits := false
 		for _, last := range m.sealed { // any of them: the order does not matter
 			silent := m.now > last.End(p.Window()).Add(p.Heartbeat()).Add(p.SealWait())

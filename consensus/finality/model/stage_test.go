@@ -3,6 +3,7 @@ package model
 import (
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"truceline/consensus/finality"
@@ -24,7 +25,6 @@ type stage struct {
 	// proposals are the values that machines proposed of themselves.
 	proposals map[said]Value
 	cosigs    []*treaty.Cosignature
-	opened    map[string]finality.Message
 	parents   [maxHeights + 1]treaty.Checkpoint // what height h extends
 }
 
@@ -66,7 +66,7 @@ func newStage(liar int) (*stage, error) {
 	}
 	g := &stage{
 		m: m, fix: fixtureOf4, wishes: map[said]finality.SignedWish{}, votes: map[said]finality.Vote{},
-		proposals: map[said]Value{}, opened: map[string]finality.Message{},
+		proposals: map[said]Value{},
 	}
 	nations := slices.Clone(g.fix.Net.Nations())
 	nations = append(slices.Delete(slices.Clone(nations), liar, liar+1), nations[liar])
@@ -118,18 +118,36 @@ func (g *stage) value(h int, c treaty.Checkpoint) (Value, error) {
 
 // sign makes a real message of a statement and reads it as every receiver does.
 func (g *stage) sign(s *seat, t treaty.ContentType, v any) ([]byte, finality.Message, error) {
-	raw, err := g.fix.Signers[s.nation].Sign(t, treaty.Encode(v))
+	body := treaty.Encode(v)
+	key := statement{g.fix.Net.Digest, s.nation, t, string(body)}
+	if known, ok := messages.Load(key); ok {
+		m := known.(message)
+		return m.raw, m.opened, nil
+	}
+	raw, err := g.fix.Signers[s.nation].Sign(t, body)
 	if err != nil {
 		return nil, finality.Message{}, err
 	}
-	msg, ok := g.opened[string(raw)]
-	if !ok {
-		if msg, err = finality.Open(g.fix.Net, raw); err != nil {
-			return nil, msg, err
-		}
-		g.opened[string(raw)] = msg
+	opened, err := finality.Open(g.fix.Net, raw)
+	if err == nil {
+		messages.Store(key, message{raw, opened})
 	}
-	return raw, msg, nil
+	return raw, opened, err
+}
+
+// messages holds the message of each statement: all walks say the same few, and signatures would take half their time.
+var messages sync.Map
+
+type statement struct {
+	accord treaty.Hash
+	nation treaty.Nation
+	kind   treaty.ContentType
+	body   string
+}
+
+type message struct {
+	raw    []byte
+	opened finality.Message
 }
 
 // carry does what the driver in node/finalize does, and holds each statement against the model.
