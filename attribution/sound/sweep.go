@@ -2,7 +2,6 @@ package sound
 
 import (
 	"math"
-	"math/bits"
 	"slices"
 
 	"truceline/attribution/ground"
@@ -150,25 +149,6 @@ func (g *grid) voters(free []bool) (vs []voter, first, last float64) {
 	return vs, first, last
 }
 
-// ballot counts votes by bin of origin time. It keeps only where the count changes, and which bins those are: most bins
-// of most cells are empty. A sweep leaves it as empty as it was.
-type ballot struct {
-	change []int16
-	marks  []uint64
-}
-
-// reserve makes room for so many bins.
-func (b *ballot) reserve(bins int) {
-	if len(b.change) < bins {
-		b.change, b.marks = make([]int16, bins), make([]uint64, bins/64+1)
-	}
-}
-
-func (b *ballot) add(bin int, v int16) {
-	b.change[bin] += v
-	b.marks[bin>>6] |= 1 << (bin & 63)
-}
-
 // sweep finds every cell and time with at least need arrivals. The count is an upper bound on the sensors of any event
 // inside the cell: arrivals vote for every origin time that their tolerance allows.
 func (g *grid) sweep(need int, free []bool) []candidate {
@@ -192,6 +172,7 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 	span := float64(blockCells * g.size / speed)
 	spans := uint64(float64(float64(bins)*g.width)/span) + 2
 	near := make([]hearer, 0, len(vs))
+	var peaks []peak
 	own := g.half / speed // of every tolerance: what the cell itself leaves open
 	rows := rowListeners{vs: vs, more: make([]int, g.cols+1)}
 	for cell, col := 0, 0; cell < int(g.cols*g.rows); cell, col = cell+1, col+1 {
@@ -216,50 +197,21 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 		}
 		first, last := bins, -1
 		for _, n := range near {
-			v, r := &vs[n.voter], math.Sqrt(n.r)
-			travel := r / speed
-			shift, base := travel+t0, own+num.Mul(g.tolB, travel)
-			open := -1 // last bin this sensor has voted for: it has one vote a bin
-			hs := v.h[:len(v.t)]
-			for k, t := range v.t {
-				b, h := t-shift, base+hs[k]
-				lo, hi := int(float64((b-h)*inv)), int(float64((b+h)*inv))
-				lo, hi = max(lo, open+1, least), min(hi, most)
-				if lo > hi {
-					continue
-				}
-				if open < 0 {
-					first = min(first, lo)
-				}
-				open = hi
-				votes.add(lo, 1)
-				votes.add(hi+1, -1)
-			}
-			last = max(last, open)
+			travel := math.Sqrt(n.r) / speed
+			lo, hi := votes.cast(&vs[n.voter], travel+t0, own+num.Mul(g.tolB, travel), inv, least, most)
+			first, last = min(first, lo), max(last, hi)
 		}
 		if last < 0 {
 			continue
 		}
-		row, col := uint64(cell/g.cols/blockCells), uint64(cell%g.cols/blockCells)
-		sum, rising := 0, true
-		for w := first >> 6; w <= (last+1)>>6; w++ {
-			for m := votes.marks[w]; m != 0; m &= m - 1 {
-				b := w<<6 | bits.TrailingZeros64(m)
-				change := int(votes.change[b])
-				votes.change[b] = 0
-				if change == 0 {
-					continue
-				}
-				if change < 0 && rising && sum >= need {
-					c := candidate{bound: sum, cell: cell, t: t0 + num.Mul(float64(b)-0.5, g.width)}
-					at := uint64((row<<32|col)*spans) + uint64(int((c.t-t0)/span))
-					if old, ok := best[at]; !ok || c.before(&old) {
-						best[at] = c
-					}
-				}
-				sum, rising = sum+change, change > 0
+		peaks = votes.count(peaks[:0], first, last, need)
+		for _, p := range peaks {
+			row, col := uint64(cell/g.cols/blockCells), uint64(col/blockCells)
+			c := candidate{bound: p.votes, cell: cell, t: t0 + num.Mul(float64(p.end)-0.5, g.width)}
+			at := uint64((row<<32|col)*spans) + uint64(int((c.t-t0)/span))
+			if old, ok := best[at]; !ok || c.before(&old) {
+				best[at] = c
 			}
-			votes.marks[w] = 0
 		}
 	}
 	out := make([]candidate, 0, len(best))
