@@ -207,6 +207,7 @@ func TestFailingDiskEndsTheNode(t *testing.T) {
 				return nil
 			})))
 			cfg.MemTableBytes, cfg.Log = 64<<10, slog.New(slog.NewTextHandler(&said, nil))
+			cfg.FlushPatience = time.Second
 			n, err := New(cfg)
 			if err != nil {
 				t.Fatal(err)

@@ -76,10 +76,6 @@ func (l pebbleLog) Fatalf(format string, args ...any) {
 	l.n.storeFailure.raise(fmt.Sprintf(format, args...))
 }
 
-// flushPatience is how long Pebble may try in vain to write its memory down. It tries again at once and for ever, while
-// writes go on until its memory is full, and then wait without a word.
-const flushPatience = 10 * time.Second
-
 // pebbleEvents hears of what Pebble does not call fatal.
 func (n *Member) pebbleEvents() *pebble.EventListener {
 	var mu sync.Mutex
@@ -97,7 +93,7 @@ func (n *Member) pebbleEvents() *pebble.EventListener {
 					failing = now
 				}
 			}
-			if full(err) || meant && now.Sub(failing) >= flushPatience {
+			if full(err) || meant && now.Sub(failing) >= n.cfg.FlushPatience {
 				n.storeFailure.raise(err.Error())
 			}
 			if now.Sub(said) >= time.Second {
