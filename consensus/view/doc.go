@@ -4,8 +4,9 @@
 // Views are numbered, and each has one leader: the nations take turns, in the roster's order. All the rules there are:
 //
 //   - A nation signs a change to the next view when a record has waited too long under this leader, or finality has
-//     stood still too long, when the leader is silent, when others hold another order of its, or when its time is up. It also does when the leader
-//     itself asks to go.
+//     stood still too long, when the leader is silent, when others hold another order of its, or when its time is up.
+//     It also does when the leader itself asks to go, which an honest one does at most once in the time of n silent
+//     leaders.
 //   - A signature for a view counts for every view up to it. A nation joins the highest view that f+1 have reached, and
 //     enters the highest that q have reached. The signatures of these q prove the view to anybody.
 //   - What was signed is repeated until its nation has entered; who is behind is sent the proof. Until then it follows

@@ -128,6 +128,8 @@ type Machine struct {
 	stuck  time.Duration // for how long it has stood still, under this leader
 	moved  bool          // something became FINAL in this view, or nothing waited
 	barren int           // views in a row in which nothing did
+
+	mayResign time.Duration // from when on this nation may ask to go as a leader
 }
 
 // maxDoubling bounds how often patience doubles, and maxStep the time that counts between two looks: who was held still
@@ -238,6 +240,9 @@ func (m *Machine) sign(view uint64, why Reason) []Effect {
 		return nil
 	}
 	m.signed, m.why, m.said = view, why, m.now
+	if why == CannotLead { // where nobody can lead, views would else change as fast as messages travel
+		m.mayResign = m.now + time.Duration(len(m.cfg.Nations))*m.cfg.Silence
+	}
 	return []Effect{{Sign: &ViewChange{View: view, Why: why}}}
 }
 
@@ -302,7 +307,7 @@ func (m *Machine) reason(l Look) Reason {
 	switch {
 	case m.view == 0:
 		return LeaderSilent
-	case m.Leader() == m.cfg.Self && l.Unfit:
+	case m.Leader() == m.cfg.Self && l.Unfit && m.now >= m.mayResign:
 		return CannotLead
 	case l.Cut:
 		return ""
