@@ -17,7 +17,7 @@ func TestNobodyGoesOverToFailedDraft(t *testing.T) {
 		ledgerTime := func() treaty.Time { return old.seats[old.honest()[0]].up().Network().Node.LedgerTime }
 		at := d.now().Add(4 * time.Minute)
 		next := d.open(d.text(old, at, old.Net.Nations(), 0, ""), 0)
-		stop := next.Chatter(400 * time.Millisecond)
+		stop := next.Chatter(2 * time.Second)
 		d.pass(at.Add(-time.Minute))
 		old.Wait("a minute further", 2*time.Minute, func() bool { return ledgerTime() > at.Add(-time.Minute) })
 		d.pass(at.Add(4 * time.Minute))

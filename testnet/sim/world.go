@@ -176,7 +176,8 @@ func (w *World) disk(s *seat, mem *vfs.MemFS) *disk {
 
 // timing is Raft's in the simulator: a leader that is gone is missed after one to two seconds.
 var timing = raftnet.Timing{
-	Heartbeat: time.Second, Election: time.Second, Lease: 500 * time.Millisecond, Commit: 100 * time.Millisecond,
+	Heartbeat: time.Second, Election: time.Second, Lease: 500 * time.Millisecond,
+	Commit: raftnet.DefaultTiming().Commit,
 }
 
 // Start starts nations that are down.
