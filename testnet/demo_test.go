@@ -61,3 +61,23 @@ func TestDemoRefuses(t *testing.T) {
 		}
 	}
 }
+
+// BenchmarkBusiestDay plays ten minutes of a war's busiest day through seven nodes. With -cpuprofile it shows what
+// share each part has of the processor's time.
+func BenchmarkBusiestDay(b *testing.B) {
+	s, err := feed.Builtin("busiest")
+	if err != nil {
+		b.Fatal(err)
+	}
+	for b.Loop() {
+		r, err := Demo(b.Context(), DemoConfig{Nations: 7, Scenario: s, Speed: 24})
+		if err != nil {
+			b.Fatal(err)
+		}
+		if !r.OK() {
+			b.Errorf("%s: %v %v", r.Table.Summary(), r.Proofs.Problems, r.Violations)
+		}
+		b.Log(r.Table.Summary())
+		b.ReportMetric(r.EachNode.CPU.Seconds(), "cpu-s/node")
+	}
+}
