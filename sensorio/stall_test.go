@@ -15,13 +15,13 @@ import (
 	"truceline/treaty"
 )
 
-// patient is a source that brings a line every so often.
-type patient struct {
+// steadySource is a source that brings a line every so often.
+type steadySource struct {
 	feed
 	every time.Duration
 }
 
-func (p *patient) Read(ctx context.Context) (Raw, Ack, error) {
+func (p *steadySource) Read(ctx context.Context) (Raw, Ack, error) {
 	if p.next > 0 {
 		if err := sleep(ctx, p.every); err != nil {
 			return Raw{}, nil, err
@@ -58,7 +58,7 @@ func (n none) Decode(r Raw) ([]treaty.Detection, error) {
 func TestMemoryGivesWay(t *testing.T) {
 	for _, every := range []time.Duration{time.Minute, time.Microsecond} {
 		synctest.Test(t, func(t *testing.T) {
-			s, f := &sealing{}, &patient{every: every}
+			s, f := &sealing{}, &steadySource{every: every}
 			f.lines = append(f.lines, line(t, detection(1)))
 			const n = 1000
 			for range n {
@@ -103,7 +103,7 @@ func (c crowded) GetDiskUsage(dir string) (u vfs.DiskUsage, err error) {
 // good.
 func TestMemoryGivesWayToTheDisk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, f := &sealing{}, &patient{every: time.Microsecond}
+		s, f := &sealing{}, &steadySource{every: time.Microsecond}
 		f.lines = append(f.lines, line(t, detection(1)))
 		const n = 400
 		for range n {

@@ -18,8 +18,8 @@ const maxSubsets = 2048
 // finding is the same without any e nations, it is the same without the liars, so it is the honest nations' finding,
 // whatever the liars sent. In a crowd there are too many such sets: see sound.Shot.MostSupporting and panels.
 func (q *inquiry) leaveOut(a *treaty.Assessment, base *outcome, all []treaty.Nation, need int) {
-	sets := base.carriers(all, need)
-	held := sets != nil && q.standsByEar(a, base, all, sets)
+	sets := base.mostSupporting(all, need)
+	held := sets != nil && q.standsBySound(a, base, all, sets)
 	if !held && (sets == nil || base.shot.Witnessed()) {
 		held = q.inPanels(a, base, panels(all, need))
 	}
@@ -32,10 +32,10 @@ func (q *inquiry) leaveOut(a *treaty.Assessment, base *outcome, all []treaty.Nat
 	}
 }
 
-// standsByEar says whether a finding stands without each of the carriers' sets, its place computed from arrivals alone:
+// standsBySound says whether a finding stands without each of some sets, its place computed from arrivals alone:
 // for where it was, the sets hold only nations that heard it, and one camera of another would make a mirror image the
 // right place. Where arrivals do not carry the finding, the panels are asked, which leave out everybody.
-func (q *inquiry) standsByEar(a *treaty.Assessment, base *outcome, all []treaty.Nation, sets [][]treaty.Nation) bool {
+func (q *inquiry) standsBySound(a *treaty.Assessment, base *outcome, all []treaty.Nation, sets [][]treaty.Nation) bool {
 	clause, why := a.Clause, maps.Clone(base.reasons)
 	q.review.ByEar = true
 	defer func() { q.review.ByEar = false }()
@@ -50,8 +50,8 @@ func (q *inquiry) standsByEar(a *treaty.Assessment, base *outcome, all []treaty.
 	return held
 }
 
-// carriers are the sets of nations that need be left out of a crowd; nil: all sets, or panels.
-func (c *outcome) carriers(all []treaty.Nation, need int) [][]treaty.Nation {
+// mostSupporting are the sets of nations that need be left out of a crowd; nil: all sets, or panels.
+func (c *outcome) mostSupporting(all []treaty.Nation, need int) [][]treaty.Nation {
 	if len(all) <= event.FewNations {
 		return nil
 	}

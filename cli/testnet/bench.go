@@ -227,13 +227,13 @@ func benchIdle(c *ucli.Context, d *term.Display, under string) (_ *bench.Idle, e
 		return nil, err
 	}
 	// A testnet's own pace is ten heartbeats more a second than a nation's node sends.
-	patient := func(s testnet.Seat, accord treaty.Hash, _ testnet.Pace, clock *testnet.ClockBase) ([]byte, error) {
+	defaultPace := func(s testnet.Seat, accord treaty.Hash, _ testnet.Pace, clock *testnet.ClockBase) ([]byte, error) {
 		return nodeFileOf(s, accord, testnet.Pace{Timing: raftnet.DefaultTiming(), RoundTimeout: 2 * time.Second},
 			clock)
 	}
 	p, err := testnet.Up(testnet.UpConfig{
 		Dir: filepath.Join(dir, "net"), Nations: idleNations, Land: land, Speed: 1,
-		NodeFile: patient,
+		NodeFile: defaultPace,
 	})
 	if err != nil {
 		return nil, err

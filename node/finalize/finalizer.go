@@ -24,7 +24,7 @@ import (
 //	Raft ──applied (signal), also when another leads ──────────────┤
 //	Raft's FSM goroutine ──Reach (request, waits)──────────────────┼──► Run ──► disk, then mesh
 //	fetcher goroutine ──fetched───────────────────────────────────┤
-//	followOrder ──Alone (request, waits)───────────────────────────┤
+//	runOrder ──Alone (request, waits)──────────────────────────────┤
 //	time ──timer──────────────────────────────────────────────────┘
 //
 // The one durable order is in commitCertificate and in perform: nothing is sent before what it says was synced.

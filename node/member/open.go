@@ -229,7 +229,7 @@ func (n *Member) openPacemaker() (err error) {
 		Net: n.cfg.Net, Nation: n.cfg.Nation, Signer: n.author.signer, Stable: n.logs, Pool: n.pool, Ledger: n.ledger,
 		Order: func() *raftnet.Group { return n.group }, Lags: n.final.Lags, Connected: n.mesh.Connected,
 		Send:      func(to treaty.Nation, msg []byte) { n.send(to, peer.Votes, msg) },
-		Violation: n.violation, Hampers: n.diskSlowsLeader, Barred: n.backup != nil, Entered: func() {
+		Violation: n.violation, DiskSlowsLeader: n.diskSlowsLeader, Barred: n.backup != nil, Entered: func() {
 			n.requestRollback("a view begins")
 		},
 		Record: n.cfg.Complain, Finality: n.cfg.Progress, Silence: 2 * n.cfg.Timing.Heartbeat, Tenure: n.cfg.Tenure,

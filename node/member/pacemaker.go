@@ -61,8 +61,8 @@ type pacemakerConfig struct {
 	// Send sends to one nation, or to all when to is empty.
 	Send      func(to treaty.Nation, msg []byte)
 	Violation func(from treaty.Nation, reason string)
-	// Hampers says that all would wait less if another led: this node's disk is slow, and others' are not.
-	Hampers func() bool
+	// DiskSlowsLeader says that all would wait less if another led: this node's disk is slow, and others' are not.
+	DiskSlowsLeader func() bool
 	// Barred says that this node must not lead: it is in backup mode.
 	Barred bool
 	// Entered has the order taken anew, in the view that was entered.
@@ -280,7 +280,7 @@ func (p *pacemaker) look() (l view.Look) {
 	present := p.machine.View()
 	l.Spent = order.AppliedIndex() >= p.began+p.cfg.Entries
 	l.Forked = p.forked.Load() == present
-	l.Unfit = p.cfg.Barred || p.unfit.Load() == present || !order.CanLead() || p.cfg.Hampers()
+	l.Unfit = p.cfg.Barred || p.unfit.Load() == present || !order.CanLead() || p.cfg.DiskSlowsLeader()
 	return l
 }
 

@@ -77,9 +77,9 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	head := w.Header()
 	secure(head)
 	id := r.PathValue("id")
-	door, err := h.in.Door(id)
+	source, err := h.in.PushInput(id)
 	if err == nil {
-		if _, reports := door.Decoder().(observer.Decoder); !reports {
+		if _, reports := source.Decoder().(observer.Decoder); !reports {
 			err = errors.New("this source takes no reports")
 		}
 	}
@@ -91,7 +91,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.Method == http.MethodGet:
 		h.show(w, http.StatusOK, page{ID: id})
 	case r.Method == http.MethodPost:
-		h.take(w, r, id, "", door)
+		h.take(w, r, id, "", source)
 	default:
 		head.Set("Allow", "GET, POST")
 		http.Error(w, "use GET or POST", http.StatusMethodNotAllowed)
@@ -133,7 +133,7 @@ func (h *handler) show(w http.ResponseWriter, code int, p page) {
 var nonce = regexp.MustCompile(`^[0-9a-f]{32}$`)
 
 // take keeps one report, or says what is wrong with it. invited is who has a link of his own.
-func (h *handler) take(w http.ResponseWriter, r *http.Request, id, invited string, door *sensorio.Door) {
+func (h *handler) take(w http.ResponseWriter, r *http.Request, id, invited string, source *sensorio.PushInput) {
 	typed, part, err := readForm(w, r)
 	if err != nil {
 		http.Error(w, "the form did not arrive whole, or is over "+fmt.Sprint(maxBody)+" bytes", http.StatusBadRequest)
@@ -161,7 +161,7 @@ func (h *handler) take(w http.ResponseWriter, r *http.Request, id, invited strin
 		h.show(w, code, p)
 	}
 	r.Header.Set("Authorization", "Bearer "+p.Token)
-	peer, err := door.Authenticate(r)
+	peer, err := source.Authenticate(r)
 	if err != nil {
 		p.Token = ""
 		discard(part)
@@ -183,13 +183,13 @@ func (h *handler) take(w http.ResponseWriter, r *http.Request, id, invited strin
 		Peer: peer, MediaType: sensorio.ConfirmedPlace(observer.MediaType),
 		Bytes: observer.Message(cells),
 	}
-	ds, err := door.Try(raw)
+	ds, err := source.Try(raw)
 	// a phone begins each text with a capital
 	if errors.Is(err, sensorio.ErrIdentity) || errors.Is(err, sensorio.ErrClaimed) {
-		if name := spelled(door.Sensors(peer), cells["observer"]); name != "" {
+		if name := spelled(source.Sensors(peer), cells["observer"]); name != "" {
 			cells["observer"] = name
 			raw.Bytes = observer.Message(cells)
-			ds, err = door.Try(raw)
+			ds, err = source.Try(raw)
 		}
 	}
 	if err != nil || len(ds) != 1 {
@@ -206,7 +206,7 @@ func (h *handler) take(w http.ResponseWriter, r *http.Request, id, invited strin
 	if photo != nil {
 		raw.Bytes = observer.WithPhoto(raw.Bytes, photo)
 	}
-	if err := door.Keep(r.Context(), raw); err != nil {
+	if err := source.Keep(r.Context(), raw); err != nil {
 		w.Header().Set("Retry-After", "5")
 		refuse(http.StatusServiceUnavailable, err.Error())
 		return

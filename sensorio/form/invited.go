@@ -65,20 +65,20 @@ func Invited(in *sensorio.Intake, line func() []treaty.Position) http.Handler {
 	h := newHandler(in, line)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		secure(w.Header())
-		door, err := in.Door(InvitedID)
+		source, err := in.PushInput(InvitedID)
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusNotFound)
 			return
 		}
 		r.Header.Set("Authorization", "Bearer "+r.PathValue("token"))
-		name, err := door.Authenticate(r)
+		name, err := source.Authenticate(r)
 		switch {
 		case err != nil:
 			http.Error(w, err.Error(), http.StatusNotFound)
 		case !OwnPage(r):
 			http.Error(w, "only this page itself may send a report", http.StatusForbidden)
 		case r.Method == http.MethodPost:
-			h.take(w, r, InvitedID, name, door)
+			h.take(w, r, InvitedID, name, source)
 		case r.Method == http.MethodGet || r.Method == http.MethodHead:
 			h.show(w, http.StatusOK, page{ID: InvitedID, Invited: name})
 		default:

@@ -21,9 +21,9 @@ type handler struct{ in *sensorio.Intake }
 func Handler(in *sensorio.Intake) http.Handler { return handler{in} }
 
 func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	door, err := h.in.Door(r.PathValue("id"))
+	source, err := h.in.PushInput(r.PathValue("id"))
 	if err == nil {
-		if _, ours := door.Decoder().(Decoder); !ours {
+		if _, ours := source.Decoder().(Decoder); !ours {
 			err = errors.New("this source takes no Observations")
 		}
 	}
@@ -44,7 +44,7 @@ func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if _, password, ok := r.BasicAuth(); ok { // what the libraries for such services know; the token is the password
 		r.Header.Set("Authorization", "Bearer "+password)
 	}
-	peer, err := door.Authenticate(r)
+	peer, err := source.Authenticate(r)
 	if err != nil {
 		w.Header().Set("WWW-Authenticate", `Basic realm="Observations"`)
 		http.Error(w, err.Error(), http.StatusUnauthorized)
@@ -56,11 +56,11 @@ func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	raw := sensorio.Raw{Peer: peer, MediaType: postedTo(stream), Bytes: body}
-	if _, err := door.Try(raw); err != nil {
+	if _, err := source.Try(raw); err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	if err := door.Keep(r.Context(), raw); err != nil {
+	if err := source.Keep(r.Context(), raw); err != nil {
 		w.Header().Set("Retry-After", "5")
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return

@@ -26,13 +26,13 @@ type Fusion struct {
 	cfg   FusionConfig
 	ids   []string // sorted
 	nodes map[string]*node
-	links map[Link]*door
+	links map[Link]*linkState
 	tasks map[string]*order
 	count uint64 // of identifiers made
 }
 
-// door is one link.
-type door struct {
+// linkState is what is known of one link.
+type linkState struct {
 	peer   string
 	since  treaty.Time
 	used   bool // some node has registered or come back on it
@@ -49,7 +49,7 @@ type order struct {
 // NewFusion begins to wait for its nodes.
 func NewFusion(cfg FusionConfig, now treaty.Time) *Fusion {
 	f := &Fusion{
-		cfg: cfg, ids: slices.Sorted(maps.Keys(cfg.Nodes)), nodes: map[string]*node{}, links: map[Link]*door{},
+		cfg: cfg, ids: slices.Sorted(maps.Keys(cfg.Nodes)), nodes: map[string]*node{}, links: map[Link]*linkState{},
 		tasks: map[string]*order{},
 	}
 	for _, id := range f.ids {
@@ -60,7 +60,7 @@ func NewFusion(cfg FusionConfig, now treaty.Time) *Fusion {
 
 // Open notes a new link.
 func (f *Fusion) Open(l Link, peer string, now treaty.Time) []Output {
-	f.links[l] = &door{peer: peer, since: now}
+	f.links[l] = &linkState{peer: peer, since: now}
 	return nil
 }
 
@@ -115,7 +115,7 @@ func (f *Fusion) Receive(l Link, b []byte, now treaty.Time) []Output {
 }
 
 // present says whether the node is registered, here or on a link that ended not long ago.
-func (f *Fusion) present(n *node, l Link, d *door, now treaty.Time) bool {
+func (f *Fusion) present(n *node, l Link, d *linkState, now treaty.Time) bool {
 	if !n.registered || n.link == 0 && now.Sub(n.left) > Away {
 		return false
 	}
@@ -125,7 +125,7 @@ func (f *Fusion) present(n *node, l Link, d *door, now treaty.Time) bool {
 	return true
 }
 
-func (f *Fusion) register(l Link, d *door, n *node, m *sapient.Message, b []byte, now treaty.Time) []Output {
+func (f *Fusion) register(l Link, d *linkState, n *node, m *sapient.Message, b []byte, now treaty.Time) []Output {
 	var reasons []string
 	switch {
 	case n == nil:
@@ -183,7 +183,7 @@ func (f *Fusion) shared(n *node) bool {
 }
 
 // accept takes a message of a node that may speak.
-func (f *Fusion) accept(l Link, d *door, n *node, m *sapient.Message, b []byte, now treaty.Time) []Output {
+func (f *Fusion) accept(l Link, d *linkState, n *node, m *sapient.Message, b []byte, now treaty.Time) []Output {
 	reply := &sapient.Message{Time: now, Node: f.cfg.Self, Destination: m.Node}
 	out := Output{}
 	switch m.Kind {
@@ -230,7 +230,7 @@ func rejected(t *sapient.Task) *sapient.TaskAck {
 
 // malformed answers what cannot be read. Where somebody who may speak has sent it, it is kept: the decoder refuses it
 // once more, and it goes to the dead letters.
-func (f *Fusion) malformed(l Link, d *door, to string, b []byte, err error, now treaty.Time) Output {
+func (f *Fusion) malformed(l Link, d *linkState, to string, b []byte, err error, now treaty.Time) Output {
 	out := f.tally(l, d)
 	out.Send, out.Event = []Letter{refusal(f.cfg.Self, to, l, now, b, words(err)...)}, EventMalformed
 	out.Note = fmt.Sprintf("peer %s sent what cannot be read", d.peer)
@@ -241,7 +241,7 @@ func (f *Fusion) malformed(l Link, d *door, to string, b []byte, err error, now 
 }
 
 // refuse answers what is out of turn. Nothing of it is kept: anybody could fill the disk.
-func (f *Fusion) refuse(l Link, d *door, m *sapient.Message, b []byte, now treaty.Time, reason string) Output {
+func (f *Fusion) refuse(l Link, d *linkState, m *sapient.Message, b []byte, now treaty.Time, reason string) Output {
 	if m.Kind == sapient.KindError { // two that answer errors with errors never end
 		return Output{Event: EventPeerError, Note: fmt.Sprintf("peer %s reports errors: %s", d.peer, m.Error)}
 	}
@@ -252,7 +252,7 @@ func (f *Fusion) refuse(l Link, d *door, m *sapient.Message, b []byte, now treat
 }
 
 // tally counts an error of a link, and closes it when they are too many.
-func (f *Fusion) tally(l Link, d *door) (out Output) {
+func (f *Fusion) tally(l Link, d *linkState) (out Output) {
 	if d.errors++; d.errors >= MaxErrors {
 		out.Close = l
 	}

@@ -77,9 +77,9 @@ func TestPushCredential(t *testing.T) {
 	})
 }
 
-// Would catch a message that is said to be kept and is not, one that waits for ever, and a door into a source with a
+// Would catch a message that is said to be kept and is not, one that waits for ever, and a push into a source with a
 // transport of its own.
-func TestDoor(t *testing.T) {
+func TestPushInput(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &sealing{}
 		c := guarded()
@@ -87,34 +87,35 @@ func TestDoor(t *testing.T) {
 		in := intake(t, openLog(t, vfs.NewMem()), s.hand, nil, c,
 			SourceConfig{ID: "own", Source: &feed{}, Decoder: NDJSON{}})
 		for _, id := range []string{"own", "none"} {
-			if _, err := in.Door(id); err == nil {
-				t.Errorf("a door into %q", id)
+			if _, err := in.PushInput(id); err == nil {
+				t.Errorf("%q can be pushed to", id)
 			}
 		}
-		door, err := in.Door("arrays")
+		pushed, err := in.PushInput("arrays")
 		if err != nil {
 			t.Fatal(err)
 		}
 		d := detection(1)
 		d.Sensor = "acoustic:7"
 		raw := Raw{Peer: "seven", MediaType: MediaNDJSON, Bytes: line(t, d)}
-		if ds, err := door.Try(raw); err != nil || len(ds) != 1 {
+		if ds, err := pushed.Try(raw); err != nil || len(ds) != 1 {
 			t.Errorf("%v, %v", ds, err)
 		}
-		if _, err := door.Try(Raw{Peer: "eight", MediaType: MediaNDJSON, Bytes: raw.Bytes}); !errors.Is(err, ErrClaimed) {
+		_, err = pushed.Try(Raw{Peer: "eight", MediaType: MediaNDJSON, Bytes: raw.Bytes})
+		if !errors.Is(err, ErrClaimed) {
 			t.Error(err)
 		}
 		// Nobody moves the queue yet: one waits until its sender gives up, and the next finds it full.
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		if err := door.Keep(ctx, raw); !errors.Is(err, context.DeadlineExceeded) {
+		if err := pushed.Keep(ctx, raw); !errors.Is(err, context.DeadlineExceeded) {
 			t.Error(err)
 		}
-		if err := door.Keep(t.Context(), raw); !errors.Is(err, ErrBusy) {
+		if err := pushed.Keep(t.Context(), raw); !errors.Is(err, ErrBusy) {
 			t.Error(err)
 		}
 		if err := run(t, in, func() {
-			if err := door.Keep(t.Context(), raw); err != nil {
+			if err := pushed.Keep(t.Context(), raw); err != nil {
 				t.Error(err)
 			}
 			synctest.Wait()

@@ -13,28 +13,28 @@ import (
 // ErrBusy: the queue is full, or the node is stopping. Nothing was kept; send it again.
 var ErrBusy = errors.New("the queue is full, or the node is stopping; nothing was kept, send it again")
 
-// Door is a source that single messages are pushed to: what a form, or another listener of the node, brings.
-type Door struct {
+// PushInput is a source that single messages are pushed to: what a form, or another listener of the node, brings.
+type PushInput struct {
 	in *Intake
 	p  *input
 }
 
-// Door finds the source id, which must be configured without a Source.
-func (in *Intake) Door(id string) (*Door, error) {
+// PushInput finds the source id, which must be configured without a Source.
+func (in *Intake) PushInput(id string) (*PushInput, error) {
 	for _, p := range in.inputs {
 		if p.cfg.ID == id && p.cfg.Source == nil {
-			return &Door{in, p}, nil
+			return &PushInput{in, p}, nil
 		}
 	}
 	return nil, fmt.Errorf("intake: no source %q that is pushed to", id)
 }
 
 // Decoder is the source's.
-func (d *Door) Decoder() Decoder { return d.p.cfg.Decoder }
+func (s *PushInput) Decoder() Decoder { return s.p.cfg.Decoder }
 
 // Authenticate names the peer of a request, or says why it is refused.
-func (d *Door) Authenticate(r *http.Request) (peer string, err error) {
-	return d.in.authenticate(d.p, r)
+func (s *PushInput) Authenticate(r *http.Request) (peer string, err error) {
+	return s.in.authenticate(s.p, r)
 }
 
 func (in *Intake) authenticate(p *input, r *http.Request) (peer string, err error) {
@@ -48,9 +48,9 @@ func (in *Intake) authenticate(p *input, r *http.Request) (peer string, err erro
 }
 
 // Sensors are those that a peer may speak for by name, as the configuration spells them.
-func (d *Door) Sensors(peer string) []treaty.SensorID {
-	list := slices.Clone(d.p.cfg.Sensors)
-	for _, b := range d.p.cfg.Bindings {
+func (s *PushInput) Sensors(peer string) []treaty.SensorID {
+	list := slices.Clone(s.p.cfg.Sensors)
+	for _, b := range s.p.cfg.Bindings {
 		if b.Peer == peer {
 			list = append(list, b.Sensors...)
 		}
@@ -59,15 +59,15 @@ func (d *Door) Sensors(peer string) []treaty.SensorID {
 }
 
 // Try says what would become of a message, and keeps nothing.
-func (d *Door) Try(raw Raw) ([]treaty.Detection, error) {
-	return judge(&d.p.cfg, d.in.cfg.MaxClockError, d.in.stamp(d.p, raw))
+func (s *PushInput) Try(raw Raw) ([]treaty.Detection, error) {
+	return judge(&s.p.cfg, s.in.cfg.MaxClockError, s.in.stamp(s.p, raw))
 }
 
 // Keep returns nil when the message survives a power cut. It does not wait for room: ErrBusy.
-func (d *Door) Keep(ctx context.Context, raw Raw) error {
+func (s *PushInput) Keep(ctx context.Context, raw Raw) error {
 	kept := make(chan error, 1)
-	it := queued{d.in.stamp(d.p, raw), func(_ context.Context, err error) error { kept <- err; return nil }}
-	if !d.p.queue.offer(it) {
+	it := queued{s.in.stamp(s.p, raw), func(_ context.Context, err error) error { kept <- err; return nil }}
+	if !s.p.queue.offer(it) {
 		return ErrBusy
 	}
 	select {
@@ -77,3 +77,13 @@ func (d *Door) Keep(ctx context.Context, raw Raw) error {
 		return ctx.Err()
 	}
 }
+
+// Door is PushInput.
+//
+// Deprecated: use PushInput.
+type Door = PushInput
+
+// Door is PushInput.
+//
+// Deprecated: use PushInput.
+func (in *Intake) Door(id string) (*Door, error) { return in.PushInput(id) }
