@@ -62,8 +62,8 @@ func (c *Clock) Then(at time.Time, speed float64) (*Clock, error) {
 }
 
 // SetSpeed has the clock itself run at another speed from now on, whatever was to follow. Who sleeps until some time
-// wakes early if it now runs slower, and goes on sleeping; and late, by what is left of that sleep at most, if it runs
-// faster.
+// wakes early if it now runs slower, and goes on sleeping. If it runs faster he wakes late: the first time by what is
+// left of that sleep at most, from then on by a tenth of a second.
 func (c *Clock) SetSpeed(speed float64) error {
 	now := time.Now()
 	next, err := NewClock(now, c.At(now), speed)
@@ -151,11 +151,17 @@ func (c *Clock) SleepUntil(ctx context.Context, t treaty.Time) error {
 		if d == 0 {
 			return ctx.Err()
 		}
+		if c.changed.Load() != nil { // it may soon run faster
+			d = min(d, lookAgain)
+		}
 		if err := sleep(ctx, d); err != nil {
 			return err
 		}
 	}
 }
+
+// lookAgain is how long anybody sleeps at once by a clock whose speed was set.
+const lookAgain = 100 * time.Millisecond
 
 // sleep waits in real time.
 func sleep(ctx context.Context, d time.Duration) error {

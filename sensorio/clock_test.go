@@ -102,3 +102,21 @@ func TestSetSpeed(t *testing.T) {
 		}
 	})
 }
+
+// Would catch a sleeper who reckons with a slow clock long after it has become fast again.
+func TestSleepFollowsSpeed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, err := NewClock(time.Now(), 1e18, 10)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := c.SetSpeed(0.1); err != nil {
+			t.Fatal(err)
+		}
+		time.AfterFunc(time.Second, func() { _ = c.SetSpeed(10) })
+		until := c.Now().Add(time.Minute)
+		if err := c.SleepUntil(t.Context(), until); err != nil || c.Now().Sub(until) > time.Second {
+			t.Errorf("woke %s late: %v", c.Now().Sub(until), err)
+		}
+	})
+}

@@ -2,6 +2,7 @@ package testnet
 
 import (
 	"context"
+	"errors"
 	"math"
 	"sync/atomic"
 	"time"
@@ -29,7 +30,11 @@ func newPacer(c *sensorio.Clock) *pacer {
 // keep adjusts the speed until ctx ends, and says so when it first does.
 func (p *pacer) keep(ctx context.Context, f *Follower, clients []*Client, w Watch) {
 	for pause(ctx, 250*time.Millisecond) == nil {
-		if p.adjust(late(f.waiting(), len(clients), p.clock.Now()), behind(ctx, clients)) {
+		look, cancel := context.WithTimeout(ctx, answerWithin)
+		unsearched := behind(look, clients)
+		overloaded := errors.Is(look.Err(), context.DeadlineExceeded)
+		cancel()
+		if p.adjust(late(f.waiting(), len(clients), p.clock.Now()), unsearched, overloaded) {
 			w.say("the sensor clock runs slower than asked for until the nodes have caught up")
 		}
 	}
@@ -63,12 +68,22 @@ const (
 	mayBehind = 40 * time.Second
 )
 
-// adjust makes the clock a little slower while the nodes cannot keep up, though no slower than real time, and else a
-// little faster again. It says whether it is slower for the first time.
-func (p *pacer) adjust(late int, behind time.Duration) (first bool) {
+// A machine is overloaded on which the nodes take longer than answerWithin to say how they stand. With more input they
+// would miss each other's pings, and drown in new connections. So the clock may then go down to leastSpeed.
+const (
+	answerWithin = time.Second
+	leastSpeed   = 0.1
+)
+
+// adjust halves the clock's speed on an overloaded machine. It makes it a little slower while the nodes cannot keep up,
+// though not below real time, and else a little faster again. It says whether it is slower for the first time.
+func (p *pacer) adjust(late int, behind time.Duration, overloaded bool) (first bool) {
 	speed := min(p.clock.Speed()*1.03, p.most)
-	if late > mayBeLate || behind > mayBehind {
-		speed = max(p.clock.Speed()*0.93, min(p.most, 1))
+	switch {
+	case overloaded:
+		speed = max(p.clock.Speed()/2, min(p.most, leastSpeed))
+	case late > mayBeLate || behind > mayBehind:
+		speed = max(p.clock.Speed()*0.93, min(speed, 1))
 	}
 	if speed == p.clock.Speed() || p.clock.SetSpeed(speed) != nil { // which takes any that is slower than another
 		return false

@@ -21,7 +21,7 @@ func TestPacer(t *testing.T) {
 		p, says := newPacer(clock), 0
 		look := func(times, late int, behind time.Duration) {
 			for range times {
-				if p.adjust(late, behind) {
+				if p.adjust(late, behind, false) {
 					says++
 				}
 			}
@@ -41,6 +41,12 @@ func TestPacer(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		if got := p.speed(); got < 8 || got > 8.1 { // (12 + 1 + 11.2) / 3
 			t.Errorf("%g on the mean, want 8.1", got)
+		}
+		for range 7 {
+			p.adjust(0, 0, true)
+		}
+		if look(1, mayBeLate+1, 0); clock.Speed() < leastSpeed || clock.Speed() > 1.1*leastSpeed {
+			t.Errorf("speed %g on a machine that was overloaded just now", clock.Speed())
 		}
 	})
 }
