@@ -4,6 +4,10 @@
 // It promises that all languages have the same messages with the same placeholders (a test holds it), and that a text
 // put into a message stays as it is: escape the result for where it goes. It does not translate what people wrote, or
 // what the ledger has in English.
+//
+// Add a message to every language. Messages are whole sentences with placeholders, never parts to be joined; forms with
+// a number n are those of CLDR. Whoever has a translation checked changes its message "translation", which says that it
+// is a language model's.
 package words
 
 import (

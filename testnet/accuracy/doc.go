@@ -41,21 +41,8 @@
 //     on other nights of the same physics. Small arms are covered hardly anywhere: that takes more microphones. Single
 //     shots say nothing of barrages.
 //
-// # Why true breaches are missed or undecided
+// # Why movements are missed or undecided
 //
-//   - Heavy weapons that 8 sensors heard: the finding does not stand without some two of seven nations. For 8 % it
-//     cannot, so no method finds more than 92 %: half of these leave the others with four arrivals or fewer, which fit
-//     nearly any place; of the other half too few sensors say that it was a gun, and not a shell that landed.
-//   - Their clause: a gun's smallest charges sound like a mortar's largest. Where all charges are fired, that leaves
-//     10 % of the breaches with the general clause.
-//   - Rifles: few sensors heard the round. Without any two of seven nations two or three arrivals are left, which fit
-//     places on both sides of the line, or may be chance. Other rounds from there help where other sensors heard those.
-//     Two liars add two nations to those whose word is missing: of every second round then one honest nation is left or
-//     none, and no method finds it.
-//   - Events far off and outside their region (honesty): among their four to seven arrivals are one to three of another
-//     shot, or false ones, and the true place, which would have fitted better, was never tried.
-//   - A war's busiest day: assessments and searches take half of the processor's time, and each node's own work grows
-//     with what 10,000 sensors send.
-//   - Who moves, though markings were read: some nation's reading cannot be brought to the thing that the others
-//     followed. Others are not found at all, mostly drones.
+// Though markings were read, some nation's reading cannot be brought to the thing that the others followed. Other
+// things are not found at all, mostly drones.
 package accuracy
