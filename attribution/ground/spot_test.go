@@ -62,6 +62,8 @@ func TestZonesOfASpot(t *testing.T) {
 			near = min(near, math.Hypot(q[0], q[1]))
 		}
 		inBox := p.LatE7 > 4803e5 && p.LatE7 < 4808e5 && p.LonE7 > 3798e5 && p.LonE7 < 3804e5
+		// Within 0.2 m of its edge either is right (maxStep).
+		onBox := min(abs(p.LatE7-4803e5), abs(p.LatE7-4808e5), abs(p.LonE7-3798e5), abs(p.LonE7-3804e5)) < 18
 		spot := sp.Treaty()
 		c := treaty.Conduct{
 			Act: treaty.ActFire, Time: treatytest.Founded + 1,
@@ -73,7 +75,7 @@ func TestZonesOfASpot(t *testing.T) {
 		switch {
 		case !edge(1000) && !edge(3000) && inBand != (near > 1000 && near < 3000):
 			t.Fatalf("seed %d: %v is %.0f m from the line, in the band: %v", seed, p, near, inBand)
-		case spot.Rings.Has(1) != inBox:
+		case spot.Rings.Has(1) != inBox && !onBox:
 			t.Fatalf("seed %d: %v in the box: %v", seed, p, spot.Rings.Has(1))
 		case spot.Rings.Has(0) || spot.Rings.Has(2):
 			t.Fatalf("a band is no ring")
@@ -120,3 +122,5 @@ func TestPointsAsOneByOne(t *testing.T) {
 		}
 	}
 }
+
+func abs(x int64) int64 { return max(x, -x) }
