@@ -57,7 +57,8 @@ func main() {
 			fmt.Print(said[id])
 		case e.Action == "skip" && e.Test != "":
 			why, _, _ := strings.Cut(said[id], "--- SKIP")
-			why = strings.TrimSpace(place.ReplaceAllString(why, ""))
+			why = strings.TrimSpace(why)
+			why = place.ReplaceAllString(why[strings.LastIndex(why, "\n")+1:], "") // a script logs much before it
 			skipped = append(skipped, fmt.Sprintf("%s: %s %s\n", why, e.Package, e.Test))
 		}
 		if e.Action == "pass" || e.Action == "fail" || e.Action == "skip" {

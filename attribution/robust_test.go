@@ -9,6 +9,7 @@ import (
 
 	"truceline/attribution/ground"
 	"truceline/attribution/worldtest"
+	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -159,6 +160,7 @@ func TestCoverage(t *testing.T) {
 // TestFalseArrival catches an ellipse that takes every arrival for the event's: where a sensor missed the shot and
 // heard something else about then, what the others do not contradict, the ellipse must hold the truth all the same.
 func TestFalseArrival(t *testing.T) {
+	fullset.InCI(t)
 	j := newJudge(t, 6, nil)
 	in, all := 0, 0
 	sum := 0.0

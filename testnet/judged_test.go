@@ -132,6 +132,7 @@ func nights(t testing.TB) map[int][]uint64 {
 // TestJudgedNight would catch a judge who, on the night that the demo plays, accuses somebody of what did not happen,
 // or who has become so careful that it leaves open most of what could be decided.
 func TestJudgedNight(t *testing.T) {
+	fullset.InCI(t)
 	if testing.Short() {
 		t.Skip("a night of pure functions: the race detector finds nothing there, and takes minutes")
 	}

@@ -24,6 +24,15 @@ func Only(t testing.TB, why string) {
 	}
 }
 
+// InCI skips a test that computes for many seconds, unless the variable CI is set, as by every `.ci/run`, or the full
+// set is wanted.
+func InCI(t testing.TB) {
+	t.Helper()
+	if os.Getenv("CI") == "" && !On() {
+		t.Skip("takes many seconds: CI=1 runs it, as .ci/run does")
+	}
+}
+
 // OldestBeside is the commit of the oldest release whose nodes work in one network with those of this tree. Whoever
 // moves it on tells the operators to upgrade to a release in between first.
 const OldestBeside = "2b6a075"

@@ -1,10 +1,15 @@
 package accuracy
 
-import "testing"
+import (
+	"testing"
+
+	"truceline/internal/fullset"
+)
 
 // Catches liars who choose their witnesses: if who counts as one depends on where they say that they, and the shot,
 // were, then around that place most of those who are asked are liars.
 func TestLiarsChooseNoWitnesses(t *testing.T) {
+	fullset.InCI(t)
 	if got, err := mirrored(780085, 16); err != nil || got != found {
 		t.Errorf("five liars of 16, who stand where they say: outcome %d; %v", got, err)
 	}
@@ -23,6 +28,7 @@ func TestLiarsChooseNoWitnesses(t *testing.T) {
 // of them are held to what only all can know, or because of a crowd only those are asked who stand nearest. And liars
 // who tip a finding by a few of their arrivals.
 func TestSureFindingsStand(t *testing.T) {
+	fullset.InCI(t)
 	for _, c := range []struct {
 		who   string
 		play  func(i int) (outcome, error)

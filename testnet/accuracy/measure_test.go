@@ -3,6 +3,7 @@ package accuracy
 import (
 	"testing"
 
+	"truceline/internal/fullset"
 	"truceline/internal/recordings"
 )
 
@@ -19,6 +20,7 @@ func TestLiarsAmongFewWitnesses(t *testing.T) {
 // A small sample of every measure: each must be measured at all, and what may never happen must not happen here either.
 // The figures themselves need thousands of scenes: truceline evaluate.
 func TestMeasure(t *testing.T) {
+	fullset.InCI(t)
 	dir := recordings.Root(t)
 	_, err := Measure(t.Context(), Config{Data: dir, Scenes: 50}, func(rows []Row) {
 		for _, r := range rows {

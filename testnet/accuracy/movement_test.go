@@ -3,6 +3,7 @@ package accuracy
 import (
 	"testing"
 
+	"truceline/internal/fullset"
 	"truceline/testnet/feed"
 )
 
@@ -10,6 +11,7 @@ import (
 // meet there, one that vanishes where another appears, a tank that stands far enough off; and whom two nations of seven
 // accuse together.
 func TestMovementBlamesNobody(t *testing.T) {
+	fullset.InCI(t)
 	for _, liars := range []int{0, 2} {
 		right, struck := 0, 0
 		for seed := range uint64(8) {

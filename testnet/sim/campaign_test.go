@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"truceline/internal/fullset"
 )
 
 // TestMain lets this test binary be a run of a campaign.
@@ -35,6 +37,7 @@ const (
 // A few runs of the campaign, of which `truceline testnet campaign` does thousands: all must hold, and must have done
 // something.
 func TestCampaign(t *testing.T) {
+	fullset.InCI(t)
 	seeds := uint64(4)
 	if testing.Short() {
 		seeds = 2

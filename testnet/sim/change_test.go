@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/node"
 	"truceline/node/observe"
 	"truceline/testnet/feed"
@@ -124,6 +125,7 @@ func (c *change) outcomes(w *World) (out []treaty.Finding) {
 // party that is excused with them. One nation has no old ledger, as a new member: it must learn of the exercise from
 // the others.
 func TestExerciseOutlastsAccord(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		const alone = 3
@@ -161,6 +163,7 @@ func TestExerciseOutlastsAccord(t *testing.T) {
 // Most nations have no old ledger yet. Catches one of them that accuses somebody whom it may excuse, and a breach that
 // nobody comes back to once they have it.
 func TestNobodyAccusedWithoutOldLedger(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		c := newChange(t, seed, nil, 1, 2, 3)
@@ -188,6 +191,7 @@ func TestNobodyAccusedWithoutOldLedger(t *testing.T) {
 // Only the old accord forbids to fire. Catches a gun that is accused although it fired while the accord that allows it
 // took over, and one that is let off although it fired earlier.
 func TestBreachUnderBothAccords(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		c := newChange(t, seed, func(a *treaty.Accord) {

@@ -4,12 +4,14 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 )
 
 // Nobody supports a draft, and its time passes while ledger time under the accord in force stands still, as on a quiet
 // line it does for a minute. Catches a nation that takes that accord for dead, and goes over to the draft.
 func TestNobodyGoesOverToFailedDraft(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		d := NewDecade(seed, []int{4}).foundDecade(t)

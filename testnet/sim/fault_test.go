@@ -49,6 +49,7 @@ func (w *World) tallying() bool {
 // Power cuts at seeded random moments, of one nation after the other and sometimes of all at once, during a night: no
 // acknowledged record may be lost, no vote taken back, no verdict changed.
 func TestPowerCutsAtRandom(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
@@ -81,6 +82,7 @@ func TestPowerCutsAtRandom(t *testing.T) {
 // The power fails at every kind of write there is (log, table, manifest, marker, raw bytes; create, write, sync,
 // rename, remove), at one nation after the other, under load and while a node starts. Nothing acknowledged may be lost.
 func TestPowerCutAtEveryKindOfWrite(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, MemTable: 32 << 10})

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/node"
 	"truceline/treaty"
 )
@@ -14,6 +15,7 @@ import (
 // breach because the old ledger's time stands still, and a breach that is held back for it, also at nations that have
 // lost the old ledger; and a notice that counts although it came after the checkpoint that the governments name.
 func TestHandover(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		c := undecided(t, seed, nil)

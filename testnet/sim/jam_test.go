@@ -102,6 +102,7 @@ func TestOutage(t *testing.T) {
 // The same, and the power fails everywhere when the old seals have just become final. Would catch evidence that nobody
 // has been shown, and nobody asks for any more.
 func TestOutageThenPowerCut(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Nations: 4})

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"truceline/internal/fullset"
 	citedevidence "truceline/node/kept"
 	"truceline/sensorio/ndjson"
 	"truceline/testnet/feed"
@@ -100,6 +101,7 @@ func (w *World) opened(i int) (shown int) {
 // A breach is long decided, and all that nodes remember for some hours is pruned. Would catch a recording that can no
 // longer be shown to be the one that was sealed.
 func TestCitedEvidenceStays(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Accord: shortMemory})
@@ -124,6 +126,7 @@ func TestCitedEvidenceStays(t *testing.T) {
 // A nation stops before the incident that cites it is before the nations, and comes back when all remember it no
 // more. Would catch evidence that is pruned while the node catches up, before it knows that it is cited.
 func TestCitedWhileAway(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Accord: func(a *treaty.Accord) { a.Policy.HorizonNs = int64(4 * time.Minute) }})
@@ -158,6 +161,7 @@ func TestCitedWhileAway(t *testing.T) {
 
 // The power fails again and again while incidents are decided. Would catch what is lost or cannot be read afterwards.
 func TestCitedDespitePowerCuts(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Accord: shortMemory})

@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/fullset"
 	"truceline/node"
 	"truceline/treaty"
 )
@@ -103,6 +104,7 @@ func (w *World) own(i int, mem *vfs.MemFS) (rows []string) {
 // A nation's clock is a day ahead for two minutes, and then right again. Would catch one whose sensors are mute for a
 // day, because it has sealed tomorrow already.
 func TestClockThatWasAhead(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Offset: map[int]time.Duration{}})
