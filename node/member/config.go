@@ -98,8 +98,8 @@ type Config struct {
 	Cosigned func(size uint64)
 	// CacheBytes is Pebble's block cache, MemTableBytes its write buffer; 0: 8 MiB and 16 MiB.
 	CacheBytes, MemTableBytes int64
-	// FlushPatience is how long Pebble may try in vain to write its memory down; 0: 10 s. It tries again at once and for
-	// ever, while writes go on until its memory is full, and then wait without a word.
+	// FlushPatience is how long Pebble may try in vain to write its memory down; 0: 10 s. It tries again at once and
+	// for ever, while writes go on until its memory is full, and then wait without a word.
 	FlushPatience time.Duration
 	// FromBackup says that Dir was restored from a backup in a way the node cannot see; VoteAnyway ends backup mode at
 	// once: the operator vouches that the nation's key has signed nothing beyond this disk. For one start.

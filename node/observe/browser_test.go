@@ -59,7 +59,8 @@ func (c *chromium) start(program string) error {
 	}
 	c.to, c.from = to, bufio.NewReader(from)
 	c.cmd = exec.Command(program, "--headless", "--no-sandbox", "--disable-gpu", "--remote-debugging-pipe",
-		"--window-size=1400,1800", "--disable-background-timer-throttling", // or each look at a hidden tab takes a second
+		"--window-size=1400,1800",
+		"--disable-background-timer-throttling", // or each look at a hidden tab takes a second
 		"--host-resolver-rules=MAP *.example 127.0.0.1", "--user-data-dir="+c.home)
 	c.cmd.ExtraFiles = []*os.File{in, out} // 3 and 4, where the browser looks for them
 	// a pipe, for which Wait waits until the browser's last process has let go of it
