@@ -149,8 +149,9 @@ func (h *squares) timing(x, y, half float64) float64 {
 	return all
 }
 
-// hopeless says, without a root or a division, that timing would give an arrival odds below 1, as it does most: others
-// come so often, its time has the variance v, and it is so far off.
+// hopeless reports that timing would give an arrival odds below 1, as it does for most. It compares the square of their
+// inverse, which takes no root and no division; 6.28 is a little less than 2 pi, for what rounding may do. others is
+// the rate of false arrivals, v the variance of this one's time, off how many seconds it is early or late.
 func hopeless(others, v, off float64) bool {
 	w := float64(tail * v)
 	return float64(num.Sq(num.Mul(others, cubed(w+num.Sq(off))))*v*6.28) > num.Sq(cubed(w))

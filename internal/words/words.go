@@ -79,7 +79,7 @@ type Words struct {
 	texts   map[string]text
 }
 
-// all are read when they are first asked for: that would be a third of the time in which a command starts.
+// all reads the messages on first use: reading them at the start would slow every command down.
 var all = sync.OnceValue(func() (out []*Words) {
 	for _, l := range Languages() {
 		w := &Words{Language: l, tag: language.Make(l.Code)}

@@ -53,11 +53,11 @@ type jobRunner struct {
 	accord   treaty.Hash
 	shared   *SharedWork // nil: none
 	evidence []attribution.Evidence
-	prepared func() *attribution.Prepared // of evidence, once it is asked for
-	hash     func() treaty.Hash           // the same
+	prepared func() *attribution.Prepared // of evidence, computed on first use
+	hash     func() treaty.Hash           // of evidence, likewise
 }
 
-// use goes over to some evidence, unless that is the last job's.
+// use switches to a job's evidence, and keeps what was computed if it is the last job's.
 func (r *jobRunner) use(j *attribution.Judge, evidence []attribution.Evidence) {
 	if n := len(evidence); r.prepared != nil && n == len(r.evidence) && (n == 0 || &evidence[0] == &r.evidence[0]) {
 		return
