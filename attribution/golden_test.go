@@ -16,7 +16,7 @@ import (
 
 // golden is the digest of all that goldenScenes come to. It changes when the method does, and then on every processor;
 // the test prints the new one.
-const golden = "035b087cb70ab9657dbdd8b8810f476c5d35a38f7c1058bd9066fd0cab3b9ef6"
+const golden = "630ab99c66fb8333490a402b50ddb709d0b74c635011d8fe4e711ea93643cad0"
 
 // integerWorld is a made-up stretch of line like world, drawn with integers and this package's own mathematics only, so
 // that it is the same on every processor.

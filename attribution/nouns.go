@@ -34,6 +34,8 @@ type Event struct {
 	Corroborating []treaty.Ref
 	// OfOthers are arrivals that would fit it too, and are those of surer events. Rising.
 	OfOthers []treaty.Ref
+	// Borrowed are members that another event explains as well: they do not confirm a finding. Rising.
+	Borrowed []treaty.Ref
 	// Tracks are the radar tracks of its shell, rising; Landing is where the best of them says that it comes down.
 	Tracks  []treaty.Ref
 	Landing *Component
@@ -60,6 +62,7 @@ func (e *Event) below() *event.Event {
 		Time: e.Time, TimeSigma: e.TimeSigma, Position: e.Position, Covariance: e.Covariance, Members: e.Members,
 		Corroborating: e.Corroborating,
 		OfOthers:      e.OfOthers,
+		Borrowed:      e.Borrowed,
 		Tracks:        e.Tracks, Landing: (*event.Component)(e.Landing), Nations: e.Nations, Score: e.Score,
 		Misfit: e.Misfit, Quiet: e.Quiet,
 		ClassGuess: e.ClassGuess, Impact: e.Impact, Act: e.Act, LatestArrival: e.LatestArrival,
@@ -76,6 +79,7 @@ func above(e *event.Event) Event {
 		Time: e.Time, TimeSigma: e.TimeSigma, Position: e.Position, Covariance: e.Covariance, Members: e.Members,
 		Corroborating: e.Corroborating,
 		OfOthers:      e.OfOthers,
+		Borrowed:      e.Borrowed,
 		Tracks:        e.Tracks, Landing: (*Component)(e.Landing), Nations: e.Nations, Score: e.Score, Misfit: e.Misfit,
 		Quiet:      e.Quiet,
 		ClassGuess: e.ClassGuess, Impact: e.Impact, Act: e.Act, LatestArrival: e.LatestArrival,

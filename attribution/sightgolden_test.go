@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is golden for scenes in which others than microphones have their say, or the only one.
-const goldenSights = "122d5425f32fe83f9f9b445e42e6e55634a7acefa2d67fe16a9dc2b0efde440f"
+const goldenSights = "30675c8cef4214814d833abe7a6fb58d9c6abfcee6a7bf6d5873858f57b5c33d"
 
 // integerSights is a shot as three radars, a camera and a crater tell of it, with errors from integers, made with this
 // package's own mathematics only.

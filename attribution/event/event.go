@@ -34,6 +34,8 @@ type Event struct {
 	Corroborating []treaty.Ref
 	// OfOthers are arrivals that would fit it too, and are those of surer events. Rising.
 	OfOthers []treaty.Ref
+	// Borrowed are members that another event explains as well: they do not confirm a finding. Rising.
+	Borrowed []treaty.Ref
 	// Tracks are the radar tracks of its shell, rising; Landing is where the best of them says that it comes down.
 	Tracks  []treaty.Ref
 	Landing *Component

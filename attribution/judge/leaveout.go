@@ -145,12 +145,12 @@ func (q *inquiry) allBut(all, set []treaty.Nation) []bool {
 	return keep
 }
 
-// sameFinding says whether a run without some nations came to the same finding.
+// sameFinding says whether a run without some nations came to the same finding, about the same shot.
 func sameFinding(base, c *outcome) (*treaty.Clause, bool) {
 	if c.shot == nil || c.finding != base.finding || c.party != base.party || c.reasons[treaty.ReasonPoorFit] {
 		return nil, false
 	}
-	return c.clause, true
+	return c.clause, base.shot.SamePlace(c.shot)
 }
 
 // deepestShared is the deepest clause that is, or lies above, both.

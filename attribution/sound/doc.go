@@ -47,6 +47,7 @@
 //	    nobody is accused of an echo: TestEcho: fails without, passes with it
 //	what surer events explain, others.go
 //	    nobody is accused of what was heard far off, and said twice: TestPlagiarist: fails without, passes with it
+//	    nor of a made-up shot that borrows a true one's arrivals: TestBorrowedArrivals: fails without, passes with it
 //	what no microphone heard, unheard.go
 //	    shots that radars, cameras or seismic stations tell of: TestRadarsAlone, TestTremor: fail without, pass with it
 package sound

@@ -36,7 +36,7 @@ func (j *Finder) eventsOf(s *scene) []event.Event {
 			out = append(out, *fs[i].before)
 		} else {
 			e := s.event(&fs[i])
-			e.OfOthers = s.ofOthers(fs, i)
+			e.OfOthers, e.Borrowed = s.ofOthers(fs, i), s.borrowed(fs, i)
 			out = append(out, e)
 		}
 	}

@@ -108,3 +108,31 @@ func (s *scene) fitting(f *found) (picks []int) {
 	slices.Sort(picks)
 	return slices.DeleteFunc(slices.Compact(picks), func(p int) bool { return slices.Contains(f.fit.picks, p) })
 }
+
+// borrowed are those of an event's own arrivals that another explains, if only thanks to them it is heard without any e
+// nations. A liar can time a made-up shot so that its sound would pass a gun just as that fires: then it has honest
+// witnesses, and with the liar's it may seem the surer. So the other counts if it has an honest witness of its own.
+func (s *scene) borrowed(fs []found, i int) (refs []treaty.Ref) {
+	f, e := &fs[i], treaty.Resilience(s.roster)
+	if !s.heardWithout(&f.fit, e) {
+		return nil
+	}
+	left := fit{picks: slices.Clone(f.fit.picks)}
+	for k := range fs {
+		if o := &fs[k]; k != i && s.heardAtOnce(o, f) {
+			if own := (fit{picks: s.unexplained(slices.Clone(o.fit.picks), &f.fit, false)}); s.nationsOf(&own) > e {
+				left.picks = s.unexplained(left.picks, &o.fit, false)
+			}
+		}
+	}
+	if s.heardWithout(&left, e) {
+		return nil
+	}
+	for _, p := range f.fit.picks {
+		if !slices.Contains(left.picks, p) {
+			refs = append(refs, s.ev[s.picks[p].ev].Ref)
+		}
+	}
+	slices.SortFunc(refs, treaty.Ref.Compare)
+	return refs
+}

@@ -41,7 +41,7 @@ func (q *Review) Find(keep []bool) *Shot {
 	if q.Rounds {
 		gate, rounds = q.withRounds(keep, gate)
 	}
-	s := q.sceneOf(keep, gate)
+	s := q.sceneOf(keep, q.confirming(gate))
 	s.rounds = rounds
 	s.someLeftOut, s.soundOnly = q.Doubted != nil, q.ByEar
 	var fs []found
@@ -75,6 +75,16 @@ func (q *Review) Find(keep []bool) *Shot {
 	}
 	s.place(best)
 	return s.shot(best)
+}
+
+// confirming are those of some sounds that may confirm a finding, once one is made: all but the borrowed.
+func (q *Review) confirming(gate []gated) []gated {
+	if q.Doubted == nil || len(q.event.Borrowed) == 0 {
+		return gate
+	}
+	return slices.DeleteFunc(slices.Clone(gate), func(g gated) bool {
+		return slices.Contains(q.event.Borrowed, q.ev[q.sounds[g.sound].ev].Ref)
+	})
 }
 
 // Earshot is how many nations could have heard the event, whoever says that he did: they have a sensor as near to it as

@@ -54,3 +54,10 @@ func TestSureFindingsStand(t *testing.T) {
 		}
 	}
 }
+
+// Catches a finding about noise that fits a place 13 km wide, which every run without a nation finds somewhere else.
+func TestVagueEventIsNoFinding(t *testing.T) {
+	if got, err := pretended(1<<32+3716, 12, sensorsEach); err != nil || got != found {
+		t.Errorf("outcome %d, want the true breach and nothing else; %v", got, err)
+	}
+}

@@ -1,0 +1,62 @@
+package attribution
+
+import (
+	"testing"
+	"time"
+
+	"truceline/attribution/event"
+	"truceline/attribution/ground"
+	"truceline/attribution/worldtest"
+	"truceline/treaty"
+)
+
+// borrowed is a scene with one shot, fired a minute after the start. Six honest sensors stand in a row behind the gun,
+// and six around it. A liar tells of an earlier shot further up the row, whose sound would have passed the gun just
+// then: the six in the row seem to have heard that too.
+func borrowed(seed uint64) *worldtest.World {
+	const fired, speed, y = 60, 338, 2_000
+	w := worldtest.New(seed, 4, 16, 0, 0)
+	between := func(least, most float64) float64 { return least + (most-least)*w.Rand.Float64() }
+	lies := func(i int) bool { return w.Nation(i) == w.Nation(0) }
+	way := between(3_000, 7_000)
+	for i := range w.At {
+		w.At[i][0], w.At[i][1] = between(1_500, 4_500), y+between(-300, 300)
+		if i >= 8 {
+			w.At[i][0], w.At[i][1] = between(-4_000, 2_000), y+between(-4_000, 4_000)
+		}
+	}
+	honest := len(w.At)
+	for range 40 {
+		w.At = append(w.At, ground.Vec{between(-way-4_000, -way+4_000), y + between(-4_000, 4_000), 0})
+	}
+	w.Weather(12_000)
+	w.Shoot(0, y, fired, worldtest.Howitzer, func(i int) bool { return !lies(i) && i < honest })
+	w.Shoot(-way, y, fired-way/speed, worldtest.Howitzer, lies)
+	return w
+}
+
+// TestBorrowedArrivals catches a made-up shot that stands without the liar, by what others heard of a true one.
+func TestBorrowedArrivals(t *testing.T) {
+	j := newJudge(t, 4, nil)
+	// In the first two the others alone find the true shot; in the next two, the place that the liar chose.
+	seeds, found := []uint64{298, 1035, 161, 1087}, 0
+	for seed := range uint64(worldtest.Scenes(t, 100)) {
+		seeds = append(seeds, seed)
+	}
+	for _, seed := range seeds {
+		w := borrowed(seed)
+		for _, e := range j.Associate(of(w.Evidence)) {
+			switch a := j.Assess(of(w.Evidence), e); {
+			case a.Finding == treaty.Inconclusive:
+			case a.Finding == treaty.Breach && event.Within(a.Time, w.Start.Add(time.Minute), 2*time.Second):
+				found++
+			default:
+				t.Errorf("seed %d: %v %v after the start, of %d arrivals", seed, a.Finding, a.Time.Sub(w.Start),
+					len(e.Members))
+			}
+		}
+	}
+	if found < len(seeds)/2 {
+		t.Errorf("the true shot is a breach in %d of %d scenes, want half", found, len(seeds))
+	}
+}
