@@ -38,7 +38,7 @@ func borrowed(seed uint64) *worldtest.World {
 // TestBorrowedArrivals catches a made-up shot that stands without the liar, by what others heard of a true one.
 func TestBorrowedArrivals(t *testing.T) {
 	j := newJudge(t, 4, nil)
-	// In the first two the others alone find the true shot; in the next two, the place that the liar chose.
+	// The first two seeds need the check of the place, the next two that of borrowed arrivals.
 	seeds, found := []uint64{298, 1035, 161, 1087}, 0
 	for seed := range uint64(worldtest.Scenes(t, 100)) {
 		seeds = append(seeds, seed)
@@ -56,7 +56,33 @@ func TestBorrowedArrivals(t *testing.T) {
 			}
 		}
 	}
-	if found < len(seeds)/2 {
-		t.Errorf("the true shot is a breach in %d of %d scenes, want half", found, len(seeds))
+	if found < len(seeds)*2/3 {
+		t.Errorf("the true shot is a breach in %d of %d scenes, want two thirds", found, len(seeds))
+	}
+}
+
+// A rifle's round is looked for again in other ways than a gun's. Catches one that stands, or cannot be judged at all,
+// though no arrival is left to confirm it.
+func TestEveryArrivalBorrowed(t *testing.T) {
+	j := newJudge(t, 4, nil)
+	rifle := worldtest.Source{Class: treaty.ClassSmallArms, Level: 155, Period: 0.002, Reach: 3_000}
+	breaches := 0
+	for seed := range uint64(20) {
+		w := worldtest.New(seed, 4, 8, 2_500, 1_500)
+		w.Weather(3_000)
+		w.Shoot(0, 700, 60, rifle, func(int) bool { return true })
+		for _, e := range j.Associate(of(w.Evidence)) {
+			if a := j.Assess(of(w.Evidence), e); a.Finding != treaty.Breach || a.Class != treaty.ClassSmallArms {
+				continue
+			}
+			breaches++
+			e.Borrowed = e.Members
+			if a := j.Assess(of(w.Evidence), e); a.Finding != treaty.Inconclusive {
+				t.Errorf("seed %d: %v, want it undecided", seed, a.Finding)
+			}
+		}
+	}
+	if breaches == 0 {
+		t.Error("no round is a breach by itself: this tests nothing")
 	}
 }

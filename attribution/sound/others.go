@@ -109,9 +109,10 @@ func (s *scene) fitting(f *found) (picks []int) {
 	return slices.DeleteFunc(slices.Compact(picks), func(p int) bool { return slices.Contains(f.fit.picks, p) })
 }
 
-// borrowed are those of an event's own arrivals that another explains, if only thanks to them it is heard without any e
-// nations. A liar can time a made-up shot so that its sound would pass a gun just as that fires: then it has honest
-// witnesses, and with the liar's it may seem the surer. So the other counts if it has an honest witness of its own.
+// borrowed returns an event's arrivals that other events explain too, but only if it needs them to be heard without any
+// e nations. A liar can time a made-up shot so that its sound would pass a gun just as that fires: it then has honest
+// witnesses, and may outscore the true shot. So the other event need not be the surer one: it needs arrivals of its own
+// from more than e nations, one of which is honest.
 func (s *scene) borrowed(fs []found, i int) (refs []treaty.Ref) {
 	f, e := &fs[i], treaty.Resilience(s.roster)
 	if !s.heardWithout(&f.fit, e) {

@@ -41,7 +41,7 @@ func (q *Review) Find(keep []bool) *Shot {
 	if q.Rounds {
 		gate, rounds = q.withRounds(keep, gate)
 	}
-	s := q.sceneOf(keep, q.confirming(gate))
+	s := q.sceneOf(keep, q.withoutBorrowed(gate))
 	s.rounds = rounds
 	s.someLeftOut, s.soundOnly = q.Doubted != nil, q.ByEar
 	var fs []found
@@ -77,8 +77,9 @@ func (q *Review) Find(keep []bool) *Shot {
 	return s.shot(best)
 }
 
-// confirming are those of some sounds that may confirm a finding, once one is made: all but the borrowed.
-func (q *Review) confirming(gate []gated) []gated {
+// withoutBorrowed drops the event's borrowed arrivals from runs that check a finding. The first run keeps them: they
+// still help to place it.
+func (q *Review) withoutBorrowed(gate []gated) []gated {
 	if q.Doubted == nil || len(q.event.Borrowed) == 0 {
 		return gate
 	}

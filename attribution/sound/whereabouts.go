@@ -26,7 +26,7 @@ func (q *Review) Whereabouts(keep []bool) *Shot {
 	for _, by := range later {
 		gate = append(gate, q.soundsWith(own, by, &a, keep)...)
 	}
-	s := q.sceneOf(keep, q.confirming(gate))
+	s := q.sceneOf(keep, q.withoutBorrowed(gate))
 	s.rounds, s.someLeftOut = len(later)-1, true
 	h := squares{s: s, c: s.largestCluster(), own: make([]bool, len(s.picks)), left: mostLooks}
 	for _, m := range q.event.Mixture {
