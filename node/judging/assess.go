@@ -12,7 +12,7 @@ import (
 // The first call only starts the job: who gets none calls again.
 func (b *caseBook) assess(e *attribution.Event) (eventAssessment, bool) {
 	if a, ok := b.finder.assessment(e); ok {
-		return a, true
+		return b.cfg.currentTerm().restrict(a, e), true
 	}
 	if b.finder.canAssess() {
 		if g, ok := b.grounds(e.Time); ok {

@@ -17,6 +17,11 @@ import (
 // two networks may find times for it that lie on either side.
 const nearChange = 10 * time.Second
 
+// isNear says whether an act is within nearChange of a change; zero is no change.
+func isNear(at, change treaty.Time) bool {
+	return change != 0 && at >= change.Add(-nearChange) && at < change.Add(nearChange)
+}
+
 // longestNotice is how long a notice runs at most.
 const longestNotice = 30 * 24 * time.Hour
 
@@ -106,12 +111,11 @@ func (b *caseBook) grounds(t treaty.Time) (g grounds, ok bool) {
 	if g.docket, ok = b.docket(t); !ok {
 		return g, false
 	}
-	var in accordPeriod
-	b.cfg.Tally(func(s *tally.State) { in = b.cfg.term(s) })
+	in := b.cfg.currentTerm()
 	_, asked := b.cfg.Net.Accord.NoticesUntil(t)
 	own := g.docket.Counted(b.cfg.Net.F + 1)
 	for _, change := range [...]treaty.Time{in.from, in.until} {
-		near := change != 0 && t >= change.Add(-nearChange) && t < change.Add(nearChange)
+		near := isNear(t, change)
 		if !near && (change == 0 || change != in.from || !asked) {
 			continue
 		}
@@ -186,6 +190,11 @@ func (g *grounds) underBoth(a treaty.Assessment, ev []attribution.Evidence, e *a
 			return a
 		}
 	}
+	return leftOpen(a)
+}
+
+// leftOpen is what remains of a breach near the change that the accord beside does not confirm.
+func leftOpen(a treaty.Assessment) treaty.Assessment {
 	a.Finding, a.Party, a.Clause, a.Confidence = treaty.Inconclusive, "", "", treaty.ConfidenceLow
 	a.Reasons = addReason(slices.Clone(a.Reasons), treaty.ReasonNearThreshold)
 	return a

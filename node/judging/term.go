@@ -18,6 +18,23 @@ func (t accordPeriod) judges(at treaty.Time) bool {
 	return at >= t.from.Add(-nearChange) && (t.until == 0 || at < t.until.Add(nearChange))
 }
 
+// nearEdge says whether an act at a time is one that the accord before or after judges too.
+func (t accordPeriod) nearEdge(at treaty.Time) bool { return isNear(at, t.from) || isNear(at, t.until) }
+
+// restrict returns what this accord may say of an event, given the time that its assessment states. The event was
+// admitted, and its grounds were chosen, by the time that the search gave it; but an assessment locates it anew, and a
+// fit of few arrivals can move by many seconds.
+func (t accordPeriod) restrict(a eventAssessment, e *attribution.Event) eventAssessment {
+	switch {
+	case !t.judges(a.Time):
+		a.Assessment = notConfirmed(&treaty.Incident{Time: e.Time, Position: e.Position, Cites: a.Cites})
+		a.nothingToJudge = true
+	case a.Finding == treaty.Breach && t.nearEdge(a.Time) && !t.nearEdge(e.Time): // the other accord was not asked
+		a.Assessment = leftOpen(a.Assessment)
+	}
+	return a
+}
+
 // HandedOver is how a network ends that can certify nothing any more: a quorum of its governments name the accord that
 // takes its place, and the last checkpoint, up to which its ledger counts.
 type HandedOver struct {
@@ -32,6 +49,12 @@ func (c *Config) successor(s *tally.State) treaty.Support {
 		return next
 	}
 	return treaty.Support{Accord: c.HandedOver.Accord, From: c.HandedOver.From}
+}
+
+// currentTerm is the term as the ledger has it now.
+func (c *Config) currentTerm() (t accordPeriod) {
+	c.Tally(func(s *tally.State) { t = c.term(s) })
+	return t
 }
 
 func (c *Config) term(s *tally.State) (t accordPeriod) {
@@ -59,8 +82,7 @@ func (p *Pipeline) Ended() bool {
 
 // inTerm are the events that are this accord's to judge.
 func (c *Config) inTerm(events []attribution.Event) []attribution.Event {
-	var t accordPeriod
-	c.Tally(func(s *tally.State) { t = c.term(s) })
+	t := c.currentTerm()
 	kept := make([]attribution.Event, 0, len(events))
 	for _, e := range events {
 		if t.judges(e.Time) {

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/attribution"
 	"truceline/consensus/tally"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -45,6 +46,47 @@ func TestTerm(t *testing.T) {
 			t.Errorf("an act %s after the change: the old accord judges it: %v, the new one: %v", c.after, before,
 				since)
 		}
+	}
+}
+
+// The search dates a shot half a minute before the change, and the assessment, which locates it anew, later. Would
+// catch an accord that accuses for an act of its successor's time, or near the change without asking its successor.
+func TestAssessmentDatesActAnew(t *testing.T) {
+	for _, c := range []struct {
+		name     string
+		dated    time.Duration // after the change
+		proposed bool
+		finding  treaty.Finding
+	}{
+		{"before the change", -29 * time.Second, true, treaty.Breach},
+		{"near the change", 5 * time.Second, true, treaty.Inconclusive},
+		{"after the change", 18 * time.Second, false, treaty.Inconclusive},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			play(t, func(t *testing.T, r *bench) {
+				e := r.shot(6)
+				change := e.Time.Add(30 * time.Second)
+				r.p.cfg.HandedOver, r.p.cfg.Stagger = &HandedOver{From: change}, 0
+				r.p.finder.runJob = func(_ *attribution.Judge, q judgeJob) judgeResult {
+					return judgeResult{judgeJob: q, assessment: called(change.Add(c.dated), e.Members)}
+				}
+				r.found(e)
+				r.p.finder.searchedThrough = treaty.WindowOf(e.Time, 2*time.Second) + 100
+				if r.proposeFound(); (r.last != nil) != c.proposed {
+					t.Errorf("proposed: %v, want %v", r.last != nil, c.proposed)
+				}
+				r.propose("DNK", treaty.Hash{}, e.Members...)
+				r.judge()
+				if r.last == nil || r.last.Attestation == nil {
+					t.Fatal("another nation's incident is not answered")
+				}
+				a := r.last.Attestation.Assessment
+				if a.Finding != c.finding || a.Time >= change.Add(nearChange) {
+					t.Errorf("answered %s, %s after the change; want %s within the term", a.Finding, a.Time.Sub(change),
+						c.finding)
+				}
+			})
+		})
 	}
 }
 
