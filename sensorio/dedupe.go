@@ -12,9 +12,9 @@ import (
 // list entries are 5 MiB, and decoding them again at start takes about a second.
 const maxRecent = 1 << 16
 
-// anotherSound is how far apart two sounds of one number are for the sensor to have begun to count anew: it starts no
-// quicker, and puts no time right by more.
-const anotherSound = 10 * time.Second
+// restartGap is how far apart two sounds or statuses of one number are for the sensor to have begun to count anew: it
+// starts no quicker, and puts no time right by more.
+const restartGap = 10 * time.Second
 
 // dedupe recognises a detection that comes again within a window of arrival times. It follows from the raw log alone,
 // so it is rebuilt by reading the log from the oldest entry it still held.
@@ -77,7 +77,7 @@ func (u *dedupe) again(d *treaty.Detection, recv treaty.Time, pos rawlog.Positio
 	}
 	key := keyOf(d)
 	if slices.ContainsFunc(u.seen[key], func(at treaty.Time) bool {
-		return d.Arrival == nil || d.Time.Value.Sub(at).Abs() <= anotherSound
+		return d.Arrival == nil && d.Status == nil || d.Time.Value.Sub(at).Abs() <= restartGap
 	}) {
 		return true
 	}

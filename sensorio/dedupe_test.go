@@ -34,3 +34,20 @@ func TestNumbersBeginAgain(t *testing.T) {
 		}
 	}
 }
+
+// A sensor is set up elsewhere and counts from 1 again. Would catch its first status taken for a duplicate: it would
+// then seem to be on the move, and no judgement would rest on it.
+func TestStatusAfterNumbersBeginAgain(t *testing.T) {
+	u := newDedupe(10 * time.Minute)
+	for i, c := range []struct {
+		after     time.Duration // the first status
+		duplicate bool
+	}{{0, false}, {0, true}, {5 * time.Minute, false}, {5 * time.Minute, true}} {
+		d := detection(1)
+		d.Arrival, d.Status = nil, &treaty.SensorStatus{System: "OK"}
+		d.Time.Value = d.Time.Value.Add(c.after)
+		if got := u.again(&d, d.Time.Value, 0); got != c.duplicate {
+			t.Errorf("%d: status number 1, %s after the first: duplicate is %v", i, c.after, got)
+		}
+	}
+}
