@@ -204,11 +204,11 @@ func (a *accord) canTell(x *act) bool {
 	if err != nil {
 		a.t.Fatal(err)
 	}
+	noNotices := &treaty.Docket{Through: x.at.Add(time.Hour)} // while one may yet be filed, nothing is a breach
 	return !slices.ContainsFunc(without, func(out int) bool {
 		ev := a.heard(x, out)
 		return !slices.ContainsFunc(judge.Associate(ev), func(e attribution.Event) bool {
-			return e.Time.Sub(x.at).Abs() < sameAct &&
-				judge.AssessWith(ev, e, new(treaty.Docket)).Finding == treaty.Breach
+			return e.Time.Sub(x.at).Abs() < sameAct && judge.AssessWith(ev, e, noNotices).Finding == treaty.Breach
 		})
 	})
 }

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -27,5 +28,23 @@ func TestNobodyGoesOverToFailedDraft(t *testing.T) {
 		d.mustStay(old, next)
 		d.leave(next)
 		d.end(old)
+	})
+}
+
+// A breach counts as missed only if one judge alone can tell it. Catches a judge who never can: no decade would then
+// fail for a missed breach.
+func TestDecadeDemandsVerdicts(t *testing.T) {
+	fullset.InCI(t)
+	t.Parallel()
+	each(t, func(t *testing.T, seed uint64) {
+		d := NewDecade(seed, []int{4}).foundDecade(t)
+		a, at := d.inForce, d.now().Add(80*time.Second)
+		d.fire(at, "", "", a)
+		if !slices.ContainsFunc(d.acts, func(x act) bool { return a.canTell(&x) }) {
+			t.Errorf("none of %d acts must be judged", len(d.acts))
+		}
+		d.pass(at.Add(judgeFor))
+		d.judged(a)
+		d.end(a)
 	})
 }
