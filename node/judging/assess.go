@@ -2,6 +2,7 @@ package judging
 
 import (
 	"slices"
+	"time"
 
 	"truceline/attribution"
 	"truceline/consensus/tally"
@@ -29,9 +30,14 @@ func (b *caseBook) settled(e *attribution.Event, a *eventAssessment) bool {
 		e.Act == 0 && a.Finding == treaty.Breach && int(a.Resilience) >= treaty.Resilience(b.cfg.Net.N)
 }
 
+// maxEarlySigma is how vague the time of an event may be that is settled before it is complete; sound travels some 170
+// m in that time. A verdict keeps the time and place that it was given, and the next arrivals mostly narrow them.
+const maxEarlySigma = 500 * time.Millisecond
+
 // maySettle says whether an event may be settled before it is complete: else assessing it is in vain.
 func (b *caseBook) maySettle(e *attribution.Event) bool {
-	return e.Act == 0 && soundsLikeWeapon(e) && len(e.Nations) > 2*treaty.Resilience(b.cfg.Net.N)
+	return e.Act == 0 && soundsLikeWeapon(e) && len(e.Nations) > 2*treaty.Resilience(b.cfg.Net.N) &&
+		time.Duration(e.TimeSigma) <= maxEarlySigma
 }
 
 // docket is what the nations have filed about an act at t, once none that counts for it can follow: what is filed from

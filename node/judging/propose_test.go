@@ -142,3 +142,36 @@ func TestNothingToJudgeIsNotProposed(t *testing.T) {
 		}
 	})
 }
+
+// The first arrivals of a shot say already whose it is, but come from one direction and leave its time open by seconds,
+// its place by a kilometre. Would catch a verdict on these, while better ones are still on their way; and a shot that
+// is never proposed because no better ones came.
+func TestVagueShotWaitsForMoreArrivals(t *testing.T) {
+	for _, c := range []struct {
+		name     string
+		sigma    time.Duration
+		heardOut bool // nobody can hear it any more
+		proposed bool
+	}{
+		{"well dated", 20 * time.Millisecond, false, true},
+		{"vague", 3 * time.Second, false, false},
+		{"vague to the end", 3 * time.Second, true, true},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			play(t, func(t *testing.T, r *bench) {
+				e := r.shot(7)
+				e.Nations, e.TimeSigma = []treaty.Nation{"BEL", "CZE", "DNK"}, int64(c.sigma)
+				e.LatestArrival = e.Time.Add(40 * time.Second)
+				searched := e.Time.Add(10 * time.Second)
+				if c.heardOut {
+					searched = e.Time.Add(time.Minute)
+				}
+				r.p.finder.searchedThrough, r.p.cfg.Stagger = treaty.WindowOf(searched, 2*time.Second), 0
+				r.found(e)
+				if r.proposeFound(); (r.last != nil) != c.proposed {
+					t.Errorf("proposed: %v, want %v", r.last != nil, c.proposed)
+				}
+			})
+		})
+	}
+}
