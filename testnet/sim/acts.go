@@ -16,8 +16,8 @@ type act struct {
 	at    treaty.Time
 	north float64 // km from the first accord's line
 	heard map[treaty.Nation][]feed.Timed
-	// failing are nations that had no power meanwhile, or whose sensors lie.
-	failing []treaty.Nation
+	// absent had no power meanwhile, and the sensors of liar tell of other guns; "": nobody.
+	absent, liar treaty.Nation
 }
 
 // notice is an exercise that enough nations have announced under an accord.
@@ -78,9 +78,10 @@ func (d *decade) fire(change treaty.Time, absent, liar treaty.Nation, accords ..
 		d.say("  the sensors of %s tell of the other side's guns", liar)
 		night.Feed[liar] = told.Feed[liar]
 	}
+	d.replaceSensors(night, s.Start)
 	for i := range night.Truth {
 		e := &night.Truth[i]
-		x := act{at: e.Time, north: e.LineM / 1000, heard: night.Feed, failing: []treaty.Nation{absent, liar}}
+		x := act{at: e.Time, north: e.LineM / 1000, heard: night.Feed, absent: absent, liar: liar}
 		if e.Party == "B" {
 			x.north = -x.north
 		}
@@ -193,33 +194,49 @@ func (d *decade) judged(a *accord) {
 	}
 }
 
-// canTell says whether one judge alone, who has at once what the honest nations heard, calls an act a breach; where all
-// are honest, also without any one of them. Else nobody can be blamed who leaves it open.
+// canTell says whether one judge alone, who has all evidence at once, calls an act a breach from each set of witnesses.
+// Else nobody can be blamed who leaves it open.
 func (a *accord) canTell(x *act) bool {
-	without := []int{-1}
-	if len(a.honest()) == a.Net.N && !slices.ContainsFunc(x.failing, func(k treaty.Nation) bool { return k != "" }) {
-		without = a.honest()
-	}
 	judge, err := attribution.New(attribution.Config{Net: a.Net})
 	if err != nil {
 		a.t.Fatal(err)
 	}
 	noNotices := &treaty.Docket{Through: x.at.Add(time.Hour)} // while one may yet be filed, nothing is a breach
-	return !slices.ContainsFunc(without, func(out int) bool {
-		ev := a.heard(x, out)
-		return !slices.ContainsFunc(judge.Associate(ev), func(e attribution.Event) bool {
+	for _, nations := range a.witnessSets(x) {
+		ev := x.evidence(nations)
+		if !slices.ContainsFunc(judge.Associate(ev), func(e attribution.Event) bool {
 			return e.Time.Sub(x.at).Abs() < sameAct && judge.AssessWith(ev, e, noNotices).Finding == treaty.Breach
-		})
-	})
+		}) {
+			return false
+		}
+	}
+	return true
 }
 
-// heard is what the honest nations heard around an act, but for one of them.
-func (a *accord) heard(x *act, but int) (ev []attribution.Evidence) {
+// witnessSets are the sets of nations whose evidence must each show a breach: the honest ones that had power; these
+// with the liar, whom the nodes cannot tell from them; and where nobody fails, all but any one.
+func (a *accord) witnessSets(x *act) [][]treaty.Nation {
+	var honest []treaty.Nation
 	for _, i := range a.honest() {
-		k := a.seats[i].nation
-		if i == but || slices.Contains(x.failing, k) {
-			continue
+		if k := a.seats[i].nation; k != x.absent && k != x.liar {
+			honest = append(honest, k)
 		}
+	}
+	sets := [][]treaty.Nation{honest}
+	if a.Net.Index(x.liar) >= 0 {
+		sets = append(sets, append(slices.Clone(honest), x.liar))
+	}
+	if len(honest) == a.Net.N {
+		for i := range honest {
+			sets = append(sets, slices.Delete(slices.Clone(honest), i, i+1))
+		}
+	}
+	return sets
+}
+
+// evidence is what some nations heard around an act.
+func (x *act) evidence(nations []treaty.Nation) (ev []attribution.Evidence) {
+	for _, k := range nations {
 		for n, item := range x.heard[k] {
 			if item.Detection.Time.Value.Sub(x.at).Abs() < 2*time.Minute {
 				ref := treaty.Ref{Seal: treaty.HashOf([]byte(k)), Index: uint32(n)}

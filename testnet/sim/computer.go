@@ -18,6 +18,9 @@ import (
 // each accord, and one of them has the sensors.
 type computer struct {
 	nation treaty.Nation
+	// sensors has a status of each sensor that the nation has set up.
+	sensors []treaty.Detection
+
 	mu     sync.Mutex // guards what follows
 	places []*place   // the oldest accord first
 	front  *place     // whose node has the sensors
