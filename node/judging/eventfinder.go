@@ -198,13 +198,13 @@ func (f *eventFinder) startSearch() {
 func (f *eventFinder) startBackfill(s span, by treaty.Nation) {
 	job := judgeJob{
 		backfill: true, span: s, from: s.begins(), until: min(s.ends(), f.searches.liveFrom),
-		seq:     f.searches.beginBackfill(by),
-		through: f.searchedThrough, evidence: f.evidence.statuses(f.searchedThrough),
+		seq: f.searches.beginBackfill(by), through: f.searchedThrough,
 	}
 	length := f.cfg.Net.Accord.Policy.Window()
 	first := treaty.WindowOf(max(0, job.from.Add(-soundTravel-maxAheadOfWindow)), length)
-	last := treaty.WindowOf(job.until.Add(soundTravel+maxBehindWindow), length)
-	job.batches, job.late = f.batches.between(first, min(last, f.searchedThrough)), f.late.of(s)
+	last := min(treaty.WindowOf(job.until.Add(soundTravel+maxBehindWindow), length), f.searchedThrough)
+	job.batches, job.late = f.batches.between(first, last), f.late.of(s)
+	job.evidence = f.evidence.statuses(min(treaty.WindowOf(job.until.Add(soundTravel), length), last))
 	f.start(job)
 }
 

@@ -2,6 +2,7 @@ package judging
 
 import (
 	"context"
+	"maps"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -247,6 +248,37 @@ func TestNobodyLooksIn1970(t *testing.T) {
 		}
 		if looks > 10 {
 			t.Errorf("%d looks in 10 s", looks)
+		}
+	})
+}
+
+// One sensor says goodbye minutes after a span, and another is set up then. Would catch a backfill that goes by what
+// they say now: it finds other events than the live search did, and a shot may be judged twice.
+func TestBackfillSeesSensorsAsTheyWere(t *testing.T) {
+	play(t, func(t *testing.T, r *bench) {
+		f, s := r.p.finder, spanOf(treatytest.Founded.Add(time.Hour))
+		say := func(sensor, system string, after time.Duration) {
+			d := shotAt(sensor, s.begins().Add(after))
+			d.Arrival, d.Status = nil, &treaty.SensorStatus{System: system}
+			f.searchedThrough = treaty.WindowOf(d.Time.Value, 2*time.Second)
+			b := &treaty.Batch{Nation: "BEL", Window: f.searchedThrough, Detections: []treaty.Detection{d}}
+			f.evidence.add(treaty.HashOf([]byte(sensor+after.String())), b, true)
+		}
+		say("gone", "OK", -time.Minute)
+		say("stays", "OK", -time.Minute)
+		say("gone", "GOODBYE", 3*time.Minute)
+		for _, after := range []time.Duration{11 * time.Minute, 15 * time.Minute} {
+			say("stays", "OK", after)
+			say("new", "OK", after)
+		}
+		f.searches.liveFrom = s.ends().Add(10 * time.Minute)
+		f.startBackfill(s, "BEL")
+		got := map[treaty.SensorID]string{}
+		for _, e := range f.loadBatches(<-f.jobs).evidence {
+			got[e.Detection.Sensor] = e.Detection.Status.System
+		}
+		if want := map[treaty.SensorID]string{"gone": "OK", "stays": "OK"}; !maps.Equal(got, want) {
+			t.Errorf("the backfill sees %v, want %v", got, want)
 		}
 	})
 }

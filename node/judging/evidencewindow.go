@@ -30,9 +30,13 @@ type evidenceWindow struct {
 // searched, that still holds.
 type sensorStatus struct {
 	latest, before countedDetection
+	first          treaty.Window // of the earliest status that is known
 }
 
 func (s *sensorStatus) add(d countedDetection) {
+	if s.latest.Detection == nil || d.window < s.first {
+		s.first = d.window
+	}
 	switch {
 	case s.latest.Detection == nil || compareEvidence(s.latest.Evidence, d.Evidence) < 0:
 		s.latest, s.before = d, s.latest
@@ -41,14 +45,15 @@ func (s *sensorStatus) add(d countedDetection) {
 	}
 }
 
-// through is what the sensor had said last by the end of a window; false: nothing.
+// through is what the sensor had said last by the end of a window, or the oldest that is kept if it has spoken twice
+// since; false: it had said nothing.
 func (s *sensorStatus) through(last treaty.Window) (attribution.Evidence, bool) {
 	for _, d := range [...]*countedDetection{&s.latest, &s.before} {
 		if d.Detection != nil && d.window <= last {
 			return d.Evidence, true
 		}
 	}
-	return attribution.Evidence{}, false
+	return s.before.Evidence, s.before.Detection != nil && s.first <= last
 }
 
 // shareKey is one nation's windows of one stretch of time.

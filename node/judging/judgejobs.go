@@ -102,7 +102,8 @@ func (f *eventFinder) runJobs(ctx context.Context) {
 	}
 }
 
-// loadBatches adds the evidence of a backfill from the disk to the sensors' latest statuses.
+// loadBatches adds the evidence of a backfill from the disk to the sensors' statuses. What a sensor said of itself
+// after the last sound is left out: the live search did not have it, and both are to find the same events.
 func (f *eventFinder) loadBatches(job judgeJob) judgeJob {
 	if !job.backfill {
 		return job
@@ -118,9 +119,12 @@ func (f *eventFinder) loadBatches(job judgeJob) judgeJob {
 			w.add(r.seal, b, !r.late)
 		}
 	}
-	job.evidence = f.withLate(&job, slices.DeleteFunc(w.all(), func(e attribution.Evidence) bool {
-		return e.Detection.Status == nil && e.Detection.Time.Value > job.until.Add(soundTravel)
-	}))
+	end := job.until.Add(soundTravel)
+	evidence := append(slices.DeleteFunc(w.all(), func(e attribution.Evidence) bool {
+		return e.Detection.Status != nil || e.Detection.Time.Value > end
+	}), w.statuses(treaty.WindowOf(end, w.length))...)
+	slices.SortFunc(evidence, compareEvidence)
+	job.evidence = f.withLate(&job, evidence)
 	job.batches, job.late = nil, nil
 	return job
 }
