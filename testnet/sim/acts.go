@@ -179,7 +179,8 @@ func (d *decade) judged(a *accord) {
 			case !ok && v != nil:
 				bad(v, "the act at %s is another accord's", clock(x.at))
 			case !ok:
-			case (v == nil || v.Outcome == treaty.Inconclusive) && (want != treaty.Breach || !a.canTell(x)):
+			case (v == nil || v.Outcome == treaty.Inconclusive) &&
+				(want != treaty.Breach || a.leftToNext(x) || !a.canTell(x)):
 			case v == nil:
 				bad(nil, "the breach by %s at %s is missed", party, clock(x.at))
 			case v.Outcome != want || want == treaty.Breach && v.Party != party:
@@ -192,6 +193,16 @@ func (d *decade) judged(a *accord) {
 			}
 		}
 	}
+}
+
+// leftToNext says whether only the next accord's ledger can call an act at the change a breach: a nation that leaves
+// does not know that accord's notices, and too few honest ones stay for a quorum.
+func (a *accord) leftToNext(x *act) bool {
+	if a.next == nil || x.at.Sub(a.next.Net.Accord.Founded).Abs() > bothFor {
+		return false
+	}
+	staying := slices.DeleteFunc(a.honest(), func(i int) bool { return a.next.Net.Index(a.seats[i].nation) < 0 })
+	return len(staying) < a.Net.Q
 }
 
 // canTell says whether one judge alone, who has all evidence at once, calls an act a breach from each set of witnesses.
