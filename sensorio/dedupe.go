@@ -12,8 +12,8 @@ import (
 // list entries are 5 MiB, and decoding them again at start takes about a second.
 const maxRecent = 1 << 16
 
-// restartGap is how far apart two sounds or statuses of one number are for the sensor to have begun to count anew: it
-// starts no quicker, and puts no time right by more.
+// restartGap is how far apart in time two sounds or statuses with the same id must be to count as different ones, from
+// a sensor that has restarted its numbering. No sensor restarts faster, or corrects a time by more.
 const restartGap = 10 * time.Second
 
 // dedupe recognises a detection that comes again within a window of arrival times. It follows from the raw log alone,

@@ -30,11 +30,11 @@ func (b *caseBook) settled(e *attribution.Event, a *eventAssessment) bool {
 		e.Act == 0 && a.Finding == treaty.Breach && int(a.Resilience) >= treaty.Resilience(b.cfg.Net.N)
 }
 
-// maxEarlySigma is how vague the time of an event may be that is settled before it is complete; sound travels some 170
-// m in that time. A verdict keeps the time and place that it was given, and the next arrivals mostly narrow them.
+// maxEarlySigma is the largest uncertainty of its time with which an event is settled before all arrivals are in: about
+// 170 m of sound's travel. A verdict keeps its time and place, so a vaguer event waits for arrivals that narrow them.
 const maxEarlySigma = 500 * time.Millisecond
 
-// maySettle says whether an event may be settled before it is complete: else assessing it is in vain.
+// maySettle says whether an event may be settled before it is complete. If not, it is not assessed yet.
 func (b *caseBook) maySettle(e *attribution.Event) bool {
 	return e.Act == 0 && soundsLikeWeapon(e) && len(e.Nations) > 2*treaty.Resilience(b.cfg.Net.N) &&
 		time.Duration(e.TimeSigma) <= maxEarlySigma

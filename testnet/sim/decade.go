@@ -27,7 +27,7 @@ type decade struct {
 	computers map[treaty.Nation]*computer
 	acts      []act
 	notices   []notice
-	nights    int  // how often guns have fired around a change
+	nights    int  // how many scenarios of gunfire were played, one for each change
 	upgraded  bool // all nations have upgraded once: drafts name the newest rules
 }
 
