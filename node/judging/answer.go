@@ -132,9 +132,9 @@ func (b *caseBook) saidAlready(c *trackedIncident, a *treaty.Assessment) (said, 
 }
 
 // unspentCites is what a breach on an event may cite for an incident: none if it is mostly what another breach of ours
-// rests on already. A report of artillery may fit two shots; it counts for the first, signed or not and whatever comes
-// of it, or one vote would take the other back. But only arrivals say whether an event is spent: a barrage has more and
-// more reports that fit all of it.
+// rests on already, or a splinter of that. A report of artillery may fit two shots; it counts for the first, signed or
+// not and whatever comes of it, or one vote would take the other back. But only arrivals say whether an event is spent:
+// a barrage has more and more reports that fit all of it.
 func (b *caseBook) unspentCites(c *trackedIncident, e *attribution.Event, a treaty.Assessment) (treaty.Cites, error) {
 	left, err := b.cfg.Store.Unspent(c.id, a.Cites)
 	if err != nil {
@@ -148,6 +148,9 @@ func (b *caseBook) unspentCites(c *trackedIncident, e *attribution.Event, a trea
 	for _, other := range b.perhapsAbout(e) {
 		if other == c || other.refused || other.ownBreach == nil || other.firstOfCase == c.firstOfCase || same[other] {
 			continue
+		}
+		if other.breachStands() && splinterOf(e, &a, other.ownBreach) {
+			return nil, nil
 		}
 		for r := range other.ownBreach.Cites.All() {
 			delete(free, r)

@@ -131,11 +131,13 @@ func TestReportOfTwoShots(t *testing.T) {
 		}
 		r.p.cfg.Submit = sign
 		one, two := r.shot(4), r.shot(4)
+		two.Time = one.Time.Add(time.Second)
 		report := treaty.Ref{Seal: one.Members[0].Seal, Index: 9}
 		a, b := r.p.cases.incidents[r.propose("DNK", treaty.Hash{}, one.Members...).ID],
 			r.p.cases.incidents[r.propose("DNK", treaty.Hash{}, two.Members...).ID]
 		first, second := called(one.Time, append(slices.Clone(one.Members), report)),
 			called(two.Time, append(slices.Clone(two.Members), report))
+		first.Position, second.Position = one.Position, two.Position
 		if left, err := r.p.cases.unspentCites(a, &one, first); err != nil || left.Len() != 5 {
 			t.Fatalf("of the first shot's 5 citations %d are left, %v", left.Len(), err)
 		}

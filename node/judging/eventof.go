@@ -43,25 +43,40 @@ func (b *caseBook) canDecide(c *trackedIncident, e *attribution.Event) (yes bool
 	return yes
 }
 
-// continuesBreach says whether an event is what a case found a breach, seen again. Where the nations did not agree on
-// one, it may still become one.
+// continuesBreach says whether an event is what a case found a breach, seen again.
 func (b *caseBook) continuesBreach(c *trackedIncident, e *attribution.Event) bool {
-	return c.ownBreach != nil && (c.verdict == nil || c.verdict.Outcome == treaty.Breach) &&
-		(b.cfg.Judge.StillThere(e, c.ownBreach) || sameShot(e, c.ownBreach))
+	return c.breachStands() && (b.cfg.Judge.StillThere(e, c.ownBreach) || sameShot(e, c.ownBreach))
+}
+
+// breachStands says whether we have called a breach on an incident and the nations have not decided otherwise. Where
+// they did not agree on one, its event may still become one.
+func (c *trackedIncident) breachStands() bool {
+	return c.ownBreach != nil && (c.verdict == nil || c.verdict.Outcome == treaty.Breach)
 }
 
 // sameShot says whether an event is the shot that we called a breach. Of a few early arrivals most may turn out to be
 // of something else, and then its evidence does not show that it is the same. Two guns that fire as near and as close
 // together count as one.
 func sameShot(e *attribution.Event, was *treaty.Assessment) bool {
-	const apart = 30_000 // in 1e-7 degree: some 300 m
-	near := func(a, b int64) bool { return max(a-b, b-a) <= apart }
-	return e.Act == 0 && e.Time.Sub(was.Time).Abs() <= sameShotWithin && near(e.Position.LatE7, was.Position.LatE7) &&
-		near(e.Position.LonE7, was.Position.LonE7)
+	return e.Act == 0 && e.Time.Sub(was.Time).Abs() <= sameShotWithin && samePlace(e.Position, was.Position)
 }
 
 // sameShotWithin is how far apart two accounts of one shot may date it.
 const sameShotWithin = 100 * time.Millisecond
+
+// splinterOf says whether an event's assessment has left it for the shot that we called a breach. A search may split a
+// few arrivals off a shot and place them badly; the assessment, with more arrivals, then finds that shot again. It may
+// date it otherwise by as much as an early call may be off.
+func splinterOf(e *attribution.Event, a, was *treaty.Assessment) bool {
+	return e.Act == 0 && !sameShot(e, a) && a.Time.Sub(was.Time).Abs() <= maxEarlySigma &&
+		samePlace(a.Position, was.Position)
+}
+
+func samePlace(p, q treaty.Position) bool {
+	const apart = 30_000 // in 1e-7 degree: some 300 m
+	near := func(a, b int64) bool { return max(a-b, b-a) <= apart }
+	return near(p.LatE7, q.LatE7) && near(p.LonE7, q.LonE7)
+}
 
 // hasFinding says whether there is a finding on an event already, on whatever incident.
 func (b *caseBook) hasFinding(e *attribution.Event) bool {
