@@ -205,41 +205,23 @@ func (a *accord) leftToNext(x *act) bool {
 	return len(staying) < a.Net.Q
 }
 
-// canTell says whether one judge alone calls an act a breach from each set of witnesses: with all evidence at once, and
-// with what there is at the times when nodes judge it. Else nobody can be blamed who leaves it open: where the sounds
-// of several guns mingle, a narrow finding comes and goes with the arrivals of the others.
+// canTell says whether one judge alone, who has all evidence at once, calls an act a breach from each set of witnesses.
+// Else nobody can be blamed who leaves it open.
 func (a *accord) canTell(x *act) bool {
 	judge, err := attribution.New(attribution.Config{Net: a.Net})
 	if err != nil {
 		a.t.Fatal(err)
 	}
+	noNotices := &treaty.Docket{Through: x.at.Add(time.Hour)} // while one may yet be filed, nothing is a breach
 	for _, nations := range a.witnessSets(x) {
-		all := x.evidence(nations)
-		e, ok := x.breachIn(judge, all)
-		for wait := time.Duration(0); ok && wait <= judgedWithin; wait += judgedWithin / 3 {
-			_, ok = x.breachIn(judge, slices.DeleteFunc(slices.Clone(all), func(v attribution.Evidence) bool {
-				return v.Detection.Time.Value > e.LatestArrival.Add(wait)
-			}))
-		}
-		if !ok {
+		ev := x.evidence(nations)
+		if !slices.ContainsFunc(judge.Associate(ev), func(e attribution.Event) bool {
+			return e.Time.Sub(x.at).Abs() < sameAct && judge.AssessWith(ev, e, noNotices).Finding == treaty.Breach
+		}) {
 			return false
 		}
 	}
 	return true
-}
-
-// judgedWithin is how long after an act's sound has died away nodes may judge it: so long they wait for a seal.
-const judgedWithin = 30 * time.Second
-
-// breachIn is the act's event in some evidence, if a judge calls it a breach.
-func (x *act) breachIn(judge *attribution.Judge, ev []attribution.Evidence) (attribution.Event, bool) {
-	noNotices := &treaty.Docket{Through: x.at.Add(time.Hour)} // while one may yet be filed, nothing is a breach
-	for _, e := range judge.Associate(ev) {
-		if e.Time.Sub(x.at).Abs() < sameAct && judge.AssessWith(ev, e, noNotices).Finding == treaty.Breach {
-			return e, true
-		}
-	}
-	return attribution.Event{}, false
 }
 
 // witnessSets are the sets of nations whose evidence must each show a breach: the honest ones that had power; these
