@@ -273,7 +273,14 @@ func called(at treaty.Time, members []treaty.Ref) treaty.Assessment {
 	a := notConfirmed(&treaty.Incident{Time: at, Cites: treaty.NewCites(members)})
 	a.Finding, a.Party, a.Clause, a.Class, a.Likelihood, a.Resilience, a.Reasons = treaty.Breach, "B", "1",
 		treaty.ClassShot, 990_000, 1, nil
+	a.Covariance = sigmaOf(20)
 	return a
+}
+
+// sigmaOf is the covariance of a place that is uncertain by so many metres in every direction.
+func sigmaOf(metres int64) treaty.Covariance {
+	mm2 := metres * metres * 1_000_000
+	return treaty.Covariance{EE: mm2, NN: mm2}
 }
 
 // propose has a nation propose an incident.

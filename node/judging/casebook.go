@@ -32,8 +32,9 @@ type caseBook struct {
 	retrySoon  bool                               // an event waits to be proposed, or an incident to be answered
 	// an event waits until nobody can hear it any more, or all notices that count for it are final
 	awaitingTime bool
-	reopenDue    bool  // events or verdicts are new since reopen last ran
-	reopening    pause // between two of its runs
+	reopenDue    bool        // events or verdicts are new since reopen last ran
+	reopening    pause       // between two of its runs
+	reopenedAt   treaty.Time // how far events were searched for at the last of them
 	before       *predecessor
 	beside       map[treaty.Time]*otherTerms // the accords beside this one that are known, by the time of the change
 }
@@ -63,6 +64,7 @@ type trackedIncident struct {
 	eventTime      treaty.Time        // of the event that it is about, until it is clear whether to reopen it
 	triedMembers   int                // the most detections an event had when we reopened this, or saw no reason to
 	nothingNew     bool               // we saw no reason to reopen this
+	hadLastLook    bool               // its event was assessed once more when it was lastLook old
 	verdict        *treaty.Verdict
 	event          *attribution.Event // that it is about; see eventOf
 	matched        bool               // event is of the events that are known
@@ -105,14 +107,14 @@ func (b *caseBook) work(ctx context.Context) error {
 	if err := b.attest(ctx); err != nil {
 		return err
 	}
-	if !b.reopenDue {
+	if !b.reopenDue && b.reopenedAt == b.finder.searchedTime() { // else an event may be due for its last look
 		return nil
 	}
 	if b.reopening.left() > 0 {
 		b.retrySoon = true
 		return nil
 	}
-	b.reopenDue = false
+	b.reopenDue, b.reopenedAt = false, b.finder.searchedTime()
 	b.reopening.start(reopenEvery)
 	defer b.reopening.end(longestPause)
 	return b.reopen(ctx)

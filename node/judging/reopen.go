@@ -22,9 +22,9 @@ const maxReturns = 2
 // never shuts it out, or whoever can jam a nation could suppress a breach. It goes by events and not by incidents, so
 // that nothing anybody has proposed about something else stands in the way.
 //
-// There are two reasons: evidence that came late, for who has not called the breach yet; and for who has, that q
-// nations have called it, but not on one incident, or not on the same evidence. Liars can bring that about by showing a
-// batch to some only.
+// Who has not called the breach yet assesses the event again when more of it comes, and once when it is lastLook old:
+// amid other guns a finding depends on what is heard of those, too. Who has called it amends where q nations have, but
+// not on one incident, or not on the same evidence. Liars can bring that about by showing a batch to some only.
 //
 // A finding that stands is amended as well, where late evidence leads this node to another one.
 func (b *caseBook) reopen(ctx context.Context) error {
@@ -110,7 +110,8 @@ func (b *caseBook) reconsider(
 			}
 		}
 		if !worthAmending(&a, c.verdict) {
-			c.triedMembers, c.nothingNew = len(e.Members), true
+			b.noteTried(c, e)
+			c.nothingNew = true
 			return false, nil
 		}
 		c.amendableSince = time.Now()
@@ -127,7 +128,7 @@ func (b *caseBook) reconsider(
 	if err != nil {
 		return false, fmt.Errorf("reopen incident %s: %w", c.id.Short(), err)
 	}
-	if c.triedMembers = len(e.Members); r != nil {
+	if b.noteTried(c, e); r != nil {
 		b.cfg.Log.Info("incident reopened", slog.String("incident", r.ID.Short()), slog.String("amends", c.id.Short()),
 			slog.String("time", e.Time.String()), slog.String("place", e.Position.String()),
 			slog.Int("arrivals", len(e.Members)))
@@ -137,6 +138,11 @@ func (b *caseBook) reconsider(
 		})
 	}
 	return false, nil
+}
+
+// noteTried notes that an incident was reopened by an event as it stands, or that there was no reason to.
+func (b *caseBook) noteTried(c *trackedIncident, e *attribution.Event) {
+	c.triedMembers, c.hadLastLook = len(e.Members), b.finder.phaseOf(e) == leaving
 }
 
 // incidentToReopen is the incident to amend by an event, of all those about it; nil while one of them may still lead to
@@ -178,7 +184,11 @@ func (b *caseBook) incidentToReopen(e *attribution.Event, cs []*trackedIncident)
 			best = c
 		}
 	}
-	if best == nil || (!called || best.nothingNew) && len(e.Members) <= most {
+	if best == nil {
+		return nil
+	}
+	news := len(e.Members) > most || !best.hadLastLook && b.finder.phaseOf(e) == leaving
+	if !news && (!called || best.nothingNew) {
 		return nil
 	}
 	if called {

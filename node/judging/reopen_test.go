@@ -116,6 +116,58 @@ func TestNoBreachAnyMoreIsAssessedOnce(t *testing.T) {
 	})
 }
 
+// A shot amid other guns was judged while theirs were still being heard, and came to nothing. It gets no more arrivals,
+// and no search follows. Would catch a breach that is missed although every nation would find it by now; and a last
+// look that comes early, again and again, or not at all because the verdict came after its time.
+func TestInconclusiveGetsLastLook(t *testing.T) {
+	for _, x := range []struct{ breach, decidedLate bool }{{true, false}, {false, false}, {true, true}} {
+		play(t, func(t *testing.T, r *bench) {
+			e := r.shot(6)
+			in := r.propose("CZE", treaty.Hash{}, e.Members...)
+			if !x.decidedLate {
+				r.answer(in, nil, r.fix.Net.Nations()...)
+			}
+			c := r.p.cases.incidents[in.ID]
+			c.answered, c.ownFinding, c.ownMembers = true, treaty.Inconclusive, 6
+			assessed := 0
+			r.p.finder.runJob = func(_ *attribution.Judge, q judgeJob) judgeResult {
+				if assessed++; x.breach {
+					return judgeResult{judgeJob: q, assessment: called(e.Time, e.Members)}
+				}
+				return judgeResult{judgeJob: q, assessment: notConfirmed(in.Incident)}
+			}
+			workAt := func(age time.Duration) {
+				r.p.finder.markSearched(treaty.WindowOf(e.Time.Add(age), 2*time.Second))
+				for range 10 {
+					time.Sleep(time.Second)
+					if err := r.p.cases.work(t.Context()); err != nil {
+						t.Fatal(err)
+					}
+					if r.p.finder.job != nil {
+						r.doJob()
+					}
+				}
+			}
+			r.p.cfg.Stagger = 0
+			r.found(e)
+			if workAt(time.Minute); assessed != 0 {
+				t.Errorf("assessed %d times after a minute", assessed)
+			}
+			if workAt(lastLook); x.decidedLate {
+				r.answer(in, nil, r.fix.Net.Nations()...)
+				workAt(lastLook)
+			}
+			if amended := r.last != nil && r.last.Incident.Amends == in.ID; amended != x.breach {
+				t.Errorf("%+v: amended: %v", x, amended)
+			}
+			r.found(e)
+			if workAt(lastLook + 10*time.Second); assessed != 1 {
+				t.Errorf("%+v: assessed %d times", x, assessed)
+			}
+		})
+	}
+}
+
 // All have found one thing, and more of the event has come since. Would catch an accusation, or an acquittal, that
 // stands although every nation knows better; one that is taken back because of mere doubt, which liars can sow; and one
 // that is put to everybody again and again.
