@@ -66,6 +66,11 @@ func (b *caseBook) propose(ctx context.Context) error {
 			Time: e.Time, Position: e.Position, Class: e.ClassGuess,
 			Cites: b.citesFor(e, treaty.Hash{}),
 		}
+		// The searches of two spans may take the same arrivals. An incident on them is then the earlier event's.
+		if b.finder.match(in.Cites) != e {
+			b.finder.passOver(e, false)
+			continue
+		}
 		r, err := b.submitIfValid(ctx, in)
 		if err != nil {
 			return fmt.Errorf("propose an incident: %w", err)

@@ -77,6 +77,24 @@ func TestRefusedIsProposedAgain(t *testing.T) {
 	})
 }
 
+// The search of one minute finds a shot, and that of the next takes its last four arrivals for another event. An
+// incident on these would be the shot's. Would catch a node that proposes it with every turn, since it never has one.
+func TestPartOfAnotherEventIsNotProposed(t *testing.T) {
+	play(t, func(t *testing.T, r *bench) {
+		e := r.shot(10)
+		tail := e
+		tail.Time, tail.Members = e.Time.Add(8*time.Second), e.Members[6:]
+		r.found(e, tail)
+		r.p.cfg.Stagger = 0
+		for range 5 {
+			r.proposeFound()
+		}
+		if len(r.sent) != 1 || r.last.Incident.Time != e.Time {
+			t.Errorf("%d proposals, the last for %s; want one, for %s", len(r.sent), r.last.Incident.Time, e.Time)
+		}
+	})
+}
+
 // A liar's amendment holds half of a shot's arrivals and as much else as a record may cite. Would catch a node that
 // wants to reopen it by more than a record may cite, and ends because of that, again after each start; and one that
 // then leaves the shot alone.
