@@ -42,6 +42,10 @@ func (b *caseBook) answer(c *trackedIncident) (treaty.Assessment, bool) {
 	if !ok {
 		return treaty.Assessment{}, false
 	}
+	if !outOfTime && !b.settled(best, &found) {
+		b.awaitingTime = true
+		return treaty.Assessment{}, false
+	}
 	a := found.Assessment
 	switch said, decided := b.saidAlready(c, &a); {
 	case decided: // it would only replace the verdict, and anybody may ask for it again

@@ -24,18 +24,22 @@ func (b *caseBook) assess(e *attribution.Event) (eventAssessment, bool) {
 }
 
 // settled says whether it is settled what an event is. Mostly that is when nobody can hear it any more. But a BREACH
-// that stands already without as many nations as any finding must do without, no more arrivals will change, if it is
-// clear which shot it is about.
+// that stands already without as many nations as any finding must do without, no more arrivals will change. And one
+// whose place is vague waits for the last look: with a stray sound or a liar's, the first arrivals of a shot may fit an
+// earlier one kilometres away, which is heard out while the true one is still under way.
 func (b *caseBook) settled(e *attribution.Event, a *eventAssessment) bool {
-	return b.finder.phaseOf(e) != growing ||
-		e.Act == 0 && a.Finding == treaty.Breach && int(a.Resilience) >= treaty.Resilience(b.cfg.Net.N) &&
-			a.Covariance.EE <= maxEarlyVariance && a.Covariance.NN <= maxEarlyVariance
+	p := b.finder.phaseOf(e)
+	switch {
+	case e.Act != 0 || a.Finding != treaty.Breach:
+		return p != growing
+	case max(a.Covariance.EE, a.Covariance.NN) > vaguePlace:
+		return p == leaving
+	}
+	return p != growing || int(a.Resilience) >= treaty.Resilience(b.cfg.Net.N)
 }
 
-// maxEarlyVariance is the largest uncertainty of the assessment's place with which an event is settled before all
-// arrivals are in: (500 m)² in mm². An assessment may find that the honest arrivals of a well dated event fit another
-// place and time too, and that only a liar's make the first.
-const maxEarlyVariance = 500_000 * 500_000
+// vaguePlace is the variance above which a place is vague: (500 m)² in mm².
+const vaguePlace = 500_000 * 500_000
 
 // maxEarlySigma is the largest uncertainty of its time with which an event is settled before all arrivals are in: about
 // 170 m of sound's travel. A verdict keeps its time and place, so a vaguer event waits for arrivals that narrow them.

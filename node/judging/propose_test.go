@@ -162,41 +162,43 @@ func TestNothingToJudgeIsNotProposed(t *testing.T) {
 }
 
 // The first arrivals of a shot say already whose it is, but come from one direction and leave its time open by seconds,
-// its place by a kilometre; or they are well dated with a liar's, and the assessment finds that the honest ones fit a
-// shot 5 km away as well. Would catch a verdict on these, while better ones are still on their way; and a shot that is
-// never proposed because no better ones came.
+// its place by a kilometre. Or with a stray sound they fit an earlier shot 5 km away as well, which nobody can hear any
+// more. Would catch a verdict on these, while better ones are still on their way, whoever proposed it; and a shot that
+// is never judged because no better ones came.
 func TestVagueShotWaitsForMoreArrivals(t *testing.T) {
+	const heardFor = 40 * time.Second
 	for _, c := range []struct {
 		name     string
 		sigma    time.Duration
 		assessed int64 // the sigma of the assessment's place, metres
-		heardOut bool  // nobody can hear it any more
-		proposed bool
+		age      time.Duration
+		judged   bool
 	}{
-		{"well dated", 20 * time.Millisecond, 20, false, true},
-		{"vague", 3 * time.Second, 20, false, false},
-		{"vague to the end", 3 * time.Second, 20, true, true},
-		{"two places", 20 * time.Millisecond, 2500, false, false},
-		{"two places to the end", 20 * time.Millisecond, 2500, true, true},
+		{"well dated", 20 * time.Millisecond, 20, 10 * time.Second, true},
+		{"vague", 3 * time.Second, 20, 10 * time.Second, false},
+		{"vague to the end", 3 * time.Second, 20, heardFor, true},
+		{"two places", 20 * time.Millisecond, 2500, 10 * time.Second, false},
+		{"two places, the first heard out", 20 * time.Millisecond, 2500, heardFor, false},
+		{"two places to the end", 20 * time.Millisecond, 2500, lastLook, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			play(t, func(t *testing.T, r *bench) {
 				e := r.shot(7)
 				e.Nations, e.TimeSigma = []treaty.Nation{"BEL", "CZE", "DNK"}, int64(c.sigma)
-				e.LatestArrival = e.Time.Add(40 * time.Second)
+				e.LatestArrival = e.Time.Add(heardFor)
 				r.p.finder.runJob = func(_ *attribution.Judge, q judgeJob) judgeResult {
 					a := called(e.Time, e.Members)
 					a.Covariance = sigmaOf(c.assessed)
 					return judgeResult{judgeJob: q, assessment: a}
 				}
-				searched := e.Time.Add(10 * time.Second)
-				if c.heardOut {
-					searched = e.Time.Add(time.Minute)
-				}
-				r.p.finder.searchedThrough, r.p.cfg.Stagger = treaty.WindowOf(searched, 2*time.Second), 0
+				r.p.finder.searchedThrough, r.p.cfg.Stagger = treaty.WindowOf(e.Time.Add(c.age), 2*time.Second), 0
 				r.found(e)
-				if r.proposeFound(); (r.last != nil) != c.proposed {
-					t.Errorf("proposed: %v, want %v", r.last != nil, c.proposed)
+				if r.proposeFound(); (r.last != nil) != c.judged {
+					t.Errorf("proposed: %v, want %v", r.last != nil, c.judged)
+				}
+				others := r.propose("BEL", treaty.Hash{}, e.Members...)
+				if _, answered := r.p.cases.answer(r.p.cases.incidents[others.ID]); answered != c.judged {
+					t.Errorf("answered: %v, want %v", answered, c.judged)
 				}
 			})
 		})
