@@ -77,6 +77,24 @@ func TestEcho(t *testing.T) {
 	}
 }
 
+// TestNoEchoOfItself catches a gun that is excused as its own echo: downwind its sound comes earlier than in still air,
+// and those arrivals alone, all from one side, fit a shot whose ground nobody can tell.
+func TestNoEchoOfItself(t *testing.T) {
+	j := newJudge(t, 5, nil)
+	for _, seed := range []uint64{23_143, 23_216, 23_237} { // with such a wind
+		w := worldtest.New(seed, 5, 30, 16_000, 3_000)
+		w.Weather(15_000)
+		w.Shoot(0, 300, 100, worldtest.Howitzer, nil)
+		es := j.Associate(of(w.Evidence))
+		if len(es) != 1 {
+			t.Fatalf("scene %d: %d events", seed, len(es))
+		}
+		if a := j.Assess(of(w.Evidence), es[0]); a.Finding != treaty.Breach || a.Party != "A" {
+			t.Errorf("scene %d: %s %s %v", seed, a.Finding, a.Party, a.Reasons)
+		}
+	}
+}
+
 // TestBothSidesAtOnce catches guns that excuse each other: two sides fire within a tenth of a second, sensors stand on
 // both.
 func TestBothSidesAtOnce(t *testing.T) {

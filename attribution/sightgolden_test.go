@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is golden for scenes in which others than microphones have their say, or the only one.
-const goldenSights = "30675c8cef4214814d833abe7a6fb58d9c6abfcee6a7bf6d5873858f57b5c33d"
+const goldenSights = "9be83a78d9b9f53c349b6422d18723409cec0b038813ce058f7a6c939d21628a"
 
 // integerSights is a shot as three radars, a camera and a crater tell of it, with errors from integers, made with this
 // package's own mathematics only.

@@ -85,7 +85,7 @@ func enoughWithout(by []int, e int) bool {
 }
 
 // before lists the sounds that came after an event's origin and before its own sound: a shot's, if the event is its
-// echo.
+// echo. Its own arrivals are none of them, though downwind they come earlier than in still air.
 func (q *Review) before(base *Shot) (gate []gated) {
 	s, f := base.s, &base.found.fit
 	gate = []gated{}
@@ -93,6 +93,10 @@ func (q *Review) before(base *Shot) (gate []gated) {
 	for i := range ways {
 		at := s.frame.FromECEF(q.stations[i].ecef)
 		ways[i] = num.Norm3(at[0]-f.v[nX], at[1]-f.v[nY], at[2]-f.v[nZ]) / s.air.c
+	}
+	own := make(map[treaty.Ref]bool, len(f.picks))
+	for _, p := range f.picks {
+		own[s.ev[s.picks[p].ev].Ref] = true
 	}
 	from := s.timeAt(f.v[nT] - sameShot)
 	first, _ := slices.BinarySearchFunc(q.sounds, from, func(k sound, t treaty.Time) int {
@@ -103,7 +107,7 @@ func (q *Review) before(base *Shot) (gate []gated) {
 		if after > float64(1.2*s.p.HearingRange)/s.air.c {
 			break
 		}
-		if after < ways[q.sounds[i].station] {
+		if after < ways[q.sounds[i].station] && !own[q.ev[q.sounds[i].ev].Ref] {
 			gate = append(gate, gated{sound: i})
 		}
 	}
