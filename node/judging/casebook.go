@@ -31,12 +31,12 @@ type caseBook struct {
 	cases      map[treaty.Hash][]*trackedIncident // by firstOfCase
 	retrySoon  bool                               // an event waits to be proposed, or an incident to be answered
 	// an event waits until nobody can hear it any more, or all notices that count for it are final
-	awaitingTime bool
-	reopenDue    bool        // events or verdicts are new since reopen last ran
-	reopening    pause       // between two of its runs
-	reopenedAt   treaty.Time // how far events were searched for at the last of them
-	before       *predecessor
-	beside       map[treaty.Time]*otherTerms // the accords beside this one that are known, by the time of the change
+	awaitingTime     bool
+	reopenDue        bool        // events or verdicts are new since reopen last ran
+	reopening        pause       // between two of its runs
+	searchedAtReopen treaty.Time // eventFinder.searchedTime when reopen last ran
+	before           *predecessor
+	beside           map[treaty.Time]*otherTerms // the accords beside this one that are known, by the time of the change
 }
 
 // trackedIncident is an incident, and what this nation has answered to it. The fields from answered on are about that
@@ -107,14 +107,15 @@ func (b *caseBook) work(ctx context.Context) error {
 	if err := b.attest(ctx); err != nil {
 		return err
 	}
-	if !b.reopenDue && b.reopenedAt == b.finder.searchedTime() { // else an event may be due for its last look
+	// Time alone is a reason too: an event may have become lastLook old.
+	if !b.reopenDue && b.searchedAtReopen == b.finder.searchedTime() {
 		return nil
 	}
 	if b.reopening.left() > 0 {
 		b.retrySoon = true
 		return nil
 	}
-	b.reopenDue, b.reopenedAt = false, b.finder.searchedTime()
+	b.reopenDue, b.searchedAtReopen = false, b.finder.searchedTime()
 	b.reopening.start(reopenEvery)
 	defer b.reopening.end(longestPause)
 	return b.reopen(ctx)

@@ -128,7 +128,8 @@ func (b *caseBook) reconsider(
 	if err != nil {
 		return false, fmt.Errorf("reopen incident %s: %w", c.id.Short(), err)
 	}
-	if b.noteTried(c, e); r != nil {
+	b.noteTried(c, e)
+	if r != nil {
 		b.cfg.Log.Info("incident reopened", slog.String("incident", r.ID.Short()), slog.String("amends", c.id.Short()),
 			slog.String("time", e.Time.String()), slog.String("place", e.Position.String()),
 			slog.Int("arrivals", len(e.Members)))
@@ -187,8 +188,8 @@ func (b *caseBook) incidentToReopen(e *attribution.Event, cs []*trackedIncident)
 	if best == nil {
 		return nil
 	}
-	news := len(e.Members) > most || !best.hadLastLook && b.finder.phaseOf(e) == leaving
-	if !news && (!called || best.nothingNew) {
+	moreArrivals, lastLookDue := len(e.Members) > most, !best.hadLastLook && b.finder.phaseOf(e) == leaving
+	if !moreArrivals && !lastLookDue && (!called || best.nothingNew) {
 		return nil
 	}
 	if called {

@@ -139,7 +139,7 @@ func TestInconclusiveGetsLastLook(t *testing.T) {
 			workAt := func(age time.Duration) {
 				r.p.finder.markSearched(treaty.WindowOf(e.Time.Add(age), 2*time.Second))
 				for range 10 {
-					time.Sleep(time.Second)
+					time.Sleep(reopenEvery) // in virtual time: reopen pauses so long between two runs
 					if err := r.p.cases.work(t.Context()); err != nil {
 						t.Fatal(err)
 					}
