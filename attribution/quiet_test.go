@@ -93,3 +93,25 @@ func TestSensorsThatMoved(t *testing.T) {
 		}
 	}
 }
+
+// TestOneOfFourTellsNothing catches a shot that is lost for being heard too well. One of four nations says that it
+// listens and reports nothing, so without one more only two are left: their caps are full, and every further arrival
+// makes the place sharper and with that less likely beforehand.
+func TestOneOfFourTellsNothing(t *testing.T) {
+	j := newJudge(t, 4, nil)
+	for _, sensors := range []int{28, 80} {
+		for seed := range uint64(20) {
+			w := worldtest.New(seed+1, 4, sensors, 8_000, 3_000)
+			w.Sigma = 0.005
+			w.Weather(15_000)
+			w.Shoot(0, 1500, 100, worldtest.Howitzer, func(i int) bool { return i%4 > 0 && i%7 > 0 })
+			es := j.Associate(of(w.Evidence))
+			if len(es) != 1 {
+				t.Fatalf("%d sensors, scene %d: %d events", sensors, seed, len(es))
+			}
+			if a := j.Assess(of(w.Evidence), es[0]); a.Finding != treaty.Breach || a.Party != "A" {
+				t.Errorf("%d sensors, scene %d: %s %s %v", sensors, seed, a.Finding, a.Party, a.Reasons)
+			}
+		}
+	}
+}

@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is golden for scenes in which others than microphones have their say, or the only one.
-const goldenSights = "9be83a78d9b9f53c349b6422d18723409cec0b038813ce058f7a6c939d21628a"
+const goldenSights = "1e2c408a459b5577fc046151b1392afe9c78061b8d02dcd198f3c62cb87d9b82"
 
 // integerSights is a shot as three radars, a camera and a crater tell of it, with errors from integers, made with this
 // package's own mathematics only.

@@ -132,7 +132,7 @@ func (s *scene) keepAir(f *fit) {
 func (s *scene) doubt(c *cluster, f *fit) {
 	with, _ := s.score(c, f)
 	s.keepAir(f)
-	if len(f.picks) > int(2*MinArrivals) {
+	if len(f.picks) >= manyArrivals {
 		return
 	}
 	all, sum := 1.0, f.cov

@@ -23,12 +23,17 @@ import (
 // Once every nation is at its cap, more arrivals can only shrink that volume, so of two fits the vaguer one, with half
 // of the arrivals, would have the better score, and one event would be taken for two. In the rank a nation's cap gives
 // way like a logarithm: more arrivals always count for something, and a nation that floods still cannot outweigh two.
+//
+// Where some nations are left out two may be all that remain, and their caps hardly pay for a sharp place. So for a fit
+// of many arrivals the score there has what two nations both tell beyond the cap. One alone gains nothing by that.
 func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 	p := s.p
 	used := s.bySensor() // one more than the number of its arrival in the fit
+	heard := 0
 	for i, k := range f.picks {
 		if !s.proving || !s.picks[k].again {
 			used[s.picks[k].sensor] = i + 1
+			heard++
 		}
 	}
 	defer func() {
@@ -86,6 +91,9 @@ func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 			capped += min(p.NationCap, plus[n]) + quiet
 			giving += p.softCap(plus[n]) + quiet
 		}
+		if s.someLeftOut && heard >= manyArrivals {
+			capped += max(0, p.softCap(secondLargest(plus))-p.NationCap)
+		}
 		if capped > score {
 			score, f.halfHeardAt = capped, loud
 		}
@@ -98,6 +106,9 @@ func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 	prior -= float64(s.strain(f) / 2)
 	return score + prior, rank + prior
 }
+
+// manyArrivals is from how many on none pins a place down alone.
+const manyArrivals = 2*MinArrivals + 1
 
 // leastOdds are below what any cap leaves of them.
 const leastOdds = 1e-100
@@ -131,6 +142,15 @@ func (p *Params) softCap(nats float64) float64 {
 		return nats
 	}
 	return num.Mul(p.NationCap, 1+num.Log(nats/p.NationCap))
+}
+
+// secondLargest is 0 unless two are above that.
+func secondLargest(of []float64) (second float64) {
+	first := 0.0
+	for _, v := range of {
+		first, second = max(first, v), max(second, min(first, v))
+	}
+	return second
 }
 
 // strain is how far a fit bends the height, the air and the wind from what is known of them: the sum of squares of
