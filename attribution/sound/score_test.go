@@ -40,3 +40,30 @@ func TestRankLikesMore(t *testing.T) {
 		}
 	}
 }
+
+// TestCapGivesWayForTwo catches a nation that carries an event alone where others are left out: beside one arrival of a
+// second nation, its many are worth no more there than anywhere.
+func TestCapGivesWayForTwo(t *testing.T) {
+	j := testFinder(4)
+	for _, c := range []struct {
+		ofSecond int
+		gains    bool
+	}{{1, false}, {12, true}} {
+		w := worldtest.New(1, 2, 24, 8_000, 3_000)
+		w.Weather(15_000)
+		w.Shoot(0, 1500, 100, worldtest.Howitzer, func(i int) bool { return i%2 == 0 || i/2 < c.ofSecond })
+		b := j.Prepare(event.Sort(w.Evidence)).bundle(nil)
+		s := b.sceneOf(b.Everybody(), nil)
+		s.accept = -100
+		all := s.searchAll(gridCells, 10)
+		if len(all) == 0 || len(all[0].fit.picks) < manyArrivals {
+			t.Fatalf("%d arrivals of the second nation: the shot is not found", c.ofSecond)
+		}
+		capped, _ := s.score(all[0].cluster, &all[0].fit)
+		s.someLeftOut = true
+		if score, _ := s.score(all[0].cluster, &all[0].fit); (score > capped) != c.gains {
+			t.Errorf("%d arrivals of the second nation: %.1f nats, %.1f where some are left out", c.ofSecond, capped,
+				score)
+		}
+	}
+}
