@@ -108,7 +108,7 @@ func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 }
 
 // manyArrivals is from how many on none pins a place down alone.
-const manyArrivals = 2*MinArrivals + 1
+const manyArrivals = int(2*MinArrivals) + 1
 
 // leastOdds are below what any cap leaves of them.
 const leastOdds = 1e-100
