@@ -164,7 +164,7 @@ func TestFalseArrival(t *testing.T) {
 	j := newJudge(t, 6, nil)
 	in, all := 0, 0
 	sum := 0.0
-	// 93 % are inside, and 87 % where every arrival is believed: fewer than 300 scenes cannot tell one from the other.
+	// 93 % are inside: fewer than 300 scenes cannot tell that from the bound.
 	for seed := range max(300, worldtest.Scenes(t, 300)) {
 		w := worldtest.New(uint64(seed)+15_000, 6, 8, 14_000, 4_000)
 		w.Weather(15_000)
