@@ -157,8 +157,8 @@ func TestCoverage(t *testing.T) {
 	}
 }
 
-// TestFalseArrival catches an ellipse that takes every arrival for the event's: where a sensor missed the shot and
-// heard something else about then, what the others do not contradict, the ellipse must hold the truth all the same.
+// TestFalseArrival catches ellipses that are too narrow in clutter: where a sensor missed the shot and heard something
+// else about then, what the others do not contradict, the ellipse must hold the truth all the same.
 func TestFalseArrival(t *testing.T) {
 	fullset.InCI(t)
 	j := newJudge(t, 6, nil)

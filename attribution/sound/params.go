@@ -23,7 +23,7 @@ type Params struct {
 	// HearingRange is how far a sensor that does not say so hears a gun, metres.
 	HearingRange float64
 	// NationCap is the most nats that one nation's sensors can add to an event, QuietCap the most its silence takes
-	// away.
+	// away. In a run that leaves nations out, the second strongest may add more.
 	NationCap, QuietCap float64
 	// AcceptScore is the posterior log odds from which on a set of arrivals is an event. LookScore is the same for an
 	// assessment, which does not look everywhere but for one event that was found already.

@@ -24,8 +24,9 @@ import (
 // of the arrivals, would have the better score, and one event would be taken for two. In the rank a nation's cap gives
 // way like a logarithm: more arrivals always count for something, and a nation that floods still cannot outweigh two.
 //
-// Where some nations are left out two may be all that remain, and their caps hardly pay for a sharp place. So for a fit
-// of many arrivals the score there has what two nations both tell beyond the cap. One alone gains nothing by that.
+// A run that leaves nations out may have only two left, and twice NationCap barely outweighs the prior of a sharp
+// place. So there, in a fit of manyArrivals or more, the second strongest nation counts with the soft cap. It is the
+// second, so that one nation cannot raise the score alone.
 func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 	p := s.p
 	used := s.bySensor() // one more than the number of its arrival in the fit
@@ -107,7 +108,7 @@ func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 	return score + prior, rank + prior
 }
 
-// manyArrivals is from how many on none pins a place down alone.
+// manyArrivals is the number of arrivals from which no single one decides a fit's place.
 const manyArrivals = int(2*MinArrivals) + 1
 
 // leastOdds are below what any cap leaves of them.
@@ -144,7 +145,7 @@ func (p *Params) softCap(nats float64) float64 {
 	return num.Mul(p.NationCap, 1+num.Log(nats/p.NationCap))
 }
 
-// secondLargest is 0 unless two are above that.
+// secondLargest is the second largest value, or 0 if fewer than two are positive.
 func secondLargest(of []float64) (second float64) {
 	first := 0.0
 	for _, v := range of {
