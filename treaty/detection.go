@@ -33,7 +33,7 @@ type Detection struct {
 	TimeSource TimeSource   `cbor:"6,keyasint" json:"time_source"`
 	Pose       Pose         `cbor:"7,keyasint" json:"pose"`
 	Class      EventClass   `cbor:"8,keyasint" json:"class"`
-	// Confidence is the sensor's own probability that this is real (SAPIENT detection_confidence).
+	// Confidence is the source's own probability that the detection is real and of this class.
 	Confidence PPM   `cbor:"9,keyasint" json:"confidence_ppm"`
 	Trust      Trust `cbor:"10,keyasint" json:"trust"`
 	// Raw is the SHA-256 of the raw bytes this was decoded from; the node keeps them.

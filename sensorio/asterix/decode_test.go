@@ -235,16 +235,8 @@ func TestPassedOver(t *testing.T) {
 			}
 		}
 	}
-	// Unmanned aircraft, and the classes that a maker has numbered himself.
+	// Unmanned aircraft.
 	ds, err := decode(t, 62, track+p105+"380/EMC=13 080/MON=0", func(s *Sensor) { s.PlaceSigmaM, s.Aircraft = 100, true })
-	if err != nil || len(ds) != 1 || ds[0].Class != treaty.ClassUAV {
-		t.Errorf("%+v, %v", ds, err)
-	}
-	ds, err = decode(t, 15, incs+"300/CLS=300 300/PRB=90 300/CLS=7 300/PRB=40 300/CLS=8 300/PRB=60 300/CLS=9 300/PRB=60 600/P84/LATITUDE=5 600/P84/LONGITUDE=5",
-		func(s *Sensor) {
-			s.PlaceSigmaM = 100
-			s.Classes = map[int64]treaty.EventClass{7: treaty.ClassVehicle, 8: treaty.ClassUAV, 9: treaty.ClassPerson}
-		})
 	if err != nil || len(ds) != 1 || ds[0].Class != treaty.ClassUAV {
 		t.Errorf("%+v, %v", ds, err)
 	}

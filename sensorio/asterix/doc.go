@@ -17,6 +17,7 @@
 //	unit     fixed by each item (NM, ft, parts of a turn): read
 //	error    read where the category has one, else the sensor's: without either refused
 //	kind     the classes of category 015, by the configuration; the rest by what answers or says who it is
+//	doubt    a class's probability lowers the confidence, and under 50 % it is UNDETERMINED; a tentative track is 40 % sure
 //
 // It promises: every item of a category's edition, by its standard name; an item that is not in the table is an error
 // that names category, item and offset, and costs no other data block its reports; work and memory bounded by the

@@ -1,11 +1,13 @@
 package asterix
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
 	"slices"
 
+	"truceline/sensorio/internal/belief"
 	"truceline/treaty"
 )
 
@@ -32,6 +34,7 @@ func (p *report) plot() error {
 	}
 	theta, _ := p.Get("040/THETA")
 	p.numbered("161/TRN")
+	p.tentative("170/CNF")
 	p.d.AddOriginal(treaty.Original{Field: "range_bearing.range_m", Value: fmt.Sprintf("%v NM", float64(rho)/256)})
 	return p.add(p.polar(float64(rho)*1852/256, 0, float64(theta)*360/65536, 0))
 }
@@ -92,6 +95,7 @@ func (p *report) incs() error {
 	p.pretends(taxonomy == simulated, treaty.ModeSimulated)
 	p.pretends(taxonomy != actual && taxonomy != simulated, treaty.ModeTest)
 	p.classify()
+	p.tentative("170/CNF")
 	p.numbered("161")
 
 	metres := func(name string, unit float64) float64 { n, _ := p.Get(name); return float64(n) * unit }
@@ -137,20 +141,31 @@ func (p *report) incs() error {
 	return p.add(err)
 }
 
-// classify takes the likeliest class of I015/300 that the configuration knows; the first of equals.
+// classify weighs the classes of I015/300, whose probabilities are per cent. If the configuration knows none of them,
+// the sensor's own class stays.
 func (p *report) classify() {
 	item, ok := p.find("300")
 	if !ok {
 		return
 	}
-	best := int64(-1)
+	var candidates []belief.Candidate
+	known := false
 	for v := item.values(nil); len(v) > 1; v = v[2:] { // CLS and PRB
-		if v[1].Number <= best {
-			continue
-		}
-		if c, ok := p.s.Classes[v[0].Number]; ok {
-			p.d.Class, best = c, v[1].Number
-		}
+		c, ok := p.s.Classes[v[0].Number]
+		known = known || ok
+		candidates = append(candidates, belief.Candidate{
+			Class: cmp.Or(c, treaty.ClassUndetermined), P: min(1, float64(v[1].Number)/100),
+		})
+	}
+	if known {
+		belief.Classify(&p.d, candidates...)
+	}
+}
+
+// tentative lowers the confidence of a track that its sensor has not confirmed yet.
+func (p *report) tentative(flag string) {
+	if p.flag(flag) {
+		p.d.Confidence = min(p.d.Confidence, belief.Doubtful)
 	}
 }
 
@@ -173,6 +188,7 @@ func (p *report) track() error {
 	}
 	at.HAEmm = p.feet("130")
 	p.numbered("040")
+	p.tentative("080/CNF")
 
 	// X is east and Y north. The covariance comes as the root of its size, with its sign.
 	x, _ := p.Get("500/APC/X")

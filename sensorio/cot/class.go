@@ -2,7 +2,9 @@ package cot
 
 import (
 	"strings"
+	"time"
 
+	"truceline/sensorio/internal/belief"
 	"truceline/treaty"
 )
 
@@ -86,8 +88,27 @@ func modeOf(e *Event, f facts) (m treaty.Mode, ok bool) {
 			m = max(m, treaty.ModeExercise)
 		}
 	}
-	if e.How == "m-s" || strings.HasPrefix(e.How, "m-s-") {
+	if e.made("m-s") {
 		m = treaty.ModeSimulated
 	}
 	return max(m, f.mode), true
+}
+
+// made reports whether the event's how is a branch, or lies below it.
+func (e *Event) made(branch string) bool { return strings.HasPrefix(e.How+"-", branch+"-") }
+
+// maxAhead is how long after an event was written it may start: more than a sender's rounding is a prediction.
+const maxAhead = 2 * time.Second
+
+// unobserved returns why an event is not its sender's own observation, or "" if it is.
+func unobserved(e *Event, f facts) string {
+	switch {
+	case e.made("m-p") || e.Start.Sub(e.Time) > maxAhead:
+		return "it is a prediction (how is m-p, or start is after time)"
+	case e.made("h-t"):
+		return "it is second-hand (how is h-t, transcribed)"
+	case belief.StanceOf(f.remarks) >= belief.Hearsay:
+		return "its remarks say that it is second-hand or taken back"
+	}
+	return ""
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"truceline/sensorio"
+	"truceline/sensorio/internal/belief"
 	"truceline/sensorio/inventory"
 	"truceline/treaty"
 )
@@ -125,6 +126,9 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 	if e.Dropped() {
 		return out, "a track was dropped (stale is before start)", nil
 	}
+	if why := unobserved(&e, f); why != "" {
+		return out, why, nil
+	}
 	s, err := d.station(&e, f, r.Peer)
 	if err != nil {
 		return out, "", err
@@ -142,6 +146,9 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 		return out, "", bad("opex %q: it begins with o, e or s; not taken for real", e.Opex)
 	}
 	out.Mode = max(out.Mode, mode) // REAL is the smallest
+	if belief.StanceOf(f.remarks) != belief.Plain {
+		belief.Doubt(&out)
+	}
 	out.NativeID = e.UID + "@" + e.Start.String()
 	if len(out.NativeID) > treaty.MaxName {
 		out.NativeID = treaty.HashOf([]byte(out.NativeID)).String()

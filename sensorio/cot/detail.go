@@ -15,6 +15,7 @@ type facts struct {
 	mode    treaty.Mode       // EXERCISE or SIMULATED where an element says so, else 0
 	parents []string          // uids of <link relation="p-p">: who made the event
 	made    string            // production_time of the first such link: when a person set the marker
+	remarks string            // the text of all <remarks>
 	sensor  *xml.StartElement // the last <sensor> that has an azimuth; shape reads it
 }
 
@@ -28,6 +29,7 @@ func scan(detail string) (f facts, err error) {
 	if err != nil {
 		return f, err
 	}
+	inRemarks := false
 	for {
 		t, err := p.next()
 		if errors.Is(err, io.EOF) {
@@ -36,7 +38,11 @@ func scan(detail string) (f facts, err error) {
 		if err != nil {
 			return f, err
 		}
+		if inRemarks {
+			f.remarks += string(p.text) + " "
+		}
 		x, ok := t.(xml.StartElement)
+		inRemarks = ok && x.Name.Local == "remarks"
 		if !ok {
 			continue
 		}

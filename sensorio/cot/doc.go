@@ -16,7 +16,9 @@
 //	         north, where the event lies at its station: read; elsewhere it is the camera of what was found: passed over
 //	error    ce: read, by the station's statistic. Without one: place_sigma_m, 100 m for what a person has set on the map, and
 //	         refused of machines. le: passed over
-//	kind     the type (class.go): read; friends, chat, and what has not happened: passed over. Remarks are not read
+//	kind     the type (class.go): read; friends, chat, and what has not happened: passed over
+//	doubt    predicted (how m-p, start after time) and transcribed (h-t) events, and remarks of hearsay or a false alarm:
+//	         passed over. Remarks that hedge: UNDETERMINED
 //	who      the uid and its parents: read; who is no station: passed over
 //
 // CoT has no acknowledgement: what was sent and not yet kept when this node dies is lost. It does not decide what an

@@ -2,7 +2,6 @@ package cot
 
 import (
 	"math"
-	"strings"
 	"time"
 
 	"truceline/treaty"
@@ -15,7 +14,7 @@ const handSigmaMm = 100_000
 const maxAge = 24 * time.Hour
 
 // byHand says whether a person has written the event.
-func byHand(e *Event) bool { return e.How == "h" || strings.HasPrefix(e.How, "h-") }
+func byHand(e *Event) bool { return e.made("h") }
 
 // between takes what a marker reports for true at some time between its making and its sending: ATAK sends markers
 // again and again, each time with a new start. It says whether that is a time at all; a making that is no time, or is

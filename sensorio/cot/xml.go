@@ -22,6 +22,7 @@ const (
 type pull struct {
 	d               *xml.Decoder
 	depth, elements int
+	text            []byte // the characters before the token that next returned last
 }
 
 func newPull(b []byte) (*pull, error) {
@@ -40,6 +41,7 @@ func newPull(b []byte) (*pull, error) {
 
 // next returns the next start or end of an element; io.EOF at the end.
 func (p *pull) next() (xml.Token, error) {
+	p.text = p.text[:0]
 	for {
 		t, err := p.d.Token()
 		if errors.Is(err, io.EOF) {
@@ -69,6 +71,7 @@ func (p *pull) next() (xml.Token, error) {
 			p.depth--
 			return x, nil
 		case xml.CharData:
+			p.text = append(p.text, x...)
 			if p.depth == 0 && len(bytes.TrimSpace(x)) > 0 {
 				return nil, bad("text outside of the event")
 			}

@@ -193,6 +193,10 @@ func (c Decoder) dwell(s *Dwell, job uint32, base treaty.Detection, was *before)
 		if d.Class = t.class(s.Mask); d.Class == 0 {
 			continue
 		}
+		// VEHICLE covers most classes, so it is likelier than the one that the radar names, unless that is a guess.
+		if s.Mask.Has(TargetClassPercent) && t.named(s.Mask) && (d.Class != treaty.ClassVehicle || t.ClassPercent < 50) {
+			d.Confidence = treaty.PPM(int64(d.Confidence) * int64(min(t.ClassPercent, 100)) / 100)
+		}
 		if d.Location, err = c.locate(s, t, nominal, &d.Pose); err == nil {
 			err = d.Check()
 		}
@@ -208,6 +212,11 @@ func (c Decoder) dwell(s *Dwell, job uint32, base treaty.Detection, was *before)
 // Simulated says whether a report was made from a simulated object: its class says so, or it names the object.
 func (t *Target) Simulated() bool {
 	return t.Class >= 128 || t.TruthApplication != 0 || t.TruthEntity != 0
+}
+
+// named reports whether the radar names a class at all.
+func (t *Target) named(m Mask) bool {
+	return m.Has(TargetClass) && t.Class&0x7f != 0 && t.Class&0x7f != 127
 }
 
 // class is ours of D32.10; 0: nothing that matters here. What moves and is not known better is a vehicle: that is the

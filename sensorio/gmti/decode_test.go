@@ -353,3 +353,18 @@ func TestCut(t *testing.T) {
 		t.Error("sniff")
 	}
 }
+
+// Would catch a class that the radar only guesses and that keeps the radar's full confidence.
+func TestClassProbability(t *testing.T) {
+	for _, c := range []struct {
+		class, percent uint8
+		want           treaty.PPM
+	}{{2, 80, 800_000}, {2, 10, 80_000}, {9, 75, 600_000}, {0, 0, 800_000}} {
+		p := flightOf()
+		target := &dwellOf(&p).Targets[0]
+		target.Class, target.ClassPercent = c.class, c.percent
+		if ds, err := decode(t, &p); err != nil || len(ds) != 1 || ds[0].Confidence != c.want {
+			t.Errorf("%+v: %+v, %v", c, ds, err)
+		}
+	}
+}

@@ -22,6 +22,7 @@
 //	unit     fixed by each field: read
 //	error    the target's, the job's, or else the configuration's
 //	kind     the target's class: read; what is not on the ground, or no target: passed over
+//	doubt    the probability of a person, and any under 50 %, lowers the confidence
 //
 // It promises: sizes are checked before anything is allocated; a segment that is longer or shorter than its fields is
 // refused, for then they mean something else; a packet that is marked as exercise, simulated or synthesized, and a

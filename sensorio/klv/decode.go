@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"truceline/sensorio"
+	"truceline/sensorio/internal/belief"
 	"truceline/treaty"
 )
 
@@ -142,6 +143,9 @@ func (c Decoder) set(s, before Set, hash treaty.Hash) ([]treaty.Detection, error
 		d.Location = &treaty.Location{Position: t.Position, Covariance: treaty.Covariance{EE: mm * mm, NN: mm * mm}}
 		// No item tells what it is. VEHICLE is the word for what is there and has not fired.
 		d.NativeID, d.Class = slot("target", at, markEvery), treaty.ClassVehicle
+		if flags&ImageInvalid != 0 {
+			d.Confidence = min(d.Confidence, belief.Doubtful)
+		}
 		out = append(out, d)
 	}
 	for i := range out {

@@ -373,3 +373,11 @@ func BenchmarkDecode(b *testing.B) {
 		}
 	}
 }
+
+// Would catch a target in an invalid image that passes for a sure one.
+func TestInvalidImage(t *testing.T) {
+	ds, err := decoder().Decode(sensorio.Raw{Bytes: Append(nil, look(whole(Flags, ImageInvalid|LaserOn)))})
+	if err != nil || len(ds) != 2 || ds[1].Confidence >= treaty.Certain/2 {
+		t.Errorf("%+v, %v", ds, err)
+	}
+}

@@ -1,11 +1,13 @@
 package observer
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"unicode"
 
+	"truceline/sensorio/internal/belief"
 	"truceline/treaty"
 )
 
@@ -63,98 +65,134 @@ var phrases = func() (out [][]string) {
 	return out
 }()
 
-// says says whether words begin with a phrase.
-func says(words, phrase []string) bool {
-	last := len(phrase) - 1
-	if len(words) <= last || !slices.Equal(words[:last], phrase[:last]) {
-		return false
-	}
-	end, ok := strings.CutPrefix(words[last], phrase[last])
-	return ok && slices.Contains([]string{"", "s", "es", "ed", "ing"}, end)
+// mention is an event or a thing that a description names.
+type mention struct {
+	rank          int      // its index in classes
+	word          string   // its first word
+	before, after []string // its neighbours, as far as the next linking word
+	denied        bool
 }
 
-// wordsOf are the words of a part of a sentence. One against something, such as an anti-tank mine, is no word for that.
-func wordsOf(s string) (out []string) {
-	against := false
-	for _, w := range strings.FieldsFunc(s, func(c rune) bool {
-		return !unicode.IsLetter(c) && !unicode.IsDigit(c) && c != '\''
-	}) {
-		if !against {
-			out = append(out, w)
-		} else {
-			out = append(out, "anti "+w)
+// maxNeighbours bounds the words on each side that belong to a mention.
+const maxNeighbours = 8
+
+// mentionsIn returns the mentions of a text that belief.Normal has prepared.
+func mentionsIn(text string) (out []mention) {
+	for _, clause := range clauses(text) {
+		words := wordsOf(clause)
+		deniedFrom := denied(words)
+		for i := 0; i < len(words); {
+			rank, n := phraseAt(words[i:])
+			if rank >= 0 && classes[rank].class != 0 {
+				from, to := i, i+n
+				for from > max(0, i-maxNeighbours) && !links[words[from-1]] {
+					from--
+				}
+				for to < min(len(words), i+n+maxNeighbours) && !links[words[to]] {
+					to++
+				}
+				out = append(out, mention{rank, words[i], words[from:i], words[i+n : to], i >= deniedFrom})
+			}
+			i += n
 		}
-		against = w == "anti" || w == "counter"
 	}
 	return out
 }
 
-// denied finds which words a part of a sentence denies: all where it says not, else those from no or without on.
-func denied(words []string) (from int) {
-	from = len(words)
-	for i, w := range words {
-		switch {
-		case w == "not" || w == "cannot" || strings.HasSuffix(w, "n't"):
-			return 0
-		case slices.Contains([]string{"no", "none", "nor", "neither", "never", "nobody", "nothing", "without"}, w):
-			from = min(from, i)
-		}
-	}
-	return from
+// clauses splits a text at its punctuation.
+func clauses(text string) []string {
+	return strings.FieldsFunc(strings.ReplaceAll(text, " but ", ","), func(c rune) bool {
+		return strings.ContainsRune(",;:.()/!\n", c)
+	})
 }
 
-// classOf finds the class that a description names.
-func classOf(description string) (treaty.EventClass, error) {
-	s := strings.ToLower(strings.ReplaceAll(description, "’", "'"))
-	if strings.TrimSpace(s) == "" {
-		return treaty.ClassUndetermined, nil
-	}
-	best, no, doubtful := len(classes), false, false
-	parts := strings.FieldsFunc(strings.ReplaceAll(s, " but ", ","), func(c rune) bool {
-		return strings.ContainsRune(",;:.()/!?\n", c)
-	})
-	harmless := slices.ContainsFunc(parts, func(part string) bool {
-		words := wordsOf(part)
-		return elsewhen(words[:denied(words)])
-	})
-	for _, part := range parts {
-		words := wordsOf(part)
-		until := denied(words)
-		for i := 0; i < len(words); {
-			found, length := -1, 1
-			for k, p := range phrases {
-				if says(words[i:], p) && (found < 0 || len(p) > length) {
-					found, length = k, len(p)
-				}
-			}
-			if found >= 0 && classes[found].class != 0 {
-				skip, doubt := weigh(words, i, length, classes[found].class)
-				switch {
-				case i >= until:
-					no = true
-				case doubt || harmless && !isThing(classes[found].class):
-					doubtful = true
-				case !skip:
-					best = min(best, found)
-				}
-			}
-			i += length
+// phraseAt returns the longest entry of classes that words begin with, and its length; -1 and 1 for none.
+func phraseAt(words []string) (rank, n int) {
+	rank, n = -1, 1
+	for k, p := range phrases {
+		last := len(p) - 1
+		if len(words) <= last || !slices.Equal(words[:last], p[:last]) || rank >= 0 && len(p) <= n {
+			continue
+		}
+		end, ok := strings.CutPrefix(words[last], p[last])
+		if ok && slices.Contains([]string{"", "s", "es", "ed", "ing"}, end) {
+			rank, n = k, len(p)
 		}
 	}
-	if best < len(classes) {
-		return classes[best].class, nil
+	return rank, n
+}
+
+var against = strings.NewReplacer("anti-", "anti", "anti ", "anti", "counter-", "counter", "counter ", "counter")
+
+// wordsOf splits a text into words. "Anti-tank" is one word, and does not name a tank.
+func wordsOf(s string) []string {
+	s = against.Replace(s)
+	return strings.FieldsFunc(s, func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) && c != '\'' })
+}
+
+// denied returns the index from which a clause denies its words: 0 if it has "not", else that of "no" or "without".
+func denied(words []string) int {
+	for _, w := range words {
+		if w == "not" || w == "cannot" || strings.HasSuffix(w, "n't") {
+			return 0
+		}
 	}
-	if doubtful {
-		return treaty.ClassUndetermined, nil
+	if i := slices.IndexFunc(words, func(w string) bool { return negations[w] }); i >= 0 {
+		return i
 	}
-	if no {
-		return 0, fmt.Errorf("%q says what there was not: a report says what there was, so leave this one out or write it otherwise", description)
+	return len(words)
+}
+
+// classOf returns the class that a description names. doubted reports whether the description or the remarks beside it
+// hedge; the class is then a neutral one.
+func classOf(description, remarks string) (class treaty.EventClass, doubted bool, err error) {
+	if belief.StanceOf(description) >= belief.Hearsay || belief.StanceOf(remarks) == belief.Retracted {
+		return 0, false, errors.New("the report is second-hand or taken back: send only what the observer heard or saw")
 	}
-	var names []string
+	text := belief.Normal(description)
+	all := mentionsIn(text)
+	named := slices.DeleteFunc(slices.Clone(all), func(m mention) bool { return m.denied })
+	switch {
+	case len(named) == 0 && len(all) > 0:
+		return 0, false, fmt.Errorf("%q says what there was not: report what there was, or leave it out", description)
+	case len(named) == 0 && strings.TrimSpace(description) != "":
+		return 0, false, fmt.Errorf("%q names none of %s", description, strings.Join(classWords(), ", "))
+	}
+	text = affirmed(text)
+	class, neutral := strongest(named, text)
+	fire, impact := endsIn(append(named, mentionsIn(belief.Normal(remarks))...))
+	doubted = belief.StanceOf(text) != belief.Plain || belief.StanceOf(remarks) != belief.Plain
+	if doubted || fire && impact || isFire(class) && !(isPlain(description) && isLatin(remarks)) {
+		class = neutral
+	}
+	return class, doubted, nil
+}
+
+// strongest returns the strongest class that its neighbours leave intact, and the class that remains under doubt.
+func strongest(named []mention, text string) (class, neutral treaty.EventClass) {
+	class, neutral = treaty.ClassUndetermined, treaty.ClassUndetermined
+	best, words := len(classes), wordsOf(text)
+	inPeace, wrecked := has(words, peaceful), has(words, harmless)
+	for _, m := range named {
+		if m.altered(inPeace, wrecked) {
+			continue
+		}
+		if m.rank < best {
+			best, class = m.rank, classes[m.rank].class
+		}
+		if classes[m.rank].class == treaty.ClassExplosion {
+			neutral = treaty.ClassExplosion
+		}
+	}
+	return class, neutral
+}
+
+// classWords returns the words that name a class.
+func classWords() (names []string) {
 	for _, c := range classes {
 		if c.class != 0 {
 			names = append(names, c.words)
 		}
 	}
-	return 0, fmt.Errorf("%q names none of %s", description, strings.Join(names, ", "))
+	return names
 }

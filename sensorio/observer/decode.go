@@ -14,6 +14,7 @@ import (
 
 	"truceline/internal/localtime"
 	"truceline/sensorio"
+	"truceline/sensorio/internal/belief"
 	"truceline/sensorio/textio"
 	"truceline/treaty"
 )
@@ -140,7 +141,7 @@ func (c Decoder) report(r row, received treaty.Time) (d treaty.Detection, err er
 	if d.Sensor == "" {
 		bad("observer", errors.New("is empty: say who saw or heard it"))
 	}
-	d.Class, err = classOf(r["description"])
+	class, doubted, err := classOf(r["description"], strings.TrimSpace(h.Weapon+"\n"+r["text"]))
 	bad("description", err)
 	d.Pose, err = c.pose(r)
 	bad("position", err)
@@ -164,6 +165,11 @@ func (c Decoder) report(r row, received treaty.Time) (d treaty.Detection, err er
 		bad("confidence", err)
 		d.Confidence = treaty.PPM(math.Round(v * 1e6))
 	}
+	d.Class = class
+	if doubted {
+		belief.Doubt(&d)
+	}
+	belief.DropUnlikely(&d)
 	if s := r["mode"]; s != "" {
 		var m treaty.Mode
 		bad("mode", m.UnmarshalText([]byte(strings.ToUpper(s))))

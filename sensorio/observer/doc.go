@@ -25,8 +25,10 @@
 //	place    degrees, MGRS, UTM, and the accuracy that a phone gives: read; its height is not
 //	datum    the crs of GeoJSON: refused unless it is WGS 84; degrees and grids in tables are WGS 84
 //	unit     of distances: read, and refused where there is none
-//	kind     by the words of the description; where their neighbours may make them something else (a water tank, the launch of a
-//	         balloon, a crater of last week), UNDETERMINED; mode can take REAL away
+//	kind     by the words of the description. Fire (LAUNCH, SHOT, BURST, MUZZLE_FLASH) only if every word is known to leave it
+//	         so; other classes unless their neighbours make them something else (a water tank, a crater of last week)
+//	doubt    a hedge in description, weapon or remarks, both ends named, or a confidence under 0.5: EXPLOSION or
+//	         UNDETERMINED. Hearsay and retractions: refused. mode can take REAL away
 //	rows     that are hidden or struck out: refused, or as the configuration says
 //
 // It promises: columns are found by name, in any order and under several names, in every sheet of a workbook that has

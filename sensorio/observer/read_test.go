@@ -25,11 +25,11 @@ func TestClasses(t *testing.T) {
 		"rounds of a multiple launch rocket system, outgoing": treaty.ClassLaunch,
 		"two armored personnel carriers":                      treaty.ClassVehicle, "five personnel": treaty.ClassPerson,
 		"launch site, one soldier":      treaty.ClassPerson,
-		"incoming (explosion not seen)": treaty.ClassImpact, "outgoing but no impact": treaty.ClassLaunch,
+		"incoming (explosion not seen)": treaty.ClassImpact, "impact but no launch": treaty.ClassImpact,
 		"explosion without a flare": treaty.ClassExplosion,
-		"shot; didn't see a drone":  treaty.ClassShot,
+		"shot; didn't see a drone":  treaty.ClassUndetermined,
 	} {
-		if c, err := classOf(s); err != nil || c != want {
+		if c, _, err := classOf(s, ""); err != nil || c != want {
 			t.Errorf("%q: %v, %v, want %v", s, c, err, want)
 		}
 	}
@@ -40,7 +40,7 @@ func TestClasses(t *testing.T) {
 		"launch pad": "names none of",
 		"snapshots":  "names none of",
 	} {
-		if c, err := classOf(s); err == nil || !strings.Contains(err.Error(), want) {
+		if c, _, err := classOf(s, ""); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, %v, want %q", s, c, err, want)
 		}
 	}
@@ -83,7 +83,7 @@ func TestPeace(t *testing.T) {
 		treaty.ClassBurst: {"burst of heavy-machine-gun fire", "bursts"},
 	} {
 		for _, s := range descriptions {
-			if c, err := classOf(s); err != nil || c != want {
+			if c, _, err := classOf(s, ""); err != nil || c != want {
 				t.Errorf("%q: %v, %v, want %v", s, c, err, want)
 			}
 		}

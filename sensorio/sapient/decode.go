@@ -1,11 +1,14 @@
 package sapient
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 
 	"truceline/sensorio"
+	"truceline/sensorio/internal/belief"
 	"truceline/treaty"
 )
 
@@ -146,6 +149,8 @@ func (c Decoder) why(m *Message, b []byte) string {
 		return "it is no report: a registration, a task, an alert, or an answer"
 	case m.Detection.lost():
 		return "an object was lost: its place is an old one"
+	case m.Detection.unobserved():
+		return "the state of the report says that it is predicted or taken back"
 	}
 	return ""
 }
@@ -207,9 +212,13 @@ func (c Decoder) silence(raw sensorio.Raw) ([]treaty.Detection, error) {
 }
 
 func (n *Node) report(d *treaty.Detection, p *DetectionReport) error {
-	d.NativeID, d.Confidence, d.Class = p.ReportID, n.Confidence, n.class(p.Classes)
+	d.NativeID, d.Confidence, d.Class = p.ReportID, n.Confidence, treaty.ClassUndetermined
 	if p.Confidence != nil {
 		d.Confidence = treaty.PPM(math.Round(*p.Confidence * float64(treaty.Certain)))
+	}
+	belief.Classify(d, n.candidates(p.Classes)...)
+	if belief.StanceOf(p.State) != belief.Plain {
+		belief.Doubt(d)
 	}
 	n.originals(d, p)
 	if p.Location != nil {
@@ -218,23 +227,17 @@ func (n *Node) report(d *treaty.Detection, p *DetectionReport) error {
 	return n.rangeBearing(d, p.RangeBearing)
 }
 
-// class is ours of the likeliest classification; the first of equals. One without a confidence counts as 0.
-func (n *Node) class(cs []Classification) treaty.EventClass {
-	best, most := treaty.ClassUndetermined, -1.0
-	for _, c := range cs {
-		p := 0.0
-		if c.Confidence != nil {
-			p = *c.Confidence
-		}
-		if p <= most {
-			continue
-		}
-		best, most = treaty.ClassUndetermined, p
-		if docked, ok := n.Classes[c.Type]; ok {
-			best = docked
-		}
+// candidates translates classifications. One without a confidence is certain, unless another states its own.
+func (n *Node) candidates(cs []Classification) (out []belief.Candidate) {
+	unstated := 1.0
+	if slices.ContainsFunc(cs, func(c Classification) bool { return c.Confidence != nil }) {
+		unstated = 0
 	}
-	return best
+	for _, c := range cs {
+		class := cmp.Or(n.Classes[c.Type], treaty.ClassUndetermined)
+		out = append(out, belief.Candidate{Class: class, P: *cmp.Or(c.Confidence, &unstated)})
+	}
+	return out
 }
 
 func (n *Node) rangeBearing(d *treaty.Detection, p *RangeBearing) error {

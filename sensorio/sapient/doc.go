@@ -26,6 +26,8 @@
 //	unit     coordinate_system: read, and refused where it is missing or new
 //	error    as the registration's geometric_error names it: by sigma_per_error
 //	kind     classification.type, by the node's classes; others are UNDETERMINED. A lost object: passed over
+//	doubt    the confidence is detection_confidence times that of the class; a class under 0.5 is UNDETERMINED. A state such
+//	         as "tentative" lowers it; "predicted" and "false alarm": passed over
 //	who      node_id; one that is not configured, as others' behind the same middleware: passed over
 //
 // Messages of version 1.0 are read as far as they have the same fields; the few that lie elsewhere are marked in

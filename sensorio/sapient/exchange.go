@@ -1,6 +1,7 @@
 package sapient
 
 import (
+	"cmp"
 	"fmt"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -268,7 +269,7 @@ func (m *Message) Mode() treaty.Mode {
 		mode = ModeIn(m.Registration.Config...)
 	}
 	if mode == 0 && m.Detection != nil {
-		mode = m.Detection.Said
+		mode = cmp.Or(m.Detection.Said, ModeIn(m.Detection.State))
 	}
 	return mode
 }

@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"truceline/sensorio/internal/belief"
 )
 
 const (
@@ -58,6 +60,13 @@ func parseDetection(b []byte) (*DetectionReport, error) {
 
 // lost says whether the report is that a track has ended: its place is an old one, and nobody has seen the object anew.
 func (d *DetectionReport) lost() bool { return strings.Contains(strings.ToLower(d.State), "lost") }
+
+// unobserved reports whether the state says that the node has computed the report, or takes it back.
+func (d *DetectionReport) unobserved() bool {
+	state := strings.ToLower(d.State)
+	return strings.Contains(state, "predict") || strings.Contains(state, "coast") ||
+		strings.Contains(state, "extrapolat") || belief.StanceOf(state) == belief.Retracted
+}
 
 // note reads one object_info for what it says of the mode; the rest of it is nothing to us.
 func (d *DetectionReport) note(r *reader, v value) {

@@ -109,7 +109,7 @@ func TestReports(t *testing.T) {
 	if *d.RangeBearing != bearing {
 		t.Errorf("range bearing %+v", d.RangeBearing)
 	}
-	if d.Confidence != 750_000 || d.Class != treaty.ClassExplosion || d.NativeID != ulid ||
+	if d.Confidence != 525_000 || d.Class != treaty.ClassExplosion || d.NativeID != ulid ||
 		d.Time.Value != 1_763_849_400_000_000_005 || d.Raw != treaty.HashOf(raw) || d.Mode != treaty.ModeReal {
 		t.Errorf("%+v", d)
 	}

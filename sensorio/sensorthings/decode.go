@@ -14,8 +14,8 @@ import (
 	"truceline/internal/geojson"
 	"truceline/internal/strictjson"
 	"truceline/sensorio"
+	"truceline/sensorio/internal/belief"
 	"truceline/sensorio/ndjson"
-	"truceline/sensorio/sapient"
 	"truceline/sensorio/textio"
 	"truceline/treaty"
 )
@@ -98,18 +98,17 @@ type entity struct {
 
 // observation is 18-088, table 15, as far as we use it. What only some streams need is looked at only for those.
 type observation struct {
-	ID         json.RawMessage `json:"@iot.id"`
-	Phenomenon string          `json:"phenomenonTime"`
-	ResultTime string          `json:"resultTime"`
-	Result     json.RawMessage `json:"result"`
-	Parameters struct {
-		Mode json.RawMessage `json:"mode"`
-	} `json:"parameters"`
-	Datastream      entity `json:"Datastream"`
-	MultiDatastream entity `json:"MultiDatastream"`
-	StreamLink      string `json:"Datastream@iot.navigationLink"`
-	MultiLink       string `json:"MultiDatastream@iot.navigationLink"`
-	Feature         entity `json:"FeatureOfInterest"`
+	ID              json.RawMessage            `json:"@iot.id"`
+	Phenomenon      string                     `json:"phenomenonTime"`
+	ResultTime      string                     `json:"resultTime"`
+	Result          json.RawMessage            `json:"result"`
+	Quality         any                        `json:"resultQuality"`
+	Parameters      map[string]json.RawMessage `json:"parameters"`
+	Datastream      entity                     `json:"Datastream"`
+	MultiDatastream entity                     `json:"MultiDatastream"`
+	StreamLink      string                     `json:"Datastream@iot.navigationLink"`
+	MultiLink       string                     `json:"MultiDatastream@iot.navigationLink"`
+	Feature         entity                     `json:"FeatureOfInterest"`
 }
 
 // idOf is an id as an address writes it, without quotes; "" for none.
@@ -186,7 +185,7 @@ func (d Decoder) detection(
 	}
 	x = s.start()
 	// REAL is the smallest
-	x.Mode, x.Trust, x.Raw = max(d.Mode, sapient.ModeIn(string(o.Parameters.Mode))), d.Trust, treaty.HashOf(r.Bytes)
+	x.Mode, x.Trust, x.Raw = max(d.Mode, o.mode()), d.Trust, treaty.HashOf(r.Bytes)
 	if id := idOf(o.ID); id != "" {
 		if x.NativeID = "Observations(" + id + ")"; len(x.NativeID) > treaty.MaxName {
 			x.NativeID = treaty.HashOf([]byte(id)).String()
@@ -218,7 +217,13 @@ func (d Decoder) detection(
 			return x, false, err
 		}
 	}
+	if o.forecast(x.Time) {
+		return x, false, errors.New("resultTime is before phenomenonTime: a forecast is not a measurement")
+	}
 	happened, err = s.results(&x, o.Result)
+	if x.Status == nil && o.doubted() {
+		belief.Doubt(&x)
+	}
 	return x, happened, err
 }
 
@@ -333,6 +338,7 @@ func (s *Stream) results(x *treaty.Detection, raw json.RawMessage) (happened boo
 		return false, fmt.Errorf("result: %d items, the configuration has %d", len(items), len(s.Results))
 	}
 	happened = true
+	likely := 1.0
 	for i, q := range s.Results {
 		v := string(items[i])
 		switch {
@@ -340,8 +346,11 @@ func (s *Stream) results(x *treaty.Detection, raw json.RawMessage) (happened boo
 		case v == "" || v == "null":
 			return false, fmt.Errorf("result: no %s", q)
 		case q == "event" || q == "place":
-			none, number := ndjson.Decimal(v, 3)
-			happened = happened && v != "false" && !(isNumber(v) && number && none == 0)
+			p, err := occurred(v, x.Class)
+			if err != nil {
+				return false, err
+			}
+			happened, likely = happened && p > 0, min(likely, p)
 		case !isNumber(v):
 			return false, fmt.Errorf("result: %.40s is no number: want %s", v, q)
 		default:
@@ -349,6 +358,12 @@ func (s *Stream) results(x *treaty.Detection, raw json.RawMessage) (happened boo
 				return false, err
 			}
 		}
+	}
+	if x.Status == nil {
+		belief.Classify(x, belief.Candidate{Class: x.Class, P: likely})
+	}
+	if x.Status == nil && slices.Contains(s.Results, "confidence") {
+		belief.DropUnlikely(x)
 	}
 	return happened, nil
 }

@@ -21,9 +21,10 @@
 //	time    phenomenonTime, or else resultTime, with their offset or interval: read
 //	unit    of an expanded Datastream: refused unless it is that of the configuration
 //	place   of an expanded FeatureOfInterest: read; in another system than WGS 84: refused
-//	kind    by the configuration; parameters.mode can take REAL away
+//	kind    by the configuration; parameters such as "mode":"test" or "simulated":true take REAL away
+//	doubt   an event is true, false, a number or a plain word, else refused; a score or confidence under 0.5, or a
+//	        resultQuality such as "suspect": UNDETERMINED. A forecast (resultTime before phenomenonTime): refused
 //
-// It does not serve queries, create entities, follow links over the network, or weigh resultQuality, whose words are
-// each agency's own; all of it stays in the raw log. What a service corrects later, under the same id, is taken for the
-// same and passed over.
+// It does not serve queries, create entities, follow links over the network, or read a structured resultQuality; all
+// of it stays in the raw log. What a service corrects later, under the same id, is taken for the same and passed over.
 package sensorthings

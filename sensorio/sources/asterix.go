@@ -1,6 +1,7 @@
 package sources
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strconv"
@@ -9,6 +10,7 @@ import (
 
 	"truceline/sensorio"
 	"truceline/sensorio/asterix"
+	"truceline/sensorio/internal/belief"
 	"truceline/treaty"
 )
 
@@ -66,7 +68,7 @@ func (s *asterixSensor) sensor(mode treaty.Mode, trust treaty.Trust) (asterix.Se
 		TimeSigmaNs: s.TimeSigma.Nanoseconds(), Pose: s.pose(),
 		NorthDeg: s.North, RangeBiasM: s.RangeBiasM, AngleSigmaDeg: s.AngleSigma, RangeSigmaM: s.RangeSigmaM,
 		PlaceSigmaM: s.PlaceSigmaM,
-		Confidence:  treaty.PPM(whole(s.Confidence, 1e6)), Class: class, Classes: s.Classes, Aircraft: s.Aircraft,
+		Confidence:  cmp.Or(treaty.PPM(whole(s.Confidence, 1e6)), belief.Unstated), Class: class, Classes: s.Classes, Aircraft: s.Aircraft,
 	}, err
 }
 

@@ -1,6 +1,7 @@
 package sources
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -11,6 +12,7 @@ import (
 	"truceline/internal/durable"
 	"truceline/sensorio"
 	"truceline/sensorio/cot"
+	"truceline/sensorio/internal/belief"
 	"truceline/treaty"
 )
 
@@ -36,7 +38,7 @@ func (o *cotOptions) stations(mode treaty.Mode, trust treaty.Trust) (out []cot.S
 			UID: s.UID, Peer: s.Peer, Sensor: s.Sensor, Modality: s.Modality, Pose: s.pose(), CE: s.CE,
 			PlaceSigmaMm: whole(s.PlaceSigmaM, 1000),
 			SigmaNs:      s.TimeSigma.Nanoseconds(), TimeSource: s.TimeSource, Trust: trust, Mode: mode,
-			Confidence: treaty.PPM(whole(s.Confidence, 1e6)),
+			Confidence: cmp.Or(treaty.PPM(whole(s.Confidence, 1e6)), belief.Unstated),
 		})
 	}
 	return out

@@ -1,6 +1,7 @@
 package sources
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"truceline/sensorio"
+	"truceline/sensorio/internal/belief"
 	"truceline/sensorio/sapient"
 	"truceline/sensorio/sapient/network"
 	"truceline/sensorio/sapient/session"
@@ -47,7 +49,7 @@ func (s *sapientNode) node(mode treaty.Mode, trust treaty.Trust) sapient.Node {
 		TimeSigmaNs: s.TimeSigma.Nanoseconds(), Pose: s.pose(),
 		DeclinationDeg: s.Declination, HeadingDeg: s.Heading, GeoidM: s.GeoidM, SigmaPerError: s.SigmaPerError,
 		AngleSigmaDeg: s.AngleSigma, RangeSigmaM: s.RangeSigmaM, PlaceSigmaM: s.PlaceSigmaM,
-		Confidence: treaty.PPM(whole(s.Confidence, 1e6)), Classes: s.Classes,
+		Confidence: cmp.Or(treaty.PPM(whole(s.Confidence, 1e6)), belief.Unstated), Classes: s.Classes,
 	}
 }
 

@@ -1,0 +1,66 @@
+// Package belief carries a source's doubt into a detection, in the same way for every format.
+//
+// A detection's confidence is how sure its source is of the detection together with its class. A class that the source
+// holds less likely than not is replaced by UNDETERMINED, which accuses nobody.
+package belief
+
+import (
+	"math"
+
+	"truceline/treaty"
+)
+
+const (
+	// Even is the probability below which a class is not kept.
+	Even treaty.PPM = treaty.Certain / 2
+	// Doubtful is the highest confidence of a report whose source doubts it without giving a number.
+	Doubtful treaty.PPM = 400_000
+	// Unstated is the confidence of a sensor for which neither the report nor the configuration gives one.
+	Unstated treaty.PPM = 800_000
+)
+
+// Candidate is one class that a source considers, with its probability from 0 to 1.
+type Candidate struct {
+	Class treaty.EventClass
+	P     float64
+}
+
+// Classify gives d the likeliest of the candidates, and multiplies its confidence by that probability. If no class is
+// at least as likely as not, or two are equally likely, d becomes UNDETERMINED and keeps its confidence: something is
+// there all the same. Without candidates d is unchanged.
+func Classify(d *treaty.Detection, candidates ...Candidate) {
+	if len(candidates) == 0 {
+		return
+	}
+	best := candidates[0]
+	for _, c := range candidates {
+		if c.P > best.P || c.P == best.P && best.Class == treaty.ClassUndetermined {
+			best = c
+		}
+	}
+	rival := 0.0
+	for _, c := range candidates {
+		if c.Class != best.Class && c.Class != treaty.ClassUndetermined {
+			rival = max(rival, c.P)
+		}
+	}
+	p := best.P / max(1, best.P+rival) // some classifiers score each class on its own
+	if p < Even.Float() || rival == best.P || best.Class == treaty.ClassUndetermined {
+		d.Class = treaty.ClassUndetermined
+		return
+	}
+	d.Class, d.Confidence = best.Class, treaty.PPM(math.Round(float64(d.Confidence)*p))
+}
+
+// Doubt marks a report whose source doubts it in words.
+func Doubt(d *treaty.Detection) {
+	d.Confidence = min(d.Confidence, Doubtful)
+	DropUnlikely(d)
+}
+
+// DropUnlikely removes the class of a detection whose confidence is below Even. EXPLOSION is neutral already.
+func DropUnlikely(d *treaty.Detection) {
+	if d.Confidence < Even && d.Class != treaty.ClassExplosion {
+		d.Class = treaty.ClassUndetermined
+	}
+}

@@ -1,0 +1,65 @@
+package belief
+
+import (
+	"regexp"
+	"strings"
+)
+
+// Stance is how far the author of an English text stands behind it. A higher value is a weaker report.
+type Stance int
+
+// The stances.
+const (
+	Plain     Stance = iota
+	Doubted          // hedged, denied in part, predicted, or a test
+	Hearsay          // somebody else perceived it
+	Retracted        // the author takes it back
+)
+
+// phrases compiles alternatives, separated by white space, that match whole words. An underscore is a space.
+func phrases(list string) *regexp.Regexp {
+	alternatives := strings.Join(strings.Fields(list), "|")
+	return regexp.MustCompile(`\b(?:` + strings.ReplaceAll(alternatives, "_", `[\s_-]+`) + `)\b`)
+}
+
+var (
+	retracted = phrases(`false_(?:alarm|positive|report|detection)s? disregard\w* ignore cancel\w* retract\w* in_error`)
+	hearsay   = phrases(`reportedly alleged\w* rumou?r\w* hearsay second_?hand according told tells?_(?:us|me) said says claim\w*
+		informed heard_(?:that|about|of) reported_by reports?_(?:of|from) social_media telegram
+		(?:local|resident|villager|civilian|farmer|witness|source)\w*_(?:report|heard|saw|state|mention)\w*
+		(?:per|from|by)_(?:an?_|the_)?(?:local|resident|villager|witness|witnesse)s?`)
+	doubted = phrases(`possibl[ey] poss probabl[ey] prob (?:un)?likely maybe perhaps may might could would suspect\w* susp
+		presum\w* assum\w* suppos\w* apparent\w* seem\w* appear(?:s|ed)?_to believ\w* think\w* thought guess\w* potential\w*
+		like resembl\w* similar doubt\w* unsure uncertain unclear unconfirmed unverified tentative
+		questionable unreliable invalid unable impossible (?:hard|difficult)_to whether either if tbc reported
+		to_be_confirmed low_confidence false mistak\w* wrong error correction turned_out actually den(?:y|ie[sd])
+		no not cannot \w+n't never none neither nor nothing nobody
+		predict\w* expect\w* forecast\w* anticipat\w* imminent will about_to planned prepar\w* warning threat risk
+		tests? testing exercises? drills? training practice simulat\w* dummy`)
+	// aside matches phrases that look like doubt, but leave the event as it is.
+	aside = phrases(`no_(?:casualties|injuries|damage) (?:unknown|undetermined|unidentified)_(?:weapons?|type|calib\w+)
+		n/k non_government not_government`)
+)
+
+// Normal returns text in lower case, with plain apostrophes, and without remarks such as "no casualties".
+func Normal(text string) string {
+	return aside.ReplaceAllString(strings.ToLower(strings.ReplaceAll(text, "’", "'")), " ")
+}
+
+// StanceOf returns the weakest stance that a text takes. It knows a list of English words, so Plain is no proof that
+// the author is sure.
+func StanceOf(text string) Stance {
+	if text == "" {
+		return Plain
+	}
+	text = strings.ReplaceAll(Normal(text), "_", " ")
+	switch {
+	case retracted.MatchString(text):
+		return Retracted
+	case hearsay.MatchString(text):
+		return Hearsay
+	case doubted.MatchString(text) || strings.Contains(text, "?"):
+		return Doubted
+	}
+	return Plain
+}

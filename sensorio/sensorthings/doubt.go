@@ -1,0 +1,63 @@
+package sensorthings
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/ndjson"
+	"truceline/sensorio/sapient"
+	"truceline/treaty"
+)
+
+// mode returns the mode that the parameters name, as in {"mode":"test"} or {"simulated":true}; 0 for none.
+func (o *observation) mode() (m treaty.Mode) {
+	for name, value := range o.Parameters {
+		switch {
+		case strings.EqualFold(name, "mode"):
+			m = max(m, sapient.ModeIn(string(value)))
+		case strings.Trim(string(value), `"`) == "true":
+			m = max(m, sapient.ModeIn(name))
+		}
+	}
+	return m
+}
+
+// doubted reports whether resultQuality is a text such as "suspect" or "invalid".
+func (o *observation) doubted() bool {
+	text, _ := o.Quality.(string)
+	return belief.StanceOf(text) != belief.Plain
+}
+
+// forecast reports whether the result was made before its phenomenon began, by more than rounding explains.
+func (o *observation) forecast(at treaty.TimeQuantity) bool {
+	var made treaty.Time
+	if made.UnmarshalText([]byte(o.ResultTime)) != nil {
+		return false
+	}
+	return at.Value.Sub(made) > time.Second+2*time.Duration(at.SigmaNs)
+}
+
+var (
+	// affirming results say that the event occurred, denying ones that it did not.
+	affirming = strings.Fields("true yes on detected alarm event gunshot gunfire shot explosion blast bang fire smoke")
+	denying   = strings.Fields("false no off none")
+)
+
+// occurred returns the probability that a result gives its event: a number under 1 may be a detector's score. Other
+// texts than the known words and the name of the stream's class are refused, since they may deny the event.
+func occurred(result string, class treaty.EventClass) (float64, error) {
+	word := strings.ToLower(strings.Trim(result, `"`))
+	n, isDecimal := ndjson.Decimal(word, 6)
+	switch {
+	case slices.Contains(affirming, word) || strings.EqualFold(word, class.String()):
+		return 1, nil
+	case slices.Contains(denying, word):
+		return 0, nil
+	case word != "" && isNumber(word) && isDecimal && n >= 0:
+		return min(1, float64(n)/1e6), nil
+	}
+	return 0, fmt.Errorf("result: %.40s does not say whether the event occurred: send true or false", result)
+}
