@@ -3,6 +3,7 @@ package treaty
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
 	"time"
 )
@@ -95,6 +96,22 @@ func (t *Time) UnmarshalText(b []byte) error {
 	}
 	if y := s.Year(); y < 1971 || y > 2200 {
 		return fmt.Errorf("%w: time %s is outside the years 1971 to 2200", ErrMalformed, b)
+	}
+	*t = TimeOf(s)
+	return nil
+}
+
+// UnmarshalJSON is like UnmarshalText, but also reads the years outside 1971 to 2200 as MarshalText writes them. A
+// nation can sign any time, and one such record must not make a whole answer unreadable.
+func (t *Time) UnmarshalJSON(b []byte) error {
+	var text *string
+	err := json.Unmarshal(b, &text)
+	if err != nil || text == nil {
+		return err
+	}
+	s, err := time.Parse(time.RFC3339Nano, *text)
+	if err != nil || TimeOf(s).String() != *text {
+		return t.UnmarshalText([]byte(*text))
 	}
 	*t = TimeOf(s)
 	return nil

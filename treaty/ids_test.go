@@ -1,7 +1,9 @@
 package treaty_test
 
 import (
+	"encoding/json"
 	"errors"
+	"math"
 	"strings"
 	"testing"
 	"time"
@@ -22,6 +24,23 @@ func TestTimeAsPeopleWriteIt(t *testing.T) {
 	for _, s := range []string{"", "2026-11-22", "2026-11-22 22:10:00", "2026-11-22  22:10:00Z", "22.11.2026 22:10"} {
 		if err := new(treaty.Time).UnmarshalText([]byte(s)); !errors.Is(err, treaty.ErrMalformed) || !strings.Contains(err.Error(), "Z for UTC") {
 			t.Errorf("%q: %v", s, err)
+		}
+	}
+}
+
+// Catches a signed time that makes a JSON answer unreadable, and a year beyond the range of Time that is read as
+// another.
+func TestTimeInJSON(t *testing.T) {
+	for _, want := range []treaty.Time{math.MinInt64, 0, 1, 1 << 60, math.MaxInt64} {
+		var got treaty.Time
+		err := json.Unmarshal([]byte(`"`+want.String()+`"`), &got)
+		if err != nil || got != want {
+			t.Errorf("%s is read as %s, %v", want, got, err)
+		}
+	}
+	for _, text := range []string{`"2600-01-01T00:00:00Z"`, `"noon"`, `12`} {
+		if json.Unmarshal([]byte(text), new(treaty.Time)) == nil {
+			t.Errorf("%s is accepted", text)
 		}
 	}
 }
