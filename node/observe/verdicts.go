@@ -328,6 +328,11 @@ func (s *Server) record(i uint64) (RecordView, error) {
 	if err != nil {
 		return RecordView{}, fmt.Errorf("record at %d: %w", i, err)
 	}
+	// The tally ignores a withdrawal that does not carry the verdict it names. Such a verdict may hold any values.
+	m := rec.Remark
+	if m != nil && m.Withdraws != nil && treaty.HashOf(s.cfg.Net.VerdictEntry(m.Withdraws)) != m.About {
+		m.Withdraws = nil
+	}
 	return RecordView{
 		ID: rec.ID, Index: i, Nation: rec.Nation, Time: rec.Time,
 		Incident: rec.Incident, Attestation: rec.Attestation, Remark: rec.Remark,
