@@ -1,6 +1,8 @@
 package tally
 
 import (
+	"errors"
+
 	"truceline/treaty"
 )
 
@@ -27,7 +29,7 @@ type Result struct {
 // Why a record is refused: it is no leaf.
 const (
 	RefusedGap       = "GAP"        // its number is not the next of its author
-	RefusedMalformed = "MALFORMED"  // not a record that treaty.ParseRecord makes
+	RefusedMalformed = "MALFORMED"  // not valid under the accord (treaty.Network.Admit)
 	RefusedStranger  = "NOT_MEMBER" // another accord or epoch, or an author outside the roster
 )
 
@@ -60,10 +62,13 @@ const (
 // Apply takes the next record of the order. The caller has verified its signature for this network. A record that is
 // not taken changes nothing.
 func (s *State) Apply(r *treaty.Record) Result {
-	i, refused := s.admit(r)
-	if refused != "" {
-		return Result{Refused: refused}
+	switch err := s.net.Admit(r); {
+	case errors.Is(err, treaty.ErrWrongAccord), errors.Is(err, treaty.ErrUnknownNation):
+		return Result{Refused: RefusedStranger}
+	case err != nil:
+		return Result{Refused: RefusedMalformed}
 	}
+	i := s.net.Index(r.Nation)
 	n := &s.nations[i]
 	if r.Seq <= n.lastSeq {
 		return Result{Duplicate: true}
@@ -113,27 +118,6 @@ func (s *State) Apply(r *treaty.Record) Result {
 	}
 	s.countDerived(now, &res)
 	return res
-}
-
-// admit checks again, cheaply, that a record has one body of the right shape and belongs to this network, and finds
-// its author's place in the roster.
-func (s *State) admit(r *treaty.Record) (author int, refused string) {
-	if r == nil || r.Signed == nil || r.Seq == 0 || r.Seq > 1<<62 || r.Time <= 0 {
-		return 0, RefusedMalformed
-	}
-	body := r.Body()
-	if s.consult == nil && (r.Request != nil || r.Delivery != nil || r.Reply != nil) {
-		body = nil // under such accords these are no records, as in programs that do not know them
-	}
-	if body == nil || body.Check() != nil || r.ID.IsZero() || r.CheckRules(s.net.Accord.Policy) != nil {
-		return 0, RefusedMalformed
-	}
-	h := &r.Signed.Header
-	author = s.net.Index(r.Nation)
-	if h.Accord != s.net.Digest || h.Epoch != s.net.Accord.Epoch || h.Claims.Issuer != r.Nation || author < 0 {
-		return 0, RefusedStranger
-	}
-	return author, ""
 }
 
 // decideExpired decides, in ledger order, the incidents whose deadline has passed.

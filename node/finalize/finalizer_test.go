@@ -52,7 +52,7 @@ func newFinalizerAlone(t *testing.T, fetch func() error) *Finalizer {
 	f, err := New(Config{
 		Prepared: func(uint64, treaty.Checkpoint) {}, Aside: func(treaty.Checkpoint) (_, _ bool) { return },
 		Net: fix.Net, Nation: self, Signer: fix.Signers[self], Cosign: fix.Keys[self].Cosign, DB: db, Ledger: l,
-		Pool: pool.New(fix.Net.Nations()), Send: func(treaty.Nation, []byte) {},
+		Pool: pool.New(fix.Net), Send: func(treaty.Nation, []byte) {},
 		Fetch: func(context.Context, uint64, *treaty.Certificate) (*treaty.Certificate, [][]byte, error) {
 			return nil, nil, fetch()
 		},

@@ -18,13 +18,13 @@ import (
 // author makes this nation's records: it numbers them, writes them down, synced, and only then sends them to everybody.
 // One goroutine (run) numbers; what is submitted together shares one write to the disk.
 type author struct {
+	net    *treaty.Network
 	signer *treaty.Signer
 	store  *evidence.Store
 	pool   *pool.Pool
 	clock  func() treaty.Time
 	send   func([]byte) // one record to every nation
 	log    *slog.Logger
-	policy treaty.Policy
 	queue  chan submission
 
 	finals        chan struct{}
@@ -64,11 +64,11 @@ type submitted struct {
 // maxTogether bounds the records that share one write.
 const maxTogether = 256
 
-func newAuthor(signer *treaty.Signer, store *evidence.Store, p *pool.Pool, clock func() treaty.Time, send func([]byte),
-	isFinal func(treaty.Hash) bool, log *slog.Logger,
+func newAuthor(net *treaty.Network, signer *treaty.Signer, store *evidence.Store, p *pool.Pool,
+	clock func() treaty.Time, send func([]byte), isFinal func(treaty.Hash) bool, log *slog.Logger,
 ) *author {
 	return &author{
-		took:   func(time.Duration) {},
+		net: net, took: func(time.Duration) {},
 		signer: signer, store: store, pool: p, clock: clock, send: send, log: log, queue: make(chan submission, 1024),
 		finals: make(chan struct{}, 1), isFinal: isFinal,
 	}
@@ -209,7 +209,7 @@ func (a *author) publish(batch []submission) error {
 func (a *author) sign(seq uint64, b treaty.Body) (*treaty.Record, error) {
 	r, err := a.signer.SignRecord(seq, a.clock(), b)
 	if err == nil {
-		err = r.CheckRules(a.policy)
+		err = a.net.Admit(r)
 	}
 	if err != nil {
 		return nil, err

@@ -33,7 +33,7 @@ func authorAlone(t *testing.T, isFinal func(treaty.Hash) bool) *author {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return newAuthor(fix.Signers["AUT"], store, pool.New(fix.Net.Nations()), func() treaty.Time {
+	return newAuthor(fix.Net, fix.Signers["AUT"], store, pool.New(fix.Net), func() treaty.Time {
 		return treatytest.Founded
 	}, func([]byte) {},
 		isFinal, slog.New(slog.DiscardHandler))

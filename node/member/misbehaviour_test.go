@@ -49,7 +49,7 @@ func newStand(t *testing.T) *stand {
 		t.Fatal(err)
 	}
 	s.w = newMisbehaviourReporter(misbehaviourConfig{
-		Net: s.f.Net, Nation: "AUT", Ledger: l, Pool: pool.New(s.f.Net.Nations()), Log: log,
+		Net: s.f.Net, Nation: "AUT", Ledger: l, Pool: pool.New(s.f.Net), Log: log,
 		Submit: func(_ context.Context, body treaty.Body) (*treaty.Record, error) {
 			r := s.sign("AUT", s.seq+1, body)
 			s.seq++

@@ -112,14 +112,14 @@ func (n *Member) openAuthor() error {
 	if err != nil {
 		return err
 	}
-	n.pool = pool.New(n.cfg.Net.Nations())
+	n.pool = pool.New(n.cfg.Net)
 	n.syncPool(n.pool.Applied)
-	n.author = newAuthor(signer, n.store, n.pool, n.cfg.Clock.Now, func(raw []byte) { n.send("", peer.Records, raw) },
+	n.author = newAuthor(n.cfg.Net, signer, n.store, n.pool, n.cfg.Clock.Now,
+		func(raw []byte) { n.send("", peer.Records, raw) },
 		func(id treaty.Hash) bool {
 			i, _, ok := n.ledger.Find(id)
 			return ok && i < n.ledger.CosignedSize()
 		}, n.log)
-	n.author.policy = n.cfg.Net.Accord.Policy
 	n.author.took = func(d time.Duration) { n.metrics.lag.Observe(d.Seconds()) }
 	n.misbehaviour = newMisbehaviourReporter(misbehaviourConfig{
 		Net: n.cfg.Net, Nation: n.cfg.Nation, Ledger: n.ledger, Pool: n.pool, Submit: n.author.Submit,

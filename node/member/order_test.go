@@ -36,7 +36,7 @@ func TestOnlyWhatIsDueIsVerified(t *testing.T) {
 	for _, r := range []*treaty.Record{old, forged, next, next, next, far, after, old} {
 		entry = append(binary.AppendUvarint(entry, uint64(len(r.Raw()))), r.Raw()...)
 	}
-	o := &order{net: b.fix.Net, pool: pool.New(b.fix.Net.Nations()), ledger: b.l, log: slog.New(slog.DiscardHandler)}
+	o := &order{net: b.fix.Net, pool: pool.New(b.fix.Net), ledger: b.l, log: slog.New(slog.DiscardHandler)}
 	due, n := o.due(), 0
 	for _, r := range []*treaty.Record{old, forged, next, next, next, far, after, old} {
 		if due(r) {
@@ -82,7 +82,7 @@ func TestRestoreRefusesBadCertificate(t *testing.T) {
 	}
 	final, err := finalize.New(finalize.Config{
 		Net: fix.Net, Nation: "AUT", DB: db, Ledger: n.ledger,
-		Pool: pool.New(fix.Net.Nations()), Timeout: time.Second,
+		Pool: pool.New(fix.Net), Timeout: time.Second,
 	})
 	if err != nil {
 		t.Fatal(err)

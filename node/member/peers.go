@@ -109,6 +109,7 @@ func (n *Member) verify(ctx context.Context) error {
 				continue
 			}
 			n.memory.rememberRecord(rs[i])
+			// A record that the pool refuses is not held against the sender: older programs pass such records on.
 			fresh, err := n.pool.Add(rs[i], now)
 			if err != nil && !errors.Is(err, pool.ErrFull) {
 				n.log.Debug("a record is not kept", slog.Any("error", err))

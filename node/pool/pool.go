@@ -2,7 +2,8 @@
 // the author's own numbers. Everybody keeps everybody's records, so a record is lost only when every nation that holds
 // it loses it, and a leader that leaves one out is seen doing so.
 //
-// It verifies nothing: what is added has been verified. It is safe for concurrent use.
+// The pool admits exactly the records that the tally applies. The caller verifies signatures. It is safe for concurrent
+// use.
 package pool
 
 import (
@@ -32,6 +33,8 @@ var ErrFull = errors.New("this nation's queue is full; wait until some of its re
 
 // Pool is the queues. The zero value is not usable; call New.
 type Pool struct {
+	net *treaty.Network
+
 	mu        sync.Mutex
 	queues    map[treaty.Nation]*authorQueue
 	nations   []treaty.Nation
@@ -54,9 +57,11 @@ type heldRecord struct {
 	at time.Time
 }
 
-// New makes empty queues for a roster.
-func New(nations []treaty.Nation) *Pool {
+// New makes empty queues for the members of a network.
+func New(net *treaty.Network) *Pool {
+	nations := net.Nations()
 	p := &Pool{
+		net:    net,
 		queues: map[treaty.Nation]*authorQueue{}, nations: nations, byID: map[treaty.Hash]*treaty.Record{},
 		added: make(chan struct{}, 1),
 	}
@@ -69,14 +74,14 @@ func New(nations []treaty.Nation) *Pool {
 // Added is signalled, without blocking anybody, when there may be something to propose.
 func (p *Pool) Added() <-chan struct{} { return p.added }
 
-// Add keeps a verified record. It says whether the record is new here. Errors: ErrFull, treaty.ErrUnknownNation.
+// Add keeps a verified record and reports whether it is new here. Errors: ErrFull, and those of treaty.Network.Admit.
 func (p *Pool) Add(r *treaty.Record, now time.Time) (bool, error) {
+	if err := p.net.Admit(r); err != nil {
+		return false, err
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	l := p.queues[r.Nation]
-	if l == nil {
-		return false, fmt.Errorf("%w: %s", treaty.ErrUnknownNation, r.Nation)
-	}
 	if r.Seq <= l.applied {
 		return false, nil
 	}

@@ -23,7 +23,7 @@ func remark(t testing.TB, f *treatytest.Fixture, n treaty.Nation, seq uint64) *t
 // A leader that packed out of the author's order, skipped a number or proposed twice would make records wait forever.
 func TestPackKeepsEachAuthorsOrder(t *testing.T) {
 	f := treatytest.New(4)
-	p := New(f.Net.Nations())
+	p := New(f.Net)
 	now := time.Now()
 	for _, seq := range []uint64{3, 1, 2, 5} {
 		for _, n := range []treaty.Nation{"AUT", "BEL"} {
@@ -65,7 +65,7 @@ func TestPackKeepsEachAuthorsOrder(t *testing.T) {
 // One nation's flood must not take another's place.
 func TestFloodFillsOnlyItsOwnLane(t *testing.T) {
 	f := treatytest.New(4)
-	p := New(f.Net.Nations())
+	p := New(f.Net)
 	now := time.Now()
 	if _, err := p.Add(remark(t, f, "AUT", MaxPerNation+1), now); !errors.Is(err, ErrFull) {
 		t.Errorf("a record beyond the quota: %v", err)
@@ -99,7 +99,7 @@ func FuzzSplitEntry(f *testing.F) {
 // else holds, must come in there too, or that node is blamed as leader for leaving it out.
 func TestTheNextOneAlwaysFits(t *testing.T) {
 	f := treatytest.New(4)
-	p := New(f.Net.Nations())
+	p := New(f.Net)
 	now := time.Now()
 	big := func(seq uint64) *treaty.Record {
 		r, err := f.Signers["AUT"].SignRecord(seq, treatytest.Founded,
@@ -130,7 +130,7 @@ func TestTheNextOneAlwaysFits(t *testing.T) {
 // Would catch a nation with many records that takes all the room for repeats, so that others' never reach the leader.
 func TestRepeatsTakeTurns(t *testing.T) {
 	f := treatytest.New(4)
-	p := New(f.Net.Nations())
+	p := New(f.Net)
 	now := time.Now()
 	for n, count := range map[treaty.Nation]uint64{"AUT": 300, "DNK": 2} {
 		for seq := range count {
@@ -159,7 +159,7 @@ func TestRepeatsTakeTurns(t *testing.T) {
 // second: at 35 nations that is over 500 MB/s of each, and no vote gets through.
 func TestRepeatsFitTheLink(t *testing.T) {
 	f := treatytest.New(4)
-	p := New(f.Net.Nations())
+	p := New(f.Net)
 	now := time.Now()
 	large, err := treaty.NewMisbehaviour("BEL", treaty.TwoVotes, []byte("a"),
 		bytes.Repeat([]byte("b"), treaty.MaxStatements-1))
@@ -195,7 +195,7 @@ func TestRepeatsFitTheLink(t *testing.T) {
 // at the first record for which there is no room.
 func TestSmallRecordFitsBesideLargeOnes(t *testing.T) {
 	f := treatytest.New(12)
-	p := New(f.Net.Nations())
+	p := New(f.Net)
 	put := func(k treaty.Nation, body treaty.Body) *treaty.Record {
 		r, err := f.Signers[k].SignRecord(1, treatytest.Founded, body)
 		if err != nil {
@@ -229,7 +229,7 @@ func TestSmallRecordFitsBesideLargeOnes(t *testing.T) {
 // come.
 func TestFloodIsNoObjection(t *testing.T) {
 	f := treatytest.New(4)
-	p := New(f.Net.Nations())
+	p := New(f.Net)
 	long := strings.Repeat("x", 2000)
 	came := time.Now().Add(-time.Minute)
 	for seq := range uint64(400) {

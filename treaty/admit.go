@@ -1,0 +1,32 @@
+package treaty
+
+import "fmt"
+
+// Admit returns an error unless a record is valid under the accord; it does not verify the signature. The author, the
+// pool and the tally all call it: a record that the pool kept and the tally refused would be awaited for ever, and no
+// checkpoint without it could become final.
+//
+// Errors: ErrWrongAccord and ErrUnknownNation for a record of another network, otherwise ErrMalformed or ErrTooLarge.
+func (n *Network) Admit(r *Record) error {
+	if r == nil || r.Signed == nil || r.ID.IsZero() || r.Seq == 0 || r.Seq > 1<<62 || r.Time <= 0 {
+		return fmt.Errorf("%w: record without signature, id, number or time", ErrMalformed)
+	}
+	body := r.Body()
+	if body == nil {
+		return fmt.Errorf("%w: a record has exactly one body", ErrMalformed)
+	}
+	if n.Accord.Answers == nil && (r.Request != nil || r.Delivery != nil || r.Reply != nil) {
+		return fmt.Errorf("%w: this accord has no consultations, so no requests, answers or replies", ErrMalformed)
+	}
+	if err := body.Check(); err != nil {
+		return err
+	}
+	if err := r.CheckRules(n.Accord.Policy); err != nil {
+		return err
+	}
+	h := &r.Signed.Header
+	if h.Claims.Issuer != r.Nation || n.Index(r.Nation) < 0 {
+		return fmt.Errorf("%w: %s", ErrUnknownNation, r.Nation)
+	}
+	return n.checkAccord(h.Accord, h.Epoch)
+}
