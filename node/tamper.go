@@ -46,6 +46,8 @@ type AdversaryAPI struct {
 	// Now is its sensor clock.
 	Now    func() treaty.Time
 	Status func() Status
+	// Observer is its own public API.
+	Observer http.Handler
 	// Certified is the last certificate that it holds, nil at the start.
 	Certified func() *treaty.Certificate
 	// Order sends Raft frames that this node's Raft knows nothing of (raftnet.Group.Inject).
@@ -60,7 +62,7 @@ type Hands = AdversaryAPI
 func (n *Node) adversaryAPI() AdversaryAPI {
 	return AdversaryAPI{
 		Send: n.member.Send, Submit: n.member.Submit, Post: n.post, Now: n.cfg.Clock.Now, Status: n.Status,
-		Certified: n.member.Ledger().Certified, Order: n.member.Inject,
+		Certified: n.member.Ledger().Certified, Order: n.member.Inject, Observer: n.Observer(),
 	}
 }
 

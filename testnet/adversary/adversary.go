@@ -19,7 +19,9 @@ type Self struct {
 	Net    *treaty.Network
 	Nation treaty.Nation
 	Key    crypto.Signer
-	Seed   uint64
+	// Government is its government key; nil where the adversary does not have it.
+	Government crypto.Signer
+	Seed       uint64
 	// Dir is a folder for what must outlive its process; "" where the adversary itself does.
 	Dir string
 }

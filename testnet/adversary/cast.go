@@ -76,6 +76,10 @@ var behaviours = []Behaviour{
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewForker(s) },
 	},
 	{
+		"fuzzer", "signs records of every type with odd contents, for a minute and a half after each start", "",
+		func(s Self, _ treaty.Nation) (node.Tamper, error) { return newFuzzer(s), nil },
+	},
+	{
 		"head-forger", "does nothing: a leader signs no order", "", idle,
 	},
 	{

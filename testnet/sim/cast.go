@@ -12,7 +12,11 @@ import (
 // self is a hostile seat's own identity.
 func (w *World) self(i int) adversary.Self {
 	k := w.Net.Nations()[i]
-	return adversary.Self{Net: w.Net, Nation: k, Key: w.keys[k].Treaty, Seed: w.opts.Seed + uint64(i)}
+	self := adversary.Self{Net: w.Net, Nation: k, Key: w.keys[k].Treaty, Seed: w.opts.Seed + uint64(i)}
+	if key := w.keys[k].Government; key != nil {
+		self.Government = key
+	}
+	return self
 }
 
 // play makes a hostile seat of what ParseCast reads.

@@ -177,6 +177,10 @@ func (w *World) convictions(ch testnet.Chain) map[treaty.Nation][]treaty.Misbeha
 		if err != nil || r.Misbehaviour == nil {
 			continue
 		}
+		_, unproven := w.Net.CheckMisbehaviour(r.Misbehaviour)
+		if unproven != nil && w.seats[w.Net.Index(r.Nation)].tamper != nil {
+			continue // a hostile nation may accuse anybody
+		}
 		if m := r.Misbehaviour; !slices.Contains(out[m.Accused], m.Kind) {
 			out[m.Accused] = append(out[m.Accused], m.Kind)
 		}

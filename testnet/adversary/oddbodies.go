@@ -1,0 +1,174 @@
+package adversary
+
+import (
+	"math"
+	"math/rand/v2"
+	"reflect"
+	"strings"
+	"time"
+
+	"truceline/treaty"
+)
+
+// oddBodies generates record bodies of every type that pass Check and that no honest node would sign. Each begins as a
+// plausible body, and up to three of its fields get a boundary value. It is not safe for concurrent use.
+type oddBodies struct {
+	Self
+	rng *rand.Rand
+	// What the ledger holds, so that the bodies get past the tally's first checks.
+	seals, incidents, consultations []treaty.Hash
+	verdicts                        []*treaty.Verdict
+}
+
+func newOddBodies(s Self) *oddBodies {
+	return &oddBodies{Self: s, rng: rand.New(rand.NewPCG(s.Seed, 22))}
+}
+
+func oneOf[T any](rng *rand.Rand, values ...T) T { return values[rng.IntN(len(values))] }
+
+// next returns a body. The accord's rules may not have its type.
+func (o *oddBodies) next(now treaty.Time) treaty.Body {
+	for {
+		body := o.plausible(now)
+		o.distort(body, now)
+		if body.Check() == nil {
+			return body
+		}
+	}
+}
+
+// recent returns one of the last few ids, or an unknown id if there is none.
+func (o *oddBodies) recent(ids []treaty.Hash) treaty.Hash {
+	if len(ids) == 0 {
+		return treaty.Hash{0: 1, 1: byte(o.rng.Uint32())}
+	}
+	return oneOf(o.rng, ids[max(0, len(ids)-8):]...)
+}
+
+// verdict returns a copy of a verdict of the ledger, or an incomplete verdict, and its id.
+func (o *oddBodies) verdict() (*treaty.Verdict, treaty.Hash) {
+	v := treaty.Verdict{Outcome: treaty.NoBreach}
+	if len(o.verdicts) > 0 {
+		// Through its encoding, so that distort changes no list of the original.
+		raw := treaty.Encode(oneOf(o.rng, o.verdicts...))
+		_ = treaty.Decode(raw, len(raw), &v) // Encode has just written it
+	}
+	return &v, treaty.HashOf(o.Net.VerdictEntry(&v))
+}
+
+func (o *oddBodies) anyID() treaty.Hash {
+	_, verdict := o.verdict()
+	return oneOf(o.rng, verdict, o.recent(o.incidents), o.recent(o.seals), o.recent(o.consultations))
+}
+
+func (o *oddBodies) plausible(now treaty.Time) treaty.Body {
+	accord := o.Net.Accord
+	party, place := oneOf(o.rng, accord.Parties...).Code, accord.Lines[0].Vertices[0]
+	cites := treaty.Cites{{Seal: o.recent(o.seals), Indexes: []uint32{0}}}
+	assessment := treaty.Assessment{
+		Finding: oneOf(o.rng, treaty.Breach, treaty.NoBreach, treaty.Inconclusive), Class: treaty.ClassMortar,
+		Time: now, Position: place, Covariance: treaty.Covariance{EE: 1, NN: 1}, Confidence: treaty.ConfidenceHigh,
+		Control: treaty.PartyOdds{A: treaty.Certain}, Contributors: []treaty.Nation{o.Nation}, Cites: cites,
+		Modalities: []treaty.Modality{treaty.ModalityAcoustic}, Reasons: []treaty.Reason{treaty.ReasonNotIndependent},
+	}
+	if assessment.Finding == treaty.Breach {
+		assessment.Party, assessment.Clause = party, oneOf(o.rng, accord.Clauses...).ID
+	}
+	seal := &treaty.Seal{Window: treaty.WindowOf(now, accord.Policy.Window()) - 1, Prev: o.recent(o.seals)}
+	if o.rng.IntN(2) == 0 {
+		seal.Count, seal.Digest, seal.Root = 1, o.anyID(), oneOf(o.rng, o.anyID(), treaty.Hash{})
+	}
+	harm := treaty.Harm{Numbers: treaty.HarmNumbers{Hurt: new(uint32(3))}, Source: treaty.HarmSources[0]}
+	coverage := treaty.Coverage{
+		Day: treaty.DayOf(now.Add(-3 * treaty.CoverageDay)), Class: treaty.ClassMortar,
+		Hours: make([]uint8, o.rng.IntN(8)),
+	}
+	verdict, verdictID := o.verdict()
+	return oneOf[treaty.Body](o.rng,
+		seal,
+		&treaty.Incident{Time: now, Position: place, Class: treaty.ClassMortar, Cites: cites},
+		&treaty.Attestation{Incident: o.recent(o.incidents), Assessment: assessment},
+		&treaty.Remark{About: o.anyID(), Text: "remark"},
+		&treaty.Remark{About: oneOf(o.rng, verdictID, o.recent(o.incidents)), Text: "withdrawn", Withdraws: verdict},
+		oneOf(o.rng, harm.Remark(o.anyID()), coverage.Remark()),
+		&treaty.Misbehaviour{
+			Accused: oneOf(o.rng, o.Net.Nations()...), Kind: treaty.TwoRecords,
+			Statements: [][]byte{{1}, o.Net.VerdictEntry(verdict)},
+		},
+		&treaty.Notice{Kind: treaty.ExceptExercise, Party: party, From: now, Until: now.Add(time.Hour)},
+		&treaty.Request{Party: party, Text: "request"},
+		&treaty.Delivery{Answer: o.answer(now)},
+		&treaty.Reply{About: o.anyID(), Party: party, Text: "reply"},
+		&treaty.Support{Accord: o.anyID(), From: now.Add(time.Hour)},
+	)
+}
+
+// answer returns an odd answer that this nation's government has signed, or bytes that are not an answer.
+func (o *oddBodies) answer(now treaty.Time) []byte {
+	if o.Government == nil {
+		return []byte{0}
+	}
+	a := &treaty.Answer{
+		Consultation: o.recent(o.consultations), Number: 1 + o.rng.Uint64N(8), Stance: treaty.StanceAffirm,
+		Mandate: treaty.MandateGiven, Time: now,
+	}
+	o.distort(a, now)
+	raw, err := treaty.SignAnswer(o.Net, o.Nation, o.Government, a)
+	if err != nil {
+		return []byte{0}
+	}
+	return raw
+}
+
+// distort gives up to three fields below a pointer a boundary value.
+func (o *oddBodies) distort(pointer any, now treaty.Time) {
+	fields := leafFields(reflect.ValueOf(pointer))
+	for range o.rng.IntN(4) {
+		f := oneOf(o.rng, fields...)
+		switch {
+		case f.Type() == reflect.TypeFor[treaty.Hash]():
+			f.Set(reflect.ValueOf(oneOf(o.rng, o.anyID(), treaty.Hash{})))
+		case f.Type() == reflect.TypeFor[treaty.Time]():
+			f.SetInt(int64(o.oddTime(now)))
+		case f.CanInt():
+			f.SetInt(oneOf[int64](o.rng, 0, 1, -1, 90e7, -90e7, 180e7, 1e18, math.MaxInt64, math.MinInt64))
+		case f.CanUint():
+			f.SetUint(oneOf(o.rng, 0, o.rng.Uint64N(40), treaty.MaxDetections-1, 1<<62, math.MaxUint64))
+		case f.Kind() == reflect.String:
+			f.SetString(oneOf(o.rng, "", " ", "ZZZ", "1..", "<b>&\"',%s\n=1", "\u202e\uffff",
+				strings.Repeat("é", treaty.MaxName/2), strings.Repeat("w", treaty.MaxText)))
+		case f.Kind() == reflect.Bool:
+			f.SetBool(!f.Bool())
+		}
+	}
+}
+
+// oddTime returns a time at an end of the range, or near now.
+func (o *oddBodies) oddTime(now treaty.Time) treaty.Time {
+	return oneOf(o.rng, 1, math.MaxInt64, math.MaxInt64-treaty.Time(time.Hour), now.Add(-time.Minute),
+		now.Add(-72*time.Hour), now.Add(72*time.Hour))
+}
+
+// leafFields returns the numbers, texts and hashes below v. Byte strings are left as they are.
+func leafFields(v reflect.Value) (fields []reflect.Value) {
+	switch v.Kind() {
+	case reflect.Pointer:
+		if !v.IsNil() {
+			return leafFields(v.Elem())
+		}
+	case reflect.Struct:
+		for i := range v.NumField() {
+			fields = append(fields, leafFields(v.Field(i))...)
+		}
+	case reflect.Slice:
+		if v.Type() == reflect.TypeFor[[]byte]() {
+			return []reflect.Value{v}
+		}
+		for i := range v.Len() {
+			fields = append(fields, leafFields(v.Index(i))...)
+		}
+	default:
+		return []reflect.Value{v}
+	}
+	return fields
+}

@@ -1,0 +1,45 @@
+package sim
+
+import (
+	"fmt"
+	"testing"
+
+	"truceline/internal/fullset"
+	"truceline/node"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// A nation signs odd records of every type while a gun fires. Catches a record that stops finality, hides the breach,
+// or leaves a route without a decodable answer.
+func TestFuzzer(t *testing.T) {
+	t.Parallel()
+	for rules := range uint32(treaty.NewestRules + 1) {
+		for _, consults := range []bool{false, true} {
+			t.Run(fmt.Sprintf("rules=%d,consultations=%t", rules, consults), func(t *testing.T) {
+				if consults || rules < treaty.NewestRules {
+					fullset.InCI(t)
+				}
+				each(t, func(t *testing.T, seed uint64) {
+					w := New(t, Options{
+						Seed: seed + 1000*uint64(rules),
+						Accord: func(a *treaty.Accord) {
+							if consults {
+								treatytest.Consulting(a)
+								a.Stretches, a.Triggers = nil, a.Triggers[:1]
+							}
+							a.Policy.Rules = rules
+						},
+						Hostile: cast(4, seed, func(w *World, i int) node.Tamper { return w.play(i, "fuzzer") }),
+					})
+					w.StartAll()
+					w.Ready()
+					w.judge(w.Play())
+					w.bystanders("after the odd records")
+					w.checkRoutes(w.honest()[0])
+					w.End()
+				})
+			})
+		}
+	}
+}
