@@ -102,6 +102,7 @@ var toDo = map[member.ProblemKind]string{
 	member.KeysAway:      "start the key agent again, unlock it, or look at its token; the node goes on by itself",
 	member.KeysSlow:      "look at the key agent and its token, and at what else asks it",
 	member.DiskSlow:      "look at the disk's health and at what else uses it",
+	member.JudgeFailed:   "send the stack trace in the node's log to the maintainers: a breach may have no verdict",
 	member.SearchSlow:    "give this node a faster processor, or its machine less else to do; what is late is judged all the same, if the others still can",
 	member.NoticesAway:   "see why the node for the accord before does not run (truceline node status); a new member has them from the others",
 	member.NoQuorum:      "bring back the nations that are not connected",

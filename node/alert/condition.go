@@ -74,6 +74,7 @@ const (
 	KeysSlow       Kind = "keys-slow"
 	NoticesAway    Kind = "notices-away"
 	DiskSlow       Kind = "disk-slow"
+	JudgeFailed    Kind = "judge-failed"
 	SearchSlow     Kind = "search-slow"
 	NoQuorum       Kind = "no-quorum"
 	NoLeader       Kind = "no-leader"
@@ -88,6 +89,6 @@ func Kinds() []Kind {
 		MessagesLost, SensorsLate, DeadLetters, AlertsFail, Review, AnswerDue, Successor, SupportMissing, ChangeFailed,
 		Takeover, Leaving, AccordEnded, Consultation, Breach, BreachUndone, Withdrawing, OtherProblem,
 		LedgerStalled, BackupMode, KeyElsewhere, KeysAway, KeysSlow, DiskSlow, SearchSlow, NoticesAway, NoQuorum,
-		NoLeader, Index,
+		NoLeader, Index, JudgeFailed,
 	}
 }

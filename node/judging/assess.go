@@ -10,9 +10,12 @@ import (
 )
 
 // assess is this nation's assessment of one of its events, on the evidence that the event was found in.
-// The first call only starts the job: who gets none calls again.
+// The first call only starts the job: who gets none calls again. An assessment that panicked yields none.
 func (b *caseBook) assess(e *attribution.Event) (eventAssessment, bool) {
 	if a, ok := b.finder.assessment(e); ok {
+		if a.failed {
+			return a, false
+		}
 		return b.cfg.currentTerm().restrict(a, e), true
 	}
 	if b.finder.canAssess() {

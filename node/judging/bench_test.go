@@ -133,7 +133,7 @@ func (r *bench) judge() {
 // doJob does the job that the pipeline has handed over.
 func (r *bench) doJob() {
 	f := r.p.finder
-	r.p.finishJob(f.runJob(f.cfg.Judge, f.loadBatches(<-f.jobs)))
+	r.p.finishJob(f.runGuarded(f.loadBatches(<-f.jobs)))
 }
 
 // found makes these the events that are known, as after a search.

@@ -47,6 +47,9 @@ type eventFinder struct {
 	jobs    chan judgeJob    // to runJobs
 	results chan judgeResult // from it, for finish
 	runJob  func(*attribution.Judge, judgeJob) judgeResult
+
+	failure         atomic.Pointer[jobFailure] // the last one, for other goroutines
+	failureLoggedAt time.Time
 }
 
 // eventAssessment is this nation's assessment of an event, and whether the event is none for the nations to judge.
@@ -54,6 +57,7 @@ type eventAssessment struct {
 	treaty.Assessment
 	nothingToJudge bool
 	phase
+	failed bool // there is no assessment, and none is tried until the next search
 }
 
 // passedEvent is the phase in which an event was not proposed, whether it may be in the next, and how many arrivals it
@@ -220,8 +224,11 @@ func (f *eventFinder) skipEmptyWindows() {
 // finish takes the result of a job in. It says whether events were searched for.
 func (f *eventFinder) finish(r judgeResult) (searched bool) {
 	f.job = nil
+	if r.failure != nil {
+		f.noteFailure(r.failure)
+	}
 	if r.event != nil {
-		f.assessments[r.event] = eventAssessment{r.assessment, r.nothingToJudge, r.phase}
+		f.assessments[r.event] = eventAssessment{r.assessment, r.nothingToJudge, r.phase, r.failure != nil}
 		return false
 	}
 	f.assessed = 0
@@ -237,6 +244,11 @@ func (f *eventFinder) finish(r judgeResult) (searched bool) {
 		return true
 	}
 	f.live.end(longestPause)
+	if r.failure != nil { // known events stay; the next search starts from scratch, and backfills cover the gap
+		f.liveFound = nil
+		f.markSearched(r.through)
+		return false
+	}
 	f.searches.liveFrom, f.searches.liveSeq = max(f.searches.liveFrom, r.from), r.seq
 	f.setEvents(append(f.searches.events(), r.events...))
 	f.liveEvidence, f.liveFound = r.evidence, r.events

@@ -44,7 +44,8 @@ type judgeResult struct {
 	judgeJob
 	events         []attribution.Event
 	assessment     treaty.Assessment
-	nothingToJudge bool // the nations need not judge it
+	nothingToJudge bool        // the nations need not judge it
+	failure        *jobFailure // nil unless the job panicked
 }
 
 // jobRunner does jobs. What comes of one is pure; but what a search found is mostly assessed in the same evidence, so
@@ -97,7 +98,7 @@ func (f *eventFinder) runJobs(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case job := <-f.jobs:
-			f.results <- f.runJob(f.cfg.Judge, f.loadBatches(job)) // there is room: the last one is taken
+			f.results <- f.runGuarded(f.loadBatches(job)) // there is room: the last one is taken
 		}
 	}
 }

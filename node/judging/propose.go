@@ -43,6 +43,8 @@ func (b *caseBook) propose(ctx context.Context) error {
 		}
 		a, ok := b.assess(e)
 		switch {
+		case a.failed:
+			continue
 		case !ok:
 			b.retrySoon = true
 			continue

@@ -99,6 +99,9 @@ func (b *caseBook) reconsider(
 	}
 	if c.amendableSince.IsZero() {
 		found, ok := b.assess(e)
+		if found.failed {
+			return false, nil
+		}
 		if !ok {
 			b.reopenDue = true
 			return true, nil

@@ -14,13 +14,8 @@ import (
 // demo of many nations. Nations on machines of their own have none: each finds for itself.
 type SharedWork struct {
 	mu      sync.Mutex
-	results map[treaty.Hash]*sharedResult
+	results map[treaty.Hash]func() judgeResult
 	order   []treaty.Hash // of results, the oldest first
-}
-
-type sharedResult struct {
-	compute sync.Once
-	judgeResult
 }
 
 // sharedResults is how many results are kept: the last minutes' of a network.
@@ -32,25 +27,23 @@ func (s *SharedWork) do(key func() treaty.Hash, compute func() judgeResult) judg
 	if s == nil {
 		return compute()
 	}
-	r := s.result(key())
-	r.compute.Do(func() { r.judgeResult = compute() })
-	return r.judgeResult
+	return s.result(key(), compute)()
 }
 
-func (s *SharedWork) result(key treaty.Hash) *sharedResult {
+func (s *SharedWork) result(key treaty.Hash, compute func() judgeResult) func() judgeResult {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if r := s.results[key]; r != nil {
 		return r
 	}
 	if s.results == nil {
-		s.results = map[treaty.Hash]*sharedResult{}
+		s.results = map[treaty.Hash]func() judgeResult{}
 	}
 	if len(s.order) == sharedResults {
 		delete(s.results, s.order[0])
 		s.order = s.order[1:]
 	}
-	r := new(sharedResult)
+	r := sync.OnceValue(compute) // repeats a panic for every node
 	s.results[key] = r
 	s.order = append(s.order, key)
 	return r

@@ -64,6 +64,7 @@ const (
 	KeysAway      ProblemKind = "keys-away"     // nothing can be signed
 	KeysSlow      ProblemKind = "keys-slow"
 	DiskSlow      ProblemKind = "disk-slow"
+	JudgeFailed   ProblemKind = "judge-failed" // a search or an assessment panicked
 	SearchSlow    ProblemKind = "search-slow"
 	NoticesAway   ProblemKind = "notices-away" // those of the accord before
 	NoQuorum      ProblemKind = "no-quorum"
@@ -130,6 +131,9 @@ func (n *Member) problems(s *Status) (all []Problem) {
 	}
 	if _, slow := n.disk.now(); slow {
 		add(DiskSlow, n.disk.String())
+	}
+	if text := n.pipeline.Failure(); text != "" {
+		add(JudgeFailed, text)
 	}
 	if at := s.Searched; at.TooSlow() {
 		add(SearchSlow, fmt.Sprintf("evidence comes faster than this computer searches it: it is %s behind",

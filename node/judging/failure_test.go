@@ -1,0 +1,73 @@
+package judging
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"truceline/attribution"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// TestAssessmentPanics catches a panic that stops the node, is attested, goes unreported, or holds up the next event.
+func TestAssessmentPanics(t *testing.T) {
+	play(t, func(t *testing.T, r *bench) {
+		bad, good := r.shot(6), r.shot(6)
+		good.Time = good.Time.Add(time.Minute)
+		runs := 0
+		r.p.finder.runJob = func(_ *attribution.Judge, q judgeJob) judgeResult {
+			if q.event.Time == bad.Time {
+				runs++
+				panic("index out of range")
+			}
+			return judgeResult{judgeJob: q, assessment: called(good.Time, good.Members)}
+		}
+		r.found(bad, good)
+		r.p.finder.searchedThrough = treaty.WindowOf(good.Time, 2*time.Second) + 100
+		r.propose("BEL", treaty.Hash{}, bad.Members...)
+		in := r.propose("BEL", treaty.Hash{}, good.Members...)
+		r.judge()
+		r.judge()
+		if len(r.sent) != 1 || r.last.Attestation.Incident != in.ID || runs != 1 {
+			t.Errorf("%d records after %d failed assessments, want one attestation to the other incident", len(r.sent), runs)
+		}
+		if got := r.p.Failure(); !strings.Contains(got, "index out of range") {
+			t.Errorf("the status says %q", got)
+		}
+		time.Sleep(failureShownFor)
+		if got := r.p.Failure(); got != "" {
+			t.Errorf("an hour later the status says %q", got)
+		}
+	})
+}
+
+// TestSearchPanics catches a failed search that loses the known events, or on whose result the next one builds. Each
+// of two nodes that share their work must notice the failure.
+func TestSearchPanics(t *testing.T) {
+	shared := new(SharedWork)
+	for range 2 {
+		play(t, func(t *testing.T, r *bench) {
+			f, known := r.p.finder, r.shot(6)
+			r.found(known)
+			f.liveFound = f.found()
+			f.runJob = (&jobRunner{shared: shared}).run
+			search := func() {
+				r.p.batches.through = max(f.searchedThrough, treaty.WindowOf(treatytest.Founded, 2*time.Second)) + 1
+				f.windowCompleted, f.evidenceChanged = true, true
+				time.Sleep(longestPause)
+				f.startSearch()
+			}
+			f.cfg.Judge = nil // attribution panics
+			search()
+			r.doJob()
+			if len(f.found()) != 1 || !strings.Contains(r.p.Failure(), "search") {
+				t.Errorf("%d events are known, and the status says %q", len(f.found()), r.p.Failure())
+			}
+			search()
+			if f.job == nil || f.job.last != nil {
+				t.Errorf("the next job is %+v, want a search from scratch", f.job)
+			}
+		})
+	}
+}
