@@ -16,10 +16,16 @@ func of(ev []event.Evidence) (out []Evidence) {
 	for _, e := range ev {
 		out = append(out, Evidence(e))
 	}
-	return out
+	return withDistantNations(out, leastRoster)
 }
 
 func newJudge(t testing.TB, n int, change func(*treaty.Accord)) *Judge {
+	t.Helper()
+	return judgeOfExactly(t, max(n, leastRoster), change)
+}
+
+// judgeOfExactly ignores TRUCELINE_ROSTER: it is for tests of notices, which f+1 members must file.
+func judgeOfExactly(t testing.TB, n int, change func(*treaty.Accord)) *Judge {
 	t.Helper()
 	j, err := New(Config{Net: treatytest.NewWith(n, change).Net})
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 
 // golden is the digest of all that goldenScenes come to. It changes when the method does, and then on every processor;
 // the test prints the new one.
-const golden = "5c80932309fd223c72d58834be1666cc751ddbc9961922d437d69188a60b7813"
+const golden = "1f6f2720d5d439f729bc798cadc471129ee3b62ef809455afc05fcedcda4cc96"
 
 // integerWorld is a made-up stretch of line like world, drawn with integers and this package's own mathematics only, so
 // that it is the same on every processor.

@@ -81,11 +81,11 @@ func TestWholeRules(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			es := newJudge(t, 6, nil).Associate(of(w.Evidence))
+			es := judgeOfExactly(t, 6, nil).Associate(of(w.Evidence))
 			if len(es) != 1 {
 				t.Fatalf("%d events", len(es))
 			}
-			a := newJudge(t, 6, c.change).AssessWith(of(w.Evidence), es[0], c.docket)
+			a := judgeOfExactly(t, 6, c.change).AssessWith(of(w.Evidence), es[0], c.docket)
 			check(t, a)
 			if a.Finding != c.want || c.reason != 0 && !slices.Contains(a.Reasons, c.reason) {
 				t.Errorf("%v, clause %q, class %v, likelihood %d, reasons %v", a.Finding, a.Clause, a.Class,

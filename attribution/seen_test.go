@@ -190,7 +190,7 @@ func TestLineThatMoves(t *testing.T) {
 // Would catch an observers' flight that was announced, and is held against its owner; or one that is said to be no
 // breach before enough nations have filed it.
 func TestAnnouncedFlight(t *testing.T) {
-	j := newJudge(t, 7, func(a *treaty.Accord) {
+	j := judgeOfExactly(t, 7, func(a *treaty.Accord) {
 		moving(a)
 		a.Clauses[4].Exceptions = []treaty.Exception{{Kind: treaty.ExceptObserverFly, AheadNs: 60e9}}
 	})

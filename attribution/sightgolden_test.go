@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is golden for scenes in which others than microphones have their say, or the only one.
-const goldenSights = "1e2c408a459b5577fc046151b1392afe9c78061b8d02dcd198f3c62cb87d9b82"
+const goldenSights = "47800d0162dfee74b0aea3b232b3ed4ff9aaf1ff25738762c7ba4d3fc025deb0"
 
 // integerSights is a shot as three radars, a camera and a crater tell of it, with errors from integers, made with this
 // package's own mathematics only.

@@ -40,7 +40,7 @@ func TestLastShot(t *testing.T) {
 // Would catch somebody accused of the last shot of an exercise that was announced.
 func TestLastShotOfExercise(t *testing.T) {
 	w := worldtest.New(1, 6, 18, 10_000, 4_000)
-	j := newJudge(t, 6, func(a *treaty.Accord) {
+	j := judgeOfExactly(t, 6, func(a *treaty.Accord) {
 		for i := range a.Clauses {
 			a.Clauses[i].Exceptions = []treaty.Exception{{Kind: treaty.ExceptExercise, AheadNs: 60e9}}
 		}

@@ -187,13 +187,5 @@ func nextSet(s []int, n int) []int {
 	return nil
 }
 
-// need is how many liars a finding must stand: f of all members where 2f+1 of them could have heard the event. Of fewer
-// e may lie.
-func (q *inquiry) need(contributors int) int {
-	could := max(contributors, q.review.Earshot())
-	e := treaty.Resilience(could)
-	if f := treaty.Faulty(len(q.judge.accord.Members)); could > int(2*f) {
-		e = max(e, f)
-	}
-	return max(e, int(q.judge.accord.Policy.Resilience))
-}
+// need returns how many liars a finding must withstand.
+func (q *inquiry) need(contributors int) int { return q.review.Resilience(contributors) }

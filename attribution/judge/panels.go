@@ -25,6 +25,7 @@ const (
 // liar can choose its place.
 func panels(all []treaty.Nation, need int) []panel {
 	n := max(1, (len(all)+int(panelSize/2))/panelSize)
+	n = min(n, need+1) // a panel with e = 0 already takes one liar to spoil
 	out := make([]panel, n)
 	held := 0
 	for i, members := range deal(all, n) {

@@ -10,7 +10,7 @@ import (
 // finding together.
 func TestPanels(t *testing.T) {
 	for n := 2; n <= len(treatytest.Names); n++ {
-		for need := max(1, (n-1)/3); need < n/2; need++ {
+		for need := 1; need < n/2; need++ {
 			// The fewest liars that spoil every panel: one more than e in each.
 			spoil, members, runs := 0, 0, 0
 			for _, p := range panels(treatytest.Names[:n], need) {
@@ -19,7 +19,7 @@ func TestPanels(t *testing.T) {
 				for _, team := range p.teams {
 					members += len(team)
 				}
-				if len(p.teams) <= p.e+1 && n > 3 {
+				if p.e < 0 || len(p.teams) <= p.e+1 && n > 3 {
 					t.Errorf("%d nations, %d liars: %d teams without %d leave no two", n, need, len(p.teams), p.e)
 				}
 			}

@@ -77,11 +77,11 @@ func (s *scene) foundBefore(e *event.Event, picks []int) found {
 	m := mode{weight: 1, v: [nBase]float64{at[0], at[1], at[2], s.seconds(e.Time), 0, s.air.wind[0], s.air.wind[1]}}
 	c := e.PlaceCovariance()
 	en := float64(c.EN) / 1e6
-	m.cov = [3][3]float64{
+	m.cov = s.turned([3][3]float64{
 		{float64(c.EE) / 1e6, en, 0},
 		{en, float64(c.NN) / 1e6, 0},
 		{0, 0, num.Sq(float64(e.TimeSigma) / 1e9)},
-	}
+	}, e.Position, -1)
 	return found{
 		fit: fit{v: m.v, cov: m.cov, picks: picks, misfit: e.Misfit}, score: e.Score, rank: e.Score, impact: e.Impact,
 		revised: true, modes: []mode{m}, before: e,

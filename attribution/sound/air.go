@@ -2,19 +2,75 @@ package sound
 
 import (
 	"math"
-	"slices"
 
 	"truceline/attribution/event"
+	"truceline/attribution/ground"
 	"truceline/attribution/num"
 	"truceline/treaty"
 )
 
-// readWeather works out what each nation's sensors say together of the air: the median of each.
-func (m *PreparedEvidence) readWeather(statuses []int) []nationMedian {
+// box is the bounding box of some earth-centred places. The zero value is empty.
+type box struct {
+	lo, hi ground.Vec
+	filled bool
+}
+
+func (b *box) add(at ground.Vec) {
+	if !b.filled {
+		*b = box{at, at, true}
+	}
+	for k := range at {
+		b.lo[k], b.hi[k] = min(b.lo[k], at[k]), max(b.hi[k], at[k])
+	}
+}
+
+// distance returns how far a place is outside the box. An empty box restricts nothing.
+func (b *box) distance(at ground.Vec) float64 {
+	if !b.filled {
+		return 0
+	}
+	nearest := at
+	for k := range at {
+		nearest[k] = min(max(at[k], b.lo[k]), b.hi[k])
+	}
+	return distance(at, nearest)
+}
+
+// weatherArea returns where a bundle takes its weather from: the event of a review, or for a search all sensors that
+// detected something.
+func (b *bundle) weatherArea(about *event.Event) (area box) {
+	if about != nil {
+		area.add(ground.ECEF(about.Position))
+		return area
+	}
+	for i := range b.stations {
+		if st := &b.stations[i]; st.count > 0 {
+			area.add(st.ecef)
+		}
+	}
+	for _, i := range b.witnesses {
+		area.add(ground.ECEF(b.ev[i].Detection.Pose.Position))
+	}
+	return area
+}
+
+// readWeather returns, by nation, the median weather that its sensors within hearing range of an area report.
+func (b *bundle) readWeather(area box) []nationMedian {
+	inArea := func(at ground.Vec) bool { return area.distance(at) <= b.p.HearingRange }
 	type told struct{ temp, east, north []float64 }
-	all, out := make([]told, len(m.nations)), make([]nationMedian, len(m.nations))
-	for _, i := range statuses {
-		s, n := m.ev[i].Detection.Status, m.nation[i]
+	all, out := make([]told, len(b.nations)), make([]nationMedian, len(b.nations))
+	var present nationSet
+	for i := range b.stations {
+		if st := &b.stations[i]; !present.has(st.nation) && inArea(st.ecef) {
+			present.add(st.nation)
+		}
+	}
+	for _, r := range b.reports {
+		if !inArea(r.at) {
+			continue
+		}
+		s, n := b.ev[r.ev].Detection.Status, b.nation[r.ev]
+		present.add(n)
 		if s.HaveTemp {
 			all[n].temp = append(all[n].temp, float64(s.TempMC)/1000)
 		}
@@ -33,7 +89,7 @@ func (m *PreparedEvidence) readWeather(statuses []int) []nationMedian {
 		v.temp, v.east, v.north = num.Median(h.temp), num.Median(h.east), num.Median(h.north)
 		v.warm, v.windy = len(h.temp) > 0, len(h.east) > 0
 	}
-	dropWeatherOfFew(out)
+	dropWeatherOfFew(out, present.len())
 	return out
 }
 
@@ -45,7 +101,6 @@ func (b *bundle) setMedians() {
 		lat[st.nation] = append(lat[st.nation], float64(st.at.LatE7))
 		lon[st.nation] = append(lon[st.nation], float64(st.at.LonE7))
 	}
-	b.medians = slices.Clone(b.weather)
 	for n := range b.medians {
 		b.medians[n].lat, b.medians[n].lon = num.Median(lat[n]), num.Median(lon[n])
 	}
@@ -53,8 +108,8 @@ func (b *bundle) setMedians() {
 
 // dropWeatherOfFew forgets the wind, and the temperature, that no more than 2e of many nations tell: e of them may lie,
 // and the median would be theirs. Of few nations each is left out in turn, with what it tells.
-func dropWeatherOfFew(medians []nationMedian) {
-	if len(medians) <= event.FewNations {
+func dropWeatherOfFew(medians []nationMedian, present int) {
+	if present <= event.FewNations {
 		return
 	}
 	warm, windy := 0, 0
@@ -66,7 +121,7 @@ func dropWeatherOfFew(medians []nationMedian) {
 			windy++
 		}
 	}
-	e := treaty.Resilience(len(medians))
+	e := treaty.Resilience(present)
 	for n := range medians {
 		v := &medians[n]
 		v.warm, v.windy = v.warm && warm > int(2*e), v.windy && windy > int(2*e)
@@ -76,12 +131,13 @@ func dropWeatherOfFew(medians []nationMedian) {
 
 // airOf is the prior of the air from the sensors' own weather: the median over nations of each nation's median, so that
 // neither one nation's many sensors nor one broken thermometer decides.
-func (b *bundle) airOf(keep []bool) air {
-	p := b.p
+func (b *bundle) airOf(keep []bool) air { return b.p.airFrom(b.medians, keep) }
+
+func (p *Params) airFrom(medians []nationMedian, keep []bool) air {
 	var temp, east, north []float64
 	still := false
-	for n := range b.medians {
-		v := &b.medians[n]
+	for n := range medians {
+		v := &medians[n]
 		if !keep[n] {
 			continue
 		}
@@ -100,6 +156,7 @@ func (b *bundle) airOf(keep []bool) air {
 		a.speedSigma = math.Sqrt(num.Sq(p.SpeedSigma) + num.Sq(0.02)) // 12 degrees either way
 	}
 	a.c = soundAt(t)
+	a.unit = a.c
 	switch {
 	case len(east) > 0:
 		a.wind, a.windSigma = [2]float64{num.Median(east), num.Median(north)}, p.MetWindSigma
@@ -110,6 +167,29 @@ func (b *bundle) airOf(keep []bool) air {
 		a.windSigma = p.StillWindSigma
 	}
 	return a
+}
+
+// eps returns the prior mean of a fit's nEps.
+func (a *air) eps() float64 { return a.c/a.unit - 1 }
+
+// inAirOf returns the scene with the weather that is reported within hearing range of a cluster: a long line has more
+// than one weather. A review has only the weather near its event to begin with.
+func (s *scene) inAirOf(c *cluster) *scene {
+	if s.assessing() {
+		return s
+	}
+	if c.air == nil {
+		var area box
+		for _, i := range c.sensors {
+			area.add(s.sensors[i].ecef)
+		}
+		a := s.p.airFrom(s.from.readWeather(area), s.from.Everybody())
+		a.unit = s.air.unit
+		c.air = &a
+	}
+	local := *s
+	local.air = *c.air
+	return &local
 }
 
 // soundAt is the speed of sound, m/s, at so many degrees Celsius.

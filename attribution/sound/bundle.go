@@ -18,6 +18,7 @@ import (
 type bundle struct {
 	*PreparedEvidence
 	medians  []nationMedian // by nation
+	earshot  int            // how many nations have a microphone within hearing range of the event
 	stations []station      // by their first word
 	near     [][]neighbour  // of each station, once they are asked for
 	around   *surroundings  // in which they are found
@@ -82,7 +83,7 @@ type nearWord struct {
 	way float64
 }
 
-// bundle makes evidence ready. Of the witnesses only those near about count, unless that is nil.
+// bundle makes evidence ready. Of the witnesses and the weather only those near about count, unless that is nil.
 func (m *PreparedEvidence) bundle(about *event.Event) *bundle {
 	b := &bundle{PreparedEvidence: m}
 	var f ground.Frame
@@ -119,7 +120,15 @@ func (m *PreparedEvidence) bundle(about *event.Event) *bundle {
 			b.linkStations(x-1, m.deaf[k])
 		}
 	}
+	b.medians = b.readWeather(b.weatherArea(about))
 	b.setMedians()
+	var heard nationSet
+	for i := range b.stations {
+		if st := &b.stations[i]; st.way <= m.p.HearingRange {
+			heard.add(st.nation)
+		}
+	}
+	b.earshot = heard.len()
 	b.prepareWitnesses()
 	return b
 }

@@ -14,6 +14,7 @@ type cluster struct {
 	sensors []int
 	reach   float64 // how far off events are looked for: the longest reach of its sensors in a search
 	part    *area   // where events are looked for, of a cluster that is searched in parts; nil: everywhere
+	air     *air    // the weather near it, once a search has asked for it
 	shared  float64 // how much of that, at its end, belongs to the next part, metres
 }
 

@@ -20,19 +20,37 @@ func (s *scene) placeOf(v *[nBase]float64) treaty.Position {
 	return s.frame.Position(ground.Vec{v[nX], v[nY], v[nZ]})
 }
 
+// turned converts a covariance between the scene's axes and those of a place, east and north there: along a long
+// line they differ by degrees. sense is 1 from the scene's axes, and -1 to them.
+func (s *scene) turned(cov [3][3]float64, at treaty.Position, sense float64) [3][3]float64 {
+	east := s.frame.Local(ground.Shifted(at, 1000, 0, 0)).Sub(s.frame.Local(at))
+	long := num.Norm3(east[0], east[1], 0)
+	if long == 0 {
+		return cov
+	}
+	c, n := east[0]/long, num.Mul(sense, east[1])/long
+	ee, en, nn := cov[0][0], cov[0][1], cov[1][1]
+	cov[0][0] = float64(c*c*ee) + float64(2*c*n*en) + float64(n*n*nn)
+	cov[1][1] = float64(n*n*ee) - float64(2*c*n*en) + float64(c*c*nn)
+	cov[0][1] = float64(c*n*(nn-ee)) + num.Mul(num.Sq(c)-num.Sq(n), en)
+	cov[1][0] = cov[0][1]
+	return cov
+}
+
 // event makes the public form of a found event, with all that corroborates it.
 func (s *scene) event(f *found) event.Event {
 	top := &f.modes[0]
+	at := s.placeOf(&top.v)
 	e := event.Event{
 		Time: s.timeAt(top.v[nT]), TimeSigma: max(1, num.Round(float64(math.Sqrt(top.cov[2][2])*1e9))),
-		Position: s.placeOf(&top.v), Covariance: event.RoundCovariance(region(f.modes, len(f.fit.picks))),
+		Position: at, Covariance: event.RoundCovariance(s.turned(region(f.modes, len(f.fit.picks)), at, 1)),
 		Score: f.score, Misfit: f.fit.misfit, Impact: f.impact,
 	}
 	for i := range f.modes {
 		m := &f.modes[i]
 		e.Mixture = append(e.Mixture, event.Component{
 			Weight: num.PPM(m.weight), Time: s.timeAt(m.v[nT]), Position: s.placeOf(&m.v),
-			Covariance: event.RoundCovariance(m.cov),
+			Covariance: event.RoundCovariance(s.turned(m.cov, at, 1)),
 		})
 	}
 	heardBy := make([]bool, len(s.sensors))

@@ -49,12 +49,12 @@ func (s *scene) predict(v *[nBase]float64, sn *sensor, d *[nBase]float64) float6
 		r = 1
 	}
 	ux, uy := dx/r, dy/r
-	c := num.Mul(s.air.c, 1+v[nEps]) + num.Mul(v[nWE], ux) + num.Mul(v[nWN], uy)
+	c := num.Mul(s.air.unit, 1+v[nEps]) + num.Mul(v[nWE], ux) + num.Mul(v[nWN], uy)
 	t := r / c
 	if d != nil {
 		k := -r / num.Sq(c)
 		d[nX], d[nY], d[nZ], d[nT] = -ux/c, -uy/c, -(dz/r)/c, 1
-		d[nEps], d[nWE], d[nWN] = num.Mul(k, s.air.c), num.Mul(k, ux), num.Mul(k, uy)
+		d[nEps], d[nWE], d[nWN] = num.Mul(k, s.air.unit), num.Mul(k, ux), num.Mul(k, uy)
 	}
 	return v[nT] + t
 }
@@ -88,7 +88,7 @@ func (s *scene) ground(c *cluster, x, y float64) (z, sigma float64) {
 func (s *scene) start(c *cluster, x, y, t float64) fit {
 	f := fit{}
 	f.z0, f.zSigma = s.ground(c, x, y)
-	f.v = [nBase]float64{x, y, f.z0, t, 0, s.air.wind[0], s.air.wind[1]}
+	f.v = [nBase]float64{x, y, f.z0, t, s.air.eps(), s.air.wind[0], s.air.wind[1]}
 	return f
 }
 
@@ -208,7 +208,7 @@ func (s *scene) normal(f *fit, k float64, h *[baseCells]float64, g *[nBase]float
 		cost += num.Mul(q, num.Sq(mean-f.v[a]))
 	}
 	prior(nZ, f.z0, f.zSigma)
-	prior(nEps, 0, s.air.speedSigma)
+	prior(nEps, s.air.eps(), s.air.speedSigma)
 	prior(nWE, s.air.wind[0], s.air.windSigma)
 	prior(nWN, s.air.wind[1], s.air.windSigma)
 	return cost

@@ -18,7 +18,7 @@ import (
 // are gone explain nothing.
 func (s *scene) patched(fs []found, gone []bool, i int) bool {
 	f := &fs[i]
-	left, e := slices.Clone(f.fit.picks), treaty.Resilience(s.roster)
+	left, e := slices.Clone(f.fit.picks), s.resilienceAt(&f.fit)
 	for k := range fs {
 		if o := &fs[k]; k != i && !gone[k] && s.heardAtOnce(o, f) && (o.surer(f) || s.heardWithout(&o.fit, e)) {
 			left = s.unexplained(left, &o.fit, len(f.fit.picks) < len(o.fit.picks)/2)
@@ -114,7 +114,7 @@ func (s *scene) fitting(f *found) (picks []int) {
 // witnesses, and may outscore the true shot. So the other event need not be the surer one: it needs arrivals of its own
 // from more than e nations, one of which is honest.
 func (s *scene) borrowed(fs []found, i int) (refs []treaty.Ref) {
-	f, e := &fs[i], treaty.Resilience(s.roster)
+	f, e := &fs[i], s.resilienceAt(&fs[i].fit)
 	if !s.heardWithout(&f.fit, e) {
 		return nil
 	}

@@ -15,7 +15,7 @@ type PreparedEvidence struct {
 	ev      []*event.Evidence // the caller's own: they are only read
 	nation  []int             // of each of ev, into nations
 	nations []treaty.Nation
-	weather []nationMedian // by nation, without its place
+	reports []word         // the statuses of all kinds of sensors, which may tell the weather
 	times   []moment       // of all sounds that can be fitted, rising
 	words   []word         // those sounds, and what living microphones say of themselves, in the order of ev
 	lines   []int          // what tells more than a lone microphone does, into ev
@@ -58,7 +58,6 @@ func (j *Finder) Prepare(ev []*event.Evidence) *PreparedEvidence {
 		return n
 	}
 	member := map[treaty.Nation]int{}
-	var statuses []int
 	for i, e := range ev {
 		n, ok := member[e.Nation]
 		if !ok {
@@ -76,8 +75,10 @@ func (j *Finder) Prepare(ev []*event.Evidence) *PreparedEvidence {
 				m.deaf[k] = append(m.deaf[k], *d.Gap)
 			}
 		}
+		var at ground.Vec
 		if d.Status != nil {
-			statuses = append(statuses, i)
+			at = ground.ECEF(d.Pose.Position)
+			m.reports = append(m.reports, word{ev: i, at: at})
 		}
 		if sight.HasLine(d) {
 			m.lines = append(m.lines, i)
@@ -87,10 +88,9 @@ func (j *Finder) Prepare(ev []*event.Evidence) *PreparedEvidence {
 			m.times = append(m.times, moment{d.Time.Value, n})
 			m.words = append(m.words, word{i, true, number(device{n, d.Sensor}), ground.ECEF(d.Pose.Position)})
 		case d.Status != nil && listens(d):
-			m.words = append(m.words, word{i, false, number(device{n, d.Sensor}), ground.ECEF(d.Pose.Position)})
+			m.words = append(m.words, word{i, false, number(device{n, d.Sensor}), at})
 		}
 	}
-	m.weather = m.readWeather(statuses)
 	return m
 }
 

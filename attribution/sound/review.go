@@ -90,16 +90,7 @@ func (q *Review) withoutBorrowed(gate []gated) []gated {
 
 // Earshot is how many nations could have heard the event, whoever says that he did: they have a sensor as near to it as
 // a gun is heard. Who made an event up chose its place, its sound and his own sensors, not where the others stand.
-func (q *Review) Earshot() (n int) {
-	near := make([]bool, len(q.nations))
-	for i := range q.stations {
-		if st := &q.stations[i]; st.way <= q.p.HearingRange && !near[st.nation] {
-			near[st.nation] = true
-			n++
-		}
-	}
-	return n
-}
+func (q *Review) Earshot() (n int) { return q.earshot }
 
 // Influential are the nations that may have swayed what was found: everybody whose evidence was looked at, not only
 // those whose arrivals were used in the end, and also who told of the weather alone.

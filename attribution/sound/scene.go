@@ -51,7 +51,7 @@ type sensor struct {
 // scene is a set of evidence in one local frame, in an order that does not depend on the order it came in.
 type scene struct {
 	p       *Params
-	roster  int // how many nations the accord has
+	from    *bundle
 	ev      []*event.Evidence
 	frame   ground.Frame
 	base    treaty.Time
@@ -87,7 +87,8 @@ type originTimes struct{ from, to float64 }
 
 // air is the prior of the atmosphere.
 type air struct {
-	c          float64
+	c          float64 // speed of sound, m/s
+	unit       float64 // the speed that a fit's nEps is relative to: one for a whole scene, whatever its local weather
 	speedSigma float64
 	wind       [2]float64
 	windSigma  float64
@@ -98,7 +99,7 @@ type air struct {
 // late do not count (movedsensors.go).
 func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 	s := &scene{
-		p: b.p, roster: len(b.accord.Members), ev: b.ev, accept: b.p.AcceptScore, weak: b.p.LookScore,
+		p: b.p, from: b, ev: b.ev, accept: b.p.AcceptScore, weak: b.p.LookScore,
 		air: b.airOf(keep), votes: &b.votes,
 	}
 	if gate != nil {

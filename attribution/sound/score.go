@@ -158,5 +158,5 @@ func secondLargest(of []float64) (second float64) {
 // their priors.
 func (s *scene) strain(f *fit) float64 {
 	wind := (num.Sq(f.v[nWE]-s.air.wind[0]) + num.Sq(f.v[nWN]-s.air.wind[1])) / num.Sq(s.air.windSigma)
-	return num.Sq((f.v[nZ]-f.z0)/f.zSigma) + num.Sq(f.v[nEps]/s.air.speedSigma) + wind
+	return num.Sq((f.v[nZ]-f.z0)/f.zSigma) + num.Sq((f.v[nEps]-s.air.eps())/s.air.speedSigma) + wind
 }

@@ -113,6 +113,7 @@ func (s *scene) search(c *cluster, free []bool, cells, limit int) []found {
 	if !s.heard(c) {
 		return nil
 	}
+	s = s.inAirOf(c)
 	g := s.newGrid(c, cells)
 	h := searcher{
 		s: s, g: &g, free: free, need: s.fewestSensors(c, &g), limit: limit, budget: 4000 + 20*len(s.picks),
@@ -264,6 +265,7 @@ func (s *scene) searchAll(cells, limit int) []found {
 
 // place says which end of a shot an event is, and where it may have been.
 func (s *scene) place(f *found) {
+	s = s.inAirOf(f.cluster)
 	f.impact = s.endOf(&f.fit) == sight.Landing
 	f.modes = s.modesOf(f)
 }

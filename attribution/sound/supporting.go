@@ -83,12 +83,8 @@ func (o *Shot) MostSupporting(e int) (sets [][]treaty.Nation) {
 	}
 	most(false, func(n int) float64 { return sum(n, func(i int) float64 { return weighs[i] }) })
 
-	// Liars may be more than e of those who heard it, if they all stand here, and sides are what they gain most by.
-	few := e
-	e = max(e, min(treaty.Resilience(s.roster), len(ns)/2))
 	off := s.offRow(f, heard, ns, e)
 	most(false, func(n int) float64 { return off[n] })
-	e = few
 
 	by, says := s.words(f)
 	ns = ns[:0]

@@ -1,0 +1,44 @@
+package sound
+
+import (
+	"math/bits"
+
+	"truceline/treaty"
+)
+
+// resilience returns e, the number of nations that may lie about an event near which so many nations have a sensor. It
+// is f of the roster where 2f+1 are near, and never less than the accord requires.
+func resilience(a *treaty.Accord, near int) int {
+	e := treaty.Resilience(near)
+	if f := treaty.Faulty(len(a.Members)); near > int(2*f) {
+		e = max(e, f)
+	}
+	return max(e, int(a.Policy.Resilience))
+}
+
+// Resilience returns how many liars a finding about the event must withstand, given the number of its contributors.
+func (q *Review) Resilience(contributors int) int {
+	return resilience(q.accord, max(contributors, q.Earshot()))
+}
+
+// resilienceAt returns e at the place of a fit. The scenes of a review all use the e of its event, because leaving
+// honest nations out does not make the liars fewer.
+func (s *scene) resilienceAt(f *fit) int {
+	if s.assessing() {
+		return resilience(s.from.accord, s.from.earshot)
+	}
+	var near nationSet
+	for i := range s.sensors {
+		if sn := &s.sensors[i]; !near.has(sn.nation) && s.distanceTo(sn, f) <= s.p.HearingRange {
+			near.add(sn.nation)
+		}
+	}
+	return resilience(s.from.accord, near.len())
+}
+
+// nationSet is a set of nation indices, which are below treaty.MaxNations.
+type nationSet uint64
+
+func (s *nationSet) add(n int)      { *s |= 1 << n }
+func (s *nationSet) has(n int) bool { return *s&(1<<n) != 0 }
+func (s *nationSet) len() int       { return bits.OnesCount64(uint64(*s)) }
