@@ -10,7 +10,6 @@ import (
 	"truceline/node/alert"
 	"truceline/node/member"
 	"truceline/node/peer"
-	"truceline/sensorio"
 	"truceline/treaty"
 )
 
@@ -46,6 +45,7 @@ func Conditions(s *Status, now time.Time) []alert.Condition {
 	c.nations()
 	c.machine()
 	c.sensors()
+	c.movedSensors()
 	c.tasks()
 	c.accords()
 	c.news()
@@ -263,61 +263,6 @@ func ClockError(s *Status) (ahead time.Duration, nations int, ok bool) {
 	}
 	slices.Sort(theirs)
 	return -theirs[(len(theirs)-1)/2], len(theirs), true
-}
-
-func (c *conditions) sensors() {
-	now := c.s.Clock.Now
-	began := now.Add(-time.Duration(float64(c.s.Network.Node.Uptime) * c.s.Clock.Speed))
-	for _, src := range c.s.Sensors.Sources {
-		k := alert.Condition{Class: alert.Fault, About: src.ID}
-		k.Kind, k.Do = alert.SourceDown, "check the source in node.yaml and its sensor"
-		switch n := len(src.Losses); {
-		case src.Ended:
-		case n == sensorio.KeptLosses && c.now.Sub(src.Losses[0]) < unsteadyFor:
-			lost := k
-			lost.Since, lost.Do = src.Losses[0],
-				"mend its program or its connection: what it hears meanwhile may be missing; the node's log has what it said"
-			lost.What = fmt.Sprintf("source %s is lost again and again, %d times since %s UTC: %s", src.ID, n,
-				src.Losses[0].Format(time.TimeOnly), src.LastError)
-			c.add(lost)
-		case !src.Connected:
-			k.What = fmt.Sprintf("source %s is not connected: %s", src.ID, src.LastError)
-			c.add(k)
-		}
-		if limit := c.s.Silence[src.ID]; limit > 0 && !src.Ended && now != 0 && now.Sub(max(src.Heard, began)) > limit {
-			k.Kind, k.Since = alert.SensorsSilent, c.real(max(src.Heard, began))
-			k.After = time.Duration(float64(limit) / c.s.Clock.Speed)
-			k.Do = "check the sensors and the way to this node; silence in node.yaml says how long each source may be quiet"
-			k.What = fmt.Sprintf("nothing has come from source %s for %s", src.ID,
-				now.Sub(max(src.Heard, began)).Round(time.Second))
-			if src.ID == sensorio.PushID {
-				k.What = fmt.Sprintf("no sensor has posted anything for %s",
-					now.Sub(max(src.Heard, began)).Round(time.Second))
-			}
-			c.add(k)
-		}
-		if ago := now.Sub(src.LateAt); src.LateAt != 0 && ago < lateFor {
-			c.add(alert.Condition{
-				Kind: alert.SensorsLate, Class: alert.Task, About: src.ID,
-				Do: "compare its clock and time zone with UTC, and see what holds its messages up (docs/SENSORS.md)",
-				What: fmt.Sprintf("what source %s hears comes %s late, and counts for less", src.ID,
-					src.LateBy.Round(time.Second)),
-			})
-		}
-		if src.Lost > 0 {
-			c.add(alert.Condition{
-				Kind: alert.MessagesLost, Class: alert.Task, About: src.ID,
-				Do:   "datagrams need a larger receive buffer (set net.core.rmem_max to 8388608) or a faster disk",
-				What: fmt.Sprintf("source %s has lost %d messages since the start", src.ID, src.Lost),
-			})
-		}
-	}
-	if n := c.s.Sensors.DeadLetters; n > 0 {
-		c.add(alert.Condition{
-			Kind: alert.DeadLetters, Class: alert.Task, What: fmt.Sprintf("%d sensor messages could not be read", n),
-			Do: "truceline sensor letters lists them with the reasons; after mending, truceline sensor redrive",
-		})
-	}
 }
 
 func (c *conditions) tasks() {

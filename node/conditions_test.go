@@ -134,6 +134,7 @@ func TestConditions(t *testing.T) {
 			s.Sensors.Sources[0].LateAt, s.Sensors.Sources[0].LateBy = treaty.TimeOf(noon), time.Hour
 			s.later(600)
 		}, ""},
+		{"two sensors have jumped", func(s *Status) { s.Sensors.Moved = []treaty.SensorID{"a", "b"} }, "sensors-moved"},
 		{"a recording has ended", func(s *Status) {
 			s.Sensors.Sources[0].Connected, s.Sensors.Sources[0].Ended = false, true
 			s.later(1e6)

@@ -13,7 +13,8 @@
 //	data/raw/          raw-*.seg: sensors' messages as they came; dead-*.seg: those that could not be read, and why;
 //	                   checkpoint: up to where they are sealed
 //	data/sources/      invited.json: observers with links; ID.done: what a folder source has brought already;
-//	                   ID.heard: its time says until when a live source was heard
+//	                   ID.heard: its time says until when a live source was heard; positions.json: where fixed
+//	                   sensors stand that the inventory does not list
 //	data/place         an empty file whose inode tells a copied or restored folder from the first one
 //	LOCK               here, in keys/ and in data/: refuses a second process
 //	accords/DIGEST/    an accord that was joined later: founding.cbor, data/, and a node.yaml with its keys, ports and

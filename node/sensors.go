@@ -43,6 +43,7 @@ func (n *Node) openIntake() error {
 	}
 	n.intake, err = sensorio.NewIntake(sensorio.IntakeConfig{
 		RawLog: raw, Clock: n.cfg.Clock, Sources: sources, Hand: n.hand, Registerer: n.cfg.Registry, Log: n.log,
+		Positions: positionFile{n.cfg.FS, n.cfg.Dir},
 	})
 	if err != nil {
 		return err
@@ -126,7 +127,8 @@ func Redrive(
 	}
 	in, err := sensorio.NewIntake(sensorio.IntakeConfig{
 		RawLog: raw, Clock: sensorio.RealClock(), Sources: sources, Registerer: prometheus.NewRegistry(), Log: log,
-		Hand: func(context.Context, []treaty.Detection) error { return errors.New("this intake does not run") },
+		Positions: positionFile{vfs.Default, dir},
+		Hand:      func(context.Context, []treaty.Detection) error { return errors.New("this intake does not run") },
 	})
 	if err != nil {
 		return done, err

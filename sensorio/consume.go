@@ -30,6 +30,7 @@ func (in *Intake) consume(ctx context.Context) error {
 		if len(batch) == 0 {
 			return nil
 		}
+		in.saveAnchors()
 		if err := in.cfg.Hand(ctx, batch); err != nil {
 			return err
 		}
@@ -126,7 +127,7 @@ type outcome struct {
 // letter already, and kept names what was decoded of it then.
 func (in *Intake) message(e rawlog.Entry, old, spoiled bool, kept []treaty.Hash) (ds []treaty.Detection, done outcome) {
 	c := in.configFor(e.Raw)
-	good, err := judge(c, in.cfg.MaxClockError, e.Raw)
+	good, err := in.admit(c, e.Raw, !old || spoiled) // what was sealed long ago is no news of its sensor
 	if err == nil && len(good) == 0 && !old {
 		in.pass(c, e.Raw)
 	}

@@ -158,7 +158,7 @@ func (h *handler) take(w http.ResponseWriter, r *http.Request, peer string, line
 	a := Answer{Lines: len(lines)}
 	var strange []Raw
 	for i := range items {
-		ds, err := judge(&h.p.cfg, h.in.cfg.MaxClockError, items[i].raw)
+		ds, err := h.in.admit(&h.p.cfg, items[i].raw, false)
 		if err == nil {
 			a.Accepted++
 			if slices.ContainsFunc(ds, func(d treaty.Detection) bool { return lateBy(&d, items[i].raw.Recv) > 0 }) {

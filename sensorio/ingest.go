@@ -33,6 +33,8 @@ type IntakeConfig struct {
 	// MaxBacklog bounds the bytes of the raw log that are not decoded yet: beyond it sources wait, and one source
 	// beyond an eighth of it; 0: 64 MiB.
 	MaxBacklog int64
+	// Positions keeps where fixed sensors stand; nil: a restart forgets it.
+	Positions  PositionStore
 	Registerer prometheus.Registerer
 	Log        *slog.Logger
 }
@@ -94,6 +96,7 @@ type Intake struct {
 	cfg     IntakeConfig
 	metrics *metrics
 	inputs  []*input
+	anchors anchors
 
 	mu       sync.Mutex // of what follows
 	track    *tracker
@@ -145,6 +148,9 @@ func NewIntake(cfg IntakeConfig) (*Intake, error) {
 	in := &Intake{
 		cfg: cfg, metrics: m, track: newTracker(4 * cfg.MaxPending), dedupe: newDedupe(cfg.Dedupe),
 		moved: make(chan struct{}),
+	}
+	if err := in.loadAnchors(); err != nil {
+		return nil, fmt.Errorf("intake: %w", err)
 	}
 	cfg.Sources = slices.Clone(cfg.Sources)
 	bindClaims(cfg.Sources)

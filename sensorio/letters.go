@@ -115,7 +115,7 @@ func (in *Intake) Redrive(ctx context.Context) (done Redriven, err error) {
 			return err
 		}
 		done.Letters++
-		if _, err := judge(in.configFor(m.Raw), in.cfg.MaxClockError, m.Raw); err != nil {
+		if _, err := in.admit(in.configFor(m.Raw), m.Raw, false); err != nil {
 			done.Each = newest(done.Each, Redone{letterOf(&m.Raw, err.Error()), false})
 			return nil
 		}

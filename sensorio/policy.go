@@ -71,9 +71,10 @@ func permit(c *SourceConfig, maxClockError time.Duration, r *Raw, d *treaty.Dete
 	if err := c.speaksFor(peer, d.Sensor); err != nil {
 		return err
 	}
-	if r.MediaType != MediaLoss { // whose place is the configuration's, and whose time may be long ago
+	// The position of a loss, and a surveyed one, are the configuration's.
+	if r.MediaType != MediaLoss && d.Pose != c.Surveyed[d.Sensor] {
 		if err := c.Inventory.Check(d.Sensor, d.Time.Value, d.Pose); err != nil {
-			return err
+			return placeError{d.Sensor, err}
 		}
 	}
 	if err := c.checkPlace(r, d); err != nil {
@@ -104,6 +105,7 @@ func reasonOf(err error) string {
 		{ErrSignature, "signature"},
 		{inventory.ErrPlace, "place"},
 		{ErrNowhere, "place"},
+		{errJump, "place"},
 		{ErrFar, "far"},
 		{errNoDecoder, "no_decoder"},
 		{errNoStation, "no_station"},

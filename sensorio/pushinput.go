@@ -60,7 +60,7 @@ func (s *PushInput) Sensors(peer string) []treaty.SensorID {
 
 // Try says what would become of a message, and keeps nothing.
 func (s *PushInput) Try(raw Raw) ([]treaty.Detection, error) {
-	return judge(&s.p.cfg, s.in.cfg.MaxClockError, s.in.stamp(s.p, raw))
+	return s.in.admit(&s.p.cfg, s.in.stamp(s.p, raw), false)
 }
 
 // Keep returns nil when the message survives a power cut. It does not wait for room: ErrBusy.

@@ -87,8 +87,12 @@ type SourceConfig struct {
 	QueueBytes    int
 	// Stations are the sensors that have a gap when the source says Loss, or is not connected.
 	Stations []Station
-	// Inventory is what sensors that say themselves where they stand are held against; nil: they are believed.
+	// Inventory is what sensors that say themselves where they stand are held against. A fixed sensor that it does not
+	// list is held against its entry in Surveyed, or else against the position that it stated first.
 	Inventory *inventory.Inventory
+	Surveyed  map[treaty.SensorID]treaty.Pose
+	// Unanchored exempts unlisted sensors from that: they all move, or their positions come from the configuration.
+	Unanchored bool
 	// Line tells the vertices of the contact line at a time, near which people's reports must be; nil: they may be
 	// anywhere, as with Anywhere.
 	Line     func(treaty.Time) []treaty.Position

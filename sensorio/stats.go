@@ -21,6 +21,8 @@ type Stats struct {
 	RawBytes    int64         `json:"raw_bytes"`
 	DeadBytes   int64         `json:"dead_bytes"`
 	Low         bool          `json:"disk_low,omitempty"` // the disk is almost full: sensors wait
+	// Moved are the fixed sensors whose stated position was refused in the last ten minutes.
+	Moved []treaty.SensorID `json:"moved,omitempty"`
 }
 
 // SourceStats is one source's.
@@ -50,7 +52,7 @@ type SourceStats struct {
 
 // Stats measures.
 func (in *Intake) Stats() Stats {
-	var s Stats
+	s := Stats{Moved: in.anchors.moved(in.cfg.Clock.Now())}
 	for _, p := range in.inputs {
 		p.mu.Lock()
 		s.Sources = append(s.Sources, SourceStats{

@@ -50,6 +50,7 @@ const (
 	SourceDown    Kind = "source-down"
 	MessagesLost  Kind = "messages-lost"
 	SensorsLate   Kind = "sensors-late"
+	SensorsMoved  Kind = "sensors-moved"
 	DeadLetters   Kind = "dead-letters"
 	AlertsFail    Kind = "alerts-fail"
 	Review        Kind = "review"
@@ -85,7 +86,7 @@ const (
 func Kinds() []Kind {
 	return []Kind{
 		Finality, NoMargin, Away, Dropped, Twice, VotedTwice, Contradiction, Behind, Clock, DiskFull, DiskLow,
-		SensorsSilent, SourceDown,
+		SensorsSilent, SensorsMoved, SourceDown,
 		MessagesLost, SensorsLate, DeadLetters, AlertsFail, Review, AnswerDue, Successor, SupportMissing, ChangeFailed,
 		Takeover, Leaving, AccordEnded, Consultation, Breach, BreachUndone, Withdrawing, OtherProblem,
 		LedgerStalled, BackupMode, KeyElsewhere, KeysAway, KeysSlow, DiskSlow, SearchSlow, NoticesAway, NoQuorum,

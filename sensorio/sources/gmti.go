@@ -49,7 +49,7 @@ func gmtiFormat() Format {
 		Extensions: []string{".4607", ".gmti"}, Sniff: gmti.Sniff, Files: true, NeedsMode: true, Options: gmtiDefaults,
 		New: func(o Options, p Params) (OpenFormat, error) {
 			return OpenFormat{
-				Decoder: o.(*gmtiOptions).decoder(p.Mode, p.Trust), MediaType: gmti.MediaType, Cut: gmti.Cut,
+				Decoder: o.(*gmtiOptions).decoder(p.Mode, p.Trust), MediaType: gmti.MediaType, Cut: gmti.Cut, airborne: true,
 				Wrap: func(s sensorio.Source) (sensorio.Source, error) { return gmti.Join(s), nil },
 			}, nil
 		},

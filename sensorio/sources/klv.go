@@ -49,7 +49,7 @@ func klvFormat() Format {
 		Extensions: []string{".klv", ".ts"}, Sniff: klv.Sniff, Files: true, NeedsMode: true, Options: klvDefaults,
 		New: func(o Options, p Params) (OpenFormat, error) {
 			return OpenFormat{
-				Decoder: o.(*klvOptions).decoder(p.Mode, p.Trust), MediaType: klv.MediaType, Cut: klv.Cut,
+				Decoder: o.(*klvOptions).decoder(p.Mode, p.Trust), MediaType: klv.MediaType, Cut: klv.Cut, airborne: true,
 				Wrap: func(s sensorio.Source) (sensorio.Source, error) { return klv.Join(s), nil },
 			}, nil
 		},

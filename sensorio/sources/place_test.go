@@ -70,7 +70,8 @@ sensors:
 		if !reflect.DeepEqual(got[0].Stations, want) {
 			t.Errorf("%s: %+v, want %+v", text, got[0].Stations, want)
 		}
-		if states := strings.Contains(text, "format: ndjson"); (got[0].Inventory != nil) != states {
+		states := strings.Contains(text, "format: ndjson") || strings.Contains(text, "format: {type: sapient")
+		if (got[0].Inventory != nil) != states {
 			t.Errorf("%s: its detections are held against the inventory: %v", text, !states)
 		}
 		if !reflect.DeepEqual(list, before) {

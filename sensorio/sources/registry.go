@@ -94,6 +94,10 @@ type OpenFormat struct {
 	Stations []sensorio.Station
 	// Folder cuts a recording.
 	Folder func(path string) (sensorio.Cutter, error)
+
+	airborne bool // all its sensors fly
+	// surveyed are the configured positions of sensors that also state their own.
+	surveyed map[treaty.SensorID]treaty.Pose
 }
 
 // Reading is OpenFormat.

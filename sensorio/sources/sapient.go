@@ -86,8 +86,10 @@ func (o *sapientOptions) Validate() error {
 func newSapient(o Options, p Params) (OpenFormat, error) {
 	d, err := o.(*sapientOptions).decoder(p.Mode, p.Trust)
 	r := OpenFormat{Decoder: d, MediaType: sapient.MediaType, Cut: sapient.Cut}
+	r.surveyed = map[treaty.SensorID]treaty.Pose{}
 	for _, id := range slices.Sorted(maps.Keys(d.Nodes)) {
 		n := d.Nodes[id]
+		r.surveyed[n.Sensor] = n.Pose
 		r.Stations = append(r.Stations,
 			sensorio.Station{Sensor: n.Sensor, Modality: n.Modality, Mode: n.Mode, Pose: n.Pose})
 	}

@@ -273,9 +273,11 @@ func (r *Registry) build(s, given *Spec, env Env) (c sensorio.SourceConfig, err 
 		}
 	}
 	c.Trust = max(cmp.Or(c.Trust, treaty.TrustChannel), b.transport.Trust) // the worse of the two
-	if b.format.Placed == nil {
+	c.Surveyed = reading.surveyed
+	if b.format.Placed == nil || c.Surveyed != nil {
 		c.Inventory = env.Inventory
 	}
+	c.Unanchored = reading.airborne || b.format.Placed != nil && c.Surveyed == nil
 	if b.format.Signs {
 		c.Trust = 0 // a signature is good whatever brings it
 	}

@@ -1,0 +1,54 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"truceline/node"
+	"truceline/node/alert"
+	"truceline/sensorio/inventory"
+)
+
+// Would catch a sensor's position that a power cut erases or a test sets, a jump that the duty officer is not told of,
+// and a sensor that the operator cannot move.
+func TestSpoofedPosition(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		moved, err := inventory.Parse(
+			[]byte(`sensors: [{sensor: "acoustic:1", modality: acoustic, lat: 48.02, lon: 37, pose_sigma_m: 2}]`), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		w := New(t, Options{})
+		defer w.Close()
+		for i, c := range []struct {
+			mode, lat string
+			inventory *inventory.Inventory
+			refused   bool
+		}{
+			{"TEST", "48.02", nil, false},
+			{"EXERCISE", "48.00", nil, false},
+			{"EXERCISE", "48.02", nil, true},
+			{"EXERCISE", "48.02", moved, false},
+		} {
+			s := w.seats[0]
+			s.change = func(cfg *node.Config) { cfg.Inventory = c.inventory }
+			w.Start(0)
+			w.post(s, fmt.Appendf(nil, `{"sensor":"acoustic:1","modality":"acoustic","mode":%q,"time":%q,"time_sigma_s":1,`+
+				`"time_source":"GNSS","lat":%s,"lon":37,"pose_sigma_m":2,"class":"OTHER","confidence":1,"trust":"channel",`+
+				`"status":{"system":"OK"}}`, c.mode, w.now(), c.lat))
+			synctest.Wait()
+			status := s.node.Status()
+			told := slices.ContainsFunc(node.Conditions(&status, time.Now()), func(k alert.Condition) bool {
+				return k.Kind == alert.SensorsMoved
+			})
+			if told != c.refused || c.refused && status.Sensors.DeadLetters != 1 {
+				t.Errorf("start %d: alarm %v, %+v", i, told, status.Sensors)
+			}
+			w.PowerCut(0)
+			time.Sleep(time.Hour)
+		}
+	})
+}
