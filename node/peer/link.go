@@ -250,10 +250,10 @@ func (l *link) ping() bool {
 // write carries one class's queue to the peer: whatever is queued goes out in one write, nothing waits for more.
 func (l *link) write(c Class) {
 	q, rule := l.queues[c], rules[c]
-	var s network.Stream
+	var out outStream
 	defer func() {
-		if s != nil {
-			_ = s.Reset() // the mesh closes: nothing is left to tell
+		if out.stream != nil {
+			_ = out.stream.Reset() // the mesh closes: nothing is left to tell
 		}
 	}()
 	var buf []byte
@@ -275,8 +275,7 @@ func (l *link) write(c Class) {
 			for _, m := range msgs {
 				buf = appendFrame(buf, uint8(c), m)
 			}
-			var ok bool
-			if s, ok = l.deliver(s, c, buf); !ok {
+			if !l.deliver(&out, c, buf) {
 				if l.m.ctx.Err() != nil {
 					return
 				}
@@ -293,43 +292,51 @@ func (l *link) write(c Class) {
 	}
 }
 
+// outStream is the outgoing stream of one class, and the queue's epoch when it was opened.
+type outStream struct {
+	stream network.Stream
+	epoch  uint64
+}
+
 // deliver writes buf, on a new stream if the old one is gone: a stream that died unnoticed costs one retry, and a peer
 // that refuses costs a pause and the messages.
-func (l *link) deliver(s network.Stream, c Class, buf []byte) (network.Stream, bool) {
+func (l *link) deliver(out *outStream, c Class, buf []byte) bool {
 	var err error
 	for range 2 {
-		if s == nil {
+		if out.stream == nil {
+			out.epoch = l.queues[c].epoch.Load()
 			ctx, cancel := context.WithTimeout(network.WithNoDial(l.m.ctx, "one dialler"), dialTimeout)
-			s, err = l.m.cfg.Host.NewStream(ctx, l.id, l.m.protocol(c.String()))
+			out.stream, err = l.m.cfg.Host.NewStream(ctx, l.id, l.m.protocol(c.String()))
 			cancel()
 		}
 		if err == nil {
-			open := s // s may be let go below while the call is on its way
+			open := out.stream // it may be let go below while the call is on its way
 			stop := context.AfterFunc(l.m.ctx, func() { _ = open.Reset() })
 			// a stream without deadlines fails at its own pace
-			_ = s.SetWriteDeadline(time.Now().Add(rules[c].patience))
-			_, err = s.Write(buf)
+			_ = open.SetWriteDeadline(time.Now().Add(rules[c].patience))
+			_, err = open.Write(buf)
 			stop()
 			if err == nil {
-				return s, true
+				return true
 			}
 		}
-		if s != nil {
-			_ = s.Reset()
-			s = nil
+		if out.stream != nil {
+			_ = out.stream.Reset()
+			out.stream = nil
 		}
+		l.queues[c].epoch.CompareAndSwap(out.epoch, out.epoch+1) // unless the connection's end has counted the loss
 		if l.m.ctx.Err() != nil {
-			return nil, false
+			return false
 		}
 		l.failed(c.String() + " stream: " + err.Error())
 		err = nil
 		if !l.await() {
-			return nil, false
+			return false
 		}
 	}
 	select {
 	case <-time.After(jitter(time.Second)):
 	case <-l.m.ctx.Done():
 	}
-	return nil, false
+	return false
 }

@@ -39,3 +39,28 @@ func TestWaitsForWhoHasNoAddress(t *testing.T) {
 		}
 	})
 }
+
+// Catches a sender that is not told that messages may be lost, when a peer restarts or resets a stream.
+func TestEpochRisesWhenMessagesMayBeLost(t *testing.T) {
+	bubble(t, 4, nil, func(w *wire, ms []*member) {
+		to, epoch := ms[1].nation, uint64(0)
+		expect := func(event string, rises bool) {
+			t.Helper()
+			ms[0].mesh.Send(to, Records, []byte(event))
+			time.Sleep(time.Minute)
+			q := ms[0].mesh.Queue(to, Records)
+			if !q.Connected || !q.Empty || (q.Epoch > epoch) != rises {
+				t.Errorf("after %s: %+v, and epoch %d before", event, q, epoch)
+			}
+			epoch = q.Epoch
+		}
+		expect("nothing", false)
+		ms[1].mesh.links[ms[0].nation].in[Records].drop()
+		time.Sleep(time.Second)
+		expect("a reset stream", true)
+		ms[1].close()
+		ms[1] = w.member(1, nil)
+		expect("a restart", true)
+		expect("nothing again", false)
+	})
+}

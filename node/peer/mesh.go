@@ -168,7 +168,7 @@ func (m *Mesh) Start() error {
 	m.cfg.Host.SetStreamHandler(m.protocol(callName), m.answer)
 	m.notify = &network.NotifyBundle{
 		ConnectedF:    func(_ network.Network, c network.Conn) { m.connChanged(c) },
-		DisconnectedF: func(_ network.Network, c network.Conn) { m.connChanged(c) },
+		DisconnectedF: func(_ network.Network, c network.Conn) { m.connEnded(c) },
 	}
 	m.cfg.Host.Network().Notify(m.notify)
 	for _, n := range m.order {
@@ -221,6 +221,17 @@ func (m *Mesh) enter() bool {
 func (m *Mesh) connChanged(c network.Conn) {
 	if l := m.links[m.roster.nation[c.RemotePeer()]]; l != nil {
 		l.connChanged()
+	}
+}
+
+// connEnded is connChanged for a connection that has ended. The link may stay up, as when a restarted peer has dialled
+// before its old connection timed out.
+func (m *Mesh) connEnded(c network.Conn) {
+	m.connChanged(c)
+	if l := m.links[m.roster.nation[c.RemotePeer()]]; l != nil {
+		for _, q := range l.queues {
+			q.epoch.Add(1)
+		}
 	}
 }
 

@@ -1,11 +1,17 @@
 package peer
 
-import "sync"
+import (
+	"sync"
+	"sync/atomic"
+
+	"truceline/treaty"
+)
 
 // queue is the bounded outgoing queue to one peer for one class. Putting never blocks.
 type queue struct {
-	rule classRule
-	wake chan struct{} // one token: there may be something to take
+	rule  classRule
+	wake  chan struct{} // one token: there may be something to take
+	epoch atomic.Uint64 // see QueueState
 
 	mu      sync.Mutex
 	msgs    [][]byte
@@ -70,4 +76,21 @@ func (q *queue) state() (queued int, dropped uint64) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return len(q.msgs), q.dropped
+}
+
+// QueueState is what a sender needs to know to send each message once per connection.
+type QueueState struct {
+	Connected bool
+	// Empty reports that no message waits; some may still be on their way.
+	Empty bool
+	// Epoch rises when a connection ends or a stream breaks: messages sent under an earlier epoch may be lost.
+	Epoch uint64
+}
+
+// Queue returns the state of the outgoing queue of one class to another member.
+func (m *Mesh) Queue(to treaty.Nation, c Class) QueueState {
+	l := m.links[to]
+	up, _ := l.state()
+	queued, _ := l.queues[c].state()
+	return QueueState{Connected: up, Empty: queued == 0, Epoch: l.queues[c].epoch.Load()}
 }
