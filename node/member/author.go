@@ -23,7 +23,7 @@ type author struct {
 	store  *evidence.Store
 	pool   *pool.Pool
 	clock  func() treaty.Time
-	send   func([]byte) // one record to every nation
+	send   func() // sends every nation the own records that are new in the pool
 	log    *slog.Logger
 	queue  chan submission
 
@@ -65,7 +65,7 @@ type submitted struct {
 const maxTogether = 256
 
 func newAuthor(net *treaty.Network, signer *treaty.Signer, store *evidence.Store, p *pool.Pool,
-	clock func() treaty.Time, send func([]byte), isFinal func(treaty.Hash) bool, log *slog.Logger,
+	clock func() treaty.Time, send func(), isFinal func(treaty.Hash) bool, log *slog.Logger,
 ) *author {
 	return &author{
 		net: net, took: func(time.Duration) {},
@@ -274,7 +274,7 @@ func (a *author) release(r *treaty.Record, before func(treaty.Hash)) {
 		}
 	}
 	a.remember(r, time.Now())
-	a.send(r.Raw())
+	a.send()
 }
 
 // remember keeps the ids of own records that are not FINAL yet.
@@ -316,6 +316,7 @@ func (a *author) refill() error {
 	if a.firstUnpooled == 0 {
 		return nil
 	}
+	defer a.send()
 	for r, err := range a.store.Outbox() {
 		switch {
 		case err != nil:
@@ -327,13 +328,12 @@ func (a *author) refill() error {
 			a.firstUnpooled = r.Seq
 			return nil
 		}
-		a.send(r.Raw())
 	}
 	a.firstUnpooled = 0
 	return nil
 }
 
-// recover puts own records that are not final yet back into the pool; the repeater sends them on.
+// recover puts own records that are not final yet back into the pool; the relay sends them on.
 func (a *author) recover() error {
 	n := 0
 	for r, err := range a.store.Outbox() {

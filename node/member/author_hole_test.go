@@ -35,7 +35,7 @@ func authorAlone(t *testing.T, isFinal func(treaty.Hash) bool) *author {
 	}
 	return newAuthor(fix.Net, fix.Signers["AUT"], store, pool.New(fix.Net), func() treaty.Time {
 		return treatytest.Founded
-	}, func([]byte) {},
+	}, func() {},
 		isFinal, slog.New(slog.DiscardHandler))
 }
 

@@ -28,7 +28,7 @@ import (
 // disk, a place among its peers and keys of its own, so that one machine can be member of two networks.
 //
 //	detections ─► pipeline ─► author ─► pool ─► leader ─► Raft ─► order ─► ledger ─► finalizer
-//	peers ──► mesh ──┘ (batches)   └──────► mesh ──► pool (records)              └──► mesh (votes)
+//	peers ──► mesh ──┘ (batches)   └─► relay ─► mesh ─► pool (records)           └──► mesh (votes)
 type Member struct {
 	cfg     Config
 	log     *slog.Logger
@@ -39,6 +39,7 @@ type Member struct {
 	ledger       *ledger.Ledger
 	abandoned    *abandonedEntries
 	pool         *pool.Pool
+	relay        *relay
 	author       *author
 	final        *finalize.Finalizer
 	leafQueue    *leafQueue
@@ -71,7 +72,7 @@ type Member struct {
 	running          context.Context // ends when the node stops; set before anything runs
 	stop             context.CancelCauseFunc
 	fetch            *fetcher // used by the finalizer alone
-	stallRestartSize uint64   // final size when the order was last taken anew for a stalled ledger; owned by repeat
+	stallRestartSize uint64   // final size when the order was last taken anew for a stalled ledger; owned by maintain
 
 	arrivals chan arrival // records of peers, to be verified
 
@@ -203,7 +204,8 @@ func (n *Member) Run(ctx context.Context, stopped func() error) error {
 	start("finality", n.final.Run)
 	start("leader", func(ctx context.Context) error { return lead(ctx, n.group, n.pool, n.ledger.Crowded, n.log) })
 	start("pacemaker", n.pacemaker.run)
-	start("repeat", n.repeat)
+	start("relay", func(ctx context.Context) error { return n.relay.run(ctx, n.leader) })
+	start("maintenance", n.maintain)
 	start("order", n.runOrder)
 	select {
 	case <-ctx.Done():
@@ -238,9 +240,14 @@ func (n *Member) Guard(do func() error) error { return n.storeFailure.guard(do) 
 // errStopped is why a node stops that was asked to.
 var errStopped = errors.New("asked to stop")
 
-// repeat sends on, from time to time, what has waited: own records that a peer's full queue lost, and other nations'
-// that perhaps never reached the leader: a nation whose link to the leader is cut still has its records ordered.
-func (n *Member) repeat(ctx context.Context) error {
+// leader returns the nation that leads the order, or "" while none is known.
+func (n *Member) leader() treaty.Nation {
+	id, _ := n.group.Leader()
+	return treaty.Nation(id)
+}
+
+// maintain checks the clock, the progress of finality and the order's log every second.
+func (n *Member) maintain(ctx context.Context) error {
 	t := time.NewTicker(time.Second)
 	defer t.Stop()
 	for {
@@ -252,9 +259,6 @@ func (n *Member) repeat(ctx context.Context) error {
 			// of the future.
 			if back := now.Sub(n.started) - now.Round(0).Sub(n.started.Round(0)); back > 30*time.Minute {
 				return fmt.Errorf("%w: its clock was set back by %s", ErrAgain, back.Round(time.Second))
-			}
-			for _, r := range n.pool.Waiting(now, time.Second, 256) {
-				n.send("", peer.Records, r.Raw())
 			}
 			_, leader := n.group.Leader()
 			n.metrics.leader.Set(0)

@@ -114,8 +114,10 @@ func (n *Member) openAuthor() error {
 	}
 	n.pool = pool.New(n.cfg.Net)
 	n.syncPool(n.pool.Applied)
-	n.author = newAuthor(n.cfg.Net, signer, n.store, n.pool, n.cfg.Clock.Now,
-		func(raw []byte) { n.send("", peer.Records, raw) },
+	n.relay = newRelay(n.cfg.Net, n.cfg.Nation, n.pool,
+		func(to treaty.Nation) peer.QueueState { return n.mesh.Queue(to, peer.Records) }, // the mesh opens later
+		func(to treaty.Nation, raw []byte) { n.send(to, peer.Records, raw) })
+	n.author = newAuthor(n.cfg.Net, signer, n.store, n.pool, n.cfg.Clock.Now, n.relay.sendOwn,
 		func(id treaty.Hash) bool {
 			i, _, ok := n.ledger.Find(id)
 			return ok && i < n.ledger.CosignedSize()

@@ -93,8 +93,8 @@ type LeadStatus struct {
 }
 
 const (
-	// handOver is how old a record must be before a leader may be blamed for it: Member.repeat has sent it again by
-	// then.
+	// handOver is how old a record must be before a leader may be blamed for it: the relay passes it on to
+	// the leader then.
 	handOver = time.Second
 	// changePause is the least time between two messages of a kind by one nation that are looked at; honest ones are
 	// rarer.

@@ -10,7 +10,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
@@ -266,30 +265,38 @@ func (p *Pool) NextRecords() (next []NextRecord) {
 	return next
 }
 
-// Waiting is up to limit records that have been held longer than age, each author's in order: what to pass on again,
-// because somebody, perhaps the leader, does not have it. The authors take turns, so one with many leaves room for
-// others. Of each it is the next record and an equal part of Share beyond: all of it goes to everybody, from every
-// nation.
-func (p *Pool) Waiting(now time.Time, age time.Duration, limit int) (rs []*treaty.Record) {
+// After returns an author's waiting records with numbers above seq, in order, up to the first gap.
+func (p *Pool) After(author treaty.Nation, seq uint64) (rs []*treaty.Record) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	authors, sent := slices.Clone(p.nations), map[treaty.Nation]int{}
-	for depth := uint64(1); len(authors) > 0; depth++ {
-		authors = slices.DeleteFunc(authors, func(n treaty.Nation) bool {
-			l := p.queues[n]
-			h, ok := l.held[l.applied+depth]
-			if !ok || now.Sub(h.at) < age || len(rs) >= limit {
-				return true
-			}
-			if depth > 1 && sent[n]+len(h.r.Raw()) > Share/len(p.nations) {
-				return true
-			}
-			sent[n] += len(h.r.Raw())
-			rs = append(rs, h.r)
-			return false
-		})
+	l := p.queues[author]
+	for seq = max(seq, l.applied) + 1; l.held[seq].r != nil; seq++ {
+		rs = append(rs, l.held[seq].r)
 	}
 	return rs
+}
+
+// Waiting returns the records that have been held for age or longer, as one list for each author that has any. A list
+// begins with the author's next record and ends at an equal part of Share, so that one author cannot fill a link.
+func (p *Pool) Waiting(now time.Time, age time.Duration) (byAuthor [][]*treaty.Record) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, n := range p.nations {
+		var rs []*treaty.Record
+		l, room := p.queues[n], Share/len(p.nations)
+		for seq := l.applied + 1; l.held[seq].r != nil; seq++ {
+			h := l.held[seq]
+			room -= len(h.r.Raw())
+			if now.Sub(h.at) < age || room < 0 && len(rs) > 0 {
+				break
+			}
+			rs = append(rs, h.r)
+		}
+		if len(rs) > 0 {
+			byAuthor = append(byAuthor, rs)
+		}
+	}
+	return byAuthor
 }
 
 // Lens is how many records of each nation wait.

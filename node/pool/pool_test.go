@@ -3,6 +3,7 @@ package pool
 import (
 	"bytes"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -127,36 +128,8 @@ func TestTheNextOneAlwaysFits(t *testing.T) {
 	}
 }
 
-// Would catch a nation with many records that takes all the room for repeats, so that others' never reach the leader.
-func TestRepeatsTakeTurns(t *testing.T) {
-	f := treatytest.New(4)
-	p := New(f.Net)
-	now := time.Now()
-	for n, count := range map[treaty.Nation]uint64{"AUT": 300, "DNK": 2} {
-		for seq := range count {
-			r, err := f.Signers[n].SignRecord(seq+1, treatytest.Founded, &treaty.Remark{Text: "x"})
-			if err != nil {
-				t.Fatal(err)
-			}
-			if _, err := p.Add(r, now); err != nil {
-				t.Fatal(err)
-			}
-		}
-	}
-	rs := p.Waiting(now.Add(time.Minute), time.Second, 256)
-	next := map[treaty.Nation]uint64{}
-	for _, r := range rs {
-		if next[r.Nation]++; r.Seq != next[r.Nation] {
-			t.Errorf("%s: record %d comes as number %d", r.Nation, r.Seq, next[r.Nation])
-		}
-	}
-	if len(rs) != 256 || next["DNK"] != 2 {
-		t.Errorf("%d repeats, %d of them DNK's, want 256 and 2", len(rs), next["DNK"])
-	}
-}
-
-// One nation has 16 MiB of large records waiting. Would catch a node that sends them all to everybody again every
-// second: at 35 nations that is over 500 MB/s of each, and no vote gets through.
+// One nation has 16 MiB of large records waiting. Would catch a node that passes them all on, so that no vote
+// and no other nation's record gets through.
 func TestRepeatsFitTheLink(t *testing.T) {
 	f := treatytest.New(4)
 	p := New(f.Net)
@@ -181,7 +154,7 @@ func TestRepeatsFitTheLink(t *testing.T) {
 		}
 	}
 	size, small := 0, 0
-	for _, r := range p.Waiting(now.Add(time.Minute), time.Second, 256) {
+	for _, r := range slices.Concat(p.Waiting(now.Add(time.Minute), time.Second)...) {
 		if size += len(r.Raw()); r.Nation == "DNK" {
 			small++
 		}

@@ -1,0 +1,159 @@
+package member
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"truceline/node/peer"
+	"truceline/node/pool"
+	"truceline/treaty"
+)
+
+// relay sends the pool's records to the peers.
+//
+//   - This nation's records go to every peer at once, and once per connection. They go in the order of their numbers,
+//     since the tally cannot take a fresh seal before the records that precede it.
+//   - Another nation's record goes to the leader once it has waited for handOver, in case its author cannot reach the
+//     leader.
+//   - A message can be lost unnoticed, for example to a full pool. So while an author's next record is not ordered, the
+//     relay repeats it at growing intervals: to every peer, so that all notice a leader that leaves it out, and with
+//     the records behind it to the leader.
+//
+// The last two wait until the queue to the peer is empty, so copies never pile up in front of a fresh seal.
+type relay struct {
+	self  treaty.Nation
+	pool  *pool.Pool
+	queue func(to treaty.Nation) peer.QueueState
+	send  func(to treaty.Nation, raw []byte)
+
+	mu    sync.Mutex
+	peers []*relayPeer
+}
+
+// relayPeer is what the relay has sent to one peer on the present connection.
+type relayPeer struct {
+	nation  treaty.Nation
+	epoch   uint64
+	leads   bool
+	authors map[treaty.Nation]*relayCursor
+}
+
+// relayCursor is what one peer has been sent of one author.
+type relayCursor struct {
+	sent     uint64 // the highest number
+	next     uint64 // the number that the order must bring next; 0 restarts the interval
+	interval time.Duration
+	repeatAt time.Time
+}
+
+const (
+	relayTick = 250 * time.Millisecond
+	// With the default times, two repeats fall before a leader is blamed for a record.
+	firstRepeat = 3 * time.Second
+	maxRepeat   = 30 * time.Second
+)
+
+func newRelay(net *treaty.Network, self treaty.Nation, p *pool.Pool, queue func(treaty.Nation) peer.QueueState,
+	send func(treaty.Nation, []byte),
+) *relay {
+	r := &relay{self: self, pool: p, queue: queue, send: send}
+	for _, k := range net.Nations() {
+		if k != self {
+			r.peers = append(r.peers, &relayPeer{nation: k, authors: map[treaty.Nation]*relayCursor{}})
+		}
+	}
+	return r
+}
+
+func (r *relay) run(ctx context.Context, leader func() treaty.Nation) error {
+	tick := time.NewTicker(relayTick)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case now := <-tick.C:
+			r.step(now, leader())
+		}
+	}
+}
+
+// sendOwn sends every connected peer this nation's records that it has not been sent.
+func (r *relay) sendOwn() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, p := range r.peers {
+		r.sendOwnTo(p)
+	}
+}
+
+// sendOwnTo reports whether the queue to the peer was connected and empty.
+func (r *relay) sendOwnTo(p *relayPeer) (idle bool) {
+	q := r.queue(p.nation)
+	if !q.Connected {
+		return false
+	}
+	// Starting over waits for an empty queue, or a peer whose stream keeps breaking would fill it with copies.
+	if q.Epoch != p.epoch && q.Empty {
+		p.epoch = q.Epoch
+		clear(p.authors)
+	}
+	c := p.cursor(r.self)
+	for _, record := range r.pool.After(r.self, c.sent) {
+		r.send(p.nation, record.Raw())
+		c.sent = record.Seq
+	}
+	return q.Empty
+}
+
+// step sends what is due at now.
+func (r *relay) step(now time.Time, leader treaty.Nation) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	waiting := r.pool.Waiting(now, handOver)
+	for _, p := range r.peers {
+		if !r.sendOwnTo(p) {
+			continue
+		}
+		leads := p.nation == leader
+		for _, records := range waiting {
+			c := p.cursor(records[0].Nation)
+			if leads && !p.leads {
+				c.next = 0 // a new leader must not wait out a long interval
+			}
+			repeat := c.repeatDue(now, records[0].Seq)
+			if !leads {
+				records = records[:1]
+			}
+			for _, record := range records {
+				if repeat || leads && record.Seq > c.sent {
+					r.send(p.nation, record.Raw())
+					c.sent = max(c.sent, record.Seq)
+				}
+			}
+		}
+		p.leads = leads
+	}
+}
+
+func (p *relayPeer) cursor(author treaty.Nation) *relayCursor {
+	if p.authors[author] == nil {
+		p.authors[author] = new(relayCursor)
+	}
+	return p.authors[author]
+}
+
+// repeatDue reports whether next has been the author's next record for another interval, and starts the following one.
+func (c *relayCursor) repeatDue(now time.Time, next uint64) bool {
+	if c.next != next {
+		// The record has waited for handOver already.
+		c.next, c.interval, c.repeatAt = next, firstRepeat, now.Add(firstRepeat-handOver)
+	}
+	if now.Before(c.repeatAt) {
+		return false
+	}
+	c.interval = min(2*c.interval, maxRepeat)
+	c.repeatAt = now.Add(c.interval)
+	return true
+}
