@@ -22,12 +22,13 @@ type Run struct {
 	Seed    uint64
 	Nations int
 
-	cast  map[int]string        // hostile seats and what they are, as adversary.ParseCast reads it
-	clock map[int]time.Duration // by how much a sensor clock is wrong
-	night bool
-	lie   bool // the sensors of the hostile tell of the shot as one of the other side
-	rng   *rand.Rand
-	did   Figures
+	cast      map[int]string        // hostile seats and what they are, as adversary.ParseCast reads it
+	clock     map[int]time.Duration // by how much a sensor clock is wrong
+	bandwidth map[int]int           // of seats with a slow link, in bits a second
+	night     bool
+	lie       bool // the sensors of the hostile tell of the shot as one of the other side
+	rng       *rand.Rand
+	did       Figures
 
 	decade bool      // see NewDecade
 	story  io.Writer // of a decade; nil: the test's output
@@ -56,7 +57,8 @@ func (f *Figures) Add(o Figures) {
 	f.Included = max(f.Included, o.Included)
 }
 
-// NewRun draws a run: its size, up to f adversaries with one or two behaviours each, and, one time in three, a night.
+// NewRun draws a run: its size, up to f adversaries with one or two behaviours each, one time in three a night, and
+// one time in two a slow link.
 func NewRun(seed uint64, sizes []int) *Run {
 	rng := rand.New(rand.NewPCG(seed, 41))
 	r := &Run{
@@ -78,6 +80,10 @@ func NewRun(seed uint64, sizes []int) *Run {
 		r.clock[i] = time.Duration(rng.Int64N(int64(6*time.Second))) - 3*time.Second
 	}
 	r.lie = r.night && len(r.cast) > 0 && rng.IntN(3) == 0
+	if rng.IntN(2) == 0 {
+		// 1 or 2 Mbit/s for up to seven nations, and more for more: a node's traffic grows with its peers.
+		r.bandwidth = map[int]int{rng.IntN(r.Nations): (1 + rng.IntN(2)) * 1_000_000 * ((r.Nations + 6) / 7)}
+	}
 	return r
 }
 
@@ -108,7 +114,8 @@ func NewDecade(seed uint64, sizes []int) *Run {
 	return &Run{Seed: seed, Nations: sizes[rng.IntN(len(sizes))], rng: rng, decade: true}
 }
 
-// String is the run in a line: its seed, its size, and by seat who is hostile in what way or has a wrong clock.
+// String is the run in a line: its seed, its size, and by seat who is hostile in what way, or has a wrong clock or
+// a slow link.
 func (r *Run) String() string {
 	parts := []string{fmt.Sprintf("seed %d n=%d", r.Seed, r.Nations)}
 	for _, i := range slices.Sorted(maps.Keys(r.cast)) {
@@ -116,6 +123,9 @@ func (r *Run) String() string {
 	}
 	for _, i := range slices.Sorted(maps.Keys(r.clock)) {
 		parts = append(parts, fmt.Sprintf("%d:clock%+.1fs", i, r.clock[i].Seconds()))
+	}
+	for _, i := range slices.Sorted(maps.Keys(r.bandwidth)) {
+		parts = append(parts, fmt.Sprintf("%d:%dMbit/s", i, r.bandwidth[i]/1_000_000))
 	}
 	if r.decade {
 		parts = append(parts, "decade")
@@ -136,7 +146,10 @@ func (r *Run) Play(t *testing.T) {
 		r.playDecade(t)
 		return
 	}
-	o := Options{Nations: r.Nations, Seed: r.Seed, Offset: r.clock, Hostile: map[int]func(*World, int) node.Tamper{}}
+	o := Options{
+		Nations: r.Nations, Seed: r.Seed, Offset: r.clock, Bandwidth: r.bandwidth,
+		Hostile: map[int]func(*World, int) node.Tamper{},
+	}
 	for i, text := range r.cast {
 		o.Hostile[i] = func(w *World, i int) node.Tamper { return w.play(i, text) }
 	}

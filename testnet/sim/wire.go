@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"io"
 	"log/slog"
 	"net"
@@ -63,8 +64,11 @@ func address(i int) string {
 	return "/ip4/" + simnet.IntToPublicIPv4(i).String() + "/udp/9000/quic-v1"
 }
 
-// plug makes a libp2p host use the wire.
-func (w *wire) plug() []libp2p.Option {
-	link := simnet.LinkSettings{BitsPerSecond: 100 * simlibp2p.OneMbps}
+// plug makes a libp2p host use the wire, over a link of 100 Mbit/s.
+func (w *wire) plug() []libp2p.Option { return w.plugLimited(0) }
+
+// plugLimited is like plug, over a link of so many bits a second each way, which all of the host's peers share.
+func (w *wire) plugLimited(bitsPerSecond int) []libp2p.Option {
+	link := simnet.LinkSettings{BitsPerSecond: cmp.Or(bitsPerSecond, 100*simlibp2p.OneMbps)}
 	return []libp2p.Option{simlibp2p.QUICSimnet(w.sim, simnet.NodeBiDiLinkSettings{Downlink: link, Uplink: link})}
 }

@@ -36,6 +36,8 @@ type Options struct {
 	Seed uint64
 	// OneWay is how long a packet takes; 0 is 20 ms.
 	OneWay time.Duration
+	// Bandwidth is the capacity of a seat's link in bits a second, each way; 0 is 100 Mbit/s.
+	Bandwidth map[int]int
 	// Scenario is the land and the night; "" is "breach".
 	Scenario string
 	// Accord changes the accord of the scenario's land; nil changes nothing.
@@ -207,7 +209,8 @@ func (w *World) Start(is ...int) {
 		cfg := node.Config{
 			Dir: "/data", FS: s.disk.fs(), Net: w.Net, Nation: s.nation,
 			Keys:   node.Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
-			Listen: []string{address(i)}, Peers: peers, HostOptions: w.wire.plug(), Clock: clock, Timing: timing,
+			Listen: []string{address(i)}, Peers: peers, HostOptions: w.wire.plugLimited(w.opts.Bandwidth[i]),
+			Clock: clock, Timing: timing,
 			KeepEntries: w.opts.KeepEntries, Tamper: s.tamper, Shared: &w.shared, CacheBytes: 1 << 20,
 			MemTableBytes: w.opts.MemTable,
 			Log:           slog.New(slog.NewTextHandler(w.log, &slog.HandlerOptions{Level: slog.LevelInfo})),

@@ -1,0 +1,40 @@
+package sim
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"truceline/internal/fullset"
+	"truceline/testnet/feed"
+)
+
+// A nation on a 1 Mbit/s link is cut off for four minutes, and goes on signing records. A gun fires one minute
+// after the link returns, and the finding needs that nation's evidence. Catches a node that fills its link with copies
+// of its backlog, so that its seals of the shot come late.
+func TestShotAfterOutageOfSlowLink(t *testing.T) {
+	fullset.InCI(t)
+	t.Parallel()
+	each(t, func(t *testing.T, seed uint64) {
+		const slow, outage = 1, 4 * time.Minute
+		w := New(t, Options{Seed: seed, Nations: 7, Bandwidth: map[int]int{slow: 1_000_000}})
+		w.StartAll()
+		w.Ready()
+		w.Cut([]int{slow})
+		night := w.playAs(func(s *feed.Scenario) {
+			s.Events = slices.Clone(s.Events)
+			s.Duration, s.Events[0].At = outage+2*time.Minute, outage+time.Minute
+			s.Sensors.Acoustic *= 2
+		}, nil, 3, 4, 5, 6)
+		for range outage / (2 * time.Second) {
+			w.Submit(slow, "a record for each window")
+			time.Sleep(2 * time.Second)
+		}
+		w.Heal()
+		healed := time.Now()
+		w.Settle(10 * time.Minute)
+		t.Logf("the backlog is FINAL %s after the link returned", time.Since(healed))
+		w.judge(night)
+		w.End()
+	})
+}
