@@ -3,6 +3,7 @@ package cli_test
 import (
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"strings"
 	"testing"
 
@@ -118,6 +119,20 @@ func TestWholeListLeavesNothingOut(t *testing.T) {
 		!strings.Contains(errs, "VERIFIED: all 4 verdicts of a ledger of 301 entries, as of 2000-01-01T00:00:00Z") {
 		t.Errorf("exit code %d\n%s%s", code, out, errs)
 	}
+	t.Run("where no file can be written", func(t *testing.T) {
+		gone := t.TempDir()
+		t.Chdir(gone)
+		if err := os.Remove(gone); err != nil {
+			t.Fatal(err)
+		}
+		list := []string{"verdict", "list", "--from", honest, "--policy", policy}
+		if code, _, errs := run(t, list...); code != 0 || !strings.Contains(errs, "checkpoint is not saved") {
+			t.Errorf("exit code %d\n%s", code, errs)
+		}
+		if code, _, _ := run(t, append(list, "--checkpoint", "seen")...); code == 0 {
+			t.Error("a checkpoint that was asked for is lost in silence")
+		}
+	})
 	if code, _, errs := run(t, "verdict", "list", "--from", honest, "--policy", save(t, "founding.cbor", p.Founding())); code != 0 {
 		t.Errorf("against the founding document: exit code %d\n%s", code, errs)
 	}

@@ -36,6 +36,9 @@ func wholeList(c *ucli.Context, cl *client.Client, chosen client.Filter, limit i
 	if err != nil {
 		return nil, err
 	}
+	if c.String("checkpoint") == "" {
+		memory.Remember = noteFailure(c, memory.Remember)
+	}
 	checkpoint, err := observer.Follow(c.Context, client.Tiles{Client: cl}, policy, memory)
 	if askedInVain(err) {
 		return nil, err
@@ -107,5 +110,16 @@ func counted(d *term.Display, all int64, entries iter.Seq2[int64, []byte]) iter.
 				return
 			}
 		}
+	}
+}
+
+// noteFailure turns a failure to save the checkpoint into a note: the list is verified all the same, and nobody asked
+// for the file.
+func noteFailure(c *ucli.Context, remember func([]byte, bool) error) func([]byte, bool) error {
+	return func(checkpoint []byte, other bool) error {
+		if err := remember(checkpoint, other); err != nil {
+			term.Note(c, "The checkpoint is not saved, so a later run cannot compare with it (%v): use --checkpoint FILE.\n", err)
+		}
+		return nil
 	}
 }
