@@ -200,6 +200,11 @@ func (c *conditions) nations() {
 				m.Nation, m.Problem)
 		}
 	}
+	for _, f := range c.s.Floods {
+		about(alert.Flood, alert.Task, f.Nation, "tell that nation and the other guarantors, and watch the disk",
+			"%s floods the ledger: %d remarks and the like, and %d MiB in all, within an hour", f.Nation, f.Statements,
+			f.Bytes>>20)
+	}
 	for _, k := range c.s.Network.Node.Equivocators {
 		about(alert.VotedTwice, alert.Task, k, "keep the evidence (it is in the log) and tell the other guarantors",
 			"%s was caught voting twice", k)

@@ -135,6 +135,7 @@ func TestConditions(t *testing.T) {
 			s.later(600)
 		}, ""},
 		{"two sensors have jumped", func(s *Status) { s.Sensors.Moved = []treaty.SensorID{"a", "b"} }, "sensors-moved"},
+		{"a nation floods the ledger", func(s *Status) { s.Floods = []observe.Flood{{Nation: "BEL"}} }, "nation-floods BEL"},
 		{"a recording has ended", func(s *Status) {
 			s.Sensors.Sources[0].Connected, s.Sensors.Sources[0].Ended = false, true
 			s.later(1e6)

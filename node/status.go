@@ -45,6 +45,8 @@ type Status struct {
 	Consultations []ConsultationStatus `json:"consultations,omitempty"`
 	// Withdrawing are findings that some nations, and not yet enough, no longer stand by.
 	Withdrawing []tally.Withdrawal `json:"withdrawing,omitempty"`
+	// Floods are the nations that add far more to the ledger than its work needs.
+	Floods []observe.Flood `json:"floods,omitempty"`
 	// Founded is since when this node's accord is in force, or is to be.
 	Founded treaty.Time `json:"founded,omitempty"`
 	// Successors are the accords that nations support, or this one has joined, to follow this one.
@@ -163,7 +165,7 @@ func (n *Node) alone() Status {
 func (n *Node) situation(s *Status, at *member.Status) {
 	s.Now, s.Clock = time.Now().UTC(), ClockStatus{n.cfg.Clock.Now(), n.cfg.Clock.Speed()}
 	s.FinalAt, s.WaitsSince, s.Problems = at.FinalAt, at.WaitsSince, at.Problems
-	s.ElsewhereAt = at.ElsewhereAt
+	s.ElsewhereAt, s.Floods = at.ElsewhereAt, n.observer.Floods()
 	for i := range s.Peers {
 		if ahead := s.Peers[i].ClockAhead; ahead != nil {
 			inReal := n.cfg.Clock.Real(*ahead)

@@ -40,6 +40,7 @@ const (
 	Away          Kind = "nations-away"
 	Dropped       Kind = "nation-dropped"
 	Twice         Kind = "nation-twice"
+	Flood         Kind = "nation-floods"
 	VotedTwice    Kind = "voted-twice"
 	Contradiction Kind = "contradiction"
 	Behind        Kind = "behind"
@@ -85,7 +86,7 @@ const (
 // Kinds are all of them, for metrics that must be there before anything is wrong.
 func Kinds() []Kind {
 	return []Kind{
-		Finality, NoMargin, Away, Dropped, Twice, VotedTwice, Contradiction, Behind, Clock, DiskFull, DiskLow,
+		Finality, NoMargin, Away, Dropped, Twice, Flood, VotedTwice, Contradiction, Behind, Clock, DiskFull, DiskLow,
 		SensorsSilent, SensorsMoved, SourceDown,
 		MessagesLost, SensorsLate, DeadLetters, AlertsFail, Review, AnswerDue, Successor, SupportMissing, ChangeFailed,
 		Takeover, Leaving, AccordEnded, Consultation, Breach, BreachUndone, Withdrawing, OtherProblem,

@@ -9,7 +9,6 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -35,8 +34,8 @@ type AnswerView struct {
 	index    uint64      // of the record
 }
 
-// maxSaid bounds the answers that a consultation's view lists. The entries about it name all.
-const maxSaid = 500
+// maxSaid bounds one government's answers in a consultation's view. The entries about it name all.
+const maxSaid = 50
 
 // latestAnswer is a government's answer with the highest number, and its ledger index; nil: there is none.
 func (s *Server) latestAnswer(id treaty.Hash, k treaty.Nation) (*AnswerView, uint64, error) {
@@ -55,19 +54,25 @@ func (s *Server) latestAnswer(id treaty.Hash, k treaty.Nation) (*AnswerView, uin
 	return a, a.index, nil
 }
 
-// answersTo are all answers in a consultation, in the ledger's order.
+// answersTo returns each government's latest answers in a consultation, in the ledger's order.
 func (s *Server) answersTo(id treaty.Hash) (out []AnswerView, err error) {
-	under := key(kindAnswer, id[:])
 	var all [][]byte
-	if err := kv.Each(s.cfg.DB, under, append(under[:len(under):len(under)], 0xff), func(_, v []byte) error {
-		all = append(all, slices.Clone(v))
-		return nil
-	}); err != nil {
-		return nil, err
+	for _, k := range s.cfg.Net.Nations() {
+		numbers, err := s.newest(key(kindAnswer, id[:], []byte(k)), 1<<63, maxSaid)
+		if err != nil {
+			return nil, err
+		}
+		for _, n := range numbers {
+			at, err := s.get(key(kindAnswer, id[:], []byte(k), be64(n)))
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, at)
+		}
 	}
 	slices.SortFunc(all, slices.Compare) // by ledger index, which comes first
 	out = []AnswerView{}
-	for _, at := range all[max(0, len(all)-maxSaid):] {
+	for _, at := range all {
 		a, err := s.answerAt(at)
 		if err != nil {
 			return nil, err

@@ -29,7 +29,7 @@ type ConsultationView struct {
 	// Counted is how many governments stand where, and Words say it in English.
 	Counted consult.Counted `json:"counted"`
 	Words   string          `json:"words"`
-	// Answers are the governments' latest; Said are all, in the ledger's order, at most the last maxSaid.
+	// Answers are the governments' latest; Said are all, in the ledger's order, at most the last maxSaid of each.
 	Answers []AnswerView `json:"answers"`
 	Said    []AnswerView `json:"said"`
 	// Silent are the governments that have not answered since the round began, unless they have affirmed.

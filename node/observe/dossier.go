@@ -8,8 +8,7 @@ import (
 	"truceline/treaty"
 )
 
-// What a dossier shows of what nations say. Attestations come before remarks: a nation that talks hides neither
-// another's, nor a finding.
+// What a dossier shows of what nations say. The index bounds each nation's share of the records (about.go).
 const (
 	maxDossierRecords  = 2000
 	remarksOfOneNation = 20

@@ -14,12 +14,13 @@ import (
 // StoreName is what findings call what this package stores.
 const StoreName = "observers' index"
 
-// form is how long the keys of each kind are, and their values; -1 for any.
+// form is how long the keys of each kind are, and their values; -1 for any. Every kind of index.go must be here.
 var form = map[byte][2]int{
-	kindCursor: {2, 8}, kindVerdict: {10, -1}, kindSupersede: {34, 32}, kindJudged: {42, 0}, kindAbout: {42, 0},
+	kindCursor: {2, 8}, kindVerdict: {10, -1}, kindSupersede: {34, 32}, kindJudged: {42, 0}, kindAbout: {42, 4},
 	kindMisbehaviour: {10, -1}, kindFirstProof: {38, 8}, kindNotice: {45, 24},
-	kindConsultation: {10, -1}, kindEvent: {42, 0}, kindAnswer: {45, 8}, kindRequest: {11, 0}, kindReply: {69, 8},
+	kindConsultation: {10, -1}, kindEvent: {42, 0}, kindAnswer: {45, -1}, kindRequest: {14, 0}, kindReply: {69, 8},
 	kindReplied: {42, 32}, kindSuccessor: {10, 0}, kindDerived: {10, 0}, kindHourly: {10, 8},
+	kindCoverage: {14, 8}, kindHarm: {38, 8},
 }
 
 // Check reads every key and adds to out at most one finding: the index is made from the ledger, so it is thrown away
@@ -69,7 +70,7 @@ func judge(k, v []byte, size uint64, verdict func(uint64) (bool, error)) (wrong,
 		kind = k[1]
 	}
 	f, known := form[kind]
-	if !known || len(k) != f[0] || f[1] >= 0 && len(v) != f[1] {
+	if !known || len(k) != f[0] || f[1] >= 0 && len(v) != f[1] || kind == kindAnswer && len(v) != 8 && len(v) != 16 {
 		return fmt.Errorf("no key or value is like %q", k), nil
 	}
 	at := uint64(0)
@@ -79,7 +80,7 @@ func judge(k, v []byte, size uint64, verdict func(uint64) (bool, error)) (wrong,
 			wrong = fmt.Errorf("it has read %d entries, the ledger has %d", at, size)
 		}
 		return wrong, nil
-	case kindFirstProof, kindNotice, kindAnswer, kindReply, kindHourly:
+	case kindFirstProof, kindNotice, kindAnswer, kindReply, kindHourly, kindCoverage, kindHarm:
 		at = binary.BigEndian.Uint64(v)
 	case kindSupersede:
 		return nil, nil

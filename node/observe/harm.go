@@ -1,16 +1,19 @@
 package observe
 
 import (
+	"encoding/binary"
+	"slices"
+
 	"github.com/cockroachdb/pebble/v2"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
-// maxHarmRemarks bounds what is read about one event: a nation that says much hides nothing but what it said before.
-const maxHarmRemarks = 1000
-
-// indexHarm keeps a remark on harm with the case that it is about. What is about nothing known stays a plain remark.
-func (s *Server) indexHarm(b *pebble.Batch, i uint64, about treaty.Hash) error {
+// indexHarm keeps a nation's latest remark on harm from each source with the case that it is about: only those count.
+// A remark about nothing known stays a plain remark.
+func (s *Server) indexHarm(b *pebble.Batch, i uint64, r *treaty.Record, source treaty.HarmSource) error {
+	about := r.Remark.About
 	if at, _, ok := s.cfg.Ledger.Find(about); ok {
 		entry, err := s.cfg.Ledger.Entry(at)
 		if err != nil {
@@ -28,7 +31,8 @@ func (s *Server) indexHarm(b *pebble.Batch, i uint64, about treaty.Hash) error {
 	if err != nil || first.IsZero() {
 		return err
 	}
-	return b.Set(key(kindHarm, first[:], be64(i)), nil, nil)
+	from := byte(slices.Index(treaty.HarmSources, source))
+	return b.Set(key(kindHarm, first[:], []byte(r.Nation), []byte{from}), be64(i), nil)
 }
 
 // harmOf is what nations say of the harm that a verdict's event did; nil: nothing.
@@ -40,21 +44,15 @@ func (s *Server) harmOf(v *treaty.Verdict) (*treaty.HarmCount, error) {
 	if err != nil || first.IsZero() {
 		return nil, err
 	}
-	indexes, err := s.newest(key(kindHarm, first[:]), s.indexed.Load(), maxHarmRemarks)
-	if err != nil {
-		return nil, err
-	}
-	said := make([]treaty.SaidHarm, len(indexes))
-	for k, i := range indexes {
-		r, err := s.record(i)
-		if err != nil {
-			return nil, err
-		}
+	var said []treaty.SaidHarm
+	err = kv.Each(s.cfg.DB, key(kindHarm, first[:]), key(kindHarm, first[:], []byte{0xff}), func(_, at []byte) error {
+		r, err := s.record(binary.BigEndian.Uint64(at))
 		if h, ok := treaty.ReadHarm(r.Remark); ok {
-			said[len(indexes)-1-k] = treaty.SaidHarm{Nation: r.Nation, Harm: *h}
+			said = append(said, treaty.SaidHarm{Nation: r.Nation, Harm: *h})
 		}
-	}
-	return s.cfg.Net.CountHarm(said), nil
+		return err
+	})
+	return s.cfg.Net.CountHarm(said), err
 }
 
 // has says whether the index has anything under a prefix.

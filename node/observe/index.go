@@ -20,7 +20,7 @@ import (
 //	o v <index>                  -> verdict at that ledger index: verdictRow
 //	o s <verdict id>             -> id of the verdict that supersedes it
 //	o j <incident id> <index>    -> verdict on that incident
-//	o a <incident id> <index>    -> attestation or remark about that incident
+//	o a <incident id> <index>    -> attestation or remark about that incident: its nation and lane (about.go)
 //	o m <index>                  -> misbehaviour at that ledger index: what it proves, in words
 //	o p <nation> <kind> <place>  -> ledger index of the misbehaviour that proves it first
 //	o n <nation> <until> <hash>  -> ledger index of that nation's first filing of a notice, when it was signed, and its from
@@ -28,16 +28,16 @@ import (
 //	o e <consultation id> <index> -> entry about that consultation
 //	o w <consultation id> <nation> <number> -> ledger index of the record that brought that government's answer, and from rules 1 on of the
 //	                                           entry that tells of it
-//	o u <party's place> <index>   a nation's request for a consultation about that party
+//	o u <party's place> <nation> <index>   that nation's request for a consultation about that party
 //	o r <about id> <hash> <nation> -> ledger index of that nation's first filing of a party's reply
 //	o q <about id> <index>       -> hash of a reply that counts from that ledger index on: enough nations have filed it
 //	o f <index>                  the entry that says which accord follows
 //	o d <index>                  an entry that the tally has derived, but for verdicts and hourly counts
 //	o h <ledger time>            -> ledger index of that hour's count
 //	o t <day> <class> <nation>   -> ledger index of that nation's first word on the coverage of a day
-//	o x <incident id> <index>    a remark on the harm that the event did of which that is the first incident
+//	o x <first incident id> <nation> <source> -> ledger index of that nation's latest remark on the event's harm
 //
-// Verdicts lie apart from what nations say about an incident: however much a nation says, it hides no verdict.
+// Whatever one nation can write is keyed or bounded by nation: however much it says, it hides nothing of the others.
 const (
 	prefix        = 'o'
 	kindCursor    = 'c'
@@ -75,7 +75,7 @@ const maxCatchUp = 4096
 
 // indexVersion changes when keys or values get another form. It is the first byte of the cursor, so that every program
 // takes an index of another version for one that is ahead of the ledger, and makes it anew.
-const indexVersion = 2
+const indexVersion = 3
 
 func encodeCursor(next uint64) []byte { return be64(indexVersion<<56 | next) }
 
@@ -169,22 +169,18 @@ func (s *Server) indexEntry(b *pebble.Batch, i uint64, e []byte) error {
 	if treaty.IsDerived(e) {
 		return s.indexDerived(b, i, e)
 	}
-	switch treaty.PeekType(e) {
-	case treaty.TypeAttestation, treaty.TypeRemark, treaty.TypeMisbehaviour, treaty.TypeNotice, treaty.TypeRequest, treaty.TypeDelivery, treaty.TypeReply, "": // "": its header is not in the usual form
-	default:
-		return nil // most of the ledger says nothing about an incident
-	}
 	r, err := s.cfg.Net.ParseRecord(e)
 	if err != nil {
 		return fmt.Errorf("ledger entry %d: %w", i, err)
 	}
+	s.floods.count(r)
 	about := treaty.Hash{}
 	switch {
 	case r.Attestation != nil:
 		about = r.Attestation.Incident
 	case r.Remark != nil:
-		if _, ok := treaty.ReadHarm(r.Remark); ok {
-			if err := s.indexHarm(b, i, r.Remark.About); err != nil {
+		if h, ok := treaty.ReadHarm(r.Remark); ok {
+			if err := s.indexHarm(b, i, r, h.Source); err != nil {
 				return err
 			}
 		}
@@ -206,7 +202,7 @@ func (s *Server) indexEntry(b *pebble.Batch, i uint64, e []byte) error {
 	if about.IsZero() {
 		return nil
 	}
-	return b.Set(key(kindAbout, about[:], be64(i)), nil, nil)
+	return s.indexAbout(b, i, r, about)
 }
 
 // indexDerived takes what the tally has derived beside verdicts.

@@ -163,6 +163,9 @@ paths:
     parameters: [{$ref: "#/components/parameters/id"}]
     get:
       summary: An incident, all its verdicts, and a page of attestations and remarks.
+      description: >
+        Of one nation it lists the first 300/f remarks about the incident and about each verdict, where f nations may lie, so
+        that a flood hides nothing of the others. The ledger has all.
       parameters:
         - {name: from, in: query, description: Attestations and remarks from this ledger index on, schema: {type: integer, minimum: 0}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500, default: 100}}

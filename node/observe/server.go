@@ -87,6 +87,7 @@ type Server struct {
 	groups  barrageCache
 	first   todayCache
 	homes   homeCache
+	floods  *floodMeter
 	// indexed is how many ledger entries the index has read; broken is why it reads no more.
 	indexed atomic.Uint64
 	broken  atomic.Pointer[string]
@@ -112,7 +113,7 @@ func New(cfg Config) (*Server, error) {
 	s := &Server{
 		cfg: cfg, woken: make(chan struct{}, 1), limit: newLimiter(cmp.Or(cfg.PerSecond, perSecond)),
 		conns: httplimit.New(proxies(cfg.TrustedProxies).trustAddress), streams: newStreams(), turns: newTurns(),
-		accordYAML: treaty.FormatAccordYAML(cfg.Net.Accord), policyText: cfg.Net.Policy(),
+		accordYAML: treaty.FormatAccordYAML(cfg.Net.Accord), policyText: cfg.Net.Policy(), floods: newFloodMeter(cfg.Net),
 	}
 	next, err := s.cursor()
 	if err != nil {

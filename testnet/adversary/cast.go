@@ -127,6 +127,10 @@ var behaviours = []Behaviour{
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewSnapshotBomber(s, false), nil },
 	},
 	{
+		"talker", "buries what others say of an event's harm under more than a thousand remarks", "",
+		func(s Self, _ treaty.Nation) (node.Tamper, error) { return newTalker(s), nil },
+	},
+	{
 		"teaser", "shows its votes for a checkpoint to one nation only, and no second ones", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewTeaser(s), nil },
 	},

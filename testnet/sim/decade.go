@@ -233,6 +233,7 @@ func (d *decade) observe(old, next *accord) {
 // end ends an accord's network, with all that must hold in the end.
 func (d *decade) end(a *accord) {
 	a.End()
+	a.fsckAll()
 	d.leave(a)
 	d.did.Entries += a.reach
 	d.did.Acknowledged += len(a.acked)

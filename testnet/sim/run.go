@@ -191,10 +191,12 @@ func (r *Run) Play(t *testing.T) {
 			}
 		}
 	}
+	w.checkTalkers(r.cast)
 	r.did.Verdicts = len(w.Verdicts(w.honest()[0]))
 	w.Settle(5 * time.Minute)
 	w.checkRoutes(w.honest()[0])
 	w.End()
+	w.fsckAll()
 	r.did.Entries, r.did.Acknowledged, r.did.Convicted = w.reach, len(w.acked), len(w.convicted)
 	r.did.Virtual = time.Since(began)
 }

@@ -1,0 +1,69 @@
+package adversary
+
+import (
+	"context"
+
+	"truceline/node"
+	"truceline/node/peer"
+	"truceline/treaty"
+)
+
+// TalkerRemarks is how many remarks a talker makes about one event.
+const TalkerRemarks = 1100
+
+// talker waits until f+1 other nations have reported an event's harm, and then denies it again and again.
+type talker struct {
+	base
+	reports map[treaty.Hash]map[treaty.Nation]bool // guarded by mu
+	events  chan treaty.Hash                       // one waits; more are dropped
+}
+
+func newTalker(s Self) *talker {
+	return &talker{newBase(s), map[treaty.Hash]map[treaty.Nation]bool{}, make(chan treaty.Hash, 1)}
+}
+
+// In watches for reports of harm.
+func (t *talker) In(_ treaty.Nation, c peer.Class, msg []byte) bool {
+	if c != peer.Records || treaty.PeekType(msg) != treaty.TypeRemark {
+		return true
+	}
+	r, err := treaty.ParseRecord(msg)
+	if err != nil || r.Nation == t.Nation {
+		return true
+	}
+	if _, isHarm := treaty.ReadHarm(r.Remark); isHarm {
+		t.note(r.Remark.About, r.Nation)
+	}
+	return true
+}
+
+func (t *talker) note(about treaty.Hash, by treaty.Nation) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.reports[about] == nil {
+		t.reports[about] = map[treaty.Nation]bool{}
+	}
+	isNew := !t.reports[about][by]
+	t.reports[about][by] = true
+	if isNew && len(t.reports[about]) == t.Net.F+1 {
+		select {
+		case t.events <- about:
+		default:
+		}
+	}
+}
+
+// Run talks.
+func (t *talker) Run(ctx context.Context, h node.AdversaryAPI) error {
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case about := <-t.events:
+			for range TalkerRemarks {
+				// A node that stops refuses the rest.
+				_, _ = h.Submit(ctx, &treaty.Remark{About: about, Text: "HARM killed=0 source=own-patrol"})
+			}
+		}
+	}
+}

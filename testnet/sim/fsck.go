@@ -1,0 +1,21 @@
+package sim
+
+import (
+	"log/slog"
+
+	"truceline/node"
+)
+
+// fsckAll checks the disk of every node after End, as its operator would. It must find nothing at an honest
+// nation, whatever faults came before. A hostile one may have signed records past its own node.
+func (w *World) fsckAll() {
+	w.t.Helper()
+	for _, s := range w.seats {
+		report, err := node.Fsck(node.FsckConfig{
+			Dir: "/data", FS: s.disk.mem, Net: w.Net, Nation: s.nation, Log: slog.New(slog.DiscardHandler),
+		})
+		if err != nil || len(report.Findings) > 0 && s.tamper == nil {
+			w.t.Errorf("VIOLATION: fsck of %s: %+v, %v", s.nation, report, err)
+		}
+	}
+}

@@ -1,0 +1,61 @@
+package sim
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"truceline/node/observe"
+	"truceline/testnet/adversary"
+	"truceline/treaty"
+)
+
+// checkTalkers lets f+1 honest nations report the harm of an event, if a talker is in the cast. After its flood the
+// harm must still be confirmed, and the talker reported.
+func (w *World) checkTalkers(cast map[int]string) {
+	w.t.Helper()
+	var talkers []int
+	for i := range w.seats {
+		if strings.Contains(cast[i], "talker") {
+			talkers = append(talkers, i)
+		}
+	}
+	if len(talkers) == 0 {
+		return
+	}
+	honest := w.honest()
+	reader, verdicts := w.seats[honest[0]].node, w.Verdicts(honest[0])
+	about := treaty.Hash{1} // without a verdict only the report of the flood is checked
+	if len(verdicts) > 0 {
+		about = verdicts[0].ID
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
+	defer cancel()
+	for _, i := range honest[:w.Net.F+1] {
+		harm := &treaty.Remark{About: about, Text: "HARM killed=3 source=own-medics"}
+		if _, err := w.seats[i].node.SubmitFinal(ctx, harm); err != nil {
+			w.t.Fatalf("%s: %v", w.seats[i].nation, err)
+		}
+	}
+	for _, i := range talkers {
+		if cast[i] != "talker" || w.opts.Offset[i] != 0 {
+			continue // its other behaviour, or its clock, may keep its records out of the ledger
+		}
+		k := w.seats[i].nation
+		w.Wait("the flood of "+string(k)+" is reported", 10*time.Minute, func() bool {
+			return slices.ContainsFunc(reader.Status().Floods, func(f observe.Flood) bool {
+				return f.Nation == k && f.Statements >= adversary.TalkerRemarks
+			})
+		})
+	}
+	if len(verdicts) == 0 {
+		return
+	}
+	w.Settle(5 * time.Minute)
+	time.Sleep(time.Second) // for the index
+	h := w.Verdicts(honest[0])[0].Harm
+	if h == nil || h.Confirmed.Killed == nil || *h.Confirmed.Killed != 3 {
+		w.t.Errorf("VIOLATION: a talker has erased the harm that %d nations confirmed: %+v", w.Net.F+1, h)
+	}
+}
