@@ -36,12 +36,13 @@ var (
 		clearly confirmed definitely again each away km kilometre kilometer metre meter minute sound noise series number
 		group column convoy pair movement presence sighting flash couple dozen hundred exchange total minimum maximum
 		rumble echo concentration battery direction area side line position post checkpoint village town city outskirts
-		road bridge river hill ridge forest wood tree treeline field farm mill church school station tower trench our us`)
+		road bridge river hill ridge forest wood tree treeline field farm mill church school station tower trench our us
+		horizon sky air house building`)
 	// links end the phrase that belongs to an event.
 	links = list(`from to in into on onto at near towards toward over under above below behind beyond between inside
 		outside across along through with and then after during as by against heard hear hearing saw see seen spotted
 		observed noticed noted recorded detected found filmed assessed located coming came went crossing crossed moved
-		driving drove approaching passing shooting there it we i they he she which who followed preceded caused
+		driving drove approaching passing shooting there it we i which who followed preceded caused
 		` + unsafeLinks)
 	// arms are weapons and their ammunition.
 	arms = list(`weapon arms fire firing fired gunfire rocket missile mortar artillery howitzer grenade gun cannon rifle
@@ -59,12 +60,14 @@ var (
 	compass = regexp.MustCompile(`^(?:(?:north|south|east|west)+(?:ern|wards?)?|[nsew]{2,3})$`)
 	// placeName matches capitalised words after a preposition of place.
 	placeName = regexp.MustCompile(`\b(near|at|in|of|from|towards?|behind|beyond|over)(?: \p{Lu}[\p{Ll}'-]+)+`)
-	// unplain matches what changes the meaning of known words: symbols, being shot, and a launch that is still to come.
-	unplain = regexp.MustCompile(`[^\pL\pN\s,;:.()!°–-]|\b(?:was|were|been|is|are) shot\b|\bto (?:launch|fire)\b`)
+	// unplain matches what changes the meaning of known words: symbols, odds, being shot, a picture, what is still to
+	// come, and what others perceived.
+	unplain = regexp.MustCompile(`[^\pL\pN\s,;:.()!°–-]|^0 |\b(?:50.50|(?:was|were|been|is|are) shot|shots? of the|` +
+		`to (?:launch|fire)|next launch|in \w+ minutes?|(?:an)?other post)\b`)
 )
 
-// unsafeLinks end a phrase too, but may offer an alternative, a future or the other end.
-const unsafeLinks = `or before while when for going hit hits hitting landed exploded not`
+// unsafeLinks end a phrase too, but may bring an alternative, a future, the other end or another witness.
+const unsafeLinks = `or before while when for going hit hits hitting landed exploded not they he she`
 
 // in reports whether a list has a word, or its singular.
 func in(words map[string]bool, w string) bool { return words[w] || words[strings.TrimSuffix(w, "s")] }

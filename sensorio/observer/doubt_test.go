@@ -18,6 +18,7 @@ func TestDoubt(t *testing.T) {
 			"outgoing rounds of unknown weapon", "outgoing round|windows shook, no casualties|N/K",
 		},
 		"SHOT 700000":   {"shots from the treeline", "five rifle shots heard to the SW"},
+		"UAV 700000":    {"quadcopter, no markings"},
 		"IMPACT 700000": {"impact on a barn, roof gone", "incoming, not outgoing", "impact, no launch heard"},
 		"EXPLOSION 700000": {
 			"explosion: outgoing / incoming", "explosion, outgoing (70%)", "undetermined explosion, outgoing",
@@ -26,7 +27,7 @@ func TestDoubt(t *testing.T) {
 		"UNDETERMINED 700000": {
 			"outgoing, vielleicht", "outgoing, it was a door", "outgoing or thunder", "soldier was shot",
 			"outgoing round|мабуть", "outgoing round|and its impact", "shots and impacts", "outgoing round landed",
-			"battery is to launch", `""outgoing""`,
+			"battery is to launch", "launch in two minutes", "shot, he saw it", "launch, 50:50", `""outgoing""`,
 		},
 		"EXPLOSION 400000": {"explosion, perhaps a launch", "explosion, cannot tell if incoming"},
 		"UNDETERMINED 400000": {

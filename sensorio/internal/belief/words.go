@@ -37,8 +37,8 @@ var (
 		predict\w* expect\w* forecast\w* anticipat\w* imminent will about_to planned prepar\w* warning threat risk
 		tests? testing exercises? drills? training practice simulat\w* dummy`)
 	// aside matches phrases that look like doubt, but leave the event as it is.
-	aside = phrases(`no_(?:casualties|injuries|damage) (?:unknown|undetermined|unidentified)_(?:weapons?|type|calib\w+)
-		n/k non_government not_government`)
+	aside = phrases(`no_(?:casualties|injuries|damage|markings|insignia|lights|plates) not_moving
+		(?:unknown|undetermined|unidentified)_(?:weapons?|type|calib\w+) n/k non_government not_government`)
 )
 
 // Normal returns text in lower case, with plain apostrophes, and without remarks such as "no casualties".
