@@ -21,7 +21,8 @@ for i, nation in enumerate(nations):
         away = math.hypot(east, (lat - gun[0]) * 111320)
         heard = datetime.datetime.fromtimestamp(fired + away / 337, datetime.timezone.utc)
         lines.append(json.dumps({
-            "sensor": f"acoustic:{nation['nation']}-{k}", "native_id": f"{fired:.0f}", "modality": "acoustic",
+            # Named by its place: a node refuses a microphone that jumps, as these do when you move the gun.
+            "sensor": f"acoustic:{lat:.3f}/{lon:.3f}", "native_id": f"{fired:.0f}", "modality": "acoustic",
             "mode": "EXERCISE", "time": heard.isoformat(), "time_sigma_s": 0.002, "time_source": "GNSS",
             "lat": round(lat, 7), "lon": round(lon, 7), "pose_sigma_m": 3, "class": "LAUNCH", "confidence": 0.9,
             "trust": "channel", "arrival": {"phase": "muzzle_blast"}}))
