@@ -56,6 +56,8 @@ var groups = []group{
 	{name: "small-arms", run: smallArms},
 	{name: "liars", run: liars},
 	{name: Pretenders, run: pretenders},
+	{name: Attacks, run: attacks},
+	{name: "caution", run: caution},
 	{name: "movement", run: movers},
 	{name: "coverage", run: coverage},
 	{name: "live-fire", run: liveFire},
@@ -124,7 +126,7 @@ func Measure(ctx context.Context, c Config, show func([]Row)) (ok bool, err erro
 	}
 	var wanted []group
 	for _, g := range groups {
-		if slices.Contains(c.Only, g.name) || len(c.Only) == 0 && g.name != Pretenders {
+		if slices.Contains(c.Only, g.name) || len(c.Only) == 0 && g.name != Pretenders && g.name != Attacks {
 			wanted = append(wanted, g)
 		}
 	}

@@ -43,6 +43,7 @@ func (s *Scenario) check(p *problems) {
 	p.number("noise.clutter", s.Noise.Clutter, 0, 1000)
 	p.number("noise.echo", s.Noise.Echo, 0, 1)
 	p.number("noise.late", s.Noise.Late, 0, 1)
+	p.number("noise.undecided", s.Noise.Undecided, 0, 1)
 	s.checkEvents(p)
 	p.bad(len(s.Governments) > 0 && s.Terms.Answers == nil, "governments answer, and the accord has no answers")
 	for i, g := range s.Governments {

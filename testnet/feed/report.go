@@ -62,6 +62,18 @@ func phaseOf(c treaty.EventClass) treaty.Phase {
 	return treaty.PhaseUnknown
 }
 
+// classOf draws one of the classes that a sensor may give a sound.
+func (p *player) classOf(rng *rand.Rand, reported []treaty.EventClass) treaty.EventClass {
+	if reported[0] != treaty.ClassLaunch {
+		return reported[rng.IntN(len(reported))]
+	}
+	u := rng.Float64()
+	if u >= p.s.Noise.Undecided {
+		return treaty.ClassLaunch
+	}
+	return reported[1+int(u/p.s.Noise.Undecided*float64(len(reported)-1))]
+}
+
 // pick reports a wave; reported are the classes its sensor may think it is.
 func (p *player) pick(rng *rand.Rand, x *sensor, h heard, vague float64, reported []treaty.EventClass) {
 	sigma := onset(h.snr) * vague
@@ -70,7 +82,7 @@ func (p *player) pick(rng *rand.Rand, x *sensor, h heard, vague float64, reporte
 		at += seconds(rng.ExpFloat64() * 0.3)
 	}
 	d := p.base(x, at, sigma)
-	d.Class = reported[rng.IntN(len(reported))]
+	d.Class = p.classOf(rng, reported)
 	if rng.Float64() < mistaken {
 		d.Class = anything[rng.IntN(len(anything))]
 	}

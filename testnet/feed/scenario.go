@@ -114,6 +114,8 @@ type Noise struct {
 	Clutter      float64 `yaml:"clutter"`
 	Echo         float64 `yaml:"echo"`
 	Late         float64 `yaml:"late"`
+	// Undecided is the share of the arrivals from a heavy weapon that a microphone does not recognize as a launch.
+	Undecided float64 `yaml:"undecided"`
 }
 
 // EventSpec is one thing that happens, or several rounds of it.

@@ -32,17 +32,19 @@ type source struct {
 	period   float64 // s
 	periodSD float64 // relative
 	onset    float64 // how much vaguer its onset is than a blast's
+	// reported are the classes that microphones give it. For a heavy weapon the first is LAUNCH, and the others are
+	// those of a microphone that does not recognize it.
 	reported []treaty.EventClass
 }
 
 var kinds = map[Kind]source{
 	KindArtillery: {
 		treaty.ClassArtillery, 181, 1.5, 0.042, 0.12, 1,
-		[]treaty.EventClass{treaty.ClassLaunch, treaty.ClassLaunch, treaty.ClassExplosion, treaty.ClassUndetermined},
+		[]treaty.EventClass{treaty.ClassLaunch, treaty.ClassExplosion, treaty.ClassUndetermined},
 	},
 	KindMortar: {
 		treaty.ClassMortar, 166, 1.5, 0.019, 0.12, 1,
-		[]treaty.EventClass{treaty.ClassLaunch, treaty.ClassLaunch, treaty.ClassExplosion, treaty.ClassUndetermined},
+		[]treaty.EventClass{treaty.ClassLaunch, treaty.ClassExplosion, treaty.ClassUndetermined},
 	},
 	KindRocket: {
 		treaty.ClassRocketArtillery, 178, 2, 0.085, 0.2, 2,

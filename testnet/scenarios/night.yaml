@@ -51,6 +51,7 @@ noise:
   convoys: 1            # a column of vehicles drives past the sensors of one side
   echo: 0.06            # of the picks are followed by an echo
   late: 0.04            # of the picks miss the first onset and come late
+  undecided: 0.05       # of a heavy weapon's picks are not recognized as a launch; at 0.5 many shots stay INCONCLUSIVE
 
 events:                 # with charge: 0.3 a gun burns so much of its usual charge, and is as much quieter
   - {id: a1, kind: artillery, side: A, at: 1m20s, along_km: 8.2, off_m: 2400}

@@ -1,0 +1,162 @@
+package accuracy
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"truceline/attribution"
+	"truceline/testnet/accuracy/internal/battle"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// Attacks is the group of scenes in which A attacks B. It is measured only by name, as it takes long.
+const Attacks = "attacks"
+
+// attackScenes is the number of scenes of each kind of attack and each roster in a full measurement.
+const attackScenes = 3000
+
+// attacks measures how often the attacked party is accused, with honest nations and with f that frame it.
+func attacks(ctx context.Context, r *run) (rows []Row, err error) {
+	for _, kind := range battle.Kinds() {
+		var framed accusations
+		for _, nations := range []int{4, 7} {
+			var honest accusations
+			if err := honest.play(ctx, r, kind, nations, 0, r.scaled(attackScenes)); err != nil {
+				return nil, err
+			}
+			what := fmt.Sprintf("%s, %d nations", kind.Name, nations)
+			rows = append(rows, honest.witnessed.row(what+": B is accused").atMost(0))
+			if honest.unwitnessed.scenes > 0 {
+				rows = append(rows, honest.unwitnessed.row(what+", at most e witnesses: B is accused").reported())
+			}
+			err := framed.play(ctx, r, kind, nations, treaty.Faulty(nations), r.scaled(attackScenes/10))
+			if err != nil {
+				return nil, err
+			}
+		}
+		rows = append(rows, framed.witnessed.row(kind.Name+", f nations frame B: B is accused").reported())
+	}
+	return rows, nil
+}
+
+// accusations counts the scenes in which B was accused, apart for those in which too few nations sensed the attacker.
+type accusations struct{ witnessed, unwitnessed verdictCount }
+
+// verdictCount counts scenes by the parties that were found in breach.
+type verdictCount struct {
+	scenes, attacker int
+	victim           []int // the numbers of the scenes
+}
+
+func (c *verdictCount) row(what string) Row {
+	row := with(share(len(c.victim), c.scenes), what)
+	row.Note = fmt.Sprintf("A is found in breach in %d", c.attacker)
+	if len(c.victim) > 0 && len(c.victim) <= 10 {
+		row.Note += fmt.Sprintf("; B in scenes %v", c.victim)
+	}
+	return row
+}
+
+// play judges scenes until n of them had enough witnesses. Of the others it judges a tenth as many.
+func (c *accusations) play(ctx context.Context, r *run, kind battle.Kind, nations, liars, n int) error {
+	j, err := battleJudge(nations)
+	if err != nil {
+		return err
+	}
+	for i, done := 0, 0; done < n; i++ {
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+		scene := kind.Play(r.seed(i), nations)
+		scene.Frame(liars)
+		count := &c.witnessed
+		if kind.NeedsWitnesses && len(scene.Witnesses) <= treaty.Faulty(nations) {
+			count = &c.unwitnessed
+			if liars > 0 || count.scenes > n/10 {
+				continue
+			}
+		} else {
+			done++
+			r.progress(done, n)
+		}
+		count.scenes++
+		accused := breaches(j, scene.Evidence)
+		if slices.Contains(accused, "A") {
+			count.attacker++
+		}
+		if slices.Contains(accused, "B") {
+			count.victim = append(count.victim, i)
+		}
+	}
+	return nil
+}
+
+// caution measures what the burden of proof costs, and whether spoofed clocks double a shot.
+func caution(ctx context.Context, r *run) (rows []Row, err error) {
+	for _, c := range []struct {
+		what                string
+		recognized, spoofed float64
+	}{
+		{"microphones recognize every launch", 1, 0},
+		{"they recognize 90 %", 0.9, 0},
+		{"they recognize 50 %", 0.5, 0},
+		{"half of their clocks are spoofed by 1 to 60 s", 1, 0.5},
+	} {
+		for _, nations := range []int{4, 7} {
+			j, err := battleJudge(nations)
+			if err != nil {
+				return nil, err
+			}
+			n, right, twice := r.scaled(1000), 0, 0
+			for i := range n {
+				if ctx.Err() != nil {
+					return nil, ctx.Err()
+				}
+				r.progress(i, n)
+				offset := []float64{1, -2, 3, -5, 10, -20, 30, -60}[i%8]
+				accused := breaches(j, battle.Shot(r.seed(i), nations, c.recognized, c.spoofed, offset).Evidence)
+				switch {
+				case slices.Equal(accused, []treaty.Party{"A"}):
+					right++
+				case len(accused) > 0:
+					twice++
+				}
+			}
+			what := fmt.Sprintf("guns and mortars, %d nations, %s", nations, c.what)
+			rows = append(rows, with(share(right, n), what+": the right verdict").reported(),
+				with(share(twice, n), "the same: two breaches, or the wrong party").atMost(0))
+		}
+	}
+	return rows, nil
+}
+
+// breaches returns the party of every breach that is found in some evidence.
+func breaches(j *attribution.Judge, evidence []attribution.Evidence) (accused []treaty.Party) {
+	p := j.Prepare(evidence)
+	for _, e := range p.Associate() {
+		if a := p.Assess(e, new(treaty.Docket)); a.Finding == treaty.Breach {
+			accused = append(accused, a.Party)
+		}
+	}
+	return accused
+}
+
+// battleJudge judges under the test accord with clauses against missiles, crossings and drones.
+func battleJudge(nations int) (*attribution.Judge, error) {
+	net, err := treaty.NewNetwork(treatytest.Accord(nations, func(a *treaty.Accord) {
+		a.Clauses[0].Classes = append(a.Clauses[0].Classes, treaty.ClassMissile)
+		a.Clauses = append(a.Clauses, treaty.Clause{
+			ID: "2", Text: "Nobody crosses the line.", Act: treaty.ActCrossing,
+			Classes: []treaty.EventClass{treaty.ClassVehicle, treaty.ClassPerson}, From: a.Founded,
+		}, treaty.Clause{
+			ID: "3", Text: "No drone within 20 km of the line.", Act: treaty.ActFlight,
+			Classes: []treaty.EventClass{treaty.ClassUAV}, WithinMm: 20_000_000, From: a.Founded,
+		})
+	}))
+	if err != nil {
+		return nil, err
+	}
+	return attribution.New(attribution.Config{Net: net})
+}
