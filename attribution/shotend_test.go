@@ -8,7 +8,7 @@ import (
 )
 
 // TestBangIsNoGun catches an accusation that rests on a bang: a shell that lands sounds much like a gun. It takes
-// nations whose sensors can tell, more of them than say the opposite, and one nation alone decides nothing either way.
+// most nations' sensors to call it a launch, and one nation alone decides nothing either way.
 func TestBangIsNoGun(t *testing.T) {
 	j := newJudge(t, 6, nil)
 	for _, c := range []struct {
@@ -18,8 +18,9 @@ func TestBangIsNoGun(t *testing.T) {
 	}{
 		{"nobody can tell", 0, 0, false},
 		{"one says a gun", 1, 0, false},
-		{"three say a gun", 3, 0, true},
-		{"three say a gun, one a landing", 3, 1, true},
+		{"three say a gun, and three do not", 3, 0, false},
+		{"five say a gun", 5, 0, true},
+		{"five say a gun, one a landing", 5, 1, true},
 		{"one says a landing", 0, 1, false},
 		{"three say a landing, one a gun", 1, 3, false},
 	} {

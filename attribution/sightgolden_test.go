@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is golden for scenes in which others than microphones have their say, or the only one.
-const goldenSights = "47800d0162dfee74b0aea3b232b3ed4ff9aaf1ff25738762c7ba4d3fc025deb0"
+const goldenSights = "733c189431d963518c7db075b262f177cce3f0e2864d5e218418ea1a265faaf1"
 
 // integerSights is a shot as three radars, a camera and a crater tell of it, with errors from integers, made with this
 // package's own mathematics only.

@@ -10,7 +10,7 @@ import (
 )
 
 // Would catch those who were hit by a drone accused of having fired: microphones that cannot tell hear a heavy weapon's
-// bang there. And a gun excused because a drone hovered over it.
+// bang there. And a blast called a drone strike although the drone flies on.
 func TestDroneStrike(t *testing.T) {
 	for _, ends := range []bool{true, false} {
 		j := newJudge(t, 7, moving)

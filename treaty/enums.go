@@ -285,7 +285,7 @@ const (
 	ReasonNotResilient                      // the finding changes when e nations' evidence is taken away
 	ReasonClassAmbiguous                    // it may not be fire at all
 	ReasonLowCoverage                       // too few sensors could have heard it
-	ReasonException                         // an exception of the accord applies
+	ReasonException                         // an exception of the accord applies, or it may be air defence
 	ReasonMirrorSolution                    // a second place fits nearly as well
 	ReasonNearThreshold                     // within the guard band of a threshold
 	ReasonNotFire                           // natural or civil source
@@ -300,7 +300,7 @@ const (
 	ReasonPoorFit                           // the measurements do not agree with one place and time
 	ReasonQuietCoverage                     // sensors that should have heard it did not
 	ReasonBelowLikelihood                   // a factor lies below the accord's threshold
-	ReasonOwnerUnknown                      // too few nations can tell whose it was that crossed, flew or moved
+	ReasonOwnerUnknown                      // nobody can tell whose act it was
 )
 
 var reasonNames = names{

@@ -102,6 +102,20 @@ func (g *Map) Points(out []Spot, at []Vec, weights []float64) []Spot {
 	return out
 }
 
+// Depth returns how far a point of the map's frame lies from the nearest line, in metres: positive on the side of the
+// party with the given index, and 0 where no line is in force.
+func (g *Map) Depth(at Vec, party int) float64 {
+	mm := func(v float64) int64 { return min(max(num.Round(float64(v*1000)), -farMm), farMm) }
+	d, _, ok := g.side(point{mm(at[0]), mm(at[1])})
+	switch {
+	case !ok:
+		return 0
+	case party == 1:
+		return -d
+	}
+	return d
+}
+
 // Here is what the map says about its frame's own anchor.
 func (g *Map) Here() Spot { return g.read(point{}, 1, 0) }
 

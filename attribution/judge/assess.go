@@ -12,7 +12,7 @@ import (
 )
 
 // Method names this code and its default parameters in every assessment.
-const Method = "truceline/attribution/28"
+const Method = "truceline/attribution/29"
 
 // noBreachBelow is how unlikely a breach must be for NO_BREACH.
 const noBreachBelow = 0.05
@@ -38,7 +38,27 @@ func (j *Judge) Assess(m *sound.PreparedEvidence, e event.Event, docket *treaty.
 	if e.Act != 0 {
 		return j.AssessSeen(m.Evidence(), j.movers.JointActs(m.Evidence()), &e, docket)
 	}
-	q := j.inquire(m, &e, docket)
+	a, q, shot := j.assessBlast(m, &e, docket)
+	if a.Finding != treaty.Breach {
+		return a
+	}
+	// Sensors with spoofed clocks date one shot twice. The earlier date is the breach.
+	for _, twin := range q.review.Twins(shot) {
+		if first, _, _ := j.assessBlast(m, &twin, docket); first.Finding == treaty.Breach {
+			a.Finding, a.Party, a.Clause, a.Confidence = treaty.Inconclusive, "", "", treaty.ConfidenceLow
+			a.Reasons = append(a.Reasons, treaty.ReasonPoorFit)
+			slices.Sort(a.Reasons)
+			break
+		}
+	}
+	return a
+}
+
+// assessBlast judges a blast by itself, and returns the inquiry and the shot that it found; nil: none.
+func (j *Judge) assessBlast(
+	m *sound.PreparedEvidence, e *event.Event, docket *treaty.Docket,
+) (treaty.Assessment, *inquiry, *sound.Shot) {
+	q := j.inquire(m, e, docket)
 	base := q.hear(q.review.Everybody())
 	q.review.Doubted = base.shot
 	a := treaty.Assessment{
@@ -51,11 +71,11 @@ func (j *Judge) Assess(m *sound.PreparedEvidence, e event.Event, docket *treaty.
 	}
 	if base.shot == nil {
 		reason := treaty.ReasonNotConfirmed
-		if j.allExcluded(m.Evidence(), &e) {
+		if j.allExcluded(m.Evidence(), e) {
 			reason = treaty.ReasonExcluded
 		}
 		a.Reasons = []treaty.Reason{reason}
-		return a
+		return a, q, nil
 	}
 	out := base.shot.Event()
 	a.Class, a.Time, a.Position, a.Covariance = base.class, out.Time, out.Position, out.Covariance
@@ -69,6 +89,11 @@ func (j *Judge) Assess(m *sound.PreparedEvidence, e event.Event, docket *treaty.
 	if base.class != treaty.ClassSmallArms { // those who shoot at a drone do not blow up with it
 		if hits := j.movers.Dived(m.Evidence(), &out); len(hits) >= need+event.Backing {
 			base.makeDroneStrike(&a, hits)
+		}
+	}
+	if base.finding == treaty.Breach {
+		if reason, ok := j.defence(m.Evidence(), &base, &out, need); ok {
+			base.finding, base.reasons[reason] = treaty.Inconclusive, true
 		}
 	}
 	a.Finding, a.Party = base.finding, base.party
@@ -100,7 +125,7 @@ func (j *Judge) Assess(m *sound.PreparedEvidence, e event.Event, docket *treaty.
 		}
 	}
 	a.Confidence = confidence(&a, &out)
-	return a
+	return a, q, base.shot
 }
 
 // blocks says whether a reason forbids any finding.

@@ -22,7 +22,7 @@ type outcome struct {
 	shot       *sound.Shot // nil: they know nothing of the event
 	class      treaty.EventClass
 
-	mayHaveLanded bool // it may be a shell that came down: nobody can tell it from a gun
+	mayHaveLanded bool // nothing proves that the blast was outgoing fire
 
 	someLeftOut bool // some nations are left out, and the question is whether a finding stands
 }
@@ -63,11 +63,12 @@ func (q *inquiry) weigh(shot *sound.Shot) outcome {
 	cls := c.shot.Classes()
 	c.class = cls.Name()
 	heavy, missile := cls.Heavy() > noBreachBelow, false
+	c.mayHaveLanded = cls.Fire() > noBreachBelow && !c.shot.Landed() && c.shot.MayHaveLanded()
 	switch {
 	case heavy && c.shot.Landed():
 		c.class = treaty.ClassImpact
 	case heavy:
-		switch c.mayHaveLanded = c.shot.MayHaveLanded(); {
+		switch {
 		case c.shot.OnlyFelt(): // and earthquakes are
 			c.class = treaty.ClassUndetermined
 		case c.mayHaveLanded:
@@ -76,6 +77,8 @@ func (q *inquiry) weigh(shot *sound.Shot) outcome {
 		if missile = c.shot.Missile(); missile {
 			c.class = treaty.ClassMissile
 		}
+	case c.class == treaty.ClassSmallArms && (c.mayHaveLanded || c.shot.Landed()): // or a grenade
+		c.class = treaty.ClassUndetermined
 	}
 	what := c
 	at := func(t treaty.Time) outcome { return q.judged(what, cls, missile, t) }

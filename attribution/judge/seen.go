@@ -89,6 +89,9 @@ func (j *Judge) accuse(
 ) {
 	p := j.accord.Policy
 	owner, stands := g.Owner(need), g.Acts[0].What == treaty.ActPresence
+	if owner >= 0 && !stands && j.movers.Contradicting(g, owner) > need { // markings can be painted on
+		owner = -1
+	}
 	atHome := owner >= 0 && g.Middle().Holds[owner] >= 0.5
 	// nobody answers for an invader's tank on his ground
 	if owner < 0 && !stands || stands && len(g.Over) > need && !atHome {

@@ -28,6 +28,7 @@ const (
 	scan = time.Second
 	// Speeds (m/s) and acceleration (m/s²) of what drives, flies and walks.
 	groundSpeed, airSpeed, walkSpeed = 40.0, 80.0, 4.0
+	missileSpeed                     = 2500.0
 	agility                          = 4.0
 	// gateSigmas is how many sigmas off a plot may be and still belong.
 	gateSigmas = 3.5
@@ -45,6 +46,14 @@ func speedOf(c treaty.EventClass) float64 {
 		return walkSpeed
 	}
 	return groundSpeed
+}
+
+// topSpeed returns how fast the subject of a plot may move, if it is of a class.
+func (p *plot) topSpeed(c treaty.EventClass) float64 {
+	if p.fast {
+		return missileSpeed
+	}
+	return speedOf(c)
 }
 
 // mostTakenFor is what most of the last plots take a thing for.
@@ -146,7 +155,7 @@ func (tr *track) repeats(p *plot) bool {
 	dt := p.t.Sub(l.t)
 	off := math.Sqrt(num.Sq(p.at[0]-l.at[0]) + num.Sq(p.at[1]-l.at[1]))
 	return dt < scan && dt > 0 && flies(l.class) == flies(p.class) &&
-		off <= num.Mul(2, math.Sqrt(l.ee+l.nn))+num.Mul(speedOf(p.class)/2, seconds(dt))
+		off <= num.Mul(2, math.Sqrt(l.ee+l.nn))+num.Mul(p.topSpeed(p.class)/2, seconds(dt))
 }
 
 // nearest is the track that a plot continues best, of those that have none from its scan yet; nil if all have.
@@ -164,7 +173,7 @@ func nearest(trs []*track, p *plot) (best *track) {
 
 // offCourse is how far a plot is from where some plots lead, metres, and whether it may be their next.
 func offCourse(ps []plot, p *plot) (off float64, ok bool) {
-	if len(ps) == 0 || flies(ps[0].class) != flies(p.class) {
+	if len(ps) == 0 || flies(ps[0].class) != flies(p.class) || ps[0].fast != p.fast {
 		return 0, false
 	}
 	l := &ps[len(ps)-1]
@@ -175,7 +184,7 @@ func offCourse(ps []plot, p *plot) (off float64, ok bool) {
 		c := fitLine(few, l.t)
 		x, y = x+num.Mul(c.vx, dt), y+num.Mul(c.vy, dt)
 	} else {
-		slack += num.Mul(speedOf(mostTakenFor(ps)), dt)
+		slack += num.Mul(l.topSpeed(mostTakenFor(ps)), dt)
 	}
 	off = math.Sqrt(num.Sq(p.at[0]-x) + num.Sq(p.at[1]-y))
 	return off, off <= slack

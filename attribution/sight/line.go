@@ -27,6 +27,7 @@ type Line struct {
 	perSecond     float64 // metres for each second between its waves
 	ownR          float64 // what of sigmaR no other station shares
 	ee, en, nn    float64 // with this covariance
+	round         *round  // of a track or a crater
 
 	// Whoever gathers lines fills in the rest.
 	Evidence int     // the evidence it comes from

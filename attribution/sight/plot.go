@@ -31,6 +31,7 @@ type plot struct {
 	owner      treaty.Party // whose it is, where the sensor could tell
 
 	independent bool
+	fast        bool // a shell, a bomb or a missile
 }
 
 // watcher is one sensor, and what it saw, by time.
@@ -46,32 +47,38 @@ type watcher struct {
 // mark.
 const northOff = 0.0035
 
-// watched says whether a detection is a look at something that moves or stands, and no witness of a shot. What a drone
-// says of itself, unsigned, is none: a transmitter for a few euros could fly wherever it likes (sensorio/remoteid).
+// watched reports whether a detection is a look at something that moves or stands, and no witness of a shot.
 func watched(d *treaty.Detection) bool {
 	switch d.Class {
 	case treaty.ClassVehicle, treaty.ClassTank, treaty.ClassPerson, treaty.ClassUAV:
 	default:
 		return false
 	}
-	return (d.Location != nil || d.RangeBearing != nil) &&
-		!(d.Modality == treaty.ModalityPassiveRF && d.Trust > treaty.TrustChannel)
+	return (d.Location != nil || d.RangeBearing != nil) && !selfReported(d)
+}
+
+// selfReported reports whether a detection is an unsigned broadcast of the thing itself. A cheap transmitter can claim
+// to be anywhere (sensorio/remoteid).
+func selfReported(d *treaty.Detection) bool {
+	return d.Modality == treaty.ModalityPassiveRF && d.Trust > treaty.TrustChannel
+}
+
+// sensorKey names a sensor among those of all nations.
+type sensorKey struct {
+	nation treaty.Nation
+	sensor treaty.SensorID
 }
 
 // watchers sorts out who saw what, in a fixed order; ev is in its order (event.Sort).
 func (j *Finder) watchers(ev []*event.Evidence) []*watcher {
-	type key struct {
-		nation treaty.Nation
-		sensor treaty.SensorID
-	}
-	index := map[key]*watcher{}
+	index := map[sensorKey]*watcher{}
 	var out []*watcher
 	for _, e := range ev {
 		d := e.Detection
 		if !event.Counts(j.accord, d) || !watched(d) {
 			continue
 		}
-		k := key{e.Nation, d.Sensor}
+		k := sensorKey{e.Nation, d.Sensor}
 		w := index[k]
 		if w == nil {
 			w = &watcher{nation: e.Nation, modality: d.Modality, frame: ground.NewFrame(d.Pose.Position)}

@@ -23,6 +23,9 @@ func (s *Reader) seconds(t treaty.Time) float64 { return float64(t-s.Base) / 1e9
 // Read is what a detection says of a shot: one line, or both ends of a radar's track. f is that track's flight, where
 // it was computed.
 func (s *Reader) Read(d *treaty.Detection, f *Flight) []Line {
+	if moves(d.Class) {
+		return nil
+	}
 	if d.Trajectory != nil {
 		return s.ends(d, f)
 	}
@@ -32,6 +35,14 @@ func (s *Reader) Read(d *treaty.Detection, f *Flight) []Line {
 	return nil
 }
 
+// moves reports whether a class is that of a vehicle, a drone or a person, whose position says nothing of a shot.
+func moves(c treaty.EventClass) bool {
+	return c == treaty.ClassVehicle || c == treaty.ClassUAV || c == treaty.ClassPerson
+}
+
+// speeds reports whether a class is that of a shell, a bomb or a missile in flight.
+func speeds(c treaty.EventClass) bool { return c == treaty.ClassProjectile || c == treaty.ClassMissile }
+
 // craterSigma is the least that a crater's azimuth is off by, radians: 5 degrees.
 const craterSigma = 0.087
 
@@ -40,8 +51,8 @@ const infraSpeed, infraSpread = 300.0, 0.067
 
 // line is what any other detection than a track says; false where that is nothing of a shot's place.
 func (s *Reader) line(d *treaty.Detection) (w Line, ok bool) {
-	switch d.Class {
-	case treaty.ClassVehicle, treaty.ClassUAV, treaty.ClassPerson, treaty.ClassIllumination:
+	// The plot of a missile or a shell in flight says where that is, and not where it was fired.
+	if d.Class == treaty.ClassIllumination || speeds(d.Class) && d.Arrival == nil && d.Human == nil {
 		return w, false
 	}
 	w = Line{
@@ -79,10 +90,7 @@ func (s *Reader) line(d *treaty.Detection) (w Line, ok bool) {
 		return w, w.sigmaAz > 0 || w.SigmaT > 0 && w.speed != infraSpeed
 	case d.Location != nil:
 		w.setPlace(s, &d.Location.Position, d.Location.Covariance)
-		w.End = Muzzle
-		if d.Class == treaty.ClassImpact {
-			w.End = Landing
-		}
+		w.End = EndSaid(d)
 	case d.Thermal != nil:
 		// Uniform over the pixel, and the satellite's own error. It burns for hours, and much that burns was not fired:
 		// what it says counts half.
@@ -110,6 +118,7 @@ func (w *Line) readReport(d *treaty.Detection) (Line, bool) {
 		w.az, w.sigmaAz = float64(h.Azimuth.Urad)/1e6, float64(h.Azimuth.SigmaUrad)/1e6
 		if h.Observation == "FOUND" {
 			w.sigmaAz, w.End = max(w.sigmaAz, craterSigma), Muzzle
+			w.round = &round{lands: w.At}
 		}
 	}
 	if h.DistanceMaxMm > 0 && h.Observation != "FOUND" {
@@ -129,7 +138,20 @@ func (w *Line) setPlace(s *Reader, p *treaty.Position, c treaty.Covariance) {
 }
 
 // ends are both ends of a radar's track: as its plots give them, or else as the radar states them.
-func (s *Reader) ends(d *treaty.Detection, f *Flight) (out []Line) {
+func (s *Reader) ends(d *treaty.Detection, f *Flight) []Line {
+	out := s.endpoints(d, f)
+	// A launch point alone is a finished report, which is taken at its word.
+	if len(out) > 1 || len(out) == 1 && len(d.Trajectory.Points) > 0 {
+		r := &round{rose: climbs(d), landsOff: -1}
+		if last := &out[len(out)-1]; last.End == Landing {
+			r.lands, r.landsOff = last.At, math.Sqrt(last.Spread2()/2)
+		}
+		out[0].round = r
+	}
+	return out
+}
+
+func (s *Reader) endpoints(d *treaty.Detection, f *Flight) (out []Line) {
 	t := d.Trajectory
 	add := func(at End, when treaty.Time, p treaty.Position, ee, en, nn, sigma float64) {
 		out = append(out, Line{

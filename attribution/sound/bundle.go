@@ -28,6 +28,9 @@ type bundle struct {
 	// count, it is the same ones whatever else there is, and early ones do not crowd out the rest.
 	witnesses []int
 	flights   map[int]*sight.Flight // of radars' tracks, by evidence, where they were computed
+	land      *ground.Map           // around the event, once it is asked for
+	landFrame ground.Frame
+	events    []event.Event // in the bundle, once they are asked for
 }
 
 // nationMedian is what the median of one nation's sensors says.
@@ -131,6 +134,14 @@ func (m *PreparedEvidence) bundle(about *event.Event) *bundle {
 	b.earshot = heard.len()
 	b.prepareWitnesses()
 	return b
+}
+
+// allEvents returns the events in the bundle's evidence. It searches on its first call.
+func (b *bundle) allEvents() []event.Event {
+	if b.events == nil {
+		b.events = b.finder.eventsOf(b.sceneOf(b.Everybody(), nil))
+	}
+	return b.events
 }
 
 // addWord adds what a sensor said to its station. index is that of bundle.

@@ -20,6 +20,7 @@ type PreparedEvidence struct {
 	words   []word         // those sounds, and what living microphones say of themselves, in the order of ev
 	lines   []int          // what tells more than a lone microphone does, into ev
 	deaf    [][]treaty.Gap // of each device
+	finder  *Finder
 }
 
 // device is a sensor of a nation.
@@ -46,7 +47,7 @@ type word struct {
 func (j *Finder) Prepare(ev []*event.Evidence) *PreparedEvidence {
 	m := &PreparedEvidence{
 		accord: j.accord, p: &j.p, ev: ev, nation: make([]int, len(ev)), words: make([]word, 0, len(ev)),
-		times: make([]moment, 0, len(ev)),
+		times: make([]moment, 0, len(ev)), finder: j,
 	}
 	devices := map[device]int{}
 	number := func(k device) int {

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"truceline/attribution/event"
-	"truceline/attribution/sight"
 )
 
 // found is an accepted event inside a scene.
@@ -266,6 +265,6 @@ func (s *scene) searchAll(cells, limit int) []found {
 // place says which end of a shot an event is, and where it may have been.
 func (s *scene) place(f *found) {
 	s = s.inAirOf(f.cluster)
-	f.impact = s.endOf(&f.fit) == sight.Landing
+	f.impact = s.heardAs(&f.fit).test(len(s.nations)).Landed
 	f.modes = s.modesOf(f)
 }

@@ -7,7 +7,6 @@ import (
 
 	"truceline/attribution/event"
 	"truceline/attribution/num"
-	"truceline/attribution/sight"
 	"truceline/attribution/weapon"
 	"truceline/treaty"
 )
@@ -67,12 +66,8 @@ func (o *Shot) Event() event.Event { return o.s.event(o.found) }
 // Landed says whether it is a shell that came down.
 func (o *Shot) Landed() bool { return o.found.impact }
 
-// MayHaveLanded says that nobody can tell it from a shell that came down.
-func (o *Shot) MayHaveLanded() bool {
-	heard := o.found.fit
-	heard.sights = o.s.agreeing(&o.found.modes[0], false)
-	return o.s.endOf(&heard) != sight.Muzzle
-}
+// MayHaveLanded reports whether the evidence fails to prove that the blast was outgoing fire.
+func (o *Shot) MayHaveLanded() bool { return !o.s.outgoing(o.found).Fired }
 
 // Classes are the odds of what it was.
 func (o *Shot) Classes() weapon.Classes { return o.s.classify(o.found) }

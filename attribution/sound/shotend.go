@@ -1,48 +1,173 @@
 package sound
 
-import "truceline/attribution/sight"
+import (
+	"slices"
 
-// endOf is which end of a shot an event is: a muzzle where more nations say so than say that something landed there, a
-// landing where some say so, and either where nobody can tell. Each nation speaks once, with most of its sensors. A
-// shell lands with victims: who takes that bang for a gun accuses those who were hit.
-func (s *scene) endOf(f *fit) sight.End {
-	says := make([]int, len(s.nations))
-	hear := func(nation int, e sight.End) {
-		switch e {
-		case sight.Muzzle:
-			says[nation]++
-		case sight.Landing:
-			says[nation]--
+	"truceline/attribution/event"
+	"truceline/attribution/ground"
+	"truceline/attribution/internal/outgoing"
+	"truceline/attribution/num"
+	"truceline/attribution/sight"
+	"truceline/treaty"
+)
+
+// This file collects what each sensor says about the end of a shot. Package outgoing weighs it.
+
+// wordOf returns what a detection calls a blast. A class that the sensor itself doubts is no statement.
+func wordOf(d *treaty.Detection) (w outgoing.Word, stated bool) {
+	if d.Confidence < treaty.Certain/2 {
+		return outgoing.Undecided, false
+	}
+	switch end := sight.EndSaid(d); {
+	case end == sight.Landing:
+		return outgoing.Impact, true
+	case end == sight.Either:
+		return outgoing.Undecided, true
+	case d.Class == treaty.ClassBurst:
+		return outgoing.Burst, true
+	case d.Class == treaty.ClassShot || d.Class == treaty.ClassSmallArms:
+		return outgoing.Shot, true
+	}
+	return outgoing.Launch, true
+}
+
+// testimony is the reports about one blast, at most one of each sensor.
+type testimony struct {
+	reports []outgoing.Report
+	sensors []treaty.SensorID
+}
+
+// add records a sensor's word. Of several words of one sensor the least incriminating counts.
+func (t *testimony) add(nation int, d *treaty.Detection, w outgoing.Word) {
+	for i := range t.reports {
+		if r := &t.reports[i]; r.Nation == nation && t.sensors[i] == d.Sensor {
+			r.Word = min(r.Word, w)
+			return
 		}
 	}
-	for _, p := range f.picks {
-		hear(s.sensors[s.picks[p].sensor].nation, sight.EndSaid(s.ev[s.picks[p].ev].Detection))
+	r := outgoing.Report{Nation: nation, Modality: d.Modality, Word: w}
+	if d.Arrival != nil {
+		r.PeriodUs = d.Arrival.PeriodUs
 	}
-	for i := range f.sights {
-		w := &f.sights[i]
-		if len(f.picks) > 0 && sight.OnlySeen(s.ev[w.Evidence].Detection) { // perhaps it was the gun that was hit
+	t.reports, t.sensors = append(t.reports, r), append(t.sensors, d.Sensor)
+}
+
+func (t *testimony) test(nations int) outgoing.Result {
+	return outgoing.Test(slices.Clone(t.reports), nations)
+}
+
+// heardAs returns what the microphones of a fit call its blast.
+func (s *scene) heardAs(f *fit) *testimony {
+	t := new(testimony)
+	for _, p := range f.picks {
+		d := s.ev[s.picks[p].ev].Detection
+		if w, stated := wordOf(d); stated {
+			t.add(s.sensors[s.picks[p].sensor].nation, d, w)
+		}
+	}
+	return t
+}
+
+// outgoing tests whether an event was outgoing fire, by its arrivals and by all sight lines that agree with it.
+func (s *scene) outgoing(f *found) outgoing.Result {
+	t, at := s.heardAs(&f.fit), &f.modes[0]
+	overLine := s.overLineFrom(at)
+	var vague []*sight.Line // they say fire, and may be about another blast
+	for i := range s.sights {
+		w := &s.sights[i]
+		d := s.ev[w.Evidence].Detection
+		// A weapon that was only seen may be the one that was hit.
+		if sight.OnlySeen(d) || event.Heard(d) && len(f.fit.picks) > 0 || !s.agrees(w, at, w.End == sight.Landing) {
 			continue
 		}
-		e := w.End
-		if e == sight.Either {
-			e = sight.EndSaid(s.ev[w.Evidence].Detection)
-		}
-		hear(w.Nation, e)
-	}
-	muzzles, bursts := 0, 0
-	for _, n := range says {
+		word, stated := wordOfLine(w, d)
 		switch {
-		case n > 0:
-			muzzles++
-		case n < 0:
-			bursts++
+		case !stated:
+		case word <= outgoing.Impact:
+			t.add(w.Nation, d, word)
+		case !w.ShowsFire(overLine):
+		case w.Vague():
+			vague = append(vague, w)
+		default:
+			t.add(w.Nation, d, word)
 		}
 	}
-	switch {
-	case muzzles > bursts:
-		return sight.Muzzle
-	case bursts > 0:
-		return sight.Landing
+	with := func(lines []*sight.Line) outgoing.Result {
+		all := testimony{slices.Clone(t.reports), slices.Clone(t.sensors)}
+		for _, w := range lines {
+			d := s.ev[w.Evidence].Detection
+			word, _ := wordOfLine(w, d)
+			all.add(w.Nation, d, word)
+		}
+		return all.test(len(s.nations))
 	}
-	return sight.Either
+	// The search for rival events is expensive, so it runs only where vague reports decide.
+	if sharp := with(nil); sharp.Fired || len(vague) == 0 || !with(vague).Fired {
+		return sharp
+	}
+	return with(slices.DeleteFunc(vague, func(w *sight.Line) bool { return s.fitsAnother(w, f) }))
+}
+
+// wordOfLine returns what a sight line calls the blast at its end.
+func wordOfLine(w *sight.Line, d *treaty.Detection) (word outgoing.Word, stated bool) {
+	word, stated = wordOf(d)
+	switch {
+	case w.End == sight.Landing:
+		word = outgoing.Impact
+	case d.Trajectory != nil && len(d.Trajectory.Points) > 0:
+		word = outgoing.Tracked
+	case w.End == sight.Muzzle && word <= outgoing.Impact: // a crater, or a radar's launch point
+		word = outgoing.Launch
+	}
+	return word, stated
+}
+
+// fitsAnother reports whether a sight line also fits another event of the evidence. A report is evidence of one event.
+func (s *scene) fitsAnother(w *sight.Line, f *found) bool {
+	members, _ := s.members(f)
+	own := treaty.NewCites(members)
+	return slices.ContainsFunc(s.from.allEvents(), func(e event.Event) bool {
+		at, c := s.frame.Local(e.Position), e.PlaceCovariance()
+		other := mode{v: [nBase]float64{nX: at[0], nY: at[1], nZ: at[2], nT: s.seconds(e.Time)}}
+		other.cov[0][0], other.cov[1][1] = float64(c.EE)/1e6, float64(c.NN)/1e6
+		other.cov[2][2] = num.Sq(float64(e.TimeSigma) / 1e9)
+		return event.Match(e.Members, own) < 0.5 && s.agrees(w, &other, false)
+	})
+}
+
+// overLineFrom returns a function that says how far a point lies beyond the contact line as seen from a place, in
+// metres. The result is negative on the side of the place.
+func (s *scene) overLineFrom(m *mode) func(ground.Vec) float64 {
+	b := s.from
+	depth := func(v ground.Vec) float64 {
+		if b.land == nil {
+			b.landFrame = ground.NewFrame(s.placeOf(&m.v))
+			b.land = b.finder.atlas.At(&b.landFrame, s.timeAt(m.v[nT]))
+		}
+		return b.land.Depth(b.landFrame.FromECEF(s.frame.Earth(v[0], v[1])), 0)
+	}
+	return func(v ground.Vec) float64 {
+		if depth(ground.Vec{m.v[nX], m.v[nY]}) > 0 {
+			return -depth(v)
+		}
+		return depth(v)
+	}
+}
+
+// TrackedOverLine returns how many nations' radars followed the shot's round on a flight that ends beyond the contact
+// line. With toTheLine only tracks count that reach the line themselves.
+func (o *Shot) TrackedOverLine(toTheLine bool) int {
+	s, at := o.s, &o.found.modes[0]
+	overLine := s.overLineFrom(at)
+	var by []int
+	for _, w := range s.agreeing(at, false) {
+		if w.Flight == nil || !w.LandsOver(overLine) || slices.Contains(by, w.Nation) {
+			continue
+		}
+		points := s.ev[w.Evidence].Detection.Trajectory.Points
+		if !toTheLine || overLine(s.frame.Local(points[len(points)-1].Position)) > 0 {
+			by = append(by, w.Nation)
+		}
+	}
+	return len(by)
 }

@@ -7,7 +7,6 @@ import (
 
 	"truceline/attribution/ground"
 	"truceline/attribution/num"
-	"truceline/attribution/sight"
 	"truceline/attribution/weapon"
 	"truceline/treaty"
 )
@@ -86,7 +85,7 @@ func (o *Shot) MostSupporting(e int) (sets [][]treaty.Nation) {
 	off := s.offRow(f, heard, ns, e)
 	most(false, func(n int) float64 { return off[n] })
 
-	by, says := s.words(f)
+	by, says := s.words(f), s.outgoing(f).ByNation
 	ns = ns[:0]
 	for n := range by {
 		if by[n] != nil {
@@ -132,31 +131,15 @@ func (s *scene) offRow(f *found, heard [][]int, ns []int, e int) (off []float64)
 	return off
 }
 
-// words are what each nation that heard or saw an event takes it for, by itself (nil: it did neither), and by how many
-// more of its detections it calls that a muzzle than a landing. Who only sees has a say in this too: one camera can
-// make a landing a gun.
-func (s *scene) words(f *found) (by []*weapon.Classes, says []float64) {
-	by, says = make([]*weapon.Classes, len(s.nations)), make([]float64, len(s.nations))
-	own := make([]found, len(s.nations))
-	say := func(n int, e sight.End) {
-		switch e {
-		case sight.Muzzle:
-			says[n]++
-		case sight.Landing:
-			says[n]--
-		}
-	}
+// words are what each nation that heard or saw an event takes it for, by itself; nil: it did neither.
+func (s *scene) words(f *found) []*weapon.Classes {
+	by, own := make([]*weapon.Classes, len(s.nations)), make([]found, len(s.nations))
 	for _, p := range f.fit.picks {
 		n := s.sensors[s.picks[p].sensor].nation
 		own[n].fit.picks = append(own[n].fit.picks, p)
-		say(n, sight.EndSaid(s.ev[s.picks[p].ev].Detection))
 	}
 	for _, w := range s.agreeing(&f.modes[0], f.impact) {
 		own[w.Nation].fit.sights = append(own[w.Nation].fit.sights, w)
-		if w.End == sight.Either {
-			w.End = sight.EndSaid(s.ev[w.Evidence].Detection)
-		}
-		say(w.Nation, w.End)
 	}
 	alone := *s
 	for n := range own {
@@ -166,5 +149,5 @@ func (s *scene) words(f *found) (by []*weapon.Classes, says []float64) {
 			by[n] = &c
 		}
 	}
-	return by, says
+	return by
 }

@@ -11,7 +11,7 @@ import (
 // judge alone weighs what both found.
 var attributionLayers = [][]string{
 	{"attribution/num"},
-	{"attribution/ballistic", "attribution/event", "attribution/ground", "attribution/weapon"},
+	{"attribution/ballistic", "attribution/event", "attribution/ground", "attribution/internal", "attribution/weapon"},
 	{"attribution/sight"},
 	{"attribution/sound"},
 	{"attribution/judge"},

@@ -71,7 +71,7 @@ type target struct {
 	reach    float64 // of the sensors, metres
 	sigma    float64 // of a plot, metres
 	mistaken float64 // share of the plots that are called a launch
-	before   float64 // a nation that plots it before this time is a witness
+	before   float64 // a nation that plots it before this time is a witness; if it flies, at most 5 minutes before
 }
 
 // plot has sensors report the positions of a target while it is within their reach.
@@ -91,7 +91,7 @@ func (f *field) plot(sensors []*sensor, t target) {
 			if s.modality == treaty.ModalityCamera {
 				d.Owner = t.markings
 			}
-			if time < t.before {
+			if time < t.before && (t.class == treaty.ClassPerson || time > t.before-300) {
 				f.witnesses[s.nation] = true
 			}
 		}

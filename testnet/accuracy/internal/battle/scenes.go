@@ -27,7 +27,7 @@ func Kinds() []Kind {
 		{"a missile or glide bomb overhead", false, overhead},
 		{"a gun and its shell's impact", false, shelling},
 		{"a mortar that observers report", false, observedMortar},
-		{"a drone with its victim's markings", true, falseMarkings},
+		{"a drone with its victim's markings", false, falseMarkings},
 		{"a gun against a drone", true, gunAgainstDrone},
 		{"a missile against a drone or missile", true, missileDefence},
 		{"an assault", true, assault},
@@ -200,12 +200,10 @@ func observedMortar(f *field) {
 	}
 }
 
-// falseMarkings counts as witnesses the nations that saw the drone well before it reached the line.
 func falseMarkings(f *field) {
 	hit := f.inB(200, 3000)
 	p := f.sortie(hit)
-	crossing := p.begin() + (p.end()-p.begin())*(p[0].at.n-200)/(p[0].at.n-hit.n)
-	f.watch(f.some(f.airRadars), f.cameras, p, "B", crossing)
+	f.watch(f.some(f.airRadars), f.cameras, p, "B", 0)
 	f.explode(f.detonation(hit, p.end(), f.logBetween(1, 10)))
 }
 
