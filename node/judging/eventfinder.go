@@ -21,6 +21,7 @@ type eventFinder struct {
 	batches *batchCollector
 
 	evidence        *evidenceWindow // what the live search sees
+	movers          *moverHistory   // what moved before that
 	evidenceChanged bool            // since the last live search began
 	unsearched      unsearched      // what has come that no live search has seen
 	windowCompleted bool            // the batches of one more window are here since then
@@ -90,6 +91,7 @@ const maxAssessments = 32
 func newEventFinder(cfg *Config, batches *batchCollector) *eventFinder {
 	return &eventFinder{
 		cfg: cfg, batches: batches, evidence: newEvidenceWindow(cfg.Net), late: lateBatches{},
+		movers:      newMoverHistory(cfg.Net),
 		searches:    newEventSearches(),
 		assessments: map[*attribution.Event]eventAssessment{}, settledAt: map[treaty.Ref]time.Time{},
 		passed: map[*attribution.Event]passedEvent{}, unsearched: unsearched{}, jobs: make(chan judgeJob, 1),
@@ -104,6 +106,7 @@ const latestTime = treaty.Time(math.MaxInt64)
 // add adds a batch to what events are searched for in.
 func (f *eventFinder) add(s *orderedSeal, b *treaty.Batch) {
 	left := f.evidence.add(s.id, b, !s.late)
+	f.movers.add(s.id, b)
 	f.unsearched.add(b)
 	end := b.Window.End(f.cfg.Net.Accord.Policy.Window())
 	f.searches.noteBatch(b, end)
@@ -149,6 +152,7 @@ func (f *eventFinder) nextThrough() treaty.Window {
 // forget drops what is too old at a final ledger time.
 func (f *eventFinder) forget(final treaty.Time) {
 	f.evidence.forget(final.Add(-keepEvidence))
+	f.movers.forget(final)
 	f.searches.forget(final.Add(-f.cfg.Net.Accord.Policy.Horizon()))
 	f.late.forget(final.Add(-f.cfg.Net.Accord.Policy.Horizon()))
 }
@@ -398,7 +402,10 @@ func (f *eventFinder) canAssess() bool {
 // startAssessment has an event assessed, on the evidence that it was found in.
 func (f *eventFinder) startAssessment(e *attribution.Event, g grounds) {
 	f.assessed++
-	f.start(judgeJob{evidence: f.evidenceFor(e), through: f.searchedThrough, event: e, grounds: g, phase: f.phaseOf(e)})
+	f.start(judgeJob{
+		evidence: f.evidenceFor(e), through: f.searchedThrough, event: e, grounds: g, phase: f.phaseOf(e),
+		movers: f.movers.before(e),
+	})
 }
 
 // evidenceFor is what an event was found in.

@@ -21,10 +21,11 @@ import (
 // judgeJob is one thing to compute: a search for the events in some evidence, or the assessment of one of them.
 type judgeJob struct {
 	evidence []attribution.Evidence
-	through  treaty.Window      // every window up to here is in the evidence, or given up
-	event    *attribution.Event // to assess; nil: find the events
-	grounds                     // by which it is judged
-	phase    phase              // of it
+	through  treaty.Window            // every window up to here is in the evidence, or given up
+	event    *attribution.Event       // to assess; nil: find the events
+	grounds                           // by which it is judged
+	phase    phase                    // of it
+	movers   [][]attribution.Evidence // what moved before it; nobody changes them
 
 	// Of a search: it finds the events from one time on, and a backfill those before another. seq is eventSearches.seq.
 	from, until treaty.Time
@@ -82,7 +83,7 @@ func (r *jobRunner) run(j *attribution.Judge, job judgeJob) judgeResult {
 	})
 	f.judgeJob = job
 	if job.event != nil {
-		f.assessment = job.underBoth(f.assessment, job.evidence, job.event)
+		f.assessment = job.underBoth(job.withMovers(j, f.assessment), job.evidence, job.event)
 		return f
 	}
 	f.events = slices.DeleteFunc(slices.Clone(f.events), func(e attribution.Event) bool {
