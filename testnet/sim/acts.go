@@ -166,7 +166,9 @@ func (d *decade) judged(a *accord) {
 	for _, i := range a.honest() {
 		var stand []*treaty.Verdict
 		for _, v := range a.Verdicts(i) {
-			if v.SupersededBy.IsZero() && v.Standing.IsZero() {
+			// A hostile nation can date an incident as it likes; that it ends INCONCLUSIVE says nothing about an act.
+			madeUp := v.Verdict.Outcome == treaty.Inconclusive && a.hostileProposed(i, v.Verdict.Incident)
+			if v.SupersededBy.IsZero() && v.Standing.IsZero() && !madeUp {
 				stand = append(stand, v.Verdict)
 			}
 		}

@@ -1,12 +1,16 @@
 package sim
 
 import (
+	"encoding/json"
+	"net/http"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 
 	"truceline/node"
+	"truceline/node/observe"
 	"truceline/testnet/adversary"
+	"truceline/treaty"
 )
 
 // self is a hostile seat's own identity.
@@ -40,6 +44,18 @@ func (w *World) honest() (is []int) {
 		}
 	}
 	return is
+}
+
+// hostileProposed reports whether a hostile nation proposed an incident, according to the ledger of seat i.
+func (w *World) hostileProposed(i int, incident treaty.Hash) bool {
+	w.t.Helper()
+	var view observe.IncidentView
+	code, answer := w.get(i, "/v1/incidents/"+incident.String())
+	err := json.Unmarshal(answer, &view)
+	if code != http.StatusOK || err != nil {
+		w.t.Fatalf("%s: incident %s: status %d, %v", w.seats[i].nation, incident.Short(), code, err)
+	}
+	return w.seats[w.Net.Index(view.Records[0].Nation)].tamper != nil
 }
 
 // bystanders submits at each honest nation and wants it FINAL.
