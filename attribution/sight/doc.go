@@ -6,6 +6,9 @@
 // radar's plots are followed back to the gun and on to where the shell comes down by our own calculation (Flight),
 // within a budget for each nation.
 //
+// Around a shot it also follows drones, missiles and intruders that the shot may have been aimed at (AirTargets,
+// Intruders).
+//
 // It promises that a liar adds its own word and spoils nobody else's. It does not say who is to blame: that is package
 // judge's.
 package sight

@@ -2,7 +2,10 @@
 // says of its own uncertainty is true, and whether liars can turn a finding. Each figure comes with its sample size, a
 // 95 % interval and what it must be; docs/ACCURACY.md lists them, `truceline evaluate` prints them.
 //
-// It makes two kinds of scenes. Those of testnet/feed use other physics than the solver (bent rays, wind with height,
+// Package battle, below this one, plays attacks in which the attacked side must not be accused. For guns there are two
+// kinds of scenes.
+//
+// Those of testnet/feed use other physics than the solver (bent rays, wind with height,
 // drifting clocks, echoes) and say how good it is on something like the world. Those of scene.go draw exactly the noise
 // that the solver assumes, and say how far it is from the best that anybody could do with that noise (Cramer-Rao).
 //
