@@ -107,14 +107,16 @@ func (g *JointAct) Owner(need int) int {
 }
 
 // Contradicting returns how many nations followed the thing in a way that contradicts an owner's markings: from the
-// other party's ground or, for a drone whose take-off they did not see, away from the line into the owner's.
+// other party's ground towards the owner's. For a drone, which crosses the line unseen more easily, either half of
+// that is enough, unless it was seen to take off.
 func (j *Finder) Contradicting(g *JointAct, owner int) (nations int) {
 	for i := range g.Acts {
 		a := &g.Acts[i]
 		first, last := &a.track.plots[0], a.track.last()
 		land := j.atlas.At(&a.by.frame, first.t)
 		inward := land.Depth(last.at, owner)-land.Depth(first.at, owner) >= leastAdvance
-		if a.track.home == 1-owner || flies(a.class) && inward && !a.track.tookOff() {
+		foreign := a.track.home == 1-owner
+		if foreign && inward || flies(a.class) && (foreign || inward && !a.track.tookOff()) {
 			nations++
 		}
 	}
