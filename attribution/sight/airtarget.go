@@ -18,6 +18,8 @@ const (
 	targetHistory = 30 * time.Minute
 	// approach is how many seconds before it reaches the line a target is a threat.
 	approach = 120
+	// A track shorter than glimpse does not show its course. cruiseSpeed, in m/s, is assumed for it.
+	glimpse, cruiseSpeed = 10 * time.Second, 30
 	// bearingReach is how far away a drone may be of which a sensor gives only the direction, metres.
 	bearingReach = 10_000
 )
@@ -69,11 +71,11 @@ func (s *surroundings) threatens(tr *track, reach float64) bool {
 	if start.fast && to < from-margin {
 		return false // it flies towards the other party
 	}
-	ahead, flown := to, 0.0
-	if dt := seconds(last.t.Sub(leg[0].t)); dt > 0 {
-		ahead += float64((approach+seconds(lost))*(to-from)) / dt
-		flown = float64(seconds(lost)*last.distance(leg[0].at)) / dt
+	closing, speed := float64(cruiseSpeed), float64(cruiseSpeed) // a glimpse shows no course: it may head for the shot
+	if dt := last.t.Sub(leg[0].t); dt >= glimpse || start.fast && dt > 0 {
+		closing, speed = (to-from)/seconds(dt), last.distance(leg[0].at)/seconds(dt)
 	}
+	ahead, flown := to+num.Mul(approach+seconds(lost), closing), num.Mul(seconds(lost), speed)
 	return max(from, to, ahead) > -margin &&
 		(s.near(last, reach+flown) || slices.ContainsFunc(leg, func(p plot) bool { return s.near(&p, reach) }))
 }

@@ -2,10 +2,12 @@ package sight
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
 	"truceline/attribution/event"
+	"truceline/attribution/num"
 	"truceline/treaty"
 )
 
@@ -19,6 +21,8 @@ const (
 	borderStrip, leastAdvance = 1000, 50
 	// A track continues an intruder's if it begins within rejoinRadius metres of it and at most rejoinWithin later.
 	rejoinRadius, rejoinWithin = 150, 5 * time.Minute
+	// walksOn is how far somebody whom a sensor lost in motion is taken to go on, metres.
+	walksOn = 500
 	// maxIntruders bounds the tracks of one nation's intruders that later tracks are compared with.
 	maxIntruders = 64
 )
@@ -51,6 +55,7 @@ func (s *surroundings) contested(tracks []*track, enemy treaty.Party) bool {
 	slices.SortStableFunc(tracks, func(a, b *track) int { return cmp.Compare(a.plots[0].t, b.plots[0].t) })
 	var intruders []*track
 	for _, tr := range tracks {
+		s.extrapolate(tr)
 		if !s.cameOver(tr, enemy) && !slices.ContainsFunc(intruders, tr.continues) {
 			continue
 		}
@@ -62,8 +67,23 @@ func (s *surroundings) contested(tracks []*track, enemy treaty.Party) bool {
 	return false
 }
 
-// cameOver reports whether a track ends on the party's ground, or visits it, and began on the enemy's or bears the
-// enemy's markings.
+// extrapolate continues a track that the sensor lost in motion, on its last course, until the shot or for walksOn.
+func (s *surroundings) extrapolate(tr *track) {
+	last := *tr.last()
+	from := &tr.plots[slices.IndexFunc(tr.plots, func(p plot) bool { return last.t.Sub(p.t) <= walkerLost })]
+	moved := last.distance(from.at)
+	if last.t >= s.time || last.t == from.t || moved <= float64(4*math.Sqrt(max(last.ee, last.nn))) {
+		return
+	}
+	legs := min(seconds(s.time.Sub(last.t))/seconds(last.t.Sub(from.t)), walksOn/moved)
+	for i := range last.at {
+		last.at[i] += num.Mul(legs, last.at[i]-from.at[i])
+	}
+	tr.plots = append(tr.plots, last)
+}
+
+// cameOver reports whether a track reaches the party's ground and began on the enemy's, leads away from the line from
+// near it, or bears the enemy's markings.
 func (s *surroundings) cameOver(tr *track, enemy treaty.Party) bool {
 	start := s.depth(&tr.plots[0])
 	return slices.ContainsFunc(tr.plots, func(p plot) bool {
