@@ -3,7 +3,11 @@ package accuracy
 import (
 	"context"
 	"fmt"
+	"runtime"
 	"slices"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
 
 	"truceline/attribution"
 	"truceline/testnet/accuracy/internal/battle"
@@ -14,35 +18,58 @@ import (
 // Attacks is the group of scenes in which A attacks B. It is measured only by name, as it takes long.
 const Attacks = "attacks"
 
-// attackScenes is the number of scenes of each kind of attack and each roster in a full measurement.
-const attackScenes = 3000
+// A full measurement plays so many scenes of each kind of attack and each roster: with honest nations, and with liars.
+const attackScenes, framedScenes = 3000, 150
 
 // attacks measures how often the attacked party is accused, with honest nations and with f that frame it.
-func attacks(ctx context.Context, r *run) (rows []Row, err error) {
-	for _, kind := range battle.Kinds() {
-		var framed accusations
-		for _, nations := range []int{4, 7} {
-			var honest accusations
-			if err := honest.play(ctx, r, kind, nations, 0, r.scaled(attackScenes)); err != nil {
-				return nil, err
-			}
-			what := fmt.Sprintf("%s, %d nations", kind.Name, nations)
-			rows = append(rows, honest.witnessed.row(what+": B is accused").atMost(0))
-			if honest.unwitnessed.scenes > 0 {
-				rows = append(rows, honest.unwitnessed.row(what+", at most e witnesses: B is accused").reported())
-			}
-			err := framed.play(ctx, r, kind, nations, treaty.Faulty(nations), r.scaled(attackScenes/10))
-			if err != nil {
-				return nil, err
-			}
-		}
-		rows = append(rows, framed.witnessed.row(kind.Name+", f nations frame B: B is accused").reported())
+func attacks(ctx context.Context, r *run) ([]Row, error) {
+	kinds := battle.Kinds()
+	rows := make([][]Row, len(kinds))
+	var mu sync.Mutex
+	done := 0
+	step := func() {
+		mu.Lock()
+		defer mu.Unlock()
+		done++
+		r.progress(done, 2*len(kinds)*(r.scaled(attackScenes)+r.scaled(framedScenes)))
 	}
-	return rows, nil
+	running, ctx := errgroup.WithContext(ctx)
+	running.SetLimit(runtime.GOMAXPROCS(0))
+	for i, kind := range kinds {
+		running.Go(func() (err error) {
+			rows[i], err = attackRows(ctx, r, kind, step)
+			return err
+		})
+	}
+	err := running.Wait()
+	return slices.Concat(rows...), err
+}
+
+// attackRows measures one kind of attack, and calls step after each scene.
+func attackRows(ctx context.Context, r *run, kind battle.Kind, step func()) (rows []Row, err error) {
+	framed := accusations{step: step}
+	for _, nations := range []int{4, 7} {
+		honest := accusations{step: step}
+		if err := honest.play(ctx, r, kind, nations, 0, r.scaled(attackScenes)); err != nil {
+			return nil, err
+		}
+		what := fmt.Sprintf("%s, %d nations", kind.Name, nations)
+		rows = append(rows, honest.witnessed.row(what+": B is accused").atMost(0))
+		if honest.unwitnessed.scenes > 0 {
+			rows = append(rows, honest.unwitnessed.row(what+", at most e witnesses: B is accused").reported())
+		}
+		if err := framed.play(ctx, r, kind, nations, treaty.Faulty(nations), r.scaled(framedScenes)); err != nil {
+			return nil, err
+		}
+	}
+	return append(rows, framed.witnessed.row(kind.Name+", f nations frame B: B is accused").reported()), nil
 }
 
 // accusations counts the scenes in which B was accused, apart for those in which too few nations sensed the attacker.
-type accusations struct{ witnessed, unwitnessed verdictCount }
+type accusations struct {
+	witnessed, unwitnessed verdictCount
+	step                   func() // called for each witnessed scene
+}
 
 // verdictCount counts scenes by the parties that were found in breach.
 type verdictCount struct {
@@ -59,7 +86,7 @@ func (c *verdictCount) row(what string) Row {
 	return row
 }
 
-// play judges scenes until n of them had enough witnesses. Of the others it judges a tenth as many.
+// play judges scenes until n of them had enough witnesses. Of the others it judges a twentieth as many.
 func (c *accusations) play(ctx context.Context, r *run, kind battle.Kind, nations, liars, n int) error {
 	j, err := battleJudge(nations)
 	if err != nil {
@@ -74,12 +101,12 @@ func (c *accusations) play(ctx context.Context, r *run, kind battle.Kind, nation
 		count := &c.witnessed
 		if kind.NeedsWitnesses && len(scene.Witnesses) <= treaty.Faulty(nations) {
 			count = &c.unwitnessed
-			if liars > 0 || count.scenes > n/10 {
+			if liars > 0 || count.scenes >= n/20 {
 				continue
 			}
 		} else {
 			done++
-			r.progress(done, n)
+			c.step()
 		}
 		count.scenes++
 		accused := breaches(j, scene.Evidence)

@@ -14,7 +14,7 @@ func TestVictimIsNotAccused(t *testing.T) {
 		t.Run(kind.Name, func(t *testing.T) {
 			t.Parallel()
 			for _, nations := range []int{4, 7} {
-				var got accusations
+				got := accusations{step: func() {}}
 				if err := got.play(context.Background(), &run{}, kind, nations, 0, worldtest.Scenes(t, 15)); err != nil {
 					t.Fatal(err)
 				}
