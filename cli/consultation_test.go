@@ -341,9 +341,10 @@ func TestConsultation(t *testing.T) {
 		t.Error(got)
 	}
 	write("export/case.html", bytes.Replace(read, []byte("We close"), []byte("We open"), 1))
-	if got := exits(t, 0, "consultation", "verify", folder); !strings.Contains(got, "case.html is not the page") {
+	if got := exits(t, 1, "consultation", "verify", folder); !strings.Contains(got, "case.html is not the page") {
 		t.Error(got)
 	}
+	write("export/case.html", read)
 
 	// Every pair holds for who knows C2SP's formats and nothing of ours.
 	policy, err := torchwood.ParsePolicy(c.Net.Policy())

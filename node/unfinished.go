@@ -97,8 +97,7 @@ func (n *Node) unfinishedAbout(about treaty.Party, u *Unfinished) (why string, e
 	if k := slices.IndexFunc(u.Consultations, func(c observe.ConsultationView) bool { return c.Party == about }); k >= 0 {
 		c := &u.Consultations[k]
 		if c.State == treaty.ConsultationOpen || c.State == treaty.ConsultationAffirmed {
-			return fmt.Sprintf("Consultation %s under the accord before is %s: it goes on under this one.",
-				c.ID.Short(), c.State), nil
+			return observe.ContinueRequest(c), nil
 		}
 		since = c.Events[len(c.Events)-1].LedgerTime // what it was about has been put to the governments
 	}

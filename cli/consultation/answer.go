@@ -68,7 +68,7 @@ func consultationAnswer(c *ucli.Context) error {
 	if net.Accord.Answers == nil {
 		return term.Usagef("%s: this accord has no consultations", c.String("founding"))
 	}
-	if a.Consultation, err = consultationNamed(c.Args().First(), net); err != nil {
+	if a.Consultation, err = consultationNamed(c, net); err != nil {
 		return err
 	}
 	told, to, err := confidentialOf(c, net)

@@ -47,6 +47,7 @@ func Command() *ucli.Command {
 				Name: "verify", Usage: "check an exported consultation, offline", ArgsUsage: "FOLDER",
 				Action: consultationVerify,
 				Description: "It shows that a quorum signed all of it, and that exactly these breaches met the triggers: none was left out or put in.\n" +
+					"It fails if an entry is missing up to the time that it states, or if " + pageName + " was altered.\n" +
 					"All rests on the policy's fingerprint: compare it with somebody you trust, or give the founding document.",
 				Flags: []ucli.Flag{
 					term.Text("fingerprint", "", "the policy's `FINGERPRINT`, from somebody you trust"),
@@ -56,7 +57,7 @@ func Command() *ucli.Command {
 			{
 				Name: "answer", Usage: "sign the government's answer, on a machine without a network",
 				ArgsUsage: "ID|FOLDER", Action: consultationAnswer,
-				Description: "FOLDER is an exported consultation: its proof is checked, and its id taken.\n" +
+				Description: "FOLDER is an exported consultation: it is verified, and its party and question are shown before signing.\n" +
 					"It writes a file for truceline consultation file, on the machine of any nation's node. A later answer takes the place of\n" +
 					"an earlier one, and all stay on record. The folder of the keys remembers the answers' numbers: keep it with the keys.",
 				Flags: []ucli.Flag{

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,22 +21,6 @@ import (
 	"truceline/internal/words"
 	"truceline/node/observe"
 	"truceline/treaty"
-)
-
-// How an exported consultation lies in its folder. Beside each entry lies its proof, of the same name: any C2SP tool
-// checks the pair with the policy.
-//
-//	case.html                 all of it as a page to read
-//	policy.txt  accord.yaml  checkpoint.txt
-//	0001-trigger.entry        the consultation's entries, in the ledger's order
-//	0001-trigger/ID.verdict   the breaches that met that trigger
-//	answers/ID.record         the records that brought the governments' answers
-const (
-	policyName     = "policy.txt"
-	accordName     = "accord.yaml"
-	checkpointName = "checkpoint.txt"
-	answersDir     = "answers"
-	proofEnding    = ".tlog-proof"
 )
 
 func consultationExport(c *ucli.Context) error {
@@ -57,27 +43,20 @@ func consultationExport(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	events := v.Events
-	for earlier := v.Earlier; earlier != ""; {
-		var page observe.ConsultationView
-		if err := cl.Read(c.Context, earlier, &page); err != nil {
-			return err
-		}
-		// Each page must be older than the one before, or a lying node could keep us here for ever.
-		if len(page.Events) == 0 || page.Events[len(page.Events)-1].Index >= events[0].Index {
-			return term.Unreachable(errors.New("the node's pages do not go back in time: ask another node"))
-		}
-		events, earlier = append(page.Events, events...), page.Earlier
-	}
-	d, err := collect(c, cl, &v, events)
+	policy, err := givenPolicy(c)
 	if err != nil {
 		return err
 	}
-	done, err := offline.VerifyConsultation(d)
+	d, err := collect(c, cl, &v, policy)
+	if err != nil {
+		return err
+	}
+	proven, err := offline.VerifyConsultation(d)
 	if err != nil {
 		return fmt.Errorf("what the node sent does not verify; nothing was written; ask another node: %w", err)
 	}
-	page, err := casePage(d, done, in)
+	done := withGaps(proven)
+	page, err := casePage(proven).HTML(in)
 	if err != nil {
 		return err
 	}
@@ -102,19 +81,28 @@ type collector struct {
 	tiles  *torchwood.Client
 	note   []byte
 	terms  *treaty.Accord
+	views  map[treaty.Hash]observe.VerdictView // of the breaches fetched so far
 }
 
+// collect fetches a consultation and the one that it continues. Without a policy it takes the node's.
 func collect(
-	c *ucli.Context, cl *client.Client, v *observe.ConsultationView, events []observe.ConsultationEventView,
-) (*offline.Dossier, error) {
-	policy, err := givenPolicy(c)
-	if err == nil && policy == nil {
-		policy, err = cl.Get(c.Context, "/v1/policy", treaty.MaxPolicy)
+	c *ucli.Context, cl *client.Client, v *observe.ConsultationView, policy []byte,
+) (d *offline.Dossier, err error) {
+	if policy == nil {
+		if policy, err = cl.Get(c.Context, "/v1/policy", treaty.MaxPolicy); err != nil {
+			return nil, err
+		}
 	}
+	k := &collector{c: c, cl: cl, views: map[treaty.Hash]observe.VerdictView{}}
+	// In this order the events reach beyond the last count, and the checkpoint covers both.
+	counts, err := k.counts(v)
 	if err != nil {
 		return nil, err
 	}
-	k := &collector{c: c, cl: cl}
+	events, err := k.events(v.ID)
+	if err != nil {
+		return nil, err
+	}
 	if k.note, err = cl.Get(c.Context, "/checkpoint", treaty.MaxCheckpointNote); err != nil {
 		return nil, err
 	}
@@ -131,7 +119,13 @@ func collect(
 	if k.terms, err = treaty.ParseAccordYAML(accord, nil); err != nil {
 		return nil, term.Unreachable(fmt.Errorf("the node's accord cannot be read: ask another node: %w", err))
 	}
-	d := &offline.Dossier{Policy: policy, Accord: accord, Checkpoint: k.note}
+	d = &offline.Dossier{Policy: policy, Accord: accord, Checkpoint: k.note}
+	if counts != nil {
+		if d.Complete, err = k.completeness(counts); err != nil {
+			return nil, err
+		}
+		events = withRecent(events, v.ID, counts.Until.Index, d.Complete.After)
+	}
 	bar := term.NewDisplay(c.App.ErrWriter)
 	defer bar.Close()
 	records := map[treaty.Hash]bool{}
@@ -140,20 +134,20 @@ func collect(
 			records[a.Record] = true
 		}
 	}
-	for i, e := range events {
+	for i, index := range events {
 		if bar.Live() {
 			bar.Progress(term.Bar{Label: "consultation", Done: int64(i), Total: int64(len(events)), Unit: "entries"})
 		}
 		t := offline.Told{}
-		if t.Proven, err = k.entry(e.Index); err != nil {
+		if t.Proven, err = k.entry(index); err != nil {
 			return nil, err
 		}
 		told, _, _, err := treaty.PeekConsultation(t.Entry)
 		if err != nil {
-			return nil, term.Unreachable(fmt.Errorf("entry %d is no consultation: ask another node: %w", e.Index, err))
+			return nil, term.Unreachable(fmt.Errorf("entry %d is no consultation: ask another node: %w", index, err))
 		}
 		if told.Grounds != nil {
-			if t.Verdicts, err = k.breaches(told, e.Index); err != nil {
+			if t.Verdicts, err = k.breaches(told, index); err != nil {
 				return nil, err
 			}
 		}
@@ -172,7 +166,65 @@ func collect(
 		}
 		d.Answers = append(d.Answers, p)
 	}
-	return d, nil
+	if d.Related, d.Harm, err = k.statusAndHarm(); err != nil {
+		return nil, err
+	}
+	bar.Close()
+	if v.Continues != "" && !k.terms.Follows.IsZero() {
+		d.Before, err = collectPredecessor(c, cl, v, k.terms)
+	}
+	return d, err
+}
+
+// collectPredecessor fetches the consultation that v continues. It returns nil if the machine does not have the
+// previous accord's ledger, as that of a nation which has just joined.
+func collectPredecessor(
+	c *ucli.Context, next *client.Client, v *observe.ConsultationView, terms *treaty.Accord,
+) (*offline.Dossier, error) {
+	// The address may name an accord already.
+	machine, _, _ := strings.Cut(next.Base.String(), "/accords/")
+	cl, err := client.New(machine + "/accords/" + terms.Follows.String())
+	if err != nil {
+		return nil, err
+	}
+	page, err := listConsultations(c, cl, url.Values{"party": {string(v.Party)}})
+	if err != nil && !refused(err) {
+		return nil, err
+	}
+	for _, earlier := range page.Consultations {
+		if earlier.ID.Short() == v.Continues {
+			return collect(c, cl, &earlier, nil)
+		}
+	}
+	term.Note(c, "This continues consultation %s under the previous accord, which this node does not have. "+
+		"The folder lacks its breaches: export from a nation that was a member then.\n", term.Printable(v.Continues))
+	return nil, nil
+}
+
+// refused reports whether a node has answered that it cannot serve a request.
+func refused(err error) bool {
+	s, ok := errors.AsType[*client.Status](err)
+	return ok && (s.Code() == http.StatusNotFound || s.Code() == http.StatusBadRequest)
+}
+
+// events returns the ledger indexes of a consultation's entries, in ascending order.
+func (k *collector) events(id treaty.Hash) (indexes []uint64, err error) {
+	for path := "/v1/consultations/" + id.String(); path != ""; {
+		var page observe.ConsultationView
+		if err := k.cl.Read(k.c.Context, path, &page); err != nil {
+			return nil, err
+		}
+		var older []uint64
+		for _, e := range page.Events {
+			older = append(older, e.Index)
+		}
+		// Each page must be older than the one before, or a lying node could keep us here for ever.
+		if len(older) == 0 || len(indexes) > 0 && slices.Max(older) >= indexes[0] {
+			return nil, term.Unreachable(errors.New("the node's pages do not go back in time: ask another node"))
+		}
+		indexes, path = append(older, indexes...), page.Earlier
+	}
+	return indexes, nil
 }
 
 func (k *collector) entry(index uint64) (p offline.Proven, err error) {
@@ -242,50 +294,7 @@ func (k *collector) breaches(told *treaty.Consultation, before uint64) (out []of
 		if err != nil {
 			return nil, err
 		}
-		out = append(out, p)
+		out, k.views[v.ID] = append(out, p), v
 	}
 	return out, nil
-}
-
-// writeDossier writes the policy last: without it, a folder was not finished.
-func writeDossier(c *ucli.Context, dir string, d *offline.Dossier, page []byte) error {
-	pair := func(name, ending string, p offline.Proven) error {
-		if err := term.MakeDir(filepath.Dir(name), 0o755); err != nil {
-			return err
-		}
-		if err := term.WriteNew(c, name+ending, p.Entry, 0o644); err != nil {
-			return err
-		}
-		return term.WriteNew(c, name+proofEnding, p.Proof, 0o644)
-	}
-	for i, t := range d.Told {
-		told, _, _, err := treaty.PeekConsultation(t.Entry)
-		if err != nil {
-			return err
-		}
-		name := filepath.Join(dir, fmt.Sprintf("%04d-%s", i+1, told.Event))
-		if err := pair(name, ".entry", t.Proven); err != nil {
-			return err
-		}
-		for _, v := range t.Verdicts {
-			if err := pair(filepath.Join(name, treaty.HashOf(v.Entry).String()), ".verdict", v); err != nil {
-				return err
-			}
-		}
-	}
-	for _, a := range d.Answers {
-		if err := pair(filepath.Join(dir, answersDir, treaty.HashOf(a.Entry).String()), ".record", a); err != nil {
-			return err
-		}
-	}
-	if err := term.WriteNew(c, filepath.Join(dir, pageName), page, 0o644); err != nil {
-		return err
-	}
-	if err := term.WriteNew(c, filepath.Join(dir, checkpointName), d.Checkpoint, 0o644); err != nil {
-		return err
-	}
-	if err := term.WriteNew(c, filepath.Join(dir, accordName), d.Accord, 0o644); err != nil {
-		return err
-	}
-	return term.WriteNew(c, filepath.Join(dir, policyName), d.Policy, 0o644)
 }

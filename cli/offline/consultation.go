@@ -31,6 +31,14 @@ type Dossier struct {
 	Policy, Accord, Checkpoint []byte
 	Told                       []Told   // in the ledger's order
 	Answers                    []Proven // the records that brought the governments' answers
+	// Related are the verdicts that supersede a breach or were superseded by one, and Harm the nations' remarks on the
+	// harm that the breaches did.
+	Related, Harm []Proven
+	// Complete proves that Told lacks no entry; nil in folders of earlier versions and under rules 0.
+	Complete *Completeness
+	// Before is the consultation under the previous accord that this one continues, or nil. Its Policy is not read: the
+	// accord names its predecessor's digest.
+	Before *Dossier
 }
 
 // Consulted is what a dossier proves.
@@ -58,6 +66,16 @@ type Consulted struct {
 	// NotRecounted is why nobody looked which breaches met the triggers, and whose answers are there; empty: these are
 	// all.
 	NotRecounted string `json:"not_recounted,omitempty"`
+	// Complete reports whether the dossier proves that no entry of the consultation is missing up to Signed.
+	Complete bool `json:"complete"`
+	// LastEntry is the ledger time of the last entry in the dossier.
+	LastEntry treaty.Time `json:"last_entry"`
+	Breaches  []Breach    `json:"breaches"` // that met the triggers, each once
+	// Before is the consultation under the previous accord that this one continues.
+	Before *Consulted `json:"before,omitempty"`
+	// Net and Last are the accord and the last entry, parsed.
+	Net  *treaty.Network      `json:"-"`
+	Last *treaty.Consultation `json:"-"`
 }
 
 // Answered is a government's answer, and the record that brought it into the ledger.
@@ -69,7 +87,9 @@ type Answered struct {
 	// the ledger does not say so, and Received is the time of the nation that brought it.
 	Received treaty.Time `json:"received"`
 	Late     bool        `json:"late,omitempty"`
-	at       uint64
+	// Current reports whether it is the government's latest answer, and no later round has asked again.
+	Current bool `json:"current"`
+	at      uint64
 }
 
 // Fingerprint is a policy's, for comparing it over the phone.
@@ -120,7 +140,7 @@ func (c *checked) proveAll(d *Dossier) (last *treaty.Consultation, err error) {
 
 // VerifyConsultation checks a dossier from its files and nothing else: that the nations signed the checkpoint, that all
 // entries are under it, that they tell of one consultation with no round left out, and that the breaches are exactly
-// those that met its triggers.
+// those that met its triggers. With a proof of completeness it also checks that no entry is missing.
 func VerifyConsultation(d *Dossier) (*Consulted, error) {
 	if len(d.Told) == 0 {
 		return nil, fmt.Errorf("%w: there is no entry of a consultation", treaty.ErrMalformed)
@@ -183,8 +203,45 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 	if err != nil {
 		return nil, err
 	}
-	out.State, out.Summary = last.State, last.Summary
+	out.State, out.Summary, out.LastEntry, out.Net, out.Last = last.State, last.Summary, last.LedgerTime, net, last
+	if out.Breaches, err = under.breaches(d); err != nil {
+		return nil, err
+	}
+	if d.Complete != nil {
+		if err := under.complete(d, size); err != nil {
+			return nil, err
+		}
+		out.Complete = true
+	}
+	if d.Before != nil {
+		if out.Before, err = verifyPredecessor(*d.Before, net, began); err != nil {
+			return nil, fmt.Errorf("the consultation under the previous accord: %w", err)
+		}
+	}
 	return out, nil
+}
+
+// verifyPredecessor checks a consultation that the one with the entry began continues. The trusted accord names its
+// predecessor by digest, so no link is needed.
+func verifyPredecessor(d Dossier, next *treaty.Network, began *treaty.Consultation) (*Consulted, error) {
+	terms, err := treaty.ParseAccordYAML(d.Accord, nil)
+	if err != nil {
+		return nil, err
+	}
+	net, err := treaty.NewNetwork(terms)
+	if err != nil {
+		return nil, err
+	}
+	if net.Digest != next.Accord.Follows {
+		return nil, fmt.Errorf("%w: accord %s does not follow accord %s", treaty.ErrWrongAccord, next.Digest.Short(),
+			net.Digest.Short())
+	}
+	d.Policy = net.Policy()
+	out, err := VerifyConsultation(&d)
+	if err == nil && (out.Party != began.Party || began.Event != treaty.EventAsked) {
+		return nil, fmt.Errorf("%w: it is not the one that this consultation continues", treaty.ErrMalformed)
+	}
+	return out, err
 }
 
 // told checks the entries one after the other, and returns the last.
@@ -324,9 +381,13 @@ func (out *Consulted) answers(
 		}
 	}
 	for _, n := range under.net.Nations() {
-		if a, ok := latest[n]; ok {
-			out.Answers = append(out.Answers, a)
+		a, ok := latest[n]
+		if !ok {
+			continue
 		}
+		a.Current = a.at > told || !slices.Contains(last.Silent, n)
+		out.Said[slices.IndexFunc(out.Said, func(x Answered) bool { return x.Record == a.Record })] = a
+		out.Answers = append(out.Answers, a)
 	}
 	return nil
 }

@@ -66,3 +66,58 @@ func TestPageSaysWhoMayAct(t *testing.T) {
 		"answered again since", "Nation AUT: the guarantee applies",
 		"received ", "a government answers")
 }
+
+// It would catch a page on which governments "say so" after they have rejected, and a consultation that is shown
+// without the status and harm of its breaches, or without the act behind a mandate.
+func TestPageShowsThePresentState(t *testing.T) {
+	w := newWorldOf(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+	incident := w.judge(treaty.Breach, "A", place(48.015, 37.902), treaty.Hash{}).ID
+	w.finish()
+	c := get[ConsultationList](t, w, "/v1/consultations", 200).Consultations[0]
+	if len(c.Breaches) != 1 || c.Breaches[0].Withdrawn {
+		t.Fatalf("%+v", c.Breaches)
+	}
+	act := treaty.HashOf([]byte("act"))
+	for _, k := range w.f.Net.Nations()[:3] {
+		w.answer(k, treaty.Answer{
+			Consultation: c.ID, Number: 1, Stance: treaty.StanceAffirm, Mandate: treaty.MandateGiven, Act: act,
+		})
+	}
+	w.answer("BEL", treaty.Answer{Consultation: c.ID, Number: 2, Stance: treaty.StanceReject})
+	for _, k := range w.f.Net.Nations()[:3] {
+		harm := &treaty.Harm{Numbers: treaty.HarmNumbers{Hurt: new(uint32(7))}, Source: "own-medics"}
+		w.say(k, harm.Remark(incident))
+		w.say(k, &treaty.Remark{About: c.Breaches[0].ID, Text: "It was a quarry.", Withdraws: c.Breaches[0].Verdict})
+	}
+	w.finish()
+	b := get[ConsultationView](t, w, "/v1/consultations/"+c.ID.String(), 200).Breaches
+	if len(b) != 1 || !b[0].Withdrawn || b[0].Harm == nil {
+		t.Errorf("%+v", b)
+	}
+	const sentence = "2 governments say so, 3 had to. Affirmations that were taken back"
+	if sent := w.ask("GET", "/").Body.String(); !strings.Contains(sent, sentence) {
+		t.Error(sent)
+	}
+	browse(t, w, sentence, "<strong>Withdrawn</strong>", "7 confirmed", act.String(), "2, 3 needed; 1 more taken back",
+		"Nation BEL: the guarantee does not apply", "Earlier answers")
+}
+
+// It would catch a consultation that is shown without its breaches after the accord has changed.
+func TestConsultationKeepsItsBreaches(t *testing.T) {
+	old := newWorldOf(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+	old.judge(treaty.Breach, "A", place(48.015, 37.902), treaty.Hash{})
+	old.finish()
+	first := get[ConsultationList](t, old, "/v1/consultations", 200).Consultations[0]
+	w := newWorldOf(t, treatytest.Next(old.f, 4, nil))
+	w.now = w.f.Net.Accord.Founded
+	w.srv.cfg.Before = func(read func(*Server) error) error { return read(old.srv) }
+	for _, k := range w.f.Net.Nations() {
+		w.say(k, &treaty.Request{Party: "A", Text: ContinueRequest(&first)})
+	}
+	w.finish()
+	c := get[ConsultationList](t, w, "/v1/consultations", 200).Consultations[0]
+	if c.Continues != first.ID.Short() || len(c.Breaches) != 1 || c.Breaches[0].ID != first.Breaches[0].ID ||
+		c.Breaches[0].Accord != old.f.Net.Digest {
+		t.Errorf("%+v", c)
+	}
+}

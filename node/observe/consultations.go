@@ -26,6 +26,12 @@ type ConsultationView struct {
 	// Because is that trigger in words, in English; Asked are the nations that asked, with their reasons.
 	Because string      `json:"because,omitempty"`
 	Asked   []AskedView `json:"asked,omitempty"`
+	// Continues is the short id of the consultation under the previous accord that this one continues.
+	Continues string `json:"continues,omitempty"`
+	// Breaches are the latest that met its triggers, oldest first; MoreBreaches counts the rest. Only the HTTP API
+	// fills these three fields.
+	Breaches     []BreachView `json:"breaches,omitempty"`
+	MoreBreaches int          `json:"more_breaches,omitempty"`
 	// Counted is how many governments stand where, and Words say it in English.
 	Counted consult.Counted `json:"counted"`
 	Words   string          `json:"words"`
@@ -264,6 +270,10 @@ func (s *Server) consultations(w http.ResponseWriter, r *http.Request) {
 				s.json(w, http.StatusOK, out)
 				return
 			}
+			if err := s.addBreaches(&v); err != nil {
+				s.internal(w, err)
+				return
+			}
 			out.Consultations = append(out.Consultations, v)
 		}
 		if len(page) < maxConsultations {
@@ -328,6 +338,9 @@ func (s *Server) consultation(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	v, err := s.consultationView(opened, row, before)
+	if err == nil {
+		err = s.addBreaches(&v)
+	}
 	if err != nil {
 		s.internal(w, err)
 		return

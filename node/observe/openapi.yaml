@@ -727,6 +727,22 @@ components:
             type: object
             required: [nation, text, time]
             properties: {nation: {type: string}, text: {type: string}, time: {type: string, format: date-time}}
+        continues: {type: string, description: Short id of the consultation under the previous accord that this one continues}
+        breaches:
+          type: array
+          description: "The breaches that met its triggers or those of the consultation that it continues, oldest first, at most the latest 100"
+          items:
+            type: object
+            required: [id, verdict]
+            properties:
+              id: {$ref: "#/components/schemas/Hash"}
+              verdict: {$ref: "#/components/schemas/Verdict"}
+              accord: {description: An earlier accord whose ledger holds the verdict, $ref: "#/components/schemas/Hash"}
+              superseded_by: {description: Id of the latest verdict in its place, $ref: "#/components/schemas/Hash"}
+              latest: {description: That verdict, $ref: "#/components/schemas/Verdict"}
+              withdrawn: {type: boolean}
+              harm: {$ref: "#/components/schemas/Harm"}
+        more_breaches: {type: integer, description: How many earlier breaches are not listed}
         counted:
           type: object
           description: "How many governments affirm and may act, and of these have taken it back with effect later; how many more wait for parliament, or for conditions; affirm without a mandate, or too late; say that it is over"

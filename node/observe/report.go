@@ -249,6 +249,6 @@ func (s *Server) consultationsOn(from, until treaty.Time, size uint64) ([]report
 func standingOf(v *ConsultationView, party string) report.Consultation {
 	return report.Consultation{
 		ID: v.ID, Party: v.Party, Name: party, State: v.State, Affirmed: v.Counted.Affirm, ToAffirm: v.ToAffirm,
-		Silent: v.Silent, Deadline: v.FullDeadline,
+		Leaving: v.Counted.Leaving, Silent: v.Silent, Deadline: v.FullDeadline,
 	}
 }

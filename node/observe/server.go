@@ -88,6 +88,7 @@ type Server struct {
 	first   todayCache
 	homes   homeCache
 	floods  *floodMeter
+	grounds groundsCache
 	// indexed is how many ledger entries the index has read; broken is why it reads no more.
 	indexed atomic.Uint64
 	broken  atomic.Pointer[string]

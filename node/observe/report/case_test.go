@@ -9,9 +9,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// It would catch a minister's page that leaves out who has answered what, or how far the governments are, and words of
-// theirs that become markup.
-func TestCase(t *testing.T) {
+func sampleCase() *Case {
 	p, f := treatytest.NewProven(4), treatytest.NewWith(4, treatytest.ConsultingNewest)
 	p.Verdict.Position = treaty.Position{LatE7: 482e6, LonE7: 378e6}
 	answer := func(k treaty.Nation, s treaty.Stance, m treaty.Mandate) Answered {
@@ -24,7 +22,8 @@ func TestCase(t *testing.T) {
 		}
 	}
 	c := &Case{
-		ID: treaty.Hash{7}, Net: f.Net, Breaches: []Judged{{ID: p.ID, Verdict: p.Verdict}}, Size: 1234,
+		ID: treaty.Hash{7}, Net: f.Net, Breaches: []CaseBreach{{Judged: Judged{ID: p.ID, Verdict: p.Verdict}}},
+		Size:   1234,
 		Signed: "2000-01-01T00:00:00Z",
 		Answers: []Answered{
 			answer("AUT", treaty.StanceReject, treaty.MandateRefused),
@@ -43,6 +42,31 @@ func TestCase(t *testing.T) {
 			},
 		},
 	}
+	c.Answers[1].Current, c.Answers[2].Current = true, true
+	return c
+}
+
+// It would catch a change of a message, the template or the style by which the pages in folders of version 9ea71c18
+// would be called altered. Give HTMLV1 its own copy of what has to change; the hash stays.
+func TestCaseV1IsFrozen(t *testing.T) {
+	var all []byte
+	for _, l := range words.Languages() {
+		in, _ := words.In(l.Code)
+		b, err := sampleCase().HTMLV1(in)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, b...)
+	}
+	if got := treaty.HashOf(all).Short(); got != "fa92a352c241" {
+		t.Errorf("the pages hash to %s", got)
+	}
+}
+
+// It would catch a minister's page that leaves out who has answered what, or how far the governments are, and words of
+// theirs that become markup.
+func TestCase(t *testing.T) {
+	c := sampleCase()
 	for _, l := range words.Languages() {
 		in, _ := words.In(l.Code)
 		b, err := c.HTML(in)
@@ -54,7 +78,7 @@ func TestCase(t *testing.T) {
 		if l.Code != "en" {
 			continue
 		}
-		for _, want := range []string{"About Southern side: Open", "1, 3 needed; 1 more if parliaments agree", "Silent: CZE, DNK", "answered again since", " km ", "The minister", "Further measures are confidential."} {
+		for _, want := range []string{"About Southern side: Open", "1, 3 needed; 1 more if parliaments agree", "Nation CZE</td><td>Silent", "Stands: ", "answered again since", " km ", "The minister", "Further measures are confidential."} {
 			if !strings.Contains(page, want) {
 				t.Errorf("the page has no %q: %s", want, page)
 			}

@@ -106,6 +106,7 @@ type Consultation struct {
 	Name     string                   `json:"name"`
 	State    treaty.ConsultationState `json:"state"`
 	Affirmed int                      `json:"affirmed"`
+	Leaving  int                      `json:"leaving,omitempty"` // of Affirmed: taken back, with effect later
 	ToAffirm int                      `json:"to_affirm"`
 	Silent   []treaty.Nation          `json:"silent"`
 	Deadline treaty.Time              `json:"deadline,omitempty"` // the last one; 0 once it has passed

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"truceline/consensus/tally/consult"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
@@ -144,7 +145,7 @@ func (r *Report) sections(w *words.Words) []section {
 }
 
 func (c *Consultation) affirmed(w *words.Words) string {
-	return w.Text("consultation.needed", words.Args{"a": c.Affirmed, "needed": c.ToAffirm})
+	return countedWords(w, consult.Counted{Affirm: c.Affirmed, Leaving: c.Leaving}, c.ToAffirm)
 }
 
 func (c *Consultation) silent(w *words.Words) string {

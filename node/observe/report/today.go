@@ -121,10 +121,14 @@ func (c *Consultation) sentence(w *words.Words) Sentence {
 	case treaty.ConsultationAffirmed:
 		key += ".affirmed"
 	}
-	return Sentence{w.Text(key, words.Args{
-		"party": c.Name, "state": w.Text("state." + c.State.String()), "a": c.Affirmed, "needed": c.ToAffirm,
-		"until": c.until(w),
-	}), c.ID}
+	text := w.Text(key, words.Args{
+		"party": c.Name, "state": w.Text("state." + c.State.String()), "a": c.Affirmed - c.Leaving,
+		"needed": c.ToAffirm, "until": c.until(w),
+	})
+	if c.Leaving > 0 {
+		text += " " + w.Text("consultation.held", words.Args{"n": c.Leaving})
+	}
+	return Sentence{text, c.ID}
 }
 
 // InWords says where an act was: the nearest town, the stretch of the line, and how far from the line.

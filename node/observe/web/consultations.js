@@ -15,6 +15,7 @@ function answerItem(a, latest) {
     el("span", { class: "quiet" }, ` ${facts.join(" \u00b7 ")}`),
     a.office || a.person ? el("p", { class: "quiet" }, [a.person, a.office].filter(Boolean).join(", ")) : "",
     a.article ? el("p", { class: "quiet" }, t("consultation.article", { article: a.article })) : "",
+    a.act ? el("p", { class: "quiet" }, t("consultation.act", { text: a.act })) : "",
     a.measures ? el("blockquote", { class: "written" }, a.measures) : "",
     a.confidential ? el("p", { class: "quiet" }, t("consultation.confidential")) : "");
 }
@@ -23,13 +24,44 @@ function answerItem(a, latest) {
 // the latest answers alone.
 function countedWords(c) {
   const n = c.counted || { affirm: c.answers.filter((a) => a.stance === "affirm").length };
-  return [t("consultation.needed", { a: n.affirm, needed: c.to_affirm }),
-    ...["leaving", "pending", "conditional", "without", "late"].filter((k) => n[k]).map((k) => t(`consultation.more.${k}`, { n: n[k] }))].join("; ");
+  return [t("consultation.needed", { a: n.affirm - (n.leaving || 0), needed: c.to_affirm }),
+    ...(n.leaving ? [t("consultation.more.held", { n: n.leaving })] : []),
+    ...["pending", "conditional", "without", "late"].filter((k) => n[k]).map((k) => t(`consultation.more.${k}`, { n: n[k] }))].join("; ");
+}
+
+// breachItem is a breach behind a consultation, with its present status and its harm.
+function breachItem(b) {
+  const x = b.verdict, text = `${clock(x.time)} \u00b7 ${whatOf(x)} \u00b7 ${placeInWords(x)}`;
+  let status = t("case.stands", { word: t(`likelihood.${terms.likelihood(x.likelihood_ppm)}`) });
+  if (b.latest) status = t("case.superseded", { id: b.superseded_by.slice(0, 12), finding: outcome(b.latest) });
+  if (b.withdrawn) status = t("outcome.WITHDRAWN");
+  const link = b.accord ? el("a", { href: `/accords/${b.accord}/verdict/${b.id}?lang=${words.code}` }, text)
+    : verdictLink(b.id, text);
+  return el("li", {}, el("strong", {}, status), el("p", {}, link), ...harmParts(b.harm));
+}
+
+// breachParts list the breaches behind a consultation. An older node names none.
+function breachParts(c) {
+  const note = (key, args) => el("p", { class: "quiet" }, t(key, args)), breaches = c.breaches || [];
+  if (!breaches.length && !c.continues) return [];
+  return [el("h4", {}, t("case.breaches")), c.continues ? note("case.continues", { id: c.continues }) : "",
+    c.more_breaches ? note("case.more", { n: c.more_breaches }) : "",
+    el("ul", { class: "answers" }, ...breaches.map(breachItem))];
+}
+
+// answerParts list each government's current answer, then the answers that were replaced or are of an earlier round.
+function answerParts(c) {
+  const current = c.answers.filter((a) => !c.silent.includes(a.nation));
+  const earlier = (c.said || c.answers).filter((a) => !current.some((l) => l.record === a.record));
+  const list = (answers) => el("ul", { class: "answers" }, ...answers.map((a) => answerItem(a, c.answers)));
+  return [el("h4", {}, t("consultation.current")),
+    current.length ? list(current) : el("p", { class: "quiet" }, t("none.yet")),
+    el("h4", {}, t("consultation.silent")), nationList(c.silent),
+    ...(earlier.length ? [el("h4", {}, t("consultation.earlier")), list(earlier)] : [])];
 }
 
 function consultationItem(c) {
   const fact = (name, value) => [el("dt", {}, t(name)), el("dd", {}, value)];
-  const said = c.said || c.answers;
   const deadline = (at) => at ? clock(at) : t("consultation.passed"), latest = c.events.at(-1);
   return el("article", { id: `consultation-${c.id}` },
     el("h3", {}, `${t("consultation.about", { party: partyName(c.party) })} \u00b7 ${t(`state.${c.state}`)}`),
@@ -40,8 +72,7 @@ function consultationItem(c) {
       ...fact("consultation.affirmed", countedWords(c))),
     ...(c.because ? [el("p", { class: "quiet", lang: "en" }, c.because)] : []),
     ...(c.asked || []).flatMap((a) => [el("p", { class: "quiet" }, `${memberName(a.nation)}, ${clock(a.time)}`), el("blockquote", { class: "written" }, a.text)]),
-    el("h4", {}, t("consultation.answers")), said.length ? el("ul", { class: "answers" }, ...said.map((a) => answerItem(a, c.answers))) : el("p", { class: "quiet" }, t("none.yet")),
-    el("h4", {}, t("consultation.silent")), nationList(c.silent),
+    ...breachParts(c), ...answerParts(c),
     ...(c.replies?.length ? [el("h4", {}, t("consultation.replies")), ...replyList(c.replies)] : []),
     el("h4", {}, t("consultation.events")), el("ul", {}, ...c.events.map((e) => el("li", {}, `${clock(e.ledger_time)}: ${t(`event.${e.event}`)}`))),
     ...(latest ? [el("h4", {}, t("record")), el("blockquote", { lang: "en" }, latest.summary)] : []),

@@ -34,7 +34,9 @@ function sureOf(x) {
 function consultingWords(c) {
   const key = { OPEN: "today.consultation.open", AFFIRMED: "today.consultation.affirmed" }[c.state] ?? "today.consultation", affirmed = c.answers.filter((a) => a.stance === "affirm");
   const until = c.full_deadline ? `${day(c.full_deadline)} ${c.full_deadline.slice(11, 16)}` : t("consultation.passed");
-  return t(key, { party: partyName(c.party), state: t(`state.${c.state}`), a: c.counted?.affirm ?? affirmed.length, needed: c.to_affirm, until });
+  const leaving = c.counted?.leaving || 0, a = (c.counted?.affirm ?? affirmed.length) - leaving;
+  return t(key, { party: partyName(c.party), state: t(`state.${c.state}`), a, needed: c.to_affirm, until }) +
+    (leaving ? ` ${t("consultation.held", { n: leaving })}` : "");
 }
 
 // heardWords say in how much of the latest day that the nations speak of fire would have been found.

@@ -1,0 +1,209 @@
+package cli_test
+
+import (
+	"bytes"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"truceline/node/observe"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+// answer files a government's answer.
+func (c *court) answer(k treaty.Nation, a treaty.Answer) {
+	a.Time, a.Number, a.Mandate = c.at, c.order, max(a.Mandate, treaty.MandateNotNeeded)
+	c.say("DNK", &treaty.Delivery{Answer: must(treaty.SignAnswer(c.Net, k, c.Keys[k].Government, &a))})
+}
+
+// lastVerdict makes the ledger FINAL and returns its newest verdict. A record follows, so that the ledger can be opened
+// again.
+func (c *court) lastVerdict() (treaty.Hash, *treaty.Verdict) {
+	c.open()
+	c.say("AUT", &treaty.Remark{About: treaty.HashOf(nil), Text: "Noted."})
+	for i := c.ledger.CosignedSize() - 1; ; i-- {
+		if e := must(c.ledger.Entry(i)); treaty.IsVerdict(e) {
+			return treaty.HashOf(e), must(c.Net.ParseVerdict(e))
+		}
+	}
+}
+
+func contains(t *testing.T, text string, wants ...string) {
+	t.Helper()
+	for _, want := range wants {
+		if !strings.Contains(text, want) {
+			t.Errorf("%q is missing in:\n%s", want, text)
+		}
+	}
+}
+
+// edit replaces a file by a changed copy.
+func edit(t *testing.T, file string, change func([]byte) []byte) {
+	t.Helper()
+	if err := os.WriteFile(file, change(must(os.ReadFile(file))), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// remove deletes the files and folders that match patterns, of which each must match.
+func remove(t *testing.T, dir string, patterns ...string) {
+	t.Helper()
+	for _, p := range patterns {
+		files := must(filepath.Glob(filepath.Join(dir, p)))
+		if len(files) == 0 {
+			t.Fatalf("nothing matches %s", p)
+		}
+		for _, f := range files {
+			if err := os.RemoveAll(f); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+}
+
+// Would catch a case page that calls a withdrawn breach certain, or counts governments that have changed their answer;
+// and a doctored folder that verifies, or that a government can answer.
+func TestCaseFolderShowsThePresentState(t *testing.T) {
+	c := newCourt(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+	c.later(2 * time.Hour)
+	incident, _ := c.judge(treaty.Breach, "A", treaty.Hash{})
+	id, _ := c.standing("A")
+	breach, verdict := c.lastVerdict()
+	act := treaty.HashOf([]byte("an act of parliament"))
+	for _, k := range c.Net.Nations()[:3] {
+		c.answer(k, treaty.Answer{Consultation: id, Stance: treaty.StanceAffirm, Mandate: treaty.MandateGiven, Act: act})
+		harm := &treaty.Harm{Numbers: treaty.HarmNumbers{Hurt: new(uint32(7))}, Source: "own-medics"}
+		c.say(k, harm.Remark(incident))
+	}
+	c.later(2 * time.Hour)
+	c.answer("BEL", treaty.Answer{Consultation: id, Stance: treaty.StanceReject}) // entry 6
+	c.later(time.Hour)
+	for _, k := range c.Net.Nations()[:3] { // entries 7 and 8, after the last hourly count
+		c.say(k, &treaty.Remark{About: breach, Text: "It was a quarry.", Withdraws: verdict})
+	}
+	dir := t.TempDir()
+	folder := filepath.Join(dir, "case")
+	got := exits(t, 0, "consultation", "export", id.String(), "--out", folder, "--from", c.open())
+	contains(t, got, "no entry is missing", "0 standing, 1 withdrawn")
+	page := string(must(os.ReadFile(folder + "/case.html")))
+	contains(t, page, "Breaches withdrawn: 1 of 1", "<td>Withdrawn</td>", "People injured: 7 confirmed", act.String(),
+		"2, 3 needed; 1 more taken back", "<td>Nation BEL</td><td>the guarantee does not apply",
+		"<td>Nation DNK</td><td>Silent", "Earlier answers")
+	if strings.Contains(page, "almost certain") || strings.Contains(got, "NOT CHECKED") {
+		t.Error(page, got)
+	}
+
+	key := treaty.KeyFile{Nation: "DNK", Role: treaty.RoleGovernment, Private: c.Keys["DNK"].Government}
+	for name, b := range map[string][]byte{
+		"government.key": key.Encode(), "accord.yaml": treaty.FormatAccordYAML(c.Net.Accord),
+	} {
+		if err := os.WriteFile(filepath.Join(dir, name), b, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	answer := func(t *testing.T, want int, folder string) string {
+		return exits(t, want, "consultation", "answer", folder, "--keys", dir, "--founding", dir+"/accord.yaml",
+			"--stance", "reject", "--mandate", "not-needed", "--out", filepath.Join(t.TempDir(), "answer"))
+	}
+	contains(t, answer(t, 0, folder), "does the guarantee apply against Northern side (A)?", "1 withdrawn")
+	duplicate := func(t *testing.T) string {
+		to := t.TempDir()
+		if err := os.CopyFS(to, os.DirFS(folder)); err != nil {
+			t.Fatal(err)
+		}
+		return to
+	}
+	rejection := must(c.Net.ParseConsultation(must(os.ReadFile(folder + "/0006-answer.entry")))).Answer.String()
+	flip := func(b []byte) []byte { b[len(b)-1] ^= 1; return b }
+	for name, x := range map[string]struct {
+		removed []string
+		file    string
+		change  func([]byte) []byte
+		want    string
+	}{
+		"last entries":    {removed: []string{"000[78]-*", "case.html"}, want: "the ledger has 2 more"},
+		"a middle entry":  {removed: []string{"0007-*", "case.html"}, want: "the ledger has 1 more"},
+		"an older answer": {removed: []string{"000[678]-*", "answers/" + rejection + ".*"}, want: "has 3 more"},
+		"and the proof":   {removed: []string{"000[78]-*", "complete"}, want: "case.html is not the page"},
+		"harm":            {removed: []string{"harm"}, want: "case.html is not the page"},
+		"the first count": {removed: []string{"complete/between.*"}, want: "not those that the ledger counts"},
+		"the last hour":   {removed: []string{"complete/after.*"}, want: "not those that the nations signed"},
+		"a recent entry":  {file: "complete/after.bundle", change: flip, want: "not those that the nations signed"},
+		"the party": {file: "case.html", want: "case.html is not the page", change: func(b []byte) []byte {
+			return bytes.ReplaceAll(b, []byte("Northern"), []byte("Southern"))
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			doctored := duplicate(t)
+			remove(t, doctored, x.removed...)
+			if x.change != nil {
+				edit(t, filepath.Join(doctored, x.file), x.change)
+			}
+			contains(t, exits(t, 1, "consultation", "verify", doctored), x.want)
+			contains(t, answer(t, 2, doctored), x.want, "nothing was signed")
+		})
+	}
+
+	t.Run("a proof that begins too late", func(t *testing.T) {
+		doctored := duplicate(t)
+		remove(t, doctored, "complete/between.*")
+		for _, ending := range []string{".entry", ".tlog-proof"} {
+			until := must(os.ReadFile(doctored + "/complete/until" + ending))
+			edit(t, doctored+"/complete/since"+ending, func([]byte) []byte { return until })
+		}
+		contains(t, exits(t, 1, "consultation", "verify", doctored), "begins after the consultation opened")
+	})
+	t.Run("as the first versions wrote it", func(t *testing.T) {
+		old := duplicate(t)
+		remove(t, old, "complete", "related", "harm", "case.html")
+		contains(t, exits(t, 0, "consultation", "verify", old), "NOT CHECKED: whether entries are missing",
+			"its last entry in this folder", "1 withdrawn")
+	})
+}
+
+// Would catch a consultation that loses its breaches when the accord changes, and breaches of another accord that are
+// passed off as its own.
+func TestCaseFolderAcrossAccords(t *testing.T) {
+	old := newCourt(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+	old.judge(treaty.Breach, "A", treaty.Hash{})
+	first, _ := old.standing("A")
+	breach, _ := old.lastVerdict()
+	next := newCourt(t, treatytest.Next(old.Fixture, 4, nil))
+	next.at = next.Net.Accord.Founded
+	next.later(10 * time.Minute)
+	text := observe.ContinueRequest(&observe.ConsultationView{ID: first, State: treaty.ConsultationOpen})
+	for _, k := range next.Net.Nations()[:2] {
+		next.say(k, &treaty.Request{Party: "A", Text: text})
+	}
+	id, _ := next.standing("A")
+	alone, machine, below := next.open(), http.NewServeMux(), "/accords/"+old.Net.Digest.String()
+	machine.Handle("/", httputil.NewSingleHostReverseProxy(must(url.Parse(alone))))
+	machine.Handle(below+"/", http.StripPrefix(below, httputil.NewSingleHostReverseProxy(must(url.Parse(old.open())))))
+	both := httptest.NewServer(machine)
+	defer both.Close()
+
+	folder := filepath.Join(t.TempDir(), "case")
+	exits(t, 0, "consultation", "export", id.String(), "--out", folder, "--from", both.URL)
+	contains(t, exits(t, 0, "consultation", "verify", folder), "consultation "+first.Short(), "1 standing")
+	contains(t, string(must(os.ReadFile(folder+"/case.html"))), breach.Short(), "continues consultation "+first.Short())
+
+	remove(t, folder, "before")
+	contains(t, exits(t, 1, "consultation", "verify", folder), "case.html is not the page")
+	contains(t, exits(t, 0, "consultation", "export", id.String(), "--out", folder+"/before", "--from", alone),
+		"The folder lacks its breaches")
+	contains(t, exits(t, 1, "consultation", "verify", folder), "does not follow accord")
+}

@@ -1,0 +1,202 @@
+package consultation
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/offline"
+	"truceline/cli/term"
+	"truceline/treaty"
+)
+
+// The layout of an exported consultation. Each entry has a proof of the same name: any C2SP tool checks the pair with
+// the policy.
+//
+//	case.html                 all of it as a page to read
+//	policy.txt  accord.yaml  checkpoint.txt
+//	0001-trigger.entry        the consultation's entries, in the ledger's order
+//	0001-trigger/ID.verdict   the breaches that met that trigger
+//	answers/ID.record         the records that brought the governments' answers
+//	related/ID.verdict        other verdicts on the same events, such as withdrawals
+//	harm/ID.record            the nations' remarks on the harm done
+//	complete/                 the proof that no entry is missing (offline.Completeness): since.entry, until.entry,
+//	                          between.bundle and after.bundle, both in the form of C2SP entry bundles
+//	before/                   the consultation under the previous accord that this one continues, without a page
+const (
+	pageName       = "case.html"
+	policyName     = "policy.txt"
+	accordName     = "accord.yaml"
+	checkpointName = "checkpoint.txt"
+	answersDir     = "answers"
+	relatedDir     = "related"
+	harmDir        = "harm"
+	completeDir    = "complete"
+	beforeDir      = "before"
+	proofEnding    = ".tlog-proof"
+)
+
+// maxBundle bounds a bundle: about ten hours of the ledger of 35 nations.
+const maxBundle = 256 << 20
+
+// folderWriter writes files below a folder, and keeps the first error.
+type folderWriter struct {
+	c   *ucli.Context
+	dir string
+	err error
+}
+
+func (w *folderWriter) file(name string, b []byte) {
+	path := filepath.Join(w.dir, name)
+	if w.err == nil {
+		w.err = term.MakeDir(filepath.Dir(path), 0o755)
+	}
+	if w.err == nil {
+		w.err = term.WriteNew(w.c, path, b, 0o644)
+	}
+}
+
+func (w *folderWriter) pair(name, ending string, p offline.Proven) {
+	w.file(name+ending, p.Entry)
+	w.file(name+proofEnding, p.Proof)
+}
+
+func (w *folderWriter) pairs(dir, ending string, all []offline.Proven) {
+	for _, p := range all {
+		w.pair(filepath.Join(dir, treaty.HashOf(p.Entry).String()), ending, p)
+	}
+}
+
+func (w *folderWriter) bundle(name string, entries [][]byte) {
+	var b []byte
+	for _, e := range entries {
+		b = append(binary.BigEndian.AppendUint16(b, uint16(len(e))), e...)
+	}
+	w.file(filepath.Join(completeDir, name), b)
+}
+
+// writeDossier writes the policy last: without it, a folder was not finished. page may be nil.
+func writeDossier(c *ucli.Context, dir string, d *offline.Dossier, page []byte) error {
+	if d.Before != nil {
+		if err := writeDossier(c, filepath.Join(dir, beforeDir), d.Before, nil); err != nil {
+			return err
+		}
+	}
+	w := &folderWriter{c: c, dir: dir}
+	for i, t := range d.Told {
+		told, _, _, err := treaty.PeekConsultation(t.Entry)
+		if err != nil {
+			return err
+		}
+		name := fmt.Sprintf("%04d-%s", i+1, told.Event)
+		w.pair(name, ".entry", t.Proven)
+		w.pairs(name, ".verdict", t.Verdicts)
+	}
+	w.pairs(answersDir, ".record", d.Answers)
+	w.pairs(relatedDir, ".verdict", d.Related)
+	w.pairs(harmDir, ".record", d.Harm)
+	if p := d.Complete; p != nil {
+		if p.Since != nil {
+			w.pair(filepath.Join(completeDir, "since"), ".entry", *p.Since)
+		}
+		w.pair(filepath.Join(completeDir, "until"), ".entry", p.Until)
+		w.bundle("between.bundle", p.Between)
+		w.bundle("after.bundle", p.After)
+	}
+	if page != nil {
+		w.file(pageName, page)
+	}
+	w.file(checkpointName, d.Checkpoint)
+	w.file(accordName, d.Accord)
+	w.file(policyName, d.Policy)
+	return w.err
+}
+
+// folderReader reads files below a folder, and keeps the first error.
+type folderReader struct {
+	dir string
+	err error
+}
+
+func (r *folderReader) has(name string) bool {
+	_, err := os.Stat(filepath.Join(r.dir, name))
+	return r.err == nil && !errors.Is(err, os.ErrNotExist)
+}
+
+func (r *folderReader) file(name string, limit int) (b []byte) {
+	if r.err == nil {
+		b, r.err = term.ReadFile(filepath.Join(r.dir, name), limit)
+	}
+	return b
+}
+
+func (r *folderReader) pair(name, ending string) offline.Proven {
+	return offline.Proven{
+		Entry: r.file(name+ending, treaty.MaxRecord), Proof: r.file(name+proofEnding, treaty.MaxProof),
+	}
+}
+
+// pairs reads the entries with an ending in a subfolder, if there is one, sorted by name.
+func (r *folderReader) pairs(dir, ending string) (names []string, out []offline.Proven) {
+	if !r.has(dir) {
+		return nil, nil
+	}
+	files, err := os.ReadDir(filepath.Join(r.dir, dir))
+	r.err = term.BadInput(err)
+	for _, f := range files {
+		name, is := strings.CutSuffix(f.Name(), ending)
+		if is && !strings.HasPrefix(name, ".") { // desktops leave hidden files in folders
+			names, out = append(names, name), append(out, r.pair(filepath.Join(dir, name), ending))
+		}
+	}
+	return names, out
+}
+
+// bundle reads entries. A bundle that is cut short yields fewer or shorter ones, which do not verify.
+func (r *folderReader) bundle(name string) (entries [][]byte) {
+	name = filepath.Join(completeDir, name)
+	if !r.has(name) { // some mail programs drop empty files
+		return nil
+	}
+	for b := r.file(name, maxBundle); len(b) >= 2; {
+		end := min(2+int(binary.BigEndian.Uint16(b)), len(b))
+		entries, b = append(entries, b[2:end]), b[end:]
+	}
+	return entries
+}
+
+func readDossier(dir string) (*offline.Dossier, error) {
+	r, d := &folderReader{dir: dir}, new(offline.Dossier)
+	d.Policy = r.file(policyName, treaty.MaxPolicy)
+	if r.err != nil {
+		return nil, term.BadInput(fmt.Errorf("%s is no exported consultation, or not all of it: %w", dir, r.err))
+	}
+	d.Checkpoint = r.file(checkpointName, treaty.MaxCheckpointNote)
+	d.Accord = r.file(accordName, treaty.MaxAccordFile)
+	names, told := r.pairs(".", ".entry")
+	for i, p := range told {
+		_, verdicts := r.pairs(names[i], ".verdict")
+		d.Told = append(d.Told, offline.Told{Proven: p, Verdicts: verdicts})
+	}
+	_, d.Answers = r.pairs(answersDir, ".record")
+	_, d.Related = r.pairs(relatedDir, ".verdict")
+	_, d.Harm = r.pairs(harmDir, ".record")
+	if r.has(completeDir) {
+		d.Complete = &offline.Completeness{
+			Until:   r.pair(filepath.Join(completeDir, "until"), ".entry"),
+			Between: r.bundle("between.bundle"), After: r.bundle("after.bundle"),
+		}
+		if since := filepath.Join(completeDir, "since"); r.has(since + ".entry") {
+			d.Complete.Since = new(r.pair(since, ".entry"))
+		}
+	}
+	if r.has(beforeDir) {
+		d.Before, r.err = readDossier(filepath.Join(dir, beforeDir))
+	}
+	return d, r.err
+}

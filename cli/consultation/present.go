@@ -1,0 +1,157 @@
+package consultation
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"truceline/cli/client"
+	"truceline/cli/offline"
+	"truceline/cli/term"
+	"truceline/node/observe"
+	"truceline/treaty"
+)
+
+// This file fetches the evidence of a consultation's present state: that no entry is missing, and what has become of
+// its breaches.
+
+// counts fetches the last hourly count, one from before the consultation opened, and the entries between them. It
+// returns nil if the node cannot serve them, as under rules 0.
+func (k *collector) counts(v *observe.ConsultationView) (*observe.CompleteView, error) {
+	// An hour may begin between two requests, so the span doubles until it is long enough.
+	last := v.Events[len(v.Events)-1].LedgerTime
+	for hours := int64(last.Sub(v.OpenedAt)/time.Hour) + 1; ; hours *= 2 {
+		path, counts := fmt.Sprintf("/v1/complete?hours=%d", hours), new(observe.CompleteView)
+		b, err := k.cl.Patiently(k.c.Context, path, maxBundle)
+		if refused(err) || hours <= 0 {
+			return nil, nil
+		}
+		if err == nil {
+			err = k.cl.Decode(b, path, counts)
+		}
+		if err != nil || counts.From == nil || counts.From.Index < v.Index {
+			return counts, err
+		}
+	}
+}
+
+// completeness proves the counts under the collector's checkpoint, and fetches all entries after the last count.
+func (k *collector) completeness(counts *observe.CompleteView) (p *offline.Completeness, err error) {
+	p = &offline.Completeness{Between: counts.Others}
+	if counts.From != nil {
+		since, err := k.entry(counts.From.Index)
+		if err != nil {
+			return nil, err
+		}
+		p.Since = &since
+	}
+	if p.Until, err = k.entry(counts.Until.Index); err != nil {
+		return nil, err
+	}
+	size := 0
+	for _, e := range k.tiles.AllEntries(k.c.Context, k.ledger.Tree, int64(counts.Until.Index)+1) {
+		size += 2 + len(e)
+		if size > maxBundle {
+			return nil, term.Unreachable(errors.New("the node's last hourly count is too old: ask another node"))
+		}
+		p.After = append(p.After, e)
+	}
+	if err := errors.Join(k.tiles.Err(), k.c.Context.Err()); err != nil {
+		return nil, term.Unreachable(fmt.Errorf("the node does not show the signed ledger: ask another node: %w", err))
+	}
+	return p, nil
+}
+
+// withRecent adds the entries of a consultation that became FINAL after the node listed events. after are the ledger's
+// entries that follow the index count.
+func withRecent(events []uint64, id treaty.Hash, count uint64, after [][]byte) []uint64 {
+	for i, e := range after {
+		index := count + 1 + uint64(i)
+		if index <= events[len(events)-1] || !treaty.IsConsultation(e) {
+			continue
+		}
+		if c, _, _, err := treaty.PeekConsultation(e); err == nil && c.Opened == id {
+			events = append(events, index)
+		}
+	}
+	return events
+}
+
+// statusAndHarm fetches the other verdicts on the events of the breaches, and the remarks on their harm.
+func (k *collector) statusAndHarm() (related, harm []offline.Proven, err error) {
+	for queue := slices.SortedFunc(maps.Keys(k.views), treaty.CompareHash); len(queue) > 0; queue = queue[1:] {
+		v := k.views[queue[0]]
+		others := []treaty.Hash{v.SupersededBy}
+		if v.Harm != nil { // a remark may name any verdict or incident of the event
+			remarks, err := k.harm(v.Verdict.Incident)
+			if err != nil {
+				return nil, nil, err
+			}
+			harm, others = append(harm, remarks...), append(others, v.Verdict.Amends)
+		}
+		for _, id := range others {
+			if _, known := k.views[id]; known || id.IsZero() {
+				continue
+			}
+			var other observe.VerdictView
+			if err := k.read("/v1/verdicts/"+id.String(), &other); err != nil {
+				return nil, nil, err
+			}
+			if other.Verdict == nil || !k.covers(other.Index) {
+				continue
+			}
+			p, err := k.entry(other.Index)
+			if err != nil {
+				return nil, nil, err
+			}
+			if treaty.HashOf(p.Entry) != id {
+				return nil, nil, term.Unreachable(fmt.Errorf("the node shows another entry for %s: ask another node",
+					id.Short()))
+			}
+			related, queue, k.views[id] = append(related, p), append(queue, id), other
+		}
+	}
+	return related, harm, nil
+}
+
+// harm fetches the remarks on harm about an incident and its verdicts.
+func (k *collector) harm(incident treaty.Hash) (out []offline.Proven, err error) {
+	path := "/v1/incidents/" + incident.String()
+	for next, seen := path, uint64(0); strings.HasPrefix(next, path); {
+		var page observe.IncidentView
+		if err := k.read(next, &page); err != nil {
+			return nil, err
+		}
+		next = ""
+		for _, r := range page.Records {
+			if r.Index <= seen || !k.covers(r.Index) {
+				continue
+			}
+			seen, next = r.Index, page.Next // a page without a new record is the last
+			if _, ok := treaty.ReadHarm(r.Remark); !ok {
+				continue
+			}
+			p, err := k.entry(r.Index)
+			if err != nil {
+				return nil, err
+			}
+			out = append(out, p)
+		}
+	}
+	return out, nil
+}
+
+// covers reports whether a ledger index is under the collector's checkpoint.
+func (k *collector) covers(index uint64) bool { return index < uint64(k.ledger.Tree.N) }
+
+// read reads a JSON answer, and retries after HTTP 429.
+func (k *collector) read(path string, v any) error {
+	b, err := k.cl.Patiently(k.c.Context, path, client.MaxAnswer)
+	if err != nil {
+		return err
+	}
+	return k.cl.Decode(b, path, v)
+}

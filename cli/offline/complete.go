@@ -1,0 +1,128 @@
+package offline
+
+import (
+	"fmt"
+	"math/bits"
+	"slices"
+	"strings"
+
+	"golang.org/x/mod/sumdb/tlog"
+
+	"truceline/treaty"
+)
+
+// Completeness proves which entries about consultations a ledger holds, from an hourly count up to a checkpoint.
+//
+// The running hashes in two hourly counts fix the derived entries between them. Nothing summarises the time after the
+// last count, so every entry from there on is included, and the checkpoint's root is computed from them.
+type Completeness struct {
+	// Since is a count from before the consultation opened; nil stands for the beginning of the ledger.
+	Since *Proven
+	// Between are the derived entries between the two counts, other than verdicts.
+	Between [][]byte
+	Until   Proven
+	// After are all entries after Until.
+	After [][]byte
+}
+
+// complete checks that a dossier has every entry of its consultation in a ledger of the given size.
+func (c *checked) complete(d *Dossier, size uint64) error {
+	opened, err := c.prove(d.Told[0].Proven)
+	if err != nil {
+		return err
+	}
+	if err := c.checkCompleteness(d.Complete, opened, size); err != nil {
+		return fmt.Errorf("the proof that no entry is missing: %w", err)
+	}
+	have := map[treaty.Hash]bool{}
+	for _, t := range d.Told {
+		have[treaty.HashOf(t.Entry)] = true
+	}
+	id := treaty.HashOf(d.Told[0].Entry)
+	var missing []*treaty.Consultation
+	for _, e := range slices.Concat(d.Complete.Between, d.Complete.After) {
+		if !treaty.IsConsultation(e) || have[treaty.HashOf(e)] {
+			continue
+		}
+		told, err := c.net.ParseConsultation(e)
+		if err != nil {
+			return err
+		}
+		if told.Opened == id {
+			missing = append(missing, told)
+		}
+	}
+	if len(missing) > 0 {
+		return fmt.Errorf("%w: entries of the consultation are missing: the ledger has %d more, the first (%s) of %s",
+			treaty.ErrMalformed, len(missing), missing[0].Event, missing[0].LedgerTime)
+	}
+	return nil
+}
+
+// checkCompleteness checks that p covers a ledger of the given size from the index opened on.
+func (c *checked) checkCompleteness(p *Completeness, opened, size uint64) error {
+	var running treaty.RunningCount
+	if p.Since != nil {
+		at, since, err := c.hourlyCount(*p.Since)
+		if err != nil {
+			return err
+		}
+		if at > opened {
+			return fmt.Errorf("%w: it begins after the consultation opened", treaty.ErrMalformed)
+		}
+		running = since.Others
+	}
+	at, until, err := c.hourlyCount(p.Until)
+	if err != nil {
+		return err
+	}
+	for _, e := range p.Between {
+		running = running.Add(treaty.HashOf(e))
+	}
+	if running != until.Others {
+		return fmt.Errorf("%w: the entries up to %s are not those that the ledger counts", treaty.ErrMalformed,
+			until.LedgerTime)
+	}
+	if at+1+uint64(len(p.After)) != size || !c.endsWith(p.Until, at, p.After) {
+		return fmt.Errorf("%w: the entries after %s are not those that the nations signed", treaty.ErrMalformed,
+			until.LedgerTime)
+	}
+	return nil
+}
+
+func (c *checked) hourlyCount(p Proven) (index uint64, count *treaty.HourlyCount, err error) {
+	if index, err = c.prove(p); err == nil {
+		count, err = c.net.ParseHourlyCount(p.Entry)
+	}
+	return index, count, err
+}
+
+// endsWith reports whether after are the entries that follow a proven entry at an index. The caller has checked their
+// number.
+func (c *checked) endsWith(first Proven, index uint64, after [][]byte) bool {
+	_, texts, _, err := parts(first.Proof)
+	if err != nil {
+		return false
+	}
+	path := make([]tlog.Hash, len(texts))
+	for i, t := range texts {
+		if path[i], err = tlog.ParseHash(t); err != nil {
+			return false
+		}
+	}
+	leaves := append([][]byte{first.Entry}, after...)
+	// root hashes the subtree [lo, hi). Subtrees before index come from the inclusion path, which ends at the top.
+	var root func(lo, hi uint64, path []tlog.Hash) tlog.Hash
+	root = func(lo, hi uint64, path []tlog.Hash) tlog.Hash {
+		if hi-lo == 1 {
+			return tlog.RecordHash(leaves[lo-index])
+		}
+		mid, below := lo+1<<(bits.Len64(hi-lo-1)-1), path[:max(0, len(path)-1)]
+		if mid <= index {
+			return tlog.NodeHash(path[len(path)-1], root(mid, hi, below))
+		}
+		return tlog.NodeHash(root(lo, mid, below), root(mid, hi, nil))
+	}
+	signed := strings.SplitN(c.text, "\n", 4)[2]
+	return root(0, index+uint64(len(leaves)), path).String() == signed
+}
