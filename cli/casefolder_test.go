@@ -167,6 +167,17 @@ func TestCaseFolderShowsThePresentState(t *testing.T) {
 		}
 		contains(t, exits(t, 1, "consultation", "verify", doctored), "begins after the consultation opened")
 	})
+	t.Run("saved on Windows", func(t *testing.T) {
+		saved := duplicate(t)
+		for _, pattern := range []string{"*.txt", "*.html", "*.yaml", "*.tlog-proof", "*/*.tlog-proof"} {
+			for _, file := range must(filepath.Glob(filepath.Join(saved, pattern))) {
+				edit(t, file, func(b []byte) []byte { return bytes.ReplaceAll(b, []byte("\n"), []byte("\r\n")) })
+			}
+		}
+		exits(t, 0, "consultation", "verify", saved)
+		edit(t, saved+"/0006-answer.tlog-proof", func(b []byte) []byte { return b[:len(b)-40] })
+		contains(t, exits(t, 1, "consultation", "verify", saved), "0006-answer.tlog-proof: a signature is cut short")
+	})
 	t.Run("as the first versions wrote it", func(t *testing.T) {
 		old := duplicate(t)
 		remove(t, old, "complete", "related", "harm", "case.html")
@@ -206,4 +217,21 @@ func TestCaseFolderAcrossAccords(t *testing.T) {
 	contains(t, exits(t, 0, "consultation", "export", id.String(), "--out", folder+"/before", "--from", alone),
 		"The folder lacks its breaches")
 	contains(t, exits(t, 1, "consultation", "verify", folder), "does not follow accord")
+}
+
+// Would catch a one-file export that does not verify, or whose own policy overrules the one that the reader trusts.
+func TestVerdictInOneFile(t *testing.T) {
+	c := newCourt(t, treatytest.New(4))
+	c.judge(treaty.Breach, "A", treaty.Hash{})
+	id, _ := c.lastVerdict()
+	dir := t.TempDir()
+	file, policy := filepath.Join(dir, "verdict.txt"), filepath.Join(dir, "policy.txt")
+	exits(t, 0, "verdict", "export", id.String(), "--out", file, "--from", c.open())
+	contains(t, exits(t, 0, "verdict", "verify", file), "VERIFIED: BREACH by A")
+	for want, net := range map[int]*treaty.Network{0: c.Net, 2: treatytest.New(5).Net} {
+		if err := os.WriteFile(policy, net.Policy(), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		exits(t, want, "verdict", "verify", policy, file)
+	}
 }

@@ -78,9 +78,10 @@ func Read(ctx context.Context, c Config) (*Summary, error) {
 	if err != nil {
 		return nil, err
 	}
+	checkpoint = offline.Restore(checkpoint)
 	signed, err := offline.OpenLedger(checkpoint, c.Net.Policy())
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrWrong, err)
+		return nil, offline.Rewritten(fmt.Errorf("%w: %w", ErrWrong, err), CheckpointPath, checkpoint)
 	}
 	k := newChecker(c.Net)
 	tree := &tree{keep: c.Into}
@@ -132,7 +133,7 @@ func Read(ctx context.Context, c Config) (*Summary, error) {
 
 // Checkpoint checks a cosigned checkpoint and says how many entries it covers.
 func Checkpoint(net *treaty.Network, checkpoint []byte) (size int64, err error) {
-	signed, err := offline.OpenLedger(checkpoint, net.Policy())
+	signed, err := offline.OpenLedger(offline.Restore(checkpoint), net.Policy())
 	if err != nil {
 		return 0, fmt.Errorf("%w: %w", ErrWrong, err)
 	}

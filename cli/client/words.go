@@ -1,11 +1,13 @@
 package client
 
 import (
+	"io"
 	"strings"
 
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/term"
+	"truceline/sensorio/textio"
 	"truceline/treaty"
 )
 
@@ -34,9 +36,12 @@ func GivenText(c *ucli.Context) (string, error) {
 	return said, nil
 }
 
-// OneText is a text as it is signed: files of other systems come to the same one.
+// OneText is a text as it is signed: files of other systems come to the same one. Signed text has no control
+// characters other than line feeds, so tabs become spaces and page breaks line feeds.
 func OneText(s string) string {
-	return strings.TrimSpace(strings.ReplaceAll(strings.TrimPrefix(s, "\uFEFF"), "\r\n", "\n"))
+	text, _ := io.ReadAll(textio.NewReader(strings.NewReader(s))) // reads from memory
+	plain := strings.NewReplacer("\r\n", "\n", "\t", " ", "\f", "\n", "\v", "\n")
+	return strings.TrimSpace(plain.Replace(strings.TrimSuffix(string(text), "\x1a"))) // DOS ends a file with Ctrl-Z
 }
 
 // SpeakWords puts words into the ledger in the nation's name.

@@ -4,8 +4,10 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	ucli "github.com/urfave/cli/v2"
@@ -137,8 +139,26 @@ func (r *folderReader) file(name string, limit int) (b []byte) {
 
 func (r *folderReader) pair(name, ending string) offline.Proven {
 	return offline.Proven{
-		Entry: r.file(name+ending, treaty.MaxRecord), Proof: r.file(name+proofEnding, treaty.MaxProof),
+		Entry: r.file(name+ending, treaty.MaxRecord), Proof: offline.Restore(r.file(name+proofEnding, treaty.MaxProof)),
 	}
+}
+
+// withDamage adds to the error of a failed check the first file in dir that was damaged on its way, if there is one.
+func withDamage(failed error, dir string) error {
+	named := failed
+	_ = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error { // unreadable files were reported before
+		checked := []string{policyName, checkpointName, proofEnding, ".entry", ".verdict", ".record"}
+		if !slices.ContainsFunc(checked, func(ending string) bool { return strings.HasSuffix(path, ending) }) {
+			return nil
+		}
+		b, _ := term.ReadFile(path, treaty.MaxRecord)
+		if err := offline.Rewritten(failed, path, offline.Restore(b)); err != failed {
+			named = err
+			return fs.SkipAll
+		}
+		return nil
+	})
+	return named
 }
 
 // pairs reads the entries with an ending in a subfolder, if there is one, sorted by name.
@@ -172,11 +192,11 @@ func (r *folderReader) bundle(name string) (entries [][]byte) {
 
 func readDossier(dir string) (*offline.Dossier, error) {
 	r, d := &folderReader{dir: dir}, new(offline.Dossier)
-	d.Policy = r.file(policyName, treaty.MaxPolicy)
+	d.Policy = offline.Restore(r.file(policyName, treaty.MaxPolicy))
 	if r.err != nil {
 		return nil, term.BadInput(fmt.Errorf("%s is no exported consultation, or not all of it: %w", dir, r.err))
 	}
-	d.Checkpoint = r.file(checkpointName, treaty.MaxCheckpointNote)
+	d.Checkpoint = offline.Restore(r.file(checkpointName, treaty.MaxCheckpointNote))
 	d.Accord = r.file(accordName, treaty.MaxAccordFile)
 	names, told := r.pairs(".", ".entry")
 	for i, p := range told {

@@ -70,7 +70,7 @@ func casePage(done *offline.Consulted) *report.Case {
 func verifyFolder(dir string, d *offline.Dossier) (*verified, error) {
 	done, err := offline.VerifyConsultation(d)
 	if err != nil {
-		return nil, err
+		return nil, withDamage(err, dir)
 	}
 	v := withGaps(done)
 	there, err := term.ReadFile(filepath.Join(dir, pageName), maxPage)
@@ -126,7 +126,9 @@ func consultationNamed(c *ucli.Context, net *treaty.Network) (treaty.Hash, error
 		if err != nil {
 			return id, term.Usagef("%q is no id, and no folder: copy all 64 characters from truceline consultation list, or name the folder of an exported consultation", arg)
 		}
-		term.Note(c, "An id does not show which party the consultation is about: name its exported folder to see that.\n")
+		if !c.Bool("json") {
+			term.Note(c, "An id does not show which party it is about: name the exported folder to see that.\n")
+		}
 		return id, nil
 	}
 	d, err := readDossier(arg)

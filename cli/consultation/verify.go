@@ -69,7 +69,7 @@ func givenPolicy(c *ucli.Context) ([]byte, error) {
 	if made, err := accord.PolicyIn(file, b); err != nil || made != nil {
 		return made, err
 	}
-	return b, nil
+	return offline.Restore(b), nil
 }
 
 func showConsulted(c *ucli.Context, v *verified) {

@@ -64,6 +64,7 @@ var begins = []struct {
 	{"PK\x03\x04", "a ZIP archive or an office document"},
 	{"\x1f\x8b", "a compressed file (gzip)"},
 	{"<", "a web page or XML"},
+	{`{\rtf`, "a word processor's document (RTF)"},
 	{"{", "JSON"},
 }
 

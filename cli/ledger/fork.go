@@ -68,6 +68,7 @@ func proveFork(c *ucli.Context) error {
 			return err
 		}
 	}
+	notes[0], notes[1], policy = offline.Restore(notes[0]), offline.Restore(notes[1]), offline.Restore(policy)
 	f, err := treaty.CheckFork(notes[0], notes[1], policy, proof)
 	if err == nil && !f.Conflict && !f.Consistent && c.String("from") != "" {
 		if proof, err = askConsistency(c, f.Sizes); err != nil {

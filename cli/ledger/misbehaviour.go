@@ -156,6 +156,7 @@ func misbehaviourVerify(c *ucli.Context) error {
 			return err
 		}
 	}
+	proof = offline.Restore(proof)
 	v, err := offline.VerifyMisbehaviour(net, entry, proof)
 	err = offline.Rewritten(offline.Rewritten(err, c.Args().Get(0), entry), c.Args().Get(2), proof)
 	if c.Bool("json") {

@@ -15,6 +15,7 @@ import (
 	"truceline/cli/accord"
 	"truceline/cli/client"
 	"truceline/cli/observer"
+	"truceline/cli/offline"
 	"truceline/cli/term"
 	"truceline/node/observe"
 	"truceline/treaty"
@@ -116,7 +117,7 @@ func accordToObserve(c *ucli.Context, founding func() ([]byte, error)) (*treaty.
 			net, err := treaty.VerifyFounding(b)
 			return net, b, err
 		}
-		policy = b
+		policy = offline.Restore(b)
 	}
 	b, err := founding()
 	if err != nil {

@@ -73,13 +73,16 @@ func OtherNetwork(entry, proof, policy []byte) error {
 }
 
 // Rewritten adds to the error of a failed check what mail programs, editors and FTP do to a file that they take for
-// text; err stays as it is where nothing of that is to be seen. Proofs, policies and entries are checked byte by byte.
+// text; err stays as it is where nothing of that is to be seen. Pass the file as it was checked, after Restore.
 func Rewritten(err error, name string, b []byte) error {
 	ends, changed := bytes.Count(b, []byte("\n")), bytes.Count(b, []byte("\r\n"))
 	what := ""
+	_, damage := restore(b)
 	switch text := utf8.Valid(b); {
 	case err == nil:
 		return nil
+	case damage != nil:
+		what = damage.Error()
 	case changed > 0 && (text || changed == ends): // an untouched entry may hold one by chance, and hardly with every line end
 		what = "its line ends were changed to those of Windows (CRLF)"
 	case text && bytes.HasPrefix(b, []byte("\uFEFF")):

@@ -18,6 +18,9 @@ import (
 
 // verdictExport writes nothing that does not verify: a file on disk will be believed.
 func verdictExport(c *ucli.Context) error {
+	if c.IsSet("out") && c.IsSet("dir") {
+		return term.Usagef("give --out for one file or --dir for three, not both")
+	}
 	id, err := client.VerdictID(c)
 	if err != nil {
 		return err
@@ -41,6 +44,9 @@ func verdictExport(c *ucli.Context) error {
 	v, err := offline.Verify(entry, proof, policy, false)
 	if err != nil {
 		return fmt.Errorf("what the node sent does not verify; nothing was written; ask another node: %w", err)
+	}
+	if c.String("out") != "" {
+		return exportPacked(c, cl, v, offline.Pack(entry, proof, policy))
 	}
 	files := []string{id.String() + ".verdict", id.String() + ".tlog-proof", "policy.txt"}
 	dir := c.String("dir")
@@ -73,6 +79,23 @@ func verdictExport(c *ucli.Context) error {
 	term.Note(c, "%s%s\n", term.Finding(v.Outcome, v.Verdict.Party, v.Verdict.Clause), term.ExerciseMark(v.Exercise))
 	term.Note(c, "Verified against the policy that the same node gave. Compare policy.txt with the founding document's\n"+
 		"(truceline accord policy) or another node's; then: truceline verdict verify %s\n", strings.Join(files, " "))
+	return nil
+}
+
+// exportPacked writes a verified verdict as one file.
+func exportPacked(c *ucli.Context, cl *client.Client, v *offline.Verified, packed []byte) error {
+	file := c.String("out")
+	if err := term.WriteNew(c, file, packed, 0o644); err != nil {
+		return err
+	}
+	hintLater(c, cl, v.ID)
+	if c.Bool("json") {
+		return term.PrintJSON(c, map[string]any{"file": file, "verified": v})
+	}
+	term.Printf(c, "%s\n", file)
+	term.Note(c, "%s%s\n", term.Finding(v.Outcome, v.Verdict.Party, v.Verdict.Clause), term.ExerciseMark(v.Exercise))
+	term.Note(c, "Verified against the policy that the same node gave. To check it against the founding document:\n"+
+		"truceline verdict verify %s founding.cbor\n", file)
 	return nil
 }
 

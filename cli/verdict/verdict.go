@@ -37,7 +37,10 @@ func Command() *ucli.Command {
 			{
 				Name: "export", Usage: "save a verdict, its proof and the policy, checked", ArgsUsage: "ID",
 				Action: verdictExport,
-				Flags:  []ucli.Flag{from, term.Text("dir", ".", "`FOLDER` to write to"), term.JSONFlag()},
+				Flags: []ucli.Flag{
+					from, term.Text("dir", ".", "`FOLDER` to write to"),
+					term.Text("out", "", "write one text `FILE` that holds all three, for e-mail"), term.JSONFlag(),
+				},
 			},
 			dossierCommand(from),
 			{
@@ -49,9 +52,11 @@ func Command() *ucli.Command {
 					term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag()),
 			},
 			{
-				Name: "verify", Usage: "check a verdict from its three files, offline",
+				Name: "verify", Usage: "check a verdict from its files, offline",
 				ArgsUsage: "ENTRY PROOF POLICY|FOUNDING [LINK...]", Action: verdictVerify,
-				Description: "The files may come in any order. Needs no network and no node. The policy decides whom you trust: give the founding document\n" +
+				Description: "The one file of verdict export --out takes the place of ENTRY and PROOF, and holds a policy too.\n" +
+					"Harmless changes by mail programs and editors, such as line ends, are undone first.\n" +
+					"The files may come in any order. Needs no network and no node. The policy decides whom you trust: give the founding document\n" +
 					"in its place, or compare all of it with one from somebody else. That it names the right accord proves nothing.\n" +
 					"With links of truceline accord history, the founding document of an accord that you trust is enough for verdicts of all that follow it.",
 				Flags: []ucli.Flag{&ucli.BoolFlag{

@@ -13,23 +13,25 @@ import (
 )
 
 func verdictVerify(c *ucli.Context) error {
-	if err := term.ArgCount(c, 3, -1, "three files, the entry, its proof and the policy, and links between accords if any"); err != nil {
+	if err := term.ArgCount(c, 1, -1, "a verdict's one file or three files, and links between accords if any"); err != nil {
 		return err
 	}
 	names, links, err := accord.SplitLinks(c.Args().Slice())
 	if err != nil {
 		return err
 	}
-	if len(names) != 3 {
-		return term.Usagef("%s: want three files beside %s: the entry, its proof and the policy", term.Path(c),
+	names, files, err := readProofFiles(names)
+	if err != nil {
+		return err
+	}
+	if len(files) != 3 {
+		return term.Usagef("%s: want three files beside %s: the entry, its proof and the policy; "+
+			"or the one file of truceline verdict export --out, and the founding document", term.Path(c),
 			term.Count(len(links), "link"))
 	}
-	var parts [3][]byte
+	parts := [3][]byte(files)
 	var trusted *treaty.Network
 	for i, file := range names {
-		if parts[i], err = term.ReadFile(file, max(treaty.MaxRecord, treaty.MaxProof, treaty.MaxPolicy, treaty.MaxFounding)); err != nil {
-			return err
-		}
 		net, err := accord.FoundingIn(file, parts[i])
 		if err != nil {
 			return err
@@ -120,4 +122,28 @@ func verdictVerify(c *ucli.Context) error {
 			"Give the founding document in its place, and compare the accord with somebody you trust.\n")
 	}
 	return nil
+}
+
+// readProofFiles reads files and undoes harmless changes to them. A packed verdict yields its entry and proof, and its
+// policy only if no other file is given. The returned names are those of the returned files.
+func readProofFiles(paths []string) (names []string, files [][]byte, err error) {
+	for _, path := range paths {
+		b, err := term.ReadFile(path, max(treaty.MaxRecord, treaty.MaxProof, treaty.MaxPolicy, treaty.MaxFounding))
+		if err != nil {
+			return nil, nil, err
+		}
+		parts, err := offline.Unpack(b)
+		switch {
+		case err != nil:
+			return nil, nil, term.BadInput(fmt.Errorf("%s: %w", path, err))
+		case parts == nil:
+			parts = [][]byte{offline.Restore(b)}
+		case len(paths) > 1:
+			parts = parts[:2]
+		}
+		for _, part := range parts {
+			names, files = append(names, path), append(files, part)
+		}
+	}
+	return names, files, nil
 }

@@ -26,6 +26,7 @@ func wholeList(c *ucli.Context, cl *client.Client, chosen client.Filter, limit i
 	if err != nil {
 		return nil, err
 	}
+	policy = offline.Restore(policy)
 	name := treaty.HashOf(policy)
 	if net, err := accord.FoundingIn(c.String("policy"), policy); err != nil {
 		return nil, err

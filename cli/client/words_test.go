@@ -1,0 +1,23 @@
+package client
+
+import (
+	"testing"
+
+	"truceline/treaty"
+)
+
+// Would catch a party's letter that is refused, or that counts as another text, because of how it was saved.
+func TestOneText(t *testing.T) {
+	const want = "To all:\n We deny it."
+	for _, saved := range []string{
+		want,
+		"\uFEFFTo all:\r\n\tWe deny\tit.\r\n",
+		"To all:\r\tWe deny it.\f\x1a",
+		"\xff\xfeT\x00o\x00 \x00a\x00l\x00l\x00:\x00\r\x00\n\x00\t\x00W\x00e\x00 \x00d\x00e\x00n\x00y\x00 \x00i\x00t\x00.\x00",
+	} {
+		reply := treaty.Reply{About: treaty.Hash{1}, Party: "A", Text: OneText(saved)}
+		if err := reply.Check(); err != nil || reply.Text != want {
+			t.Errorf("%q: %q, %v", saved, reply.Text, err)
+		}
+	}
+}

@@ -1,0 +1,51 @@
+package offline
+
+import (
+	"bytes"
+	"encoding/pem"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// A packed verdict is one text file with a verdict's entry, proof and policy as PEM blocks (RFC 7468). It has only
+// short ASCII lines, and text around the blocks is ignored, so it also verifies inside a saved e-mail.
+
+var packedTypes = [3]string{"TRUCELINE VERDICT", "TRUCELINE PROOF", "TRUCELINE POLICY"}
+
+// Pack returns one file that holds a verdict's entry, proof and policy. The file says nothing about the verdict in
+// words, because nothing would verify them.
+func Pack(entry, proof, policy []byte) []byte {
+	out := []byte("A Truceline verdict with its proof. To read and check it, offline:\n" +
+		"truceline verdict verify THIS-FILE founding.cbor\n\n")
+	for i, b := range [][]byte{entry, proof, policy} {
+		out = append(out, pem.EncodeToMemory(&pem.Block{Type: packedTypes[i], Bytes: b})...)
+	}
+	return out
+}
+
+// Unpack returns the entry, proof and policy in a file of Pack, or nil for any other file.
+func Unpack(b []byte) ([][]byte, error) {
+	text := []byte(strings.Join(textLines(b), "\n") + "\n")
+	if !bytes.Contains(text, []byte("-----BEGIN TRUCELINE ")) {
+		return nil, nil
+	}
+	text = bytes.ReplaceAll(text, []byte("=3D"), []byte("=")) // padding in a mail saved as quoted-printable
+	files := make([][]byte, len(packedTypes))
+	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+		i := slices.Index(packedTypes[:], block.Type)
+		if i < 0 {
+			continue
+		}
+		if files[i] != nil && !bytes.Equal(files[i], block.Bytes) {
+			return nil, fmt.Errorf("%w: it holds several verdicts: save each in a file of its own", ErrFiles)
+		}
+		files[i] = block.Bytes
+	}
+	for i, f := range files {
+		if f == nil {
+			return nil, fmt.Errorf("its block %s is missing, cut short or damaged: get the file again", packedTypes[i])
+		}
+	}
+	return files, nil
+}
