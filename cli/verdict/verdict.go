@@ -46,8 +46,11 @@ func Command() *ucli.Command {
 			{
 				Name: "withdraw", Usage: "say that this nation no longer stands by a finding, and why", ArgsUsage: "ID",
 				Action: verdictWithdraw,
-				Description: "Also years later. Once a quorum of nations has said so, the verdict is withdrawn: every list, page and consultation shows it.\n" +
-					"It cannot be taken back.",
+				Description: "Once a quorum of nations has said so, the verdict is withdrawn: every list, page and\n" +
+					"consultation shows it. That is final: no node judges the act again, whatever evidence follows.\n" +
+					"A verdict can be withdrawn while its accord is in force, and for 31 days after a successor has\n" +
+					"taken over; then the accord's nodes stop. An act within 10 seconds of the change has a verdict\n" +
+					"under each accord: withdraw both.",
 				Flags: append(client.TextFlags(), from,
 					term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag()),
 			},

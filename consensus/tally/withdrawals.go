@@ -134,6 +134,16 @@ func (s *State) Withdrawing() (out []Withdrawal) {
 	return out
 }
 
+// Withdrawn returns the ids of the findings that a quorum has withdrawn, however long ago.
+func (s *State) Withdrawn() (verdicts []treaty.Hash) {
+	for _, w := range s.withdrawals {
+		if w.nations() >= s.net.Q {
+			verdicts = append(verdicts, w.Verdict)
+		}
+	}
+	return verdicts
+}
+
 // checkWithdrawals checks a stored list.
 func (s *State) checkWithdrawals(list []withdrawal) error {
 	bad := len(list) > 0 && !s.net.Accord.Policy.WithdrawsVerdicts()

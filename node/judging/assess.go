@@ -16,6 +16,9 @@ func (b *caseBook) assess(e *attribution.Event) (eventAssessment, bool) {
 		if a.failed {
 			return a, false
 		}
+		if b.isWithdrawn(e, &a.Assessment) {
+			return a.dismissed(e), true
+		}
 		return b.cfg.currentTerm().restrict(a, e), true
 	}
 	if b.finder.canAssess() {
@@ -24,6 +27,13 @@ func (b *caseBook) assess(e *attribution.Event) (eventAssessment, bool) {
 		}
 	}
 	return eventAssessment{}, false
+}
+
+// dismissed returns the assessment of an event on which this node makes no finding.
+func (a eventAssessment) dismissed(e *attribution.Event) eventAssessment {
+	a.Assessment = notConfirmed(&treaty.Incident{Time: e.Time, Position: e.Position, Cites: a.Cites})
+	a.nothingToJudge = true
+	return a
 }
 
 // settled says whether it is settled what an event is. Mostly that is when nobody can hear it any more. But a BREACH

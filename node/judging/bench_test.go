@@ -177,7 +177,11 @@ func (r *bench) turn() {
 }
 
 func (r *bench) sealOf(k treaty.Nation, w treaty.Window, digest treaty.Hash, count uint32) *treaty.Record {
-	rec := r.make(k, w.End(2*time.Second), &treaty.Seal{Window: w, Digest: digest, Count: count, Prev: r.prev[k]})
+	s := &treaty.Seal{Window: w, Digest: digest, Count: count, Prev: r.prev[k]}
+	if count > 0 && r.fix.Net.Accord.Policy.SealsHaveRoots() {
+		s.Root = digest
+	}
+	rec := r.make(k, w.End(2*time.Second), s)
 	r.prev[k] = rec.ID
 	return rec
 }

@@ -34,6 +34,10 @@ const besideWait = liveDepth - 40*time.Second
 type Beside struct {
 	Accord  *treaty.Accord         `cbor:"1,keyasint"`
 	Notices []treaty.CountedNotice `cbor:"2,keyasint,omitempty"`
+
+	// withdrawn are the findings withdrawn in its ledger. Only this nation's own node there reports them: they are
+	// neither stored nor sent.
+	withdrawn []*treaty.Verdict
 }
 
 // noticesThrough is the ledger time up to which notices count for the accord beside: that for the last act that both
@@ -66,7 +70,8 @@ func (p *Pipeline) TellBeside(change treaty.Time) *Beside {
 	for i := range notices {
 		notices[i].Accord = p.cfg.Net.Digest
 	}
-	return &Beside{p.cfg.Net.Accord, append(notices, p.before.carried()...)} // one may outlast two accords
+	notices = append(notices, p.before.carried()...) // one may outlast two accords
+	return &Beside{Accord: p.cfg.Net.Accord, Notices: notices, withdrawn: p.cases.withdrawals.findings()}
 }
 
 // awaitedBeside says whether the accord that has taken over waits for this ledger: on a quiet line its time would move

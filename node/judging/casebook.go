@@ -20,6 +20,8 @@ type caseBook struct {
 	mustSeal func() bool // a window is to be sealed, before more is said
 	officer  *officer
 
+	withdrawals *withdrawals
+
 	incidents  map[treaty.Hash]*trackedIncident // by record id
 	byTime     []*trackedIncident               // by latest; see incidents.go
 	unanswered []*trackedIncident               // and some that were answered since
@@ -80,7 +82,7 @@ func newCaseBook(cfg *Config, batches *batchCollector, finder *eventFinder, must
 		cfg: cfg, batches: batches, finder: finder, mustSeal: mustSeal, incidents: map[treaty.Hash]*trackedIncident{},
 		citedBy: incidentsByRef{}, answeredBy: incidentsByRef{}, proposedAs: map[*attribution.Event]*trackedIncident{},
 		cases: map[treaty.Hash][]*trackedIncident{}, officer: &officer{cfg: cfg},
-		beside: map[treaty.Time]*otherTerms{},
+		beside: map[treaty.Time]*otherTerms{}, withdrawals: &withdrawals{cfg: cfg},
 	}
 }
 

@@ -26,7 +26,8 @@ const maxReturns = 2
 // amid other guns a finding depends on what is heard of those, too. Who has called it amends where q nations have, but
 // not on one incident, or not on the same evidence. Liars can bring that about by showing a batch to some only.
 //
-// A finding that stands is amended as well, where late evidence leads this node to another one.
+// A finding that stands is amended as well, where late evidence leads this node to another one. One that was
+// withdrawn is not.
 func (b *caseBook) reopen(ctx context.Context) error {
 	events := b.finder.found()
 	recent := b.recent(events)
@@ -96,6 +97,9 @@ func (b *caseBook) reconsider(
 		if c = b.findingToAmend(e, cs); c == nil {
 			return false, nil
 		}
+	}
+	if b.hasWithdrawnIncident(e) { // also while this node waits for its turn to amend
+		return false, nil
 	}
 	if c.amendableSince.IsZero() {
 		found, ok := b.assess(e)

@@ -106,6 +106,9 @@ func addReason(rs []treaty.Reason, r treaty.Reason) []treaty.Reason {
 // Decide carries out the duty officer's decision, on what else waits about the same case too. It returns the
 // attestation's record, nil when he declined. Errors: evidence.ErrNotFound.
 func (p *Pipeline) Decide(ctx context.Context, incident treaty.Hash, d Decision) (*treaty.Record, error) {
+	if err := p.checkNotWithdrawn(incident, d); err != nil {
+		return nil, err
+	}
 	o := p.cases.officer
 	r, err := o.decide(ctx, incident, d, treaty.Hash{})
 	if err == nil {

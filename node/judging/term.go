@@ -27,8 +27,7 @@ func (t accordPeriod) nearEdge(at treaty.Time) bool { return isNear(at, t.from) 
 func (t accordPeriod) restrict(a eventAssessment, e *attribution.Event) eventAssessment {
 	switch {
 	case !t.judges(a.Time):
-		a.Assessment = notConfirmed(&treaty.Incident{Time: e.Time, Position: e.Position, Cites: a.Cites})
-		a.nothingToJudge = true
+		return a.dismissed(e)
 	case a.Finding == treaty.Breach && t.nearEdge(a.Time) && !t.nearEdge(e.Time): // the other accord was not asked
 		a.Assessment = leftOpen(a.Assessment)
 	}

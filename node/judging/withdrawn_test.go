@@ -1,0 +1,154 @@
+package judging
+
+import (
+	"testing"
+	"time"
+
+	"truceline/attribution"
+	"truceline/treaty"
+)
+
+// withdrawnShot returns a shot whose BREACH a quorum has withdrawn, its incident, and arrivals of it that came late.
+func (r *bench) withdrawnShot() (e attribution.Event, in *treaty.Record, late []treaty.Ref) {
+	e = r.shot(0)
+	w := treaty.WindowOf(e.Time, 2*time.Second)
+	for _, k := range r.fix.Net.Nations() {
+		s := r.sealOf(k, w, treaty.HashOf([]byte(k)), 8)
+		r.order(s)
+		e.Members = append(e.Members, treaty.Ref{Seal: s.ID}, treaty.Ref{Seal: s.ID, Index: 1})
+		late = append(late, treaty.Ref{Seal: s.ID, Index: 2})
+	}
+	r.p.finder.searchedThrough = w + 100
+	r.findBreach(e)
+	in = r.propose("CZE", treaty.Hash{}, e.Members...)
+	r.answer(in, e.Members, r.fix.Net.Nations()...)
+	v := r.p.cases.incidents[in.ID].verdict
+	if v == nil || v.Outcome != treaty.Breach {
+		r.t.Fatalf("the verdict is %+v", v)
+	}
+	for _, k := range r.fix.Net.Nations()[1:] {
+		id := treaty.HashOf(r.fix.Net.VerdictEntry(v))
+		r.order(r.make(k, e.Time, &treaty.Remark{About: id, Text: "It was a quarry.", Withdraws: v}))
+	}
+	return e, in, late
+}
+
+// findBreach makes an event the only one known, and a breach when it is assessed.
+func (r *bench) findBreach(e attribution.Event) {
+	r.p.finder.runJob = func(_ *attribution.Judge, q judgeJob) judgeResult {
+		return judgeResult{judgeJob: q, assessment: called(e.Time, e.Members)}
+	}
+	r.found(e)
+}
+
+// restart replaces the case book by one that is rebuilt from the ledger.
+func (r *bench) restart() {
+	r.certify()
+	r.p.cases = newCaseBook(r.p.cfg, r.p.batches, r.p.finder, r.p.own.mustSeal)
+	r.p.cases.before = r.p.before
+	leaves, err := r.p.Past()
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	for _, l := range leaves {
+		if l.Record == nil || l.Record.Seal == nil {
+			r.p.ordered(l)
+		}
+	}
+}
+
+func newestRules(a *treaty.Accord) { a.Policy.Rules = treaty.NewestRules }
+
+// Would catch a node that reopens a withdrawn breach: at once, for late evidence, or after a restart.
+func TestWithdrawnBreachIsNotReopened(t *testing.T) {
+	playWith(t, newestRules, func(t *testing.T, r *bench) {
+		e, _, late := r.withdrawnShot()
+		check := func(when string) {
+			r.findBreach(e)
+			if got := r.reopen(10 * time.Second); len(got) > 0 {
+				t.Fatalf("the breach is reopened %s", when)
+			}
+		}
+		check("at once")
+		e.Members = append(e.Members, late[:2]...)
+		check("for late evidence")
+		r.restart()
+		e.Members = append(e.Members, late[2:]...)
+		check("after a restart")
+	})
+}
+
+// Another nation reopens a withdrawn breach, as an older program does. Would catch a node that signs it again, also
+// once an INCONCLUSIVE has superseded the withdrawal.
+func TestWithdrawnBreachIsNotSignedAgain(t *testing.T) {
+	playWith(t, newestRules, func(t *testing.T, r *bench) {
+		e, in, _ := r.withdrawnShot()
+		for _, proposer := range []treaty.Nation{"BEL", "DNK"} {
+			again := r.propose(proposer, in.ID, e.Members...)
+			r.judge()
+			if got := r.p.cases.incidents[again.ID].ownFinding; got != treaty.Inconclusive {
+				t.Fatalf("the amendment of %s is answered %s", proposer, got)
+			}
+			r.order(r.last)
+			r.answer(again, nil, "BEL", "CZE")
+			r.restart()
+		}
+	})
+}
+
+// Other detections tell of the withdrawn act. Would catch a new incident on it, and a withdrawal that silences the
+// next shot of the same gun.
+func TestWithdrawnActIsNotProposedAgain(t *testing.T) {
+	for after, want := range map[time.Duration]int{300 * time.Millisecond: 0, 5 * time.Second: 1} {
+		playWith(t, newestRules, func(t *testing.T, r *bench) {
+			e, _, late := r.withdrawnShot()
+			r.certify()
+			e.Members, e.Time = late, e.Time.Add(after)
+			r.findBreach(e)
+			if r.proposeFound(); len(r.sent) != want {
+				t.Errorf("a shot %s later: %d incidents, want %d", after, len(r.sent), want)
+			}
+		})
+	}
+}
+
+// Both accords judge an act at the change. Would catch the successor proposing what was withdrawn under the other.
+func TestActWithdrawnUnderTheAccordBefore(t *testing.T) {
+	var told *Beside
+	var act treaty.Time
+	playWith(t, newestRules, func(t *testing.T, r *bench) {
+		e, _, _ := r.withdrawnShot()
+		r.certify()
+		act, told = e.Time, r.p.TellBeside(e.Time.Add(-time.Minute))
+	})
+	successor := func(a *treaty.Accord) { a.Follows, a.Epoch, a.Founded = told.Accord.Digest(), a.Epoch+1, act }
+	for beside, want := range map[*Beside]int{told: 0, {Accord: told.Accord}: 1} {
+		playWith(t, successor, func(t *testing.T, r *bench) {
+			r.p.cfg.Beside = func(treaty.Hash, treaty.Time) *Beside { return beside }
+			r.p.before.known.Store(&Beside{Accord: told.Accord})
+			r.uneven()
+			if r.proposeFound(); len(r.sent) != want {
+				t.Errorf("%d withdrawn before: %d incidents, want %d", len(beside.withdrawn), len(r.sent), want)
+			}
+		})
+	}
+}
+
+// A breach waits for the duty officer while the others withdraw it. Would catch his approval signing it again.
+func TestWithdrawnBreachCannotBeApproved(t *testing.T) {
+	playWith(t, newestRules, func(t *testing.T, r *bench) {
+		e, in, _ := r.withdrawnShot()
+		r.certify()
+		again := r.propose("BEL", in.ID, e.Members...)
+		waiting := &treaty.Attestation{Incident: again.ID, Assessment: called(e.Time, e.Members)}
+		if err := r.p.cfg.Store.PutReview(waiting, e.Time); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := r.p.Decide(t.Context(), again.ID, Decision{Action: "approve"}); err == nil || len(r.sent) > 0 {
+			t.Errorf("the approval signs %d records: %v", len(r.sent), err)
+		}
+		if _, err := r.p.Decide(t.Context(), again.ID, Decision{Action: "decline"}); err != nil {
+			t.Error(err)
+		}
+	})
+}
