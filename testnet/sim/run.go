@@ -40,6 +40,7 @@ type Figures struct {
 	Entries      uint64        `json:"entries"`
 	Acknowledged int           `json:"acknowledged"`
 	Verdicts     int           `json:"verdicts"`
+	Withdrawn    int           `json:"withdrawn"`
 	Convicted    int           `json:"convicted"`
 	Virtual      time.Duration `json:"virtualNs"`
 	// Included is the longest that an acknowledged record took to be FINAL everywhere, or that it took from healing on.
@@ -52,6 +53,7 @@ func (f *Figures) Add(o Figures) {
 	f.Entries += o.Entries
 	f.Acknowledged += o.Acknowledged
 	f.Verdicts += o.Verdicts
+	f.Withdrawn += o.Withdrawn
 	f.Convicted += o.Convicted
 	f.Virtual += o.Virtual
 	f.Included = max(f.Included, o.Included)
@@ -183,8 +185,11 @@ func (r *Run) Play(t *testing.T) {
 		t.Error(late)
 	}
 	if r.night {
+		if r.rng.IntN(3) > 0 {
+			w.withdrawAtRandom(r.rng, night.Ends)
+		}
 		w.playing.Wait()
-		time.Sleep(night.Ends.Sub(treaty.TimeOf(time.Now())) + 30*time.Second)
+		time.Sleep(max(0, night.Ends.Sub(treaty.TimeOf(time.Now()))) + 30*time.Second)
 		for _, i := range w.honest() {
 			if table := feed.Score(night.Truth, w.standing(i)); !table.OK() {
 				t.Errorf("%s shows a breach that did not happen:\n%s", w.seats[i].nation, table)
@@ -194,6 +199,7 @@ func (r *Run) Play(t *testing.T) {
 	w.checkTalkers(r.cast)
 	r.did.Verdicts = len(w.Verdicts(w.honest()[0]))
 	w.Settle(5 * time.Minute)
+	r.did.Withdrawn = w.checkWithdrawals(w.honest()[0])
 	w.checkRoutes(w.honest()[0])
 	w.End()
 	w.fsckAll()

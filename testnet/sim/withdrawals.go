@@ -1,0 +1,71 @@
+package sim
+
+import (
+	"context"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"truceline/node/observe"
+	"truceline/treaty"
+)
+
+// withdrawAtRandom has the honest nations withdraw the first breach that becomes FINAL before a time, at a random
+// moment between its verdict and that time. In half of the runs one of them then loses power and restarts.
+func (w *World) withdrawAtRandom(rng *rand.Rand, before treaty.Time) {
+	honest := w.honest()
+	for ; w.now() < before; time.Sleep(2 * time.Second) {
+		verdicts := w.Verdicts(honest[0])
+		at := slices.IndexFunc(verdicts, func(v observe.VerdictView) bool {
+			return v.Verdict.Outcome == treaty.Breach && v.SupersededBy.IsZero()
+		})
+		if at < 0 {
+			continue
+		}
+		time.Sleep(time.Duration(rng.Float64() * rng.Float64() * float64(w.until(before)))) // mostly soon
+		for _, k := range rng.Perm(len(honest)) {
+			w.withdraw(honest[k], &verdicts[at])
+			time.Sleep(time.Duration(rng.Int64N(int64(2 * time.Second))))
+		}
+		if rng.IntN(2) == 0 {
+			i := honest[rng.IntN(len(honest))]
+			w.PowerCut(i)
+			w.Start(i)
+		}
+		return
+	}
+}
+
+// withdraw has a running nation sign that it no longer stands by a verdict.
+func (w *World) withdraw(i int, v *observe.VerdictView) {
+	s := w.seats[i]
+	w.note("%s withdraws verdict %s", s.nation, v.ID.Short())
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	n := s.up()
+	r, err := n.Submit(ctx, &treaty.Remark{About: v.ID, Text: "It was a quarry.", Withdraws: v.Verdict})
+	if err != nil {
+		w.t.Errorf("%s withdraws verdict %s: %v", s.nation, v.ID.Short(), err)
+		return
+	}
+	w.acknowledge(s, n, r.ID)
+}
+
+// checkWithdrawals fails the run if a nation's ledger has a finding on an act after its withdrawal. It returns the
+// number of withdrawals.
+func (w *World) checkWithdrawals(i int) (withdrawals int) {
+	verdicts := w.Verdicts(i)
+	for at, v := range verdicts {
+		if !v.Verdict.Withdrawn {
+			continue
+		}
+		withdrawals++
+		for _, later := range verdicts[at+1:] {
+			if later.Verdict.Outcome != treaty.Inconclusive && later.Verdict.SameAct(v.Verdict) {
+				w.t.Errorf("VIOLATION: verdict %s was withdrawn, and its act is judged again: %s",
+					v.Verdict.Amends.Short(), later.Verdict.Summary)
+			}
+		}
+	}
+	return withdrawals
+}
