@@ -70,7 +70,7 @@ func TestScripts(t *testing.T) {
 			"capture": capture, "datagrams": datagrams,
 			"observe": observer, "first": pickHash("id"), "beginning": begin,
 			"incident": pickHash("incident"), "accord": pickHash("accord"), "digest": pickHash("digest"),
-			"sensor": pickSensor,
+			"sensor": pickSensor, "fetch": fetch,
 		},
 	})
 }

@@ -3,8 +3,10 @@ package cli_test
 import (
 	"encoding/json"
 	"fmt"
+	"io"
 	"math"
 	"net"
+	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -149,6 +151,18 @@ func observer(ts *testscript.TestScript, _ bool, args []string) {
 	var at struct{ Observe string }
 	ts.Check(json.Unmarshal([]byte(ts.ReadFile(filepath.Join(args[0], "running.json"))), &at))
 	ts.Setenv("NODE", at.Observe)
+}
+
+// fetch URL writes the page at a URL to stdout.
+func fetch(ts *testscript.TestScript, _ bool, args []string) {
+	answer, err := http.Get(args[0]) //nolint:noctx // a node of this test
+	ts.Check(err)
+	defer answer.Body.Close()
+	if answer.StatusCode != http.StatusOK {
+		ts.Fatalf("%s: %s", args[0], answer.Status)
+	}
+	_, err = io.Copy(ts.Stdout(), answer.Body)
+	ts.Check(err)
 }
 
 // pickHash makes a command: the first 64-digit value of a JSON field in a file goes into a variable.

@@ -66,7 +66,7 @@ func (k *checker) take(e []byte) error {
 func (k *checker) takeUncounted(e []byte) error {
 	if treaty.IsDerived(e) {
 		if v, err := k.net.ParseVerdict(e); err == nil {
-			k.Verdicts[v.Outcome.String()]++
+			k.Verdicts[v.Word()]++
 		}
 		return nil
 	}
@@ -93,7 +93,7 @@ func (k *checker) count(e []byte) error {
 		if err != nil {
 			return err
 		}
-		k.Verdicts[v.Outcome.String()]++
+		k.Verdicts[v.Word()]++
 	case treaty.IsConsultation(e):
 		k.Consultations++
 	case treaty.IsSuccessor(e):

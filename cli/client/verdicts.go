@@ -17,7 +17,7 @@ func FilterFlags() []ucli.Flag {
 	return []ucli.Flag{
 		term.Text("party", "", "only breaches by this party (`CODE`)"),
 		term.Text("clause", "", "only breaches of this `CLAUSE` and of those that refine it"),
-		term.Text("outcome", "", "only BREACH, NO_BREACH or INCONCLUSIVE (`OUTCOME`)"),
+		term.Text("outcome", "", "only BREACH, NO_BREACH, INCONCLUSIVE or WITHDRAWN (`OUTCOME`)"),
 		term.Text("since", "", "only acts since this day or moment (`TIME`), as 2026-12-20 or 2026-12-20T03:00:00Z"),
 		term.Text("until", "", "only acts until the end of this day, or before this moment (`TIME`)"),
 		term.Text("bbox", "", "only acts in this `BOX`: WEST,SOUTH,EAST,NORTH in degrees"),

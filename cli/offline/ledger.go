@@ -25,6 +25,7 @@ type Listed struct {
 	Index        uint64
 	Verdict      *treaty.Verdict
 	SupersededBy treaty.Hash
+	Withdrawn    bool        // SupersededBy is a withdrawal
 	Standing     treaty.Hash // the earlier verdict on the event that this INCONCLUSIVE left standing
 }
 
@@ -71,7 +72,7 @@ func (l *Ledger) Verdicts(entries iter.Seq2[int64, []byte]) ([]Listed, error) {
 		}
 		x := Listed{ID: treaty.HashOf(e), Index: uint64(i), Verdict: v}
 		if old, ok := at[v.Amends]; ok {
-			out[old].SupersededBy = x.ID
+			out[old].SupersededBy, out[old].Withdrawn = x.ID, v.Withdrawn
 		}
 		if _, ok := first[v.Incident]; !ok {
 			first[v.Incident] = len(out)

@@ -102,7 +102,12 @@ func verdictDossier(c *ucli.Context) error {
 		if err := outfile.Write(c.Context, at, b, 0o644); err != nil {
 			return term.BadInput(err)
 		}
-		term.Note(c, "%s. It holds if the accord is the network's: compare the fingerprint in it with somebody you trust.\n", term.Finding(v.Verdict.Outcome, v.Verdict.Party, v.Verdict.Clause))
+		what := finding(v.Verdict)
+		if d.Withdrawn {
+			what += ", WITHDRAWN"
+		}
+		term.Note(c, "%s. It holds if the accord is the network's: "+
+			"compare the fingerprint in it with somebody you trust.\n", what)
 		return nil
 	}
 	_, err = c.App.Writer.Write(b)

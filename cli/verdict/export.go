@@ -76,7 +76,7 @@ func verdictExport(c *ucli.Context) error {
 	for _, f := range files {
 		term.Printf(c, "%s\n", f)
 	}
-	term.Note(c, "%s%s\n", term.Finding(v.Outcome, v.Verdict.Party, v.Verdict.Clause), term.ExerciseMark(v.Exercise))
+	term.Note(c, "%s%s\n", finding(v.Verdict), term.ExerciseMark(v.Exercise))
 	term.Note(c, "Verified against the policy that the same node gave. Compare policy.txt with the founding document's\n"+
 		"(truceline accord policy) or another node's; then: truceline verdict verify %s\n", strings.Join(files, " "))
 	return nil

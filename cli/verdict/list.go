@@ -66,7 +66,7 @@ func showVerdicts(c *ucli.Context, all *observe.VerdictList) error {
 	d := term.NewDisplay(c.App.Writer)
 	t := term.Table{Head: []string{"time", "outcome", "party", "clause", "likelihood", "class", "status", "id"}}
 	for _, v := range all.Verdicts {
-		status := term.Printable(v.Status)
+		status := statusOf(&v)
 		if !v.Standing.IsZero() {
 			status = "EARLIER STANDS"
 		}
@@ -86,6 +86,14 @@ func showVerdicts(c *ucli.Context, all *observe.VerdictList) error {
 		term.Note(c, "This is what one node says, and it may leave verdicts out: with --policy FILE the whole ledger is read and checked.\n")
 	}
 	return nil
+}
+
+// statusOf returns a verdict's status for readers. In JSON a withdrawn verdict is SUPERSEDED, with withdrawn set.
+func statusOf(v *observe.VerdictView) string {
+	if v.Withdrawn {
+		return "WITHDRAWN"
+	}
+	return term.Printable(v.Status)
 }
 
 // likelihood is that of what was found. An INCONCLUSIVE has none: what the nations computed may be of a breach or of

@@ -45,8 +45,11 @@ func verdictShow(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
+	if v.Withdrawn {
+		term.Printf(c, "WITHDRAWN: the nations no longer stand by this finding.\n")
+	}
 	showVerdict(c, v.Verdict, late)
-	rows := [][]string{{"status", term.Printable(v.Status)}, {"ledger index", fmt.Sprint(v.Index)}, {"id", id.String()}}
+	rows := [][]string{{"status", statusOf(&v)}, {"ledger index", fmt.Sprint(v.Index)}, {"id", id.String()}}
 	for _, m := range v.Misbehaviour {
 		rows = append(rows, []string{"note", term.Printable(m.Text)})
 	}
@@ -68,7 +71,7 @@ func verdictShow(c *ucli.Context) error {
 // lateAnswers are what nations have said that had not answered yet when a verdict was reached, as the node tells it.
 func lateAnswers(c *ucli.Context, cl *client.Client, v *treaty.Verdict) (map[treaty.Nation]*treaty.Assessment, error) {
 	late := map[treaty.Nation]*treaty.Assessment{}
-	if len(v.Missing) == 0 {
+	if len(v.Missing) == 0 || v.Withdrawn { // attestations answer the incident, not its withdrawal
 		return late, nil
 	}
 	for next, pages := "/v1/incidents/"+v.Incident.String(), 0; next != "" && pages < maxIncidentPages; pages++ {
@@ -165,6 +168,8 @@ func hintLater(c *ucli.Context, cl *client.Client, id treaty.Hash) {
 	switch {
 	case err != nil || v.ID != id:
 		term.Note(c, "The node does not say whether a later verdict supersedes it.\n")
+	case v.Withdrawn:
+		term.Note(c, "WITHDRAWN, the node says, by %s: pass on that one too.\n", v.SupersededBy)
 	case !v.SupersededBy.IsZero():
 		term.Note(c, "SUPERSEDED, the node says, by %s: pass on that one too.\n", v.SupersededBy)
 	case !v.Standing.IsZero():

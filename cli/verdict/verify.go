@@ -93,7 +93,7 @@ func verdictVerify(c *ucli.Context) error {
 	}
 	d := term.NewDisplay(c.App.Writer)
 	term.Printf(c, "%s: %s%s\n", d.Paint(term.Good, "VERIFIED"),
-		term.Finding(v.Outcome, v.Verdict.Party, v.Verdict.Clause), term.ExerciseMark(v.Exercise))
+		finding(v.Verdict), term.ExerciseMark(v.Exercise))
 	if v.Exercise {
 		term.Printf(c, "EXERCISE: not a real event\n")
 	}
@@ -101,7 +101,7 @@ func verdictVerify(c *ucli.Context) error {
 	rows := [][]string{
 		{"entry", fmt.Sprintf("%d of a ledger of %d", v.Index, v.Checkpoint)},
 		{"signers", fmt.Sprintf("%d of %d nations, quorum %d", v.Signers, v.Witnesses, treaty.Quorum(v.Witnesses))},
-		{"as of", v.Signed + ", when they signed; a later verdict may supersede it"},
+		{"as of", v.Signed + ", when they signed; a later verdict may supersede or withdraw it"},
 		{"ledger", term.Printable(v.Origin)},
 		{"accord", under},
 		{"when", v.Verdict.Time.String()},

@@ -76,7 +76,7 @@ func wholeList(c *ucli.Context, cl *client.Client, chosen client.Filter, limit i
 		}
 		v := observe.VerdictView{
 			ID: f.ID, Index: f.Index, Status: "FINAL", SupersededBy: f.SupersededBy, Standing: f.Standing,
-			Exercise:   f.Verdict.Exercise,
+			Withdrawn: f.Withdrawn, Exercise: f.Verdict.Exercise,
 			Likelihood: treaty.Likelihood(f.Verdict.Likelihood), Verdict: f.Verdict,
 		}
 		if !v.SupersededBy.IsZero() {

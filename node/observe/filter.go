@@ -19,6 +19,8 @@ type Filter struct {
 	Party   treaty.Party
 	Clause  treaty.ClauseID // and what refines it
 	Outcome treaty.Finding
+	// Withdrawn chooses withdrawals. Their outcome is INCONCLUSIVE in the ledger, but that Outcome leaves them out.
+	Withdrawn bool
 	// From and Until bound the time of the act: From is the first moment, Until the first after.
 	From, Until treaty.Time
 	Box         *Box
@@ -53,8 +55,9 @@ func ParseFilter(q url.Values) (f Filter, err error) {
 		return some(s, "a clause's number, such as 1.2")
 	})
 	read("outcome", func(s string) error {
-		if f.Outcome.UnmarshalText([]byte(s)) != nil {
-			return fmt.Errorf("use %s, %s or %s", treaty.Breach, treaty.NoBreach, treaty.Inconclusive)
+		f.Withdrawn = s == "WITHDRAWN"
+		if !f.Withdrawn && f.Outcome.UnmarshalText([]byte(s)) != nil {
+			return fmt.Errorf("use %s, %s, %s or WITHDRAWN", treaty.Breach, treaty.NoBreach, treaty.Inconclusive)
 		}
 		return nil
 	})
@@ -138,7 +141,8 @@ func (f *Filter) Takes(v *treaty.Verdict) bool { r := rowOf(0, v, 0); return f.t
 
 func (f *Filter) takes(r *verdictRow) bool {
 	switch {
-	case f.Outcome != 0 && r.outcome != f.Outcome,
+	case f.Outcome != 0 && (r.outcome != f.Outcome || r.withdrawal),
+		f.Withdrawn && !r.withdrawal,
 		f.Party != "" && r.party != f.Party,
 		f.From != 0 && r.time < f.From,
 		f.Until != 0 && r.time >= f.Until,

@@ -75,7 +75,7 @@ const maxCatchUp = 4096
 
 // indexVersion changes when keys or values get another form. It is the first byte of the cursor, so that every program
 // takes an index of another version for one that is ahead of the ledger, and makes it anew.
-const indexVersion = 3
+const indexVersion = 4
 
 func encodeCursor(next uint64) []byte { return be64(indexVersion<<56 | next) }
 

@@ -430,7 +430,7 @@ components:
     language: {name: lang, in: query, description: "By default the browser's, or else en", schema: {enum: [en, uk, ru, fr, de, pl]}}
     party: {name: party, in: query, description: Only breaches by this party, schema: {type: string}}
     clause: {name: clause, in: query, description: "Only breaches of this clause and of those that refine it: 1 covers 1.2", schema: {type: string}}
-    outcome: {name: outcome, in: query, schema: {$ref: "#/components/schemas/Outcome"}}
+    outcome: {name: outcome, in: query, description: "WITHDRAWN chooses withdrawals, which INCONCLUSIVE leaves out", schema: {enum: [BREACH, NO_BREACH, INCONCLUSIVE, WITHDRAWN]}}
     from: {name: from, in: query, description: "Only acts at this moment or later, such as 2026-12-20T03:00:00Z, or from this day on, such as 2026-12-20 (UTC)", schema: {type: string}}
     until: {name: until, in: query, description: Only acts before this moment, or up to the end of this day, schema: {type: string}}
     bbox: {name: bbox, in: query, description: "Only acts within WEST,SOUTH,EAST,NORTH in degrees, as GeoJSON has it", schema: {type: string}, example: "37.5,47.9,38.2,48.1"}

@@ -125,7 +125,7 @@ func atomTitle(in *words.Words, a *treaty.Accord, v *VerdictView) string {
 	what, at := marked(in, a, verdictWords(in, a, x))+" ("+in.Text("class."+x.Class.String())+")",
 		in.Time(x.Time.Std())+" UTC"
 	if !v.SupersededBy.IsZero() {
-		return in.Text("list.superseded.at", words.Args{"what": what, "time": at})
+		return in.Text(statusKey(v)+".at", words.Args{"what": what, "time": at})
 	}
 	return what + ", " + at
 }

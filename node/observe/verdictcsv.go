@@ -112,6 +112,8 @@ func moment(t treaty.Time) string { return t.Std().Format("2006-01-02 15:04:05")
 // statusKey is the message for whether a verdict is the last word on its event.
 func statusKey(v *VerdictView) string {
 	switch {
+	case v.Withdrawn:
+		return "list.withdrawn"
 	case !v.SupersededBy.IsZero():
 		return "list.superseded"
 	case !v.Standing.IsZero():

@@ -22,7 +22,7 @@ type feature struct {
 type featureProperties struct {
 	Exercise     bool              `json:"exercise"`
 	Time         treaty.Time       `json:"time"`
-	Outcome      treaty.Finding    `json:"outcome"`
+	Outcome      string            `json:"outcome"` // WITHDRAWN for a withdrawal
 	Party        treaty.Party      `json:"party"`
 	Clause       treaty.ClauseID   `json:"clause"`
 	Class        treaty.EventClass `json:"class"`
@@ -30,6 +30,7 @@ type featureProperties struct {
 	Likelihood   *float64          `json:"likelihood_percent"` // none of an INCONCLUSIVE
 	Confidence   treaty.Confidence `json:"confidence"`
 	Status       string            `json:"status"`
+	Withdrawn    bool              `json:"withdrawn"` // true for a withdrawn finding and for its withdrawal
 	SupersededBy *treaty.Hash      `json:"superseded_by"`
 	Standing     *treaty.Hash      `json:"standing"`
 	Attesters    string            `json:"attesters"`
@@ -47,9 +48,9 @@ var geojsonFile = verdictFile{
 		lat, lon := x.Position.Degrees()
 		f.Geometry.Type, f.Geometry.Coordinates = "Point", [2]float64{lon, lat}
 		f.Properties = featureProperties{
-			Exercise: v.Exercise, Time: x.Time, Outcome: x.Outcome, Party: x.Party, Clause: x.Clause, Class: x.Class,
+			Exercise: v.Exercise, Time: x.Time, Outcome: x.Word(), Party: x.Party, Clause: x.Clause, Class: x.Class,
 			Confidence: x.Confidence, Status: v.Status, Attesters: nations(x.Attesters), Summary: x.Summary,
-			Index: v.Index, Verdict: v.ID,
+			Index: v.Index, Verdict: v.ID, Withdrawn: v.Withdrawn || x.Withdrawn,
 		}
 		if x.Outcome != treaty.Inconclusive {
 			percent := float64(x.Likelihood) / 1e4

@@ -20,14 +20,15 @@ type verdictRow struct {
 	latE7, lonE7 int32
 	uncertaintyM uint32
 	outcome      treaty.Finding
+	withdrawal   bool
 	party        treaty.Party
 	clause       treaty.ClauseID
 }
 
 func rowOf(index uint64, v *treaty.Verdict, uncertaintyM uint32) verdictRow {
 	return verdictRow{
-		index, v.Time, int32(v.Position.LatE7), int32(v.Position.LonE7), uncertaintyM, v.Outcome, v.Party,
-		v.Clause,
+		index, v.Time, int32(v.Position.LatE7), int32(v.Position.LonE7), uncertaintyM, v.Outcome, v.Withdrawn,
+		v.Party, v.Clause,
 	}
 }
 
@@ -36,9 +37,16 @@ func (r *verdictRow) encode() []byte {
 	for _, n := range []uint32{uint32(r.latE7), uint32(r.lonE7), r.uncertaintyM} {
 		b = binary.BigEndian.AppendUint32(b, n)
 	}
-	b = append(b, byte(r.outcome), byte(len(r.party)))
+	outcome := byte(r.outcome)
+	if r.withdrawal {
+		outcome |= withdrawalBit
+	}
+	b = append(b, outcome, byte(len(r.party)))
 	return append(append(b, r.party...), r.clause...)
 }
+
+// withdrawalBit marks a withdrawal in the byte of a row's outcome.
+const withdrawalBit = 0x80
 
 // verdictRowStart is how long a row is without its party and clause.
 const verdictRowStart = 22
@@ -51,7 +59,8 @@ func decodeVerdictRow(index uint64, b []byte) (r verdictRow, err error) {
 	return verdictRow{
 		index, treaty.Time(binary.BigEndian.Uint64(b)), int32(binary.BigEndian.Uint32(b[8:])),
 		int32(binary.BigEndian.Uint32(b[12:])), binary.BigEndian.Uint32(b[16:]),
-		treaty.Finding(b[20]), treaty.Party(b[verdictRowStart:party]), treaty.ClauseID(b[party:]),
+		treaty.Finding(b[20] &^ withdrawalBit), b[20]&withdrawalBit != 0,
+		treaty.Party(b[verdictRowStart:party]), treaty.ClauseID(b[party:]),
 	}, nil
 }
 

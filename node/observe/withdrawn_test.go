@@ -29,6 +29,27 @@ func TestWithdrawnBreachIsCalledSo(t *testing.T) {
 		!strings.Contains(page, "no longer stands by this finding") {
 		t.Error("the page to print does not say it: " + page)
 	}
+	for path, want := range map[string][]string{
+		"/v1/verdicts.csv?lang=en&outcome=BREACH":     {",WITHDRAWN,"},
+		"/v1/verdicts.atom?lang=en&party=A":           {", withdrawn, "},
+		"/v1/verdicts.geojson?outcome=BREACH":         {`"withdrawn":true`},
+		"/v1/verdicts.geojson?outcome=WITHDRAWN":      {`"withdrawn":true`, `"outcome":"WITHDRAWN"`},
+		"/v1/verdicts.atom?lang=en&outcome=WITHDRAWN": {"Withdrawn ("},
+	} {
+		for _, text := range want {
+			if got := w.ask("GET", path).Body.String(); !strings.Contains(got, text) {
+				t.Errorf("%s lacks %s:\n%s", path, text, got)
+			}
+		}
+	}
+	if err := w.srv.loadRows(); err != nil { // as after a restart
+		t.Fatal(err)
+	}
+	for outcome, want := range map[string]int{"WITHDRAWN": 1, "INCONCLUSIVE": 0} {
+		if got := get[VerdictList](t, w, "/v1/verdicts?outcome="+outcome, 200).Verdicts; len(got) != want {
+			t.Errorf("%d verdicts are %s, want %d", len(got), outcome, want)
+		}
+	}
 	day := v.Verdict.Time.Std().Format("2006-01-02")
 	r := get[report.Report](t, w, "/report/"+day+"?format=json", 200)
 	if r.Withdrawn != 1 || r.Undecided != 0 || r.Breaches[0].Day+r.Breaches[1].Day != 0 {

@@ -104,7 +104,7 @@ function checkParts(v) {
 }
 
 function drawIncident(i) {
-  const line = (v) => el("li", {}, verdictLink(v.id, `${outcome(v.verdict)}, ${clock(v.verdict.time)}`), v.status === "SUPERSEDED" ? ` (${t("list.superseded")})` : "");
+  const line = (v) => el("li", {}, verdictLink(v.id, `${outcome(v.verdict)}, ${clock(v.verdict.time)}`), v.status === "SUPERSEDED" ? ` (${t(replacedKey(v))})` : "");
   drawText(t("link.incident"), el("p", {}, t(i.verdicts.length ? "link.incident.verdicts" : "link.incident.open")),
     i.verdicts.length && el("ul", {}, ...i.verdicts.map(line)), el("p", { class: "links" }, el("a", { href: `/v1/incidents/${i.id}` }, t("detail.incident"))));
 }

@@ -53,7 +53,7 @@ async function applyFilter() {
 function drawFilter(filter) {
   const form = byId("filter"), options = (name, all) => form.elements[name].replaceChildren(...all.map(([value, text]) => el("option", { value }, text)));
   const everything = ["", t("filter.all")], at = (name) => filter.get(name) ?? "";
-  options("outcome", [everything, ...["BREACH", "NO_BREACH", "INCONCLUSIVE"].map((o) => [o, t(`outcome.${o}`)])]);
+  options("outcome", [everything, ...["BREACH", "NO_BREACH", "INCONCLUSIVE", "WITHDRAWN"].map((o) => [o, t(`outcome.${o}`)])]);
   options("party", [everything, ...state.network.parties.map((p) => [p.code, p.name])]);
   options("clause", [everything, ...state.network.clauses.map((c) => [c.id, `${c.id} ${c.text}`])]);
   const [lat, lon, km] = at("near").split(","), where = at("near") ? t("filter.near", { km, place: `${lat} ${lon}` }) : at("bbox") && t("filter.box");

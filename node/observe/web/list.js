@@ -8,7 +8,7 @@ const rows = new Map(), supersededBy = new Map(); // both by the verdict's id
 
 function rowOf(v, fresh) {
   const x = v.verdict, superseded = v.status === "SUPERSEDED";
-  const tag = superseded ? t("list.superseded") : v.standing ? t("list.standing") : "";
+  const tag = superseded ? t(replacedKey(v)) : v.standing ? t("list.standing") : "";
   return el("li", { class: `${superseded ? "superseded" : ""}${fresh ? " fresh" : ""}` },
     el("a", { href: `#${v.id}`, "aria-current": v.id === state.chosen && "true" },
       el("span", { class: "item-head" }, icon(x, superseded), el("span", { class: `word ${x.outcome}` }, outcome(x)),
@@ -37,7 +37,8 @@ function insert(row, at) {
 // take puts a verdict into the list, or in the place of what was known of it.
 function take(v, fresh) {
   supersede(v);
-  if (supersededBy.has(v.id)) Object.assign(v, { status: "SUPERSEDED", superseded_by: supersededBy.get(v.id) });
+  const by = supersededBy.get(v.id);
+  if (by) Object.assign(v, { status: "SUPERSEDED", superseded_by: by.id, withdrawn: !!by.verdict.withdrawn });
   const known = state.verdicts.get(v.id), at = placeOf(v.index);
   state.verdicts.set(v.id, v);
   state.newest.splice(at, known ? 1 : 0, v);
@@ -52,7 +53,7 @@ function take(v, fresh) {
 function supersede(by) {
   const id = by.verdict.amends, old = state.verdicts.get(id);
   if (!id || supersededBy.has(id)) return;
-  supersededBy.set(id, by.id);
+  supersededBy.set(id, by);
   if (old && old.status !== "SUPERSEDED") take({ ...old });
   if (id === state.chosen && state.opened.status !== "SUPERSEDED") openLink();
 }

@@ -43,7 +43,7 @@ function signOf(c) {
 }
 
 function labelOf(c) {
-  const v = c.first, what = outcome(v.verdict), at = clock(v.verdict.time), one = v.status === "SUPERSEDED" ? t("list.superseded.at", { what, time: at }) : `${what}, ${at}`;
+  const v = c.first, what = outcome(v.verdict), at = clock(v.verdict.time), one = v.status === "SUPERSEDED" ? t(`${replacedKey(v)}.at`, { what, time: at }) : `${what}, ${at}`;
   if (c.standing.length === 1) return v.uncertainty_m ? `${one}, ${t("map.region", { m: v.uncertainty_m })}` : one;
   const counts = new Map();
   for (const s of c.standing) counts.set(outcome(s.verdict), (counts.get(outcome(s.verdict)) ?? 0) + 1);

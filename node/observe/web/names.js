@@ -19,6 +19,8 @@ const outcome = ({ outcome: found, withdrawn, finding = withdrawn ? "WITHDRAWN" 
   finding === "BREACH" && party ? t("outcome.by", { party: partyName(party) }) : t(`outcome.${finding}`);
 // newestFirst are the verdicts that the map shows: those of the list, and the chosen one.
 const newestFirst = () => !state.opened || state.verdicts.has(state.chosen) ? state.newest : [...state.newest, state.opened].sort((a, b) => b.index - a.index);
+// replacedKey is the message for a verdict that another one has replaced.
+const replacedKey = (v) => v.withdrawn ? "list.withdrawn" : "list.superseded";
 // whatOf is what a verdict is about: of an INCONCLUSIVE, only possibly so.
 function whatOf(x) {
   if (x.class === "UNDETERMINED") return t("detail.class.unknown");
