@@ -58,6 +58,18 @@ func (s *State) Consultation(party treaty.Party) (opened treaty.Hash, ok bool) {
 	return s.consult.Standing(party)
 }
 
+// AnswerDeadline returns the ledger time of the next deadline for answers in any consultation, or zero.
+func (s *State) AnswerDeadline() treaty.Time {
+	if s.consult == nil {
+		return 0
+	}
+	left, ok := s.consult.UntilDeadline()
+	if !ok {
+		return 0
+	}
+	return s.LedgerTime().Add(left)
+}
+
 // RefusesAnswer says why a government's answer would have no effect now; empty: it would. spare: it is signed with the
 // spare key.
 func (s *State) RefusesAnswer(nation treaty.Nation, a *treaty.Answer, spare bool) (why string) {

@@ -215,7 +215,8 @@ func (p *Pipeline) Run(ctx context.Context) error {
 		if err := p.own.reveal(); err != nil {
 			return err
 		}
-		p.own.keepSealing(p.batches.hasUnrevealed() || p.cases.waitsForTime() || p.awaitedBeside())
+		p.own.keepSealing(p.batches.hasUnrevealed() || p.cases.waitsForTime() || p.awaitedBeside() ||
+			p.deadlineOverdue())
 		p.completeWindows(ctx)
 		p.finder.skipEmptyWindows()
 		// In a war's worst hours there are thousands of cases, and turns come by the hundred a second.

@@ -1,0 +1,22 @@
+package consult
+
+import "time"
+
+// UntilDeadline returns the ledger time that is left until the next deadline for answers. ok is false while no round
+// runs.
+func (s *State) UntilDeadline() (left time.Duration, ok bool) {
+	for i := range s.Parties {
+		m := s.Parties[i].Matter
+		if m == nil || !m.runs() {
+			continue
+		}
+		limit := s.net.Accord.Answers.First()
+		if m.Passed > 0 {
+			limit = s.net.Accord.Answers.Full()
+		}
+		if d := limit - (s.Ran - m.Began); !ok || d < left {
+			left, ok = d, true
+		}
+	}
+	return left, ok
+}
