@@ -91,6 +91,7 @@ func TestPageInFirefox(t *testing.T) {
 		t.Skip("no firefox-esr on this machine")
 	}
 	w := newWorldOf(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+	w.pass(time.Since(w.now.Std())) // only a recent count makes the page green
 	w.night()
 	w.pass(time.Hour)
 	w.finish()

@@ -144,6 +144,7 @@ func TestSavedPage(t *testing.T) {
 // It would catch a page that calls a list complete from which its node leaves a verdict out.
 func TestPageKnowsWhatIsMissing(t *testing.T) {
 	w := newWorldOf(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+	w.pass(time.Since(w.now.Std())) // only a recent count makes the page green
 	w.night()
 	w.pass(time.Hour)
 	w.finish()
@@ -169,7 +170,7 @@ func TestPageKnowsWhatIsMissing(t *testing.T) {
 	text := func(s string) string {
 		return `document.getElementById("verification")?.textContent.includes(` + js(s) + ")"
 	}
-	c.wait(text("Complete until 1999-12-31") + " && " + text(": 5 verdicts in the day before"))
+	c.wait(text("Complete until") + " && " + text(": 5 verdicts in the day before"))
 	for _, x := range []struct {
 		how  map[string]func([]byte) []byte
 		want string
@@ -199,6 +200,38 @@ func TestPageKnowsWhatIsMissing(t *testing.T) {
 	c.open("about:blank#")
 	c.open(srv.URL + "/")
 	c.wait(text("Complete until") + ` && document.getElementById("today").textContent.includes("The last breach: Northern side")`)
+}
+
+// A node shows a genuine hourly count that is old. It would catch a green tick for it, when either the checkpoint or the
+// reader's clock shows its age.
+func TestOldCountIsNotGreen(t *testing.T) {
+	for name, x := range map[string]struct {
+		countAfterCheckpoint, clockAfterCount time.Duration
+		want                                  string
+	}{
+		"recent":               {-10 * time.Minute, 10 * time.Minute, "whole"},
+		"old by the clock":     {-10 * time.Minute, 3 * time.Hour, "stale"},
+		"old by the signature": {-3 * time.Hour, 10 * time.Minute, "stale"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorldOf(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+			w.pass(time.Unix(cosignedAt, 0).Add(x.countAfterCheckpoint).Sub(w.now.Std()))
+			w.finish()
+			w.srv.cfg.Founding = w.f.Founding()
+			srv := httptest.NewServer(w.srv.Handler())
+			t.Cleanup(srv.Close)
+			t.Cleanup(w.srv.streams.close)
+			c := openConsole(t, "about:blank#")
+			c.call(c.session, "Page.enable", map[string]any{}, nil)
+			clock := "Date.now = () => " + js(w.now.Std().Add(x.clockAfterCount).UnixMilli())
+			c.call(c.session, "Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": clock}, nil)
+			c.open(srv.URL + "/#fingerprint=" + w.f.Net.Digest.String())
+			c.wait(`document.querySelector("#verification.whole, #verification.stale")`)
+			if got := string(c.eval(`document.getElementById("verification").classList[2]`)); got != js(x.want) {
+				t.Errorf("the page looks %s, want %s", got, x.want)
+			}
+		})
+	}
 }
 
 // It would catch a page that says nothing where it cannot verify, one that cannot tell a node that keeps verdicts back,

@@ -221,11 +221,14 @@ func (w *world) certify() treaty.Checkpoint {
 	return c
 }
 
+// cosignedAt is the Unix time of all cosignatures.
+const cosignedAt = 1_700_000_000
+
 func (w *world) cosign(c treaty.Checkpoint) {
 	w.t.Helper()
 	var cs []*treaty.Cosignature
 	for _, k := range w.f.Net.Nations()[:w.f.Net.Q] {
-		s, err := w.f.Net.Cosign(k, w.f.Keys[k].Cosign, c, 1_700_000_000)
+		s, err := w.f.Net.Cosign(k, w.f.Keys[k].Cosign, c, cosignedAt)
 		if err != nil {
 			w.t.Fatal(err)
 		}

@@ -114,7 +114,8 @@ function drawVerification() {
   if (!words.plural) return; // there are no words yet
   const panel = byId("verification") || makePanel(), { net, latest, refused, checked } = source, any = net || checked;
   const bad = refused.size > 0 || checked?.refused?.length > 0, n = source.proven.size;
-  const read = checked?.whole, all = read?.until ? { n: read.verdicts, until: read.until } : whole.proven, found = bad ? "bad" : any && all ? "whole" : any ? "genuine" : "off";
+  const read = checked?.whole, all = read?.until ? { n: read.verdicts, until: read.until } : whole.proven;
+  const found = bad ? "bad" : !any ? "off" : !all ? "genuine" : whole.recent(all.until) ? "whole" : "stale";
   const reading = found === "genuine" && read?.of > 0;
   const title = source.silent ? t("live.silent") : reading ? t("verify.reading", { n: read.read, of: read.of }) : t(`verify.${found === "off" && saved ? "begin" : found}`, all ? { n: all.n, until: clock(all.until) } : { n });
   const look = `panel verification ${found}`;

@@ -21,6 +21,13 @@ const whole = {
     whole.proven = { n: answer.verdicts.length, until: until.time };
   },
 
+  // recent reports whether a proof of completeness is new enough for the green tick. An old count stays genuine for
+  // ever, so a node could replay one to hide all that came later. The ledger counts hourly; watch asks every 10 minutes.
+  recent(until) {
+    const now = Math.max(Date.now(), source.latest ? Date.parse(source.latest.time) : 0);
+    return now - Date.parse(until) <= 75 * 60_000;
+  },
+
   raw: (base64) => Uint8Array.from(atob(base64), (c) => c.charCodeAt(0)),
 
   async count(c) {
