@@ -130,30 +130,27 @@ func groupActs(as []Act, ownerClues []sighting) (out []*JointAct) {
 	used := make([]bool, len(as))
 	for {
 		var best []int
-		nations := 1
+		seed, nations := 0, 1
 		for i := range as {
 			if used[i] || as[i].begun != seenToBegin {
 				continue
 			}
 			var group []int
-			n := 0
 			for k := range as {
 				if used[k] || as[k].begun != seenToBegin || as[i].t.Sub(as[k].t).Abs() > atOnce ||
 					!mayBeSame(&as[i].sighting, &as[k].sighting) {
 					continue
 				}
-				if len(group) == 0 || as[group[len(group)-1]].Nation != as[k].Nation {
-					n++
-				}
 				group = append(group, k)
 			}
-			if n > nations {
-				best, nations = group, n
+			if n := nationsOf(as, group); n > nations {
+				best, seed, nations = group, i, n
 			}
 		}
 		if best == nil || len(out) == maxTogether {
 			return out
 		}
+		best = narrow(as, best, as[seed].Nation, treaty.Resilience(nations))
 		g := &JointAct{}
 		for _, k := range best {
 			g.add(&as[k])
@@ -216,6 +213,9 @@ func (g *JointAct) addWitnesses(as []Act, used []bool) bool {
 		}
 		yes, no := followed(began, &a.sighting)
 		soon := a.t.Sub(m.t).Abs() <= settled
+		if a.begun == seenToBegin && a.came() && !withinReach(began, &a.sighting) {
+			continue
+		}
 		used[k] = yes > no && (soon || !a.came()) ||
 			yes == no && soon && mayBeSame(&m.sighting, &a.sighting)
 		if !soon || yes <= no {
