@@ -38,8 +38,8 @@ func borrowed(seed uint64) *worldtest.World {
 // TestBorrowedArrivals catches a made-up shot that stands without the liar, by what others heard of a true one.
 func TestBorrowedArrivals(t *testing.T) {
 	j := newJudge(t, 4, nil)
-	// The first two seeds need the check of the place, the next two that of borrowed arrivals.
-	seeds, found := []uint64{298, 1035, 161, 1087}, 0
+	// In these seeds the made-up shot stands unless its place and its borrowed arrivals are checked.
+	seeds, found := []uint64{298, 1035, 161, 1087, 1358}, 0
 	for seed := range uint64(worldtest.Scenes(t, 100)) {
 		seeds = append(seeds, seed)
 	}
@@ -58,6 +58,21 @@ func TestBorrowedArrivals(t *testing.T) {
 	}
 	if found < len(seeds)*2/3 {
 		t.Errorf("the true shot is a breach in %d of %d scenes, want two thirds", found, len(seeds))
+	}
+}
+
+// TestBorrowedFromVagueShot catches a made-up shot that keeps a row of arrivals, because the true shot is placed too
+// vaguely without them to predict them.
+func TestBorrowedFromVagueShot(t *testing.T) {
+	j := newJudge(t, 4, nil)
+	for _, seed := range []uint64{16, 29, 137, 383, 470} {
+		es := j.Associate(of(borrowed(seed).Evidence))
+		if len(es) != 2 {
+			t.Fatalf("seed %d: %d events, want the made-up shot and the true one", seed, len(es))
+		}
+		if len(es[0].Borrowed) < 3 {
+			t.Errorf("seed %d: %d arrivals of the made-up shot count as borrowed", seed, len(es[0].Borrowed))
+		}
 	}
 }
 

@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is golden for scenes in which others than microphones have their say, or the only one.
-const goldenSights = "733c189431d963518c7db075b262f177cce3f0e2864d5e218418ea1a265faaf1"
+const goldenSights = "55df3a0d0ab27f95e06be62242b9da634bfbc79c50f91383eee8f6719954ad16"
 
 // integerSights is a shot as three radars, a camera and a crater tell of it, with errors from integers, made with this
 // package's own mathematics only.

@@ -17,13 +17,12 @@ import (
 // on whose evidence is left out. An assessment makes one, and a scene of it for every set of nations.
 type bundle struct {
 	*PreparedEvidence
-	medians  []nationMedian // by nation
-	earshot  int            // how many nations have a microphone within hearing range of the event
-	stations []station      // by their first word
-	near     [][]neighbour  // of each station, once they are asked for
-	around   *surroundings  // in which they are found
-	votes    ballot         // room for every sweep
-	sounds   []sound        // the arrivals that can be fitted, in the order of ev
+	medians  []nationMedian  // by nation
+	earshot  int             // how many nations have a microphone within hearing range of the event
+	stations []station       // by their first word
+	around   *neighbourhoods // of the stations, once they are asked for
+	votes    ballot          // room for every sweep
+	sounds   []sound         // the arrivals that can be fitted, in the order of ev
 	// witnesses are what tells more than a lone microphone does, into ev, by content: where only so many of a nation's
 	// count, it is the same ones whatever else there is, and early ones do not crowd out the rest.
 	witnesses []int

@@ -18,30 +18,30 @@ type cluster struct {
 	shared  float64 // how much of that, at its end, belongs to the next part, metres
 }
 
-// clusters groups sensors by their own spacing (the distance to the third neighbour), so that a dense city array and
-// a thin line of stations in one window each get a grid of their own scale. A handful that stand together are no array:
-// they hear the same guns as the next handful, if they say that they hear so far, and are then grouped by the distance
-// to the sixth.
+// clusters groups sensors by their own spacing (the distance to the third neighbour: spacing.go), so that a dense
+// city array and a thin line of stations in one window each get a grid of their own scale. A handful that stand
+// together are no array: they hear the same guns as the next handful, if they say that they hear so far, and are then
+// grouped by the distance to the sixth.
 func (s *scene) clusters() []cluster {
 	if s.grouped != nil {
 		return s.grouped
 	}
 	order, at := s.fromWest()
-	near := s.spacings(order, at, 3)
+	near := make([]float64, len(s.sensors))
+	for i := range near {
+		near[i] = s.spacing(&s.sensors[i], 3)
+	}
 	out := s.group(order, near, at)
-	var next []float64
+	regroup := false
 	for _, c := range out {
 		for _, i := range c.sensors {
 			if len(c.sensors) >= handful || s.sensors[i].stated <= 0 {
 				continue
 			}
-			if next == nil {
-				next = s.spacings(order, at, 6)
-			}
-			near[i] = max(near[i], next[i])
+			near[i], regroup = max(near[i], s.spacing(&s.sensors[i], mostNeighbours)), true
 		}
 	}
-	if next != nil {
+	if regroup {
 		out = s.group(order, near, at)
 	}
 	for i := range out {
@@ -60,12 +60,8 @@ func (s *scene) fromWest() (order []int, at []ground.Vec) {
 	for i := range at {
 		at[i], order[i] = s.sensors[i].at, i
 	}
-	fromWest(order, at)
-	return order, at
-}
-
-func fromWest(order []int, at []ground.Vec) {
 	slices.SortFunc(order, func(a, b int) int { return cmp.Compare(at[a][0], at[b][0]) })
+	return order, at
 }
 
 // group puts sensors together that stand within five of their spacings.
@@ -140,11 +136,12 @@ func follow(to []int, x int) int {
 
 // setReach works out how far a cluster's sensors hear, and how often they hear nothing in particular.
 func (s *scene) setReach(c *cluster, spacing []float64) {
-	sp := make([]float64, 0, len(c.sensors))
+	byNation := make([][]float64, len(s.nations))
 	for _, i := range c.sensors {
-		sp = append(sp, spacing[i])
+		n := s.sensors[i].nation
+		byNation[n] = append(byNation[n], spacing[i])
 	}
-	near := max(1000, float64(5*num.Median(sp)))
+	near := max(1000, float64(4*medianOfNations(byNation)))
 	far := near
 	if s.assessing() { // everybody who may have heard it has a say, however many stand nearer
 		far = max(far, s.p.HearingRange)
@@ -162,6 +159,17 @@ func (s *scene) setReach(c *cluster, spacing []float64) {
 			max(sn.lambda, (float64(sn.heels)+0.5)/float64((first+1)*soonest)))
 		c.reach = max(c.reach, min(hears, near))
 	}
+}
+
+// medianOfNations returns the median of the nations' medians, so that each has one voice however much it reports.
+func medianOfNations(byNation [][]float64) float64 {
+	medians := make([]float64, 0, len(byNation))
+	for _, own := range byNation {
+		if len(own) > 0 {
+			medians = append(medians, num.Median(own))
+		}
+	}
+	return num.Median(medians)
 }
 
 // leastRate is how many false arrivals a second a sensor has at least, whatever it reported: one in ten minutes.

@@ -48,6 +48,8 @@
 //	what surer events explain, others.go
 //	    nobody is accused of what was heard far off, and said twice: TestPlagiarist: fails without, passes with it
 //	    nor of a made-up shot that borrows a true one's arrivals: TestBorrowedArrivals: fails without, passes with it
+//	spacing without any e nations, spacing.go; a second search without each nation, withoutone.go
+//	    no nation hides a shot with ghosts, noise or made-up shots: TestLiarsHideNoShot: fails without, passes with it
 //	what no microphone heard, unheard.go
 //	    shots that radars, cameras or seismic stations tell of: TestRadarsAlone, TestTremor: fail without, pass with it
 package sound

@@ -54,12 +54,14 @@ func (q *Review) EchoOf(base *Shot, e int) (out []*Shot) {
 
 // heardWithout says whether an event has enough arrivals without the e nations that have most of them: or one liar
 // could make a shot of a stray sound, and excuse whom it likes.
-func (s *scene) heardWithout(f *fit, e int) bool {
+func (s *scene) heardWithout(f *fit, e int) bool { return enoughWithout(s.arrivalsByNation(f), e) }
+
+func (s *scene) arrivalsByNation(f *fit) []int {
 	by := make([]int, len(s.nations))
 	for _, p := range f.picks {
 		by[s.sensors[s.picks[p].sensor].nation]++
 	}
-	return enoughWithout(by, e)
+	return by
 }
 
 // heardWithout says whether some sounds could be such an event's.

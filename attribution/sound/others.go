@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"truceline/attribution/ground"
+	"truceline/attribution/num"
 	"truceline/treaty"
 )
 
@@ -20,7 +21,7 @@ func (s *scene) patched(fs []found, gone []bool, i int) bool {
 	f := &fs[i]
 	left, e := slices.Clone(f.fit.picks), s.resilienceAt(&f.fit)
 	for k := range fs {
-		if o := &fs[k]; k != i && !gone[k] && s.heardAtOnce(o, f) && (o.surer(f) || s.heardWithout(&o.fit, e)) {
+		if o := &fs[k]; k != i && !gone[k] && s.heardAtOnce(o, f) && (s.surer(o, f) || s.heardWithout(&o.fit, e)) {
 			left = s.unexplained(left, &o.fit, len(f.fit.picks) < len(o.fit.picks)/2)
 		}
 	}
@@ -35,7 +36,16 @@ func (s *scene) heardAtOnce(f, o *found) bool {
 
 // surer says whether an event is surer than another by either measure. The score caps what one nation adds, so that
 // repeated reports count little; the rank still tells events apart that reach the cap.
-func (f *found) surer(than *found) bool { return f.score > than.score || f.rank > than.rank }
+func (s *scene) surer(f, than *found) bool {
+	return (f.score > than.score || f.rank > than.rank) && !s.oneAgainstMany(&f.fit, &than.fit)
+}
+
+// oneAgainstMany reports whether f is one nation's word against an event that stands without any one nation. A liar can
+// give its made-up shot any score, so such a shot explains nothing of the other.
+func (s *scene) oneAgainstMany(f, other *fit) bool {
+	_, dominated := s.dominant(f)
+	return dominated && !s.heardWithout(f, 1) && s.heardWithout(other, 1)
+}
 
 // farthestApart is how far apart the origins of two events may be of which a sensor hears the sounds at once, seconds.
 func (s *scene) farthestApart() float64 { return float64(1.2*s.p.HearingRange)/s.air.c + echoTime }
@@ -55,6 +65,28 @@ func (s *scene) unexplained(picks []int, by *fit, echoes bool) []int {
 	})
 }
 
+// withoutRow drops the arrivals that a fit could explain from anywhere in its region, if there are several. A shot that
+// has lost a row of arrivals to another event is placed too vaguely to predict them exactly; one or two fit by chance.
+func (s *scene) withoutRow(picks []int, by *fit) []int {
+	left := slices.DeleteFunc(slices.Clone(picks), func(p int) bool {
+		k := &s.picks[p]
+		var d [nBase]float64
+		at := s.predict(&by.v, &s.sensors[k.sensor], &d)
+		travel := at - by.v[nT]
+		variance := num.Sq(s.sigmaAt(k, travel)) + num.Sq(num.Mul(travel, s.air.tolerance()))
+		for a, x := range wanted {
+			for b, y := range wanted {
+				variance += float64(d[x] * by.cov[a][b] * d[y])
+			}
+		}
+		return num.Mul(travel, s.air.c) < s.p.HearingRange && num.Sq(k.t-at) < num.Mul(num.ChiSquared[1], variance)
+	})
+	if len(picks)-len(left) < MinArrivals-1 {
+		return picks
+	}
+	return left
+}
+
 // placesOf is at how many places some arrivals were heard: who repeats what others heard there adds none.
 func (s *scene) placesOf(picks []int) int {
 	var at []ground.Vec
@@ -71,7 +103,7 @@ func (s *scene) ofOthers(fs []found, i int) (refs []treaty.Ref) {
 	fits := s.fitting(&fs[i])
 	left := slices.Clone(fits)
 	for k := range fs {
-		if o := &fs[k]; k != i && s.heardAtOnce(o, &fs[i]) && o.surer(&fs[i]) {
+		if o := &fs[k]; k != i && s.heardAtOnce(o, &fs[i]) && s.surer(o, &fs[i]) {
 			left = s.unexplained(left, &o.fit, false)
 		}
 	}
@@ -122,7 +154,7 @@ func (s *scene) borrowed(fs []found, i int) (refs []treaty.Ref) {
 	for k := range fs {
 		if o := &fs[k]; k != i && s.heardAtOnce(o, f) {
 			if own := (fit{picks: s.unexplained(slices.Clone(o.fit.picks), &f.fit, false)}); s.nationsOf(&own) > e {
-				left.picks = s.unexplained(left.picks, &o.fit, false)
+				left.picks = s.withoutRow(s.unexplained(left.picks, &o.fit, false), &o.fit)
 			}
 		}
 	}

@@ -21,19 +21,24 @@ func (q *Review) Resilience(contributors int) int {
 	return resilience(q.accord, max(contributors, q.Earshot()))
 }
 
-// resilienceAt returns e at the place of a fit. The scenes of a review all use the e of its event, because leaving
-// honest nations out does not make the liars fewer.
-func (s *scene) resilienceAt(f *fit) int {
+// resilienceAmong returns e where so many of the scene's nations are near. The scenes of a review all use the e of its
+// event, because leaving honest nations out does not make the liars fewer.
+func (s *scene) resilienceAmong(near int) int {
 	if s.assessing() {
-		return resilience(s.from.accord, s.from.earshot)
+		near = s.from.earshot
 	}
+	return resilience(s.from.accord, near)
+}
+
+// resilienceAt returns e at the place of a fit.
+func (s *scene) resilienceAt(f *fit) int {
 	var near nationSet
 	for i := range s.sensors {
 		if sn := &s.sensors[i]; !near.has(sn.nation) && s.distanceTo(sn, f) <= s.p.HearingRange {
 			near.add(sn.nation)
 		}
 	}
-	return resilience(s.from.accord, near.len())
+	return s.resilienceAmong(near.len())
 }
 
 // nationSet is a set of nation indices, which are below treaty.MaxNations.

@@ -78,8 +78,7 @@ type scene struct {
 	tells       []int        // room for score
 	// for whoever counts by sensor: all zero between two uses, as there may be 10,000
 	tallied []int
-	known   func(station int) []neighbour // a station's neighbours; nil: nobody will ask again
-	votes   *ballot                       // room for every sweep
+	votes   *ballot // room for every sweep
 }
 
 // originTimes are a stretch of time, in seconds since a scene's base time.
@@ -110,9 +109,7 @@ func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 	here := func(st *station) bool { return keep[st.nation] && (gate == nil || st.before < 0 && st.way <= far) }
 	nation := make([]int, len(b.nations)) // its place in s.nations, and one more
 	sensorOf := make([]int, len(b.stations))
-	if s.sensorOf = sensorOf; gate != nil {
-		s.known = b.neighbours
-	}
+	s.sensorOf = sensorOf
 	// The anchor is a median of the nations' medians: a made-up sensor on the other side of the Earth moves nothing.
 	var lat, lon []float64
 	some := 0

@@ -89,8 +89,8 @@ func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 		capped, giving := 0.0, 0.0
 		for n := range plus {
 			quiet := max(-p.QuietCap, num.Log(silence[n]))
-			capped += min(p.NationCap, plus[n]) + quiet
-			giving += p.softCap(plus[n]) + quiet
+			capped += max(-p.QuietCap, min(p.NationCap, plus[n])+quiet)
+			giving += max(-p.QuietCap, p.softCap(plus[n])+quiet)
 		}
 		if s.someLeftOut && heard >= manyArrivals {
 			capped += max(0, p.softCap(secondLargest(plus))-p.NationCap)

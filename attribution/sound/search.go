@@ -115,25 +115,38 @@ func (s *scene) search(c *cluster, free []bool, cells, limit int) []found {
 	s = s.inAirOf(c)
 	g := s.newGrid(c, cells)
 	h := searcher{
-		s: s, g: &g, free: free, need: s.fewestSensors(c, &g), limit: limit, budget: 4000 + 20*len(s.picks),
+		s: s, g: &g, free: free, need: s.fewestSensors(c, &g), limit: limit, budget: s.searchBudget(),
 		seen: map[uint64]bool{},
 	}
+	wasFree := slices.Clone(free)
+	h.run(cells)
+	if !s.assessing() {
+		h.searchWithoutEach(wasFree, cells)
+	}
+	return h.out
+}
+
+// searchBudget returns how many candidates a search may refine.
+func (s *scene) searchBudget() int { return 4000 + int(20*len(s.picks)) }
+
+// run sweeps the searcher's grid until nothing new is found, and revises the doubtful events.
+func (h *searcher) run(cells int) {
+	g := h.g
 	if fine, ok := g.among(cells); ok {
 		h.g = &fine
 		h.sweepOnce()
-		h.g = &g
+		h.g = g
 	}
 	for range maxSweeps {
 		n := len(h.out)
 		h.sweepOnce()
 		h.retryKnownPlaces()
 		h.repeats()
-		if len(h.out) == n || len(h.out) >= limit {
+		if len(h.out) == n || len(h.out) >= h.limit {
 			break
 		}
 	}
 	h.revise()
-	return h.out
 }
 
 // maxSweeps bounds how often a cluster is swept; after the first time little is left.

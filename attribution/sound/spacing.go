@@ -1,147 +1,160 @@
 package sound
 
 import (
+	"cmp"
 	"math"
+	"slices"
 
 	"truceline/attribution/ground"
 	"truceline/attribution/num"
+	"truceline/treaty"
 )
 
-// mostNeighbours is how many of the nearest others a bundle keeps of each station: twice as many as a scene asks for,
-// because that leaves nations out.
-const mostNeighbours = 12
+// A sensor's spacing decides its cluster and how far it is taken to hear. A nation can claim any number of microphones
+// anywhere, so the spacing is measured without the e nations that would make it smallest: whatever e nations claim, it
+// is no smaller than among the honest ones alone.
 
-// neighbour is another, and the square of how far it is.
+// mostNeighbours is the largest k that spacing is asked for.
+const mostNeighbours = 6
+
+// neighbour is another station, and the square of its distance.
 type neighbour struct {
-	of int
-	d2 float64
+	station int
+	d2      float64
 }
 
-// spacings are the distances from each sensor to the k-th other, or to the farthest if there are fewer. Many places of
-// one device are no dense array: those that it has left do not count.
-func (s *scene) spacings(order []int, at []ground.Vec, k int) []float64 {
-	out := make([]float64, len(order))
-	if s.known == nil {
-		for i, near := range nearest(order, at, func(i int) bool { return !s.sensors[i].gone }, k) {
-			out[i] = spacing(near, k)
+// spacing returns the distance from a sensor to its k-th neighbour without any e nations, or to the farthest if there
+// are fewer; 0 if there is none.
+func (s *scene) spacing(sn *sensor, k int) float64 {
+	near := s.from.neighbours(sn.station, k)
+	e := s.liarsAround(sn, near)
+	var count [treaty.MaxNations]int    // by nation
+	var atLeast [mostNeighbours + 1]int // how many nations have so many
+	d2, left := -1.0, 0                 // left is the count without the e nations that have most
+	for _, o := range near {
+		i := s.sensorOf[o.station]
+		if i < 0 {
+			continue
 		}
-		return out
+		c := &count[s.sensors[i].nation%len(count)]
+		if *c == k {
+			continue
+		}
+		d2 = o.d2
+		*c++
+		atLeast[*c]++
+		if atLeast[*c] > e {
+			left++
+		}
+		if left == k {
+			break
+		}
 	}
-	near := make([]neighbour, 0, mostNeighbours)
-	for i := range s.sensors {
-		near = near[:0]
-		add := func(o int) {
-			if o >= 0 && o != i && !s.sensors[o].gone {
-				v := at[i].Sub(at[o])
-				near = insert(near, neighbour{o, v.Dot(v)}, k)
-			}
-		}
-		some := s.known(s.sensors[i].station)
-		for x := 0; x < len(some) && len(near) < k; x++ {
-			add(s.sensorOf[some[x].of])
-		}
-		if len(near) < k && len(some) == mostNeighbours { // there may be more
-			near = near[:0]
-			for o := range s.sensors {
-				add(o)
-			}
-		}
-		out[i] = spacing(near, k)
-	}
-	return out
-}
-
-// spacing is the distance to the k-th of some neighbours, or to the last; 0 if there is none.
-func spacing(near []neighbour, k int) float64 {
-	if len(near) == 0 {
+	if d2 < 0 {
 		return 0
 	}
-	return max(50, math.Sqrt(near[min(k, len(near))-1].d2))
+	return max(50, math.Sqrt(d2))
 }
 
-// neighbours are those of a station, nearest first.
-func (b *bundle) neighbours(station int) []neighbour {
-	if b.near == nil {
-		f := ground.NewFrame(b.stations[0].at)
-		at, order := make([]ground.Vec, len(b.stations)), make([]int, len(b.stations))
-		for i := range b.stations {
-			at[i], order[i] = f.FromECEF(b.stations[i].ecef), i
-		}
-		fromWest(order, at)
-		b.near, b.around = make([][]neighbour, len(b.stations)), newSurroundings(order, at, func(int) bool {
-			return true
-		})
-	}
-	if b.near[station] == nil {
-		b.near[station] = b.around.nearest(station, make([]neighbour, 0, mostNeighbours))
-	}
-	return b.near[station]
-}
-
-// nearest finds the k others that are nearest to each place, nearest first, of those that count. order is from west to
-// east.
-func nearest(order []int, at []ground.Vec, counts func(i int) bool, k int) [][]neighbour {
-	out := make([][]neighbour, len(order))
-	room := make([]neighbour, int(len(order)*k))
-	around := newSurroundings(order, at, counts)
-	for x, i := range order {
-		out[i] = around.nearest(i, room[int(x*k):int(x*k):int(x*k)+k])
-	}
-	return out
-}
-
-// surroundings are places in which the nearest others of each can be found.
-type surroundings struct {
-	at     []ground.Vec
-	others []int        // those that count, from west to east
-	stand  []ground.Vec // where those are
-	from   []int        // of each place, how many of them are further west
-}
-
-// newSurroundings needs the places in their order from west to east.
-func newSurroundings(order []int, at []ground.Vec, counts func(i int) bool) *surroundings {
-	s := &surroundings{at, make([]int, 0, len(order)), make([]ground.Vec, 0, len(order)), make([]int, len(order))}
-	for _, i := range order {
-		s.from[i] = len(s.others)
-		if counts(i) {
-			s.others, s.stand = append(s.others, i), append(s.stand, at[i])
+// liarsAround returns e for a sensor's spacing: always a minority of the scene's nations within its hearing range.
+func (s *scene) liarsAround(sn *sensor, near []neighbour) int {
+	var nations nationSet
+	nations.add(sn.nation)
+	for _, o := range near {
+		if i := s.sensorOf[o.station]; i >= 0 && o.d2 <= num.Sq(s.p.HearingRange) {
+			nations.add(s.sensors[i].nation)
 		}
 	}
-	return s
+	return min(s.resilienceAmong(nations.len()), (nations.len()-1)>>1)
 }
 
-// nearest finds as many others as there is room for that are nearest to a place, nearest first.
-func (s *surroundings) nearest(i int, near []neighbour) []neighbour {
-	k := cap(near)
-	// nearer says whether another may be among the nearest, and so may who is no further east or west.
-	nearer := func(p int) bool {
-		v := s.at[i].Sub(s.stand[p])
-		if len(near) == k && num.Sq(v[0]) >= near[k-1].d2 {
-			return false
+// neighbourhoods finds and keeps the neighbours of a bundle's stations.
+type neighbourhoods struct {
+	axis     int         // the earth-centred axis along which the stations spread most
+	byNation [][]located // ascending along that axis
+	near     [][]neighbour
+	asked    []int // the k that near was computed for
+}
+
+// located is a station's index and its earth-centred place.
+type located struct {
+	station int
+	at      ground.Vec
+}
+
+// newNeighbourhoods leaves out the places that a device has left: a patrol's track is not a dense array.
+func newNeighbourhoods(b *bundle) *neighbourhoods {
+	h := &neighbourhoods{
+		byNation: make([][]located, len(b.nations)), near: make([][]neighbour, len(b.stations)),
+		asked: make([]int, len(b.stations)),
+	}
+	var all box
+	for i := range b.stations {
+		if st := &b.stations[i]; !st.gone {
+			h.byNation[st.nation] = append(h.byNation[st.nation], located{i, st.ecef})
+			all.add(st.ecef)
 		}
-		near = insert(near, neighbour{s.others[p], v.Dot(v)}, k)
-		return true
 	}
-	first := s.from[i]
-	if first < len(s.others) && s.others[first] == i {
-		first++
+	size := all.hi.Sub(all.lo)
+	h.axis = slices.Index(size[:], slices.Max(size[:]))
+	for _, own := range h.byNation {
+		slices.SortFunc(own, func(a, b located) int { return cmp.Compare(a.at[h.axis], b.at[h.axis]) })
 	}
-	for p := first; p < len(s.others) && nearer(p); p++ {
+	return h
+}
+
+// neighbours returns at least the k nearest stations of each nation that could hear the same gun as a station, nearest
+// first.
+func (b *bundle) neighbours(station, k int) []neighbour {
+	if b.around == nil {
+		b.around = newNeighbourhoods(b)
 	}
-	for p := s.from[i] - 1; p >= 0 && nearer(p); p-- {
+	h := b.around
+	if h.asked[station] >= k {
+		return h.near[station]
+	}
+	var near []neighbour
+	var room [mostNeighbours]neighbour
+	from := located{station, b.stations[station].ecef}
+	for _, own := range h.byNation {
+		near = append(near, h.nearest(own, from, num.Sq(float64(2*b.p.HearingRange)), room[:0:k])...)
+	}
+	slices.SortFunc(near, func(a, b neighbour) int { return cmp.Compare(a.d2, b.d2) })
+	h.near[station], h.asked[station] = near, k
+	return near
+}
+
+// nearest fills near, up to its capacity, with the stations of one nation that are nearest to another, within the
+// square of a distance.
+func (h *neighbourhoods) nearest(own []located, to located, within float64, near []neighbour) []neighbour {
+	// consider reports whether stations farther along the axis may still be nearer than those found.
+	consider := func(o *located) bool {
+		v := to.at.Sub(o.at)
+		if d2 := v.Dot(v); d2 < within && o.station != to.station {
+			near = insert(near, neighbour{o.station, d2})
+			if len(near) == cap(near) {
+				within = near[len(near)-1].d2
+			}
+		}
+		return num.Sq(v[h.axis]) < within
+	}
+	first, _ := slices.BinarySearchFunc(own, to.at[h.axis], func(o located, x float64) int {
+		return cmp.Compare(o.at[h.axis], x)
+	})
+	for up, down := first, first-1; up < len(own) || down >= 0; up, down = up+1, down-1 {
+		if up < len(own) && !consider(&own[up]) {
+			up = len(own)
+		}
+		if down >= 0 && !consider(&own[down]) {
+			down = -1
+		}
 	}
 	return near
 }
 
-// insert keeps the k nearest, nearest first.
-func insert(near []neighbour, n neighbour, k int) []neighbour {
-	if len(near) == k {
-		if n.d2 >= near[k-1].d2 {
-			return near
-		}
-		near = near[:k-1]
-	}
-	near = append(near, n)
+// insert adds a neighbour to a list that is ordered by distance. A full list loses its farthest.
+func insert(near []neighbour, n neighbour) []neighbour {
+	near = append(near[:min(len(near), cap(near)-1)], n)
 	for p := len(near) - 1; p > 0 && near[p-1].d2 > n.d2; p-- {
 		near[p-1], near[p] = near[p], near[p-1]
 	}

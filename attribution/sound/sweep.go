@@ -64,7 +64,7 @@ type ear struct {
 func (s *scene) newGrid(c *cluster, limit int) grid {
 	g := grid{s: s, c: c, tolA: 3}
 	g.tolB = math.Sqrt(num.Sq(s.air.speedSigma)+num.Sq(s.air.windSigma/s.air.c)) + s.p.Turbulence
-	var sig []float64
+	sig := make([][]float64, len(s.nations))
 	lo, hi := ground.Vec{math.Inf(1), math.Inf(1)}, ground.Vec{math.Inf(-1), math.Inf(-1)}
 	for _, i := range c.sensors {
 		sn := &s.sensors[i]
@@ -76,10 +76,10 @@ func (s *scene) newGrid(c *cluster, limit int) grid {
 			lo[k], hi[k] = min(lo[k], sn.at[k]), max(hi[k], sn.at[k])
 		}
 		for _, p := range sn.picks {
-			sig = append(sig, s.picks[p].sigma)
+			sig[sn.nation] = append(sig[sn.nation], s.picks[p].sigma)
 		}
 	}
-	g.sigma = num.Median(sig)
+	g.sigma = medianOfNations(sig)
 	margin := float64(0.75 * c.reach)
 	all := area{lo[0] - margin, lo[1] - margin, hi[0] + margin, hi[1] + margin}
 	if c.part != nil {

@@ -12,22 +12,30 @@ import (
 	"truceline/attribution/worldtest"
 )
 
-// slowClusters is clusters as it reads in words, without a thought for what it costs.
-func slowClusters(s *scene) (out [][]int) {
-	n := len(s.sensors)
-	near := make([]float64, n)
-	for i := range near {
+// slowSpacing is spacing as it reads in words: the largest distance to the third neighbour without any e nations.
+func slowSpacing(s *scene, i, e int) (most float64) {
+	for without := range nationSet(1) << len(s.nations) {
 		var ds []float64
-		for k := range n {
-			if k != i {
-				ds = append(ds, max(50, distance(s.sensors[i].at, s.sensors[k].at)))
+		for k := range s.sensors {
+			if k != i && !without.has(s.sensors[k].nation) {
+				ds = append(ds, max(50, distance(s.sensors[i].ecef, s.sensors[k].ecef)))
 			}
 		}
 		slices.Sort(ds)
-		if len(ds) > 0 {
-			near[i] = ds[min(2, len(ds)-1)]
+		switch {
+		case without.len() != e:
+		case len(ds) < 3:
+			return math.Inf(1)
+		default:
+			most = max(most, ds[2])
 		}
 	}
+	return most
+}
+
+// slowClusters is clusters as it reads in words, without a thought for what it costs.
+func slowClusters(s *scene, near []float64) (out [][]int) {
+	n := len(s.sensors)
 	group := make([]int, n)
 	for i := range n {
 		if group[i] > 0 {
@@ -49,55 +57,53 @@ func slowClusters(s *scene) (out [][]int) {
 	return out
 }
 
-// TestClusters catches a neighbour passed over: sensors in towns, in rows, and two at one place.
+// TestClusters catches a neighbour passed over: sensors in towns, in rows, and two at one place, of all nations and
+// with one left out.
 func TestClusters(t *testing.T) {
-	j := testFinder(4)
-	r := rand.New(rand.NewPCG(11, 11))
-	several := 0
-	for range 3000 {
-		s := &scene{p: &j.p, span: 100}
-		for range 1 + r.IntN(12) {
-			x, y, wide := r.Float64()*60_000, r.Float64()*3000, math.Pow(10, 1+3*r.Float64())
-			for range 1 + r.IntN(5) {
-				s.sensors = append(s.sensors, sensor{at: ground.Vec{
-					x + wide*r.Float64(), y + wide*r.Float64(),
-					50 * r.Float64(),
-				}})
+	several, compared := 0, 0
+	for seed := range uint64(600) {
+		nations := 4 + int(seed%4)
+		w := worldtest.New(seed, nations, 0, 0, 0)
+		r := w.Rand
+		for range 2 + r.IntN(6) {
+			x, y, wide := r.Float64()*9000, r.Float64()*3000, math.Pow(10, 1+2.5*r.Float64())
+			for range 1 + r.IntN(12) {
+				w.At = append(w.At, ground.Vec{x + wide*r.Float64(), y + wide*r.Float64(), 50 * r.Float64()})
 			}
 			if r.IntN(4) == 0 {
-				s.sensors = append(s.sensors, sensor{at: s.sensors[r.IntN(len(s.sensors))].at})
+				w.At = append(w.At, w.At[r.IntN(len(w.At))])
 			}
 		}
-		want := slowClusters(s)
-		got := s.clusters()
-		if !slices.EqualFunc(got, want, func(c cluster, w []int) bool { return slices.Equal(c.sensors, w) }) {
-			t.Fatalf("%+v, want %v", got, want)
-		}
-		if len(want) > 1 {
-			several++
-		}
-
-		// The same where most are left out, and the neighbours of all are known.
-		order, at := s.fromWest()
-		all := nearest(order, at, func(int) bool { return true }, mostNeighbours)
-		few := &scene{p: s.p, known: func(i int) []neighbour {
-			return all[i]
-		}, sensorOf: make([]int, len(s.sensors)), span: s.span}
-		for i := range s.sensors {
-			if few.sensorOf[i] = -1; r.IntN(3) == 0 {
-				few.sensorOf[i] = len(few.sensors)
-				sn := s.sensors[i]
-				sn.station = i
-				few.sensors = append(few.sensors, sn)
+		w.Weather(0)
+		b := testFinder(nations).Prepare(event.Sort(w.Evidence)).bundle(nil)
+		for _, all := range []bool{true, false} {
+			keep := b.Everybody()
+			keep[0] = all
+			s := b.sceneOf(keep, nil)
+			e := min(resilience(b.accord, len(s.nations)), (len(s.nations)-1)/2)
+			near := make([]float64, len(s.sensors))
+			for i := range near {
+				near[i] = s.spacing(&s.sensors[i], 3)
+				want := slowSpacing(s, i, e)
+				if math.IsInf(want, 1) {
+					continue
+				}
+				compared++
+				if math.Abs(near[i]-want) > 1e-6 {
+					t.Fatalf("seed %d: sensor %d has a spacing of %g m, want %g", seed, i, near[i], want)
+				}
 			}
-		}
-		want = slowClusters(few)
-		if got := few.clusters(); !slices.EqualFunc(got, want, func(c cluster, w []int) bool { return slices.Equal(c.sensors, w) }) {
-			t.Fatalf("of some: %+v, want %v", got, want)
+			got, want := s.clusters(), slowClusters(s, near)
+			if !slices.EqualFunc(got, want, func(c cluster, w []int) bool { return slices.Equal(c.sensors, w) }) {
+				t.Fatalf("seed %d: %+v, want %v", seed, got, want)
+			}
+			if len(want) > 1 {
+				several++
+			}
 		}
 	}
-	if several < 300 {
-		t.Errorf("%d scenes of more than one cluster: this compares nothing", several)
+	if several < 100 || compared < 10_000 {
+		t.Errorf("%d spacings, %d scenes of more than one cluster: this compares nothing", compared, several)
 	}
 }
 
