@@ -95,6 +95,10 @@ var behaviours = []Behaviour{
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewPoison(s) },
 	},
 	{
+		"phantom", "claims microphones that do not exist, beside each one of the others", "",
+		func(s Self, _ treaty.Nation) (node.Tamper, error) { return newPhantom(s), nil },
+	},
+	{
 		"plagiarist", "reports what others revealed as heard by its own sensors", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewPlagiarist(s), nil },
 	},

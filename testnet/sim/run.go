@@ -196,6 +196,9 @@ func (r *Run) Play(t *testing.T) {
 			}
 		}
 	}
+	if !r.night { // the sensors of two nights would contradict each other
+		w.checkPhantoms(r.cast)
+	}
 	w.checkTalkers(r.cast)
 	r.did.Verdicts = len(w.Verdicts(w.honest()[0]))
 	w.Settle(5 * time.Minute)

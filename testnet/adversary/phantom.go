@@ -1,0 +1,93 @@
+package adversary
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"truceline/attribution/ground"
+	"truceline/node"
+	"truceline/node/peer"
+	"truceline/sensorio/ndjson"
+	"truceline/treaty"
+)
+
+// phantom claims microphones that do not exist: a few beside each one that another nation reveals. A search that
+// believed them would take every true microphone for part of a tiny array, which hears no gun.
+type phantom struct {
+	base
+	known   map[phantomKey]bool // guarded by mu
+	waiting []treaty.Detection  // statuses of true microphones that have no ghosts yet; guarded by mu
+}
+
+type phantomKey struct {
+	nation treaty.Nation
+	sensor treaty.SensorID
+}
+
+const (
+	// ghostsEach is how many ghosts stand beside a true microphone, and ghostDistance how far from it, in metres.
+	ghostsEach, ghostDistance = 9, 30
+	// maxHaunted bounds the true microphones that get ghosts.
+	maxHaunted = 60
+)
+
+func newPhantom(s Self) *phantom { return &phantom{base: newBase(s), known: map[phantomKey]bool{}} }
+
+// In notes the microphones that other nations' batches show.
+func (p *phantom) In(_ treaty.Nation, class peer.Class, msg []byte) bool {
+	if class != peer.Evidence {
+		return true
+	}
+	b, err := treaty.DecodeBatch(msg)
+	if err != nil || b.Nation == p.Nation {
+		return true
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, d := range b.Detections {
+		k := phantomKey{b.Nation, d.Sensor}
+		if d.Status != nil && d.Modality == treaty.ModalityAcoustic && !p.known[k] && len(p.known) < maxHaunted {
+			p.known[k] = true
+			p.waiting = append(p.waiting, d)
+		}
+	}
+	return true
+}
+
+// Run reports the ghosts' statuses as its own sensors would.
+func (p *phantom) Run(ctx context.Context, h node.AdversaryAPI) error {
+	return p.every(ctx, time.Second, func() {
+		p.mu.Lock()
+		haunted := slices.Clone(p.waiting)
+		first := len(p.known) - len(haunted)
+		p.mu.Unlock()
+		var lines []byte
+		for i, d := range haunted {
+			lines = append(lines, ghostsOf(d, first+i, h.Now())...)
+		}
+		if len(lines) == 0 || h.Post(ctx, lines) != nil {
+			return
+		}
+		p.mu.Lock()
+		p.waiting = p.waiting[len(haunted):]
+		p.mu.Unlock()
+	})
+}
+
+// ghostsOf returns NDJSON lines with the statuses of a ring of ghosts around a true microphone.
+func ghostsOf(d treaty.Detection, number int, now treaty.Time) (lines []byte) {
+	centre := d.Pose.Position
+	for k := range ghostsEach {
+		north, east := math.Sincos(2 * math.Pi * float64(k) / ghostsEach)
+		d.NativeID = fmt.Sprintf("ghost-%d-%d", number, k)
+		d.Sensor, d.Time.Value = treaty.SensorID("acoustic:"+d.NativeID), now
+		d.Pose.Position = ground.Shifted(centre, ghostDistance*east, ghostDistance*north, 0)
+		if line, err := ndjson.Encode(&d); err == nil {
+			lines = append(append(lines, line...), '\n')
+		}
+	}
+	return lines
+}

@@ -1,0 +1,20 @@
+package sim
+
+import (
+	"testing"
+
+	"truceline/node"
+	"truceline/treaty"
+)
+
+// Would catch nations that hide a breach by claiming microphones that do not exist.
+func TestPhantoms(t *testing.T) {
+	t.Parallel()
+	against(t, Options{}, func(w *World, i int) node.Tamper { return w.play(i, "phantom") }, func(w *World) {
+		w.checkPhantoms(map[int]string{0: "phantom"})
+		if vs := w.Verdicts(w.honest()[0]); len(vs) != 1 || vs[0].Verdict.Outcome != treaty.Breach {
+			w.t.Errorf("%d verdicts, want one BREACH", len(vs))
+		}
+		w.End()
+	})
+}
