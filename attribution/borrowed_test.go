@@ -40,7 +40,7 @@ func TestBorrowedArrivals(t *testing.T) {
 	j := newJudge(t, 4, nil)
 	// In these seeds the made-up shot stands unless its place and its borrowed arrivals are checked.
 	seeds, found := []uint64{298, 1035, 161, 1087, 1358}, 0
-	for seed := range uint64(worldtest.Scenes(t, 100)) {
+	for seed := range uint64(max(100, worldtest.Scenes(t, 100))) { // fewer say too little about the share that is found
 		seeds = append(seeds, seed)
 	}
 	for _, seed := range seeds {
