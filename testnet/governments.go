@@ -3,6 +3,7 @@ package testnet
 import (
 	"context"
 	"crypto/ed25519"
+	"errors"
 	"fmt"
 	"maps"
 	"path/filepath"
@@ -34,7 +35,11 @@ func (n *Session) governments(ctx context.Context, s *feed.Scenario, start treat
 			if i < 0 || i >= len(n.Net.Seats) {
 				continue // the network is smaller than the scenario's
 			}
-			if err := n.answer(ctx, i, g); err != nil {
+			err := n.answer(ctx, i, g)
+			if errors.Is(err, errClosed) {
+				break
+			}
+			if err != nil {
 				return err
 			}
 			n.Watch.say("the government of %s answers about %s: %s", n.Net.Seats[i].Nation, g.About, g.Stance)
@@ -42,6 +47,10 @@ func (n *Session) governments(ctx context.Context, s *feed.Scenario, start treat
 	}
 	return nil
 }
+
+// errClosed reports that the earlier answers sufficed to close a consultation, which then takes no more. How many
+// suffice depends on the size of the network, and a scenario names enough governments for several sizes.
+var errClosed = errors.New("the consultation is closed already")
 
 // answer files one government's answer. Nodes may be down: the next takes it.
 func (n *Session) answer(ctx context.Context, i int, g feed.GovernmentSpec) error {
@@ -58,8 +67,8 @@ func (n *Session) answer(ctx context.Context, i int, g feed.GovernmentSpec) erro
 	for k := 0; ; k++ {
 		c := n.Clients[(i+1+k)%len(n.Clients)]
 		err := n.fileAnswer(ctx, c, seat.Nation, key.Private, g)
-		if err == nil {
-			return nil
+		if err == nil || errors.Is(err, errClosed) {
+			return err
 		}
 		if ctx.Err() != nil || k > 20*len(n.Clients) {
 			return fmt.Errorf("answer of %s: %w", seat.Nation, err)
@@ -77,6 +86,9 @@ func (n *Session) fileAnswer(
 	}
 	if len(list) == 0 {
 		return fmt.Errorf("%s knows no consultation about %s yet", c.Nation, g.About)
+	}
+	if g.Stance == treaty.StanceClose && list[0].State == treaty.ConsultationClosed {
+		return errClosed
 	}
 	now := n.Clock.Now()
 	raw, err := treaty.SignAnswer(n.Net.Net, nation, key, &treaty.Answer{

@@ -179,6 +179,10 @@ func (n *Session) onItsLand(s *feed.Scenario) error {
 				"truceline testnet up --scenario %s", s.Name, c.Text, s.Name)
 		}
 	}
+	if want.Answers != nil && (has.Answers == nil || *has.Answers != *want.Answers) {
+		return fmt.Errorf("scenario %s needs consultations that this testnet's accord does not have: "+
+			"found a testnet for it with truceline testnet up --scenario %s", s.Name, s.Name)
+	}
 	return nil
 }
 
