@@ -58,6 +58,8 @@ func TestScripts(t *testing.T) {
 			switch name {
 			case "full":
 				return fullset.On(), nil
+			case "ci":
+				return os.Getenv("CI") != "" || fullset.On(), nil
 			case "older":
 				return fullset.On() && fullset.HasCommit(fullset.OldestBeside), nil
 			}

@@ -38,6 +38,7 @@ func (n *Node) CaseFile(incident treaty.Hash) (*CaseFile, error) {
 		Parties: accord.Parties,
 		Zones:   []treaty.Zone{},
 	}
+	n.member.Tally(func(s *tally.State) { f.Withdrawn = s.CaseWithdrawn(incident) })
 	if err := n.ownAssessment(f); err != nil {
 		return nil, err
 	}

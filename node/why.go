@@ -50,9 +50,10 @@ type WhyEvent struct {
 	Party     treaty.Party      `json:"party,omitempty"`
 	Clause    treaty.ClauseID   `json:"clause,omitempty"`
 	Reasons   []treaty.Reason   `json:"reasons"`
-	Incident  treaty.Hash       `json:"incident,omitzero"` // zero: nobody has proposed it
-	Verdict   treaty.Hash       `json:"verdict,omitzero"`  // the one that stands; zero: there is none yet
-	Concluded treaty.Finding    `json:"outcome,omitzero"`  // what that says
+	Incident  treaty.Hash       `json:"incident,omitzero"`   // zero: nobody has proposed it
+	Verdict   treaty.Hash       `json:"verdict,omitzero"`    // the one that stands; zero: there is none yet
+	Concluded treaty.Finding    `json:"outcome,omitzero"`    // what that says
+	Withdrawn bool              `json:"withdrawn,omitempty"` // the finding was withdrawn
 }
 
 const (
@@ -114,6 +115,7 @@ func (n *Node) Why(at treaty.Time, near observe.Near) (*Why, error) {
 			if id, ok := s.SameEvent(treaty.NewCites(e.Members), treaty.Hash{}); ok {
 				v, _ := s.Incident(id)
 				w.Incident, w.Verdict, w.Concluded = id, v.Current, v.CurrentOutcome
+				w.Withdrawn = s.CaseWithdrawn(id)
 				w.take(v.Attestations, n.cfg.Nation)
 			}
 		})

@@ -106,9 +106,12 @@ func sayCase(c *ucli.Context, f *node.Briefing) {
 		}
 		sayDecision(c, d)
 	}
-	if f.Outcome != 0 {
+	switch {
+	case f.Withdrawn:
+		term.Printf(c, "Verdict: WITHDRAWN, was %s (%s)\n", f.Outcome, f.Verdict.Short())
+	case f.Outcome != 0:
 		term.Printf(c, "Verdict: %s (%s)\n", f.Outcome, f.Verdict.Short())
-	} else {
+	default:
 		term.Printf(c, "No verdict yet.\n")
 	}
 	if !f.Signed && f.Own != nil {

@@ -84,6 +84,8 @@ func sayWhy(c *ucli.Context, w *node.Why) {
 			sayFolded(c, "  ", english.Text("reason."+r.String()))
 		}
 		switch {
+		case e.Withdrawn:
+			sayFolded(c, "  ", "Verdict: WITHDRAWN, "+e.Verdict.Short())
 		case !e.Verdict.IsZero():
 			sayFolded(c, "  ", fmt.Sprintf("Verdict: %s, %s", e.Concluded, e.Verdict.Short()))
 		case !e.Incident.IsZero():

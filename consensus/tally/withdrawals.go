@@ -144,6 +144,18 @@ func (s *State) Withdrawn() (verdicts []treaty.Hash) {
 	return verdicts
 }
 
+// CaseWithdrawn reports whether a finding in an incident's case was withdrawn, and no other stands in its place.
+func (s *State) CaseWithdrawn(id treaty.Hash) bool {
+	c := s.incidents[id]
+	if c == nil || c.binds() {
+		return false
+	}
+	withdrawn := s.Withdrawn()
+	return slices.ContainsFunc(c.inCase.Incidents, func(o *incident) bool {
+		return slices.Contains(withdrawn, o.Verdict)
+	})
+}
+
 // checkWithdrawals checks a stored list.
 func (s *State) checkWithdrawals(list []withdrawal) error {
 	bad := len(list) > 0 && !s.net.Accord.Policy.WithdrawsVerdicts()

@@ -17,6 +17,8 @@ type File struct {
 	// Verdict is the latest on this incident, and Outcome what it says; none while it is open.
 	Verdict treaty.Hash    `json:"verdict,omitzero"`
 	Outcome treaty.Finding `json:"outcome,omitzero"`
+	// Withdrawn reports whether the nations have withdrawn the finding in its case.
+	Withdrawn bool `json:"withdrawn,omitempty"`
 	// Own is this nation's assessment, none before it is computed; Signed says whether it was attested or waits for
 	// review.
 	Own    *treaty.Assessment `json:"own,omitempty"`
