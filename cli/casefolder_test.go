@@ -97,7 +97,9 @@ func TestCaseFolderShowsThePresentState(t *testing.T) {
 	}
 	dir := t.TempDir()
 	folder := filepath.Join(dir, "case")
-	got := exits(t, 0, "consultation", "export", id.String(), "--out", folder, "--from", c.open())
+	node := c.open()
+	contains(t, exits(t, 0, "consultation", "show", id.String(), "--from", node), "WITHDRAWN", act.String())
+	got := exits(t, 0, "consultation", "export", id.String(), "--out", folder, "--from", node)
 	contains(t, got, "no entry is missing", "0 standing, 1 withdrawn")
 	page := string(must(os.ReadFile(folder + "/case.html")))
 	contains(t, page, "Breaches withdrawn: 1 of 1", "<td>Withdrawn</td>", "People injured: 7 confirmed", act.String(),

@@ -209,6 +209,7 @@ func consultationShow(c *ucli.Context) error {
 		rows = append(rows, []string{"full deadline", v.FullDeadline.String()})
 	}
 	term.Columns(c.App.Writer, append(rows, []string{"id", v.ID.String()}))
+	showBreaches(c, &v)
 	for _, a := range v.Said {
 		mandate := "mandate " + a.Mandate.String()
 		if a.Until != 0 {
@@ -224,6 +225,9 @@ func consultationShow(c *ucli.Context) error {
 		term.Printf(c, "\n%s: %s, %s\n  %s\n", term.Printable(string(a.Nation)), a.Stance, mandate, received)
 		if by := strings.Join(slices.DeleteFunc([]string{a.Person, a.Office, a.Article}, func(s string) bool { return s == "" }), ", "); by != "" {
 			term.Printf(c, "  %s\n", term.Printable(by))
+		}
+		if !a.Act.IsZero() {
+			term.Printf(c, "  act of parliament, SHA-256 %s\n", a.Act)
 		}
 		if a.Measures != "" {
 			term.Printf(c, "  %s\n", term.PrintableLines(a.Measures))
@@ -245,6 +249,35 @@ func consultationShow(c *ucli.Context) error {
 	term.Note(c, "This is what the node says. To check it: truceline consultation export %s --out FOLDER --from %s\n",
 		v.ID, c.String("from"))
 	return nil
+}
+
+// showBreaches lists the breaches behind a consultation, with their status.
+func showBreaches(c *ucli.Context, v *observe.ConsultationView) {
+	if v.Continues != "" {
+		term.Printf(c, "\nIt continues consultation %s under the previous accord.\n", term.Printable(v.Continues))
+	}
+	var rows [][]string
+	for _, b := range v.Breaches {
+		if b.Verdict == nil {
+			continue
+		}
+		status := "stands"
+		switch {
+		case b.Withdrawn:
+			status = "WITHDRAWN"
+		case b.Latest != nil:
+			status = "superseded by " + b.SupersededBy.Short()
+		}
+		clause := "breach of clause " + term.Printable(string(b.Verdict.Clause))
+		rows = append(rows, []string{minute(b.Verdict.Time), clause, status, b.ID.Short()})
+	}
+	if len(rows) > 0 {
+		term.Printf(c, "\n")
+		term.Columns(c.App.Writer, rows)
+	}
+	if v.MoreBreaches > 0 {
+		term.Printf(c, "Earlier breaches that only the export lists: %d\n", v.MoreBreaches)
+	}
 }
 
 func consultationAsk(c *ucli.Context) error {

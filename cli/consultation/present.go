@@ -21,11 +21,14 @@ import (
 // counts fetches the last hourly count, one from before the consultation opened, and the entries between them. It
 // returns nil if the node cannot serve them, as under rules 0.
 func (k *collector) counts(v *observe.ConsultationView) (*observe.CompleteView, error) {
-	// An hour may begin between two requests, so the span doubles until it is long enough.
+	// The node measures the span from its last count, whose time is not known here: double it until it is enough.
 	last := v.Events[len(v.Events)-1].LedgerTime
 	for hours := int64(last.Sub(v.OpenedAt)/time.Hour) + 1; ; hours *= 2 {
 		path, counts := fmt.Sprintf("/v1/complete?hours=%d", hours), new(observe.CompleteView)
-		b, err := k.cl.Patiently(k.c.Context, path, maxBundle)
+		b, err := k.cl.Patiently(k.c.Context, path+"&verdicts=0", maxBundle)
+		if refused(err) { // an older node always lists the verdicts, and refuses if they are too many
+			b, err = k.cl.Patiently(k.c.Context, path, maxBundle)
+		}
 		if refused(err) || hours <= 0 {
 			return nil, nil
 		}

@@ -83,6 +83,9 @@ func showConsulted(c *ucli.Context, v *verified) {
 		rows = [][]string{{"not recounted", v.NotRecounted}}
 	}
 	if v.Before != nil {
+		if v.Triggers == 0 && v.NotRecounted == "" {
+			rows = nil // its breaches are all the predecessor's
+		}
 		rows = append(rows, []string{"continues", fmt.Sprintf("consultation %s under accord %s", v.Before.ID.Short(),
 			v.Before.Accord.Short())})
 	}

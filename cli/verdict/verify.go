@@ -13,7 +13,7 @@ import (
 )
 
 func verdictVerify(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, -1, "a verdict's one file or three files, and links between accords if any"); err != nil {
+	if err := term.ArgCount(c, 1, -1, "a verdict's one file or three files, and any links"); err != nil {
 		return err
 	}
 	names, links, err := accord.SplitLinks(c.Args().Slice())

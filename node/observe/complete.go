@@ -36,8 +36,9 @@ var errNoCount = errors.New("the ledger has no hourly count yet, or its accord h
 
 // complete answers for the last hours of the ledger, or all of it.
 func (s *Server) complete(w http.ResponseWriter, r *http.Request) {
-	hours, err := number(r.URL.Query(), "hours", 0, 1, 24*366*100)
-	if err != nil {
+	hours, errHours := number(r.URL.Query(), "hours", 0, 1, 24*366*100)
+	withVerdicts, errVerdicts := number(r.URL.Query(), "verdicts", 1, 0, 1)
+	if err := errors.Join(errHours, errVerdicts); err != nil {
 		s.fail(w, http.StatusBadRequest, "%s", err)
 		return
 	}
@@ -62,7 +63,10 @@ func (s *Server) complete(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	out.Until = *until
-	all := s.matching(&Filter{}, until.Index, maxComplete+1)
+	var all []uint64
+	if withVerdicts == 1 {
+		all = s.matching(&Filter{}, until.Index, maxComplete+1)
+	}
 	if len(all) > maxComplete && all[maxComplete] >= first {
 		s.fail(w, http.StatusBadRequest, "there are more than %d verdicts: ask for fewer hours", maxComplete)
 		return

@@ -58,6 +58,10 @@ func TestComplete(t *testing.T) {
 	if err := until.Whole(nil, all.Verdicts, all.Others); err != nil || len(all.Verdicts) != 6 || len(all.Others) == 0 || all.From != nil {
 		t.Errorf("%d verdicts, %d others: %v", len(all.Verdicts), len(all.Others), err)
 	}
+	short := get[CompleteView](t, w, "/v1/complete?verdicts=0", 200)
+	if len(short.Verdicts) > 0 || len(short.Others) != len(all.Others) {
+		t.Errorf("without verdicts: %d verdicts, %d others", len(short.Verdicts), len(short.Others))
+	}
 	for name, verdicts := range map[string][]treaty.Hash{
 		"one is left out":         slices.Delete(slices.Clone(all.Verdicts), 2, 3),
 		"one is another":          slices.Concat(all.Verdicts[:5], []treaty.Hash{{1}}),

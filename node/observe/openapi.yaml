@@ -120,6 +120,7 @@ paths:
         This shows the latest such count, the last one that is so many hours older, and all that was derived between the two.
       parameters:
         - {name: hours, in: query, description: "All since the ledger began, unless told", schema: {type: integer, minimum: 1}}
+        - {name: verdicts, in: query, description: "0 leaves out the verdicts' ids, and so their limit", schema: {type: integer, enum: [0, 1], default: 1}}
       responses:
         "200": {description: The two counts and what lies between, content: {application/json: {schema: {$ref: "#/components/schemas/CompleteView"}}}}
         "304": {description: If-None-Match names what there is}

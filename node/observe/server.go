@@ -142,7 +142,7 @@ func (s *Server) routes() {
 	m.HandleFunc("GET /v1/verdicts/{id}", s.inTurn(knowing(s.verdict)))
 	m.HandleFunc("GET /v1/verdicts/{id}/entry", s.entry)
 	m.HandleFunc("GET /v1/verdicts/{id}/proof", s.proof)
-	m.HandleFunc("GET /v1/complete", s.inTurn(knowing(s.complete, "hours")))
+	m.HandleFunc("GET /v1/complete", s.inTurn(knowing(s.complete, "hours", "verdicts")))
 	m.HandleFunc("GET /v1/coverage/{day}", s.inTurn(knowing(s.coverage)))
 	m.HandleFunc("GET /v1/coverage/{day}/records", s.inTurn(knowing(s.coverageRecords)))
 	m.HandleFunc("GET /v1/barrages", s.inTurn(knowing(s.barrages)))

@@ -26,7 +26,8 @@ function countedWords(c) {
   const n = c.counted || { affirm: c.answers.filter((a) => a.stance === "affirm").length };
   return [t("consultation.needed", { a: n.affirm - (n.leaving || 0), needed: c.to_affirm }),
     ...(n.leaving ? [t("consultation.more.held", { n: n.leaving })] : []),
-    ...["pending", "conditional", "without", "late"].filter((k) => n[k]).map((k) => t(`consultation.more.${k}`, { n: n[k] }))].join("; ");
+    ...["pending", "conditional", "without", "late"].filter((k) => n[k])
+      .map((k) => t(`consultation.more.${k}`, { n: n[k] }))].join("; ");
 }
 
 // breachItem is a breach behind a consultation, with its present status and its harm.
