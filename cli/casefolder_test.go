@@ -188,6 +188,23 @@ func TestCaseFolderShowsThePresentState(t *testing.T) {
 	})
 }
 
+// Nodes of earlier versions signed a breach again after it was withdrawn. Would catch a case that hides the withdrawal
+// behind that later verdict.
+func TestCaseFolderKeepsAWithdrawal(t *testing.T) {
+	c := newCourt(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+	incident, cited := c.judge(treaty.Breach, "A", treaty.Hash{})
+	id, _ := c.standing("A")
+	breach, verdict := c.lastVerdict()
+	for _, k := range c.Net.Nations()[:3] {
+		c.say(k, &treaty.Remark{About: breach, Text: "It was a quarry.", Withdraws: verdict})
+	}
+	c.judge(treaty.Breach, "A", incident, cited...)
+	node := c.open()
+	contains(t, exits(t, 0, "consultation", "show", id.String(), "--from", node), "WITHDRAWN")
+	contains(t, exits(t, 0, "consultation", "export", id.String(), "--out", t.TempDir(), "--from", node),
+		"1 standing, 1 withdrawn")
+}
+
 // Would catch a consultation that loses its breaches when the accord changes, and breaches of another accord that are
 // passed off as its own.
 func TestCaseFolderAcrossAccords(t *testing.T) {

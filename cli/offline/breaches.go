@@ -68,11 +68,15 @@ func (c *checked) breaches(d *Dossier) ([]Breach, error) {
 	for i := range out {
 		b := &out[i]
 		last := b.ID
+		b.Withdrawn = withdrawn[last]
 		for !successor[last].IsZero() {
 			last = successor[last]
-			b.SupersededBy, b.Latest = last, verdicts[last]
+			// A withdrawal is final, whatever nodes of earlier versions signed after it.
+			if b.Latest == nil || !b.Latest.Withdrawn {
+				b.SupersededBy, b.Latest = last, verdicts[last]
+			}
+			b.Withdrawn = b.Withdrawn || withdrawn[last] || verdicts[last].Withdrawn
 		}
-		b.Withdrawn = withdrawn[last] || verdicts[last].Withdrawn
 		event := map[treaty.Hash]bool{} // the ids by which a remark can name it
 		for id := last; verdicts[id] != nil; id = verdicts[id].Amends {
 			event[id], event[verdicts[id].Incident] = true, true

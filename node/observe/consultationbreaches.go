@@ -103,7 +103,7 @@ func (s *Server) breachView(index uint64) (b BreachView, err error) {
 	if b.Verdict, err = s.cfg.Net.ParseVerdict(entry); err != nil {
 		return b, err
 	}
-	for id := b.ID; ; {
+	for id := b.ID; !b.Withdrawn; { // a withdrawal is final, whatever nodes of earlier versions signed after it
 		if id, err = s.SupersededBy(id); err != nil {
 			return b, err
 		}
