@@ -208,3 +208,17 @@ func TestSpoofedClocks(t *testing.T) {
 		}
 	}
 }
+
+// Would catch a defender accused because a nation lost the intruder before he reached the line, and a gunner excused
+// by an enemy sentry who stays in sight on his own side.
+func TestGlimpseOfIntruder(t *testing.T) {
+	for seenUntil, want := range map[float64]treaty.Party{104: "", 400: "B"} {
+		w := worldtest.New(5, 7, 28, 6000, 3000)
+		w.Weather(15_000)
+		w.Shoot(0, -400, 400, lightMortar, nil)
+		plotted(w, 3, treaty.ClassPerson, ground.Vec{0, 150, 0}, ground.Vec{0, 148, 0}, 100, seenUntil)
+		if got := blasts(t, newJudge(t, 7, nil), w); len(got) != 1 || got[0].Party != want {
+			t.Errorf("seen until second %v: %+v", seenUntil, got)
+		}
+	}
+}

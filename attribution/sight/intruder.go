@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"truceline/attribution/event"
+	"truceline/attribution/ground"
 	"truceline/attribution/num"
 	"truceline/treaty"
 )
@@ -54,8 +55,8 @@ func (j *Finder) Intruders(ev []*event.Evidence, shot *event.Event, party int) (
 func (s *surroundings) contested(tracks []*track, enemy treaty.Party) bool {
 	slices.SortStableFunc(tracks, func(a, b *track) int { return cmp.Compare(a.plots[0].t, b.plots[0].t) })
 	var intruders []*track
-	for _, tr := range tracks {
-		s.extrapolate(tr)
+	for i, tr := range tracks {
+		s.extrapolate(tr, tracks[i+1:])
 		if !s.cameOver(tr, enemy) && !slices.ContainsFunc(intruders, tr.continues) {
 			continue
 		}
@@ -67,17 +68,28 @@ func (s *surroundings) contested(tracks []*track, enemy treaty.Party) bool {
 	return false
 }
 
-// extrapolate continues a track that the sensor lost in motion, on its last course, until the shot or for walksOn.
-func (s *surroundings) extrapolate(tr *track) {
+// extrapolate continues a track that the sensor lost, until the shot or for walksOn: on its last course, or towards the
+// shot if it is a mere glimpse on the enemy's ground that none of the later tracks continues.
+func (s *surroundings) extrapolate(tr *track, later []*track) {
 	last := *tr.last()
 	from := &tr.plots[slices.IndexFunc(tr.plots, func(p plot) bool { return last.t.Sub(p.t) <= walkerLost })]
-	moved := last.distance(from.at)
-	if last.t >= s.time || last.t == from.t || moved <= float64(4*math.Sqrt(max(last.ee, last.nn))) {
+	lost, course := seconds(s.time.Sub(last.t)), last.at.Sub(from.at)
+	length, speed := last.distance(from.at), speedOf(last.class)
+	switch {
+	case lost <= 0:
+		return
+	case last.t > from.t && length > float64(4*math.Sqrt(max(last.ee, last.nn))):
+		speed = length / seconds(last.t.Sub(from.t))
+	case from == &tr.plots[0] && s.near(&last, walksOn+contestedRadius) && s.depth(&last) < 0 &&
+		!slices.ContainsFunc(later, func(next *track) bool { return next.continues(tr) }):
+		course, length = ground.Vec{}.Sub(last.at), max(1, last.distance(ground.Vec{}))
+		speed = min(speed, length/lost)
+	default:
 		return
 	}
-	legs := min(seconds(s.time.Sub(last.t))/seconds(last.t.Sub(from.t)), walksOn/moved)
+	part := min(num.Mul(speed, lost), walksOn) / length
 	for i := range last.at {
-		last.at[i] += num.Mul(legs, last.at[i]-from.at[i])
+		last.at[i] += num.Mul(part, course[i])
 	}
 	tr.plots = append(tr.plots, last)
 }
