@@ -134,6 +134,7 @@ func collect(
 			records[a.Record] = true
 		}
 	}
+	var withdrawn []treaty.Hash
 	for i, index := range events {
 		if bar.Live() {
 			bar.Progress(term.Bar{Label: "consultation", Done: int64(i), Total: int64(len(events)), Unit: "entries"})
@@ -151,7 +152,7 @@ func collect(
 				return nil, err
 			}
 		}
-		d.Told = append(d.Told, t)
+		d.Told, withdrawn = append(d.Told, t), append(withdrawn, told.Withdrawn)
 		for _, a := range told.Answers {
 			records[a.Record] = true
 		}
@@ -166,7 +167,7 @@ func collect(
 		}
 		d.Answers = append(d.Answers, p)
 	}
-	if d.Related, d.Harm, err = k.statusAndHarm(); err != nil {
+	if d.Related, d.Harm, err = k.statusAndHarm(withdrawn); err != nil {
 		return nil, err
 	}
 	bar.Close()

@@ -83,9 +83,37 @@ func withRecent(events []uint64, id treaty.Hash, count uint64, after [][]byte) [
 	return events
 }
 
-// statusAndHarm fetches the other verdicts on the events of the breaches, and the remarks on their harm.
-func (k *collector) statusAndHarm() (related, harm []offline.Proven, err error) {
-	for queue := slices.SortedFunc(maps.Keys(k.views), treaty.CompareHash); len(queue) > 0; queue = queue[1:] {
+// statusAndHarm fetches the withdrawn verdicts that met no trigger, the other verdicts on the events of all breaches,
+// and the remarks on their harm.
+func (k *collector) statusAndHarm(withdrawn []treaty.Hash) (related, harm []offline.Proven, err error) {
+	queue := slices.SortedFunc(maps.Keys(k.views), treaty.CompareHash)
+	fetch := func(ids []treaty.Hash) error {
+		for _, id := range ids {
+			if _, known := k.views[id]; known || id.IsZero() {
+				continue
+			}
+			var other observe.VerdictView
+			if err := k.read("/v1/verdicts/"+id.String(), &other); err != nil {
+				return err
+			}
+			if other.Verdict == nil || !k.covers(other.Index) {
+				continue
+			}
+			p, err := k.entry(other.Index)
+			if err != nil {
+				return err
+			}
+			if treaty.HashOf(p.Entry) != id {
+				return term.Unreachable(fmt.Errorf("the node shows another entry for %s: ask another node", id.Short()))
+			}
+			related, queue, k.views[id] = append(related, p), append(queue, id), other
+		}
+		return nil
+	}
+	if err := fetch(withdrawn); err != nil {
+		return nil, nil, err
+	}
+	for ; len(queue) > 0; queue = queue[1:] {
 		v := k.views[queue[0]]
 		others := []treaty.Hash{v.SupersededBy}
 		if v.Harm != nil { // a remark may name any verdict or incident of the event
@@ -95,26 +123,8 @@ func (k *collector) statusAndHarm() (related, harm []offline.Proven, err error) 
 			}
 			harm, others = append(harm, remarks...), append(others, v.Verdict.Amends)
 		}
-		for _, id := range others {
-			if _, known := k.views[id]; known || id.IsZero() {
-				continue
-			}
-			var other observe.VerdictView
-			if err := k.read("/v1/verdicts/"+id.String(), &other); err != nil {
-				return nil, nil, err
-			}
-			if other.Verdict == nil || !k.covers(other.Index) {
-				continue
-			}
-			p, err := k.entry(other.Index)
-			if err != nil {
-				return nil, nil, err
-			}
-			if treaty.HashOf(p.Entry) != id {
-				return nil, nil, term.Unreachable(fmt.Errorf("the node shows another entry for %s: ask another node",
-					id.Short()))
-			}
-			related, queue, k.views[id] = append(related, p), append(queue, id), other
+		if err := fetch(others); err != nil {
+			return nil, nil, err
 		}
 	}
 	return related, harm, nil

@@ -36,12 +36,13 @@ func (c *checked) breaches(d *Dossier) ([]Breach, error) {
 		}
 		return nil
 	}
+	var announced []treaty.Hash // the withdrawals that the governments were told of, in the ledger's order
 	for _, t := range d.Told {
 		told, err := c.net.ParseConsultation(t.Entry)
 		if err != nil {
 			return nil, err
 		}
-		withdrawn[told.Withdrawn] = true
+		withdrawn[told.Withdrawn], announced = true, append(announced, told.Withdrawn)
 		for _, p := range t.Verdicts {
 			id := treaty.HashOf(p.Entry)
 			if verdicts[id] != nil {
@@ -59,6 +60,12 @@ func (c *checked) breaches(d *Dossier) ([]Breach, error) {
 		}
 		if err := add(p.Entry); err != nil {
 			return nil, err
+		}
+	}
+	for _, id := range announced { // a consultation that nations asked for has no other breaches
+		v := verdicts[id]
+		if v != nil && !slices.ContainsFunc(out, func(b Breach) bool { return b.ID == id || b.ID == v.Amends }) {
+			out = append(out, Breach{ID: id, Verdict: v})
 		}
 	}
 	remarks, err := c.harmRemarks(d.Harm)

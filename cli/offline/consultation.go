@@ -70,7 +70,7 @@ type Consulted struct {
 	Complete bool `json:"complete"`
 	// LastEntry is the ledger time of the last entry in the dossier.
 	LastEntry treaty.Time `json:"last_entry"`
-	Breaches  []Breach    `json:"breaches"` // that met the triggers, each once
+	Breaches  []Breach    `json:"breaches"` // that met the triggers or were withdrawn meanwhile, each once
 	// Before is the consultation under the previous accord that this one continues.
 	Before *Consulted `json:"before,omitempty"`
 	// Net and Last are the accord and the last entry, parsed.

@@ -132,7 +132,8 @@ type knownGrounds struct {
 	verdicts []uint64 // ledger indexes, ascending
 }
 
-// groundsOf returns the ledger indexes of the verdicts that met a consultation's triggers, in ascending order.
+// groundsOf returns the ledger indexes of the verdicts that met a consultation's triggers or were withdrawn while it
+// ran, in ascending order.
 func (s *Server) groundsOf(id treaty.Hash) ([]uint64, error) {
 	s.grounds.mu.Lock()
 	defer s.grounds.mu.Unlock()
@@ -147,12 +148,14 @@ func (s *Server) groundsOf(id treaty.Hash) ([]uint64, error) {
 			return nil, err
 		}
 		known.next = at + 1
-		if c.Grounds == nil {
-			continue
+		var met []uint64
+		if c.Grounds != nil {
+			if met, err = s.metTrigger(c, at); err != nil {
+				return nil, err
+			}
 		}
-		met, err := s.metTrigger(c, at)
-		if err != nil {
-			return nil, err
+		if index, _, found := s.cfg.Ledger.Find(c.Withdrawn); found {
+			met = append(met, index)
 		}
 		met = append(met, known.verdicts...)
 		slices.Sort(met)
