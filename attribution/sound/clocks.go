@@ -2,6 +2,7 @@ package sound
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"truceline/attribution/event"
@@ -18,6 +19,8 @@ const (
 	// The origin times that one blast's arrivals imply agree to sameOrigin seconds at the sensors that placed the shot.
 	// At the others they agree only to twinOrigin: a fit that mixes both clocks may be a kilometre off.
 	sameOrigin, twinOrigin = 0.5, 4.0
+	// maxClockShift is the largest shift that is looked for, in seconds: as far back as a node's search sees.
+	maxClockShift = 210
 	// Two blasts were heard by the same sensors if they share more than one in sharedAtMost.
 	sharedAtMost = 4
 )
@@ -55,7 +58,9 @@ func (q *Review) Twins(o *Shot) (twins []event.Event) {
 				shared++
 			}
 		}
-		if e.Time < q.event.Time && int(sharedAtMost*shared) <= min(len(e.Members), len(q.event.Members)) &&
+		earlier := q.event.Time.Sub(e.Time).Seconds()
+		if earlier > 0 && earlier <= maxClockShift &&
+			int(sharedAtMost*shared) <= min(len(e.Members), len(q.event.Members)) &&
 			o.SamePlace(&Shot{Places: []Place{{Position: e.Position}}}) {
 			twins = append(twins, e)
 		}
@@ -74,12 +79,14 @@ func (q *Review) madeAt(o *Shot, sounds []implied) bool {
 	s := q.sceneOf(q.Everybody(), gate)
 	return slices.ContainsFunc(s.searchAll(reviewCells, 1), func(f found) bool {
 		s.place(&f)
-		return o.SamePlace(s.shot(&f))
+		// Sounds of shots elsewhere often fit this place too, but only a few of them, and so vaguely.
+		return f.score >= s.p.AcceptScore && s.heardWithout(&f.fit, 1) && o.SamePlace(s.shot(&f))
 	})
 }
 
 // impliedOrigins returns the sounds that may have come from a shot's place before the shot: those of the stations that
-// heard the shot, and those of the others. Both ascend by origin time.
+// heard the shot, and those of the others, except the shot's own that the fit did not need. Both ascend by origin
+// time.
 func (q *Review) impliedOrigins(o *Shot) (own, others []implied) {
 	s, f := o.s, &o.found.fit
 	heard, travel := make([]bool, len(q.stations)), make([]float64, len(q.stations))
@@ -90,11 +97,12 @@ func (q *Review) impliedOrigins(o *Shot) (own, others []implied) {
 		travel[i] = s.predict(&f.v, &sensor{at: s.frame.FromECEF(q.stations[i].ecef)}, nil) - f.v[nT]
 	}
 	for i, k := range q.sounds {
-		switch x := (implied{i, s.seconds(k.at) - travel[k.station] - f.v[nT]}); {
-		case k.follows || q.stations[k.station].way > q.p.HearingRange:
+		x := implied{i, s.seconds(k.at) - travel[k.station] - f.v[nT]}
+		switch {
+		case k.follows || x.after < -maxClockShift || q.stations[k.station].way > q.p.HearingRange:
 		case heard[k.station] && x.after < -sameOrigin:
 			own = append(own, x)
-		case !heard[k.station] && x.after < twinOrigin/2:
+		case !heard[k.station] && x.after < twinOrigin/2 && math.Abs(x.after) > sameOrigin/2:
 			others = append(others, x)
 		}
 	}
