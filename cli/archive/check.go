@@ -22,7 +22,9 @@ type checker struct {
 }
 
 func newChecker(net *treaty.Network) *checker {
-	k := &checker{Summary: Summary{Verdicts: map[string]int{}, Records: map[treaty.Nation]int64{}}, net: net}
+	// Scripts read these keys whether or not the ledger holds such a verdict.
+	verdicts := map[string]int{treaty.Breach.String(): 0, treaty.NoBreach.String(): 0, treaty.Inconclusive.String(): 0}
+	k := &checker{Summary: Summary{Verdicts: verdicts, Records: map[treaty.Nation]int64{}}, net: net}
 	if err := net.Accord.CheckRules(); err != nil {
 		k.NotRecounted = err.Error()
 	} else {

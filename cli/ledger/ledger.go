@@ -99,7 +99,9 @@ func ledgerRead(c *ucli.Context) error {
 	}
 	var verdicts []string
 	for _, outcome := range slices.Sorted(maps.Keys(s.Verdicts)) {
-		verdicts = append(verdicts, fmt.Sprintf("%d %s", s.Verdicts[outcome], outcome))
+		if n := s.Verdicts[outcome]; n > 0 {
+			verdicts = append(verdicts, fmt.Sprintf("%d %s", n, outcome))
+		}
 	}
 	rows := [][]string{
 		{"ledger", net.Accord.Origin + term.ExerciseMark(net.Accord.Exercise)},
