@@ -11,7 +11,7 @@ import (
 // A sight line that fits a blast and calls it fire may still be about something else: a radar extrapolates a falling
 // bomb back to a gun that does not exist, and an observer's gun may stand beyond the impact of its own shell.
 
-// round is what a track or a crater shows of a projectile's flight.
+// round is a projectile's flight, as a track or a crater shows it.
 type round struct {
 	rose     bool       // it was seen to climb from the ground
 	lands    ground.Vec // where it comes down

@@ -131,7 +131,7 @@ func (s *scene) offRow(f *found, heard [][]int, ns []int, e int) (off []float64)
 	return off
 }
 
-// words are what each nation that heard or saw an event takes it for, by itself; nil: it did neither.
+// words returns each nation's own classification of an event; nil for a nation that neither heard nor saw it.
 func (s *scene) words(f *found) []*weapon.Classes {
 	by, own := make([]*weapon.Classes, len(s.nations)), make([]found, len(s.nations))
 	for _, p := range f.fit.picks {

@@ -31,7 +31,7 @@ type relay struct {
 	peers []*relayPeer
 }
 
-// relayPeer is what the relay has sent to one peer on the present connection.
+// relayPeer is the send state of one peer on the present connection.
 type relayPeer struct {
 	nation  treaty.Nation
 	epoch   uint64

@@ -13,7 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// Word is what one sensor says about a blast.
+// Word is the class that one sensor gives a blast.
 type Word int
 
 // The words. The zero Word is that of a sensor that reports an explosion, or no class.
