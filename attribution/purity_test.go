@@ -14,7 +14,9 @@ import (
 // the mathematics whose results differ between processors, and clocks, randomness and goroutines.
 func TestNoFusableProducts(t *testing.T) {
 	var files []string
-	for _, dir := range []string{".", "num", "event", "ground", "weapon", "sight", "sound", "judge", "internal/outgoing"} {
+	for _, dir := range []string{
+		".", "num", "event", "ground", "weapon", "sight", "sound", "judge", "internal/outgoing", "../internal/sameshot",
+	} {
 		found, err := filepath.Glob(dir + "/*.go")
 		if err != nil || len(found) == 0 {
 			t.Fatalf("%s: no Go files, %v", dir, err)

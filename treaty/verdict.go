@@ -2,7 +2,8 @@ package treaty
 
 import (
 	"fmt"
-	"time"
+
+	"truceline/internal/sameshot"
 )
 
 // Dissent is a nation whose finding differs from the verdict's.
@@ -58,9 +59,11 @@ func (v *Verdict) Word() string {
 // change: within a second and about a kilometre. Who counts both ledgers counts it once. Of two acts as near as that
 // the second meets no trigger that the first does not.
 func (v *Verdict) SameAct(w *Verdict) bool {
-	near := func(a, b, most int64) bool { return max(a-b, b-a) <= most }
-	return near(int64(v.Time), int64(w.Time), int64(time.Second)) &&
-		near(v.Position.LatE7, w.Position.LatE7, 100_000) && near(v.Position.LonE7, w.Position.LonE7, 100_000)
+	return sameshot.Act(v.origin(), w.origin())
+}
+
+func (v *Verdict) origin() sameshot.Origin {
+	return sameshot.Origin{TimeNs: int64(v.Time), LatE7: v.Position.LatE7, LonE7: v.Position.LonE7}
 }
 
 // TypeVerdict marks a verdict's ledger entry.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"truceline/attribution/num"
+	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
 
@@ -94,10 +95,7 @@ func Match(members []treaty.Ref, cites treaty.Cites) float64 {
 			shared++
 		}
 	}
-	if n := min(len(members), cites.Len()); n > 0 {
-		return float64(shared) / float64(n)
-	}
-	return 0
+	return sameshot.Overlap(shared, len(members), cites.Len())
 }
 
 // Within says whether two times are at most d apart.

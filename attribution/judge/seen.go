@@ -7,6 +7,7 @@ import (
 	"truceline/attribution/event"
 	"truceline/attribution/num"
 	"truceline/attribution/sight"
+	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
 
@@ -72,7 +73,7 @@ func (j *Judge) AssessSeen(
 func (j *Judge) same(e *event.Event, groups []*sight.JointAct) *sight.JointAct {
 	cites := treaty.NewCites(e.Members)
 	var best *sight.JointAct
-	most := 0.5
+	most := sameshot.MinOverlap
 	for _, g := range groups {
 		now := g.Event()
 		if m := event.Match(now.Members, cites); now.Act == e.Act && (m > most || m == most && best == nil) {

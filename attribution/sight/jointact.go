@@ -8,22 +8,23 @@ import (
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
 	"truceline/attribution/num"
+	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
 
 const (
 	// atOnce is how far apart in time two sensors may be sure of one act: the farther off see less sharply, and are
 	// sure later.
-	atOnce, atOnceSigma = 30 * time.Second, 7500 * time.Millisecond
+	atOnce, atOnceSigma = settled / 2, 7500 * time.Millisecond
 	// goesOn is how long after it was last seen an act still goes on for a nation. Who is seen again sooner, and could
 	// have come there, has begun nothing new.
 	goesOn = 50 * time.Second
 	// standsFor is the same for what stands somewhere, as far back as there is evidence; beyond that see StillThere.
 	standsFor = time.Hour
 	// settled is how long after an act everybody's sensors are sure of it, or will not be.
-	settled = atOnce + atOnce
+	settled = sameshot.SightingWindow
 	// nearby is how far apart two places of one act may be beyond what its speed allows, metres.
-	nearby = 150.0
+	nearby = sameshot.SightingRadius
 	// maxSeen bounds the acts of all that one look compares, each with each; every nation has the same share.
 	// maxTogether bounds the events made of them.
 	maxSeen, maxTogether = 512, 64

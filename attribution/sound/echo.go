@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"truceline/attribution/num"
+	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
 
@@ -14,8 +15,6 @@ import (
 // moment, and it is further from everybody than the gun is.
 
 const (
-	// sameShot is how far apart the origins of a shot and of its image may seem, seconds, beyond what both are off by.
-	sameShot = 0.15
 	// images is how many events are looked for that an echo may be of.
 	images = 8
 	// momentSlack is how far the origin of a shot may seem from that of its image, in seconds, beyond what the image's
@@ -41,7 +40,8 @@ func (q *Review) EchoOf(base *Shot, e int) (out []*Shot) {
 	for i := range fs {
 		o := &fs[i]
 		apart := math.Abs(o.fit.v[nT] - f.v[nT])
-		if apart > sameShot+float64(2*math.Sqrt(o.fit.cov[2][2]+f.cov[2][2])) || !s.heardWithout(&o.fit, e) {
+		skew := sameshot.EchoSkew + float64(2*math.Sqrt(o.fit.cov[2][2]+f.cov[2][2]))
+		if apart > skew || !s.heardWithout(&o.fit, e) {
 			continue
 		}
 		if base.s.nearer(f, &o.fit) <= e {
@@ -100,7 +100,7 @@ func (q *Review) before(base *Shot) (gate []gated) {
 	for _, p := range f.picks {
 		own[s.ev[s.picks[p].ev].Ref] = true
 	}
-	from := s.timeAt(f.v[nT] - sameShot)
+	from := s.timeAt(f.v[nT] - sameshot.EchoSkew)
 	first, _ := slices.BinarySearchFunc(q.sounds, from, func(k sound, t treaty.Time) int {
 		return cmp.Compare(k.at, t)
 	})

@@ -6,6 +6,7 @@ import (
 
 	"truceline/attribution/ground"
 	"truceline/attribution/num"
+	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
 
@@ -26,7 +27,8 @@ func (s *scene) patched(fs []found, gone []bool, i int) bool {
 		}
 	}
 	explained := len(f.fit.picks) - len(left)
-	return explained > 0 && (explained >= mostOf(&f.fit) || !s.assessing() && s.placesOf(left) < MinArrivals-1)
+	return explained > 0 &&
+		(explained >= sameshot.Bulk(len(f.fit.picks)) || !s.assessing() && s.placesOf(left) < MinArrivals-1)
 }
 
 // heardAtOnce says whether a sensor may hear two events at the same time.
@@ -60,8 +62,7 @@ func (s *scene) unexplained(picks []int, by *fit, echoes bool) []int {
 	return slices.DeleteFunc(picks, func(p int) bool {
 		k := &s.picks[p]
 		h := s.hearing(by, &s.sensors[k.sensor])
-		d := k.t - h.at
-		return !h.inaudible && d < max(late, h.slack) && d > -float64(4*s.sigmaAt(k, h.travel))-h.slack
+		return !h.inaudible && h.explains(s, k, late)
 	})
 }
 

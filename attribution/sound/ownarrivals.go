@@ -5,13 +5,14 @@ import (
 	"slices"
 
 	"truceline/attribution/num"
+	"truceline/internal/sameshot"
 )
 
-// coda is how long echoes of a first arrival trouble a sensor, seconds: reflections from up to 25 m further.
-const coda = 0.15
+// coda is how long echoes of a first arrival trouble a sensor, in seconds.
+const coda = sameshot.Coda
 
-// echoTime is how long after the sound itself a hill or a wood may still throw it back, seconds: a detour of 1 km.
-const echoTime = 3
+// echoTime is how long after the sound itself a hill or a wood may still throw it back, in seconds.
+const echoTime = sameshot.EchoTime
 
 // hearing is how an event comes to one sensor: when, after what travel, and how much later or earlier than that an
 // arrival there may be and still be of this event.
@@ -41,8 +42,13 @@ func (s *scene) hearing(f *fit, sn *sensor) hearing {
 
 // own says whether an arrival is the event's sound or its coda.
 func (h *hearing) own(s *scene, k *pick) bool {
+	return !h.outOfReach && h.explains(s, k, coda)
+}
+
+// explains reports whether an arrival is at the predicted time, or at most late seconds after it.
+func (h *hearing) explains(s *scene, k *pick, late float64) bool {
 	d := k.t - h.at
-	return !h.outOfReach && d < max(coda, h.slack) && d > -float64(4*s.sigmaAt(k, h.travel))-h.slack
+	return d < max(late, h.slack) && d > -float64(sameshot.ArrivalSigmas*s.sigmaAt(k, h.travel))-h.slack
 }
 
 // dropDuplicates drops what is no event of its own. Three quarters of its arrivals are another's: its sound far off,
@@ -87,8 +93,6 @@ func (s *scene) ofAnother(f, other *fit) (own, echo bool) {
 			echoed++
 		}
 	}
-	return owned >= mostOf(f), owned+echoed >= mostOf(f)
+	bulk := sameshot.Bulk(len(f.picks))
+	return owned >= bulk, owned+echoed >= bulk
 }
-
-// mostOf is three quarters of a fit's arrivals.
-func mostOf(f *fit) int { return len(f.picks) - int(len(f.picks)/4) }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"truceline/attribution/num"
+	"truceline/internal/sameshot"
 )
 
 // A weapon that has fired mostly fires again, and from the same place. A handful of sensors cannot tell one shot from
@@ -21,7 +22,7 @@ const (
 	repeatRate = 0.5 / 120
 	// soonest is how long after a shot the next one comes at the soonest, seconds: what is nearer is its echo from
 	// something beside the weapon, or one burst of fire.
-	soonest = 0.25
+	soonest = sameshot.MinInterval
 	// stays is how far a weapon moves between two shots, metres.
 	stays = 5
 	// maxWeak bounds how many weak trials one search keeps.

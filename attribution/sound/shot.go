@@ -8,6 +8,7 @@ import (
 	"truceline/attribution/event"
 	"truceline/attribution/num"
 	"truceline/attribution/weapon"
+	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
 
@@ -31,17 +32,13 @@ type Place struct {
 // Points says whether the places are many points.
 func (o *Shot) Points() bool { return o.Places[0].Cov == [3][3]float64{} }
 
-// Two runs have found the same shot if their places are within placeTolerance plus three sigmas of each other. The sum
-// is capped at maxPlaceTolerance, because any noise fits a place vaguer than that. Metres.
-const placeTolerance, maxPlaceTolerance = 1000, 5000
-
 // SamePlace says whether some nations place a shot where all do. If not, they may have heard another one: then the time
 // and the place of this one are only the word of those who were left out.
 func (o *Shot) SamePlace(ofSome *Shot) bool {
 	for i := range o.Places {
 		p := &o.Places[i]
 		at := o.s.frame.Local(p.Position)
-		most := min(maxPlaceTolerance, placeTolerance+float64(3*math.Sqrt(p.Cov[0][0]+p.Cov[1][1])))
+		most := sameshot.PlaceRadius(p.Cov[0][0] + p.Cov[1][1])
 		for k := range ofSome.Places {
 			if v := o.s.frame.Local(ofSome.Places[k].Position).Sub(at); num.Sq(v[0])+num.Sq(v[1]) < num.Sq(most) {
 				return true

@@ -8,6 +8,7 @@ import (
 	"truceline/attribution/internal/outgoing"
 	"truceline/attribution/num"
 	"truceline/attribution/sight"
+	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
 
@@ -131,7 +132,7 @@ func (s *scene) fitsAnother(w *sight.Line, f *found) bool {
 		other := mode{v: [nBase]float64{nX: at[0], nY: at[1], nZ: at[2], nT: s.seconds(e.Time)}}
 		other.cov[0][0], other.cov[1][1] = float64(c.EE)/1e6, float64(c.NN)/1e6
 		other.cov[2][2] = num.Sq(float64(e.TimeSigma) / 1e9)
-		return event.Match(e.Members, own) < 0.5 && s.agrees(w, &other, false)
+		return event.Match(e.Members, own) < sameshot.MinOverlap && s.agrees(w, &other, false)
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
 
@@ -104,7 +105,7 @@ func (s *State) sameEvent(cites treaty.Cites, amends *incident) (found *incident
 			}
 			shared[c]++
 			// found is the lowest of a set, so the order of the walk does not matter.
-			if shared[c] == c.Body.Cites.Len()/2+1 && (found == nil || c.Order < found.Order) &&
+			if shared[c] == sameshot.Majority(c.Body.Cites.Len()) && (found == nil || c.Order < found.Order) &&
 				s.sharesGrounds(c.inCase, cites) {
 				found = c
 			}

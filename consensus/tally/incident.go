@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
 
@@ -100,7 +101,7 @@ func (k *eventCase) sharesFirstCites(cites treaty.Cites) bool {
 			}
 		}
 	}
-	return 2*shared > first.Len()
+	return shared >= sameshot.Majority(first.Len())
 }
 
 func (k *eventCase) clone() *eventCase {

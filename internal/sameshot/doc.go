@@ -1,0 +1,61 @@
+// Package sameshot holds every threshold that decides whether two observations are of the same shot. It is pure and
+// works on counts and distances, so that treaty, attribution, the tally and judging can all use it.
+//
+// The tests compare shared detections (1, 2), time and place (3 to 5, 11), fits with their uncertainty (6 to 8), or
+// predicted arrivals (9, 10). A new question takes one of these rows. It does not get a threshold of its own.
+//
+//	    Question                       Threshold                      Reason
+//	--  -----------------------------  -----------------------------  -----------------------------------------------
+//	1   Is an incident about this      Majority: more than half of    Two events cannot both hold more than half, so
+//	    event, or about that case?     ONE given set of detections    an incident blocks at most one event, however a
+//	    Does a breach have enough                                     liar mixes citations. The tally counts by this
+//	    detections left that no                                       rule, so it can never change; judging uses it
+//	    other breach cites?                                           to predict the tally.
+//
+//	2   Are two results of a search    Overlaps: at least half of     An event grows from a few arrivals to hundreds,
+//	    the same event?                the SMALLER set                and must still match its early self. Unlike in
+//	                                                                  1, no liar chooses either set.
+//
+//	3   Is this event a shot that the  Shot: 0.1 s and about 300 m    Most early arrivals can turn out to be of other
+//	    node has called a breach?                                     shots, and then 2 fails. The next gun of a
+//	                                                                  battery, 0.2 s later, must stay apart.
+//
+//	4   Has the assessment of a        Splinter: 0.5 s and about      An early call can be 0.5 s off. Applied to all
+//	    fragment found such a shot     300 m, only if the assessment  events, as in 3, this would merge the guns of a
+//	    again?                         left its own event (by 3)      battery.
+//
+//	5   Are two verdicts about one     Act: 1 s and about 1 km        Two ledgers share no detections, and late
+//	    act, across a change of                                       evidence moves a withdrawn finding. A false
+//	    accord or a withdrawal?                                       match is rare here, but 3 is asked of every shot.
+//
+//	6   Does a fit without some        PlaceRadius: 1 km plus three   Fewer sensors or shifted clocks move a fit by
+//	    nations, or with other         sigmas, at most 5 km           far more than 3 allows. Any noise fits a place
+//	    clocks, find the same place?                                  that is vaguer than 5 km.
+//
+//	7   Are two fits of one search     MinInterval: 0.25 s, places    A weapon fires no faster, so a fit must not be
+//	    one shot?                      within their joint error       supported by its own copy.
+//
+//	8   Is a fit the mirror image of   EchoSkew: 0.15 s plus two      An echo has the origin time of its shot but
+//	    a shot?                        sigmas, at any place           another place, so no test of place applies.
+//
+//	9   Is an arrival the sound of     From ArrivalSigmas (4) before  Reflections from up to 25 m further follow the
+//	    another event (owned,          its predicted time to Coda     direct sound. Events that share no detection
+//	    borrowed, of others)?          (0.15 s) after; with echoes    can still be one shot, so 1 and 2 do not apply.
+//	                                   to EchoTime (3 s) after        A hill adds a detour of up to 1 km.
+//
+//	10  Is a fit a duplicate of other  Bulk: three quarters of its    In a barrage, other shots explain many arrivals
+//	    events, or patched together    arrivals, by 9                 of a true shot by chance. Dropping an event can
+//	    from them?                                                    miss a breach, so half is not enough.
+//
+//	11  Is a sighting the same weapon  SightingRadius: 150 m, and     A tank is seen for minutes and has no origin
+//	    or act as before?              SightingWindow: 60 s; no time  time. Distant sensors become sure of an act
+//	                                   limit for a standing weapon    later than near ones.
+//
+// The callers are, by row: (1) the tally's SAME_EVENT and amendments, and judging's choice of an incident's event and
+// of unspent citations; (2) attribution/sound, attribution/judge and judging; (3, 4) judging; (5) Verdict.SameAct in
+// treaty; (6) Shot.SamePlace and Review.Twins in attribution/sound; (7 to 10) attribution/sound; (11) StillThere and
+// the grouping of acts in attribution/sight.
+//
+// Rows 1 and 5 decide what the tally writes into the ledger. A change to row 2 or to rows 6 to 11 changes assessments,
+// and so needs a new attribution.Method.
+package sameshot
