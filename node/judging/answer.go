@@ -9,6 +9,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/consensus/tally"
+	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
 
@@ -161,7 +162,8 @@ func (b *caseBook) unspentCites(c *trackedIncident, e *attribution.Event, a trea
 		}
 	}
 	left = treaty.NewCites(slices.Collect(maps.Keys(free)))
-	if cited := sharedCites(a.Cites, e); cited > 0 && 2*sharedCites(left, e) <= cited || len(free) == 0 {
+	cited := sharedCites(a.Cites, e)
+	if cited > 0 && sharedCites(left, e) < sameshot.Majority(cited) || len(free) == 0 {
 		return nil, nil
 	}
 	return left, nil
@@ -212,7 +214,7 @@ func (b *caseBook) accusesElsewhere(c *trackedIncident, e *attribution.Event) bo
 	for _, other := range b.perhapsAbout(e) {
 		if other != c && !other.refused && other.firstOfCase != c.firstOfCase && other.verdict == nil &&
 			other.ownFinding == treaty.Breach &&
-			b.cfg.Judge.Match(*e, other.ownCites) >= sameEvent {
+			b.cfg.Judge.Match(*e, other.ownCites) >= sameshot.MinOverlap {
 			return true
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/consensus/tally"
+	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
 
@@ -56,7 +57,7 @@ const vaguePlace = 500_000 * 500_000
 
 // maxEarlySigma is the largest uncertainty of its time with which an event is settled before all arrivals are in: about
 // 170 m of sound's travel. A verdict keeps its time and place, so a vaguer event waits for arrivals that narrow them.
-const maxEarlySigma = 500 * time.Millisecond
+const maxEarlySigma = sameshot.SplinterWindow
 
 // maySettle says whether an event may be settled before it is complete. If not, it is not assessed yet.
 func (b *caseBook) maySettle(e *attribution.Event) bool {

@@ -1,17 +1,13 @@
 package judging
 
 import (
-	"time"
-
 	"truceline/attribution"
 	"truceline/consensus/tally"
+	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
 
 // Which event an incident is about, as this nation sees it.
-
-// sameEvent is how well an event of our own must match an incident's citations to be what was proposed.
-const sameEvent = 0.5
 
 // eventOf is the event that an incident is about, nil when we have none. Answers and proposals ask the same question,
 // so an event is either judged under an incident or proposed as one.
@@ -29,7 +25,7 @@ func (b *caseBook) eventOf(c *trackedIncident) *attribution.Event {
 // event; and where it takes an amendment, only if the tally takes one on this event there. Else the event is proposed
 // as an incident of its own: the tally refuses that only where it takes the amendment.
 func (b *caseBook) canDecide(c *trackedIncident, e *attribution.Event) (yes bool) {
-	if c.ownCites.Len() > 0 && b.cfg.Judge.Match(*e, c.ownCites) < sameEvent {
+	if c.ownCites.Len() > 0 && b.cfg.Judge.Match(*e, c.ownCites) < sameshot.MinOverlap {
 		return false
 	}
 	amended := c.incident.Amends
@@ -58,24 +54,19 @@ func (c *trackedIncident) breachStands() bool {
 // of something else, and then its evidence does not show that it is the same. Two guns that fire as near and as close
 // together count as one.
 func sameShot(e *attribution.Event, was *treaty.Assessment) bool {
-	return e.Act == 0 && e.Time.Sub(was.Time).Abs() <= sameShotWithin && samePlace(e.Position, was.Position)
+	return e.Act == 0 && sameshot.Shot(origin(e.Time, e.Position), origin(was.Time, was.Position))
 }
-
-// sameShotWithin is how far apart two accounts of one shot may date it.
-const sameShotWithin = 100 * time.Millisecond
 
 // splinterOf says whether an event's assessment has left it for the shot that we called a breach. A search may split a
 // few arrivals off a shot and place them badly; the assessment, with more arrivals, then finds that shot again. It may
 // date it otherwise by as much as an early call may be off.
 func splinterOf(e *attribution.Event, a, was *treaty.Assessment) bool {
-	return e.Act == 0 && !sameShot(e, a) && a.Time.Sub(was.Time).Abs() <= maxEarlySigma &&
-		samePlace(a.Position, was.Position)
+	return e.Act == 0 &&
+		sameshot.Splinter(origin(e.Time, e.Position), origin(a.Time, a.Position), origin(was.Time, was.Position))
 }
 
-func samePlace(p, q treaty.Position) bool {
-	const apart = 30_000 // in 1e-7 degree: some 300 m
-	near := func(a, b int64) bool { return max(a-b, b-a) <= apart }
-	return near(p.LatE7, q.LatE7) && near(p.LonE7, q.LonE7)
+func origin(t treaty.Time, p treaty.Position) sameshot.Origin {
+	return sameshot.Origin{TimeNs: int64(t), LatE7: p.LatE7, LonE7: p.LonE7}
 }
 
 // hasFinding says whether there is a finding on an event already, on whatever incident.

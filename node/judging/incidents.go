@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
 
@@ -106,8 +107,8 @@ func compareBreach(c *trackedIncident, t treaty.Time) int { return cmp.Compare(c
 func (b *caseBook) continuedBy(e *attribution.Event) (cs []*trackedIncident) {
 	near := b.breaches // a weapon may stand where it was seen long ago
 	if e.Act == 0 {
-		i, _ := slices.BinarySearchFunc(near, e.Time.Add(-sameShotWithin), compareBreach)
-		k, _ := slices.BinarySearchFunc(near, e.Time.Add(sameShotWithin+1), compareBreach)
+		i, _ := slices.BinarySearchFunc(near, e.Time.Add(-sameshot.ShotWindow), compareBreach)
+		k, _ := slices.BinarySearchFunc(near, e.Time.Add(sameshot.ShotWindow+1), compareBreach)
 		near = near[i:k]
 	}
 	for _, c := range near {
@@ -140,7 +141,7 @@ func (b *caseBook) answeredWith(e *attribution.Event) map[*trackedIncident]bool 
 	}
 	with := map[*trackedIncident]bool{}
 	for c, n := range shared {
-		if float64(n) >= sameEvent*float64(min(len(e.Members), c.ownCites.Len())) {
+		if sameshot.Overlaps(n, len(e.Members), c.ownCites.Len()) {
 			with[c] = true
 		}
 	}

@@ -2,6 +2,7 @@ package judging
 
 import (
 	"truceline/attribution"
+	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
 
@@ -39,7 +40,8 @@ func (m memberships) match(events []attribution.Event, cites treaty.Cites) int {
 			second = shared
 		}
 	}
-	if best < 0 || 2*most <= cites.Len() && (2*most <= len(events[best].Members) || 2*second > most) {
+	if best < 0 || most < sameshot.Majority(cites.Len()) &&
+		(most < sameshot.Majority(len(events[best].Members)) || second >= sameshot.Majority(most)) {
 		return -1
 	}
 	return best

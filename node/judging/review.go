@@ -11,6 +11,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/consensus/tally"
+	"truceline/internal/sameshot"
 	"truceline/node/evidence"
 	"truceline/treaty"
 )
@@ -249,7 +250,7 @@ func (b *caseBook) queueForReview(c *trackedIncident, a *treaty.Attestation) err
 		if a.Assessment.Finding != treaty.Breach || other == c || other.ownFinding != treaty.Breach ||
 			other.firstOfCase == c.firstOfCase ||
 			b.cfg.Judge.Match(attribution.Event{Members: slices.Collect(c.ownCites.All())},
-				other.ownCites) < sameEvent {
+				other.ownCites) < sameshot.MinOverlap {
 			continue
 		}
 		why := "this nation says the same on incident " + c.id.Short() + " now, as others do"
