@@ -26,7 +26,7 @@
 //
 //	5   Are two verdicts about one     Act: 1 s and about 1 km        Two ledgers share no detections, and late
 //	    act, across a change of                                       evidence moves a withdrawn finding. A false
-//	    accord or a withdrawal?                                       match is rare here, but 3 is asked of every shot.
+//	    accord or a withdrawal?                                       match is rare here; 3 is asked of every shot.
 //
 //	6   Does a fit without some        PlaceRadius: 1 km plus three   Fewer sensors or shifted clocks move a fit by
 //	    nations, or with other         sigmas, at most 5 km           far more than 3 allows. Any noise fits a place
