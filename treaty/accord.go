@@ -28,7 +28,8 @@ type Accord struct {
 	Policy   Policy      `cbor:"11,keyasint" json:"policy"`
 	// Weapons are the kinds of weapon that clauses name by id: classes narrowed by calibre.
 	Weapons []Weapon `cbor:"12,keyasint,omitempty" json:"weapons,omitempty"` // by id, rising
-	// What follows is when breaches are put to the governments (guarantee.go); without Answers there is none of it.
+	// The next four fields say when breaches are put to the governments (guarantee.go), and need Answers. Under rules 2
+	// stretches do not: they also name watchers (watch.go).
 	Stretches []Stretch `cbor:"13,keyasint,omitempty" json:"stretches,omitempty"` // along the line
 	Triggers  []Trigger `cbor:"14,keyasint,omitempty" json:"triggers,omitempty"`  // by id, rising
 	Answers   *Answers  `cbor:"15,keyasint,omitempty" json:"answers,omitempty"`
@@ -84,6 +85,10 @@ type Zone struct {
 	Until Time       `cbor:"6,keyasint,omitempty" json:"until,omitempty"`
 	Ring  []Position `cbor:"7,keyasint,omitempty" json:"ring,omitempty"`
 	Band  *Band      `cbor:"8,keyasint,omitempty" json:"band,omitempty"`
+	// Watchers, Resilience and Microphones are as in Stretch, and go before the stretch's inside the zone.
+	Watchers    []Nation `cbor:"9,keyasint,omitempty" json:"watchers,omitempty"`
+	Resilience  uint32   `cbor:"10,keyasint,omitempty" json:"resilience,omitempty"`
+	Microphones uint32   `cbor:"11,keyasint,omitempty" json:"microphones,omitempty"`
 }
 
 // Act is what a clause forbids.
@@ -173,7 +178,7 @@ func DefaultPolicy() Policy {
 	return Policy{
 		WindowNs: int64(2 * time.Second), GraceNs: int64(2 * time.Second), HeartbeatNs: int64(time.Minute),
 		DeadlineNs: int64(2 * time.Minute), HorizonNs: int64(2 * time.Hour),
-		MinLikelihood: 950_000, MinFactor: 900_000, Guard: 5_000, OneModalityNations: 3, Rules: NewestRules,
+		MinLikelihood: 950_000, MinFactor: 900_000, Guard: 5_000, OneModalityNations: 3, Rules: DefaultRules,
 	}
 }
 
@@ -276,6 +281,8 @@ func (a *Accord) checkTerms(p *problems) {
 	p.clauses(a.Clauses, zones, weapons)
 	p.policy(a.Policy)
 	a.checkGuarantee(p)
+	a.checkStretches(p)
+	a.checkWatchers(p)
 }
 
 // Party is the place of a party in the accord, -1 if it has none.

@@ -70,6 +70,7 @@ type docZone struct {
 	From     docTime                      `yaml:"from"`
 	Until    docTime                      `yaml:"until,omitempty"`
 	Band     *docBand                     `yaml:"band,flow,omitempty"`
+	docWatch `yaml:",inline"`
 	docShape `yaml:",inline"`
 }
 
@@ -305,6 +306,7 @@ func (a *Accord) sort() {
 		}
 	}
 	slices.SortStableFunc(a.Stretches, func(x, y Stretch) int { return cmp.Compare(x.FromMm, y.FromMm) })
+	a.sortWatchers()
 	slices.SortStableFunc(a.Triggers, func(x, y Trigger) int { return strings.Compare(x.ID, y.ID) })
 	for _, t := range a.Triggers {
 		slices.Sort(t.Clauses)
@@ -312,5 +314,14 @@ func (a *Accord) sort() {
 	slices.SortStableFunc(a.Weapons, func(x, y Weapon) int { return strings.Compare(x.ID, y.ID) })
 	for _, w := range a.Weapons {
 		slices.Sort(w.Classes)
+	}
+}
+
+func (a *Accord) sortWatchers() {
+	for _, s := range a.Stretches {
+		slices.Sort(s.Watchers)
+	}
+	for _, z := range a.Zones {
+		slices.Sort(z.Watchers)
 	}
 }

@@ -15,9 +15,17 @@ type GuaranteeTerms struct {
 }
 
 type docStretch struct {
-	ID     string `yaml:"id"`
-	FromMm docKm  `yaml:"from_km"`
-	ToMm   docKm  `yaml:"to_km"`
+	ID       string `yaml:"id"`
+	FromMm   docKm  `yaml:"from_km"`
+	ToMm     docKm  `yaml:"to_km"`
+	docWatch `yaml:",inline"`
+}
+
+// docWatch is who watches a stretch or a zone.
+type docWatch struct {
+	Watchers    []Nation `yaml:"watchers,flow,omitempty"`
+	Resilience  uint32   `yaml:"resilience,omitempty"`
+	Microphones uint32   `yaml:"microphones,omitempty"`
 }
 
 type docTrigger struct {
@@ -57,4 +65,5 @@ func (k docKm) MarshalYAML() (any, error) {
 func (d *GuaranteeTerms) Fill(a *Accord) {
 	fill(a, d)
 	a.QuietNs = int64(d.Quiet)
+	a.sortWatchers()
 }

@@ -13,12 +13,18 @@ import (
 // stands. Thirty shells of one battery are thirty verdicts and one quarter.
 const Quarter = 15 * time.Minute
 
-// Stretch is a part of the contact line, to count how widely the accord is broken: from one distance along the line in
-// force to another.
+// Stretch is a part of the contact line, from one distance along the line in force to another. Triggers count in how
+// many stretches the accord is broken, and under rules 2 a stretch can name its watchers (watch.go).
 type Stretch struct {
 	ID     string `cbor:"1,keyasint" json:"id"`
 	FromMm int64  `cbor:"2,keyasint,omitempty" json:"from_mm,omitempty"`
 	ToMm   int64  `cbor:"3,keyasint" json:"to_mm"`
+	// Watchers are the nations whose evidence counts here, ascending; none: every nation's.
+	Watchers []Nation `cbor:"4,keyasint,omitempty" json:"watchers,omitempty"`
+	// Resilience is e, the number of watchers that may lie; 0: the function Resilience of their number.
+	Resilience uint32 `cbor:"5,keyasint,omitempty" json:"resilience,omitempty"`
+	// Microphones is how many the watchers deploy here together. Evidence quotas follow it.
+	Microphones uint32 `cbor:"6,keyasint,omitempty" json:"microphones,omitempty"`
 }
 
 // Trigger puts a party's breaches of some clauses to the governments, once they lie in so many quarters within a span
@@ -89,7 +95,7 @@ const (
 
 func (a *Accord) checkGuarantee(p *problems) {
 	if a.Answers == nil {
-		p.bad(len(a.Triggers) > 0 || len(a.Stretches) > 0 || a.QuietNs != 0,
+		p.bad(len(a.Triggers) > 0 || len(a.Stretches) > 0 && !a.Policy.NamesWatchers() || a.QuietNs != 0,
 			"triggers, stretches and quiet need answers: how long governments have to answer")
 		return
 	}
@@ -112,6 +118,10 @@ func (a *Accord) checkGuarantee(p *problems) {
 				k.name, k.v, Faulty(n)+1, n, Faulty(n))
 		}
 	}
+	p.triggers(a)
+}
+
+func (a *Accord) checkStretches(p *problems) {
 	p.bad(len(a.Stretches) > MaxStretches, "%d stretches, at most %d", len(a.Stretches), MaxStretches)
 	for i, s := range a.Stretches {
 		p.text("stretch id", s.ID, 1, MaxName)
@@ -123,7 +133,6 @@ func (a *Accord) checkGuarantee(p *problems) {
 		p.bad(i > 0 && s.FromMm < a.Stretches[i-1].ToMm,
 			"stretch %q overlaps the one before it, or comes before it along the line", s.ID)
 	}
-	p.triggers(a)
 }
 
 func (p *problems) triggers(a *Accord) {

@@ -11,10 +11,15 @@ import (
 // how they are counted, and the words of what follows from them. A ledger never changes its set, or its nodes would no
 // longer agree on its bytes.
 
-// NewestRules is the newest set of rules that this program reads, and the one that new accords name. It reads all
-// before it too; 0 is that of accords that name none. A released set never changes: two versions of the program would
-// count one ledger differently.
-const NewestRules = 1
+const (
+	// NewestRules is the newest set of rules that this program reads. It reads all before it too; 0 is that of accords
+	// that name none.
+	NewestRules = 2
+	// DefaultRules is the set that new accords name, and the newest that is released. A released set never changes: two
+	// versions of the program would count one ledger differently. Later sets may still change, so only exercises run
+	// under them.
+	DefaultRules = 1
+)
 
 // SealsHaveRoots reports whether a seal commits to a tree over its detections, so that one can be opened without the
 // others (opening.go).
@@ -31,6 +36,9 @@ func (p Policy) RoundsBind() bool { return p.Rules >= 1 }
 // WithdrawsVerdicts reports whether a quorum can withdraw a finding that turns out wrong, however old it is
 // (Remark.Withdraws).
 func (p Policy) WithdrawsVerdicts() bool { return p.Rules >= 1 }
+
+// NamesWatchers reports whether stretches and zones can name the nations whose evidence counts there (watch.go).
+func (p Policy) NamesWatchers() bool { return p.Rules >= 2 }
 
 // CheckRules says whether a record says what the accord's rules have, and no more: programs that know only these do not
 // read the rest.
@@ -50,7 +58,15 @@ var ErrUnknownRules = errors.New("unknown rules")
 
 // CheckRules reports whether this program knows the accord's rules. Without them nobody may run a node, sign, support
 // or found anything under it.
-func (a *Accord) CheckRules() error { return checkRules(a.Policy.Rules) }
+func (a *Accord) CheckRules() error {
+	set := a.Policy.Rules
+	if set > DefaultRules && set <= NewestRules && !a.Exercise {
+		return fmt.Errorf("%w: in this version of truceline rules %d are a draft, for exercises only: "+
+			"make the accord an exercise, or write `rules: %d` and remove its watchers", ErrUnknownRules, set,
+			DefaultRules)
+	}
+	return checkRules(set)
+}
 
 func checkRules(set uint32) error {
 	if set <= NewestRules {

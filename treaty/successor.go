@@ -60,7 +60,7 @@ func (a *Accord) Successor(at Time) *Accord {
 	next := *a
 	next.Follows, next.Epoch, next.Founded, next.Origin, next.Members = a.Digest(), a.Epoch+1, at, nextOrigin(a.Origin),
 		nil
-	next.Policy.Rules = max(a.Policy.Rules, NewestRules)
+	next.Policy.Rules = max(a.Policy.Rules, DefaultRules)
 	next.Lines = slices.DeleteFunc(slices.Clone(a.Lines), func(l Line) bool { return l.Until != 0 && l.Until <= at })
 	return &next
 }

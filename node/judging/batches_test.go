@@ -96,7 +96,7 @@ func TestBatchOfNobody(t *testing.T) {
 // A nation seals a batch with a root that does not fit it, so that nobody could hold it later to what its sensors
 // heard. Catches evidence that rests on such a seal.
 func TestRootThatDoesNotFit(t *testing.T) {
-	fix := treatytest.NewWith(4, func(a *treaty.Accord) { a.Policy.Rules = treaty.NewestRules })
+	fix := treatytest.NewWith(4, func(a *treaty.Accord) { a.Policy.Rules = treaty.DefaultRules })
 	r := newBenchOf(t, false, fix)
 	w := treaty.WindowOf(treatytest.Founded.Add(time.Hour), 2*time.Second)
 	for i, k := range []treaty.Nation{"BEL", "CZE"} {

@@ -57,7 +57,7 @@ func (r *bench) restart() {
 	}
 }
 
-func newestRules(a *treaty.Accord) { a.Policy.Rules = treaty.NewestRules }
+func newestRules(a *treaty.Accord) { a.Policy.Rules = treaty.DefaultRules }
 
 // Would catch a node that reopens a withdrawn breach: at once, for late evidence, or after a restart.
 func TestWithdrawnBreachIsNotReopened(t *testing.T) {

@@ -72,7 +72,7 @@ func (r *Run) foundDecade(t *testing.T) *decade {
 	first := treatytest.NewWith(r.Nations, func(a *treaty.Accord) {
 		treatytest.Consulting(a) // the governments have keys
 		*a = *d.terms(a.Members, treatytest.Founded, 0)
-		a.Policy.Rules = d.rng.Uint32N(treaty.NewestRules + 1)
+		a.Policy.Rules = d.rng.Uint32N(treaty.DefaultRules + 1)
 	})
 	d.say("the first accord has rules %d", first.Net.Accord.Policy.Rules)
 	d.observed = first.Net

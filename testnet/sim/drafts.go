@@ -53,7 +53,7 @@ func (d *decade) text(
 			a.Lines, a.Zones = moved.Lines, moved.Zones
 		}
 		if d.upgraded {
-			a.Policy.Rules = treaty.NewestRules
+			a.Policy.Rules = treaty.DefaultRules
 		}
 		a.Name += name
 	})

@@ -14,10 +14,10 @@ import (
 // or leaves a route without a decodable answer.
 func TestFuzzer(t *testing.T) {
 	t.Parallel()
-	for rules := range uint32(treaty.NewestRules + 1) {
+	for rules := range uint32(treaty.DefaultRules + 1) {
 		for _, consults := range []bool{false, true} {
 			t.Run(fmt.Sprintf("rules=%d,consultations=%t", rules, consults), func(t *testing.T) {
-				if consults || rules < treaty.NewestRules {
+				if consults || rules < treaty.DefaultRules {
 					fullset.InCI(t)
 				}
 				each(t, func(t *testing.T, seed uint64) {

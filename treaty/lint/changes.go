@@ -53,8 +53,9 @@ func Changes(before, after *treaty.Accord) (out []Change) {
 	byID(before, after, "stretch", func(a *treaty.Accord) []treaty.Stretch {
 		return a.Stretches
 	}, func(s *treaty.Stretch) string { return s.ID },
-		func(_ *treaty.Accord, s *treaty.Stretch) []string {
-			return []string{plain.Metres(s.FromMm) + " to " + plain.Metres(s.ToMm) + " along the line"}
+		func(a *treaty.Accord, s *treaty.Stretch) []string {
+			where := plain.Metres(s.FromMm) + " to " + plain.Metres(s.ToMm) + " along the line"
+			return append([]string{where}, a.StretchWatch(s).Describe()...)
 		}, add)
 	byID(before, after, "trigger", func(a *treaty.Accord) []treaty.Trigger {
 		return a.Triggers
@@ -136,12 +137,13 @@ func byID[T any](before, after *treaty.Accord, kind string, list func(*treaty.Ac
 	}
 }
 
-func zoneWords(_ *treaty.Accord, z *treaty.Zone) []string {
+func zoneWords(a *treaty.Accord, z *treaty.Zone) []string {
 	whom := "both"
 	if z.Party != "" {
 		whom = string(z.Party)
 	}
 	out := []string{fmt.Sprintf("%s (%s); binds %s", z.Name, z.Kind, whom), span{z.From, z.Until}.String()}
+	out = append(out, a.ZoneWatch(z).Describe()...)
 	if z.Band != nil {
 		return append(out, plain.Metres(z.Band.FromMm)+" to "+plain.Metres(z.Band.ToMm)+" from the line")
 	}

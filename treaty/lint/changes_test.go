@@ -3,6 +3,7 @@ package lint
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -11,7 +12,15 @@ import (
 )
 
 // rules is an accord in which every list has an item.
-func rules() *treaty.Accord { return good(treatytest.Consulting) }
+func rules() *treaty.Accord {
+	return good(func(a *treaty.Accord) {
+		treatytest.Consulting(a)
+		a.Policy.Rules = 2
+		s, z := &a.Stretches[0], &a.Zones[0]
+		s.Watchers, s.Resilience = slices.Clone(treatytest.Names[:4]), 1
+		z.Watchers, z.Resilience = slices.Clone(treatytest.Names[:4]), 1
+	})
+}
 
 // Would catch a field of the accord that can be changed without a word to those who sign.
 func TestNoChangeIsSilent(t *testing.T) {

@@ -106,10 +106,10 @@ func Consulting(a *treaty.Accord) {
 	a.QuietNs = int64(7 * 24 * time.Hour)
 }
 
-// ConsultingNewest is Consulting under the newest set of rules.
+// ConsultingNewest is Consulting under the newest released set of rules.
 func ConsultingNewest(a *treaty.Accord) {
 	Consulting(a)
-	a.Policy.Rules = treaty.NewestRules
+	a.Policy.Rules = treaty.DefaultRules
 }
 
 // New makes a network of n nations, 4 to 40.

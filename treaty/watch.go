@@ -1,0 +1,219 @@
+package treaty
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Under rules 2 a stretch or a zone can name its watchers and its e. Without them e follows from who claims to have a
+// sensor nearby, and any nation can claim one anywhere.
+
+const (
+	// NeighbourReachMm is how far beyond a stretch or zone its watchers still count: the range at which a gun is heard.
+	NeighbourReachMm = int64(15_000_000)
+	// MicrophoneMarginMm is how far outside a stretch or zone its watchers' microphones may stand.
+	MicrophoneMarginMm = int64(2_000_000)
+	// MaxMicrophones bounds the microphones that one stretch or zone declares.
+	MaxMicrophones = 10_000
+)
+
+// Watch is whose evidence counts at a place, and how many of those nations may lie. The zero value stands for a place
+// without watchers: every nation counts, and e follows from how many have a sensor nearby.
+type Watch struct {
+	// Area is the id of the stretch, or of the zone if IsZone is set.
+	Area   string
+	IsZone bool
+	// Watchers are the area's own. Neighbours are the other nations that watch an area within NeighbourReachMm. Both
+	// are ascending and read-only.
+	Watchers, Neighbours []Nation
+	// Resilience is e.
+	Resilience int
+	// Microphones is how many the area declares; 0: it does not say.
+	Microphones int
+}
+
+// Named reports whether the accord names watchers for the place.
+func (w Watch) Named() bool { return len(w.Watchers) > 0 }
+
+// Counts reports whether a nation's evidence counts at the place.
+func (w Watch) Counts(k Nation) bool {
+	return !w.Named() || slices.Contains(w.Watchers, k) || slices.Contains(w.Neighbours, k)
+}
+
+// ResilienceOr returns e at the place, or the caller's own estimate where the accord names no watchers.
+func (w Watch) ResilienceOr(estimate int) int {
+	if w.Named() {
+		return w.Resilience
+	}
+	return estimate
+}
+
+// Describe returns the area's watchers, its e and its declared microphones in words; nothing without watchers.
+func (w Watch) Describe() []string {
+	if !w.Named() {
+		return nil
+	}
+	codes := make([]string, len(w.Watchers))
+	for i, k := range w.Watchers {
+		codes[i] = string(k)
+	}
+	out := []string{
+		"watched by " + strings.Join(codes, ", "),
+		fmt.Sprintf("a finding must stand without any %d of them", w.Resilience),
+	}
+	if w.Microphones > 0 {
+		out = append(out, fmt.Sprintf("%d microphones", w.Microphones))
+	}
+	return out
+}
+
+// WatchAt returns whose evidence counts for an act at a place and time, and e there. The judge, the tally and coverage
+// all ask this function. A zone with watchers goes before the stretch, and of two zones the one with the lower id.
+//
+// It takes time in proportion to the vertices of the line, unless the accord names no watchers.
+func (a *Accord) WatchAt(p Position, t Time) Watch { return a.watchWithin(p, t, NeighbourReachMm) }
+
+// MicrophonesAt returns whose microphones may stand at a place. A microphone that a nation claims outside the areas it
+// watches counts nowhere, so a neighbour is heard only as far as sound carries from its own area.
+func (a *Accord) MicrophonesAt(p Position, t Time) Watch {
+	return a.watchWithin(p, t, MicrophoneMarginMm)
+}
+
+// HasWatchers reports whether any stretch or zone names watchers.
+func (a *Accord) HasWatchers() bool {
+	return slices.ContainsFunc(a.Stretches, func(s Stretch) bool { return len(s.Watchers) > 0 }) ||
+		slices.ContainsFunc(a.Zones, func(z Zone) bool { return len(z.Watchers) > 0 })
+}
+
+// StretchWatch returns the watch of a stretch, without neighbours.
+func (a *Accord) StretchWatch(s *Stretch) Watch {
+	return a.completeWatch(Watch{
+		Area: s.ID, Watchers: s.Watchers, Resilience: int(s.Resilience), Microphones: int(s.Microphones),
+	})
+}
+
+// ZoneWatch returns the watch of a zone, without neighbours.
+func (a *Accord) ZoneWatch(z *Zone) Watch {
+	return a.completeWatch(Watch{
+		Area: z.ID, IsZone: true, Watchers: z.Watchers, Resilience: int(z.Resilience), Microphones: int(z.Microphones),
+	})
+}
+
+// completeWatch applies the default e and the policy's least e.
+func (a *Accord) completeWatch(w Watch) Watch {
+	if !w.Named() {
+		return Watch{}
+	}
+	w.Resilience = max(cmp.Or(w.Resilience, Resilience(len(w.Watchers))), int(a.Policy.Resilience))
+	return w
+}
+
+// DeclaredMicrophones returns how many microphones the stretches and zones that a nation watches declare together.
+func (a *Accord) DeclaredMicrophones(k Nation) (n int) {
+	for i := range a.Stretches {
+		if s := &a.Stretches[i]; slices.Contains(s.Watchers, k) {
+			n += int(s.Microphones)
+		}
+	}
+	for i := range a.Zones {
+		if z := &a.Zones[i]; slices.Contains(z.Watchers, k) {
+			n += int(z.Microphones)
+		}
+	}
+	return n
+}
+
+func (a *Accord) watchWithin(p Position, t Time, reachMm int64) (w Watch) {
+	if !a.HasWatchers() {
+		return w
+	}
+	var near []Nation
+	consider := func(area Watch, inside bool, awayMm int64) {
+		switch {
+		case inside && !w.Named():
+			w = area
+		case awayMm <= reachMm:
+			near = append(near, area.Watchers...)
+		}
+	}
+	// A successor judges the last minute before its founding too, when its line is not yet in force.
+	a = a.AroundChange()
+	at, away := a.nextTo(p, t)
+	alongMm, fromLineMm, haveLine := at*10, squareRoot(away)*10, away >= 0
+	for i := range a.Zones {
+		switch z := &a.Zones[i]; {
+		case len(z.Watchers) == 0 || !inSpan(z.From, z.Until, t):
+		case z.Band != nil && haveLine:
+			inside, awayMm := outside(fromLineMm, z.Band.FromMm, z.Band.ToMm)
+			consider(a.ZoneWatch(z), inside, awayMm)
+		case z.Band == nil && inRing(z.Ring, p):
+			consider(a.ZoneWatch(z), true, 0)
+		case z.Band == nil:
+			_, square, _ := (&Line{Vertices: z.Ring}).along(p)
+			consider(a.ZoneWatch(z), false, squareRoot(square)*10)
+		}
+	}
+	for i := range a.Stretches {
+		if s := &a.Stretches[i]; haveLine {
+			inside, awayMm := outside(alongMm, s.FromMm, s.ToMm)
+			consider(a.StretchWatch(s), inside, awayMm)
+		}
+	}
+	if w.Named() {
+		slices.Sort(near)
+		w.Neighbours = slices.DeleteFunc(slices.Compact(near), func(k Nation) bool {
+			return slices.Contains(w.Watchers, k)
+		})
+	}
+	return w
+}
+
+// outside returns whether x lies in [from, to), and how far outside it lies.
+func outside(x, from, to int64) (inside bool, by int64) {
+	return x >= from && x < to, max(0, from-x, x-to)
+}
+
+// inRing reports whether a place lies in a closed ring whose edges are straight in longitude and latitude, as in
+// GeoJSON. Each product is below 2^63.
+func inRing(ring []Position, p Position) (in bool) {
+	for i := 1; i < len(ring); i++ {
+		low, high := ring[i-1], ring[i]
+		if low.LatE7 > high.LatE7 {
+			low, high = high, low
+		}
+		if p.LatE7 >= low.LatE7 && p.LatE7 < high.LatE7 &&
+			(p.LonE7-low.LonE7)*(high.LatE7-low.LatE7) < (high.LonE7-low.LonE7)*(p.LatE7-low.LatE7) {
+			in = !in
+		}
+	}
+	return in
+}
+
+// checkWatchers checks the watchers of all stretches and zones. Whether they are enough is a question for lint.
+func (a *Accord) checkWatchers(p *problems) {
+	check := func(area string, watchers []Nation, resilience, microphones uint32) {
+		if len(watchers) == 0 {
+			p.bad(resilience != 0 || microphones != 0, "%s: resilience and microphones need watchers", area)
+			return
+		}
+		p.bad(!a.Policy.NamesWatchers(), "%s: watchers need `rules: 2` in the policy", area)
+		p.bad(len(watchers) > MaxNations, "%s: %d watchers, at most %d", area, len(watchers), MaxNations)
+		p.bad(!risingBy(watchers), "%s: name each watcher once, in ascending order", area)
+		for _, k := range watchers {
+			isMember := slices.ContainsFunc(a.Members, func(m Member) bool { return m.Nation == k })
+			p.bad(!k.Valid(), "%s: watcher %q is not an ISO 3166-1 alpha-3 code", area, k)
+			p.bad(k.Valid() && len(a.Members) > 0 && !isMember, "%s: watcher %s is not a member", area, k)
+		}
+		p.bad(int64(resilience) >= int64(len(watchers)), "%s: resilience is %d, must be less than its %d watchers",
+			area, resilience, len(watchers))
+		p.bad(microphones > MaxMicrophones, "%s: %d microphones, at most %d", area, microphones, MaxMicrophones)
+	}
+	for _, s := range a.Stretches {
+		check(fmt.Sprintf("stretch %q", s.ID), s.Watchers, s.Resilience, s.Microphones)
+	}
+	for _, z := range a.Zones {
+		check(fmt.Sprintf("zone %q", z.ID), z.Watchers, z.Resilience, z.Microphones)
+	}
+}
