@@ -3,6 +3,8 @@ package cli
 import (
 	"strings"
 	"testing"
+
+	"truceline/cli/term"
 )
 
 // Would catch flags that are lost, or arguments taken for their values, when they stand after the arguments.
@@ -19,7 +21,7 @@ func TestFlagsFirst(t *testing.T) {
 		"verdict list --limit":                 "verdict list --limit",
 		"node init --peer A=1 --peer B=2 rest": "node init --peer A=1 --peer B=2 rest",
 	} {
-		if got := strings.Join(flagsFirst(commands(), strings.Fields(in)), " "); got != want {
+		if got := strings.Join(term.FlagsFirst(commands(), strings.Fields(in)), " "); got != want {
 			t.Errorf("%s: %s, want %s", in, got, want)
 		}
 	}

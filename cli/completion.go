@@ -71,7 +71,7 @@ func candidates(cs []*ucli.Command, words []string) (out []string) {
 		}
 	}
 	if n := len(before); n > 0 && strings.HasPrefix(before[n-1], "-") &&
-		takesValue(flags, strings.TrimLeft(before[n-1], "-")) {
+		term.TakesValue(flags, strings.TrimLeft(before[n-1], "-")) {
 		return nil
 	}
 	if !strings.HasPrefix(last, "-") {

@@ -8,6 +8,8 @@
 //	observe        the observers' page on one's own computer, with everything verified
 //	sensor         input files: what is wrong with them, what they say, playing them to a node
 //
+// The program truceline-verify has the offline checks alone; both programs take them from cli/internal/verify.
+//
 // It promises: answers go to standard output and everything else to standard error; every command that answers
 // something takes --json; colour and moving displays only on a terminal; keys and documents are never overwritten; what
 // comes from files and from the network is bounded before it is read, and printed without its control characters; an

@@ -35,16 +35,8 @@ type build struct {
 	Page treaty.Hash `json:"observer_page"`
 }
 
-// moduleVersion is the release that the program was built from: a tag, or the commit behind one.
-func moduleVersion() string {
-	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Version != "" {
-		return info.Main.Version
-	}
-	return "(unversioned)"
-}
-
 func buildInfo() build {
-	v := build{Version: moduleVersion(), Revision: "unknown", Page: treaty.HashOf(observe.Page())}
+	v := build{Version: term.Version(), Revision: "unknown", Page: treaty.HashOf(observe.Page())}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return v

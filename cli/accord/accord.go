@@ -9,6 +9,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/verify"
 	"truceline/cli/keys"
 	"truceline/cli/term"
 )
@@ -80,10 +81,7 @@ func Command() *ucli.Command {
 				Action: accordMerge,
 				Flags:  []ucli.Flag{term.Text("accord", "accord.yaml", "the accord `FILE`"), out("founding.cbor", "the document; signatures in it already are kept (`FILE`)"), term.JSONFlag()},
 			},
-			{
-				Name: "verify", Usage: "check a founding document and say who has not signed", ArgsUsage: "FOUNDING",
-				Action: accordVerify, Flags: []ucli.Flag{term.JSONFlag()},
-			},
+			verify.Accord(),
 			{
 				Name: "policy", Usage: "print the policy file by which observers check verdicts",
 				ArgsUsage: "ACCORD|FOUNDING", Action: accordPolicy,

@@ -12,6 +12,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/client"
+	"truceline/cli/document"
 	"truceline/cli/term"
 	"truceline/treaty"
 	"truceline/treaty/lint"
@@ -121,7 +122,7 @@ func amendTemplate(c *ucli.Context, before *treaty.Accord) error {
 // accordInForce reads the accord that a file has, or that a running node serves.
 func accordInForce(c *ucli.Context, at string) (*treaty.Accord, error) {
 	if !strings.Contains(at, "://") {
-		net, err := ReadNetwork(at)
+		net, err := document.ReadNetwork(at)
 		if err != nil {
 			return nil, err
 		}

@@ -9,6 +9,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/attribution"
+	"truceline/cli/document"
 	"truceline/cli/term"
 	"truceline/treaty"
 )
@@ -45,7 +46,7 @@ func accordAsk(c *ucli.Context) error {
 	if !c.IsSet("lat") || !c.IsSet("lon") {
 		return term.Usagef("%s: give --lat and --lon (try: %s --help)", term.Path(c), term.Path(c))
 	}
-	a, _, err := Read(c.Args().First())
+	a, _, err := document.ReadAccord(c.Args().First())
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/qrlink"
 	"truceline/cli/term"
 	"truceline/treaty"
 )
@@ -36,5 +37,5 @@ func showCode(c *ucli.Context, link string) error {
 	if !c.Bool("json") {
 		term.Printf(c, "\nThe same as a link, and to be scanned. It opens the observers' page, which then verifies every verdict by it:\n")
 	}
-	return term.ShowLink(c, link)
+	return qrlink.Show(c, link)
 }

@@ -81,7 +81,7 @@ func draft(c *ucli.Context, cards []string) (a *treaty.Accord, prints [][]string
 		term.Note(c, "No card has a government's keys, so nobody could answer: this accord has no consultations. To have them, let every\n"+
 			"government run truceline keys government, and make the cards again with --government.\n")
 	}
-	if a, err = treaty.ParseAccordYAML(whole, fileBeside(file)); err != nil {
+	if a, err = treaty.ParseAccordYAML(whole, document.Includes(file)); err != nil {
 		return nil, nil, term.BadInput(fmt.Errorf("%s with %d cards: %w", file, len(cards), err))
 	}
 	return a, prints, writePeers(c, addresses)

@@ -6,6 +6,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/document"
 	"truceline/cli/keys"
 	"truceline/cli/offline"
 	"truceline/cli/term"
@@ -28,11 +29,11 @@ func accordHandover(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "before", "checkpoint", "keys"), term.ArgCount(c, 1, 1, "the successor's founding document")); err != nil {
 		return term.BadInput(err)
 	}
-	before, err := ReadNetwork(c.String("before"))
+	before, err := document.ReadNetwork(c.String("before"))
 	if err != nil {
 		return err
 	}
-	next, err := ReadNetwork(c.Args().First())
+	next, err := document.ReadNetwork(c.Args().First())
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,8 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/client"
+	"truceline/cli/document"
+	"truceline/cli/internal/verify"
 	"truceline/cli/offline"
 	"truceline/cli/term"
 	"truceline/treaty"
@@ -34,7 +36,7 @@ func accordHistory(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, -1, "the founding document that you trust, then links"); err != nil {
 		return err
 	}
-	names, links, err := SplitLinks(c.Args().Slice())
+	names, links, err := document.SplitLinks(c.Args().Slice())
 	if err != nil {
 		return err
 	}
@@ -42,7 +44,7 @@ func accordHistory(c *ucli.Context) error {
 		return term.Usagef("%s: want one founding document, the one that you trust, and links; not %s", term.Path(c),
 			strings.Join(names, " and "))
 	}
-	trusted, err := ReadNetwork(names[0])
+	trusted, err := document.ReadNetwork(names[0])
 	if err != nil {
 		return err
 	}
@@ -76,7 +78,7 @@ func accordHistory(c *ucli.Context) error {
 	for i, s := range h.Steps {
 		rows = append(rows, []string{
 			s.Accord.Short(), "from " + s.From.String(), term.Printable(s.Name),
-			term.Join(s.Members), stepWords(i, s),
+			term.Join(s.Members), verify.StepStatus(i, s),
 		})
 	}
 	term.Columns(c.App.Writer, rows)
@@ -85,58 +87,6 @@ func accordHistory(c *ucli.Context) error {
 	}
 	term.Note(c, "Compare the first accord with somebody you trust: anybody can found a network.\n")
 	return nil
-}
-
-func stepWords(i int, s offline.Step) string {
-	switch {
-	case i == 0:
-		return "trusted"
-	case s.Confirmed:
-		return "confirmed"
-	}
-	return "UNCONFIRMED by the ledger before it; its governments name it"
-}
-
-// HistoryWords is the way from the accord that is trusted to the last.
-func HistoryWords(h *offline.History) string {
-	var words []string
-	for i, s := range h.Steps {
-		words = append(words, s.Accord.Short()+" ("+stepWords(i, s)+")")
-	}
-	return strings.Join(words, ", then ")
-}
-
-// SplitLinks tells links from other files.
-func SplitLinks(files []string) (others []string, links []*treaty.Link, err error) {
-	for _, name := range files {
-		b, err := term.ReadFile(name, max(treaty.MaxLink, treaty.MaxAccordFile))
-		if err != nil {
-			return nil, nil, err
-		}
-		if l, err := treaty.DecodeLink(b); err == nil {
-			links = append(links, l)
-		} else {
-			others = append(others, name)
-		}
-	}
-	return others, links, nil
-}
-
-// PolicyOf is the policy of a verdict's accord, which links lead to.
-func PolicyOf(entry []byte, trusted *treaty.Network, links []*treaty.Link) (*offline.History, []byte, error) {
-	h, err := offline.Walk(trusted, links)
-	if err != nil {
-		return nil, nil, err
-	}
-	_, accord, _, err := treaty.PeekVerdict(entry)
-	if err != nil {
-		return nil, nil, err
-	}
-	net, err := h.To(accord)
-	if err != nil {
-		return nil, nil, err
-	}
-	return h, net.Policy(), nil
 }
 
 // maxSignature bounds a file with a government's signature.

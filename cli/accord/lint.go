@@ -37,7 +37,7 @@ func accordLint(c *ucli.Context) error {
 	found, rules, courses, triggers := []lint.Problem{}, []ruleWords{}, []lint.Course{}, []triggerWords{}
 	var where *landAnswer // none while the file cannot be read
 	var before *beforeAnswer
-	a, err := treaty.ParseAccordTerms(b, fileBeside(file))
+	a, err := treaty.ParseAccordTerms(b, document.Includes(file))
 	if wrong := document.Wrong(file, b, document.Draft, document.Template); err != nil && wrong != nil {
 		return wrong
 	}

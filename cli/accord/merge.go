@@ -6,6 +6,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/document"
+	"truceline/cli/internal/verify"
 	"truceline/cli/term"
 	"truceline/internal/outfile"
 	"truceline/treaty"
@@ -15,7 +16,7 @@ func accordMerge(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, -1, "signature files"); err != nil {
 		return err
 	}
-	a, _, err := Read(c.String("accord"))
+	a, _, err := document.ReadAccord(c.String("accord"))
 	if err != nil {
 		return err
 	}
@@ -54,28 +55,11 @@ func accordMerge(c *ucli.Context) error {
 		return term.BadInput(err)
 	}
 	if c.Bool("json") {
-		return term.PrintJSON(c, signedView(net, missing))
+		return term.PrintJSON(c, verify.SignersOf(net, missing))
 	}
 	term.Printf(c, "%s: %d of %d have signed\n", file, net.N-len(missing), net.N)
 	if len(missing) > 0 {
 		term.Printf(c, "missing: %s\n", term.Join(missing))
 	}
 	return nil
-}
-
-// signed says who has signed an accord.
-type signed struct {
-	Accord   treaty.Hash     `json:"accord"`
-	Complete bool            `json:"complete"`
-	Signed   []treaty.Nation `json:"signed"`
-	Missing  []treaty.Nation `json:"missing"`
-	Quorum   int             `json:"quorum"`
-	Exercise bool            `json:"exercise"`
-}
-
-func signedView(net *treaty.Network, missing []treaty.Nation) signed {
-	if missing == nil {
-		missing = []treaty.Nation{}
-	}
-	return signed{net.Digest, len(missing) == 0, net.Missing(missing), missing, net.Q, net.Accord.Exercise}
 }

@@ -18,8 +18,8 @@ func accordPolicy(c *ucli.Context) error {
 	}
 	var net *treaty.Network
 	whose := "The founding document's signatures are by its own keys, so anybody can have made it all."
-	if isAccordText(b) {
-		if net, err = ReadNetwork(c.Args().First()); err != nil {
+	if document.IsAccordText(b) {
+		if net, err = document.ReadNetwork(c.Args().First()); err != nil {
 			return err
 		}
 		whose = "This accord's text bears no signatures."

@@ -6,6 +6,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/document"
 	"truceline/cli/term"
 	"truceline/internal/plain"
 	"truceline/treaty"
@@ -16,7 +17,7 @@ func accordShow(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, 1, "one accord file or founding document"); err != nil {
 		return err
 	}
-	a, f, err := Read(c.Args().First())
+	a, f, err := document.ReadAccord(c.Args().First())
 	if err != nil {
 		return err
 	}

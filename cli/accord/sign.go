@@ -12,6 +12,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 	xterm "golang.org/x/term"
 
+	"truceline/cli/document"
 	"truceline/cli/keys"
 	"truceline/cli/term"
 	"truceline/internal/keyagent"
@@ -26,7 +27,7 @@ func accordSign(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	a, _, err := Read(c.Args().First())
+	a, _, err := document.ReadAccord(c.Args().First())
 	if err != nil {
 		return err
 	}
@@ -60,7 +61,7 @@ func accordSign(c *ucli.Context) error {
 // agreed to nothing.
 func compared(c *ucli.Context, a *treaty.Accord) error {
 	d := a.Digest()
-	given, whole := OnlyLetters(c.String("fingerprint")), []string{d.String(), OnlyLetters(d.Spoken())}
+	given, whole := document.OnlyLetters(c.String("fingerprint")), []string{d.String(), document.OnlyLetters(d.Spoken())}
 	in, isFile := c.App.Reader.(*os.File)
 	switch {
 	case slices.Contains(whole, given):

@@ -13,6 +13,8 @@ import (
 	"truceline/attribution"
 	"truceline/attribution/barrage"
 	"truceline/cli/client"
+	"truceline/cli/document"
+	"truceline/cli/internal/scenario"
 	"truceline/cli/term"
 	"truceline/consensus/tally/consult"
 	"truceline/testnet/feed"
@@ -85,8 +87,8 @@ func triggersOf(file string) (*treaty.Network, error) {
 		return nil, err
 	}
 	var a *treaty.Accord
-	if a, err = treaty.ParseAccordTerms(b, fileBeside(file)); err != nil || len(a.Members) > 0 {
-		if a, _, err = Read(file); err != nil {
+	if a, err = treaty.ParseAccordTerms(b, document.Includes(file)); err != nil || len(a.Members) > 0 {
+		if a, _, err = document.ReadAccord(file); err != nil {
 			return nil, err
 		}
 	}
@@ -136,7 +138,7 @@ func replayTriggers(net *treaty.Network, vs []judged) []metTrigger {
 // scenarioVerdicts are what a fair network would find of a scenario's events, had they happened under an accord a day
 // after its founding: along the scenario's line, by the accord's rules.
 func scenarioVerdicts(net *treaty.Network, name string) (_ *treaty.Network, vs []judged, err error) {
-	b, err := term.Scenario(name)
+	b, err := scenario.Read(name)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -34,10 +34,10 @@ const (
 
 const width = 256 // of a full tile
 
-// ErrWrong: the ledger contradicts itself, its signatures or the rules.
+// ErrWrong means that the ledger contradicts itself, its signatures or the rules.
 var ErrWrong = errors.New("the ledger is not as its nations have signed it")
 
-// Source answers with the file at a path, of at most limit bytes.
+// Source returns the file at a path, of at most limit bytes.
 type Source func(ctx context.Context, path string, limit int) ([]byte, error)
 
 // Folder is an archive on this machine.
@@ -47,7 +47,7 @@ func Folder(dir string) Source {
 	}
 }
 
-// Config is what Read needs.
+// Config holds the arguments of Read.
 type Config struct {
 	Net      *treaty.Network
 	Founding []byte // the document behind Net, kept beside the ledger
@@ -56,7 +56,7 @@ type Config struct {
 	Progress func(done, total int64)
 }
 
-// Summary is what a ledger holds.
+// Summary counts the content of a ledger.
 type Summary struct {
 	Entries       int64                   `json:"entries"`
 	Bytes         int64                   `json:"bytes"` // of the entries
@@ -65,7 +65,7 @@ type Summary struct {
 	Consultations int                     `json:"consultations"`
 	Records       map[treaty.Nation]int64 `json:"records"`
 	Successor     *treaty.Successor       `json:"successor,omitempty"`
-	// NotRecounted is why nobody looked whether verdicts follow from the records; empty: they do.
+	// NotRecounted is the reason why the verdicts were not recomputed from the records; empty if they were.
 	NotRecounted string `json:"not_recounted,omitempty"`
 }
 
@@ -131,7 +131,7 @@ func Read(ctx context.Context, c Config) (*Summary, error) {
 		write(c.Into, CheckpointPath, checkpoint))
 }
 
-// Checkpoint checks a cosigned checkpoint and says how many entries it covers.
+// Checkpoint checks a cosigned checkpoint and returns its tree size.
 func Checkpoint(net *treaty.Network, checkpoint []byte) (size int64, err error) {
 	signed, err := offline.OpenLedger(offline.Restore(checkpoint), net.Policy())
 	if err != nil {
@@ -140,7 +140,7 @@ func Checkpoint(net *treaty.Network, checkpoint []byte) (size int64, err error) 
 	return signed.Tree.N, nil
 }
 
-// bundle is a file of entries, from the archive that is being made if it is there.
+// bundle returns a file of entries, preferring the copy in c.Into. fresh reports whether it was fetched.
 func (c *Config) bundle(ctx context.Context, path string) (b []byte, fresh bool, err error) {
 	if c.Into != "" {
 		b, err := Folder(c.Into)(ctx, path, maxBundle)
@@ -152,7 +152,7 @@ func (c *Config) bundle(ctx context.Context, path string) (b []byte, fresh bool,
 	return b, true, err
 }
 
-// split takes a bundle apart: each entry comes after its length, in two bytes.
+// split returns the n entries of a bundle, in which each has a two-byte length prefix.
 func split(b []byte, n int) ([][]byte, error) {
 	var out [][]byte
 	for range n {

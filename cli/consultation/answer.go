@@ -14,8 +14,8 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/accord"
 	"truceline/cli/client"
+	"truceline/cli/document"
 	"truceline/cli/keys"
 	"truceline/cli/term"
 	"truceline/internal/durable"
@@ -61,7 +61,7 @@ func consultationAnswer(c *ucli.Context) error {
 			return err
 		}
 	}
-	net, err := accord.ReadNetwork(c.String("founding"))
+	net, err := document.ReadNetwork(c.String("founding"))
 	if err != nil {
 		return err
 	}

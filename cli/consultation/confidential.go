@@ -14,8 +14,8 @@ import (
 	ucli "github.com/urfave/cli/v2"
 	"golang.org/x/crypto/ssh"
 
-	"truceline/cli/accord"
 	"truceline/cli/client"
+	"truceline/cli/document"
 	"truceline/cli/keys"
 	"truceline/cli/term"
 	"truceline/treaty"
@@ -98,7 +98,7 @@ func consultationRead(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "keys", "founding"), term.ArgCount(c, 1, 1, "the file with another government's confidential measures")); err != nil {
 		return term.BadInput(err)
 	}
-	net, err := accord.ReadNetwork(c.String("founding"))
+	net, err := document.ReadNetwork(c.String("founding"))
 	if err != nil {
 		return err
 	}

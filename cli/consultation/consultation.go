@@ -14,6 +14,8 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/client"
+	"truceline/cli/internal/casefolder"
+	"truceline/cli/internal/verify"
 	"truceline/cli/term"
 	"truceline/node/observe"
 	"truceline/treaty"
@@ -41,19 +43,9 @@ func Command() *ucli.Command {
 			{
 				Name: "export", Usage: "save a consultation with the breaches behind it and all proofs, checked",
 				ArgsUsage: "ID", Action: consultationExport,
-				Flags: []ucli.Flag{from, term.Text("out", "", "`FOLDER` to make"), term.Text("lang", "en", "`LANGUAGE` of its page, "+pageName), term.Text("policy", "", "check against this policy or founding document (`FILE`), not the node's word"), term.JSONFlag()},
+				Flags: []ucli.Flag{from, term.Text("out", "", "`FOLDER` to make"), term.Text("lang", "en", "`LANGUAGE` of its page, "+casefolder.PageName), term.Text("policy", "", "check against this policy or founding document (`FILE`), not the node's word"), term.JSONFlag()},
 			},
-			{
-				Name: "verify", Usage: "check an exported consultation, offline", ArgsUsage: "FOLDER",
-				Action: consultationVerify,
-				Description: "It shows that a quorum signed all of it, and that exactly these breaches met the triggers: none was left out or put in.\n" +
-					"It fails if an entry is missing up to the time that it states, or if " + pageName + " was altered.\n" +
-					"All rests on the policy's fingerprint: compare it with somebody you trust, or give the founding document.",
-				Flags: []ucli.Flag{
-					term.Text("fingerprint", "", "the policy's `FINGERPRINT`, from somebody you trust"),
-					term.Text("policy", "", "a policy or founding document (`FILE`) from somebody you trust, in place of the folder's"), term.JSONFlag(),
-				},
-			},
+			verify.Consultation(),
 			{
 				Name: "answer", Usage: "sign the government's answer, on a machine without a network",
 				ArgsUsage: "ID|FOLDER", Action: consultationAnswer,
@@ -135,10 +127,10 @@ func consultationList(c *ucli.Context) error {
 	for _, v := range page.Consultations {
 		until := "-"
 		if v.FullDeadline != 0 {
-			until = minute(v.FullDeadline)
+			until = term.Minute(v.FullDeadline)
 		}
 		t.Rows = append(t.Rows, []string{
-			minute(v.OpenedAt), term.Printable(string(v.Party)), v.State.String(),
+			term.Minute(v.OpenedAt), term.Printable(string(v.Party)), v.State.String(),
 			fmt.Sprintf("%d of %d needed", v.Counted.Affirm, v.ToAffirm), term.Dash(term.Join(v.Silent)), until,
 			v.ID.String(),
 		})
@@ -151,9 +143,6 @@ func consultationList(c *ucli.Context) error {
 	}
 	return nil
 }
-
-// minute is a time as lists have it.
-func minute(t treaty.Time) string { return t.Std().Format("2006-01-02 15:04") }
 
 // readConsultation asks a node for the consultation that the one argument names.
 func readConsultation(c *ucli.Context, cl *client.Client) (v observe.ConsultationView, err error) {
@@ -215,7 +204,7 @@ func consultationShow(c *ucli.Context) error {
 		if a.Until != 0 {
 			mandate += " until " + a.Until.String()
 		}
-		received := "received " + minute(a.Received)
+		received := "received " + term.Minute(a.Received)
 		if a.Late {
 			received += ", too late for the round"
 		}
@@ -239,7 +228,7 @@ func consultationShow(c *ucli.Context) error {
 	term.Printf(c, "\n")
 	rows = nil
 	for _, e := range v.Events {
-		rows = append(rows, []string{minute(e.LedgerTime), e.Event.String(), term.Printable(e.Summary)})
+		rows = append(rows, []string{term.Minute(e.LedgerTime), e.Event.String(), term.Printable(e.Summary)})
 	}
 	term.Columns(c.App.Writer, rows)
 	for _, r := range v.Replies {
@@ -269,7 +258,7 @@ func showBreaches(c *ucli.Context, v *observe.ConsultationView) {
 			status = "superseded by " + b.SupersededBy.Short()
 		}
 		clause := "breach of clause " + term.Printable(string(b.Verdict.Clause))
-		rows = append(rows, []string{minute(b.Verdict.Time), clause, status, b.ID.Short()})
+		rows = append(rows, []string{term.Minute(b.Verdict.Time), clause, status, b.ID.Short()})
 	}
 	if len(rows) > 0 {
 		term.Printf(c, "\n")

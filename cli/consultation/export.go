@@ -16,6 +16,8 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/client"
+	"truceline/cli/internal/casefolder"
+	"truceline/cli/internal/verify"
 	"truceline/cli/offline"
 	"truceline/cli/term"
 	"truceline/internal/words"
@@ -43,7 +45,7 @@ func consultationExport(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	policy, err := givenPolicy(c)
+	policy, err := verify.PolicyFlag(c)
 	if err != nil {
 		return err
 	}
@@ -55,20 +57,20 @@ func consultationExport(c *ucli.Context) error {
 	if err != nil {
 		return fmt.Errorf("what the node sent does not verify; nothing was written; ask another node: %w", err)
 	}
-	done := withGaps(proven)
-	page, err := casePage(proven).HTML(in)
+	done := casefolder.NewResult(proven)
+	page, err := casefolder.Page(proven).HTML(in)
 	if err != nil {
 		return err
 	}
-	if err := writeDossier(c, dir, d, page); err != nil {
+	if err := casefolder.Write(c, dir, d, page); err != nil {
 		return err
 	}
 	if c.Bool("json") {
 		return term.PrintJSON(c, map[string]any{"folder": dir, "verified": done})
 	}
 	term.Printf(c, "%s\n", dir)
-	showConsulted(c, done)
-	term.Note(c, "To read it: %s\n", filepath.Join(dir, pageName))
+	verify.ShowConsultation(c, done)
+	term.Note(c, "To read it: %s\n", filepath.Join(dir, casefolder.PageName))
 	term.Note(c, "To check it again, anywhere: truceline consultation verify %s\n", dir)
 	return nil
 }
@@ -145,7 +147,7 @@ func collect(
 		}
 		told, _, _, err := treaty.PeekConsultation(t.Entry)
 		if err != nil {
-			return nil, term.Unreachable(fmt.Errorf("entry %d is no consultation: ask another node: %w", index, err))
+			return nil, term.Unreachable(fmt.Errorf("entry %d is not about a consultation: ask another node: %w", index, err))
 		}
 		if told.Grounds != nil {
 			if t.Verdicts, err = k.breaches(told, index); err != nil {

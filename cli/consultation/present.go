@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"truceline/cli/client"
+	"truceline/cli/internal/casefolder"
 	"truceline/cli/offline"
 	"truceline/cli/term"
 	"truceline/node/observe"
@@ -25,9 +26,9 @@ func (k *collector) counts(v *observe.ConsultationView) (*observe.CompleteView, 
 	last := v.Events[len(v.Events)-1].LedgerTime
 	for hours := int64(last.Sub(v.OpenedAt)/time.Hour) + 1; ; hours *= 2 {
 		path, counts := fmt.Sprintf("/v1/complete?hours=%d", hours), new(observe.CompleteView)
-		b, err := k.cl.Patiently(k.c.Context, path+"&verdicts=0", maxBundle)
+		b, err := k.cl.Patiently(k.c.Context, path+"&verdicts=0", casefolder.MaxBundle)
 		if refused(err) { // an older node always lists the verdicts, and refuses if they are too many
-			b, err = k.cl.Patiently(k.c.Context, path, maxBundle)
+			b, err = k.cl.Patiently(k.c.Context, path, casefolder.MaxBundle)
 		}
 		if refused(err) || hours <= 0 {
 			return nil, nil
@@ -57,7 +58,7 @@ func (k *collector) completeness(counts *observe.CompleteView) (p *offline.Compl
 	size := 0
 	for _, e := range k.tiles.AllEntries(k.c.Context, k.ledger.Tree, int64(counts.Until.Index)+1) {
 		size += 2 + len(e)
-		if size > maxBundle {
+		if size > casefolder.MaxBundle {
 			return nil, term.Unreachable(errors.New("the node's last hourly count is too old: ask another node"))
 		}
 		p.After = append(p.After, e)

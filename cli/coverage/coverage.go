@@ -6,15 +6,12 @@ package coverage
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/attribution/cover"
-	"truceline/cli/accord"
 	"truceline/cli/client"
+	"truceline/cli/internal/verify"
 	"truceline/cli/offline"
 	"truceline/cli/term"
 	"truceline/treaty"
@@ -35,33 +32,10 @@ func Command() *ucli.Command {
 					term.Text("out", "", "`FILE` to write, else DAY.coverage"), term.JSONFlag(),
 				},
 			},
-			{
-				Name: "verify", Usage: "count anew what the nations say of a day, offline", ArgsUsage: "FILE",
-				Action: verify,
-				Description: "It shows that all of it is in the ledger that a quorum signed, and what a quorum reaches.\n" +
-					"Who leaves some of it out makes less of the line covered, never more.",
-				Flags: []ucli.Flag{policy, term.JSONFlag()},
-			},
+			verify.Coverage(),
 			planCommand(),
 		},
 	}
-}
-
-// founding reads --policy; nil without.
-func founding(c *ucli.Context) (*treaty.Network, error) {
-	file := c.String("policy")
-	if file == "" {
-		return nil, nil
-	}
-	b, err := term.ReadFile(file, treaty.MaxFounding)
-	if err != nil {
-		return nil, err
-	}
-	net, err := accord.FoundingIn(file, b)
-	if err == nil && net == nil {
-		err = term.BadInput(fmt.Errorf("%s is no founding document (founding.cbor): only that has the line and the keys", file))
-	}
-	return net, err
 }
 
 func export(c *ucli.Context) error {
@@ -70,9 +44,9 @@ func export(c *ucli.Context) error {
 	}
 	day := c.Args().First()
 	if _, err := time.Parse(time.DateOnly, day); err != nil {
-		return term.Usagef("%s is no day: write it as 2026-12-20", term.Printable(day))
+		return term.Usagef("%s is not a date: write it as 2026-12-20", term.Printable(day))
 	}
-	net, err := founding(c)
+	net, err := verify.FoundingFlag(c)
 	if err != nil {
 		return err
 	}
@@ -109,89 +83,11 @@ func export(c *ucli.Context) error {
 		return term.PrintJSON(c, map[string]any{"file": name, "verified": done})
 	}
 	term.Printf(c, "%s\n", term.Printable(name))
-	show(c, done)
+	verify.ShowCoverage(c, done)
 	if told {
 		term.Note(c, "That holds if the node named the true accord. To be sure, anywhere:\n"+
 			"truceline coverage verify %s --policy founding.cbor, with a founding document that you trust\n",
 			term.Printable(name))
 	}
 	return nil
-}
-
-func verify(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "the file of a day's coverage"); err != nil {
-		return err
-	}
-	if err := term.RequireFlags(c, "policy"); err != nil {
-		return err
-	}
-	net, err := founding(c)
-	if err != nil {
-		return err
-	}
-	b, err := term.ReadFile(c.Args().First(), offline.MaxCoverage)
-	if err != nil {
-		return err
-	}
-	done, err := offline.VerifyCoverage(b, net)
-	if c.Bool("json") {
-		var answer any = done
-		if err != nil {
-			answer = map[string]any{"valid": false, "reason": err.Error()}
-		}
-		if e := term.PrintJSON(c, answer); e != nil || err == nil {
-			return e
-		}
-		return term.ErrAnswerIsNo
-	}
-	if err != nil {
-		return fmt.Errorf("NOT VERIFIED: %w", err)
-	}
-	term.Printf(c, "%s: ", term.NewDisplay(c.App.Writer).Paint(term.Good, "VERIFIED"))
-	show(c, done)
-	return nil
-}
-
-// kindNames are the kinds of fire as people say them.
-var kindNames = map[treaty.EventClass]string{
-	treaty.ClassSmallArms: "small arms", treaty.ClassMortar: "mortars",
-	treaty.ClassArtillery: "artillery",
-}
-
-// show prints what was proven.
-func show(c *ucli.Context, v *offline.Covered) {
-	term.Printf(c, "coverage of %s%s, from %d records in a ledger of %d, as of %s\n\n", v.Day,
-		term.ExerciseMark(v.Exercise), v.Records, v.Checkpoint, v.Signed)
-	var rows [][]string
-	for i, k := range v.Classes {
-		strip := fmt.Sprintf("%d m to %g km from the line", cover.Kinds[i].FromMm/1000,
-			float64(cover.Kinds[i].ToMm)/1e6)
-		rows = append(rows, []string{kindNames[k.Class], strip, strings.Join(pieces(k.Hours), "; ")})
-	}
-	term.Columns(c.App.Writer, rows)
-	term.Printf(c, "\nIn so many hours fire from there would have been found: of 100 single shots %d at least,\n"+
-		"and %d with liars near, as made-up nights show.\n"+
-		"That none was found is no proof that there was none.\n", cover.FoundHonest, cover.FoundLiars)
-}
-
-// pieces says in how many hours which part of the line was covered.
-func pieces(hours []int) (out []string) {
-	km := int(treaty.CoveragePieceMm / treaty.CoverageKmMm)
-	for i := 0; i < len(hours); {
-		k := i + 1
-		for k < len(hours) && hours[k] == hours[i] {
-			k++
-		}
-		if hours[i] > 0 {
-			out = append(out, fmt.Sprintf("km %d to %d: %d of 24 hours", i*km, k*km, hours[i]))
-		}
-		i = k
-	}
-	if len(out) == 0 {
-		return []string{"no claim"}
-	}
-	if slices.Min(hours) == 0 {
-		out = append(out, "elsewhere no claim")
-	}
-	return out
 }

@@ -7,6 +7,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/client"
+	"truceline/cli/internal/verify"
 	"truceline/cli/term"
 	"truceline/node"
 	"truceline/treaty"
@@ -50,7 +51,7 @@ func plan(c *ucli.Context) error {
 	var rows [][]string
 	for _, s := range m.Sides {
 		rows = append(rows,
-			[]string{kindNames[s.Class], "side " + term.Printable(string(s.Party)), coveredKm(s.Lacking)})
+			[]string{verify.ClassNames[s.Class], "side " + term.Printable(string(s.Party)), coveredKm(s.Lacking)})
 	}
 	term.Columns(c.App.Writer, rows)
 	for _, a := range m.Absent {

@@ -1,7 +1,8 @@
 // Package document tells what a file is that somebody gave to a command. People mix up the papers of the ceremony and
 // of a verdict; then the command names the one that it got and the one that it wants.
 //
-// It looks at how a file begins and at a few of its words. It checks nothing.
+// A file's kind is guessed from its first bytes and a few keywords, which proves nothing. The package also reads the
+// documents that many commands take: accords, founding documents and links.
 package document
 
 import (

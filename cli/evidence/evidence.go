@@ -10,8 +10,8 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/accord"
 	"truceline/cli/client"
+	"truceline/cli/document"
 	"truceline/cli/term"
 	"truceline/node/casefile"
 	"truceline/sensorio/ndjson"
@@ -87,7 +87,7 @@ func verify(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "founding"), term.ArgCount(c, 1, 1, "the file that a nation has opened")); err != nil {
 		return term.BadInput(err)
 	}
-	net, err := accord.ReadNetwork(c.String("founding"))
+	net, err := document.ReadNetwork(c.String("founding"))
 	if err != nil {
 		return err
 	}
@@ -137,7 +137,7 @@ func show(c *ucli.Context, x *treaty.Exhibited, net *treaty.Network) {
 func facts(x *treaty.Exhibited) [][]string {
 	rows := [][]string{}
 	if d := x.Detection; d != nil {
-		rows = append(rows, []string{"detection", term.Detection(d)}, []string{"measured", d.Time.Value.String()},
+		rows = append(rows, []string{"detection", casefile.Describe(d)}, []string{"measured", d.Time.Value.String()},
 			[]string{"sensor at", d.Pose.Position.String()})
 		for said := range strings.Lines(casefile.Originals(d, "")) { // who looks into the recording finds these
 			rows = append(rows, []string{"source", strings.TrimSpace(said)})

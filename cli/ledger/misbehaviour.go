@@ -7,9 +7,8 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/accord"
 	"truceline/cli/client"
-	"truceline/cli/offline"
+	"truceline/cli/internal/verify"
 	"truceline/cli/term"
 	"truceline/node/observe"
 	"truceline/treaty"
@@ -29,13 +28,7 @@ func MisbehaviourCommand() *ucli.Command {
 				Name: "show", Usage: "show one", ArgsUsage: "ID", Action: misbehaviourShow,
 				Flags: []ucli.Flag{from, term.JSONFlag()},
 			},
-			{
-				Name: "verify", Usage: "check one from files, offline", ArgsUsage: "ENTRY ACCORD [PROOF]",
-				Action: misbehaviourVerify,
-				Description: "ACCORD is the founding document or the accord file: the nations' keys in it are all that the proof of\n" +
-					"misbehaviour needs. With PROOF it also checks that the ledger has the entry, and that this is FINAL.",
-				Flags: []ucli.Flag{term.JSONFlag()},
-			},
+			verify.Misbehaviour(),
 		},
 	}
 }
@@ -135,50 +128,5 @@ func misbehaviourShow(c *ucli.Context) error {
 	at := c.String("from") + "/v1/misbehaviour/" + id.String()
 	term.Note(c, "This is what the node says. To check it, save %s/entry and %s/proof, then:\n"+
 		"truceline misbehaviour verify ENTRY ACCORD PROOF\n", at, at)
-	return nil
-}
-
-func misbehaviourVerify(c *ucli.Context) error {
-	if err := term.ArgCount(c, 2, 3, "the entry, the accord, and perhaps the proof"); err != nil {
-		return err
-	}
-	entry, err := term.ReadFile(c.Args().Get(0), treaty.MaxRecord)
-	if err != nil {
-		return err
-	}
-	net, err := accord.ReadNetwork(c.Args().Get(1))
-	if err != nil {
-		return err
-	}
-	var proof []byte
-	if c.Args().Len() == 3 {
-		if proof, err = term.ReadFile(c.Args().Get(2), treaty.MaxProof); err != nil {
-			return err
-		}
-	}
-	proof = offline.Restore(proof)
-	v, err := offline.VerifyMisbehaviour(net, entry, proof)
-	err = offline.Rewritten(offline.Rewritten(err, c.Args().Get(0), entry), c.Args().Get(2), proof)
-	if c.Bool("json") {
-		var answer any = v
-		if err != nil {
-			answer = map[string]any{"valid": false, "reason": err.Error()}
-		}
-		if e := term.PrintJSON(c, answer); e != nil || err == nil {
-			return e
-		}
-		return term.ErrAnswerIsNo
-	}
-	if err != nil {
-		return fmt.Errorf("NOT PROVEN: %w", err)
-	}
-	term.Printf(c, "%s: %s%s\n\n", term.NewDisplay(c.App.Writer).Paint(term.Bad, "PROVEN"), term.Printable(v.Text),
-		term.ExerciseMark(v.Exercise))
-	rows := [][]string{{"id", v.ID.String()}, {"reported by", string(v.Reporter)}, {"accord", v.Accord.String()}}
-	if v.Final {
-		rows = append(rows, []string{"entry", fmt.Sprintf("%d of a ledger of %d", v.Index, v.Checkpoint)},
-			[]string{"signers", fmt.Sprintf("%d of %d nations, quorum %d", v.Signers, net.N, net.Q)})
-	}
-	term.Columns(c.App.Writer, rows)
 	return nil
 }

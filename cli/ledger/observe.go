@@ -1,7 +1,6 @@
 package ledger
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -12,10 +11,9 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/accord"
 	"truceline/cli/client"
+	"truceline/cli/internal/verify"
 	"truceline/cli/observer"
-	"truceline/cli/offline"
 	"truceline/cli/term"
 	"truceline/node/observe"
 	"truceline/treaty"
@@ -62,7 +60,7 @@ func observeHere(c *ucli.Context) error {
 		return err
 	}
 	cfg := observer.Config{Node: watched{client.Tiles{Client: cl}}, Address: cl.Base.String()}
-	if cfg.Net, cfg.Founding, err = accordToObserve(c, func() ([]byte, error) { return cl.Get(c.Context, "/v1/founding", treaty.MaxFounding) }); err != nil {
+	if cfg.Net, cfg.Founding, err = verify.TrustedAccord(c, func() ([]byte, error) { return cl.Get(c.Context, "/v1/founding", treaty.MaxFounding) }); err != nil {
 		return err
 	}
 	file := c.String("checkpoint")
@@ -96,45 +94,6 @@ func observeHere(c *ucli.Context) error {
 		return err
 	}
 	return nil
-}
-
-// accordToObserve is the network that the reader names. Where he has no founding document the node's is taken, if it is
-// of the same accord.
-func accordToObserve(c *ucli.Context, founding func() ([]byte, error)) (*treaty.Network, []byte, error) {
-	file, typed := c.String("policy"), accord.OnlyLetters(c.String("fingerprint"))
-	if (file == "") == (typed == "") {
-		return nil, nil, term.Usagef("give --policy FILE or --fingerprint GROUPS, one of them: which accord it is about")
-	}
-	var policy []byte
-	if file != "" {
-		b, err := term.ReadFile(file, max(treaty.MaxPolicy, treaty.MaxFounding))
-		if err != nil {
-			return nil, nil, err
-		}
-		if made, err := accord.PolicyIn(file, b); err != nil {
-			return nil, nil, err
-		} else if made != nil {
-			net, err := treaty.VerifyFounding(b)
-			return net, b, err
-		}
-		policy = offline.Restore(b)
-	}
-	b, err := founding()
-	if err != nil {
-		return nil, nil, fmt.Errorf("the node does not show the founding document; ask another node, or give the document with --policy: %w", err)
-	}
-	net, err := treaty.VerifyFounding(b)
-	if err != nil {
-		return nil, nil, fmt.Errorf("NOT VERIFIED: the node's founding document: %w", err)
-	}
-	if policy != nil && !bytes.Equal(net.Policy(), policy) {
-		return nil, nil, fmt.Errorf("NOT VERIFIED: the node is of accord %s, and %s is the policy of another",
-			net.Digest.Short(), file)
-	}
-	if policy == nil && typed != net.Digest.String() && typed != accord.OnlyLetters(net.Digest.Spoken()) {
-		return nil, nil, fmt.Errorf("NOT VERIFIED: the node is of another accord than the fingerprint's: its own begins %.4s %.4s", net.Digest, net.Digest.String()[4:])
-	}
-	return net, b, nil
 }
 
 // watched is a node as package observer asks it.

@@ -16,6 +16,7 @@ import (
 
 	"truceline/cli/archive"
 	"truceline/cli/client"
+	"truceline/cli/internal/verify"
 	"truceline/cli/term"
 	"truceline/internal/outfile"
 	"truceline/treaty"
@@ -37,7 +38,7 @@ func ledgerWitness(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	net, _, err := accordToObserve(c, func() ([]byte, error) {
+	net, _, err := verify.TrustedAccord(c, func() ([]byte, error) {
 		return cl.Get(c.Context, "/"+archive.FoundingPath, treaty.MaxFounding)
 	})
 	if err != nil {

@@ -83,7 +83,7 @@ func sayCase(c *ucli.Context, f *node.Briefing) {
 				azimuth)},
 			{"  ground held by", control(&f.CaseFile, a.Control)},
 			{"  heard by", fmt.Sprintf("%s; tested without %d of them", term.Join(a.Contributors), a.Resilience)},
-			{"  reasons", term.Reasons(a.Reasons)},
+			{"  reasons", casefile.Reasons(a.Reasons)},
 			{"  computed by", term.Printable(a.Method)},
 			{"  state", state},
 		})
@@ -135,7 +135,7 @@ func sayCase(c *ucli.Context, f *node.Briefing) {
 	for _, d := range f.Cited {
 		words, said := "was not revealed to this node, or is gone by its age", ""
 		if d.Detection != nil {
-			words, said = term.Detection(d.Detection), casefile.Originals(d.Detection, "       ")
+			words, said = casefile.Describe(d.Detection), casefile.Originals(d.Detection, "       ")
 		}
 		if d.Late {
 			words = "LATE, not independent: " + words

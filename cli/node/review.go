@@ -13,6 +13,7 @@ import (
 	"truceline/cli/term"
 	"truceline/internal/words"
 	"truceline/node"
+	"truceline/node/casefile"
 	"truceline/node/evidence"
 	"truceline/treaty"
 )
@@ -44,7 +45,7 @@ func reviewList(c *ucli.Context) error {
 			{"  what, when", fmt.Sprintf("%s at %s", a.Class, a.Time)},
 			{"  where", a.Position.String()},
 			{"  heard by", fmt.Sprintf("%s; tested without %d of them", term.Join(a.Contributors), a.Resilience)},
-			{"  reasons", term.Reasons(a.Reasons)},
+			{"  reasons", casefile.Reasons(a.Reasons)},
 			{"  waits since", it.Since.String()},
 			{"  answered", fmt.Sprintf("%d nations", len(it.Nations))},
 		})

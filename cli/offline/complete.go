@@ -100,7 +100,7 @@ func (c *checked) hourlyCount(p Proven) (index uint64, count *treaty.HourlyCount
 // endsWith reports whether after are the entries that follow a proven entry at an index. The caller has checked their
 // number.
 func (c *checked) endsWith(first Proven, index uint64, after [][]byte) bool {
-	_, texts, _, err := parts(first.Proof)
+	_, texts, _, err := splitProof(first.Proof)
 	if err != nil {
 		return false
 	}

@@ -25,7 +25,7 @@ type Told struct {
 	Verdicts []Proven
 }
 
-// Dossier is what an export of a consultation holds. All proofs lead to the one checkpoint. Accord is the accord file:
+// Dossier is the content of an exported consultation. All proofs lead to the one checkpoint. Accord is the accord file:
 // entries and policy name its digest, so it needs no signature here.
 type Dossier struct {
 	Policy, Accord, Checkpoint []byte
@@ -41,7 +41,7 @@ type Dossier struct {
 	Before *Dossier
 }
 
-// Consulted is what a dossier proves.
+// Consulted holds the facts that a dossier proves.
 type Consulted struct {
 	Valid    bool                     `json:"valid"`
 	ID       treaty.Hash              `json:"id"`
@@ -57,14 +57,13 @@ type Consulted struct {
 	Origin   string                   `json:"origin"`
 	Accord   treaty.Hash              `json:"accord"`
 	Epoch    uint32                   `json:"epoch"`
-	// Fingerprint is the policy's. Who compares it with somebody trusted needs nothing else.
+	// Fingerprint is the policy's. Comparing it with a trusted source is enough to trust the result.
 	Fingerprint string `json:"policy_fingerprint"`
 	Checkpoint  uint64 `json:"checkpoint_size"`
 	Signers     int    `json:"signers"`
 	Witnesses   int    `json:"witnesses"`
 	Signed      string `json:"signed"`
-	// NotRecounted is why nobody looked which breaches met the triggers, and whose answers are there; empty: these are
-	// all.
+	// NotRecounted is the reason why breaches and answers were not checked for completeness; empty if they were.
 	NotRecounted string `json:"not_recounted,omitempty"`
 	// Complete reports whether the dossier proves that no entry of the consultation is missing up to Signed.
 	Complete bool `json:"complete"`
@@ -83,7 +82,7 @@ type Answered struct {
 	Nation treaty.Nation `json:"nation"`
 	treaty.Answer
 	Record treaty.Hash `json:"record"`
-	// Received is the ledger's time when it came, and Late says that no round ran then. Under an accord without rules
+	// Received is the ledger's time when it came, and Late reports whether no round was open then. Under an accord without rules
 	// the ledger does not say so, and Received is the time of the nation that brought it.
 	Received treaty.Time `json:"received"`
 	Late     bool        `json:"late,omitempty"`
@@ -92,26 +91,26 @@ type Answered struct {
 	at      uint64
 }
 
-// Fingerprint is a policy's, for comparing it over the phone.
+// Fingerprint returns a policy's fingerprint, for comparison over the phone.
 func Fingerprint(policy []byte) string { return treaty.HashOf(policy).Fingerprint() }
 
-// IndexOf is the place in the ledger that a proof is about.
+// IndexOf returns the ledger index that a proof names.
 func IndexOf(proof []byte) (uint64, error) {
-	index, _, _, err := parts(proof)
+	index, _, _, err := splitProof(proof)
 	return index, err
 }
 
-// checked is an accord, and one checkpoint whose signatures hold. For the entries under it the ledger's own signature
-// is enough, which everybody can make.
+// checked is an accord and a checkpoint whose cosignatures were verified. Proofs that lead to the same checkpoint need
+// only the log's signature, which anybody can make.
 type checked struct {
 	net    *treaty.Network
 	text   string
 	ledger torchwood.Policy
 }
 
-// prove says where in the ledger an entry is.
+// prove verifies an entry's inclusion proof and returns its index.
 func (c *checked) prove(p Proven) (index uint64, err error) {
-	index, _, text, err := parts(p.Proof)
+	index, _, text, err := splitProof(p.Proof)
 	if err != nil {
 		return 0, err
 	}
@@ -158,7 +157,7 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := pol.exactly(d.Policy, accord, epoch); err != nil {
+	if err := pol.checkCanonical(d.Policy, accord, epoch); err != nil {
 		return nil, err
 	}
 	out := &Consulted{
@@ -198,7 +197,7 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 		out.NotRecounted = unknown.Error()
 		last, err = under.proveAll(d)
 	} else {
-		last, err = out.told(d, under)
+		last, err = out.checkEntries(d, under)
 	}
 	if err != nil {
 		return nil, err
@@ -244,8 +243,8 @@ func verifyPredecessor(d Dossier, next *treaty.Network, began *treaty.Consultati
 	return out, err
 }
 
-// told checks the entries one after the other, and returns the last.
-func (out *Consulted) told(d *Dossier, under *checked) (last *treaty.Consultation, err error) {
+// checkEntries checks the entries in order, and returns the last.
+func (out *Consulted) checkEntries(d *Dossier, under *checked) (last *treaty.Consultation, err error) {
 	before, round := uint64(0), uint32(0)
 	answered, received := treaty.RunningCount{}, map[treaty.Hash]*treaty.Consultation{}
 	for i, t := range d.Told {
@@ -275,16 +274,16 @@ func (out *Consulted) told(d *Dossier, under *checked) (last *treaty.Consultatio
 			return nil, fmt.Errorf("%w: the governments had given %d answers by entry %d, and the entries tell of %d: some are missing, or were exchanged",
 				treaty.ErrMalformed, c.Answered.Count, i+1, answered.Count)
 		}
-		if err := out.grounds(c, at, t.Verdicts, under); err != nil {
+		if err := out.checkGrounds(c, at, t.Verdicts, under); err != nil {
 			return nil, fmt.Errorf("entry %d, %s: %w", i+1, c.Event, err)
 		}
 		before, last = at, c
 	}
-	return last, out.answers(d.Answers, last, before, received, under)
+	return last, out.checkAnswers(d.Answers, last, before, received, under)
 }
 
-// grounds checks that verdicts are exactly those that an entry says met its trigger.
-func (out *Consulted) grounds(c *treaty.Consultation, at uint64, verdicts []Proven, under *checked) error {
+// checkGrounds checks that verdicts are exactly those that an entry says met its trigger.
+func (out *Consulted) checkGrounds(c *treaty.Consultation, at uint64, verdicts []Proven, under *checked) error {
 	g := c.Grounds
 	if g == nil {
 		if len(verdicts) > 0 {
@@ -310,7 +309,7 @@ func (out *Consulted) grounds(c *treaty.Consultation, at uint64, verdicts []Prov
 		}
 		if i >= at || !under.net.Accord.Triggers[k].Covers(v.Clause) || v.Outcome != treaty.Breach ||
 			v.Party != c.Party || v.Time < g.From || v.Time >= g.Until {
-			return fmt.Errorf("%w: verdict %s is no breach by %s from %s to %s that trigger %s counts and that was known then",
+			return fmt.Errorf("%w: verdict %s is not a breach by %s from %s to %s that trigger %s counts and that was known then",
 				treaty.ErrMalformed, id.Short(), c.Party, g.From, g.Until, g.Trigger)
 		}
 		ids = append(ids, id)
@@ -323,10 +322,9 @@ func (out *Consulted) grounds(c *treaty.Consultation, at uint64, verdicts []Prov
 	return nil
 }
 
-// answers checks the records that brought the governments' answers, by the governments' own signatures, and that those
-// are there which the last entry names. That entry is at a ledger index. received are the entries that tell of answers,
-// by record.
-func (out *Consulted) answers(
+// checkAnswers verifies the governments' signatures on the answers, and that no answer named by the last entry is
+// missing. told is that entry's ledger index. received maps an answer's record to the entry that reports it.
+func (out *Consulted) checkAnswers(
 	records []Proven, last *treaty.Consultation, told uint64, received map[treaty.Hash]*treaty.Consultation,
 	under *checked,
 ) error {
@@ -339,7 +337,7 @@ func (out *Consulted) answers(
 			r, err = under.net.ParseRecord(p.Entry)
 		}
 		if err == nil && r.Delivery == nil {
-			err = fmt.Errorf("%w: the record is %q, no government's answer", treaty.ErrMalformed, r.Type())
+			err = fmt.Errorf("%w: the record is %q, not a government's answer", treaty.ErrMalformed, r.Type())
 		}
 		if err != nil {
 			return fmt.Errorf("answer %s: %w", id.Short(), err)

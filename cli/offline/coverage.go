@@ -9,15 +9,14 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/attribution/cover"
-	"truceline/node/observe"
 	"truceline/treaty"
 )
 
 // MaxCoverage bounds the file of a day's coverage: a record of 4 KiB with its path from each nation for each kind of
-// fire, and room.
+// fire, and a margin.
 const MaxCoverage = 4 << 20
 
-// Covered is what the records on a day's coverage prove.
+// Covered holds the facts that the records on a day's coverage prove.
 type Covered struct {
 	Valid      bool           `json:"valid"`
 	Day        string         `json:"day"`
@@ -28,26 +27,26 @@ type Covered struct {
 	Classes    []CoveredClass `json:"classes"`
 }
 
-// CoveredClass is in how many hours of the day fire of a class would have been found in each piece of the line.
+// CoveredClass gives, for each piece of the line, the number of hours in which fire of a class would have been found.
 type CoveredClass struct {
 	Class treaty.EventClass `json:"class"`
 	Hours []int             `json:"hours"`
 }
 
-// VerifyCoverage counts anew what nations said of a day. file is what GET /v1/coverage/DAY/records answers. Who leaves
-// records out makes less of the line covered, never more.
+// VerifyCoverage recounts a day's coverage from the answer of GET /v1/coverage/DAY/records. Leaving out records can
+// only reduce the coverage.
 func VerifyCoverage(file []byte, net *treaty.Network) (*Covered, error) {
 	if len(file) > MaxCoverage {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d", treaty.ErrTooLarge, len(file), MaxCoverage)
 	}
-	var f observe.CoverageRecords
+	var f treaty.CoverageRecords
 	if err := json.Unmarshal(file, &f); err != nil {
-		return nil, fmt.Errorf("%w: this is no day's coverage, as truceline coverage export writes it: %w",
+		return nil, fmt.Errorf("%w: this is not a file of truceline coverage export: %w",
 			treaty.ErrMalformed, err)
 	}
 	t, err := time.Parse(time.DateOnly, f.Day)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %.40q is no day", treaty.ErrMalformed, f.Day)
+		return nil, fmt.Errorf("%w: %.40q is not a date", treaty.ErrMalformed, f.Day)
 	}
 	ledger, err := OpenLedger([]byte(f.Checkpoint), net.Policy())
 	if err != nil {
@@ -60,7 +59,7 @@ func VerifyCoverage(file []byte, net *treaty.Network) (*Covered, error) {
 			return nil, fmt.Errorf("the record at %d: %w", p.Index, err)
 		}
 		if c, ok := treaty.ReadCoverage(r); !ok || c.Day != day {
-			return nil, fmt.Errorf("%w: the record at %d says nothing of the coverage of %s", treaty.ErrMalformed,
+			return nil, fmt.Errorf("%w: the record at %d is not about the coverage of %s", treaty.ErrMalformed,
 				p.Index, f.Day)
 		}
 		records = append(records, r)
@@ -80,12 +79,12 @@ func VerifyCoverage(file []byte, net *treaty.Network) (*Covered, error) {
 }
 
 // openProven checks that an entry is in a ledger, and that the nation that it names signed it.
-func openProven(p *observe.ProvenRecord, tree tlog.Tree, net *treaty.Network) (*treaty.Record, error) {
+func openProven(p *treaty.ProvenRecord, tree tlog.Tree, net *treaty.Network) (*treaty.Record, error) {
 	var path tlog.RecordProof
 	for _, text := range p.Path {
 		b, err := base64.StdEncoding.Strict().DecodeString(text)
 		if err != nil || len(b) != tlog.HashSize {
-			return nil, fmt.Errorf("%w: its path holds %.60q, which is no hash", treaty.ErrMalformed, text)
+			return nil, fmt.Errorf("%w: its path holds %.60q, which is not a hash", treaty.ErrMalformed, text)
 		}
 		path = append(path, tlog.Hash(b))
 	}

@@ -53,16 +53,16 @@ func TestVerifyCoverage(t *testing.T) {
 	}{
 		"another day": {
 			func(r *observe.CoverageRecords) { r.Day = treatytest.CoverageDay.Add(24 * time.Hour).Date() },
-			"says nothing of the coverage",
+			"is not about the coverage",
 		},
 		"a changed record": {func(r *observe.CoverageRecords) {
 			r.Records[0].Entry = []byte(strings.Replace(string(r.Records[0].Entry), "15*24", "15*23", 1))
 		}, "not in the ledger"},
 		"a record elsewhere":  {func(r *observe.CoverageRecords) { r.Records[0].Index = 2 }, "not in the ledger"},
 		"an index beyond all": {func(r *observe.CoverageRecords) { r.Records[0].Index = 1 << 62 }, "has 4 entries"},
-		"a broken path":       {func(r *observe.CoverageRecords) { r.Records[0].Path[0] = "x" }, "which is no hash"},
+		"a broken path":       {func(r *observe.CoverageRecords) { r.Records[0].Path[0] = "x" }, "which is not a hash"},
 		"no checkpoint":       {func(r *observe.CoverageRecords) { r.Checkpoint = "" }, ""},
-		"no day":              {func(r *observe.CoverageRecords) { r.Day = "yesterday" }, "is no day"},
+		"no day":              {func(r *observe.CoverageRecords) { r.Day = "yesterday" }, "is not a date"},
 	} {
 		if got, err := check(c.change); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %+v, %v, want %q", name, got, err, c.want)

@@ -12,10 +12,10 @@ import (
 	"truceline/treaty"
 )
 
-// A verdict's files are handled by people. What is below tells their slips from a verdict that does not hold; it proves
-// nothing, and passes on whatever it does not know.
+// People mix up and edit a verdict's files. The functions below distinguish such mistakes from an invalid verdict. They
+// prove nothing, and leave every other case to Verify.
 
-// ErrFiles: these files do not belong together. Nothing was checked.
+// ErrFiles means that the files do not belong together. Nothing was checked.
 var ErrFiles = errors.New("these files are not one verdict's")
 
 // Sort puts an entry, its proof and a policy into this order, whichever way they were given.
@@ -43,8 +43,8 @@ func Sort(files [3][]byte) ([3][]byte, error) {
 	return [3][]byte{files[3-proof-policy], files[proof], files[policy]}, nil
 }
 
-// OtherNetwork says that a policy is another network's, and names both ledgers; nil when it is the verdict's, and when
-// entry and proof do not agree on whose they are: then Verify's answer is the one to give.
+// OtherNetwork returns an error that names both ledgers if the policy is another network's. It returns nil if the
+// policy is the verdict's, or if entry and proof disagree about their network: then Verify's error applies.
 func OtherNetwork(entry, proof, policy []byte) error {
 	_, checkpoint, _ := strings.Cut(string(proof), "\n\n")
 	origin, _, _ := strings.Cut(checkpoint, "\n")
@@ -72,8 +72,8 @@ func OtherNetwork(entry, proof, policy []byte) error {
 		ErrFiles, p.origin, other, origin, accord.Short())
 }
 
-// Rewritten adds to the error of a failed check what mail programs, editors and FTP do to a file that they take for
-// text; err stays as it is where nothing of that is to be seen. Pass the file as it was checked, after Restore.
+// Rewritten adds a likely cause to the error of a failed check, if the file shows damage by a mail program, an editor
+// or FTP. Otherwise it returns err unchanged. Pass the file as it was checked, after Restore.
 func Rewritten(err error, name string, b []byte) error {
 	ends, changed := bytes.Count(b, []byte("\n")), bytes.Count(b, []byte("\r\n"))
 	what := ""

@@ -8,7 +8,7 @@ import (
 	"truceline/treaty"
 )
 
-// ErrMissing: the files do not lead on from an accord. The error says which one is missing.
+// ErrMissing means that the chain of links has a gap. The error names the accord at which it ends.
 var ErrMissing = errors.New("a link between accords is missing")
 
 // Step is an accord of a history.
@@ -19,21 +19,20 @@ type Step struct {
 	Epoch   uint32          `json:"epoch"`
 	From    treaty.Time     `json:"from"`
 	Members []treaty.Nation `json:"members"`
-	// Confirmed says that the ledger of the accord before names it. It is false where that network could certify
-	// nothing any more and a quorum of its governments name it instead; the first of a history is the one that is
-	// trusted.
+	// Confirmed reports whether the predecessor's ledger names this accord. It is false if that network had lost its
+	// quorum and a quorum of its governments named the accord instead. It is true for the first, trusted accord.
 	Confirmed bool `json:"confirmed"`
 }
 
-// History is a line of accords, each proven by the one before it.
+// History is a chain of accords, each proven by its predecessor.
 type History struct {
 	Steps []Step `json:"accords"`
 	nets  []*treaty.Network
 }
 
-// Walk goes from an accord that is trusted as far as links lead, which may come in any order and twice. Where two lead
-// on, the one that the ledger confirms takes precedence. A link that leads on and does not hold is an error, unless
-// another does; so is one that is not reached: ErrMissing.
+// Walk follows links from a trusted accord as far as they lead. Links may come in any order and may repeat. If two
+// start at one accord, the link that the ledger confirms takes precedence. An invalid link is an error unless a valid
+// one starts at the same accord. A link that is never reached yields ErrMissing.
 func Walk(trusted *treaty.Network, links []*treaty.Link) (*History, error) {
 	to := map[*treaty.Link]*treaty.Accord{}
 	for _, l := range links {
@@ -62,7 +61,7 @@ func Walk(trusted *treaty.Network, links []*treaty.Link) (*History, error) {
 		h.add(next, confirmed)
 	}
 	for _, l := range links {
-		// what came before the trusted one does not matter
+		// links before the trusted accord do not matter
 		if a := to[l]; !reached[a.Follows] && a.Epoch > trusted.Accord.Epoch {
 			return nil, fmt.Errorf("%w: from accord %s on. One of the files leads on from accord %s, and none leads there", ErrMissing, h.Last().Digest.Short(), a.Follows.Short())
 		}
@@ -70,7 +69,7 @@ func Walk(trusted *treaty.Network, links []*treaty.Link) (*History, error) {
 	return h, nil
 }
 
-// follow is the network to which links lead on from another; nil without links.
+// follow returns the successor of last that the links prove; nil without links.
 func follow(last *treaty.Network, links []*treaty.Link) (next *treaty.Network, sure bool, err error) {
 	var confirmed, other []*treaty.Network
 	for _, l := range links {
@@ -106,10 +105,10 @@ func (h *History) add(n *treaty.Network, confirmed bool) {
 	})
 }
 
-// Last is the network of the last accord.
+// Last returns the network of the last accord.
 func (h *History) Last() *treaty.Network { return h.nets[len(h.nets)-1] }
 
-// To is the network of one of the accords; the history ends there.
+// To truncates the history at an accord, and returns that accord's network.
 func (h *History) To(accord treaty.Hash) (*treaty.Network, error) {
 	for i, n := range h.nets {
 		if n.Digest == accord {

@@ -10,8 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// Ledger is a whole ledger up to a checkpoint that a quorum of a policy's nations signed. Who reads all of it is told
-// of every verdict: nobody who serves it can leave one out.
+// Ledger is a whole ledger up to a checkpoint that a quorum of a policy's nations signed. A reader of all entries
+// sees every verdict: the server cannot leave one out.
 type Ledger struct {
 	Tree   tlog.Tree
 	Signed string // when, as in Verified
@@ -19,7 +19,7 @@ type Ledger struct {
 	policy *policyFile
 }
 
-// Listed is a verdict of a ledger, and what the rest of the ledger says about it.
+// Listed is a verdict of a ledger, with its status according to later entries.
 type Listed struct {
 	ID           treaty.Hash
 	Index        uint64
@@ -31,7 +31,7 @@ type Listed struct {
 
 // OpenLedger checks a cosigned checkpoint, as GET /checkpoint answers, against a policy.
 func OpenLedger(checkpoint, policy []byte) (*Ledger, error) {
-	// of one ledger with itself: what is checked is the signatures
+	// comparing a checkpoint with itself checks only its signatures
 	c, err := treaty.CheckFork(checkpoint, checkpoint, policy, nil)
 	if err != nil {
 		return nil, err
@@ -62,7 +62,7 @@ func (l *Ledger) Verdicts(entries iter.Seq2[int64, []byte]) ([]Listed, error) {
 		}
 		v, accord, epoch, err := treaty.PeekVerdict(e)
 		if err == nil && len(out) == 0 {
-			err = l.policy.exactly(l.text, accord, epoch)
+			err = l.policy.checkCanonical(l.text, accord, epoch)
 		}
 		if err == nil && v.Exercise != strings.HasPrefix(l.policy.origin, "EXERCISE") {
 			err = fmt.Errorf("%w: verdict and ledger do not agree on whether this is an exercise", treaty.ErrMalformed)
@@ -89,7 +89,7 @@ func (l *Ledger) Verdicts(entries iter.Seq2[int64, []byte]) ([]Listed, error) {
 			continue
 		}
 		begun := v.Incident
-		for !amends[begun].IsZero() { // each is of an earlier one
+		for !amends[begun].IsZero() { // ends, because an incident can only amend an earlier one
 			begun = amends[begun]
 		}
 		if k, ok := first[begun]; ok && begun != v.Incident {

@@ -6,7 +6,7 @@ import (
 	"truceline/treaty"
 )
 
-// Convicted is what a misbehaviour's files prove.
+// Convicted holds the facts that a misbehaviour's files prove.
 type Convicted struct {
 	Valid    bool                    `json:"valid"`
 	ID       treaty.Hash             `json:"id"`
@@ -16,7 +16,7 @@ type Convicted struct {
 	Reporter treaty.Nation           `json:"reporter"`
 	Accord   treaty.Hash             `json:"accord"`
 	Exercise bool                    `json:"exercise"`
-	// Final says that a proof was given and leads to a cosigned checkpoint; the rest is zero without.
+	// Final reports whether a proof leads to a cosigned checkpoint. The fields below are zero otherwise.
 	Final      bool   `json:"final"`
 	Index      uint64 `json:"index,omitempty"`
 	Checkpoint uint64 `json:"checkpoint_size,omitempty"`

@@ -1,5 +1,5 @@
-// Package offline checks what observers hold in their hands: a verdict or a misbehaviour, as the ledger has it, with
-// its proof and the nations' keys. It needs no network, no node and no clock.
+// Package offline verifies exported ledger entries against their proofs and the nations' keys: verdicts,
+// consultations, coverage and misbehaviour. It needs no network, no node and no clock.
 //
 // It promises that a verdict which Verify accepts was cosigned by a quorum of the policy's nations, and that no byte of
 // its files was changed on the way. It does not say whose keys they are: an observer must know that from elsewhere.
@@ -19,7 +19,7 @@ import (
 	"truceline/treaty"
 )
 
-// Verified is what a verdict's three files prove.
+// Verified holds the facts that a verdict's three files prove.
 type Verified struct {
 	Valid    bool           `json:"valid"`
 	ID       treaty.Hash    `json:"id"`
@@ -28,18 +28,18 @@ type Verified struct {
 	Origin   string         `json:"origin"`
 	Accord   treaty.Hash    `json:"accord"`
 	Epoch    uint32         `json:"epoch"`
-	// Founded says that the keys are the accord's, because the policy was made from its founding document. A policy
-	// alone can name any accord beside any keys.
+	// Founded reports whether the policy was derived from the founding document, so that the keys are the accord's.
+	// A policy alone can name any accord beside any keys.
 	Founded    bool   `json:"founded"`
 	Index      uint64 `json:"index"`
 	Checkpoint uint64 `json:"checkpoint_size"`
 	Signers    int    `json:"signers"`   // nations whose cosignatures are on the checkpoint and hold
 	Witnesses  int    `json:"witnesses"` // nations that the policy names
-	// Signed is when they signed the checkpoint, the lower median of what they say: the proof knows nothing of what
-	// came later, such as a verdict that supersedes this one.
+	// Signed is the lower median of the cosignatures' timestamps. The proof says nothing about later entries, such as
+	// a verdict that supersedes this one.
 	Signed  string          `json:"signed"`
 	Verdict *treaty.Verdict `json:"verdict"`
-	// History leads from the accord that is trusted to the verdict's, where that is another.
+	// History leads from the trusted accord to the verdict's, if they differ.
 	History []Step `json:"history,omitempty"`
 }
 
@@ -48,8 +48,8 @@ type Verified struct {
 // treaty.VerifyEntry decides whether the proof leads to a checkpoint that satisfies the policy. On top of it, Verify is
 // as strict as the files allow: they must be exactly what a Truceline node writes, every signature on the checkpoint
 // must be of the policy's and must hold, and the policy must demand the quorum of the entry's own accord. C2SP lets a
-// verifier pass over signatures that it does not know; for evidence that may be changed on its way, no byte is passed
-// over. ownPolicy leaves out what concerns the policy's form, for one that the observer wrote.
+// verifier ignore unknown signatures, but evidence may be changed in transit, so Verify ignores no byte. ownPolicy
+// skips the checks of the policy's form, for a policy that the observer wrote.
 func Verify(entry, proof, policy []byte, ownPolicy bool) (*Verified, error) {
 	size, index, err := treaty.VerifyEntry(entry, proof, policy)
 	if err != nil {
@@ -69,7 +69,7 @@ func Verify(entry, proof, policy []byte, ownPolicy bool) (*Verified, error) {
 	}
 	out.Origin, out.Witnesses = pol.origin, len(pol.witnesses)
 	if !ownPolicy {
-		if err := pol.exactly(policy, accord, epoch); err != nil {
+		if err := pol.checkCanonical(policy, accord, epoch); err != nil {
 			return nil, err
 		}
 	}
@@ -82,14 +82,14 @@ func Verify(entry, proof, policy []byte, ownPolicy bool) (*Verified, error) {
 	return out, nil
 }
 
-// policyFile is what a tlog-policy names.
+// policyFile is a parsed tlog-policy.
 type policyFile struct {
 	origin    string
 	log       string // vkey
 	witnesses []*torchwood.CosignatureVerifier
 }
 
-// readPolicy picks apart a policy that treaty.VerifyEntry has accepted.
+// readPolicy parses a policy that treaty.VerifyEntry has accepted.
 func readPolicy(b []byte) (*policyFile, error) {
 	p := new(policyFile)
 	for line := range strings.SplitSeq(string(b), "\n") {
@@ -117,8 +117,8 @@ func readPolicy(b []byte) (*policyFile, error) {
 // policyTitle begins every policy; the accord's name that follows on the same line is for people and bound to nothing.
 const policyTitle = "# Truceline policy (C2SP tlog-policy): "
 
-// exactly holds a policy to the one text that a network of these witnesses under this accord has.
-func (p *policyFile) exactly(b []byte, accord treaty.Hash, epoch uint32) error {
+// checkCanonical checks that b is the canonical policy of these witnesses under this accord.
+func (p *policyFile) checkCanonical(b []byte, accord treaty.Hash, epoch uint32) error {
 	title, rest, _ := strings.Cut(string(b), "\n")
 	if !strings.HasPrefix(title, policyTitle) {
 		return fmt.Errorf("%w: the policy does not begin as a Truceline network's does (if you wrote it yourself: --own-policy)", treaty.ErrMalformed)
@@ -146,7 +146,7 @@ func (p *policyFile) exactly(b []byte, accord treaty.Hash, epoch uint32) error {
 	ids := make([]string, n)
 	for i, x := range p.witnesses {
 		ids[i], _, _ = strings.Cut(x.Name(), ".")
-		fmt.Fprintf(&w, "witness %s %s\n", ids[i], x) // the key as it is written, not as it was
+		fmt.Fprintf(&w, "witness %s %s\n", ids[i], x) // the key's canonical encoding
 	}
 	fmt.Fprintf(&w, "group guarantors %d %s\nquorum guarantors\n", q, strings.Join(ids, " "))
 	if rest == w.String() {
@@ -162,18 +162,18 @@ func (p *policyFile) exactly(b []byte, accord treaty.Hash, epoch uint32) error {
 }
 
 // signers counts the nations whose cosignatures are on the checkpoint. Every line must be known and hold, and every
-// base64 text must be the only one of its bytes. at is when they signed: the lower median of a quorum, which
-// liars cannot move beyond what honest nations say.
+// base64 text must be canonical. at is the lower median of the timestamps, which liars cannot move outside the range
+// of the honest nations' timestamps.
 func signers(proof []byte, p *policyFile) (count int, at string, err error) {
-	_, texts, checkpoint, err := parts(proof)
+	_, texts, checkpoint, err := splitProof(proof)
 	if err != nil {
 		return 0, "", err
 	}
 	return cosigned(checkpoint, texts, p)
 }
 
-// parts takes a proof apart: the entry's index, the hashes as base64, the checkpoint with its signatures.
-func parts(proof []byte) (index uint64, hashes []string, checkpoint string, err error) {
+// splitProof returns a proof's index, its hashes in base64, and its checkpoint with the signatures.
+func splitProof(proof []byte) (index uint64, hashes []string, checkpoint string, err error) {
 	if strings.ContainsRune(string(proof), '\r') {
 		return 0, nil, "", fmt.Errorf("%w: the proof has a carriage return: it was changed on its way",
 			treaty.ErrMalformed)
@@ -194,7 +194,7 @@ func parts(proof []byte) (index uint64, hashes []string, checkpoint string, err 
 	return index, lines[2:], checkpoint, nil
 }
 
-// cosigned is signers for the checkpoint alone; texts are base64 that came with it.
+// cosigned is like signers, for a checkpoint alone. texts are further base64 strings that must be canonical.
 func cosigned(checkpoint string, texts []string, p *policyFile) (count int, at string, err error) {
 	body, signatures, ok := strings.Cut(checkpoint, "\n\n")
 	if !ok || strings.Count(body, "\n") != 2 {

@@ -1,4 +1,4 @@
-// Command release writes a container image: the program, root certificates for alerts and sensors that use TLS, and the
+// Command release writes a container image: the programs, root certificates for alerts and sensors that use TLS, and the
 // node's folder. There is no shell in it. The folder that it writes is an OCI image layout which is also what docker
 // save writes, so that every docker and podman loads it.
 package main
@@ -32,7 +32,7 @@ const (
 
 func main() {
 	if len(os.Args) != 5 {
-		fmt.Fprintln(os.Stderr, "usage: release PROGRAM ARCHITECTURE VERSION FOLDER, with the time in SOURCE_DATE_EPOCH: see build")
+		fmt.Fprintln(os.Stderr, "usage: release PROGRAMS-FOLDER ARCHITECTURE VERSION FOLDER, with the time in SOURCE_DATE_EPOCH: see build")
 		os.Exit(2)
 	}
 	if err := write(os.Args[1], os.Args[2], os.Args[3], os.Args[4]); err != nil {
@@ -41,12 +41,12 @@ func main() {
 	}
 }
 
-func write(program, arch, version, dir string) error {
+func write(programs, arch, version, dir string) error {
 	epoch, err := strconv.ParseInt(os.Getenv("SOURCE_DATE_EPOCH"), 10, 64)
 	if err != nil {
 		return err
 	}
-	files, err := content(program, time.Unix(epoch, 0))
+	files, err := content(programs, time.Unix(epoch, 0))
 	if err != nil {
 		return err
 	}
@@ -91,11 +91,8 @@ func write(program, arch, version, dir string) error {
 }
 
 // content is the image's one layer.
-func content(program string, at time.Time) ([]byte, error) {
-	binary, err := os.ReadFile(program)
-	if err != nil {
-		return nil, err
-	}
+func content(programs string, at time.Time) ([]byte, error) {
+	var err error
 	var roots, out bytes.Buffer
 	for r := range bundle.Roots() {
 		if r.Constraint == nil { // a file of certificates cannot say that one counts for some names only
@@ -121,7 +118,13 @@ func content(program string, at time.Time) ([]byte, error) {
 	put("tmp/", 0o1777, 0, nil)
 	put(home[1:]+"/", 0o700, user, nil)
 	put("etc/ssl/certs/ca-certificates.crt", 0o644, 0, roots.Bytes())
-	put("usr/bin/truceline", 0o755, 0, binary)
+	for _, name := range []string{"truceline", "truceline-verify"} {
+		binary, err := os.ReadFile(filepath.Join(programs, name))
+		if err != nil {
+			return nil, err
+		}
+		put("usr/bin/"+name, 0o755, 0, binary)
+	}
 	err = errors.Join(err, t.Close())
 	return out.Bytes(), err
 }

@@ -16,6 +16,7 @@ recommends: [ca-certificates]
 umask: 0o022
 contents:
   - {src: "${PROGRAM}", dst: /usr/bin/truceline, expand: true, file_info: {mode: 0755}}
+  - {src: "${VERIFIER}", dst: /usr/bin/truceline-verify, expand: true, file_info: {mode: 0755}}
   - {src: truceline.service, dst: /usr/lib/systemd/system/truceline.service, file_info: {mode: 0644}}
   - {src: "${MADE}/truceline.1.gz", dst: /usr/share/man/man1/truceline.1.gz, expand: true, file_info: {mode: 0644}}
   - {src: "${MADE}/bash", dst: /usr/share/bash-completion/completions/truceline, expand: true, file_info: {mode: 0644}}

@@ -48,7 +48,7 @@ func sensorInspect(c *ucli.Context) error {
 			return list.add(it.d)
 		default:
 			shown++
-			term.Printf(c, "%s\n%s", term.Printable(term.Detection(it.d)), casefile.Originals(it.d, "  "))
+			term.Printf(c, "%s\n%s", term.Printable(casefile.Describe(it.d)), casefile.Originals(it.d, "  "))
 		}
 		return nil
 	})

@@ -13,6 +13,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/client"
+	"truceline/cli/internal/qrlink"
 	"truceline/cli/term"
 	"truceline/node"
 	"truceline/node/invite"
@@ -69,7 +70,7 @@ func sensorInvite(c *ucli.Context) error {
 	} else {
 		term.Printf(c, "%s reports with this link. Give it to nobody else.\n", made.Name)
 	}
-	if err := term.ShowLink(c, link); err != nil {
+	if err := qrlink.Show(c, link); err != nil {
 		return err
 	}
 	if u, err := url.Parse(link); err == nil {

@@ -6,7 +6,6 @@ import (
 	"unicode/utf8"
 
 	"truceline/internal/plain"
-	"truceline/node/casefile"
 	"truceline/treaty"
 )
 
@@ -21,16 +20,21 @@ func Count(n int, what string) string {
 // Percent is a probability as people read it.
 func Percent(p treaty.PPM) string { return plain.Percent(p) }
 
-// Detection says in plain words what a detection says.
-func Detection(d *treaty.Detection) string { return casefile.Describe(d) }
-
 // Finding is a finding in one phrase.
 func Finding(f treaty.Finding, p treaty.Party, clause treaty.ClauseID) string {
-	return casefile.Finding(f, p, clause)
+	return plain.Finding(f, p, clause)
 }
 
-// Reasons are the reasons of a finding in one phrase.
-func Reasons(rs []treaty.Reason) string { return casefile.Reasons(rs) }
+// Outcome returns a verdict's finding as one phrase, or the word for a withdrawal.
+func Outcome(v *treaty.Verdict) string {
+	if v.Withdrawn {
+		return v.Word()
+	}
+	return Finding(v.Outcome, v.Party, v.Clause)
+}
+
+// Minute formats a time to the minute, in UTC.
+func Minute(t treaty.Time) string { return t.Std().Format("2006-01-02 15:04") }
 
 // Join lists words of ours, such as nations.
 func Join[T ~string](words []T) string { return plain.List(words) }

@@ -15,6 +15,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/scenario"
 	"truceline/cli/nodedir"
 	"truceline/cli/nodefile"
 	"truceline/cli/term"
@@ -222,7 +223,7 @@ func benchIdle(c *ucli.Context, d *term.Display, under string) (_ *bench.Idle, e
 		return nil, term.BadInput(err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	land, err := term.Scenario(scenarios.Default)
+	land, err := scenario.Read(scenarios.Default)
 	if err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/scenario"
 	"truceline/cli/term"
 	"truceline/testnet"
 	"truceline/testnet/feed"
@@ -68,7 +69,7 @@ func runDemo(c *ucli.Context) error {
 
 // scenarioOf reads --scenario and --seed.
 func scenarioOf(c *ucli.Context) (*feed.Scenario, error) {
-	b, err := term.Scenario(c.String("scenario"))
+	b, err := scenario.Read(c.String("scenario"))
 	if err != nil {
 		return nil, err
 	}

@@ -16,6 +16,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/scenario"
 	"truceline/cli/nodefile"
 	"truceline/cli/term"
 	"truceline/testnet"
@@ -150,7 +151,7 @@ func nodeFileOf(s testnet.Seat, accord treaty.Hash, pace testnet.Pace, clock *te
 }
 
 func testnetUp(c *ucli.Context) error {
-	land, err := term.Scenario(c.String("scenario"))
+	land, err := scenario.Read(c.String("scenario"))
 	if err != nil {
 		return err
 	}

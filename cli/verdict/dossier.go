@@ -102,7 +102,7 @@ func verdictDossier(c *ucli.Context) error {
 		if err := outfile.Write(c.Context, at, b, 0o644); err != nil {
 			return term.BadInput(err)
 		}
-		what := finding(v.Verdict)
+		what := term.Outcome(v.Verdict)
 		if d.Withdrawn {
 			what += ", WITHDRAWN"
 		}

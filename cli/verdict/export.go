@@ -76,7 +76,7 @@ func verdictExport(c *ucli.Context) error {
 	for _, f := range files {
 		term.Printf(c, "%s\n", f)
 	}
-	term.Note(c, "%s%s\n", finding(v.Verdict), term.ExerciseMark(v.Exercise))
+	term.Note(c, "%s%s\n", term.Outcome(v.Verdict), term.ExerciseMark(v.Exercise))
 	term.Note(c, "Verified against the policy that the same node gave. Compare policy.txt with the founding document's\n"+
 		"(truceline accord policy) or another node's; then: truceline verdict verify %s\n", strings.Join(files, " "))
 	return nil
@@ -93,7 +93,7 @@ func exportPacked(c *ucli.Context, cl *client.Client, v *offline.Verified, packe
 		return term.PrintJSON(c, map[string]any{"file": file, "verified": v})
 	}
 	term.Printf(c, "%s\n", file)
-	term.Note(c, "%s%s\n", finding(v.Verdict), term.ExerciseMark(v.Exercise))
+	term.Note(c, "%s%s\n", term.Outcome(v.Verdict), term.ExerciseMark(v.Exercise))
 	term.Note(c, "Verified against the policy that the same node gave. To check it against the founding document:\n"+
 		"truceline verdict verify %s founding.cbor\n", file)
 	return nil

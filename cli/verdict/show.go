@@ -9,6 +9,7 @@ import (
 
 	"truceline/cli/client"
 	"truceline/cli/term"
+	"truceline/node/casefile"
 	"truceline/node/observe"
 	"truceline/treaty"
 )
@@ -100,7 +101,7 @@ func showVerdict(c *ucli.Context, v *treaty.Verdict, late map[treaty.Nation]*tre
 		term.Printf(c, "EXERCISE: not a real event\n")
 	}
 	d := term.NewDisplay(c.App.Writer)
-	term.Printf(c, "%s\n%s\n\n", d.Paint(outcomeColour(v.Outcome), finding(v)), term.Printable(v.Summary))
+	term.Printf(c, "%s\n%s\n\n", d.Paint(outcomeColour(v.Outcome), term.Outcome(v)), term.Printable(v.Summary))
 	odds := likelihood(v)
 	if v.Outcome != treaty.Inconclusive {
 		odds += " (" + term.Percent(v.Likelihood) + ")"
@@ -134,21 +135,13 @@ func showVerdict(c *ucli.Context, v *treaty.Verdict, late map[treaty.Nation]*tre
 		{"missing", term.Dash(term.Join(missing))},
 		{"independent evidence", term.Dash(term.Join(v.Independent))},
 		{"resilience", fmt.Sprintf("tested without %d of them", v.Resilience)},
-		{"reasons", term.Reasons(v.Reasons)},
+		{"reasons", casefile.Reasons(v.Reasons)},
 		{"incident", v.Incident.String()},
 	}
 	if !v.Amends.IsZero() {
 		rows = append(rows, []string{"supersedes", v.Amends.String()})
 	}
 	term.Columns(c.App.Writer, rows)
-}
-
-// finding is what a verdict says in a few words.
-func finding(v *treaty.Verdict) string {
-	if v.Withdrawn {
-		return v.Word()
-	}
-	return term.Finding(v.Outcome, v.Party, v.Clause)
 }
 
 func outcomeColour(f treaty.Finding) term.Colour {

@@ -9,6 +9,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/client"
+	"truceline/cli/internal/verify"
 	"truceline/cli/term"
 )
 
@@ -54,19 +55,7 @@ func Command() *ucli.Command {
 				Flags: append(client.TextFlags(), from,
 					term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag()),
 			},
-			{
-				Name: "verify", Usage: "check a verdict from its files, offline",
-				ArgsUsage: "ENTRY PROOF POLICY|FOUNDING [LINK...]", Action: verdictVerify,
-				Description: "The one file of verdict export --out takes the place of ENTRY and PROOF, and holds a policy too.\n" +
-					"Harmless changes by mail programs and editors, such as line ends, are undone first.\n" +
-					"The files may come in any order. Needs no network and no node. The policy decides whom you trust: give the founding document\n" +
-					"in its place, or compare all of it with one from somebody else. That it names the right accord proves nothing.\n" +
-					"With links of truceline accord history, the founding document of an accord that you trust is enough for verdicts of all that follow it.",
-				Flags: []ucli.Flag{&ucli.BoolFlag{
-					Name:  "own-policy",
-					Usage: "the policy is one you wrote: accept whatever it demands",
-				}, term.JSONFlag()},
-			},
+			verify.Verdict(),
 		},
 	}
 }

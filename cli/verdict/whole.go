@@ -10,8 +10,8 @@ import (
 	"filippo.io/torchwood"
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/accord"
 	"truceline/cli/client"
+	"truceline/cli/document"
 	"truceline/cli/observer"
 	"truceline/cli/offline"
 	"truceline/cli/term"
@@ -28,7 +28,7 @@ func wholeList(c *ucli.Context, cl *client.Client, chosen client.Filter, limit i
 	}
 	policy = offline.Restore(policy)
 	name := treaty.HashOf(policy)
-	if net, err := accord.FoundingIn(c.String("policy"), policy); err != nil {
+	if net, err := document.FoundingIn(c.String("policy"), policy); err != nil {
 		return nil, err
 	} else if net != nil {
 		name, policy = net.Digest, net.Policy() // the same file as truceline observe has

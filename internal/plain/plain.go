@@ -42,3 +42,16 @@ func Metres(mm int64) string {
 
 // Percent is a number of millionths in percent.
 func Percent[T ~uint32](ppm T) string { return fmt.Sprintf("%g%%", float64(ppm)/1e4) }
+
+// Finding returns a finding as one phrase. Only a breach names a party, and its clause unless that is empty.
+func Finding[P, C ~string](finding fmt.Stringer, party P, clause C) string {
+	phrase := finding.String()
+	if phrase != "BREACH" {
+		return phrase
+	}
+	phrase += " by " + Text(string(party))
+	if clause != "" {
+		phrase += " of clause " + Text(string(clause))
+	}
+	return phrase
+}

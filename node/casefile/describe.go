@@ -126,15 +126,9 @@ func bearing(a treaty.Angle) string {
 	return fmt.Sprintf("%.1f deg (+-%.1f)", float64(a.Urad)/perDegree, float64(a.SigmaUrad)/perDegree)
 }
 
-// Finding is a finding in one phrase, without the clause where that is not known.
+// Finding returns a finding as one phrase.
 func Finding(f treaty.Finding, p treaty.Party, clause treaty.ClauseID) string {
-	switch {
-	case f != treaty.Breach:
-		return f.String()
-	case clause == "":
-		return fmt.Sprintf("%s by %s", f, plain.Text(string(p)))
-	}
-	return fmt.Sprintf("%s by %s of clause %s", f, plain.Text(string(p)), plain.Text(string(clause)))
+	return plain.Finding(f, p, clause)
 }
 
 // Reasons are the codes of a finding's reasons.

@@ -49,21 +49,11 @@ type CoverageLinks struct {
 	Records string `json:"records"`
 }
 
-// CoverageRecords are the records on a day's coverage, all proven to be in the ledger under one checkpoint: what
-// `truceline coverage verify` counts anew.
-type CoverageRecords struct {
-	Day        string         `json:"day"`
-	Exercise   bool           `json:"exercise"`
-	Checkpoint string         `json:"checkpoint"` // cosigned, as GET /checkpoint answers
-	Records    []ProvenRecord `json:"records"`
-}
+// CoverageRecords is the answer of GET /v1/coverage/DAY/records.
+type CoverageRecords = treaty.CoverageRecords
 
-// ProvenRecord is a ledger entry with its path to a checkpoint's root (RFC 6962), from the leaf up, in base64.
-type ProvenRecord struct {
-	Index uint64   `json:"index"`
-	Entry []byte   `json:"entry"`
-	Path  []string `json:"path"`
-}
+// ProvenRecord is a ledger entry with its inclusion proof.
+type ProvenRecord = treaty.ProvenRecord
 
 // indexCoverage keeps the first word of each nation on a day and class: however often one speaks, it pushes out no
 // other.
@@ -221,7 +211,7 @@ func (s *Server) provenRecord(i, size uint64) (p ProvenRecord, err error) {
 	return NewProvenRecord(i, entry, path), nil
 }
 
-// NewProvenRecord writes a path as JSON has it.
+// NewProvenRecord returns an entry with its inclusion proof.
 func NewProvenRecord(index uint64, entry []byte, path tlog.RecordProof) ProvenRecord {
 	p := ProvenRecord{Index: index, Entry: entry, Path: []string{}}
 	for _, h := range path {

@@ -1,4 +1,4 @@
-package accord
+package verify
 
 import (
 	ucli "github.com/urfave/cli/v2"
@@ -8,7 +8,15 @@ import (
 	"truceline/treaty"
 )
 
-func accordVerify(c *ucli.Context) error {
+// Accord returns the command "accord verify".
+func Accord() *ucli.Command {
+	return &ucli.Command{
+		Name: "verify", Usage: "check a founding document and say who has not signed", ArgsUsage: "FOUNDING",
+		Action: verifyAccord, Flags: []ucli.Flag{term.JSONFlag()},
+	}
+}
+
+func verifyAccord(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, 1, "one founding document"); err != nil {
 		return err
 	}
@@ -36,7 +44,7 @@ func accordVerify(c *ucli.Context) error {
 	case err != nil:
 		return document.Explain(err, file, b, document.Founding)
 	case c.Bool("json"):
-		if err := term.PrintJSON(c, signedView(net, missing)); err != nil {
+		if err := term.PrintJSON(c, SignersOf(net, missing)); err != nil {
 			return err
 		}
 	case len(missing) == 0:
@@ -52,4 +60,22 @@ func accordVerify(c *ucli.Context) error {
 		return term.ErrAnswerIsNo
 	}
 	return nil
+}
+
+// Signers lists the nations that have signed an accord.
+type Signers struct {
+	Accord   treaty.Hash     `json:"accord"`
+	Complete bool            `json:"complete"`
+	Signed   []treaty.Nation `json:"signed"`
+	Missing  []treaty.Nation `json:"missing"`
+	Quorum   int             `json:"quorum"`
+	Exercise bool            `json:"exercise"`
+}
+
+// SignersOf returns the signers of an accord, given the nations whose signatures are missing.
+func SignersOf(net *treaty.Network, missing []treaty.Nation) Signers {
+	if missing == nil {
+		missing = []treaty.Nation{}
+	}
+	return Signers{net.Digest, len(missing) == 0, net.Missing(missing), missing, net.Q, net.Accord.Exercise}
 }

@@ -1,4 +1,17 @@
-package consultation
+// Package casefolder writes, reads and verifies an exported consultation. Each entry has a proof of the same name, so
+// that any C2SP tool can check the pair against the policy. The layout:
+//
+//	case.html                 all of it as a page to read
+//	policy.txt  accord.yaml  checkpoint.txt
+//	0001-trigger.entry        the consultation's entries, in the ledger's order
+//	0001-trigger/ID.verdict   the breaches that met that trigger
+//	answers/ID.record         the records that brought the governments' answers
+//	related/ID.verdict        other verdicts on the same events, such as withdrawals
+//	harm/ID.record            the nations' remarks on the harm done
+//	complete/                 the proof that no entry is missing (offline.Completeness): since.entry, until.entry,
+//	                          between.bundle and after.bundle, both in the form of C2SP entry bundles
+//	before/                   the consultation under the previous accord that this one continues, without a page
+package casefolder
 
 import (
 	"encoding/binary"
@@ -17,21 +30,9 @@ import (
 	"truceline/treaty"
 )
 
-// The layout of an exported consultation. Each entry has a proof of the same name: any C2SP tool checks the pair with
-// the policy.
-//
-//	case.html                 all of it as a page to read
-//	policy.txt  accord.yaml  checkpoint.txt
-//	0001-trigger.entry        the consultation's entries, in the ledger's order
-//	0001-trigger/ID.verdict   the breaches that met that trigger
-//	answers/ID.record         the records that brought the governments' answers
-//	related/ID.verdict        other verdicts on the same events, such as withdrawals
-//	harm/ID.record            the nations' remarks on the harm done
-//	complete/                 the proof that no entry is missing (offline.Completeness): since.entry, until.entry,
-//	                          between.bundle and after.bundle, both in the form of C2SP entry bundles
-//	before/                   the consultation under the previous accord that this one continues, without a page
+// Names of the files and subfolders.
 const (
-	pageName       = "case.html"
+	PageName       = "case.html"
 	policyName     = "policy.txt"
 	accordName     = "accord.yaml"
 	checkpointName = "checkpoint.txt"
@@ -43,8 +44,8 @@ const (
 	proofEnding    = ".tlog-proof"
 )
 
-// maxBundle bounds a bundle: about ten hours of the ledger of 35 nations.
-const maxBundle = 256 << 20
+// MaxBundle bounds a bundle: about ten hours of the ledger of 35 nations.
+const MaxBundle = 256 << 20
 
 // folderWriter writes files below a folder, and keeps the first error.
 type folderWriter struct {
@@ -82,10 +83,10 @@ func (w *folderWriter) bundle(name string, entries [][]byte) {
 	w.file(filepath.Join(completeDir, name), b)
 }
 
-// writeDossier writes the policy last: without it, a folder was not finished. page may be nil.
-func writeDossier(c *ucli.Context, dir string, d *offline.Dossier, page []byte) error {
+// Write saves a dossier in dir; page may be nil. The policy is written last, so an unfinished folder has none.
+func Write(c *ucli.Context, dir string, d *offline.Dossier, page []byte) error {
 	if d.Before != nil {
-		if err := writeDossier(c, filepath.Join(dir, beforeDir), d.Before, nil); err != nil {
+		if err := Write(c, filepath.Join(dir, beforeDir), d.Before, nil); err != nil {
 			return err
 		}
 	}
@@ -111,7 +112,7 @@ func writeDossier(c *ucli.Context, dir string, d *offline.Dossier, page []byte) 
 		w.bundle("after.bundle", p.After)
 	}
 	if page != nil {
-		w.file(pageName, page)
+		w.file(PageName, page)
 	}
 	w.file(checkpointName, d.Checkpoint)
 	w.file(accordName, d.Accord)
@@ -161,7 +162,7 @@ func withDamage(failed error, dir string) error {
 	return named
 }
 
-// pairs reads the entries with an ending in a subfolder, if there is one, sorted by name.
+// pairs reads the entries with an ending in a subfolder, sorted by name. The subfolder may be absent.
 func (r *folderReader) pairs(dir, ending string) (names []string, out []offline.Proven) {
 	if !r.has(dir) {
 		return nil, nil
@@ -183,18 +184,19 @@ func (r *folderReader) bundle(name string) (entries [][]byte) {
 	if !r.has(name) { // some mail programs drop empty files
 		return nil
 	}
-	for b := r.file(name, maxBundle); len(b) >= 2; {
+	for b := r.file(name, MaxBundle); len(b) >= 2; {
 		end := min(2+int(binary.BigEndian.Uint16(b)), len(b))
 		entries, b = append(entries, b[2:end]), b[end:]
 	}
 	return entries
 }
 
-func readDossier(dir string) (*offline.Dossier, error) {
+// Read loads the dossier in dir without verifying it.
+func Read(dir string) (*offline.Dossier, error) {
 	r, d := &folderReader{dir: dir}, new(offline.Dossier)
 	d.Policy = offline.Restore(r.file(policyName, treaty.MaxPolicy))
 	if r.err != nil {
-		return nil, term.BadInput(fmt.Errorf("%s is no exported consultation, or not all of it: %w", dir, r.err))
+		return nil, term.BadInput(fmt.Errorf("%s is not a complete exported consultation: %w", dir, r.err))
 	}
 	d.Checkpoint = offline.Restore(r.file(checkpointName, treaty.MaxCheckpointNote))
 	d.Accord = r.file(accordName, treaty.MaxAccordFile)
@@ -216,7 +218,7 @@ func readDossier(dir string) (*offline.Dossier, error) {
 		}
 	}
 	if r.has(beforeDir) {
-		d.Before, r.err = readDossier(filepath.Join(dir, beforeDir))
+		d.Before, r.err = Read(filepath.Join(dir, beforeDir))
 	}
 	return d, r.err
 }

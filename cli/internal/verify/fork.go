@@ -1,4 +1,4 @@
-package ledger
+package verify
 
 import (
 	"fmt"
@@ -6,34 +6,35 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/accord"
-	"truceline/cli/client"
+	"truceline/cli/document"
 	"truceline/cli/offline"
 	"truceline/cli/term"
 	"truceline/treaty"
 )
 
-// ForkCommand is truceline fork.
-func ForkCommand() *ucli.Command {
-	return &ucli.Command{
+// Fork returns the command "prove-fork". If connect is nil, the command has no flag --from.
+func Fork(connect Connect) *ucli.Command {
+	c := &ucli.Command{
 		Name: "prove-fork", Usage: "name the nations that cosigned two conflicting checkpoints", ArgsUsage: "A B",
-		Action: proveFork,
-		Description: "A and B are cosigned checkpoints, as GET /checkpoint answers. If they conflict, more nations broke the\n" +
-			"rules than the network withstands, and at least f+1 that signed both are named: exit code 0. If they do not,\n" +
-			"or it cannot be told, it is 1.\n" +
-			"Two sizes need the larger ledger's consistency proof: --from asks a node for it (GET /v1/consistency), one that\n" +
-			"holds the larger ledger; --consistency takes a file with what such a node answered. No proof is believed: it\n" +
-			"must lead to the larger checkpoint.",
+		Action: func(c *ucli.Context) error { return proveFork(c, connect) },
+		Description: "A and B are cosigned checkpoints, as GET /checkpoint returns them. If they conflict, more\n" +
+			"nations broke the rules than the network withstands, and at least f+1 that signed both are named:\n" +
+			"exit code 0. If they do not conflict, or that cannot be decided, the exit code is 1.\n" +
+			"Checkpoints of two sizes need a consistency proof from a node that holds the larger ledger\n" +
+			"(GET /v1/consistency). The proof is not trusted: it must lead to the larger checkpoint.",
 		Flags: []ucli.Flag{
 			term.Text("accord", "", "founding document or accord `FILE`"),
 			term.Text("policy", "", "policy `FILE`, instead of the accord"),
-			term.Text("consistency", "", "`FILE` with the consistency proof"),
-			term.Text("from", "", "node `ADDRESS` to ask for the consistency proof"), term.JSONFlag(),
+			term.Text("consistency", "", "`FILE` with the consistency proof"), term.JSONFlag(),
 		},
 	}
+	if connect != nil {
+		c.Flags = append(c.Flags, term.Text("from", "", "node `ADDRESS` to ask for the consistency proof"))
+	}
+	return c
 }
 
-func proveFork(c *ucli.Context) error {
+func proveFork(c *ucli.Context, connect Connect) error {
 	if err := term.ArgCount(c, 2, 2, "two cosigned checkpoints"); err != nil {
 		return err
 	}
@@ -57,7 +58,7 @@ func proveFork(c *ucli.Context) error {
 			return err
 		}
 	} else {
-		net, err := accord.ReadNetwork(c.String("accord"))
+		net, err := document.ReadNetwork(c.String("accord"))
 		if err != nil {
 			return err
 		}
@@ -71,7 +72,7 @@ func proveFork(c *ucli.Context) error {
 	notes[0], notes[1], policy = offline.Restore(notes[0]), offline.Restore(notes[1]), offline.Restore(policy)
 	f, err := treaty.CheckFork(notes[0], notes[1], policy, proof)
 	if err == nil && !f.Conflict && !f.Consistent && c.String("from") != "" {
-		if proof, err = askConsistency(c, f.Sizes); err != nil {
+		if proof, err = fetchConsistency(c, connect, f.Sizes); err != nil {
 			return err
 		}
 		f, err = treaty.CheckFork(notes[0], notes[1], policy, proof)
@@ -89,29 +90,29 @@ func proveFork(c *ucli.Context) error {
 		}
 		return fmt.Errorf("NOT PROVEN: %w", err)
 	}
-	if err := sayFork(c, f); err != nil || f.Conflict {
+	if err := showFork(c, f); err != nil || f.Conflict {
 		return err
 	}
 	return term.ErrAnswerIsNo
 }
 
-// askConsistency fetches the proof that tells what two checkpoints of two sizes are to each other.
-func askConsistency(c *ucli.Context, sizes [2]uint64) ([]byte, error) {
-	from, err := client.New(c.String("from"))
+// fetchConsistency asks the node of --from for the consistency proof between two tree sizes.
+func fetchConsistency(c *ucli.Context, connect Connect, sizes [2]uint64) ([]byte, error) {
+	from, err := connect(c.String("from"))
 	if err != nil {
 		return nil, err
 	}
-	return from.Get(c.Context, fmt.Sprintf("/v1/consistency/%d/%d", sizes[0], sizes[1]), treaty.MaxProof)
+	return from(c.Context, fmt.Sprintf("v1/consistency/%d/%d", sizes[0], sizes[1]), treaty.MaxProof)
 }
 
-func sayFork(c *ucli.Context, f *treaty.Fork) error {
+func showFork(c *ucli.Context, f *treaty.Fork) error {
 	answer, reason := "NO FORK", "both checkpoints are of one ledger"
 	switch {
 	case f.Conflict:
 		answer, reason = "FORK PROVEN", "no ledger has both; each nation below signed both"
 	case !f.Consistent:
 		answer = "NOT PROVEN"
-		reason = "the sizes differ, so both may be of one ledger: ask a node of the larger one with --from"
+		reason = "the sizes differ, so both may be of one ledger: give --consistency, or truceline prove-fork --from"
 	}
 	both := []string{}
 	if f.Conflict {

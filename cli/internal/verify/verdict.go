@@ -1,22 +1,38 @@
-package verdict
+package verify
 
 import (
 	"fmt"
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/accord"
 	"truceline/cli/document"
 	"truceline/cli/offline"
 	"truceline/cli/term"
 	"truceline/treaty"
 )
 
-func verdictVerify(c *ucli.Context) error {
+// Verdict returns the command "verdict verify".
+func Verdict() *ucli.Command {
+	return &ucli.Command{
+		Name: "verify", Usage: "check a verdict from its files, offline",
+		ArgsUsage: "ENTRY PROOF POLICY|FOUNDING [LINK...]", Action: verifyVerdict,
+		Description: "The one file of verdict export --out takes the place of ENTRY and PROOF, and holds a policy too.\n" +
+			"Harmless changes by mail programs and editors, such as line ends, are undone first.\n" +
+			"The files may come in any order. Needs no network and no node. The policy decides whom you trust: give the founding document\n" +
+			"in its place, or compare all of it with one from somebody else. That it names the right accord proves nothing.\n" +
+			"With links of truceline accord history, the founding document of an accord that you trust is enough for verdicts of all that follow it.",
+		Flags: []ucli.Flag{&ucli.BoolFlag{
+			Name:  "own-policy",
+			Usage: "the policy is one you wrote: accept whatever it demands",
+		}, term.JSONFlag()},
+	}
+}
+
+func verifyVerdict(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, -1, "a verdict's one file or three files, and any links"); err != nil {
 		return err
 	}
-	names, links, err := accord.SplitLinks(c.Args().Slice())
+	names, links, err := document.SplitLinks(c.Args().Slice())
 	if err != nil {
 		return err
 	}
@@ -32,7 +48,7 @@ func verdictVerify(c *ucli.Context) error {
 	parts := [3][]byte(files)
 	var trusted *treaty.Network
 	for i, file := range names {
-		net, err := accord.FoundingIn(file, parts[i])
+		net, err := document.FoundingIn(file, parts[i])
 		if err != nil {
 			return err
 		}
@@ -52,17 +68,17 @@ func verdictVerify(c *ucli.Context) error {
 	}
 	var history *offline.History
 	if len(links) > 0 {
-		if history, parts[2], err = accord.PolicyOf(parts[0], trusted, links); err != nil {
+		if history, parts[2], err = linkedPolicy(parts[0], trusted, links); err != nil {
 			return fmt.Errorf("NOT VERIFIED: %w", err)
 		}
 	}
 	v, err := offline.Verify(parts[0], parts[1], parts[2], c.Bool("own-policy"))
 	if err != nil {
-		if slip := offline.OtherNetwork(parts[0], parts[1], parts[2]); slip != nil {
+		if mismatch := offline.OtherNetwork(parts[0], parts[1], parts[2]); mismatch != nil {
 			if founded {
-				slip = fmt.Errorf("%w; or, if that accord follows yours, add the links that lead to it (truceline accord history)", slip)
+				mismatch = fmt.Errorf("%w; or, if that accord follows yours, add the links that lead to it (truceline accord history)", mismatch)
 			}
-			return term.BadInput(slip)
+			return term.BadInput(mismatch)
 		}
 		for i, b := range given {
 			err = offline.Rewritten(err, names[i], b)
@@ -75,25 +91,24 @@ func verdictVerify(c *ucli.Context) error {
 		}
 	}
 	if c.Bool("json") {
-		var answer any = v
-		if err != nil {
-			answer = map[string]any{"valid": false, "reason": err.Error()}
-		}
-		if e := term.PrintJSON(c, answer); e != nil || err == nil {
-			return e
-		}
-		return term.ErrAnswerIsNo
+		return printResult(c, v, err)
 	}
 	if err != nil {
 		return fmt.Errorf("NOT VERIFIED: %w", err)
 	}
+	showVerdict(c, v, history)
+	return nil
+}
+
+// showVerdict prints a verified verdict. history is nil if no links were given.
+func showVerdict(c *ucli.Context, v *offline.Verified, history *offline.History) {
 	under := fmt.Sprintf("%s, epoch %d", v.Accord, v.Epoch)
-	if !founded {
+	if !v.Founded {
 		under += ", by the policy's own word"
 	}
 	d := term.NewDisplay(c.App.Writer)
 	term.Printf(c, "%s: %s%s\n", d.Paint(term.Good, "VERIFIED"),
-		finding(v.Verdict), term.ExerciseMark(v.Exercise))
+		term.Outcome(v.Verdict), term.ExerciseMark(v.Exercise))
 	if v.Exercise {
 		term.Printf(c, "EXERCISE: not a real event\n")
 	}
@@ -112,16 +127,15 @@ func verdictVerify(c *ucli.Context) error {
 		rows = append(rows, []string{"supersedes", v.Verdict.Amends.String()})
 	}
 	if history != nil {
-		rows = append(rows, []string{"follows", accord.HistoryWords(history)})
+		rows = append(rows, []string{"follows", describeHistory(history)})
 	}
 	term.Columns(c.App.Writer, rows)
-	if founded {
+	if v.Founded {
 		term.Note(c, "Compare the accord with somebody you trust: anybody can found a network.\n")
 	} else {
-		term.Note(c, "That holds if the policy is the network's. Anybody can write one, also one that names the true accord beside keys of his own.\n"+
+		term.Note(c, "That holds if the policy is the network's. Anybody can write one, also one that names the true accord beside other keys.\n"+
 			"Give the founding document in its place, and compare the accord with somebody you trust.\n")
 	}
-	return nil
 }
 
 // readProofFiles reads files and undoes harmless changes to them. A packed verdict yields its entry and proof, and its

@@ -1,4 +1,4 @@
-package accord
+package document
 
 import (
 	"fmt"
@@ -7,14 +7,13 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"truceline/cli/document"
 	"truceline/cli/term"
 	"truceline/internal/durable"
 	"truceline/treaty"
 )
 
-// Read reads an accord from its YAML, or from a founding document, which comes back too.
-func Read(file string) (*treaty.Accord, *treaty.Founding, error) {
+// ReadAccord reads an accord from its YAML or from a founding document. The document is nil for YAML.
+func ReadAccord(file string) (*treaty.Accord, *treaty.Founding, error) {
 	b, err := term.ReadFile(file, max(treaty.MaxAccordFile, treaty.MaxFounding))
 	if err != nil {
 		return nil, nil, err
@@ -22,7 +21,7 @@ func Read(file string) (*treaty.Accord, *treaty.Founding, error) {
 	if isFounding(b) {
 		f, err := treaty.DecodeFounding(b)
 		if err != nil {
-			return nil, nil, term.BadInput(document.Explain(err, file, b, document.Founding))
+			return nil, nil, term.BadInput(Explain(err, file, b, Founding))
 		}
 		a, err := treaty.DecodeAccord(f.Accord)
 		if err != nil {
@@ -30,16 +29,16 @@ func Read(file string) (*treaty.Accord, *treaty.Founding, error) {
 		}
 		return a, f, nil
 	}
-	a, err := treaty.ParseAccordYAML(b, fileBeside(file))
+	a, err := treaty.ParseAccordYAML(b, Includes(file))
 	if err != nil {
-		return nil, nil, term.BadInput(document.Explain(err, file, b, document.Draft, document.Founding))
+		return nil, nil, term.BadInput(Explain(err, file, b, Draft, Founding))
 	}
 	return a, nil, nil
 }
 
 // ReadNetwork reads a founding document, whose signatures must hold, or an accord file, which the reader vouches for.
 func ReadNetwork(file string) (*treaty.Network, error) {
-	a, f, err := Read(file)
+	a, f, err := ReadAccord(file)
 	if err != nil {
 		return nil, err
 	}
@@ -55,14 +54,14 @@ func ReadNetwork(file string) (*treaty.Network, error) {
 	return net, nil
 }
 
-// isFounding tells a founding document, which begins as a CBOR map, from YAML, which is UTF-8 and cannot.
+// isFounding distinguishes a founding document, which begins as a CBOR map, from YAML, which is UTF-8 and cannot.
 func isFounding(b []byte) bool { return len(b) > 0 && b[0]&0xc0 == 0x80 }
 
-// isAccordText tells an accord's YAML from a damaged founding document.
-func isAccordText(b []byte) bool { return !isFounding(b) && utf8.Valid(b) }
+// IsAccordText distinguishes an accord's YAML from a damaged founding document.
+func IsAccordText(b []byte) bool { return !isFounding(b) && utf8.Valid(b) }
 
-// fileBeside reads the files that an accord file names: beside it or below, nowhere else.
-func fileBeside(accord string) func(string) ([]byte, error) {
+// Includes returns a reader for the files that an accord file names. They must be in its folder or below.
+func Includes(accord string) func(string) ([]byte, error) {
 	return func(name string) ([]byte, error) {
 		if !filepath.IsLocal(name) {
 			return nil, fmt.Errorf("%q leads out of the accord's folder: put the file beside the accord", name)
@@ -71,19 +70,19 @@ func fileBeside(accord string) func(string) ([]byte, error) {
 	}
 }
 
-// FoundingIn is the network of a founding document; nil when the file is none.
+// FoundingIn verifies a founding document and returns its network. It returns nil for any other kind of file.
 func FoundingIn(file string, b []byte) (*treaty.Network, error) {
-	if len(b) == 0 || b[0]>>5 != 5 { // a CBOR map: nothing else that observers hold is one, but for links
+	if len(b) == 0 || b[0]>>5 != 5 { // of the files that observers hold, only links are also CBOR maps
 		return nil, nil
 	}
 	net, err := treaty.VerifyFounding(b)
 	if err != nil {
-		return nil, term.BadInput(document.Explain(err, file, b, document.Founding))
+		return nil, term.BadInput(Explain(err, file, b, Founding))
 	}
 	return net, nil
 }
 
-// PolicyIn is the policy that follows from a founding document; nil when the file is none.
+// PolicyIn returns the policy of a founding document, or nil for any other kind of file.
 func PolicyIn(file string, b []byte) ([]byte, error) {
 	net, err := FoundingIn(file, b)
 	if net == nil || err != nil {
@@ -92,7 +91,7 @@ func PolicyIn(file string, b []byte) ([]byte, error) {
 	return net.Policy(), nil
 }
 
-// OnlyLetters is a fingerprint without what people put between its groups: spaces, dashes, commas, line breaks.
+// OnlyLetters returns a fingerprint in lower case and without separators: spaces, dashes, commas, line breaks.
 func OnlyLetters(s string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {
@@ -100,4 +99,20 @@ func OnlyLetters(s string) string {
 		}
 		return -1
 	}, s)
+}
+
+// SplitLinks decodes the files that are links, and returns the names of the others.
+func SplitLinks(files []string) (others []string, links []*treaty.Link, err error) {
+	for _, name := range files {
+		b, err := term.ReadFile(name, max(treaty.MaxLink, treaty.MaxAccordFile))
+		if err != nil {
+			return nil, nil, err
+		}
+		if l, err := treaty.DecodeLink(b); err == nil {
+			links = append(links, l)
+		} else {
+			others = append(others, name)
+		}
+	}
+	return others, links, nil
 }

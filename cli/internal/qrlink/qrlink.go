@@ -1,4 +1,5 @@
-package term
+// Package qrlink prints a link with its QR code, for a phone to scan.
+package qrlink
 
 import (
 	"fmt"
@@ -6,13 +7,15 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 	"rsc.io/qr"
+
+	"truceline/cli/term"
 )
 
 // codeBorder is the white border that a reader of QR codes needs, in modules.
 const codeBorder = 4
 
 // codeText draws a QR code with two rows of modules a line.
-func codeText(d *Display, c *qr.Code) string {
+func codeText(d *term.Display, c *qr.Code) string {
 	var b strings.Builder
 	for y := -codeBorder; y < c.Size+codeBorder; y += 2 {
 		var line strings.Builder
@@ -31,7 +34,7 @@ func bit(is bool) int {
 	return 0
 }
 
-// codeSVG draws it to be printed at any size.
+// codeSVG draws a QR code that can be printed at any size.
 func codeSVG(c *qr.Code) []byte {
 	var b strings.Builder
 	n := c.Size + 2*codeBorder
@@ -47,19 +50,19 @@ func codeSVG(c *qr.Code) []byte {
 	return []byte(b.String())
 }
 
-// ShowLink writes a link and its QR code, as flag qr and flag json of the command want it.
-func ShowLink(c *ucli.Context, link string) error {
+// Show prints a link and its QR code unless --json is set, and writes the code as SVG to the file of --qr.
+func Show(c *ucli.Context, link string) error {
 	code, err := qr.Encode(link, qr.L)
 	if err != nil {
-		return Usagef("the link is too long for a QR code")
+		return term.Usagef("the link is too long for a QR code")
 	}
 	if file := c.String("qr"); file != "" {
-		if err := WriteNew(c, file, codeSVG(code), 0o644); err != nil {
+		if err := term.WriteNew(c, file, codeSVG(code), 0o644); err != nil {
 			return err
 		}
 	}
 	if !c.Bool("json") {
-		Printf(c, "\n%s\n\n%s", link, codeText(NewDisplay(c.App.Writer), code))
+		term.Printf(c, "\n%s\n\n%s", link, codeText(term.NewDisplay(c.App.Writer), code))
 	}
 	return nil
 }

@@ -1,4 +1,4 @@
-package consultation
+package casefolder
 
 import (
 	"bytes"
@@ -7,26 +7,24 @@ import (
 	"os"
 	"path/filepath"
 
-	ucli "github.com/urfave/cli/v2"
-
 	"truceline/cli/offline"
 	"truceline/cli/term"
 	"truceline/internal/words"
 	"truceline/node/observe/report"
-	"truceline/treaty"
 )
 
 // maxPage bounds a case page: a row of 500 bytes for each of 100,000 breaches.
 const maxPage = 64 << 20
 
-// verified is what a folder proves, and what it leaves open.
-type verified struct {
+// Result holds the facts that a case folder proves, and the checks that could not be made.
+type Result struct {
 	*offline.Consulted
 	NotChecked []string `json:"not_checked,omitempty"`
 }
 
-func withGaps(done *offline.Consulted) *verified {
-	v := &verified{Consulted: done}
+// NewResult returns the result for a verified dossier, with the checks that it has no proofs for.
+func NewResult(done *offline.Consulted) *Result {
+	v := &Result{Consulted: done}
 	if !done.Complete {
 		v.NotChecked = append(v.NotChecked, "whether entries are missing, such as later answers or withdrawals. "+
 			"The folder has no proof of completeness: an earlier version exported it, the accord has rules 0, or the "+
@@ -38,14 +36,14 @@ func withGaps(done *offline.Consulted) *verified {
 	return v
 }
 
-// casePage returns the content of the page for a verified dossier.
-func casePage(done *offline.Consulted) *report.Case {
+// Page returns the content of the page for a verified dossier.
+func Page(done *offline.Consulted) *report.Case {
 	page := &report.Case{
 		ID: done.ID, Net: done.Net, Last: done.Last, Size: done.Checkpoint, Signed: done.Signed,
 		Complete: done.Complete,
 	}
 	if done.Before != nil {
-		page.Continues, page.Breaches = done.Before.ID, casePage(done.Before).Breaches
+		page.Continues, page.Breaches = done.Before.ID, Page(done.Before).Breaches
 		for i := range page.Breaches {
 			if page.Breaches[i].Before == nil {
 				page.Breaches[i].Before = done.Before.Net.Accord
@@ -66,32 +64,32 @@ func casePage(done *offline.Consulted) *report.Case {
 	return page
 }
 
-// verifyFolder checks the dossier that was read from dir, and that the page in dir is the one that the dossier yields.
-func verifyFolder(dir string, d *offline.Dossier) (*verified, error) {
+// Verify checks the dossier that was read from dir, and that the page in dir is the one that the dossier yields.
+func Verify(dir string, d *offline.Dossier) (*Result, error) {
 	done, err := offline.VerifyConsultation(d)
 	if err != nil {
 		return nil, withDamage(err, dir)
 	}
-	v := withGaps(done)
-	there, err := term.ReadFile(filepath.Join(dir, pageName), maxPage)
+	v := NewResult(done)
+	stored, err := term.ReadFile(filepath.Join(dir, PageName), maxPage)
 	if errors.Is(err, os.ErrNotExist) {
 		return v, nil // the first versions wrote none
 	}
 	if err != nil {
 		return nil, err
 	}
-	page := casePage(done)
+	page := Page(done)
 	switch {
-	case isPage(there, page.HTML):
+	case isPage(stored, page.HTML):
 		return v, nil
-	case !done.Complete && isPage(there, page.HTMLV1):
-		v.NotChecked = append(v.NotChecked, "the present status of the breaches on "+pageName+
+	case !done.Complete && isPage(stored, page.HTMLV1):
+		v.NotChecked = append(v.NotChecked, "the present status of the breaches on "+PageName+
 			". The page is unaltered, but an earlier version wrote it: it shows neither withdrawals nor harm.")
 		return v, nil
 	}
 	return nil, fmt.Errorf("%s is not the page that the proofs in the folder yield (about %s, %s): "+
 		"the page was altered, or files were removed. Export the consultation again",
-		pageName, term.Printable(partyName(done)), done.State)
+		PageName, term.Printable(PartyName(done)), done.State)
 }
 
 // isPage reports whether render yields a page in some language, apart from line ends and a byte-order mark.
@@ -109,7 +107,8 @@ func isPage(page []byte, render func(*words.Words) ([]byte, error)) bool {
 	return false
 }
 
-func partyName(done *offline.Consulted) string {
+// PartyName returns the name and code of the party that a consultation is about.
+func PartyName(done *offline.Consulted) string {
 	accord := done.Net.Accord
 	if i := accord.Party(done.Party); i >= 0 {
 		return fmt.Sprintf("%s (%s)", accord.Parties[i].Name, done.Party)
@@ -117,41 +116,19 @@ func partyName(done *offline.Consulted) string {
 	return string(done.Party)
 }
 
-// consultationNamed returns the id that the argument names, and tells the signer what the answer is about. An exported
-// folder must verify under net, so that nobody answers another question than the one on its page.
-func consultationNamed(c *ucli.Context, net *treaty.Network) (treaty.Hash, error) {
-	arg := c.Args().First()
-	if info, err := os.Stat(arg); err != nil || !info.IsDir() {
-		id, err := treaty.ParseHash(arg)
-		if err != nil {
-			return id, term.Usagef("%q is no id, and no folder: copy all 64 characters from truceline consultation list, or name the folder of an exported consultation", arg)
+// BreachStatus counts the breaches behind a consultation by status; it returns "" if stored are none.
+func BreachStatus(v *offline.Consulted) string {
+	all, withdrawn, superseded := Page(v).Breaches, 0, 0
+	for _, b := range all {
+		switch {
+		case b.Withdrawn:
+			withdrawn++
+		case b.Latest != nil:
+			superseded++
 		}
-		if !c.Bool("json") {
-			term.Note(c, "An id does not show which party it is about: name the exported folder to see that.\n")
-		}
-		return id, nil
 	}
-	d, err := readDossier(arg)
-	if err != nil {
-		return treaty.Hash{}, err
+	if len(all) == 0 {
+		return ""
 	}
-	d.Policy = net.Policy()
-	done, err := verifyFolder(arg, d)
-	if err != nil {
-		return treaty.Hash{}, term.BadInput(fmt.Errorf("%s: NOT VERIFIED, so nothing was signed: %w", arg, err))
-	}
-	tell := term.Printf
-	if c.Bool("json") {
-		tell = term.Note
-	}
-	tell(c, "The question: does the guarantee apply against %s?%s\n", term.Printable(partyName(done.Consulted)),
-		term.ExerciseMark(done.Exercise))
-	tell(c, "The consultation is %s, in round %d.\n", done.State, done.Last.Round)
-	if status := breachStatus(done.Consulted); status != "" {
-		tell(c, "The breaches behind it: %s.\n", status)
-	}
-	for _, gap := range done.NotChecked {
-		tell(c, "NOT CHECKED: %s\n", gap)
-	}
-	return done.ID, nil
+	return fmt.Sprintf("%d standing, %d withdrawn, %d superseded", len(all)-withdrawn-superseded, withdrawn, superseded)
 }

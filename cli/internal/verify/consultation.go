@@ -1,54 +1,66 @@
-package consultation
+package verify
 
 import (
 	"fmt"
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/accord"
+	"truceline/cli/document"
+	"truceline/cli/internal/casefolder"
 	"truceline/cli/offline"
 	"truceline/cli/term"
 	"truceline/treaty"
 )
 
-func consultationVerify(c *ucli.Context) error {
+// Consultation returns the command "consultation verify".
+func Consultation() *ucli.Command {
+	return &ucli.Command{
+		Name: "verify", Usage: "check an exported consultation, offline", ArgsUsage: "FOLDER",
+		Action: verifyConsultation,
+		Description: "It shows that a quorum signed all of it, and that exactly these breaches met the triggers: none was left out or put in.\n" +
+			"It fails if an entry is missing up to the time that it states, or if " + casefolder.PageName + " was altered.\n" +
+			"All rests on the policy's fingerprint: compare it with somebody you trust, or give the founding document.",
+		Flags: []ucli.Flag{
+			term.Text("fingerprint", "", "the policy's `FINGERPRINT`, from somebody you trust"),
+			term.Text("policy", "", "a policy or founding document (`FILE`) from somebody you trust, in place of the folder's"), term.JSONFlag(),
+		},
+	}
+}
+
+func verifyConsultation(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, 1, "the folder of an exported consultation"); err != nil {
 		return err
 	}
-	d, err := readDossier(c.Args().First())
+	d, err := casefolder.Read(c.Args().First())
 	if err != nil {
 		return err
 	}
-	policy, err := givenPolicy(c)
+	policy, err := PolicyFlag(c)
 	if err != nil {
 		return err
 	}
 	if policy != nil {
 		d.Policy = policy
 	}
-	given := accord.OnlyLetters(c.String("fingerprint"))
-	if print := treaty.HashOf(d.Policy); given != "" && given != accord.OnlyLetters(print.Fingerprint()) && given != accord.OnlyLetters(print.Spoken()) {
-		err = fmt.Errorf("the policy's fingerprint is not the one given: somebody has put another policy here. This one is\n%s", print.Fingerprint())
+	given := document.OnlyLetters(c.String("fingerprint"))
+	digest := treaty.HashOf(d.Policy)
+	matches := given == document.OnlyLetters(digest.Fingerprint()) || given == document.OnlyLetters(digest.Spoken())
+	if given != "" && !matches {
+		err = fmt.Errorf("the policy's fingerprint is not the one given: somebody has put another policy here. This one is\n%s",
+			digest.Fingerprint())
 	}
-	var done *verified
+	var done *casefolder.Result
 	if err == nil {
-		done, err = verifyFolder(c.Args().First(), d)
+		done, err = casefolder.Verify(c.Args().First(), d)
 	}
 	if c.Bool("json") {
-		var answer any = done
-		if err != nil {
-			answer = map[string]any{"valid": false, "reason": err.Error()}
-		}
-		if e := term.PrintJSON(c, answer); e != nil || err == nil {
-			return e
-		}
-		return term.ErrAnswerIsNo
+		return printResult(c, done, err)
 	}
 	if err != nil {
 		return fmt.Errorf("NOT VERIFIED: %w", err)
 	}
 	term.Printf(c, "%s: ", term.NewDisplay(c.App.Writer).Paint(term.Good, "VERIFIED"))
-	showConsulted(c, done)
+	ShowConsultation(c, done)
 	if given == "" && policy == nil {
 		term.Note(c, "That holds if the policy is the network's: anybody can write one. Compare its fingerprint with somebody you trust,\n"+
 			"or give the founding document: --policy founding.cbor\n")
@@ -56,8 +68,8 @@ func consultationVerify(c *ucli.Context) error {
 	return nil
 }
 
-// givenPolicy reads --policy, a policy or a founding document; nil without.
-func givenPolicy(c *ucli.Context) ([]byte, error) {
+// PolicyFlag returns the policy that --policy names, directly or as a founding document; nil if the flag is not set.
+func PolicyFlag(c *ucli.Context) ([]byte, error) {
 	file := c.String("policy")
 	if file == "" {
 		return nil, nil
@@ -66,13 +78,14 @@ func givenPolicy(c *ucli.Context) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if made, err := accord.PolicyIn(file, b); err != nil || made != nil {
+	if made, err := document.PolicyIn(file, b); err != nil || made != nil {
 		return made, err
 	}
 	return offline.Restore(b), nil
 }
 
-func showConsulted(c *ucli.Context, v *verified) {
+// ShowConsultation prints a verified case folder.
+func ShowConsultation(c *ucli.Context, v *casefolder.Result) {
 	term.Printf(c, "consultation about %s, %s%s\n%s\n\n", term.Printable(string(v.Party)), v.State,
 		term.ExerciseMark(v.Exercise), term.Printable(v.Summary))
 	rows := [][]string{
@@ -89,7 +102,7 @@ func showConsulted(c *ucli.Context, v *verified) {
 		rows = append(rows, []string{"continues", fmt.Sprintf("consultation %s under accord %s", v.Before.ID.Short(),
 			v.Before.Accord.Short())})
 	}
-	if status := breachStatus(v.Consulted); status != "" {
+	if status := casefolder.BreachStatus(v.Consulted); status != "" {
 		rows = append(rows, []string{"breaches", status})
 	}
 	asOf := v.LastEntry.String() + ", its last entry in this folder"
@@ -102,7 +115,7 @@ func showConsulted(c *ucli.Context, v *verified) {
 		{"as of", asOf},
 	}...)
 	for _, a := range v.Said {
-		said := a.Stance.String() + ", mandate " + a.Mandate.String() + ", received " + minute(a.Received)
+		said := a.Stance.String() + ", mandate " + a.Mandate.String() + ", received " + term.Minute(a.Received)
 		if a.Late {
 			said += ", too late"
 		}
@@ -117,21 +130,4 @@ func showConsulted(c *ucli.Context, v *verified) {
 	for _, gap := range v.NotChecked {
 		term.Printf(c, "\nNOT CHECKED: %s\n", gap)
 	}
-}
-
-// breachStatus counts the breaches behind a consultation by status; it returns "" if there are none.
-func breachStatus(v *offline.Consulted) string {
-	all, withdrawn, superseded := casePage(v).Breaches, 0, 0
-	for _, b := range all {
-		switch {
-		case b.Withdrawn:
-			withdrawn++
-		case b.Latest != nil:
-			superseded++
-		}
-	}
-	if len(all) == 0 {
-		return ""
-	}
-	return fmt.Sprintf("%d standing, %d withdrawn, %d superseded", len(all)-withdrawn-superseded, withdrawn, superseded)
 }

@@ -1,0 +1,52 @@
+package consultation
+
+import (
+	"fmt"
+	"os"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/internal/casefolder"
+	"truceline/cli/term"
+	"truceline/treaty"
+)
+
+// consultationNamed returns the id that the argument names, and tells the signer what the answer is about. An exported
+// folder must verify under net, so that nobody answers another question than the one on its page.
+func consultationNamed(c *ucli.Context, net *treaty.Network) (treaty.Hash, error) {
+	arg := c.Args().First()
+	if info, err := os.Stat(arg); err != nil || !info.IsDir() {
+		id, err := treaty.ParseHash(arg)
+		if err != nil {
+			return id, term.Usagef("%q is neither an id nor a folder: copy all 64 characters from "+
+				"truceline consultation list, or name the folder of an exported consultation", arg)
+		}
+		if !c.Bool("json") {
+			term.Note(c, "An id does not show which party it is about: name the exported folder to see that.\n")
+		}
+		return id, nil
+	}
+	d, err := casefolder.Read(arg)
+	if err != nil {
+		return treaty.Hash{}, err
+	}
+	d.Policy = net.Policy()
+	done, err := casefolder.Verify(arg, d)
+	if err != nil {
+		return treaty.Hash{}, term.BadInput(fmt.Errorf("%s: NOT VERIFIED, so nothing was signed: %w", arg, err))
+	}
+	tell := term.Printf
+	if c.Bool("json") {
+		tell = term.Note
+	}
+	tell(c, "The question: does the guarantee apply against %s?%s\n", term.Printable(casefolder.PartyName(done.Consulted)),
+		term.ExerciseMark(done.Exercise))
+	tell(c, "The consultation is %s, in round %d.\n", done.State, done.Last.Round)
+	if status := casefolder.BreachStatus(done.Consulted); status != "" {
+		tell(c, "The breaches behind it: %s.\n", status)
+	}
+	for _, gap := range done.NotChecked {
+		tell(c, "NOT CHECKED: %s\n", gap)
+	}
+	return done.ID, nil
+}

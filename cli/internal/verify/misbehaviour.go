@@ -1,0 +1,61 @@
+package verify
+
+import (
+	"fmt"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/document"
+	"truceline/cli/offline"
+	"truceline/cli/term"
+	"truceline/treaty"
+)
+
+// Misbehaviour returns the command "misbehaviour verify".
+func Misbehaviour() *ucli.Command {
+	return &ucli.Command{
+		Name: "verify", Usage: "check a proof of misbehaviour from its files, offline", ArgsUsage: "ENTRY ACCORD [PROOF]",
+		Action: verifyMisbehaviour,
+		Description: "ACCORD is the founding document or the accord file: the nations' keys in it are all that the proof of\n" +
+			"misbehaviour needs. With PROOF it also checks that the ledger has the entry, and that this is FINAL.",
+		Flags: []ucli.Flag{term.JSONFlag()},
+	}
+}
+
+func verifyMisbehaviour(c *ucli.Context) error {
+	if err := term.ArgCount(c, 2, 3, "the entry, the accord, and perhaps the proof"); err != nil {
+		return err
+	}
+	entry, err := term.ReadFile(c.Args().Get(0), treaty.MaxRecord)
+	if err != nil {
+		return err
+	}
+	net, err := document.ReadNetwork(c.Args().Get(1))
+	if err != nil {
+		return err
+	}
+	var proof []byte
+	if c.Args().Len() == 3 {
+		if proof, err = term.ReadFile(c.Args().Get(2), treaty.MaxProof); err != nil {
+			return err
+		}
+	}
+	proof = offline.Restore(proof)
+	v, err := offline.VerifyMisbehaviour(net, entry, proof)
+	err = offline.Rewritten(offline.Rewritten(err, c.Args().Get(0), entry), c.Args().Get(2), proof)
+	if c.Bool("json") {
+		return printResult(c, v, err)
+	}
+	if err != nil {
+		return fmt.Errorf("NOT PROVEN: %w", err)
+	}
+	term.Printf(c, "%s: %s%s\n\n", term.NewDisplay(c.App.Writer).Paint(term.Bad, "PROVEN"), term.Printable(v.Text),
+		term.ExerciseMark(v.Exercise))
+	rows := [][]string{{"id", v.ID.String()}, {"reported by", string(v.Reporter)}, {"accord", v.Accord.String()}}
+	if v.Final {
+		rows = append(rows, []string{"entry", fmt.Sprintf("%d of a ledger of %d", v.Index, v.Checkpoint)},
+			[]string{"signers", fmt.Sprintf("%d of %d nations, quorum %d", v.Signers, net.N, net.Q)})
+	}
+	term.Columns(c.App.Writer, rows)
+	return nil
+}

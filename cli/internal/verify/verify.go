@@ -1,0 +1,50 @@
+// Package verify holds the commands that check files. The programs truceline and truceline-verify both run these, so
+// their arguments, output and exit codes are the same.
+//
+// The package only reads arguments and prints results; packages offline, archive and casefolder do the checking. It
+// opens no connection: a command that can also ask a node is given a Connect.
+package verify
+
+import (
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/archive"
+	"truceline/cli/term"
+)
+
+// Connect returns the files that the node or web server at an address serves.
+type Connect func(address string) (archive.Source, error)
+
+// App returns the program truceline-verify.
+func App() *ucli.App {
+	group := func(name string, c *ucli.Command) *ucli.Command {
+		return &ucli.Command{Name: name, Usage: c.Usage, Subcommands: []*ucli.Command{c}}
+	}
+	return term.NewApp(&ucli.App{
+		Name:  "truceline-verify",
+		Usage: "check the files of a Truceline network, offline",
+		Description: "The commands are those of truceline, for example:\n" +
+			"truceline-verify verdict verify verdict.txt founding.cbor\n" +
+			"Exit codes: 0 yes, 1 no, 2 wrong usage or unusable file, 130 interrupted.",
+		Commands: []*ucli.Command{
+			group("verdict", Verdict()),
+			group("consultation", Consultation()),
+			group("coverage", Coverage()),
+			group("misbehaviour", Misbehaviour()),
+			group("ledger", Ledger(nil)),
+			group("accord", Accord()),
+			Fork(nil),
+		},
+	})
+}
+
+// printResult prints the result of a check as JSON or, if the check failed, the reason.
+func printResult(c *ucli.Context, result any, failure error) error {
+	if failure == nil {
+		return term.PrintJSON(c, result)
+	}
+	if err := term.PrintJSON(c, map[string]any{"valid": false, "reason": failure.Error()}); err != nil {
+		return err
+	}
+	return term.ErrAnswerIsNo
+}

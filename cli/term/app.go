@@ -1,0 +1,148 @@
+package term
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"syscall"
+
+	ucli "github.com/urfave/cli/v2"
+)
+
+// NewApp completes a program with the version, usage errors and exit codes that all commands share.
+func NewApp(app *ucli.App) *ucli.App {
+	app.Version, app.HideHelpCommand = Version(), true
+	app.OnUsageError, app.Action = onUsageError, unknownOrHelp
+	app.ExitErrHandler = func(*ucli.Context, error) {} // Run chooses the exit code; the library must not exit
+	setDefaults(app.Commands)
+	return app
+}
+
+// Version returns the release that the program was built from: a tag, or the commit behind one.
+func Version() string {
+	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Version != "" {
+		return info.Main.Version
+	}
+	return "(unversioned)"
+}
+
+// setDefaults gives every command the same usage errors, and makes one without ArgsUsage refuse arguments.
+func setDefaults(cs []*ucli.Command) {
+	for _, c := range cs {
+		c.OnUsageError, c.HideHelpCommand = onUsageError, true
+		if do := c.Action; do != nil && c.ArgsUsage == "" {
+			c.Action = func(c *ucli.Context) error {
+				if err := ArgCount(c, 0, 0, "no arguments"); err != nil {
+					return err
+				}
+				return do(c)
+			}
+		}
+		if len(c.Subcommands) > 0 {
+			if c.Action == nil {
+				c.Action = unknownOrHelp
+			}
+			setDefaults(c.Subcommands)
+		}
+	}
+}
+
+func onUsageError(c *ucli.Context, err error, _ bool) error {
+	text := strings.Replace(err.Error(), "flag provided but not defined: -", "there is no flag --", 1)
+	return Usagef("%s (try: %s --help)", strings.Replace(text, "----", "--", 1), Path(c))
+}
+
+// unknownOrHelp is the action of a command that only groups subcommands.
+func unknownOrHelp(c *ucli.Context) error {
+	if c.Args().Present() {
+		var names []string
+		for _, s := range c.Command.Subcommands {
+			names = append(names, s.Name)
+		}
+		return Usagef("%q is not a command of %s: use one of %s", c.Args().First(), Path(c),
+			strings.Join(names, ", "))
+	}
+	show := ucli.ShowAppHelp
+	if c.Command.Name != c.App.Name {
+		show = ucli.ShowSubcommandHelp
+	}
+	if err := show(c); err != nil {
+		return err
+	}
+	return Usagef("say which command of %s", Path(c))
+}
+
+// Main runs a program with the process's arguments and streams. The first SIGINT or SIGTERM cancels the command, the
+// second exits at once.
+func Main(app *ucli.App) int {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	signals := make(chan os.Signal, 2)
+	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
+	defer signal.Stop(signals)
+	go func() {
+		<-signals
+		cancel()
+		<-signals
+		os.Exit(ExitInterrupted)
+	}()
+	return Run(ctx, app, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
+}
+
+// Run runs one command and returns its exit code.
+func Run(ctx context.Context, app *ucli.App, args []string, in io.Reader, out, errs io.Writer) int {
+	app.Reader, app.Writer, app.ErrWriter = in, out, errs
+	err := app.RunContext(ctx, append([]string{app.Name}, FlagsFirst(app.Commands, args)...))
+	if err != nil && err.Error() != "" {
+		fmt.Fprintf(errs, "%s: %s\n", app.Name, PrintableLines(err.Error()))
+	}
+	return ExitCode(err)
+}
+
+// FlagsFirst moves a command's flags before its other arguments, because the library stops looking for flags at the
+// first positional argument. Everything after "--" stays where it is.
+func FlagsFirst(cs []*ucli.Command, args []string) []string {
+	var flags []ucli.Flag
+	n := 0
+	for n < len(args) {
+		i := slices.IndexFunc(cs, func(c *ucli.Command) bool { return c.HasName(args[n]) })
+		if i < 0 {
+			break
+		}
+		cs, flags = cs[i].Subcommands, cs[i].Flags
+		n++
+	}
+	front, rest := slices.Clone(args[:n]), []string{}
+	for i := n; i < len(args); i++ {
+		a := args[i]
+		switch {
+		case a == "--":
+			return append(append(append(front, "--"), rest...), args[i+1:]...)
+		case len(a) < 2 || a[0] != '-':
+			rest = append(rest, a)
+			continue
+		}
+		front = append(front, a)
+		if TakesValue(flags, strings.TrimLeft(a, "-")) && i+1 < len(args) {
+			i++
+			front = append(front, args[i])
+		}
+	}
+	return append(front, rest...)
+}
+
+// TakesValue reports whether a flag is followed by its value.
+func TakesValue(flags []ucli.Flag, name string) bool {
+	for _, f := range flags {
+		if slices.Contains(f.Names(), name) {
+			_, is := f.(*ucli.BoolFlag)
+			return !is
+		}
+	}
+	return false
+}

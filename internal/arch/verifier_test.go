@@ -1,0 +1,62 @@
+package arch
+
+import (
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// verifierModules are the other projects' modules in truceline-verify. docs/TRUST.md states their number.
+var verifierModules = []string{
+	// signatures, hashes and proofs
+	"filippo.io/mldsa", "filippo.io/torchwood", "github.com/oasisprotocol/curve25519-voi", "golang.org/x/crypto",
+	"golang.org/x/mod", "golang.org/x/sync", "golang.org/x/sys",
+	// encodings
+	"github.com/fxamacker/cbor/v2", "github.com/x448/float16", "golang.org/x/text", "gopkg.in/yaml.v3",
+	// the command line
+	"github.com/cpuguy83/go-md2man/v2", "github.com/russross/blackfriday/v2", "github.com/urfave/cli/v2",
+	"github.com/xrash/smetrics", "golang.org/x/term",
+}
+
+// verifierPackages are the folders of this module that truceline-verify may contain.
+var verifierPackages = []string{
+	"cli/truceline-verify", "cli/internal/verify", "cli/internal/casefolder", "cli/offline", "cli/archive",
+	"cli/document", "cli/term", "=treaty", "internal",
+	"consensus/tally",     // recounts a saved ledger
+	"node/observe/report", // renders a case folder's page again, for comparison
+	"sensorio/textio",     // decodes files that an editor has saved
+	// names the classes of fire and their strips
+	"attribution/cover", "attribution/event", "attribution/num",
+}
+
+// Would catch an import that brings a node's code, a store or a network client into the program that outsiders audit.
+func TestVerifierStaysSmall(t *testing.T) {
+	list := exec.Command("go", "list", "-deps", "-f",
+		`{{with .Module}}{{.Path}} {{$.ImportPath}} {{join $.Imports " "}}{{end}}`, "./cli/truceline-verify")
+	list.Dir = root(t)
+	out, err := list.Output()
+	if err != nil {
+		t.Fatalf("go list: %v", err)
+	}
+	used := map[string]bool{}
+	for line := range strings.Lines(string(out)) {
+		fields := strings.Fields(line)
+		mod, pkg, imports := fields[0], strings.TrimPrefix(fields[1], module+"/"), fields[2:]
+		used[mod] = true
+		reachesOut := slices.ContainsFunc(imports, func(i string) bool { return in(i, "=net", "net/http", "os/exec") })
+		switch {
+		case mod != module && !slices.Contains(verifierModules, mod):
+			t.Errorf("truceline-verify contains %s: auditors would have to read module %s too", pkg, mod)
+		case mod == module && !in(pkg, verifierPackages...):
+			t.Errorf("truceline-verify contains %s: move the code that it needs into a package of its own", pkg)
+		case mod == module && reachesOut:
+			t.Errorf("%s can open connections or start programs, and truceline-verify must not", pkg)
+		}
+	}
+	for _, mod := range verifierModules {
+		if !used[mod] {
+			t.Errorf("truceline-verify no longer needs %s: take it off the list, and correct docs/TRUST.md", mod)
+		}
+	}
+}
