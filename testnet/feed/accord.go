@@ -11,7 +11,8 @@ import (
 )
 
 // Accord is the exercise accord of a scenario for a roster: the made-up line, a withdrawal zone on each side, the
-// exercise zones and a small clause tree. It must be founded before the night begins.
+// exercise zones, a small clause tree and the watchers of its sectors.
+// It must be founded before the night begins.
 func (s *Scenario) Accord(members []treaty.Member, founded treaty.Time) (*treaty.Accord, error) {
 	t := &s.Terms
 	if founded > treaty.TimeOf(s.Start) {
@@ -74,6 +75,9 @@ func (s *Scenario) Accord(members []treaty.Member, founded treaty.Time) (*treaty
 	// else nobody could answer
 	if !slices.ContainsFunc(a.Members, func(m treaty.Member) bool { return !hasGovernment(m) }) {
 		t.GuaranteeTerms.Fill(a)
+	}
+	if err := s.nameWatchers(a); err != nil {
+		return nil, err
 	}
 	if err := a.Check(); err != nil {
 		return nil, fmt.Errorf("accord of scenario %s: %w", s.Name, err)

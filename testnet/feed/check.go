@@ -24,6 +24,7 @@ func (s *Scenario) check(p *problems) {
 	p.bad(s.Duration < time.Minute || s.Duration > 24*time.Hour, "duration is %s, must be 1m to 24h", s.Duration)
 	s.Terms.check(p)
 	s.checkMet(p)
+	s.checkSectors(p)
 	y := s.Sensors
 	p.number("sensors.acoustic", float64(y.Acoustic), 4, 10_000)
 	p.number("sensors.least_per_nation", float64(y.LeastPerNation), 0, 50)

@@ -65,8 +65,9 @@ func (s *Scenario) eyes(nations int) []*eye {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b *eye) int { return cmp.Compare(a.along, b.along) })
-	for i, e := range all {
-		e.nation = i % nations
+	deal := s.dealer(nations)
+	for _, e := range all {
+		e.nation = deal(e.along)
 	}
 	return all
 }

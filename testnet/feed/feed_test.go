@@ -31,6 +31,9 @@ func TestBuiltins(t *testing.T) {
 			t.Fatalf("%s: %v", name, err)
 		}
 		for _, n := range []int{4, 7, 40} {
+			if n < s.LeastNations() {
+				continue // TestSectorsRefused
+			}
 			f := treatytest.Accord(n, nil)
 			a, err := s.Accord(f.Members, treaty.TimeOf(s.Start.Add(-time.Hour)))
 			if err != nil {

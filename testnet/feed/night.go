@@ -76,6 +76,9 @@ func (s *Scenario) Play(nations []treaty.Nation) (*Night, error) {
 		return nil, fmt.Errorf("play scenario %s: %d nations, must be %d to %d", s.Name, len(nations),
 			treaty.MinNations, treaty.MaxNations)
 	}
+	if err := s.checkRoster(len(nations)); err != nil {
+		return nil, err
+	}
 	names := slices.Clone(nations)
 	slices.Sort(names)
 	for i, n := range names {

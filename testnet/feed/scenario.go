@@ -18,8 +18,8 @@ import (
 // those about what moves.
 type Scenario struct {
 	Name string `yaml:"name"`
-	// Like is a built-in scenario whose land, sensors, noise and first weather hold where this one says nothing. What
-	// happens is never taken from it.
+	// Like is a built-in scenario whose land, sensors, sectors, noise and first weather hold where this one says
+	// nothing. What happens is never taken from it.
 	Like     string        `yaml:"like"`
 	Seed     uint64        `yaml:"seed"`
 	Start    time.Time     `yaml:"start"`
@@ -28,7 +28,9 @@ type Scenario struct {
 	Met      []Met         `yaml:"met"`
 	Sensors  Sensors       `yaml:"sensors"`
 	Noise    Noise         `yaml:"noise"`
-	Events   []EventSpec   `yaml:"events"`
+	// Sectors say whose the sensors are. Without them all nations get sensors in turn, and the accord names no watchers.
+	Sectors []Sector    `yaml:"sectors"`
+	Events  []EventSpec `yaml:"events"`
 	// Fire is drawn by chance when the file is read, and then stands among Events.
 	Fire   []FireSpec  `yaml:"fire"`
 	Movers []MoverSpec `yaml:"movers"`
@@ -241,7 +243,7 @@ func modelOf(b []byte) (*Scenario, error) {
 	}
 	return &Scenario{
 		Seed: m.Seed, Start: m.Start, Duration: m.Duration, Terms: m.Terms, Met: m.Met[:1],
-		Sensors: m.Sensors, Noise: m.Noise,
+		Sensors: m.Sensors, Sectors: m.Sectors, Noise: m.Noise,
 	}, nil
 }
 

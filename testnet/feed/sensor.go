@@ -36,11 +36,11 @@ func (s *Scenario) stream(what ...any) *rand.Rand {
 	return rand.New(rand.NewPCG(s.Seed, h.Sum64()))
 }
 
-// place lays the sensors out in clusters on both sides and deals them to the nations: going along the line, one to
-// each nation in turn, so that what a few neighbours heard was heard by several nations.
+// place lays the sensors out in clusters on both sides and deals them along the line: to the owners of each sector in
+// turn, or without sectors to all nations.
 func (s *Scenario) place(nations int) []*sensor {
 	length := lineLength(s.Terms.LineKm) * 1000
-	count := max(s.Sensors.Acoustic, s.Sensors.LeastPerNation*nations)
+	count := max(s.Sensors.Acoustic, s.Sensors.LeastPerNation*len(s.owners(nations)))
 	rng := s.stream("sensors", count) // as long as they are enough, they stand where they stood for fewer nations
 	var all []*sensor
 	add := func(along float64, side int, depthKm [2]float64) *sensor {
@@ -61,8 +61,9 @@ func (s *Scenario) place(nations int) []*sensor {
 	for range s.Sensors.Observers {
 		add(length*(0.3+0.4*rng.Float64()), rng.IntN(2), [2]float64{0.8, 1.5}).observer = true
 	}
+	deal := s.dealer(nations)
 	for i, x := range all {
-		x.nation = i % nations
+		x.nation = deal(x.along)
 		switch {
 		case x.observer:
 			x.id = treaty.SensorID(fmt.Sprintf("post:%02d", i))
@@ -73,8 +74,7 @@ func (s *Scenario) place(nations int) []*sensor {
 		}
 	}
 	for range s.Sensors.Holdover {
-		x := all[rng.IntN(len(all))]
-		x.holdover, x.drift, x.skew = true, rng.NormFloat64()*0.010, rng.NormFloat64()*0.004
+		all[rng.IntN(len(all))].loseSatellites(rng)
 	}
 	for _, f := range s.Faults {
 		if x := s.faulty(all, nations, f); f.Kind == FaultDog && x != nil {
@@ -110,6 +110,11 @@ func (s *Scenario) faulty(all []*sensor, nations int, f Fault) *sensor {
 		return nil
 	}
 	return own[f.Sensor%len(own)]
+}
+
+// loseSatellites puts a sensor's clock on holdover.
+func (x *sensor) loseSatellites(rng *rand.Rand) {
+	x.holdover, x.drift, x.skew = true, rng.NormFloat64()*0.010, rng.NormFloat64()*0.004
 }
 
 // clock is how far a sensor's clock is off at a moment, and how far it believes it may be, s.

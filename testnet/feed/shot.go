@@ -1,0 +1,65 @@
+package feed
+
+import (
+	"slices"
+	"time"
+
+	"truceline/treaty"
+)
+
+// Microphone is a sensor at a given place, such as a row of a planner's list.
+type Microphone struct {
+	ID     treaty.SensorID
+	Nation treaty.Nation
+	At     treaty.Position
+	Array  bool // it measures a bearing too
+}
+
+// Shot is one round that breaks the accord.
+type Shot struct {
+	Kind  Kind
+	Party treaty.Party
+	At    treaty.Position
+}
+
+// PlayShot makes up a short night in which the given microphones listen to one shot, ten seconds after the start. The
+// scenario supplies seed, start, weather, noise and the share of drifting clocks; its land and events are not used. The
+// ground is level with the shot. Microphones that are appended to the list do not change what the others report.
+func (s *Scenario) PlayShot(shot Shot, microphones []Microphone) *Night {
+	short := *s
+	short.Duration, short.Faults = time.Minute, nil
+	short.Terms.Place.Lat, short.Terms.Place.Lon = shot.At.Degrees()
+	short.Terms.HeightM = shot.At.Height()
+	p := &player{s: &short}
+	var names []treaty.Nation
+	for _, m := range microphones {
+		if !slices.Contains(names, m.Nation) {
+			names = append(names, m.Nation)
+		}
+		x := short.standing(m)
+		x.nation = slices.Index(names, m.Nation)
+		p.sensors = append(p.sensors, x)
+	}
+	p.sound(short.stream("shot"), "shot", shot.Kind, 0, string(shot.Party), 10*time.Second, vec{})
+	p.truth[0].Expect, p.truth[0].allowed = ExpectBreach, false
+	p.falsePicks()
+	p.statuses()
+	return p.night(names)
+}
+
+// standing returns the sensor for a microphone, with the errors of its survey and its clock.
+func (s *Scenario) standing(m Microphone) *sensor {
+	rng := s.stream("microphone", m.ID)
+	var site Place
+	site.Lat, site.Lon = m.At.Degrees()
+	height, sd := s.Terms.HeightM+rng.NormFloat64()*6, s.Sensors.SurveySigmaM
+	surveyed := site.at(height, vec{x: rng.NormFloat64() * sd, y: rng.NormFloat64() * sd})
+	x := &sensor{
+		id: m.ID, modality: treaty.ModalityAcoustic, array: m.Array, pos: site.at(height, vec{}),
+		pose: treaty.Pose{Position: surveyed, SigmaMm: int64(sd * 1000)},
+	}
+	if rng.IntN(s.Sensors.Acoustic) < s.Sensors.Holdover {
+		x.loseSatellites(rng)
+	}
+	return x
+}
