@@ -8,6 +8,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/testnet/feed"
+	"truceline/testnet/trial"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -59,16 +60,10 @@ func nightOf(s *feed.Scenario, nations int) (*night, error) {
 	if err != nil {
 		return nil, err
 	}
-	n.truth = play.Truth
-	for _, k := range n.net.Nations() {
-		for i, d := range play.Feed[k] {
-			if d.Detection.Arrival != nil {
-				n.picks++
-			}
-			n.ev = append(n.ev, attribution.Evidence{
-				Ref: treaty.Ref{Seal: treaty.HashOf([]byte(k)), Index: uint32(i)}, Nation: k, Detection: &d.Detection,
-				Independent: true,
-			})
+	n.truth, n.ev = play.Truth, trial.Evidence(n.net, play)
+	for _, e := range n.ev {
+		if e.Detection.Arrival != nil {
+			n.picks++
 		}
 	}
 	return n, nil
@@ -76,16 +71,7 @@ func nightOf(s *feed.Scenario, nations int) (*night, error) {
 
 // score has everything judged by one nation that holds all the evidence, and compares it with the truth.
 func (n *night) score() *feed.Table {
-	var judged []feed.Judged
-	prepared := n.judge.Prepare(n.ev)
-	for _, e := range prepared.Associate() {
-		a := prepared.Assess(e, new(treaty.Docket))
-		judged = append(judged, feed.Judged{
-			Outcome: a.Finding, Party: a.Party, Clause: a.Clause, Class: a.Class,
-			Time: a.Time, Position: a.Position,
-		})
-	}
-	return feed.Score(n.truth, judged)
+	return feed.Score(n.truth, trial.Verdicts(n.judge, n.ev, new(treaty.Docket)))
 }
 
 // wanted is how many sensors must have heard an event that is missed if it is not found.
