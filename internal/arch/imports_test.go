@@ -148,6 +148,8 @@ var strange = []struct {
 		"node/judging", "truceline/node", "truceline/node/evidence",
 		"it judges by what is in the ledger, however that got there, and has functions to say what it found",
 	},
+	{"node/judging/internal/cases", "truceline/node", "", "it is pure: stores, peers and clocks are its driver's"},
+	{"node/judging/internal/cases", "truceline/consensus", "truceline/consensus/tally", "it is pure: it reads a View"},
 	{
 		"node/finalize", "truceline/node", "truceline/node/pool",
 		"finality answers for no order: what is certified must not depend on where entries came from",
@@ -169,7 +171,7 @@ func TestStrangers(t *testing.T) {
 				name = module + "/" + i.path
 			}
 			for _, o := range strange {
-				if s.pkg == o.pkg && in(name, o.not) && name != o.but {
+				if s.pkg == o.pkg && in(name, o.not) && name != o.but && !in(i.path, o.pkg) {
 					t.Errorf("%s:%d imports %s: %s", s.path, i.line, name, o.why)
 				}
 			}

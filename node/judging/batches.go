@@ -222,33 +222,6 @@ func (c *batchCollector) between(first, last treaty.Window) (refs []batchRef) {
 	return refs
 }
 
-// nation is whose a seal is, if it is known.
-func (c *batchCollector) nation(seal treaty.Hash) (n treaty.Nation, known bool) {
-	s := c.seals[seal]
-	if s == nil {
-		return "", false
-	}
-	return s.nation, true
-}
-
-// lastWindow is the last window of which something is cited, if any of that is known.
-func (c *batchCollector) lastWindow(cites treaty.Cites) (last treaty.Window, known bool) {
-	for _, x := range cites {
-		if s := c.seals[x.Seal]; s != nil {
-			last, known = max(last, s.window), true
-		}
-	}
-	return last, known
-}
-
-// awaits says whether a cited batch is missing and may still come.
-func (c *batchCollector) awaits(cites treaty.Cites) bool {
-	return slices.ContainsFunc(cites, func(x treaty.SealCite) bool {
-		s := c.seals[x.Seal]
-		return s != nil && !s.arrived && !s.givenUp
-	})
-}
-
 // keep keeps the cited batches on the disk until a window is beyond the horizon.
 func (c *batchCollector) keep(cites treaty.Cites, until treaty.Window) {
 	for _, x := range cites {

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"truceline/node/judging/internal/cases"
 	"truceline/treaty"
 )
 
@@ -69,10 +70,10 @@ func (p *predecessor) run(ctx context.Context) {
 		switch now := p.cfg.Ledger.FinalLedgerTime(); {
 		case now < a.Founded:
 			continue
-		case now > a.Founded.Add(longestNotice):
+		case now > a.Founded.Add(cases.LongestNotice):
 			tick.Reset(askLater)
 		}
-		b := p.fromOwnNode()
+		b := p.cfg.ownNodeIn(a.Follows, a.Founded)
 		if b == nil {
 			b = p.fromOthers(ctx)
 		}
@@ -87,13 +88,6 @@ func (p *predecessor) run(ctx context.Context) {
 		p.news.Store(true)
 		p.cfg.Log.Info("the notices of the accord before are here", slog.Int("notices", len(b.Notices)))
 	}
-}
-
-func (p *predecessor) fromOwnNode() *Beside {
-	if p.cfg.Beside == nil {
-		return nil
-	}
-	return p.cfg.Beside(p.cfg.Net.Accord.Follows, p.cfg.Net.Accord.Founded)
 }
 
 // fromOthers is what f+1 other nations say alike.
@@ -131,7 +125,7 @@ func (p *Pipeline) LacksPredecessor() bool {
 	a, now := p.cfg.Net.Accord, p.cfg.Ledger.FinalLedgerTime()
 	_, asked := a.NoticesUntil(now)
 	return asked && !a.Follows.IsZero() && p.before.known.Load() == nil && now > a.Founded.Add(lackAfter) &&
-		now < a.Founded.Add(longestNotice)
+		now < a.Founded.Add(cases.LongestNotice)
 }
 
 // Predecessor is what the accord before leaves, for nations that ask for it by that accord's digest; nil: it is not

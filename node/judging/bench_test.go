@@ -16,6 +16,7 @@ import (
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
 	"truceline/node/evidence"
+	"truceline/node/judging/internal/cases"
 	"truceline/sensorio/seal"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -84,7 +85,7 @@ func newBenchOf(t testing.TB, review bool, fix *treatytest.Fixture) *bench {
 			return at.Sub(treatytest.Founded)
 		}, Judge: judge, BackupNodeWaits: func() bool { return false },
 		Store: store, Ledger: r.l, Review: review, metrics: newMetrics(prometheus.NewRegistry()), Log: log,
-		Leaves: make(chan []ledger.Leaf, 4096),
+		Leaves: make(chan []ledger.Leaf, 4096), Stagger: time.Hour,
 		Tally: func(read func(*tally.State)) {
 			r.l.With(func(live ledger.Machine, _ uint64) { read(live.(machine).State) })
 		},
@@ -113,14 +114,27 @@ func (r *bench) order(recs ...*treaty.Record) {
 	}
 }
 
-// judge lets the judging goroutine's work be done at once, and the pipeline go on from it.
+// setStagger starts a new machine, as after a restart.
+func (r *bench) setStagger(d time.Duration) {
+	r.p.cfg.Stagger = d
+	r.p.cases = newCaseDriver(r.p.cases.caseView, r.p.own.mustSeal)
+	r.p.finder.caseTimes = r.p.cases.machine.ConfirmedTimes
+}
+
+// work runs the case driver once.
+func (r *bench) work() {
+	r.t.Helper()
+	if err := r.p.cases.work(r.t.Context()); err != nil {
+		r.t.Fatalf("the pipeline, and with it the node, stops: %v", err)
+	}
+}
+
+// judge runs the case driver and its jobs until no job is left.
 func (r *bench) judge() {
 	r.t.Helper()
 	for range 10 {
 		r.p.finder.skipEmptyWindows()
-		if err := r.p.cases.attest(r.t.Context()); err != nil {
-			r.t.Fatalf("the pipeline, and with it the node, stops: %v", err)
-		}
+		r.work()
 		r.p.finder.startSearch()
 		if r.p.finder.job == nil {
 			return
@@ -130,29 +144,26 @@ func (r *bench) judge() {
 	r.t.Fatal("judging comes to no end")
 }
 
+// finding returns what this nation has attested to an incident, or zero.
+func (r *bench) finding(in *treaty.Record) treaty.Finding {
+	for _, body := range r.sent {
+		if a, ok := body.(*treaty.Attestation); ok && a.Incident == in.ID {
+			return a.Assessment.Finding
+		}
+	}
+	return 0
+}
+
 // doJob does the job that the pipeline has handed over.
 func (r *bench) doJob() {
 	f := r.p.finder
-	r.p.finishJob(f.runGuarded(f.loadBatches(<-f.jobs)))
+	r.p.cases.finishJob(f.runGuarded(f.loadBatches(<-f.jobs)))
 }
 
 // found makes these the events that are known, as after a search.
 func (r *bench) found(es ...attribution.Event) {
-	r.p.finder.setEvents(es)
-	r.p.cases.eventsChanged()
-}
-
-// proposeFound has what is known judged and proposed.
-func (r *bench) proposeFound() {
-	r.t.Helper()
-	for more := true; more; {
-		if err := r.p.cases.propose(r.t.Context()); err != nil {
-			r.t.Fatalf("the pipeline, and with it the node, stops: %v", err)
-		}
-		if more = r.p.finder.job != nil; more {
-			r.doJob()
-		}
-	}
+	r.p.finder.events = es
+	r.p.cases.tell(cases.EventsFound{Events: es})
 }
 
 // turn is what Pipeline.Run does with what has come, but sealing and revealing.
@@ -162,12 +173,10 @@ func (r *bench) turn() {
 	for range 20 {
 		p.completeWindows(r.t.Context())
 		p.finder.skipEmptyWindows()
-		if err := p.cases.work(r.t.Context()); err != nil {
-			r.t.Fatalf("the pipeline, and with it the node, stops: %v", err)
-		}
+		r.work()
 		time.Sleep(judgeEvery)
 		p.finder.startSearch()
-		if p.finder.job == nil && !p.cases.waits() && !p.cases.reopenDue {
+		if p.finder.job == nil && !p.cases.waits() && !p.cases.machine.Waits().Reconsider {
 			return
 		}
 		if p.finder.job != nil {
@@ -274,7 +283,7 @@ func (r *bench) uneven() attribution.Event {
 
 // called is what a nation answers that finds a breach.
 func called(at treaty.Time, members []treaty.Ref) treaty.Assessment {
-	a := notConfirmed(&treaty.Incident{Time: at, Cites: treaty.NewCites(members)})
+	a := cases.NotConfirmed(&treaty.Incident{Time: at, Cites: treaty.NewCites(members)})
 	a.Finding, a.Party, a.Clause, a.Class, a.Likelihood, a.Resilience, a.Reasons = treaty.Breach, "B", "1",
 		treaty.ClassShot, 990_000, 1, nil
 	a.Covariance = sigmaOf(20)
@@ -301,32 +310,12 @@ func (r *bench) propose(k treaty.Nation, amends treaty.Hash, cites ...treaty.Ref
 // answer has nations answer an incident: by a breach on these detections, or by none.
 func (r *bench) answer(in *treaty.Record, breach []treaty.Ref, ks ...treaty.Nation) {
 	for _, k := range ks {
-		a := notConfirmed(in.Incident)
+		a := cases.NotConfirmed(in.Incident)
 		if breach != nil {
 			a = called(in.Incident.Time, breach)
 		}
 		r.order(r.make(k, in.Time, &treaty.Attestation{Incident: in.ID, Assessment: a}))
 	}
-}
-
-// reopen lets the pipeline reopen what it wants to, judging included, for so long. It returns what was amended.
-func (r *bench) reopen(long time.Duration) (amended []treaty.Hash) {
-	r.t.Helper()
-	before := len(r.sent)
-	for began := time.Now(); time.Since(began) <= long; time.Sleep(time.Second) {
-		if err := r.p.cases.reopen(r.t.Context()); err != nil {
-			r.t.Fatalf("the pipeline, and with it the node, stops: %v", err)
-		}
-		if r.p.finder.job != nil {
-			r.doJob()
-		}
-	}
-	for _, b := range r.sent[before:] {
-		if in, ok := b.(*treaty.Incident); ok {
-			amended = append(amended, in.Amends)
-		}
-	}
-	return amended
 }
 
 // play runs a test with a bench, in virtual time.

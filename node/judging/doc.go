@@ -1,10 +1,9 @@
-// Package judging is one nation's judgement: it seals and reveals what the nation's sensors have heard, collects what
-// all nations reveal, finds events in that, proposes them as incidents and answers each incident once, by itself or
-// through the duty officer. Pipeline shows the way.
+// Package judging runs one nation's judgement. It seals and reveals the nation's detections, collects those of all
+// nations, searches them for events, and drives the state machine that proposes, answers and amends incidents. Start
+// with [Pipeline]; all rules about incidents are on one page, in package internal/cases.
 //
-// It promises: what is said follows from the evidence and the ledger alone; a batch is on disk before its seal is made,
-// and is shown only once its window is closed for everybody.
+// What it submits follows from the evidence and the ledger alone. A batch is on disk before it is sealed, and is
+// revealed only once its window is closed for all nations.
 //
-// It does not: sign, number or send records, order them or make them final. It gets the ledger's leaves, and hands over
-// what is to be signed.
+// It does not sign, number, send, order or finalize records. It receives the ledger's leaves and submits record bodies.
 package judging

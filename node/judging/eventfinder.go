@@ -3,7 +3,6 @@ package judging
 import (
 	"cmp"
 	"log/slog"
-	"maps"
 	"math"
 	"math/bits"
 	"slices"
@@ -11,11 +10,12 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/node/judging/internal/cases"
 	"truceline/treaty"
 )
 
-// eventFinder finds events in the evidence of all nations, and assesses them. It knows what was found, through when,
-// and which events were passed over. The pipeline's goroutine owns it; another one computes for it (judgejobs.go).
+// eventFinder schedules the searches for events in the evidence of all nations, and their assessments. The pipeline's
+// goroutine owns it; another one computes for it (judgejobs.go).
 type eventFinder struct {
 	cfg     *Config
 	batches *batchCollector
@@ -28,19 +28,15 @@ type eventFinder struct {
 	searches        *eventSearches  // where events were searched for
 	live, backfill  pause           // between two searches of a kind
 	late            lateBatches
-	cases           func() []treaty.Time // see caseBook.times
+	caseTimes       func() []treaty.Time // see cases.Machine.ConfirmedTimes
 
-	events  []attribution.Event // what all searches found, by time
-	members memberships         // of events
+	events []attribution.Event // what all searches found, by time
 	// what the last live search found its events in; never changed
 	liveEvidence    []attribution.Evidence
-	liveFound       []attribution.Event                    // all that it found, also acts that another accord judges
-	searchedThrough treaty.Window                          // the last window that events were searched for in
-	firstCompleted  treaty.Window                          // the first one that was completed since the start
-	progress        atomic.Pointer[SearchProgress]         // for other goroutines
-	assessments     map[*attribution.Event]eventAssessment // of events
-	settledAt       map[treaty.Ref]time.Time               // by eventKey: see settledSince
-	passed          map[*attribution.Event]passedEvent     // events that are not proposed as they stand
+	liveFound       []attribution.Event            // all that it found
+	searchedThrough treaty.Window                  // the last window that events were searched for in
+	firstCompleted  treaty.Window                  // the first one that was completed since the start
+	progress        atomic.Pointer[SearchProgress] // for other goroutines
 	// how many assessments were started since the last search ended
 	assessed int
 
@@ -53,34 +49,6 @@ type eventFinder struct {
 	failureLoggedAt time.Time
 }
 
-// eventAssessment is this nation's assessment of an event, and whether the event is none for the nations to judge.
-type eventAssessment struct {
-	treaty.Assessment
-	nothingToJudge bool
-	phase
-	failed bool // there is no assessment, and none is tried until the next search
-}
-
-// passedEvent is the phase in which an event was not proposed, whether it may be in the next, and how many arrivals it
-// had.
-type passedEvent struct {
-	phase
-	waits    bool
-	arrivals int
-}
-
-// phase is how far it has come with an event.
-type phase uint8
-
-const (
-	growing  phase = iota // somebody may yet hear it
-	complete              // nobody can hear it any more
-	leaving               // what waits for more is asked a last time, before the live search leaves it behind
-)
-
-// lastLook is how old an event is then in ledger time; liveDepth is more.
-const lastLook = 130 * time.Second
-
 // judgeEvery is the real time that searches begin apart, at least.
 const judgeEvery = 40 * time.Millisecond
 
@@ -91,10 +59,9 @@ const maxAssessments = 32
 func newEventFinder(cfg *Config, batches *batchCollector) *eventFinder {
 	return &eventFinder{
 		cfg: cfg, batches: batches, evidence: newEvidenceWindow(cfg.Net), late: lateBatches{},
-		movers:      newMoverHistory(cfg.Net),
-		searches:    newEventSearches(),
-		assessments: map[*attribution.Event]eventAssessment{}, settledAt: map[treaty.Ref]time.Time{},
-		passed: map[*attribution.Event]passedEvent{}, unsearched: unsearched{}, jobs: make(chan judgeJob, 1),
+		movers:     newMoverHistory(cfg.Net),
+		searches:   newEventSearches(),
+		unsearched: unsearched{}, jobs: make(chan judgeJob, 1),
 		results: make(chan judgeResult, 1),
 		runJob:  (&jobRunner{accord: cfg.Net.Digest, shared: cfg.Shared}).run,
 	}
@@ -112,7 +79,7 @@ func (f *eventFinder) add(s *orderedSeal, b *treaty.Batch) {
 	f.searches.noteBatch(b, end)
 	f.noteNews()
 	for _, again := range f.late.add(batchRef{s.id, s.digest, s.late}, b, end,
-		end.Add(-f.cfg.Net.Accord.Policy.Horizon()), f.cases) {
+		end.Add(-f.cfg.Net.Accord.Policy.Horizon()), f.caseTimes) {
 		f.searches.request(again, b.Nation)
 	}
 	if left > 0 {
@@ -232,7 +199,6 @@ func (f *eventFinder) finish(r judgeResult) (searched bool) {
 		f.noteFailure(r.failure)
 	}
 	if r.event != nil {
-		f.assessments[r.event] = eventAssessment{r.assessment, r.nothingToJudge, r.phase, r.failure != nil}
 		return false
 	}
 	f.assessed = 0
@@ -243,7 +209,7 @@ func (f *eventFinder) finish(r judgeResult) (searched bool) {
 			o.evidence = r.evidence
 		}
 		f.searches.keepBackfill(r.span, o)
-		f.setEvents(append(f.searches.events(), f.liveEvents()...))
+		f.events = append(f.searches.events(), f.liveEvents()...)
 		f.markSearched(f.searchedThrough)
 		return true
 	}
@@ -254,39 +220,11 @@ func (f *eventFinder) finish(r judgeResult) (searched bool) {
 		return false
 	}
 	f.searches.liveFrom, f.searches.liveSeq = max(f.searches.liveFrom, r.from), r.seq
-	f.setEvents(append(f.searches.events(), r.events...))
+	f.events = append(f.searches.events(), r.events...)
 	f.liveEvidence, f.liveFound = r.evidence, r.events
 	f.cfg.metrics.events.Set(float64(len(r.events)))
 	f.markSearched(r.through)
 	return true
-}
-
-// setEvents replaces the events that are known. What was assessed is of the old ones. Those of which nothing more tells
-// are passed over still; while an event grows, also until there is a quarter more.
-func (f *eventFinder) setEvents(es []attribution.Event) {
-	es = f.cfg.inTerm(es)
-	old := map[treaty.Ref]*attribution.Event{}
-	for e := range f.passed {
-		old[eventKey(*e)] = e
-	}
-	passed, live := map[*attribution.Event]passedEvent{}, map[treaty.Ref]bool{}
-	for i := range es {
-		e := &es[i]
-		live[eventKey(*e)] = true
-		o := old[eventKey(*e)]
-		if o == nil {
-			continue
-		}
-		p := f.passed[o]
-		if p.phase == growing && 4*len(e.Members) < 5*p.arrivals ||
-			slices.Equal(o.Members, e.Members) && slices.Equal(o.Corroborating, e.Corroborating) &&
-				slices.Equal(o.Tracks, e.Tracks) {
-			passed[e] = p
-		}
-	}
-	f.events, f.members, f.passed = es, membersOf(es), passed
-	maps.DeleteFunc(f.settledAt, func(k treaty.Ref, _ time.Time) bool { return !live[k] })
-	clear(f.assessments)
 }
 
 // liveEvents are the events of the live search.
@@ -330,81 +268,17 @@ func (f *eventFinder) searchedTime() treaty.Time {
 	return f.searchedThrough.End(f.cfg.Net.Accord.Policy.Window())
 }
 
-// found are the events that are known, by time. They are the same until finish says that events were searched for.
-func (f *eventFinder) found() []attribution.Event { return f.events }
-
-// match is the event that somebody is about who cites this; nil for none.
-func (f *eventFinder) match(cites treaty.Cites) *attribution.Event {
-	if i := f.members.match(f.events, cites); i >= 0 {
-		return &f.events[i]
-	}
-	return nil
-}
-
-// phaseOf is how far it has come with an event: of one that is complete all evidence is here.
-func (f *eventFinder) phaseOf(e *attribution.Event) phase {
-	switch now := f.searchedTime(); {
-	case e.LatestArrival > now:
-		return growing
-	case e.Time.Add(lastLook) > now:
-		return complete
-	}
-	return leaving
-}
-
-// settledSince is the real time since when it is settled what an event is: when it was first asked for.
-func (f *eventFinder) settledSince(e *attribution.Event) time.Time {
-	key := eventKey(*e)
-	if f.settledAt[key].IsZero() {
-		f.settledAt[key] = time.Now()
-	}
-	return f.settledAt[key]
-}
-
-// passOver notes that an event is not proposed as it stands. waits: it may be in its next phase.
-func (f *eventFinder) passOver(e *attribution.Event, waits bool) {
-	f.passed[e] = passedEvent{f.phaseOf(e), waits, len(e.Members)}
-}
-
-// passedOver says whether an event stands as it did when it was passed over, and whether it waits for its next phase.
-func (f *eventFinder) passedOver(e *attribution.Event) (yes, waits bool) {
-	p, ok := f.passed[e]
-	yes = ok && p.phase == f.phaseOf(e)
-	return yes, yes && p.waits
-}
-
-// seq counts the searches and the requests for them: what is here now, a search that begins later has seen.
-func (f *eventFinder) seq() uint64 { return f.searches.seq }
-
-// covers says whether events around t were searched for in all that was here at seq; if not, they will be, in the turn
-// of a nation.
-func (f *eventFinder) covers(t treaty.Time, by treaty.Nation, seq uint64) bool {
-	return f.searches.covers(t, by, seq)
-}
-
-// requestSearch has events around t searched for again, in the turn of a nation.
-func (f *eventFinder) requestSearch(t treaty.Time, by treaty.Nation) {
-	f.searches.request(spanOf(t), by)
-}
-
-// assessment is what has come of startAssessment with this event. That it is none for the nations to judge is asked
-// again at the last look.
-func (f *eventFinder) assessment(e *attribution.Event) (a eventAssessment, ok bool) {
-	a, ok = f.assessments[e]
-	return a, ok && (!a.nothingToJudge || a.phase == f.phaseOf(e))
-}
-
 // canAssess says whether startAssessment may be called: it is its turn, and nothing else is computed.
 func (f *eventFinder) canAssess() bool {
 	return f.job == nil && (f.assessed < maxAssessments || f.untilSearch() > 0)
 }
 
 // startAssessment has an event assessed, on the evidence that it was found in.
-func (f *eventFinder) startAssessment(e *attribution.Event, g grounds) {
+func (f *eventFinder) startAssessment(a cases.Assess) {
 	f.assessed++
 	f.start(judgeJob{
-		evidence: f.evidenceFor(e), through: f.searchedThrough, event: e, grounds: g, phase: f.phaseOf(e),
-		movers: f.movers.before(e),
+		evidence: f.evidenceFor(a.Event), through: f.searchedThrough, event: a.Event, grounds: a.Grounds,
+		phase: a.Phase, movers: f.movers.before(a.Event),
 	})
 }
 
@@ -416,6 +290,3 @@ func (f *eventFinder) evidenceFor(e *attribution.Event) []attribution.Evidence {
 	}
 	return f.liveEvidence
 }
-
-// eventKey names an event of our own between two searches: its earliest member.
-func eventKey(e attribution.Event) treaty.Ref { return slices.MinFunc(e.Members, treaty.Ref.Compare) }

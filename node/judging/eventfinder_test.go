@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/node/judging/internal/cases"
 	"truceline/sensorio/seal"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -96,13 +97,13 @@ func TestFindingIsAsOldAsItSays(t *testing.T) {
 		}
 		q := <-r.p.finder.jobs
 		late := attribution.Event{Members: refs(1, 0, 1, 2, 3), LatestArrival: (w + 500).End(2 * time.Second)}
-		r.p.finishJob(judgeResult{judgeJob: q, events: []attribution.Event{late}})
-		if r.p.finder.searchedThrough != w || r.p.finder.phaseOf(&late) != growing {
+		r.p.cases.finishJob(judgeResult{judgeJob: q, events: []attribution.Event{late}})
+		if r.p.finder.searchedThrough != w || cases.PhaseAt(&late, r.p.finder.searchedTime()) != cases.Growing {
 			t.Errorf("searched through window %d, claims %d and all evidence of an event that is later", w,
 				r.p.finder.searchedThrough)
 		}
 		r.p.finder.skipEmptyWindows()
-		if r.p.finder.searchedThrough != w+1000 || r.p.finder.phaseOf(&late) == growing {
+		if r.p.finder.searchedThrough != w+1000 || cases.PhaseAt(&late, r.p.finder.searchedTime()) == cases.Growing {
 			t.Errorf("nothing came since: searched through window %d", r.p.finder.searchedThrough)
 		}
 	})
@@ -125,10 +126,11 @@ func TestSearchKnowsActsOfAccordBefore(t *testing.T) {
 			if len(job.last) != known {
 				t.Errorf("the search knows %d earlier events, want %d", len(job.last), known)
 			}
-			r.p.finishJob(judgeResult{judgeJob: job, events: []attribution.Event{before}})
+			r.p.cases.finishJob(judgeResult{judgeJob: job, events: []attribution.Event{before}})
 			time.Sleep(longestPause)
 		}
-		if len(f.found()) != 0 {
+		r.work()
+		if f.job != nil {
 			t.Error("it is judged under this accord")
 		}
 	})
@@ -152,7 +154,7 @@ func TestSearchesRest(t *testing.T) {
 			}
 			job := <-f.jobs
 			time.Sleep(took)
-			r.p.finishJob(judgeResult{judgeJob: job})
+			r.p.cases.finishJob(judgeResult{judgeJob: job})
 			rest := min(pauseFactor*took, longestPause)
 			time.Sleep(rest - time.Millisecond)
 			if f.assessed = maxAssessments; search() || !f.canAssess() {
@@ -173,14 +175,16 @@ func TestAssessmentsAndSearchesTakeTurns(t *testing.T) {
 			e := attribution.Event{Members: refs(1, 0, 1, 2, 3)}
 			r.p.finder.windowCompleted, r.p.finder.evidenceChanged = true, true
 			time.Sleep(2 * judgeEvery)
-			r.p.cases.assess(&e)
+			if r.p.finder.canAssess() {
+				r.p.finder.startAssessment(cases.Assess{Event: &e})
+			}
 			r.p.finder.startSearch()
 			if q := <-r.p.finder.jobs; q.event == nil {
 				searches++
-				r.p.finishJob(judgeResult{judgeJob: q})
+				r.p.cases.finishJob(judgeResult{judgeJob: q})
 			} else {
 				assessments++
-				r.p.finishJob(judgeResult{judgeJob: q})
+				r.p.cases.finishJob(judgeResult{judgeJob: q})
 			}
 		}
 		if searches < 10 || assessments < 10*searches {
@@ -238,9 +242,7 @@ func TestNobodyLooksIn1970(t *testing.T) {
 		for began := time.Now(); time.Since(began) < 10*time.Second; time.Sleep(judgeEvery) {
 			r.p.prunedAt = 0 // as if ledger time had moved on
 			r.p.prune(r.l.FinalLedgerTime())
-			if err := r.p.cases.attest(t.Context()); err != nil {
-				t.Fatal(err)
-			}
+			r.work()
 			if r.p.finder.startSearch(); r.p.finder.job != nil {
 				looks++
 				r.doJob()

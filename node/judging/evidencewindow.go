@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/node/judging/internal/cases"
 	"truceline/treaty"
 )
 
@@ -84,7 +85,7 @@ const (
 
 // maxAheadOfWindow is how far beyond its window's end a detection's own time may lie: a sensor's clock may be off, but
 // what is dated in the future for ever would never be forgotten.
-const maxAheadOfWindow = time.Minute
+const maxAheadOfWindow = cases.MaxAhead
 
 func newEvidenceWindow(net *treaty.Network) *evidenceWindow {
 	return &evidenceWindow{

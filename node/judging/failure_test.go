@@ -50,7 +50,7 @@ func TestSearchPanics(t *testing.T) {
 		play(t, func(t *testing.T, r *bench) {
 			f, known := r.p.finder, r.shot(6)
 			r.found(known)
-			f.liveFound = f.found()
+			f.liveFound = f.events
 			f.runJob = (&jobRunner{shared: shared}).run
 			search := func() {
 				r.p.batches.through = max(f.searchedThrough, treaty.WindowOf(treatytest.Founded, 2*time.Second)) + 1
@@ -61,8 +61,8 @@ func TestSearchPanics(t *testing.T) {
 			f.cfg.Judge = nil // attribution panics
 			search()
 			r.doJob()
-			if len(f.found()) != 1 || !strings.Contains(r.p.Failure(), "search") {
-				t.Errorf("%d events are known, and the status says %q", len(f.found()), r.p.Failure())
+			if len(f.events) != 1 || !strings.Contains(r.p.Failure(), "search") {
+				t.Errorf("%d events are known, and the status says %q", len(f.events), r.p.Failure())
 			}
 			search()
 			if f.job == nil || f.job.last != nil {

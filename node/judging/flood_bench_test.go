@@ -1,7 +1,6 @@
 package judging
 
 import (
-	"encoding/binary"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -9,7 +8,6 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/consensus/tally"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -125,33 +123,6 @@ func TestShare(t *testing.T) {
 		r.Shuffle(len(batches), func(i, j int) { batches[i], batches[j] = batches[j], batches[i] })
 		if got, _, _, _ := seen(append(slices.Clone(batches), batches[:9]...)); !slices.Equal(got, want) {
 			t.Fatal("what counts depends on the order in which batches come")
-		}
-	}
-}
-
-// What it costs to match f = 11 nations' incidents about nothing with the events of each search.
-func BenchmarkIncidentFlood(b *testing.B) {
-	r := newBench(b, false)
-	defer func() { _ = r.db.Close() }()
-	for i := range uint32(11 * tally.MaxProposals) {
-		id := treaty.HashOf(binary.BigEndian.AppendUint32(nil, i))
-		r.p.cases.track(&trackedIncident{
-			id: id, answered: true,
-			incident: &treaty.Incident{Cites: treaty.NewCites([]treaty.Ref{{Seal: id}})},
-		})
-	}
-	var events []attribution.Event
-	for i := range uint32(50) {
-		e := attribution.Event{Time: treatytest.Founded}
-		for k := range uint32(20) {
-			e.Members = append(e.Members, treaty.Ref{Seal: treaty.HashOf([]byte{byte(i)}), Index: k})
-		}
-		events = append(events, e)
-	}
-	for b.Loop() {
-		r.found(events...)
-		for i := range r.p.finder.events {
-			r.p.cases.proposed(&r.p.finder.events[i])
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"truceline/attribution"
+	"truceline/node/judging/internal/cases"
 	"truceline/treaty"
 )
 
@@ -23,8 +24,8 @@ type judgeJob struct {
 	evidence []attribution.Evidence
 	through  treaty.Window            // every window up to here is in the evidence, or given up
 	event    *attribution.Event       // to assess; nil: find the events
-	grounds                           // by which it is judged
-	phase    phase                    // of it
+	grounds  cases.Grounds            // by which it is judged
+	phase    cases.Phase              // of it
 	movers   [][]attribution.Evidence // what moved before it; nobody changes them
 
 	// Of a search: it finds the events from one time on, and a backfill those before another. seq is eventSearches.seq.
@@ -77,13 +78,13 @@ func (r *jobRunner) run(j *attribution.Judge, job judgeJob) judgeResult {
 			f.events = p.AssociateAgain(job.last, job.newSince)
 			return f
 		}
-		f.assessment = p.Assess(*job.event, job.docket)
+		f.assessment = p.Assess(*job.event, job.grounds.Docket)
 		f.nothingToJudge = nothingToJudge(j, &job, &f.assessment)
 		return f
 	})
 	f.judgeJob = job
 	if job.event != nil {
-		f.assessment = job.underBoth(job.withMovers(j, f.assessment), job.evidence, job.event)
+		f.assessment = job.grounds.Confirm(job.withMovers(j, f.assessment), job.evidence, job.event)
 		return f
 	}
 	f.events = slices.DeleteFunc(slices.Clone(f.events), func(e attribution.Event) bool {

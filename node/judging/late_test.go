@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/node/judging/internal/cases"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -53,11 +54,11 @@ func TestUndecidedUntilTheDeadline(t *testing.T) {
 					case q.event != nil && len(e.Members) > 2:
 						f.assessment = called(at, e.Members)
 					case q.event != nil:
-						f.assessment = notConfirmed(&treaty.Incident{Time: at, Cites: treaty.NewCites(e.Members)})
+						f.assessment = cases.NotConfirmed(&treaty.Incident{Time: at, Cites: treaty.NewCites(e.Members)})
 					}
 					return f
 				}
-				r.p.cfg.Stagger = 0
+				r.setStagger(0)
 				var in *treaty.Record
 				reopened := false
 				for w := first - 20; w < first+300; w++ {
@@ -124,7 +125,7 @@ func TestRestartBehindManyEntries(t *testing.T) {
 			r.order(r.make("DNK", e.Time, &treaty.Remark{Text: "x"}))
 		}
 		r.certify()
-		r.p.cases = newCaseBook(r.p.cfg, r.p.batches, r.p.finder, r.p.cases.mustSeal)
+		r.setStagger(time.Hour)
 		r.p.batches.seals, r.p.batches.windows = map[treaty.Hash]*orderedSeal{}, map[treaty.Window][]*orderedSeal{}
 		leaves, err := past(r.p.cfg, pastSeals, nil)
 		if err != nil {
@@ -136,9 +137,8 @@ func TestRestartBehindManyEntries(t *testing.T) {
 		r.found(e)
 		r.p.finder.searchedThrough = treaty.WindowOf(e.Time, 2*time.Second) + 100
 		r.judge()
-		if c := r.p.cases.incidents[in.ID]; c == nil || c.ownFinding != treaty.Breach || len(r.p.batches.seals) != 3 {
-			t.Errorf("after the restart the incident is known %v, with %d seals of 3, and not answered", c != nil,
-				len(r.p.batches.seals))
+		if got := r.finding(in); got != treaty.Breach || len(r.p.batches.seals) != 3 {
+			t.Errorf("after the restart the incident is answered %q, with %d seals of 3", got, len(r.p.batches.seals))
 		}
 	})
 }

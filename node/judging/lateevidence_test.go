@@ -40,8 +40,9 @@ func TestLateEvidenceIsLookedAt(t *testing.T) {
 					a.Policy.HorizonNs = int64(30 * day)
 				}))
 				defer func() { _ = r.db.Close() }()
-				r.p.cfg.Stagger = 0
+				r.setStagger(0)
 				var members []treaty.Ref
+				var proposed *treaty.Record
 				// two that tell of it are an event, three a breach
 				r.p.finder.runJob = func(_ *attribution.Judge, q judgeJob) judgeResult {
 					f := judgeResult{judgeJob: q}
@@ -91,6 +92,7 @@ func TestLateEvidenceIsLookedAt(t *testing.T) {
 					r.turn()
 					for _, b := range r.sent[sent:] {
 						if _, ok := b.(*treaty.Incident); ok {
+							proposed = r.last
 							r.order(r.last)
 						}
 					}
@@ -103,16 +105,8 @@ func TestLateEvidenceIsLookedAt(t *testing.T) {
 				if len(r.sent) == 0 {
 					t.Fatal("the shot is not proposed: this tests nothing")
 				}
-				in := r.sent[0].(*treaty.Incident)
-				var id treaty.Hash
-				for k, c := range r.p.cases.incidents {
-					if c.incident == in {
-						id = k
-					}
-				}
-				rec := *r.last
-				rec.ID, rec.Incident = id, in
-				r.answer(&rec, nil, "BEL", "CZE", "DNK")
+				id := proposed.ID
+				r.answer(proposed, nil, "BEL", "CZE", "DNK")
 				next := treaty.WindowOf(at.Add(day), long)
 				for w := next - 1000; w < next-990; w++ { // the shot goes out of sight, and is looked for once more
 					window(w, nil, 0)

@@ -100,5 +100,5 @@ func (q *judgeJob) withMovers(j *attribution.Judge, a treaty.Assessment) treaty.
 	if len(older) == 0 {
 		return a
 	}
-	return j.AssessWith(append(older, q.evidence...), *q.event, q.docket)
+	return j.AssessWith(append(older, q.evidence...), *q.event, q.grounds.Docket)
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"truceline/attribution"
+	"truceline/node/judging/internal/cases"
 	"truceline/treaty"
 )
 
@@ -16,11 +17,11 @@ import (
 func nothingToJudge(j *attribution.Judge, job *judgeJob, a *treaty.Assessment) bool {
 	e := job.event
 	return e.Act == 0 && !mayBeFire(e, a) &&
-		(job.phase != leaving || !slices.ContainsFunc(e.Nations, func(k treaty.Nation) bool {
+		(job.phase != cases.LastLook || !slices.ContainsFunc(e.Nations, func(k treaty.Nation) bool {
 			others := slices.DeleteFunc(slices.Clone(job.evidence), func(x attribution.Evidence) bool {
 				return x.Nation == k
 			})
-			b := j.AssessWith(others, *e, job.docket)
+			b := j.AssessWith(others, *e, job.grounds.Docket)
 			return mayBeFire(e, &b)
 		}))
 }
@@ -34,10 +35,5 @@ func mayBeFire(e *attribution.Event, a *treaty.Assessment) bool {
 			return false
 		}
 	}
-	return soundsLikeWeapon(e) || 2*a.Likelihood > max(a.Control.A, a.Control.B)
-}
-
-// soundsLikeWeapon says whether the class of an event is that of a weapon, and not one that nobody can tell.
-func soundsLikeWeapon(e *attribution.Event) bool {
-	return e.ClassGuess != treaty.ClassUndetermined && e.ClassGuess != treaty.ClassOther
+	return cases.SoundsLikeWeapon(e) || 2*a.Likelihood > max(a.Control.A, a.Control.B)
 }

@@ -13,6 +13,7 @@ import (
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
 	"truceline/node/evidence"
+	"truceline/node/judging/internal/cases"
 	"truceline/sensorio/seal"
 	"truceline/treaty"
 )
@@ -23,7 +24,7 @@ import (
 //	own      seals and reveals what this nation's sensors have heard
 //	batches  collects what all nations reveal
 //	finder   finds events in that, and assesses them
-//	cases    proposes events as incidents, answers those of all nations, amends
+//	cases    drives the state machine that proposes, answers and amends incidents
 //	coverage says where fire would have been found
 //
 // One goroutine (run) owns them all, and another computes for it (judgejobs.go). The three queues where two paces meet
@@ -39,7 +40,7 @@ type Pipeline struct {
 	own     *ownWindows
 	batches *batchCollector
 	finder  *eventFinder
-	cases   *caseBook
+	cases   *caseDriver
 	before  *predecessor
 	cover   *coverage
 
@@ -120,9 +121,10 @@ func newPipeline(cfg Config, sealer *seal.Sealer) *Pipeline {
 	}
 	p.finder, p.before, p.cover = newEventFinder(&cfg, p.batches), &predecessor{cfg: &cfg}, newCoverage(&cfg)
 	p.batches.arrived = p.finder.add
-	p.cases = newCaseBook(&cfg, p.batches, p.finder, p.own.mustSeal)
-	p.cases.before = p.before
-	p.finder.cases = p.cases.times
+	p.cases = newCaseDriver(&caseView{
+		cfg: &cfg, batches: p.batches, finder: p.finder, before: p.before, withdrawals: &withdrawals{cfg: &cfg},
+	}, p.own.mustSeal)
+	p.finder.caseTimes = p.cases.machine.ConfirmedTimes
 	cfg.Store.BoundBy(func(incident treaty.Hash) (binds bool) {
 		p.cfg.Tally(func(s *tally.State) { binds = s.Binds(incident) })
 		return binds
@@ -199,7 +201,7 @@ func (p *Pipeline) Run(ctx context.Context) error {
 				return err
 			}
 		case r := <-p.finder.results:
-			p.finishJob(r)
+			p.cases.finishJob(r)
 			judged = true
 		case <-p.wakeups:
 		case <-timer.C:
@@ -215,7 +217,7 @@ func (p *Pipeline) Run(ctx context.Context) error {
 		if err := p.own.reveal(); err != nil {
 			return err
 		}
-		p.own.keepSealing(p.batches.hasUnrevealed() || p.cases.waitsForTime() || p.awaitedBeside() ||
+		p.own.keepSealing(p.batches.hasUnrevealed() || p.cases.machine.Waits().LedgerTime || p.successorWaits() ||
 			p.deadlineOverdue())
 		p.completeWindows(ctx)
 		p.finder.skipEmptyWindows()
@@ -248,12 +250,12 @@ func (p *Pipeline) sleep() time.Duration {
 func (p *Pipeline) ordered(l ledger.Leaf) {
 	r := l.Record
 	if r == nil {
-		p.cases.takeVerdict(l)
+		p.cases.takeDerived(l)
 		return
 	}
 	switch {
 	case r.Attestation != nil && r.Nation == p.cfg.Nation:
-		p.cases.restoreAnswer(r.Attestation)
+		p.cases.tell(cases.AnswerRestored{Attestation: r.Attestation})
 	case r.Seal != nil:
 		p.takeSeal(r)
 	case r.Incident != nil:
@@ -293,13 +295,6 @@ func concerns(r *treaty.Record) bool {
 	return r.Seal != nil || r.Incident != nil || r.Attestation != nil
 }
 
-// finishJob takes in what was computed: what the node does next rests on it.
-func (p *Pipeline) finishJob(r judgeResult) {
-	if p.finder.finish(r) {
-		p.cases.eventsChanged()
-	}
-}
-
 // completeWindows goes on to the windows of which all evidence is here, and forgets what is too old.
 func (p *Pipeline) completeWindows(ctx context.Context) {
 	final, closed := p.cfg.Ledger.FinalLedgerTime(), p.cfg.Ledger.FinalClosed()
@@ -324,7 +319,7 @@ func (p *Pipeline) prune(final treaty.Time) {
 	// Before ledger time began any window could be sealed; the tally has forgotten those of the future since.
 	ahead := treaty.WindowOf(max(final, p.cfg.Ledger.TentativeLedgerTime()).Add(policy.SealAhead()), policy.Window())
 	p.batches.forget(old, ahead)
-	p.cases.forget(final.Add(-policy.Horizon()))
+	p.cases.tell(cases.HorizonMoved{Horizon: final.Add(-policy.Horizon())})
 	if old < p.prunedBefore+pruneEvery {
 		return
 	}

@@ -11,6 +11,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/node/evidence"
+	"truceline/node/judging/internal/cases"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -26,19 +27,18 @@ func TestFullReviewQueue(t *testing.T) {
 		Time: treatytest.Founded.Add(time.Hour), Class: treaty.ClassOther,
 		Cites: treaty.NewCites([]treaty.Ref{{Seal: s.ID}}),
 	}
-	a := notConfirmed(in)
+	a := cases.NotConfirmed(in)
 	for i := range evidence.MaxPending {
 		if err := r.p.cfg.Store.PutReview(&treaty.Attestation{Incident: treaty.HashOf(fmt.Append(nil, i)), Assessment: a}, 1); err != nil {
 			t.Fatal(err)
 		}
 	}
-	r.order(r.make("DNK", treatytest.Founded.Add(time.Hour), in))
+	proposed := r.make("DNK", treatytest.Founded.Add(time.Hour), in)
+	r.order(proposed)
 	r.p.finder.searchedThrough = w + 1000
 	r.judge()
-	for _, c := range r.p.cases.incidents {
-		if c.answered || c.retryAt.IsZero() {
-			t.Error("the incident that found no room is forgotten")
-		}
+	if state := r.p.cases.machine.State(proposed.ID); state != cases.Open {
+		t.Errorf("the incident that found no room is %s, want it Open", state)
 	}
 }
 
@@ -60,7 +60,7 @@ func TestReviewsExpire(t *testing.T) {
 	old, young := treaty.Hash{1, 1}, treaty.Hash{2, 1}
 	now := start.Add(10 * policy.Horizon())
 	for id, at := range map[treaty.Hash]treaty.Time{known.ID: start, old: start, young: now.Add(-time.Minute)} {
-		if err := r.p.cfg.Store.PutReview(&treaty.Attestation{Incident: id, Assessment: notConfirmed(in)}, at); err != nil {
+		if err := r.p.cfg.Store.PutReview(&treaty.Attestation{Incident: id, Assessment: cases.NotConfirmed(in)}, at); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -95,12 +95,9 @@ func TestOneBreachWaitsForReview(t *testing.T) {
 		r := newBenchOf(t, true, treatytest.New(5))
 		defer func() { _ = r.db.Close() }()
 		e, ks := r.uneven(), r.fix.Net.Nations()
-		theirs := r.propose(ks[2], treaty.Hash{}, e.Members[:10]...)
-		there := r.p.cases.incidents[theirs.ID]
-		there.retryAt = time.Now().Add(time.Hour)
 		r.propose(ks[4], treaty.Hash{}, e.Members[5:]...)
 		r.judge()
-		there.retryAt = time.Time{}
+		theirs := r.propose(ks[2], treaty.Hash{}, e.Members[:10]...)
 		r.answer(theirs, e.Members, ks[2], ks[3])
 		r.judge()
 		var waits []treaty.Hash
@@ -201,7 +198,9 @@ func TestReopenedAfterReview(t *testing.T) {
 				r.found(e) // again, in more evidence
 				second := first
 				if x.own {
-					r.p.cases.waitAgain(r.p.cases.incidents[first.ID])
+					r.setStagger(time.Hour)
+					r.p.cases.takeIncident(first, 1)
+					r.found(e)
 				} else {
 					r.answer(first, nil, "BEL", "CZE", "DNK")
 					second = r.propose("CZE", first.ID, e.Members...)
@@ -297,7 +296,7 @@ func TestOfficerDecides(t *testing.T) {
 	r := newBench(t, true)
 	defer func() { _ = r.db.Close() }()
 	in := treaty.Hash{1}
-	a := notConfirmed(&treaty.Incident{Time: treatytest.Founded, Cites: treaty.NewCites(refs(1, 0))})
+	a := cases.NotConfirmed(&treaty.Incident{Time: treatytest.Founded, Cites: treaty.NewCites(refs(1, 0))})
 	if err := r.p.cfg.Store.PutReview(&treaty.Attestation{Incident: in, Assessment: a}, 1); err != nil {
 		t.Fatal(err)
 	}

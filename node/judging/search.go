@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/node/judging/internal/cases"
 	"truceline/treaty"
 )
 
@@ -29,14 +30,10 @@ import (
 type span int64
 
 const (
-	spanLength = time.Minute
-	// soundTravel is how long a sound may be under way: 15 km take 45 s, and a blast is heard no farther.
-	soundTravel = 50 * time.Second
-	// liveDepth is how old an event may be in ledger time that the live search finds; keepEvidence what it needs for
-	// that. A span that no live search sees whole, with all that was heard of it, costs a backfill: they may begin 100
-	// s apart before that happens.
-	liveDepth    = 210 * time.Second
-	keepEvidence = liveDepth + soundTravel
+	spanLength   = time.Minute
+	soundTravel  = cases.SoundTravel
+	liveDepth    = cases.LiveDepth
+	keepEvidence = cases.EvidenceDepth
 	// maxBehindWindow is how long a detection may take into a sealed window and still be searched.
 	maxBehindWindow = treaty.MaxBehind
 	// maxBackfills is how many with evidence are held at once, and backfillLife the real time that each has for what it
@@ -110,29 +107,36 @@ func (l *eventSearches) noteBatch(b *treaty.Batch, end treaty.Time) {
 	}
 }
 
-// covers says whether origins around t have been searched, in all that was here at seq; if not, they will be, for the
-// nation that asks. Around, because that nation may have computed t a little otherwise.
-func (l *eventSearches) covers(t treaty.Time, by treaty.Nation, seq uint64) bool {
+// gaps reports whether the origins around t have been searched in all evidence that was here at seq. It also returns
+// the spans that need a backfill for that. The slack allows for another nation dating the event slightly differently.
+func (l *eventSearches) gaps(t treaty.Time, seq uint64) (spans []span, covered bool) {
 	const slack = 5 * time.Second
-	all := true
+	covered = true
 	for _, t := range []treaty.Time{t.Add(-slack), t.Add(slack)} {
 		s := spanOf(t)
 		if t >= l.liveFrom {
 			for _, at := range l.requested[s] {
 				// Else the next live search has it. A nation's request since seq hides whether it made one before.
-				all = all && (at <= l.liveSeq || l.liveSeq >= seq)
+				covered = covered && (at <= l.liveSeq || l.liveSeq >= seq)
 			}
 			continue
 		}
 		if o := l.backfills[s]; o != nil && t < o.until && (o.seq >= seq || len(l.requested[s]) == 0) {
 			continue
 		}
+		spans, covered = append(spans, s), false
+	}
+	return spans, covered
+}
+
+// requestGaps requests the backfills that gaps names, unless the nation has requested them already.
+func (l *eventSearches) requestGaps(t treaty.Time, by treaty.Nation, seq uint64) {
+	spans, _ := l.gaps(t, seq)
+	for _, s := range spans {
 		if _, known := l.requested[s][by]; !known {
 			l.request(s, by)
 		}
-		all = false
 	}
-	return all
 }
 
 // nextBackfill is the span to be searched next, and whose turn it is, of those whose evidence is complete through t.

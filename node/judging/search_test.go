@@ -20,6 +20,13 @@ func batchAt(k treaty.Nation, end treaty.Time, before time.Duration) *treaty.Bat
 	}
 }
 
+// covers reports whether the origins around t have been searched, and requests the gaps as the case driver does.
+func (l *eventSearches) covers(t treaty.Time, by treaty.Nation, seq uint64) bool {
+	_, covered := l.gaps(t, seq)
+	l.requestGaps(t, by, seq)
+	return covered
+}
+
 const minute = treaty.Time(time.Minute)
 
 // Origins belong to the minute that they are in, before 1970 too: a liar may date what it likes.

@@ -75,7 +75,7 @@ func (q *judgeJob) inputHash(accord, evidence treaty.Hash) treaty.Hash {
 			Event  attribution.Event
 			Docket treaty.Docket
 			Phase  uint8
-		}{*q.event, *q.docket, uint8(q.phase)})
+		}{*q.event, *q.grounds.Docket, uint8(q.phase)})
 	}
 	return treaty.Hash(h.Sum(nil))
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"truceline/attribution"
+	"truceline/node/judging/internal/cases"
 	"truceline/treaty"
 )
 
@@ -26,17 +27,17 @@ func TestSharedWorkTellsInputsApart(t *testing.T) {
 		{judgeJob{evidence: evidence(1, false)}, accord},
 		{judgeJob{evidence: append(evidence(1, true), evidence(2, true)...)}, accord},
 		{judgeJob{evidence: evidence(1, true)}, treaty.Hash{8}},
-		{judgeJob{evidence: evidence(1, true), event: event, grounds: grounds{docket: docket}}, accord},
-		{judgeJob{evidence: evidence(1, true), event: event, grounds: grounds{docket: docket}, phase: leaving}, accord},
+		{judgeJob{evidence: evidence(1, true), event: event, grounds: cases.Grounds{Docket: docket}}, accord},
+		{judgeJob{evidence: evidence(1, true), event: event, grounds: cases.Grounds{Docket: docket}, phase: cases.LastLook}, accord},
 		{
-			judgeJob{evidence: evidence(1, true), event: event, grounds: grounds{docket: &treaty.Docket{Through: 8}}},
+			judgeJob{evidence: evidence(1, true), event: event, grounds: cases.Grounds{Docket: &treaty.Docket{Through: 8}}},
 			accord,
 		},
 		{judgeJob{
 			evidence: evidence(1, true), event: &attribution.Event{Time: 5, Score: 2.6},
-			grounds: grounds{docket: docket},
+			grounds: cases.Grounds{Docket: docket},
 		}, accord},
-		{judgeJob{evidence: evidence(1, true), event: event, grounds: grounds{docket: &treaty.Docket{
+		{judgeJob{evidence: evidence(1, true), event: event, grounds: cases.Grounds{Docket: &treaty.Docket{
 			Through: 7, Filings: []treaty.Filing{{Record: treaty.Hash{3}}},
 		}}}, accord},
 	}

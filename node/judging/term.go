@@ -3,36 +3,10 @@ package judging
 import (
 	"time"
 
-	"truceline/attribution"
 	"truceline/consensus/tally"
+	"truceline/node/judging/internal/cases"
 	"truceline/treaty"
 )
-
-// accordPeriod is when an accord is in force: from its founding, if it follows another, until its successor takes over;
-// until is zero while none is decided. Two accords that follow each other both see the evidence around the change.
-// Their estimates of an act's time may differ, so what is near the change both judge (beside.go).
-type accordPeriod struct{ from, until treaty.Time }
-
-// judges says whether an act at a time is this accord's to judge.
-func (t accordPeriod) judges(at treaty.Time) bool {
-	return at >= t.from.Add(-nearChange) && (t.until == 0 || at < t.until.Add(nearChange))
-}
-
-// nearEdge says whether an act at a time is one that the accord before or after judges too.
-func (t accordPeriod) nearEdge(at treaty.Time) bool { return isNear(at, t.from) || isNear(at, t.until) }
-
-// restrict returns what this accord may say of an event, given the time that its assessment states. The event was
-// admitted, and its grounds were chosen, by the time that the search gave it; but an assessment locates it anew, and a
-// fit of few arrivals can move by many seconds.
-func (t accordPeriod) restrict(a eventAssessment, e *attribution.Event) eventAssessment {
-	switch {
-	case !t.judges(a.Time):
-		return a.dismissed(e)
-	case a.Finding == treaty.Breach && t.nearEdge(a.Time) && !t.nearEdge(e.Time): // the other accord was not asked
-		a.Assessment = leftOpen(a.Assessment)
-	}
-	return a
-}
 
 // HandedOver is how a network ends that can certify nothing any more: a quorum of its governments name the accord that
 // takes its place, and the last checkpoint, up to which its ledger counts.
@@ -50,17 +24,13 @@ func (c *Config) successor(s *tally.State) treaty.Support {
 	return treaty.Support{Accord: c.HandedOver.Accord, From: c.HandedOver.From}
 }
 
-// currentTerm is the term as the ledger has it now.
-func (c *Config) currentTerm() (t accordPeriod) {
-	c.Tally(func(s *tally.State) { t = c.term(s) })
-	return t
-}
-
-func (c *Config) term(s *tally.State) (t accordPeriod) {
+// term returns the period in which the accord is in force, according to a tally.
+func (c *Config) term(s *tally.State) (t cases.Term) {
 	if a := c.Net.Accord; !a.Follows.IsZero() {
-		t.from = a.Founded
+		t.Begin = cases.Change{Time: a.Founded, Accord: a.Follows}
 	}
-	t.until = c.successor(s).From
+	next := c.successor(s)
+	t.End = cases.Change{Time: next.From, Accord: next.Accord}
 	return t
 }
 
@@ -77,16 +47,4 @@ func (p *Pipeline) Ended() bool {
 		now = max(now, p.cfg.Clock())
 	}
 	return until != 0 && now > until.Add(LateEvidence)
-}
-
-// inTerm are the events that are this accord's to judge.
-func (c *Config) inTerm(events []attribution.Event) []attribution.Event {
-	t := c.currentTerm()
-	kept := make([]attribution.Event, 0, len(events))
-	for _, e := range events {
-		if t.judges(e.Time) {
-			kept = append(kept, e)
-		}
-	}
-	return kept
 }

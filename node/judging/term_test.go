@@ -4,21 +4,20 @@ import (
 	"testing"
 	"time"
 
-	"truceline/attribution"
 	"truceline/consensus/tally"
+	"truceline/node/judging/internal/cases"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
 
-// Would catch an act that nobody judges when a successor takes over, and one that both accords do though it is long
-// before or after.
+// Would catch a term that does not begin or end when the ledger says so.
 func TestTerm(t *testing.T) {
 	first := treatytest.New(4)
 	next := treatytest.Next(first, 4, nil)
 	change := next.Net.Accord.Founded
 	old, successor := tally.New(first.Net), tally.New(next.Net)
 	earlier, later := &Config{Net: first.Net}, &Config{Net: next.Net}
-	if got := earlier.term(old); got != (accordPeriod{}) {
+	if got := earlier.term(old); got != (cases.Term{}) {
 		t.Errorf("an accord that follows none and is followed by none has a term: %v", got)
 	}
 	for i, k := range first.Net.Nations()[:first.Net.Q] {
@@ -31,62 +30,11 @@ func TestTerm(t *testing.T) {
 			t.Fatalf("support %d derives %d entries", i, len(res.Derived))
 		}
 	}
-	for _, c := range []struct {
-		after         time.Duration
-		before, since bool
-	}{
-		{-time.Hour, true, false},
-		{-11 * time.Second, true, false},
-		{-9 * time.Second, true, true},
-		{9 * time.Second, true, true},
-		{11 * time.Second, false, true},
-	} {
-		at := change.Add(c.after)
-		if before, since := earlier.term(old).judges(at), later.term(successor).judges(at); before != c.before || since != c.since {
-			t.Errorf("an act %s after the change: the old accord judges it: %v, the new one: %v", c.after, before,
-				since)
-		}
+	if got, want := earlier.term(old), (cases.Change{Time: change, Accord: next.Net.Digest}); got.End != want {
+		t.Errorf("the first accord's term is %v, want it to end at %v", got, want)
 	}
-}
-
-// The search dates a shot half a minute before the change, and the assessment, which locates it anew, later. Would
-// catch an accord that accuses for an act of its successor's time, or near the change without asking its successor.
-func TestAssessmentDatesActAnew(t *testing.T) {
-	for _, c := range []struct {
-		name     string
-		dated    time.Duration // after the change
-		proposed bool
-		finding  treaty.Finding
-	}{
-		{"before the change", -29 * time.Second, true, treaty.Breach},
-		{"near the change", 5 * time.Second, true, treaty.Inconclusive},
-		{"after the change", 18 * time.Second, false, treaty.Inconclusive},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			play(t, func(t *testing.T, r *bench) {
-				e := r.shot(6)
-				change := e.Time.Add(30 * time.Second)
-				r.p.cfg.HandedOver, r.p.cfg.Stagger = &HandedOver{From: change}, 0
-				r.p.finder.runJob = func(_ *attribution.Judge, q judgeJob) judgeResult {
-					return judgeResult{judgeJob: q, assessment: called(change.Add(c.dated), e.Members)}
-				}
-				r.found(e)
-				r.p.finder.searchedThrough = treaty.WindowOf(e.Time, 2*time.Second) + 100
-				if r.proposeFound(); (r.last != nil) != c.proposed {
-					t.Errorf("proposed: %v, want %v", r.last != nil, c.proposed)
-				}
-				r.propose("DNK", treaty.Hash{}, e.Members...)
-				r.judge()
-				if r.last == nil || r.last.Attestation == nil {
-					t.Fatal("another nation's incident is not answered")
-				}
-				a := r.last.Attestation.Assessment
-				if a.Finding != c.finding || a.Time >= change.Add(nearChange) {
-					t.Errorf("answered %s, %s after the change; want %s within the term", a.Finding, a.Time.Sub(change),
-						c.finding)
-				}
-			})
-		})
+	if got, want := later.term(successor), (cases.Change{Time: change, Accord: first.Net.Digest}); got.Begin != want {
+		t.Errorf("the successor's term is %v, want it to begin at %v", got, want)
 	}
 }
 

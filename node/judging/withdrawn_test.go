@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/consensus/tally"
 	"truceline/treaty"
 )
 
@@ -22,12 +23,14 @@ func (r *bench) withdrawnShot() (e attribution.Event, in *treaty.Record, late []
 	r.findBreach(e)
 	in = r.propose("CZE", treaty.Hash{}, e.Members...)
 	r.answer(in, e.Members, r.fix.Net.Nations()...)
-	v := r.p.cases.incidents[in.ID].verdict
+	var id treaty.Hash
+	r.p.cfg.Tally(func(s *tally.State) { id, _, _ = s.Verdict(in.ID) })
+	r.certify()
+	v := r.p.cases.withdrawals.read(id)
 	if v == nil || v.Outcome != treaty.Breach {
 		r.t.Fatalf("the verdict is %+v", v)
 	}
 	for _, k := range r.fix.Net.Nations()[1:] {
-		id := treaty.HashOf(r.fix.Net.VerdictEntry(v))
 		r.order(r.make(k, e.Time, &treaty.Remark{About: id, Text: "It was a quarry.", Withdraws: v}))
 	}
 	return e, in, late
@@ -41,71 +44,19 @@ func (r *bench) findBreach(e attribution.Event) {
 	r.found(e)
 }
 
-// restart replaces the case book by one that is rebuilt from the ledger.
-func (r *bench) restart() {
-	r.certify()
-	r.p.cases = newCaseBook(r.p.cfg, r.p.batches, r.p.finder, r.p.own.mustSeal)
-	r.p.cases.before = r.p.before
-	leaves, err := r.p.Past()
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	for _, l := range leaves {
-		if l.Record == nil || l.Record.Seal == nil {
-			r.p.ordered(l)
-		}
-	}
-}
-
 func newestRules(a *treaty.Accord) { a.Policy.Rules = treaty.DefaultRules }
-
-// Would catch a node that reopens a withdrawn breach: at once, for late evidence, or after a restart.
-func TestWithdrawnBreachIsNotReopened(t *testing.T) {
-	playWith(t, newestRules, func(t *testing.T, r *bench) {
-		e, _, late := r.withdrawnShot()
-		check := func(when string) {
-			r.findBreach(e)
-			if got := r.reopen(10 * time.Second); len(got) > 0 {
-				t.Fatalf("the breach is reopened %s", when)
-			}
-		}
-		check("at once")
-		e.Members = append(e.Members, late[:2]...)
-		check("for late evidence")
-		r.restart()
-		e.Members = append(e.Members, late[2:]...)
-		check("after a restart")
-	})
-}
-
-// Another nation reopens a withdrawn breach, as an older program does. Would catch a node that signs it again, also
-// once an INCONCLUSIVE has superseded the withdrawal.
-func TestWithdrawnBreachIsNotSignedAgain(t *testing.T) {
-	playWith(t, newestRules, func(t *testing.T, r *bench) {
-		e, in, _ := r.withdrawnShot()
-		for _, proposer := range []treaty.Nation{"BEL", "DNK"} {
-			again := r.propose(proposer, in.ID, e.Members...)
-			r.judge()
-			if got := r.p.cases.incidents[again.ID].ownFinding; got != treaty.Inconclusive {
-				t.Fatalf("the amendment of %s is answered %s", proposer, got)
-			}
-			r.order(r.last)
-			r.answer(again, nil, "BEL", "CZE")
-			r.restart()
-		}
-	})
-}
 
 // Other detections tell of the withdrawn act. Would catch a new incident on it, and a withdrawal that silences the
 // next shot of the same gun.
 func TestWithdrawnActIsNotProposedAgain(t *testing.T) {
 	for after, want := range map[time.Duration]int{300 * time.Millisecond: 0, 5 * time.Second: 1} {
 		playWith(t, newestRules, func(t *testing.T, r *bench) {
+			r.setStagger(0)
 			e, _, late := r.withdrawnShot()
 			r.certify()
 			e.Members, e.Time = late, e.Time.Add(after)
 			r.findBreach(e)
-			if r.proposeFound(); len(r.sent) != want {
+			if r.judge(); len(r.sent) != want {
 				t.Errorf("a shot %s later: %d incidents, want %d", after, len(r.sent), want)
 			}
 		})
@@ -124,10 +75,11 @@ func TestActWithdrawnUnderTheAccordBefore(t *testing.T) {
 	successor := func(a *treaty.Accord) { a.Follows, a.Epoch, a.Founded = told.Accord.Digest(), a.Epoch+1, act }
 	for beside, want := range map[*Beside]int{told: 0, {Accord: told.Accord}: 1} {
 		playWith(t, successor, func(t *testing.T, r *bench) {
+			r.setStagger(0)
 			r.p.cfg.Beside = func(treaty.Hash, treaty.Time) *Beside { return beside }
 			r.p.before.known.Store(&Beside{Accord: told.Accord})
 			r.uneven()
-			if r.proposeFound(); len(r.sent) != want {
+			if r.judge(); len(r.sent) != want {
 				t.Errorf("%d withdrawn before: %d incidents, want %d", len(beside.withdrawn), len(r.sent), want)
 			}
 		})

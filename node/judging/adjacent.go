@@ -1,0 +1,65 @@
+package judging
+
+import (
+	"slices"
+
+	"truceline/consensus/tally"
+	"truceline/node/judging/internal/cases"
+	"truceline/treaty"
+)
+
+// Beside is an adjacent accord, the predecessor or the successor, with the notices that count in its ledger at the
+// change.
+type Beside struct {
+	Accord  *treaty.Accord         `cbor:"1,keyasint"`
+	Notices []treaty.CountedNotice `cbor:"2,keyasint,omitempty"`
+
+	// withdrawn are the findings withdrawn in its ledger. Only this nation's own node there reports them: they are
+	// neither stored nor sent.
+	withdrawn []*treaty.Verdict
+}
+
+// ownNodeIn returns what this nation's node under an adjacent accord reports, or nil.
+func (c *Config) ownNodeIn(accord treaty.Hash, change treaty.Time) *Beside {
+	if c.Beside == nil {
+		return nil
+	}
+	return c.Beside(accord, change)
+}
+
+// TellBeside returns what an adjacent accord must know of this one, or nil until the ledger is final that far. It is
+// safe for concurrent use.
+func (p *Pipeline) TellBeside(change treaty.Time) *Beside {
+	through := cases.NoticesThrough(p.cfg.Net.Accord, change)
+	var d *treaty.Docket
+	var decided bool
+	p.cfg.Tally(func(s *tally.State) { d, decided = s.Docket(through), s.TakesOver() != 0 })
+	switch last := p.cfg.HandedOver; {
+	case last != nil && !decided:
+		if root, err := p.cfg.Ledger.RootAt(last.Size); err != nil || root != last.Root {
+			return nil // another nation has the whole ledger
+		}
+		d.Filings = slices.DeleteFunc(d.Filings, func(f treaty.Filing) bool {
+			at, _, ok := p.cfg.Ledger.Find(f.Record)
+			return !ok || at >= last.Size
+		})
+	case p.cfg.Ledger.FinalLedgerTime() <= through:
+		return nil
+	}
+	notices := d.Counted(p.cfg.Net.F + 1)
+	for i := range notices {
+		notices[i].Accord = p.cfg.Net.Digest
+	}
+	notices = append(notices, p.before.carried()...) // a notice may outlast two accords
+	return &Beside{Accord: p.cfg.Net.Accord, Notices: notices, withdrawn: p.cases.withdrawals.findings()}
+}
+
+// successorWaits reports whether the successor needs this ledger's time to advance. On a quiet line it would move only
+// once a minute.
+func (p *Pipeline) successorWaits() bool {
+	var until treaty.Time
+	p.cfg.Tally(func(s *tally.State) { until = s.TakesOver() })
+	now := p.cfg.Clock()
+	return until != 0 && now >= until && now < until.Add(lackAfter) && // later this network may have ended
+		p.cfg.Ledger.FinalLedgerTime() <= cases.NoticesThrough(p.cfg.Net.Accord, until)
+}

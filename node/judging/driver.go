@@ -1,0 +1,211 @@
+package judging
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"truceline/consensus/ledger"
+	"truceline/consensus/tally"
+	"truceline/node/evidence"
+	"truceline/node/judging/internal/cases"
+	"truceline/treaty"
+)
+
+// caseDriver feeds the state machine of package cases and carries out its effects. The pipeline's goroutine owns it.
+type caseDriver struct {
+	*caseView
+	machine  *cases.Machine
+	officer  *officer
+	mustSeal func() bool // reports whether a window must be sealed before anything else is signed
+
+	reconsidering pause // between two cases.Reconsider inputs
+	postponed     bool  // one is due after that pause
+}
+
+// reconsiderEvery is the least real time between two looks for amendments, which are less urgent than answers.
+const reconsiderEvery = 250 * time.Millisecond
+
+func newCaseDriver(view *caseView, mustSeal func() bool) *caseDriver {
+	cfg := view.cfg
+	return &caseDriver{
+		caseView: view, officer: &officer{cfg: cfg}, mustSeal: mustSeal,
+		machine: cases.New(cases.Config{
+			Net: cfg.Net, Nation: cfg.Nation, Judge: cfg.Judge, View: view, Stagger: cfg.Stagger,
+		}),
+	}
+}
+
+// work proposes, answers and amends whatever is due.
+func (d *caseDriver) work(ctx context.Context) error {
+	if d.finder.job == nil && d.before.news.Swap(false) {
+		d.tell(cases.PredecessorKnown{})
+	}
+	grace := d.cfg.Until(d.cfg.Clock().Add(cases.Grace(d.cfg.Net.Accord.Policy)))
+	if err := d.step(ctx, cases.Tick{CanAssess: d.finder.canAssess(), Grace: grace}); err != nil {
+		return err
+	}
+	for d.machine.Waits().NextAnswer && !d.mustSeal() {
+		if err := d.step(ctx, cases.NextAnswer{}); err != nil {
+			return err
+		}
+	}
+	due := d.machine.Waits().Reconsider
+	d.postponed = due && d.reconsidering.left() > 0
+	if !due || d.postponed {
+		return nil
+	}
+	d.reconsidering.start(reconsiderEvery)
+	defer d.reconsidering.end(longestPause)
+	return d.step(ctx, cases.Reconsider{CanAssess: d.finder.canAssess()})
+}
+
+// waits reports whether work is due again shortly, even without new input.
+func (d *caseDriver) waits() bool {
+	w := d.machine.Waits()
+	return w.Soon || w.NextAnswer || d.postponed
+}
+
+// step applies an input that may lead to signed records.
+func (d *caseDriver) step(ctx context.Context, in cases.Input) error {
+	for _, effect := range d.machine.Step(time.Now(), in) {
+		var err error
+		switch e := effect.(type) {
+		case cases.Propose:
+			err = d.propose(ctx, e.Incident)
+		case cases.Attest:
+			if d.cfg.Review {
+				err = d.review(ctx, e)
+			} else {
+				err = d.attest(ctx, e.Attestation)
+			}
+		default:
+			d.apply(e)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// tell applies an input that leads to no record.
+func (d *caseDriver) tell(in cases.Input) {
+	for _, effect := range d.machine.Step(time.Now(), in) {
+		d.apply(effect)
+	}
+}
+
+// apply carries out an effect that signs nothing.
+func (d *caseDriver) apply(effect cases.Effect) {
+	switch e := effect.(type) {
+	case cases.Assess:
+		d.finder.startAssessment(e)
+	case cases.Search:
+		if e.Seq == 0 {
+			d.finder.searches.request(spanOf(e.Time), e.For)
+		} else {
+			d.finder.searches.requestGaps(e.Time, e.For, e.Seq)
+		}
+	case cases.Dismiss:
+		d.cfg.metrics.dismissed.Inc()
+		d.cfg.Log.Debug("event not proposed: there is nothing to judge", slog.String("time", e.Event.Time.String()),
+			slog.String("place", e.Event.Position.String()), slog.String("class", e.Class.String()),
+			slog.Int("arrivals", len(e.Event.Members)))
+	case cases.Fault:
+		d.cfg.Log.Error("judging has skipped a step", slog.Any("error", e.Err))
+	default:
+		panic(fmt.Sprintf("judging: unexpected effect %T", effect))
+	}
+}
+
+func (d *caseDriver) propose(ctx context.Context, in *treaty.Incident) error {
+	r, err := d.submitIfValid(ctx, in)
+	if err != nil {
+		return fmt.Errorf("propose an incident: %w", err)
+	}
+	if r == nil {
+		d.tell(cases.ProposalSigned{Incident: in})
+		return nil
+	}
+	d.tell(cases.ProposalSigned{Incident: in, ID: r.ID})
+	log := d.cfg.Log.With(slog.String("incident", r.ID.Short()), slog.String("time", in.Time.String()),
+		slog.String("place", in.Position.String()), slog.Int("arrivals", in.Cites.Len()))
+	if in.Amends.IsZero() {
+		log.Info("incident proposed")
+	} else {
+		log.Info("incident reopened", slog.String("amends", in.Amends.Short()))
+	}
+	return nil
+}
+
+// attest signs an answer. The store refuses a second one to the same incident, even after a restart.
+func (d *caseDriver) attest(ctx context.Context, a *treaty.Attestation) error {
+	r, err := d.submitIfValid(ctx, a)
+	switch {
+	case errors.Is(err, evidence.ErrAttested):
+		d.cfg.Log.Info("not attested", slog.String("incident", a.Incident.Short()), slog.Any("why", err))
+	case err != nil:
+		return fmt.Errorf("attest incident %s: %w", a.Incident.Short(), err)
+	case r != nil:
+		finding := a.Assessment.Finding.String()
+		d.cfg.metrics.attested.WithLabelValues(finding).Inc()
+		d.cfg.Log.Info("attested", slog.String("incident", a.Incident.Short()), slog.String("record", r.ID.Short()),
+			slog.String("finding", finding), slog.String("party", string(a.Assessment.Party)),
+			slog.String("reasons", fmt.Sprint(a.Assessment.Reasons)))
+	}
+	return nil
+}
+
+// submitIfValid submits a body, or returns no record and no error if the body is invalid. Other nations' incidents
+// shape what this node says, and none of them may stop it.
+func (d *caseDriver) submitIfValid(ctx context.Context, body treaty.Body) (*treaty.Record, error) {
+	r, err := d.cfg.Submit(ctx, body)
+	switch {
+	case err == nil:
+		return r, nil
+	case ctx.Err() != nil:
+		return nil, nil
+	case errors.Is(err, treaty.ErrTooLarge) || errors.Is(err, treaty.ErrMalformed):
+		d.cfg.Log.Error("an invalid record was not submitted", slog.Any("error", err))
+		return nil, nil
+	}
+	return nil, err
+}
+
+// takeIncident passes an ordered incident to the machine, and keeps its cited batches until its case is over.
+func (d *caseDriver) takeIncident(r *treaty.Record, index uint64) {
+	var view tally.IncidentView
+	var accepted bool
+	d.cfg.Tally(func(s *tally.State) { view, accepted = s.Incident(r.ID) })
+	if accepted {
+		policy := d.cfg.Net.Accord.Policy
+		d.batches.keep(r.Incident.Cites, treaty.WindowOf(view.OrderedAt.Add(policy.Deadline()), policy.Window()))
+	}
+	d.tell(cases.IncidentOrdered{Record: r, Index: index})
+	if d.cfg.Review {
+		d.restoreReview(r.ID)
+	}
+}
+
+// takeDerived passes a derived entry to the machine if it is a verdict.
+func (d *caseDriver) takeDerived(l ledger.Leaf) {
+	if v, err := d.cfg.Net.ParseVerdict(l.Entry); err == nil {
+		d.tell(cases.VerdictOrdered{Verdict: v})
+	}
+}
+
+// finishJob passes the result of a search or an assessment to the machine.
+func (d *caseDriver) finishJob(r judgeResult) {
+	searched := d.finder.finish(r)
+	switch {
+	case searched:
+		d.tell(cases.EventsFound{Events: d.finder.events})
+	case r.event != nil:
+		d.tell(cases.EventAssessed{Event: r.event, Result: cases.Assessment{
+			Assessment: r.assessment, NothingToJudge: r.nothingToJudge, Phase: r.phase, Failed: r.failure != nil,
+		}})
+	}
+}

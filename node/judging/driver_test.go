@@ -1,0 +1,120 @@
+package judging
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"truceline/attribution"
+	"truceline/consensus/tally"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// One nation's incidents about nothing, all to be answered at one moment, and each answer is a synced write. Would
+// catch a nation that neither seals nor reveals meanwhile; and a shot that waits behind them.
+func TestAnswersHoldUpNoSeal(t *testing.T) {
+	play(t, func(t *testing.T, r *bench) {
+		r.p.cfg.Clock = func() treaty.Time { return treaty.TimeOf(time.Now()) }
+		e := r.shot(6)
+		s := r.sealOf("DNK", treaty.WindowOf(e.Time, 2*time.Second), treaty.Hash{9}, treaty.MaxDetections)
+		r.order(s)
+		r.p.batches.seals[s.ID].givenUp = true
+		for i := range uint32(tally.MaxProposals) {
+			r.propose("DNK", treaty.Hash{}, treaty.Ref{Seal: s.ID, Index: i})
+		}
+		shot := r.propose("CZE", treaty.Hash{}, e.Members...)
+		submit := r.p.cfg.Submit
+		r.p.cfg.Submit = func(ctx context.Context, b treaty.Body) (*treaty.Record, error) {
+			time.Sleep(2 * time.Millisecond)
+			return submit(ctx, b)
+		}
+		r.found(e)
+		r.p.finder.searchedThrough = s.Seal.Window + 1000
+		r.p.own.sealer.Unrevealed(true) // so that every window is due
+		r.p.own.sealer.Close(r.p.cfg.Clock(), treaty.Hash{}, treaty.Hash{})
+		began := time.Now()
+		for range 2 {
+			r.work()
+			if r.p.finder.job != nil {
+				r.doJob()
+			}
+			if long := time.Since(began); long > 3*time.Second {
+				t.Fatalf("%d answers in one turn, %s", len(r.sent), long)
+			}
+			r.p.own.sealer.Close(r.p.cfg.Clock(), treaty.Hash{}, treaty.Hash{})
+			began = time.Now()
+		}
+		if len(r.sent) == tally.MaxProposals {
+			t.Error("all were answered in one window: this tests nothing")
+		}
+		if got := r.finding(shot); got != treaty.Breach {
+			t.Errorf("the shot is answered %q after %d others", got, len(r.sent))
+		}
+	})
+}
+
+// Other nations' incidents shape what this node says. Would catch a node that stops when a record is too large to sign.
+func TestInvalidRecordStopsNobody(t *testing.T) {
+	play(t, func(t *testing.T, r *bench) {
+		r.setStagger(0)
+		e := r.shot(2)
+		for i := range uint32(treaty.MaxCites) {
+			e.Members = append(e.Members, treaty.Ref{Seal: e.Members[0].Seal, Index: 10 + i})
+		}
+		tries, submit := 0, r.p.cfg.Submit
+		r.p.cfg.Submit = func(ctx context.Context, b treaty.Body) (*treaty.Record, error) {
+			tries++
+			return submit(ctx, b)
+		}
+		r.found(e)
+		r.p.finder.searchedThrough = treaty.WindowOf(e.Time, 2*time.Second) + 100
+		r.judge()
+		r.judge()
+		if tries != 1 || len(r.sent) != 0 {
+			t.Errorf("%d attempts and %d records, want 1 and 0", tries, len(r.sent))
+		}
+	})
+}
+
+// A leader shows a nation an order in which an honest incident comes first, and the others one in which a liar's does,
+// which is then the only one. Would catch a nation whose breach went with the order that was thrown away, and that has
+// no other to say.
+func TestVoiceOutlivesAnOrder(t *testing.T) {
+	play(t, func(t *testing.T, r *bench) {
+		r.p.cfg.Submit = func(_ context.Context, b treaty.Body) (*treaty.Record, error) {
+			signed, err := r.p.cfg.Store.NextRecord(func(seq uint64) (*treaty.Record, error) {
+				return r.fix.Signers["AUT"].SignRecord(seq, treatytest.Founded, b)
+			})
+			if err == nil {
+				r.sent = append(r.sent, b)
+			}
+			return signed, err
+		}
+		w := treaty.WindowOf(treatytest.Founded.Add(time.Hour), 2*time.Second)
+		s := r.sealOf("BEL", w, treaty.Hash{7}, 9)
+		e := r.shot(0)
+		for i := range uint32(6) {
+			e.Members = append(e.Members, treaty.Ref{Seal: s.ID, Index: i})
+		}
+		r.p.finder.runJob = func(_ *attribution.Judge, q judgeJob) judgeResult {
+			return judgeResult{judgeJob: q, assessment: called(e.Time, e.Members)}
+		}
+		honest := r.make("CZE", e.Time,
+			&treaty.Incident{Time: e.Time, Class: treaty.ClassOther, Cites: treaty.NewCites(e.Members)})
+		liars := r.make("DNK", e.Time,
+			&treaty.Incident{Time: e.Time, Class: treaty.ClassOther, Cites: treaty.NewCites(e.Members[:1])})
+		for _, order := range [][]*treaty.Record{{s, honest}, {s, liars, honest}} {
+			if err := r.l.Reset(); err != nil { // the order is taken anew from the certified point on (Member.goBack)
+				t.Fatal(err)
+			}
+			r.order(order...)
+			r.found(e)
+			r.p.finder.searchedThrough = w + 1000
+			r.judge()
+			if got := r.finding(order[1]); got != treaty.Breach {
+				t.Errorf("a breach is called %s on the only incident there is", got)
+			}
+		}
+	})
+}

@@ -1,0 +1,65 @@
+// Package cases decides what one nation says about events: which it proposes as incidents, how it answers each
+// incident, and which verdicts it asks to amend. An incident and its amendments are a case.
+//
+// It is a pure state machine: [Machine.Step] takes the time and one [Input], reads a [View], and returns effects. It
+// does no I/O, signs nothing, assesses nothing and reads no clock; the driver (node/judging) does. The files in
+// testdata/histories play each rule, and name it. Package sameshot defines when two observations are one shot.
+//
+// # The life of an incident
+//
+//	            ordered        this node answers          verdict             reassessed
+//	Proposed ──────────► Open ──────────────────► Answered ──────► Decided ───┬──────────► Upheld
+//	    │                 ▲                                          ▲        │               │ more evidence
+//	    ▼                 │ ordered again                            │        ▼               │
+//	 Refused ─────────────┘                      amendment proposed  └─── Amendable ◄─────────┘
+//
+// Another nation's incident starts Open. An incident is Refused when the tally rejects it, or a rollback of the Raft
+// log removes it from any state. An Open incident stays Open after its verdict, since a late answer still counts.
+// Incidents are forgotten at the accord's horizon.
+//
+// An event is growing while a sensor may yet hear it, then complete, and 130 s after its origin it gets a last look.
+//
+// # Assessing
+//
+//	S1  An event is assessed once the notices that can excuse it are final, so all nations weigh the same notices.
+//	S2  An assessment is settled when its event is complete. A BREACH is settled earlier if it is dated to 0.5 s and
+//	    withstands as many liars as any finding must; if its place is vaguer than 500 m, only at the last look.
+//	S3  An accord judges the acts of its term. Within 10 s of a change of accord, a BREACH needs both accords.
+//	S4  A withdrawn finding is final: its act is not proposed, confirmed or amended again.
+//	S5  An assessment that failed leads to no record until the next search.
+//
+// # Proposing
+//
+//	P1  A settled event without an incident is proposed, the surest first. Nations take turns by a keyed rank.
+//	P2  An event with nothing to judge, such as thunder, is passed over until it gains evidence or changes phase.
+//	P3  An incident is about the event that holds most of its citations, if a finding on that event can still come
+//	    of it. An event is not proposed if its incident would be about another event.
+//	P4  A proposal omits the detections of another event's case, for which the tally would refuse it.
+//	P5  A Refused incident stands for its event for one more minute. Then the event is proposed again.
+//	P6  An event that continues this node's breach, such as a tank that has not moved, is no new incident.
+//
+// # Answering
+//
+//	A1  Each incident is answered once: those about a known event first, then in ledger order.
+//	A2  The answer is the settled assessment of the incident's event. Without an event it is INCONCLUSIVE, once the
+//	    cited evidence and the following minute have been searched. The proposer's own date is not trusted.
+//	A3  After half the deadline and a short grace, an incident is answered with whatever is known.
+//	A4  One event gets one finding, and one case is about one event. Other incidents get INCONCLUSIVE.
+//	A5  Until there is a verdict, this node's vote may move to another incident of the same event: one that cites
+//	    the evidence of over f more nations, or has more accusers and over f. A tie goes to the earlier incident.
+//	A6  Within a case, a finding is not repeated while an earlier answer is undecided, nor once it is the verdict.
+//	A7  A BREACH cites no detection that another BREACH of this node cites. If that leaves half of its arrivals or
+//	    fewer, or if it is a fragment of the other shot, the answer is INCONCLUSIVE.
+//	A8  If the duty officer's queue is full, the incident is Open again and waits for ten seconds.
+//
+// # Amending
+//
+//	M1  An INCONCLUSIVE incident is reassessed when its event gains arrivals, at the last look, and when the
+//	    predecessor's notices arrive. It is amended if this node could now call the breach. So a deadline can delay
+//	    evidence but never exclude it.
+//	M2  If this node has called the breach already, it amends only if q nations have called it, and at most twice.
+//	M3  A finding is amended, at most twice, if more arrivals give another finding or party and the tally would take
+//	    it. Mere doubt amends nothing, because a liar can create doubt.
+//	M4  Nothing is amended while an incident of the event can still lead to a finding. Nations take turns as in P1.
+//	M5  If an event leaves the live search before its INCONCLUSIVE verdict, its minute is searched again.
+package cases

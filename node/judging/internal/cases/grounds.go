@@ -1,0 +1,146 @@
+package cases
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"truceline/attribution"
+	"truceline/consensus/tally"
+	"truceline/treaty"
+)
+
+// An exercise that was announced under one accord continues under its successor, and both accords judge acts near the
+// change. Neither ledger refers to the other, so each nation weighs both when it assesses (rules S1 and S3).
+
+// LongestNotice is the longest period for which a notice can run.
+const LongestNotice = 30 * 24 * time.Hour
+
+// Grounds are the notices and accords by which an act is judged.
+type Grounds struct {
+	Docket *treaty.Docket
+
+	nearChange  bool               // a BREACH needs the adjacent accord too
+	other       *attribution.Judge // of the adjacent accord; nil if it is unknown
+	otherDocket *treaty.Docket
+}
+
+// Confirm returns an assessment unchanged, unless it is a BREACH near a change of accord that the adjacent accord does
+// not confirm. It may assess the event again, so the driver calls it as part of an Assess effect.
+func (g *Grounds) Confirm(a treaty.Assessment, ev []attribution.Evidence, e *attribution.Event) treaty.Assessment {
+	if !g.nearChange || a.Finding != treaty.Breach {
+		return a
+	}
+	if g.other == nil {
+		return unconfirmed(a)
+	}
+	other := g.other.AssessWith(ev, *e, g.otherDocket)
+	switch {
+	case other.Finding != treaty.Breach:
+		return other
+	case other.Party != a.Party:
+		return unconfirmed(a)
+	}
+	return a
+}
+
+// Adjacent is the predecessor or successor of an accord, with the notices that count in its ledger at the change.
+type Adjacent struct {
+	Accord  *treaty.Accord
+	Notices []treaty.CountedNotice
+}
+
+// NoticesThrough returns the ledger time up to which an accord's notices count for the adjacent accord: that of the
+// last act that both judge.
+func NoticesThrough(a *treaty.Accord, change treaty.Time) treaty.Time {
+	through, _ := a.NoticesUntil(change.Add(NearChange))
+	return through
+}
+
+// adjacentJudge is an adjacent accord, prepared for judging.
+type adjacentJudge struct {
+	*Adjacent
+	judge   *attribution.Judge
+	through treaty.Time            // its notices are complete up to here
+	carried []treaty.CountedNotice // its notices, in the terms of this accord
+}
+
+// grounds returns the grounds for an act at t, once they are complete.
+func (m *Machine) grounds(t treaty.Time) (g Grounds, ok bool) {
+	g.Docket, ok = m.docket(t)
+	if !ok {
+		return g, false
+	}
+	// A quiet ledger's time moves once a minute, so the wait lasts nearly as long as the live search knows the act.
+	const patience = LiveDepth - 40*time.Second
+	term, own := m.view.Term(), m.cfg.Net.Accord
+	_, usesNotices := own.NoticesUntil(t)
+	ownNotices := g.Docket.Counted(m.cfg.Net.F + 1)
+	for _, change := range [...]Change{term.Begin, term.End} {
+		near := change.isNear(t)
+		if !near && (change.Time == 0 || change != term.Begin || !usesNotices) {
+			continue
+		}
+		other := m.adjacentAt(change)
+		switch {
+		case other != nil:
+			g.Docket.Carried = append(g.Docket.Carried, other.carried...)
+		case !near && t >= change.Time.Add(LongestNotice): // the predecessor's notices have all expired
+		case m.view.FinalTime() <= t.Add(patience):
+			m.waits.LedgerTime = true
+			return g, false
+		default: // an empty docket accuses nobody whom a notice could excuse
+			g.Docket = new(treaty.Docket)
+		}
+		g.nearChange = g.nearChange || near
+		if near && other != nil {
+			notices := append(other.Accord.Carry(own, ownNotices), other.Notices...)
+			g.other, g.otherDocket = other.judge, &treaty.Docket{Through: other.through, Carried: notices}
+		}
+	}
+	return g, true
+}
+
+// docket returns the notices filed about an act at t, once final ledger time has passed their deadline.
+func (m *Machine) docket(t treaty.Time) (d *treaty.Docket, ok bool) {
+	through, usesNotices := m.cfg.Net.Accord.NoticesUntil(t)
+	if !usesNotices {
+		return new(treaty.Docket), true
+	}
+	if m.view.FinalTime() <= through {
+		m.waits.LedgerTime = true
+		return nil, false
+	}
+	m.view.Tally(func(s *tally.State) { d = s.Docket(through) })
+	filers := map[treaty.Notice]int{}
+	for _, f := range d.Filings {
+		filers[f.Notice]++
+	}
+	// A notice of at most f nations never counts. Dropping it keeps liars from slowing the leave-out runs.
+	d.Filings = slices.DeleteFunc(d.Filings, func(f treaty.Filing) bool { return filers[f.Notice] <= m.cfg.Net.F })
+	return d, true
+}
+
+// adjacentAt returns the accord on the other side of a change, or nil while it is unknown. Its judge takes the members
+// and the policy from this accord, since the witnesses are this accord's.
+func (m *Machine) adjacentAt(change Change) *adjacentJudge {
+	if known := m.adjacent[change.Time]; known != nil {
+		return known
+	}
+	other, own := m.view.Adjacent(change.Accord, change.Time), m.cfg.Net.Accord
+	if other == nil {
+		return nil
+	}
+	mixed := *other.Accord
+	mixed.Members, mixed.Policy = own.Members, own.Policy
+	judge, err := attribution.New(attribution.Config{Net: &treaty.Network{Accord: &mixed}})
+	if err != nil {
+		m.emit(Fault{fmt.Errorf("cannot judge by the adjacent accord: %w", err)})
+		return nil
+	}
+	m.adjacent[change.Time] = &adjacentJudge{
+		Adjacent: other, judge: judge, through: NoticesThrough(other.Accord, change.Time),
+		carried: own.Carry(other.Accord, other.Notices),
+	}
+	return m.adjacent[change.Time]
+}

@@ -1,0 +1,209 @@
+package cases
+
+import (
+	"maps"
+	"time"
+
+	"truceline/consensus/tally"
+	"truceline/treaty"
+)
+
+// State is the stage of an incident at this node. The package comment shows the transitions.
+type State uint8
+
+// The states of an incident.
+const (
+	Proposed  State = iota + 1 // signed by this node and not ordered yet
+	Refused                    // rejected by the tally, or removed by a rollback
+	Open                       // ordered and not answered by this node
+	Answered                   // answered, without a verdict
+	Decided                    // answered, with a verdict
+	Amendable                  // this node now finds otherwise, and waits for its turn to propose an amendment
+	Upheld                     // reassessed without a reason to amend
+)
+
+func (s State) String() string {
+	return [...]string{"unknown", "Proposed", "Refused", "Open", "Answered", "Decided", "Amendable", "Upheld"}[s]
+}
+
+// incident is a proposed incident and this node's dealings with it.
+type incident struct {
+	*treaty.Incident
+	id       treaty.Hash
+	proposer treaty.Nation
+	state    State
+
+	index     uint64      // in the ledger, once ordered
+	first     treaty.Hash // the first incident of its case, once ordered
+	orderedAt treaty.Time
+	latest    treaty.Time // orderedAt, or the end of the last cited window if that is later
+
+	answer  *answer         // nil until this node has answered
+	verdict *treaty.Verdict // the latest, or nil
+
+	searchSeq uint64      // View.SearchSeq when all cited batches had arrived; zero before
+	lastLook  look        // its event when this node last considered an amendment
+	eventTime treaty.Time // of its event, until this node has considered an amendment
+
+	seenAt      time.Time // when it was proposed, first ordered or found to be rolled back
+	retryAt     time.Time // rule A8
+	halfTimeAt  time.Time // when half of its deadline was found to be over
+	amendableAt time.Time // when it became Amendable
+}
+
+// answer is what this node has said about an incident. After a restart parts of it are unknown, and zero.
+type answer struct {
+	finding  treaty.Finding
+	cites    treaty.Cites       // the arrivals of the event that was assessed; empty if there was none
+	arrivals int                // their number
+	breach   *treaty.Assessment // the assessment, if it is a BREACH
+}
+
+func (c *incident) finding() treaty.Finding {
+	if c.answer == nil {
+		return 0
+	}
+	return c.answer.finding
+}
+
+func (c *incident) answerCites() treaty.Cites {
+	if c.answer == nil {
+		return nil
+	}
+	return c.answer.cites
+}
+
+func (c *incident) breach() *treaty.Assessment {
+	if c.answer == nil {
+		return nil
+	}
+	return c.answer.breach
+}
+
+func (c *incident) isAmendment() bool { return !c.Amends.IsZero() }
+
+func (c *incident) inconclusive() bool {
+	return c.verdict != nil && c.verdict.Outcome == treaty.Inconclusive
+}
+
+// hasFinding reports whether the verdict is BREACH or NO_BREACH.
+func (c *incident) hasFinding() bool { return c.verdict != nil && !c.inconclusive() }
+
+// breachStands reports whether this node has called a breach and the nations have not decided otherwise.
+func (c *incident) breachStands() bool {
+	return c.breach() != nil && (c.verdict == nil || c.verdict.Outcome == treaty.Breach)
+}
+
+// advance moves an ordered incident to the state that its answer and verdict imply.
+func (c *incident) advance() {
+	switch {
+	case c.answer == nil:
+		c.state = Open
+	case c.verdict == nil:
+		c.state = Answered
+	default:
+		c.state = Decided
+	}
+}
+
+// onOrdered starts to track an incident that the tally has accepted, or updates one that is tracked already.
+func (m *Machine) onOrdered(r *treaty.Record, index uint64) {
+	var (
+		view               tally.IncidentView
+		accepted, attested bool
+		now                treaty.Time
+	)
+	m.view.Tally(func(s *tally.State) {
+		view, accepted = s.Incident(r.ID)
+		attested, now = s.Attested(r.ID, m.cfg.Nation), s.LedgerTime()
+	})
+	if c := m.incidents.byID[r.ID]; c != nil {
+		m.reorder(c, index, &view, accepted)
+		return
+	}
+	if !accepted {
+		return
+	}
+	c := &incident{
+		Incident: r.Incident, id: r.ID, proposer: r.Nation, index: index, first: view.First, orderedAt: now,
+		seenAt: m.now,
+	}
+	// After a restart, a verdict whose evidence has left the live search is not this node's to doubt.
+	if attested || !view.Open() && c.Time < now.Add(-EvidenceDepth) {
+		c.answer = &answer{}
+	}
+	c.advance()
+	m.track(c)
+}
+
+// reorder updates this node's own proposal, or an incident that is ordered again after a rollback.
+func (m *Machine) reorder(c *incident, index uint64, view *tally.IncidentView, accepted bool) {
+	c.index = index
+	m.incidents.setCase(c, view.First)
+	if view.Open() {
+		c.verdict = nil
+	}
+	if accepted {
+		m.incidents.advance(c)
+		return
+	}
+	c.state = Refused
+	if amended := m.incidents.byID[c.Amends]; amended != nil {
+		amended.lastLook.arrivals = 0 // a refused amendment is no attempt
+	}
+}
+
+func (m *Machine) track(c *incident) {
+	c.latest = max(c.orderedAt, m.citedUntil(c))
+	m.incidents.add(c)
+}
+
+func (m *Machine) onVerdict(v *treaty.Verdict) {
+	c := m.incidents.byID[v.Incident]
+	if c == nil {
+		return
+	}
+	c.verdict, m.waits.Reconsider = v, true
+	if c.state == Answered {
+		c.state = Decided
+	}
+	for _, other := range m.incidents.byCase[c.first] { // a verdict can change what the case is about
+		delete(m.subjects, other)
+	}
+}
+
+func (m *Machine) onRestored(a *treaty.Attestation) {
+	c, said := m.incidents.byID[a.Incident], a.Assessment
+	if c == nil || c.finding() != 0 {
+		return
+	}
+	restored := &answer{finding: said.Finding}
+	if said.Finding != treaty.Inconclusive {
+		restored.cites = said.Cites
+	}
+	if said.Finding == treaty.Breach {
+		restored.breach = &said
+	}
+	m.incidents.setAnswer(c, restored)
+}
+
+// reviewRetry is the real time after which a full review queue is tried again.
+const reviewRetry = 10 * time.Second
+
+func (m *Machine) onQueueFull(id treaty.Hash) {
+	if c := m.incidents.byID[id]; c != nil {
+		m.incidents.setAnswer(c, nil)
+		c.retryAt = m.now.Add(reviewRetry)
+	}
+}
+
+// forget drops the incidents that were ordered before the horizon.
+func (m *Machine) forget(horizon treaty.Time) {
+	expired := func(c *incident) bool { return c.orderedAt < horizon }
+	if all := m.incidents.byTime; len(all) == 0 || !expired(all[0]) {
+		return
+	}
+	m.incidents.remove(expired)
+	m.toAnswer = nil
+	maps.DeleteFunc(m.subjects, func(c *incident, _ *event) bool { return expired(c) })
+}

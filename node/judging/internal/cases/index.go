@@ -1,0 +1,145 @@
+package cases
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"truceline/treaty"
+)
+
+// index holds the incidents within the horizon. A day of heavy fighting leaves thousands, and nearly all queries
+// concern the last minutes or a few detections, so no frequent query visits them all.
+type index struct {
+	byID     map[treaty.Hash]*incident
+	byCase   map[treaty.Hash][]*incident // by incident.first
+	byTime   []*incident                 // sorted by incident.latest
+	byCite   byDetection                 // by the detections that each cites
+	byAnswer byDetection                 // by the arrivals of this node's answer
+	breaches []*incident                 // those that this node has called a breach, sorted by the time of the breach
+	open     map[*incident]bool          // at least all that are Open
+}
+
+func newIndex() *index {
+	return &index{
+		byID: map[treaty.Hash]*incident{}, byCase: map[treaty.Hash][]*incident{}, byCite: byDetection{},
+		byAnswer: byDetection{}, open: map[*incident]bool{},
+	}
+}
+
+type byDetection map[treaty.Ref][]*incident
+
+func (d byDetection) add(c *incident, refs treaty.Cites) {
+	for r := range refs.All() {
+		d[r] = append(d[r], c)
+	}
+}
+
+func (d byDetection) remove(c *incident, refs treaty.Cites) {
+	for r := range refs.All() {
+		removeFrom(d, r, c)
+	}
+}
+
+// removeFrom removes c from the list under a key, and the key if its list becomes empty.
+func removeFrom[K comparable](lists map[K][]*incident, key K, c *incident) {
+	lists[key] = without(lists[key], c)
+	if len(lists[key]) == 0 {
+		delete(lists, key)
+	}
+}
+
+func without(list []*incident, c *incident) []*incident {
+	return slices.DeleteFunc(list, func(other *incident) bool { return other == c })
+}
+
+// add inserts an incident whose answer, if any, cites nothing.
+func (x *index) add(c *incident) {
+	x.byID[c.id] = c
+	x.byCase[c.first] = append(x.byCase[c.first], c)
+	x.byCite.add(c, c.Cites)
+	i := len(x.byTime)
+	for i > 0 && x.byTime[i-1].latest > c.latest {
+		i--
+	}
+	x.byTime = slices.Insert(x.byTime, i, c)
+	if c.state == Open {
+		x.open[c] = true
+	}
+}
+
+func (x *index) remove(gone func(*incident) bool) {
+	for _, c := range x.byTime {
+		if gone(c) {
+			delete(x.byID, c.id)
+			delete(x.open, c)
+			removeFrom(x.byCase, c.first, c)
+			x.byCite.remove(c, c.Cites)
+			x.byAnswer.remove(c, c.answerCites())
+		}
+	}
+	x.byTime, x.breaches = slices.DeleteFunc(x.byTime, gone), slices.DeleteFunc(x.breaches, gone)
+}
+
+func (x *index) setCase(c *incident, first treaty.Hash) {
+	removeFrom(x.byCase, c.first, c)
+	c.first = first
+	x.byCase[first] = append(x.byCase[first], c)
+}
+
+// advance is like incident.advance, and keeps the set of Open incidents complete.
+func (x *index) advance(c *incident) {
+	c.advance()
+	if c.state == Open {
+		x.open[c] = true
+	}
+}
+
+// setAnswer replaces this node's answer to an incident. A nil answer makes the incident Open again.
+func (x *index) setAnswer(c *incident, a *answer) {
+	x.byAnswer.remove(c, c.answerCites())
+	if c.breach() != nil {
+		x.breaches = without(x.breaches, c)
+	}
+	c.answer = a
+	x.byAnswer.add(c, c.answerCites())
+	if breach := c.breach(); breach != nil {
+		i, _ := slices.BinarySearchFunc(x.breaches, breach.Time, compareBreachTime)
+		x.breaches = slices.Insert(x.breaches, i, c)
+	}
+	if c.state != Refused {
+		x.advance(c)
+	}
+}
+
+func compareBreachTime(c *incident, t treaty.Time) int { return cmp.Compare(c.breach().Time, t) }
+
+// breachesAround returns the incidents that this node has called a breach, dated within d of t.
+func (x *index) breachesAround(t treaty.Time, d time.Duration) []*incident {
+	from, _ := slices.BinarySearchFunc(x.breaches, t.Add(-d), compareBreachTime)
+	to, _ := slices.BinarySearchFunc(x.breaches, t.Add(d+1), compareBreachTime)
+	return x.breaches[from:to]
+}
+
+// since returns the incidents whose latest time is t or later.
+func (x *index) since(t treaty.Time) []*incident {
+	i, _ := slices.BinarySearchFunc(x.byTime, t, func(c *incident, t treaty.Time) int {
+		return cmp.Compare(c.latest, t)
+	})
+	return x.byTime[i:]
+}
+
+// openIncidents returns the Open incidents in ledger order.
+func (x *index) openIncidents() (open []*incident) {
+	for c := range x.open {
+		if c.state == Open {
+			open = append(open, c)
+		} else {
+			delete(x.open, c)
+		}
+	}
+	slices.SortFunc(open, func(a, b *incident) int {
+		return cmp.Or(cmp.Compare(a.index, b.index), treaty.CompareHash(a.id, b.id))
+	})
+	return open
+}

@@ -1,0 +1,183 @@
+package cases
+
+import (
+	"fmt"
+	"time"
+
+	"truceline/attribution"
+	"truceline/consensus/tally"
+	"truceline/treaty"
+)
+
+// Config is the fixed setting of a Machine.
+type Config struct {
+	Net    *treaty.Network
+	Nation treaty.Nation
+	Judge  *attribution.Judge // only compares events here; the driver runs the assessments
+	View   View
+	// Stagger is the real time between the turns of two proposers.
+	Stagger time.Duration
+}
+
+// View is the machine's read-only access to the ledger, the evidence and this nation's signed records. No method
+// changes anything. The ledger may advance between two calls.
+type View interface {
+	// Tally calls read with the tally of all ordered records. read must not call the View.
+	Tally(read func(*tally.State))
+	// FinalTime returns the ledger time of the last certificate.
+	FinalTime() treaty.Time
+	// Term returns the period in which the accord is in force.
+	Term() Term
+	// Adjacent returns the predecessor or successor at a change of accord, or nil while it is unknown.
+	Adjacent(accord treaty.Hash, change treaty.Time) *Adjacent
+	// Withdrawn returns the final findings that a quorum has withdrawn under this accord.
+	Withdrawn() []*treaty.Verdict
+	// WithdrawnUnder is like Withdrawn for the predecessor or successor.
+	WithdrawnUnder(accord treaty.Hash, change treaty.Time) []*treaty.Verdict
+
+	// Seal describes an ordered seal with detections.
+	Seal(id treaty.Hash) (s Seal, known bool)
+	// Searched returns the time until which all sealed evidence has been searched for events.
+	Searched() treaty.Time
+	// SearchSeq returns a mark for the evidence that has arrived so far.
+	SearchSeq() uint64
+	// Covers reports whether the time around t has been searched in all evidence up to a mark of SearchSeq.
+	Covers(t treaty.Time, seq uint64) bool
+
+	// Signed reports whether this nation has signed an answer to an incident.
+	Signed(incident treaty.Hash) bool
+	// Unspent returns cites without the detections that this nation's BREACH in another case has used up.
+	Unspent(incident treaty.Hash, cites treaty.Cites) (treaty.Cites, error)
+}
+
+// Seal is what the machine needs to know of an ordered seal.
+type Seal struct {
+	Nation  treaty.Nation
+	Window  treaty.Window
+	Awaited bool // its batch is missing and may still arrive
+}
+
+// Waits tells the driver when to step the machine again without other news.
+type Waits struct {
+	Soon       bool // a Tick is due shortly, in real time
+	LedgerTime bool // progress needs ledger time to advance, so the node must keep sealing
+	NextAnswer bool // more incidents may be ready for an answer
+	Reconsider bool // events, verdicts or the searched time have changed since the last Reconsider
+}
+
+// Machine holds the events and incidents that one nation knows. It is not safe for concurrent use.
+type Machine struct {
+	cfg  Config
+	view View
+
+	incidents *index
+	events    *events
+	subjects  map[*incident]*event           // cache of subject; a nil value means no event
+	proposals map[*event]*incident           // cache of isProposed
+	adjacent  map[treaty.Time]*adjacentJudge // by the time of the change
+
+	toAnswer       []*incident // the Open incidents that remain of the last Tick
+	reconsideredAt treaty.Time // View.Searched at the last Reconsider
+	waits          Waits
+
+	now       time.Time
+	canAssess bool
+	grace     time.Duration
+	effects   []Effect
+}
+
+// New returns a machine that knows no events and no incidents.
+func New(cfg Config) *Machine {
+	return &Machine{
+		cfg: cfg, view: cfg.View, incidents: newIndex(), events: newEvents(),
+		subjects: map[*incident]*event{}, proposals: map[*event]*incident{},
+		adjacent: map[treaty.Time]*adjacentJudge{},
+	}
+}
+
+// Step applies one input at a real time, and returns the effects that the driver must carry out, in order.
+func (m *Machine) Step(now time.Time, input Input) []Effect {
+	m.now = now
+	switch in := input.(type) {
+	case IncidentOrdered:
+		m.onOrdered(in.Record, in.Index)
+	case VerdictOrdered:
+		m.onVerdict(in.Verdict)
+	case AnswerRestored:
+		m.onRestored(in.Attestation)
+	case EventsFound:
+		m.onEvents(in.Events)
+	case EventAssessed:
+		m.events.assessments[in.Event] = in.Result
+	case ProposalSigned:
+		m.onSigned(in.Incident, in.ID)
+	case ReviewQueueFull:
+		m.onQueueFull(in.Incident)
+	case PredecessorKnown:
+		m.reassessInconclusive()
+	case HorizonMoved:
+		m.forget(in.Horizon)
+	case Tick:
+		m.canAssess, m.grace = in.CanAssess, in.Grace
+		m.waits.Soon, m.waits.LedgerTime = false, false
+		m.propose()
+		m.toAnswer = m.answerOrder()
+		m.answerNext()
+	case NextAnswer:
+		m.answerNext()
+	case Reconsider:
+		m.canAssess = in.CanAssess
+		m.waits.Reconsider, m.reconsideredAt = false, m.view.Searched()
+		m.reconsider()
+	default:
+		panic(fmt.Sprintf("cases: unknown input %T", input))
+	}
+	effects := m.effects
+	m.effects = nil
+	return effects
+}
+
+func (m *Machine) emit(e Effect) { m.effects = append(m.effects, e) }
+
+// Waits returns what the machine is waiting for.
+func (m *Machine) Waits() Waits {
+	w := m.waits
+	w.NextAnswer = len(m.toAnswer) > 0
+	w.Reconsider = w.Reconsider || m.reconsideredAt != m.view.Searched() // an event may have reached its last look
+	return w
+}
+
+// State returns the state of an incident, or zero if the machine does not know it.
+func (m *Machine) State(id treaty.Hash) State {
+	if c := m.incidents.byID[id]; c != nil {
+		return c.state
+	}
+	return 0
+}
+
+// Case returns the ids of the incidents in the case of an ordered incident, including its own.
+func (m *Machine) Case(id treaty.Hash) (ids []treaty.Hash) {
+	if c := m.incidents.byID[id]; c != nil {
+		for _, other := range m.incidents.byCase[c.first] {
+			ids = append(ids, other.id)
+		}
+	}
+	return ids
+}
+
+// ConfirmedTimes returns the times of the incidents for which this node has found an event. The times of other
+// incidents are only their proposers' claims.
+func (m *Machine) ConfirmedTimes() (times []treaty.Time) {
+	for _, c := range m.incidents.byTime {
+		if c.answerCites().Len() > 0 {
+			times = append(times, c.Time)
+		}
+	}
+	return times
+}
+
+// ledgerTime returns the ledger time of all ordered records, final or not.
+func (m *Machine) ledgerTime() (t treaty.Time) {
+	m.view.Tally(func(s *tally.State) { t = s.LedgerTime() })
+	return t
+}

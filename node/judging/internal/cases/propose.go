@@ -1,0 +1,175 @@
+package cases
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"truceline/consensus/tally"
+	"truceline/internal/sameshot"
+	"truceline/treaty"
+)
+
+// refusalPause is the real time for which a Refused incident still stands for its event.
+const refusalPause = time.Minute
+
+// propose proposes the settled events that have no incident (rules P1 to P6). The surest come first, so that noise
+// does not delay a shot.
+func (m *Machine) propose() {
+	var due []*event
+	for i := range m.events.list {
+		e := &m.events.list[i]
+		passed, ok := m.events.passed[e]
+		switch {
+		case ok && passed.phase == m.phase(e):
+			m.waits.LedgerTime = m.waits.LedgerTime || passed.awaitsPhase
+		case !m.isProposed(e):
+			due = append(due, e)
+		}
+	}
+	slices.SortStableFunc(due, func(a, b *event) int { return cmp.Compare(b.Score, a.Score) })
+	for _, e := range due {
+		if !m.worthProposing(e) {
+			continue
+		}
+		if !m.isOwnTurn(e, m.settledSince(e)) {
+			m.waits.Soon = true
+			continue
+		}
+		in := m.proposal(e, treaty.Hash{})
+		// The searches of two minutes can claim the same arrivals. An incident on them is about the earlier event.
+		if m.events.match(in.Cites) != e {
+			m.passOver(e, false)
+			continue
+		}
+		m.emit(Propose{in})
+	}
+}
+
+// worthProposing reports whether an event is settled and has something to judge. Otherwise it arranges the next look.
+func (m *Machine) worthProposing(e *event) bool {
+	phase := m.phase(e)
+	switch {
+	case phase == Growing && !m.maySettleEarly(e):
+		m.passOver(e, true)
+		return false
+	case phase == Complete && e.ClassGuess == treaty.ClassOther: // thunder is assessed only at the last look
+		m.passOver(e, false)
+		return false
+	}
+	a, ok := m.assess(e)
+	switch {
+	case a.Failed:
+	case !ok:
+		m.waits.Soon = true
+	case !m.settled(e, &a):
+		m.passOver(e, !a.NothingToJudge)
+	case a.NothingToJudge:
+		m.passOver(e, false)
+		m.emit(Dismiss{Event: e, Class: a.Class})
+	default:
+		return true
+	}
+	return false
+}
+
+// passOver leaves an event alone until it changes or enters its next phase.
+func (m *Machine) passOver(e *event, awaitsPhase bool) {
+	m.events.passed[e] = passedOver{m.look(e), awaitsPhase}
+	m.waits.LedgerTime = m.waits.LedgerTime || awaitsPhase
+}
+
+// settledSince returns when an event was first worth proposing.
+func (m *Machine) settledSince(e *event) time.Time {
+	key := eventKey(e)
+	if m.events.settledAt[key].IsZero() {
+		m.events.settledAt[key] = m.now
+	}
+	return m.events.settledAt[key]
+}
+
+// isProposed reports whether an event has an incident. A Refused one counts only for a while: its citations may have
+// been missing after a rollback, and be ordered again since.
+func (m *Machine) isProposed(e *event) bool {
+	stands := func(c *incident) bool { return c.state != Refused || m.now.Sub(c.seenAt) <= refusalPause }
+	if c := m.proposals[e]; c != nil && stands(c) && m.subject(c) == e {
+		return true
+	}
+	for _, c := range m.about(e) {
+		if stands(c) {
+			m.proposals[e] = c
+			return true
+		}
+	}
+	return slices.ContainsFunc(m.continuedBy(e), stands)
+}
+
+// isOwnTurn reports whether the nations ranked before this one have had their turns to propose an event. Usually only
+// one incident appears, and no nation can prevent it.
+func (m *Machine) isOwnTurn(e *event, since time.Time) bool {
+	return m.now.Sub(since) >= time.Duration(m.rank(e))*m.cfg.Stagger
+}
+
+// rank returns this nation's index in a permutation of the roster that is keyed by the event's time.
+func (m *Machine) rank(e *event) (rank int) {
+	slot := int64(e.Time) / int64(10*time.Second)
+	key := func(n treaty.Nation) treaty.Hash {
+		return treaty.HashOf(fmt.Appendf(m.cfg.Net.Digest[:], "incident %d %s", slot, n))
+	}
+	own := key(m.cfg.Nation)
+	for _, n := range m.cfg.Net.Nations() {
+		if other := key(n); bytes.Compare(other[:], own[:]) < 0 {
+			rank++
+		}
+	}
+	return rank
+}
+
+func (m *Machine) proposal(e *event, amends treaty.Hash) *treaty.Incident {
+	return &treaty.Incident{
+		Time: e.Time, Position: e.Position, Class: e.ClassGuess, Amends: amends, Cites: m.citations(e, amends),
+	}
+}
+
+// citations returns the arrivals of an event without those for which the tally would refuse its incident (rule P4).
+// One arrival can fit two events, and a liar can propose each arrival by itself. If no majority of the arrivals is
+// left, it returns them all.
+func (m *Machine) citations(e *event, amends treaty.Hash) treaty.Cites {
+	left := slices.Clone(e.Members)
+	for len(left) >= sameshot.Majority(len(e.Members)) {
+		cites := treaty.NewCites(left)
+		var blocker tally.IncidentView
+		m.view.Tally(func(s *tally.State) {
+			if id, blocked := s.SameEvent(cites, amends); blocked {
+				blocker, _ = s.Incident(id)
+			}
+		})
+		if blocker.ID.IsZero() {
+			return cites
+		}
+		if c := m.incidents.byID[blocker.ID]; amends.IsZero() && (c == nil || m.subject(c) == e) {
+			break // the event has its incident already
+		}
+		left = slices.DeleteFunc(left, blocker.Incident.Cites.Has)
+	}
+	return treaty.NewCites(e.Members)
+}
+
+// onSigned tracks this node's own proposal until it is ordered.
+func (m *Machine) onSigned(in *treaty.Incident, id treaty.Hash) {
+	if id.IsZero() {
+		if e := m.events.match(in.Cites); e != nil && in.Amends.IsZero() {
+			m.passOver(e, false)
+		}
+		return
+	}
+	c := &incident{
+		Incident: in, id: id, proposer: m.cfg.Nation, state: Proposed, orderedAt: m.view.FinalTime(), seenAt: m.now,
+	}
+	if amended := m.incidents.byID[in.Amends]; amended != nil {
+		c.first, c.lastLook.arrivals = amended.first, amended.lastLook.arrivals
+	}
+	m.track(c)
+}

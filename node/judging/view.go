@@ -1,0 +1,67 @@
+package judging
+
+import (
+	"truceline/consensus/tally"
+	"truceline/node/judging/internal/cases"
+	"truceline/treaty"
+)
+
+// caseView implements cases.View, which documents its methods.
+type caseView struct {
+	cfg         *Config
+	batches     *batchCollector
+	finder      *eventFinder
+	before      *predecessor
+	withdrawals *withdrawals
+}
+
+func (v *caseView) Tally(read func(*tally.State)) { v.cfg.Tally(read) }
+func (v *caseView) FinalTime() treaty.Time        { return v.cfg.Ledger.FinalLedgerTime() }
+func (v *caseView) Withdrawn() []*treaty.Verdict  { return v.withdrawals.findings() }
+func (v *caseView) Searched() treaty.Time         { return v.finder.searchedTime() }
+func (v *caseView) SearchSeq() uint64             { return v.finder.searches.seq }
+
+func (v *caseView) Term() (t cases.Term) {
+	v.cfg.Tally(func(s *tally.State) { t = v.cfg.term(s) })
+	return t
+}
+
+func (v *caseView) Adjacent(accord treaty.Hash, change treaty.Time) *cases.Adjacent {
+	b := v.before.known.Load()
+	if change != v.cfg.Net.Accord.Founded {
+		b = v.cfg.ownNodeIn(accord, change)
+	}
+	if b == nil {
+		return nil
+	}
+	return &cases.Adjacent{Accord: b.Accord, Notices: b.Notices}
+}
+
+func (v *caseView) WithdrawnUnder(accord treaty.Hash, change treaty.Time) []*treaty.Verdict {
+	if b := v.cfg.ownNodeIn(accord, change); b != nil {
+		return b.withdrawn
+	}
+	return nil
+}
+
+func (v *caseView) Seal(id treaty.Hash) (cases.Seal, bool) {
+	s := v.batches.seals[id]
+	if s == nil {
+		return cases.Seal{}, false
+	}
+	return cases.Seal{Nation: s.nation, Window: s.window, Awaited: !s.arrived && !s.givenUp}, true
+}
+
+func (v *caseView) Covers(t treaty.Time, seq uint64) bool {
+	_, covered := v.finder.searches.gaps(t, seq)
+	return covered
+}
+
+func (v *caseView) Signed(incident treaty.Hash) bool {
+	_, err := v.cfg.Store.Attested(incident)
+	return err == nil
+}
+
+func (v *caseView) Unspent(incident treaty.Hash, cites treaty.Cites) (treaty.Cites, error) {
+	return v.cfg.Store.Unspent(incident, cites)
+}
