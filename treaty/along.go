@@ -86,8 +86,10 @@ func squareRoot(v int64) int64 {
 
 // along is where on a line, from its beginning, a place lies that is next to it, in centimetres; how far away it is,
 // squared; and how long the line is. At the same distance the first place of the line counts.
-func (l *Line) along(p Position) (at, away, length int64) {
-	away = -1
+func (l *Line) along(p Position) (at, away, length int64) { return l.alongAfter(p, 0, -1, 0) }
+
+// alongAfter is along for a later part of a line, given the results of the parts before it.
+func (l *Line) alongAfter(p Position, at, away, length int64) (int64, int64, int64) {
 	for i := range l.Vertices[1:] {
 		a, b := l.Vertices[i], l.Vertices[i+1]
 		bn, be := b.offset(a)

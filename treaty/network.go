@@ -19,6 +19,8 @@ type Network struct {
 	N      int // nations
 	F      int // that may lie
 	Q      int // quorum
+	// Watches says whose evidence counts where.
+	Watches *WatchMap
 
 	members []*Guarantor
 	index   map[Nation]int
@@ -55,7 +57,7 @@ func NewNetwork(a *Accord) (*Network, error) {
 	}
 	n := len(a.Members)
 	net := &Network{
-		Accord: a, Digest: a.Digest(), N: n, F: Faulty(n), Q: Quorum(n),
+		Accord: a, Digest: a.Digest(), N: n, F: Faulty(n), Q: Quorum(n), Watches: NewWatchMap(a),
 		index: make(map[Nation]int, n), headers: make(map[Nation]map[ContentType][]byte, n),
 		knownHeaders: map[string]Header{},
 	}

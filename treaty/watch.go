@@ -69,17 +69,11 @@ func (w Watch) Describe() []string {
 	return out
 }
 
-// WatchAt returns whose evidence counts for an act at a place and time, and e there. The judge, the tally and coverage
-// all ask this function. A zone with watchers goes before the stretch, and of two zones the one with the lower id.
-//
-// It takes time in proportion to the vertices of the line, unless the accord names no watchers.
-func (a *Accord) WatchAt(p Position, t Time) Watch { return a.watchWithin(p, t, NeighbourReachMm) }
+// WatchAt is WatchMap.At for a single question.
+func (a *Accord) WatchAt(p Position, t Time) Watch { return NewWatchMap(a).At(p, t) }
 
-// MicrophonesAt returns whose microphones may stand at a place. A microphone that a nation claims outside the areas it
-// watches counts nowhere, so a neighbour is heard only as far as sound carries from its own area.
-func (a *Accord) MicrophonesAt(p Position, t Time) Watch {
-	return a.watchWithin(p, t, MicrophoneMarginMm)
-}
+// MicrophonesAt is WatchMap.MicrophonesAt for a single question.
+func (a *Accord) MicrophonesAt(p Position, t Time) Watch { return NewWatchMap(a).MicrophonesAt(p, t) }
 
 // HasWatchers reports whether any stretch or zone names watchers.
 func (a *Accord) HasWatchers() bool {
@@ -123,72 +117,6 @@ func (a *Accord) DeclaredMicrophones(k Nation) (n int) {
 		}
 	}
 	return n
-}
-
-func (a *Accord) watchWithin(p Position, t Time, reachMm int64) (w Watch) {
-	if !a.HasWatchers() {
-		return w
-	}
-	var near []Nation
-	consider := func(area Watch, inside bool, awayMm int64) {
-		switch {
-		case inside && !w.Named():
-			w = area
-		case awayMm <= reachMm:
-			near = append(near, area.Watchers...)
-		}
-	}
-	// A successor judges the last minute before its founding too, when its line is not yet in force.
-	a = a.AroundChange()
-	at, away := a.nextTo(p, t)
-	alongMm, fromLineMm, haveLine := at*10, squareRoot(away)*10, away >= 0
-	for i := range a.Zones {
-		switch z := &a.Zones[i]; {
-		case len(z.Watchers) == 0 || !inSpan(z.From, z.Until, t):
-		case z.Band != nil && haveLine:
-			inside, awayMm := outside(fromLineMm, z.Band.FromMm, z.Band.ToMm)
-			consider(a.ZoneWatch(z), inside, awayMm)
-		case z.Band == nil && inRing(z.Ring, p):
-			consider(a.ZoneWatch(z), true, 0)
-		case z.Band == nil:
-			_, square, _ := (&Line{Vertices: z.Ring}).along(p)
-			consider(a.ZoneWatch(z), false, squareRoot(square)*10)
-		}
-	}
-	for i := range a.Stretches {
-		if s := &a.Stretches[i]; haveLine {
-			inside, awayMm := outside(alongMm, s.FromMm, s.ToMm)
-			consider(a.StretchWatch(s), inside, awayMm)
-		}
-	}
-	if w.Named() {
-		slices.Sort(near)
-		w.Neighbours = slices.DeleteFunc(slices.Compact(near), func(k Nation) bool {
-			return slices.Contains(w.Watchers, k)
-		})
-	}
-	return w
-}
-
-// outside returns whether x lies in [from, to), and how far outside it lies.
-func outside(x, from, to int64) (inside bool, by int64) {
-	return x >= from && x < to, max(0, from-x, x-to)
-}
-
-// inRing reports whether a place lies in a closed ring whose edges are straight in longitude and latitude, as in
-// GeoJSON. Each product is below 2^63.
-func inRing(ring []Position, p Position) (in bool) {
-	for i := 1; i < len(ring); i++ {
-		low, high := ring[i-1], ring[i]
-		if low.LatE7 > high.LatE7 {
-			low, high = high, low
-		}
-		if p.LatE7 >= low.LatE7 && p.LatE7 < high.LatE7 &&
-			(p.LonE7-low.LonE7)*(high.LatE7-low.LatE7) < (high.LonE7-low.LonE7)*(p.LatE7-low.LatE7) {
-			in = !in
-		}
-	}
-	return in
 }
 
 // checkWatchers checks the watchers of all stretches and zones. Whether they are enough is a question for lint.

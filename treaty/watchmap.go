@@ -1,0 +1,120 @@
+package treaty
+
+import "slices"
+
+// WatchMap says who watches each place under an accord. It is immutable and safe for concurrent use.
+type WatchMap struct {
+	accord *Accord // nil: it names no watchers
+	lines  []lineIndex
+	rings  []lineIndex // by zone; only of those with watchers
+}
+
+// NewWatchMap prepares an accord that Check accepts.
+func NewWatchMap(a *Accord) *WatchMap {
+	if !a.HasWatchers() {
+		return new(WatchMap)
+	}
+	// A successor also judges the last minute before its founding, when its line is not yet in force.
+	m := &WatchMap{accord: a.AroundChange(), rings: make([]lineIndex, len(a.Zones))}
+	for i := range a.Lines {
+		m.lines = append(m.lines, newLineIndex(a.Lines[i].Vertices))
+	}
+	for i := range a.Zones {
+		if z := &a.Zones[i]; len(z.Watchers) > 0 {
+			m.rings[i] = newLineIndex(z.Ring)
+		}
+	}
+	return m
+}
+
+// Any reports whether the accord names watchers anywhere.
+func (m *WatchMap) Any() bool { return m.accord != nil }
+
+// At returns whose evidence counts for an act at a place and time, and e there. The judge, the tally and coverage all
+// ask this function. A zone with watchers goes before the stretch, and of two zones the one with the lower id.
+func (m *WatchMap) At(p Position, t Time) Watch { return m.within(p, t, NeighbourReachMm) }
+
+// MicrophonesAt returns whose microphones may stand at a place. A microphone that a nation claims outside the areas it
+// watches counts nowhere, so a neighbour is heard only as far as sound carries from its own area.
+func (m *WatchMap) MicrophonesAt(p Position, t Time) Watch { return m.within(p, t, MicrophoneMarginMm) }
+
+func (m *WatchMap) within(p Position, t Time, reachMm int64) (w Watch) {
+	a := m.accord
+	if a == nil {
+		return w
+	}
+	var near []Nation
+	consider := func(area Watch, inside bool, awayMm int64) {
+		switch {
+		case inside && !w.Named():
+			w = area
+		case awayMm <= reachMm:
+			near = append(near, area.Watchers...)
+		}
+	}
+	at, away := m.nextTo(p, t)
+	alongMm, fromLineMm, haveLine := at*10, squareRoot(away)*10, away >= 0
+	for i := range a.Zones {
+		switch z := &a.Zones[i]; {
+		case len(z.Watchers) == 0 || !inSpan(z.From, z.Until, t):
+		case z.Band != nil && haveLine:
+			inside, awayMm := outside(fromLineMm, z.Band.FromMm, z.Band.ToMm)
+			consider(a.ZoneWatch(z), inside, awayMm)
+		case z.Band == nil && inRing(z.Ring, p):
+			consider(a.ZoneWatch(z), true, 0)
+		case z.Band == nil:
+			_, square := m.rings[i].along(p)
+			consider(a.ZoneWatch(z), false, squareRoot(square)*10)
+		}
+	}
+	for i := range a.Stretches {
+		s := &a.Stretches[i]
+		if inside, awayMm := outside(alongMm, s.FromMm, s.ToMm); haveLine && awayMm <= reachMm {
+			consider(a.StretchWatch(s), inside, awayMm)
+		}
+	}
+	if w.Named() {
+		slices.Sort(near)
+		w.Neighbours = slices.DeleteFunc(slices.Compact(near), func(k Nation) bool {
+			return slices.Contains(w.Watchers, k)
+		})
+	}
+	return w
+}
+
+// nextTo returns what Accord.nextTo does.
+func (m *WatchMap) nextTo(p Position, t Time) (at, away int64) {
+	away = -1
+	length := int64(0)
+	for i := range m.lines {
+		if l := &m.accord.Lines[i]; !inSpan(l.From, l.Until, t) {
+			continue
+		}
+		if here, far := m.lines[i].along(p); away < 0 || far < away {
+			at, away = length+here, far
+		}
+		length += m.lines[i].length
+	}
+	return at, away
+}
+
+// outside returns whether x lies in [from, to), and how far outside it lies.
+func outside(x, from, to int64) (inside bool, by int64) {
+	return x >= from && x < to, max(0, from-x, x-to)
+}
+
+// inRing reports whether a place lies in a closed ring whose edges are straight in longitude and latitude, as in
+// GeoJSON. Each product is below 2^63.
+func inRing(ring []Position, p Position) (in bool) {
+	for i := 1; i < len(ring); i++ {
+		low, high := ring[i-1], ring[i]
+		if low.LatE7 > high.LatE7 {
+			low, high = high, low
+		}
+		if p.LatE7 >= low.LatE7 && p.LatE7 < high.LatE7 &&
+			(p.LonE7-low.LonE7)*(high.LatE7-low.LatE7) < (high.LonE7-low.LonE7)*(p.LatE7-low.LatE7) {
+			in = !in
+		}
+	}
+	return in
+}
