@@ -84,7 +84,12 @@ func (j *Judge) Assess(ev []Evidence, e Event) treaty.Assessment {
 
 // AssessWith is Assess with the notices that the ledger holds.
 func (j *Judge) AssessWith(ev []Evidence, e Event, docket *treaty.Docket) treaty.Assessment {
-	return j.judge.Assess(j.shots.Prepare(event.Sort(below(ev))), *e.below(), docket)
+	return j.judge.Assess(j.shots.Prepare(j.admitted(ev)), *e.below(), docket)
+}
+
+// admitted returns evidence sorted, and without what nations report from places that they do not watch.
+func (j *Judge) admitted(ev []Evidence) []*event.Evidence {
+	return j.judge.Admitted(event.Sort(below(ev)))
 }
 
 // Ask says what the accord's rules make of something done at a place that is known, the drawn line's uncertainty aside:

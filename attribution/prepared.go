@@ -20,7 +20,7 @@ type Prepared struct {
 
 // Prepare makes evidence ready. Its order does not matter.
 func (j *Judge) Prepare(ev []Evidence) *Prepared {
-	sorted := event.Sort(below(ev))
+	sorted := j.admitted(ev)
 	return &Prepared{j, j.shots.Prepare(sorted), j.movers.JointActs(sorted)}
 }
 
@@ -40,6 +40,7 @@ func (p *Prepared) AssociateAgain(last []Event, since treaty.Time) []Event {
 	for _, g := range p.acts {
 		found = append(found, g.Event())
 	}
+	found = slices.DeleteFunc(found, func(e event.Event) bool { return !p.judge.judge.Witnessed(&e) })
 	slices.SortStableFunc(found, func(a, b event.Event) int {
 		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Position.LatE7, b.Position.LatE7),
 			cmp.Compare(a.Position.LonE7, b.Position.LonE7))

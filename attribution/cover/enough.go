@@ -13,10 +13,10 @@ const leastMicrophones = 6
 
 // lacking is how many microphones a place lacks at least, 0 when it is covered, from how many each nation has near it.
 //
-// Of w nations e may lie or be silent, and the judge wants a finding to stand without any other e. So the 2e that have
+// Of these nations e may lie or be silent, and the judge wants a finding to stand without any other e. So the 2e that have
 // most microphones are left out. Of the rest, two nations must remain, as any breach needs them, with enough
 // microphones together.
-func lacking(counts []uint16) int {
+func lacking(counts []uint16, e int) int {
 	var room [treaty.MaxNations]uint16
 	by := room[:0]
 	for _, n := range counts {
@@ -25,7 +25,7 @@ func lacking(counts []uint16) int {
 		}
 	}
 	slices.Sort(by)
-	rest := max(0, len(by)-2*treaty.Resilience(len(by)))
+	rest := max(0, len(by)-2*e)
 	have := 0
 	for _, n := range by[:rest] {
 		have += int(n)

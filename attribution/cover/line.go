@@ -44,8 +44,11 @@ type Microphone struct {
 
 // Hearing counts which microphones would hear what along the line.
 type Hearing struct {
+	net     *treaty.Network
+	when    treaty.Time // the end of the day, whose line and watchers count
 	nations int
 	places  []treaty.Plane // those of a cell, nearest to the line first, are next to each other
+	watches []treaty.Watch // of each place
 	wide    []int64        // for each kilometre: how far its places lie from its first one, in centimetres
 	counts  []uint16       // of microphones near each place, by nation
 }
@@ -58,7 +61,7 @@ const cellsOfKm = len(Kinds) * 2
 
 // NewHearing is that of nobody yet, along the line of a day.
 func NewHearing(net *treaty.Network, day treaty.Time) *Hearing {
-	h := &Hearing{nations: net.N}
+	h := &Hearing{net: net, when: day.Add(treaty.CoverageDay - 1), nations: net.N}
 	for _, s := range net.Accord.CoverageStops(day) {
 		first := len(h.places)
 		wide := int64(0)
@@ -67,6 +70,7 @@ func NewHearing(net *treaty.Network, day treaty.Time) *Hearing {
 				for _, mm := range [placesOfCell]int64{k.FromMm, k.ToMm} {
 					at := s.Beside(left * mm)
 					h.places = append(h.places, treaty.PlaneAt(at))
+					h.watches = append(h.watches, net.Watches.At(at, h.when))
 					wide = max(wide, squareRoot(squaredDistance(&h.places[first], at)))
 				}
 			}
@@ -89,8 +93,11 @@ func (h *Hearing) Cells() []Cell {
 	return out
 }
 
-// Add counts a microphone.
+// Add counts a microphone, unless it stands where its nation does not watch.
 func (h *Hearing) Add(m Microphone) {
+	if !h.mayStand(m) {
+		return
+	}
 	h.eachNear(m, func(place int) {
 		if n := &h.counts[place*h.nations+m.Nation]; *n < 1<<16-1 {
 			*n++
@@ -98,10 +105,14 @@ func (h *Hearing) Add(m Microphone) {
 	})
 }
 
+func (h *Hearing) mayStand(m Microphone) bool {
+	return h.net.Watches.MicrophonesAt(m.At, h.when).Counts(h.net.Accord.Members[m.Nation].Nation)
+}
+
 // eachNear calls f with every place at which a microphone counts.
 func (h *Hearing) eachNear(m Microphone, f func(place int)) {
 	var far [len(Kinds)]int64 // squared, in centimetres
-	farthest := int64(0)
+	farthest, nation := int64(0), h.net.Accord.Members[m.Nation].Nation
 	for i, k := range Kinds {
 		cm := m.ReachM * 100 * k.heard / 1000 * near / 1000
 		far[i] = cm * cm
@@ -114,7 +125,7 @@ func (h *Hearing) eachNear(m Microphone, f func(place int)) {
 			continue
 		}
 		for i := first; i < first+cellsOfKm*placesOfCell; i++ {
-			if squaredDistance(&h.places[i], m.At) <= far[i/placesOfCell%cellsOfKm/2] {
+			if squaredDistance(&h.places[i], m.At) <= far[i/placesOfCell%cellsOfKm/2] && h.watches[i].Counts(nation) {
 				f(i)
 			}
 		}
@@ -128,13 +139,18 @@ func squaredDistance(from *treaty.Plane, to treaty.Position) int64 {
 }
 
 // Covered says whether fire from a cell would reach a verdict, by its place in Cells.
-func (h *Hearing) Covered(cell int) bool {
-	for _, counts := range h.Near(cell) {
-		if lacking(counts) > 0 {
-			return false
+func (h *Hearing) Covered(cell int) bool { return h.Lacking(cell) == 0 }
+
+// Resilience returns e at each edge of a cell's strip, by its place in Cells.
+func (h *Hearing) Resilience(cell int) (edges [placesOfCell]int) {
+	for i, counts := range h.Near(cell) {
+		near := 0
+		for _, n := range counts {
+			near += min(1, int(n))
 		}
+		edges[i] = h.watches[cell*placesOfCell+i].ResilienceOr(treaty.Resilience(near))
 	}
-	return true
+	return edges
 }
 
 // Near is how many microphones each nation has near each edge of a cell's strip, by its place in Cells. It is shared:

@@ -19,8 +19,9 @@ func (h *Hearing) With(more []Microphone) *Hearing {
 
 // Lacking is how many microphones a cell lacks at least, by its place in Cells; 0: it is covered.
 func (h *Hearing) Lacking(cell int) (n int) {
-	for _, counts := range h.Near(cell) {
-		n = max(n, lacking(counts))
+	e := h.Resilience(cell)
+	for i, counts := range h.Near(cell) {
+		n = max(n, lacking(counts, e[i]))
 	}
 	return n
 }
@@ -87,7 +88,9 @@ func (h *Hearing) Plan(stops []treaty.Stop, nation int, reachM int64, count int)
 		for km, s := range stops {
 			for side, left := range [...]int64{besideMm, -besideMm} {
 				p := Proposal{At: s.Beside(left), Km: km, Side: side}
-				if h.weigh(&p, Microphone{Device{Nation: nation}, p.At, reachM}); p.better(best) {
+				m := Microphone{Device{Nation: nation}, p.At, reachM}
+				h.weigh(&p, m)
+				if p.better(best) && h.mayStand(m) {
 					best = p
 				}
 			}

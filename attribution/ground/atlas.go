@@ -11,6 +11,8 @@ import (
 type Atlas struct {
 	// Redrawn is when lines or zones change, Changed when these or clauses do.
 	Redrawn, Changed Times
+	// Watches says whose evidence counts where.
+	Watches *treaty.WatchMap
 
 	accord  *treaty.Accord
 	lines   [][]Vec // vertices of accord.Lines, earth-centred
@@ -20,7 +22,7 @@ type Atlas struct {
 
 // NewAtlas prepares an accord's geometry.
 func NewAtlas(a *treaty.Accord) *Atlas {
-	m := &Atlas{accord: a, lattice: newLattice()}
+	m := &Atlas{accord: a, lattice: newLattice(), Watches: treaty.NewWatchMap(a)}
 	m.Redrawn, m.Changed = timesOf(a)
 	for _, l := range a.Lines {
 		m.lines = append(m.lines, ecefAll(l.Vertices))

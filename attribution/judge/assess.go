@@ -86,13 +86,17 @@ func (j *Judge) assessBlast(
 
 	sway, need := q.review.Influential(base.shot), q.need(len(a.Contributors))
 	j.corroboration(&a, base.reasons, len(out.Nations), need)
+	if !j.satisfiesWatch(&a, sway, need) {
+		base.reasons[treaty.ReasonNotResilient] = true
+	}
+	ev := counting(m.Evidence(), q.review.Watch())
 	if base.class != treaty.ClassSmallArms { // those who shoot at a drone do not blow up with it
-		if hits := j.movers.Dived(m.Evidence(), &out); len(hits) >= need+event.Backing {
+		if hits := j.movers.Dived(ev, &out); len(hits) >= need+event.Backing {
 			base.makeDroneStrike(&a, hits)
 		}
 	}
 	if base.finding == treaty.Breach {
-		if reason, ok := j.defence(m.Evidence(), &base, &out, need); ok {
+		if reason, ok := j.defence(ev, &base, &out, need); ok {
 			base.finding, base.reasons[reason] = treaty.Inconclusive, true
 		}
 	}

@@ -23,6 +23,11 @@ func (j *Judge) AssessSeen(
 		Cites: treaty.NewCites(event.Citable(e.Members)), Method: Method,
 		Reasons: []treaty.Reason{treaty.ReasonNotConfirmed},
 	}
+	w := j.atlas.Watches.At(e.Position, e.Time)
+	if w.Named() {
+		ev = counting(ev, w)
+		acts = j.movers.JointActs(ev)
+	}
 	g := j.same(e, acts)
 	if g == nil {
 		return a
@@ -45,8 +50,9 @@ func (j *Judge) AssessSeen(
 	slices.Sort(a.Modalities)
 	a.Contributors, a.Modalities = slices.Compact(a.Contributors), slices.Compact(a.Modalities)
 	need := max(treaty.Resilience(j.movers.Onlookers(ev, m, a.Contributors)), int(j.accord.Policy.Resilience))
+	need = w.ResilienceOr(need)
 	j.corroboration(&a, why, len(now.Nations), need)
-	if len(a.Contributors) < need+event.Backing {
+	if len(a.Contributors) < need+event.Backing || !j.satisfiesWatch(&a, now.Nations, need) {
 		why[treaty.ReasonNotResilient] = true
 	}
 	j.accuse(&a, g, need, docket, why)

@@ -127,7 +127,7 @@ func (g *JointAct) Middle() *Act { return &g.middle }
 
 // groupActs puts the acts that several nations saw into groups, best seen first. What one nation alone saw is nothing:
 // it could not be held against anybody, and whoever wants could fill the ledger with it.
-func groupActs(as []Act, ownerClues []sighting) (out []*JointAct) {
+func (j *Finder) groupActs(as []Act, ownerClues []sighting) (out []*JointAct) {
 	used := make([]bool, len(as))
 	for {
 		var best []int
@@ -151,7 +151,8 @@ func groupActs(as []Act, ownerClues []sighting) (out []*JointAct) {
 		if best == nil || len(out) == maxTogether {
 			return out
 		}
-		best = narrow(as, best, as[seed].Nation, treaty.Resilience(nations))
+		w := j.atlas.Watches.At(as[seed].position(), as[seed].t)
+		best = narrow(as, best, as[seed].Nation, w.ResilienceOr(treaty.Resilience(nations)))
 		g := &JointAct{}
 		for _, k := range best {
 			g.add(&as[k])
@@ -161,7 +162,7 @@ func groupActs(as []Act, ownerClues []sighting) (out []*JointAct) {
 			used[k] = mayBeSame(&g.middle.sighting, &as[k].sighting)
 		}
 		g.Acts = slices.DeleteFunc(g.Acts, func(a Act) bool { return !mayBeSame(&g.middle.sighting, &a.sighting) })
-		if g.addWitnesses(as, used) {
+		if g.addWitnesses(as, used, w) {
 			g.addOwnerClues(ownerClues)
 			out = append(out, g)
 		}
@@ -205,7 +206,7 @@ func (g *JointAct) add(a *Act) {
 // addWitnesses takes in who saw the act go on where those that saw it begin followed it then. What goes on is no event
 // of its own, whoever sees it sooner or later. It says whether the act is new: not if more nations than may lie had
 // seen it before.
-func (g *JointAct) addWitnesses(as []Act, used []bool) bool {
+func (g *JointAct) addWitnesses(as []Act, used []bool, w treaty.Watch) bool {
 	began, before, m := slices.Clone(g.Acts), 0, g.Middle()
 	for k := range as {
 		a := &as[k]
@@ -227,7 +228,7 @@ func (g *JointAct) addWitnesses(as []Act, used []bool) bool {
 		}
 		g.add(a)
 	}
-	return before <= treaty.Resilience(len(began)+before)
+	return before <= w.ResilienceOr(treaty.Resilience(len(began)+before))
 }
 
 // followed is how many of those who followed something say that it was where somebody saw something, and how many that
@@ -286,7 +287,7 @@ func (j *Finder) Events(ev []*event.Evidence) (out []event.Event) {
 }
 
 // JointActs are the acts that several nations saw in a window of evidence.
-func (j *Finder) JointActs(ev []*event.Evidence) []*JointAct { return groupActs(j.newActs(ev)) }
+func (j *Finder) JointActs(ev []*event.Evidence) []*JointAct { return j.groupActs(j.newActs(ev)) }
 
 // Event is their public form.
 func (g *JointAct) Event() event.Event {

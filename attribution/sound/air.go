@@ -66,7 +66,7 @@ func (b *bundle) readWeather(area box) []nationMedian {
 		}
 	}
 	for _, r := range b.reports {
-		if !inArea(r.at) {
+		if !inArea(r.at) || b.outsider[b.nation[r.ev]] {
 			continue
 		}
 		s, n := b.ev[r.ev].Detection.Status, b.nation[r.ev]
@@ -89,7 +89,7 @@ func (b *bundle) readWeather(area box) []nationMedian {
 		v.temp, v.east, v.north = num.Median(h.temp), num.Median(h.east), num.Median(h.north)
 		v.warm, v.windy = len(h.temp) > 0, len(h.east) > 0
 	}
-	dropWeatherOfFew(out, present.len())
+	dropWeatherOfFew(out, present.len(), b.watchIn(area))
 	return out
 }
 
@@ -108,7 +108,7 @@ func (b *bundle) setMedians() {
 
 // dropWeatherOfFew forgets the wind, and the temperature, that no more than 2e of many nations tell: e of them may lie,
 // and the median would be theirs. Of few nations each is left out in turn, with what it tells.
-func dropWeatherOfFew(medians []nationMedian, present int) {
+func dropWeatherOfFew(medians []nationMedian, present int, w treaty.Watch) {
 	if present <= event.FewNations {
 		return
 	}
@@ -121,7 +121,7 @@ func dropWeatherOfFew(medians []nationMedian, present int) {
 			windy++
 		}
 	}
-	e := treaty.Resilience(present)
+	e := w.ResilienceOr(treaty.Resilience(present))
 	for n := range medians {
 		v := &medians[n]
 		v.warm, v.windy = v.warm && warm > int(2*e), v.windy && windy > int(2*e)

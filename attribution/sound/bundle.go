@@ -17,6 +17,8 @@ import (
 // on whose evidence is left out. An assessment makes one, and a scene of it for every set of nations.
 type bundle struct {
 	*PreparedEvidence
+	watch    treaty.Watch    // at the event; zero for a search
+	outsider []bool          // by nation: it does not count under watch
 	medians  []nationMedian  // by nation
 	earshot  int             // how many nations have a microphone within hearing range of the event
 	stations []station       // by their first word
@@ -92,9 +94,13 @@ func (m *PreparedEvidence) bundle(about *event.Event) *bundle {
 	var middle ground.Vec
 	if about != nil {
 		f, middle = ground.NewFrame(about.Position), ground.ECEF(about.Position)
+		b.watch = m.finder.atlas.Watches.At(about.Position, about.Time)
+	}
+	for _, k := range m.nations {
+		b.outsider = append(b.outsider, !b.watch.Counts(k))
 	}
 	for _, i := range m.lines {
-		if about == nil || mayTellOf(m.ev[i].Detection, about, &f) {
+		if about == nil || !b.outsider[m.nation[i]] && mayTellOf(m.ev[i].Detection, about, &f) {
 			b.witnesses = append(b.witnesses, i)
 		}
 	}
@@ -104,7 +110,8 @@ func (m *PreparedEvidence) bundle(about *event.Event) *bundle {
 		w := nearWord{&m.words[i], 0}
 		if about != nil {
 			v := w.at.Sub(middle)
-			if w.way = math.Sqrt(v.Dot(v)); w.way > float64(farOff*m.p.HearingRange) {
+			w.way = math.Sqrt(v.Dot(v))
+			if w.way > float64(farOff*m.p.HearingRange) || b.outsider[m.nation[w.ev]] {
 				continue
 			}
 		}
@@ -221,11 +228,11 @@ func (b *bundle) among(witnesses []int) treaty.Position {
 	return treaty.Position{LatE7: int64(north), LonE7: int64(east)}
 }
 
-// Everybody keeps all nations.
+// Everybody keeps all nations that count.
 func (b *bundle) Everybody() []bool {
 	keep := make([]bool, len(b.nations))
 	for i := range keep {
-		keep[i] = true
+		keep[i] = !b.outsider[i]
 	}
 	return keep
 }

@@ -6,8 +6,8 @@ import (
 	"truceline/treaty"
 )
 
-// resilience returns e, the number of nations that may lie about an event near which so many nations have a sensor. It
-// is f of the roster where 2f+1 are near, and never less than the accord requires.
+// resilience returns e for a place without watchers: the number of nations that may lie about an event near which so
+// many nations have a sensor. It is f of the roster where 2f+1 are near, and never less than the accord requires.
 func resilience(a *treaty.Accord, near int) int {
 	e := treaty.Resilience(near)
 	if f := treaty.Faulty(len(a.Members)); near > int(2*f) {
@@ -18,16 +18,36 @@ func resilience(a *treaty.Accord, near int) int {
 
 // Resilience returns how many liars a finding about the event must withstand, given the number of its contributors.
 func (q *Review) Resilience(contributors int) int {
-	return resilience(q.accord, max(contributors, q.Earshot()))
+	return q.watch.ResilienceOr(resilience(q.accord, max(contributors, q.Earshot())))
 }
 
-// resilienceAmong returns e where so many of the scene's nations are near. The scenes of a review all use the e of its
-// event, because leaving honest nations out does not make the liars fewer.
-func (s *scene) resilienceAmong(near int) int {
-	if s.assessing() {
-		near = s.from.earshot
+// Watch returns whose evidence the review uses.
+func (q *Review) Watch() treaty.Watch { return q.watch }
+
+// watchIn returns the review's watch or, for a search, the watch with the highest e among the stations in an area.
+func (b *bundle) watchIn(area box) treaty.Watch {
+	w := b.watch
+	if w.Named() || !b.finder.atlas.Watches.Any() {
+		return w
 	}
-	return resilience(s.from.accord, near)
+	for i := range b.stations {
+		if st := &b.stations[i]; area.distance(st.ecef) == 0 {
+			if there := b.finder.atlas.Watches.At(st.at, st.from); there.Resilience > w.Resilience {
+				w = there
+			}
+		}
+	}
+	return w
+}
+
+// resilienceAmong returns e at a place near which so many of the scene's nations are. The scenes of a review all use
+// the e of its event, because leaving honest nations out does not make the liars fewer.
+func (s *scene) resilienceAmong(near int, at treaty.Position) int {
+	b := s.from
+	if s.assessing() {
+		return b.watch.ResilienceOr(resilience(b.accord, b.earshot))
+	}
+	return b.finder.atlas.Watches.At(at, s.base).ResilienceOr(resilience(b.accord, near))
 }
 
 // resilienceAt returns e at the place of a fit.
@@ -38,7 +58,7 @@ func (s *scene) resilienceAt(f *fit) int {
 			near.add(sn.nation)
 		}
 	}
-	return s.resilienceAmong(near.len())
+	return s.resilienceAmong(near.len(), s.placeOf(&f.v))
 }
 
 // nationSet is a set of nation indices, which are below treaty.MaxNations.

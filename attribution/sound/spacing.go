@@ -65,7 +65,7 @@ func (s *scene) liarsAround(sn *sensor, near []neighbour) int {
 			nations.add(s.sensors[i].nation)
 		}
 	}
-	return min(s.resilienceAmong(nations.len()), (nations.len()-1)>>1)
+	return min(s.resilienceAmong(nations.len(), s.from.stations[sn.station].at), (nations.len()-1)>>1)
 }
 
 // neighbourhoods finds and keeps the neighbours of a bundle's stations.

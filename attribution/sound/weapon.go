@@ -23,7 +23,7 @@ func (o *Shot) Missile() bool {
 			by = append(by, w.Nation)
 		}
 	}
-	return len(by) >= treaty.Resilience(len(s.nations))+event.Backing
+	return len(by) >= s.from.watch.ResilienceOr(treaty.Resilience(len(s.nations)))+event.Backing
 }
 
 // classify says what an event was, by the arrivals that it is fitted to and by all else that agrees with it.

@@ -1,0 +1,105 @@
+package judge
+
+import (
+	"math"
+	"slices"
+
+	"truceline/attribution/event"
+	"truceline/attribution/ground"
+	"truceline/attribution/num"
+	"truceline/treaty"
+)
+
+// An accord's watchers apply to evidence in two steps. Before the search, Admitted drops what a nation reports from
+// places that it does not watch. An assessment then uses only the nations that count at its event.
+
+// Admitted removes from ev, in place, the detections about places where their nation does not count.
+func (j *Judge) Admitted(ev []*event.Evidence) []*event.Evidence {
+	m := j.atlas.Watches
+	if !m.Any() {
+		return ev
+	}
+	type microphone struct {
+		nation  treaty.Nation
+		at      treaty.Position
+		redrawn int
+	}
+	mayStand := map[microphone]bool{} // most evidence comes from few microphones
+	return slices.DeleteFunc(ev, func(e *event.Evidence) bool {
+		d := e.Detection
+		if d.Modality != treaty.ModalityAcoustic || d.Arrival == nil && d.Status == nil {
+			return !admits(m, e.Nation, d)
+		}
+		k := microphone{e.Nation, d.Pose.Position, len(j.atlas.Redrawn.Between(math.MinInt64, d.Time.Value))}
+		ok, known := mayStand[k]
+		if !known {
+			ok = m.MicrophonesAt(k.at, d.Time.Value).Counts(k.nation)
+			mayStand[k] = ok
+		}
+		return !ok
+	})
+}
+
+// admits tests the place that a detection names or, if it names none, the place of its sensor.
+func admits(m *treaty.WatchMap, k treaty.Nation, d *treaty.Detection) bool {
+	counts := func(p treaty.Position) bool { return m.At(p, d.Time.Value).Counts(k) }
+	switch {
+	case d.Gap != nil: // it only concerns a sensor's other detections
+		return true
+	case d.Location != nil:
+		return counts(d.Location.Position)
+	case d.Thermal != nil:
+		return counts(d.Thermal.Position)
+	case d.RangeBearing != nil:
+		return counts(target(d))
+	case d.Trajectory != nil:
+		t := d.Trajectory
+		return t.Launch != nil && counts(t.Launch.Position) || t.Impact != nil && counts(t.Impact.Position) ||
+			len(t.Points) > 0 && (counts(t.Points[0].Position) || counts(t.Points[len(t.Points)-1].Position))
+	case d.Status == nil && (d.Modality == treaty.ModalitySeismic || d.Modality == treaty.ModalityInfrasound):
+		// These stations may stand hundreds of kilometres from the place that they tell of. Witnessed tests that place.
+		return true
+	}
+	return counts(d.Pose.Position)
+}
+
+// target returns the place that a range and a bearing point to.
+func target(d *treaty.Detection) treaty.Position {
+	r := d.RangeBearing
+	east, north := num.Sincos(float64(r.Azimuth.Urad) / 1e6)
+	metres := float64(r.RangeMm) / 1000
+	return ground.Shifted(d.Pose.Position, num.Mul(metres, east), num.Mul(metres, north), 0)
+}
+
+// Witnessed reports whether an event that the search found is one for the watchers of its place: all its nations count
+// there, or at least event.Backing do.
+func (j *Judge) Witnessed(e *event.Event) bool {
+	w, n := j.atlas.Watches.At(e.Position, e.Time), 0
+	for _, k := range e.Nations {
+		if w.Counts(k) {
+			n++
+		}
+	}
+	return n >= min(len(e.Nations), event.Backing)
+}
+
+// counting returns the evidence of the nations that count under a watch. It does not change ev.
+func counting(ev []*event.Evidence, w treaty.Watch) []*event.Evidence {
+	if !w.Named() {
+		return ev
+	}
+	var out []*event.Evidence
+	for _, e := range ev {
+		if w.Counts(e.Nation) {
+			out = append(out, e)
+		}
+	}
+	return out
+}
+
+// satisfiesWatch reports whether an assessment that used some nations and an e is valid at the place where it ends. It
+// began under the watch of the search's place, which may lie across an edge from there.
+func (j *Judge) satisfiesWatch(a *treaty.Assessment, used []treaty.Nation, e int) bool {
+	w := j.atlas.Watches.At(a.Position, a.Time)
+	return e >= w.Resilience && !slices.ContainsFunc(used, func(k treaty.Nation) bool { return !w.Counts(k) })
+}

@@ -1,0 +1,163 @@
+package attribution
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"testing"
+
+	"truceline/attribution/ground"
+	"truceline/attribution/worldtest"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// middleKm is how far along the test line the origin of a worldtest.World lies.
+const middleKm = 74.6
+
+// stretch returns a stretch between two distances east of the world's origin, watched by some of treatytest.Names.
+func stretch(fromKm, toKm float64, first, watchers int) treaty.Stretch {
+	return treaty.Stretch{
+		ID: fmt.Sprint("from ", fromKm), FromMm: int64((middleKm + fromKm) * 1e6), ToMm: int64((middleKm + toKm) * 1e6),
+		Watchers: treatytest.Names[first : first+watchers],
+	}
+}
+
+func watchedBy(stretches ...treaty.Stretch) func(*treaty.Accord) {
+	return func(a *treaty.Accord) { a.Policy.Rules, a.Stretches = 2, stretches }
+}
+
+// outsiders returns a world whose sensors, between two distances east, belong to three nations from the fifth on.
+func outsiders(seed uint64, fromKm, toKm float64, play func(*worldtest.World)) []Evidence {
+	w := worldtest.New(seed, 3, 24, (toKm-fromKm)*1000, 3_500)
+	for i := range w.At {
+		w.At[i][0] += (fromKm + toKm) * 500
+	}
+	play(w)
+	ev := of(w.Evidence)
+	for i := range ev {
+		ev[i].Nation = treatytest.Names[4+slices.Index(treatytest.Names, ev[i].Nation)]
+		ev[i].Ref.Seal = treaty.HashOf([]byte(ev[i].Nation))
+	}
+	return ev
+}
+
+func assessAll(t *testing.T, j *Judge, ev []Evidence) (out []treaty.Assessment) {
+	t.Helper()
+	p := j.Prepare(ev)
+	for _, e := range p.Associate() {
+		a := p.Assess(e, new(treaty.Docket))
+		check(t, a)
+		out = append(out, a)
+	}
+	return out
+}
+
+func breachesIn(as []treaty.Assessment) (n int) {
+	for _, a := range as {
+		if a.Finding == treaty.Breach {
+			n++
+		}
+	}
+	return n
+}
+
+// watchedShot is a howitzer that four nations hear.
+func watchedShot(seed uint64) *worldtest.World {
+	w := worldtest.New(seed, 4, 20, 9_000, 3_500)
+	w.Weather(12_000)
+	w.Shoot(-700, 2_400, 40, worldtest.Howitzer, nil)
+	return w
+}
+
+// Three nations that watch elsewhere claim microphones, a frost and a shot of their own beside four watchers. Would
+// catch any change to the watchers' events or assessments.
+func TestOutsidersChangeNothing(t *testing.T) {
+	watched := newJudge(t, 8, watchedBy(stretch(-20, 20, 0, 4), stretch(40, 70, 4, 4)))
+	open, invented := newJudge(t, 8, nil), 0
+	for seed := range uint64(4) {
+		honest := of(watchedShot(seed).Evidence)
+		lies := outsiders(seed, -5, 5, func(w *worldtest.World) {
+			w.Temp = -15
+			w.Weather(12_000)
+			w.Shoot(900, -2_000, 41, worldtest.Howitzer, nil)
+			w.Clutter(60, 80)
+		})
+		all := slices.Concat(honest, lies)
+		want := assessAll(t, watched, honest)
+		if breachesIn(want) != 1 || !reflect.DeepEqual(watched.Associate(all), watched.Associate(honest)) ||
+			!reflect.DeepEqual(assessAll(t, watched, all), want) {
+			t.Errorf("seed %d: %+v with the outsiders, %+v without", seed, assessAll(t, watched, all), want)
+		}
+		if a := watched.Assess(all, watched.Associate(all)[0]); !reflect.DeepEqual(a, want[0]) {
+			t.Errorf("seed %d: unprepared, %+v", seed, a)
+		}
+		invented += breachesIn(assessAll(t, open, lies))
+	}
+	if invented == 0 {
+		t.Error("the outsiders' shot is no breach even without watchers, so it tests nothing")
+	}
+}
+
+// Three nations hear a shot 2 km inside another stretch. Would catch neighbours who are not heard, and nations that are
+// heard although they watch nothing, whether their event comes from the search or from a proposal.
+func TestNeighboursCountOutsidersDoNot(t *testing.T) {
+	ev := outsiders(3, 0.2, 7, func(w *worldtest.World) {
+		w.Weather(12_000)
+		w.Shoot(-2_000, 2_000, 40, worldtest.Howitzer, nil)
+	})
+	neighbours := newJudge(t, 8, watchedBy(stretch(-30, 0, 0, 4), stretch(0, 30, 4, 4)))
+	if as := assessAll(t, neighbours, ev); breachesIn(as) != 1 {
+		t.Fatalf("heard by neighbours: %+v", as)
+	}
+	// East of the stretch nobody is named, so there the microphones may stand.
+	strangers := newJudge(t, 8, watchedBy(stretch(-30, 0, 0, 4)))
+	if es := strangers.Associate(ev); len(es) != 0 {
+		t.Errorf("outsiders made %d events", len(es))
+	}
+	e := neighbours.Associate(ev)[0]
+	if a := strangers.Assess(ev, e); a.Finding != treaty.Inconclusive || len(a.Contributors) != 0 {
+		t.Errorf("outsiders' proposal: %+v", a)
+	}
+}
+
+// Would catch an e that follows the number of nations nearby instead of the accord, or a finding that was tested under
+// the lower e of the stretch next door.
+func TestResilienceIsTheStretchs(t *testing.T) {
+	w := worldtest.New(5, 8, 40, 9_000, 3_500)
+	w.Weather(12_000)
+	w.Shoot(100, 2_400, 40, worldtest.Howitzer, nil)
+	ev := of(w.Evidence)
+	for _, e := range []uint32{1, 3} {
+		west, east := stretch(-30, 0, 0, 8), stretch(0, 30, 0, 8)
+		west.Resilience, east.Resilience = 2, e
+		j := newJudge(t, 8, watchedBy(west, east))
+		if as := assessAll(t, j, ev); len(as) != 1 || as[0].Finding != treaty.Breach || as[0].Resilience != e {
+			t.Fatalf("e = %d: %+v", e, as)
+		}
+		moved := j.Associate(ev)[0]
+		moved.Position = ground.Shifted(moved.Position, -200, 0, 0)
+		if a := j.Assess(ev, moved); (a.Finding == treaty.Breach) != (e <= west.Resilience) {
+			t.Errorf("e = %d, proposed just across the edge: %+v", e, a)
+		}
+	}
+}
+
+// Three nations' cameras see a vehicle cross the line. Would catch outsiders who accuse with what they claim to see.
+func TestOutsidersSeeNothing(t *testing.T) {
+	ev := outsiders(1, -1, 1, func(w *worldtest.World) {
+		w.Sees([]int{0, 1, 2}, treaty.ClassVehicle, "A", [2]float64{0, 600}, [2]float64{0, -600}, 0, 120)
+	})
+	for first, want := range map[int]int{4: 1, 0: 0} {
+		j := newJudge(t, 8, func(a *treaty.Accord) {
+			watchedBy(stretch(-20, 20, first, 4))(a)
+			a.Clauses = append(a.Clauses, treaty.Clause{
+				ID: "2", Text: "No crossing.", Act: treaty.ActCrossing, Classes: []treaty.EventClass{treaty.ClassVehicle},
+				From: a.Founded,
+			})
+		})
+		if as := assessAll(t, j, ev); len(as) != want || breachesIn(as) != want {
+			t.Errorf("watchers from %s on: %+v", treatytest.Names[first], as)
+		}
+	}
+}
