@@ -27,6 +27,7 @@ type outcome struct {
 type support struct {
 	// independent are the nations of whose seals, none late, at least f+1 of the group cite a detection: so at least
 	// one honest nation found that nation's evidence good, and it was committed to before it could be copied.
+	// Where the accord names watchers, only they and their neighbours can be independent.
 	independent set
 	// modalities are those that at least f+1 of the group name.
 	modalities set
@@ -97,8 +98,23 @@ func (s *State) supportOf(g []*attestation) support {
 		independent: namedByAtLeast(g, s.net.F+1, func(a *attestation) set { return a.Sealed }),
 		modalities:  namedByAtLeast(g, s.net.F+1, func(a *attestation) set { return a.Modalities }),
 	}
-	e.resilience = max(treaty.Resilience(bits.OnesCount64(uint64(e.independent))), int(s.net.Accord.Policy.Resilience))
+	w := s.watchOf(g)
+	for _, i := range e.independent.members() {
+		if !w.Counts(s.net.Members()[i].Nation) {
+			e.independent.remove(i)
+		}
+	}
+	estimate := treaty.Resilience(bits.OnesCount64(uint64(e.independent)))
+	e.resilience = w.ResilienceOr(max(estimate, int(s.net.Accord.Policy.Resilience)))
 	return e
+}
+
+// watchOf returns the watch at a group's median place and time, which are those of its verdict.
+func (s *State) watchOf(g []*attestation) treaty.Watch {
+	if len(g) == 0 || !s.net.Watches.Any() {
+		return treaty.Watch{}
+	}
+	return s.net.Watches.At(medianPosition(g), medianOf(g, func(a *attestation) treaty.Time { return a.Time }))
 }
 
 // commonClause is the deepest node of the clause tree that q attestations name, or name something below; "" if they

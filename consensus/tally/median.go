@@ -27,6 +27,15 @@ func medianOf[T cmp.Ordered](as []*attestation, of func(*attestation) T) T {
 	return lowerMedian(vs)
 }
 
+// medianPosition returns the lower median of each coordinate.
+func medianPosition(group []*attestation) treaty.Position {
+	return treaty.Position{
+		LatE7: medianOf(group, func(a *attestation) int64 { return a.Position.LatE7 }),
+		LonE7: medianOf(group, func(a *attestation) int64 { return a.Position.LonE7 }),
+		HAEmm: medianOf(group, func(a *attestation) int64 { return a.Position.HAEmm }),
+	}
+}
+
 // mostNamed is the value that most attestations name, the lowest of several.
 func mostNamed[T cmp.Ordered](as []*attestation, of func(*attestation) T) (best T) {
 	vs := make([]T, len(as))

@@ -95,11 +95,7 @@ func (s *State) verdict(c *incident, n outcome, now treaty.Time, carried, expire
 	}
 	v.Class = mostNamed(group, func(a *attestation) treaty.EventClass { return a.Class })
 	v.Time = medianOf(group, func(a *attestation) treaty.Time { return a.Time })
-	v.Position = treaty.Position{
-		LatE7: medianOf(group, func(a *attestation) int64 { return a.Position.LatE7 }),
-		LonE7: medianOf(group, func(a *attestation) int64 { return a.Position.LonE7 }),
-		HAEmm: medianOf(group, func(a *attestation) int64 { return a.Position.HAEmm }),
-	}
+	v.Position = medianPosition(group)
 	v.Likelihood = medianOf(group, func(a *attestation) treaty.PPM { return a.Likelihood })
 	v.Confidence = medianOf(group, func(a *attestation) treaty.Confidence { return a.Confidence })
 	return v
