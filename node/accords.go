@@ -47,10 +47,7 @@ type AccordStatus struct {
 
 // otherAccords is how this nation's other nodes in this process are.
 func (n *Node) otherAccords() (out []AccordStatus) {
-	if n.cfg.Accords == nil {
-		return nil
-	}
-	for _, a := range n.cfg.Accords() {
+	for _, a := range n.cfg.siblings().Accords() {
 		s := AccordStatus{Accord: a.Accord, Ended: a.Archive != nil, Why: a.Why, Front: a.Front, KeysAt: a.KeysAt}
 		if a.Net != nil {
 			_, member := a.Net.Member(n.cfg.Nation)
@@ -108,11 +105,8 @@ const maxAskedTwice = 64 << 10
 // has ended; nil: none is.
 func (n *Node) forAll(handler func(*Node) http.Handler, archive func(*Archive) http.Handler) http.Handler {
 	own := handler(n)
-	if n.cfg.Accords == nil {
-		return own
-	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		others := n.cfg.Accords()
+		others := n.cfg.siblings().Accords()
 		if below, ok := strings.CutPrefix(r.URL.Path, "/accords/"); ok {
 			accord, _, within := strings.Cut(below, "/")
 			if !within {
@@ -203,10 +197,7 @@ func (g *guests) while(read func() error) (ok bool, err error) {
 
 // observerBefore shows the observers' server under the accord before, while that runs or its ledger can be read.
 func (n *Node) observerBefore(read func(*observe.Server) error) (err error) {
-	if n.cfg.Accords == nil {
-		return nil
-	}
-	for _, a := range n.cfg.Accords() {
+	for _, a := range n.cfg.siblings().Accords() {
 		switch {
 		case a.Accord != n.cfg.Net.Accord.Follows:
 		case a.Node != nil:

@@ -17,9 +17,13 @@ const roomBeside = 256 << 20
 // openKeeper opens what keeps the evidence that incidents cite.
 func (n *Node) openKeeper() (err error) {
 	store := n.member.Evidence()
+	var sharedLog func() *rawlog.Log // if it is set, the keeper waits for that log after a start
+	if n.cfg.siblings().HasAdjacent() {
+		sharedLog = n.cfg.siblings().RawLog
+	}
 	n.keeper, err = kept.New(kept.Config{
 		DB: n.member.DB(), Net: n.cfg.Net, Nation: n.cfg.Nation, Ledger: n.member.Ledger(), Raw: n.rawLog,
-		Beside: n.cfg.RawBeside, Begin: n.oldestIncident,
+		Beside: sharedLog, Begin: n.oldestIncident,
 		Batch: func(digest treaty.Hash) (*treaty.Batch, error) {
 			b, err := store.Batch(digest)
 			if errors.Is(err, evidence.ErrCorrupt) {

@@ -74,25 +74,10 @@ type Config struct {
 	Silence map[string]time.Duration
 	// Receivers are told what waits for the duty officer; nil: nobody is.
 	Receivers []alert.Receiver
-	// Share takes what this node's sensors bring, for another node of this nation beside it (Node.Take): around a
-	// change of the accord both must have it. It must not block; nil: there is none.
-	Share func([]treaty.Detection)
-	// ClosedBeside is described at member.Config; the node beside has Node.ClosedUntil.
-	ClosedBeside func() treaty.Time
-	// RawBeside is the raw log of the node beside, which has the messages behind the detections that come from there;
-	// nil while that does not run.
-	RawBeside func() *rawlog.Log
-	// Beside is Node.TellBeside of the node beside that is for an accord; nil: there is none.
-	Beside func(accord treaty.Hash, change treaty.Time) *Beside
+	// Siblings are this nation's nodes under other accords in this process; nil: there are none.
+	Siblings Siblings
 	// HandedOver is described at member.Config.
 	HandedOver *HandedOver
-	// TellUnfinished is told by a node what its accord leaves to the one that follows, whose node has it from
-	// Unfinished: nil there while nothing is told. Either is nil when no node is beside this one.
-	TellUnfinished func(*Unfinished)
-	Unfinished     func() *Unfinished
-	// Accords are this nation's nodes under other accords in this process, the oldest first; this node's listeners
-	// answer for them too. nil: there are none.
-	Accords func() []AccordNode
 	// KeysAt is where the keys lie, for the duty officer: one day he is to destroy them.
 	KeysAt string
 	// Tamper makes the node hostile, under an exercise accord only; nil everywhere else.
@@ -122,6 +107,23 @@ type Config struct {
 	Instance                  Instance
 	Registry                  *prometheus.Registry
 	Log                       *slog.Logger
+
+	// The following functions are ignored if Siblings is set. Each may be nil.
+
+	// Deprecated: use Siblings, with its method Share.
+	Share func([]treaty.Detection)
+	// Deprecated: use Siblings, with its method ClosedUntil.
+	ClosedBeside func() treaty.Time
+	// Deprecated: use Siblings, with its method RawLog.
+	RawBeside func() *rawlog.Log
+	// Deprecated: use Siblings, with its method Notices.
+	Beside func(accord treaty.Hash, change treaty.Time) *Beside
+	// Deprecated: use Siblings, with its method SetUnfinished.
+	TellUnfinished func(*Unfinished)
+	// Deprecated: use Siblings, with its method Unfinished.
+	Unfinished func() *Unfinished
+	// Deprecated: use Siblings, with its method Accords.
+	Accords func() []AccordNode
 }
 
 // member is the part that is a nation's place in the network, with defaults filled in.
@@ -133,7 +135,8 @@ func (c *Config) member() member.Config {
 		Progress: c.Progress, Tenure: c.Tenure,
 		TenureEntries: c.TenureEntries, MaxTentative: c.MaxTentative, CatchUp: c.CatchUp, Stagger: c.Stagger,
 		KeepEntries: c.KeepEntries,
-		Review:      c.Review, Shared: c.Shared, ClosedBeside: c.ClosedBeside, Beside: c.Beside, HandedOver: c.HandedOver,
+		Review:      c.Review, Shared: c.Shared, HandedOver: c.HandedOver,
+		ClosedBeside: c.siblings().ClosedUntil, Beside: c.siblings().Notices,
 		Instance: c.Instance, CacheBytes: c.CacheBytes, MemTableBytes: c.MemTableBytes, FromBackup: c.FromBackup,
 		VoteAnyway: c.VoteAnyway,
 		Registry:   c.Registry, Log: c.Log,

@@ -114,10 +114,8 @@ func (n *Node) Run(ctx context.Context) error {
 	if n.alerter != nil {
 		start("alerts", n.alerter.Run)
 	}
-	if n.cfg.TellUnfinished != nil {
+	if n.cfg.siblings().HasAdjacent() {
 		start("unfinished", n.tellUnfinished)
-	}
-	if n.cfg.Unfinished != nil {
 		start("consultations", n.takeUnfinished)
 	}
 	if t := n.cfg.Tamper; t != nil {

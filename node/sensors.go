@@ -55,11 +55,9 @@ func (n *Node) openIntake() error {
 	return n.intake.Sealed(sealed)
 }
 
-// hand gives what the sensors have brought to this nation's member, and to the node beside this one.
+// hand passes detections from the sensors to the node's siblings and to its own member.
 func (n *Node) hand(ctx context.Context, ds []treaty.Detection) error {
-	if n.cfg.Share != nil {
-		n.cfg.Share(ds)
-	}
+	n.cfg.siblings().Share(ds)
 	return n.member.Take(ctx, ds)
 }
 

@@ -53,8 +53,8 @@ func (n *Node) next(s *succession.State) treaty.Support {
 // consultsElsewhere says whether the governments answer under the next accord, where open consultations go on.
 func (n *Node) consultsElsewhere(now treaty.Time) bool {
 	next := n.next(n.succession())
-	return next.From != 0 && now >= next.From && n.cfg.Accords != nil &&
-		slices.ContainsFunc(n.cfg.Accords(), func(a AccordNode) bool {
+	return next.From != 0 && now >= next.From &&
+		slices.ContainsFunc(n.cfg.siblings().Accords(), func(a AccordNode) bool {
 			return a.Accord == next.Accord && a.Net != nil && a.Net.Accord.Answers != nil
 		})
 }

@@ -47,7 +47,7 @@ func (n *Node) tellUnfinished(ctx context.Context) error {
 		if u.Verdicts, err = n.observer.Recent(0, to, from.Add(-treaty.MaxWithin), maxUnfinished); err != nil {
 			return err
 		}
-		n.cfg.TellUnfinished(u)
+		n.cfg.siblings().SetUnfinished(u)
 		read = to
 		return nil
 	})
@@ -60,7 +60,7 @@ func (n *Node) takeUnfinished(ctx context.Context) error {
 		return nil
 	}
 	return n.nowAndThen(ctx, "ask for what the accord before leaves unfinished", func() error {
-		u := n.cfg.Unfinished()
+		u := n.cfg.siblings().Unfinished()
 		if u == nil || n.member.Ledger().FinalLedgerTime() < accord.Founded {
 			return nil
 		}

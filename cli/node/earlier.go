@@ -10,105 +10,83 @@ import (
 
 	"truceline/cli/nodedir"
 	"truceline/cli/term"
+	"truceline/internal/changeover"
 	"truceline/node"
 )
 
-// A folder of its own can hold the accords before: its node.yaml is named under before, and may name another in turn.
+// Earlier accords may be in a folder of their own. node.yaml names that folder under "before", and that folder's
+// node.yaml may name another.
 
-// addEarlier adds the nodes of all folders before that of the machine, whose accords these are. Where its node.yaml has
-// no sensors, cfg gets those of the next folder that has some.
-func (m *machine) addEarlier(
-	dir string, accords []nodedir.Accord, cfg *node.Config, log *slog.Logger,
-) (unlock func(), err error) {
-	var locks []func()
-	unlock = func() {
-		for _, l := range locks {
-			l()
-		}
-	}
-	for nearest := true; ; nearest = false {
-		before := accords[0].File.Before
-		if before == "" {
-			return unlock, nil
-		}
-		at := term.Beside(dir, before)
-		list, release, err := m.addFolder(at, dir, accords, cfg, log)
+// addEarlier puts the accords of all earlier folders in front of c.Accords. accords are those of f itself.
+func (f *folder) addEarlier(c *changeover.Contents, accords []nodedir.Accord) error {
+	for dir := f.dir; accords[0].File.Before != ""; {
+		earlier := term.Beside(dir, accords[0].File.Before)
+		var err error
+		accords, err = f.addFolder(c, earlier, dir, accords)
 		if err != nil {
-			err = fmt.Errorf("before: %s: %w", at, err)
-			if nearest { // it may be a slip of the pen
-				return unlock, err
+			err = fmt.Errorf("before: %s: %w", earlier, err)
+			if dir == f.dir { // probably a typing error, which the operator should see at once
+				return err
 			}
-			log.Error("the accords of an earlier folder do not run; the others go on", slog.Any("error", err))
-			return unlock, nil
+			f.log.Error("the accords of an earlier folder do not run; the other nodes continue", slog.Any("error", err))
+			return nil
 		}
-		locks = append(locks, release)
-		dir, accords = at, list
+		dir = earlier
 	}
+	return nil
 }
 
-// addFolder adds the nodes of the folder at, which that of next names.
-func (m *machine) addFolder(
-	at, next string, following []nodedir.Accord, cfg *node.Config, log *slog.Logger,
-) (accords []nodedir.Accord, unlock func(), err error) {
-	accords, current, _, err := nodedir.Accords(at)
+// addFolder locks the folder dir, puts its accords in front of c.Accords and returns them. laterDir is the folder that
+// names dir, and later are its accords.
+func (f *folder) addFolder(
+	c *changeover.Contents, dir, laterDir string, later []nodedir.Accord,
+) ([]nodedir.Accord, error) {
+	accords, active, _, err := nodedir.Accords(dir)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	first := slices.IndexFunc(following, func(a nodedir.Accord) bool { return a.Dir == next })
+	first := slices.IndexFunc(later, func(a nodedir.Accord) bool { return a.Dir == laterDir })
 	if first < 0 {
-		return nil, nil, errors.New("the accord that follows it cannot be read")
+		return nil, errors.New("the accord that follows it cannot be read")
 	}
-	last := slices.IndexFunc(accords, func(a nodedir.Accord) bool {
-		return a.Net.Digest == following[first].Net.Accord.Follows
-	})
+	successor := later[first].Net.Accord
+	last := slices.IndexFunc(accords, func(a nodedir.Accord) bool { return a.Net.Digest == successor.Follows })
 	if last < 0 {
-		last = current // and this says what is wrong
+		last = active // CheckFollows then explains the mismatch
 	}
-	if err := following[first].Net.Accord.CheckFollows(accords[last].Net.Accord); err != nil {
-		return nil, nil, err
+	if err := successor.CheckFollows(accords[last].Net.Accord); err != nil {
+		return nil, err
 	}
-	if f := accords[last].File; f.Nation != m.nation {
-		return nil, nil, fmt.Errorf("it is the node of %s, and this one is that of %s", f.Nation, m.nation)
+	if theirs, ours := accords[last].File.Nation, c.ActiveConfig.Nation; theirs != ours {
+		return nil, fmt.Errorf("it is the node of %s, and this one is that of %s", theirs, ours)
 	}
-	if unlock, err = nodedir.Lock(log, at, at, at); err != nil {
-		return nil, nil, err
+	unlock, err := nodedir.Lock(f.log, dir, dir, dir)
+	if err != nil {
+		return nil, err
 	}
-	if err := sensorsFrom(at, &accords[current], cfg, log); err != nil {
+	if err := inheritSensors(dir, &accords[active], &c.ActiveConfig, f.log); err != nil {
 		unlock()
-		return nil, nil, err
+		return nil, err
 	}
-	var seats []*seat
+	release := c.Release
+	c.Release = func() { unlock(); release() }
+	var added []changeover.Accord
 	for i, a := range accords {
-		s := accordSeat(at, a, log)
-		s.over.Store(a.Ended)
-		if i == current {
-			s.keepListeners(at, a)
+		p := newAccordPart(dir, a, f.log)
+		p.lastOfEarlier = i == last
+		described := p.describe()
+		if i == active { // clients of that folder still find its node at the same addresses
+			p.standbyDir = dir
+			described.Observe, described.Operator = a.File.Observe, a.File.Operator
 		}
-		if done := s.done; i == last {
-			s.done = func() {
-				done()
-				log.Info("nothing in the folder before is in force any more: move its sensors to this node.yaml, "+
-					"and take out the line before", slog.String("dir", at))
-			}
-		}
-		seats = append(seats, s)
+		added = append(added, described)
 	}
-	m.seats = append(seats, m.seats...)
-	return accords, unlock, nil
+	c.Accords = append(added, c.Accords...)
+	return accords, nil
 }
 
-// keepListeners has a node go on at the addresses that its folder gives it.
-func (s *seat) keepListeners(dir string, a nodedir.Accord) {
-	open := s.open
-	s.dir, s.open = dir, func() (node.Config, func(), error) {
-		cfg, unlock, err := open()
-		cfg.Observe, cfg.Operator = a.File.Observe, a.File.Operator
-		return cfg, unlock, err
-	}
-}
-
-// sensorsFrom gives cfg the sensors of another folder, and how long each may be silent, unless it has some.
-func sensorsFrom(dir string, a *nodedir.Accord, cfg *node.Config, log *slog.Logger) (err error) {
+// inheritSensors gives cfg the sensors and silence limits of an earlier folder, unless cfg has sensors already.
+func inheritSensors(dir string, a *nodedir.Accord, cfg *node.Config, log *slog.Logger) (err error) {
 	if len(cfg.Sources) > 0 || cfg.Inventory != nil {
 		return nil
 	}

@@ -1,169 +1,195 @@
 package node
 
 import (
-	"cmp"
 	"context"
-	"errors"
+	"fmt"
 	"log/slog"
 	"os"
-	"slices"
-	"time"
 
 	"truceline/cli/nodedir"
 	"truceline/cli/term"
+	"truceline/internal/changeover"
 	"truceline/internal/durable"
 	"truceline/node"
-	"truceline/sensorio"
 	"truceline/treaty"
 )
 
-// runFolder runs the nodes for all accords of a node's folder until they stop, or are to be opened anew (errAnew).
-func runFolder(
-	ctx context.Context, dir string, log *slog.Logger, fromBackup, voteAnyway bool, process node.Instance,
-	change *changeover,
-) error {
-	accords, current, broken, err := nodedir.Accords(dir)
+// folder implements changeover.Folder for a node's folder on disk; package nodedir describes the layout.
+type folder struct {
+	dir    string
+	log    *slog.Logger
+	joined string // nodedir.Joined at the last Load
+	// known holds every accord that Load has read, so that a rollback works even if the next Load fails.
+	known map[treaty.Hash]*nodedir.Accord
+}
+
+func newFolder(dir string, log *slog.Logger) *folder {
+	return &folder{dir: dir, log: log, known: map[treaty.Hash]*nodedir.Accord{}}
+}
+
+func (f *folder) Load() (*changeover.Contents, error) {
+	accords, active, broken, err := nodedir.Accords(f.dir)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	m := &machine{process: process, failed: change.failed}
+	f.joined = nodedir.Joined(f.dir)
+	file := accords[active].File
+	c := &changeover.Contents{WithoutNode: f.withoutNode(broken, file.Nation)}
+	c.Release, err = nodedir.Lock(f.log, f.dir, nodedir.KeyPlace(f.dir, file.Keys), term.Beside(f.dir, file.Data))
+	if err != nil {
+		return nil, term.BadInput(err)
+	}
+	c.ActiveConfig, err = f.activeConfig(&accords[active])
+	if err == nil {
+		err = term.BadInput(f.addEarlier(c, accords))
+	}
+	if err != nil {
+		c.Release()
+		return nil, err
+	}
+	c.Active = len(c.Accords) + active
+	for _, a := range accords {
+		f.known[a.Net.Digest] = &a
+		c.Accords = append(c.Accords, newAccordPart(f.dir, a, f.log).describe())
+	}
+	return c, nil
+}
+
+func (f *folder) Changed() bool { return nodedir.Joined(f.dir) != f.joined }
+
+func (f *folder) Activate(from, to treaty.Hash) error {
+	if f.known[to] == nil {
+		return fmt.Errorf("accord %s is in an earlier folder: join it in %s", to.Short(), f.dir)
+	}
+	return nodedir.SetCurrent(f.dir, f.known[from], f.known[to])
+}
+
+// withoutNode returns the accords that are unreadable or do not have the nation as a member.
+func (f *folder) withoutNode(broken map[string]error, nation treaty.Nation) (all []node.AccordNode) {
 	for accord, err := range broken {
-		log.Error("an accord in this folder cannot be read; the others go on", slog.Any("error", err))
-		digest, _ := treaty.ParseHash(accord) // node.yaml and the names of parts were checked
-		m.others = append(m.others, node.AccordNode{Accord: digest, Why: err.Error()})
+		f.log.Error("an accord in this folder cannot be read; the other nodes continue", slog.Any("error", err))
+		digest, _ := treaty.ParseHash(accord) // nodedir has checked node.yaml and the names of the parts
+		all = append(all, node.AccordNode{Accord: digest, Why: err.Error()})
 	}
-	joined, now := nodedir.Joined(dir), &accords[current]
-	f := now.File
-	for _, net := range nodedir.Outside(dir, f.Nation) {
-		m.others = append(m.others, node.AccordNode{Accord: net.Digest, Net: net})
+	for _, net := range nodedir.Outside(f.dir, nation) {
+		all = append(all, node.AccordNode{Accord: net.Digest, Net: net})
 	}
-	unlock, err := nodedir.Lock(log, dir, nodedir.KeyPlace(dir, f.Keys), term.Beside(dir, f.Data))
+	return all
+}
+
+// activeConfig returns the configuration of the active node, and logs warnings about risky settings.
+func (f *folder) activeConfig(a *nodedir.Accord) (node.Config, error) {
+	if setting := a.File.Taken(a.File.Listen); setting != "" {
+		return node.Config{}, term.Usagef("listen has a port that %s has too: move one of them", setting)
+	}
+	cfg, err := nodeConfig(f.dir, a.File, f.log)
 	if err != nil {
-		return term.BadInput(err)
+		return cfg, term.BadInput(err)
 	}
-	defer unlock()
-	if setting := f.Taken(f.Listen); setting != "" {
-		return term.Usagef("listen has a port that %s has too: move one of them", setting)
-	}
-	cfg, err := nodeConfig(dir, f, log)
-	if err != nil {
-		return term.BadInput(err)
-	}
-	cfg.Log, cfg.FromBackup, cfg.VoteAnyway, cfg.Instance = log, fromBackup, voteAnyway, process
-	warnOpen(log, f, cfg.Net)
+	cfg.Log = f.log
+	warnOpen(f.log, a.File, cfg.Net)
 	if cfg.Tamper != nil {
-		log.Warn("THIS NODE IS HOSTILE ON PURPOSE, for an exercise: it attacks the others as node.yaml says",
-			slog.String("adversary", f.Adversary))
+		f.log.Warn("THIS NODE IS HOSTILE ON PURPOSE, for an exercise: it attacks the others as node.yaml says",
+			slog.String("adversary", a.File.Adversary))
 	}
-	m.nation = f.Nation
-	unlockEarlier, err := m.addEarlier(dir, accords, &cfg, log)
-	defer unlockEarlier()
+	return cfg, nil
+}
+
+// accordPart implements changeover.Part for one accord in a folder.
+type accordPart struct {
+	nodedir.Accord
+	folder     string
+	standbyDir string // where the node writes running.json as a standby
+	processLog *slog.Logger
+	log        *slog.Logger // names the accord
+	keysAt     func() string
+	// lastOfEarlier is true for the last accord of an earlier folder: once it has ended, that folder is obsolete.
+	lastOfEarlier bool
+}
+
+func newAccordPart(folder string, a nodedir.Accord, log *slog.Logger) *accordPart {
+	return &accordPart{
+		Accord: a, folder: folder, standbyDir: nodedir.PartDir(folder, a.Net.Digest),
+		processLog: log, log: log.With(slog.String("accord", a.Net.Digest.Short())),
+		keysAt: keysLeft(a.Net, a.File.Nation, nodedir.KeyPlace(folder, a.File.Keys)),
+	}
+}
+
+// describe returns the accord as package changeover sees it.
+func (p *accordPart) describe() changeover.Accord {
+	link, err := nodedir.HandoverLink(&p.Accord)
 	if err != nil {
-		return term.BadInput(err)
+		p.log.Error("the link to this accord cannot be read: join the accord again", slog.Any("error", err))
 	}
-	for i, a := range accords {
-		s := accordSeat(dir, a, log)
-		s.over.Store(a.Ended && i != current)
-		m.seats = append(m.seats, s)
-		if i == current {
-			m.current = s
-		}
-	}
-	for _, s := range m.seats {
-		s.once.fromBackup, s.once.voteAnyway = fromBackup, voteAnyway
-	}
-	var next *seat
-	err = m.run(ctx, cfg, func() bool {
-		if nodedir.Joined(dir) != joined {
-			log.Info("this node has joined another accord: its nodes are opened anew")
-			return true
-		}
-		if next = m.next(); next != nil {
-			log.Info("another accord has taken over: its node gets the sensors and listeners",
-				slog.String("accord", next.net.Digest.Short()))
-		}
-		return next != nil
-	}, func(ctx context.Context, n *node.Node) error {
-		change.done()
-		return live(ctx, n, nil, dir, cfg, log)
-	})
-	if errors.Is(err, errAnew) && next != nil {
-		i := slices.IndexFunc(accords, func(a nodedir.Accord) bool { return a.Net.Digest == next.net.Digest })
-		if err := change.begin(dir, now, &accords[i]); err != nil {
-			return err
-		}
-	}
-	return err
+	return changeover.Accord{Net: p.Net, Part: p, Ended: p.Ended, Handover: link}
 }
 
-// withoutSensors is the configuration of a node that gets what another's sensors bring. It still reads messages that
-// wait in its own raw log, and hears who posts to it.
-func withoutSensors(cfg node.Config) node.Config {
-	cfg.Sources = slices.Clone(cfg.Sources)
-	for i := range cfg.Sources {
-		if s := &cfg.Sources[i]; s.Source != nil {
-			s.Source, s.Live = ended{}, nil
-		}
+func (p *accordPart) dataDir() string { return term.Beside(p.folder, p.File.Data) }
+
+func (p *accordPart) NodeConfig() (cfg node.Config, release func(), err error) {
+	// The first accord of a folder has no part until it becomes a standby.
+	if err := os.MkdirAll(nodedir.PartDir(p.folder, p.Net.Digest), 0o700); err != nil {
+		return cfg, nil, err
 	}
-	cfg.Sensors, cfg.Silence = "", map[string]time.Duration{sensorio.PushID: 0}
-	return cfg
-}
-
-// ended is a source that brings nothing more.
-type ended struct{}
-
-func (ended) Connect(context.Context) error { return sensorio.ErrEnd }
-func (ended) Read(context.Context) (sensorio.Raw, sensorio.Ack, error) {
-	return sensorio.Raw{}, nil, sensorio.ErrEnd
-}
-func (ended) Close() error { return nil }
-
-// accordSeat is the node for an accord in the folder dir of the machine.
-func accordSeat(dir string, a nodedir.Accord, log *slog.Logger) *seat {
-	log = log.With(slog.String("accord", a.Net.Digest.Short()))
-	part, data := nodedir.PartDir(dir, a.Net.Digest), term.Beside(dir, a.File.Data)
-	link, err := nodedir.HandoverLink(&a)
+	release, err = nodedir.LockBeside(p.log, p.folder, nodedir.KeyPlace(p.folder, p.File.Keys), p.dataDir())
 	if err != nil {
-		log.Error("the link to this accord cannot be read: join it again", slog.Any("error", err))
+		return cfg, nil, err
 	}
-	return &seat{
-		neighbour: newNeighbour(log), net: a.Net, dir: part, link: link,
-		keysAt: keysLeft(a.Net, a.File.Nation, nodedir.KeyPlace(dir, a.File.Keys)),
-		open: func() (cfg node.Config, unlock func(), err error) {
-			if err = os.MkdirAll(part, 0o700); err != nil { // the first accord's has running.json alone
-				return cfg, nil, err
-			}
-			if unlock, err = nodedir.LockBeside(log, dir, nodedir.KeyPlace(dir, a.File.Keys), data); err != nil {
-				return cfg, nil, err
-			}
-			if cfg, err = nodeConfig(dir, a.File, log); err != nil {
-				unlock()
-				return cfg, nil, err
-			}
-			cfg = withoutSensors(cfg)
-			cfg.Log, cfg.Observe, cfg.Operator = log, "", ""
-			if a.Net.Accord.Founded > cmp.Or(cfg.Clock, sensorio.RealClock()).Now() {
-				cfg.Receivers = nil // whom the others are still to join is no alarm
-			}
-			return cfg, unlock, nil
-		},
-		past: func() (cfg node.Config, unlock func(), err error) {
-			founding, err := durable.ReadFile(term.Beside(dir, a.File.Founding), treaty.MaxFounding)
-			if err == nil {
-				cfg, err = observersConfig(dir, a.File)
-			}
-			if err == nil {
-				unlock, err = nodedir.LockBeside(log, dir, data, data) // the keys may be gone
-			}
-			cfg.Dir, cfg.Net, cfg.Founding, cfg.Nation, cfg.Log = data, a.Net, founding, a.File.Nation, log
-			return cfg, unlock, err
-		},
-		done: func() {
-			log.Info("this accord has ended, and its ledger is whole: its keys can be destroyed")
-			if err := nodedir.SetEnded(dir, a.Net.Digest); err != nil {
-				log.Error("that it has ended could not be noted, and is found out again at the next start",
-					slog.Any("error", err))
-			}
-		},
+	cfg, err = nodeConfig(p.folder, p.File, p.log)
+	if err != nil {
+		release()
+		return cfg, nil, err
 	}
+	cfg.Log = p.log
+	return cfg, release, nil
 }
+
+func (p *accordPart) ArchiveConfig() (cfg node.Config, release func(), err error) {
+	founding, err := durable.ReadFile(term.Beside(p.folder, p.File.Founding), treaty.MaxFounding)
+	if err != nil {
+		return cfg, nil, err
+	}
+	cfg, err = observersConfig(p.folder, p.File)
+	if err != nil {
+		return cfg, nil, err
+	}
+	cfg.Dir, cfg.Net, cfg.Founding, cfg.Nation, cfg.Log = p.dataDir(), p.Net, founding, p.File.Nation, p.log
+	release, err = nodedir.LockBeside(p.log, p.folder, cfg.Dir, cfg.Dir) // the keys may be gone
+	return cfg, release, err
+}
+
+func (p *accordPart) Serve(ctx context.Context, n, active *node.Node) error {
+	if active == nil {
+		return serve(ctx, n, p.running(n, nil), p.folder, p.processLog)
+	}
+	return serve(ctx, n, p.running(n, active), p.standbyDir, p.log)
+}
+
+// running returns the contents of running.json. A standby without listeners is reached through the active node's.
+func (p *accordPart) running(n, active *node.Node) nodedir.Running {
+	r := nodedir.Running{
+		Nation: p.File.Nation, PID: os.Getpid(), Accord: p.Net.Digest, Exercise: p.Net.Accord.Exercise,
+		Observe: n.ObserveAddr(), Operator: n.OperatorAddr(), Sensors: n.SensorsAddr(),
+	}
+	if active == nil {
+		return r
+	}
+	through := func(own, address string) string {
+		if own != "" || address == "" {
+			return own
+		}
+		return address + "/accords/" + p.Net.Digest.String()
+	}
+	r.Observe, r.Operator = through(r.Observe, active.ObserveAddr()), through(r.Operator, active.OperatorAddr())
+	return r
+}
+
+func (p *accordPart) MarkEnded() error {
+	if p.lastOfEarlier {
+		p.processLog.Info("no accord in the earlier folder is in force any more: move its sensors to this node.yaml, "+
+			"and remove the setting before", slog.String("dir", p.folder))
+	}
+	return nodedir.SetEnded(p.folder, p.Net.Digest)
+}
+
+func (p *accordPart) KeysAt() string { return p.keysAt() }

@@ -58,7 +58,7 @@ func nodeInit(c *ucli.Context) error {
 		return term.BadInput(err)
 	}
 	if before := c.String("before"); before != "" {
-		if err := takeOver(f, dir, before, &founding); err != nil {
+		if err := inheritSettings(f, dir, before, &founding); err != nil {
 			return err
 		}
 	}

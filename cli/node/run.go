@@ -23,6 +23,7 @@ import (
 	"truceline/cli/nodefile"
 	"truceline/cli/term"
 	"truceline/consensus/raftnet"
+	"truceline/internal/changeover"
 	"truceline/internal/durable"
 	"truceline/internal/keyagent"
 	"truceline/node"
@@ -57,33 +58,14 @@ func nodeRun(c *ucli.Context) error {
 	}
 	ctx, cancel := whileNeeded(c.Context, dir, c.Int("until-exit"), log)
 	defer cancel()
-	process, change := node.NewInstance(), &changeover{failed: map[treaty.Hash]failedChange{}}
-	for {
-		err := runFolder(ctx, dir, log, fromBackup, voteAnyway, process, change)
-		if undone, err := change.undo(ctx, dir, log, err); !undone && !errors.Is(err, errAnew) {
-			return err
-		}
-		fromBackup, voteAnyway = false, false // said once
-	}
+	return changeover.Run(ctx, changeover.Config{
+		Folder: newFolder(dir, log), Clock: changeover.SystemClock{}, Log: log,
+		FromBackup: fromBackup, VoteAnyway: voteAnyway,
+	})
 }
 
-// live runs an opened node and tells the operator where it is. Without listeners of its own it is reached through those
-// of front.
-func live(ctx context.Context, n, front *node.Node, dir string, cfg node.Config, log *slog.Logger) error {
-	at := nodedir.Running{
-		Nation: cfg.Nation, PID: os.Getpid(), Accord: cfg.Net.Digest,
-		Exercise: cfg.Net.Accord.Exercise, Observe: n.ObserveAddr(), Operator: n.OperatorAddr(),
-		Sensors: n.SensorsAddr(),
-	}
-	if front != nil {
-		through := func(own, address string) string {
-			if own != "" || address == "" {
-				return own
-			}
-			return address + "/accords/" + cfg.Net.Digest.String()
-		}
-		at.Observe, at.Operator = through(at.Observe, front.ObserveAddr()), through(at.Operator, front.OperatorAddr())
-	}
+// serve runs an opened node. While the node runs, running.json in dir tells other commands how to reach it.
+func serve(ctx context.Context, n *node.Node, at nodedir.Running, dir string, log *slog.Logger) error {
 	b, err := json.MarshalIndent(at, "", "  ")
 	file := filepath.Join(dir, nodedir.RunningFile)
 	if err == nil {

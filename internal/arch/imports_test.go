@@ -15,19 +15,24 @@ var layers = [][]string{
 	{"node/judging", "node/finalize"},
 	{"node/member"},
 	{"node"},
+	{"internal/changeover"},
 	{"cli", "testnet"},
 }
 
 // parents connect the packages below them: they import those, and not the other way round.
 var parents = []string{"consensus", "node"}
 
+// layerOf returns the layer of the most specific entry that contains pkg, or -1.
 func layerOf(pkg string) int {
+	layer, longest := -1, 0
 	for i, l := range layers {
-		if in(pkg, l...) {
-			return i
+		for _, entry := range l {
+			if in(pkg, entry) && len(entry) > longest {
+				layer, longest = i, len(entry)
+			}
 		}
 	}
-	return -1
+	return layer
 }
 
 // unitOf is what a package belongs to among the units of its layer that do not import each other: sensorio and
@@ -223,6 +228,8 @@ func TestLayerRules(t *testing.T) {
 		{"node/peer", "node", false, false},
 		{"node/peer", "node/evidence", false, false},
 		{"node/observe", "consensus/ledger", false, true},
+		{"internal/changeover", "node", false, true},
+		{"node", "internal/changeover", false, false},
 		{"cli/truceline", "cli", false, true},
 		{"cli", "testnet", false, true},
 		{"node", "testnet", false, false},

@@ -1,213 +1,220 @@
 package sim
 
 import (
-	"cmp"
 	"context"
+	"errors"
+	"fmt"
+	"log/slog"
 	"slices"
+	"strings"
 	"sync"
-	"sync/atomic"
-	"time"
+	"testing"
 
+	"truceline/internal/changeover"
 	"truceline/node"
-	"truceline/sensorio"
-	"truceline/sensorio/rawlog"
 	"truceline/treaty"
 )
 
-// computer is a nation's computer while accords follow one another. As `truceline node run` does, it runs a node for
-// each accord, and one of them has the sensors.
+// computer is a nation's machine in a decade. It provides a folder in memory, a process that can be stopped, and power
+// that can be cut. The process is changeover.Run, which makes all decisions about the nodes.
 type computer struct {
+	t      testing.TB
 	nation treaty.Nation
-	// sensors has a status of each sensor that the nation has set up.
+	say    func(format string, args ...any) // adds a line to the decade's story
+	// onError receives each error that package changeover logs. By default it fails the test.
+	onError func(line string)
+	// sensors holds a status of each sensor that the nation has set up.
 	sensors []treaty.Detection
+	// stopProcess ends the process and waits for it. It is nil while no process runs.
+	stopProcess func()
 
-	mu     sync.Mutex // guards what follows
-	places []*place   // the oldest accord first
-	front  *place     // whose node has the sensors
+	mu      sync.Mutex // guards the folder:
+	parts   []*part    // oldest accord first
+	active  *part
+	changed bool // since the last Load
 }
 
-// place is the nation's seat in the network of one accord.
-type place struct {
-	*seat
-	w      *World
-	shared chan []treaty.Detection // what the sensors bring to the front, for the node here
-	left   atomic.Pointer[node.Unfinished]
-	leave  context.CancelFunc
+func newComputer(t testing.TB, nation treaty.Nation, say func(string, ...any)) *computer {
+	c := &computer{t: t, nation: nation, say: say}
+	c.onError = func(line string) { t.Errorf("%s: %s", nation, line) }
+	return c
 }
 
-// changeOver is the time between two nations that hand their sensors over to the accord that follows.
-const changeOver = 10 * time.Second
-
-// join gives the computer a seat in one more network.
-func (c *computer) join(w *World) {
-	i := slices.Index(w.Net.Nations(), c.nation)
-	ctx, leave := context.WithCancel(w.t.Context())
-	p := &place{seat: w.seats[i], w: w, shared: make(chan []treaty.Detection, 1024), leave: leave}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.places = append(c.places, p)
-	c.front = cmp.Or(c.front, p)
-	go p.take(ctx)
-}
-
-// quit ends the computer's part in a network.
-func (c *computer) quit(w *World) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.places = slices.DeleteFunc(c.places, func(p *place) bool {
-		if p.w == w {
-			p.leave()
-		}
-		return p.w == w
-	})
-	if !slices.Contains(c.places, c.front) {
-		c.front = nil
-		if len(c.places) > 0 {
-			c.front = c.places[len(c.places)-1]
-		}
-	}
-}
-
-// take hands shared detections to the node here, as soon as it runs.
-func (p *place) take(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case ds := <-p.shared:
-			for ctx.Err() == nil {
-				if n := p.up(); n != nil && n.Take(ctx, ds) == nil {
-					break
-				}
-				sleep(ctx, 100*time.Millisecond)
-			}
-		}
-	}
-}
-
-// post is what the sensors do.
-func (c *computer) post(lines []byte) bool {
-	c.mu.Lock()
-	front := c.front
-	c.mu.Unlock()
-	return front != nil && front.w.post(front.seat, lines)
-}
-
-// beside are the computer's other nodes that run for an accord which is as it should be beside p's.
-func (c *computer) beside(p *place, fits func(other, own *treaty.Network) bool) (out []*node.Node) {
-	for _, o := range c.others(p, fits) {
-		if n := o.up(); n != nil {
-			out = append(out, n)
-		}
-	}
-	return out
-}
-
-func (c *computer) others(p *place, fits func(other, own *treaty.Network) bool) (out []*place) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, o := range c.places {
-		if o != p && fits(o.w.Net, p.w.Net) {
-			out = append(out, o)
-		}
-	}
-	return out
-}
-
-func follows(a, b *treaty.Network) bool { return a.Accord.Follows == b.Digest }
-
-func near(a, b *treaty.Network) bool { return follows(a, b) || follows(b, a) }
-
-// connect lets the node of one network know those beside it.
-func (c *computer) connect(w *World, cfg *node.Config) {
-	c.mu.Lock()
-	p := c.places[slices.IndexFunc(c.places, func(p *place) bool { return p.w == w })]
-	if p != c.front {
-		cfg.Silence = map[string]time.Duration{sensorio.PushID: 0}
-	}
-	c.mu.Unlock()
-	every := func(_, _ *treaty.Network) bool { return true }
-	cfg.Accords = func() (out []node.AccordNode) {
-		for _, o := range c.others(p, every) {
-			out = append(out, node.AccordNode{Accord: o.w.Net.Digest, Node: o.up()})
-		}
-		return out
-	}
-	if len(c.others(p, near)) == 0 {
+// start switches the power on and starts the process, unless the folder is empty or the test is over.
+func (c *computer) start() {
+	if len(c.parts) == 0 || c.t.Context().Err() != nil {
 		return
 	}
-	cfg.Share = func(ds []treaty.Detection) {
-		for _, o := range c.others(p, every) {
-			select {
-			case o.shared <- ds:
-			default:
-				w.t.Errorf("%s: the node beside takes nothing", c.nation)
-			}
-		}
+	for _, p := range c.parts {
+		p.world.powerOn(p.seat)
 	}
-	cfg.ClosedBeside = func() (closed treaty.Time) {
-		for _, n := range c.beside(p, near) {
-			if c := n.ClosedUntil(); c != 0 && (closed == 0 || c < closed) {
-				closed = c
-			}
+	ctx, cancel := context.WithCancel(c.t.Context())
+	var process sync.WaitGroup
+	process.Go(func() {
+		log := slog.New(slog.NewTextHandler(processLog{c}, nil)).With("nation", c.nation)
+		err := changeover.Run(ctx, changeover.Config{Folder: c, Clock: changeover.SystemClock{}, Log: log})
+		if (err != nil || ctx.Err() == nil) && !c.activePart().seat.isDark() {
+			c.t.Errorf("the process of %s has ended: %v", c.nation, err)
 		}
-		return closed
-	}
-	cfg.Beside = func(accord treaty.Hash, change treaty.Time) *node.Beside {
-		for _, n := range c.beside(p, func(other, _ *treaty.Network) bool { return other.Digest == accord }) {
-			return n.TellBeside(change)
-		}
-		return nil
-	}
-	cfg.RawBeside = func() *rawlog.Log {
-		for _, n := range c.beside(p, near) {
-			return n.RawLog()
-		}
-		return nil
-	}
-	cfg.TellUnfinished = p.left.Store
-	for _, before := range c.others(p, func(other, own *treaty.Network) bool { return follows(own, other) }) {
-		cfg.Unfinished = before.left.Load
+	})
+	c.stopProcess = func() { cancel(); process.Wait() }
+}
+
+// stop ends the process in good order.
+func (c *computer) stop() {
+	if c.stopProcess != nil {
+		c.stopProcess()
+		c.stopProcess = nil
 	}
 }
 
-// next is the place whose accord has taken over, once it is this nation's turn to hand its sensors over; nil: there is
-// none.
-func (c *computer) next() *place {
+// restart replaces the process, as an upgrade does.
+func (c *computer) restart() {
+	c.stop()
+	c.start()
+}
+
+// cut takes the power away from all nodes at the same moment.
+func (c *computer) cut() {
+	for _, p := range c.parts {
+		p.seat.disk.cut()
+	}
+	c.stop()
+	for _, p := range c.parts {
+		p.world.PowerCut(p.seat.i)
+	}
+}
+
+// join adds an accord to the folder, as `truceline node join` does. A running process finds the accord by itself.
+func (c *computer) join(w *World) {
+	p := &part{world: w, seat: w.seats[w.Net.Index(c.nation)]}
 	c.mu.Lock()
-	front := c.front
+	c.parts, c.changed = append(c.parts, p), true
+	if c.active == nil {
+		c.active = p
+	}
 	c.mu.Unlock()
-	if front == nil || front.up() == nil {
-		return nil
+	if c.stopProcess == nil {
+		c.start()
 	}
-	now := front.up()
-	for _, p := range c.others(front, func(_, _ *treaty.Network) bool { return true }) {
-		n, a := p.up(), p.w.Net.Accord
-		turn := time.Duration(p.w.Net.Index(c.nation)) * changeOver
-		if n != nil && now.TakenOverBy(n) && n.ClosedUntil() > a.Founded.Add(turn) {
-			return p
-		}
+}
+
+// remove stops the process, deletes an accord from the folder and starts the process again. It stands in for the end of
+// an accord, which comes only after 31 days.
+func (c *computer) remove(w *World) {
+	c.stop()
+	c.mu.Lock()
+	c.parts = slices.DeleteFunc(c.parts, func(p *part) bool { return p.world == w })
+	if len(c.parts) == 0 {
+		c.active = nil
+	} else if c.active.world == w {
+		c.active = c.parts[len(c.parts)-1]
 	}
+	c.mu.Unlock()
+	c.start()
+}
+
+// opening reports whether a process runs that has not yet opened a node for every accord in the folder.
+func (c *computer) opening() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	down := func(p *part) bool { return p.seat.up() == nil }
+	return c.stopProcess != nil && (c.changed || slices.ContainsFunc(c.parts, down))
+}
+
+func (c *computer) activePart() *part {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.active
+}
+
+// activeWorld returns the network whose node has the sensors.
+func (c *computer) activeWorld() *World { return c.activePart().world }
+
+// post sends sensor reports to the active node and reports whether the node has stored them.
+func (c *computer) post(lines []byte) bool {
+	p := c.activePart()
+	return p != nil && p.world.post(p.seat, lines)
+}
+
+// Load implements changeover.Folder.
+func (c *computer) Load() (_ *changeover.Contents, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.changed = false
+	contents := &changeover.Contents{Active: slices.Index(c.parts, c.active)}
+	for _, p := range c.parts {
+		contents.Accords = append(contents.Accords, changeover.Accord{Net: p.world.Net, Part: p})
+	}
+	contents.ActiveConfig, contents.Release, err = c.active.NodeConfig()
+	return contents, err
+}
+
+// Changed implements changeover.Folder.
+func (c *computer) Changed() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.changed
+}
+
+// Activate implements changeover.Folder.
+func (c *computer) Activate(_, to treaty.Hash) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.active = c.parts[slices.IndexFunc(c.parts, func(p *part) bool { return p.world.Net.Digest == to })]
+	c.say("%s hands its sensors over to accord %d", c.nation, c.active.world.Net.Accord.Epoch)
 	return nil
 }
 
-// restart opens all nodes anew; front gets the sensors, if it is not nil.
-func (c *computer) restart(front *place) {
-	c.mu.Lock()
-	c.front = cmp.Or(front, c.front)
-	places := slices.Clone(c.places)
-	c.mu.Unlock()
-	for _, p := range places {
-		p.w.Stop(p.i)
+// processLog writes the log of package changeover to the journal of the active accord.
+type processLog struct{ *computer }
+
+func (l processLog) Write(line []byte) (int, error) {
+	p := l.activePart()
+	if strings.Contains(string(line), " level=ERROR ") && !p.seat.isDark() {
+		l.onError(string(line))
 	}
-	for _, p := range places {
-		p.w.Start(p.i)
-	}
+	return p.world.log.Write(line)
 }
 
-// cut takes the computer's power away.
-func (c *computer) cut() {
-	for _, p := range c.places {
-		p.w.PowerCut(p.i)
-	}
+// part implements changeover.Part for a nation's seat in the network of one accord.
+type part struct {
+	world *World
+	seat  *seat
 }
+
+func (p *part) NodeConfig() (node.Config, func(), error) {
+	cfg, err := p.world.config(p.seat)
+	return cfg, func() {}, err
+}
+
+// Serve makes the node visible to the World until the node begins to stop.
+func (p *part) Serve(ctx context.Context, n, _ *node.Node) error {
+	s := p.seat
+	s.mu.Lock()
+	s.node = n
+	s.mu.Unlock()
+	hide := func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if s.node == n {
+			s.node = nil
+		}
+	}
+	defer hide()
+	defer context.AfterFunc(ctx, hide)()
+	err := n.Run(ctx)
+	// A node that is closed for reopening returns the cause. errors.Is would also accept an error joined to the cause.
+	reopening := fmt.Sprintf("%s stopped: %v", s.nation, context.Cause(ctx))
+	if err != nil && err.Error() != reopening && !s.isDark() {
+		p.world.t.Errorf("%s: %v", s.nation, err)
+	}
+	return err
+}
+
+// errTooEarly fails a decade through the process's log: no decade lasts until an accord ends.
+var errTooEarly = errors.New("the accord has ended before its time for late evidence was over")
+
+func (p *part) MarkEnded() error                            { return errTooEarly }
+func (p *part) ArchiveConfig() (node.Config, func(), error) { return node.Config{}, nil, errTooEarly }
+func (p *part) KeysAt() string                              { return "" }

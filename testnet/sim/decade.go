@@ -2,10 +2,10 @@ package sim
 
 import (
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"truceline/node"
@@ -112,24 +112,51 @@ func (d *decade) open(fix *treatytest.Fixture, north float64) *accord {
 	a, nations := &accord{fix: fix, north: north}, fix.Net.Nations()
 	hostile := map[int]func(*World, int) node.Tamper{}
 	for _, i := range d.rng.Perm(len(nations))[:d.rng.IntN(fix.Net.F+1)] {
+		if d.peaceful {
+			break
+		}
 		text := drawCast(d.rng, nations)
 		hostile[i] = func(w *World, i int) node.Tamper { return w.play(i, text) }
 		d.say("%s is hostile under accord %d: %s", nations[i], fix.Net.Accord.Epoch, text)
 	}
 	a.World = New(d.t, Options{Seed: d.Seed, Fixture: fix, Hostile: hostile, Config: func(_ int, cfg *node.Config) {
 		cfg.Founding = fix.Founding()
-		d.computers[cfg.Nation].connect(a.World, cfg)
 	}})
+	a.unload = func() {
+		for _, k := range nations {
+			d.computers[k].remove(a.World)
+		}
+	}
 	for _, k := range nations {
 		if d.computers[k] == nil {
-			d.computers[k] = &computer{nation: k}
+			d.computers[k] = newComputer(d.t, k, d.say)
 		}
 		d.computers[k].join(a.World)
 	}
-	for _, k := range nations {
-		d.computers[k].restart(nil) // who joins an accord opens all his nodes anew
-	}
+	d.awaitComputers()
 	return a
+}
+
+// awaitComputers returns once every computer with power runs the nodes of all its accords. Computers reopen their nodes
+// on their own, but not before the caller next sleeps, so the caller may use the nodes until then.
+func (d *decade) awaitComputers() {
+	deadline := time.Now().Add(time.Minute)
+	for {
+		synctest.Wait()
+		var late []treaty.Nation
+		for k, c := range d.computers {
+			if c.opening() {
+				late = append(late, k)
+			}
+		}
+		if len(late) == 0 {
+			return
+		}
+		if time.Now().After(deadline) {
+			d.t.Fatalf("VIOLATION: after a minute not all nodes of %v run", late)
+		}
+		time.Sleep(100 * time.Millisecond)
+	}
 }
 
 // change drafts an accord that follows the one in force, has nations support it, and lets guns fire around its time.
@@ -164,7 +191,7 @@ func (d *decade) change() {
 		for _, a := range []*accord{old, next} {
 			d.mustTell(a, absent)
 		}
-		d.computers[absent].restart(nil)
+		d.computers[absent].start()
 		d.say("%s has power again", absent)
 	}
 	d.pass(at.Add(judgeFor))
@@ -173,6 +200,7 @@ func (d *decade) change() {
 		d.leave(next)
 		return
 	}
+	d.mustHaveChangedOver(old, next)
 	d.mustBeCalm(next)
 	d.mustGoOn(old, next)
 	d.judged(old)
@@ -190,25 +218,17 @@ func (d *decade) upgrade(a *accord, at treaty.Time) {
 	nations := a.Net.Nations()
 	for _, i := range d.rng.Perm(len(nations)) {
 		d.pass(at)
-		d.computers[nations[i]].restart(nil)
+		d.computers[nations[i]].restart()
 		d.say("%s upgrades", nations[i])
 		at = at.Add(upgradeEvery)
 	}
 	d.upgraded = true
 }
 
-// pass lets time pass. Each nation hands its sensors over as soon as another accord has taken over.
+// pass sleeps until the given time, and then until no computer is reopening its nodes.
 func (d *decade) pass(until treaty.Time) {
-	for d.now() < until {
-		time.Sleep(time.Second)
-		for _, k := range slices.Sorted(maps.Keys(d.computers)) {
-			c := d.computers[k]
-			if p := c.next(); p != nil {
-				c.restart(p)
-				d.say("%s hands its sensors over to accord %d", k, p.w.Net.Accord.Epoch)
-			}
-		}
-	}
+	time.Sleep(until.Sub(d.now()))
+	d.awaitComputers()
 }
 
 // observe leads the observer on, from what the old ledger says: every verdict of the next accord is proven by its
@@ -245,7 +265,5 @@ func (d *decade) leave(a *accord) {
 	if !a.closed {
 		a.Close()
 	}
-	for _, k := range a.Net.Nations() {
-		d.computers[k].quit(a.World)
-	}
+	d.awaitComputers()
 }

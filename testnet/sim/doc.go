@@ -20,9 +20,9 @@
 //	truceline testnet campaign --seeds 1 --seed 17
 //	truceline testnet campaign --decade --seeds 1 --seed 17
 //
-// The last is a decade: accords follow one another, each with a network of its own, and each nation's computer runs a
-// node for every accord, as `truceline node run` does (computer.go). What must be said of every act is computed in
-// acts.go.
+// The last is a decade: accords follow one another, each with a network of its own, and each nation's computer
+// (computer.go) runs its nodes with package internal/changeover, as `truceline node run` does. acts.go computes the
+// expected verdict of every act.
 //
 // To find what stops a network rather than what splits it, make liars silent and cut cables one way only, and run a
 // seed that failed many times: a run that is late once may be one that nearly stood still for good. A retry without a

@@ -109,9 +109,19 @@ func (d *decade) support(a *accord, i int, founding []byte) {
 // mustStay catches a nation that goes over to an accord that was not decided on.
 func (d *decade) mustStay(old, next *accord) {
 	for _, k := range old.Net.Nations() {
-		if c := d.computers[k]; c.front.w != old.World {
+		if d.computers[k].activeWorld() != old.World {
 			d.t.Errorf("VIOLATION: %s has gone over to accord %d, which did not follow", k, next.Net.Accord.Epoch)
-			c.front = c.places[slices.IndexFunc(c.places, func(p *place) bool { return p.w == old.World })]
+		}
+	}
+}
+
+// mustHaveChangedOver catches an honest member of both accords whose sensors still report to the old one.
+func (d *decade) mustHaveChangedOver(old, next *accord) {
+	for _, i := range next.honest() {
+		k := next.seats[i].nation
+		j := old.Net.Index(k)
+		if j >= 0 && old.seats[j].tamper == nil && d.computers[k].activeWorld() != next.World {
+			d.t.Errorf("VIOLATION: %s has not changed over to accord %d", k, next.Net.Accord.Epoch)
 		}
 	}
 }

@@ -38,7 +38,7 @@ func (w *World) settled() bool {
 	defer w.mu.Unlock()
 	size, first := uint64(0), true
 	for _, s := range w.seats {
-		if s.node == nil || s.tamper != nil {
+		if s.tamper != nil || s.current() == nil {
 			continue
 		}
 		net := s.node.Network()
@@ -114,7 +114,9 @@ func (w *World) End() {
 	w.t.Helper()
 	w.playing.Wait()
 	w.Heal()
-	w.StartAll()
+	if w.unload == nil {
+		w.StartAll()
+	}
 	w.Settle(5 * time.Minute)
 	in := testnet.Inspection{Net: w.Net, Acknowledged: w.acked}
 	evidence := make([]map[treaty.Hash][2][]byte, len(w.seats))
@@ -191,6 +193,9 @@ func (w *World) convictions(ch testnet.Chain) map[treaty.Nation][]treaty.Misbeha
 // Close stops everything without checking.
 func (w *World) Close() {
 	w.closed = true
+	if w.unload != nil {
+		w.unload()
+	}
 	for i := range w.seats {
 		w.Stop(i)
 	}

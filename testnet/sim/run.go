@@ -30,8 +30,9 @@ type Run struct {
 	rng       *rand.Rand
 	did       Figures
 
-	decade bool      // see NewDecade
-	story  io.Writer // of a decade; nil: the test's output
+	decade   bool      // see NewDecade
+	peaceful bool      // no nation of the decade is hostile
+	story    io.Writer // of a decade; nil: the test's output
 }
 
 // Figures are what a run was made of: one that did nothing has shown nothing.

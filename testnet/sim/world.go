@@ -1,12 +1,11 @@
 package sim
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
-	"os"
 	"sync"
 	"testing"
 	"time"
@@ -76,6 +75,9 @@ type World struct {
 	log      *journal
 	playing  sync.WaitGroup                               // sensors
 	deafen   func(i int, items []feed.Timed) []feed.Timed // what of its reports a nation's sensors make; nil: all
+
+	// unload is set if computers run the nodes, as in a decade. Close then calls it to stop them.
+	unload func()
 
 	closed    bool
 	reach     uint64                                      // the size of the ledger at the end
@@ -182,45 +184,56 @@ var timing = raftnet.Timing{
 	Commit: raftnet.DefaultTiming().Commit,
 }
 
-// Start starts nations that are down.
-func (w *World) Start(is ...int) {
-	w.t.Helper()
+// powerOn gives a seat its power back.
+func (w *World) powerOn(s *seat) {
+	s.mu.Lock()
+	s.dark = false
+	s.mu.Unlock()
+	w.wire.set(func() { w.wire.dark[s.i] = false })
+}
+
+// config returns the configuration for the next start of a seat's node.
+func (w *World) config(s *seat) (node.Config, error) {
 	peers := map[treaty.Nation][]string{}
 	for _, s := range w.seats {
 		peers[s.nation] = []string{address(s.i)}
 	}
+	clock, err := sensorio.NewClock(time.Now(), treaty.TimeOf(time.Now()).Add(w.opts.Offset[s.i]), 1)
+	if err != nil {
+		return node.Config{}, err
+	}
+	ks := w.keys[s.nation]
+	cfg := node.Config{
+		Dir: "/data", FS: s.disk.fs(), Net: w.Net, Nation: s.nation,
+		Keys:   node.Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
+		Listen: []string{address(s.i)}, Peers: peers, HostOptions: w.wire.plugLimited(w.opts.Bandwidth[s.i]),
+		Clock: cmp.Or(w.opts.Clock, clock), Timing: timing,
+		KeepEntries: w.opts.KeepEntries, Tamper: s.tamper, Shared: &w.shared, CacheBytes: 1 << 20,
+		MemTableBytes: w.opts.MemTable,
+		Log:           slog.New(slog.NewTextHandler(w.log, &slog.HandlerOptions{Level: slog.LevelInfo})),
+	}
+	if w.opts.Config != nil {
+		w.opts.Config(s.i, &cfg)
+	}
+	if s.change != nil {
+		s.change(&cfg)
+		s.change = nil
+	}
+	return cfg, nil
+}
+
+// Start starts nations that are down.
+func (w *World) Start(is ...int) {
+	w.t.Helper()
 	for _, i := range is {
 		s := w.seats[i]
 		if s.node != nil {
 			w.t.Fatalf("%s runs already", s.nation)
 		}
-		s.mu.Lock()
-		s.dark = false
-		s.mu.Unlock()
-		w.wire.set(func() { w.wire.dark[i] = false })
-		ks := w.keys[s.nation]
-		clock, err := sensorio.NewClock(time.Now(), treaty.TimeOf(time.Now()).Add(w.opts.Offset[i]), 1)
+		w.powerOn(s)
+		cfg, err := w.config(s)
 		if err != nil {
 			w.t.Fatal(err)
-		}
-		if w.opts.Clock != nil {
-			clock = w.opts.Clock
-		}
-		cfg := node.Config{
-			Dir: "/data", FS: s.disk.fs(), Net: w.Net, Nation: s.nation,
-			Keys:   node.Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
-			Listen: []string{address(i)}, Peers: peers, HostOptions: w.wire.plugLimited(w.opts.Bandwidth[i]),
-			Clock: clock, Timing: timing,
-			KeepEntries: w.opts.KeepEntries, Tamper: s.tamper, Shared: &w.shared, CacheBytes: 1 << 20,
-			MemTableBytes: w.opts.MemTable,
-			Log:           slog.New(slog.NewTextHandler(w.log, &slog.HandlerOptions{Level: slog.LevelInfo})),
-		}
-		if w.opts.Config != nil {
-			w.opts.Config(i, &cfg)
-		}
-		if s.change != nil {
-			s.change(&cfg)
-			s.change = nil
 		}
 		n, err := node.New(cfg)
 		if err != nil {
@@ -262,6 +275,13 @@ func (w *World) Stop(is ...int) {
 		s.node = nil
 		s.mu.Unlock()
 	}
+}
+
+// current returns the seat's node, even if it has lost its power, or nil if the node is down.
+func (s *seat) current() *node.Node {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.node
 }
 
 func (s *seat) isDark() bool {
@@ -348,55 +368,4 @@ func (w *World) Ready() {
 		}
 	}
 	w.Settle(2 * time.Minute)
-}
-
-// note writes a line into the journal, between those of the nodes.
-func (w *World) note(format string, args ...any) {
-	fmt.Fprintf(w.log, "%s ------- %s\n", time.Now().Format("04:05.000"), fmt.Sprintf(format, args...))
-}
-
-// dump prints what the nodes logged and how they stand.
-func (w *World) dump() {
-	w.t.Helper()
-	w.t.Logf("the nodes' logs:\n%s", w.log.String())
-	for _, s := range w.seats {
-		if s.node == nil {
-			w.t.Logf("%s is down", s.nation)
-			continue
-		}
-		st := s.node.Status()
-		w.t.Logf("%s: %+v term %d index %d", s.nation, st.Network.Node, st.Term, st.Index)
-		for _, m := range st.Network.Members {
-			if m.Problem != "" || len(m.Refused) > 0 {
-				w.t.Logf("   %s: %s %v", m.Nation, m.Problem, m.Refused)
-			}
-		}
-	}
-}
-
-// journal keeps the end of what the nodes log.
-type journal struct {
-	mu  sync.Mutex
-	buf bytes.Buffer
-}
-
-// maxJournal bounds what is kept.
-const maxJournal = 256 << 10
-
-func (j *journal) Write(p []byte) (int, error) {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	if os.Getenv("TRUCELINE_LOG") != "" {
-		_, _ = os.Stderr.Write(p)
-	}
-	if j.buf.Len() > maxJournal {
-		j.buf.Next(j.buf.Len() - maxJournal/2)
-	}
-	return j.buf.Write(p)
-}
-
-func (j *journal) String() string {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	return j.buf.String()
 }

@@ -1,4 +1,4 @@
-package node
+package changeover
 
 import (
 	"testing"
@@ -9,11 +9,11 @@ import (
 
 // Would catch nations that all change over at once, and are deaf together, when the ledger's time leaps.
 func TestOneNationAfterTheOther(t *testing.T) {
-	net, ripe := treatytest.New(4).Net, time.Unix(1, 0)
+	net, ready := treatytest.New(4).Net, time.Unix(1, 0)
 	for i, nation := range net.Nations() {
-		s := &seat{net: net}
+		s := &instance{Accord: Accord{Net: net}}
 		for second := range 40 {
-			if got, want := s.itsTurn(nation, ripe.Add(time.Duration(second)*time.Second)), second >= 10*i; got != want {
+			if got, want := s.turnHasCome(nation, ready.Add(time.Duration(second)*time.Second)), second >= 10*i; got != want {
 				t.Fatalf("%s after %d s: %v", nation, second, got)
 			}
 		}

@@ -1,0 +1,88 @@
+package changeover
+
+import (
+	"context"
+	"log/slog"
+	"sync/atomic"
+	"time"
+
+	"truceline/node"
+	"truceline/treaty"
+)
+
+const (
+	// maxSharedBatches is the number of batches of detections that may wait for a node, for example while it starts.
+	maxSharedBatches = 1024
+	// startPollInterval is the time between two checks whether a node has started.
+	startPollInterval = 100 * time.Millisecond
+)
+
+// instance is the state of one accord in a group. Other nodes read the atomic fields.
+type instance struct {
+	Accord
+	clock  Clock
+	log    *slog.Logger
+	shared chan []treaty.Detection // from the other nodes
+
+	node       atomic.Pointer[node.Node]       // nil while the node is not running
+	archive    atomic.Pointer[node.Archive]    // nil while no archive is running
+	ended      atomic.Bool                     // the node will not run again
+	problem    atomic.Pointer[string]          // why the last start or run failed, or nil
+	unfinished atomic.Pointer[node.Unfinished] // for the successor
+
+	fromBackup, voteAnyway bool      // cleared by the first start
+	readySince             time.Time // when watch first saw the accord ready to become active
+}
+
+func newInstance(a Accord, cfg Config) *instance {
+	return &instance{
+		Accord: a, clock: cfg.Clock, log: cfg.Log.With(slog.String("accord", a.Net.Digest.Short())),
+		shared:     make(chan []treaty.Detection, maxSharedBatches),
+		fromBackup: cfg.FromBackup, voteAnyway: cfg.VoteAnyway,
+	}
+}
+
+// follows reports whether the accord names that of other as its predecessor.
+func (in *instance) follows(other *instance) bool { return in.Net.Accord.Follows == other.Net.Digest }
+
+// awaitNode returns the node once it is running, or nil if ctx ends first.
+func (in *instance) awaitNode(ctx context.Context) *node.Node {
+	for ctx.Err() == nil {
+		if n := in.node.Load(); n != nil {
+			return n
+		}
+		sleep(ctx, in.clock, startPollInterval)
+	}
+	return nil
+}
+
+// enqueueShared queues detections for the node. It drops them if the queue is full or the accord has ended.
+func (in *instance) enqueueShared(ds []treaty.Detection) {
+	if in.ended.Load() {
+		return
+	}
+	select {
+	case in.shared <- ds:
+	default:
+		in.log.Error("the queue of this accord's node is full: detections were dropped",
+			slog.Int("detections", len(ds)))
+	}
+}
+
+// deliverShared passes queued detections to the node until ctx ends.
+func (in *instance) deliverShared(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case ds := <-in.shared:
+			n := in.awaitNode(ctx)
+			if n == nil {
+				return
+			}
+			if err := n.Take(ctx, ds); err != nil && ctx.Err() == nil {
+				in.log.Error("this accord's node refused shared detections", slog.Any("error", err))
+			}
+		}
+	}
+}

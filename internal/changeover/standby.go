@@ -1,0 +1,136 @@
+package changeover
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"truceline/node"
+	"truceline/sensorio"
+)
+
+const (
+	// standbyRetryInterval is the time after which a standby or archive that failed is started again.
+	standbyRetryInterval = time.Minute
+	// endPollInterval is the time between two checks whether a standby's accord has ended.
+	endPollInterval = 10 * time.Second
+)
+
+// errEnded means that a standby was stopped because its accord has ended.
+var errEnded = errors.New("the accord has ended")
+
+// superviseStandby runs a standby until its accord has ended, and then its archive, until ctx ends.
+func (g *group) superviseStandby(ctx context.Context, in *instance) {
+	for ctx.Err() == nil {
+		var err error
+		if in.ended.Load() {
+			err = in.runArchive(ctx)
+		} else {
+			err = g.runStandby(ctx, in)
+		}
+		if errors.Is(err, errEnded) {
+			in.markEnded()
+			continue
+		}
+		if err != nil && ctx.Err() == nil {
+			problem := err.Error()
+			in.problem.Store(&problem)
+			in.log.Error("this accord's node is not running and is retried every minute; the other nodes continue",
+				slog.Any("error", err))
+		}
+		sleep(ctx, g.Clock, standbyRetryInterval)
+	}
+}
+
+// runStandby makes one attempt to run a standby. It returns errEnded once the accord has ended.
+func (g *group) runStandby(ctx context.Context, in *instance) error {
+	active := g.active.awaitNode(ctx)
+	if active == nil {
+		return nil
+	}
+	cfg, release, err := in.Part.NodeConfig()
+	if err != nil {
+		return err
+	}
+	defer release()
+	return g.supervise(in, in.standbyConfig(cfg), func(n *node.Node) error { return in.serveUntilEnded(ctx, n, active) })
+}
+
+// standbyConfig returns cfg without the machine's sensors and listeners. The sources keep their decoders, because
+// messages may still wait in the node's own raw log.
+func (in *instance) standbyConfig(cfg node.Config) node.Config {
+	cfg.Sources = slices.Clone(cfg.Sources)
+	for i := range cfg.Sources {
+		s := &cfg.Sources[i]
+		if s.Source != nil {
+			s.Source, s.Live = emptySource{}, nil
+		}
+	}
+	cfg.Silence = map[string]time.Duration{sensorio.PushID: 0}
+	cfg.Sensors, cfg.Observe, cfg.Operator = "", in.Observe, in.Operator
+	if in.Net.Accord.Founded > cmp.Or(cfg.Clock, sensorio.RealClock()).Now() {
+		cfg.Receivers = nil // the other nations may not have joined yet
+	}
+	return cfg
+}
+
+// emptySource is a source that is at its end.
+type emptySource struct{}
+
+func (emptySource) Connect(context.Context) error { return sensorio.ErrEnd }
+func (emptySource) Close() error                  { return nil }
+
+func (emptySource) Read(context.Context) (sensorio.Raw, sensorio.Ack, error) {
+	return sensorio.Raw{}, nil, sensorio.ErrEnd
+}
+
+// serveUntilEnded serves a standby, and stops it with errEnded once its accord has ended.
+func (in *instance) serveUntilEnded(ctx context.Context, n, active *node.Node) error {
+	ctx, stop := context.WithCancelCause(ctx)
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	defer stop(nil)
+	wg.Go(func() {
+		for !n.Ended() {
+			if !sleep(ctx, in.clock, endPollInterval) {
+				return
+			}
+		}
+		stop(errEnded)
+	})
+	err := in.Part.Serve(ctx, n, active)
+	if err == nil && errors.Is(context.Cause(ctx), errEnded) {
+		return errEnded
+	}
+	return err
+}
+
+func (in *instance) markEnded() {
+	in.ended.Store(true)
+	in.log.Info("this accord has ended and its ledger is complete: its keys can be destroyed")
+	if err := in.Part.MarkEnded(); err != nil {
+		in.log.Error("the end of this accord could not be recorded; the next start detects it again",
+			slog.Any("error", err))
+	}
+}
+
+// runArchive serves the ledger of an ended accord until ctx ends.
+func (in *instance) runArchive(ctx context.Context) error {
+	cfg, release, err := in.Part.ArchiveConfig()
+	if err != nil {
+		return err
+	}
+	defer release()
+	archive, err := node.OpenArchive(cfg)
+	if err != nil {
+		return err
+	}
+	in.problem.Store(nil)
+	in.archive.Store(archive)
+	defer in.archive.Store(nil)
+	return archive.Run(ctx)
+}
