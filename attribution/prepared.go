@@ -30,13 +30,27 @@ func (p *Prepared) Associate() []Event { return p.AssociateAgain(nil, 0) }
 // AssociateAgain is Associate where most was searched before: last is what was found then, and all evidence was there,
 // but for what is dated since or later. What nothing new can change stays as it was, and takes no time.
 func (p *Prepared) AssociateAgain(last []Event, since treaty.Time) []Event {
+	events, _ := p.Search(last, since)
+	return events
+}
+
+// Unjudged is the evidence that a search could not turn into events. Both lists are by time.
+type Unjudged struct {
+	// Dropped was never examined, because the search reached one of its limits.
+	Dropped []Evidence
+	// Unexplained are the arrivals that were examined and belong to no event, without echoes.
+	Unexplained []Evidence
+}
+
+// Search is like AssociateAgain, and also returns the evidence of fire that it could not judge.
+func (p *Prepared) Search(last []Event, since treaty.Time) ([]Event, Unjudged) {
 	var heard []event.Event
 	for i := range last {
 		if last[i].Act == 0 {
 			heard = append(heard, *last[i].below())
 		}
 	}
-	found := p.judge.shots.Again(p.material, heard, since)
+	found, left := p.judge.shots.Search(p.material, heard, since)
 	for _, g := range p.acts {
 		found = append(found, g.Event())
 	}
@@ -48,6 +62,13 @@ func (p *Prepared) AssociateAgain(last []Event, since treaty.Time) []Event {
 	var out []Event
 	for i := range found {
 		out = append(out, above(&found[i]))
+	}
+	return out, Unjudged{copies(left.Dropped), copies(left.Unexplained)}
+}
+
+func copies(ev []*event.Evidence) (out []Evidence) {
+	for _, e := range ev {
+		out = append(out, Evidence(*e))
 	}
 	return out
 }

@@ -46,6 +46,7 @@ func Conditions(s *Status, now time.Time) []alert.Condition {
 	c.machine()
 	c.sensors()
 	c.movedSensors()
+	c.overloads()
 	c.tasks()
 	c.accords()
 	c.news()

@@ -9,6 +9,7 @@ import (
 
 	"truceline/consensus/tally"
 	"truceline/node/alert"
+	"truceline/node/judging"
 	"truceline/node/member"
 	"truceline/node/observe"
 	"truceline/node/peer"
@@ -136,6 +137,12 @@ func TestConditions(t *testing.T) {
 		}, ""},
 		{"two sensors have jumped", func(s *Status) { s.Sensors.Moved = []treaty.SensorID{"a", "b"} }, "sensors-moved"},
 		{"a nation floods the ledger", func(s *Status) { s.Floods = []observe.Flood{{Nation: "BEL"}} }, "nation-floods BEL"},
+		{"fire is too dense at two places, and one nation is over its share", func(s *Status) {
+			several := []treaty.Nation{"AUT", "BEL"}
+			s.Overloads = []judging.Overload{
+				{TooDense: true, Nations: several}, {TooDense: true, FromKm: 90, Nations: several}, {Nations: several[1:]},
+			}
+		}, "too-dense 1970-01-01T00:00:00Z, nation-over-limit BEL"},
 		{"a recording has ended", func(s *Status) {
 			s.Sensors.Sources[0].Connected, s.Sensors.Sources[0].Ended = false, true
 			s.later(1e6)

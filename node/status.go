@@ -7,6 +7,7 @@ import (
 
 	"truceline/consensus/tally"
 	"truceline/node/alert"
+	"truceline/node/judging"
 	"truceline/node/kept"
 	"truceline/node/member"
 	"truceline/node/observe"
@@ -47,6 +48,8 @@ type Status struct {
 	Withdrawing []tally.Withdrawal `json:"withdrawing,omitempty"`
 	// Floods are the nations that add far more to the ledger than its work needs.
 	Floods []observe.Flood `json:"floods,omitempty"`
+	// Overloads are the times and places of the last hour at which evidence was not judged.
+	Overloads []judging.Overload `json:"overloads,omitempty"`
 	// Founded is since when this node's accord is in force, or is to be.
 	Founded treaty.Time `json:"founded,omitempty"`
 	// Successors are the accords that nations support, or this one has joined, to follow this one.
@@ -166,6 +169,7 @@ func (n *Node) situation(s *Status, at *member.Status) {
 	s.Now, s.Clock = time.Now().UTC(), ClockStatus{n.cfg.Clock.Now(), n.cfg.Clock.Speed()}
 	s.FinalAt, s.WaitsSince, s.Problems = at.FinalAt, at.WaitsSince, at.Problems
 	s.ElsewhereAt, s.Floods = at.ElsewhereAt, n.observer.Floods()
+	s.Overloads = n.member.Overloads()
 	for i := range s.Peers {
 		if ahead := s.Peers[i].ClockAhead; ahead != nil {
 			inReal := n.cfg.Clock.Real(*ahead)

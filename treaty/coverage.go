@@ -19,11 +19,22 @@ import (
 //	12*24 1*20 87*0
 //
 // which is 12 pieces covered for 24 hours, one for 20 and 87 never.
+//
+// Under rules 2 a further remark says in how many hours fire was too dense to judge somewhere in each piece. Those
+// hours are never covered:
+//
+//	COVERAGE 2026-12-20 TOO_DENSE
+//	12*0 1*4 87*0
 type Coverage struct {
 	Day   Time // its beginning
 	Class EventClass
 	Hours []uint8 // by piece, from the beginning of the lines in force when the day ended
+	// TooDense means that Hours are those in which fire was too dense to judge. Class is then 0.
+	TooDense bool
 }
+
+// tooDense stands in a remark in place of a class.
+const tooDense = "TOO_DENSE"
 
 const (
 	// CoverageKmMm is the length for which coverage is computed, CoveragePieceMm that of the pieces of which is spoken:
@@ -66,7 +77,11 @@ func (c *Coverage) Due() Time { return c.Day.Add(CoverageDay + CoverageDelay) }
 // Remark is how a nation says it.
 func (c *Coverage) Remark() *Remark {
 	var b strings.Builder
-	fmt.Fprintf(&b, "COVERAGE %s %s\n", c.Day.Date(), c.Class)
+	subject := tooDense
+	if !c.TooDense {
+		subject = c.Class.String()
+	}
+	fmt.Fprintf(&b, "COVERAGE %s %s\n", c.Day.Date(), subject)
 	for i := 0; i < len(c.Hours); {
 		k := i + 1
 		for k < len(c.Hours) && c.Hours[k] == c.Hours[i] {
@@ -96,8 +111,8 @@ func ReadCoverage(r *Record) (*Coverage, bool) {
 	if err != nil {
 		return nil, false
 	}
-	c := &Coverage{Day: TimeOf(day)}
-	if c.Class.UnmarshalText([]byte(f[2])) != nil {
+	c := &Coverage{Day: TimeOf(day), TooDense: f[2] == tooDense}
+	if !c.TooDense && c.Class.UnmarshalText([]byte(f[2])) != nil {
 		return nil, false
 	}
 	for _, row := range strings.Fields(rows) {
@@ -116,6 +131,23 @@ func ReadCoverage(r *Record) (*Coverage, bool) {
 // as a quorum of nations say so. Of one nation's records the largest number counts for each piece, so that their order
 // does not matter. It does not verify signatures.
 func (n *Network) CountCoverage(day Time, class EventClass, records []*Record) []uint8 {
+	return n.countHours(day, records, func(c *Coverage) bool { return !c.TooDense && c.Class == class })
+}
+
+// CountTooDense is like CountCoverage, for the hours in which fire was too dense to judge. It returns nil if a quorum
+// finds none anywhere.
+func (n *Network) CountTooDense(day Time, records []*Record) (out []int) {
+	hours := n.countHours(day, records, func(c *Coverage) bool { return c.TooDense })
+	if !n.Accord.Policy.ReportsDenseFire() || len(hours) == 0 || slices.Max(hours) == 0 {
+		return nil
+	}
+	for _, h := range hours {
+		out = append(out, int(h))
+	}
+	return out
+}
+
+func (n *Network) countHours(day Time, records []*Record, wanted func(*Coverage) bool) []uint8 {
 	said := make([][]uint8, n.Accord.CoveragePieces(day)) // by piece, then nation
 	for i := range said {
 		said[i] = make([]uint8, n.N)
@@ -123,7 +155,7 @@ func (n *Network) CountCoverage(day Time, class EventClass, records []*Record) [
 	for _, r := range records {
 		c, ok := ReadCoverage(r)
 		nation := n.Index(r.Nation)
-		if !ok || nation < 0 || c.Day != day || c.Class != class || len(c.Hours) != len(said) {
+		if !ok || nation < 0 || c.Day != day || !wanted(c) || len(c.Hours) != len(said) {
 			continue
 		}
 		for i, h := range c.Hours {

@@ -40,6 +40,9 @@ func (p Policy) WithdrawsVerdicts() bool { return p.Rules >= 1 }
 // NamesWatchers reports whether stretches and zones can name the nations whose evidence counts there (watch.go).
 func (p Policy) NamesWatchers() bool { return p.Rules >= 2 }
 
+// ReportsDenseFire reports whether a day's coverage says where fire was too dense to judge (Coverage.TooDense).
+func (p Policy) ReportsDenseFire() bool { return p.Rules >= 2 }
+
 // CheckRules says whether a record says what the accord's rules have, and no more: programs that know only these do not
 // read the rest.
 func (r *Record) CheckRules(p Policy) error {

@@ -20,10 +20,17 @@ import (
 // Again finds the events in some evidence, of which everything was there when last was found, but for what is dated
 // since or later.
 func (j *Finder) Again(m *PreparedEvidence, last []event.Event, since treaty.Time) []event.Event {
+	events, _ := j.Search(m, last, since)
+	return events
+}
+
+// Search is like Again, and also returns the evidence that it could not judge.
+func (j *Finder) Search(m *PreparedEvidence, last []event.Event, since treaty.Time) ([]event.Event, Unjudged) {
 	b := m.bundle(nil)
 	s := b.sceneOf(b.Everybody(), nil)
 	s.takeOver(last, since)
-	return j.eventsOf(s)
+	events := j.eventsOf(s)
+	return events, s.unjudged()
 }
 
 // takeOver takes over those of the last events that stay as they are, and marks the arrivals that are theirs, or too

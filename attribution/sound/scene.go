@@ -78,7 +78,8 @@ type scene struct {
 	tells       []int        // room for score
 	// for whoever counts by sensor: all zero between two uses, as there may be 10,000
 	tallied []int
-	votes   *ballot // room for every sweep
+	votes   *ballot    // room for every sweep
+	left    *leftovers // nil in an assessment
 }
 
 // originTimes are a stretch of time, in seconds since a scene's base time.
@@ -103,6 +104,8 @@ func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 	}
 	if gate != nil {
 		s.accept = b.p.LookScore
+	} else {
+		s.left = new(leftovers)
 	}
 	far := b.farthest(keep, gate)
 	// here says whether a station is one of the scene's.

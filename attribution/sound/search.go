@@ -121,7 +121,10 @@ func (s *scene) search(c *cluster, free []bool, cells, limit int) []found {
 	wasFree := slices.Clone(free)
 	h.run(cells)
 	if !s.assessing() {
-		h.searchWithoutEach(wasFree, cells)
+		unfinished := h.searchWithoutEach(wasFree, cells)
+		if h.budget <= 0 {
+			h.noteOutOfBudget(unfinished)
+		}
 	}
 	return h.out
 }
@@ -271,6 +274,7 @@ func (s *scene) searchAll(cells, limit int) []found {
 		for i := range cs {
 			out = append(out, s.searchPart(&cs[i], free, cells, limit-len(out))...)
 		}
+		s.noteUnexplained(free, len(out) >= limit)
 	}
 	return s.dropDuplicates(out)
 }

@@ -23,6 +23,7 @@ func (s *scene) readSights(others []int, flights map[int]*sight.Flight, rock sig
 	for _, i := range others {
 		e := s.ev[i]
 		if n := slices.Index(s.nations, e.Nation); n >= 0 && n < len(talk) && talk[n] > maxWatched {
+			s.drop(i)
 			continue
 		}
 		for _, w := range append(from.Read(e.Detection, flights[i]), felt[i]...) {

@@ -69,7 +69,9 @@ func (s *scene) unheard(fs []found, limit int) []found {
 				kept = append(kept, t)
 				continue
 			}
-			if budget--; budget < 0 {
+			budget--
+			if budget < 0 {
+				s.dropSights(&t.fit)
 				continue
 			}
 			if g, ok := s.fitSeed(left, free); ok {
@@ -77,6 +79,9 @@ func (s *scene) unheard(fs []found, limit int) []found {
 			}
 		}
 		trials = kept
+	}
+	for i := range trials {
+		s.dropSights(&trials[i].fit)
 	}
 	return out
 }

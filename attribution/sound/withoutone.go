@@ -14,9 +14,11 @@ import "slices"
 const confirmable = MinArrivals + 2
 
 // searchWithoutEach adds the events that the cluster's sensors show without those of some one nation. wasFree are the
-// arrivals that were free before the first search.
-func (h *searcher) searchWithoutEach(wasFree []bool, cells int) {
+// arrivals that were free before the first search. It returns, by nation, whether the search without it ran out of
+// budget.
+func (h *searcher) searchWithoutEach(wasFree []bool, cells int) (unfinished []bool) {
 	s, c := h.s, h.g.c
+	unfinished = make([]bool, len(s.nations))
 	open := h.openArrivals(wasFree)
 	for nation, free := range h.suspects(open) {
 		if free == nil || len(h.out) >= h.limit {
@@ -35,6 +37,7 @@ func (h *searcher) searchWithoutEach(wasFree []bool, cells int) {
 			budget: s.searchBudget() / len(s.nations), seen: map[uint64]bool{},
 		}
 		again.run(cells)
+		unfinished[nation] = again.budget <= 0
 		for _, f := range again.out {
 			// The nation that is left out may have been right to hear nothing.
 			if f.score < s.accept+s.p.QuietCap || len(f.fit.picks) < confirmable || !s.heardWithout(&f.fit, 1) {
@@ -47,6 +50,7 @@ func (h *searcher) searchWithoutEach(wasFree []bool, cells int) {
 			}
 		}
 	}
+	return unfinished
 }
 
 // knows reports whether a fit is an event that was found already.

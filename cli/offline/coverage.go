@@ -25,6 +25,8 @@ type Covered struct {
 	Signed     string         `json:"signed"`
 	Records    int            `json:"records"`
 	Classes    []CoveredClass `json:"classes"`
+	// DenseHours is for each piece of the line in how many hours fire was too dense to judge; nil: in none.
+	DenseHours []int `json:"too_dense_hours,omitempty"`
 }
 
 // CoveredClass gives, for each piece of the line, the number of hours in which fire of a class would have been found.
@@ -66,7 +68,7 @@ func VerifyCoverage(file []byte, net *treaty.Network) (*Covered, error) {
 	}
 	out := &Covered{
 		Valid: true, Day: f.Day, Exercise: net.Accord.Exercise, Checkpoint: ledger.Tree.N, Signed: ledger.Signed,
-		Records: len(records),
+		Records: len(records), DenseHours: net.CountTooDense(day, records),
 	}
 	for _, k := range cover.Kinds {
 		c := CoveredClass{Class: k.Class, Hours: []int{}}

@@ -41,6 +41,8 @@ const (
 	Dropped       Kind = "nation-dropped"
 	Twice         Kind = "nation-twice"
 	Flood         Kind = "nation-floods"
+	TooDense      Kind = "too-dense"
+	OverLimit     Kind = "nation-over-limit"
 	VotedTwice    Kind = "voted-twice"
 	Contradiction Kind = "contradiction"
 	Behind        Kind = "behind"
@@ -91,6 +93,6 @@ func Kinds() []Kind {
 		MessagesLost, SensorsLate, DeadLetters, AlertsFail, Review, AnswerDue, Successor, SupportMissing, ChangeFailed,
 		Takeover, Leaving, AccordEnded, Consultation, Breach, BreachUndone, Withdrawing, OtherProblem,
 		LedgerStalled, BackupMode, KeyElsewhere, KeysAway, KeysSlow, DiskSlow, SearchSlow, NoticesAway, NoQuorum,
-		NoLeader, Index, JudgeFailed,
+		NoLeader, Index, JudgeFailed, TooDense, OverLimit,
 	}
 }

@@ -30,6 +30,21 @@ func (s *Store) Coverage(quarter treaty.Time) ([]byte, error) {
 	return raw, err
 }
 
+// PutOverloads stores where evidence went unjudged in a quarter-hour, as package judging encodes it, in place of what
+// was there. Order: synced.
+func (s *Store) PutOverloads(quarter treaty.Time, marks []byte) error {
+	return s.write(key(kindOverloads, be64(uint64(quarter))), marks)
+}
+
+// Overloads returns what PutOverloads stored, or nil.
+func (s *Store) Overloads(quarter treaty.Time) ([]byte, error) {
+	raw, err := s.get(key(kindOverloads, be64(uint64(quarter))))
+	if errors.Is(err, ErrNotFound) {
+		return nil, nil
+	}
+	return raw, err
+}
+
 // FirstCoverage is the first quarter-hour of which there is any; 0: there is none.
 func (s *Store) FirstCoverage() (quarter treaty.Time, err error) {
 	err = s.each(kindCoverage, nil, func(k, _ []byte) (bool, error) {
@@ -42,11 +57,13 @@ func (s *Store) FirstCoverage() (quarter treaty.Time, err error) {
 	return quarter, err
 }
 
-// ForgetCoverage forgets that of all quarter-hours before a time. Order: none; what a crash brings back is forgotten
-// again.
+// ForgetCoverage forgets the coverage and overloads of all quarter-hours before a time. Order: none; what a crash
+// brings back is forgotten again.
 func (s *Store) ForgetCoverage(before treaty.Time) error {
-	if err := s.db.DeleteRange(key(kindCoverage), key(kindCoverage, be64(uint64(before))), pebble.NoSync); err != nil {
-		return fmt.Errorf("forget the coverage before %s: %w", before, err)
+	for _, kind := range []byte{kindCoverage, kindOverloads} { // a day that is filed again still finds its overloads
+		if err := s.db.DeleteRange(key(kind), key(kind, be64(uint64(before))), pebble.NoSync); err != nil {
+			return fmt.Errorf("forget the coverage before %s: %w", before, err)
+		}
 	}
 	return nil
 }

@@ -23,6 +23,7 @@
 //	e n number                   an operator's note (Note)
 //	e d incident                 what the duty officer decided about it (Decision)
 //	e q time                     where fire was covered in the quarter-hour from then on, until it is filed
+//	e u time                     where evidence went unjudged in that quarter-hour, until it is filed
 //	e p                          the accord before and the notices that it leaves, as package judging writes them
 //
 // Numbers in keys are big-endian, so that key order is number order.

@@ -28,6 +28,7 @@ var forms = map[byte]struct {
 	kindCited: {38, 32, "breach called on a detection of seal"}, kindReview: {34, 0, "review of"},
 	kindDecision: {34, 0, "decision on"},
 	kindBefore:   {2, 0, "what the accord before leaves"}, kindCoverage: {10, 0, "coverage of the quarter-hour at"},
+	kindOverloads: {10, 0, "overloads of the quarter-hour at"},
 }
 
 // nameOf is what a finding calls a key.

@@ -32,6 +32,7 @@ const (
 	kindDecision   = 'd'
 	kindBefore     = 'p'
 	kindCoverage   = 'q'
+	kindOverloads  = 'u'
 )
 
 // Errors of this package; others are of the disk.

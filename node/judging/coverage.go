@@ -2,6 +2,7 @@ package judging
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -20,10 +21,11 @@ import (
 // A quarter-hour is read 15 minutes after its end, when its batches are here, and decided 45 minutes later: of a gap is
 // told only when the sensor is connected again.
 type coverage struct {
-	cfg   *Config
-	next  treaty.Time // the quarter-hour that is read next
-	rolls []*cover.Roll
-	heard map[cover.Device]treaty.Time // the last quarter-hour in which each microphone worked
+	cfg       *Config
+	overloads *overloads
+	next      treaty.Time // the quarter-hour that is read next
+	rolls     []*cover.Roll
+	heard     map[cover.Device]treaty.Time // the last quarter-hour in which each microphone worked
 
 	ears  *cover.Ears        // of what each microphone hears, beside what it says
 	alive []cover.Microphone // that worked in the last quarter-hour, or within a day before it
@@ -46,13 +48,16 @@ type Listening struct {
 	Deaf    []cover.Device // microphones that say they work, and hear less than they say
 }
 
-func newCoverage(cfg *Config) *coverage {
-	return &coverage{cfg: cfg, heard: map[cover.Device]treaty.Time{}, ears: cover.NewEars()}
+func newCoverage(cfg *Config, o *overloads) *coverage {
+	return &coverage{cfg: cfg, overloads: o, heard: map[cover.Device]treaty.Time{}, ears: cover.NewEars()}
 }
 
 // run works until ctx ends.
 func (c *coverage) run(ctx context.Context) {
 	for {
+		if err := c.saveOverloads(); err != nil {
+			c.cfg.Log.Error("the places where fire was too dense to judge cannot be stored", slog.Any("error", err))
+		}
 		for ctx.Err() == nil && c.readNext() {
 		}
 		if err := c.file(ctx); err != nil && ctx.Err() == nil {
@@ -180,17 +185,76 @@ func (c *coverage) listening() Listening {
 	return c.latest
 }
 
-// decide keeps where fire was covered in a quarter-hour.
+// marks returns a quarter-hour's marks of unjudged evidence, with those that were stored before the last start.
+func (c *coverage) marks(quarter treaty.Time) (quarterMarks, error) {
+	stored, err := c.cfg.Store.Overloads(quarter)
+	marks := c.overloads.of(quarter)
+	marks.merge(stored)
+	return marks, err
+}
+
+// saveOverloads stores new marks. After a restart a quarter-hour may be decided before it has been searched again.
+func (c *coverage) saveOverloads() (failed error) {
+	for _, quarter := range c.overloads.takeUnsaved() {
+		marks, err := c.marks(quarter)
+		if err == nil {
+			err = c.cfg.Store.PutOverloads(quarter, marks.encode())
+		}
+		failed = errors.Join(failed, err)
+	}
+	return failed
+}
+
+// decide stores where fire was covered in a quarter-hour.
 func (c *coverage) decide(r *cover.Roll) error {
 	day := treaty.DayOf(r.Begin())
 	if !c.cfg.Net.Accord.SameLines(r.Begin(), day.Add(treaty.CoverageDay-1)) {
 		return nil // the line that the day is told along was not there yet
 	}
+	marks, err := c.marks(r.Begin())
+	if err != nil {
+		return err
+	}
 	h := cover.NewHearing(c.cfg.Net, day)
 	for _, m := range c.believed(r) {
+		if len(marks) > 0 {
+			km, near := c.overloads.line(day).nearest(m.At)
+			if near && marks[markKey{m.Nation, km}].microphones {
+				continue
+			}
+		}
 		h.Add(m)
 	}
-	return c.cfg.Store.PutCoverage(r.Begin(), h.Map())
+	covered := h.Map()
+	for km, dense := range marks.dense(c.cfg.Net, r.Begin()) {
+		if dense {
+			covered.Uncover(km)
+		}
+	}
+	return c.cfg.Store.PutCoverage(r.Begin(), covered)
+}
+
+// fileDense files in how many hours of a day fire was too dense to judge, if there were any.
+func (c *coverage) fileDense(ctx context.Context, day treaty.Time) error {
+	a := c.cfg.Net.Accord
+	if !a.Policy.ReportsDenseFire() {
+		return nil
+	}
+	var quarters [cover.DayQuarters][]bool
+	for i := range quarters {
+		quarter := day.Add(time.Duration(i) * cover.Quarter)
+		marks, err := c.marks(quarter)
+		if err != nil {
+			return err
+		}
+		quarters[i] = marks.dense(c.cfg.Net, quarter)
+	}
+	said := treaty.Coverage{Day: day, TooDense: true, Hours: cover.DenseHours(a.CoveragePieces(day), &quarters)}
+	if len(said.Hours) == 0 || slices.Max(said.Hours) == 0 {
+		return nil
+	}
+	_, err := c.cfg.Submit(ctx, said.Remark())
+	return err
 }
 
 // file says what came of each day of which it is time, and forgets the day. After a crash in between it says it again,
@@ -223,6 +287,9 @@ func (c *coverage) file(ctx context.Context) error {
 			if _, err := c.cfg.Submit(ctx, said.Remark()); err != nil {
 				return fmt.Errorf("%s of %s: %w", k.Class, day.Date(), err)
 			}
+		}
+		if err := c.fileDense(ctx, day); err != nil {
+			return fmt.Errorf("dense fire of %s: %w", day.Date(), err)
 		}
 		if err := c.cfg.Store.ForgetCoverage(day.Add(treaty.CoverageDay)); err != nil {
 			return err

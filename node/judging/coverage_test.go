@@ -44,7 +44,7 @@ func TestCoverageIsFiledADayLater(t *testing.T) {
 	for at := day.Add(cover.Quarter); at <= hour(49); at = at.Add(cover.Quarter) {
 		r.quarter(at, func(k treaty.Nation) bool { return silent(k, at-1) })
 		if at == hour(7) || at == hour(12) { // the node starts again
-			r.p.cover = newCoverage(r.p.cfg)
+			r.p.cover = newCoverage(r.p.cfg, newOverloads(r.fix.Net))
 		}
 		for r.p.cover.readNext() {
 		}

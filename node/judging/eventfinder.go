@@ -30,6 +30,9 @@ type eventFinder struct {
 	late            lateBatches
 	caseTimes       func() []treaty.Time // see cases.Machine.ConfirmedTimes
 
+	overloads   *overloads             // where evidence was not judged
+	unexplained []attribution.Evidence // by the last live search, see noteCrowded
+
 	events []attribution.Event // what all searches found, by time
 	// what the last live search found its events in; never changed
 	liveEvidence    []attribution.Evidence
@@ -57,14 +60,16 @@ const judgeEvery = 40 * time.Millisecond
 const maxAssessments = 32
 
 func newEventFinder(cfg *Config, batches *batchCollector) *eventFinder {
-	return &eventFinder{
+	f := &eventFinder{
 		cfg: cfg, batches: batches, evidence: newEvidenceWindow(cfg.Net), late: lateBatches{},
-		movers:     newMoverHistory(cfg.Net),
+		movers: newMoverHistory(cfg.Net), overloads: newOverloads(cfg.Net),
 		searches:   newEventSearches(),
 		unsearched: unsearched{}, jobs: make(chan judgeJob, 1),
 		results: make(chan judgeResult, 1),
 		runJob:  (&jobRunner{accord: cfg.Net.Digest, shared: cfg.Shared}).run,
 	}
+	f.evidence.dropped = func(ev []attribution.Evidence) { f.overloads.note(OverShare, ev) }
+	return f
 }
 
 // latestTime is after everything.
@@ -120,6 +125,7 @@ func (f *eventFinder) nextThrough() treaty.Window {
 func (f *eventFinder) forget(final treaty.Time) {
 	f.evidence.forget(final.Add(-keepEvidence))
 	f.movers.forget(final)
+	f.overloads.forget(final.Add(-max(f.cfg.Net.Accord.Policy.Horizon(), overloadShownFor)))
 	f.searches.forget(final.Add(-f.cfg.Net.Accord.Policy.Horizon()))
 	f.late.forget(final.Add(-f.cfg.Net.Accord.Policy.Horizon()))
 }
@@ -202,6 +208,7 @@ func (f *eventFinder) finish(r judgeResult) (searched bool) {
 		return false
 	}
 	f.assessed = 0
+	f.noteUnjudged(&r)
 	if r.backfill {
 		f.backfill.end(longestBackfillPause)
 		o := &backfill{until: r.until, seq: r.seq, events: r.events, usedAt: time.Now()}
@@ -239,6 +246,7 @@ func (f *eventFinder) liveEvents() []attribution.Event {
 func (f *eventFinder) markSearched(through treaty.Window) {
 	f.searchedThrough = through
 	f.searches.finishLive(f.searchedTime())
+	f.noteCrowded()
 	f.noteProgress()
 }
 

@@ -25,6 +25,7 @@ type evidenceWindow struct {
 	since    treaty.Time
 	shares   map[shareKey][]countedDetection // each by window and turn
 	status   map[treaty.Nation]map[treaty.SensorID]sensorStatus
+	dropped  func([]attribution.Evidence) // is told of measurements beyond their nation's share; may be nil
 }
 
 // sensorStatus is what a sensor said of itself last, and the last time before: while the window of the latest is not
@@ -140,8 +141,21 @@ func (w *evidenceWindow) add(seal treaty.Hash, b *treaty.Batch, independent bool
 	})
 	share = slices.CompactFunc(share, func(a, b countedDetection) bool { return a.Ref == b.Ref })
 	over := max(0, len(share)-w.maxShare)
+	w.report(share[len(share)-over:])
 	w.shares[at] = slices.Clip(slices.Delete(share, len(share)-over, len(share)))
 	return left + over
+}
+
+// report passes measurements that do not count to w.dropped.
+func (w *evidenceWindow) report(over []countedDetection) {
+	if len(over) == 0 || w.dropped == nil {
+		return
+	}
+	ev := make([]attribution.Evidence, len(over))
+	for i := range over {
+		ev[i] = over[i].Evidence
+	}
+	w.dropped(ev)
 }
 
 // keepStatus keeps a sensor's latest status, unless its nation has too many sensors.

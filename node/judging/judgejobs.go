@@ -45,6 +45,7 @@ type judgeJob struct {
 type judgeResult struct {
 	judgeJob
 	events         []attribution.Event
+	unjudged       attribution.Unjudged // by the search
 	assessment     treaty.Assessment
 	nothingToJudge bool        // the nations need not judge it
 	failure        *jobFailure // nil unless the job panicked
@@ -75,7 +76,7 @@ func (r *jobRunner) run(j *attribution.Judge, job judgeJob) judgeResult {
 	f := r.shared.do(func() treaty.Hash { return job.inputHash(r.accord, r.hash()) }, func() (f judgeResult) {
 		p := r.prepared()
 		if job.event == nil {
-			f.events = p.AssociateAgain(job.last, job.newSince)
+			f.events, f.unjudged = p.Search(job.last, job.newSince)
 			return f
 		}
 		f.assessment = p.Assess(*job.event, job.grounds.Docket)
@@ -112,6 +113,7 @@ func (f *eventFinder) loadBatches(job judgeJob) judgeJob {
 		return job
 	}
 	w := newEvidenceWindow(f.cfg.Net)
+	w.dropped = f.evidence.dropped
 	w.forget(job.from.Add(-soundTravel))
 	for _, e := range job.evidence {
 		w.keepStatus(countedDetection{Evidence: e})

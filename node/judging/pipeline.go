@@ -119,7 +119,8 @@ func newPipeline(cfg Config, sealer *seal.Sealer) *Pipeline {
 		arrivals:   make(chan arrivedBatch, 64),
 		detections: make(chan []treaty.Detection, 256),
 	}
-	p.finder, p.before, p.cover = newEventFinder(&cfg, p.batches), &predecessor{cfg: &cfg}, newCoverage(&cfg)
+	p.finder, p.before = newEventFinder(&cfg, p.batches), &predecessor{cfg: &cfg}
+	p.cover = newCoverage(&cfg, p.finder.overloads)
 	p.batches.arrived = p.finder.add
 	p.cases = newCaseDriver(&caseView{
 		cfg: &cfg, batches: p.batches, finder: p.finder, before: p.before, withdrawals: &withdrawals{cfg: &cfg},

@@ -40,6 +40,8 @@ type CoveredClassView struct {
 	ToM   int64 `json:"to_m"`
 	// Hours is for each piece in how many of the day's 24 hours; 0: nothing is claimed.
 	Hours []int `json:"hours"`
+	// DenseHours is for each piece in how many hours fire was too dense to judge, whatever its class; nil: in none.
+	DenseHours []int `json:"too_dense_hours,omitempty"`
 	// Nations is how many have spoken of it.
 	Nations int `json:"nations"`
 }
@@ -113,10 +115,11 @@ func (s *Server) covered(day treaty.Time, size uint64) (out []CoveredClassView, 
 			said[c.Class] = append(said[c.Class], r)
 		}
 	}
+	dense := s.cfg.Net.CountTooDense(day, said[0]) // those records have no class
 	for _, k := range cover.Kinds {
 		v := CoveredClassView{
 			Class: k.Class, FromM: k.FromMm / 1000, ToM: k.ToMm / 1000, Nations: len(said[k.Class]),
-			Hours: []int{},
+			Hours: []int{}, DenseHours: dense,
 		}
 		for _, h := range s.cfg.Net.CountCoverage(day, k.Class, said[k.Class]) {
 			v.Hours = append(v.Hours, int(h))
@@ -141,7 +144,7 @@ func (s *Server) coverDay(r *report.Report, day treaty.Time, size uint64, judged
 
 func classesOf(classes []CoveredClassView) (out []report.CoveredClass) {
 	for _, c := range classes {
-		out = append(out, report.CoveredClass{Class: c.Class, Hours: c.Hours})
+		out = append(out, report.CoveredClass{Class: c.Class, Hours: c.Hours, DenseHours: c.DenseHours})
 	}
 	return out
 }

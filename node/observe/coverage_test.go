@@ -27,6 +27,24 @@ func (w *world) cover(day treaty.Time, hours uint8, pieces int) string {
 	return day.Date()
 }
 
+// Would catch hours of dense fire that do not reach the reader, and ones that count under rules that do not have them.
+func TestDenseHours(t *testing.T) {
+	for rules, want := range map[uint32][]int{1: nil, 2: append([]int{2}, make([]int, 14)...)} {
+		w := newWorldOf(t, treatytest.NewWith(4, func(a *treaty.Accord) { a.Policy.Rules = rules }))
+		c := treaty.Coverage{Day: treaty.DayOf(treatytest.Founded), TooDense: true, Hours: make([]uint8, 15)}
+		w.now = c.Due()
+		for i, k := range w.f.Net.Nations() {
+			c.Hours[0] = uint8(i + 1)
+			w.say(k, c.Remark())
+		}
+		w.finish()
+		v := get[CoverageView](t, w, "/v1/coverage/"+c.Day.Date(), 200)
+		if got := v.Classes[1].DenseHours; !slices.Equal(got, want) || (v.Rows[0].DenseHours == 2) != (want != nil) {
+			t.Errorf("rules %d: got %v, want %v", rules, got, want)
+		}
+	}
+}
+
 // Would catch a day that is told too early, hours that a quorum does not reach, a liar who speaks often and pushes out
 // others, and an index that is made anew and has less.
 func TestCoverage(t *testing.T) {

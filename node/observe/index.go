@@ -184,7 +184,7 @@ func (s *Server) indexEntry(b *pebble.Batch, i uint64, e []byte) error {
 				return err
 			}
 		}
-		if c, ok := treaty.ReadCoverage(r); ok {
+		if c, ok := treaty.ReadCoverage(r); ok && (!c.TooDense || s.cfg.Net.Accord.Policy.ReportsDenseFire()) {
 			return s.indexCoverage(b, i, r.Nation, c)
 		}
 		about = r.Remark.About

@@ -86,14 +86,17 @@ func ShowCoverage(c *ucli.Context, v *offline.Covered) {
 			float64(cover.Kinds[i].ToMm)/1e6)
 		rows = append(rows, []string{ClassNames[k.Class], strip, strings.Join(pieces(k.Hours), "; ")})
 	}
+	if len(v.DenseHours) > 0 {
+		rows = append(rows, []string{"any fire", "too dense to judge", strings.Join(runs(v.DenseHours), "; ")})
+	}
 	term.Columns(c.App.Writer, rows)
 	term.Printf(c, "\nIn so many hours fire from there would have been found: of 100 single shots %d at least,\n"+
 		"and %d with liars near, as made-up nights show.\n"+
 		"That none was found is no proof that there was none.\n", cover.FoundHonest, cover.FoundLiars)
 }
 
-// pieces describes each run of pieces of the line that were covered for the same number of hours.
-func pieces(hours []int) (out []string) {
+// runs describes each run of pieces of the line that have the same number of hours, unless it is 0.
+func runs(hours []int) (out []string) {
 	km := int(treaty.CoveragePieceMm / treaty.CoverageKmMm)
 	for i := 0; i < len(hours); {
 		k := i + 1
@@ -105,6 +108,12 @@ func pieces(hours []int) (out []string) {
 		}
 		i = k
 	}
+	return out
+}
+
+// pieces describes for how many hours each part of the line was covered.
+func pieces(hours []int) []string {
+	out := runs(hours)
 	if len(out) == 0 {
 		return []string{"no claim"}
 	}

@@ -26,12 +26,15 @@ type CoveredPieces struct {
 	Hours int `json:"hours"`
 	// Verdicts is how many of the day's are about fire there that is of the class, or may be.
 	Verdicts int `json:"verdicts"`
+	// DenseHours is in how many hours fire there was too dense to judge. They are not among Hours.
+	DenseHours int `json:"too_dense_hours,omitempty"`
 }
 
 // CoveredClass is in how many hours fire of a class was covered, by piece of the line.
 type CoveredClass struct {
-	Class treaty.EventClass
-	Hours []int
+	Class      treaty.EventClass
+	Hours      []int
+	DenseHours []int // nil: none
 }
 
 // Covered puts the day's verdicts beside what the nations say of its coverage. Verdicts that another among them
@@ -55,8 +58,12 @@ func Covered(a *treaty.Accord, day treaty.Time, said []CoveredClass, judged []Ju
 			}
 		}
 		for i, hours := range s.Hours {
-			next := CoveredPieces{s.Class, i * pieceKm, (i + 1) * pieceKm, hours, verdicts[i]}
-			if i > 0 && hours == s.Hours[i-1] && verdicts[i]+verdicts[i-1] == 0 {
+			next := CoveredPieces{s.Class, i * pieceKm, (i + 1) * pieceKm, hours, verdicts[i], 0}
+			if i < len(s.DenseHours) {
+				next.DenseHours = s.DenseHours[i]
+			}
+			if i > 0 && hours == s.Hours[i-1] && next.DenseHours == out[len(out)-1].DenseHours &&
+				verdicts[i]+verdicts[i-1] == 0 {
 				out[len(out)-1].ToKm = next.ToKm
 			} else {
 				out = append(out, next)
@@ -85,6 +92,13 @@ func mayBeFire(v *treaty.Verdict, class treaty.EventClass) bool {
 
 // says is the row in words.
 func (p *CoveredPieces) says(w *words.Words) string {
+	if p.DenseHours > 0 {
+		return p.result(w) + "; " + w.Text("report.coverage.dense", words.Args{"hours": p.DenseHours})
+	}
+	return p.result(w)
+}
+
+func (p *CoveredPieces) result(w *words.Words) string {
 	switch {
 	case p.Verdicts > 0:
 		return w.Text("report.coverage.found", words.Args{"n": p.Verdicts})

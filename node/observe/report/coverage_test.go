@@ -33,15 +33,18 @@ func TestCovered(t *testing.T) {
 		verdict(4, 38_9e6, treaty.ClassUndetermined, treaty.Inconclusive, treaty.ReasonCloseToLine), // km 141
 	}
 	hours := []int{22, 22, 22, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 24}
-	got := Covered(a, at, []CoveredClass{{treaty.ClassMortar, hours}, {treaty.ClassArtillery, hours}}, judged)
+	got := Covered(a, at, []CoveredClass{{treaty.ClassMortar, hours, []int{0, 0, 0, 0, 2}}, {treaty.ClassArtillery, hours, nil}},
+		judged)
 	want := []CoveredPieces{
-		{treaty.ClassMortar, 0, 30, 22, 0},
-		{treaty.ClassMortar, 30, 140, 0, 0},
-		{treaty.ClassMortar, 140, 150, 24, 1},
-		{treaty.ClassArtillery, 0, 20, 22, 0},
-		{treaty.ClassArtillery, 20, 30, 22, 1},
-		{treaty.ClassArtillery, 30, 140, 0, 0},
-		{treaty.ClassArtillery, 140, 150, 24, 1},
+		{treaty.ClassMortar, 0, 30, 22, 0, 0},
+		{treaty.ClassMortar, 30, 40, 0, 0, 0},
+		{treaty.ClassMortar, 40, 50, 0, 0, 2},
+		{treaty.ClassMortar, 50, 140, 0, 0, 0},
+		{treaty.ClassMortar, 140, 150, 24, 1, 0},
+		{treaty.ClassArtillery, 0, 20, 22, 0, 0},
+		{treaty.ClassArtillery, 20, 30, 22, 1, 0},
+		{treaty.ClassArtillery, 30, 140, 0, 0, 0},
+		{treaty.ClassArtillery, 140, 150, 24, 1, 0},
 	}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v\nwant %+v", got, want)
@@ -51,7 +54,7 @@ func TestCovered(t *testing.T) {
 	for _, format := range []string{"markdown", "html", "csv"} {
 		b, err := r.Write(en, format, false)
 		if text := string(b); err != nil || !strings.Contains(text, "none found, in 22 of 24 hours") ||
-			!strings.Contains(text, "no claim") ||
+			!strings.Contains(text, "no claim; fire too dense to judge in 2 of 24 hours") ||
 			!strings.Contains(text, "km 0 to 30") || strings.Contains(strings.ToLower(text), "was quiet") {
 			t.Errorf("%s, %v: %s", format, err, text)
 		}

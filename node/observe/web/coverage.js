@@ -4,7 +4,8 @@
 // coveredRow says of pieces of the line in a row what the day's report says of them.
 function coveredRow(r) {
   const what = r.verdicts ? t("report.coverage.found", { n: r.verdicts }) : r.hours ? t("report.coverage.none", { hours: r.hours }) : t("report.coverage.noclaim");
-  return el("li", {}, `${t("report.coverage.km", { from: r.from_km, to: r.to_km })} \u00b7 ${t(`class.${r.class}`)}: ${what}`);
+  const dense = r.too_dense_hours ? `; ${t("report.coverage.dense", { hours: r.too_dense_hours })}` : "";
+  return el("li", {}, `${t("report.coverage.km", { from: r.from_km, to: r.to_km })} \u00b7 ${t(`class.${r.class}`)}: ${what}${dense}`);
 }
 
 // drawCoverage shows a day. The nations speak of it a day after its end; a saved page may ask an older node, which knows nothing of it.

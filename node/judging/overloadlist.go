@@ -1,0 +1,92 @@
+package judging
+
+import (
+	"maps"
+	"slices"
+
+	"truceline/attribution/cover"
+	"truceline/treaty"
+)
+
+// Overload is a time and a part of the line in which evidence was not judged.
+type Overload struct {
+	// TooDense means that several nations are affected at one place, so shots there may have no verdict. Otherwise
+	// Nations is a single nation, whose evidence was dropped somewhere between FromKm and ToKm.
+	TooDense bool        `json:"too_dense"`
+	Quarter  treaty.Time `json:"quarter"`
+	// From and Until are the times of the first and the last detection.
+	From   treaty.Time `json:"from"`
+	Until  treaty.Time `json:"until"`
+	FromKm int         `json:"from_km"`
+	ToKm   int         `json:"to_km"`
+	// Nations are those whose detections were not judged.
+	Nations []treaty.Nation `json:"nations"`
+	Causes  []OverloadCause `json:"causes"`
+}
+
+func (v *Overload) add(nation treaty.Nation, m mark) {
+	if len(v.Nations) == 0 {
+		v.From, v.Until = m.from, m.until
+	}
+	v.From, v.Until = min(v.From, m.from), max(v.Until, m.until)
+	v.Nations, v.Causes = append(v.Nations, nation), append(v.Causes, m.causes...)
+	slices.Sort(v.Nations)
+	slices.Sort(v.Causes)
+	v.Nations, v.Causes = slices.Compact(v.Nations), slices.Compact(v.Causes)
+}
+
+// list returns the overloads of the quarter-hours that ended within overloadShownFor, the oldest first.
+func (o *overloads) list(now treaty.Time) (out []Overload) {
+	for q := quarterOf(max(0, now.Add(-overloadShownFor))); q <= now; q = q.Add(cover.Quarter) {
+		marks := o.of(q)
+		maps.DeleteFunc(marks, func(_ markKey, m mark) bool { return m.from >= q.Add(cover.Quarter) }) // the next has it
+		out = append(out, marks.list(o.net, q)...)
+	}
+	return out
+}
+
+// list returns one Overload for each run of dense kilometres, and one for each nation that had detections dropped
+// elsewhere. Noise at one nation's microphones is left out, since all of it was examined.
+func (q quarterMarks) list(net *treaty.Network, quarter treaty.Time) (out []Overload) {
+	dense := q.dense(net, quarter)
+	runNear := map[int]int{} // by kilometre, into out
+	for km, is := range dense {
+		if !is {
+			continue
+		}
+		if km == 0 || !dense[km-1] {
+			out = append(out, Overload{TooDense: true, Quarter: quarter, FromKm: km})
+		}
+		out[len(out)-1].ToKm = km + 1
+	}
+	runs := len(out)
+	for i := range runs {
+		for km := out[i].FromKm - denseWithinKm; km < out[i].ToKm+denseWithinKm; km++ {
+			runNear[km] = i
+		}
+	}
+	nations := net.Nations()
+	for _, k := range q.keys() {
+		m, nation := q[k], nations[k.nation]
+		if last, ok := runNear[k.km]; ok && m.microphones {
+			for i := last; i >= 0 && k.km < out[i].ToKm+denseWithinKm; i-- {
+				out[i].add(nation, m)
+			}
+			continue
+		}
+		if slices.Equal(m.causes, []OverloadCause{Crowded}) {
+			continue
+		}
+		if len(out) == runs || out[len(out)-1].Nations[0] != nation {
+			out = append(out, Overload{Quarter: quarter, FromKm: k.km})
+		}
+		out[len(out)-1].ToKm = k.km + 1
+		out[len(out)-1].add(nation, m)
+	}
+	return out
+}
+
+// Overloads returns where and when evidence was not judged within the last hour.
+func (p *Pipeline) Overloads() []Overload {
+	return p.finder.overloads.list(p.cfg.Ledger.FinalLedgerTime())
+}

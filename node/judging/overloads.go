@@ -1,0 +1,232 @@
+package judging
+
+import (
+	"cmp"
+	"encoding/binary"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"truceline/attribution"
+	"truceline/treaty"
+)
+
+// Evidence goes unjudged when a nation exceeds its share, when a search reaches a limit, or when sounds follow each
+// other too closely to be told apart. The node marks the nation, the kilometre of the line and the quarter-hour of each
+// such detection.
+//
+// A mark counts against its own nation only: coverage ignores that nation's microphones in that kilometre, as if they
+// were silent. A place is too dense when more than e of its watchers have marks near it, or two
+// nations where the accord names no watchers. So a nation that floods gains nothing that silence would not give it, and
+// the status names it.
+
+// OverloadCause is why evidence was not judged.
+type OverloadCause string
+
+// The causes.
+const (
+	OverShare   OverloadCause = "share"        // the nation sealed more than its share
+	SearchLimit OverloadCause = "search-limit" // a search reached one of its limits
+	Crowded     OverloadCause = "crowded"      // neighbouring microphones heard many sounds that fit no event
+)
+
+const (
+	// denseWithinKm is how far along the line a mark bears on a place: about as far as a mortar is heard.
+	denseWithinKm = 5
+	// offLineCm is the distance from the line beyond which a detection says nothing of it: 50 km.
+	offLineCm = 5_000_000
+	// overloadShownFor is how long in ledger time the status lists a quarter-hour's marks after its end.
+	overloadShownFor = time.Hour
+)
+
+// markKey is a nation, by its index in the roster, and a kilometre of the line.
+type markKey struct{ nation, km int }
+
+// mark sums up the unjudged detections of one markKey in one quarter-hour.
+type mark struct {
+	from, until treaty.Time // zero in a mark that was read from the disk
+	causes      []OverloadCause
+	microphones bool // a microphone made one of the detections
+}
+
+// quarterMarks are the marks of one quarter-hour.
+type quarterMarks map[markKey]mark
+
+// overloads holds the marks of the recent quarter-hours. It is safe for concurrent use.
+type overloads struct {
+	net *treaty.Network
+
+	mu       sync.Mutex
+	since    treaty.Time // earlier quarter-hours are forgotten
+	quarters map[treaty.Time]quarterMarks
+	unsaved  map[treaty.Time]bool
+	lines    map[treaty.Time]kilometres // by day
+}
+
+func newOverloads(net *treaty.Network) *overloads {
+	return &overloads{
+		net: net, since: quarterOf(net.Accord.Founded), quarters: map[treaty.Time]quarterMarks{},
+		unsaved: map[treaty.Time]bool{}, lines: map[treaty.Time]kilometres{},
+	}
+}
+
+// kilometres are the middles of the kilometres of a day's line.
+type kilometres []treaty.Plane
+
+// nearest returns the kilometre that is next to a position, or false if the line is far away.
+func (l kilometres) nearest(p treaty.Position) (km int, ok bool) {
+	least := int64(offLineCm * offLineCm)
+	for i := range l {
+		north, east := l[i].Offset(p)
+		if d := north*north + east*east; d < least {
+			km, least, ok = i, d, true
+		}
+	}
+	return km, ok
+}
+
+// line returns the kilometres of the line on the day of t.
+func (o *overloads) line(t treaty.Time) kilometres {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	day := treaty.DayOf(t)
+	if _, ok := o.lines[day]; !ok {
+		o.lines[day] = nil
+		for _, s := range o.net.Accord.CoverageStops(day) {
+			o.lines[day] = append(o.lines[day], treaty.PlaneAt(s.Beside(0)))
+		}
+	}
+	return o.lines[day]
+}
+
+// note marks unjudged detections.
+func (o *overloads) note(cause OverloadCause, evidence []attribution.Evidence) {
+	o.mu.Lock()
+	since := o.since
+	o.mu.Unlock()
+	for _, e := range evidence {
+		d, nation := e.Detection, o.net.Index(e.Nation)
+		if nation < 0 || d.Time.Value < since {
+			continue
+		}
+		at := d.Pose.Position
+		if d.Location != nil && d.Arrival == nil {
+			at = d.Location.Position
+		}
+		if km, ok := o.line(d.Time.Value).nearest(at); ok {
+			o.mark(markKey{nation, km}, cause, d)
+		}
+	}
+}
+
+// mark adds a detection to its own quarter-hour, and to the one in which its shot may have been fired.
+func (o *overloads) mark(k markKey, cause OverloadCause, d *treaty.Detection) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	t := d.Time.Value
+	for _, q := range [...]treaty.Time{quarterOf(t.Add(-soundTravel)), quarterOf(t)} {
+		if q < o.since {
+			continue
+		}
+		if o.quarters[q] == nil {
+			o.quarters[q] = quarterMarks{}
+		}
+		m, ok := o.quarters[q][k]
+		if !ok {
+			m.from, m.until = t, t
+		}
+		m.from, m.until = min(m.from, t), max(m.until, t)
+		if !slices.Contains(m.causes, cause) {
+			m.causes = append(slices.Clone(m.causes), cause)
+		}
+		if d.Modality == treaty.ModalityAcoustic && !m.microphones {
+			m.microphones, o.unsaved[q] = true, true
+		}
+		o.quarters[q][k] = m
+	}
+}
+
+// forget drops the quarter-hours before that of t.
+func (o *overloads) forget(t treaty.Time) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.since = max(o.since, quarterOf(t))
+	maps.DeleteFunc(o.quarters, func(q treaty.Time, _ quarterMarks) bool { return q < o.since })
+	maps.DeleteFunc(o.lines, func(day treaty.Time, _ kilometres) bool { return day < treaty.DayOf(o.since) })
+}
+
+// of returns a copy of a quarter-hour's marks.
+func (o *overloads) of(quarter treaty.Time) quarterMarks {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	out := quarterMarks{}
+	maps.Copy(out, o.quarters[quarter])
+	return out
+}
+
+// takeUnsaved returns the quarter-hours that have gained marks of microphones since the last call.
+func (o *overloads) takeUnsaved() []treaty.Time {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	out := slices.Sorted(maps.Keys(o.unsaved))
+	clear(o.unsaved)
+	return out
+}
+
+// markSize is the length of an encoded mark: one byte for the nation, four for the kilometre.
+const markSize = 5
+
+// encode returns the marks of microphones, which are all that coverage needs.
+func (q quarterMarks) encode() (b []byte) {
+	for _, k := range q.keys() {
+		if q[k].microphones {
+			b = binary.BigEndian.AppendUint32(append(b, byte(k.nation)), uint32(k.km))
+		}
+	}
+	return b
+}
+
+// merge adds encoded marks.
+func (q quarterMarks) merge(b []byte) {
+	for ; len(b) >= markSize; b = b[markSize:] {
+		k := markKey{int(b[0]), int(binary.BigEndian.Uint32(b[1:]))}
+		m := q[k]
+		m.microphones = true
+		q[k] = m
+	}
+}
+
+// keys returns the keys by nation and kilometre.
+func (q quarterMarks) keys() []markKey {
+	return slices.SortedFunc(maps.Keys(q), func(a, b markKey) int {
+		return cmp.Or(cmp.Compare(a.nation, b.nation), cmp.Compare(a.km, b.km))
+	})
+}
+
+// dense returns, for each kilometre of the line, whether fire there was too dense to judge in a quarter-hour. It
+// returns nil without marks.
+func (q quarterMarks) dense(net *treaty.Network, quarter treaty.Time) []bool {
+	if len(q) == 0 {
+		return nil
+	}
+	stops, roster := net.Accord.CoverageStops(treaty.DayOf(quarter)), net.Nations()
+	near := make([][]int, len(stops)) // the nations with a mark near each kilometre
+	for k, m := range q {
+		for km := max(0, k.km-denseWithinKm); m.microphones && km <= min(k.km+denseWithinKm, len(stops)-1); km++ {
+			if !slices.Contains(near[km], k.nation) {
+				near[km] = append(near[km], k.nation)
+			}
+		}
+	}
+	out := make([]bool, len(stops))
+	for km, nations := range near {
+		if len(nations) < 2 {
+			continue
+		}
+		watch := net.Accord.WatchAt(stops[km].Beside(0), quarter)
+		nations = slices.DeleteFunc(nations, func(n int) bool { return n >= net.N || !watch.Counts(roster[n]) })
+		out[km] = len(nations) > watch.ResilienceOr(1)
+	}
+	return out
+}
