@@ -67,5 +67,5 @@ func (n *Node) sealed(ds []treaty.Detection) error {
 	return n.keeper.Sealed(n.member.Evidence().Sealed())
 }
 
-// RawLog is what this node's sensors have sent, for the node beside this one.
+// RawLog returns the log of the messages from this node's sensors, for its siblings.
 func (n *Node) RawLog() *rawlog.Log { return n.rawLog }

@@ -61,13 +61,13 @@ func (n *Node) hand(ctx context.Context, ds []treaty.Detection) error {
 	return n.member.Take(ctx, ds)
 }
 
-// Take takes detections of this nation's sensors from the node beside this one, whose raw log has them.
+// Take accepts detections that a sibling has shared. Their raw messages stay in the sibling's raw log.
 func (n *Node) Take(ctx context.Context, ds []treaty.Detection) error { return n.member.Take(ctx, ds) }
 
-// ClosedUntil is until when this node's network has closed all windows of detections for everybody.
+// ClosedUntil returns the time up to which this node's network has closed all windows of detections.
 func (n *Node) ClosedUntil() treaty.Time { return n.member.ClosedUntil() }
 
-// Beside is what the node beside must know of this one's accord.
+// Beside holds an accord's terms and notices, for the node of an adjacent accord.
 type Beside = judging.Beside
 
 // HandedOver is how this node's network ended that could certify nothing any more.
@@ -76,7 +76,7 @@ type HandedOver = judging.HandedOver
 // SharedWork is described at its type.
 type SharedWork = judging.SharedWork
 
-// TellBeside is what the node beside must know, for a change of the accord at a time; nil until this node knows it.
+// TellBeside returns the terms and notices that apply at the given change of accord, or nil until they are FINAL.
 func (n *Node) TellBeside(change treaty.Time) *Beside { return n.member.TellBeside(change) }
 
 // Ended says whether this node's accord has nothing more to do: its successor has taken over, and the time for late

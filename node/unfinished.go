@@ -25,7 +25,7 @@ type Unfinished struct {
 	Verdicts      []observe.FinalVerdict     // the latest, oldest first
 }
 
-// tellUnfinished tells the node beside, of the accord that follows, from when on that one is in force.
+// tellUnfinished publishes consultations and verdicts to the successor's node once the successor is in force.
 func (n *Node) tellUnfinished(ctx context.Context) error {
 	read := uint64(0)
 	return n.nowAndThen(ctx, "tell what this accord leaves unfinished", func() error {
@@ -53,7 +53,7 @@ func (n *Node) tellUnfinished(ctx context.Context) error {
 	})
 }
 
-// takeUnfinished asks for the consultations that the accord before leaves unfinished.
+// takeUnfinished requests the consultations that the predecessor left unfinished.
 func (n *Node) takeUnfinished(ctx context.Context) error {
 	accord, asked := n.cfg.Net.Accord, map[treaty.Party]time.Time{}
 	if accord.Answers == nil {

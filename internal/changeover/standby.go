@@ -57,7 +57,8 @@ func (g *group) runStandby(ctx context.Context, in *instance) error {
 		return err
 	}
 	defer release()
-	return g.supervise(in, in.standbyConfig(cfg), func(n *node.Node) error { return in.serveUntilEnded(ctx, n, active) })
+	serve := func(n *node.Node) error { return in.serveUntilEnded(ctx, n, active) }
+	return g.supervise(in, in.standbyConfig(cfg), serve)
 }
 
 // standbyConfig returns cfg without the machine's sensors and listeners. The sources keep their decoders, because

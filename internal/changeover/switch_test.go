@@ -13,7 +13,8 @@ func TestOneNationAfterTheOther(t *testing.T) {
 	for i, nation := range net.Nations() {
 		s := &instance{Accord: Accord{Net: net}}
 		for second := range 40 {
-			if got, want := s.turnHasCome(nation, ready.Add(time.Duration(second)*time.Second)), second >= 10*i; got != want {
+			got := s.turnHasCome(nation, ready.Add(time.Duration(second)*time.Second))
+			if got != (second >= 10*i) {
 				t.Fatalf("%s after %d s: %v", nation, second, got)
 			}
 		}

@@ -49,7 +49,8 @@ func TestChangeover(t *testing.T) {
 			}
 		}
 		status := old.seats[unlucky].up().Status().Accords
-		if len(status) != 1 || !status[0].Runs || !strings.Contains(status[0].Why, "without a port") || len(logged) != 1 {
+		explained := len(status) == 1 && status[0].Runs && strings.Contains(status[0].Why, "without a port")
+		if !explained || len(logged) != 1 {
 			t.Errorf("after the rollback the status is %+v, and the log has %q", status, logged)
 		}
 		for _, a := range []*accord{old, next} {

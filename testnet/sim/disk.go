@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"path/filepath"
 	"strings"
@@ -120,13 +119,16 @@ func (d *disk) kinds() map[string]int {
 	return out
 }
 
+// verbs names the operations that change a disk.
+var verbs = map[errorfs.OpKind]string{
+	errorfs.OpCreate: "create", errorfs.OpLink: "link", errorfs.OpRemove: "remove", errorfs.OpRename: "rename",
+	errorfs.OpReuseForWrite: "reuse", errorfs.OpFileWrite: "write", errorfs.OpFileWriteAt: "write",
+	errorfs.OpFileSync: "sync", errorfs.OpFileSyncData: "sync", errorfs.OpFileSyncTo: "sync",
+}
+
 // kindOf names what an operation does to which kind of file, "" for one that changes nothing.
 func kindOf(op errorfs.Op) string {
-	verb := map[errorfs.OpKind]string{
-		errorfs.OpCreate: "create", errorfs.OpLink: "link", errorfs.OpRemove: "remove", errorfs.OpRename: "rename",
-		errorfs.OpReuseForWrite: "reuse", errorfs.OpFileWrite: "write", errorfs.OpFileWriteAt: "write",
-		errorfs.OpFileSync: "sync", errorfs.OpFileSyncData: "sync", errorfs.OpFileSyncTo: "sync",
-	}[op.Kind]
+	verb := verbs[op.Kind]
 	if verb == "" {
 		return ""
 	}
@@ -145,5 +147,5 @@ func kindOf(op errorfs.Op) string {
 	case strings.HasPrefix(base, "OPTIONS"):
 		return verb + " options"
 	}
-	return fmt.Sprintf("%s folder", verb)
+	return verb + " folder"
 }
