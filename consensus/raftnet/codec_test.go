@@ -114,7 +114,9 @@ func TestSplit(t *testing.T) {
 		})
 	}
 	prev, prevTerm, n := a.PrevLogEntry, a.PrevLogTerm, 0
-	for _, p := range split(a) {
+	for rest := a; rest != nil; {
+		var p *raft.AppendEntriesRequest
+		p, rest = cut(rest, maxAppendFrame-appendRoom)
 		if p.PrevLogEntry != prev || p.PrevLogTerm != prevTerm {
 			t.Fatalf("part follows %d/%d, want %d/%d", p.PrevLogEntry, p.PrevLogTerm, prev, prevTerm)
 		}

@@ -49,7 +49,7 @@ func (f *sent) Start() time.Time                      { return f.at }
 func (f *sent) Request() *raft.AppendEntriesRequest   { return f.req }
 func (f *sent) Response() *raft.AppendEntriesResponse { return f.resp }
 
-// AppendEntries sends, waiting while the pipeline is full. A request too large for one frame goes alone.
+// AppendEntries sends, waiting while the pipeline is full. A request that must be cut into parts goes alone.
 func (p *pipeline) AppendEntries(
 	a *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse,
 ) (raft.AppendFuture, error) {
@@ -61,7 +61,7 @@ func (p *pipeline) AppendEntries(
 		return nil, errClosed
 	}
 	fut := &sent{at: time.Now(), req: a, resp: resp}
-	if len(split(a)) > 1 {
+	if _, rest := cut(a, firstPart); rest != nil {
 		if err := p.s.AppendEntries(p.id, "", a, resp); err != nil {
 			_ = p.Close()
 			return nil, err

@@ -247,7 +247,9 @@ func (s *session) AppendEntries(
 	if a.PrevLogEntry == 0 && a.PrevLogTerm == 0 && len(a.Entries) == 0 && a.LeaderCommitIndex == 0 {
 		c = classHeartbeat
 	}
-	for _, part := range split(a) {
+	for rest, room := a, firstPart; rest != nil; {
+		var part *raft.AppendEntriesRequest
+		part, rest = cut(rest, room)
 		sent := time.Now()
 		r, err := s.roundTrip(id, c, part, nil)
 		if err != nil {
@@ -262,6 +264,9 @@ func (s *session) AppendEntries(
 		}
 		s.to[string(id)].wrote(part, sent)
 		s.to[string(id)].acknowledged(part)
+		if time.Since(sent) < s.timeout/4 {
+			room = min(2*room, maxAppendFrame-appendRoom)
+		}
 	}
 	return nil
 }
@@ -299,28 +304,22 @@ func (s *session) TimeoutNow(
 	return errTransfer
 }
 
-// split cuts an AppendEntries whose entries do not fit in one frame into several that follow each other.
-func split(a *raft.AppendEntriesRequest) []*raft.AppendEntriesRequest {
-	const room = maxAppendFrame - appendRoom
-	size := 0
-	for _, e := range a.Entries {
-		size += len(e.Data) + entryHead
-	}
-	if size <= room {
-		return []*raft.AppendEntriesRequest{a}
-	}
-	var parts []*raft.AppendEntriesRequest
-	rest, prev, prevTerm := a.Entries, a.PrevLogEntry, a.PrevLogTerm
-	for len(rest) > 0 {
-		n, size := 0, 0
-		for n < len(rest) && (n == 0 || size+len(rest[n].Data)+entryHead <= room) {
-			size += len(rest[n].Data) + entryHead
-			n++
+// firstPart is the size in bytes of the first part of a long AppendEntries. A frame that misses its deadline is sent
+// again from its start, so on a slow link a large one would never arrive. The parts grow while they are answered fast.
+const firstPart = 64 << 10
+
+// cut splits a request into a head of at most room bytes of entries, but at least one entry, and the rest. The rest is
+// nil if the head is the whole request.
+func cut(a *raft.AppendEntriesRequest, room int) (head, rest *raft.AppendEntriesRequest) {
+	for n, e := range a.Entries {
+		room -= len(e.Data) + entryHead
+		if room >= 0 || n == 0 {
+			continue
 		}
-		p := *a
-		p.PrevLogEntry, p.PrevLogTerm, p.Entries = prev, prevTerm, rest[:n]
-		parts = append(parts, &p)
-		prev, prevTerm, rest = rest[n-1].Index, rest[n-1].Term, rest[n:]
+		first, second := *a, *a
+		first.Entries, second.Entries = a.Entries[:n], a.Entries[n:]
+		second.PrevLogEntry, second.PrevLogTerm = a.Entries[n-1].Index, a.Entries[n-1].Term
+		return &first, &second
 	}
-	return parts
+	return a, nil
 }

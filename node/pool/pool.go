@@ -25,6 +25,8 @@ const (
 	MaxBytesPerNation = 16 << 20
 	// MaxEntry bounds one entry of the order: hashicorp/raft suggests at most 512 KiB.
 	MaxEntry = 512 << 10
+	// packSize is how far Pack fills an entry. An entry travels in one frame, which must cross a slow link in seconds.
+	packSize = 64 << 10
 )
 
 // ErrFull says that the author's queue is full: it must wait until some of its records are ordered.
@@ -169,7 +171,7 @@ func (p *Pool) Repropose() {
 }
 
 // Pack takes the next entry for the order: records of all nations in their authors' order, each queue in turn so that
-// one nation's flood delays only itself, at most MaxEntry bytes. Nil when there is nothing.
+// one nation's flood delays only itself, at most packSize bytes or one record. Nil when there is nothing.
 func (p *Pool) Pack() []byte {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -183,7 +185,7 @@ func (p *Pool) Pack() []byte {
 				continue
 			}
 			raw := h.r.Raw()
-			if len(entry)+len(raw)+binary.MaxVarintLen32 > MaxEntry {
+			if entry != nil && len(entry)+len(raw)+binary.MaxVarintLen32 > packSize {
 				continue // a smaller one of another nation may fit
 			}
 			if entry == nil {

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -35,6 +36,28 @@ func TestShotAfterOutageOfSlowLink(t *testing.T) {
 		w.Settle(10 * time.Minute)
 		t.Logf("the backlog is FINAL %s after the link returned", time.Since(healed))
 		w.judge(night)
+		w.End()
+	})
+}
+
+// The quorum needs a nation on a 1 Mbit/s link, and 600 kB of records wait to be ordered. Catches a leader that sends
+// them in one frame, which cannot arrive before its deadline and is sent again for ever.
+func TestBacklogCrossesSlowLink(t *testing.T) {
+	t.Parallel()
+	each(t, func(t *testing.T, seed uint64) {
+		const slow, dead = 2, 3
+		w := New(t, Options{Seed: seed, Nations: 4, Bandwidth: map[int]int{slow: 1_000_000}})
+		w.StartAll()
+		w.Ready()
+		w.PowerCut(dead)
+		w.Cut([]int{slow})
+		for i := range 600 {
+			w.Submit(i%2, strings.Repeat("x", 1000))
+		}
+		w.Heal()
+		w.SubmitFinal(0, "behind the backlog", time.Minute)
+		w.StartAll()
+		w.Settle(time.Minute)
 		w.End()
 	})
 }
