@@ -89,6 +89,8 @@ type Config struct {
 	// BackupNodeWaits says whether a nation in backup mode waits for certificates: then every window is sealed, or
 	// there may be no certificate for a minute.
 	BackupNodeWaits func() bool
+	// Behind reports whether the ledger lacks entries that were final when this node started; nil means never.
+	Behind func() bool
 	// LastSeal is the record id of this nation's latest seal, ordered or still on its way; zero for none.
 	LastSeal   treaty.Hash
 	Registerer prometheus.Registerer

@@ -21,6 +21,8 @@ func (v *caseView) Withdrawn() []*treaty.Verdict  { return v.withdrawals.finding
 func (v *caseView) Searched() treaty.Time         { return v.finder.searchedTime() }
 func (v *caseView) SearchSeq() uint64             { return v.finder.searches.seq }
 
+func (v *caseView) Behind() bool { return v.cfg.Behind != nil && v.cfg.Behind() }
+
 func (v *caseView) Term() (t cases.Term) {
 	v.cfg.Tally(func(s *tally.State) { t = v.cfg.term(s) })
 	return t

@@ -201,6 +201,9 @@ func (n *Member) checkInstances(ctx context.Context) error {
 					n.ownLast(), last))
 			}
 			if len(answers) >= n.cfg.Net.Q-1 && says[otherInstanceRecent] < honest {
+				for _, a := range answers {
+					n.startHeight.Store(max(n.startHeight.Load(), a.height))
+				}
 				if err := n.allowSigning(ctx); err != nil {
 					return err
 				}
@@ -260,6 +263,16 @@ func (n *Member) askAll(ctx context.Context, before map[treaty.Nation]replyProof
 func (n *Member) allowSigning(ctx context.Context) error {
 	close(n.signingAllowed) // first: the finalizer may be waiting for the pipeline, which waits for this
 	return n.final.Alone(ctx, func() error { n.final.Machine().Mute(false); return nil })
+}
+
+// behindSinceStart reports whether the ledger has yet to reach the certificates that peers showed at the start. A liar
+// cannot prolong that: the certificates are verified, and later ones do not count.
+func (n *Member) behindSinceStart() bool {
+	height := uint64(0)
+	if c := n.ledger.Certified(); c != nil {
+		height = c.Height
+	}
+	return height < n.startHeight.Load()
 }
 
 // ownLast is the number of this nation's last record in the ledger.

@@ -56,6 +56,7 @@ type Member struct {
 	memory            *peerMemory               // what the others signed last, and which instances of their nodes speak
 	instance          Instance                  // of this start
 	signingAllowed    chan struct{}             // closed once this node may sign
+	startHeight       atomic.Uint64             // of the highest certificate that peers showed before that
 	backup            *backupMark               // not nil: backup mode
 	newerInstanceRuns atomic.Bool               // a newer instance of this nation's node is heard
 	elsewhereAt       atomic.Pointer[time.Time] // when that was so last

@@ -270,6 +270,7 @@ func (n *Member) openPipeline() error {
 		}, Fetch: n.fetchBatch, BackupNodeWaits: n.memory.backupNodeWaits, Sealed: n.cfg.Sealed,
 		LastSeal: lastSeal, Review: n.cfg.Review, ClosedBeside: n.cfg.ClosedBeside, Beside: n.cfg.Beside,
 		HandedOver: n.cfg.HandedOver, Ask: n.ask, Stagger: n.cfg.Stagger, Registerer: n.cfg.Registry, Log: n.log,
+		Behind: n.behindSinceStart,
 	}, sealer)
 	return err
 }

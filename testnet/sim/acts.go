@@ -15,6 +15,7 @@ import (
 type act struct {
 	at    treaty.Time
 	north float64 // km from the first accord's line
+	shot  feed.Event
 	heard map[treaty.Nation][]feed.Timed
 	// absent had no power meanwhile, and the sensors of liar tell of other guns; "": nobody.
 	absent, liar treaty.Nation
@@ -81,7 +82,7 @@ func (d *decade) fire(change treaty.Time, absent, liar treaty.Nation, accords ..
 	d.replaceSensors(night, s.Start)
 	for i := range night.Truth {
 		e := &night.Truth[i]
-		x := act{at: e.Time, north: e.LineM / 1000, heard: night.Feed, absent: absent, liar: liar}
+		x := act{at: e.Time, north: e.LineM / 1000, shot: *e, heard: night.Feed, absent: absent, liar: liar}
 		if e.Party == "B" {
 			x.north = -x.north
 		}
@@ -163,6 +164,11 @@ func (d *decade) judged(a *accord) {
 			d.t.Errorf("VIOLATION: accord %d: %s", a.Net.Accord.Epoch, text)
 		}
 	}
+	var shots []feed.Event
+	for _, x := range d.acts {
+		shots = append(shots, x.shot)
+	}
+	a.checkDuplicates(a.honest()[0], shots)
 	for _, i := range a.honest() {
 		var stand []*treaty.Verdict
 		for _, v := range a.Verdicts(i) {

@@ -49,13 +49,20 @@ func (w *World) honest() (is []int) {
 // hostileProposed reports whether a hostile nation proposed an incident, according to the ledger of seat i.
 func (w *World) hostileProposed(i int, incident treaty.Hash) bool {
 	w.t.Helper()
-	var view observe.IncidentView
+	return w.isHostile(w.incident(i, incident).Records[0].Nation)
+}
+
+func (w *World) isHostile(k treaty.Nation) bool { return w.seats[w.Net.Index(k)].tamper != nil }
+
+// incident returns an incident and its records as the public API of seat i shows them.
+func (w *World) incident(i int, incident treaty.Hash) (view observe.IncidentView) {
+	w.t.Helper()
 	code, answer := w.get(i, "/v1/incidents/"+incident.String())
 	err := json.Unmarshal(answer, &view)
 	if code != http.StatusOK || err != nil {
 		w.t.Fatalf("%s: incident %s: status %d, %v", w.seats[i].nation, incident.Short(), code, err)
 	}
-	return w.seats[w.Net.Index(view.Records[0].Nation)].tamper != nil
+	return view
 }
 
 // bystanders submits at each honest nation and wants it FINAL.

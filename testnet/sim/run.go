@@ -188,6 +188,8 @@ func (r *Run) Play(t *testing.T) {
 	if r.night {
 		if r.rng.IntN(3) > 0 {
 			w.withdrawAtRandom(r.rng, night.Ends)
+		} else {
+			r.crashWhileJudging(w, night.Truth[0].Time)
 		}
 		w.playing.Wait()
 		time.Sleep(max(0, night.Ends.Sub(treaty.TimeOf(time.Now()))) + 30*time.Second)
@@ -204,6 +206,9 @@ func (r *Run) Play(t *testing.T) {
 	r.did.Verdicts = len(w.Verdicts(w.honest()[0]))
 	w.Settle(5 * time.Minute)
 	r.did.Withdrawn = w.checkWithdrawals(w.honest()[0])
+	if r.night {
+		w.checkDuplicates(w.honest()[0], night.Truth)
+	}
 	w.checkRoutes(w.honest()[0])
 	w.End()
 	w.fsckAll()

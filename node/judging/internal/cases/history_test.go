@@ -154,6 +154,8 @@ func (w *world) do(c command) {
 		w.adjacent = &Adjacent{Accord: w.fix.Net.Accord}
 	case "horizon":
 		w.step(HorizonMoved{start.Add(arg(0))})
+	case "behind", "current":
+		w.behind = c.verb == "behind"
 	case "restart":
 		w.restart()
 	case "waits":

@@ -26,6 +26,8 @@ type View interface {
 	Tally(read func(*tally.State))
 	// FinalTime returns the ledger time of the last certificate.
 	FinalTime() treaty.Time
+	// Behind reports whether this node has restarted and still lacks entries that were final by then.
+	Behind() bool
 	// Term returns the period in which the accord is in force.
 	Term() Term
 	// Adjacent returns the predecessor or successor at a change of accord, or nil while it is unknown.

@@ -15,7 +15,7 @@ import (
 // refusalPause is the real time for which a Refused incident still stands for its event.
 const refusalPause = time.Minute
 
-// propose proposes the settled events that have no incident (rules P1 to P6). The surest come first, so that noise
+// propose proposes the settled events that have no incident (rules P1 to P7). The surest come first, so that noise
 // does not delay a shot.
 func (m *Machine) propose() {
 	var due []*event
@@ -107,9 +107,9 @@ func (m *Machine) isProposed(e *event) bool {
 }
 
 // isOwnTurn reports whether the nations ranked before this one have had their turns to propose an event. Usually only
-// one incident appears, and no nation can prevent it.
+// one incident appears, and no nation can prevent it. A node that is behind cannot know what they did (rule P7).
 func (m *Machine) isOwnTurn(e *event, since time.Time) bool {
-	return m.now.Sub(since) >= time.Duration(m.rank(e))*m.cfg.Stagger
+	return !m.view.Behind() && m.now.Sub(since) >= time.Duration(m.rank(e))*m.cfg.Stagger
 }
 
 // rank returns this nation's index in a permutation of the roster that is keyed by the event's time.

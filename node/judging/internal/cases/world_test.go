@@ -39,6 +39,7 @@ type world struct {
 	outbox       []*treaty.Record // all own records
 	holding      bool             // own records are not ordered
 	queueFull    bool
+	behind       bool
 
 	seals    map[treaty.Hash]Seal
 	sealOf   map[treaty.Nation]treaty.Hash
@@ -111,6 +112,7 @@ func (w *world) newMachine() {
 
 func (w *world) Tally(read func(*tally.State))                             { read(w.tally) }
 func (w *world) FinalTime() treaty.Time                                    { return w.final.LedgerTime() }
+func (w *world) Behind() bool                                              { return w.behind }
 func (w *world) Term() Term                                                { return w.term }
 func (w *world) Adjacent(treaty.Hash, treaty.Time) *Adjacent               { return w.adjacent }
 func (w *world) WithdrawnUnder(treaty.Hash, treaty.Time) []*treaty.Verdict { return nil }
