@@ -77,13 +77,15 @@ func (q *Review) heardWithout(sounds []gated, e int) bool {
 }
 
 // enoughWithout says whether arrivals, counted by nation, are enough without the e nations that have most.
-func enoughWithout(by []int, e int) bool {
+func enoughWithout(by []int, e int) bool { return countWithout(by, e) >= MinArrivals }
+
+// countWithout returns the sum of counts by nation without the e largest. It sorts by.
+func countWithout(by []int, e int) (left int) {
 	slices.Sort(by)
-	left := 0
 	for _, k := range by[:max(0, len(by)-e)] {
 		left += k
 	}
-	return left >= MinArrivals
+	return left
 }
 
 // before lists the sounds that came after an event's origin and before its own sound: a shot's, if the event is its

@@ -68,7 +68,10 @@ func (s *scene) unexplained(picks []int, by *fit, echoes bool) []int {
 
 // withoutRow drops the arrivals that a fit could explain from anywhere in its region, if there are several. A shot that
 // has lost a row of arrivals to another event is placed too vaguely to predict them exactly; one or two fit by chance.
-func (s *scene) withoutRow(picks []int, by *fit) []int {
+// But a liar can make a vague event of two stray sounds, which explains everything. So without any e nations, the row
+// may be at most three times as long as what the fit has kept.
+func (s *scene) withoutRow(picks []int, by *fit, e int) []int {
+	var row fit
 	left := slices.DeleteFunc(slices.Clone(picks), func(p int) bool {
 		k := &s.picks[p]
 		var d [nBase]float64
@@ -80,9 +83,14 @@ func (s *scene) withoutRow(picks []int, by *fit) []int {
 				variance += float64(d[x] * by.cov[a][b] * d[y])
 			}
 		}
-		return num.Mul(travel, s.air.c) < s.p.HearingRange && num.Sq(k.t-at) < num.Mul(num.ChiSquared[1], variance)
+		fits := num.Mul(travel, s.air.c) < s.p.HearingRange && num.Sq(k.t-at) < num.Mul(num.ChiSquared[1], variance)
+		if fits {
+			row.picks = append(row.picks, p)
+		}
+		return fits
 	})
-	if len(picks)-len(left) < MinArrivals-1 {
+	lost, kept := countWithout(s.arrivalsByNation(&row), e), countWithout(s.arrivalsByNation(by), e)
+	if len(row.picks) < MinArrivals-1 || lost > int(3*kept) {
 		return picks
 	}
 	return left
@@ -155,7 +163,7 @@ func (s *scene) borrowed(fs []found, i int) (refs []treaty.Ref) {
 	for k := range fs {
 		if o := &fs[k]; k != i && s.heardAtOnce(o, f) {
 			if own := (fit{picks: s.unexplained(slices.Clone(o.fit.picks), &f.fit, false)}); s.nationsOf(&own) > e {
-				left.picks = s.withoutRow(s.unexplained(left.picks, &o.fit, false), &o.fit)
+				left.picks = s.withoutRow(s.unexplained(left.picks, &o.fit, false), &o.fit, e)
 			}
 		}
 	}
