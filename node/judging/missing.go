@@ -29,10 +29,10 @@ func (m missingBatches) remove(s *orderedSeal) {
 	}
 }
 
-// waits says whether a batch is missing that has not been given up.
+// waits reports whether a batch of a closed window is missing and has not been given up.
 func (c *batchCollector) waits() bool {
 	for _, list := range c.missing {
-		if slices.ContainsFunc(list, func(s *orderedSeal) bool { return !s.givenUp }) {
+		if slices.ContainsFunc(list, func(s *orderedSeal) bool { return !s.givenUp && !s.missingSince.IsZero() }) {
 			return true
 		}
 	}
@@ -132,16 +132,4 @@ func (c *batchCollector) fetchingOf(n treaty.Nation) (k int) {
 		}
 	}
 	return k
-}
-
-// hasUnrevealed says whether some ordered window cannot be revealed yet: then every nation keeps sealing, so that
-// ledger time moves on.
-func (c *batchCollector) hasUnrevealed() bool {
-	closed := c.cfg.Ledger.FinalClosed()
-	for k := range c.windows {
-		if k > c.through && k >= closed {
-			return true
-		}
-	}
-	return false
 }

@@ -209,7 +209,7 @@ func TestFarSealIsNotWaitedFor(t *testing.T) {
 	}
 	r.certify()
 	r.p.completeWindows(t.Context())
-	if r.p.batches.hasUnrevealed() || r.p.batches.waits() {
-		t.Errorf("waits for a window: %v, for a batch: %v", r.p.batches.hasUnrevealed(), r.p.batches.waits())
+	if len(r.p.batches.windows) > 0 || r.p.batches.waits() {
+		t.Errorf("waits for a window: %v, for a batch: %v", len(r.p.batches.windows) > 0, r.p.batches.waits())
 	}
 }

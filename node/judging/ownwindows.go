@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"truceline/sensorio/seal"
@@ -28,12 +29,20 @@ type ownWindows struct {
 	clockReportedAt time.Time   // real time of the last remark that says what time it is here
 }
 
-// ownWindow is one that is sealed, with the batch as it will be revealed.
+// ownWindow is a sealed window with its encoded batch.
 type ownWindow struct {
 	window treaty.Window
 	digest treaty.Hash
 	seal   treaty.Hash // record id
 	raw    []byte
+	// urgent reports whether the batch holds more than statuses. Statuses alone are revealed whenever ledger time
+	// next passes their window, at the latest after a heartbeat.
+	urgent bool
+}
+
+func newOwnWindow(r *treaty.Record, b *treaty.Batch) *ownWindow {
+	urgent := slices.ContainsFunc(b.Detections, func(d treaty.Detection) bool { return d.Status == nil })
+	return &ownWindow{window: r.Seal.Window, digest: r.Seal.Digest, seal: r.ID, raw: treaty.Encode(b), urgent: urgent}
 }
 
 func newOwnWindows(cfg *Config, sealer *seal.Sealer) *ownWindows {
@@ -71,9 +80,7 @@ func (w *ownWindows) seal(ctx context.Context) error {
 		if !ok {
 			return nil
 		}
-		var raw []byte
 		if closed.Seal.Count > 0 {
-			raw = treaty.Encode(&closed.Batch)
 			if _, err := w.cfg.Store.PutOwn(&closed.Batch); err != nil {
 				return fmt.Errorf("keep the batch of window %d: %w", closed.Seal.Window, err)
 			}
@@ -97,7 +104,7 @@ func (w *ownWindows) seal(ctx context.Context) error {
 		if err := w.cfg.Sealed(closed.Batch.Detections); err != nil {
 			return fmt.Errorf("note that window %d is sealed: %w", closed.Seal.Window, err)
 		}
-		o := &ownWindow{closed.Seal.Window, closed.Seal.Digest, r.ID, raw}
+		o := newOwnWindow(r, &closed.Batch)
 		w.unrevealed = append(w.unrevealed, o)
 		w.unordered[r.ID] = o
 		w.cfg.metrics.sealed.Inc()
@@ -165,14 +172,17 @@ func (w *ownWindows) openBeside(window treaty.Window) bool {
 	return closed < end && closed > end.Add(-besideAway)
 }
 
-// keepSealing has every window sealed, also those without detections, as long as one of ours waits to be revealed or
-// something else waits for ledger time to move on.
+// keepSealing has every window sealed, even an empty one, while a measurement of this nation waits to be revealed or
+// something else waits for ledger time. The other nations follow each of these seals (ordered). They do not start
+// seals of their own for another nation's batch: they cannot tell whether it holds only statuses, and each of their
+// seals would carry new statuses, without end.
 func (w *ownWindows) keepSealing(elseWaits bool) {
-	w.sealer.Unrevealed(len(w.unrevealed) > 0 || elseWaits || w.cfg.BackupNodeWaits())
+	urgent := slices.ContainsFunc(w.unrevealed, func(o *ownWindow) bool { return o.urgent })
+	w.sealer.Unrevealed(urgent || elseWaits || w.cfg.BackupNodeWaits())
 }
 
-// ordered notes a seal that the order has brought, anybody's: whether the tally took it, and which of ours it has as
-// the latest.
+// ordered handles any nation's ordered seal. taken reports whether the tally accepted it, and latest is the last seal
+// of this nation that the tally accepted.
 func (w *ownWindows) ordered(r *treaty.Record, taken bool, latest treaty.Hash) {
 	if r.ID == w.lastSeal && latest != r.ID {
 		// The tally refused our latest seal: chain the next one to the one it has.
@@ -183,9 +193,8 @@ func (w *ownWindows) ordered(r *treaty.Record, taken bool, latest treaty.Hash) {
 	o := w.unordered[r.ID]
 	delete(w.unordered, r.ID)
 	switch {
-	case taken && r.Seal.Count > 0:
-		w.sealer.CloseFor(r.Seal.Window)
 	case taken:
+		w.sealer.CloseFor(r.Seal.Window)
 	case o != nil:
 		w.sealAgain(o)
 	default:
@@ -204,6 +213,6 @@ func (w *ownWindows) restore(r *treaty.Record) {
 		}
 	}
 	if b, err := w.cfg.Store.Batch(r.Seal.Digest); err == nil {
-		w.unrevealed = append(w.unrevealed, &ownWindow{r.Seal.Window, r.Seal.Digest, r.ID, treaty.Encode(b)})
+		w.unrevealed = append(w.unrevealed, newOwnWindow(r, b))
 	}
 }

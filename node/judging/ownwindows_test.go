@@ -32,7 +32,7 @@ func refusedSeal(t *testing.T, was string) {
 		t.Fatal(err)
 	}
 	ahead := r.sealOf("AUT", b.Window, b.Digest(), 1)
-	o := &ownWindow{b.Window, b.Digest(), ahead.ID, treaty.Encode(b)}
+	o := newOwnWindow(ahead, b)
 	if was != "sealed before a restart" {
 		r.p.own.unrevealed = append(r.p.own.unrevealed, o)
 	}
@@ -101,7 +101,7 @@ func TestSealComesAgain(t *testing.T) {
 		}
 		rec := r.sealOf("AUT", w, b.Digest(), 1)
 		if !restarted {
-			o := &ownWindow{w, b.Digest(), rec.ID, treaty.Encode(b)}
+			o := newOwnWindow(rec, b)
 			r.p.own.unrevealed, r.p.own.unordered[rec.ID], r.p.own.lastSeal = append(r.p.own.unrevealed, o), o, rec.ID
 		}
 		early := r.l.Apply(1, 1, []*treaty.Record{rec})

@@ -220,8 +220,7 @@ func (p *Pipeline) Run(ctx context.Context) error {
 		if err := p.own.reveal(); err != nil {
 			return err
 		}
-		p.own.keepSealing(p.batches.hasUnrevealed() || p.cases.machine.Waits().LedgerTime || p.successorWaits() ||
-			p.deadlineOverdue())
+		p.own.keepSealing(p.cases.machine.Waits().LedgerTime || p.successorWaits() || p.deadlineOverdue())
 		p.completeWindows(ctx)
 		p.finder.skipEmptyWindows()
 		// In a war's worst hours there are thousands of cases, and turns come by the hundred a second.

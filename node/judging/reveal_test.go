@@ -83,7 +83,7 @@ func (u *unveiling) order(w treaty.Window, after time.Duration, k treaty.Nation)
 	r := sure(u.fix.Signers[k].SignRecord(u.seq[k], w.End(u.fix.Net.Accord.Policy.Window()).Add(after), s))(u.t)
 	u.prev[k] = r.ID
 	if own != nil {
-		u.p.own.unrevealed = append(u.p.own.unrevealed, &ownWindow{w, s.Digest, r.ID, treaty.Encode(own)})
+		u.p.own.unrevealed = append(u.p.own.unrevealed, newOwnWindow(r, own))
 	}
 	u.index++
 	u.l.Apply(u.index, 1, []*treaty.Record{r})

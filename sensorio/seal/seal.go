@@ -43,7 +43,7 @@ type Sealer struct {
 	cfg        Config
 	last       treaty.Window
 	pending    []item          // by window, not falling
-	asked      []treaty.Window // windows that others have sealed with detections and we have not; rising
+	asked      []treaty.Window // windows that other nations have sealed and this one has not, ascending
 	unrevealed bool
 }
 
@@ -98,8 +98,8 @@ func (s *Sealer) right(w treaty.Window) {
 	}
 }
 
-// CloseFor notes that somebody sealed window k with detections: we seal it too, empty if need be, so that "I heard
-// nothing" is a commitment and ledger time moves with the traffic.
+// CloseFor notes that another nation has sealed window k. This nation then seals k too, empty if need be, so that
+// "nothing was heard" is a commitment and ledger time advances.
 func (s *Sealer) CloseFor(k treaty.Window) {
 	if k <= s.last {
 		return
@@ -114,8 +114,8 @@ func (s *Sealer) CloseFor(k treaty.Window) {
 	}
 }
 
-// Unrevealed says whether some window is sealed and not revealed yet, or something else waits for ledger time. As long
-// as it does, every window is sealed: ledger time must move on before anything may be revealed.
+// Unrevealed sets whether a sealed measurement, or anything else, waits for ledger time. While it does, every window is
+// sealed, because ledger time must advance before a batch may be revealed.
 func (s *Sealer) Unrevealed(yes bool) { s.unrevealed = yes }
 
 // Pending is the number of detections that wait to be sealed.
@@ -138,7 +138,7 @@ func (s *Sealer) Next(now treaty.Time) treaty.Time {
 	w := s.cfg.Policy.Window()
 	at := max(s.last.End(w).Add(s.cfg.Policy.Heartbeat()), (s.last + 1).End(w))
 	if len(s.pending) > 0 {
-		at = min(at, s.pending[0].window.End(w))
+		at = min(at, s.deadline().End(w))
 	}
 	if len(s.asked) > 0 {
 		at = min(at, s.asked[0].End(w))
@@ -169,9 +169,17 @@ func (s *Sealer) next(now treaty.Time) (k treaty.Window, ok bool) {
 	if s.unrevealed || now >= s.last.End(w).Add(s.cfg.Policy.Heartbeat()) || s.last == 0 {
 		k, ok = ended, true
 	}
-	if len(s.pending) > 0 && s.pending[0].window <= ended && (!ok || s.pending[0].window <= k) {
-		// Detections go in the order of their windows, and before any later empty window.
-		k, ok = s.pending[0].window, true
+	if len(s.pending) == 0 {
+		return k, ok
+	}
+	// No window is skipped for which something is pending and due, or which another nation has sealed: the search of
+	// that window must see this nation's statuses.
+	first := s.deadline()
+	if i, _ := slices.BinarySearch(s.asked, s.pending[0].window); i < len(s.asked) {
+		first = min(first, s.asked[i])
+	}
+	if first <= ended && (!ok || first < k) {
+		return first, true
 	}
 	return k, ok
 }

@@ -25,6 +25,36 @@ func detection(id string) treaty.Detection {
 	}
 }
 
+func status(id string, at treaty.Time) treaty.Detection {
+	d := detection(id)
+	d.Time.Value, d.Arrival, d.Status = at, nil, &treaty.SensorStatus{System: "OK"}
+	return d
+}
+
+// Would catch statuses that pile up until the intake stops reading, or until a measurement does not fit its window.
+func TestManyStatusesDoNotWait(t *testing.T) {
+	for name, c := range map[string]struct{ count, padding int }{
+		"many": {treaty.MaxDetections/4 + 1, 0}, "large": {300, 2000},
+	} {
+		cfg := config()
+		cfg.Last = 599
+		s, err := New(cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+		now := treaty.Time(1201 * time.Second)
+		for i := range c.count {
+			if i == c.count/2 && s.Due(now.Add(time.Second)) {
+				t.Errorf("%s: %d statuses force a seal", name, i)
+			}
+			s.Add(now, status(strings.Repeat("x", c.padding), now))
+		}
+		if closed, _ := s.Close(now.Add(time.Second), treaty.Hash{}, treaty.Hash{}); int(closed.Seal.Count) != c.count {
+			t.Errorf("%s: %d of %d statuses are sealed in their window", name, closed.Seal.Count, c.count)
+		}
+	}
+}
+
 // Would catch a window sealed early, twice or out of order, a detection lost, doubled or moved back, a heartbeat that
 // does not come, and a window that is not closed for everybody.
 func TestHistories(t *testing.T) {
@@ -60,6 +90,12 @@ func TestHistories(t *testing.T) {
 					s.Add(at(), detection(id))
 				}
 				return fmt.Sprintf("pending %d\n", s.Pending())
+			case "status": // measured so many seconds before it arrives
+				var age int
+				d.MaybeScanArgs(t, "age", &age)
+				x := status(d.Input, at().Add(-time.Duration(age)*time.Second))
+				s.Add(at(), x)
+				return ""
 			case "close-for":
 				s.CloseFor(treaty.Window(k))
 				return ""

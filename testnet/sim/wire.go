@@ -27,6 +27,8 @@ type wire struct {
 	dark  []bool         // without power: nothing goes in or out
 	slow  []time.Duration
 	deaf  map[[2]int]bool // packets from the first to the second are lost, those the other way are not
+
+	tap func(from int, p *simnet.Packet) // sees every packet, under mu; may be nil
 }
 
 func newWire(n int, oneWay time.Duration) *wire {
@@ -46,6 +48,9 @@ func (w *wire) delay(p *simnet.Packet) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	a, b := w.of(p.From), w.of(p.To)
+	if w.tap != nil {
+		w.tap(a, p)
+	}
 	if w.dark[a] || w.dark[b] || w.group[a] != w.group[b] || w.deaf[[2]int{a, b}] {
 		return lost
 	}
