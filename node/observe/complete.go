@@ -65,7 +65,11 @@ func (s *Server) complete(w http.ResponseWriter, r *http.Request) {
 	out.Until = *until
 	var all []uint64
 	if withVerdicts == 1 {
-		all = s.matching(&Filter{}, until.Index, maxComplete+1)
+		all, err = s.before(kindVerdict, until.Index, maxComplete+1)
+	}
+	if err != nil {
+		s.internal(w, err)
+		return
 	}
 	if len(all) > maxComplete && all[maxComplete] >= first {
 		s.fail(w, http.StatusBadRequest, "there are more than %d verdicts: ask for fewer hours", maxComplete)

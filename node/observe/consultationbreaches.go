@@ -177,7 +177,11 @@ func (s *Server) metTrigger(c *treaty.Consultation, at uint64) (indexes []uint64
 	}
 	var stood []FinalVerdict
 	filter := &Filter{Party: c.Party, Outcome: treaty.Breach, From: g.From, Until: g.Until}
-	for _, i := range s.matching(filter, at, math.MaxInt) {
+	candidates, err := s.matching(filter, at, math.MaxInt)
+	if err != nil {
+		return nil, err
+	}
+	for _, i := range candidates {
 		entry, err := s.cfg.Ledger.Entry(i)
 		if err != nil {
 			return nil, err

@@ -1,7 +1,7 @@
 package observe
 
 import (
-	"cmp"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"math"
@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/cockroachdb/pebble/v2"
 
 	"truceline/treaty"
 )
@@ -194,15 +196,25 @@ func (s *Server) filterOf(q url.Values) (Filter, error) {
 	return f, err
 }
 
-// matching lists up to limit verdicts below a ledger index that a filter takes, newest first. It looks at every row on
-// the way: 100,000 take less than the answer's JSON, so one order serves all filters.
-func (s *Server) matching(f *Filter, at uint64, limit int) (out []uint64) {
-	rows := *s.rows.Load()
-	below, _ := slices.BinarySearchFunc(rows, at, func(r verdictRow, at uint64) int { return cmp.Compare(r.index, at) })
-	for i := below - 1; i >= 0 && len(out) < limit; i-- {
-		if f.takes(&rows[i]) {
-			out = append(out, rows[i].index)
+// matching returns the ledger indexes of up to limit verdicts below at that pass a filter, newest first. It scans the
+// index on disk, so memory does not grow with the number of verdicts, and one order serves all filters.
+func (s *Server) matching(f *Filter, at uint64, limit int) (out []uint64, err error) {
+	rows := key(kindVerdict)
+	it, err := s.cfg.DB.NewIter(&pebble.IterOptions{
+		LowerBound: rows, UpperBound: key(kindVerdict, be64(min(at, s.indexed.Load()))),
+	})
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, it.Close()) }()
+	for ok := it.Last(); ok && len(out) < limit; ok = it.Prev() {
+		row, err := decodeVerdictRow(binary.BigEndian.Uint64(it.Key()[len(rows):]), it.Value())
+		if err != nil {
+			return nil, err
+		}
+		if f.takes(&row) {
+			out = append(out, row.index)
 		}
 	}
-	return out
+	return out, it.Error()
 }

@@ -132,14 +132,20 @@ func must[T any](v T, err error) T {
 // BenchmarkFilter asks for a page among 100,000 verdicts; that no verdict matches is the worst case.
 func BenchmarkFilter(b *testing.B) {
 	w := newWorld(b)
-	r, rows := rand.New(rand.NewPCG(1, 2)), []verdictRow{}
+	r, db := rand.New(rand.NewPCG(1, 2)), w.srv.cfg.DB
 	for i := range uint64(100_000) {
-		rows = append(rows, rowOf(10*i, &treaty.Verdict{
+		row := rowOf(10*i, &treaty.Verdict{
 			Time: w.now.Add(time.Duration(i) * time.Minute), Position: place(47+r.Float64(), 37+r.Float64()),
 			Outcome: treaty.Breach, Party: "A", Clause: "1.2",
-		}, 30))
+		}, 30)
+		if err := db.Set(key(kindVerdict, be64(row.index)), row.encode(), nil); err != nil {
+			b.Fatal(err)
+		}
 	}
-	w.srv.rows.Store(&rows)
+	if err := db.Flush(); err != nil {
+		b.Fatal(err)
+	}
+	w.srv.indexed.Store(1 << 62)
 	for _, q := range []string{"party=B", "clause=1&near=12,12,5", "party=A"} {
 		f, err := ParseFilter(must(url.ParseQuery(q)))
 		if err != nil {
@@ -147,7 +153,7 @@ func BenchmarkFilter(b *testing.B) {
 		}
 		b.Run(q, func(b *testing.B) {
 			for b.Loop() {
-				w.srv.matching(&f, 1<<62, pageSize)
+				must(w.srv.matching(&f, 1<<62, pageSize))
 			}
 		})
 	}

@@ -161,7 +161,11 @@ func (s *Server) makeHome(in *words.Words) ([]byte, error) {
 // listWithoutScripts are the newest verdicts that stand.
 func (s *Server) listWithoutScripts(in *words.Words) (out []listed, err error) {
 	a := s.cfg.Net.Accord
-	for _, i := range s.matching(&Filter{}, s.indexed.Load(), maxListed) {
+	indexes, err := s.before(kindVerdict, s.indexed.Load(), maxListed)
+	if err != nil {
+		return nil, err
+	}
+	for _, i := range indexes {
 		id, v, err := s.verdictAt(i)
 		if err != nil {
 			return nil, err

@@ -18,6 +18,7 @@ import (
 //
 //	o c                          -> the index's version, and the next ledger index to read
 //	o v <index>                  -> verdict at that ledger index: verdictRow
+//	o g <outcome>                -> number of verdicts with that outcome
 //	o s <verdict id>             -> id of the verdict that supersedes it
 //	o j <incident id> <index>    -> verdict on that incident
 //	o a <incident id> <index>    -> attestation or remark about that incident: its nation and lane (about.go)
@@ -42,6 +43,7 @@ const (
 	prefix        = 'o'
 	kindCursor    = 'c'
 	kindVerdict   = 'v'
+	kindOutcome   = 'g'
 	kindSupersede = 's'
 	kindJudged    = 'j'
 	kindAbout     = 'a'
@@ -75,7 +77,7 @@ const maxCatchUp = 4096
 
 // indexVersion changes when keys or values get another form. It is the first byte of the cursor, so that every program
 // takes an index of another version for one that is ahead of the ledger, and makes it anew.
-const indexVersion = 4
+const indexVersion = 5
 
 func encodeCursor(next uint64) []byte { return be64(indexVersion<<56 | next) }
 
@@ -119,7 +121,6 @@ func (s *Server) catchUp(ctx context.Context) error {
 func (s *Server) indexBatch(next, to uint64) (err error) {
 	b := s.cfg.DB.NewIndexedBatch()
 	defer func() { err = errors.Join(err, b.Close()) }()
-	s.fresh = s.fresh[:0]
 	entries, failed := s.cfg.Ledger.Entries(next, to)
 	for i, e := range entries {
 		if err := s.indexEntry(b, i, e); err != nil {
@@ -136,8 +137,9 @@ func (s *Server) indexBatch(next, to uint64) (err error) {
 	if err := b.Commit(pebble.NoSync); err != nil {
 		return err
 	}
-	rows := append(*s.rows.Load(), s.fresh...) // readers of the old slice see nothing of what lies beyond its end
-	s.rows.Store(&rows)
+	if err := s.loadOutcomes(); err != nil {
+		return err
+	}
 	if !s.misbehaviourChanged {
 		return nil
 	}
@@ -162,9 +164,8 @@ func (s *Server) indexEntry(b *pebble.Batch, i uint64, e []byte) error {
 			return fmt.Errorf("ledger entry %d: %w", i, err)
 		}
 		row := rowOf(i, v, away)
-		s.fresh = append(s.fresh, row)
 		return errors.Join(b.Set(key(kindVerdict, be64(i)), row.encode(), nil),
-			b.Set(key(kindJudged, v.Incident[:], be64(i)), nil, nil))
+			b.Set(key(kindJudged, v.Incident[:], be64(i)), nil, nil), countOutcome(b, v.Outcome))
 	}
 	if treaty.IsDerived(e) {
 		return s.indexDerived(b, i, e)

@@ -50,15 +50,6 @@ func (s *Server) Attestations(incident treaty.Hash) (out []*treaty.Record, err e
 	return out, nil
 }
 
-// Outcomes counts all verdicts of the index.
-func (s *Server) Outcomes() map[treaty.Finding]int {
-	n := map[treaty.Finding]int{}
-	for _, r := range *s.rows.Load() {
-		n[r.outcome]++
-	}
-	return n
-}
-
 // Recent lists up to limit verdicts at ledger indexes in [from, to), the latest ones, oldest first, back to the first
 // that was decided before a time.
 func (s *Server) Recent(from, to uint64, since treaty.Time, limit int) (list []FinalVerdict, err error) {

@@ -92,9 +92,8 @@ type Server struct {
 	// indexed is how many ledger entries the index has read; broken is why it reads no more.
 	indexed atomic.Uint64
 	broken  atomic.Pointer[string]
-	// rows are all verdicts of the index, rising; fresh, owned by the indexer, those of the present batch.
-	rows  atomic.Pointer[[]verdictRow]
-	fresh []verdictRow
+	// outcomes counts the indexed verdicts by outcome.
+	outcomes atomic.Pointer[map[treaty.Finding]int]
 	// misbehaviourOf is what is proven against each nation; misbehaviourChanged, owned by the indexer, that there is
 	// more of it.
 	misbehaviourOf      atomic.Pointer[map[treaty.Nation][]AttesterMisbehaviour]
@@ -121,7 +120,7 @@ func New(cfg Config) (*Server, error) {
 		return nil, fmt.Errorf("observers: %w", err)
 	}
 	s.indexed.Store(next)
-	if err := errors.Join(s.loadRows(), s.loadMisbehaviour()); err != nil {
+	if err := errors.Join(s.loadOutcomes(), s.loadMisbehaviour()); err != nil {
 		return nil, fmt.Errorf("observers: %w", err)
 	}
 	if s.counts, err = newCounts(cfg.Registerer, s.streams); err != nil {

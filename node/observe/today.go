@@ -60,7 +60,10 @@ func (s *Server) today() (*report.Today, error) {
 // breachesOf reads the breaches that stand: those since yesterday, and the last.
 func (s *Server) breachesOf(d *report.Today, size uint64) error {
 	yesterday := treaty.TimeOf(d.Time.Std().Truncate(24*time.Hour).AddDate(0, 0, -1))
-	indexes := s.matching(&Filter{Outcome: treaty.Breach}, size, maxToday+1)
+	indexes, err := s.matching(&Filter{Outcome: treaty.Breach}, size, maxToday+1)
+	if err != nil {
+		return err
+	}
 	for _, i := range indexes[:min(len(indexes), maxToday)] {
 		id, v, err := s.verdictAt(i)
 		if err != nil {

@@ -73,7 +73,11 @@ func (s *Server) atom(w http.ResponseWriter, r *http.Request) {
 		readable, _ := url.QueryUnescape(chosen.Encode())
 		feed.Title += " (" + readable + ")"
 	}
-	indexes := s.matching(&ask.filter, ask.before, ask.limit+1)
+	indexes, err := s.matching(&ask.filter, ask.before, ask.limit+1)
+	if err != nil {
+		s.internal(w, err)
+		return
+	}
 	if len(indexes) > ask.limit {
 		indexes = indexes[:ask.limit]
 		feed.Links = append(feed.Links,

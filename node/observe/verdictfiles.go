@@ -34,7 +34,12 @@ func (s *Server) save(f verdictFile) http.HandlerFunc {
 		if !ok {
 			return
 		}
-		in, indexes := ask.in, s.matching(&ask.filter, ask.before, ask.limit)
+		in := ask.in
+		indexes, err := s.matching(&ask.filter, ask.before, ask.limit)
+		if err != nil {
+			s.internal(w, err)
+			return
+		}
 		w.Header().Set("Content-Type", f.kind)
 		if r.Method == http.MethodHead {
 			return

@@ -8,12 +8,10 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
-// verdictRow is what the index keeps of a verdict: what filters ask for, and how uncertain its place is. All rows are
-// in memory too, under 100 bytes each.
+// verdictRow holds the fields of a verdict that filters need, and the uncertainty of its place.
 type verdictRow struct {
 	index        uint64 // in the ledger
 	time         treaty.Time
@@ -62,20 +60,6 @@ func decodeVerdictRow(index uint64, b []byte) (r verdictRow, err error) {
 		treaty.Finding(b[20] &^ withdrawalBit), b[20]&withdrawalBit != 0,
 		treaty.Party(b[verdictRowStart:party]), treaty.ClauseID(b[party:]),
 	}, nil
-}
-
-// loadRows reads all rows into memory, when the server is made.
-func (s *Server) loadRows() error {
-	rows := []verdictRow{}
-	err := kv.Each(s.cfg.DB, key(kindVerdict), key(kindVerdict+1), func(k, v []byte) error {
-		r, err := decodeVerdictRow(binary.BigEndian.Uint64(k[len(key(kindVerdict)):]), v)
-		rows = append(rows, r)
-		return err
-	})
-	if err == nil {
-		s.rows.Store(&rows)
-	}
-	return err
 }
 
 // uncertainty is how far from a verdict's place the act can have been, in metres: the median of what the agreeing

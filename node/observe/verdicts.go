@@ -128,7 +128,11 @@ func (s *Server) verdicts(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	out := VerdictList{Exercise: s.cfg.Net.Accord.Exercise, Size: size}
-	indexes := s.matching(&f, min(before, size), limit+1)
+	indexes, err := s.matching(&f, min(before, size), limit+1)
+	if err != nil {
+		s.internal(w, err)
+		return
+	}
 	if len(indexes) > limit {
 		indexes = indexes[:limit]
 		out.Next = nextPage("/v1/verdicts", q, indexes[limit-1], limit)

@@ -42,9 +42,6 @@ func TestWithdrawnBreachIsCalledSo(t *testing.T) {
 			}
 		}
 	}
-	if err := w.srv.loadRows(); err != nil { // as after a restart
-		t.Fatal(err)
-	}
 	for outcome, want := range map[string]int{"WITHDRAWN": 1, "INCONCLUSIVE": 0} {
 		if got := get[VerdictList](t, w, "/v1/verdicts?outcome="+outcome, 200).Verdicts; len(got) != want {
 			t.Errorf("%d verdicts are %s, want %d", len(got), outcome, want)

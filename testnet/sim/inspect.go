@@ -219,18 +219,22 @@ func (w *World) store(s *seat) (*pebble.DB, *ledger.Ledger, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	l, err := ledger.Open(ledger.Config{
+	l, err := ledger.Open(w.ledgerConfig(db))
+	if err != nil {
+		return nil, nil, errors.Join(err, db.Close())
+	}
+	return db, l, nil
+}
+
+func (w *World) ledgerConfig(db *pebble.DB) ledger.Config {
+	return ledger.Config{
 		DB: db, Net: w.Net, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
 		New: func() ledger.Machine { return machine{tally.New(w.Net)} },
 		Load: func(b []byte) (ledger.Machine, error) {
 			t, err := tally.Decode(w.Net, b)
 			return machine{t}, err
 		},
-	})
-	if err != nil {
-		return nil, nil, errors.Join(err, db.Close())
 	}
-	return db, l, nil
 }
 
 // chain reads what a nation kept.
