@@ -147,7 +147,8 @@ func collect(
 		}
 		told, _, _, err := treaty.PeekConsultation(t.Entry)
 		if err != nil {
-			return nil, term.Unreachable(fmt.Errorf("entry %d is not about a consultation: ask another node: %w", index, err))
+			return nil, term.Unreachable(
+				fmt.Errorf("entry %d is not about a consultation: ask another node: %w", index, err))
 		}
 		if told.Grounds != nil {
 			if t.Verdicts, err = k.breaches(told, index); err != nil {

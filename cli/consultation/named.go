@@ -39,7 +39,8 @@ func consultationNamed(c *ucli.Context, net *treaty.Network) (treaty.Hash, error
 	if c.Bool("json") {
 		tell = term.Note
 	}
-	tell(c, "The question: does the guarantee apply against %s?%s\n", term.Printable(casefolder.PartyName(done.Consulted)),
+	tell(c, "The question: does the guarantee apply against %s?%s\n",
+		term.Printable(casefolder.PartyName(done.Consulted)),
 		term.ExerciseMark(done.Exercise))
 	tell(c, "The consultation is %s, in round %d.\n", done.State, done.Last.Round)
 	if status := casefolder.BreachStatus(done.Consulted); status != "" {

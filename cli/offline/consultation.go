@@ -82,8 +82,8 @@ type Answered struct {
 	Nation treaty.Nation `json:"nation"`
 	treaty.Answer
 	Record treaty.Hash `json:"record"`
-	// Received is the ledger's time when it came, and Late reports whether no round was open then. Under an accord without rules
-	// the ledger does not say so, and Received is the time of the nation that brought it.
+	// Received is the ledger's time when it came, and Late reports whether no round was open then. Under an accord
+	// without rules the ledger does not say so, and Received is the time of the nation that brought it.
 	Received treaty.Time `json:"received"`
 	Late     bool        `json:"late,omitempty"`
 	// Current reports whether it is the government's latest answer, and no later round has asked again.

@@ -17,12 +17,16 @@ func Consultation() *ucli.Command {
 	return &ucli.Command{
 		Name: "verify", Usage: "check an exported consultation, offline", ArgsUsage: "FOLDER",
 		Action: verifyConsultation,
-		Description: "It shows that a quorum signed all of it, and that exactly these breaches met the triggers: none was left out or put in.\n" +
-			"It fails if an entry is missing up to the time that it states, or if " + casefolder.PageName + " was altered.\n" +
+		Description: "It shows that a quorum signed all of it, and that exactly these breaches met the triggers:\n" +
+			"none was left out or put in.\n" +
+			"It fails if an entry is missing up to the time that it states, or if " + casefolder.PageName +
+			" was altered.\n" +
 			"All rests on the policy's fingerprint: compare it with somebody you trust, or give the founding document.",
 		Flags: []ucli.Flag{
 			term.Text("fingerprint", "", "the policy's `FINGERPRINT`, from somebody you trust"),
-			term.Text("policy", "", "a policy or founding document (`FILE`) from somebody you trust, in place of the folder's"), term.JSONFlag(),
+			term.Text("policy", "",
+				"a policy or founding document (`FILE`) from somebody you trust, in place of the folder's"),
+			term.JSONFlag(),
 		},
 	}
 }
@@ -46,7 +50,8 @@ func verifyConsultation(c *ucli.Context) error {
 	digest := treaty.HashOf(d.Policy)
 	matches := given == document.OnlyLetters(digest.Fingerprint()) || given == document.OnlyLetters(digest.Spoken())
 	if given != "" && !matches {
-		err = fmt.Errorf("the policy's fingerprint is not the one given: somebody has put another policy here. This one is\n%s",
+		err = fmt.Errorf("the policy's fingerprint is not the one given: somebody has put another policy here. "+
+			"This one is\n%s",
 			digest.Fingerprint())
 	}
 	var done *casefolder.Result

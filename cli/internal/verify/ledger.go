@@ -142,7 +142,8 @@ func TrustedAccord(c *ucli.Context, founding func() ([]byte, error)) (*treaty.Ne
 	}
 	b, err := founding()
 	if err != nil {
-		return nil, nil, fmt.Errorf("the node does not show the founding document; ask another node, or give the document with --policy: %w", err)
+		return nil, nil, fmt.Errorf("the node does not show the founding document; ask another node, "+
+			"or give the document with --policy: %w", err)
 	}
 	net, err := treaty.VerifyFounding(b)
 	if err != nil {
@@ -153,7 +154,8 @@ func TrustedAccord(c *ucli.Context, founding func() ([]byte, error)) (*treaty.Ne
 			net.Digest.Short(), file)
 	}
 	if policy == nil && typed != net.Digest.String() && typed != document.OnlyLetters(net.Digest.Spoken()) {
-		return nil, nil, fmt.Errorf("NOT VERIFIED: the node is of another accord than the fingerprint's: its own begins %.4s %.4s", net.Digest, net.Digest.String()[4:])
+		return nil, nil, fmt.Errorf("NOT VERIFIED: the node is of another accord than the fingerprint's: "+
+			"its own begins %.4s %.4s", net.Digest, net.Digest.String()[4:])
 	}
 	return net, b, nil
 }

@@ -14,10 +14,11 @@ import (
 // Misbehaviour returns the command "misbehaviour verify".
 func Misbehaviour() *ucli.Command {
 	return &ucli.Command{
-		Name: "verify", Usage: "check a proof of misbehaviour from its files, offline", ArgsUsage: "ENTRY ACCORD [PROOF]",
-		Action: verifyMisbehaviour,
-		Description: "ACCORD is the founding document or the accord file: the nations' keys in it are all that the proof of\n" +
-			"misbehaviour needs. With PROOF it also checks that the ledger has the entry, and that this is FINAL.",
+		Name: "verify", Usage: "check a proof of misbehaviour from its files, offline",
+		ArgsUsage: "ENTRY ACCORD [PROOF]",
+		Action:    verifyMisbehaviour,
+		Description: "ACCORD is the founding document or the accord file: the nations' keys in it are all\n" +
+			"that the proof needs. With PROOF the command also checks that the entry is FINAL in the ledger.",
 		Flags: []ucli.Flag{term.JSONFlag()},
 	}
 }

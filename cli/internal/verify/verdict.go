@@ -16,11 +16,13 @@ func Verdict() *ucli.Command {
 	return &ucli.Command{
 		Name: "verify", Usage: "check a verdict from its files, offline",
 		ArgsUsage: "ENTRY PROOF POLICY|FOUNDING [LINK...]", Action: verifyVerdict,
-		Description: "The one file of verdict export --out takes the place of ENTRY and PROOF, and holds a policy too.\n" +
+		Description: "The one file of verdict export --out replaces ENTRY and PROOF, and holds a policy too.\n" +
 			"Harmless changes by mail programs and editors, such as line ends, are undone first.\n" +
-			"The files may come in any order. Needs no network and no node. The policy decides whom you trust: give the founding document\n" +
-			"in its place, or compare all of it with one from somebody else. That it names the right accord proves nothing.\n" +
-			"With links of truceline accord history, the founding document of an accord that you trust is enough for verdicts of all that follow it.",
+			"The files may come in any order. No network and no node is needed.\n" +
+			"The policy decides whom you trust: give the founding document in its place, or compare\n" +
+			"the whole policy with another source. That it names the right accord proves nothing.\n" +
+			"With links of truceline accord history, the founding document of a trusted accord is\n" +
+			"enough for the verdicts of all its successors.",
 		Flags: []ucli.Flag{&ucli.BoolFlag{
 			Name:  "own-policy",
 			Usage: "the policy is one you wrote: accept whatever it demands",
@@ -76,7 +78,8 @@ func verifyVerdict(c *ucli.Context) error {
 	if err != nil {
 		if mismatch := offline.OtherNetwork(parts[0], parts[1], parts[2]); mismatch != nil {
 			if founded {
-				mismatch = fmt.Errorf("%w; or, if that accord follows yours, add the links that lead to it (truceline accord history)", mismatch)
+				mismatch = fmt.Errorf("%w; or, if that accord follows yours, "+
+					"add the links that lead to it (truceline accord history)", mismatch)
 			}
 			return term.BadInput(mismatch)
 		}
@@ -133,7 +136,8 @@ func showVerdict(c *ucli.Context, v *offline.Verified, history *offline.History)
 	if v.Founded {
 		term.Note(c, "Compare the accord with somebody you trust: anybody can found a network.\n")
 	} else {
-		term.Note(c, "That holds if the policy is the network's. Anybody can write one, also one that names the true accord beside other keys.\n"+
+		term.Note(c, "That holds if the policy is the network's. Anybody can write one, "+
+			"also one that names the true accord beside other keys.\n"+
 			"Give the founding document in its place, and compare the accord with somebody you trust.\n")
 	}
 }
