@@ -303,7 +303,13 @@ func (p *Pipeline) completeWindows(ctx context.Context) {
 	if closed == 0 {
 		return
 	}
-	if p.batches.advance(ctx, closed-1, p.cfg.horizon(final)) {
+	// The other nations also hold back the windows that are open in an adjacent network. If each went on without the
+	// others' batches, each would propose its own fragment of the same shot.
+	last := closed - 1
+	for p.own.openBeside(last) {
+		last--
+	}
+	if p.batches.advance(ctx, last, p.cfg.horizon(final)) {
 		p.finder.noteCompleted()
 	}
 	p.prune(final)

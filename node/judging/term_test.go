@@ -58,3 +58,27 @@ func TestRevealWaitsForNetworkBeside(t *testing.T) {
 		}
 	})
 }
+
+// The adjacent network lags by half a minute, so all nations delay their reveals. Would catch a node that gives their
+// batches up meanwhile and judges a shot by its own evidence alone, and one that never goes on.
+func TestSearchWaitsForAdjacentNetwork(t *testing.T) {
+	play(t, func(t *testing.T, r *bench) {
+		const long = 2 * time.Second
+		shot := treaty.WindowOf(treatytest.Founded.Add(time.Hour), long)
+		r.order(r.sealOf("BEL", shot, treaty.Hash{1}, 3))
+		for _, k := range r.fix.Net.Nations() {
+			r.order(r.sealOf(k, shot+15, treaty.Hash{}, 0))
+		}
+		r.certify()
+		for _, adjacent := range []treaty.Window{shot - 1, shot} {
+			r.p.cfg.ClosedBeside = func() treaty.Time { return adjacent.End(long) }
+			for range 10 {
+				r.p.completeWindows(t.Context())
+				time.Sleep(time.Second)
+			}
+			if got := r.p.batches.completeThrough(); got != adjacent {
+				t.Errorf("complete through window %d, want %d as in the adjacent network", got, adjacent)
+			}
+		}
+	})
+}
