@@ -161,3 +161,21 @@ func TestOutsidersSeeNothing(t *testing.T) {
 		}
 	}
 }
+
+// Some of a stretch's watchers report a shot that the others, who listen, do not hear. Would catch a judge that fewer
+// nations can deceive than accord lint and docs/TRUST.md say: e+2.
+func TestItTakesTwoMoreThanEToInvent(t *testing.T) {
+	for e := 1; e <= 2; e++ {
+		s := stretch(-20, 20, 0, 2*e+2)
+		s.Resilience = uint32(e)
+		j := newJudge(t, 2*e+2, watchedBy(s))
+		for liars := e + 1; liars <= e+2; liars++ {
+			w := worldtest.New(1, 2*e+2, 8*(2*e+2), 9_000, 3_500)
+			w.Weather(12_000)
+			w.Shoot(-700, 2_400, 40, worldtest.Howitzer, func(i int) bool { return i%w.Nations < liars })
+			if as := assessAll(t, j, of(w.Evidence)); (breachesIn(as) > 0) != (liars == e+2) {
+				t.Errorf("e = %d, %d liars: %+v", e, liars, as)
+			}
+		}
+	}
+}

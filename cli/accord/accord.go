@@ -33,6 +33,7 @@ func Command() *ucli.Command {
 					term.Text("dir", ".", "`FOLDER` to write to"), term.Text("name", "A made-up line", "the accord's `NAME`"),
 					term.Text("origin", "line.example/1", "the ledger's `NAME` for observers, without the EXERCISE"),
 					term.Text("pack", defaultPack, "the `RULES` to begin with: "+strings.Join(packNames(), ", ")),
+					term.Text("watchers", "", "the `NATIONS` whose evidence counts, as POL,NOR,TUR,CAN; for exercises"),
 					&ucli.BoolFlag{Name: "real", Usage: "not an exercise: only REAL detections count"}, term.JSONFlag(),
 				},
 			},

@@ -120,16 +120,24 @@ func sayDraft(c *ucli.Context, a *treaty.Accord, prints [][]string) {
 	term.Columns(c.App.ErrWriter, prints)
 }
 
-// withoutConsultations blanks what an accord file says of consultations. Its other lines keep their numbers, which
-// errors name.
+// withoutConsultations blanks what an accord file says of consultations; stretches stay if they name watchers. Its
+// other lines keep their numbers, which errors name.
 func withoutConsultations(b []byte) []byte {
 	var doc yaml.Node
 	if yaml.Unmarshal(b, &doc) != nil || len(doc.Content) != 1 || doc.Content[0].Kind != yaml.MappingNode {
 		return b // reading it says what is wrong
 	}
+	unused := []string{"triggers", "answers", "quiet"}
+	type stretch struct{ Watchers []string }
+	var terms struct{ Stretches []stretch }
+	_ = doc.Decode(&terms) // reading the accord says what is wrong
+	watched := slices.ContainsFunc(terms.Stretches, func(s stretch) bool { return len(s.Watchers) > 0 })
+	if !watched {
+		unused = append(unused, "stretches")
+	}
 	lines, keys := bytes.SplitAfter(b, []byte("\n")), doc.Content[0].Content
 	for i := 0; i < len(keys); i += 2 {
-		if !slices.Contains([]string{"stretches", "triggers", "answers", "quiet"}, keys[i].Value) {
+		if !slices.Contains(unused, keys[i].Value) {
 			continue
 		}
 		end := len(lines)

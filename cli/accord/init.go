@@ -31,8 +31,9 @@ func packNames() (out []string) {
 	return out
 }
 
-// template is an accord to be edited, with the rules of a pack. Its places, sides and names are made up.
-func template(pack, name, origin string, exercise bool, now time.Time) ([]byte, error) {
+// template is an accord to be edited, with the rules of a pack. Its places, sides and names are made up. With
+// watchers it has rules 2.
+func template(pack, name, origin string, exercise bool, watchers []string, now time.Time) ([]byte, error) {
 	rules, err := packs.ReadFile("packs/" + pack + ".yaml")
 	if err != nil {
 		return nil, term.Usagef("there is no pack %q: use one of %s", pack, strings.Join(packNames(), ", "))
@@ -59,11 +60,47 @@ lines:
 
 `, name, origin, exercise, day)
 	out = append(out, bytes.ReplaceAll(rules, []byte("FOUNDED"), []byte(day))...)
-	out = append(out, policyTemplate...)
-	if set := treaty.DefaultPolicy().Rules; set > 0 {
-		out = fmt.Appendf(out, "  rules: %d # how this ledger is counted; a node needs a version of truceline that knows them\n", set)
+	set, off := treaty.NewestRules, ""
+	if len(watchers) == 0 {
+		set, off, watchers = treaty.DefaultRules, "# ", []string{"AUT", "BEL", "CZE", "DNK"}
 	}
-	return out, nil
+	out = fmt.Appendf(out, stretchesTemplate, off, strings.Join(watchers, ", "))
+	out = append(out, policyTemplate...)
+	return fmt.Appendf(out, "  rules: %d # how this ledger is counted; a node needs a version of truceline that knows them\n",
+		set), nil
+}
+
+// stretchesTemplate takes what comments the watchers out, if anything, and their list.
+const stretchesTemplate = `
+# Parts of the line, along it from its beginning. Without watchers, any nation that claims a sensor counts there.
+# Watchers need rules: 2, which only exercises accept so far. truceline accord lint says what they withstand.
+stretches:
+  - id: west
+    from_km: 0
+    to_km: 75
+    %[1]swatchers: [%[2]s] # only their evidence counts here, and their neighbours' as far as they hear
+    %[1]sresilience: 1 # e: how many of them may lie; it takes 2e+2 watchers
+    %[1]smicrophones: 300 # of all watchers together; evidence quotas follow it
+  - id: east
+    from_km: 75
+    to_km: 150
+    %[1]swatchers: [%[2]s]
+    %[1]sresilience: 1
+    %[1]smicrophones: 300
+`
+
+// watchersFlag returns the nations of --watchers.
+func watchersFlag(c *ucli.Context) ([]string, error) {
+	codes := strings.Fields(strings.ToUpper(strings.ReplaceAll(c.String("watchers"), ",", " ")))
+	if len(codes) > 0 && c.Bool("real") {
+		return nil, term.Usagef("--watchers needs rules 2, which only exercises accept so far: leave out --real")
+	}
+	for _, k := range codes {
+		if !treaty.Nation(k).Valid() {
+			return nil, term.Usagef("--watchers: %q is not a nation's code: write them as POL,NOR,TUR,CAN", k)
+		}
+	}
+	return codes, nil
 }
 
 const policyTemplate = `
@@ -96,10 +133,14 @@ func accordInit(c *ucli.Context) error {
 	if !c.Bool("real") {
 		origin = "EXERCISE." + origin
 	}
+	watchers, err := watchersFlag(c)
+	if err != nil {
+		return err
+	}
 	if err := term.MakeDir(dir, 0o755); err != nil {
 		return err
 	}
-	b, err := template(c.String("pack"), c.String("name"), origin, !c.Bool("real"), time.Now())
+	b, err := template(c.String("pack"), c.String("name"), origin, !c.Bool("real"), watchers, time.Now())
 	if err != nil {
 		return err
 	}

@@ -35,6 +35,7 @@ func accordLint(c *ucli.Context) error {
 		return err
 	}
 	found, rules, courses, triggers := []lint.Problem{}, []ruleWords{}, []lint.Course{}, []triggerWords{}
+	exposures := []lint.Exposure{}
 	var where *landAnswer // none while the file cannot be read
 	var before *beforeAnswer
 	a, err := treaty.ParseAccordTerms(b, document.Includes(file))
@@ -53,6 +54,7 @@ func accordLint(c *ucli.Context) error {
 		}
 	} else {
 		found, courses = append(found, lint.Rules(a)...), lint.Courses(a)
+		exposures = lint.Exposures(a)
 		if where, err = answerLand(c, a); err != nil {
 			return err
 		}
@@ -76,7 +78,7 @@ func accordLint(c *ucli.Context) error {
 	if c.Bool("json") {
 		v := map[string]any{
 			"file": file, "ok": errs == 0, "problems": found, "rules": rules, "lines": courses,
-			"triggers": triggers, "land": where,
+			"triggers": triggers, "land": where, "watchers": exposures,
 		}
 		if before != nil {
 			v["before"] = before
@@ -95,12 +97,23 @@ func accordLint(c *ucli.Context) error {
 			sayLand(c, a, where)
 		}
 		sayBefore(c, before)
+		sayExposures(c, exposures, "")
 		sayLint(c, file, rules, triggers, found, errs)
 	}
 	if errs > 0 {
 		return term.ErrAnswerIsNo
 	}
 	return nil
+}
+
+// sayExposures prints who watches each area, and how many nations it takes to corrupt its findings.
+func sayExposures(c *ucli.Context, exposures []lint.Exposure, indent string) {
+	for _, x := range exposures {
+		term.Printf(c, "%sEvidence in %s %s:\n", indent, x.Kind, term.Printable(x.ID))
+		for _, w := range x.Words {
+			term.Printf(c, "%s  %s\n", indent, w)
+		}
+	}
 }
 
 func sayLint(c *ucli.Context, file string, rules []ruleWords, triggers []triggerWords, found []lint.Problem, errs int) {

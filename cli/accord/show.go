@@ -52,7 +52,7 @@ func accordShow(c *ucli.Context) error {
 		}
 		v := map[string]any{
 			"digest": d, "fingerprint": oneLine(d.Fingerprint()), "spoken": oneLine(d.Spoken()), "accord": a,
-			"lines": lint.Courses(a), "land": where,
+			"lines": lint.Courses(a), "land": where, "watchers": lint.Exposures(a),
 		}
 		if before != nil {
 			v["before"] = before
@@ -146,6 +146,10 @@ func showAccord(c *ucli.Context, a *treaty.Accord, where *landAnswer) {
 	term.Printf(c, "\nClauses\n")
 	for _, k := range a.Clauses {
 		showClause(c, a, k)
+	}
+	if a.HasWatchers() {
+		term.Printf(c, "\nWatchers\n")
+		sayExposures(c, lint.Exposures(a), "  ")
 	}
 	showGuarantee(c, a)
 	showPolicy(c, a.Policy)

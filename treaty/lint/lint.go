@@ -66,6 +66,7 @@ func Rules(a *treaty.Accord) []Problem {
 	l.calibres()
 	l.unused()
 	l.triggers()
+	l.watchers()
 	slices.SortStableFunc(l.found, func(x, y Problem) int { return cmp.Compare(x.Level, y.Level) })
 	return l.found
 }
@@ -141,7 +142,7 @@ func (l *linter) unused() {
 		}
 	}
 	for _, z := range l.a.Zones {
-		if !zones[z.ID] && z.Kind != treaty.ZoneBuffer {
+		if !zones[z.ID] && z.Kind != treaty.ZoneBuffer && len(z.Watchers) == 0 {
 			l.add(Warning, "zone-unused", "zone "+z.ID, "name it in a clause, or take it out",
 				"no clause names this zone: it forbids and allows nothing")
 		}

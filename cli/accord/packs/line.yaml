@@ -65,9 +65,6 @@ clauses:
 
 # When a party's breaches are put to the governments. It takes a government key of every nation (truceline keys government); without
 # them truceline accord draft leaves this out. truceline accord ask --triggers says what they would have done to verdicts there were.
-stretches: # parts of the line, along it from its beginning
-  - {id: west, from_km: 0, to_km: 75}
-  - {id: east, from_km: 75, to_km: 150}
 triggers: # quarters: quarter-hours with at least one breach that stands, by one party
   - {id: crossing, clauses: ["5"], quarters: 2, within: 24h}
   - {id: heavy, clauses: ["1.1"], quarters: 4, within: 24h}

@@ -34,9 +34,6 @@ clauses: # "1.1" refines "1"
 
 # When a party's breaches are put to the governments. It takes a government key of every nation (truceline keys government); without
 # them truceline accord draft leaves this out. truceline accord ask --triggers says what they would have done to verdicts there were.
-stretches: # parts of the line, along it from its beginning
-  - {id: west, from_km: 0, to_km: 75}
-  - {id: east, from_km: 75, to_km: 150}
 triggers: # quarters: quarter-hours with at least one breach that stands, by one party
   - {id: heavy, clauses: ["1.2"], quarters: 2, within: 24h}
   - {id: pattern, clauses: ["1"], quarters: 12, within: 24h, stretches: 2}

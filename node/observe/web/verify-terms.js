@@ -46,6 +46,9 @@ const terms = (() => {
   const hourlyCount = record({ 1: ["!verdicts", runningCount], 2: ["!others", runningCount], 3: ["!time", time], 4: ["exercise"] });
 
   const exception = record({ 1: ["!kind", word(["", "exercise", "return_fire", "observer_flight"])], 2: ["zones"], 3: ["notice_ahead_ns"], 4: ["notice_after_ns"] });
+  const stretch = record({
+    1: ["!id"], 2: ["from_mm"], 3: ["!to_mm"], 4: ["watchers"], 5: ["resilience"], 6: ["microphones"],
+  });
   const accord = record({
     1: ["!name"], 2: ["!origin"], 3: ["!epoch"], 4: ["exercise"], 5: ["!founded", time],
     6: ["!members", list(record({ 1: ["!nation"], 2: ["!name"], 3: ["!keys", list(record({ 1: ["!role"], 2: ["!kind"], 3: ["!public"] }))] }))],
@@ -54,12 +57,13 @@ const terms = (() => {
     9: ["zones", list(record({
       1: ["!id"], 2: ["!name"], 3: ["!kind", word(["", "withdrawal", "exercise", "buffer", "disengagement"])], 4: ["party"], 5: ["!from", time], 6: ["until", time],
       7: ["ring", list(position)], 8: ["band", record({ 1: ["from_mm"], 2: ["!to_mm"] })],
+      9: ["watchers"], 10: ["resilience"], 11: ["microphones"],
     }))],
     10: ["!clauses", list(record({
       1: ["!id"], 2: ["!text"], 3: ["!act", word(["", "fire", "presence", "movement", "flight", "crossing"])], 4: ["classes", words(eventClass)], 5: ["zones"],
       6: ["within_mm"], 7: ["except_in"], 8: ["!severity"], 9: ["!from", time], 10: ["until", time], 11: ["weapons"], 12: ["exceptions", list(exception)],
     }))],
-    11: ["!policy"], 12: ["weapons"], 13: ["stretches", list(record({ 1: ["!id"], 2: ["from_mm"], 3: ["!to_mm"] }))], 14: ["triggers"], 15: ["answers"], 16: ["quiet_ns"], 17: ["follows", hex],
+    11: ["!policy"], 12: ["weapons"], 13: ["stretches", list(stretch)], 14: ["triggers"], 15: ["answers"], 16: ["quiet_ns"], 17: ["follows", hex],
   });
 
   // likelihood is the word of ICD 203 for a probability in millionths.

@@ -1,0 +1,170 @@
+package lint
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"truceline/internal/plain"
+	"truceline/treaty"
+)
+
+// Exposure is how many nations it takes to corrupt the findings in one stretch, or in one zone with watchers.
+type Exposure struct {
+	Kind     string          `json:"kind"` // "stretch" or "zone"
+	ID       string          `json:"id"`
+	Watchers []treaty.Nation `json:"watchers"` // none: every nation's evidence counts
+	// Neighbours are the other nations whose evidence may count in a part of the area.
+	Neighbours  []treaty.Nation `json:"neighbours"`
+	Resilience  int             `json:"resilience"` // without watchers the least that it can be
+	Microphones int             `json:"microphones"`
+	// Invent is the fewest nations that can make up a breach. Hide is the fewest that can keep a true one from its
+	// verdict; 0: the watchers are too few for any verdict.
+	Invent int      `json:"invent"`
+	Hide   int      `json:"hide"`
+	Words  []string `json:"words"`
+}
+
+// area is a stretch or a zone, with the part of the line that it lies beside.
+type area struct {
+	kind, id     string
+	watch        treaty.Watch
+	fromMm, toMm int64
+}
+
+func (x *area) String() string { return x.kind + " " + x.id }
+
+func (x *area) borders(y *area) bool {
+	return x != y && max(x.fromMm-y.toMm, y.fromMm-x.toMm) <= treaty.NeighbourReachMm
+}
+
+// watchedAreas returns all stretches, and the zones that have watchers.
+func watchedAreas(a *treaty.Accord) (out []*area) {
+	for i := range a.Stretches {
+		s := &a.Stretches[i]
+		out = append(out, &area{"stretch", s.ID, a.StretchWatch(s), s.FromMm, s.ToMm})
+	}
+	for i := range a.Zones {
+		z := &a.Zones[i]
+		if len(z.Watchers) == 0 {
+			continue
+		}
+		x := &area{"zone", z.ID, a.ZoneWatch(z), 0, math.MaxInt64}
+		var along []int64
+		for k := 0; k < len(z.Ring); k += 1 + len(z.Ring)/256 {
+			mm, _ := a.Along(z.Ring[k], max(z.From, a.Founded))
+			along = append(along, mm)
+		}
+		if len(along) > 0 {
+			x.fromMm, x.toMm = slices.Min(along), slices.Max(along)
+		}
+		out = append(out, x)
+	}
+	return out
+}
+
+// witnessesNeeded is how many nations must hear a shot: two must remain without any e.
+func witnessesNeeded(a *treaty.Accord, e int) int { return max(e+2, int(a.Policy.OneModalityNations)) }
+
+// Exposures returns the exposure of every stretch, and of every zone with watchers.
+func Exposures(a *treaty.Accord) []Exposure {
+	out, all := []Exposure{}, watchedAreas(a)
+	for _, x := range all {
+		w := x.watch
+		e := w.ResilienceOr(max(1, int(a.Policy.Resilience)))
+		p := Exposure{
+			Kind: x.kind, ID: x.id, Watchers: append([]treaty.Nation{}, w.Watchers...), Neighbours: []treaty.Nation{},
+			Resilience: e, Microphones: w.Microphones, Invent: e + 2, Hide: 1,
+		}
+		if w.Named() {
+			for _, y := range all {
+				if x.borders(y) {
+					p.Neighbours = append(p.Neighbours, y.watch.Watchers...)
+				}
+			}
+			slices.Sort(p.Neighbours)
+			p.Neighbours = slices.DeleteFunc(slices.Compact(p.Neighbours), w.Counts)
+			p.Hide = max(0, min(e+1, len(w.Watchers)-witnessesNeeded(a, e)+1))
+		}
+		p.Words = p.words(w)
+		out = append(out, p)
+	}
+	return out
+}
+
+func (p *Exposure) words(w treaty.Watch) []string {
+	if !w.Named() {
+		return []string{
+			"no watchers: the evidence of every nation that claims a sensor here counts",
+			fmt.Sprintf("where few have sensors, any %d nations can invent a breach, and 1 can hide one", p.Invent),
+		}
+	}
+	out := w.Describe()
+	if len(p.Neighbours) > 0 {
+		out = append(out, fmt.Sprintf("within %s of their own areas also by %s", plain.Metres(treaty.NeighbourReachMm),
+			plain.List(p.Neighbours)))
+	}
+	if p.Hide == 0 {
+		return append(out, "its watchers are too few to find any breach")
+	}
+	return append(out, fmt.Sprintf("%d of these nations together can invent a breach, and %d can hide one", p.Invent,
+		p.Hide))
+}
+
+// watchers looks for areas that their tolerated liars could silence or outvote, and for parts of the line without
+// watchers.
+func (l *linter) watchers() {
+	if !l.a.HasWatchers() {
+		return
+	}
+	all := watchedAreas(l.a)
+	for _, x := range all {
+		w := x.watch
+		if !w.Named() {
+			continue
+		}
+		witnesses := witnessesNeeded(l.a, w.Resilience)
+		if need := witnesses + w.Resilience; len(w.Watchers) < need {
+			do := fmt.Sprintf("name at least %d watchers", need)
+			if w.Resilience > 1 {
+				do += ", or lower resilience"
+			}
+			l.add(Error, "watchers-few", x.String(), do,
+				"it can be silenced: a finding takes %d of its %d watchers, and %d may be silent", witnesses,
+				len(w.Watchers), w.Resilience)
+		}
+		for _, y := range all {
+			if x.borders(y) && y.watch.Resilience > w.Resilience {
+				l.add(Warning, "watchers-neighbour", x.String(), "give both the same resilience, unless this is meant",
+					"it withstands %d lying, but the watchers of %s count near it, of whom %d may lie", w.Resilience, y,
+					y.watch.Resilience)
+			}
+		}
+	}
+	l.unwatched()
+}
+
+// unwatched warns of the parts of the longest line in force that lie in no stretch with watchers.
+func (l *linter) unwatched() {
+	length, at := int64(0), int64(0)
+	for i := range l.a.Lines {
+		length = max(length, l.a.LineLength(max(l.a.Lines[i].From, l.a.Founded)))
+	}
+	warn := func(to int64) {
+		l.add(Warning, "watchers-gap", "stretches", "let stretches with watchers reach beyond both ends of it",
+			"the line has no watchers from km %.1f to km %.1f: there every nation's claims count", float64(at)/1e6,
+			float64(to)/1e6)
+	}
+	for _, s := range l.a.Stretches {
+		if len(s.Watchers) == 0 || s.FromMm > length {
+			continue
+		}
+		if s.FromMm > at {
+			warn(s.FromMm)
+		}
+		at = s.ToMm
+	}
+	if at <= length { // places beyond the line's end lie at its length
+		warn(length)
+	}
+}
