@@ -14,14 +14,15 @@ import (
 // evidenceWindow is the rolling evidence that attribution sees: what was measured within the last minutes, and the
 // latest status of every sensor, however old. The pipeline owns it.
 //
-// A search for events takes longer the more there is to search, so of each nation a share counts: the first maxShare
+// A search for events takes longer the more there is to search, so of each nation a share counts: the first shareOf
 // measurements of each span of 20 s, by window, and within a window one of each sensor before the second of any. It
 // depends on that nation's own batches alone and on no order in which they came: the same at all nations that hold
 // them, and no noise of one nation pushes out another's evidence. What does not count stays on disk and in the ledger.
 type evidenceWindow struct {
 	length   time.Duration // of a sealing window
 	maxShare int
-	sensors  int // of one nation whose status counts; what its other sensors hear is evidence all the same
+	sensors  int                   // of one nation whose status counts; what its other sensors hear is evidence all the same
+	declared map[treaty.Nation]int // microphones in the areas that each nation watches
 	since    treaty.Time
 	shares   map[shareKey][]countedDetection // each by window and turn
 	status   map[treaty.Nation]map[treaty.SensorID]sensorStatus
@@ -82,6 +83,8 @@ const (
 	// line has. Without one it is not known how far a sensor hears, and what it heard of one shot may be taken for
 	// another's.
 	allSensors = 20_000
+	// perMicrophone is how many measurements in a span, and how many statuses, a declared microphone allows.
+	perMicrophone = 2
 )
 
 // maxAheadOfWindow is how far beyond its window's end a detection's own time may lie: a sensor's clock may be off, but
@@ -89,10 +92,26 @@ const (
 const maxAheadOfWindow = cases.MaxAhead
 
 func newEvidenceWindow(net *treaty.Network) *evidenceWindow {
+	declared := map[treaty.Nation]int{}
+	for _, k := range net.Nations() {
+		declared[k] = net.Accord.DeclaredMicrophones(k)
+	}
 	return &evidenceWindow{
-		length: net.Accord.Policy.Window(), maxShare: max(1, floodShare/net.F), sensors: allSensors / net.N,
+		declared: declared,
+		length:   net.Accord.Policy.Window(), maxShare: max(1, floodShare/net.F), sensors: allSensors / net.N,
 		shares: map[shareKey][]countedDetection{}, status: map[treaty.Nation]map[treaty.SensorID]sensorStatus{},
 	}
+}
+
+// shareOf returns how many of a nation's measurements count in a span. The accord does not say how an area's
+// microphones are divided among its watchers, so each has room for all of them, but never more than f liars share.
+func (w *evidenceWindow) shareOf(k treaty.Nation) int {
+	return max(w.maxShare, min(floodShare, perMicrophone*w.declared[k]))
+}
+
+// sensorsOf returns of how many of a nation's sensors the status counts.
+func (w *evidenceWindow) sensorsOf(k treaty.Nation) int {
+	return max(w.sensors, perMicrophone*w.declared[k])
 }
 
 func compareEvidence(a, b attribution.Evidence) int {
@@ -140,7 +159,7 @@ func (w *evidenceWindow) add(seal treaty.Hash, b *treaty.Batch, independent bool
 		return cmp.Or(cmp.Compare(a.window, b.window), cmp.Compare(a.turn, b.turn), a.Ref.Compare(b.Ref))
 	})
 	share = slices.CompactFunc(share, func(a, b countedDetection) bool { return a.Ref == b.Ref })
-	over := max(0, len(share)-w.maxShare)
+	over := max(0, len(share)-w.shareOf(b.Nation))
 	w.report(share[len(share)-over:])
 	w.shares[at] = slices.Clip(slices.Delete(share, len(share)-over, len(share)))
 	return left + over
@@ -166,7 +185,7 @@ func (w *evidenceWindow) keepStatus(d countedDetection) bool {
 		w.status[d.Nation] = all
 	}
 	s, known := all[d.Detection.Sensor]
-	if !known && len(all) >= w.sensors {
+	if !known && len(all) >= w.sensorsOf(d.Nation) {
 		return false
 	}
 	s.add(d)

@@ -63,3 +63,31 @@ func TestStatusOfEverySensorOfALongLine(t *testing.T) {
 		}
 	}
 }
+
+// One of 35 nations has most of a stretch's microphones. Would catch a node that drops its statuses or the arrivals of
+// a volley, and one that gives the same room to a nation that watches nothing.
+func TestSharesFollowDeclaredMicrophones(t *testing.T) {
+	net := treatytest.NewWith(35, func(a *treaty.Accord) {
+		a.Policy.Rules = 2
+		a.Stretches = []treaty.Stretch{{ID: "all", ToMm: 150e6, Watchers: treatytest.Names[:4], Microphones: 900}}
+	}).Net
+	at := treatytest.Founded.Add(time.Hour)
+	for nation, want := range map[int][2]int{0: {0, 0}, 4: {630 - 571, 630 - 63}} {
+		w := newEvidenceWindow(net)
+		var left [2]int
+		for kind := range left {
+			b := &treaty.Batch{Nation: net.Nations()[nation], Window: treaty.WindowOf(at, w.length)}
+			for i := range 630 {
+				s := shotAt(fmt.Sprint("mic ", i), at)
+				if kind == 0 {
+					s.Arrival, s.Status = nil, &treaty.SensorStatus{}
+				}
+				b.Detections = append(b.Detections, s)
+			}
+			left[kind] = w.add(treaty.HashOf([]byte{byte(kind)}), b, true)
+		}
+		if left != want || w.shareOf(net.Nations()[nation]) > floodShare {
+			t.Errorf("nation %d: %v statuses and arrivals are left out, want %v", nation, left, want)
+		}
+	}
+}

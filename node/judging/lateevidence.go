@@ -115,7 +115,7 @@ func (f *eventFinder) withLate(job *judgeJob, ev []attribution.Evidence) []attri
 			d, ref := &b.Detections[i], treaty.Ref{Seal: r.seal, Index: uint32(i)}
 			near := d.Time.Value.Add(doubt(d)) >= job.from.Add(-soundTravel) &&
 				d.Time.Value.Add(-doubt(d)) <= job.until.Add(soundTravel)
-			if d.Status != nil || here[ref] || !near || count[b.Nation] >= f.evidence.maxShare {
+			if d.Status != nil || here[ref] || !near || count[b.Nation] >= f.evidence.shareOf(b.Nation) {
 				continue
 			}
 			count[b.Nation]++

@@ -51,7 +51,7 @@ func (h *moverHistory) add(seal treaty.Hash, b *treaty.Batch) {
 	share := append(added, h.shares[key]...)
 	slices.SortFunc(share, compareEvidence)
 	share = slices.CompactFunc(share, func(a, b attribution.Evidence) bool { return a.Ref == b.Ref })
-	h.shares[key] = slices.Clone(share[:min(len(share), h.window.maxShare)])
+	h.shares[key] = slices.Clone(share[:min(len(share), h.window.shareOf(b.Nation))])
 }
 
 // end returns when the last window of a share ends.

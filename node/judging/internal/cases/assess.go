@@ -91,7 +91,9 @@ func (m *Machine) maySettleEarly(e *event) bool {
 }
 
 // resilience returns the most liars that a finding on an event may have to withstand.
-func (m *Machine) resilience(*event) int { return treaty.Resilience(m.cfg.Net.N) }
+func (m *Machine) resilience(e *event) int {
+	return m.cfg.Net.Watches.At(e.Position, e.Time).ResilienceOr(treaty.Resilience(m.cfg.Net.N))
+}
 
 // SoundsLikeWeapon reports whether the search has classified an event as a weapon.
 func SoundsLikeWeapon(e *attribution.Event) bool {
