@@ -24,6 +24,11 @@ func (n *Network) Admit(r *Record) error {
 	if err := r.CheckRules(n.Accord.Policy); err != nil {
 		return err
 	}
+	if r.Remark != nil && r.Remark.Earlier != nil {
+		if err := n.checkEarlier(r.Remark.Earlier); err != nil {
+			return err
+		}
+	}
 	h := &r.Signed.Header
 	if h.Claims.Issuer != r.Nation || n.Index(r.Nation) < 0 {
 		return fmt.Errorf("%w: %s", ErrUnknownNation, r.Nation)

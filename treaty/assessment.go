@@ -135,6 +135,8 @@ type Remark struct {
 	Text  string `cbor:"2,keyasint" json:"text"`
 	// Withdraws, under rules 1, is the verdict that About names: the nation no longer stands by it, and Text says why.
 	Withdraws *Verdict `cbor:"3,keyasint,omitempty" json:"withdraws,omitempty"`
+	// Earlier, under rules 2, is the accord in whose ledger the withdrawn verdict stands; nil: this one.
+	Earlier *EarlierAccord `cbor:"4,keyasint,omitempty" json:"earlier,omitempty"`
 }
 
 // Check bounds a remark.
@@ -144,6 +146,9 @@ func (r *Remark) Check() error {
 	}
 	if v := r.Withdraws; v != nil && v.Outcome != Breach && v.Outcome != NoBreach {
 		return fmt.Errorf("%w: only a finding can be withdrawn, and this is %s", ErrMalformed, v.Outcome)
+	}
+	if r.Withdraws == nil && r.Earlier != nil || r.Withdraws != nil && !r.Withdraws.EarlierAccord.IsZero() {
+		return fmt.Errorf("%w: remark: only a withdrawal names an earlier accord", ErrMalformed)
 	}
 	return checkText("remark", r.Text, MaxText)
 }

@@ -14,9 +14,10 @@ import (
 var described = map[string]any{
 	"header": treaty.Header{}, "seal": treaty.Seal{}, "incident": treaty.Incident{}, "seal-cite": treaty.SealCite{},
 	"attestation": treaty.Attestation{}, "assessment": treaty.Assessment{}, "party-odds": treaty.PartyOdds{},
-	"remark":       treaty.Remark{},
-	"misbehaviour": treaty.Misbehaviour{},
-	"verdict":      treaty.Verdict{}, "dissent": treaty.Dissent{}, "batch": treaty.Batch{},
+	"remark":         treaty.Remark{},
+	"earlier-accord": treaty.EarlierAccord{},
+	"misbehaviour":   treaty.Misbehaviour{},
+	"verdict":        treaty.Verdict{}, "dissent": treaty.Dissent{}, "batch": treaty.Batch{},
 	"detection": treaty.Detection{},
 	"position":  treaty.Position{}, "covariance": treaty.Covariance{}, "time-quantity": treaty.TimeQuantity{},
 	"pose":  treaty.Pose{},

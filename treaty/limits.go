@@ -42,6 +42,10 @@ const (
 	// MaxName bounds one identifier (sensor, clause, zone).
 	MaxName = 64
 
+	// MaxRemarks bounds, under rules 2, the remarks of one nation between two hourly counts. Withdrawals have a quota
+	// of their own. People write a few remarks an hour, and a node three a day on coverage.
+	MaxRemarks = 500
+
 	// MaxNotice bounds an encoded notice: two names and three numbers.
 	MaxNotice = 256
 	// MaxFilings bounds the notices of one nation that are kept at once: three ranges, a day each for two weeks.

@@ -43,6 +43,15 @@ func (p Policy) NamesWatchers() bool { return p.Rules >= 2 }
 // ReportsDenseFire reports whether a day's coverage says where fire was too dense to judge (Coverage.TooDense).
 func (p Policy) ReportsDenseFire() bool { return p.Rules >= 2 }
 
+// LimitsRemarks reports whether a nation's remarks beyond MaxRemarks in an hour have no effect.
+func (p Policy) LimitsRemarks() bool { return p.Rules >= 2 }
+
+// WithdrawalsAreFinal reports whether the tally refuses a new finding on an act whose verdict was withdrawn.
+func (p Policy) WithdrawalsAreFinal() bool { return p.Rules >= 2 }
+
+// WithdrawsEarlierVerdicts reports whether a quorum can withdraw a finding of an earlier accord (Remark.Earlier).
+func (p Policy) WithdrawsEarlierVerdicts() bool { return p.Rules >= 2 }
+
 // CheckRules says whether a record says what the accord's rules have, and no more: programs that know only these do not
 // read the rest.
 func (r *Record) CheckRules(p Policy) error {
@@ -51,6 +60,9 @@ func (r *Record) CheckRules(p Policy) error {
 	}
 	if r.Remark != nil && r.Remark.Withdraws != nil && !p.WithdrawsVerdicts() {
 		return fmt.Errorf("%w: remark: this accord's rules know no withdrawal of a verdict", ErrMalformed)
+	}
+	if r.Remark != nil && r.Remark.Earlier != nil && !p.WithdrawsEarlierVerdicts() {
+		return fmt.Errorf("%w: remark: withdrawing an earlier accord's verdict needs rules 2", ErrMalformed)
 	}
 	return nil
 }

@@ -45,6 +45,8 @@ type Verdict struct {
 	// Withdrawn, under rules 1: this is no new finding, but a quorum (Attesters) no longer stands by the one that it
 	// supersedes.
 	Withdrawn bool `cbor:"21,keyasint,omitempty" json:"withdrawn,omitempty"`
+	// EarlierAccord, under rules 2, is set if the withdrawn finding and its incident are in an earlier accord's ledger.
+	EarlierAccord Hash `cbor:"22,keyasint,omitzero" json:"earlier_accord,omitzero"`
 }
 
 // Word is what it says in one word: its outcome, or WITHDRAWN.

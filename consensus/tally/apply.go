@@ -47,7 +47,7 @@ const (
 	RejectedUnknownIncident = "UNKNOWN_INCIDENT"
 	RejectedNotDecided      = "NOT_DECIDED" // amends an incident without a verdict
 	RejectedOtherEvent      = "OTHER_EVENT" // is not about the event of the case that it amends
-	RejectedQuota           = "QUOTA"       // the author has too much in memory already
+	RejectedQuota           = "QUOTA"       // the author has too much in memory, or too many remarks
 	// the same attestation or notice, or a misbehaviour that is proven, again
 	RejectedRepeated      = "REPEATED"
 	RejectedContradiction = "CONTRADICTION"  // a second, different attestation to the same incident
@@ -97,6 +97,8 @@ func (s *State) Apply(r *treaty.Record) Result {
 		s.takeAttestation(i, r, now, &res)
 	case r.Remark != nil && r.Remark.Withdraws != nil:
 		s.takeWithdrawal(i, r, now, &res)
+	case r.Remark != nil:
+		res.Rejected = s.takeRemark(i)
 	case r.Misbehaviour != nil:
 		res.Rejected, res.About = s.takeMisbehaviour(r, now)
 	case r.Notice != nil:

@@ -68,6 +68,10 @@ func (s *State) takeAttestation(i int, r *treaty.Record, now treaty.Time, res *R
 		}
 		return
 	}
+	if a.Finding != treaty.Inconclusive && s.judgesWithdrawn(c, a) {
+		res.Rejected, res.About = RejectedWithdrawn, c.ID
+		return
+	}
 	if a.Finding == treaty.Breach {
 		if res.Rejected = s.checkAccusation(a); res.Rejected != "" {
 			return

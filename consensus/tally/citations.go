@@ -116,9 +116,11 @@ func (s *State) sameEvent(cites treaty.Cites, amends *incident) (found *incident
 
 // binds says whether a BREACH on an incident keeps its author from calling one on the same detections in another case:
 // once there is a finding. Until then it may go elsewhere (withdraw), or liars who split the votes on one event over
-// two cases, neither of which then has enough, would have suppressed it for good.
+// two cases, neither of which then has enough, would have suppressed it for good. Under rules 2 a finding binds
+// after its withdrawal too.
 func (c *incident) binds() bool {
-	return !c.forgotten && (c.inCase.Outcome == treaty.Breach || c.inCase.Outcome == treaty.NoBreach)
+	k := c.inCase
+	return !c.forgotten && (k.Outcome == treaty.Breach || k.Outcome == treaty.NoBreach || k.Closed)
 }
 
 // secondBreach finds an incident of another case on which this nation's BREACH cites one of these detections, and binds

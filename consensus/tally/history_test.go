@@ -32,7 +32,8 @@ type history struct {
 	verdict int
 	// verdicts are all so far, by name: V1, V2 ...
 	verdicts map[string]*treaty.Verdict
-	latest   treaty.Hash // consultation
+	earlier  map[string][]byte // ledger entries of the network before: P1, P2 ...
+	latest   treaty.Hash       // consultation
 }
 
 func newHistory(n int, change func(*treaty.Accord)) *history {
@@ -41,6 +42,15 @@ func newHistory(n int, change func(*treaty.Accord)) *history {
 		Fixture: f, state: tally.New(f.Net), seq: map[treaty.Nation]uint64{}, last: map[treaty.Nation]treaty.Hash{},
 		ids: map[string]treaty.Hash{}, names: map[treaty.Hash]string{}, stamp: map[treaty.Nation]treaty.Time{},
 		records: map[string]*treaty.Record{}, verdicts: map[string]*treaty.Verdict{},
+	}
+}
+
+// inherit names the verdicts of the network before.
+func (h *history) inherit(before *history) {
+	h.earlier = map[string][]byte{}
+	for name, v := range before.verdicts {
+		name, entry := "P"+name[1:], before.Net.VerdictEntry(v)
+		h.earlier[name], h.names[treaty.HashOf(entry)] = entry, name
 	}
 }
 
@@ -54,7 +64,17 @@ func TestHistories(t *testing.T) {
 				if h != nil {
 					h.checkReplays(t)
 				}
-				h = newHistory(networkOf(t, d))
+				before := h
+				n, change := networkOf(t, d)
+				h = newHistory(n, func(a *treaty.Accord) {
+					change(a)
+					if d.HasArg("follows") {
+						a.Follows, a.Epoch = before.Net.Digest, before.Net.Accord.Epoch+1
+					}
+				})
+				if before != nil {
+					h.inherit(before)
+				}
 				return fmt.Sprintf("n=%d f=%d q=%d\n", h.Net.N, h.Net.F, h.Net.Q)
 			case "run":
 				var b strings.Builder

@@ -56,6 +56,9 @@ func (s *State) countDerived(now treaty.Time, res *Result) {
 		return
 	}
 	h.Since = began
+	for i := range s.nations {
+		s.nations[i].remarks = 0
+	}
 	res.Derived = append(res.Derived, s.net.HourlyCountEntry(&treaty.HourlyCount{
 		Verdicts: h.Verdicts, Others: h.Others, LedgerTime: now, Exercise: s.net.Accord.Exercise,
 	}))

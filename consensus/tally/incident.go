@@ -38,6 +38,8 @@ type eventCase struct {
 	Outcome treaty.Finding `cbor:"3,keyasint,omitempty"`
 	// LastAt is the ledger time of the case's last verdict.
 	LastAt treaty.Time `cbor:"4,keyasint,omitempty"`
+	// Closed, under rules 2, says that Current is a withdrawal. Nothing supersedes it.
+	Closed bool `cbor:"5,keyasint,omitempty"`
 }
 
 // pending is how many of a case's incidents are undecided.
@@ -140,6 +142,9 @@ func (s *State) takeIncident(i int, r *treaty.Record, now treaty.Time) (rejected
 		if !amends.decided() {
 			return RejectedNotDecided, b.Amends
 		}
+	}
+	if amends != nil && amends.inCase.Closed || s.actWithdrawn(b.Time, b.Position) {
+		return RejectedWithdrawn, b.Amends
 	}
 	if why := s.checkCites(b.Cites); why != "" {
 		return why, treaty.Hash{}

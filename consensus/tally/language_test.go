@@ -2,6 +2,7 @@ package tally_test
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -97,7 +98,7 @@ func (h *history) run(f []string) (string, error) {
 			return "", err
 		}
 		var out string
-		for _, k := range ks {
+		for _, k := range slices.Repeat(ks, int(a.num("times", 1))) {
 			s, err := h.apply(k, "", a, a.at("at", start), &treaty.Remark{Text: "tick"})
 			if err != nil {
 				return "", err
@@ -117,7 +118,7 @@ func (h *history) run(f []string) (string, error) {
 			return "", err
 		}
 		b := &treaty.Incident{
-			Time: start.Add(time.Second), Position: treaty.Position{LatE7: 481e6, LonE7: 38e7},
+			Time: a.at("time", start.Add(time.Second)), Position: treaty.Position{LatE7: 481e6, LonE7: 38e7},
 			Class: treaty.ClassExplosion,
 			Cites: cites, Amends: h.ids[a["amends"]],
 		}
@@ -159,6 +160,12 @@ func (h *history) run(f []string) (string, error) {
 		})
 	case "withdraw": // withdraw <nations> <verdict> [as=<verdict>]
 		return h.each(words[1], "withdraw", a, func(treaty.Nation) (treaty.Body, error) {
+			if entry := h.earlier[words[2]]; entry != nil {
+				r, _ := h.Net.Withdrawal(entry, "wrong") // the tally is to refuse what is wrong with it
+				r.Earlier.Epoch = uint32(a.num("epoch", int64(r.Earlier.Epoch)))
+				r.Withdraws.Party = treaty.Party(a.get("party", string(r.Withdraws.Party)))
+				return r, nil
+			}
 			v := h.verdicts[words[2]]
 			return &treaty.Remark{
 				About: treaty.HashOf(h.Net.VerdictEntry(h.verdicts[a.get("as", words[2])])),

@@ -58,6 +58,7 @@ type nation struct {
 	lastContradiction Contradiction
 	misbehaviour      []Misbehaviour // proven against it, in ledger order
 	notices           []filing       // that it has filed, by when they end, then in ledger order
+	remarks           uint32         // since the last hourly count; 0 under rules that do not limit them
 
 	proposals int // kept incidents it proposed
 	cited     int // detections that its kept incidents and BREACH attestations cite

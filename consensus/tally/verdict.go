@@ -18,6 +18,7 @@ import (
 //   - Attestations that come after INCONCLUSIVE may still carry BREACH or NO_BREACH, and supersede that
 //     INCONCLUSIVE, unless an amending incident has been decided by then.
 //   - BREACH and NO_BREACH are superseded by the verdict of an amending incident alone.
+//   - Under rules 2 nothing supersedes a withdrawal.
 func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) {
 	k, n := c.inCase, s.countVotes(c.Attestations)
 	carried := n.finding != 0
@@ -33,7 +34,7 @@ func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) 
 		n.finding = treaty.Inconclusive
 	}
 	v := s.verdict(c, n, now, carried, expired)
-	stands := n.finding != treaty.Inconclusive || k.Outcome == 0 || k.Outcome == treaty.Inconclusive
+	stands := n.finding != treaty.Inconclusive || k.Outcome == 0 || k.Outcome == treaty.Inconclusive && !k.Closed
 	other := treaty.Hash{} // the verdict that goes on to stand beside this one
 	if stands {
 		v.Amends = k.Current

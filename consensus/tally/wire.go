@@ -47,6 +47,8 @@ type nationWire struct {
 	Named        treaty.Hash    `cbor:"11,keyasint"`
 	// Notices is absent while there are none: a state from before there were notices reads as what it is.
 	Notices []filing `cbor:"12,keyasint,omitempty"`
+	// Remarks is absent before rules 2.
+	Remarks uint32 `cbor:"13,keyasint,omitempty"`
 }
 
 const (
@@ -103,7 +105,7 @@ func (s *State) Encode() []byte {
 			Seq: n.lastSeq, Time: n.lastTime, LastSeal: n.lastSeal, LastWindow: n.lastWindow, Seals: rows,
 			Breaches: breaches,
 			Cases:    n.cases, Contradictions: n.contradictions, Last: n.lastContradiction,
-			Misbehaviour: n.misbehaviour, Named: n.lastOrderedSeal, Notices: n.notices,
+			Misbehaviour: n.misbehaviour, Named: n.lastOrderedSeal, Notices: n.notices, Remarks: n.remarks,
 		})
 	}
 	return treaty.Encode(w)
@@ -171,7 +173,10 @@ func Decode(net *treaty.Network, b []byte) (*State, error) {
 		s.nations[i] = nation{
 			lastSeq: m.Seq, lastTime: m.Time, lastSeal: m.LastSeal, lastWindow: m.LastWindow, cases: m.Cases,
 			contradictions: m.Contradictions, lastContradiction: m.Last,
-			misbehaviour: m.Misbehaviour, lastOrderedSeal: m.Named, notices: m.Notices,
+			misbehaviour: m.Misbehaviour, lastOrderedSeal: m.Named, notices: m.Notices, remarks: m.Remarks,
+		}
+		if m.Remarks > treaty.MaxRemarks || m.Remarks > 0 && !net.Accord.Policy.LimitsRemarks() {
+			return nil, fmt.Errorf("%w: tally state: remarks of nation %d", treaty.ErrMalformed, i)
 		}
 		if err := checkNotices(m.Notices); err != nil {
 			return nil, err

@@ -20,6 +20,14 @@ const MaxWithdrawals = 256
 type withdrawal struct {
 	Verdict treaty.Hash `cbor:"1,keyasint"`
 	By      set         `cbor:"2,keyasint"`
+	// Act, under rules 2, is what the finding was about, once a quorum has withdrawn it.
+	Act *withdrawnAct `cbor:"3,keyasint,omitempty"`
+}
+
+// withdrawnAct never changes.
+type withdrawnAct struct {
+	Time     treaty.Time     `cbor:"1,keyasint"`
+	Position treaty.Position `cbor:"2,keyasint"`
 }
 
 func (w withdrawal) nations() int { return bits.OnesCount64(uint64(w.By)) }
@@ -30,14 +38,38 @@ const (
 	RejectedSuperseded   = "SUPERSEDED"    // another verdict stands in its place already
 )
 
+// RejectedWithdrawn is why, under rules 2, an incident or a finding about an act whose verdict was withdrawn has no
+// effect.
+const RejectedWithdrawn = "WITHDRAWN"
+
+// actWithdrawn reports whether a finding at a time and place was withdrawn for good. Late evidence can bring other
+// detections, and a case is forgotten after the horizon, so neither tells an act reliably.
+func (s *State) actWithdrawn(t treaty.Time, p treaty.Position) bool {
+	return slices.ContainsFunc(s.withdrawals, func(w withdrawal) bool {
+		return w.Act != nil &&
+			(&treaty.Verdict{Time: t, Position: p}).SameAct(&treaty.Verdict{Time: w.Act.Time, Position: w.Act.Position})
+	})
+}
+
+// judgesWithdrawn reports whether one more finding on an incident would count toward a verdict on a withdrawn act. It
+// tests the medians that the verdict would have: a liar who completes a quorum may name any place.
+func (s *State) judgesWithdrawn(c *incident, a *treaty.Assessment) bool {
+	if len(s.withdrawals) == 0 {
+		return false
+	}
+	g := append(withFinding(c.Attestations, a.Finding, a.Party), &attestation{Time: a.Time, Position: a.Position})
+	return c.inCase.Closed ||
+		s.actWithdrawn(medianOf(g, func(a *attestation) treaty.Time { return a.Time }), medianPosition(g))
+}
+
 // takeWithdrawal counts a nation that no longer stands by a finding.
 func (s *State) takeWithdrawal(i int, r *treaty.Record, now treaty.Time, res *Result) {
 	old, id := r.Remark.Withdraws, r.Remark.About
-	if treaty.HashOf(s.net.VerdictEntry(old)) != id {
+	if s.net.WithdrawnID(r.Remark) != id {
 		res.Rejected = RejectedOtherVerdict
 		return
 	}
-	var k *eventCase // nil: it is forgotten
+	var k *eventCase // nil: it is forgotten, or of an earlier accord
 	if c := s.incidents[old.Incident]; c != nil {
 		if k = c.inCase; k.Current != id {
 			res.Rejected, res.About = RejectedSuperseded, k.Current
@@ -60,7 +92,7 @@ func (s *State) takeWithdrawal(i int, r *treaty.Record, now treaty.Time, res *Re
 	w := &s.withdrawals[at]
 	w.By.add(i)
 	if w.nations() == s.net.Q {
-		s.withdrawFinding(k, old, w, now, res)
+		s.withdrawFinding(k, r.Remark, w, now, res)
 	}
 }
 
@@ -75,8 +107,8 @@ func (s *State) withdrawing(nation int) (n int) {
 }
 
 // withdrawFinding puts a verdict that finds nothing in the place of a finding.
-func (s *State) withdrawFinding(k *eventCase, old *treaty.Verdict, w *withdrawal, now treaty.Time, res *Result) {
-	by := s.nationsOf(w.By)
+func (s *State) withdrawFinding(k *eventCase, r *treaty.Remark, w *withdrawal, now treaty.Time, res *Result) {
+	old, by, final := r.Withdraws, s.nationsOf(w.By), s.net.Accord.Policy.WithdrawalsAreFinal()
 	v := &treaty.Verdict{
 		Incident: old.Incident, Amends: w.Verdict, Outcome: treaty.Inconclusive, Class: old.Class, Time: old.Time,
 		Position:   old.Position,
@@ -84,11 +116,17 @@ func (s *State) withdrawFinding(k *eventCase, old *treaty.Verdict, w *withdrawal
 		Independent: []treaty.Nation{}, Modalities: []treaty.Modality{}, Reasons: []treaty.Reason{},
 		LedgerTime: now, Exercise: s.net.Accord.Exercise, Withdrawn: true,
 	}
+	if r.Earlier != nil {
+		v.EarlierAccord = r.Earlier.Digest
+	}
+	if final {
+		w.Act = &withdrawnAct{old.Time, old.Position}
+	}
 	v.Summary = s.withdrawnSummary(v, old)
 	entry := s.net.VerdictEntry(v)
 	id := treaty.HashOf(entry)
 	if k != nil {
-		k.Current, k.Outcome = id, v.Outcome
+		k.Current, k.Outcome, k.Closed = id, v.Outcome, final
 	}
 	res.Derived = append(res.Derived, entry)
 	if s.consult != nil {
@@ -105,9 +143,13 @@ func (s *State) withdrawnSummary(v, old *treaty.Verdict) string {
 	if old.Outcome == treaty.Breach {
 		what = fmt.Sprintf("that %s broke clause %s", s.partyText(old.Party), old.Clause)
 	}
+	when := timeText(old.LedgerTime)
+	if !v.EarlierAccord.IsZero() {
+		when += " under accord " + v.EarlierAccord.Short()
+	}
 	return fmt.Sprintf("%sWithdrawn: %d of %d nations no longer stand by the finding of %s %s, by %s at %s, %s.",
 		exercise,
-		len(v.Attesters), s.net.N, timeText(old.LedgerTime), what, codeText(old.Class.String()),
+		len(v.Attesters), s.net.N, when, what, codeText(old.Class.String()),
 		positionText(old.Position), timeText(old.Time))
 }
 
@@ -147,7 +189,7 @@ func (s *State) Withdrawn() (verdicts []treaty.Hash) {
 // CaseWithdrawn reports whether a finding in an incident's case was withdrawn, and no other stands in its place.
 func (s *State) CaseWithdrawn(id treaty.Hash) bool {
 	c := s.incidents[id]
-	if c == nil || c.binds() {
+	if c == nil || c.binds() && !c.inCase.Closed {
 		return false
 	}
 	withdrawn := s.Withdrawn()
@@ -161,6 +203,7 @@ func (s *State) checkWithdrawals(list []withdrawal) error {
 	bad := len(list) > 0 && !s.net.Accord.Policy.WithdrawsVerdicts()
 	for i, w := range list {
 		bad = bad || w.Verdict.IsZero() || w.By == 0 || w.By>>uint(s.net.N) != 0 ||
+			(w.Act != nil) != (w.nations() >= s.net.Q && s.net.Accord.Policy.WithdrawalsAreFinal()) ||
 			i > 0 && treaty.CompareHash(list[i-1].Verdict, w.Verdict) >= 0
 	}
 	if bad {

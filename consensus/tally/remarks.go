@@ -1,0 +1,22 @@
+package tally
+
+import "truceline/treaty"
+
+// takeRemark counts a remark that withdraws nothing against its nation's quota. The quota begins again with each hourly
+// count, so that a reader of the ledger can tell which remarks exceed it without running a tally.
+func (s *State) takeRemark(i int) (rejected string) {
+	if !s.net.Accord.Policy.LimitsRemarks() {
+		return ""
+	}
+	if s.nations[i].remarks == treaty.MaxRemarks {
+		return RejectedQuota
+	}
+	s.nations[i].remarks++
+	return ""
+}
+
+// MayRemark reports whether a nation's next remark is within its quota.
+func (s *State) MayRemark(k treaty.Nation) bool {
+	i := s.net.Index(k)
+	return i >= 0 && s.nations[i].remarks < treaty.MaxRemarks
+}

@@ -1,0 +1,44 @@
+package treaty
+
+import "fmt"
+
+// EarlierAccord names an accord that this one follows, directly or through others. An accord that has ended has no
+// keys any more, so under rules 2 a later one can withdraw its verdicts.
+type EarlierAccord struct {
+	Digest Hash   `cbor:"1,keyasint" json:"digest"`
+	Epoch  uint32 `cbor:"2,keyasint" json:"epoch"`
+}
+
+// checkEarlier returns an error unless an accord can be an earlier one. Only the predecessor's digest is known here; a
+// wrong digest of an older accord names no verdict.
+func (n *Network) checkEarlier(e *EarlierAccord) error {
+	a := n.Accord
+	if a.Follows.IsZero() || e.Epoch == 0 || e.Epoch >= a.Epoch || e.Digest.IsZero() ||
+		(e.Epoch == a.Epoch-1) != (e.Digest == a.Follows) {
+		return fmt.Errorf("%w: remark: this accord does not follow accord %s of epoch %d", ErrMalformed,
+			e.Digest.Short(), e.Epoch)
+	}
+	return nil
+}
+
+// WithdrawnID returns the id of the verdict that a withdrawal carries. The withdrawal counts only if About is this id.
+func (n *Network) WithdrawnID(r *Remark) Hash {
+	if e := r.Earlier; e != nil {
+		return HashOf(Encode(derived{Type: TypeVerdict, Accord: e.Digest, Epoch: e.Epoch, Body: Encode(r.Withdraws)}))
+	}
+	return HashOf(n.VerdictEntry(r.Withdraws))
+}
+
+// Withdrawal returns the remark that withdraws the verdict in a ledger entry of this accord or of an earlier one.
+func (n *Network) Withdrawal(entry []byte, why string) (*Remark, error) {
+	v, accord, epoch, err := PeekVerdict(entry)
+	if err != nil {
+		return nil, err
+	}
+	r := &Remark{About: HashOf(entry), Text: why, Withdraws: v}
+	if accord == n.Digest {
+		return r, n.checkAccord(accord, epoch)
+	}
+	r.Earlier = &EarlierAccord{accord, epoch}
+	return r, n.checkEarlier(r.Earlier)
+}
