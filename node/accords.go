@@ -95,7 +95,7 @@ func (n *Node) TakenOverBy(next *Node) bool {
 		return chosen == next.cfg.Net.Digest
 	}
 	last := n.member.Ledger().FinalLedgerTime()
-	return last < a.Founded && now > last.Add(deadAfter*n.cfg.Net.Accord.Policy.Heartbeat())
+	return last < a.Founded && n.silentBeside(next)
 }
 
 // maxAskedTwice is how long a request may be that is put to several nodes.
@@ -198,15 +198,36 @@ func (g *guests) while(read func() error) (ok bool, err error) {
 // observerBefore shows the observers' server under the accord before, while that runs or its ledger can be read.
 func (n *Node) observerBefore(read func(*observe.Server) error) (err error) {
 	for _, a := range n.cfg.siblings().Accords() {
-		switch {
-		case a.Accord != n.cfg.Net.Accord.Follows:
-		case a.Node != nil:
-			_, err = a.Node.guests.while(func() error { return read(a.Node.observer) })
-		case a.Archive != nil:
-			_, err = a.Archive.guests.while(func() error { return read(a.Archive.observer) })
+		if a.Accord == n.cfg.Net.Accord.Follows {
+			err = a.withObserver(read)
 		}
 	}
 	return err
+}
+
+// withObserver calls read with the accord's observers' server, unless its ledger cannot be read.
+func (a *AccordNode) withObserver(read func(*observe.Server) error) (err error) {
+	switch {
+	case a.Node != nil:
+		_, err = a.Node.guests.while(func() error { return read(a.Node.observer) })
+	case a.Archive != nil:
+		_, err = a.Archive.guests.while(func() error { return read(a.Archive.observer) })
+	}
+	return err
+}
+
+// laterObservers returns the observers' servers of the later accords in this process.
+func (c *Config) laterObservers() (later []*observe.Server) {
+	for _, a := range c.siblings().Accords() {
+		switch {
+		case a.Net == nil || a.Net.Accord.Epoch <= c.Net.Accord.Epoch:
+		case a.Node != nil:
+			later = append(later, a.Node.observer)
+		case a.Archive != nil:
+			later = append(later, a.Archive.observer)
+		}
+	}
+	return later
 }
 
 // close waits for those that are being answered, and takes no more.

@@ -24,8 +24,8 @@ type Archive struct {
 	observer *observe.Server
 }
 
-// OpenArchive opens the data folder of a node that will not run again. Of cfg it needs Dir, Net, Nation, Log and what
-// is for observers.
+// OpenArchive opens the data folder of a node that will not run again. Of cfg it needs Dir, Net, Nation, Log, Siblings
+// and what is for observers.
 func OpenArchive(cfg Config) (*Archive, error) {
 	if cfg.FS == nil {
 		cfg.FS = vfs.Default
@@ -48,7 +48,7 @@ func OpenArchive(cfg Config) (*Archive, error) {
 	a.observer, err = observe.New(observe.Config{
 		Net: cfg.Net, Ledger: ledger, DB: db, Network: view, Gatherer: prometheus.NewRegistry(),
 		Log: cfg.Log.With(slog.String("nation", string(cfg.Nation))), Founding: cfg.Founding, Basemap: cfg.Basemap,
-		TrustedProxies: cfg.TrustedProxies, PerSecond: cfg.ObserversPerSecond,
+		TrustedProxies: cfg.TrustedProxies, PerSecond: cfg.ObserversPerSecond, Later: a.cfg.laterObservers,
 	})
 	if err != nil {
 		return nil, errors.Join(err, db.Close())

@@ -14,6 +14,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"truceline/consensus/tally"
 	"truceline/internal/httplimit"
 	"truceline/node/observe"
 	"truceline/sensorio"
@@ -32,6 +33,7 @@ func (n *Node) openObservers() (err error) {
 		Registerer: n.cfg.Registry, Log: n.log, Founding: n.cfg.Founding, Basemap: n.cfg.Basemap,
 		TrustedProxies: n.cfg.TrustedProxies, PerSecond: n.cfg.ObserversPerSecond,
 		NoticesBefore: n.member.NoticesBefore, Before: n.observerBefore, Settled: n.settled,
+		Later: n.cfg.laterObservers,
 	})
 	if err != nil {
 		return err
@@ -246,6 +248,13 @@ func (n *Node) postRemark(w http.ResponseWriter, r *http.Request) {
 	if m.Withdraws != nil {
 		refuse(w, http.StatusBadRequest,
 			errors.New("a remark here is words alone: truceline verdict withdraw says that this nation no longer stands by a verdict"))
+		return
+	}
+	mayRemark := true
+	n.member.Tally(func(s *tally.State) { mayRemark = s.MayRemark(n.cfg.Nation) })
+	if !mayRemark {
+		refuse(w, http.StatusTooManyRequests, fmt.Errorf(
+			"this nation has made its %d remarks of this hour: try again after the full hour", treaty.MaxRemarks))
 		return
 	}
 	if _, ok := treaty.ReadHarm(&m); ok {

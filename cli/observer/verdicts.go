@@ -51,6 +51,9 @@ func (p *Page) view(ctx context.Context, v *observe.VerdictView) error {
 		Entry: at + "/entry", Proof: at + "/proof", Policy: "/v1/policy",
 		Incident: "/v1/incidents/" + v.Verdict.Incident.String(),
 	}
+	if v.WithdrawnLater != nil { // this accord's keys cannot prove it, so the page shows it as the node's word
+		v.SupersededBy = treaty.Hash{}
+	}
 	if !v.SupersededBy.IsZero() {
 		var by observe.VerdictView
 		b, err := p.cfg.Node.Get(ctx, "/v1/verdicts/"+v.SupersededBy.String(), maxAnswer)

@@ -63,6 +63,9 @@ func verdictShow(c *ucli.Context) error {
 	if !v.SupersededBy.IsZero() {
 		rows = append(rows, []string{"superseded by", v.SupersededBy.String()})
 	}
+	if w := v.WithdrawnLater; w != nil {
+		rows = append(rows, []string{"withdrawn under", "the later accord " + w.Accord.String()})
+	}
 	term.Columns(c.App.Writer, rows)
 	term.Note(c, "This is what the node says. To check it: truceline verdict export %s --from %s\n", id,
 		c.String("from"))

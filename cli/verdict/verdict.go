@@ -51,8 +51,10 @@ func Command() *ucli.Command {
 					"consultation shows it. That is final: no node judges the act again, whatever evidence follows.\n" +
 					"A verdict can be withdrawn while its accord is in force, and for 31 days after a successor has\n" +
 					"taken over; then the accord's nodes stop. An act within 10 seconds of the change has a verdict\n" +
-					"under each accord: withdraw both.",
+					"under each accord: withdraw both. Under rules 2 a later accord can withdraw the verdicts of\n" +
+					"one that has stopped.",
 				Flags: append(client.TextFlags(), from,
+					term.Text("verdict", "", "an earlier accord's verdict as a `FILE`, if this node lacks that ledger"),
 					term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag()),
 			},
 			verify.Verdict(),

@@ -4,6 +4,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/client"
+	"truceline/cli/term"
 	"truceline/treaty"
 )
 
@@ -16,6 +17,27 @@ func verdictWithdraw(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	return client.SpeakWords(c, "/v1/withdrawals", &treaty.Remark{About: id, Text: why},
+	remark := &treaty.Remark{About: id, Text: why}
+	if file := c.String("verdict"); file != "" {
+		if err := addVerdict(remark, file); err != nil {
+			return err
+		}
+	}
+	return client.SpeakWords(c, "/v1/withdrawals", remark,
 		"this nation no longer stands by verdict "+id.Short()+": it is withdrawn once enough nations have said so")
+}
+
+// addVerdict adds an earlier accord's verdict, as verdict export wrote it, to the remark that withdraws it.
+func addVerdict(remark *treaty.Remark, file string) error {
+	entry, err := term.ReadFile(file, treaty.MaxRecord)
+	if err != nil {
+		return err
+	}
+	v, accord, epoch, err := treaty.PeekVerdict(entry)
+	if err != nil || treaty.HashOf(entry) != remark.About {
+		return term.Usagef("%s is not verdict %s: give the file ID.verdict of truceline verdict export", file,
+			remark.About.Short())
+	}
+	remark.Withdraws, remark.Earlier = v, &treaty.EarlierAccord{Digest: accord, Epoch: epoch}
+	return nil
 }

@@ -28,7 +28,7 @@ func (g *group) superviseStandby(ctx context.Context, in *instance) {
 	for ctx.Err() == nil {
 		var err error
 		if in.ended.Load() {
-			err = in.runArchive(ctx)
+			err = in.runArchive(ctx, g.siblingsOf(in))
 		} else {
 			err = g.runStandby(ctx, in)
 		}
@@ -120,12 +120,13 @@ func (in *instance) markEnded() {
 }
 
 // runArchive serves the ledger of an ended accord until ctx ends.
-func (in *instance) runArchive(ctx context.Context) error {
+func (in *instance) runArchive(ctx context.Context, siblings node.Siblings) error {
 	cfg, release, err := in.Part.ArchiveConfig()
 	if err != nil {
 		return err
 	}
 	defer release()
+	cfg.Siblings = siblings // a later accord may withdraw its verdicts
 	archive, err := node.OpenArchive(cfg)
 	if err != nil {
 		return err

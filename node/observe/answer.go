@@ -58,7 +58,7 @@ func unchanged(w http.ResponseWriter, r *http.Request, tag string) bool {
 
 // atSize is the tag of everything that follows from the index: how much of the ledger it has read.
 func (s *Server) atSize(w http.ResponseWriter, r *http.Request) bool {
-	return unchanged(w, r, s.cfg.Net.Digest.Short()+"-"+strconv.FormatUint(s.indexed.Load(), 10))
+	return unchanged(w, r, s.cfg.Net.Digest.Short()+"-"+strconv.FormatUint(s.revision(), 10))
 }
 
 func (s *Server) internal(w http.ResponseWriter, err error) {

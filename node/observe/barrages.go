@@ -46,8 +46,9 @@ func (s *Server) grouped() ([]byte, error) {
 	c := &s.groups
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	revision := s.revision()
 	size := s.indexed.Load()
-	if c.body != nil && c.size == size {
+	if c.body != nil && c.size == revision {
 		return c.body, nil
 	}
 	indexes, err := s.before(kindVerdict, size, maxGrouped)
@@ -64,18 +65,20 @@ func (s *Server) grouped() ([]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("verdict at %d: %w", i, err)
 		}
-		js = append(js, barrage.Judged{ID: treaty.HashOf(entry), Verdict: v})
+		if id := treaty.HashOf(entry); s.withdrawnLater(id).verdict == nil {
+			js = append(js, barrage.Judged{ID: id, Verdict: v})
+		}
 	}
 	read, err := barrage.Read(barrage.Of(js))
 	if err != nil {
 		return nil, err
 	}
 	b, err := json.Marshal(BarrageList{
-		Note: barrage.Note, Exercise: s.cfg.Net.Accord.Exercise, Size: size, Verdicts: len(js), Reading: *read,
+		Note: barrage.Note, Exercise: s.cfg.Net.Accord.Exercise, Size: size, Verdicts: len(indexes), Reading: *read,
 	})
 	if err != nil {
 		return nil, err
 	}
-	c.size, c.body = size, append(b, '\n')
+	c.size, c.body = revision, append(b, '\n')
 	return c.body, nil
 }

@@ -104,17 +104,15 @@ func (s *Server) breachView(index uint64) (b BreachView, err error) {
 		return b, err
 	}
 	for id := b.ID; !b.Withdrawn; { // a withdrawal is final, whatever nodes of earlier versions signed after it
-		if id, err = s.SupersededBy(id); err != nil {
+		by, err := s.replacementOf(id)
+		if err != nil {
 			return b, err
 		}
-		at, _, found := s.cfg.Ledger.Find(id)
-		if id.IsZero() || !found {
+		if by.verdict == nil {
 			break
 		}
-		if _, b.Latest, err = s.verdictAt(at); err != nil {
-			return b, err
-		}
-		b.SupersededBy, b.Withdrawn = id, b.Latest.Withdrawn
+		id = by.id
+		b.SupersededBy, b.Latest, b.Withdrawn = id, by.verdict, by.verdict.Withdrawn
 	}
 	b.Harm, err = s.harmOf(b.Verdict)
 	return b, err

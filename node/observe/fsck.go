@@ -20,7 +20,7 @@ var form = map[byte][2]int{
 	kindMisbehaviour: {10, -1}, kindFirstProof: {38, 8}, kindNotice: {45, 24},
 	kindConsultation: {10, -1}, kindEvent: {42, 0}, kindAnswer: {45, -1}, kindRequest: {14, 0}, kindReply: {69, 8},
 	kindReplied: {42, 32}, kindSuccessor: {10, 0}, kindDerived: {10, 0}, kindHourly: {10, 8},
-	kindCoverage: {14, 8}, kindHarm: {38, 8}, kindOutcome: {3, 8},
+	kindCoverage: {14, 8}, kindHarm: {38, 8}, kindOutcome: {3, 8}, kindEarlier: {10, 0}, kindRemarks: {5, 8},
 }
 
 // Check reads every key and adds to out at most one finding: the index is made from the ledger, so it is thrown away
@@ -82,7 +82,7 @@ func judge(k, v []byte, size uint64, verdict func(uint64) (bool, error)) (wrong,
 		return wrong, nil
 	case kindFirstProof, kindNotice, kindAnswer, kindReply, kindHourly, kindCoverage, kindHarm:
 		at = binary.BigEndian.Uint64(v)
-	case kindSupersede, kindOutcome:
+	case kindSupersede, kindOutcome, kindRemarks:
 		return nil, nil
 	default:
 		at = binary.BigEndian.Uint64(k[len(k)-8:])
@@ -90,7 +90,7 @@ func judge(k, v []byte, size uint64, verdict func(uint64) (bool, error)) (wrong,
 	if at >= size {
 		return fmt.Errorf("it leads to entry %d of %d", at, size), nil
 	}
-	if kind == kindVerdict || kind == kindJudged {
+	if kind == kindVerdict || kind == kindJudged || kind == kindEarlier {
 		is, err := verdict(at)
 		if err == nil && !is {
 			wrong = fmt.Errorf("it calls entry %d a verdict", at)

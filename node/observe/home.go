@@ -77,7 +77,7 @@ func (s *Server) home(w http.ResponseWriter, r *http.Request) {
 		in = words.For(r.Header.Get("Accept-Language"))
 	}
 	w.Header().Set("Vary", "Accept-Language")
-	if unchanged(w, r, fmt.Sprintf("%.12x-%d-%s", sha256.Sum256(Page()), s.indexed.Load(), in.Code)) {
+	if unchanged(w, r, fmt.Sprintf("%.12x-%d-%s", sha256.Sum256(Page()), s.revision(), in.Code)) {
 		return
 	}
 	b, err := s.homeIn(in)
@@ -100,7 +100,7 @@ func (s *Server) homeIn(in *words.Words) ([]byte, error) {
 	c := &s.homes
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if size := s.indexed.Load(); c.pages == nil || c.size != size {
+	if size := s.revision(); c.pages == nil || c.size != size {
 		c.size, c.pages = size, map[string][]byte{}
 	}
 	b, err := c.pages[in.Code], error(nil)

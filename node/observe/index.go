@@ -37,6 +37,8 @@ import (
 //	o h <ledger time>            -> ledger index of that hour's count
 //	o t <day> <class> <nation>   -> ledger index of that nation's first word on the coverage of a day
 //	o x <first incident id> <nation> <source> -> ledger index of that nation's latest remark on the event's harm
+//	o y <index>                  withdrawal of an earlier accord's verdict at that ledger index
+//	o z <nation>                 -> under rules 2, how many remarks that nation has made since the last hourly count
 //
 // Whatever one nation can write is keyed or bounded by nation: however much it says, it hides nothing of the others.
 const (
@@ -63,6 +65,8 @@ const (
 	kindHourly       = 'h'
 	kindCoverage     = 't'
 	kindHarm         = 'x'
+	kindEarlier      = 'y'
+	kindRemarks      = 'z'
 )
 
 func key(kind byte, parts ...[]byte) []byte { return kv.Key(prefix, kind, parts...) }
@@ -140,6 +144,12 @@ func (s *Server) indexBatch(next, to uint64) (err error) {
 	if err := s.loadOutcomes(); err != nil {
 		return err
 	}
+	if s.earlierChanged {
+		s.earlierChanged = false
+		if err := s.loadEarlierWithdrawals(); err != nil {
+			return err
+		}
+	}
 	if !s.misbehaviourChanged {
 		return nil
 	}
@@ -156,6 +166,12 @@ func (s *Server) indexEntry(b *pebble.Batch, i uint64, e []byte) error {
 		id := treaty.HashOf(e)
 		if !v.Amends.IsZero() {
 			if err := b.Set(key(kindSupersede, v.Amends[:]), id[:], nil); err != nil {
+				return err
+			}
+		}
+		if !v.EarlierAccord.IsZero() {
+			s.earlierChanged = true
+			if err := b.Set(key(kindEarlier, be64(i)), nil, nil); err != nil {
 				return err
 			}
 		}
@@ -180,6 +196,9 @@ func (s *Server) indexEntry(b *pebble.Batch, i uint64, e []byte) error {
 	case r.Attestation != nil:
 		about = r.Attestation.Incident
 	case r.Remark != nil:
+		if over, err := s.overQuota(b, r); over || err != nil {
+			return err
+		}
 		if h, ok := treaty.ReadHarm(r.Remark); ok {
 			if err := s.indexHarm(b, i, r, h.Source); err != nil {
 				return err
@@ -213,7 +232,7 @@ func (s *Server) indexDerived(b *pebble.Batch, i uint64, e []byte) error {
 		if err != nil {
 			return fmt.Errorf("ledger entry %d: %w", i, err)
 		}
-		return b.Set(key(kindHourly, be64(uint64(c.LedgerTime))), be64(i), nil)
+		return errors.Join(b.Set(key(kindHourly, be64(uint64(c.LedgerTime))), be64(i), nil), s.renewQuotas(b))
 	}
 	if err := b.Set(key(kindDerived, be64(i)), nil, nil); err != nil {
 		return err

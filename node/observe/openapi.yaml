@@ -525,6 +525,10 @@ components:
         status: {enum: [FINAL, SUPERSEDED]}
         superseded_by: {$ref: "#/components/schemas/Hash"}
         withdrawn: {type: boolean, description: The later verdict withdraws this one; absent for false}
+        withdrawn_later:
+          description: A later accord has withdrawn it. The withdrawal is proven under that accord, below /accords/DIGEST/
+          type: object
+          properties: {accord: {$ref: "#/components/schemas/Hash"}, verdict: {$ref: "#/components/schemas/Hash"}}
         standing: {description: Of an INCONCLUSIVE that superseded nothing - the earlier verdict on the same event that goes on to stand, $ref: "#/components/schemas/Hash"}
         settled: {type: boolean, description: "Nothing open could still replace it, only evidence that was held back; absent for false. An ETag does not tell when it changes"}
         exercise: {type: boolean}
@@ -561,6 +565,7 @@ components:
         exercise: {type: boolean, description: "Absent for false"}
         summary: {type: string, description: One sentence in English}
         withdrawn: {type: boolean, description: "The attesters no longer stand by the finding that this supersedes; absent for false"}
+        earlier_accord: {description: The earlier accord whose verdict this withdraws, $ref: "#/components/schemas/Hash"}
     Outcome: {enum: [BREACH, NO_BREACH, INCONCLUSIVE]}
     EventClass:
       enum: [UNDETERMINED, EXPLOSION, LAUNCH, IMPACT, PROJECTILE_IN_FLIGHT, BURST, SHOT, MUZZLE_FLASH, ILLUMINATION, VEHICLE, UAV, THERMAL_ANOMALY, PERSON, OTHER, ARTILLERY, MORTAR, ROCKET_ARTILLERY, SMALL_ARMS, QUARRY_BLAST, THUNDER, TANK, MISSILE, DRONE_STRIKE]

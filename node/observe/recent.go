@@ -23,9 +23,27 @@ func (s *Server) Indexed() uint64 { return s.indexed.Load() }
 func (s *Server) SupersededBy(verdict treaty.Hash) (treaty.Hash, error) {
 	by, err := s.get(key(kindSupersede, verdict[:]))
 	if err != nil || len(by) != len(treaty.Hash{}) {
-		return treaty.Hash{}, err
+		return s.withdrawnLater(verdict).id, err
 	}
 	return treaty.Hash(by), nil
+}
+
+// StandingEntry returns the ledger entry of a FINAL verdict, nil if this ledger has no such verdict, and an error if
+// the verdict is superseded.
+func (s *Server) StandingEntry(id treaty.Hash) ([]byte, error) {
+	i, final, _ := s.cfg.Ledger.Find(id)
+	if !final {
+		return nil, nil
+	}
+	entry, err := s.cfg.Ledger.Entry(i)
+	if err != nil || !treaty.IsVerdict(entry) {
+		return nil, err
+	}
+	by, err := s.SupersededBy(id)
+	if err == nil && !by.IsZero() {
+		err = fmt.Errorf("verdict %s stands no more: %s has taken its place", id.Short(), by)
+	}
+	return entry, err
 }
 
 // Attestations are those to an incident, oldest first.

@@ -46,6 +46,8 @@ type Config struct {
 	NoticesBefore func() []treaty.CountedNotice
 	// Before shows the server of the accord before while that runs; nil: there is none.
 	Before func(read func(*Server) error) error
+	// Later returns the servers of the later accords that are in this process; nil: there are none.
+	Later func() []*Server
 	// Settled says whether nothing that is open could still replace a verdict; nil: that is not known.
 	Settled func(id treaty.Hash, v *treaty.Verdict) bool
 	// PerSecond is how many requests one address may make a second; 0: 50.
@@ -98,6 +100,9 @@ type Server struct {
 	// more of it.
 	misbehaviourOf      atomic.Pointer[map[treaty.Nation][]AttesterMisbehaviour]
 	misbehaviourChanged bool
+	// ofEarlier is what this ledger withdraws of earlier accords; earlierChanged, owned by the indexer, that it grew.
+	ofEarlier      atomic.Pointer[earlierWithdrawals]
+	earlierChanged bool
 	// accordYAML and policyText never change while this server lives.
 	accordYAML, policyText []byte
 }
@@ -120,7 +125,7 @@ func New(cfg Config) (*Server, error) {
 		return nil, fmt.Errorf("observers: %w", err)
 	}
 	s.indexed.Store(next)
-	if err := errors.Join(s.loadOutcomes(), s.loadMisbehaviour()); err != nil {
+	if err := errors.Join(s.loadOutcomes(), s.loadMisbehaviour(), s.loadEarlierWithdrawals()); err != nil {
 		return nil, fmt.Errorf("observers: %w", err)
 	}
 	if s.counts, err = newCounts(cfg.Registerer, s.streams); err != nil {

@@ -24,8 +24,9 @@ func (s *Server) today() (*report.Today, error) {
 	c := &s.first
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	revision := s.revision()
 	size := s.indexed.Load()
-	if c.made != nil && c.size == size {
+	if c.made != nil && c.size == revision {
 		return c.made, nil
 	}
 	d := &report.Today{Net: s.cfg.Net, Heard: -1}
@@ -53,7 +54,7 @@ func (s *Server) today() (*report.Today, error) {
 	if err := s.heardOf(d, size); err != nil {
 		return nil, err
 	}
-	c.size, c.made = size, d
+	c.size, c.made = revision, d
 	return d, nil
 }
 

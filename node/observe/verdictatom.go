@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"encoding/xml"
 	"fmt"
 	"net/http"
@@ -93,17 +94,12 @@ func (s *Server) atom(w http.ResponseWriter, r *http.Request) {
 			s.internal(w, err)
 			return
 		}
-		updated := v.Verdict.LedgerTime
-		if !v.SupersededBy.IsZero() {
-			if i, _, ok := s.cfg.Ledger.Find(v.SupersededBy); ok {
-				_, by, err := s.verdictAt(i)
-				if err != nil {
-					s.internal(w, err)
-					return
-				}
-				updated = by.LedgerTime
-			}
+		by, err := s.replacementOf(v.ID)
+		if err != nil {
+			s.internal(w, err)
+			return
 		}
+		updated := cmp.Or(by.verdict, v.Verdict).LedgerTime
 		newest = max(newest, updated)
 		feed.Entries = append(feed.Entries, atomEntry{
 			ID: uuidOf(v.ID), Title: atomTitle(in, a, &v), Updated: updated.String(),

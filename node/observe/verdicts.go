@@ -44,19 +44,15 @@ func (s *Server) view(i uint64) (VerdictView, error) {
 		}
 		out.Uncertainty = row.uncertaintyM
 	}
-	by, err := s.get(key(kindSupersede, id[:]))
+	by, err := s.replacementOf(id)
 	if err != nil {
 		return VerdictView{}, err
 	}
-	if len(by) == len(out.SupersededBy) {
-		out.Status, out.SupersededBy = "SUPERSEDED", treaty.Hash(by)
-		if i, _, ok := s.cfg.Ledger.Find(out.SupersededBy); ok {
-			_, later, err := s.verdictAt(i)
-			if err != nil {
-				return VerdictView{}, err
-			}
-			out.Withdrawn = later.Withdrawn
-		}
+	if by.verdict != nil {
+		out.Status, out.SupersededBy, out.Withdrawn = "SUPERSEDED", by.id, by.verdict.Withdrawn
+	}
+	if !by.later.IsZero() {
+		out.WithdrawnLater = &LaterWithdrawal{by.later, by.id}
 	}
 	if out.Harm, err = s.harmOf(v); err != nil {
 		return VerdictView{}, err
@@ -334,8 +330,8 @@ func (s *Server) record(i uint64) (RecordView, error) {
 	}
 	// The tally ignores a withdrawal that does not carry the verdict it names. Such a verdict may hold any values.
 	m := rec.Remark
-	if m != nil && m.Withdraws != nil && treaty.HashOf(s.cfg.Net.VerdictEntry(m.Withdraws)) != m.About {
-		m.Withdraws = nil
+	if m != nil && m.Withdraws != nil && s.cfg.Net.WithdrawnID(m) != m.About {
+		m.Withdraws, m.Earlier = nil, nil
 	}
 	return RecordView{
 		ID: rec.ID, Index: i, Nation: rec.Nation, Time: rec.Time,

@@ -90,6 +90,7 @@ func (o *oddBodies) plausible(now treaty.Time) treaty.Body {
 		&treaty.Attestation{Incident: o.recent(o.incidents), Assessment: assessment},
 		&treaty.Remark{About: o.anyID(), Text: "remark"},
 		&treaty.Remark{About: oneOf(o.rng, verdictID, o.recent(o.incidents)), Text: "withdrawn", Withdraws: verdict},
+		o.earlierWithdrawal(),
 		oneOf(o.rng, harm.Remark(o.anyID()), coverage.Remark()),
 		&treaty.Misbehaviour{
 			Accused: oneOf(o.rng, o.Net.Nations()...), Kind: treaty.TwoRecords,
@@ -101,6 +102,17 @@ func (o *oddBodies) plausible(now treaty.Time) treaty.Body {
 		&treaty.Reply{About: o.anyID(), Party: party, Text: "reply"},
 		&treaty.Support{Accord: o.anyID(), From: now.Add(time.Hour)},
 	)
+}
+
+// earlierWithdrawal returns the withdrawal of a verdict that it claims for the accord before.
+func (o *oddBodies) earlierWithdrawal() *treaty.Remark {
+	verdict, _ := o.verdict()
+	r := &treaty.Remark{
+		Text: "withdrawn", Withdraws: verdict,
+		Earlier: &treaty.EarlierAccord{Digest: o.Net.Accord.Follows, Epoch: o.Net.Accord.Epoch - 1},
+	}
+	r.About = o.Net.WithdrawnID(r)
+	return r
 }
 
 // answer returns an odd answer that this nation's government has signed, or bytes that are not an answer.

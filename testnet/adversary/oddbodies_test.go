@@ -21,6 +21,7 @@ func TestPoolAdmitsWhatTheTallyApplies(t *testing.T) {
 				f := treatytest.NewWith(4, func(a *treaty.Accord) {
 					if consults {
 						treatytest.Consulting(a)
+						a.Follows, a.Epoch = treaty.Hash{1}, 2 // so that it has an earlier accord
 					}
 					a.Policy.Rules = rules
 				})

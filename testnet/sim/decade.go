@@ -73,6 +73,9 @@ func (r *Run) foundDecade(t *testing.T) *decade {
 		treatytest.Consulting(a) // the governments have keys
 		*a = *d.terms(a.Members, treatytest.Founded, 0)
 		a.Policy.Rules = d.rng.Uint32N(treaty.DefaultRules + 1)
+		if r.firstRules != nil {
+			a.Policy.Rules = *r.firstRules
+		}
 	})
 	d.say("the first accord has rules %d", first.Net.Accord.Policy.Rules)
 	d.observed = first.Net

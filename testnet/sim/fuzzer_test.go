@@ -14,10 +14,10 @@ import (
 // or leaves a route without a decodable answer.
 func TestFuzzer(t *testing.T) {
 	t.Parallel()
-	for rules := range uint32(treaty.DefaultRules + 1) {
+	for rules := range uint32(treaty.NewestRules + 1) {
 		for _, consults := range []bool{false, true} {
 			t.Run(fmt.Sprintf("rules=%d,consultations=%t", rules, consults), func(t *testing.T) {
-				if consults || rules < treaty.DefaultRules {
+				if consults || rules != treaty.DefaultRules {
 					fullset.InCI(t)
 				}
 				each(t, func(t *testing.T, seed uint64) {
@@ -29,6 +29,9 @@ func TestFuzzer(t *testing.T) {
 								a.Stretches, a.Triggers = nil, a.Triggers[:1]
 							}
 							a.Policy.Rules = rules
+							if a.Policy.NamesWatchers() {
+								a.Stretches = []treaty.Stretch{{ID: "all", ToMm: 1e9, Watchers: treatytest.Names[:4]}}
+							}
 						},
 						Hostile: cast(4, seed, func(w *World, i int) node.Tamper { return w.play(i, "fuzzer") }),
 					})

@@ -5,6 +5,9 @@ const nationList = (ks, text = memberName) => ks?.length
   ? el("ul", { class: "nations" }, ...ks.map((k) => el("li", { title: k.nation || k }, text(k))))
   : el("p", { class: "quiet" }, t("none"));
 const verdictLink = (id, text = id.slice(0, 12)) => el("a", { href: `#${id}` }, text);
+// linkUnder links to a verdict in the ledger of an accord, or of this one if none is named.
+const linkUnder = (accord, id) => accord
+  ? el("a", { href: `/accords/${accord}/verdict/${id}?lang=${words.code}` }, id.slice(0, 12)) : verdictLink(id);
 const section = (title, ...children) => [el("h3", {}, title), ...children];
 
 function drawText(title, ...children) {
@@ -17,9 +20,12 @@ function drawDetail() {
   if (!v) return;
   const x = v.verdict, fact = (name, ...value) => [el("dt", {}, t(name)), el("dd", {}, ...value)];
   drawText(outcome(x),
-    v.status === "SUPERSEDED" && el("p", { class: "problem" }, t(v.withdrawn ? "detail.withdrawn" : "detail.superseded"), " ", verdictLink(v.superseded_by)),
+    v.status === "SUPERSEDED" && el("p", { class: "problem" }, t(v.withdrawn ? "detail.withdrawn" : "detail.superseded"), " ",
+      linkUnder(v.withdrawn_later?.accord, v.superseded_by)),
+    v.status !== "SUPERSEDED" && v.withdrawn_later && el("p", { class: "problem" }, t("detail.withdrawn.later"), " ",
+      linkUnder(v.withdrawn_later.accord, v.withdrawn_later.verdict)),
     v.standing && el("p", { class: "problem" }, t("detail.standing"), " ", verdictLink(v.standing)),
-    x.amends && el("p", {}, t("detail.amends"), " ", verdictLink(x.amends)),
+    x.amends && el("p", {}, t("detail.amends"), " ", linkUnder(x.earlier_accord, x.amends)),
     el("p", { class: "lead" }, t(`verdict.says.${x.withdrawn ? "WITHDRAWN" : x.outcome}`, { a: x.attesters?.length || 0, of: state.network.n, party: partyName(x.party), clause: x.clause })),
     el("dl", { class: "facts" },
       ...fact("detail.class", whatOf(x)),

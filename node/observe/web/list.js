@@ -8,7 +8,8 @@ const rows = new Map(), supersededBy = new Map(); // both by the verdict's id
 
 function rowOf(v, fresh) {
   const x = v.verdict, superseded = v.status === "SUPERSEDED";
-  const tag = superseded ? t(replacedKey(v)) : v.standing ? t("list.standing") : "";
+  const tag = superseded ? t(replacedKey(v)) : v.withdrawn_later ? `${t("list.withdrawn")}?`
+    : v.standing ? t("list.standing") : "";
   return el("li", { class: `${superseded ? "superseded" : ""}${fresh ? " fresh" : ""}` },
     el("a", { href: `#${v.id}`, "aria-current": v.id === state.chosen && "true" },
       el("span", { class: "item-head" }, icon(x, superseded), el("span", { class: `word ${x.outcome}` }, outcome(x)),

@@ -77,12 +77,14 @@ const source = {
 
   // view is a node's answer about a verdict with everything in it that can be proven. That another verdict supersedes it is taken from that one.
   async view(answer, id = answer.id) {
-    const { verdict, index } = await source.prove(id), by = answer.superseded_by;
+    // This accord's keys cannot prove a later accord's withdrawal: withdrawn_later stays as the node's word.
+    const { verdict, index } = await source.prove(id), by = answer.withdrawn_later ? undefined : answer.superseded_by;
     const later = by && (await source.prove(by)).verdict;
     if (later && later.amends !== id) throw new Unproven("superseded");
     const path = `/v1/verdicts/${id}`, exercise = !!verdict.exercise;
     return {
-      ...answer, id, index, verdict, exercise, status: by ? "SUPERSEDED" : "FINAL", withdrawn: !!later?.withdrawn, likelihood: terms.likelihood(verdict.likelihood_ppm),
+      ...answer, id, index, verdict, exercise, superseded_by: by,
+      status: by ? "SUPERSEDED" : "FINAL", withdrawn: !!later?.withdrawn, likelihood: terms.likelihood(verdict.likelihood_ppm),
       links: { entry: `${path}/entry`, proof: `${path}/proof`, policy: "/v1/policy", incident: `/v1/incidents/${verdict.incident}` },
     };
   },

@@ -1,0 +1,141 @@
+package sim
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"truceline/internal/fullset"
+	"truceline/node"
+	"truceline/node/observe"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// Duty officers withdraw a breach of the accord before. Under rules 0 its network still runs, and cannot withdraw it;
+// under rules 1 it could, so they must wait until it has stopped. Would catch a withdrawal that the successor does not
+// count, and readers of the old ledger for whom the breach still stands.
+func TestSuccessorWithdraws(t *testing.T) {
+	t.Parallel()
+	for rules := range uint32(2) {
+		t.Run(fmt.Sprint("rules=", rules), func(t *testing.T) {
+			if rules == 0 {
+				fullset.InCI(t)
+			}
+			each(t, func(t *testing.T, seed uint64) { successorWithdraws(t, seed, rules) })
+		})
+	}
+}
+
+func successorWithdraws(t *testing.T, seed uint64, rules uint32) {
+	run := NewDecade(seed, []int{4})
+	run.peaceful, run.firstRules = true, &rules
+	d := run.foundDecade(t)
+	old, at := d.inForce, d.now().Add(90*time.Second)
+	next := d.open(treatytest.NextOf(old.fix, at, old.Net.Nations(), func(a *treaty.Accord) { a.Policy.Rules = 2 }), 0)
+	for i := range old.Net.Q {
+		d.support(old, i, next.fix.Founding())
+	}
+	d.fireOnce(old)
+	d.pass(at.Add(110 * time.Second))
+	verdicts := old.Verdicts(0)
+	if len(verdicts) != 1 || verdicts[0].Verdict.Outcome != treaty.Breach {
+		t.Fatalf("the first accord's verdicts: %+v", verdicts)
+	}
+	remark := treaty.Remark{About: verdicts[0].ID, Text: "It was a quarry."}
+	withdraw := func(i, wantCode int, want string) {
+		t.Helper()
+		body, _ := json.Marshal(remark)
+		code, answer := next.operate(next.seats[i], next.seats[i].up(), "/v1/withdrawals", "application/json", body)
+		if code != wantCode || !strings.Contains(string(answer), want) {
+			t.Fatalf("nation %d: %d %s, want %q", i, code, answer, want)
+		}
+	}
+	var reader http.Handler
+	if rules == 0 {
+		reader = old.seats[0].up().Observer()
+	} else {
+		withdraw(0, http.StatusBadRequest, "still runs")
+		d.end(old)
+		d.awaitComputers()
+		next.Ready()
+		withdraw(0, http.StatusBadRequest, "no verdict that is FINAL here")
+		remark.Withdraws = verdicts[0].Verdict
+		remark.Earlier = &treaty.EarlierAccord{Digest: old.Net.Digest, Epoch: old.Net.Accord.Epoch}
+		var stop func()
+		reader, stop = archiveOf(old, next)
+		defer stop()
+	}
+	for i := range next.Net.Q {
+		withdraw(i, http.StatusOK, "record")
+	}
+	d.pass(d.now().Add(10 * time.Second))
+	withdraw(3, http.StatusBadRequest, "stands no more")
+
+	answer := httptest.NewRecorder()
+	reader.ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "/v1/verdicts/"+remark.About.String(), nil))
+	var v observe.VerdictView
+	by := next.Verdicts(0)
+	if err := json.Unmarshal(answer.Body.Bytes(), &v); err != nil || len(by) != 1 || !v.Withdrawn ||
+		v.SupersededBy != by[0].ID || by[0].Verdict.EarlierAccord != old.Net.Digest {
+		t.Errorf("the old ledger shows %s, the new one %+v", answer.Body, by)
+	}
+	next.checkRoutes(0)
+	if rules == 0 {
+		d.end(old)
+	}
+	d.end(next)
+}
+
+// fireOnce has one gun fire, and the sensors report it to the active nodes.
+func (d *decade) fireOnce(a *accord) {
+	s := *d.land
+	s.Governments, s.Consultations = nil, nil
+	s.Start, s.Duration, s.Events = time.Now().Add(time.Second), time.Minute, slices.Clone(s.Events[:1])
+	s.Events[0].At = 15 * time.Second
+	night, err := s.Play(a.Net.Nations())
+	if err != nil {
+		d.t.Fatal(err)
+	}
+	for k, items := range night.Feed {
+		a.playing.Go(func() { a.report(k, items, d.computers[k].post) })
+	}
+}
+
+// archiveOf serves the first nation's ledger of an accord that has ended, beside its node of the successor.
+func archiveOf(old, next *accord) (_ http.Handler, stop func()) {
+	cfg, err := old.config(old.seats[0])
+	if err != nil {
+		old.t.Fatal(err)
+	}
+	cfg.Siblings = onlySuccessor{next: next}
+	archive, err := node.OpenArchive(cfg)
+	if err != nil {
+		old.t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	done := make(chan error)
+	go func() { done <- archive.Run(ctx) }()
+	return archive.Handler(), func() {
+		cancel()
+		if err := <-done; err != nil {
+			old.t.Error(err)
+		}
+	}
+}
+
+// onlySuccessor is as much of node.Siblings as an archive uses.
+type onlySuccessor struct {
+	node.Siblings
+	next *accord
+}
+
+func (s onlySuccessor) Accords() []node.AccordNode {
+	return []node.AccordNode{{Accord: s.next.Net.Digest, Net: s.next.Net, Node: s.next.seats[0].up()}}
+}
