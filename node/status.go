@@ -251,7 +251,7 @@ func (n *Node) network(at *member.Status) observe.NetworkView {
 				}
 			}
 			if g.Nation == n.cfg.Nation {
-				m.Rules = new(uint32(treaty.NewestRules))
+				m.Rules = new(n.cfg.Net.Accord.NewestRules())
 			}
 			switch {
 			case slices.Contains(at.Twice, g.Nation):

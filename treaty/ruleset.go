@@ -75,12 +75,20 @@ var ErrUnknownRules = errors.New("unknown rules")
 // or found anything under it.
 func (a *Accord) CheckRules() error {
 	set := a.Policy.Rules
-	if set > DefaultRules && set <= NewestRules && !a.Exercise {
+	if set > a.NewestRules() && set <= NewestRules {
 		return fmt.Errorf("%w: in this version of truceline rules %d are a draft, for exercises only: "+
 			"make the accord an exercise, or write `rules: %d` and remove its watchers", ErrUnknownRules, set,
 			DefaultRules)
 	}
 	return checkRules(set)
+}
+
+// NewestRules returns the newest set of rules under which this program runs the accord or a successor of it.
+func (a *Accord) NewestRules() uint32 {
+	if a.Exercise {
+		return NewestRules
+	}
+	return DefaultRules
 }
 
 func checkRules(set uint32) error {

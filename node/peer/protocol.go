@@ -8,8 +8,6 @@ import (
 	"github.com/libp2p/go-libp2p/core/event"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
-
-	"truceline/treaty"
 )
 
 // ProtocolVersion is that of what nations say to each other. A change that older programs would misread raises it, and
@@ -63,7 +61,8 @@ func (m *Mesh) programOf(id peer.ID) (t program) {
 
 // silentProtocols tell peers about this program, and carry nothing.
 func (m *Mesh) silentProtocols() []protocol.ID {
-	return []protocol.ID{m.protocol(supportsName), m.protocol(rulesName + fmt.Sprint(treaty.NewestRules))}
+	rules := m.cfg.Net.Accord.NewestRules()
+	return []protocol.ID{m.protocol(supportsName), m.protocol(rulesName + fmt.Sprint(rules))}
 }
 
 // followProtocols tells the links when peers say what they speak, which they do after each connection.

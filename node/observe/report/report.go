@@ -67,15 +67,16 @@ const (
 // Row counts the quarter-hours in which a party broke the accord in a part of the line. Week is the seven days that end
 // with this one.
 type Row struct {
-	Where    Where        `json:"where"`
-	Stretch  string       `json:"stretch,omitempty"`
-	Party    treaty.Party `json:"party"`
-	Name     string       `json:"name"` // the party's
-	Day      int          `json:"day"`
-	Before   int          `json:"day_before"`
-	Week     int          `json:"week"`
-	Verdicts int          `json:"verdicts"`
-	Parts    []Part       `json:"parts"`
+	Where    Where           `json:"where"`
+	Stretch  string          `json:"stretch,omitempty"`
+	Watchers []treaty.Nation `json:"watchers,omitempty"` // of the stretch
+	Party    treaty.Party    `json:"party"`
+	Name     string          `json:"name"` // the party's
+	Day      int             `json:"day"`
+	Before   int             `json:"day_before"`
+	Week     int             `json:"week"`
+	Verdicts int             `json:"verdicts"`
+	Parts    []Part          `json:"parts"`
 }
 
 // Part is a row's day by clause and weapon. Quarter-hours with two weapons are in two parts.
@@ -250,7 +251,7 @@ func (c *count) row(a *treaty.Accord, p place) Row {
 		Day: len(c.day), Before: len(c.before), Week: len(c.week), Verdicts: c.verdicts, Parts: []Part{},
 	}
 	if p.where == Stretch {
-		out.Stretch = a.Stretches[p.stretch].ID
+		out.Stretch, out.Watchers = a.Stretches[p.stretch].ID, a.Stretches[p.stretch].Watchers
 	}
 	for k, n := range c.parts {
 		out.Parts = append(out.Parts, Part{k.clause, k.text, k.class, len(n.quarters), n.verdicts})

@@ -134,6 +134,26 @@ func TestMakeWithoutStretches(t *testing.T) {
 	}
 }
 
+// Would catch a report that does not say whose evidence a stretch's numbers rest on.
+func TestReportNamesWatchers(t *testing.T) {
+	a := accord()
+	a.Stretches[0].Watchers = treatytest.Names[:4]
+	var breaches []Judged
+	for _, p := range a.Parties {
+		breaches = append(breaches, Judged{ID: treaty.HashOf([]byte(p.Code)), Verdict: &treaty.Verdict{
+			Outcome: treaty.Breach, Party: p.Code, Clause: "1.2", Class: treaty.ClassMortar,
+			Time: treaty.Time(day.UnixNano()), Position: a.Lines[0].Vertices[0],
+		}})
+	}
+	var r Report
+	r.Make(a, day, breaches)
+	w, _ := words.In("en")
+	page := string(r.Markdown(w))
+	if strings.Count(page, "is watched by") != 1 || !strings.Contains(page, "is watched by AUT, BEL, CZE, DNK.") {
+		t.Error(page)
+	}
+}
+
 // A gun at the change of the accord is in both ledgers, another of the day before only in the old one. Catches an act
 // that counts twice, one that is left out, and a clause in the words of an accord that does not have it.
 func TestMakeOverChange(t *testing.T) {

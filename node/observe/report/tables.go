@@ -55,6 +55,14 @@ func (row *Row) place(w *words.Words) string {
 	return row.Stretch
 }
 
+func (row *Row) watchedBy(w *words.Words) string {
+	codes := make([]string, len(row.Watchers))
+	for i, k := range row.Watchers {
+		codes[i] = string(k)
+	}
+	return w.Text("report.watchers", words.Args{"stretch": row.Stretch, "nations": strings.Join(codes, ", ")})
+}
+
 func named(code treaty.Party, name string) string { return fmt.Sprintf("%s (%s)", name, code) }
 
 func heads(w *words.Words, keys ...string) (out []string) {
@@ -78,6 +86,9 @@ func (r *Report) sections(w *words.Words) []section {
 	for i := range r.Breaches {
 		row := &r.Breaches[i]
 		where, who := row.place(w), named(row.Party, row.Name)
+		if len(row.Watchers) > 0 && (i == 0 || r.Breaches[i-1].Stretch != row.Stretch) {
+			breaches.Notes = append(breaches.Notes, row.watchedBy(w))
+		}
 		breaches.Rows = append(breaches.Rows,
 			[]string{
 				where, who, number(w, row.Day), number(w, row.Before), number(w, row.Week),
