@@ -66,8 +66,8 @@ lines:
 	}
 	out = fmt.Appendf(out, stretchesTemplate, off, strings.Join(watchers, ", "))
 	out = append(out, policyTemplate...)
-	return fmt.Appendf(out, "  rules: %d # how this ledger is counted; a node needs a version of truceline that knows them\n",
-		set), nil
+	const about = "how this ledger is counted; a node needs a version of truceline that knows them"
+	return fmt.Appendf(out, "  rules: %d # %s\n", set, about), nil
 }
 
 // stretchesTemplate takes what comments the watchers out, if anything, and their list.

@@ -17,7 +17,7 @@ type VerdictView struct {
 	SupersededBy treaty.Hash `json:"superseded_by,omitzero"`
 	// Withdrawn says that this is how: a quorum no longer stands by it.
 	Withdrawn bool `json:"withdrawn,omitempty"`
-	// WithdrawnLater is set if a later accord withdrew it. A page that verifies keeps only this field, as the node's word.
+	// WithdrawnLater is set if a later accord withdrew it. A page that verifies shows this as the node's word.
 	WithdrawnLater *LaterWithdrawal `json:"withdrawn_later,omitempty"`
 	// Standing is the id of the earlier verdict on the same event that this INCONCLUSIVE left standing.
 	Standing treaty.Hash `json:"standing,omitzero"`
