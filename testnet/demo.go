@@ -62,11 +62,20 @@ func (c DemoConfig) Validate() error {
 	return errors.Join(errs...)
 }
 
+// demoWatchers is how many nations of a larger roster watch a line whose scenario has no sectors. On a real line a few
+// nations watch each place. If the same sensors were dealt to 35, too few would hear a shot to outweigh 11 liars.
+const demoWatchers = 7
+
 // Demo founds a network in one process, plays a night into it, and compares what it decided with what happened. The
 // report is there even when something was wrong; the error says that the demo could not be carried out.
 func Demo(ctx context.Context, c DemoConfig) (_ *Report, err error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
+	}
+	if s := c.Scenario; c.Nations > demoWatchers && len(s.Sectors) == 0 && len(s.Terms.Stretches) == 0 {
+		c.Scenario = s.WatchedBy(demoWatchers)
+		c.Watch.say("%d of the %d nations own the sensors and watch the line; all nations judge and vote", demoWatchers,
+			c.Nations)
 	}
 	began := time.Now()
 	dir, cleanup, err := demoDir(c.Dir)

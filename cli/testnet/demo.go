@@ -23,6 +23,7 @@ func DemoCommand() *ucli.Command {
 		Name: "demo", Usage: "run a whole network in this process and see what it makes of a made-up night",
 		Description: "Every nation gets its own node: libp2p host, Raft, database on disk, keys. A made-up night is played into\n" +
 			"their sensors. At the end every verdict is verified offline and compared with what really happened.\n" +
+			"Of more than seven nations, seven own the sensors and watch the line, unless the scenario has sectors.\n" +
 			"Exit code 1: a verdict was wrong or did not verify, or two nations hold different ledgers.",
 		Flags: []ucli.Flag{
 			&ucli.IntFlag{Name: "nations", Value: 7, Usage: "how many guarantor nations, 4 to 35"},
