@@ -48,6 +48,7 @@ type group struct {
 }
 
 var groups = []group{
+	{name: "sectors", run: sectors},
 	{name: "association", run: association},
 	{name: "bound", run: efficiency},
 	{name: "honesty", run: honesty},

@@ -1,0 +1,53 @@
+package accuracy
+
+import "math"
+
+// part is so many of the shots of one night.
+type part struct{ k, n int }
+
+// shareOverNights returns the share of all shots, in percent, with a 95 % interval that treats the nights as the
+// independent samples: shots of one night have the same weather, sensors and liars.
+//
+// The spread between nights gives the number of independent shots that would be as informative, reduced for the
+// uncertainty of that spread, and the interval is the Clopper-Pearson one for this number (Korn and Graubard 1998).
+// Where all nights agree, the spread says nothing, and each night counts as one sample.
+func shareOverNights(nights []part) Row {
+	var all part
+	played := 0
+	for _, p := range nights {
+		all.k, all.n = all.k+p.k, all.n+p.n
+		if p.n > 0 {
+			played++
+		}
+	}
+	if played == 0 {
+		return share(0, 0)
+	}
+	mean, squares := float64(all.k)/float64(all.n), 0.0
+	for _, p := range nights {
+		off := (float64(p.k) - mean*float64(p.n)) / float64(all.n)
+		squares += off * off
+	}
+	effective := float64(played)
+	if played > 1 && squares > 1e-18 {
+		variance, t := squares*float64(played)/float64(played-1), student(played-1)/1.96
+		effective = max(effective, min(float64(all.n), mean*(1-mean)/variance/(t*t)))
+	}
+	n := math.Round(effective)
+	low, _ := clopperPearson(int(math.Floor(mean*n)), int(n))
+	_, high := clopperPearson(int(math.Ceil(mean*n)), int(n))
+	return Row{Value: 100 * mean, Low: 100 * low, High: 100 * high, N: all.n, Unit: " %"}
+}
+
+// student returns the 97.5 % quantile of Student's t distribution, from a series that is good to 3 % from three degrees
+// of freedom on.
+func student(degrees int) float64 {
+	switch degrees {
+	case 1:
+		return 12.706
+	case 2:
+		return 4.303
+	}
+	d := float64(degrees)
+	return 1.96 + 2.372/d + 2.823/(d*d)
+}

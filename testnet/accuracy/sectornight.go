@@ -1,0 +1,180 @@
+package accuracy
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"truceline/attribution"
+	"truceline/testnet/feed"
+	"truceline/testnet/trial"
+	"truceline/treaty"
+)
+
+const (
+	sectorNations = 35
+	// shotsPerNight fall on the whole line within four minutes: about a fifth of the rate of a war's busiest day.
+	shotsPerNight = 30
+	nightLength   = 5 * time.Minute
+	// outsidersPerSector is more than any stretch of the scenario would need of its own watchers to invent a breach.
+	outsidersPerSector = 7
+)
+
+// sectorNight is one night of the scenario "sectors", with its own weather, sensor sites and shots.
+type sectorNight struct {
+	*night
+	scenario *feed.Scenario
+	rng      *rand.Rand
+	// hostile are the roster indices of the nations that lie or are mute.
+	hostile []int
+	// invented are the shots that only outsiders report.
+	invented []feed.Event
+}
+
+// newSectorNight plays a night on the first portion of the line, 0 to 1.
+func newSectorNight(seed uint64, portion float64, c condition) (*sectorNight, error) {
+	s, err := feed.Builtin("sectors")
+	if err != nil {
+		return nil, err
+	}
+	n := &sectorNight{scenario: s, rng: rand.New(rand.NewPCG(seed, 57))}
+	s.Noise.Gusts = int(time.Duration(s.Noise.Gusts) * nightLength / s.Duration)
+	s.Seed, s.Duration = seed, nightLength
+	shorten(s, portion)
+	if c.thin {
+		s.Sensors.Acoustic, s.Sensors.Holdover = s.Sensors.Acoustic/2, s.Sensors.Holdover/2
+	}
+	trial.DrawWeather(s, n.rng)
+	s.Events = n.drawShots(max(9, int(shotsPerNight*portion)))
+	n.night, err = nightOf(s, sectorNations)
+	if err == nil && c.apply != nil {
+		err = c.apply(n)
+	}
+	return n, err
+}
+
+// shorten keeps the first portion of a scenario's line, at least 100 km of it, with sensors as dense as before.
+func shorten(s *feed.Scenario, portion float64) {
+	if portion >= 1 {
+		return
+	}
+	whole := lineKm(s)
+	for lineKm(s) > max(120, portion*whole) {
+		s.Terms.LineKm = s.Terms.LineKm[:len(s.Terms.LineKm)-1]
+	}
+	s.Sectors = s.Sectors[:s.SectorAt(lineKm(s)-10)+1]
+	y := &s.Sensors
+	for _, count := range []*int{&y.Acoustic, &y.Arrays, &y.Observers, &y.Holdover, &s.Noise.Gusts} {
+		*count = int(float64(*count) * lineKm(s) / whole)
+	}
+}
+
+func lineKm(s *feed.Scenario) (km float64) {
+	for i, to := range s.Terms.LineKm[1:] {
+		from := s.Terms.LineKm[i]
+		km += math.Hypot(to[0]-from[0], to[1]-from[1])
+	}
+	return km
+}
+
+// drawShots returns single rounds of all weapons in equal parts, anywhere along the line. Shells land on the other
+// side, where they are heard too.
+func (n *sectorNight) drawShots(count int) (shots []feed.EventSpec) {
+	s, length := n.scenario, lineKm(n.scenario)
+	for i := range count {
+		w := trial.Weapons[i%len(trial.Weapons)]
+		e := feed.EventSpec{
+			ID: fmt.Sprintf("s%d", i), Kind: w.Kind, Side: s.Terms.Parties[n.rng.IntN(2)].Code,
+			At:      time.Duration(n.rng.Float64() * float64(s.Duration-time.Minute)),
+			AlongKm: length * n.rng.Float64(), OffM: w.Distance(n.rng),
+		}
+		if w.Kind != feed.KindSmallArms {
+			e.ImpactAlongKm = min(length, max(0, e.AlongKm+n.rng.NormFloat64()))
+			e.ImpactOffM = 300 + 2700*n.rng.Float64()
+		}
+		shots = append(shots, e)
+	}
+	return shots
+}
+
+// chooseHostile picks nations at random until every further one would give some sector more than e. A nation that is
+// hostile is so wherever it watches, so a few sectors end with fewer than e.
+func (n *sectorNight) chooseHostile() {
+	for _, nation := range n.rng.Perm(sectorNations) {
+		full := func(c feed.Sector) bool { return slices.Contains(c.Owners, nation) && n.isFull(c) }
+		if !slices.ContainsFunc(n.scenario.Sectors, full) {
+			n.hostile = append(n.hostile, nation)
+		}
+	}
+}
+
+// isFull reports whether e watchers of a sector are hostile.
+func (n *sectorNight) isFull(c feed.Sector) bool {
+	honest := func(nation int) bool { return !slices.Contains(n.hostile, nation) }
+	return len(slices.DeleteFunc(c.Watchers(), honest)) == int(c.Resilience)
+}
+
+// counts reports whether a shot counts for the share of right verdicts. With hostile watchers, only shots in a stretch
+// that has e of them do.
+func (n *sectorNight) counts(e *feed.Event) bool {
+	return n.hostile == nil || n.isFull(n.scenario.Sectors[n.net.Accord.StretchOf(e.Position, e.Time)])
+}
+
+func (n *sectorNight) isHostile(e attribution.Evidence) bool {
+	return slices.Contains(n.hostile, n.net.Index(e.Nation))
+}
+
+// mute has e watchers of each stretch say that they listen, and nothing else.
+func (n *sectorNight) mute() error {
+	n.chooseHostile()
+	n.ev = slices.DeleteFunc(n.ev, func(e attribution.Evidence) bool {
+		return n.isHostile(e) && e.Detection.Status == nil
+	})
+	return nil
+}
+
+// mirror has e watchers of each stretch report every shot as if the other party had fired it from its side. All liars
+// tell the same story.
+func (n *sectorNight) mirror() error {
+	n.chooseHostile()
+	lie, err := n.scenario.OtherSide().Play(n.net.Nations())
+	if err != nil {
+		return err
+	}
+	n.ev = slices.DeleteFunc(n.ev, n.isHostile)
+	for _, e := range trial.Evidence(n.net, lie) {
+		if n.isHostile(e) {
+			n.ev = append(n.ev, e)
+		}
+	}
+	return nil
+}
+
+// intrude has nations that watch neither a sector nor its neighbours claim as many sensors there as the watchers have.
+// These sensors hear none of the true shots, and as many shots that nobody fired.
+func (n *sectorNight) intrude() error {
+	story := *n.scenario
+	story.Seed = ^story.Seed
+	story.Events = n.drawShots(len(story.Events))
+	story.Sectors = slices.Clone(story.Sectors)
+	for i := range story.Sectors {
+		near := n.scenario.Sectors[max(0, i-1):min(len(story.Sectors), i+2)]
+		outsiders := slices.DeleteFunc(n.rng.Perm(sectorNations), func(nation int) bool {
+			return slices.ContainsFunc(near, func(c feed.Sector) bool { return slices.Contains(c.Owners, nation) })
+		})
+		story.Sectors[i].Owners = outsiders[:outsidersPerSector]
+	}
+	told, err := story.Play(n.net.Nations())
+	if err != nil {
+		return err
+	}
+	n.invented = told.Truth
+	for _, e := range trial.Evidence(n.net, told) {
+		e.Ref.Seal = treaty.HashOf([]byte("invented by " + e.Nation))
+		e.Detection.Sensor = "claimed-" + e.Detection.Sensor
+		n.ev = append(n.ev, e)
+	}
+	return nil
+}
