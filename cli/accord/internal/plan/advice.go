@@ -1,0 +1,139 @@
+package plan
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+
+	"truceline/testnet/feed"
+	"truceline/testnet/trial"
+	"truceline/treaty"
+)
+
+const (
+	// pieceKm is about how long a piece of the line is that gets more microphones.
+	pieceKm = 10
+	// weakPieces is how many pieces are replayed.
+	weakPieces = 8
+	// leastNations is how many nations a finding needs where the accord names no watchers: 2e+2 for e = 1.
+	leastNations = 4
+)
+
+// Advice is what more microphones would do in one piece of the line.
+type Advice struct {
+	Stretch string  `json:"stretch"`
+	FromKm  float64 `json:"from_km"`
+	ToKm    float64 `json:"to_km"`
+	Add     []Site  `json:"add"`
+	// Before and After are the same shots, in the same weather, without and with the added microphones.
+	Before trial.Count `json:"before"`
+	After  trial.Count `json:"after"`
+}
+
+// Site is where a nation would put a microphone, in degrees.
+type Site struct {
+	Nation treaty.Nation `json:"nation"`
+	Lat    float64       `json:"lat"`
+	Lon    float64       `json:"lon"`
+}
+
+// gain is how much the share of right verdicts grows.
+func (a *Advice) gain() float64 { return rightShare(a.After) - rightShare(a.Before) }
+
+func rightShare(c trial.Count) float64 { return float64(c.Right) / float64(max(1, c.Shots)) }
+
+// piece is a part of one stretch, with the results of the shots in it.
+type piece struct {
+	stretch      int
+	fromKm, toKm float64
+	weapons      [len(trial.Weapons)]trial.Count
+	all          trial.Count
+}
+
+// pieces cuts each stretch into equal parts of about pieceKm.
+func (r *Report) pieces() (all []piece) {
+	for i, s := range r.Stretches {
+		first, parts := len(all), max(1, int(math.Round((s.ToKm-s.FromKm)/pieceKm)))
+		length := (s.ToKm - s.FromKm) / float64(parts)
+		for k := range parts {
+			from := s.FromKm + float64(k)*length
+			all = append(all, piece{stretch: i, fromKm: from, toKm: from + length})
+		}
+		for _, shot := range r.shots {
+			if shot.stretch == i {
+				p := &all[first+min(parts-1, int((shot.km-s.FromKm)/length))]
+				p.weapons[shot.weapon].Add(shot.count)
+				p.all.Add(shot.count)
+			}
+		}
+	}
+	return all
+}
+
+// advise tries more microphones in the weakest pieces, and returns those where they help, the best first. The replay
+// uses new shots, because the first ones of a piece that looks weak were also unlucky.
+func (r *Report) advise(ctx context.Context) ([]Advice, error) {
+	f := r.field
+	weak := slices.DeleteFunc(r.pieces(), func(p piece) bool { return p.all.Right == p.all.Shots })
+	slices.SortStableFunc(weak, func(a, b piece) int { return cmp.Compare(rightShare(a.all), rightShare(b.all)) })
+	weak = weak[:min(len(weak), weakPieces)]
+	advice := make([]Advice, len(weak))
+	var shots []shot
+	for i, p := range weak {
+		advice[i] = Advice{Stretch: r.Stretches[p.stretch].Name(), FromKm: p.fromKm, ToKm: p.toKm}
+		added := r.moreMicrophones(p)
+		for _, m := range added {
+			lat, lon := m.At.Degrees()
+			advice[i].Add = append(advice[i].Add, Site{m.Nation, lat, lon})
+		}
+		for _, before := range f.drawShots(i, p.fromKm, p.toKm, (cmp.Or(f.Shots, leastShots)+1)/2) {
+			after := before
+			after.added = added
+			shots = append(shots, before, after)
+		}
+	}
+	if err := f.play(ctx, "trying more", shots); err != nil {
+		return nil, err
+	}
+	for _, s := range shots {
+		if a := &advice[s.stretch]; s.added == nil {
+			a.Before.Add(s.count)
+		} else {
+			a.After.Add(s.count)
+		}
+	}
+	helpful := append([]Advice{}, slices.DeleteFunc(advice, func(a Advice) bool { return a.gain() <= 0 })...)
+	slices.SortStableFunc(helpful, func(a, b Advice) int { return cmp.Compare(b.gain(), a.gain()) })
+	return helpful, nil
+}
+
+// moreMicrophones spreads Config.Add microphones over both sides of a piece. Each goes to the nation that has the
+// fewest there, because a finding must stand without the nations that have the most.
+func (r *Report) moreMicrophones(p piece) (added []feed.Microphone) {
+	f := r.field
+	have := map[treaty.Nation]int{}
+	for _, m := range f.near(f.beside((p.fromKm+p.toKm)/2, 0), 1000*(p.toKm-p.fromKm)/2+2000) {
+		have[m.Nation]++
+	}
+	owners := r.Stretches[p.stretch].Watchers
+	if len(owners) == 0 {
+		owners = slices.Clone(f.net.Nations())
+		slices.SortStableFunc(owners, func(a, b treaty.Nation) int { return cmp.Compare(have[b], have[a]) })
+		owners = owners[:max(leastNations, len(have))]
+	}
+	for i := range f.Add {
+		owner := slices.MinFunc(owners, func(a, b treaty.Nation) int { return cmp.Compare(have[a], have[b]) })
+		have[owner]++
+		// Multiples of irrational numbers spread any run of consecutive microphones evenly, and so each owner's.
+		_, along := math.Modf(0.5 + float64(i)*math.Phi)
+		_, across := math.Modf(0.25 + float64(i)*math.Sqrt2)
+		leftM := math.Copysign(600+math.Abs(across-0.5)*2*1900, across-0.5)
+		added = append(added, feed.Microphone{
+			ID: treaty.SensorID(fmt.Sprintf("added-%d", i)), Nation: owner,
+			At: f.beside(p.fromKm+along*(p.toKm-p.fromKm), leftM),
+		})
+	}
+	return added
+}

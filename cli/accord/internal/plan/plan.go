@@ -1,0 +1,175 @@
+// Package plan predicts what a layout of microphones gives under an accord, before anything is deployed. It plays
+// single shots along the line to the real judge, each in its own weather and with only the microphones near it.
+//
+// The same accord, list and seed give the same report on any number of processors. The ground is level and open, the
+// microphones are those of testnet/feed, and all nations are honest.
+package plan
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"truceline/testnet/trial"
+	"truceline/treaty"
+)
+
+// Config is what to plan.
+type Config struct {
+	// Accord may be a template without members. They are then the watchers and the nations in Sensors.
+	Accord  *treaty.Accord
+	Sensors *Sensors
+	// At is when the shots are fired, which selects the lines and clauses in force.
+	At treaty.Time
+	// Shots is how many each weapon fires in each stretch; 0: one a kilometre, and at least leastShots.
+	Shots int
+	// Add is how many more microphones to try in each weak piece of the line; 0 tries none.
+	Add  int
+	Seed uint64
+	// Progress is called from any goroutine, and may be nil.
+	Progress func(step string, done, total int)
+}
+
+// Report is what a layout gives.
+type Report struct {
+	Microphones int       `json:"microphones"`
+	Km          int       `json:"km"`
+	Stretches   []Stretch `json:"stretches"`
+	// Weapons sums all stretches.
+	Weapons  []WeaponCount `json:"weapons"`
+	Advice   []Advice      `json:"advice"`
+	Warnings []string      `json:"warnings"`
+
+	field *field
+	shots []shot
+}
+
+// Stretch is a stretch of the accord, or a part of the line that lies in none.
+type Stretch struct {
+	ID     string  `json:"id"`
+	FromKm float64 `json:"from_km"`
+	ToKm   float64 `json:"to_km"`
+	// Watchers is empty where the accord names none.
+	Watchers []treaty.Nation `json:"watchers"`
+	// Microphones counts those whose evidence the judge uses, by nation.
+	Microphones map[treaty.Nation]int `json:"microphones"`
+	// Trust is nil where the accord names no watchers.
+	Trust   *Trust        `json:"trust"`
+	Weapons []WeaponCount `json:"weapons"`
+
+	watch treaty.Watch
+}
+
+// Trust is a stretch's e, and the fewest nations that together can invent or hide a breach there. Hide is 0 where
+// too few watchers have microphones for any finding.
+type Trust struct {
+	Resilience int `json:"resilience"`
+	Invent     int `json:"invent"`
+	Hide       int `json:"hide"`
+}
+
+// WeaponCount is what became of one weapon's shots.
+type WeaponCount struct {
+	Weapon string `json:"weapon"`
+	trial.Count
+}
+
+func newWeaponCounts() (all []WeaponCount) {
+	for _, w := range trial.Weapons {
+		all = append(all, WeaponCount{Weapon: w.Name})
+	}
+	return all
+}
+
+// leastShots gives a share to within 18 points, 19 times in 20.
+const leastShots = 30
+
+// ErrLayout marks an accord and a list that do not fit together.
+var ErrLayout = errors.New("cannot plan")
+
+// Run plays the shots, and then replays the weakest pieces of the line with more microphones.
+func Run(ctx context.Context, c Config) (*Report, error) {
+	f, err := newField(c)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrLayout, err)
+	}
+	r := &Report{
+		Microphones: len(f.microphones), Km: len(f.stops), Stretches: f.stretches(), Weapons: newWeaponCounts(),
+		Advice: []Advice{}, Warnings: []string{}, field: f,
+	}
+	if err := r.countMicrophones(); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrLayout, err)
+	}
+	for i, s := range r.Stretches {
+		count := cmp.Or(c.Shots, max(leastShots, int(s.ToKm-s.FromKm)))
+		r.shots = append(r.shots, f.drawShots(i, s.FromKm, s.ToKm, count)...)
+	}
+	if len(r.shots) == 0 {
+		return nil, fmt.Errorf("%w: no clause forbids fire near the line on %s: give --at a time when one does",
+			ErrLayout, c.At.Date())
+	}
+	if err := f.play(ctx, "playing", r.shots); err != nil {
+		return nil, err
+	}
+	for _, s := range r.shots {
+		r.Stretches[s.stretch].Weapons[s.weapon].Add(s.count)
+		r.Weapons[s.weapon].Add(s.count)
+	}
+	if c.Add > 0 {
+		r.Advice, err = r.advise(ctx)
+	}
+	return r, err
+}
+
+// unnamedKm is the length into which the line is cut where the accord has no stretches.
+const unnamedKm = 50
+
+// stretches returns the accord's stretches as far as the line reaches, and the parts between them.
+func (f *field) stretches() (all []Stretch) {
+	a, at := f.net.Accord, 0.0
+	end := min(float64(a.LineLength(f.At))/1e6, float64(len(f.stops))+0.5)
+	add := func(id string, to float64, w treaty.Watch) {
+		all = append(all, Stretch{
+			ID: id, FromKm: at, ToKm: to, Watchers: append([]treaty.Nation{}, w.Watchers...), watch: w,
+			Microphones: map[treaty.Nation]int{}, Weapons: newWeaponCounts(),
+		})
+		at = to
+	}
+	fillTo := func(to float64) {
+		for to-at >= 1 {
+			next := at + unnamedKm
+			if to-next < unnamedKm/5 {
+				next = to
+			}
+			add("", next, treaty.Watch{})
+		}
+		at = to
+	}
+	for i := range a.Stretches {
+		if s := &a.Stretches[i]; float64(s.FromMm)/1e6 < end {
+			fillTo(float64(s.FromMm) / 1e6)
+			add(s.ID, min(end, float64(s.ToMm)/1e6), a.StretchWatch(s))
+		}
+	}
+	fillTo(end)
+	return all
+}
+
+// Name returns the stretch's id, or its kilometres if it has none.
+func (s *Stretch) Name() string {
+	if s.ID == "" {
+		return fmt.Sprintf("km %.0f-%.0f", s.FromKm, s.ToKm)
+	}
+	return s.ID
+}
+
+// stretchAt returns the stretch at a distance along the line.
+func (r *Report) stretchAt(km float64) *Stretch {
+	i := slices.IndexFunc(r.Stretches, func(s Stretch) bool { return km < s.ToKm })
+	if i < 0 {
+		i = len(r.Stretches) - 1
+	}
+	return &r.Stretches[i]
+}

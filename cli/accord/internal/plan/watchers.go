@@ -1,0 +1,95 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"truceline/treaty"
+)
+
+// farMm is the distance from the line beyond which a microphone hears none of the shots.
+const farMm = 25_000_000
+
+// countMicrophones fills in whose microphones stand in each stretch and what follows from that, and warns of those
+// that the judge will not use. It fails if none stands near the line.
+func (r *Report) countMicrophones() error {
+	f, a := r.field, r.field.net.Accord
+	var far, foreign []treaty.SensorID
+	swapped := 0
+	for _, m := range f.microphones {
+		if mm, _ := a.FromLine(m.At, f.At); mm > farMm {
+			far = append(far, m.ID)
+			other := treaty.Position{LatE7: m.At.LonE7, LonE7: m.At.LatE7}
+			if mm, _ := a.FromLine(other, f.At); other.Check() == nil && mm <= farMm {
+				swapped++
+			}
+			continue
+		}
+		if !a.MicrophonesAt(m.At, f.At).Counts(m.Nation) {
+			foreign = append(foreign, m.ID)
+			continue
+		}
+		along, _ := a.Along(m.At, f.At)
+		r.stretchAt(float64(along) / 1e6).Microphones[m.Nation]++
+	}
+	remedy := "check lat and lon"
+	if 2*swapped > len(far) {
+		remedy = "lat and lon seem to be swapped"
+	}
+	if len(far) == len(f.microphones) {
+		return fmt.Errorf("no microphone stands within %d km of the line: %s", farMm/1_000_000, remedy)
+	}
+	r.warnOfRows(far, fmt.Sprintf("Microphones over %d km from the line hear nothing; %s", farMm/1_000_000, remedy))
+	r.warnOfRows(foreign, "The judge ignores microphones in a stretch that their nation does not watch")
+	if n := f.Sensors.Others; n > 0 {
+		r.warn("Only microphones and arrays are played. Rows of other sensors: %d.", n)
+	}
+	for i := range r.Stretches {
+		r.weigh(&r.Stretches[i])
+	}
+	if slices.ContainsFunc(r.Stretches, func(s Stretch) bool { return !s.watch.Named() }) {
+		r.warn("Where the accord names no watchers, any member can claim sensors, and so raise e or invent shots. " +
+			"No number of nations is given there. Name watchers for each stretch.")
+	}
+	return nil
+}
+
+// weigh fills in how many nations can invent or hide a breach in a stretch. A watcher without microphones there is
+// silent already, but can still claim some.
+func (r *Report) weigh(s *Stretch) {
+	if !s.watch.Named() {
+		return
+	}
+	absent := slices.DeleteFunc(slices.Clone(s.Watchers), func(k treaty.Nation) bool { return s.Microphones[k] > 0 })
+	if len(absent) > 0 {
+		r.warn("Stretch %s has watchers without a microphone there: %s.", s.ID, join(absent))
+	}
+	// Two witnesses must remain without any e. More than e liars can spoil a finding, however many heard the shot.
+	e := s.watch.Resilience
+	spare := len(s.Watchers) - len(absent) - max(e+2, int(r.field.Accord.Policy.OneModalityNations))
+	s.Trust = &Trust{Resilience: e, Invent: e + 2, Hide: max(0, min(e, spare)+1)}
+}
+
+func (r *Report) warn(format string, args ...any) {
+	r.Warnings = append(r.Warnings, fmt.Sprintf(format, args...))
+}
+
+// warnOfRows names the first few microphones to which a warning applies.
+func (r *Report) warnOfRows(rows []treaty.SensorID, text string) {
+	const listed = 5
+	switch {
+	case len(rows) > listed:
+		r.warn("%s: %s and %d more.", text, join(rows[:listed]), len(rows)-listed)
+	case len(rows) > 0:
+		r.warn("%s: %s.", text, join(rows))
+	}
+}
+
+func join[T ~string](items []T) string {
+	texts := make([]string, len(items))
+	for i, item := range items {
+		texts[i] = string(item)
+	}
+	return strings.Join(texts, ", ")
+}

@@ -1,0 +1,126 @@
+package accord
+
+import (
+	"bytes"
+	"encoding/json"
+	"encoding/xml"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/accord/internal/plan"
+	"truceline/cli/term"
+)
+
+const exampleAccord, exampleSensors = "../../docs/examples/plan-accord.yaml", "../../docs/examples/plan-sensors.csv"
+
+func runPlan(t *testing.T, args ...string) (string, error) {
+	t.Helper()
+	var out bytes.Buffer
+	app := &ucli.App{Writer: &out, ErrWriter: io.Discard, Commands: []*ucli.Command{planCommand()}}
+	err := app.RunContext(t.Context(), append([]string{"truceline", "plan"}, args...))
+	return out.String(), err
+}
+
+// edited returns the path of a copy of a file in which pairs of a pattern and its replacement are applied.
+func edited(t *testing.T, file string, pairs ...string) string {
+	t.Helper()
+	b, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for pair := range slices.Chunk(pairs, 2) {
+		b = regexp.MustCompile("(?m)"+pair[0]).ReplaceAll(b, []byte(pair[1]))
+	}
+	path := filepath.Join(t.TempDir(), filepath.Base(file))
+	if err := os.WriteFile(path, b, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// Would catch a plan that does not follow the layout: one that promises verdicts where two nations are missing, counts
+// an outsider's microphones, or advises more of those who are there already.
+func TestPlanFindsTheHole(t *testing.T) {
+	// In the east, FIN's and IRL's microphones now belong to a nation that does not watch there.
+	sensors := edited(t, exampleSensors, "FIN|IRL", "SWE")
+	out, err := runPlan(t, "--json", "--shots", "4", "--add", "30", exampleAccord, sensors)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var r plan.Report
+	if err := json.Unmarshal([]byte(out), &r); err != nil || len(r.Stretches) != 2 || len(r.Advice) == 0 {
+		t.Fatalf("%v: %s", err, out)
+	}
+	west, east := r.Stretches[0], r.Stretches[1]
+	if west.Weapons[0].Right+west.Weapons[1].Right < 7 || east.Weapons[1].Right+east.Weapons[2].Right > 1 {
+		t.Errorf("west %+v, east %+v", west.Weapons, east.Weapons)
+	}
+	if *west.Trust != (plan.Trust{Resilience: 1, Invent: 3, Hide: 2}) || east.Trust.Hide != 0 {
+		t.Errorf("west %+v, east %+v", west.Trust, east.Trust)
+	}
+	if all := strings.Join(r.Warnings, "\n"); east.Microphones["SWE"] > 0 || !strings.Contains(all, "does not watch") ||
+		!strings.Contains(all, "FIN, IRL") {
+		t.Errorf("microphones %v, warnings %q", east.Microphones, all)
+	}
+	best := r.Advice[0]
+	if best.Stretch != "east" || best.Add[0].Nation != "FIN" || best.After.Right < best.Before.Right+2 {
+		t.Errorf("the best advice is %+v", best)
+	}
+}
+
+// Would catch a report that is too wide or differs between two runs, a map in which a name becomes markup, and a real
+// accord without watchers whose judge ignores the made-up detections.
+func TestPlanTextAndMap(t *testing.T) {
+	accord := edited(t, exampleAccord, "Planning example", `"<script>&"`, "rules: 2", "rules: 1",
+		"exercise: true", "exercise: false", "EXERCISE.", "", `^stretches:\n.*\n.*\n`, "")
+	file := filepath.Join(t.TempDir(), "map.svg")
+	args := []string{"--shots", "1", "--add", "0", "--svg", file, accord, exampleSensors}
+	out, err := runPlan(t, args...)
+	if again, _ := runPlan(t, args...); err != nil || again != out {
+		t.Fatalf("%v:\n%s\n%s", err, out, again)
+	}
+	if !regexp.MustCompile(`km 0-50 +guns +1 +100 %`).MatchString(out) || !strings.Contains(out, "names no watchers") {
+		t.Error(out)
+	}
+	for line := range strings.SplitSeq(out, "\n") {
+		if utf8.RuneCountInString(line) > 80 {
+			t.Errorf("too wide: %s", line)
+		}
+	}
+	svg, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var page struct {
+		Title string `xml:"title"`
+	}
+	if err := xml.Unmarshal(svg, &page); err != nil || !strings.HasPrefix(page.Title, "<script>&") {
+		t.Errorf("the map's title is %q: %v", page.Title, err)
+	}
+}
+
+// Would catch input that ends in a table of zeros, or in the exit code of a failure, instead of naming its cause.
+func TestPlanRefuses(t *testing.T) {
+	for want, args := range map[string][]string{
+		"swapped":           {exampleAccord, edited(t, exampleSensors, "lat,lon", "lon,lat")},
+		"no line":           {"--at", "2020-01-01T00:00:00Z", exampleAccord, exampleSensors},
+		"no clause forbids": {edited(t, exampleAccord, "within: 10km", "within: 100m"), exampleSensors},
+		"no column nation":  {exampleAccord, exampleAccord},
+		"use 1 to":          {"--shots", "0", exampleAccord, exampleSensors},
+	} {
+		_, err := runPlan(t, args...)
+		var exit *term.ExitError
+		if !errors.As(err, &exit) || exit.Code != term.ExitUsage || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}
