@@ -86,31 +86,47 @@ func squareRoot(v int64) int64 {
 
 // along is where on a line, from its beginning, a place lies that is next to it, in centimetres; how far away it is,
 // squared; and how long the line is. At the same distance the first place of the line counts.
-func (l *Line) along(p Position) (at, away, length int64) { return l.alongAfter(p, 0, -1, 0) }
-
-// alongAfter is along for a later part of a line, given the results of the parts before it.
-func (l *Line) alongAfter(p Position, at, away, length int64) (int64, int64, int64) {
+func (l *Line) along(p Position) (at, away, length int64) {
+	away = -1
 	for i := range l.Vertices[1:] {
-		a, b := l.Vertices[i], l.Vertices[i+1]
-		bn, be := b.offset(a)
-		pn, pe := p.offset(a)
-		square := bn*bn + be*be
-		segment := squareRoot(square)
-		dot := pn*bn + pe*be
-		here, far := int64(0), pn*pn+pe*pe
-		switch {
-		case dot >= square:
-			here, far = segment, (pn-bn)*(pn-bn)+(pe-be)*(pe-be)
-		case dot > 0:
-			here = dot / segment
-			far -= here * here
-		}
-		if away < 0 || far < away {
-			at, away = length+here, max(0, far)
-		}
-		length += segment
+		s := newSegment(l.Vertices[i], l.Vertices[i+1], length)
+		at, away = s.nearer(p, at, away)
+		length += s.length
 	}
 	return at, away, length
+}
+
+// segment is the part of a line between two vertices, in centimetres on the plane of the first.
+type segment struct {
+	plane               Plane
+	north, east, length int64
+	before              int64 // length of the line before it
+}
+
+func newSegment(from, to Position, before int64) segment {
+	s := segment{plane: PlaneAt(from), before: before}
+	s.north, s.east = s.plane.Offset(to)
+	s.length = squareRoot(s.north*s.north + s.east*s.east)
+	return s
+}
+
+// nearer returns where along the line the segment is next to a place, and the squared distance, if that is less than
+// away or away is -1. Otherwise it returns at and away.
+func (s *segment) nearer(p Position, at, away int64) (int64, int64) {
+	pn, pe := s.plane.Offset(p)
+	dot := pn*s.north + pe*s.east
+	here, far := int64(0), pn*pn+pe*pe
+	switch {
+	case dot >= s.north*s.north+s.east*s.east:
+		here, far = s.length, (pn-s.north)*(pn-s.north)+(pe-s.east)*(pe-s.east)
+	case dot > 0:
+		here = dot / s.length
+		far -= here * here
+	}
+	if away < 0 || far < away {
+		return s.before + here, max(0, far)
+	}
+	return at, away
 }
 
 // StretchOf is the place in Stretches of the stretch of the line in force at a time that is next to a place, -1 if

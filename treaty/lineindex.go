@@ -15,8 +15,7 @@ const (
 
 // lineBlock is a run of segments with its bounding box.
 type lineBlock struct {
-	part   Line
-	before int64 // length of the line before it, centimetres
+	segments []segment
 	// centre is the box's middle, with the least scale of any of the vertices; north and east are half its size.
 	centre      Plane
 	north, east int64
@@ -24,10 +23,10 @@ type lineBlock struct {
 
 func newLineIndex(vertices []Position) (x lineIndex) {
 	for i := 0; i+1 < len(vertices); i += blockSegments {
-		b := lineBlock{part: Line{Vertices: vertices[i:min(len(vertices), i+blockSegments+1)]}, before: x.length}
+		b, part := lineBlock{}, vertices[i:min(len(vertices), i+blockSegments+1)]
 		low, high := vertices[i], vertices[i]
 		b.centre = PlaneAt(vertices[i])
-		for _, v := range b.part.Vertices {
+		for _, v := range part {
 			low.LatE7, low.LonE7 = min(low.LatE7, v.LatE7), min(low.LonE7, v.LonE7)
 			high.LatE7, high.LonE7 = max(high.LatE7, v.LatE7), max(high.LonE7, v.LonE7)
 			north, east := perDegree(v.LatE7)
@@ -38,8 +37,11 @@ func newLineIndex(vertices []Position) (x lineIndex) {
 		}
 		b.centre.origin = Position{LatE7: (low.LatE7 + high.LatE7) / 2, LonE7: (low.LonE7 + high.LonE7) / 2}
 		b.north, b.east = b.centre.Offset(high)
-		_, _, length := b.part.along(vertices[i])
-		x.blocks, x.length = append(x.blocks, b), x.length+length
+		for k := range part[1:] {
+			s := newSegment(part[k], part[k+1], x.length)
+			b.segments, x.length = append(b.segments, s), x.length+s.length
+		}
+		x.blocks = append(x.blocks, b)
 	}
 	return x
 }
@@ -51,6 +53,14 @@ func (b *lineBlock) leastAway(p Position) int64 {
 	return north*north + east*east
 }
 
+// nearer is segment.nearer for all of the block's segments.
+func (b *lineBlock) nearer(p Position, at, away int64) (int64, int64) {
+	for i := range b.segments {
+		at, away = b.segments[i].nearer(p, at, away)
+	}
+	return at, away
+}
+
 // along returns what Line.along does: where on the line the place lies, and the square of how far from it.
 func (x *lineIndex) along(p Position) (at, away int64) {
 	nearest, least := 0, int64(-1)
@@ -59,11 +69,11 @@ func (x *lineIndex) along(p Position) (at, away int64) {
 			nearest, least = i, d
 		}
 	}
-	_, bound, _ := x.blocks[nearest].part.along(p)
+	_, bound := x.blocks[nearest].nearer(p, 0, -1)
 	away = -1
 	for i := range x.blocks {
 		if b := &x.blocks[i]; b.leastAway(p) <= bound {
-			at, away, _ = b.part.alongAfter(p, at, away, b.before)
+			at, away = b.nearer(p, at, away)
 		}
 	}
 	return at, away

@@ -34,6 +34,9 @@ func (m *WatchMap) Any() bool { return m.accord != nil }
 // ask this function. A zone with watchers goes before the stretch, and of two zones the one with the lower id.
 func (m *WatchMap) At(p Position, t Time) Watch { return m.within(p, t, NeighbourReachMm) }
 
+// AreaAt is like At, but faster, and may leave neighbours out. It is for callers that need only e.
+func (m *WatchMap) AreaAt(p Position, t Time) Watch { return m.within(p, t, 0) }
+
 // MicrophonesAt returns whose microphones may stand at a place. A microphone that a nation claims outside the areas it
 // watches counts nowhere, so a neighbour is heard only as far as sound carries from its own area.
 func (m *WatchMap) MicrophonesAt(p Position, t Time) Watch { return m.within(p, t, MicrophoneMarginMm) }
@@ -53,12 +56,12 @@ func (m *WatchMap) within(p Position, t Time, reachMm int64) (w Watch) {
 		}
 	}
 	at, away := m.nextTo(p, t)
-	alongMm, fromLineMm, haveLine := at*10, squareRoot(away)*10, away >= 0
+	alongMm, haveLine := at*10, away >= 0
 	for i := range a.Zones {
 		switch z := &a.Zones[i]; {
 		case len(z.Watchers) == 0 || !inSpan(z.From, z.Until, t):
 		case z.Band != nil && haveLine:
-			inside, awayMm := outside(fromLineMm, z.Band.FromMm, z.Band.ToMm)
+			inside, awayMm := outside(squareRoot(away)*10, z.Band.FromMm, z.Band.ToMm)
 			consider(a.ZoneWatch(z), inside, awayMm)
 		case z.Band == nil && inRing(z.Ring, p):
 			consider(a.ZoneWatch(z), true, 0)

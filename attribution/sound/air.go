@@ -24,16 +24,24 @@ func (b *box) add(at ground.Vec) {
 	}
 }
 
-// distance returns how far a place is outside the box. An empty box restricts nothing.
-func (b *box) distance(at ground.Vec) float64 {
+// within reports whether a place is at most margin metres outside the box. An empty box restricts nothing.
+func (b *box) within(at *ground.Vec, margin float64) bool {
 	if !b.filled {
-		return 0
+		return true
 	}
-	nearest := at
+	var out ground.Vec
 	for k := range at {
-		nearest[k] = min(max(at[k], b.lo[k]), b.hi[k])
+		switch {
+		case at[k] < b.lo[k]:
+			out[k] = b.lo[k] - at[k]
+		case at[k] > b.hi[k]:
+			out[k] = at[k] - b.hi[k]
+		}
+		if out[k] > margin+1 { // most sensors of a long line are far away on every axis
+			return false
+		}
 	}
-	return distance(at, nearest)
+	return num.Norm3(out[0], out[1], out[2]) <= margin
 }
 
 // weatherArea returns where a bundle takes its weather from: the event of a review, or for a search all sensors that
@@ -56,17 +64,17 @@ func (b *bundle) weatherArea(about *event.Event) (area box) {
 
 // readWeather returns, by nation, the median weather that its sensors within hearing range of an area report.
 func (b *bundle) readWeather(area box) []nationMedian {
-	inArea := func(at ground.Vec) bool { return area.distance(at) <= b.p.HearingRange }
 	type told struct{ temp, east, north []float64 }
 	all, out := make([]told, len(b.nations)), make([]nationMedian, len(b.nations))
 	var present nationSet
 	for i := range b.stations {
-		if st := &b.stations[i]; !present.has(st.nation) && inArea(st.ecef) {
+		if st := &b.stations[i]; !present.has(st.nation) && area.within(&st.ecef, b.p.HearingRange) {
 			present.add(st.nation)
 		}
 	}
-	for _, r := range b.reports {
-		if !inArea(r.at) || b.outsider[b.nation[r.ev]] {
+	for i := range b.reports {
+		r := &b.reports[i]
+		if !area.within(&r.at, b.p.HearingRange) || b.outsider[b.nation[r.ev]] {
 			continue
 		}
 		s, n := b.ev[r.ev].Detection.Status, b.nation[r.ev]

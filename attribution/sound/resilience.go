@@ -31,8 +31,8 @@ func (b *bundle) watchIn(area box) treaty.Watch {
 		return w
 	}
 	for i := range b.stations {
-		if st := &b.stations[i]; area.distance(st.ecef) == 0 {
-			if there := b.finder.atlas.Watches.At(st.at, st.from); there.Resilience > w.Resilience {
+		if st := &b.stations[i]; area.within(&st.ecef, 0) {
+			if there := b.finder.atlas.Watches.AreaAt(st.at, st.from); there.Resilience > w.Resilience {
 				w = there
 			}
 		}
@@ -47,7 +47,7 @@ func (s *scene) resilienceAmong(near int, at treaty.Position) int {
 	if s.assessing() {
 		return b.watch.ResilienceOr(resilience(b.accord, b.earshot))
 	}
-	return b.finder.atlas.Watches.At(at, s.base).ResilienceOr(resilience(b.accord, near))
+	return b.finder.atlas.Watches.AreaAt(at, s.base).ResilienceOr(resilience(b.accord, near))
 }
 
 // resilienceAt returns e at the place of a fit.

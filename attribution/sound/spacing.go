@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"sort"
 
 	"truceline/attribution/ground"
 	"truceline/attribution/num"
@@ -74,6 +75,7 @@ type neighbourhoods struct {
 	byNation [][]located // ascending along that axis
 	near     [][]neighbour
 	asked    []int // the k that near was computed for
+	scratch  []neighbour
 }
 
 // located is a station's index and its earth-centred place.
@@ -113,15 +115,15 @@ func (b *bundle) neighbours(station, k int) []neighbour {
 	if h.asked[station] >= k {
 		return h.near[station]
 	}
-	var near []neighbour
+	near := h.scratch[:0]
 	var room [mostNeighbours]neighbour
 	from := located{station, b.stations[station].ecef}
 	for _, own := range h.byNation {
 		near = append(near, h.nearest(own, from, num.Sq(float64(2*b.p.HearingRange)), room[:0:k])...)
 	}
 	slices.SortFunc(near, func(a, b neighbour) int { return cmp.Compare(a.d2, b.d2) })
-	h.near[station], h.asked[station] = near, k
-	return near
+	h.scratch, h.near[station], h.asked[station] = near, slices.Clone(near), k
+	return h.near[station]
 }
 
 // nearest fills near, up to its capacity, with the stations of one nation that are nearest to another, within the
@@ -138,9 +140,7 @@ func (h *neighbourhoods) nearest(own []located, to located, within float64, near
 		}
 		return num.Sq(v[h.axis]) < within
 	}
-	first, _ := slices.BinarySearchFunc(own, to.at[h.axis], func(o located, x float64) int {
-		return cmp.Compare(o.at[h.axis], x)
-	})
+	first := sort.Search(len(own), func(i int) bool { return own[i].at[h.axis] >= to.at[h.axis] })
 	for up, down := first, first-1; up < len(own) || down >= 0; up, down = up+1, down-1 {
 		if up < len(own) && !consider(&own[up]) {
 			up = len(own)

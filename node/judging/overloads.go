@@ -224,7 +224,7 @@ func (q quarterMarks) dense(net *treaty.Network, quarter treaty.Time) []bool {
 		if len(nations) < 2 {
 			continue
 		}
-		watch := net.Accord.WatchAt(stops[km].Beside(0), quarter)
+		watch := net.Watches.At(stops[km].Beside(0), quarter)
 		nations = slices.DeleteFunc(nations, func(n int) bool { return n >= net.N || !watch.Counts(roster[n]) })
 		out[km] = len(nations) > watch.ResilienceOr(1)
 	}
