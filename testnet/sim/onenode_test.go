@@ -1,0 +1,165 @@
+package sim
+
+import (
+	"bytes"
+	"compress/gzip"
+	"context"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"runtime/pprof"
+	"slices"
+	"syscall"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"truceline/consensus/raftnet"
+	"truceline/node"
+	"truceline/testnet/feed"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+var (
+	nodeMinutes = flag.Int("minutes", 10, "minutes of fire in BenchmarkOneNode")
+	nodeProfile = flag.String("nodeprofile", "", "file for the processor profile of BenchmarkOneNode")
+)
+
+// busiestSectors is the fire, the microphones and the noise of the scenario busiest on the line of sectors.
+const busiestSectors = `
+name: busiest-sectors
+like: sectors
+duration: %dm
+sensors: {acoustic: 10000, depth_km: [0.6, 8], arrays: 0, observers: 0, holdover: 0, status_every: 30m}
+noise: {false_per_hour: 1, gusts: 0, convoys: 0, echo: 0.05, late: 0.04}
+fire:
+  - {kind: small-arms, per_hour: 2000, off_m: [200, 2000]}
+  - {kind: mortar, per_hour: 350, off_m: [1000, 5000]}
+  - {kind: artillery, per_hour: 150, off_m: [3000, 8000]}
+`
+
+// standInLabel marks the profile's samples that are not the node's. pprof -tagignore standin=. hides them.
+const standInLabel = "standin"
+
+// BenchmarkOneNode measures one whole node of 35 on a war's busiest day. The node has its default settings and a real
+// disk, shares no work, and leads the order and finality throughout. The other nations are stand-ins, 20 ms away.
+//
+// Time is virtual, and computing takes none of it. So the node searches after every window, as often as on the fastest
+// machine, and the figures do not depend on the machine's load. Its processor time is that of the process without the
+// profile's samples of the stand-ins; its memory is the peak of the whole process.
+func BenchmarkOneNode(b *testing.B) {
+	for b.Loop() {
+		test := testing.InternalTest{Name: "OneNode", F: func(t *testing.T) { // synctest needs a test
+			var profile bytes.Buffer
+			if err := pprof.StartCPUProfile(&profile); err != nil {
+				t.Fatalf("%v: use -nodeprofile instead of -cpuprofile", err)
+			}
+			before, _ := processUsage()
+			synctest.Test(t, playOneNode)
+			pprof.StopCPUProfile()
+			after, peak := processUsage()
+			others := (after - before).Seconds() * labelledShare(profile.Bytes(), standInLabel)
+			b.ReportMetric((after-before).Seconds()-others, "node-cpu-s")
+			b.ReportMetric(others, "stand-ins-cpu-s")
+			b.ReportMetric(float64(peak)/1e6, "peak-MB")
+			if *nodeProfile != "" {
+				if err := os.WriteFile(*nodeProfile, profile.Bytes(), 0o644); err != nil {
+					t.Error(err)
+				}
+			}
+		}}
+		if !testing.RunTests(func(string, string) (bool, error) { return true, nil }, []testing.InternalTest{test}) {
+			b.Fatal("the network did not judge the day")
+		}
+	}
+	b.ReportMetric(0, "ns/op")
+}
+
+// playOneNode plays the fire to the node of seat 0 and to 34 stand-ins, and checks the verdicts.
+func playOneNode(t *testing.T) {
+	const nations, settle = 35, 50 * time.Second
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	var w *World
+	var night *feed.Night
+	var standIns []func()
+	pprof.Do(ctx, pprof.Labels(standInLabel, "yes"), func(ctx context.Context) {
+		s := must(feed.Parse(fmt.Appendf(nil, busiestSectors, *nodeMinutes)))
+		s.Start = time.Now().Add(10 * time.Second)
+		fix := treatytest.NewWith(nations, func(a *treaty.Accord) { *a = *must(s.Accord(a.Members, a.Founded)) })
+		dir := t.TempDir()
+		w = New(t, Options{Fixture: fix, Config: func(_ int, c *node.Config) {
+			c.Dir, c.FS, c.Shared, c.CacheBytes, c.MemTableBytes, c.Timing = dir, vfs.Default, nil, 0, 0, raftnet.Timing{}
+			c.Tenure, c.TenureEntries = 48*time.Hour, 1<<40 // a stand-in cannot lead
+			c.Stagger = time.Nanosecond                     // nor propose an incident
+		}})
+		night = must(s.Play(w.Net.Nations()))
+		for i := 1; i < nations; i++ {
+			standIns = append(standIns, w.startStandIn(ctx, i, night.Feed[w.seats[i].nation]))
+		}
+	})
+	w.Start(0)
+	w.sensors(w.seats[0], night.Feed[w.seats[0].nation])
+	time.Sleep(time.Until(night.Ends.Add(settle).Std()))
+	status, table := w.seats[0].node.Status(), feed.Score(night.Truth, w.standing(0))
+	fmt.Printf("%s\n%d entries, %d certificates, %d incidents open, overloads: %+v\n", table.Summary(),
+		status.Network.Node.FinalSize, status.Network.Node.Height, status.Open, status.Overloads)
+	if !table.OK() || table.Count[feed.ResultRight] < len(night.Truth)/3 || len(status.Problems) > 0 {
+		w.dump()
+		t.Errorf("the node did not do its work: %v", status.Problems)
+	}
+	stop()
+	w.Stop(0)
+	for _, wait := range standIns {
+		wait()
+	}
+	w.Close()
+}
+
+// processUsage returns the process's processor time, and its peak resident memory in bytes.
+func processUsage() (cpu time.Duration, peak int64) {
+	var r syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &r) // it fails only for wrong arguments
+	return time.Duration(r.Utime.Nano() + r.Stime.Nano()), r.Maxrss << 10
+}
+
+// labelledShare returns the share of a processor profile's samples that have a label. The field numbers are those of
+// pprof's profile.proto.
+func labelledShare(profile []byte, label string) float64 {
+	const sample, stringTable, sampleValue, sampleLabel, labelKey = 2, 6, 2, 3, 1
+	raw := must(io.ReadAll(must(gzip.NewReader(bytes.NewReader(profile)))))
+	key := slices.IndexFunc(fields(raw, stringTable), func(s []byte) bool { return string(s) == label })
+	var all, labelled uint64
+	for _, s := range fields(raw, sample) {
+		count, _ := protowire.ConsumeVarint(fields(s, sampleValue)[0])
+		all += count
+		for _, l := range fields(s, sampleLabel) {
+			if k, _ := protowire.ConsumeVarint(fields(l, labelKey)[0]); int(k) == key {
+				labelled += count
+			}
+		}
+	}
+	return float64(labelled) / float64(all)
+}
+
+// fields returns the encoded values of one field of a protocol buffer message.
+func fields(message []byte, want protowire.Number) (values [][]byte) {
+	for len(message) > 0 {
+		number, kind, tag := protowire.ConsumeTag(message)
+		end := tag + protowire.ConsumeFieldValue(number, kind, message[tag:])
+		value := message[tag:end]
+		if kind == protowire.BytesType {
+			value, _ = protowire.ConsumeBytes(value)
+		}
+		if number == want {
+			values = append(values, value)
+		}
+		message = message[end:]
+	}
+	return values
+}

@@ -1,0 +1,188 @@
+package sim
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"truceline/consensus/finality"
+	"truceline/consensus/raftnet"
+	"truceline/node/finalize"
+	"truceline/node/peer"
+	"truceline/sensorio/seal"
+	"truceline/testnet/feed"
+	"truceline/treaty"
+)
+
+// standIn gives the node of seat 0 the traffic of an honest nation, at a small part of a node's cost. It speaks the
+// real protocols over QUIC, follows that node in Raft, and seals and reveals its own sensors' detections. It checks and
+// judges nothing: it signs the votes that the node proposes, and repeats the node's attestations.
+type standIn struct {
+	w      *World
+	nation treaty.Nation
+	leader treaty.Nation
+	signer *treaty.Signer
+	mesh   *peer.Mesh
+	tasks  sync.WaitGroup
+	ctx    context.Context
+
+	mu  sync.Mutex // keeps records in the order of their numbers
+	seq uint64
+}
+
+// The first bytes of those finality frames that package finalize does not export.
+const wireSigned, wireCosignature = 1, 3
+
+// startStandIn starts the stand-in of a seat. It stops when ctx ends; wait returns after that.
+func (w *World) startStandIn(ctx context.Context, i int, items []feed.Timed) (wait func()) {
+	k, log := w.seats[i].nation, slog.New(slog.DiscardHandler)
+	s := &standIn{w: w, nation: k, leader: w.seats[0].nation, ctx: ctx}
+	s.signer = must(treaty.NewSigner(w.Net, k, w.keys[k].Treaty))
+	host := must(peer.NewHost(peer.HostConfig{
+		Net: w.Net, Nation: k, Key: w.keys[k].Node, Listen: []string{address(i)}, Options: w.wire.plug(), Log: log,
+	}))
+	s.mesh = must(peer.New(peer.Config{
+		Host: host, Net: w.Net, Nation: k, Peers: map[treaty.Nation][]string{s.leader: {address(0)}},
+		Handler: s.receive, Registerer: prometheus.NewRegistry(), Log: log,
+	}))
+	s.mesh.Handle(peer.MethodMemory, func(context.Context, treaty.Nation, []byte) ([]byte, error) {
+		return treaty.Encode(struct{}{}), nil // it remembers nothing of the node
+	})
+	var members []raftnet.Member
+	for _, m := range w.Net.Members() {
+		members = append(members, raftnet.Member{ID: string(m.Nation), Peer: must(peer.PeerID(m.Node))})
+	}
+	group := must(raftnet.Open(raftnet.Config{
+		Self: string(k), Members: members, Net: w.Net, View: raftnet.View{Number: 1, Leader: string(s.leader)},
+		Host: host, Logs: shortLog{raft.NewInmemStore()}, Stable: raft.NewInmemStore(),
+		Snapshots: raft.NewInmemSnapshotStore(), Applier: discard{}, Log: log, Timing: raftnet.DefaultTiming(),
+		OtherView: func(string) {}, Certified: func() (uint64, uint64) { return 0, 0 },
+		Accept:  func(uint64, uint64, []byte) error { return errors.New("a stand-in takes no snapshot") },
+		OnFatal: func(err error) { panic(err) },
+	}))
+	if err := s.mesh.Start(); err != nil {
+		panic(err)
+	}
+	s.tasks.Go(func() { s.seal(items) })
+	return func() {
+		s.mesh.Close()
+		s.tasks.Wait()
+		_ = errors.Join(group.Close(), host.Close())
+	}
+}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+// discard is a Raft state machine that keeps nothing.
+type discard struct{}
+
+func (discard) Apply(uint64, uint64, []byte) {}
+func (discard) Restore([]byte) error         { return nil }
+
+// shortLog is a Raft log of only the last entries, so that the stand-ins add little to the process's memory.
+type shortLog struct{ *raft.InmemStore }
+
+func (shortLog) IsMonotonic() bool { return true }
+
+func (l shortLog) StoreLogs(entries []*raft.Log) error {
+	const keep = 256
+	first, _ := l.FirstIndex()
+	if len(entries) > 0 && entries[0].Index > first+2*keep {
+		_ = l.DeleteRange(first, entries[0].Index-keep) // a store in memory does not fail
+	}
+	return l.InmemStore.StoreLogs(entries)
+}
+
+// submit signs a record and sends it to the node.
+func (s *standIn) submit(body treaty.Body) *treaty.Record {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.seq++
+	r := must(s.signer.SignRecord(s.seq, treaty.TimeOf(time.Now()), body))
+	s.mesh.Send(s.leader, peer.Records, r.Raw())
+	return r
+}
+
+// seal asks for the first view, and then seals every window and reveals each batch one window later.
+func (s *standIn) seal(items []feed.Timed) {
+	for len(s.mesh.Connected()) == 0 && sleep(s.ctx, 100*time.Millisecond) {
+	}
+	proof := treaty.ViewProof{Changes: [][]byte{must(s.signer.SignViewChange(1))}}
+	s.mesh.Send(s.leader, peer.Votes, append([]byte{finalize.WireViewChange}, treaty.Encode(&proof)...))
+	policy := s.w.Net.Accord.Policy
+	sealer := must(seal.New(seal.Config{Accord: s.w.Net.Digest, Nation: s.nation, Policy: policy}))
+	sealer.Unrevealed(true)
+	var last treaty.Hash
+	var hidden [][]byte
+	for {
+		end := treaty.WindowOf(treaty.TimeOf(time.Now()), policy.Window()).End(policy.Window())
+		if !sleep(s.ctx, time.Until(end.Std())+rand.N(sealSpread)) {
+			return
+		}
+		for _, raw := range hidden {
+			s.mesh.Send(s.leader, peer.Evidence, raw)
+		}
+		hidden = nil
+		for ; len(items) > 0 && items[0].At < end; items = items[1:] {
+			sealer.Add(items[0].At, items[0].Detection)
+		}
+		for sealer.Due(end) {
+			closed, _ := sealer.Close(end, last, treaty.HashOf(last[:]))
+			last = s.submit(&closed.Seal).ID
+			if closed.Seal.Count > 0 {
+				hidden = append(hidden, treaty.Encode(&closed.Batch))
+			}
+		}
+	}
+}
+
+// Nations do not speak at the same instant. Each record that arrives alone costs the leader an entry of its own.
+const (
+	sealSpread   = 100 * time.Millisecond
+	attestSpread = time.Second
+)
+
+// receive answers one message of the node.
+func (s *standIn) receive(_ treaty.Nation, class peer.Class, msg []byte) {
+	switch {
+	case class == peer.Records:
+		r := must(treaty.ParseRecord(msg))
+		if r.Attestation == nil || r.Nation != s.leader {
+			return
+		}
+		s.tasks.Go(func() {
+			if sleep(s.ctx, rand.N(attestSpread)) {
+				s.submit(r.Attestation)
+			}
+		})
+	case class == peer.Votes && msg[0] == wireSigned:
+		if p := must(must(finality.Parse(msg[1:])).Finish(s.w.Net)).Proposal; p != nil {
+			s.vote(treaty.Vote{Height: p.Height, Round: p.Round, Step: treaty.StepPrepare, Checkpoint: p.Checkpoint})
+		}
+	case class == peer.Votes && msg[0] == finalize.WireCertificate:
+		c := must(treaty.DecodeCertificate(msg[1:]))
+		if c.Step == treaty.StepPrepare {
+			s.vote(treaty.Vote{
+				Height: c.Height, Round: c.Round, Step: treaty.StepCommit, Checkpoint: c.Checkpoint, Prepared: c.Digest(),
+			})
+			return
+		}
+		mine := must(s.w.Net.Cosign(s.nation, s.w.keys[s.nation].Cosign, c.Checkpoint, uint64(time.Now().Unix())))
+		s.mesh.Send(s.leader, peer.Votes, append([]byte{wireCosignature}, treaty.Encode(mine)...))
+	}
+}
+
+func (s *standIn) vote(v treaty.Vote) {
+	s.mesh.Send(s.leader, peer.Votes, append([]byte{wireSigned}, must(s.signer.SignVote(v))...))
+}
