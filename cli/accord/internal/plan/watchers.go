@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"truceline/treaty"
+	"truceline/treaty/lint"
 )
 
 // farMm is the distance from the line beyond which a microphone hears none of the shots.
@@ -55,20 +56,29 @@ func (r *Report) countMicrophones() error {
 	return nil
 }
 
-// weigh fills in how many nations can invent or hide a breach in a stretch. A watcher without microphones there is
-// silent already, but can still claim some.
+// weigh fills in how many nations can invent or hide a breach in a stretch. It asks lint about the stretch without the
+// watchers that have no microphone there, since these are silent already.
 func (r *Report) weigh(s *Stretch) {
 	if !s.watch.Named() {
 		return
 	}
-	absent := slices.DeleteFunc(slices.Clone(s.Watchers), func(k treaty.Nation) bool { return s.Microphones[k] > 0 })
+	deployed := treaty.Stretch{Resilience: uint32(s.watch.Resilience)}
+	var absent []treaty.Nation
+	for _, k := range s.Watchers {
+		if s.Microphones[k] > 0 {
+			deployed.Watchers = append(deployed.Watchers, k)
+		} else {
+			absent = append(absent, k)
+		}
+	}
 	if len(absent) > 0 {
 		r.warn("Stretch %s has watchers without a microphone there: %s.", s.ID, join(absent))
 	}
-	// Two witnesses must remain without any e. More than e liars can spoil a finding, however many heard the shot.
-	e := s.watch.Resilience
-	spare := len(s.Watchers) - len(absent) - max(e+2, int(r.field.Accord.Policy.OneModalityNations))
-	s.Trust = &Trust{Resilience: e, Invent: e + 2, Hide: max(0, min(e, spare)+1)}
+	if len(deployed.Watchers) == 0 {
+		deployed.Watchers = s.Watchers[:1] // one finds nothing either, and none would mean that every nation counts
+	}
+	x := lint.Exposures(&treaty.Accord{Policy: r.field.Accord.Policy, Stretches: []treaty.Stretch{deployed}})[0]
+	s.Trust = &Trust{Resilience: x.Resilience, Invent: x.Invent, Hide: x.Hide}
 }
 
 func (r *Report) warn(format string, args ...any) {
