@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"truceline/consensus/tally"
+	"truceline/node/judging/internal/cases"
 	"truceline/treaty"
 )
 
@@ -46,10 +48,11 @@ func (c *batchCollector) advance(ctx context.Context, last, horizon treaty.Windo
 		c.through = max(c.through, c.firstWindow(last), horizon)
 	}
 	// All that is missing is missed at once: who withholds in every window delays by one patience, not by one for each.
+	heldBack := c.heldBack(last)
 	for _, list := range c.missing {
 		for _, s := range list {
 			if s.window <= last {
-				c.fetchMissing(ctx, s)
+				c.fetchMissing(ctx, s, heldBack)
 			}
 		}
 	}
@@ -60,6 +63,26 @@ func (c *batchCollector) advance(ctx context.Context, last, horizon treaty.Windo
 		completed = true
 	}
 	return completed
+}
+
+// heldBack reports whether honest nations seem to delay their reveals for an adjacent network: more than f nations that
+// used to reveal owe a batch. A nation that joins or leaves has no node in that network, and cannot tell otherwise.
+func (c *batchCollector) heldBack(last treaty.Window) (yes bool) {
+	if len(c.missing) <= c.cfg.Net.F {
+		return false
+	}
+	owing := map[treaty.Nation]bool{}
+	for _, list := range c.missing {
+		for _, s := range list {
+			if s.window <= last && !s.givenUp && !c.unresponsive[s.nation] {
+				owing[s.nation] = true
+			}
+		}
+	}
+	if len(owing) > c.cfg.Net.F {
+		c.cfg.Tally(func(s *tally.State) { yes = c.cfg.term(s) != cases.Term{} })
+	}
+	return yes
 }
 
 // firstWindow is where a node that has just started begins to look: before the first window it knows of.
@@ -74,13 +97,15 @@ func (c *batchCollector) firstWindow(last treaty.Window) treaty.Window {
 // fetchMissing asks for a batch that should be here, and gives it up when its time is over: nothing waits for it any
 // more. It is asked for still, ever more rarely, when nothing else of its nation is: it may have been us who could not
 // be reached.
-func (c *batchCollector) fetchMissing(ctx context.Context, s *orderedSeal) {
+func (c *batchCollector) fetchMissing(ctx context.Context, s *orderedSeal, heldBack bool) {
 	if s.missingSince.IsZero() {
 		s.missingSince, s.askAfter = time.Now(), askAfter
 	}
 	waited, patience := time.Since(s.missingSince), giveUpAfter
 	if c.unresponsive[s.nation] {
 		patience = giveUpSoon
+	} else if heldBack {
+		patience = besideAway
 	}
 	if s.window <= c.through {
 		patience = giveUpLate // nobody waits for it but an incident that cites it

@@ -82,3 +82,24 @@ func TestSearchWaitsForAdjacentNetwork(t *testing.T) {
 		}
 	})
 }
+
+// A nation that joins has no node in the predecessor's network, for which the others delay their reveals. Would catch
+// it judging by its own evidence alone meanwhile, and f nations that can make it wait as long.
+func TestNewMemberWaitsForDelayedReveals(t *testing.T) {
+	successor := func(a *treaty.Accord) { a.Follows, a.Epoch = treaty.Hash{1}, a.Epoch+1 }
+	for owing, wait := range map[int]time.Duration{1: giveUpAfter, 2: besideAway} {
+		playWith(t, successor, func(t *testing.T, r *bench) {
+			shot := treaty.WindowOf(treatytest.Founded.Add(time.Hour), 2*time.Second)
+			for i, k := range r.fix.Net.Nations()[1 : 1+owing] {
+				r.order(r.sealOf(k, shot, treaty.Hash{byte(1 + i)}, 3))
+			}
+			began := time.Now()
+			for !r.p.batches.advance(t.Context(), shot, 0) {
+				time.Sleep(time.Second)
+			}
+			if got := time.Since(began); got != wait+time.Second {
+				t.Errorf("%d nations owe a batch: it goes on after %s, want just over %s", owing, got, wait)
+			}
+		})
+	}
+}
