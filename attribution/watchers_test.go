@@ -19,7 +19,7 @@ const middleKm = 74.6
 func stretch(fromKm, toKm float64, first, watchers int) treaty.Stretch {
 	return treaty.Stretch{
 		ID: fmt.Sprint("from ", fromKm), FromMm: int64((middleKm + fromKm) * 1e6), ToMm: int64((middleKm + toKm) * 1e6),
-		Watchers: treatytest.Names[first : first+watchers],
+		Watchers: treaty.ListOf(treatytest.Names[first : first+watchers]...),
 	}
 }
 

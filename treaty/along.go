@@ -63,12 +63,6 @@ func (l *Plane) Offset(p Position) (north, east int64) {
 	return (p.LatE7 - l.origin.LatE7) * l.perNorth / 1e7, lon * l.perEast / 1e7
 }
 
-// offset is how far north and east of a vertex a place lies, in centimetres.
-func (p Position) offset(from Position) (north, east int64) {
-	l := PlaneAt(from)
-	return l.Offset(p)
-}
-
 // squareRoot is the largest integer whose square is not above v.
 func squareRoot(v int64) int64 {
 	if v <= 0 {

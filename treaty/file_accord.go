@@ -319,7 +319,7 @@ func (a *Accord) sort() {
 
 func (a *Accord) sortWatchers() {
 	for _, s := range a.Stretches {
-		slices.Sort(s.Watchers)
+		slices.Sort(s.Watchers.All())
 	}
 	for _, z := range a.Zones {
 		slices.Sort(z.Watchers)

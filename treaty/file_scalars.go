@@ -194,6 +194,15 @@ func fillValue(to, from reflect.Value) {
 	switch {
 	case from.CanConvert(to.Type()):
 		to.Set(from.Convert(to.Type()))
+	case from.Kind() == reflect.Slice && to.Kind() == reflect.Pointer:
+		if from.Len() > 0 {
+			to.Set(reflect.New(to.Type().Elem()))
+			fillValue(to.Elem(), from)
+		}
+	case from.Kind() == reflect.Pointer && to.Kind() == reflect.Slice:
+		if !from.IsNil() {
+			fillValue(to, from.Elem())
+		}
 	case from.Kind() == reflect.Slice:
 		for i := range from.Len() {
 			to.Set(reflect.Append(to, reflect.Zero(to.Type().Elem())))

@@ -20,7 +20,7 @@ type Stretch struct {
 	FromMm int64  `cbor:"2,keyasint,omitempty" json:"from_mm,omitempty"`
 	ToMm   int64  `cbor:"3,keyasint" json:"to_mm"`
 	// Watchers are the nations whose evidence counts here, ascending; none: every nation's.
-	Watchers []Nation `cbor:"4,keyasint,omitempty" json:"watchers,omitempty"`
+	Watchers *NationList `cbor:"4,keyasint,omitempty" json:"watchers,omitempty"`
 	// Resilience is e, the number of watchers that may lie; 0: the function Resilience of their number.
 	Resilience uint32 `cbor:"5,keyasint,omitempty" json:"resilience,omitempty"`
 	// Microphones is how many the watchers deploy here together. Evidence quotas follow it.

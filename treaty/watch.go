@@ -75,16 +75,35 @@ func (a *Accord) WatchAt(p Position, t Time) Watch { return NewWatchMap(a).At(p,
 // MicrophonesAt is WatchMap.MicrophonesAt for a single question.
 func (a *Accord) MicrophonesAt(p Position, t Time) Watch { return NewWatchMap(a).MicrophonesAt(p, t) }
 
+// NationList is a list of nations. Stretch holds it by pointer, because programs compare stretches with ==.
+type NationList []Nation
+
+// ListOf returns a list of nations, or nil for none.
+func ListOf(nations ...Nation) *NationList {
+	if len(nations) == 0 {
+		return nil
+	}
+	return (*NationList)(&nations)
+}
+
+// All returns the nations of a list, which may be nil.
+func (l *NationList) All() []Nation {
+	if l == nil {
+		return nil
+	}
+	return *l
+}
+
 // HasWatchers reports whether any stretch or zone names watchers.
 func (a *Accord) HasWatchers() bool {
-	return slices.ContainsFunc(a.Stretches, func(s Stretch) bool { return len(s.Watchers) > 0 }) ||
+	return slices.ContainsFunc(a.Stretches, func(s Stretch) bool { return s.Watchers != nil }) ||
 		slices.ContainsFunc(a.Zones, func(z Zone) bool { return len(z.Watchers) > 0 })
 }
 
 // StretchWatch returns the watch of a stretch, without neighbours.
 func (a *Accord) StretchWatch(s *Stretch) Watch {
 	return a.completeWatch(Watch{
-		Area: s.ID, Watchers: s.Watchers, Resilience: int(s.Resilience), Microphones: int(s.Microphones),
+		Area: s.ID, Watchers: s.Watchers.All(), Resilience: int(s.Resilience), Microphones: int(s.Microphones),
 	})
 }
 
@@ -107,7 +126,7 @@ func (a *Accord) completeWatch(w Watch) Watch {
 // DeclaredMicrophones returns how many microphones the stretches and zones that a nation watches declare together.
 func (a *Accord) DeclaredMicrophones(k Nation) (n int) {
 	for i := range a.Stretches {
-		if s := &a.Stretches[i]; slices.Contains(s.Watchers, k) {
+		if s := &a.Stretches[i]; slices.Contains(s.Watchers.All(), k) {
 			n += int(s.Microphones)
 		}
 	}
@@ -139,7 +158,8 @@ func (a *Accord) checkWatchers(p *problems) {
 		p.bad(microphones > MaxMicrophones, "%s: %d microphones, at most %d", area, microphones, MaxMicrophones)
 	}
 	for _, s := range a.Stretches {
-		check(fmt.Sprintf("stretch %q", s.ID), s.Watchers, s.Resilience, s.Microphones)
+		p.bad(s.Watchers != nil && len(*s.Watchers) == 0, "stretch %q: leave out the empty list of watchers", s.ID)
+		check(fmt.Sprintf("stretch %q", s.ID), s.Watchers.All(), s.Resilience, s.Microphones)
 	}
 	for _, z := range a.Zones {
 		check(fmt.Sprintf("zone %q", z.ID), z.Watchers, z.Resilience, z.Microphones)

@@ -3,6 +3,7 @@ package treaty_test
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -21,8 +22,8 @@ func watched(a *treaty.Accord) {
 	a.Lines = a.Lines[:1]
 	a.Lines[0].Vertices = []treaty.Position{atKm(0, 0), atKm(111, 0)}
 	a.Stretches = []treaty.Stretch{
-		{ID: "south", ToMm: 35e6, Watchers: n[:4:4], Microphones: 70},
-		{ID: "north", FromMm: 35e6, ToMm: 90e6, Watchers: n[2:6:6], Resilience: 2, Microphones: 100},
+		{ID: "south", ToMm: 35e6, Watchers: treaty.ListOf(n[:4:4]...), Microphones: 70},
+		{ID: "north", FromMm: 35e6, ToMm: 90e6, Watchers: treaty.ListOf(n[2:6:6]...), Resilience: 2, Microphones: 100},
 	}
 	a.Zones = append(a.Zones, treaty.Zone{
 		ID: "zz", Name: "Plant", Kind: treaty.ZoneDisengagement, From: a.Founded, Watchers: n[6:], Microphones: 5,
@@ -90,8 +91,8 @@ func TestWatchersInAccord(t *testing.T) {
 	}
 	for want, change := range map[string]func(*treaty.Stretch, *treaty.Accord){
 		"need `rules: 2`":   func(_ *treaty.Stretch, a *treaty.Accord) { a.Policy.Rules = 1 },
-		"is not a member":   func(s *treaty.Stretch, _ *treaty.Accord) { s.Watchers = []treaty.Nation{"ZWE"} },
-		"each watcher once": func(s *treaty.Stretch, _ *treaty.Accord) { s.Watchers[1] = s.Watchers[0] },
+		"is not a member":   func(s *treaty.Stretch, _ *treaty.Accord) { s.Watchers = treaty.ListOf("ZWE") },
+		"each watcher once": func(s *treaty.Stretch, _ *treaty.Accord) { s.Watchers.All()[1] = s.Watchers.All()[0] },
 		"need watchers":     func(s *treaty.Stretch, _ *treaty.Accord) { s.Watchers = nil },
 		"less than its 4":   func(s *treaty.Stretch, _ *treaty.Accord) { s.Resilience = 4 },
 		"at most 10000":     func(s *treaty.Stretch, _ *treaty.Accord) { s.Microphones = 10_001 },
@@ -112,5 +113,12 @@ func TestDraftRulesAreForExercises(t *testing.T) {
 		if _, err := treaty.NewFounding(a); errors.Is(err, treaty.ErrUnknownRules) == exercise {
 			t.Errorf("exercise %v: %v", exercise, err)
 		}
+	}
+}
+
+// Would catch a field that breaks programs which compare stretches, or use them as keys.
+func TestStretchIsComparable(t *testing.T) {
+	if !reflect.TypeFor[treaty.Stretch]().Comparable() {
+		t.Error("Stretch is not comparable")
 	}
 }

@@ -15,8 +15,8 @@ func TestWatchers(t *testing.T) {
 		net := treatytest.NewWith(10, func(a *treaty.Accord) {
 			a.Policy.Rules = 2
 			a.Stretches = []treaty.Stretch{
-				{ID: "west", ToMm: 40e6, Watchers: treatytest.Names[:6], Resilience: e},
-				{ID: "east", FromMm: 40e6, ToMm: 150e6, Watchers: treatytest.Names[6:10]},
+				{ID: "west", ToMm: 40e6, Watchers: treaty.ListOf(treatytest.Names[:6]...), Resilience: e},
+				{ID: "east", FromMm: 40e6, ToMm: 150e6, Watchers: treaty.ListOf(treatytest.Names[6:10]...)},
 			}
 		}).Net
 		h := cover.NewHearing(net, day)

@@ -119,8 +119,8 @@ func networkOf(t *testing.T, d *datadriven.TestData) (int, func(*treaty.Accord))
 		}
 		if d.HasArg("watchers") {
 			a.Stretches = []treaty.Stretch{
-				{ID: "west", ToMm: 70e6, Watchers: treatytest.Names[:4]},
-				{ID: "east", FromMm: 70e6, ToMm: 120e6, Watchers: treatytest.Names[2:8], Resilience: 2},
+				{ID: "west", ToMm: 70e6, Watchers: treaty.ListOf(treatytest.Names[:4]...)},
+				{ID: "east", FromMm: 70e6, ToMm: 120e6, Watchers: treaty.ListOf(treatytest.Names[2:8]...), Resilience: 2},
 			}
 		}
 		heavy := a.Clauses[2].Classes

@@ -69,7 +69,7 @@ func TestStatusOfEverySensorOfALongLine(t *testing.T) {
 func TestSharesFollowDeclaredMicrophones(t *testing.T) {
 	net := treatytest.NewWith(35, func(a *treaty.Accord) {
 		a.Policy.Rules = 2
-		a.Stretches = []treaty.Stretch{{ID: "all", ToMm: 150e6, Watchers: treatytest.Names[:4], Microphones: 900}}
+		a.Stretches = []treaty.Stretch{{ID: "all", ToMm: 150e6, Watchers: treaty.ListOf(treatytest.Names[:4]...), Microphones: 900}}
 	}).Net
 	at := treatytest.Founded.Add(time.Hour)
 	for nation, want := range map[int][2]int{0: {0, 0}, 4: {630 - 571, 630 - 63}} {

@@ -41,7 +41,7 @@ func TestOutsidersAreConvincing(t *testing.T) {
 	a := *n.net.Accord
 	a.Stretches = slices.Clone(a.Stretches)
 	for i := range a.Stretches {
-		a.Stretches[i].Watchers = n.net.Nations()
+		a.Stretches[i].Watchers = treaty.ListOf(n.net.Nations()...)
 	}
 	net, err := treaty.NewNetwork(&a)
 	if err != nil {

@@ -126,9 +126,12 @@ func (s *Scenario) nameWatchers(a *treaty.Accord) error {
 		if i == len(s.Sectors)-1 {
 			to = a.LineLength(a.Founded) + treaty.CoverageKmMm // a stretch does not include its end
 		}
-		a.Stretches[i] = treaty.Stretch{ID: c.ID, FromMm: from, ToMm: to, Resilience: c.Resilience}
+		var watchers []treaty.Nation
 		for _, nation := range c.Watchers() {
-			a.Stretches[i].Watchers = append(a.Stretches[i].Watchers, a.Members[nation].Nation)
+			watchers = append(watchers, a.Members[nation].Nation)
+		}
+		a.Stretches[i] = treaty.Stretch{
+			ID: c.ID, FromMm: from, ToMm: to, Watchers: treaty.ListOf(watchers...), Resilience: c.Resilience,
 		}
 		from = to
 	}

@@ -63,7 +63,6 @@ func join(w, beside *World, alone ...int) {
 			continue
 		}
 		s.change = func(cfg *node.Config) {
-			//lint:ignore SA1019 the released field must keep working
 			cfg.Beside = func(_ treaty.Hash, at treaty.Time) *node.Beside {
 				if n := beside.seats[i].up(); n != nil {
 					return n.TellBeside(at)

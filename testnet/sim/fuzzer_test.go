@@ -30,7 +30,7 @@ func TestFuzzer(t *testing.T) {
 							}
 							a.Policy.Rules = rules
 							if a.Policy.NamesWatchers() {
-								a.Stretches = []treaty.Stretch{{ID: "all", ToMm: 1e9, Watchers: treatytest.Names[:4]}}
+								a.Stretches = []treaty.Stretch{{ID: "all", ToMm: 1e9, Watchers: treaty.ListOf(treatytest.Names[:4]...)}}
 							}
 						},
 						Hostile: cast(4, seed, func(w *World, i int) node.Tamper { return w.play(i, "fuzzer") }),

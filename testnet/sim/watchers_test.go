@@ -17,7 +17,7 @@ func TestOutsiders(t *testing.T) {
 		watchers := treatytest.Names[:4]
 		w := New(t, Options{Nations: 7, Seed: seed, Accord: func(a *treaty.Accord) {
 			a.Policy.Rules = 2
-			a.Stretches = []treaty.Stretch{{ID: "all", ToMm: 1e9, Watchers: watchers, Microphones: 100}}
+			a.Stretches = []treaty.Stretch{{ID: "all", ToMm: 1e9, Watchers: treaty.ListOf(watchers...), Microphones: 100}}
 		}})
 		w.StartAll()
 		w.Ready()

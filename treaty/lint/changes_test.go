@@ -17,7 +17,7 @@ func rules() *treaty.Accord {
 		treatytest.Consulting(a)
 		a.Policy.Rules = 2
 		s, z := &a.Stretches[0], &a.Zones[0]
-		s.Watchers, s.Resilience = slices.Clone(treatytest.Names[:4]), 1
+		s.Watchers, s.Resilience = treaty.ListOf(slices.Clone(treatytest.Names[:4])...), 1
 		z.Watchers, z.Resilience = slices.Clone(treatytest.Names[:4]), 1
 	})
 }

@@ -156,7 +156,7 @@ func (l *linter) unwatched() {
 			float64(to)/1e6)
 	}
 	for _, s := range l.a.Stretches {
-		if len(s.Watchers) == 0 || s.FromMm > length {
+		if s.Watchers == nil || s.FromMm > length {
 			continue
 		}
 		if s.FromMm > at {

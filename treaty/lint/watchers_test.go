@@ -19,17 +19,17 @@ func TestWatchers(t *testing.T) {
 	}{
 		"four": {func(*treaty.Accord, *treaty.Stretch) {}, nil, "[EST FIN] 1 3 2"},
 		"three": {
-			func(_ *treaty.Accord, s *treaty.Stretch) { s.Watchers = n[1:4] },
+			func(_ *treaty.Accord, s *treaty.Stretch) { s.Watchers = treaty.ListOf(n[1:4]...) },
 			[]string{"error watchers-few stretch west"},
 			"[EST FIN] 1 3 1",
 		},
 		"five with e = 2": {
-			func(_ *treaty.Accord, s *treaty.Stretch) { s.Watchers, s.Resilience = n[:5], 2 },
+			func(_ *treaty.Accord, s *treaty.Stretch) { s.Watchers, s.Resilience = treaty.ListOf(n[:5]...), 2 },
 			[]string{"error watchers-few stretch west", "warning watchers-neighbour stretch middle"},
 			"[FIN] 2 4 2",
 		},
 		"ten with e = 1": {
-			func(_ *treaty.Accord, s *treaty.Stretch) { s.Watchers, s.Resilience = n[:10], 1 }, nil, "[] 1 3 2",
+			func(_ *treaty.Accord, s *treaty.Stretch) { s.Watchers, s.Resilience = treaty.ListOf(n[:10]...), 1 }, nil, "[] 1 3 2",
 		},
 		"four needed of one modality": {
 			func(a *treaty.Accord, _ *treaty.Stretch) {
@@ -52,9 +52,9 @@ func TestWatchers(t *testing.T) {
 		a := good(func(a *treaty.Accord) {
 			a.Policy.Rules = 2
 			a.Stretches = []treaty.Stretch{
-				{ID: "west", ToMm: 50e6, Watchers: n[:4]},
-				{ID: "middle", FromMm: 50e6, ToMm: 100e6, Watchers: n[2:6]},
-				{ID: "east", FromMm: 100e6, ToMm: 150e6, Watchers: n[6:10]},
+				{ID: "west", ToMm: 50e6, Watchers: treaty.ListOf(n[:4]...)},
+				{ID: "middle", FromMm: 50e6, ToMm: 100e6, Watchers: treaty.ListOf(n[2:6]...)},
+				{ID: "east", FromMm: 100e6, ToMm: 150e6, Watchers: treaty.ListOf(n[6:10]...)},
 			}
 			c.change(a, &a.Stretches[0])
 		})

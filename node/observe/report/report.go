@@ -251,7 +251,7 @@ func (c *count) row(a *treaty.Accord, p place) Row {
 		Day: len(c.day), Before: len(c.before), Week: len(c.week), Verdicts: c.verdicts, Parts: []Part{},
 	}
 	if p.where == Stretch {
-		out.Stretch, out.Watchers = a.Stretches[p.stretch].ID, a.Stretches[p.stretch].Watchers
+		out.Stretch, out.Watchers = a.Stretches[p.stretch].ID, a.Stretches[p.stretch].Watchers.All()
 	}
 	for k, n := range c.parts {
 		out.Parts = append(out.Parts, Part{k.clause, k.text, k.class, len(n.quarters), n.verdicts})

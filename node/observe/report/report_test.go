@@ -137,7 +137,7 @@ func TestMakeWithoutStretches(t *testing.T) {
 // Would catch a report that does not say whose evidence a stretch's numbers rest on.
 func TestReportNamesWatchers(t *testing.T) {
 	a := accord()
-	a.Stretches[0].Watchers = treatytest.Names[:4]
+	a.Stretches[0].Watchers = treaty.ListOf(treatytest.Names[:4]...)
 	var breaches []Judged
 	for _, p := range a.Parties {
 		breaches = append(breaches, Judged{ID: treaty.HashOf([]byte(p.Code)), Verdict: &treaty.Verdict{

@@ -69,7 +69,7 @@ func standIns(a *treaty.Accord, microphones []feed.Microphone) (members []treaty
 		nations = append(nations, m.Nation)
 	}
 	for _, s := range a.Stretches {
-		nations = append(nations, s.Watchers...)
+		nations = append(nations, s.Watchers.All()...)
 	}
 	for _, z := range a.Zones {
 		nations = append(nations, z.Watchers...)

@@ -62,11 +62,10 @@ func (r *Report) weigh(s *Stretch) {
 	if !s.watch.Named() {
 		return
 	}
-	deployed := treaty.Stretch{Resilience: uint32(s.watch.Resilience)}
-	var absent []treaty.Nation
+	var present, absent []treaty.Nation
 	for _, k := range s.Watchers {
 		if s.Microphones[k] > 0 {
-			deployed.Watchers = append(deployed.Watchers, k)
+			present = append(present, k)
 		} else {
 			absent = append(absent, k)
 		}
@@ -74,9 +73,10 @@ func (r *Report) weigh(s *Stretch) {
 	if len(absent) > 0 {
 		r.warn("Stretch %s has watchers without a microphone there: %s.", s.ID, join(absent))
 	}
-	if len(deployed.Watchers) == 0 {
-		deployed.Watchers = s.Watchers[:1] // one finds nothing either, and none would mean that every nation counts
+	if len(present) == 0 {
+		present = s.Watchers[:1] // one finds nothing either, and none would mean that every nation counts
 	}
+	deployed := treaty.Stretch{Watchers: treaty.ListOf(present...), Resilience: uint32(s.watch.Resilience)}
 	x := lint.Exposures(&treaty.Accord{Policy: r.field.Accord.Policy, Stretches: []treaty.Stretch{deployed}})[0]
 	s.Trust = &Trust{Resilience: x.Resilience, Invent: x.Invent, Hide: x.Hide}
 }
