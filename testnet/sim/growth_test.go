@@ -24,7 +24,7 @@ var (
 // reports are spread evenly over the period. It returns what each nation's sensors post.
 func (w *World) playStatuses(duration, period time.Duration, clutter float64) map[treaty.Nation][]feed.Timed {
 	s := *w.Scenario
-	s.Start, s.Duration, s.Sensors.StatusEvery = time.Now(), duration, period
+	s.Start, s.Duration, s.Sensors.StatusEvery = time.Now(), max(duration, time.Minute), period
 	s.Events, s.Fire, s.Faults, s.Noise = nil, nil, nil, feed.Noise{FalsePerHour: clutter}
 	night, err := s.Play(w.Net.Nations())
 	if err != nil {
