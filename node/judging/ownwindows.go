@@ -178,7 +178,13 @@ func (w *ownWindows) openBeside(window treaty.Window) bool {
 // seals would carry new statuses, without end.
 func (w *ownWindows) keepSealing(elseWaits bool) {
 	urgent := slices.ContainsFunc(w.unrevealed, func(o *ownWindow) bool { return o.urgent })
-	w.sealer.Unrevealed(urgent || elseWaits || w.cfg.BackupNodeWaits())
+	w.sealer.Unrevealed(urgent || elseWaits || w.cfg.BackupNodeWaits() || w.holdsShared())
+}
+
+// holdsShared reports whether pending statuses may have come from this nation's node under an adjacent accord. Those
+// are in no raw log of this node, so they must not wait: a changeover would lose them.
+func (w *ownWindows) holdsShared() bool {
+	return w.sealer.Pending() > 0 && w.cfg.ClosedBeside != nil && w.cfg.ClosedBeside() != 0
 }
 
 // ordered handles any nation's ordered seal. taken reports whether the tally accepted it, and latest is the last seal
