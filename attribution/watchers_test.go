@@ -34,8 +34,9 @@ func outsiders(seed uint64, fromKm, toKm float64, play func(*worldtest.World)) [
 		w.At[i][0] += (fromKm + toKm) * 500
 	}
 	play(w)
-	ev := of(w.Evidence)
+	ev := make([]Evidence, len(w.Evidence)) // without the distant nations: the watchers' evidence has those
 	for i := range ev {
+		ev[i] = Evidence(w.Evidence[i])
 		ev[i].Nation = treatytest.Names[4+slices.Index(treatytest.Names, ev[i].Nation)]
 		ev[i].Ref.Seal = treaty.HashOf([]byte(ev[i].Nation))
 	}
