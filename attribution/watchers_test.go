@@ -96,7 +96,7 @@ func TestOutsidersChangeNothing(t *testing.T) {
 		invented += breachesIn(assessAll(t, open, lies))
 	}
 	if invented == 0 {
-		t.Error("the outsiders' shot is no breach even without watchers, so it tests nothing")
+		t.Error("the outsiders' shot is not a breach even without watchers, so it tests nothing")
 	}
 }
 

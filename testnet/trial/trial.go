@@ -64,7 +64,7 @@ func Verdicts(judge *attribution.Judge, ev []attribution.Evidence, docket *treat
 	return all
 }
 
-// Count is what became of some breaches.
+// Count holds the outcomes of a set of simulated breaches.
 type Count struct {
 	Shots     int `json:"shots"`
 	Right     int `json:"right"`

@@ -21,7 +21,7 @@ const (
 	leastNations = 4
 )
 
-// Advice is what more microphones would do in one piece of the line.
+// Advice holds the measured effect of added microphones in one piece of the line.
 type Advice struct {
 	Stretch string  `json:"stretch"`
 	FromKm  float64 `json:"from_km"`

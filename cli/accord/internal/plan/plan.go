@@ -16,7 +16,7 @@ import (
 	"truceline/treaty"
 )
 
-// Config is what to plan.
+// Config holds the accord, the sensor layout and the options of a plan.
 type Config struct {
 	// Accord may be a template without members. They are then the watchers and the nations in Sensors.
 	Accord  *treaty.Accord
@@ -32,7 +32,7 @@ type Config struct {
 	Progress func(step string, done, total int)
 }
 
-// Report is what a layout gives.
+// Report holds the predicted results of a sensor layout.
 type Report struct {
 	Microphones int       `json:"microphones"`
 	Km          int       `json:"km"`
@@ -70,7 +70,7 @@ type Trust struct {
 	Hide       int `json:"hide"`
 }
 
-// WeaponCount is what became of one weapon's shots.
+// WeaponCount counts the outcomes of one weapon's shots.
 type WeaponCount struct {
 	Weapon string `json:"weapon"`
 	trial.Count
