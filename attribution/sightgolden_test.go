@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is golden for scenes in which others than microphones have their say, or the only one.
-const goldenSights = "55df3a0d0ab27f95e06be62242b9da634bfbc79c50f91383eee8f6719954ad16"
+const goldenSights = "c58121d6f352c6454aeb7dc9d5c378405023b75a5fa0e8a5febe0b00e37d7532"
 
 // integerSights is a shot as three radars, a camera and a crater tell of it, with errors from integers, made with this
 // package's own mathematics only.

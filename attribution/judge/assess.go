@@ -8,11 +8,12 @@ import (
 	"truceline/attribution/num"
 	"truceline/attribution/sight"
 	"truceline/attribution/sound"
+	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
 
 // Method names this code and its default parameters in every assessment.
-const Method = "truceline/attribution/29"
+const Method = "truceline/attribution/30"
 
 // noBreachBelow is how unlikely a breach must be for NO_BREACH.
 const noBreachBelow = 0.05
@@ -83,6 +84,9 @@ func (j *Judge) assessBlast(
 	a.Likelihood = num.PPM(base.likelihood)
 	a.Cites = treaty.NewCites(event.Citable(append(slices.Clone(out.Members), out.Corroborating...)))
 	a.Contributors, a.Modalities = base.shot.Contributors()
+	if isFragment(e, &out) {
+		base.reasons[treaty.ReasonPoorFit] = true
+	}
 
 	sway, need := q.review.Influential(base.shot), q.need(len(a.Contributors))
 	j.corroboration(&a, base.reasons, len(out.Nations), need)
@@ -130,6 +134,12 @@ func (j *Judge) assessBlast(
 	}
 	a.Confidence = confidence(&a, &out)
 	return a, q, base.shot
+}
+
+// isFragment reports whether an assessment has left its event for a shot of other arrivals, beside a surer event. That
+// shot is most likely the surer event's, and is judged there.
+func isFragment(e, found *event.Event) bool {
+	return len(e.OfOthers) > 0 && event.Match(e.Members, treaty.NewCites(found.Members)) < sameshot.MinOverlap
 }
 
 // blocks says whether a reason forbids any finding.

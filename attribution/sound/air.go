@@ -24,6 +24,22 @@ func (b *box) add(at ground.Vec) {
 	}
 }
 
+// widened returns the box with a margin in metres on every axis. An empty box becomes all of space.
+func (b box) widened(margin float64) box {
+	if !b.filled {
+		margin = math.Inf(1)
+	}
+	for k := range b.lo {
+		b.lo[k], b.hi[k] = b.lo[k]-margin, b.hi[k]+margin
+	}
+	return b
+}
+
+// contains is a cheap test that rejects most sensors of a long line.
+func (b *box) contains(at *ground.Vec) bool {
+	return at[0] >= b.lo[0] && at[0] <= b.hi[0] && at[1] >= b.lo[1] && at[1] <= b.hi[1]
+}
+
 // within reports whether a place is at most margin metres outside the box. An empty box restricts nothing.
 func (b *box) within(at *ground.Vec, margin float64) bool {
 	if !b.filled {
@@ -36,9 +52,6 @@ func (b *box) within(at *ground.Vec, margin float64) bool {
 			out[k] = b.lo[k] - at[k]
 		case at[k] > b.hi[k]:
 			out[k] = at[k] - b.hi[k]
-		}
-		if out[k] > margin+1 { // most sensors of a long line are far away on every axis
-			return false
 		}
 	}
 	return num.Norm3(out[0], out[1], out[2]) <= margin
@@ -67,14 +80,16 @@ func (b *bundle) readWeather(area box) []nationMedian {
 	type told struct{ temp, east, north []float64 }
 	all, out := make([]told, len(b.nations)), make([]nationMedian, len(b.nations))
 	var present nationSet
+	near := area.widened(b.p.HearingRange + 1)
 	for i := range b.stations {
-		if st := &b.stations[i]; !present.has(st.nation) && area.within(&st.ecef, b.p.HearingRange) {
+		st := &b.stations[i]
+		if near.contains(&st.ecef) && !present.has(st.nation) && area.within(&st.ecef, b.p.HearingRange) {
 			present.add(st.nation)
 		}
 	}
 	for i := range b.reports {
 		r := &b.reports[i]
-		if !area.within(&r.at, b.p.HearingRange) || b.outsider[b.nation[r.ev]] {
+		if !near.contains(&r.at) || !area.within(&r.at, b.p.HearingRange) || b.outsider[b.nation[r.ev]] {
 			continue
 		}
 		s, n := b.ev[r.ev].Detection.Status, b.nation[r.ev]
@@ -97,7 +112,9 @@ func (b *bundle) readWeather(area box) []nationMedian {
 		v.temp, v.east, v.north = num.Median(h.temp), num.Median(h.east), num.Median(h.north)
 		v.warm, v.windy = len(h.temp) > 0, len(h.east) > 0
 	}
-	dropWeatherOfFew(out, present.len(), b.watchIn(area))
+	if present.len() > event.FewNations { // few nations are left out in turn, each with its weather
+		dropWeatherOfFew(out, b.watchIn(area).ResilienceOr(treaty.Resilience(present.len())))
+	}
 	return out
 }
 
@@ -114,12 +131,9 @@ func (b *bundle) setMedians() {
 	}
 }
 
-// dropWeatherOfFew forgets the wind, and the temperature, that no more than 2e of many nations tell: e of them may lie,
-// and the median would be theirs. Of few nations each is left out in turn, with what it tells.
-func dropWeatherOfFew(medians []nationMedian, present int, w treaty.Watch) {
-	if present <= event.FewNations {
-		return
-	}
+// dropWeatherOfFew drops the wind or the temperature if no more than 2e nations report it: e of them may lie, and the
+// median would be theirs.
+func dropWeatherOfFew(medians []nationMedian, e int) {
 	warm, windy := 0, 0
 	for n := range medians {
 		if medians[n].warm {
@@ -129,7 +143,6 @@ func dropWeatherOfFew(medians []nationMedian, present int, w treaty.Watch) {
 			windy++
 		}
 	}
-	e := w.ResilienceOr(treaty.Resilience(present))
 	for n := range medians {
 		v := &medians[n]
 		v.warm, v.windy = v.warm && warm > int(2*e), v.windy && windy > int(2*e)

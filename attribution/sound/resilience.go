@@ -30,8 +30,9 @@ func (b *bundle) watchIn(area box) treaty.Watch {
 	if w.Named() || !b.finder.atlas.Watches.Any() {
 		return w
 	}
+	inside := area.widened(0)
 	for i := range b.stations {
-		if st := &b.stations[i]; area.within(&st.ecef, 0) {
+		if st := &b.stations[i]; inside.contains(&st.ecef) && area.within(&st.ecef, 0) {
 			if there := b.finder.atlas.Watches.AreaAt(st.at, st.from); there.Resilience > w.Resilience {
 				w = there
 			}

@@ -105,11 +105,21 @@ func (s *scene) heard(c *cluster) bool {
 	return slices.ContainsFunc(c.sensors, func(i int) bool { return len(s.sensors[i].picks) > 0 })
 }
 
+// freeSensors returns how many of a cluster's sensors have a free arrival.
+func (s *scene) freeSensors(c *cluster, free []bool) (n int) {
+	for _, i := range c.sensors {
+		if slices.ContainsFunc(s.sensors[i].picks, func(p int) bool { return free[p] }) {
+			n++
+		}
+	}
+	return n
+}
+
 // search finds the events of one cluster among the free arrivals: cells that could hold the most sensors are refined
 // first, until nothing left could beat the best trial; that one is accepted, and its arrivals and their echoes are
 // taken from what the rest may use.
 func (s *scene) search(c *cluster, free []bool, cells, limit int) []found {
-	if !s.heard(c) {
+	if s.freeSensors(c, free) < MinArrivals {
 		return nil
 	}
 	s = s.inAirOf(c)

@@ -173,19 +173,17 @@ func (n *night) hearing(day, quarter treaty.Time) *cover.Hearing {
 	return h
 }
 
-// tooManyLie says whether more of the nations near a cell lie than its judges leave out.
+// tooManyLie reports whether more of the nations near a cell lie than its judges leave out.
 func tooManyLie(h *cover.Hearing, cell, liars int) bool {
-	for _, counts := range h.Near(cell) {
-		near, lying := 0, 0
-		for nation, c := range counts {
+	e := h.Resilience(cell)
+	for edge, counts := range h.Near(cell) {
+		lying := 0
+		for _, c := range counts[:min(liars, len(counts))] {
 			if c > 0 {
-				near++
-				if nation < liars {
-					lying++
-				}
+				lying++
 			}
 		}
-		if lying > treaty.Resilience(near) {
+		if lying > e[edge] {
 			return true
 		}
 	}
