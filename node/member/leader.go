@@ -4,18 +4,33 @@ import (
 	"context"
 	"log/slog"
 	"time"
-
-	"truceline/consensus/raftnet"
-	"truceline/node/pool"
 )
 
 // maxProposals bounds the entries of the order under way at once: enough to keep the disk and the wire busy, few enough
 // that records gather into large entries under load.
 const maxProposals = 4
 
+const (
+	// unpacedNations is the largest roster whose leader proposes each record at once.
+	unpacedNations = 10
+	// largeEntry is the size in bytes from which an entry suggests a backlog. The next one follows without a pause.
+	largeEntry = 32 << 10
+)
+
+// entryPause returns the real time for which the leader gathers records between two entries. Each entry costs it a
+// message to every nation and then a round of finality, so a large roster gets at most three entries in a window.
+func (n *Member) entryPause() time.Duration {
+	if n.cfg.Net.N <= unpacedNations {
+		return 0
+	}
+	return n.cfg.Clock.Until(n.cfg.Clock.Now().Add(min(n.cfg.Net.Accord.Policy.Window()/3, time.Second)))
+}
+
 // lead packs the pool into entries of the order while this node leads it, and the ledger is not crowded.
-func lead(ctx context.Context, g *raftnet.Group, p *pool.Pool, crowded func() bool, log *slog.Logger) error {
+func (n *Member) lead(ctx context.Context) error {
 	type outcome struct{ err error }
+	g, p := n.group, n.pool
+	var pause <-chan time.Time // nil unless records are being gathered
 	done := make(chan outcome, maxProposals)
 	under, wasLeader := 0, false
 	// the order took nothing just now: wait for the next tick or outcome
@@ -28,7 +43,7 @@ func lead(ctx context.Context, g *raftnet.Group, p *pool.Pool, crowded func() bo
 			p.Repropose()
 		}
 		wasLeader = leader
-		for leader && !hold && under < maxProposals && !crowded() {
+		for leader && !hold && pause == nil && under < maxProposals && !n.ledger.Crowded() {
 			entry := p.Pack()
 			if entry == nil {
 				break
@@ -41,11 +56,16 @@ func lead(ctx context.Context, g *raftnet.Group, p *pool.Pool, crowded func() bo
 			}
 			under++
 			go func() { done <- outcome{proposal.Wait(ctx)} }()
+			if d := n.entryPause(); d > 0 && len(entry) < largeEntry {
+				pause = time.After(d)
+			}
 		}
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-p.Added():
+		case <-pause:
+			pause = nil
 		case <-check.C:
 			hold = false
 		case o := <-done:
@@ -53,7 +73,7 @@ func lead(ctx context.Context, g *raftnet.Group, p *pool.Pool, crowded func() bo
 			hold = false
 			if o.err != nil {
 				// Ambiguous: it may still be ordered. Proposing it again is harmless, the tally counts a number once.
-				log.Debug("an entry was not ordered", slog.Any("error", o.err))
+				n.log.Debug("an entry was not ordered", slog.Any("error", o.err))
 				if under == 0 {
 					p.Repropose()
 				}

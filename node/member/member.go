@@ -203,7 +203,7 @@ func (n *Member) Run(ctx context.Context, stopped func() error) error {
 	start("reports of misbehaviour", n.misbehaviour.run)
 	start("verifier", n.verify)
 	start("finality", n.final.Run)
-	start("leader", func(ctx context.Context) error { return lead(ctx, n.group, n.pool, n.ledger.Crowded, n.log) })
+	start("leader", n.lead)
 	start("pacemaker", n.pacemaker.run)
 	start("relay", func(ctx context.Context) error { return n.relay.run(ctx, n.leader) })
 	start("maintenance", n.maintain)
