@@ -81,7 +81,11 @@ func (n *sectorNight) result() (out sectorResult) {
 	verdicts := trial.Verdicts(n.judge, n.ev, new(treaty.Docket))
 	start := treaty.TimeOf(n.scenario.Start)
 	hearing := n.hearing(treaty.DayOf(start), start)
+	var unexplained []feed.Judged // an invented shot may lie beside a true one
 	for _, row := range feed.Score(n.truth, verdicts).Rows {
+		if row.Event == nil {
+			unexplained = append(unexplained, *row.Verdict)
+		}
 		if v := row.Verdict; row.Result == feed.ResultWrong || row.Result == feed.ResultTwice {
 			out.wrong = append(out.wrong, fmt.Sprintf("seed %d at %s", n.scenario.Seed, v.Time.Sub(start)))
 		}
@@ -98,7 +102,7 @@ func (n *sectorNight) result() (out sectorResult) {
 			out.covered.Take(row)
 		}
 	}
-	for _, row := range feed.Score(n.invented, verdicts).Rows {
+	for _, row := range feed.Score(n.invented, unexplained).Rows {
 		if row.Event == nil || row.Event.Expect != feed.ExpectBreach {
 			continue
 		}
