@@ -48,12 +48,10 @@ func keyOf(d *treaty.Detection) treaty.Hash {
 
 // idOf is a detection's ID but for its originals. One report stays the same in two spellings ("SE", "south-east"), and
 // what was sealed before an upgrade is known again when a newer decoder keeps more of what the source said.
+// Older rules seal the nearest class that they have, so that one counts.
 func idOf(d *treaty.Detection) treaty.Hash {
-	if len(d.Originals) == 0 {
-		return d.ID()
-	}
 	c := *d
-	c.Originals = nil
+	c.Originals, c.Class = nil, d.Class.BeforeFlights()
 	return c.ID()
 }
 

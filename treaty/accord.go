@@ -36,6 +36,8 @@ type Accord struct {
 	QuietNs   int64     `cbor:"16,keyasint,omitempty" json:"quiet_ns,omitempty"`
 	// Follows is the accord whose place this one takes at Founded (successor.go); zero: it is the first of its line.
 	Follows Hash `cbor:"17,keyasint,omitzero" json:"follows,omitzero"`
+	// Flights, under rules 2, replace the default limits of kinds of flight (flight.go).
+	Flights []FlightLimit `cbor:"18,keyasint,omitempty" json:"flights,omitempty"` // by kind, ascending
 }
 
 // PartyInfo is one side of the conflict.
@@ -50,6 +52,9 @@ type Line struct {
 	Until    Time       `cbor:"2,keyasint,omitempty" json:"until,omitempty"` // 0: still in force
 	SigmaMm  int64      `cbor:"3,keyasint" json:"sigma_mm"`                  // 1-sigma uncertainty of the drawn line
 	Vertices []Position `cbor:"4,keyasint" json:"vertices"`
+	// BorderOf, under rules 2, makes the line a border or a coast. That party holds its usual side, and the other side
+	// is the sea or a third state. Distances from the contact line ignore it.
+	BorderOf Party `cbor:"5,keyasint,omitempty" json:"border_of,omitempty"`
 }
 
 // ZoneKind says what a zone is for.
@@ -61,9 +66,10 @@ const (
 	ZoneExercise                          // announced training: fire within it is an exception
 	ZoneBuffer                            // under neither party's control
 	ZoneDisengagement                     // nobody may be or fire here
+	ZoneProtected                         // under rules 2: something that must not be struck, such as a power plant
 )
 
-var zoneNames = names{"", "withdrawal", "exercise", "buffer", "disengagement"}
+var zoneNames = names{"", "withdrawal", "exercise", "buffer", "disengagement", "protected"}
 
 func (z ZoneKind) String() string               { return zoneNames.text(uint8(z)) }
 func (z ZoneKind) Valid() bool                  { return zoneNames.valid(uint8(z)) }
@@ -101,9 +107,11 @@ const (
 	ActMovement                // a vehicle, weapon or person that moves there
 	ActFlight                  // anything that flies there
 	ActCrossing                // being on the other side of the line
+	ActPassage                 // under rules 2: flying over a line
+	ActStrike                  // under rules 2: the blast in which a passage ends
 )
 
-var actNames = names{"", "fire", "presence", "movement", "flight", "crossing"}
+var actNames = names{"", "fire", "presence", "movement", "flight", "crossing", "passage", "strike"}
 
 func (a Act) String() string               { return actNames.text(uint8(a)) }
 func (a Act) Valid() bool                  { return actNames.valid(uint8(a)) }
@@ -283,6 +291,7 @@ func (a *Accord) checkTerms(p *problems) {
 	a.checkGuarantee(p)
 	a.checkStretches(p)
 	a.checkWatchers(p)
+	a.checkFlights(p)
 }
 
 // Party is the place of a party in the accord, -1 if it has none.

@@ -64,6 +64,8 @@ type Assessment struct {
 	Cites Cites `cbor:"15,keyasint" json:"cites"`
 	// Method names the code and parameters that computed it, for later audit.
 	Method string `cbor:"16,keyasint" json:"method"`
+	// Flight, under rules 2, is set for a passage or a strike.
+	Flight *Flight `cbor:"17,keyasint,omitempty" json:"flight,omitempty"`
 }
 
 // Check bounds an assessment and holds it to its own rules.
@@ -100,6 +102,11 @@ func (a *Assessment) Check() error {
 	}
 	if err := a.Covariance.Check(); err != nil {
 		return err
+	}
+	if a.Flight != nil {
+		if err := a.Flight.Check(); err != nil {
+			return err
+		}
 	}
 	return a.Cites.Check()
 }

@@ -44,7 +44,7 @@ var described = map[string]any{
 	"grounds":           treaty.Grounds{}, "support": treaty.Support{}, "successor": treaty.Successor{},
 	"confidential": treaty.Confidential{}, "opening": treaty.Opening{}, "public-part": treaty.PublicPart{},
 	"hourly-count": treaty.HourlyCount{}, "running-count": treaty.RunningCount{}, "link": treaty.Link{},
-	"handover": treaty.Handover{},
+	"handover": treaty.Handover{}, "flight": treaty.Flight{}, "flight-limit": treaty.FlightLimit{},
 }
 
 // Would catch a field that was added, renumbered or made optional in Go and not in the description, or the reverse.

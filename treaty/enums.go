@@ -144,13 +144,17 @@ const (
 	ClassMissile
 
 	ClassDroneStrike // a drone that blows up where it hits
+
+	// Under rules 2.
+	ClassAircraft // manned
+	ClassGlideBomb
 )
 
 var classNames = names{
 	"", "UNDETERMINED", "EXPLOSION", "LAUNCH", "IMPACT", "PROJECTILE_IN_FLIGHT", "BURST", "SHOT",
 	"MUZZLE_FLASH", "ILLUMINATION", "VEHICLE", "UAV", "THERMAL_ANOMALY", "PERSON", "OTHER",
 	"ARTILLERY", "MORTAR", "ROCKET_ARTILLERY", "SMALL_ARMS", "QUARRY_BLAST", "THUNDER",
-	"TANK", "MISSILE", "DRONE_STRIKE",
+	"TANK", "MISSILE", "DRONE_STRIKE", "AIRCRAFT", "GLIDE_BOMB",
 }
 
 func (c EventClass) String() string               { return classNames.text(uint8(c)) }
@@ -301,6 +305,12 @@ const (
 	ReasonQuietCoverage                     // sensors that should have heard it did not
 	ReasonBelowLikelihood                   // a factor lies below the accord's threshold
 	ReasonOwnerUnknown                      // nobody can tell whose act it was
+
+	// Under rules 2.
+	ReasonMayBeReturning  // an earlier flight the other way may be the same thing coming home
+	ReasonNotWatched      // the line was not watched well enough to exclude that
+	ReasonAirDefence      // the fire was, or may have been, aimed at something that came over the line
+	ReasonContestedGround // somebody who came over the line may have fired
 )
 
 var reasonNames = names{
@@ -308,6 +318,7 @@ var reasonNames = names{
 	"EXCEPTION_CLAIMED", "MIRROR_SOLUTION", "NEAR_THRESHOLD", "NOT_FIRE", "OUTSIDE_ZONES", "NOT_CONFIRMED",
 	"DEADLINE", "NO_QUORUM", "NOT_INDEPENDENT", "ONE_MODALITY", "NOT_REAL", "OPERATOR", "POOR_FIT",
 	"QUIET_COVERAGE", "BELOW_LIKELIHOOD", "OWNER_UNKNOWN",
+	"MAY_BE_RETURNING", "NOT_WATCHED", "AIR_DEFENCE", "CONTESTED_GROUND",
 }
 
 func (r Reason) String() string               { return reasonNames.text(uint8(r)) }

@@ -115,6 +115,9 @@ func (a *Accord) actWords(c *Clause) string {
 			}
 		}
 	}
+	if c.namesNoWeapon() {
+		what = append(what, "anything that flies")
+	}
 	return fmt.Sprintf("%s of %s", c.Act, strings.Join(what, ", "))
 }
 
@@ -175,6 +178,8 @@ func (a *Accord) exceptionWords(e *Exception) string {
 		s = "announced training is allowed"
 	case ExceptObserverFly:
 		s = "the observers' own flights are allowed"
+	case ExceptAirDefence:
+		s = "fire at something that came over the line is allowed"
 	default:
 		s = "return fire may be claimed: then people decide, and nobody is accused by computation"
 	}
@@ -186,10 +191,29 @@ func (a *Accord) exceptionWords(e *Exception) string {
 		}
 		s += a.zoneWords(id)
 	}
+	if e.Kind == ExceptAirDefence {
+		return s + ", without notice"
+	}
 	if e.AheadNs > 0 {
 		return s + fmt.Sprintf(", with a notice of f+1 nations in the ledger %s before", time.Duration(e.AheadNs))
 	}
 	return s + fmt.Sprintf(", with a notice of f+1 nations in the ledger within %s", time.Duration(e.AfterNs))
+}
+
+// DescribeFlights says in plain words which flights may be returns; nothing if no clause forbids passages or strikes.
+func (a *Accord) DescribeFlights() (out []string) {
+	if !a.FollowsFlights() {
+		return nil
+	}
+	for _, l := range a.ReturnLimits(FlightUnknown) {
+		where := "anywhere"
+		if l.OpenWithinMm > 0 {
+			where = fmt.Sprintf("within %s km", formatDecimal(l.OpenWithinMm, 6))
+		}
+		out = append(out, fmt.Sprintf("Open passages: after one of kind %s, a passage the other way names nobody for %s, %s.",
+			l.Kind, SpanWords(l.OpenFor()), where))
+	}
+	return out
 }
 
 // DescribeTrigger says in plain words when a trigger is met and what follows.

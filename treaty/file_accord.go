@@ -32,6 +32,7 @@ type accordDoc struct {
 	Lines    []docLine   `yaml:"lines"`
 	Zones    []docZone   `yaml:"zones,omitempty"`
 	Weapons  []docWeapon `yaml:"weapons,omitempty"`
+	Flights  []docFlight `yaml:"flights,omitempty"`
 	Clauses  []docClause `yaml:"clauses"`
 	Policy   docPolicy   `yaml:"policy"`
 
@@ -59,6 +60,7 @@ type docLine struct {
 	From     docTime   `yaml:"from"`
 	Until    docTime   `yaml:"until,omitempty"`
 	SigmaMm  docLength `yaml:"sigma"`
+	BorderOf Party     `yaml:"border_of,omitempty"`
 	docShape `yaml:",inline"`
 }
 
@@ -107,6 +109,12 @@ type docWeapon struct {
 	Classes []docEnum[EventClass, *EventClass] `yaml:"classes,flow"`
 	FromMm  docCalibre                         `yaml:"calibre_from,omitempty"`
 	BelowMm docCalibre                         `yaml:"calibre_below,omitempty"`
+}
+
+type docFlight struct {
+	Kind         docEnum[FlightKind, *FlightKind] `yaml:"kind"`
+	OpenForNs    docDuration                      `yaml:"open_for"`
+	OpenWithinMm docLength                        `yaml:"open_within,omitempty"`
 }
 
 type docException struct {
@@ -307,6 +315,7 @@ func (a *Accord) sort() {
 	}
 	slices.SortStableFunc(a.Stretches, func(x, y Stretch) int { return cmp.Compare(x.FromMm, y.FromMm) })
 	a.sortWatchers()
+	slices.SortStableFunc(a.Flights, func(x, y FlightLimit) int { return cmp.Compare(x.Kind, y.Kind) })
 	slices.SortStableFunc(a.Triggers, func(x, y Trigger) int { return strings.Compare(x.ID, y.ID) })
 	for _, t := range a.Triggers {
 		slices.Sort(t.Clauses)

@@ -35,7 +35,7 @@ const (
 	// MaxCitedSeals bounds the seals they lie in: 40 nations x 24 windows of 2 s is the travel time over 15 km.
 	MaxCitedSeals = 960
 
-	// MaxReasons bounds the reason codes of one assessment; there are fewer kinds than this.
+	// MaxReasons bounds the reason codes of one assessment.
 	MaxReasons = 16
 	// MaxText bounds one free text in signed bytes (remark, report, clause).
 	MaxText = 2_048

@@ -31,6 +31,8 @@ func (n *Notice) Check() error {
 	switch {
 	case !n.Kind.Valid():
 		return fmt.Errorf("%w: notice without a kind", ErrMalformed)
+	case n.Kind == ExceptAirDefence:
+		return fmt.Errorf("%w: air defence needs no notice", ErrMalformed)
 	case n.From <= 0 || n.Until <= n.From || int64(n.Until-n.From) > maxNoticeNs:
 		return fmt.Errorf("%w: a notice covers a span of at most 30 days", ErrMalformed)
 	case n.Kind != ExceptObserverFly && n.Party == "":
@@ -57,6 +59,10 @@ type Docket struct {
 	Filings []Filing // in any order
 	// Carried are notices that count without filings here: they do so in the ledger of another accord (Accord.Carry).
 	Carried []CountedNotice
+	// Passages are the earlier passages that may bear on an act. The list lacks none since PassagesSince; if that is
+	// zero, nobody is accused of a passage that could be a return.
+	Passages      Passages
+	PassagesSince Time
 }
 
 // NoticeWait is how long after an act nations wait for notices of it at most: well within what a live search for events
@@ -73,7 +79,7 @@ func (a *Accord) NoticesUntil(t Time) (through Time, asked bool) {
 	wait := int64(0)
 	for i := range a.Clauses {
 		for _, e := range a.Clauses[i].Exceptions {
-			wait, asked = max(wait, e.AfterNs), true
+			wait, asked = max(wait, e.AfterNs), asked || e.Kind != ExceptAirDefence
 		}
 	}
 	return t.Add(min(time.Duration(wait), NoticeWait) + actTimeSlack), asked

@@ -7,7 +7,7 @@ import (
 )
 
 // Original is a value as its source gave it, beside the converted one that the detection holds: who checks a verdict
-// years later sees what was converted, and from what. Fusion does not read it.
+// years later sees what was converted, and from what. Fusion reads only those of SetTrack and SetSelfReported.
 type Original struct {
 	// Field is the converted one by its name in the canonical line (sensorio/ndjson), such as "pose_sigma_m" or, within
 	// a measurement, "location.hae_m"; the first of several that come from one value.
@@ -20,6 +20,31 @@ type Original struct {
 	// Statistic is what the number says of the error, where it is not 1 sigma: "CE 90 %", "2 sigma", "RMS".
 	Statistic string `cbor:"4,keyasint,omitempty" json:"statistic,omitempty"`
 }
+
+// TrackField names the original that holds the sensor's own number or name of the track that a plot belongs to.
+const TrackField = "track"
+
+// SetTrack records the sensor's own name of the track that a plot belongs to.
+func (d *Detection) SetTrack(name string) { d.AddOriginal(Original{Field: TrackField, Value: name}) }
+
+// Track returns the name that SetTrack has recorded, or "".
+func (d *Detection) Track() string {
+	for i := range d.Originals {
+		if o := &d.Originals[i]; o.Field == TrackField {
+			return o.Value
+		}
+	}
+	return ""
+}
+
+// selfReported marks a location that the target has broadcast itself.
+var selfReported = Original{Field: "location", Value: "stated by the target"}
+
+// SetSelfReported records that nobody has measured the location: the target has broadcast it, and may lie.
+func (d *Detection) SetSelfReported() { d.AddOriginal(selfReported) }
+
+// SelfReported reports whether SetSelfReported has marked the detection.
+func (d *Detection) SelfReported() bool { return slices.Contains(d.Originals, selfReported) }
 
 // MaxOriginals bounds the originals of one detection.
 const MaxOriginals = 8

@@ -34,9 +34,10 @@ const (
 	ExceptExercise    ExceptionKind = iota + 1 // announced training: allowed
 	ExceptReturnFire                           // fire claimed to answer fire: people decide, never the computation
 	ExceptObserverFly                          // the observers' own flights: allowed
+	ExceptAirDefence                           // under rules 2: fire at something that came over the line; no notice
 )
 
-var exceptionNames = names{"", "exercise", "return_fire", "observer_flight"}
+var exceptionNames = names{"", "exercise", "return_fire", "observer_flight", "air_defence"}
 
 func (k ExceptionKind) String() string               { return exceptionNames.text(uint8(k)) }
 func (k ExceptionKind) Valid() bool                  { return exceptionNames.valid(uint8(k)) }
@@ -51,8 +52,9 @@ func (k *ExceptionKind) UnmarshalText(b []byte) error {
 // side, which geometry cannot check: it makes a matter INCONCLUSIVE, never NO_BREACH.
 func (k ExceptionKind) Allows() bool { return k != ExceptReturnFire }
 
-// Exception is a reason of a clause's own for which an act that it forbids is allowed or excused. One of the two
-// notices is needed, in the ledger and from f+1 nations: one liar must not be able to announce a breach away.
+// Exception is a reason of a clause's own for which an act that it forbids is allowed or excused. Except for air
+// defence, one of the two notices is needed, in the ledger and from f+1 nations: one liar must not be able to announce
+// a breach away.
 type Exception struct {
 	Kind  ExceptionKind `cbor:"1,keyasint" json:"kind"`
 	Zones []string      `cbor:"2,keyasint,omitempty" json:"zones,omitempty"` // rising; only there; none: wherever the clause holds
@@ -105,7 +107,7 @@ func (p *problems) clauses(cs []Clause, zones map[string]ZoneKind, weapons map[s
 		p.bad(i > 0 && cs[i-1].ID >= c.ID, "clauses are not in rising order at %q", c.ID)
 		p.bad(c.ID.Parent() != "" && !have[c.ID.Parent()], "clause %q has no parent %q", c.ID, c.ID.Parent())
 		p.bad(!c.Act.Valid(), "clause %q has no act", c.ID)
-		p.bad(len(c.Classes) == 0 && len(c.Weapons) == 0, "clause %q: classes or weapons must be set", c.ID)
+		p.bad(c.namesNoWeapon() && !c.Act.IsFlight(), "clause %q: classes or weapons must be set", c.ID)
 		p.classes(fmt.Sprintf("clause %q", c.ID), c.Classes)
 		p.bad(c.WithinMm < 0 || c.WithinMm > maxSigmaMm, "clause %q: within_mm %d", c.ID, c.WithinMm)
 		p.bad(c.Severity > 5, "clause %q: severity %d, must be 0 to 5", c.ID, c.Severity)
@@ -134,6 +136,10 @@ func (p *problems) exception(id ClauseID, e Exception, zones map[string]ZoneKind
 	p.bad(!risingBy(e.Zones), "clause %q: exception %s: zones are not in rising order", id, e.Kind)
 	for _, z := range e.Zones {
 		p.bad(zones[z] == 0, "clause %q: exception %s names unknown zone %q", id, e.Kind, z)
+	}
+	if e.Kind == ExceptAirDefence {
+		p.bad(e.AheadNs != 0 || e.AfterNs != 0, "clause %q: air_defence needs no notice: leave it out", id)
+		return
 	}
 	p.bad(e.AheadNs < 0 || e.AheadNs > maxNoticeNs || e.AfterNs < 0 || e.AfterNs > maxNoticeNs,
 		"clause %q: exception %s: a notice is at most 30 days before or after", id, e.Kind)

@@ -3,6 +3,7 @@ package treaty
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/fxamacker/cbor/v2"
 )
@@ -52,6 +53,45 @@ func (p Policy) WithdrawalsAreFinal() bool { return p.Rules >= 2 }
 // WithdrawsEarlierVerdicts reports whether a quorum can withdraw a finding of an earlier accord (Remark.Earlier).
 func (p Policy) WithdrawsEarlierVerdicts() bool { return p.Rules >= 2 }
 
+// JudgesFlights reports whether the rules have passages, strikes and air defence, with their classes and reasons.
+func (p Policy) JudgesFlights() bool { return p.Rules >= 2 }
+
+// NearestClass returns a class if the rules have it, or else the nearest that they have.
+func (p Policy) NearestClass(c EventClass) EventClass {
+	if p.JudgesFlights() {
+		return c
+	}
+	return c.BeforeFlights()
+}
+
+// NearestReason returns a reason if the rules have it, or else the nearest that they have.
+func (p Policy) NearestReason(r Reason) Reason {
+	switch {
+	case p.JudgesFlights() || r < ReasonMayBeReturning:
+		return r
+	case r == ReasonAirDefence:
+		return ReasonException
+	}
+	return ReasonOwnerUnknown
+}
+
+// hasWords reports whether the rules have the class, the reasons and the flight of an assessment or a verdict.
+func (p Policy) hasWords(c EventClass, reasons []Reason, f *Flight) bool {
+	return p.NearestClass(c) == c && (f == nil || p.JudgesFlights()) &&
+		!slices.ContainsFunc(reasons, func(r Reason) bool { return p.NearestReason(r) != r })
+}
+
+// CheckRules returns an error if a batch has a class that the accord's rules lack. Programs that know only those rules
+// refuse such a batch, and all nodes must have the same evidence.
+func (b *Batch) CheckRules(p Policy) error {
+	for i := range b.Detections {
+		if c := b.Detections[i].Class; p.NearestClass(c) != c {
+			return b.wrong(i, fmt.Errorf("%w: class %s needs rules 2", ErrMalformed, c))
+		}
+	}
+	return nil
+}
+
 // CheckRules says whether a record says what the accord's rules have, and no more: programs that know only these do not
 // read the rest.
 func (r *Record) CheckRules(p Policy) error {
@@ -63,6 +103,15 @@ func (r *Record) CheckRules(p Policy) error {
 	}
 	if r.Remark != nil && r.Remark.Earlier != nil && !p.WithdrawsEarlierVerdicts() {
 		return fmt.Errorf("%w: remark: withdrawing an earlier accord's verdict needs rules 2", ErrMalformed)
+	}
+	if in := r.Incident; in != nil && !p.hasWords(in.Class, nil, nil) {
+		return fmt.Errorf("%w: incident: class %s needs rules 2", ErrMalformed, in.Class)
+	}
+	if a := r.Attestation; a != nil && !p.hasWords(a.Assessment.Class, a.Assessment.Reasons, a.Assessment.Flight) {
+		return fmt.Errorf("%w: attestation: its class, a reason or its flight needs rules 2", ErrMalformed)
+	}
+	if r.Remark != nil && r.Remark.Withdraws != nil && r.Remark.Withdraws.Flight != nil && !p.JudgesFlights() {
+		return fmt.Errorf("%w: remark: a verdict on a flight needs rules 2", ErrMalformed)
 	}
 	return nil
 }
@@ -77,7 +126,7 @@ func (a *Accord) CheckRules() error {
 	set := a.Policy.Rules
 	if set > a.NewestRules() && set <= NewestRules {
 		return fmt.Errorf("%w: in this version of truceline rules %d are a draft, for exercises only: "+
-			"make the accord an exercise, or write `rules: %d` and remove its watchers", ErrUnknownRules, set,
+			"make the accord an exercise, or write `rules: %d` and remove what needs rules 2", ErrUnknownRules, set,
 			DefaultRules)
 	}
 	return checkRules(set)

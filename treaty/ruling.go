@@ -44,6 +44,8 @@ type Conduct struct {
 	// Owner are the odds that Parties[0] and [1] own what moves, flies or crosses: there the ground does not tell. Fire
 	// and presence are laid at the door of whoever holds the place.
 	Owner [2]PPB
+	// AirDefence says that the round was seen to end at something that came over the line.
+	AirDefence bool
 }
 
 // Hypothesis is one thing that the weapon may have been.
@@ -215,7 +217,7 @@ func (r *Rules) sumSpots(ch *Charge, chain []resolvedClause, c *Conduct, d *Dock
 				continue
 			}
 			area += v
-			allowed, asked := r.exceptionAt(chain, s, x, c.Time, d, notices)
+			allowed, asked := r.exceptionAt(chain, s, x, c, d, notices)
 			switch {
 			case allowed:
 				exempt += v
@@ -236,7 +238,7 @@ func (c *Conduct) faultOdds(s *Spot, x int) PPB {
 	switch c.Act {
 	case ActFire, ActPresence:
 		return s.Holds[x]
-	case ActCrossing:
+	case ActCrossing, ActStrike:
 		return c.Owner[x].times(s.Holds[1-x])
 	}
 	return c.Owner[x]
@@ -279,8 +281,9 @@ func (z *Zone) holds(i int, s *Spot, t Time) bool {
 
 // exceptionAt says whether an exception allows what a party did at a spot, or is claimed for it.
 func (r *Rules) exceptionAt(
-	chain []resolvedClause, s *Spot, x int, t Time, d *Docket, notices []CountedNotice,
+	chain []resolvedClause, s *Spot, x int, c *Conduct, d *Docket, notices []CountedNotice,
 ) (allowed, claimed bool) {
+	t := c.Time
 	for i := range chain {
 		p := &chain[i]
 		allowed = allowed || r.anyIn(p.exceptIn, s, x, t)
@@ -290,6 +293,8 @@ func (r *Rules) exceptionAt(
 				continue
 			}
 			switch {
+			case e.Kind == ExceptAirDefence:
+				allowed = allowed || c.AirDefence
 			case !r.hasNotice(e, s, x, t, notices):
 				claimed = claimed || d.Through < e.due(t) // it may still come
 			case e.Kind.Allows():

@@ -47,6 +47,8 @@ type Verdict struct {
 	Withdrawn bool `cbor:"21,keyasint,omitempty" json:"withdrawn,omitempty"`
 	// EarlierAccord, under rules 2, is set if the withdrawn finding and its incident are in an earlier accord's ledger.
 	EarlierAccord Hash `cbor:"22,keyasint,omitzero" json:"earlier_accord,omitzero"`
+	// Flight, under rules 2, is set for a passage or a strike, as more than f of the attesting nations describe it.
+	Flight *Flight `cbor:"23,keyasint,omitempty" json:"flight,omitempty"`
 }
 
 // Word is what it says in one word: its outcome, or WITHDRAWN.

@@ -65,8 +65,14 @@ func (w *Weapon) matches(h *Hypothesis) match {
 	return matchMaybe
 }
 
+// namesNoWeapon reports whether a clause lists no classes or weapons. One on passages or strikes then covers all.
+func (c *Clause) namesNoWeapon() bool { return len(c.Classes) == 0 && len(c.Weapons) == 0 }
+
 // matches says how surely a clause forbids a hypothesis.
 func (p *resolvedClause) matches(h *Hypothesis) match {
+	if p.namesNoWeapon() {
+		return matchSure
+	}
 	f := matchClass(p.Classes, h.Class)
 	for _, w := range p.weapons {
 		f = max(f, w.matches(h))

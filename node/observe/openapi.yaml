@@ -566,9 +566,22 @@ components:
         summary: {type: string, description: One sentence in English}
         withdrawn: {type: boolean, description: "The attesters no longer stand by the finding that this supersedes; absent for false"}
         earlier_accord: {description: The earlier accord whose verdict this withdraws, $ref: "#/components/schemas/Hash"}
+        flight: {$ref: "#/components/schemas/Flight"}
+    Flight:
+      type: object
+      description: A passage over a line, or the strike in which one ended
+      required: [act, kind]
+      properties:
+        act: {enum: [passage, strike]}
+        kind: {enum: [small_drone, winged_drone, missile, glide_bomb, aircraft, drone, munition, unknown]}
+        came_from: {type: string, description: "The party from whose ground it came, which alone accuses nobody; absent for the sea, a third state, or unknown"}
+        towards: {type: string, description: The party onto whose ground it flew}
+        path: {type: array, description: Five positions in the order of flight, items: {$ref: "#/components/schemas/Position"}}
+        passage: {description: "Of a strike, the verdict on its passage", $ref: "#/components/schemas/Hash"}
+        candidates: {type: array, description: Verdicts on passages that may be the same flight, items: {$ref: "#/components/schemas/Hash"}}
     Outcome: {enum: [BREACH, NO_BREACH, INCONCLUSIVE]}
     EventClass:
-      enum: [UNDETERMINED, EXPLOSION, LAUNCH, IMPACT, PROJECTILE_IN_FLIGHT, BURST, SHOT, MUZZLE_FLASH, ILLUMINATION, VEHICLE, UAV, THERMAL_ANOMALY, PERSON, OTHER, ARTILLERY, MORTAR, ROCKET_ARTILLERY, SMALL_ARMS, QUARRY_BLAST, THUNDER, TANK, MISSILE, DRONE_STRIKE]
+      enum: [UNDETERMINED, EXPLOSION, LAUNCH, IMPACT, PROJECTILE_IN_FLIGHT, BURST, SHOT, MUZZLE_FLASH, ILLUMINATION, VEHICLE, UAV, THERMAL_ANOMALY, PERSON, OTHER, ARTILLERY, MORTAR, ROCKET_ARTILLERY, SMALL_ARMS, QUARRY_BLAST, THUNDER, TANK, MISSILE, DRONE_STRIKE, AIRCRAFT, GLIDE_BOMB]
     Harm:
       type: object
       description: What nations say, beside the verdict, of the harm that the event did
@@ -584,7 +597,7 @@ components:
       description: People killed and injured, and buildings destroyed; absent where nothing is known
       properties: {killed: {type: integer}, hurt: {type: integer}, buildings: {type: integer}}
     Reason:
-      enum: [CLOSE_TO_LINE, SINGLE_NATION, NOT_F_RESILIENT, CLASS_AMBIGUOUS, LOW_COVERAGE, EXCEPTION_CLAIMED, MIRROR_SOLUTION, NEAR_THRESHOLD, NOT_FIRE, OUTSIDE_ZONES, NOT_CONFIRMED, DEADLINE, NO_QUORUM, NOT_INDEPENDENT, ONE_MODALITY, NOT_REAL, OPERATOR, POOR_FIT, QUIET_COVERAGE, BELOW_LIKELIHOOD, OWNER_UNKNOWN]
+      enum: [CLOSE_TO_LINE, SINGLE_NATION, NOT_F_RESILIENT, CLASS_AMBIGUOUS, LOW_COVERAGE, EXCEPTION_CLAIMED, MIRROR_SOLUTION, NEAR_THRESHOLD, NOT_FIRE, OUTSIDE_ZONES, NOT_CONFIRMED, DEADLINE, NO_QUORUM, NOT_INDEPENDENT, ONE_MODALITY, NOT_REAL, OPERATOR, POOR_FIT, QUIET_COVERAGE, BELOW_LIKELIHOOD, OWNER_UNKNOWN, MAY_BE_RETURNING, NOT_WATCHED, AIR_DEFENCE, CONTESTED_GROUND]
     Position:
       type: object
       required: [lat_e7, lon_e7]
@@ -811,6 +824,7 @@ components:
         breaches: {type: array, description: "Quarter-hours with breaches by part of the line and party, on the day, the day before and in the seven days that end with it", items: {type: object}}
         undecided: {type: integer, description: Events without a finding}
         reasons: {type: array, description: How many of them have which reason, items: {type: object}}
+        flights: {type: array, description: "Passages and strikes by kind and origin, and how many were breaches; absent if there were none", items: {type: object}}
         uncovered: {type: array, description: When fewer than needed nations listened, items: {type: object}}
         needed: {type: integer}
         consultations: {type: array, description: Each party's latest if it is not closed, items: {type: object}}

@@ -27,7 +27,11 @@ func coded() map[string][]string {
 	list("confidence", func(i uint8) (string, bool) { v := treaty.Confidence(i); return v.String(), v.Valid() })
 	list("zone", func(i uint8) (string, bool) { v := treaty.ZoneKind(i); return v.String(), v.Valid() })
 	list("misbehaviour", func(i uint8) (string, bool) { v := treaty.MisbehaviourKind(i); return v.String(), v.Valid() })
-	list("notice", func(i uint8) (string, bool) { v := treaty.ExceptionKind(i); return v.String(), v.Valid() })
+	list("notice", func(i uint8) (string, bool) {
+		v := treaty.ExceptionKind(i)
+		return v.String(), v.Valid() && v != treaty.ExceptAirDefence // it has no notice
+	})
+	list("flight", func(i uint8) (string, bool) { v := treaty.FlightKind(i); return v.String(), v.Valid() })
 	list("state", func(i uint8) (string, bool) { v := treaty.ConsultationState(i); return v.String(), v.Valid() })
 	list("event", func(i uint8) (string, bool) { v := treaty.ConsultationEvent(i); return v.String(), v.Valid() })
 	list("stance", func(i uint8) (string, bool) { v := treaty.Stance(i); return v.String(), v.Valid() })

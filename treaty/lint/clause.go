@@ -21,10 +21,18 @@ func concluded(act treaty.Act) []treaty.EventClass {
 		return heard
 	case treaty.ActPresence:
 		return append(heard, treaty.ClassTank)
+	case treaty.ActPassage, treaty.ActStrike:
+		return flying
 	case treaty.ActFlight:
 		return []treaty.EventClass{treaty.ClassUAV}
 	}
 	return []treaty.EventClass{treaty.ClassVehicle, treaty.ClassPerson, treaty.ClassTank}
+}
+
+// flying are the classes of passages and strikes. A strike has the class of what flew.
+var flying = []treaty.EventClass{
+	treaty.ClassUndetermined, treaty.ClassProjectile, treaty.ClassUAV, treaty.ClassMissile, treaty.ClassAircraft,
+	treaty.ClassGlideBomb,
 }
 
 func (l *linter) clause(c *treaty.Clause) {
@@ -160,7 +168,11 @@ type weapon struct {
 
 func (l *linter) weapons(c *treaty.Clause) []weapon {
 	var out []weapon
-	for _, k := range c.Classes {
+	classes := c.Classes
+	if len(classes) == 0 && len(c.Weapons) == 0 {
+		classes = flying
+	}
+	for _, k := range classes {
 		out = append(out, weapon{class: k})
 	}
 	for _, id := range c.Weapons {

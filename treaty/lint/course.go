@@ -34,13 +34,21 @@ func Courses(a *treaty.Accord) []Course {
 		c.Words = fmt.Sprintf("runs from %s to %s, %.1f km", place(c.From), place(c.To), c.LengthKm)
 		if b, ok := leftOf(vs); ok {
 			c.Left = winds[int(math.Round(b/45))%8]
-			c.Words += fmt.Sprintf("; %s (%s) holds the %s of it, %s (%s) the %s", a.Parties[0].Code, a.Parties[0].Name,
-				c.Left,
-				a.Parties[1].Code, a.Parties[1].Name, winds[(int(math.Round(b/45))+4)%8])
+			c.Words += fmt.Sprintf("; %s holds the %s of it, %s the %s", holder(a, &a.Lines[i], 0), c.Left,
+				holder(a, &a.Lines[i], 1), winds[(int(math.Round(b/45))+4)%8])
 		}
 		out = append(out, c)
 	}
 	return out
+}
+
+// holder names who holds a side of a line: 0 for the left, 1 for the right.
+func holder(a *treaty.Accord, l *treaty.Line, side int) string {
+	p := a.Parties[side]
+	if l.BorderOf != "" && l.BorderOf != p.Code {
+		return "neither party"
+	}
+	return fmt.Sprintf("%s (%s)", p.Code, p.Name)
 }
 
 var winds = [8]string{"north", "north-east", "east", "south-east", "south", "south-west", "west", "north-west"}

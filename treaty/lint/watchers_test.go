@@ -51,6 +51,7 @@ func TestWatchers(t *testing.T) {
 	} {
 		a := good(func(a *treaty.Accord) {
 			a.Policy.Rules = 2
+			a.Clauses[0].Exceptions = append(a.Clauses[0].Exceptions, treaty.Exception{Kind: treaty.ExceptAirDefence})
 			a.Stretches = []treaty.Stretch{
 				{ID: "west", ToMm: 50e6, Watchers: treaty.ListOf(n[:4]...)},
 				{ID: "middle", FromMm: 50e6, ToMm: 100e6, Watchers: treaty.ListOf(n[2:6]...)},

@@ -29,24 +29,31 @@ const terms = (() => {
   const modality = { 2: "radar", 3: "lidar", 4: "camera", 5: "seismic", 6: "acoustic", 8: "passive_rf", 9: "human", 32: "satellite", 33: "infrasound", 34: "weapon_radar" };
   const finding = ["", "BREACH", "NO_BREACH", "INCONCLUSIVE"];
   const eventClass = ["", "UNDETERMINED", "EXPLOSION", "LAUNCH", "IMPACT", "PROJECTILE_IN_FLIGHT", "BURST", "SHOT", "MUZZLE_FLASH", "ILLUMINATION", "VEHICLE", "UAV",
-    "THERMAL_ANOMALY", "PERSON", "OTHER", "ARTILLERY", "MORTAR", "ROCKET_ARTILLERY", "SMALL_ARMS", "QUARRY_BLAST", "THUNDER", "TANK", "MISSILE", "DRONE_STRIKE"];
+    "THERMAL_ANOMALY", "PERSON", "OTHER", "ARTILLERY", "MORTAR", "ROCKET_ARTILLERY", "SMALL_ARMS", "QUARRY_BLAST", "THUNDER", "TANK", "MISSILE", "DRONE_STRIKE",
+    "AIRCRAFT", "GLIDE_BOMB"];
   const reason = ["", "CLOSE_TO_LINE", "SINGLE_NATION", "NOT_F_RESILIENT", "CLASS_AMBIGUOUS", "LOW_COVERAGE", "EXCEPTION_CLAIMED", "MIRROR_SOLUTION", "NEAR_THRESHOLD",
     "NOT_FIRE", "OUTSIDE_ZONES", "NOT_CONFIRMED", "DEADLINE", "NO_QUORUM", "NOT_INDEPENDENT", "ONE_MODALITY", "NOT_REAL", "OPERATOR", "POOR_FIT", "QUIET_COVERAGE",
-    "BELOW_LIKELIHOOD", "OWNER_UNKNOWN"];
+    "BELOW_LIKELIHOOD", "OWNER_UNKNOWN", "MAY_BE_RETURNING", "NOT_WATCHED", "AIR_DEFENCE", "CONTESTED_GROUND"];
+  const act = ["", "fire", "presence", "movement", "flight", "crossing", "passage", "strike"];
+  const flightKind = ["", "small_drone", "winged_drone", "missile", "glide_bomb", "aircraft", "drone", "munition", "unknown"];
 
   const position = record({ 1: ["!lat_e7"], 2: ["!lon_e7"], 3: ["hae_mm"] });
+  const flight = record({
+    1: ["!act", word(act)], 2: ["!kind", word(flightKind)], 3: ["came_from"], 4: ["towards"], 5: ["path", list(position)], 6: ["passage", hex],
+    7: ["candidates", list(hex)],
+  });
   const verdict = record({
     1: ["!incident", hex], 2: ["amends", hex], 3: ["!outcome", word(finding)], 4: ["party"], 5: ["clause"], 6: ["!class", word(eventClass)], 7: ["!time", time],
     8: ["!position", position], 9: ["!likelihood_ppm"], 10: ["!confidence", word(["", "low", "moderate", "high"])], 11: ["!attesters"],
     12: ["!dissents", list(record({ 1: ["!nation"], 2: ["!finding", word(finding)], 3: ["party"] }))], 13: ["!missing"], 14: ["!independent"],
     15: ["!modalities", words(modality)], 16: ["!resilience"], 17: ["!reasons", words(reason)], 18: ["!ledger_time", time], 19: ["exercise"], 20: ["!summary"], 21: ["withdrawn"],
-    22: ["earlier_accord", hex],
+    22: ["earlier_accord", hex], 23: ["flight", flight],
   });
 
   const runningCount = record({ 1: ["!count"], 2: ["!hash"] });
   const hourlyCount = record({ 1: ["!verdicts", runningCount], 2: ["!others", runningCount], 3: ["!time", time], 4: ["exercise"] });
 
-  const exception = record({ 1: ["!kind", word(["", "exercise", "return_fire", "observer_flight"])], 2: ["zones"], 3: ["notice_ahead_ns"], 4: ["notice_after_ns"] });
+  const exception = record({ 1: ["!kind", word(["", "exercise", "return_fire", "observer_flight", "air_defence"])], 2: ["zones"], 3: ["notice_ahead_ns"], 4: ["notice_after_ns"] });
   const stretch = record({
     1: ["!id"], 2: ["from_mm"], 3: ["!to_mm"], 4: ["watchers"], 5: ["resilience"], 6: ["microphones"],
   });
@@ -54,17 +61,18 @@ const terms = (() => {
     1: ["!name"], 2: ["!origin"], 3: ["!epoch"], 4: ["exercise"], 5: ["!founded", time],
     6: ["!members", list(record({ 1: ["!nation"], 2: ["!name"], 3: ["!keys", list(record({ 1: ["!role"], 2: ["!kind"], 3: ["!public"] }))] }))],
     7: ["!parties", list(record({ 1: ["!code"], 2: ["!name"] }))],
-    8: ["!lines", list(record({ 1: ["!from", time], 2: ["until", time], 3: ["!sigma_mm"], 4: ["!vertices", list(position)] }))],
+    8: ["!lines", list(record({ 1: ["!from", time], 2: ["until", time], 3: ["!sigma_mm"], 4: ["!vertices", list(position)], 5: ["border_of"] }))],
     9: ["zones", list(record({
-      1: ["!id"], 2: ["!name"], 3: ["!kind", word(["", "withdrawal", "exercise", "buffer", "disengagement"])], 4: ["party"], 5: ["!from", time], 6: ["until", time],
+      1: ["!id"], 2: ["!name"], 3: ["!kind", word(["", "withdrawal", "exercise", "buffer", "disengagement", "protected"])], 4: ["party"], 5: ["!from", time], 6: ["until", time],
       7: ["ring", list(position)], 8: ["band", record({ 1: ["from_mm"], 2: ["!to_mm"] })],
       9: ["watchers"], 10: ["resilience"], 11: ["microphones"],
     }))],
     10: ["!clauses", list(record({
-      1: ["!id"], 2: ["!text"], 3: ["!act", word(["", "fire", "presence", "movement", "flight", "crossing"])], 4: ["classes", words(eventClass)], 5: ["zones"],
+      1: ["!id"], 2: ["!text"], 3: ["!act", word(act)], 4: ["classes", words(eventClass)], 5: ["zones"],
       6: ["within_mm"], 7: ["except_in"], 8: ["!severity"], 9: ["!from", time], 10: ["until", time], 11: ["weapons"], 12: ["exceptions", list(exception)],
     }))],
     11: ["!policy"], 12: ["weapons"], 13: ["stretches", list(stretch)], 14: ["triggers"], 15: ["answers"], 16: ["quiet_ns"], 17: ["follows", hex],
+    18: ["flights", list(record({ 1: ["!kind", word(flightKind)], 2: ["!open_for_ns"], 3: ["open_within_mm"] }))],
   });
 
   // likelihood is the word of ICD 203 for a probability in millionths.

@@ -1,0 +1,221 @@
+package treaty
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// Under rules 2 an accord can forbid passages and strikes. A passage is one flying thing going over a line. A strike is
+// the blast in which it ends.
+
+// FlightKind is what flew, as far as speed, height and the sensors' classes tell.
+type FlightKind uint8
+
+// The kinds of flight. The last three are coarse: each stands for several of the first five.
+const (
+	FlightSmallDrone FlightKind = iota + 1
+	FlightWingedDrone
+	FlightMissile
+	FlightGlideBomb
+	FlightAircraft
+	FlightDrone    // small or winged
+	FlightMunition // a missile or a glide bomb
+	FlightUnknown
+)
+
+var flightNames = names{
+	"", "small_drone", "winged_drone", "missile", "glide_bomb", "aircraft", "drone", "munition", "unknown",
+}
+
+func (k FlightKind) String() string               { return flightNames.text(uint8(k)) }
+func (k FlightKind) Valid() bool                  { return flightNames.valid(uint8(k)) }
+func (k FlightKind) MarshalText() ([]byte, error) { return []byte(k.String()), nil }
+func (k *FlightKind) UnmarshalText(b []byte) error {
+	v, err := flightNames.parse("kind of flight", b)
+	*k = FlightKind(v)
+	return err
+}
+
+// MayBe reports whether something of kind k may be of an exact kind.
+func (k FlightKind) MayBe(exact FlightKind) bool {
+	switch k {
+	case FlightDrone:
+		return exact == FlightSmallDrone || exact == FlightWingedDrone
+	case FlightMunition:
+		return exact == FlightMissile || exact == FlightGlideBomb
+	}
+	return k == exact || k == FlightUnknown
+}
+
+// Class returns the class by which clauses and verdicts name a kind.
+func (k FlightKind) Class() EventClass {
+	switch k {
+	case FlightSmallDrone, FlightWingedDrone, FlightDrone:
+		return ClassUAV
+	case FlightMissile:
+		return ClassMissile
+	case FlightGlideBomb:
+		return ClassGlideBomb
+	case FlightAircraft:
+		return ClassAircraft
+	case FlightMunition:
+		return ClassProjectile
+	}
+	return ClassUndetermined
+}
+
+// FlightLimit says for how long, and how far from its passage, something of one exact kind may come home.
+type FlightLimit struct {
+	Kind         FlightKind `cbor:"1,keyasint" json:"kind"`
+	OpenForNs    int64      `cbor:"2,keyasint" json:"open_for_ns"`
+	OpenWithinMm int64      `cbor:"3,keyasint,omitempty" json:"open_within_mm,omitempty"` // 0: anywhere
+}
+
+// OpenFor returns how long a passage of the kind stays open; 0 if it cannot come home.
+func (l FlightLimit) OpenFor() time.Duration { return time.Duration(l.OpenForNs) }
+
+// maxOpenFor bounds FlightLimit.OpenFor, and with it the passages that the tally keeps.
+const maxOpenFor = 48 * time.Hour
+
+// FlightLimit returns the accord's limit for an exact kind, or the default. By default missiles and glide bombs cannot
+// come home.
+func (a *Accord) FlightLimit(k FlightKind) FlightLimit {
+	if i := slices.IndexFunc(a.Flights, func(l FlightLimit) bool { return l.Kind == k }); i >= 0 {
+		return a.Flights[i]
+	}
+	switch k {
+	case FlightSmallDrone:
+		return FlightLimit{k, int64(30 * time.Minute), 10_000_000}
+	case FlightWingedDrone, FlightAircraft:
+		return FlightLimit{k, int64(12 * time.Hour), 0}
+	}
+	return FlightLimit{Kind: k}
+}
+
+// ReturnLimits returns the limits of all exact kinds that something of kind k may be, and that can come home.
+func (a *Accord) ReturnLimits(k FlightKind) (limits []FlightLimit) {
+	for exact := FlightSmallDrone; exact <= FlightAircraft; exact++ {
+		if l := a.FlightLimit(exact); k.MayBe(exact) && l.OpenForNs > 0 {
+			limits = append(limits, l)
+		}
+	}
+	return limits
+}
+
+// Forbids reports whether any clause forbids an act.
+func (a *Accord) Forbids(act Act) bool {
+	return slices.ContainsFunc(a.Clauses, func(c Clause) bool { return c.Act == act })
+}
+
+// FollowsFlights reports whether nodes look for passages under the accord.
+func (a *Accord) FollowsFlights() bool { return a.Forbids(ActPassage) || a.Forbids(ActStrike) }
+
+// The bounds of a Flight.
+const (
+	PathPoints       = 5
+	MaxCitedPassages = 8
+)
+
+// Flight is what an assessment or a verdict says about a passage or a strike.
+type Flight struct {
+	Act  Act        `cbor:"1,keyasint" json:"act"` // ActPassage or ActStrike
+	Kind FlightKind `cbor:"2,keyasint" json:"kind"`
+	// CameFrom is the party from whose ground it came over the line; empty for the sea, a third state, or a strike that
+	// is joined to no passage. It accuses nobody: only a BREACH does.
+	CameFrom Party `cbor:"3,keyasint,omitempty" json:"came_from,omitempty"`
+	// Towards is the party onto whose ground it flew; empty for the sea or a third state.
+	Towards Party `cbor:"4,keyasint,omitempty" json:"towards,omitempty"`
+	// Path has PathPoints positions in the order of flight, or none.
+	Path []Position `cbor:"5,keyasint,omitempty" json:"path,omitempty"`
+	// Passage is the verdict on the passage that a chain of tracks joins a strike to.
+	Passage Hash `cbor:"6,keyasint,omitzero" json:"passage,omitzero"`
+	// Candidates are verdicts on passages, ascending: those that a passage may be returning from, or those that could
+	// have reached a strike without a chain.
+	Candidates []Hash `cbor:"7,keyasint,omitempty" json:"candidates,omitempty"`
+}
+
+// Check bounds a flight.
+func (f *Flight) Check() error {
+	switch {
+	case f.Act != ActPassage && f.Act != ActStrike || !f.Kind.Valid():
+		return fmt.Errorf("%w: flight without act or kind", ErrMalformed)
+	case f.CameFrom == f.Towards && (f.CameFrom != "" || f.Act == ActPassage):
+		return fmt.Errorf("%w: flight that ends on the side where it began", ErrMalformed)
+	case f.Act == ActPassage && !f.Passage.IsZero():
+		return fmt.Errorf("%w: only a strike is joined to a passage", ErrMalformed)
+	case len(f.Path) != 0 && len(f.Path) != PathPoints:
+		return fmt.Errorf("%w: flight with a path of %d points, must be 0 or %d", ErrMalformed, len(f.Path), PathPoints)
+	case len(f.Candidates) > MaxCitedPassages:
+		return fmt.Errorf("%w: flight with %d candidates, at most %d", ErrTooLarge, len(f.Candidates), MaxCitedPassages)
+	}
+	for i := 1; i < len(f.Candidates); i++ {
+		if compareHash(f.Candidates[i-1], f.Candidates[i]) >= 0 {
+			return fmt.Errorf("%w: a flight's candidates are not in ascending order", ErrMalformed)
+		}
+	}
+	for _, p := range f.Path {
+		if err := p.Check(); err != nil {
+			return fmt.Errorf("path: %w", err)
+		}
+	}
+	if err := checkText("came_from", string(f.CameFrom), MaxName); err != nil {
+		return err
+	}
+	return checkText("towards", string(f.Towards), MaxName)
+}
+
+// checkFlights checks the terms that belong to rules 2: limits, borders, and clauses on what flies.
+func (a *Accord) checkFlights(p *problems) {
+	needsRules := func(uses bool, what string) {
+		p.bad(uses && !a.Policy.JudgesFlights(), "%s needs `rules: 2` in the policy", what)
+	}
+	needsRules(len(a.Flights) > 0, "flights")
+	for i, l := range a.Flights {
+		p.bad(!l.Kind.Valid() || l.Kind > FlightAircraft,
+			"flights: kind is one of small_drone, winged_drone, missile, glide_bomb, aircraft")
+		p.bad(i > 0 && a.Flights[i-1].Kind >= l.Kind, "flights: name each kind once, in ascending order")
+		p.bad(l.OpenFor() < time.Minute || l.OpenFor() > maxOpenFor, "flights: %s: open_for must be 1m to 48h", l.Kind)
+		p.bad(l.OpenWithinMm < 0 || l.OpenWithinMm > maxSigmaMm, "flights: %s: open_within must be at most 1000km", l.Kind)
+	}
+	for i, l := range a.Lines {
+		needsRules(l.BorderOf != "", fmt.Sprintf("line %d: border_of", i+1))
+		p.bad(l.BorderOf != "" && !a.hasParty(l.BorderOf), "line %d is the border of unknown party %q", i+1, l.BorderOf)
+	}
+	for _, z := range a.Zones {
+		needsRules(z.Kind == ZoneProtected, fmt.Sprintf("zone %q: kind protected", z.ID))
+	}
+	classes := func(where string, cs []EventClass) {
+		for _, c := range cs {
+			needsRules(c != c.BeforeFlights(), fmt.Sprintf("%s: class %s", where, c))
+		}
+	}
+	for _, w := range a.Weapons {
+		classes(fmt.Sprintf("weapon %q", w.ID), w.Classes)
+	}
+	for _, c := range a.Clauses {
+		where := fmt.Sprintf("clause %q", c.ID)
+		classes(where, c.Classes)
+		needsRules(c.Act.IsFlight(), fmt.Sprintf("%s: act %s", where, c.Act))
+		needsRules(c.Excepts(ExceptAirDefence), where+": the exception air_defence")
+	}
+}
+
+// BeforeFlights returns the nearest class that rules 0 and 1 have.
+func (c EventClass) BeforeFlights() EventClass {
+	switch c {
+	case ClassAircraft:
+		return ClassOther
+	case ClassGlideBomb:
+		return ClassProjectile
+	}
+	return c
+}
+
+// IsFlight reports whether an act is a passage or a strike.
+func (a Act) IsFlight() bool { return a == ActPassage || a == ActStrike }
+
+// Excepts reports whether the clause itself has an exception of a kind.
+func (c *Clause) Excepts(kind ExceptionKind) bool {
+	return slices.ContainsFunc(c.Exceptions, func(e Exception) bool { return e.Kind == kind })
+}

@@ -1,0 +1,34 @@
+package lint
+
+import (
+	"slices"
+	"testing"
+
+	"truceline/treaty"
+)
+
+func TestFlights(t *testing.T) {
+	clause := func(a *treaty.Accord, id treaty.ClauseID, act treaty.Act, classes ...treaty.EventClass) {
+		a.Clauses = append(a.Clauses, treaty.Clause{ID: id, Text: "No.", Act: act, Classes: classes, Severity: 2, From: a.Founded})
+	}
+	for want, change := range map[string]func(*treaty.Accord){
+		"":               func(a *treaty.Accord) { clause(a, "6", treaty.ActPassage) },
+		"no-air-defence": func(a *treaty.Accord) { a.Clauses[0].Exceptions = nil },
+		"never-applies":  func(a *treaty.Accord) { clause(a, "7", treaty.ActStrike) },
+		"counted-twice": func(a *treaty.Accord) {
+			clause(a, "5", treaty.ActCrossing, treaty.ClassUAV, treaty.ClassPerson)
+			clause(a, "6", treaty.ActPassage)
+		},
+	} {
+		var codes []string
+		for _, p := range Rules(good(func(a *treaty.Accord) {
+			a.Policy.Rules, a.Clauses[0].Exceptions = 2, []treaty.Exception{{Kind: treaty.ExceptAirDefence}}
+			change(a)
+		})) {
+			codes = append(codes, p.Code)
+		}
+		if want == "" && len(codes) > 0 || want != "" && !slices.Equal(codes, []string{want}) {
+			t.Errorf("problems %q, want %q", codes, want)
+		}
+	}
+}
