@@ -138,7 +138,7 @@ func (s *State) decideExpired(now treaty.Time, res *Result) {
 }
 
 // prune forgets what lies beyond the horizon: seals by their window's end, notices by theirs, cases by their last
-// verdict.
+// verdict, passages by how long they may fly.
 func (s *State) prune(now treaty.Time) {
 	p := &s.net.Accord.Policy
 	for i := range s.nations {
@@ -151,6 +151,7 @@ func (s *State) prune(now treaty.Time) {
 		}
 		n.dropNotices(s.oldestNoticeEnd(now))
 	}
+	s.dropPassages(now)
 	for len(s.closing) > 0 && s.closing[0].at.Add(p.Horizon()) < now {
 		c := s.closing[0]
 		s.closing[0] = decidedCase{}

@@ -32,6 +32,8 @@ type attestation struct {
 	Cited uint32 `cbor:"18,keyasint"`
 	// Withdrawn: the nation has called the BREACH in another case since, and here it counts no more.
 	Withdrawn bool `cbor:"19,keyasint,omitempty"`
+	// Flight is absent before rules 2.
+	Flight *treaty.Flight `cbor:"20,keyasint,omitempty"`
 }
 
 // keptCites is how many detections an attestation makes everybody remember for its author's sake. What is cited without
@@ -100,6 +102,7 @@ func (s *State) takeAttestation(i int, r *treaty.Record, now treaty.Time, res *R
 		Finding: a.Finding, Party: a.Party, Clause: a.Clause, Class: a.Class, Time: a.Time, Position: a.Position,
 		Likelihood: a.Likelihood, Confidence: a.Confidence, Resilience: a.Resilience,
 		Modalities: setOf(a.Modalities), Reasons: setOf(a.Reasons), Cited: uint32(a.Cites.Len()),
+		Flight: a.Flight,
 	}
 	for _, x := range a.Cites {
 		l := s.seals[x.Seal]

@@ -63,7 +63,7 @@ func (s *State) checkIncident(c *incident) error {
 		if i <= last || a.Withdrawn && a.Finding != treaty.Breach || a.Cited == 0 || a.Cited > treaty.MaxCites ||
 			a.Position.Check() != nil || !a.Finding.Valid() || !a.Class.Valid() ||
 			!a.Confidence.Valid() || a.Likelihood > treaty.Certain || a.Time <= 0 || a.At < 0 ||
-			a.Sealed>>uint(s.net.N) != 0 ||
+			a.Sealed>>uint(s.net.N) != 0 || a.Flight != nil && a.Flight.Check() != nil ||
 			!namedAll[treaty.Modality](a.Modalities) || !namedAll[treaty.Reason](a.Reasons) {
 			return bad
 		}

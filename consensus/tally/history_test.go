@@ -137,6 +137,11 @@ func networkOf(t *testing.T, d *datadriven.TestData) (int, func(*treaty.Accord))
 				ID: "2", Text: "Old rule.", Act: treaty.ActFire, Classes: heavy, From: a.Founded,
 				Until: a.Founded.Add(time.Hour),
 			})
+		if d.HasArg("flights") {
+			a.Clauses = append(a.Clauses,
+				treaty.Clause{ID: "6", Text: "Nothing flies over.", Act: treaty.ActPassage, From: a.Founded},
+				treaty.Clause{ID: "7", Text: "No strike.", Act: treaty.ActStrike, From: a.Founded})
+		}
 	}
 }
 

@@ -1,6 +1,7 @@
 package tally_test
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -286,6 +287,19 @@ func (h *history) runAttest(words []string, a args) (string, error) {
 			return "", err
 		}
 		x.Reasons = []treaty.Reason{y}
+	}
+	if act, ok := a["flight"]; ok {
+		f := &treaty.Flight{CameFrom: treaty.Party(a.get("from", "A")), Towards: "B"}
+		if f.CameFrom == "B" {
+			f.Towards = "A"
+		}
+		if v := h.verdicts[a["passage"]]; v != nil {
+			f.Passage = treaty.HashOf(h.Net.VerdictEntry(v))
+		}
+		if err := errors.Join(f.Act.UnmarshalText([]byte(act)), f.Kind.UnmarshalText([]byte(a.get("kind", "small_drone")))); err != nil {
+			return "", err
+		}
+		x.Flight, x.Class = f, f.Kind.Class()
 	}
 	id := h.ids[words[1]]
 	if id.IsZero() {

@@ -37,6 +37,7 @@ type State struct {
 	succession     *succession.State
 	hourly         *hourly      // nil under rules without hourly counts
 	withdrawals    []withdrawal // by verdict
+	passages       treaty.Passages
 
 	// What follows is found again from the above by index.
 	incidents map[treaty.Hash]*incident
@@ -154,7 +155,7 @@ func (s *State) Clone() *State {
 	c := &State{
 		net: s.net, nations: make([]nation, len(s.nations)), incidentsTaken: s.incidentsTaken,
 		closedBefore: s.closedBefore, seals: make(map[treaty.Hash]*seal, len(s.seals)),
-		succession: s.succession.Clone(), withdrawals: slices.Clone(s.withdrawals),
+		succession: s.succession.Clone(), withdrawals: slices.Clone(s.withdrawals), passages: slices.Clone(s.passages),
 	}
 	if s.consult != nil {
 		c.consult = s.consult.Clone()

@@ -14,7 +14,11 @@ func (s *State) summary(v *treaty.Verdict, other treaty.Hash) string {
 	if v.Exercise {
 		b.WriteString("EXERCISE. ")
 	}
-	where := fmt.Sprintf("%s at %s, %s", codeText(v.Class.String()), positionText(v.Position), timeText(v.Time))
+	what := v.Class.String()
+	if v.Flight != nil {
+		what = v.Flight.Act.String()
+	}
+	where := fmt.Sprintf("%s at %s, %s", codeText(what), positionText(v.Position), timeText(v.Time))
 	nations := fmt.Sprintf("%d of %d nations", len(v.Attesters), s.net.N)
 	switch v.Outcome {
 	case treaty.Breach:
@@ -38,6 +42,9 @@ func (s *State) summary(v *treaty.Verdict, other treaty.Hash) string {
 			b.WriteString(")")
 		}
 		b.WriteString(".")
+	}
+	if v.Flight != nil {
+		b.WriteString(s.flightText(v.Flight))
 	}
 	if len(v.Attesters) >= s.net.Q { // else the nations were confident of different things
 		fmt.Fprintf(&b, " Confidence is %s.", v.Confidence)

@@ -21,6 +21,10 @@ import (
 //   - Under rules 2 nothing supersedes a withdrawal.
 func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) {
 	k, n := c.inCase, s.countVotes(c.Attestations)
+	if n.finding == treaty.Breach && s.strikeLacksPassage(k, &n) {
+		n.finding = 0
+		n.failed.add(int(treaty.ReasonOwnerUnknown))
+	}
 	carried := n.finding != 0
 	if c.decided() {
 		late := n.finding == treaty.Breach || n.finding == treaty.NoBreach
@@ -47,6 +51,7 @@ func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) 
 	c.Verdict, c.Outcome = treaty.HashOf(entry), v.Outcome
 	if stands {
 		k.Current, k.Outcome = c.Verdict, v.Outcome
+		s.passages = s.passages.With(c.Verdict, v)
 	}
 	k.LastAt = now
 	s.closing = append(s.closing, decidedCase{k, now})
@@ -96,7 +101,7 @@ func (s *State) verdict(c *incident, n outcome, now treaty.Time, carried, expire
 	}
 	v.Class = mostNamed(group, func(a *attestation) treaty.EventClass { return a.Class })
 	v.Time = medianOf(group, func(a *attestation) treaty.Time { return a.Time })
-	v.Position = medianPosition(group)
+	v.Position, v.Flight = medianPosition(group), s.flightOf(group)
 	v.Likelihood = medianOf(group, func(a *attestation) treaty.PPM { return a.Likelihood })
 	v.Confidence = medianOf(group, func(a *attestation) treaty.Confidence { return a.Confidence })
 	return v

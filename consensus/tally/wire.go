@@ -30,6 +30,8 @@ type stateWire struct {
 	Hourly *hourly `cbor:"9,keyasint,omitempty"`
 	// Withdrawals is absent while every nation stands by all findings.
 	Withdrawals []withdrawal `cbor:"10,keyasint,omitempty"`
+	// Passages is absent before rules 2.
+	Passages treaty.Passages `cbor:"11,keyasint,omitempty"`
 }
 
 type nationWire struct {
@@ -70,6 +72,7 @@ func (s *State) Encode() []byte {
 	w := stateWire{
 		Version: versionOf(s.net), Accord: s.net.Digest, Epoch: s.net.Accord.Epoch, Order: s.incidentsTaken,
 		Closed: uint64(s.closedBefore), Consult: s.consult, Hourly: s.hourly, Withdrawals: s.withdrawals,
+		Passages: s.passages,
 	}
 	if !s.succession.Empty() {
 		w.Succession = s.succession
@@ -161,7 +164,10 @@ func Decode(net *treaty.Network, b []byte) (*State, error) {
 	if err := s.checkWithdrawals(w.Withdrawals); err != nil {
 		return nil, err
 	}
-	s.withdrawals = w.Withdrawals
+	if err := s.checkPassages(w.Passages); err != nil {
+		return nil, err
+	}
+	s.withdrawals, s.passages = w.Withdrawals, w.Passages
 	for i, m := range w.Nations {
 		if m.LastWindow > treaty.WindowOf(maxTime, net.Accord.Policy.Window()) ||
 			m.Named.IsZero() && !m.LastSeal.IsZero() {

@@ -128,6 +128,7 @@ func (s *State) withdrawFinding(k *eventCase, r *treaty.Remark, w *withdrawal, n
 	if k != nil {
 		k.Current, k.Outcome, k.Closed = id, v.Outcome, final
 	}
+	s.passages = s.passages.With(id, v)
 	res.Derived = append(res.Derived, entry)
 	if s.consult != nil {
 		res.Derived = append(res.Derived, s.consult.Withdrawn(now, id, v, old)...)

@@ -1,0 +1,156 @@
+package tally
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"truceline/treaty"
+)
+
+// Under rules 2 a verdict can describe a passage or a strike. The tally keeps the passages for as long as they may bear
+// on another verdict, so that all nations weigh the same ones, also after a restart.
+
+// flightOf returns what a group of attestations says about a flight, or nil. More than f of them must agree on its act,
+// direction and passage, so at least one honest nation has found it.
+func (s *State) flightOf(group []*attestation) *treaty.Flight {
+	var agreeing []*attestation
+	for _, a := range group {
+		if a.Flight == nil || slices.Contains(agreeing, a) {
+			continue
+		}
+		same := slices.DeleteFunc(slices.Clone(group), func(b *attestation) bool { return !sameFlight(a.Flight, b.Flight) })
+		if len(same) > len(agreeing) {
+			agreeing = same
+		}
+	}
+	if len(agreeing) <= s.net.F {
+		return nil
+	}
+	f := *agreeing[0].Flight
+	f.Kind, f.Path, f.Candidates = s.kindOf(agreeing), s.pathOf(agreeing), s.candidatesOf(agreeing)
+	return &f
+}
+
+func sameFlight(a, b *treaty.Flight) bool {
+	return b != nil && a.Act == b.Act && a.CameFrom == b.CameFrom && a.Towards == b.Towards && a.Passage == b.Passage
+}
+
+// kindOf returns the kind that most attestations name, if more than f do. Otherwise liars could call a scout a missile,
+// which cannot come home.
+func (s *State) kindOf(group []*attestation) treaty.FlightKind {
+	kind, votes := mostNamed(group, func(a *attestation) treaty.FlightKind { return a.Flight.Kind }), 0
+	for _, a := range group {
+		if a.Flight.Kind == kind {
+			votes++
+		}
+	}
+	if votes <= s.net.F {
+		return treaty.FlightUnknown
+	}
+	return kind
+}
+
+// pathOf returns the median of each point of the paths, if most of the group have one.
+func (s *State) pathOf(group []*attestation) (path []treaty.Position) {
+	drawn := slices.DeleteFunc(slices.Clone(group), func(a *attestation) bool { return len(a.Flight.Path) == 0 })
+	if len(drawn) <= max(s.net.F, len(group)/2) {
+		return nil
+	}
+	for i := range treaty.PathPoints {
+		path = append(path, treaty.Position{
+			LatE7: medianOf(drawn, func(a *attestation) int64 { return a.Flight.Path[i].LatE7 }),
+			LonE7: medianOf(drawn, func(a *attestation) int64 { return a.Flight.Path[i].LonE7 }),
+			HAEmm: medianOf(drawn, func(a *attestation) int64 { return a.Flight.Path[i].HAEmm }),
+		})
+	}
+	return path
+}
+
+// candidatesOf returns the candidates that more than f attestations name.
+func (s *State) candidatesOf(group []*attestation) (candidates []treaty.Hash) {
+	var named []treaty.Hash
+	for _, a := range group {
+		named = append(named, a.Flight.Candidates...)
+	}
+	slices.SortFunc(named, treaty.CompareHash)
+	for i := s.net.F; i < len(named); i++ {
+		if named[i] == named[i-s.net.F] {
+			candidates = append(candidates, named[i])
+		}
+	}
+	candidates = slices.Compact(candidates)
+	return candidates[:min(len(candidates), treaty.MaxCitedPassages)]
+}
+
+// strikeLacksPassage reports whether a quorum's BREACH is a strike that its passage cannot carry: the passage is no
+// breach by that party, or it has ended in the blast of another case. Two blasts can be assessed before either has a
+// verdict, so the nations cannot see to this themselves.
+func (s *State) strikeLacksPassage(k *eventCase, n *outcome) bool {
+	if s.clause(n.clause).Act != treaty.ActStrike {
+		return false
+	}
+	f := s.flightOf(n.agreeing)
+	if f == nil {
+		return true
+	}
+	i := s.passages.Index(f.Passage)
+	if i < 0 {
+		return true
+	}
+	p := &s.passages[i]
+	return !p.Breach || p.CameFrom != n.party || !p.Strike.IsZero() && p.Strike != k.Current
+}
+
+// dropPassages forgets the passages that can bear on no act that can still be judged.
+func (s *State) dropPassages(now treaty.Time) {
+	oldest := s.oldestNoticeEnd(now)
+	s.passages = slices.DeleteFunc(s.passages, func(p treaty.Passage) bool {
+		return p.Time < oldest && p.Time.Add(s.net.Accord.Endurance(p.Kind)) < oldest || p.Time > now.Add(farAhead)
+	})
+}
+
+// farAhead is how far beyond ledger time no honest nation dates a passage. One that liars have dated so would never
+// expire.
+const farAhead = treaty.LongestFlight
+
+// Passages returns the passages that may bear on an act at a time.
+func (s *State) Passages(t treaty.Time) treaty.Passages {
+	var endurance [treaty.FlightUnknown + 1]treaty.Time
+	for k := treaty.FlightSmallDrone; k <= treaty.FlightUnknown; k++ {
+		endurance[k] = treaty.Time(s.net.Accord.Endurance(k))
+	}
+	return slices.DeleteFunc(slices.Clone(s.passages), func(p treaty.Passage) bool { return p.Time < t-endurance[p.Kind] })
+}
+
+// checkPassages checks a stored list.
+func (s *State) checkPassages(list treaty.Passages) error {
+	for _, p := range list {
+		if !s.net.Accord.Policy.JudgesFlights() || !p.Kind.Valid() || p.Verdict.IsZero() || p.Position.Check() != nil {
+			return fmt.Errorf("%w: tally state: a passage", treaty.ErrMalformed)
+		}
+	}
+	return nil
+}
+
+// flightText returns the sentences of a summary about a flight, each with a space before it.
+func (s *State) flightText(f *treaty.Flight) string {
+	var b strings.Builder
+	what := "The " + codeText(f.Kind.String())
+	if f.Kind == treaty.FlightUnknown {
+		what = "The object"
+	}
+	switch {
+	case f.CameFrom != "":
+		fmt.Fprintf(&b, " %s came over the line from the ground of %s.", what, s.partyText(f.CameFrom))
+	case f.Act == treaty.ActPassage || !f.Passage.IsZero():
+		fmt.Fprintf(&b, " %s came from the sea or a third state.", what)
+	}
+	switch {
+	case !f.Passage.IsZero():
+		fmt.Fprintf(&b, " Its passage has the verdict %s.", f.Passage.Short())
+	case f.Act == treaty.ActStrike:
+		b.WriteString(" No chain of tracks joins the blast to a passage with a verdict.")
+	}
+	return b.String()
+}
