@@ -34,3 +34,29 @@ func TestFragmentIsNoSecondBreach(t *testing.T) {
 		t.Errorf("the fragment is a %v too", a.Finding)
 	}
 }
+
+// Echoes of one shot and the first sounds of the next can fit a third place, though badly.
+func TestPoorFitBesideASurerEventIsNoBreach(t *testing.T) {
+	j := newJudge(t, 4, nil)
+	poor := 0
+	for seed := range uint64(20) {
+		w := worldtest.New(seed, 4, 32, 8_000, 5_000)
+		w.Weather(12_000)
+		w.Noise = 5
+		w.Shoot(0, 2_000, 60, worldtest.Howitzer, nil)
+		ev := of(w.Evidence)
+		for _, e := range j.Associate(ev) {
+			if e.Misfit < 3.2 || j.Assess(ev, e).Finding != treaty.Breach {
+				continue
+			}
+			poor++
+			e.OfOthers = []treaty.Ref{{Seal: treaty.HashOf([]byte("another event's"))}}
+			if a := j.Assess(ev, e); a.Finding != treaty.Inconclusive {
+				t.Errorf("seed %d: a misfit of %.1f beside a surer event is a %v", seed, e.Misfit, a.Finding)
+			}
+		}
+	}
+	if poor == 0 {
+		t.Fatal("no scene has a breach with a poor fit")
+	}
+}

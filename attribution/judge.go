@@ -70,7 +70,7 @@ func (j *Judge) Match(e Event, cites treaty.Cites) float64 { return event.Match(
 // StillThere says whether an event is what an earlier assessment found a breach, seen again: a weapon that stands
 // there, however much later, or the same act within the time in which one look would have taken both for one.
 func (j *Judge) StillThere(e *Event, was *treaty.Assessment) bool {
-	return e.Act != 0 && j.movers.StillThere(e.below(), was)
+	return e.Act != 0 && e.Act != treaty.ActPassage && j.movers.StillThere(e.below(), was)
 }
 
 // Assess judges one event on a window of evidence: what it was, where and when, on whose side, which clause it breaks,

@@ -5,23 +5,21 @@ import (
 	"slices"
 
 	"truceline/attribution/event"
-	"truceline/attribution/sight"
-	"truceline/attribution/sound"
+	"truceline/attribution/internal/flight"
+	"truceline/attribution/judge"
 	"truceline/treaty"
 )
 
 // Prepared is evidence made ready once: finding the events in it, and assessing each, then takes less. It is immutable
 // and safe for concurrent use, as long as nobody changes the evidence.
 type Prepared struct {
-	judge    *Judge
-	material *sound.PreparedEvidence
-	acts     []*sight.JointAct // what was seen done in it
+	judge *Judge
+	scene *judge.Scene
 }
 
 // Prepare makes evidence ready. Its order does not matter.
 func (j *Judge) Prepare(ev []Evidence) *Prepared {
-	sorted := j.admitted(ev)
-	return &Prepared{j, j.shots.Prepare(sorted), j.movers.JointActs(sorted)}
+	return &Prepared{j, j.judge.Prepare(j.shots.Prepare(j.admitted(ev)))}
 }
 
 // Associate is Judge.Associate.
@@ -50,10 +48,8 @@ func (p *Prepared) Search(last []Event, since treaty.Time) ([]Event, Unjudged) {
 			heard = append(heard, *last[i].below())
 		}
 	}
-	found, left := p.judge.shots.Search(p.material, heard, since)
-	for _, g := range p.acts {
-		found = append(found, g.Event())
-	}
+	found, left := p.judge.shots.Search(p.scene.Sounds, heard, since)
+	found = append(found, p.scene.Seen()...)
 	found = slices.DeleteFunc(found, func(e event.Event) bool { return !p.judge.judge.Witnessed(&e) })
 	slices.SortStableFunc(found, func(a, b event.Event) int {
 		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Position.LatE7, b.Position.LatE7),
@@ -75,8 +71,31 @@ func copies(ev []*event.Evidence) (out []Evidence) {
 
 // Assess is Judge.AssessWith.
 func (p *Prepared) Assess(e Event, docket *treaty.Docket) treaty.Assessment {
-	if e.Act != 0 {
-		return p.judge.judge.AssessSeen(p.material.Evidence(), p.acts, e.below(), docket)
-	}
-	return p.judge.judge.Assess(p.material, *e.below(), docket)
+	return p.judge.judge.AssessIn(p.scene, e.below(), docket)
 }
+
+// Passages returns all passages in the evidence, including those that are no events: glimpses, and what may be birds.
+// A caller that searches window by window keeps them for AirWatch, and passes them on in the docket.
+func (p *Prepared) Passages() treaty.Passages { return slices.Clone(p.scene.Passages()) }
+
+// AirWatch is how long before a passage the line must have been watched at most. StatusLife is how long a radar's status
+// holds.
+const AirWatch, StatusLife = event.AirWatch, event.StatusLife
+
+// WithHistory returns the evidence with earlier statuses and gaps of radars, which show whether the line was watched
+// before a passage.
+func (p *Prepared) WithHistory(statuses []Evidence) *Prepared {
+	history := make([]*event.Evidence, 0, len(statuses))
+	for i := range statuses {
+		if e := (*event.Evidence)(&statuses[i]); event.WatchesAir(e.Detection) {
+			history = append(history, e)
+		}
+	}
+	return &Prepared{p.judge, p.scene.WithHistory(history)}
+}
+
+// Airborne reports whether a detection places something that may fly.
+func Airborne(d *treaty.Detection) bool { return event.Airborne(d) }
+
+// SamePassage reports whether two searches have found the same passage.
+func SamePassage(a, b *treaty.Passage) bool { return flight.Same(a, b) }

@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is golden for scenes in which others than microphones have their say, or the only one.
-const goldenSights = "c58121d6f352c6454aeb7dc9d5c378405023b75a5fa0e8a5febe0b00e37d7532"
+const goldenSights = "cdfac792342fa2349c79a5f7e3f344a080bc129179b5f81d1e115e1e36542ddd"
 
 // integerSights is a shot as three radars, a camera and a crater tell of it, with errors from integers, made with this
 // package's own mathematics only.

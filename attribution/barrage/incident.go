@@ -69,7 +69,7 @@ type Judged struct {
 	Verdict *treaty.Verdict
 }
 
-// Of takes verdicts as incidents, without those that another one of them supersedes.
+// Of takes verdicts as incidents, without passages and without those that another one of them supersedes.
 func Of(vs []Judged) []Incident {
 	old := map[treaty.Hash]bool{}
 	for _, v := range vs {
@@ -79,7 +79,7 @@ func Of(vs []Judged) []Incident {
 	}
 	out := make([]Incident, 0, len(vs))
 	for _, v := range vs {
-		if x := v.Verdict; !old[v.ID] {
+		if x := v.Verdict; !old[v.ID] && (x.Flight == nil || x.Flight.Act != treaty.ActPassage) {
 			out = append(out, Incident{
 				Verdict: v.ID, Time: x.Time, SigmaNs: verdictSigmaNs, Position: x.Position,
 				Covariance: treaty.Covariance{EE: verdictSigmaMm * verdictSigmaMm, NN: verdictSigmaMm * verdictSigmaMm},

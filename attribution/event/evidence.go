@@ -101,11 +101,15 @@ func Counts(a *treaty.Accord, d *treaty.Detection) bool {
 // IsWitness says whether a detection that counts may tell of a shot. Where an aircraft, a vehicle or a person is says
 // nothing of one beside it, and drones say it themselves, unsigned (sensorio/remoteid): taken for a witness, a
 // transmitter for a few euros would be one more nation and one more way of sensing. What they do is judged apart
-// (package sight).
+// (packages sight and flight).
 func IsWitness(a *treaty.Accord, d *treaty.Detection) bool {
 	switch d.Class {
-	case treaty.ClassUAV, treaty.ClassVehicle, treaty.ClassTank, treaty.ClassPerson:
+	case treaty.ClassVehicle, treaty.ClassTank, treaty.ClassPerson:
 		if d.Location != nil || d.RangeBearing != nil {
+			return false
+		}
+	case treaty.ClassUAV, treaty.ClassAircraft, treaty.ClassGlideBomb:
+		if d.Location != nil || d.RangeBearing != nil || d.Trajectory != nil {
 			return false
 		}
 	}

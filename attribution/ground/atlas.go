@@ -41,23 +41,35 @@ func (m *Atlas) At(f *Frame, t treaty.Time) *Map {
 		if !inForce(l.From, l.Until, t) {
 			continue
 		}
-		ps := flatten(f, m.lines[i])
-		g.segments = slices.Grow(g.segments, len(ps))
-		for k := 1; k < len(ps); k++ {
-			if ps[k-1] != ps[k] {
-				g.segments = append(g.segments, segment{ps[k-1], ps[k], float64(l.SigmaMm) / 1000})
-			}
-		}
+		m.addSegments(g, l, flatten(f, m.lines[i]))
 	}
 	for i := range m.accord.Zones {
-		z := &m.accord.Zones[i]
-		if inForce(z.From, z.Until, t) {
-			a := area{zone: i, kind: z.Kind, ring: flatten(f, m.rings[i]), band: z.Band}
-			a.low, a.high = box(a.ring)
-			g.areas = append(g.areas, a)
-		}
+		m.addArea(g, f, i, t)
 	}
 	return g
+}
+
+// addSegments adds a part of a line to a map.
+func (m *Atlas) addSegments(g *Map, l *treaty.Line, ps []point) {
+	s := segment{sigma: float64(l.SigmaMm) / 1000}
+	if l.BorderOf != "" {
+		s.foreign[1-m.accord.Party(l.BorderOf)] = true
+	}
+	g.segments = slices.Grow(g.segments, len(ps))
+	for k := 1; k < len(ps); k++ {
+		if s.a, s.b = ps[k-1], ps[k]; s.a != s.b {
+			g.segments = append(g.segments, s)
+		}
+	}
+}
+
+// addArea adds a zone to a map if it is in force.
+func (m *Atlas) addArea(g *Map, f *Frame, zone int, t treaty.Time) {
+	if z := &m.accord.Zones[zone]; inForce(z.From, z.Until, t) {
+		a := area{zone: zone, kind: z.Kind, ring: flatten(f, m.rings[zone]), band: z.Band}
+		a.low, a.high = box(a.ring)
+		g.areas = append(g.areas, a)
+	}
 }
 
 // inForce says whether t lies in [from, until).
@@ -92,11 +104,15 @@ func ecefAll(ps []treaty.Position) []Vec {
 func flatten(f *Frame, vs []Vec) []point {
 	out := make([]point, len(vs))
 	for i, v := range vs {
-		q := f.FromECEF(v)
-		lim := func(m float64) int64 { return num.Round(min(max(float64(m*1000), -farMm), farMm)) }
-		out[i] = point{lim(q[0]), lim(q[1])}
+		out[i] = pointOf(f.FromECEF(v))
 	}
 	return out
+}
+
+// pointOf rounds a point of a frame, and keeps it within the plane's bounds.
+func pointOf(v Vec) point {
+	mm := func(m float64) int64 { return num.Round(min(max(float64(m*1000), -farMm), farMm)) }
+	return point{mm(v[0]), mm(v[1])}
 }
 
 // Times are moments at which something changes, rising.

@@ -77,6 +77,18 @@ func (f *Frame) Earth(x, y float64) Vec {
 	return p
 }
 
+// Surface returns the earth-centred point of the ellipsoid below a place that is x east and y north in the plane, and so
+// high above the anchor's level. It is good to a few metres within 100 km.
+func (f *Frame) Surface(x, y, height float64) Vec {
+	shrink := 1 - float64(2*(f.Height+height)/Diameter)
+	x, y = num.Mul(x, shrink), num.Mul(y, shrink)
+	p, down := f.Earth(x, y), f.Height+float64((num.Sq(x)+num.Sq(y))/Diameter)
+	for i := range p {
+		p[i] -= num.Mul(down, f.u[i])
+	}
+	return p
+}
+
 // turned is a direction of the earth-centred frame in this one.
 func (f *Frame) turned(v Vec) Vec { return Vec{v.Dot(f.e), v.Dot(f.n), v.Dot(f.u)} }
 

@@ -22,7 +22,11 @@ func cross(a, b, p point) int64 {
 type segment struct {
 	a, b  point
 	sigma float64 // of the drawn line, metres
+	// foreign says which side, left or right, is the sea or a third state. Neither is on a contact line.
+	foreign [2]bool
 }
+
+func (s *segment) isBorder() bool { return s.foreign != [2]bool{} }
 
 // area is a zone in force, by its place in the accord: a ring or a band.
 type area struct {
@@ -52,31 +56,49 @@ func (s *segment) distance(p point) (d2, off2 float64) {
 	return num.Sq(ax-num.Mul(u, bx)) + num.Sq(ay-num.Mul(u, by)), off2
 }
 
-// near keeps the segments that could be nearest to anything within radius metres of p.
+// near keeps the segments that could be nearest to anything within radius metres of p: of all, or of the contact line.
 func (g *Map) near(p point, radius float64) *Map {
-	best := math.Inf(1)
+	best, contact := math.Inf(1), math.Inf(1)
 	d := make([]float64, len(g.segments))
 	for i := range g.segments {
 		d2, _ := g.segments[i].distance(p)
 		d[i] = math.Sqrt(d2)
 		best = min(best, d[i])
+		if !g.segments[i].isBorder() {
+			contact = min(contact, d[i])
+		}
 	}
 	out := &Map{areas: g.areas, lattice: g.lattice}
 	for i := range g.segments {
-		if d[i] <= best+float64(2*radius)+1 {
+		nearest := contact
+		if g.segments[i].isBorder() {
+			nearest = best
+		}
+		if d[i] <= nearest+float64(2*radius)+1 {
 			out.segments = append(out.segments, g.segments[i])
 		}
 	}
 	return out
 }
 
-// side is the signed distance to the nearest line, metres, positive on its left, and that line's sigma. Where the
-// nearest point is a corner, the segment that p is further off decides: the side is then right for every angle.
+// side is the signed distance to the nearest line, metres, positive on its left, and that line's sigma.
 func (g *Map) side(p point) (dist, sigma float64, ok bool) {
+	dist, at := g.nearest(p, true)
+	if at == nil {
+		return 0, 0, false
+	}
+	return dist, at.sigma, true
+}
+
+// nearest returns the nearest segment, or nil, and the signed distance to it. Where the nearest point is a corner, the
+// segment that p is further off decides: the side is then right for every angle.
+func (g *Map) nearest(p point, withBorders bool) (dist float64, at *segment) {
 	best, bestOff := math.Inf(1), 0.0
-	var at *segment
 	for i := range g.segments {
 		s := &g.segments[i]
+		if !withBorders && s.isBorder() {
+			continue
+		}
 		d2, off2 := s.distance(p)
 		tie := at != nil && math.Abs(d2-best) <= num.Mul(1e-9, best)+1e-9
 		if !tie && d2 < best || tie && off2 > bestOff {
@@ -84,13 +106,13 @@ func (g *Map) side(p point) (dist, sigma float64, ok bool) {
 		}
 	}
 	if at == nil {
-		return 0, 0, false
+		return 0, nil
 	}
 	dist = math.Sqrt(best)
 	if cross(at.a, at.b, p) < 0 {
 		dist = -dist
 	}
-	return dist, at.sigma, true
+	return dist, at
 }
 
 // within leaves out the corners of the areas' rings that say nothing about a point in a box: those that lie on one side

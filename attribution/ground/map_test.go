@@ -38,7 +38,7 @@ func TestSideAtCorners(t *testing.T) {
 	zig := []point{{-900_000, 0}, {-1000, 0}, {0, 80_000}, {1000, 0}, {2000, -60_000}, {3000, 0}, {900_000, 0}}
 	g := &Map{}
 	for i := 1; i < len(zig); i++ {
-		g.segments = append(g.segments, segment{zig[i-1], zig[i], 1})
+		g.segments = append(g.segments, segment{a: zig[i-1], b: zig[i], sigma: 1})
 	}
 	ring := append(append([]point{}, zig...), point{900_000, 900_000}, point{-900_000, 900_000}, zig[0])
 	r := rand.New(rand.NewPCG(9, 9))
@@ -55,8 +55,8 @@ func TestSideAtCorners(t *testing.T) {
 // not count.
 func TestSideOnTheLine(t *testing.T) {
 	g := &Map{segments: []segment{
-		{point{0, 0}, point{2_000_000, 0}, 20},
-		{point{2_000_000, 0}, point{2_000_000, 2_000_000}, 30},
+		{a: point{0, 0}, b: point{2_000_000, 0}, sigma: 20},
+		{a: point{2_000_000, 0}, b: point{2_000_000, 2_000_000}, sigma: 30},
 	}}
 	for _, x := range []int64{0, 500_000, -500_000} {
 		if d, sigma, ok := g.side(point{x, 0}); !ok || d != math.Abs(min(0, float64(x)))/1000 || sigma != 20 {

@@ -13,7 +13,7 @@ type Spot struct {
 	Odds [3]float64 // how likely each side holds it: Parties[0], Parties[1], neither
 
 	weight float64
-	dist   float64 // to the nearest line, metres, unsigned
+	dist   float64 // to the nearest contact line, metres, unsigned
 	lined  bool
 	rings  treaty.ZoneSet // the zones in force that are rings around it
 }
@@ -105,8 +105,7 @@ func (g *Map) Points(out []Spot, at []Vec, weights []float64) []Spot {
 // Depth returns how far a point of the map's frame lies from the nearest line, in metres: positive on the side of the
 // party with the given index, and 0 where no line is in force.
 func (g *Map) Depth(at Vec, party int) float64 {
-	mm := func(v float64) int64 { return min(max(num.Round(float64(v*1000)), -farMm), farMm) }
-	d, _, ok := g.side(point{mm(at[0]), mm(at[1])})
+	d, _, ok := g.side(pointOf(at))
 	switch {
 	case !ok:
 		return 0
@@ -122,16 +121,22 @@ func (g *Map) Here() Spot { return g.read(point{}, 1, 0) }
 // read is what the map says about one point, where the line is off by so many of its sigmas.
 func (g *Map) read(p point, w, off float64) Spot {
 	s := Spot{weight: w}
-	d, sigma, ok := g.side(p)
-	s.dist, s.lined = math.Abs(d+num.Mul(off, sigma)), ok
-	neutral := !ok
+	d, at := g.nearest(p, true)
+	fromContact, contact := d, at
+	if at != nil && at.isBorder() {
+		fromContact, contact = g.nearest(p, false)
+	}
+	if contact != nil {
+		s.dist, s.lined = math.Abs(fromContact+num.Mul(off, contact.sigma)), true
+	}
+	neutral := at == nil
 	for i := range g.areas {
 		a := &g.areas[i]
 		in := a.holds(p)
 		if in {
 			s.rings.Add(a.zone)
 		}
-		if b := a.band; b != nil && ok {
+		if b := a.band; b != nil && s.lined {
 			mm := num.Round(float64(min(s.dist, farMm/1000) * 1000))
 			in = mm >= b.FromMm && mm < b.ToMm
 		}
@@ -139,9 +144,14 @@ func (g *Map) read(p point, w, off float64) Spot {
 	}
 	if neutral {
 		s.Odds[2] = 1
-	} else {
-		a := num.Phi(d / max(sigma, 1e-3))
-		s.Odds[0], s.Odds[1] = a, 1-a
+		return s
+	}
+	left := num.Phi(d / max(at.sigma, 1e-3))
+	s.Odds[0], s.Odds[1] = left, 1-left
+	for side, foreign := range at.foreign {
+		if foreign {
+			s.Odds[side], s.Odds[2] = 0, s.Odds[side]
+		}
 	}
 	return s
 }

@@ -102,7 +102,7 @@ func TestPointsAsOneByOne(t *testing.T) {
 		for x := int64(-20); x <= 20; x++ {
 			ring = append(ring, point{x * 1_000_000, int64(some(6e6))})
 			if n := len(ring); n > 1 {
-				g.segments = append(g.segments, segment{ring[n-2], ring[n-1], 40})
+				g.segments = append(g.segments, segment{a: ring[n-2], b: ring[n-1], sigma: 40})
 			}
 		}
 		ring = append(ring, point{0, 30_000_000}, ring[0])

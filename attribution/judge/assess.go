@@ -5,6 +5,7 @@ import (
 
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
+	"truceline/attribution/internal/flight"
 	"truceline/attribution/num"
 	"truceline/attribution/sight"
 	"truceline/attribution/sound"
@@ -13,7 +14,7 @@ import (
 )
 
 // Method names this code and its default parameters in every assessment.
-const Method = "truceline/attribution/30"
+const Method = "truceline/attribution/31"
 
 // noBreachBelow is how unlikely a breach must be for NO_BREACH.
 const noBreachBelow = 0.05
@@ -26,26 +27,30 @@ type Judge struct {
 	atlas  *ground.Atlas
 	shots  *sound.Finder
 	movers *sight.Finder
+
+	flights *flight.Finder
 }
 
 // New needs the accord's rules and map, and what finds events.
 func New(a *treaty.Accord, rules *treaty.Rules, atlas *ground.Atlas, shots *sound.Finder, movers *sight.Finder) *Judge {
-	return &Judge{a, rules, atlas, shots, movers}
+	return &Judge{a, rules, atlas, shots, movers, flight.New(a, atlas)}
 }
 
-// Assess judges one event that was found in some evidence. It finds the event again among the arrivals near e, once
-// with all nations and once without every set of up to e of those that contributed.
+// Assess judges one event that was found in some evidence.
 func (j *Judge) Assess(m *sound.PreparedEvidence, e event.Event, docket *treaty.Docket) treaty.Assessment {
-	if e.Act != 0 {
-		return j.AssessSeen(m.Evidence(), j.movers.JointActs(m.Evidence()), &e, docket)
-	}
-	a, q, shot := j.assessBlast(m, &e, docket)
+	return j.AssessIn(j.Prepare(m), &e, docket)
+}
+
+// assessSound judges a blast. It finds the event again among the arrivals near e, once with all nations and once
+// without every set of up to e of those that contributed.
+func (j *Judge) assessSound(s *Scene, e *event.Event, docket *treaty.Docket) treaty.Assessment {
+	a, q, shot := j.assessBlast(s, e, docket)
 	if a.Finding != treaty.Breach {
 		return a
 	}
 	// Sensors with spoofed clocks date one shot twice. The earlier date is the breach.
 	for _, twin := range q.review.Twins(shot) {
-		if first, _, _ := j.assessBlast(m, &twin, docket); first.Finding == treaty.Breach {
+		if first, _, _ := j.assessBlast(s, &twin, docket); first.Finding == treaty.Breach {
 			a.Finding, a.Party, a.Clause, a.Confidence = treaty.Inconclusive, "", "", treaty.ConfidenceLow
 			a.Reasons = append(a.Reasons, treaty.ReasonPoorFit)
 			slices.Sort(a.Reasons)
@@ -56,26 +61,18 @@ func (j *Judge) Assess(m *sound.PreparedEvidence, e event.Event, docket *treaty.
 }
 
 // assessBlast judges a blast by itself, and returns the inquiry and the shot that it found; nil: none.
-func (j *Judge) assessBlast(
-	m *sound.PreparedEvidence, e *event.Event, docket *treaty.Docket,
-) (treaty.Assessment, *inquiry, *sound.Shot) {
-	q := j.inquire(m, e, docket)
+func (j *Judge) assessBlast(s *Scene, e *event.Event, docket *treaty.Docket) (treaty.Assessment, *inquiry, *sound.Shot) {
+	q, m := j.inquire(s, e, docket), s.Sounds
 	base := q.hear(q.review.Everybody())
 	q.review.Doubted = base.shot
-	a := treaty.Assessment{
-		Finding: treaty.Inconclusive, Class: e.ClassGuess, Time: e.Time, Position: e.Position, Covariance: e.Covariance,
-		Likelihood: 0, Confidence: treaty.ConfidenceLow, Control: treaty.PartyOdds{Neither: treaty.Certain},
-		Cites: treaty.NewCites(event.Citable(e.Members)), Method: Method,
-	}
+	a := notConfirmed(e)
 	if !a.Class.Valid() {
 		a.Class = treaty.ClassUndetermined
 	}
 	if base.shot == nil {
-		reason := treaty.ReasonNotConfirmed
 		if j.allExcluded(m.Evidence(), e) {
-			reason = treaty.ReasonExcluded
+			a.Reasons = []treaty.Reason{treaty.ReasonExcluded}
 		}
-		a.Reasons = []treaty.Reason{reason}
 		return a, q, nil
 	}
 	out := base.shot.Event()
@@ -94,14 +91,15 @@ func (j *Judge) assessBlast(
 		base.reasons[treaty.ReasonNotResilient] = true
 	}
 	ev := counting(m.Evidence(), q.review.Watch())
-	if base.class != treaty.ClassSmallArms { // those who shoot at a drone do not blow up with it
+	// Those who shoot at a drone do not blow up with it.
+	if base.class != treaty.ClassSmallArms && !q.asStrike(&a, &base, &out, need) {
 		if hits := j.movers.Dived(ev, &out); len(hits) >= need+event.Backing {
 			base.makeDroneStrike(&a, hits)
 		}
 	}
-	if base.finding == treaty.Breach {
-		if reason, ok := j.defence(ev, &base, &out, need); ok {
-			base.finding, base.reasons[reason] = treaty.Inconclusive, true
+	if base.finding == treaty.Breach && q.strike == nil {
+		if reason, ok := q.defence(ev, &base, &out, need); ok {
+			q.excuse(&a, &base, &out, reason, need)
 		}
 	}
 	a.Finding, a.Party = base.finding, base.party
@@ -111,7 +109,7 @@ func (j *Judge) assessBlast(
 	if a.Finding != treaty.Inconclusive {
 		q.leaveOut(&a, &base, sway, need)
 	}
-	if a.Finding == treaty.Breach && q.echoes(&base, need) {
+	if a.Finding == treaty.Breach && q.strike == nil && q.echoes(&base, need) {
 		base.reasons[treaty.ReasonMirrorSolution] = true
 		a.Finding = treaty.Inconclusive
 	}
@@ -127,19 +125,19 @@ func (j *Judge) assessBlast(
 	if len(out.Members) < sound.MinArrivals+1 {
 		base.reasons[treaty.ReasonLowCoverage] = true
 	}
-	for r := treaty.Reason(1); r.Valid(); r++ {
-		if base.reasons[r] {
-			a.Reasons = append(a.Reasons, r)
-		}
-	}
-	a.Confidence = confidence(&a, &out)
+	a.Reasons, a.Confidence = j.listReasons(base.reasons), confidence(&a, &out)
+	q.listCandidates(&a, &out)
 	return a, q, base.shot
 }
 
-// isFragment reports whether an assessment has left its event for a shot of other arrivals, beside a surer event. That
-// shot is most likely the surer event's, and is judged there.
+// poorMisfit is the misfit above which arrivals agree on their place only roughly.
+const poorMisfit = 3
+
+// isFragment reports whether an event beside a surer one is most likely made of that one's sounds and echoes: it fits
+// poorly, or the assessment has left it for a shot of other arrivals.
 func isFragment(e, found *event.Event) bool {
-	return len(e.OfOthers) > 0 && event.Match(e.Members, treaty.NewCites(found.Members)) < sameshot.MinOverlap
+	left := event.Match(e.Members, treaty.NewCites(found.Members)) < sameshot.MinOverlap
+	return len(e.OfOthers) > 0 && (left || found.Misfit > poorMisfit)
 }
 
 // blocks says whether a reason forbids any finding.
@@ -151,7 +149,7 @@ func blocks(r map[treaty.Reason]bool) bool {
 // confidence grades the grounds: how many nations, how many ways of sensing, and how well they agree.
 func confidence(a *treaty.Assessment, e *event.Event) treaty.Confidence {
 	switch {
-	case a.Finding == treaty.Inconclusive || len(a.Contributors) < 3 || e.Misfit > 3:
+	case a.Finding == treaty.Inconclusive || len(a.Contributors) < 3 || e.Misfit > poorMisfit:
 		return treaty.ConfidenceLow
 	case len(a.Contributors) >= 5 && (len(a.Modalities) >= 2 || len(e.Members) >= 8) && e.Misfit < 2 &&
 		e.Quiet <= len(e.Members):

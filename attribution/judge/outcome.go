@@ -30,9 +30,13 @@ type outcome struct {
 // inquiry is one assessment: its evidence, which is the same in every run, and what it is judged by.
 type inquiry struct {
 	judge   *Judge
+	scene   *Scene
 	review  *sound.Review
 	docket  *treaty.Docket
 	changes ground.Times // of what is forbidden
+
+	strike      *strike // set if the blast is judged as a party's strike, and not as fire
+	intercepted bool    // set if its round was seen to end at an intruder
 
 	frame  ground.Frame        // at the event
 	maps   map[int]*ground.Map // in that, by how often lines and zones were redrawn before
@@ -41,9 +45,9 @@ type inquiry struct {
 }
 
 // inquire begins with an event that was found in some evidence.
-func (j *Judge) inquire(m *sound.PreparedEvidence, e *event.Event, docket *treaty.Docket) *inquiry {
+func (j *Judge) inquire(s *Scene, e *event.Event, docket *treaty.Docket) *inquiry {
 	return &inquiry{
-		judge: j, review: m.Review(e), docket: docket, changes: j.withNotices(docket),
+		judge: j, scene: s, review: s.Sounds.Review(e), docket: docket, changes: j.withNotices(docket),
 		frame: ground.NewFrame(e.Position), maps: map[int]*ground.Map{},
 	}
 }
@@ -96,9 +100,13 @@ func (q *inquiry) judged(c outcome, cls weapon.Classes, missile bool, t treaty.T
 		q.spots = q.readMap(q.spots[:0], c.shot.Places, t)
 	}
 	c.odds = ground.Control(q.spots)
-	did := conduct(q.places[:0], q.spots, cls, t, missile)
-	q.places = did.Places
-	q.judge.decide(&c, cls, q.judge.rules.Weigh(did, q.docket))
+	if q.strike != nil {
+		q.decideStrike(&c, t)
+	} else {
+		did := conduct(q.places[:0], q.spots, cls, t, missile)
+		q.places, did.AirDefence = did.Places, q.intercepted
+		q.judge.decide(&c, cls, q.judge.rules.Weigh(did, q.docket))
+	}
 	if len(c.shot.Places) > 1 && !c.shot.Points() && disagree(q.spots, c.shot.Places) {
 		c.reasons[treaty.ReasonMirrorSolution] = true
 	}

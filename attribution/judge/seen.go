@@ -17,12 +17,7 @@ import (
 func (j *Judge) AssessSeen(
 	ev []*event.Evidence, acts []*sight.JointAct, e *event.Event, docket *treaty.Docket,
 ) treaty.Assessment {
-	a := treaty.Assessment{
-		Finding: treaty.Inconclusive, Class: e.ClassGuess, Time: e.Time, Position: e.Position, Covariance: e.Covariance,
-		Confidence: treaty.ConfidenceLow, Control: treaty.PartyOdds{Neither: treaty.Certain},
-		Cites: treaty.NewCites(event.Citable(e.Members)), Method: Method,
-		Reasons: []treaty.Reason{treaty.ReasonNotConfirmed},
-	}
+	a := notConfirmed(e)
 	w := j.atlas.Watches.At(e.Position, e.Time)
 	if w.Named() {
 		ev = counting(ev, w)
@@ -60,19 +55,18 @@ func (j *Judge) AssessSeen(
 		a.Finding, a.Party, a.Clause = treaty.Inconclusive, "", ""
 	}
 	if a.Finding != treaty.Inconclusive {
-		a.Resilience = uint32(need)
-		a.Confidence = treaty.ConfidenceModerate
-		if len(a.Contributors) >= 5 && len(a.Modalities) >= 2 {
-			a.Confidence = treaty.ConfidenceHigh
-		}
+		a.Resilience, a.Confidence = uint32(need), seenConfidence(&a)
 	}
-	a.Reasons = nil
-	for r := treaty.Reason(1); r.Valid(); r++ {
-		if why[r] {
-			a.Reasons = append(a.Reasons, r)
-		}
-	}
+	a.Reasons = j.listReasons(why)
 	return a
+}
+
+// seenConfidence grades the grounds of a finding on something that was followed rather than heard.
+func seenConfidence(a *treaty.Assessment) treaty.Confidence {
+	if len(a.Contributors) >= 5 && len(a.Modalities) >= 2 {
+		return treaty.ConfidenceHigh
+	}
+	return treaty.ConfidenceModerate
 }
 
 // same is the group that an event is, if half of either is in the other.

@@ -19,25 +19,36 @@ func (j *Judge) Admitted(ev []*event.Evidence) []*event.Evidence {
 	if !m.Any() {
 		return ev
 	}
-	type microphone struct {
+	type site struct {
 		nation  treaty.Nation
 		at      treaty.Position
 		redrawn int
 	}
-	mayStand := map[microphone]bool{} // most evidence comes from few microphones
+	known := map[site]bool{} // most evidence comes from few sites
+	atHome := func(e *event.Evidence) bool {
+		d := e.Detection
+		k := site{e.Nation, d.Pose.Position, len(j.atlas.Redrawn.Between(math.MinInt64, d.Time.Value))}
+		ok, asked := known[k]
+		if !asked {
+			ok = m.MicrophonesAt(k.at, d.Time.Value).Counts(k.nation)
+			known[k] = ok
+		}
+		return ok
+	}
 	return slices.DeleteFunc(ev, func(e *event.Evidence) bool {
 		d := e.Detection
-		if d.Modality != treaty.ModalityAcoustic || d.Arrival == nil && d.Status == nil {
-			return !admits(m, e.Nation, d)
+		switch {
+		case d.Modality == treaty.ModalityAcoustic && (d.Arrival != nil || d.Status != nil):
+			return !atHome(e)
+		case flies(d.Class) && atHome(e): // these plots are many, and whatever uses them asks who counts at its place
+			return false
 		}
-		k := microphone{e.Nation, d.Pose.Position, len(j.atlas.Redrawn.Between(math.MinInt64, d.Time.Value))}
-		ok, known := mayStand[k]
-		if !known {
-			ok = m.MicrophonesAt(k.at, d.Time.Value).Counts(k.nation)
-			mayStand[k] = ok
-		}
-		return !ok
+		return !admits(m, e.Nation, d)
 	})
+}
+
+func flies(c treaty.EventClass) bool {
+	return c == treaty.ClassUAV || c == treaty.ClassAircraft || c == treaty.ClassGlideBomb
 }
 
 // admits tests the place that a detection names or, if it names none, the place of its sensor.

@@ -31,7 +31,7 @@ func (j *Finder) AirTargets(ev []*event.Evidence, shot *event.Event, party int, 
 	var airborne []*event.Evidence
 	for _, e := range ev {
 		d, age := e.Detection, shot.Time.Sub(e.Detection.Time.Value)
-		if (flies(d.Class) || speeds(d.Class) && d.Arrival == nil) && d.Status == nil && !selfReported(d) &&
+		if (flies(d.Class) || speeds(d.Class) && d.Arrival == nil) && d.Status == nil && !event.SelfReported(d) &&
 			event.Counts(j.accord, d) && age >= -targetAfter && age <= targetHistory {
 			airborne = append(airborne, e)
 		}
@@ -64,6 +64,16 @@ func (s *surroundings) threatens(tr *track, reach float64) bool {
 		return false
 	}
 	leg := tr.plots[slices.IndexFunc(tr.plots, func(p plot) bool { return last.t.Sub(p.t) <= lastLeg }):]
+	closing, speed := float64(cruiseSpeed), float64(cruiseSpeed) // a glimpse shows no course: it may head for the shot
+	dt := last.t.Sub(leg[0].t)
+	hasCourse := dt >= glimpse || start.fast && dt > 0
+	if hasCourse {
+		speed = last.distance(leg[0].at) / seconds(dt)
+	}
+	flown := num.Mul(seconds(lost), speed)
+	if !s.near(last, reach+flown) && !slices.ContainsFunc(leg, func(p plot) bool { return s.near(&p, reach) }) {
+		return false
+	}
 	from, to, margin := s.depth(&leg[0]), s.depth(last), float64(3*last.sigma())
 	if s.depth(start) > margin && to <= s.depth(start)+margin && tr.tookOff() {
 		return false // the party's own
@@ -71,13 +81,10 @@ func (s *surroundings) threatens(tr *track, reach float64) bool {
 	if start.fast && to < from-margin {
 		return false // it flies towards the other party
 	}
-	closing, speed := float64(cruiseSpeed), float64(cruiseSpeed) // a glimpse shows no course: it may head for the shot
-	if dt := last.t.Sub(leg[0].t); dt >= glimpse || start.fast && dt > 0 {
-		closing, speed = (to-from)/seconds(dt), last.distance(leg[0].at)/seconds(dt)
+	if hasCourse {
+		closing = (to - from) / seconds(dt)
 	}
-	ahead, flown := to+num.Mul(approach+seconds(lost), closing), num.Mul(seconds(lost), speed)
-	return max(from, to, ahead) > -margin &&
-		(s.near(last, reach+flown) || slices.ContainsFunc(leg, func(p plot) bool { return s.near(&p, reach) }))
+	return max(from, to, to+num.Mul(approach+seconds(lost), closing)) > -margin
 }
 
 // unlocatedDrone reports whether a detection is of a drone without a position, which may be within reach of the shot.

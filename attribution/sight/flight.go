@@ -94,6 +94,26 @@ func FlightOf(d *treaty.Detection) *Flight {
 	return &Flight{place(&fix.Origin, tr.OriginHeight), place(&fix.Impact, tr.ImpactHeight), fix.Speed, fix.Elevation}
 }
 
+// MayBeBallistic reports whether a detection has a track that may be a shell's. An air radar follows all that flies, and
+// a track that does not bend under gravity leads back to no gun.
+func MayBeBallistic(d *treaty.Detection) bool {
+	if d.Trajectory == nil || len(d.Trajectory.Points) == 0 || moves(d.Class) {
+		return false
+	}
+	ps := d.Trajectory.Points
+	if d.Modality == treaty.ModalityWeaponRadar || len(ps) < 3 {
+		return true
+	}
+	first, mid, last := &ps[0], &ps[len(ps)/2], &ps[len(ps)-1]
+	before, after := seconds(mid.Time.Sub(first.Time)), seconds(last.Time.Sub(mid.Time))
+	freeFall := num.Mul(9810/2, num.Mul(before, after)) // how far the middle lies above the chord, millimetres
+	if freeFall <= float64(8*mid.SigmaMm) {
+		return true
+	}
+	chord := num.Mul(float64(last.Position.HAEmm-first.Position.HAEmm), before/(before+after))
+	return float64(mid.Position.HAEmm-first.Position.HAEmm)-chord > freeFall/4 // drag straightens a shell's fall
+}
+
 // SpeedAlong is the median speed between neighbouring points of a radar's track, m/s, each as slow as its errors allow.
 func SpeedAlong(ps []treaty.TrackPoint) float64 {
 	var vs []float64

@@ -80,6 +80,12 @@ func (m *sighting) awayFrom(o *sighting) bool {
 func (j *Finder) newActs(ev []*event.Evidence) (out []Act, ownerClues []sighting) {
 	by := map[treaty.Nation][]*watcher{}
 	var ws []*watcher
+	if !slices.ContainsFunc(j.accord.Clauses, isOnSeenAct) {
+		return nil, nil
+	}
+	if !j.bindsDrones() { // following their plots would cost most of a search
+		ev = slices.DeleteFunc(slices.Clone(ev), func(e *event.Evidence) bool { return flies(e.Detection.Class) })
+	}
 	for _, w := range j.watchers(ev) {
 		ws = append(ws, j.splitAtChanges(w)...)
 	}
@@ -111,6 +117,16 @@ func (j *Finder) newActs(ev []*event.Evidence) (out []Act, ownerClues []sighting
 	}
 	return out, ownerClues
 }
+
+// bindsDrones reports whether a clause forbids drones to fly somewhere, or to be beyond the line.
+func (j *Finder) bindsDrones() bool {
+	return slices.ContainsFunc(j.accord.Clauses, func(c treaty.Clause) bool {
+		return isOnSeenAct(c) && (len(c.Weapons) > 0 || slices.ContainsFunc(c.Classes, flies))
+	})
+}
+
+// isOnSeenAct reports whether a clause forbids an act that this package finds.
+func isOnSeenAct(c treaty.Clause) bool { return !c.Act.IsFlight() && c.Act != treaty.ActFire }
 
 // JointAct are the acts of several nations that are one, the surest of each, and the marks that tell whose it was. Over
 // are the nations that saw something come over the line that may be what now stands there.

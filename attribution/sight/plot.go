@@ -54,13 +54,7 @@ func watched(d *treaty.Detection) bool {
 	default:
 		return false
 	}
-	return (d.Location != nil || d.RangeBearing != nil) && !selfReported(d)
-}
-
-// selfReported reports whether a detection is an unsigned broadcast of the thing itself. A cheap transmitter can claim
-// to be anywhere (sensorio/remoteid).
-func selfReported(d *treaty.Detection) bool {
-	return d.Modality == treaty.ModalityPassiveRF && d.Trust > treaty.TrustChannel
+	return (d.Location != nil || d.RangeBearing != nil) && !event.SelfReported(d)
 }
 
 // sensorKey names a sensor among those of all nations.

@@ -35,13 +35,17 @@ func (s *Reader) Read(d *treaty.Detection, f *Flight) []Line {
 	return nil
 }
 
-// moves reports whether a class is that of a vehicle, a drone or a person, whose position says nothing of a shot.
+// moves reports whether a class is that of a vehicle, an aircraft, a bomb or a person, whose position says nothing of a
+// shot.
 func moves(c treaty.EventClass) bool {
-	return c == treaty.ClassVehicle || c == treaty.ClassUAV || c == treaty.ClassPerson
+	return c == treaty.ClassVehicle || c == treaty.ClassUAV || c == treaty.ClassPerson || c == treaty.ClassAircraft ||
+		c == treaty.ClassGlideBomb
 }
 
-// speeds reports whether a class is that of a shell, a bomb or a missile in flight.
-func speeds(c treaty.EventClass) bool { return c == treaty.ClassProjectile || c == treaty.ClassMissile }
+// speeds reports whether a class is that of a shell, a bomb, a missile or an aircraft in flight.
+func speeds(c treaty.EventClass) bool {
+	return c == treaty.ClassProjectile || c == treaty.ClassMissile || c == treaty.ClassGlideBomb || c == treaty.ClassAircraft
+}
 
 // craterSigma is the least that a crater's azimuth is off by, radians: 5 degrees.
 const craterSigma = 0.087
@@ -191,6 +195,12 @@ func Infrasound(d *treaty.Detection) bool {
 // HasLine says whether a detection tells more than a lone microphone does.
 func HasLine(d *treaty.Detection) bool {
 	return d.Status == nil && d.Gap == nil && !(event.Heard(d) && d.Arrival.BackAzimuth == nil)
+}
+
+// OfFlight reports whether a detection is of a drone, or is an air radar's of anything but a shell. Where the sky is
+// watched there are so many that they would crowd out the evidence of fire.
+func OfFlight(d *treaty.Detection) bool {
+	return d.Class == treaty.ClassUAV || d.Modality == treaty.ModalityRadar && event.Airborne(d) && !MayBeBallistic(d)
 }
 
 // TellsOfFire says whether a detection is of a shot by its own account. Radars and cameras report all that moves, and

@@ -91,7 +91,7 @@ func (s *surroundings) trackOf(d *treaty.Detection) *track {
 		variance := num.Sq(float64(p.SigmaMm) / 1000)
 		tr.plots = append(tr.plots, plot{
 			t: p.Time, at: s.frame.Local(p.Position), ee: variance, nn: variance, class: d.Class, owner: d.Owner,
-			fast: !moves(d.Class) && d.Class != treaty.ClassTank,
+			fast: speeds(d.Class) || !moves(d.Class) && d.Class != treaty.ClassTank,
 		})
 	}
 	return tr

@@ -209,7 +209,7 @@ func (b *bundle) prepareWitnesses() {
 	b.flights = map[int]*sight.Flight{}
 	flights := make([]int, len(b.nations))
 	for _, i := range b.witnesses {
-		if t := b.ev[i].Detection.Trajectory; t != nil && len(t.Points) > 0 && flights[b.nation[i]] < sight.MaxFlights {
+		if sight.MayBeBallistic(b.ev[i].Detection) && flights[b.nation[i]] < sight.MaxFlights {
 			flights[b.nation[i]]++
 			b.flights[i] = sight.FlightOf(b.ev[i].Detection)
 		}

@@ -58,7 +58,7 @@ func (j *Finder) Prepare(ev []*event.Evidence) *PreparedEvidence {
 		}
 		return n
 	}
-	member := map[treaty.Nation]int{}
+	member, followsFlights := map[treaty.Nation]int{}, j.accord.FollowsFlights()
 	for i, e := range ev {
 		n, ok := member[e.Nation]
 		if !ok {
@@ -81,7 +81,7 @@ func (j *Finder) Prepare(ev []*event.Evidence) *PreparedEvidence {
 			at = ground.ECEF(d.Pose.Position)
 			m.reports = append(m.reports, word{ev: i, at: at})
 		}
-		if sight.HasLine(d) {
+		if sight.HasLine(d) && !(followsFlights && sight.OfFlight(d)) {
 			m.lines = append(m.lines, i)
 		}
 		switch heard := event.Heard(d); {

@@ -3,22 +3,13 @@ package sound
 import (
 	"math/bits"
 
+	"truceline/attribution/event"
 	"truceline/treaty"
 )
 
-// resilience returns e for a place without watchers: the number of nations that may lie about an event near which so
-// many nations have a sensor. It is f of the roster where 2f+1 are near, and never less than the accord requires.
-func resilience(a *treaty.Accord, near int) int {
-	e := treaty.Resilience(near)
-	if f := treaty.Faulty(len(a.Members)); near > int(2*f) {
-		e = max(e, f)
-	}
-	return max(e, int(a.Policy.Resilience))
-}
-
 // Resilience returns how many liars a finding about the event must withstand, given the number of its contributors.
 func (q *Review) Resilience(contributors int) int {
-	return q.watch.ResilienceOr(resilience(q.accord, max(contributors, q.Earshot())))
+	return q.watch.ResilienceOr(event.Resilience(q.accord, max(contributors, q.Earshot())))
 }
 
 // Watch returns whose evidence the review uses.
@@ -46,9 +37,9 @@ func (b *bundle) watchIn(area box) treaty.Watch {
 func (s *scene) resilienceAmong(near int, at treaty.Position) int {
 	b := s.from
 	if s.assessing() {
-		return b.watch.ResilienceOr(resilience(b.accord, b.earshot))
+		return b.watch.ResilienceOr(event.Resilience(b.accord, b.earshot))
 	}
-	return b.finder.atlas.Watches.AreaAt(at, s.base).ResilienceOr(resilience(b.accord, near))
+	return b.finder.atlas.Watches.AreaAt(at, s.base).ResilienceOr(event.Resilience(b.accord, near))
 }
 
 // resilienceAt returns e at the place of a fit.

@@ -80,7 +80,7 @@ func TestClusters(t *testing.T) {
 			keep := b.Everybody()
 			keep[0] = all
 			s := b.sceneOf(keep, nil)
-			e := min(resilience(b.accord, len(s.nations)), (len(s.nations)-1)/2)
+			e := min(event.Resilience(b.accord, len(s.nations)), (len(s.nations)-1)/2)
 			near := make([]float64, len(s.sensors))
 			for i := range near {
 				near[i] = s.spacing(&s.sensors[i], 3)

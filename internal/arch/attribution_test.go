@@ -11,8 +11,8 @@ import (
 // judge alone weighs what both found.
 var attributionLayers = [][]string{
 	{"attribution/num"},
-	{"attribution/ballistic", "attribution/event", "attribution/ground", "attribution/internal", "attribution/weapon"},
-	{"attribution/sight"},
+	{"attribution/ballistic", "attribution/event", "attribution/ground", "attribution/internal/outgoing", "attribution/weapon"},
+	{"attribution/sight", "attribution/internal/flight"},
 	{"attribution/sound"},
 	{"attribution/judge"},
 	{"attribution"},
@@ -24,7 +24,12 @@ var besideAttribution = []string{"attribution/barrage", "attribution/cover", "at
 
 // attributionError says why an import within attribution breaks its layers, "" when it does not.
 func attributionError(pkg, target string) string {
-	part := func(p string) string { return strings.Join(strings.Split(p+"/", "/")[:2], "/") }
+	part := func(p string) string {
+		if in(p, "attribution/internal") {
+			return p
+		}
+		return strings.Join(strings.Split(p+"/", "/")[:2], "/")
+	}
 	layer := func(p string) int {
 		return slices.IndexFunc(attributionLayers, func(l []string) bool {
 			return slices.Contains(l, strings.TrimSuffix(part(p), "/"))

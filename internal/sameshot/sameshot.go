@@ -78,3 +78,10 @@ const (
 	SightingRadius = 150.0 // metres
 	SightingWindow = time.Minute
 )
+
+// The thresholds of passages (row 12). Distances are in metres.
+const (
+	PassageReach  = 3000.0
+	PassageRadius = 500.0
+	PassageWindow = 10 * time.Second
+)

@@ -1,0 +1,146 @@
+package ground
+
+import (
+	"math"
+
+	"truceline/attribution/num"
+	"truceline/treaty"
+)
+
+// Side is whose ground something is over.
+type Side int8
+
+// The sides. Left and Right are also the indices of their parties in the accord.
+const (
+	Unsure  Side = iota - 1 // too near a line, or over a buffer zone
+	Left                    // the first party's
+	Right                   // the second party's
+	Foreign                 // the sea's or a third state's
+)
+
+// lineSigmas is how many sigmas of the drawn line something must be away from it to be surely on one side.
+const lineSigmas = 2.5
+
+// vertexGap is more than the distance between two vertices of the atlas, in metres (see maxStep).
+const vertexGap = 3000
+
+// Airspace is the part of the map that tells whose ground a flight is over. It has only the lines near one place, so a
+// query costs the same on any length of line.
+type Airspace struct{ near Map }
+
+// Airspace returns the airspace that is exact within a radius, in metres, of a frame's anchor.
+func (m *Atlas) Airspace(f *Frame, t treaty.Time, radius float64) *Airspace {
+	away := func(v Vec) float64 { o := v.Sub(f.origin); return o.Dot(o) }
+	nearest := math.Inf(1)
+	m.eachLine(t, func(_ *treaty.Line, vs []Vec) {
+		for _, v := range vs {
+			nearest = min(nearest, away(v))
+		}
+	})
+	within, g := num.Sq(math.Sqrt(nearest)+float64(2*radius)+vertexGap), new(Map)
+	m.eachLine(t, func(l *treaty.Line, vs []Vec) {
+		for from := 0; from < len(vs); from++ {
+			to := from
+			for to < len(vs) && away(vs[to]) <= within {
+				to++
+			}
+			if to > from {
+				m.addSegments(g, l, flatten(f, vs[from:to]))
+			}
+			from = to
+		}
+	})
+	for i := range m.accord.Zones {
+		if m.accord.Zones[i].Kind == treaty.ZoneBuffer {
+			m.addArea(g, f, i, t)
+		}
+	}
+	return &Airspace{*g.near(point{}, radius)}
+}
+
+func (m *Atlas) eachLine(t treaty.Time, do func(*treaty.Line, []Vec)) {
+	for i := range m.accord.Lines {
+		if l := &m.accord.Lines[i]; inForce(l.From, l.Until, t) {
+			do(l, m.lines[i])
+		}
+	}
+}
+
+// Side returns whose ground a point is surely over, if it may be off by margin metres. depth is its distance from the
+// nearest line in metres, positive on the left.
+func (a *Airspace) Side(at Vec, margin float64) (side Side, depth float64) {
+	p := pointOf(at)
+	depth, s := a.near.nearest(p, true)
+	if s == nil {
+		return Unsure, 0
+	}
+	sure := math.Abs(depth) - margin - num.Mul(lineSigmas, s.sigma)
+	if sure <= 0 {
+		return Unsure, depth
+	}
+	for i := range a.near.areas {
+		z := &a.near.areas[i]
+		inBand := z.band != nil && !s.isBorder() && sure < float64(z.band.ToMm)/1000 &&
+			math.Abs(depth) >= float64(z.band.FromMm)/1000
+		if inBand || z.holds(p) {
+			return Unsure, depth
+		}
+	}
+	return s.sideAt(depth), depth
+}
+
+// Sides returns who holds the near and the far side of the line that is nearest to a point.
+func (a *Airspace) Sides(at Vec) (near, far Side) {
+	depth, s := a.near.nearest(pointOf(at), true)
+	if s == nil || depth == 0 {
+		return Unsure, Unsure
+	}
+	return s.sideAt(depth), s.sideAt(-depth)
+}
+
+// sideAt returns who holds the side of a segment with the sign of depth.
+func (s *segment) sideAt(depth float64) Side {
+	side := Right
+	if depth > 0 {
+		side = Left
+	}
+	if s.foreign[side] {
+		return Foreign
+	}
+	return side
+}
+
+// joined is how near the ends of two lines must be to count as one line, in metres.
+const joined = 200
+
+// LineAround returns points of the lines in force within a radius of a frame's anchor, at most step metres apart.
+// ends reports whether a line ends there without another going on.
+func (m *Atlas) LineAround(f *Frame, t treaty.Time, radius, step float64) (points []Vec, ends bool) {
+	var tips []Vec
+	m.eachLine(t, func(_ *treaty.Line, vs []Vec) {
+		tips = append(tips, f.FromECEF(vs[0]), f.FromECEF(vs[len(vs)-1]))
+		for i := 1; i < len(vs); i++ {
+			a := f.FromECEF(vs[i-1])
+			if num.Norm3(a[0], a[1], 0) > radius+vertexGap || math.Abs(a[2]) > radius+vertexGap {
+				continue
+			}
+			way := f.FromECEF(vs[i]).Sub(a)
+			n := int(num.Norm3(way[0], way[1], 0)/step) + 1
+			for k := range n {
+				part := float64(k) / float64(n)
+				p := Vec{a[0] + num.Mul(part, way[0]), a[1] + num.Mul(part, way[1])}
+				if num.Norm3(p[0], p[1], 0) <= radius {
+					points = append(points, p)
+				}
+			}
+		}
+	})
+	for i, tip := range tips {
+		alone := num.Norm3(tip[0], tip[1], 0) <= radius
+		for k, other := range tips {
+			alone = alone && (k == i || num.Norm3(tip[0]-other[0], tip[1]-other[1], 0) > joined)
+		}
+		ends = ends || alone
+	}
+	return points, ends
+}

@@ -1,0 +1,83 @@
+package flight
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"truceline/attribution/event"
+	"truceline/attribution/ground"
+	"truceline/attribution/num"
+	"truceline/internal/sameshot"
+	"truceline/treaty"
+)
+
+// How near a flight a sensor must be that reports a drone without a place, in metres.
+const (
+	bearingReach = 8000 // with a direction
+	earshot      = 500  // without one
+)
+
+// maxSigns bounds the reports of one nation that are compared with one passage.
+const maxSigns = 4096
+
+// signsOf returns one report of each nation that has seen a passage with something other than a radar, or has heard its
+// engine or radio (rule F3).
+func (p *Picture) signsOf(g *Passage) (signs []*event.Evidence) {
+	from, _ := slices.BinarySearchFunc(p.signs, g.Time.Add(-sameshot.SightingWindow),
+		func(e *event.Evidence, t treaty.Time) int { return cmp.Compare(e.Detection.Time.Value, t) })
+	compared := map[treaty.Nation]int{}
+	for _, e := range p.signs[from:] {
+		if !event.Within(e.Detection.Time.Value, g.Time, sameshot.SightingWindow) {
+			break
+		}
+		if !e.Independent || compared[e.Nation] >= maxSigns || !g.watch.Counts(e.Nation) {
+			continue
+		}
+		compared[e.Nation]++
+		if fits := signOf(e.Detection); g.confirms(fits) {
+			signs, compared[e.Nation] = append(signs, e), maxSigns
+		}
+	}
+	return signs
+}
+
+// confirms reports whether the tracks of over e nations fit a report. A liar's own track must not carry another drone's
+// radio over to a flock of birds.
+func (g *Passage) confirms(fits func(*track) bool) bool {
+	n := 0
+	for _, c := range g.best {
+		if fits(c.track) {
+			n++
+		}
+	}
+	return n > g.Resilience
+}
+
+// signOf returns a test of whether a detection is about a track.
+func signOf(d *treaty.Detection) func(*track) bool {
+	if event.Airborne(d) {
+		var s sensor
+		s.read(&event.Evidence{Detection: d})
+		return func(tr *track) bool {
+			return slices.ContainsFunc(s.plots, func(p plot) bool { return tr.passesPlot(&p) })
+		}
+	}
+	frame := ground.NewFrame(d.Pose.Position)
+	return func(tr *track) bool {
+		t := d.Time.Value
+		if !tr.covers(t, overhang) {
+			return false
+		}
+		c := fit(tr.around(t, 2))
+		v := frame.FromECEF(c.at(t))
+		away := num.Norm3(v[0], v[1], 0)
+		if d.Bearing == nil {
+			return away <= earshot && v[2] > -bearingReach
+		}
+		east, north := num.Sincos(float64(d.Bearing.Azimuth.Urad) / 1e6)
+		along, across := num.Mul(v[0], east)+num.Mul(v[1], north), num.Mul(v[0], north)-num.Mul(v[1], east)
+		sigma := num.Mul(away, float64(d.Bearing.Azimuth.SigmaUrad)/1e6)
+		return along > 0 && length(v) <= bearingReach && math.Abs(across) <= gate(sigma, c.noise, c.speed())
+	}
+}

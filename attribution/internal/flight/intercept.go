@@ -1,0 +1,63 @@
+package flight
+
+import (
+	"slices"
+
+	"truceline/attribution/event"
+	"truceline/attribution/num"
+	"truceline/treaty"
+)
+
+// Times in seconds, distances in metres.
+const (
+	// A round is first seen at most roundSeen after its launch, and at most launchNear from where its course leads back to.
+	roundSeen, launchNear = 15, 1500
+	// A round has ended at a target if its course passes within hitNear of it, at most hitWithin after its last plot.
+	hitNear, hitWithin = 200, 5
+)
+
+// Interceptions returns how many nations followed a shot's round until it ended at something else that flew.
+func (p *Picture) Interceptions(shot *event.Event, w treaty.Watch) int {
+	var rounds []*track
+	for _, tr := range p.tracks {
+		seen := elapsed(shot.Time, tr.first().t)
+		if seen < -diveAfter || seen > roundSeen || !w.Counts(tr.nation()) || !tr.last().source.Independent {
+			continue
+		}
+		c := fit(tr.plots[:min(len(tr.plots), fitPlots)])
+		if c.speed() > fastSpeed && distance(c.at(shot.Time), surface(shot.Position)) <= launchNear {
+			rounds = append(rounds, tr)
+		}
+	}
+	return p.hits(rounds)
+}
+
+// Intercepts reports whether over e nations saw a passage end at something else that flew, as an interceptor does.
+func (p *Picture) Intercepts(g *Passage) bool {
+	return g.Kind.MayBe(treaty.FlightMissile) && p.hits(g.tracks()) > g.Resilience
+}
+
+// hits returns how many nations have a track among rounds that ends at another of their tracks.
+func (p *Picture) hits(rounds []*track) int {
+	rounds = slices.DeleteFunc(slices.Clone(rounds), func(round *track) bool {
+		return !slices.ContainsFunc(p.tracks, func(tr *track) bool { return tr.nation() == round.nation() && round.endsAt(tr) })
+	})
+	return len(nationsOf(rounds, (*track).nation))
+}
+
+// endsAt reports whether a round's last course meets a target. Their velocities must differ, or both are one thing.
+func (tr *track) endsAt(target *track) bool {
+	t := tr.last().t
+	if target == tr || !target.covers(t, overhang) {
+		return false
+	}
+	ps := target.around(t, 2)
+	c, own := fit(ps), &tr.course
+	apart, closing := own.at(t).Sub(c.at(t)), own.velocity.Sub(c.velocity)
+	if length(closing) < max(fastSpeed, own.speed()/2) {
+		return false
+	}
+	nearest := min(max(0, -apart.Dot(closing)/closing.Dot(closing)), hitWithin)
+	sigma := num.Norm3(own.sigma(later(t, nearest)), own.bias, 0)
+	return length(advance(apart, closing, nearest)) <= hitNear+gate(sigma, ps[0].sigma(), 0)
+}

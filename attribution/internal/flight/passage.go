@@ -1,0 +1,242 @@
+package flight
+
+import (
+	"cmp"
+	"slices"
+
+	"truceline/attribution/event"
+	"truceline/attribution/num"
+	"truceline/internal/sameshot"
+	"truceline/treaty"
+)
+
+// Passage is one flying thing going over a line, as over e nations followed it.
+type Passage struct {
+	treaty.Passage
+	// Resilience is e at its place.
+	Resilience int
+	// Nations followed it over the line. Contributors did so in evidence that nobody could copy. Both are ascending.
+	Nations, Contributors []treaty.Nation
+	Modalities            []treaty.Modality
+
+	watch     treaty.Watch
+	crossings []*crossing // at most one of each sensor
+	best      []*crossing // one of each nation
+	middle    *crossing
+	signs     []*event.Evidence // that it is no bird, one of each nation
+}
+
+// maxCrossings bounds the crossings of one nation in one picture: four times what the busiest nation has on a day of
+// 20,000 passages.
+const maxCrossings = 1024
+
+// findPassages groups the crossings (rule F2). The crossing that most nations confirm goes first.
+func (p *Picture) findPassages() {
+	all := p.crossings()
+	near := neighbours(all)
+	support, order := make([]int, len(all)), make([]int, len(all))
+	for i := range all {
+		support[i], order[i] = len(nationsOf(near[i], (*crossing).nation)), i
+	}
+	slices.SortStableFunc(order, func(a, b int) int {
+		return cmp.Or(cmp.Compare(support[b], support[a]), cmp.Compare(all[a].sigma, all[b].sigma))
+	})
+	for _, i := range order {
+		if all[i].passage != nil || support[i] < 2 {
+			continue
+		}
+		g := p.gather(all[i], near[i])
+		if g == nil {
+			continue
+		}
+		twin := slices.IndexFunc(p.followed, g.repeats)
+		owner := g
+		if twin >= 0 {
+			owner = p.followed[twin]
+		} else {
+			p.followed = append(p.followed, g)
+		}
+		for _, c := range g.crossings {
+			c.passage = owner
+		}
+	}
+	slices.SortStableFunc(p.followed, func(a, b *Passage) int { return cmp.Compare(a.Time, b.Time) })
+	for _, g := range p.followed {
+		m := measure(g.tracks(), g.Time, g.Resilience)
+		if g.Kind = m.kind(); g.Kind == 0 {
+			continue
+		}
+		p.Open = append(p.Open, g.Passage)
+		if m.speed < birdSpeed {
+			g.signs = p.signsOf(g)
+		}
+		if m.speed >= birdSpeed || len(g.signs) > max(1, g.Resilience) {
+			p.Passages = append(p.Passages, g)
+		}
+	}
+}
+
+// crossings returns the crossings onto a party's ground, by time. Two plots alone may be two false alarms.
+func (p *Picture) crossings() (all []*crossing) {
+	count := map[treaty.Nation]int{}
+	for _, tr := range p.tracks {
+		for _, c := range tr.crossings {
+			if len(tr.plots) >= 3 && p.party(c.to) != "" && count[tr.nation()] < maxCrossings && tr.flies() {
+				count[tr.nation()]++
+				all = append(all, c)
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *crossing) int { return cmp.Compare(a.t, b.t) })
+	return all
+}
+
+// neighbours returns for each crossing those that may be of the same thing, itself included. At a shallow angle sensors
+// differ widely on where the line was crossed, so it tests whether each track passes through the other's crossing.
+func neighbours(byTime []*crossing) [][]*crossing {
+	near := make([][]*crossing, len(byTime))
+	for i, a := range byTime {
+		near[i] = append(near[i], a)
+		for k := i + 1; k < len(byTime) && event.Within(a.t, byTime[k].t, sameshot.SightingWindow); k++ {
+			b := byTime[k]
+			if v := a.at.Sub(b.at); a.from != b.from || a.to != b.to || v.Dot(v) > num.Sq(sameshot.PassageReach) {
+				continue
+			}
+			if a.track.sensor != b.track.sensor && a.track.passes(b.t, b.at, b.sigma) && b.track.passes(a.t, a.at, a.sigma) {
+				near[i], near[k] = append(near[i], b), append(near[k], a)
+			}
+		}
+	}
+	return near
+}
+
+// gather returns the passage of a crossing and its free neighbours, or nil if too few nations count there.
+func (p *Picture) gather(seed *crossing, near []*crossing) *Passage {
+	w, e := p.watchAt(seed.position(), seed.t, nationsOf(near, (*crossing).nation))
+	near = slices.DeleteFunc(slices.Clone(near), func(c *crossing) bool { return c.passage != nil || !w.Counts(c.nation()) })
+	slices.SortStableFunc(near, func(a, b *crossing) int { return cmp.Compare(seed.apart(a), seed.apart(b)) })
+	g := &Passage{watch: w, Resilience: e}
+	for _, c := range near {
+		if !g.hasSensor(c.track.sensor) {
+			g.crossings = append(g.crossings, c)
+		}
+	}
+	g.Nations = nationsOf(g.crossings, (*crossing).nation)
+	if len(g.Nations) <= max(1, e) {
+		return nil
+	}
+	g.chooseBest()
+	g.Passage = treaty.Passage{
+		Time: g.middle.t, Position: g.middle.position(), CameFrom: p.party(seed.from), Towards: p.party(seed.to),
+	}
+	return g
+}
+
+// apart returns how far apart two crossings are in place and time, in metres of flight.
+func (c *crossing) apart(o *crossing) float64 {
+	return num.Norm3(distance(c.at, o.at), num.Mul(c.track.course.speed(), elapsed(c.t, o.t)), 0)
+}
+
+func (g *Passage) hasSensor(s *sensor) bool {
+	return slices.ContainsFunc(g.crossings, func(c *crossing) bool { return c.track.sensor == s })
+}
+
+// chooseBest gives each nation one voice: the sealed crossing that was complete first, which later evidence does not
+// change. The middle is the one nearest to all others.
+func (g *Passage) chooseBest() {
+	for _, k := range g.Nations {
+		var best *crossing
+		for _, c := range g.crossings {
+			if c.nation() == k && (best == nil || c.sealed() && !best.sealed() ||
+				c.sealed() == best.sealed() && c.after.t < best.after.t) {
+				best = c
+			}
+		}
+		g.best = append(g.best, best)
+		if best.sealed() {
+			g.Contributors, g.Modalities = append(g.Contributors, k), append(g.Modalities, best.track.sensor.modality)
+		}
+	}
+	slices.Sort(g.Modalities)
+	g.Modalities = slices.Compact(g.Modalities)
+	least := 0.0
+	for _, c := range g.best {
+		sum := 0.0
+		for _, o := range g.best {
+			sum += distance(c.at, o.at)
+		}
+		if g.middle == nil || sum < least {
+			g.middle, least = c, sum
+		}
+	}
+}
+
+// repeats reports whether g is an earlier passage once more: the two are close, and at most e nations have a sensor that
+// saw both. Sensors that disagree, or liars who report between them, must not make two breaches of one flight.
+func (g *Passage) repeats(earlier *Passage) bool {
+	if g.Towards != earlier.Towards || !event.Within(g.Time, earlier.Time, sameshot.SightingWindow) ||
+		distance(g.middle.at, earlier.middle.at) > sameshot.PassageReach {
+		return false
+	}
+	resolved := slices.DeleteFunc(slices.Clone(g.crossings), func(c *crossing) bool {
+		return !earlier.hasSensor(c.track.sensor)
+	})
+	return len(nationsOf(resolved, (*crossing).nation)) <= g.Resilience
+}
+
+// tracks returns the tracks of all the passage's crossings.
+func (g *Passage) tracks() (tracks []*track) {
+	for _, c := range g.crossings {
+		tracks = append(tracks, c.track)
+	}
+	return tracks
+}
+
+// The path of a passage goes from pathBefore seconds before it to pathAfter seconds after it, as far as it was followed.
+const pathBefore, pathAfter = 60, 30
+
+// Flight returns the passage as an assessment describes it.
+func (g *Passage) Flight() *treaty.Flight {
+	return &treaty.Flight{
+		Act: treaty.ActPassage, Kind: g.Kind, CameFrom: g.CameFrom, Towards: g.Towards,
+		Path: path(g.tracks(), later(g.Time, -pathBefore), later(g.Time, pathAfter), g.Resilience),
+	}
+}
+
+// Event returns the passage as an event. Its members are the plots on each side of the line.
+func (g *Passage) Event() event.Event {
+	variance := num.Sq(g.middle.sigma)
+	e := event.Event{
+		Act: treaty.ActPassage, ClassGuess: g.Kind.Class(), Time: g.Time, TimeSigma: 1e9, Position: g.Position,
+		Covariance: event.RoundCovariance([3][3]float64{{variance}, {0, variance}}), Nations: g.Nations,
+		Score: float64(len(g.Nations)), Misfit: 1, LatestArrival: g.Time.Add(sameshot.SightingWindow),
+	}
+	e.Mixture = []event.Component{{Weight: treaty.Certain, Time: e.Time, Position: e.Position, Covariance: e.Covariance}}
+	for _, c := range g.best {
+		e.Members = append(e.Members, c.before.source.Ref, c.after.source.Ref)
+	}
+	for _, s := range g.signs {
+		e.Corroborating = append(e.Corroborating, s.Ref)
+	}
+	slices.SortFunc(e.Members, treaty.Ref.Compare)
+	slices.SortFunc(e.Corroborating, treaty.Ref.Compare)
+	e.Members = slices.Compact(e.Members)
+	return e
+}
+
+// Find returns the passage that an event is, or nil.
+func (p *Picture) Find(e *event.Event) (found *Passage) {
+	cites, most := treaty.NewCites(e.Members), 0.0
+	for _, g := range p.Passages {
+		if !event.Within(g.Time, e.Time, sameshot.SightingWindow) {
+			continue
+		}
+		// One trajectory can hold a flight out and its return: then the nearer in time is meant.
+		m := event.Match(g.Event().Members, cites)
+		nearer := found != nil && g.Time.Sub(e.Time).Abs() < found.Time.Sub(e.Time).Abs()
+		if m >= sameshot.MinOverlap && (m > most || m == most && nearer) {
+			found, most = g, m
+		}
+	}
+	return found
+}

@@ -1,0 +1,155 @@
+package flight
+
+import (
+	"cmp"
+	"slices"
+
+	"truceline/attribution/event"
+	"truceline/attribution/ground"
+	"truceline/attribution/num"
+	"truceline/treaty"
+)
+
+// Finder follows what flies under one accord. It is immutable.
+type Finder struct {
+	accord *treaty.Accord
+	atlas  *ground.Atlas
+	active bool // a clause needs tracks
+}
+
+// New returns a Finder for an accord and its map.
+func New(a *treaty.Accord, atlas *ground.Atlas) *Finder {
+	defends := slices.ContainsFunc(a.Clauses, func(c treaty.Clause) bool { return c.Excepts(treaty.ExceptAirDefence) })
+	return &Finder{a, atlas, a.FollowsFlights() || defends}
+}
+
+// Picture is the air picture of some evidence. It is immutable and safe for concurrent use.
+type Picture struct {
+	*Finder
+	// Passages are those that are events, by time.
+	Passages []*Passage
+	// Open has all passages, including those that were only glimpsed or may be birds.
+	Open treaty.Passages
+
+	tracks   []*track
+	followed []*Passage        // over the line, including birds and shells
+	signs    []*event.Evidence // of a drone, from sensors other than radars; by time
+	statuses []*event.Evidence // and gaps, of sensors that see what flies
+}
+
+// Follow returns the air picture of sorted evidence. It is empty if no clause needs it.
+func (f *Finder) Follow(ev []*event.Evidence) *Picture {
+	p := &Picture{Finder: f}
+	if !f.active {
+		return p
+	}
+	sensors, land := map[sensorKey]*sensor{}, newTiles(f.atlas)
+	var all []*sensor
+	for _, e := range ev {
+		d := e.Detection
+		if !event.Counts(f.accord, d) {
+			continue
+		}
+		if event.WatchesAir(d) {
+			p.statuses = append(p.statuses, e)
+			continue
+		}
+		if d.Class == treaty.ClassUAV && !isRadar(d.Modality) && d.Status == nil && d.Gap == nil {
+			p.signs = append(p.signs, e)
+		}
+		if !event.Airborne(d) || event.SelfReported(d) {
+			continue
+		}
+		k := sensorKey{e.Nation, d.Sensor}
+		if sensors[k] == nil {
+			sensors[k] = &sensor{nation: e.Nation, modality: d.Modality}
+			all = append(all, sensors[k])
+		}
+		sensors[k].read(e)
+	}
+	slices.SortStableFunc(all, func(a, b *sensor) int { return cmp.Compare(a.nation, b.nation) })
+	for _, s := range all {
+		p.tracks = append(p.tracks, s.follow(land)...)
+	}
+	if f.accord.FollowsFlights() {
+		p.findPassages()
+		p.findGlimpses(land)
+	}
+	return p
+}
+
+type sensorKey struct {
+	nation treaty.Nation
+	id     treaty.SensorID
+}
+
+func isRadar(m treaty.Modality) bool {
+	return m == treaty.ModalityRadar || m == treaty.ModalityWeaponRadar || m == treaty.ModalityLidar
+}
+
+// watchAt returns whose evidence counts at a place, and e there. Without watchers, e follows from the nations that saw
+// something there and those whose sensors reach it, so the silence of the others counts.
+func (p *Picture) watchAt(at treaty.Position, t treaty.Time, saw []treaty.Nation) (treaty.Watch, int) {
+	w := p.atlas.Watches.At(at, t)
+	if w.Named() {
+		return w, w.Resilience
+	}
+	near, here := slices.Clone(saw), surface(at)
+	for _, e := range p.statuses {
+		s := e.Detection.Status
+		if s == nil || slices.Contains(near, e.Nation) {
+			continue
+		}
+		reach := s.RangeM
+		for _, c := range s.Sectors {
+			reach = max(reach, c.RangeM)
+		}
+		if distance(here, surface(e.Detection.Pose.Position)) <= float64(reach) {
+			near = append(near, e.Nation)
+		}
+	}
+	return w, event.Resilience(p.accord, len(near))
+}
+
+// party returns the party that holds a side; "" for the sea or a third state.
+func (f *Finder) party(s ground.Side) treaty.Party {
+	if s == ground.Left || s == ground.Right {
+		return f.accord.Parties[s].Code
+	}
+	return ""
+}
+
+// surface returns the earth-centred point of the ellipsoid below a position. All places in this package are such points,
+// so that sensors with and without a height can be compared.
+func surface(p treaty.Position) ground.Vec {
+	p.HAEmm = 0
+	return ground.ECEF(p)
+}
+
+func distance(a, b ground.Vec) float64 { return length(a.Sub(b)) }
+
+func length(v ground.Vec) float64 { return num.Norm3(v[0], v[1], v[2]) }
+
+// advance returns from + k·by.
+func advance(from, by ground.Vec, k float64) ground.Vec {
+	return ground.Vec{from[0] + num.Mul(k, by[0]), from[1] + num.Mul(k, by[1]), from[2] + num.Mul(k, by[2])}
+}
+
+// elapsed returns the seconds from one time to another.
+func elapsed(from, to treaty.Time) float64 { return float64(to-from) / 1e9 }
+
+// later returns the time so many seconds after t.
+func later(t treaty.Time, seconds float64) treaty.Time {
+	return t + treaty.Time(num.Round(float64(seconds*1e9)))
+}
+
+// nationsOf returns the distinct nations of some things, ascending.
+func nationsOf[T any](things []T, nation func(T) treaty.Nation) (nations []treaty.Nation) {
+	for _, x := range things {
+		if k := nation(x); !slices.Contains(nations, k) {
+			nations = append(nations, k)
+		}
+	}
+	slices.Sort(nations)
+	return nations
+}

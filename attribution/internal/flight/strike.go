@@ -1,0 +1,243 @@
+package flight
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"truceline/attribution/event"
+	"truceline/attribution/num"
+	"truceline/treaty"
+)
+
+// Times in seconds, distances in metres.
+const (
+	// The last plot of what made a blast is at most diveBefore earlier, or diveAfter later by the sensor's clock.
+	diveBefore, diveAfter = 12, 3
+	// diveNear is how near to the blast its course must lead, besides the errors of both and diveAgility in m/s².
+	diveNear, diveAgility = 100, 2
+	// diveHeight is how far above the sensor the ground at the blast may be.
+	diveHeight = 100
+	// legGap is the longest time between two tracks of a chain.
+	legGap = 20
+	// Two tracks of one sensor that overlap for so long are two things.
+	resolvedFor = 5
+	// maxLegs bounds the tracks of one nation that a chain is looked for in.
+	maxLegs = 64
+)
+
+// Strike is a flight that over e nations followed into a blast.
+type Strike struct {
+	Kind treaty.FlightKind
+	// Passage is where it came over the line, or nil if no chain leads there.
+	Passage *Passage
+	// LastPlots has one of each nation.
+	LastPlots []treaty.Ref
+	Path      []treaty.Position
+}
+
+// StrikeOf returns the flight that ended in a blast, or nil (rule F8).
+func (p *Picture) StrikeOf(blast *event.Event, w treaty.Watch, e int) *Strike {
+	counts := func(tr *track) bool { return w.Counts(tr.nation()) && tr.last().source.Independent }
+	var dives []*track
+	for _, tr := range p.tracks {
+		if tr.endsIn(blast) && counts(tr) && tr.flies() {
+			dives = append(dives, tr)
+		}
+	}
+	if len(nationsOf(dives, (*track).nation)) <= e || p.fliesOn(dives, blast.Time, w, e) {
+		return nil
+	}
+	m := measure(dives, blast.Time, e)
+	s := &Strike{Kind: m.kind()}
+	if s.Kind == 0 {
+		return nil
+	}
+	for i, tr := range dives { // tracks are in the order of their nations
+		if i == 0 || dives[i-1].nation() != tr.nation() {
+			s.LastPlots = append(s.LastPlots, tr.last().source.Ref)
+		}
+	}
+	legs, from := p.legsBefore(dives, counts), later(blast.Time, -pathBefore)
+	if !legs.ambiguous(e) {
+		s.Passage = legs.passage(e)
+	}
+	if s.Passage != nil {
+		s.Kind, from, dives = s.Passage.Kind, s.Passage.Time, legs.tracks
+	}
+	s.Path = path(dives, from, blast.Time, e)
+	return s
+}
+
+// endsIn reports whether the track's last plots lead to a blast.
+func (tr *track) endsIn(blast *event.Event) bool {
+	l, c := tr.last(), &tr.course
+	gap := elapsed(l.t, blast.Time)
+	if gap > diveBefore || gap < -diveAfter || len(tr.plots) < 3 {
+		return false
+	}
+	gap = max(0, gap)
+	if l.hasHeight && l.height > diveHeight+num.Mul(c.speed(), gap+1) {
+		return false
+	}
+	blastSigma := math.Sqrt(float64(max(blast.Covariance.EE, blast.Covariance.NN))) / 1000
+	near := diveNear + gate(blastSigma, num.Norm3(c.sigma(blast.Time), c.bias, 0), c.speed()) - leastGate
+	return distance(c.at(blast.Time), surface(blast.Position)) <= near+float64(diveAgility/2*num.Sq(gap))
+}
+
+// fliesOn reports whether over e nations still followed, after a time, what the others had lost.
+func (p *Picture) fliesOn(lost []*track, t treaty.Time, w treaty.Watch, e int) bool {
+	var by []treaty.Nation
+	for _, tr := range p.tracks {
+		if elapsed(t, tr.last().t) <= diveAfter || slices.Contains(by, tr.nation()) || !w.Counts(tr.nation()) {
+			continue
+		}
+		if slices.ContainsFunc(lost, func(l *track) bool { return tr.passesPlot(l.last()) }) {
+			by = append(by, tr.nation())
+		}
+	}
+	return len(by) > e
+}
+
+// legs is the graph of the tracks that may lead to a blast. The first of them end in it.
+type legs struct {
+	tracks  []*track
+	dives   int
+	earlier [][]int // by track: those that it may continue
+}
+
+// legsBefore follows tracks back in time, as far as a crossing.
+func (p *Picture) legsBefore(dives []*track, counts func(*track) bool) *legs {
+	g := &legs{tracks: slices.Clone(dives), dives: len(dives)}
+	taken := map[treaty.Nation]int{}
+	for i := 0; i < len(g.tracks); i++ {
+		g.earlier = append(g.earlier, nil)
+		if len(g.tracks[i].crossings) > 0 {
+			continue
+		}
+		for _, tr := range p.tracks {
+			if !tr.precedes(g.tracks[i]) || !counts(tr) {
+				continue
+			}
+			k := slices.Index(g.tracks, tr)
+			if k < 0 && taken[tr.nation()] < maxLegs {
+				taken[tr.nation()]++
+				k, g.tracks = len(g.tracks), append(g.tracks, tr)
+			}
+			if k >= 0 {
+				g.earlier[i] = append(g.earlier[i], k)
+			}
+		}
+	}
+	return g
+}
+
+// precedes reports whether a later track may be of the same thing: they coincide at both ends of their common time, or
+// speed and turn allow the gap between them.
+func (tr *track) precedes(next *track) bool {
+	begin := next.first()
+	gap := elapsed(tr.last().t, begin.t)
+	switch {
+	case tr.first().t >= begin.t || gap > legGap:
+		return false
+	case gap > 0:
+		return distance(tr.course.at(begin.t), begin.at) <= tr.course.slack(begin.t, begin.sigma())
+	case tr.last().t < next.last().t:
+		return tr.passesPlot(begin) && next.passesPlot(tr.last())
+	}
+	return tr.passesPlot(begin) && tr.passesPlot(next.last())
+}
+
+// ambiguous reports whether over e nations have a sensor that saw two things at once among the legs.
+func (g *legs) ambiguous(e int) bool {
+	var twice []*track
+	for i, a := range g.tracks {
+		if slices.ContainsFunc(g.tracks[:i], func(b *track) bool {
+			return a.sensor == b.sensor && elapsed(max(a.first().t, b.first().t), min(a.last().t, b.last().t)) >= resolvedFor
+		}) {
+			twice = append(twice, a)
+		}
+	}
+	return len(nationsOf(twice, (*track).nation)) > e
+}
+
+// passage returns the passage that e+1 chains without a common nation lead to, or nil. One of them is then whole without
+// any e nations. It takes the chains of single nations first.
+func (g *legs) passage(e int) *Passage {
+	var spent []treaty.Nation
+	chains := map[*Passage]int{}
+	take := func(may func(treaty.Nation) bool) (found *Passage, enough bool) {
+		found, used := g.chain(func(k treaty.Nation) bool { return may(k) && !slices.Contains(spent, k) })
+		spent = append(spent, used...)
+		chains[found]++
+		return found, found != nil && chains[found] > e
+	}
+	for _, k := range nationsOf(g.tracks, (*track).nation) {
+		if found, enough := take(func(o treaty.Nation) bool { return o == k }); enough {
+			return found
+		}
+	}
+	for {
+		if found, enough := take(func(treaty.Nation) bool { return true }); enough || found == nil {
+			return found
+		}
+	}
+}
+
+// chain returns the passage that the shortest chain of some nations' tracks leads to, and the nations in that chain.
+func (g *legs) chain(may func(treaty.Nation) bool) (*Passage, []treaty.Nation) {
+	next := map[int]int{} // towards the blast; -1 at its end
+	var queue []int
+	visit := func(i, from int) {
+		if _, seen := next[i]; !seen && may(g.tracks[i].nation()) {
+			next[i], queue = from, append(queue, i)
+		}
+	}
+	for i := range g.dives {
+		visit(i, -1)
+	}
+	for ; len(queue) > 0; queue = queue[1:] {
+		i := queue[0]
+		if cs := g.tracks[i].crossings; len(cs) > 0 && cs[len(cs)-1].passage != nil {
+			var nations []treaty.Nation
+			for ; i >= 0; i = next[i] {
+				nations = append(nations, g.tracks[i].nation())
+			}
+			return cs[len(cs)-1].passage, nations
+		}
+		for _, k := range g.earlier[i] {
+			visit(k, i)
+		}
+	}
+	return nil, nil
+}
+
+// afterStrike is how long after a strike a gunner may still fire at what has struck.
+const afterStrike = 15 * time.Second
+
+// WithoutStruck returns ev without the plots of what, by a known verdict, had ended in a strike before a time. Otherwise
+// a lost track is taken to fly on. It does not change ev.
+func (p *Picture) WithoutStruck(ev []*event.Evidence, t treaty.Time, known treaty.Passages) []*event.Evidence {
+	spent := map[*event.Evidence]bool{}
+	for _, g := range p.Passages {
+		if !event.Within(g.Time, t, event.AirWatch) {
+			continue
+		}
+		judged := Judged(&g.Passage, known)
+		if judged == nil || judged.Strike.IsZero() || judged.StruckAt > t.Add(-afterStrike) {
+			continue
+		}
+		for _, tr := range p.tracks {
+			ended := elapsed(judged.StruckAt, tr.last().t) <= diveAfter && event.Within(tr.last().t, g.Time, event.AirWatch)
+			if ended && g.confirms(func(own *track) bool { return own.passesPlot(tr.last()) }) {
+				for _, q := range tr.plots {
+					spent[q.source] = true
+				}
+			}
+		}
+	}
+	if len(spent) == 0 {
+		return ev
+	}
+	return slices.DeleteFunc(slices.Clone(ev), func(e *event.Evidence) bool { return spent[e] })
+}

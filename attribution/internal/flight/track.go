@@ -1,0 +1,260 @@
+package flight
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"truceline/attribution/ground"
+	"truceline/attribution/num"
+	"truceline/treaty"
+)
+
+// track is one thing as one sensor followed it.
+type track struct {
+	sensor    *sensor
+	plots     []*plot
+	course    course // at its last plot
+	crossings []*crossing
+	sides
+}
+
+func (tr *track) nation() treaty.Nation { return tr.sensor.nation }
+func (tr *track) first() *plot          { return tr.plots[0] }
+func (tr *track) last() *plot           { return tr.plots[len(tr.plots)-1] }
+
+// Times in seconds, distances in metres.
+const (
+	// minStep is the least time between two plots of a track. Video has many a second.
+	minStep = 0.9
+	// A track ends after lostAfter without a plot, or after three of its own intervals, but after longestGap at the
+	// latest. After that, what appears may be another thing.
+	lostAfter, longestGap = 13, 40
+	// gateSigmas is how many sigmas from its prediction a plot may lie.
+	gateSigmas = 3.5
+	// Accelerations in m/s² of things below and above fastSpeed, in m/s.
+	slowAgility, fastAgility, fastSpeed = 5, 25, 110
+	// heightGate is how far apart in height two plots of a track may be, besides what it can climb.
+	heightGate = 400
+	// fitPlots is how many plots give a course.
+	fitPlots = 5
+	// maxOpen bounds the tracks of one sensor at one time.
+	maxOpen = 512
+)
+
+// topSpeed returns how fast something of a class may fly, in m/s.
+func topSpeed(c treaty.EventClass) float64 {
+	switch c {
+	case treaty.ClassUAV:
+		return 180
+	case treaty.ClassMissile, treaty.ClassProjectile:
+		return 2500
+	}
+	return 700
+}
+
+// follow joins the sensor's plots into tracks of at least two plots.
+func (s *sensor) follow(land *tiles) (all []*track) {
+	slices.SortStableFunc(s.plots, func(a, b plot) int { return cmp.Compare(a.t, b.t) })
+	s.markContinued()
+	var open []*track
+	named := map[trackName]*track{}
+	for i := range s.plots {
+		p := &s.plots[i]
+		tr := named[p.name]
+		if tr == nil || !tr.mayReach(p) {
+			open = slices.DeleteFunc(open, func(tr *track) bool { return tr.lost(p.t) })
+			tr, open = pick(open, p)
+		}
+		switch {
+		case tr == nil && len(open) >= maxOpen:
+			continue
+		case tr == nil:
+			tr = &track{sensor: s, sides: noSides}
+			open, all = append(open, tr), append(all, tr)
+		case elapsed(tr.last().t, p.t) < minStep:
+			tr.last().continued = p.continued
+			continue
+		}
+		land.place(s, p)
+		tr.add(p, land.redrawn(p.t))
+		if p.name != (trackName{}) {
+			named[p.name] = tr
+		}
+	}
+	return slices.DeleteFunc(all, func(tr *track) bool { return len(tr.plots) < 2 })
+}
+
+// markContinued marks the plots whose name the sensor uses again soon.
+func (s *sensor) markContinued() {
+	next := map[trackName]treaty.Time{}
+	for i := range slices.Backward(s.plots) {
+		if p := &s.plots[i]; p.name != (trackName{}) {
+			t, ok := next[p.name]
+			p.continued, next[p.name] = ok && elapsed(p.t, t) <= longestGap, p.t
+		}
+	}
+}
+
+// mayReach reports whether a plot can continue the track that the sensor has given it to. Sensors reuse numbers.
+func (tr *track) mayReach(p *plot) bool {
+	l := tr.last()
+	dt := elapsed(l.t, p.t)
+	return l.name == p.name && dt <= longestGap &&
+		distance(l.at, p.at) <= num.Mul(topSpeed(p.source.Detection.Class), dt)+num.Mul(gateSigmas, l.noise+p.noise)
+}
+
+func (tr *track) lost(t treaty.Time) bool {
+	idle := float64(lostAfter)
+	if n := len(tr.plots); n > 1 {
+		idle = min(max(idle, num.Mul(3.2, elapsed(tr.plots[n-2].t, tr.last().t))), longestGap)
+	}
+	return elapsed(tr.last().t, t) > idle
+}
+
+// pick returns the open track that a plot continues, or nil, and the tracks that stay open. Longer tracks go first. If
+// the plot fits tracks that came from different sides, nobody can say which is which: they all end.
+func pick(open []*track, p *plot) (best *track, stillOpen []*track) {
+	var takers []*track
+	least, tier := 0.0, 0
+	for _, tr := range open {
+		off, fits := tr.offCourse(p)
+		rank := min(len(tr.plots), 3)
+		if !fits || rank < tier {
+			continue
+		}
+		if rank > tier {
+			takers, best, tier = takers[:0], nil, rank
+		}
+		takers = append(takers, tr)
+		if best == nil || off < least {
+			best, least = tr, off
+		}
+	}
+	if tier == 3 && slices.ContainsFunc(takers, func(tr *track) bool { return tr.differs(&best.sides) }) {
+		return nil, slices.DeleteFunc(open, func(tr *track) bool { return slices.Contains(takers, tr) })
+	}
+	return best, open
+}
+
+// offCourse returns how far a plot lies from the track's prediction, and whether it may be the track's next.
+func (tr *track) offCourse(p *plot) (off float64, fits bool) {
+	l := tr.last()
+	dt := elapsed(l.t, p.t)
+	if l.continued || dt == 0 || dt < minStep && l.name != p.name {
+		return 0, false
+	}
+	var slack float64
+	speed := topSpeed(p.source.Detection.Class)
+	if len(tr.plots) == 1 {
+		off, slack = distance(l.at, p.at), num.Mul(speed, dt)+num.Mul(gateSigmas, l.noise+p.noise)
+	} else {
+		speed = tr.course.speed()
+		off, slack = distance(tr.course.at(p.t), p.at), tr.course.slack(p.t, p.noise)
+	}
+	climbs := !l.hasHeight || !p.hasHeight || math.Abs(p.height-l.height) <= heightGate+num.Mul(speed, dt)
+	return off, off <= slack && climbs
+}
+
+func (tr *track) add(p *plot, redrawn int) {
+	tr.plots = append(tr.plots, p)
+	tr.course = fit(tr.plots[max(0, len(tr.plots)-fitPlots):])
+	tr.noteSide(redrawn)
+}
+
+// course is a straight line through some plots.
+type course struct {
+	mid, end treaty.Time // the plots' mean time, and the last one's
+	place    ground.Vec  // at mid
+	velocity ground.Vec
+	noise    float64 // of one plot
+	bias     float64
+	n        float64
+	spread   float64 // sum of the squares of the plots' times from mid, s²
+}
+
+func fit(ps []*plot) course {
+	c := course{n: float64(len(ps)), end: ps[len(ps)-1].t}
+	mean := 0.0
+	for _, p := range ps {
+		mean += elapsed(ps[0].t, p.t) / c.n
+		c.place = advance(c.place, p.at, 1/c.n)
+		c.noise, c.bias = c.noise+p.noise/c.n, max(c.bias, p.bias)
+	}
+	c.mid = later(ps[0].t, mean)
+	for _, p := range ps {
+		dt := elapsed(c.mid, p.t)
+		c.spread += num.Sq(dt)
+		c.velocity = advance(c.velocity, p.at.Sub(c.place), dt)
+	}
+	if c.spread > 0 {
+		c.velocity = advance(ground.Vec{}, c.velocity, 1/c.spread)
+	}
+	return c
+}
+
+func (c *course) speed() float64 { return length(c.velocity) }
+
+func (c *course) at(t treaty.Time) ground.Vec { return advance(c.place, c.velocity, elapsed(c.mid, t)) }
+
+// sigma returns the error of the place at a time, without the sensor's bias.
+func (c *course) sigma(t treaty.Time) float64 {
+	return num.Mul(c.noise, math.Sqrt(1/c.n+num.Sq(elapsed(c.mid, t))/max(c.spread, 0.1)))
+}
+
+// slack returns how far from the prediction a plot with some noise may lie, after any manoeuvre.
+func (c *course) slack(t treaty.Time, noise float64) float64 {
+	agility := float64(slowAgility)
+	if c.speed() > fastSpeed {
+		agility = fastAgility
+	}
+	turn := float64(agility / 2 * math.Abs(elapsed(c.end, t)) * math.Abs(elapsed(c.mid, t)))
+	return num.Mul(gateSigmas, math.Sqrt(num.Sq(noise)+num.Sq(c.sigma(t)))) + turn
+}
+
+// index returns the index of the first plot at or after a time.
+func (tr *track) index(t treaty.Time) int {
+	i, _ := slices.BinarySearchFunc(tr.plots, t, func(p *plot, t treaty.Time) int { return cmp.Compare(p.t, t) })
+	return i
+}
+
+// around returns up to n plots on each side of a time, and at least two in all.
+func (tr *track) around(t treaty.Time, n int) []*plot {
+	i := min(max(tr.index(t), 1), len(tr.plots)-1)
+	return tr.plots[max(0, i-n):min(len(tr.plots), i+n)]
+}
+
+// covers reports whether a time lies between the track's ends, give or take some seconds.
+func (tr *track) covers(t treaty.Time, margin float64) bool {
+	return elapsed(t, tr.first().t) <= margin && elapsed(tr.last().t, t) <= margin
+}
+
+const (
+	// overhang is how far beyond its ends a track is compared with another, in seconds.
+	overhang = 5
+	// Two sensors' places of one thing may differ by leastGate metres and by clockError seconds of flight, besides their
+	// errors. These count up to widestError, so that a vague report does not fit everything.
+	leastGate, clockError, widestError = 50, 0.5, 400
+)
+
+// gate returns how far apart two sensors may place one thing.
+func gate(sigma1, sigma2, speed float64) float64 {
+	sigma := num.Norm3(min(sigma1, widestError), min(sigma2, widestError), 0)
+	return leastGate + num.Mul(3, sigma) + num.Mul(clockError, speed)
+}
+
+// passes reports whether the track was at a place, known to some sigma, at a time.
+func (tr *track) passes(t treaty.Time, at ground.Vec, sigma float64) bool {
+	if !tr.covers(t, overhang) {
+		return false
+	}
+	ps := tr.around(t, 2)
+	const farthest = float64(2500*longestGap) + vaguest // rejects nearly all tracks of a long line without a fit
+	if v := ps[0].at.Sub(at); v.Dot(v) > num.Sq(farthest) {
+		return false
+	}
+	c := fit(ps)
+	return distance(c.at(t), at) <= gate(sigma, num.Norm3(c.sigma(t), c.bias, 0), c.speed())
+}
+
+func (tr *track) passesPlot(p *plot) bool { return tr.passes(p.t, p.at, p.sigma()) }

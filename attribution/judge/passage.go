@@ -1,0 +1,145 @@
+package judge
+
+import (
+	"slices"
+	"time"
+
+	"truceline/attribution/event"
+	"truceline/attribution/ground"
+	"truceline/attribution/internal/flight"
+	"truceline/attribution/num"
+	"truceline/treaty"
+)
+
+// passageEdge is how near to a change of the accord nobody can say on which side of it a passage was.
+const passageEdge = 5 * time.Second
+
+// sureSensor is how likely one nation's crossing is taken to be true.
+const sureSensor = 0.99
+
+// assessPassage judges a passage. It is a BREACH by the party from whose ground it came if e+2 nations followed it over
+// the line, it cannot be a return, and a flight out would have been seen.
+func (j *Judge) assessPassage(s *Scene, e *event.Event, docket *treaty.Docket) treaty.Assessment {
+	g := s.air.Find(e)
+	if g == nil {
+		return notConfirmed(e)
+	}
+	now := g.Event()
+	a := notConfirmed(&now)
+	a.Cites = treaty.NewCites(event.Citable(slices.Concat(now.Members, now.Corroborating)))
+	a.Contributors, a.Modalities, a.Flight = g.Contributors, g.Modalities, g.Flight()
+
+	why := map[treaty.Reason]bool{}
+	j.corroboration(&a, why, len(g.Nations), g.Resilience)
+	if len(g.Contributors) < g.Resilience+event.Backing || !j.satisfiesWatch(&a, g.Nations, g.Resilience) {
+		why[treaty.ReasonNotResilient] = true
+	}
+	j.accusePassage(&a, g, docket, why)
+	if a.Finding == treaty.Breach {
+		j.doubtPassage(s, &a, g, docket, why)
+	}
+	doubted := why[treaty.ReasonMayBeReturning] || why[treaty.ReasonNotWatched] || why[treaty.ReasonAirDefence]
+	if blocks(why) || doubted {
+		a.Finding, a.Party, a.Clause, a.Likelihood = treaty.Inconclusive, "", "", 0
+	}
+	if a.Finding != treaty.Inconclusive {
+		a.Resilience, a.Confidence = uint32(g.Resilience), seenConfidence(&a)
+	}
+	a.Reasons = j.listReasons(why)
+	return a
+}
+
+// accusePassage applies the clauses to a passage as if it were the flight of the party from whose ground it came.
+func (j *Judge) accusePassage(a *treaty.Assessment, g *flight.Passage, docket *treaty.Docket, why map[treaty.Reason]bool) {
+	party := j.accord.Party(g.CameFrom)
+	switch {
+	case party < 0:
+		why[treaty.ReasonOwnerUnknown] = true
+		return
+	case len(j.withNotices(docket).Between(g.Time.Add(-passageEdge), g.Time.Add(passageEdge))) > 0:
+		why[treaty.ReasonNearThreshold] = true
+		return
+	}
+	frame := ground.NewFrame(g.Position)
+	variance := float64(a.Covariance.EE) / 1e6
+	spots := j.atlas.At(&frame, g.Time).Spread(nil, ground.Vec{}, &[3][3]float64{{variance}, {0, variance}}, 1)
+	a.Control = ground.Control(spots)
+	doubt := 1.0
+	for range len(g.Contributors) - g.Resilience {
+		doubt = num.Mul(doubt, 1-sureSensor)
+	}
+	v := j.weighFlight(flightConduct(treaty.ActPassage, g.Kind, party, g.Time, spots), 1-doubt, false, docket)
+	a.Finding, a.Party, a.Likelihood = v.finding, v.party, num.PPM(v.likelihood)
+	if v.clause != nil {
+		a.Clause = v.clause.ID
+	}
+	if v.reason != 0 {
+		why[v.reason] = true
+	}
+}
+
+// doubtPassage adds the reasons for which a passage may not be the flight of the party from whose ground it came, or no
+// attack.
+func (j *Judge) doubtPassage(
+	s *Scene, a *treaty.Assessment, g *flight.Passage, docket *treaty.Docket, why map[treaty.Reason]bool,
+) {
+	switch open := s.air.ReturnsFrom(g, docket.Passages); {
+	case len(open) > 0:
+		why[treaty.ReasonMayBeReturning], a.Flight.Candidates = true, flight.Verdicts(open)
+	case !s.air.Watched(g, docket.PassagesSince, s.history):
+		why[treaty.ReasonNotWatched] = true
+	case s.air.Intercepts(g):
+		why[treaty.ReasonAirDefence] = true
+	}
+}
+
+// flightConduct returns a party's passage or strike as the accord's rules take it.
+func flightConduct(act treaty.Act, kind treaty.FlightKind, party int, t treaty.Time, spots []ground.Spot) *treaty.Conduct {
+	c := &treaty.Conduct{Act: act, Time: t, Weapons: []treaty.Hypothesis{{Class: kind.Class(), Odds: treaty.Whole}}}
+	c.Owner[party] = treaty.Whole
+	for i := range spots {
+		c.Places = append(c.Places, spots[i].Treaty())
+	}
+	return c
+}
+
+// flightFinding is what the clauses say of a passage or a strike.
+type flightFinding struct {
+	finding    treaty.Finding
+	party      treaty.Party
+	clause     *treaty.Clause
+	likelihood float64
+	reason     treaty.Reason // unless it is a BREACH
+}
+
+// weighFlight returns the deepest clause that a passage or a strike breaks, if it happened with some probability. The
+// thresholds are those of decide.
+func (j *Judge) weighFlight(c *treaty.Conduct, happened float64, someLeftOut bool, docket *treaty.Docket) flightFinding {
+	p, party := j.accord.Policy, slices.Index(c.Owner[:], treaty.Whole)
+	least := (p.MinLikelihood + p.Guard).Float()
+	if someLeftOut {
+		least = (p.MinFactor + p.Guard).Float()
+	}
+	v := flightFinding{finding: treaty.Inconclusive, reason: treaty.ReasonOutsideZones}
+	depth, allowed := 0, 0.0
+	for _, ch := range j.rules.Weigh(c, docket) {
+		if ch.Silent != 0 || ch.Class == 0 || ch.Area == 0 {
+			continue
+		}
+		like := num.Mul(happened, ch.Place[party].Float())
+		allowed = max(allowed, num.Mul(happened, ch.Exempt.Float()))
+		switch {
+		case like >= least && (ch.Depth > depth || ch.Depth == depth && ch.Clause.Severity > v.clause.Severity):
+			depth, v = ch.Depth, flightFinding{treaty.Breach, j.accord.Parties[party].Code, ch.Clause, like, 0}
+		case v.finding == treaty.Breach || v.reason == treaty.ReasonException:
+		case ch.Exempt > 0 || ch.Claimed > 0:
+			v.reason = treaty.ReasonException
+		default:
+			v.reason = treaty.ReasonBelowLikelihood
+		}
+	}
+	if v.finding != treaty.Breach && allowed >= least {
+		v.finding, v.likelihood = treaty.NoBreach, allowed
+	}
+	return v
+}
