@@ -98,6 +98,9 @@ func (c *batchCollector) take(b arrivedBatch) error {
 	if err == nil && parsed.Accord != c.cfg.Net.Digest {
 		err = fmt.Errorf("%w: a batch under another accord", treaty.ErrMalformed)
 	}
+	if err == nil {
+		err = parsed.CheckRules(c.cfg.Net.Accord.Policy)
+	}
 	if err != nil {
 		for _, s := range c.missing[digest] {
 			c.cfg.Log.Error("a sealed batch is malformed: its author sealed what cannot be evidence",

@@ -22,6 +22,7 @@ type eventFinder struct {
 
 	evidence        *evidenceWindow // what the live search sees
 	movers          *moverHistory   // what moved before that
+	air             *airLog         // what flew before that, and who watched
 	evidenceChanged bool            // since the last live search began
 	unsearched      unsearched      // what has come that no live search has seen
 	windowCompleted bool            // the batches of one more window are here since then
@@ -55,6 +56,13 @@ type eventFinder struct {
 // judgeEvery is the real time that searches begin apart, at least.
 const judgeEvery = 40 * time.Millisecond
 
+// A search costs much the same whether one window is new or five. From largeSearch detections on, statuses included,
+// live searches begin largeSearchEvery apart on the sensors' clock, which delays a verdict by half of that on average.
+const (
+	largeSearch      = 8000
+	largeSearchEvery = 10 * time.Second
+)
+
 // maxAssessments is how many assessments may go before the next search that waits: a flood of incidents must not
 // blind a nation, nor a flood of noise make it dumb.
 const maxAssessments = 32
@@ -62,7 +70,7 @@ const maxAssessments = 32
 func newEventFinder(cfg *Config, batches *batchCollector) *eventFinder {
 	f := &eventFinder{
 		cfg: cfg, batches: batches, evidence: newEvidenceWindow(cfg.Net), late: lateBatches{},
-		movers: newMoverHistory(cfg.Net), overloads: newOverloads(cfg.Net),
+		movers: newMoverHistory(cfg.Net), air: newAirLog(cfg.Net), overloads: newOverloads(cfg.Net),
 		searches:   newEventSearches(),
 		unsearched: unsearched{}, jobs: make(chan judgeJob, 1),
 		results: make(chan judgeResult, 1),
@@ -79,6 +87,7 @@ const latestTime = treaty.Time(math.MaxInt64)
 func (f *eventFinder) add(s *orderedSeal, b *treaty.Batch) {
 	left := f.evidence.add(s.id, b, !s.late)
 	f.movers.add(s.id, b)
+	f.air.add(s.id, b, !s.late)
 	f.unsearched.add(b)
 	end := b.Window.End(f.cfg.Net.Accord.Policy.Window())
 	f.searches.noteBatch(b, end)
@@ -125,6 +134,7 @@ func (f *eventFinder) nextThrough() treaty.Window {
 func (f *eventFinder) forget(final treaty.Time) {
 	f.evidence.forget(final.Add(-keepEvidence))
 	f.movers.forget(final)
+	f.air.forget(final)
 	f.overloads.forget(final.Add(-max(f.cfg.Net.Accord.Policy.Horizon(), overloadShownFor)))
 	f.searches.forget(final.Add(-f.cfg.Net.Accord.Policy.Horizon()))
 	f.late.forget(final.Add(-f.cfg.Net.Accord.Policy.Horizon()))
@@ -159,11 +169,12 @@ func (f *eventFinder) startSearch() {
 	due = due && f.backfill.left() == 0
 	switch {
 	case live && !(due && f.searches.liveWasLast):
-		f.live.start(judgeEvery)
 		through := f.nextThrough()
+		evidence := f.evidence.through(through)
+		f.live.start(f.liveInterval(len(evidence)))
 		f.searches.liveWasLast = true
 		f.start(judgeJob{
-			evidence: f.evidence.through(through), through: through, from: f.evidence.begin(through).Add(soundTravel),
+			evidence: evidence, through: through, from: f.evidence.begin(through).Add(soundTravel),
 			seq: f.searches.seq, last: f.liveFound, newSince: f.unsearched.take(through),
 		})
 		f.windowCompleted = through < f.batches.completeThrough()
@@ -173,6 +184,14 @@ func (f *eventFinder) startSearch() {
 		f.searches.liveWasLast = false
 		f.startBackfill(s, by)
 	}
+}
+
+// liveInterval returns the least real time between the starts of two live searches of so many detections.
+func (f *eventFinder) liveInterval(detections int) time.Duration {
+	if detections < largeSearch {
+		return judgeEvery
+	}
+	return max(judgeEvery, f.cfg.Until(f.cfg.Clock().Add(largeSearchEvery)))
 }
 
 // startBackfill has the events of a span searched for.
@@ -195,6 +214,7 @@ func (f *eventFinder) skipEmptyWindows() {
 	if f.windowCompleted && !f.liveSearchDue() && !searching {
 		f.windowCompleted = false
 		f.markSearched(f.batches.completeThrough())
+		f.air.noteEmpty(f.searchedTime())
 	}
 }
 
@@ -209,6 +229,7 @@ func (f *eventFinder) finish(r judgeResult) (searched bool) {
 	}
 	f.assessed = 0
 	f.noteUnjudged(&r)
+	f.air.noteSearch(&r, f.searchedTime())
 	if r.backfill {
 		f.backfill.end(longestBackfillPause)
 		o := &backfill{until: r.until, seq: r.seq, events: r.events, usedAt: time.Now()}
@@ -284,10 +305,14 @@ func (f *eventFinder) canAssess() bool {
 // startAssessment has an event assessed, on the evidence that it was found in.
 func (f *eventFinder) startAssessment(a cases.Assess) {
 	f.assessed++
-	f.start(judgeJob{
+	job := judgeJob{
 		evidence: f.evidenceFor(a.Event), through: f.searchedThrough, event: a.Event, grounds: a.Grounds,
 		phase: a.Phase, movers: f.movers.before(a.Event),
-	})
+	}
+	if a.Event.Act == treaty.ActPassage {
+		job.grounds.Docket, job.radars = f.air.complete(a.Grounds.Docket, a.Event), f.air.near(a.Event.Position)
+	}
+	f.start(job)
 }
 
 // evidenceFor is what an event was found in.

@@ -21,6 +21,7 @@ import (
 type evidenceWindow struct {
 	length   time.Duration // of a sealing window
 	maxShare int
+	airShare int                   // for plots of what flies; 0 unless the accord forbids passages
 	sensors  int                   // of one nation whose status counts; what its other sensors hear is evidence all the same
 	declared map[treaty.Nation]int // microphones in the areas that each nation watches
 	since    treaty.Time
@@ -63,6 +64,7 @@ func (s *sensorStatus) through(last treaty.Window) (attribution.Evidence, bool) 
 type shareKey struct {
 	nation treaty.Nation
 	number treaty.Window
+	air    bool
 }
 
 // countedDetection is a detection that counts.
@@ -79,6 +81,8 @@ type countedDetection struct {
 const (
 	shareSpan  = 20 * time.Second
 	floodShare = 700
+	// floodPlots is the same for plots of what flies, which cost far less. No nation has more than mostPlots.
+	floodPlots, mostPlots = 24_000, 6_000
 	// allSensors is how many sensors' statuses count, divided equally among the nations: twice as many as the longest
 	// line has. Without one it is not known how far a sensor hears, and what it heard of one shot may be taken for
 	// another's.
@@ -96,9 +100,13 @@ func newEvidenceWindow(net *treaty.Network) *evidenceWindow {
 	for _, k := range net.Nations() {
 		declared[k] = net.Accord.DeclaredMicrophones(k)
 	}
+	airShare := 0
+	if net.Accord.FollowsFlights() {
+		airShare = min(mostPlots, floodPlots/net.F)
+	}
 	return &evidenceWindow{
-		declared: declared,
-		length:   net.Accord.Policy.Window(), maxShare: max(1, floodShare/net.F), sensors: allSensors / net.N,
+		declared: declared, airShare: airShare,
+		length: net.Accord.Policy.Window(), maxShare: max(1, floodShare/net.F), sensors: allSensors / net.N,
 		shares: map[shareKey][]countedDetection{}, status: map[treaty.Nation]map[treaty.SensorID]sensorStatus{},
 	}
 }
@@ -131,38 +139,64 @@ func (w *evidenceWindow) add(seal treaty.Hash, b *treaty.Batch, independent bool
 	if latest < w.since {
 		return 0
 	}
-	at := shareKey{b.Nation, b.Window / w.perSpan()}
-	share, came := w.shares[at], false
+	var ground, air []countedDetection
 	turns := map[treaty.SensorID]int{}
 	for i := range b.Detections {
 		d := &b.Detections[i]
-		e := attribution.Evidence{
+		c := countedDetection{window: b.Window, turn: turns[d.Sensor], Evidence: attribution.Evidence{
 			Ref: treaty.Ref{Seal: seal, Index: uint32(i)}, Nation: b.Nation, Detection: d, Independent: independent,
-		}
-		if d.Time.Value > latest {
+		}}
+		switch {
+		case d.Time.Value > latest:
 			continue
-		}
-		if d.Status != nil {
-			if !w.keepStatus(countedDetection{window: b.Window, Evidence: e}) {
+		case d.Status != nil:
+			if !w.keepStatus(c) {
 				left++
 			}
 			continue
+		case w.airShare > 0 && attribution.Airborne(d):
+			air = append(air, c)
+		default:
+			ground = append(ground, c)
 		}
-		came = true
-		share = append(share, countedDetection{b.Window, turns[d.Sensor], e})
 		turns[d.Sensor]++
 	}
-	if !came {
-		return left
+	span := b.Window / w.perSpan()
+	return left + w.addToShare(shareKey{b.Nation, span, false}, ground) + w.addToShare(shareKey{b.Nation, span, true}, air)
+}
+
+// addToShare adds measurements to a share, and returns how many do not fit.
+func (w *evidenceWindow) addToShare(key shareKey, added []countedDetection) (over int) {
+	if len(added) == 0 {
+		return 0
 	}
+	share := append(w.shares[key], added...)
 	slices.SortFunc(share, func(a, b countedDetection) int {
 		return cmp.Or(cmp.Compare(a.window, b.window), cmp.Compare(a.turn, b.turn), a.Ref.Compare(b.Ref))
 	})
 	share = slices.CompactFunc(share, func(a, b countedDetection) bool { return a.Ref == b.Ref })
-	over := max(0, len(share)-w.shareOf(b.Nation))
-	w.report(share[len(share)-over:])
-	w.shares[at] = slices.Clip(slices.Delete(share, len(share)-over, len(share)))
-	return left + over
+	fit := min(len(share), w.shareOf(key.nation))
+	if key.air {
+		fit = fitPlots(share, w.airShare)
+	}
+	w.report(share[fit:])
+	over = len(share) - fit
+	w.shares[key] = slices.Clip(slices.Delete(share, fit, len(share)))
+	return over
+}
+
+// fitPlots returns how many detections of a list hold at most so many plots. A trajectory has one for each point.
+func fitPlots(list []countedDetection, plots int) int {
+	for i := range list {
+		if t := list[i].Detection.Trajectory; t != nil {
+			plots -= len(t.Points) - 1
+		}
+		plots--
+		if plots < 0 {
+			return i
+		}
+	}
+	return len(list)
 }
 
 // report passes measurements that do not count to w.dropped.

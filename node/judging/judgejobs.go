@@ -27,6 +27,7 @@ type judgeJob struct {
 	grounds  cases.Grounds            // by which it is judged
 	phase    cases.Phase              // of it
 	movers   [][]attribution.Evidence // what moved before it; nobody changes them
+	radars   []attribution.Evidence   // of a passage: earlier statuses of the radars near it
 
 	// Of a search: it finds the events from one time on, and a backfill those before another. seq is eventSearches.seq.
 	from, until treaty.Time
@@ -46,6 +47,7 @@ type judgeResult struct {
 	judgeJob
 	events         []attribution.Event
 	unjudged       attribution.Unjudged // by the search
+	passages       treaty.Passages      // of the search, including those that are no events
 	assessment     treaty.Assessment
 	nothingToJudge bool        // the nations need not judge it
 	failure        *jobFailure // nil unless the job panicked
@@ -77,9 +79,10 @@ func (r *jobRunner) run(j *attribution.Judge, job judgeJob) judgeResult {
 		p := r.prepared()
 		if job.event == nil {
 			f.events, f.unjudged = p.Search(job.last, job.newSince)
+			f.passages = p.Passages()
 			return f
 		}
-		f.assessment = p.Assess(*job.event, job.grounds.Docket)
+		f.assessment = p.WithHistory(job.radars).Assess(*job.event, job.grounds.Docket)
 		f.nothingToJudge = nothingToJudge(j, &job, &f.assessment)
 		return f
 	})

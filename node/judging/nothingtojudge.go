@@ -16,7 +16,7 @@ import (
 // without any one nation too: else a liar could have a shot taken for thunder, and nobody would hear of it.
 func nothingToJudge(j *attribution.Judge, job *judgeJob, a *treaty.Assessment) bool {
 	e := job.event
-	return e.Act == 0 && !mayBeFire(e, a) &&
+	return e.Act == 0 && a.Flight == nil && !mayBeFire(e, a) &&
 		(job.phase != cases.LastLook || !slices.ContainsFunc(e.Nations, func(k treaty.Nation) bool {
 			others := slices.DeleteFunc(slices.Clone(job.evidence), func(x attribution.Evidence) bool {
 				return x.Nation == k

@@ -75,7 +75,8 @@ func (q *judgeJob) inputHash(accord, evidence treaty.Hash) treaty.Hash {
 			Event  attribution.Event
 			Docket treaty.Docket
 			Phase  uint8
-		}{*q.event, *q.grounds.Docket, uint8(q.phase)})
+			Radars treaty.Hash
+		}{*q.event, *q.grounds.Docket, uint8(q.phase), evidenceHash(q.radars)})
 	}
 	return treaty.Hash(h.Sum(nil))
 }

@@ -1,6 +1,7 @@
 package cases
 
 import (
+	"maps"
 	"time"
 
 	"truceline/attribution"
@@ -19,11 +20,23 @@ type Assessment struct {
 	Failed bool
 }
 
+// awaitsPassage reports whether the assessment is of a strike whose passage has no verdict yet (rule S6).
+func (a *Assessment) awaitsPassage() bool {
+	f := a.Flight
+	return f != nil && f.Act == treaty.ActStrike && f.Towards != "" && f.Passage.IsZero()
+}
+
+// reassessStrikes discards the assessments that await a verdict on a passage.
+func (m *Machine) reassessStrikes() {
+	maps.DeleteFunc(m.events.assessments, func(_ *event, a Assessment) bool { return a.awaitsPassage() })
+	maps.DeleteFunc(m.events.passed, func(_ *event, p passedOver) bool { return p.awaitsPassage })
+}
+
 // assess returns the assessment of an event if there is one. Otherwise it requests one if it can (rules S1, S3 to S5).
 func (m *Machine) assess(e *event) (a Assessment, ok bool) {
 	a, ok = m.events.assessments[e]
 	switch {
-	case !ok || a.NothingToJudge && a.Phase != m.phase(e):
+	case !ok || (a.NothingToJudge || a.awaitsPassage()) && a.Phase != m.phase(e):
 		m.requestAssessment(e)
 		return Assessment{}, false
 	case a.Failed:
@@ -76,7 +89,9 @@ const (
 func (m *Machine) settled(e *event, a *Assessment) bool {
 	phase := m.phase(e)
 	switch {
-	case e.Act != 0 || a.Finding != treaty.Breach:
+	case a.awaitsPassage():
+		return phase == LastLook
+	case e.Act != 0 || a.Finding != treaty.Breach || a.Flight != nil:
 		return phase != Growing
 	case max(a.Covariance.EE, a.Covariance.NN) > vaguePlace:
 		return phase == LastLook

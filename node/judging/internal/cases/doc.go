@@ -27,6 +27,7 @@
 //	S3  An accord judges the acts of its term. Within 10 s of a change of accord, a BREACH needs both accords.
 //	S4  A withdrawn finding is final: its act is not proposed, confirmed or amended again.
 //	S5  An assessment that failed leads to no record until the next search.
+//	S6  A strike takes its party from the verdict on its passage. Without one it is settled only at the last look.
 //
 // # Proposing
 //

@@ -45,7 +45,8 @@ type look struct {
 // passedOver records why an event was not proposed.
 type passedOver struct {
 	look
-	awaitsPhase bool // it may be proposed in its next phase
+	awaitsPhase   bool // it may be proposed in its next phase
+	awaitsPassage bool // or after the verdict on a passage
 }
 
 // events holds the result of the last search. A pointer into list identifies an event until the next search.

@@ -71,6 +71,8 @@ func (m *Machine) grounds(t treaty.Time) (g Grounds, ok bool) {
 	if !ok {
 		return g, false
 	}
+	var passages treaty.Passages
+	m.view.Tally(func(s *tally.State) { passages = s.Passages(t) })
 	// A quiet ledger's time moves once a minute, so the wait lasts nearly as long as the live search knows the act.
 	const patience = LiveDepth - 40*time.Second
 	term, own := m.view.Term(), m.cfg.Net.Accord
@@ -98,6 +100,7 @@ func (m *Machine) grounds(t treaty.Time) (g Grounds, ok bool) {
 			g.other, g.otherDocket = other.judge, &treaty.Docket{Through: other.through, Carried: notices}
 		}
 	}
+	g.Docket.Passages = passages
 	return g, true
 }
 

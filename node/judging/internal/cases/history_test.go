@@ -78,6 +78,10 @@ func network(t *testing.T, c command) *world {
 		if c.has("notices") {
 			a.Clauses[0].Exceptions = []treaty.Exception{{Kind: treaty.ExceptReturnFire, AfterNs: int64(time.Minute)}}
 		}
+		if c.has("flights") {
+			a.Policy.Rules = 2
+			a.Clauses = []treaty.Clause{{ID: "1", Text: "No flights.", Act: treaty.ActPassage, From: a.Founded}}
+		}
 		if c.has("tanks") {
 			a.Clauses = []treaty.Clause{{
 				ID: "1", Text: "No tanks.", Act: treaty.ActPresence, Classes: []treaty.EventClass{treaty.ClassTank},
@@ -193,6 +197,12 @@ func assessment(c command, finding string, at treaty.Time, cites treaty.Cites) t
 	variance := c.number("error", "20") * c.number("error", "20") * 1e6
 	a.Covariance, a.Class, a.Reasons = treaty.Covariance{EE: variance, NN: variance}, treaty.ClassShot, nil
 	a.Resilience = uint32(c.number("e", "1"))
+	if c.has("passage") || c.has("strike") {
+		a.Flight = &treaty.Flight{Act: treaty.ActPassage, Kind: treaty.FlightSmallDrone, CameFrom: "B", Towards: "A"}
+		if c.has("strike") {
+			a.Flight.Act = treaty.ActStrike
+		}
+	}
 	switch finding {
 	case "breach":
 		a.Finding, a.Party, a.Clause = treaty.Breach, treaty.Party(cmp.Or(c.options["party"], "B")), "1"
@@ -225,6 +235,8 @@ func (w *world) parseEvent(c command) scriptedEvent {
 	switch {
 	case c.has("tank"):
 		e.Act, e.ClassGuess, a.Class = treaty.ActPresence, treaty.ClassTank, treaty.ClassTank
+	case c.has("passage"):
+		e.Act = treaty.ActPassage
 	case c.has("thunder"):
 		e.ClassGuess = treaty.ClassOther
 	}

@@ -159,6 +159,9 @@ func (m *Machine) track(c *incident) {
 }
 
 func (m *Machine) onVerdict(v *treaty.Verdict) {
+	if v.Flight != nil && v.Flight.Act == treaty.ActPassage {
+		m.reassessStrikes()
+	}
 	c := m.incidents.byID[v.Incident]
 	if c == nil {
 		return

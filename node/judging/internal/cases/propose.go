@@ -77,7 +77,8 @@ func (m *Machine) worthProposing(e *event) bool {
 
 // passOver leaves an event alone until it changes or enters its next phase.
 func (m *Machine) passOver(e *event, awaitsPhase bool) {
-	m.events.passed[e] = passedOver{m.look(e), awaitsPhase}
+	a := m.events.assessments[e]
+	m.events.passed[e] = passedOver{m.look(e), awaitsPhase, a.awaitsPassage()}
 	m.waits.LedgerTime = m.waits.LedgerTime || awaitsPhase
 }
 

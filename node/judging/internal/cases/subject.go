@@ -105,7 +105,7 @@ func (m *Machine) about(e *event) (found []*incident) {
 
 // nearInTime returns a superset of the incidents that can be about e. A weapon may stand where it was seen long ago.
 func (m *Machine) nearInTime(e *event) []*incident {
-	if e.Act != 0 {
+	if e.Act != 0 && e.Act != treaty.ActPassage {
 		return m.incidents.byTime
 	}
 	return m.incidents.since(e.Time.Add(-citedAhead))
@@ -138,7 +138,10 @@ func (m *Machine) answeredWith(e *event) []*incident {
 // in other arrivals.
 func (m *Machine) continuedBy(e *event) (found []*incident) {
 	candidates := m.incidents.breaches
-	if e.Act == 0 {
+	switch e.Act {
+	case treaty.ActPassage: // a second drone at the same place is a second passage
+		return nil
+	case 0:
 		candidates = m.incidents.breachesAround(e.Time, sameshot.ShotWindow)
 	}
 	for _, c := range candidates {
