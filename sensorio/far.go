@@ -30,8 +30,8 @@ func ConfirmedPlace(mediaType string) string { return mediaType + placeConfirmed
 // those.
 func LineOf(a *treaty.Accord) func(treaty.Time) []treaty.Position {
 	return func(at treaty.Time) (vertices []treaty.Position) {
-		for i, l := range a.Lines {
-			if i == 0 || l.From <= at {
+		for _, l := range a.Lines {
+			if l.BorderOf == "" && (vertices == nil || l.From <= at) {
 				vertices = l.Vertices
 			}
 		}

@@ -179,9 +179,11 @@ func (p *report) pretends(is bool, mode treaty.Mode) {
 	}
 }
 
-// numbered names a detection by its track and time, so that the same one over two lines counts once.
+// numbered gives a detection its track. It also names it by track and time, so that the same one over two lines counts
+// once.
 func (p *report) numbered(item string) {
 	if n, ok := p.Get(item); ok {
+		p.d.SetTrack(strconv.FormatInt(n, 10))
 		var b [treaty.MaxName]byte
 		id := strconv.AppendInt(append(append(b[:0], item...), ' '), n, 10)
 		p.d.NativeID = string(strconv.AppendInt(append(id, " at "...), int64(p.d.Time.Value), 10))

@@ -141,8 +141,8 @@ func TestMeasurements(t *testing.T) {
 		{15, incs + "627/AZ=16384", "[{bearing.azimuth_deg 90.000 deg north of the sensor }]"},
 		{15, incs + p84 + "601/GH=-1234", "[]"},
 		{62, track + p105 + "080/MON=0 130=100", "[{location.hae_m 625 ft  }]"},
-		{21, adsb + adsb2 + "130/LAT=2260264 130/LON=1735976 140=100 090/NACP=9", "[{location.hae_m 625 ft  } {location.cov_ee_m2 30 m  CE 95 %}]"},
-		{129, who + "070=5529601 080/LAT=289313769 080/LON=222204905 110=100", "[{location.cov_ee_m2 100 m  CE 50 %}]"},
+		{21, adsb + adsb2 + "130/LAT=2260264 130/LON=1735976 140=100 090/NACP=9", "[{location.hae_m 625 ft  } {location.cov_ee_m2 30 m  CE 95 %} {location stated by the target  }]"},
+		{129, who + "070=5529601 080/LAT=289313769 080/LON=222204905 110=100", "[{location.cov_ee_m2 100 m  CE 50 %} {location stated by the target  }]"},
 		{205, who + "000=1 030=5529601 050/LAT=9041055 050/LON=6943903 110=3", "[{location.cov_ee_m2 300 m  radius, of no stated probability}]"},
 		{205, who + "000=5 030=5529601 080=12345", "[{bearing.azimuth_deg 123.450 deg north of the system's plane }]"},
 	} {
@@ -230,8 +230,10 @@ func TestPassedOver(t *testing.T) {
 	} {
 		for _, aircraft := range []bool{false, true} {
 			ds, err := decode(t, c.category, c.text, func(s *Sensor) { s.PlaceSigmaM, s.Aircraft = 100, aircraft })
-			if want := c.aircraft && aircraft; err != nil || (len(ds) == 1) != want || want && ds[0].Class != treaty.ClassOther && c.category != 129 {
+			if want := c.aircraft && aircraft; err != nil || (len(ds) == 1) != want || want && ds[0].Class != treaty.ClassAircraft && c.category != 129 {
 				t.Errorf("%d %s, aircraft %v: %+v, %v", c.category, c.text, aircraft, ds, err)
+			} else if want && ds[0].SelfReported() != (c.category == 21 || c.category == 129) {
+				t.Errorf("%d %s: self-reported is %v", c.category, c.text, ds[0].SelfReported())
 			}
 		}
 	}

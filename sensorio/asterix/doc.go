@@ -13,7 +13,8 @@
 //	time     the time of day, UTC to 1/128 s: read, on the day next to its reception; over 6 hours from it: refused. A FINAL
 //	         recording has no date either: received says it
 //	place    WGS 84: read. Range and azimuth are from the sensor's own north and zero, which the configuration gives
-//	height   geometric, above the ellipsoid: read; flight levels: passed over
+//	height   geometric, above the ellipsoid, and what a 3D radar measures above the sea: read; flight levels: passed over
+//	track    its number: read
 //	unit     fixed by each item (NM, ft, parts of a turn): read
 //	error    read where the category has one, else the sensor's: without either refused
 //	kind     the classes of category 015, by the configuration; the rest by what answers or says who it is

@@ -39,6 +39,9 @@ type Sensor struct {
 	// AngleSigmaDeg, RangeSigmaM and PlaceSigmaM stand in for errors that a report leaves out, as all of category 048
 	// do; 0: such a report is refused.
 	AngleSigmaDeg, RangeSigmaM, PlaceSigmaM float64
+	// ReachM is how far it sees a small drone, in all directions; 0: not stated, and it does not count as watching the
+	// line for flights.
+	ReachM float64
 	// Confidence is that of its detections: ASTERIX has no word for it.
 	Confidence treaty.PPM
 	// Class is that of targets that have none of their own, and Classes docks the classes of I015/300, which each maker
@@ -93,6 +96,7 @@ func (s *Sensor) check() error {
 		{"angle_sigma", s.AngleSigmaDeg, 0, 180},
 		{"range_sigma_m", s.RangeSigmaM, 0, 100_000},
 		{"place_sigma_m", s.PlaceSigmaM, 0, 100_000},
+		{"reach_m", s.ReachM, 0, 100_000},
 	} {
 		if !(v.v >= v.lo && v.v <= v.hi) {
 			errs = append(errs, fmt.Errorf("%s is %v, must be %v to %v", v.name, v.v, v.lo, v.hi))

@@ -16,7 +16,7 @@ const (
 
 func (p *report) status(system string) error {
 	p.d.Class, p.d.Confidence, p.d.Status = treaty.ClassOther, treaty.Certain,
-		&treaty.SensorStatus{System: system, Clock: p.clock()}
+		&treaty.SensorStatus{System: system, Clock: p.clock(), RangeM: int64(p.s.ReachM)}
 	return p.add(nil)
 }
 

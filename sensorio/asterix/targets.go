@@ -36,7 +36,32 @@ func (p *report) plot() error {
 	p.numbered("161/TRN")
 	p.tentative("170/CNF")
 	p.d.AddOriginal(treaty.Original{Field: "range_bearing.range_m", Value: fmt.Sprintf("%v NM", float64(rho)/256)})
-	return p.add(p.polar(float64(rho)*1852/256, 0, float64(theta)*360/65536, 0))
+	err := p.polar(float64(rho)*1852/256, 0, float64(theta)*360/65536, 0)
+	if err == nil {
+		p.raise(p.d.RangeBearing)
+	}
+	return p.add(err)
+}
+
+// geoidSigmaM is the error of a height above the sea that is taken for one above the ellipsoid.
+const geoidSigmaM = 50
+
+// raise gives a plot the elevation of the height that a 3D radar has measured, I048/110.
+func (p *report) raise(r *treaty.RangeBearing) {
+	steps, measured := p.Get("110/3DH")
+	slant := float64(r.RangeMm) / 1000
+	if !measured || slant <= 0 {
+		return
+	}
+	const earthDiameter = 12_742_000
+	above := float64(steps)*25*0.3048 - float64(p.s.Pose.Position.HAEmm)/1000 - slant*slant/earthDiameter
+	r.Elevation = &treaty.Angle{
+		Urad:      int64(math.Round(1e6 * math.Asin(min(max(above/slant, -1), 1)))),
+		SigmaUrad: int64(math.Ceil(math.Hypot(float64(r.Azimuth.SigmaUrad), 1e6*min(1, geoidSigmaM/slant)))),
+	}
+	p.d.AddOriginal(treaty.Original{
+		Field: "range_bearing.elevation_deg", Value: fmt.Sprintf("%d ft", steps*25), Datum: "mean sea level",
+	})
 }
 
 // doubted says whether a radar takes its own plot back, in I048/030: reflections (1), side lobes (2), echoes of the
@@ -52,7 +77,7 @@ const byRadio = "the target tells by radio who it is: set aircraft to have those
 
 // aircraft says whether a target that tells who it is shall be reported.
 func (p *report) aircraft(unmanned bool) bool {
-	if p.d.Class = treaty.ClassOther; unmanned {
+	if p.d.Class = treaty.ClassAircraft; unmanned {
 		p.d.Class = treaty.ClassUAV
 	}
 	return p.s.Aircraft
@@ -242,6 +267,7 @@ func (p *report) adsb() error {
 		p.within(accuracies[n], "CE 95 %")
 	}
 	p.numbered("161/TRNUM")
+	p.d.SetSelfReported()
 	return p.add(p.place(at, sigma, sigma, 0))
 }
 
@@ -257,6 +283,7 @@ func (p *report) drone() error {
 	half, _ := p.Get("110")
 	sigma := float64(half) / math.Sqrt(2*math.Ln2)
 	p.within(float64(half), "CE 50 %")
+	p.d.SetSelfReported()
 	return p.add(p.place(at, sigma, sigma, 0))
 }
 

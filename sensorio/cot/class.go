@@ -37,7 +37,13 @@ var kinds = []struct {
 	{"a-*-G-E-V", kind{treaty.ClassVehicle, 0}},
 	{"a-*-G-E-V-A-T", kind{treaty.ClassTank, 0}},
 	{"a-*-G-E-W", kind{treaty.ClassVehicle, 0}},
-	{"a-*-A-M", kind{treaty.ClassOther, 0}}, // manned military aircraft: there is no class of their own
+	{"a-*-A", kind{treaty.ClassUndetermined, 0}}, // an air track that nobody has classified
+	{"a-*-A-C", kind{}},                          // civil traffic
+	{"a-*-A-W", kind{treaty.ClassProjectile, 0}},
+	{"a-*-A-W-M", kind{treaty.ClassMissile, 0}},
+	{"a-*-A-W-B", kind{treaty.ClassGlideBomb, 0}},
+	{"a-*-A-W-D", kind{treaty.ClassUndetermined, 0}}, // a decoy
+	{"a-*-A-M", kind{treaty.ClassAircraft, 0}},
 	{"a-*-A-M-F-Q", kind{treaty.ClassUAV, 0}},
 	{"a-*-A-M-H-Q", kind{treaty.ClassUAV, 0}},
 	{"a-*-A-C-F-q", kind{treaty.ClassUAV, 0}}, // civil ones: the list has those with wings; others write helicopters alike

@@ -225,7 +225,10 @@ func TestKinds(t *testing.T) {
 		"a-h-A-M-F-Q":       {treaty.ClassUAV, 0},
 		"a-u-A-M-H-Q":       {treaty.ClassUAV, 0},
 		"a-n-A-C-F-q":       {treaty.ClassUAV, 0},
-		"a-u-A-M-H-R":       {treaty.ClassOther, 0},
+		"a-u-A-M-H-R":       {treaty.ClassAircraft, 0},
+		"a-h-A-W-M-S-S":     {treaty.ClassMissile, 0},
+		"a-h-A-W-B":         {treaty.ClassGlideBomb, 0},
+		"a-u-A":             {treaty.ClassUndetermined, 0},
 	} {
 		if got, ok := kindOf(typ); !ok || got != want {
 			t.Errorf("%s: %v %v, want %v", typ, got, ok, want)

@@ -153,6 +153,9 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 	if len(out.NativeID) > treaty.MaxName {
 		out.NativeID = treaty.HashOf([]byte(out.NativeID)).String()
 	}
+	if atoms := strings.Split(e.Type, "-"); len(atoms) > 2 && atoms[2] == "A" && e.UID != s.UID {
+		out.SetTrack(e.UID)
+	}
 	out.Raw = treaty.HashOf(r.Bytes)
 	if f.made != "" && byHand(&e) && !between(&out.Time, f.made) {
 		return out, "the marker was set over a day before it was sent: nobody knows when it was true", nil

@@ -19,6 +19,7 @@
 //	kind     the type (class.go): read; friends, chat, and what has not happened: passed over
 //	doubt    predicted (how m-p, start after time) and transcribed (h-t) events, and remarks of hearsay or a false alarm:
 //	         passed over. Remarks that hedge: UNDETERMINED
+//	track    the uid of what flies: read
 //	who      the uid and its parents: read; who is no station: passed over
 //
 // CoT has no acknowledgement: what was sent and not yet kept when this node dies is lost. It does not decide what an

@@ -28,7 +28,7 @@ func TestWhoseSensor(t *testing.T) {
 	ds, err = decoder(t, nil).Decode(sensorio.Raw{Bytes: []byte(own)})
 	if err != nil || len(ds) != 1 || ds[0].Bearing == nil ||
 		ds[0].Bearing.Azimuth != (treaty.Angle{Urad: 1570796, SigmaUrad: 30230}) ||
-		fmt.Sprint(ds[0].Originals) != "[{bearing.azimuth_sigma_deg 6 deg  full width}]" {
+		fmt.Sprint(ds[0].Originals) != "[{track track-31  } {bearing.azimuth_sigma_deg 6 deg  full width}]" {
 		t.Errorf("a bearing: %+v %v", ds, err)
 	}
 	// The station's own word that it stands elsewhere: from where would its bearing begin?

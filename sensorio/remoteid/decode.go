@@ -130,6 +130,7 @@ func (d Decoder) detections(h *heard, rec Receiver) (ds []treaty.Detection, err 
 			// evidence, as the intake takes detections of one id for one. Another transmitter that takes the name hides
 			// nothing but what is within a hundredth of a degree.
 			x.NativeID = native(fmt.Sprintf("%s@%d,%d@%d", name, m.LatE7/1e5, m.LonE7/1e5, at/1e10))
+			x.SetTrack(name)
 			ds = append(ds, x)
 		case System:
 			if m.LatE7 == Unknown {

@@ -66,7 +66,8 @@ func TestDecode(t *testing.T) {
 	if l := d.Location; l.Position != (treaty.Position{LatE7: 48e7, LonE7: 38e7, HAEmm: 250_000}) || l.Covariance != (treaty.Covariance{EE: 4085 * 4085, NN: 4085 * 4085}) {
 		t.Errorf("%+v", l)
 	}
-	if got := fmt.Sprint(d.Originals, op.Originals); got != "[{location.cov_ee_m2 10 m  CE 95 %} {time_sigma_s 0.2 s  half width}] []" {
+	if got := fmt.Sprint(d.Originals[:2], op.Originals); d.Track() != "1ABCD2345EF678XYZ" ||
+		got != "[{location.cov_ee_m2 10 m  CE 95 %} {time_sigma_s 0.2 s  half width}] []" {
 		t.Errorf("they came as %s", got)
 	}
 	if op.Class != treaty.ClassPerson ||

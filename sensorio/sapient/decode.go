@@ -41,7 +41,8 @@ type Node struct {
 	AngleSigmaDeg, RangeSigmaM, PlaceSigmaM float64
 	// Confidence stands in for a report without detection_confidence.
 	Confidence treaty.PPM
-	// Classes docks the node's taxonomy: its classification.type to ours. A type that is not here is UNDETERMINED.
+	// Classes maps the node's taxonomy to ours: a classification.type, or one with a sub-class, such as "Air vehicle/UAV
+	// fixed wing". A type that is not here is UNDETERMINED.
 	Classes map[string]treaty.EventClass
 
 	zone string // of UTM, as its registration names it
@@ -221,6 +222,9 @@ func (n *Node) report(d *treaty.Detection, p *DetectionReport) error {
 		belief.Doubt(d)
 	}
 	n.originals(d, p)
+	if d.Modality == treaty.ModalityRadar || d.Class == treaty.ClassUAV {
+		d.SetTrack(p.ObjectID)
+	}
 	if p.Location != nil {
 		return n.location(d, p.Location)
 	}
@@ -234,7 +238,7 @@ func (n *Node) candidates(cs []Classification) (out []belief.Candidate) {
 		unstated = 0
 	}
 	for _, c := range cs {
-		class := cmp.Or(n.Classes[c.Type], treaty.ClassUndetermined)
+		class := cmp.Or(n.Classes[c.Type+"/"+c.SubClass], n.Classes[c.Type], treaty.ClassUndetermined)
 		out = append(out, belief.Candidate{Class: class, P: *cmp.Or(c.Confidence, &unstated)})
 	}
 	return out

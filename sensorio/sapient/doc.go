@@ -25,7 +25,9 @@
 //	angle    from true, magnetic, grid or the platform's north: read; refused where the configuration lacks declination or heading
 //	unit     coordinate_system: read, and refused where it is missing or new
 //	error    as the registration's geometric_error names it: by sigma_per_error
-//	kind     classification.type, by the node's classes; others are UNDETERMINED. A lost object: passed over
+//	kind     classification.type and its first level of sub-classes, by the node's classes; others are UNDETERMINED. A
+//	         lost object: passed over
+//	track    object_id, of a radar or of a drone: read
 //	doubt    the confidence is detection_confidence times that of the class; a class under 0.5 is UNDETERMINED. A state such
 //	         as "tentative" lowers it; "predicted" and "false alarm": passed over
 //	who      node_id; one that is not configured, as others' behind the same middleware: passed over
@@ -33,6 +35,5 @@
 // Messages of version 1.0 are read as far as they have the same fields; the few that lie elsewhere are marked in
 // sapient.proto.
 //
-// Not here: coverage that does not begin at the sensor, velocities, signals, files, associated detections, and
-// sub-classes.
+// Not here: coverage that does not begin at the sensor, velocities, signals, files and associated detections.
 package sapient

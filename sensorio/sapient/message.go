@@ -56,10 +56,12 @@ type DetectionReport struct {
 	notes              int
 }
 
-// Classification is DetectionReportClassification without its sub-classes.
+// Classification is DetectionReportClassification.
 type Classification struct {
 	Type       string
 	Confidence *float64
+	// SubClass is the type of its likeliest sub_class, unless that is less than half sure.
+	SubClass string `json:",omitempty"`
 }
 
 // RangeBearing holds numbers as sent, in the units of System and from the north of Datum.

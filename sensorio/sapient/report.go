@@ -96,13 +96,17 @@ func (d *DetectionReport) classification(r *reader, v value) {
 		return
 	}
 	var c Classification
-	in := reader{name: "classification"}
+	in, surest := reader{name: "classification"}, 0.0
 	in.each(v.bytes, func(v value) {
 		switch v.num {
 		case 1:
 			in.text(v, "type", &c.Type)
 		case 2:
 			in.single(v, "confidence", &c.Confidence)
+		case 3:
+			if typ, p := subClass(v); p >= 0.5 && p > surest {
+				c.SubClass, surest = typ, p
+			}
 		}
 	})
 	in.need(c.Type != "", "type")
@@ -111,6 +115,28 @@ func (d *DetectionReport) classification(r *reader, v value) {
 	}
 	r.errs = append(r.errs, in.errs...)
 	d.Classes = append(d.Classes, c)
+}
+
+// subClass returns the type and the confidence of a sub_class. One that cannot be read has no confidence, and leaves the
+// report its coarser class.
+func subClass(v value) (typ string, confidence float64) {
+	var stated *float64
+	r := reader{name: "sub_class"}
+	r.each(v.bytes, func(v value) {
+		switch v.num {
+		case 1:
+			r.text(v, "type", &typ)
+		case 2:
+			r.single(v, "confidence", &stated)
+		}
+	})
+	switch {
+	case r.err() != nil:
+		return "", 0
+	case stated == nil:
+		return typ, 1
+	}
+	return typ, *stated
 }
 
 func parseRangeBearing(b []byte) (*RangeBearing, error) {

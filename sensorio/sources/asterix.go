@@ -49,6 +49,8 @@ type asterixSensor struct {
 	RangeSigmaM float64 `yaml:"range_sigma_m"`
 	PlaceSigmaM float64 `yaml:"place_sigma_m"`
 	Confidence  float64 `yaml:"confidence"`
+	// ReachM is how far it sees a small drone.
+	ReachM float64 `yaml:"reach_m"`
 	// Class is that of targets without one, UNDETERMINED if empty; Classes docks those of I015/300.
 	Class   treaty.EventClass           `yaml:"class"`
 	Classes map[int64]treaty.EventClass `yaml:"classes"`
@@ -67,8 +69,8 @@ func (s *asterixSensor) sensor(mode treaty.Mode, trust treaty.Trust) (asterix.Se
 		TimeSource:  s.TimeSource,
 		TimeSigmaNs: s.TimeSigma.Nanoseconds(), Pose: s.pose(),
 		NorthDeg: s.North, RangeBiasM: s.RangeBiasM, AngleSigmaDeg: s.AngleSigma, RangeSigmaM: s.RangeSigmaM,
-		PlaceSigmaM: s.PlaceSigmaM,
-		Confidence:  cmp.Or(treaty.PPM(whole(s.Confidence, 1e6)), belief.Unstated), Class: class, Classes: s.Classes, Aircraft: s.Aircraft,
+		PlaceSigmaM: s.PlaceSigmaM, ReachM: s.ReachM, Class: class, Classes: s.Classes, Aircraft: s.Aircraft,
+		Confidence: cmp.Or(treaty.PPM(whole(s.Confidence, 1e6)), belief.Unstated),
 	}, err
 }
 
