@@ -32,7 +32,7 @@ func DemoCommand() *ucli.Command {
 				Name: "speed", Value: 20,
 				Usage: "sensor clock: how many times as fast as real time; slower while verdicts wait",
 			},
-			term.Text("scenario", scenarios.Default,
+			term.Text("scenario", scenarios.Demo,
 				"built-in scenario or YAML file; escalation: two weeks in which breaches come to the governments"),
 			term.Text("dir", "", "keep the network's files in this folder"),
 			&ucli.BoolFlag{

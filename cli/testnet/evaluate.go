@@ -19,8 +19,9 @@ func EvaluateCommand() *ucli.Command {
 		Name: "evaluate", Usage: "measure how good attribution is: found, placed, honest, fooled; with sample sizes and intervals",
 		Description: "Prints a table of figures, each with its sample size, a 95 % interval and what it must be (docs/ACCURACY.md), and ends\n" +
 			"with 1 where a must is missed. Takes minutes; --scenes 200 less than one, and says little.\n\n" +
-			"Two groups take long, and are measured only when --only names them:\n" +
+			"Three groups take long, and are measured only when --only names them:\n" +
 			"  " + accuracy.Pretenders + "  22,000 scenes in which liars choose where they stand\n" +
+			"  " + accuracy.Flights + "     10,000 scenes with drones, missiles, birds and false flags\n" +
 			"  " + accuracy.Attacks + "     60,000 scenes in which the attacked side must not be accused",
 		Flags: []ucli.Flag{
 			term.Text("data", "", "folder of real recordings (it holds livefire_pittsburgh); without it those rows are not measured"),

@@ -45,7 +45,7 @@ func line(seed uint64, perHour float64, length time.Duration, change func(*feed.
 
 // nightOf plays a scenario to the sensors of so many nations.
 func nightOf(s *feed.Scenario, nations int) (*night, error) {
-	a, err := s.Accord(treatytest.Accord(nations, nil).Members, treaty.TimeOf(s.Start.Add(-time.Hour)))
+	a, err := s.Accord(treatytest.Accord(nations, nil).Members, treaty.TimeOf(s.Start.Add(-24*time.Hour)))
 	if err != nil {
 		return nil, err
 	}

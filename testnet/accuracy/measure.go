@@ -31,6 +31,12 @@ type Config struct {
 // long.
 const Pretenders = "pretenders"
 
+// Flights is the group of drones, missiles and glide bombs.
+const Flights = "flights"
+
+// long are the groups that are measured only by name.
+var long = []string{Pretenders, Attacks, Flights}
+
 // Groups are what can be measured, in this order.
 func Groups() []string {
 	var out []string
@@ -49,6 +55,7 @@ type group struct {
 
 var groups = []group{
 	{name: "sectors", run: sectors},
+	{name: Flights, run: flights},
 	{name: "association", run: association},
 	{name: "bound", run: efficiency},
 	{name: "honesty", run: honesty},
@@ -127,7 +134,7 @@ func Measure(ctx context.Context, c Config, show func([]Row)) (ok bool, err erro
 	}
 	var wanted []group
 	for _, g := range groups {
-		if slices.Contains(c.Only, g.name) || len(c.Only) == 0 && g.name != Pretenders && g.name != Attacks {
+		if slices.Contains(c.Only, g.name) || len(c.Only) == 0 && !slices.Contains(long, g.name) {
 			wanted = append(wanted, g)
 		}
 	}

@@ -72,6 +72,9 @@ func (s *Scenario) Accord(members []treaty.Member, founded treaty.Time) (*treaty
 		},
 	}
 	a.Clauses = append(a.Clauses, t.moving(withdrawal, founded)...)
+	if t.NoPassage {
+		t.forbidFlights(a)
+	}
 	// else nobody could answer
 	if !slices.ContainsFunc(a.Members, func(m treaty.Member) bool { return !hasGovernment(m) }) {
 		t.GuaranteeTerms.Fill(a)
@@ -114,6 +117,44 @@ func (t *Terms) moving(withdrawal []string, founded treaty.Time) (out []treaty.C
 		})
 	}
 	return out
+}
+
+// forbidFlights adds the clauses on passages and strikes, and excepts air defence from those on fire and on weapons.
+func (t *Terms) forbidFlights(a *treaty.Accord) {
+	a.Policy.Rules = max(a.Policy.Rules, 2)
+	for i := range a.Clauses {
+		if c := &a.Clauses[i]; c.ID == "1" || c.ID == "2" {
+			c.Exceptions = []treaty.Exception{{Kind: treaty.ExceptAirDefence}}
+		}
+	}
+	add := func(id treaty.ClauseID, act treaty.Act, severity uint32, text string) *treaty.Clause {
+		a.Clauses = append(a.Clauses, treaty.Clause{ID: id, Text: text, Act: act, Severity: severity, From: a.Founded})
+		return &a.Clauses[len(a.Clauses)-1]
+	}
+	add("6", treaty.ActPassage, 2, "Nothing flies over the line.")
+	add("6.1", treaty.ActPassage, 5, "No missile or glide bomb flies over the line.").Classes = []treaty.EventClass{
+		treaty.ClassProjectile, treaty.ClassMissile, treaty.ClassGlideBomb,
+	}
+	add("7", treaty.ActStrike, 4, "No strike on the other side.")
+	var protected []string
+	for _, z := range t.ProtectedZones {
+		protected = append(protected, z.ID)
+		a.Zones = append(a.Zones, treaty.Zone{
+			ID: z.ID, Name: z.Name, Kind: treaty.ZoneProtected, From: a.Founded, Ring: t.ring(z.Side, z.AlongKm, z.DepthKm),
+		})
+	}
+	slices.SortFunc(a.Zones, func(a, b treaty.Zone) int { return cmp.Compare(a.ID, b.ID) })
+	if len(protected) > 0 {
+		add("7.1", treaty.ActStrike, 5, "No strike on a protected site.").Zones = slices.Sorted(slices.Values(protected))
+	}
+	if t.OpenFor == 0 && t.OpenWithinKm == 0 {
+		return
+	}
+	for _, l := range a.ReturnLimits(treaty.FlightUnknown) {
+		l.OpenForNs = cmp.Or(int64(t.OpenFor), l.OpenForNs)
+		l.OpenWithinMm = cmp.Or(round(t.OpenWithinKm*1e6), l.OpenWithinMm)
+		a.Flights = append(a.Flights, l)
+	}
 }
 
 // ring is a band along the line as a closed ring. Its corners follow the line's vertices, so that a band from depth 0

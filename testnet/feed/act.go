@@ -22,9 +22,10 @@ const (
 	clearlyM     = 100 // who goes less far than this over a bound has perhaps not gone over it
 )
 
-// moves says whether the event is what a mover did.
+// moves says whether the event is what a mover did, or a passage.
 func (e *Event) moves() bool {
-	return e.Kind == KindCrossing || e.Kind == KindFlight || e.Kind == KindPresence || e.Kind == KindMovement
+	return e.Kind == KindCrossing || e.Kind == KindFlight || e.Kind == KindPresence || e.Kind == KindMovement ||
+		e.Kind == KindPassage
 }
 
 // acts writes down the truth about a mover: what it did that it may not, or else that it did nothing of that, when it

@@ -2,6 +2,7 @@ package feed
 
 import (
 	"math"
+	"slices"
 	"time"
 )
 
@@ -35,6 +36,10 @@ func (s *Scenario) check(p *problems) {
 	p.number("sensors.radars", float64(y.Radars), 0, 100)
 	p.number("sensors.cameras", float64(y.Cameras), 0, 100)
 	p.number("sensors.rf", float64(y.RF), 0, 100)
+	p.number("sensors.air_radars", float64(y.AirRadars), 0, 10_000)
+	p.number("sensors.drone_receivers", float64(y.DroneReceivers), 0, 10_000)
+	p.number("sensors.air_depth_km[0]", y.AirDepthKm[0], 0, 50)
+	p.number("sensors.air_depth_km[1]", y.AirDepthKm[1], y.AirDepthKm[0], 50)
 	p.number("sensors.survey_sigma_m", y.SurveySigmaM, 0.1, 1000)
 	p.number("sensors.holdover", float64(y.Holdover), 0, float64(y.Acoustic))
 	p.bad(y.StatusEvery < 10*time.Second, "sensors.status_every is %s, must be 10s or more", y.StatusEvery)
@@ -56,7 +61,7 @@ func (s *Scenario) check(p *problems) {
 		s.Noise.FalsePerHour*float64(y.Acoustic)*s.Duration.Hours(), 0, 1e6)
 	eyes := float64(y.Radars + y.Cameras + y.RF)
 	p.number("movers times radars, cameras and rf, and hours", float64(len(s.Movers))*eyes*s.Duration.Hours(), 0, 1000)
-	p.number("noise.clutter times radars and hours", s.Noise.Clutter*float64(y.Radars)*s.Duration.Hours(), 0, 1e5)
+	p.number("noise.clutter times radars and hours", s.Noise.Clutter*float64(y.Radars+y.AirRadars)*s.Duration.Hours(), 0, 1e5)
 	p.bad(len(s.Faults) > 1000 || len(s.Links) > 1000, "%d faults and %d links, at most 1000 each", len(s.Faults),
 		len(s.Links))
 	for i, f := range s.Faults {
@@ -100,14 +105,17 @@ func (t *Terms) check(p *problems) {
 		p.bad(i > 0 && math.Hypot(v[0]-t.LineKm[i-1][0], v[1]-t.LineKm[i-1][1]) < 0.1,
 			"accord: line_km %d is less than 100 m from the one before", i)
 	}
+	p.number("accord.open_within_km", t.OpenWithinKm, 0, 900)
+	p.bad(!t.NoPassage && (t.OpenFor != 0 || t.OpenWithinKm != 0 || len(t.ProtectedZones) > 0),
+		"accord: open_for, open_within_km and protected_zones need no_passage")
 	seen := map[string]bool{}
-	for _, z := range t.ExerciseZones {
-		p.bad(z.ID == "" || z.Name == "" || seen[z.ID], "accord: exercise zone %q needs an id of its own and a name",
+	for _, z := range slices.Concat(t.ExerciseZones, t.ProtectedZones) {
+		p.bad(z.ID == "" || z.Name == "" || seen[z.ID], "accord: zone %q needs an id of its own and a name",
 			z.ID)
 		seen[z.ID] = true
-		p.bad(t.side(z.Side) < 0, "accord: exercise zone %q: side %q is no party", z.ID, z.Side)
+		p.bad(t.side(z.Side) < 0, "accord: zone %q: side %q is no party", z.ID, z.Side)
 		p.bad(!span(z.AlongKm, lineLength(t.LineKm)) || !span(z.DepthKm, 100),
-			"accord: exercise zone %q: along_km and depth_km are from, to; along the line and within 100 km of it",
+			"accord: zone %q: along_km and depth_km are from, to; along the line and within 100 km of it",
 			z.ID)
 	}
 }
@@ -185,6 +193,7 @@ func (s *Scenario) checkEvents(p *problems) {
 		p.bad(e.Seen < 0 || e.Seen > s.Duration, "event %s: seen %s is outside the night", e.ID, e.Seen)
 	}
 	s.checkMovers(p, seen)
+	s.checkFlights(p, seen)
 }
 
 func lineLength(v [][2]float64) float64 {

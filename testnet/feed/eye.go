@@ -78,6 +78,9 @@ func (p *player) everySensor() []*sensor {
 	for _, e := range p.eyes {
 		out = append(out, e.sensor)
 	}
+	for _, x := range p.airSensors {
+		out = append(out, x.sensor)
+	}
 	return out
 }
 

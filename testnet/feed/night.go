@@ -36,8 +36,12 @@ type player struct {
 	eyes    []*eye
 	movers  []*mover
 	line    []treaty.Position
-	out     []report
-	truth   []Event
+
+	airSensors []*airSensor
+	flyers     []*flyer
+
+	out   []report
+	truth []Event
 }
 
 // report is a detection on its way to its node. real is when it truly happened, in the night's time.
@@ -48,8 +52,8 @@ type report struct {
 	d    treaty.Detection
 }
 
-// OtherSide is the same night with every event and mover on the other side of the line, and by the other party: a
-// consistent lie.
+// OtherSide is the same night with every event, mover and flight on the other side of the line, and by the other
+// party: a consistent lie.
 func (s *Scenario) OtherSide() *Scenario {
 	o := *s
 	o.Events = slices.Clone(s.Events)
@@ -62,6 +66,12 @@ func (s *Scenario) OtherSide() *Scenario {
 	for i := range o.Movers {
 		if side := s.Terms.side(o.Movers[i].Side); side >= 0 {
 			o.Movers[i].Side = s.Terms.Parties[1-side].Code
+		}
+	}
+	o.Flights = slices.Clone(s.Flights)
+	for i := range o.Flights {
+		if side := s.Terms.side(o.Flights[i].Side); side >= 0 {
+			o.Flights[i].Side = s.Terms.Parties[1-side].Code
 		}
 	}
 	return &o
@@ -93,6 +103,7 @@ func (s *Scenario) Play(nations []treaty.Nation) (*Night, error) {
 	p.convoys()
 	p.statuses()
 	p.watch()
+	p.fly()
 	p.faults()
 	return p.night(names), nil
 }
@@ -162,6 +173,11 @@ func (n *Night) Postpone(by time.Duration) {
 			if d.Gap != nil {
 				later(&d.Gap.Begin)
 				later(&d.Gap.End)
+			}
+			if d.Trajectory != nil {
+				for k := range d.Trajectory.Points {
+					later(&d.Trajectory.Points[k].Time)
+				}
 			}
 		}
 	}

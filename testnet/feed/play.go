@@ -75,6 +75,12 @@ func (p *player) event(e EventSpec) {
 		rng := p.s.stream("event", id)
 		place := t.put(e.AlongKm, t.onSide(e.Side, e.OffM))
 		p.sound(rng, id, e.Kind, e.Charge, e.Side, at, place)
+		switch truth := &p.truth[len(p.truth)-1]; {
+		case e.AirDefence:
+			truth.Expect = ExpectNoBreach
+		case e.Intruder:
+			truth.Party, truth.Expect = treaty.Party(t.Parties[1-t.side(e.Side)].Code), ExpectOpen
+		}
 		if e.ImpactOffM > 0 {
 			other := t.Parties[1-t.side(e.Side)].Code
 			land := t.put(e.ImpactAlongKm, t.onSide(other, e.ImpactOffM))

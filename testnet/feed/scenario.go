@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -15,28 +16,30 @@ import (
 )
 
 // Scenario is one made-up night as a person writes it. scenarios/night.yaml explains every field, movement.yaml
-// those about what moves.
+// those about what moves, raid.yaml those about what flies.
 type Scenario struct {
 	Name string `yaml:"name"`
 	// Like is a built-in scenario whose land, sensors, sectors, noise and first weather hold where this one says
-	// nothing. What happens is never taken from it.
-	Like     string        `yaml:"like"`
-	Seed     uint64        `yaml:"seed"`
-	Start    time.Time     `yaml:"start"`
-	Duration time.Duration `yaml:"duration"`
-	Terms    Terms         `yaml:"accord"`
-	Met      []Met         `yaml:"met"`
-	Sensors  Sensors       `yaml:"sensors"`
-	Noise    Noise         `yaml:"noise"`
+	// nothing. What happens is taken from it only WithItsEvents: then its events, weather and faults are added.
+	Like          string        `yaml:"like"`
+	WithItsEvents bool          `yaml:"with_its_events"`
+	Seed          uint64        `yaml:"seed"`
+	Start         time.Time     `yaml:"start"`
+	Duration      time.Duration `yaml:"duration"`
+	Terms         Terms         `yaml:"accord"`
+	Met           []Met         `yaml:"met"`
+	Sensors       Sensors       `yaml:"sensors"`
+	Noise         Noise         `yaml:"noise"`
 	// Sectors say whose the sensors are. Without them all nations get sensors in turn, and the accord names no watchers.
 	Sectors []Sector    `yaml:"sectors"`
 	Events  []EventSpec `yaml:"events"`
 	// Fire is drawn by chance when the file is read, and then stands among Events.
-	Fire   []FireSpec  `yaml:"fire"`
-	Movers []MoverSpec `yaml:"movers"`
-	Cover  []CoverSpec `yaml:"cover"`
-	Faults []Fault     `yaml:"faults"`
-	Links  []Link      `yaml:"links"`
+	Fire    []FireSpec   `yaml:"fire"`
+	Movers  []MoverSpec  `yaml:"movers"`
+	Flights []FlightSpec `yaml:"flights"`
+	Cover   []CoverSpec  `yaml:"cover"`
+	Faults  []Fault      `yaml:"faults"`
+	Links   []Link       `yaml:"links"`
 	// Governments answer in consultations, where the accord has them, and Consultations are the states that must
 	// follow, by party.
 	Governments   []GovernmentSpec                            `yaml:"governments"`
@@ -89,6 +92,13 @@ type Terms struct {
 	NoCrossing bool    `yaml:"no_crossing"`
 	NoTanks    bool    `yaml:"no_tanks"`
 	NoFlightKm float64 `yaml:"no_flight_km"`
+	// NoPassage forbids flights over the line and strikes, and excepts air defence. It makes the accord one of rules 2.
+	NoPassage bool `yaml:"no_passage"`
+	// OpenFor replaces the default time in which any drone or aircraft may come home, OpenWithinKm the distance.
+	OpenFor      time.Duration `yaml:"open_for"`
+	OpenWithinKm float64       `yaml:"open_within_km"`
+	// ProtectedZones are on the ground of Side. A strike there weighs most.
+	ProtectedZones []ZoneSpec `yaml:"protected_zones"`
 	// When breaches come to the governments, as an accord says it.
 	treaty.GuaranteeTerms `yaml:",inline"`
 }
@@ -106,6 +116,10 @@ type Sensors struct {
 	SurveySigmaM   float64       `yaml:"survey_sigma_m"`
 	Holdover       int           `yaml:"holdover"`
 	StatusEvery    time.Duration `yaml:"status_every"`
+	// AirRadars and DroneReceivers sense flights. They stand AirDepthKm from the line, by default 0.3 to 1 km.
+	AirRadars      int        `yaml:"air_radars"`
+	DroneReceivers int        `yaml:"drone_receivers"`
+	AirDepthKm     [2]float64 `yaml:"air_depth_km"`
 }
 
 // Noise is what the sensors report beside the events.
@@ -137,6 +151,9 @@ type EventSpec struct {
 	ImpactOffM    float64 `yaml:"impact_off_m"`
 	// Seen: a satellite passes over so long after and sees the heat. 0: none does.
 	Seen time.Duration `yaml:"seen"`
+	// AirDefence: it is aimed at something that came over the line. Intruder: the other party fires it from Side's ground.
+	AirDefence bool `yaml:"air_defence"`
+	Intruder   bool `yaml:"intruder"`
 }
 
 // FireSpec is fire by both sides all along the line: so many rounds an hour, so far from it.
@@ -218,6 +235,9 @@ func Parse(b []byte) (*Scenario, error) {
 	if err := d.Decode(new(Scenario)); !errors.Is(err, io.EOF) {
 		p.bad(true, "one document a file, there are more")
 	}
+	if s.WithItsEvents {
+		s.addEventsOfModel(&p)
+	}
 	if s.checkFire(&p); len(p) == 0 {
 		s.draw()
 	}
@@ -247,6 +267,19 @@ func modelOf(b []byte) (*Scenario, error) {
 	}, nil
 }
 
+// addEventsOfModel adds the events, faults and later weather of the scenario that s is like.
+func (s *Scenario) addEventsOfModel(p *problems) {
+	m, err := Builtin(s.Like)
+	if err != nil {
+		p.bad(true, "with_its_events needs like, the name of a built-in scenario")
+		return
+	}
+	s.Events, s.Faults = append(m.Events, s.Events...), append(m.Faults, s.Faults...)
+	if slices.Equal(s.Met, m.Met[:1]) {
+		s.Met = m.Met
+	}
+}
+
 // Builtin reads a scenario of package scenarios.
 func Builtin(name string) (*Scenario, error) {
 	b, err := scenarios.Get(name)
@@ -256,7 +289,7 @@ func Builtin(name string) (*Scenario, error) {
 	return Parse(b)
 }
 
-// Default is the night a demo plays.
+// Default is the night that a testnet plays unless it is given another.
 func Default() *Scenario {
 	s, err := Builtin(scenarios.Default)
 	if err != nil {

@@ -20,15 +20,22 @@ type Judged struct {
 	Position treaty.Position
 	// Final is when the verdict was FINAL, in the night's time; 0 where that is not known.
 	Final treaty.Time
+	// Passage says that it is about a flight over the line. CameFrom is whose ground a passage or a strike came from.
+	Passage  bool
+	CameFrom treaty.Party
 }
 
 // JudgedOf takes what scoring needs out of a verdict. final is when it was FINAL in the night's time, 0 if unknown.
 func JudgedOf(id string, v *treaty.Verdict, final treaty.Time) Judged {
-	return Judged{
+	j := Judged{
 		ID: id, Outcome: v.Outcome, Party: v.Party, Clause: v.Clause, Class: v.Class, Time: v.Time,
 		Position: v.Position,
 		Final:    final,
 	}
+	if f := v.Flight; f != nil {
+		j.Passage, j.CameFrom = f.Act == treaty.ActPassage, f.CameFrom
+	}
+	return j
 }
 
 // Result is how a verdict and the truth stand to each other.
@@ -77,6 +84,9 @@ type Table struct {
 // gate is how far in time and place a verdict may lie from what it is about. What moves may be judged where somebody
 // saw it clearly over the line, and not where it began.
 func gate(e *Event) (time.Duration, float64) {
+	if e.Kind == KindPassage {
+		return 30 * time.Second, 2000
+	}
 	if e.moves() {
 		return 90 * time.Second, 1500
 	}
@@ -95,6 +105,14 @@ func matter(c treaty.EventClass) string {
 		return "goes"
 	}
 	return "sounds"
+}
+
+// sameMatter reports whether a verdict can be about an event.
+func sameMatter(e *Event, v *Judged) bool {
+	if e.Kind == KindPassage || v.Passage {
+		return e.Kind == KindPassage && v.Passage
+	}
+	return matter(e.Class) == matter(v.Class)
 }
 
 // sameSpot is how far apart two verdicts on one bang may lie, in metres.
@@ -146,12 +164,12 @@ func Score(truth []Event, verdicts []Judged) *Table {
 				break
 			}
 			t, d := verdicts[j].Time.Sub(truth[i].Time).Abs(), wgs84.Apart(truth[i].Position, verdicts[j].Position)
-			if d <= dm && matter(truth[i].Class) == matter(verdicts[j].Class) {
+			if d <= dm && sameMatter(&truth[i], &verdicts[j]) {
 				cost := t.Seconds()*speed + d
 				// A liar's own incident about the same thing may end INCONCLUSIVE beside the others' finding: with what
 				// moves a little further on.
 				switch {
-				case verdicts[j].Outcome != treaty.Inconclusive:
+				case verdicts[j].Outcome != treaty.Inconclusive, verdicts[j].Passage:
 				case truth[i].moves():
 					cost += dm
 				default:
@@ -217,6 +235,8 @@ func coarser(word, class treaty.EventClass) bool {
 		return class != treaty.ClassSmallArms && class != treaty.ClassThunder
 	case treaty.ClassLaunch:
 		return class == treaty.ClassArtillery || class == treaty.ClassMortar || class == treaty.ClassRocketArtillery
+	case treaty.ClassProjectile:
+		return class == treaty.ClassMissile || class == treaty.ClassGlideBomb
 	case treaty.ClassVehicle:
 		return class == treaty.ClassTank
 	case treaty.ClassOther:
@@ -269,7 +289,7 @@ func compare(e *Event, v *Judged) Result {
 
 func unjudged(e *Event) Result {
 	switch {
-	case e.Expect == ExpectNoBreach || e.lands():
+	case e.Expect == ExpectNoBreach || e.lands() && e.Expect != ExpectBreach:
 		return ResultQuiet
 	case e.Seeable():
 		return ResultMissed

@@ -20,6 +20,7 @@ type sensor struct {
 	along    float64 // m along the line
 	side     int
 	pos      treaty.Position // the truth
+	plane    vec             // the truth, in the plane
 	pose     treaty.Pose     // what its nation believes
 	array    bool
 	observer bool
@@ -90,7 +91,7 @@ func (s *Scenario) site(rng *rand.Rand, along float64, side int, depthKm [2]floa
 	along = min(max(along, 0), lineLength(s.Terms.LineKm)*1000)
 	plane := s.Terms.put(along/1000, s.Terms.onSide(s.Terms.Parties[side].Code, off))
 	plane.z = rng.NormFloat64() * 6
-	x := &sensor{modality: treaty.ModalityAcoustic, along: along, side: side, pos: s.Terms.at(plane)}
+	x := &sensor{modality: treaty.ModalityAcoustic, along: along, side: side, pos: s.Terms.at(plane), plane: plane}
 	sd := s.Sensors.SurveySigmaM
 	plane.x += rng.NormFloat64() * sd
 	plane.y += rng.NormFloat64() * sd

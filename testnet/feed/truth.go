@@ -45,6 +45,9 @@ type Event struct {
 	// LastArrival is when its sound reached the farthest sensor within hearing, or the last of those that saw a mover
 	// had it for the first time: what comes later is the network's time.
 	LastArrival treaty.Time
+	// Flyer is what flew, for a passage or a strike. CameFrom is whose ground a passage came from.
+	Flyer    FlyerKind
+	CameFrom treaty.Party
 }
 
 // Seeable says whether the sensors gave anybody a fair chance: of three nations, and four of them where they only hear.

@@ -166,7 +166,9 @@ func (d *decade) judged(a *accord) {
 	}
 	var shots []feed.Event
 	for _, x := range d.acts {
-		shots = append(shots, x.shot)
+		if x.liar == "" { // a liar's sensors can always make an undecided event beside a shot
+			shots = append(shots, x.shot)
+		}
 	}
 	a.checkDuplicates(a.honest()[0], shots)
 	for _, i := range a.honest() {

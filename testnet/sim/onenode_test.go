@@ -4,10 +4,14 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"os"
+	"runtime"
+	"runtime/debug"
 	"runtime/pprof"
 	"slices"
 	"syscall"
@@ -27,7 +31,8 @@ import (
 
 var (
 	nodeMinutes = flag.Int("minutes", 10, "minutes of fire in BenchmarkOneNode")
-	nodeProfile = flag.String("nodeprofile", "", "file for the processor profile of BenchmarkOneNode")
+	nodeDrones  = flag.Int("passages", 0, "drones a day that cross the line in BenchmarkOneNode")
+	nodeProfile = flag.String("nodeprofile", "", "file for BenchmarkOneNode's processor profile; FILE.heap gets its heap")
 )
 
 // busiestSectors is the fire, the microphones and the noise of the scenario busiest on the line of sectors.
@@ -49,10 +54,11 @@ const standInLabel = "standin"
 // BenchmarkOneNode measures one whole node of 35 on a war's busiest day. The node has its default settings and a real
 // disk, shares no work, and leads the order and finality throughout. The other nations are stand-ins, 20 ms away.
 //
-// Time is virtual, and computing takes none of it. So the node searches after every window, as often as on the fastest
-// machine, and the figures do not depend on the machine's load. Its processor time is that of the process without the
+// Time is virtual, and computing takes none of it. So the node searches as often as on the fastest machine,
+// and the figures do not depend on the machine's load. Its processor time is that of the process without the
 // profile's samples of the stand-ins; its memory is the peak of the whole process.
 func BenchmarkOneNode(b *testing.B) {
+	defer debug.SetGCPercent(debug.SetGCPercent(100)) // as in a node; the package's tests collect less often
 	for b.Loop() {
 		test := testing.InternalTest{Name: "OneNode", F: func(t *testing.T) { // synctest needs a test
 			var profile bytes.Buffer
@@ -80,6 +86,25 @@ func BenchmarkOneNode(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 }
 
+// addDrones adds four air radars and a drone receiver a kilometre, and so many drones a day. Each flies for two minutes.
+func addDrones(s *feed.Scenario, perDay int) {
+	const km, flight = 1200, 2 * time.Minute
+	if perDay == 0 {
+		return
+	}
+	s.Terms.NoPassage, s.Terms.OpenFor = true, time.Minute // so that the watch is tested within the benchmark's minutes
+	s.Sensors.AirRadars, s.Sensors.DroneReceivers, s.Noise.Clutter = 4*km, km, 2
+	rng := rand.New(rand.NewPCG(s.Seed, 58))
+	for i := range int(float64(perDay) * s.Duration.Hours() / 24) {
+		along := km * rng.Float64()
+		s.Flights = append(s.Flights, feed.FlightSpec{
+			ID: fmt.Sprint("d", i), Kind: feed.FlyerSmallDrone, Side: s.Terms.Parties[rng.IntN(2)].Code, SpeedMS: 25,
+			At:   time.Duration(rng.Int64N(int64(s.Duration - flight))),
+			Path: []feed.FlightPoint{{AlongKm: along, OffM: 1500, HeightM: 100}, {AlongKm: along, OffM: -1500, HeightM: 100}},
+		})
+	}
+}
+
 // playOneNode plays the fire to the node of seat 0 and to 34 stand-ins, and checks the verdicts.
 func playOneNode(t *testing.T) {
 	const nations, settle = 35, 50 * time.Second
@@ -91,6 +116,7 @@ func playOneNode(t *testing.T) {
 	pprof.Do(ctx, pprof.Labels(standInLabel, "yes"), func(ctx context.Context) {
 		s := must(feed.Parse(fmt.Appendf(nil, busiestSectors, *nodeMinutes)))
 		s.Start = time.Now().Add(10 * time.Second)
+		addDrones(s, *nodeDrones)
 		fix := treatytest.NewWith(nations, func(a *treaty.Accord) { *a = *must(s.Accord(a.Members, a.Founded)) })
 		dir := t.TempDir()
 		w = New(t, Options{Fixture: fix, Config: func(_ int, c *node.Config) {
@@ -109,9 +135,21 @@ func playOneNode(t *testing.T) {
 	status, table := w.seats[0].node.Status(), feed.Score(night.Truth, w.standing(0))
 	fmt.Printf("%s\n%d entries, %d certificates, %d incidents open, overloads: %+v\n", table.Summary(),
 		status.Network.Node.FinalSize, status.Network.Node.Height, status.Open, status.Overloads)
-	if !table.OK() || table.Count[feed.ResultRight] < len(night.Truth)/3 || len(status.Problems) > 0 {
+	decided := table.Count[feed.ResultRight]
+	if *nodeDrones > 0 { // among so many drones most fire may be air defence
+		decided += table.Count[feed.ResultUndecided] / 2
+	}
+	if !table.OK() || decided < len(night.Truth)/3 || len(status.Problems) > 0 {
 		w.dump()
 		t.Errorf("the node did not do its work: %v", status.Problems)
+	}
+	if *nodeProfile != "" {
+		var heap bytes.Buffer
+		runtime.GC()
+		err := pprof.WriteHeapProfile(&heap)
+		if err = errors.Join(err, os.WriteFile(*nodeProfile+".heap", heap.Bytes(), 0o644)); err != nil {
+			t.Error(err)
+		}
 	}
 	stop()
 	w.Stop(0)

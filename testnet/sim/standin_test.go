@@ -96,7 +96,7 @@ type shortLog struct{ *raft.InmemStore }
 func (shortLog) IsMonotonic() bool { return true }
 
 func (l shortLog) StoreLogs(entries []*raft.Log) error {
-	const keep = 256
+	const keep = 8
 	first, _ := l.FirstIndex()
 	if len(entries) > 0 && entries[0].Index > first+2*keep {
 		_ = l.DeleteRange(first, entries[0].Index-keep) // a store in memory does not fail

@@ -7,6 +7,7 @@ package trial
 
 import (
 	"math/rand/v2"
+	"strconv"
 
 	"truceline/attribution"
 	"truceline/testnet/feed"
@@ -52,14 +53,19 @@ func Evidence(net *treaty.Network, night *feed.Night) (ev []attribution.Evidence
 	return ev
 }
 
-// Verdicts searches the evidence for events and assesses each one.
-func Verdicts(judge *attribution.Judge, ev []attribution.Evidence, docket *treaty.Docket) (all []feed.Judged) {
-	prepared := judge.Prepare(ev)
-	for _, e := range prepared.Associate() {
-		a := prepared.Assess(e, docket)
-		all = append(all, feed.Judged{
+// Verdicts searches the evidence for events and assesses each one in the order of time. Each assessment counts as a
+// verdict, and so enters the docket's passages.
+func Verdicts(judge *attribution.Judge, ev []attribution.Evidence, notices *treaty.Docket) (all []feed.Judged) {
+	prepared, docket := judge.Prepare(ev), *notices
+	docket.PassagesSince = 1 // this judge holds all evidence
+	for i, e := range prepared.Associate() {
+		a := prepared.Assess(e, &docket)
+		v := &treaty.Verdict{
 			Outcome: a.Finding, Party: a.Party, Clause: a.Clause, Class: a.Class, Time: a.Time, Position: a.Position,
-		})
+			Flight: a.Flight,
+		}
+		docket.Passages = docket.Passages.With(treaty.HashOf([]byte(strconv.Itoa(i))), v)
+		all = append(all, feed.JudgedOf("", v, 0))
 	}
 	return all
 }

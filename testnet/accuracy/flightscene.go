@@ -1,0 +1,158 @@
+package accuracy
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"truceline/attribution"
+	"truceline/testnet/feed"
+	"truceline/testnet/trial"
+)
+
+// Sensors of a watched line, per kilometre.
+const radarsPerKm, receiversPerKm, microphonesPerKm = 4, 1, 4
+
+// watchedFor is how long the radars have worked before a passage can name a party.
+const watchedFor = 31 * time.Minute
+
+// airScene is a scenario with flights, and the chance that draws them.
+type airScene struct {
+	*feed.Scenario
+	*rand.Rand
+	km float64
+}
+
+// newAirScene returns a nearly straight line under an accord that forbids passages, with radars and without microphones.
+func newAirScene(seed uint64, km float64, length time.Duration) *airScene {
+	s := &airScene{feed.Default(), rand.New(rand.NewPCG(seed, 58)), km}
+	s.Seed, s.Duration, s.Events, s.Faults = seed, length, nil, nil
+	s.Terms.LineKm = [][2]float64{{0, 0}, {km / 3, s.between(-1, 1)}, {2 * km / 3, s.between(-1, 1)}, {km, 0}}
+	s.Terms.ExerciseZones, s.Terms.NoPassage = nil, true
+	s.Sensors = feed.Sensors{
+		Acoustic: 4, DepthKm: s.Sensors.DepthKm, SurveySigmaM: 3, StatusEvery: 10 * time.Minute,
+		AirRadars: int(radarsPerKm * km), DroneReceivers: int(receiversPerKm * km),
+	}
+	s.Noise = feed.Noise{Clutter: 2, Echo: s.Noise.Echo, Late: s.Noise.Late, Undecided: s.Noise.Undecided}
+	trial.DrawWeather(s.Scenario, s.Rand)
+	return s
+}
+
+// listen adds microphones, without which no strike is known.
+func (s *airScene) listen() { s.Sensors.Acoustic, s.Noise.FalsePerHour = int(microphonesPerKm*s.km), 1 }
+
+func (s *airScene) between(low, high float64) float64 { return low + (high-low)*s.Float64() }
+
+func (s *airScene) anySide() string { return s.Terms.Parties[s.IntN(2)].Code }
+
+// add adds a flight and returns it.
+func (s *airScene) add(
+	kind feed.FlyerKind, side string, at time.Duration, speed float64, path ...feed.FlightPoint,
+) *feed.FlightSpec {
+	s.Flights = append(s.Flights, feed.FlightSpec{
+		ID: fmt.Sprint("w", len(s.Flights)), Kind: kind, Side: side, At: at, SpeedMS: speed, Path: path,
+	})
+	return &s.Flights[len(s.Flights)-1]
+}
+
+// over returns a straight way over the line at a kilometre, from some metres before it to some beyond it, at up to 45
+// degrees.
+func (s *airScene) over(km, before, beyond, height float64) []feed.FlightPoint {
+	slant := s.between(-1, 1) / 1000
+	return []feed.FlightPoint{
+		{AlongKm: km - slant*before, OffM: before, HeightM: height},
+		{AlongKm: km + slant*beyond, OffM: -beyond, HeightM: height},
+	}
+}
+
+// home continues a path back over the line, up to 3 km from where it went out.
+func (s *airScene) home(path []feed.FlightPoint, km, height float64) []feed.FlightPoint {
+	turn := path[len(path)-1]
+	back := km + s.between(-3, 3)
+	return append(path,
+		feed.FlightPoint{AlongKm: back, OffM: turn.OffM, HeightM: height, After: time.Duration(s.between(150, 600) * 1e9)},
+		feed.FlightPoint{AlongKm: back + s.between(-1, 1), OffM: 2000, HeightM: height})
+}
+
+// dive ends a path on the ground.
+func dive(path []feed.FlightPoint) []feed.FlightPoint {
+	from, end := path[len(path)-2], path[len(path)-1]
+	length := math.Hypot(1000*(end.AlongKm-from.AlongKm), end.OffM-from.OffM)
+	part := 1 - min(0.9, 3*end.HeightM/length)
+	last := feed.FlightPoint{AlongKm: end.AlongKm, OffM: end.OffM}
+	end.AlongKm, end.OffM = from.AlongKm+part*(end.AlongKm-from.AlongKm), from.OffM+part*(end.OffM-from.OffM)
+	return append(path[:len(path)-1:len(path)-1], end, last)
+}
+
+// drone adds a drone that crosses at a kilometre. Three in five strike within 3 km, one is a scout that comes home, and
+// one is lost without a blast. A tenth are winged, and a tenth of the others have no radio.
+func (s *airScene) drone(side string, at time.Duration, km float64) {
+	kind, speed, height := feed.FlyerSmallDrone, s.between(14, 33), s.between(30, 250)
+	if s.IntN(10) == 0 {
+		kind, speed, height = feed.FlyerWingedDrone, s.between(48, 60), s.between(200, 900)
+	}
+	path, fate := s.over(km, s.between(1000, 3000), s.between(600, 3000), height), s.IntN(5)
+	switch {
+	case fate == 0:
+		path = s.home(path, km, height)
+	case fate > 1:
+		path = dive(path)
+	}
+	f := s.add(kind, side, at, speed, path...)
+	f.Strikes, f.Silent = fate > 1, s.IntN(10) == 0
+}
+
+// munition adds a missile or a glide bomb that crosses at a kilometre and lands up to some metres beyond the line.
+func (s *airScene) munition(kind feed.FlyerKind, side string, at time.Duration, km, deepest float64) {
+	path, speed := s.over(km, 20_000, s.between(1000, deepest), 0), s.between(200, 280)
+	path[0].HeightM = s.between(3000, 5000)
+	switch {
+	case kind == feed.FlyerMissile && s.IntN(2) == 0: // ballistic
+		path[0].HeightM, speed = s.between(6000, 9000), s.between(900, 2000)
+	case kind == feed.FlyerMissile:
+		path[0].HeightM, path[1].HeightM = 80, 80
+		path = dive(path)
+	}
+	s.add(kind, side, at, speed, path...).Strikes = true
+}
+
+// A roster is the nations of a scene. The first of them lie.
+type roster struct{ nations, liars int }
+
+func (r roster) String() string {
+	if r.liars == 0 {
+		return fmt.Sprintf("%d nations", r.nations)
+	}
+	return fmt.Sprintf("%d nations of which %d lie", r.nations, r.liars)
+}
+
+var rosters = []roster{{4, 0}, {4, 1}, {7, 0}, {7, 2}}
+
+// play returns the evidence of a scene. The liars' sensors report another scenario.
+func (s *airScene) play(r roster, lie *feed.Scenario) (*night, error) {
+	n, err := nightOf(s.Scenario, r.nations)
+	if err != nil || r.liars == 0 {
+		return n, err
+	}
+	told, err := lie.Play(n.net.Nations())
+	if err != nil {
+		return nil, err
+	}
+	lies := func(e attribution.Evidence) bool { return n.net.Index(e.Nation) < r.liars }
+	n.ev = slices.DeleteFunc(n.ev, lies)
+	for _, e := range trial.Evidence(n.net, told) {
+		if lies(e) {
+			n.ev = append(n.ev, e)
+		}
+	}
+	return n, nil
+}
+
+// with returns the scene's scenario with other flights.
+func (s *airScene) with(flights ...feed.FlightSpec) *feed.Scenario {
+	other := *s.Scenario
+	other.Flights = flights
+	return &other
+}

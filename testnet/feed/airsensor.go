@@ -1,0 +1,233 @@
+package feed
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"strconv"
+	"time"
+
+	"truceline/treaty"
+)
+
+// airSensor is a radar that looks for what flies, or a receiver that takes the bearing of a drone's radio.
+type airSensor struct {
+	*sensor
+	every  time.Duration // between two scans
+	north  float64       // how far its north is off, radians
+	output radarOutput
+	salt   uint64 // chooses the ground that is hidden from it
+}
+
+// radarOutput is how a radar reports. The makes are dealt out by chance.
+type radarOutput int
+
+const (
+	barePlots    radarOutput = iota // range, azimuth and elevation
+	flatPlots                       // without an elevation
+	numbered                        // with the number of the radar's own track
+	trajectories                    // 20 s of a track at once
+)
+
+const (
+	airAzimuth, airElevation, airRange = 0.5 * deg, 0.8 * deg, 10.0 // one sigma; m
+	receiverAzimuth, receiverReachM    = 4 * deg, 5000
+	// A flyer h metres high is in sight at d metres with the probability exp(-d / (sightPerMetre·h)). What is hidden
+	// stays hidden within a square of hiddenM.
+	sightPerMetre, hiddenM = 500, 250
+	trajectoryEvery        = 20 * time.Second
+)
+
+// airSensors lays out the air radars and drone receivers on both sides of the line, and deals them along it.
+func (s *Scenario) airSensors(nations int) (all []*airSensor) {
+	length, depth := lineLength(s.Terms.LineKm)*1000, s.Sensors.AirDepthKm
+	if depth == [2]float64{} {
+		depth = [2]float64{0.3, 1}
+	}
+	for _, k := range []struct {
+		name     string
+		count    int
+		modality treaty.Modality
+	}{
+		{"air-radar", s.Sensors.AirRadars, treaty.ModalityRadar},
+		{"drone-rf", s.Sensors.DroneReceivers, treaty.ModalityPassiveRF},
+	} {
+		rng, deal := s.stream(k.name), s.dealer(nations)
+		for i := range k.count {
+			x := s.site(rng, (float64(i)+rng.Float64())*length/float64(k.count), rng.IntN(2), depth)
+			x.modality, x.id, x.nation = k.modality, treaty.SensorID(fmt.Sprintf("%s:%02d", k.name, i)), deal(x.along)
+			a := &airSensor{
+				sensor: x, every: seconds(2 + 2*rng.Float64()), north: northOff * (2*rng.Float64() - 1),
+				output: []radarOutput{barePlots, flatPlots, numbered, numbered, trajectories, trajectories}[rng.IntN(6)],
+				salt:   rng.Uint64(),
+			}
+			if k.modality == treaty.ModalityPassiveRF {
+				a.every = seconds(8 + 4*rng.Float64())
+			}
+			all = append(all, a)
+		}
+	}
+	return all
+}
+
+// scan is an air sensor's whole night.
+func (p *player) scan(x *airSensor) {
+	rng := rand.New(rand.NewPCG(x.salt, 58))
+	reach := airframes[FlyerSmallDrone].reachM
+	if x.modality == treaty.ModalityPassiveRF {
+		reach = receiverReachM
+	}
+	for at := seconds(5 * rng.Float64()); at < p.s.Duration; at += p.s.Sensors.StatusEvery {
+		d := p.base(x.sensor, at, eyeClock)
+		d.Class, d.Status = treaty.ClassOther, &treaty.SensorStatus{System: "OK", RangeM: round(reach)}
+		p.out = append(p.out, report{x.sensor, at, at + time.Second, d})
+	}
+	for i, f := range p.flyers {
+		switch {
+		case x.modality == treaty.ModalityRadar && f.comesWithin(x.plane, f.reachM):
+			p.track(rng, x, f, i)
+		case x.modality == treaty.ModalityPassiveRF && f.class == treaty.ClassUAV && !f.Silent && f.comesWithin(x.plane, reach):
+			p.intercept(rng, x, f)
+		}
+	}
+	if x.modality == treaty.ModalityRadar {
+		p.angels(rng, x)
+	}
+}
+
+// scans calls see at each of the sensor's scans at which a flyer is in sight, with its place as seen from the sensor.
+func (p *player) scans(x *airSensor, f *flyer, reach float64, see func(at time.Duration, o vec)) {
+	phase := time.Duration(x.salt % uint64(x.every))
+	for at := (f.At/x.every+1)*x.every + phase; at <= min(f.ends(), p.s.Duration); at += x.every {
+		place := f.where(at)
+		away := math.Hypot(place.x-x.plane.x, place.y-x.plane.y)
+		if math.Hypot(away, place.z) > reach || away < 30 || place.z > 2*away { // it is blind straight above
+			continue
+		}
+		square := rand.NewPCG(x.salt, uint64(int64(math.Floor(place.x/hiddenM))<<32+int64(math.Floor(place.y/hiddenM))))
+		if float64(square.Uint64()>>11)/(1<<53) < math.Exp(-away/(sightPerMetre*max(place.z, 0.5))) {
+			see(at, offset(x.pos, p.s.Terms.at(place)))
+		}
+	}
+}
+
+// track reports one flyer as a radar sees it. Its classifier errs for the whole flight, and in single plots besides.
+func (p *player) track(rng *rand.Rand, x *airSensor, f *flyer, number int) {
+	class, lost := f.class, false
+	if rng.Float64() < f.wrong {
+		class = f.mistaken[rng.IntN(len(f.mistaken))]
+	}
+	var points []treaty.TrackPoint
+	var begins, last time.Duration
+	flush := func() {
+		if len(points) > 0 {
+			d := p.base(x.sensor, last, eyeClock)
+			d.Class, d.Trajectory = class, &treaty.Trajectory{Points: points}
+			p.out = append(p.out, report{x.sensor, last, max(last, begins+trajectoryEvery) + time.Second, d})
+		}
+		points = nil
+	}
+	p.scans(x, f, f.reachM, func(at time.Duration, o vec) {
+		odds := 0.03
+		if lost {
+			odds = 0.6
+		}
+		if lost = rng.Float64() < odds; lost || rng.Float64() > 0.93 {
+			return
+		}
+		if !p.silent(x.nation, at) {
+			f.seen = append(f.seen, glimpse{at: at, by: x.sensor})
+		}
+		d := p.airPlot(rng, x, at, o, class)
+		if rng.Float64() < mistaken {
+			d.Class = f.mistaken[rng.IntN(len(f.mistaken))]
+		}
+		if at-last > 15*time.Second {
+			number += maxFlights // the radar has dropped the track
+			flush()
+		}
+		switch x.output {
+		case trajectories:
+			if at-begins >= trajectoryEvery {
+				flush()
+			}
+			if len(points) == 0 {
+				begins = at
+			}
+			points = append(points, x.pointOf(&d))
+		case numbered:
+			d.SetTrack(strconv.Itoa(number))
+			fallthrough
+		default:
+			p.out = append(p.out, report{x.sensor, at, at + seconds(0.3+0.4*rng.ExpFloat64()), d})
+		}
+		last = at
+	})
+	flush()
+}
+
+// airPlot returns a radar's plot of something at o from it, in metres.
+func (p *player) airPlot(rng *rand.Rand, x *airSensor, at time.Duration, o vec, class treaty.EventClass) treaty.Detection {
+	d := p.base(x.sensor, at+seconds(eyeClock*rng.NormFloat64()), eyeClock)
+	d.Class, d.Confidence = class, 850_000
+	err, level := 1.0, math.Hypot(o.x, o.y)
+	if rng.Float64() < wild {
+		err = wildBy
+	}
+	d.RangeBearing = &treaty.RangeBearing{
+		Azimuth: *bearing(math.Atan2(o.x, o.y)+x.north+err*airAzimuth*rng.NormFloat64(), airAzimuth),
+		RangeMm: round(1000 * max(1, math.Hypot(level, o.z)+err*airRange*rng.NormFloat64())), SigmaRangeMm: airRange * 1000,
+	}
+	if x.output != flatPlots {
+		up := math.Atan2(o.z, level) + err*airElevation*rng.NormFloat64()
+		d.RangeBearing.Elevation = &treaty.Angle{Urad: round(up * 1e6), SigmaUrad: round(airElevation * 1e6)}
+	}
+	return d
+}
+
+// pointOf converts a plot as the radar's own tracker does.
+func (x *airSensor) pointOf(d *treaty.Detection) treaty.TrackPoint {
+	r := d.RangeBearing
+	slant, az, up := float64(r.RangeMm)/1000, float64(r.Azimuth.Urad)/1e6, float64(r.Elevation.Urad)/1e6
+	level := slant * math.Cos(up)
+	lat, lon := x.pose.Position.Degrees()
+	o := vec{level * math.Sin(az), level * math.Cos(az), slant*math.Sin(up) + level*level/12_742_000}
+	at := Place{lat, lon}.at(float64(x.pose.Position.HAEmm)/1000, o)
+	at.HAEmm = max(at.HAEmm, -500_000)
+	return treaty.TrackPoint{Time: d.Time.Value, Position: at, SigmaMm: round(1000 * max(airRange, level*airAzimuth))}
+}
+
+// intercept reports the bearings of a drone's radio.
+func (p *player) intercept(rng *rand.Rand, x *airSensor, f *flyer) {
+	p.scans(x, f, receiverReachM, func(at time.Duration, o vec) {
+		if rng.Float64() > 0.7 {
+			return
+		}
+		d := p.base(x.sensor, at, eyeClock)
+		d.Class, d.Confidence = treaty.ClassUAV, 800_000
+		d.Bearing = &treaty.Bearing{
+			Azimuth: *bearing(math.Atan2(o.x, o.y)+receiverAzimuth*rng.NormFloat64(), receiverAzimuth),
+		}
+		p.out = append(p.out, report{x.sensor, at, at + time.Second, d})
+	})
+}
+
+// angels are a radar's short tracks of insects, single birds and weather, which no other radar has.
+func (p *player) angels(rng *rand.Rand, x *airSensor) {
+	if p.s.Noise.Clutter == 0 {
+		return
+	}
+	rate := p.s.Noise.Clutter / float64(time.Hour)
+	for at := rng.ExpFloat64() / rate; at < float64(p.s.Duration); at += rng.ExpFloat64() / rate {
+		az, far := 2*math.Pi*rng.Float64(), 300+2700*rng.Float64()
+		o := vec{far * math.Sin(az), far * math.Cos(az), 200 * rng.Float64()}
+		way, step := 2*math.Pi*rng.Float64(), 20*rng.Float64()*x.every.Seconds()
+		class := []treaty.EventClass{treaty.ClassUndetermined, treaty.ClassUAV}[rng.IntN(2)]
+		for k := range 1 + rng.IntN(6) {
+			if when := time.Duration(at) + time.Duration(k)*x.every; when < p.s.Duration {
+				p.out = append(p.out, report{x.sensor, when, when + time.Second, p.airPlot(rng, x, when, o, class)})
+			}
+			o.x, o.y = o.x+step*math.Sin(way), o.y+step*math.Cos(way)
+		}
+	}
+}

@@ -1,0 +1,221 @@
+package feed
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"truceline/treaty"
+)
+
+// KindPassage is a flight over the line. It follows from a flyer's path, and is not written into a scenario.
+const KindPassage Kind = "passage"
+
+// FlyerKind is what flies.
+type FlyerKind string
+
+// The kinds of flyer.
+const (
+	FlyerSmallDrone  FlyerKind = "small-drone"
+	FlyerWingedDrone FlyerKind = "winged-drone"
+	FlyerMissile     FlyerKind = "missile"
+	FlyerGlideBomb   FlyerKind = "glide-bomb"
+	FlyerAircraft    FlyerKind = "aircraft"
+	FlyerBirds       FlyerKind = "birds"
+)
+
+// FlightSpec is something that flies from At to the end of its path. Air radars and drone receivers sense it.
+type FlightSpec struct {
+	ID      string        `yaml:"id"`
+	Kind    FlyerKind     `yaml:"kind"`
+	Side    string        `yaml:"side"` // whose it is; for birds, only the side that its path is measured from
+	At      time.Duration `yaml:"at"`
+	SpeedMS float64       `yaml:"speed_ms"`
+	Path    []FlightPoint `yaml:"path"`
+	Strikes bool          `yaml:"strikes"` // it blows up at its last point
+	Silent  bool          `yaml:"silent"`  // a drone without a radio
+}
+
+// FlightPoint is a point of a flight. OffM is metres from the line on the flyer's own side, and below 0 beyond it.
+type FlightPoint struct {
+	AlongKm float64 `yaml:"along_km"`
+	OffM    float64 `yaml:"off_m"`
+	HeightM float64 `yaml:"height_m"`
+	// After is the time from the previous point; 0: it follows from the speed.
+	After time.Duration `yaml:"after"`
+}
+
+// airframe is how a kind of flyer looks to a radar.
+type airframe struct {
+	class    treaty.EventClass
+	mistaken []treaty.EventClass // what radars take it for instead
+	wrong    float64             // the share of radars that do
+	reachM   float64
+	fastest  float64 // m/s
+}
+
+var airframes = map[FlyerKind]airframe{
+	FlyerSmallDrone: {treaty.ClassUAV, []treaty.EventClass{treaty.ClassUndetermined, treaty.ClassVehicle}, 0.1, 3500, 60},
+	FlyerWingedDrone: {
+		treaty.ClassUAV,
+		[]treaty.EventClass{treaty.ClassAircraft, treaty.ClassMissile, treaty.ClassUndetermined},
+		0.1, 6000, 180,
+	},
+	FlyerMissile: {
+		treaty.ClassMissile, []treaty.EventClass{treaty.ClassAircraft, treaty.ClassProjectile}, 0.1, 12_000, 2500,
+	},
+	FlyerGlideBomb: {
+		treaty.ClassGlideBomb,
+		[]treaty.EventClass{treaty.ClassMissile, treaty.ClassProjectile, treaty.ClassAircraft},
+		0.2,
+		10_000, 400,
+	},
+	FlyerAircraft: {treaty.ClassAircraft, []treaty.EventClass{treaty.ClassMissile, treaty.ClassUndetermined}, 0.1, 40_000, 700},
+	FlyerBirds:    {treaty.ClassOther, []treaty.EventClass{treaty.ClassUAV}, 0.6, 3000, 29},
+}
+
+// flyer is a flight on its way.
+type flyer struct {
+	FlightSpec
+	airframe
+	legs []leg
+	seen []glimpse
+}
+
+func (t *Terms) flyer(f FlightSpec) *flyer {
+	out, at := &flyer{FlightSpec: f, airframe: airframes[f.Kind]}, f.At
+	var from vec
+	for i, w := range f.Path {
+		to := t.put(w.AlongKm, t.onSide(f.Side, w.OffM))
+		to.z = w.HeightM
+		if i > 0 {
+			takes := w.After
+			if takes == 0 {
+				takes = seconds(math.Hypot(to.x-from.x, to.y-from.y)/f.SpeedMS) + time.Millisecond
+			}
+			out.legs = append(out.legs, leg{from, to, at, at + takes})
+			at += takes
+		}
+		from = to
+	}
+	return out
+}
+
+func (f *flyer) ends() time.Duration { return f.legs[len(f.legs)-1].ends }
+
+// where returns the flyer's place in the plane at a time of its flight.
+func (f *flyer) where(at time.Duration) vec {
+	i, _ := slices.BinarySearchFunc(f.legs, at, func(l leg, at time.Duration) int { return int(l.ends - at) })
+	l := f.legs[min(i, len(f.legs)-1)]
+	part := float64(at-l.begins) / float64(l.ends-l.begins)
+	return vec{l.from.x + part*(l.to.x-l.from.x), l.from.y + part*(l.to.y-l.from.y), l.from.z + part*(l.to.z-l.from.z)}
+}
+
+// comesWithin reports whether the flyer ever is within some metres of a point, measured on the ground.
+func (f *flyer) comesWithin(p vec, metres float64) bool {
+	return slices.ContainsFunc(f.legs, func(l leg) bool {
+		dx, dy := l.to.x-l.from.x, l.to.y-l.from.y
+		part := min(1, max(0, ((p.x-l.from.x)*dx+(p.y-l.from.y)*dy)/max(1, dx*dx+dy*dy)))
+		return math.Hypot(l.from.x+part*dx-p.x, l.from.y+part*dy-p.y) <= metres
+	})
+}
+
+// fly lets the flyers go and the air sensors see them, and writes down the truth about them.
+func (p *player) fly() {
+	for _, f := range p.s.Flights {
+		p.flyers = append(p.flyers, p.s.Terms.flyer(f))
+	}
+	p.airSensors = p.s.airSensors(p.nations)
+	for _, x := range p.airSensors {
+		p.scan(x)
+	}
+	for _, f := range p.flyers {
+		if f.Kind == FlyerBirds {
+			continue
+		}
+		p.passages(f)
+		if f.Strikes {
+			p.strike(f)
+		}
+	}
+}
+
+// passages writes down each time that a flyer goes over the line. Its way home is no breach of the other party.
+func (p *player) passages(f *flyer) {
+	t := &p.s.Terms
+	const step = 250 * time.Millisecond
+	was := 0.0
+	for at := f.At; at <= min(f.ends(), p.s.Duration); at += step {
+		place := f.where(at)
+		along, off := t.read(place)
+		off = t.onSide(f.Side, off)
+		crosses := was*off < 0 && along > 0 && along < lineLength(t.LineKm)
+		if off != 0 {
+			was = off
+		}
+		if !crosses {
+			continue
+		}
+		e := Event{
+			ID: f.ID, Kind: KindPassage, Class: f.class, Flyer: f.Kind, Party: treaty.Party(f.Side),
+			CameFrom: treaty.Party(f.Side), Time: p.time(at), Position: t.at(place), Expect: ExpectBreach, LastArrival: p.time(at),
+		}
+		switch {
+		case !t.NoPassage:
+			e.Expect = ExpectNoBreach
+		case off > 0:
+			e.ID, e.Expect, e.CameFrom = f.ID+"-home", ExpectOpen, treaty.Party(t.Parties[1-t.side(f.Side)].Code)
+		}
+		by, nations := map[*sensor]bool{}, map[int]bool{}
+		for _, g := range f.seen {
+			if (g.at - at).Abs() <= noticeWithin {
+				by[g.by], nations[g.by.nation] = true, true
+			}
+		}
+		e.Heard, e.Nations = len(by), len(nations)
+		p.truth = append(p.truth, e)
+	}
+}
+
+// strike makes the blast at the end of a flight. On the other party's ground it is a breach where strikes are forbidden.
+func (p *player) strike(f *flyer) {
+	end := f.where(f.ends())
+	end.z = 0
+	p.sound(p.s.stream("strike", f.ID), f.ID+"-strike", KindStrike, 0, f.Side, f.ends(), end)
+	e := &p.truth[len(p.truth)-1]
+	e.Flyer = f.Kind
+	if f.class != treaty.ClassUAV {
+		e.Class = treaty.ClassImpact
+	}
+	if p.s.Terms.NoPassage && f.Path[len(f.Path)-1].OffM < -2*clearlyM {
+		e.Expect = ExpectBreach
+	}
+}
+
+// The bounds of a scenario's flights.
+const maxFlights, maxFlightPoints, farthestKm = 25_000, 2000, 500
+
+func (s *Scenario) checkFlights(p *problems, seen map[string]bool) {
+	p.bad(len(s.Flights) > maxFlights, "%d flights, at most %d", len(s.Flights), maxFlights)
+	length := lineLength(s.Terms.LineKm)
+	for i, f := range s.Flights {
+		frame, known := airframes[f.Kind]
+		p.bad(f.ID == "" || len(f.ID) > 16 || seen[f.ID], "flight %d: id %q is missing, too long or used twice", i, f.ID)
+		seen[f.ID] = true
+		p.bad(!known, "flight %s: kind %q: use one of small-drone, winged-drone, missile, glide-bomb, aircraft, birds", f.ID,
+			f.Kind)
+		p.bad(s.Terms.side(f.Side) < 0, "flight %s: side %q is no party", f.ID, f.Side)
+		p.bad(f.At < 0 || f.At > s.Duration, "flight %s: at %s is outside the night", f.ID, f.At)
+		p.bad(len(f.Path) < 2 || len(f.Path) > maxFlightPoints, "flight %s: path has %d points, must be 2 to %d", f.ID,
+			len(f.Path), maxFlightPoints)
+		p.bad(known && !within(f.SpeedMS, 1, frame.fastest), "flight %s: speed_ms %g, must be 1 to %g", f.ID, f.SpeedMS,
+			frame.fastest)
+		for k, w := range f.Path {
+			p.bad(!within(w.AlongKm, -farthestKm, length+farthestKm) || !within(w.OffM/1000, -farthestKm, farthestKm),
+				"flight %s, point %d is more than %d km from the line", f.ID, k, farthestKm)
+			p.bad(!within(w.HeightM, 0, 50_000), "flight %s, point %d: height_m %g, must be 0 to 50000", f.ID, k, w.HeightM)
+			p.bad(w.After < 0 || w.After > 24*time.Hour,
+				"flight %s, point %d: after is %s, must be up to 24h", f.ID, k, w.After)
+		}
+	}
+}

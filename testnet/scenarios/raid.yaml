@@ -1,0 +1,50 @@
+# The made-up night of night.yaml, and an air raid in it. The accord forbids passages and strikes, and excepts air defence.
+# `truceline demo` plays it.
+name: raid
+like: night
+with_its_events: true   # the shots, weather and faults of night.yaml happen too
+
+accord:
+  no_passage: true      # nothing flies over the line, and nothing strikes; this needs rules 2
+  open_for: 10m         # how long a flight may take to come home; a real accord has 30m for small drones, 12h for others
+  open_within_km: 5     # how far from where it went out; the line must be watched that far
+  protected_zones:
+    - {id: power-plant, name: Southern power plant, side: B, along_km: [13, 15], depth_km: [1.5, 3]}
+
+sensors:
+  air_radars: 116       # four a kilometre; they differ in make, and see a low drone only nearby
+  drone_receivers: 28   # they take the bearing of a drone's radio, which birds do not have
+  air_depth_km: [0.3, 1]
+
+noise:
+  clutter: 2            # short false tracks, an hour and radar
+
+# Kinds: small-drone, winged-drone, missile, glide-bomb, aircraft, birds. A path's off_m is metres from the line on the
+# flyer's own side, below 0 beyond it. With silent: true a drone has no radio.
+flights:
+  # A's drone strikes B's power plant.
+  - id: d1
+    kind: small-drone
+    side: A
+    at: 22m20s
+    speed_ms: 25
+    strikes: true
+    path: [{along_km: 13.2, off_m: 1800, height_m: 90}, {along_km: 13.9, off_m: -1900, height_m: 90}, {along_km: 14, off_m: -2200}]
+  # A's winged drone comes over the line, and B shoots it down with a missile.
+  - id: d2
+    kind: winged-drone
+    side: A
+    at: 33m
+    speed_ms: 50
+    path: [{along_km: 10, off_m: 3000, height_m: 900}, {along_km: 10, off_m: -1000, height_m: 900, after: 80s}]
+  - id: i1
+    kind: missile
+    side: B
+    at: 34m04s
+    speed_ms: 300
+    path: [{along_km: 14.5, off_m: 2600}, {along_km: 10, off_m: 1000, height_m: 900, after: 16s}]
+  # Geese.
+  - {id: g1, kind: birds, side: A, at: 12m, speed_ms: 17, path: [{along_km: 19, off_m: 1500, height_m: 150}, {along_km: 20, off_m: -1500, height_m: 150}]}
+
+events:
+  - {id: sam, kind: rocket, side: B, at: 34m04s, along_km: 14.5, off_m: 2600, air_defence: true}   # the launch of i1
