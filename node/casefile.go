@@ -54,7 +54,7 @@ func (n *Node) CaseFile(incident treaty.Hash) (*CaseFile, error) {
 	f.Notices = append(noticeItems(n.cfg.Net, docket), n.noticesBefore(covers)...)
 	inForce := func(from, until treaty.Time) bool { return from <= at && (until == 0 || at < until) }
 	for _, l := range accord.Lines {
-		if inForce(l.From, l.Until) {
+		if inForce(l.From, l.Until) && l.BorderOf == "" {
 			f.Line, f.LineSD = l.Vertices, l.SigmaMm
 		}
 	}

@@ -141,6 +141,16 @@ func showVerdict(c *ucli.Context, v *treaty.Verdict, late map[treaty.Nation]*tre
 		{"reasons", casefile.Reasons(v.Reasons)},
 		{"incident", v.Incident.String()},
 	}
+	if f := v.Flight; f != nil {
+		rows = append(rows, []string{f.Act.String(), f.Kind.String()},
+			[]string{"came from", term.Dash(term.Printable(string(f.CameFrom)))})
+		if !f.Passage.IsZero() {
+			rows = append(rows, []string{"its passage", f.Passage.String()})
+		}
+		for _, id := range f.Candidates {
+			rows = append(rows, []string{"may be the flight of", id.String()})
+		}
+	}
 	if !v.Amends.IsZero() {
 		rows = append(rows, []string{"supersedes", v.Amends.String()})
 	}

@@ -46,6 +46,9 @@ func (m *LineMap) Draw() []byte {
 	}
 	f := &File{Parties: a.Parties}
 	for _, i := range m.Lines {
+		if a.Lines[i].BorderOf != "" {
+			continue
+		}
 		f.Line, f.LineSD = a.Lines[i].Vertices, a.Lines[i].SigmaMm
 		for _, z := range strips { // each strip of each line has a number of its own in the drawing
 			f.Zones = append(f.Zones, z)
@@ -53,7 +56,10 @@ func (m *LineMap) Draw() []byte {
 		}
 	}
 	for _, i := range m.Lines {
-		f.Line, f.LineSD = a.Lines[i].Vertices, a.Lines[i].SigmaMm
+		f.Line, f.LineSD, f.Parties = a.Lines[i].Vertices, a.Lines[i].SigmaMm, slices.Clone(a.Parties)
+		if holder := a.Party(a.Lines[i].BorderOf); holder >= 0 {
+			f.Parties[1-holder].Name = "sea or third state"
+		}
 		p.line(f)
 	}
 	p.towns(near.Towns)

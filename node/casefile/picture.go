@@ -154,7 +154,7 @@ func (p *plan) path(at []treaty.Position) string {
 
 var zoneColours = map[treaty.ZoneKind]string{
 	treaty.ZoneWithdrawal: "#d9a441", treaty.ZoneExercise: "#6a9a5b", treaty.ZoneBuffer: "#8b8bb5",
-	treaty.ZoneDisengagement: "#b57a8b",
+	treaty.ZoneDisengagement: "#b57a8b", treaty.ZoneProtected: "#4f8fb5",
 }
 
 // zone draws an area.

@@ -8,15 +8,23 @@ import (
 	"truceline/treaty"
 )
 
-// feature is a verdict as a GeoJSON point (RFC 7946). Its properties are flat, as the tables of map programs are.
+// feature is a verdict as a GeoJSON point (RFC 7946), or the path of its flight as a line. Its properties are flat, as
+// the tables of map programs are.
 type feature struct {
-	Type     string      `json:"type"`
-	ID       treaty.Hash `json:"id"`
-	Geometry struct {
-		Type        string     `json:"type"`
-		Coordinates [2]float64 `json:"coordinates"` // longitude first
-	} `json:"geometry"`
+	Type       string            `json:"type"`
+	ID         string            `json:"id"`
+	Geometry   geometry          `json:"geometry"`
 	Properties featureProperties `json:"properties"`
+}
+
+type geometry struct {
+	Type        string `json:"type"`
+	Coordinates any    `json:"coordinates"`
+}
+
+func coordinates(p treaty.Position) [2]float64 {
+	lat, lon := p.Degrees()
+	return [2]float64{lon, lat}
 }
 
 type featureProperties struct {
@@ -37,6 +45,12 @@ type featureProperties struct {
 	Summary      string            `json:"summary"`
 	Index        uint64            `json:"index"`
 	Verdict      treaty.Hash       `json:"verdict"` // the id again: map programs show the properties alone
+
+	// Of a passage or a strike.
+	Act      treaty.Act        `json:"act,omitempty"`
+	Kind     treaty.FlightKind `json:"flight_kind,omitempty"`
+	CameFrom treaty.Party      `json:"came_from,omitempty"`
+	Passage  treaty.Hash       `json:"passage,omitzero"`
 }
 
 var geojsonFile = verdictFile{
@@ -44,9 +58,8 @@ var geojsonFile = verdictFile{
 	begin: func(b *bytes.Buffer, _ *words.Words) { b.WriteString(`{"type": "FeatureCollection", "features": [`) },
 	end:   func(b *bytes.Buffer, _ *words.Words) { b.WriteString("\n]}\n") },
 	add: func(b *bytes.Buffer, _ *words.Words, v *VerdictView, first bool) error {
-		x, f := v.Verdict, feature{Type: "Feature", ID: v.ID}
-		lat, lon := x.Position.Degrees()
-		f.Geometry.Type, f.Geometry.Coordinates = "Point", [2]float64{lon, lat}
+		x, f := v.Verdict, feature{Type: "Feature", ID: v.ID.String()}
+		f.Geometry = geometry{"Point", coordinates(x.Position)}
 		f.Properties = featureProperties{
 			Exercise: v.Exercise, Time: x.Time, Outcome: x.Word(), Party: x.Party, Clause: x.Clause, Class: x.Class,
 			Confidence: x.Confidence, Status: v.Status, Attesters: nations(x.Attesters), Summary: x.Summary,
@@ -65,12 +78,27 @@ var geojsonFile = verdictFile{
 		if !v.Standing.IsZero() {
 			f.Properties.Standing = &v.Standing
 		}
-		line, err := json.Marshal(f)
-		if !first {
-			b.WriteByte(',')
+		if p, g := &f.Properties, x.Flight; g != nil {
+			p.Act, p.Kind, p.CameFrom, p.Passage = g.Act, g.Kind, g.CameFrom, g.Passage
 		}
-		b.WriteByte('\n')
-		b.Write(line)
-		return err
+		if err := f.write(b, first); err != nil || x.Flight == nil || len(x.Flight.Path) == 0 {
+			return err
+		}
+		var path [][2]float64
+		for _, p := range x.Flight.Path {
+			path = append(path, coordinates(p))
+		}
+		f.ID, f.Geometry = f.ID+"-path", geometry{"LineString", path}
+		return f.write(b, false)
 	},
+}
+
+func (f *feature) write(b *bytes.Buffer, first bool) error {
+	line, err := json.Marshal(f)
+	if !first {
+		b.WriteByte(',')
+	}
+	b.WriteByte('\n')
+	b.Write(line)
+	return err
 }

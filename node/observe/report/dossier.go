@@ -232,8 +232,7 @@ func (d *Dossier) facts(w *words.Words) [][2]string {
 	if len(sensed) == 0 {
 		sensed = []string{w.Text("none")}
 	}
-	return [][2]string{
-		{w.Text("detail.class"), what(w, v)},
+	return slices.Concat([][2]string{{w.Text("detail.class"), what(w, v)}}, d.flightFacts(w), [][2]string{
 		{w.Text("verdict.time"), second(w, v.Time)},
 		{w.Text("detail.where"), place},
 		{w.Text("detail.sensed"), strings.Join(sensed, ", ")},
@@ -241,7 +240,7 @@ func (d *Dossier) facts(w *words.Words) [][2]string {
 			w.Text("detail.likelihood.INCONCLUSIVE"))},
 		{w.Text("detail.confidence"), w.Text("confidence." + v.Confidence.String())},
 		{w.Text("verdict.decided"), second(w, v.LedgerTime)},
-	}
+	})
 }
 
 // second is a time of day to the second.

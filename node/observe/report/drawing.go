@@ -43,14 +43,19 @@ func (p *plan) path(ps []treaty.Position) string {
 	return b.String()
 }
 
-// drawing is a small map around the act: the contact line of its time and whose side is which, zones, towns, and how
-// uncertain the place is.
+// drawing is a small map around the act: the contact line of its time and whose side is which, zones, towns, the
+// path of a flight, and how uncertain the place is.
 func (d *Dossier) drawing() string {
 	v, a := d.Verdict, d.Net.Accord
 	p := &plan{middle: v.Position, shrink: max(math.Cos(float64(v.Position.LatE7)/1e7*math.Pi/180), 0.05), scale: 1}
 	var line []treaty.Position
+	var borders [][]treaty.Position
 	for _, l := range a.Lines {
-		if l.From <= v.Time && (l.Until == 0 || v.Time < l.Until) {
+		switch {
+		case l.From > v.Time || l.Until != 0 && v.Time >= l.Until:
+		case l.BorderOf != "":
+			borders = append(borders, l.Vertices)
+		default:
 			line = l.Vertices
 		}
 	}
@@ -67,6 +72,14 @@ func (d *Dossier) drawing() string {
 		if z.Ring != nil && z.From <= v.Time && (z.Until == 0 || v.Time < z.Until) {
 			put(`<path d="%sZ" fill="#c60" fill-opacity="0.08" stroke="#c60"/>`, p.path(z.Ring))
 		}
+	}
+	for _, border := range borders {
+		put(`<path d="%s" fill="none" stroke="#111" stroke-width="1.5"/>`, p.path(border))
+	}
+	if v.Flight != nil && len(v.Flight.Path) > 0 {
+		put(`<marker id="arrow" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="5" markerHeight="5" orient="auto">` +
+			`<path d="M0 0l8 4l-8 4z" fill="#b00"/></marker>`)
+		put(`<path d="%s" fill="none" stroke="#b00" stroke-width="2" marker-end="url(#arrow)"/>`, p.path(v.Flight.Path))
 	}
 	if line != nil {
 		put(`<path d="%s" fill="none" stroke="#111" stroke-width="2.5" stroke-dasharray="9 5"/>`, p.path(line))

@@ -32,6 +32,8 @@ type Report struct {
 	Undecided int      `json:"undecided"`
 	Withdrawn int      `json:"withdrawn,omitempty"` // findings on acts of the day that nations no longer stand by
 	Reasons   []Reason `json:"reasons"`
+	// Flights counts the day's passages and strikes, whatever their outcome.
+	Flights []Flights `json:"flights,omitempty"`
 	// Harm is what nations say of events of the day, beside the verdicts.
 	Harm []Harm `json:"harm,omitempty"`
 	// Uncovered is when fewer nations listened than Needed, as many as a finding needs.
@@ -152,6 +154,9 @@ func (r *Report) Make(a *treaty.Accord, day time.Time, judged []Judged) {
 		}
 		if j.Harm != nil && ago == 0 && !j.Standing {
 			r.Harm = append(r.Harm, Harm{j.ID, v.Time, *j.Harm})
+		}
+		if v.Flight != nil && ago == 0 && !j.Standing && !v.Withdrawn {
+			r.countFlight(a, v)
 		}
 		if v.Withdrawn && ago == 0 {
 			r.Withdrawn++

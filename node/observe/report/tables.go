@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"truceline/consensus/tally/consult"
@@ -143,7 +144,7 @@ func (r *Report) sections(w *words.Words) []section {
 			c.affirmed(w), c.silent(w), c.until(w),
 		})
 	}
-	all := append([]section{breaches, parts}, r.harm(w)...)
+	all := slices.Concat([]section{breaches, parts}, r.flights(w), r.harm(w))
 	all = append(all, undecided, uncovered, r.coverage(w), open)
 	if len(r.Notices) > 0 {
 		announced := section{Title: w.Text("detail.notices")}

@@ -28,12 +28,23 @@ function drawDetail() {
     x.amends && el("p", {}, t("detail.amends"), " ", linkUnder(x.earlier_accord, x.amends)),
     el("p", { class: "lead" }, t(`verdict.says.${x.withdrawn ? "WITHDRAWN" : x.outcome}`, { a: x.attesters?.length || 0, of: state.network.n, party: partyName(x.party), clause: x.clause })),
     el("dl", { class: "facts" },
-      ...fact("detail.class", whatOf(x)),
+      ...fact("detail.class", whatOf(x)), ...flightFacts(x, fact),
       ...fact("detail.when", clock(x.time)), ...fact("detail.where", v.uncertainty_m ? t("verdict.within", { place: degrees(x.position), m: v.uncertainty_m }) : degrees(x.position), " ", nearby(x.position)),
       ...fact("detail.sensed", (x.modalities || []).map((m) => t(`modality.${m}`)).join(", ") || t("none"))),
     ...harmParts(v.harm), ...clauseParts(x), ...(x.reasons?.length ? section(t("detail.why"), el("ul", {}, ...x.reasons.map((r) => el("li", {}, t(`reason.${r}`))))) : []),
     odds(v), el("p", { class: "links" }, el("a", { href: `/verdict/${v.id}?lang=${words.code}` }, t("detail.print"))), el("div", { id: "said" }), ...nationParts(v), ...checkParts(v));
   drawSaid(v);
+}
+
+// flightFacts say what flew, where it came from, and which verdicts are about the same flight.
+function flightFacts({ flight: f, outcome: found }, fact) {
+  if (!f) return [];
+  const from = f.came_from ? t("flight.from.party", { party: partyName(f.came_from) }) : t(f.towards ? "flight.from.outside" : "flight.from.unknown");
+  return [
+    ...fact("flight.kind", t(`flight.${f.kind}`)),
+    ...fact("flight.from", from, ...(f.came_from && found !== "BREACH" ? [". ", t("flight.from.note")] : [])),
+    ...(f.passage ? fact("flight.passage", verdictLink(f.passage)) : []),
+    ...(f.candidates ? fact("flight.candidates", ...f.candidates.flatMap((id) => [verdictLink(id), " "])) : [])];
 }
 
 // nearby leads to what else was found around a place.

@@ -126,7 +126,7 @@ function drawMap() {
   const names = labels();
   lines.forEach((l, k) => {
     const points = thin(l.vertices.map(pixel));
-    zones.filter((z) => z.band).forEach((z, i) => svg.append(strip(points, z, `${i}-${k}`)));
+    zones.filter((z) => z.band && !l.border_of).forEach((z, i) => svg.append(strip(points, z, `${i}-${k}`)));
     const band = Math.max(6, 4 * l.sigma_mm / 1000 * view.scale), title = () => draw("title", {}, t("map.uncertain", { m: Math.round(l.sigma_mm / 1000) }));
     for (const s of stretches(points, band)) {
       const d = path(s.points);
@@ -135,6 +135,7 @@ function drawMap() {
     // On the map y grows southward: left of the direction of travel is (dy, -dx).
     const m = besideLine(points, [width * 0.3, height / 2]);
     if (m) for (const [i, sign] of [[0, 1], [1, -1]]) {
+      if (l.border_of && l.border_of !== n.parties[i].code) continue;
       const text = `${n.parties[i].code} \u00b7 ${n.parties[i].name}`, half = text.length * 5 + 8;
       names.put(clamp(m.x + m.dy * sign * (half * Math.abs(m.dy) + 30), half, width - half), clamp(m.y - m.dx * sign * 42 + 5, 20, height - 44), text, { class: "side" });
     }

@@ -59,6 +59,14 @@ function press(c) {
   choose(c.standing[(c.standing.findIndex((v) => v.id === state.chosen) + 1) % c.standing.length].id);
 }
 
+// flightPath is the path of a passage or a strike, with an arrowhead at its end.
+function flightPath(x) {
+  if (!x.flight?.path) return [];
+  const points = x.flight.path.map(pixel), [[ax, ay], [bx, by]] = points.slice(-2), angle = Math.atan2(by - ay, bx - ax);
+  const barb = (turn) => [bx - 9 * Math.cos(angle + turn), by - 9 * Math.sin(angle + turn)];
+  return [draw("path", { class: `flight ${x.outcome}`, d: path(points) + path([barb(0.45), [bx, by], barb(-0.45)]) }, draw("title", {}, t("flight.path")))];
+}
+
 // drawSigns puts the newest on top, and gives back the focus that a sign had.
 function drawSigns(verdicts, focused) {
   const signs = draw("g"), regions = draw("g");
@@ -68,6 +76,7 @@ function drawSigns(verdicts, focused) {
       const [x, y] = pixel(c.first.verdict.position);
       regions.append(draw("circle", { class: `region ${c.first.verdict.outcome}`, cx: x.toFixed(1), cy: y.toFixed(1), r: far.toFixed(1) }));
     }
+    if (c.chosen || c.standing.length === 1 && inView(c.x, c.y)) regions.append(...flightPath(c.first.verdict));
     if (!inView(c.x, c.y)) continue;
     const g = signOf(c), label = labelOf(c);
     for (const [k, v] of Object.entries({ tabindex: "0", role: "button", "aria-label": label })) g.setAttribute(k, v);

@@ -19,8 +19,8 @@ function nearTown(p) {
 // nodes do (treaty/along.go), so that both name one stretch.
 function besideLines(p, at) {
   let best = null, before = 0;
-  for (const { from, until, vertices } of state.network.lines || []) {
-    if (at < Date.parse(from) || until && at >= Date.parse(until)) continue;
+  for (const { from, until, vertices, border_of } of state.network.lines || []) {
+    if (border_of || at < Date.parse(from) || until && at >= Date.parse(until)) continue;
     for (let i = 1; i < vertices.length; i++) {
       const a = vertices[i - 1], x = a.lat_e7 / 1e7 * Math.PI / 180;
       const north = 111.13295 - 0.55982 * Math.cos(2 * x) + 0.00118 * Math.cos(4 * x), east = 111.41284 * Math.cos(x) - 0.0935 * Math.cos(3 * x);
