@@ -34,6 +34,7 @@ func Command() *ucli.Command {
 					term.Text("origin", "line.example/1", "the ledger's `NAME` for observers, without the EXERCISE"),
 					term.Text("pack", defaultPack, "the `RULES` to begin with: "+strings.Join(packNames(), ", ")),
 					term.Text("watchers", "", "the `NATIONS` whose evidence counts, as POL,NOR,TUR,CAN; for exercises"),
+					&ucli.BoolFlag{Name: "flights", Usage: "with clauses on drones, missiles and air defence; for exercises"},
 					&ucli.BoolFlag{Name: "real", Usage: "not an exercise: only REAL detections count"}, term.JSONFlag(),
 				},
 			},

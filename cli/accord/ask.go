@@ -16,13 +16,13 @@ import (
 
 func askFlags() []ucli.Flag {
 	return []ucli.Flag{
-		term.Text("act", "fire", "`ACT`: fire, presence, movement, flight, crossing"),
+		term.Text("act", "fire", "`ACT`: fire, presence, movement, flight, crossing, passage, strike"),
 		term.Text("class", "ARTILLERY", "what did it (`CLASS`)"),
 		&ucli.UintFlag{Name: "calibre", Usage: "its calibre in `MM`; 0: not known"},
 		&ucli.Float64Flag{Name: "lat", Usage: "where, `DEGREES` north"},
 		&ucli.Float64Flag{Name: "lon", Usage: "where, `DEGREES` east"},
 		term.Text("at", "", "`TIME`, RFC 3339 (default: when the accord is founded)"),
-		term.Text("owner", "", "for movement, flight and crossing: the `PARTY` whose it is"),
+		term.Text("owner", "", "for what moves, flies or strikes: the `PARTY` whose it is"),
 		&ucli.BoolFlag{
 			Name:  "triggers",
 			Usage: "say instead which triggers verdicts would have met: a node's, those in files named behind the accord, or a scenario's",

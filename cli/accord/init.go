@@ -5,7 +5,9 @@ import (
 	"embed"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
+	texttemplate "text/template"
 	"time"
 
 	ucli "github.com/urfave/cli/v2"
@@ -15,9 +17,9 @@ import (
 	"truceline/treaty"
 )
 
-// packs are rules to begin with, by name.
+// packs are rules to begin with, by name. Each is a text template whose data says whether the accord has rules 2.
 //
-//go:embed packs/*.yaml
+//go:embed packs
 var packs embed.FS
 
 const defaultPack = "plain"
@@ -26,17 +28,33 @@ const defaultPack = "plain"
 func packNames() (out []string) {
 	files, _ := packs.ReadDir("packs") // it is built in
 	for _, f := range files {
-		out = append(out, strings.TrimSuffix(f.Name(), ".yaml"))
+		if name, ok := strings.CutSuffix(f.Name(), ".yaml"); ok {
+			out = append(out, name)
+		}
 	}
 	return out
 }
 
-// template is an accord to be edited, with the rules of a pack. Its places, sides and names are made up. With
-// watchers it has rules 2.
-func template(pack, name, origin string, exercise bool, watchers []string, now time.Time) ([]byte, error) {
-	rules, err := packs.ReadFile("packs/" + pack + ".yaml")
-	if err != nil {
+// packText returns the zones, clauses and triggers of a pack.
+func packText(pack string, flights bool) ([]byte, error) {
+	if !slices.Contains(packNames(), pack) {
 		return nil, term.Usagef("there is no pack %q: use one of %s", pack, strings.Join(packNames(), ", "))
+	}
+	t, err := texttemplate.ParseFS(packs, "packs/"+pack+".yaml", "packs/flights.tmpl")
+	if err != nil {
+		return nil, err
+	}
+	var b bytes.Buffer
+	err = t.Execute(&b, flights)
+	return b.Bytes(), err
+}
+
+// template is an accord to be edited, with the rules of a pack. Its places, sides and names are made up. Flights
+// and watchers need rules 2.
+func template(pack, name, origin string, exercise, flights bool, watchers []string, now time.Time) ([]byte, error) {
+	rules, err := packText(pack, flights)
+	if err != nil {
+		return nil, err
 	}
 	day := now.UTC().Format(time.DateOnly)
 	out := fmt.Appendf(nil, `# An accord, to be edited. Members are not here: truceline accord draft takes them from the nations' cards.
@@ -60,9 +78,12 @@ lines:
 
 `, name, origin, exercise, day)
 	out = append(out, bytes.ReplaceAll(rules, []byte("FOUNDED"), []byte(day))...)
-	set, off := treaty.NewestRules, ""
+	set, off := treaty.DefaultRules, ""
+	if flights {
+		set = treaty.NewestRules
+	}
 	if len(watchers) == 0 {
-		set, off, watchers = treaty.DefaultRules, "# ", []string{"AUT", "BEL", "CZE", "DNK"}
+		off, watchers = "# ", []string{"AUT", "BEL", "CZE", "DNK"}
 	}
 	out = fmt.Appendf(out, stretchesTemplate, off, strings.Join(watchers, ", "))
 	out = append(out, policyTemplate...)
@@ -137,10 +158,14 @@ func accordInit(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
+	if c.Bool("flights") && c.Bool("real") {
+		return term.Usagef("--flights needs rules 2, which only exercises accept so far: leave out --real")
+	}
 	if err := term.MakeDir(dir, 0o755); err != nil {
 		return err
 	}
-	b, err := template(c.String("pack"), c.String("name"), origin, !c.Bool("real"), watchers, time.Now())
+	flights := c.Bool("flights") || len(watchers) > 0
+	b, err := template(c.String("pack"), c.String("name"), origin, !c.Bool("real"), flights, watchers, time.Now())
 	if err != nil {
 		return err
 	}

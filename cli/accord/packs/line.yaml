@@ -11,6 +11,7 @@ zones:
     party: A
     from: FOUNDED
     geometry: {type: Polygon, coordinates: [[[37.2, 48.05], [37.3, 48.05], [37.3, 48.08], [37.2, 48.08], [37.2, 48.05]]]}
+{{- template "protected" .}}
 
 weapons:
   - {id: heavy, name: heavy weapons, classes: [ARTILLERY, MORTAR, ROCKET_ARTILLERY, TANK, MISSILE]}
@@ -24,6 +25,9 @@ clauses:
     within: 10km
     except:
       - {kind: exercise, zones: [range-north], notice_ahead: 24h}
+{{- if .}}
+      - {kind: air_defence} # fire at something that came over the line; it needs no notice
+{{- end}}
     severity: 2
     from: FOUNDED
   - id: "1.1"
@@ -59,9 +63,10 @@ clauses:
   - id: "5"
     text: Nobody crosses the line.
     act: crossing
-    classes: [VEHICLE, PERSON, TANK, UAV]
+    classes: [VEHICLE, PERSON, TANK{{if not .}}, UAV{{end}}]
     severity: 5
     from: FOUNDED
+{{- template "flights" .}}
 
 # When a party's breaches are put to the governments. It takes a government key of every nation (truceline keys government); without
 # them truceline accord draft leaves this out. truceline accord ask --triggers says what they would have done to verdicts there were.
@@ -69,5 +74,6 @@ triggers: # quarters: quarter-hours with at least one breach that stands, by one
   - {id: crossing, clauses: ["5"], quarters: 2, within: 24h}
   - {id: heavy, clauses: ["1.1"], quarters: 4, within: 24h}
   - {id: pattern, clauses: ["1", "2", "3", "4"], quarters: 24, within: 72h, stretches: 2}
+{{- template "strike trigger" .}}
 answers: {first: 24h, full: 72h} # after which who is silent is listed; affirm and close: how many governments decide, else a quorum
 quiet: 168h # without such a breach a consultation that was affirmed stands down

@@ -13,6 +13,7 @@ zones:
   - {id: z25, name: security zone of 50 km, kind: withdrawal, band: {to: 25km}, from: 2015-03-03} # [P] 2
   - {id: z35, name: security zone of 70 km, kind: withdrawal, band: {to: 35km}, from: 2015-03-03} # [P] 2
   - {id: z70, name: security zone of 140 km, kind: withdrawal, band: {to: 70km}, from: 2015-03-03} # [P] 2
+{{- template "protected" .}}
 
 weapons: # a calibre "up to and including 120 mm" is below 121mm
   - {id: artillery-100, name: artillery of 100 mm and more, classes: [ARTILLERY], calibre_from: 100mm} # [P] 2
@@ -30,6 +31,7 @@ clauses:
     act: fire
     classes: [EXPLOSION, LAUNCH, BURST, SHOT, ARTILLERY, MORTAR, ROCKET_ARTILLERY, SMALL_ARMS, TANK, MISSILE]
     within: 70km # the text says "certain districts"; chosen: the widest security zone
+{{- template "air defence" .}}
     severity: 2
     from: 2015-02-14T22:00:00Z
   - id: "1.1" # not in the text: the heavier part of clause 1
@@ -74,11 +76,15 @@ clauses:
     zones: [z70]
     severity: 5
     from: 2015-03-03
+{{- if .}}
+  # Clauses 6 and 7 are not in the texts.{{end}}
+{{- template "flights" .}}
 
 # Not in the agreements of 2015, from which nothing followed: when a party's breaches are put to the governments. It takes a government key of every nation (truceline keys government); without
 # them truceline accord draft leaves this out. truceline accord ask --triggers says what they would have done to verdicts there were.
 triggers: # quarters: quarter-hours with at least one breach that stands, by one party
   - {id: heavy, clauses: ["1.1"], quarters: 4, within: 24h}
   - {id: pattern, clauses: ["1"], quarters: 24, within: 24h, stretches: 2}
+{{- template "strike trigger" .}}
 answers: {first: 24h, full: 72h} # after which who is silent is listed; affirm and close: how many governments decide, else a quorum
 quiet: 168h # without such a breach a consultation that was affirmed stands down
