@@ -237,7 +237,8 @@ func munitions(ctx context.Context, r *run) (rows []Row, err error) {
 		}
 		rows = append(rows, counted(c.passages, fmt.Sprintf("%ss named rightly", kind)).atLeast(95),
 			counted(c.strikes, "their strikes within 3 km").reported(),
-			with(share(c.wrong+c.extra, c.origins), "wrong verdicts and second incidents, of passages").atMost(0))
+			with(share(c.extra, c.origins), "with a second incident").atMost(0),
+			with(share(c.wrong, c.origins), "wrong verdicts, of passages").atMost(0))
 	}
 	return rows, nil
 }

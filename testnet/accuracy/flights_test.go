@@ -108,6 +108,15 @@ func TestFlightRules(t *testing.T) {
 			"INCONCLUSIVE passage small_drone from:A NOT_WATCHED; INCONCLUSIVE strike small_drone from:A OWNER_UNKNOWN",
 			func(s *airScene) { strike(s, 10*time.Minute) },
 		},
+		{
+			"a strike far behind the line",
+			"BREACH A passage winged_drone from:A; INCONCLUSIVE strike unknown from: candidates:1",
+			func(s *airScene) {
+				s.listen()
+				s.Sensors.DepthKm = [2]float64{23, 27}
+				s.add(feed.FlyerWingedDrone, "A", at, 55, dive(straight(15, 3000, 25_000, 300))...).Strikes = true
+			},
+		},
 		{"a strike that began behind the line", "INCONCLUSIVE strike small_drone from: OWNER_UNKNOWN", func(s *airScene) {
 			strike(s, at)
 			f := &s.Flights[0]
@@ -146,6 +155,48 @@ func TestPassageTakesTwoMoreThanMayLie(t *testing.T) {
 		})
 		if got := story(n); !strings.HasPrefix(got, want) || want == "" && got != "" {
 			t.Errorf("%d nations saw it: %q, want %q", nations, got, want)
+		}
+	}
+}
+
+// The line of the scene becomes B's coast, with the sea where A was.
+func TestFlightFromTheSeaNamesNobody(t *testing.T) {
+	s := newAirScene(2, trickKm, 5*time.Minute)
+	s.add(feed.FlyerMissile, "A", time.Minute, 250, straight(15, 9000, 9000, 200)...)
+	n, err := nightOf(s.Scenario, 4)
+	if err != nil {
+		t.Fatal(err)
+	}
+	a := *n.net.Accord
+	coast, front := a.Lines[0], a.Lines[0]
+	coast.BorderOf, front.Vertices = "B", []treaty.Position{{LatE7: 46e7, LonE7: 64e7}, {LatE7: 46e7, LonE7: 65e7}}
+	a.Lines = []treaty.Line{front, coast}
+	net, err := treaty.NewNetwork(&a)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if n.judge, err = attribution.New(attribution.Config{Net: net}); err != nil {
+		t.Fatal(err)
+	}
+	if got, want := story(n), "INCONCLUSIVE passage missile from: OWNER_UNKNOWN"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// The demo shows a strike, and a launch that is seen to end at an intruder.
+func TestDemoRaid(t *testing.T) {
+	s, err := feed.Builtin("raid")
+	if err != nil {
+		t.Fatal(err)
+	}
+	n, err := nightOf(s, 7)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := story(n)
+	for _, want := range []string{"BREACH A strike small_drone", "BREACH A passage winged_drone", "NO_BREACH AIR_DEFENCE"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("no %q in %s", want, got)
 		}
 	}
 }
