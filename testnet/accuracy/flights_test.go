@@ -237,7 +237,7 @@ func TestMixedNight(t *testing.T) {
 }
 
 func TestRealFlights(t *testing.T) {
-	rows, err := realFlights(t.Context(), &run{Config: Config{Data: filepath.Dir(recordings.Path(t, "flights_real"))}})
+	rows, err := realFlights(t.Context(), &run{Config: Config{Seed: 58, Data: filepath.Dir(recordings.Path(t, "flights_real"))}})
 	if err != nil {
 		t.Fatal(err)
 	}

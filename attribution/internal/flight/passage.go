@@ -174,8 +174,12 @@ func (g *Passage) chooseBest() {
 // repeats reports whether g is an earlier passage once more: the two are close, and at most e nations have a sensor that
 // saw both. Sensors that disagree, or liars who report between them, must not make two breaches of one flight.
 func (g *Passage) repeats(earlier *Passage) bool {
-	if g.Towards != earlier.Towards || !event.Within(g.Time, earlier.Time, sameshot.SightingWindow) ||
-		distance(g.middle.at, earlier.middle.at) > sameshot.PassageReach {
+	if g.Towards != earlier.Towards || !event.Within(g.Time, earlier.Time, sameshot.SightingWindow) {
+		return false
+	}
+	// A radar without elevation misplaces a flight by up to its height.
+	height := measure(earlier.tracks(), earlier.Time, earlier.Resilience).height
+	if distance(g.middle.at, earlier.middle.at) > sameshot.PassageReach+max(0, height) {
 		return false
 	}
 	resolved := slices.DeleteFunc(slices.Clone(g.crossings), func(c *crossing) bool {
