@@ -32,8 +32,9 @@ func DemoCommand() *ucli.Command {
 				Name: "speed", Value: 20,
 				Usage: "sensor clock: how many times as fast as real time; slower while verdicts wait",
 			},
-			term.Text("scenario", scenarios.Demo,
-				"built-in scenario or YAML file; escalation: two weeks in which breaches come to the governments"),
+			term.Text("scenario", scenarios.Default,
+				"built-in scenario or YAML file; raid: the night with a drone strike and air defence; "+
+					"escalation: two weeks in which breaches come to the governments"),
 			term.Text("dir", "", "keep the network's files in this folder"),
 			&ucli.BoolFlag{
 				Name: "alone", Hidden: true,
@@ -65,7 +66,11 @@ func runDemo(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	return showReport(c, d, r)
+	err = showReport(c, d, r)
+	if err == nil && !c.IsSet("scenario") && !c.Bool("json") {
+		term.Note(c, "The same night with a drone strike and air defence: truceline demo --scenario raid\n")
+	}
+	return err
 }
 
 // scenarioOf reads --scenario and --seed.

@@ -1,5 +1,4 @@
 # The made-up night of night.yaml, and an air raid in it. The accord forbids passages and strikes, and excepts air defence.
-# `truceline demo` plays it.
 name: raid
 like: night
 with_its_events: true   # the shots, weather and faults of night.yaml happen too

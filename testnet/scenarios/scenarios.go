@@ -17,9 +17,6 @@ var files embed.FS
 // Default is the name of the scenario that a testnet plays unless it is given another.
 const Default = "night"
 
-// Demo is the name of the scenario that a demo plays.
-const Demo = "raid"
-
 // Names are the built-in scenarios, rising.
 func Names() []string {
 	entries, err := files.ReadDir(".")
