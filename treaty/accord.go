@@ -174,6 +174,8 @@ type Policy struct {
 	SWaveMm int64 `cbor:"12,keyasint,omitempty" json:"s_wave_mm,omitempty"`
 	// Rules is the set of rules that the ledger keeps (ruleset.go).
 	Rules uint32 `cbor:"13,keyasint,omitempty" json:"rules,omitempty"`
+	// Publish, under rules 2, is what the public is shown.
+	Publish Publish `cbor:"14,keyasint,omitempty" json:"publish,omitempty"`
 }
 
 // SeismicWaves is how far P and S waves go in a second, millimetres.
@@ -348,6 +350,8 @@ func (p *problems) policy(y Policy) {
 	} {
 		p.bad(b.v < b.low || b.v > b.high, "policy: %s is %d, must be %d to %d", b.name, b.v, b.low, b.high)
 	}
+	p.bad(y.Publish > PublishFindings, "policy: publish is %s, must be findings or everything", y.Publish)
+	p.bad(y.HasPublicLog() && y.Rules < 2, "policy: `publish: findings` needs `rules: 2`")
 	if y.PWaveMm != 0 || y.SWaveMm != 0 {
 		p.bad(y.PWaveMm < 2_000_000 || y.PWaveMm > 9_000_000 || 10*y.SWaveMm < 4*y.PWaveMm ||
 			10*y.SWaveMm > 7*y.PWaveMm,

@@ -29,6 +29,11 @@ func (n *Network) Admit(r *Record) error {
 			return err
 		}
 	}
+	if r.Anchor != nil {
+		if err := n.checkEarlier(&r.Anchor.Earlier); err != nil {
+			return err
+		}
+	}
 	h := &r.Signed.Header
 	if h.Claims.Issuer != r.Nation || n.Index(r.Nation) < 0 {
 		return fmt.Errorf("%w: %s", ErrUnknownNation, r.Nation)

@@ -41,6 +41,8 @@ const (
 	// TypeSupport: "this accord should follow the one in force; all its members have signed it, and all keys are new".
 	// A quorum's latest decide.
 	TypeSupport ContentType = "application/vnd.truceline.support-v1+cbor"
+	// TypeAnchor: "this is the log of that earlier accord, as my node holds it". It counts when a quorum files the same.
+	TypeAnchor ContentType = "application/vnd.truceline.anchor-v1+cbor"
 	// TypeStatus and TypeProposal are hints: a wrong one costs time.
 	TypeStatus   ContentType = "application/vnd.truceline.status-v1+cbor"
 	TypeProposal ContentType = "application/vnd.truceline.proposal-v1+cbor"

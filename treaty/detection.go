@@ -2,6 +2,7 @@ package treaty
 
 import (
 	"fmt"
+	"strings"
 	"unicode/utf8"
 )
 
@@ -197,6 +198,19 @@ func (d *Detection) Kind() string {
 
 // ID is the content hash of a detection.
 func (d *Detection) ID() Hash { return HashOf(Encode(d)) }
+
+// PseudonymPrefix begins the sensor id of a human observer outside the observer's own node.
+const PseudonymPrefix = "observer:~"
+
+// HasPseudonym reports whether a detection is a person's report without name and free text.
+func (d *Detection) HasPseudonym() bool { return strings.HasPrefix(string(d.Sensor), PseudonymPrefix) }
+
+// SealedFrom reports whether a sealed detection was made from the one that an adapter sent. A pseudonym hides the
+// sensor and its native id, so the raw digest and the time must do.
+func (d *Detection) SealedFrom(sent *Detection) bool {
+	return sent.Raw == d.Raw && sent.Time.Value == d.Time.Value &&
+		(d.HasPseudonym() || sent.Sensor == d.Sensor && sent.NativeID == d.NativeID)
+}
 
 // bound is one number with its legal range.
 type bound struct {

@@ -15,7 +15,7 @@ func (n *Network) checkEarlier(e *EarlierAccord) error {
 	a := n.Accord
 	if a.Follows.IsZero() || e.Epoch == 0 || e.Epoch >= a.Epoch || e.Digest.IsZero() ||
 		(e.Epoch == a.Epoch-1) != (e.Digest == a.Follows) {
-		return fmt.Errorf("%w: remark: this accord does not follow accord %s of epoch %d", ErrMalformed,
+		return fmt.Errorf("%w: this accord does not follow accord %s of epoch %d", ErrMalformed,
 			e.Digest.Short(), e.Epoch)
 	}
 	return nil

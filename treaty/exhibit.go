@@ -58,7 +58,7 @@ func (n *Network) OpenExhibit(raw []byte, read func(message []byte) (Detection, 
 		return nil, fmt.Errorf("%w: exhibit: there is no seal in it (%w)", ErrMalformed, err)
 	}
 	out := &Exhibited{Nation: r.Nation, Window: r.Seal.Window, Incidents: []Hash{}, By: []Nation{}}
-	if out.Size, out.Index, err = VerifyEntry(x.Seal, x.Proof, n.Policy()); err != nil {
+	if out.Size, out.Index, err = VerifyEntry(x.Seal, x.Proof, n.ledger.Policy()); err != nil {
 		return nil, err
 	}
 	if err := x.shown(n, r, out, read); err != nil {
@@ -118,6 +118,5 @@ func (x *Exhibit) sent(d *Detection, read func([]byte) (Detection, error)) bool 
 		return false
 	}
 	told, err := read(x.Message)
-	return err == nil && told.Raw == d.Raw && told.Sensor == d.Sensor && told.NativeID == d.NativeID &&
-		told.Time.Value == d.Time.Value
+	return err == nil && d.SealedFrom(&told)
 }

@@ -125,19 +125,20 @@ type docException struct {
 }
 
 type docPolicy struct {
-	WindowNs           docDuration `yaml:"window"`
-	GraceNs            docDuration `yaml:"grace"`
-	HeartbeatNs        docDuration `yaml:"heartbeat"`
-	DeadlineNs         docDuration `yaml:"deadline"`
-	HorizonNs          docDuration `yaml:"horizon"`
-	MinLikelihood      docPPM      `yaml:"min_likelihood"`
-	MinFactor          docPPM      `yaml:"min_factor"`
-	Guard              docPPM      `yaml:"guard"`
-	Resilience         uint32      `yaml:"resilience,omitempty"`
-	OneModalityNations uint32      `yaml:"one_modality_nations"`
-	PWaveMm            docLength   `yaml:"p_wave,omitempty"`
-	SWaveMm            docLength   `yaml:"s_wave,omitempty"`
-	Rules              uint32      `yaml:"rules,omitempty"`
+	WindowNs           docDuration                `yaml:"window"`
+	GraceNs            docDuration                `yaml:"grace"`
+	HeartbeatNs        docDuration                `yaml:"heartbeat"`
+	DeadlineNs         docDuration                `yaml:"deadline"`
+	HorizonNs          docDuration                `yaml:"horizon"`
+	MinLikelihood      docPPM                     `yaml:"min_likelihood"`
+	MinFactor          docPPM                     `yaml:"min_factor"`
+	Guard              docPPM                     `yaml:"guard"`
+	Resilience         uint32                     `yaml:"resilience,omitempty"`
+	OneModalityNations uint32                     `yaml:"one_modality_nations"`
+	PWaveMm            docLength                  `yaml:"p_wave,omitempty"`
+	SWaveMm            docLength                  `yaml:"s_wave,omitempty"`
+	Rules              uint32                     `yaml:"rules,omitempty"`
+	Publish            docEnum[Publish, *Publish] `yaml:"publish,omitempty"`
 }
 
 // ParseAccordYAML reads an accord file. file resolves the `file:` of a line or zone, by the name written there; it may

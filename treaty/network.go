@@ -28,6 +28,9 @@ type Network struct {
 	// knownHeaders are the protected headers of everything members sign often, as decoded: nearly every message has one
 	// of them. Their key ids are shared and must not be written to.
 	knownHeaders map[string]Header
+	// origin names the log that checkpoints are about. ledger is this network under the origin of the members' ledger.
+	origin string
+	ledger *Network
 	// What every cosigned checkpoint needs, made once.
 	logKey   ed25519.PrivateKey
 	logKeyID uint32
@@ -96,7 +99,19 @@ func NewNetwork(a *Accord) (*Network, error) {
 			net.knownHeaders[string(raw)] = h
 		}
 	}
-	if err := net.prepareObserver(); err != nil {
+	if err := net.prepareObserver(a.Origin); err != nil {
+		return nil, err
+	}
+	net.ledger = net
+	if !a.Policy.HasPublicLog() {
+		return net, nil
+	}
+	ledger := *net
+	net.ledger, ledger.ledger, ledger.members = &ledger, &ledger, nil
+	for _, g := range net.members {
+		ledger.members = append(ledger.members, new(*g))
+	}
+	if err := ledger.prepareObserver(net.origin + ledgerSuffix); err != nil {
 		return nil, err
 	}
 	return net, nil

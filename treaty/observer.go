@@ -27,8 +27,8 @@ func (n *Network) LogKey() ed25519.PrivateKey { return n.logKey }
 
 // prepareObserver makes what cosigned checkpoints need of the accord, once: keys and key ids cost more than a
 // checkpoint.
-func (n *Network) prepareObserver() error {
-	n.logKey = logKey(n.Digest)
+func (n *Network) prepareObserver(origin string) error {
+	n.origin, n.logKey = origin, logKey(n.Digest)
 	log, err := note.NewVerifier(n.LogVerifierKey())
 	if err != nil {
 		return fmt.Errorf("%w: accord: log key: %v", ErrMalformed, err)
@@ -46,7 +46,7 @@ func (n *Network) prepareObserver() error {
 
 // CosignerName is the C2SP name of a nation's cosign key: lower-case nation, then the origin.
 func (n *Network) CosignerName(k Nation) string {
-	return strings.ToLower(string(k)) + "." + n.Accord.Origin
+	return strings.ToLower(string(k)) + "." + n.origin
 }
 
 func logKey(accord Hash) ed25519.PrivateKey {
@@ -56,7 +56,7 @@ func logKey(accord Hash) ed25519.PrivateKey {
 
 // LogVerifierKey is the log's vkey (C2SP signed-note).
 func (n *Network) LogVerifierKey() string {
-	k, err := LogVerifierKeyOf(n.Accord.Origin, n.Digest)
+	k, err := LogVerifierKeyOf(n.origin, n.Digest)
 	if err != nil {
 		panic(err) // Accord.Check has accepted the name
 	}
@@ -104,7 +104,7 @@ func (n *Network) Policy() []byte {
 
 // CheckpointText is the tlog-checkpoint that observers verify.
 func (n *Network) CheckpointText(c Checkpoint) string {
-	return fmt.Sprintf("%s\n%d\n%s\n", n.Accord.Origin, c.Size, base64.StdEncoding.EncodeToString(c.Root[:]))
+	return fmt.Sprintf("%s\n%d\n%s\n", n.origin, c.Size, base64.StdEncoding.EncodeToString(c.Root[:]))
 }
 
 // Cosignature is one nation's C2SP signature line over a certified checkpoint: key id, timestamp, signature.
@@ -186,7 +186,7 @@ func (n *Network) CheckpointNote(cosigs []*Cosignature) ([]byte, error) {
 		raw := append(binary.BigEndian.AppendUint32(nil, keyID), sig...)
 		fmt.Fprintf(&b, "\u2014 %s %s\n", name, base64.StdEncoding.EncodeToString(raw))
 	}
-	line(n.Accord.Origin, n.logKeyID, ed25519.Sign(n.logKey, []byte(text)))
+	line(n.origin, n.logKeyID, ed25519.Sign(n.logKey, []byte(text)))
 	count := 0
 	for i, c := range cosigs {
 		if c.Size != first.Size || c.Root != first.Root || i > 0 && cosigs[i-1].Nation == c.Nation {

@@ -30,6 +30,7 @@ type Record struct {
 	Reply    *Reply
 
 	Support *Support
+	Anchor  *Anchor
 }
 
 // Type is what kind of record r is.
@@ -54,6 +55,7 @@ func (*Request) recordType() ContentType      { return TypeRequest }
 func (*Delivery) recordType() ContentType     { return TypeDelivery }
 func (*Reply) recordType() ContentType        { return TypeReply }
 func (*Support) recordType() ContentType      { return TypeSupport }
+func (*Anchor) recordType() ContentType       { return TypeAnchor }
 
 // places are where a record keeps the bodies of each type. A new kind of record is a field, a method above and a line
 // here.
@@ -68,6 +70,7 @@ var places = map[ContentType]place{
 	TypeDelivery:     placeOf(func(r *Record) **Delivery { return &r.Delivery }),
 	TypeReply:        placeOf(func(r *Record) **Reply { return &r.Reply }),
 	TypeSupport:      placeOf(func(r *Record) **Support { return &r.Support }),
+	TypeAnchor:       placeOf(func(r *Record) **Anchor { return &r.Anchor }),
 }
 
 type place struct {

@@ -53,6 +53,13 @@ func (p Policy) WithdrawalsAreFinal() bool { return p.Rules >= 2 }
 // WithdrawsEarlierVerdicts reports whether a quorum can withdraw a finding of an earlier accord (Remark.Earlier).
 func (p Policy) WithdrawsEarlierVerdicts() bool { return p.Rules >= 2 }
 
+// AnchorsEarlierLogs reports whether a quorum can file the final state of an earlier accord's log (Anchor).
+func (p Policy) AnchorsEarlierLogs() bool { return p.Rules >= 2 }
+
+// HidesRecipients reports whether a file of confidential measures conceals whom it is for. Programs that know only
+// earlier rules cannot open such a file.
+func (p Policy) HidesRecipients() bool { return p.Rules >= 2 }
+
 // JudgesFlights reports whether the rules have passages, strikes and air defence, with their classes and reasons.
 func (p Policy) JudgesFlights() bool { return p.Rules >= 2 }
 
@@ -112,6 +119,12 @@ func (r *Record) CheckRules(p Policy) error {
 	}
 	if r.Remark != nil && r.Remark.Withdraws != nil && r.Remark.Withdraws.Flight != nil && !p.JudgesFlights() {
 		return fmt.Errorf("%w: remark: a verdict on a flight needs rules 2", ErrMalformed)
+	}
+	if r.Remark != nil && r.Remark.Withdraws != nil && r.Remark.Withdraws.hasPublicFields() && p.Rules < 2 {
+		return fmt.Errorf("%w: remark: a verdict of a public log needs rules 2", ErrMalformed)
+	}
+	if r.Anchor != nil && !p.AnchorsEarlierLogs() {
+		return fmt.Errorf("%w: an anchor needs rules 2", ErrMalformed)
 	}
 	return nil
 }

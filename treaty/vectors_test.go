@@ -2,6 +2,7 @@ package treaty_test
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/hex"
 	"errors"
 	"flag"
@@ -175,7 +176,16 @@ func vectors(t testing.TB) []vector {
 	}
 	note := must(f.Net.CheckpointNote(cosigs))
 	answer1, told := confidentialAnswer()
+	anchor := treaty.Anchor{Earlier: treaty.EarlierAccord{Digest: h("earlier"), Epoch: 1}, Size: 9, Root: h("root")}
+	anchored := f.Net.AnchoredEntry(&treaty.Anchored{Anchor: anchor, Nations: f.Net.Nations()[:3], LedgerTime: at})
+	request := must(s.SignRecord(7, at, &treaty.Request{Party: "B", Text: "What was that?"}))
 	return []vector{
+		{"record-anchor", "record-anchor", record(11, &anchor)},
+		{"anchored-entry", "anchored-entry", anchored},
+		{"anchor-proof", "anchor-proof", treaty.Encode(&treaty.AnchorProof{
+			Entry: anchored, Proof: treaty.FormatProof(0, nil, note), Index: 8, Path: []treaty.Hash{h("sibling")},
+		})},
+		{"statement-entry", "statement-entry", f.Net.StatementEntry(request)},
 		{"answer-rules-1", "answer-message", answer1},
 		{"confidential", "confidential", told},
 		{"accord", "accord", treaty.Encode(richAccord(4))},
@@ -296,6 +306,24 @@ var decoders = map[string]func(b []byte) ([]byte, error){
 	"record-delivery":     recordAs(treaty.TypeDelivery),
 	"record-reply":        recordAs(treaty.TypeReply),
 	"record-support":      recordAs(treaty.TypeSupport),
+	"record-anchor":       recordAs(treaty.TypeAnchor),
+	"anchor-proof":        func(b []byte) ([]byte, error) { p, err := treaty.DecodeAnchorProof(b); return treaty.Encode(p), err },
+	"anchored-entry": func(b []byte) ([]byte, error) {
+		a, accord, epoch, err := treaty.PeekAnchored(b)
+		net := treatytest.New(4).Net
+		if err != nil || accord != net.Digest || epoch != net.Accord.Epoch {
+			return nil, cmp.Or(err, treaty.ErrWrongAccord)
+		}
+		return net.AnchoredEntry(a), nil
+	},
+	"statement-entry": func(b []byte) ([]byte, error) {
+		net := treatytest.New(4).Net
+		r, err := net.ReadRecord(b)
+		if err != nil {
+			return nil, err
+		}
+		return net.StatementEntry(r), nil
+	},
 	"link": func(b []byte) ([]byte, error) {
 		l, err := treaty.DecodeLink(b)
 		if err != nil {

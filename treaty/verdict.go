@@ -49,7 +49,22 @@ type Verdict struct {
 	EarlierAccord Hash `cbor:"22,keyasint,omitzero" json:"earlier_accord,omitzero"`
 	// Flight, under rules 2, is set for a passage or a strike, as more than f of the attesting nations describe it.
 	Flight *Flight `cbor:"23,keyasint,omitempty" json:"flight,omitempty"`
+
+	// The remaining fields are set only under an accord with a public log, which has no incidents and attestations.
+	// Witnesses is the number of independent nations; Independent is then empty.
+	Witnesses uint32 `cbor:"24,keyasint,omitempty" json:"witnesses,omitempty"`
+	// UncertaintyM is the median radius of the attesting nations' 95 % regions, in metres.
+	UncertaintyM uint32 `cbor:"25,keyasint,omitempty" json:"uncertainty_m,omitempty"`
+	// Case is the first incident on the event, if Incident amends it.
+	Case Hash `cbor:"26,keyasint,omitzero" json:"case,omitzero"`
 }
+
+func (v *Verdict) hasPublicFields() bool {
+	return v.Witnesses != 0 || v.UncertaintyM != 0 || !v.Case.IsZero()
+}
+
+// IndependentNations returns the number of nations whose independent evidence carries the finding.
+func (v *Verdict) IndependentNations() int { return len(v.Independent) + int(v.Witnesses) }
 
 // Word is what it says in one word: its outcome, or WITHDRAWN.
 func (v *Verdict) Word() string {

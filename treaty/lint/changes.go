@@ -179,6 +179,7 @@ func policyWords(p treaty.Policy) [][]string {
 		{"nations where all evidence is of one kind", fmt.Sprint(p.OneModalityNations)},
 		{"seismic waves in a second", plain.Metres(pWave) + " and " + plain.Metres(sWave)},
 		{"set of rules", fmt.Sprint(p.Rules)},
+		{"what is published", p.Publish.String()},
 	}
 }
 

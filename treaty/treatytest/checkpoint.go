@@ -68,3 +68,26 @@ func (f *Fixture) Coverage(hours map[treaty.Nation]uint8) (records [][]byte) {
 	}
 	return records
 }
+
+// Note returns a checkpoint of a log, f.Net or f.Net.Ledger(), that the first q nations cosigned at a time.
+func (f *Fixture) Note(log *treaty.Network, c treaty.Checkpoint, unix uint64) []byte {
+	var cosigs []*treaty.Cosignature
+	for _, k := range log.Nations()[:log.Q] {
+		cosig, err := log.Cosign(k, f.Keys[k].Cosign, c, unix)
+		if err != nil {
+			panic(err)
+		}
+		cosigs = append(cosigs, cosig)
+	}
+	note, err := log.CheckpointNote(cosigs)
+	if err != nil {
+		panic(err)
+	}
+	return note
+}
+
+// Findings is Consulting under rules 2, with a public log.
+func Findings(a *treaty.Accord) {
+	Consulting(a)
+	a.Policy.Rules, a.Policy.Publish = 2, treaty.PublishFindings
+}

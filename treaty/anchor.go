@@ -1,0 +1,91 @@
+package treaty
+
+import (
+	"fmt"
+
+	"golang.org/x/mod/sumdb/tlog"
+)
+
+// Anchor is a nation's word on the log of an earlier accord that has ended: its size and root up to its last verdict or
+// consultation. Nodes stop at different checkpoints, but agree on that one.
+//
+// Once a quorum has filed the same anchor, the old log's entries can be proven with this accord's keys. That still holds
+// when the old keys have been stolen, or their algorithm broken.
+type Anchor struct {
+	Earlier EarlierAccord `cbor:"1,keyasint" json:"earlier"`
+	Size    uint64        `cbor:"2,keyasint" json:"size"`
+	Root    Hash          `cbor:"3,keyasint" json:"root"`
+}
+
+// Check bounds an anchor; Network.Admit checks that the accord is an earlier one.
+func (a *Anchor) Check() error {
+	if a.Size == 0 || a.Size > 1<<62 || a.Root.IsZero() {
+		return fmt.Errorf("%w: an anchor names a size and a root", ErrMalformed)
+	}
+	return nil
+}
+
+// Anchored is the entry that the tally derives when a quorum has filed the same anchor.
+type Anchored struct {
+	Anchor     Anchor   `cbor:"1,keyasint" json:"anchor"`
+	Nations    []Nation `cbor:"2,keyasint" json:"nations"` // ascending
+	LedgerTime Time     `cbor:"3,keyasint" json:"ledger_time"`
+}
+
+// TypeAnchored marks the entry of an Anchored.
+const TypeAnchored ContentType = "application/vnd.truceline.anchored-v1+cbor"
+
+// IsAnchored reports whether an entry is an Anchored, by its first bytes.
+func IsAnchored(entry []byte) bool { return isDerivedAs(entry, TypeAnchored) }
+
+// AnchoredEntry returns the entry of an Anchored.
+func (n *Network) AnchoredEntry(a *Anchored) []byte { return n.derivedEntry(TypeAnchored, a) }
+
+// PeekAnchored reads the entry of an Anchored without knowing the network, and returns the accord that anchors.
+func PeekAnchored(entry []byte) (a *Anchored, accord Hash, epoch uint32, err error) {
+	a = new(Anchored)
+	if accord, epoch, err = peekDerived(entry, TypeAnchored, a); err == nil {
+		err = a.Anchor.Check()
+	}
+	if err != nil {
+		return nil, Hash{}, 0, fmt.Errorf("anchor: %w", err)
+	}
+	return a, accord, epoch, nil
+}
+
+// AnchorProof is the file that proves an entry of an earlier accord under a later one.
+type AnchorProof struct {
+	// Entry is the later accord's Anchored, and Proof its C2SP tlog-proof.
+	Entry []byte `cbor:"1,keyasint"`
+	Proof []byte `cbor:"2,keyasint"`
+	// Index and Path are the RFC 6962 inclusion proof of the old entry in the anchored tree.
+	Index uint64 `cbor:"3,keyasint"`
+	Path  []Hash `cbor:"4,keyasint"`
+}
+
+// MaxAnchorProof bounds an encoded AnchorProof.
+const MaxAnchorProof = MaxRecord + MaxProof + maxProofHashes*36 + 64
+
+// DecodeAnchorProof reads the file strictly. It does not verify it.
+func DecodeAnchorProof(b []byte) (*AnchorProof, error) {
+	p := new(AnchorProof)
+	if err := Decode(b, MaxAnchorProof, p); err != nil {
+		return nil, fmt.Errorf("anchor proof: %w", err)
+	}
+	if !IsAnchored(p.Entry) || len(p.Path) > maxProofHashes || p.Index >= 1<<62 {
+		return nil, fmt.Errorf("%w: this is not an anchor proof", ErrMalformed)
+	}
+	return p, nil
+}
+
+// Includes checks that an entry is in the anchored tree.
+func (a *Anchor) Includes(entry []byte, index uint64, path []Hash) error {
+	if index >= a.Size {
+		return fmt.Errorf("%w: the anchor covers %d entries, and this is entry %d", ErrNotFinal, a.Size, index)
+	}
+	err := tlog.CheckRecord(proofHashes(path), int64(a.Size), tlog.Hash(a.Root), int64(index), tlog.RecordHash(entry))
+	if err != nil {
+		return fmt.Errorf("%w: the entry is not in the anchored log: %v", ErrNotFinal, err)
+	}
+	return nil
+}
