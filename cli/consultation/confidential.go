@@ -2,7 +2,6 @@ package consultation
 
 import (
 	"bytes"
-	"crypto/ed25519"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -10,9 +9,7 @@ import (
 	"strings"
 
 	"filippo.io/age"
-	"filippo.io/age/agessh"
 	ucli "github.com/urfave/cli/v2"
-	"golang.org/x/crypto/ssh"
 
 	"truceline/cli/client"
 	"truceline/cli/document"
@@ -52,7 +49,14 @@ func confidentialOf(c *ucli.Context, net *treaty.Network) (*treaty.Confidential,
 		}
 		told = append(told, more...)
 	}
-	return out, told, nil
+	if !net.Accord.Policy.HidesRecipients() {
+		if !c.Bool("json") {
+			term.Note(c, "Whoever sees the encrypted file can tell which governments it is for. Under rules 2 nobody can.\n")
+		}
+		return out, told, nil
+	}
+	told, err = anonymous(told, 2*net.N) // each government has two keys
+	return out, told, err
 }
 
 // recipients are a government's keys, either of which opens what is encrypted to it.
@@ -65,11 +69,7 @@ func recipients(net *treaty.Network, nation treaty.Nation) (out []age.Recipient,
 		if k.Role != treaty.RoleGovernment && k.Role != treaty.RoleSpare {
 			continue
 		}
-		public, err := ssh.NewPublicKey(ed25519.PublicKey(k.Public))
-		if err != nil {
-			return nil, err
-		}
-		r, err := agessh.NewEd25519Recipient(public)
+		r, err := recipientOf(k.Public)
 		if err != nil {
 			return nil, err
 		}
@@ -111,11 +111,7 @@ func consultationRead(c *ucli.Context) error {
 	if err != nil {
 		return term.BadInput(err)
 	}
-	identity, err := agessh.NewEd25519Identity(own.Private)
-	if err != nil {
-		return term.BadInput(err)
-	}
-	r, err := age.Decrypt(bytes.NewReader(raw), identity)
+	r, err := age.Decrypt(bytes.NewReader(raw), anyStanza{own.Private})
 	if none := (*age.NoIdentityMatchError)(nil); errors.As(err, &none) {
 		return term.BadInput(fmt.Errorf("%s was not written for %s, or for another of its keys: ask its government for a file that you can open", file, own.Nation))
 	}

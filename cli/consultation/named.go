@@ -30,7 +30,7 @@ func consultationNamed(c *ucli.Context, net *treaty.Network) (treaty.Hash, error
 	if err != nil {
 		return treaty.Hash{}, err
 	}
-	d.Policy = net.Policy()
+	d.Policy = net.LogOf(d.Checkpoint).Policy()
 	done, err := casefolder.Verify(arg, d)
 	if err != nil {
 		return treaty.Hash{}, term.BadInput(fmt.Errorf("%s: NOT VERIFIED, so nothing was signed: %w", arg, err))
