@@ -78,7 +78,12 @@ func remove(t *testing.T, dir string, patterns ...string) {
 // Would catch a case page that calls a withdrawn breach certain, or counts governments that have changed their answer;
 // and a doctored folder that verifies, or that a government can answer.
 func TestCaseFolderShowsThePresentState(t *testing.T) {
-	c := newCourt(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+	t.Run("ledger", func(t *testing.T) { caseFolderShowsThePresentState(t, treatytest.ConsultingNewest) })
+	t.Run("public log", func(t *testing.T) { caseFolderShowsThePresentState(t, treatytest.Findings) })
+}
+
+func caseFolderShowsThePresentState(t *testing.T, terms func(*treaty.Accord)) {
+	c := newCourt(t, treatytest.NewWith(4, terms))
 	c.later(2 * time.Hour)
 	incident, _ := c.judge(treaty.Breach, "A", treaty.Hash{})
 	id, _ := c.standing("A")

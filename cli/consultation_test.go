@@ -161,6 +161,9 @@ func (idle) Done() <-chan struct{} {
 // open makes everything FINAL, and serves it.
 func (c *court) open() (url string) {
 	c.Helper()
+	if c.Net.IsPublicLog() {
+		c.later(treaty.PublishEvery)
+	}
 	point := c.ledger.Frontier()
 	c.height++
 	cert := &treaty.Certificate{Height: c.height, Step: treaty.StepCommit, Checkpoint: point}
@@ -168,7 +171,6 @@ func (c *court) open() (url string) {
 		Height: c.height, Step: treaty.StepCommit, Checkpoint: point,
 		Prepared: treaty.HashOf([]byte("prepared")),
 	}
-	var cosigned []*treaty.Cosignature
 	for _, k := range c.Net.Nations()[:c.Net.Q] {
 		raw, err := c.Signers[k].SignVote(vote)
 		if err != nil {
@@ -179,16 +181,8 @@ func (c *court) open() (url string) {
 			c.Fatal(err)
 		}
 		cert.Sigs = append(cert.Sigs, treaty.VoteSigOf(s, vote))
-		co, err := c.Net.Cosign(k, c.Keys[k].Cosign, point, 1_700_000_000)
-		if err != nil {
-			c.Fatal(err)
-		}
-		cosigned = append(cosigned, co)
 	}
-	note, err := c.Net.CheckpointNote(cosigned)
-	if err != nil {
-		c.Fatal(err)
-	}
+	note := c.Note(c.Net.Ledger(), point, 1_700_000_000)
 	for _, fill := range []func(*pebble.Batch) (*ledger.Staged, error){
 		func(b *pebble.Batch) (*ledger.Staged, error) { return c.ledger.Stage(b, cert) },
 		func(b *pebble.Batch) (*ledger.Staged, error) { return c.ledger.SetCosigned(b, point.Size, note) },
@@ -203,8 +197,18 @@ func (c *court) open() (url string) {
 		}
 		staged.Done()
 	}
+	var shown observe.Log = c.ledger
+	if p := c.ledger.Public(); p != nil {
+		due, err := p.Due()
+		if err == nil {
+			err = p.SetCosigned(c.Note(c.Net, due, 1_700_000_000))
+		}
+		if shown = p; err != nil {
+			c.Fatal(err)
+		}
+	}
 	srv, err := observe.New(observe.Config{
-		Net: c.Net, Ledger: c.ledger, DB: c.db, Network: func() observe.NetworkView {
+		Net: c.Net, Ledger: shown, Founding: c.Founding(), DB: c.db, Network: func() observe.NetworkView {
 			return observe.NetworkView{}
 		}, Gatherer: prometheus.NewRegistry(),
 		Log: slog.New(slog.DiscardHandler),

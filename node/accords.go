@@ -9,7 +9,6 @@ import (
 	"strings"
 	"sync"
 
-	"truceline/node/observe"
 	"truceline/treaty"
 )
 
@@ -193,41 +192,6 @@ func (g *guests) while(read func() error) (ok bool, err error) {
 	}
 	defer g.RUnlock()
 	return true, read()
-}
-
-// observerBefore shows the observers' server under the accord before, while that runs or its ledger can be read.
-func (n *Node) observerBefore(read func(*observe.Server) error) (err error) {
-	for _, a := range n.cfg.siblings().Accords() {
-		if a.Accord == n.cfg.Net.Accord.Follows {
-			err = a.withObserver(read)
-		}
-	}
-	return err
-}
-
-// withObserver calls read with the accord's observers' server, unless its ledger cannot be read.
-func (a *AccordNode) withObserver(read func(*observe.Server) error) (err error) {
-	switch {
-	case a.Node != nil:
-		_, err = a.Node.guests.while(func() error { return read(a.Node.observer) })
-	case a.Archive != nil:
-		_, err = a.Archive.guests.while(func() error { return read(a.Archive.observer) })
-	}
-	return err
-}
-
-// laterObservers returns the observers' servers of the later accords in this process.
-func (c *Config) laterObservers() (later []*observe.Server) {
-	for _, a := range c.siblings().Accords() {
-		switch {
-		case a.Net == nil || a.Net.Accord.Epoch <= c.Net.Accord.Epoch:
-		case a.Node != nil:
-			later = append(later, a.Node.observer)
-		case a.Archive != nil:
-			later = append(later, a.Archive.observer)
-		}
-	}
-	return later
 }
 
 // close waits for those that are being answered, and takes no more.

@@ -18,10 +18,10 @@ import (
 // Archive shows observers the ledger of an accord that has ended. It needs no keys and is member of no network.
 type Archive struct {
 	guests
-	cfg      Config
-	backups  sync.Mutex // held while one is taken
-	db       *pebble.DB
-	observer *observe.Server
+	cfg     Config
+	backups sync.Mutex // held while one is taken
+	db      *pebble.DB
+	observers
 }
 
 // OpenArchive opens the data folder of a node that will not run again. Of cfg it needs Dir, Net, Nation, Log, Siblings
@@ -45,10 +45,9 @@ func OpenArchive(cfg Config) (*Archive, error) {
 		}
 		return v
 	}
-	a.observer, err = observe.New(observe.Config{
-		Net: cfg.Net, Ledger: ledger, DB: db, Network: view, Gatherer: prometheus.NewRegistry(),
-		Log: cfg.Log.With(slog.String("nation", string(cfg.Nation))), Founding: cfg.Founding, Basemap: cfg.Basemap,
-		TrustedProxies: cfg.TrustedProxies, PerSecond: cfg.ObserversPerSecond, Later: a.cfg.laterObservers,
+	a.observers, err = openObservers(&a.cfg, ledger, observe.Config{
+		DB: db, Network: view, Gatherer: prometheus.NewRegistry(),
+		Log: cfg.Log.With(slog.String("nation", string(cfg.Nation))),
 	})
 	if err != nil {
 		return nil, errors.Join(err, db.Close())
@@ -57,11 +56,11 @@ func OpenArchive(cfg Config) (*Archive, error) {
 }
 
 // Handler is the public API.
-func (a *Archive) Handler() http.Handler { return a.observer.Handler() }
+func (a *Archive) Handler() http.Handler { return a.public.Handler() }
 
 // Run answers until ctx ends, and closes what OpenArchive opened.
 func (a *Archive) Run(ctx context.Context) error {
-	err := a.observer.Run(ctx)
+	err := a.observers.index(ctx)
 	a.guests.close()
 	return errors.Join(err, a.db.Close())
 }

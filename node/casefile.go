@@ -134,7 +134,7 @@ func (n *Node) cited(f *CaseFile, cites treaty.Cites) error {
 		for _, i := range c.Indexes {
 			d := CitedDetection{Seal: c.Seal, Index: i, Nation: seal.Nation, Late: seal.Late}
 			if b != nil && int(i) < len(b.Detections) {
-				d.Detection = &b.Detections[i]
+				d.Detection = n.pseudonyms.Restore(&b.Detections[i])
 			}
 			f.Cited = append(f.Cited, d)
 		}

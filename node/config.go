@@ -60,6 +60,9 @@ type Config struct {
 	// OperatorToken is what a request to the operator's listener must bring to speak for the nation: to decide a
 	// review, file a notice or make a remark. Empty: whoever reaches the listener may.
 	OperatorToken string
+	// HideSensors keeps the node's metrics off the public listener, and makes the operator's listener ask for the token
+	// before it shows where sensors stand.
+	HideSensors bool
 	// Clock is the sensor clock; nil is real time. A demo runs it faster.
 	Clock *sensorio.Clock
 	// Sources are the sensors' inputs beside POST /v1/detections on the operator's listener.

@@ -14,7 +14,8 @@
 //	                   checkpoint: up to where they are sealed
 //	data/sources/      invited.json: observers with links; ID.done: what a folder source has brought already;
 //	                   ID.heard: its time says until when a live source was heard; positions.json: where fixed
-//	                   sensors stand that the inventory does not list
+//	                   sensors stand that the inventory does not list; pseudonyms.key: the secret behind the
+//	                   observers' pseudonyms
 //	data/place         an empty file whose inode tells a copied or restored folder from the first one
 //	LOCK               here, in keys/ and in data/: refuses a second process
 //	accords/DIGEST/    an accord that was joined later: founding.cbor, data/, and a node.yaml with its keys, ports and
@@ -35,6 +36,8 @@
 //	v/  node/finalize, node/member/backup.go votes, lock and cosignature; backup mode
 //	s/  node/member/abandoned.go             records that were applied and thrown away, until the height is settled
 //	o   node/observe                         an index for observers, made again from the ledger when it is gone
+//	p   consensus/ledger                     the public log, if the accord has one; made again from the ledger too
+//	q   node/observe                         the index of the public log
 //
 // # The order of writes
 //

@@ -52,8 +52,8 @@ func (n *Node) Exhibit(verdict treaty.Hash, sensor treaty.SensorID, public bool)
 		if err != nil {
 			return nil, err
 		}
-		if d := &b.Detections[c.index]; d.Sensor != sensor {
-			sensors = append(sensors, d.Sensor)
+		if d := &b.Detections[c.index]; d.Sensor != sensor && d.Sensor != n.pseudonyms.Of(sensor) {
+			sensors = append(sensors, n.pseudonyms.Restore(d).Sensor)
 			continue
 		}
 		return n.exhibit(store, c, b, public)

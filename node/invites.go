@@ -130,7 +130,7 @@ const restingPage = 1000
 func (n *Node) restingOn(sensor treaty.SensorID) ([]RestingVerdict, error) {
 	out := []RestingVerdict{}
 	cites := citedSensors{
-		node: n, sensor: sensor, store: kept.Open(n.member.DB()),
+		node: n, sensor: sensor, pseudonym: n.pseudonyms.Of(sensor), store: kept.Open(n.member.DB()),
 		seals: map[treaty.Hash]map[uint32]bool{},
 	}
 	for to := n.observer.Indexed(); ; {
@@ -158,10 +158,10 @@ func (n *Node) restingOn(sensor treaty.SensorID) ([]RestingVerdict, error) {
 
 // citedSensors counts what incidents cite of one sensor. What this nation no longer has counts as another's.
 type citedSensors struct {
-	node   *Node
-	sensor treaty.SensorID
-	store  *kept.Store
-	seals  map[treaty.Hash]map[uint32]bool // by seal, which detections are the sensor's
+	node              *Node
+	sensor, pseudonym treaty.SensorID // earlier versions sealed the name
+	store             *kept.Store
+	seals             map[treaty.Hash]map[uint32]bool // by seal, which detections are the sensor's
 }
 
 func (c *citedSensors) of(incident treaty.Hash) (count int, err error) {
@@ -200,7 +200,7 @@ func (c *citedSensors) inSeal(id treaty.Hash) (map[uint32]bool, error) {
 	}
 	out := map[uint32]bool{}
 	for i := range b.Detections {
-		if b.Detections[i].Sensor == c.sensor {
+		if s := b.Detections[i].Sensor; s == c.sensor || s == c.pseudonym {
 			out[uint32(i)] = true
 		}
 	}

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"truceline/node/alert"
+	"truceline/node/internal/pseudonym"
 	"truceline/node/invite"
 	"truceline/node/kept"
 	"truceline/node/member"
-	"truceline/node/observe"
 	"truceline/sensorio"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
@@ -25,24 +25,25 @@ import (
 //	sensors ─► Intake ─► member ─► observers
 //	operator ─────────────┘
 type Node struct {
-	cfg      Config
-	log      *slog.Logger
-	member   *member.Member
-	rawLog   *rawlog.Log
-	intake   *sensorio.Intake
-	keeper   *kept.Keeper
-	observer *observe.Server
-	closers  []func() error
-	servers  []server
-	started  time.Time
-	recent   *recent
-	silence  map[string]time.Duration // how long each source may say nothing
-	alerter  *alert.Alerter           // nil: nobody is to be told
-	duty     *duty
-	backups  sync.Mutex // held while one is taken
+	cfg    Config
+	log    *slog.Logger
+	member *member.Member
+	rawLog *rawlog.Log
+	intake *sensorio.Intake
+	keeper *kept.Keeper
+	observers
+	closers []func() error
+	servers []server
+	started time.Time
+	recent  *recent
+	silence map[string]time.Duration // how long each source may say nothing
+	alerter *alert.Alerter           // nil: nobody is to be told
+	duty    *duty
+	backups sync.Mutex // held while one is taken
 
-	invites   *invite.Book
-	noInvites error // why nobody can be invited; nil: they can
+	pseudonyms *pseudonym.Book
+	invites    *invite.Book
+	noInvites  error // why nobody can be invited; nil: they can
 
 	observeAt, operatorAt, sensorsAt net.Listener
 	operator                         http.Handler // of the operator's listener
@@ -65,6 +66,7 @@ func New(cfg Config) (_ *Node, err error) {
 	n := &Node{cfg: cfg, started: time.Now()}
 	m.Sealed = n.sealed
 	m.Cosigned = func(size uint64) { n.observer.Cosigned(size); n.keeper.Wake() }
+	m.Published = func(size uint64) { n.public.Cosigned(size) }
 	if n.member, err = member.New(m); err != nil {
 		return nil, err
 	}
@@ -117,6 +119,9 @@ func (n *Node) Run(ctx context.Context) error {
 	if n.cfg.siblings().HasAdjacent() {
 		start("unfinished", n.tellUnfinished)
 		start("consultations", n.takeUnfinished)
+	}
+	if a := n.cfg.Net.Accord; a.Policy.AnchorsEarlierLogs() && !a.Follows.IsZero() {
+		start("anchors", n.fileAnchors)
 	}
 	if t := n.cfg.Tamper; t != nil {
 		start("tamper", func(ctx context.Context) error { return t.Run(ctx, n.adversaryAPI()) })

@@ -24,16 +24,13 @@ import (
 )
 
 // The operator's listener takes sensors' input and, from who has the operator's token, what the nation decides and
-// signs. It shows everybody who reaches it what waits, so it belongs on loopback or a guarded network; the public API
+// signs. It shows everybody who reaches it how its sensors are, so it belongs on loopback or a guarded network; the public API
 // is another listener.
 
 func (n *Node) openObservers() (err error) {
-	n.observer, err = observe.New(observe.Config{
-		Net: n.cfg.Net, Ledger: n.member.Ledger(), DB: n.member.DB(), Network: n.Network, Gatherer: n.cfg.Registry,
-		Registerer: n.cfg.Registry, Log: n.log, Founding: n.cfg.Founding, Basemap: n.cfg.Basemap,
-		TrustedProxies: n.cfg.TrustedProxies, PerSecond: n.cfg.ObserversPerSecond,
-		NoticesBefore: n.member.NoticesBefore, Before: n.observerBefore, Settled: n.settled,
-		Later: n.cfg.laterObservers,
+	n.observers, err = openObservers(&n.cfg, n.member.Ledger(), observe.Config{
+		DB: n.member.DB(), Network: n.Network, Gatherer: n.cfg.Registry, Registerer: n.cfg.Registry, Log: n.log,
+		NoticesBefore: n.member.NoticesBefore, Settled: n.settled,
 	})
 	if err != nil {
 		return err
@@ -45,10 +42,8 @@ func (n *Node) openObservers() (err error) {
 		srv  *http.Server
 		at   *net.Listener
 	}{
-		{n.cfg.Observe, n.observer.HTTPServer(n.forAll((*Node).Observer, (*Archive).Handler)), &n.observeAt},
-		{n.cfg.Operator, n.guardedServer(n.forAll(func(o *Node) http.Handler {
-			return o.operator
-		}, n.archiveOperator)), &n.operatorAt},
+		{n.cfg.Observe, n.public.HTTPServer(n.forAll((*Node).Observer, (*Archive).Handler)), &n.observeAt},
+		{n.cfg.Operator, n.guardedServer(n.operatorListener()), &n.operatorAt},
 		{n.cfg.Sensors, n.guardedServer(n.guarded(n.sensorRoutes(false))), &n.sensorsAt},
 	} {
 		if l.addr == "" {
@@ -64,6 +59,23 @@ func (n *Node) openObservers() (err error) {
 	return nil
 }
 
+// operatorListener answers for all accords of this process: the operator's routes and, below /ledger, the observers'
+// API on the members' ledger.
+func (n *Node) operatorListener() http.Handler {
+	operator := n.forAll(func(o *Node) http.Handler { return o.operator }, n.archiveOperator)
+	ledger := http.StripPrefix("/ledger", n.forAll((*Node).LedgerObserver, func(a *Archive) http.Handler {
+		return a.observer.Handler()
+	}))
+	ledger = noBrowsers(n.forOperator(ledger.ServeHTTP))
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path, "/ledger/") {
+			ledger.ServeHTTP(w, r)
+			return
+		}
+		operator.ServeHTTP(w, r)
+	})
+}
+
 type server struct {
 	srv *http.Server
 	ln  net.Listener
@@ -76,7 +88,7 @@ func (n *Node) serve(ctx context.Context) error {
 		go func() { failed <- s.srv.Serve(s.ln) }()
 	}
 	indexed := make(chan error, 1)
-	go func() { indexed <- n.observer.Run(ctx) }()
+	go func() { indexed <- n.observers.index(ctx) }()
 	var err error
 	select {
 	case <-ctx.Done():
@@ -112,9 +124,6 @@ func addr(l net.Listener) string {
 	}
 	return l.Addr().String()
 }
-
-// Observer is the handler of the public API, for tests without sockets.
-func (n *Node) Observer() http.Handler { return n.observer.Handler() }
 
 // Operator is the handler of the operator's listener, for tests without sockets.
 func (n *Node) Operator() (http.Handler, error) { return n.operator, nil }
@@ -165,10 +174,10 @@ func (n *Node) operatorHandler() http.Handler {
 	m.HandleFunc("GET /openapi.yaml", getOperatorAPI)
 	m.HandleFunc("GET /healthz", n.getHealth)
 	m.Handle("GET /metrics", promhttp.HandlerFor(n.cfg.Registry, promhttp.HandlerOpts{MaxRequestsInFlight: 4}))
-	m.HandleFunc("GET /v1/review", n.getReview)
+	m.HandleFunc("GET /v1/review", n.showsSensors(n.getReview))
 	m.HandleFunc("POST /v1/review/{incident}", n.forNation(n.postReview))
-	m.HandleFunc("GET /v1/incidents/{incident}", n.getCaseFile)
-	m.HandleFunc("GET /v1/why", n.getWhy)
+	m.HandleFunc("GET /v1/incidents/{incident}", n.showsSensors(n.getCaseFile))
+	m.HandleFunc("GET /v1/why", n.showsSensors(n.getWhy))
 	m.HandleFunc("GET /v1/coverage", n.forOperator(n.getCoverage))
 	m.HandleFunc("GET /v1/evidence/{verdict}", n.forOperator(n.getExhibit))
 	m.HandleFunc("GET /v1/notes", n.getNotes)
@@ -181,7 +190,7 @@ func (n *Node) operatorHandler() http.Handler {
 	m.HandleFunc("POST /v1/requests", n.forNation(n.postRequest))
 	m.HandleFunc("POST /v1/replies", n.forNation(n.postReply))
 	m.HandleFunc("POST /v1/supports", n.forNation(n.postSupport))
-	m.HandleFunc("GET /v1/letters", n.getLetters)
+	m.HandleFunc("GET /v1/letters", n.showsSensors(n.getLetters))
 	m.HandleFunc("POST /v1/redrive", n.postRedrive)
 	m.HandleFunc("GET /v1/invites", n.forOperator(n.getInvites))
 	m.HandleFunc("POST /v1/invites", n.forOperator(n.postInvite))

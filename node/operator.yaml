@@ -5,7 +5,8 @@ info:
   summary: For the sensors and the operator of one nation's node. What observers may ask is another listener's, with a description of its own.
   description: >
     It belongs on loopback or a guarded network, and takes no requests of web pages. A route with the security `operator` speaks for the nation, or
-    shows what only its operator may see: it needs the token in the file operator.token of the node's folder. What is wrong is said as {"error": "..."}.
+    shows what only its operator may see: it needs the token in the file operator.token of the node's folder. With hide_sensors in node.yaml,
+    routes that show sensor positions need it too. Below /ledger/ is the observers' API on the members' ledger, with the token. What is wrong is said as {"error": "..."}.
 paths:
   /v1/detections:
     post:

@@ -226,3 +226,32 @@ func TestWhoPostsLines(t *testing.T) {
 		}
 	}
 }
+
+// Would catch sensor positions or the members' ledger without the token, sensor metrics on the public listener, and a
+// node.yaml of an earlier release that stops working.
+func TestHideSensors(t *testing.T) {
+	token := strings.Repeat("ab", 32)
+	for _, hide := range []bool{false, true} {
+		cfg := loner(t, vfs.NewMem())
+		cfg.OperatorToken, cfg.HideSensors = token, hide
+		n := opened(t, cfg)
+		ask := func(h http.Handler, path, header string) *httptest.ResponseRecorder {
+			r, w := httptest.NewRequest(http.MethodGet, "http://127.0.0.1"+path, nil), httptest.NewRecorder()
+			r.Header.Set("Authorization", header)
+			h.ServeHTTP(w, r)
+			return w
+		}
+		for path, guarded := range map[string]bool{
+			"/v1/review": hide, "/review/": hide, "/v1/why": hide, "/v1/letters": hide,
+			"/v1/incidents/" + treaty.HashOf(nil).String(): hide, "/ledger/v1/verdicts": true, "/v1/status": false,
+		} {
+			without, with := ask(n.operatorListener(), path, "").Code, ask(n.operatorListener(), path, "Bearer "+token).Code
+			if (without == http.StatusUnauthorized) != guarded || with == http.StatusUnauthorized {
+				t.Errorf("hide_sensors: %v: %s answers %d without the token and %d with it", hide, path, without, with)
+			}
+		}
+		if shown := strings.Contains(ask(n.Observer(), "/metrics", "").Body.String(), "truceline_traffic"); shown == hide {
+			t.Errorf("hide_sensors: %v: the public listener shows the node's metrics: %v", hide, shown)
+		}
+	}
+}

@@ -73,7 +73,7 @@ func (n *Node) forOperator(h http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 		if n.cfg.OperatorToken != "" && !ok || !n.isOperator(token) {
-			w.Header().Set("WWW-Authenticate", "Bearer")
+			w.Header().Add("WWW-Authenticate", "Bearer")
 			refuse(w, http.StatusUnauthorized,
 				fmt.Errorf("this needs the operator's token: give the truceline command --dir FOLDER, "+
 					"the node's folder; a program sends what FOLDER/%s holds, as Authorization: Bearer TOKEN",
@@ -81,6 +81,23 @@ func (n *Node) forOperator(h http.HandlerFunc) http.HandlerFunc {
 			return
 		}
 		h(w, r)
+	}
+}
+
+// showsSensors guards a route that shows where sensors stand, if the node hides them. A browser asks its user for a
+// password, which is the token.
+func (n *Node) showsSensors(h http.HandlerFunc) http.HandlerFunc {
+	if !n.cfg.HideSensors {
+		return h
+	}
+	withToken := n.forOperator(h)
+	return func(w http.ResponseWriter, r *http.Request) {
+		if _, password, ok := r.BasicAuth(); ok && n.isOperator(password) {
+			h(w, r)
+			return
+		}
+		w.Header().Add("WWW-Authenticate", `Basic realm="any user name; the password is in `+OperatorTokenFile+`"`)
+		withToken(w, r)
 	}
 }
 

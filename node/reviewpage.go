@@ -28,7 +28,7 @@ var reviewTemplate = template.Must(template.ParseFS(reviewFiles, "review/page.ht
 
 func (n *Node) reviewRoutes(m *http.ServeMux) {
 	page := func(h http.HandlerFunc) http.HandlerFunc {
-		return func(w http.ResponseWriter, r *http.Request) {
+		return n.showsSensors(func(w http.ResponseWriter, r *http.Request) {
 			head := w.Header()
 			head.Set("Content-Security-Policy",
 				"default-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'")
@@ -36,7 +36,7 @@ func (n *Node) reviewRoutes(m *http.ServeMux) {
 			head.Set("Referrer-Policy", "same-origin") // with less, a browser would not say that our own page sends
 			head.Set("Cache-Control", "no-store")
 			h(w, r)
-		}
+		})
 	}
 	m.Handle("GET /{$}", http.RedirectHandler("/review/", http.StatusSeeOther))
 	m.HandleFunc("GET /review/{$}", page(func(w http.ResponseWriter, r *http.Request) {

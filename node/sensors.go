@@ -30,6 +30,9 @@ func (n *Node) openIntake() error {
 	if err := n.cfg.FS.MkdirAll(n.cfg.FS.PathJoin(n.cfg.Dir, "sources"), 0o700); err != nil {
 		return fmt.Errorf("make the folder for what sources remember: %w", err)
 	}
+	if err := n.openPseudonyms(); err != nil {
+		return err
+	}
 	sources := withPush(n.cfg.Sources, n.cfg.Inventory)
 	invited, err := n.invitedSource(sources)
 	if err != nil {
@@ -43,7 +46,7 @@ func (n *Node) openIntake() error {
 	}
 	n.intake, err = sensorio.NewIntake(sensorio.IntakeConfig{
 		RawLog: raw, Clock: n.cfg.Clock, Sources: sources, Hand: n.hand, Registerer: n.cfg.Registry, Log: n.log,
-		Positions: positionFile{n.cfg.FS, n.cfg.Dir},
+		Positions: positionFile{n.cfg.FS, n.cfg.Dir}, Conceal: n.pseudonyms.Conceal,
 	})
 	if err != nil {
 		return err
@@ -147,6 +150,7 @@ func Letters(ctx context.Context, dir string, log *slog.Logger) (list sensorio.D
 // Ingest hands detections to the pipeline as if a source had brought them, without raw bytes: for simulations in one
 // process. Whatever they are marked, they must not be REAL.
 func (n *Node) Ingest(ctx context.Context, ds []treaty.Detection) error {
+	ds = slices.Clone(ds)
 	for i := range ds {
 		if err := ds[i].Check(); err != nil {
 			return err
@@ -154,6 +158,7 @@ func (n *Node) Ingest(ctx context.Context, ds []treaty.Detection) error {
 		if ds[i].Mode == treaty.ModeReal {
 			return fmt.Errorf("%w: simulated input is marked REAL", treaty.ErrMalformed)
 		}
+		ds[i] = n.pseudonyms.Conceal(ds[i])
 	}
 	return n.member.Take(ctx, ds)
 }

@@ -67,6 +67,8 @@ type Status struct {
 	Coverage *CoverageStatus `json:"coverage,omitempty"`
 	// Silence is how long each source may say nothing, by the sensors' clock.
 	Silence map[string]time.Duration `json:"silence_ns,omitempty"`
+	// SensorsExposed means that the accord is no exercise, and that node.yaml lacks hide_sensors.
+	SensorsExposed bool `json:"sensors_exposed,omitempty"`
 	// Alerts is how they are delivered; nil: node.yaml asks for none.
 	Alerts  *alert.Status `json:"alerts,omitempty"`
 	Version string        `json:"version,omitempty"`
@@ -191,6 +193,7 @@ func (n *Node) situation(s *Status, at *member.Status) {
 		s.Disk = DiskStatus{u.AvailBytes, u.TotalBytes}
 	}
 	s.Cited, s.Coverage = n.keeper.Usage(), coverageNow(n.cfg.Net, n.cfg.Nation, n.member.Listening())
+	s.SensorsExposed = !n.cfg.HideSensors && !n.cfg.Net.Accord.Exercise
 	s.Silence, s.Version = n.silence, peer.Version()
 	if n.alerter != nil {
 		a := n.alerter.Status()
@@ -198,7 +201,7 @@ func (n *Node) situation(s *Status, at *member.Status) {
 	}
 }
 
-// Network is the public view of the network and of this node.
+// Network is the view of the network and of this node. The server of a public log shows less of it.
 func (n *Node) Network() observe.NetworkView {
 	at := n.member.Status()
 	return n.network(&at)

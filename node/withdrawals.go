@@ -60,7 +60,7 @@ func (n *Node) earlierVerdict(id treaty.Hash) (entry []byte, err error) {
 		if a.Net == nil || a.Net.Accord.Epoch >= n.cfg.Net.Accord.Epoch {
 			continue
 		}
-		err = a.withObserver(func(s *observe.Server) (err error) {
+		err = a.withObserver(forMembers, func(s *observe.Server) (err error) {
 			entry, err = s.StandingEntry(id)
 			if entry != nil && a.Node != nil && a.Net.Accord.Policy.WithdrawsVerdicts() && !a.Node.silentBeside(n) {
 				return fmt.Errorf("verdict %s is of accord %s, whose network still runs: withdraw it there, "+

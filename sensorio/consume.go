@@ -140,12 +140,16 @@ func (in *Intake) message(e rawlog.Entry, old, spoiled bool, kept []treaty.Hash)
 	defer in.mu.Unlock()
 	var seen []treaty.Hash
 	for i := range good {
-		id := idOf(&good[i])
+		toSeal := good[i]
+		if in.cfg.Conceal != nil {
+			toSeal = in.cfg.Conceal(toSeal)
+		}
+		id := idOf(&toSeal)
 		if err != nil || len(e.Done) > 0 {
 			seen = append(seen, doneKey(&good[i]))
 		}
 		switch {
-		case len(e.Done) > 0 && (slices.Contains(e.Done, seen[i]) || slices.Contains(e.Done, id)):
+		case len(e.Done) > 0 && (slices.Contains(e.Done, seen[i]) || slices.Contains(e.Done, idOf(&good[i]))):
 		case in.track.has(id) || in.dedupe.again(&good[i], e.Raw.Recv, e.Position):
 			if !old {
 				in.duplicates++
@@ -156,7 +160,7 @@ func (in *Intake) message(e rawlog.Entry, old, spoiled bool, kept []treaty.Hash)
 			done.already = append(done.already, id)
 		default:
 			done.waiting = append(done.waiting, id)
-			ds = append(ds, good[i])
+			ds = append(ds, toSeal)
 			in.accepted++
 			in.metrics.accepted(c.ID, e.Raw.Recv, &good[i])
 			if by := lateBy(&good[i], e.Raw.Recv); by > 0 {

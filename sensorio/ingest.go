@@ -33,6 +33,9 @@ type IntakeConfig struct {
 	// MaxBacklog bounds the bytes of the raw log that are not decoded yet: beyond it sources wait, and one source
 	// beyond an eighth of it; 0: 64 MiB.
 	MaxBacklog int64
+	// Conceal returns a detection as it is to be sealed, and always the same for one detection; nil: unchanged. Hand and
+	// Sealed get its results.
+	Conceal func(treaty.Detection) treaty.Detection
 	// Positions keeps where fixed sensors stand; nil: a restart forgets it.
 	Positions  PositionStore
 	Registerer prometheus.Registerer

@@ -30,6 +30,8 @@ type Chain struct {
 	Prove func(index uint64, id treaty.Hash) (entry, proof []byte, err error)
 	// State is the size at which its tally stands and the encoded state's digest; may be nil.
 	State func() (size uint64, digest treaty.Hash, err error)
+	// Public is the nation's public log, with Size, Entries and Notes; may be nil.
+	Public *Chain
 }
 
 // Inspection is what to check.
@@ -53,7 +55,8 @@ type Inspection struct {
 //  3. nodes at equal height have equal states, equal to the fresh tally's;
 //  4. every acknowledged record is in the tree;
 //  5. every verdict's proof verifies offline;
-//  6. every chain has caught up.
+//  6. every chain has caught up;
+//  7. a public log consists of the ledger's derived entries, in their order, under a cosigned checkpoint.
 func Check(in Inspection) []string {
 	c := &checker{
 		Inspection: in, roots: map[uint64]treaty.Hash{}, states: map[uint64]treaty.Hash{},
@@ -249,8 +252,8 @@ func (c *checker) quorum(i uint64, entry []byte, votes map[treaty.Hash]map[treat
 	if n < c.Net.Q {
 		c.bad("entry %d: %s %s stands on %d nations, needs %d of %d", i, v.Outcome, v.Party, n, c.Net.Q, c.Net.N)
 	}
-	if v.Outcome == treaty.Breach && len(v.Independent) < 2 {
-		c.bad("entry %d: a breach on the evidence of %d independent nations", i, len(v.Independent))
+	if v.Outcome == treaty.Breach && v.IndependentNations() < 2 {
+		c.bad("entry %d: a breach on the evidence of %d independent nations", i, v.IndependentNations())
 	}
 }
 
@@ -271,8 +274,9 @@ func (c *checker) chain(ch *Chain) {
 		}
 		n++
 	}
-	c.notes(ch)
+	c.notes(ch, c.Net.Ledger())
 	c.certificates(ch)
+	c.publicLog(ch.Public)
 	if ch.State == nil {
 		return
 	}
@@ -281,8 +285,26 @@ func (c *checker) chain(ch *Chain) {
 	}
 }
 
-func (c *checker) notes(ch *Chain) {
-	policy, err := torchwood.ParsePolicy(c.Net.Policy())
+// publicLog compares a public log with the ledger.
+func (c *checker) publicLog(ch *Chain) {
+	if ch == nil {
+		return
+	}
+	public := &checker{Inspection: Inspection{Chains: []Chain{*ch}}, roots: map[uint64]treaty.Hash{}, index: map[treaty.Hash]uint64{}}
+	public.longest()
+	public.notes(ch, c.Net)
+	derived := slices.DeleteFunc(slices.Clone(c.entries), func(e []byte) bool { return !treaty.IsDerived(e) })
+	// The public log may have grown since the ledger was read.
+	if n := min(len(derived), len(public.entries)); !slices.EqualFunc(public.entries[:n], derived[:n], bytes.Equal) {
+		public.bad("%s does not show the ledger's derived entries", ch.Nation)
+	}
+	for _, v := range public.violations {
+		c.bad("public log: %s", v)
+	}
+}
+
+func (c *checker) notes(ch *Chain, log *treaty.Network) {
+	policy, err := torchwood.ParsePolicy(log.Policy())
 	if err != nil {
 		c.bad("the policy cannot be read: %v", err)
 		return
@@ -371,6 +393,6 @@ func (c *checker) prove(ch *Chain, i uint64) error {
 	if !bytes.Equal(entry, c.entries[i]) {
 		return errors.New("it serves another entry")
 	}
-	_, _, err = treaty.VerifyEntry(entry, proof, c.Net.Policy())
+	_, _, err = treaty.VerifyEntry(entry, proof, c.Net.Ledger().Policy())
 	return err
 }

@@ -33,8 +33,10 @@ type Client struct {
 	Observe  string // host:port
 	Operator string
 	// Dir is the node's folder, where the operator's token is; "": the node asks for none.
-	Dir  string
-	http *http.Client
+	Dir string
+	// Ledger makes the client read the members' ledger on the operator's listener, instead of the public listener.
+	Ledger bool
+	http   *http.Client
 }
 
 // NewClient makes a client; it holds a few connections open.
@@ -55,9 +57,44 @@ const (
 // errGone: the node says that it has not got what was asked for (yet).
 var errGone = errors.New("not there")
 
-// get asks and reads a bounded answer; it waits as long as the node says when it is asked too often.
-func (c *Client) get(ctx context.Context, addr, path string) ([]byte, error) {
-	return c.ask(ctx, http.MethodGet, addr, path, nil, nil)
+// Public returns a client of the same node that reads its public listener.
+func (c *Client) Public() *Client {
+	public := *c
+	public.Ledger = false
+	return &public
+}
+
+// observers returns where the client reads the observers' API, and the header to send there.
+func (c *Client) observers() (addr string, header http.Header, err error) {
+	if !c.Ledger {
+		return c.Observe, nil, nil
+	}
+	header, err = c.token()
+	return c.Operator + "/ledger", header, err
+}
+
+// token returns the header with the operator's token; an empty one if the node has none.
+func (c *Client) token() (http.Header, error) {
+	header := http.Header{}
+	if c.Dir == "" {
+		return header, nil
+	}
+	switch token, err := node.ReadOperatorToken(c.Dir); {
+	case err == nil:
+		header.Set("Authorization", "Bearer "+token)
+	case !errors.Is(err, fs.ErrNotExist): // a node without the setting has none
+		return nil, fmt.Errorf("%s: %w", c.Nation, err)
+	}
+	return header, nil
+}
+
+// read asks the observers' API for a bounded answer; it waits as long as the node says when it is asked too often.
+func (c *Client) read(ctx context.Context, path string) ([]byte, error) {
+	addr, header, err := c.observers()
+	if err != nil {
+		return nil, err
+	}
+	return c.ask(ctx, http.MethodGet, addr, path, header, nil)
 }
 
 func (c *Client) ask(ctx context.Context, method, addr, path string, header http.Header, body []byte) ([]byte, error) {
@@ -125,8 +162,8 @@ func pause(ctx context.Context, d time.Duration) error {
 	}
 }
 
-func getJSON[T any](ctx context.Context, c *Client, addr, path string) (v T, err error) {
-	b, err := c.get(ctx, addr, path)
+func getJSON[T any](ctx context.Context, c *Client, path string) (v T, err error) {
+	b, err := c.read(ctx, path)
 	if err != nil {
 		return v, err
 	}
@@ -142,33 +179,33 @@ func decode[T any](c *Client, path string, b []byte) (v T, err error) {
 
 // speak posts in the nation's name.
 func (c *Client) speak(ctx context.Context, path, mediaType string, body []byte) ([]byte, error) {
-	header := http.Header{"Content-Type": {mediaType}}
-	if c.Dir != "" {
-		switch token, err := node.ReadOperatorToken(c.Dir); {
-		case err == nil:
-			header.Set("Authorization", "Bearer "+token)
-		case !errors.Is(err, fs.ErrNotExist): // a node without the setting has none
-			return nil, fmt.Errorf("%s: %w", c.Nation, err)
-		}
+	header, err := c.token()
+	if err != nil {
+		return nil, err
 	}
+	header.Set("Content-Type", mediaType)
 	return c.ask(ctx, http.MethodPost, c.Operator, path, header, body)
 }
 
 // Network is what the node says of the network and itself.
 func (c *Client) Network(ctx context.Context) (observe.NetworkView, error) {
-	return getJSON[observe.NetworkView](ctx, c, c.Observe, "/v1/network")
+	return getJSON[observe.NetworkView](ctx, c, "/v1/network")
 }
 
 // Status is what the node tells its operator.
 func (c *Client) Status(ctx context.Context) (node.Status, error) {
-	return getJSON[node.Status](ctx, c, c.Operator, "/v1/status")
+	b, err := c.ask(ctx, http.MethodGet, c.Operator, "/v1/status", nil, nil)
+	if err != nil {
+		return node.Status{}, err
+	}
+	return decode[node.Status](c, "/v1/status", b)
 }
 
 // Verdicts are all FINAL verdicts, oldest first.
 func (c *Client) Verdicts(ctx context.Context) ([]observe.VerdictView, error) {
 	var out []observe.VerdictView
 	for path := "/v1/verdicts?limit=500"; path != ""; {
-		page, err := getJSON[observe.VerdictList](ctx, c, c.Observe, path)
+		page, err := getJSON[observe.VerdictList](ctx, c, path)
 		if err != nil {
 			return nil, err
 		}
@@ -185,16 +222,16 @@ func (c *Client) Verdicts(ctx context.Context) ([]observe.VerdictView, error) {
 
 // Evidence is the two files that, with the policy, prove a verdict.
 func (c *Client) Evidence(ctx context.Context, id treaty.Hash) (entry, proof []byte, err error) {
-	if entry, err = c.get(ctx, c.Observe, "/v1/verdicts/"+id.String()+"/entry"); err != nil {
+	if entry, err = c.read(ctx, "/v1/verdicts/"+id.String()+"/entry"); err != nil {
 		return nil, nil, err
 	}
-	proof, err = c.get(ctx, c.Observe, "/v1/verdicts/"+id.String()+"/proof")
+	proof, err = c.read(ctx, "/v1/verdicts/"+id.String()+"/proof")
 	return entry, proof, err
 }
 
 // Checkpoint is the newest cosigned checkpoint, as it is; errors.Is errGone while nothing is final.
 func (c *Client) Checkpoint(ctx context.Context) ([]byte, error) {
-	return c.get(ctx, c.Observe, "/checkpoint")
+	return c.read(ctx, "/checkpoint")
 }
 
 // bundle is how many entries a full tile has.
@@ -207,7 +244,7 @@ func (c *Client) Entries(ctx context.Context, from, to, size uint64) ([][]byte, 
 	for k := from / bundle; k*bundle < to; k++ {
 		width := min(bundle, size-k*bundle)
 		tile := tlog.Tile{H: 8, L: -1, N: int64(k), W: int(width)}
-		b, err := c.get(ctx, c.Observe, "/"+torchwood.TilePath(tile))
+		b, err := c.read(ctx, "/"+torchwood.TilePath(tile))
 		if err != nil {
 			return nil, err
 		}
@@ -264,10 +301,15 @@ func (c *Client) Remark(ctx context.Context, text string) (treaty.Hash, error) {
 // Stream calls each with every verdict that becomes FINAL, until ctx ends or the stream breaks. It begins after the
 // ledger index last, or with what is new when last is negative.
 func (c *Client) Stream(ctx context.Context, last int64, each func(observe.VerdictView)) error {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+c.Observe+"/v1/stream", nil)
+	addr, header, err := c.observers()
 	if err != nil {
 		return err
 	}
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+addr+"/v1/stream", nil)
+	if err != nil {
+		return err
+	}
+	maps.Copy(req.Header, header)
 	if last >= 0 {
 		req.Header.Set("Last-Event-ID", strconv.FormatInt(last, 10))
 	}

@@ -28,6 +28,8 @@ type Founding struct {
 	NodeFile func(Seat) ([]byte, error)
 	// Hosts are the addresses of a nation's node; nil: 127.0.0.1 for all.
 	Hosts func(treaty.Nation) (Hosts, error)
+	// Publish is what the accord shows to the public. treaty.PublishFindings implies rules 2.
+	Publish treaty.Publish
 }
 
 // Seat is one nation's place in a testnet: its folder and what it needs to run there.
@@ -43,6 +45,8 @@ type Seat struct {
 	Keys      node.Keys
 	// Hostile is how its node attacks the others; zero: not at all.
 	Hostile Hostile
+	// HideSensors is the node's setting of that name. It is set under an accord with a public log.
+	HideSensors bool
 }
 
 // Testnet is a founded network.
@@ -120,6 +124,9 @@ func Found(c Founding) (*Testnet, error) {
 	accord, err := c.Scenario.Accord(members, c.Founded)
 	if err != nil {
 		return nil, fmt.Errorf("testnet: %w", err)
+	}
+	if accord.Policy.Publish = c.Publish; accord.Policy.HasPublicLog() {
+		accord.Policy.Rules = max(accord.Policy.Rules, 2)
 	}
 	founding, err := t.sign(accord)
 	if err != nil {
@@ -208,7 +215,7 @@ func (t *Testnet) seat(founding []byte, nodeFile func(Seat) ([]byte, error)) err
 	}
 	for i := range t.Seats {
 		s := &t.Seats[i]
-		s.Peers, s.Observers = peers, observers
+		s.Peers, s.Observers, s.HideSensors = peers, observers, t.Net.IsPublicLog()
 		if err := create(filepath.Join(s.Dir, FoundingName), founding, 0o644); err != nil {
 			return err
 		}

@@ -103,7 +103,7 @@ func (n *Session) fileAnswer(
 
 // Consultations are those about a party that a node lists, the newest first.
 func (c *Client) Consultations(ctx context.Context, about treaty.Party) ([]observe.ConsultationView, error) {
-	list, err := getJSON[observe.ConsultationList](ctx, c, c.Observe, "/v1/consultations?party="+string(about))
+	list, err := getJSON[observe.ConsultationList](ctx, c, "/v1/consultations?party="+string(about))
 	return list.Consultations, err
 }
 

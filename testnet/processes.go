@@ -54,6 +54,8 @@ type UpConfig struct {
 	Program   string
 	Launch    func(treaty.Nation) []string
 	UntilExit int
+	// Publish is that of Founding.
+	Publish treaty.Publish
 }
 
 // Up founds a testnet and starts its nodes. It returns as soon as they are started: Session.Join waits until they
@@ -77,7 +79,7 @@ func Up(c UpConfig) (*Processes, error) {
 	p := &Processes{Land: land, Program: c.Program, Launch: c.Launch, UntilExit: c.UntilExit}
 	founding := Founding{
 		Dir: c.Dir, Nations: c.Nations, Scenario: &onLand, Founded: treaty.TimeOf(now.Add(-time.Minute)),
-		Hosts: c.Hosts,
+		Hosts: c.Hosts, Publish: c.Publish,
 	}
 	rehearsed, err := founding.rehearse()
 	if err != nil {
@@ -385,7 +387,7 @@ func (p *Processes) Session(w Watch) *Session {
 			n.Hostile[s.Nation] = s.Hostile
 		}
 		c := NewClient(s.Nation, s.Ports.ObserveAddr(), s.Ports.OperatorAddr())
-		c.Dir = s.Dir
+		c.Dir, c.Ledger = s.Dir, p.Net.IsPublicLog()
 		n.Clients = append(n.Clients, c)
 	}
 	n.Down = func(k treaty.Nation) bool { return !p.Running(seats[k]) }

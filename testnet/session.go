@@ -348,6 +348,14 @@ func Inspect(ctx context.Context, t *Testnet, clients []*Client) []string {
 		if err != nil {
 			return []string{fmt.Sprintf("%s cannot be inspected: %v", c.Nation, err)}
 		}
+		if c.Ledger {
+			public, err := HTTPChain(ctx, c.Public())
+			if err != nil && !errors.Is(err, errGone) {
+				return []string{fmt.Sprintf("the public log of %s cannot be inspected: %v", c.Nation, err)}
+			} else if err == nil {
+				ch.Public = &public
+			}
+		}
 		in.Chains = append(in.Chains, ch)
 	}
 	return Check(in)

@@ -3,7 +3,9 @@ package testnet
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"time"
 
 	"truceline/treaty"
 )
@@ -30,7 +32,7 @@ type Proven struct {
 func Prove(ctx context.Context, t *Testnet, clients []*Client, verdicts []Sighting, told func(done int)) Proven {
 	p := Proven{Verdicts: len(verdicts)}
 	for i, v := range verdicts {
-		if err := proveOne(ctx, t, clients[i%len(clients)], v); err != nil {
+		if err := proveOne(ctx, t, clients[i%len(clients)].Public(), v); err != nil {
 			p.Problems = append(p.Problems, fmt.Sprintf("verdict %s: %v", v.ID.Short(), err))
 		} else {
 			p.Verified++
@@ -40,8 +42,16 @@ func Prove(ctx context.Context, t *Testnet, clients []*Client, verdicts []Sighti
 	return p
 }
 
+// publishedWithin is how long a final verdict may take to appear in a public log, in real time.
+const publishedWithin = treaty.PublishEvery + catchUpWithin
+
 func proveOne(ctx context.Context, t *Testnet, c *Client, v Sighting) error {
 	entry, proof, err := c.Evidence(ctx, v.ID)
+	for until := time.Now().Add(publishedWithin); t.Net.IsPublicLog() && errors.Is(err, errGone) && time.Now().Before(until); {
+		if err = pause(ctx, retryEvery); err == nil {
+			entry, proof, err = c.Evidence(ctx, v.ID)
+		}
+	}
 	if err != nil {
 		return err
 	}
@@ -52,7 +62,7 @@ func proveOne(ctx context.Context, t *Testnet, c *Client, v Sighting) error {
 	if err != nil {
 		return fmt.Errorf("proof of %s: %w", c.Nation, err)
 	}
-	if index != v.Index {
+	if index != v.Index && !t.Net.IsPublicLog() { // a public log numbers its entries itself
 		return fmt.Errorf("proof of %s is for entry %d, it was shown as %d", c.Nation, index, v.Index)
 	}
 	told, err := t.Net.ParseVerdict(entry)

@@ -88,7 +88,12 @@ lines:
 	out = fmt.Appendf(out, stretchesTemplate, off, strings.Join(watchers, ", "))
 	out = append(out, policyTemplate...)
 	const about = "how this ledger is counted; a node needs a version of truceline that knows them"
-	return fmt.Appendf(out, "  rules: %d # %s\n", set, about), nil
+	out = fmt.Appendf(out, "  rules: %d # %s\n", set, about)
+	if off = "# "; set >= 2 {
+		off = ""
+	}
+	return fmt.Appendf(out, "  %spublish: findings # rules 2: the public gets the verdicts, and not the ledger, "+
+		"which gives sensors away\n", off), nil
 }
 
 // stretchesTemplate takes what comments the watchers out, if anything, and their list.

@@ -58,6 +58,7 @@ type Config struct {
 
 // Summary counts the content of a ledger.
 type Summary struct {
+	Origin        string                  `json:"origin"`
 	Entries       int64                   `json:"entries"`
 	Bytes         int64                   `json:"bytes"` // of the entries
 	Signed        string                  `json:"signed"`
@@ -79,6 +80,7 @@ func Read(ctx context.Context, c Config) (*Summary, error) {
 		return nil, err
 	}
 	checkpoint = offline.Restore(checkpoint)
+	c.Net = c.Net.LogOf(checkpoint)
 	signed, err := offline.OpenLedger(checkpoint, c.Net.Policy())
 	if err != nil {
 		return nil, offline.Rewritten(fmt.Errorf("%w: %w", ErrWrong, err), CheckpointPath, checkpoint)
@@ -133,7 +135,7 @@ func Read(ctx context.Context, c Config) (*Summary, error) {
 
 // Checkpoint checks a cosigned checkpoint and returns its tree size.
 func Checkpoint(net *treaty.Network, checkpoint []byte) (size int64, err error) {
-	signed, err := offline.OpenLedger(offline.Restore(checkpoint), net.Policy())
+	signed, err := offline.OpenLedger(offline.Restore(checkpoint), net.LogOf(checkpoint).Policy())
 	if err != nil {
 		return 0, fmt.Errorf("%w: %w", ErrWrong, err)
 	}

@@ -24,9 +24,11 @@ type checker struct {
 func newChecker(net *treaty.Network) *checker {
 	// Scripts read these keys whether or not the ledger holds such a verdict.
 	verdicts := map[string]int{treaty.Breach.String(): 0, treaty.NoBreach.String(): 0, treaty.Inconclusive.String(): 0}
-	k := &checker{Summary: Summary{Verdicts: verdicts, Records: map[treaty.Nation]int64{}}, net: net}
+	k := &checker{Summary: Summary{Origin: net.Origin(), Verdicts: verdicts, Records: map[treaty.Nation]int64{}}, net: net}
 	if err := net.Accord.CheckRules(); err != nil {
 		k.NotRecounted = err.Error()
+	} else if net.IsPublicLog() {
+		k.NotRecounted = "a public log has no attestations; a member's auditor can recount its ledger"
 	} else {
 		k.state = tally.New(net)
 	}
@@ -37,6 +39,9 @@ func (k *checker) take(e []byte) error {
 	i := k.Entries
 	k.Entries++
 	k.Bytes += int64(len(e))
+	if k.net.IsPublicLog() && treaty.IsDerived(e) && k.net.Accord.CheckRules() == nil {
+		return k.count(e)
+	}
 	if k.state == nil {
 		return k.takeUncounted(e)
 	}

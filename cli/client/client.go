@@ -17,6 +17,7 @@ import (
 	"net/url"
 	"os"
 	"os/user"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -32,7 +33,9 @@ import (
 type Client struct {
 	Base *url.URL
 	HTTP *http.Client
-	dir  string // the node's folder, where the operator's token is; "": not known
+	// Ledger reports whether Base leads to the members' ledger instead of what the accord publishes.
+	Ledger bool
+	dir    string // the node's folder, where the operator's token is; "": not known
 	// speaker is the header by which a node knows who speaks for the nation.
 	speaker http.Header
 }
@@ -40,8 +43,41 @@ type Client struct {
 // MaxAnswer bounds a JSON answer: a page of 500 verdicts of about 2 KiB, or a network with a 3,000-vertex line.
 const MaxAnswer = 8 << 20
 
-// New takes "127.0.0.1:8701" or a URL.
+// New takes "127.0.0.1:8701" or a URL. It also takes the folder of a node that runs on this machine, and then reads
+// the members' ledger from that node's operator listener.
 func New(at string) (*Client, error) {
+	if _, err := os.Stat(filepath.Join(at, nodedir.NodeFile)); err == nil && at != "" {
+		return ledgerOf(at)
+	}
+	return atAddress(at)
+}
+
+func ledgerOf(dir string) (*Client, error) {
+	at, err := operatorAddress(dir)
+	if err != nil {
+		return nil, err
+	}
+	host, accord, other := strings.Cut(at, "/accords/")
+	if at = host + "/ledger"; other {
+		at += "/accords/" + accord
+	}
+	cl, err := atAddress(at)
+	if err != nil {
+		return nil, err
+	}
+	cl.dir, cl.Ledger = dir, true
+	return cl, cl.Introduce()
+}
+
+// Log returns the network with the origin and policy of the log that the client reads.
+func (c *Client) Log(net *treaty.Network) *treaty.Network {
+	if c.Ledger {
+		return net.Ledger()
+	}
+	return net
+}
+
+func atAddress(at string) (*Client, error) {
 	if !strings.Contains(at, "://") {
 		at = "http://" + at
 	}
@@ -223,21 +259,30 @@ func Operator(c *ucli.Context) (*Client, error) {
 			return nil, term.Usagef("%s: give --operator ADDRESS, or --dir FOLDER of a node on this machine",
 				term.Path(c))
 		}
-		r := nodedir.RunningIn(dir)
-		switch {
-		case r == nil:
-			return nil, term.Unreachable(fmt.Errorf("no node runs in %s: start it with truceline node run --dir %s",
-				dir, dir))
-		case r.Operator == "":
-			return nil, term.Unreachable(fmt.Errorf("the node in %s has no operator listener: set operator in node.yaml", dir))
+		var err error
+		if at, err = operatorAddress(dir); err != nil {
+			return nil, err
 		}
-		at = r.Operator
 	}
-	cl, err := New(at)
-	if err == nil {
-		cl.dir = dir
+	cl, err := atAddress(at)
+	if err != nil {
+		return nil, err
 	}
-	return cl, err
+	cl.dir = dir
+	_ = cl.Introduce() // most requests need no token; those that do get an error that names it
+	return cl, nil
+}
+
+// operatorAddress returns the operator's listener of the node that runs in a folder.
+func operatorAddress(dir string) (string, error) {
+	switch r := nodedir.RunningIn(dir); {
+	case r == nil:
+		return "", term.Unreachable(fmt.Errorf("no node runs in %s: start it with truceline node run --dir %s", dir, dir))
+	case r.Operator == "":
+		return "", term.Unreachable(fmt.Errorf("the node in %s has no operator listener: set operator in node.yaml", dir))
+	default:
+		return r.Operator, nil
+	}
 }
 
 // Patiently is get for many answers: it waits when the node says that it is asked too much at once.

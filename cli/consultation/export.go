@@ -249,7 +249,7 @@ func (k *collector) record(id treaty.Hash) (p offline.Proven, err error) {
 	if err != nil {
 		return p, term.Unreachable(err)
 	}
-	if p, err = k.entry(index); err == nil && treaty.HashOf(p.Entry) != id {
+	if p, err = k.entry(index); err == nil && treaty.EntryID(p.Entry) != id {
 		err = term.Unreachable(fmt.Errorf("the node shows another record for %s: ask another node", id.Short()))
 	}
 	return p, err

@@ -100,7 +100,7 @@ func misbehaviourShow(c *ucli.Context) error {
 		return err
 	}
 	// Who is named must be whom the record with this id accuses; whether it convicts takes the accord.
-	r, err := treaty.ParseRecord(entry)
+	r, err := treaty.PeekRecord(entry)
 	if err != nil || r.ID != id || r.Misbehaviour == nil || r.Misbehaviour.Accused != v.Accused ||
 		r.Misbehaviour.Kind != v.Kind ||
 		!strings.HasPrefix(v.Text, string(v.Accused)+" ") {

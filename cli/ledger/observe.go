@@ -63,6 +63,9 @@ func observeHere(c *ucli.Context) error {
 	if cfg.Net, cfg.Founding, err = verify.TrustedAccord(c, func() ([]byte, error) { return cl.Get(c.Context, "/v1/founding", treaty.MaxFounding) }); err != nil {
 		return err
 	}
+	if cl.Ledger {
+		return term.Usagef("--from %s: give the address of a node's public API, not a node's folder", c.String("from"))
+	}
 	file := c.String("checkpoint")
 	if file == "" {
 		file = cfg.Net.Digest.Short() + ".checkpoint"

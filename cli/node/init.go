@@ -46,7 +46,7 @@ func nodeInit(c *ucli.Context) error {
 		Nation: nation, Accord: net.Digest.String(), Founding: nodedir.FoundingFile, Data: "data",
 		Listen: c.StringSlice("listen"),
 		Peers:  peers, Observe: c.String("observe"), Operator: c.String("operator"), OperatorToken: true,
-		Review: c.Bool("review"), LogLevel: slog.LevelInfo,
+		HideSensors: true, Review: c.Bool("review"), LogLevel: slog.LevelInfo,
 	}
 	if len(f.Listen) == 0 {
 		f.Listen = own

@@ -125,7 +125,7 @@ func nodeConfig(dir string, f *nodefile.File, log *slog.Logger) (node.Config, er
 	if cfg.Sources, cfg.Inventory, err = nodedir.Sources(dir, f, log); err != nil {
 		return cfg, err
 	}
-	cfg.Silence = f.Silence
+	cfg.Silence, cfg.HideSensors = f.Silence, public.HideSensors
 	if cfg.Receivers, err = receivers(dir, f.Alerts); err != nil {
 		return cfg, err
 	}
@@ -149,7 +149,7 @@ func nodeConfig(dir string, f *nodefile.File, log *slog.Logger) (node.Config, er
 
 // observersConfig is what node.yaml says of the observers' pages.
 func observersConfig(dir string, f *nodefile.File) (cfg node.Config, err error) {
-	cfg.Observers = f.Observers
+	cfg.Observers, cfg.HideSensors = f.Observers, f.HideSensors
 	if cfg.TrustedProxies, err = nodefile.Proxies(f.TrustedProxies); err != nil {
 		return cfg, err
 	}

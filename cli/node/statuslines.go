@@ -79,6 +79,10 @@ func summaryLines(s *node.Status, d *term.Display, now time.Time) (out []string)
 		row("disk", "%.1f GiB free of %.1f GiB; cited evidence takes %s",
 			float64(s.Disk.Free)/(1<<30), float64(s.Disk.Total)/(1<<30), sizeWords(s.Cited.Bytes))
 	}
+	if s.SensorsExposed {
+		row("warning", "the listeners show when sensors hear something and where they stand: "+
+			"set hide_sensors: true in node.yaml")
+	}
 	if a := s.Alerts; a != nil {
 		row("alerts", "to %s; %d wait", strings.Join(a.Receivers, " and "), a.Waiting)
 	} else {

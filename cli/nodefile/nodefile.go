@@ -49,7 +49,9 @@ type File struct {
 	Sensors string `yaml:"sensors,omitempty"`
 	// OperatorToken: only who has the node's operator.token speaks for the nation on the operator's listener.
 	OperatorToken bool `yaml:"operator_token,omitempty"`
-	Review        bool `yaml:"review,omitempty"`
+	// HideSensors keeps metrics off the public listener, and sensors' positions behind the token.
+	HideSensors bool `yaml:"hide_sensors,omitempty"`
+	Review      bool `yaml:"review,omitempty"`
 	// Basemap is a GeoJSON file of towns, rivers and borders for the observers' map.
 	Basemap string `yaml:"basemap,omitempty"`
 	// Inventory is the file that lists the nation's sensors.
@@ -345,6 +347,8 @@ func (f *File) Encode() []byte {
 	}
 	put("The operator's own listener: status, review, sensors' input. Keep it on loopback or a guarded network; empty: none.", one("operator", f.Operator))
 	put("true: reviews, notices and remarks need the token that the node writes to operator.token in this folder.\nfalse: whoever reaches the operator's listener speaks for the nation.", one("operator_token", f.OperatorToken))
+	put("true: the public listener shows none of the node's metrics, which tell when its sensors hear something,\n"+
+		"and the operator's listener shows where they stand only with the token.", one("hide_sensors", f.HideSensors))
 	if f.Sensors != "" {
 		put("A listener for sensors and observers' phones alone; the operator's takes their input too.",
 			one("sensors", f.Sensors))

@@ -226,7 +226,7 @@ func (p *Page) network(w http.ResponseWriter, r *http.Request) {
 			fmt.Errorf("%w: the node is of accord %s, not of %s", errFalse, v.Accord.Short(), net.Digest.Short())))
 		return
 	}
-	v.Name, v.Origin, v.Exercise, v.Epoch, v.N, v.F, v.Quorum = a.Name, a.Origin, a.Exercise, a.Epoch, net.N, net.F,
+	v.Name, v.Origin, v.Exercise, v.Epoch, v.N, v.F, v.Quorum = a.Name, net.Origin(), a.Exercise, a.Epoch, net.N, net.F,
 		net.Q
 	v.Parties, v.Lines, v.Zones, v.Clauses, v.Stretches = a.Parties, a.Lines, a.Zones, a.Clauses, a.Stretches
 	said := v.Members

@@ -180,15 +180,20 @@ func (p *Page) incident(w http.ResponseWriter, r *http.Request) {
 		}
 		err = p.record(r.Context(), &v.Records[i])
 	}
-	if err == nil && (len(v.Records) == 0 || v.Records[0].Incident == nil ||
-		v.Records[0].ID.String() != r.PathValue("id")) {
+	// A public log has no proposal: its verdicts name the incident.
+	if v.ID = (treaty.Hash{}); len(v.Records) > 0 && v.Records[0].Incident != nil {
+		v.ID = v.Records[0].ID
+	} else if p.cfg.Net.IsPublicLog() && len(v.Verdicts) > 0 {
+		v.ID = v.Verdicts[0].Verdict.Incident
+	}
+	if err == nil && v.ID.String() != r.PathValue("id") {
 		err = fmt.Errorf("%w: the node shows another incident", errFalse)
 	}
 	if err != nil {
 		p.fail(w, p.refuse("incident "+r.PathValue("id"), err))
 		return
 	}
-	v.ID, v.Exercise = v.Records[0].ID, p.cfg.Net.Accord.Exercise
+	v.Exercise = p.cfg.Net.Accord.Exercise
 	if !strings.HasPrefix(v.Next, "/v1/incidents/"+v.ID.String()+"?") {
 		v.Next = ""
 	}
@@ -200,7 +205,7 @@ func (p *Page) record(ctx context.Context, v *observe.RecordView) error {
 	if err != nil {
 		return err
 	}
-	rec, err := p.cfg.Net.ParseRecord(entry)
+	rec, err := p.cfg.Net.ReadRecord(entry)
 	if err != nil {
 		return err
 	}
@@ -261,7 +266,7 @@ func (p *Page) checkpointView(w http.ResponseWriter, r *http.Request) {
 	}
 	tree, note := p.ledger.now()
 	v := observe.CheckpointView{
-		Origin: p.cfg.Net.Accord.Origin, Exercise: p.cfg.Net.Accord.Exercise, Size: uint64(tree.N),
+		Origin: p.cfg.Net.Origin(), Exercise: p.cfg.Net.Accord.Exercise, Size: uint64(tree.N),
 		Root: treaty.Hash(tree.Hash), Note: string(note),
 		Signers: []treaty.Nation{},
 	}

@@ -113,7 +113,7 @@ func (c *checked) harmRemarks(records []Proven) (out []harmRemark, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("remark %s: %w", name, err)
 		}
-		r, err := c.net.ParseRecord(p.Entry)
+		r, err := c.net.ReadRecord(p.Entry)
 		if err != nil {
 			return nil, fmt.Errorf("remark %s: %w", name, err)
 		}

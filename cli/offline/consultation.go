@@ -235,7 +235,7 @@ func verifyPredecessor(d Dossier, next *treaty.Network, began *treaty.Consultati
 		return nil, fmt.Errorf("%w: accord %s does not follow accord %s", treaty.ErrWrongAccord, next.Digest.Short(),
 			net.Digest.Short())
 	}
-	d.Policy = net.Policy()
+	d.Policy = net.LogOf(d.Checkpoint).Policy()
 	out, err := VerifyConsultation(&d)
 	if err == nil && (out.Party != began.Party || began.Event != treaty.EventAsked) {
 		return nil, fmt.Errorf("%w: it is not the one that this consultation continues", treaty.ErrMalformed)
@@ -330,14 +330,14 @@ func (out *Consulted) checkAnswers(
 ) error {
 	have, latest := map[treaty.Hash]bool{}, map[treaty.Nation]Answered{}
 	for _, p := range records {
-		id := treaty.HashOf(p.Entry)
+		id := treaty.EntryID(p.Entry)
 		at, err := under.prove(p)
 		var r *treaty.Record
 		if err == nil {
-			r, err = under.net.ParseRecord(p.Entry)
+			r, err = under.net.ReadRecord(p.Entry)
 		}
 		if err == nil && r.Delivery == nil {
-			err = fmt.Errorf("%w: the record is %q, not a government's answer", treaty.ErrMalformed, r.Type())
+			err = fmt.Errorf("%w: the record is not a government's answer", treaty.ErrMalformed)
 		}
 		if err != nil {
 			return fmt.Errorf("answer %s: %w", id.Short(), err)

@@ -50,7 +50,7 @@ func VerifyCoverage(file []byte, net *treaty.Network) (*Covered, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %.40q is not a date", treaty.ErrMalformed, f.Day)
 	}
-	ledger, err := OpenLedger([]byte(f.Checkpoint), net.Policy())
+	ledger, err := OpenLedger([]byte(f.Checkpoint), net.LogOf([]byte(f.Checkpoint)).Policy())
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +80,8 @@ func VerifyCoverage(file []byte, net *treaty.Network) (*Covered, error) {
 	return out, nil
 }
 
-// openProven checks that an entry is in a ledger, and that the nation that it names signed it.
+// openProven checks that an entry is in a ledger, and that the nation that it names signed it. A statement has no
+// signature but those of the checkpoint.
 func openProven(p *treaty.ProvenRecord, tree tlog.Tree, net *treaty.Network) (*treaty.Record, error) {
 	var path tlog.RecordProof
 	for _, text := range p.Path {
@@ -97,9 +98,9 @@ func openProven(p *treaty.ProvenRecord, tree tlog.Tree, net *treaty.Network) (*t
 		return nil, fmt.Errorf("%w: it is not in the ledger that the nations signed, or was changed: %v",
 			treaty.ErrBadSignature, err)
 	}
-	r, err := net.ParseRecord(p.Entry)
-	if err != nil {
-		return nil, err
+	r, err := net.ReadRecord(p.Entry)
+	if err != nil || treaty.IsStatement(p.Entry) {
+		return r, err
 	}
 	return r, net.Verify(r.Signed)
 }

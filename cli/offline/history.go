@@ -100,7 +100,7 @@ func follow(last *treaty.Network, links []*treaty.Link) (next *treaty.Network, s
 func (h *History) add(n *treaty.Network, confirmed bool) {
 	h.nets = append(h.nets, n)
 	h.Steps = append(h.Steps, Step{
-		n.Digest, n.Accord.Name, n.Accord.Origin, n.Accord.Epoch, n.Accord.Founded,
+		n.Digest, n.Accord.Name, n.Origin(), n.Accord.Epoch, n.Accord.Founded,
 		n.Nations(), confirmed,
 	})
 }

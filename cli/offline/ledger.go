@@ -1,6 +1,7 @@
 package offline
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"strings"
@@ -88,7 +89,7 @@ func (l *Ledger) Verdicts(entries iter.Seq2[int64, []byte]) ([]Listed, error) {
 		if v.Outcome != treaty.Inconclusive || !v.Amends.IsZero() {
 			continue
 		}
-		begun := v.Incident
+		begun := cmp.Or(v.Case, v.Incident)
 		for !amends[begun].IsZero() { // ends, because an incident can only amend an earlier one
 			begun = amends[begun]
 		}

@@ -25,29 +25,26 @@ type Convicted struct {
 
 // VerifyMisbehaviour checks a misbehaviour's ledger entry from the accord and nothing else; proof may be nil.
 func VerifyMisbehaviour(net *treaty.Network, entry, proof []byte) (*Convicted, error) {
-	r, err := treaty.ParseRecord(entry)
+	r, err := treaty.PeekRecord(entry)
 	if err != nil {
 		return nil, err
 	}
 	if r.Misbehaviour == nil {
-		return nil, fmt.Errorf("%w: the entry is %q, not a misbehaviour", treaty.ErrMalformed, r.Type())
+		return nil, fmt.Errorf("%w: the entry is not a misbehaviour", treaty.ErrMalformed)
 	}
-	if err := net.Verify(r.Signed); err != nil {
-		return nil, fmt.Errorf("the report: %w", err)
-	}
-	p, err := net.CheckMisbehaviour(r.Misbehaviour)
+	text, err := convicts(net, r, proof != nil)
 	if err != nil {
 		return nil, err
 	}
 	out := &Convicted{
-		Valid: true, ID: r.ID, Accused: r.Misbehaviour.Accused, Kind: r.Misbehaviour.Kind, Text: p.Text,
+		Valid: true, ID: r.ID, Accused: r.Misbehaviour.Accused, Kind: r.Misbehaviour.Kind, Text: text,
 		Reporter: r.Nation,
 		Accord:   net.Digest, Exercise: net.Accord.Exercise,
 	}
 	if proof == nil {
 		return out, nil
 	}
-	policy := net.Policy()
+	policy := net.LogOf(proof).Policy()
 	if out.Checkpoint, out.Index, err = treaty.VerifyEntry(entry, proof, policy); err != nil {
 		return nil, err
 	}
@@ -60,4 +57,21 @@ func VerifyMisbehaviour(net *treaty.Network, entry, proof []byte) (*Convicted, e
 	}
 	out.Final = true
 	return out, nil
+}
+
+// convicts checks the accused's signatures, and returns in words what they prove. A public log has only a quorum's word
+// that it checked them, so its entry counts only with a proof.
+func convicts(net *treaty.Network, r *treaty.Record, withProof bool) (text string, err error) {
+	if m := r.Misbehaviour; r.Signed == nil {
+		if !withProof {
+			return "", fmt.Errorf("%w: this entry of a public log lacks the nation's signatures: give its proof too",
+				treaty.ErrNotFinal)
+		}
+		return (&treaty.Convicts{Accused: m.Accused, Kind: m.Kind}).Text(), nil
+	}
+	if err := net.Verify(r.Signed); err != nil {
+		return "", fmt.Errorf("the report: %w", err)
+	}
+	p, err := net.CheckMisbehaviour(r.Misbehaviour)
+	return p.Text, err
 }

@@ -41,6 +41,9 @@ type Verified struct {
 	Verdict *treaty.Verdict `json:"verdict"`
 	// History leads from the trusted accord to the verdict's, if they differ.
 	History []Step `json:"history,omitempty"`
+	// AnchoredBy is the later accord whose nations vouch for the verdict, if its own accord's keys were not used.
+	// Origin, Signers, Witnesses and Signed are then that accord's.
+	AnchoredBy treaty.Hash `json:"anchored_by,omitzero"`
 }
 
 // Verify checks a verdict's ledger entry from three files and nothing else: no network, no node, no clock.

@@ -6,12 +6,38 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"truceline/treaty"
 )
 
 // A packed verdict is one text file with a verdict's entry, proof and policy as PEM blocks (RFC 7468). It has only
 // short ASCII lines, and text around the blocks is ignored, so it also verifies inside a saved e-mail.
 
 var packedTypes = [3]string{"TRUCELINE VERDICT", "TRUCELINE PROOF", "TRUCELINE POLICY"}
+
+// anchorType marks the further block of a verdict whose accord has ended and is anchored in a later one.
+const anchorType = "TRUCELINE ANCHOR"
+
+// PackAnchor returns the block to append to a packed verdict for its encoded treaty.AnchorProof.
+func PackAnchor(anchor []byte) []byte {
+	return pem.EncodeToMemory(&pem.Block{Type: anchorType, Bytes: anchor})
+}
+
+// UnpackAnchor returns the anchor proof in a packed verdict or in a file of its own, or nil for any other file.
+func UnpackAnchor(b []byte) *treaty.AnchorProof {
+	for block, rest := pem.Decode(packedText(b)); block != nil; block, rest = pem.Decode(rest) {
+		if block.Type == anchorType {
+			b = block.Bytes
+		}
+	}
+	p, _ := treaty.DecodeAnchorProof(b)
+	return p
+}
+
+func packedText(b []byte) []byte {
+	text := []byte(strings.Join(textLines(b), "\n") + "\n")
+	return bytes.ReplaceAll(text, []byte("=3D"), []byte("=")) // padding in a mail saved as quoted-printable
+}
 
 // Pack returns one file that holds a verdict's entry, proof and policy. The file says nothing about the verdict in
 // words, because nothing would verify them.
@@ -26,11 +52,10 @@ func Pack(entry, proof, policy []byte) []byte {
 
 // Unpack returns the entry, proof and policy in a file of Pack, or nil for any other file.
 func Unpack(b []byte) ([][]byte, error) {
-	text := []byte(strings.Join(textLines(b), "\n") + "\n")
+	text := packedText(b)
 	if !bytes.Contains(text, []byte("-----BEGIN TRUCELINE ")) {
 		return nil, nil
 	}
-	text = bytes.ReplaceAll(text, []byte("=3D"), []byte("=")) // padding in a mail saved as quoted-printable
 	files := make([][]byte, len(packedTypes))
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
 		i := slices.Index(packedTypes[:], block.Type)

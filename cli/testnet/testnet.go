@@ -48,6 +48,8 @@ func Command() *ucli.Command {
 						Name: "speed", Value: 1,
 						Usage: "sensor clock of all nodes: how many times as fast as real time",
 					},
+					term.Text("publish", "everything",
+						"`WHAT` the public listeners show: everything, or findings, which hides the sensors (rules 2)"),
 					&ucli.StringSliceFlag{
 						Name: "adversary", Usage: "a hostile nation and what it does, as `NATION=BEHAVIOUR+BEHAVIOUR` (see truceline testnet adversaries); may be repeated",
 					},
@@ -130,7 +132,7 @@ func nodeFileOf(s testnet.Seat, accord treaty.Hash, pace testnet.Pace, clock *te
 		Data:   testnet.DataName,
 		Listen: s.Ports.Multiaddrs(), Peers: map[treaty.Nation][]string{}, Observe: s.Ports.ObserveAddr(),
 		Operator:      s.Ports.OperatorAddr(),
-		OperatorToken: true, Timing: nodefile.Timing{
+		OperatorToken: true, HideSensors: s.HideSensors, Timing: nodefile.Timing{
 			Heartbeat: pace.Timing.Heartbeat, Election: pace.Timing.Election, Lease: pace.Timing.Lease,
 			Commit: pace.Timing.Commit,
 			Round:  pace.RoundTimeout,
@@ -159,8 +161,13 @@ func testnetUp(c *ucli.Context) error {
 		return term.Usagef("there is a testnet in %s already: truceline testnet restart --dir %s starts its nodes again; for a new one choose another --dir",
 			c.String("dir"), c.String("dir"))
 	}
+	var publish treaty.Publish
+	if publish.UnmarshalText([]byte(c.String("publish"))) != nil {
+		return term.Usagef("--publish %q: use findings or everything", c.String("publish"))
+	}
 	p, err := testnet.Up(testnet.UpConfig{
-		Dir: c.String("dir"), Nations: c.Int("nations"), Land: land, Speed: c.Float64("speed"), NodeFile: nodeFileOf,
+		Publish: publish,
+		Dir:     c.String("dir"), Nations: c.Int("nations"), Land: land, Speed: c.Float64("speed"), NodeFile: nodeFileOf,
 		Adversaries: c.StringSlice("adversary"), MoreThanF: c.Bool("more-than-f"), UntilExit: c.Int("until-exit"),
 	})
 	if err != nil {

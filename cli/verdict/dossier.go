@@ -74,7 +74,7 @@ func verdictDossier(c *ucli.Context) error {
 		if err := cl.Read(c.Context, next, &page); err != nil {
 			return err
 		}
-		// the first is the incident
+		// The first is the incident, unless the log is public. A full page has more in either case.
 		if next = page.Next; len(page.Records) < 2 || !strings.HasPrefix(next, "/v1/incidents/") {
 			next = ""
 		}
@@ -128,5 +128,5 @@ func networkOf(c *ucli.Context, cl *client.Client) (*treaty.Network, error) {
 	if err != nil {
 		return nil, term.Unreachable(fmt.Errorf("the node's accord makes no network: %w", err))
 	}
-	return net, nil
+	return cl.Log(net), nil
 }

@@ -45,8 +45,15 @@ func verdictExport(c *ucli.Context) error {
 	if err != nil {
 		return fmt.Errorf("what the node sent does not verify; nothing was written; ask another node: %w", err)
 	}
-	if c.String("out") != "" {
-		return exportPacked(c, cl, v, offline.Pack(entry, proof, policy))
+	anchor, err := anchorOf(c, cl, v, entry)
+	if err != nil {
+		return err
+	}
+	if packed := offline.Pack(entry, proof, policy); c.String("out") != "" {
+		if anchor != nil {
+			packed = append(packed, offline.PackAnchor(anchor)...)
+		}
+		return exportPacked(c, cl, v, packed)
 	}
 	files := []string{id.String() + ".verdict", id.String() + ".tlog-proof", "policy.txt"}
 	dir := c.String("dir")
@@ -66,12 +73,17 @@ func verdictExport(c *ucli.Context) error {
 	if err := writeProof(c, files[1], proof, entry, policy); err != nil {
 		return err
 	}
+	written := map[string]any{"entry": files[0], "proof": files[1], "policy": files[2], "verified": v}
+	if file := filepath.Join(dir, id.String()+".anchor"); anchor != nil {
+		// An anchor under a newer accord takes the place of an older one.
+		if err := outfile.Write(c.Context, file, anchor, 0o644); err != nil {
+			return term.BadInput(err)
+		}
+		files, written["anchor"] = append(files, file), file
+	}
 	hintLater(c, cl, id)
 	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{
-			"entry": files[0], "proof": files[1], "policy": files[2],
-			"verified": v,
-		})
+		return term.PrintJSON(c, written)
 	}
 	for _, f := range files {
 		term.Printf(c, "%s\n", f)

@@ -136,7 +136,7 @@ func showVerdict(c *ucli.Context, v *treaty.Verdict, late map[treaty.Nation]*tre
 		{"dissenting", term.Dash(strings.Join(dissents, ", "))},
 		{"answered later", term.Dash(strings.Join(later, ", "))},
 		{"missing", term.Dash(term.Join(missing))},
-		{"independent evidence", term.Dash(term.Join(v.Independent))},
+		{"independent evidence", independent(v)},
 		{"resilience", fmt.Sprintf("tested without %d of them", v.Resilience)},
 		{"reasons", casefile.Reasons(v.Reasons)},
 		{"incident", v.Incident.String()},
@@ -155,6 +155,14 @@ func showVerdict(c *ucli.Context, v *treaty.Verdict, late map[treaty.Nation]*tre
 		rows = append(rows, []string{"supersedes", v.Amends.String()})
 	}
 	term.Columns(c.App.Writer, rows)
+}
+
+// independent names the independent nations, or counts them where the accord does not publish their names.
+func independent(v *treaty.Verdict) string {
+	if v.Witnesses > 0 {
+		return term.Count(int(v.Witnesses), "nation") + ", not named"
+	}
+	return term.Dash(term.Join(v.Independent))
 }
 
 func outcomeColour(f treaty.Finding) term.Colour {

@@ -31,7 +31,9 @@ func wholeList(c *ucli.Context, cl *client.Client, chosen client.Filter, limit i
 	if net, err := document.FoundingIn(c.String("policy"), policy); err != nil {
 		return nil, err
 	} else if net != nil {
-		name, policy = net.Digest, net.Policy() // the same file as truceline observe has
+		if policy = cl.Log(net).Policy(); cl.Log(net) == net {
+			name = net.Digest // the same file as truceline observe has
+		}
 	}
 	memory, err := observer.MemoryIn(c, cmp.Or(c.String("checkpoint"), name.Short()+".checkpoint"), cl.Base.String())
 	if err != nil {

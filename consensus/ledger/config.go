@@ -21,6 +21,9 @@ type Machine interface {
 	// Closed is the first window that is not closed for everybody; it never goes back, for what was sealed for those
 	// before it has been revealed.
 	Closed() treaty.Window
+	// Published is how many of the derived leaves the public log may show, under an accord that has one. It never goes
+	// back.
+	Published() uint64
 	// Encode is the whole state; Config.Load reads it.
 	Encode() []byte
 	// Clone is a copy that shares nothing that changes.

@@ -34,4 +34,10 @@
 //	k size    cosigned checkpoint note
 //	z         size of the last cosigned checkpoint
 //	x n       empty: entry n is missing. Only release 1 wrote it; a ledger that has one is removed and fetched anew
+//
+// Under an accord with a public log (PublicLog) its keys follow the prefix PublicPrefix:
+//
+//	e n, h n, i id   as above, for its entries; the id of a statement is that of its record
+//	f                its size, and the size of the ledger from which it was taken
+//	z                its last cosigned checkpoint note
 package ledger

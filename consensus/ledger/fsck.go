@@ -40,7 +40,7 @@ func Check(cfg Config, out *fsck.Report, progress fsck.Progress) (*Ledger, error
 	if c.damaged {
 		return nil, nil
 	}
-	l, err := Open(cfg)
+	l, err := openLedger(cfg)
 	switch {
 	case errors.Is(err, errReplay): // the entries are as they were certified, so a peer would send the same
 		out.Add(fsck.Finding{
@@ -57,7 +57,7 @@ func Check(cfg Config, out *fsck.Report, progress fsck.Progress) (*Ledger, error
 	case len(c.notes) > 0 && l.cosignedSize != c.notes[len(c.notes)-1]:
 		c.wrong("cosigned size", errors.New("it does not name the last cosigned checkpoint"))
 	default:
-		return l, nil
+		return l, checkPublicLog(l, out)
 	}
 	return nil, nil
 }
@@ -231,7 +231,7 @@ func (c *check) checkRoots() error {
 			if err != nil {
 				return err
 			}
-			bad = c.cfg.Net.VerifyNote(size, h, note)
+			bad = c.cfg.Net.Ledger().VerifyNote(size, h, note)
 		}
 		if bad != nil {
 			c.wrong(fmt.Sprintf("cosigned checkpoint %d", size), bad)

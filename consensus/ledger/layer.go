@@ -148,13 +148,14 @@ func (t *layer) apply(r *treaty.Record, out []Leaf) (_ []Leaf, taken bool, err e
 	return out, true, nil
 }
 
-// clockReading is ledger time and the first window that is not closed, as a machine has them.
+// clockReading is ledger time, the first window that is not closed and the published size, as a machine has them.
 type clockReading struct {
-	time   treaty.Time
-	closed treaty.Window
+	time      treaty.Time
+	closed    treaty.Window
+	published uint64
 }
 
-func clockOf(m Machine) clockReading { return clockReading{m.LedgerTime(), m.Closed()} }
+func clockOf(m Machine) clockReading { return clockReading{m.LedgerTime(), m.Closed(), m.Published()} }
 
 // endEntry notes that a Raft entry ends here, and keeps a mark when one is due.
 func (t *layer) endEntry(index, term uint64) {

@@ -2,7 +2,6 @@ package ledger
 
 import (
 	"fmt"
-	"sync"
 
 	"truceline/treaty"
 )
@@ -25,23 +24,19 @@ type Leaf struct {
 // changes) and fills the batch outside. Reset replays under it, because there is nothing to serve meanwhile, and a
 // certificate that seems to contradict the final layer is compared with it there.
 type Ledger struct {
-	cfg   Config
-	store store
-
-	mu sync.Mutex // held for a few microseconds a leaf; guards everything below
+	cfg Config
+	// tree is the final layer. Its mutex is held for a few microseconds a leaf, and guards everything below too.
+	tree
+	public *PublicLog // nil under an accord without one
 
 	// tentative is owned by Apply, between Done, Reset and Graft's Done, which trim or replace it.
 	tentative *layer
 	// stalled is why Apply takes nothing more; Reset clears it.
 	stalled error
 
-	// cert, finalSize and finalAt move in Done only: they say what is durable.
+	// cert, finalSize and finalClock move in Done only: they say what is durable.
 	cert       *treaty.Certificate
-	finalSize  uint64
 	finalClock clockReading
-	// cosignedSize and cosignedNote move in the Done of SetCosigned.
-	cosignedSize uint64
-	cosignedNote []byte
 	// staged is the certificate that waits for Done or Drop. While it is set, nobody replaces tentative.
 	staged *Staged
 	// cosigning is the cosigned checkpoint that does.
@@ -56,11 +51,23 @@ type Ledger struct {
 // replayed through the tally, the cosigned checkpoint. An empty store opens as an empty ledger.
 // Errors: ErrCorrupt, saying what and where; whatever the disk says.
 func Open(cfg Config) (*Ledger, error) {
+	l, err := openLedger(cfg)
+	if err != nil || !cfg.Net.Accord.Policy.HasPublicLog() {
+		return l, err
+	}
+	if l.public, err = openPublicLog(l); err != nil {
+		return nil, fmt.Errorf("open public log: %w", err)
+	}
+	return l, nil
+}
+
+// openLedger is Open without the public log.
+func openLedger(cfg Config) (*Ledger, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
 	l := &Ledger{cfg: cfg.withDefaults()}
-	l.store = store{db: l.cfg.DB, prefix: l.cfg.Prefix}
+	l.store, l.log = store{db: l.cfg.DB, prefix: l.cfg.Prefix}, l.cfg.Log
 	if err := l.load(); err != nil {
 		return nil, fmt.Errorf("open ledger: %w", err)
 	}

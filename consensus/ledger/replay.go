@@ -326,7 +326,7 @@ func (l *Ledger) checkNote(size, final uint64, note []byte) error {
 	if err != nil {
 		return err
 	}
-	text := l.cfg.Net.CheckpointText(treaty.Checkpoint{Size: size, Root: treaty.Hash(root)})
+	text := l.cfg.Net.Ledger().CheckpointText(treaty.Checkpoint{Size: size, Root: treaty.Hash(root)})
 	if !strings.HasPrefix(string(note), text+"\n") {
 		return fmt.Errorf("the note does not say size %d and root %s", size, treaty.Hash(root).Short())
 	}

@@ -234,6 +234,10 @@ func (l *Ledger) write(b *pebble.Batch, s *Staged, t *layer, cert *treaty.Certif
 	if err := l.store.putLeaves(b, s.From, leaves, hashes); err != nil {
 		return err
 	}
+	storedPublic, err := l.public.stage(b, leaves, s.To)
+	if err != nil {
+		return err
+	}
 	if due {
 		// m's machine is a clone that nobody else holds.
 		if err := b.Set(l.store.key(kindMark), encodeMark(m.size, m.machine.Encode()), nil); err != nil {
@@ -257,6 +261,9 @@ func (l *Ledger) write(b *pebble.Batch, s *Staged, t *layer, cert *treaty.Certif
 			l.cfg.Log.Error("ledger: cannot move the edge; restart this node", "size", s.To, "err", err)
 		}
 		l.cert, l.finalSize, l.finalClock = cert, s.To, at
+		if l.public != nil {
+			l.public.stored = storedPublic
+		}
 	}
 	return nil
 }

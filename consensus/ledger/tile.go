@@ -11,7 +11,7 @@ import (
 const maxTileLevel = 7
 
 // checkTile bounds a tile that somebody asked for and refuses what lies beyond the cosigned size.
-func (l *Ledger) checkTile(t tlog.Tile) error {
+func (l *tree) checkTile(t tlog.Tile) error {
 	if t.H != torchwood.TileHeight || t.L < -1 || t.L > maxTileLevel || t.N < 0 || t.W < 1 ||
 		t.W > torchwood.TileWidth {
 		return fmt.Errorf("%w: no tile of height %d, level %d, number %d, width %d", ErrNotFound, t.H, t.L, t.N, t.W)
@@ -27,7 +27,7 @@ func (l *Ledger) checkTile(t tlog.Tile) error {
 // Tile is the bytes of a C2SP tlog-tiles tile, as torchwood.ParseTilePath names it: level -1 is an entry bundle. A
 // partial tile of any width is served as soon as the cosigned tree has that many. The bytes of a tile never change.
 // Errors: ErrNotFinal (404: it may come), ErrNotFound (404: there is no such tile).
-func (l *Ledger) Tile(t tlog.Tile) ([]byte, error) {
+func (l *tree) Tile(t tlog.Tile) ([]byte, error) {
 	if t.L == -1 {
 		return l.EntryTile(t)
 	}
@@ -38,7 +38,7 @@ func (l *Ledger) Tile(t tlog.Tile) ([]byte, error) {
 }
 
 // EntryTile is the bytes of a C2SP tlog-tiles entry bundle: each entry behind its 16-bit length.
-func (l *Ledger) EntryTile(t tlog.Tile) ([]byte, error) {
+func (l *tree) EntryTile(t tlog.Tile) ([]byte, error) {
 	t.L = -1
 	if err := l.checkTile(t); err != nil {
 		return nil, err

@@ -56,6 +56,7 @@ func (c *counter) Apply(r *treaty.Record) (bool, [][]byte) {
 }
 
 func (c *counter) LedgerTime() treaty.Time { return c.Time }
+func (c *counter) Published() uint64       { return 0 }
 func (c *counter) Closed() treaty.Window   { return treaty.Window(c.Time) }
 func (c *counter) Encode() []byte          { return treaty.Encode(c) }
 

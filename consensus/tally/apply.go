@@ -22,7 +22,7 @@ type Result struct {
 	// attested to. For a repeated misbehaviour or notice, the record that had it first.
 	About treaty.Hash
 	// Derived are the ledger entries that follow from it, in order: bytes of treaty.Network.VerdictEntry,
-	// ConsultationEntry, SuccessorEntry and HourlyCountEntry.
+	// ConsultationEntry, SuccessorEntry, AnchoredEntry, StatementEntry and HourlyCountEntry.
 	Derived [][]byte
 }
 
@@ -109,7 +109,10 @@ func (s *State) Apply(r *treaty.Record) Result {
 		s.takeDelivery(r, now, &res)
 	case r.Support != nil:
 		s.takeSupport(i, r, now, &res)
+	case r.Anchor != nil:
+		s.takeAnchor(i, r.Anchor, now, &res)
 	}
+	s.deriveStatement(i, r, &res)
 	s.closeWindows(now)
 	if now > before {
 		s.decideExpired(now, &res)
@@ -119,6 +122,7 @@ func (s *State) Apply(r *treaty.Record) Result {
 		s.prune(now)
 	}
 	s.countDerived(now, &res)
+	s.publish(before, now, &res)
 	return res
 }
 

@@ -34,6 +34,8 @@ type attestation struct {
 	Withdrawn bool `cbor:"19,keyasint,omitempty"`
 	// Flight is absent before rules 2.
 	Flight *treaty.Flight `cbor:"20,keyasint,omitempty"`
+	// RadiusM is that of its 95 % region. It is absent under an accord without a public log.
+	RadiusM uint32 `cbor:"21,keyasint,omitempty"`
 }
 
 // keptCites is how many detections an attestation makes everybody remember for its author's sake. What is cited without
@@ -103,6 +105,9 @@ func (s *State) takeAttestation(i int, r *treaty.Record, now treaty.Time, res *R
 		Likelihood: a.Likelihood, Confidence: a.Confidence, Resilience: a.Resilience,
 		Modalities: setOf(a.Modalities), Reasons: setOf(a.Reasons), Cited: uint32(a.Cites.Len()),
 		Flight: a.Flight,
+	}
+	if s.public != nil {
+		e.RadiusM = radius95(a.Covariance)
 	}
 	for _, x := range a.Cites {
 		l := s.seals[x.Seal]

@@ -19,6 +19,8 @@
 //   - Under rules 2 only a place's watchers and their neighbours are independent (count.go), no finding follows a
 //     withdrawal (withdrawals.go), and a nation's remarks have a quota (remarks.go).
 //   - Under rules 2 a strike is a BREACH only by the party of its passage, and a passage carries one (flights.go).
+//   - With a public log no derived entry has an exact ledger time, a sequence number or the name of a witness, and
+//     entries are released at whole minutes (publication.go).
 //   - Nothing that comes late is excluded: it reopens what was INCONCLUSIVE, or amends (verdict.go).
 //   - Nobody's notices push out another's, and nobody's filing counts for more than its own word (notices.go).
 //   - No f nations choose the accord that follows this one (succession).

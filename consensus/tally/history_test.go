@@ -90,6 +90,8 @@ func TestHistories(t *testing.T) {
 				return b.String()
 			case "state":
 				return h.state.Describe(h.name)
+			case "published":
+				return fmt.Sprintf("%d entries\n", h.state.Published())
 			case "digest":
 				b := h.state.Encode()
 				return fmt.Sprintf("%d bytes, %s\n", len(b), treaty.HashOf(b))
@@ -111,6 +113,9 @@ func networkOf(t *testing.T, d *datadriven.TestData) (int, func(*treaty.Accord))
 	d.MaybeScanArgs(t, "rules", &rules)
 	return n, func(a *treaty.Accord) {
 		a.Policy.Resilience, a.Policy.OneModalityNations, a.Policy.Rules = uint32(res), uint32(one), uint32(rules)
+		if d.HasArg("findings") {
+			a.Policy.Publish = treaty.PublishFindings
+		}
 		if real {
 			a.Exercise, a.Origin = false, "verdicts.test/1"
 		}

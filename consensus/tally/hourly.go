@@ -45,9 +45,10 @@ func (s *State) countDerived(now treaty.Time, res *Result) {
 	}
 	for _, e := range res.Derived {
 		id := treaty.HashOf(e)
-		if treaty.IsVerdict(e) {
+		switch {
+		case treaty.IsVerdict(e):
 			h.Verdicts = h.Verdicts.Add(id)
-		} else {
+		case !treaty.IsStatement(e): // like the records that they stand for, statements are not counted
 			h.Others = h.Others.Add(id)
 		}
 	}
@@ -59,7 +60,11 @@ func (s *State) countDerived(now treaty.Time, res *Result) {
 	for i := range s.nations {
 		s.nations[i].remarks = 0
 	}
+	if s.public != nil {
+		clear(s.public.Statements)
+	}
 	res.Derived = append(res.Derived, s.net.HourlyCountEntry(&treaty.HourlyCount{
-		Verdicts: h.Verdicts, Others: h.Others, LedgerTime: now, Exercise: s.net.Accord.Exercise,
+		Verdicts: h.Verdicts, Others: h.Others, LedgerTime: s.net.Accord.Policy.EntryTime(now),
+		Exercise: s.net.Accord.Exercise,
 	}))
 }

@@ -87,7 +87,7 @@ func (h *history) run(f []string) (string, error) {
 	}
 	need := map[string]int{
 		"tick": 2, "seal": 3, "incident": 3, "attest": 4, "notice": 4, "again": 2, "ask": 3,
-		"answer": 3, "support": 3, "withdraw": 3,
+		"answer": 3, "support": 3, "withdraw": 3, "anchor": 2,
 	}
 	if len(words) < need[words[0]] {
 		return "", fmt.Errorf("needs %d words", need[words[0]])
@@ -171,6 +171,13 @@ func (h *history) run(f []string) (string, error) {
 			return &treaty.Remark{
 				About: treaty.HashOf(h.Net.VerdictEntry(h.verdicts[a.get("as", words[2])])),
 				Text:  "wrong", Withdraws: v,
+			}, nil
+		})
+	case "anchor": // anchor <nations> size=<n> [root=<text>]
+		return h.each(words[1], "anchor", a, func(treaty.Nation) (treaty.Body, error) {
+			return &treaty.Anchor{
+				Earlier: treaty.EarlierAccord{Digest: h.Net.Accord.Follows, Epoch: h.Net.Accord.Epoch - 1},
+				Size:    uint64(a.num("size", 1)), Root: treaty.HashOf([]byte(a["root"])),
 			}, nil
 		})
 	case "again": // again <record name>: the same bytes once more
@@ -429,6 +436,14 @@ func (h *history) take(name string, r *treaty.Record) string {
 				seconds(x.LedgerTime))
 			continue
 		}
+		if x, _, _, err := treaty.PeekAnchored(e); err == nil {
+			fmt.Fprintf(&b, "ANCHORED: %d entries, by %s\n", x.Anchor.Size, x.Nations)
+			continue
+		}
+		if x, err := h.Net.ReadRecord(e); err == nil {
+			fmt.Fprintf(&b, "STATEMENT of %s, signed at %s\n", h.name(x.ID), seconds(x.Time))
+			continue
+		}
 		h.verdict++
 		v, err := h.Net.ParseVerdict(e)
 		if err != nil {
@@ -464,6 +479,9 @@ func describeVerdict(v *treaty.Verdict, name func(treaty.Hash) string) string {
 	}
 	fmt.Fprintf(&b, ", missing %s\n  independent %s, modalities %v, e=%d, reasons %v\n", v.Missing, v.Independent,
 		v.Modalities, v.Resilience, v.Reasons)
+	if v.Witnesses > 0 {
+		fmt.Fprintf(&b, "  %d witnesses, within %d m\n", v.Witnesses, v.UncertaintyM)
+	}
 	fmt.Fprintf(&b, "  %s at %s, height %d mm, %s, likelihood %d, confidence %s, decided at %s\n  %s\n", v.Class,
 		v.Position,
 		v.Position.HAEmm, v.Time, v.Likelihood, v.Confidence, v.LedgerTime, v.Summary)

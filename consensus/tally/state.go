@@ -38,6 +38,8 @@ type State struct {
 	hourly         *hourly      // nil under rules without hourly counts
 	withdrawals    []withdrawal // by verdict
 	passages       treaty.Passages
+	anchors        []anchorVotes // by epoch
+	public         *publication  // nil under an accord without a public log
 
 	// What follows is found again from the above by index.
 	incidents map[treaty.Hash]*incident
@@ -76,7 +78,7 @@ type Contradiction struct {
 func New(net *treaty.Network) *State {
 	s := &State{
 		net: net, nations: make([]nation, net.N), seals: map[treaty.Hash]*seal{},
-		succession: succession.New(net), hourly: newHourly(net.Accord.Policy),
+		succession: succession.New(net), hourly: newHourly(net.Accord.Policy), public: newPublication(net),
 	}
 	if net.Accord.Answers != nil {
 		s.consult = consult.New(net)
@@ -156,6 +158,7 @@ func (s *State) Clone() *State {
 		net: s.net, nations: make([]nation, len(s.nations)), incidentsTaken: s.incidentsTaken,
 		closedBefore: s.closedBefore, seals: make(map[treaty.Hash]*seal, len(s.seals)),
 		succession: s.succession.Clone(), withdrawals: slices.Clone(s.withdrawals), passages: slices.Clone(s.passages),
+		anchors: cloneAnchors(s.anchors), public: s.public.clone(),
 	}
 	if s.consult != nil {
 		c.consult = s.consult.Clone()

@@ -65,8 +65,8 @@ func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) 
 func (s *State) verdict(c *incident, n outcome, now treaty.Time, carried, expired bool) *treaty.Verdict {
 	all := c.Attestations
 	v := &treaty.Verdict{
-		Incident: c.ID, Outcome: n.finding, LedgerTime: now, Exercise: s.net.Accord.Exercise,
-		Dissents: []treaty.Dissent{}, Missing: s.net.Missing(nationsOfAttestations(all)),
+		Incident: c.ID, Outcome: n.finding, LedgerTime: s.net.Accord.Policy.EntryTime(now),
+		Exercise: s.net.Accord.Exercise, Dissents: []treaty.Dissent{}, Missing: s.net.Missing(nationsOfAttestations(all)),
 	}
 	group := n.agreeing // what the numbers are taken from
 	reasons := n.failed
@@ -95,6 +95,7 @@ func (s *State) verdict(c *incident, n outcome, now treaty.Time, carried, expire
 	}
 	v.Independent, v.Resilience = s.nationsOf(n.independent), uint32(n.resilience)
 	v.Modalities, v.Reasons = listOfSet[treaty.Modality](n.modalities), listOfSet[treaty.Reason](reasons)
+	s.conceal(v, c, group)
 	if len(group) == 0 { // nobody has said anything: the proposer's estimate is all there is
 		v.Class, v.Time, v.Position, v.Confidence = c.Body.Class, c.Body.Time, c.Body.Position, treaty.ConfidenceLow
 		return v

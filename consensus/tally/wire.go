@@ -3,6 +3,7 @@ package tally
 import (
 	"bytes"
 	"encoding/binary"
+	"errors"
 	"fmt"
 
 	"truceline/consensus/tally/consult"
@@ -32,6 +33,10 @@ type stateWire struct {
 	Withdrawals []withdrawal `cbor:"10,keyasint,omitempty"`
 	// Passages is absent before rules 2.
 	Passages treaty.Passages `cbor:"11,keyasint,omitempty"`
+	// Anchors is absent while nobody has filed one.
+	Anchors []anchorVotes `cbor:"12,keyasint,omitempty"`
+	// Public is absent under an accord without a public log.
+	Public *publication `cbor:"13,keyasint,omitempty"`
 }
 
 type nationWire struct {
@@ -72,7 +77,7 @@ func (s *State) Encode() []byte {
 	w := stateWire{
 		Version: versionOf(s.net), Accord: s.net.Digest, Epoch: s.net.Accord.Epoch, Order: s.incidentsTaken,
 		Closed: uint64(s.closedBefore), Consult: s.consult, Hourly: s.hourly, Withdrawals: s.withdrawals,
-		Passages: s.passages,
+		Passages: s.passages, Anchors: s.anchors, Public: s.public,
 	}
 	if !s.succession.Empty() {
 		w.Succession = s.succession
@@ -167,7 +172,10 @@ func Decode(net *treaty.Network, b []byte) (*State, error) {
 	if err := s.checkPassages(w.Passages); err != nil {
 		return nil, err
 	}
-	s.withdrawals, s.passages = w.Withdrawals, w.Passages
+	if err := errors.Join(s.checkAnchors(w.Anchors), w.Public.check(net)); err != nil {
+		return nil, err
+	}
+	s.withdrawals, s.passages, s.anchors, s.public = w.Withdrawals, w.Passages, w.Anchors, w.Public
 	for i, m := range w.Nations {
 		if m.LastWindow > treaty.WindowOf(maxTime, net.Accord.Policy.Window()) ||
 			m.Named.IsZero() && !m.LastSeal.IsZero() {

@@ -114,7 +114,8 @@ func (s *State) withdrawFinding(k *eventCase, r *treaty.Remark, w *withdrawal, n
 		Position:   old.Position,
 		Confidence: treaty.ConfidenceLow, Attesters: by, Dissents: []treaty.Dissent{}, Missing: s.net.Missing(by),
 		Independent: []treaty.Nation{}, Modalities: []treaty.Modality{}, Reasons: []treaty.Reason{},
-		LedgerTime: now, Exercise: s.net.Accord.Exercise, Withdrawn: true,
+		LedgerTime: s.net.Accord.Policy.EntryTime(now), Exercise: s.net.Accord.Exercise, Withdrawn: true,
+		Case: old.Case,
 	}
 	if r.Earlier != nil {
 		v.EarlierAccord = r.Earlier.Digest

@@ -87,7 +87,7 @@ func (f *Finalizer) commitCertificate(
 	if !f.machine.Muted() {
 		unix := uint64(max(1, time.Now().Unix()))
 		var err error
-		if cosig, err = f.cfg.Net.Cosign(f.cfg.Nation, f.cfg.Cosign, cert.Checkpoint, unix); err != nil && !errors.Is(err, treaty.ErrNotSigned) {
+		if cosig, err = f.cfg.Net.Ledger().Cosign(f.cfg.Nation, f.cfg.Cosign, cert.Checkpoint, unix); err != nil && !errors.Is(err, treaty.ErrNotSigned) {
 			return nil, err
 		}
 	}
@@ -110,6 +110,9 @@ func (f *Finalizer) commitCertificate(
 		f.uncosigned, f.askKeyAt = cert, time.Now().Add(askKeyEvery)
 	}
 	f.cfg.Settled(cert.Checkpoint)
+	if err := f.cosignPublic(); err != nil {
+		return nil, err
+	}
 	return f.machine.Settled(f.now(), cert, cosig), nil
 }
 
@@ -117,7 +120,7 @@ func (f *Finalizer) commitCertificate(
 // next one comes only in a minute. The order is that of commitCertificate: on disk before it leaves.
 func (f *Finalizer) cosignLate() ([]finality.Effect, error) {
 	f.askKeyAt = time.Now().Add(askKeyEvery)
-	cosig, err := f.cfg.Net.Cosign(f.cfg.Nation, f.cfg.Cosign, f.uncosigned.Checkpoint,
+	cosig, err := f.cfg.Net.Ledger().Cosign(f.cfg.Nation, f.cfg.Cosign, f.uncosigned.Checkpoint,
 		uint64(max(1, time.Now().Unix())))
 	if errors.Is(err, treaty.ErrNotSigned) {
 		return nil, nil
@@ -239,7 +242,7 @@ func (f *Finalizer) graft(got Fetched) ([]finality.Effect, error) {
 
 // storeCosigned stores a cosigned checkpoint: what observers verify.
 func (f *Finalizer) storeCosigned(cosigs []*treaty.Cosignature) error {
-	note, err := f.cfg.Net.CheckpointNote(cosigs)
+	note, err := f.cfg.Net.Ledger().CheckpointNote(cosigs)
 	if err != nil {
 		return fmt.Errorf("cosigned checkpoint: %w", err)
 	}

@@ -51,6 +51,7 @@ type Finalizer struct {
 	unsynced   bool                // a cosigned checkpoint is written and not synced; owned by Run
 	ahead      ahead               // owned by Run
 	forks      forks               // owned by Run
+	public     publicCosignatures  // owned by Run
 	toldAll    time.Time           // when a vote last went to all; owned by Run
 
 	leader       atomic.Value // treaty.Nation that leads the order
@@ -95,7 +96,9 @@ type Config struct {
 	// Settled is called after every certificate, Cosigned after every cosigned checkpoint.
 	Settled  func(c treaty.Checkpoint)
 	Cosigned func(size uint64)
-	Fatal    func(error)
+	// Published is called after every cosigned checkpoint of the public log.
+	Published func(size uint64)
+	Fatal     func(error)
 	// Heard is shown every verified statement of finality.
 	Heard func(*finality.Opened)
 	// Connected says whether there is a connection to a nation.
@@ -124,6 +127,7 @@ const (
 	WireViewChange  = 4 // treaty.ViewProof with the sender's own view change; it goes to the pacemaker
 	WireViewProof   = 5 // treaty.ViewProof of the sender's view; the same
 	wireCosigned    = 6 // an array of q cosignatures of one checkpoint
+	wirePublic      = 7 // the sender's cosignature of the public log
 )
 
 // New reads what this nation has voted, and says nothing before Run.

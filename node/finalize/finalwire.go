@@ -88,7 +88,7 @@ func (f *Finalizer) open(m inboxMessage, effects *[]finality.Effect) *finality.O
 				*effects = append(*effects, f.machine.Late(f.now(), m.from, c.Size)...)
 				return nil
 			}
-			if err = f.cfg.Net.VerifyCosignature(c); err == nil {
+			if err = f.cfg.Net.Ledger().VerifyCosignature(c); err == nil {
 				*effects = append(*effects, f.machine.Step(f.now(), finality.Message{From: m.from, Cosignature: c})...)
 				return nil
 			}
@@ -99,10 +99,14 @@ func (f *Finalizer) open(m inboxMessage, effects *[]finality.Effect) *finality.O
 			if len(cs) > 0 && cs[0] != nil && !f.machine.WantsCosignature(cs[0].Size) {
 				return nil
 			}
-			if err = f.cfg.Net.VerifyCosigned(cs); err == nil {
+			if err = f.cfg.Net.Ledger().VerifyCosigned(cs); err == nil {
 				*effects = append(*effects, f.machine.Step(f.now(), finality.Message{From: m.from, Cosigned: cs})...)
 				return nil
 			}
+		}
+	case wirePublic:
+		if err = f.takePublic(m.from, body); err == nil {
+			return nil
 		}
 	default:
 		err = fmt.Errorf("%w: finality frame of kind %d", treaty.ErrMalformed, m.raw[0])

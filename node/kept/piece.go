@@ -242,7 +242,9 @@ func (f *finder) look(m *rawlog.Raw) error {
 	if len(ws) == 0 { // an adapter names the recording that it made the detection of
 		if d, err := ndjson.Decode(m.Bytes); err == nil {
 			ws = slices.DeleteFunc(slices.Clone(f.byRaw[d.Raw]), func(w *want) bool {
-				return w.sensor != d.Sensor || w.native != d.NativeID || w.time != d.Time.Value
+				sealed := treaty.Detection{Raw: w.raw, Sensor: w.sensor, NativeID: w.native}
+				sealed.Time.Value = w.time
+				return !sealed.SealedFrom(&d)
 			})
 		}
 	}

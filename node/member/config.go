@@ -96,6 +96,8 @@ type Config struct {
 	// is told of every cosigned checkpoint. Nil: nobody is.
 	Sealed   func([]treaty.Detection) error
 	Cosigned func(size uint64)
+	// Published is told of each cosigned checkpoint of the public log; it must not block. It may be nil.
+	Published func(size uint64)
 	// CacheBytes is Pebble's block cache, MemTableBytes its write buffer; 0: 8 MiB and 16 MiB.
 	CacheBytes, MemTableBytes int64
 	// FlushPatience is how long Pebble may try in vain to write its memory down; 0: 10 s. It tries again at once and
@@ -152,6 +154,9 @@ func (c Config) WithDefaults() Config {
 	}
 	if c.Sealed == nil {
 		c.Sealed = func([]treaty.Detection) error { return nil }
+	}
+	if c.Published == nil {
+		c.Published = func(uint64) {}
 	}
 	if c.Cosigned == nil {
 		c.Cosigned = func(uint64) {}

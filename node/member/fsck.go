@@ -177,7 +177,7 @@ func (f *checker) vote(k, v []byte) error {
 		if err := treaty.Decode(v, treaty.MaxCertificate, &c); err != nil {
 			return err
 		}
-		return f.cfg.Net.VerifyCosignature(&c)
+		return f.cfg.Net.Ledger().VerifyCosignature(&c)
 	case bytes.Equal(k, keyBackup):
 		return treaty.Decode(v, maxMark, new(backupMark))
 	case bytes.Equal(k, keyFolder):
@@ -197,6 +197,9 @@ func (f *checker) abandoned(db *pebble.DB) error {
 	return nil
 }
 
+// knownPrefixes are the first bytes of the keys that packages check themselves. node/doc.go lists them.
+var knownPrefixes = []byte{kept.Prefix, 'e', 'l', 'o', ledger.PublicPrefix, 'q', raftlog.Prefix, abandonedPrefix[0]}
+
 // unknownKeys looks for keys that no package writes. Under c/, beside those of package kept, an earlier version had
 // promises, which bind nobody any more.
 func (f *checker) unknownKeys(db *pebble.DB) error {
@@ -206,8 +209,7 @@ func (f *checker) unknownKeys(db *pebble.DB) error {
 	}
 	for ok := it.First(); ok; {
 		k := bytes.Clone(it.Key())
-		if len(k) > 0 && bytes.IndexByte([]byte{kept.Prefix, 'e', 'l', 'o', raftlog.Prefix, abandonedPrefix[0]},
-			k[0]) >= 0 {
+		if len(k) > 0 && bytes.IndexByte(knownPrefixes, k[0]) >= 0 {
 			ok = it.SeekGE([]byte{k[0] + 1})
 			continue
 		}

@@ -154,7 +154,8 @@ func (n *Member) openFinalizer() (err error) {
 		Send:        func(to treaty.Nation, msg []byte) { n.send(to, peer.Votes, msg) },
 		Equivocated: n.misbehaviour.noteVotes, Fetch: n.fetchLedger, Aside: n.abandoned.has, Violation: n.violation, CaughtUp: n.caughtUp, Contradicted: n.contradicted, Forked: func(view uint64) {
 			n.pacemaker.forked.Store(view)
-		}, Settled: n.settled, Cosigned: n.cosigned, Fatal: n.fail, Heard: n.memory.rememberStatement, Broken: n.backup != nil,
+		}, Settled: n.settled, Cosigned: n.cosigned, Published: n.cfg.Published,
+		Fatal: n.fail, Heard: n.memory.rememberStatement, Broken: n.backup != nil,
 		Prepared: n.abandoned.prepare, Connected: func(k treaty.Nation) bool {
 			return slices.Contains(n.mesh.Connected(), k)
 		},

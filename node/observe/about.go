@@ -25,8 +25,8 @@ func (s *Server) indexAbout(b *pebble.Batch, i uint64, r *treaty.Record, about t
 	if r.Remark != nil && r.Remark.Withdraws == nil {
 		lane, room = []byte(r.Nation+"r"), max(remarksOfOneNation+1, remarksOfLiars/max(1, s.cfg.Net.F))
 	}
-	k := key(kindAbout, about[:], be64(i))
-	err := kv.Each(b, key(kindAbout, about[:]), k, func(_, v []byte) error {
+	k := s.key(kindAbout, about[:], be64(i))
+	err := kv.Each(b, s.key(kindAbout, about[:]), k, func(_, v []byte) error {
 		if bytes.Equal(v, lane) {
 			room--
 		}

@@ -39,11 +39,11 @@ const maxSaid = 50
 
 // latestAnswer is a government's answer with the highest number, and its ledger index; nil: there is none.
 func (s *Server) latestAnswer(id treaty.Hash, k treaty.Nation) (*AnswerView, uint64, error) {
-	numbers, err := s.newest(key(kindAnswer, id[:], []byte(k)), 1<<63, 1)
+	numbers, err := s.newest(s.key(kindAnswer, id[:], []byte(k)), 1<<63, 1)
 	if err != nil || len(numbers) == 0 {
 		return nil, 0, err
 	}
-	at, err := s.get(key(kindAnswer, id[:], []byte(k), be64(numbers[0])))
+	at, err := s.get(s.key(kindAnswer, id[:], []byte(k), be64(numbers[0])))
 	if err != nil {
 		return nil, 0, err
 	}
@@ -58,12 +58,12 @@ func (s *Server) latestAnswer(id treaty.Hash, k treaty.Nation) (*AnswerView, uin
 func (s *Server) answersTo(id treaty.Hash) (out []AnswerView, err error) {
 	var all [][]byte
 	for _, k := range s.cfg.Net.Nations() {
-		numbers, err := s.newest(key(kindAnswer, id[:], []byte(k)), 1<<63, maxSaid)
+		numbers, err := s.newest(s.key(kindAnswer, id[:], []byte(k)), 1<<63, maxSaid)
 		if err != nil {
 			return nil, err
 		}
 		for _, n := range numbers {
-			at, err := s.get(key(kindAnswer, id[:], []byte(k), be64(n)))
+			at, err := s.get(s.key(kindAnswer, id[:], []byte(k), be64(n)))
 			if err != nil {
 				return nil, err
 			}
@@ -122,25 +122,18 @@ func (s *Server) deliveryAt(i uint64) (*treaty.Record, error) {
 	if err != nil {
 		return nil, err
 	}
-	r, err := treaty.ParseRecord(entry)
+	r, err := treaty.PeekRecord(entry)
 	if err != nil || r.Delivery == nil {
 		return nil, fmt.Errorf("answer at %d: the entry is none: %w", i, cmp.Or(err, treaty.ErrMalformed))
 	}
 	return r, nil
 }
 
-// indexTold keeps the answer that an entry about a consultation tells of. Its record is the last before that entry.
-func (s *Server) indexTold(b *pebble.Batch, id treaty.Hash, told uint64) error {
-	i := told - 1
-	for {
-		entry, err := s.cfg.Ledger.Entry(i)
-		if err != nil {
-			return err
-		}
-		if !treaty.IsDerived(entry) {
-			break
-		}
-		i--
+// indexTold keeps the answer in a record, which the entry at index told reports.
+func (s *Server) indexTold(b *pebble.Batch, id, record treaty.Hash, told uint64) error {
+	i, _, found := s.cfg.Ledger.Find(record)
+	if !found {
+		return fmt.Errorf("entry %d names the answer %s, which the log lacks", told, record.Short())
 	}
 	r, err := s.deliveryAt(i)
 	if err != nil {
@@ -150,7 +143,7 @@ func (s *Server) indexTold(b *pebble.Batch, id treaty.Hash, told uint64) error {
 	if err != nil {
 		return fmt.Errorf("answer at %d: %w", i, err)
 	}
-	return b.Set(key(kindAnswer, id[:], []byte(nation), be64(a.Number)), append(be64(i), be64(told)...), nil)
+	return b.Set(s.key(kindAnswer, id[:], []byte(nation), be64(a.Number)), append(be64(i), be64(told)...), nil)
 }
 
 // indexAnswer keeps a government's answer under rules that tell of none, if it has effect: its signature is good, its
@@ -163,14 +156,14 @@ func (s *Server) indexAnswer(b *pebble.Batch, i uint64, r *treaty.Record) error 
 	if err != nil {
 		return nil // a leaf without effect
 	}
-	_, row, err := findRow(b, a.Consultation)
+	_, row, err := s.findRow(b, a.Consultation)
 	if errors.Is(err, errNoConsultation) || err == nil && row.state == treaty.ConsultationClosed {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	of := key(kindAnswer, a.Consultation[:], []byte(nation))
+	of := s.key(kindAnswer, a.Consultation[:], []byte(nation))
 	it, err := b.NewIter(&pebble.IterOptions{
 		LowerBound: append(of[:len(of):len(of)], be64(a.Number)...),
 		UpperBound: append(of[:len(of):len(of)], be64(1<<63)...),

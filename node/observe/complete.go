@@ -86,7 +86,7 @@ func (s *Server) complete(w http.ResponseWriter, r *http.Request) {
 		}
 		out.Verdicts = append(out.Verdicts, treaty.HashOf(entry))
 	}
-	others, err := s.rising(key(kindDerived), first, until.Index, maxComplete)
+	others, err := s.rising(s.key(kindDerived), first, until.Index, maxComplete)
 	for _, i := range others {
 		var entry []byte
 		if err == nil {
@@ -104,11 +104,11 @@ func (s *Server) complete(w http.ResponseWriter, r *http.Request) {
 // countBefore is the last hourly count of a ledger time up to latest, proven under a checkpoint, and its time; nil:
 // there is none.
 func (s *Server) countBefore(latest, size uint64, note []byte) (c *CountView, at uint64, err error) {
-	times, err := s.newest(key(kindHourly), latest+1, 1)
+	times, err := s.newest(s.key(kindHourly), latest+1, 1)
 	if err != nil || len(times) == 0 {
 		return nil, 0, err
 	}
-	index, err := s.get(key(kindHourly, be64(times[0])))
+	index, err := s.get(s.key(kindHourly, be64(times[0])))
 	if err != nil {
 		return nil, 0, err
 	}

@@ -136,7 +136,7 @@ func (s *Server) groundsOf(id treaty.Hash) ([]uint64, error) {
 	s.grounds.mu.Lock()
 	defer s.grounds.mu.Unlock()
 	known := s.grounds.of[id]
-	events, err := s.rising(key(kindEvent, id[:]), known.next, s.indexed.Load(), math.MaxInt)
+	events, err := s.rising(s.key(kindEvent, id[:]), known.next, s.indexed.Load(), math.MaxInt)
 	if err != nil {
 		return nil, err
 	}

@@ -42,12 +42,12 @@ func (s *Server) indexConsultation(b *pebble.Batch, i uint64, e []byte) error {
 	id := c.Name(treaty.HashOf(e))
 	row, opened := &consultationRow{party: c.Party}, i
 	if !c.Opened.IsZero() {
-		if opened, row, err = findRow(b, id); err != nil {
+		if opened, row, err = s.findRow(b, id); err != nil {
 			return fmt.Errorf("ledger entry %d: %w", i, err)
 		}
 	}
 	if c.Event == treaty.EventAnswer {
-		if err := s.indexTold(b, id, i); err != nil {
+		if err := s.indexTold(b, id, c.Answer, i); err != nil {
 			return err
 		}
 	}
@@ -56,15 +56,15 @@ func (s *Server) indexConsultation(b *pebble.Batch, i uint64, e []byte) error {
 		row.round = i
 	}
 	return errors.Join(
-		b.Set(key(kindEvent, id[:], be64(i)), nil, nil),
-		b.Set(key(kindConsultation, be64(opened)), row.encode(), nil),
+		b.Set(s.key(kindEvent, id[:], be64(i)), nil, nil),
+		b.Set(s.key(kindConsultation, be64(opened)), row.encode(), nil),
 	)
 }
 
 // findRow finds a consultation by its id: its first entry is the one that opened it.
-func findRow(from pebble.Reader, id treaty.Hash) (opened uint64, row *consultationRow, err error) {
-	events := key(kindEvent, id[:])
-	it, err := from.NewIter(&pebble.IterOptions{LowerBound: events, UpperBound: key(kindEvent, id[:], be64(1<<63))})
+func (s *Server) findRow(from pebble.Reader, id treaty.Hash) (opened uint64, row *consultationRow, err error) {
+	events := s.key(kindEvent, id[:])
+	it, err := from.NewIter(&pebble.IterOptions{LowerBound: events, UpperBound: s.key(kindEvent, id[:], be64(1<<63))})
 	if err != nil {
 		return 0, nil, err
 	}
@@ -73,7 +73,7 @@ func findRow(from pebble.Reader, id treaty.Hash) (opened uint64, row *consultati
 		return 0, nil, errors.Join(it.Error(), errNoConsultation)
 	}
 	opened = binary.BigEndian.Uint64(it.Key()[len(events):])
-	v, err := kv.Get(from, key(kindConsultation, be64(opened)))
+	v, err := kv.Get(from, s.key(kindConsultation, be64(opened)))
 	if err != nil {
 		return 0, nil, err
 	}
@@ -89,23 +89,23 @@ func (s *Server) indexReply(b *pebble.Batch, i uint64, r *treaty.Record) error {
 		return nil
 	}
 	about, text := r.Reply.About, treaty.HashOf(treaty.Encode(r.Reply))
-	filed := key(kindReply, about[:], text[:], []byte(r.Nation))
+	filed := s.key(kindReply, about[:], text[:], []byte(r.Nation))
 	if v, err := kv.Get(b, filed); err != nil || v != nil {
 		return err
 	}
 	if err := b.Set(filed, be64(i), nil); err != nil {
 		return err
 	}
-	nations, err := filers(b, about, text)
+	nations, err := s.filers(b, about, text)
 	if err != nil || len(nations) != s.cfg.Net.F+1 {
 		return err
 	}
-	return b.Set(key(kindReplied, about[:], be64(i)), text[:], nil)
+	return b.Set(s.key(kindReplied, about[:], be64(i)), text[:], nil)
 }
 
 // filers are the nations that filed a reply, in alphabetical order.
-func filers(from pebble.Reader, about, text treaty.Hash) (out []treaty.Nation, err error) {
-	under := key(kindReply, about[:], text[:])
+func (s *Server) filers(from pebble.Reader, about, text treaty.Hash) (out []treaty.Nation, err error) {
+	under := s.key(kindReply, about[:], text[:])
 	err = kv.Each(from, under, append(under[:len(under):len(under)], 0xff), func(k, _ []byte) error {
 		out = append(out, treaty.Nation(k[len(under):]))
 		return nil

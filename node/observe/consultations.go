@@ -151,7 +151,7 @@ func (s *Server) consultationView(opened uint64, row *consultationRow, before ui
 	}
 	v.Counted = consult.Count(stances, latest.LedgerTime)
 	v.Words = v.Counted.Words(v.ToAffirm, v.ToClose)
-	events, err := s.newest(key(kindEvent, id[:]), before, maxEvents+1)
+	events, err := s.newest(s.key(kindEvent, id[:]), before, maxEvents+1)
 	if err != nil {
 		return v, err
 	}
@@ -185,7 +185,7 @@ func (s *Server) consultationAt(i uint64) (entry []byte, c *treaty.Consultation,
 
 // repliesTo are the parties' replies about a verdict, an incident or a consultation, oldest first.
 func (s *Server) repliesTo(about treaty.Hash) (out []ReplyView, err error) {
-	counted, err := s.rising(key(kindReplied, about[:]), 0, 1<<63, maxPage)
+	counted, err := s.rising(s.key(kindReplied, about[:]), 0, 1<<63, maxPage)
 	if err != nil {
 		return nil, err
 	}
@@ -194,11 +194,11 @@ func (s *Server) repliesTo(about treaty.Hash) (out []ReplyView, err error) {
 		if err != nil {
 			return nil, err
 		}
-		r, err := treaty.ParseRecord(entry)
+		r, err := treaty.PeekRecord(entry)
 		if err != nil || r.Reply == nil {
 			return nil, fmt.Errorf("reply at %d: the entry is none: %w", i, err)
 		}
-		nations, err := filers(s.cfg.DB, about, treaty.HashOf(treaty.Encode(r.Reply)))
+		nations, err := s.filers(s.cfg.DB, about, treaty.HashOf(treaty.Encode(r.Reply)))
 		if err != nil {
 			return nil, err
 		}
@@ -288,7 +288,7 @@ func (s *Server) consultations(w http.ResponseWriter, r *http.Request) {
 func (s *Server) consultationIf(
 	opened uint64, party treaty.Party, state treaty.ConsultationState,
 ) (v ConsultationView, ok bool, err error) {
-	raw, err := s.get(key(kindConsultation, be64(opened)))
+	raw, err := s.get(s.key(kindConsultation, be64(opened)))
 	if err != nil {
 		return v, false, err
 	}
@@ -325,7 +325,7 @@ func (s *Server) consultation(w http.ResponseWriter, r *http.Request) {
 		s.internal(w, err)
 		return
 	}
-	opened, row, err := findRow(s.cfg.DB, c.Name(id))
+	opened, row, err := s.findRow(s.cfg.DB, c.Name(id))
 	if errors.Is(err, errNoConsultation) {
 		s.fail(w, http.StatusNotFound, "this consultation is FINAL and not indexed yet: ask again in a moment")
 		return
@@ -363,7 +363,7 @@ func (s *Server) findConsulted(w http.ResponseWriter, r *http.Request) (entry []
 		s.internal(w, err)
 		return nil, 0, false
 	}
-	if !treaty.IsConsultation(entry) && treaty.PeekType(entry) != treaty.TypeDelivery {
+	if record, err := treaty.PeekRecord(entry); !treaty.IsConsultation(entry) && (err != nil || record.Delivery == nil) {
 		s.fail(w, http.StatusNotFound,
 			"this id names neither an entry of a consultation nor a record with a government's answer")
 		return nil, 0, false

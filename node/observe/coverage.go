@@ -60,7 +60,7 @@ type ProvenRecord = treaty.ProvenRecord
 // indexCoverage keeps the first word of each nation on a day and class: however often one speaks, it pushes out no
 // other.
 func (s *Server) indexCoverage(b *pebble.Batch, i uint64, nation treaty.Nation, c *treaty.Coverage) error {
-	k := key(kindCoverage, be64(uint64(c.Day)), []byte{byte(c.Class)}, []byte(nation))
+	k := s.key(kindCoverage, be64(uint64(c.Day)), []byte{byte(c.Class)}, []byte(nation))
 	if v, err := kv.Get(b, k); err != nil || v != nil {
 		return err
 	}
@@ -69,7 +69,7 @@ func (s *Server) indexCoverage(b *pebble.Batch, i uint64, nation treaty.Nation, 
 
 // coverageOf are the ledger indexes of what nations said first of a day, by class and nation.
 func (s *Server) coverageOf(day treaty.Time, size uint64) (out []uint64, err error) {
-	err = kv.Each(s.cfg.DB, key(kindCoverage, be64(uint64(day))), key(kindCoverage, be64(uint64(day)+1)),
+	err = kv.Each(s.cfg.DB, s.key(kindCoverage, be64(uint64(day))), s.key(kindCoverage, be64(uint64(day)+1)),
 		func(_, v []byte) error {
 			if i := binary.BigEndian.Uint64(v); i < size {
 				out = append(out, i)
@@ -107,7 +107,7 @@ func (s *Server) covered(day treaty.Time, size uint64) (out []CoveredClassView, 
 		if err != nil {
 			return nil, err
 		}
-		r, err := treaty.ParseRecord(entry)
+		r, err := treaty.PeekRecord(entry)
 		if err != nil {
 			return nil, fmt.Errorf("coverage at %d: %w", i, err)
 		}

@@ -44,7 +44,7 @@ func (s *Server) founding(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *Server) network(w http.ResponseWriter, _ *http.Request) {
-	b, _, err := s.net.get(s.cfg.Network)
+	b, _, err := s.net.get(s.networkView)
 	if err != nil {
 		s.internal(w, err)
 		return
@@ -76,7 +76,7 @@ func (s *Server) checkpointView(w http.ResponseWriter, _ *http.Request) {
 		return
 	}
 	v := CheckpointView{
-		Origin: s.cfg.Net.Accord.Origin, Exercise: s.cfg.Net.Accord.Exercise, Size: size, Root: root,
+		Origin: s.cfg.Net.Origin(), Exercise: s.cfg.Net.Accord.Exercise, Size: size, Root: root,
 		Note:    string(note),
 		Signers: []treaty.Nation{},
 	}

@@ -199,9 +199,9 @@ func (s *Server) filterOf(q url.Values) (Filter, error) {
 // matching returns the ledger indexes of up to limit verdicts below at that pass a filter, newest first. It scans the
 // index on disk, so memory does not grow with the number of verdicts, and one order serves all filters.
 func (s *Server) matching(f *Filter, at uint64, limit int) (out []uint64, err error) {
-	rows := key(kindVerdict)
+	rows := s.key(kindVerdict)
 	it, err := s.cfg.DB.NewIter(&pebble.IterOptions{
-		LowerBound: rows, UpperBound: key(kindVerdict, be64(min(at, s.indexed.Load()))),
+		LowerBound: rows, UpperBound: s.key(kindVerdict, be64(min(at, s.indexed.Load()))),
 	})
 	if err != nil {
 		return nil, err

@@ -105,13 +105,13 @@ func TestIndexOfAnotherVersion(t *testing.T) {
 	want := w.ask("GET", "/v1/verdicts?party=A").Body.String()
 	b := w.db.NewBatch()
 	for _, i := range must(w.srv.before(kindVerdict, 1<<62, 100)) {
-		_ = b.Set(key(kindVerdict, be64(i)), nil, nil)
+		_ = b.Set(ledgerKey(kindVerdict, be64(i)), nil, nil)
 	}
-	_ = b.Set(key(kindCursor), be64(w.ledger.CosignedSize()), nil)
+	_ = b.Set(ledgerKey(kindCursor), be64(w.ledger.CosignedSize()), nil)
 	if err := b.Commit(pebble.Sync); err != nil {
 		t.Fatal(err)
 	}
-	if another, err := otherVersion(w.db); err != nil || !another {
+	if another, err := otherVersion(w.db, prefix); err != nil || !another {
 		t.Errorf("a check would call it damaged: %v", err)
 	}
 	w.db.Close()
@@ -138,7 +138,7 @@ func BenchmarkFilter(b *testing.B) {
 			Time: w.now.Add(time.Duration(i) * time.Minute), Position: place(47+r.Float64(), 37+r.Float64()),
 			Outcome: treaty.Breach, Party: "A", Clause: "1.2",
 		}, 30)
-		if err := db.Set(key(kindVerdict, be64(row.index)), row.encode(), nil); err != nil {
+		if err := db.Set(ledgerKey(kindVerdict, be64(row.index)), row.encode(), nil); err != nil {
 			b.Fatal(err)
 		}
 	}

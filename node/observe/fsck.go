@@ -21,12 +21,19 @@ var form = map[byte][2]int{
 	kindConsultation: {10, -1}, kindEvent: {42, 0}, kindAnswer: {45, -1}, kindRequest: {14, 0}, kindReply: {69, 8},
 	kindReplied: {42, 32}, kindSuccessor: {10, 0}, kindDerived: {10, 0}, kindHourly: {10, 8},
 	kindCoverage: {14, 8}, kindHarm: {38, 8}, kindOutcome: {3, 8}, kindEarlier: {10, 0}, kindRemarks: {5, 8},
+	kindAnchor: {34, 8},
 }
 
 // Check reads every key and adds to out at most one finding: the index is made from the ledger, so it is thrown away
 // whole. size is that of the ledger, verdict says whether an entry of it is one. It changes nothing.
 func Check(db *pebble.DB, size uint64, verdict func(index uint64) (bool, error), out *fsck.Report) error {
-	if another, err := otherVersion(db); err != nil || another { // that one is made anew when the node starts
+	// A public log is a part of the ledger, so its size is a bound there too.
+	anyEntry := func(uint64) (bool, error) { return true, nil }
+	return errors.Join(check(db, prefix, size, verdict, out), check(db, publicPrefix, size, anyEntry, out))
+}
+
+func check(db *pebble.DB, prefix byte, size uint64, verdict func(uint64) (bool, error), out *fsck.Report) error {
+	if another, err := otherVersion(db, prefix); err != nil || another { // that one is made anew when the node starts
 		return err
 	}
 	it, err := db.NewIter(&pebble.IterOptions{LowerBound: []byte{prefix}, UpperBound: []byte{prefix + 1}})
@@ -51,8 +58,8 @@ func Check(db *pebble.DB, size uint64, verdict func(index uint64) (bool, error),
 }
 
 // otherVersion says whether the index was written by a program that keeps it in another form.
-func otherVersion(db *pebble.DB) (bool, error) {
-	v, err := kv.Get(db, key(kindCursor))
+func otherVersion(db *pebble.DB, prefix byte) (bool, error) {
+	v, err := kv.Get(db, kv.Key(prefix, kindCursor))
 	if err != nil {
 		return false, fmt.Errorf("check %s: %w", StoreName, err)
 	}
@@ -80,7 +87,7 @@ func judge(k, v []byte, size uint64, verdict func(uint64) (bool, error)) (wrong,
 			wrong = fmt.Errorf("it has read %d entries, the ledger has %d", at, size)
 		}
 		return wrong, nil
-	case kindFirstProof, kindNotice, kindAnswer, kindReply, kindHourly, kindCoverage, kindHarm:
+	case kindFirstProof, kindNotice, kindAnswer, kindReply, kindHourly, kindCoverage, kindHarm, kindAnchor:
 		at = binary.BigEndian.Uint64(v)
 	case kindSupersede, kindOutcome, kindRemarks:
 		return nil, nil

@@ -28,16 +28,19 @@ func (s *Server) indexHarm(b *pebble.Batch, i uint64, r *treaty.Record, source t
 		}
 	}
 	first, _, err := s.firstIncident(about)
+	if s.public() {
+		first, _, err = s.firstIncidentByVerdict(b, about) // the verdict may be in this batch
+	}
 	if err != nil || first.IsZero() {
 		return err
 	}
 	from := byte(slices.Index(treaty.HarmSources, source))
-	return b.Set(key(kindHarm, first[:], []byte(r.Nation), []byte{from}), be64(i), nil)
+	return b.Set(s.key(kindHarm, first[:], []byte(r.Nation), []byte{from}), be64(i), nil)
 }
 
 // harmOf is what nations say of the harm that a verdict's event did; nil: nothing.
 func (s *Server) harmOf(v *treaty.Verdict) (*treaty.HarmCount, error) {
-	if any, err := s.has(key(kindHarm)); err != nil || !any {
+	if any, err := s.has(s.key(kindHarm)); err != nil || !any {
 		return nil, err
 	}
 	first, _, err := s.firstIncident(v.Incident)
@@ -45,7 +48,7 @@ func (s *Server) harmOf(v *treaty.Verdict) (*treaty.HarmCount, error) {
 		return nil, err
 	}
 	var said []treaty.SaidHarm
-	err = kv.Each(s.cfg.DB, key(kindHarm, first[:]), key(kindHarm, first[:], []byte{0xff}), func(_, at []byte) error {
+	err = kv.Each(s.cfg.DB, s.key(kindHarm, first[:]), s.key(kindHarm, first[:], []byte{0xff}), func(_, at []byte) error {
 		r, err := s.record(binary.BigEndian.Uint64(at))
 		if h, ok := treaty.ReadHarm(r.Remark); ok {
 			said = append(said, treaty.SaidHarm{Nation: r.Nation, Harm: *h})

@@ -38,11 +38,13 @@ import (
 //	o t <day> <class> <nation>   -> ledger index of that nation's first word on the coverage of a day
 //	o x <first incident id> <nation> <source> -> ledger index of that nation's latest remark on the event's harm
 //	o y <index>                  withdrawal of an earlier accord's verdict at that ledger index
+//	o b <accord>                 -> ledger index of the latest anchor of that earlier accord
 //	o z <nation>                 -> under rules 2, how many remarks that nation has made since the last hourly count
 //
 // Whatever one nation can write is keyed or bounded by nation: however much it says, it hides nothing of the others.
 const (
 	prefix        = 'o'
+	publicPrefix  = 'q' // in its place, for the index of a public log
 	kindCursor    = 'c'
 	kindVerdict   = 'v'
 	kindOutcome   = 'g'
@@ -67,9 +69,17 @@ const (
 	kindHarm         = 'x'
 	kindEarlier      = 'y'
 	kindRemarks      = 'z'
+	kindAnchor       = 'b'
 )
 
-func key(kind byte, parts ...[]byte) []byte { return kv.Key(prefix, kind, parts...) }
+func (s *Server) prefix() byte {
+	if s.public() {
+		return publicPrefix
+	}
+	return prefix
+}
+
+func (s *Server) key(kind byte, parts ...[]byte) []byte { return kv.Key(s.prefix(), kind, parts...) }
 
 func be64(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
 
@@ -93,7 +103,7 @@ func decodeCursor(b []byte) (next uint64, ours bool) {
 // cursor is the next ledger index to read. An index that has read more than there is belongs to a ledger that is no
 // more: it is thrown away, as is one of another version.
 func (s *Server) cursor() (uint64, error) {
-	raw, err := s.get(key(kindCursor))
+	raw, err := s.get(s.key(kindCursor))
 	if err != nil || len(raw) != 8 {
 		return 0, err
 	}
@@ -103,7 +113,7 @@ func (s *Server) cursor() (uint64, error) {
 	}
 	s.cfg.Log.Warn("the observers' index is of another version or ahead of the ledger; making it anew",
 		slog.Uint64("index", next))
-	return 0, s.cfg.DB.DeleteRange([]byte{prefix}, []byte{prefix + 1}, pebble.NoSync)
+	return 0, s.cfg.DB.DeleteRange([]byte{s.prefix()}, []byte{s.prefix() + 1}, pebble.NoSync)
 }
 
 // catchUp indexes what is FINAL and not indexed, batch by batch, and wakes the streams after each.
@@ -134,7 +144,7 @@ func (s *Server) indexBatch(next, to uint64) (err error) {
 	if err := failed(); err != nil {
 		return err
 	}
-	if err := b.Set(key(kindCursor), encodeCursor(to), nil); err != nil {
+	if err := b.Set(s.key(kindCursor), encodeCursor(to), nil); err != nil {
 		return err
 	}
 	// Not synced: after a power cut the same entries are indexed again.
@@ -165,13 +175,13 @@ func (s *Server) indexEntry(b *pebble.Batch, i uint64, e []byte) error {
 		}
 		id := treaty.HashOf(e)
 		if !v.Amends.IsZero() {
-			if err := b.Set(key(kindSupersede, v.Amends[:]), id[:], nil); err != nil {
+			if err := b.Set(s.key(kindSupersede, v.Amends[:]), id[:], nil); err != nil {
 				return err
 			}
 		}
 		if !v.EarlierAccord.IsZero() {
 			s.earlierChanged = true
-			if err := b.Set(key(kindEarlier, be64(i)), nil, nil); err != nil {
+			if err := b.Set(s.key(kindEarlier, be64(i)), nil, nil); err != nil {
 				return err
 			}
 		}
@@ -180,17 +190,22 @@ func (s *Server) indexEntry(b *pebble.Batch, i uint64, e []byte) error {
 			return fmt.Errorf("ledger entry %d: %w", i, err)
 		}
 		row := rowOf(i, v, away)
-		return errors.Join(b.Set(key(kindVerdict, be64(i)), row.encode(), nil),
-			b.Set(key(kindJudged, v.Incident[:], be64(i)), nil, nil), countOutcome(b, v.Outcome))
+		return errors.Join(b.Set(s.key(kindVerdict, be64(i)), row.encode(), nil),
+			b.Set(s.key(kindJudged, v.Incident[:], be64(i)), nil, nil), s.countOutcome(b, v.Outcome))
 	}
-	if treaty.IsDerived(e) {
+	switch statement := treaty.IsStatement(e); {
+	case statement && !s.public():
+		return nil // the ledger has the record itself
+	case !statement && treaty.IsDerived(e):
 		return s.indexDerived(b, i, e)
 	}
-	r, err := s.cfg.Net.ParseRecord(e)
+	r, err := s.cfg.Net.ReadRecord(e)
 	if err != nil {
 		return fmt.Errorf("ledger entry %d: %w", i, err)
 	}
-	s.floods.count(r)
+	if !s.public() {
+		s.floods.count(r)
+	}
 	about := treaty.Hash{}
 	switch {
 	case r.Attestation != nil:
@@ -232,20 +247,23 @@ func (s *Server) indexDerived(b *pebble.Batch, i uint64, e []byte) error {
 		if err != nil {
 			return fmt.Errorf("ledger entry %d: %w", i, err)
 		}
-		return errors.Join(b.Set(key(kindHourly, be64(uint64(c.LedgerTime))), be64(i), nil), s.renewQuotas(b))
+		return errors.Join(b.Set(s.key(kindHourly, be64(uint64(c.LedgerTime))), be64(i), nil), s.renewQuotas(b))
 	}
-	if err := b.Set(key(kindDerived, be64(i)), nil, nil); err != nil {
+	if err := b.Set(s.key(kindDerived, be64(i)), nil, nil); err != nil {
 		return err
 	}
-	if treaty.IsConsultation(e) {
+	switch {
+	case treaty.IsConsultation(e):
 		return s.indexConsultation(b, i, e)
+	case treaty.IsAnchored(e):
+		return s.indexAnchor(b, i, e)
 	}
-	return b.Set(key(kindSuccessor, be64(i)), nil, nil)
+	return b.Set(s.key(kindSuccessor, be64(i)), nil, nil)
 }
 
 // before lists up to limit ledger indexes of one kind below at, newest first.
 func (s *Server) before(kind byte, at uint64, limit int) ([]uint64, error) {
-	return s.newest(key(kind), at, limit)
+	return s.newest(s.key(kind), at, limit)
 }
 
 // newest lists up to limit numbers below at under a prefix, highest first.

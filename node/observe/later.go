@@ -21,7 +21,7 @@ type earlierWithdrawals map[treaty.Hash]map[treaty.Hash]FinalVerdict
 // loadEarlierWithdrawals reads them from the index into memory, where other accords' servers can read them even after
 // this one's store has closed.
 func (s *Server) loadEarlierWithdrawals() error {
-	indexes, err := s.rising(key(kindEarlier), 0, math.MaxInt64, math.MaxInt)
+	indexes, err := s.rising(s.key(kindEarlier), 0, math.MaxInt64, math.MaxInt)
 	if err != nil {
 		return err
 	}
@@ -76,7 +76,7 @@ func (s *Server) withdrawnLater(verdict treaty.Hash) (by replacement) {
 
 // replacementOf returns the verdict that supersedes another, or the zero value. This accord's ledger goes first.
 func (s *Server) replacementOf(verdict treaty.Hash) (by replacement, err error) {
-	id, err := s.get(key(kindSupersede, verdict[:]))
+	id, err := s.get(s.key(kindSupersede, verdict[:]))
 	if err != nil {
 		return by, err
 	}

@@ -3,10 +3,25 @@ package observe
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
 )
+
+// metrics returns what observers may scrape. Nearly every metric of a node moves when its sensors hear something, even
+// those of processor time and traffic, so a node that hides its sensors shows only the counters of this server.
+func (s *Server) metrics() prometheus.Gatherer {
+	if !s.cfg.HideSensors && !s.public() {
+		return publicMetrics(s.cfg.Gatherer)
+	}
+	return prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
+		families, err := s.cfg.Gatherer.Gather()
+		return slices.DeleteFunc(families, func(f *dto.MetricFamily) bool {
+			return !strings.HasPrefix(f.GetName(), "truceline_observe_")
+		}), err
+	})
+}
 
 // operatorsOwn are metrics that would tell everybody what the duty officer has to do, and that the sensors are silent.
 var operatorsOwn = []string{"truceline_duty_conditions", "truceline_alerts_waiting"}

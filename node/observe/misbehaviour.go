@@ -25,7 +25,7 @@ type MisbehaviourView struct {
 	// Reporter brought it; its word counts for nothing.
 	Reporter treaty.Nation `json:"reporter"`
 	Time     treaty.Time   `json:"time"`
-	// Statements are the two signed messages, base64.
+	// Statements are the two signed messages, base64. A public log has none.
 	Statements [][]byte `json:"statements"`
 	Links      Links    `json:"links"`
 }
@@ -55,11 +55,14 @@ type Notice struct {
 // indexed, so that two of one batch are seen.
 func (s *Server) indexMisbehaviour(b *pebble.Batch, i uint64, r *treaty.Record) (err error) {
 	m := r.Misbehaviour
-	p, err := s.cfg.Net.CheckMisbehaviour(m)
-	if err != nil {
-		return nil // a leaf without effect
+	// The tally derives a statement only from a proof that it keeps.
+	p := treaty.Proven{About: r.ID, Text: (&treaty.Convicts{Accused: m.Accused, Kind: m.Kind}).Text()}
+	if !s.public() {
+		if p, err = s.cfg.Net.CheckMisbehaviour(m); err != nil {
+			return nil // a leaf without effect
+		}
 	}
-	of := key(kindFirstProof, []byte(m.Accused), []byte{byte(m.Kind)})
+	of := s.key(kindFirstProof, []byte(m.Accused), []byte{byte(m.Kind)})
 	end := append(of[:len(of)-1:len(of)-1], byte(m.Kind)+1)
 	kept, known := 0, false
 	if err := kv.Each(b, of, end, func(k, _ []byte) error {
@@ -71,8 +74,8 @@ func (s *Server) indexMisbehaviour(b *pebble.Batch, i uint64, r *treaty.Record) 
 	}
 	s.misbehaviourChanged = true
 	return errors.Join(
-		b.Set(key(kindFirstProof, []byte(m.Accused), []byte{byte(m.Kind)}, p.About[:]), be64(i), nil),
-		b.Set(key(kindMisbehaviour, be64(i)), []byte(p.Text), nil),
+		b.Set(s.key(kindFirstProof, []byte(m.Accused), []byte{byte(m.Kind)}, p.About[:]), be64(i), nil),
+		b.Set(s.key(kindMisbehaviour, be64(i)), []byte(p.Text), nil),
 	)
 }
 
@@ -84,7 +87,7 @@ func (s *Server) loadMisbehaviour() error {
 		kind   treaty.MisbehaviourKind
 	}
 	have := map[seen]bool{}
-	err := kv.Each(s.cfg.DB, key(kindMisbehaviour), key(kindMisbehaviour+1), func(k, text []byte) error {
+	err := kv.Each(s.cfg.DB, s.key(kindMisbehaviour), s.key(kindMisbehaviour+1), func(k, text []byte) error {
 		v, err := s.misbehaviourView(binary.BigEndian.Uint64(k[2:]), string(text))
 		if err != nil {
 			return err
@@ -123,7 +126,7 @@ func (s *Server) misbehaviourView(i uint64, text string) (MisbehaviourView, erro
 	if err != nil {
 		return MisbehaviourView{}, err
 	}
-	r, err := treaty.ParseRecord(entry)
+	r, err := treaty.PeekRecord(entry)
 	if err != nil || r.Misbehaviour == nil {
 		return MisbehaviourView{}, fmt.Errorf("misbehaviour at %d: the entry is none: %w", i, err)
 	}
@@ -146,7 +149,7 @@ func (s *Server) misbehaviours(w http.ResponseWriter, r *http.Request) {
 		Next: next,
 	}
 	for _, i := range indexes {
-		text, err := s.get(key(kindMisbehaviour, be64(i)))
+		text, err := s.get(s.key(kindMisbehaviour, be64(i)))
 		var v MisbehaviourView
 		if err == nil {
 			v, err = s.misbehaviourView(i, string(text))
@@ -166,7 +169,7 @@ func (s *Server) findMisbehaviour(w http.ResponseWriter, r *http.Request) (v Mis
 	if !ok {
 		return v, false
 	}
-	text, err := s.get(key(kindMisbehaviour, be64(index)))
+	text, err := s.get(s.key(kindMisbehaviour, be64(index)))
 	switch {
 	case err != nil:
 		s.internal(w, err)

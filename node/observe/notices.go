@@ -28,7 +28,7 @@ const maxNoticesRead = 1000
 // begins.
 func (s *Server) indexNotice(b *pebble.Batch, i uint64, r *treaty.Record) error {
 	id := treaty.HashOf(treaty.Encode(r.Notice))
-	k := key(kindNotice, []byte(r.Nation), be64(uint64(r.Notice.Until)), id[:])
+	k := s.key(kindNotice, []byte(r.Nation), be64(uint64(r.Notice.Until)), id[:])
 	if v, err := kv.Get(b, k); err != nil || v != nil {
 		return err
 	}
@@ -41,7 +41,7 @@ func (s *Server) noticesFor(v *treaty.Verdict, index uint64) (out []NoticeView, 
 	if !asked || !slices.Contains(v.Reasons, treaty.ReasonException) {
 		return nil, nil
 	}
-	it, err := s.cfg.DB.NewIter(&pebble.IterOptions{LowerBound: key(kindNotice), UpperBound: key(kindNotice + 1)})
+	it, err := s.cfg.DB.NewIter(&pebble.IterOptions{LowerBound: s.key(kindNotice), UpperBound: s.key(kindNotice + 1)})
 	if err != nil {
 		return nil, err
 	}
@@ -49,7 +49,7 @@ func (s *Server) noticesFor(v *treaty.Verdict, index uint64) (out []NoticeView, 
 	filed, first := map[treaty.Hash][]treaty.Nation{}, map[treaty.Hash]uint64{}
 	var order []treaty.Hash
 	for _, k := range s.cfg.Net.Nations() {
-		lane := key(kindNotice, []byte(k))
+		lane := s.key(kindNotice, []byte(k))
 		ok := it.SeekGE(append(lane, be64(uint64(v.Time)+1)...))
 		for n := 0; ok && n < maxNoticesRead && string(it.Key()[:len(lane)]) == string(lane); n, ok = n+1, it.Next() {
 			id, row := treaty.Hash(it.Key()[len(lane)+8:]), it.Value()
@@ -68,7 +68,7 @@ func (s *Server) noticesFor(v *treaty.Verdict, index uint64) (out []NoticeView, 
 		if err != nil {
 			return nil, err
 		}
-		r, err := treaty.ParseRecord(entry)
+		r, err := treaty.PeekRecord(entry)
 		if err != nil || r.Notice == nil {
 			return nil, fmt.Errorf("notice at %d: the entry is none: %w", first[id], err)
 		}

@@ -359,10 +359,10 @@ func TestIndexAfterCrash(t *testing.T) {
 			t.Errorf("with %d %% of unsynced data: the list differs after the crash", 50*seed)
 		}
 		if seed == 2 {
-			if err := again.db.Set(key(kindCursor), be64(1<<40), nil); err != nil {
+			if err := again.db.Set(ledgerKey(kindCursor), be64(1<<40), nil); err != nil {
 				t.Fatal(err)
 			}
-			again.db.Set(key(kindVerdict, be64(0)), nil, nil)
+			again.db.Set(ledgerKey(kindVerdict, be64(0)), nil, nil)
 			again.db.Close()
 			again.open()
 			again.catchUp()

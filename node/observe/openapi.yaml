@@ -276,6 +276,14 @@ paths:
         "200": {description: A tlog-proof, content: {text/plain: {}}}
         "304": {description: Unchanged}
         "404": {$ref: "#/components/responses/Problem"}
+  /v1/anchors/{id}:
+    get:
+      summary: Under rules 2, this accord's anchor of the earlier accord with that digest, which has ended. It proves that accord's verdicts with this one's keys.
+      parameters:
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Hash"}}
+      responses:
+        "200": {description: The anchor with its proof, content: {application/json: {schema: {$ref: "#/components/schemas/AnchorView"}}}}
+        "404": {$ref: "#/components/responses/Problem"}
   /v1/checkpoint:
     get:
       summary: The last cosigned checkpoint, with who signed and who did not.
@@ -539,6 +547,15 @@ components:
         harm: {$ref: "#/components/schemas/Harm"}
         notices: {type: array, description: "Notices behind an exception that the verdict names: announced training, claimed return fire, observers' flights", items: {$ref: "#/components/schemas/NoticeView"}}
         links: {type: object, required: [entry, proof, policy, incident], additionalProperties: {type: string}}
+    AnchorView:
+      type: object
+      required: [exercise, accord, anchored, entry, proof]
+      properties:
+        exercise: {type: boolean}
+        accord: {description: The accord whose log has the entry, $ref: "#/components/schemas/Hash"}
+        anchored: {type: object, description: "The earlier accord, the size and root of its log, and the quorum that filed them"}
+        entry: {type: string, contentEncoding: base64}
+        proof: {type: string, description: C2SP tlog-proof of the entry}
     Verdict:
       type: object
       description: What the nations' attestations came to. The ledger entry has the same in CBOR (treaty.cddl), and that is what is signed.
@@ -566,6 +583,9 @@ components:
         summary: {type: string, description: One sentence in English}
         withdrawn: {type: boolean, description: "The attesters no longer stand by the finding that this supersedes; absent for false"}
         earlier_accord: {description: The earlier accord whose verdict this withdraws, $ref: "#/components/schemas/Hash"}
+        witnesses: {type: integer, description: "With `publish: findings`, the number of independent nations; independent is then empty"}
+        uncertainty_m: {type: integer, description: "With `publish: findings`, the radius of the 95 % region"}
+        case: {description: "With `publish: findings`, the first incident on the event, if incident amends it", $ref: "#/components/schemas/Hash"}
         flight: {$ref: "#/components/schemas/Flight"}
     Flight:
       type: object
@@ -687,7 +707,7 @@ components:
         text: {type: string, description: One neutral sentence}
         reporter: {type: string, description: Who brought it; its word counts for nothing}
         time: {type: string, format: date-time}
-        statements: {type: array, minItems: 2, maxItems: 2, items: {type: string, contentEncoding: base64}}
+        statements: {type: array, description: "The accused's signed messages; empty with `publish: findings`", maxItems: 3, items: {type: string, contentEncoding: base64}}
         links: {type: object, required: [entry, proof, policy], additionalProperties: {type: string}}
     RecordView:
       type: object
@@ -825,6 +845,7 @@ components:
         undecided: {type: integer, description: Events without a finding}
         reasons: {type: array, description: How many of them have which reason, items: {type: object}}
         flights: {type: array, description: "Passages and strikes by kind and origin, and how many were breaches; absent if there were none", items: {type: object}}
+        uncovered_withheld: {type: boolean, description: "With `publish: findings`, uncovered is always empty"}
         uncovered: {type: array, description: When fewer than needed nations listened, items: {type: object}}
         needed: {type: integer}
         consultations: {type: array, description: Each party's latest if it is not closed, items: {type: object}}
@@ -856,5 +877,6 @@ components:
         zones: {type: [array, "null"], items: {type: object}}
         clauses: {type: array, items: {type: object}}
         stretches: {type: array, items: {type: object}}
+        publish: {const: findings, description: "Set if this is a public log. Members and node then say nothing of connections, sequence numbers or progress"}
         members: {type: array, items: {type: object}}
         node: {type: object}

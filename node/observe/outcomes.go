@@ -15,16 +15,16 @@ import (
 func (s *Server) Outcomes() map[treaty.Finding]int { return maps.Clone(*s.outcomes.Load()) }
 
 // countOutcome counts a verdict in the batch that indexes it. The counts are stored so that a start reads no verdict.
-func countOutcome(b *pebble.Batch, outcome treaty.Finding) error {
-	n, err := readOutcome(b, outcome)
+func (s *Server) countOutcome(b *pebble.Batch, outcome treaty.Finding) error {
+	n, err := s.readOutcome(b, outcome)
 	if err != nil {
 		return err
 	}
-	return b.Set(key(kindOutcome, []byte{byte(outcome)}), be64(n+1), nil)
+	return b.Set(s.key(kindOutcome, []byte{byte(outcome)}), be64(n+1), nil)
 }
 
-func readOutcome(db pebble.Reader, outcome treaty.Finding) (uint64, error) {
-	v, err := kv.Get(db, key(kindOutcome, []byte{byte(outcome)}))
+func (s *Server) readOutcome(db pebble.Reader, outcome treaty.Finding) (uint64, error) {
+	v, err := kv.Get(db, s.key(kindOutcome, []byte{byte(outcome)}))
 	if err != nil || v == nil {
 		return 0, err
 	}
@@ -38,7 +38,7 @@ func readOutcome(db pebble.Reader, outcome treaty.Finding) (uint64, error) {
 func (s *Server) loadOutcomes() error {
 	counts := map[treaty.Finding]int{}
 	for _, outcome := range []treaty.Finding{treaty.Breach, treaty.NoBreach, treaty.Inconclusive} {
-		n, err := readOutcome(s.cfg.DB, outcome)
+		n, err := s.readOutcome(s.cfg.DB, outcome)
 		if err != nil {
 			return err
 		}

@@ -32,7 +32,7 @@ func TestStartReadsNoVerdicts(t *testing.T) {
 	const more = 2000
 	for i := range uint64(more) {
 		row := rowOf(1000+i, &treaty.Verdict{Outcome: treaty.Breach, Party: "A", Clause: "1.2"}, 30)
-		if err := w.db.Set(key(kindVerdict, be64(row.index)), row.encode(), nil); err != nil {
+		if err := w.db.Set(ledgerKey(kindVerdict, be64(row.index)), row.encode(), nil); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -21,7 +21,7 @@ func (s *Server) Indexed() uint64 { return s.indexed.Load() }
 
 // SupersededBy is the verdict that stands in the place of another; zero: there is none.
 func (s *Server) SupersededBy(verdict treaty.Hash) (treaty.Hash, error) {
-	by, err := s.get(key(kindSupersede, verdict[:]))
+	by, err := s.get(s.key(kindSupersede, verdict[:]))
 	if err != nil || len(by) != len(treaty.Hash{}) {
 		return s.withdrawnLater(verdict).id, err
 	}

@@ -15,7 +15,7 @@ func (s *Server) overQuota(b *pebble.Batch, r *treaty.Record) (bool, error) {
 	if !s.cfg.Net.Accord.Policy.LimitsRemarks() || r.Remark.Withdraws != nil {
 		return false, nil
 	}
-	k, used := key(kindRemarks, []byte(r.Nation)), uint64(0)
+	k, used := s.key(kindRemarks, []byte(r.Nation)), uint64(0)
 	v, err := kv.Get(b, k)
 	if err != nil {
 		return false, err
@@ -31,5 +31,5 @@ func (s *Server) renewQuotas(b *pebble.Batch) error {
 	if !s.cfg.Net.Accord.Policy.LimitsRemarks() {
 		return nil
 	}
-	return b.DeleteRange(key(kindRemarks), key(kindRemarks+1), nil)
+	return b.DeleteRange(s.key(kindRemarks), s.key(kindRemarks+1), nil)
 }

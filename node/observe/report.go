@@ -91,11 +91,11 @@ func (s *reports) reportOn(day time.Time) (*report.Report, error) {
 	p := &s.cfg.Net.Accord.Policy
 	from, until, now := treaty.Time(day.UnixNano()), treaty.Time(day.AddDate(0, 0, 1).UnixNano()),
 		s.cfg.Ledger.FinalLedgerTime()
-	first, err := s.record(0)
+	began, err := s.began()
 	if err != nil {
 		return nil, err
 	}
-	if from > now || until <= first.Time {
+	if from > now || until <= began {
 		return nil, errNoDay
 	}
 	// ledger time at which the last verdict on an act of the day can come
@@ -116,8 +116,11 @@ func (s *reports) reportOn(day time.Time) (*report.Report, error) {
 		out.Notices = append(out.Notices, report.Notice{Notice: n.Notice, Accord: n.Accord})
 	}
 	out.Make(s.cfg.Net.Accord, day, append(earlier, judged...))
-	if out.Uncovered, err = s.uncovered(from, max(from, first.Time), min(until, now.Add(-p.SealAhead())), size); err != nil {
-		return nil, err
+	if out.Uncovered, out.UncoveredWithheld = []report.Span{}, s.public(); !s.public() {
+		out.Uncovered, err = s.uncovered(from, max(from, began), min(until, now.Add(-p.SealAhead())), size)
+		if err != nil {
+			return nil, err
+		}
 	}
 	if due := (&treaty.Coverage{Day: from}).Due(); now >= due {
 		if err := s.coverDay(out, from, size, append(earlier, judged...)); err != nil {
@@ -126,6 +129,19 @@ func (s *reports) reportOn(day time.Time) (*report.Report, error) {
 	}
 	out.Consultations, err = s.consultationsOn(from, until, size)
 	return out, err
+}
+
+// began returns the time of the log's first entry: a record or, in a public log, a statement or the first hourly count.
+func (s *Server) began() (treaty.Time, error) {
+	first, err := s.record(0)
+	if err != nil || first.Time != 0 {
+		return first.Time, err
+	}
+	counts, err := s.rising(s.key(kindHourly), 0, 1<<63, 1)
+	if err != nil || len(counts) == 0 {
+		return s.cfg.Net.Accord.Founded, err
+	}
+	return treaty.Time(counts[0]).Add(-treaty.PublishEvery), nil
 }
 
 // judgedBefore are the verdicts of the accord before that were reached between two ledger times, while that can be
@@ -163,7 +179,7 @@ func (s *Server) judgedBetween(from, until treaty.Time, size uint64) (out []repo
 		return nil, err
 	}
 	for {
-		indexes, err := s.rising(key(kindVerdict), start, size, maxPage)
+		indexes, err := s.rising(s.key(kindVerdict), start, size, maxPage)
 		if err != nil {
 			return nil, err
 		}
@@ -206,7 +222,7 @@ func (s *Server) verdictAt(i uint64) (id treaty.Hash, v *treaty.Verdict, err err
 func (s *Server) verdictsFrom(t treaty.Time, size uint64) (uint64, error) {
 	var failed error
 	at := sort.Search(int(size), func(i int) bool {
-		next, err := s.rising(key(kindVerdict), uint64(i), size, 1)
+		next, err := s.rising(s.key(kindVerdict), uint64(i), size, 1)
 		if err != nil || len(next) == 0 {
 			failed = errors.Join(failed, err)
 			return true

@@ -15,7 +15,7 @@ func (s *Server) indexRequest(b *pebble.Batch, i uint64, r *treaty.Record) error
 	if party < 0 {
 		return nil
 	}
-	return b.Set(key(kindRequest, []byte{byte(party)}, []byte(r.Nation), be64(i)), nil, nil)
+	return b.Set(s.key(kindRequest, []byte{byte(party)}, []byte(r.Nation), be64(i)), nil, nil)
 }
 
 // askedBefore are the nations whose requests began the round at a ledger index: the last f+1 that asked, each with its
@@ -23,7 +23,7 @@ func (s *Server) indexRequest(b *pebble.Batch, i uint64, r *treaty.Record) error
 func (s *Server) askedBefore(round uint64, about treaty.Party) (out []AskedView, err error) {
 	var latest []uint64
 	for _, k := range s.cfg.Net.Nations() {
-		own, err := s.newest(key(kindRequest, []byte{byte(s.cfg.Net.Accord.Party(about))}, []byte(k)), round, 1)
+		own, err := s.newest(s.key(kindRequest, []byte{byte(s.cfg.Net.Accord.Party(about))}, []byte(k)), round, 1)
 		if err != nil {
 			return nil, err
 		}
@@ -35,7 +35,7 @@ func (s *Server) askedBefore(round uint64, about treaty.Party) (out []AskedView,
 		if err != nil {
 			return nil, err
 		}
-		r, err := treaty.ParseRecord(entry)
+		r, err := treaty.PeekRecord(entry)
 		if err != nil || r.Request == nil {
 			return nil, fmt.Errorf("request at %d: the entry is none: %w", i, err)
 		}

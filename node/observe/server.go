@@ -18,7 +18,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
-	"truceline/consensus/ledger"
 	"truceline/internal/basemap"
 	"truceline/internal/httplimit"
 	"truceline/internal/words"
@@ -27,8 +26,9 @@ import (
 
 // Config is what a server needs. All fields but Registerer, Founding and Basemap are required.
 type Config struct {
+	// Net has the origin of Ledger: for the members' ledger it is the result of treaty.Network.Ledger.
 	Net      *treaty.Network
-	Ledger   *ledger.Ledger
+	Ledger   Log
 	DB       *pebble.DB // for the index, under its own prefix
 	Network  func() NetworkView
 	Gatherer prometheus.Gatherer
@@ -52,6 +52,8 @@ type Config struct {
 	Settled func(id treaty.Hash, v *treaty.Verdict) bool
 	// PerSecond is how many requests one address may make a second; 0: 50.
 	PerSecond int
+	// HideSensors keeps all metrics but the server's own from observers. The server of a public log always does.
+	HideSensors bool
 }
 
 // Validate reports all problems.
@@ -168,10 +170,11 @@ func (s *Server) routes() {
 	m.HandleFunc("GET /v1/founding", s.founding)
 	m.HandleFunc("GET /v1/successor/entry", s.successorEntry)
 	m.HandleFunc("GET /v1/successor/proof", s.successorProof)
+	m.HandleFunc("GET /v1/anchors/{id}", s.inTurn(knowing(s.anchor)))
 	m.HandleFunc("GET /v1/stream", s.stream)
 	m.HandleFunc("GET /checkpoint", s.checkpoint)
 	m.HandleFunc("GET /tile/{path...}", s.inTurn(s.tile))
-	m.Handle("GET /metrics", promhttp.HandlerFor(publicMetrics(s.cfg.Gatherer),
+	m.Handle("GET /metrics", promhttp.HandlerFor(s.metrics(),
 		promhttp.HandlerOpts{MaxRequestsInFlight: 4}))
 	m.HandleFunc("GET /healthz", s.healthz)
 	m.HandleFunc("GET /openapi.yaml", s.openapi)
@@ -295,7 +298,7 @@ const maxLag = 4 * maxCatchUp
 // healthz is for machines and people: 200 and ok, or 503 and what is wrong, all of it.
 func (s *Server) healthz(w http.ResponseWriter, _ *http.Request) {
 	var wrong []string
-	_, n, err := s.net.get(s.cfg.Network)
+	_, n, err := s.net.get(s.networkView)
 	if err != nil {
 		wrong = append(wrong, "the state of the network cannot be shown: "+err.Error())
 	}

@@ -1,6 +1,12 @@
 package observe
 
-import "truceline/treaty"
+import (
+	"cmp"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"truceline/treaty"
+)
 
 // standingVerdict is the verdict that goes on to stand beside an INCONCLUSIVE that superseded nothing, because a
 // finding on the same event stood (consensus/tally, decide). Zero for every other verdict.
@@ -15,7 +21,7 @@ func (s *Server) standingVerdict(v *treaty.Verdict) (id treaty.Hash, err error) 
 	if first == v.Incident {
 		return id, nil
 	}
-	judged, err := s.rising(key(kindJudged, first[:]), at, s.indexed.Load(), 1)
+	judged, err := s.rising(s.key(kindJudged, first[:]), at, s.indexed.Load(), 1)
 	if err != nil || len(judged) == 0 {
 		return id, err
 	}
@@ -24,7 +30,7 @@ func (s *Server) standingVerdict(v *treaty.Verdict) (id treaty.Hash, err error) 
 		return id, err
 	}
 	for id = treaty.HashOf(entry); ; { // each is superseded by a later one
-		by, err := s.get(key(kindSupersede, id[:]))
+		by, err := s.get(s.key(kindSupersede, id[:]))
 		if err != nil || len(by) != len(id) {
 			return id, err
 		}
@@ -34,6 +40,9 @@ func (s *Server) standingVerdict(v *treaty.Verdict) (id treaty.Hash, err error) 
 
 // firstIncident is the one that a case began with, and its ledger index; zero where it is not known.
 func (s *Server) firstIncident(id treaty.Hash) (first treaty.Hash, at uint64, err error) {
+	if s.public() {
+		return s.firstIncidentByVerdict(s.cfg.DB, id)
+	}
 	for { // each incident amends an earlier one
 		i, _, ok := s.cfg.Ledger.Find(id)
 		if !ok {
@@ -48,4 +57,18 @@ func (s *Server) firstIncident(id treaty.Hash) (first treaty.Hash, at uint64, er
 		}
 		id = r.Incident.Amends
 	}
+}
+
+// firstIncidentByVerdict is firstIncident for a public log, where a verdict names its case. An incident without a
+// verdict is taken for the first.
+func (s *Server) firstIncidentByVerdict(from pebble.Reader, id treaty.Hash) (first treaty.Hash, at uint64, err error) {
+	judged, err := rising(from, s.key(kindJudged, id[:]), 0, 1<<62, 1)
+	if err != nil || len(judged) == 0 {
+		return id, 0, err
+	}
+	_, v, err := s.verdictAt(judged[0])
+	if err != nil {
+		return id, 0, err
+	}
+	return cmp.Or(v.Case, id), 0, nil
 }

@@ -181,7 +181,7 @@ func (s *Server) stream(w http.ResponseWriter, r *http.Request) {
 // sendFrom sends those of a page of verdicts from a ledger index on that a filter takes, and returns where to go on:
 // next itself if the page was empty.
 func (s *Server) sendFrom(ctx context.Context, e events, f *Filter, next uint64) (uint64, error) {
-	indexes, err := s.rising(key(kindVerdict), next, s.indexed.Load(), streamPage)
+	indexes, err := s.rising(s.key(kindVerdict), next, s.indexed.Load(), streamPage)
 	if err != nil {
 		return next, err
 	}

@@ -65,7 +65,10 @@ func decodeVerdictRow(index uint64, b []byte) (r verdictRow, err error) {
 // uncertainty is how far from a verdict's place the act can have been, in metres: the median of what the agreeing
 // nations computed, or of all that attested when none agree. 0 stands for unknown.
 func (s *Server) uncertainty(from pebble.Reader, v *treaty.Verdict, before uint64) (uint32, error) {
-	said, err := rising(from, key(kindAbout, v.Incident[:]), 0, before, math.MaxInt)
+	if s.cfg.Net.Accord.Policy.HasPublicLog() {
+		return v.UncertaintyM, nil
+	}
+	said, err := rising(from, s.key(kindAbout, v.Incident[:]), 0, before, math.MaxInt)
 	if err != nil {
 		return 0, err
 	}

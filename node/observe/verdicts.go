@@ -35,7 +35,7 @@ func (s *Server) view(i uint64) (VerdictView, error) {
 	if out.Notices, err = s.noticesFor(v, i); err != nil {
 		return VerdictView{}, err
 	}
-	if kept, err := s.get(key(kindVerdict, be64(i))); err != nil {
+	if kept, err := s.get(s.key(kindVerdict, be64(i))); err != nil {
 		return VerdictView{}, err
 	} else if kept != nil { // what is FINAL a moment ago is not indexed yet
 		row, err := decodeVerdictRow(i, kept)
@@ -248,24 +248,12 @@ func (s *Server) incident(w http.ResponseWriter, r *http.Request) {
 		s.fail(w, http.StatusBadRequest, "%s", err)
 		return
 	}
-	at, id, ok := s.find(w, r)
-	if !ok {
+	id, proposal, ok := s.findIncident(w, r)
+	if !ok || s.atSize(w, r) {
 		return
 	}
-	proposal, err := s.record(at)
-	if err != nil {
-		s.internal(w, err)
-		return
-	}
-	if proposal.Incident == nil {
-		s.fail(w, http.StatusNotFound, "this id is no incident")
-		return
-	}
-	if s.atSize(w, r) {
-		return
-	}
-	out := IncidentView{ID: id, Exercise: s.cfg.Net.Accord.Exercise, Records: []RecordView{proposal}}
-	judged, err := s.rising(key(kindJudged, id[:]), 0, size, maxPage)
+	out := IncidentView{ID: id, Exercise: s.cfg.Net.Accord.Exercise, Records: proposal}
+	judged, err := s.rising(s.key(kindJudged, id[:]), 0, size, maxPage)
 	if err == nil {
 		out.Verdicts, err = s.views(judged)
 	}
@@ -305,10 +293,32 @@ func (s *Server) incident(w http.ResponseWriter, r *http.Request) {
 	s.json(w, http.StatusOK, out)
 }
 
+// findIncident is find for incidents. It returns the proposal, unless the log is a public one: that knows an incident
+// by its verdicts alone.
+func (s *Server) findIncident(w http.ResponseWriter, r *http.Request) (id treaty.Hash, proposal []RecordView, ok bool) {
+	if id, err := treaty.ParseHash(r.PathValue("id")); err == nil && s.public() {
+		if judged, err := s.has(s.key(kindJudged, id[:], []byte{0})); err == nil && judged {
+			return id, []RecordView{}, true
+		}
+	}
+	at, id, ok := s.find(w, r)
+	if !ok {
+		return id, nil, false
+	}
+	v, err := s.record(at)
+	switch {
+	case err != nil:
+		s.internal(w, err)
+	case v.Incident == nil:
+		s.fail(w, http.StatusNotFound, "this id is no incident")
+	}
+	return id, []RecordView{v}, err == nil && v.Incident != nil
+}
+
 // saidAbout lists up to limit attestations and remarks in [from, to) about an incident and its verdicts, oldest first.
 func (s *Server) saidAbout(about []treaty.Hash, from, to uint64, limit int) (out []uint64, err error) {
 	for _, a := range about {
-		some, err := s.rising(key(kindAbout, a[:]), from, to, limit)
+		some, err := s.rising(s.key(kindAbout, a[:]), from, to, limit)
 		if err != nil {
 			return nil, err
 		}
@@ -318,13 +328,14 @@ func (s *Server) saidAbout(about []treaty.Hash, from, to uint64, limit int) (out
 	return out[:min(len(out), limit)], nil
 }
 
-// record makes the JSON view of the record at a ledger index; of what the tally derived, an empty one.
+// record makes the JSON view of the record at a ledger index; of a derived entry other than a statement, an
+// empty one.
 func (s *Server) record(i uint64) (RecordView, error) {
 	entry, err := s.cfg.Ledger.Entry(i)
-	if err != nil || treaty.IsDerived(entry) {
+	if err != nil || treaty.IsDerived(entry) && !treaty.IsStatement(entry) {
 		return RecordView{}, err
 	}
-	rec, err := treaty.ParseRecord(entry)
+	rec, err := treaty.PeekRecord(entry)
 	if err != nil {
 		return RecordView{}, fmt.Errorf("record at %d: %w", i, err)
 	}

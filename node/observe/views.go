@@ -67,7 +67,8 @@ type RecordView struct {
 	Remark      *treaty.Remark      `json:"remark,omitempty"`
 }
 
-// IncidentView is an incident with everything FINAL about it: Records[0] is the proposal.
+// IncidentView is an incident with everything FINAL about it: Records[0] is the proposal. A public log
+// has no proposal and no attestations.
 type IncidentView struct {
 	ID       treaty.Hash   `json:"id"`
 	Exercise bool          `json:"exercise"`
@@ -108,6 +109,8 @@ type NetworkView struct {
 	Stretches []treaty.Stretch `json:"stretches,omitempty"`
 	Members   []MemberView     `json:"members"`
 	Node      NodeView         `json:"node"`
+	// Publish is set by the server of a public log. It withholds the state of the members and the node.
+	Publish treaty.Publish `json:"publish,omitempty"`
 }
 
 // MemberView is one guarantor as this node sees it.

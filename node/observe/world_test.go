@@ -16,6 +16,7 @@ import (
 
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
+	"truceline/internal/kv"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -78,21 +79,29 @@ func (w *world) open() {
 		w.t.Fatal(err)
 	}
 	log := slog.New(slog.NewTextHandler(io.Discard, nil))
-	if w.ledger, err = ledger.Open(ledger.Config{
-		DB: w.db, Net: w.f.Net, Log: log,
+	if w.ledger, err = ledger.Open(w.ledgerConfig()); err != nil {
+		w.t.Fatal(err)
+	}
+	w.reg = prometheus.NewRegistry()
+	var shown Log = w.ledger
+	if w.f.Net.IsPublicLog() {
+		shown = w.ledger.Public()
+	}
+	if w.srv, err = New(Config{
+		Net: w.f.Net, Ledger: shown, DB: w.db, Network: w.network, Gatherer: w.reg, Registerer: w.reg, Log: log,
+	}); err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+func (w *world) ledgerConfig() ledger.Config {
+	return ledger.Config{
+		DB: w.db, Net: w.f.Net, Log: slog.New(slog.DiscardHandler),
 		New: func() ledger.Machine { return machine{tally.New(w.f.Net)} },
 		Load: func(b []byte) (ledger.Machine, error) {
 			s, err := tally.Decode(w.f.Net, b)
 			return machine{s}, err
 		},
-	}); err != nil {
-		w.t.Fatal(err)
-	}
-	w.reg = prometheus.NewRegistry()
-	if w.srv, err = New(Config{
-		Net: w.f.Net, Ledger: w.ledger, DB: w.db, Network: w.network, Gatherer: w.reg, Registerer: w.reg, Log: log,
-	}); err != nil {
-		w.t.Fatal(err)
 	}
 }
 
@@ -226,19 +235,13 @@ const cosignedAt = 1_700_000_000
 
 func (w *world) cosign(c treaty.Checkpoint) {
 	w.t.Helper()
-	var cs []*treaty.Cosignature
-	for _, k := range w.f.Net.Nations()[:w.f.Net.Q] {
-		s, err := w.f.Net.Cosign(k, w.f.Keys[k].Cosign, c, cosignedAt)
-		if err != nil {
+	note := w.f.Note(w.f.Net.Ledger(), c, cosignedAt)
+	w.settle(func(b *pebble.Batch) (*ledger.Staged, error) { return w.ledger.SetCosigned(b, c.Size, note) })
+	if p := w.ledger.Public(); p != nil && must(p.Due()).Size > p.CosignedSize() {
+		if err := p.SetCosigned(w.f.Note(w.f.Net, must(p.Due()), cosignedAt)); err != nil {
 			w.t.Fatal(err)
 		}
-		cs = append(cs, s)
 	}
-	note, err := w.f.Net.CheckpointNote(cs)
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	w.settle(func(b *pebble.Batch) (*ledger.Staged, error) { return w.ledger.SetCosigned(b, c.Size, note) })
 }
 
 func (w *world) settle(fill func(*pebble.Batch) (*ledger.Staged, error)) {
@@ -299,3 +302,6 @@ func (w *world) tallyVerdict(incident treaty.Hash) (id treaty.Hash, ok bool) {
 	w.ledger.With(func(live ledger.Machine, _ uint64) { id, _, ok = live.(machine).Verdict(incident) })
 	return id, ok
 }
+
+// ledgerKey is a key of the ledger's index.
+func ledgerKey(kind byte, parts ...[]byte) []byte { return kv.Key(prefix, kind, parts...) }

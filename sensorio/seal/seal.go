@@ -137,7 +137,7 @@ func (s *Sealer) Next(now treaty.Time) treaty.Time {
 		return now
 	}
 	w := s.cfg.Policy.Window()
-	at := max(s.last.End(w).Add(s.cfg.Policy.Heartbeat()), (s.last + 1).End(w))
+	at := max(s.heartbeat(), (s.last + 1).End(w))
 	if len(s.pending) > 0 {
 		at = min(at, s.deadline().End(w))
 	}
@@ -146,6 +146,18 @@ func (s *Sealer) Next(now treaty.Time) treaty.Time {
 	}
 	if s.unrevealed {
 		at = min(at, max(treaty.WindowOf(now, w), s.last+1).End(w))
+	}
+	return at
+}
+
+// heartbeat returns when a seal is due even if nothing is heard. With a public log that is also at each whole minute.
+// Otherwise ledger time would pass the minute, and the log would grow, at the moment when the nations hear something.
+func (s *Sealer) heartbeat() treaty.Time {
+	p := &s.cfg.Policy
+	end := s.last.End(p.Window())
+	at := end.Add(p.Heartbeat())
+	if p.HasPublicLog() {
+		at = min(at, treaty.WindowOf(p.EntryTime(end)-1, p.Window()).End(p.Window()))
 	}
 	return at
 }
@@ -167,7 +179,7 @@ func (s *Sealer) next(now treaty.Time) (k treaty.Window, ok bool) {
 			k, ok = a, true
 		}
 	}
-	if s.unrevealed || now >= s.last.End(w).Add(s.cfg.Policy.Heartbeat()) || s.last == 0 {
+	if s.unrevealed || now >= s.heartbeat() || s.last == 0 {
 		k, ok = ended, true
 	}
 	if len(s.pending) == 0 {

@@ -101,6 +101,7 @@ func (o *oddBodies) plausible(now treaty.Time) treaty.Body {
 		&treaty.Delivery{Answer: o.answer(now)},
 		&treaty.Reply{About: o.anyID(), Party: party, Text: "reply"},
 		&treaty.Support{Accord: o.anyID(), From: now.Add(time.Hour)},
+		&treaty.Anchor{Earlier: *o.earlierWithdrawal().Earlier, Size: 1, Root: o.anyID()},
 	)
 }
 

@@ -14,7 +14,7 @@ import (
 // Catches a record that the pool admits and the tally refuses: every node would wait for it, and object to every
 // checkpoint without it. Also catches the opposite, a record that only a dishonest leader could bring into the ledger.
 func TestPoolAdmitsWhatTheTallyApplies(t *testing.T) {
-	const recordTypes = 10
+	const recordTypes = 11
 	for rules := range uint32(treaty.NewestRules + 1) {
 		for _, consults := range []bool{false, true} {
 			t.Run(fmt.Sprintf("rules=%d,consultations=%t", rules, consults), func(t *testing.T) {

@@ -118,7 +118,7 @@ func (c *computer) remove(w *World) {
 func (c *computer) opening() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	down := func(p *part) bool { return p.seat.up() == nil }
+	down := func(p *part) bool { return !p.ended && p.seat.up() == nil }
 	return c.stopProcess != nil && (c.changed || slices.ContainsFunc(c.parts, down))
 }
 
@@ -144,7 +144,7 @@ func (c *computer) Load() (_ *changeover.Contents, err error) {
 	c.changed = false
 	contents := &changeover.Contents{Active: slices.Index(c.parts, c.active)}
 	for _, p := range c.parts {
-		contents.Accords = append(contents.Accords, changeover.Accord{Net: p.world.Net, Part: p})
+		contents.Accords = append(contents.Accords, changeover.Accord{Net: p.world.Net, Part: p, Ended: p.ended})
 	}
 	contents.ActiveConfig, contents.Release, err = c.active.NodeConfig()
 	return contents, err
@@ -181,6 +181,7 @@ func (l processLog) Write(line []byte) (int, error) {
 type part struct {
 	world *World
 	seat  *seat
+	ended bool
 }
 
 func (p *part) NodeConfig() (node.Config, func(), error) {
@@ -216,5 +217,5 @@ func (p *part) Serve(ctx context.Context, n, _ *node.Node) error {
 var errTooEarly = errors.New("the accord has ended before its time for late evidence was over")
 
 func (p *part) MarkEnded() error                            { return errTooEarly }
-func (p *part) ArchiveConfig() (node.Config, func(), error) { return node.Config{}, nil, errTooEarly }
+func (p *part) ArchiveConfig() (node.Config, func(), error) { return p.NodeConfig() }
 func (p *part) KeysAt() string                              { return "" }

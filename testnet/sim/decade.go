@@ -2,7 +2,6 @@ package sim
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -75,6 +74,9 @@ func (r *Run) foundDecade(t *testing.T) *decade {
 		a.Policy.Rules = d.rng.Uint32N(treaty.DefaultRules + 1)
 		if r.firstRules != nil {
 			a.Policy.Rules = *r.firstRules
+		}
+		if r.publishesFindings() && r.Seed%2 == 0 {
+			publishFindings(a)
 		}
 	})
 	d.say("the first accord has rules %d", first.Net.Accord.Policy.Rules)
@@ -239,11 +241,7 @@ func (d *decade) pass(until treaty.Time) {
 func (d *decade) observe(old, next *accord) {
 	l := treaty.Link{Founding: next.fix.Founding()}
 	for path, to := range map[string]*[]byte{"/v1/successor/entry": &l.Entry, "/v1/successor/proof": &l.Proof} {
-		code, b := old.get(old.honest()[0], path)
-		if code != http.StatusOK {
-			d.t.Fatalf("%s: %d %s", path, code, b)
-		}
-		*to = b
+		*to = old.awaitPublic(old.honest()[0], path)
 	}
 	net, confirmed, err := d.observed.Follow(&l)
 	if err != nil || !confirmed || net.Digest != next.Net.Digest {

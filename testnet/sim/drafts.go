@@ -53,7 +53,10 @@ func (d *decade) text(
 			a.Lines, a.Zones = moved.Lines, moved.Zones
 		}
 		if d.upgraded {
-			a.Policy.Rules = treaty.DefaultRules
+			a.Policy.Rules = max(a.Policy.Rules, treaty.DefaultRules)
+		}
+		if d.publishesFindings() {
+			publishFindings(a)
 		}
 		a.Name += name
 	})

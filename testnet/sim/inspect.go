@@ -97,11 +97,16 @@ func (w *World) standing(i int) (js []feed.Judged) {
 	return js
 }
 
-// get asks a nation's public API, waiting as long as its rate limit wants.
+// get asks the observers' API of a nation's ledger. That is its public API, unless the accord has a public log.
 func (w *World) get(i int, path string) (int, []byte) {
+	return ask(w.seats[i].node.LedgerObserver(), path)
+}
+
+// ask sends a GET request, and waits as long as the server's rate limit demands.
+func ask(h http.Handler, path string) (int, []byte) {
 	for {
 		rec := httptest.NewRecorder()
-		w.seats[i].node.Observer().ServeHTTP(rec, httptest.NewRequest(http.MethodGet, path, nil))
+		h.ServeHTTP(rec, httptest.NewRequest(http.MethodGet, path, nil))
 		if rec.Code != http.StatusTooManyRequests {
 			return rec.Code, rec.Body.Bytes()
 		}
@@ -118,6 +123,10 @@ func (w *World) End() {
 		w.StartAll()
 	}
 	w.Settle(5 * time.Minute)
+	if w.Net.IsPublicLog() {
+		w.awaitPublication()
+		w.Settle(5 * time.Minute)
+	}
 	in := testnet.Inspection{Net: w.Net, Acknowledged: w.acked}
 	evidence := make([]map[treaty.Hash][2][]byte, len(w.seats))
 	for i, s := range w.seats {
@@ -248,7 +257,7 @@ func (w *World) chain(s *seat, evidence map[treaty.Hash][2][]byte) (ch testnet.C
 	}
 	size := l.CosignedSize()
 	return testnet.Chain{
-		Nation: s.nation, Size: size,
+		Nation: s.nation, Size: size, Public: publicChain(s.nation, l),
 		Entries: func() iter.Seq2[[]byte, error] {
 			return func(yield func([]byte, error) bool) {
 				es, failed := l.Entries(0, size)

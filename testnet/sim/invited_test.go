@@ -113,5 +113,23 @@ func TestUninvited(t *testing.T) {
 			t.Errorf("%+v, %+v", ended, unused)
 		}
 		w.End()
+		if w.storeMentions(0, "anna") || !w.storeMentions(0, treaty.PseudonymPrefix) {
+			t.Error("another nation stores the observer's name, or not the pseudonym")
+		}
 	})
+}
+
+// storeMentions reports whether a value in a stopped nation's store holds a lower-case text, in any case.
+func (w *World) storeMentions(i int, text string) (found bool) {
+	db, _, err := w.store(w.seats[i])
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	defer db.Close()
+	it := must(db.NewIter(nil))
+	defer it.Close()
+	for ok := it.First(); ok && !found; ok = it.Next() {
+		found = bytes.Contains(bytes.ToLower(it.Value()), []byte(text))
+	}
+	return found
 }

@@ -92,6 +92,10 @@ func (w *World) checkRoutes(i int) {
 	for path, decode := range public {
 		code, answer := w.get(i, path)
 		check(path, decode, code, answer)
+		// A public log lacks what is not published yet.
+		if code, answer = w.getPublic(i, path); w.Net.IsPublicLog() && code != http.StatusNotFound {
+			check(path, decode, code, answer)
+		}
 	}
 	handler, err := w.seats[i].node.Operator()
 	if err != nil {

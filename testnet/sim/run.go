@@ -91,6 +91,10 @@ func NewRun(seed uint64, sizes []int) *Run {
 	return r
 }
 
+// publishesFindings reports whether the run's accord has a public log. In a decade that holds for all successors, and
+// in every second one for the first accord too.
+func (r *Run) publishesFindings() bool { return r.Seed%3 == 1 && r.firstRules == nil }
+
 // drawCast draws one or two behaviours, as adversary.ParseCast reads them.
 func drawCast(rng *rand.Rand, nations []treaty.Nation) string {
 	// A cloner needs a second node: TestDiskCloners has it.
@@ -134,6 +138,9 @@ func (r *Run) String() string {
 	if r.decade {
 		parts = append(parts, "decade")
 	}
+	if r.publishesFindings() {
+		parts = append(parts, "findings")
+	}
 	if r.night {
 		parts = append(parts, "night")
 	}
@@ -153,6 +160,9 @@ func (r *Run) Play(t *testing.T) {
 	o := Options{
 		Nations: r.Nations, Seed: r.Seed, Offset: r.clock, Bandwidth: r.bandwidth,
 		Hostile: map[int]func(*World, int) node.Tamper{},
+	}
+	if r.publishesFindings() {
+		o.Accord = publishFindings
 	}
 	for i, text := range r.cast {
 		o.Hostile[i] = func(w *World, i int) node.Tamper { return w.play(i, text) }

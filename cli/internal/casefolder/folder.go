@@ -71,7 +71,7 @@ func (w *folderWriter) pair(name, ending string, p offline.Proven) {
 
 func (w *folderWriter) pairs(dir, ending string, all []offline.Proven) {
 	for _, p := range all {
-		w.pair(filepath.Join(dir, treaty.HashOf(p.Entry).String()), ending, p)
+		w.pair(filepath.Join(dir, treaty.EntryID(p.Entry).String()), ending, p)
 	}
 }
 

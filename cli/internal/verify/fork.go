@@ -62,7 +62,7 @@ func proveFork(c *ucli.Context, connect Connect) error {
 		if err != nil {
 			return err
 		}
-		policy = net.Policy()
+		policy = net.LogOf(offline.Restore(notes[0])).Policy()
 	}
 	if file := c.String("consistency"); file != "" {
 		if proof, err = term.ReadFile(file, treaty.MaxProof); err != nil {

@@ -28,7 +28,9 @@ func describeHistory(h *offline.History) string {
 }
 
 // linkedPolicy follows links from the trusted accord to that of a verdict, and returns the latter's policy.
-func linkedPolicy(entry []byte, trusted *treaty.Network, links []*treaty.Link) (*offline.History, []byte, error) {
+func linkedPolicy(
+	entry, proof []byte, trusted *treaty.Network, links []*treaty.Link,
+) (*offline.History, []byte, error) {
 	h, err := offline.Walk(trusted, links)
 	if err != nil {
 		return nil, nil, err
@@ -41,5 +43,5 @@ func linkedPolicy(entry []byte, trusted *treaty.Network, links []*treaty.Link) (
 	if err != nil {
 		return nil, nil, err
 	}
-	return h, net.Policy(), nil
+	return h, net.LogOf(proof).Policy(), nil
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -27,7 +28,8 @@ func Ledger(connect Connect) *ucli.Command {
 	}
 	if connect != nil {
 		c.ArgsUsage = "URL|DIR"
-		c.Description = "The argument is a node, a web server with files of truceline ledger save, or their folder."
+		c.Description = "The argument is a node, a web server with files of truceline ledger save, or their folder.\n" +
+			"The folder of a running node stands for its members' ledger, also where the accord publishes findings only."
 	}
 	return c
 }
@@ -50,7 +52,7 @@ func ledgerSource(c *ucli.Context, connect Connect) (archive.Source, error) {
 		return nil, err
 	}
 	at := c.Args().First()
-	if info, err := os.Stat(at); err == nil && info.IsDir() {
+	if info, err := os.Stat(at); err == nil && info.IsDir() && (connect == nil || !isNodeFolder(at)) {
 		return archive.Folder(at), nil
 	}
 	if connect == nil {
@@ -58,6 +60,11 @@ func ledgerSource(c *ucli.Context, connect Connect) (archive.Source, error) {
 			"save the ledger first, with truceline ledger save", at)
 	}
 	return connect(at)
+}
+
+func isNodeFolder(dir string) bool {
+	_, err := os.Stat(filepath.Join(dir, "node.yaml"))
+	return err == nil
 }
 
 // ReadLedger verifies the ledger that the command's argument names, and prints a summary. Unless out is empty, it also
@@ -98,7 +105,7 @@ func ReadLedger(c *ucli.Context, connect Connect, out string) error {
 		}
 	}
 	rows := [][]string{
-		{"ledger", net.Accord.Origin + term.ExerciseMark(net.Accord.Exercise)},
+		{"ledger", s.Origin + term.ExerciseMark(net.Accord.Exercise)},
 		{"entries", fmt.Sprintf("%d, %d bytes", s.Entries, s.Bytes)},
 		{"signed", s.Signed},
 		{"verdicts", term.Dash(strings.Join(verdicts, ", "))},

@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"bytes"
 	"fmt"
 
 	ucli "github.com/urfave/cli/v2"
@@ -22,7 +23,8 @@ func Verdict() *ucli.Command {
 			"The policy decides whom you trust: give the founding document in its place, or compare\n" +
 			"the whole policy with another source. That it names the right accord proves nothing.\n" +
 			"With links of truceline accord history, the founding document of a trusted accord is\n" +
-			"enough for the verdicts of all its successors.",
+			"enough for the verdicts of all its successors. With the anchor that verdict export adds\n" +
+			"once a verdict's accord has ended, the founding document of the newest accord is enough.",
 		Flags: []ucli.Flag{&ucli.BoolFlag{
 			Name:  "own-policy",
 			Usage: "the policy is one you wrote: accept whatever it demands",
@@ -38,9 +40,18 @@ func verifyVerdict(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
+	names, anchor, err := splitAnchor(names)
+	if err != nil {
+		return err
+	}
 	names, files, err := readProofFiles(names)
 	if err != nil {
 		return err
+	}
+	if anchor != nil {
+		if done, err := verifyAnchored(c, anchor, names, files, links); done {
+			return err
+		}
 	}
 	if len(files) != 3 {
 		return term.Usagef("%s: want three files beside %s: the entry, its proof and the policy; "+
@@ -68,9 +79,12 @@ func verifyVerdict(c *ucli.Context) error {
 	if parts, err = offline.Sort(parts); err != nil {
 		return term.BadInput(err)
 	}
+	if founded && bytes.Equal(parts[2], trusted.Policy()) {
+		parts[2] = trusted.LogOf(parts[1]).Policy()
+	}
 	var history *offline.History
 	if len(links) > 0 {
-		if history, parts[2], err = linkedPolicy(parts[0], trusted, links); err != nil {
+		if history, parts[2], err = linkedPolicy(parts[0], parts[1], trusted, links); err != nil {
 			return fmt.Errorf("NOT VERIFIED: %w", err)
 		}
 	}
@@ -79,7 +93,8 @@ func verifyVerdict(c *ucli.Context) error {
 		if mismatch := offline.OtherNetwork(parts[0], parts[1], parts[2]); mismatch != nil {
 			if founded {
 				mismatch = fmt.Errorf("%w; or, if that accord follows yours, "+
-					"add the links that lead to it (truceline accord history)", mismatch)
+					"add the links that lead to it (truceline accord history); if it came before yours, "+
+					"export the verdict again, with its anchor", mismatch)
 			}
 			return term.BadInput(mismatch)
 		}
@@ -129,6 +144,9 @@ func showVerdict(c *ucli.Context, v *offline.Verified, history *offline.History)
 	if !v.Verdict.Amends.IsZero() {
 		rows = append(rows, []string{"supersedes", v.Verdict.Amends.String()})
 	}
+	if !v.AnchoredBy.IsZero() {
+		rows = append(rows, []string{"anchored by", "the later accord " + v.AnchoredBy.String()})
+	}
 	if history != nil {
 		rows = append(rows, []string{"follows", describeHistory(history)})
 	}
@@ -142,11 +160,14 @@ func showVerdict(c *ucli.Context, v *offline.Verified, history *offline.History)
 	}
 }
 
+// maxProofFile bounds any of the files that prove a verdict.
+const maxProofFile = max(treaty.MaxRecord, treaty.MaxProof, treaty.MaxPolicy, treaty.MaxFounding, treaty.MaxAnchorProof)
+
 // readProofFiles reads files and undoes harmless changes to them. A packed verdict yields its entry and proof, and its
 // policy only if no other file is given. The returned names are those of the returned files.
 func readProofFiles(paths []string) (names []string, files [][]byte, err error) {
 	for _, path := range paths {
-		b, err := term.ReadFile(path, max(treaty.MaxRecord, treaty.MaxProof, treaty.MaxPolicy, treaty.MaxFounding))
+		b, err := term.ReadFile(path, maxProofFile)
 		if err != nil {
 			return nil, nil, err
 		}

@@ -121,6 +121,12 @@ func (s *State) entry(i int, now treaty.Time, c treaty.Consultation) []byte {
 	if c.Summary = s.summary(&c); c.Exercise {
 		c.Summary = "EXERCISE. " + c.Summary
 	}
+	// Each of these times would give away the moment of the verdict that met the trigger.
+	p := &s.net.Accord.Policy
+	c.LedgerTime, c.First, c.Full = p.EntryTime(now), p.PublicTime(c.First), p.PublicTime(c.Full)
+	for k := range c.Answers {
+		c.Answers[k].Holds = p.PublicTime(c.Answers[k].Holds)
+	}
 	return s.net.ConsultationEntry(&c)
 }
 

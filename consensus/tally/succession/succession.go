@@ -85,7 +85,8 @@ func (s *State) Take(now treaty.Time, nation int, b *treaty.Support) (entry []by
 		return nil, ""
 	}
 	x := &treaty.Successor{
-		Accord: b.Accord, From: b.From, Supporters: by, LedgerTime: now, Exercise: s.net.Accord.Exercise,
+		Accord: b.Accord, From: b.From, Supporters: by, LedgerTime: s.net.Accord.Policy.EntryTime(now),
+		Exercise: s.net.Accord.Exercise,
 		Summary: fmt.Sprintf("%d of %d nations support accord %s: it takes the place of this one at %s.", len(by),
 			s.net.N, b.Accord.Short(), b.From),
 	}

@@ -38,7 +38,9 @@ type Report struct {
 	Harm []Harm `json:"harm,omitempty"`
 	// Uncovered is when fewer nations listened than Needed, as many as a finding needs.
 	Uncovered []Span `json:"uncovered"`
-	Needed    int    `json:"needed"`
+	// UncoveredWithheld means that the accord does not publish those times.
+	UncoveredWithheld bool `json:"uncovered_withheld,omitempty"`
+	Needed            int  `json:"needed"`
 	// Coverage is what the nations say of the day; nil: nothing yet.
 	Coverage *Coverage `json:"coverage,omitempty"`
 	// Consultations are those that have not ended, as of the checkpoint.

@@ -125,6 +125,9 @@ func (r *Report) sections(w *words.Words) []section {
 		Title: w.Text("report.uncovered"), Notes: []string{w.Text("report.covered")},
 		Head: heads(w, "from", "until"),
 	}
+	if r.UncoveredWithheld {
+		uncovered.Notes = []string{w.Text("report.uncovered.withheld")}
+	}
 	if len(r.Uncovered) > 0 {
 		uncovered.Notes = []string{w.Text("report.uncovered.note", words.Args{"n": r.Needed})}
 	}

@@ -106,7 +106,7 @@ function nationParts(v) {
     ...(v.misbehaviour?.length ? section(t("detail.misbehaviour"), el("ul", {}, ...v.misbehaviour.map((m) =>
       el("li", {}, t("detail.said", { nation: memberName(m.nation), finding: t(`misbehaviour.${m.kind}`) }), " ", el("a", { href: `/v1/misbehaviour/${m.id}` }, t("detail.proof")))))) : []),
     ...(v.notices?.length ? section(t("detail.notices"), el("ul", {}, ...v.notices.map(notice))) : []),
-    ...section(t("detail.independent"), nationList(x.independent))];
+    ...section(t("detail.independent"), x.witnesses ? el("p", {}, t("detail.witnesses", { n: x.witnesses })) : nationList(x.independent))];
 }
 
 // checkParts are the verdict's own sentence, its proof, and the commands that check it.

@@ -83,7 +83,7 @@ const source = {
     if (later && later.amends !== id) throw new Unproven("superseded");
     const path = `/v1/verdicts/${id}`, exercise = !!verdict.exercise;
     return {
-      ...answer, id, index, verdict, exercise, superseded_by: by,
+      ...answer, ...(verdict.uncertainty_m && { uncertainty_m: verdict.uncertainty_m }), id, index, verdict, exercise, superseded_by: by,
       status: by ? "SUPERSEDED" : "FINAL", withdrawn: !!later?.withdrawn, likelihood: terms.likelihood(verdict.likelihood_ppm),
       links: { entry: `${path}/entry`, proof: `${path}/proof`, policy: "/v1/policy", incident: `/v1/incidents/${verdict.incident}` },
     };

@@ -47,7 +47,7 @@ const terms = (() => {
     8: ["!position", position], 9: ["!likelihood_ppm"], 10: ["!confidence", word(["", "low", "moderate", "high"])], 11: ["!attesters"],
     12: ["!dissents", list(record({ 1: ["!nation"], 2: ["!finding", word(finding)], 3: ["party"] }))], 13: ["!missing"], 14: ["!independent"],
     15: ["!modalities", words(modality)], 16: ["!resilience"], 17: ["!reasons", words(reason)], 18: ["!ledger_time", time], 19: ["exercise"], 20: ["!summary"], 21: ["withdrawn"],
-    22: ["earlier_accord", hex], 23: ["flight", flight],
+    22: ["earlier_accord", hex], 23: ["flight", flight], 24: ["witnesses"], 25: ["uncertainty_m"], 26: ["case", hex],
   });
 
   const runningCount = record({ 1: ["!count"], 2: ["!hash"] });

@@ -1,0 +1,86 @@
+package verify
+
+import (
+	"fmt"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/document"
+	"truceline/cli/offline"
+	"truceline/cli/term"
+	"truceline/treaty"
+)
+
+// splitAnchor finds an anchor proof among files: in a packed verdict, or in a file of its own, which is taken out.
+func splitAnchor(paths []string) (rest []string, anchor *treaty.AnchorProof, err error) {
+	for _, path := range paths {
+		b, err := term.ReadFile(path, maxProofFile)
+		if err != nil {
+			return nil, nil, err
+		}
+		p := offline.UnpackAnchor(b)
+		if p != nil {
+			anchor = p
+		}
+		if packed, _ := offline.Unpack(b); p == nil || packed != nil {
+			rest = append(rest, path)
+		}
+	}
+	return rest, anchor, nil
+}
+
+// verifyAnchored checks a verdict by its anchor, if the trusted accord is later than the verdict's. done is false if it
+// is not: the verdict's own proof applies then.
+func verifyAnchored(
+	c *ucli.Context, anchor *treaty.AnchorProof, names []string, files [][]byte, links []*treaty.Link,
+) (done bool, err error) {
+	var entry []byte
+	var trusted *treaty.Network
+	for i, b := range files {
+		if treaty.IsVerdict(b) {
+			entry = b
+		} else if net, err := document.FoundingIn(names[i], b); err != nil {
+			return true, err
+		} else if net != nil {
+			trusted = net
+		}
+	}
+	_, _, epoch, err := treaty.PeekVerdict(entry)
+	if err != nil || trusted == nil || trusted.Accord.Epoch <= epoch {
+		return false, nil
+	}
+	v, history, err := followAnchor(entry, anchor, trusted, links)
+	if c.Bool("json") {
+		return true, printResult(c, v, err)
+	}
+	if err != nil {
+		return true, fmt.Errorf("NOT VERIFIED: %w", err)
+	}
+	showVerdict(c, v, history)
+	return true, nil
+}
+
+// followAnchor follows links from the trusted accord to that of the anchor, and checks the verdict there.
+func followAnchor(
+	entry []byte, anchor *treaty.AnchorProof, trusted *treaty.Network, links []*treaty.Link,
+) (v *offline.Verified, history *offline.History, err error) {
+	if len(links) > 0 {
+		_, by, _, err := treaty.PeekAnchored(anchor.Entry)
+		if err == nil {
+			history, err = offline.Walk(trusted, links)
+		}
+		if err == nil {
+			trusted, err = history.To(by)
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+	}
+	if v, err = offline.VerifyAnchored(entry, anchor, trusted); err != nil {
+		return nil, nil, err
+	}
+	if v.Founded = true; history != nil {
+		v.History = history.Steps
+	}
+	return v, history, nil
+}

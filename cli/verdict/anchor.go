@@ -1,0 +1,66 @@
+package verdict
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"filippo.io/torchwood"
+	ucli "github.com/urfave/cli/v2"
+	"golang.org/x/mod/sumdb/tlog"
+
+	"truceline/cli/client"
+	"truceline/cli/offline"
+	"truceline/cli/term"
+	"truceline/node/observe"
+	"truceline/treaty"
+)
+
+// anchorOf returns the encoded proof of a verdict under the newest accord that has anchored the verdict's own, or nil
+// if none has. cl reads the verdict's accord.
+func anchorOf(c *ucli.Context, cl *client.Client, v *offline.Verified, entry []byte) ([]byte, error) {
+	machine, _, earlier := strings.Cut(cl.Base.String(), "/accords/")
+	if !earlier || cl.Ledger {
+		return nil, nil
+	}
+	newest, err := client.New(machine)
+	if err != nil {
+		return nil, err
+	}
+	var view observe.AnchorView
+	err = newest.Read(c.Context, "/v1/anchors/"+v.Accord.String(), &view)
+	if s, ok := errors.AsType[*client.Status](err); ok && s.Code() == http.StatusNotFound {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	p, err := proveAnchored(c, cl, &view, v.Index, entry)
+	if err != nil {
+		return nil, term.Unreachable(fmt.Errorf("the node's anchor does not prove the verdict; ask another node: %w", err))
+	}
+	return treaty.Encode(p), nil
+}
+
+func proveAnchored(
+	c *ucli.Context, cl *client.Client, view *observe.AnchorView, index uint64, entry []byte,
+) (*treaty.AnchorProof, error) {
+	anchored, _, _, err := treaty.PeekAnchored(view.Entry)
+	if err != nil {
+		return nil, err
+	}
+	a := &anchored.Anchor
+	tiles, err := torchwood.NewClient(client.Tiles{Client: cl})
+	if err != nil {
+		return nil, err
+	}
+	_, path, err := tiles.Entry(c.Context, tlog.Tree{N: int64(a.Size), Hash: tlog.Hash(a.Root)}, int64(index))
+	if err != nil {
+		return nil, err
+	}
+	p := &treaty.AnchorProof{Entry: view.Entry, Proof: []byte(view.Proof), Index: index, Path: []treaty.Hash{}}
+	for _, h := range path {
+		p.Path = append(p.Path, treaty.Hash(h))
+	}
+	return p, a.Includes(entry, index, p.Path)
+}

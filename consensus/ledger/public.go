@@ -1,0 +1,195 @@
+package ledger
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"strconv"
+
+	"github.com/cockroachdb/pebble/v2"
+	"golang.org/x/mod/sumdb/tlog"
+
+	"truceline/treaty"
+)
+
+// PublicPrefix is the first byte of the public log's keys.
+const PublicPrefix = 'p'
+
+// PublicLog is the log of the ledger's derived entries, under an accord that publishes findings only (treaty.Publish).
+// Its entries are stored in the batch that makes them final, but no reader sees one before a quorum has cosigned it.
+// The finality driver calls Due and SetCosigned; anybody may call the other methods.
+type PublicLog struct {
+	tree
+	ledger *Ledger
+	stored uint64 // owned by the finality driver
+}
+
+// publicPointer says how far the public log is stored.
+type publicPointer struct {
+	Size   uint64 `cbor:"1,keyasint"`
+	Ledger uint64 `cbor:"2,keyasint"` // it has the derived entries below this index of the ledger
+}
+
+// Public returns the public log, or nil under an accord that publishes the ledger.
+func (l *Ledger) Public() *PublicLog { return l.public }
+
+func newPublicLog(l *Ledger) *PublicLog {
+	return &PublicLog{tree: tree{store: store{db: l.cfg.DB, prefix: PublicPrefix}, log: l.cfg.Log}, ledger: l}
+}
+
+// openPublicLog opens the log, and first takes from the ledger any entries that a repair has removed.
+func openPublicLog(l *Ledger) (*PublicLog, error) {
+	p := newPublicLog(l)
+	at, err := p.pointer()
+	if err != nil {
+		return nil, err
+	}
+	if at.Ledger > l.finalSize {
+		return nil, fmt.Errorf("%w: the public log is ahead of the ledger", ErrCorrupt)
+	}
+	for p.stored = at.Size; at.Ledger < l.finalSize; {
+		to := min(at.Ledger+l.cfg.MarkEvery, l.finalSize)
+		if err := p.rebuild(at.Ledger, to); err != nil {
+			return nil, err
+		}
+		at.Ledger = to
+	}
+	if p.stored < l.finalClock.published {
+		return nil, fmt.Errorf("%w: the public log has %d entries of %d", ErrCorrupt, p.stored, l.finalClock.published)
+	}
+	note, ok, err := p.store.get(p.store.key(kindCosigned))
+	if err != nil || !ok {
+		return p, err
+	}
+	size, err := p.checkNote(note)
+	if err != nil {
+		return nil, fmt.Errorf("%w: cosigned checkpoint: %w", ErrCorrupt, err)
+	}
+	p.finalSize, p.cosignedSize, p.cosignedNote = size, size, note
+	return p, nil
+}
+
+func (p *PublicLog) pointer() (at publicPointer, err error) {
+	raw, ok, err := p.store.get(p.store.key(kindFinal))
+	if ok && treaty.Decode(raw, 64, &at) != nil {
+		err = fmt.Errorf("%w: the public log's pointer cannot be read", ErrCorrupt)
+	}
+	return at, err
+}
+
+// rebuild stores the derived entries among the ledger's entries [from, to).
+func (p *PublicLog) rebuild(from, to uint64) error {
+	var leaves []leaf
+	for e, err := range p.ledger.store.entries(from, to) {
+		if err != nil {
+			return err
+		}
+		if treaty.IsDerived(e) {
+			leaves = append(leaves, leaf{entry: bytes.Clone(e)})
+		}
+	}
+	b := p.ledger.cfg.DB.NewBatch()
+	defer func() { _ = b.Close() }()
+	stored, err := p.stage(b, leaves, to)
+	if err != nil {
+		return err
+	}
+	p.stored = stored
+	return b.Commit(pebble.NoSync) // after a power cut the same entries are taken again
+}
+
+// stage adds the derived ones of the ledger's leaves up to a size to a batch, and returns the log's size with them. It
+// does nothing if p is nil.
+func (p *PublicLog) stage(b *pebble.Batch, leaves []leaf, ledgerSize uint64) (size uint64, err error) {
+	if p == nil {
+		return 0, nil
+	}
+	var t *layer
+	for _, lf := range leaves {
+		if !treaty.IsDerived(lf.entry) {
+			continue
+		}
+		if t == nil {
+			if t, err = newLayer(nil, nil, p.stored, p.store); err != nil {
+				return 0, err
+			}
+		}
+		if err := t.push(lf.entry, treaty.EntryID(lf.entry)); err != nil {
+			return 0, err
+		}
+	}
+	size = p.stored
+	if t != nil {
+		size, err = t.end(), p.store.putLeaves(b, p.stored, t.leaves.items, t.hashes.items)
+	}
+	return size, errors.Join(err, b.Set(p.store.key(kindFinal), treaty.Encode(publicPointer{size, ledgerSize}), nil))
+}
+
+// Due returns the checkpoint that the last certificate publishes. Its size is 0 while there is none.
+func (p *PublicLog) Due() (treaty.Checkpoint, error) {
+	size := p.published()
+	if size == 0 {
+		return treaty.Checkpoint{}, nil
+	}
+	root, err := tlog.TreeHash(int64(size), p.store)
+	return treaty.Checkpoint{Size: size, Root: treaty.Hash(root)}, err
+}
+
+func (p *PublicLog) published() uint64 {
+	p.ledger.mu.Lock()
+	defer p.ledger.mu.Unlock()
+	return p.ledger.finalClock.published
+}
+
+// checkNote returns the size of a checkpoint note, after comparing its root with the log's. It checks no signatures.
+func (p *PublicLog) checkNote(note []byte) (size uint64, err error) {
+	lines := bytes.SplitN(note, []byte("\n"), 3)
+	if len(lines) == 3 {
+		size, _ = strconv.ParseUint(string(lines[1]), 10, 62)
+	}
+	if have := p.published(); size == 0 || size > have {
+		return 0, fmt.Errorf("%w: checkpoint of size %d, and %d entries are published", ErrNotFinal, size, have)
+	}
+	root, err := tlog.TreeHash(int64(size), p.store)
+	if err != nil {
+		return 0, err
+	}
+	text := p.ledger.cfg.Net.CheckpointText(treaty.Checkpoint{Size: size, Root: treaty.Hash(root)})
+	if !bytes.HasPrefix(note, []byte(text+"\n")) {
+		return 0, fmt.Errorf("%w: the public log has root %s at size %d, and the checkpoint another", ErrConflict,
+			treaty.Hash(root).Short(), size)
+	}
+	return size, nil
+}
+
+// SetCosigned stores a checkpoint note with q verified cosignatures, synced, and shows readers all entries under it.
+// Errors: ErrOld, ErrNotFinal, ErrConflict.
+func (p *PublicLog) SetCosigned(note []byte) error {
+	size, err := p.checkNote(note)
+	if err != nil {
+		return err
+	}
+	if size <= p.CosignedSize() {
+		return fmt.Errorf("%w: public checkpoint of size %d", ErrOld, size)
+	}
+	if err := p.ledger.cfg.DB.Set(p.store.key(kindCosigned), note, pebble.Sync); err != nil {
+		return err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.finalSize, p.cosignedSize, p.cosignedNote = size, size, note
+	return nil
+}
+
+// Find looks a cosigned entry up by its treaty.EntryID. Both results are the same: the log has no tentative entries.
+func (p *PublicLog) Find(id treaty.Hash) (index uint64, final, ok bool) {
+	if index, ok = p.findBelow(id, p.CosignedSize()); !ok {
+		return 0, false, false
+	}
+	return index, true, true
+}
+
+// FinalLedgerTime returns the ledger time at the last certificate, in whole minutes.
+func (p *PublicLog) FinalLedgerTime() treaty.Time {
+	return p.ledger.cfg.Net.Accord.Policy.PublicTime(p.ledger.FinalLedgerTime())
+}

@@ -1,0 +1,105 @@
+package ledger
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+
+	"golang.org/x/mod/sumdb/tlog"
+
+	"truceline/internal/fsck"
+	"truceline/treaty"
+)
+
+// publicName is what findings call the public log.
+const publicName = "public log"
+
+// checkPublicLog compares the public log with a sound ledger. Damaged entries are removed, and Open takes them from the
+// ledger again. The cosigned checkpoint is kept where it can be: once an accord has ended, nobody signs another.
+func checkPublicLog(l *Ledger, out *fsck.Report) error {
+	if !l.cfg.Net.Accord.Policy.HasPublicLog() {
+		return nil
+	}
+	p := newPublicLog(l)
+	noteKey := p.store.key(kindCosigned)
+	note, hasNote, err := p.store.get(noteKey)
+	if err != nil {
+		return err
+	}
+	noteFits, err := p.compare(note)
+	if errors.Is(err, ErrCorrupt) {
+		out.Add(fsck.Finding{
+			Store: publicName, Key: "entries", Wrong: err.Error(),
+			Repair: "remove them: they are taken from the ledger again", Remove: [][2][]byte{{{PublicPrefix}, noteKey}},
+		})
+	} else if err != nil {
+		return err
+	}
+	if hasNote && !noteFits {
+		out.Add(fsck.Finding{
+			Store: publicName, Key: "cosigned checkpoint", Wrong: "it is not a quorum's checkpoint of this log",
+			Repair: "remove it: the other nations send their cosignatures again", Remove: [][2][]byte{fsck.Key(noteKey)},
+		})
+	}
+	return nil
+}
+
+// compare recomputes the log from the ledger. It returns ErrCorrupt for the first stored entry, hash or id that differs,
+// and reports whether a note is a cosigned checkpoint of the recomputed log.
+func (p *PublicLog) compare(note []byte) (noteFits bool, err error) {
+	at, wrong := p.pointer()
+	if at.Ledger > p.ledger.finalSize {
+		wrong = fmt.Errorf("%w: the public log is ahead of the ledger", ErrCorrupt)
+	}
+	var hashes check
+	size, stored, index := uint64(0), uint64(0), uint64(0)
+	for e, err := range p.ledger.store.entries(0, p.ledger.finalSize) {
+		if err != nil {
+			return false, err
+		}
+		if index++; !treaty.IsDerived(e) {
+			continue
+		}
+		completed := hashes.push(size, tlog.RecordHash(e))
+		if wrong == nil && index <= at.Ledger {
+			stored, wrong = stored+1, p.compareEntry(size, e, completed)
+		}
+		size++
+		if bytes.Contains(note[:min(len(note), 256)], fmt.Appendf(nil, "\n%d\n", size)) {
+			noteFits = p.ledger.cfg.Net.VerifyNote(size, treaty.Hash(hashes.root(size)), note) == nil
+		}
+	}
+	if wrong == nil && stored != at.Size {
+		wrong = fmt.Errorf("%w: its pointer says %d entries, the ledger has %d", ErrCorrupt, at.Size, stored)
+	}
+	return noteFits, wrong
+}
+
+func (p *PublicLog) compareEntry(n uint64, entry, hashes []byte) error {
+	storedEntry, _, errEntry := p.store.get(p.store.numberKey(kindEntry, n))
+	storedHashes, _, errHashes := p.store.get(p.store.numberKey(kindHashes, n))
+	if err := errors.Join(errEntry, errHashes); err != nil {
+		return err
+	}
+	// A later entry with the same bytes has the id.
+	at, found := p.findBelow(treaty.EntryID(entry), 1<<62)
+	if !bytes.Equal(storedEntry, entry) || !bytes.Equal(storedHashes, hashes) || !found || at < n {
+		return fmt.Errorf("%w: entry %d of the public log, its hashes or its id differ from the ledger", ErrCorrupt, n)
+	}
+	return nil
+}
+
+// root returns the root of the size leaves that have been pushed.
+func (c *check) root(size uint64) (h tlog.Hash) {
+	first := true
+	for level := range 64 {
+		switch {
+		case size>>level&1 == 0:
+		case first:
+			h, first = c.levels[level], false
+		default:
+			h = tlog.NodeHash(c.levels[level], h)
+		}
+	}
+	return h
+}

@@ -1,0 +1,133 @@
+package ledger
+
+import (
+	"fmt"
+	"iter"
+	"log/slog"
+	"sync"
+
+	"golang.org/x/mod/sumdb/tlog"
+
+	"truceline/treaty"
+)
+
+// tree reads and proves the stored entries of a Merkle log: the ledger's final layer, or the public log.
+type tree struct {
+	store store
+	log   *slog.Logger
+
+	mu           sync.Mutex
+	finalSize    uint64 // no entry at or above it is read
+	cosignedSize uint64 // no entry at or above it is proven
+	cosignedNote []byte
+}
+
+// FinalSize is the size at the last certificate.
+func (l *tree) FinalSize() uint64 {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.finalSize
+}
+
+// CosignedSize is the size that observers may see: the largest under a cosigned checkpoint, 0 if there is none.
+func (l *tree) CosignedSize() uint64 {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.cosignedSize
+}
+
+// Cosigned is the last cosigned checkpoint. The note must not be changed.
+func (l *tree) Cosigned() (size uint64, note []byte, ok bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.cosignedSize, l.cosignedNote, l.cosignedSize > 0
+}
+
+// Entry is the entry at an index below the final size. Errors: ErrNotFinal.
+func (l *tree) Entry(i uint64) ([]byte, error) {
+	if size := l.FinalSize(); i >= size {
+		return nil, fmt.Errorf("%w: entry %d, the final size is %d", ErrNotFinal, i, size)
+	}
+	e, ok, err := l.store.get(l.store.numberKey(kindEntry, i))
+	if err == nil && !ok {
+		err = fmt.Errorf("%w: entry %d is missing", ErrCorrupt, i)
+	}
+	return e, err
+}
+
+// Entries are the entries from up to, not including, to, with their indexes. An entry is valid until the next one is
+// asked for. Ask the function for an error when the loop is over. Errors: ErrNotFinal, ErrCorrupt.
+func (l *tree) Entries(from, to uint64) (iter.Seq2[uint64, []byte], func() error) {
+	var failed error
+	seq := func(yield func(uint64, []byte) bool) {
+		failed = nil
+		if size := l.FinalSize(); from > to || to > size {
+			failed = fmt.Errorf("%w: entries [%d, %d), the final size is %d", ErrNotFinal, from, to, size)
+			return
+		}
+		i := from
+		for e, err := range l.store.entries(from, to) {
+			if err != nil {
+				failed = err
+				return
+			}
+			if !yield(i, e) {
+				return
+			}
+			i++
+		}
+	}
+	return seq, func() error { return failed }
+}
+
+// observable refuses sizes that are not under a cosigned checkpoint.
+func (l *tree) observable(what string, size uint64) error {
+	if have := l.CosignedSize(); size == 0 || size > have {
+		return fmt.Errorf("%w: %s at size %d, the cosigned size is %d", ErrNotFinal, what, size, have)
+	}
+	return nil
+}
+
+// ProveRecord is the inclusion proof of an entry in the tree of a size, at most the cosigned one. Errors: ErrNotFinal.
+func (l *tree) ProveRecord(index, size uint64) (tlog.RecordProof, error) {
+	if err := l.observable("inclusion proof", size); err != nil {
+		return nil, err
+	}
+	if index >= size {
+		return nil, fmt.Errorf("%w: entry %d is not in a tree of %d", ErrNotFinal, index, size)
+	}
+	return tlog.ProveRecord(int64(size), int64(index), l.store)
+}
+
+// ProveTree is the consistency proof between two sizes, at most the cosigned one. Errors: ErrNotFinal.
+func (l *tree) ProveTree(older, newer uint64) (tlog.TreeProof, error) {
+	if err := l.observable("consistency proof", newer); err != nil {
+		return nil, err
+	}
+	if older == 0 || older > newer {
+		return nil, fmt.Errorf("%w: no consistency proof from %d to %d", ErrNotFinal, older, newer)
+	}
+	return tlog.ProveTree(int64(newer), int64(older), l.store)
+}
+
+// RootAt is the root at a size that is final. Errors: ErrNotFinal.
+func (l *tree) RootAt(size uint64) (treaty.Hash, error) {
+	if have := l.FinalSize(); size > have {
+		return treaty.Hash{}, fmt.Errorf("%w: root at %d, the final size is %d", ErrNotFinal, size, have)
+	}
+	h, err := tlog.TreeHash(int64(size), l.store)
+	return treaty.Hash(h), err
+}
+
+// findBelow returns the index of the entry with an id, if it is below a size.
+func (l *tree) findBelow(id treaty.Hash, size uint64) (index uint64, ok bool) {
+	raw, found, err := l.store.get(l.store.idKey(id))
+	if err != nil {
+		l.log.Error("ledger: cannot look up an entry", "id", id, "err", err)
+	}
+	if !found {
+		return 0, false
+	}
+	index, err = decodeNumber("index", raw)
+	return index, err == nil && index < size
+}

@@ -1,0 +1,80 @@
+package tally
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"truceline/treaty"
+)
+
+// anchorVotes are the nations' latest anchors of one earlier accord.
+type anchorVotes struct {
+	Epoch uint32          `cbor:"1,keyasint"`
+	Filed []treaty.Anchor `cbor:"2,keyasint"` // in roster order; zero: none
+	// Agreed is the size of the last anchor that a quorum filed.
+	Agreed uint64 `cbor:"3,keyasint"`
+}
+
+func (s *State) findAnchors(epoch uint32) (int, bool) {
+	return slices.BinarySearchFunc(s.anchors, epoch, func(v anchorVotes, e uint32) int { return cmp.Compare(v.Epoch, e) })
+}
+
+// maxAnchored is how many of the most recent earlier accords can be anchored. It bounds the state, whatever epoch an
+// accord names.
+const maxAnchored = 256
+
+// takeAnchor counts a nation's anchor, and derives an entry when a quorum agrees on a larger tree than before.
+func (s *State) takeAnchor(i int, a *treaty.Anchor, now treaty.Time, res *Result) {
+	if s.net.Accord.Epoch-a.Earlier.Epoch > maxAnchored {
+		res.Rejected = RejectedQuota
+		return
+	}
+	at, found := s.findAnchors(a.Earlier.Epoch)
+	if !found {
+		s.anchors = slices.Insert(s.anchors, at, anchorVotes{Epoch: a.Earlier.Epoch, Filed: make([]treaty.Anchor, s.net.N)})
+	}
+	v := &s.anchors[at]
+	if v.Filed[i] == *a {
+		res.Rejected = RejectedRepeated
+		return
+	}
+	v.Filed[i] = *a
+	var by set
+	for k, filed := range v.Filed {
+		if filed == *a {
+			by.add(k)
+		}
+	}
+	if nations := s.nationsOf(by); len(nations) >= s.net.Q && a.Size > v.Agreed {
+		v.Agreed = a.Size
+		res.Derived = append(res.Derived, s.net.AnchoredEntry(&treaty.Anchored{
+			Anchor: *a, Nations: nations, LedgerTime: s.net.Accord.Policy.EntryTime(now),
+		}))
+	}
+}
+
+// FiledAnchor returns a nation's latest anchor of the earlier accord with an epoch, or the zero value.
+func (s *State) FiledAnchor(k treaty.Nation, epoch uint32) treaty.Anchor {
+	if at, found := s.findAnchors(epoch); found && s.net.Index(k) >= 0 {
+		return s.anchors[at].Filed[s.net.Index(k)]
+	}
+	return treaty.Anchor{}
+}
+
+func cloneAnchors(all []anchorVotes) []anchorVotes {
+	all = slices.Clone(all)
+	for i := range all {
+		all[i].Filed = slices.Clone(all[i].Filed)
+	}
+	return all
+}
+
+func (s *State) checkAnchors(all []anchorVotes) error {
+	for i, v := range all {
+		if !s.net.Accord.Policy.AnchorsEarlierLogs() || len(v.Filed) != s.net.N || i > 0 && all[i-1].Epoch >= v.Epoch {
+			return fmt.Errorf("%w: tally state: anchors", treaty.ErrMalformed)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,103 @@
+package tally
+
+import (
+	"fmt"
+	"math/big"
+	"slices"
+
+	"truceline/treaty"
+)
+
+// publication is the state of the public log, which consists of all derived entries (treaty.Publish).
+type publication struct {
+	Entries uint64 `cbor:"1,keyasint"`
+	// Published is how many of them were derived before the current minute of ledger time.
+	Published uint64 `cbor:"2,keyasint"`
+	// Statements counts each nation's statements since the last hourly count, in roster order.
+	Statements []uint32 `cbor:"3,keyasint"`
+}
+
+func newPublication(net *treaty.Network) *publication {
+	if !net.Accord.Policy.HasPublicLog() {
+		return nil
+	}
+	return &publication{Statements: make([]uint32, net.N)}
+}
+
+func (p *publication) clone() *publication {
+	if p == nil {
+		return nil
+	}
+	return &publication{p.Entries, p.Published, slices.Clone(p.Statements)}
+}
+
+func (p *publication) check(net *treaty.Network) error {
+	if (p != nil) != net.Accord.Policy.HasPublicLog() ||
+		p != nil && (p.Published > p.Entries || len(p.Statements) != net.N) {
+		return fmt.Errorf("%w: tally state: the public log", treaty.ErrMalformed)
+	}
+	return nil
+}
+
+// Published returns the size of the public log that nations cosign; 0 under an accord without one.
+func (s *State) Published() uint64 {
+	if s.public == nil {
+		return 0
+	}
+	return s.public.Published
+}
+
+// deriveStatement puts the public form of a record with effect before the entries that follow from it. A nation has
+// treaty.MaxRemarks statements an hour, so that it cannot flood the public log. Answers do not count: the entries of
+// a consultation name them.
+func (s *State) deriveStatement(i int, r *treaty.Record, res *Result) {
+	p := s.public
+	if p == nil || res.Rejected != "" || r.Delivery == nil && p.Statements[i] >= treaty.MaxRemarks {
+		return
+	}
+	if entry := s.net.StatementEntry(r); entry != nil {
+		res.Derived = slices.Insert(res.Derived, 0, entry)
+		if r.Delivery == nil {
+			p.Statements[i]++
+		}
+	}
+}
+
+// publish releases all earlier entries if a record has begun a minute, and counts the entries of that record.
+func (s *State) publish(before, now treaty.Time, res *Result) {
+	p, policy := s.public, &s.net.Accord.Policy
+	if p == nil {
+		return
+	}
+	if policy.PublicTime(now) > policy.PublicTime(before) {
+		p.Published = p.Entries
+	}
+	p.Entries += uint64(len(res.Derived))
+}
+
+// conceal makes a verdict fit for the public log. It counts the independent nations instead of naming them, and adds
+// what a reader of the ledger would take from incidents and attestations.
+func (s *State) conceal(v *treaty.Verdict, c *incident, group []*attestation) {
+	if s.public == nil {
+		return
+	}
+	v.Witnesses, v.Independent = uint32(len(v.Independent)), []treaty.Nation{}
+	v.UncertaintyM = medianOf(group, func(a *attestation) uint32 { return a.RadiusM })
+	if first := c.inCase.Incidents[0].ID; first != c.ID {
+		v.Case = first
+	}
+}
+
+// radiusStepM is the resolution of a published uncertainty. A finer one would tell more of the sensors' geometry.
+const radiusStepM = 10
+
+// radius95 returns the longer half axis of a covariance's 95 % ellipse, in metres, rounded up to radiusStepM.
+func radius95(c treaty.Covariance) uint32 {
+	ee, en, nn := big.NewInt(c.EE), big.NewInt(c.EN), big.NewInt(c.NN)
+	// Twice the larger eigenvalue is ee + nn + sqrt((ee-nn)^2 + 4 en^2).
+	x := new(big.Int).Sub(ee, nn)
+	x.Mul(x, x).Add(x, en.Mul(en, en).Lsh(en, 2)).Sqrt(x).Add(x, ee).Add(x, nn)
+	// 5.991465 is the 95 % quantile of chi squared with two degrees of freedom.
+	mm := x.Mul(x, big.NewInt(5_991_465)).Quo(x, big.NewInt(2_000_000)).Sqrt(x).Int64()
+	return uint32((mm/(radiusStepM*1000) + 1) * radiusStepM)
+}

@@ -1,0 +1,134 @@
+package finalize
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"truceline/treaty"
+)
+
+// The public log is a pure function of the certified ledger, so its checkpoints need no vote. Each nation sends its
+// cosignature to all others when the log grows, at most once a minute, and q equal ones make the checkpoint.
+//
+// Nothing more must be written before a cosignature leaves: the entries were synced with their certificate, so this node
+// can never hold another log.
+
+const (
+	// repeatPublicAfter is the least time after which a cosignature is sent again, for nations that were away.
+	repeatPublicAfter = 30 * time.Second
+	// keepPublic is how many cosignatures of one nation are kept: nations reach a minute at different times.
+	keepPublic = 3
+)
+
+// publicCosignatures are the latest cosignatures of the public log.
+type publicCosignatures struct {
+	own    *treaty.Cosignature
+	sentAt time.Time
+	of     map[treaty.Nation][]*treaty.Cosignature // oldest first
+}
+
+// add keeps a verified cosignature, unless its nation has sent one of that size or a larger one.
+func (p *publicCosignatures) add(c *treaty.Cosignature) {
+	if p.of == nil {
+		p.of = map[treaty.Nation][]*treaty.Cosignature{}
+	}
+	if p.wants(c) {
+		have := append(p.of[c.Nation], c)
+		p.of[c.Nation] = have[max(0, len(have)-keepPublic):]
+	}
+}
+
+func (p *publicCosignatures) wants(c *treaty.Cosignature) bool {
+	have := p.of[c.Nation]
+	return len(have) == 0 || have[len(have)-1].Size < c.Size
+}
+
+// largestQuorum returns the cosignatures of the largest checkpoint with a size in (above, upTo] that a quorum has
+// cosigned, or nil. It returns exactly q, so that a note does not show which nations are absent.
+func (p *publicCosignatures) largestQuorum(net *treaty.Network, above, upTo uint64) (best []*treaty.Cosignature) {
+	groups := map[treaty.Checkpoint][]*treaty.Cosignature{}
+	for _, k := range net.Nations() {
+		for _, c := range p.of[k] {
+			at := treaty.Checkpoint{Size: c.Size, Root: c.Root}
+			if groups[at] = append(groups[at], c); len(groups[at]) == net.Q && c.Size > above && c.Size <= upTo {
+				best, above = slices.Clone(groups[at]), c.Size
+			}
+		}
+	}
+	return best
+}
+
+// cosignPublic cosigns the public checkpoint of the last certificate, and sends the cosignature when it is due.
+func (f *Finalizer) cosignPublic() error {
+	log, p := f.cfg.Ledger.Public(), &f.public
+	if log == nil {
+		return nil
+	}
+	due, err := log.Due()
+	if err != nil {
+		return err
+	}
+	if due.Size > 0 && !f.machine.Muted() && (p.own == nil || p.own.Size < due.Size) {
+		minute := time.Now().Truncate(treaty.PublishEvery).Unix()
+		own, err := f.cfg.Net.Cosign(f.cfg.Nation, f.cfg.Cosign, due, uint64(max(1, minute)))
+		switch {
+		case err == nil:
+			p.own, p.sentAt = own, time.Time{}
+			p.add(own)
+		case !errors.Is(err, treaty.ErrNotSigned): // else the key is asked again at the next certificate
+			return err
+		}
+	}
+	if p.own != nil && !f.machine.Muted() && time.Since(p.sentAt) >= repeatPublicAfter {
+		p.sentAt = time.Now()
+		f.cfg.Send("", append([]byte{wirePublic}, treaty.Encode(p.own)...))
+	}
+	return f.storePublic(due.Size)
+}
+
+// takePublic takes a peer's cosignature of the public log. An error means that no honest node sends such a frame.
+func (f *Finalizer) takePublic(from treaty.Nation, body []byte) error {
+	log, c := f.cfg.Ledger.Public(), new(treaty.Cosignature)
+	if err := treaty.Decode(body, treaty.MaxCertificate, c); err != nil {
+		return err
+	}
+	if log == nil || c.Nation != from {
+		return fmt.Errorf("%w: another nation's cosignature, or one of a public log that the accord lacks",
+			treaty.ErrMalformed)
+	}
+	if c.Size <= log.CosignedSize() || !f.public.wants(c) {
+		return nil
+	}
+	if err := f.cfg.Net.VerifyCosignature(c); err != nil {
+		return err
+	}
+	f.public.add(c)
+	due, err := log.Due()
+	if err == nil {
+		err = f.storePublic(due.Size)
+	}
+	if err != nil {
+		f.cfg.Fatal(err)
+	}
+	return nil
+}
+
+// storePublic stores the largest checkpoint up to a size that a quorum has cosigned, if it is new.
+func (f *Finalizer) storePublic(upTo uint64) error {
+	log := f.cfg.Ledger.Public()
+	cosigs := f.public.largestQuorum(f.cfg.Net, log.CosignedSize(), upTo)
+	if cosigs == nil {
+		return nil
+	}
+	note, err := f.cfg.Net.CheckpointNote(cosigs)
+	if err == nil {
+		err = log.SetCosigned(note)
+	}
+	if err != nil {
+		return fmt.Errorf("cosigned checkpoint of the public log: %w", err)
+	}
+	f.cfg.Published(cosigs[0].Size)
+	return nil
+}

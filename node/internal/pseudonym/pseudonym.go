@@ -1,0 +1,164 @@
+// Package pseudonym keeps the identity of human observers at their own node.
+//
+// Every member judges for itself, so it gets every detection. Of a person's report it needs the time, the class, the
+// direction and distance, and roughly where the observer stood. It does not get the name, the free text or the exact
+// post. Photos are in the raw message, which only `truceline evidence open` passes on.
+package pseudonym
+
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"math"
+	"sync"
+
+	"truceline/treaty"
+)
+
+// KeySize is the length of the secret from which pseudonyms are derived.
+const KeySize = 32
+
+// remembered bounds the reports that a Book can restore: more than a nation's observers send within an accord's horizon.
+const remembered = 8192
+
+// Book gives observers pseudonyms. Its methods may run at once.
+type Book struct {
+	key []byte
+
+	mu        sync.Mutex
+	originals map[treaty.Hash]*treaty.Detection // by originalKey
+	order     []treaty.Hash                     // oldest first
+}
+
+// New returns a book with a secret of KeySize bytes. The same secret gives the same pseudonyms.
+func New(key []byte) *Book { return &Book{key: key, originals: map[treaty.Hash]*treaty.Detection{}} }
+
+func (b *Book) digest(kind, text string) string {
+	mac := hmac.New(sha256.New, b.key)
+	mac.Write([]byte(kind + "\x00" + text))
+	return hex.EncodeToString(mac.Sum(nil)[:8])
+}
+
+// Of returns an observer's pseudonym.
+func (b *Book) Of(observer treaty.SensorID) treaty.SensorID {
+	return treaty.SensorID(treaty.PseudonymPrefix + b.digest("observer", string(observer)))
+}
+
+// Conceal returns a detection as other nations may see it. A machine's detection is returned unchanged, and so is a
+// weather report.
+func (b *Book) Conceal(d treaty.Detection) treaty.Detection {
+	if d.Human == nil && (d.Modality != treaty.ModalityHuman || d.Status != nil) {
+		return d
+	}
+	out := d
+	out.Sensor, out.Originals = b.Of(d.Sensor), nil
+	if d.NativeID != "" {
+		out.NativeID = b.digest("report", d.NativeID)
+	}
+	if d.Human != nil {
+		out.Human = new(*d.Human)
+		out.Human.Text, out.Human.Weapon = "", ""
+	}
+	out.Pose = coarsened(d.Pose, toleranceMm(&d))
+	b.remember(originalKey(&out), &d)
+	return out
+}
+
+// originalKey identifies a concealed report whatever class the accord's rules seal it with.
+func originalKey(concealed *treaty.Detection) treaty.Hash {
+	d := *concealed
+	d.Class = 0
+	return d.ID()
+}
+
+func (b *Book) remember(key treaty.Hash, d *treaty.Detection) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.originals[key] == nil {
+		b.order = append(b.order, key)
+	}
+	b.originals[key] = d
+	if len(b.order) > remembered {
+		delete(b.originals, b.order[0])
+		b.order = b.order[1:]
+	}
+}
+
+// Restore returns a recent report of this nation as the observer wrote it, for its own duty officer. It returns any
+// other detection unchanged. The result must not be modified.
+func (b *Book) Restore(d *treaty.Detection) *treaty.Detection {
+	if !d.HasPseudonym() {
+		return d
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if original := b.originals[originalKey(d)]; original != nil {
+		return original
+	}
+	return d
+}
+
+// Posts are moved to the middle of a square cell. Its side is the largest of 50, 100, ... 800 m that the report's own
+// error allows. The grid is fixed and its cells are nested, so many reports from one post do not average out.
+const (
+	smallestCellMm = 50_000
+	largestCellMm  = 800_000
+	// assumedRangeMm is how far away an event is taken to be if the report gives no distance.
+	assumedRangeMm = 1_000_000
+	// rangeError is the relative error of a distance that a person estimates.
+	rangeError = 0.35
+)
+
+// toleranceMm returns the error, one sigma, that a report has at the place of the event. It is 0 where the observer's
+// position is itself the measurement, as with a crater or an arrival time.
+func toleranceMm(d *treaty.Detection) float64 {
+	switch h := d.Human; {
+	case d.Location != nil:
+		return largestCellMm // the report names the place of the event, so the post hardly matters
+	case d.Bearing != nil:
+		return assumedRangeMm * float64(d.Bearing.Azimuth.SigmaUrad) / 1e6
+	case d.RangeBearing != nil:
+		r := d.RangeBearing
+		return min(float64(r.SigmaRangeMm), float64(r.RangeMm)*float64(r.Azimuth.SigmaUrad)/1e6)
+	case h == nil || h.Observation == "FOUND":
+		return 0
+	default:
+		distance, relative := float64(assumedRangeMm), rangeError
+		if h.DistanceMaxMm > 0 {
+			distance = float64(max(h.DistanceMinMm, h.DistanceMaxMm/4))
+		}
+		if h.Azimuth != nil {
+			relative = min(relative, float64(h.Azimuth.SigmaUrad)/1e6)
+		}
+		return distance * relative
+	}
+}
+
+// coarsened moves a post to the middle of its cell, and adds the error of that to its uncertainty. That error is under
+// 0.3 of the tolerance, so the report's total error grows by 4 % at most.
+func coarsened(p treaty.Pose, toleranceMm float64) treaty.Pose {
+	if toleranceMm < smallestCellMm {
+		return p
+	}
+	cell := int64(smallestCellMm)
+	for cell < largestCellMm && float64(2*cell) <= toleranceMm {
+		cell *= 2
+	}
+	// 50 m are 4,500 units of latitude. A cell's width is set for the whole degree of latitude that it lies in.
+	const smallestE7, degreeE7 = 4_500, 10_000_000
+	height := smallestE7 * cell / smallestCellMm
+	latitude := (math.Floor(float64(p.Position.LatE7)/degreeE7) + 0.5) * math.Pi / 180
+	width := int64(smallestE7/max(math.Cos(latitude), 0.05)) * cell / smallestCellMm
+	at := treaty.Position{
+		LatE7: middle(p.Position.LatE7, height), LonE7: middle(p.Position.LonE7, width),
+		HAEmm: p.Position.HAEmm / smallestCellMm * smallestCellMm, // an exact height would select a contour line
+	}
+	out := treaty.Pose{Position: at, SigmaMm: int64(math.Hypot(float64(p.SigmaMm), float64(cell)/math.Sqrt(12)))}
+	if at.Check() != nil { // at a pole or the date line
+		return p
+	}
+	return out
+}
+
+// middle returns the middle of the interval of a length that x lies in.
+func middle(x, length int64) int64 { return x - (x%length+length)%length + length/2 }

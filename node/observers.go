@@ -1,0 +1,110 @@
+package node
+
+import (
+	"context"
+	"net/http"
+
+	"golang.org/x/sync/errgroup"
+
+	"truceline/consensus/ledger"
+	"truceline/node/observe"
+	"truceline/treaty"
+)
+
+// observers are the servers that show one accord's verdicts. Under an accord without a public log they are one.
+type observers struct {
+	// observer shows the ledger: to the node itself, and on the operator's listener.
+	observer *observe.Server
+	// public shows what the accord publishes, on the public listener.
+	public *observe.Server
+}
+
+// audience selects one of an accord's servers. A server asks only those of the same audience under other accords, or
+// the public would see a later accord's withdrawal before it is published.
+type audience func(*observers) *observe.Server
+
+func forMembers(o *observers) *observe.Server { return o.observer }
+func forPublic(o *observers) *observe.Server  { return o.public }
+
+// openObservers makes the servers. shared is their configuration, but for what depends on the audience.
+func openObservers(c *Config, l *ledger.Ledger, shared observe.Config) (o observers, err error) {
+	shared.Founding, shared.Basemap, shared.HideSensors = c.Founding, c.Basemap, c.HideSensors
+	shared.TrustedProxies, shared.PerSecond = c.TrustedProxies, c.ObserversPerSecond
+	open := func(cfg observe.Config, who audience) (*observe.Server, error) {
+		cfg.Later = func() []*observe.Server { return c.laterObservers(who) }
+		cfg.Before = func(read func(*observe.Server) error) error { return c.observerBefore(who, read) }
+		return observe.New(cfg)
+	}
+	members, public := shared, shared
+	members.Net, members.Ledger = c.Net.Ledger(), l
+	if l.Public() == nil {
+		o.observer, err = open(members, forPublic)
+		o.public = o.observer
+		return o, err
+	}
+	members.Registerer = nil // the counters of requests are those of the public listener
+	if o.observer, err = open(members, forMembers); err != nil {
+		return o, err
+	}
+	public.Net, public.Ledger = c.Net, l.Public()
+	if settled := shared.Settled; settled != nil {
+		// Until the deadline has passed, the moment at which a verdict settles would tell when it was proposed.
+		public.Settled = func(id treaty.Hash, v *treaty.Verdict) bool {
+			return l.Public().FinalLedgerTime() >= v.LedgerTime.Add(c.Net.Accord.Policy.Deadline()) && settled(id, v)
+		}
+	}
+	o.public, err = open(public, forPublic)
+	return o, err
+}
+
+// index runs the servers' indexes until ctx ends or one fails.
+func (o *observers) index(ctx context.Context) error {
+	g, ctx := errgroup.WithContext(ctx)
+	g.Go(func() error { return o.observer.Run(ctx) })
+	if o.public != o.observer {
+		g.Go(func() error { return o.public.Run(ctx) })
+	}
+	return g.Wait()
+}
+
+// Observer is the handler of the public API, for tests without sockets.
+func (n *Node) Observer() http.Handler { return n.public.Handler() }
+
+// LedgerObserver is the handler of the same API for the members' ledger, which the operator's listener has below
+// /ledger. Under an accord that publishes everything it answers as Observer does.
+func (n *Node) LedgerObserver() http.Handler { return n.observer.Handler() }
+
+// observerBefore calls read with a server of the accord before, while that runs or its ledger can be read.
+func (c *Config) observerBefore(who audience, read func(*observe.Server) error) (err error) {
+	for _, a := range c.siblings().Accords() {
+		if a.Accord == c.Net.Accord.Follows {
+			err = a.withObserver(who, read)
+		}
+	}
+	return err
+}
+
+// withObserver calls read with a server of the accord, unless its ledger cannot be read.
+func (a *AccordNode) withObserver(who audience, read func(*observe.Server) error) (err error) {
+	switch {
+	case a.Node != nil:
+		_, err = a.Node.guests.while(func() error { return read(who(&a.Node.observers)) })
+	case a.Archive != nil:
+		_, err = a.Archive.guests.while(func() error { return read(who(&a.Archive.observers)) })
+	}
+	return err
+}
+
+// laterObservers returns the servers of the later accords in this process.
+func (c *Config) laterObservers(who audience) (later []*observe.Server) {
+	for _, a := range c.siblings().Accords() {
+		switch {
+		case a.Net == nil || a.Net.Accord.Epoch <= c.Net.Accord.Epoch:
+		case a.Node != nil:
+			later = append(later, who(&a.Node.observers))
+		case a.Archive != nil:
+			later = append(later, who(&a.Archive.observers))
+		}
+	}
+	return later
+}

@@ -1,0 +1,35 @@
+package node
+
+import (
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+
+	"truceline/internal/vfsfile"
+	"truceline/node/internal/pseudonym"
+)
+
+// pseudonymKeyName lies with the state of the sources, so backups and the next accord take it along.
+const pseudonymKeyName = "pseudonyms.key"
+
+// openPseudonyms reads the secret behind the observers' pseudonyms, or makes it at the first start.
+func (n *Node) openPseudonyms() error {
+	disk, dir := n.cfg.FS, n.cfg.FS.PathJoin(n.cfg.Dir, "sources")
+	name, key := disk.PathJoin(dir, pseudonymKeyName), make([]byte, pseudonym.KeySize)
+	f, err := disk.Open(name)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		_, _ = rand.Read(key) // never fails
+		err = vfsfile.Replace(disk, dir, name, key)
+	case err == nil:
+		_, err = io.ReadFull(f, key)
+		err = errors.Join(err, f.Close())
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w; if it is damaged, remove it: the observers then get new pseudonyms", name, err)
+	}
+	n.pseudonyms = pseudonym.New(key)
+	return nil
+}

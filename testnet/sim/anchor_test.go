@@ -1,0 +1,55 @@
+package sim
+
+import (
+	"encoding/json"
+	"slices"
+	"testing"
+	"time"
+
+	"truceline/node/observe"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// The nodes of an accord stop at different checkpoints. Would catch nations that do not file the same anchor by
+// themselves, and an anchor that leaves a verdict out.
+func TestEndedAccordIsAnchored(t *testing.T) {
+	t.Parallel()
+	each(t, func(t *testing.T, seed uint64) {
+		run := NewDecade(seed, []int{4})
+		run.peaceful = true
+		d := run.foundDecade(t)
+		old, at := d.inForce, d.now().Add(90*time.Second)
+		next := d.open(treatytest.NextOf(old.fix, at, old.Net.Nations(), publishFindings), 0)
+		for i := range old.Net.Q {
+			d.support(old, i, next.fix.Founding())
+		}
+		d.fireOnce(old)
+		d.pass(at.Add(110 * time.Second))
+		var breach observe.VerdictView
+		if err := json.Unmarshal(old.awaitPublic(0, "/v1/verdicts/"+old.Verdicts(0)[0].ID.String()), &breach); err != nil {
+			t.Fatal(err)
+		}
+		d.end(old)
+		for _, c := range d.computers {
+			c.stop()
+			c.parts = slices.Insert(c.parts, 0, &part{world: old.World, seat: old.seats[old.Net.Index(c.nation)], ended: true})
+			c.start()
+		}
+		d.awaitComputers()
+		next.Ready()
+		var v observe.AnchorView
+		if err := json.Unmarshal(next.awaitPublic(0, "/v1/anchors/"+old.Net.Digest.String()), &v); err != nil {
+			t.Fatal(err)
+		}
+		if _, _, err := treaty.VerifyEntry(v.Entry, []byte(v.Proof), next.Net.Policy()); err != nil ||
+			v.Anchored.Anchor.Size <= breach.Index {
+			t.Errorf("%v: anchor %+v, and the breach is entry %d", err, v.Anchored, breach.Index)
+		}
+		for _, c := range d.computers {
+			c.remove(old.World)
+		}
+		d.awaitComputers()
+		d.end(next)
+	})
+}
