@@ -20,6 +20,7 @@ require (
 	github.com/oasisprotocol/curve25519-voi v0.0.0-20230904125328-1f23a7beb09a // Ed25519 in batches under ZIP-215
 	github.com/prometheus/client_golang v1.25.0 // metrics
 	github.com/prometheus/client_model v0.6.3 // metrics
+	github.com/quic-go/quic-go v0.64.1 // libp2p's QUIC, whose connections count the bytes that they send; Marten Seemann
 	github.com/rogpeppe/go-internal v1.16.0 // tests: testscript; Roger Peppe
 	github.com/santhosh-tekuri/jsonschema/v6 v6.0.3 // tests: answers against openapi.yaml; Santhosh Kumar Tekuri
 	github.com/urfave/cli/v2 v2.27.7 // commands
@@ -128,7 +129,6 @@ require (
 	github.com/prometheus/common v0.72.0 // indirect
 	github.com/prometheus/procfs v0.22.0 // indirect
 	github.com/quic-go/qpack v0.6.0 // indirect
-	github.com/quic-go/quic-go v0.64.1 // indirect
 	github.com/quic-go/webtransport-go v0.13.0 // indirect
 	github.com/richardlehane/mscfb v1.0.7 // indirect
 	github.com/richardlehane/msoleps v1.0.6 // indirect

@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"math/rand/v2"
 	"slices"
 	"time"
 
+	"truceline/internal/vfsfile"
 	"truceline/node/finalize"
 	"truceline/node/peer"
 	"truceline/node/pool"
@@ -21,7 +23,7 @@ func (n *Member) openPeers() error {
 	var err error
 	n.host, err = peer.NewHost(peer.HostConfig{
 		Net: n.cfg.Net, Nation: n.cfg.Nation, Key: n.cfg.Keys.Node, Signer: n.cfg.Keys.NodeSigner, Listen: n.cfg.Listen,
-		Options:    n.cfg.HostOptions,
+		Options: n.cfg.HostOptions, Peers: n.cfg.Peers,
 		Registerer: n.cfg.Registry, Log: n.log,
 	})
 	if err != nil {
@@ -31,6 +33,7 @@ func (n *Member) openPeers() error {
 	n.mesh, err = peer.New(peer.Config{
 		Host: n.host, Net: n.cfg.Net, Nation: n.cfg.Nation, Peers: n.cfg.Peers, Handler: n.receive,
 		Clock: n.cfg.Clock.Now, Registerer: n.cfg.Registry, Log: n.log,
+		Addresses: n.savedAddresses(), SaveAddresses: n.saveAddresses,
 	})
 	if err != nil {
 		return err
@@ -39,7 +42,27 @@ func (n *Member) openPeers() error {
 	n.mesh.Handle(peer.MethodEntries, n.serveEntries)
 	n.mesh.Handle(peer.MethodCertificate, n.serveCertificate)
 	n.mesh.Handle(peer.MethodMemory, n.serveMemory)
+	n.mesh.Handle(peer.MethodEarlier, n.serveEarlier)
 	return nil
+}
+
+// addressesName is the file in the data folder with the peers' signed addresses.
+const addressesName = "addresses"
+
+func (n *Member) savedAddresses() []byte {
+	f, err := n.cfg.FS.Open(n.cfg.FS.PathJoin(n.cfg.Dir, addressesName))
+	if err != nil {
+		return nil
+	}
+	defer func() { _ = f.Close() }()
+	b, _ := io.ReadAll(io.LimitReader(f, peer.MaxReply)) // the mesh reports what cannot be decoded
+	return b
+}
+
+func (n *Member) saveAddresses(b []byte) {
+	if err := vfsfile.Replace(n.cfg.FS, n.cfg.Dir, n.cfg.FS.PathJoin(n.cfg.Dir, addressesName), b); err != nil {
+		n.log.Warn("the addresses of peers cannot be saved; after a restart they are learned again", slog.Any("error", err))
+	}
 }
 
 // receive takes one message of the mesh; blocking it makes that peer wait.

@@ -24,6 +24,8 @@ const (
 	MethodCertificate                   // the last certificate of at most so many entries
 	MethodMemory                        // what the asked nation remembers of the asking one
 	MethodReceipt                       // a leader's promise to order a record: nobody serves it any more
+	MethodAddresses                     // the signed addresses of all nations
+	MethodEarlier                       // a part of an earlier accord's ledger
 )
 
 // methodRule bounds one method on both ends.
@@ -31,6 +33,8 @@ type methodRule struct {
 	name           string
 	request, reply int
 	deadline       time.Duration
+	// optional methods are unknown to older programs, which count a call as a violation. See Mesh.Serving.
+	optional bool
 }
 
 var methods = map[Method]methodRule{
@@ -40,6 +44,10 @@ var methods = map[Method]methodRule{
 	MethodCertificate: {name: "certificate", request: 64, reply: treaty.MaxCertificate, deadline: 15 * time.Second},
 	MethodMemory:      {name: "memory", request: 64, reply: MaxMemory, deadline: 5 * time.Second},
 	MethodReceipt:     {name: "receipt", request: 64, reply: treaty.MaxReceipt, deadline: 5 * time.Second},
+	MethodAddresses:   {name: "addresses", request: 32, reply: maxAddressBook, deadline: 15 * time.Second, optional: true},
+	MethodEarlier: {
+		name: "earlier", request: 64, reply: max(MaxReply, treaty.MaxFounding), deadline: 30 * time.Second, optional: true,
+	},
 }
 
 // MaxMemory bounds what a nation is told of itself: three statements of finality, a record and a certificate.

@@ -3,6 +3,7 @@ package peer
 import (
 	"fmt"
 	"log/slog"
+	"net/netip"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/connmgr"
@@ -12,6 +13,7 @@ import (
 	rcmgr "github.com/libp2p/go-libp2p/p2p/host/resource-manager"
 	"github.com/libp2p/go-libp2p/x/rate"
 	ma "github.com/multiformats/go-multiaddr"
+	manet "github.com/multiformats/go-multiaddr/net"
 
 	"truceline/treaty"
 )
@@ -85,8 +87,20 @@ const (
 
 // newResourceManager bounds what all peers together and each alone may take of connections, streams and memory.
 // Several nations may share one address (a data centre, a NAT, a test machine), so an address may carry the whole
-// roster's connections.
-func newResourceManager(n int) (network.ResourceManager, error) {
+// roster's connections. The known addresses have limits of their own, which strangers cannot use up.
+func newResourceManager(n int, known []netip.Addr) (network.ResourceManager, error) {
+	var allowed []ma.Multiaddr
+	var rates []rate.PrefixLimit
+	for _, ip := range known {
+		a, err := manet.FromIP(ip.AsSlice())
+		if err != nil {
+			return nil, err
+		}
+		allowed = append(allowed, a)
+		rates = append(rates, rate.PrefixLimit{
+			Prefix: netip.PrefixFrom(ip, ip.BitLen()), Limit: rate.Limit{RPS: 20, Burst: connsPerAddress},
+		})
+	}
 	conns := func(k int) rcmgr.ResourceLimits {
 		return rcmgr.ResourceLimits{
 			Conns: rcmgr.LimitVal(k), ConnsInbound: rcmgr.LimitVal(k), ConnsOutbound: rcmgr.LimitVal(k),
@@ -106,12 +120,13 @@ func newResourceManager(n int) (network.ResourceManager, error) {
 	transient.ConnsInbound = strangeConns
 	transient.Memory = memoryTotal / 4
 	limits := rcmgr.PartialLimitConfig{
-		System: system, Transient: transient,
+		System: system, Transient: transient, AllowlistedSystem: system, AllowlistedTransient: transient,
 		ServiceDefault: roster, ServicePeerDefault: one,
 		ProtocolDefault: roster, ProtocolPeerDefault: one,
 		PeerDefault: one,
 	}.Build(rcmgr.DefaultLimits.Scale(memoryTotal, connsPerPeer*n+strangeConns+transientConns))
 	return rcmgr.NewResourceManager(rcmgr.NewFixedLimiter(limits), rcmgr.WithMetricsDisabled(),
+		rcmgr.WithAllowlistedMultiaddrs(allowed),
 		rcmgr.WithLimitPerSubnet(
 			[]rcmgr.ConnLimitPerSubnet{{PrefixLength: 32, ConnCount: connsPerAddress}},
 			[]rcmgr.ConnLimitPerSubnet{
@@ -121,7 +136,8 @@ func newResourceManager(n int) (network.ResourceManager, error) {
 		rcmgr.WithConnRateLimiters(&rate.Limiter{
 			// libp2p's own limit, 16 new connections and then one in 5 s for an address, would keep a roster behind one
 			// address from ever forming its mesh.
-			GlobalLimit: rate.Limit{RPS: 100, Burst: connsPerAddress},
+			NetworkPrefixLimits: rates,
+			GlobalLimit:         rate.Limit{RPS: 100, Burst: connsPerAddress},
 			SubnetRateLimiter: rate.SubnetLimiter{
 				IPv4SubnetLimits: []rate.SubnetLimit{{
 					PrefixLength: 32,

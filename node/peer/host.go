@@ -39,6 +39,8 @@ type HostConfig struct {
 	Signer crypto.Signer
 	// Listen are multiaddresses, such as /ip4/0.0.0.0/tcp/9000 and /ip4/0.0.0.0/udp/9000/quic-v1.
 	Listen []string
+	// Peers are the other nations' addresses. Connections from them are exempt from the limits for strangers.
+	Peers map[treaty.Nation][]string
 	// Registerer takes the host's own counter, nil: it is not shown.
 	Registerer prometheus.Registerer
 	// Options come last and may override: the simulated wire of a test.
@@ -122,7 +124,7 @@ func PeerID(pub ed25519.PublicKey) (peer.ID, error) {
 }
 
 // NewHost starts listening as one nation: TCP with TLS first, QUIC second, roster members only. There is no DHT, mDNS,
-// relay, NAT probing or hole punching: the addresses of a treaty's nodes are configured, not found. Whoever calls it
+// relay, NAT probing or hole punching: addresses are configured, or signed by their nation. Whoever calls it
 // closes the host, after everything that uses it.
 func NewHost(c HostConfig) (host.Host, error) {
 	if err := c.Validate(); err != nil {
@@ -136,16 +138,17 @@ func NewHost(c HostConfig) (host.Host, error) {
 	if err != nil {
 		return nil, fmt.Errorf("peer host: node key: %w", err)
 	}
-	limits, err := newResourceManager(c.Net.N)
+	limits, err := newResourceManager(c.Net.N, knownIPs(c))
 	if err != nil {
 		return nil, fmt.Errorf("peer host: limits: %w", err)
 	}
+	counted := new(traffic)
 	opts := []libp2p.Option{
 		libp2p.Identity(priv),
 		libp2p.ListenAddrStrings(c.Listen...),
 		libp2p.Transport(tcp.NewTCPTransport),
 		libp2p.Transport(quic.NewTransport),
-		libp2p.Security(libp2ptls.ID, libp2ptls.New),
+		libp2p.Security(libp2ptls.ID, counted.newTLS),
 		libp2p.Muxer(yamux.ID, yamux.DefaultTransport),
 		libp2p.ConnectionGater(&gater{roster: r, log: c.Log}),
 		libp2p.ResourceManager(limits),
@@ -159,16 +162,15 @@ func NewHost(c HostConfig) (host.Host, error) {
 		libp2p.ForceReachabilityPublic(), // no autonat probing
 	}
 	if c.Registerer != nil {
-		t, err := newTraffic(c.Registerer)
-		if err != nil {
+		if err := c.Registerer.Register(counted); err != nil {
 			return nil, errors.Join(fmt.Errorf("peer host: metrics: %w", err), limits.Close())
 		}
-		opts = append(opts, libp2p.BandwidthReporter(t))
 	}
 	h, err := libp2p.New(append(opts, c.Options...)...)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("peer host: listen on %v: %w", c.Listen, err), limits.Close())
 	}
+	h.Network().Notify(counted.meterQUIC())
 	return h, nil
 }
 

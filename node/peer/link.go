@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
@@ -70,6 +71,8 @@ func (l *link) connChanged() {
 	conns, told := l.m.cfg.Host.Network().ConnsToPeer(l.id), l.m.programOf(l.id)
 	if l.setState(conns, told); !told.speaks && told.other != 0 {
 		l.failed(fmt.Sprintf("its program speaks protocol %d, and this one %d", told.other, l.m.version))
+	} else if told.otherAccord && len(conns) > 0 {
+		l.failed("its address leads to its node of another accord: check the port")
 	}
 }
 
@@ -81,7 +84,7 @@ func (l *link) setState(conns []network.Conn, told program) {
 	} else {
 		l.status.OtherProtocol = told.other
 	}
-	up := len(conns) > 0 && l.status.OtherProtocol == 0
+	up := len(conns) > 0 && l.status.OtherProtocol == 0 && !told.otherAccord
 	if up {
 		l.status.Address = conns[0].RemoteMultiaddr().String()
 		l.status.Transport = "quic"
@@ -131,9 +134,6 @@ func (l *link) keepConnected() {
 	l.m.cfg.Host.Peerstore().AddAddrs(l.id, l.addrs, peerstore.PermanentAddrTTL)
 	failed, missed := 0, 0
 	for ctx.Err() == nil {
-		if len(l.addrs) == 0 && !l.await() { // it must dial us
-			return
-		}
 		up, changed := l.state()
 		wait := jitter(pingEvery)
 		if !up {
@@ -160,12 +160,10 @@ func (l *link) keepConnected() {
 				l.failed("connected, but answers nothing; connection closed to try a new one")
 				_ = l.m.cfg.Host.Network().ClosePeer(l.id) // the connection is given up either way
 			}
-		case len(l.addrs) > 0:
-			if l.dial() {
-				failed = 0
-			} else {
-				failed++
-			}
+		case l.dial():
+			failed = 0
+		default:
+			failed++
 		}
 	}
 }
@@ -188,6 +186,14 @@ func jitter(d time.Duration) time.Duration { return d/2 + rand.N(d) }
 
 // dial tries every address once. libp2p's own back-off (5 s and more) is cleared: there is one dialler, and it waits.
 func (l *link) dial() bool {
+	addrs := slices.Concat(l.addrs, l.m.learned(l.nation))
+	if len(addrs) == 0 {
+		return false
+	}
+	if l.m.programOf(l.id).otherAccord { // that connection would stand in for the right one
+		_ = l.m.cfg.Host.Network().ClosePeer(l.id)
+		l.m.cfg.Host.Peerstore().ClearAddrs(l.id)
+	}
 	ctx, cancel := context.WithTimeout(l.m.ctx, dialTimeout)
 	defer cancel()
 	if s, ok := l.m.cfg.Host.Network().(*swarm.Swarm); ok {
@@ -196,7 +202,7 @@ func (l *link) dial() bool {
 	l.mu.Lock()
 	l.status.Dials++
 	l.mu.Unlock()
-	err := l.m.cfg.Host.Connect(ctx, peer.AddrInfo{ID: l.id, Addrs: l.addrs})
+	err := l.m.cfg.Host.Connect(ctx, peer.AddrInfo{ID: l.id, Addrs: addrs})
 	if err == nil {
 		l.connChanged()
 		up, _ := l.state()

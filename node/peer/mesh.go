@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/event"
@@ -32,9 +33,13 @@ type Config struct {
 	Host   host.Host
 	Net    *treaty.Network
 	Nation treaty.Nation
-	// Peers are the multiaddresses of each nation. A nation without any is never dialled, but may dial us.
-	Peers   map[treaty.Nation][]string
-	Handler Handler
+	// Peers are the configured multiaddresses of each nation. The addresses that it has signed are dialled too.
+	Peers map[treaty.Nation][]string
+	// SaveAddresses, if set, is called with all signed addresses when they change. Addresses is its last argument from
+	// an earlier run, or nil.
+	SaveAddresses func([]byte)
+	Addresses     []byte
+	Handler       Handler
 	// Clock is what the others compare their clocks with; nil is the machine's.
 	Clock      func() treaty.Time
 	Registerer prometheus.Registerer
@@ -90,6 +95,10 @@ type Mesh struct {
 	serve   map[Method]Serve // immutable after Start
 	notify  *network.NotifyBundle
 
+	addresses   *addressBook
+	maxScope    int         // of the configured addresses
+	reconnected atomic.Bool // since addresses were last asked for
+
 	ctx    context.Context // ends at Close
 	cancel context.CancelFunc
 	mu     sync.Mutex // guards state, and wg.Add against Close
@@ -123,8 +132,14 @@ func New(c Config) (*Mesh, error) {
 	}
 	m := &Mesh{
 		cfg: c, roster: r, version: ProtocolVersion, links: map[treaty.Nation]*link{}, metrics: mt,
-		serve: map[Method]Serve{},
+		serve: map[Method]Serve{}, addresses: newAddressBook(c.Net, r),
 	}
+	if c.Addresses != nil {
+		if _, err := m.addresses.merge(c.Addresses); err != nil {
+			c.Log.Warn("the saved addresses of peers cannot be read; they are learned again", "error", err)
+		}
+	}
+	m.serve[MethodAddresses] = m.serveAddresses
 	m.ctx, m.cancel = context.WithCancel(context.Background())
 	if m.cfg.Clock == nil {
 		m.cfg.Clock = func() treaty.Time { return treaty.TimeOf(time.Now()) }
@@ -136,6 +151,9 @@ func New(c Config) (*Mesh, error) {
 		if n != c.Nation {
 			m.links[n] = newLink(m, n)
 			m.order = append(m.order, n)
+			for _, a := range m.links[n].addrs {
+				m.maxScope = max(m.maxScope, scope(a))
+			}
 		}
 	}
 	return m, nil
@@ -179,6 +197,7 @@ func (m *Mesh) Start() error {
 			m.wg.Go(func() { l.write(c) })
 		}
 	}
+	m.wg.Go(m.exchangeAddresses)
 	return nil
 }
 

@@ -14,6 +14,12 @@ import (
 
 // Bytes on any stream count, whoever opened it: Raft's do not go through the mesh.
 func TestTraffic(t *testing.T) {
+	for name, listen := range transports {
+		t.Run(name, func(t *testing.T) { testTraffic(t, listen) })
+	}
+}
+
+func testTraffic(t *testing.T, listen string) {
 	f := treatytest.New(4)
 	registries := []*prometheus.Registry{prometheus.NewRegistry(), prometheus.NewRegistry()}
 	var hosts []host.Host
@@ -21,7 +27,7 @@ func TestTraffic(t *testing.T) {
 		k := f.Net.Nations()[i]
 		h, err := NewHost(HostConfig{
 			Net: f.Net, Nation: k, Key: f.Keys[k].Node,
-			Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Registerer: r, Log: quiet(),
+			Listen: []string{listen}, Registerer: r, Log: quiet(),
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -56,8 +62,8 @@ func TestTraffic(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, m := range families[0].Metric {
-			// Beside them go the names of protocols, and what libp2p's identify says.
-			if n := m.Counter.GetValue(); n < size || n > size+10_000 {
+			// Beside them go the handshake, identify, and the headers of TLS, TCP and IP.
+			if n := m.Counter.GetValue(); n < size+2000 || n > size+20_000 {
 				t.Errorf("host %d, %s: %.0f bytes, and %d went there and back", i, m.Label[0].GetValue(), n, size)
 			}
 		}

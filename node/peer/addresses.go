@@ -1,0 +1,244 @@
+package peer
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/core/record"
+	ma "github.com/multiformats/go-multiaddr"
+	manet "github.com/multiformats/go-multiaddr/net"
+
+	"truceline/treaty"
+)
+
+// Each node signs a record of its addresses, and nodes pull each other's collections of records. So a node behind NAT
+// learns from a third nation where to dial a peer that has moved or joined. Only a nation itself can change its record.
+
+const (
+	maxAddresses     = 8
+	maxAddressRecord = 1 << 10
+	maxAddressBook   = treaty.MaxNations * (maxAddressRecord + 8)
+	// A node asks one peer at a time: often while a link is down or there was news, and seldom otherwise.
+	askAddressesSoon, askAddressesLater = 5 * time.Second, time.Minute
+)
+
+// addressRecord is libp2p's signed peer record in a domain of one accord: a node may have the same identity, on other
+// ports, under the next accord.
+type addressRecord struct {
+	peer.PeerRecord
+	accord treaty.Hash
+	signed []byte
+}
+
+func (r *addressRecord) Domain() string { return "truceline-addresses/" + r.accord.String() }
+
+// addressBook holds the newest record of each nation. It is safe for concurrent use.
+type addressBook struct {
+	net    *treaty.Network
+	roster *roster
+
+	mu      sync.Mutex
+	records map[treaty.Nation]*addressRecord
+	seenAs  map[treaty.Nation]string // the IP address, as a multiaddress, at which each peer sees this node
+}
+
+func newAddressBook(net *treaty.Network, r *roster) *addressBook {
+	return &addressBook{
+		net: net, roster: r, records: map[treaty.Nation]*addressRecord{}, seenAs: map[treaty.Nation]string{},
+	}
+}
+
+func (b *addressBook) encode() []byte {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	all := [][]byte{}
+	for _, k := range slices.Sorted(maps.Keys(b.records)) {
+		all = append(all, b.records[k].signed)
+	}
+	return treaty.Encode(all)
+}
+
+// merge takes the newer records of an encoded book, and reports whether there were any.
+func (b *addressBook) merge(encoded []byte) (changed bool, err error) {
+	var all [][]byte
+	if err := treaty.Decode(encoded, maxAddressBook, &all); err != nil {
+		return false, err
+	}
+	if len(all) > b.net.N {
+		return false, fmt.Errorf("%w: %d address records", treaty.ErrTooLarge, len(all))
+	}
+	for _, signed := range all {
+		newer, err := b.add(signed)
+		if err != nil {
+			return changed, err
+		}
+		changed = changed || newer
+	}
+	return changed, nil
+}
+
+func (b *addressBook) add(signed []byte) (newer bool, err error) {
+	if len(signed) > maxAddressRecord {
+		return false, fmt.Errorf("%w: an address record of %d bytes", treaty.ErrTooLarge, len(signed))
+	}
+	r := &addressRecord{accord: b.net.Digest, signed: signed}
+	envelope, err := record.ConsumeTypedEnvelope(signed, r)
+	if err != nil {
+		return false, err
+	}
+	k, member := b.roster.nation[r.PeerID]
+	if !member || !r.PeerID.MatchesPublicKey(envelope.PublicKey) || len(r.Addrs) > maxAddresses {
+		return false, fmt.Errorf("%w: an address record that is not a member's own, or too long", treaty.ErrMalformed)
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if old := b.records[k]; old != nil && cmp.Or(cmp.Compare(r.Seq, old.Seq), bytes.Compare(signed, old.signed)) <= 0 {
+		return false, nil
+	}
+	b.records[k] = r
+	return true, nil
+}
+
+func (b *addressBook) of(k treaty.Nation) (addrs []ma.Multiaddr, seq uint64) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if r := b.records[k]; r != nil {
+		return r.Addrs, r.Seq
+	}
+	return nil, 0
+}
+
+// observed notes the address at which a peer sees this node.
+func (b *addressBook) observed(by treaty.Nation, a ma.Multiaddr) {
+	if len(a) > 0 && manet.IsThinWaist(a) {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		b.seenAs[by] = a[:1].String()
+	}
+}
+
+// outsideIP returns the address at which most peers see this node, or nil. It is the router's, if there is NAT.
+func (b *addressBook) outsideIP() ma.Multiaddr {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	votes, best := map[string]int{}, ""
+	for _, ip := range slices.Sorted(maps.Values(b.seenAs)) {
+		if votes[ip]++; votes[ip] > votes[best] {
+			best = ip
+		}
+	}
+	a, _ := ma.NewMultiaddr(best)
+	return a
+}
+
+// isTransportAddress reports whether an address is an IP address with a TCP or QUIC port, and nothing else.
+func isTransportAddress(a ma.Multiaddr) bool {
+	_, err := manet.ToIP(a)
+	return err == nil && (len(a) == 2 && a[1].Code() == ma.P_TCP ||
+		len(a) == 3 && a[1].Code() == ma.P_UDP && a[2].Code() == ma.P_QUIC_V1)
+}
+
+// scope orders addresses from the public internet (0) over private networks (1) to loopback (2).
+func scope(a ma.Multiaddr) int {
+	switch {
+	case manet.IsIPLoopback(a) || manet.IsIPUnspecified(a):
+		return 2
+	case manet.IsPublicAddr(a):
+		return 0
+	}
+	return 1
+}
+
+// learned returns the addresses in a nation's record that may be dialled. A hostile member must not aim this node at
+// its own private network, so addresses there count only if a configured peer is in one too.
+func (m *Mesh) learned(k treaty.Nation) []ma.Multiaddr {
+	addrs, _ := m.addresses.of(k)
+	return slices.DeleteFunc(slices.Clone(addrs), func(a ma.Multiaddr) bool {
+		return !isTransportAddress(a) || scope(a) > m.maxScope
+	})
+}
+
+// signAddresses renews this node's record if its addresses have changed, and reports whether it did.
+func (m *Mesh) signAddresses() (changed bool, err error) {
+	own := slices.DeleteFunc(slices.Clone(m.cfg.Host.Addrs()), func(a ma.Multiaddr) bool { return !isTransportAddress(a) })
+	if ip := m.addresses.outsideIP(); ip != nil {
+		for _, a := range own {
+			if a[0].Code() == ip[0].Code() && scope(ip) < scope(a) {
+				own = append(own, ip.Encapsulate(a[1:]))
+			}
+		}
+	}
+	slices.SortFunc(own, func(a, b ma.Multiaddr) int { return cmp.Or(cmp.Compare(scope(a), scope(b)), a.Compare(b)) })
+	own = slices.CompactFunc(own, ma.Multiaddr.Equal)
+	own = own[:min(len(own), maxAddresses)]
+	before, seq := m.addresses.of(m.cfg.Nation)
+	if slices.EqualFunc(own, before, ma.Multiaddr.Equal) {
+		return false, nil
+	}
+	id := m.cfg.Host.ID()
+	r := &addressRecord{accord: m.cfg.Net.Digest}
+	r.PeerRecord = peer.PeerRecord{PeerID: id, Addrs: own, Seq: max(seq+1, uint64(time.Now().Unix()))}
+	envelope, err := record.Seal(r, m.cfg.Host.Peerstore().PrivKey(id))
+	if err != nil {
+		return false, err
+	}
+	signed, err := envelope.Marshal()
+	if err != nil {
+		return false, err
+	}
+	return m.addresses.add(signed)
+}
+
+// serveAddresses answers with the book, or with nothing if the request is the digest of the same one.
+func (m *Mesh) serveAddresses(_ context.Context, _ treaty.Nation, req []byte) ([]byte, error) {
+	book := m.addresses.encode()
+	if digest := treaty.HashOf(book); bytes.Equal(req, digest[:]) {
+		return nil, nil
+	}
+	return book, nil
+}
+
+// exchangeAddresses asks the connected peers in turn for their books, until the mesh closes.
+func (m *Mesh) exchangeAddresses() {
+	for turn := m.cfg.Net.Index(m.cfg.Nation); m.ctx.Err() == nil; turn++ {
+		changed, err := m.signAddresses()
+		if err != nil {
+			m.cfg.Log.Warn("this node's addresses cannot be signed", "error", err)
+		}
+		if peers := m.Serving(MethodAddresses); len(peers) > 0 {
+			changed = m.askAddresses(peers[turn%len(peers)]) || changed
+		}
+		if changed && m.cfg.SaveAddresses != nil {
+			m.cfg.SaveAddresses(m.addresses.encode())
+		}
+		for waited := time.Duration(0); waited < askAddressesLater; waited += askAddressesSoon {
+			select {
+			case <-m.ctx.Done():
+				return
+			case <-time.After(askAddressesSoon):
+			}
+			if changed || m.reconnected.Swap(false) || len(m.Connected()) < len(m.order) {
+				break
+			}
+		}
+	}
+}
+
+func (m *Mesh) askAddresses(k treaty.Nation) (changed bool) {
+	digest := treaty.HashOf(m.addresses.encode())
+	book, err := m.Call(m.ctx, k, MethodAddresses, digest[:])
+	if err != nil || len(book) == 0 {
+		return false
+	}
+	if changed, err = m.addresses.merge(book); err != nil {
+		m.Violation(k, "addresses: "+err.Error())
+	}
+	return changed
+}
