@@ -99,7 +99,11 @@ func NewNetwork(a *Accord) (*Network, error) {
 			net.knownHeaders[string(raw)] = h
 		}
 	}
-	if err := net.prepareObserver(a.Origin); err != nil {
+	origin := a.Origin
+	if a.Policy.KeepsKeys() {
+		origin += "/" + net.Digest.String()
+	}
+	if err := net.prepareObserver(origin); err != nil {
 		return nil, err
 	}
 	net.ledger = net
@@ -127,6 +131,13 @@ func (n *Network) Member(k Nation) (*Guarantor, bool) {
 		return nil, false
 	}
 	return n.members[i], true
+}
+
+// SharesKeys reports whether two accords list the same treaty, cosign or node key for a nation.
+func (n *Network) SharesKeys(other *Network, k Nation) bool {
+	a, okA := n.Member(k)
+	b, okB := other.Member(k)
+	return okA && okB && (a.treaty.Equal(b.treaty) || a.Cosign.Equal(b.Cosign) || a.Node.Equal(b.Node))
 }
 
 // Index is a nation's place in the roster, -1 if it has none.

@@ -44,9 +44,9 @@ func (n *Network) prepareObserver(origin string) error {
 	return nil
 }
 
-// CosignerName is the C2SP name of a nation's cosign key: lower-case nation, then the origin.
+// CosignerName is the C2SP name of a nation's cosign key: the lower-case nation, then the accord's origin.
 func (n *Network) CosignerName(k Nation) string {
-	return strings.ToLower(string(k)) + "." + n.origin
+	return strings.ToLower(string(k)) + "." + n.Accord.Origin
 }
 
 func logKey(accord Hash) ed25519.PrivateKey {

@@ -56,6 +56,10 @@ func (p Policy) WithdrawsEarlierVerdicts() bool { return p.Rules >= 2 }
 // AnchorsEarlierLogs reports whether a quorum can file the final state of an earlier accord's log (Anchor).
 func (p Policy) AnchorsEarlierLogs() bool { return p.Rules >= 2 }
 
+// KeepsKeys reports whether members may keep their keys from the accord before. A cosignature binds only the origin of
+// a checkpoint, and rival successors have the same, so the origin then ends with the accord's digest.
+func (p Policy) KeepsKeys() bool { return p.Rules >= 2 }
+
 // HidesRecipients reports whether a file of confidential measures conceals whom it is for. Programs that know only
 // earlier rules cannot open such a file.
 func (p Policy) HidesRecipients() bool { return p.Rules >= 2 }

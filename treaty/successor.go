@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Accords follow each other, each with a ledger, an origin and keys of its own: a successor takes the place of the
+// Accords follow each other, each with a ledger and an origin of its own: a successor takes the place of the
 // accord that it names in Follows, at the time at which it is founded.
 
 // SuccessorLead is how long before its time this accord's successor must have been decided, so that every node and
@@ -37,25 +37,27 @@ func (a *Accord) CheckFollows(before *Accord) error {
 		before.Founded)
 	p.bad(a.Origin == before.Origin, "its origin is that of the accord before, %q: every ledger has one of its own",
 		a.Origin)
+	name := func(m Member, k Key) string { return string(m.Nation) + "'s " + k.Role.String() + " key" }
 	old := map[string]string{}
 	for _, m := range before.Members {
 		for _, k := range m.Keys {
-			old[string(k.Public)] = string(m.Nation) + "'s " + k.Role.String() + " key"
+			old[string(k.Public)] = name(m, k)
 		}
 	}
 	for _, m := range a.Members {
 		for _, k := range m.Keys {
-			if who, reused := old[string(k.Public)]; reused {
-				p.bad(true, "%s's %s key was %s in the accord before: every member makes new keys, and a new card",
-					m.Nation, k.Role, who)
-			}
+			was, reused := old[string(k.Public)]
+			p.bad(reused && !a.Policy.KeepsKeys(),
+				"%s was %s in the accord before: every member makes new keys, and a new card", name(m, k), was)
+			p.bad(reused && a.Policy.KeepsKeys() && was != name(m, k),
+				"%s was %s in the accord before: a key can be kept only by its nation, in its role", name(m, k), was)
 		}
 	}
 	return p.err("successor")
 }
 
 // Successor is a first draft of what follows an accord: the same terms from another time on, without lines that have
-// ended by then, and without members, whose keys must all be new.
+// ended by then, and without members.
 func (a *Accord) Successor(at Time) *Accord {
 	next := *a
 	next.Follows, next.Epoch, next.Founded, next.Origin, next.Members = a.Digest(), a.Epoch+1, at, nextOrigin(a.Origin),
