@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"truceline/node/alert"
 	"truceline/treaty"
 )
 
@@ -25,6 +26,7 @@ type AccordNode struct {
 	Why     string          // it does not run as it should; "": all is well
 	Front   bool            // it has the machine's listeners and sensors
 	KeysAt  string          // where the keys of an accord that has ended still lie
+	Growing bool            // Archive is a replica that may still get entries
 }
 
 // AccordStatus is how the node under another accord is.
@@ -42,12 +44,21 @@ type AccordStatus struct {
 	Outside bool        `json:"outside,omitempty"` // this nation is no member of it
 	Wrong   string      `json:"wrong,omitempty"`   // the worst of what its node shows as wrong or waiting
 	KeysAt  string      `json:"keys_at,omitempty"` // where its keys still lie though it has ended
+	// Growing means that this machine is copying its ledger from other nations.
+	Growing bool `json:"growing,omitempty"`
+	// Stalled is why its network makes nothing final, although it should. Away are the nations that it has no connection
+	// with.
+	Stalled string          `json:"stalled,omitempty"`
+	Away    []treaty.Nation `json:"away,omitempty"`
 }
 
 // otherAccords is how this nation's other nodes in this process are.
 func (n *Node) otherAccords() (out []AccordStatus) {
 	for _, a := range n.cfg.siblings().Accords() {
-		s := AccordStatus{Accord: a.Accord, Ended: a.Archive != nil, Why: a.Why, Front: a.Front, KeysAt: a.KeysAt}
+		s := AccordStatus{
+			Accord: a.Accord,
+			Ended:  a.Archive != nil && !a.Growing, Growing: a.Growing, Why: a.Why, Front: a.Front, KeysAt: a.KeysAt,
+		}
 		if a.Net != nil {
 			_, member := a.Net.Member(n.cfg.Nation)
 			s.Follows, s.From, s.Outside = a.Net.Accord.Follows, a.Net.Accord.Founded, !member
@@ -74,6 +85,16 @@ func (n *Node) fillIn(s *AccordStatus) error {
 	all := Conditions(&own, own.Now)
 	if i := slices.IndexFunc(all, waits); i >= 0 {
 		s.Wrong = all[i].What
+	}
+	for _, c := range all {
+		if (c.Kind == alert.Finality || c.Kind == alert.NoQuorum) && n.cfg.HandedOver == nil {
+			s.Stalled = c.What
+		}
+	}
+	for _, p := range own.Peers {
+		if !p.Connected {
+			s.Away = append(s.Away, p.Nation)
+		}
 	}
 	s.Until = n.next(n.succession()).From
 	return nil

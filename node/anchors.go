@@ -25,7 +25,7 @@ func (n *Node) fileAnchors(ctx context.Context) error {
 		case <-tick.C:
 		}
 		for _, a := range n.cfg.siblings().Accords() {
-			if a.Archive == nil || a.Net.Accord.Epoch >= n.cfg.Net.Accord.Epoch || done[a.Accord] {
+			if a.Archive == nil || a.Growing || a.Net.Accord.Epoch >= n.cfg.Net.Accord.Epoch || done[a.Accord] {
 				continue
 			}
 			var err error

@@ -11,6 +11,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"truceline/consensus/ledger"
+	"truceline/node/kept"
 	"truceline/node/member"
 	"truceline/node/observe"
 )
@@ -21,6 +23,9 @@ type Archive struct {
 	cfg     Config
 	backups sync.Mutex // held while one is taken
 	db      *pebble.DB
+	ledger  *ledger.Ledger
+	// beforeClose, if set, returns once nothing writes to db any more.
+	beforeClose func()
 	observers
 }
 
@@ -30,18 +35,21 @@ func OpenArchive(cfg Config) (*Archive, error) {
 	if cfg.FS == nil {
 		cfg.FS = vfs.Default
 	}
-	db, ledger, err := member.OpenArchive(cfg.FS, cfg.Dir, cfg.Net, cfg.Log)
+	db, l, err := member.OpenArchive(cfg.FS, cfg.Dir, cfg.Net, cfg.Log)
 	if err != nil {
 		return nil, err
 	}
-	a := &Archive{cfg: cfg, db: db}
+	return newArchive(cfg, db, l)
+}
+
+// newArchive takes over db, and closes it on an error.
+func newArchive(cfg Config, db *pebble.DB, ledger *ledger.Ledger) (a *Archive, err error) {
+	a = &Archive{cfg: cfg, db: db, ledger: ledger}
 	view := func() observe.NetworkView {
-		v := describe(&cfg)
-		v.Node.FinalSize, v.Node.CosignedSize = ledger.FinalSize(), ledger.CosignedSize()
-		v.Node.LedgerTime = ledger.FinalLedgerTime()
-		for _, g := range cfg.Net.Members() {
-			m := observe.MemberView{Nation: g.Nation, Name: g.Name, Observe: cfg.Observers[g.Nation]}
-			v.Members = append(v.Members, m)
+		v := observe.DescribeLog(cfg.Net, ledger)
+		v.Node.Nation = cfg.Nation
+		for i, m := range v.Members {
+			v.Members[i].Observe = cfg.Observers[m.Nation]
 		}
 		return v
 	}
@@ -60,7 +68,20 @@ func (a *Archive) Handler() http.Handler { return a.public.Handler() }
 
 // Run answers until ctx ends, and closes what OpenArchive opened.
 func (a *Archive) Run(ctx context.Context) error {
+	if second := kept.OpenCopy(a.cfg.FS, a.cfg.EvidenceCopy, a.cfg.Net.Digest); second != nil {
+		var copying sync.WaitGroup
+		ctx, stop := context.WithCancel(ctx)
+		a.beforeClose = func() { stop(); copying.Wait() }
+		copying.Go(func() {
+			if _, err := second.Reconcile(ctx, a.db); err != nil && ctx.Err() == nil {
+				a.cfg.Log.Error("cited evidence cannot be compared with its second copy", slog.Any("error", err))
+			}
+		})
+	}
 	err := a.observers.index(ctx)
+	if a.beforeClose != nil {
+		a.beforeClose()
+	}
 	a.guests.close()
 	return errors.Join(err, a.db.Close())
 }

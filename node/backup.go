@@ -236,7 +236,8 @@ func (n *Node) sendBackup(
 	}
 }
 
-// archiveOperator is what the operator's listener does with an accord that has ended: back it up.
+// archiveOperator is what the operator's listener does with an accord that has ended: back it up, and open its
+// evidence.
 func (n *Node) archiveOperator(a *Archive) http.Handler {
 	m := http.NewServeMux()
 	m.HandleFunc("POST /v1/backup", n.forOperator(func(w http.ResponseWriter, r *http.Request) {
@@ -245,6 +246,9 @@ func (n *Node) archiveOperator(a *Archive) http.Handler {
 				return a.db.Checkpoint(dir, pebble.WithFlushedWAL())
 			})
 		})
+	}))
+	m.HandleFunc("GET /v1/evidence/{verdict}", n.forOperator(func(w http.ResponseWriter, r *http.Request) {
+		n.sendExhibit(w, r, exhibitor{a.cfg.Net, a.cfg.Nation, a.db, a.ledger, a.observer, n.pseudonyms})
 	}))
 	return n.guarded(m)
 }

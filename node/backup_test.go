@@ -189,3 +189,34 @@ func TestBackupOfSeveralAccords(t *testing.T) {
 		t.Errorf("%v, %v", left, err)
 	}
 }
+
+// Would catch a backup that is called whole although the store had a flipped bit when it was taken.
+func TestBackupOfCorruptStore(t *testing.T) {
+	cfg := loner(t, vfs.Default)
+	cfg.Dir = filepath.Join(t.TempDir(), "data")
+	if err := os.Mkdir(cfg.Dir, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	n := opened(t, cfg)
+	if err := n.member.DB().Flush(); err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err := CheckBackup(bytes.NewReader(askBackup(t, n)), nil); err != nil {
+		t.Fatal(err)
+	}
+	tables, _ := filepath.Glob(filepath.Join(cfg.Dir, "store", "*.sst"))
+	if len(tables) == 0 {
+		t.Fatal("the store has no table")
+	}
+	table, err := os.ReadFile(tables[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	table[10] ^= 1
+	if err := os.WriteFile(tables[0], table, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err := CheckBackup(bytes.NewReader(askBackup(t, n)), nil); !errors.Is(err, ErrStoreDamaged) {
+		t.Errorf("got %v, want ErrStoreDamaged", err)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"truceline/internal/plain"
 	"truceline/node/alert"
 	"truceline/node/judging"
 	"truceline/treaty"
@@ -78,6 +79,7 @@ func (c *conditions) accords() {
 				What: fmt.Sprintf("the node for accord %s does not run as it should: %s", a.Accord.Short(), a.Why),
 			})
 		}
+		c.connections(&a)
 		if a.Ended && a.KeysAt != "" {
 			c.add(alert.Condition{
 				Kind: alert.AccordEnded, Class: alert.Task, About: a.Accord.String(), Do: destroy(a.KeysAt),
@@ -85,6 +87,24 @@ func (c *conditions) accords() {
 			})
 		}
 	}
+}
+
+// connections reports an earlier accord that has stalled, and a successor that would begin without some nations.
+func (c *conditions) connections(a *AccordStatus) {
+	k := alert.Condition{About: a.Accord.String(), Do: "truceline node status --dir FOLDER/accords/" + a.Accord.Short() + "*"}
+	switch {
+	case a.From < c.s.Founded && a.Stalled != "":
+		k.Kind, k.Class = alert.EarlierStalled, alert.Fault
+		k.What = fmt.Sprintf("the earlier accord %s cannot take late evidence: %s", a.Accord.Short(), a.Stalled)
+	case a.From > c.s.Clock.Now && len(a.Away) > 0:
+		k.Kind, k.Class, k.Until = alert.NextUnconnected, alert.News, c.real(a.From)
+		k.What = fmt.Sprintf("under the next accord, %s, there is no connection yet with %s", a.Accord.Short(),
+			plain.List(a.Away))
+		k.Do = "ask whether they have joined it, and check that its port is open in your firewall"
+	default:
+		return
+	}
+	c.add(k)
 }
 
 // undecided is a text that is to follow and has no quorum yet. It concerns this nation if it supports or has joined it,

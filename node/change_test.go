@@ -87,6 +87,12 @@ func TestChangeOfAccord(t *testing.T) {
 		{"an old accord's keys are here", func(s *Status) {
 			s.Accords = []AccordStatus{{Accord: next, Ended: true, KeysAt: "/k"}}
 		}, 0, "accord-ended!", "its keys are still here"},
+		{"an earlier accord has stalled", func(s *Status) {
+			s.Founded, s.Accords = 2, []AccordStatus{{Accord: next, From: 1, Runs: true, Stalled: "no quorum"}}
+		}, 0, "earlier-stalled!", "cannot take late evidence: no quorum"},
+		{"the next accord lacks a connection", func(s *Status) {
+			s.Accords = []AccordStatus{{Accord: next, From: treaty.TimeOf(at(day)), Away: []treaty.Nation{"EST"}}}
+		}, 0, "successor-unconnected", "no connection yet with EST"},
 		{"they are gone", func(s *Status) { s.Accords = []AccordStatus{{Accord: next, Ended: true}} }, 0, "", ""},
 	} {
 		s := well()

@@ -6,6 +6,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/fsck"
+	"truceline/node/kept"
 	"truceline/node/member"
 	"truceline/node/observe"
 	"truceline/sensorio/rawlog"
@@ -22,6 +23,8 @@ type FsckConfig struct {
 	Repair   bool
 	Progress fsck.Progress // nil: nobody is told
 	Log      *slog.Logger
+	// EvidenceCopy is that of Config. A repair restores cited evidence from it.
+	EvidenceCopy string
 }
 
 // FsckReport is what a check found, and what a repair did.
@@ -36,7 +39,7 @@ func Fsck(cfg FsckConfig) (*FsckReport, error) {
 	return member.Fsck(member.FsckConfig{
 		Dir: cfg.Dir, FS: cfg.FS, Net: cfg.Net, Nation: cfg.Nation, Repair: cfg.Repair, Progress: cfg.Progress,
 		Log:   cfg.Log,
-		Index: observe.Check,
+		Index: observe.Check, EvidenceCopy: kept.OpenCopy(cfg.FS, cfg.EvidenceCopy, cfg.Net.Digest),
 		Files: func(out *fsck.Report) (func() error, error) {
 			raw, err := rawlog.Check(cfg.FS, cfg.FS.PathJoin(cfg.Dir, "raw"), out, cfg.Progress)
 			if err != nil {

@@ -44,6 +44,7 @@ func Conditions(s *Status, now time.Time) []alert.Condition {
 	c.finality()
 	c.nations()
 	c.machine()
+	c.keysAndEvidence()
 	c.sensors()
 	c.movedSensors()
 	c.overloads()
@@ -255,6 +256,28 @@ func (c *conditions) machine() {
 	}
 }
 
+func (c *conditions) keysAndEvidence() {
+	if c.s.KeysGone {
+		c.fault(alert.KeysGone, time.Time{}, "put them back from your offline copy; do not stop the node before",
+			"this node's keys are no longer in %s, so it cannot start again", c.s.KeysAt)
+	}
+	if why := c.s.CitedCopy.Problem; why != "" {
+		c.fault(alert.EvidenceCopy, time.Time{}, "check the folder that evidence_copy in node.yaml names, and its disk",
+			"cited evidence is not being copied: %s", why)
+	}
+	if lost := c.s.CitedLost; len(lost) > 0 {
+		var names []string
+		for _, l := range lost[:min(len(lost), 5)] {
+			names = append(names, l.String())
+		}
+		c.add(alert.Condition{
+			Kind: alert.EvidenceLost, Class: alert.Task, About: names[0],
+			What: fmt.Sprintf("cited evidence is lost: %s (%d in all)", strings.Join(names, "; "), len(lost)),
+			Do:   "if a second copy exists, name it under evidence_copy in node.yaml and restart the node",
+		})
+	}
+}
+
 // ClockError is how far this node's clock is ahead of the others': the median of those nations that have told theirs,
 // so that no f liars can make it up. ok is false when too few have.
 func ClockError(s *Status) (ahead time.Duration, nations int, ok bool) {
@@ -323,15 +346,31 @@ func (c *conditions) news() {
 			Do:   "truceline consultation show " + q.ID.String(),
 		})
 	}
+	c.breaches()
+}
+
+// barragePause is how long a party must commit no breach before its next one is an alert again. The rule
+// TrucelineBreach for Prometheus has the same number.
+const barragePause = 15 * time.Minute
+
+// breaches lists the recent breaches. Only the first of a barrage is an alert.
+func (c *conditions) breaches() {
+	// A breach at the old end of the list may follow one that has left the list.
+	listedFrom := c.s.Clock.Now.Add(-recentFor)
+	if len(c.s.Breaches) >= maxBreaches {
+		listedFrom = c.s.Breaches[0].Decided
+	}
+	last := map[treaty.Party]treaty.Time{}
 	for _, b := range c.s.Breaches {
 		k := alert.Condition{
 			Kind: alert.Breach, Class: alert.News, About: b.ID.String(), Since: c.real(b.Decided),
 			What: b.Summary, Do: "truceline verdict show " + b.Verdict.String(),
+			Silent: b.Decided < max(last[b.Party], listedFrom).Add(barragePause),
 		}
-		if b.Party != "" {
+		if last[b.Party] = b.Decided; b.Party != "" {
 			c.add(k)
 		}
-		if b.Withdrawn {
+		if k.Silent = false; b.Withdrawn {
 			k.Kind, k.What = alert.BreachUndone,
 				fmt.Sprintf("verdict %s stands no more: a later one has taken its place", b.ID.Short())
 			c.add(k)

@@ -227,3 +227,27 @@ func TestConditions(t *testing.T) {
 		}
 	}
 }
+
+// Would catch a barrage that pages for each round, and a breach of the other party that it hides.
+func TestBarragePagesOnce(t *testing.T) {
+	s := well()
+	breach := func(party treaty.Party, seconds float64) {
+		id := treaty.Hash{byte(len(s.Breaches) + 1)}
+		s.Breaches = append(s.Breaches, BreachStatus{ID: id, Verdict: id, Party: party, Decided: treaty.TimeOf(at(seconds))})
+	}
+	for i := range 26 {
+		breach("A", -3600+40*float64(i))
+	}
+	breach("B", -2500)
+	breach("A", -10)
+	var pages []time.Time
+	for _, c := range Conditions(s, noon) {
+		if c.Kind == alert.Breach && !c.Silent {
+			pages = append(pages, c.Since)
+		}
+	}
+	slices.SortFunc(pages, time.Time.Compare)
+	if want := []time.Time{at(-3600), at(-2500), at(-10)}; !slices.EqualFunc(pages, want, time.Time.Equal) {
+		t.Errorf("pages at %v, want %v", pages, want)
+	}
+}

@@ -83,6 +83,10 @@ type Config struct {
 	HandedOver *HandedOver
 	// KeysAt is where the keys lie, for the duty officer: one day he is to destroy them.
 	KeysAt string
+	// KeysPresent reports whether the keys are still at KeysAt. It may be nil.
+	KeysPresent func() bool
+	// EvidenceCopy is a folder, on another disk, for a second copy of cited evidence; empty: there is none.
+	EvidenceCopy string
 	// Tamper makes the node hostile, under an exercise accord only; nil everywhere else.
 	Tamper Tamper
 
@@ -139,7 +143,7 @@ func (c *Config) member() member.Config {
 		TenureEntries: c.TenureEntries, MaxTentative: c.MaxTentative, CatchUp: c.CatchUp, Stagger: c.Stagger,
 		KeepEntries: c.KeepEntries,
 		Review:      c.Review, Shared: c.Shared, HandedOver: c.HandedOver,
-		ClosedBeside: c.siblings().ClosedUntil, Beside: c.siblings().Notices,
+		ClosedBeside: c.siblings().ClosedUntil, Beside: c.siblings().Notices, Earlier: c.earlierLedger,
 		Instance: c.Instance, CacheBytes: c.CacheBytes, MemTableBytes: c.MemTableBytes, FromBackup: c.FromBackup,
 		VoteAnyway: c.VoteAnyway,
 		Registry:   c.Registry, Log: c.Log,

@@ -16,10 +16,13 @@
 //	                   ID.heard: its time says until when a live source was heard; positions.json: where fixed
 //	                   sensors stand that the inventory does not list; pseudonyms.key: the secret behind the
 //	                   observers' pseudonyms
+//	data/addresses     the addresses that the nations have signed; learned again if it is lost
 //	data/place         an empty file whose inode tells a copied or restored folder from the first one
 //	LOCK               here, in keys/ and in data/: refuses a second process
-//	accords/DIGEST/    an accord that was joined later: founding.cbor, data/, and a node.yaml with its keys, ports and
+//	accords/DIGEST/    an accord that was joined later: founding.cbor, keys/, data/, and a node.yaml with its ports and
 //	                   peers; without node.yaml this nation is no member of it
+//	next-keys/         new keys, from the card until the successor is joined
+//	earlier/DIGEST/    a replica of an earlier accord's ledger (History); fetched again if it is lost
 //	accords/current    the accord that has the machine's listeners and sensors; without it that of node.yaml
 //	accords/ended      accords that have nothing more to do
 //

@@ -88,7 +88,9 @@ func (d *duty) Collect(ch chan<- prometheus.Metric) {
 func (d *duty) set(all []alert.Condition, recent []BreachStatus) {
 	counts := map[alert.Kind]int{}
 	for _, c := range all {
-		counts[c.Kind]++
+		if !time.Now().Before(c.Tell) { // Prometheus pages no earlier than an alert is sent
+			counts[c.Kind]++
+		}
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -6,17 +6,28 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/cockroachdb/pebble/v2"
+
+	"truceline/consensus/ledger"
 	"truceline/internal/plain"
+	"truceline/node/internal/pseudonym"
 	"truceline/node/kept"
+	"truceline/node/observe"
 	"truceline/treaty"
 )
 
 // getExhibit answers with one recording of this nation's behind a verdict, as treaty.Exhibit.
-func (n *Node) getExhibit(w http.ResponseWriter, r *http.Request) {
+func (n *Node) getExhibit(w http.ResponseWriter, r *http.Request) { n.sendExhibit(w, r, n.exhibitor()) }
+
+func (n *Node) sendExhibit(w http.ResponseWriter, r *http.Request, e exhibitor) {
 	verdict, err := treaty.ParseHash(r.PathValue("verdict"))
 	var x *treaty.Exhibit
 	if err == nil {
-		x, err = n.Exhibit(verdict, treaty.SensorID(r.URL.Query().Get("sensor")), r.URL.Query().Get("public") == "true")
+		x, err = e.open(verdict, treaty.SensorID(r.URL.Query().Get("sensor")), r.URL.Query().Get("public") == "true")
+	}
+	if errors.Is(err, errUnknownVerdict) { // the listener then asks the other accords
+		refuse(w, http.StatusNotFound, err)
+		return
 	}
 	if err != nil {
 		refuse(w, http.StatusBadRequest, err)
@@ -38,46 +49,67 @@ type cited struct {
 // Exhibit shows what a sensor of this nation recorded, of which a verdict speaks: to everybody only what was sensed and
 // when.
 func (n *Node) Exhibit(verdict treaty.Hash, sensor treaty.SensorID, public bool) (*treaty.Exhibit, error) {
-	all, err := n.citedOwn(verdict)
+	return n.exhibitor().open(verdict, sensor, public)
+}
+
+// exhibitor opens the cited evidence of one accord, whether its node runs or it has ended.
+type exhibitor struct {
+	net        *treaty.Network
+	nation     treaty.Nation
+	db         *pebble.DB
+	ledger     *ledger.Ledger
+	observer   *observe.Server
+	pseudonyms *pseudonym.Book
+}
+
+func (n *Node) exhibitor() exhibitor {
+	return exhibitor{n.cfg.Net, n.cfg.Nation, n.member.DB(), n.member.Ledger(), n.observer, n.pseudonyms}
+}
+
+var errUnknownVerdict = errors.New("is no verdict that is FINAL here: copy the id from truceline verdict list")
+
+func (e exhibitor) open(verdict treaty.Hash, sensor treaty.SensorID, public bool) (*treaty.Exhibit, error) {
+	all, err := e.citedOwn(verdict)
 	if err != nil {
 		return nil, err
 	}
-	store := kept.Open(n.member.DB())
+	store := kept.Open(e.db)
 	var sensors []treaty.SensorID
+	lost := ""
 	for _, c := range all {
 		b, err := store.Batch(c.seal.Seal)
 		if errors.Is(err, kept.ErrGone) || errors.Is(err, kept.ErrNotKept) {
+			lost = "; some of this nation's batches behind it are lost"
 			continue
 		}
 		if err != nil {
 			return nil, err
 		}
-		if d := &b.Detections[c.index]; d.Sensor != sensor && d.Sensor != n.pseudonyms.Of(sensor) {
-			sensors = append(sensors, n.pseudonyms.Restore(d).Sensor)
+		if d := &b.Detections[c.index]; d.Sensor != sensor && d.Sensor != e.pseudonyms.Of(sensor) {
+			sensors = append(sensors, e.pseudonyms.Restore(d).Sensor)
 			continue
 		}
-		return n.exhibit(store, c, b, public)
+		return e.exhibit(store, c, b, public)
 	}
 	slices.Sort(sensors)
 	if sensors = slices.Compact(sensors); len(sensors) == 0 {
-		return nil, fmt.Errorf("no recording of this nation behind verdict %s is kept here", verdict.Short())
+		return nil, fmt.Errorf("no recording of this nation behind verdict %s is kept here%s", verdict.Short(), lost)
 	}
-	return nil, fmt.Errorf("behind verdict %s are these sensors of this nation: %s", verdict.Short(),
-		plain.List(sensors))
+	return nil, fmt.Errorf("behind verdict %s are these sensors of this nation: %s%s", verdict.Short(),
+		plain.List(sensors), lost)
 }
 
 // citedOwn are this nation's detections behind a verdict, those that most nations cite first.
-func (n *Node) citedOwn(verdict treaty.Hash) ([]*cited, error) {
-	entry, err := n.finalEntry(verdict)
+func (e exhibitor) citedOwn(verdict treaty.Hash) ([]*cited, error) {
+	entry, err := finalEntry(e.ledger, verdict)
 	if err != nil || !treaty.IsVerdict(entry) {
-		return nil, fmt.Errorf("%s is no verdict that is FINAL here: copy the id from truceline verdict list",
-			verdict.Short())
+		return nil, fmt.Errorf("%s %w", verdict.Short(), errUnknownVerdict)
 	}
-	v, err := n.cfg.Net.ParseVerdict(entry)
+	v, err := e.net.ParseVerdict(entry)
 	if err != nil {
 		return nil, err
 	}
-	said, err := n.observer.Attestations(v.Incident)
+	said, err := e.observer.Attestations(v.Incident)
 	if err != nil {
 		return nil, err
 	}
@@ -87,14 +119,14 @@ func (n *Node) citedOwn(verdict treaty.Hash) ([]*cited, error) {
 		for ref := range a.Attestation.Assessment.Cites.All() {
 			c, known := found[ref]
 			if !known {
-				if c, err = n.ownSeal(ref); err != nil {
+				if c, err = e.ownSeal(ref); err != nil {
 					return nil, err
 				}
 				if found[ref] = c; c != nil {
 					all = append(all, c)
 				}
 			}
-			if c != nil && a.Nation != n.cfg.Nation {
+			if c != nil && a.Nation != e.nation {
 				c.by = append(c.by, a)
 			}
 		}
@@ -104,29 +136,32 @@ func (n *Node) citedOwn(verdict treaty.Hash) ([]*cited, error) {
 }
 
 // ownSeal finds the seal of a cited detection; nil: it is another nation's.
-func (n *Node) ownSeal(ref treaty.Ref) (*cited, error) {
-	i, _, ok := n.member.Ledger().Find(ref.Seal)
+func (e exhibitor) ownSeal(ref treaty.Ref) (*cited, error) {
+	i, _, ok := e.ledger.Find(ref.Seal)
 	if !ok {
 		return nil, nil
 	}
-	entry, err := n.member.Ledger().Entry(i)
+	entry, err := e.ledger.Entry(i)
 	if err != nil {
 		return nil, err
 	}
-	r, err := n.cfg.Net.ParseRecord(entry)
-	if err != nil || r.Seal == nil || r.Nation != n.cfg.Nation {
+	r, err := e.net.ParseRecord(entry)
+	if err != nil || r.Seal == nil || r.Nation != e.nation {
 		return nil, err
 	}
 	return &cited{seal: r, at: i, index: ref.Index}, nil
 }
 
-func (n *Node) exhibit(store *kept.Store, c *cited, b *treaty.Batch, public bool) (*treaty.Exhibit, error) {
+func (e exhibitor) exhibit(store *kept.Store, c *cited, b *treaty.Batch, public bool) (*treaty.Exhibit, error) {
 	x := &treaty.Exhibit{Seal: c.seal.Raw(), Index: c.index, Cited: [][]byte{}}
 	size, note, err := store.Checkpoint(c.at)
+	if errors.Is(err, kept.ErrNotKept) { // lost in a repair: a later checkpoint proves less about the time
+		size, note, err = e.ledger.CosignedOver(c.at)
+	}
 	if err != nil {
 		return nil, err
 	}
-	proof, err := n.member.Ledger().ProveRecord(c.at, size)
+	proof, err := e.ledger.ProveRecord(c.at, size)
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"archive/tar"
+	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -30,8 +31,8 @@ const maxBackupText = 16 << 20
 
 func (s *BackupSize) add(more BackupSize) { s.Files, s.Bytes = s.Files+more.Files, s.Bytes+more.Bytes }
 
-// CheckBackup reads a backup to its end, and fails with ErrNotWhole unless every byte is as it was written. accept may
-// refuse it once it is known whose it is; nil: anybody's will do.
+// CheckBackup reads a backup to its end, and fails with ErrNotWhole unless every byte is as it was written, and with
+// ErrStoreDamaged if the store in it is corrupt. accept may refuse it once it is known whose it is; nil: anybody's will do.
 func CheckBackup(r io.Reader, accept func(BackupInfo) error) (BackupInfo, BackupSize, error) {
 	return eachBackup(r, func(b BackupInfo) error {
 		if accept == nil {
@@ -39,10 +40,15 @@ func CheckBackup(r io.Reader, accept func(BackupInfo) error) (BackupInfo, Backup
 		}
 		return accept(b)
 	}, func(accept func(BackupInfo) error) (BackupInfo, BackupSize, error) {
-		return readBackup(r, accept, func(_ *tar.Header, r io.Reader) error {
-			_, err := io.Copy(io.Discard, r)
+		var damage error // reported last: the file itself may be damaged, and not the store that it was made from
+		about, size, err := readBackup(r, accept, func(h *tar.Header, r io.Reader) error {
+			err := checkStoreFile(h.Name, h.Size, r)
+			if errors.Is(err, ErrStoreDamaged) {
+				damage, err = err, nil
+			}
 			return err
 		})
+		return about, size, cmp.Or(err, damage)
 	})
 }
 
@@ -82,6 +88,7 @@ func RestoreBackup(r io.Reader, data string, accept func(BackupInfo) error) (Bac
 }
 
 // RestoreBackups puts the backups of all accords in a file into the data folders that place names, or none of them.
+// It skips an accord for which place returns "".
 func RestoreBackups(
 	r io.Reader, place func(BackupInfo) (data string, err error),
 ) (about BackupInfo, size BackupSize, err error) {
@@ -92,7 +99,7 @@ func RestoreBackups(
 		return err
 	}, func(accept func(BackupInfo) error) (BackupInfo, BackupSize, error) {
 		about, size, err := restoreNext(r, &data, accept)
-		if err == nil {
+		if err == nil && data != "" {
 			done = append(done, data)
 		}
 		return about, size, err
@@ -116,7 +123,7 @@ func restoreNext(
 		}
 	}()
 	about, size, err = readBackup(r, func(b BackupInfo) error {
-		if err := accept(b); err != nil {
+		if err := accept(b); err != nil || *data == "" {
 			return err
 		}
 		switch names, err := os.ReadDir(*data); {
@@ -127,8 +134,14 @@ func restoreNext(
 		}
 		part, err = os.MkdirTemp(filepath.Dir(*data), "."+filepath.Base(*data)+".tmp-*")
 		return err
-	}, func(h *tar.Header, r io.Reader) error { return restoreFile(part, h, r) })
-	if err != nil {
+	}, func(h *tar.Header, r io.Reader) error {
+		if part == "" {
+			_, err := io.Copy(io.Discard, r)
+			return err
+		}
+		return restoreFile(part, h, r)
+	})
+	if err != nil || part == "" {
 		return about, size, err
 	}
 	for _, folder := range []string{"sources", "raw", "store", "."} {

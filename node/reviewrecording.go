@@ -39,7 +39,7 @@ func (n *Node) recorded(incident treaty.Hash, d *casefile.CitedDetection) (out [
 
 // recordingOf is what can be heard and seen of this nation's own detection, as far as it is kept.
 func (n *Node) recordingOf(ref treaty.Ref) []recording.Part {
-	c, err := n.ownSeal(ref)
+	c, err := n.exhibitor().ownSeal(ref)
 	if err != nil || c == nil {
 		return nil
 	}

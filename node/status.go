@@ -63,6 +63,11 @@ type Status struct {
 	Disk   DiskStatus `json:"disk"`
 	// Cited is what is kept for ever because incidents cite it.
 	Cited kept.Usage `json:"cited_evidence"`
+	// CitedCopy is the state of its second copy, and CitedLost what was found missing within the last day.
+	CitedCopy kept.CopyStatus `json:"cited_evidence_copy"`
+	CitedLost []kept.Loss     `json:"cited_evidence_lost,omitempty"`
+	// KeysGone means that the keys' files are no longer at KeysAt.
+	KeysGone bool `json:"keys_gone,omitempty"`
 	// Coverage is where fire would be found now; nil: not known yet.
 	Coverage *CoverageStatus `json:"coverage,omitempty"`
 	// Silence is how long each source may say nothing, by the sensors' clock.
@@ -193,6 +198,8 @@ func (n *Node) situation(s *Status, at *member.Status) {
 		s.Disk = DiskStatus{u.AvailBytes, u.TotalBytes}
 	}
 	s.Cited, s.Coverage = n.keeper.Usage(), coverageNow(n.cfg.Net, n.cfg.Nation, n.member.Listening())
+	s.CitedCopy, s.CitedLost = n.keeper.CopyStatus(), n.keeper.Lost()
+	s.KeysGone = n.cfg.KeysPresent != nil && !n.cfg.KeysPresent()
 	s.SensorsExposed = !n.cfg.HideSensors && !n.cfg.Net.Accord.Exercise
 	s.Silence, s.Version = n.silence, peer.Version()
 	if n.alerter != nil {
@@ -207,19 +214,8 @@ func (n *Node) Network() observe.NetworkView {
 	return n.network(&at)
 }
 
-// describe is what observers see of an accord.
-func describe(cfg *Config) observe.NetworkView {
-	net, a := cfg.Net, cfg.Net.Accord
-	return observe.NetworkView{
-		Name: a.Name, Origin: a.Origin, Exercise: a.Exercise, Accord: net.Digest, Epoch: a.Epoch,
-		N: net.N, F: net.F, Quorum: net.Q, Parties: a.Parties, Lines: a.Lines, Zones: a.Zones, Clauses: a.Clauses,
-		Stretches: a.Stretches,
-		Node:      observe.NodeView{Nation: cfg.Nation},
-	}
-}
-
 func (n *Node) network(at *member.Status) observe.NetworkView {
-	net, v := n.cfg.Net, describe(&n.cfg)
+	net, v := n.cfg.Net, observe.Describe(n.cfg.Net)
 	v.Node = observe.NodeView{
 		Nation: n.cfg.Nation, Leader: at.Leader, Height: at.Height, Round: at.Round, FinalSize: at.Final,
 		CosignedSize:  at.Cosigned,

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 
+	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
 	"truceline/node/observe"
 	"truceline/treaty"
@@ -99,10 +100,10 @@ func (n *Node) checkNotSaid(id treaty.Hash) (err error) {
 }
 
 // finalEntry is the ledger entry with an id; nil where none is FINAL here.
-func (n *Node) finalEntry(id treaty.Hash) ([]byte, error) {
-	i, final, found := n.member.Ledger().Find(id)
+func finalEntry(l *ledger.Ledger, id treaty.Hash) ([]byte, error) {
+	i, final, found := l.Find(id)
 	if !found || !final {
 		return nil, nil
 	}
-	return n.member.Ledger().Entry(i)
+	return l.Entry(i)
 }

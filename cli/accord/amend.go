@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -22,11 +23,15 @@ func amendCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
 	return &ucli.Command{
 		Name: "amend", Usage: "draft the accord that follows one in force", ArgsUsage: "FOUNDING|URL [CARD...]",
 		Action: accordAmend,
-		Description: "Without cards it writes the terms in force into the template, to be edited. With the cards of all members, old and new, each with new\n" +
-			"keys, it drafts the successor from the template and says what changes. Then as in the founding: accord show --before, sign, merge, verify.",
+		Description: "Without cards it writes the terms in force into the template, to be edited.\n" +
+			"With cards or --keep-members it drafts the successor from the template, or\n" +
+			"from the terms in force if there is none, and says what changes. Each member\n" +
+			"then runs truceline node change.",
 		Flags: []ucli.Flag{
 			term.Text("template", "successor-template.yaml", "the template `FILE`"), out("successor.yaml", "the draft (`FILE`)"),
-			term.Text("from-time", "", "when it takes over, as 2027-03-01T00:00:00Z (`TIME`; default: in two weeks)"), term.JSONFlag(),
+			term.Text("from-time", "", "when it takes over, as 2027-03-01T00:00:00Z (`TIME`; default: in two weeks)"),
+			&ucli.BoolFlag{Name: "keep-members", Usage: "members without a card stay, with their keys (rules 2)"},
+			term.Text("without", "", "with --keep-members: the `NATIONS` that leave, as POL,NOR"), term.JSONFlag(),
 		},
 	}
 }
@@ -44,17 +49,18 @@ func accordAmend(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	if c.Args().Len() == 1 {
+	if c.Args().Len() == 1 && !c.Bool("keep-members") {
 		return amendTemplate(c, before)
 	}
-	a, prints, err := draft(c, c.Args().Tail())
+	d, err := draftSuccessor(c, before)
 	if err != nil {
 		return err
 	}
+	a, prints := d.accord, d.prints
 	if err := a.CheckFollows(before); err != nil {
 		return term.BadInput(err)
 	}
-	if err := writeDraft(c, a); err != nil {
+	if err := d.write(c); err != nil {
 		return err
 	}
 	changes := changesOf(before, a)
@@ -68,12 +74,54 @@ func accordAmend(c *ucli.Context) error {
 	return nil
 }
 
-func amendTemplate(c *ucli.Context, before *treaty.Accord) error {
+// draftSuccessor combines the template, or else the terms in force, with the cards and the members that stay.
+func draftSuccessor(c *ucli.Context, before *treaty.Accord) (*drafted, error) {
+	template, err := term.ReadFile(c.String("template"), treaty.MaxAccordFile)
+	if errors.Is(err, fs.ErrNotExist) && !c.IsSet("template") {
+		var at treaty.Time
+		at, err = takeoverTime(c, before)
+		template = treaty.FormatAccordTerms(before.Successor(at), nil)
+	}
+	if err != nil {
+		return nil, err
+	}
+	staying, err := stayingMembers(c, before)
+	if err != nil {
+		return nil, err
+	}
+	d, err := draft(c, template, c.Args().Tail(), staying, before.Answers != nil)
+	if err != nil || !c.IsSet("from-time") {
+		return d, err
+	}
+	if d.accord.Founded, err = takeoverTime(c, before); err != nil {
+		return nil, err
+	}
+	return d, term.BadInput(d.accord.Check())
+}
+
+// stayingMembers returns the members that need no card.
+func stayingMembers(c *ucli.Context, before *treaty.Accord) ([]treaty.Member, error) {
+	if !c.Bool("keep-members") {
+		return nil, nil
+	}
+	staying := slices.Clone(before.Members)
+	for _, code := range strings.FieldsFunc(c.String("without"), func(r rune) bool { return r == ',' || r == ' ' }) {
+		i := slices.IndexFunc(staying, func(m treaty.Member) bool { return string(m.Nation) == code })
+		if i < 0 {
+			return nil, term.Usagef("--without: %q is not a member of the accord in force", code)
+		}
+		staying = slices.Delete(staying, i, i+1)
+	}
+	return staying, nil
+}
+
+// takeoverTime returns --from-time, or a day two weeks from now.
+func takeoverTime(c *ucli.Context, before *treaty.Accord) (treaty.Time, error) {
 	now := time.Now().UTC()
 	at := treaty.TimeOf(now.Truncate(24 * time.Hour).Add(14 * 24 * time.Hour))
 	if s := c.String("from-time"); s != "" {
 		if err := at.UnmarshalText([]byte(s)); err != nil {
-			return term.Usagef("--from-time: %w", err)
+			return 0, term.Usagef("--from-time: %w", err)
 		}
 	}
 	soonest := treaty.TimeOf(now)
@@ -81,8 +129,16 @@ func amendTemplate(c *ucli.Context, before *treaty.Accord) error {
 		soonest = before.Founded
 	}
 	if at < soonest.Add(before.SuccessorLead()) {
-		return term.Usagef("--from-time %s is too soon: the members must have decided %s before", at,
+		return 0, term.Usagef("--from-time %s is too soon: the members must have decided %s before", at,
 			treaty.SpanWords(before.SuccessorLead()))
+	}
+	return at, nil
+}
+
+func amendTemplate(c *ucli.Context, before *treaty.Accord) error {
+	at, err := takeoverTime(c, before)
+	if err != nil {
+		return err
 	}
 	file := c.String("template")
 	head := fmt.Sprintf("# What follows accord %s, to be edited: what is below is in force now.\n"+
@@ -114,8 +170,12 @@ func amendTemplate(c *ucli.Context, before *treaty.Accord) error {
 		})
 	}
 	term.Printf(c, "%s\n", strings.Join(append([]string{file}, paths...), "\n"))
-	term.Note(c, "Edit them. Every member, also one that stays, makes new keys in a new folder (truceline keys new) and a new card. Then:\n"+
-		"  truceline accord amend %s --template %s CARD...\n", term.Printable(c.Args().First()), filepath.ToSlash(file))
+	who, keep := "Every member makes new keys and a card", ""
+	if next.Policy.KeepsKeys() {
+		who, keep = "Only new members, and those that change keys, make a card", " --keep-members"
+	}
+	term.Note(c, "Edit them. %s. Then:\n  truceline accord amend %s --template %s%s CARD...\n", who,
+		term.Printable(c.Args().First()), filepath.ToSlash(file), keep)
 	return nil
 }
 
@@ -239,6 +299,11 @@ func follows(a *treaty.Accord) string {
 		return "none: it is the first"
 	}
 	return "accord " + a.Follows.String()
+}
+
+// ShowChanges prints what a draft changes from the accord before it.
+func ShowChanges(c *ucli.Context, before, draft *treaty.Accord) {
+	sayBefore(c, changesOf(before, draft))
 }
 
 func sayBefore(c *ucli.Context, b *beforeAnswer) {

@@ -8,6 +8,7 @@ import (
 	"truceline/cli/document"
 	"truceline/cli/keys"
 	"truceline/cli/term"
+	"truceline/node"
 	"truceline/treaty"
 )
 
@@ -23,23 +24,36 @@ func accordCard(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	var government []treaty.Key
-	if name := c.String("government"); name != "" {
-		b, err := term.ReadFile(name, treaty.MaxAccordFile)
-		if err != nil {
-			return err
-		}
-		whose, ks, err := treaty.ParseGovernmentKeys(b)
-		if err != nil {
-			return term.BadInput(document.Explain(err, name, b, document.Government))
-		}
-		if whose != nation {
-			return term.Usagef("%s has the keys of the government of %s, and this is the card of %s", name, whose,
-				nation)
-		}
-		government = ks
+	government, err := GovernmentKeys(c, nation)
+	if err != nil {
+		return err
 	}
-	card, err := treaty.MakeGovernmentCard(nation, c.String("name"), keys.Treaty, keys.Cosign, keys.Identity(),
+	return WriteCard(c, nation, c.String("name"), keys, government)
+}
+
+// GovernmentKeys returns the public keys in the file that --government names, or nil.
+func GovernmentKeys(c *ucli.Context, nation treaty.Nation) ([]treaty.Key, error) {
+	name := c.String("government")
+	if name == "" {
+		return nil, nil
+	}
+	b, err := term.ReadFile(name, treaty.MaxAccordFile)
+	if err != nil {
+		return nil, err
+	}
+	whose, keys, err := treaty.ParseGovernmentKeys(b)
+	if err != nil {
+		return nil, term.BadInput(document.Explain(err, name, b, document.Government))
+	}
+	if whose != nation {
+		return nil, term.Usagef("%s has the keys of the government of %s, and this is the card of %s", name, whose, nation)
+	}
+	return keys, nil
+}
+
+// WriteCard signs a nation's card, with --address if it is given, and writes it to --out.
+func WriteCard(c *ucli.Context, nation treaty.Nation, name string, keys node.Keys, government []treaty.Key) error {
+	card, err := treaty.MakeGovernmentCard(nation, name, keys.Treaty, keys.Cosign, keys.Identity(),
 		government)
 	if err != nil {
 		return term.BadInput(err)

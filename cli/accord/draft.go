@@ -21,39 +21,47 @@ func accordDraft(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, -1, "the nations' cards"); err != nil {
 		return err
 	}
-	a, prints, err := draft(c, c.Args().Slice())
+	template, err := term.ReadFile(c.String("template"), treaty.MaxAccordFile)
 	if err != nil {
 		return err
 	}
-	if err := writeDraft(c, a); err != nil {
+	d, err := draft(c, template, c.Args().Slice(), nil, false)
+	if err != nil {
+		return err
+	}
+	if err := d.write(c); err != nil {
 		return err
 	}
 	if c.Bool("json") {
-		return term.PrintJSON(c, draftView(c, a))
+		return term.PrintJSON(c, draftView(c, d.accord))
 	}
-	sayDraft(c, a, prints)
+	sayDraft(c, d.accord, d.prints)
 	return nil
 }
 
-// draft appends the cards to the template as it stands, so that a problem's line number is the template's. prints are
-// the cards' fingerprints.
-func draft(c *ucli.Context, cards []string) (a *treaty.Accord, prints [][]string, err error) {
+// drafted is an accord with what its cards say beside it.
+type drafted struct {
+	accord    *treaty.Accord
+	prints    [][]string // the cards' fingerprints
+	addresses map[treaty.Nation]string
+}
+
+// draft appends the cards to the template as it stands, so that a problem's line number is the template's. Members in
+// staying are added unless they have a card. If consults is false and no card has government keys, the accord gets no
+// consultations.
+func draft(c *ucli.Context, b []byte, cards []string, staying []treaty.Member, consults bool) (d *drafted, err error) {
 	file := c.String("template")
-	b, err := term.ReadFile(file, treaty.MaxAccordFile)
-	if err != nil {
-		return nil, nil, err
-	}
+	d = &drafted{addresses: map[treaty.Nation]string{}}
 	var doc map[string]yaml.Node
 	if err := yaml.Unmarshal(b, &doc); err != nil {
-		return nil, nil, term.Usagef("%s: %s", file, strings.TrimPrefix(err.Error(), "yaml: "))
+		return nil, term.Usagef("%s: %s", file, strings.TrimPrefix(err.Error(), "yaml: "))
 	}
 	if _, has := doc["members"]; has {
-		return nil, nil, term.Usagef("%s has members: remove them, the cards bring them", file)
+		return nil, term.Usagef("%s has members: remove them, the cards bring them", file)
 	}
 	var text bytes.Buffer
 	fmt.Fprintf(&text, "%s\nmembers:\n", bytes.TrimRight(b, "\n"))
 	var errs []error
-	governments, addresses := 0, map[treaty.Nation]string{}
 	for _, name := range cards {
 		card, member, err := readCard(name)
 		if err != nil {
@@ -61,30 +69,36 @@ func draft(c *ucli.Context, cards []string) (a *treaty.Accord, prints [][]string
 			continue
 		}
 		text.Write(member)
-		if slices.ContainsFunc(card.Member.Keys, func(k treaty.Key) bool { return k.Role == treaty.RoleGovernment }) {
-			governments++
-		}
+		staying = slices.DeleteFunc(staying, func(m treaty.Member) bool { return m.Nation == card.Member.Nation })
+		consults = consults || slices.ContainsFunc(card.Member.Keys, func(k treaty.Key) bool { return k.Role == treaty.RoleGovernment })
 		if card.Address != "" {
-			addresses[card.Member.Nation] = card.Address
+			d.addresses[card.Member.Nation] = card.Address
 		}
-		prints = append(prints, []string{
+		d.prints = append(d.prints, []string{
 			string(card.Member.Nation), term.Printable(card.Member.Name),
 			oneLine(card.Fingerprint()),
 		})
 	}
 	if len(errs) > 0 {
-		return nil, nil, term.BadInput(errors.Join(errs...))
+		return nil, term.BadInput(errors.Join(errs...))
+	}
+	for _, m := range staying {
+		item, err := memberItem((&treaty.Card{Member: m}).Encode())
+		if err != nil {
+			return nil, err
+		}
+		text.Write(item)
 	}
 	whole := text.Bytes()
-	if _, has := doc["answers"]; has && governments == 0 {
+	if _, has := doc["answers"]; has && !consults {
 		whole = withoutConsultations(whole)
 		term.Note(c, "No card has a government's keys, so nobody could answer: this accord has no consultations. To have them, let every\n"+
 			"government run truceline keys government, and make the cards again with --government.\n")
 	}
-	if a, err = treaty.ParseAccordYAML(whole, document.Includes(file)); err != nil {
-		return nil, nil, term.BadInput(fmt.Errorf("%s with %d cards: %w", file, len(cards), err))
+	if d.accord, err = treaty.ParseAccordYAML(whole, document.Includes(file)); err != nil {
+		return nil, term.BadInput(fmt.Errorf("%s with %d cards: %w", file, len(cards), err))
 	}
-	return a, prints, writePeers(c, addresses)
+	return d, nil
 }
 
 // writePeers writes a file beside the draft that tells where nodes are reached. No accord says it: nations move.
@@ -101,7 +115,11 @@ func writePeers(c *ucli.Context, addresses map[treaty.Nation]string) error {
 	return nil
 }
 
-func writeDraft(c *ucli.Context, a *treaty.Accord) error {
+func (d *drafted) write(c *ucli.Context) error {
+	if err := writePeers(c, d.addresses); err != nil {
+		return err
+	}
+	a := d.accord
 	head := fmt.Sprintf("# Accord %s. Drafted by truceline; what is signed is its canonical form, not this text.\n# Compare: truceline accord show.\n", a.Digest())
 	return term.WriteNew(c, c.String("out"), append([]byte(head), treaty.FormatAccordYAML(a)...), 0o644)
 }
@@ -116,8 +134,10 @@ func draftView(c *ucli.Context, a *treaty.Accord) map[string]any {
 func sayDraft(c *ucli.Context, a *treaty.Accord, prints [][]string) {
 	term.Printf(c, "%s: %d nations, quorum %d\n%s\n", c.String("out"), len(a.Members), treaty.Quorum(len(a.Members)),
 		term.Indent("  ", a.Digest().Fingerprint()))
-	term.Note(c, "The cards, for comparing with their senders by voice:\n")
-	term.Columns(c.App.ErrWriter, prints)
+	if len(prints) > 0 {
+		term.Note(c, "The cards, for comparing with their senders by voice:\n")
+		term.Columns(c.App.ErrWriter, prints)
+	}
 }
 
 // withoutConsultations blanks what an accord file says of consultations; stretches stay if they name watchers. Its
@@ -161,17 +181,24 @@ func readCard(name string) (*treaty.Card, []byte, error) {
 	if err != nil {
 		return nil, nil, document.Explain(err, name, b, document.Card)
 	}
+	item, err := memberItem(b)
+	if err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return card, item, nil
+}
+
+func memberItem(card []byte) ([]byte, error) {
 	var m struct {
 		Nation    string    `yaml:"nation"`
 		Name      string    `yaml:"name"`
 		Keys      yaml.Node `yaml:"keys"`
 		Signature yaml.Node `yaml:"signature"`
 	}
-	if err := yaml.Unmarshal(b, &m); err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", name, err)
+	if err := yaml.Unmarshal(card, &m); err != nil {
+		return nil, err
 	}
-	item, err := yaml.Marshal([]any{map[string]any{"nation": m.Nation, "name": m.Name, "keys": &m.Keys}})
-	return card, item, err
+	return yaml.Marshal([]any{map[string]any{"nation": m.Nation, "name": m.Name, "keys": &m.Keys}})
 }
 
 // problemLines takes an error that lists problems apart.

@@ -31,7 +31,12 @@ func accordSign(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	key, err := keys.Signer(c.String("keys"), nation, treaty.RoleTreaty, keys.Listed(a, nation), keyagent.ForPerson)
+	return Sign(c, a, nation, c.String("keys"))
+}
+
+// Sign writes a nation's signature of an accord, once --fingerprint or the person at the terminal confirms it.
+func Sign(c *ucli.Context, a *treaty.Accord, nation treaty.Nation, keyPlace string) error {
+	key, err := keys.Signer(keyPlace, nation, treaty.RoleTreaty, keys.Listed(a, nation), keyagent.ForPerson)
 	if err != nil {
 		return term.BadInput(err)
 	}

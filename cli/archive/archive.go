@@ -54,6 +54,8 @@ type Config struct {
 	From     Source
 	Into     string // the folder in which it is kept; "": it is only checked
 	Progress func(done, total int64)
+	// Each, if set, gets the entries in order. They are verified only if Read returns no error.
+	Each func(entries [][]byte) error
 }
 
 // Summary counts the content of a ledger.
@@ -66,6 +68,7 @@ type Summary struct {
 	Consultations int                     `json:"consultations"`
 	Records       map[treaty.Nation]int64 `json:"records"`
 	Successor     *treaty.Successor       `json:"successor,omitempty"`
+	LedgerTime    treaty.Time             `json:"ledger_time,omitempty"` // at the last entry
 	// NotRecounted is the reason why the verdicts were not recomputed from the records; empty if they were.
 	NotRecounted string `json:"not_recounted,omitempty"`
 }
@@ -103,6 +106,11 @@ func Read(ctx context.Context, c Config) (*Summary, error) {
 				return nil, err
 			}
 			if err := tree.add(0, tlog.RecordHash(e)); err != nil {
+				return nil, err
+			}
+		}
+		if c.Each != nil {
+			if err := c.Each(entries); err != nil {
 				return nil, err
 			}
 		}

@@ -64,7 +64,7 @@ func (k *checker) take(e []byte) error {
 	if !res.Taken {
 		return fmt.Errorf("%w: entry %d of %s is one that the rules refuse: %s", ErrWrong, i, r.Nation, res.Refused)
 	}
-	k.due = res.Derived
+	k.due, k.LedgerTime = res.Derived, k.state.LedgerTime()
 	return k.signedBy(r.Nation, r.Signed)
 }
 
@@ -101,6 +101,13 @@ func (k *checker) count(e []byte) error {
 			return err
 		}
 		k.Verdicts[v.Word()]++
+		k.LedgerTime = max(k.LedgerTime, v.LedgerTime)
+	case treaty.IsHourlyCount(e):
+		c, err := k.net.ParseHourlyCount(e)
+		if err != nil {
+			return err
+		}
+		k.LedgerTime = max(k.LedgerTime, c.LedgerTime)
 	case treaty.IsConsultation(e):
 		k.Consultations++
 	case treaty.IsSuccessor(e):

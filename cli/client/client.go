@@ -23,6 +23,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/archive"
 	"truceline/cli/nodedir"
 	"truceline/cli/term"
 	"truceline/node"
@@ -44,8 +45,11 @@ type Client struct {
 const MaxAnswer = 8 << 20
 
 // New takes "127.0.0.1:8701" or a URL. It also takes the folder of a node that runs on this machine, and then reads
-// the members' ledger from that node's operator listener.
+// the members' ledger from that node's operator listener; and a folder of truceline ledger save.
 func New(at string) (*Client, error) {
+	if _, err := os.Stat(filepath.Join(at, archive.FoundingPath)); err == nil && at != "" {
+		return savedLedger(at)
+	}
 	if _, err := os.Stat(filepath.Join(at, nodedir.NodeFile)); err == nil && at != "" {
 		return ledgerOf(at)
 	}
@@ -296,6 +300,11 @@ func (c *Client) Patiently(ctx context.Context, path string, limit int) ([]byte,
 			return nil, err
 		}
 	}
+}
+
+// File implements archive.Source.
+func (c *Client) File(ctx context.Context, path string, limit int) ([]byte, error) {
+	return c.Patiently(ctx, "/"+path, limit)
 }
 
 // Code is the answer's HTTP status.

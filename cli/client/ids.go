@@ -62,7 +62,11 @@ func VerdictID(c *ucli.Context) (treaty.Hash, error) {
 		return treaty.Hash{}, err
 	}
 	return ID(c, "verdict", "truceline verdict list", func() (ids []treaty.Hash, err error) {
-		cl, err := New(c.String("from"))
+		from := c.String("from")
+		if r := nodedir.RunningIn(c.String("dir")); r != nil && r.Observe != "" && !c.IsSet("from") {
+			from = r.Observe
+		}
+		cl, err := New(from)
 		if err != nil {
 			return nil, err
 		}

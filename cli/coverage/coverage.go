@@ -64,6 +64,9 @@ func export(c *ucli.Context) error {
 			return fmt.Errorf("the node's founding document does not hold; ask another node: %w", err)
 		}
 	}
+	if err := verify.IfSuperseded(c, cl.File, cl.Base.String()); err != nil {
+		return err
+	}
 	b, err := cl.Get(c.Context, "/v1/coverage/"+day+"/records", offline.MaxCoverage)
 	if err != nil {
 		return err

@@ -74,10 +74,20 @@ func open(c *ucli.Context) error {
 	if err := term.WriteNew(c, c.String("out"), b, 0o600); err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{"file": c.String("out"), "bytes": len(b)})
+	var x treaty.Exhibit
+	if err := treaty.Decode(b, treaty.MaxExhibit, &x); err != nil {
+		return term.Unreachable(err)
 	}
-	term.Printf(c, "%s\n", c.String("out"))
+	var lost error
+	if x.Message == nil && !c.Bool("public") {
+		lost = fmt.Errorf("the recording itself is lost: %s has only the detection that was made of it", c.String("out"))
+	}
+	if c.Bool("json") {
+		return errors.Join(term.PrintJSON(c, map[string]any{"file": c.String("out"), "bytes": len(b)}), lost)
+	}
+	if term.Printf(c, "%s\n", c.String("out")); lost != nil {
+		return lost
+	}
 	term.Note(c, "Whoever gets it checks it offline: truceline evidence verify %s --founding founding.cbor\n",
 		c.String("out"))
 	return nil

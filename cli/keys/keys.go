@@ -128,32 +128,43 @@ func makeKeys(
 		return "", "", nil, err
 	}
 	dir = c.String("dir")
+	public, err = generate(dir, nation, roles)
+	return nation, dir, public, err
+}
+
+// Generate writes a new set of a node's keys into a folder.
+func Generate(dir string, nation treaty.Nation) error {
+	_, err := generate(dir, nation, roles)
+	return err
+}
+
+func generate(dir string, nation treaty.Nation, roles []treaty.KeyRole) (public map[treaty.KeyRole]ed25519.PublicKey, err error) {
 	// All of them first: half a set would be worse than none.
 	for _, r := range roles {
 		if _, err := os.Lstat(keyPath(dir, r)); !errors.Is(err, fs.ErrNotExist) {
 			if err == nil {
 				err = durable.ErrExists
 			}
-			return "", "", nil, term.Usagef("%s: %w; give another --dir, or move the old keys away by hand (a nation that changes keys needs a new accord)",
+			return nil, term.Usagef("%s: %w, and may be in use; give another --dir. For a change of accord, use truceline node change",
 				keyPath(dir, r), err)
 		}
 	}
 	if err := term.MakeDir(dir, 0o700); err != nil {
-		return "", "", nil, err
+		return nil, err
 	}
 	public = map[treaty.KeyRole]ed25519.PublicKey{}
 	for _, r := range roles {
 		pub, private, err := ed25519.GenerateKey(nil)
 		if err != nil {
-			return "", "", nil, fmt.Errorf("make the %s key: %w", r, err)
+			return nil, fmt.Errorf("make the %s key: %w", r, err)
 		}
 		f := treaty.KeyFile{Nation: nation, Role: r, Private: private}
 		if err := durable.CreateNew(keyPath(dir, r), f.Encode(), 0o600); err != nil {
-			return "", "", nil, term.BadInput(err)
+			return nil, term.BadInput(err)
 		}
 		public[r] = pub
 	}
-	return nation, dir, public, nil
+	return public, nil
 }
 
 func keysShow(c *ucli.Context) error {

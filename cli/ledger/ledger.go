@@ -6,8 +6,6 @@
 package ledger
 
 import (
-	"context"
-
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/archive"
@@ -51,9 +49,7 @@ func connect(address string) (archive.Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	return func(ctx context.Context, path string, limit int) ([]byte, error) {
-		return cl.Patiently(ctx, "/"+path, limit)
-	}, nil
+	return cl.File, nil
 }
 
 func ledgerSave(c *ucli.Context) error {

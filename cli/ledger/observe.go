@@ -59,6 +59,9 @@ func observeHere(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := verify.IfSuperseded(c, cl.File, cl.Base.String()); err != nil {
+		return err
+	}
 	cfg := observer.Config{Node: watched{client.Tiles{Client: cl}}, Address: cl.Base.String()}
 	if cfg.Net, cfg.Founding, err = verify.TrustedAccord(c, func() ([]byte, error) { return cl.Get(c.Context, "/v1/founding", treaty.MaxFounding) }); err != nil {
 		return err

@@ -38,6 +38,9 @@ func ledgerWitness(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := verify.IfSuperseded(c, cl.File, cl.Base.String()); err != nil {
+		return err
+	}
 	net, _, err := verify.TrustedAccord(c, func() ([]byte, error) {
 		return cl.Get(c.Context, "/"+archive.FoundingPath, treaty.MaxFounding)
 	})

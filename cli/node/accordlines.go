@@ -54,6 +54,8 @@ func accordState(s *node.Status, a *node.AccordStatus) string {
 	switch {
 	case a.Why != "" && !a.Runs:
 		return "cannot run"
+	case a.Growing:
+		return "came before this nation joined; its ledger is copied from the others"
 	case a.Ended:
 		return "has ended; its ledger can be read"
 	case now < a.From:

@@ -10,7 +10,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
+	"strings"
 	"time"
 
 	ucli "github.com/urfave/cli/v2"
@@ -33,16 +33,6 @@ func backupCommand() *ucli.Command {
 	}
 }
 
-func restoreCommand() *ucli.Command {
-	return &ucli.Command{
-		Name: "restore", Usage: "put a backup into a node's folder", ArgsUsage: "FILE", Action: nodeRestore,
-		Description: "The folder has node.yaml and no data. The node then starts in backup mode: it signs nothing until it is safe (docs/OPERATE.md).",
-		Flags: []ucli.Flag{
-			term.Text("dir", "", "the node's `FOLDER`"), &ucli.BoolFlag{Name: "check", Usage: "only read the backup and say whether it is whole"}, term.JSONFlag(),
-		},
-	}
-}
-
 func nodeBackup(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "dir"), term.ArgCount(c, 1, 1, "one file or folder")); err != nil {
 		return term.BadInput(err)
@@ -55,6 +45,9 @@ func nodeBackup(c *ucli.Context) error {
 	file := c.Args().First()
 	if info, err := os.Stat(file); err == nil && info.IsDir() {
 		file = filepath.Join(file, fmt.Sprintf("%s-%s.tar", f.Nation, time.Now().UTC().Format("20060102T150405Z")))
+	}
+	if _, err := os.Stat(file); err != nil && looksLikeFolder(file) {
+		return term.Usagef("there is no folder %s: create it, or give a file name that ends in .tar", file)
 	}
 	if _, err := os.Lstat(file); err == nil {
 		return term.Usagef("%s exists, and a backup replaces nothing: choose another name", file)
@@ -73,8 +66,14 @@ func nodeBackup(c *ucli.Context) error {
 	if err := sayBackup(c, file, about, size); err != nil || c.Bool("json") {
 		return err
 	}
-	term.Note(c, "The keys, node.yaml and the files that it names are not in it: keep a copy of them elsewhere.\n")
+	term.Note(c, "The keys, node.yaml and the files that it names are not in it. To test your copy of them:\n"+
+		"truceline node restore --check %s --dir COPY\n", file)
 	return nil
+}
+
+// looksLikeFolder tells /backups from names of files, which have an extension or a date.
+func looksLikeFolder(name string) bool {
+	return strings.HasSuffix(name, "/") || !strings.ContainsAny(filepath.Base(name), ".0123456789")
 }
 
 // openAll is the backups of all accords in a node's folder, one behind the other and the one in force first; of a part
@@ -227,77 +226,6 @@ func (s *steady) Write(b []byte) (int, error) {
 		s.pending, err = 0, s.f.Sync()
 	}
 	return n, err
-}
-
-func nodeRestore(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "one backup"); err != nil {
-		return err
-	}
-	file := c.Args().First()
-	r, err := os.Open(file)
-	if err != nil {
-		return term.BadInput(err)
-	}
-	defer r.Close()
-	if c.Bool("check") {
-		about, size, err := node.CheckBackup(r, nil)
-		if err != nil {
-			return fmt.Errorf("%s: %w", file, err)
-		}
-		return sayBackup(c, file, about, size)
-	}
-	if err := term.RequireFlags(c, "dir"); err != nil {
-		return err
-	}
-	dir := c.String("dir")
-	f, err := nodedir.Read(dir)
-	if err != nil {
-		return err
-	}
-	var made, restored []string
-	about, size, err := node.RestoreBackups(r, func(b node.BackupInfo) (string, error) {
-		if b.Nation == f.Nation {
-			files, err := nodedir.PutBack(dir, b.Files)
-			if made = append(made, files...); err != nil {
-				return "", err
-			}
-		}
-		data, err := dataOf(dir, f, &b)
-		restored = append(restored, data)
-		return data, err
-	})
-	if err != nil {
-		for _, name := range slices.Backward(made) {
-			_ = os.Remove(name) // what stays is found by the next try, and left as it is
-		}
-		return term.BadInput(fmt.Errorf("%s was not restored: %w", file, err))
-	}
-	if err := giveTo(dir, append(made, restored...)...); err != nil {
-		return err
-	}
-	if err := sayBackup(c, file, about, size); err != nil || c.Bool("json") {
-		return err
-	}
-	term.Note(c, "It is in %s now. The node will start in backup mode, and sign nothing until it is past whatever it may have signed.\n", dir)
-	return nil
-}
-
-// dataOf is where the node in a folder has its data under a backup's accord.
-func dataOf(dir string, f *nodefile.File, b *node.BackupInfo) (string, error) {
-	if b.Nation == f.Nation && b.Accord.String() == f.Accord {
-		return term.Beside(dir, f.Data), nil
-	}
-	accords, _, _, err := nodedir.Accords(dir)
-	if err != nil {
-		return "", err
-	}
-	for _, a := range accords {
-		if b.Nation == f.Nation && b.Accord == a.Net.Digest {
-			return term.Beside(dir, a.File.Data), nil
-		}
-	}
-	return "", fmt.Errorf("it is of %s under accord %s, and the node in %s is of %s under accord %.12s",
-		term.Printable(string(b.Nation)), b.Accord.Short(), dir, f.Nation, f.Accord)
 }
 
 func sayBackup(c *ucli.Context, file string, about node.BackupInfo, size node.BackupSize) error {

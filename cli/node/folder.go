@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"path/filepath"
 
 	"truceline/cli/nodedir"
 	"truceline/cli/term"
@@ -35,6 +36,9 @@ func (f *folder) Load() (*changeover.Contents, error) {
 	f.joined = nodedir.Joined(f.dir)
 	file := accords[active].File
 	c := &changeover.Contents{WithoutNode: f.withoutNode(broken, file.Nation)}
+	if !file.SkipEarlierLedgers {
+		c.HistoryDir = filepath.Join(f.dir, nodedir.HistoryDir)
+	}
 	c.Release, err = nodedir.Lock(f.log, f.dir, nodedir.KeyPlace(f.dir, file.Keys), term.Beside(f.dir, file.Data))
 	if err != nil {
 		return nil, term.BadInput(err)

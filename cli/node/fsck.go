@@ -106,7 +106,7 @@ func fsckPart(c *ucli.Context, dir string) (*node.FsckReport, error) {
 	}
 	d := term.NewDisplay(c.App.ErrWriter)
 	r, err := node.Fsck(node.FsckConfig{
-		Dir: data, Net: net, Nation: f.Nation, Repair: c.Bool("repair"), Log: log,
+		Dir: data, Net: net, Nation: f.Nation, Repair: c.Bool("repair"), Log: log, EvidenceCopy: nodedir.EvidenceCopy(dir, f),
 		Progress: func(store string, done, total uint64) error {
 			d.Progress(term.Bar{
 				Label: store, Done: int64(done), Total: int64(total), Unit: "entries", //nolint:gosec // counts of a disk
@@ -137,6 +137,16 @@ func sayFsck(c *ucli.Context, net *treaty.Network, nation treaty.Nation, r *node
 	}
 	if r.More > 0 {
 		term.Printf(c, "\nand %s more\n", term.Count(r.More, "finding"))
+	}
+	if r.Restored > 0 {
+		term.Printf(c, "\nCited evidence was restored from the second copy: %s.\n", term.Count(r.Restored, "value"))
+	}
+	if len(r.Lost) > 0 {
+		term.Printf(c, "\nNOT MENDED: this cited evidence is missing. The node will search its raw log\n"+
+			"for it, and truceline node status will name what is lost for good.\n")
+	}
+	for _, l := range r.Lost {
+		term.Printf(c, "  %s\n", l)
 	}
 	if r.Aside != "" {
 		term.Printf(c, "\nThe damaged store is kept in %s. Remove it once the node runs well.\n", r.Aside)

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	ucli "github.com/urfave/cli/v2"
 
@@ -12,6 +13,7 @@ import (
 	"truceline/cli/nodedir"
 	"truceline/cli/nodefile"
 	"truceline/cli/term"
+	"truceline/internal/durable"
 	"truceline/internal/keyagent"
 	"truceline/treaty"
 )
@@ -38,12 +40,15 @@ func nodeJoin(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "dir"), term.ArgCount(c, 1, 1, "one founding document, or a link to it")); err != nil {
 		return term.BadInput(err)
 	}
-	dir := c.String("dir")
 	founding, err := readFounding(c.Args().First())
 	if err != nil {
 		return err
 	}
-	net := founding.Network
+	return join(c, founding)
+}
+
+func join(c *ucli.Context, founding founding) error {
+	dir, net := c.String("dir"), founding.Network
 	accords, _, _, err := nodedir.Accords(dir)
 	if err != nil {
 		return err
@@ -65,6 +70,9 @@ func nodeJoin(c *ucli.Context) error {
 	}
 	part, err := newPart(c, net, before)
 	if err != nil {
+		return err
+	}
+	if part.Keys, err = placeKeys(c, dir, at, part.Keys, before); err != nil {
 		return err
 	}
 	if err := writePart(
@@ -113,10 +121,34 @@ func writeFiles(c *ucli.Context, dir, at string, files ...partFile) error {
 	return nil
 }
 
-// newPart is what the node has of an accord that follows another.
+// placeKeys returns the keys' place for the node.yaml of a part. Keys in the node's folder, and those of the accord
+// before, are copied into the part: then the folder can move, and no accord loses its keys with another's.
+func placeKeys(c *ucli.Context, dir, at, place string, before *nodedir.Accord) (string, error) {
+	if err := giveKeys(dir, place); err != nil {
+		return "", term.BadInput(err)
+	}
+	if strings.HasPrefix(place, keyagent.Prefix) ||
+		!within(dir, place) && place != nodedir.KeyPlace(dir, before.File.Keys) {
+		keys, err := nodedir.RelativeKeys(at, place)
+		return keys, term.BadInput(err)
+	}
+	var files []partFile
+	for _, name := range nodeKeyFiles {
+		key, err := durable.ReadKey(filepath.Join(place, name), treaty.MaxKeyFile)
+		if err != nil {
+			return "", term.BadInput(err)
+		}
+		files = append(files, partFile{name, key, 0o600})
+	}
+	if err := writePart(c, dir, at); err != nil {
+		return "", err
+	}
+	return nodedir.KeysDir, writePart(c, dir, filepath.Join(at, nodedir.KeysDir), files...)
+}
+
+// newPart plans the node's part for an accord that follows another, and writes nothing. Its Keys are where they are now.
 func newPart(c *ucli.Context, net *treaty.Network, before *nodedir.Accord) (p nodefile.Part, err error) {
 	dir, f := c.String("dir"), before.File
-	at := nodedir.PartDir(dir, net.Digest)
 	p = nodefile.Part{
 		Nation: f.Nation, Accord: net.Digest.String(), Founding: nodedir.FoundingFile, Data: "data",
 		Listen: c.StringSlice("listen"),
@@ -126,19 +158,16 @@ func newPart(c *ucli.Context, net *treaty.Network, before *nodedir.Accord) (p no
 	}
 	place := c.String("keys")
 	if place == "" {
-		if place = findKeys(dir, net, f.Nation); place == "" {
+		if place = findKeys(dir, net, before); place == "" {
 			return p, term.Usagef("no folder in %s has the keys that this accord lists for %s: name it with --keys",
 				dir, f.Nation)
 		}
 	}
 	k, err := keys.LoadListed(place, f.Nation, keys.Listed(net.Accord, f.Nation), keyagent.ForPerson)
 	if err == nil {
-		err = errors.Join(checkKeys(net, f.Nation, k), giveKeys(dir, place))
+		err = checkKeys(net, f.Nation, k)
 	}
-	if err == nil {
-		p.Keys, err = nodedir.RelativeKeys(at, place)
-	}
-	if err != nil {
+	if p.Keys = place; err != nil {
 		return p, term.BadInput(err)
 	}
 	var own []string
@@ -173,7 +202,11 @@ func within(dir, path string) bool {
 }
 
 // findKeys looks in a node's folder for the keys that an accord lists; "": there are none.
-func findKeys(dir string, net *treaty.Network, nation treaty.Nation) string {
+func findKeys(dir string, net *treaty.Network, before *nodedir.Accord) string {
+	nation := before.File.Nation
+	if net.SharesKeys(before.Net, nation) {
+		return nodedir.KeyPlace(dir, before.File.Keys)
+	}
 	list, _ := os.ReadDir(dir) // who cannot read it hears so later
 	for _, e := range list {
 		place := filepath.Join(dir, e.Name())
@@ -202,7 +235,7 @@ func sayJoined(c *ucli.Context, net *treaty.Network, p nodefile.Part, file strin
 		}
 	}
 	if len(unknown) > 0 {
-		term.Note(c, "No address of %s is known: give them yours, or write theirs under peers in this file.\n",
+		term.Note(c, "No address of %s is known. The node learns it from the other nations.\n",
 			term.Join(unknown))
 	}
 	return nil

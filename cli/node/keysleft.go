@@ -1,11 +1,16 @@
 package node
 
 import (
+	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"sync"
 
 	"truceline/cli/keys"
+	"truceline/internal/keyagent"
 	"truceline/treaty"
 )
 
@@ -17,11 +22,23 @@ func keysLeft(net *treaty.Network, nation treaty.Nation, place string) func() st
 		return err == nil && checkKeys(net, nation, k) == nil
 	})
 	return func() string {
-		for _, r := range [...]treaty.KeyRole{treaty.RoleTreaty, treaty.RoleCosign, treaty.RoleNode} {
-			if _, err := os.Stat(filepath.Join(place, r.String()+".key")); err == nil && its() {
+		for _, name := range nodeKeyFiles {
+			if _, err := os.Stat(filepath.Join(place, name)); err == nil && its() {
 				return place
 			}
 		}
 		return ""
+	}
+}
+
+var nodeKeyFiles = []string{"treaty.key", "cosign.key", "node.key"}
+
+// keysPresent returns a function that reports whether a folder has a node's key files. An agent is never asked.
+func keysPresent(place string) func() bool {
+	return func() bool {
+		return strings.HasPrefix(place, keyagent.Prefix) || !slices.ContainsFunc(nodeKeyFiles, func(name string) bool {
+			_, err := os.Stat(filepath.Join(place, name))
+			return errors.Is(err, fs.ErrNotExist)
+		})
 	}
 }

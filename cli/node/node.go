@@ -50,6 +50,7 @@ func Command() *ucli.Command {
 					&ucli.IntFlag{Name: "until-exit", Usage: "also stop once this process has ended (`PID`): for tests"},
 				},
 			},
+			changeCommand(),
 			joinCommand(),
 			fsckCommand(),
 			backupCommand(),

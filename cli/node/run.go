@@ -46,9 +46,10 @@ func nodeRun(c *ucli.Context) error {
 		return err
 	}
 	options := &slog.HandlerOptions{Level: f.LogLevel}
-	var h slog.Handler = slog.NewTextHandler(c.App.ErrWriter, options)
+	out := withPriorities(c.App.ErrWriter)
+	var h slog.Handler = slog.NewTextHandler(out, options)
 	if c.Bool("log-json") {
-		h = slog.NewJSONHandler(c.App.ErrWriter, options)
+		h = slog.NewJSONHandler(out, options)
 	}
 	log := slog.New(h)
 
@@ -125,7 +126,8 @@ func nodeConfig(dir string, f *nodefile.File, log *slog.Logger) (node.Config, er
 	if cfg.Sources, cfg.Inventory, err = nodedir.Sources(dir, f, log); err != nil {
 		return cfg, err
 	}
-	cfg.Silence, cfg.HideSensors = f.Silence, public.HideSensors
+	cfg.Silence, cfg.HideSensors, cfg.EvidenceCopy = f.Silence, public.HideSensors, public.EvidenceCopy
+	cfg.KeysPresent = keysPresent(cfg.KeysAt)
 	if cfg.Receivers, err = receivers(dir, f.Alerts); err != nil {
 		return cfg, err
 	}
@@ -147,9 +149,9 @@ func nodeConfig(dir string, f *nodefile.File, log *slog.Logger) (node.Config, er
 	return cfg, err
 }
 
-// observersConfig is what node.yaml says of the observers' pages.
+// observersConfig returns the settings that a node shares with the archive of an ended accord.
 func observersConfig(dir string, f *nodefile.File) (cfg node.Config, err error) {
-	cfg.Observers, cfg.HideSensors = f.Observers, f.HideSensors
+	cfg.Observers, cfg.HideSensors, cfg.EvidenceCopy = f.Observers, f.HideSensors, nodedir.EvidenceCopy(dir, f)
 	if cfg.TrustedProxies, err = nodefile.Proxies(f.TrustedProxies); err != nil {
 		return cfg, err
 	}

@@ -79,6 +79,15 @@ func summaryLines(s *node.Status, d *term.Display, now time.Time) (out []string)
 		row("disk", "%.1f GiB free of %.1f GiB; cited evidence takes %s",
 			float64(s.Disk.Free)/(1<<30), float64(s.Disk.Total)/(1<<30), sizeWords(s.Cited.Bytes))
 	}
+	switch {
+	case s.CitedCopy.Dir != "":
+		row("copy", "cited evidence is copied to %s", s.CitedCopy.Dir)
+	case s.Disk.Total > 0:
+		row("copy", "cited evidence has no second copy: set evidence_copy in node.yaml")
+	}
+	if s.Cited.Gone > 0 {
+		row("lost", "%d cited batches or recordings cannot be shown", s.Cited.Gone)
+	}
 	if s.SensorsExposed {
 		row("warning", "the listeners show when sensors hear something and where they stand: "+
 			"set hide_sensors: true in node.yaml")
@@ -313,7 +322,9 @@ const maxOfKind = 5
 // conditionLines are what is wrong or waits, each with what to do.
 func conditionLines(all []alert.Condition, d *term.Display, now time.Time) (out []string) {
 	// For weeks nothing is wrong, and yet the officer must see these.
-	mustSee := func(c alert.Condition) bool { return c.Kind == alert.Leaving || c.Kind == alert.Withdrawing }
+	mustSee := func(c alert.Condition) bool {
+		return c.Kind == alert.Leaving || c.Kind == alert.Withdrawing || c.Kind == alert.NextUnconnected
+	}
 	if node.Quiet(all) && !slices.ContainsFunc(all, mustSee) {
 		return []string{d.Paint(term.Good, "Nothing is wrong.")}
 	}

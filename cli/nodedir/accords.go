@@ -157,6 +157,11 @@ func readPart(part string, machine *nodefile.File) (*nodefile.File, error) {
 	if err != nil {
 		return nil, err
 	}
+	return underMachine(part, f, machine)
+}
+
+// underMachine checks the node.yaml of a part, and combines it with the machine's.
+func underMachine(part string, f, machine *nodefile.File) (_ *nodefile.File, err error) {
 	if err := f.CheckPart(); err != nil {
 		return nil, fmt.Errorf("%s: %w", filepath.Join(part, NodeFile), err)
 	}
@@ -166,6 +171,13 @@ func readPart(part string, machine *nodefile.File) (*nodefile.File, error) {
 	}
 	if f, err = absolute(part, f); err != nil {
 		return nil, err
+	}
+	// Earlier releases wrote the absolute path of keys inside the node's folder, which may have moved since.
+	if _, err := os.Stat(f.Keys); errors.Is(err, fs.ErrNotExist) && filepath.IsAbs(f.Keys) && filepath.Base(f.Keys) != KeysDir {
+		moved := filepath.Join(Machine(part), filepath.Base(f.Keys))
+		if _, err := os.Stat(moved); err == nil {
+			f.Keys = moved
+		}
 	}
 	return machine.Under(f.Part()), nil
 }

@@ -8,7 +8,9 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
+	"truceline/cli/nodefile"
 	"truceline/internal/durable"
 	"truceline/treaty"
 )
@@ -70,4 +72,44 @@ func PutBack(dir string, files map[string][]byte) (made []string, err error) {
 		}
 	}
 	return made, nil
+}
+
+// InBackup returns an accord as a node's folder would have it after a backup's files were put back.
+func InBackup(dir string, accord treaty.Hash, files map[string][]byte) (*Accord, error) {
+	machine, err := readFile(dir)
+	if err != nil {
+		return nil, err
+	}
+	a := &Accord{Dir: dir, File: machine}
+	if machine.Accord == accord.String() {
+		a.Net, _, err = Founding(dir, machine)
+		return a, err
+	}
+	read := func(name string) ([]byte, error) {
+		name = path.Join(accordsDir, accord.String(), name)
+		b, err := durable.ReadFile(filepath.Join(dir, name), treaty.MaxLink)
+		if errors.Is(err, fs.ErrNotExist) && files[name] != nil {
+			return files[name], nil
+		}
+		return b, err
+	}
+	settings, errSettings := read(NodeFile)
+	founding, errFounding := read(FoundingFile)
+	if err := errors.Join(errSettings, errFounding); err != nil {
+		return nil, err
+	}
+	a.Dir = PartDir(dir, accord)
+	if a.File, err = nodefile.Parse(settings); err != nil {
+		return nil, err
+	}
+	if a.File, err = underMachine(a.Dir, a.File, machine); err != nil {
+		return nil, err
+	}
+	a.Net, err = treaty.VerifyFounding(founding)
+	return a, err
+}
+
+// EndedIn returns the accords that had ended when a backup with these files was taken.
+func EndedIn(files map[string][]byte) []string {
+	return strings.Fields(string(files[path.Join(accordsDir, endedFile)]))
 }

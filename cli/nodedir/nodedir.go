@@ -29,6 +29,8 @@ const (
 	NodeFile     = "node.yaml"
 	FoundingFile = "founding.cbor"
 	RunningFile  = "running.json"
+	KeysDir      = "keys" // in the part of an accord
+	HistoryDir   = "earlier"
 )
 
 // Read reads and checks node.yaml, with the accord in it that has the machine's listeners and sensors.
@@ -128,6 +130,11 @@ func KeyPlace(dir, keys string) string {
 		return keyagent.Prefix + term.Beside(dir, socket)
 	}
 	return term.Beside(dir, keys)
+}
+
+// EvidenceCopy returns the folder for the second copy of cited evidence, or "". dir may be the part of an accord.
+func EvidenceCopy(dir string, f *nodefile.File) string {
+	return term.Beside(Machine(dir), f.EvidenceCopy)
 }
 
 // RelativeKeys is the keys' place as node.yaml in dir names it.

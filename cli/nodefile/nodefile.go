@@ -52,6 +52,10 @@ type File struct {
 	// HideSensors keeps metrics off the public listener, and sensors' positions behind the token.
 	HideSensors bool `yaml:"hide_sensors,omitempty"`
 	Review      bool `yaml:"review,omitempty"`
+	// EvidenceCopy is a folder on another disk for a second copy of cited evidence.
+	EvidenceCopy string `yaml:"evidence_copy,omitempty"`
+	// SkipEarlierLedgers keeps the node from copying the ledgers of accords that it does not have.
+	SkipEarlierLedgers bool `yaml:"skip_earlier_ledgers,omitempty"`
 	// Basemap is a GeoJSON file of towns, rivers and borders for the observers' map.
 	Basemap string `yaml:"basemap,omitempty"`
 	// Inventory is the file that lists the nation's sensors.
@@ -319,6 +323,18 @@ func (f *File) Encode() []byte {
 	put("The folder of treaty.key, cosign.key and node.key, readable by this account alone; or agent:SOCKET, an ssh-agent that has them.", one("keys", f.Keys))
 	put("Everything the node must keep. Never start a node from an old copy of it while newer ones exist.",
 		one("data", f.Data))
+	const copyComment = "An existing folder on another disk. The node keeps a second copy of cited evidence there, which no other nation has."
+	if f.EvidenceCopy != "" {
+		put(copyComment, one("evidence_copy", f.EvidenceCopy))
+	} else {
+		put(copyComment+"\nevidence_copy: /mnt/second/truceline", nil)
+	}
+	const skipComment = "true: do not copy the ledgers of accords from before this nation joined. Its pages then lack their verdicts."
+	if f.SkipEarlierLedgers {
+		put(skipComment, one("skip_earlier_ledgers", true))
+	} else {
+		put(skipComment+"\nskip_earlier_ledgers: true", nil)
+	}
 	if f.Before != "" {
 		put("The folder of this nation's node under the accord before. It runs beside this one, which takes over its sensors, until that accord has ended.", one("before", f.Before))
 	}

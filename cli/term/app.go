@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 
 	ucli "github.com/urfave/cli/v2"
 )
@@ -88,6 +89,11 @@ func Main(app *ucli.App) int {
 	go func() {
 		<-signals
 		cancel()
+		// timeout(1) signals both the process and its group. That is one request, and the command must clean up.
+		time.Sleep(200 * time.Millisecond)
+		for len(signals) > 0 {
+			<-signals
+		}
 		<-signals
 		os.Exit(ExitInterrupted)
 	}()
@@ -97,9 +103,13 @@ func Main(app *ucli.App) int {
 // Run runs one command and returns its exit code.
 func Run(ctx context.Context, app *ucli.App, args []string, in io.Reader, out, errs io.Writer) int {
 	app.Reader, app.Writer, app.ErrWriter = in, out, errs
+	unused := watchFlags(app.Commands, args)
 	err := app.RunContext(ctx, append([]string{app.Name}, FlagsFirst(app.Commands, args)...))
 	if err != nil && err.Error() != "" {
 		fmt.Fprintf(errs, "%s: %s\n", app.Name, PrintableLines(err.Error()))
+	}
+	if names := unused(); err == nil && len(names) > 0 {
+		fmt.Fprintf(errs, "%s: warning: %s had no effect with these arguments\n", app.Name, strings.Join(names, ", "))
 	}
 	return ExitCode(err)
 }

@@ -12,6 +12,7 @@ import (
 
 	"truceline/cli/client"
 	"truceline/cli/document"
+	"truceline/cli/internal/verify"
 	"truceline/cli/observer"
 	"truceline/cli/offline"
 	"truceline/cli/term"
@@ -24,6 +25,9 @@ import (
 func wholeList(c *ucli.Context, cl *client.Client, chosen client.Filter, limit int) (*observe.VerdictList, error) {
 	policy, err := term.ReadFile(c.String("policy"), max(treaty.MaxPolicy, treaty.MaxFounding))
 	if err != nil {
+		return nil, err
+	}
+	if err := verify.IfSuperseded(c, cl.File, cl.Base.String()); err != nil {
 		return nil, err
 	}
 	policy = offline.Restore(policy)

@@ -54,6 +54,8 @@ type Contents struct {
 	ActiveConfig node.Config
 	// WithoutNode are accords that appear only in the status: they are unreadable, or the nation is not a member.
 	WithoutNode []node.AccordNode
+	// HistoryDir is the folder for replicas of earlier ledgers (node.History). If it is empty, none are fetched.
+	HistoryDir string
 	// Release unlocks the folder.
 	Release func()
 }

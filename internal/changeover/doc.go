@@ -45,6 +45,11 @@
 //  13. If the new active node cannot be opened, for example because an address is in use, the change is rolled back.
 //     The status shows the reason, and the next attempt is an hour later.
 //
+// History (run.go):
+//
+//  14. The ledger of an earlier accord that has no node here is copied from the active node's peers (node.History), and
+//     served like an archive.
+//
 // The networks, not this package, decide which accord follows (consensus/tally/succession) and which accord judges an
 // act (node/judging).
 package changeover

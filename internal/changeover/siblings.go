@@ -36,13 +36,13 @@ func (g *group) siblingsOf(self *instance) *siblings {
 }
 
 func (s *siblings) Accords() []node.AccordNode {
-	all := slices.Clone(s.group.withoutNode)
+	all := slices.Concat(s.group.history.Accords(), s.group.withoutNode)
 	for _, in := range s.others {
 		a := node.AccordNode{
 			Accord: in.Net.Digest, Net: in.Net, Node: in.node.Load(), Archive: in.archive.Load(),
 			Front: in == s.group.active, Why: s.group.failures[in.Net.Digest].reason,
 		}
-		if in.ended.Load() {
+		if in.ended.Load() && !s.group.keysInUse(in) {
 			a.KeysAt = in.Part.KeysAt()
 		}
 		if problem := in.problem.Load(); problem != nil {
@@ -51,6 +51,13 @@ func (s *siblings) Accords() []node.AccordNode {
 		all = append(all, a)
 	}
 	return all
+}
+
+// keysInUse reports whether an accord that has not ended lists one of the nation's node keys under an ended one.
+func (g *group) keysInUse(ended *instance) bool {
+	return slices.ContainsFunc(g.instances, func(in *instance) bool {
+		return !in.ended.Load() && in.Net.SharesKeys(ended.Net, g.nation)
+	})
 }
 
 func (s *siblings) HasAdjacent() bool { return len(s.adjacent) > 0 }

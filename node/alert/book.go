@@ -116,7 +116,7 @@ func (b *book) compare(now, started time.Time, conditions []Condition, sights ma
 		if c.Since.IsZero() {
 			c.Since = s.seen
 		}
-		if known[c.name()] || now.Before(c.Tell) || c.Class == Fault && now.Sub(c.Since) < lasting ||
+		if known[c.name()] || c.Silent || now.Before(c.Tell) || c.Class == Fault && now.Sub(c.Since) < lasting ||
 			c.Class != Fault && others >= maxTold {
 			continue
 		}

@@ -16,6 +16,8 @@ type Condition struct {
 	Until time.Time `json:"until,omitzero"`
 	// Tell is before when it is not told, though it is there; zero: at once.
 	Tell time.Time `json:"-"`
+	// Silent conditions are shown and never told: another one stands for them.
+	Silent bool `json:"-"`
 	// After is how long it had to last before it counted: a node that has run for less cannot say that it is over.
 	After time.Duration `json:"after_ns,omitempty"`
 }
@@ -48,6 +50,9 @@ const (
 	Behind        Kind = "behind"
 	Clock         Kind = "clock"
 	DiskFull      Kind = "disk-full"
+	EvidenceLost  Kind = "evidence-lost"
+	EvidenceCopy  Kind = "evidence-copy"
+	KeysGone      Kind = "keys-gone"
 	DiskLow       Kind = "disk-low"
 	SensorsSilent Kind = "sensors-silent"
 	SourceDown    Kind = "source-down"
@@ -61,28 +66,30 @@ const (
 	Successor     Kind = "successor" // another accord takes over, and this nation's node is not ready for it
 	// Of a change of the accord: too few nations support it, too few did, it is decided, this nation is no member then,
 	// and an accord has ended.
-	SupportMissing Kind = "support-missing"
-	ChangeFailed   Kind = "change-failed"
-	Takeover       Kind = "takeover"
-	Leaving        Kind = "leaving"
-	AccordEnded    Kind = "accord-ended"
-	Consultation   Kind = "consultation"
-	Breach         Kind = "breach"
-	BreachUndone   Kind = "breach-withdrawn"
-	Withdrawing    Kind = "withdrawing"    // some nations no longer stand by a finding
-	OtherProblem   Kind = "problem"        // of a node whose version does not name it
-	LedgerStalled  Kind = "ledger-stalled" // from here on those of node/member
-	BackupMode     Kind = "backup-mode"
-	KeyElsewhere   Kind = "key-elsewhere"
-	KeysAway       Kind = "keys-away"
-	KeysSlow       Kind = "keys-slow"
-	NoticesAway    Kind = "notices-away"
-	DiskSlow       Kind = "disk-slow"
-	JudgeFailed    Kind = "judge-failed"
-	SearchSlow     Kind = "search-slow"
-	NoQuorum       Kind = "no-quorum"
-	NoLeader       Kind = "no-leader"
-	Index          Kind = "index" // what observers ask cannot be read
+	SupportMissing  Kind = "support-missing"
+	ChangeFailed    Kind = "change-failed"
+	Takeover        Kind = "takeover"
+	Leaving         Kind = "leaving"
+	AccordEnded     Kind = "accord-ended"
+	NextUnconnected Kind = "successor-unconnected"
+	EarlierStalled  Kind = "earlier-stalled"
+	Consultation    Kind = "consultation"
+	Breach          Kind = "breach"
+	BreachUndone    Kind = "breach-withdrawn"
+	Withdrawing     Kind = "withdrawing"    // some nations no longer stand by a finding
+	OtherProblem    Kind = "problem"        // of a node whose version does not name it
+	LedgerStalled   Kind = "ledger-stalled" // from here on those of node/member
+	BackupMode      Kind = "backup-mode"
+	KeyElsewhere    Kind = "key-elsewhere"
+	KeysAway        Kind = "keys-away"
+	KeysSlow        Kind = "keys-slow"
+	NoticesAway     Kind = "notices-away"
+	DiskSlow        Kind = "disk-slow"
+	JudgeFailed     Kind = "judge-failed"
+	SearchSlow      Kind = "search-slow"
+	NoQuorum        Kind = "no-quorum"
+	NoLeader        Kind = "no-leader"
+	Index           Kind = "index" // what observers ask cannot be read
 )
 
 // Kinds are all of them, for metrics that must be there before anything is wrong.
@@ -93,6 +100,7 @@ func Kinds() []Kind {
 		MessagesLost, SensorsLate, DeadLetters, AlertsFail, Review, AnswerDue, Successor, SupportMissing, ChangeFailed,
 		Takeover, Leaving, AccordEnded, Consultation, Breach, BreachUndone, Withdrawing, OtherProblem,
 		LedgerStalled, BackupMode, KeyElsewhere, KeysAway, KeysSlow, DiskSlow, SearchSlow, NoticesAway, NoQuorum,
-		NoLeader, Index, JudgeFailed, TooDense, OverLimit,
+		NoLeader, Index, JudgeFailed, TooDense, OverLimit, EvidenceLost, EvidenceCopy, KeysGone, NextUnconnected,
+		EarlierStalled,
 	}
 }

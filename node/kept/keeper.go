@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -37,6 +38,8 @@ type Config struct {
 	// Room says whether the disk has room for more. While it has none the keeper waits, and what is pruned meanwhile
 	// is gone.
 	Room func() bool
+	// Copy is the second copy, or nil.
+	Copy *Copy
 	Log  *slog.Logger
 }
 
@@ -47,6 +50,10 @@ type Keeper struct {
 	wake  chan struct{}
 	until atomic.Int64 // treaty.Time; see PruneFrom
 	usage atomic.Pointer[Usage]
+
+	mu          sync.Mutex // guards the next two
+	lost        []Loss
+	copyProblem string
 
 	before   place     // up to where the raw logs were sealed at the last Sealed
 	besideBy time.Time // until when the node beside is waited for
@@ -61,6 +68,9 @@ type Keeper struct {
 	// may go.
 	aimTime treaty.Time
 	aimSize uint64
+	// copying means that the copy has all that the store has. Otherwise they are reconciled at retryCopyAt.
+	copying     bool
+	retryCopyAt time.Time
 }
 
 // maxSeals bounds the seals that are remembered: those of 40 nations in half an hour. maxEntries bounds what is read
@@ -81,12 +91,9 @@ func New(cfg Config) (*Keeper, error) {
 		cfg: cfg, store: Open(cfg.DB), wake: make(chan struct{}, 1), seals: map[treaty.Hash]*sealed{},
 		besideBy: time.Now().Add(besideWithin),
 	}
-	raw, err := k.store.get(key(kindState))
-	switch {
-	case errors.Is(err, ErrNotKept):
+	var err error
+	if k.state, err = loadState(cfg.DB); errors.Is(err, ErrNotKept) {
 		k.state = state{Version: version, Next: cfg.Begin()}
-	case err == nil:
-		k.state, err = decodeState(raw)
 	}
 	if err := ignore(err, ErrNotKept); err != nil {
 		return nil, fmt.Errorf("open cited evidence: %w", err)
@@ -134,6 +141,9 @@ func (k *Keeper) Run(ctx context.Context) error {
 
 // catchUp reads all that is cosigned.
 func (k *Keeper) catchUp(ctx context.Context) error {
+	if err := k.reconcile(ctx); err != nil {
+		return err
+	}
 	if k.aimSize == 0 {
 		k.aimTime, k.aimSize = k.cfg.Ledger.FinalLedgerTime(), k.cfg.Ledger.FinalSize()
 	}
@@ -171,7 +181,7 @@ func (k *Keeper) read(size uint64) error {
 		k.state.Day = day
 		clear(k.state.Spent)
 	}
-	next, p := k.state.Next, &piece{k: k, b: k.cfg.DB.NewBatch(), wanted: map[string]*want{}}
+	next, p := k.state.Next, &piece{k: k, b: k.cfg.DB.NewBatch(), wanted: map[string]*want{}, frames: frames{}}
 	defer func() { _ = p.b.Close() }()
 	entries, failed := k.cfg.Ledger.Entries(next, min(size, next+maxEntries))
 	for i, e := range entries {

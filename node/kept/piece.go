@@ -4,7 +4,6 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"log/slog"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -20,6 +19,7 @@ type piece struct {
 	k      *Keeper
 	b      *pebble.Batch
 	news   bool             // b has something that must be synced
+	frames frames           // what b adds, for the second copy
 	wanted map[string]*want // by detectionKey
 	// batch is that of the seal last looked at, nil if it is gone.
 	last  *sealed
@@ -110,9 +110,7 @@ func (p *piece) open(by treaty.Nation, s *sealed) (known bool, err error) {
 func (p *piece) keepBatch(by treaty.Nation, s *sealed, b *treaty.Batch) (bool, error) {
 	k := batchKey(s.window, s.digest)
 	if b == nil {
-		p.k.cfg.Log.Warn("an incident cites a batch of this nation that is gone: its recordings can never be shown",
-			slog.Uint64("window", uint64(s.window)))
-		p.k.state.Usage.Gone++
+		p.k.noteLoss(k)
 		return true, p.put(k, nil)
 	}
 	size, note, err := p.k.cfg.Ledger.CosignedOver(s.entry)
@@ -130,6 +128,9 @@ func (p *piece) keepBatch(by treaty.Nation, s *sealed, b *treaty.Batch) (bool, e
 func (p *piece) put(k, v []byte) error {
 	p.news = true
 	p.k.state.Usage.Bytes += uint64(len(k) + len(v))
+	if p.k.copying && len(v) > 0 {
+		p.frames.add(k, v)
+	}
 	return p.b.Set(k, v, nil)
 }
 
@@ -152,6 +153,9 @@ func (p *piece) commit() error {
 	}
 	p.b.Reset()
 	p.news = false
+	if len(p.frames) > 0 {
+		p.k.setCopyResult(p.k.cfg.Copy.write(p.frames))
+	}
 	return nil
 }
 
@@ -186,19 +190,13 @@ func (p *piece) messages() error {
 			}
 		}
 	}
-	gone := 0
 	for k, w := range p.wanted {
 		if !w.found {
-			gone++
+			p.k.noteLoss([]byte(k))
 			if err := p.put([]byte(k), nil); err != nil {
 				return err
 			}
 		}
-	}
-	if gone > 0 {
-		p.k.state.Usage.Gone += uint64(gone)
-		p.k.cfg.Log.Warn("incidents cite detections whose raw messages are gone; their batches are kept",
-			slog.Int("messages", gone))
 	}
 	return nil
 }

@@ -31,9 +31,9 @@ var (
 	// ErrGone: it is cited, and had left this node's disk before it could be kept.
 	ErrGone = errors.New("it was gone before it could be kept")
 	// ErrCorrupt: the bytes are not those that were written.
-	ErrCorrupt = errors.New("what incidents cite is damaged: run truceline node fsck")
+	ErrCorrupt = errors.New("the store of cited evidence is corrupt: run truceline node fsck")
 
-	errFormat = errors.New("what incidents cite was kept by another release: use that one")
+	errFormat = errors.New("another release wrote the store of cited evidence: use that release")
 )
 
 // version is the format of all keys and values. A change takes the next number and reads this one.

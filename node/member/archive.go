@@ -13,8 +13,14 @@ import (
 
 // OpenArchive opens the ledger of a member that will not run again, to be read. The caller closes the database.
 func OpenArchive(disk vfs.FS, dir string, net *treaty.Network, log *slog.Logger) (*pebble.DB, *ledger.Ledger, error) {
+	return openLedgerAlone(disk, dir, net, log, false)
+}
+
+func openLedgerAlone(
+	disk vfs.FS, dir string, net *treaty.Network, log *slog.Logger, create bool,
+) (*pebble.DB, *ledger.Ledger, error) {
 	db, err := pebble.Open(disk.PathJoin(dir, storeName), &pebble.Options{
-		FS: disk, ErrorIfNotExists: true, FormatMajorVersion: pebble.FormatNewest, Logger: pebbleQuiet{},
+		FS: disk, ErrorIfNotExists: !create, FormatMajorVersion: StoreFormat, Logger: pebbleQuiet{},
 	})
 	if err != nil {
 		return nil, nil, err

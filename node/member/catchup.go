@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"truceline/consensus/ledger"
 	"truceline/node/peer"
 	"truceline/treaty"
 )
@@ -160,15 +161,19 @@ func splitEntries(b []byte, limit uint64) (entries [][]byte, err error) {
 
 // serveEntries answers with as many final entries of the range as fit, each behind its 16-bit length.
 func (n *Member) serveEntries(_ context.Context, _ treaty.Nation, req []byte) ([]byte, error) {
+	return entriesReply(n.ledger, req)
+}
+
+func entriesReply(l *ledger.Ledger, req []byte) ([]byte, error) {
 	if len(req) != 16 {
 		return nil, fmt.Errorf("%w: a range is two numbers", treaty.ErrMalformed)
 	}
-	from, to := binary.BigEndian.Uint64(req), min(binary.BigEndian.Uint64(req[8:]), n.ledger.FinalSize())
+	from, to := binary.BigEndian.Uint64(req), min(binary.BigEndian.Uint64(req[8:]), l.FinalSize())
 	if from >= to {
-		return nil, fmt.Errorf("this node has %d final entries", n.ledger.FinalSize())
+		return nil, fmt.Errorf("this node has %d final entries", l.FinalSize())
 	}
 	var out []byte
-	entries, failed := n.ledger.Entries(from, to)
+	entries, failed := l.Entries(from, to)
 	for _, e := range entries {
 		if len(out)+len(e)+2 > peer.MaxReply {
 			break
@@ -180,10 +185,14 @@ func (n *Member) serveEntries(_ context.Context, _ treaty.Nation, req []byte) ([
 
 // serveCertificate answers with the last certificate of at most so many entries.
 func (n *Member) serveCertificate(_ context.Context, _ treaty.Nation, req []byte) ([]byte, error) {
+	return certificateReply(n.ledger, req)
+}
+
+func certificateReply(l *ledger.Ledger, req []byte) ([]byte, error) {
 	if len(req) != 8 {
 		return nil, fmt.Errorf("%w: a certificate is asked for by a size", treaty.ErrMalformed)
 	}
-	cert, err := n.ledger.CertificateUpTo(binary.BigEndian.Uint64(req))
+	cert, err := l.CertificateUpTo(binary.BigEndian.Uint64(req))
 	if err != nil {
 		return nil, err
 	}

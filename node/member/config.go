@@ -61,6 +61,8 @@ type Config struct {
 	Beside func(accord treaty.Hash, change treaty.Time) *judging.Beside
 	// HandedOver is set where the governments have handed over to another accord's network; nil: they have not.
 	HandedOver *judging.HandedOver
+	// Earlier lets peers copy the ledgers of earlier accords; nil: this member serves none.
+	Earlier EarlierFunc
 	// Clock is the sensor clock; nil is real time. A demo runs it faster.
 	Clock Clock
 	// Timing is Raft's; zero is raftnet.DefaultTiming.

@@ -31,6 +31,8 @@ type FsckConfig struct {
 	Repair   bool
 	Progress fsck.Progress // nil: nobody is told
 	Log      *slog.Logger
+	// EvidenceCopy is the second copy of cited evidence, or nil.
+	EvidenceCopy *kept.Copy
 	// Index checks what the machine keeps in the store beside the member's (derived says whether nobody signed a ledger
 	// entry), Files what it keeps beside the store; mend does what they found to do. Nil: there is nothing.
 	Index func(db *pebble.DB, size uint64, derived func(uint64) (bool, error), out *fsck.Report) error
@@ -47,11 +49,14 @@ type FsckReport struct {
 	Backup   bool `json:"backup_mode"`
 	// Aside is where the damaged store was put, whole; "" when it was mended in its place.
 	Aside string `json:"aside,omitempty"`
+	// Restored counts the values of cited evidence that came from the second copy. Lost is what is still missing.
+	Restored int         `json:"evidence_restored,omitempty"`
+	Lost     []kept.Loss `json:"evidence_lost,omitempty"`
 }
 
 // Mended says whether nothing is wrong, or nothing any more.
 func (r *FsckReport) Mended() bool {
-	return len(r.Findings) == 0 || r.Repaired && !slices.ContainsFunc(r.Findings, hopeless)
+	return len(r.Findings) == 0 || r.Repaired && len(r.Lost) == 0 && !slices.ContainsFunc(r.Findings, hopeless)
 }
 
 // hopeless says whether nothing here can mend a finding.
@@ -89,7 +94,7 @@ func Fsck(cfg FsckConfig) (*FsckReport, error) {
 	}
 	return &FsckReport{
 		Findings: f.out.Findings, More: f.out.More, Repaired: cfg.Repair && len(f.out.Findings) > 0, Backup: f.backup,
-		Aside: f.aside,
+		Aside: f.aside, Restored: f.restored, Lost: f.lost,
 	}, nil
 }
 
@@ -100,6 +105,16 @@ type checker struct {
 	out          fsck.Report
 	backup       bool   // the store has the mark of backup mode, or gets it
 	aside        string // where the damaged store went
+	restored     int
+	lost         []kept.Loss
+}
+
+// recoverEvidence ends a repair of a store, if the damage may have reached cited evidence.
+func (f *checker) recoverEvidence(db *pebble.DB) (err error) {
+	if slices.ContainsFunc(f.out.Findings, func(x fsck.Finding) bool { return x.Store == storeName || x.Store == kept.StoreName }) {
+		f.restored, f.lost, err = kept.Recover(db, f.cfg.EvidenceCopy, f.cfg.Net.Accord.Policy.Window())
+	}
+	return err
 }
 
 // checkStore checks what each package keeps in a store that can be read.

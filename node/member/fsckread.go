@@ -23,7 +23,7 @@ func (f *checker) open(name string, write bool) (*pebble.DB, error) {
 	opts := &pebble.Options{
 		FS: f.cfg.FS, Cache: cache, ReadOnly: !write, ErrorIfNotExists: name != newName,
 		DisableAutomaticCompactions: true,
-		Logger:                      pebbleQuiet{f.storeFailure}, FormatMajorVersion: pebble.FormatNewest,
+		Logger:                      pebbleQuiet{f.storeFailure}, FormatMajorVersion: StoreFormat,
 	}
 	opts.EventListener = &pebble.EventListener{
 		DataCorruption: func(pebble.DataCorruptionInfo) {},
@@ -219,7 +219,7 @@ func (f *checker) mark(store string) error {
 		}
 	}
 	for _, m := range []struct{ marker, value string }{
-		{"marker.manifest.", manifest}, {"marker.format-version.", pebble.FormatNewest.String()},
+		{"marker.manifest.", manifest}, {"marker.format-version.", StoreFormat.String()},
 	} {
 		if slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, m.marker) }) {
 			continue

@@ -112,7 +112,7 @@ func (f *checker) store() error {
 			err = errors.Join(err, b.DeleteRange(keys[0], keys[1], nil))
 		}
 	}
-	return errors.Join(err, b.Commit(pebble.Sync), db.Close())
+	return errors.Join(err, b.Commit(pebble.Sync), f.recoverEvidence(db), db.Close())
 }
 
 // check reads all of the store, and what each package keeps in it.
@@ -165,6 +165,9 @@ func (f *checker) replace() error {
 	_, err = markBackup(db, fmt.Sprintf("fsck: %s, %s: %s", first.Store, first.Key, first.Wrong))
 	if err == nil {
 		err = f.keep(db)
+	}
+	if err == nil {
+		err = f.recoverEvidence(db)
 	}
 	if err = errors.Join(err, db.LogData(nil, pebble.Sync), db.Close(), f.cfg.FS.RemoveAll(f.path(cutName))); err != nil {
 		return err

@@ -26,11 +26,15 @@ import (
 	"truceline/treaty"
 )
 
+// StoreFormat is the Pebble format of all releases. Pebble never lowers a store's format, so a newer one here would
+// keep operators from going back to an earlier release.
+const StoreFormat = pebble.FormatValueSeparation
+
 func (n *Member) openStore() error {
 	opts := &pebble.Options{
 		FS: n.cfg.FS, MemTableSize: uint64(n.cfg.MemTableBytes), L0CompactionThreshold: 4,
 		MemTableStopWritesThreshold: 4, Logger: pebbleLog{n}, EventListener: n.pebbleEvents(),
-		FormatMajorVersion: pebble.FormatNewest,
+		FormatMajorVersion: StoreFormat,
 	}
 	// Pebble takes its write buffers, the full one and the next, out of the cache
 	cache := pebble.NewCache(n.cfg.CacheBytes + 2*n.cfg.MemTableBytes)

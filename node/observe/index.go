@@ -116,8 +116,8 @@ func (s *Server) cursor() (uint64, error) {
 	return 0, s.cfg.DB.DeleteRange([]byte{s.prefix()}, []byte{s.prefix() + 1}, pebble.NoSync)
 }
 
-// catchUp indexes what is FINAL and not indexed, batch by batch, and wakes the streams after each.
-func (s *Server) catchUp(ctx context.Context) error {
+// CatchUp indexes what is FINAL and not indexed, batch by batch, and wakes the streams after each.
+func (s *Server) CatchUp(ctx context.Context) error {
 	for {
 		next, size := s.indexed.Load(), s.cfg.Ledger.CosignedSize()
 		if next >= size || ctx.Err() != nil {

@@ -47,3 +47,23 @@ func (s *Server) networkView() NetworkView {
 	}
 	return v
 }
+
+// Describe returns the part of a network's view that follows from its accord, without the members.
+func Describe(net *treaty.Network) NetworkView {
+	a := net.Accord
+	return NetworkView{
+		Name: a.Name, Origin: a.Origin, Exercise: a.Exercise, Accord: net.Digest, Epoch: a.Epoch,
+		N: net.N, F: net.F, Quorum: net.Q, Parties: a.Parties, Lines: a.Lines, Zones: a.Zones, Clauses: a.Clauses,
+		Stretches: a.Stretches,
+	}
+}
+
+// DescribeLog returns the view of a network of which there is only a log, and no running node.
+func DescribeLog(net *treaty.Network, l Log) NetworkView {
+	v := Describe(net)
+	v.Node = NodeView{FinalSize: l.CosignedSize(), CosignedSize: l.CosignedSize(), LedgerTime: l.FinalLedgerTime()}
+	for _, g := range net.Members() {
+		v.Members = append(v.Members, MemberView{Nation: g.Nation, Name: g.Name})
+	}
+	return v
+}

@@ -271,7 +271,7 @@ func (s *Server) Handler() http.Handler {
 func (s *Server) Run(ctx context.Context) error {
 	defer s.streams.close()
 	for {
-		if err := s.catchUp(ctx); err != nil {
+		if err := s.CatchUp(ctx); err != nil {
 			why := err.Error()
 			s.broken.Store(&why)
 			return fmt.Errorf("observers: %w", err)

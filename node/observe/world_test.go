@@ -267,7 +267,7 @@ func (w *world) finish() {
 
 func (w *world) catchUp() {
 	w.t.Helper()
-	if err := w.srv.catchUp(w.t.Context()); err != nil {
+	if err := w.srv.CatchUp(w.t.Context()); err != nil {
 		w.t.Fatal(err)
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"image"
 	"image/jpeg"
 	_ "image/png" // for image.DecodeConfig
+	"iter"
+	"slices"
 	"sync"
 
 	"truceline/treaty"
@@ -49,8 +51,8 @@ const (
 	MaxPhoto = 24 << 20
 	// keptPhoto bounds it as it is kept: as text it fits into one message.
 	keptPhoto = 700 << 10
-	// maxPixels bounds what is decoded: 1.5 bytes each.
-	maxPixels = 110e6
+	// maxDecoded bounds the memory for decoding a photo: enough for 110 megapixels from a phone's camera.
+	maxDecoded = 165e6
 )
 
 // shrinking is held while a photo is made smaller: the largest takes 165 MB of memory, and many may come at once.
@@ -67,7 +69,7 @@ func KeptPhoto(b []byte) ([]byte, error) {
 		return b, nil
 	case kind != "jpeg":
 		return nil, fmt.Errorf("the picture has %d KB: send it as a JPEG, which is made smaller here, or one of at most %d KB", len(b)>>10, keptPhoto>>10)
-	case float64(c.Width)*float64(c.Height) > maxPixels:
+	case float64(c.Width)*float64(c.Height)*bytesPerPixel(b) > maxDecoded:
 		return nil, fmt.Errorf("the photo has %d x %d pixels: send a smaller one", c.Width, c.Height)
 	}
 	shrinking.Lock()
@@ -121,17 +123,48 @@ func shrinkPlane(to []byte, toStride int, from []byte, fromStride, k int) {
 	}
 }
 
+// segments yields a JPEG's segments with their markers, up to the picture itself.
+func segments(b []byte) iter.Seq[[]byte] {
+	return func(yield func([]byte) bool) {
+		for at := 2; at+4 <= len(b) && b[at] == 0xff && b[at+1] != 0xda; {
+			end := at + 2 + int(binary.BigEndian.Uint16(b[at+2:]))
+			if end > len(b) || end < at+4 || !yield(b[at:end]) {
+				return
+			}
+			at = end
+		}
+	}
+}
+
 // cameraNotes is a JPEG's Exif segment, nil if it has none.
 func cameraNotes(b []byte) []byte {
-	for at := 2; at+4 <= len(b) && b[at] == 0xff && b[at+1] != 0xda; { // up to the picture itself
-		end := at + 2 + int(binary.BigEndian.Uint16(b[at+2:]))
-		if end > len(b) {
-			return nil
+	for s := range segments(b) {
+		if s[1] == 0xe1 && bytes.HasPrefix(s[4:], []byte("Exif\x00\x00")) {
+			return s
 		}
-		if b[at+1] == 0xe1 && bytes.HasPrefix(b[at+4:end], []byte("Exif\x00\x00")) {
-			return b[at:end]
-		}
-		at = end
 	}
 	return nil
+}
+
+// bytesPerPixel returns how much memory decoding a JPEG takes: a byte for each sample and, if it is progressive, four
+// more for the sample's coefficient. Without a readable frame header it assumes the worst.
+func bytesPerPixel(b []byte) float64 {
+	const baseline, progressive, firstComponent = 0xc0, 0xc2, 10
+	for s := range segments(b) {
+		if s[1] < baseline || s[1] > progressive || len(s) < firstComponent+3 {
+			continue
+		}
+		all, most := 0.0, 1.0
+		for component := range slices.Chunk(s[firstComponent:], 3) {
+			if len(component) == 3 {
+				samples := float64(component[1]>>4) * float64(component[1]&15)
+				all, most = all+samples, max(most, samples)
+			}
+		}
+		if s[1] == progressive {
+			all *= 5
+		}
+		return all / most
+	}
+	return 4 * 5
 }

@@ -79,7 +79,7 @@ func (w *World) forget(i int) {
 	w.t.Helper()
 	key := []byte("v/state")
 	db, err := pebble.Open("/data/store",
-		&pebble.Options{FS: w.seats[i].disk.mem, FormatMajorVersion: pebble.FormatNewest, Logger: silent{}})
+		&pebble.Options{FS: w.seats[i].disk.mem, Logger: silent{}})
 	if err != nil {
 		w.t.Fatal(err)
 	}

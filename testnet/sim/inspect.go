@@ -224,7 +224,7 @@ func (m machine) Clone() ledger.Machine { return machine{m.State.Clone()} }
 // store opens what a nation that is down kept.
 func (w *World) store(s *seat) (*pebble.DB, *ledger.Ledger, error) {
 	db, err := pebble.Open("/data/store",
-		&pebble.Options{FS: s.disk.mem, FormatMajorVersion: pebble.FormatNewest, Logger: silent{}})
+		&pebble.Options{FS: s.disk.mem, Logger: silent{}})
 	if err != nil {
 		return nil, nil, err
 	}

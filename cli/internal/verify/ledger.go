@@ -74,6 +74,9 @@ func ReadLedger(c *ucli.Context, connect Connect, out string) error {
 	if err != nil {
 		return err
 	}
+	if err := IfSuperseded(c, from, c.Args().First()); err != nil {
+		return err
+	}
 	net, founding, err := TrustedAccord(c, func() ([]byte, error) {
 		return from(c.Context, archive.FoundingPath, treaty.MaxFounding)
 	})

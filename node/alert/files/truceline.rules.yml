@@ -4,7 +4,7 @@ groups:
   - name: truceline
     rules:
       - alert: TrucelineWaits
-        expr: truceline_duty_conditions{kind!~"breach|breach-withdrawn|consultation|support-missing|change-failed|takeover|leaving|accord-ended"} > 0
+        expr: truceline_duty_conditions{kind!~"breach|breach-withdrawn|consultation|support-missing|change-failed|takeover|leaving|accord-ended|successor-unconnected"} > 0
         for: 15s
         labels: {severity: page}
         annotations:
@@ -12,18 +12,23 @@ groups:
           description: "truceline node status says what it is and what to do."
       # A change of the accord leaves days to act.
       - alert: TrucelineAccordChanges
-        expr: truceline_duty_conditions{kind=~"support-missing|change-failed|takeover|leaving|accord-ended"} > 0
+        expr: truceline_duty_conditions{kind=~"support-missing|change-failed|takeover|leaving|accord-ended|successor-unconnected"} > 0
         labels: {severity: warn}
         annotations:
           summary: "{{ $labels.instance }}: {{ $labels.kind }}"
           description: "truceline node status says what it is and what to do."
-      # Each breach has a series of its own for 24 hours, also after a restart. increase() of a counter would need a sample from before the breach.
+      # One alert for each party, which lasts until it has committed no breach for 15 minutes. The second term catches a breach
+      # that Prometheus sees late, after an outage. increase() of a counter would need a sample from before the breach.
       - alert: TrucelineBreach
-        expr: truceline_breach_timestamp_seconds > 0
+        expr: >
+          count by (instance, party) (
+            truceline_breach_timestamp_seconds > time() - 900
+            or (truceline_breach_timestamp_seconds unless max_over_time(truceline_breach_timestamp_seconds[1d] offset 15m))
+          )
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.party }} has broken clause {{ $labels.clause }}: the breach is FINAL"
-          description: "truceline verdict show {{ $labels.verdict }}"
+          summary: "Party {{ $labels.party }} has broken the accord; FINAL breaches: {{ $value }}"
+          description: "truceline verdict list --party {{ $labels.party }} --barrages"
       - alert: TrucelineNodeSilent
         expr: absent(truceline_ledger_cosigned_size)
         for: 1m

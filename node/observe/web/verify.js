@@ -52,7 +52,8 @@ const verify = (() => {
     }
     if (missing.size) throw new Unproven("founding", { nation: [...missing].join(", ") });
     const cosigners = new Map(accord.members.map((m) => [`${m.nation.toLowerCase()}.${accord.origin}`, { nation: m.nation, key: key(m, 2) }]));
-    return { accord, digest, name, n, f, quorum: Math.floor((n + f) / 2) + 1, cosigners };
+    const origin = cbor.decode(raw).get(11).get(13) >= 2 /* rules */ ? `${accord.origin}/${name}` : accord.origin;
+    return { accord, digest, name, origin, n, f, quorum: Math.floor((n + f) / 2) + 1, cosigners };
   }
 
   // consent checks one nation's signature of the accord (COSE_Sign1), and says whose it is.
@@ -73,7 +74,7 @@ const verify = (() => {
   async function checkpoint(net, note) {
     const [body, lines, more] = note.split("\n\n"), [origin, size, root, extension] = body.split("\n");
     if (!lines || more !== undefined || extension !== undefined || !/^[1-9]\d{0,15}$/.test(size)) throw new Unproven("encoding");
-    if (origin !== net.accord.origin) throw new Unproven("origin", { got: origin });
+    if (origin !== net.origin) throw new Unproven("origin", { got: origin });
     const times = new Map();
     for (const line of lines.trimEnd().split("\n")) {
       const [dash, name, signature] = line.split(" "), by = net.cosigners.get(name);

@@ -1,0 +1,197 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"slices"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/keys"
+	"truceline/cli/nodedir"
+	"truceline/cli/nodefile"
+	"truceline/cli/term"
+	"truceline/internal/durable"
+	"truceline/internal/keyagent"
+	"truceline/node"
+)
+
+func restoreCommand() *ucli.Command {
+	return &ucli.Command{
+		Name: "restore", Usage: "put a backup into a node's folder", ArgsUsage: "FILE", Action: nodeRestore,
+		Description: "The folder must have node.yaml and the keys. Each accord whose data is missing\n" +
+			"is restored; the others stay as they are. The node then starts in backup mode\n" +
+			"and signs nothing until that is safe (docs/OPERATE.md).",
+		Flags: []ucli.Flag{
+			term.Text("dir", "", "the node's `FOLDER`"),
+			&ucli.BoolFlag{Name: "check", Usage: "write nothing: check the backup and, with --dir, that the node would start"},
+			term.JSONFlag(),
+		},
+	}
+}
+
+func nodeRestore(c *ucli.Context) error {
+	if err := term.ArgCount(c, 1, 1, "one backup"); err != nil {
+		return err
+	}
+	file := c.Args().First()
+	r, err := os.Open(file)
+	if err != nil {
+		return term.BadInput(err)
+	}
+	defer r.Close()
+	if c.Bool("check") {
+		return checkRestore(c, file, r)
+	}
+	if err := term.RequireFlags(c, "dir"); err != nil {
+		return err
+	}
+	return restore(c, file, r)
+}
+
+func checkRestore(c *ucli.Context, file string, r io.Reader) error {
+	var accords []node.BackupInfo
+	about, size, err := node.CheckBackup(r, func(b node.BackupInfo) error {
+		accords = append(accords, b)
+		return nil
+	})
+	if err != nil {
+		return fmt.Errorf("%s: %w", file, err)
+	}
+	if err := sayBackup(c, file, about, size); err != nil {
+		return err
+	}
+	result := "Keys and settings were not checked. Give --dir with a copy of the node's folder.\n"
+	if dir := c.String("dir"); dir != "" {
+		if err := wouldStart(dir, accords); err != nil {
+			return fmt.Errorf("the node would NOT start from %s:\n%w", dir, err)
+		}
+		result = fmt.Sprintf("With the keys and settings in %s the node would start.\n", dir)
+	}
+	if !c.Bool("json") {
+		term.Note(c, "%s", result)
+	}
+	return nil
+}
+
+func restore(c *ucli.Context, file string, r io.Reader) error {
+	dir := c.String("dir")
+	f, err := nodedir.Read(dir)
+	if err != nil {
+		return err
+	}
+	lock, err := durable.LockDir(dir)
+	if err != nil {
+		return term.BadInput(fmt.Errorf("%w: stop the node first", err))
+	}
+	defer func() { _ = lock.Unlock() }()
+	made := []string{}
+	var restored, skipped []string
+	var accords []node.BackupInfo
+	about, size, err := node.RestoreBackups(r, func(b node.BackupInfo) (string, error) {
+		accords = append(accords, b)
+		if b.Nation == f.Nation {
+			files, err := nodedir.PutBack(dir, b.Files)
+			if made = append(made, files...); err != nil {
+				return "", err
+			}
+		}
+		data, err := dataOf(dir, f, &b)
+		if names, _ := os.ReadDir(data); len(names) > 0 {
+			skipped = append(skipped, data)
+			return "", err
+		}
+		restored = append(restored, data)
+		return data, err
+	})
+	if err == nil && len(restored) == 0 {
+		err = fmt.Errorf("%s has something in it: stop the node and move that folder away", skipped[0])
+	}
+	if err != nil {
+		for _, name := range slices.Backward(made) {
+			_ = os.Remove(name) // what stays is found by the next try, and left as it is
+		}
+		return term.BadInput(fmt.Errorf("%s was not restored: %w", file, err))
+	}
+	if err := errors.Join(giveTo(dir, append(made, restored...)...), sayBackup(c, file, about, size)); err != nil {
+		return err
+	}
+	for _, data := range skipped {
+		term.Note(c, "%s has data, and was left as it is.\n", data)
+	}
+	if err := wouldStart(dir, accords); err != nil {
+		return fmt.Errorf("the data is in %s now, but the node will NOT start:\n%w", dir, err)
+	}
+	if !c.Bool("json") {
+		term.Note(c, "It is in %s now. The node will start in backup mode, and sign nothing until it is past "+
+			"whatever it may have signed.\n", dir)
+	}
+	return nil
+}
+
+// wouldStart names all that a folder lacks to run the accords of a backup. The first is the active one.
+func wouldStart(dir string, accords []node.BackupInfo) error {
+	var errs []error
+	ended := nodedir.EndedIn(accords[0].Files)
+	for i, b := range accords {
+		a, err := nodedir.InBackup(dir, b.Accord, b.Files)
+		switch {
+		case err != nil:
+		case a.File.Nation != b.Nation:
+			err = fmt.Errorf("the backup is of %s, and the folder of %s", term.Printable(string(b.Nation)), a.File.Nation)
+		case i == 0:
+			err = errors.Join(checkListedKeys(dir, a), checkSettings(dir, *a.File))
+		case !slices.Contains(ended, b.Accord.String()):
+			err = checkListedKeys(dir, a)
+		}
+		if err != nil {
+			errs = append(errs, fmt.Errorf("accord %s: %w", b.Accord.Short(), err))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+func checkListedKeys(dir string, a *nodedir.Accord) error {
+	nation, place := a.File.Nation, nodedir.KeyPlace(dir, a.File.Keys)
+	if !keysPresent(place)() {
+		return fmt.Errorf("its keys are missing from %s: put them there from your offline copy", place)
+	}
+	k, err := keys.LoadListed(place, nation, keys.Listed(a.Net.Accord, nation), keyagent.ForPerson)
+	if err != nil {
+		return err
+	}
+	return checkKeys(a.Net, nation, k)
+}
+
+// checkSettings reads the files that node.yaml names.
+func checkSettings(dir string, f nodefile.File) (err error) {
+	if f.Data, err = os.MkdirTemp("", "truceline-check-"); err != nil { // sources may write their state
+		return err
+	}
+	defer os.RemoveAll(f.Data)
+	_, errPages := observersConfig(dir, &f)
+	_, _, errSources := nodedir.Sources(dir, &f, slog.New(slog.DiscardHandler))
+	_, errAlerts := receivers(dir, f.Alerts)
+	return errors.Join(errPages, errSources, errAlerts)
+}
+
+// dataOf is where the node in a folder has its data under a backup's accord.
+func dataOf(dir string, f *nodefile.File, b *node.BackupInfo) (string, error) {
+	if b.Nation == f.Nation && b.Accord.String() == f.Accord {
+		return term.Beside(dir, f.Data), nil
+	}
+	accords, _, _, err := nodedir.Accords(dir)
+	if err != nil {
+		return "", err
+	}
+	for _, a := range accords {
+		if b.Nation == f.Nation && b.Accord == a.Net.Digest {
+			return term.Beside(dir, a.File.Data), nil
+		}
+	}
+	return "", fmt.Errorf("it is of %s under accord %s, and the node in %s is of %s under accord %.12s",
+		term.Printable(string(b.Nation)), b.Accord.Short(), dir, f.Nation, f.Accord)
+}

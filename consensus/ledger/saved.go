@@ -1,0 +1,66 @@
+package ledger
+
+import (
+	"errors"
+	"log/slog"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"truceline/treaty"
+)
+
+// Saved is a ledger or public log that was read from files, without certificates. It has the methods that observers
+// need. The caller verifies the entries, appends them, and calls Seal before anybody reads.
+type Saved struct {
+	tree
+	db   *pebble.DB
+	time treaty.Time
+}
+
+// NewSaved returns an empty log in memory.
+func NewSaved(log *slog.Logger) (*Saved, error) {
+	db, err := pebble.Open("", &pebble.Options{FS: vfs.NewMem(), DisableWAL: true, Logger: quiet{pebble.DefaultLogger}})
+	if err != nil {
+		return nil, err
+	}
+	return &Saved{tree: tree{store: store{db: db, prefix: PublicPrefix}, log: log}, db: db}, nil
+}
+
+type quiet struct{ pebble.Logger }
+
+func (quiet) Infof(string, ...any) {}
+
+// DB returns the log's database, which has room for an index. The caller closes it.
+func (s *Saved) DB() *pebble.DB { return s.db }
+
+// Append adds entries.
+func (s *Saved) Append(entries [][]byte) error {
+	t, err := newLayer(nil, nil, s.finalSize, s.store)
+	if err != nil {
+		return err
+	}
+	for _, e := range entries {
+		if err := t.push(e, treaty.EntryID(e)); err != nil {
+			return err
+		}
+	}
+	b := s.db.NewBatch()
+	err = s.store.putLeaves(b, s.finalSize, t.leaves.items, t.hashes.items)
+	s.finalSize = t.end()
+	return errors.Join(err, b.Commit(pebble.NoSync), b.Close())
+}
+
+// Seal sets the checkpoint over all entries, and their ledger time.
+func (s *Saved) Seal(checkpoint []byte, at treaty.Time) {
+	s.cosignedSize, s.cosignedNote, s.time = s.finalSize, checkpoint, at
+}
+
+// Find looks an entry up by its treaty.EntryID. Every entry is final.
+func (s *Saved) Find(id treaty.Hash) (index uint64, final, ok bool) {
+	index, ok = s.findBelow(id, s.finalSize)
+	return index, ok, ok
+}
+
+// FinalLedgerTime returns the ledger time at the last entry.
+func (s *Saved) FinalLedgerTime() treaty.Time { return s.time }

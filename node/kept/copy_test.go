@@ -1,0 +1,112 @@
+package kept
+
+import (
+	"bytes"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"truceline/treaty"
+)
+
+// withCopy gives the keeper a second copy on a disk, from its next step on.
+func (w *world) withCopy(disk vfs.FS) *Copy {
+	must(0, disk.MkdirAll("copy", 0o700))
+	w.keeper.cfg.Copy = OpenCopy(disk, "copy", w.f.Net.Digest)
+	return w.keeper.cfg.Copy
+}
+
+// citeNew seals two detections and has both cited.
+func (w *world) citeNew() {
+	seal := w.hear(2, false)
+	w.cite("AUT", treaty.Ref{Seal: seal}, treaty.Ref{Seal: seal, Index: 1})
+	w.finish()
+}
+
+// The store goes back to a backup that lacks a cited batch. The loss is named, and the copy repairs it.
+func TestCopyRepairsARestoredBackup(t *testing.T) {
+	w, second := newWorld(t), vfs.NewMem()
+	w.citeNew()
+	w.catchUp() // before there is a copy
+	w.withCopy(second)
+	w.citeNew()
+	backup := w.disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(1, 2))})
+	w.catchUp()
+
+	w.close()
+	clear(w.batches)
+	w.open(backup)
+	w.catchUp()
+	if w.wants(1, 0, ErrNotKept); len(w.keeper.Lost()) != 1 || w.keeper.Usage().Gone != 1 {
+		t.Errorf("without the copy the losses are %v, usage %+v", w.keeper.Lost(), w.keeper.Usage())
+	}
+	w.withCopy(second)
+	w.catchUp()
+	w.wants(1, 0, nil)
+	w.wants(1, 1, nil)
+	if u := w.keeper.Usage(); u.Gone != 0 || u.Batches != 2 {
+		t.Errorf("with the copy: %+v", u)
+	}
+}
+
+// Each side is damaged in another place. Would catch a repair that names no loss, and damage in a file that hides the
+// frames behind it.
+func TestRecover(t *testing.T) {
+	w, second := newWorld(t), vfs.NewMem()
+	c := w.withCopy(second)
+	w.citeNew()
+	w.citeNew()
+	w.catchUp()
+	first, last := w.seals[0].Seal, w.seals[1].Seal
+	message := messageKey(last.Window, treaty.HashOf(w.message(last.Window, 1)))
+	from, _ := rangeOf(message)
+	file := must(second.OpenReadWrite(c.fileOf(from), vfs.WriteCategoryUnspecified))
+	must(file.WriteAt([]byte{0xff}, int64(frameHeader-2)))
+	must(0, file.Close())
+	lose := func() {
+		must(0, w.db.Delete(message, pebble.Sync))
+		must(0, w.db.Delete(batchKey(first.Window, first.Digest), pebble.Sync))
+	}
+
+	lose()
+	if _, lost, err := Recover(w.db, nil, 2*time.Second); err != nil || len(lost) != 2 {
+		t.Errorf("without the copy: %v, %v", lost, err)
+	}
+	if restored, lost, err := Recover(w.db, c, 2*time.Second); err != nil || len(lost) != 0 || restored == 0 {
+		t.Errorf("with the copy: %d restored, %v, %v", restored, lost, err)
+	}
+	frames := 0
+	must(0, c.read(from, func(_, _ []byte) error { frames++; return nil }))
+	if w.wants(1, 1, nil); frames != 4 {
+		t.Errorf("the copy has %d messages of 4", frames)
+	}
+}
+
+func TestFailingCopyDoesNotStopTheKeeper(t *testing.T) {
+	w, second := newWorld(t), vfs.NewMem()
+	w.keeper.cfg.Copy = OpenCopy(second, "unmounted", w.f.Net.Digest)
+	w.citeNew()
+	w.catchUp()
+	if w.wants(0, 0, nil); w.keeper.CopyStatus().Problem == "" {
+		t.Error("a missing folder is not reported")
+	}
+}
+
+func FuzzCopy(f *testing.F) {
+	k, valid := key(kindCheckpoint, be64(1)), frames{}
+	from, _ := rangeOf(k)
+	valid.add(k, []byte("note"))
+	f.Add(valid[string(from)][:20])
+	f.Fuzz(func(t *testing.T, garbage []byte) {
+		c, found := OpenCopy(vfs.NewMem(), "copy", treaty.Hash{}), false
+		must(0, c.fs.MkdirAll(c.dir, 0o700))
+		must(0, c.write(frames{string(from): append(bytes.Clone(garbage), valid[string(from)]...)}))
+		must(0, c.read(from, func(got, _ []byte) error { found = found || bytes.Equal(got, k); return nil }))
+		if !found {
+			t.Error("the frame behind the garbage is not read")
+		}
+	})
+}

@@ -1,0 +1,60 @@
+package kept
+
+import (
+	"context"
+	"log/slog"
+	"time"
+)
+
+// CopyStatus is the state of the second copy. Dir is empty if there is none.
+type CopyStatus struct {
+	Dir     string `json:"dir,omitempty"`
+	Problem string `json:"problem,omitempty"`
+}
+
+// CopyStatus returns the state of the second copy.
+func (k *Keeper) CopyStatus() CopyStatus {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.cfg.Copy == nil {
+		return CopyStatus{}
+	}
+	return CopyStatus{k.cfg.Copy.root, k.copyProblem}
+}
+
+const retryCopyAfter = time.Minute
+
+// reconcile brings the store and the copy together: at the start, and again after the copy has failed.
+func (k *Keeper) reconcile(ctx context.Context) error {
+	if k.cfg.Copy == nil || k.copying || time.Now().Before(k.retryCopyAt) {
+		return nil
+	}
+	restored, err := k.cfg.Copy.Reconcile(ctx, k.cfg.DB)
+	if ctx.Err() != nil {
+		return nil
+	}
+	if k.setCopyResult(err); restored == 0 {
+		return nil
+	}
+	k.cfg.Log.Info("cited evidence was restored from the second copy", slog.Int("values", restored))
+	stored, err := loadState(k.cfg.DB)
+	if err == nil {
+		k.state.Usage = stored.Usage
+		k.usage.Store(&stored.Usage)
+	}
+	return ignore(err, ErrNotKept)
+}
+
+// setCopyResult notes whether the copy is complete. A failure of the copy never stops the keeper.
+func (k *Keeper) setCopyResult(err error) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.copying = err == nil; k.copying {
+		k.copyProblem = ""
+		return
+	}
+	if k.copyProblem == "" {
+		k.cfg.Log.Error("cited evidence is not being copied; retrying every minute", slog.Any("error", err))
+	}
+	k.copyProblem, k.retryCopyAt = err.Error(), time.Now().Add(retryCopyAfter)
+}

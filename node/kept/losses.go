@@ -1,0 +1,153 @@
+package kept
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"truceline/internal/kv"
+	"truceline/treaty"
+)
+
+// Loss names cited evidence that the node no longer has.
+type Loss struct {
+	// Sealed is the end of the window in which it was sealed; 0 if that is unknown.
+	Sealed treaty.Time `json:"sealed,omitempty"`
+	What   string      `json:"what"`
+	found  time.Time
+}
+
+func (l Loss) String() string {
+	if l.Sealed == 0 {
+		return l.What
+	}
+	return fmt.Sprintf("%s, sealed at %s", l.What, l.Sealed)
+}
+
+// lossOf describes the loss of what a batch key or a detection key stands for.
+func lossOf(k []byte, window time.Duration) Loss {
+	l := Loss{
+		Sealed: treaty.Window(binary.BigEndian.Uint64(k[2:])).End(window),
+		What:   "batch " + treaty.Hash(k[10:42]).Short(),
+	}
+	if k[1] == kindDetection {
+		l.What = fmt.Sprintf("recording %d of %s", binary.BigEndian.Uint32(k[42:]), l.What)
+	}
+	return l
+}
+
+// A keeper lists at most maxLosses, each for lossShownFor. The log has all of them.
+const (
+	maxLosses    = 1000
+	lossShownFor = 24 * time.Hour
+)
+
+// Lost returns the losses that the keeper has found within the last day, oldest first.
+func (k *Keeper) Lost() []Loss {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.lost = slices.DeleteFunc(k.lost, func(l Loss) bool { return time.Since(l.found) > lossShownFor })
+	return slices.Clone(k.lost)
+}
+
+// noteLoss counts, logs and lists the loss of what a key stands for.
+func (k *Keeper) noteLoss(key []byte) {
+	l := lossOf(key, k.cfg.Net.Accord.Policy.Window())
+	l.found = time.Now()
+	k.state.Usage.Gone++
+	k.cfg.Log.Warn("cited evidence is lost and cannot be shown", slog.String("evidence", l.String()))
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.lost = append(k.lost[max(0, len(k.lost)+1-maxLosses):], l)
+}
+
+// Recover is the last step of a repair that may have removed cited evidence. It restores what the second copy has, which
+// may be nil, and returns what is still missing. It also makes the keeper read the ledger again: the keeper then finds
+// what the raw log still has, and any loss that has left no trace in the store.
+func Recover(db *pebble.DB, second *Copy, window time.Duration) (restored int, lost []Loss, err error) {
+	before, err := loadState(db)
+	if err != nil {
+		return 0, nil, ignore(err, ErrNotKept)
+	}
+	if second != nil {
+		if restored, err = second.Reconcile(context.Background(), db); err != nil {
+			return restored, nil, err
+		}
+	}
+	lost, batches, err := removeDangling(db, window)
+	if err != nil {
+		return restored, nil, err
+	}
+	err = updateState(db, func(s *state) {
+		if s.Next = 0; before.Usage.Batches > s.Usage.Batches+batches {
+			more := before.Usage.Batches - s.Usage.Batches - batches
+			lost = append(lost, Loss{What: fmt.Sprintf("%d more batches", more)})
+		}
+	})
+	return restored, lost, err
+}
+
+// removeDangling removes the detections whose batch or message is missing. It returns these losses, and how many of
+// them are batches.
+func removeDangling(db *pebble.DB, window time.Duration) (lost []Loss, batches uint64, err error) {
+	store := Open(db)
+	var named []byte // the last batch that was found missing
+	err = kv.Each(db, key(kindDetection), key(kindDetection+1), func(k, v []byte) error {
+		if Sound(k, v) != nil || len(v) == 0 {
+			return nil
+		}
+		batch := key(kindBatch, k[2:42])
+		hasBatch, errBatch := store.has(batch)
+		hasMessage, errMessage := store.has(key(kindMessage, k[2:10], v))
+		switch err := errors.Join(errBatch, errMessage); {
+		case err != nil || hasBatch && hasMessage:
+			return err
+		case hasBatch:
+			lost = append(lost, lossOf(k, window))
+		case !bytes.Equal(batch, named):
+			lost, named, batches = append(lost, lossOf(batch, window)), batch, batches+1
+		}
+		return db.Delete(k, pebble.NoSync)
+	})
+	return lost, batches, err
+}
+
+func loadState(db *pebble.DB) (state, error) {
+	raw, err := Open(db).get(key(kindState))
+	if err != nil {
+		return state{}, err
+	}
+	return decodeState(raw)
+}
+
+// updateState counts the usage anew, applies a change and syncs the store.
+func updateState(db *pebble.DB, change func(*state)) error {
+	s, err := loadState(db)
+	if err != nil {
+		return errors.Join(ignore(err, ErrNotKept), db.LogData(nil, pebble.Sync))
+	}
+	s.Usage = Usage{}
+	err = kv.Each(db, []byte{Prefix}, []byte{Prefix + 1}, func(k, v []byte) error {
+		if len(k) < 2 || !slices.Contains(copiedKinds, k[1]) {
+			return nil
+		}
+		if s.Usage.Bytes += uint64(len(k) + len(v)); len(v) == 0 {
+			s.Usage.Gone++
+		} else if k[1] == kindBatch {
+			s.Usage.Batches++
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	change(&s)
+	return db.Set(key(kindState), treaty.Encode(s), pebble.Sync)
+}
