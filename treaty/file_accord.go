@@ -1,11 +1,9 @@
 package treaty
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -213,18 +211,11 @@ func decodeYAML(b []byte, limit int, v any) (found []string, err error) {
 		return nil, fmt.Errorf("%w: line %d: YAML anchors and aliases are not allowed; write the value out",
 			ErrMalformed, n.Line)
 	}
-	d := yaml.NewDecoder(bytes.NewReader(b))
-	d.KnownFields(true)
-	if err := d.Decode(v); err != nil {
-		if _, ok := errors.AsType[*yaml.TypeError](err); !ok {
-			return nil, fmt.Errorf("%w: %s", ErrMalformed, strings.TrimPrefix(err.Error(), "yaml: "))
-		}
-		found = problemsOf("", err)
+	err = yamltext.Decode(b, v)
+	if _, ok := errors.AsType[*yaml.TypeError](err); err != nil && !ok {
+		return nil, fmt.Errorf("%w: %s", ErrMalformed, yamltext.Message(err))
 	}
-	if err := d.Decode(new(yaml.Node)); !errors.Is(err, io.EOF) {
-		return nil, fmt.Errorf("%w: more than one YAML document in one file", ErrMalformed)
-	}
-	return found, nil
+	return problemsOf("", err), nil
 }
 
 func aliasIn(n *yaml.Node) *yaml.Node {
@@ -250,10 +241,6 @@ func problemsOf(prefix string, err error) []string {
 	}
 	var out []string
 	for _, s := range e.Errors {
-		// "field x not found in type treaty.docY" means nothing to the file's author.
-		if i := strings.Index(s, " not found in type "); i >= 0 {
-			s = s[:i] + " is unknown here: check its spelling"
-		}
 		out = append(out, prefix+s)
 	}
 	return out
@@ -278,7 +265,7 @@ func (s *docShape) resolve(want string, file func(string) ([]byte, error)) ([]Po
 	if err != nil {
 		return nil, fmt.Errorf("file %q: %s", s.File, strings.Join(problemsOf("", err), "; "))
 	}
-	return ps, nil
+	return withoutRepeats(ps), nil // inline geometry may have been signed, and keeps its vertices
 }
 
 // ring is the zone's shape, nil for a band.

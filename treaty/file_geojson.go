@@ -14,10 +14,17 @@ import (
 // GeoJSON (RFC 7946) is written here by hand: two geometries in, two views out. github.com/paulmach/orb brings a
 // MongoDB driver along and reads coordinates as floats; signed places must come from decimal digits.
 
-// geometryOf finds the coordinates of a LineString or a Polygon's only ring in a geometry, a Feature, or a
-// FeatureCollection of one Feature. GIS programs write even one line as a MultiLineString, so one of one part is the
-// same. Everything else in the file (properties, bbox) is passed over.
+// geometryOf returns the LineString or the Polygon's only ring in a geometry, a Feature or a FeatureCollection. A line
+// may come in pieces. Everything else in the file (properties, bbox) is ignored.
 func geometryOf(n *yaml.Node, want string) ([]Position, error) {
+	pieces, err := piecesOf(n, want)
+	if err != nil {
+		return nil, err
+	}
+	return joinPieces(pieces)
+}
+
+func piecesOf(n *yaml.Node, want string) (pieces [][]Position, err error) {
 	if n.Kind == yaml.DocumentNode && len(n.Content) == 1 {
 		n = n.Content[0]
 	}
@@ -44,34 +51,58 @@ func geometryOf(n *yaml.Node, want string) ([]Position, error) {
 	switch kind.Value {
 	case "Feature":
 		if g := fields["geometry"]; g != nil {
-			return geometryOf(g, want)
+			return piecesOf(g, want)
 		}
 	case "FeatureCollection":
 		fs := fields["features"]
-		if fs == nil || fs.Kind != yaml.SequenceNode || len(fs.Content) != 1 {
+		if fs == nil || fs.Kind != yaml.SequenceNode || len(fs.Content) == 0 || want == "Polygon" && len(fs.Content) > 1 {
 			return nil, lineError(n, "want a FeatureCollection of exactly one %s", want)
 		}
-		return geometryOf(fs.Content[0], want)
+		for _, feature := range fs.Content {
+			more, err := piecesOf(feature, want)
+			if err != nil {
+				return nil, err
+			}
+			pieces = append(pieces, more...)
+		}
+		return pieces, nil
 	case want, "Multi" + want:
 		c := fields["coordinates"]
 		if c == nil || c.Kind != yaml.SequenceNode {
 			return nil, lineError(n, "%s without coordinates", kind.Value)
 		}
-		if kind.Value != want {
-			if len(c.Content) != 1 || c.Content[0].Kind != yaml.SequenceNode {
-				return nil, lineError(c, "this %s has %d parts: join them to one %s", kind.Value, len(c.Content), want)
-			}
-			c = c.Content[0]
+		if kind.Value == want {
+			return partsOf([]*yaml.Node{c}, want)
 		}
+		if want == "Polygon" && len(c.Content) != 1 {
+			return nil, lineError(c, "this %s has %d parts: join them to one %s", kind.Value, len(c.Content), want)
+		}
+		return partsOf(c.Content, want)
+	case "Polygon", "MultiPolygon":
+		return nil, lineError(kind, "GeoJSON %q, want %s: %s", kind.Value, want, heldLand)
+	}
+	return nil, lineError(kind, "GeoJSON %q, want %s", kind.Value, want)
+}
+
+// partsOf reads the coordinates of some LineStrings or Polygons.
+func partsOf(parts []*yaml.Node, want string) (pieces [][]Position, err error) {
+	for _, c := range parts {
 		if want == "Polygon" {
-			if len(c.Content) != 1 || c.Content[0].Kind != yaml.SequenceNode {
+			if len(c.Content) != 1 {
 				return nil, lineError(c, "a zone is a Polygon of one ring, without holes")
 			}
 			c = c.Content[0]
 		}
-		return positions(c)
+		if c.Kind != yaml.SequenceNode {
+			return nil, lineError(c, "want a list of positions here")
+		}
+		ps, err := positions(c)
+		if err != nil {
+			return nil, err
+		}
+		pieces = append(pieces, ps)
 	}
-	return nil, lineError(kind, "GeoJSON %q, want %s", kind.Value, want)
+	return pieces, nil
 }
 
 // positions reads [[longitude, latitude, height in metres], ...]; the height may be left out and is then 0.

@@ -7,9 +7,12 @@ import (
 	"encoding/hex"
 	"fmt"
 	"reflect"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
+
+	"truceline/internal/yamltext"
 
 	"gopkg.in/yaml.v3"
 )
@@ -46,7 +49,7 @@ type docTime Time
 
 func (t *docTime) UnmarshalYAML(n *yaml.Node) error {
 	return scalar(n, func(s string) error {
-		at, err := time.Parse(time.RFC3339Nano, s)
+		at, err := time.Parse(time.RFC3339Nano, yamltext.Time(s))
 		if err != nil {
 			if at, err = time.Parse(time.DateOnly, s); err != nil {
 				return fmt.Errorf("%q is no time: write 2026-11-23 or 2026-11-23T08:00:00Z", s)
@@ -108,6 +111,9 @@ func ParseLength(s string) (mm int64, err error) {
 		if !ok {
 			continue
 		}
+		if u.name == "m" && thousands.MatchString(number) {
+			return 0, fmt.Errorf("%q may be metres or thousands of them: write it as 1500m, 1.5km or 1.5m", s)
+		}
 		if mm, err = parseDecimal(strings.TrimSpace(number), u.places, false); err != nil {
 			return 0, fmt.Errorf("length: %w", err)
 		}
@@ -115,6 +121,10 @@ func ParseLength(s string) (mm int64, err error) {
 	}
 	return 0, fmt.Errorf("%q is no length: write 15mm, 20m or 7.5km", s)
 }
+
+// thousands matches a number that much of Europe reads as a thousand times larger. The program never writes one, since
+// it drops trailing zeros.
+var thousands = regexp.MustCompile(`^[1-9]\d{0,2}\.\d\d0 *$`)
 
 // lengthUnits are tried in order: "m" also ends "mm" and "km".
 var lengthUnits = []struct {

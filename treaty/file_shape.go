@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -92,11 +93,12 @@ func jsonNode(b []byte) (*yaml.Node, error) {
 
 // kmlShape reads the only LineString or Polygon of a KML file (OGC 12-007). Heights are left out: KML counts them from
 // the ground or the sea, and never from the ellipsoid.
-func kmlShape(b []byte, want string) (found []Position, err error) {
+func kmlShape(b []byte, want string) ([]Position, error) {
 	d := xml.NewDecoder(bytes.NewReader(b))
 	// coordinates are ASCII in all of them
 	d.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return asciiOnly{r}, nil }
 	var open []string
+	var found [][]Position
 	others := map[string]bool{}
 	count := 0
 	for {
@@ -120,7 +122,7 @@ func kmlShape(b []byte, want string) (found []Position, err error) {
 			at := &yaml.Node{Line: line}
 			switch {
 			case name == want:
-				if count++; count > 1 {
+				if count++; count > 1 && want == "Polygon" {
 					return nil, lineError(at, "this KML has more than one %s: leave only the one that is meant", want)
 				}
 			case name == "innerBoundaryIs" && want == "Polygon":
@@ -132,9 +134,11 @@ func kmlShape(b []byte, want string) (found []Position, err error) {
 				if err := d.DecodeElement(&text, &t); err != nil {
 					return nil, fmt.Errorf("it is no KML that can be read: %w", err)
 				}
-				if found, err = kmlPositions(text, at); err != nil {
+				piece, err := kmlPositions(text, at)
+				if err != nil {
 					return nil, err
 				}
+				found = append(found, piece)
 				continue // DecodeElement has read its end
 			}
 			open = append(open, name)
@@ -143,23 +147,28 @@ func kmlShape(b []byte, want string) (found []Position, err error) {
 		}
 	}
 	if found == nil {
-		for _, o := range []string{"LineString", "Polygon", "Point"} {
+		if others["Polygon"] {
+			return nil, fmt.Errorf("this KML has a Polygon, want a %s with coordinates: %s", want, heldLand)
+		}
+		for _, o := range []string{"LineString", "Point"} {
 			if others[o] {
 				return nil, fmt.Errorf("this KML has a %s, want a %s with coordinates", o, want)
 			}
 		}
 		return nil, fmt.Errorf("this KML has no %s with coordinates", want)
 	}
-	return found, nil
+	return joinPieces(found)
 }
+
+var spacedComma = regexp.MustCompile(`\s*,\s*`)
 
 // kmlPositions reads "longitude,latitude,height longitude,latitude,height ...".
 func kmlPositions(text string, at *yaml.Node) ([]Position, error) {
 	list := &yaml.Node{Kind: yaml.SequenceNode, Line: at.Line}
-	for _, tuple := range strings.Fields(text) {
+	for _, tuple := range strings.Fields(spacedComma.ReplaceAllString(text, ",")) {
 		parts := strings.Split(tuple, ",")
 		if len(parts) < 2 || len(parts) > 3 {
-			return nil, lineError(at, "%q is no place: KML has longitude,latitude,height without spaces, and spaces between places", tuple)
+			return nil, lineError(at, "%q is not a place: KML has longitude,latitude,height with decimal points, and spaces between places", tuple)
 		}
 		p := &yaml.Node{Kind: yaml.SequenceNode, Line: at.Line}
 		for _, s := range parts[:2] {

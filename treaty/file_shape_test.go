@@ -44,6 +44,8 @@ func TestLineAsProgramsSaveIt(t *testing.T) {
 		"escaped slash":   `{"name":"c:\/line \ud83d\ude00",` + plainLine[1:],
 		"exponents":       `{"type":"LineString","coordinates":[[1.05E+1,5e1],[0.1075e2,5025.0e-2]]}`,
 		"tabs and CRLF":   "{\r\n\t\"type\": \"LineString\",\r\n\t\"coordinates\": [\r\n\t\t[10.5, 50],\r\n\t\t[10.75, 50.25]\r\n\t]\r\n}\r\n",
+		"repeats":         `{"type":"LineString","coordinates":[[10.5,50],[10.50000001,50],[10.75,50.25],[10.75,50.25]]}`,
+		"KML with spaces": fmt.Sprintf(kml, "<LineString><coordinates>10.5, 50, 0 10.75 ,50.25</coordinates></LineString>"),
 		"YAML":            "type: LineString\ncoordinates: [[10.5, 50], [10.75, 50.25]]\n",
 		"KML":             fmt.Sprintf(kml, kmlLine),
 		"KML, with a mark": "\uFEFF\n" +
@@ -57,6 +59,28 @@ func TestLineAsProgramsSaveIt(t *testing.T) {
 	}
 }
 
+// Would catch a line that is turned around, or loses a sector, because its pieces are in another order.
+func TestLineInPieces(t *testing.T) {
+	got, err := lineFrom(t, `{"type":"MultiLineString","coordinates":[[[2,9],[3,9]],[[5,9],[4,9]],[[2,9],[1,9]],[[3,9],[4,9]]]}`)
+	for i, p := range got {
+		if p.LonE7 != int64(i+1)*1e7 {
+			t.Errorf("vertex %d is %+v", i, p)
+		}
+	}
+	if len(got) != 5 {
+		t.Errorf("%v, %v", got, err)
+	}
+}
+
+// Would catch a zone of 2,500 m that is read as 2.5 m.
+func TestLengthWithThousands(t *testing.T) {
+	for text, want := range map[string]int64{"2.500m": 0, "40.000 m": 0, "2.5m": 2500, "0.250m": 250, "2.500km": 2_500_000} {
+		if got, err := treaty.ParseLength(text); got != want || (err == nil) != (want != 0) {
+			t.Errorf("%s: %d mm, %v", text, got, err)
+		}
+	}
+}
+
 // Would catch a line in other coordinates, or one of several, that is taken for the line; and a refusal that does not
 // say why.
 func TestLinesThatAreRefused(t *testing.T) {
@@ -65,18 +89,15 @@ func TestLinesThatAreRefused(t *testing.T) {
 		{withCRS("EPSG:32637"), "EPSG:32637"},
 		{withCRS("urn:ogc:def:crs:XY::4326"), "XY::4326"},
 		{`{"crs":null,` + plainLine[1:], "does not name the coordinates' system"},
-		{`{"type":"MultiLineString","coordinates":[[[10.5,50],[10.75,50.25]],[[11,50],[12,50]]]}`, "has 2 parts: join them"},
+		{`{"type":"MultiLineString","coordinates":[[[10.5,50],[10.75,50.25]],[[11,50],[12,50]]]}`, "longitude 11 does not meet an end"},
 		{`{"type":"Point","coordinates":[10.5,50]}`, `"Point", want LineString`},
 		{"{\n\"type\":\"LineString\",\n\"coordinates\":[[10.5,50],\n[10.75,95]]}", "line 4"},
 		{strings.Repeat(`{"a":`, 100) + "1" + strings.Repeat("}", 100), "nested"},
 		{"PK\x03\x04....", "unpack it"},
 		{`<gpx version="1.1"><trk/></gpx>`, `file of "gpx"`},
-		{fmt.Sprintf(kml, kmlLine+kmlLine), "more than one LineString"},
+		{fmt.Sprintf(kml, kmlLine+kmlLine), "there twice"},
 		{fmt.Sprintf(kml, "<Point><coordinates>10.5,50</coordinates></Point>"), "has a Point, want a LineString"},
-		{
-			fmt.Sprintf(kml, "<LineString><coordinates>10.5, 50, 0 10.75, 50.25, 0</coordinates></LineString>"),
-			"without spaces",
-		},
+		{`{"type":"Polygon","coordinates":[[[10,50],[11,50],[11,51],[10,50]]]}`, "truceline accord line"},
 		{fmt.Sprintf(kml, "<LineString>"), "no KML that can be read"},
 	} {
 		if got, err := lineFrom(t, c[0]); err == nil || !strings.Contains(err.Error(), c[1]) {

@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"time"
+
+	"truceline/internal/yamltext"
 )
 
 // Hash is a SHA-256 digest. Its zero value means "none".
@@ -86,11 +88,7 @@ func (t Time) MarshalText() ([]byte, error) { return []byte(t.String()), nil }
 
 // UnmarshalText reads RFC 3339, also with a space between date and time.
 func (t *Time) UnmarshalText(b []byte) error {
-	text := string(b)
-	if len(text) > len(time.DateOnly) && text[len(time.DateOnly)] == ' ' {
-		text = text[:len(time.DateOnly)] + "T" + text[len(time.DateOnly)+1:]
-	}
-	s, err := time.Parse(time.RFC3339Nano, text)
+	s, err := time.Parse(time.RFC3339Nano, yamltext.Time(string(b)))
 	if err != nil {
 		return fmt.Errorf("%w: %.40q is no time such as 2026-03-01T12:00:00Z: date, time, then Z for UTC or an offset such as +02:00", ErrMalformed, b)
 	}

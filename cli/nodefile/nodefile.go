@@ -12,7 +12,6 @@ import (
 	"log/slog"
 	"maps"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -178,9 +177,6 @@ func Sources(b []byte) (in Inputs, err error) {
 	return in, checkSources(in.Sources, in.Inventory != "")
 }
 
-// notFound is how the YAML library calls a field that a struct does not have.
-var notFound = regexp.MustCompile(`not found in type \S+`)
-
 // strictYAML reads one document whose every field must be known. io.EOF: there is none.
 func strictYAML(b []byte, into any) error {
 	if len(b) > MaxSize {
@@ -189,19 +185,12 @@ func strictYAML(b []byte, into any) error {
 	if err := yamltext.Check(b); err != nil && len(bytes.TrimSpace(b)) > 0 {
 		return err
 	}
-	d := yaml.NewDecoder(bytes.NewReader(b))
-	d.KnownFields(true)
-	if err := d.Decode(into); err != nil {
-		if errors.Is(err, io.EOF) {
-			return err
-		}
-		text := strings.ReplaceAll(strings.TrimPrefix(err.Error(), "yaml: "), "unmarshal errors:\n", "")
-		return errors.New(notFound.ReplaceAllString(text, "is unknown here: check its spelling") + unseen(b, text))
+	err := yamltext.Decode(b, into)
+	if err == nil || errors.Is(err, io.EOF) {
+		return err
 	}
-	if err := d.Decode(new(yaml.Node)); !errors.Is(err, io.EOF) {
-		return errors.New("more than one YAML document")
-	}
-	return nil
+	text := yamltext.Message(err)
+	return errors.New(text + unseen(b, text))
 }
 
 // unseen names a tab or a no-break space, which look like spaces in an editor, where the YAML library found a problem.

@@ -1,6 +1,5 @@
-// Package yamltext says in plain words why a file that a person wrote is no YAML text at all, which the YAML library
-// tells by octets, and refuses one that would keep that library busy. It promises a line and what to do; it does not
-// look at what the text says.
+// Package yamltext is the one reader of the YAML that people write: accords, node.yaml, inventories and scenarios.
+// Check explains why a file is not YAML text, and Decode reads numbers, times and texts as their author meant them.
 package yamltext
 
 import (

@@ -7,11 +7,7 @@ import (
 	"io"
 	"math"
 	"path/filepath"
-	"regexp"
-	"strings"
 	"time"
-
-	"gopkg.in/yaml.v3"
 
 	"truceline/internal/durable"
 	"truceline/internal/yamltext"
@@ -83,9 +79,6 @@ func Load(path string) (*Inventory, error) {
 	return inv, nil
 }
 
-// unknown is how the YAML library calls a field that a struct does not have.
-var unknown = regexp.MustCompile(`not found in type \S+`)
-
 // Parse reads an inventory strictly. open reads a StationXML document that it names. The error lists every problem.
 func Parse(b []byte, open func(name string) (*stationxml.Inventory, error)) (*Inventory, error) {
 	if len(b) > MaxFile {
@@ -95,12 +88,8 @@ func Parse(b []byte, open func(name string) (*stationxml.Inventory, error)) (*In
 		return nil, fmt.Errorf("%w: %w", treaty.ErrMalformed, err)
 	}
 	var f file
-	d := yaml.NewDecoder(bytes.NewReader(b))
-	d.KnownFields(true)
-	if err := d.Decode(&f); err != nil && !errors.Is(err, io.EOF) {
-		text := strings.ReplaceAll(strings.TrimPrefix(err.Error(), "yaml: "), "unmarshal errors:\n", "")
-		return nil, fmt.Errorf("%w: %s", treaty.ErrMalformed,
-			unknown.ReplaceAllString(text, "is unknown here: check its spelling"))
+	if err := yamltext.Decode(b, &f); err != nil && !errors.Is(err, io.EOF) {
+		return nil, fmt.Errorf("%w: %s", treaty.ErrMalformed, yamltext.Message(err))
 	}
 	if len(f.Sensors) == 0 || len(f.Sensors) > maxSensors {
 		return nil, fmt.Errorf("%w: %d sensors, want 1 to %d, each with its place", treaty.ErrMalformed, len(f.Sensors),

@@ -1,12 +1,13 @@
 package sources
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"regexp"
 	"strings"
+
+	"truceline/internal/yamltext"
 
 	"gopkg.in/yaml.v3"
 )
@@ -136,11 +137,8 @@ func (p TypedOptions) read(what string, make func() Options) (Options, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s %s: %w", what, p.Type, err)
 		}
-		d := yaml.NewDecoder(bytes.NewReader(b))
-		d.KnownFields(true)
-		if err := d.Decode(into); err != nil && !errors.Is(err, io.EOF) {
-			text := strings.ReplaceAll(strings.TrimPrefix(err.Error(), "yaml: "), "unmarshal errors:\n", "")
-			text = unknown.ReplaceAllString(lineWords.ReplaceAllString(text, ""), "is unknown here: check its spelling")
+		if err := yamltext.Decode(b, into); err != nil && !errors.Is(err, io.EOF) {
+			text := lineWords.ReplaceAllString(yamltext.Message(err), "")
 			return nil, fmt.Errorf("%s %s: %s", what, p.Type, strings.TrimSpace(text))
 		}
 	}

@@ -1,7 +1,6 @@
 package feed
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +10,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"truceline/internal/yamltext"
 	"truceline/testnet/scenarios"
 	"truceline/treaty"
 )
@@ -220,20 +220,17 @@ func Parse(b []byte) (*Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := yaml.NewDecoder(bytes.NewReader(b))
-	d.KnownFields(true)
 	var p problems
 	var types *yaml.TypeError
-	switch err := d.Decode(s); {
+	switch err := yamltext.Decode(b, s); {
 	case errors.As(err, &types):
 		p = append(p, types.Errors...)
+	case errors.Is(err, yamltext.ErrSeveral):
+		p.bad(true, "one document a file, there are more")
 	case errors.Is(err, io.EOF):
 		return nil, errors.New("scenario: the file is empty")
 	case err != nil:
 		return nil, fmt.Errorf("scenario: %w", err)
-	}
-	if err := d.Decode(new(Scenario)); !errors.Is(err, io.EOF) {
-		p.bad(true, "one document a file, there are more")
 	}
 	if s.WithItsEvents {
 		s.addEventsOfModel(&p)

@@ -18,7 +18,7 @@ func (l *linter) lines() {
 		where := fmt.Sprintf("line %d", i+1)
 		if x, y, ok := selfCrossing(a.Vertices, false); ok {
 			l.add(Error, "line-crosses-itself", where, "redraw it: which side is whose cannot be told inside a loop",
-				"its stretch after vertex %d crosses the one after vertex %d", x+1, y+1)
+				"its stretch after vertex %d crosses the one after vertex %d, near %s", x+1, y+1, place(a.Vertices[y]))
 		}
 		if l.shape(where, a.Vertices) {
 			l.sides(where, a.Vertices)
@@ -52,7 +52,7 @@ func (l *linter) areas() {
 		if z.Band == nil {
 			if x, y, ok := selfCrossing(z.Ring, true); ok {
 				l.add(Error, "ring-crosses-itself", where, "redraw it: a zone is one simple ring",
-					"its edge after vertex %d crosses the one after vertex %d", x+1, y+1)
+					"its edge after vertex %d crosses the one after vertex %d, near %s", x+1, y+1, place(z.Ring[y]))
 			}
 			l.shape(where, z.Ring)
 			if own := l.side(z, where); z.Party != "" && own {

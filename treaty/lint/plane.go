@@ -26,14 +26,19 @@ func cross(a, b, c, d treaty.Position) bool {
 
 // selfCrossing finds two stretches of a line, or closed ring, that meet though they do not follow each other.
 func selfCrossing(ps []treaty.Position, ring bool) (x, y int, ok bool) {
-	n := len(ps) - 1
-	for i := range n {
-		for k := i + 2; k < n; k++ {
-			if ring && i == 0 && k == n-1 {
+	var legs []int // the vertices at which a leg begins: a repeated vertex begins none
+	for i := 1; i < len(ps); i++ {
+		if ps[i].LatE7 != ps[i-1].LatE7 || ps[i].LonE7 != ps[i-1].LonE7 {
+			legs = append(legs, i-1)
+		}
+	}
+	for i, x := range legs {
+		for k := i + 2; k < len(legs); k++ {
+			if ring && i == 0 && k == len(legs)-1 {
 				continue
 			}
-			if cross(ps[i], ps[i+1], ps[k], ps[k+1]) {
-				return i, k, true
+			if y := legs[k]; cross(ps[x], ps[x+1], ps[y], ps[y+1]) {
+				return x, y, true
 			}
 		}
 	}

@@ -1,0 +1,198 @@
+package yamltext
+
+import (
+	"bytes"
+	"encoding"
+	"errors"
+	"fmt"
+	"io"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+	"gopkg.in/yaml.v3"
+)
+
+// ErrSeveral means that a file has more than one YAML document.
+var ErrSeveral = errors.New("more than one YAML document in one file")
+
+// Decode reads one document into a value, and refuses unknown fields. It departs from YAML where YAML would change what
+// a person wrote:
+//
+//   - 045 is 45, and not an octal number;
+//   - a whole number with a fraction, such as 10.000, is refused instead of cut off;
+//   - a time may be written as Time accepts it;
+//   - a text that "#2" would cut short is refused.
+//
+// It returns io.EOF if there is no document, and a *yaml.TypeError that lists the problems at single places.
+func Decode(b []byte, into any) error {
+	b, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), b)
+	if err != nil {
+		return err
+	}
+	var doc yaml.Node
+	if err := yaml.Unmarshal(b, &doc); err != nil {
+		return err
+	}
+	var r review
+	r.comments(&doc)
+	r.values(&doc, reflect.TypeOf(into))
+	d := yaml.NewDecoder(bytes.NewReader(r.corrected(b)))
+	d.KnownFields(true)
+	err = d.Decode(into)
+	if types, ok := errors.AsType[*yaml.TypeError](err); ok {
+		for _, problem := range types.Errors {
+			r.problems = append(r.problems, notFound.ReplaceAllString(problem, "is unknown here: check its spelling"))
+		}
+	} else if err != nil {
+		return err
+	}
+	if len(r.problems) > 0 {
+		return &yaml.TypeError{Errors: r.problems}
+	}
+	if !errors.Is(d.Decode(new(yaml.Node)), io.EOF) {
+		return ErrSeveral
+	}
+	return nil
+}
+
+// Message returns an error of Decode without the library's prefixes.
+func Message(err error) string {
+	return strings.ReplaceAll(strings.TrimPrefix(err.Error(), "yaml: "), "unmarshal errors:\n", "")
+}
+
+var (
+	notFound     = regexp.MustCompile(`not found in type \S+`)
+	leadingZeros = regexp.MustCompile(`^([-+]?)0+(\d+)$`)
+	fraction     = regexp.MustCompile(`^[-+]?\d+\.(?:\d{3}|\d*[1-9]\d*)$`)
+	timestamp    = regexp.MustCompile(
+		`^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d)(:\d\d(?:\.\d+)?)? ?(?:([Zz]|UTC)|([-+]\d\d)(?::?(\d\d))?)$`)
+)
+
+// Time returns a time as RFC 3339 has it. The time may have a space for its T, no seconds, and an offset such as +0200,
+// +02 or UTC. Any other text is returned unchanged.
+func Time(s string) string {
+	m := timestamp.FindStringSubmatch(s)
+	if m == nil {
+		return s
+	}
+	offset := "Z"
+	if m[4] == "" {
+		offset = m[5] + ":" + (m[6] + "00")[:2]
+	}
+	if m[3] == "" {
+		m[3] = ":00"
+	}
+	return m[1] + "T" + m[2] + m[3] + offset
+}
+
+// review collects what is wrong with a document, and the scalars to be respelt before the library reads them.
+type review struct {
+	problems []string
+	edits    []edit // in the order of the text
+}
+
+type edit struct {
+	scalar *yaml.Node
+	value  string
+}
+
+func (r *review) refuse(n *yaml.Node, format string, args ...any) {
+	r.problems = append(r.problems, fmt.Sprintf("line %d: ", n.Line)+fmt.Sprintf(format, args...))
+}
+
+// comments refuses a comment without a space after its # behind words, or one that is a number behind a word.
+func (r *review) comments(n *yaml.Node) {
+	rest, _ := strings.CutPrefix(n.LineComment, "#")
+	if n.Kind == yaml.ScalarNode && n.Style == 0 && n.Tag == "!!str" && rest != "" && !strings.ContainsAny(rest[:1], " \t#") &&
+		(strings.Contains(n.Value, " ") || rest[0] >= '0' && rest[0] <= '9') {
+		r.refuse(n, "YAML takes %.30q for a comment and cuts the text there: put the text in quotes, or write a space after #",
+			n.LineComment)
+	}
+	for _, child := range n.Content {
+		r.comments(child)
+	}
+}
+
+// values reviews the scalars of a node by the type that they are read into.
+func (r *review) values(n *yaml.Node, t reflect.Type) {
+	for t != nil && t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	switch {
+	case t == nil:
+	case n.Kind == yaml.DocumentNode:
+		r.values(n.Content[0], t)
+	case t == reflect.TypeFor[time.Time]():
+		r.respell(n, Time(n.Value))
+	case readsItself(t):
+	case n.Kind == yaml.SequenceNode && (t.Kind() == reflect.Slice || t.Kind() == reflect.Array):
+		for _, item := range n.Content {
+			r.values(item, t.Elem())
+		}
+	case n.Kind == yaml.MappingNode:
+		for pair := range slices.Chunk(n.Content, 2) {
+			r.values(pair[1], fieldType(t, pair[0].Value))
+		}
+	case n.Kind == yaml.ScalarNode && n.Style == 0 && t.Kind() >= reflect.Int && t.Kind() <= reflect.Float64:
+		if t.Kind() < reflect.Float32 && t != reflect.TypeFor[time.Duration]() && fraction.MatchString(n.Value) {
+			r.refuse(n, "%s is not a whole number: write it without a point", n.Value)
+		}
+		r.respell(n, leadingZeros.ReplaceAllString(n.Value, "$1$2"))
+	}
+}
+
+func readsItself(t reflect.Type) bool {
+	p := reflect.PointerTo(t)
+	return t == reflect.TypeFor[yaml.Node]() || p.Implements(reflect.TypeFor[yaml.Unmarshaler]()) ||
+		p.Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
+}
+
+// fieldType returns the type of a map's values or of a struct's field, or nil.
+func fieldType(t reflect.Type, key string) reflect.Type {
+	for t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	if t.Kind() == reflect.Map {
+		return t.Elem()
+	}
+	for i := 0; t.Kind() == reflect.Struct && i < t.NumField(); i++ {
+		f := t.Field(i)
+		name, options, _ := strings.Cut(f.Tag.Get("yaml"), ",")
+		if strings.Contains(options, "inline") {
+			if inner := fieldType(f.Type, key); inner != nil {
+				return inner
+			}
+		} else if name == key || name == "" && strings.ToLower(f.Name) == key {
+			return f.Type
+		}
+	}
+	return nil
+}
+
+func (r *review) respell(n *yaml.Node, value string) {
+	if value != n.Value {
+		r.edits = append(r.edits, edit{n, value})
+	}
+}
+
+// corrected applies the edits to the text, because only a decoder of text can refuse unknown fields.
+func (r *review) corrected(b []byte) []byte {
+	if len(r.edits) == 0 {
+		return b
+	}
+	lines := lineEnd.FindAllString(string(b), -1)
+	for _, e := range slices.Backward(r.edits) {
+		line := []rune(lines[e.scalar.Line-1])
+		at := min(e.scalar.Column-1, len(line))
+		lines[e.scalar.Line-1] = string(line[:at]) + strings.Replace(string(line[at:]), e.scalar.Value, e.value, 1)
+	}
+	return []byte(strings.Join(lines, ""))
+}
+
+// lineEnd matches a line with its end, as YAML counts lines.
+var lineEnd = regexp.MustCompile(`[^\r\n\x{85}\x{2028}\x{2029}]*(?:\r\n|[\r\n\x{85}\x{2028}\x{2029}]|$)`)

@@ -1,0 +1,58 @@
+package treaty
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// meetE7 is how far apart the ends of two pieces may be and still meet: about a metre.
+const meetE7 = 100
+
+// maxLinePieces bounds the pieces of one line, each of which is compared with all others.
+const maxLinePieces = 2000
+
+// joinPieces joins pieces that meet end to end, in any order. The line runs the way of the first piece.
+func joinPieces(pieces [][]Position) ([]Position, error) {
+	pieces = slices.DeleteFunc(pieces, func(p []Position) bool { return len(p) == 0 })
+	if len(pieces) == 0 {
+		return nil, nil
+	}
+	if len(pieces) > maxLinePieces {
+		return nil, fmt.Errorf("the line has %d pieces, at most %d: merge them", len(pieces), maxLinePieces)
+	}
+	line, rest := pieces[0], pieces[1:]
+	for range 2 { // extend its end, turn it around, and do so again
+		for i := 0; i < len(rest); i++ {
+			end, next := line[len(line)-1], rest[i]
+			if !meet(end, next[0]) {
+				slices.Reverse(next)
+			}
+			if meet(end, next[0]) {
+				line, rest, i = append(line, next[1:]...), slices.Delete(rest, i, i+1), -1
+			}
+		}
+		slices.Reverse(line)
+	}
+	if len(rest) > 0 {
+		at := rest[0][0]
+		return nil, fmt.Errorf("the piece that ends at latitude %s, longitude %s does not meet an end of the line: "+
+			"close the gap, or give the piece a line of its own", formatDecimal(at.LatE7, 7), formatDecimal(at.LonE7, 7))
+	}
+	if len(pieces) > 1 && meet(line[0], line[len(line)-1]) {
+		return nil, errors.New("the pieces lead back to where they begin: remove a piece that is there twice")
+	}
+	return line, nil
+}
+
+func meet(a, b Position) bool {
+	return max(a.LatE7-b.LatE7, b.LatE7-a.LatE7, a.LonE7-b.LonE7, b.LonE7-a.LonE7) <= meetE7
+}
+
+// withoutRepeats drops each vertex that is at the place of the one before it.
+func withoutRepeats(ps []Position) []Position {
+	return slices.CompactFunc(ps, func(a, b Position) bool { return a.LatE7 == b.LatE7 && a.LonE7 == b.LonE7 })
+}
+
+// heldLand is the advice for a polygon where a line is wanted.
+const heldLand = "truceline accord line makes a line of the edge of held land, without its pockets"
