@@ -59,6 +59,7 @@ func Command() *ucli.Command {
 				Name: "lint", Usage: "explain an accord's or template's rules in plain words, and what is wrong with them", ArgsUsage: "ACCORD|TEMPLATE",
 				Action: accordLint, Flags: append(landFlags(), beforeFlag()),
 			},
+			lineCommand(out),
 			planCommand(),
 			{
 				Name: "ask", Usage: "say what the rules make of one act at one place", ArgsUsage: "ACCORD|FOUNDING",

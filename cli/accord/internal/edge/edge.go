@@ -1,0 +1,159 @@
+// Package edge makes a contact line of a map of held land. Such maps are polygons, whose edge is partly the front and
+// partly a state border or a coast.
+package edge
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+)
+
+// Point is a longitude and a latitude, in degrees.
+type Point [2]float64
+
+// Ring is the outer edge of a polygon, or of a hole in one. Its last point is not its first.
+type Ring struct {
+	Points []Point
+	Hole   bool
+}
+
+// Area is a part of the map that a line cannot express.
+type Area struct {
+	Kind   string  `json:"kind"` // held land, hole, or loop of the edge
+	Middle Point   `json:"lon_lat"`
+	Km2    float64 `json:"km2"`
+	// LineKm is the distance from its nearest point to the line.
+	LineKm float64 `json:"km_from_line"`
+}
+
+// Line is a part of an edge.
+type Line struct {
+	Points []Point `json:"-"`
+	Km     float64 `json:"km"`
+	// RestKm is the length of the rest of the edge.
+	RestKm float64 `json:"rest_of_edge_km"`
+	// HeldLeft reports whether the held land is on the left, going along the line.
+	HeldLeft bool   `json:"held_land_on_left"`
+	LeftOut  []Area `json:"left_out"` // the nearest first
+}
+
+// maxOffKm is how far from an edge the given ends may be.
+const maxOffKm = 50
+
+// Between returns the edge of held land from its vertex nearest to from, to the one nearest to to. Of the two ways
+// round it takes the one nearer to via, or the shorter if via is nil.
+func Between(rings []Ring, from, to Point, via *Point) (*Line, error) {
+	best, off := -1, math.Inf(1)
+	for i, r := range rings {
+		_, a := nearest(r.Points, from)
+		if _, b := nearest(r.Points, to); !r.Hole && max(a, b) < off {
+			best, off = i, max(a, b)
+		}
+	}
+	if off > maxOffKm {
+		return nil, fmt.Errorf("no polygon has both ends within %d km of its edge: give them as latitude,longitude", maxOffKm)
+	}
+	ring := rings[best].Points
+	first, _ := nearest(ring, from)
+	ring = slices.Concat(ring[first:], ring[:first])
+	last, _ := nearest(ring, to)
+	if last == 0 {
+		return nil, errors.New("both ends are at the same vertex of the edge: choose them farther apart")
+	}
+	with, against := slices.Clone(ring[:last+1]), slices.Concat(ring[last:], ring[:1])
+	slices.Reverse(against)
+	l := &Line{HeldLeft: signedKm2(ring) > 0, LeftOut: []Area{}}
+	turn := length(against) < length(with)
+	if via != nil {
+		_, a := nearest(against, *via)
+		_, w := nearest(with, *via)
+		turn = a < w
+	}
+	if turn {
+		with, against, l.HeldLeft = against, with, !l.HeldLeft
+	}
+	var loops [][]Point
+	l.Points, loops = withoutLoops(with)
+	l.Km, l.RestKm = length(l.Points), length(against)
+	for _, loop := range loops {
+		l.leaveOut("loop of the edge", loop)
+	}
+	for i, r := range rings {
+		if r.Hole {
+			l.leaveOut("hole", r.Points)
+		} else if i != best {
+			l.leaveOut("held land", r.Points)
+		}
+	}
+	slices.SortStableFunc(l.LeftOut, func(a, b Area) int { return int(1000 * (a.LineKm - b.LineKm)) })
+	return l, nil
+}
+
+func (l *Line) leaveOut(kind string, ring []Point) {
+	a := Area{Kind: kind, Km2: math.Abs(signedKm2(ring)), LineKm: math.Inf(1)}
+	for _, p := range ring {
+		_, km := nearest(l.Points, p)
+		a.LineKm = min(a.LineKm, km)
+		a.Middle = Point{a.Middle[0] + p[0]/float64(len(ring)), a.Middle[1] + p[1]/float64(len(ring))}
+	}
+	l.LeftOut = append(l.LeftOut, a)
+}
+
+// withoutLoops cuts out the parts of a line between two legs that cross or touch: the sides are undefined there.
+func withoutLoops(ps []Point) (line []Point, loops [][]Point) {
+	for _, p := range ps {
+		for i := 0; i+2 < len(line); i++ {
+			if touch(line[i], line[i+1], line[len(line)-1], p) {
+				loops = append(loops, slices.Clone(line[i+1:]))
+				line, i = line[:i+1], -1
+			}
+		}
+		if len(line) == 0 || line[len(line)-1] != p {
+			line = append(line, p)
+		}
+	}
+	return line, loops
+}
+
+func touch(a, b, c, d Point) bool {
+	for k := range 2 {
+		if max(a[k], b[k]) < min(c[k], d[k]) || max(c[k], d[k]) < min(a[k], b[k]) {
+			return false
+		}
+	}
+	side := func(p, q, r Point) float64 { return (q[0]-p[0])*(r[1]-p[1]) - (q[1]-p[1])*(r[0]-p[0]) }
+	return side(a, b, c)*side(a, b, d) <= 0 && side(c, d, a)*side(c, d, b) <= 0
+}
+
+const kmPerDegree = 111.2
+
+func km(a, b Point) float64 {
+	return kmPerDegree * math.Hypot((a[0]-b[0])*math.Cos((a[1]+b[1])*math.Pi/360), a[1]-b[1])
+}
+
+func nearest(ps []Point, to Point) (index int, distance float64) {
+	distance = math.Inf(1)
+	for i, p := range ps {
+		if kmPerDegree*math.Abs(p[1]-to[1]) < distance && km(p, to) < distance {
+			index, distance = i, km(p, to)
+		}
+	}
+	return index, distance
+}
+
+func length(ps []Point) (sum float64) {
+	for i := 1; i < len(ps); i++ {
+		sum += km(ps[i-1], ps[i])
+	}
+	return sum
+}
+
+// signedKm2 returns the area of a ring, positive if it runs anticlockwise.
+func signedKm2(ring []Point) (area float64) {
+	for i, p := range ring {
+		q := ring[(i+1)%len(ring)]
+		area += (p[0] - q[0]) * (math.Sin(p[1]*math.Pi/180) + math.Sin(q[1]*math.Pi/180))
+	}
+	return area * kmPerDegree * kmPerDegree * 90 / math.Pi
+}

@@ -1,0 +1,94 @@
+package accord
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/accord/internal/edge"
+	"truceline/cli/term"
+	"truceline/internal/outfile"
+	"truceline/treaty"
+)
+
+func lineCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
+	return &ucli.Command{
+		Name: "line", Usage: "make a contact line from a map of held land", ArgsUsage: "MAP", Action: accordLine,
+		Description: "MAP is GeoJSON or KML with the polygons that one party holds. The line is\n" +
+			"their edge between two points. The command lists the areas that it left out.",
+		Flags: []ucli.Flag{
+			term.Text("from", "", "where the line begins: `LAT,LON`"),
+			term.Text("to", "", "where the line ends: `LAT,LON`"),
+			term.Text("via", "", "a `LAT,LON` near the line (default: the shorter way round)"),
+			out("line.geojson", "`FILE` to write"), term.JSONFlag(),
+		},
+	}
+}
+
+func accordLine(c *ucli.Context) error {
+	if err := errors.Join(term.ArgCount(c, 1, 1, "one map"), term.RequireFlags(c, "from", "to")); err != nil {
+		return term.BadInput(err)
+	}
+	points := map[string]*edge.Point{}
+	for _, flag := range []string{"from", "to", "via"} {
+		p, err := parsePlace(c.String(flag))
+		if err != nil {
+			return term.Usagef("--%s: %w", flag, err)
+		}
+		if p != nil {
+			lat, lon := p.Degrees()
+			points[flag] = &edge.Point{lon, lat}
+		}
+	}
+	b, err := term.ReadFile(c.Args().First(), edge.MaxFile)
+	if err != nil {
+		return err
+	}
+	rings, err := edge.Read(b)
+	if err != nil {
+		return term.Usagef("%s: %w", c.Args().First(), err)
+	}
+	line, err := edge.Between(rings, *points["from"], *points["to"], points["via"])
+	if err != nil {
+		return term.Usagef("%s: %w", c.Args().First(), err)
+	}
+	if b, err = json.Marshal(treaty.Geometry{Type: "LineString", Coordinates: line.Points}); err != nil {
+		return err
+	}
+	if err := outfile.Write(c.Context, c.String("out"), append(b, '\n'), 0o644); err != nil {
+		return term.BadInput(err)
+	}
+	if c.Bool("json") {
+		return term.PrintJSON(c, map[string]any{"file": c.String("out"), "vertices": len(line.Points), "line": line})
+	}
+	sayLine(c, line)
+	return nil
+}
+
+func sayLine(c *ucli.Context, l *edge.Line) {
+	place := func(p edge.Point) string {
+		return cardinal(treaty.Position{LatE7: int64(math.Round(p[1] * 1e7)), LonE7: int64(math.Round(p[0] * 1e7))})
+	}
+	side := "right: list its holder second"
+	if l.HeldLeft {
+		side = "left: list its holder first"
+	}
+	term.Printf(c, "%s: %.0f km, %d vertices\nIt runs from %s to %s.\nThe held land is on its %s under parties.\n",
+		term.Printable(c.String("out")), l.Km, len(l.Points), place(l.Points[0]), place(l.Points[len(l.Points)-1]), side)
+	term.Printf(c, "Left out:\n  the other %.0f km of the edge\n", l.RestKm)
+	const listed = 12
+	for _, a := range l.LeftOut[:min(len(l.LeftOut), listed)] {
+		term.Printf(c, "  %s, %s km2, at %s, %.0f km from the line\n", a.Kind, fmt.Sprint(math.Round(a.Km2*100)/100),
+			place(a.Middle), a.LineKm)
+	}
+	if more := len(l.LeftOut) - listed; more > 0 {
+		term.Printf(c, "  %d more areas farther away; --json lists them\n", more)
+	}
+	if len(l.LeftOut) > 0 {
+		term.Printf(c, "A line cannot have pockets: these areas count for the side that they lie on.\n"+
+			"Make a pocket near the line a zone of kind buffer, where no party is accused.\n")
+	}
+}
