@@ -1,6 +1,7 @@
 package sensorio
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -173,17 +174,41 @@ func (s *Stream) Close() error {
 	return s.r.Close()
 }
 
-// NDJSON decodes canonical lines: a message is one line.
+// NDJSON decodes canonical lines. A message is one line, or several where the transport does not split them, as in MQTT.
 type NDJSON struct{}
 
 // Name is the decoder's name and version.
 func (NDJSON) Name() string { return "ndjson/1" }
 
-// Decode reads one line.
+// Decode reads the lines of a message. A bad line does not keep the others from being read.
 func (NDJSON) Decode(r Raw) ([]treaty.Detection, error) {
 	d, err := ndjson.Decode(r.Bytes)
+	if first, rest, _ := bytes.Cut(bytes.TrimSpace(r.Bytes), []byte{'\n'}); err != nil && len(rest) > 0 &&
+		bytes.HasSuffix(bytes.TrimSpace(first), []byte{'}'}) {
+		return decodeLines(r.Bytes)
+	}
 	if err != nil {
 		return nil, err
 	}
 	return []treaty.Detection{d}, nil
+}
+
+func decodeLines(message []byte) (ds []treaty.Detection, err error) {
+	const maxProblems = 10
+	var errs []error
+	number, hash := 0, treaty.HashOf(message)
+	for line := range bytes.Lines(message) {
+		number++
+		if line = bytes.TrimSpace(line); len(line) == 0 {
+			continue
+		}
+		d, err := ndjson.Decode(line)
+		if err == nil {
+			d.Raw = hash // the raw log has the message, and not its lines
+			ds = append(ds, d)
+		} else if len(errs) < maxProblems {
+			errs = append(errs, fmt.Errorf("line %d: %w", number, err))
+		}
+	}
+	return ds, errors.Join(errs...)
 }

@@ -25,13 +25,17 @@ func Fixed(offset time.Duration) Zone {
 // Known says whether the zone knows its offset.
 func (z Zone) Known() bool { return z.rules != nil }
 
-// Offset reads an offset from UTC: Z, +03:00, +0300, +03.
+// Offset reads an offset from UTC: Z, +03:00, +3:00, +0300, +03.
 func Offset(s string) (time.Duration, error) {
 	if s == "Z" || s == "UTC" {
 		return 0, nil
 	}
+	padded := s
+	if strings.Index(s, ":") == 2 {
+		padded = s[:1] + "0" + s[1:]
+	}
 	for _, form := range []string{"-07:00", "-0700", "-07"} {
-		if t, err := time.Parse(form, s); err == nil {
+		if t, err := time.Parse(form, padded); err == nil {
 			_, seconds := t.Zone()
 			return time.Duration(seconds) * time.Second, nil
 		}

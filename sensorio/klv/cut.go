@@ -6,30 +6,49 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"truceline/sensorio"
 	"truceline/treaty"
 )
 
-// memory holds the items that are sent now and then and change what others mean.
-type memory map[Tag][]byte
+// memory holds the items that a set may leave out.
+type memory map[Tag]remembered
 
-// join puts before a set what it leaves out of them. A set that is malformed is left as it is, for the decoder to say
-// so.
+type remembered struct {
+	value []byte
+	sent  int64 // item 2 of its set, microseconds
+}
+
+var (
+	// lasting items are sent now and then, and hold until they change.
+	lasting = []Tag{OperationalMode, LeapSeconds, CorrectionOffset}
+	// onChange items hold for onChangeUs after they were sent (MISB ST 0107, report on change).
+	onChange = []Tag{
+		SensorLatitude, SensorLongitude, SensorAltitude, SensorHeight, SensorHeightHigh, Flags,
+		TargetLatitude, TargetLongitude, TargetElevation, TargetCE90, TargetLE90,
+	}
+)
+
+const onChangeUs = 30_000_000
+
+// join puts before a set the items that it leaves out. A malformed set is left as it is, for the decoder to report.
 func (m memory) join(set []byte) []byte {
 	s, rest, err := Parse(set)
 	if err != nil || len(rest) > 0 { // or it has one before it already
 		return set
 	}
 	const most = 8 // bytes of an item: longer ones are malformed, and would be copied before each set
+	now := raw(s.Bytes(TimeStamp), false)
 	var before Set
-	for _, t := range []Tag{OperationalMode, LeapSeconds, CorrectionOffset} {
-		if b := s.Bytes(t); len(b) > most {
-			continue
-		} else if b != nil {
-			m[t] = bytes.Clone(b)
-		} else if m[t] != nil {
-			before = append(before, Item{t, m[t]})
+	for _, t := range slices.Concat(lasting, onChange) {
+		b, last, lasts := s.Bytes(t), m[t], slices.Contains(lasting, t)
+		switch {
+		case len(b) > most:
+		case b != nil || s.has(t) && !lasts: // an empty item means unknown
+			m[t] = remembered{bytes.Clone(b), now}
+		case last.value != nil && (lasts || now >= last.sent && now-last.sent <= onChangeUs):
+			before = append(before, Item{t, last.value})
 		}
 	}
 	if before == nil {

@@ -73,6 +73,11 @@ func (c Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 			if s, err = s.amended(); err != nil {
 				return nil, err
 			}
+			for _, t := range onChange {
+				if !s.has(t) && before.has(t) {
+					s = append(s, Item{t, before.Bytes(t)})
+				}
+			}
 			return c.set(s, before, treaty.HashOf(r.Bytes))
 		}
 		before, b = s, rest

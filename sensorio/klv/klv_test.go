@@ -381,3 +381,22 @@ func TestInvalidImage(t *testing.T) {
 		t.Errorf("%+v, %v", ds, err)
 	}
 }
+
+// Would catch a target that is lost because unchanged items are left out, or that is kept for ever.
+func TestReportOnChange(t *testing.T) {
+	const first = 1_795_435_200_500_000
+	m := memory{}
+	m.join(Append(nil, look(Item{Flags, []byte{AutoTrackOn}})))
+	for _, c := range []struct {
+		set  Set
+		want int
+	}{
+		{Set{whole(TimeStamp, first+29e6)}, 2},
+		{Set{whole(TimeStamp, first+29.5e6), {TargetLatitude, nil}}, 1},
+		{Set{whole(TimeStamp, first+31e6)}, 0},
+	} {
+		if ds, err := decoder().Decode(sensorio.Raw{Bytes: m.join(Append(nil, c.set))}); len(ds) != c.want || err != nil {
+			t.Errorf("%v: %d detections, %v", c.set, len(ds), err)
+		}
+	}
+}

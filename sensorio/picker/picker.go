@@ -34,7 +34,7 @@ type Joint struct {
 	// Bad is how many samples were no numbers, or too large; the picker has begun anew after them.
 	Bad int
 	// Flat is how many samples stood still to the last bit, after Config.Before of them had: a dead sensor, or a
-	// recorder that fills a gap. The picker has begun anew after them.
+	// recorder that fills a gap. Zeros in a channel far from zero count at once. The picker has begun anew after them.
 	Flat int
 }
 
@@ -56,7 +56,9 @@ type Picker struct {
 	previous int64 // and of the one before it
 	pending  bool  // its onset is still to be found
 	last     float64
-	still    int // samples in a row that equal last
+	still    int     // samples in a row that equal last
+	jitter   float64 // mean difference between neighbouring samples
+	filled   bool    // a gap that was filled with zeros goes on
 	ratio    float64
 
 	window, curve []float64
@@ -102,6 +104,15 @@ func (p *Picker) Push(at treaty.Time, x []float64, emit func(Pick)) (j Joint) {
 			p.begun = false
 			continue
 		}
+		// A signal does not jump from its level to exactly zero, but a converter that fills a gap does.
+		if p.filled = v == 0 && (p.filled || p.begun && p.n > fillAfter && math.Abs(p.last) > fillJump*p.jitter); p.filled {
+			j.Flat++
+			p.begun = false
+			continue
+		}
+		if p.begun {
+			p.jitter += (math.Abs(v-p.last) - p.jitter) * max(p.stepShort, 1/float64(p.n))
+		}
 		if p.begun && v == p.last {
 			if p.still++; p.still > p.before {
 				j.Flat++
@@ -117,6 +128,9 @@ func (p *Picker) Push(at treaty.Time, x []float64, emit func(Pick)) (j Joint) {
 	}
 	return j
 }
+
+// A zero begins a filled gap if it comes after fillAfter samples, by a step of fillJump times their usual one.
+const fillAfter, fillJump = 16, 20
 
 // begin starts anew with the sample v.
 func (p *Picker) begin(at treaty.Time, v float64) {

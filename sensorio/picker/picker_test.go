@@ -351,3 +351,19 @@ func BenchmarkPicker(b *testing.B) {
 	b.ReportMetric(float64(b.N)*float64(len(x))/b.Elapsed().Seconds()/100, "channels")
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/float64(len(x)), "ns/sample")
 }
+
+// Would catch an onset where a converter has filled a short gap with zeros.
+func TestGapFilledWithZeros(t *testing.T) {
+	for _, n := range []int{1, 40} {
+		cfg := Seismic(100)
+		x, onset := scenes[3].make(rand.New(rand.NewPCG(1, 2)), -100)
+		clear(x[int(onset):][:n])
+		p, err := New(cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if j := p.Push(epoch, x, func(k Pick) { t.Errorf("%d zeros gave an onset", n) }); j.Flat != n {
+			t.Errorf("%d zeros: %+v", n, j)
+		}
+	}
+}

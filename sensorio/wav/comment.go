@@ -3,6 +3,7 @@ package wav
 import (
 	"bytes"
 	"encoding/binary"
+	"fmt"
 	"io"
 	"regexp"
 	"time"
@@ -20,18 +21,23 @@ const (
 // How recorders write into a file when it was begun.
 var (
 	// AudioMoth, in LIST: Recorded at 08:15:00.250 12/05/2026 (UTC+2) by AudioMoth ...
-	recordedAt = regexp.MustCompile(`Recorded at (\d\d:\d\d:\d\d)(?:\.(\d+))? (\d\d/\d\d/\d{4}) \(UTC(?:([+-])(\d\d?)(?::(\d\d))?)?\)`)
+	recordedAt = regexp.MustCompile(`Recorded at (\d\d:\d\d:\d\d)(?:\.(\d+))? (\d\d/\d\d/\d{4}) \(UTC([^)]{0,12})\)`)
 	// GUANO, in guan; and Wildlife Acoustics, in wamd
-	begun = regexp.MustCompile(`(?s)(?:Timestamp: *|\x05\x00....)(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d+))?(?: ?(?:(Z)|([+-])(\d\d):?(\d\d)))?`)
+	begun = regexp.MustCompile(`(?s)(?:Timestamp: *|\x05\x00....)(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d+))?([ -~]{0,16})`)
 	// the creation date of LIST: editors write one too, so it counts only with its offset
-	created = regexp.MustCompile(`(?s)ICRD....(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d+))? ?(?:(Z)|([+-])(\d\d):?(\d\d))`)
+	created = regexp.MustCompile(`(?s)ICRD....(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d+))?( ?(?:[Z+-]|UTC|GMT)[ -~]{0,12})`)
+	// what follows the time of either
+	offsetBehind = regexp.MustCompile(`^ ?\(?(?:UTC|GMT|Z|(?:UTC|GMT)?([+-])(\d\d?)(?::?(\d\d))?(?::00)?)(?:[ ),;]|$)`)
+	mayBeOffset  = regexp.MustCompile(`^ ?\(?(?:[+-]|UTC|GMT)`)
+	// EBU Tech 3285 allows any of - _ : space and full stop between the numbers
+	separators = regexp.MustCompile(`[-_: .]`)
 )
 
 // Recorded finds when a WAV file was begun, by what its recorder wrote into it, before the samples or behind them. ok
 // is false where that is not said with an offset from UTC, and for other files.
 func Recorded(r io.ReadSeeker) (at treaty.Time, ok bool) {
 	s, ok := stampInFile(r)
-	if !ok || s.offset == nil {
+	if !ok || s.offset == nil || s.err != nil {
 		return 0, false
 	}
 	return treaty.TimeOf(s.local.Add(-*s.offset)), true
@@ -78,9 +84,8 @@ func stampInFile(r io.ReadSeeker) (s stamp, ok bool) {
 // midnight. Editors write there when they made the file, and count from the beginning of their project: only where
 // both agree has a recorder written them.
 func timecode(b []byte, rate int64) (s stamp, ok bool) {
-	const date, clock, samples, end = 320, 330, 338, 346
-	if len(b) < end || rate == 0 || !s.set("2006-01-02 15:04:05", string(b[date:clock])+" "+string(b[clock:samples]),
-		"") {
+	const date, samples, end = 320, 338, 346
+	if len(b) < end || rate == 0 || !s.set("20060102150405", separators.ReplaceAllString(string(b[date:samples]), ""), "") {
 		return s, false
 	}
 	count := binary.LittleEndian.Uint64(b[samples:])
@@ -90,6 +95,9 @@ func timecode(b []byte, rate int64) (s stamp, ok bool) {
 	since := time.Duration(count/uint64(rate))*time.Second + time.Duration(count%uint64(rate)*1e9/uint64(rate))
 	exact := s.local.Truncate(24 * time.Hour).Add(since)
 	if exact.Sub(s.local).Abs() > 2*time.Second {
+		if count > 0 {
+			s.timeReference = exact
+		}
 		return s, false
 	}
 	s.local, s.unit = exact, time.Microsecond
@@ -105,8 +113,9 @@ func stampIn(b []byte) (s stamp, ok bool) {
 		return out
 	}
 	if m := text(recordedAt.FindSubmatch(b)); m != nil {
-		s.byAudioMoth = bytes.Contains(b, []byte("by AudioMoth"))
-		return s, s.set("15:04:05 02/01/2006", m[1]+" "+m[3], m[2]) && s.ahead(m[4], m[5], m[6])
+		s.byAudioMoth = bytes.Contains(b, []byte("by AudioMoth")) || bytes.Contains(b, []byte("during deployment"))
+		s.setOffset("UTC" + m[4])
+		return s, s.set("15:04:05 02/01/2006", m[1]+" "+m[3], m[2])
 	}
 	m := text(begun.FindSubmatch(b))
 	if m == nil {
@@ -115,11 +124,17 @@ func stampIn(b []byte) (s stamp, ok bool) {
 	if m == nil || !s.set(time.DateTime, m[1]+" "+m[2], m[3]) {
 		return s, false
 	}
-	return s, m[4]+m[5] == "" || s.ahead(m[5], m[6], m[7])
+	s.setOffset(m[4])
+	return s, true
 }
 
-// ahead sets the offset, from its sign, hours and minutes; without them it is UTC.
-func (s *stamp) ahead(sign, hours, minutes string) bool {
-	s.offset = offsetOf(sign, hours, minutes)
-	return s.offset != nil
+// setOffset reads the text behind a time. An offset that cannot be read is an error, because the configured zone may be
+// hours away from it.
+func (s *stamp) setOffset(text string) {
+	if m := offsetBehind.FindStringSubmatch(text); m != nil {
+		s.offset = offsetOf(m[1], m[2], m[3])
+	}
+	if s.offset == nil && (mayBeOffset.MatchString(text) || zoneName.MatchString(text)) {
+		s.err = fmt.Errorf("its recorder wrote %q, which is not an offset from UTC: set start", text)
+	}
 }

@@ -14,6 +14,9 @@ import (
 var (
 	// A date and a time of day as recorders write them into names: 20260512_081500, 2026-05-12T08-15-00.250.
 	timeInName = regexp.MustCompile(`(?:^|\D)(\d{4})-?(\d\d)-?(\d\d)[T_ -]?(\d\d)[-:]?(\d\d)[-:]?(\d\d)(?:[.,](\d{1,9}))?(?:\D|$)`)
+	// 2026-05-12 8.15.00 PM, 20260512_081500pm. AM before a digit names a recorder.
+	twelveHours = regexp.MustCompile(
+		`(?i)(\d{4}-?\d\d-?\d\d)(?:[T_ -]| at )?(\d\d?)[-:._]?(\d\d)[-:._]?(\d\d(?:[.,]\d{1,9})?)[ _\x{a0}\x{202f}-]?([AP])\.?M([^a-z\d]|$)`)
 	// 20260512_081500_250
 	numberBehind = regexp.MustCompile(`^_(\d{3})(?:\D|$)`)
 )
@@ -21,6 +24,7 @@ var (
 // localTime finds the time of day and date in a name as it stands there, without regard to its offset, and what follows
 // it.
 func localTime(name string) (s stamp, rest string, ok bool) {
+	name = in24Hours(name)
 	m := timeInName.FindStringSubmatchIndex(name)
 	if m == nil {
 		return s, "", false
@@ -38,6 +42,22 @@ func localTime(name string) (s stamp, rest string, ok bool) {
 		s.number, _ = strconv.Atoi(m[1])
 	}
 	return s, rest, ok
+}
+
+// in24Hours returns a name with its time on the 24-hour clock.
+func in24Hours(name string) string {
+	m := twelveHours.FindStringSubmatch(name)
+	if m == nil {
+		return name
+	}
+	hour, _ := strconv.Atoi(m[2]) // digits
+	if hour < 1 || hour > 12 {
+		return name
+	}
+	if hour %= 12; strings.EqualFold(m[5], "P") {
+		hour += 12
+	}
+	return strings.Replace(name, m[0], fmt.Sprintf("%s_%02d%s%s%s", m[1], hour, m[3], m[4], m[6]), 1)
 }
 
 // stampInName finds the time in a file's name, with the offset from UTC that the name states.

@@ -14,6 +14,8 @@ const number = `(\d\d)(?:[:_-]?(\d\d))?(?:[^\d.]|\.\D|$)`
 var (
 	// 20260512T081500+0200_REC (Frontier Labs), 20260512_081500-05:00
 	behindTime = regexp.MustCompile(`^[ _(\[]*([+-])` + number)
+	// 20260512_081500+3, 20260512_081500-5:00
+	shortHour = regexp.MustCompile(`^[ _(\[]*(?:(\+)(\d)(?:[:_-]?(\d\d))?|(-)(\d):(\d\d))(?:[^\d.]|\.\D|$)`)
 	// 20260512_081500Z
 	zulu = regexp.MustCompile(`^[ _-]?[Zz](?:[^A-Za-z\d]|$)`)
 	// 2026-05-12-08-15-00-UTC, 20260512_081500(UTC-5), UTC+2_site-3_20260512_081500
@@ -36,6 +38,15 @@ func offsetInName(name, rest string) (*time.Duration, error) {
 			}
 			return d, nil
 		}
+		if m[1] == "+" {
+			return nil, fmt.Errorf("the name %q states an offset from UTC that does not exist: set start", name)
+		}
+	}
+	if m := shortHour.FindStringSubmatch(rest); m != nil {
+		if d := offsetOf(m[1]+m[4], m[2]+m[5], m[3]+m[6]); d != nil {
+			return d, nil
+		}
+		return nil, fmt.Errorf("the name %q states an offset from UTC that does not exist: set start", name)
 	}
 	if zulu.MatchString(rest) {
 		return new(time.Duration), nil

@@ -19,6 +19,9 @@ type stamp struct {
 	// number follows the second behind an underscore: milliseconds with AudioMoth, and others count recordings with
 	// it. -1: none does.
 	number int
+	// timeReference is the first sample's time in a bext chunk whose origination time, local, disagrees with it.
+	timeReference time.Time
+	err           error // why the offset cannot be read
 }
 
 // set reads a time of whole seconds and the digits of their fraction.
@@ -54,6 +57,11 @@ func StartOf(name string, file io.ReadSeeker, zone localtime.Zone) (at Start, ok
 	}
 	s := inName
 	switch {
+	case inside.err != nil:
+		return at, true, fmt.Errorf("%s: %w", name, inside.err)
+	case named && !inside.timeReference.IsZero() && inside.local.Sub(inName.local).Abs() <= 2*time.Second:
+		return at, true, fmt.Errorf("the name of %s says %s, and its TimeReference %s: it may be a later part of a "+
+			"split recording; set start", name, inName, inside.timeReference.Format("15:04:05.999"))
 	case named && told:
 		if s, err = together(name, inName, inside); err != nil {
 			return at, true, err

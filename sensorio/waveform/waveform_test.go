@@ -213,7 +213,7 @@ func TestGaps(t *testing.T) {
 		x := make([]int32, 100)
 		for k := range x {
 			if x[k] = 7; i > 18 {
-				x[k] = int32(k * k)
+				x[k] = int32(k*k + 1)
 			}
 		}
 		b, _, err := miniseed.Format2{}.Append2(nil, h, miniseed.Samples{Ints: x})
