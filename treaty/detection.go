@@ -44,6 +44,8 @@ type Detection struct {
 	// Owner is the party whose vehicle, aircraft, weapon or person it is, by its markings or by who saw it; "" where
 	// the sensor cannot tell. It is a code of the accord's.
 	Owner Party `cbor:"13,keyasint,omitempty" json:"owner,omitempty"`
+	// NotFiring, under rules 2, marks a heavy weapon that was seen standing or driving. It is no evidence of fire.
+	NotFiring bool `cbor:"14,keyasint,omitempty" json:"not_firing,omitempty"`
 
 	Arrival      *Arrival      `cbor:"20,keyasint,omitempty" json:"arrival,omitempty"`
 	Bearing      *Bearing      `cbor:"21,keyasint,omitempty" json:"bearing,omitempty"`
@@ -54,6 +56,14 @@ type Detection struct {
 	Human        *HumanReport  `cbor:"26,keyasint,omitempty" json:"human,omitempty"`
 	Status       *SensorStatus `cbor:"27,keyasint,omitempty" json:"status,omitempty"`
 	Gap          *Gap          `cbor:"28,keyasint,omitempty" json:"gap,omitempty"`
+}
+
+// MotionClass returns the class by which a detection is tracked: a weapon that is not firing moves like a vehicle.
+func (d *Detection) MotionClass() EventClass {
+	if d.NotFiring && d.Class != ClassTank {
+		return ClassVehicle
+	}
+	return d.Class
 }
 
 // Arrival is a wave reaching a sensor at Detection.Time (QuakeML Pick).

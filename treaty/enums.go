@@ -157,6 +157,11 @@ var classNames = names{
 	"TANK", "MISSILE", "DRONE_STRIKE", "AIRCRAFT", "GLIDE_BOMB",
 }
 
+// IsHeavyWeapon reports whether a class names a weapon that a withdrawal clause can forbid.
+func (c EventClass) IsHeavyWeapon() bool {
+	return c == ClassArtillery || c == ClassMortar || c == ClassRocketArtillery || c == ClassTank || c == ClassMissile
+}
+
 func (c EventClass) String() string               { return classNames.text(uint8(c)) }
 func (c EventClass) Valid() bool                  { return classNames.valid(uint8(c)) }
 func (c EventClass) MarshalText() ([]byte, error) { return []byte(c.String()), nil }

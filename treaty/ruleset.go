@@ -67,6 +67,18 @@ func (p Policy) HidesRecipients() bool { return p.Rules >= 2 }
 // JudgesFlights reports whether the rules have passages, strikes and air defence, with their classes and reasons.
 func (p Policy) JudgesFlights() bool { return p.Rules >= 2 }
 
+// JudgesSightings reports whether detections can be NotFiring, so that patrols can show the presence of a weapon.
+func (p Policy) JudgesSightings() bool { return p.Rules >= 2 }
+
+// NearestDetection returns a detection as the rules can say it.
+func (p Policy) NearestDetection(d Detection) Detection {
+	if d.NotFiring && !p.JudgesSightings() { // without the mark a weapon's class would mean fire
+		d.Class, d.NotFiring = ClassVehicle, false
+	}
+	d.Class = p.NearestClass(d.Class)
+	return d
+}
+
 // NearestClass returns a class if the rules have it, or else the nearest that they have.
 func (p Policy) NearestClass(c EventClass) EventClass {
 	if p.JudgesFlights() {
@@ -98,6 +110,9 @@ func (b *Batch) CheckRules(p Policy) error {
 	for i := range b.Detections {
 		if c := b.Detections[i].Class; p.NearestClass(c) != c {
 			return b.wrong(i, fmt.Errorf("%w: class %s needs rules 2", ErrMalformed, c))
+		}
+		if b.Detections[i].NotFiring && !p.JudgesSightings() {
+			return b.wrong(i, fmt.Errorf("%w: not_firing needs rules 2", ErrMalformed))
 		}
 	}
 	return nil

@@ -18,7 +18,7 @@ func Airborne(d *treaty.Detection) bool {
 	if d.Location == nil && d.RangeBearing == nil && (d.Trajectory == nil || len(d.Trajectory.Points) == 0) {
 		return false
 	}
-	switch d.Class {
+	switch d.MotionClass() {
 	case treaty.ClassUAV, treaty.ClassAircraft, treaty.ClassMissile, treaty.ClassGlideBomb, treaty.ClassProjectile:
 		return true
 	case treaty.ClassUndetermined, treaty.ClassOther:

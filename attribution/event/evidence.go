@@ -103,6 +103,9 @@ func Counts(a *treaty.Accord, d *treaty.Detection) bool {
 // transmitter for a few euros would be one more nation and one more way of sensing. What they do is judged apart
 // (packages sight and flight).
 func IsWitness(a *treaty.Accord, d *treaty.Detection) bool {
+	if d.NotFiring {
+		return false
+	}
 	switch d.Class {
 	case treaty.ClassVehicle, treaty.ClassTank, treaty.ClassPerson:
 		if d.Location != nil || d.RangeBearing != nil {

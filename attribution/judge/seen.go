@@ -28,9 +28,9 @@ func (j *Judge) AssessSeen(
 		return a
 	}
 	now := g.Event()
-	a.Class, a.Time, a.Position, a.Covariance = now.ClassGuess, now.Time, now.Position, now.Covariance
-	a.Cites = treaty.NewCites(event.Citable(append(slices.Clone(now.Members), now.Corroborating...)))
 	m := g.Middle()
+	a.Class, a.Time, a.Position, a.Covariance = now.ClassGuess, m.Time(), now.Position, now.Covariance
+	a.Cites = treaty.NewCites(event.Citable(append(slices.Clone(now.Members), now.Corroborating...)))
 	a.Control.A = num.PPM(m.Holds[0])
 	a.Control.B = min(num.PPM(m.Holds[1]), treaty.Certain-a.Control.A)
 	a.Control.Neither = treaty.Certain - a.Control.A - a.Control.B
@@ -51,6 +51,13 @@ func (j *Judge) AssessSeen(
 		why[treaty.ReasonNotResilient] = true
 	}
 	j.accuse(&a, g, need, docket, why)
+	if a.Finding == treaty.Breach && g.Reported() { // a patrol cannot tell an intruder's tank from the holder's
+		holder := slices.IndexFunc(j.accord.Parties, func(p treaty.PartyInfo) bool { return p.Code == a.Party })
+		if j.movers.Intruders(ev, &now, holder) > need {
+			a.Finding, a.Party, a.Clause = treaty.Inconclusive, "", ""
+			why[treaty.ReasonOwnerUnknown] = true
+		}
+	}
 	if a.Finding != treaty.Inconclusive && blocks(why) {
 		a.Finding, a.Party, a.Clause = treaty.Inconclusive, "", ""
 	}

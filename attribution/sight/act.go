@@ -168,6 +168,9 @@ func (j *Finder) acts(w *watcher) (out []Act, marks []sighting) {
 	return out, marks
 }
 
+// Time returns when the act began.
+func (a *Act) Time() treaty.Time { return a.t }
+
 // Modality is how it was seen.
 func (a *Act) Modality() treaty.Modality { return a.by.modality }
 

@@ -31,7 +31,7 @@ func (j *Finder) AirTargets(ev []*event.Evidence, shot *event.Event, party int, 
 	var airborne []*event.Evidence
 	for _, e := range ev {
 		d, age := e.Detection, shot.Time.Sub(e.Detection.Time.Value)
-		if (flies(d.Class) || speeds(d.Class) && d.Arrival == nil) && d.Status == nil && !event.SelfReported(d) &&
+		if (flies(d.Class) || speeds(d.Class) && d.Arrival == nil) && d.Status == nil && !d.NotFiring && !event.SelfReported(d) &&
 			event.Counts(j.accord, d) && age >= -targetAfter && age <= targetHistory {
 			airborne = append(airborne, e)
 		}

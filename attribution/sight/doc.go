@@ -6,6 +6,8 @@
 // radar's plots are followed back to the gun and on to where the shell comes down by our own calculation (Flight),
 // within a budget for each nation.
 //
+// Under rules 2 single reports of a heavy weapon, as patrols make them, are an event too (reported.go).
+//
 // Around a shot it also follows drones, missiles and intruders that the shot may have been aimed at (AirTargets,
 // Intruders).
 //

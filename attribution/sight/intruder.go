@@ -34,7 +34,7 @@ func (j *Finder) Intruders(ev []*event.Evidence, shot *event.Event, party int) (
 	var seen []*event.Evidence
 	for _, e := range ev {
 		d, age := e.Detection, shot.Time.Sub(e.Detection.Time.Value)
-		onGround := d.Class == treaty.ClassPerson || d.Class == treaty.ClassVehicle || d.Class == treaty.ClassTank
+		onGround := d.Class == treaty.ClassPerson || d.MotionClass() == treaty.ClassVehicle || d.Class == treaty.ClassTank
 		if onGround && !event.SelfReported(d) && event.Counts(j.accord, d) && age >= -targetAfter && age <= contestedFor {
 			seen = append(seen, e)
 		}

@@ -2,6 +2,7 @@ package sight
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -135,7 +136,9 @@ type JointAct struct {
 	Over []treaty.Nation
 
 	middle Act
-	owned  []ownerClue
+	// reported is the time of the latest report, if the acts are single reports and not tracks (reported.go).
+	reported treaty.Time
+	owned    []ownerClue
 }
 
 // Middle is the act that liars can push least, of those that saw it begin.
@@ -303,15 +306,18 @@ func (j *Finder) Events(ev []*event.Evidence) (out []event.Event) {
 }
 
 // JointActs are the acts that several nations saw in a window of evidence.
-func (j *Finder) JointActs(ev []*event.Evidence) []*JointAct { return j.groupActs(j.newActs(ev)) }
+func (j *Finder) JointActs(ev []*event.Evidence) []*JointAct {
+	return append(j.groupActs(j.newActs(ev)), j.reportedWeapons(ev)...)
+}
 
 // Event is their public form.
 func (g *JointAct) Event() event.Event {
 	m := g.Middle()
+	t := max(m.t, g.reported) // a search looks only for recent events
 	e := event.Event{
-		Time: m.t, TimeSigma: int64(atOnceSigma), Act: m.What, ClassGuess: m.class, Position: m.position(),
+		Time: t, TimeSigma: int64(atOnceSigma), Act: m.What, ClassGuess: m.class, Position: m.position(),
 		Covariance:    m.covariance(),
-		LatestArrival: m.t.Add(settled), Score: float64(len(g.Acts)), Misfit: 1,
+		LatestArrival: t.Add(settled), Score: float64(len(g.Acts)), Misfit: 1,
 	}
 	e.Mixture = []event.Component{{
 		Weight: treaty.Certain, Time: e.Time, Position: e.Position,
@@ -342,6 +348,11 @@ func (j *Finder) StillThere(e *event.Event, was *treaty.Assessment) bool {
 		return false
 	}
 	o := ground.ECEF(e.Position).Sub(ground.ECEF(was.Position))
+	if e.Act == treaty.ActPresence && j.accord.Policy.JudgesSightings() {
+		variance := float64(e.Covariance.EE+e.Covariance.NN+was.Covariance.EE+was.Covariance.NN) / 1e6
+		return num.Norm3(o[0], o[1], o[2]) <= max(nearby, num.Mul(wholeWay, math.Sqrt(variance))) &&
+			e.Time > was.Time.Add(-sameshot.ReportWindow)
+	}
 	return num.Norm3(o[0], o[1], o[2]) <= nearby &&
 		(event.Within(e.Time, was.Time, settled) || e.Act == treaty.ActPresence && e.Time > was.Time)
 }

@@ -49,7 +49,7 @@ const northOff = 0.0035
 
 // watched reports whether a detection is a look at something that moves or stands, and no witness of a shot.
 func watched(d *treaty.Detection) bool {
-	switch d.Class {
+	switch d.MotionClass() {
 	case treaty.ClassVehicle, treaty.ClassTank, treaty.ClassPerson, treaty.ClassUAV:
 	default:
 		return false
@@ -87,7 +87,7 @@ func (j *Finder) watchers(ev []*event.Evidence) []*watcher {
 
 func (w *watcher) plotOf(e *event.Evidence) plot {
 	d := e.Detection
-	p := plot{ref: e.Ref, t: d.Time.Value, class: d.Class, owner: d.Owner, independent: e.Independent}
+	p := plot{ref: e.Ref, t: d.Time.Value, class: d.MotionClass(), owner: d.Owner, independent: e.Independent}
 	if l := d.Location; l != nil {
 		p.at = w.frame.Local(l.Position)
 		p.ee, p.en, p.nn = float64(float64(l.Covariance.EE)/1e6), float64(float64(l.Covariance.EN)/1e6),

@@ -20,16 +20,16 @@ type Saved struct {
 
 // NewSaved returns an empty log in memory.
 func NewSaved(log *slog.Logger) (*Saved, error) {
-	db, err := pebble.Open("", &pebble.Options{FS: vfs.NewMem(), DisableWAL: true, Logger: quiet{pebble.DefaultLogger}})
+	db, err := pebble.Open("", &pebble.Options{FS: vfs.NewMem(), DisableWAL: true, Logger: quietLogger{pebble.DefaultLogger}})
 	if err != nil {
 		return nil, err
 	}
 	return &Saved{tree: tree{store: store{db: db, prefix: PublicPrefix}, log: log}, db: db}, nil
 }
 
-type quiet struct{ pebble.Logger }
+type quietLogger struct{ pebble.Logger }
 
-func (quiet) Infof(string, ...any) {}
+func (quietLogger) Infof(string, ...any) {}
 
 // DB returns the log's database, which has room for an index. The caller closes it.
 func (s *Saved) DB() *pebble.DB { return s.db }

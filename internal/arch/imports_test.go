@@ -117,7 +117,7 @@ var only = []struct {
 	{
 		"testing",
 		[]string{
-			"treaty/treatytest", "attribution/worldtest", "internal/recordings", "internal/fullset", "testnet/sim",
+			"treaty/treatytest", "attribution/worldtest", "internal/recordings", "internal/fullset", "internal/browsertest", "testnet/sim",
 			"testnet/trucetest",
 		},
 		"testing in a program registers its flags and lets test code run in production; only testnet campaign's own process starts it",

@@ -1,4 +1,5 @@
-package observe
+// Package browsertest drives headless Chromium in tests.
+package browsertest
 
 import (
 	"bufio"
@@ -40,7 +41,8 @@ var sharedChromium = sync.OnceValues(func() (*chromium, error) {
 // running is the shared one, once a test has asked for it.
 var running *chromium
 
-func TestMain(m *testing.M) {
+// Main runs a package's tests and then ends the browser. Call it from TestMain.
+func Main(m *testing.M) {
 	rc := m.Run()
 	if running != nil {
 		running.end()
@@ -78,14 +80,15 @@ func (c *chromium) end() {
 	_ = os.RemoveAll(c.home)
 }
 
-// browser is one test's part of the shared browser: its pages know nothing of other tests' cookies, caches and storage.
-type browser struct {
+// Browser is one test's part of the shared browser: its pages know nothing of other tests' cookies, caches and storage.
+type Browser struct {
 	t *testing.T
 	*chromium
 	context string
 }
 
-func openBrowser(t *testing.T) *browser {
+// Open returns a browser, or skips the test if the machine has none.
+func Open(t *testing.T) *Browser {
 	t.Helper()
 	c, err := sharedChromium()
 	if errors.Is(err, errNoChromium) {
@@ -94,25 +97,25 @@ func openBrowser(t *testing.T) *browser {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b := &browser{t: t, chromium: c}
+	b := &Browser{t: t, chromium: c}
 	var made struct{ BrowserContextID string }
-	b.call("", "Target.createBrowserContext", map[string]any{}, &made)
+	b.Call("", "Target.createBrowserContext", map[string]any{}, &made)
 	b.context = made.BrowserContextID
-	t.Cleanup(func() { b.call("", "Target.disposeBrowserContext", map[string]any{"browserContextId": b.context}, nil) })
+	t.Cleanup(func() { b.Call("", "Target.disposeBrowserContext", map[string]any{"browserContextId": b.context}, nil) })
 	return b
 }
 
-// openTab opens an empty page and gives back its session.
-func (b *browser) openTab() (session string) {
+// OpenTab opens an empty page and gives back its session.
+func (b *Browser) OpenTab() (session string) {
 	b.t.Helper()
 	var made struct{ TargetID, SessionID string }
-	b.call("", "Target.createTarget", map[string]any{"url": "about:blank", "browserContextId": b.context}, &made)
-	b.call("", "Target.attachToTarget", map[string]any{"targetId": made.TargetID, "flatten": true}, &made)
+	b.Call("", "Target.createTarget", map[string]any{"url": "about:blank", "browserContextId": b.context}, &made)
+	b.Call("", "Target.attachToTarget", map[string]any{"targetId": made.TargetID, "flatten": true}, &made)
 	return made.SessionID
 }
 
-// call asks for one thing and passes over what the browser tells meanwhile.
-func (b *browser) call(session, method string, params, result any) {
+// Call sends one command and ignores the events that arrive before its answer.
+func (b *Browser) Call(session, method string, params, result any) {
 	b.t.Helper()
 	b.last++
 	ask, err := json.Marshal(map[string]any{"id": b.last, "method": method, "params": params, "sessionId": session})
@@ -150,4 +153,9 @@ func (b *browser) call(session, method string, params, result any) {
 	if err != nil {
 		b.t.Fatalf("%s: %v", method, err)
 	}
+}
+
+// Grant allows the pages of this browser something that a person would be asked about, such as "geolocation".
+func (b *Browser) Grant(permission string) {
+	b.Call("", "Browser.grantPermissions", map[string]any{"permissions": []string{permission}, "browserContextId": b.context}, nil)
 }

@@ -77,6 +77,7 @@ func Bulk(n int) int { return n - int(n/4) }
 const (
 	SightingRadius = 150.0 // metres
 	SightingWindow = time.Minute
+	ReportWindow   = time.Hour // between single reports of a standing weapon, which add their errors to the radius
 )
 
 // The thresholds of passages (row 12). Distances are in metres.

@@ -22,6 +22,7 @@ type eventFinder struct {
 
 	evidence        *evidenceWindow // what the live search sees
 	movers          *moverHistory   // what moved before that
+	weapons         *weaponReports  // reports of standing weapons from before that
 	air             *airLog         // what flew before that, and who watched
 	evidenceChanged bool            // since the last live search began
 	unsearched      unsearched      // what has come that no live search has seen
@@ -70,7 +71,7 @@ const maxAssessments = 32
 func newEventFinder(cfg *Config, batches *batchCollector) *eventFinder {
 	f := &eventFinder{
 		cfg: cfg, batches: batches, evidence: newEvidenceWindow(cfg.Net), late: lateBatches{},
-		movers: newMoverHistory(cfg.Net), air: newAirLog(cfg.Net), overloads: newOverloads(cfg.Net),
+		movers: newMoverHistory(cfg.Net), weapons: &weaponReports{}, air: newAirLog(cfg.Net), overloads: newOverloads(cfg.Net),
 		searches:   newEventSearches(),
 		unsearched: unsearched{}, jobs: make(chan judgeJob, 1),
 		results: make(chan judgeResult, 1),
@@ -88,6 +89,9 @@ func (f *eventFinder) add(s *orderedSeal, b *treaty.Batch) {
 	left := f.evidence.add(s.id, b, !s.late)
 	f.movers.add(s.id, b)
 	f.air.add(s.id, b, !s.late)
+	for _, t := range f.weapons.add(s.id, b, !s.late) {
+		f.searches.request(spanOf(t), b.Nation)
+	}
 	f.unsearched.add(b)
 	end := b.Window.End(f.cfg.Net.Accord.Policy.Window())
 	f.searches.noteBatch(b, end)
@@ -134,6 +138,7 @@ func (f *eventFinder) nextThrough() treaty.Window {
 func (f *eventFinder) forget(final treaty.Time) {
 	f.evidence.forget(final.Add(-keepEvidence))
 	f.movers.forget(final)
+	f.weapons.forget(final)
 	f.air.forget(final)
 	f.overloads.forget(final.Add(-max(f.cfg.Net.Accord.Policy.Horizon(), overloadShownFor)))
 	f.searches.forget(final.Add(-f.cfg.Net.Accord.Policy.Horizon()))
@@ -170,7 +175,7 @@ func (f *eventFinder) startSearch() {
 	switch {
 	case live && !(due && f.searches.liveWasLast):
 		through := f.nextThrough()
-		evidence := f.evidence.through(through)
+		evidence := withReports(f.evidence.through(through), f.weapons.through(through))
 		f.live.start(f.liveInterval(len(evidence)))
 		f.searches.liveWasLast = true
 		f.start(judgeJob{
@@ -204,6 +209,7 @@ func (f *eventFinder) startBackfill(s span, by treaty.Nation) {
 	first := treaty.WindowOf(max(0, job.from.Add(-soundTravel-maxAheadOfWindow)), length)
 	last := min(treaty.WindowOf(job.until.Add(soundTravel+maxBehindWindow), length), f.searchedThrough)
 	job.batches, job.late = f.batches.between(first, last), f.late.of(s)
+	job.reports = f.weapons.through(f.searchedThrough)
 	job.evidence = f.evidence.statuses(min(treaty.WindowOf(job.until.Add(soundTravel), length), last))
 	f.start(job)
 }

@@ -34,8 +34,9 @@ type judgeJob struct {
 	seq         uint64
 	backfill    bool
 	span        span
-	batches     []batchRef // of a backfill, what to read into the evidence first
-	late        []batchRef // and what was sealed late
+	batches     []batchRef             // of a backfill, what to read into the evidence first
+	late        []batchRef             // and what was sealed late
+	reports     []attribution.Evidence // and the reports of standing weapons
 
 	// Of the live search: what it found last time, and the earliest that was measured of what has come since.
 	last     []attribution.Event
@@ -132,7 +133,7 @@ func (f *eventFinder) loadBatches(job judgeJob) judgeJob {
 		return e.Detection.Status != nil || e.Detection.Time.Value > end
 	}), w.statuses(treaty.WindowOf(end, w.length))...)
 	slices.SortFunc(evidence, compareEvidence)
-	job.evidence = f.withLate(&job, evidence)
+	job.evidence = f.withLate(&job, withReports(evidence, job.reports))
 	job.batches, job.late = nil, nil
 	return job
 }

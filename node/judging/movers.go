@@ -41,7 +41,7 @@ func (h *moverHistory) add(seal treaty.Hash, b *treaty.Batch) {
 	key := shareKey{nation: b.Nation, number: b.Window / h.window.perSpan()}
 	var added []attribution.Evidence
 	for i, d := range b.Detections {
-		switch d.Class {
+		switch d.MotionClass() {
 		case treaty.ClassPerson, treaty.ClassVehicle, treaty.ClassTank, treaty.ClassUAV:
 			if d.Status == nil && d.Arrival == nil { // the copy lets the rest of the batch be freed
 				ref := treaty.Ref{Seal: seal, Index: uint32(i)}
@@ -82,7 +82,7 @@ func (h *moverHistory) forget(final treaty.Time) {
 // before returns the shares that may hold sightings from before a shot, in no order.
 func (h *moverHistory) before(e *attribution.Event) (out [][]attribution.Evidence) {
 	for k, share := range h.shares {
-		if e.Act == 0 && h.end(k) >= e.Time.Add(-moverMemory) {
+		if (e.Act == 0 || e.Act == treaty.ActPresence) && h.end(k) >= e.Time.Add(-moverMemory) {
 			out = append(out, share)
 		}
 	}

@@ -15,8 +15,8 @@ func TestPageSevenTabs(t *testing.T) {
 	at := tabs[0].run("location.href")
 	for range 6 {
 		b := tabs[0].browser
-		p := &tab{t, b, b.openTab()}
-		b.call(p.session, "Page.navigate", map[string]any{"url": at}, nil)
+		p := &tab{t, b, b.OpenTab()}
+		b.Call(p.session, "Page.navigate", map[string]any{"url": at}, nil)
 		tabs = append(tabs, p)
 	}
 	for _, p := range tabs {

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/browsertest"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -30,7 +31,7 @@ func browseAt(t *testing.T, w *world, path string, wanted ...string) string {
 // tab is a page that a reader uses.
 type tab struct {
 	t       *testing.T
-	browser *browser
+	browser *browsertest.Browser
 	session string
 }
 
@@ -46,9 +47,9 @@ func openPageOf(t *testing.T, w *world, h http.Handler, path string) *tab {
 	srv := httptest.NewServer(h)
 	t.Cleanup(srv.Close)
 	t.Cleanup(w.srv.streams.close) // first: the server waits for its streams
-	b := openBrowser(t)
-	p := &tab{t, b, b.openTab()}
-	b.call(p.session, "Page.navigate", map[string]any{"url": srv.URL + path}, nil)
+	b := browsertest.Open(t)
+	p := &tab{t, b, b.OpenTab()}
+	b.Call(p.session, "Page.navigate", map[string]any{"url": srv.URL + path}, nil)
 	return p
 }
 
@@ -56,7 +57,7 @@ func openPageOf(t *testing.T, w *world, h http.Handler, path string) *tab {
 func (p *tab) run(script string) string {
 	p.t.Helper()
 	var answer struct{ Result struct{ Value string } }
-	p.browser.call(p.session, "Runtime.evaluate", map[string]any{"expression": script, "awaitPromise": true}, &answer)
+	p.browser.Call(p.session, "Runtime.evaluate", map[string]any{"expression": script, "awaitPromise": true}, &answer)
 	return answer.Result.Value
 }
 
@@ -65,7 +66,7 @@ func (p *tab) press(key string, code int) {
 	p.t.Helper()
 	for _, kind := range []string{"keyDown", "keyUp"} {
 		text := map[string]string{"keyDownEnter": "\r"}[kind+key]
-		p.browser.call(p.session, "Input.dispatchKeyEvent",
+		p.browser.Call(p.session, "Input.dispatchKeyEvent",
 			map[string]any{"type": kind, "key": key, "windowsVirtualKeyCode": code, "text": text}, nil)
 	}
 }
@@ -83,7 +84,7 @@ func (p *tab) shows(wanted ...string) (document string) {
 	}
 	if dir := os.Getenv("TRUCELINE_SHOTS"); dir != "" {
 		var shot struct{ Data []byte }
-		p.browser.call(p.session, "Page.captureScreenshot", map[string]any{"captureBeyondViewport": true}, &shot)
+		p.browser.Call(p.session, "Page.captureScreenshot", map[string]any{"captureBeyondViewport": true}, &shot)
 		if err := os.WriteFile(filepath.Join(dir, p.t.Name()+".png"), shot.Data, 0o644); err != nil {
 			p.t.Error(err)
 		}
@@ -169,3 +170,5 @@ func TestPageEarlierStands(t *testing.T) {
 	w.finish()
 	browse(t, w, `<span class="tag">EARLIER STANDS</span>`)
 }
+
+func TestMain(m *testing.M) { browsertest.Main(m) }

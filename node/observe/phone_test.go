@@ -26,7 +26,7 @@ func TestPageOnPhone(t *testing.T) {
 	w := newWorldOf(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
 	w.night()
 	p := openPage(t, w, "/")
-	p.browser.call(p.session, "Emulation.setDeviceMetricsOverride",
+	p.browser.Call(p.session, "Emulation.setDeviceMetricsOverride",
 		map[string]any{"width": 390, "height": 844, "deviceScaleFactor": 3, "mobile": true}, nil)
 	p.shows("Last deadline", `id="verification"`)
 	for _, l := range words.Languages() {

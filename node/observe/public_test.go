@@ -132,7 +132,7 @@ func TestPageVerifiesPublicLog(t *testing.T) {
 	t.Cleanup(srv.Close)
 	t.Cleanup(w.srv.streams.close)
 	c := openConsole(t, "about:blank#")
-	c.call(c.session, "Emulation.setCPUThrottlingRate", map[string]any{"rate": 4}, nil)
+	c.Call(c.session, "Emulation.setCPUThrottlingRate", map[string]any{"rate": 4}, nil)
 	begin := time.Now()
 	c.open(srv.URL + "/#fingerprint=" + w.f.Net.Digest.String())
 	c.wait(`document.getElementById("verification")?.className.includes("whole")`)

@@ -13,28 +13,30 @@ import (
 
 	"golang.org/x/mod/sumdb/tlog"
 
+	"truceline/internal/browsertest"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
 
 // console runs JavaScript in a page of a browser.
 type console struct {
-	*browser
+	t *testing.T
+	*browsertest.Browser
 	session string
 }
 
 // openConsole opens an address in a page of its own.
 func openConsole(t *testing.T, url string) console {
 	t.Helper()
-	b := openBrowser(t)
-	c := console{b, b.openTab()}
+	b := browsertest.Open(t)
+	c := console{t, b, b.OpenTab()}
 	c.open(url)
 	return c
 }
 
 func (c console) open(url string) {
 	c.t.Helper()
-	c.call(c.session, "Page.navigate", map[string]any{"url": url}, nil)
+	c.Call(c.session, "Page.navigate", map[string]any{"url": url}, nil)
 	c.wait("document.readyState === 'complete' && location.href !== 'about:blank'")
 }
 
@@ -45,7 +47,7 @@ func (c console) eval(expression string) json.RawMessage {
 		Result           struct{ Value json.RawMessage }
 		ExceptionDetails json.RawMessage
 	}
-	c.call(c.session, "Runtime.evaluate", map[string]any{
+	c.Call(c.session, "Runtime.evaluate", map[string]any{
 		"expression": "(async () => { try { return " + expression + " } catch (e) { return `!${e}` } })()", "awaitPromise": true, "returnByValue": true,
 	}, &out)
 	if out.ExceptionDetails != nil {

@@ -74,8 +74,8 @@ func TestSavedPage(t *testing.T) {
 	page := "file://" + strings.ReplaceAll(file, " ", "%20")
 
 	c := openConsole(t, page)
-	c.call(c.session, "Network.enable", map[string]any{}, nil)
-	c.call(c.session, "Network.setCacheDisabled", map[string]any{"cacheDisabled": true}, nil)
+	c.Call(c.session, "Network.enable", map[string]any{}, nil)
+	c.Call(c.session, "Network.setCacheDisabled", map[string]any{"cacheDisabled": true}, nil)
 	c.wait(text("Verify what a node shows"))
 	if got := c.eval("document.querySelector('main').checkVisibility()"); string(got) != "false" {
 		t.Error("verdicts are shown before there is anything to verify them by")
@@ -163,8 +163,8 @@ func TestPageKnowsWhatIsMissing(t *testing.T) {
 		return must(json.Marshal(l))
 	}
 	c := openConsole(t, srv.URL+"/#fingerprint="+w.f.Net.Digest.String())
-	c.call(c.session, "Page.enable", map[string]any{}, nil)
-	c.call(c.session, "Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": `self.looks = []; new MutationObserver(() => {
+	c.Call(c.session, "Page.enable", map[string]any{}, nil)
+	c.Call(c.session, "Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": `self.looks = []; new MutationObserver(() => {
 		looks.push(document.getElementById("verification")?.className);
 	}).observe(document, { subtree: true, childList: true, attributes: true });`}, nil)
 	text := func(s string) string {
@@ -222,9 +222,9 @@ func TestOldCountIsNotGreen(t *testing.T) {
 			t.Cleanup(srv.Close)
 			t.Cleanup(w.srv.streams.close)
 			c := openConsole(t, "about:blank#")
-			c.call(c.session, "Page.enable", map[string]any{}, nil)
+			c.Call(c.session, "Page.enable", map[string]any{}, nil)
 			clock := "Date.now = () => " + js(w.now.Std().Add(x.clockAfterCount).UnixMilli())
-			c.call(c.session, "Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": clock}, nil)
+			c.Call(c.session, "Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": clock}, nil)
 			c.open(srv.URL + "/#fingerprint=" + w.f.Net.Digest.String())
 			c.wait(`document.querySelector("#verification.whole, #verification.stale")`)
 			if got := string(c.eval(`document.getElementById("verification").classList[2]`)); got != js(x.want) {

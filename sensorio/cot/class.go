@@ -16,7 +16,7 @@ type kind struct {
 
 // kinds are the branches of the type tree (CoTtypes.xml, MITRE public release) that report what happened, or what is
 // there; the longest that fits decides, and no class means that it is no evidence. In a pattern, * stands for one atom,
-// and lower case is another atom than upper case. A weapon that is seen is a vehicle: it has not fired.
+// and lower case is another atom than upper case. A weapon on the ground is NotFiring.
 var kinds = []struct {
 	pattern string
 	kind
@@ -37,6 +37,15 @@ var kinds = []struct {
 	{"a-*-G-E-V", kind{treaty.ClassVehicle, 0}},
 	{"a-*-G-E-V-A-T", kind{treaty.ClassTank, 0}},
 	{"a-*-G-E-W", kind{treaty.ClassVehicle, 0}},
+	{"a-*-G-E-W-H", kind{treaty.ClassArtillery, 0}}, // a howitzer
+	{"a-*-G-E-W-D", kind{treaty.ClassArtillery, 0}}, // a gun for direct fire
+	{"a-*-G-E-W-G", kind{treaty.ClassArtillery, 0}}, // an anti-tank gun
+	{"a-*-G-E-W-O", kind{treaty.ClassMortar, 0}},
+	{"a-*-G-E-W-X", kind{treaty.ClassRocketArtillery, 0}},
+	{"a-*-G-E-W-M-S", kind{treaty.ClassMissile, 0}},   // a launcher of surface-to-surface missiles
+	{"a-*-G-U-C-F-H", kind{treaty.ClassArtillery, 0}}, // units of field artillery
+	{"a-*-G-U-C-F-M", kind{treaty.ClassMortar, 0}},
+	{"a-*-G-U-C-F-R", kind{treaty.ClassRocketArtillery, 0}},
 	{"a-*-A", kind{treaty.ClassUndetermined, 0}}, // an air track that nobody has classified
 	{"a-*-A-C", kind{}},                          // civil traffic
 	{"a-*-A-W", kind{treaty.ClassProjectile, 0}},

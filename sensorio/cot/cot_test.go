@@ -220,7 +220,8 @@ func TestKinds(t *testing.T) {
 		"b-d-l-m":           {treaty.ClassLaunch, 0},
 		"b-d-l-b":           {treaty.ClassShot, 0},
 		"b-d-i-m":           {treaty.ClassImpact, 0},
-		"a-u-G-E-W-O":       {treaty.ClassVehicle, 0},
+		"a-u-G-E-W-O":       {treaty.ClassMortar, 0},
+		"a-h-G-E-W-H-M-S":   {treaty.ClassArtillery, 0},
 		"a-h-G-E-V-A-T-m72": {treaty.ClassTank, 0},
 		"a-h-A-M-F-Q":       {treaty.ClassUAV, 0},
 		"a-u-A-M-H-Q":       {treaty.ClassUAV, 0},
@@ -306,5 +307,20 @@ func BenchmarkDecode(b *testing.B) {
 				}
 			}
 		})
+	}
+}
+
+// Would catch an event that is refused for an unknown error, a removal that is taken for a sighting, and a gun that is
+// taken for fire.
+func TestUnknownErrorAndRemoval(t *testing.T) {
+	const event = `<event version="2.0" uid="G9" type="a-h-G-E-W-H" how="h-e" time="2027-01-05T08:00:00Z" start="2027-01-05T08:00:00Z"
+		stale="2027-01-05T08:0%d:00Z"><point lat="48.1" lon="37.1" hae="NaN" ce="NaN" le="nan"/>
+		<detail><link uid="acoustic-7" relation="p-p" type="a-f-G"/></detail></event>`
+	d := decoder(t, func(s *Station) { s.Peer = "" })
+	for minutes := range 2 {
+		ds, err := d.Decode(sensorio.Raw{Bytes: fmt.Appendf(nil, event, minutes)})
+		if err != nil || len(ds) != minutes || minutes == 1 && (ds[0].Class != treaty.ClassArtillery || !ds[0].NotFiring) {
+			t.Errorf("stale after %d minutes: %+v, %v", minutes, ds, err)
+		}
 	}
 }

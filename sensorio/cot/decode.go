@@ -124,7 +124,7 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 		return out, e.Type + " reports nothing that happened", nil
 	}
 	if e.Dropped() {
-		return out, "a track was dropped (stale is before start)", nil
+		return out, "a track was dropped (stale is not after start)", nil
 	}
 	if why := unobserved(&e, f); why != "" {
 		return out, why, nil
@@ -149,6 +149,7 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 	if belief.StanceOf(f.remarks) != belief.Plain {
 		belief.Doubt(&out)
 	}
+	out.NotFiring = out.Class.IsHeavyWeapon() && out.Class != treaty.ClassTank && strings.Contains(e.Type, "-G-")
 	out.NativeID = e.UID + "@" + e.Start.String()
 	if len(out.NativeID) > treaty.MaxName {
 		out.NativeID = treaty.HashOf([]byte(out.NativeID)).String()

@@ -39,8 +39,8 @@ func bad(format string, args ...any) error {
 	return fmt.Errorf("%w: CoT: %s", treaty.ErrMalformed, fmt.Sprintf(format, args...))
 }
 
-// Dropped says whether the event ends what earlier ones of its uid said ("drop track"): it was stale before it began.
-func (e *Event) Dropped() bool { return e.Stale < e.Start }
+// Dropped reports whether the event removes its uid ("drop track"): it is stale at its start.
+func (e *Event) Dropped() bool { return e.Stale <= e.Start }
 
 // Check says whether e is an event: all that event.xsd requires is there, and in bounds.
 func (e *Event) Check() error {

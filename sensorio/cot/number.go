@@ -38,10 +38,10 @@ func (p *Point) set(lat, lon, hae, ce, le float64) (err error) {
 		v    float64
 		to   *int64
 	}{{"ce", ce, &p.CEmm}, {"le", le, &p.LEmm}} {
-		if math.IsNaN(x.v) || x.v < 0 {
-			return bad("%s is negative or no number", x.name)
+		if x.v < 0 {
+			return bad("%s is negative", x.name)
 		}
-		if x.v >= unknownFrom-0.001 { // rounding must not make it one
+		if math.IsNaN(x.v) || x.v >= unknownFrom-0.001 { // unknown: TAK clients write NaN
 			continue
 		}
 		*x.to = int64(math.Ceil(x.v * 1e3)) // an error is never rounded to nothing

@@ -1,31 +1,26 @@
-// Package form is a page on the operator's listener with which an observer reports from a phone: plain HTML without any
-// script, for a source of transport form and format observer.
+// Package form is the page with which an observer reports from a phone, for a source of transport form and format
+// observer, and for invited observers. It is plain HTML in six languages. Its script adds the buttons "here" and "now",
+// and keeps a report on the phone until it can be sent.
 //
-// It promises: a report is kept, synced, before the page says so; what cannot be read is not kept, and the page says
-// what to mend; sending it twice keeps one; nothing but the holder of a token, on a page of this listener itself, is
-// heard.
+// A report is synced to disk before the page confirms it, and a report that is sent twice is kept once. Only the holder
+// of a token is heard, and only from a page of the same listener.
 //
-// It does not encrypt: phones reach the listener over a VPN, as docs/SENSORS.md says.
+// It does not encrypt: phones reach the listener over a VPN or through an HTTPS proxy (docs/SENSORS.md).
 package form
 
 import (
-	"crypto/rand"
 	_ "embed"
-	"encoding/hex"
 	"errors"
 	"fmt"
-	"html/template"
 	"net/http"
 	"regexp"
 	"strings"
 
+	"truceline/internal/words"
 	"truceline/sensorio"
 	"truceline/sensorio/observer"
 	"truceline/treaty"
 )
-
-//go:embed page.html
-var pageText string
 
 // maxBody bounds a report: a text of 1,500 characters of four bytes, escaped, and short fields.
 const maxBody = 32 << 10
@@ -33,24 +28,13 @@ const maxBody = 32 << 10
 // fields are the form's names that are columns of a report as they are.
 var fields = []string{
 	"observer", "lat", "lon", "date", "offset", "means", "observation", "count", "description", "direction", "distance",
-	"weapon", "text",
-}
-
-// page is what the template shows.
-type page struct {
-	ID, Nonce, Token, Kept            string
-	Invited                           string // who has a link of his own; "": he says who he is, and his token
-	Far                               string // the place that is far from the line, to be confirmed
-	Problems                          []string
-	Cell                              map[string]string
-	Means, Observations, Kinds, Winds []string
+	"weapon", "text", "what", "fire", "source", "certainty", "position_sigma_m",
 }
 
 // handler serves the page of every source that has one.
 type handler struct {
 	in   *sensorio.Intake
 	line func() []treaty.Position
-	page *template.Template
 }
 
 // Handler serves the pages of an intake's sources; the request's path has the source's {id}.
@@ -63,7 +47,7 @@ func HandlerAt(in *sensorio.Intake, line func() []treaty.Position) http.Handler 
 }
 
 func newHandler(in *sensorio.Intake, line func() []treaty.Position) *handler {
-	return &handler{in, line, template.Must(template.New("page").Parse(pageText))}
+	return &handler{in, line}
 }
 
 // OwnPage says whether a request comes from nowhere or from a page of the same listener: what a form of ours may send.
@@ -89,9 +73,9 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case !OwnPage(r):
 		http.Error(w, "only this page itself may send a report", http.StatusForbidden)
 	case r.Method == http.MethodGet:
-		h.show(w, http.StatusOK, page{ID: id})
+		newPage(r, source, "").get(w, r)
 	case r.Method == http.MethodPost:
-		h.take(w, r, id, "", source)
+		h.take(w, r, "", source)
 	default:
 		head.Set("Allow", "GET, POST")
 		http.Error(w, "use GET or POST", http.StatusMethodNotAllowed)
@@ -101,45 +85,27 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // secure keeps other pages out, and this one out of caches.
 func secure(head http.Header) {
 	head.Set("Content-Security-Policy",
-		"default-src 'none'; style-src 'unsafe-inline'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'")
+		"default-src 'none'; script-src 'self'; connect-src 'self'; style-src 'unsafe-inline'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'")
 	head.Set("X-Content-Type-Options", "nosniff")
 	head.Set("Referrer-Policy", "same-origin") // with less, a browser would not say that our own page sends
 	head.Set("Cache-Control", "no-store")
 }
 
-// show writes the page.
-func (h *handler) show(w http.ResponseWriter, code int, p page) {
-	p.Means = []string{"Patrol", "Observation post", "Camera", "UAV"}
-	p.Observations = []string{"Heard", "Saw", "Heard and saw", "Recorded", "Found"}
-	p.Kinds = []string{
-		"explosion", "outgoing round", "impact", "projectile in flight", "burst", "shot", "muzzle flash",
-		"illumination flare", "vehicle", "UAV", "persons", "undetermined",
-	}
-	p.Winds = []string{
-		"N", "NNE", "NE", "ENE", "E", "ESE", "SE", "SSE", "S", "SSW", "SW", "WSW", "W", "WNW", "NW",
-		"NNW",
-	}
-	if p.Nonce == "" {
-		var b [16]byte
-		_, _ = rand.Read(b[:]) // never fails
-		p.Nonce = hex.EncodeToString(b[:])
-	}
-	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	w.WriteHeader(code)
-	_ = h.page.Execute(w, p) // the client may be gone
-}
+// metres matches a distance without a unit, which the page asks for in metres.
+var metres = regexp.MustCompile(`^\d{2,}(?: ?[-–] ?\d+)?$`)
 
 // nonce is what the page numbers a report with, so that one that is sent twice is recognised.
 var nonce = regexp.MustCompile(`^[0-9a-f]{32}$`)
 
-// take keeps one report, or says what is wrong with it. invited is who has a link of his own.
-func (h *handler) take(w http.ResponseWriter, r *http.Request, id, invited string, source *sensorio.PushInput) {
+// take keeps one report, or says what is wrong with it. invited is the name of an observer with a link of their own.
+func (h *handler) take(w http.ResponseWriter, r *http.Request, invited string, source *sensorio.PushInput) {
 	typed, part, err := readForm(w, r)
 	if err != nil {
-		http.Error(w, "the form did not arrive whole, or is over "+fmt.Sprint(maxBody)+" bytes", http.StatusBadRequest)
+		http.Error(w, "the form is incomplete, or is over "+fmt.Sprint(maxBody)+" bytes", http.StatusBadRequest)
 		return
 	}
-	p := page{ID: id, Nonce: typed.Get("id"), Token: typed.Get("token"), Invited: invited, Cell: map[string]string{}}
+	p := newPage(r, source, invited)
+	p.Nonce, p.Token = typed.Get("id"), typed.Get("token")
 	if invited != "" {
 		p.Token = r.PathValue("token")
 		typed.Set("observer", invited)
@@ -154,28 +120,31 @@ func (h *handler) take(w http.ResponseWriter, r *http.Request, id, invited strin
 	if p.Cell["until"] != "" {
 		cells["time"] += "-" + p.Cell["until"]
 	}
+	if metres.MatchString(cells["distance"]) {
+		cells["distance"] += " m"
+	}
 	refuse := func(code int, problems ...string) {
-		if p.Problems = problems; part != nil && part.FileName() != "" {
-			p.Problems = append(p.Problems, "Then choose the photo again.")
+		if p.Problems = problems; part != nil && part.FileName() != "" && !fromScript(r) {
+			p.Problems = append(p.Problems, p.Text("form.problem.photo_again"))
 		}
-		h.show(w, code, p)
+		p.write(w, r, code)
 	}
 	r.Header.Set("Authorization", "Bearer "+p.Token)
 	peer, err := source.Authenticate(r)
 	if err != nil {
 		p.Token = ""
 		discard(part)
-		refuse(http.StatusUnauthorized, "the token is not one of this source's")
+		refuse(http.StatusUnauthorized, p.Text("form.problem.token"))
 		return
 	}
 	photo, err := readPhoto(w, part)
 	if err != nil {
-		refuse(http.StatusBadRequest, err.Error())
+		refuse(http.StatusBadRequest, p.Text("form.problem.photo", words.Args{"n": observer.MaxPhoto >> 20}))
 		return
 	}
 	if !nonce.MatchString(p.Nonce) {
 		p.Nonce = ""
-		refuse(http.StatusBadRequest, "the page was not whole: send it once more")
+		refuse(http.StatusBadRequest, p.Text("form.problem.again"))
 		return
 	}
 	// Whoever reports here is asked about his place below.
@@ -193,13 +162,17 @@ func (h *handler) take(w http.ResponseWriter, r *http.Request, id, invited strin
 		}
 	}
 	if err != nil || len(ds) != 1 {
-		refuse(http.StatusBadRequest, plain(err)...)
+		refuse(http.StatusBadRequest, p.explain(err)...)
 		return
 	}
 	if place := ds[0].Pose.Position; h.line != nil && typed.Get("sure") != placeText(place) {
 		if odd := sensorio.OddPlace(h.line(), place); odd != "" {
 			p.Far = placeText(place)
-			refuse(http.StatusConflict, odd+" Mend the place, or say below that it is right.")
+			problems := []string{p.Text("form.problem.far")}
+			if p.Code == "en" { // the likely slip is not translated
+				problems = append(problems, odd)
+			}
+			refuse(http.StatusConflict, problems...)
 			return
 		}
 	}
@@ -208,24 +181,24 @@ func (h *handler) take(w http.ResponseWriter, r *http.Request, id, invited strin
 	}
 	if err := source.Keep(r.Context(), raw); err != nil {
 		w.Header().Set("Retry-After", "5")
-		refuse(http.StatusServiceUnavailable, err.Error())
+		refuse(http.StatusServiceUnavailable, p.Text("form.problem.again"))
 		return
 	}
-	kept := page{
-		ID: id, Token: p.Token, Invited: invited,
-		Kept: fmt.Sprintf("%s, %s, at %s", ds[0].Sensor, p.Cell["description"], ds[0].Time.Value),
-		Cell: map[string]string{},
+	kept, what := newPage(r, source, invited), p.Cell["description"]
+	if key := "report.what." + p.Cell["what"]; p.Has(key) {
+		what = p.Text(key)
 	}
+	kept.Token, kept.Kept = p.Token, p.Text("form.kept", words.Args{"what": what, "time": p.Time(ds[0].Time.Value.Std())})
 	// the next report is of the same people
 	for _, f := range []string{"observer", "lat", "lon", "date", "offset", "means"} {
 		kept.Cell[f] = p.Cell[f]
 	}
-	h.show(w, http.StatusOK, kept)
+	kept.write(w, r, http.StatusOK)
 }
 
 func placeText(p treaty.Position) string {
 	lat, lon := p.Degrees()
-	return fmt.Sprintf("latitude %.5f, longitude %.5f", lat, lon)
+	return fmt.Sprintf("%.5f, %.5f", lat, lon)
 }
 
 // spelled is an observer's name as the list of sensors spells it, "" for none of them: letter case does not count.
@@ -246,17 +219,4 @@ func spelled(list []treaty.SensorID, typed string) string {
 		}
 	}
 	return ""
-}
-
-// plain are a decoder's problems without what only programs need.
-func plain(err error) []string {
-	if err == nil {
-		return []string{"nothing was read"}
-	}
-	var out []string
-	for l := range strings.SplitSeq(err.Error(), "\n") {
-		l = strings.TrimPrefix(strings.TrimPrefix(l, treaty.ErrMalformed.Error()+": "), "report 1: ")
-		out = append(out, l)
-	}
-	return out
 }

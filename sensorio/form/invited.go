@@ -74,13 +74,13 @@ func Invited(in *sensorio.Intake, line func() []treaty.Position) http.Handler {
 		name, err := source.Authenticate(r)
 		switch {
 		case err != nil:
-			http.Error(w, err.Error(), http.StatusNotFound)
+			http.Error(w, languageOf(r).Text("form.problem.link"), http.StatusNotFound)
 		case !OwnPage(r):
 			http.Error(w, "only this page itself may send a report", http.StatusForbidden)
 		case r.Method == http.MethodPost:
-			h.take(w, r, InvitedID, name, source)
+			h.take(w, r, name, source)
 		case r.Method == http.MethodGet || r.Method == http.MethodHead:
-			h.show(w, http.StatusOK, page{ID: InvitedID, Invited: name})
+			newPage(r, source, name).get(w, r)
 		default:
 			w.Header().Set("Allow", "GET, POST")
 			http.Error(w, "use GET or POST", http.StatusMethodNotAllowed)

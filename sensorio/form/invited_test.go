@@ -56,7 +56,7 @@ func TestInvited(t *testing.T) {
 		if code, page := ask(http.MethodGet, "/report/abc", nil); code != 200 || !strings.Contains(page, "Анна") || strings.Contains(page, `name="token"`) {
 			t.Errorf("%d %s", code, page)
 		}
-		if code, page := ask(http.MethodPost, "/report/abc", values("observer", "post 7", "token", "x")); code != 200 || !strings.Contains(page, "Kept") {
+		if code, page := ask(http.MethodPost, "/report/abc", values("observer", "post 7", "token", "x")); code != 200 || !strings.Contains(page, "Received") {
 			t.Errorf("%d %s", code, page)
 		}
 		if len(got) != 1 || got[0].Sensor != "invited:Анна" || got[0].Trust != treaty.TrustNetwork ||

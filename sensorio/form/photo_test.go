@@ -60,15 +60,15 @@ func TestPhoto(t *testing.T) {
 			want  string
 		}{
 			"a stranger": {values("token", "sesame"), photo.Bytes(), http.StatusUnauthorized, "choose the photo again"},
-			"no photo":   {values(), []byte("%PDF-1.7"), http.StatusBadRequest, "save it as JPEG"},
-			"too large":  {values(), make([]byte, observer.MaxPhoto+maxBody), http.StatusBadRequest, "over 24 MB"},
+			"no photo":   {values(), []byte("%PDF-1.7"), http.StatusBadRequest, "Send a JPEG or PNG"},
+			"too large":  {values(), make([]byte, observer.MaxPhoto+maxBody), http.StatusBadRequest, "at most 24 MB"},
 			"much text":  {values("text", strings.Repeat("x", maxBody)), photo.Bytes(), http.StatusBadRequest, "over"},
 		} {
 			if code, body := d.send(t, c.typed, "IMG_1.JPG", c.photo); code != c.code || !strings.Contains(body, c.want) {
 				t.Errorf("%s: %d, want %d with %q\n%s", name, code, c.code, c.want, body)
 			}
 		}
-		if code, body := d.send(t, values(), "IMG_1.JPG", photo.Bytes()); code != http.StatusOK || !strings.Contains(body, "Kept: ") {
+		if code, body := d.send(t, values(), "IMG_1.JPG", photo.Bytes()); code != http.StatusOK || !strings.Contains(body, "Received: ") {
 			t.Fatalf("%d\n%s", code, body)
 		}
 		if code, body := d.send(t, values("id", strings.Repeat("cd", 16)), "", nil); code != http.StatusOK {

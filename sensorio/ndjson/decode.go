@@ -16,6 +16,7 @@ func Decode(line []byte) (treaty.Detection, error) {
 		Pose:       treaty.Pose{Position: o.position(), SigmaMm: o.num("pose_sigma_m", 3, required)},
 		Confidence: treaty.PPM(0),
 		Owner:      treaty.Party(o.str("owner", optional)),
+		NotFiring:  o.flag("not_firing"),
 	}
 	o.word("modality", required, &d.Modality)
 	o.word("mode", required, &d.Mode)

@@ -31,6 +31,10 @@ func Encode(d *treaty.Detection) ([]byte, error) {
 	w.str("trust", d.Trust.String())
 	w.str("raw", d.Raw.String())
 	w.maybeStr("owner", string(d.Owner))
+	if d.NotFiring {
+		w.name("not_firing")
+		w.b = append(w.b, "true"...)
+	}
 	w.measurement(d)
 	if len(d.Originals) > 0 {
 		w.list("originals", len(d.Originals), func(i int) {

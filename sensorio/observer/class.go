@@ -143,11 +143,13 @@ func denied(words []string) int {
 	return len(words)
 }
 
+var errSecondHand = errors.New("the report is second-hand or taken back: send only what the observer heard or saw")
+
 // classOf returns the class that a description names. doubted reports whether the description or the remarks beside it
 // hedge; the class is then a neutral one.
 func classOf(description, remarks string) (class treaty.EventClass, doubted bool, err error) {
 	if belief.StanceOf(description) >= belief.Hearsay || belief.StanceOf(remarks) == belief.Retracted {
-		return 0, false, errors.New("the report is second-hand or taken back: send only what the observer heard or saw")
+		return 0, false, errSecondHand
 	}
 	text := belief.Normal(description)
 	all := mentionsIn(text)
@@ -156,7 +158,7 @@ func classOf(description, remarks string) (class treaty.EventClass, doubted bool
 	case len(named) == 0 && len(all) > 0:
 		return 0, false, fmt.Errorf("%q says what there was not: report what there was, or leave it out", description)
 	case len(named) == 0 && strings.TrimSpace(description) != "":
-		return 0, false, fmt.Errorf("%q names none of %s", description, strings.Join(classWords(), ", "))
+		return 0, false, fmt.Errorf("%q names none of the classes: use the column what, or one of %s", description, strings.Join(classWords(), ", "))
 	}
 	text = affirmed(text)
 	class, neutral := strongest(named, text)

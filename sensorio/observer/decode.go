@@ -105,6 +105,9 @@ func (c Decoder) report(r row, received treaty.Time) (d treaty.Detection, err er
 	}
 	lookup := func(column string, in map[string]string) string {
 		word := strings.ToLower(strings.TrimSpace(r[column]))
+		if value, err := choice(column, word); in[word] == "" && err == nil {
+			word = strings.Replace(value, "both", "saw", 1)
+		}
 		if in[word] == "" {
 			bad(column, fmt.Errorf("%q: use one of %s", r[column], strings.Join(slices.Sorted(maps.Keys(in)), ", ")))
 		}
@@ -124,7 +127,7 @@ func (c Decoder) report(r row, received treaty.Time) (d treaty.Detection, err er
 		h.Weapon = w
 	}
 	var said []string
-	for _, column := range []string{"description", "place", "text"} {
+	for _, column := range []string{"what", "fire", "description", "place", "text"} {
 		if s := strings.TrimSpace(r[column]); s != "" {
 			said = append(said, s)
 		}
@@ -141,7 +144,15 @@ func (c Decoder) report(r row, received treaty.Time) (d treaty.Detection, err er
 	if d.Sensor == "" {
 		bad("observer", errors.New("is empty: say who saw or heard it"))
 	}
-	class, doubted, err := classOf(r["description"], strings.TrimSpace(h.Weapon+"\n"+r["text"]))
+	stated, remarks, doubted := statementOf(r, bad), strings.TrimSpace(h.Weapon+"\n"+r["text"]), false
+	if stated.what == "" {
+		d.Class, doubted, err = classOf(r["description"], remarks)
+	} else {
+		if r["what"] != "" {
+			remarks = strings.TrimSpace(r["description"] + "\n" + remarks)
+		}
+		doubted, err = stated.classify(&d, remarks)
+	}
 	bad("description", err)
 	d.Pose, err = c.pose(r)
 	bad("position", err)
@@ -165,11 +176,11 @@ func (c Decoder) report(r row, received treaty.Time) (d treaty.Detection, err er
 		bad("confidence", err)
 		d.Confidence = treaty.PPM(math.Round(v * 1e6))
 	}
-	d.Class = class
 	if doubted {
 		belief.Doubt(&d)
 	}
 	belief.DropUnlikely(&d)
+	stated.qualify(&d)
 	if s := r["mode"]; s != "" {
 		var m treaty.Mode
 		bad("mode", m.UnmarshalText([]byte(strings.ToUpper(s))))

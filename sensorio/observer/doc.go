@@ -4,6 +4,9 @@
 //	observer, lat, lon, date, time, means, observation, count, description, direction, distance, weapon, text
 //	patrol 7, 48.01, 37.80, 2018-09-07, 10:25-11:00, Patrol, Heard, 15, undetermined explosion, SE, 5-6 km, N/K, after the previous event
 //
+// The columns what, fire, source and certainty (structured.go) take the place of the description. Their values, and
+// those of observation and means, are accepted in all languages of package words.
+//
 // Words become numbers with the uncertainty that they have. Sigmas are of a uniform, width/sqrt(12), where an interval
 // is all that is known:
 //

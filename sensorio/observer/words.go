@@ -197,12 +197,12 @@ func distance(s string) (lo, hi int64, err error) {
 	r, err := quantity(s)
 	unit := map[string]float64{
 		"m": 1e3, "metres": 1e3, "meters": 1e3, "km": 1e6, "kilometres": 1e6,
-		"kilometers": 1e6,
+		"kilometers": 1e6, "м": 1e3, "км": 1e6,
 	}[r.rest]
 	if err != nil || unit == 0 || r.atLeast || r.hi == 0 {
 		return 0, 0, fmt.Errorf("%q is no distance: write it as 500 m, about 500 m, 5-6 km", s)
 	}
-	if r.rest[0] == 'm' && thousands.MatchString(s) { // as kilometres only one of the two can be heard
+	if unit == 1e3 && thousands.MatchString(s) { // as kilometres only one of the two can be heard
 		return 0, 0, fmt.Errorf("%q may be metres or thousands of them: write it as 1500 m or 1.5 km", s)
 	}
 	spread := 0.25

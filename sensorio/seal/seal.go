@@ -87,7 +87,7 @@ func (s *Sealer) Add(now treaty.Time, ds ...treaty.Detection) {
 		w = max(w, s.pending[n-1].window)
 	}
 	for _, d := range ds {
-		d.Class = s.cfg.Policy.NearestClass(d.Class)
+		d = s.cfg.Policy.NearestDetection(d)
 		s.pending = append(s.pending, item{window: w, size: len(treaty.Encode(&d)), d: d})
 	}
 }

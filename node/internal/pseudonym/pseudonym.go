@@ -67,7 +67,7 @@ func (b *Book) Conceal(d treaty.Detection) treaty.Detection {
 // originalKey identifies a concealed report whatever class the accord's rules seal it with.
 func originalKey(concealed *treaty.Detection) treaty.Hash {
 	d := *concealed
-	d.Class = 0
+	d.Class, d.NotFiring = 0, false
 	return d.ID()
 }
 

@@ -1,0 +1,88 @@
+package judging
+
+import (
+	"slices"
+
+	"truceline/attribution"
+	"truceline/internal/sameshot"
+	"truceline/treaty"
+)
+
+const (
+	// keepReports also covers a report that a phone sends an hour late.
+	keepReports = 2 * sameshot.ReportWindow
+	// maxReports bounds the reports of one nation that are kept: the newest.
+	maxReports = 64
+)
+
+// weaponReports holds recent reports of heavy weapons that were not firing. Patrols of several nations pass a weapon
+// within an hour, and a search sees only minutes, so every search gets these reports too. The pipeline owns it.
+type weaponReports struct{ list []countedDetection } // in evidence order
+
+// add keeps the reports of a revealed batch. It returns the times at which they may complete an event.
+func (w *weaponReports) add(seal treaty.Hash, b *treaty.Batch, independent bool) (times []treaty.Time) {
+	for i := range b.Detections {
+		if !b.Detections[i].NotFiring {
+			continue
+		}
+		d := b.Detections[i] // the copy lets the rest of the batch be freed
+		e := attribution.Evidence{Ref: treaty.Ref{Seal: seal, Index: uint32(i)}, Nation: b.Nation, Detection: &d, Independent: independent}
+		at, known := slices.BinarySearchFunc(w.list, e, func(c countedDetection, e attribution.Evidence) int {
+			return compareEvidence(c.Evidence, e)
+		})
+		if known {
+			continue
+		}
+		w.list = slices.Insert(w.list, at, countedDetection{window: b.Window, Evidence: e})
+		for _, later := range w.list[at:] {
+			if later.Detection.Time.Value.Sub(d.Time.Value) <= sameshot.ReportWindow &&
+				isNear(later.Detection.Pose.Position, d.Pose.Position, 1) {
+				times = append(times, later.Detection.Time.Value)
+			}
+		}
+		w.limit(b.Nation)
+	}
+	slices.Sort(times)
+	return slices.Compact(times)
+}
+
+// limit drops a nation's oldest report if it has too many.
+func (w *weaponReports) limit(k treaty.Nation) {
+	n := 0
+	for i := range slices.Backward(w.list) {
+		if w.list[i].Nation != k {
+			continue
+		}
+		if n++; n > maxReports {
+			w.list = slices.Delete(w.list, i, i+1)
+			return
+		}
+	}
+}
+
+// forget drops the reports that are too old at a final ledger time, and those that are dated in the future.
+func (w *weaponReports) forget(final treaty.Time) {
+	w.list = slices.DeleteFunc(w.list, func(c countedDetection) bool {
+		return c.Detection.Time.Value.Sub(final).Abs() > keepReports
+	})
+}
+
+// through returns the reports that were sealed by the end of a window.
+func (w *weaponReports) through(last treaty.Window) (out []attribution.Evidence) {
+	for _, c := range w.list {
+		if c.window <= last {
+			out = append(out, c.Evidence)
+		}
+	}
+	return out
+}
+
+// withReports returns sorted evidence with the reports that it lacks.
+func withReports(ev, reports []attribution.Evidence) []attribution.Evidence {
+	if len(reports) == 0 {
+		return ev
+	}
+	all := slices.Concat(ev, reports)
+	slices.SortStableFunc(all, compareEvidence)
+	return slices.CompactFunc(all, func(a, b attribution.Evidence) bool { return a.Ref == b.Ref })
+}

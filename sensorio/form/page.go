@@ -1,0 +1,133 @@
+package form
+
+import (
+	"cmp"
+	"crypto/rand"
+	"embed"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"html/template"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+
+	"truceline/internal/words"
+	"truceline/sensorio"
+	"truceline/sensorio/observer"
+	"truceline/treaty"
+)
+
+//go:embed page.html page.js worker.js
+var files embed.FS
+
+var pageTemplate = sync.OnceValue(func() *template.Template { return template.Must(template.ParseFS(files, "page.html")) })
+
+// page is the form in one language, with the answer to a report if one was sent.
+type page struct {
+	*words.Words
+	answer
+	Nonce, Token string
+	Invited      string // the name of an observer with a link of their own; others give a name and a token
+	Exercise     bool
+	Cell         map[string]string
+}
+
+// answer is the node's answer to a report. The page's script gets it as JSON.
+type answer struct {
+	Kept     string   `json:"kept,omitempty"`
+	Problems []string `json:"problems,omitempty"`
+	Far      string   `json:"far,omitempty"` // a position far from the line, to be confirmed
+}
+
+func newPage(r *http.Request, source *sensorio.PushInput, invited string) *page {
+	reports, _ := source.Decoder().(observer.Decoder)
+	if d, ok := source.Decoder().(invitedDecoder); ok {
+		reports = d.reports
+	}
+	return &page{Words: languageOf(r), Invited: invited, Exercise: reports.Mode != treaty.ModeReal, Cell: map[string]string{}}
+}
+
+func languageOf(r *http.Request) *words.Words {
+	return words.For(cmp.Or(r.URL.Query().Get("lang"), r.Header.Get("Accept-Language")))
+}
+
+func fromScript(r *http.Request) bool { return r.Header.Get("Accept") == "application/json" }
+
+// get serves the empty form or one of its scripts. They share the form's path, so a proxy needs no further route.
+func (p *page) get(w http.ResponseWriter, r *http.Request) {
+	if name := r.URL.Query().Get("script"); name == "page" || name == "worker" {
+		http.ServeFileFS(w, r, files, name+".js")
+		return
+	}
+	p.write(w, r, http.StatusOK)
+}
+
+func (p *page) write(w http.ResponseWriter, r *http.Request, code int) {
+	if fromScript(r) {
+		w.Header().Set("Content-Type", "application/json")
+		w.WriteHeader(code)
+		_ = json.NewEncoder(w).Encode(p.answer) // the client may be gone
+		return
+	}
+	if p.Nonce == "" {
+		var b [16]byte
+		_, _ = rand.Read(b[:]) // never fails
+		p.Nonce = hex.EncodeToString(b[:])
+	}
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	w.WriteHeader(code)
+	_ = pageTemplate().Execute(w, p) // the client may be gone
+}
+
+// Languages are those that the page links to.
+func (p *page) Languages() []words.Language { return words.Languages() }
+
+// ReportsAs says who an invited observer is.
+func (p *page) ReportsAs() string { return p.Text("form.as", words.Args{"name": p.Invited}) }
+
+// question is a group of radio buttons.
+type question struct {
+	Name, Legend string
+	Options      []option
+}
+
+type option struct {
+	Value, Label string
+	Checked      bool
+}
+
+// Question returns the buttons of a column. Those that can accuse a party have no default.
+func (p *page) Question(column string) question {
+	q := question{Name: column, Legend: p.Text("form." + column)}
+	chosen := cmp.Or(p.Cell[column], map[string]string{"source": "own", "means": "patrol"}[column])
+	for _, v := range observer.Choices(column) {
+		q.Options = append(q.Options, option{v, p.Text("report." + column + "." + v), v == chosen})
+	}
+	return q
+}
+
+// explain tells an observer what to correct. The decoder's own messages are for those who configure sources.
+func (p *page) explain(err error) (problems []string) {
+	switch {
+	case errors.Is(err, sensorio.ErrIdentity), errors.Is(err, sensorio.ErrClaimed):
+		return []string{p.Text("form.problem.observer")}
+	case errors.Is(err, sensorio.ErrFuture):
+		return []string{p.Text("form.problem.future")}
+	case errors.Is(err, sensorio.ErrNowhere):
+		return []string{p.Text("form.problem.position")}
+	}
+	cause := strings.TrimPrefix(strings.TrimPrefix(fmt.Sprint(err), treaty.ErrMalformed.Error()+": "), "report 1: ")
+	for line := range strings.SplitSeq(cause, "\n") {
+		column, _, _ := strings.Cut(line, ": ")
+		if key := "form.problem." + strings.Replace(column, "description", "what", 1); p.Has(key) {
+			problems = append(problems, p.Text(key))
+		}
+	}
+	if len(problems) == 0 {
+		return []string{p.Text("form.problem.other", words.Args{"cause": cause})}
+	}
+	return slices.Compact(problems)
+}

@@ -1,0 +1,199 @@
+package observer
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"truceline/internal/words"
+	"truceline/sensorio/internal/belief"
+	"truceline/treaty"
+)
+
+// choices are the values of the structured columns, in the order in which a form offers them. The message
+// report.COLUMN.VALUE is a value's label in each language: a list of terms, each of which is accepted.
+var choices = map[string][]string{
+	"what": {
+		"explosion", "artillery", "mortar", "rockets", "tank", "missile", "machine_gun", "small_arms", "drone", "vehicle",
+		"people", "flare", "unknown",
+	},
+	"fire":        {"unknown", "outgoing", "incoming", "none"},
+	"observation": {"heard", "saw", "both", "recorded", "found"},
+	"source":      {"own", "told"},
+	"certainty":   {"sure", "probable", "unsure"},
+	"means":       {"patrol", "post", "camera", "uav"},
+}
+
+// Choices returns the values of a column that has a fixed list of them.
+func Choices(column string) []string { return slices.Clone(choices[column]) }
+
+// terms maps, for each column, the accepted terms of all languages to their value.
+var terms = sync.OnceValue(func() map[string]map[string]string {
+	all := map[string]map[string]string{}
+	for column, values := range choices {
+		all[column] = map[string]string{}
+		for _, l := range words.Languages() {
+			w, _ := words.In(l.Code)
+			for _, value := range values {
+				key := "report." + column + "." + value
+				labels := w.Text(key)
+				if w.Has(key + ".also") {
+					labels += "," + w.Text(key+".also")
+				}
+				for _, term := range append(strings.Split(labels, ","), w.Text(key), value) {
+					all[column][termOf(term)] = value
+				}
+			}
+		}
+	}
+	return all
+})
+
+var apostrophes = strings.NewReplacer("’", "'", "ʼ", "'", "ё", "е")
+
+// termOf returns a text in small letters and without punctuation.
+func termOf(s string) string {
+	return strings.Join(wordsOf(apostrophes.Replace(strings.ToLower(s))), " ")
+}
+
+// choice returns the value that a cell names, or "" for an empty cell.
+func choice(column, cell string) (string, error) {
+	term := termOf(cell)
+	for _, t := range []string{term, strings.TrimSuffix(term, "s")} {
+		if value := terms()[column][t]; value != "" || cell == "" {
+			return value, nil
+		}
+	}
+	if unknownWord(cell) && slices.Contains(choices[column], "unknown") {
+		return "unknown", nil
+	}
+	return "", fmt.Errorf("%q: use one of %s", cell, strings.ReplaceAll(strings.Join(choices[column], ", "), "_", " "))
+}
+
+// subjects are the classes of the values of the column what, where nothing is said of fire.
+var subjects = map[string]treaty.EventClass{
+	"explosion": treaty.ClassExplosion, "artillery": treaty.ClassArtillery, "mortar": treaty.ClassMortar,
+	"rockets": treaty.ClassRocketArtillery, "tank": treaty.ClassTank, "missile": treaty.ClassMissile,
+	"machine_gun": treaty.ClassBurst, "small_arms": treaty.ClassShot, "drone": treaty.ClassUAV,
+	"vehicle": treaty.ClassVehicle, "people": treaty.ClassPerson, "flare": treaty.ClassIllumination,
+	"unknown": treaty.ClassUndetermined,
+}
+
+// statement is the structured columns of a report.
+type statement struct{ what, fire, source, certainty string }
+
+// statementOf reads the structured columns. A description that is only a weapon's name stands for the column what.
+func statementOf(r row, bad func(column string, err error)) (s statement) {
+	into := map[string]*string{"what": &s.what, "fire": &s.fire, "source": &s.source, "certainty": &s.certainty}
+	for _, column := range slices.Sorted(maps.Keys(into)) {
+		value, err := choice(column, r[column])
+		bad(column, err)
+		*into[column] = value
+	}
+	if r["what"] != "" {
+		return s
+	}
+	name := r["description"]
+	if name == "" {
+		name = r["weapon"]
+	}
+	if belief.StanceOf(name) != belief.Plain {
+		return s
+	}
+	term := strings.Join(slices.DeleteFunc(strings.Fields(termOf(name)), isModifier), " ")
+	term, fired := strings.CutSuffix(term, " fire")
+	if what, _ := choice("what", term); subjects[what].IsHeavyWeapon() || isFire(subjects[what]) ||
+		what == "explosion" && (s.fire != "" || len(mentionsIn(term)) == 0) {
+		s.what = what
+	}
+	if fired && s.fire == "" && subjects[s.what].IsHeavyWeapon() {
+		s.fire = "unknown"
+	}
+	return s
+}
+
+var modifiers = list(`a an the towed self propelled heavy light medium main battle stationary parked camouflaged mm`)
+
+// isModifier reports whether a word leaves a weapon's class as it is, as in "towed D-30 howitzer".
+func isModifier(w string) bool {
+	return modifiers[w] || len(w) == 1 || strings.ContainsAny(w, "0123456789")
+}
+
+// class returns the class of what was observed. notFiring reports whether it is a weapon that was only seen.
+func (s statement) class(heard bool) (class treaty.EventClass, notFiring bool) {
+	class = subjects[s.what]
+	heavy, small := class.IsHeavyWeapon(), isFire(class)
+	switch {
+	case !heavy && !small && class != treaty.ClassExplosion:
+		return class, false
+	case s.fire == "incoming":
+		return treaty.ClassImpact, false
+	case small && s.fire == "none":
+		return treaty.ClassPerson, false
+	case small && s.fire == "unknown":
+		return treaty.ClassUndetermined, false
+	case small:
+		return class, false
+	case s.fire == "outgoing" && heavy && heard && class != treaty.ClassTank && class != treaty.ClassMissile:
+		return class, false // a gun that is heard has fired
+	case s.fire == "outgoing":
+		return treaty.ClassLaunch, false
+	case heavy && !heard && s.fire != "unknown":
+		return class, true
+	case heavy && (s.fire == "none" || s.fire == "" && class == treaty.ClassTank):
+		return treaty.ClassVehicle, false // an engine
+	}
+	return treaty.ClassExplosion, false
+}
+
+// The highest confidences of a report whose author finds it probable, and of one that somebody else told them.
+const probable, hearsay treaty.PPM = 600_000, 200_000
+
+// classify gives a detection the class of a statement. Remarks can take certainty away, and never add it.
+func (s statement) classify(d *treaty.Detection, remarks string) (doubted bool, err error) {
+	if belief.StanceOf(remarks) >= belief.Hearsay && s.source != "told" {
+		return false, errSecondHand
+	}
+	d.Class, d.NotFiring = s.class(d.Human.Observation == "HEARD")
+	text := belief.Normal(remarks)
+	fire, impact := endsIn(mentionsIn(text))
+	doubted = belief.StanceOf(remarks) != belief.Plain || has(wordsOf(text), peaceful) ||
+		(d.NotFiring || d.Class == treaty.ClassVehicle) && has(wordsOf(text), harmless)
+	contradicted := namesFire(d) && (impact || s.certainty == "" && !isLatin(remarks)) || d.Class == treaty.ClassImpact && fire
+	if contradicted || doubted && (namesFire(d) || d.Class == treaty.ClassImpact) {
+		d.Class = neutral(d.Class)
+	}
+	return doubted, nil
+}
+
+// qualify lowers a detection to what its author is sure of.
+func (s statement) qualify(d *treaty.Detection) {
+	switch {
+	case s.source == "told": // it stays on record, and locates nothing
+		d.Class, d.Confidence = treaty.ClassUndetermined, min(d.Confidence, hearsay)
+		d.Human.Azimuth, d.Human.DistanceMinMm, d.Human.DistanceMaxMm = nil, 0, 0
+	case s.certainty == "probable" || s.certainty == "unsure":
+		if d.Confidence = min(d.Confidence, probable); namesFire(d) {
+			d.Class = neutral(d.Class)
+		}
+		if s.certainty == "unsure" {
+			belief.Doubt(d)
+		}
+	}
+	d.NotFiring = d.NotFiring && d.Class.IsHeavyWeapon()
+}
+
+// namesFire reports whether a detection says that a weapon was fired where it points.
+func namesFire(d *treaty.Detection) bool {
+	return isFire(d.Class) || d.Class.IsHeavyWeapon() && !d.NotFiring
+}
+
+// neutral returns the class that remains of one end of a shot if the end is in doubt.
+func neutral(c treaty.EventClass) treaty.EventClass {
+	if c == treaty.ClassShot || c == treaty.ClassBurst {
+		return treaty.ClassUndetermined
+	}
+	return treaty.ClassExplosion
+}
