@@ -116,7 +116,7 @@ func sameWeapon(a, b *Act) bool {
 	x, y := at[0]-a.course.x, at[1]-a.course.y
 	battery := num.Sq(nearby) / reportGate
 	ee, en, nn := a.course.ee+b.course.ee+battery, a.course.en+b.course.en, a.course.nn+b.course.nn+battery
-	squared := num.Mul(nn, num.Sq(x)) - num.Mul(2*en, num.Mul(x, y)) + num.Mul(ee, num.Sq(y))
+	squared := num.Mul(nn, num.Sq(x)) - num.Mul(en+en, num.Mul(x, y)) + num.Mul(ee, num.Sq(y))
 	return squared <= num.Mul(reportGate, num.Mul(ee, nn)-num.Sq(en))
 }
 
