@@ -113,19 +113,22 @@ var words = []struct {
 	words []string
 }{
 	{Border, []string{"border", "boundary", "admin"}},
-	{Water, []string{"water", "river", "stream", "canal", "lake", "reservoir"}},
+	{Water, []string{"water", "river", "stream", "canal", "lake", "reservoir", "sea", "ocean"}},
 }
 
 // describe takes from a feature's properties what a map shows. Their names are written in any case.
 func (r *reader) describe(properties map[string]any) {
 	r.name, r.people, r.kind = "", 0, Other
 	var said strings.Builder
+	drained := false
 	for k, v := range properties {
 		value, isText := v.(string)
 		switch k = strings.ToLower(k); {
 		case v == nil || isText && strings.TrimSpace(value) == "":
 		case k == "name" && isText:
 			r.name = strings.Join(strings.Fields(value), " ")
+		case k == "drained":
+			drained = true
 		case k == "population" || k == "pop_max":
 			r.people = max(r.people, number(v))
 		case slices.Contains([]string{"kind", "type", "class", "fclass", "featurecla", "natural"}, k):
@@ -133,6 +136,9 @@ func (r *reader) describe(properties map[string]any) {
 		case k == "boundary" || k == "admin_level" || k == "waterway" || k == "water":
 			fmt.Fprintf(&said, "%s ", k)
 		}
+	}
+	if drained {
+		return
 	}
 	for _, w := range words {
 		if slices.ContainsFunc(w.words, func(s string) bool {

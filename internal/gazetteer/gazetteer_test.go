@@ -1,0 +1,42 @@
+package gazetteer
+
+import (
+	"fmt"
+	"testing"
+)
+
+// Would catch a village that is named after a distant city, and a city's district that is named after a village.
+func TestNear(t *testing.T) {
+	for at, want := range map[[2]float64]string{
+		{47.48751, 35.95902}: "3 SW Novopokrovka",
+		{50.512, 30.604}:     "0  Kyiv",
+		{50.555, 30.642}:     "0  Pohreby",
+		{60.17, 24.94}:       "0  Helsinki",
+	} {
+		p := (*List)(nil).Near(at[0], at[1])
+		if got := fmt.Sprint(p.Km, " ", p.Direction, " ", p.Town.Name); got != want {
+			t.Errorf("%v is %q, want %q", at, got, want)
+		}
+	}
+	if p := (*List)(nil).Near(-40, -120); p != nil {
+		t.Errorf("the ocean is near %s", p.Town.Name)
+	}
+}
+
+// Would catch an operator's names that are ignored, or that change the built-in list.
+func TestOperatorsList(t *testing.T) {
+	town := (*List)(nil).Named("ОРІХІВ")[0]
+	own, err := Read([]byte("\ufeffcode;name;name_ru;lat;lon\r\n" + town.Code + ";;Орехов;;\r\n;Camp Delta;;-40,0;-120,0\r\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := own.Near(town.Lat, town.Lon).Town; got.NameIn("ru") != "Орехов" || got.NameIn("de") != "Orikhiv" || got.Raion == "" {
+		t.Errorf("%+v", got)
+	}
+	if own.Near(-40, -120) == nil || town.NameIn("ru") != "Оріхів" {
+		t.Error("a town is missing, or the built-in list has changed")
+	}
+	if _, err := Read([]byte("name,lat,lon\nNowhere,95,0\n")); err == nil {
+		t.Error("a latitude of 95 is taken")
+	}
+}

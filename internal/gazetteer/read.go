@@ -1,0 +1,150 @@
+package gazetteer
+
+import (
+	"bytes"
+	"cmp"
+	"compress/gzip"
+	"embed"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"unicode/utf8"
+)
+
+// The page of an exported case folder has names from these files, and is verified byte by byte. A newer list must
+// therefore come beside them, and not in their place.
+//
+//go:embed data
+var data embed.FS
+
+// raionDigits is the length of the raion's code, with which that of a settlement begins.
+const raionDigits = len("UA2310")
+
+var builtIn = sync.OnceValue(func() *List {
+	raions := map[string]*Town{}
+	for _, r := range embedded("raions") {
+		raions[r.Code] = r
+	}
+	towns := embedded("ukraine")
+	for _, t := range towns {
+		if r := raions[t.Code[:raionDigits]]; r != nil {
+			t.Raion, t.LocalRaion = r.Name, r.Local
+		}
+	}
+	return newList(append(towns, embedded("world")...))
+})
+
+func embedded(name string) (towns []*Town) {
+	f, err := data.Open("data/" + name + ".csv.gz")
+	var text io.Reader
+	if err == nil {
+		text, err = gzip.NewReader(f)
+	}
+	if err == nil {
+		towns, err = readCSV(text, ',')
+	}
+	if err != nil {
+		panic(fmt.Sprintf("gazetteer %s: %v", name, err)) // embedded at build time
+	}
+	return towns
+}
+
+// MaxFile bounds an operator's list.
+const MaxFile = 32 << 20
+
+// Read returns the built-in list with an operator's CSV file. Its columns are name, lat, lon and optionally people,
+// code, and name_uk, name_ru and so on. A row with the code of a built-in settlement only changes that one's names.
+func Read(b []byte) (*List, error) {
+	b = bytes.TrimPrefix(b, []byte("\ufeff"))
+	if !utf8.Valid(b) {
+		return nil, errors.New(`it is not in UTF-8: save it as "CSV UTF-8"`)
+	}
+	comma := ','
+	if header, _, _ := bytes.Cut(b, []byte("\n")); bytes.ContainsRune(header, ';') {
+		comma = ';'
+	}
+	own, err := readCSV(bytes.NewReader(b), comma)
+	if err != nil {
+		return nil, err
+	}
+	towns, byCode := slices.Clone(builtIn().towns), map[string]int{}
+	for i, t := range towns {
+		byCode[t.Code] = i
+	}
+	for row, t := range own {
+		switch i, known := byCode[t.Code]; {
+		case known && t.Code != "":
+			renamed := *towns[i]
+			renamed.Name, renamed.Local = cmp.Or(t.Name, renamed.Name), maps.Clone(renamed.Local)
+			maps.Copy(renamed.Local, t.Local)
+			towns[i] = &renamed
+		case t.Name == "" || t.Lat == 0 && t.Lon == 0:
+			return nil, fmt.Errorf("row %d needs name, lat and lon, or the code of a built-in settlement", row+2)
+		default:
+			towns = append(towns, t)
+		}
+	}
+	return newList(towns), nil
+}
+
+func readCSV(text io.Reader, comma rune) (towns []*Town, err error) {
+	r := csv.NewReader(text)
+	r.Comma = comma
+	header, err := r.Read()
+	r.ReuseRecord = true
+	for err == nil {
+		var cells []string
+		if cells, err = r.Read(); err != nil {
+			break
+		}
+		t := new(Town)
+		for i, cell := range cells {
+			if err := t.set(strings.ToLower(header[i]), strings.TrimSpace(cell)); err != nil {
+				return nil, fmt.Errorf("row %d: %w", len(towns)+2, err)
+			}
+		}
+		towns = append(towns, t)
+	}
+	if !errors.Is(err, io.EOF) {
+		return nil, err
+	}
+	return towns, nil
+}
+
+func (t *Town) set(column, cell string) (err error) {
+	degrees := func(limit float64) (float64, error) {
+		v, err := strconv.ParseFloat(strings.Replace(cell, ",", ".", 1), 64)
+		if err != nil || !(math.Abs(v) <= limit) {
+			return 0, fmt.Errorf("%s %q is not in decimal degrees", column, cell)
+		}
+		return v, nil
+	}
+	switch language, local := strings.CutPrefix(column, "name_"); {
+	case cell == "":
+	case column == "name":
+		t.Name = cell
+	case column == "code":
+		t.Code = cell
+	case column == "lat":
+		t.Lat, err = degrees(90)
+	case column == "lon":
+		t.Lon, err = degrees(180)
+	case column == "people":
+		if t.People, err = strconv.Atoi(cell); err != nil || t.People < 0 {
+			return fmt.Errorf("people %q is not a whole number", cell)
+		}
+	case local && len(language) == 2:
+		if t.Local == nil {
+			t.Local = Names{}
+		}
+		t.Local[language] = cell
+	}
+	return err
+}
