@@ -38,6 +38,8 @@ type Accord struct {
 	Follows Hash `cbor:"17,keyasint,omitzero" json:"follows,omitzero"`
 	// Flights, under rules 2, replace the default limits of kinds of flight (flight.go).
 	Flights []FlightLimit `cbor:"18,keyasint,omitempty" json:"flights,omitempty"` // by kind, ascending
+	// Translations, under rules 2, are names and clauses in other languages (translation.go).
+	Translations []Translation `cbor:"19,keyasint,omitempty" json:"translations,omitempty"` // ascending
 }
 
 // PartyInfo is one side of the conflict.
@@ -294,6 +296,7 @@ func (a *Accord) checkTerms(p *problems) {
 	a.checkStretches(p)
 	a.checkWatchers(p)
 	a.checkFlights(p)
+	a.checkTranslations(p)
 }
 
 // Party is the place of a party in the accord, -1 if it has none.

@@ -35,6 +35,8 @@ type accordDoc struct {
 	Policy   docPolicy   `yaml:"policy"`
 
 	GuaranteeTerms `yaml:",inline"`
+
+	Languages docTranslations `yaml:"translations,omitempty"`
 }
 
 type docMember struct {
@@ -166,7 +168,7 @@ func parseAccord(b []byte, file func(string) ([]byte, error), check func(*Accord
 	}
 	a := new(Accord)
 	fill(a, &doc)
-	a.QuietNs = int64(doc.Quiet)
+	a.QuietNs, a.Translations = int64(doc.Quiet), doc.Languages.list()
 	for i := range doc.Lines {
 		ps, err := doc.Lines[i].resolve("LineString", file)
 		found = append(found, problemsOf(fmt.Sprintf("line %d of lines: ", i+1), err)...)

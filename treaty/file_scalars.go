@@ -277,7 +277,7 @@ func FormatAccordTerms(a *Accord, lines []string) []byte {
 
 func docOf(a *Accord) (doc accordDoc) {
 	fill(&doc, a)
-	doc.Quiet = docDuration(a.QuietNs)
+	doc.Quiet, doc.Languages = docDuration(a.QuietNs), docTranslationsOf(a.Translations)
 	for i, l := range a.Lines {
 		doc.Lines[i].docShape = shapeOf("LineString", l.Vertices)
 	}

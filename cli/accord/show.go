@@ -156,6 +156,12 @@ func showAccord(c *ucli.Context, a *treaty.Accord, where *landAnswer) {
 	}
 	showGuarantee(c, a)
 	showPolicy(c, a.Policy)
+	if len(a.Translations) > 0 {
+		term.Printf(c, "\nTranslations\n")
+	}
+	for _, t := range a.Translations {
+		term.Printf(c, "  %s\n", term.Printable(fmt.Sprintf("%s, %s, %s: %s", t.Language, t.Of, t.ID, t.Text)))
+	}
 }
 
 func showGuarantee(c *ucli.Context, a *treaty.Accord) {

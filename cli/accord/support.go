@@ -45,7 +45,7 @@ func accordSupport(c *ucli.Context) error {
 		return err
 	}
 	var done node.Supported
-	if err := cl.SpeakBytes(c.Context, "/v1/supports", "application/octet-stream", founding, &done); err != nil {
+	if err := cl.PostBytes(c.Context, "/v1/supports", "application/octet-stream", founding, &done); err != nil {
 		return err
 	}
 	switch {

@@ -63,10 +63,20 @@ func Changes(before, after *treaty.Accord) (out []Change) {
 		return a.Triggers
 	}, func(t *treaty.Trigger) string { return t.ID },
 		func(a *treaty.Accord, t *treaty.Trigger) []string { return a.DescribeTrigger(t)[:1] }, add)
+	add("translations", translationsOnlyIn(before, after), translationsOnlyIn(after, before))
 	add("consultations", answerWords(before), answerWords(after))
 	for i, p := range policyWords(before.Policy) {
 		q := policyWords(after.Policy)[i]
 		add(p[0], p[1:], q[1:])
+	}
+	return out
+}
+
+func translationsOnlyIn(a, other *treaty.Accord) (out []string) {
+	for _, t := range a.Translations {
+		if !slices.Contains(other.Translations, t) {
+			out = append(out, fmt.Sprintf("%s, %s, %s: %s", t.Language, t.Of, t.ID, t.Text))
+		}
 	}
 	return out
 }

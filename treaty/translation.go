@@ -1,0 +1,115 @@
+package treaty
+
+import (
+	"cmp"
+	"maps"
+	"regexp"
+	"slices"
+)
+
+// Translation is a name or a clause of the accord in another language, under rules 2. It is for readers: verdicts quote
+// the accord's own text.
+type Translation struct {
+	Language string `cbor:"1,keyasint" json:"language"` // such as uk
+	Of       string `cbor:"2,keyasint" json:"of"`       // clauses, parties, stretches or zones
+	ID       string `cbor:"3,keyasint" json:"id"`
+	Text     string `cbor:"4,keyasint" json:"text"`
+}
+
+const maxTranslations = 8192
+
+func compareTranslations(a, b Translation) int {
+	return cmp.Or(cmp.Compare(a.Language, b.Language), cmp.Compare(a.Of, b.Of), cmp.Compare(a.ID, b.ID))
+}
+
+func (a *Accord) translated(language, of, id, otherwise string) string {
+	if i, ok := slices.BinarySearchFunc(a.Translations, Translation{language, of, id, ""}, compareTranslations); ok {
+		return a.Translations[i].Text
+	}
+	return otherwise
+}
+
+// In returns a copy of the accord for display, with the names of parties and zones and the texts of clauses in a
+// language, as far as it has them. The copy has another digest.
+func (a *Accord) In(language string) *Accord {
+	if len(a.Translations) == 0 {
+		return a
+	}
+	b := *a
+	b.Parties, b.Zones, b.Clauses = slices.Clone(a.Parties), slices.Clone(a.Zones), slices.Clone(a.Clauses)
+	for i, p := range b.Parties {
+		b.Parties[i].Name = a.translated(language, "parties", string(p.Code), p.Name)
+	}
+	for i, z := range b.Zones {
+		b.Zones[i].Name = a.translated(language, "zones", z.ID, z.Name)
+	}
+	for i, c := range b.Clauses {
+		b.Clauses[i].Text = a.translated(language, "clauses", string(c.ID), c.Text)
+	}
+	return &b
+}
+
+// PartyName returns a party's name in a language, or the code of a party that the accord lacks.
+func (a *Accord) PartyName(language string, p Party) string {
+	if i := a.Party(p); i >= 0 {
+		return a.translated(language, "parties", string(p), a.Parties[i].Name)
+	}
+	return string(p)
+}
+
+// StretchName returns a stretch's name in a language, or else its id.
+func (a *Accord) StretchName(language, id string) string {
+	return a.translated(language, "stretches", id, id)
+}
+
+var languageCode = regexp.MustCompile(`^[a-z]{2,3}$`)
+
+func (a *Accord) checkTranslations(p *problems) {
+	p.bad(len(a.Translations) > 0 && a.Policy.Rules < 2, "translations need `rules: 2` in the policy")
+	p.bad(len(a.Translations) > maxTranslations, "%d translations, at most %d", len(a.Translations), maxTranslations)
+	for i, t := range a.Translations[:min(len(a.Translations), maxTranslations)] {
+		known, limit := false, 2*MaxName // Cyrillic letters take two bytes
+		switch t.Of {
+		case "parties":
+			known = a.Party(Party(t.ID)) >= 0
+		case "zones":
+			known = slices.ContainsFunc(a.Zones, func(z Zone) bool { return z.ID == t.ID })
+		case "stretches":
+			known = slices.ContainsFunc(a.Stretches, func(s Stretch) bool { return s.ID == t.ID })
+		case "clauses":
+			known, limit = slices.ContainsFunc(a.Clauses, func(c Clause) bool { return string(c.ID) == t.ID }), 2*MaxText
+		}
+		p.bad(!languageCode.MatchString(t.Language), "translations: %q is not a language code such as uk", t.Language)
+		p.bad(!known, "translations: %s: %s: the accord has no %q; use parties, zones, stretches or clauses", t.Language, t.Of, t.ID)
+		p.text("translation of "+t.ID, t.Text, 1, limit)
+		p.bad(i > 0 && compareTranslations(a.Translations[i-1], t) >= 0, "translations are not in ascending order")
+	}
+}
+
+// docTranslations are texts by language, kind and id.
+type docTranslations map[string]map[string]map[string]string
+
+func (d docTranslations) list() (out []Translation) {
+	for _, language := range slices.Sorted(maps.Keys(d)) {
+		for _, of := range slices.Sorted(maps.Keys(d[language])) {
+			for _, id := range slices.Sorted(maps.Keys(d[language][of])) {
+				out = append(out, Translation{language, of, id, d[language][of][id]})
+			}
+		}
+	}
+	return out
+}
+
+func docTranslationsOf(list []Translation) docTranslations {
+	d := docTranslations{}
+	for _, t := range list {
+		if d[t.Language] == nil {
+			d[t.Language] = map[string]map[string]string{}
+		}
+		if d[t.Language][t.Of] == nil {
+			d[t.Language][t.Of] = map[string]string{}
+		}
+		d[t.Language][t.Of][t.ID] = t.Text
+	}
+	return d
+}

@@ -1,0 +1,38 @@
+package treaty_test
+
+import (
+	"strings"
+	"testing"
+
+	"truceline/treaty"
+	"truceline/treaty/lint"
+	"truceline/treaty/treatytest"
+)
+
+// It would catch translations that are lost between the file and the signed accord, that change the accord's own
+// text, or that older rules accept.
+func TestTranslations(t *testing.T) {
+	plain := string(treaty.FormatAccordYAML(treatytest.Accord(4, func(a *treaty.Accord) { a.Policy.Rules = 2 })))
+	file := plain + "translations:\n  uk:\n    parties: {A: Північ}\n    clauses: {\"1\": Вогонь заборонено.}\n"
+	a, err := treaty.ParseAccordYAML([]byte(file), nil)
+	if err == nil {
+		a, err = treaty.ParseAccordYAML(treaty.FormatAccordYAML(a), nil)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if uk := a.In("uk"); uk.Parties[0].Name != "Північ" || uk.Clauses[0].Text != "Вогонь заборонено." ||
+		a.PartyName("uk", "B") != "Southern side" || a.Parties[0].Name != "Northern side" {
+		t.Errorf("in Ukrainian %v, signed %v", uk.Parties, a.Parties)
+	}
+	if changes := lint.Changes(treatytest.Accord(4, func(a *treaty.Accord) { a.Policy.Rules = 2 }), a); changes[len(changes)-1].About != "translations" {
+		t.Errorf("those who sign are told of these changes: %v", changes)
+	}
+	for wrong, want := range map[string]string{
+		strings.Replace(file, "rules: 2", "rules: 1", 1): "need `rules: 2`", strings.Replace(file, "{A:", "{C:", 1): `has no "C"`,
+	} {
+		if _, err := treaty.ParseAccordYAML([]byte(wrong), nil); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("want an error with %q, got %v", want, err)
+		}
+	}
+}
