@@ -14,6 +14,7 @@ require (
 	github.com/fxamacker/cbor/v2 v2.10.0 // deterministic CBOR with strict decoding; Faye Amacker
 	github.com/hashicorp/go-hclog v1.6.3 // raft's log
 	github.com/hashicorp/raft v1.8.0 // the order of records
+	github.com/klauspost/compress v1.20.1 // gzip for the page on thin links; Pebble uses it too; kept by Klaus Post
 	github.com/libp2p/go-libp2p v0.51.0 // authenticated streams between nations
 	github.com/marcopolo/simnet v0.0.7 // tests: a simulated UDP wire; Marco Munizaga
 	github.com/multiformats/go-multiaddr v0.16.1 // addresses of libp2p
@@ -76,7 +77,6 @@ require (
 	github.com/ipfs/go-cid v0.6.2 // indirect
 	github.com/jackpal/go-nat-pmp v1.0.2 // indirect
 	github.com/jbenet/go-temp-err-catcher v0.1.0 // indirect
-	github.com/klauspost/compress v1.20.1 // indirect
 	github.com/klauspost/cpuid/v2 v2.4.0 // indirect
 	github.com/koron/go-ssdp v0.9.1 // indirect
 	github.com/kr/pretty v0.3.1 // indirect

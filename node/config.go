@@ -13,6 +13,7 @@ import (
 
 	"truceline/consensus/raftnet"
 	"truceline/internal/basemap"
+	"truceline/internal/gazetteer"
 	"truceline/node/alert"
 	"truceline/node/member"
 	"truceline/sensorio"
@@ -71,6 +72,8 @@ type Config struct {
 	Inventory *inventory.Inventory
 	// Basemap has towns, rivers and borders for the observers' map; nil: those that are built in.
 	Basemap *basemap.Map
+	// Places names places for observers; nil: the built-in list.
+	Places *gazetteer.List
 	// Silence is how long a source may say nothing, by its id and the sensor clock, before the duty officer is told; 0:
 	// for ever. One that is not listed: 15 minutes if it is connected live, or if nothing else is there than what is
 	// posted to PushID, and else for ever.

@@ -3,11 +3,16 @@ package node
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
+	"slices"
 	"strconv"
 
 	"truceline/attribution/cover"
+	"truceline/internal/gazetteer"
+	"truceline/internal/words"
 	"truceline/node/judging"
+	"truceline/node/observe/report"
 	"truceline/treaty"
 )
 
@@ -132,5 +137,25 @@ func (n *Node) getCoverage(w http.ResponseWriter, r *http.Request) {
 			errors.New("this node does not know yet who listens: ask again half an hour after its start"))
 		return
 	}
-	reply(w, http.StatusOK, m)
+	if r.URL.Query().Get("format") != "svg" {
+		reply(w, http.StatusOK, m)
+		return
+	}
+	w.Header().Set("Content-Type", "image/svg+xml")
+	_, _ = io.WriteString(w, m.svg(n.cfg.Net.Accord, n.cfg.Places))
+}
+
+// svg draws the kilometres in which artillery from either side is not covered, and the proposed microphones.
+func (m *CoverageMap) svg(a *treaty.Accord, places *gazetteer.List) string {
+	o := report.Overview{Accord: a, At: m.Quarter, Places: places}
+	o.Hatched, _ = report.PartsOfLine(a, m.Quarter, treaty.CoverageKmMm, func(km int) bool {
+		return slices.ContainsFunc(m.Sides, func(s CoveredSide) bool {
+			return s.Class == treaty.ClassArtillery && km < len(s.Lacking) && s.Lacking[km] > 0
+		})
+	})
+	for _, p := range m.Plan {
+		o.Numbered = append(o.Numbered, p.Position)
+	}
+	english, _ := words.In("en")
+	return o.Document(english, "Hatched: artillery is not covered. Numbers: proposed microphones. Do not publish.")
 }

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"encoding/xml"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -51,6 +52,11 @@ func TestCoverageMap(t *testing.T) {
 	}
 	if len(m.Plan) == 0 || m.Plan[0].Km < 55 || m.Plan[0].Km > 85 {
 		t.Errorf("the plan is %+v", m.Plan)
+	}
+	svg := m.svg(net.Accord, nil)
+	if err := xml.Unmarshal([]byte(svg), new(struct{})); err != nil || !strings.Contains(svg, `class="unheard"`) ||
+		!strings.Contains(svg, `<text y="4">1</text>`) {
+		t.Errorf("the map lacks the holes or the proposed place: %v", err)
 	}
 }
 

@@ -44,7 +44,7 @@ paths:
     post: {summary: "His decision, {action, finding, why}.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/incidents/{incident}: {get: {summary: An incident's case file., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/coverage:
-    get: {summary: Where fire would be found now., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
+    get: {summary: "Where fire would be found now; with format=svg as a map.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/evidence/{verdict}:
     get: {summary: The measurements behind a verdict., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/notes: {get: {summary: What nations remarked., responses: {"200": {$ref: "#/components/responses/Answer"}}}}

@@ -279,7 +279,7 @@ func clock(t *words.Words, at treaty.Time) string {
 
 // where is a place, and how far it is from the nearest town.
 func where(t *words.Words, at treaty.Position) string {
-	if near := report.Near(t, at); near != "" {
+	if near := report.PlaceName(t, nil, at); near != report.Place(at) {
 		return at.String() + " \u00b7 " + near
 	}
 	return at.String()

@@ -107,21 +107,22 @@ func Demo(ctx context.Context, c DemoConfig) (_ *Report, err error) {
 	}()
 	kept := ""
 	if c.Dir == "" {
-		kept = " until the end, and then removed: --dir FOLDER keeps it"
+		kept = " until the end"
 	}
 	net := n.Net.Net
-	c.Watch.say("%d nations have signed accord %s: quorum %d, %d may lie. Everything is in %s%s", net.N,
+	c.Watch.say("%d nations have signed accord %s. The quorum is %d, and %d may lie. Their files are in %s%s.", net.N,
 		net.Digest.Short(), net.Q, net.F, dir, kept)
 	n.ownClock, n.Watch = true, c.Watch
 	if err := n.Join(ctx); err != nil {
 		return nil, errors.Join(err, context.Cause(ctx))
 	}
-	c.Watch.say("the network decides: every nation's first record is FINAL at every nation, %s after the start",
+	c.Watch.say("The network reached agreement %s after the start.",
 		time.Since(began).Round(10*time.Millisecond))
-	c.Watch.say("All nodes run in this process: what each would compute from the same evidence is computed once")
+	c.Watch.say("All nodes run in this process and share identical computations.")
 	for _, k := range n.Clients {
 		c.Watch.say("%s  http://%s", k.Nation, k.Observe)
 	}
+	c.Watch.say("Watch the verdicts on the map: http://%s", n.Clients[0].Observe)
 	report, err := n.Scenario(ctx, c.Scenario)
 	if err != nil {
 		return report, errors.Join(err, context.Cause(ctx))

@@ -70,7 +70,7 @@ func ledgerOf(dir string) (*Client, error) {
 		return nil, err
 	}
 	cl.dir, cl.Ledger = dir, true
-	return cl, cl.Introduce()
+	return cl, cl.Authenticate()
 }
 
 // Log returns the network with the origin and policy of the log that the client reads.
@@ -199,19 +199,19 @@ func (c *Client) Read(ctx context.Context, path string, v any) error {
 	return c.Decode(b, path, v)
 }
 
-// Speak posts in the nation's name: a JSON value, with the operator's token where the node has one. It reads the answer
+// Post posts in the nation's name: a JSON value, with the operator's token where the node has one. It reads the answer
 // into v.
-func (c *Client) Speak(ctx context.Context, path string, body, v any) error {
+func (c *Client) Post(ctx context.Context, path string, body, v any) error {
 	raw, err := json.Marshal(body)
 	if err != nil {
 		return err
 	}
-	return c.SpeakBytes(ctx, path, "application/json", raw, v)
+	return c.PostBytes(ctx, path, "application/json", raw, v)
 }
 
-// SpeakBytes is speak for a body that is written already.
-func (c *Client) SpeakBytes(ctx context.Context, path, kind string, raw []byte, v any) error {
-	if err := c.Introduce(); err != nil {
+// PostBytes is like Post for a body that is already encoded.
+func (c *Client) PostBytes(ctx context.Context, path, kind string, raw []byte, v any) error {
+	if err := c.Authenticate(); err != nil {
 		return err
 	}
 	b, err := c.Do(ctx, http.MethodPost, path, kind, raw, MaxAnswer)
@@ -221,8 +221,8 @@ func (c *Client) SpeakBytes(ctx context.Context, path, kind string, raw []byte, 
 	return c.Decode(b, path, v)
 }
 
-// Introduce makes the requests that follow say who speaks, with the operator's token where the node has one.
-func (c *Client) Introduce() error {
+// Authenticate makes the requests that follow say who speaks, with the operator's token where the node has one.
+func (c *Client) Authenticate() error {
 	c.speaker = http.Header{"From": {account()}}
 	if c.dir != "" {
 		token, err := node.ReadOperatorToken(nodedir.Machine(c.dir))
@@ -273,7 +273,7 @@ func Operator(c *ucli.Context) (*Client, error) {
 		return nil, err
 	}
 	cl.dir = dir
-	_ = cl.Introduce() // most requests need no token; those that do get an error that names it
+	_ = cl.Authenticate() // most requests need no token; those that do get an error that names it
 	return cl, nil
 }
 
@@ -289,8 +289,8 @@ func operatorAddress(dir string) (string, error) {
 	}
 }
 
-// Patiently is get for many answers: it waits when the node says that it is asked too much at once.
-func (c *Client) Patiently(ctx context.Context, path string, limit int) ([]byte, error) {
+// GetWithRetry is like Get, but retries after HTTP 429.
+func (c *Client) GetWithRetry(ctx context.Context, path string, limit int) ([]byte, error) {
 	for {
 		b, err := c.Get(ctx, path, limit)
 		if s, ok := errors.AsType[*Status](err); !ok || s.StatusCode != http.StatusTooManyRequests {
@@ -304,7 +304,7 @@ func (c *Client) Patiently(ctx context.Context, path string, limit int) ([]byte,
 
 // File implements archive.Source.
 func (c *Client) File(ctx context.Context, path string, limit int) ([]byte, error) {
-	return c.Patiently(ctx, "/"+path, limit)
+	return c.GetWithRetry(ctx, "/"+path, limit)
 }
 
 // Code is the answer's HTTP status.

@@ -24,7 +24,7 @@ func (t Tiles) ReadTiles(ctx context.Context, want []tlog.Tile) (out [][]byte, e
 }
 
 func (t Tiles) ReadEndpoint(ctx context.Context, path string) ([]byte, error) {
-	return t.Patiently(ctx, "/"+path, torchwood.TileWidth*(treaty.MaxRecord+2))
+	return t.GetWithRetry(ctx, "/"+path, torchwood.TileWidth*(treaty.MaxRecord+2))
 }
 
 func (t Tiles) SaveTiles([]tlog.Tile, [][]byte) {}

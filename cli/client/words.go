@@ -54,7 +54,7 @@ func SpeakWords(c *ucli.Context, path string, body treaty.Body, done string) err
 		return err
 	}
 	var answer map[string]string
-	if err := cl.Speak(c.Context, path, body, &answer); err != nil {
+	if err := cl.Post(c.Context, path, body, &answer); err != nil {
 		return err
 	}
 	if c.Bool("json") {

@@ -198,7 +198,7 @@ func consultationFile(c *ucli.Context) error {
 		return err
 	}
 	var done node.Delivered
-	if err := cl.SpeakBytes(c.Context, "/v1/answers", "application/octet-stream", raw, &done); err != nil {
+	if err := cl.PostBytes(c.Context, "/v1/answers", "application/octet-stream", raw, &done); err != nil {
 		return err
 	}
 	if c.Bool("json") {

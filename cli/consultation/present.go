@@ -26,9 +26,9 @@ func (k *collector) counts(v *observe.ConsultationView) (*observe.CompleteView, 
 	last := v.Events[len(v.Events)-1].LedgerTime
 	for hours := int64(last.Sub(v.OpenedAt)/time.Hour) + 1; ; hours *= 2 {
 		path, counts := fmt.Sprintf("/v1/complete?hours=%d", hours), new(observe.CompleteView)
-		b, err := k.cl.Patiently(k.c.Context, path+"&verdicts=0", casefolder.MaxBundle)
+		b, err := k.cl.GetWithRetry(k.c.Context, path+"&verdicts=0", casefolder.MaxBundle)
 		if refused(err) { // an older node always lists the verdicts, and refuses if they are too many
-			b, err = k.cl.Patiently(k.c.Context, path, casefolder.MaxBundle)
+			b, err = k.cl.GetWithRetry(k.c.Context, path, casefolder.MaxBundle)
 		}
 		if refused(err) || hours <= 0 {
 			return nil, nil
@@ -163,7 +163,7 @@ func (k *collector) covers(index uint64) bool { return index < uint64(k.ledger.T
 
 // read reads a JSON answer, and retries after HTTP 429.
 func (k *collector) read(path string, v any) error {
-	b, err := k.cl.Patiently(k.c.Context, path, client.MaxAnswer)
+	b, err := k.cl.GetWithRetry(k.c.Context, path, client.MaxAnswer)
 	if err != nil {
 		return err
 	}

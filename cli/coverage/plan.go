@@ -9,6 +9,7 @@ import (
 	"truceline/cli/client"
 	"truceline/cli/internal/verify"
 	"truceline/cli/term"
+	"truceline/internal/outfile"
 	"truceline/node"
 	"truceline/treaty"
 )
@@ -22,7 +23,7 @@ func planCommand() *ucli.Command {
 			&ucli.IntFlag{Name: "sensors", Value: 3, Usage: "place so many microphones more, 1 to 20"},
 			term.Text("hears", "9km", "how far each hears a howitzer (`LENGTH`)"),
 			term.Text("dir", "", "the node's `FOLDER`"), term.Text("operator", "", "the node's operator `ADDRESS`"),
-			term.JSONFlag(),
+			term.Text("svg", "", "also draw the holes and the proposed places on a map in `FILE`"), term.JSONFlag(),
 		},
 	}
 }
@@ -34,15 +35,24 @@ func plan(c *ucli.Context) error {
 	}
 	cl, err := client.Operator(c)
 	if err == nil {
-		err = cl.Introduce()
+		err = cl.Authenticate()
 	}
 	if err != nil {
 		return err
 	}
 	var m node.CoverageMap
-	if err := cl.Read(c.Context, fmt.Sprintf("/v1/coverage?sensors=%d&hears_m=%d", c.Int("sensors"), mm/1000),
-		&m); err != nil {
+	path := fmt.Sprintf("/v1/coverage?sensors=%d&hears_m=%d", c.Int("sensors"), mm/1000)
+	if err := cl.Read(c.Context, path, &m); err != nil {
 		return err
+	}
+	if name := c.String("svg"); name != "" {
+		b, err := cl.Get(c.Context, path+"&format=svg", 8<<20)
+		if err != nil {
+			return err
+		}
+		if err := outfile.Write(c.Context, name, b, 0o600); err != nil {
+			return term.BadInput(err)
+		}
 	}
 	if c.Bool("json") {
 		return term.PrintJSON(c, m)

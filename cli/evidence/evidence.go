@@ -58,7 +58,7 @@ func open(c *ucli.Context) error {
 	}
 	cl, err := client.Operator(c)
 	if err == nil {
-		err = cl.Introduce()
+		err = cl.Authenticate()
 	}
 	if err != nil {
 		return err

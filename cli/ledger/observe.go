@@ -106,7 +106,7 @@ func observeHere(c *ucli.Context) error {
 type watched struct{ client.Tiles }
 
 func (w watched) Get(ctx context.Context, path string, limit int) ([]byte, error) {
-	return w.Patiently(ctx, path, limit)
+	return w.GetWithRetry(ctx, path, limit)
 }
 
 func (w watched) Open(ctx context.Context, path, lastEvent string) (io.ReadCloser, error) {

@@ -86,7 +86,7 @@ func tryAlerts(c *ucli.Context) (tried []node.TriedAlert, err error) {
 			return nil, err
 		}
 		cl.HTTP.Timeout = time.Minute // a receiver may take long
-		if err = cl.SpeakBytes(c.Context, "/v1/alert", "", nil, &tried); err != nil || len(tried) > 0 {
+		if err = cl.PostBytes(c.Context, "/v1/alert", "", nil, &tried); err != nil || len(tried) > 0 {
 			return tried, err
 		}
 		term.Note(c, "The node tells nobody yet: start it again. This command tries what node.yaml says now.\n")

@@ -155,7 +155,7 @@ func openBackup(
 	case errors.Is(err, durable.ErrLocked):
 		cl, err := client.Operator(c)
 		if err == nil {
-			err = cl.Introduce()
+			err = cl.Authenticate()
 		}
 		var body []byte
 		if err == nil {

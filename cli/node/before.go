@@ -47,5 +47,8 @@ func inheritSettings(f *nodefile.File, dir, before string, next *founding) error
 	if err == nil && old.Basemap != "" {
 		f.Basemap, err = nodedir.Relative(dir, term.Beside(before, old.Basemap))
 	}
+	if err == nil && old.Places != "" {
+		f.Places, err = nodedir.Relative(dir, term.Beside(before, old.Places))
+	}
 	return term.BadInput(err)
 }

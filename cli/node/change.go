@@ -271,7 +271,7 @@ func (ch *change) support(f founding) error {
 		return nil
 	}
 	var done node.Supported
-	err = cl.SpeakBytes(ch.c.Context, "/v1/supports", "application/octet-stream", f.document, &done)
+	err = cl.PostBytes(ch.c.Context, "/v1/supports", "application/octet-stream", f.document, &done)
 	if err != nil && cl.Read(ch.c.Context, "/v1/status", s) == nil &&
 		slices.ContainsFunc(s.Successors, func(x node.SuccessorStatus) bool { return x.Accord == f.Digest && x.Decided }) {
 		return nil // the quorum was reached just now

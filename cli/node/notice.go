@@ -134,7 +134,7 @@ func noticeJoin(c *ucli.Context) error {
 
 func fileNotice(c *ucli.Context, cl *client.Client, n *treaty.Notice) error {
 	var done map[string]string
-	if err := cl.Speak(c.Context, "/v1/notices", n, &done); err != nil {
+	if err := cl.Post(c.Context, "/v1/notices", n, &done); err != nil {
 		return err
 	}
 	if c.Bool("json") {

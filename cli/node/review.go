@@ -124,7 +124,7 @@ func reviewDecide(action string) ucli.ActionFunc {
 			return err
 		}
 		var done map[string]string
-		if err := cl.Speak(c.Context, "/v1/review/"+incident.String(), d, &done); err != nil {
+		if err := cl.Post(c.Context, "/v1/review/"+incident.String(), d, &done); err != nil {
 			return err
 		}
 		if c.Bool("json") {

@@ -17,7 +17,6 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/accord"
 	"truceline/cli/keys"
 	"truceline/cli/nodedir"
 	"truceline/cli/nodefile"
@@ -127,7 +126,7 @@ func nodeConfig(dir string, f *nodefile.File, log *slog.Logger) (node.Config, er
 		return cfg, err
 	}
 	cfg.Silence, cfg.HideSensors, cfg.EvidenceCopy = f.Silence, public.HideSensors, public.EvidenceCopy
-	cfg.KeysPresent = keysPresent(cfg.KeysAt)
+	cfg.KeysPresent, cfg.Places = keysPresent(cfg.KeysAt), public.Places
 	if cfg.Receivers, err = receivers(dir, f.Alerts); err != nil {
 		return cfg, err
 	}
@@ -155,7 +154,10 @@ func observersConfig(dir string, f *nodefile.File) (cfg node.Config, err error) 
 	if cfg.TrustedProxies, err = nodefile.Proxies(f.TrustedProxies); err != nil {
 		return cfg, err
 	}
-	cfg.Basemap, err = accord.ReadBasemap(term.Beside(dir, f.Basemap))
+	if cfg.Places, err = readPlaces(term.Beside(dir, f.Places)); err != nil {
+		return cfg, err
+	}
+	cfg.Basemap, err = readBasemap(term.Beside(dir, f.Basemap))
 	return cfg, err
 }
 

@@ -55,8 +55,10 @@ type File struct {
 	EvidenceCopy string `yaml:"evidence_copy,omitempty"`
 	// SkipEarlierLedgers keeps the node from copying the ledgers of accords that it does not have.
 	SkipEarlierLedgers bool `yaml:"skip_earlier_ledgers,omitempty"`
-	// Basemap is a GeoJSON file of towns, rivers and borders for the observers' map.
+	// Basemap is a PMTiles or GeoJSON file for the observers' map.
 	Basemap string `yaml:"basemap,omitempty"`
+	// Places is a CSV file of place names, added to the built-in ones.
+	Places string `yaml:"places,omitempty"`
 	// Inventory is the file that lists the nation's sensors.
 	Inventory string         `yaml:"inventory,omitempty"`
 	Sources   []sources.Spec `yaml:"sources,omitempty"`
@@ -346,9 +348,14 @@ func (f *File) Encode() []byte {
 		put("Where readers find other nations' nodes, to compare them with this one: the addresses of their observers' pages.\nobservers: {DEU: \"https://observe.deu.example\"}", nil)
 	}
 	if f.Basemap != "" {
-		put("Towns, rivers and borders for the observers' map, GeoJSON.", one("basemap", f.Basemap))
+		put("The observers' map: PMTiles or GeoJSON.", one("basemap", f.Basemap))
 	} else {
-		put("Towns, rivers and borders for the observers' map, GeoJSON; what is built in has rivers around Ukraine only.\nbasemap: land.geojson", nil)
+		put("The observers' map: PMTiles or GeoJSON. The built-in map is detailed around Ukraine only.\nbasemap: land.pmtiles", nil)
+	}
+	if f.Places != "" {
+		put("More place names: CSV with name, lat, lon.", one("places", f.Places))
+	} else {
+		put("More place names: CSV with name, lat, lon.\nplaces: places.csv", nil)
 	}
 	put("The operator's own listener: status, review, sensors' input. Keep it on loopback or a guarded network; empty: none.", one("operator", f.Operator))
 	put("true: reviews, notices and remarks need the token that the node writes to operator.token in this folder.\nfalse: whoever reaches the operator's listener speaks for the nation.", one("operator_token", f.OperatorToken))

@@ -32,7 +32,7 @@ func full() *nodefile.File {
 		},
 		Observe: ":8701", Observers: map[treaty.Nation]string{"DEU": "https://deu.example/line"},
 		Operator: "[::1]:8702", TrustedProxies: []string{"127.0.0.1", "fd00::/8"}, OperatorToken: true,
-		Sensors: "192.0.2.1:8703", Review: true, Basemap: "land.geojson",
+		Sensors: "192.0.2.1:8703", Review: true, Basemap: "land.geojson", Places: "places.csv",
 		Sources: []sources.Spec{
 			{
 				ID: "array: 1", Format: part("ndjson"), Transport: part("stdin"), Replay: true,

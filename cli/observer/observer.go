@@ -104,6 +104,7 @@ func (p *Page) routes() {
 	m := p.mux
 	m.Handle("GET /", observe.PageFiles())
 	m.Handle("GET /web/basemap.json", observe.BaseMap(nil, p.cfg.Net.Accord))
+	m.Handle("GET /web/basemap.pmtiles", observe.Tiles(nil))
 	m.HandleFunc("GET /v1/network", p.network)
 	m.HandleFunc("GET /v1/verdicts", p.list)
 	m.HandleFunc("GET /v1/verdicts/{id}", p.verdict)
@@ -229,6 +230,7 @@ func (p *Page) network(w http.ResponseWriter, r *http.Request) {
 	v.Name, v.Origin, v.Exercise, v.Epoch, v.N, v.F, v.Quorum = a.Name, net.Origin(), a.Exercise, a.Epoch, net.N, net.F,
 		net.Q
 	v.Parties, v.Lines, v.Zones, v.Clauses, v.Stretches = a.Parties, a.Lines, a.Zones, a.Clauses, a.Stretches
+	v.Translations = a.Translations
 	said := v.Members
 	v.Members = nil
 	for _, g := range net.Members() {

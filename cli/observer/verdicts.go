@@ -46,6 +46,7 @@ func (p *Page) view(ctx context.Context, v *observe.VerdictView) error {
 	}
 	v.Status, v.Withdrawn, v.Exercise, v.Likelihood = "FINAL", false, v.Verdict.Exercise,
 		treaty.Likelihood(v.Verdict.Likelihood)
+	v.Place = observe.PlaceViewOf(nil, v.Verdict.Position)
 	at := "/v1/verdicts/" + v.ID.String()
 	v.Links = observe.Links{
 		Entry: at + "/entry", Proof: at + "/proof", Policy: "/v1/policy",

@@ -52,7 +52,7 @@ func sensorInvite(c *ucli.Context) error {
 		return listInvited(c, cl)
 	}
 	var made node.InviteMade
-	if err := cl.Speak(c.Context, "/v1/invites", map[string]string{"name": c.Args().First()}, &made); err != nil {
+	if err := cl.Post(c.Context, "/v1/invites", map[string]string{"name": c.Args().First()}, &made); err != nil {
 		return err
 	}
 	at := c.String("address")
@@ -102,7 +102,7 @@ func phonesReach(listener string) string {
 }
 
 func listInvited(c *ucli.Context, cl *client.Client) error {
-	if err := cl.Introduce(); err != nil {
+	if err := cl.Authenticate(); err != nil {
 		return err
 	}
 	var list []invite.Invitation
@@ -133,7 +133,7 @@ func sensorUninvite(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := cl.Introduce(); err != nil {
+	if err := cl.Authenticate(); err != nil {
 		return err
 	}
 	path := "/v1/invites/" + url.PathEscape(c.Args().First())

@@ -3,9 +3,12 @@ package testnet
 import (
 	"errors"
 	"fmt"
-	"math"
+	"strconv"
 	"strings"
 	"time"
+
+	"truceline/internal/words"
+	"truceline/node/observe/report"
 
 	ucli "github.com/urfave/cli/v2"
 
@@ -54,6 +57,9 @@ func runDemo(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
+	if name := c.String("scenario"); name == scenarios.Default || name == "raid" {
+		s.Terms.Place.Lat, s.Terms.Place.Lon = 47.5, 35.68 // where the built-in map has villages
+	}
 	d := term.NewDisplay(c.App.ErrWriter)
 	cfg := testnet.DemoConfig{Nations: c.Int("nations"), Scenario: s, Speed: c.Float64("speed"), Dir: c.String("dir")}
 	if err := cfg.Validate(); err != nil {
@@ -68,7 +74,8 @@ func runDemo(c *ucli.Context) error {
 	}
 	err = showReport(c, d, r)
 	if err == nil && !c.IsSet("scenario") && !c.Bool("json") {
-		term.Note(c, "The same night with a drone strike and air defence: truceline demo --scenario raid\n")
+		term.Note(c, "\nWith a drone strike and air defence: truceline demo --scenario raid\n"+
+			"A network that stays up, with its map: truceline testnet --help\n")
 	}
 	return err
 }
@@ -99,36 +106,7 @@ func showReport(c *ucli.Context, d *term.Display, r *testnet.Report) error {
 			return err
 		}
 	} else {
-		term.Printf(c, "\nWhat really happened, and what the network decided:\n\n%s\n", r.Table)
-		if r.Final.N > 0 {
-			term.Printf(c, "event to FINAL               p50 %s  p99 %s  (sensor time, %d events)\n",
-				short(r.Final.P50), short(r.Final.P99), r.Final.N)
-			term.Printf(c, "of that, beyond the sound    p50 %s  p99 %s%s\n", short(r.Beyond.P50), short(r.Beyond.P99),
-				stretched(r.Speed))
-		}
-		for _, k := range r.Consultations {
-			term.Printf(c, "consultation about %-10s%s", k.Party, d.Paint(term.Good, fmt.Sprintln(k.Did)))
-			if !k.Right() {
-				term.Printf(c, "  %s\n", d.Paint(term.Bad, fmt.Sprintf("WRONG: it should have been %v", k.Should)))
-			}
-		}
-		term.Printf(c, "verified offline             %d of %d verdicts\n", r.Proofs.Verified, r.Proofs.Verdicts)
-		for _, p := range r.Proofs.Problems {
-			term.Printf(c, "  %s\n", d.Paint(term.Bad, term.Printable(p)))
-		}
-		term.Printf(c, "ledgers of %d nations         %s\n", r.Judged, agree(r))
-		term.Printf(c, "%s", hostileLines(d, r.Hostile))
-		for _, v := range r.Violations {
-			term.Printf(c, "  %s\n", d.Paint(term.Bad, term.Printable(v)))
-		}
-		if r.Unfinished != "" {
-			term.Printf(c, "  %s\n", d.Paint(term.Warn, r.Unfinished))
-		}
-		if u := r.EachNode; u != nil {
-			term.Printf(c, "each node took               %s of CPU, %.0f MB of memory, %.1f MB of disk, sent %.1f MB\n",
-				u.CPU.Round(100*time.Millisecond), float64(u.Memory)/1e6, float64(u.Disk)/1e6, float64(u.Sent)/1e6)
-		}
-		term.Printf(c, "took                         %s\n", r.Took.Round(100*time.Millisecond))
+		printReport(c, d, r)
 	}
 	if r.TooSlow() && r.Table.OK() {
 		return &term.ExitError{Code: term.ExitNo, Err: errTooSlow}
@@ -154,32 +132,6 @@ func showReport(c *ucli.Context, d *term.Display, r *testnet.Report) error {
 	return nil
 }
 
-// hostileLines says who attacked the network and so is not judged.
-func hostileLines(d *term.Display, all []testnet.HostileNation) string {
-	var b strings.Builder
-	for _, h := range all {
-		fmt.Fprintf(&b, "hostile, not judged          %s\n", d.Paint(term.Warn, string(h.Nation)+": "+h.Does))
-	}
-	return b.String()
-}
-
-// stretched explains the network's part of a sped-up run.
-func stretched(speed float64) string {
-	if speed == 1 {
-		return ""
-	}
-	return fmt.Sprintf("  (the network's own work runs in real time, so a sensor clock at %g times stretches it by as much)", speed)
-}
-
-func agree(r *testnet.Report) string {
-	if len(r.Violations) == 0 {
-		return "agree: same entries, same roots, every verdict with its quorum"
-	}
-	return fmt.Sprintf("%d violations", len(r.Violations))
-}
-
-func short(d time.Duration) string { return d.Round(100 * time.Millisecond).String() }
-
 // nightView shows a running night: a table that moves on a terminal, lines elsewhere.
 type nightView struct {
 	d     *term.Display
@@ -190,8 +142,17 @@ func newNightView(d *term.Display) *nightView { return &nightView{d: d} }
 
 func (v *nightView) watch() testnet.Watch {
 	return testnet.Watch{
-		Say: func(line string) { v.d.Line("%s", term.Printable(line)) },
+		Say: func(line string) {
+			if len(line) > 80 {
+				v.d.Line("%s", strings.Join(term.Folded(line, 80), "\n"))
+			} else {
+				v.d.Line("%s", term.Printable(line))
+			}
+		},
 		Step: func(label string, done, total int64, unit, note string) {
+			if label == "starting" && !v.d.Live() { // it takes seconds
+				return
+			}
 			v.d.Progress(term.Bar{Label: label, Done: done, Total: total, Unit: unit, Note: note})
 		},
 		Live: v.live,
@@ -216,7 +177,7 @@ func (v *nightView) live(now treaty.Time, done, total int64, cases []testnet.Cas
 		return
 	}
 	v.d.Show(func(width int) []string {
-		t := term.Table{Head: []string{"TIME", "INCIDENT", "HEARD AS", "ATTESTED", "VERDICT", "CLAUSE", "PLACE"}}
+		t := term.Table{Head: []string{"TIME", "HEARD AS", "NATIONS", "VERDICT", "PLACE"}}
 		for _, k := range cases[max(0, len(cases)-tableRows):] {
 			t.Rows = append(t.Rows, caseRow(v.d, k))
 		}
@@ -226,14 +187,13 @@ func (v *nightView) live(now treaty.Time, done, total int64, cases []testnet.Cas
 
 func caseRow(d *term.Display, k testnet.Case) []string {
 	at, place, class := k.Incident.Time, k.Incident.Position, k.Incident.Class
-	verdict, clause := d.Paint(term.Dim, "open"), ""
+	verdict := d.Paint(term.Dim, "open")
 	if r := k.Verdict; r != nil {
-		at, place, class, clause = r.Time, r.Position, r.Class, string(r.Clause)
+		at, place, class = r.Time, r.Position, r.Class
 		verdict = d.Paint(caseColour(r.Outcome), outcomeWords(r))
 	}
 	return []string{
-		at.Std().Format(time.TimeOnly), k.ID.Short(), class.String(), fmt.Sprintf("%d nations", len(k.Attested)),
-		verdict, clause, placeWords(place),
+		at.Std().Format(time.TimeOnly), strings.ToLower(class.String()), strconv.Itoa(len(k.Attested)), verdict, placeName(place),
 	}
 }
 
@@ -255,25 +215,14 @@ func outcomeWords(v *treaty.Verdict) string {
 	return v.Outcome.String() + " by " + string(v.Party)
 }
 
-func placeWords(p treaty.Position) string {
-	lat, lon := p.Degrees()
-	return fmt.Sprintf("%.4f %.4f", lat, lon)
+func placeName(p treaty.Position) string {
+	english, _ := words.In("en")
+	return report.PlaceName(english, nil, p)
 }
 
+// verdictLine is a verdict in at most 80 columns.
 func verdictLine(s testnet.Sighting) string {
 	v := s.Verdict
-	line := fmt.Sprintf("%s  FINAL %s after  %s  %s", v.Time.Std().Format(time.TimeOnly),
-		time.Duration(math.Max(0, float64(s.Final.Sub(v.Time)))).Round(100*time.Millisecond), s.ID.Short(),
-		outcomeWords(v))
-	if v.Clause != "" {
-		line += ", clause " + string(v.Clause)
-	}
-	return line + fmt.Sprintf(", %s, %s, %s", v.Class, placeWords(v.Position), agreeing(len(v.Attesters)))
-}
-
-func agreeing(nations int) string {
-	if nations == 1 {
-		return "1 nation agrees"
-	}
-	return fmt.Sprintf("%d nations agree", nations)
+	return fmt.Sprintf("%s  %-12s  %-12s  %.42s", v.Time.Std().Format(time.TimeOnly), outcomeWords(v),
+		strings.ToLower(strings.TrimSuffix(v.Class.String(), "_ARTILLERY")), placeName(v.Position))
 }

@@ -1,12 +1,23 @@
 package testnet
 
-import "testing"
+import (
+	"strings"
+	"testing"
 
-// It would catch words that no person would write: "1 nations agree".
-func TestAgreeing(t *testing.T) {
-	for n, want := range map[int]string{1: "1 nation agrees", 3: "3 nations agree"} {
-		if got := agreeing(n); got != want {
-			t.Errorf("%q, want %q", got, want)
+	"truceline/testnet"
+	"truceline/testnet/feed"
+)
+
+// It would catch a conclusion that hides a wrong accusation or a missed breach.
+func TestConclusion(t *testing.T) {
+	for result, want := range map[feed.Result]string{
+		feed.ResultRight:  "1 of 1 cases right. Nobody was wrongly accused.",
+		feed.ResultUnseen: "0 of 1 cases right. Breaches missed: 1. Nobody",
+		feed.ResultWrong:  "0 of 1 cases right. WRONG accusations: 1. 0 of 0 verdicts",
+	} {
+		r := &testnet.Report{Table: &feed.Table{Rows: make([]feed.Row, 1), Count: map[feed.Result]int{result: 1}}}
+		if got := conclusion(r); !strings.Contains(got, want) {
+			t.Errorf("%s: %s", result, got)
 		}
 	}
 }

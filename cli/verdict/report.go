@@ -53,11 +53,20 @@ func reportDay(c *ucli.Context) error {
 		return err
 	}
 	var r report.Report
-	if err := cl.Read(c.Context, "/report/"+day.Format("2006-01-02")+"?format=json", &r); err != nil {
+	if err := cl.Read(c.Context, "/report/"+day.Format("2006-01-02")+"?format=json&lang="+in.Code, &r); err != nil {
 		return err
 	}
 	if r.Day != day.Format("2006-01-02") {
 		return term.Unreachable(fmt.Errorf("the node answers with another day: ask another node"))
+	}
+	if r.Front != nil && format != "json" {
+		net, err := networkOf(c, cl)
+		if err != nil {
+			return err
+		}
+		if r.Accord = net.Accord; len(r.Front.Days) != report.FrontDays {
+			r.Front = nil
+		}
 	}
 	b, err := r.Write(in, format, false)
 	if err != nil {

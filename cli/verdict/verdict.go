@@ -44,6 +44,7 @@ func Command() *ucli.Command {
 				},
 			},
 			dossierCommand(from),
+			matchCommand(from),
 			{
 				Name: "withdraw", Usage: "say that this nation no longer stands by a finding, and why", ArgsUsage: "ID",
 				Action: verdictWithdraw,

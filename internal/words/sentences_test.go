@@ -12,8 +12,8 @@ import (
 // language has.
 var samples = map[string][]string{
 	"a": {"3"}, "accord": {"0a1b2c3d4e5f"}, "article": {"Article 5"}, "b": {"301"}, "before": {"2"}, "clause": {"1.2"},
-	"cause":  {"the source is paused"},
-	"credit": {"Natural Earth"}, "d": {"22"},
+	"cause": {"the source is paused"},
+	"code":  {"UA2310011008"}, "month": {"December"}, "raion": {"Polohivskyi"}, "towns": {"Robotyne, Verbove"}, "d": {"22"},
 	"day": {"22.12.2026"}, "f": {"11"}, "from": {"3"}, "got": {"0a1b2c3d"}, "honest": {"98"}, "hours": {"20"},
 	"id": {"1.2"}, "ids": {"grave"}, "index": {"4711"}, "km": {"6"},
 	"least": {"2"}, "left": {"0:42"}, "liars": {"91"}, "m": {"12"}, "most": {"4"}, "n": {"1", "3", "5"},

@@ -20,6 +20,7 @@ import (
 	"strings"
 	"sync"
 	"time"
+	"unicode"
 
 	"golang.org/x/text/feature/plural"
 	"golang.org/x/text/language"
@@ -57,7 +58,7 @@ func Languages() []Language {
 // Args are what stands in the placeholders of a message. A number is written as people of the language write it.
 type Args map[string]any
 
-// text is a message, in the forms that the language has for numbers: "other", and where they differ "one" and "few".
+// text is a message, by CLDR plural category. A message without a number has only "other".
 type text map[string]string
 
 func (t *text) UnmarshalJSON(b []byte) error {
@@ -132,7 +133,7 @@ func (w *Words) Text(key string, args ...Args) string {
 	var pairs []string
 	for _, a := range args {
 		for name, v := range a {
-			s := fmt.Sprint(v)
+			s := isolate(fmt.Sprint(v))
 			if n, is := whole(v); is {
 				s = w.Number(n)
 				if name == "n" {
@@ -161,13 +162,35 @@ func whole(v any) (int64, bool) {
 
 // form is the CLDR plural category of a whole number.
 func (w *Words) form(n int64) string {
-	switch plural.Cardinal.MatchPlural(w.tag, int(n%10_000_000), 0, 0, 0, 0) {
-	case plural.One:
-		return "one"
-	case plural.Few:
-		return "few"
+	return forms[plural.Cardinal.MatchPlural(w.tag, int(n%10_000_000), 0, 0, 0, 0)]
+}
+
+var forms = map[plural.Form]string{
+	plural.Zero: "zero", plural.One: "one", plural.Two: "two", plural.Few: "few", plural.Many: "many",
+	plural.Other: "other",
+}
+
+// isolate keeps the direction marks in a text from reordering the text around it. dom.js does the same.
+func isolate(s string) string {
+	if !strings.ContainsFunc(s, func(r rune) bool { return unicode.Is(unicode.Bidi_Control, r) }) {
+		return s
 	}
-	return "other"
+	const firstStrong, pop = "\u2068", "\u2069"
+	open := 1
+	s = strings.Map(func(r rune) rune {
+		switch {
+		case r >= '\u2066' && r <= '\u2068':
+			open++
+		case r == '\u2069' && open == 1:
+			return -1 // it would end our isolate
+		case r == '\u2069':
+			open--
+		case r == '\n' || r == '\r' || r == '\u2029' || r == '\u0085':
+			return ' ' // so would the end of a paragraph
+		}
+		return r
+	}, s)
+	return firstStrong + s + strings.Repeat(pop, open)
 }
 
 // Number writes a whole number.

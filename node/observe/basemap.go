@@ -22,7 +22,7 @@ func BaseMap(m *basemap.Map, a *treaty.Accord) http.HandlerFunc {
 		tag           string
 	},
 	) {
-		if m == nil {
+		if m == nil || m.Tiles != "" {
 			m = basemap.NaturalEarth()
 		}
 		land.plain = m.Within(surroundings(a)).Encode()

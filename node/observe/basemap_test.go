@@ -2,13 +2,17 @@ package observe
 
 import (
 	"compress/gzip"
+	"crypto/sha256"
+	"fmt"
 	"io"
 	"net/http"
+	"os"
 	"strings"
 	"testing"
 
 	"truceline/internal/basemap"
 	"truceline/treaty"
+	"truceline/treaty/treatytest"
 )
 
 // It would catch a page that gets the whole world or somebody else's towns, and one that loads them anew at each visit.
@@ -51,13 +55,13 @@ func TestPageMap(t *testing.T) {
 	w.judge(treaty.Breach, "A", place(48.2, 37.7), treaty.Hash{})
 	w.finish()
 	p := openPage(t, w, "/")
-	p.shows(">Live<", ">Donetsk</text>", `class="base water"`, `aria-label="12 verdicts: Breach by Southern side: 12"`, "Towns, rivers, borders: Natural Earth")
-	p.run(`byId("map").focus(); view.before = view.scale; ""`)
+	p.shows(">Live<", "leaflet-tile-loaded", `aria-label="12 verdicts: Breach by Southern side: 12"`, `"map-credit">© OpenStreetMap`)
+	p.run(`byId("map").focus(); view.before = view.leaflet.getZoom(); ""`)
 	p.press("+", 187)
 	p.press("ArrowLeft", 37)
 	p.shows(`id="fit-verdicts" type="button" aria-pressed="false"`)
-	if by := p.run("String(view.scale / view.before)"); by != "2" {
-		t.Errorf("the + key makes the map %s times as large", by)
+	if by := p.run("String(view.leaflet.getZoom() - view.before)"); by != "1" {
+		t.Errorf("the + key zooms by %s", by)
 	}
 	p.press("0", 48)
 	p.shows(`id="fit-verdicts" type="button" aria-pressed="true"`)
@@ -70,5 +74,57 @@ func TestPageMap(t *testing.T) {
 	}
 	if len(chosen) != 12 {
 		t.Errorf("of 12 verdicts in one place %d can be chosen", len(chosen))
+	}
+}
+
+// It would catch an operator's map that stays blank, whether it is GeoJSON or has tiles of either schema, and a credit
+// that becomes markup.
+func TestPageDrawsTheOperatorsMap(t *testing.T) {
+	const samples = "../../../shared/data/tiles_samples/"
+	painted := `new Promise((r) => setTimeout(r, 100)).then(() => String([...document.querySelectorAll("#map canvas")].some((c) =>
+		new Set(new Uint32Array(c.getContext("2d").getImageData(0, 0, c.width, c.height).data.buffer)).size > 20)))`
+	for name, at := range map[string]treaty.Position{
+		"east_ukraine_openmaptiles.pmtiles": place(48, 37.8), "otaniemi_protomaps.pmtiles": place(60.185, 24.828),
+	} {
+		t.Run(name, func(t *testing.T) {
+			if _, err := os.Stat(samples + name); err != nil {
+				t.Skip("there is no " + samples + name)
+			}
+			w := newWorldOf(t, treatytest.NewWith(4, func(a *treaty.Accord) {
+				a.Lines[0].Vertices = []treaty.Position{at, {LatE7: at.LatE7, LonE7: at.LonE7 + 1e5}}
+			}))
+			w.srv.cfg.Basemap = &basemap.Map{Tiles: samples + name}
+			w.srv.routes()
+			p := openPage(t, w, "/")
+			if page := p.shows(">Live<", "leaflet-tile-loaded", "OpenStreetMap"); strings.Contains(page, "openmaptiles.org") {
+				t.Error("the file's credit is on the page as markup")
+			}
+			for tries := 0; p.run(painted) != "true"; tries++ {
+				if tries == 200 {
+					t.Fatal("the tiles stay blank")
+				}
+			}
+		})
+	}
+	w := newWorld(t)
+	ford := basemap.Place{LatE7: 48.1e7, LonE7: 38e7}
+	w.srv.cfg.Basemap = &basemap.Map{
+		Towns:  []basemap.Town{{Name: "Upper Ford", Place: ford}},
+		Shapes: []basemap.Shape{{Kind: basemap.Water, Places: []basemap.Place{ford, {LatE7: 47.9e7, LonE7: 38e7}}}},
+	}
+	w.srv.routes()
+	browse(t, w, ">Upper Ford</text>", `class="base water"`)
+}
+
+// It would catch a change to the libraries that run in the verifying page. NOTICE names their versions.
+func TestVendoredFilesAreUnchanged(t *testing.T) {
+	for name, want := range map[string]string{
+		"leaflet.js":           "db49d009c841f5ca34a888c96511ae936fd9f5533e90d8b2c4d57596f4e5641a",
+		"leaflet.css":          "a7837102824184820dfa198d1ebcd109ff6d0ff9a2672a074b9a1b4d147d04c6",
+		"protomaps-leaflet.js": "26af014f7b1af308ec120b791cff76657bb9c3383633b52033e6edf9e5e4cdb5",
+	} {
+		if got := fmt.Sprintf("%x", sha256.Sum256(must(webFile("vendor/"+name)))); got != want {
+			t.Errorf("%s has SHA-256 %s", name, got)
+		}
 	}
 }

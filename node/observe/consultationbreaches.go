@@ -15,6 +15,7 @@ import (
 type BreachView struct {
 	ID      treaty.Hash     `json:"id"`
 	Verdict *treaty.Verdict `json:"verdict"`
+	Place   *PlaceView      `json:"place,omitempty"`
 	// Accord is the earlier accord whose ledger holds the verdict; zero for this one.
 	Accord treaty.Hash `json:"accord,omitzero"`
 	// Latest is the last verdict that has taken its place, and SupersededBy that verdict's id.
@@ -103,6 +104,7 @@ func (s *Server) breachView(index uint64) (b BreachView, err error) {
 	if b.Verdict, err = s.cfg.Net.ParseVerdict(entry); err != nil {
 		return b, err
 	}
+	b.Place = PlaceViewOf(s.cfg.Places, b.Verdict.Position)
 	for id := b.ID; !b.Withdrawn; { // a withdrawal is final, whatever nodes of earlier versions signed after it
 		by, err := s.replacementOf(id)
 		if err != nil {

@@ -19,7 +19,7 @@ const (
 func DossierOf(net *treaty.Network, v *VerdictView, said []RecordView, replies []ReplyView) *report.Dossier {
 	d := &report.Dossier{
 		ID: v.ID, Index: v.Index, Verdict: v.Verdict, Net: net, Uncertainty: v.Uncertainty,
-		SupersededBy: v.SupersededBy, Standing: v.Standing, Withdrawn: v.Withdrawn, Harm: v.Harm,
+		SupersededBy: v.SupersededBy, Standing: v.Standing, Withdrawn: v.Withdrawn, Harm: v.Harm, Places: v.places(),
 		Said: map[treaty.Nation]report.Said{}, More: len(said) >= maxDossierRecords,
 	}
 	remarks := map[treaty.Nation]int{}

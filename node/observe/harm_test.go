@@ -41,7 +41,7 @@ func TestHarmStandsBesideVerdict(t *testing.T) {
 		t.Error("the page to print does not say it: " + page)
 	}
 	csv := w.ask("GET", "/v1/verdicts.csv?lang=en").Body.String()
-	if !strings.Contains(csv, ",2,40,,5,,\r\n") || !strings.Contains(csv, "People killed, confirmed") {
+	if !strings.Contains(csv, ",2,40,,5,,,") || !strings.Contains(csv, "People killed, confirmed") {
 		t.Error("the table does not say it: " + csv)
 	}
 	day := v.Verdict.Time.Std().Format("2006-01-02")

@@ -24,7 +24,7 @@ func TestConsultationIsHeardOf(t *testing.T) {
 	if len(v.Asked) != 2 || v.Asked[0].Text != "Why are there guns?" || v.Asked[1].Nation != "CZE" || v.Because != "" {
 		t.Errorf("asked: %+v, because %q", v.Asked, v.Because)
 	}
-	browse(t, w, `href="#`+v.ID.String()+`">The governments answer whether the guarantee applies because of Northern side: 0 say that it does, 3 must.`, "We see &lt;b&gt;them&lt;/b&gt; too.")
+	browse(t, w, `href="#`+v.ID.String()+`">Who said what`, "Does the guarantee apply because of Northern side?", "We see &lt;b&gt;them&lt;/b&gt; too.")
 	feed := w.ask("GET", "/v1/consultations.atom?lang=en").Body.String()
 	for _, want := range []string{
 		"EXERCISE: About Northern side: Open", uuidOf(v.ID),

@@ -30,17 +30,11 @@ var headTags = template.Must(template.New("head").Parse(`<title>{{.Title}}</titl
 <meta property="og:description" content="{{.About}}">
 `))
 
-var firstScreen = template.Must(template.New("first").Parse(`{{$lang := .Words.Code}}
-{{- range $i, $s := .Sentences}}
-<p>{{if eq $i 0}}<strong>{{.Text}}</strong> <a href="/report/{{$.Day}}?lang={{$lang}}">{{$.Words.Text "today.report"}}</a>
-{{- else if call $.IsVerdict .}}<a href="/verdict/{{.About}}?lang={{$lang}}">{{.Text}}</a>{{else}}{{.Text}}{{end}}</p>
-{{- end}}
-`))
-
 var withoutScripts = template.Must(template.New("list").Parse(`<noscript>
 <div class="panel standing">
 <p><strong>{{.Words.Text "verify.off"}}.</strong> {{.Words.Text "page.noscript"}}</p>
 <p>{{range .Languages}}<a href="/?lang={{.Code}}" lang="{{.Code}}" hreflang="{{.Code}}">{{.Name}}</a> {{end}}</p>
+{{with .Day}}<p><a href="/report/{{.}}?lang={{$.Words.Code}}">{{$.Words.Text "today.report"}}</a></p>{{end}}
 <h2>{{.Words.Text "list.title"}}</h2>
 <ul>
 {{- range .Verdicts}}
@@ -58,6 +52,7 @@ type listed struct{ ID, Title, Where, Time string }
 
 var (
 	worded     = regexp.MustCompile(`( data-t="([^"]+)"[^>]*>)[^<]*<`)
+	slots      = regexp.MustCompile(`(?s)data-label="today" hidden>.*?</section>`)
 	scriptless = regexp.MustCompile(`(?s)<noscript>.*</noscript>`)
 )
 
@@ -113,27 +108,28 @@ func (s *Server) homeIn(in *words.Words) ([]byte, error) {
 }
 
 func (s *Server) makeHome(in *words.Words) ([]byte, error) {
-	d, err := s.today()
+	f, err := s.today(in)
 	if err != nil {
 		return nil, err
 	}
-	a, said := s.cfg.Net.Accord, d.Sentences(in)
-	var texts []string
-	for _, x := range said {
-		texts = append(texts, x.Text)
-	}
+	a := s.cfg.Net.Accord
 	data := map[string]any{
 		"Words": in, "Languages": words.Languages(), "Network": a.Name,
-		"Title": marked(in, a, a.Name+" - "+in.Text("page.title")), "About": strings.Join(texts, " "),
-		"Sentences": said, "Day": d.Time.Date(), "IsVerdict": func(x report.Sentence) bool {
-			return d.Last != nil && x.About == d.Last.ID
-		},
+		"Title": marked(in, a, a.Name+" - "+in.Text("page.title")), "About": in.Text("list.empty"),
+	}
+	var front template.HTML
+	if f != nil {
+		view := report.FrontView{Front: f, Words: in, Accord: a, Places: s.cfg.Places, Links: true}
+		data["About"], data["Day"] = view.Summary(), f.Day
+		if front, err = view.HTML("front"); err != nil {
+			return nil, err
+		}
 	}
 	if data["Verdicts"], err = s.listWithoutScripts(in); err != nil {
 		return nil, err
 	}
 	made := map[*template.Template]string{}
-	for _, t := range []*template.Template{headTags, firstScreen, withoutScripts} {
+	for _, t := range []*template.Template{headTags, withoutScripts} {
 		var b bytes.Buffer
 		if err := t.Execute(&b, data); err != nil {
 			return nil, err
@@ -152,8 +148,8 @@ func (s *Server) makeHome(in *words.Words) ([]byte, error) {
 	if a.Exercise {
 		changes = append(changes, `class="exercise" hidden>`, `class="exercise">`)
 	}
-	if len(said) > 0 {
-		changes = append(changes, ` data-label="today" hidden></section>`, ` data-label="today">`+made[firstScreen]+"</section>")
+	if f != nil {
+		changes = append(changes, slots.FindString(page), `data-label="today">`+string(front)+"</section>")
 	}
 	return []byte(strings.NewReplacer(changes...).Replace(page)), nil
 }
@@ -176,7 +172,7 @@ func (s *Server) listWithoutScripts(in *words.Words) (out []listed, err error) {
 		}
 		if by.IsZero() {
 			out = append(out, listed{
-				id.String(), verdictWords(in, a, v), report.InWords(in, a, v),
+				id.String(), verdictWords(in, a, v), report.PlaceName(in, s.cfg.Places, v.Position),
 				in.Time(v.Time.Std()),
 			})
 		}

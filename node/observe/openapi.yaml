@@ -151,6 +151,27 @@ paths:
         "304": {description: If-None-Match names what there is}
         "400": {$ref: "#/components/responses/Problem"}
         "404": {$ref: "#/components/responses/Problem"}
+  /v1/today:
+    get:
+      summary: The first screen - the whole day's breaches by party, kind and village, and the 13 days before it.
+      parameters:
+        - {name: lang, in: query, description: "Language of place names; by default the browser's", schema: {enum: [en, uk, ru, fr, de, pl]}}
+      responses:
+        "200": {description: The day of the ledger's time, content: {application/json: {schema: {$ref: "#/components/schemas/Front"}}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+  /v1/match:
+    get:
+      summary: The answer to one allegation. truceline verdict match answers lists from a verified ledger.
+      description: A verdict matches within 15 minutes and 5 km, plus its own uncertainty.
+      parameters:
+        - {name: time, in: query, required: true, description: "A day or an RFC 3339 time", schema: {type: string}}
+        - {name: place, in: query, required: true, description: "A settlement's name, or LATITUDE,LONGITUDE", schema: {type: string}}
+        - {name: kind, in: query, schema: {enum: [drone, missile, artillery, mortar, small_arms, other]}}
+        - {name: party, in: query, description: The code of the accused party, schema: {type: string}}
+      responses:
+        "200": {description: The answer, content: {application/json: {schema: {$ref: "#/components/schemas/MatchView"}}}}
+        "400": {$ref: "#/components/responses/Problem"}
   /v1/barrages:
     get:
       summary: The newest 2,000 verdicts, grouped for people to read.
@@ -403,6 +424,13 @@ paths:
         "200": {description: The verdict, content: {text/html: {}}}
         "400": {$ref: "#/components/responses/Problem"}
         "404": {description: There is no such verdict, content: {text/html: {}}}
+  /web/basemap.pmtiles:
+    get:
+      summary: The map's vector tiles, PMTiles version 3. Ask for ranges.
+      responses:
+        "200": {description: The whole file, content: {application/vnd.pmtiles: {}}}
+        "206": {description: A range of it, content: {application/vnd.pmtiles: {}}}
+        "404": {description: The operator's map is GeoJSON}
   /web/basemap.json:
     get:
       summary: Towns, rivers and borders around the line, for people to look at. No verdict depends on them.
@@ -524,6 +552,39 @@ components:
         index: {type: integer}
         entry: {type: string, format: byte, description: "Deterministic CBOR (treaty.cddl, hourly-count-entry)"}
         proof: {type: string, description: Its C2SP tlog-proof}
+    Place:
+      type: object
+      description: The nearest settlement. Names are not signed.
+      required: [names]
+      properties:
+        town: {type: object, description: "name, local (by language), code, raion, local_raion, lat, lon"}
+        names: {type: object, description: The place in words by language, additionalProperties: {type: string}}
+    Front:
+      type: object
+      description: Pairs of counts are in the order of the accord's parties. Withdrawn and superseded verdicts count nowhere.
+      required: [day, kinds, days, villages, undecided, killed, hurt, latest, consultations]
+      properties:
+        day: {type: string, format: date}
+        until: {type: string, format: date-time, description: The ledger's time; absent if the day is over}
+        kinds: {type: array, description: Breaches by kind of weapon, items: {type: object}}
+        days: {type: array, description: "Breaches on 14 days, the oldest first", items: {type: array, items: {type: integer}}}
+        villages: {type: array, description: Breaches by party and nearest settlement, items: {type: object}}
+        undecided: {type: integer}
+        killed: {type: integer, description: Confirmed}
+        hurt: {type: integer, description: Confirmed}
+        latest: {type: array, description: "Six verdicts, with the nations that agree now", items: {type: object}}
+        consultations: {type: array, items: {type: object}}
+        unheard: {type: object, description: Where artillery was covered in less than half of the hours of the last day assessed}
+    MatchView:
+      type: object
+      required: [exercise, result]
+      properties:
+        exercise: {type: boolean}
+        result: {enum: [confirmed, attributed to the other party, seen but undecided, not found]}
+        verdict: {$ref: "#/components/schemas/Hash"}
+        km: {type: number, description: From the alleged place}
+        fire_in_range: {description: A breach of that kind and party farther away but within the weapon's range, $ref: "#/components/schemas/Hash"}
+        covered_hours: {type: integer, description: Hours of that day in which such fire would have been found there}
     VerdictView:
       type: object
       required: [id, index, status, exercise, likelihood, verdict, links]
@@ -531,6 +592,7 @@ components:
         id: {$ref: "#/components/schemas/Hash"}
         index: {type: integer}
         status: {enum: [FINAL, SUPERSEDED]}
+        place: {$ref: "#/components/schemas/Place"}
         superseded_by: {$ref: "#/components/schemas/Hash"}
         withdrawn: {type: boolean, description: The later verdict withdraws this one; absent for false}
         withdrawn_later:
@@ -776,6 +838,7 @@ components:
             properties:
               id: {$ref: "#/components/schemas/Hash"}
               verdict: {$ref: "#/components/schemas/Verdict"}
+              place: {$ref: "#/components/schemas/Place"}
               accord: {description: An earlier accord whose ledger holds the verdict, $ref: "#/components/schemas/Hash"}
               superseded_by: {description: Id of the latest verdict in its place, $ref: "#/components/schemas/Hash"}
               latest: {description: That verdict, $ref: "#/components/schemas/Verdict"}
@@ -848,6 +911,7 @@ components:
         uncovered_withheld: {type: boolean, description: "With `publish: findings`, uncovered is always empty"}
         uncovered: {type: array, description: When fewer than needed nations listened, items: {type: object}}
         needed: {type: integer}
+        front: {$ref: "#/components/schemas/Front"}
         consultations: {type: array, description: Each party's latest if it is not closed, items: {type: object}}
     CheckpointView:
       type: object
@@ -877,6 +941,7 @@ components:
         zones: {type: [array, "null"], items: {type: object}}
         clauses: {type: array, items: {type: object}}
         stretches: {type: array, items: {type: object}}
+        translations: {type: array, description: The accord's names and clauses in other languages, items: {type: object}}
         publish: {const: findings, description: "Set if this is a public log. Members and node then say nothing of connections, sequence numbers or progress"}
         members: {type: array, items: {type: object}}
         node: {type: object}

@@ -54,8 +54,9 @@ func TestOpenAPI(t *testing.T) {
 	v := get[VerdictList](t, w, "/v1/verdicts", 200).Verdicts[4]
 	for path, name := range map[string]string{
 		"/v1/verdicts?limit=1": "VerdictList", "/v1/verdicts/" + v.ID.String(): "VerdictView",
-		"/v1/checkpoint":          "CheckpointView",
-		"/v1/barrages":            "BarrageList",
+		"/v1/checkpoint": "CheckpointView",
+		"/v1/barrages":   "BarrageList",
+		"/v1/today":      "Front", "/v1/match?time=1999-12-31&place=48.015,37.902": "MatchView",
 		"/v1/complete":            "CompleteView",
 		"/v1/coverage/" + covered: "CoverageView", "/v1/coverage/" + covered + "/records": "CoverageRecords",
 		"/v1/consultations": "ConsultationList",

@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"html"
+	"io"
 	"io/fs"
 	"net/http"
 	"path"
@@ -36,9 +37,13 @@ var Page = sync.OnceValue(func() []byte {
 		sum := sha256.Sum256([]byte(s))
 		return "'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
 	}
-	loaded := map[string]bool{"index.html": true}
+	loaded := map[string]bool{"index.html": true, "vendor": true}
 	for _, m := range pagePart.FindAllStringSubmatch(index, -1) {
-		text := read(files, "web/"+m[1])
+		b, err := webFile(m[1])
+		if err != nil {
+			panic(err) // embedded at build time
+		}
+		text := string(b)
 		loaded[m[1]] = true
 		switch path.Ext(m[1]) {
 		case ".js":
@@ -85,14 +90,12 @@ var Page = sync.OnceValue(func() []byte {
 
 // PageFiles answers with what the page consists of, and the description of the API. It asks nobody.
 func PageFiles() http.Handler {
-	web, err := fs.Sub(files, "web")
-	if err != nil {
-		panic(err) // embedded at build time
-	}
-	m, page := http.NewServeMux(), http.FileServerFS(web)
-	m.Handle("GET /{$}", page)
-	m.Handle("GET /web/", http.StripPrefix("/web", page))
-	m.Handle("GET /web/words/", http.StripPrefix("/web/words", http.FileServerFS(words.Files())))
+	m := http.NewServeMux()
+	m.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "text/html; charset=utf-8")
+		_, _ = io.WriteString(w, indexFile())
+	})
+	m.Handle("GET /web/", webFiles())
 	m.HandleFunc("GET /openapi.yaml", func(w http.ResponseWriter, r *http.Request) {
 		http.ServeFileFS(w, r, files, "openapi.yaml")
 	})

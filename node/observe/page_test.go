@@ -61,6 +61,28 @@ func (p *tab) run(script string) string {
 	return answer.Result.Value
 }
 
+// resize gives the tab the size of a screen.
+func (p *tab) resize(width, height int) {
+	p.browser.Call(p.session, "Emulation.setDeviceMetricsOverride",
+		map[string]any{"width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 600}, nil)
+}
+
+// checkAccessibility fails on serious findings of axe-core, which .ci/run installs.
+func (p *tab) checkAccessibility() {
+	p.t.Helper()
+	axe, err := os.ReadFile(filepath.Join(os.Getenv("TRUCELINE_NPM"), "node_modules/axe-core/axe.min.js"))
+	if err != nil {
+		p.t.Log("accessibility is not checked: TRUCELINE_NPM has no axe-core")
+		return
+	}
+	p.run(string(axe) + `;""`)
+	found := p.run(`axe.run().then((r) => "found:" + r.violations.filter((v) => ["serious", "critical"].includes(v.impact))
+		.map((v) => v.id + " at " + v.nodes.map((n) => n.target).slice(0, 5)).join("; "))`)
+	if found != "found:" {
+		p.t.Errorf("axe-core %s", found)
+	}
+}
+
 // press presses and releases a key.
 func (p *tab) press(key string, code int) {
 	p.t.Helper()
@@ -84,8 +106,9 @@ func (p *tab) shows(wanted ...string) (document string) {
 	}
 	if dir := os.Getenv("TRUCELINE_SHOTS"); dir != "" {
 		var shot struct{ Data []byte }
-		p.browser.Call(p.session, "Page.captureScreenshot", map[string]any{"captureBeyondViewport": true}, &shot)
-		if err := os.WriteFile(filepath.Join(dir, p.t.Name()+".png"), shot.Data, 0o644); err != nil {
+		width := p.run("new Promise((r) => setTimeout(() => r(String(innerWidth)), 1500))") // for the tiles
+		p.browser.Call(p.session, "Page.captureScreenshot", nil, &shot)
+		if err := os.WriteFile(filepath.Join(dir, p.t.Name()+"-"+width+".png"), shot.Data, 0o644); err != nil {
 			p.t.Error(err)
 		}
 	}
@@ -114,9 +137,9 @@ func strips(a *treaty.Accord) {
 func TestPageBands(t *testing.T) {
 	w := newWorldOf(t, treatytest.NewWith(4, strips))
 	w.night()
-	dom := browse(t, w, "North strip: withdrawal zone, 0.5 to 3 km from the line, binds Northern side", "Likelihood", `class="mark BREACH`, ">Live<")
-	if n := strings.Count(dom, `class="strip"`); n != 3 {
-		t.Errorf("%d strips are drawn, want 3", n)
+	dom := browse(t, w, `id="inner-front-map-0-0"`, "North strip: withdrawal zone, 0.5 to 3 km from the line, binds Northern side", "Likelihood", `class="mark BREACH`, ">Live<")
+	if n := strings.Count(dom, `class="strip side-`); n != 2*3 {
+		t.Errorf("%d strips are drawn, want 3 on each map", n)
 	}
 }
 

@@ -62,10 +62,10 @@ func TestOtherSites(t *testing.T) {
 		r.Header.Set("Access-Control-Request-Method", "GET")
 		r.Header.Set("Access-Control-Request-Headers", "if-none-match")
 	})
-	if h := rec.Header(); rec.Code != 204 || h.Get("Access-Control-Allow-Origin") != "*" || h.Get("Access-Control-Allow-Headers") != "If-None-Match, Last-Event-ID" {
+	if h := rec.Header(); rec.Code != 204 || h.Get("Access-Control-Allow-Origin") != "*" || h.Get("Access-Control-Allow-Headers") != "If-None-Match, Last-Event-ID, Range" {
 		t.Errorf("%d %v", rec.Code, h)
 	}
-	if got := w.ask("GET", "/v1/verdicts").Header().Get("Access-Control-Expose-Headers"); got != "ETag, Retry-After, X-Truceline-Exercise" {
+	if got := w.ask("GET", "/v1/verdicts").Header().Get("Access-Control-Expose-Headers"); got != "Content-Range, ETag, Retry-After, X-Truceline-Exercise" {
 		t.Errorf("a page may read %q", got)
 	}
 }

@@ -54,7 +54,7 @@ func Describe(net *treaty.Network) NetworkView {
 	return NetworkView{
 		Name: a.Name, Origin: a.Origin, Exercise: a.Exercise, Accord: net.Digest, Epoch: a.Epoch,
 		N: net.N, F: net.F, Quorum: net.Q, Parties: a.Parties, Lines: a.Lines, Zones: a.Zones, Clauses: a.Clauses,
-		Stretches: a.Stretches,
+		Stretches: a.Stretches, Translations: a.Translations,
 	}
 }
 

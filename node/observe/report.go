@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"truceline/internal/words"
 	"truceline/node/observe/report"
 	"truceline/treaty"
 )
@@ -39,7 +40,7 @@ func (s *reports) answer(w http.ResponseWriter, r *http.Request) {
 		s.fail(w, http.StatusBadRequest, "%s", err)
 		return
 	}
-	made, err := s.reportOn(day)
+	made, err := s.reportOn(day, in)
 	switch {
 	case errors.Is(err, errNoDay):
 		s.fail(w, http.StatusNotFound, "%s", err)
@@ -76,7 +77,7 @@ func (s *reports) answer(w http.ResponseWriter, r *http.Request) {
 }
 
 // reportOn makes the report as of the newest cosigned checkpoint.
-func (s *reports) reportOn(day time.Time) (*report.Report, error) {
+func (s *reports) reportOn(day time.Time, in *words.Words) (*report.Report, error) {
 	size, _, ok := s.cfg.Ledger.Cosigned()
 	if !ok {
 		return nil, errNoDay
@@ -115,7 +116,11 @@ func (s *reports) reportOn(day time.Time) (*report.Report, error) {
 	for _, n := range s.noticesBefore(from, until) {
 		out.Notices = append(out.Notices, report.Notice{Notice: n.Notice, Accord: n.Accord})
 	}
-	out.Make(s.cfg.Net.Accord, day, append(earlier, judged...))
+	out.Make(s.cfg.Net.Accord.In(in.Code), day, append(earlier, judged...))
+	out.Accord, out.Places = s.cfg.Net.Accord, s.cfg.Places
+	if out.Front, err = s.front(in, from); err != nil {
+		return nil, err
+	}
 	if out.Uncovered, out.UncoveredWithheld = []report.Span{}, s.public(); !s.public() {
 		out.Uncovered, err = s.uncovered(from, max(from, began), min(until, now.Add(-p.SealAhead())), size)
 		if err != nil {
@@ -127,7 +132,7 @@ func (s *reports) reportOn(day time.Time) (*report.Report, error) {
 			return nil, err
 		}
 	}
-	out.Consultations, err = s.consultationsOn(from, until, size)
+	out.Consultations, err = s.consultationsOn(in, from, until, size)
 	return out, err
 }
 
@@ -235,13 +240,13 @@ func (s *Server) verdictsFrom(t treaty.Time, size uint64) (uint64, error) {
 }
 
 // consultationsOn are those that stand, and those that were closed on a day. Of a party's the latest alone can stand.
-func (s *Server) consultationsOn(from, until treaty.Time, size uint64) ([]report.Consultation, error) {
+func (s *Server) consultationsOn(in *words.Words, from, until treaty.Time, size uint64) ([]report.Consultation, error) {
 	out := []report.Consultation{}
 	indexes, err := s.before(kindConsultation, size, maxPage)
 	if err != nil {
 		return nil, err
 	}
-	for _, p := range s.cfg.Net.Accord.Parties {
+	for _, p := range s.cfg.Net.Accord.In(in.Code).Parties {
 		for _, i := range indexes {
 			v, ok, err := s.consultationIf(i, p.Code, 0)
 			if err != nil {

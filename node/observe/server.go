@@ -6,7 +6,6 @@ import (
 	"embed"
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"net/http"
 	"net/netip"
@@ -14,13 +13,15 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/klauspost/compress/gzhttp"
+
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"truceline/internal/basemap"
+	"truceline/internal/gazetteer"
 	"truceline/internal/httplimit"
-	"truceline/internal/words"
 	"truceline/treaty"
 )
 
@@ -42,6 +43,8 @@ type Config struct {
 	TrustedProxies []netip.Prefix
 	// Basemap has towns, rivers and borders for the page's map; nil: those that are built in.
 	Basemap *basemap.Map
+	// Places names places; nil: the built-in list.
+	Places *gazetteer.List
 	// NoticesBefore are those of earlier accords that hold under this one; nil: there are none.
 	NoticesBefore func() []treaty.CountedNotice
 	// Before shows the server of the accord before while that runs; nil: there is none.
@@ -89,7 +92,8 @@ type Server struct {
 	mux     *http.ServeMux
 	net     networkCache
 	groups  barrageCache
-	first   todayCache
+	books   [2]dayBook // today's, and that of the latest report
+	fronts  frontCache
 	homes   homeCache
 	floods  *floodMeter
 	grounds groundsCache
@@ -151,6 +155,8 @@ func (s *Server) routes() {
 	m.HandleFunc("GET /v1/complete", s.inTurn(knowing(s.complete, "hours", "verdicts")))
 	m.HandleFunc("GET /v1/coverage/{day}", s.inTurn(knowing(s.coverage)))
 	m.HandleFunc("GET /v1/coverage/{day}/records", s.inTurn(knowing(s.coverageRecords)))
+	m.Handle("GET /v1/today", gzhttp.GzipHandler(s.inTurn(knowing(s.getToday, "lang"))))
+	m.HandleFunc("GET /v1/match", s.inTurn(knowing(s.match, "time", "place", "kind", "party")))
 	m.HandleFunc("GET /v1/barrages", s.inTurn(knowing(s.barrages)))
 	m.HandleFunc("GET /v1/incidents/{id}", s.inTurn(knowing(s.incident, "from", "limit")))
 	m.HandleFunc("GET /v1/misbehaviour", s.inTurn(knowing(s.misbehaviours, "before", "limit")))
@@ -181,15 +187,11 @@ func (s *Server) routes() {
 	m.HandleFunc("GET /observer.html", s.page)
 	m.HandleFunc("GET /verdict/{id}", s.inTurn(s.dossier))
 	m.HandleFunc("GET /report/{day}", s.inTurn((&reports{Server: s}).answer))
-	web, err := fs.Sub(files, "web")
-	if err != nil {
-		panic(err) // embedded at build time
-	}
-	page := http.FileServerFS(web)
-	m.HandleFunc("GET /{$}", s.inTurn(s.home))
-	m.Handle("GET /web/", http.StripPrefix("/web", revalidated(page)))
+	m.Handle("GET /{$}", gzhttp.GzipHandler(s.inTurn(s.home)))
+	m.Handle("GET /web/", webFiles())
+	m.HandleFunc("GET /web/basemap.pmtiles", Tiles(s.cfg.Basemap))
 	m.HandleFunc("GET /web/basemap.json", BaseMap(s.cfg.Basemap, s.cfg.Net.Accord))
-	m.Handle("GET /web/words/", http.StripPrefix("/web/words", revalidated(http.FileServerFS(words.Files()))))
+	m.Handle("GET /web/words/", webFiles())
 	m.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
 		s.fail(w, http.StatusNotFound, "there is nothing here; /openapi.yaml lists what there is")
 	})
@@ -219,14 +221,6 @@ func (s *Server) HTTPServer(h http.Handler) *http.Server {
 	return srv
 }
 
-// revalidated makes browsers ask again: a page of an old node must not outlive its update.
-func revalidated(h http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Cache-Control", "no-cache")
-		h.ServeHTTP(w, r)
-	})
-}
-
 // Handler answers requests: GET and HEAD only, bounded in size and rate. Pages of other sites may ask too: everything
 // here is public.
 func (s *Server) Handler() http.Handler {
@@ -239,7 +233,7 @@ func (s *Server) Handler() http.Handler {
 			"default-src 'self'; connect-src 'self' http: https:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'")
 		h.Set("Referrer-Policy", "no-referrer")
 		h.Set("Access-Control-Allow-Origin", "*")
-		h.Set("Access-Control-Expose-Headers", "ETag, Retry-After, X-Truceline-Exercise")
+		h.Set("Access-Control-Expose-Headers", "Content-Range, ETag, Retry-After, X-Truceline-Exercise")
 		if s.cfg.Net.Accord.Exercise {
 			h.Set("X-Truceline-Exercise", "EXERCISE")
 		}
@@ -258,7 +252,7 @@ func (s *Server) Handler() http.Handler {
 		case r.Method == http.MethodOptions: // a browser asks whether a page of another site may send these
 			h.Set("Allow", methods)
 			h.Set("Access-Control-Allow-Methods", methods)
-			h.Set("Access-Control-Allow-Headers", "If-None-Match, Last-Event-ID")
+			h.Set("Access-Control-Allow-Headers", "If-None-Match, Last-Event-ID, Range")
 			h.Set("Access-Control-Max-Age", "86400")
 			w.WriteHeader(http.StatusNoContent)
 		default:

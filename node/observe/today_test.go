@@ -1,59 +1,209 @@
 package observe
 
 import (
+	"fmt"
 	"html"
 	"net/http"
+	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"truceline/internal/words"
+	"truceline/node/observe/report"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
 
-// textOf is what a reader sees of the first sentences in a document.
+// textOf returns the text of the first screen in a document, without the map and the line on verification.
 func textOf(t *testing.T, document string) string {
 	t.Helper()
-	m := regexp.MustCompile(`(?s)<section id="today"[^>]*>(.*?)</section>`).FindStringSubmatch(document)
-	if m == nil {
-		t.Fatalf("there are no first sentences in\n%s", document)
-	}
-	text := regexp.MustCompile(`<[^>]+>`).ReplaceAllString(strings.ReplaceAll(m[1], "</p>", "\n"), "")
-	var lines []string
-	for l := range strings.Lines(text) {
-		if l = strings.TrimSpace(l); l != "" {
-			lines = append(lines, strings.ReplaceAll(html.UnescapeString(l), "\u00a0", " "))
+	var text string
+	for _, part := range []string{`front-lead">(.*?)<div id="front-proof`, `front-brief">(.*?)<div id="front-land`, `front-legend">(.*?)<p id="front-credit`} {
+		m := regexp.MustCompile(`(?s)` + part).FindStringSubmatch(document)
+		if m == nil {
+			t.Fatalf("there is no %s in\n%s", part, document)
 		}
+		text += " " + regexp.MustCompile(`<[^>]+>`).ReplaceAllString(m[1], " ")
 	}
-	return strings.Join(lines, "\n")
+	return strings.Join(strings.Fields(html.UnescapeString(text)), " ")
 }
 
-// It would catch a first screen that does not say what happened, who did it, where, how surely, who says otherwise, or
-// what the governments do until when; a breach in it that stands no more; and a script that says it otherwise than the
-// node does, in any language.
-func TestTodayInSentences(t *testing.T) {
-	w := newWorldOf(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
-	w.judge(treaty.Breach, "A", place(48.07, 37.99), treaty.Hash{})
-	first := w.judge(treaty.Breach, "B", place(47.98, 37.902), treaty.Hash{}).ID
-	w.judge(treaty.NoBreach, "", place(47.98, 37.902), first)
-	w.finish()
-	const want = "Breaches found on 1999-12-31: 1 (Northern side: 1, Southern side: 0). The day before: 0. The day's report\n" +
-		"The last breach: Northern side, artillery, 5 km north of Makiyivka, stretch east, 7.8 km from the contact line, 1999-12-31 01:00 UTC.\n" +
-		"It is almost certain (98.7 %), say 3 of 4 nations. Another finding: none. No answer in time: 1.\n" +
-		"The governments answer whether the guarantee applies because of Northern side: 0 say that it does, 3 must. Last deadline (UTC): 2000-01-03 01:00.\n" +
-		"The nations have not said yet where fire could have gone unheard."
-	p := openPage(t, w, "/")
-	p.shows(">Makiyivka<")
-	for _, l := range words.Languages() {
-		sent := textOf(t, w.ask("GET", "/?lang="+l.Code).Body.String())
-		if l.Code == "en" && sent != want {
-			t.Errorf("the first sentences are\n%s\nwant\n%s", sent, want)
+func (w *world) pageText(path string) string {
+	return textOf(w.t.(*testing.T), w.ask("GET", path).Body.String())
+}
+
+// orikhiv puts the line south of Orikhiv, with a strip on each side and names in Ukrainian.
+func orikhiv(a *treaty.Accord) {
+	treatytest.ConsultingNewest(a)
+	a.Name, a.Policy.Rules, a.Lines[0].Vertices = "Steppe line exercise", 2, nil
+	for _, p := range [][2]float64{
+		{47.52, 35.3}, {47.51, 35.55}, {47.52, 35.68}, {47.48, 35.8}, {47.49, 35.9}, {47.53, 36.05}, {47.58, 36.25}, {47.62, 36.45},
+	} {
+		a.Lines[0].Vertices = append(a.Lines[0].Vertices, place(p[0], p[1]))
+	}
+	a.Clauses[2].Classes = []treaty.EventClass{treaty.ClassUAV, treaty.ClassArtillery, treaty.ClassMortar, treaty.ClassSmallArms}
+	a.Triggers = []treaty.Trigger{{ID: "heavy", Clauses: []treaty.ClauseID{"1"}, Quarters: 41, WithinNs: int64(24 * time.Hour)}}
+	strips(a)
+	a.Zones[1].Band.ToMm, a.Zones[2].Band.ToMm = 10e6, 10e6
+	a.Translations = []treaty.Translation{
+		{Language: "uk", Of: "parties", ID: "A", Text: "Північна сторона"},
+		{Language: "uk", Of: "parties", ID: "B", Text: "Південна сторона"},
+	}
+}
+
+// busyDay returns a world with 14 days of breaches. On the last there are 120, a withdrawn one, harm and answers.
+func busyDay(t *testing.T, nations int) *world {
+	w := newWorldOf(t, treatytest.NewWith(nations, orikhiv))
+	villages := []struct {
+		party    treaty.Party
+		lat, lon float64
+	}{
+		{"B", 47.445, 35.84},
+		{"A", 47.53, 35.9},
+		{"B", 47.445, 35.84},
+		{"B", 47.43, 35.985},
+		{"A", 47.55, 35.69},
+		{"B", 47.48, 35.66},
+		{"B", 47.445, 35.84},
+		{"A", 47.53, 35.9},
+		{"B", 47.43, 35.985},
+		{"A", 47.575, 36.0},
+	}
+	breach := func(i int) treaty.Hash {
+		v := villages[i%len(villages)]
+		w.class = []treaty.EventClass{
+			treaty.ClassArtillery, treaty.ClassMortar, treaty.ClassArtillery, treaty.ClassSmallArms, treaty.ClassUAV, treaty.ClassUAV, treaty.ClassUAV,
+		}[i%7]
+		w.pass(5 * time.Minute)
+		return w.judge(treaty.Breach, v.party, place(v.lat+float64(i%3)/500, v.lon), treaty.Hash{}).ID
+	}
+	for _, n := range []int{3, 2, 4, 1, 5, 3, 2, 6, 4, 8, 7, 9, 14} {
+		for i := range n {
+			breach(i)
 		}
-		p.run(`history.replaceState(null, "", "?lang=` + l.Code + `"); readWords().then(drawConsultations).then(drawToday)`)
-		if made := textOf(t, p.run("document.documentElement.outerHTML")); made != sent {
+		w.pass(treaty.DayOf(w.now).Add(25 * time.Hour).Sub(w.now))
+		w.finish()
+	}
+	covered := treaty.Coverage{Day: treaty.DayOf(w.now).Add(-48 * time.Hour), Class: treaty.ClassArtillery}
+	covered.Hours = slices.Repeat([]uint8{24}, w.f.Net.Accord.CoveragePieces(covered.Day))
+	covered.Hours[6] = 5
+	for _, k := range w.f.Net.Nations() {
+		w.say(k, covered.Remark())
+	}
+	var incidents []treaty.Hash
+	for i := range 121 {
+		incidents = append(incidents, breach(i))
+	}
+	w.finish()
+	wrong := get[IncidentView](t, w, "/v1/incidents/"+incidents[117].String(), 200).Verdicts[0]
+	consultation := get[ConsultationList](t, w, "/v1/consultations", 200).Consultations[0]
+	for i, k := range w.f.Net.Nations()[:w.f.Net.Q] {
+		w.say(k, &treaty.Remark{About: wrong.ID, Text: "It was a quarry.", Withdraws: wrong.Verdict})
+		w.say(k, &treaty.Remark{About: incidents[116], Text: "HARM killed=2 hurt=5 source=own-patrol"})
+		w.answer(k, treaty.Answer{
+			Consultation: consultation.ID, Number: 1, Stance: map[bool]treaty.Stance{true: treaty.StanceReject, false: treaty.StanceAffirm}[i%6 == 1],
+		})
+	}
+	w.finish()
+	return w
+}
+
+// It would catch a day that is not counted whole, a withdrawn breach that counts, numbers that do not add up, a script
+// that says otherwise than the node in any language, and a first screen that is slow, too wide or not accessible.
+func TestFirstScreen(t *testing.T) {
+	nations := 7
+	if os.Getenv("TRUCELINE_SHOTS") != "" {
+		nations = 35
+	}
+	w := busyDay(t, nations)
+	f, circles := get[report.Front](t, w, "/v1/today", 200), 0
+	for _, v := range f.Villages {
+		circles += v.Count
+	}
+	if circles != 120 || f.Days[report.FrontDays-1] != [2]int{47, 73} {
+		t.Errorf("the circles add up to %d, the last bar to %v", circles, f.Days[report.FrontDays-1])
+	}
+	for path, want := range map[string][]string{
+		"/?lang=en": {
+			"120 breaches today, the most in 14 days", "2 people are confirmed dead.", "around Robotyne, ", "The day before: 14.",
+			"A Northern side 47 B Southern side 73", "Withdrawn, and not counted", fmt.Sprintf("%d of %d nations; 1 unsure", nations-1, nations),
+			"Answers are due by", "artillery could have gone unheard on 10 km",
+		},
+		"/?lang=uk":                     {"120 порушень сьогодні", "Південна сторона 73", "Роботине, "},
+		"/report/" + f.Day + "?lang=en": {"A Northern side 47 B Southern side 73"},
+	} {
+		for _, s := range want {
+			if got := w.pageText(path); !strings.Contains(got, s) {
+				t.Errorf("%s lacks %q: %s", path, s, got)
+			}
+		}
+	}
+	size := 0
+	for _, path := range []string{"/", "/web/vendor/leaflet.css", "/web/front.css", "/web/page.css", "/web/verify.css"} {
+		size += w.ask("GET", path, func(r *http.Request) { r.Header.Set("Accept-Encoding", "gzip") }).Body.Len()
+	}
+	if t.Logf("the first screen takes %d bytes", size); size > 40_000 {
+		t.Error("that is too much for two seconds at 30 kB/s")
+	}
+
+	p := openPage(t, w, "/")
+	p.resize(1400, 1300)
+	p.shows(">Live<", `class="leaflet-tile leaflet-tile-loaded`, `class="count side-1"`)
+	p.checkAccessibility()
+	if others := p.run(`performance.getEntries().map((e) => e.name).filter((n) => /^http/.test(n) && !n.startsWith(location.origin)).join()`); others != "" {
+		t.Errorf("the page asks third parties: %s", others)
+	}
+	p.resize(390, 844)
+	p.shows(">Live<")
+	for _, l := range words.Languages() {
+		got := p.run(`history.replaceState(null, "", "?lang=` + l.Code + `"); readWords().then(refreshNetwork).then(drawToday).then(() =>
+			[document.querySelector(".total"), byId("front-brief")].map((e) => scrollY + e.getBoundingClientRect().bottom < innerHeight)
+				.concat(document.documentElement.scrollWidth <= 390).join())`)
+		if got != "true,true,true" {
+			t.Errorf("%s: parties and deadline on a phone's first screen, and no wider than it: %s", l.Name, got)
+		}
+		if made, sent := textOf(t, p.run("document.documentElement.outerHTML")), w.pageText("/?lang="+l.Code); made != sent {
 			t.Errorf("%s: the script says\n%s\nthe node\n%s", l.Name, made, sent)
 		}
+	}
+}
+
+// It would catch a place that has different names in different outputs.
+func TestPlaceHasOneName(t *testing.T) {
+	w := newWorldOf(t, treatytest.NewWith(4, orikhiv))
+	w.judge(treaty.Breach, "B", place(47.48751, 35.95902), treaty.Hash{})
+	w.finish()
+	v := get[VerdictList](t, w, "/v1/verdicts", 200).Verdicts[0]
+	for language, want := range map[string]string{"en": "3 km south-west of Novopokrovka", "uk": "Новопокровка, 3 км на південний захід"} {
+		for _, path := range []string{
+			"/", "/v1/verdicts.csv", "/v1/verdicts.geojson", "/v1/verdicts.atom", "/verdict/" + v.ID.String(), "/report/" + v.Verdict.Time.Date(),
+		} {
+			if !strings.Contains(w.ask("GET", path+"?lang="+language).Body.String(), want) {
+				t.Errorf("%s lacks %q", path, want)
+			}
+		}
+	}
+}
+
+// It would catch a form that confirms an allegation against the wrong party, or hides that nothing was found.
+func TestPageAnswersAnAllegation(t *testing.T) {
+	w := newWorldOf(t, treatytest.NewWith(4, orikhiv))
+	w.judge(treaty.Breach, "B", place(47.445, 35.84), treaty.Hash{})
+	w.finish()
+	p := openPage(t, w, "/")
+	p.shows(">Live<")
+	for _, c := range [][4]string{
+		{"Robotyne", "01:05", "B", "Confirmed."},
+		{"Роботине", "", "A", "Attributed to the other party."},
+		{"47.445,35.84", "09:00", "B", "Not found."},
+		{"Nowhere at all", "01:05", "B", "no settlement is named"},
+	} {
+		p.run(fmt.Sprintf(`{ const f = byId("match").elements; f.day.value = "1999-12-31"; f.place.value = %q; f.time.value = %q; f.party.value = %q;
+			byId("match").requestSubmit(); }`, c[0], c[1], c[2]))
+		p.shows(c[3])
 	}
 }
 

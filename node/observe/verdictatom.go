@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"truceline/internal/words"
+	"truceline/node/observe/report"
 	"truceline/treaty"
 )
 
@@ -124,6 +125,7 @@ func atomTitle(in *words.Words, a *treaty.Accord, v *VerdictView) string {
 	x := v.Verdict
 	what, at := marked(in, a, verdictWords(in, a, x))+" ("+in.Text("class."+x.Class.String())+")",
 		in.Time(x.Time.Std())+" UTC"
+	what += ", " + report.PlaceName(in, v.places(), x.Position)
 	if !v.SupersededBy.IsZero() {
 		return in.Text(statusKey(v)+".at", words.Args{"what": what, "time": at})
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/csv"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -40,7 +41,7 @@ func csvFile(a *treaty.Accord) verdictFile {
 			for _, kind := range treaty.HarmKinds {
 				heads = append(heads, in.Text("harm."+kind+".confirmed"), in.Text("harm."+kind+".most"))
 			}
-			_ = row(b, in, heads...) // a buffer takes all
+			_ = row(b, in, append(heads, in.Text("detail.where"))...) // a buffer takes all
 		},
 		end: func(*bytes.Buffer, *words.Words) {},
 		add: func(b *bytes.Buffer, in *words.Words, v *VerdictView, _ bool) error {
@@ -68,8 +69,8 @@ func csvFile(a *treaty.Accord) verdictFile {
 			if x.Clause != "" { // never alone in its cell: spreadsheets take 1.2 for a date
 				clause = in.Text("detail.clause", words.Args{"id": x.Clause})
 			}
-			if i := a.Party(x.Party); i >= 0 {
-				party = fmt.Sprintf("%s (%s)", a.Parties[i].Name, x.Party)
+			if a.Party(x.Party) >= 0 {
+				party = fmt.Sprintf("%s (%s)", a.PartyName(in.Code, x.Party), x.Party)
 			}
 			if v.Uncertainty > 0 {
 				uncertain = strconv.Itoa(int(v.Uncertainty))
@@ -77,14 +78,15 @@ func csvFile(a *treaty.Accord) verdictFile {
 			if !v.SupersededBy.IsZero() {
 				superseded = v.SupersededBy.String()
 			}
-			return row(b, in, append([]string{
+			place := text(report.FullPlaceName(in, v.places(), x.Position))
+			return row(b, in, slices.Concat([]string{
 				moment(x.Time), marked(in, a, verdictWords(in, a, x)), text(party), text(clause),
 				in.Text("class." + x.Class.String()),
 				number(x.Position.LatE7, 100, 5), number(x.Position.LonE7, 100, 5), uncertain, likelihood,
 				in.Text("confidence." + x.Confidence.String()), in.Text(statusKey(v)),
 				nations(x.Attesters), text(strings.Join(dissents, "; ")), nations(x.Missing), strings.Join(why, " "),
 				moment(x.LedgerTime), superseded, v.ID.String(), text(x.Summary),
-			}, harmCells(v.Harm)...)...)
+			}, harmCells(v.Harm), []string{place})...)
 		},
 	}
 }

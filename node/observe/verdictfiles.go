@@ -139,8 +139,8 @@ func languageOf(r *http.Request, q url.Values) (*words.Words, error) {
 
 // findingWords is a finding in words.
 func findingWords(in *words.Words, a *treaty.Accord, f treaty.Finding, p treaty.Party) string {
-	if i := a.Party(p); f == treaty.Breach && i >= 0 {
-		return in.Text("outcome.by", words.Args{"party": a.Parties[i].Name})
+	if f == treaty.Breach && a.Party(p) >= 0 {
+		return in.Text("outcome.by", words.Args{"party": a.PartyName(in.Code, p)})
 	}
 	return in.Text("outcome." + f.String())
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 
 	"truceline/internal/words"
+	"truceline/node/observe/report"
 	"truceline/treaty"
 )
 
@@ -46,6 +47,7 @@ type featureProperties struct {
 	Index        uint64            `json:"index"`
 	Verdict      treaty.Hash       `json:"verdict"` // the id again: map programs show the properties alone
 
+	Place string `json:"place"`
 	// Of a passage or a strike.
 	Act      treaty.Act        `json:"act,omitempty"`
 	Kind     treaty.FlightKind `json:"flight_kind,omitempty"`
@@ -57,13 +59,14 @@ var geojsonFile = verdictFile{
 	kind:  "application/geo+json",
 	begin: func(b *bytes.Buffer, _ *words.Words) { b.WriteString(`{"type": "FeatureCollection", "features": [`) },
 	end:   func(b *bytes.Buffer, _ *words.Words) { b.WriteString("\n]}\n") },
-	add: func(b *bytes.Buffer, _ *words.Words, v *VerdictView, first bool) error {
+	add: func(b *bytes.Buffer, in *words.Words, v *VerdictView, first bool) error {
 		x, f := v.Verdict, feature{Type: "Feature", ID: v.ID.String()}
 		f.Geometry = geometry{"Point", coordinates(x.Position)}
 		f.Properties = featureProperties{
 			Exercise: v.Exercise, Time: x.Time, Outcome: x.Word(), Party: x.Party, Clause: x.Clause, Class: x.Class,
 			Confidence: x.Confidence, Status: v.Status, Attesters: nations(x.Attesters), Summary: x.Summary,
 			Index: v.Index, Verdict: v.ID, Withdrawn: v.Withdrawn || x.Withdrawn,
+			Place: report.FullPlaceName(in, v.places(), x.Position),
 		}
 		if x.Outcome != treaty.Inconclusive {
 			percent := float64(x.Likelihood) / 1e4

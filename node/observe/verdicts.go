@@ -25,7 +25,7 @@ func (s *Server) view(i uint64) (VerdictView, error) {
 	id := treaty.HashOf(entry)
 	out := VerdictView{
 		ID: id, Index: i, Status: "FINAL", Exercise: v.Exercise, Likelihood: treaty.Likelihood(v.Likelihood),
-		Verdict: v,
+		Verdict: v, Place: PlaceViewOf(s.cfg.Places, v.Position),
 		Links: Links{
 			Entry: "/v1/verdicts/" + id.String() + "/entry", Proof: "/v1/verdicts/" + id.String() + "/proof",
 			Policy: "/v1/policy", Incident: "/v1/incidents/" + v.Incident.String(),

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/node/observe/report"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -194,12 +195,37 @@ func TestPageKnowsWhatIsMissing(t *testing.T) {
 			t.Errorf("%s: the page was green first: %s", x.want, got)
 		}
 	}
+}
 
-	// A breach that is left out where the page asks for breaches alone is told all the same.
-	node.set(map[string]func([]byte) []byte{"/v1/verdicts?outcome=BREACH&limit=100": without})
-	c.open("about:blank#")
-	c.open(srv.URL + "/")
-	c.wait(text("Complete until") + ` && document.getElementById("today").textContent.includes("The last breach: Northern side")`)
+// It would catch a verifying page that believes the node's count, or its version of a verdict, or that forgets a
+// breach which the node leaves out where it is asked for breaches alone.
+func TestPageCountsForItself(t *testing.T) {
+	w := newWorldOf(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+	w.pass(time.Unix(cosignedAt, 0).Add(-time.Hour).Sub(w.now.Std()))
+	w.night()
+	w.srv.cfg.Founding = w.f.Founding()
+	lie := get[report.Front](t, w, "/v1/today", 200)
+	lie.Days[report.FrontDays-1], lie.Kinds = [2]int{50, 0}, []report.KindCount{{Kind: "drone", Counts: [2]int{50, 0}}}
+	for i := range lie.Latest {
+		lie.Latest[i].Party = "A"
+	}
+	liar := http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
+		switch {
+		case r.URL.Path == "/v1/today":
+			_, _ = rw.Write(must(json.Marshal(lie)))
+		case r.URL.Query().Has("outcome"):
+			_, _ = rw.Write([]byte(`{"verdicts": []}`))
+		default:
+			w.srv.Handler().ServeHTTP(rw, r)
+		}
+	})
+	p := openPageOf(t, w, liar, "/?lang=en#fingerprint="+w.f.Net.Digest.String())
+	got := textOf(t, p.shows(">Live<", `class="leaflet-tile`, `class="count side-1"`))
+	for _, want := range []string{"2 breaches today", "A Northern side 1 B Southern side 1", "Artillery by Southern side"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("the page lacks %q: %s", want, got)
+		}
+	}
 }
 
 // A node shows a genuine hourly count that is old. It would catch a green tick for it, when either the checkpoint or the
@@ -227,7 +253,7 @@ func TestOldCountIsNotGreen(t *testing.T) {
 			c.Call(c.session, "Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": clock}, nil)
 			c.open(srv.URL + "/#fingerprint=" + w.f.Net.Digest.String())
 			c.wait(`document.querySelector("#verification.whole, #verification.stale")`)
-			if got := string(c.eval(`document.getElementById("verification").classList[2]`)); got != js(x.want) {
+			if got := string(c.eval(`document.getElementById("verification").classList[1]`)); got != js(x.want) {
 				t.Errorf("the page looks %s, want %s", got, x.want)
 			}
 		})

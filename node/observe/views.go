@@ -3,6 +3,9 @@ package observe
 import (
 	"time"
 
+	"truceline/internal/gazetteer"
+	"truceline/internal/words"
+	"truceline/node/observe/report"
 	"truceline/treaty"
 )
 
@@ -36,7 +39,37 @@ type VerdictView struct {
 	Notices []NoticeView `json:"notices,omitempty"`
 	// Harm is what nations say, beside the verdict, of the harm that its event did.
 	Harm  *treaty.HarmCount `json:"harm,omitempty"`
+	Place *PlaceView        `json:"place,omitempty"`
 	Links Links             `json:"links"`
+}
+
+// PlaceView names a verdict's place in all languages. Names are not signed.
+type PlaceView struct {
+	Town  *gazetteer.Town   `json:"town,omitempty"`
+	Names map[string]string `json:"names"`
+
+	list *gazetteer.List
+}
+
+// PlaceViewOf names a position. places is nil for the built-in names.
+func PlaceViewOf(places *gazetteer.List, at treaty.Position) *PlaceView {
+	v := &PlaceView{Names: map[string]string{}, list: places}
+	if p := places.Near(at.Degrees()); p != nil {
+		v.Town = p.Town
+	}
+	for _, l := range words.Languages() {
+		in, _ := words.In(l.Code)
+		v.Names[l.Code] = report.PlaceName(in, places, at)
+	}
+	return v
+}
+
+// places returns the list from which the verdict's place was named.
+func (v *VerdictView) places() *gazetteer.List {
+	if v.Place == nil {
+		return nil
+	}
+	return v.Place.list
 }
 
 // Links are paths on this server.
@@ -107,8 +140,10 @@ type NetworkView struct {
 	Clauses  []treaty.Clause    `json:"clauses"`
 	// Stretches are the parts of the lines with names of their own.
 	Stretches []treaty.Stretch `json:"stretches,omitempty"`
-	Members   []MemberView     `json:"members"`
-	Node      NodeView         `json:"node"`
+	// Translations are the accord's names and clauses in other languages.
+	Translations []treaty.Translation `json:"translations,omitempty"`
+	Members      []MemberView         `json:"members"`
+	Node         NodeView             `json:"node"`
 	// Publish is set by the server of a public log. It withholds the state of the members and the node.
 	Publish treaty.Publish `json:"publish,omitempty"`
 }

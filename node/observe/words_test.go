@@ -79,7 +79,7 @@ func TestPageWords(t *testing.T) {
 			t.Errorf("without scripts the page says nothing in %s", l.Name)
 		}
 	}
-	for _, file := range regexp.MustCompile(`<script src="(/[^"]+)"`).FindAllStringSubmatch(html, -1) {
+	for _, file := range regexp.MustCompile(`<script src="(/web/[^"/]+)"`).FindAllStringSubmatch(html, -1) {
 		for _, m := range regexp.MustCompile(`"([a-z]+(?:\.[a-zA-Z_]+)+)"`).FindAllStringSubmatch(w.ask("GET", file[1]).Body.String(), -1) {
 			if !english.Has(m[1]) {
 				t.Errorf("%s asks for %q, which is no message", file[1], m[1])
@@ -93,4 +93,25 @@ func TestPageInUkrainian(t *testing.T) {
 	w := newWorld(t)
 	w.night()
 	browseAt(t, w, "/?lang=uk", `<html lang="uk">`, "Порушення: Northern side", "Переклад зробила мовна модель", "4, кворум 3, до 1 можуть брехати", "Inconclusive: possible artillery at ")
+}
+
+// It would catch a number whose sentence differs between the node and the browser, and direction marks that one of
+// them lets loose.
+func TestScriptAndNodeWriteAlike(t *testing.T) {
+	p := openPage(t, newWorld(t), "/")
+	p.shows(">Live<")
+	const marked = "\u2069\u202eedis\u2067"
+	for _, l := range words.Languages() {
+		in, _ := words.In(l.Code)
+		var want []string
+		for n := range 126 {
+			want = append(want, in.Text("front.headline", words.Args{"n": n}))
+		}
+		want = append(want, in.Text("outcome.by", words.Args{"party": marked}))
+		got := p.run(`history.replaceState(null, "", "?lang=` + l.Code + `"); readWords().then(() =>
+			[...Array(126).keys()].map((n) => t("front.headline", { n })).concat(t("outcome.by", { party: "` + marked + `" })).join("|"))`)
+		if got != strings.Join(want, "|") || !strings.Contains(got, "\u2068\u202eedis\u2067\u2069\u2069") {
+			t.Errorf("%s: the script says %q, the node %q", l.Name, got, want)
+		}
+	}
 }

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"log/slog"
@@ -54,7 +55,8 @@ type world struct {
 	now    treaty.Time
 	asked  int // of the network view
 	broken string
-	except treaty.Reason // why there is no breach; 0: it was no fire
+	class  treaty.EventClass // of what is judged; 0: artillery
+	except treaty.Reason     // why there is no breach; 0: it was no fire
 }
 
 func newWorld(t testing.TB) *world { return newWorldOf(t, treatytest.New(4)) }
@@ -112,7 +114,7 @@ func (w *world) network() NetworkView {
 		Name: a.Name, Origin: a.Origin, Exercise: a.Exercise, Accord: w.f.Net.Digest, Epoch: a.Epoch, N: w.f.Net.N,
 		F:      w.f.Net.F,
 		Quorum: w.f.Net.Q, Parties: a.Parties, Lines: a.Lines, Zones: a.Zones, Clauses: a.Clauses,
-		Stretches: a.Stretches,
+		Stretches: a.Stretches, Translations: a.Translations,
 		Node: NodeView{
 			Nation: "AUT", Leader: "BEL", Height: w.height, FinalSize: w.ledger.FinalSize(),
 			CosignedSize: w.ledger.CosignedSize(),
@@ -172,17 +174,17 @@ func (w *world) judge(
 		cites = treaty.NewCites(slices.AppendSeq(slices.Collect(cites.All()), before.All()))
 	}
 	inc := w.say("AUT", &treaty.Incident{
-		Time: w.now, Position: at, Class: treaty.ClassArtillery, Cites: cites,
+		Time: w.now, Position: at, Class: cmp.Or(w.class, treaty.ClassArtillery), Cites: cites,
 		Amends: amends,
 	})
 	w.cited[inc.ID] = cites
 	for i, k := range w.f.Net.Nations() {
 		a := treaty.Assessment{
-			Finding: finding, Party: party, Class: treaty.ClassArtillery, Time: w.now, Position: at,
+			Finding: finding, Party: party, Class: inc.Incident.Class, Time: w.now, Position: at,
 			Covariance: treaty.Covariance{EE: 1e8, NN: 1e8},
 			Likelihood: 987_654, Confidence: treaty.ConfidenceModerate, Control: treaty.PartyOdds{A: treaty.Certain},
 			Contributors: w.f.Net.Nations(),
-			Modalities:   []treaty.Modality{treaty.ModalitySeismic, treaty.ModalityAcoustic}, Resilience: 1,
+			Modalities:   []treaty.Modality{treaty.ModalitySeismic, treaty.ModalityAcoustic}, Resilience: uint32(w.f.Net.F),
 			Cites: cites, Method: "test",
 		}
 		switch finding {

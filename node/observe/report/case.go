@@ -64,14 +64,43 @@ func (c *Case) HTML(w *words.Words) ([]byte, error) {
 		basis = w.Text("case.complete", words.Args{"time": c.Signed})
 	}
 	sections := slices.Concat([]section{c.follows(w), c.breaches(w)}, c.answers(w), []section{c.check(w, basis)})
-	return c.render(w, title, sections)
+	front, err := FrontView{Front: c.front(w), Words: w, Accord: c.Net.Accord}.HTML("case")
+	if err != nil {
+		return nil, err
+	}
+	return c.render(w, title, fullStyle, front, sections)
 }
 
-func (c *Case) render(w *words.Words, title string, sections []section) ([]byte, error) {
+// front counts the governments' answers and the breaches that stand.
+func (c *Case) front(w *words.Words) *Front {
+	f, n := &Front{Until: c.Last.LedgerTime}, c.counted()
+	ballot := Ballot{
+		ID: c.ID, Party: c.Last.Party, State: c.Last.State, Yes: n.Affirm - n.Leaving, Needed: c.Net.ToAffirm(),
+		Deadline: c.Last.Full, Leaving: n.Leaving,
+	}
+	for _, a := range c.Answers {
+		if a.Current && a.Answer.Stance == treaty.StanceReject {
+			ballot.No++
+		}
+	}
+	var acts []Act
+	for _, b := range c.Breaches {
+		v := cmp.Or(b.Latest, &b.Judged).Verdict
+		if !b.Withdrawn && v.Outcome == treaty.Breach && c.Net.Accord.Party(v.Party) >= 0 {
+			acts = append(acts, ActOf(v, nil))
+		}
+	}
+	f.Ballots = []Ballot{ballot}
+	f.count(w, c.Net.Accord, acts)
+	return f
+}
+
+func (c *Case) render(w *words.Words, title, style string, front template.HTML, sections []section) ([]byte, error) {
 	a := c.Net.Accord
 	data := map[string]any{
 		"Report": &Report{Network: a.Name, Exercise: a.Exercise}, "Words": w, "Style": template.CSS(style),
 		"Links": false, "Title": title, "Notes": []string{w.Text("consultation.note")}, "Sections": sections,
+		"Front": front,
 	}
 	var b bytes.Buffer
 	err := page.Execute(&b, data)
@@ -79,16 +108,11 @@ func (c *Case) render(w *words.Words, title string, sections []section) ([]byte,
 }
 
 func (c *Case) title(w *words.Words) string {
-	return w.Text("consultation.about", words.Args{"party": c.party(c.Last.Party)}) + ": " +
+	return w.Text("consultation.about", words.Args{"party": c.party(w, c.Last.Party)}) + ": " +
 		w.Text("state."+c.Last.State.String())
 }
 
-func (c *Case) party(code treaty.Party) string {
-	if i := c.Net.Accord.Party(code); i >= 0 {
-		return c.Net.Accord.Parties[i].Name
-	}
-	return string(code)
-}
+func (c *Case) party(w *words.Words, p treaty.Party) string { return c.Net.Accord.PartyName(w.Code, p) }
 
 // countedWords says how many governments affirm now, apart from those that have taken their affirmation back.
 func countedWords(w *words.Words, n consult.Counted, needed int) string {
@@ -116,6 +140,10 @@ func countedAs(w *words.Words, n consult.Counted, affirm int, leaving string, ne
 
 // follows is how far the governments are, and until when they can answer.
 func (c *Case) follows(w *words.Words) section {
+	return c.deadlines(w, countedWords(w, c.counted(), c.Net.ToAffirm()))
+}
+
+func (c *Case) counted() consult.Counted {
 	stances := c.Last.Answers
 	if !c.Net.Accord.Policy.RoundsBind() { // every answer counts as it comes, and not every one has an entry
 		stances = nil
@@ -125,7 +153,7 @@ func (c *Case) follows(w *words.Words) section {
 			}
 		}
 	}
-	return c.deadlines(w, countedWords(w, consult.Count(stances, c.Last.LedgerTime), c.Net.ToAffirm()))
+	return consult.Count(stances, c.Last.LedgerTime)
 }
 
 func (c *Case) deadlines(w *words.Words, counted string) section {
@@ -157,8 +185,8 @@ func (c *Case) breaches(w *words.Words) section {
 	for _, b := range c.Breaches {
 		v := b.Verdict
 		s.Rows = append(s.Rows, []string{
-			second(w, v.Time), c.status(w, &b), cmp.Or(Near(w, v.Position), Place(v.Position)),
-			clauseInWords(cmp.Or(b.Before, c.Net.Accord), v.Clause), harmInWords(w, b.Harm), b.ID.Short(),
+			second(w, v.Time), c.status(w, &b), FullPlaceName(w, nil, v.Position),
+			clauseInWords(cmp.Or(b.Before, c.Net.Accord).In(w.Code), v.Clause), harmInWords(w, b.Harm), b.ID.Short(),
 		})
 	}
 	return s
@@ -174,7 +202,7 @@ func (c *Case) status(w *words.Words, b *CaseBreach) string {
 	v := b.Latest.Verdict
 	finding := w.Text("outcome." + v.Outcome.String())
 	if v.Outcome == treaty.Breach {
-		finding = w.Text("outcome.by", words.Args{"party": c.party(v.Party)})
+		finding = w.Text("outcome.by", words.Args{"party": c.party(w, v.Party)})
 	}
 	return w.Text("case.superseded", words.Args{"id": b.Latest.ID.Short(), "finding": finding})
 }

@@ -78,7 +78,7 @@ func TestCase(t *testing.T) {
 		if l.Code != "en" {
 			continue
 		}
-		for _, want := range []string{"About Southern side: Open", "1, 3 needed; 1 more if parliaments agree", "Nation CZE</td><td>Silent", "Stands: ", "answered again since", " km ", "The minister", "Further measures are confidential."} {
+		for _, want := range []string{"About Southern side: Open", "1, 3 needed; 1 more if parliaments agree", "Nation CZE</td><td>Silent", "Stands: ", "answered again since", " raion, UA", "Does the guarantee apply because of Southern side?", "Yes: 1", `class="count side-`, "The minister", "Further measures are confidential."} {
 			if !strings.Contains(page, want) {
 				t.Errorf("the page has no %q: %s", want, page)
 			}

@@ -2,9 +2,12 @@ package report
 
 import (
 	"cmp"
+	"fmt"
 
 	"truceline/consensus/tally/consult"
+	"truceline/internal/basemap"
 	"truceline/internal/words"
+	"truceline/treaty"
 )
 
 // HTMLV1 writes the page as version 9ea71c18 did, without statuses and harm. It serves only to check the pages in
@@ -25,7 +28,7 @@ func (c *Case) HTMLV1(w *words.Words) ([]byte, error) {
 	for _, b := range c.Breaches {
 		v := b.Verdict
 		breaches.Rows = append(breaches.Rows, []string{
-			second(w, v.Time), cmp.Or(Near(w, v.Position), Place(v.Position)), clauseInWords(c.Net.Accord, v.Clause),
+			second(w, v.Time), placeV1(w, v.Position), clauseInWords(c.Net.Accord, v.Clause),
 			likelihood(w, v.Outcome, v.Likelihood), b.ID.Short(),
 		})
 	}
@@ -39,5 +42,19 @@ func (c *Case) HTMLV1(w *words.Words) ([]byte, error) {
 	}
 
 	check := c.check(w, w.Text("case.basis", words.Args{"size": c.Size, "time": c.Signed}))
-	return c.render(w, c.title(w), []section{follows, breaches, answers, check})
+	return c.render(w, c.title(w), style, "", []section{follows, breaches, answers, check})
+}
+
+// placeV1 names a place by the nearest town of Natural Earth.
+func placeV1(w *words.Words, at treaty.Position) string {
+	town, metres, direction := basemap.Near(basemap.Place{LatE7: at.LatE7, LonE7: at.LonE7})
+	switch {
+	case town == "":
+		return Place(at)
+	case metres < 1500:
+		return w.Text("v1.place.near", words.Args{"town": town})
+	}
+	return w.Text("v1.place.from", words.Args{
+		"km": fmt.Sprintf("%.0f", metres/1000), "direction": w.Text("compass." + direction), "town": town,
+	})
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"truceline/internal/gazetteer"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
@@ -40,6 +41,8 @@ type Dossier struct {
 	Time treaty.Time
 	// From is the address of a node that has the proof.
 	From string
+	// Places is nil for the built-in names.
+	Places *gazetteer.List
 }
 
 // Said is a nation's attestation.
@@ -109,9 +112,9 @@ type paragraph struct{ Head, Text string }
 func (d *Dossier) HTML(w *words.Words, links bool) ([]byte, error) {
 	v, a := d.Verdict, d.Net.Accord
 	data := map[string]any{
-		"Dossier": d, "Words": w, "Style": template.CSS(style), "Title": d.title(w), "Plain": d.plain(w),
+		"Dossier": d, "Words": w, "Style": template.CSS(fullStyle), "Title": d.title(w), "Plain": d.plain(w),
 		"Facts": d.facts(w),
-		"Map":   template.HTML(d.drawing()), "Clauses": d.clauses(w), "Who": d.who(w),
+		"Map":   template.HTML(d.drawing(w)), "Clauses": d.clauses(w), "Who": d.who(w),
 		"Fingerprint": d.Net.Digest.Fingerprint(),
 		"Basis":       w.Text("report.basis", words.Args{"size": d.Size, "root": d.Root, "time": w.Time(d.Time.Std())}),
 	}
@@ -124,12 +127,12 @@ func (d *Dossier) HTML(w *words.Words, links bool) ([]byte, error) {
 			words.Args{"nation": d.nation(n.Nation), "finding": w.Text("misbehaviour." + n.Kind.String())}))
 	}
 	for _, n := range d.Notices {
-		notices = append(notices, n.words(w, d.party(n.Party)))
+		notices = append(notices, n.words(w, d.party(w, n.Party)))
 	}
 	var replies, remarks []paragraph
 	for _, r := range d.Replies {
 		replies = append(replies, paragraph{w.Text("consultation.reply",
-			words.Args{"party": d.party(r.Party), "nations": codes(r.Nations)}), r.Text})
+			words.Args{"party": d.party(w, r.Party), "nations": codes(r.Nations)}), r.Text})
 	}
 	for _, r := range d.Remarks {
 		head := d.nation(r.Nation)
@@ -156,16 +159,13 @@ func (d *Dossier) HTML(w *words.Words, links bool) ([]byte, error) {
 func NoVerdict(w *words.Words, id string) ([]byte, error) {
 	var b bytes.Buffer
 	err := dossierPage.ExecuteTemplate(&b, "none", map[string]any{
-		"Words": w, "Style": template.CSS(style), "Why": w.Text("verdict.none.why", words.Args{"id": id}),
+		"Words": w, "Style": template.CSS(fullStyle), "Why": w.Text("verdict.none.why", words.Args{"id": id}),
 	})
 	return b.Bytes(), err
 }
 
-func (d *Dossier) party(p treaty.Party) string {
-	if i := d.Net.Accord.Party(p); i >= 0 {
-		return d.Net.Accord.Parties[i].Name
-	}
-	return string(p)
+func (d *Dossier) party(w *words.Words, p treaty.Party) string {
+	return d.Net.Accord.PartyName(w.Code, p)
 }
 
 func (d *Dossier) nation(k treaty.Nation) string {
@@ -187,7 +187,7 @@ func codes(ks []treaty.Nation) string {
 
 func (d *Dossier) finding(w *words.Words, f treaty.Finding, p treaty.Party) string {
 	if f == treaty.Breach && p != "" {
-		return w.Text("outcome.by", words.Args{"party": d.party(p)})
+		return w.Text("outcome.by", words.Args{"party": d.party(w, p)})
 	}
 	return w.Text("outcome." + f.String())
 }
@@ -204,7 +204,7 @@ func (d *Dossier) title(w *words.Words) string {
 func (d *Dossier) plain(w *words.Words) string {
 	v := d.Verdict
 	return w.Text("verdict.says."+v.Word(),
-		words.Args{"a": len(v.Attesters), "of": d.Net.N, "party": d.party(v.Party), "clause": v.Clause})
+		words.Args{"a": len(v.Attesters), "of": d.Net.N, "party": d.party(w, v.Party), "clause": v.Clause})
 }
 
 // what a verdict is about: of an INCONCLUSIVE, only possibly so.
@@ -234,7 +234,8 @@ func (d *Dossier) facts(w *words.Words) [][2]string {
 	}
 	return slices.Concat([][2]string{{w.Text("detail.class"), what(w, v)}}, d.flightFacts(w), [][2]string{
 		{w.Text("verdict.time"), second(w, v.Time)},
-		{w.Text("detail.where"), place},
+		{w.Text("detail.where"), onLine(w, d.Net.Accord, v, FullPlaceName(w, d.Places, v.Position))},
+		{w.Text("detail.position"), place},
 		{w.Text("detail.sensed"), strings.Join(sensed, ", ")},
 		{w.Text("detail.likelihood"), cmp.Or(likelihood(w, v.Outcome, v.Likelihood),
 			w.Text("detail.likelihood.INCONCLUSIVE"))},
@@ -274,7 +275,7 @@ func (d *Dossier) clauses(w *words.Words) (out []paragraph) {
 	for id := d.Verdict.Clause; id != ""; id = id.Parent() {
 		text := w.Text("detail.clause.unknown")
 		if i := slices.IndexFunc(d.Net.Accord.Clauses, func(c treaty.Clause) bool { return c.ID == id }); i >= 0 {
-			text = d.Net.Accord.Clauses[i].Text
+			text = d.Net.Accord.In(w.Code).Clauses[i].Text
 		}
 		out = append(out, paragraph{w.Text("detail.clause", words.Args{"id": id}), text})
 	}

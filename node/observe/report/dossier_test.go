@@ -48,16 +48,17 @@ func TestDossierText(t *testing.T) {
 				t.Errorf("%s: %v %s", l.Code, err, b)
 			}
 		}
-		svg := xml.NewDecoder(strings.NewReader(d.drawing()))
+		english, _ := words.In("en")
+		svg := xml.NewDecoder(strings.NewReader(d.drawing(english)))
 		for {
 			if _, err := svg.Token(); errors.Is(err, io.EOF) {
 				break
 			} else if err != nil {
-				t.Fatalf("%v in %s", err, d.drawing())
+				t.Fatalf("%v in %s", err, d.drawing(english))
 			}
 		}
-		if strings.Contains(d.drawing(), "NaN") || strings.Contains(d.drawing(), "Inf") {
-			t.Error(d.drawing())
+		if strings.Contains(d.drawing(english), "NaN") || strings.Contains(d.drawing(english), "Inf") {
+			t.Error(d.drawing(english))
 		}
 	}
 }

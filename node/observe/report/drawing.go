@@ -6,7 +6,7 @@ import (
 	"math"
 	"strings"
 
-	"truceline/internal/basemap"
+	"truceline/internal/words"
 	"truceline/treaty"
 )
 
@@ -21,6 +21,8 @@ type plan struct {
 	middle treaty.Position
 	shrink float64 // of a degree of longitude against one of latitude
 	scale  float64 // units a metre
+
+	width, height float64
 }
 
 func (p *plan) at(q treaty.Position) (x, y float64) {
@@ -30,8 +32,8 @@ func (p *plan) at(q treaty.Position) (x, y float64) {
 	} else if east < -180e7 {
 		east += 360e7
 	}
-	return mapWidth/2 + float64(east)/1e7*p.shrink*metresPerDegree*p.scale,
-		mapHeight/2 - float64(q.LatE7-p.middle.LatE7)/1e7*metresPerDegree*p.scale
+	return p.width/2 + float64(east)/1e7*p.shrink*metresPerDegree*p.scale,
+		p.height/2 - float64(q.LatE7-p.middle.LatE7)/1e7*metresPerDegree*p.scale
 }
 
 func (p *plan) path(ps []treaty.Position) string {
@@ -45,9 +47,9 @@ func (p *plan) path(ps []treaty.Position) string {
 
 // drawing is a small map around the act: the contact line of its time and whose side is which, zones, towns, the
 // path of a flight, and how uncertain the place is.
-func (d *Dossier) drawing() string {
+func (d *Dossier) drawing(w *words.Words) string {
 	v, a := d.Verdict, d.Net.Accord
-	p := &plan{middle: v.Position, shrink: max(math.Cos(float64(v.Position.LatE7)/1e7*math.Pi/180), 0.05), scale: 1}
+	p := fitted([]treaty.Position{v.Position}, mapWidth, mapHeight, mapWidth)
 	var line []treaty.Position
 	var borders [][]treaty.Position
 	for _, l := range a.Lines {
@@ -63,11 +65,13 @@ func (d *Dossier) drawing() string {
 	// metres to the upper edge: a town is seldom farther
 	reach := min(max(1.5*away, 4*float64(d.Uncertainty), 8_000), 60_000)
 	p.scale = mapHeight / 2 / reach
-	var b strings.Builder
-	put := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
-	put(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %g %g" role="img" font-family="sans-serif" font-size="15">`, mapWidth, mapHeight)
-	put(`<rect width="%g" height="%g" fill="#fff" stroke="#888"/>`, mapWidth, mapHeight)
-	p.land(put)
+	c := &canvas{plan: p}
+	put := c.put
+	put(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %g %g" class="land" role="img" aria-label="%s">`, mapWidth, mapHeight,
+		html.EscapeString(w.Text("map.label")))
+	put(`<rect width="%g" height="%g" fill="#f5f4ef" stroke="#888"/>`, mapWidth, mapHeight)
+	c.water()
+	c.claim(box{mapWidth/2 - 10, mapHeight/2 - 10, mapWidth/2 + 10, mapHeight/2 + 10})
 	for _, z := range a.Zones {
 		if z.Ring != nil && z.From <= v.Time && (z.Until == 0 || v.Time < z.Until) {
 			put(`<path d="%sZ" fill="#c60" fill-opacity="0.08" stroke="#c60"/>`, p.path(z.Ring))
@@ -88,70 +92,18 @@ func (d *Dossier) drawing() string {
 			for i, side := range []float64{1, -1} {
 				lx := min(max(x+side*left[0]*110-left[1]*150, 90), mapWidth-90)
 				ly := min(max(y-side*left[1]*60-left[0]*90, 34), mapHeight-40)
-				put(`<text x="%.1f" y="%.1f" text-anchor="middle" font-weight="bold" fill="#333" stroke="#fff" stroke-width="4" paint-order="stroke">%s</text>`, lx, ly, html.EscapeString(a.Parties[i].Name))
+				c.claim(box{lx - 80, ly - 14, lx + 80, ly + 4})
+				put(`<text class="party side-%d" x="%.1f" y="%.1f" text-anchor="middle">%s</text>`, i, lx, ly,
+					html.EscapeString(a.In(w.Code).Parties[i].Name))
 			}
 		}
 	}
-	put(`<circle cx="%g" cy="%g" r="%.1f" fill="#b00" fill-opacity="0.12" stroke="#b00"/>`, mapWidth/2, mapHeight/2, max(float64(d.Uncertainty)*p.scale, 2))
+	put(`<circle cx="%g" cy="%g" r="%.1f" class="region" fill-opacity="0.12" stroke="#b00"/>`, mapWidth/2, mapHeight/2, max(float64(d.Uncertainty)*p.scale, 2))
 	put(`<path d="M%g %gh16m-8 -8v16" stroke="#b00" stroke-width="2.5"/>`, mapWidth/2-8, mapHeight/2)
-	step := math.Pow(10, math.Floor(math.Log10(160/p.scale)))
-	for _, k := range []float64{5, 2} {
-		if k*step*p.scale <= 160 {
-			step *= k
-			break
-		}
-	}
-	length := fmt.Sprintf("%g m", step)
-	if step >= 1000 {
-		length = fmt.Sprintf("%g km", step/1000)
-	}
-	put(`<path d="M16 %gv6h%.1fv-6" fill="none" stroke="#111"/><text x="22" y="%g">%s</text>`, mapHeight-20, step*p.scale, mapHeight-24, length)
+	c.towns(w, d.Places, 20)
+	c.scaleBar()
 	put(`<text x="%g" y="24" text-anchor="end">N ↑</text></svg>`, mapWidth-14)
-	return b.String()
-}
-
-// land draws water, borders and the largest towns, each name where it covers no other.
-func (p *plan) land(put func(string, ...any)) {
-	half := func(units, perDegree float64) int64 { return int64(units / 2 / p.scale / perDegree * 1e7) }
-	up, across := half(mapHeight, metresPerDegree), half(mapWidth, metresPerDegree*p.shrink)
-	around := basemap.NaturalEarth().Within(
-		basemap.Place{LatE7: p.middle.LatE7 - up, LonE7: p.middle.LonE7 - across},
-		basemap.Place{LatE7: p.middle.LatE7 + up, LonE7: p.middle.LonE7 + across})
-	position := func(at basemap.Place) treaty.Position { return treaty.Position{LatE7: at.LatE7, LonE7: at.LonE7} }
-	for _, s := range around.Shapes {
-		var ps []treaty.Position
-		for _, at := range s.Places {
-			ps = append(ps, position(at))
-		}
-		colour, fill := "#9a9a9a", "none"
-		if s.Kind == basemap.Water {
-			colour = "#7ab"
-		}
-		if s.Area {
-			fill = "#def"
-		}
-		put(`<path d="%s" fill="%s" stroke="%s"/>`, p.path(ps), fill, colour)
-	}
-	var named [][2]float64
-	for _, t := range around.Towns {
-		x, y := p.at(position(t.Place))
-		free := len(named) < 10
-		for _, n := range named {
-			free = free && (math.Abs(n[0]-x) > 110 || math.Abs(n[1]-y) > 16)
-		}
-		if !free {
-			continue
-		}
-		named = append(named, [2]float64{x, y})
-		anchor, shift := "start", 6.0
-		if x > mapWidth-110 {
-			anchor, shift = "end", -6
-		}
-		put(`<circle cx="%.1f" cy="%.1f" r="3" fill="#555"/><text x="%.1f" y="%.1f" text-anchor="%s" fill="#555">%s</text>`, x, y, x+shift, y+4, anchor, html.EscapeString(t.Name))
-	}
-	if around.Credit != "" && len(around.Towns)+len(around.Shapes) > 0 {
-		put(`<text x="%g" y="%g" text-anchor="end" font-size="10" fill="#777">%s</text>`, mapWidth-8, mapHeight-8, html.EscapeString(around.Credit))
-	}
+	return c.text.String()
 }
 
 // nearest is the point of a line next to the middle, in metres east and north of it, the direction to the line's left
@@ -161,7 +113,7 @@ func (p *plan) nearest(line []treaty.Position) (near, left [2]float64, away floa
 	for i := 1; i < len(line); i++ {
 		ax, ay := p.at(line[i-1])
 		bx, by := p.at(line[i])
-		ax, ay, bx, by = ax-mapWidth/2, mapHeight/2-ay, bx-mapWidth/2, mapHeight/2-by
+		ax, ay, bx, by = ax-p.width/2, p.height/2-ay, bx-p.width/2, p.height/2-by
 		dx, dy := bx-ax, by-ay
 		long := math.Hypot(dx, dy)
 		if long == 0 {

@@ -20,7 +20,7 @@ import (
 func ParseDay(s string) (time.Time, error) {
 	day, err := time.Parse(time.DateOnly, s)
 	if err != nil || day.Year() < 1970 || day.Year() > 2200 {
-		return time.Time{}, fmt.Errorf("%q is no day: write it as 2026-12-20", s)
+		return time.Time{}, fmt.Errorf("%q is not a date: use YYYY-MM-DD", s)
 	}
 	return day, nil
 }
@@ -94,9 +94,12 @@ func (r *Report) Markdown(w *words.Words) []byte {
 //go:embed report.css
 var style string
 
+// fullStyle is the style of pages with a map. style alone must not change: see HTMLV1.
+var fullStyle = style + "body { max-width: 78rem; }\n.front { margin: 1.5rem 0; }\nfigure { max-width: 40rem; }\n" + FrontStyle
+
 // StyleHash names the page's style for a Content-Security-Policy.
 func StyleHash() string {
-	h := sha256.Sum256([]byte(style))
+	h := sha256.Sum256([]byte(fullStyle))
 	return "'sha256-" + base64.StdEncoding.EncodeToString(h[:]) + "'"
 }
 
@@ -117,7 +120,14 @@ func (r *Report) HTML(w *words.Words, links bool) ([]byte, error) {
 	}
 	data := map[string]any{
 		"About": w.Text("report.breaches") + ": " + strings.Join(counts, ", "), "Report": r, "Words": w, "Title": title,
-		"Notes": notes, "Sections": r.sections(w), "Style": template.CSS(style), "Links": links,
+		"Notes": notes, "Sections": r.sections(w), "Style": template.CSS(fullStyle), "Links": links,
+	}
+	if r.Front != nil && r.Accord != nil {
+		front, err := FrontView{Front: r.Front, Words: w, Accord: r.Accord, Places: r.Places, Links: links}.HTML("front")
+		if err != nil {
+			return nil, err
+		}
+		data["Front"] = front
 	}
 	if day, err := ParseDay(r.Day); links && err == nil {
 		before, after := day.AddDate(0, 0, -1), day.AddDate(0, 0, 1)
@@ -157,7 +167,7 @@ func (r *Report) CSV(w *words.Words) ([]byte, error) {
 		"until")...)
 	for i := range r.Breaches {
 		row := &r.Breaches[i]
-		where, who := row.place(w), named(row.Party, row.Name)
+		where, who := r.where(w, row), named(row.Party, row.Name)
 		write(w.Text("report.breaches"), where, who, "", "", whole(row.Day), whole(row.Before), whole(row.Week),
 			whole(row.Verdicts))
 		for _, p := range row.Parts {

@@ -2,23 +2,58 @@ package report
 
 import (
 	"fmt"
+	"strings"
 
-	"truceline/internal/basemap"
+	"truceline/internal/gazetteer"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
 
-// Near says in words where a place is: "6 km north-west of Donetsk"; "" where no town is near.
-func Near(w *words.Words, at treaty.Position) string {
-	town, metres, direction := basemap.Near(basemap.Place{LatE7: at.LatE7, LonE7: at.LonE7})
+// PlaceName says where a position is, such as "3 km south-west of Novopokrovka". Far from any town it returns the
+// coordinates. places is nil for the built-in names.
+func PlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) string {
+	p := places.Near(at.Degrees())
 	switch {
-	case town == "":
-		return ""
-	case metres < 1500:
-		return w.Text("place.near", words.Args{"town": town})
+	case p == nil:
+		return Place(at)
+	case p.Km == 0:
+		return w.Text("place.near", words.Args{"town": p.Town.NameIn(w.Code)})
 	}
-	return w.Text("place.from", words.Args{
-		"km":        fmt.Sprintf("%.0f", metres/1000),
-		"direction": w.Text("compass." + direction), "town": town,
-	})
+	return w.Text("place.from", words.Args{"km": p.Km, "direction": w.Text("compass." + p.Direction), "town": p.Town.NameIn(w.Code)})
+}
+
+// FullPlaceName is PlaceName with the raion and the code of the settlement, since half of all names repeat.
+func FullPlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) string {
+	name, p := PlaceName(w, places, at), places.Near(at.Degrees())
+	if p == nil || p.Town.Raion == "" {
+		return name
+	}
+	return w.Text("place.raion", words.Args{"place": name, "raion": p.Town.RaionIn(w.Code), "code": p.Town.Code})
+}
+
+// onLine adds to the name of a verdict's place its stretch and its distance from the line.
+func onLine(w *words.Words, a *treaty.Accord, v *treaty.Verdict, place string) string {
+	mm, ok := a.FromLine(v.Position, v.Time)
+	if !ok {
+		return place
+	}
+	args := words.Args{"place": place, "km": decimal(w, fmt.Sprintf("%.1f", float64(mm)/1e6))}
+	if s := a.StretchOf(v.Position, v.Time); s >= 0 {
+		args["stretch"] = a.StretchName(w.Code, a.Stretches[s].ID)
+		return w.Text("place.stretch", args)
+	}
+	return w.Text("place.line", args)
+}
+
+// decimal writes a number with the decimal comma of the languages that have one.
+func decimal(w *words.Words, n string) string {
+	if w.Text("csv.separator") == ";" {
+		return strings.Replace(n, ".", ",", 1)
+	}
+	return n
+}
+
+// percent cuts a likelihood off to tenths of a percent, as in the summary that the nations sign.
+func percent(w *words.Words, p treaty.PPM) string {
+	return decimal(w, fmt.Sprintf("%d.%d", p/10_000, p/1_000%10)) + "\u00a0%"
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"truceline/internal/gazetteer"
 	"truceline/treaty"
 )
 
@@ -49,6 +50,11 @@ type Report struct {
 	Before *Basis `json:"accord_before,omitempty"`
 	// Notices were filed under earlier accords and excuse acts of the day.
 	Notices []Notice `json:"notices_before,omitempty"`
+	// Front is the day's first screen; nil from a node of an earlier version.
+	Front *Front `json:"front,omitempty"`
+	// Accord and Places are for the map and for names. Without Accord the report has no first screen.
+	Accord *treaty.Accord  `json:"-"`
+	Places *gazetteer.List `json:"-"`
 }
 
 // Basis is the checkpoint of another accord's ledger.

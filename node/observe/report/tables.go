@@ -46,22 +46,25 @@ func (r *Report) date(w *words.Words) string {
 	return w.Day(day)
 }
 
-func (row *Row) place(w *words.Words) string {
+func (r *Report) where(w *words.Words, row *Row) string {
 	switch row.Where {
 	case Line:
 		return w.Text("report.line")
 	case Elsewhere:
 		return w.Text("report.elsewhere")
 	}
+	if r.Accord != nil {
+		return r.Accord.StretchName(w.Code, row.Stretch)
+	}
 	return row.Stretch
 }
 
-func (row *Row) watchedBy(w *words.Words) string {
+func (row *Row) watchedBy(w *words.Words, stretch string) string {
 	codes := make([]string, len(row.Watchers))
 	for i, k := range row.Watchers {
 		codes[i] = string(k)
 	}
-	return w.Text("report.watchers", words.Args{"stretch": row.Stretch, "nations": strings.Join(codes, ", ")})
+	return w.Text("report.watchers", words.Args{"stretch": stretch, "nations": strings.Join(codes, ", ")})
 }
 
 func named(code treaty.Party, name string) string { return fmt.Sprintf("%s (%s)", name, code) }
@@ -86,9 +89,9 @@ func (r *Report) sections(w *words.Words) []section {
 	}
 	for i := range r.Breaches {
 		row := &r.Breaches[i]
-		where, who := row.place(w), named(row.Party, row.Name)
+		where, who := r.where(w, row), named(row.Party, row.Name)
 		if len(row.Watchers) > 0 && (i == 0 || r.Breaches[i-1].Stretch != row.Stretch) {
-			breaches.Notes = append(breaches.Notes, row.watchedBy(w))
+			breaches.Notes = append(breaches.Notes, row.watchedBy(w, where))
 		}
 		breaches.Rows = append(breaches.Rows,
 			[]string{

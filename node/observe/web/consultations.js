@@ -32,7 +32,7 @@ function countedWords(c) {
 
 // breachItem is a breach behind a consultation, with its present status and its harm.
 function breachItem(b) {
-  const x = b.verdict, text = `${clock(x.time)} \u00b7 ${whatOf(x)} \u00b7 ${placeInWords(x)}`;
+  const x = b.verdict, text = `${clock(x.time)} \u00b7 ${whatOf(x)} \u00b7 ${placeInWords(b)}`;
   let status = t("case.stands", { word: t(`likelihood.${terms.likelihood(x.likelihood_ppm)}`) });
   if (b.latest) status = t("case.superseded", { id: b.superseded_by.slice(0, 12), finding: outcome(b.latest) });
   if (b.withdrawn) status = t("outcome.WITHDRAWN");
@@ -90,7 +90,6 @@ async function drawConsultations() {
   state.consultations = now;
   byId("consultations").hidden = list.length === 0;
   byId("consultation-list").replaceChildren(...list.map(consultationItem));
-  state.consulting = list;
 }
 
 // drawSaid shows what nations and the accused party said about a verdict's incident, and what came from those whose answer was late.

@@ -29,7 +29,8 @@ function drawDetail() {
     el("p", { class: "lead" }, t(`verdict.says.${x.withdrawn ? "WITHDRAWN" : x.outcome}`, { a: x.attesters?.length || 0, of: state.network.n, party: partyName(x.party), clause: x.clause })),
     el("dl", { class: "facts" },
       ...fact("detail.class", whatOf(x)), ...flightFacts(x, fact),
-      ...fact("detail.when", clock(x.time)), ...fact("detail.where", v.uncertainty_m ? t("verdict.within", { place: degrees(x.position), m: v.uncertainty_m }) : degrees(x.position), " ", nearby(x.position)),
+      ...fact("detail.when", clock(x.time)), ...fact("detail.where", placeInWords(v)),
+      ...fact("detail.position", v.uncertainty_m ? t("verdict.within", { place: degrees(x.position), m: v.uncertainty_m }) : degrees(x.position), " ", nearby(x.position)),
       ...fact("detail.sensed", (x.modalities || []).map((m) => t(`modality.${m}`)).join(", ") || t("none"))),
     ...harmParts(v.harm), ...clauseParts(x), ...(x.reasons?.length ? section(t("detail.why"), el("ul", {}, ...x.reasons.map((r) => el("li", {}, t(`reason.${r}`))))) : []),
     odds(v), el("p", { class: "links" }, el("a", { href: `/verdict/${v.id}?lang=${words.code}` }, t("detail.print"))), el("div", { id: "said" }), ...nationParts(v), ...checkParts(v));

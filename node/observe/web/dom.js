@@ -4,10 +4,21 @@
 const SVG = "http://www.w3.org/2000/svg";
 const byId = (id) => document.getElementById(id);
 
+// isolate keeps the direction marks in a text from reordering the text around it, as internal/words does.
+function isolate(s) {
+  if (typeof s !== "string" || !/\p{Bidi_Control}/u.test(s)) return s;
+  let open = 1;
+  const inner = s.replace(/[\u2066-\u2069\n\r\u2029\u0085]/g, (c) => {
+    if (c === "\u2069") return open > 1 && open-- ? c : "";
+    return c >= "\u2066" && open++ ? c : " ";
+  });
+  return `\u2068${inner}${"\u2069".repeat(open)}`;
+}
+
 function el(name, attrs = {}, ...children) {
   const e = document.createElement(name);
   for (const [k, v] of Object.entries(attrs)) if (v !== undefined && v !== false) e.setAttribute(k, k === "href" && v[0] === "/" ? source.at(v) : v);
-  e.append(...children);
+  e.append(...children.length > 1 ? children.map(isolate) : children);
   return e;
 }
 

@@ -52,6 +52,6 @@ document.addEventListener("click", (e) => {
   const a = e.target.closest?.("a[href^='#']");
   if (!a || e.button || e.ctrlKey || e.metaKey || e.shiftKey || e.altKey) return;
   const to = a.hash.slice(1);
-  if (isID(to)) choose(to); else byId(to).focus();
+  if (isID(to)) choose(to); else Object.assign(byId(to), { tabIndex: -1 }).focus();
   e.preventDefault(); // the address names what is open, also after a leap within the page
 });

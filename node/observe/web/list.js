@@ -14,7 +14,7 @@ function rowOf(v, fresh) {
     el("a", { href: `#${v.id}`, "aria-current": v.id === state.chosen && "true" },
       el("span", { class: "item-head" }, icon(x, superseded), el("span", { class: `word ${x.outcome}` }, outcome(x)),
         tag && el("span", { class: "tag" }, tag), el("span", { class: "when" }, clock(x.time))),
-      el("span", { class: "item-sub" }, whatOf(x) + (x.clause ? ` \u00b7 ${t("detail.clause", { id: x.clause })}` : ""))));
+      el("span", { class: "item-sub" }, whatOf(x) + (x.clause ? ` \u00b7 ${t("detail.clause", { id: x.clause })}` : "") + ` \u00b7 ${placeName(v)}`)));
 }
 
 // placeOf is where a ledger index is in the list, or would be.

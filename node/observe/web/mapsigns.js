@@ -8,7 +8,7 @@ const APART = 38; // pixels
 function crowds(verdicts) {
   const found = new Map(), out = [];
   for (const v of verdicts) {
-    const [x, y] = pixel(v.verdict.position), i = Math.floor(x / APART), k = Math.floor(y / APART);
+    const [x, y] = view.pixel(v.verdict.position), i = Math.floor(x / APART), k = Math.floor(y / APART);
     let near = null;
     for (let a = i - 1; a <= i + 1 && !near; a++) for (let b = k - 1; b <= k + 1 && !near; b++) {
       const c = found.get(a * 1e6 + b);
@@ -24,8 +24,6 @@ function crowds(verdicts) {
   }
   return out;
 }
-
-const inView = (x, y, room = 20) => x > -room && y > -room && x < view.width + room && y < view.height + room;
 
 // signOf is one verdict's sign, or the number of many in a ring of their outcomes.
 function signOf(c) {
@@ -53,16 +51,19 @@ function labelOf(c) {
 // press chooses a verdict. Several part when the map comes nearer; where they lie in one place, each press chooses the next.
 function press(c) {
   if (c.standing.length === 1) return choose(c.first.id);
-  const places = c.standing.map((v) => v.verdict.position), [xs, ys] = [0, 1].map((i) => places.map((p) => pixel(p)[i]));
+  const places = c.standing.map((v) => v.verdict.position), [xs, ys] = [0, 1].map((i) => places.map((p) => view.pixel(p)[i]));
   const wide = (ps) => ps.reduce((most, p) => Math.max(most, p), -Infinity) - ps.reduce((least, p) => Math.min(least, p), Infinity);
-  if (Math.hypot(wide(xs), wide(ys)) * MOST / view.scale > APART) { show(places, 100); return redraw(); }
+  if (Math.hypot(wide(xs), wide(ys)) * 2 ** (view.leaflet.getMaxZoom() - view.leaflet.getZoom()) > APART) {
+    view.show(places, 100);
+    return fit("");
+  }
   choose(c.standing[(c.standing.findIndex((v) => v.id === state.chosen) + 1) % c.standing.length].id);
 }
 
 // flightPath is the path of a passage or a strike, with an arrowhead at its end.
 function flightPath(x) {
   if (!x.flight?.path) return [];
-  const points = x.flight.path.map(pixel), [[ax, ay], [bx, by]] = points.slice(-2), angle = Math.atan2(by - ay, bx - ax);
+  const points = x.flight.path.map(view.pixel), [[ax, ay], [bx, by]] = points.slice(-2), angle = Math.atan2(by - ay, bx - ax);
   const barb = (turn) => [bx - 9 * Math.cos(angle + turn), by - 9 * Math.sin(angle + turn)];
   return [draw("path", { class: `flight ${x.outcome}`, d: path(points) + path([barb(0.45), [bx, by], barb(-0.45)]) }, draw("title", {}, t("flight.path")))];
 }
@@ -72,21 +73,22 @@ function drawSigns(verdicts, focused) {
   const signs = draw("g"), regions = draw("g");
   for (const c of crowds(verdicts).reverse()) {
     const far = (c.first.uncertainty_m || 0) * view.scale;
-    if ((c.standing.length === 1 || c.chosen) && far > 8 && inView(c.x, c.y, far)) {
-      const [x, y] = pixel(c.first.verdict.position);
+    if ((c.standing.length === 1 || c.chosen) && far > 8 && view.inView(c.x, c.y, far)) {
+      const [x, y] = view.pixel(c.first.verdict.position);
       regions.append(draw("circle", { class: `region ${c.first.verdict.outcome}`, cx: x.toFixed(1), cy: y.toFixed(1), r: far.toFixed(1) }));
     }
-    if (c.chosen || c.standing.length === 1 && inView(c.x, c.y)) regions.append(...flightPath(c.first.verdict));
-    if (!inView(c.x, c.y)) continue;
+    if (c.chosen || c.standing.length === 1 && view.inView(c.x, c.y)) regions.append(...flightPath(c.first.verdict));
+    if (!view.inView(c.x, c.y)) continue;
     const g = signOf(c), label = labelOf(c);
     for (const [k, v] of Object.entries({ tabindex: "0", role: "button", "aria-label": label })) g.setAttribute(k, v);
     g.dataset.id = c.first.id;
     g.classList.toggle("chosen", c.chosen);
     g.append(draw("title", {}, label));
-    g.addEventListener("click", () => press(c));
+    g.addEventListener("click", () => view.leaflet.dragging.moved() || press(c));
     g.addEventListener("keydown", (e) => { if (e.key === "Enter" || e.key === " ") { e.preventDefault(); press(c); } });
+    view.taken.push([c.x - 18, c.y - 18, c.x + 18, c.y + 18]);
     signs.append(g);
   }
-  byId("map").append(regions, signs);
+  view.svg.append(regions, signs);
   if (focused) (signs.querySelector(`[data-id="${focused}"]`) ?? byId("map")).focus({ preventScroll: true });
 }

@@ -2,14 +2,14 @@
 // The map's slider of time: the map shows what had happened by a quarter-hour. At the slider's end it shows all, also what comes.
 
 const QUARTER = 900_000;
-const byThen = (v) => Date.parse(v.verdict.time) < view.until;
+const byThen = (v) => Date.parse(v.verdict.time) < timeline.until;
 
 // drawTime fits the slider to the verdicts that the page has.
 function drawTime(verdicts) {
   const slider = byId("map-time"), quarters = verdicts.map((v) => Math.floor(Date.parse(v.verdict.time) / QUARTER) + 1);
   const [first, last] = [Math.min, Math.max].map((f) => quarters.reduce((a, b) => f(a, b), quarters[0]));
   slider.parentElement.hidden = !(first < last);
-  Object.assign(slider, { min: first, max: last, value: Math.min(view.until / QUARTER, last) });
+  Object.assign(slider, { min: first, max: last, value: Math.min(timeline.until / QUARTER, last) });
   const until = new Date(slider.value * QUARTER).toISOString(), text = t("filter.to", { time: `${day(until)} ${until.slice(11, 16)} UTC` });
   slider.setAttribute("aria-valuetext", text);
   byId("map-until").textContent = text;
@@ -18,7 +18,7 @@ function drawTime(verdicts) {
 // openTime lets people move it. The map stays where it is meanwhile.
 function openTime() {
   byId("map-time").addEventListener("input", ({ target: s }) => {
-    view.until = s.value === s.max ? Infinity : s.value * QUARTER;
-    redraw();
+    timeline.until = s.value === s.max ? Infinity : s.value * QUARTER;
+    fit("");
   });
 }

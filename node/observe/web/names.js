@@ -6,6 +6,9 @@
 const state = { network: null, verdicts: new Map(), newest: [], next: "", filter: "", opened: null, chosen: "", fit: "verdicts", barrages: null };
 
 const partyName = (code) => (state.network?.parties.find((p) => p.code === code) || { name: code }).name;
+const partyIndex = (code) => state.network.parties.findIndex((p) => p.code === code);
+const sideOf = (code) => partyIndex(code) < 0 ? "side-none" : `side-${partyIndex(code)}`;
+const capital = (s) => s.charAt(0).toLocaleUpperCase(words.code) + s.slice(1);
 const memberName = (code) => (state.network?.members?.find((m) => m.nation === code) || { name: code }).name;
 const clauseText = (id) => state.network?.clauses.find((c) => c.id === id)?.text;
 // Places and percentages are cut off, not rounded, as in the summary that the nations sign. Places are written alike in all languages, for
@@ -25,5 +28,15 @@ const replacedKey = (v) => v.withdrawn ? "list.withdrawn" : "list.superseded";
 function whatOf(x) {
   if (x.class === "UNDETERMINED") return t("detail.class.unknown");
   const what = t(`class.${x.class}`);
-  return x.outcome === "INCONCLUSIVE" ? t("list.possible", { what }) : what.charAt(0).toLocaleUpperCase(words.code) + what.slice(1);
+  return x.outcome === "INCONCLUSIVE" ? t("list.possible", { what }) : capital(what);
+}
+
+// translated returns the network with the accord's names and clauses in the reader's language, as far as it has them.
+function translated(n) {
+  const texts = new Map((n.translations || []).filter((x) => x.language === words.code).map((x) => [`${x.of} ${x.id}`, x.text]));
+  const all = (of, key, field) => (n[of] || []).map((x) => ({ ...x, [field]: texts.get(`${of} ${x[key]}`) ?? x[field] ?? x[key] }));
+  return {
+    ...n, parties: all("parties", "code", "name"), zones: all("zones", "id", "name"), clauses: all("clauses", "id", "text"),
+    stretches: all("stretches", "id", "name"),
+  };
 }

@@ -20,6 +20,7 @@ function drawNetwork() {
   byId("members").replaceChildren(...n.members.map((m) => withheld ? el("li", {}, m.name) : el("li", { class: m.connected ? undefined : "away" }, m.connected ? `\u2713 ${m.name}` : `\u2717 ${t("network.missing", { nation: m.name })}`)));
   byId("report").hidden = !d.ledger_time;
   if (d.ledger_time) byId("report").href = source.at(`/report/${d.ledger_time.slice(0, 10)}?lang=${words.code}`);
+  byId("nations").hash = byId("consultations").hidden ? "network-title" : "consultations-title";
   byId("problem").hidden = !d.problem;
   byId("problem").textContent = d.problem ? t("network.problem", { problem: d.problem }) : "";
 }

@@ -10,7 +10,7 @@ async function ask(at) {
 
 async function refreshNetwork() {
   const before = state.network;
-  try { state.network = await ask("/v1/network"); } catch { return silent(); }
+  try { state.network = translated(await ask("/v1/network")); } catch { return silent(); }
   if (before && before.accord !== state.network.accord) return location.reload(); // another accord has another ledger
   drawNetwork();
 }
@@ -40,6 +40,8 @@ async function start() {
   tellEarlier();
   drawLegend();
   openMap();
+  openMatch();
+  drawToday();
   byId("one-by-one").addEventListener("click", () => group(false));
   byId("by-barrage").addEventListener("click", () => group(true));
   byId("older").addEventListener("click", () => loadOlder().catch(silent));
@@ -51,11 +53,10 @@ async function start() {
   await openLink(isID(linked()));
   listen();
   whole.watch();
-  const tell = () => drawConsultations().then(drawToday);
-  tell();
+  drawConsultations().then(drawToday);
   byId("coverage-day").addEventListener("change", drawCoverage);
   drawCoverage();
   setInterval(() => document.hidden || refreshNetwork(), 5000);
-  setInterval(tell, 30_000);
+  setInterval(() => drawConsultations().then(drawToday), 30_000);
 }
 start();

@@ -1,18 +1,15 @@
 "use strict";
 // Where a place is, in words: by the nearest town, the stretch of the contact line, and how far from the line.
 
-// nearTown says "6 km west of Donetsk"; without a town within 100 km a place's degrees.
-function nearTown(p) {
-  const km = 111.319, lat = p.lat_e7 / 1e7, lon = p.lon_e7 / 1e7, east = km * Math.cos(lat * Math.PI / 180);
-  let best = { far: 100 };
-  for (const [name, , x, y] of base.towns) {
-    const dx = (lon - x / 1e5) * east, dy = (lat - y / 1e5) * km, far = Math.hypot(dx, dy);
-    if (far < best.far) best = { far, name, eighth: Math.round(Math.atan2(dx, dy) * 4 / Math.PI) + 8 };
-  }
-  if (!best.name) return degrees(p);
-  if (best.far < 1.5) return t("place.near", { town: best.name });
-  const direction = t(`compass.${["N", "NE", "E", "SE", "S", "SW", "W", "NW"][best.eighth % 8]}`);
-  return t("place.from", { km: String(Math.round(best.far)), direction, town: best.name });
+// placeName is the node's name for the place of a verdict, such as "3 km south-west of Novopokrovka". A node of an
+// earlier version has none.
+const placeName = (v) => v.place?.names?.[words.code] ?? degrees(v.verdict.position);
+const localName = (names, latin) => names?.[words.code] ?? (words.code === "ru" && names?.uk || latin);
+
+// fullPlaceName adds the raion and the code of the settlement, since half of all names repeat.
+function fullPlaceName(v) {
+  const town = v.place?.town, place = placeName(v);
+  return town?.raion ? t("place.raion", { place, raion: localName(town.local_raion, town.raion), code: town.code }) : place;
 }
 
 // besideLines is how far along the lines in force at a time a place lies, and how far from them, in km; null without a line. It measures as
@@ -34,10 +31,10 @@ function besideLines(p, at) {
 }
 
 // placeInWords is where a verdict's act was.
-function placeInWords(x) {
-  const place = nearTown(x.position), line = besideLines(x.position, Date.parse(x.time));
+function placeInWords(v) {
+  const x = v.verdict, place = fullPlaceName(v), line = besideLines(x.position, Date.parse(x.time));
   if (!line) return place;
   const km = words.tenths.format(line.away), within = (s) => line.along >= (s.from_mm || 0) / 1e6 && line.along < s.to_mm / 1e6;
   const stretch = state.network.stretches?.find(within);
-  return stretch ? t("place.stretch", { place, stretch: stretch.id, km }) : t("place.line", { place, km });
+  return stretch ? t("place.stretch", { place, stretch: stretch.name, km }) : t("place.line", { place, km });
 }

@@ -3,7 +3,7 @@
 
 // mark draws a verdict's sign: shape and letter say what colour says.
 function mark(x, y, v, superseded) {
-  const g = draw("g", { class: `mark ${v.outcome}${superseded ? " superseded" : ""}`, transform: `translate(${x} ${y})` });
+  const g = draw("g", { class: `mark ${v.outcome} ${sideOf(v.party)}${superseded ? " superseded" : ""}`, transform: `translate(${x} ${y})` });
   g.append(draw("circle", { class: "halo", r: 18 }));
   if (v.outcome === "BREACH") {
     g.append(draw("path", { class: "shape", d: "M0 -14 L14 0 L0 14 L-14 0 Z" }), draw("text", { class: "letter", y: 5 }, v.party.slice(0, 2)));

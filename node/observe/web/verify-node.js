@@ -102,7 +102,8 @@ const source = {
       const said = new Map(answer.members.map((m) => [m.nation, m]));
       return {
         ...answer, name: accord.name, origin: accord.origin, exercise: !!accord.exercise, accord: name, epoch: accord.epoch, n, f, quorum, parties: accord.parties,
-        lines: accord.lines, zones: accord.zones || [], clauses: accord.clauses, stretches: accord.stretches, members: accord.members.map((m) => ({ ...said.get(m.nation), nation: m.nation, name: m.name })),
+        lines: accord.lines, zones: accord.zones || [], clauses: accord.clauses, stretches: accord.stretches,
+        translations: accord.translations, members: accord.members.map((m) => ({ ...said.get(m.nation), nation: m.nation, name: m.name })),
       };
     }
     if (answer.verdict) return source.orRefuse(source.view(answer, /^\/v1\/verdicts\/([0-9a-f]{64})$/.exec(path)?.[1]), answer.id);

@@ -75,6 +75,7 @@ async function openSource() {
   if (source.node || saved) for (const a of document.querySelectorAll("a[href^='/']")) a.href = source.at(a.getAttribute("href"));
   if (!saved && (!fingerprint || !source.able)) return;
   main.hidden = true;
+  byId("today").classList.add("waiting"); // what the node has sent with the page is not verified
   while (source.able && fingerprint && (node || !saved)) {
     try {
       source.net = await source.orRefuse(accordHere(fingerprint), "founding");
@@ -118,7 +119,7 @@ function drawVerification() {
   const found = bad ? "bad" : !any ? "off" : !all ? "genuine" : whole.recent(all.until) ? "whole" : "stale";
   const reading = found === "genuine" && read?.of > 0;
   const title = source.silent ? t("live.silent") : reading ? t("verify.reading", { n: read.read, of: read.of }) : t(`verify.${found === "off" && saved ? "begin" : found}`, all ? { n: all.n, until: clock(all.until) } : { n });
-  const look = `panel verification ${found}`;
+  const look = `verification ${found}`;
   if (panel.className !== look) {
     panel.className = look;
     panel.open = bad || saved && !net; // where there is something to read or to do
@@ -140,7 +141,9 @@ function makePanel() {
   const panel = el("details", { id: "verification" }, el("summary", {}, el("span", { role: "status" })), el("div"));
   if (source.checked) { /* there is nothing to do */ } else if (!source.able) panel.append(said(isSecureContext ? "old" : "plain"), el("pre", { tabindex: "0" }, `truceline observe --from ${source.node || location.origin} --policy founding.cbor`), save);
   else panel.append(el("details", {}, el("summary", {}, t("verify.fingerprint")), fingerprintForm()), ...(saved ? [] : [said("own", {}, { class: "quiet" }), save]));
-  document.querySelector("main").before(panel);
+  byId("front-proof").replaceChildren(panel);
+  if (byId("today").hidden) byId("today").classList.add("waiting");
+  byId("today").hidden = false;
   return panel;
 }
 

@@ -73,6 +73,7 @@ const terms = (() => {
     }))],
     11: ["!policy"], 12: ["weapons"], 13: ["stretches", list(stretch)], 14: ["triggers"], 15: ["answers"], 16: ["quiet_ns"], 17: ["follows", hex],
     18: ["flights", list(record({ 1: ["!kind", word(flightKind)], 2: ["!open_for_ns"], 3: ["open_within_mm"] }))],
+    19: ["translations", list(record({ 1: ["!language"], 2: ["!of"], 3: ["!id"], 4: ["!text"] }))],
   });
 
   // likelihood is the word of ICD 203 for a probability in millionths.

@@ -11,7 +11,8 @@ async function readWords() {
   const locale = words.code === "en" ? "en-GB" : words.code;
   words.texts = await source.own(`/web/words/${words.code}.json`);
   words.plural = new Intl.PluralRules(locale);
-  words.numbers = new Intl.NumberFormat(locale);
+  const grouped = new Intl.NumberFormat(locale);
+  words.numbers = { format: (n) => Number.isInteger(n) && Math.abs(n) < 10_000 ? String(n) : grouped.format(n) }; // as in Go
   words.tenths = new Intl.NumberFormat(locale, { minimumFractionDigits: 1, maximumFractionDigits: 1 });
   words.either = new Intl.ListFormat(locale, { type: "disjunction" });
   document.documentElement.lang = choice.value = words.code;
@@ -29,7 +30,7 @@ async function readWords() {
 function t(key, args = {}) {
   let s = words.texts[key] ?? key;
   if (typeof s === "object") s = s[words.plural.select(args.n)] ?? s.other;
-  return s.replace(/\{(\w+)\}/g, (all, name) => typeof args[name] === "number" ? words.numbers.format(args[name]) : args[name] ?? all);
+  return s.replace(/\{(\w+)\}/g, (all, name) => typeof args[name] === "number" ? words.numbers.format(args[name]) : isolate(args[name]) ?? all);
 }
 
 // day and time write what the API gives, such as 2026-12-20T03:12:00.5Z; all times are UTC.

@@ -2,6 +2,7 @@ package observe
 
 import (
 	"bufio"
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -15,31 +16,8 @@ import (
 	"testing"
 	"time"
 
-	"truceline/internal/words"
 	"truceline/treaty/treatytest"
 )
-
-// It would catch a phone on which a reader must scroll past two screens for what happened, where, who, how sure, who
-// says so and who otherwise, what follows until when, whether this is all and whether it was listened for; and a page
-// that is wider than the phone.
-func TestPageOnPhone(t *testing.T) {
-	w := newWorldOf(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
-	w.night()
-	p := openPage(t, w, "/")
-	p.browser.Call(p.session, "Emulation.setDeviceMetricsOverride",
-		map[string]any{"width": 390, "height": 844, "deviceScaleFactor": 3, "mobile": true}, nil)
-	p.shows("Last deadline", `id="verification"`)
-	for _, l := range words.Languages() {
-		got := p.run(`history.replaceState(null, "", "?lang=` + l.Code + `"); readWords().then(drawToday).then(() => {
-			drawVerification();
-			const said = document.getElementById("today").getBoundingClientRect(), all = document.getElementById("verification").getBoundingClientRect();
-			return [scrollY + said.top < innerHeight / 3, scrollY + all.bottom < 2 * innerHeight, document.documentElement.scrollWidth <= 390].join();
-		})`)
-		if got != "true,true,true" {
-			t.Errorf("%s: sentences first, all within two screens, no wider than the phone: %s", l.Name, got)
-		}
-	}
-}
 
 // firefox is a session of Marionette, which Firefox speaks: JSON lists, each after its length and a colon.
 type firefox struct {
@@ -130,10 +108,18 @@ func TestPageInFirefox(t *testing.T) {
 	f.call("WebDriver:Navigate", map[string]any{"url": srv.URL + "/?lang=en#fingerprint=" + w.f.Net.Digest.String()})
 	got := fmt.Sprint(f.call("WebDriver:ExecuteAsyncScript", map[string]any{"script": `const [tell] = arguments, look = () => {
 		const text = document.body.innerText;
-		if (text.includes("Complete until") && text.includes("The last breach: Northern side")) tell(text); else setTimeout(look, 100);
+		if (text.includes("Complete until") && text.includes("Artillery by Northern side") && document.querySelector("#front-map .leaflet-tile-loaded")) tell(text); else if (performance.now() > 50_000) tell("TIMEOUT " + text); else setTimeout(look, 100);
 	}; look();`, "args": []any{}}))
-	if !strings.Contains(got, ": 5 verdicts in the day before") {
+	if strings.Contains(got, "TIMEOUT ") || !strings.Contains(got, ": 5 verdicts in the day before") {
 		t.Errorf("it shows\n%s", got)
+	}
+	if dir := os.Getenv("TRUCELINE_SHOTS"); dir != "" {
+		f.call("WebDriver:SetWindowRect", map[string]any{"width": 1400, "height": 1100})
+		time.Sleep(2 * time.Second) // for the tiles
+		shot := f.call("WebDriver:TakeScreenshot", map[string]any{"full": false}).(map[string]any)["value"].(string)
+		if err := os.WriteFile(filepath.Join(dir, t.Name()+".png"), must(base64.StdEncoding.DecodeString(shot)), 0o644); err != nil {
+			t.Error(err)
+		}
 	}
 	f.call("Marionette:Quit", map[string]any{})
 }

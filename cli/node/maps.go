@@ -1,0 +1,46 @@
+package node
+
+import (
+	"fmt"
+	"io"
+	"os"
+
+	"truceline/cli/accord"
+	"truceline/cli/term"
+	"truceline/internal/basemap"
+	"truceline/internal/gazetteer"
+)
+
+// readBasemap reads the operator's GeoJSON map, or checks the header of their PMTiles file. It returns nil for "".
+func readBasemap(name string) (*basemap.Map, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return accord.ReadBasemap(name)
+	}
+	defer f.Close()
+	head := make([]byte, basemap.TilesHeader)
+	n, _ := io.ReadFull(f, head) // a shorter file is not PMTiles
+	switch tiles, err := basemap.IsTiles(head[:n]); {
+	case err != nil:
+		return nil, term.BadInput(fmt.Errorf("%s: %w", name, err))
+	case tiles:
+		return &basemap.Map{Tiles: name}, nil
+	}
+	return accord.ReadBasemap(name)
+}
+
+// readPlaces reads the operator's list of place names. It returns nil for "".
+func readPlaces(name string) (*gazetteer.List, error) {
+	if name == "" {
+		return nil, nil
+	}
+	b, err := term.ReadFile(name, gazetteer.MaxFile)
+	if err != nil {
+		return nil, err
+	}
+	list, err := gazetteer.Read(b)
+	if err != nil {
+		return nil, term.BadInput(fmt.Errorf("%s: %w", name, err))
+	}
+	return list, nil
+}

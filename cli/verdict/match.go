@@ -1,0 +1,223 @@
+package verdict
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"math"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/client"
+	"truceline/cli/internal/verify"
+	"truceline/cli/offline"
+	"truceline/cli/term"
+	"truceline/cli/verdict/internal/allegation"
+	"truceline/internal/localtime"
+	"truceline/internal/outfile"
+	catalogue "truceline/internal/words"
+	"truceline/node/observe/report"
+	"truceline/sensorio/textio"
+	"truceline/treaty"
+)
+
+func matchCommand(from ucli.Flag) *ucli.Command {
+	return &ucli.Command{
+		Name: "match", Usage: "answer a list of alleged violations", ArgsUsage: "ALLEGATIONS.csv", Action: verdictMatch,
+		Description: "The list is CSV or XLSX with the columns time, place (or lat and lon), kind and accused. " +
+			"Each row is answered from the whole, verified ledger: confirmed, attributed to the other party, seen but " +
+			"undecided, or not found. The column covered_hours says in how many hours of that day such fire would have " +
+			"been found there. \"Not found\" does not prove that nothing happened.",
+		Flags: []ucli.Flag{
+			from, term.Text("policy", "", "the founding document (`FILE`), from a source that you trust"),
+			term.Text("zone", "", "time `ZONE` of times without an offset, such as Europe/Kyiv or UTC"),
+			term.Text("within", fmt.Sprint(report.MatchKm, "km"), "how far from the alleged place a verdict may lie (`LENGTH`)"),
+			&ucli.DurationFlag{Name: "slack", Value: report.MatchTime, Usage: "how far from the alleged time a verdict may lie"},
+			term.Text("encoding", "", "code page of a CSV file that is not Unicode, such as windows-1251 (`NAME`)"),
+			term.Text("checkpoint", "", "`FILE` that remembers the largest ledger seen (default ACCORD.checkpoint)"),
+			term.Text("out", "", "write the answers to `FILE`"),
+		},
+	}
+}
+
+// matcher answers allegations from verified data.
+type matcher struct {
+	c        *ucli.Context
+	client   *client.Client
+	net      *treaty.Network
+	standing []report.Judged
+	coverage map[treaty.Time][]report.CoveredClass // by day
+	km       float64
+}
+
+func verdictMatch(c *ucli.Context) error {
+	if err := errors.Join(term.ArgCount(c, 1, 1, "the list of allegations"), term.RequireFlags(c, "policy")); err != nil {
+		return err
+	}
+	mm, err := treaty.ParseLength(c.String("within"))
+	if err != nil {
+		return term.Usagef("--within: %v", err)
+	}
+	m := &matcher{c: c, km: float64(mm) / 1e6, coverage: map[treaty.Time][]report.CoveredClass{}}
+	if m.net, err = verify.FoundingFlag(c); err != nil {
+		return err
+	}
+	list, err := readAllegations(c, m.net.Accord)
+	if err != nil {
+		return err
+	}
+	if m.client, err = client.New(c.String("from")); err != nil {
+		return err
+	}
+	all, err := wholeList(c, m.client, client.Filter{}, -1)
+	if err != nil {
+		return err
+	}
+	for _, v := range all.Verdicts {
+		if v.SupersededBy.IsZero() {
+			m.standing = append(m.standing, report.Judged{ID: v.ID, Verdict: v.Verdict})
+		}
+	}
+	slices.SortFunc(m.standing, func(x, y report.Judged) int { return cmp.Compare(x.Verdict.Time, y.Verdict.Time) })
+	return m.answerAll(list)
+}
+
+func readAllegations(c *ucli.Context, a *treaty.Accord) (*allegation.Reader, error) {
+	zone, err := localtime.Read("", c.String("zone"))
+	if err = errors.Join(err, textio.CheckCodePage(c.String("encoding"))); err != nil {
+		return nil, term.Usagef("%w", err)
+	}
+	name := c.Args().First()
+	b, err := term.ReadFile(name, allegation.MaxFile)
+	if err != nil {
+		return nil, err
+	}
+	table, err := allegation.Read(b, c.String("encoding"))
+	if errors.Is(err, textio.ErrCodePage) {
+		err = fmt.Errorf(`%w: save it as "CSV UTF-8", or use --encoding`, err)
+	}
+	if err != nil {
+		return nil, term.BadInput(fmt.Errorf("%s: %w", name, err))
+	}
+	return &allegation.Reader{Table: table, Accord: a, Zone: zone}, nil
+}
+
+var answerColumns = []string{
+	"result", "covered_hours", "verdict", "finding", "verdict_time_utc", "verdict_place", "km_away", "fire_in_range", "note",
+}
+
+const unreadable = "unreadable"
+
+func (m *matcher) answerAll(list *allegation.Reader) error {
+	b := bytes.NewBufferString("\ufeff")
+	out := csv.NewWriter(b)
+	out.Comma, out.UseCRLF = list.Comma, true
+	write := func(row, answer []string) {
+		cells := append(slices.Clone(row), make([]string, max(0, len(list.Header)-len(row)))...)
+		cells = slices.Concat(cells[:len(list.Header)], answer, make([]string, len(answerColumns)-len(answer)))
+		for i, cell := range cells {
+			cells[i] = report.Cell(strings.Map(harmless, cell))
+		}
+		_ = out.Write(cells) // a buffer takes everything
+	}
+	write(list.Header, answerColumns)
+	counts := map[string]int{}
+	for _, row := range list.Rows {
+		a, err := list.Allegation(row)
+		answer := make([]string, len(answerColumns))
+		switch {
+		case errors.Is(err, allegation.ErrNoZone):
+			return term.Usagef("%w: use --zone, such as --zone Europe/Kyiv or --zone UTC", err)
+		case err != nil:
+			answer[0], answer[len(answer)-1] = unreadable, err.Error()
+		default:
+			if answer, err = m.answer(a); err != nil {
+				return err
+			}
+		}
+		counts[answer[0]]++
+		write(row, answer)
+	}
+	out.Flush()
+	var err error
+	if name := m.c.String("out"); name != "" {
+		err = term.BadInput(outfile.Write(m.c.Context, name, b.Bytes(), 0o644))
+	} else {
+		_, err = b.WriteTo(m.c.App.Writer)
+	}
+	for _, result := range []report.Result{report.Confirmed, report.OtherParty, report.Undecided, report.NotFound} {
+		term.Note(m.c, "%7d %s\n", counts[string(result)], result)
+	}
+	if err == nil && counts[unreadable] > 0 {
+		err = term.BadInput(fmt.Errorf("%d of %d rows cannot be read: the column note says why", counts[unreadable], len(list.Rows)))
+	}
+	return err
+}
+
+// answer returns the cells of answerColumns.
+func (m *matcher) answer(a *report.Allegation) ([]string, error) {
+	classes, err := m.covered(treaty.DayOf(a.From))
+	if err != nil {
+		return nil, err
+	}
+	found := report.Match(a, m.standing, m.km, m.c.Duration("slack"))
+	var hours, id, finding, at, place, km, inRange string
+	var notes []string
+	if n, ok := report.CoveredHours(m.net.Accord, a, classes); ok {
+		hours = strconv.Itoa(n)
+	}
+	if v := found.Verdict; v != nil {
+		english, _ := catalogue.In("en")
+		id, finding, at = found.ID.String(), term.Outcome(v), v.Time.Std().Format(time.DateTime)
+		place, km = report.FullPlaceName(english, nil, v.Position), strconv.Itoa(int(math.Round(found.Km)))
+	}
+	if !found.InRange.IsZero() {
+		inRange = found.InRange.String()
+	}
+	if m.net.Accord.Exercise {
+		notes = append(notes, "EXERCISE")
+	}
+	if len(a.Places) > 1 {
+		notes = append(notes, fmt.Sprintf("%d settlements near the line have this name", len(a.Places)))
+	}
+	if a.Until < m.net.Accord.Founded {
+		notes = append(notes, "before this accord began: use the founding document of its predecessor")
+	}
+	return []string{string(found.Result), hours, id, finding, at, place, km, inRange, strings.Join(notes, "; ")}, nil
+}
+
+// covered returns a day's verified coverage, or nil if the nations have not assessed the day.
+func (m *matcher) covered(day treaty.Time) ([]report.CoveredClass, error) {
+	classes, known := m.coverage[day]
+	if known || day < treaty.DayOf(m.net.Accord.Founded) {
+		return classes, nil
+	}
+	m.coverage[day] = nil
+	b, err := m.client.GetWithRetry(m.c.Context, "/v1/coverage/"+day.Date()+"/records", offline.MaxCoverage)
+	if status, ok := errors.AsType[*client.Status](err); ok && status.Code() == http.StatusNotFound {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	done, err := offline.VerifyCoverage(b, m.net)
+	if err == nil && done.Day != day.Date() {
+		err = errors.New("the node answers with another day")
+	}
+	if err != nil {
+		return nil, fmt.Errorf("NOT VERIFIED: the coverage of %s: %w", day.Date(), err)
+	}
+	for _, k := range done.Classes {
+		if done.Records > 0 {
+			m.coverage[day] = append(m.coverage[day], report.CoveredClass{Class: k.Class, Hours: k.Hours})
+		}
+	}
+	return m.coverage[day], nil
+}
