@@ -138,7 +138,7 @@ func TestReport(t *testing.T) {
 			t.Fatalf("%d\n%s", code, body)
 		}
 		for _, f := range slices.Concat(fields, []string{"token", "from", "until"}) {
-			if f != "description" && !strings.Contains(body, `name="`+f+`"`) { // older pages send a description
+			if !strings.Contains(body, `name="`+f+`"`) {
 				t.Errorf("the page has no field %s", f)
 			}
 		}

@@ -67,7 +67,7 @@ function newID() {
 
 // clear empties the form for the next report of the same observer.
 function clear() {
-  for (const name of ["direction", "distance", "count", "weapon", "text", "photo", "from", "until"]) field(name).value = "";
+  for (const name of ["direction", "distance", "count", "weapon", "description", "text", "photo", "from", "until"]) field(name).value = "";
   for (const name of ["what", "fire", "observation", "certainty"]) field(name).forEach((b) => b.checked = false);
   field("source").value = "own";
   byId("far").hidden = true;
