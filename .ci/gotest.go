@@ -1,5 +1,5 @@
-// Command gotest runs go test with its arguments and says of the packages what that says. Into the file that is named
-// first it writes which tests were skipped, and why:
+// Command gotest runs go test with its arguments and prints each package's result. It writes the skipped tests, with
+// their reasons, to the file that is named first:
 //
 //	go run .ci/gotest.go FILE ./...
 package main

@@ -69,7 +69,7 @@ func TestFusedIsSeen(t *testing.T) {
 	}
 }
 
-// full says whether tests that take minutes are asked for.
+// full reports whether tests that take minutes are asked for.
 func full() bool { return os.Getenv("TRUCELINE_FULL") != "" }
 
 func tail(b []byte) []byte { return b[max(0, len(b)-2000):] }

@@ -67,7 +67,7 @@ func (j *Judge) Associate(ev []Evidence) []Event { return j.Prepare(ev).Associat
 // detections that both name, 0 to 1. Half is a match.
 func (j *Judge) Match(e Event, cites treaty.Cites) float64 { return event.Match(e.Members, cites) }
 
-// StillThere says whether an event is what an earlier assessment found a breach, seen again: a weapon that stands
+// StillThere reports whether an event is what an earlier assessment found a breach, seen again: a weapon that stands
 // there, however much later, or the same act within the time in which one look would have taken both for one.
 func (j *Judge) StillThere(e *Event, was *treaty.Assessment) bool {
 	return e.Act != 0 && e.Act != treaty.ActPassage && j.movers.StillThere(e.below(), was)

@@ -53,7 +53,7 @@ type Event struct {
 	LatestArrival treaty.Time
 }
 
-// SameShot says whether one shell made both events: a radar followed it from the one to the other.
+// SameShot reports whether one shell made both events: a radar followed it from the one to the other.
 func (e *Event) SameShot(o *Event) bool { return e.below().SameShot(o.below()) }
 
 // below is an event as the packages below have it.

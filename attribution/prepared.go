@@ -74,7 +74,7 @@ func (p *Prepared) Assess(e Event, docket *treaty.Docket) treaty.Assessment {
 	return p.judge.judge.AssessIn(p.scene, e.below(), docket)
 }
 
-// Passages returns all passages in the evidence, including those that are no events: glimpses, and what may be birds.
+// Passages returns all passages in the evidence, including those that are not events: glimpses, and what may be birds.
 // A caller that searches window by window keeps them for AirWatch, and passes them on in the docket.
 func (p *Prepared) Passages() treaty.Passages { return slices.Clone(p.scene.Passages()) }
 

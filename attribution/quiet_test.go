@@ -61,7 +61,7 @@ func TestSilentStations(t *testing.T) {
 	}
 }
 
-// stands says whether a station stands there.
+// stands reports whether a station stands there.
 func stands(at []ground.Vec, v ground.Vec) bool {
 	for _, a := range at {
 		if d := a.Sub(v); num.Norm3(d[0], d[1], d[2]) < 1 {

@@ -142,7 +142,7 @@ func TestLiarsSeeATank(t *testing.T) {
 		}
 	}
 	if !found {
-		t.Error("five of seven see A's tank, and it is no breach")
+		t.Error("five of seven see A's tank, and it is not a breach")
 	}
 }
 

@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is golden for scenes in which others than microphones have their say, or the only one.
-const goldenSights = "cdfac792342fa2349c79a5f7e3f344a080bc129179b5f81d1e115e1e36542ddd"
+const goldenSights = "191a18759b16498e8934d47cb0cb5d61a7ef69bfc0623df79f90c837da8e6741"
 
 // integerSights is a shot as three radars, a camera and a crater tell of it, with errors from integers, made with this
 // package's own mathematics only.

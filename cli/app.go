@@ -52,10 +52,17 @@ func commands() []*ucli.Command {
 func App() *ucli.App {
 	return term.NewApp(&ucli.App{
 		Name:  "truceline",
-		Usage: "verification of a ceasefire by nations that need not trust each other",
-		Description: "Each guarantor nation runs one node. Nodes share what their sensors heard, each judges for itself,\n" +
-			"and a verdict exists only when a quorum agrees. Exit codes: 0 yes, 1 no, 2 wrong usage or unusable file,\n" +
-			"3 node not reachable, 130 interrupted.",
+		Usage: "verify a ceasefire among nations that do not trust each other",
+		Description: "Each guarantor nation runs one node. The nodes exchange sensor evidence, each judges it " +
+			"independently, and a verdict needs a quorum.\n" +
+			"\nWhere to start:\n  to see it work       demo\n" +
+			"  journalist, public   verdict list, verdict verify, verdict match, observe\n" +
+			"  node operator        node init, node run, node status, node backup\n" +
+			"  duty officer         node review, consultation list, why\n" +
+			"  negotiator           accord init, accord lint, accord plan\n" +
+			"  sensor engineer      sensor sources, sensor inspect, testnet up\n" +
+			"\nExit codes: 0 success, 1 negative result, 2 wrong usage or unusable file, 3 node not " +
+			"reachable, 130 interrupted.",
 		Commands: commands(),
 	})
 }

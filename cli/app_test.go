@@ -1,8 +1,12 @@
 package cli
 
 import (
+	"slices"
 	"strings"
 	"testing"
+	"unicode/utf8"
+
+	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/term"
 )
@@ -25,4 +29,28 @@ func TestFlagsFirst(t *testing.T) {
 			t.Errorf("%s: %s, want %s", in, got, want)
 		}
 	}
+}
+
+// It would catch help that a terminal of 80 columns breaks in the middle of words.
+func TestHelpFits80Columns(t *testing.T) {
+	var check func(path []string, commands []*ucli.Command)
+	check = func(path []string, commands []*ucli.Command) {
+		var b strings.Builder
+		Run(t.Context(), append(slices.Clone(path), "--help"), nil, &b, &b)
+		out := b.String()
+		for line := range strings.Lines(out) {
+			if utf8.RuneCountInString(line) > 81 {
+				t.Errorf("%v: %s", path, line)
+			}
+		}
+		if !strings.HasPrefix(out, "NAME:") {
+			t.Errorf("%v has no help: %q", path, out)
+		}
+		for _, c := range commands {
+			if !c.Hidden {
+				check(append(slices.Clone(path), c.Name), c.Subcommands)
+			}
+		}
+	}
+	check(nil, App().Commands)
 }

@@ -196,7 +196,10 @@ func caseFolderShowsThePresentState(t *testing.T, terms func(*treaty.Accord)) {
 // Nodes of earlier versions signed a breach again after it was withdrawn. Would catch a case that hides the withdrawal
 // behind that later verdict.
 func TestCaseFolderKeepsAWithdrawal(t *testing.T) {
-	c := newCourt(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+	c := newCourt(t, treatytest.NewWith(4, func(a *treaty.Accord) {
+		treatytest.Consulting(a)
+		a.Policy.Rules = 1 // later rules refuse that breach
+	}))
 	incident, cited := c.judge(treaty.Breach, "A", treaty.Hash{})
 	id, _ := c.standing("A")
 	breach, verdict := c.lastVerdict()

@@ -51,7 +51,7 @@ func TestCoverageExportAndVerify(t *testing.T) {
 		{"verify " + file, 2, "--policy"},
 		{"verify " + file + " --policy " + save(t, "policy.txt", p.Policy), 2, "founding document"},
 		{"verify " + founding + " --policy " + founding, 1, "NOT VERIFIED"},
-		{"plan --hears 9", 2, "is no length"},
+		{"plan --hears 9", 2, "is not a length"},
 	} {
 		code, out, errs := run(t, append([]string{"coverage"}, strings.Fields(c.args)...)...)
 		if code != c.code || !strings.Contains(out+errs, c.want) || strings.Contains(out, "was quiet") {

@@ -1,28 +1,20 @@
-// Package cli is the program truceline as a person or a script meets it: commands that fill Config structs, call the
-// packages below, and show what came back.
+// Package cli assembles the program truceline from the commands in its subpackages. The program truceline-verify has
+// only the offline checks, which both take from cli/internal/verify.
 //
-//	demo, testnet  whole networks on one machine, to see or to try things on (package testnet)
-//	keys, accord   the ceremony that founds a network, from files alone
-//	node           one nation's node: its folder, its life, its duty officer's decisions
-//	verdict        what is FINAL, from any node; and its proof, checked from three files with no node at all
-//	observe        the observers' page on one's own computer, with everything verified
-//	sensor         input files: what is wrong with them, what they say, playing them to a node
+// All commands follow these conventions:
 //
-// The program truceline-verify has the offline checks alone; both programs take them from cli/internal/verify.
+//   - Results go to standard output, and everything else to standard error.
+//   - A command with a result accepts --json. Colour and progress bars appear only on a terminal.
+//   - Keys and documents are never overwritten.
+//   - Input from files and the network is bounded, and printed without control characters.
+//   - An error names its remedy.
+//   - Flags may precede or follow the arguments.
 //
-// It promises: answers go to standard output and everything else to standard error; every command that answers
-// something takes --json; colour and moving displays only on a terminal; keys and documents are never overwritten; what
-// comes from files and from the network is bounded before it is read, and printed without its control characters; an
-// error says what to do. Flags may stand before or after the other arguments.
+// The exit codes are:
 //
-// Exit codes:
-//
-//	0    done, or: yes, it holds
-//	1    the answer is no: a proof fails, an accord is not signed by all, a file has problems, a node reports a problem or
-//	     stopped for one, or refuses what it was asked
-//	2    wrong usage, or a file that cannot be read or is refused: nothing was done
-//	3    the node asked cannot be reached, or cannot answer now
+//	0    success
+//	1    a negative result: a proof fails, a file has mistakes, or a node reports a fault or refuses the request
+//	2    wrong usage, or an unusable file
+//	3    the node is not reachable, or cannot answer now
 //	130  interrupted
-//
-// It holds no rule of the treaty: whatever decides something lives in the packages below, where it is tested.
 package cli

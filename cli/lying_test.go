@@ -235,7 +235,7 @@ func TestVerifyAgainstTheFoundingDocument(t *testing.T) {
 	files := []string{"verdict", "verify", save(t, "entry", entry), save(t, "proof", proof)}
 	code, out, errs := run(t, append(files, save(t, "policy", policy))...)
 	if code != 0 || !strings.Contains(out, "BREACH by B") {
-		t.Fatalf("this is no forgery: exit code %d\n%s%s", code, out, errs)
+		t.Fatalf("this is not a forgery: exit code %d\n%s%s", code, out, errs)
 	}
 	if !strings.Contains(out, "by the policy's own word") || !strings.Contains(errs, "founding document") {
 		t.Errorf("a forged verdict is shown as one under the genuine accord\n%s%s", out, errs)

@@ -36,8 +36,8 @@ func manCommands(b *strings.Builder, above string, cs []*ucli.Command) {
 		}
 		name := above + " " + c.Name
 		fmt.Fprintf(b, ".SS %s\n%s\n", roff(strings.TrimSpace(name+" "+c.ArgsUsage)), roff(c.Usage))
-		if c.Description != "" { // its lines are laid out
-			fmt.Fprintf(b, ".PP\n.nf\n%s\n.fi\n", roff(c.Description))
+		if c.Description != "" { // man keeps the breaks before indented lines
+			fmt.Fprintf(b, ".PP\n%s\n", roff(c.Description))
 		}
 		for _, f := range c.Flags {
 			value, usage := flagValue(f)

@@ -49,7 +49,7 @@ func TestInterrupted(t *testing.T) {
 	}
 }
 
-// Would catch JSON that is no list any more, or not one detection on each line.
+// Would catch JSON that is not a list any more, or not one detection on each line.
 func TestInspectJSON(t *testing.T) {
 	for n := range 3 {
 		var out bytes.Buffer

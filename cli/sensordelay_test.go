@@ -184,7 +184,7 @@ func TestSensorDelayRefuses(t *testing.T) {
 		{good, "2026-06-24T10:00:03.12Z,37.7654,48.0123", 1, "latitude and longitude"},
 		{twice, blastFlag, 1, "two onsets can be its P wave, at 10:00:15.2"},
 		{good, "2026-06-24T10:00:03Z,48.0123,37.7654", 2, "known to the second"},
-		{good, "2026-06-24T10:00:03.12,48.0123,37.7654", 2, "no time with its zone"},
+		{good, "2026-06-24T10:00:03.12,48.0123,37.7654", 2, "not a time with its zone"},
 		{good, "2026-06-24T10:00:03.12Z,48.0123", 2, "write TIME,LAT,LON"},
 		{seismogram(t, stranger, 1, p, s), blastFlag, 2, "they have FDSN:UA_CCC__H_H_Z"},
 		{save(t, "x.txt", []byte("x")), blastFlag, 2, "neither miniSEED nor SAC"},

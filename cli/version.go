@@ -3,6 +3,8 @@ package cli
 import (
 	"runtime/debug"
 
+	"truceline/internal/release"
+
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/term"
@@ -12,7 +14,7 @@ import (
 
 func versionCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "version", Usage: "say which program this is", Flags: []ucli.Flag{term.JSONFlag()},
+		Name: "version", Usage: "print the program's version", Flags: []ucli.Flag{term.JSONFlag()},
 		Action: func(c *ucli.Context) error {
 			v := buildInfo()
 			if c.Bool("json") {
@@ -36,7 +38,7 @@ type build struct {
 }
 
 func buildInfo() build {
-	v := build{Version: term.Version(), Revision: "unknown", Page: treaty.HashOf(observe.Page())}
+	v := build{Version: release.Version, Revision: "unknown", Page: treaty.HashOf(observe.Page())}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return v

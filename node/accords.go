@@ -41,7 +41,7 @@ type AccordStatus struct {
 	Follows treaty.Hash `json:"follows,omitzero"`
 	From    treaty.Time `json:"from,omitempty"`
 	Until   treaty.Time `json:"until,omitempty"`
-	Outside bool        `json:"outside,omitempty"` // this nation is no member of it
+	Outside bool        `json:"outside,omitempty"` // this nation is not a member of it
 	Wrong   string      `json:"wrong,omitempty"`   // the worst of what its node shows as wrong or waiting
 	KeysAt  string      `json:"keys_at,omitempty"` // where its keys still lie though it has ended
 	// Growing means that this machine is copying its ledger from other nations.
@@ -104,7 +104,7 @@ func (n *Node) fillIn(s *AccordStatus) error {
 // each.
 const deadAfter = 10
 
-// TakenOverBy says whether another accord of this nation's has taken over from this node's: its time has come and its
+// TakenOverBy reports whether another accord of this nation's has taken over from this node's: its time has come and its
 // network works. If the members of this one have chosen none, it must have ended by then: else the draft has failed.
 func (n *Node) TakenOverBy(next *Node) bool {
 	a, now := next.cfg.Net.Accord, next.member.Ledger().FinalLedgerTime()
@@ -169,7 +169,7 @@ func (n *Node) forAll(handler func(*Node) http.Handler, archive func(*Archive) h
 	})
 }
 
-// mayBeAnothers says whether a path names one thing, which another accord's node may know: by its id, as a source, or
+// mayBeAnothers reports whether a path names one thing, which another accord's node may know: by its id, as a source, or
 // by an observer's link. What each accord has of its own, such as a checkpoint or a successor, is never another's.
 func mayBeAnothers(path string) bool {
 	return strings.HasPrefix(path, "/v1/sources/") || strings.HasPrefix(path, "/report/") ||

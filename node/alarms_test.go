@@ -42,7 +42,7 @@ func TestAlarmsNameMetrics(t *testing.T) {
 			t.Errorf("%s: %v", f.Name, err)
 		}
 		if strings.HasSuffix(f.Name, ".json") && !json.Valid(f.Bytes) {
-			t.Errorf("%s is no JSON", f.Name)
+			t.Errorf("%s is not JSON", f.Name)
 		}
 		names := metric.FindAllString(string(f.Bytes), -1)
 		if len(names) < 5 {

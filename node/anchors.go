@@ -14,7 +14,7 @@ import (
 const lookForEndedEvery = 5 * time.Second
 
 // fileAnchors files the anchor of each earlier accord that has ended and whose ledger this machine holds. All of them
-// are anchored anew under each successor, so that the proof of an old verdict takes one step, however old it is.
+// are anchored again under each successor, so that the proof of an old verdict takes one step, however old it is.
 func (n *Node) fileAnchors(ctx context.Context) error {
 	done := map[treaty.Hash]bool{}
 	for tick := time.NewTicker(lookForEndedEvery); ; {

@@ -214,7 +214,7 @@ func (n *Node) sendBackup(
 	about := BackupInfo{Nation: n.cfg.Nation, Accord: net.Digest, Taken: time.Now().UTC().Truncate(time.Second)}
 	if r.ContentLength != 0 {
 		if err := json.NewDecoder(r.Body).Decode(&about.BackupFolder); err != nil {
-			refuse(w, http.StatusBadRequest, fmt.Errorf("what is to go into the backup: %w", err))
+			refuse(w, http.StatusBadRequest, fmt.Errorf("collect the backup's files: %w", err))
 			return
 		}
 	}

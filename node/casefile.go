@@ -112,7 +112,7 @@ func (n *Node) ownAssessment(f *CaseFile) error {
 	}
 	r, err := treaty.ParseRecord(raw)
 	if err != nil || r.Attestation == nil {
-		return fmt.Errorf("own attestation to incident %s: ledger entry %d is none: %w", f.Incident.Short(), i, err)
+		return fmt.Errorf("own attestation to incident %s: ledger entry %d has another type: %w", f.Incident.Short(), i, err)
 	}
 	f.Own = &r.Attestation.Assessment
 	return nil

@@ -19,8 +19,8 @@ import (
 // keys as long.
 func UntilLate(followed treaty.Time) treaty.Time { return followed.Add(judging.LateEvidence) }
 
-// over is the one thing that is left to say once the accord has ended and this nation is no member of the next: that
-// nobody else is connected is no fault then.
+// over is the one thing that is left to say once the accord has ended and this nation is not a member of the next: that
+// nobody else is connected is not a fault then.
 func (c *conditions) over() bool {
 	i := slices.IndexFunc(c.s.Successors, func(x SuccessorStatus) bool { return x.Decided })
 	if i < 0 || !c.leaves(&c.s.Successors[i]) || c.s.Clock.Now <= UntilLate(c.s.Successors[i].From) {
@@ -28,7 +28,7 @@ func (c *conditions) over() bool {
 	}
 	c.add(alert.Condition{
 		Kind: alert.AccordEnded, Class: alert.Task, About: c.s.Network.Accord.String(),
-		What: fmt.Sprintf("accord %s has ended, and %s is no member of the next: nobody needs this node any more",
+		What: fmt.Sprintf("accord %s has ended, and %s is not a member of the next: nobody needs this node any more",
 			c.s.Network.Accord.Short(), c.s.Network.Node.Nation),
 		Do: "stop it; " + destroy(c.s.KeysAt),
 	})
@@ -48,7 +48,7 @@ func (c *conditions) beside(accord treaty.Hash) *AccordStatus {
 	return nil
 }
 
-// front says whether this is the node with the machine's listeners.
+// front reports whether this is the node with the machine's listeners.
 func (c *conditions) front() bool {
 	return !slices.ContainsFunc(c.s.Accords, func(a AccordStatus) bool { return a.Front })
 }
@@ -75,7 +75,7 @@ func (c *conditions) accords() {
 		if a.Why != "" {
 			c.add(alert.Condition{
 				Kind: alert.Successor, Class: alert.Fault, About: a.Accord.String(),
-				Do:   "mend that; where it does not start within a minute, start the node again",
+				Do:   "correct that; if it does not start within a minute, restart the node",
 				What: fmt.Sprintf("the node for accord %s does not run as it should: %s", a.Accord.Short(), a.Why),
 			})
 		}
@@ -155,14 +155,14 @@ func (c *conditions) takesOver(x *SuccessorStatus) {
 		return
 	case a == nil:
 		k.What = takes + ", and this nation's node has not joined it"
-		k.Do = "before that: truceline node join, also if this nation is no member of it (Change the accord in docs/ACCORD.md)"
+		k.Do = "before that: truceline node join, also if this nation is not a member of it (Change the accord in docs/ACCORD.md)"
 	case a.Outside:
 		k.Kind, k.Class, k.Until = alert.Leaving, alert.News, c.real(UntilLate(x.From))
 		if c.s.Clock.Now >= x.From {
 			takes = fmt.Sprintf("accord %s took over at %s", x.Accord.Short(), x.From)
 		}
 		k.What = takes + ", and " + string(n.Node.Nation) +
-			" is no member of it: this node takes late evidence for 31 days more"
+			" is not a member of it: this node takes late evidence for 31 days more"
 		k.Do = "keep it running; then it says which keys to destroy"
 	case a.Why != "" || !c.front(): // it is said with the other nodes, or has taken over
 		return

@@ -78,7 +78,7 @@ func TestChangeOfAccord(t *testing.T) {
 			"it has taken over", decided(AccordStatus{Accord: next, Runs: true, Front: true, Wrong: "the disk"}), 4, "",
 			"",
 		},
-		{"this nation leaves", decided(outside), 0, "leaving", "AUT is no member of it"},
+		{"this nation leaves", decided(outside), 0, "leaving", "AUT is not a member of it"},
 		{"it has left", decided(outside), 33, "leaving", "took over at"},
 		{"its node is needed no more", func(s *Status) {
 			decided(outside)(s)

@@ -19,7 +19,7 @@ type FsckConfig struct {
 	FS     vfs.FS // nil is the machine's
 	Net    *treaty.Network
 	Nation treaty.Nation
-	// Repair mends what can be mended; without it nothing is changed.
+	// Repair repairs what can be repaired; without it nothing is changed.
 	Repair   bool
 	Progress fsck.Progress // nil: nobody is told
 	Log      *slog.Logger
@@ -30,7 +30,7 @@ type FsckConfig struct {
 // FsckReport is what a check found, and what a repair did.
 type FsckReport = member.FsckReport
 
-// Fsck checks everything a stopped node keeps, and mends it if asked to. Errors are those that stopped the check
+// Fsck checks everything a stopped node keeps, and repairs it if asked to. Errors are those that stopped the check
 // itself.
 func Fsck(cfg FsckConfig) (*FsckReport, error) {
 	if cfg.FS == nil {

@@ -54,7 +54,7 @@ func Conditions(s *Status, now time.Time) []alert.Condition {
 	return c.all
 }
 
-// Quiet says whether nothing is wrong and nothing waits: what is only news does not count.
+// Quiet reports whether nothing is wrong and nothing waits: what is only news does not count.
 func Quiet(all []alert.Condition) bool { return !slices.ContainsFunc(all, waits) }
 
 func waits(c alert.Condition) bool { return c.Class != alert.News }
@@ -90,7 +90,7 @@ func standsStill(since, now time.Time) *alert.Condition {
 	}
 	return &alert.Condition{
 		Kind: alert.Finality, Class: alert.Fault, Since: since, After: standsAfter,
-		What: fmt.Sprintf("finality stands still: nothing has become FINAL for %s, and something waits to",
+		What: fmt.Sprintf("finality has stalled: nothing has become FINAL for %s, although records are waiting",
 			now.Sub(since).Round(time.Second)),
 		Do: "call the nations that are not connected; if all are, look at this node's log, clock and disk",
 	}
@@ -99,13 +99,13 @@ func standsStill(since, now time.Time) *alert.Condition {
 // toDo is what helps against a problem of the member.
 var toDo = map[member.ProblemKind]string{
 	member.LedgerStalled: "the node goes on by itself; if it does not within minutes, look at its log",
-	member.BackupMode:    "nothing: it ends by itself once enough others are final (Restore in docs/OPERATE.md)",
+	member.BackupMode:    "nothing: it ends by itself once enough others are final (Restore in docs/RECOVER.md)",
 	member.KeyElsewhere:  "find out who started it, and never run a copy of a node's folder; if it was not you, the keys are stolen: tell the other guarantors",
 	member.KeysAway:      "start the key agent again, unlock it, or look at its token; the node goes on by itself",
 	member.KeysSlow:      "look at the key agent and its token, and at what else asks it",
 	member.DiskSlow:      "look at the disk's health and at what else uses it",
 	member.JudgeFailed:   "send the stack trace in the node's log to the maintainers: a breach may have no verdict",
-	member.SearchSlow:    "give this node a faster processor, or its machine less else to do; what is late is judged all the same, if the others still can",
+	member.SearchSlow:    "give this node a faster processor, or reduce the machine's other load; late events are still judged",
 	member.NoticesAway:   "see why the node for the accord before does not run (truceline node status); a new member has them from the others",
 	member.NoQuorum:      "bring back the nations that are not connected",
 	"index":              "restart the node; if that does not help, truceline node fsck",
@@ -138,7 +138,7 @@ func (c *conditions) finality() {
 		return k.Kind == alert.Finality
 	}) {
 		c.fault(alert.OtherProblem, time.Time{},
-			"the node goes on by itself when the cause is gone; docs/OPERATE.md says what it may be", "%s", v.Problem)
+			"the node goes on by itself when the cause is gone; docs/RECOVER.md says what it may be", "%s", v.Problem)
 	}
 	if v.Margin == 0 {
 		c.fault(alert.NoMargin, c.lostAt(c.s.Network.N-c.s.Network.Quorum),
@@ -147,7 +147,7 @@ func (c *conditions) finality() {
 	}
 	if v.Margin >= 0 && v.TentativeSize > v.CosignedSize+maxBehind {
 		c.fault(alert.Behind, time.Time{},
-			"look at disk and clock of this node; it is catching up, or finality stands still",
+			"look at disk and clock of this node; it is catching up, or finality has stalled",
 			"%d entries wait to become FINAL", v.TentativeSize-v.CosignedSize)
 	}
 }
@@ -236,7 +236,7 @@ func (c *conditions) machine() {
 			which = "ahead"
 		}
 		c.fault(alert.Clock, time.Time{},
-			"mend NTP or GNSS on this machine: what is sealed by a wrong clock is no independent evidence",
+			"repair NTP or GNSS on this machine: evidence that is sealed by a wrong clock does not count as independent",
 			"this node's clock is %s %s the clocks of %d other nations", off.Abs().Round(100*time.Millisecond), which,
 			n)
 	}
@@ -372,7 +372,7 @@ func (c *conditions) breaches() {
 		}
 		if k.Silent = false; b.Withdrawn {
 			k.Kind, k.What = alert.BreachUndone,
-				fmt.Sprintf("verdict %s stands no more: a later one has taken its place", b.ID.Short())
+				fmt.Sprintf("verdict %s is superseded by a later one", b.ID.Short())
 			c.add(k)
 		}
 	}

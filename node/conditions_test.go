@@ -91,7 +91,7 @@ func TestConditions(t *testing.T) {
 			s.later(3600)
 		}, "sensors-silent array since 0"},
 		{"a node of an older version has a problem", func(s *Status) {
-			s.Network.Node.Problem = "the order has no leader"
+			s.Network.Node.Problem = "Raft has no leader"
 		}, "problem"},
 		{"one nation's clock is off", func(s *Status) { *s.Peers[0].ClockAhead = time.Hour }, ""},
 		{"ours is", func(s *Status) {

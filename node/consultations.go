@@ -165,7 +165,7 @@ func (n *Node) knownEvent(id treaty.Hash) error {
 			return err
 		}
 	}
-	return fmt.Errorf("%s is no verdict or incident that is FINAL here: copy the id from truceline verdict list",
+	return fmt.Errorf("%s is not a verdict or incident that is FINAL here: copy the id from truceline verdict list",
 		id.Short())
 }
 

@@ -66,7 +66,7 @@ func (n *Node) exhibitor() exhibitor {
 	return exhibitor{n.cfg.Net, n.cfg.Nation, n.member.DB(), n.member.Ledger(), n.observer, n.pseudonyms}
 }
 
-var errUnknownVerdict = errors.New("is no verdict that is FINAL here: copy the id from truceline verdict list")
+var errUnknownVerdict = errors.New("is not a verdict that is FINAL here: copy the id from truceline verdict list")
 
 func (e exhibitor) open(verdict treaty.Hash, sensor treaty.SensorID, public bool) (*treaty.Exhibit, error) {
 	all, err := e.citedOwn(verdict)

@@ -59,7 +59,7 @@ func (n *Node) invitedSource(others []sensorio.SourceConfig) (*sensorio.SourceCo
 	return &s, nil
 }
 
-// fits says whether a source can stand beside others: a node.yaml that claims its sensors, or has its name, goes before
+// fits reports whether a source can stand beside others: a node.yaml that claims its sensors, or has its name, goes before
 // it.
 func fits(s sensorio.SourceConfig, others []sensorio.SourceConfig) error {
 	for _, o := range others {

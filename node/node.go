@@ -149,5 +149,5 @@ func (n *Node) WaitFinal(ctx context.Context, id treaty.Hash) error {
 	return n.member.WaitFinal(ctx, id)
 }
 
-// IsFinal says whether the ledger entry with this id is FINAL here.
+// IsFinal reports whether the ledger entry with this id is FINAL here.
 func (n *Node) IsFinal(id treaty.Hash) bool { return n.member.IsFinal(id) }

@@ -84,7 +84,7 @@ func (n *Node) FileNotice(ctx context.Context, b *treaty.Notice) (*treaty.Record
 	next := n.succession().Successor.From
 	switch {
 	case next != 0 && now >= next && b.Until > next:
-		return nil, fmt.Errorf("another accord took over at %s: file it with the node of that one, and here only what was over by then", next)
+		return nil, fmt.Errorf("another accord took over at %s: file the notice under that accord; this one takes only notices that end before then", next)
 	case b.Party != "" && !slices.ContainsFunc(a.Parties, func(p treaty.PartyInfo) bool { return p.Code == b.Party }):
 		return nil, fmt.Errorf("the accord has no party %q: truceline accord show lists them", b.Party)
 	case b.Zone != "" && !slices.ContainsFunc(a.Zones, func(z treaty.Zone) bool { return z.ID == b.Zone }):

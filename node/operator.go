@@ -130,7 +130,7 @@ func (n *Node) Operator() (http.Handler, error) { return n.operator, nil }
 
 // noBrowsers refuses what a web page may have sent: the operator's browser can reach this listener, and the pages it
 // shows must not post detections or approve reviews. Browsers name the page in Origin or Sec-Fetch-Site; a name in Host
-// that is no address may be a page's own, bent to this machine (DNS rebinding). The pages of this listener may speak to
+// that is not an address may be a page's own, bent to this machine (DNS rebinding). The pages of this listener may speak to
 // themselves: an observer's report, and the duty officer's review.
 func noBrowsers(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -256,7 +256,7 @@ func (n *Node) postRemark(w http.ResponseWriter, r *http.Request) {
 	}
 	if m.Withdraws != nil {
 		refuse(w, http.StatusBadRequest,
-			errors.New("a remark here is words alone: truceline verdict withdraw says that this nation no longer stands by a verdict"))
+			errors.New("this route takes plain remarks only: use truceline verdict withdraw to withdraw a finding"))
 		return
 	}
 	mayRemark := true

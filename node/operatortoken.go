@@ -53,7 +53,7 @@ func MakeOperatorToken(dir string) (string, error) {
 // they hear whether anything was signed.
 const speakWithin = 15 * time.Second
 
-// isOperator says whether who has this token speaks for the nation.
+// isOperator reports whether who has this token speaks for the nation.
 func (n *Node) isOperator(token string) bool {
 	want := n.cfg.OperatorToken
 	return want == "" || subtle.ConstantTimeCompare([]byte(token), []byte(want)) == 1

@@ -31,7 +31,7 @@ func (n *Node) postLines(operators bool) http.HandlerFunc {
 	}
 }
 
-// ofOperator says whether a request comes from the node's own machine, or with the operator's token.
+// ofOperator reports whether a request comes from the node's own machine, or with the operator's token.
 func (n *Node) ofOperator(r *http.Request) bool {
 	if token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer "); ok && n.cfg.OperatorToken != "" && n.isOperator(token) {
 		return true

@@ -195,7 +195,7 @@ func readBackup(
 		folder, base := filepath.Split(h.Name)
 		switch {
 		case h.Typeflag != tar.TypeReg || h.PAXRecords["GNU.sparse.major"] != "" || h.PAXRecords["GNU.sparse.map"] != "": // a few bytes may stand for a full disk
-			return about, size, bad("%q is no file", h.Name)
+			return about, size, bad("%q is not a file", h.Name)
 		case first && h.Name == backupInfoName:
 			b, err := text()
 			if err != nil {

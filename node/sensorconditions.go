@@ -20,7 +20,7 @@ func (c *conditions) sensors() {
 		case n == sensorio.KeptLosses && c.now.Sub(src.Losses[0]) < unsteadyFor:
 			lost := k
 			lost.Since, lost.Do = src.Losses[0],
-				"mend its program or its connection: what it hears meanwhile may be missing; the node's log has what it said"
+				"repair the source's program or connection: detections may be lost meanwhile; the node's log has its output"
 			lost.What = fmt.Sprintf("source %s is lost again and again, %d times since %s UTC: %s", src.ID, n,
 				src.Losses[0].Format(time.TimeOnly), src.LastError)
 			c.add(lost)
@@ -44,7 +44,7 @@ func (c *conditions) sensors() {
 			c.add(alert.Condition{
 				Kind: alert.SensorsLate, Class: alert.Task, About: src.ID,
 				Do: "compare its clock and time zone with UTC, and see what holds its messages up (docs/SENSORS.md)",
-				What: fmt.Sprintf("what source %s hears comes %s late, and counts for less", src.ID,
+				What: fmt.Sprintf("detections of source %s arrive %s late, and count for less", src.ID,
 					src.LateBy.Round(time.Second)),
 			})
 		}
@@ -59,7 +59,7 @@ func (c *conditions) sensors() {
 	if n := c.s.Sensors.DeadLetters; n > 0 {
 		c.add(alert.Condition{
 			Kind: alert.DeadLetters, Class: alert.Task, What: fmt.Sprintf("%d sensor messages could not be read", n),
-			Do: "truceline sensor letters lists them with the reasons; after mending, truceline sensor redrive",
+			Do: "truceline sensor letters lists them with the reasons; after correcting the cause, truceline sensor redrive",
 		})
 	}
 }

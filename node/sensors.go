@@ -82,7 +82,7 @@ type SharedWork = judging.SharedWork
 // TellBeside returns the terms and notices that apply at the given change of accord, or nil until they are FINAL.
 func (n *Node) TellBeside(change treaty.Time) *Beside { return n.member.TellBeside(change) }
 
-// Ended says whether this node's accord has nothing more to do: its successor has taken over, and the time for late
+// Ended reports whether this node's accord has nothing more to do: its successor has taken over, and the time for late
 // evidence is over too.
 func (n *Node) Ended() bool { return n.member.Ended() }
 

@@ -11,7 +11,7 @@ import (
 // what they have, and take turns.
 const reconsider = 5 * time.Second
 
-// settled says whether nothing that is open could still replace a verdict that nothing has superseded. Evidence that
+// settled reports whether nothing that is open could still replace a verdict that nothing has superseded. Evidence that
 // comes later may: nobody knows of it.
 func (n *Node) settled(id treaty.Hash, v *treaty.Verdict) bool {
 	var c tally.IncidentView

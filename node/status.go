@@ -72,7 +72,7 @@ type Status struct {
 	Coverage *CoverageStatus `json:"coverage,omitempty"`
 	// Silence is how long each source may say nothing, by the sensors' clock.
 	Silence map[string]time.Duration `json:"silence_ns,omitempty"`
-	// SensorsExposed means that the accord is no exercise, and that node.yaml lacks hide_sensors.
+	// SensorsExposed means that the accord is not an exercise, and that node.yaml lacks hide_sensors.
 	SensorsExposed bool `json:"sensors_exposed,omitempty"`
 	// Alerts is how they are delivered; nil: node.yaml asks for none.
 	Alerts  *alert.Status `json:"alerts,omitempty"`
@@ -250,7 +250,7 @@ func (n *Node) network(at *member.Status) observe.NetworkView {
 				}
 			}
 			if g.Nation == n.cfg.Nation {
-				m.Rules = new(n.cfg.Net.Accord.NewestRules())
+				m.Rules = new(uint32(treaty.NewestRules))
 			}
 			switch {
 			case slices.Contains(at.Twice, g.Nation):

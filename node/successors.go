@@ -50,7 +50,7 @@ func (n *Node) next(s *succession.State) treaty.Support {
 	return s.Successor
 }
 
-// consultsElsewhere says whether the governments answer under the next accord, where open consultations go on.
+// consultsElsewhere reports whether the governments answer under the next accord, where open consultations go on.
 func (n *Node) consultsElsewhere(now treaty.Time) bool {
 	next := n.next(n.succession())
 	return next.From != 0 && now >= next.From &&
@@ -89,7 +89,7 @@ func checkSupport(
 ) (b *treaty.Support, rules uint32, err error) {
 	b = new(treaty.Support)
 	if !s.Entry.IsZero() {
-		rest := "What must be otherwise takes a successor of that one"
+		rest := "A further change needs a successor of that accord"
 		if same, err := treaty.VerifyFounding(founding); err == nil && same.Digest == s.Successor.Accord {
 			rest = "It needs no more support: go on with truceline node join"
 		}

@@ -49,7 +49,7 @@ func TestCheckSupport(t *testing.T) {
 		},
 		"another is decided": {
 			founding: treatytest.Next(first, 4, nil).Founding(), state: decided, now: early,
-			want: "takes a successor of that one",
+			want: "needs a successor of that accord",
 		},
 		"nothing to take back": {now: early, want: "supports no successor"},
 		"unknown rules": {founding: treatytest.Next(first, 5, func(a *treaty.Accord) {

@@ -24,7 +24,7 @@ type Tamper interface {
 	Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte
 	// In sees a frame that arrives and says whether this node hears it.
 	In(from treaty.Nation, c peer.Class, msg []byte) bool
-	// Serve says whether a nation that asks for a batch is answered.
+	// Serve reports whether a nation that asks for a batch is answered.
 	Serve(to treaty.Nation) bool
 	// Run acts without being asked, until ctx ends.
 	Run(context.Context, AdversaryAPI) error

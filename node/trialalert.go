@@ -28,6 +28,6 @@ func TryAlerts(ctx context.Context, receivers []alert.Receiver, nation treaty.Na
 }
 
 func (n *Node) postAlert(w http.ResponseWriter, r *http.Request) {
-	n.logSpoken(r, "an alert is sent to try who is told")
+	n.logSpoken(r, "this is a test alert")
 	reply(w, http.StatusOK, TryAlerts(r.Context(), n.cfg.Receivers, n.cfg.Nation))
 }

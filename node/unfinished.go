@@ -28,7 +28,7 @@ type Unfinished struct {
 // tellUnfinished publishes consultations and verdicts to the successor's node once the successor is in force.
 func (n *Node) tellUnfinished(ctx context.Context) error {
 	read := uint64(0)
-	return n.nowAndThen(ctx, "tell what this accord leaves unfinished", func() error {
+	return n.nowAndThen(ctx, "hand over this accord's open consultations", func() error {
 		to, from := n.observer.Indexed(), n.succession().Successor.From
 		if to == read || from == 0 || n.member.Ledger().FinalLedgerTime() < from {
 			return nil

@@ -140,7 +140,7 @@ type whyEvidence struct {
 	late bool
 }
 
-// fits says whether a detection can be of what was at a time and place.
+// fits reports whether a detection can be of what was at a time and place.
 func (x *whyEvidence) fits(at treaty.Time, place treaty.Position, radius float64) bool {
 	d := x.Detection
 	if d.Status != nil || d.Gap != nil {

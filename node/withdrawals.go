@@ -41,7 +41,7 @@ func (n *Node) completeWithdrawal(q *treaty.Remark) error {
 		}
 		*q = *found
 	case q.Earlier == nil || net.WithdrawnID(q) != id:
-		return fmt.Errorf("%s is no verdict that is FINAL here: copy the id from truceline verdict list", id.Short())
+		return fmt.Errorf("%s is not a verdict that is FINAL here: copy the id from truceline verdict list", id.Short())
 	}
 	switch {
 	case q.Withdraws.Outcome == treaty.Inconclusive:
@@ -93,7 +93,7 @@ func (n *Node) checkNotSaid(id treaty.Hash) (err error) {
 			err = fmt.Errorf("this nation has said already that it no longer stands by verdict %s: "+
 				"it is withdrawn once %d nations have", id.Short(), n.cfg.Net.Q)
 		case slices.Contains(s.Withdrawn(), id):
-			err = fmt.Errorf("verdict %s stands no more: it is withdrawn", id.Short())
+			err = fmt.Errorf("verdict %s is withdrawn", id.Short())
 		}
 	})
 	return err

@@ -49,13 +49,13 @@ func (c claim) who() string {
 	return fmt.Sprintf("peer %q of source %q", c.peer, c.source)
 }
 
-// Covers says whether a listed name stands for a sensor.
+// Covers reports whether a listed name stands for a sensor.
 func Covers(listed, sensor treaty.SensorID) bool {
 	prefix, many := strings.CutSuffix(string(listed), "*")
 	return listed == sensor || many && strings.HasPrefix(string(sensor), prefix)
 }
 
-// overlap says whether some sensor may be meant by both listed names.
+// overlap reports whether some sensor may be meant by both listed names.
 func overlap(a, b treaty.SensorID) bool {
 	x, manyX := strings.CutSuffix(string(a), "*")
 	y, manyY := strings.CutSuffix(string(b), "*")
@@ -139,7 +139,7 @@ func bindClaims(sources []SourceConfig) {
 	}
 }
 
-// speaksFor says whether a peer of the source may deliver for a sensor.
+// speaksFor reports whether a peer of the source may deliver for a sensor.
 func (c *SourceConfig) speaksFor(peer string, sensor treaty.SensorID) error {
 	address, stranger := strings.CutSuffix(peer, withoutCredential)
 	if stranger {
@@ -160,7 +160,7 @@ func (c *SourceConfig) speaksFor(peer string, sensor treaty.SensorID) error {
 	case len(c.Sensors)+len(c.Bindings) > 0 && !own:
 		return ErrIdentity
 	case c.Anybody && c.FreeNames:
-		return fmt.Errorf("%w: it asks nobody who he is, and takes only sensors that are listed. If %q is yours, list it under sensors in its "+
+		return fmt.Errorf("%w: the source does not authenticate senders, so it accepts only listed sensors. If %q is yours, list it under sensors in its "+
 			"identity in node.yaml, then truceline sensor redrive", ErrIdentity, sensor)
 	}
 	return nil

@@ -127,7 +127,7 @@ type outcome struct {
 // letter already, and kept names what was decoded of it then.
 func (in *Intake) message(e rawlog.Entry, old, spoiled bool, kept []treaty.Hash) (ds []treaty.Detection, done outcome) {
 	c := in.configFor(e.Raw)
-	good, err := in.admit(c, e.Raw, !old || spoiled) // what was sealed long ago is no news of its sensor
+	good, err := in.admit(c, e.Raw, !old || spoiled) // what was sealed long ago is not news of its sensor
 	if err == nil && len(good) == 0 && !old {
 		in.pass(c, e.Raw)
 	}
@@ -213,7 +213,7 @@ func (in *Intake) delay(c *SourceConfig, recv treaty.Time, by time.Duration) {
 }
 
 // doneKey is how a letter remembers a detection that was decoded from it: without what the configuration says, which
-// may be what is mended before the letter is redriven.
+// may be what is repaired before the letter is redriven.
 func doneKey(d *treaty.Detection) treaty.Hash {
 	c := *d
 	c.Trust, c.Mode = 0, 0

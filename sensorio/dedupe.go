@@ -66,7 +66,7 @@ func (u *dedupe) forget(recv treaty.Time) {
 	}
 }
 
-// again says whether d came before, and remembers it.
+// again reports whether d came before, and remembers it.
 func (u *dedupe) again(d *treaty.Detection, recv treaty.Time, pos rawlog.Position) bool {
 	u.forget(recv)
 	if u.head > len(u.order)/2 && u.head > 1024 {

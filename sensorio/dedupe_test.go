@@ -7,7 +7,7 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a second shot that is dropped because the sensor was started anew and counts from 1 again; and a first
+// Would catch a second shot that is dropped because the sensor was started again and counts from 1 again; and a first
 // one that is taken for a second because it comes again, or with its time put right; so is the second, also when the
 // first is forgotten.
 func TestNumbersBeginAgain(t *testing.T) {

@@ -1,20 +1,13 @@
-// Package sensorio takes in what sensors send, keeps it, and turns it into detections for the sealer.
+// Package sensorio receives sensors' messages, stores them, and decodes them into detections for the sealer.
 //
-// The way of one message: Source.Read → bounded queue → raw log, synced → the sensor is told (Ack) → decoded → judged
-// by policy → handed to the sealer. Sources only move bytes; decoders are pure functions from one message to
-// detections.
+// A message passes through Source.Read, a bounded queue and the raw log. After the sync it is acknowledged, decoded,
+// checked against the policy and handed to the sealer. Sources only move bytes, and decoders are pure functions of one
+// message.
 //
-// It promises: nothing is acknowledged before it survives a power cut; what was acknowledged is decoded and handed over
-// exactly once by its content, across crashes, or is a dead letter with a reason; what a source knows to be lost, and
-// time without a connection, is sealed as a gap (Loss, Live); malformed input never stops a source; every queue is
-// bounded, and when one is full the sensor waits (over HTTP it is told to come back; datagrams are lost, and counted).
+// An acknowledged message is handed over exactly once, even across crashes, or becomes a dead letter. Known losses and
+// disconnections are sealed as gaps (Loss, Live). Malformed input never stops a source. When a queue is full, the
+// sensor waits; datagrams are dropped and counted.
 //
-// It does not sign, seal, locate or judge what happened, and it trusts no word of a sensor about itself beyond what the
-// source's configuration allows.
-//
-// Sub-packages: rawlog (the bytes on disk), ndjson (the canonical lines), livefire and firms (recordings and
-// satellites), asterix (radars and direction finders), gmti and klv (what flies), observer (what people report) and
-// form (the page for it), directory (a folder of files), adapter (a nation's own program), datagram (UDP) and pcap
-// (captures of it), sources (formats x transports, and the configuration of both), seal (windows and commitments).
-// Metrics are listed in metrics.go.
+// Each format and transport has a subpackage, and package sources lists them. docs/FORMATS.md describes the formats,
+// and metrics.go lists the metrics.
 package sensorio

@@ -46,7 +46,7 @@ func (c *SourceConfig) checkPlace(r *Raw, d *treaty.Detection) error {
 		return nil
 	}
 	if odd := OddPlace(c.Line(d.Time.Value), d.Pose.Position); odd != "" {
-		return fmt.Errorf("%w: %s Mend the report and send it again. If such places are right, write anywhere: true at source %s in node.yaml, "+
+		return fmt.Errorf("%w: %s Repair the report and send it again. If such places are right, write anywhere: true at source %s in node.yaml, "+
 			"then truceline sensor redrive", ErrFar, odd, c.ID)
 	}
 	return nil

@@ -35,7 +35,7 @@ func PushSource(id string) SourceConfig {
 // Answer is what a POST of lines gets back, as JSON.
 type Answer struct {
 	// Lines were kept: they survive a power cut. Of them, Accepted decode and pass policy (one that came before is
-	// dropped later all the same), DeadLetters do not: mend them and send them again.
+	// dropped later all the same), DeadLetters do not: repair them and send them again.
 	Lines       int `json:"lines"`
 	Accepted    int `json:"accepted"`
 	DeadLetters int `json:"dead_letters"`

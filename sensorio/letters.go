@@ -17,7 +17,7 @@ type DeadLetter struct {
 	Time   treaty.Time `json:"time"`           // when it came in
 	Reason string      `json:"reason"`
 	Bytes  int         `json:"bytes"`
-	// Excerpt is what the message begins with; of a table the row, and in hexadecimal where it is no text.
+	// Excerpt is what the message begins with; of a table the row, and in hexadecimal where it is not text.
 	Excerpt string `json:"excerpt,omitempty"`
 }
 

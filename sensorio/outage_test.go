@@ -14,7 +14,7 @@ import (
 	"truceline/treaty"
 )
 
-// wire is a source whose connection a test cuts and mends.
+// wire is a source whose connection a test cuts and repairs.
 type wire struct {
 	mu         sync.Mutex
 	down, open bool

@@ -14,7 +14,7 @@ import (
 )
 
 // Would catch a sensor whose word about its own place is believed although the inventory has it elsewhere; a refusal
-// that loses the detection, or that nobody counts; and one that stands although the entry was mended.
+// that loses the detection, or that nobody counts; and one that stands although the entry was repaired.
 func TestPlace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		listed := func(lat string) *inventory.Inventory {

@@ -22,12 +22,12 @@ var (
 	// ErrReplayReal: a replay transport offered a detection as REAL.
 	ErrReplayReal = errors.New("exercise: a replay transport may not deliver REAL detections")
 	// ErrSignature: somebody else than the sensor has signed, or what it signed was changed.
-	ErrSignature = errors.New("signature: it is not by the sensor's key: look who speaks for the sensor, and whether its key was changed")
+	ErrSignature = errors.New("signature: it is not by the sensor's key: check who sends for the sensor, and whether its key was changed")
 	// errNoDecoder: the raw log holds a message of a source that is no longer configured.
 	errNoDecoder = errors.New("no decoder: no configured source has this id or media type; configure one and redrive")
 	// errPanic: a decoder has a bug. The message is in the raw log by then: a node that ended of it would end of it at
 	// each start.
-	errPanic = errors.New("the decoder breaks on this message: report it, and redrive with a version that has it mended")
+	errPanic = errors.New("the decoder breaks on this message: report it, and redrive with a version that corrects it")
 )
 
 // judge decodes a message and applies every rule that needs no memory. It is a pure function of the message and the
@@ -120,7 +120,7 @@ func reasonOf(err error) string {
 	return "malformed"
 }
 
-// isPolicy says whether an error is a rule's and not a decoder's.
+// isPolicy reports whether an error is a rule's and not a decoder's.
 func isPolicy(reason string) bool {
 	return slices.Contains([]string{
 		"unidentified", "identity", "claimed", "future", "exercise", "signature", "place",

@@ -9,7 +9,7 @@ import (
 
 // ErrNowhere: sensors write latitude 0, longitude 0 where they have no fix, and detectors for a drone whose place they
 // do not know.
-var ErrNowhere = errors.New("latitude 0, longitude 0 is no place: whoever sent this does not know where it was")
+var ErrNowhere = errors.New("latitude 0, longitude 0 is not a place: the sender has no position")
 
 // Explainer is a Decoder that can say why a message has brought nothing.
 type Explainer interface {
@@ -32,7 +32,7 @@ func Read(d Decoder, r Raw) ([]treaty.Detection, error) {
 	return ok, errors.Join(errs...)
 }
 
-// nowhere says whether a detection has a place that is none.
+// nowhere reports whether a detection has a place that is none.
 func nowhere(d *treaty.Detection) bool {
 	none := func(p treaty.Position) bool { return p.LatE7 == 0 && p.LonE7 == 0 }
 	return none(d.Pose.Position) || d.Location != nil && none(d.Location.Position)

@@ -14,7 +14,7 @@ import (
 	"truceline/treaty"
 )
 
-// twoForms fails on lines that begin with ! until it is mended.
+// twoForms fails on lines that begin with ! until it is repaired.
 type twoForms struct{ mended *bool }
 
 func (twoForms) Name() string { return "two/1" }
@@ -69,7 +69,7 @@ func TestRedrive(t *testing.T) {
 	})
 }
 
-// Would catch a detection that is taken twice because the configuration that was mended before the redrive changes its
+// Would catch a detection that is taken twice because the configuration that was repaired before the redrive changes its
 // content (here its trust, and with it its id), and one that is lost because its message, read again after the restart,
 // decodes whole by now. Both with the good half sealed before the restart and not.
 func TestRedriveAfterMend(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// A node that opens itself anew within its process uses its sources again. Would catch a file that is never read on
+// A node that opens itself again within its process uses its sources again. Would catch a file that is never read on
 // because it was once closed half way, and one that is read twice although its end was seen.
 func TestStreamOpensAgain(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "lines")

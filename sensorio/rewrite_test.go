@@ -51,7 +51,7 @@ func TestRewrite(t *testing.T) {
 	}
 }
 
-// Would catch a loss that is no record of one any more, because the source's format has put something in front of it.
+// Would catch a loss that is not a record of one any more, because the source's format has put something in front of it.
 func TestRewriteLeavesLosses(t *testing.T) {
 	s := sensorio.Rewrite(&counting{media: sensorio.MediaLoss}, func([]byte) []byte { return nil })
 	if r, _, err := s.Read(t.Context()); err != nil || string(r.Bytes) != "b" {

@@ -229,7 +229,7 @@ func (in *Intake) unheard(p *input, deaf *outage, now treaty.Time) error {
 	return nil
 }
 
-// waits says whether the raw log has refused what it may take later.
+// waits reports whether the raw log has refused what it may take later.
 func waits(err error) bool { return errors.Is(err, rawlog.ErrBacklog) || errors.Is(err, rawlog.ErrLow) }
 
 // shares is how many sources it takes to fill the backlog: what one of them sends in excess holds up the others'

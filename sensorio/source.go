@@ -72,7 +72,7 @@ type SourceConfig struct {
 	// Authenticate, for a source that is pushed to, names the peer of a request or says why it is refused; nil:
 	// anybody.
 	Authenticate func(*http.Request) (peer string, err error)
-	// Operators says that who is no UnidentifiedPeer is the node's operator, and speaks for every sensor that no other
+	// Operators says that who is not an UnidentifiedPeer is the node's operator, and speaks for every sensor that no other
 	// source claims.
 	Operators bool
 	// Anybody says that whoever reaches the source is heard: no credential, certificate or address is asked for.

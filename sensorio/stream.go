@@ -43,7 +43,7 @@ type StreamConfig struct {
 	MediaType string
 	// Peer says where it comes from.
 	Peer string
-	// Again says whether it is opened again when it cannot be cut any further, as a pipe that others go on writing to;
+	// Again reports whether it is opened again when it cannot be cut any further, as a pipe that others go on writing to;
 	// nil: it is not.
 	Again func() bool
 }

@@ -39,7 +39,7 @@ func TestSavedLines(t *testing.T) {
 	}
 }
 
-// Would catch a message that is no table by itself.
+// Would catch a message that is not a table by itself.
 func TestTableCutter(t *testing.T) {
 	header := func(cells []string) (int, error) {
 		if len(cells) != 2 {

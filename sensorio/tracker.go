@@ -45,7 +45,7 @@ func (t *tracker) took(pos, end rawlog.Position, ids, already []treaty.Hash) {
 	}
 }
 
-// wasSealed says whether a detection that is decoded again after a crash is sealed already.
+// wasSealed reports whether a detection that is decoded again after a crash is sealed already.
 func (t *tracker) wasSealed(id treaty.Hash) bool { return t.done[id] }
 
 // sealed notes that detections are in a kept batch.
@@ -70,7 +70,7 @@ func (t *tracker) sealed(ids []treaty.Hash) {
 	t.open = append(t.open[:0], t.open[n:]...)
 }
 
-// has says whether a detection waits to be sealed.
+// has reports whether a detection waits to be sealed.
 func (t *tracker) has(id treaty.Hash) bool { return t.byID[id] != nil }
 
 // pending is how many detections are handed over and not sealed.

@@ -51,7 +51,7 @@ type Inspection struct {
 //     that every checkpoint extends the last (all roots are computed from one list of entries, which is stronger than
 //     a consistency proof);
 //  2. a fresh tally over the entries derives exactly the verdicts that are among them, and none has fewer than q
-//     attestations where it needs them, counted anew;
+//     attestations where it needs them, counted again;
 //  3. nodes at equal height have equal states, equal to the fresh tally's;
 //  4. every acknowledged record is in the tree;
 //  5. every verdict's proof verifies offline;
@@ -346,11 +346,11 @@ func (c *checker) certificates(ch *Chain) {
 			err = c.Net.VerifyCertificate(cert)
 		}
 		if err != nil {
-			c.bad("%s: a certificate does not hold: %v", ch.Nation, err)
+			c.bad("%s: a certificate is invalid: %v", ch.Nation, err)
 			return
 		}
 		if cert.Step != treaty.StepCommit {
-			c.bad("%s: the certificate of height %d is no commit", ch.Nation, cert.Height)
+			c.bad("%s: the certificate of height %d is not a commit", ch.Nation, cert.Height)
 		}
 		if cert.Height <= height || cert.Checkpoint.Size < size {
 			c.bad("%s: certificates go back: height %d size %d after height %d size %d", ch.Nation, cert.Height,

@@ -49,7 +49,7 @@ func (b *book) add(t testing.TB, k treaty.Nation, body treaty.Body) *treaty.Reco
 }
 
 // judged is a ledger in which every nation sealed two detections, one incident cites them, and as many nations as given
-// attest that it is no breach.
+// attest that it is not a breach.
 func judged(t testing.TB, n, attest int) *book {
 	b := newBook(n)
 	ks := b.fix.Net.Nations()
@@ -188,7 +188,7 @@ func TestCheck(t *testing.T) {
 		{"two roots of one size", "two roots", func(in *Inspection) {
 			in.Chains[3].Notes = listed([][]byte{b.note(t, forged(1, b.entries[0]), 4)})
 		}},
-		{"a certificate for another root", "does not hold", func(in *Inspection) {
+		{"a certificate for another root", "is invalid", func(in *Inspection) {
 			in.Chains[3].Certificates = func() iter.Seq2[*treaty.Certificate, error] {
 				return func(yield func(*treaty.Certificate, error) bool) {
 					yield(&treaty.Certificate{

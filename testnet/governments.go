@@ -22,7 +22,7 @@ type Consulted struct {
 	Did    []treaty.ConsultationState `json:"did"`
 }
 
-// Right says whether it went as it should.
+// Right reports whether it went as it should.
 func (c *Consulted) Right() bool { return slices.Equal(c.Should, c.Did) }
 
 // governments answer as a scenario says, each with the key in its nation's folder, through another nation's node.

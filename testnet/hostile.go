@@ -125,7 +125,7 @@ func parseAdversaries(args []string, net *treaty.Network, moreThanF bool) (map[t
 		case text == "":
 			errs = append(errs, fmt.Errorf("--adversary %s: want NATION=BEHAVIOUR+BEHAVIOUR (truceline testnet adversaries lists them)", arg))
 		case !member:
-			errs = append(errs, fmt.Errorf("--adversary %s: %q is none of the %d nations: %s", arg, name, net.N,
+			errs = append(errs, fmt.Errorf("--adversary %s: %q is not one of the %d nations: %s", arg, name, net.N,
 				words(net.Nations())))
 		case twice:
 			errs = append(errs, fmt.Errorf("--adversary %s: %s is named twice: join its behaviours with +", arg, k))
@@ -136,7 +136,7 @@ func parseAdversaries(args []string, net *treaty.Network, moreThanF bool) (map[t
 		}
 	}
 	if len(out) > net.F && !moreThanF {
-		errs = append(errs, fmt.Errorf("%d hostile nations: %d nations stand against f = %d and no more; say --more-than-f to watch what happens then", len(out), net.N, net.F))
+		errs = append(errs, fmt.Errorf("%d hostile nations: %d nations tolerate only f = %d; use --more-than-f to allow more", len(out), net.N, net.F))
 	}
 	return out, errors.Join(errs...)
 }

@@ -40,9 +40,9 @@ func TestParseHostile(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		"":                    `"" is no behaviour`,
-		"flooder+":            `"" is no behaviour`,
-		"floder":              `"floder" is no behaviour: use one of`,
+		"":                    `"" is not a behaviour`,
+		"flooder+":            `"" is not a behaviour`,
+		"floder":              `"floder" is not a behaviour: use one of`,
 		"censor":              "write censor:NATION",
 		"censor:POL":          `"POL" is not in the accord's roster`,
 		"clock":               "say once by how much",
@@ -64,8 +64,8 @@ func TestParseHostile(t *testing.T) {
 		{[]string{"xal=flooder"}, false, ""},
 		{[]string{"XAL"}, false, "want NATION=BEHAVIOUR"},
 		{[]string{"XAL="}, false, "want NATION=BEHAVIOUR"},
-		{[]string{"POL=silent"}, false, `"POL" is none of the 7 nations: XAL, XBO`},
-		{[]string{"8=silent"}, false, `"8" is none of the 7 nations`},
+		{[]string{"POL=silent"}, false, `"POL" is not one of the 7 nations: XAL, XBO`},
+		{[]string{"8=silent"}, false, `"8" is not one of the 7 nations`},
 		{[]string{"XAL=silent", "1=flooder"}, false, "XAL is named twice"},
 		{[]string{"1=silent", "2=silent", "3=silent"}, false, "f = 2"},
 		{[]string{"1=silent", "2=silent", "3=silent"}, true, ""},
@@ -90,7 +90,7 @@ func TestUpRefusesBeforeItWrites(t *testing.T) {
 		Dir: dir, Nations: 4, Land: b, Speed: 1, Adversaries: []string{"XAL=floder"},
 		NodeFile: func(Seat, treaty.Hash, Pace, *ClockBase) ([]byte, error) { return nil, errors.New("too late") },
 	})
-	if err == nil || !strings.Contains(err.Error(), `"floder" is no behaviour`) {
+	if err == nil || !strings.Contains(err.Error(), `"floder" is not a behaviour`) {
 		t.Error(err)
 	}
 	if _, err := os.Stat(dir); !errors.Is(err, os.ErrNotExist) {

@@ -39,7 +39,7 @@ const accordsEach = 5
 // freePorts finds distinct ports that nobody listens on now.
 func freePorts(n int) ([]Ports, error) {
 	out := make([]Ports, n)
-	next := lowestPort + rand.IntN(highestPort-lowestPort) //nolint:gosec // which ports is no secret
+	next := lowestPort + rand.IntN(highestPort-lowestPort) //nolint:gosec // which ports is not a secret
 	tried := 0
 	pick := func() (int, error) {
 		for tried < highestPort-lowestPort {
@@ -66,7 +66,7 @@ func freePorts(n int) ([]Ports, error) {
 	return out, nil
 }
 
-// portFree says whether both TCP and UDP listeners can be had.
+// portFree reports whether both TCP and UDP listeners can be had.
 func portFree(p int) bool {
 	at := fmt.Sprintf("127.0.0.1:%d", p)
 	l, err := net.Listen("tcp", at)

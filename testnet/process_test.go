@@ -49,7 +49,7 @@ func nodeYAML(s testnet.Seat, accord treaty.Hash, pace testnet.Pace, clock *test
 	return yaml.Marshal(doc)
 }
 
-// A test that starts a testnet is no node. This catches one that is started as its nodes, and runs itself again without
+// A test that starts a testnet is not a node. This catches one that is started as its nodes, and runs itself again without
 // end.
 func TestNoTestIsNode(t *testing.T) {
 	land, err := scenarios.Get("breach")

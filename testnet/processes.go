@@ -209,7 +209,7 @@ func lastLine(path string) error {
 	return errors.New(lines[len(lines)-1])
 }
 
-// Running says whether any node of a nation runs.
+// Running reports whether any node of a nation runs.
 func (p *Processes) Running(s Seat) bool { return p.Nodes(s) > 0 }
 
 // Nodes is how many nodes of a nation run: two of a cloner.
@@ -222,7 +222,7 @@ func (p *Processes) Nodes(s Seat) (running int) {
 	return running
 }
 
-// held says whether a node's process holds its folder. The kernel keeps that lock, so a stale pid file means nothing.
+// held reports whether a node's process holds its folder. The kernel keeps that lock, so a stale pid file means nothing.
 func held(dir string) bool {
 	l, err := durable.LockDir(dir)
 	if err == nil {
@@ -353,7 +353,7 @@ func ended(ctx context.Context, dir string) {
 	}
 }
 
-// open says whether the process that was started last in a folder has opened its node. A killed one leaves its file
+// open reports whether the process that was started last in a folder has opened its node. A killed one leaves its file
 // behind.
 func open(dir string) bool {
 	pid, errPID := durable.ReadFile(filepath.Join(dir, pidName), maxPIDDigits)

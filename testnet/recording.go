@@ -39,7 +39,7 @@ func (c RecordingConfig) Validate(net *treaty.Network) error {
 		errs = append(errs, fmt.Errorf("recording: %g m from the line: must be more than 0, at most 100,000", c.LineM))
 	}
 	if side(net, c.Party) == 0 {
-		errs = append(errs, fmt.Errorf("recording: %q is no party of the accord: %s or %s", c.Party,
+		errs = append(errs, fmt.Errorf("recording: %q is not a party of the accord: %s or %s", c.Party,
 			net.Accord.Parties[0].Code, net.Accord.Parties[1].Code))
 	}
 	if c.Spacing < 0 {

@@ -47,7 +47,7 @@ type Outcome struct {
 	// Violations are what Check found.
 	Violations []string `json:"violations,omitempty"`
 	// Unfinished says what the network was still judging when nobody waited any more: the computer was too slow, or too
-	// few nations are up. It is no fault of what was decided; empty: all is judged.
+	// few nations are up. It is not a fault of what was decided; empty: all is judged.
 	Unfinished string `json:"unfinished,omitempty"`
 }
 

@@ -100,7 +100,7 @@ func Open(dir string) (*Processes, error) {
 	for _, s := range st.Seats {
 		m, ok := p.Net.Member(s.Nation)
 		if !ok {
-			return nil, fmt.Errorf("%s names %s, who is not in the accord beside it", filepath.Join(dir, stateName),
+			return nil, fmt.Errorf("%s names %s, which is not a member of the accord", filepath.Join(dir, stateName),
 				s.Nation)
 		}
 		seat := Seat{Nation: s.Nation, Name: m.Name, Dir: filepath.Join(dir, string(s.Nation)), Ports: s.Ports}

@@ -70,7 +70,7 @@ func proveOne(ctx context.Context, t *Testnet, c *Client, v Sighting) error {
 		return err
 	}
 	if !bytes.Equal(treaty.Encode(told), treaty.Encode(v.Verdict)) {
-		return fmt.Errorf("what %s showed is not what is in the ledger", v.From)
+		return fmt.Errorf("the answer of %s differs from the ledger", v.From)
 	}
 	return nil
 }

@@ -20,18 +20,18 @@ type Accord struct {
 	// Exercise accords count detections that are not REAL; everything under them says EXERCISE.
 	Exercise bool        `cbor:"4,keyasint,omitempty" json:"exercise,omitempty"`
 	Founded  Time        `cbor:"5,keyasint" json:"founded"`
-	Members  []Member    `cbor:"6,keyasint" json:"members"` // by nation, rising
+	Members  []Member    `cbor:"6,keyasint" json:"members"` // by nation, ascending
 	Parties  []PartyInfo `cbor:"7,keyasint" json:"parties"` // exactly two: [0] holds the left of each line, [1] the right
 	Lines    []Line      `cbor:"8,keyasint" json:"lines"`
-	Zones    []Zone      `cbor:"9,keyasint,omitempty" json:"zones,omitempty"` // by id, rising
-	Clauses  []Clause    `cbor:"10,keyasint" json:"clauses"`                  // by id, rising
+	Zones    []Zone      `cbor:"9,keyasint,omitempty" json:"zones,omitempty"` // by id, ascending
+	Clauses  []Clause    `cbor:"10,keyasint" json:"clauses"`                  // by id, ascending
 	Policy   Policy      `cbor:"11,keyasint" json:"policy"`
 	// Weapons are the kinds of weapon that clauses name by id: classes narrowed by calibre.
-	Weapons []Weapon `cbor:"12,keyasint,omitempty" json:"weapons,omitempty"` // by id, rising
+	Weapons []Weapon `cbor:"12,keyasint,omitempty" json:"weapons,omitempty"` // by id, ascending
 	// The next four fields say when breaches are put to the governments (guarantee.go), and need Answers. Under rules 2
 	// stretches do not: they also name watchers (watch.go).
 	Stretches []Stretch `cbor:"13,keyasint,omitempty" json:"stretches,omitempty"` // along the line
-	Triggers  []Trigger `cbor:"14,keyasint,omitempty" json:"triggers,omitempty"`  // by id, rising
+	Triggers  []Trigger `cbor:"14,keyasint,omitempty" json:"triggers,omitempty"`  // by id, ascending
 	Answers   *Answers  `cbor:"15,keyasint,omitempty" json:"answers,omitempty"`
 	QuietNs   int64     `cbor:"16,keyasint,omitempty" json:"quiet_ns,omitempty"`
 	// Follows is the accord whose place this one takes at Founded (successor.go); zero: it is the first of its line.
@@ -247,7 +247,7 @@ func (a *Accord) checkMembers(p *problems) {
 	seen := map[string]string{}
 	for i, m := range a.Members {
 		p.bad(!m.Nation.Valid(), "member %q is not an ISO 3166-1 alpha-3 code", m.Nation)
-		p.bad(i > 0 && a.Members[i-1].Nation >= m.Nation, "members are not in rising order at %s", m.Nation)
+		p.bad(i > 0 && a.Members[i-1].Nation >= m.Nation, "members are not in ascending order at %s", m.Nation)
 		p.text("member name", m.Name, 1, MaxName)
 		p.keys(m, seen)
 	}
@@ -281,7 +281,7 @@ func (a *Accord) checkTerms(p *problems) {
 	for i, z := range a.Zones {
 		p.text("zone id", z.ID, 1, MaxName)
 		p.text("zone name", z.Name, 1, MaxName)
-		p.bad(i > 0 && a.Zones[i-1].ID >= z.ID, "zones are not in rising order at %q", z.ID)
+		p.bad(i > 0 && a.Zones[i-1].ID >= z.ID, "zones are not in ascending order at %q", z.ID)
 		p.bad(!z.Kind.Valid(), "zone %q has no kind", z.ID)
 		p.bad(z.Party != "" && !a.hasParty(z.Party), "zone %q binds unknown party %q", z.ID, z.Party)
 		p.shape(z)
@@ -306,7 +306,7 @@ func (a *Accord) Party(c Party) int {
 
 func (a *Accord) hasParty(c Party) bool { return a.Party(c) >= 0 }
 
-// problems collects what is wrong, so that a person mends a file once.
+// problems collects what is wrong, so that a person repairs a file once.
 type problems []string
 
 func (p *problems) bad(is bool, format string, args ...any) {

@@ -98,7 +98,7 @@ func (a *Answer) Check() error {
 		checkText("person", a.Person, MaxName), checkText("article", a.Article, MaxName))
 }
 
-// checkRules says whether an accord's rules have all that the answer says. Programs that know no others refuse the
+// checkRules reports whether an accord's rules have all that the answer says. Programs that know no others refuse the
 // rest.
 func (a *Answer) checkRules(p Policy) error {
 	switch {
@@ -170,7 +170,7 @@ func (n *Network) OpenAnswer(raw []byte) (*Answer, Nation, error) {
 	return a, who, nil
 }
 
-// BySpareKey says whether an answer that OpenAnswer has taken is signed with the government's spare key.
+// BySpareKey reports whether an answer that OpenAnswer has taken is signed with the government's spare key.
 func (n *Network) BySpareKey(raw []byte) bool {
 	s, err := ParseSigned(raw, MaxAnswer)
 	if err != nil {

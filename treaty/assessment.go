@@ -84,7 +84,7 @@ func (a *Assessment) Check() error {
 	case len(a.Contributors) > MaxNations || len(a.Modalities) > MaxReasons || len(a.Reasons) > MaxReasons:
 		return fmt.Errorf("%w: assessment lists", ErrTooLarge)
 	case !risingBy(a.Contributors) || !risingBy(a.Modalities) || !risingBy(a.Reasons):
-		return fmt.Errorf("%w: assessment lists are not in rising order", ErrMalformed)
+		return fmt.Errorf("%w: assessment lists are not in ascending order", ErrMalformed)
 	case slices.ContainsFunc(a.Contributors, func(n Nation) bool { return !n.Valid() }),
 		slices.ContainsFunc(a.Modalities, func(m Modality) bool { return !m.Valid() }),
 		slices.ContainsFunc(a.Reasons, func(r Reason) bool { return !r.Valid() }):

@@ -132,7 +132,7 @@ type Ref struct {
 	Index uint32
 }
 
-// Cites names detections, grouped by seal: seals in rising order of their bytes, indexes rising. Made by NewCites.
+// Cites names detections, grouped by seal: seals in ascending order of their bytes, indexes rising. Made by NewCites.
 type Cites []SealCite
 
 // SealCite is the cited detections of one sealed batch.
@@ -141,7 +141,7 @@ type SealCite struct {
 	Indexes []uint32 `cbor:"2,keyasint" json:"indexes"`
 }
 
-// Has says whether a detection is cited.
+// Has reports whether a detection is cited.
 func (c Cites) Has(r Ref) bool {
 	i, ok := slices.BinarySearchFunc(c, r.Seal, func(s SealCite, h Hash) int { return compareHash(s.Seal, h) })
 	if ok {
@@ -161,14 +161,14 @@ func (c Cites) Check() error {
 	n := 0
 	for i, s := range c {
 		if i > 0 && compareHash(c[i-1].Seal, s.Seal) >= 0 {
-			return fmt.Errorf("%w: cited seals are not in rising order", ErrMalformed)
+			return fmt.Errorf("%w: cited seals are not in ascending order", ErrMalformed)
 		}
 		if len(s.Indexes) == 0 {
 			return fmt.Errorf("%w: a cited seal without indexes", ErrMalformed)
 		}
 		for j, x := range s.Indexes {
 			if j > 0 && s.Indexes[j-1] >= x || x >= MaxDetections {
-				return fmt.Errorf("%w: cited indexes are not in rising order below %d", ErrMalformed, MaxDetections)
+				return fmt.Errorf("%w: cited indexes are not in ascending order below %d", ErrMalformed, MaxDetections)
 			}
 		}
 		n += len(s.Indexes)

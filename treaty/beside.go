@@ -32,7 +32,7 @@ func (a *Accord) stops(pieceMm int64, t Time) (stops []Stop) {
 	return stops
 }
 
-// SameLines says whether the same lines are in force at two times.
+// SameLines reports whether the same lines are in force at two times.
 func (a *Accord) SameLines(t, u Time) bool {
 	return !slices.ContainsFunc(a.Lines,
 		func(l Line) bool { return inSpan(l.From, l.Until, t) != inSpan(l.From, l.Until, u) })

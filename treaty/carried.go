@@ -52,7 +52,7 @@ func (a *Accord) Carry(other *Accord, notices []CountedNotice) (out []CountedNot
 	return out
 }
 
-// sameZone says whether a zone is the same place in two accords, from the later one's founding on.
+// sameZone reports whether a zone is the same place in two accords, from the later one's founding on.
 func (a *Accord) sameZone(other *Accord, id string) bool {
 	change := max(a.Founded, other.Founded)
 	find := func(x *Accord) int { return slices.IndexFunc(x.Zones, func(z Zone) bool { return z.ID == id }) }

@@ -16,7 +16,7 @@ import (
 
 type cddl map[string]cType
 
-// cType says whether a decoded CBOR item has its type.
+// cType reports whether a decoded CBOR item has its type.
 type cType interface {
 	check(c cddl, v any) error
 }
@@ -79,7 +79,7 @@ func (n cName) check(c cddl, v any) error {
 		return nil
 	}
 	if !ok {
-		return fmt.Errorf("%T is no %s", v, n)
+		return fmt.Errorf("%T is not a valid %s", v, n)
 	}
 	return nil
 }
@@ -155,7 +155,7 @@ func (g cGroup) check(c cddl, v any) error {
 	}
 	list, ok := v.([]any)
 	if !ok {
-		return fmt.Errorf("%T is no array", v)
+		return fmt.Errorf("%T is not an array", v)
 	}
 	i := 0
 	for _, e := range g.entries {
@@ -178,7 +178,7 @@ func (g cGroup) check(c cddl, v any) error {
 func (g cGroup) checkMap(c cddl, v any) error {
 	m, ok := v.(map[any]any)
 	if !ok {
-		return fmt.Errorf("%T is no map", v)
+		return fmt.Errorf("%T is not a map", v)
 	}
 	known := 0
 	for _, e := range g.entries {

@@ -179,7 +179,7 @@ func parseSigned(raw []byte, limit int, known map[string]Header) (*Signed, error
 	case h.Alg != algEdDSA:
 		return nil, fmt.Errorf("%w: COSE algorithm %d, want -8 (EdDSA)", ErrMalformed, h.Alg)
 	case !h.Claims.Issuer.Valid():
-		return nil, fmt.Errorf("%w: issuer %q is no nation", ErrMalformed, h.Claims.Issuer)
+		return nil, fmt.Errorf("%w: issuer %q is not a nation", ErrMalformed, h.Claims.Issuer)
 	case len(h.KeyID) != 8:
 		return nil, fmt.Errorf("%w: key id of %d bytes", ErrMalformed, len(h.KeyID))
 	case len(s.sig) != ed25519.SignatureSize:

@@ -74,7 +74,7 @@ func TestLiarsDoNotChangeCoverage(t *testing.T) {
 	}
 }
 
-// Catches a remark that is counted although it was made too early, or is no coverage in the one form.
+// Catches a remark that is counted although it was made too early, or is not coverage in the one form.
 func TestOnlyCoverageIsRead(t *testing.T) {
 	f := treatytest.New(4)
 	hours := []uint8{24, 24, 3, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 24}

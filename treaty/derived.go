@@ -30,7 +30,7 @@ func peekDerived(entry []byte, t ContentType, body any) (accord Hash, epoch uint
 	return d.Accord, d.Epoch, Decode(d.Body, MaxPayload, body)
 }
 
-// checkAccord says whether an entry that peekDerived has read is of this network.
+// checkAccord reports whether an entry that peekDerived has read is of this network.
 func (n *Network) checkAccord(accord Hash, epoch uint32) error {
 	if accord != n.Digest || epoch != n.Accord.Epoch {
 		return fmt.Errorf("%w: the entry is of accord %s, epoch %d", ErrWrongAccord, accord.Short(), epoch)
@@ -38,19 +38,19 @@ func (n *Network) checkAccord(accord Hash, epoch uint32) error {
 	return nil
 }
 
-// IsDerived says whether the tally has derived a ledger entry (and nobody signed it), by its first byte.
+// IsDerived reports whether the tally has derived a ledger entry (and nobody signed it), by its first byte.
 func IsDerived(entry []byte) bool { return len(entry) > 0 && entry[0] != tagSign1 }
 
-// IsVerdict says whether a ledger entry is a verdict, by its first bytes.
+// IsVerdict reports whether a ledger entry is a verdict, by its first bytes.
 func IsVerdict(entry []byte) bool { return isDerivedAs(entry, TypeVerdict) }
 
-// IsConsultation says whether a ledger entry tells of a consultation, by its first bytes.
+// IsConsultation reports whether a ledger entry tells of a consultation, by its first bytes.
 func IsConsultation(entry []byte) bool { return isDerivedAs(entry, TypeConsultation) }
 
-// IsSuccessor says whether a ledger entry tells of the accord that follows, by its first bytes.
+// IsSuccessor reports whether a ledger entry tells of the accord that follows, by its first bytes.
 func IsSuccessor(entry []byte) bool { return isDerivedAs(entry, TypeSuccessor) }
 
-// IsHourlyCount says whether a ledger entry is an hourly count, by its first bytes.
+// IsHourlyCount reports whether a ledger entry is an hourly count, by its first bytes.
 func IsHourlyCount(entry []byte) bool { return isDerivedAs(entry, TypeHourlyCount) }
 
 // isDerivedAs looks at how every entry of type t begins: an array of four, then the type as text of 24 to 255 bytes.

@@ -44,7 +44,7 @@ type Detection struct {
 	// Owner is the party whose vehicle, aircraft, weapon or person it is, by its markings or by who saw it; "" where
 	// the sensor cannot tell. It is a code of the accord's.
 	Owner Party `cbor:"13,keyasint,omitempty" json:"owner,omitempty"`
-	// NotFiring, under rules 2, marks a heavy weapon that was seen standing or driving. It is no evidence of fire.
+	// NotFiring, under rules 2, marks a heavy weapon that was seen standing or driving. It is not evidence of fire.
 	NotFiring bool `cbor:"14,keyasint,omitempty" json:"not_firing,omitempty"`
 
 	Arrival      *Arrival      `cbor:"20,keyasint,omitempty" json:"arrival,omitempty"`
@@ -270,7 +270,7 @@ func (a Angle) check(name string) error {
 	return nil
 }
 
-// Check says whether d is a detection that may enter a batch. It checks shape and bounds, not truth.
+// Check reports whether d is a detection that may enter a batch. It checks shape and bounds, not truth.
 func (d *Detection) Check() error {
 	if d.Sensor == "" {
 		return fmt.Errorf("%w: sensor is empty", ErrMalformed)

@@ -66,7 +66,7 @@ func (m *Modality) UnmarshalText(b []byte) error {
 	return err
 }
 
-// Mode says whether a detection is of the world. Only ModeReal may reach a verdict, except under an exercise accord.
+// Mode reports whether a detection is of the world. Only ModeReal may reach a verdict, except under an exercise accord.
 type Mode uint8
 
 // The modes. The zero Mode is illegal, so that nothing is ever silently real.

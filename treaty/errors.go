@@ -21,6 +21,6 @@ var (
 	// ErrNotSigned: the key made no signature now, as one in hardware or behind an agent may. What was to be signed is
 	// unchanged: try again.
 	ErrNotSigned = errors.New("not signed")
-	// ErrNoConflict: the two statements may both be honest. They are no evidence.
+	// ErrNoConflict: the two statements may both be honest. They are not evidence.
 	ErrNoConflict = errors.New("no contradiction")
 )

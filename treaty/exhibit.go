@@ -109,7 +109,7 @@ func (x *Exhibit) shown(n *Network, r *Record, out *Exhibited, read func([]byte)
 	return nil
 }
 
-// sent says whether a detection was read from the message.
+// sent reports whether a detection was read from the message.
 func (x *Exhibit) sent(d *Detection, read func([]byte) (Detection, error)) bool {
 	if HashOf(x.Message) == d.Raw {
 		return true

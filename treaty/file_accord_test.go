@@ -162,14 +162,14 @@ func TestAccordYAMLByHand(t *testing.T) {
 	}
 }
 
-// Would catch an error that hides the others, or does not say where: a drafter mends a file once, not ten times.
+// Would catch an error that hides the others, or does not say where: a drafter repairs a file once, not ten times.
 func TestAccordYAMLRefusals(t *testing.T) {
 	good := readExample(t)
 	for _, c := range []struct {
 		name, old, new string
 		want           []string
 	}{
-		{"several at once", "2s\n", "2 s\n", []string{"2 problems", "line 64", "no duration", "line 65"}},
+		{"several at once", "2s\n", "2 s\n", []string{"2 problems", "line 64", "not a duration", "line 65"}},
 		{"unknown field", "epoch: 1", "epok: 1", []string{"line 5: field epok is unknown here"}},
 		{"twice", "epoch: 1", "epoch: 1\nepoch: 2", []string{"line 6", "already defined"}},
 		{"class", "ARTILLERY", "CANNON", []string{"use one of", "MUZZLE_FLASH"}},
@@ -200,7 +200,7 @@ func TestAccordYAMLRefusals(t *testing.T) {
 		{"hole", "[[[37.2", "[[], [[37.2", []string{"one ring"}},
 		{"open ring", "[37.2, 48.5]]]", "[37.2, 48.6]]]", []string{"ends where it begins"}},
 		{"alias", "epoch: 1", "epoch: &x 1", []string{"anchors"}},
-		{"two documents", "name:", "---\nx: 1\n---\nname:", []string{"document"}},
+		{"two documents", "\nname:", "\n---\nx: 1\n---\nname:", []string{"document"}},
 		{"origin", "EXERCISE.north-line", "north-line", []string{"must begin with EXERCISE"}},
 		{"not YAML", "name:", "name: [", []string{"line"}},
 		{"list for a value", "founded: 2026-11-23", "founded: [2026-11-23]", []string{"line 7", "single value"}},

@@ -50,7 +50,7 @@ func (k *docKm) UnmarshalYAML(n *yaml.Node) error {
 	return scalar(n, func(s string) error {
 		v, err := parseDecimal(s, 6, false)
 		if err != nil {
-			return fmt.Errorf("%q is no number of kilometres: write 40 or 7.5", s)
+			return fmt.Errorf("%q is not a number of kilometres: write 40 or 7.5", s)
 		}
 		*k = docKm(v)
 		return nil

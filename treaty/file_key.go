@@ -25,7 +25,7 @@ type KeyFile struct {
 const MaxKeyFile = 1024
 
 // pkcs8Ed25519 is the DER that comes before the 32-byte seed (RFC 8410 section 7, example). It never varies, so there
-// is no ASN.1 to parse.
+// is not an ASN.1 to parse.
 var pkcs8Ed25519 = []byte{
 	0x30, 0x2e, 0x02, 0x01, 0x00, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x04, 0x22, 0x04,
 	0x20,
@@ -110,7 +110,7 @@ func (c *Card) signed() (ContentType, []byte) {
 	return TypeLocatedCard, Encode(located{c.Member, c.Address})
 }
 
-// Locate puts an address into a card, and signs it anew.
+// Locate puts an address into a card, and signs it again.
 func (c *Card) Locate(address string, treaty crypto.Signer) (err error) {
 	c.Address = address
 	if err := c.check(); err != nil {

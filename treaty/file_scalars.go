@@ -52,7 +52,7 @@ func (t *docTime) UnmarshalYAML(n *yaml.Node) error {
 		at, err := time.Parse(time.RFC3339Nano, yamltext.Time(s))
 		if err != nil {
 			if at, err = time.Parse(time.DateOnly, s); err != nil {
-				return fmt.Errorf("%q is no time: write 2026-11-23 or 2026-11-23T08:00:00Z", s)
+				return fmt.Errorf("%q is not a time: write 2026-11-23 or 2026-11-23T08:00:00Z", s)
 			}
 		}
 		if y := at.UTC().Year(); y < 1970 || y > 2261 {
@@ -85,7 +85,7 @@ func (d *docDuration) UnmarshalYAML(n *yaml.Node) error {
 	return scalar(n, func(s string) error {
 		v, err := time.ParseDuration(s)
 		if err != nil {
-			return fmt.Errorf("%q is no duration: write 500ms, 2s, 1m30s or 2h", s)
+			return fmt.Errorf("%q is not a duration: write 500ms, 2s, 1m30s or 2h", s)
 		}
 		*d = docDuration(v)
 		return nil
@@ -119,7 +119,7 @@ func ParseLength(s string) (mm int64, err error) {
 		}
 		return mm, nil
 	}
-	return 0, fmt.Errorf("%q is no length: write 15mm, 20m or 7.5km", s)
+	return 0, fmt.Errorf("%q is not a length: write 15mm, 20m or 7.5km", s)
 }
 
 // thousands matches a number that much of Europe reads as a thousand times larger. The program never writes one, since
@@ -147,7 +147,7 @@ func (c *docCalibre) UnmarshalYAML(n *yaml.Node) error {
 		number, ok := strings.CutSuffix(s, "mm")
 		v, err := strconv.ParseUint(strings.TrimSpace(number), 10, 32)
 		if !ok || err != nil || v == 0 {
-			return fmt.Errorf("%q is no calibre: write whole millimetres, 120mm", s)
+			return fmt.Errorf("%q is not a calibre: write whole millimetres, 120mm", s)
 		}
 		*c = docCalibre(v)
 		return nil
@@ -162,7 +162,7 @@ func (p *docPPM) UnmarshalYAML(n *yaml.Node) error {
 	return scalar(n, func(s string) error {
 		number, ok := strings.CutSuffix(s, "%")
 		if !ok {
-			return fmt.Errorf("%q is no percentage: write 95%%", s)
+			return fmt.Errorf("%q is not a percentage: write 95%%", s)
 		}
 		v, err := parseDecimal(strings.TrimSpace(number), 4, false)
 		if err != nil {

@@ -107,7 +107,7 @@ func kmlShape(b []byte, want string) ([]Position, error) {
 			break
 		}
 		if err != nil {
-			return nil, fmt.Errorf("it is no KML that can be read: %w", err)
+			return nil, fmt.Errorf("it is not KML that can be read: %w", err)
 		}
 		switch t := t.(type) {
 		case xml.StartElement:
@@ -132,7 +132,7 @@ func kmlShape(b []byte, want string) ([]Position, error) {
 			case name == "coordinates" && slices.Contains(open, want):
 				var text string
 				if err := d.DecodeElement(&text, &t); err != nil {
-					return nil, fmt.Errorf("it is no KML that can be read: %w", err)
+					return nil, fmt.Errorf("it is not KML that can be read: %w", err)
 				}
 				piece, err := kmlPositions(text, at)
 				if err != nil {

@@ -98,7 +98,7 @@ func TestLinesThatAreRefused(t *testing.T) {
 		{fmt.Sprintf(kml, kmlLine+kmlLine), "there twice"},
 		{fmt.Sprintf(kml, "<Point><coordinates>10.5,50</coordinates></Point>"), "has a Point, want a LineString"},
 		{`{"type":"Polygon","coordinates":[[[10,50],[11,50],[11,51],[10,50]]]}`, "truceline accord line"},
-		{fmt.Sprintf(kml, "<LineString>"), "no KML that can be read"},
+		{fmt.Sprintf(kml, "<LineString>"), "not KML that can be read"},
 	} {
 		if got, err := lineFrom(t, c[0]); err == nil || !strings.Contains(err.Error(), c[1]) {
 			t.Errorf("%s\n  gives %v, %v\n  want %q", c[0], got, err, c[1])

@@ -40,7 +40,7 @@ func (n *Network) verifyConsent(raw []byte) (Nation, error) {
 		return "", err
 	}
 	if s.Header.Type != TypeAccord {
-		return "", fmt.Errorf("%w: %q is no signature of an accord", ErrMalformed, s.Header.Type)
+		return "", fmt.Errorf("%w: %q is not a signature of an accord", ErrMalformed, s.Header.Type)
 	}
 	var c consent
 	if err := Decode(s.Payload, maxConsent, &c); err != nil {
@@ -60,7 +60,7 @@ const maxConsent = 512
 // it and trusts nothing else.
 type Founding struct {
 	Accord     []byte   `cbor:"1,keyasint"` // canonical bytes
-	Signatures [][]byte `cbor:"2,keyasint"` // COSE_Sign1 of TypeAccord, by nation, rising; fewer than all while it is gathered
+	Signatures [][]byte `cbor:"2,keyasint"` // COSE_Sign1 of TypeAccord, by nation, ascending; fewer than all while it is gathered
 }
 
 // NewFounding begins a founding document that nobody has signed yet.
@@ -100,7 +100,7 @@ func (f *Founding) Open() (net *Network, missing []Nation, err error) {
 			return nil, nil, fmt.Errorf("founding document, signature %d: %w", i, err)
 		}
 		if i > 0 && have[i-1] >= k {
-			return nil, nil, fmt.Errorf("%w: founding document: signatures are not in rising order at %s", ErrMalformed,
+			return nil, nil, fmt.Errorf("%w: founding document: signatures are not in ascending order at %s", ErrMalformed,
 				k)
 		}
 		have = append(have, k)

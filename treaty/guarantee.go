@@ -41,7 +41,7 @@ type Trigger struct {
 // Within is the span of time that counts.
 func (t *Trigger) Within() time.Duration { return time.Duration(t.WithinNs) }
 
-// Covers says whether a breach of a clause counts for the trigger.
+// Covers reports whether a breach of a clause counts for the trigger.
 func (t *Trigger) Covers(c ClauseID) bool {
 	return slices.ContainsFunc(t.Clauses, func(top ClauseID) bool {
 		return c == top || strings.HasPrefix(string(c), string(top)+".")
@@ -139,8 +139,8 @@ func (p *problems) triggers(a *Accord) {
 	p.bad(len(a.Triggers) > MaxTriggers, "%d triggers, at most %d", len(a.Triggers), MaxTriggers)
 	for i, t := range a.Triggers {
 		p.text("trigger id", t.ID, 1, MaxName)
-		p.bad(i > 0 && a.Triggers[i-1].ID >= t.ID, "triggers are not in rising order at %q", t.ID)
-		p.bad(len(t.Clauses) == 0 || !risingBy(t.Clauses), "trigger %q: clauses must be set, in rising order", t.ID)
+		p.bad(i > 0 && a.Triggers[i-1].ID >= t.ID, "triggers are not in ascending order at %q", t.ID)
+		p.bad(len(t.Clauses) == 0 || !risingBy(t.Clauses), "trigger %q: clauses must be set, in ascending order", t.ID)
 		for _, id := range t.Clauses {
 			p.bad(!slices.ContainsFunc(a.Clauses, func(c Clause) bool {
 				return c.ID == id

@@ -43,7 +43,7 @@ type HarmSource string
 // HarmSources are all that there are.
 var HarmSources = []HarmSource{"own-patrol", "own-medics", "mission", "authorities", "party", "witnesses", "media"}
 
-// Own says whether it is the nation's own people.
+// Own reports whether it is the nation's own people.
 func (s HarmSource) Own() bool { return strings.HasPrefix(string(s), "own-") }
 
 // maxHarm bounds a number: a war has more, an event has not.

@@ -8,7 +8,7 @@ type Head struct {
 	// Term is the leader's Raft term.
 	Term uint64 `cbor:"1,keyasint"`
 	// Start is a random name of the run of the leader's process, so that two runs are told apart. A node that
-	// was restored from a backup may stand in a term again and order something else: that is no lie, and does not
+	// was restored from a backup may stand in a term again and order something else: that is not a lie, and does not
 	// convict.
 	Start Hash `cbor:"2,keyasint"`
 	// Index is the Raft entry that Chain ends with.
@@ -25,7 +25,7 @@ func (h *Head) Check() error {
 	return nil
 }
 
-// Contradicts says whether no honest leader can have said both: it orders one thing at one place, once.
+// Contradicts reports whether no honest leader can have said both: it orders one thing at one place, once.
 func (h *Head) Contradicts(o Head) bool {
 	return h.Term == o.Term && h.Start == o.Start && h.Index == o.Index && h.Chain != o.Chain
 }
@@ -39,7 +39,7 @@ func ParseHead(raw []byte) (s *Signed, h Head, err error) {
 		return nil, h, err
 	}
 	if s.Header.Type != TypeHead {
-		return nil, h, fmt.Errorf("%w: %q is no head", ErrMalformed, s.Header.Type)
+		return nil, h, fmt.Errorf("%w: %q is not a head", ErrMalformed, s.Header.Type)
 	}
 	if err = Decode(s.Payload, MaxHead, &h); err == nil {
 		err = h.Check()

@@ -27,7 +27,7 @@ func (c RunningCount) Add(id Hash) RunningCount {
 	return RunningCount{Count: c.Count + 1, Hash: HashOf(append(c.Hash[:len(c.Hash):len(c.Hash)], id[:]...))}
 }
 
-// Check says whether the two parts fit: a count of none has no hash.
+// Check reports whether the two parts fit: a count of none has no hash.
 func (c RunningCount) Check() error {
 	if (c.Count == 0) != c.Hash.IsZero() {
 		return fmt.Errorf("%w: a running count has a hash exactly when it counts something", ErrMalformed)

@@ -16,7 +16,7 @@ type Hash [32]byte
 // HashOf is SHA-256 of b.
 func HashOf(b []byte) Hash { return sha256.Sum256(b) }
 
-// IsZero says whether h names nothing.
+// IsZero reports whether h names nothing.
 func (h Hash) IsZero() bool { return h == Hash{} }
 
 // String is lower-case hexadecimal, 64 characters.
@@ -48,7 +48,7 @@ func ParseHash(s string) (h Hash, err error) {
 // Nation is a guarantor: an ISO 3166-1 alpha-3 code such as "POL". One node, one vote.
 type Nation string
 
-// Valid says whether n is three capital letters.
+// Valid reports whether n is three capital letters.
 func (n Nation) Valid() bool {
 	if len(n) != 3 {
 		return false
@@ -90,7 +90,7 @@ func (t Time) MarshalText() ([]byte, error) { return []byte(t.String()), nil }
 func (t *Time) UnmarshalText(b []byte) error {
 	s, err := time.Parse(time.RFC3339Nano, yamltext.Time(string(b)))
 	if err != nil {
-		return fmt.Errorf("%w: %.40q is no time such as 2026-03-01T12:00:00Z: date, time, then Z for UTC or an offset such as +02:00", ErrMalformed, b)
+		return fmt.Errorf("%w: %.40q is not a time such as 2026-03-01T12:00:00Z: date, time, then Z for UTC or an offset such as +02:00", ErrMalformed, b)
 	}
 	if y := s.Year(); y < 1971 || y > 2200 {
 		return fmt.Errorf("%w: time %s is outside the years 1971 to 2200", ErrMalformed, b)

@@ -81,7 +81,7 @@ func (n *Network) Follow(l *Link) (next *Network, confirmed bool, err error) {
 		return next, false, n.handedOver(l, next.Digest)
 	}
 	if _, _, err := VerifyEntry(l.Entry, l.Proof, n.Policy()); err != nil {
-		return nil, false, fmt.Errorf("what the ledger of accord %s says of its successor: %w", n.Digest.Short(), err)
+		return nil, false, fmt.Errorf("the successor entry of accord %s: %w", n.Digest.Short(), err)
 	}
 	s, err := n.ParseSuccessor(l.Entry)
 	if err != nil {

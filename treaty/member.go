@@ -80,9 +80,9 @@ func (p *problems) keys(m Member, seen map[string]string) {
 		p.bad(known && len(k.Public) != size, "%s: %s key has %d bytes, %s has %d", m.Nation, k.Role, len(k.Public),
 			k.Kind, size)
 		p.bad(i > 0 && (m.Keys[i-1].Role > k.Role || m.Keys[i-1].Role == k.Role && m.Keys[i-1].Kind >= k.Kind),
-			"%s: keys are not in rising order of role and kind", m.Nation)
+			"%s: keys are not in ascending order of role and kind", m.Nation)
 		p.bad(k.Kind == KindEd25519 && !soundKey(k.Public),
-			"%s: the %s key is no Ed25519 public key that one holder alone can sign for", m.Nation, k.Role)
+			"%s: the %s key is not an Ed25519 public key that one holder alone can sign for", m.Nation, k.Role)
 		who := fmt.Sprintf("%s's %s key", m.Nation, k.Role)
 		if other, twice := seen[string(k.Public)]; twice {
 			p.bad(true, "%s is also %s: every role of every nation has its own key", who, other)
@@ -97,7 +97,7 @@ func (p *problems) keys(m Member, seen map[string]string) {
 	}
 }
 
-// soundKey says whether an Ed25519 public key is a point of the curve, and not one of the few of small order, under
+// soundKey reports whether an Ed25519 public key is a point of the curve, and not one of the few of small order, under
 // which anybody can make signatures that hold (zip215_test.go shows one).
 func soundKey(public []byte) bool {
 	var y curve.CompressedEdwardsY

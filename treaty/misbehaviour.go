@@ -30,7 +30,7 @@ var misbehaviourNames = names{"", "votes", "attestations", "seals", "heads", "re
 
 func (k MisbehaviourKind) String() string { return misbehaviourNames.text(uint8(k)) }
 
-// Valid says whether this is a kind.
+// Valid reports whether this is a kind.
 func (k MisbehaviourKind) Valid() bool                  { return k >= TwoVotes && k <= Censorship }
 func (k MisbehaviourKind) MarshalText() ([]byte, error) { return []byte(k.String()), nil }
 func (k *MisbehaviourKind) UnmarshalText(b []byte) error {
@@ -44,7 +44,7 @@ func (k *MisbehaviourKind) UnmarshalText(b []byte) error {
 type Misbehaviour struct {
 	Accused Nation           `cbor:"1,keyasint" json:"accused"`
 	Kind    MisbehaviourKind `cbor:"2,keyasint" json:"kind"`
-	// Statements are the two signed messages as their author made them, in rising order of their bytes; of Censorship
+	// Statements are the two signed messages as their author made them, in ascending order of their bytes; of Censorship
 	// the receipt, the vote and the Omission.
 	Statements [][]byte `cbor:"3,keyasint" json:"statements"`
 }
@@ -87,7 +87,7 @@ func (m *Misbehaviour) Check() error {
 		return fmt.Errorf("%w: statements of %d bytes, at most %d", ErrTooLarge, size, MaxStatements)
 	}
 	if a, b := m.Statements[0], m.Statements[1]; len(a) == 0 || m.Kind != Censorship && bytes.Compare(a, b) >= 0 {
-		return fmt.Errorf("%w: statements are not in rising order", ErrMalformed)
+		return fmt.Errorf("%w: statements are not in ascending order", ErrMalformed)
 	}
 	return nil
 }

@@ -14,7 +14,7 @@ type Proven struct {
 	Text string
 }
 
-// CheckMisbehaviour says whether the statements convict the accused: both are signed by it under this accord, and no
+// CheckMisbehaviour reports whether the statements convict the accused: both are signed by it under this accord, and no
 // node that keeps the rules makes both. It is a pure function of the record and the accord. Identical repeats, and
 // other signatures over the same words, contradict nothing.
 // Errors: ErrMalformed, ErrTooLarge, ErrWrongAccord, ErrUnknownNation, ErrBadSignature, ErrNoConflict.
@@ -72,7 +72,7 @@ func parseVote(raw []byte) (*Signed, Vote, error) {
 		return nil, v, err
 	}
 	if s.Header.Type != TypeVote {
-		return nil, v, fmt.Errorf("%w: %q is no vote", ErrMalformed, s.Header.Type)
+		return nil, v, fmt.Errorf("%w: %q is not a vote", ErrMalformed, s.Header.Type)
 	}
 	if err := Decode(s.Payload, MaxHead, &v); err != nil {
 		return nil, v, fmt.Errorf("vote: %w", err)

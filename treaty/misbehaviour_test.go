@@ -124,7 +124,7 @@ func TestCheckMisbehaviour(t *testing.T) {
 		{"two seals", treaty.TwoSeals, bel.seal(3, 5, "x", "p"), bel.seal(4, 5, "y", "q"), nil},
 		{"a seal and silence", treaty.TwoSeals, bel.seal(3, 5, "x", "p"), bel.record(4, &treaty.Seal{Window: 5}), nil},
 		{
-			"one seal, chained anew", treaty.TwoSeals, bel.seal(3, 5, "x", "p"), bel.seal(4, 5, "x", "q"),
+			"one seal, chained again", treaty.TwoSeals, bel.seal(3, 5, "x", "p"), bel.seal(4, 5, "x", "q"),
 			treaty.ErrNoConflict,
 		},
 		{

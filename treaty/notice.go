@@ -157,7 +157,7 @@ func countFilings(filings []Filing, through Time, need int) []CountedNotice {
 	return out
 }
 
-// inSpan says whether t lies in [from, until); until 0 is for ever.
+// inSpan reports whether t lies in [from, until); until 0 is for ever.
 func inSpan(from, until, t Time) bool { return t >= from && (until == 0 || t < until) }
 
 func (n Notice) compare(o Notice) int {

@@ -160,7 +160,7 @@ func (n *Network) VerifyCosigned(cs []*Cosignature) error {
 	}
 	for i, c := range cs {
 		if c == nil || c.Size != cs[0].Size || c.Root != cs[0].Root || i > 0 && cs[i-1].Nation >= c.Nation {
-			return fmt.Errorf("%w: cosignatures of different checkpoints, or not by nation, rising", ErrMalformed)
+			return fmt.Errorf("%w: cosignatures of different checkpoints, or not in ascending order of nation", ErrMalformed)
 		}
 	}
 	for _, c := range cs {

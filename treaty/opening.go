@@ -130,7 +130,7 @@ func (o *Opening) leaf() int64 {
 	return 2 * int64(o.Index)
 }
 
-// CheckOpening says whether what an opening shows is in the batch that s has sealed.
+// CheckOpening reports whether what an opening shows is in the batch that s has sealed.
 func (s *Seal) CheckOpening(o *Opening) error {
 	if s.Root.IsZero() {
 		return fmt.Errorf("%w: this seal has no root to open single detections by", ErrMalformed)

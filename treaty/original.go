@@ -50,7 +50,7 @@ func (d *Detection) SelfReported() bool { return slices.Contains(d.Originals, se
 const MaxOriginals = 8
 
 // AddOriginal adds what the source said. It never makes a detection that Check refuses: text that is too long is cut
-// and ends in "…", and what is no text (not UTF-8, control characters) or one too many is left out. The raw bytes have
+// and ends in "…", and what is not text (not UTF-8, control characters) or one too many is left out. The raw bytes have
 // it all.
 func (d *Detection) AddOriginal(o Original) {
 	const more = "…"

@@ -45,7 +45,7 @@ type Covariance struct {
 // maxSigmaMm bounds a standard deviation of a position: 1,000 km. Its square fits in an int64.
 const maxSigmaMm = 1_000_000_000
 
-// Check refuses what is no covariance. Products stay below 2^126; the comparison is done in floats, with room.
+// Check refuses what is not a covariance. Products stay below 2^126; the comparison is done in floats, with room.
 func (c Covariance) Check() error {
 	if c.EE <= 0 || c.NN <= 0 || c.EE > maxSigmaMm*maxSigmaMm || c.NN > maxSigmaMm*maxSigmaMm {
 		return fmt.Errorf("%w: covariance diagonal %d, %d mm^2", ErrMalformed, c.EE, c.NN)

@@ -30,11 +30,11 @@ func (r *Receipt) Check() error {
 	return nil
 }
 
-// Bound says whether a nation that gave the receipt must not vote for a checkpoint that leaves the record out: it ends
+// Bound reports whether a nation that gave the receipt must not vote for a checkpoint that leaves the record out: it ends
 // with an entry of the receipt's term, no earlier than By.
 func (r *Receipt) Bound(c Checkpoint) bool { return c.Term == r.Term && c.Index >= r.By }
 
-// Own says whether a vote says that its nation has applied the checkpoint itself: a prepare in round 0. In later
+// Own reports whether a vote says that its nation has applied the checkpoint itself: a prepare in round 0. In later
 // rounds, and with a commit, an honest nation may follow q others to an order that it never had.
 func (v *Vote) Own() bool { return v.Step == StepPrepare && v.Round == 0 }
 
@@ -47,7 +47,7 @@ func ParseReceipt(raw []byte) (s *Signed, r Receipt, err error) {
 		return nil, r, err
 	}
 	if s.Header.Type != TypeReceipt {
-		return nil, r, fmt.Errorf("%w: %q is no receipt", ErrMalformed, s.Header.Type)
+		return nil, r, fmt.Errorf("%w: %q is not a receipt", ErrMalformed, s.Header.Type)
 	}
 	if err = Decode(s.Payload, MaxReceipt, &r); err == nil {
 		err = r.Check()
@@ -85,7 +85,7 @@ func ParseOmission(raw []byte) (*Omission, error) {
 	return o, nil
 }
 
-// checkOmission says whether a ledger provably leaves a leaf out.
+// checkOmission reports whether a ledger provably leaves a leaf out.
 func (n *Network) checkOmission(o *Omission, small Checkpoint, leaf Hash) error {
 	c := &o.Certificate
 	if err := checkVoteTarget(c.Height, c.Round, c.Checkpoint); err != nil {
@@ -100,7 +100,7 @@ func (n *Network) checkOmission(o *Omission, small Checkpoint, leaf Hash) error 
 		return fmt.Errorf("%w: the record is not there: %v", ErrNoConflict, err)
 	}
 	if err := tlog.CheckTree(proofHashes(o.Tree), large, root, int64(small.Size), tlog.Hash(small.Root)); err != nil {
-		return fmt.Errorf("%w: the ledger voted for is no prefix of the certified one: %v", ErrNoConflict, err)
+		return fmt.Errorf("%w: the ledger voted for is not a prefix of the certified one: %v", ErrNoConflict, err)
 	}
 	return n.VerifyCertificate(c)
 }

@@ -181,7 +181,7 @@ func parseRecord(raw []byte, known map[string]Header) (*Record, error) {
 	r := &Record{Signed: s, ID: HashOf(raw), Nation: s.Header.Claims.Issuer, Seq: p.Seq, Time: p.Time}
 	place, ok := places[s.Header.Type]
 	if !ok {
-		return nil, fmt.Errorf("%w: %q is no record type", ErrMalformed, s.Header.Type)
+		return nil, fmt.Errorf("%w: %q is not a record type", ErrMalformed, s.Header.Type)
 	}
 	body := place.make(r)
 	if err := Decode(p.Body, MaxPayload, body); err != nil {

@@ -20,7 +20,7 @@ var refusals = []struct{ name, hex string }{
 	{"indefinite text", "a1027f6161ff"},
 	{"key twice", "a2026161026161"},
 	{"key twice, other value", "a2026161026162"},
-	{"keys not in rising order", "a202616101" + "5820" + strings.Repeat("11", 32)},
+	{"keys not in ascending order", "a202616101" + "5820" + strings.Repeat("11", 32)},
 	{"half float", "a102f93c00"},
 	{"float", "a102fa3f800000"},
 	{"null", "a102f6"},

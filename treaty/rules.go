@@ -48,7 +48,7 @@ func (k *ExceptionKind) UnmarshalText(b []byte) error {
 	return err
 }
 
-// Allows says whether the exception makes the act lawful. The other kind rests on what a party claims about the other
+// Allows reports whether the exception makes the act lawful. The other kind rests on what a party claims about the other
 // side, which geometry cannot check: it makes a matter INCONCLUSIVE, never NO_BREACH.
 func (k ExceptionKind) Allows() bool { return k != ExceptReturnFire }
 
@@ -83,7 +83,7 @@ func (p *problems) weapons(ws []Weapon) map[string]bool {
 	for i, w := range ws {
 		p.text("weapon id", w.ID, 1, MaxName)
 		p.text("weapon name", w.Name, 1, MaxName)
-		p.bad(i > 0 && ws[i-1].ID >= w.ID, "weapons are not in rising order at %q", w.ID)
+		p.bad(i > 0 && ws[i-1].ID >= w.ID, "weapons are not in ascending order at %q", w.ID)
 		p.bad(len(w.Classes) == 0, "weapon %q: classes must be set", w.ID)
 		p.classes("weapon "+w.ID, w.Classes)
 		p.bad(w.FromMm > maxCalibreMm || w.BelowMm > maxCalibreMm || w.BelowMm != 0 && w.BelowMm <= w.FromMm,
@@ -94,7 +94,7 @@ func (p *problems) weapons(ws []Weapon) map[string]bool {
 }
 
 func (p *problems) classes(what string, cs []EventClass) {
-	p.bad(!risingBy(cs), "%s: classes must be in rising order", what)
+	p.bad(!risingBy(cs), "%s: classes must be in ascending order", what)
 	p.bad(slices.ContainsFunc(cs, func(k EventClass) bool { return !k.Valid() }), "%s: unknown class", what)
 }
 
@@ -104,7 +104,7 @@ func (p *problems) clauses(cs []Clause, zones map[string]ZoneKind, weapons map[s
 	for i, c := range cs {
 		p.text("clause id", string(c.ID), 1, MaxName)
 		p.text("clause text", c.Text, 1, MaxText)
-		p.bad(i > 0 && cs[i-1].ID >= c.ID, "clauses are not in rising order at %q", c.ID)
+		p.bad(i > 0 && cs[i-1].ID >= c.ID, "clauses are not in ascending order at %q", c.ID)
 		p.bad(c.ID.Parent() != "" && !have[c.ID.Parent()], "clause %q has no parent %q", c.ID, c.ID.Parent())
 		p.bad(!c.Act.Valid(), "clause %q has no act", c.ID)
 		p.bad(c.namesNoWeapon() && !c.Act.IsFlight(), "clause %q: classes or weapons must be set", c.ID)
@@ -112,8 +112,8 @@ func (p *problems) clauses(cs []Clause, zones map[string]ZoneKind, weapons map[s
 		p.bad(c.WithinMm < 0 || c.WithinMm > maxSigmaMm, "clause %q: within_mm %d", c.ID, c.WithinMm)
 		p.bad(c.Severity > 5, "clause %q: severity %d, must be 0 to 5", c.ID, c.Severity)
 		p.span("clause "+string(c.ID), c.From, c.Until)
-		p.bad(!risingBy(c.Zones) || !risingBy(c.ExceptIn), "clause %q: zones are not in rising order", c.ID)
-		p.bad(!risingBy(c.Weapons), "clause %q: weapons are not in rising order", c.ID)
+		p.bad(!risingBy(c.Zones) || !risingBy(c.ExceptIn), "clause %q: zones are not in ascending order", c.ID)
+		p.bad(!risingBy(c.Weapons), "clause %q: weapons are not in ascending order", c.ID)
 		for _, z := range c.Zones {
 			p.bad(zones[z] == 0, "clause %q names unknown zone %q", c.ID, z)
 		}
@@ -133,7 +133,7 @@ func (p *problems) clauses(cs []Clause, zones map[string]ZoneKind, weapons map[s
 
 func (p *problems) exception(id ClauseID, e Exception, zones map[string]ZoneKind) {
 	p.bad(!e.Kind.Valid(), "clause %q: an exception has no kind", id)
-	p.bad(!risingBy(e.Zones), "clause %q: exception %s: zones are not in rising order", id, e.Kind)
+	p.bad(!risingBy(e.Zones), "clause %q: exception %s: zones are not in ascending order", id, e.Kind)
 	for _, z := range e.Zones {
 		p.bad(zones[z] == 0, "clause %q: exception %s names unknown zone %q", id, e.Kind, z)
 	}

@@ -16,10 +16,9 @@ const (
 	// NewestRules is the newest set of rules that this program reads. It reads all before it too; 0 is that of accords
 	// that name none.
 	NewestRules = 2
-	// DefaultRules is the set that new accords name, and the newest that is released. A released set never changes: two
-	// versions of the program would count one ledger differently. Later sets may still change, so only exercises run
-	// under them.
-	DefaultRules = 1
+	// DefaultRules is the set that new accords name. A released set never changes: two versions of the program would
+	// count one ledger differently.
+	DefaultRules = 2
 )
 
 // SealsHaveRoots reports whether a seal commits to a tree over its detections, so that one can be opened without the
@@ -118,7 +117,7 @@ func (b *Batch) CheckRules(p Policy) error {
 	return nil
 }
 
-// CheckRules says whether a record says what the accord's rules have, and no more: programs that know only these do not
+// CheckRules reports whether a record says what the accord's rules have, and no more: programs that know only these do not
 // read the rest.
 func (r *Record) CheckRules(p Policy) error {
 	if r.Seal != nil && r.Seal.Root.IsZero() != (r.Seal.Count == 0 || !p.SealsHaveRoots()) {
@@ -154,23 +153,7 @@ var ErrUnknownRules = errors.New("unknown rules")
 
 // CheckRules reports whether this program knows the accord's rules. Without them nobody may run a node, sign, support
 // or found anything under it.
-func (a *Accord) CheckRules() error {
-	set := a.Policy.Rules
-	if set > a.NewestRules() && set <= NewestRules {
-		return fmt.Errorf("%w: in this version of truceline rules %d are a draft, for exercises only: "+
-			"make the accord an exercise, or write `rules: %d` and remove what needs rules 2", ErrUnknownRules, set,
-			DefaultRules)
-	}
-	return checkRules(set)
-}
-
-// NewestRules returns the newest set of rules under which this program runs the accord or a successor of it.
-func (a *Accord) NewestRules() uint32 {
-	if a.Exercise {
-		return NewestRules
-	}
-	return DefaultRules
-}
+func (a *Accord) CheckRules() error { return checkRules(a.Policy.Rules) }
 
 func checkRules(set uint32) error {
 	if set <= NewestRules {

@@ -85,7 +85,7 @@ func TestRecordAgainstRules(t *testing.T) {
 	}
 }
 
-// What a later accord may have besides is no misspelling of its authors.
+// What a later accord may have besides is not a misspelling of its authors.
 func TestUnknownRulesComeFirst(t *testing.T) {
 	a := treatytest.Accord(4, later)
 	var fields map[int]any

@@ -70,7 +70,7 @@ type ZoneSet [MaxZones / 64]uint64
 // Add puts zone i into the set.
 func (s *ZoneSet) Add(i int) { s[i/64] |= 1 << (i % 64) }
 
-// Has says whether zone i is in the set.
+// Has reports whether zone i is in the set.
 func (s *ZoneSet) Has(i int) bool { return s[i/64]&(1<<(i%64)) != 0 }
 
 // Charge is what one clause says about a conduct. Area is the odds that the place is one where the clause binds whoever
@@ -193,7 +193,7 @@ func (r *Rules) mergeSpots(places []Spot) []Spot {
 	return out
 }
 
-// shownBy says whether somebody who does one act thereby does what a clause forbids: who fires a weapon shows that it
+// shownBy reports whether somebody who does one act thereby does what a clause forbids: who fires a weapon shows that it
 // is there, and who crosses the line moves.
 func (a Act) shownBy(did Act) bool {
 	switch did {
@@ -244,7 +244,7 @@ func (c *Conduct) faultOdds(s *Spot, x int) PPB {
 	return c.Owner[x]
 }
 
-// binds says whether a clause, and all above it, bind a party at a spot.
+// binds reports whether a clause, and all above it, bind a party at a spot.
 func (r *Rules) binds(chain []resolvedClause, s *Spot, x int, t Time) bool {
 	for i := range chain {
 		p := &chain[i]
@@ -260,7 +260,7 @@ func (r *Rules) binds(chain []resolvedClause, s *Spot, x int, t Time) bool {
 	return true
 }
 
-// anyIn says whether a spot lies in one of some zones that binds a party.
+// anyIn reports whether a spot lies in one of some zones that binds a party.
 func (r *Rules) anyIn(zones []int, s *Spot, x int, t Time) bool {
 	for _, i := range zones {
 		z := &r.accord.Zones[i]
@@ -271,7 +271,7 @@ func (r *Rules) anyIn(zones []int, s *Spot, x int, t Time) bool {
 	return false
 }
 
-// holds says whether a spot lies in a zone at a time.
+// holds reports whether a spot lies in a zone at a time.
 func (z *Zone) holds(i int, s *Spot, t Time) bool {
 	if z.Band == nil {
 		return s.Rings.Has(i)
@@ -279,7 +279,7 @@ func (z *Zone) holds(i int, s *Spot, t Time) bool {
 	return inSpan(z.From, z.Until, t) && s.LineMm >= z.Band.FromMm && s.LineMm < z.Band.ToMm
 }
 
-// exceptionAt says whether an exception allows what a party did at a spot, or is claimed for it.
+// exceptionAt reports whether an exception allows what a party did at a spot, or is claimed for it.
 func (r *Rules) exceptionAt(
 	chain []resolvedClause, s *Spot, x int, c *Conduct, d *Docket, notices []CountedNotice,
 ) (allowed, claimed bool) {
@@ -315,7 +315,7 @@ func (e *Exception) due(t Time) Time {
 	return t + Time(e.AfterNs)
 }
 
-// hasNotice says whether a notice that counts covers what a party did at a spot.
+// hasNotice reports whether a notice that counts covers what a party did at a spot.
 func (r *Rules) hasNotice(e *Exception, s *Spot, x int, t Time, notices []CountedNotice) bool {
 	for i := range notices {
 		n := &notices[i].Notice

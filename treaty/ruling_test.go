@@ -390,17 +390,17 @@ func TestNoticeFlood(t *testing.T) {
 // Would catch a rule pack that cannot be meant, accepted into signed bytes.
 func TestRefusesRules(t *testing.T) {
 	for want, change := range map[string]func(a *treaty.Accord){
-		"ring and a band":        func(a *treaty.Accord) { a.Zones[0].Ring = a.Zones[2].Ring },
-		"a band goes from":       func(a *treaty.Accord) { a.Zones[0].Band.FromMm = 25_000_000 },
-		"unknown weapon":         func(a *treaty.Accord) { a.Clauses[3].Weapons[0] = "cannons" },
-		"from comes before":      func(a *treaty.Accord) { a.Weapons[0].BelowMm = 100 },
-		"not in rising order at": func(a *treaty.Accord) { a.Weapons[0].ID = "z" },
-		"classes must be set":    func(a *treaty.Accord) { a.Weapons[0].Classes = nil },
-		"classes or weapons":     func(a *treaty.Accord) { a.Clauses[3].Weapons = nil },
-		"unknown class":          func(a *treaty.Accord) { a.Weapons[0].Classes[0] = 99 },
-		"by kind, one of each":   func(a *treaty.Accord) { a.Clauses[3].Exceptions[1] = a.Clauses[3].Exceptions[0] },
-		"names unknown zone":     func(a *treaty.Accord) { a.Clauses[3].Exceptions[0].Zones[0] = "moon" },
-		"either notice_ahead":    func(a *treaty.Accord) { a.Clauses[3].Exceptions[0].AfterNs = 1 },
+		"ring and a band":           func(a *treaty.Accord) { a.Zones[0].Ring = a.Zones[2].Ring },
+		"a band goes from":          func(a *treaty.Accord) { a.Zones[0].Band.FromMm = 25_000_000 },
+		"unknown weapon":            func(a *treaty.Accord) { a.Clauses[3].Weapons[0] = "cannons" },
+		"from comes before":         func(a *treaty.Accord) { a.Weapons[0].BelowMm = 100 },
+		"not in ascending order at": func(a *treaty.Accord) { a.Weapons[0].ID = "z" },
+		"classes must be set":       func(a *treaty.Accord) { a.Weapons[0].Classes = nil },
+		"classes or weapons":        func(a *treaty.Accord) { a.Clauses[3].Weapons = nil },
+		"unknown class":             func(a *treaty.Accord) { a.Weapons[0].Classes[0] = 99 },
+		"by kind, one of each":      func(a *treaty.Accord) { a.Clauses[3].Exceptions[1] = a.Clauses[3].Exceptions[0] },
+		"names unknown zone":        func(a *treaty.Accord) { a.Clauses[3].Exceptions[0].Zones[0] = "moon" },
+		"either notice_ahead":       func(a *treaty.Accord) { a.Clauses[3].Exceptions[0].AfterNs = 1 },
 		"give notice_after": func(a *treaty.Accord) {
 			a.Clauses[3].Exceptions[1] = treaty.Exception{Kind: treaty.ExceptReturnFire, AheadNs: 1}
 		},

@@ -29,8 +29,8 @@ func (a *Accord) CheckFollows(before *Accord) error {
 	} else {
 		p.bad(a.Follows != digest, "it follows accord %s, and this is accord %s", a.Follows.Short(), digest.Short())
 	}
-	p.bad(a.Exercise && !before.Exercise, "it is an exercise and follows an accord that is none")
-	p.bad(!a.Exercise && before.Exercise, "it is no exercise and follows one")
+	p.bad(a.Exercise && !before.Exercise, "it is an exercise and follows an accord that is not one")
+	p.bad(!a.Exercise && before.Exercise, "it is not an exercise and follows one")
 	p.bad(a.Epoch != before.Epoch+1, "its epoch is %d, must be %d: one more than that of the accord before", a.Epoch,
 		before.Epoch+1)
 	p.bad(a.Founded <= before.Founded, "it is founded at %s, and the accord before not earlier, at %s", a.Founded,

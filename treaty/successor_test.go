@@ -38,7 +38,7 @@ func TestCheckFollows(t *testing.T) {
 		}, "it follows accord " + h("other").Short()},
 		"no exercise any more": {4, func(a *treaty.Accord) {
 			a.Exercise, a.Origin = false, "line/2"
-		}, "it is no exercise and follows one"},
+		}, "it is not an exercise and follows one"},
 		"the same ledger":   {4, func(a *treaty.Accord) { a.Origin = before.Origin }, "origin"},
 		"an epoch left out": {4, func(a *treaty.Accord) { a.Epoch++ }, "its epoch is 3, must be 2"},
 		"before its time":   {4, func(a *treaty.Accord) { a.Founded = before.Founded }, "not earlier"},

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -160,6 +161,45 @@ func certificate(f *treatytest.Fixture, step treaty.Step, cp treaty.Checkpoint, 
 	return c
 }
 
+// rules2Vectors have the fields that rules 2 add.
+func rules2Vectors() []vector {
+	f := treatytest.NewWith(7, func(a *treaty.Accord) {
+		watched(a)
+		a.Policy.Rules, a.Policy.Publish = 2, treaty.PublishFindings
+		a.Lines = append(a.Lines, treaty.Line{
+			From: treatytest.Founded, SigmaMm: 20_000, BorderOf: "A",
+			Vertices: []treaty.Position{{LatE7: 49e7, LonE7: 39e7}, {LatE7: 49e7, LonE7: 37e7}},
+		})
+		a.Flights = []treaty.FlightLimit{{Kind: treaty.FlightSmallDrone, OpenForNs: int64(time.Hour), OpenWithinMm: 20e6}}
+		a.Translations = []treaty.Translation{{Language: "uk", Of: "parties", ID: "A", Text: "Північ"}}
+	})
+	flight := &treaty.Flight{
+		Act: treaty.ActStrike, Kind: treaty.FlightSmallDrone, CameFrom: "B", Towards: "A", Passage: h("passage"),
+		Path: slices.Repeat([]treaty.Position{there}, treaty.PathPoints),
+	}
+	assessment, verdict, seen := fullAssessment(), fullVerdict(), detections()[6]
+	assessment.Class, assessment.Flight = treaty.ClassDroneStrike, flight
+	verdict.Class, verdict.Flight, verdict.Independent = treaty.ClassDroneStrike, flight, nil
+	verdict.Witnesses, verdict.UncertaintyM, verdict.Case = 2, 40, h("case")
+	seen.Class, seen.NotFiring = treaty.ClassArtillery, true
+	reader := treatytest.New(4) // the network under which decoders read the vectors
+	record := func(b treaty.Body) []byte { return must(reader.Signers["BEL"].SignRecord(1, at, b)).Raw() }
+	return []vector{
+		{"accord-rules-2", "accord", treaty.Encode(f.Net.Accord)},
+		{"policy-rules-2.text", "", f.Net.Policy()},
+		{"batch-rules-2", "batch", treaty.Encode(&treaty.Batch{
+			Accord: f.Net.Digest, Nation: "BEL", Window: treaty.WindowOf(at, 2e9), Salt: h("salt"),
+			Detections: []treaty.Detection{seen},
+		})},
+		{"record-attestation-flight", "record-attestation", record(&treaty.Attestation{Incident: h("incident"), Assessment: assessment})},
+		{"record-remark-earlier", "record-remark", record(&treaty.Remark{
+			About: h("verdict"), Text: "It was a quarry.", Withdraws: fullVerdict(),
+			Earlier: &treaty.EarlierAccord{Digest: h("earlier"), Epoch: 1},
+		})},
+		{"verdict-entry-rules-2", "verdict-entry", reader.Net.VerdictEntry(verdict)},
+	}
+}
+
 // vectors are one of everything, the same every time: keys and signatures are deterministic.
 func vectors(t testing.TB) []vector {
 	f := treatytest.New(4)
@@ -179,7 +219,7 @@ func vectors(t testing.TB) []vector {
 	anchor := treaty.Anchor{Earlier: treaty.EarlierAccord{Digest: h("earlier"), Epoch: 1}, Size: 9, Root: h("root")}
 	anchored := f.Net.AnchoredEntry(&treaty.Anchored{Anchor: anchor, Nations: f.Net.Nations()[:3], LedgerTime: at})
 	request := must(s.SignRecord(7, at, &treaty.Request{Party: "B", Text: "What was that?"}))
-	return []vector{
+	return append(rules2Vectors(), []vector{
 		{"record-anchor", "record-anchor", record(11, &anchor)},
 		{"anchored-entry", "anchored-entry", anchored},
 		{"anchor-proof", "anchor-proof", treaty.Encode(&treaty.AnchorProof{
@@ -249,7 +289,7 @@ func vectors(t testing.TB) []vector {
 		{"card.text", "", must(treaty.MakeCard("BEL", "Belgium", f.Keys["BEL"].Treaty, f.Keys["BEL"].Cosign, f.Keys["BEL"].Node)).Encode()},
 		{"keyfile.text", "", (&treaty.KeyFile{Nation: "BEL", Role: treaty.RoleTreaty, Private: f.Keys["BEL"].Treaty}).Encode()},
 		{"accordfile.text", "", treaty.FormatAccordYAML(richAccord(4))},
-	}
+	}...)
 }
 
 // file is the vector as it is kept: text as it is, bytes in hexadecimal with their rule and SHA-256.

@@ -30,7 +30,7 @@ type Verdict struct {
 	Likelihood PPM        `cbor:"9,keyasint" json:"likelihood_ppm"`
 	Confidence Confidence `cbor:"10,keyasint" json:"confidence"`
 	Attesters  []Nation   `cbor:"11,keyasint" json:"attesters"` // agree with the outcome, rising
-	Dissents   []Dissent  `cbor:"12,keyasint" json:"dissents"`  // by nation, rising
+	Dissents   []Dissent  `cbor:"12,keyasint" json:"dissents"`  // by nation, ascending
 	Missing    []Nation   `cbor:"13,keyasint" json:"missing"`   // have not attested, rising
 	// Independent are the nations whose evidence carries the finding and was sealed before it could be copied, rising.
 	Independent []Nation   `cbor:"14,keyasint" json:"independent"`
@@ -42,7 +42,7 @@ type Verdict struct {
 	Exercise   bool `cbor:"19,keyasint,omitempty" json:"exercise,omitempty"`
 	// Summary is one plain sentence in English.
 	Summary string `cbor:"20,keyasint" json:"summary"`
-	// Withdrawn, under rules 1: this is no new finding, but a quorum (Attesters) no longer stands by the one that it
+	// Withdrawn, under rules 1: this is not a new finding, but a quorum (Attesters) no longer stands by the one that it
 	// supersedes.
 	Withdrawn bool `cbor:"21,keyasint,omitempty" json:"withdrawn,omitempty"`
 	// EarlierAccord, under rules 2, is set if the withdrawn finding and its incident are in an earlier accord's ledger.
@@ -74,7 +74,7 @@ func (v *Verdict) Word() string {
 	return v.Outcome.String()
 }
 
-// SameAct says whether verdicts in the ledgers of two accords that follow each other may be about one act, near the
+// SameAct reports whether verdicts in the ledgers of two accords that follow each other may be about one act, near the
 // change: within a second and about a kilometre. Who counts both ledgers counts it once. Of two acts as near as that
 // the second meets no trigger that the first does not.
 func (v *Verdict) SameAct(w *Verdict) bool {

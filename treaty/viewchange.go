@@ -31,7 +31,7 @@ func ParseViewChange(raw []byte) (s *Signed, c ViewChange, err error) {
 		return nil, c, err
 	}
 	if s.Header.Type != TypeViewChange {
-		return nil, c, fmt.Errorf("%w: %q is no view change", ErrMalformed, s.Header.Type)
+		return nil, c, fmt.Errorf("%w: %q is not a view change", ErrMalformed, s.Header.Type)
 	}
 	if err = Decode(s.Payload, MaxViewChange, &c); err == nil {
 		err = c.Check()

@@ -54,7 +54,7 @@ type Certificate struct {
 	Round      uint64     `cbor:"2,keyasint"`
 	Step       Step       `cbor:"3,keyasint"`
 	Checkpoint Checkpoint `cbor:"4,keyasint"`
-	Sigs       []VoteSig  `cbor:"5,keyasint"` // by nation, rising
+	Sigs       []VoteSig  `cbor:"5,keyasint"` // by nation, ascending
 }
 
 // Digest names a certificate.
@@ -116,7 +116,7 @@ func (n *Network) VerifyCertificate(c *Certificate) error {
 	batch := voi.NewBatchVerifierWithCapacity(len(c.Sigs))
 	for i, s := range c.Sigs {
 		if i > 0 && c.Sigs[i-1].Nation >= s.Nation {
-			return fmt.Errorf("%w: certificate signatures are not in rising order", ErrMalformed)
+			return fmt.Errorf("%w: certificate signatures are not in ascending order", ErrMalformed)
 		}
 		m, ok := n.Member(s.Nation)
 		if !ok {

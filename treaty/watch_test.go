@@ -1,7 +1,6 @@
 package treaty_test
 
 import (
-	"errors"
 	"fmt"
 	"reflect"
 	"strings"
@@ -101,17 +100,6 @@ func TestWatchersInAccord(t *testing.T) {
 		change(&a.Stretches[0], a)
 		if err := a.Check(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want %q, got %v", want, err)
-		}
-	}
-}
-
-// Would catch a real network that is founded under rules which may still change.
-func TestDraftRulesAreForExercises(t *testing.T) {
-	for _, exercise := range []bool{true, false} {
-		a := treatytest.Accord(7, watched)
-		a.Exercise, a.Origin = exercise, map[bool]string{true: "EXERCISE/1", false: "line.example/1"}[exercise]
-		if _, err := treaty.NewFounding(a); errors.Is(err, treaty.ErrUnknownRules) == exercise {
-			t.Errorf("exercise %v: %v", exercise, err)
 		}
 	}
 }

@@ -1,6 +1,6 @@
 package treaty
 
-// Covers says whether what a clause names stands for a class that was found: the generic words of sensors stand for
+// Covers reports whether what a clause names stands for a class that was found: the generic words of sensors stand for
 // several.
 func (c EventClass) Covers(class EventClass) bool {
 	if c == class {
@@ -15,7 +15,7 @@ func (c EventClass) Covers(class EventClass) bool {
 	return false
 }
 
-// mayBe says whether what was found may be what a clause names, though nobody can tell: a tank's gun sounds like any
+// mayBe reports whether what was found may be what a clause names, though nobody can tell: a tank's gun sounds like any
 // gun, and a missile's start like a rocket's.
 func (c EventClass) mayBe(class EventClass) bool {
 	return c == ClassTank && class == ClassArtillery || c == ClassMissile && class == ClassRocketArtillery

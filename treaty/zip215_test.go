@@ -55,7 +55,7 @@ func TestSmallOrderKey(t *testing.T) {
 		a.Members[1].Keys[0].Public = append([]byte{2}, make([]byte, 31)...) // y = 2 is on no point
 	})
 	if err := noPoint.Check(); !errors.Is(err, treaty.ErrMalformed) {
-		t.Errorf("a key that is no point: %v", err)
+		t.Errorf("a key that is not a point: %v", err)
 	}
 }
 

@@ -1,11 +1,10 @@
-// Package ballistic follows shells: a point mass with drag in layered air, and from a radar's plots of a flight the
-// place it came from and the place it went to, each with an honest covariance.
+// Package ballistic models a shell as a point mass with drag in layered air. From a radar's plots it estimates the
+// launch point and the impact point, each with a covariance.
 //
-// Units are SI: metres, seconds, radians, kelvin, pascal, kilograms. The frame is local: east, north, up at an origin
-// whose latitude and height the World holds; for a radar track the radar stands at the origin. The ground is a sphere
-// that touches the plane there, so a height above it is up + (east²+north²)/2R. Azimuths run from north over east.
+// Units are SI. The frame is east, north and up at the origin of the World; for a radar track that is the radar. The
+// ground is a sphere that touches the plane there, so a height above it is up + (east²+north²)/2R. Azimuths run
+// clockwise from north.
 //
-// It is pure and gives the same bits on every processor: products that feed sums are rounded, elementary functions are
-// attribution/num's, steps and iterations are counted. Refraction, spin drift and a rocket's thrust are not modelled:
-// what a track shows of them is a misfit, and a misfit beyond the noise is a refusal.
+// The package is pure and gives the same bits on every processor. It does not model refraction, spin drift or thrust,
+// and refuses a track whose misfit exceeds the noise.
 package ballistic

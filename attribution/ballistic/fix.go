@@ -37,7 +37,7 @@ func (f *fit) fix(misfit float64) (*Fix, error) {
 	out.Speed = math.Sqrt(num.Sq(level) + num.Sq(v[2]))
 	out.Elevation = num.Atan2(v[2], level)
 	f.w.to(&fl, b, f.tr.Plots[last].T)
-	// A shell seen only while it climbs is still above the ground at its last plot; below the ground is no flight.
+	// A shell seen only while it climbs is still above the ground at its last plot; below the ground is not a flight.
 	if out.Impact, err = f.ground(&fl, b, f.w.step(), f.tr.ImpactHeight, &cov); err != nil {
 		return nil, err
 	}

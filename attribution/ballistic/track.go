@@ -22,7 +22,7 @@ const (
 // Reasons why a track says nothing.
 var (
 	ErrFewPlots = errors.New("too few plots agree on one flight: four or more over a second or more, and six in ten of all, must")
-	ErrMisfit   = errors.New("the plots are no free flight: a thrust, a lift, or noise beyond what the radar states")
+	ErrMisfit   = errors.New("the plots are not free flight: a thrust, a lift, or noise beyond what the radar states")
 	ErrVague    = errors.New("the track does not say where within 3 km")
 )
 
@@ -328,7 +328,7 @@ func (f *fit) choose(gate float64) {
 	}
 }
 
-// enough says whether the plots in use can carry a fix.
+// enough reports whether the plots in use can carry a fix.
 func (f *fit) enough() bool {
 	n, first, last := 0, -1, -1
 	for i, u := range f.use {

@@ -145,7 +145,7 @@ func TestOriginFromRadar(t *testing.T) {
 	}
 }
 
-// TestTrackRefused catches a crash, a NaN or a guess on what is no track.
+// TestTrackRefused catches a crash, a NaN or a guess on what is not a track.
 func TestTrackRefused(t *testing.T) {
 	w := &World{Latitude: 0.8, Air: &Air{}, Curve: G7()}
 	base := func() *Track { s := shoot(rand.New(rand.NewPCG(1, 5)), 684, 0.6, 8, 0); return &s.track }

@@ -35,7 +35,7 @@ type Barrage struct {
 	Number int               `json:"number"`
 	Class  treaty.EventClass `json:"class"`
 	// Party is who the breaches among the verdicts name; empty: none of them names anybody. It says nothing about the
-	// verdicts that are no breach.
+	// verdicts that are not a breach.
 	Party        treaty.Party `json:"party,omitempty"`
 	Breaches     int          `json:"breaches"`
 	NoBreaches   int          `json:"no_breaches"`

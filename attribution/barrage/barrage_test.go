@@ -161,7 +161,7 @@ func check(t *testing.T, in []Incident, r *Reading) (landings int) {
 	for i, b := range r.Barrages {
 		for _, k := range b.LandingOf {
 			if x := r.Barrages[k-1]; b.Number != i+1 || !slices.Contains(x.LandedAt, b.Number) || x.First >= b.First || x.Party != "" && x.Party == b.Party {
-				t.Fatalf("%+v is no landing of %+v", b, x)
+				t.Fatalf("%+v is not a landing of %+v", b, x)
 			}
 			landings++
 		}

@@ -36,7 +36,7 @@ type Span struct {
 	Most  int `json:"most"`
 }
 
-// Check refuses what is no judged event.
+// Check refuses what is not a judged event.
 func (i *Incident) Check() error {
 	switch {
 	case i.Time <= 0 || i.SigmaNs <= 0 || i.SigmaNs > 60e9:

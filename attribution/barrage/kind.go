@@ -2,7 +2,7 @@ package barrage
 
 import "truceline/treaty"
 
-// kindOf is the kind of fire that an incident is taken for; false for what is no fire. Nobody knows what an explosion
+// kindOf is the kind of fire that an incident is taken for; false for what is not fire. Nobody knows what an explosion
 // or an undetermined event was: it may be any, unless the verdict is that it broke nothing.
 func kindOf(i *Incident) (treaty.EventClass, bool) {
 	switch i.Class {

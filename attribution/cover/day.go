@@ -9,7 +9,7 @@ import (
 // Map has a bit for each cell, in the order of Hearing.Cells: 1 where it is covered.
 type Map []byte
 
-// Has says whether a cell is covered, by its place in the order.
+// Has reports whether a cell is covered, by its place in the order.
 func (m Map) Has(cell int) bool { return cell/8 < len(m) && m[cell/8]>>(cell%8)&1 == 1 }
 
 // Uncover marks all cells of a kilometre as not covered.

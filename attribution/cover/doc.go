@@ -1,12 +1,11 @@
-// Package cover says where along the contact line fire would reach a verdict, from what microphones say of themselves:
-// so that a day without one can be told from a day on which nobody could hear.
+// Package cover computes where along the contact line fire would reach a verdict, from the microphones' statuses.
 //
-// It promises: everybody gets the same from the same statuses, computed in integers alone; a nation that claims too
-// much, or is silent, changes nothing as long as no more than e near a place do.
+// It uses integers only, so all nodes get the same result. Up to e nations near a place cannot change the result by
+// false claims or silence.
 //
-// It does not: say that there was no fire. A shot at a covered place can be missed; how often is measured (truceline
-// evaluate --only coverage). Crossings, flights and tanks are not covered: a camera's reach does not say whether it can
-// read markings.
+// Coverage does not prove that there was no fire; `truceline evaluate --only coverage` measures how often a shot is
+// missed. Crossings, flights and tanks have no coverage, because a camera's range does not show whether it can read
+// markings.
 package cover
 
 // How many of 100 single shots at covered places get the right verdict at least: with all honest, and with as many

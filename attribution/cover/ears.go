@@ -20,7 +20,7 @@ type hits struct{ near, heard int }
 const (
 	// surely is the part of its reach, in thousandths, within which a microphone hears about nine shots in ten.
 	surely = 500
-	// fewShots say nothing of a microphone. Of manyShots half are forgotten, so that one that was mended counts again.
+	// fewShots say nothing of a microphone. Of manyShots half are forgotten, so that one that was repaired counts again.
 	fewShots, manyShots = 5, 40
 	// Sound travels a kilometre in 2.6 to 3.4 s, whatever the weather and the wind; slack is for the rest.
 	fastest, slowest, slack = 2_600_000_000, 3_400_000_000, 1_000_000_000
@@ -88,7 +88,7 @@ func squareRoot(v int64) (r int64) {
 	return r
 }
 
-// Deaf says whether a microphone heard less than half of the shots that it should have heard. Its word does not count
+// Deaf reports whether a microphone heard less than half of the shots that it should have heard. Its word does not count
 // until it hears again.
 func (e *Ears) Deaf(d Device) bool {
 	h := e.hits[d]

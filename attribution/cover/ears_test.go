@@ -56,5 +56,5 @@ func TestDeaf(t *testing.T) {
 	check("after five shots", true)
 	shots(400, treaty.ClassArtillery, "good")
 	shots(30, treaty.ClassArtillery, "good", "deaf")
-	check("once it is mended", false)
+	check("once it is repaired", false)
 }

@@ -138,7 +138,7 @@ func squaredDistance(from *treaty.Plane, to treaty.Position) int64 {
 	return north*north + east*east
 }
 
-// Covered says whether fire from a cell would reach a verdict, by its place in Cells.
+// Covered reports whether fire from a cell would reach a verdict, by its place in Cells.
 func (h *Hearing) Covered(cell int) bool { return h.Lacking(cell) == 0 }
 
 // Resilience returns e at each edge of a cell's strip, by its place in Cells.

@@ -1,5 +1,3 @@
-// Package event holds the nouns that those who find events share with those who judge them: Evidence, which is a
-// detection with its place in the ledger, and Event, which is what some of it tells of.
-//
-// It promises one order of the evidence, whatever order it came in (Sort). It finds and judges nothing.
+// Package event defines the types that the searches share with the judge. Evidence is a detection with its index in the
+// ledger, and Event is a group of evidence. Sort gives evidence its canonical order.
 package event

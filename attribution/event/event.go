@@ -62,7 +62,7 @@ func (e *Event) PlaceCovariance() treaty.Covariance {
 	return e.Mixture[0].Covariance
 }
 
-// SameShot says whether one shell made both events: a radar followed it from the one to the other.
+// SameShot reports whether one shell made both events: a radar followed it from the one to the other.
 func (e *Event) SameShot(o *Event) bool {
 	return e.Impact != o.Impact && slices.ContainsFunc(e.Tracks, func(r treaty.Ref) bool {
 		_, both := slices.BinarySearchFunc(o.Tracks, r, treaty.Ref.Compare)
@@ -70,7 +70,7 @@ func (e *Event) SameShot(o *Event) bool {
 	})
 }
 
-// OfOther says whether an arrival is that of a surer event.
+// OfOther reports whether an arrival is that of a surer event.
 func (e *Event) OfOther(r treaty.Ref) bool {
 	_, ok := slices.BinarySearchFunc(e.OfOthers, r, treaty.Ref.Compare)
 	return ok
@@ -98,7 +98,7 @@ func Match(members []treaty.Ref, cites treaty.Cites) float64 {
 	return sameshot.Overlap(shared, len(members), cites.Len())
 }
 
-// Within says whether two times are at most d apart.
+// Within reports whether two times are at most d apart.
 func Within(a, b treaty.Time, d time.Duration) bool { return a.Sub(b) <= d && b.Sub(a) <= d }
 
 // RoundCovariance rounds a covariance to integers that are still positive definite.

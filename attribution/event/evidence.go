@@ -84,7 +84,7 @@ func unrepeated(ev []*Evidence) int {
 	return n
 }
 
-// Heard says whether a detection is an arrival that the fit understands.
+// Heard reports whether a detection is an arrival that the fit understands.
 func Heard(d *treaty.Detection) bool {
 	if d.Arrival == nil || d.Modality != treaty.ModalityAcoustic {
 		return false
@@ -93,12 +93,12 @@ func Heard(d *treaty.Detection) bool {
 	return p == treaty.PhaseMuzzleBlast || p == treaty.PhaseUnknown || p == treaty.PhaseImpactBlast
 }
 
-// Counts says whether a detection may count under this accord: only the real world, except in an exercise.
+// Counts reports whether a detection may count under this accord: only the real world, except in an exercise.
 func Counts(a *treaty.Accord, d *treaty.Detection) bool {
 	return d.Mode == treaty.ModeReal || a.Exercise && d.Mode != treaty.ModeTest
 }
 
-// IsWitness says whether a detection that counts may tell of a shot. Where an aircraft, a vehicle or a person is says
+// IsWitness reports whether a detection that counts may tell of a shot. Where an aircraft, a vehicle or a person is says
 // nothing of one beside it, and drones say it themselves, unsigned (sensorio/remoteid): taken for a witness, a
 // transmitter for a few euros would be one more nation and one more way of sensing. What they do is judged apart
 // (packages sight and flight).

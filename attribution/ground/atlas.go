@@ -72,7 +72,7 @@ func (m *Atlas) addArea(g *Map, f *Frame, zone int, t treaty.Time) {
 	}
 }
 
-// inForce says whether t lies in [from, until).
+// inForce reports whether t lies in [from, until).
 func inForce(from, until, t treaty.Time) bool { return t >= from && (until == 0 || t < until) }
 
 // maxStep is how long a drawn stretch may be before it is divided, in 1e-7 degree: 2 km of latitude. GeoJSON (RFC 7946

@@ -1,6 +1,6 @@
-// Package ground says where things are: in a local plane (Frame), and on which side of an accord's lines and in which
-// of its zones (Atlas, Map). What is known only roughly is read off the map all around (Spread, Around).
+// Package ground locates points in a local plane (Frame) and relative to an accord's lines and zones (Atlas, Map).
+// Spread and Around sample the map around an uncertain position.
 //
-// It promises exact geometry: corners lie on whole millimetres, and a point is on one side of a line whatever the
-// angle. It does not say what a zone or a clause forbids: that is package treaty's.
+// The geometry is exact: vertices lie on whole millimetres, and every point is on one side of a line. Package treaty
+// defines what zones and clauses forbid.
 package ground

@@ -150,12 +150,12 @@ func box(ps []point) (low, high point) {
 	return low, high
 }
 
-// holds says whether p lies in an area that is a ring.
+// holds reports whether p lies in an area that is a ring.
 func (a *area) holds(p point) bool {
 	return a.band == nil && p.x >= a.low.x && p.x <= a.high.x && p.y >= a.low.y && p.y <= a.high.y && inside(a.ring, p)
 }
 
-// inside says whether p lies in a closed ring: exact crossing number, the boundary's lower and left edges belong to it.
+// inside reports whether p lies in a closed ring: exact crossing number, the boundary's lower and left edges belong to it.
 func inside(ring []point, p point) bool {
 	in := false
 	for i := 1; i < len(ring); i++ {

@@ -78,7 +78,7 @@ func TestZonesOfASpot(t *testing.T) {
 		case spot.Rings.Has(1) != inBox && !onBox:
 			t.Fatalf("seed %d: %v in the box: %v", seed, p, spot.Rings.Has(1))
 		case spot.Rings.Has(0) || spot.Rings.Has(2):
-			t.Fatalf("a band is no ring")
+			t.Fatalf("a band is not a ring")
 		case !edge(500) && (near < 500) != (sp.Odds[2] == 1):
 			t.Fatalf("seed %d: %v is %.0f m from the line, neutral %v", seed, p, near, sp.Odds)
 		}

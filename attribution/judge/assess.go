@@ -14,7 +14,7 @@ import (
 )
 
 // Method names this code and its default parameters in every assessment.
-const Method = "truceline/attribution/31"
+const Method = "truceline/attribution/32"
 
 // noBreachBelow is how unlikely a breach must be for NO_BREACH.
 const noBreachBelow = 0.05
@@ -140,7 +140,7 @@ func isFragment(e, found *event.Event) bool {
 	return len(e.OfOthers) > 0 && (left || found.Misfit > poorMisfit)
 }
 
-// blocks says whether a reason forbids any finding.
+// blocks reports whether a reason forbids any finding.
 func blocks(r map[treaty.Reason]bool) bool {
 	return r[treaty.ReasonSingleNation] || r[treaty.ReasonNotIndependent] || r[treaty.ReasonOneModality] ||
 		r[treaty.ReasonNotResilient] || r[treaty.ReasonPoorFit]
@@ -158,7 +158,7 @@ func confidence(a *treaty.Assessment, e *event.Event) treaty.Confidence {
 	return treaty.ConfidenceModerate
 }
 
-// allExcluded says whether all of an event's members are of a mode that does not count.
+// allExcluded reports whether all of an event's members are of a mode that does not count.
 func (j *Judge) allExcluded(ev []*event.Evidence, e *event.Event) bool {
 	for i := range ev {
 		if _, ok := slices.BinarySearchFunc(e.Members, ev[i].Ref, treaty.Ref.Compare); ok && event.IsWitness(j.accord, ev[i].Detection) {

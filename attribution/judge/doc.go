@@ -1,6 +1,6 @@
-// Package judge decides: on whose ground an event was, which clause it breaks, and whether that is sure enough to say.
+// Package judge decides on whose ground an event was, which clause it breaks, and whether the evidence suffices.
 //
-// It promises that a finding is found again without the evidence of any e of the nations that it rests on; of more than
-// ten, without the e that do most for each of its grounds (sound.Shot.MostSupporting), or in panels (panels.go). A shot
-// must then be found at the same place, too. It finds no events: packages sound, sight and flight do.
+// Every finding is computed again without the evidence of any e contributing nations, and a shot must then be found at
+// the same place. With more than ten contributors the judge leaves out the e strongest for each ground of the finding
+// (sound.Shot.MostSupporting), or works in panels (panels.go). Packages sound, sight and flight find the events.
 package judge

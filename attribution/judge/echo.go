@@ -8,14 +8,14 @@ import (
 	"truceline/treaty"
 )
 
-// echoes says whether an event may be the echo of a shot on ground that is not the accused's.
+// echoes reports whether an event may be the echo of a shot on ground that is not the accused's.
 func (q *inquiry) echoes(base *outcome, e int) bool {
 	return slices.ContainsFunc(q.review.EchoOf(base.shot, e), func(o *sound.Shot) bool {
 		return !q.onGround(o, base.party)
 	})
 }
 
-// onGround says whether an event was surely on a party's ground.
+// onGround reports whether an event was surely on a party's ground.
 func (q *inquiry) onGround(o *sound.Shot, party treaty.Party) bool {
 	odds := ground.Control(q.readMap(nil, o.Places, o.Places[0].Time))
 	sure := odds.A

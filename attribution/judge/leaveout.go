@@ -32,7 +32,7 @@ func (q *inquiry) leaveOut(a *treaty.Assessment, base *outcome, all []treaty.Nat
 	}
 }
 
-// standsBySound says whether a finding stands without each of some sets, its place computed from arrivals alone:
+// standsBySound reports whether a finding stands without each of some sets, its place computed from arrivals alone:
 // for where it was, the sets hold only nations that heard it, and one camera of another would make a mirror image the
 // right place. Where arrivals do not carry the finding, the panels are asked, which leave out everybody.
 func (q *inquiry) standsBySound(a *treaty.Assessment, base *outcome, all []treaty.Nation, sets [][]treaty.Nation) bool {
@@ -58,7 +58,7 @@ func (c *outcome) mostSupporting(all []treaty.Nation, need int) [][]treaty.Natio
 	return c.shot.MostSupporting(need)
 }
 
-// stands says whether some nations alone come to the same finding, and keeps the clause that they share. They need not
+// stands reports whether some nations alone come to the same finding, and keeps the clause that they share. They need not
 // be as sure of it as all are together: see decide and sound.Shot.Disagree. Where one round is too little for them,
 // they are asked about all rounds.
 //
@@ -92,7 +92,7 @@ func (q *inquiry) stands(a *treaty.Assessment, base *outcome, keep []bool) bool 
 	return true
 }
 
-// inPanels says whether a finding stands in every panel without any e of its teams. Fewer liars are always among e
+// inPanels reports whether a finding stands in every panel without any e of its teams. Fewer liars are always among e
 // nations that are left out, so without fewer teams the finding would say nothing new.
 func (q *inquiry) inPanels(a *treaty.Assessment, base *outcome, ps []panel) bool {
 	runs, told := 0, base.shot.Told()
@@ -107,7 +107,7 @@ func (q *inquiry) inPanels(a *treaty.Assessment, base *outcome, ps []panel) bool
 	return true
 }
 
-// standsWithout says whether a finding stands without any so many of a panel's teams. told is how much each nation has
+// standsWithout reports whether a finding stands without any so many of a panel's teams. told is how much each nation has
 // told of the event: who told most is left out first, as a finding that falls mostly falls with them. runs counts those
 // of all panels.
 func (q *inquiry) standsWithout(
@@ -145,7 +145,7 @@ func (q *inquiry) allBut(all, set []treaty.Nation) []bool {
 	return keep
 }
 
-// sameFinding says whether a run without some nations came to the same finding, about the same shot.
+// sameFinding reports whether a run without some nations came to the same finding, about the same shot.
 func sameFinding(base, c *outcome) (*treaty.Clause, bool) {
 	if c.shot == nil || c.finding != base.finding || c.party != base.party || c.reasons[treaty.ReasonPoorFit] {
 		return nil, false

@@ -40,7 +40,7 @@ type inquiry struct {
 
 	frame  ground.Frame        // at the event
 	maps   map[int]*ground.Map // in that, by how often lines and zones were redrawn before
-	spots  []ground.Spot       // room for what every run writes anew
+	spots  []ground.Spot       // room for what every run writes again
 	places []treaty.Spot
 }
 
@@ -52,7 +52,7 @@ func (j *Judge) inquire(s *Scene, e *event.Event, docket *treaty.Docket) *inquir
 	}
 }
 
-// hear finds the event anew in the evidence of the nations for which keep is true, and judges it.
+// hear finds the event again in the evidence of the nations for which keep is true, and judges it.
 func (q *inquiry) hear(keep []bool) outcome { return q.weigh(q.review.Find(keep)) }
 
 // weigh judges what was found; nil: nothing.
@@ -147,7 +147,7 @@ func (q *inquiry) mapAt(t treaty.Time) *ground.Map {
 	return m
 }
 
-// disagree says whether the places that an event may have been at lie on different sides.
+// disagree reports whether the places that an event may have been at lie on different sides.
 func disagree(spots []ground.Spot, places []sound.Place) bool {
 	sides := [2]bool{}
 	for i := range places {

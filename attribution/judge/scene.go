@@ -36,7 +36,7 @@ func (s *Scene) Seen() (events []event.Event) {
 	return events
 }
 
-// Passages returns all passages, including those that are no events: glimpses, and what may be birds.
+// Passages returns all passages, including those that are not events: glimpses, and what may be birds.
 func (s *Scene) Passages() treaty.Passages { return s.air.Open }
 
 // WithHistory returns the scene with statuses and gaps of radars from before its evidence.

@@ -174,10 +174,10 @@ func (a *Act) Time() treaty.Time { return a.t }
 // Modality is how it was seen.
 func (a *Act) Modality() treaty.Modality { return a.by.modality }
 
-// came says whether an act is one of coming: over a line, or into a zone.
+// came reports whether an act is one of coming: over a line, or into a zone.
 func (a *Act) came() bool { return a.What == treaty.ActCrossing || a.What == treaty.ActMovement }
 
-// surer says whether an act is better evidence than another of its nation: sealed in time, and farther in.
+// surer reports whether an act is better evidence than another of its nation: sealed in time, and farther in.
 func (a *Act) surer(b *Act) bool {
 	return a.Sealed && !b.Sealed || a.Sealed == b.Sealed && a.depth > b.depth
 }
@@ -190,7 +190,7 @@ func (a *Act) cite(ps []plot) {
 	}
 }
 
-// forbidden says whether a clause forbids what is done where a sensor sees it, and fills in by whom and how. Whose a
+// forbidden reports whether a clause forbids what is done where a sensor sees it, and fills in by whom and how. Whose a
 // thing is only its marks tell, or who saw them: it may be on its way home. For whoever came over from home it seems
 // so, which is worth a look and no accusation. A weapon that stands somewhere is the responsibility of who holds the
 // place, unless it came from the other side.

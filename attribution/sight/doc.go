@@ -1,16 +1,11 @@
-// Package sight is about what is seen. Two things come of it:
+// Package sight processes visual and radar evidence.
 //
-// Who crosses a line, flies where nobody may or leaves a tank in a zone is followed by each sensor for itself; what
-// several nations saw so is an event (Finder). And radars, cameras, direction finders, craters and people tell of a
-// shot: of each this makes a sight line (Line), a measurement that package sound fits together with what was heard. A
-// radar's plots are followed back to the gun and on to where the shell comes down by our own calculation (Flight),
-// within a budget for each nation.
+// Finder tracks crossings, flights and parked weapons for each sensor separately, and makes an event of a sighting by
+// several nations. Under rules 2 the patrols' reports of a heavy weapon are an event too (reported.go).
 //
-// Under rules 2 single reports of a heavy weapon, as patrols make them, are an event too (reported.go).
+// Radars, cameras, direction finders, craters and people also give sight lines (Line), which package sound fits
+// together with the arrivals. Flight extrapolates a radar's plots to the gun and the impact, within a budget for each
+// nation. AirTargets and Intruders track the possible targets of a shot.
 //
-// Around a shot it also follows drones, missiles and intruders that the shot may have been aimed at (AirTargets,
-// Intruders).
-//
-// It promises that a liar adds its own word and spoils nobody else's. It does not say who is to blame: that is package
-// judge's.
+// A liar's detections never alter another sensor's track. Package judge decides on responsibility.
 package sight

@@ -44,7 +44,7 @@ type Flight struct {
 	Elevation       float64 // there, radians
 }
 
-// FlightOf is nil where the plots are no shell's free flight, or say too little.
+// FlightOf is nil where the plots are not a shell's free flight, or say too little.
 func FlightOf(d *treaty.Detection) *Flight {
 	f := ground.NewFrame(d.Pose.Position)
 	ps := d.Trajectory.Points

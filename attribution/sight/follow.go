@@ -62,7 +62,7 @@ func mostTakenFor(ps []plot) treaty.EventClass {
 	return best
 }
 
-// lost says whether a track has gone on without a plot for too long.
+// lost reports whether a track has gone on without a plot for too long.
 func (tr *track) lost(t treaty.Time) bool {
 	idle := t.Sub(tr.last().t)
 	return idle > lostAfter && (idle > walkerLost || mostTakenFor(tr.plots) != treaty.ClassPerson)
@@ -143,13 +143,13 @@ func (w *watcher) follow(home func(p *plot) int) (out []*track) {
 	return out
 }
 
-// goesWith says whether two things on the ground came from one side and went to one: whose the one is, the other is as
+// goesWith reports whether two things on the ground came from one side and went to one: whose the one is, the other is as
 // well. Where drones come from says nothing, as they start anywhere.
 func (tr *track) goesWith(o *track) bool {
 	return tr == o || !flies(tr.last().class) && tr.home >= 0 && tr.home == o.home && tr.end == o.end
 }
 
-// repeats says whether a plot is the track's last once more: video has many a second.
+// repeats reports whether a plot is the track's last once more: video has many a second.
 func (tr *track) repeats(p *plot) bool {
 	l := tr.last()
 	dt := p.t.Sub(l.t)

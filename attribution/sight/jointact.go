@@ -51,7 +51,7 @@ type sighting struct {
 	firm  bool // as many plots on end say so as confirm it
 }
 
-// mayBeSame says whether two sightings may be of one thing in one act: both drive, fly or walk, for one sensor's tank
+// mayBeSame reports whether two sightings may be of one thing in one act: both drive, fly or walk, for one sensor's tank
 // is another's lorry; they have no two owners; and they are no farther apart than it goes in that time, or half as far
 // again.
 func mayBeSame(a, b *sighting) bool {
@@ -61,21 +61,21 @@ func mayBeSame(a, b *sighting) bool {
 		(a.owner < 0 || b.owner < 0 || a.owner == b.owner) && num.Norm3(o[0], o[1], o[2]) <= nearby+way
 }
 
-// goesOnIn says whether an act is what the same nation had seen before: not where it follows both, and they are apart.
+// goesOnIn reports whether an act is what the same nation had seen before: not where it follows both, and they are apart.
 func (m *sighting) goesOnIn(a *Act) bool {
 	d := a.t.Sub(m.t)
 	return m.firm && d > 0 && (d <= goesOn || a.What == treaty.ActPresence && d <= standsFor) &&
 		mayBeSame(m, &a.sighting) && !m.awayFrom(&a.sighting) && !a.awayFrom(m)
 }
 
-// awayFrom says whether a thing was followed when another was seen, and was elsewhere.
+// awayFrom reports whether a thing was followed when another was seen, and was elsewhere.
 func (m *sighting) awayFrom(o *sighting) bool {
 	on, followed := o.readOn(m.by, m.track)
 	return followed && !on
 }
 
 // newActs are the acts of a window of evidence, of each nation first those that it saw begin: what one of its sensors
-// sees to go on is no new act for another.
+// sees to go on is not a new act for another.
 // ownerClues are the sightings that say whose a thing may be: by its markings, also from who did not see the act begin,
 // or because it came over the line.
 func (j *Finder) newActs(ev []*event.Evidence) (out []Act, ownerClues []sighting) {
@@ -222,7 +222,7 @@ func (g *JointAct) add(a *Act) {
 	}
 }
 
-// addWitnesses takes in who saw the act go on where those that saw it begin followed it then. What goes on is no event
+// addWitnesses takes in who saw the act go on where those that saw it begin followed it then. What goes on is not an event
 // of its own, whoever sees it sooner or later. It says whether the act is new: not if more nations than may lie had
 // seen it before.
 func (g *JointAct) addWitnesses(as []Act, used []bool, w treaty.Watch) bool {
@@ -340,7 +340,7 @@ func (g *JointAct) Event() event.Event {
 	return e
 }
 
-// StillThere says whether an event is what an earlier assessment found a breach, seen again: a weapon that stands
+// StillThere reports whether an event is what an earlier assessment found a breach, seen again: a weapon that stands
 // there, however much later, or the same act within the time in which one look would have taken both for one.
 func (j *Finder) StillThere(e *event.Event, was *treaty.Assessment) bool {
 	i := slices.IndexFunc(j.accord.Clauses, func(c treaty.Clause) bool { return c.ID == was.Clause })

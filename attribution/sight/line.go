@@ -162,7 +162,7 @@ func (w *Line) off(g *Guess, cov *[3][3]float64, wind float64) (d2 float64, numb
 	return d2, n
 }
 
-// Agrees says whether a line fits the guess of a shot, or of a shell that came down.
+// Agrees reports whether a line fits the guess of a shot, or of a shell that came down.
 func (w *Line) Agrees(g *Guess, cov *[3][3]float64, wind float64, down bool) bool {
 	if w.End == Muzzle && down || w.End == Landing && !down {
 		return false
@@ -171,10 +171,10 @@ func (w *Line) Agrees(g *Guess, cov *[3][3]float64, wind float64, down bool) boo
 	return n > 0 && d2 < num.ChiSquared[n]
 }
 
-// NamesPlace says whether a line names a place by itself.
+// NamesPlace reports whether a line names a place by itself.
 func (w *Line) NamesPlace() bool { return w.named || w.sigmaAz > 0 && w.sigmaR > 0 && !w.guessed }
 
-// GivesDirection says whether a line gives a direction and no place.
+// GivesDirection reports whether a line gives a direction and no place.
 func (w *Line) GivesDirection() bool { return !w.NamesPlace() && w.sigmaAz > 0 && !w.guessed }
 
 // Cov is how well a line knows the place that it names: of east and north, m².

@@ -33,7 +33,7 @@ func (tr *track) where(t treaty.Time) (c course, ok bool) {
 	return c, true
 }
 
-// readOn says whether a mark was read where a track was at that very moment, within nearby and what both are off by.
+// readOn reports whether a mark was read where a track was at that very moment, within nearby and what both are off by.
 func (m *sighting) readOn(w *watcher, tr *track) (yes, followed bool) {
 	c, ok := tr.where(m.t)
 	if !ok {
@@ -43,7 +43,7 @@ func (m *sighting) readOn(w *watcher, tr *track) (yes, followed bool) {
 	return num.Norm3(o[0], o[1], o[2]) <= nearby+num.Mul(wholeWay, math.Sqrt(c.ee+c.nn+m.off2)), true
 }
 
-// meant says whether a mark was read on the thing that an act is about, as far as the act's own sensor can tell: that
+// meant reports whether a mark was read on the thing that an act is about, as far as the act's own sensor can tell: that
 // read the same, or saw nothing else there on which it may have been read.
 func (a *Act) meant(m *sighting) (yes, followed bool) {
 	if yes, followed = m.readOn(a.by, a.track); !yes || a.track.owner >= 0 {
@@ -60,7 +60,7 @@ func (a *Act) meant(m *sighting) (yes, followed bool) {
 	return true, true
 }
 
-// another says whether a track is another thing, whose markings would say nothing of this one: not this one lost and
+// another reports whether a track is another thing, whose markings would say nothing of this one: not this one lost and
 // found again, and not its company.
 func (tr *track) another(o *track) bool {
 	return flies(tr.last().class) == flies(o.last().class) && o.plots[0].t < tr.last().t &&

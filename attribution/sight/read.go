@@ -187,12 +187,12 @@ func (s *Reader) endpoints(d *treaty.Detection, f *Flight) (out []Line) {
 	return out
 }
 
-// Infrasound says whether a detection is of infrasound: microphones that are made for it may be reported as any others.
+// Infrasound reports whether a detection is of infrasound: microphones that are made for it may be reported as any others.
 func Infrasound(d *treaty.Detection) bool {
 	return d.Modality == treaty.ModalityInfrasound || d.Arrival != nil && d.Arrival.Phase == treaty.PhaseInfrasound
 }
 
-// HasLine says whether a detection tells more than a lone microphone does.
+// HasLine reports whether a detection tells more than a lone microphone does.
 func HasLine(d *treaty.Detection) bool {
 	return d.Status == nil && d.Gap == nil && !(event.Heard(d) && d.Arrival.BackAzimuth == nil)
 }
@@ -203,7 +203,7 @@ func OfFlight(d *treaty.Detection) bool {
 	return d.Class == treaty.ClassUAV || d.Modality == treaty.ModalityRadar && event.Airborne(d) && !MayBeBallistic(d)
 }
 
-// TellsOfFire says whether a detection is of a shot by its own account. Radars and cameras report all that moves, and
+// TellsOfFire reports whether a detection is of a shot by its own account. Radars and cameras report all that moves, and
 // most of it is none: that may fit an event, but makes none.
 func TellsOfFire(d *treaty.Detection) bool {
 	switch d.Class {
@@ -213,7 +213,7 @@ func TellsOfFire(d *treaty.Detection) bool {
 	return true
 }
 
-// OnlySeen says whether somebody only saw a weapon, or a picture shows one. It may be parked: it says where a gun is
+// OnlySeen reports whether somebody only saw a weapon, or a picture shows one. It may be parked: it says where a gun is
 // that was fired, and not that it was. Whoever found a crater, or heard a gun, says more.
 func OnlySeen(d *treaty.Detection) bool {
 	switch d.Class {

@@ -110,7 +110,7 @@ var SharedErrors = [...]func(w *Line){
 	},
 }
 
-// Felt says whether a line is of a station that felt the ground shake.
+// Felt reports whether a line is of a station that felt the ground shake.
 func (w *Line) Felt() bool { return w.felt }
 
 // Crossings are the two places that are as far from two stations as these say, or the one between or beside them where
@@ -129,7 +129,7 @@ func Crossings(a, b *Line) (at [2][2]float64) {
 	}
 }
 
-// SameTremor says whether two stations may have felt the same thing: what each says of when it was is not too
+// SameTremor reports whether two stations may have felt the same thing: what each says of when it was is not too
 // different.
 func SameTremor(a, b *Line) bool {
 	when := func(w *Line) (t, v float64) {

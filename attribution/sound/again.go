@@ -63,7 +63,7 @@ func (s *scene) takeOver(last []event.Event, since treaty.Time) {
 	}
 }
 
-// mayChange says whether something new may be of an event, or of one whose arrivals could be mistaken for its own.
+// mayChange reports whether something new may be of an event, or of one whose arrivals could be mistaken for its own.
 func (s *scene) mayChange(e *event.Event, last []event.Event, since treaty.Time) bool {
 	at := s.frame.Local(e.Position)
 	for i := range last {

@@ -7,11 +7,13 @@ import (
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
 	"truceline/attribution/worldtest"
+	"truceline/internal/fullset"
 )
 
 // TestAgreed catches a shot that some nations, asked whether it stands, place elsewhere than if they had searched for
 // it: beside other shots, false arrivals and echoes, and without any one nation and any two.
 func TestAgreed(t *testing.T) {
+	fullset.InCI(t)
 	j := testFinder(7)
 	agreed, searched := 0, 0
 	for _, seed := range []uint64{1, 6, 9, 11} {

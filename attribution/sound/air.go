@@ -146,7 +146,7 @@ func dropWeatherOfFew(medians []nationMedian, e int) {
 	for n := range medians {
 		v := &medians[n]
 		v.warm, v.windy = v.warm && warm > int(2*e), v.windy && windy > int(2*e)
-		v.still = v.still && windy == 0 // where somebody measured a wind it is no calm
+		v.still = v.still && windy == 0 // where somebody measured a wind it is not calm
 	}
 }
 

@@ -237,7 +237,7 @@ func (b *bundle) Everybody() []bool {
 	return keep
 }
 
-// mayTellOf says whether what is no lone arrival could tell of an event; only roughly, for the fit decides.
+// mayTellOf reports whether what is not a lone arrival could tell of an event; only roughly, for the fit decides.
 func mayTellOf(d *treaty.Detection, e *event.Event, f *ground.Frame) bool {
 	early, reach := 10*time.Minute, 50_000.0
 	at := d.Pose.Position

@@ -20,7 +20,7 @@ type cluster struct {
 
 // clusters groups sensors by their own spacing (the distance to the third neighbour: spacing.go), so that a dense
 // city array and a thin line of stations in one window each get a grid of their own scale. A handful that stand
-// together are no array: they hear the same guns as the next handful, if they say that they hear so far, and are then
+// together are not an array: they hear the same guns as the next handful, if they say that they hear so far, and are then
 // grouped by the distance to the sixth.
 func (s *scene) clusters() []cluster {
 	if s.grouped != nil {
@@ -80,7 +80,7 @@ func (s *scene) group(order []int, near []float64, at []ground.Vec) []cluster {
 		free.remove(place[i])
 		for q := 0; q < len(c.sensors); q++ {
 			a := c.sensors[q]
-			// joins says whether the sensor at x is no further east or west than another of the group may be.
+			// joins reports whether the sensor at x is no further east or west than another of the group may be.
 			joins := func(x int) bool {
 				b := order[x]
 				if math.Abs(at[a][0]-at[b][0]) > float64(5*near[a]) {

@@ -1,15 +1,14 @@
-// Package sound finds what goes off: guns, shells that land, and what only sounds like them.
+// Package sound locates blasts: guns, impacts, and events that sound like them.
 //
-// One least-squares fit holds everything that tells of a shot: arrivals at microphones (fit.go), and sight lines as far
-// as they agree (jointfit.go). Microphones find most shots; a second pass takes doubtful ones apart again (revise.go).
+// One least-squares fit combines all evidence of a shot: arrivals at microphones (fit.go), and sight lines as far
+// as they agree (jointfit.go). Microphones find most shots; a second pass re-examines doubtful ones (revise.go).
 // Where microphones hear nothing, two nations' other witnesses can find one (unheard.go), or seismic stations
 // (tremor.go). Finder looks for all shots in a window of evidence. Review looks for one again, in the evidence of any
 // set of nations, and Shot says what they know of it.
 //
-// It promises work that is bounded whatever is sent. It does not say on whose side a shot was, nor whether it breaks a
-// clause.
+// Work is bounded for any input. Package judge decides on side and clause.
 //
-// # What each step is worth
+// # The effect of each step
 //
 // Each was switched off alone, and played with `truceline evaluate`. Samples are two fifths of the full ones; † a
 // fifth, ‡ full. Steps that only save time (again.go, agreement.go) are left out.

@@ -52,7 +52,7 @@ func (q *Review) EchoOf(base *Shot, e int) (out []*Shot) {
 	return out
 }
 
-// heardWithout says whether an event has enough arrivals without the e nations that have most of them: or one liar
+// heardWithout reports whether an event has enough arrivals without the e nations that have most of them: or one liar
 // could make a shot of a stray sound, and excuse whom it likes.
 func (s *scene) heardWithout(f *fit, e int) bool { return enoughWithout(s.arrivalsByNation(f), e) }
 
@@ -64,7 +64,7 @@ func (s *scene) arrivalsByNation(f *fit) []int {
 	return by
 }
 
-// heardWithout says whether some sounds could be such an event's.
+// heardWithout reports whether some sounds could be such an event's.
 func (q *Review) heardWithout(sounds []gated, e int) bool {
 	by, counted := make([]int, len(q.nations)), make([]bool, len(q.stations))
 	for _, k := range sounds {
@@ -76,7 +76,7 @@ func (q *Review) heardWithout(sounds []gated, e int) bool {
 	return enoughWithout(by, e)
 }
 
-// enoughWithout says whether arrivals, counted by nation, are enough without the e nations that have most.
+// enoughWithout reports whether arrivals, counted by nation, are enough without the e nations that have most.
 func enoughWithout(by []int, e int) bool { return countWithout(by, e) >= MinArrivals }
 
 // countWithout returns the sum of counts by nation without the e largest. It sorts by.
@@ -89,7 +89,7 @@ func countWithout(by []int, e int) (left int) {
 }
 
 // before lists the sounds that came after an event's origin and before its own sound: a shot's, if the event is its
-// echo. Its own arrivals are none of them, though downwind they come earlier than in still air.
+// echo. Its own arrivals are not among them, though downwind they come earlier than in still air.
 func (q *Review) before(base *Shot) (gate []gated) {
 	s, f := base.s, &base.found.fit
 	gate = []gated{}

@@ -154,7 +154,7 @@ func (f *fit) timely() (dof int, sum float64) {
 }
 
 // anneal runs graduated Gauss-Newton: the Tukey cutoff shrinks from from times its final size, and each step chooses
-// each sensor's nearest arrival anew. It says whether at least minArrivals remained.
+// each sensor's nearest arrival again. It says whether at least minArrivals remained.
 func (s *scene) anneal(f *fit, set []int, from float64, steps int) bool {
 	k := from
 	shrink := num.Exp(-num.Log(from) / float64(max(1, steps-4)))
@@ -167,7 +167,7 @@ func (s *scene) anneal(f *fit, set []int, from float64, steps int) bool {
 		if !s.step(f, k, 0) {
 			return false
 		}
-		if k == 1 && f.at(&was) { // at the final cutoff there is nothing left to choose anew
+		if k == 1 && f.at(&was) { // at the final cutoff there is nothing left to choose again
 			break
 		}
 		k = max(1, num.Mul(k, shrink))
@@ -176,7 +176,7 @@ func (s *scene) anneal(f *fit, set []int, from float64, steps int) bool {
 	return len(f.picks) >= MinArrivals
 }
 
-// at says whether a fit is where and when it was, to a millimetre and a microsecond.
+// at reports whether a fit is where and when it was, to a millimetre and a microsecond.
 func (f *fit) at(was *[nBase]float64) bool {
 	return math.Abs(f.v[nX]-was[nX]) < 1e-3 && math.Abs(f.v[nY]-was[nY]) < 1e-3 && math.Abs(f.v[nT]-was[nT]) < 1e-6
 }

@@ -23,7 +23,7 @@ type lead struct {
 	slack float64 // seconds, beyond what the air on the way leaves open
 }
 
-// open says whether the sound may have come so far so fast, in some air.
+// open reports whether the sound may have come so far so fast, in some air.
 func (l *lead) open(a *air, tol float64) bool {
 	travel := l.way / a.c
 	return math.Abs(l.after-travel) < l.slack+num.Mul(float64(3*tol)+0.01, travel)
@@ -76,7 +76,7 @@ func (q *Review) findLeads(later treaty.Time, from, until int) []lead {
 		places[k] = f.Local(mix[k].Position)
 	}
 	slow, fast, part := q.airBounds()
-	// open says whether a sound that has come so far may come so long after the event.
+	// open reports whether a sound that has come so far may come so long after the event.
 	open := func(after, way, slack float64) bool {
 		soon, late := way/fast, way/slow
 		most := slack + num.Mul(part, late) + 0.001 // and what rounding may do

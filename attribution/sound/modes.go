@@ -18,7 +18,7 @@ type mode struct {
 const maxModes = 4
 
 // modesOf finds the other places that fit an event nearly as well: the mirror image across the line of its sensors,
-// and what lies along its longest axis. Each is fitted anew to the same arrivals.
+// and what lies along its longest axis. Each is fitted again to the same arrivals.
 func (s *scene) modesOf(e *found) []mode {
 	best := mode{weight: 1, v: e.fit.v, cov: e.fit.cov}
 	out := []mode{best}

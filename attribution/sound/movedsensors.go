@@ -21,7 +21,7 @@ const (
 	ever = 876_000 * time.Hour
 )
 
-// left says whether a device is no longer where the station is.
+// left reports whether a device is no longer where the station is.
 func (st *station) left(p *treaty.Pose) bool {
 	if p.Position == st.at {
 		return false

@@ -11,10 +11,10 @@ import (
 )
 
 // A few sounds that were heard far off always fit some place and moment where nobody fired, and a liar who repeats
-// what others heard doubles them. So an arrival that another event explains is no evidence of a second one: not when
+// what others heard doubles them. So an arrival that another event explains is not evidence of a second one: not when
 // events are found, and not when one is looked for again.
 
-// patched says whether an event is patched together from the sounds of others: they explain three quarters of its
+// patched reports whether an event is patched together from the sounds of others: they explain three quarters of its
 // arrivals, or leave it arrivals from two places, which fit anywhere. What explains them must be surer than it, or
 // heard without any e nations: a true shot may seem less sure because this event took some of its arrivals. Events that
 // are gone explain nothing.
@@ -31,12 +31,12 @@ func (s *scene) patched(fs []found, gone []bool, i int) bool {
 		(explained >= sameshot.Bulk(len(f.fit.picks)) || !s.assessing() && s.placesOf(left) < MinArrivals-1)
 }
 
-// heardAtOnce says whether a sensor may hear two events at the same time.
+// heardAtOnce reports whether a sensor may hear two events at the same time.
 func (s *scene) heardAtOnce(f, o *found) bool {
 	return len(f.fit.picks) > 0 && len(o.fit.picks) > 0 && math.Abs(f.fit.v[nT]-o.fit.v[nT]) < s.farthestApart()
 }
 
-// surer says whether an event is surer than another by either measure. The score caps what one nation adds, so that
+// surer reports whether an event is surer than another by either measure. The score caps what one nation adds, so that
 // repeated reports count little; the rank still tells events apart that reach the cap.
 func (s *scene) surer(f, than *found) bool {
 	return (f.score > than.score || f.rank > than.rank) && !s.oneAgainstMany(&f.fit, &than.fit)

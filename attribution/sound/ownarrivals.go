@@ -40,7 +40,7 @@ func (s *scene) hearing(f *fit, sn *sensor) hearing {
 	return h
 }
 
-// own says whether an arrival is the event's sound or its coda.
+// own reports whether an arrival is the event's sound or its coda.
 func (h *hearing) own(s *scene, k *pick) bool {
 	return !h.outOfReach && h.explains(s, k, coda)
 }
@@ -51,7 +51,7 @@ func (h *hearing) explains(s *scene, k *pick, late float64) bool {
 	return d < max(late, h.slack) && d > -float64(sameshot.ArrivalSigmas*s.sigmaAt(k, h.travel))-h.slack
 }
 
-// dropDuplicates drops what is no event of its own. Three quarters of its arrivals are another's: its sound far off,
+// dropDuplicates drops what is not an event of its own. Three quarters of its arrivals are another's: its sound far off,
 // or, if they are also fewer than half as many, its echoes. A second shot from there would be heard as widely as the
 // first. Nor is it an event of its own if it is patched together.
 func (s *scene) dropDuplicates(fs []found) []found {
@@ -79,7 +79,7 @@ func (s *scene) dropDuplicates(fs []found) []found {
 	return slices.DeleteFunc(fs, func(found) bool { i++; return gone[i] })
 }
 
-// ofAnother says whether three quarters of a fit's arrivals are those of another, and whether they are if its echoes
+// ofAnother reports whether three quarters of a fit's arrivals are those of another, and whether they are if its echoes
 // count too.
 func (s *scene) ofAnother(f, other *fit) (own, echo bool) {
 	owned, echoed := 0, 0

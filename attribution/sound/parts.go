@@ -15,7 +15,7 @@ import (
 //	                      └─ part 2 ─┴──────────┬─ shared ─┐
 //	                                            └─ part 3 ─┴───
 //
-// What is found in the shared places belongs to the next part, which finds it anew. The part before looks there all the
+// What is found in the shared places belongs to the next part, which finds it again. The part before looks there all the
 // same: else it would take some of those arrivals for a shot in its own places.
 
 // coarsest is how many times their ideal size cells may have before a cluster is divided, and fineEnough how many times
@@ -38,7 +38,7 @@ func (a area) within(o *area) area {
 // found that was left to it: both as a part of the reach.
 const shared, beside = 0.5, 0.1
 
-// holds says whether a fit is where events are looked for.
+// holds reports whether a fit is where events are looked for.
 func (c *cluster) holds(f *fit) bool {
 	if c.part == nil {
 		return true
@@ -47,7 +47,7 @@ func (c *cluster) holds(f *fit) bool {
 	return x > c.part.west-before && x < c.part.east && y > c.part.south-before && y < c.part.north
 }
 
-// leavesToNext says whether a fit is in the places that a part shares with the next.
+// leavesToNext reports whether a fit is in the places that a part shares with the next.
 func (c *cluster) leavesToNext(f *fit) bool {
 	return c.part != nil && (f.v[nX] >= c.part.east-c.shared || f.v[nY] >= c.part.north-c.shared)
 }

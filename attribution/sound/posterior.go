@@ -107,7 +107,7 @@ func (m *information) covariance(f *fit) bool {
 // scaleDof is what the stated sigmas are worth against the residuals, in arrivals: the noise's variance is its stated
 // one times a factor whose prior is a scaled inverse chi squared around 1 with so many degrees of freedom (Gelman et
 // al., Bayesian Data Analysis, 2.6). A few arrivals that happen to agree, or not, say little; many say whether the
-// sigmas are true. It was chosen on the hours that testnet/accuracy measures honesty with, so those are no independent
+// sigmas are true. It was chosen on the hours that testnet/accuracy measures honesty with, so those are not independent
 // test of it.
 const scaleDof = 2
 

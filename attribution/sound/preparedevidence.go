@@ -98,7 +98,7 @@ func (j *Finder) Prepare(ev []*event.Evidence) *PreparedEvidence {
 // Evidence is what it was made of.
 func (m *PreparedEvidence) Evidence() []*event.Evidence { return m.ev }
 
-// listens says whether a status is that of a microphone at work.
+// listens reports whether a status is that of a microphone at work.
 func listens(d *treaty.Detection) bool {
 	return d.Modality == treaty.ModalityAcoustic && d.Status.System != "ERROR" && d.Status.System != "GOODBYE" &&
 		!onClockAlone(d.Status)

@@ -27,7 +27,7 @@ const (
 	stays = 5
 	// maxWeak bounds how many weak trials one search keeps.
 	maxWeak = 4096
-	// mostSupport bounds what others may speak for an event, nats. Even three shots on one spot are no proof of a
+	// mostSupport bounds what others may speak for an event, nats. Even three shots on one spot are not proof of a
 	// fourth.
 	mostSupport = 12
 )
@@ -84,7 +84,7 @@ func (h *searcher) rival(t *trial) (best *trial, by float64) {
 	return best, by
 }
 
-// arrivalsFree says whether all arrivals of a trial are free.
+// arrivalsFree reports whether all arrivals of a trial are free.
 func (h *searcher) arrivalsFree(t *trial) bool {
 	return !slices.ContainsFunc(t.fit.picks, func(p int) bool { return !h.free[p] })
 }
@@ -110,7 +110,7 @@ func (h *searcher) support(f *fit) float64 {
 	return min(mostSupport, num.Log(1+most/h.s.p.EventRate))
 }
 
-// sameShotAs says whether two fits are of one shot.
+// sameShotAs reports whether two fits are of one shot.
 func sameShotAs(f, o *fit) bool {
 	far := num.Sq(f.v[nX]-o.v[nX]) + num.Sq(f.v[nY]-o.v[nY])
 	return math.Abs(f.v[nT]-o.v[nT]) < soonest &&
@@ -137,7 +137,7 @@ func repeatRateAt(f, o *fit) float64 {
 	return float64(repeatRate * num.Exp(-far/2) / float64(2*math.Pi*math.Sqrt(det)))
 }
 
-// shareArrival says whether two lists that rise by sensor have an arrival in common.
+// shareArrival reports whether two lists that rise by sensor have an arrival in common.
 func shareArrival(a, b []int) bool {
 	for _, p := range a {
 		if slices.Contains(b, p) {

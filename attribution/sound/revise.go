@@ -4,7 +4,7 @@ import "math"
 
 // A search takes what scores best first, and never looks back: where the right place was missed by all starts, some of
 // a shot's arrivals and a few of another's may have become an event, 1 to 3 km off. The second pass
-// gives back the arrivals of an event that explains them badly, and of those beside it, and searches there anew in
+// gives back the arrivals of an event that explains them badly, and of those beside it, and searches there again in
 // smaller cells, where fewer false arrivals are in the way. So events are split, merged and swap arrivals in one move.
 
 const (
@@ -45,7 +45,7 @@ func (h *searcher) revise() (load int) {
 	return load
 }
 
-// doubtful says whether an event may be none, or another: its arrivals agree badly, or only in odd air, or more than a
+// doubtful reports whether an event may be none, or another: its arrivals agree badly, or only in odd air, or more than a
 // quarter of the sensors as near as those that heard it did not. Those that other shots from there stand by are sound.
 func (h *searcher) doubtful(e *found) bool {
 	f, s := &e.fit, h.s
@@ -120,7 +120,7 @@ func (h *searcher) searchAgain(f *fit) (load int, better bool) {
 	return load, true
 }
 
-// outdoes says whether events explain more than others do in their place. Two halves of one event would have the larger
+// outdoes reports whether events explain more than others do in their place. Two halves of one event would have the larger
 // sum, as a nation's cap counts for each: so the best must not be worse, and if it is better and no arrival is lost,
 // that is enough.
 func outdoes(now, old []found) bool {

@@ -64,7 +64,7 @@ func inBoth(a, b []int) (n int) {
 	return n
 }
 
-// holds says whether another fit is where this one may be.
+// holds reports whether another fit is where this one may be.
 func (f *fit) holds(o *fit) bool {
 	e, n := o.v[nX]-f.v[nX], o.v[nY]-f.v[nY]
 	det := num.Mul(f.cov[0][0], f.cov[1][1]) - num.Sq(f.cov[0][1])

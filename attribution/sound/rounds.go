@@ -82,7 +82,7 @@ func (q *Review) between(from, until treaty.Time) (first, last int) {
 	return first, last
 }
 
-// alike says whether two sounds may be of one weapon, by their pitch.
+// alike reports whether two sounds may be of one weapon, by their pitch.
 func (q *Review) alike(i, k int) bool {
 	pitch := func(i int) float64 { return pitchOf(q.ev[q.sounds[i].ev].Detection.Arrival.PeriodUs) }
 	a := pick{pitch: pitch(i)}

@@ -108,7 +108,7 @@ func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 		s.left = new(leftovers)
 	}
 	far := b.farthest(keep, gate)
-	// here says whether a station is one of the scene's.
+	// here reports whether a station is one of the scene's.
 	here := func(st *station) bool { return keep[st.nation] && (gate == nil || st.before < 0 && st.way <= far) }
 	nation := make([]int, len(b.nations)) // its place in s.nations, and one more
 	sensorOf := make([]int, len(b.stations))
@@ -189,7 +189,7 @@ func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 	return s
 }
 
-// assessing says whether the scene is made to judge one event that was found already, not to find all that there are.
+// assessing reports whether the scene is made to judge one event that was found already, not to find all that there are.
 func (s *scene) assessing() bool { return s.weak >= s.accept }
 
 // farthest is how far from the event a station may be, and still say something of it to those who are kept: three times

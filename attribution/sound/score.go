@@ -56,7 +56,7 @@ func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 		if s.proving { // only what it heard then is looked at
 			others /= float64(1 + s.rounds)
 		}
-		// this one is no false arrival if the fit is right; but who judges is not to be talked into an event
+		// this one is not a false arrival if the fit is right; but who judges is not to be talked into an event
 		if !s.assessing() {
 			others = max(leastRate, others-1/s.span)
 		}
@@ -114,7 +114,7 @@ const manyArrivals = int(2*MinArrivals) + 1
 // leastOdds are below what any cap leaves of them.
 const leastOdds = 1e-100
 
-// inputLost says whether what a sensor should have heard of a fit came while its input was lost: then its silence says
+// inputLost reports whether what a sensor should have heard of a fit came while its input was lost: then its silence says
 // nothing.
 func (s *scene) inputLost(sn *sensor, f *fit) bool {
 	if len(sn.gaps) == 0 {

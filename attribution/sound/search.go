@@ -100,7 +100,7 @@ type searcher struct {
 	out    []found
 }
 
-// heard says whether a cluster's sensors have heard anything.
+// heard reports whether a cluster's sensors have heard anything.
 func (s *scene) heard(c *cluster) bool {
 	return slices.ContainsFunc(c.sensors, func(i int) bool { return len(s.sensors[i].picks) > 0 })
 }

@@ -5,7 +5,7 @@ import (
 	"truceline/treaty"
 )
 
-// covers says whether a sensor listens to where a fit is. One that has named no sectors listens all round.
+// covers reports whether a sensor listens to where a fit is. One that has named no sectors listens all round.
 func (s *scene) covers(sn *sensor, f *fit) bool {
 	if len(sn.sectors) == 0 {
 		return true
@@ -19,7 +19,7 @@ func (s *scene) covers(sn *sensor, f *fit) bool {
 	return false
 }
 
-// inSector says whether a direction lies in a sector. turn(a, b) is above 0 where b lies less than half a turn
+// inSector reports whether a direction lies in a sector. turn(a, b) is above 0 where b lies less than half a turn
 // clockwise of a.
 func inSector(c *treaty.Sector, east, north float64) bool {
 	const half = 3_141_593
@@ -32,7 +32,7 @@ func inSector(c *treaty.Sector, east, north float64) bool {
 	return turn(be, bn, east, north) >= 0 && turn(east, north, ee, en) >= 0
 }
 
-// onClockAlone says whether a status tells of a sensor's clock and not of what it hears: its silence is then no
+// onClockAlone reports whether a status tells of a sensor's clock and not of what it hears: its silence is then no
 // witness.
 func onClockAlone(s *treaty.SensorStatus) bool {
 	return s.Clock != "" && s.RangeM == 0 && len(s.Sectors) == 0

@@ -29,10 +29,10 @@ type Place struct {
 	Cov      [3][3]float64
 }
 
-// Points says whether the places are many points.
+// Points reports whether the places are many points.
 func (o *Shot) Points() bool { return o.Places[0].Cov == [3][3]float64{} }
 
-// SamePlace says whether some nations place a shot where all do. If not, they may have heard another one: then the time
+// SamePlace reports whether some nations place a shot where all do. If not, they may have heard another one: then the time
 // and the place of this one are only the word of those who were left out.
 func (o *Shot) SamePlace(ofSome *Shot) bool {
 	for i := range o.Places {
@@ -60,7 +60,7 @@ func (s *scene) shot(f *found) *Shot {
 // Event is its public form, with all that corroborates it.
 func (o *Shot) Event() event.Event { return o.s.event(o.found) }
 
-// Landed says whether it is a shell that came down.
+// Landed reports whether it is a shell that came down.
 func (o *Shot) Landed() bool { return o.found.impact }
 
 // MayHaveLanded reports whether the evidence fails to prove that the blast was outgoing fire.
@@ -78,7 +78,7 @@ func (o *Shot) Misfit() float64 { return o.found.fit.misfit }
 // mostApart is the reduced chi squared up to which those who tell of an event agree well enough for a finding.
 const mostApart = 3
 
-// Disagree says whether those who tell of it agree too badly for a finding. Where enough arrivals came in time, one
+// Disagree reports whether those who tell of it agree too badly for a finding. Where enough arrivals came in time, one
 // that came late does not count: it tells the fit nothing (lateCut). Where some nations are left out, few may remain,
 // and of the many ways to leave them out some leave the worst: they may be as far apart as one event in a thousand has
 // them.
@@ -97,7 +97,7 @@ func (o *Shot) Disagree() bool {
 	return misfit > most
 }
 
-// Witnessed says whether others than lone microphones have told anything.
+// Witnessed reports whether others than lone microphones have told anything.
 func (o *Shot) Witnessed() bool { return len(o.s.sights) > 0 }
 
 // Proof is the log odds that a search would give an event: it does not count the event's own arrivals among the noise,

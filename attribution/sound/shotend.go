@@ -14,7 +14,7 @@ import (
 
 // This file collects what each sensor says about the end of a shot. Package outgoing weighs it.
 
-// wordOf returns what a detection calls a blast. A class that the sensor itself doubts is no statement.
+// wordOf returns what a detection calls a blast. A class that the sensor itself doubts is not a statement.
 func wordOf(d *treaty.Detection) (w outgoing.Word, stated bool) {
 	if d.Confidence < treaty.Certain/2 {
 		return outgoing.Undecided, false

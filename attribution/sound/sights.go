@@ -53,7 +53,7 @@ func guessOf(v *[nBase]float64) sight.Guess {
 	return sight.Guess{At: ground.Vec{v[nX], v[nY], v[nZ]}, T: v[nT], East: v[nWE], North: v[nWN]}
 }
 
-// agrees says whether a sight line fits an event's place and time.
+// agrees reports whether a sight line fits an event's place and time.
 func (s *scene) agrees(w *sight.Line, m *mode, impact bool) bool {
 	g := guessOf(&m.v)
 	return w.Agrees(&g, &m.cov, s.air.windSigma, impact)

@@ -53,7 +53,7 @@ func (s *scene) shaken(free []bool) (out []found) {
 	return out
 }
 
-// feltWidely says whether stations enough felt an event, of more than one nation. Arrays that heard it count too.
+// feltWidely reports whether stations enough felt an event, of more than one nation. Arrays that heard it count too.
 func (s *scene) feltWidely(f *fit) bool {
 	var at []*sight.Line
 	nations := map[int]bool{}
@@ -66,14 +66,14 @@ func (s *scene) feltWidely(f *fit) bool {
 	return len(at) >= feltBy && len(nations) > 1 && slices.ContainsFunc(at, (*sight.Line).Felt)
 }
 
-// OnlyFelt says whether nobody heard or saw anything of it, and seismic stations felt the ground shake.
+// OnlyFelt reports whether nobody heard or saw anything of it, and seismic stations felt the ground shake.
 func (o *Shot) OnlyFelt() bool { return o.found.fit.onlyFelt() }
 
 func (f *fit) onlyFelt() bool {
 	return len(f.picks) == 0 && !slices.ContainsFunc(f.sights, func(w sight.Line) bool { return !w.Felt() })
 }
 
-// offTheLine says whether an event is further from the line than guns on it reach. Most of what shakes a region is:
+// offTheLine reports whether an event is further from the line than guns on it reach. Most of what shakes a region is:
 // quarries and earthquakes of every day, of which nobody need hear.
 func (j *Finder) offTheLine(s *scene, f *found) bool {
 	top := &f.modes[0]

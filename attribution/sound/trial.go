@@ -40,7 +40,7 @@ func (s *scene) refine(g *grid, x, y, at float64, set []int, free []bool) (trial
 	return t, t.score >= s.accept
 }
 
-// withinReach says whether all who heard a fit can have heard it from there: as reachable has it, and a little more, for
+// withinReach reports whether all who heard a fit can have heard it from there: as reachable has it, and a little more, for
 // a fit moves.
 func (s *scene) withinReach(f *fit) bool {
 	return !slices.ContainsFunc(f.picks, func(p int) bool {

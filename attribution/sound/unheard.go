@@ -86,7 +86,7 @@ func (s *scene) unheard(fs []found, limit int) []found {
 	return out
 }
 
-// sameMisplaced says whether an event of sights is one that microphones heard, placed a little otherwise: one shot must
+// sameMisplaced reports whether an event of sights is one that microphones heard, placed a little otherwise: one shot must
 // not become two.
 func sameMisplaced(f, heard *found) bool {
 	a, b := &f.modes[0], &heard.modes[0]
@@ -177,7 +177,7 @@ func (s *scene) fitAgreeing(f *fit, free []bool) (found, bool) {
 		s.placeOf(&f.v).Check() == nil
 }
 
-// fired says whether two nations' sights, or more, are of a shot, and not of a gun that stands there.
+// fired reports whether two nations' sights, or more, are of a shot, and not of a gun that stands there.
 func (s *scene) fired(f *fit) bool {
 	by := -1
 	for i := range f.sights {
@@ -220,7 +220,7 @@ func (s *scene) scoreSights(f *fit) (score float64, nations int) {
 	return score + min(0, num.Log(float64(s.p.EventRate*volume))), nations
 }
 
-// findAgain finds an event that no microphones tell of anew, among what some nations saw.
+// findAgain finds an event that no microphones tell of again, among what some nations saw.
 func (s *scene) findAgain(e *event.Event) (found, bool) {
 	if len(s.sights) < 2 {
 		return found{}, false

@@ -14,7 +14,7 @@ import (
 // fast as that, and stays one.
 const missileSpeed = 1400.0
 
-// Missile says whether enough nations' radars saw it fly faster than guns and rockets do.
+// Missile reports whether enough nations' radars saw it fly faster than guns and rockets do.
 func (o *Shot) Missile() bool {
 	s, f := o.s, o.found
 	var by []int

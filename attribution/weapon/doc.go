@@ -1,16 +1,12 @@
-// Package weapon says what went off: a gun, a mortar, a rocket, a rifle, or a quarry, thunder and the like.
+// Package weapon classifies a blast: gun, mortar, rocket, rifle, quarry, thunder and so on. It combines four kinds of
+// evidence:
 //
-// It asks four things, and weighs the answers together:
+//   - The blast's duration and loudness, corrected for distance. A gun's smallest charge sounds like a mortar's largest
+//     (density.go).
+//   - The sensors' own classes.
+//   - Radar tracks. A mortar's shell is slower than 330 m/s, and seldom flat.
+//   - The prior frequency of each weapon.
 //
-//   - How long and how loud was the blast? What the way has done to it is taken out first. A gun's is longer and louder
-//     than a mortar's, but one with its smallest charge sounds much like a mortar with its largest (density.go).
-//   - What do the sensors themselves call it?
-//   - Did radars follow the shell? None of a mortar's is faster than 330 m/s, and few leave flat.
-//   - How common is such a weapon?
-//
-// A clause is then named only if the weapons that it forbids are together as likely as the accord asks, and nearly so
-// without any e nations (package judge).
-//
-// It promises the coarser word where sound cannot tell, and that a lying minority of nations does not move the odds
-// far. It does not know missiles and drones, which are told by how they fly, nor where anything was.
+// If the evidence is ambiguous, the result is a coarser class. A minority of lying nations has a bounded effect on the
+// odds. Missiles and drones are classified by their flight instead, in package flight.
 package weapon

@@ -1,3 +1,3 @@
-// Package worldtest makes up stretches of a ceasefire line for tests of attribution: sensors of several nations, what
-// they hear and see of shots and movements, and noise, all drawn from a seed. Tests only.
+// Package worldtest generates seeded scenes for tests of attribution: a line, several nations' sensors, shots,
+// movements and noise.
 package worldtest

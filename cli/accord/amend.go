@@ -21,7 +21,7 @@ import (
 
 func amendCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
 	return &ucli.Command{
-		Name: "amend", Usage: "draft the accord that follows one in force", ArgsUsage: "FOUNDING|URL [CARD...]",
+		Name: "amend", Usage: "draft the successor of an accord", ArgsUsage: "FOUNDING|URL [CARD...]",
 		Action: accordAmend,
 		Description: "Without cards it writes the terms in force into the template, to be edited.\n" +
 			"With cards or --keep-members it drafts the successor from the template, or\n" +
@@ -37,7 +37,7 @@ func amendCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
 }
 
 func beforeFlag() ucli.Flag {
-	return term.Text("before", "", "say what changes from the accord before it: a founding document, or a node's `FILE|URL`")
+	return term.Text("before", "", "list the changes from the predecessor, given as a founding document or a node (`FILE|URL`)")
 }
 
 // accordAmend takes the two steps of a draft, as accord init and accord draft do for a first accord.
@@ -286,7 +286,7 @@ func (b *beforeAnswer) found(a *treaty.Accord) (out []lint.Problem) {
 			treaty.ErrMalformed.Error()+": successor: "))) {
 			out = append(out, lint.Problem{
 				Level: lint.Error, Code: "successor", Where: "follows", Text: s,
-				Do: "mend it: it cannot follow that accord as it is",
+				Do: "correct it: it cannot follow that accord as it is",
 			})
 		}
 	}

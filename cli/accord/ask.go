@@ -17,19 +17,20 @@ import (
 func askFlags() []ucli.Flag {
 	return []ucli.Flag{
 		term.Text("act", "fire", "`ACT`: fire, presence, movement, flight, crossing, passage, strike"),
-		term.Text("class", "ARTILLERY", "what did it (`CLASS`)"),
+		term.Text("class", "ARTILLERY", "the weapon or vehicle (`CLASS`)"),
 		&ucli.UintFlag{Name: "calibre", Usage: "its calibre in `MM`; 0: not known"},
-		&ucli.Float64Flag{Name: "lat", Usage: "where, `DEGREES` north"},
-		&ucli.Float64Flag{Name: "lon", Usage: "where, `DEGREES` east"},
+		&ucli.Float64Flag{Name: "lat", Usage: "latitude in `DEGREES`"},
+		&ucli.Float64Flag{Name: "lon", Usage: "longitude in `DEGREES`"},
 		term.Text("at", "", "`TIME`, RFC 3339 (default: when the accord is founded)"),
-		term.Text("owner", "", "for what moves, flies or strikes: the `PARTY` whose it is"),
+		term.Text("owner", "", "the `PARTY` that owns the vehicle, aircraft or munition"),
 		&ucli.BoolFlag{
-			Name:  "triggers",
-			Usage: "say instead which triggers verdicts would have met: a node's, those in files named behind the accord, or a scenario's",
+			Name: "triggers",
+			Usage: "show which triggers past verdicts would have met; they come from a node, from files after " +
+				"ACCORD, or from a scenario",
 		},
 		term.Text("scenario", "", "with --triggers: take the events of a `SCENARIO`, a name or a file"),
 		term.Text("from", "http://127.0.0.1:8701", "with --triggers: `URL` of any node's public API"),
-		&ucli.IntFlag{Name: "limit", Value: 10_000, Usage: "with --triggers: how many of a node's newest verdicts"},
+		&ucli.IntFlag{Name: "limit", Value: 10_000, Usage: "with --triggers: the number of recent verdicts to read"},
 		term.JSONFlag(),
 	}
 }

@@ -15,11 +15,12 @@ import (
 
 func handoverCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
 	return &ucli.Command{
-		Name: "handover", Usage: "as a government, name the accord that takes over from a network that can certify nothing any more", ArgsUsage: "FOUNDING", Action: accordHandover,
-		Description: "FOUNDING is the successor's. A quorum of the governments must name the same one, and the same checkpoint: the last that any node, mirror or\n" +
-			"observer has (/checkpoint of its public API). Observers are told that the ledger does not confirm it.",
+		Name: "handover", Usage: "as a government, name the successor of a lost network", ArgsUsage: "FOUNDING", Action: accordHandover,
+		Description: "FOUNDING is the successor's founding document. A quorum of governments must name the same " +
+			"successor and the same checkpoint: the last one that any node, mirror or observer has (GET " +
+			"/checkpoint). Observers see that the ledger does not confirm this successor.",
 		Flags: []ucli.Flag{
-			term.Text("before", "", "the founding document of the accord that is over (`FILE`)"), term.Text("checkpoint", "", "its last cosigned checkpoint (`FILE`)"),
+			term.Text("before", "", "the founding document of the lost network (`FILE`)"), term.Text("checkpoint", "", "its last cosigned checkpoint (`FILE`)"),
 			term.Text("keys", "", "the `FOLDER` of truceline keys government"), out("", "`FILE` (default CODE.handover)"), term.JSONFlag(),
 		},
 	}

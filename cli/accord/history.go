@@ -18,15 +18,16 @@ import (
 
 func historyCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
 	return &ucli.Command{
-		Name: "history", Usage: "show which accords follow one that you trust, proven offline by links",
+		Name: "history", Usage: "show the successors of a trusted accord, verified offline",
 		ArgsUsage: "FOUNDING [LINK...]", Action: accordHistory,
-		Description: "A link is a file that leads from one accord to the next. With --next it makes one: what the ledger of the last accord says (--from, one of its\n" +
-			"nodes), or, where that network can certify nothing any more, the word of its governments (--handover, --checkpoint).",
+		Description: "A link is a file that proves which accord follows another. --next makes a link from the " +
+			"ledger of the last accord (--from). If that network is lost, it makes the link from the " +
+			"governments' statements (--handover, --checkpoint).",
 		Flags: []ucli.Flag{
 			term.Text("next", "", "make a link to the accord of this founding document, or of a node (`FILE|URL`)"),
-			term.Text("from", "", "`URL` of a node of the accord before it"),
+			term.Text("from", "", "`URL` of a node of the predecessor"),
 			&ucli.StringSliceFlag{Name: "handover", Usage: "a `FILE` of truceline accord handover; may be repeated"},
-			term.Text("checkpoint", "", "the cosigned checkpoint that those name (`FILE`)"),
+			term.Text("checkpoint", "", "the cosigned checkpoint that the handovers name (`FILE`)"),
 			out("", "the link (`FILE`; default: ACCORD.link)"), term.JSONFlag(),
 		},
 	}

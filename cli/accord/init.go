@@ -49,8 +49,7 @@ func packText(pack string, flights bool) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// template is an accord to be edited, with the rules of a pack. Its places, sides and names are made up. Flights
-// and watchers need rules 2.
+// template is an accord to be edited, with the rules of a pack. Its places, sides and names are made up.
 func template(pack, name, origin string, exercise, flights bool, watchers []string, now time.Time) ([]byte, error) {
 	rules, err := packText(pack, flights)
 	if err != nil {
@@ -78,28 +77,25 @@ lines:
 
 `, name, origin, exercise, day)
 	out = append(out, bytes.ReplaceAll(rules, []byte("FOUNDED"), []byte(day))...)
-	set, off := treaty.DefaultRules, ""
-	if flights {
-		set = treaty.NewestRules
-	}
+	off := ""
 	if len(watchers) == 0 {
 		off, watchers = "# ", []string{"AUT", "BEL", "CZE", "DNK"}
 	}
 	out = fmt.Appendf(out, stretchesTemplate, off, strings.Join(watchers, ", "))
 	out = append(out, policyTemplate...)
 	const about = "how this ledger is counted; a node needs a version of truceline that knows them"
-	out = fmt.Appendf(out, "  rules: %d # %s\n", set, about)
-	if off = "# "; set >= 2 {
+	out = fmt.Appendf(out, "  rules: %d # %s\n", treaty.DefaultRules, about)
+	if off = "# "; flights || !exercise { // a plain exercise shows its whole ledger, for learning
 		off = ""
 	}
-	return fmt.Appendf(out, "  %spublish: findings # rules 2: the public gets the verdicts, and not the ledger, "+
+	return fmt.Appendf(out, "  %spublish: findings # the public gets the verdicts, and not the ledger, "+
 		"which gives sensors away\n", off), nil
 }
 
 // stretchesTemplate takes what comments the watchers out, if anything, and their list.
 const stretchesTemplate = `
 # Parts of the line, along it from its beginning. Without watchers, any nation that claims a sensor counts there.
-# Watchers need rules: 2, which only exercises accept so far. truceline accord lint says what they withstand.
+# truceline accord lint says what the watchers withstand.
 stretches:
   - id: west
     from_km: 0
@@ -118,9 +114,6 @@ stretches:
 // watchersFlag returns the nations of --watchers.
 func watchersFlag(c *ucli.Context) ([]string, error) {
 	codes := strings.Fields(strings.ToUpper(strings.ReplaceAll(c.String("watchers"), ",", " ")))
-	if len(codes) > 0 && c.Bool("real") {
-		return nil, term.Usagef("--watchers needs rules 2, which only exercises accept so far: leave out --real")
-	}
 	for _, k := range codes {
 		if !treaty.Nation(k).Valid() {
 			return nil, term.Usagef("--watchers: %q is not a nation's code: write them as POL,NOR,TUR,CAN", k)
@@ -162,9 +155,6 @@ func accordInit(c *ucli.Context) error {
 	watchers, err := watchersFlag(c)
 	if err != nil {
 		return err
-	}
-	if c.Bool("flights") && c.Bool("real") {
-		return term.Usagef("--flights needs rules 2, which only exercises accept so far: leave out --real")
 	}
 	if err := term.MakeDir(dir, 0o755); err != nil {
 		return err

@@ -111,7 +111,7 @@ func (l *land) look(name string, p treaty.Position) landmark {
 	case spot.Holds == [2]treaty.PPB{}:
 		m.Words = where + " lies in a buffer, on neither party's side"
 	case spot.Holds[0] < sure && spot.Holds[1] < sure:
-		m.Words = where + " lies too near to the line to tell on whose side"
+		m.Words = where + " is too near to the line to determine its side"
 	default:
 		side := l.accord.Parties[0]
 		if spot.Holds[1] >= sure {
@@ -272,7 +272,7 @@ func parsePlace(s string) (*treaty.Position, error) {
 	}
 	m := placeParts.FindStringSubmatch(s)
 	if m == nil {
-		return nil, fmt.Errorf("%q is no place: write degrees north and degrees east, with decimal points: 48.0,37.8",
+		return nil, fmt.Errorf("%q is not a place: write degrees north and degrees east, with decimal points: 48.0,37.8",
 			s)
 	}
 	if m[2] != "" && strings.ContainsAny(m[1], "+-") || m[4] != "" && strings.ContainsAny(m[3], "+-") {
@@ -287,7 +287,7 @@ func parsePlace(s string) (*treaty.Position, error) {
 		lon = -lon
 	}
 	if errLat != nil || errLon != nil || math.Abs(lat) > 90 || math.Abs(lon) > 180 {
-		return nil, fmt.Errorf("%q is no place on Earth: the latitude comes first, up to 90, then the longitude, up to 180", s)
+		return nil, fmt.Errorf("%q is not a place on Earth: the latitude comes first, up to 90, then the longitude, up to 180", s)
 	}
 	return &treaty.Position{LatE7: int64(math.Round(lat * 1e7)), LonE7: int64(math.Round(lon * 1e7))}, nil
 }

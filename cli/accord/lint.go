@@ -49,7 +49,7 @@ func accordLint(c *ucli.Context) error {
 			}
 			found = append(found, lint.Problem{
 				Level: lint.Error, Code: "form", Where: file, Text: s,
-				Do: "mend it; the rules are explained once the file can be read",
+				Do: "correct it; the rules are explained once the file can be read",
 			})
 		}
 	} else {

@@ -25,11 +25,11 @@ func planCommand() *ucli.Command {
 			"for each microphone, with the columns nation, lat and lon in decimal degrees.\n" +
 			"Keep the result secret: it shows where fire goes unheard.",
 		Flags: []ucli.Flag{
-			&ucli.IntFlag{Name: "shots", DefaultText: "1 a km, 30 or more", Usage: "`N` for each stretch and weapon"},
+			&ucli.IntFlag{Name: "shots", DefaultText: "1 a km, 30 or more", Usage: "`N` shots for each stretch and weapon"},
 			&ucli.IntFlag{Name: "add", Value: 20, Usage: "try `N` more microphones in each weak 10 km; 0: none"},
 			term.Text("svg", "", "write a map to `FILE`, as SVG"),
 			term.Text("at", "", "fire at `TIME`, RFC 3339 (default: the founding)"),
-			&ucli.Uint64Flag{Name: "seed", Usage: "play other shots"},
+			&ucli.Uint64Flag{Name: "seed", Usage: "random seed for the shots"},
 			term.JSONFlag(),
 		},
 		Action: accordPlan,

@@ -12,13 +12,15 @@ import (
 
 func supportCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "support", Usage: "support the accord that is to follow, in this nation's name", ArgsUsage: "FOUNDING",
+		Name: "support", Usage: "support a successor in this nation's name", ArgsUsage: "FOUNDING",
 		Action: accordSupport,
-		Description: "FOUNDING is the successor's, signed by all its members. The first that a quorum support at once follows, if that is so a day before its\n" +
-			"time. A nation supports one at a time, its latest. truceline node status shows who supports what.",
+		Description: "FOUNDING is the successor's founding document, signed by all its members. The first " +
+			"successor that a quorum supports at the same time is decided, at the latest a day before it " +
+			"takes over. Only a nation's latest support counts. truceline node status shows each " +
+			"nation's support.",
 		Flags: append([]ucli.Flag{
 			term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag(),
-		}, &ucli.BoolFlag{Name: "withdraw", Usage: "take back what this nation supports"}),
+		}, &ucli.BoolFlag{Name: "withdraw", Usage: "withdraw this nation's support"}),
 	}
 }
 

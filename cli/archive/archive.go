@@ -1,5 +1,5 @@
-// Package archive reads a whole ledger, checks everything in it, and keeps it as static files. They lie at the paths at
-// which a node serves them (c2sp.org/tlog-tiles), so any web server can take its place.
+// Package archive verifies a whole ledger and saves it as static files. The files have the paths of
+// c2sp.org/tlog-tiles, so any web server can serve them in place of a node.
 package archive
 
 import (
@@ -127,7 +127,7 @@ func Read(ctx context.Context, c Config) (*Summary, error) {
 		return nil, err
 	}
 	if root := tree.root(); root != signed.Tree.Hash {
-		return nil, fmt.Errorf("%w: its %d entries are others than those under the signed checkpoint", ErrWrong,
+		return nil, fmt.Errorf("%w: its %d entries differ from those under the signed checkpoint", ErrWrong,
 			signed.Tree.N)
 	}
 	k.Signed = signed.Signed

@@ -1,7 +1,5 @@
-// Package client asks a node over HTTP, and shows what it answers in the words of people: the ids that they type, the
-// verdicts that they choose.
-//
-// It trusts nothing that comes back: every answer is bounded in size and time.
+// Package client queries a node over HTTP, and resolves the ids and filters that users type. Every response is bounded
+// in size and time.
 package client
 
 import (
@@ -87,7 +85,7 @@ func atAddress(at string) (*Client, error) {
 	}
 	u, err := url.Parse(strings.TrimRight(at, "/"))
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return nil, term.Usagef("%q is no address of a node: want HOST:PORT or http(s)://HOST:PORT", at)
+		return nil, term.Usagef("%q is not an address of a node: want HOST:PORT or http(s)://HOST:PORT", at)
 	}
 	return &Client{Base: u, HTTP: &http.Client{
 		Timeout: 30 * time.Second,
@@ -103,7 +101,7 @@ type Status struct {
 	RetryAfter string // Retry-After
 }
 
-// refuses says whether the request was at fault, so that asking again or elsewhere is of no use.
+// refuses reports whether the request was at fault, so that asking again or elsewhere is of no use.
 func (s *Status) refuses() bool {
 	return s.StatusCode >= 400 && s.StatusCode < 500 && s.StatusCode != http.StatusRequestTimeout &&
 		s.StatusCode != http.StatusTooManyRequests
@@ -148,7 +146,7 @@ func (c *Client) Answer(resp *http.Response, path string, limit int) ([]byte, er
 		return nil, term.Unreachable(fmt.Errorf("read the answer of %s: %w", c.Base.Host, err))
 	}
 	if len(b) > limit {
-		return nil, term.Unreachable(fmt.Errorf("the answer of %s to %s is over %d bytes: it is no Truceline node, or a lying one", c.Base.Host, path, limit))
+		return nil, term.Unreachable(fmt.Errorf("the answer of %s to %s is over %d bytes: it is not a Truceline node, or a lying one", c.Base.Host, path, limit))
 	}
 	if resp.StatusCode == http.StatusOK {
 		return b, nil

@@ -27,7 +27,7 @@ func ID(c *ucli.Context, thing, where string, list func() ([]treaty.Hash, error)
 		return id, nil
 	}
 	if !beginning.MatchString(given) {
-		return id, term.Usagef("%q is no %s's id: copy it from %s, all 64 characters or at least the first 8", given,
+		return id, term.Usagef("%q is not a valid %s's id: copy it from %s, all 64 characters or at least the first 8", given,
 			thing, where)
 	}
 	all, err := list()

@@ -18,8 +18,8 @@ func FilterFlags() []ucli.Flag {
 		term.Text("party", "", "only breaches by this party (`CODE`)"),
 		term.Text("clause", "", "only breaches of this `CLAUSE` and of those that refine it"),
 		term.Text("outcome", "", "only BREACH, NO_BREACH, INCONCLUSIVE or WITHDRAWN (`OUTCOME`)"),
-		term.Text("since", "", "only acts since this day or moment (`TIME`), as 2026-12-20 or 2026-12-20T03:00:00Z"),
-		term.Text("until", "", "only acts until the end of this day, or before this moment (`TIME`)"),
+		term.Text("since", "", "only acts from this `TIME` on, such as 2026-12-20 or 2026-12-20T03:00:00Z"),
+		term.Text("until", "", "only acts before this `TIME`; a date includes the whole day"),
 		term.Text("bbox", "", "only acts in this `BOX`: WEST,SOUTH,EAST,NORTH in degrees"),
 		term.Text("near", "", "only acts near a `PLACE`: LATITUDE,LONGITUDE,KILOMETRES"),
 	}

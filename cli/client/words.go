@@ -13,7 +13,7 @@ import (
 
 // TextFlags are where GivenText finds the words.
 func TextFlags() []ucli.Flag {
-	return []ucli.Flag{term.Text("text", "", "the words (`TEXT`)"), term.Text("text-file", "", "or a `FILE` that holds them, UTF-8")}
+	return []ucli.Flag{term.Text("text", "", "the `TEXT` of the statement"), term.Text("text-file", "", "read the text from a UTF-8 `FILE`")}
 }
 
 // GivenText is what people say, from a flag or a file. Files of other systems come to the same text: several nations
@@ -31,7 +31,7 @@ func GivenText(c *ucli.Context) (string, error) {
 		said = string(b)
 	}
 	if said = OneText(said); said == "" {
-		return "", term.Usagef("%s: there are no words in it", term.Path(c))
+		return "", term.Usagef("%s: the text is empty", term.Path(c))
 	}
 	return said, nil
 }

@@ -27,7 +27,7 @@ func confidentialOf(c *ucli.Context, net *treaty.Network) (*treaty.Confidential,
 		return r == ',' || r == ' '
 	})
 	if (file == "") != (len(to) == 0) {
-		return nil, nil, term.Usagef("%s: --confidential names the file with the measures, and --to the governments that are told: give both", term.Path(c))
+		return nil, nil, term.Usagef("%s: --confidential names the file with the measures, and --to the governments that may read it: give both", term.Path(c))
 	}
 	if file == "" {
 		return nil, nil, nil
@@ -38,7 +38,7 @@ func confidentialOf(c *ucli.Context, net *treaty.Network) (*treaty.Confidential,
 	}
 	out := &treaty.Confidential{Text: client.OneText(string(text))}
 	if out.Text == "" {
-		return nil, nil, term.Usagef("%s: there are no words in it", file)
+		return nil, nil, term.Usagef("%s: the text is empty", file)
 	}
 	_, _ = rand.Read(out.Salt[:]) // crypto/rand never fails
 	var told []age.Recipient
@@ -63,7 +63,7 @@ func confidentialOf(c *ucli.Context, net *treaty.Network) (*treaty.Confidential,
 func recipients(net *treaty.Network, nation treaty.Nation) (out []age.Recipient, err error) {
 	i := net.Index(nation)
 	if i < 0 {
-		return nil, fmt.Errorf("%s is no member of this accord: its members are %s", nation, term.Join(net.Nations()))
+		return nil, fmt.Errorf("%s is not a member of this accord: its members are %s", nation, term.Join(net.Nations()))
 	}
 	for _, k := range net.Accord.Members[i].Keys {
 		if k.Role != treaty.RoleGovernment && k.Role != treaty.RoleSpare {
@@ -76,7 +76,7 @@ func recipients(net *treaty.Network, nation treaty.Nation) (out []age.Recipient,
 		out = append(out, r)
 	}
 	if len(out) == 0 {
-		return nil, fmt.Errorf("the accord has no government's key of %s: it cannot be told in confidence", nation)
+		return nil, fmt.Errorf("the accord has no government's key of %s: confidential measures cannot be encrypted for it", nation)
 	}
 	return out, nil
 }

@@ -74,7 +74,7 @@ func TestConfidentialMeasures(t *testing.T) {
 		}
 	}
 	for wanted, more := range map[string][]string{
-		"give both": {"--to", "BEL"}, "XXX is no member": {"--confidential", in("measures.txt"), "--to", "XXX"},
+		"give both": {"--to", "BEL"}, "XXX is not a member": {"--confidential", in("measures.txt"), "--to", "XXX"},
 	} {
 		if said, err := run(append(append(append(answer, "--out", in("b")), more...), treaty.HashOf(nil).String())...); err == nil || !strings.Contains(said+err.Error(), wanted) {
 			t.Errorf("%v: %s %v, want %q", more, said, err, wanted)

@@ -1,7 +1,5 @@
-// Package consultation is truceline consultation: what the governments were asked and answered, their answers, signed
-// with keys of their own, and the proof of it all, checked from files.
-//
-// It decides nothing for them: when breaches come to the governments, and what follows, is the ledger's tally.
+// Package consultation implements `truceline consultation`: it lists and exports consultations, and signs and files the
+// governments' answers.
 package consultation
 
 import (
@@ -27,48 +25,52 @@ func Command() *ucli.Command {
 	operator := []ucli.Flag{
 		term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag(),
 	}
-	party := term.Text("party", "", "whose acts it is about (`CODE`)")
+	party := term.Text("party", "", "the party concerned (`CODE`)")
 	words := client.TextFlags()
 	return &ucli.Command{
-		Name: "consultation", Usage: "breaches that are before the governments, and what these answer",
+		Name: "consultation", Usage: "read and answer the governments' consultations",
 		Subcommands: []*ucli.Command{
 			{
 				Name: "list", Usage: "list consultations, newest first", Action: consultationList,
 				Flags: []ucli.Flag{from, party, term.Text("state", "", "OPEN, AFFIRMED, LAPSED, VOID, STANDING_DOWN or CLOSED (`STATE`)"), term.JSONFlag()},
 			},
 			{
-				Name: "show", Usage: "show who has answered what, and who is silent", ArgsUsage: "ID",
+				Name: "show", Usage: "show each government's answer", ArgsUsage: "ID",
 				Action: consultationShow, Flags: []ucli.Flag{from, term.JSONFlag()},
 			},
 			{
-				Name: "export", Usage: "save a consultation with the breaches behind it and all proofs, checked",
+				Name: "export", Usage: "save a consultation with its breaches and all proofs",
 				ArgsUsage: "ID", Action: consultationExport,
-				Flags: []ucli.Flag{from, term.Text("out", "", "`FOLDER` to make"), term.Text("lang", "en", "`LANGUAGE` of its page, "+casefolder.PageName), term.Text("policy", "", "check against this policy or founding document (`FILE`), not the node's word"), term.JSONFlag()},
+				Flags: []ucli.Flag{from, term.Text("out", "", "the new `FOLDER`"), term.Text("lang", "en", "`LANGUAGE` of its page, "+casefolder.PageName), term.Text("policy", "", "verify against this policy or founding document (`FILE`) instead of trusting the node"), term.JSONFlag()},
 			},
 			verify.Consultation(),
 			{
-				Name: "answer", Usage: "sign the government's answer, on a machine without a network",
+				Name: "answer", Usage: "sign a government's answer, offline",
 				ArgsUsage: "ID|FOLDER", Action: consultationAnswer,
-				Description: "FOLDER is an exported consultation: it is verified, and its party and question are shown before signing.\n" +
-					"It writes a file for truceline consultation file, on the machine of any nation's node. A later answer takes the place of\n" +
-					"an earlier one, and all stay on record. The folder of the keys remembers the answers' numbers: keep it with the keys.",
+				Description: "FOLDER is an exported consultation. The command verifies it, shows the party and the " +
+					"question, and writes the signed answer. Any nation's node can file the answer with " +
+					"truceline consultation file. A later answer replaces an earlier one, and all stay in the " +
+					"ledger. The key folder records the answers' numbers, so always keep it whole.",
 				Flags: []ucli.Flag{
-					term.Text("stance", "", "affirm: the guarantee applies; not-yet: being looked into; reject: it does not apply; close: the matter is over (`STANCE`)"),
-					term.Text("mandate", "", "what parliament has said of the measures: not-needed, pending, given, refused, or conditional under rules 1 (`MANDATE`)"),
-					term.Text("office", "", "which office answers for the government (`NAME`)"), term.Text("person", "", "who signs for it (`NAME`)"),
-					term.Text("article", "", "on what `ARTICLE` of the guarantee the answer rests"),
-					term.Text("measures", "", "what the government does (`TEXT`)"),
-					term.Text("until", "", "when a mandate that was given ends: the last day, as 2027-01-31, or a time, as 2027-01-31T12:00:00Z (`DATE`)"),
+					term.Text("stance", "", "affirm: the guarantee applies; not-yet: undecided; reject: it does not apply; close: end "+
+						"the consultation (`STANCE`)"),
+					term.Text("mandate", "", "parliament's decision on the measures: not-needed, pending, given, refused, or conditional "+
+						"(`MANDATE`)"),
+					term.Text("office", "", "the office that answers for the government (`NAME`)"), term.Text("person", "", "the person who signs (`NAME`)"),
+					term.Text("article", "", "the `ARTICLE` of the guarantee on which the answer rests"),
+					term.Text("measures", "", "the measures that the government takes (`TEXT`)"),
+					term.Text("until", "", "the end of the mandate, such as 2027-01-31 or 2027-01-31T12:00:00Z (`DATE`)"),
 					term.Text("act", "", "parliament's act: the answer names this `FILE` by its SHA-256"),
 					term.Text("keys", "", "`FOLDER` with government.key or government-spare.key"), term.Text("agent", "", "a key agent's `SOCKET` that has the key instead"), term.Text("founding", "", "the founding document `FILE`"),
-					term.Text("confidential", "", "measures that only some governments are told, in a text `FILE`; the public sees its hash"),
-					term.Text("to", "", "these governments, as POL,DEU (`NATIONS`)"),
-					&ucli.Uint64Flag{Name: "after", Usage: "the government's latest answer on record has this `NUMBER`; only if a node says that a new one comes too late"},
+					term.Text("confidential", "", "a text `FILE` with measures for some governments only; the public sees its hash"),
+					term.Text("to", "", "the governments that may read the confidential measures, such as POL,DEU (`NATIONS`)"),
+					&ucli.Uint64Flag{Name: "after", Usage: "the `NUMBER` of the government's latest answer in the ledger; needed only if a node refuses " +
+						"the answer as outdated"},
 					term.Text("out", "", "`FILE` to write"), term.JSONFlag(),
 				},
 			},
 			{
-				Name: "read", Usage: "open the confidential measures that another government has written for yours",
+				Name: "read", Usage: "decrypt another government's confidential measures",
 				ArgsUsage: "FILE", Action: consultationRead,
 				Flags: []ucli.Flag{term.Text("keys", "", "`FOLDER` with government.key or government-spare.key"), term.Text("founding", "", "the founding document `FILE`"), term.JSONFlag()},
 			},
@@ -77,16 +79,18 @@ func Command() *ucli.Command {
 				Action: consultationFile, Flags: operator,
 			},
 			{
-				Name: "ask", Usage: "ask for a consultation in this nation's name, whatever the triggers say",
-				Action:      consultationAsk,
-				Description: "It begins once f+1 nations have asked, each no longer ago than the first time to answer.",
-				Flags:       append(append([]ucli.Flag{party}, words...), operator...),
+				Name: "ask", Usage: "request a consultation in this nation's name",
+				Action: consultationAsk,
+				Description: "The consultation opens when f+1 nations have requested it within the accord's first " +
+					"deadline.",
+				Flags: append(append([]ucli.Flag{party}, words...), operator...),
 			},
 			{
-				Name: "reply", Usage: "file what a party replies to a verdict or a consultation", ArgsUsage: "ID",
-				Action:      consultationReply,
-				Description: "It counts as the party's own once f+1 nations have filed the same text. So take the party's letter as it is, from a file.",
-				Flags:       append(append([]ucli.Flag{party}, words...), operator...),
+				Name: "reply", Usage: "file a party's reply to a verdict or a consultation", ArgsUsage: "ID",
+				Action: consultationReply,
+				Description: "The reply counts once f+1 nations have filed the same text. Therefore file the party's " +
+					"letter unchanged, from a file.",
+				Flags: append(append([]ucli.Flag{party}, words...), operator...),
 			},
 		},
 	}
@@ -287,7 +291,7 @@ func consultationReply(c *ucli.Context) error {
 	}
 	about, err := treaty.ParseHash(c.Args().First())
 	if err != nil {
-		return term.Usagef("%q is no id: copy all 64 characters from truceline verdict list or truceline consultation list", c.Args().First())
+		return term.Usagef("%q is not an id: copy all 64 characters from truceline verdict list or truceline consultation list", c.Args().First())
 	}
 	said, err := client.GivenText(c)
 	if err != nil {

@@ -55,7 +55,7 @@ func consultationExport(c *ucli.Context) error {
 	}
 	proven, err := offline.VerifyConsultation(d)
 	if err != nil {
-		return fmt.Errorf("what the node sent does not verify; nothing was written; ask another node: %w", err)
+		return fmt.Errorf("the node's answer does not verify; nothing was written; ask another node: %w", err)
 	}
 	done := casefolder.NewResult(proven)
 	page, err := casefolder.Page(proven).HTML(in)

@@ -1,7 +1,7 @@
-// Package coverage is truceline coverage: where along the line fire would have been found on a day, and in how many of
-// its hours, proven offline; and where one more sensor would help a nation most.
+// Package coverage implements `truceline coverage`: it exports a day's coverage with its proof, and suggests places for
+// more sensors.
 //
-// It says "none found" and "no claim", and never that it was quiet: a shot that was missed must not get an alibi.
+// Its output says "none found" or "no claim", and never that the line was quiet, because a shot may have been missed.
 package coverage
 
 import (
@@ -21,15 +21,15 @@ import (
 func Command() *ucli.Command {
 	policy := term.Text("policy", "", "the founding document (`FILE`) of the network")
 	return &ucli.Command{
-		Name: "coverage", Usage: "where fire would have been found, and where one more sensor helps most",
+		Name: "coverage", Usage: "show where fire would have been detected",
 		Subcommands: []*ucli.Command{
 			{
-				Name: "export", Usage: "save what the nations say of a day, with its proof, checked", ArgsUsage: "DAY",
+				Name: "export", Usage: "save a day's coverage with its proof", ArgsUsage: "DAY",
 				Action:      export,
-				Description: "The nations speak of a day two days after it began.",
+				Description: "A day's coverage is available one day after that day ends.",
 				Flags: []ucli.Flag{
 					term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API"), policy,
-					term.Text("out", "", "`FILE` to write, else DAY.coverage"), term.JSONFlag(),
+					term.Text("out", "", "`FILE` to write (default DAY.coverage)"), term.JSONFlag(),
 				},
 			},
 			verify.Coverage(),
@@ -61,7 +61,7 @@ func export(c *ucli.Context) error {
 			return err
 		}
 		if net, err = treaty.VerifyFounding(b); err != nil {
-			return fmt.Errorf("the node's founding document does not hold; ask another node: %w", err)
+			return fmt.Errorf("the node's founding document is invalid; ask another node: %w", err)
 		}
 	}
 	if err := verify.IfSuperseded(c, cl.File, cl.Base.String()); err != nil {
@@ -73,7 +73,7 @@ func export(c *ucli.Context) error {
 	}
 	done, err := offline.VerifyCoverage(b, net)
 	if err != nil {
-		return fmt.Errorf("what the node sent does not verify; nothing was written; ask another node: %w", err)
+		return fmt.Errorf("the node's answer does not verify; nothing was written; ask another node: %w", err)
 	}
 	name := c.String("out")
 	if name == "" {

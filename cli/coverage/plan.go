@@ -16,12 +16,12 @@ import (
 
 func planCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "plan", Usage: "show where fire is covered now, and where more sensors of this nation help most",
+		Name: "plan", Usage: "show present coverage, and where new sensors help most",
 		Action:      plan,
-		Description: "It shows the holes by the kilometre. Give it to nobody: it says where to shoot unheard.",
+		Description: "The output lists the gaps by kilometre. Keep it secret: it shows where fire goes unheard.",
 		Flags: []ucli.Flag{
-			&ucli.IntFlag{Name: "sensors", Value: 3, Usage: "place so many microphones more, 1 to 20"},
-			term.Text("hears", "9km", "how far each hears a howitzer (`LENGTH`)"),
+			&ucli.IntFlag{Name: "sensors", Value: 3, Usage: "the number of microphones to place, 1 to 20"},
+			term.Text("hears", "9km", "the range at which a microphone hears a howitzer (`LENGTH`)"),
 			term.Text("dir", "", "the node's `FOLDER`"), term.Text("operator", "", "the node's operator `ADDRESS`"),
 			term.Text("svg", "", "also draw the holes and the proposed places on a map in `FILE`"), term.JSONFlag(),
 		},

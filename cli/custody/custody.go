@@ -1,5 +1,4 @@
-// Package custody splits a nation's private keys among custodians, so that any few of them together restore what no
-// fewer can read (Shamir's secret sharing).
+// Package custody splits a nation's private keys among custodians with Shamir's secret sharing.
 package custody
 
 import (
@@ -100,11 +99,11 @@ func Parse(b []byte) (*Share, error) {
 	d.KnownFields(true)
 	s := new(Share)
 	if err := d.Decode(s); err != nil && !errors.Is(err, io.EOF) {
-		return nil, fmt.Errorf("it is no custodian's share, or was changed: %w", err)
+		return nil, fmt.Errorf("it is not a custodian's share, or was changed: %w", err)
 	}
 	if !s.Nation.Valid() || s.Need < 2 || s.Of < s.Need || s.Of > MaxCustodians || s.Number < 1 || s.Number > s.Of ||
 		len(s.Keys) == 0 {
-		return nil, errors.New("it is no custodian's share")
+		return nil, errors.New("it is not a custodian's share")
 	}
 	for _, k := range s.Keys {
 		part, err := hex.DecodeString(k.Part)

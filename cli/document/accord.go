@@ -64,7 +64,7 @@ func IsAccordText(b []byte) bool { return !isFounding(b) && utf8.Valid(b) }
 func Includes(accord string) func(string) ([]byte, error) {
 	return func(name string) ([]byte, error) {
 		if !filepath.IsLocal(name) {
-			return nil, fmt.Errorf("%q leads out of the accord's folder: put the file beside the accord", name)
+			return nil, fmt.Errorf("%q leads out of the accord's folder: put the file into that folder", name)
 		}
 		return durable.ReadFile(filepath.Join(filepath.Dir(accord), name), treaty.MaxAccordFile)
 	}

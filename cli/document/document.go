@@ -1,8 +1,5 @@
-// Package document tells what a file is that somebody gave to a command. People mix up the papers of the ceremony and
-// of a verdict; then the command names the one that it got and the one that it wants.
-//
-// A file's kind is guessed from its first bytes and a few keywords, which proves nothing. The package also reads the
-// documents that many commands take: accords, founding documents and links.
+// Package document reads accords, founding documents and links. It also guesses the kind of a file from its first
+// bytes, so that a command can say which file it got and which it expected.
 package document
 
 import (

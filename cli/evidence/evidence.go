@@ -1,5 +1,5 @@
-// Package evidence is truceline evidence: one recording behind a verdict, opened by the nation that has it for whom it
-// chooses, and checked offline.
+// Package evidence implements `truceline evidence`, which discloses one recording behind a verdict and verifies it
+// offline.
 package evidence
 
 import (
@@ -21,24 +21,25 @@ import (
 // Command is truceline evidence.
 func Command() *ucli.Command {
 	return &ucli.Command{
-		Name: "evidence", Usage: "open one recording behind a verdict, and check one", Subcommands: []*ucli.Command{
+		Name: "evidence", Usage: "disclose and verify a recording behind a verdict", Subcommands: []*ucli.Command{
 			{
-				Name: "open", Usage: "save a recording of this nation's behind a verdict", ArgsUsage: "VERDICT",
+				Name: "open", Usage: "save one of this nation's recordings behind a verdict", ArgsUsage: "VERDICT",
 				Action: open,
-				Description: "The file is for one government: it has the recording, what was made of it, and where the sensor stands. With --public it has\n" +
-					"only what was sensed and when. It proves that this was sealed then, not that the sensor told the truth.",
+				Description: "The file is meant for one government. It holds the recording, the detection and the " +
+					"sensor's position. With --public it holds only the class and the time. It proves that the " +
+					"detection was sealed at that time, not that the sensor was right.",
 				Flags: []ucli.Flag{
-					term.Text("sensor", "", "whose recording (`ID`); without, the sensors behind the verdict are named"),
-					&ucli.BoolFlag{Name: "public", Usage: "for everybody: neither place nor recording"}, term.Text("out", "", "`FILE` to write"),
+					term.Text("sensor", "", "the sensor's `ID`; without it the command lists the sensors behind the verdict"),
+					&ucli.BoolFlag{Name: "public", Usage: "leave out the position and the recording"}, term.Text("out", "", "`FILE` to write"),
 					term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API, which completes a short id"),
 					term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag(),
 				},
 			},
 			{
-				Name: "verify", Usage: "check a recording that a nation has opened, offline", ArgsUsage: "FILE",
+				Name: "verify", Usage: "verify a disclosed recording, offline", ArgsUsage: "FILE",
 				Action: verify,
 				Flags: []ucli.Flag{
-					term.Text("founding", "", "the founding document `FILE`"), term.Text("recording", "", "write what the sensor sent to this `FILE`"),
+					term.Text("founding", "", "the founding document `FILE`"), term.Text("recording", "", "write the sensor's raw message to this `FILE`"),
 					term.Text("page", "", "write a page to this `FILE` that plays or shows the recording, and can be printed"), term.JSONFlag(),
 				},
 			},

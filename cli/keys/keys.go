@@ -1,7 +1,5 @@
-// Package keys is truceline keys: it makes a nation's and a government's private keys, shows, loads, splits and joins
-// them. Other commands get their keys here, from a folder or from a key agent.
-//
-// It promises that no key is overwritten, and that none is used that other accounts can read.
+// Package keys implements `truceline keys`, and loads keys for other commands from a folder or a key agent. It never
+// overwrites a key, and refuses key files that other accounts can read.
 package keys
 
 import (
@@ -31,44 +29,48 @@ func keyPath(dir string, r treaty.KeyRole) string { return filepath.Join(dir, r.
 // Command is truceline keys.
 func Command() *ucli.Command {
 	return &ucli.Command{
-		Name: "keys", Usage: "a nation's private keys", Subcommands: []*ucli.Command{
+		Name: "keys", Usage: "create, store and back up a nation's private keys", Subcommands: []*ucli.Command{
 			{
-				Name: "new", Usage: "make the three keys of a nation; never overwrites", Action: keysNew,
+				Name: "new", Usage: "create a nation's three keys; never overwrites", Action: keysNew,
 				Description: "Writes treaty.key, cosign.key and node.key, readable by you alone, and prints the fingerprints of the\n" +
 					"public keys. The private keys never leave this machine. Next: truceline accord card.",
 				Flags: []ucli.Flag{term.Text("nation", "", "ISO 3166-1 alpha-3 `CODE`, such as POL"), term.Text("dir", "", "the keys' `FOLDER`, made if missing"), term.JSONFlag()},
 			},
 			{
-				Name: "government", Usage: "make the keys with which a government answers in consultations",
+				Name: "government", Usage: "create a government's keys for consultations",
 				Action: keysGovernment,
-				Description: "Run it on a machine of the government's own, without a network. Writes government.key, government-spare.key (keep that one\n" +
-					"elsewhere) and public.yaml, which goes to the node's operator for truceline accord card --government public.yaml.",
+				Description: "Run this on a government machine without a network. It writes government.key, " +
+					"government-spare.key and public.yaml. Keep the spare key in another place. Give public.yaml " +
+					"to the node's operator, for truceline accord card --government public.yaml.",
 				Flags: []ucli.Flag{term.Text("nation", "", "ISO 3166-1 alpha-3 `CODE`, such as POL"), term.Text("dir", "", "the keys' `FOLDER`, made if missing"), term.JSONFlag()},
 			},
 			{
 				Name: "show", Usage: "show the fingerprints of a nation's public keys", Action: keysShow,
 				Flags: []ucli.Flag{
-					term.Text("nation", "", "whose keys (`CODE`)"), term.Text("dir", "", "the keys' `FOLDER`, or agent:SOCKET"),
+					term.Text("nation", "", "the nation (`CODE`)"), term.Text("dir", "", "the keys' `FOLDER`, or agent:SOCKET"),
 					CalledFlag(), term.JSONFlag(),
 				},
 			},
 			{
 				Name: "load", Usage: "put a folder's keys into a key agent (ssh-agent)", Action: keysLoad,
-				Description: "The agent may run elsewhere, or hold keys in hardware: accord card --called tells which is which,\n" +
-					"and then the accord lists them. Wherever a command or node.yaml wants the keys' folder,\n" +
-					"agent:SOCKET names the agent instead. It needs plain Ed25519 keys, and the node must reach it when it starts; while it is\n" +
-					"away later the node follows and signs nothing. A signature should take less than 200 ms: gpg-agent needs s2k-count 65536\n" +
-					"in gpg-agent.conf for that, and then a long passphrase. Two nodes with one agent are found out only after seconds.",
-				Flags: []ucli.Flag{term.Text("nation", "", "whose keys (`CODE`)"), term.Text("dir", "", "the keys' `FOLDER`"), term.Text("agent", "", "the agent's `SOCKET`"), term.JSONFlag()},
+				Description: "The agent may run on another machine, or hold the keys in hardware; accord card --called " +
+					"then assigns the keys to their roles. Write agent:SOCKET wherever a command or node.yaml " +
+					"expects the key folder. The keys must be plain Ed25519.\n" +
+					"\nThe node must reach the agent when it starts. If the agent fails later, the node follows " +
+					"the ledger and signs nothing. A signature should take less than 200 ms. For that, gpg-agent " +
+					"needs s2k-count 65536 in gpg-agent.conf, and therefore a long passphrase. Two nodes that " +
+					"share one agent are detected only after some seconds.",
+				Flags: []ucli.Flag{term.Text("nation", "", "the nation (`CODE`)"), term.Text("dir", "", "the keys' `FOLDER`"), term.Text("agent", "", "the agent's `SOCKET`"), term.JSONFlag()},
 			},
 			{
-				Name: "split", Usage: "make a backup of the keys that several custodians hold together",
-				Action:      keysSplit,
-				Description: "Writes one file for each custodian. Any --need of them restore the keys, and fewer know nothing (Shamir's secret sharing).",
+				Name: "split", Usage: "split the keys into shares for several custodians",
+				Action: keysSplit,
+				Description: "Writes one file for each custodian. Any --need of the files restore the keys; fewer reveal " +
+					"nothing (Shamir's secret sharing).",
 				Flags: []ucli.Flag{
-					term.Text("nation", "", "whose keys (`CODE`)"), term.Text("dir", "", "the keys' `FOLDER`"), term.Text("out", "", "the `FOLDER` for the custodians' files"),
-					&ucli.IntFlag{Name: "custodians", Value: 5, Usage: "how many there are (`N`)"},
-					&ucli.IntFlag{Name: "need", Value: 3, Usage: "how many of them restore the keys (`K`)"}, term.JSONFlag(),
+					term.Text("nation", "", "the nation (`CODE`)"), term.Text("dir", "", "the keys' `FOLDER`"), term.Text("out", "", "the `FOLDER` for the custodians' files"),
+					&ucli.IntFlag{Name: "custodians", Value: 5, Usage: "the number of custodians (`N`)"},
+					&ucli.IntFlag{Name: "need", Value: 3, Usage: "the number of shares that restore the keys (`K`)"}, term.JSONFlag(),
 				},
 			},
 			{

@@ -21,7 +21,7 @@ func agentComment(nation treaty.Nation, r treaty.KeyRole) string {
 	return fmt.Sprintf("truceline %s %s", nation, r)
 }
 
-// Listed are a nation's public keys as an accord lists them; nil if it is no member.
+// Listed are a nation's public keys as an accord lists them; nil if it is not a member.
 func Listed(a *treaty.Accord, nation treaty.Nation) []treaty.Key {
 	for _, m := range a.Members {
 		if m.Nation == nation {
@@ -61,8 +61,8 @@ func Signer(
 // CalledFlag names keys that an agent calls in its own way, before any accord lists them.
 func CalledFlag() ucli.Flag {
 	return &ucli.StringSliceFlag{
-		Name: "called", Usage: "a key that the agent calls otherwise, as ssh-add -l shows it, " +
-			"such as treaty=cardno:000612345678 (`ROLE=COMMENT`)",
+		Name: "called", Usage: "the role of a key in the agent, by the comment that ssh-add -l shows, such as " +
+			"treaty=cardno:000612345678 (`ROLE=COMMENT`)",
 	}
 }
 

@@ -74,7 +74,7 @@ func keysSplit(c *ucli.Context) error {
 	for _, f := range files {
 		term.Printf(c, "%s\n", f)
 	}
-	term.Note(c, "Give each custodian one file, on paper or a medium of his own, and delete them here. Any %d restore the keys:\n"+
+	term.Note(c, "Give each custodian one file, on paper or a separate medium, and delete them here. Any %d restore the keys:\n"+
 		"truceline keys join --dir NEW SHARE...\n", c.Int("need"))
 	return nil
 }

@@ -1,8 +1,5 @@
-// Package ledger is the commands about a whole ledger, for those who trust no node: truceline ledger checks it and
-// keeps it as files, observe shows its pages with everything verified, misbehaviour and fork show what nations proved
-// against themselves.
-//
-// It checks nothing itself: packages verify, archive, observer and offline do.
+// Package ledger implements the commands on a whole ledger: `truceline ledger`, `observe`, `misbehaviour` and
+// `prove-fork`. Packages verify, archive, observer and offline do the verification.
 package ledger
 
 import (
@@ -18,22 +15,24 @@ import (
 func Command() *ucli.Command {
 	trust := verify.TrustFlags()
 	return &ucli.Command{
-		Name: "ledger", Usage: "a whole ledger: check it, and keep it as files", Subcommands: []*ucli.Command{
+		Name: "ledger", Usage: "verify a whole ledger, or save it as files", Subcommands: []*ucli.Command{
 			{
-				Name: "save", Usage: "keep a ledger as static files that any web server can serve",
+				Name: "save", Usage: "save a ledger as static files for any web server",
 				ArgsUsage: "URL|DIR", Action: ledgerSave,
-				Description: "The argument is a node, or another such folder. All is checked on the way, as by truceline ledger check. Interrupted, it goes on\n" +
-					"where it was; run again later, it fetches what is new.",
+				Description: "The argument is a node or another saved ledger. The command verifies the ledger as " +
+					"truceline ledger check does. It resumes after an interruption, and a later run fetches only " +
+					"new entries.",
 				Flags: append([]ucli.Flag{term.Text("out", "", "the `FOLDER` for the files")}, trust...),
 			},
 			verify.Ledger(connect),
 			{
-				Name: "witness", Usage: "have somebody outside the accord cosign a ledger's checkpoint",
+				Name: "witness", Usage: "have an outside witness cosign a ledger's checkpoint",
 				ArgsUsage: "URL", Action: ledgerWitness,
-				Description: "A witness of c2sp.org/tlog-witness signs only what extends all that it has seen. So keys that are stolen years later cannot make\n" +
-					"another end of an old ledger that it would sign. The argument is a node.",
+				Description: "A witness (c2sp.org/tlog-witness) signs only checkpoints that extend all those it has seen. " +
+					"Keys that are stolen years later therefore cannot get a forged ledger signed. The argument " +
+					"is a node.",
 				Flags: append([]ucli.Flag{
-					term.Text("witness", "", "the witness's `URL`"), term.Text("key", "", "its public `KEY`, as it publishes it"), term.Text("out", "", "the `FILE` for the checkpoint with its signature"),
+					term.Text("witness", "", "the witness's `URL`"), term.Text("key", "", "the witness's public `KEY`"), term.Text("out", "", "the `FILE` for the checkpoint with its signature"),
 				}, trust...),
 			},
 		},

@@ -18,10 +18,10 @@ import (
 func MisbehaviourCommand() *ucli.Command {
 	from := term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API")
 	return &ucli.Command{
-		Name: "misbehaviour", Usage: "what nations proved against themselves by their own signatures",
+		Name: "misbehaviour", Usage: "list and verify proofs that a nation contradicted itself",
 		Subcommands: []*ucli.Command{
 			{
-				Name: "list", Usage: "list what is FINAL, newest first", Action: misbehaviourList,
+				Name: "list", Usage: "list the FINAL proofs, newest first", Action: misbehaviourList,
 				Flags: []ucli.Flag{from, term.JSONFlag()},
 			},
 			{
@@ -104,7 +104,7 @@ func misbehaviourShow(c *ucli.Context) error {
 	if err != nil || r.ID != id || r.Misbehaviour == nil || r.Misbehaviour.Accused != v.Accused ||
 		r.Misbehaviour.Kind != v.Kind ||
 		!strings.HasPrefix(v.Text, string(v.Accused)+" ") {
-		return term.Unreachable(errors.New("what the node shows is not what the record with this id says: ask another node"))
+		return term.Unreachable(errors.New("the node's answer differs from the record with this id: ask another node"))
 	}
 	if c.Bool("json") {
 		return term.PrintJSON(c, v)

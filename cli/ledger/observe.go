@@ -22,12 +22,14 @@ import (
 // ObserveCommand is truceline observe.
 func ObserveCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "observe", Usage: "the observers' page on this computer, with everything verified that a node answers",
+		Name: "observe", Usage: "serve the observers' page locally, with all verdicts verified",
 		Action: observeHere,
-		Description: "It serves the page on this computer, asks the node, and shows a verdict only when the accord's nations signed it. Say which\n" +
-			"accord by its founding document, its policy or its fingerprint, from somebody you trust and not from the node.\n" +
-			"It reads the whole ledger in the background, and names what the node keeps back.\n" +
-			"The largest ledger seen is remembered in a file: a node that later shows a shorter one, or another, is found out.",
+		Description: "Serves the page on this computer, and shows a verdict only if the accord's nations signed " +
+			"it. Name the accord by its founding document, policy or fingerprint. Take that from a " +
+			"source that you trust, not from the node.\n" +
+			"\nThe command reads the whole ledger in the background, and names verdicts that the node " +
+			"withholds. It saves the largest checkpoint, and refuses a node that later shows a shorter " +
+			"or different ledger.",
 		Flags: []ucli.Flag{
 			term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API"),
 			term.Text("policy", "", "the founding document or policy (`FILE`)"), term.Text("fingerprint", "", "the accord's fingerprint instead: all 16 groups or words (`GROUPS`)"),
@@ -35,10 +37,10 @@ func ObserveCommand() *ucli.Command {
 			term.Text("checkpoint", "", "`FILE` that remembers the largest ledger seen (default ACCORD.checkpoint in this folder)"),
 		},
 		Subcommands: []*ucli.Command{{
-			Name: "page", Usage: "write the observers' page as one file, which verifies everything in a browser",
+			Name: "page", Usage: "write the verifying observers' page as one file",
 			Action: observePage,
-			Description: "Open the file from your disk, then give it a node's address and the accord's fingerprint. Every program of one version writes\n" +
-				"the same bytes, and truceline version names their SHA-256.",
+			Description: "Open the file in a browser, and enter a node's address and the accord's fingerprint. All " +
+				"programs of one version write the same bytes; truceline version prints their SHA-256.",
 			Flags: []ucli.Flag{term.Text("out", "truceline-observer.html", "`FILE` to write")},
 		}},
 	}

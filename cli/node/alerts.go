@@ -89,7 +89,7 @@ func tryAlerts(c *ucli.Context) (tried []node.TriedAlert, err error) {
 		if err = cl.PostBytes(c.Context, "/v1/alert", "", nil, &tried); err != nil || len(tried) > 0 {
 			return tried, err
 		}
-		term.Note(c, "The node tells nobody yet: start it again. This command tries what node.yaml says now.\n")
+		term.Note(c, "The running node has no receivers yet: restart it. This test uses the present node.yaml.\n")
 	}
 	f, err := nodedir.Read(dir)
 	if err != nil {
@@ -97,7 +97,7 @@ func tryAlerts(c *ucli.Context) (tried []node.TriedAlert, err error) {
 	}
 	to, err := receivers(dir, f.Alerts)
 	if err == nil && len(to) == 0 {
-		err = fmt.Errorf("%s has no alerts: write who is to be told, as its comment shows",
+		err = fmt.Errorf("%s has no alerts: add a receiver, as the comment there shows",
 			filepath.Join(dir, nodedir.NodeFile))
 	}
 	if err != nil {

@@ -18,12 +18,12 @@ import (
 // AssessCommand is truceline assess.
 func AssessCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "assess", Usage: "what this nation's node made of an incident", Subcommands: []*ucli.Command{{
-			Name: "show", Usage: "show an incident's case file: the finding, its grounds, who says what, and a picture",
+		Name: "assess", Usage: "show this node's assessment of an incident", Subcommands: []*ucli.Command{{
+			Name: "show", Usage: "show an incident's finding, evidence and attestations",
 			ArgsUsage: "INCIDENT",
 			Action:    assessShow,
-			Description: "Asks the operator's listener, for the duty officer: detections are no public data. An incident's id is in\n" +
-				"truceline node review list, and in the verdict (truceline verdict list --json).",
+			Description: "Asks the operator's listener, because detections are not public. truceline node review list " +
+				"and truceline verdict list --json show the ids of incidents.",
 			Flags: []ucli.Flag{
 				term.Text("operator", "", "the operator's listener (`ADDRESS`)"), term.Text("dir", "", "the `FOLDER` of a node on this machine"),
 				term.Text("svg", "", "draw sensors, bearings, the 95 % ellipse, line and zones into `FILE`"), term.JSONFlag(),

@@ -27,8 +27,9 @@ import (
 func backupCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "backup", Usage: "copy the data folder while the node runs", ArgsUsage: "FILE|FOLDER", Action: nodeBackup,
-		Description: "Writes a file with the data of all accords in the node's folder, which gets its name when all of it is there and was read back.\n" +
-			"In a folder it is called after nation and time. It does not hold the keys, node.yaml and the files that this names.",
+		Description: "Writes the data of all accords into one file. The file gets its name only after it has been " +
+			"read back. If the argument is a folder, the file is named after the nation and the time. " +
+			"The backup does not contain keys, node.yaml, or files that node.yaml names.",
 		Flags: []ucli.Flag{term.Text("dir", "", "the node's `FOLDER`"), term.JSONFlag()},
 	}
 }

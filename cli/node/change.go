@@ -39,7 +39,7 @@ func changeCommand() *ucli.Command {
 			term.Text("dir", "", "the node's `FOLDER`"),
 			&ucli.BoolFlag{Name: "new-keys", Usage: "make new keys, and a card with them"},
 			&ucli.BoolFlag{Name: "card", Usage: "write a card with the present keys (rules 2)"},
-			term.Text("address", "", "for the card: where the others reach this node (`HOST:PORT`)"),
+			term.Text("address", "", "for the card: this node's address (`HOST:PORT`)"),
 			term.Text("government", "", "for the card: new government keys (`FILE` of keys government)"),
 			term.Text("fingerprint", "", "for signing: all 16 `GROUPS`, as the others read them to you"),
 			term.Text("keys", "", "new keys outside the node's folder (`FOLDER` or agent:SOCKET)"),
@@ -178,7 +178,7 @@ func (ch *change) sign(draft *treaty.Accord) error {
 		return err
 	}
 	if _, member := net.Member(ch.nation); !member {
-		return term.Usagef("%s is no member of this draft and does not sign it: wait for its founding document", ch.nation)
+		return term.Usagef("%s is not a member of this draft and does not sign it: wait for its founding document", ch.nation)
 	}
 	_, s, err := ch.status()
 	if err != nil {
@@ -256,7 +256,7 @@ func (ch *change) supportAndJoin(f founding) error {
 	if err := ch.removeNextKeys(f.Network); err != nil || c.Bool("json") {
 		return err
 	}
-	term.Note(c, "Now renew the offline copy of keys and settings (docs/OPERATE.md, Back up).\n")
+	term.Note(c, "Now renew the offline copy of keys and settings (docs/RECOVER.md, Back up).\n")
 	return nil
 }
 

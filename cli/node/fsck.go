@@ -18,12 +18,13 @@ import (
 
 func fsckCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "fsck", Usage: "check everything a stopped node keeps, and mend it", Action: nodeFsck,
-		Description: "Says what is wrong and what --repair would do, and changes nothing without it. Exits with 0 when nothing is wrong\n" +
-			"or everything is mended, with 1 otherwise. Where the node needs a new store, it keeps what only this nation has, and fetches\n" +
-			"the rest from the others in backup mode (docs/OPERATE.md).",
+		Name: "fsck", Usage: "check a stopped node's data, and repair it", Action: nodeFsck,
+		Description: "Lists the faults, and the repair for each. Without --repair it changes nothing. The exit " +
+			"code is 0 if there is no fault or all are repaired, and 1 otherwise. If the node needs a " +
+			"new store, the repair keeps the data that only this nation has. The node fetches the rest " +
+			"from its peers in backup mode (docs/RECOVER.md).",
 		Flags: []ucli.Flag{
-			term.Text("dir", "", "the node's `FOLDER`"), &ucli.BoolFlag{Name: "repair", Usage: "mend what can be mended"}, term.JSONFlag(),
+			term.Text("dir", "", "the node's `FOLDER`"), &ucli.BoolFlag{Name: "repair", Usage: "repair the faults"}, term.JSONFlag(),
 		},
 	}
 }
@@ -128,9 +129,9 @@ func sayFsck(c *ucli.Context, net *treaty.Network, nation treaty.Nation, r *node
 		term.Printf(c, "\n%s: %s\n  wrong:  %s\n", x.Store, x.Key, x.Wrong)
 		switch {
 		case x.Repair == "":
-			term.Printf(c, "  nothing here can mend it. If folder and release are the right ones, put the folder aside, make it anew with truceline node init, and start with --from-backup\n")
+			term.Printf(c, "  nothing here can repair it. If folder and release are the right ones, put the folder aside, make it again with truceline node init, and start with --from-backup\n")
 		case r.Repaired:
-			term.Printf(c, "  mended: %s\n", x.Repair)
+			term.Printf(c, "  repaired: %s\n", x.Repair)
 		default:
 			term.Printf(c, "  repair: %s\n", x.Repair)
 		}
@@ -155,6 +156,6 @@ func sayFsck(c *ucli.Context, net *treaty.Network, nation treaty.Nation, r *node
 		term.Printf(c, "\nThe node is in backup mode: it signs nothing until it is past whatever it may have signed, and leaves the mode by itself.\n")
 	}
 	if !r.Repaired && len(r.Findings) > 0 {
-		term.Note(c, "Nothing was changed. Give --repair to mend it; copy the folder first if you want to look into the damage.\n")
+		term.Note(c, "Nothing was changed. Give --repair to repair it; copy the folder first if you want to look into the damage.\n")
 	}
 }

@@ -16,7 +16,7 @@ func harmCommand() *ucli.Command {
 		sources[i] = string(s)
 	}
 	flags := []ucli.Flag{
-		term.Text("source", "", "from whom this nation has it: "+strings.Join(sources, ", ")+" (`SOURCE`)"),
+		term.Text("source", "", "the source of the numbers: "+strings.Join(sources, ", ")+" (`SOURCE`)"),
 		term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API, which completes a short id"),
 		term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag(),
 	}
@@ -24,10 +24,12 @@ func harmCommand() *ucli.Command {
 		flags = append(flags, &ucli.UintFlag{Name: treaty.HarmKinds[i], Usage: usage + " (`N`)"})
 	}
 	return &ucli.Command{
-		Name: "harm", Usage: "say what harm an event did to people and homes", ArgsUsage: "VERDICT", Action: nodeHarm,
+		Name: "harm", Usage: "report the casualties and damage of an event", ArgsUsage: "VERDICT", Action: nodeHarm,
 		Flags: flags,
-		Description: "It stands beside the verdict and changes none. What f+1 nations know from their own people is shown as confirmed, the rest as reported.\n" +
-			"A later report from the same source takes the place of the earlier one; one without numbers takes it back. No names of people.",
+		Description: "The report is shown with the verdict, and does not change it. Numbers that f+1 nations have " +
+			"from their own staff count as confirmed, and the rest as reported. A later report from the " +
+			"same source replaces the earlier one; a report without numbers withdraws it. Do not name " +
+			"people.",
 	}
 }
 

@@ -28,7 +28,7 @@ func TestHostileInExercisesOnly(t *testing.T) {
 		{real.Net, "", ""},
 		{exercise.Net, "censor:" + string(names[1]) + "+equivocator", ""},
 		{exercise.Net, "censor", "write censor:NATION"},
-		{exercise.Net, "equivocater", "is no behaviour"},
+		{exercise.Net, "equivocater", "is not a behaviour"},
 		{real.Net, "equivocator", "in an exercise only"},
 	} {
 		f := &nodefile.File{Nation: names[0], Adversary: c.text}

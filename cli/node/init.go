@@ -89,7 +89,7 @@ func nodeInit(c *ucli.Context) error {
 
 // peersFlag names the file that tells where nodes are reached.
 func peersFlag() ucli.Flag {
-	return term.Text("peers", "", "the nations' addresses, a `FILE` that accord draft writes beside the draft")
+	return term.Text("peers", "", "the `FILE` with the nations' addresses, written by accord draft")
 }
 
 // peersOf is where the others are reached, by --peer and else by --peers, and where this nation's node is to listen so

@@ -20,12 +20,12 @@ import (
 
 func joinCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "join", Usage: "put the accord that follows into the node's folder", ArgsUsage: "FOUNDING",
+		Name: "join", Usage: "add a successor accord to the node's folder", ArgsUsage: "FOUNDING",
 		Action: nodeJoin,
-		Description: "The node goes on as it is, and runs for both accords around the change: neither its service nor\n" +
-			"the addresses of its sensors and observers change. Between the nations each accord has ports of its own,\n" +
-			"by default one higher than those of the accord before. After a handover, give the link in place of the\n" +
-			"founding document.",
+		Description: "The node keeps running, and serves both accords around the change. Its service and the " +
+			"addresses for sensors and observers stay the same. Each accord has its own ports for peers, " +
+			"by default one higher than its predecessor's. After a handover, give the link instead of " +
+			"the founding document.",
 		Flags: []ucli.Flag{
 			term.Text("dir", "", "the node's `FOLDER`"),
 			term.Text("keys", "", "the new keys' `FOLDER`, or agent:SOCKET; default: that in the node's folder"),

@@ -10,7 +10,7 @@ import (
 	"truceline/node"
 )
 
-// leave puts an accord of which this nation is no member into the node's folder, so that its node tells until when it
+// leave puts an accord of which this nation is not a member into the node's folder, so that its node tells until when it
 // is needed.
 func leave(c *ucli.Context, dir string, next *founding, before *nodedir.Accord) error {
 	at := nodedir.PartDir(dir, next.Digest)
@@ -27,7 +27,7 @@ func leave(c *ucli.Context, dir string, next *founding, before *nodedir.Accord) 
 		})
 	}
 	term.Printf(c, "%s\n", file)
-	term.Note(c, "%s is no member of accord %s, which is to take over at %s.\n"+
+	term.Note(c, "%s is not a member of accord %s, which is to take over at %s.\n"+
 		"Keep this node running until %s: it takes late evidence. Then truceline node status says which keys to destroy.\n",
 		before.File.Nation, next.Digest.Short(), from, node.UntilLate(from))
 	return nil

@@ -1,7 +1,5 @@
-// Package node is truceline node, one nation's node: its folder, its life, backups and repairs, and the decisions of
-// its duty officer. truceline assess asks for the same cases.
-//
-// It fills a node.Config and shows what the node says: what a node does is decided in the package node below it.
+// Package node implements `truceline node`, `assess` and `why`: setting up, running, backing up and repairing a node,
+// and the duty officer's tasks. It fills a node.Config and prints the node's responses.
 package node
 
 import (
@@ -16,16 +14,17 @@ func Command() *ucli.Command {
 		term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag(),
 	}
 	decide := append([]ucli.Flag{
-		term.Text("officer", "", "who decides (`NAME`), kept with the decision; default: this account"), term.Text("why", "", "the reason, kept with the decision (`TEXT`)"),
+		term.Text("officer", "", "the officer's `NAME`, stored with the decision (default: this account)"), term.Text("why", "", "the reason, kept with the decision (`TEXT`)"),
 	}, operator...)
 	return &ucli.Command{
-		Name: "node", Usage: "one nation's node", Subcommands: []*ucli.Command{
+		Name: "node", Usage: "run and maintain a nation's node", Subcommands: []*ucli.Command{
 			{
 				Name: "init", Usage: "make a node's folder with a documented node.yaml", Action: nodeInit,
 				Flags: []ucli.Flag{
-					term.Text("dir", "", "the node's `FOLDER`, made if missing"), term.Text("nation", "", "whose node (`CODE`)"),
+					term.Text("dir", "", "the node's `FOLDER`, made if missing"), term.Text("nation", "", "the nation (`CODE`)"),
 					term.Text("founding", "", "the founding document `FILE`; a copy goes into the folder"), term.Text("keys", "", "the keys' `FOLDER`, or agent:SOCKET"),
-					term.Text("before", "", "the `FOLDER` of this nation's node under the accord that this one follows: both run together around the change"),
+					term.Text("before", "", "the `FOLDER` of this nation's node under the predecessor; both run together around the "+
+						"change"),
 					&ucli.StringSliceFlag{Name: "listen", Usage: "libp2p multi`ADDRESS`; may be repeated (default: TCP and QUIC on port 4701)"},
 					&ucli.StringSliceFlag{Name: "peer", Usage: "another nation's address, as `CODE=MULTIADDRESS`; may be repeated"},
 					peersFlag(),
@@ -35,19 +34,20 @@ func Command() *ucli.Command {
 				},
 			},
 			{
-				Name: "run", Usage: "run the node until it is told to stop", Action: nodeRun,
-				Description: "SIGINT or SIGTERM stops it cleanly, a second one at once. While it runs, DIR/running.json says where it listens.",
+				Name: "run", Usage: "run the node", Action: nodeRun,
+				Description: "SIGINT or SIGTERM stops the node cleanly; a second signal stops it at once. While it runs, " +
+					"FOLDER/running.json lists its addresses.",
 				Flags: []ucli.Flag{
 					term.Text("dir", "", "the node's `FOLDER`"), &ucli.BoolFlag{Name: "log-json", Usage: "log in JSON"},
 					&ucli.BoolFlag{
 						Name:  "from-backup",
-						Usage: "the folder was restored from a backup: sign nothing until it is safe (docs/OPERATE.md)",
+						Usage: "the folder was restored from a backup: sign nothing until it is safe (docs/RECOVER.md)",
 					},
 					&ucli.BoolFlag{
 						Name:  "vote-anyway",
-						Usage: "end backup mode at once; only when the key has signed nothing beyond this folder (docs/OPERATE.md)",
+						Usage: "end backup mode at once; only when the key has signed nothing beyond this folder (docs/RECOVER.md)",
 					},
-					&ucli.IntFlag{Name: "until-exit", Usage: "also stop once this process has ended (`PID`): for tests"},
+					&ucli.IntFlag{Name: "until-exit", Usage: "also stop when the process `PID` ends; for tests"},
 				},
 			},
 			changeCommand(),
@@ -57,11 +57,11 @@ func Command() *ucli.Command {
 			restoreCommand(),
 			noticeCommand(operator),
 			{
-				Name: "status", Usage: "show what the node sees, what is wrong and what to do", Action: nodeStatus,
+				Name: "status", Usage: "show the node's state, its faults and their remedies", Action: nodeStatus,
 				Flags: operator,
 			},
 			{
-				Name: "alert", Usage: "send an alert to try what node.yaml says under alerts", Action: nodeAlert,
+				Name: "alert", Usage: "send a test alert to the receivers in node.yaml", Action: nodeAlert,
 				Flags: []ucli.Flag{term.Text("dir", "", "the node's `FOLDER`")},
 			},
 			harmCommand(),
@@ -70,13 +70,13 @@ func Command() *ucli.Command {
 				Flags: []ucli.Flag{term.Text("out", "alarms", "the `FOLDER` for the two files, made if missing"), term.JSONFlag()},
 			},
 			{
-				Name: "review", Usage: "the duty officer's queue of assessments", Subcommands: []*ucli.Command{
+				Name: "review", Usage: "review assessments as the duty officer", Subcommands: []*ucli.Command{
 					{
-						Name: "list", Usage: "show what waits, and what was decided lately", Action: reviewList,
+						Name: "list", Usage: "list waiting and recently decided reviews", Action: reviewList,
 						Flags: operator,
 					},
 					{
-						Name: "show", Usage: "show a case: the finding and what it would mean, its grounds, who says what, and the deadline", ArgsUsage: "INCIDENT",
+						Name: "show", Usage: "show a case with its finding, evidence and deadline", ArgsUsage: "INCIDENT",
 						Action: assessShow, Flags: append([]ucli.Flag{term.Text("svg", "", "draw sensors, bearings, the 95 % ellipse, line and zones into `FILE`")}, operator...),
 					},
 					{

@@ -14,21 +14,22 @@ import (
 
 func noticeCommand(operator []ucli.Flag) *ucli.Command {
 	return &ucli.Command{
-		Name: "notice", Usage: "announced exercises, claimed return fire, observers' flights",
+		Name: "notice", Usage: "file notices of exercises, return fire and observers' flights",
 		Subcommands: []*ucli.Command{
-			{Name: "list", Usage: "show what nations have filed, and what counts", Action: noticeList, Flags: operator},
+			{Name: "list", Usage: "list the notices, and whether each counts", Action: noticeList, Flags: operator},
 			{
-				Name: "file", Usage: "put a notice into the ledger in this nation's name", Action: noticeFile,
-				Description: "It counts from when f+1 nations have filed the same one: the others take it over with truceline node notice join.",
+				Name: "file", Usage: "file a notice in this nation's name", Action: noticeFile,
+				Description: "A notice counts once f+1 nations have filed it. The other nations confirm it with truceline " +
+					"node notice join.",
 				Flags: append([]ucli.Flag{
 					term.Text("kind", "", "exercise, return_fire or observer_flight (`KIND`)"),
-					term.Text("party", "", "whose act it is (`CODE`); may be left out for an observers' flight"),
+					term.Text("party", "", "the acting party (`CODE`); optional for an observers' flight"),
 					term.Text("zone", "", "only in this `ZONE` of the accord (default: anywhere)"),
-					term.Text("from", "", "when it begins, as 2026-05-01T06:00:00Z (`TIME`)"), term.Text("until", "", "when it is over, at most 30 days later (`TIME`)"),
+					term.Text("from", "", "the start `TIME`, such as 2026-05-01T06:00:00Z"), term.Text("until", "", "the end `TIME`, at most 30 days later"),
 				}, operator...),
 			},
 			{
-				Name: "join", Usage: "file a notice that another nation has filed", ArgsUsage: "NOTICE",
+				Name: "join", Usage: "confirm a notice that another nation has filed", ArgsUsage: "NOTICE",
 				Action: noticeJoin, Flags: operator,
 			},
 		},

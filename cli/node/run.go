@@ -142,7 +142,7 @@ func nodeConfig(dir string, f *nodefile.File, log *slog.Logger) (node.Config, er
 		return cfg, nil
 	}
 	if !network.Accord.Exercise {
-		return cfg, errors.New("clock: a made-up clock is for exercises, and this accord is none: remove it from node.yaml")
+		return cfg, errors.New("clock: a made-up clock is for exercises, and this accord is not one: remove it from node.yaml")
 	}
 	cfg.Clock, err = sensorio.NewClock(f.Clock.At, treaty.TimeOf(f.Clock.Base), f.Clock.Speed)
 	return cfg, err
@@ -181,7 +181,7 @@ func hostile(f *nodefile.File, dir string, network *treaty.Network, keys node.Ke
 		return nil, nil
 	}
 	if !network.Accord.Exercise {
-		return nil, errors.New("adversary: a node may be made hostile in an exercise only, and this accord is none: remove it from node.yaml")
+		return nil, errors.New("adversary: a node may be made hostile in an exercise only, and this accord is not one: remove it from node.yaml")
 	}
 	cast, err := adversary.ParseCast(f.Adversary, network)
 	if err != nil {
@@ -219,10 +219,10 @@ func checkKeys(net *treaty.Network, nation treaty.Nation, keys node.Keys) error 
 func warnOpen(log *slog.Logger, f *nodefile.File, network *treaty.Network) {
 	if host, _, err := net.SplitHostPort(f.Operator); err == nil {
 		if !f.OperatorToken {
-			log.Warn("whoever reaches the operator's listener speaks for the nation: set operator_token: true in node.yaml", slog.String("operator", f.Operator))
+			log.Warn("anybody who reaches the operator's listener can act for the nation: set operator_token: true in node.yaml", slog.String("operator", f.Operator))
 		}
 		if ip := net.ParseIP(host); host != "localhost" && (ip == nil || !ip.IsLoopback()) {
-			log.Warn("the operator's listener is not on loopback: who reaches it sees what waits for review, and it is not encrypted", slog.String("operator", f.Operator))
+			log.Warn("the operator's listener is not on loopback: anybody who reaches it sees the pending reviews, and it is not encrypted", slog.String("operator", f.Operator))
 		}
 	}
 	for _, k := range network.Missing([]treaty.Nation{f.Nation}) {

@@ -73,7 +73,7 @@ func summaryLines(s *node.Status, d *term.Display, now time.Time) (out []string)
 	if off, k, ok := node.ClockError(s); ok {
 		row("clock", "%s from the clocks of %d other nations", off.Abs().Round(time.Millisecond), k)
 	} else {
-		row("clock", "not compared: too few other nations have told theirs")
+		row("clock", "not compared: too few other nations have reported their clocks")
 	}
 	if s.Disk.Total > 0 {
 		row("disk", "%.1f GiB free of %.1f GiB; cited evidence takes %s",
@@ -95,7 +95,7 @@ func summaryLines(s *node.Status, d *term.Display, now time.Time) (out []string)
 	if a := s.Alerts; a != nil {
 		row("alerts", "to %s; %d wait", strings.Join(a.Receivers, " and "), a.Waiting)
 	} else {
-		row("alerts", "nobody is told: see alerts in node.yaml")
+		row("alerts", "there is no receiver: see alerts in node.yaml")
 	}
 	return out
 }
@@ -293,7 +293,7 @@ func sourceLines(s *node.Status, d *term.Display, now time.Time) []string {
 		}
 		if src.Anybody {
 			notes = append(notes, term.Folded(src.ID+
-				" asks nobody who he is: whoever reaches it is heard (docs/SENSORS.md, Identity)", statusWidth)...)
+				" does not authenticate senders: it accepts anybody who can reach it (docs/SENSORS.md, Identity)", statusWidth)...)
 		}
 		if src.PassedOver > 0 {
 			notes = append(notes, term.Folded(fmt.Sprintf("%s: %d messages passed over, the latest because %s", src.ID,

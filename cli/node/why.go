@@ -18,9 +18,10 @@ import (
 // WhyCommand is truceline why.
 func WhyCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "why", Usage: "why there is a verdict on something, or none: what was heard of it, and what was lacking",
-		Action:      why,
-		Description: "Asks the operator's listener of a node, which has what all nations heard some seconds after they heard it.",
+		Name: "why", Usage: "explain why an event has a verdict, or has none",
+		Action: why,
+		Description: "Asks the operator's listener of a node. The node has all nations' detections a few seconds " +
+			"after the event.",
 		Flags: []ucli.Flag{
 			term.Text("at", "", "when it happened (`TIME`), as 2026-12-20T03:00:00Z, by the sensors' clock"),
 			term.Text("near", "", "where (`PLACE`): LATITUDE,LONGITUDE,KILOMETRES around it"),

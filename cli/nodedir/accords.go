@@ -121,7 +121,7 @@ func partsWith(dir, file string) (parts []string, err error) {
 	return parts, err
 }
 
-// Outside are the accords in a node's folder of which its nation is no member: it leaves when one of them takes over.
+// Outside are the accords in a node's folder of which its nation is not a member: it leaves when one of them takes over.
 func Outside(dir string, nation treaty.Nation) (all []*treaty.Network) {
 	parts, _ := partsWith(dir, FoundingFile) // what cannot be read is not known here, and the duty officer hears so
 	for _, part := range parts {

@@ -1,7 +1,5 @@
-// Package nodedir is a node's folder: where its files are, what they name, and the lock that keeps a second process
-// out.
-//
-// It starts nothing: a stopped node's folder can be read and checked as well as a running one's.
+// Package nodedir resolves the paths in a node's folder, and locks the folder against a second process. It works on the
+// folders of stopped and running nodes alike.
 package nodedir
 
 import (

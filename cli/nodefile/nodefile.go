@@ -1,7 +1,5 @@
-// Package nodefile reads and writes node.yaml, what the operator decides about one node.
-//
-// It promises that an unknown field, a second document or a value that a node could not start with is refused, with
-// every problem in one error; and that what Encode writes is read as it was. It opens no file and starts nothing.
+// Package nodefile reads and writes node.yaml. It reports all unknown fields and invalid values in one error, and reads
+// back exactly what Encode wrote. It opens no files.
 package nodefile
 
 import (
@@ -243,7 +241,7 @@ func (f *File) Validate() error {
 		u, err := url.Parse(f.Observers[k])
 		bad(!k.Valid(), "observers: %q is not three capital letters", k)
 		bad(err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https",
-			"observers: %s: %q is no address of a page, such as https://example.org", k, f.Observers[k])
+			"observers: %s: %q is not an address of a page, such as https://example.org", k, f.Observers[k])
 	}
 	if err := checkSources(f.Sources, f.Inventory != ""); err != nil {
 		errs = append(errs, err)
@@ -280,7 +278,7 @@ sources:
   - {id: sky, format: firms, transport: {type: file, path: firms.csv}, identity: {sensors: ["firms:*"]}, mode: REAL}`
 
 const (
-	alertsComment = `Who is told what waits for the duty officer: CloudEvents in JSON, by HTTP POST, or on the standard input of a program that runs without
+	alertsComment = `Receivers of alerts: CloudEvents in JSON, by HTTP POST, or on the standard input of a program that runs without
 a shell. truceline node alert sends one to try it.`
 	alertsExample = `
 alerts:
@@ -358,7 +356,7 @@ func (f *File) Encode() []byte {
 		put("More place names: CSV with name, lat, lon.\nplaces: places.csv", nil)
 	}
 	put("The operator's own listener: status, review, sensors' input. Keep it on loopback or a guarded network; empty: none.", one("operator", f.Operator))
-	put("true: reviews, notices and remarks need the token that the node writes to operator.token in this folder.\nfalse: whoever reaches the operator's listener speaks for the nation.", one("operator_token", f.OperatorToken))
+	put("true: reviews, notices and remarks need the token that the node writes to operator.token in this folder.\nfalse: anybody who reaches the operator's listener can act for the nation.", one("operator_token", f.OperatorToken))
 	put("true: the public listener shows none of the node's metrics, which tell when its sensors hear something,\n"+
 		"and the operator's listener shows where they stand only with the token.", one("hide_sensors", f.HideSensors))
 	if f.Sensors != "" {
@@ -380,10 +378,10 @@ func (f *File) Encode() []byte {
 		put(sourcesComment, nil)
 	}
 	if len(f.Silence) > 0 {
-		put("How long a source may say nothing before the duty officer is told; 0s: for ever.",
+		put("How long a source may say nothing before the duty officer is alerted; 0s: for ever.",
 			one("silence", f.Silence))
 	} else {
-		put("How long a source may say nothing before the duty officer is told; 0s: for ever. Live ones may for\n15 minutes, and so may http, which is what is posted, where there is no other source; the rest may for ever.\nsilence: {http: 5m}", nil)
+		put("How long a source may say nothing before the duty officer is alerted; 0s: for ever. Live ones may for\n15 minutes, and so may http, which is what is posted, where there is no other source; the rest may for ever.\nsilence: {http: 5m}", nil)
 	}
 	if f.Alerts != nil {
 		put(alertsComment, one("alerts", f.Alerts))

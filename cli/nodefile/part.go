@@ -102,7 +102,7 @@ func (f *File) Taken(listen []string) string {
 	return ""
 }
 
-// everywhere says whether a listener with this host has the port on all addresses.
+// everywhere reports whether a listener with this host has the port on all addresses.
 func everywhere(host string) bool {
 	ip := net.ParseIP(host)
 	return host == "" || ip != nil && ip.IsUnspecified()

@@ -20,7 +20,7 @@ func Proxies(list []string) (out []netip.Prefix, err error) {
 		}
 		switch {
 		case bad != nil:
-			err = errors.Join(err, fmt.Errorf("trusted_proxies: %q is no address such as 127.0.0.1, and no network such as 10.1.0.0/16", s))
+			err = errors.Join(err, fmt.Errorf("trusted_proxies: %q is not an address such as 127.0.0.1, or a network such as 10.1.0.0/16", s))
 		case p.Bits() == 0:
 			err = errors.Join(err, fmt.Errorf("trusted_proxies: %s is everybody, and then any reader could pose as many: name the proxies alone", s))
 		default:

@@ -43,7 +43,7 @@ func (p *Page) save(w http.ResponseWriter, r *http.Request) {
 		}
 		if err == nil && (len(page.Verdicts) < asked ||
 			page.Next != "" && (asked == 0 || !strings.HasPrefix(page.Next, "/v1/verdicts?"))) {
-			err = fmt.Errorf("%w: the node lists verdicts that do not, and the file would lack them; the observers' page tells which", errFalse)
+			err = fmt.Errorf("%w: the node lists invalid verdicts, so the file would be incomplete; the observers' page names them", errFalse)
 		}
 		if all = append(all, page.Verdicts...); err == nil && len(all) > maxSaved {
 			err = fmt.Errorf("these are more than %d verdicts: choose fewer with a filter", maxSaved)

@@ -131,7 +131,7 @@ func (l *ledger) holding(ctx context.Context, index uint64) (tlog.Tree, []byte, 
 	return tree, note, err
 }
 
-// check says whether an entry is in the ledger at an index.
+// check reports whether an entry is in the ledger at an index.
 func (l *ledger) check(ctx context.Context, index uint64, entry []byte) error {
 	tree, _, err := l.holding(ctx, index)
 	if err != nil {

@@ -1,11 +1,8 @@
-// Package observer serves the observers' page on its reader's own computer. It asks one nation's node and passes on
-// what the node proves.
+// Package observer serves the observers' page on the reader's computer, as a verifying proxy for one node.
 //
-// It promises that every verdict, ledger entry, tile, checkpoint and proof that it answers with is in the ledger that a
-// quorum of the accord's nations signed, that this ledger never gets shorter and never becomes another one, and that
-// the accord's own words are the accord's. What cannot be proven is passed on as the node's word: the present state of
-// the network, barrages, consultations and replies; and that a list has all there is, until ReadAll has read the whole
-// ledger. Documents that only the node can write are left to it. It keeps no keys and decides nothing.
+// Every verdict, entry, tile, checkpoint and proof that it serves is in a ledger that a quorum cosigned. That ledger
+// never shrinks or forks, and the accord's texts come from the accord. The state of the network, barrages,
+// consultations and replies are passed on unverified. A list is known to be complete only after ReadAll.
 package observer
 
 import (
@@ -197,7 +194,7 @@ func lied(err error) bool {
 }
 
 // errFalse: what the node shows is not in the ledger that the nations signed, or not what it is said to be.
-var errFalse = errors.New("this does not hold")
+var errFalse = errors.New("verification failed")
 
 // ask reads a JSON answer.
 func (p *Page) ask(r *http.Request, path string, v any) error {

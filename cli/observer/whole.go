@@ -146,7 +146,7 @@ func (p *Page) missing(list *observe.VerdictList, below uint64) {
 	}
 }
 
-// wholeBelow says whether a query asks for a part of the whole list, and below which index.
+// wholeBelow reports whether a query asks for a part of the whole list, and below which index.
 func wholeBelow(q url.Values) (below uint64, ok bool) {
 	below = 1 << 62
 	for name := range q {

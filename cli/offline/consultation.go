@@ -262,7 +262,7 @@ func (out *Consulted) checkEntries(d *Dossier, under *checked) (last *treaty.Con
 		}
 		switch {
 		case c.Party != out.Party || c.Name(treaty.HashOf(t.Entry)) != out.ID || i > 0 && at <= before:
-			return nil, fmt.Errorf("%w: entry %d tells of another consultation, or comes out of order",
+			return nil, fmt.Errorf("%w: entry %d belongs to another consultation, or comes out of order",
 				treaty.ErrMalformed, i+1)
 		case c.Round != round:
 			return nil, fmt.Errorf("%w: entry %d is of round %d of answers, and the entry that began that round is missing", treaty.ErrMalformed, i+1, c.Round)
@@ -271,7 +271,7 @@ func (out *Consulted) checkEntries(d *Dossier, under *checked) (last *treaty.Con
 			answered, received[c.Answer] = answered.Add(c.Answer), c
 		}
 		if c.Answered != answered {
-			return nil, fmt.Errorf("%w: the governments had given %d answers by entry %d, and the entries tell of %d: some are missing, or were exchanged",
+			return nil, fmt.Errorf("%w: the governments had given %d answers by entry %d, but the entries record %d: some are missing, or were exchanged",
 				treaty.ErrMalformed, c.Answered.Count, i+1, answered.Count)
 		}
 		if err := out.checkGrounds(c, at, t.Verdicts, under); err != nil {
@@ -358,7 +358,7 @@ func (out *Consulted) checkAnswers(
 				return g.Record == id && g.Late
 			})
 		} else if under.net.Accord.Policy.RoundsBind() {
-			return fmt.Errorf("%w: no entry of the consultation tells of answer %s", treaty.ErrMalformed, id.Short())
+			return fmt.Errorf("%w: no entry of the consultation records answer %s", treaty.ErrMalformed, id.Short())
 		}
 		out.Said = append(out.Said, said)
 		if a.Number > latest[nation].Number {

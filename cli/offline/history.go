@@ -90,7 +90,7 @@ func follow(last *treaty.Network, links []*treaty.Link) (next *treaty.Network, s
 	}
 	for _, n := range confirmed[1:] {
 		if n.Digest != confirmed[0].Digest {
-			return nil, false, fmt.Errorf("%w: accord %s is followed by both %s and %s: more nations or governments have lied than may, and no file can tell which holds",
+			return nil, false, fmt.Errorf("%w: accord %s is followed by both %s and %s: too many nations or governments have lied, and no file can decide between them",
 				treaty.ErrNoQuorum, last.Digest.Short(), confirmed[0].Digest.Short(), n.Digest.Short())
 		}
 	}

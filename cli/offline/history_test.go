@@ -85,7 +85,7 @@ func TestWalk(t *testing.T) {
 		"governments against governments": {
 			[]*treaty.Link{first.HandOver(rival, 3), first.HandOver(second, 3)},
 			nil,
-			false, treaty.ErrNoQuorum, "no file can tell",
+			false, treaty.ErrNoQuorum, "no file can decide",
 		},
 		"a bad link beside a good one": {
 			[]*treaty.Link{first.HandOver(rival, 1), one},

@@ -1,8 +1,8 @@
-// Package offline verifies exported ledger entries against their proofs and the nations' keys: verdicts,
-// consultations, coverage and misbehaviour. It needs no network, no node and no clock.
+// Package offline verifies exported verdicts, consultations, coverage and misbehaviour against their proofs. It needs
+// no network and no clock.
 //
-// It promises that a verdict which Verify accepts was cosigned by a quorum of the policy's nations, and that no byte of
-// its files was changed on the way. It does not say whose keys they are: an observer must know that from elsewhere.
+// A verdict that Verify accepts is unaltered, and was cosigned by a quorum of the policy's keys. The caller must know
+// from another source whose keys those are.
 package offline
 
 import (

@@ -90,7 +90,7 @@ func restoreProof(words []string) ([]byte, error) {
 	out := fmt.Appendf(nil, "%s\nindex %s\n", words[0], words[2])
 	for _, h := range words[head:checkpoint] {
 		if !hashText.MatchString(h) {
-			return nil, fmt.Errorf("%.20q stands where the proof has a hash", h)
+			return nil, fmt.Errorf("%.20q is not a hash, which the proof needs here", h)
 		}
 		out = append(append(out, h...), '\n')
 	}

@@ -1,6 +1,5 @@
-// Command release writes a container image: the programs, root certificates for alerts and sensors that use TLS, and
-// the node's folder. There is no shell in it. The folder that it writes is an OCI image layout which is also what
-// docker save writes, so that every docker and podman loads it.
+// Command release writes a container image with the programs, root certificates and the node's folder, and no shell.
+// The output is an OCI image layout that docker and podman both load.
 package main
 
 import (

@@ -15,7 +15,7 @@ type alike struct {
 
 type alikeProblem struct{ line, number int }
 
-// add says whether a problem is to be shown.
+// add reports whether a problem is to be shown.
 func (a *alike) add(line int, reason string) bool {
 	a.key = a.key[:0]
 	quoted := false

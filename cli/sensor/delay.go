@@ -25,15 +25,17 @@ import (
 
 func delayCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "delay", Usage: "find how late waves come to seismic stations, from blasts of known place and time",
+		Name: "delay", Usage: "measure seismic stations' delays from known blasts",
 		ArgsUsage: "FOLDER RECORDING...", Action: interruptible(sensorDelay),
-		Description: "FOLDER is the node's: its node.yaml says what it listens to, its accord how fast waves go.\n" +
-			"The recordings are miniSEED or SAC, from half a minute before the blast to two minutes after it.\n" +
-			"It prints each station's entry for node.yaml. Use blasts near the part of the line that matters.",
+		Description: "FOLDER is the node's folder. The command takes the stations from its node.yaml and the wave " +
+			"speeds from its accord. The recordings are miniSEED or SAC, from 30 s before the blast to " +
+			"two minutes after it. The command prints each station's entry for node.yaml. Use blasts " +
+			"near the part of the line that matters.",
 		Flags: []ucli.Flag{
 			&ucli.GenericFlag{
 				Name: "blast", Value: new(knownBlasts),
-				Usage: "when its first hole went off, to parts of a second, and where; may be repeated (`TIME,LAT,LON`)",
+				Usage: "the time of the first charge, with fractions of a second, and the place; may be repeated " +
+					"(`TIME,LAT,LON`)",
 			},
 			term.JSONFlag(),
 		},
@@ -62,7 +64,7 @@ func (k *knownBlasts) Set(text string) error {
 	}
 	t, err := time.Parse(time.RFC3339, when)
 	if err != nil {
-		return fmt.Errorf("%q is no time with its zone: write 2026-06-24T10:00:03.12Z, or +03:00 for Z", when)
+		return fmt.Errorf("%q is not a time with its zone: write 2026-06-24T10:00:03.12Z, or +03:00 for Z", when)
 	}
 	_, fraction, _ := strings.Cut(when, ".")
 	digits := len(fraction) - len(strings.TrimLeft(fraction, "0123456789"))
@@ -98,7 +100,7 @@ func sensorDelay(c *ucli.Context) error {
 	}
 	file, is := configuration(c.Args().First())
 	if !is {
-		return term.Usagef("%s is no node's folder: there is no %s in it", c.Args().First(), nodedir.NodeFile)
+		return term.Usagef("%s is not a node's folder: there is no %s in it", c.Args().First(), nodedir.NodeFile)
 	}
 	rock, stations, err := listenTo(c, file, c.Args().Tail())
 	if err != nil {

@@ -37,9 +37,9 @@ type sensorFile struct {
 // formatFlags choose how a file is read.
 func formatFlags() []ucli.Flag {
 	return []ucli.Flag{
-		term.Text("format", "auto", "one of truceline sensor sources, or auto: by content and `NAME`"),
+		term.Text("format", "auto", "the format's `NAME` (see truceline sensor sources), or auto to detect it"),
 		term.Text("options", "", "options of the format, as in node.yaml: {name: value} (`YAML`)"),
-		&ucli.UintFlag{Name: "port", Usage: "of a network capture, only datagrams to this port (`N`)"},
+		&ucli.UintFlag{Name: "port", Usage: "in a network capture, read only datagrams to port `N`"},
 		term.Text("at", "", "where a live-fire recording is laid: `LAT,LON` of the surveyed shooter"),
 	}
 }
@@ -84,7 +84,7 @@ func lookAtFile(c *ucli.Context, name string) (f *sensorFile, head []byte, err e
 	case port > math.MaxUint16:
 		return nil, nil, term.Usagef("--port %d: want 1 to %d", port, math.MaxUint16)
 	case port != 0 && !f.capture:
-		return nil, nil, term.Usagef("--port is for network captures, and %s is none", name)
+		return nil, nil, term.Usagef("--port is for network captures, and %s is not one", name)
 	}
 	return f, head, nil
 }
@@ -157,7 +157,7 @@ func fileHead(name string) ([]byte, error) {
 	return head[:n], err
 }
 
-// open opens what is no folder; standard input cannot be read again.
+// open opens what is not a folder; standard input cannot be read again.
 func (f *sensorFile) open() (io.ReadCloser, error) {
 	if f.stdin != nil {
 		return io.NopCloser(f.stdin), nil
@@ -169,7 +169,7 @@ func (f *sensorFile) open() (io.ReadCloser, error) {
 	return file, nil
 }
 
-// cut cuts what is no folder.
+// cut cuts what is not a folder.
 func (f *sensorFile) cut(r io.Reader) sensorio.Cutter {
 	if f.capture {
 		return pcap.Cut(r, f.port)

@@ -28,19 +28,19 @@ const inventoryFileName = "sensors.yaml"
 
 func inventoryCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "inventory", Usage: "list a nation's sensors: where they stand, since when, and by what clock",
+		Name: "inventory", Usage: "list a nation's sensors with their positions and clocks",
 		ArgsUsage: "FILE|FOLDER", Action: sensorInventory,
 		Description: "FILE is an inventory (" + inventoryFileName +
 			"), or a node.yaml or the folder of a node that names one.\n" +
 			"truceline sensor lint says what is wrong with it.",
 		Flags: []ucli.Flag{
-			term.Text("at", "", "what holds at this `TIME`; default: now"), &ucli.BoolFlag{Name: "all", Usage: "with what held before and will hold later"},
+			term.Text("at", "", "show the entries valid at this `TIME` (default: now)"), &ucli.BoolFlag{Name: "all", Usage: "also show past and future entries"},
 			term.Text("svg", "", "draw a map into `FILE`"), term.JSONFlag(),
 		},
 	}
 }
 
-// isInventory says whether a YAML file is an inventory: it has sensors, and nothing of a configuration.
+// isInventory reports whether a YAML file is an inventory: it has sensors, and nothing of a configuration.
 func isInventory(b []byte) bool {
 	var fields map[string]any
 	return yamltext.Keys(b) == nil && yaml.Unmarshal(b, &fields) == nil && fields["sensors"] != nil &&
@@ -168,7 +168,7 @@ func misplaced(inv *inventory.Inventory, net *treaty.Network) error {
 			}
 		}
 		if !s.Mobile && near > tooFar {
-			errs = append(errs, fmt.Errorf("inventory: sensor %q stands %.0f km from the contact line, at %s: are latitude and longitude in their places?",
+			errs = append(errs, fmt.Errorf("inventory: sensor %q stands %.0f km from the contact line, at %s: are latitude and longitude swapped?",
 				s.ID, near/1000, s.Pose.Position))
 		}
 	}

@@ -21,10 +21,11 @@ import (
 
 func inviteCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "invite", Usage: "give an observer a link and a QR code of his own, to report from his phone",
+		Name: "invite", Usage: "give an observer a personal link for reports by phone",
 		ArgsUsage: "[NAME]", Action: sensorInvite,
-		Description: "It works at once. Who has lost his link gets a new one in the same way, and the old one ends.\n" +
-			"Without a name it lists who is invited. The sensor of his reports is invited:NAME.",
+		Description: "The link and its QR code work at once. A second invitation for the same name replaces the " +
+			"first link. Without a name the command lists the invited observers. Their reports come from " +
+			"the sensor invited:NAME.",
 		Flags: append([]ucli.Flag{
 			term.Text("address", "", "the `ADDRESS` at which phones reach this node, such as 192.0.2.1:8703 (default: as node.yaml says)"),
 			term.Text("qr", "", "write the code to this `FILE` too, as SVG"),
@@ -34,7 +35,7 @@ func inviteCommand() *ucli.Command {
 
 func uninviteCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "uninvite", Usage: "end an observer's link, and list the verdicts that rest on what came by it",
+		Name: "uninvite", Usage: "revoke an observer's link, and list the verdicts that rest on their reports",
 		ArgsUsage: "NAME",
 		Action:    sensorUninvite, Flags: nodeFlags(),
 	}

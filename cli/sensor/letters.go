@@ -74,7 +74,7 @@ func letters(c *ucli.Context) (list sensorio.DeadLetters, err error) {
 	return node.Letters(c.Context, data, log)
 }
 
-// stopped says whether a command is for the folder of a node that does not run.
+// stopped reports whether a command is for the folder of a node that does not run.
 func stopped(c *ucli.Context, dir string) bool {
 	return c.String("operator") == "" && dir != "" && nodedir.RunningIn(dir) == nil
 }

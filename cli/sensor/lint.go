@@ -190,7 +190,7 @@ func buildOnly(b []byte, dir string, log *slog.Logger) (n int, err error) {
 		// the node starts without it, and hears nothing from there
 		if p, ok := s.Source.(interface{ Missing() error }); ok {
 			if missing := p.Missing(); missing != nil {
-				err = errors.Join(err, fmt.Errorf("source %s: its program cannot be started: %w: mend command", s.ID,
+				err = errors.Join(err, fmt.Errorf("source %s: its program cannot be started: %w: correct command", s.ID,
 					missing))
 			}
 		}

@@ -31,10 +31,10 @@ type channelView struct {
 	Gaps int `json:"gaps"`
 }
 
-// isRecording says whether a file begins with a miniSEED record.
+// isRecording reports whether a file begins with a miniSEED record.
 func isRecording(head []byte) bool { return miniseed.Begins(head) }
 
-// passedOver counts the records that are no waveforms, or not quite right, and says what the first of each kind is.
+// passedOver counts the records that are not waveforms, or not quite right, and says what the first of each kind is.
 type passedOver struct {
 	text, blank, odd, bad int
 	warning               string

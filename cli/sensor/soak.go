@@ -14,9 +14,10 @@ import (
 
 func soakCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "soak", Usage: "take a day of a busy line through every nation's raw log, intake and sealer, as fast as this disk syncs",
-		Description: "Every detection is written down, decoded, sealed and read back from the disk. Exit code 1: something was lost or\n" +
-			"came twice, or memory grows. A node that stops with unsealed detections is part of it.",
+		Name: "soak", Usage: "measure sensor intake with one busy day on this disk",
+		Description: "Every detection is logged, decoded, sealed and read back from disk. The run includes a stop " +
+			"with unsealed detections. Exit code 1 means that a detection was lost or duplicated, or " +
+			"that memory keeps growing.",
 		Flags: []ucli.Flag{
 			&ucli.IntFlag{Name: "hours", Value: 24, Usage: "virtual hours"},
 			&ucli.IntFlag{Name: "nations", Value: 7, Usage: "how many nations share the line"},

@@ -52,7 +52,7 @@ func sensorSources(c *ucli.Context) error {
 	return nil
 }
 
-// configuration says whether a name is a configuration's: a YAML file, or a node's folder.
+// configuration reports whether a name is a configuration's: a YAML file, or a node's folder.
 func configuration(name string) (file string, is bool) {
 	switch strings.ToLower(filepath.Ext(name)) {
 	case ".yaml", ".yml":

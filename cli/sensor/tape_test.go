@@ -58,7 +58,7 @@ func TestAlike(t *testing.T) {
 	var a alike
 	shown := 0
 	for i := range 3 * maxAlike {
-		if a.add(i, `report 1: count: "x`+strings.Repeat("y", i)+`\"" is no count`) {
+		if a.add(i, `report 1: count: "x`+strings.Repeat("y", i)+`\"" is not a count`) {
 			shown++
 		}
 	}

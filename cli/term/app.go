@@ -6,30 +6,23 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"syscall"
 	"time"
+
+	"truceline/internal/release"
 
 	ucli "github.com/urfave/cli/v2"
 )
 
 // NewApp completes a program with the version, usage errors and exit codes that all commands share.
 func NewApp(app *ucli.App) *ucli.App {
-	app.Version, app.HideHelpCommand = Version(), true
+	app.Version, app.HideHelpCommand = release.Version, true
 	app.OnUsageError, app.Action = onUsageError, unknownOrHelp
 	app.ExitErrHandler = func(*ucli.Context, error) {} // Run chooses the exit code; the library must not exit
 	setDefaults(app.Commands)
 	return app
-}
-
-// Version returns the release that the program was built from: a tag, or the commit behind one.
-func Version() string {
-	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Version != "" {
-		return info.Main.Version
-	}
-	return "(unversioned)"
 }
 
 // setDefaults gives every command the same usage errors, and makes one without ArgsUsage refuse arguments.

@@ -40,7 +40,7 @@ func RequireFlags(c *ucli.Context, names ...string) error {
 	return nil
 }
 
-// ArgCount checks the number of arguments that are no flags; most < 0: any number.
+// ArgCount checks the number of arguments that are not flags; most < 0: any number.
 func ArgCount(c *ucli.Context, least, most int, what string) error {
 	n := c.Args().Len()
 	if n < least || most >= 0 && n > most {

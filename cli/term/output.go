@@ -1,8 +1,5 @@
-// Package term is what all commands share when they talk to people and scripts: flags and arguments, answers in words
-// and in JSON, files that are read and written, exit codes, and displays that move on a terminal.
-//
-// It promises: what comes from outside is printed without its control characters, and no file is overwritten by
-// another.
+// Package term holds what all commands share: flags, help, output as text and JSON, file access, exit codes and
+// progress displays. It strips control characters from outside text.
 package term
 
 import (
@@ -77,7 +74,7 @@ func PrintableLines(s string) string {
 // Indent sets every line of a block apart.
 func Indent(by, block string) string { return by + strings.ReplaceAll(block, "\n", "\n"+by) }
 
-// ReadFile reads a bounded file; what cannot be read is the caller's to mend, so it exits with 2.
+// ReadFile reads a bounded file; what cannot be read is the caller's to repair, so it exits with 2.
 func ReadFile(path string, limit int) ([]byte, error) {
 	b, err := durable.ReadFile(path, limit)
 	if err != nil {

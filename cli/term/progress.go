@@ -47,7 +47,7 @@ func NewDisplay(w io.Writer) *Display {
 	return d
 }
 
-// Live says whether the display moves.
+// Live reports whether the display moves.
 func (d *Display) Live() bool { return d.live }
 
 // Colour is a colour of Paint.

@@ -31,7 +31,7 @@ import (
 // BenchCommand is truceline bench.
 func BenchCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "bench", Usage: "measure whole networks on this machine: records a second to FINAL, latency, CPU",
+		Name: "bench", Usage: "measure throughput, latency and CPU on this machine",
 		Description: "Real nodes in this process, loopback sockets, this disk with fsync; every node verifies every record's\n" +
 			"signature; a record counts when it is FINAL (cosigned by a quorum). All nodes share this machine's cores, so compare\n" +
 			"runs on one quiet machine, and ratios rather than figures. testnet/peers compares with other systems.",

@@ -19,20 +19,22 @@ import (
 
 func campaignCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "campaign", Usage: "play network faults, crashes and hostile nations against whole simulated networks",
-		Description: "Each run draws from its seed up to f hostile nations, wrong clocks, cut and slow cables and power cuts, plays them\n" +
-			"against real nodes in virtual time, heals the network, and checks every honest nation's disk: one ledger, nothing\n" +
-			"acknowledged lost, no breach that never was, nobody honest convicted, records FINAL in time. Exit 1 if any run fails;\n" +
-			"run a seed again alone with --seeds 1 --seed N and the same --n (timers are not seeded: close to the same, not equal).\n\n" +
-			"With --decade accords follow one another in each run: nations join, leave and are hostile, keys are stolen, the line moves,\n" +
-			"drafts fail, exercises run on, nodes restart for upgrades, new rules follow, and guns fire around every change. Every act\n" +
-			"must be judged by the accord of its time, and an observer must get from the first fingerprint to the last accord. A single\n" +
-			"run also prints what happened in it.",
+		Name: "campaign", Usage: "test simulated networks with faults and hostile nations",
+		Description: "Each run draws from its seed up to f hostile nations, wrong clocks, broken and slow links, " +
+			"and power cuts. It plays them against real nodes in virtual time, heals the network, and " +
+			"checks every honest nation's disk: one ledger, no acknowledged record lost, no invented " +
+			"breach, no honest nation convicted, and all records FINAL in time. The exit code is 1 if a " +
+			"run fails. Repeat a run with --seeds 1 --seed N and the same --n. Timers are not seeded, so " +
+			"the repetition is similar but not identical.\n" +
+			"\nWith --decade, accords follow one another in each run. Nations join, leave and turn " +
+			"hostile, keys are stolen, the line moves, drafts fail, nodes upgrade, and guns fire around " +
+			"every change. Every act must be judged under the accord of its time, and an observer must " +
+			"be able to follow the links from the first accord to the last.",
 		Flags: []ucli.Flag{
 			&ucli.Uint64Flag{Name: "seeds", Value: 100, Usage: "how many runs"},
-			&ucli.Uint64Flag{Name: "seed", Value: 1, Usage: "the seed of the first; the others follow"},
+			&ucli.Uint64Flag{Name: "seed", Value: 1, Usage: "the seed of the first run; later runs count up"},
 			term.Text("n", "4,5,6,7", "numbers of nations to draw from"),
-			&ucli.IntFlag{Name: "jobs", Value: runtime.NumCPU(), Usage: "runs at once, a process each"},
+			&ucli.IntFlag{Name: "jobs", Value: runtime.NumCPU(), Usage: "the number of parallel runs, one process each"},
 			&ucli.BoolFlag{
 				Name:  "decade",
 				Usage: "let accords follow one another, for half an hour of virtual time in each run",

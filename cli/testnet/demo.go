@@ -23,17 +23,17 @@ import (
 // DemoCommand is truceline demo.
 func DemoCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "demo", Usage: "run a whole network in this process and see what it makes of a made-up night",
+		Name: "demo", Usage: "play a made-up night to a whole network in this process",
 		Description: "Every nation gets its own node: libp2p host, Raft, database on disk, keys. A made-up night is played into\n" +
 			"their sensors. At the end every verdict is verified offline and compared with what really happened.\n" +
 			"Of more than seven nations, seven own the sensors and watch the line, unless the scenario has sectors.\n" +
 			"Exit code 1: a verdict was wrong or did not verify, or two nations hold different ledgers.",
 		Flags: []ucli.Flag{
 			&ucli.IntFlag{Name: "nations", Value: 7, Usage: "how many guarantor nations, 4 to 35"},
-			&ucli.Uint64Flag{Name: "seed", Usage: "another night of the same scenario"},
+			&ucli.Uint64Flag{Name: "seed", Usage: "random seed for the scenario"},
 			&ucli.Float64Flag{
 				Name: "speed", Value: 20,
-				Usage: "sensor clock: how many times as fast as real time; slower while verdicts wait",
+				Usage: "speed factor of the sensor clock; it slows down while verdicts are pending",
 			},
 			term.Text("scenario", scenarios.Default,
 				"built-in scenario or YAML file; raid: the night with a drone strike and air defence; "+

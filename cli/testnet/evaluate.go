@@ -16,21 +16,21 @@ import (
 // EvaluateCommand is truceline evaluate.
 func EvaluateCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "evaluate", Usage: "measure how good attribution is: found, placed, honest, fooled; with sample sizes and intervals",
-		Description: "Prints a table of figures, each with its sample size, a 95 % interval and what it must be (docs/ACCURACY.md), and ends\n" +
-			"with 1 where a must is missed. Takes minutes; --scenes 200 less than one, and says little.\n\n" +
+		Name: "evaluate", Usage: "measure the accuracy of attribution",
+		Description: "Prints a table of figures, each with its sample size, a 95 % interval and its requirement (docs/ACCURACY.md), and ends\n" +
+			"with 1 where a must is missed. With --scenes 200 it is quick, but the intervals are wide.\n\n" +
 			"Three groups take long, and are measured only when --only names them:\n" +
 			"  " + accuracy.Pretenders + "  22,000 scenes in which liars choose where they stand\n" +
 			"  " + accuracy.Flights + "     10,000 scenes with drones, missiles, birds and false flags\n" +
 			"  " + accuracy.Attacks + "     60,000 scenes in which the attacked side must not be accused",
 		Flags: []ucli.Flag{
-			term.Text("data", "", "folder of real recordings (it holds livefire_pittsburgh); without it those rows are not measured"),
+			term.Text("data", "", "folder with the real recordings (docs/DATASETS.md); without it those rows are left out"),
 			&ucli.IntFlag{
 				Name: "scenes", Value: 10_000,
-				Usage: "scenes that liars play in; the other samples follow in proportion",
+				Usage: "the number of scenes with liars; the other samples scale with it",
 			},
-			&ucli.UintFlag{Name: "seed", Usage: "play other scenes: no two seeds have one in common, up to 4294967295"},
-			term.Text("only", "", "measure these groups only: "+strings.Join(accuracy.Groups(), ",")),
+			&ucli.UintFlag{Name: "seed", Usage: "random seed, up to 4294967295; different seeds share no scene"},
+			term.Text("only", "", "measure these groups only: "+strings.Join(accuracy.Groups(), ", ")),
 			term.JSONFlag(),
 		},
 		Action: runEvaluate,

@@ -1,7 +1,5 @@
-// Package testnet is the commands that run whole networks on this machine, to see, to try and to measure: truceline
-// testnet, demo, evaluate and bench.
-//
-// It shows what the package testnet below it makes of a night, and judges nothing itself.
+// Package testnet implements the commands that run whole networks on this machine: `truceline testnet`, `demo`,
+// `evaluate` and `bench`.
 package testnet
 
 import (
@@ -41,40 +39,40 @@ func Command() *ucli.Command {
 			{
 				Name: "up", Usage: "found a network and start a process for each nation", Action: testnetUp,
 				Flags: []ucli.Flag{
-					dir, &ucli.IntFlag{Name: "nations", Value: 5, Usage: "how many, 4 to 40"},
+					dir, &ucli.IntFlag{Name: "nations", Value: 5, Usage: "the number of nations, 4 to 40"},
 					term.Text("scenario", scenarios.Default,
-						"built-in scenario or YAML file: its land is what the accord is about"),
+						"built-in scenario or YAML file, which supplies the accord's line and zones"),
 					&ucli.Float64Flag{
 						Name: "speed", Value: 1,
-						Usage: "sensor clock of all nodes: how many times as fast as real time",
+						Usage: "speed factor of all nodes' sensor clock",
 					},
 					term.Text("publish", "everything",
 						"`WHAT` the public listeners show: everything, or findings, which hides the sensors (rules 2)"),
 					&ucli.StringSliceFlag{
-						Name: "adversary", Usage: "a hostile nation and what it does, as `NATION=BEHAVIOUR+BEHAVIOUR` (see truceline testnet adversaries); may be repeated",
+						Name: "adversary", Usage: "a hostile nation and what it does, as `NATION=BEHAVIOURS`, joined by + (see truceline testnet adversaries); may be repeated",
 					},
 					&ucli.BoolFlag{
 						Name:  "more-than-f",
-						Usage: "allow more hostile nations than the network stands: expect it to stop, or to lie",
+						Usage: "allow more than f hostile nations; the network may then stop or lie",
 					},
-					&ucli.IntFlag{Name: "until-exit", Usage: "stop all nodes once this process has ended, however it does (`PID`; $$ in a shell script)"}, term.JSONFlag(),
+					&ucli.IntFlag{Name: "until-exit", Usage: "stop all nodes when the process `PID` ends; $$ in a shell script"}, term.JSONFlag(),
 				},
 			},
 			{
-				Name: "adversaries", Usage: "list the ways in which a nation of an exercise can be hostile",
+				Name: "adversaries", Usage: "list the hostile behaviours for exercises",
 				Flags: []ucli.Flag{term.JSONFlag()}, Action: testnetAdversaries,
 			},
 			{
-				Name: "run", Usage: "play a made-up night or a recording of real sensors into the running nodes",
+				Name: "run", Usage: "play a scenario or a recording to the running nodes",
 				Action: testnetRun,
 				Flags: []ucli.Flag{
 					dir, term.Text("scenario", "", "built-in scenario or YAML file"),
-					&ucli.Uint64Flag{Name: "seed", Usage: "another night of the same scenario"},
+					&ucli.Uint64Flag{Name: "seed", Usage: "random seed for the scenario"},
 					term.Text("recording", "", "folder of a live-fire test, or of a whole firing position"), line,
 					party,
 					&ucli.BoolFlag{
 						Name:  "strict",
-						Usage: "also end with 1 unless every event of a scenario was judged as it should be",
+						Usage: "exit with 1 unless every event was judged correctly",
 					},
 					term.JSONFlag(),
 				},
@@ -85,7 +83,7 @@ func Command() *ucli.Command {
 				Description: "A scenario that says \"like: breach\" takes its land, weather and sensors from that, and needs only a name and events.",
 			},
 			{
-				Name: "status", Usage: "how every node is", Flags: []ucli.Flag{dir, term.JSONFlag()},
+				Name: "status", Usage: "show the state of every node", Flags: []ucli.Flag{dir, term.JSONFlag()},
 				Action: testnetStatus,
 			},
 			one("stop", "ask nodes to end, and wait until they have", func(ctx context.Context, p *testnet.Processes, s testnet.Seat) error {
@@ -101,22 +99,22 @@ func Command() *ucli.Command {
 				return p.Resume(s)
 			}),
 			{
-				Name: "restart", Usage: "start nodes again; without names, all that are down", ArgsUsage: "[NATION...]",
+				Name: "restart", Usage: "restart nodes; without names, all that are down", ArgsUsage: "[NATION...]",
 				Flags:  []ucli.Flag{dir},
 				Action: testnetRestart,
 			},
 			{Name: "down", Usage: "stop all nodes; their folders stay", Flags: []ucli.Flag{dir}, Action: testnetDown},
 			campaignCommand(),
 			{
-				Name: "evaluate", Usage: "play recordings of a live-fire test through the whole network and compare with the survey", Action: testnetEvaluate,
+				Name: "evaluate", Usage: "play a recorded live-fire test, and compare with the survey", Action: testnetEvaluate,
 				Flags: []ucli.Flag{
 					term.Text("data", "", "folder of firing positions FP*, or one of them"),
-					&ucli.IntFlag{Name: "nations", Value: 5, Usage: "how many, 4 to 35"},
+					&ucli.IntFlag{Name: "nations", Value: 5, Usage: "the number of nations, 4 to 35"},
 					&ucli.Float64Flag{
 						Name: "speed", Value: 20,
-						Usage: "sensor clock: how many times as fast as real time; slower while verdicts wait",
+						Usage: "speed factor of the sensor clock; it slows down while verdicts are pending",
 					},
-					&ucli.IntFlag{Name: "every", Value: 1, Usage: "play only every so-many-th test"}, line, party,
+					&ucli.IntFlag{Name: "every", Value: 1, Usage: "play only every n-th test"}, line, party,
 					term.Text("dir", "", "keep the networks' files in this folder"),
 					&ucli.BoolFlag{Name: "shots", Usage: "a line for every shot and verdict"}, term.JSONFlag(),
 				},

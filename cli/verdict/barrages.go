@@ -53,7 +53,7 @@ func verdictBarrages(c *ucli.Context, limit int) error {
 	}
 	read, err := barrage.Read(barrage.Of(js))
 	if err != nil {
-		return bad(fmt.Errorf("what was read is no list of verdicts: %w", err))
+		return bad(fmt.Errorf("the input is not a list of verdicts: %w", err))
 	}
 	out.Verdicts, out.Reading = len(js), *read
 	if c.Bool("json") {

@@ -17,11 +17,11 @@ import (
 
 func dossierCommand(from ucli.Flag) *ucli.Command {
 	return &ucli.Command{
-		Name: "dossier", Usage: "write a verdict as a page to print, with all that is on record about it",
+		Name: "dossier", Usage: "write a verdict and its records as a page to print",
 		ArgsUsage: "ID", Action: verdictDossier,
-		Description: "The page is HTML and needs no other file. The verdict is checked as truceline verdict export checks it; what nations and parties say\n" +
-			"about it, and whether a later one supersedes it, is what the node tells.",
-		Flags: []ucli.Flag{from, term.Text("lang", "en", "`LANGUAGE`: "+languageCodes()), term.Text("out", "", "write to `FILE`, in place of what is there")},
+		Description: "The page is one HTML file. The verdict is verified as in truceline verdict export. Remarks, " +
+			"replies and the verdict's present status come from the node and are not verified.",
+		Flags: []ucli.Flag{from, term.Text("lang", "en", "`LANGUAGE`: "+languageCodes()), term.Text("out", "", "write to `FILE`, replacing it")},
 	}
 }
 
@@ -60,7 +60,7 @@ func verdictDossier(c *ucli.Context) error {
 	}
 	proven, err := offline.Verify(entry, proof, net.Policy(), false)
 	if err != nil {
-		return fmt.Errorf("what the node sent does not verify; nothing was written; ask another node: %w", err)
+		return fmt.Errorf("the node's answer does not verify; nothing was written; ask another node: %w", err)
 	}
 	var v observe.VerdictView
 	if err := cl.Read(c.Context, "/v1/verdicts/"+id.String(), &v); err != nil {

@@ -43,7 +43,7 @@ func verdictExport(c *ucli.Context) error {
 	}
 	v, err := offline.Verify(entry, proof, policy, false)
 	if err != nil {
-		return fmt.Errorf("what the node sent does not verify; nothing was written; ask another node: %w", err)
+		return fmt.Errorf("the node's answer does not verify; nothing was written; ask another node: %w", err)
 	}
 	anchor, err := anchorOf(c, cl, v, entry)
 	if err != nil {

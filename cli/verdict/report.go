@@ -18,16 +18,17 @@ import (
 // ReportCommand is truceline report.
 func ReportCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "report", Usage: "read a day: breaches, what was inconclusive, hours without coverage, consultations",
+		Name: "report", Usage: "print a day's report",
 		Action: reportDay,
-		Description: "It counts quarter-hours with breaches, by stretch and party, against the day before and the week. It is made from FINAL entries\n" +
-			"only, as one node has them, and says as of which checkpoint. Days are UTC.",
+		Description: "The report counts quarter-hours with breaches by stretch and party, and compares them with " +
+			"the previous day and the week. It uses FINAL entries only, and names its checkpoint. Days " +
+			"are UTC.",
 		Flags: []ucli.Flag{
 			term.Text("day", "", "the `DAY`, such as 2026-12-20"),
 			term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API"),
 			term.Text("lang", "en", "`LANGUAGE`: "+languageCodes()),
 			term.Text("format", "markdown", strings.Join(report.Formats, ", ")+" (`FORMAT`); html is for print, csv for spreadsheets"),
-			term.Text("out", "", "write to `FILE`, in place of what is there"),
+			term.Text("out", "", "write to `FILE`, replacing it"),
 		},
 	}
 }

@@ -36,7 +36,7 @@ func verdictShow(c *ucli.Context) error {
 		return err
 	}
 	if v.Verdict, _, _, err = treaty.PeekVerdict(entry); err != nil {
-		return term.Unreachable(fmt.Errorf("the entry with this id is no verdict: %w", err))
+		return term.Unreachable(fmt.Errorf("the entry with this id is not a verdict: %w", err))
 	}
 	v.Exercise, v.Likelihood = v.Verdict.Exercise, treaty.Likelihood(v.Verdict.Likelihood)
 	if c.Bool("json") {

@@ -1,8 +1,5 @@
-// Package verdict is truceline verdict and report: what is FINAL, from any node; and its proof, checked from files with
-// no node at all.
-//
-// It believes no node: what is shown as VERIFIED follows from the policy that the reader trusts. The rest says that a
-// node says so.
+// Package verdict implements `truceline verdict` and `report`. Output that says VERIFIED follows from the policy that
+// the user trusts. All other output is the node's unverified answer.
 package verdict
 
 import (
@@ -17,16 +14,18 @@ import (
 func Command() *ucli.Command {
 	from := term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API")
 	return &ucli.Command{
-		Name: "verdict", Usage: "what is FINAL, and how to check it", Subcommands: []*ucli.Command{
+		Name: "verdict", Usage: "list, export and verify verdicts", Subcommands: []*ucli.Command{
 			{
 				Name: "list", Usage: "list FINAL verdicts, newest first", ArgsUsage: "[ENTRY...]", Action: verdictList,
-				Description: "With --barrages, one line for each barrage: fire of one kind from one place without a pause of five minutes, and\n" +
-					"which barrages may be where the rounds of another landed. It names whom the verdicts name. It is a reading aid,\n" +
-					"no finding. Given verdicts' files, checked with truceline verdict verify, it reads those and asks no node.",
+				Description: "With --barrages the command prints one line for each barrage: fire of one kind from one " +
+					"place, without a pause of five minutes. It also marks barrages that may be the impacts of " +
+					"another. This grouping is a reading aid, not a finding. Given ENTRY files, the command " +
+					"reads them and asks no node; verify them first with truceline verdict verify.",
 				Flags: append([]ucli.Flag{
-					from, &ucli.BoolFlag{Name: "barrages", Usage: "group them for reading"},
-					&ucli.IntFlag{Name: "limit", Value: 50, Usage: "at most so many (`N`); 2000 for barrages"},
-					term.Text("policy", "", "read the whole ledger and check it against this policy or founding document (`FILE`): nothing can be left out"),
+					from, &ucli.BoolFlag{Name: "barrages", Usage: "group the verdicts into barrages"},
+					&ucli.IntFlag{Name: "limit", Value: 50, Usage: "list at most `N` verdicts; 2000 with --barrages"},
+					term.Text("policy", "", "verify the whole ledger against this policy or founding document (`FILE`), so that the node "+
+						"cannot omit a verdict"),
 					term.Text("checkpoint", "", "`FILE` that remembers the largest ledger seen with --policy (default ACCORD.checkpoint in this folder)"), term.JSONFlag(),
 				}, client.FilterFlags()...),
 			},
@@ -36,7 +35,7 @@ func Command() *ucli.Command {
 				Flags: []ucli.Flag{from, term.JSONFlag()},
 			},
 			{
-				Name: "export", Usage: "save a verdict, its proof and the policy, checked", ArgsUsage: "ID",
+				Name: "export", Usage: "save a verdict with its proof and the policy", ArgsUsage: "ID",
 				Action: verdictExport,
 				Flags: []ucli.Flag{
 					from, term.Text("dir", ".", "`FOLDER` to write to"),
@@ -46,14 +45,13 @@ func Command() *ucli.Command {
 			dossierCommand(from),
 			matchCommand(from),
 			{
-				Name: "withdraw", Usage: "say that this nation no longer stands by a finding, and why", ArgsUsage: "ID",
+				Name: "withdraw", Usage: "withdraw this nation's support for a finding", ArgsUsage: "ID",
 				Action: verdictWithdraw,
-				Description: "Once a quorum of nations has said so, the verdict is withdrawn: every list, page and\n" +
-					"consultation shows it. That is final: no node judges the act again, whatever evidence follows.\n" +
-					"A verdict can be withdrawn while its accord is in force, and for 31 days after a successor has\n" +
-					"taken over; then the accord's nodes stop. An act within 10 seconds of the change has a verdict\n" +
-					"under each accord: withdraw both. Under rules 2 a later accord can withdraw the verdicts of\n" +
-					"one that has stopped.",
+				Description: "The verdict is withdrawn once a quorum of nations has done so. Every list, page and " +
+					"consultation then shows that. A withdrawal is final: no node judges the act again.\n" +
+					"\nAn accord can withdraw its verdicts until 31 days after its successor takes over. After " +
+					"that, a later accord with rules 2 can. An act within 10 seconds of a change of accord has a " +
+					"verdict under each accord: withdraw both.",
 				Flags: append(client.TextFlags(), from,
 					term.Text("verdict", "", "an earlier accord's verdict as a `FILE`, if this node lacks that ledger"),
 					term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag()),

@@ -13,13 +13,14 @@ import (
 
 func waitCommand(from ucli.Flag) *ucli.Command {
 	return &ucli.Command{
-		Name: "wait", Usage: "wait until there is a FINAL verdict like that, and show it", Action: verdictWait,
-		Description: "It ends with 1 when there is none in time. One that is superseded does not count. The first verdict on\n" +
-			"an event may be superseded seconds later: with --settled, wait for one that nothing open could replace.",
+		Name: "wait", Usage: "wait for a matching FINAL verdict, and show it", Action: verdictWait,
+		Description: "The exit code is 1 if no verdict arrives in time. Superseded verdicts do not count. The " +
+			"first verdict on an event may be superseded seconds later; --settled waits for one that no " +
+			"open incident could replace.",
 		Flags: append([]ucli.Flag{
 			from, &ucli.BoolFlag{
 				Name:  "settled",
-				Usage: "one that nothing open could still replace: 5 to 10 seconds more",
+				Usage: "wait until no open incident could replace the verdict, 5 to 10 seconds longer",
 			},
 			&ucli.DurationFlag{Name: "timeout", Value: time.Minute, Usage: "how long to wait"}, term.JSONFlag(),
 		}, client.FilterFlags()...),

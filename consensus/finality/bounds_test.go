@@ -32,7 +32,7 @@ func TestFloodIsBounded(t *testing.T) {
 						}, Sig: treaty.VoteSig{Nation: k}}})
 					}
 					step(Message{From: k, Status: &treaty.Status{Height: h, Frontier: c}})
-					if h != 1 || flooders == 1 { // q nations may open rounds; that is no flood
+					if h != 1 || flooders == 1 { // q nations may open rounds; that is not a flood
 						step(Message{From: k, Wish: &SignedWish{Wish: treaty.Wish{Height: h, Round: i + 1}, From: k}})
 					}
 				}

@@ -68,7 +68,7 @@ func (s *State) Encode() []byte { return treaty.Encode(s) }
 func DecodeState(b []byte) (*State, error) {
 	s := new(State)
 	if err := treaty.Decode(b, treaty.MaxCertificate+1024, s); err != nil {
-		return nil, fmt.Errorf("what this node has voted cannot be read, so it must not vote: %w", err)
+		return nil, fmt.Errorf("this node's vote state cannot be read, so it must not vote: %w", err)
 	}
 	return s, nil
 }

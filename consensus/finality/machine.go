@@ -16,7 +16,7 @@ type View interface {
 	Frontier() treaty.Checkpoint
 	// Boundaries are the checkpoints above the certified one that this node could agree to, rising in size.
 	Boundaries() []treaty.Checkpoint
-	// Holds says whether exactly this checkpoint was applied.
+	// Holds reports whether exactly this checkpoint was applied.
 	Holds(treaty.Checkpoint) bool
 	// Objection says why this node will not prepare a checkpoint that it holds, such as a record left out for too long;
 	// empty when there is none.
@@ -30,7 +30,7 @@ type Config struct {
 	View View
 	// Timeout is how long round 0 may take before this nation wishes for the next; it doubles with every round.
 	Timeout time.Duration
-	// Connected says whether this node has a connection to a nation; nil: to all.
+	// Connected reports whether this node has a connection to a nation; nil: to all.
 	Connected func(treaty.Nation) bool
 	// State is what was persisted before, nil on the first start. Last is the last certificate made durable.
 	State *State
@@ -140,7 +140,7 @@ func (m *Machine) Mute(on bool) {
 	m.wishes, m.roundWishes = map[treaty.Nation]SignedWish{}, map[treaty.Nation]SignedWish{}
 }
 
-// Muted says whether the machine must say nothing that binds its nation: it was told so, or its last vote was at a
+// Muted reports whether the machine must say nothing that binds its nation: it was told so, or its last vote was at a
 // later height than this, because its ledger was cut back and the others' certificates have yet to lead it there again.
 func (m *Machine) Muted() bool {
 	return m.muted || m.cfg.State != nil && m.cfg.State.Height > m.state.Height
@@ -164,7 +164,7 @@ func (m *Machine) beginHeight(height uint64) {
 	m.nextHeight = map[treaty.Nation][]Message{}
 }
 
-// WantsCosignature says whether a cosignature needs its signature checked: once q are collected, one more only shows
+// WantsCosignature reports whether a cosignature needs its signature checked: once q are collected, one more only shows
 // that its sender may lack ours, and then Late is enough.
 func (m *Machine) WantsCosignature(size uint64) bool { return size > m.cosigned }
 
@@ -226,7 +226,7 @@ func (m *Machine) permutation(height uint64) []treaty.Nation {
 	return turns
 }
 
-// Wants says whether a message at this place could still matter: a cheap question before its signature is checked.
+// Wants reports whether a message at this place could still matter: a cheap question before its signature is checked.
 func (m *Machine) Wants(from treaty.Nation, p Place) bool {
 	switch {
 	case p.Height < m.state.Height:

@@ -19,7 +19,7 @@ type Message struct {
 	Cosigned    []*treaty.Cosignature // what somebody has collected for one checkpoint
 }
 
-// repeats says whether a message says nothing that another one of its signer has not said. Anybody can send again what
+// repeats reports whether a message says nothing that another one of its signer has not said. Anybody can send again what
 // a nation has signed; two votes of one step that differ are evidence, and no repeat.
 func (msg Message) repeats(o Message) bool {
 	switch {
@@ -120,7 +120,7 @@ func Parse(raw []byte) (*Opened, error) {
 		}
 		o.msg.Proposal, o.Height, o.Round = p, p.Height, p.Round
 	default:
-		return nil, fmt.Errorf("%w: %q is no finality message", treaty.ErrMalformed, o.Type)
+		return nil, fmt.Errorf("%w: %q is not a finality message", treaty.ErrMalformed, o.Type)
 	}
 	return o, nil
 }

@@ -211,7 +211,7 @@ func (m *Machine) onLater(from treaty.Nation, height uint64) {
 	}
 }
 
-// leftBehind says whether f+1 nations, so an honest one, are at least two heights beyond ours.
+// leftBehind reports whether f+1 nations, so an honest one, are at least two heights beyond ours.
 func (m *Machine) leftBehind() bool {
 	ahead := 0
 	for _, h := range m.heightSeen {

@@ -49,7 +49,7 @@ func damageOf(t *testing.T, n *node, change func(b *pebble.Batch)) *pebble.DB {
 }
 
 // Any stored value flipped, lost, or cut must be found, whatever it is, and all that is said of it must be that a new
-// store mends it.
+// store repairs it.
 func TestCheck(t *testing.T) {
 	f, _, n, _ := cosignedNode(t)
 	if found := fsckOf(t, config(f, n.db)); len(found) > 0 {
@@ -148,7 +148,7 @@ func TestLedgerWithAHole(t *testing.T) {
 	d.certify(d.Frontier())
 	d.open()
 	if err := d.Audit(nil); err != nil || d.FinalSize() != uint64(len(h.leaves)) {
-		t.Errorf("fetched anew it has %d entries of %d: %v", d.FinalSize(), len(h.leaves), err)
+		t.Errorf("fetched again it has %d entries of %d: %v", d.FinalSize(), len(h.leaves), err)
 	}
 	if err := d.db.Close(); err != nil {
 		t.Fatal(err)

@@ -149,7 +149,7 @@ func (l *Ledger) LastIndex() uint64 {
 	return l.tentative.lastIndex
 }
 
-// Holds says whether exactly this checkpoint was applied: the same prefix, ending with the same Raft entry. It knows
+// Holds reports whether exactly this checkpoint was applied: the same prefix, ending with the same Raft entry. It knows
 // the certified checkpoint and those above it.
 func (l *Ledger) Holds(c treaty.Checkpoint) bool {
 	l.mu.Lock()

@@ -55,7 +55,7 @@ func (l *Ledger) load() error {
 }
 
 // removeHoled empties a ledger with a mark for a missing entry: release 1 repaired by taking bad entries out, and the
-// node stopped before it had fetched them. What peers have of it is fetched anew.
+// node stopped before it had fetched them. What peers have of it is fetched again.
 func (l *Ledger) removeHoled() error {
 	it, err := l.store.db.NewIter(&pebble.IterOptions{
 		LowerBound: l.store.key(kindHole),
@@ -68,7 +68,7 @@ func (l *Ledger) removeHoled() error {
 	if err := errors.Join(it.Error(), it.Close()); err != nil || !holed {
 		return err
 	}
-	l.cfg.Log.Warn("ledger: a repair has left entries out; removing the ledger, to fetch it anew")
+	l.cfg.Log.Warn("ledger: a repair has left entries out; removing the ledger, to fetch it again")
 	return l.cfg.DB.DeleteRange([]byte{l.store.prefix}, []byte{l.store.prefix + 1}, pebble.Sync)
 }
 

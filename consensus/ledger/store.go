@@ -50,7 +50,7 @@ func (s store) get(key []byte) (v []byte, ok bool, err error) {
 	return v, v != nil, err
 }
 
-// Began says whether a database holds a ledger with anything final. prefix is Config.Prefix.
+// Began reports whether a database holds a ledger with anything final. prefix is Config.Prefix.
 func Began(db *pebble.DB, prefix byte) (bool, error) {
 	s := store{db: db, prefix: Config{Prefix: prefix}.withDefaults().Prefix}
 	_, ok, err := s.get(s.key(kindFinal))

@@ -38,7 +38,7 @@ func (c *cache) evictFirst() {
 	c.from++
 }
 
-// add appends the entry behind the last one held; one that does not follow it starts the cache anew.
+// add appends the entry behind the last one held; one that does not follow it starts the cache again.
 func (c *cache) add(l *raft.Log) {
 	if c.from > c.to || l.Index != c.to+1 {
 		c.reset()

@@ -1,17 +1,15 @@
-// Package raftlog keeps what hashicorp/raft must not forget: its log, its term and vote, on Pebble; and it shows raft
-// the latest certified point as if it were a snapshot.
+// Package raftlog stores the log, term and vote of hashicorp/raft in Pebble, and presents the latest certified
+// checkpoint to Raft as a snapshot.
 //
-// It promises: when StoreLogs, Set or DeleteRange returns nil, the write is synced. Indexes have no gaps. Nothing
-// certified is ever truncated: a leader that wants entries at or below the floor overwritten gets an error, whatever
-// term it claims. A store that failed once stays failed and says so through Config.OnFatal: the node stops, and what is
-// on disk is what was acknowledged.
+// A write is synced when StoreLogs, Set or DeleteRange returns nil. Indexes have no gaps. Certified entries are never
+// truncated, whatever term a leader claims. After one failure the store stays failed, and calls Config.OnFatal.
 //
-// It does not: judge certificates (Certified does), roll back the state machine (hashicorp/raft never un-applies;
-// Config.OnTruncate tells the node to rebuild its tentative layer), or take snapshots of its own. RestoreCommittedLogs
-// must stay off: with it hashicorp/raft v1.8.0 loses its configuration on restart and can deadlock.
+// hashicorp/raft never rolls back a state machine, so Config.OnTruncate tells the node to rebuild its tentative layer.
+// RestoreCommittedLogs must stay off: with it, hashicorp/raft v1.8.0 loses its configuration on restart and can
+// deadlock.
 //
-// Keys, all under one byte of the shared database:
+// The keys are:
 //
 //	'r' 'l' index (8 bytes, big-endian)   one log entry, see encode.go
-//	'r' 's' name                          one stable value: term, vote, the vote this nation has signed
+//	'r' 's' name                          one stable value: term, vote, or this nation's signed vote
 package raftlog

@@ -66,12 +66,12 @@ func Check(db *pebble.DB, out *fsck.Report, progress fsck.Progress) error {
 	remove := func(key string, wrong error, keys [2][]byte) {
 		out.Add(fsck.Finding{
 			Store: StoreName, Key: key, Wrong: wrong.Error(),
-			Repair: "remove it; the leader of the order sends again what is needed", Remove: [][2][]byte{keys},
+			Repair: "remove it; the Raft leader sends the entries again", Remove: [][2][]byte{keys},
 		})
 	}
 	it, err := db.NewIter(&pebble.IterOptions{LowerBound: []byte{Prefix}, UpperBound: []byte{Prefix + 1}})
 	if err != nil {
-		return fmt.Errorf("check the log of the order: %w", err)
+		return fmt.Errorf("check the Raft log: %w", err)
 	}
 	var last raft.Log // entry that was read
 	var bad error     // about the first that is wrong
@@ -88,7 +88,7 @@ func Check(db *pebble.DB, out *fsck.Report, progress fsck.Progress) error {
 				bad = follows(&last, binary.BigEndian.Uint64(k[2:]), v)
 			}
 		case len(k) < 2 || k[1] != stableSpace:
-			remove(fmt.Sprintf("%q", k), errors.New("the order has no such key"), fsck.Key(k))
+			remove(fmt.Sprintf("%q", k), errors.New("the Raft store has no such key"), fsck.Key(k))
 		default:
 			name, wrong := string(k[2:]), CheckStable(k, v)
 			if name == currentTerm {
@@ -104,7 +104,7 @@ func Check(db *pebble.DB, out *fsck.Report, progress fsck.Progress) error {
 		}
 	}
 	if err := errors.Join(err, it.Error(), it.Close()); err != nil {
-		return fmt.Errorf("check the log of the order: %w", err)
+		return fmt.Errorf("check the Raft log: %w", err)
 	}
 	if term == nil && last.Index > 0 {
 		out.Damaged(StoreName, currentTerm, "the current term is missing")

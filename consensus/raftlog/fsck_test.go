@@ -10,7 +10,7 @@ import (
 	"truceline/internal/fsck"
 )
 
-// One value is damaged. Would catch a log that raft cannot start on and nobody mends, and one whose repair forgets what
+// One value is damaged. Would catch a log that raft cannot start on and nobody repairs, and one whose repair forgets what
 // this nation voted without backup mode.
 func TestCheck(t *testing.T) {
 	key := func(kind string, index byte) []byte { return append([]byte("r"+kind), 0, 0, 0, 0, 0, 0, 0, index) }

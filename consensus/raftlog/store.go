@@ -162,7 +162,7 @@ func (s *Store) StoreLogs(logs []*raft.Log) error {
 			return fmt.Errorf("raft log: store: %w", err)
 		}
 		if l.Index != next+uint64(i) {
-			return fmt.Errorf("raft log: entry %d stands where %d belongs", l.Index, next+uint64(i))
+			return fmt.Errorf("raft log: entry %d is at the index of entry %d", l.Index, next+uint64(i))
 		}
 		size += entryHead + len(l.Data) + 24
 	}

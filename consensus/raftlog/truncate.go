@@ -63,7 +63,7 @@ func (s *Store) CompactTo(index uint64) error {
 	return s.remove(s.first, index-1)
 }
 
-// Wipe removes every entry and keeps term and vote, so that raft can be opened anew at the certified point. Raft must
+// Wipe removes every entry and keeps term and vote, so that raft can be opened again at the certified point. Raft must
 // be stopped.
 func (s *Store) Wipe() error {
 	s.write.Lock()
@@ -84,13 +84,13 @@ func (s *Store) Align(index, term uint64) (wiped bool, err error) {
 	return true, s.Wipe()
 }
 
-// Aligned says whether Align would leave the log as it is.
+// Aligned reports whether Align would leave the log as it is.
 func (s *Store) Aligned(index, term uint64) bool {
 	first, last := s.bounds()
 	return last == 0 || last >= index && first <= index+1 && s.agrees(index, term)
 }
 
-// Contradicts says whether the log shows another history than one in which entry index has this term. One that is only
+// Contradicts reports whether the log shows another history than one in which entry index has this term. One that is only
 // behind does not: terms rise along a log.
 func (s *Store) Contradicts(index, term uint64) bool {
 	_, last := s.bounds()
@@ -107,7 +107,7 @@ func (s *Store) bounds() (first, last uint64) {
 	return s.first, s.last
 }
 
-// agrees says whether the log does not contradict entry index having this term.
+// agrees reports whether the log does not contradict entry index having this term.
 func (s *Store) agrees(index, term uint64) bool {
 	var l raft.Log
 	err := s.GetLog(index, &l)

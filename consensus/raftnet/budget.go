@@ -47,7 +47,7 @@ const maxFaults = 32
 // fault counts one.
 func (g *guard) fault(who string) { g.count(g.faults, who, maxFaults) }
 
-// deaf says whether there were too many.
+// deaf reports whether there were too many.
 func (g *guard) deaf(who string) bool { return g.spent(g.faults, who) }
 
 // Raft may refuse so many AppendEntries of a member in an election timeout; then it is asked no more until that is
@@ -55,7 +55,7 @@ func (g *guard) deaf(who string) bool { return g.spent(g.faults, who) }
 // each time.
 const maxMisses = 256
 
-// spent says whether a member has nothing left of what count gives it.
+// spent reports whether a member has nothing left of what count gives it.
 func (g *guard) spent(of map[string]*budget, who string) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()

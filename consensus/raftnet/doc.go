@@ -1,15 +1,13 @@
-// Package raftnet orders entries among the guarantors: hashicorp/raft over libp2p streams whose peer identity every
-// remote procedure call is bound to.
+// Package raftnet runs hashicorp/raft over libp2p streams, and binds every remote call to the peer's identity.
 //
-// It promises: an Applier gets committed entries once each, in order, between a Restore and the next; a peer speaks
-// only in its own name; entries come from the leader of the present view alone; every frame, queue and wait has a
-// bound; what a peer sends that is not allowed is refused before raft sees it and counted by peer and reason.
+// An Applier receives each committed entry once and in order, between two calls of Restore. Only the leader of the
+// present view can append. Every frame, queue and wait is bounded. Forbidden messages are refused before Raft sees
+// them, and counted by peer and reason; guard.go lists the attacks.
 //
-// It does not: choose a leader (consensus/view does), or protect against one that lies. Raft's "committed" means
-// ORDERED here, nothing more. Finality comes from signatures (consensus/finality), and each view begins at the last
-// certificate. guard.go lists what can be done to raft and where it is answered.
+// Package view chooses the leader, and package finality protects against a Byzantine one. An entry that Raft has
+// committed is only ORDERED.
 //
-// The way of a call: Group (group.go) runs raft; raft calls Transport (transport.go); a link (link.go) keeps one stream
-// per peer and class and matches answers to calls; serve.go answers on the other side; frame.go and codec.go are the
-// bytes; nudge.go tells followers of a commit at once. view.go is how raft is made to follow a view.
+// Group (group.go) runs Raft, which calls Transport (transport.go). A link (link.go) keeps one stream for each peer and
+// class, and serve.go answers calls. frame.go and codec.go define the bytes, nudge.go announces commits at once, and
+// view.go makes Raft follow a view.
 package raftnet

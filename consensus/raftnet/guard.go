@@ -23,7 +23,7 @@ import (
 //	configurations, unknown types     entries.go: byte for byte the accord's roster, as entry 1, or nothing
 //	gaps, repeats, disorder           codec.go: entries have no index on the wire; entries.go: terms never fall
 //	floods                            entries.go: sizes, numbers, no Noop but the one that begins a term; budget.go: bytes and entries
-//	                                  a second. How far the order is above the certified point is no measure: entries without a new
+//	                                  a second. How far the order is above the certified point is not a measure: entries without a new
 //	                                  record certify nothing, and would end it for ever
 //	snapshots: false, old, slow       entries.go: a certificate of that very entry, ahead of what is applied; one frame of 8 KiB, read
 //	                                  whole and in time before raft hears of it; budget.go: one an election timeout
@@ -55,7 +55,7 @@ const (
 	delayedSnapshot refusal = "snapshot-too-soon"
 	delayedBudget   refusal = "more-bytes-than-its-budget"
 	delayedMisses   refusal = "entries-that-do-not-fit-too-often"
-	// otherView is no fault: its sender, or this node, has yet to hear of the later view.
+	// otherView is not a fault: its sender, or this node, has yet to hear of the later view.
 	otherView refusal = "of-another-view"
 	// masked ones are counted, but what the peer sent is only corrected, not refused.
 	maskedTerm refusal = "term-claim-not-believed"

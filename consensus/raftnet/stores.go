@@ -80,10 +80,10 @@ func (l *logs) GetLog(i uint64, e *raft.Log) error {
 }
 
 func unreadable(i uint64, err error) error {
-	return fmt.Errorf("entry %d of the order cannot be read: %w (run truceline node fsck --dir D --repair)", i, err)
+	return fmt.Errorf("entry %d of the Raft log cannot be read: %w (run truceline node fsck --dir D --repair)", i, err)
 }
 
-// calledBy says whether a function is on the stack.
+// calledBy reports whether a function is on the stack.
 func calledBy(name string) bool {
 	var stack [32]uintptr
 	frames := runtime.CallersFrames(stack[:runtime.Callers(1, stack[:])])

@@ -45,7 +45,7 @@ func TestMessages(t *testing.T) {
 	}
 }
 
-// Would catch a member made hostile where it is no exercise.
+// Would catch a member made hostile where it is not an exercise.
 func TestTamperInExercisesOnly(t *testing.T) {
 	real := *fix.Net.Accord
 	real.Exercise, real.Origin = false, strings.TrimPrefix(real.Origin, "EXERCISE")

@@ -229,7 +229,7 @@ func (s *session) roundTrip(id raft.ServerID, c class, req any, data []byte) (an
 	}
 }
 
-// claims says whether an answer claims a later term than this leader's. No honest member does: terms rise by views
+// claims reports whether an answer claims a later term than this leader's. No honest member does: terms rise by views
 // alone.
 func (t *Transport) claims(id raft.ServerID, ours, claimed uint64) bool {
 	if claimed <= ours {

@@ -49,7 +49,7 @@ func (g *Group) ground(v View) error {
 	return g.cfg.Stable.SetUint64(key, last)
 }
 
-// CanLead says whether the present view owns the term in which this node would lead next. It has led too often, or the
+// CanLead reports whether the present view owns the term in which this node would lead next. It has led too often, or the
 // certified order ends in a later view, where it does not.
 func (g *Group) CanLead() bool {
 	r, ses := g.raft.Load(), g.t.session.Load()
@@ -74,7 +74,7 @@ func (s *session) stand() {
 	}
 }
 
-// leads says whether this node may lead in a term.
+// leads reports whether this node may lead in a term.
 func (s *session) leads(term uint64) bool {
 	return s.view.Leader == s.self && s.view.owns(term) && *s.Transport.view.Load() == s.view
 }

@@ -12,7 +12,7 @@ type Result struct {
 	Taken bool
 	// Duplicate says that its number was taken before: nothing to do, and no leaf.
 	Duplicate bool
-	// Refused says why it is no leaf although it is no duplicate. With RefusedGap it may come again later.
+	// Refused says why it is not a leaf although it is not a duplicate. With RefusedGap it may come again later.
 	Refused string
 	// Rejected says why it is a leaf without effect (beyond its author's numbering, time and chain of seals). Empty: it
 	// has effect.
@@ -26,7 +26,7 @@ type Result struct {
 	Derived [][]byte
 }
 
-// Why a record is refused: it is no leaf.
+// Why a record is refused: it is not a leaf.
 const (
 	RefusedGap       = "GAP"        // its number is not the next of its author
 	RefusedMalformed = "MALFORMED"  // not valid under the accord (treaty.Network.Admit)

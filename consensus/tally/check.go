@@ -72,7 +72,7 @@ func (s *State) checkIncident(c *incident) error {
 	return nil
 }
 
-// namedAll says whether a set holds valid values only.
+// namedAll reports whether a set holds valid values only.
 func namedAll[T interface {
 	~uint8
 	Valid() bool

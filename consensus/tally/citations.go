@@ -57,7 +57,7 @@ func (e *seal) citedIndexes() []uint32 {
 	return slices.Sorted(maps.Keys(e.citations))
 }
 
-// citedTooOften says whether a nation has proposed one of these detections, or amended this case, too often.
+// citedTooOften reports whether a nation has proposed one of these detections, or amended this case, too often.
 func (s *State) citedTooOften(by treaty.Nation, cites treaty.Cites, amends *incident) bool {
 	for r := range cites.All() {
 		k := 0
@@ -114,7 +114,7 @@ func (s *State) sameEvent(cites treaty.Cites, amends *incident) (found *incident
 	return found
 }
 
-// binds says whether a BREACH on an incident keeps its author from calling one on the same detections in another case:
+// binds reports whether a BREACH on an incident keeps its author from calling one on the same detections in another case:
 // once there is a finding. Until then it may go elsewhere (withdraw), or liars who split the votes on one event over
 // two cases, neither of which then has enough, would have suppressed it for good. Under rules 2 a finding binds
 // after its withdrawal too.

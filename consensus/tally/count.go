@@ -50,7 +50,7 @@ func (s *State) countVotes(all []*attestation) outcome {
 	return outcome{}
 }
 
-// countBreach says whether a quorum's BREACH by one party carries:
+// countBreach reports whether a quorum's BREACH by one party carries:
 //
 //   - at least e+1 nations, and never fewer than 2, contribute independent evidence;
 //   - of at least 2 modalities, or from as many nations as the accord wants for one;

@@ -82,7 +82,7 @@ func countOf(ids []treaty.Hash) treaty.RunningCount {
 	return treaty.RunningCount{Count: uint64(len(ids)), Hash: hash}
 }
 
-// Bytes that are no state are refused; bytes that are accepted are their own encoding and make a state that works.
+// Bytes that are not a state are refused; bytes that are accepted are their own encoding and make a state that works.
 func FuzzDecode(f *testing.F) {
 	net := nets[0]
 	for i := range 4 {

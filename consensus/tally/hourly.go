@@ -23,7 +23,7 @@ func newHourly(p treaty.Policy) *hourly {
 	return new(hourly)
 }
 
-// check says whether a decoded count is one that countDerived can go on from.
+// check reports whether a decoded count is one that countDerived can go on from.
 func (h *hourly) check(p treaty.Policy) error {
 	if (h != nil) != p.CountsHourly() {
 		return fmt.Errorf("%w: tally state: an hourly count, or none, against the accord's rules", treaty.ErrMalformed)

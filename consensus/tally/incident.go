@@ -52,7 +52,7 @@ func (k *eventCase) pending() (n int) {
 	return n
 }
 
-// aboutSameEvent says whether cites are about the event of a case: they name more than half of the detections that it
+// aboutSameEvent reports whether cites are about the event of a case: they name more than half of the detections that it
 // began with, so that an amendment of an amendment cannot lead away from the event either. Once a BREACH stands they
 // must also share what it rests on: the first citations are one nation's choice, and may be a report that fits whatever
 // happens within minutes.
@@ -60,7 +60,7 @@ func (s *State) aboutSameEvent(k *eventCase, cites treaty.Cites) bool {
 	return k.sharesFirstCites(cites) && s.sharesGrounds(k, cites)
 }
 
-// sharesGrounds says whether cites share with the BREACH that stands in a case, if one does, detections of more than
+// sharesGrounds reports whether cites share with the BREACH that stands in a case, if one does, detections of more than
 // half of its independent nations, each cited by f+1 of those who called it. However many reports liars have that fit
 // both events, they are fewer nations: a finding stands without e of them.
 func (s *State) sharesGrounds(k *eventCase, cites treaty.Cites) bool {
@@ -86,7 +86,7 @@ func (s *State) sharesGrounds(k *eventCase, cites treaty.Cites) bool {
 	return 2*bits.OnesCount64(uint64(shared)) > bits.OnesCount64(uint64(grounds))
 }
 
-// sharesFirstCites says whether cites name more than half of the detections that the case began with.
+// sharesFirstCites reports whether cites name more than half of the detections that the case began with.
 func (k *eventCase) sharesFirstCites(cites treaty.Cites) bool {
 	first := k.Incidents[0].Body.Cites
 	shared := 0

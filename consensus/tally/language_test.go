@@ -145,7 +145,7 @@ func (h *history) run(f []string) (string, error) {
 				return nil, err
 			}
 			raw, err := treaty.SignAnswer(h.Net, k, h.Keys[k].Government, x)
-			if a["by"] == "node" { // which is no government
+			if a["by"] == "node" { // which is not a government
 				raw, err = h.Signers[k].Sign(treaty.TypeAnswer, treaty.Encode(x))
 			}
 			return &treaty.Delivery{Answer: raw}, err

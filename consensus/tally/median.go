@@ -57,7 +57,7 @@ func mostNamed[T cmp.Ordered](as []*attestation, of func(*attestation) T) (best 
 	return best
 }
 
-// sortTimes puts times in rising order.
+// sortTimes puts times in ascending order.
 func sortTimes(ts []treaty.Time) { slices.Sort(ts) }
 
 // replaceTime changes one value of a sorted list to a later one and keeps it sorted.

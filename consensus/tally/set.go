@@ -7,7 +7,7 @@ func (s set) has(i int) bool { return s>>uint(i)&1 == 1 }
 func (s *set) add(i int)     { *s |= 1 << uint(i) }
 func (s *set) remove(i int)  { *s &^= 1 << uint(i) }
 
-// members lists a set in rising order.
+// members lists a set in ascending order.
 func (s set) members() (is []int) {
 	for i := range 64 {
 		if s.has(i) {

@@ -54,7 +54,7 @@ type timeText struct {
 	sealed map[treaty.Nation]treaty.Window
 }
 
-// closed says whether a window could have been revealed at any moment so far.
+// closed reports whether a window could have been revealed at any moment so far.
 func (w *twin) closed(k treaty.Window) bool {
 	p := w.net.Accord.Policy
 	end := k.End(p.Window())
@@ -131,7 +131,7 @@ func (w *twin) notice(r *treaty.Record, now treaty.Time) (rejected string) {
 	return ""
 }
 
-// forgotten says whether a notice is of no use: nothing that lies a horizon and ten minutes back is judged.
+// forgotten reports whether a notice is of no use: nothing that lies a horizon and ten minutes back is judged.
 func (w *twin) forgotten(n *treaty.Notice, now treaty.Time) bool {
 	return now.Sub(n.Until) > w.net.Accord.Policy.Horizon()+10*time.Minute
 }

@@ -134,7 +134,7 @@ type IncidentView struct {
 	Undecided int
 }
 
-// Open says whether an incident still waits for its first verdict.
+// Open reports whether an incident still waits for its first verdict.
 func (v *IncidentView) Open() bool { return v.Outcome == 0 }
 
 // Incident finds an incident within the horizon.
@@ -176,7 +176,7 @@ func (s *State) Verdict(incident treaty.Hash) (id treaty.Hash, outcome treaty.Fi
 	return treaty.Hash{}, 0, false
 }
 
-// Attested says whether a nation has a counted attestation to an incident.
+// Attested reports whether a nation has a counted attestation to an incident.
 func (s *State) Attested(incident treaty.Hash, k treaty.Nation) bool {
 	c := s.incidents[incident]
 	return c != nil && slices.ContainsFunc(c.Attestations, func(a *attestation) bool { return a.Nation == k })
@@ -191,17 +191,17 @@ func (s *State) SameEvent(cites treaty.Cites, amends treaty.Hash) (incident trea
 	return treaty.Hash{}, false
 }
 
-// Knows says whether an incident is kept.
+// Knows reports whether an incident is kept.
 func (s *State) Knows(incident treaty.Hash) bool { return s.incidents[incident] != nil }
 
-// Binds says whether a BREACH on an incident keeps its author from calling one on the same detections in another case.
+// Binds reports whether a BREACH on an incident keeps its author from calling one on the same detections in another case.
 // What the tally does not know binds nobody.
 func (s *State) Binds(incident treaty.Hash) bool {
 	c := s.incidents[incident]
 	return c != nil && c.binds()
 }
 
-// Concerns says whether a finding that cites this would be taken on an incident that amends another.
+// Concerns reports whether a finding that cites this would be taken on an incident that amends another.
 func (s *State) Concerns(amended treaty.Hash, cites treaty.Cites) bool {
 	c := s.incidents[amended]
 	return c != nil && s.aboutSameEvent(c.inCase, cites)

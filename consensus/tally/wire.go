@@ -119,7 +119,7 @@ func (s *State) Encode() []byte {
 	return treaty.Encode(w)
 }
 
-// Equal says whether two states are the same. It is as costly as encoding both.
+// Equal reports whether two states are the same. It is as costly as encoding both.
 func (s *State) Equal(o *State) bool { return bytes.Equal(s.Encode(), o.Encode()) }
 
 // Decode reads what Encode wrote under the same network, and nothing else. It checks that the parts fit each other, so

@@ -102,7 +102,7 @@ func play(t *testing.T, script string) string {
 			}
 		default:
 			if len(words) < 5 || words[1] != "signs" || words[3] != "to" {
-				bad(fmt.Errorf("%q is no word of these texts", words[0]))
+				bad(fmt.Errorf("%q is not a word of these texts", words[0]))
 			}
 			v, err := strconv.ParseUint(words[2], 10, 64)
 			bad(err)

@@ -164,7 +164,7 @@ func (m *Machine) Why() Reason {
 	return ""
 }
 
-// News says whether a change says more than its nation has said: if not its signature need not be checked.
+// News reports whether a change says more than its nation has said: if not its signature need not be checked.
 func (m *Machine) News(k treaty.Nation, view uint64) bool { return view > m.heard[k].View }
 
 // Led is for how long this view has lasted here.

@@ -80,7 +80,7 @@ func (w *world) honest() (ks []treaty.Nation) {
 	return ks
 }
 
-// reaches says whether a message gets from one nation to another.
+// reaches reports whether a message gets from one nation to another.
 func (w *world) reaches(a, b treaty.Nation) bool {
 	return w.apart[a] == w.apart[b] && !w.dead[a] && !w.dead[b]
 }

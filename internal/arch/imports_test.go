@@ -205,7 +205,7 @@ func TestLibraries(t *testing.T) {
 	}
 }
 
-// A rule that nothing can break is no rule: these imports must be refused, and those allowed.
+// A rule that nothing can break is not a rule: these imports must be refused, and those allowed.
 func TestLayerRules(t *testing.T) {
 	for _, c := range []struct {
 		pkg, target string

@@ -28,7 +28,7 @@ func TestLinks(t *testing.T) {
 	}
 	links := 0
 	for _, f := range files(t) {
-		if f != "README.md" && (path.Dir(f) != "docs" || path.Ext(f) != ".md") {
+		if path.Ext(f) != ".md" || path.Dir(f) != "docs" && path.Dir(f) != "." {
 			continue
 		}
 		for _, m := range link.FindAllStringSubmatch(read(f), -1) {

@@ -140,7 +140,7 @@ func parse(t *testing.T, name string, text []byte) source {
 	return s
 }
 
-// in says whether a package is one of the given ones or lies below one of them ("consensus/raft*" matches by prefix).
+// in reports whether a package is one of the given ones or lies below one of them ("consensus/raft*" matches by prefix).
 func in(pkg string, packages ...string) bool {
 	return slices.ContainsFunc(packages, func(r string) bool {
 		if prefix, ok := strings.CutSuffix(r, "*"); ok {

@@ -1,9 +1,7 @@
-// Package basemap has what people find their way by on a map: towns, rivers and borders. The world's towns, and the
-// rivers and borders around Ukraine, are built in; an operator's own map comes from GeoJSON.
+// Package basemap provides towns, rivers and borders for maps: the built-in ones, and an operator's own from GeoJSON.
+// No verdict depends on them.
 //
-// It promises bounded maps whose places are on Earth. It is for people to look at: borders are those of its source, and
-// no verdict may depend on them. It reads GeoJSON itself: paulmach/orb reads coordinates as floats, and brings a
-// MongoDB driver.
+// It parses GeoJSON itself, because paulmach/orb reads coordinates as floats and depends on a MongoDB driver.
 package basemap
 
 import (

@@ -29,7 +29,7 @@ func Read(b []byte) (*Map, error) {
 	}
 	var f feature
 	if err := json.Unmarshal(bytes.TrimPrefix(b, []byte("\ufeff")), &f); err != nil {
-		return nil, fmt.Errorf("this is no GeoJSON: %w; save the map as GeoJSON in UTF-8", err)
+		return nil, fmt.Errorf("this is not GeoJSON: %w; save the map as GeoJSON in UTF-8", err)
 	}
 	r := reader{m: new(Map)}
 	if err := r.feature(&f); err != nil {
@@ -171,7 +171,7 @@ func (r *reader) points(f *feature, depth int) error {
 	return r.each(f.Coordinates, depth, func(raw json.RawMessage) error {
 		var at []float64
 		if err := json.Unmarshal(raw, &at); err != nil {
-			return errors.New("its coordinates are no numbers")
+			return errors.New("its coordinates are not numbers")
 		}
 		ps, err := r.read([][]float64{at})
 		if err == nil {
@@ -186,7 +186,7 @@ func (r *reader) shapes(f *feature, depth int, area bool) error {
 	return r.each(f.Coordinates, depth, func(raw json.RawMessage) error {
 		var line [][]float64
 		if err := json.Unmarshal(raw, &line); err != nil {
-			return fmt.Errorf("the coordinates of its %s are no list of places", f.Type)
+			return fmt.Errorf("the coordinates of its %s are not a list of places", f.Type)
 		}
 		ps, err := r.read(line)
 		if err == nil && len(ps) > 1 {
@@ -203,7 +203,7 @@ func (r *reader) each(raw json.RawMessage, depth int, f func(json.RawMessage) er
 	}
 	var parts []json.RawMessage
 	if err := json.Unmarshal(raw, &parts); err != nil {
-		return errors.New("its coordinates are no list")
+		return errors.New("its coordinates are not a list")
 	}
 	for _, p := range parts {
 		if err := r.each(p, depth-1, f); err != nil {
@@ -221,7 +221,7 @@ func (r *reader) read(coordinates [][]float64) ([]Place, error) {
 	out := make([]Place, 0, len(coordinates))
 	for _, c := range coordinates {
 		if len(c) < 2 {
-			return nil, fmt.Errorf("%v is no place: want longitude and latitude", c)
+			return nil, fmt.Errorf("%v is not a place: want longitude and latitude", c)
 		}
 		if math.Abs(c[0]) > 180 || math.Abs(c[1]) > 90 {
 			return nil, fmt.Errorf("%v is not longitude and latitude in degrees: save the map in WGS 84 (EPSG:4326)",

@@ -32,7 +32,7 @@ func (m *Map) Within(low, high Place) *Map {
 	return out
 }
 
-// touches says whether a box and the one around two places share a point.
+// touches reports whether a box and the one around two places share a point.
 func touches(low, high, a, b Place) bool {
 	return max(a.LatE7, b.LatE7) >= low.LatE7 && min(a.LatE7, b.LatE7) <= high.LatE7 &&
 		max(a.LonE7, b.LonE7) >= low.LonE7 && min(a.LonE7, b.LonE7) <= high.LonE7

@@ -1,10 +1,8 @@
-// Package durable puts small files on disk so that they are there after a power cut: whole, or not at all.
+// Package durable writes small files so that they survive a power cut, either whole or not at all.
 //
-// It promises: when WriteFile or CreateNew returns nil, the bytes and the name both survive a power cut; when it
-// returns an error, a file that was there before is still there, unchanged. CreateNew never overwrites. ReadKey never
-// reads a secret that other accounts can read. Lock lets one process into a directory.
-//
-// It does not: lock single files, retry, or hold anything large (use Pebble for that).
+// When WriteFile or CreateNew returns nil, the bytes and the name are synced. After an error the previous file is
+// unchanged. CreateNew never overwrites. ReadKey refuses a secret that other accounts can read, and Lock admits one
+// process to a directory.
 package durable
 
 import (

@@ -40,14 +40,14 @@ func LockDir(dir string) (*Lock, error) {
 		}
 		return nil, fmt.Errorf("lock %s: %w", dir, err)
 	}
-	// A failure to leave the process id is no reason not to run: the flock is what counts.
+	// A failure to leave the process id is not a reason not to run: the flock is what counts.
 	if err := f.Truncate(0); err == nil {
 		_, _ = f.WriteAt(fmt.Appendf(nil, "%d\n", os.Getpid()), 0)
 	}
 	return &Lock{f: f}, nil
 }
 
-// Locked says whether a process holds the directory. Who locks it at that very moment is refused, as if another had it.
+// Locked reports whether a process holds the directory. Who locks it at that very moment is refused, as if another had it.
 func Locked(dir string) (bool, error) {
 	f, err := os.Open(filepath.Join(dir, LockName))
 	if errors.Is(err, fs.ErrNotExist) {

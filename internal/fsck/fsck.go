@@ -1,7 +1,4 @@
-// Package fsck is what the packages that own bytes on disk say when somebody checks them: what is wrong, in plain
-// words, and what mends it.
-//
-// It promises: a Report is bounded, whatever a disk holds. It does not: read, write, or know any store.
+// Package fsck defines the bounded report in which each store lists its faults and their repairs.
 package fsck
 
 // Finding is one thing that is wrong.
@@ -20,7 +17,7 @@ type Finding struct {
 	Remove [][2][]byte `json:"-"`
 }
 
-// NewStore is the repair of everything that removing a few keys does not mend.
+// NewStore is the repair of everything that removing a few keys does not repair.
 const NewStore = "put the store aside, and begin a new one with what only this nation has; the node fetches the rest from the others, in backup mode"
 
 // Progress is told how far a check of one store is, and can end it with an error. Neither number is bytes.
@@ -45,7 +42,7 @@ func (r *Report) Add(f Finding) {
 	r.Findings = append(r.Findings, f)
 }
 
-// Damaged takes a finding that a new store mends.
+// Damaged takes a finding that a new store repairs.
 func (r *Report) Damaged(store, key, wrong string) {
 	r.Add(Finding{Store: store, Key: key, Wrong: wrong, Repair: NewStore, Backup: true})
 }

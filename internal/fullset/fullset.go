@@ -1,5 +1,5 @@
-// Package fullset marks tests that are too slow, or too easily upset by a busy machine, for `go test ./...`: real
-// clocks, real processes, whole nights. `.ci/run full` runs them, and so does TRUCELINE_FULL=1 go test. Tests only.
+// Package fullset marks tests that are too slow for `go test ./...`, or that a busy machine can upset. `.ci/run full`
+// and TRUCELINE_FULL=1 run them.
 package fullset
 
 import (
@@ -13,7 +13,7 @@ import (
 // Variable is the environment variable that turns the full set on.
 const Variable = "TRUCELINE_FULL"
 
-// On says whether the full set is wanted.
+// On reports whether the full set is wanted.
 func On() bool { return os.Getenv(Variable) != "" }
 
 // Only skips a test that is part of the full set where that is not wanted; why says what it takes.
@@ -37,7 +37,7 @@ func InCI(t testing.TB) {
 // moves it on tells the operators to upgrade to a release in between first.
 const OldestBeside = "2b6a075"
 
-// HasCommit says whether git knows a commit: a source tree without its history has no older programs.
+// HasCommit reports whether git knows a commit: a source tree without its history has no older programs.
 func HasCommit(commit string) bool {
 	return exec.Command("git", "cat-file", "-e", commit+"^{commit}").Run() == nil
 }

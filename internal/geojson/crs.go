@@ -1,6 +1,5 @@
-// Package geojson knows the member of GeoJSON that names the coordinates' system. RFC 7946 has done away with it,
-// since there is only one system now; programs go on writing it, and in files that are in another one it is all that
-// tells.
+// Package geojson checks the "crs" member of GeoJSON. RFC 7946 removed that member, but programs still write it, and it
+// is the only sign that a file uses another coordinate system.
 package geojson
 
 import (

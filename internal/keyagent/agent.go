@@ -1,5 +1,5 @@
-// Package keyagent signs with keys that lie behind the ssh-agent protocol: OpenSSH's agent, a hardware token, a remote
-// signer. Truceline asks for plain Ed25519 signatures and for nothing else, so any agent with such a key will do.
+// Package keyagent signs with Ed25519 keys behind the ssh-agent protocol, such as OpenSSH's agent, a hardware token or
+// a remote signer.
 package keyagent
 
 import (
@@ -51,7 +51,7 @@ type Agent struct {
 // New is the agent behind a socket, which signs within a time: ForNode or ForPerson. Nothing is asked yet.
 func New(socket string, signs time.Duration) *Agent { return &Agent{socket: socket, signs: signs} }
 
-// ask asks one question, on a connection that is made anew after a failure.
+// ask asks one question, on a connection that is made again after a failure.
 func (a *Agent) ask(within time.Duration, question func(agent.ExtendedAgent) error) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -240,7 +240,7 @@ func (s signer) Sign(_ io.Reader, message []byte, opts crypto.SignerOpts) ([]byt
 		return nil, err
 	}
 	if !ed25519.Verify(s.pub, message, sig.Blob) {
-		return nil, fmt.Errorf("the key agent at %s has made a signature that does not hold", s.agent.socket)
+		return nil, fmt.Errorf("the key agent at %s has made an invalid signature", s.agent.socket)
 	}
 	return sig.Blob, nil
 }

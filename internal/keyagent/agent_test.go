@@ -209,7 +209,7 @@ func TestLiar(t *testing.T) {
 			_ = agent.ServeAgent(liar{agent.NewKeyring(), other}, conn)
 		}
 	}()
-	if _, err := New(socket, ForNode).Signer(pub).Sign(nil, []byte("hello"), crypto.Hash(0)); !says(err, "does not hold") {
+	if _, err := New(socket, ForNode).Signer(pub).Sign(nil, []byte("hello"), crypto.Hash(0)); !says(err, "invalid signature") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -1,4 +1,4 @@
-// Package kv reads from a Pebble database. What is written, and when it is durable, is for those who own a store.
+// Package kv has helpers for reading from a Pebble database.
 package kv
 
 import (

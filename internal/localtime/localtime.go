@@ -1,6 +1,4 @@
-// Package localtime makes UTC of what a clock on the wall says, by an offset or by the rules of a named time zone.
-//
-// The rules are built in, for machines that have none.
+// Package localtime converts local times to UTC, by an offset or a named time zone. The zone database is built in.
 package localtime
 
 import (
@@ -22,7 +20,7 @@ func Fixed(offset time.Duration) Zone {
 	return Zone{rules: time.FixedZone("", int(offset/time.Second))}
 }
 
-// Known says whether the zone knows its offset.
+// Known reports whether the zone knows its offset.
 func (z Zone) Known() bool { return z.rules != nil }
 
 // Offset reads an offset from UTC: Z, +03:00, +3:00, +0300, +03.
@@ -43,7 +41,7 @@ func Offset(s string) (time.Duration, error) {
 	if _, err := named(s); err == nil {
 		return 0, fmt.Errorf("%q is a time zone and no offset from UTC: write zone: %s in its place", s, s)
 	}
-	return 0, fmt.Errorf("%q is no offset from UTC: write it as Z or +03:00", s)
+	return 0, fmt.Errorf("%q is not an offset from UTC: write it as Z or +03:00", s)
 }
 
 // named finds a zone of the tz database. Names such as EST are offsets that mislead, and Local is another one on each
@@ -53,11 +51,11 @@ func named(name string) (*time.Location, error) {
 		return time.UTC, nil
 	}
 	if !strings.Contains(name, "/") {
-		return nil, fmt.Errorf("%q is no time zone: write a name with its region, such as Europe/Kyiv", name)
+		return nil, fmt.Errorf("%q is not a time zone: write a name with its region, such as Europe/Kyiv", name)
 	}
 	loc, err := time.LoadLocation(name)
 	if err != nil {
-		return nil, fmt.Errorf("%q is no time zone: write a name of the tz database, such as Europe/Kyiv", name)
+		return nil, fmt.Errorf("%q is not a time zone: write a name of the tz database, such as Europe/Kyiv", name)
 	}
 	return loc, nil
 }

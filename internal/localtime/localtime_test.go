@@ -44,15 +44,15 @@ func TestOffset(t *testing.T) {
 // Would catch options that contradict each other, and a name that each machine understands in its own way.
 func TestRead(t *testing.T) {
 	for options, want := range map[[2]string]string{
-		{"", ""}: "", {"Z", ""}: "", {"+0300", ""}: "", {"+03", ""}: "", {"+3", ""}: "no offset", {
+		{"", ""}: "", {"Z", ""}: "", {"+0300", ""}: "", {"+03", ""}: "", {"+3", ""}: "not an offset", {
 			"",
 			"Europe/Kyiv",
 		}: "",
-		{"+02:00", "Europe/Kyiv"}: "both set", {"Europe/Kyiv", ""}: "zone: Europe/Kyiv", {"CET", ""}: "no offset",
-		{"", "Local"}: "no time zone", {"", "EST"}: "no time zone", {"", "Europe/Kiew"}: "no time zone", {
+		{"+02:00", "Europe/Kyiv"}: "both set", {"Europe/Kyiv", ""}: "zone: Europe/Kyiv", {"CET", ""}: "not an offset",
+		{"", "Local"}: "not a time zone", {"", "EST"}: "not a time zone", {"", "Europe/Kiew"}: "not a time zone", {
 			"",
 			"../etc/passwd",
-		}: "no time zone",
+		}: "not a time zone",
 	} {
 		z, err := Read(options[0], options[1])
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {

@@ -1,12 +1,10 @@
-// Package outfile writes a file where the user of a command asked for it. The name may be anything that a shell would
-// write to.
+// Package outfile writes a command's output to any destination that a shell could write to:
 //
-//	ordinary file, or none    written beside and renamed over the name, so that readers see the old bytes or the new
-//	link                      its target is written in this way, and the link stays
-//	pipe, terminal, device    written through: something that others rely on stands there, and is never replaced
+//	regular file, or none     written to a temporary file and renamed, so readers see the old bytes or the new
+//	symbolic link             its target is written in the same way, and the link stays
+//	pipe, terminal, device    written directly, and never replaced
 //
-// It refuses folders and disks. A program's own state goes through package durable, which replaces whatever has the
-// name.
+// It refuses directories and block devices. Package durable writes the program's own state.
 package outfile
 
 import (
@@ -72,7 +70,7 @@ func Read(path string, limit int) ([]byte, error) {
 type target struct {
 	name    string      // behind all links
 	info    fs.FileInfo // nil: nothing has the name
-	through bool        // it is no ordinary file, or is open already and known by its number only
+	through bool        // it is not an ordinary file, or is open already and known by its number only
 }
 
 const maxLinks = 40 // as Linux has it

@@ -42,7 +42,7 @@ func TestLinks(t *testing.T) {
 	for link, file := range map[string]string{"two": "d/target", "dangling": "d/new"} {
 		must(t, outfile.Write(t.Context(), link, []byte("new"), 0o644))
 		if i, err := os.Lstat(link); err != nil || i.Mode()&fs.ModeSymlink == 0 {
-			t.Errorf("%s is no link any more: %v, %v", link, i, err)
+			t.Errorf("%s is not a link any more: %v, %v", link, i, err)
 		}
 		if got := read(t, file); got != "new" {
 			t.Errorf("%s holds %q", file, got)

@@ -1,7 +1,5 @@
-// Package plain writes values from outside, and measures, in one line of plain text.
-//
-// It promises that no text can move a terminal's cursor, turn the text around it, or pose as a line of its own. It does
-// not escape anything for HTML or XML: who writes those does.
+// Package plain formats outside values and measurements as one line of plain text. The result cannot move a terminal's
+// cursor, reorder the surrounding text or start a new line. It is not escaped for HTML or XML.
 package plain
 
 import (

@@ -1,5 +1,5 @@
-// Package recordings finds, for tests, what others have recorded and published. The files stay where they are: none is
-// part of the project. It promises a path that exists, or a skipped test that says what is missing. Tests only.
+// Package recordings finds third-party recordings for tests, and skips a test whose recording is missing.
+// docs/DATASETS.md lists them.
 package recordings
 
 import (

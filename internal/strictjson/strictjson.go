@@ -1,8 +1,5 @@
-// Package strictjson refuses the JSON that encoding/json reads as something else than its sender wrote: a field that
-// comes twice, in any case (the last would win), a field in another's case beside it, bytes that are no UTF-8, and
-// values nested without end. What passes is safe to hand to json.Unmarshal.
-//
-// It does not know fields: whether an unknown one is refused is the reader's choice.
+// Package strictjson refuses JSON that encoding/json would misread: duplicate fields in any letter case, invalid UTF-8,
+// and excessive nesting. The caller decides about unknown fields.
 package strictjson
 
 import (

@@ -1,7 +1,5 @@
-// Package tlslink has the connections of networks of sensors, in which whoever connects shows a certificate.
-//
-// It promises that a connection has its peer's name before anything is read from it, and that a peer can hold up nobody
-// but itself. It does not know what is said.
+// Package tlslink accepts sensors' TLS connections with client certificates. A connection has its peer's name before
+// the first read, and a slow peer delays only itself.
 package tlslink
 
 import (
@@ -44,7 +42,7 @@ func CheckClient(server, addr string, conf *tls.Config, plaintext bool) []error 
 	case conf == nil && !plaintext:
 		errs = append(errs, fmt.Errorf("no TLS settings: give them, or set plaintext for a %s on this machine", server))
 	case conf != nil && conf.InsecureSkipVerify:
-		errs = append(errs, fmt.Errorf("TLS that does not check the %s's certificate is no TLS", server))
+		errs = append(errs, fmt.Errorf("TLS that does not check the %s's certificate is not TLS", server))
 	}
 	return errs
 }

@@ -1,6 +1,5 @@
-// Package vfsfile writes small files through Pebble's file system, so that tests can cut the power at every write.
-//
-// It promises: after a power cut a reader sees the old bytes or the new, whole. It does not lock.
+// Package vfsfile writes small files atomically through Pebble's file system, so that tests can cut the power at every
+// write.
 package vfsfile
 
 import (

@@ -1,7 +1,5 @@
-// Package wgs84 measures on the Earth's ellipsoid in floating point: for sensors' formats, made-up nights and reports.
-//
-// Nations that must agree compute otherwise: treaty in integers, attribution/ground with the same bits on all
-// processors.
+// Package wgs84 computes on the Earth's ellipsoid in floating point, for sensor formats, scenarios and reports. Results
+// that nations must agree on come from treaty and attribution/ground instead.
 package wgs84
 
 import "math"

@@ -1,13 +1,12 @@
-// Package words is the catalogue of all that people read on pages and in reports, a JSON file for each language in
-// messages. Programs in a browser read the same files.
+// Package words is the message catalogue for pages and reports, with one JSON file for each language. The pages'
+// scripts read the same files.
 //
-// It promises that all languages have the same messages with the same placeholders (a test holds it), and that a text
-// put into a message stays as it is: escape the result for where it goes. It does not translate what people wrote, or
-// what the ledger has in English.
+// All languages have the same messages and placeholders. Arguments are not escaped, but their direction marks are
+// isolated. Users' texts and the ledger's English summaries are not translated.
 //
-// Add a message to every language. Messages are whole sentences with placeholders, never parts to be joined; forms with
-// a number n are those of CLDR. Whoever has a translation checked changes its message "translation", which says that it
-// is a language model's.
+// Write each message as a whole sentence with placeholders, and add it to every language. A number n selects the CLDR
+// plural form. The message "translation" says that a language is model-made; change it once a specialist has checked
+// that language.
 package words
 
 import (
@@ -119,7 +118,7 @@ func For(accept string) *Words {
 	return all()[0]
 }
 
-// Has says whether there is a message of that name.
+// Has reports whether there is a message of that name.
 func (w *Words) Has(key string) bool { return w.texts[key] != nil }
 
 // Text is a message with its placeholders filled. A number n chooses the form. A name without a message stands for
@@ -130,6 +129,9 @@ func (w *Words) Text(key string, args ...Args) string {
 		return key
 	}
 	form := "other"
+	if len(args) == 0 {
+		return t[form]
+	}
 	var pairs []string
 	for _, a := range args {
 		for name, v := range a {

@@ -51,10 +51,11 @@ func Decode(b []byte, into any) error {
 	} else if err != nil {
 		return err
 	}
-	if len(r.problems) > 0 {
+	// A malformed remainder is mostly the result of a problem that was found already, and that one names the cause.
+	switch err := d.Decode(new(yaml.Node)); {
+	case err != nil && len(r.problems) > 0:
 		return &yaml.TypeError{Errors: r.problems}
-	}
-	if !errors.Is(d.Decode(new(yaml.Node)), io.EOF) {
+	case !errors.Is(err, io.EOF):
 		return ErrSeveral
 	}
 	return nil

@@ -33,7 +33,7 @@ func Check(b []byte) error {
 	return Keys(b)
 }
 
-// Keys refuses a mapping of too many keys. What is no YAML has none: who reads it says why.
+// Keys refuses a mapping of too many keys. What is not YAML has none: who reads it says why.
 func Keys(b []byte) error {
 	var n yaml.Node // that alone takes no longer than the file is
 	if len(b) < 2*maxKeys || yaml.Unmarshal(b, &n) != nil {

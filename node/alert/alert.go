@@ -117,7 +117,7 @@ func (a *Alerter) Take(now time.Time, conditions []Condition) {
 func (a *Alerter) save() {
 	err := a.book.save(a.cfg.File)
 	if err != nil && !a.unsaved {
-		a.cfg.Log.Error("after a restart alerts may be told again", slog.Any("error", err))
+		a.cfg.Log.Error("after a restart alerts may be sent again", slog.Any("error", err))
 	}
 	a.unsaved = err != nil
 }

@@ -52,7 +52,7 @@ func openBook(file string) (*book, error) {
 		err = fmt.Errorf("it has version %d, this program writes %d", b.Version, bookVersion)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("which alerts were told cannot be read: remove %s, and what still lasts is told again: %w", file, err)
+		return nil, fmt.Errorf("the list of sent alerts cannot be read: remove %s, and active alerts are sent again: %w", file, err)
 	}
 	return b, nil
 }
@@ -63,7 +63,7 @@ func (b *book) save(file string) error {
 		err = durable.WriteFile(file, raw, 0o600)
 	}
 	if err != nil {
-		return fmt.Errorf("write down which alerts were told: %w", err)
+		return fmt.Errorf("save the list of sent alerts: %w", err)
 	}
 	return nil
 }

@@ -64,7 +64,7 @@ const (
 	Review        Kind = "review"
 	AnswerDue     Kind = "answer-due"
 	Successor     Kind = "successor" // another accord takes over, and this nation's node is not ready for it
-	// Of a change of the accord: too few nations support it, too few did, it is decided, this nation is no member then,
+	// Of a change of the accord: too few nations support it, too few did, it is decided, this nation is not a member then,
 	// and an accord has ended.
 	SupportMissing  Kind = "support-missing"
 	ChangeFailed    Kind = "change-failed"

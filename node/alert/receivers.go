@@ -46,7 +46,7 @@ func NewWebhook(address, header string) (Receiver, error) {
 	w.name, w.secret = strings.TrimSpace(name), strings.TrimSpace(secret)
 	if !ok || w.name == "" || w.secret == "" || strings.ContainsAny(w.name, " \t") ||
 		strings.ContainsAny(header, "\r\n") {
-		return nil, errors.New("the webhook's header is no single line such as Authorization: Bearer SECRET")
+		return nil, errors.New("the webhook's header is not a single line such as Authorization: Bearer SECRET")
 	}
 	return w, nil
 }
@@ -56,7 +56,7 @@ func CheckWebhook(address string) error {
 	u, err := url.Parse(address)
 	switch {
 	case err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https":
-		return errors.New("the webhook is no address such as https://alarm.example/truceline")
+		return errors.New("the webhook is not an address such as https://alarm.example/truceline")
 	case u.User != nil:
 		return errors.New("the webhook's address holds a password: put it into the file of the header")
 	}

@@ -1,8 +1,5 @@
-// Package casefile is what one nation has on an incident, for its duty officer: the evidence and what everybody says of
-// it as data, in plain words and as a drawing.
-//
-// It promises that names and texts from outside stay text in all three. It does not collect anything: package node
-// does, and the commands and the operator's page show it.
+// Package casefile presents one nation's evidence on an incident to its duty officer, as data, as text and as a
+// drawing. Outside text is escaped in all three.
 package casefile
 
 import "truceline/treaty"

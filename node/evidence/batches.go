@@ -103,10 +103,10 @@ func (s *Store) Revealed(digest treaty.Hash) ([]byte, error) {
 	return raw, nil
 }
 
-// Has says whether a batch is here, hidden or not, without reading it.
+// Has reports whether a batch is here, hidden or not, without reading it.
 func (s *Store) Has(digest treaty.Hash) (bool, error) { return s.has(key(kindBatch, digest[:])) }
 
-// HasOf says whether a batch is here that is this nation's of this window, without reading it.
+// HasOf reports whether a batch is here that is this nation's of this window, without reading it.
 func (s *Store) HasOf(n treaty.Nation, w treaty.Window, digest treaty.Hash) (bool, error) {
 	return s.has(windowKey(&treaty.Batch{Nation: n, Window: w}, digest))
 }

@@ -1,14 +1,11 @@
-// Package evidence is what one node must still know after a crash that the ledger does not hold: the batches behind the
-// seals, everything it has signed, what waits for its duty officer, and the operator's notes.
+// Package evidence stores the state that a node needs after a crash and that the ledger lacks: batches, its own signed
+// records, pending reviews and the operator's notes.
 //
-// It promises: what a function returned nil for is on disk; a record number is never used for two different records, a
-// nation never attests twice to one incident nor calls a breach on one detection in two cases that count, not even over
-// a crash at any instant; an own batch is not handed out as revealed before Reveal; a value that does not match its key
-// or is not in its one encoding is an error, never an answer.
+// A write is on disk when its function returns nil. Even across a crash, a record number is never reused, the nation
+// never attests twice to one incident, and it never calls a breach on one detection in two cases. An own batch is not
+// returned as revealed before Reveal. A corrupt value is an error.
 //
-// It does not: check signatures or decide what is sealed, revealed or attested; keep what is final (the ledger does);
-// share its keys: all of them begin with the byte 'e' of the node's one Pebble database, which the node opens and
-// closes.
+// All keys begin with the byte 'e':
 //
 //	e v                          format version, nation, accord (schema)
 //	e b digest                   a batch's bytes
@@ -24,7 +21,7 @@
 //	e d incident                 what the duty officer decided about it (Decision)
 //	e q time                     where fire was covered in the quarter-hour from then on, until it is filed
 //	e u time                     where evidence went unjudged in that quarter-hour, until it is filed
-//	e p                          the accord before and the notices that it leaves, as package judging writes them
+//	e p                          the predecessor and its notices, as package judging encodes them
 //
 // Numbers in keys are big-endian, so that key order is number order.
 package evidence

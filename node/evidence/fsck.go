@@ -27,7 +27,7 @@ var forms = map[byte]struct {
 	kindCitedUntil: {34, 8, "how long is kept batch"}, kindAttested: {34, 32, "attestation to"},
 	kindCited: {38, 32, "breach called on a detection of seal"}, kindReview: {34, 0, "review of"},
 	kindDecision: {34, 0, "decision on"},
-	kindBefore:   {2, 0, "what the accord before leaves"}, kindCoverage: {10, 0, "coverage of the quarter-hour at"},
+	kindBefore:   {2, 0, "the predecessor's handover"}, kindCoverage: {10, 0, "coverage of the quarter-hour at"},
 	kindOverloads: {10, 0, "overloads of the quarter-hour at"},
 }
 
@@ -182,7 +182,7 @@ func Keep(
 		window, own := batches[digest]
 		switch k[1] {
 		case kindVersion, kindByWindow:
-			return nil // written anew
+			return nil // written again
 		case kindNumbers:
 			if wrong == nil {
 				n, sealed = x.numbers, 0

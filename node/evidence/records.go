@@ -162,7 +162,7 @@ func (s *Store) addBindings(w *pebble.Batch, r *treaty.Record) (waited bool, err
 	return waited, errors.Join(errs...)
 }
 
-// checkMayAttest says whether we may still attest so. A breach that we called on a case we may call again on an
+// checkMayAttest reports whether we may still attest so. A breach that we called on a case we may call again on an
 // incident that amends it: only one verdict stands in a case, and without us it might be the wrong one. Errors:
 // ErrAttested.
 func (s *Store) checkMayAttest(a *treaty.Attestation) error {
@@ -282,7 +282,7 @@ func (s *Store) MarkFinal(seq uint64) error {
 	}
 	w := s.db.NewBatch()
 	defer w.Close()
-	// One by one while they are few: a range deletion makes every read of the memtable sort its range deletions anew.
+	// One by one while they are few: a range deletion makes every read of the memtable sort its range deletions again.
 	var errs []error
 	if from := s.numbers.Final + 1; seq-from < maxSingly {
 		for k := from; k <= seq; k++ {

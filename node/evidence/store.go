@@ -228,7 +228,7 @@ func (s *Store) get(k []byte) ([]byte, error) {
 	return v, err
 }
 
-// has says whether a key is there.
+// has reports whether a key is there.
 func (s *Store) has(k []byte) (bool, error) {
 	_, err := s.get(k)
 	if errors.Is(err, ErrNotFound) {

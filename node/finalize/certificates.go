@@ -229,7 +229,7 @@ func (f *Finalizer) graft(got Fetched) ([]finality.Effect, error) {
 	})
 	if err != nil {
 		f.fetchAfter = time.Now().Add(f.cfg.CatchUp / 2)
-		f.cfg.Log.Warn("what a peer sent does not add up to the certificate; trying another", slog.Any("error", err))
+		f.cfg.Log.Warn("a peer's entries do not match the certificate; trying another", slog.Any("error", err))
 		return nil, nil
 	}
 	effects, err := f.commitCertificate(b, staged, got.cert)

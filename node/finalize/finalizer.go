@@ -77,7 +77,7 @@ type Config struct {
 	// Fetch gets the ledger entries from a size on from some peer, up to a verified certificate or, when that is far
 	// away, up to one before it, which it returns.
 	Fetch func(ctx context.Context, from uint64, to *treaty.Certificate) (*treaty.Certificate, [][]byte, error)
-	// Aside says whether this node has put the entries up to a checkpoint aside, then Fetch gets them at once; and
+	// Aside reports whether this node has put the entries up to a checkpoint aside, then Fetch gets them at once; and
 	// whether the order has left them.
 	Aside func(treaty.Checkpoint) (held, left bool)
 	// Prepared is told of every checkpoint that this nation prepares, before it says so.
@@ -101,7 +101,7 @@ type Config struct {
 	Fatal     func(error)
 	// Heard is shown every verified statement of finality.
 	Heard func(*finality.Opened)
-	// Connected says whether there is a connection to a nation.
+	// Connected reports whether there is a connection to a nation.
 	Connected func(treaty.Nation) bool
 	// Broken says that the node is in backup mode: what it has voted may be unreadable, and it says nothing.
 	Broken  bool
@@ -175,7 +175,7 @@ func New(cfg Config) (*Finalizer, error) {
 		case err != nil && cfg.Broken:
 			cosig = nil
 		case err != nil:
-			return nil, fmt.Errorf("what this node has cosigned cannot be read, so it must not cosign: %w", err)
+			return nil, fmt.Errorf("this node's last cosignature cannot be read, so it must not cosign: %w", err)
 		}
 	}
 	f.machine.RestoreCosigned(cfg.Ledger.CosignedSize(), cosig)
@@ -265,7 +265,7 @@ func (f *Finalizer) Height() uint64 { return f.height.Load() }
 // Round is the round of Height.
 func (f *Finalizer) Round() uint64 { return f.round.Load() }
 
-// Lags says whether there is a certificate that this node cannot settle yet.
+// Lags reports whether there is a certificate that this node cannot settle yet.
 func (f *Finalizer) Lags() bool { return f.lags.Load() }
 
 // Equivocators are the votes of those who have voted twice in one step.

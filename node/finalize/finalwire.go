@@ -238,7 +238,7 @@ func (f *Finalizer) signAndSend(s *finality.Say) ([]finality.Effect, error) {
 	}
 	msg, err := o.Finish(f.cfg.Net)
 	if err != nil {
-		panic(fmt.Sprintf("this node's own vote does not hold: %v", err))
+		panic(fmt.Sprintf("this node's own vote is invalid: %v", err))
 	}
 	return f.machine.Step(f.now(), msg), nil
 }

@@ -1,9 +1,5 @@
-// Package invite remembers which observers have a link of their own to the page for reports.
-//
-// It promises: an invitation, or its end, is on disk before Invite or End returns; the file holds no secret, only
-// hashes of the links' tokens; a name belongs to one person at a time, and what was sent in it stays that name's.
-//
-// It does not say what an observer may report: package form does that.
+// Package invite stores the observers' personal links to the report form. An invitation or revocation is on disk before
+// Invite or End returns. The file holds only hashes of the tokens, and a name belongs to one person at a time.
 package invite
 
 import (
@@ -86,7 +82,7 @@ func CheckName(name string) error {
 	}
 	if name == "" || len(name) > maxName || strings.ContainsFunc(name, odd) ||
 		strings.Join(strings.Fields(name), " ") != name {
-		return fmt.Errorf("%q is no name for an observer: use letters, digits, single spaces and . - _ ' of at most %d bytes", name, maxName)
+		return fmt.Errorf("%q is not a name for an observer: use letters, digits, single spaces and . - _ ' of at most %d bytes", name, maxName)
 	}
 	return nil
 }

@@ -40,7 +40,7 @@ type orderedSeal struct {
 	givenUp      bool
 }
 
-// matches says whether a batch is the one of this seal's nation and window.
+// matches reports whether a batch is the one of this seal's nation and window.
 func (s *orderedSeal) matches(b *treaty.Batch) bool {
 	return s.nation == b.Nation && s.window == b.Window
 }
@@ -61,7 +61,7 @@ func newBatchCollector(cfg *Config) *batchCollector {
 	}
 }
 
-// knows says whether a seal was expected before.
+// knows reports whether a seal was expected before.
 func (c *batchCollector) knows(seal treaty.Hash) bool { return c.seals[seal] != nil }
 
 // expect takes an ordered seal with detections in, and its batch if that is here. late: it is not independent evidence.
@@ -131,14 +131,14 @@ func (c *batchCollector) use(digest treaty.Hash, b *treaty.Batch) {
 	for _, s := range c.missing[digest] {
 		if !s.matches(b) {
 			s.givenUp = true
-			c.cfg.Log.Warn("a seal names a batch that is not its own; it is no evidence",
+			c.cfg.Log.Warn("a seal names a batch that is not its own; it is not evidence",
 				slog.String("nation", string(s.nation)), slog.Uint64("window", uint64(s.window)),
 				slog.String("of", string(b.Nation)), slog.Uint64("of_window", uint64(b.Window)))
 			continue
 		}
 		if !s.root.IsZero() && s.root != b.Root() {
 			s.givenUp = true
-			c.cfg.Log.Warn("a seal's root does not fit its batch, so that nothing of it could be shown later; it is no evidence",
+			c.cfg.Log.Warn("a seal's root does not fit its batch, so that nothing of it could be shown later; it is not evidence",
 				slog.String("nation", string(s.nation)), slog.Uint64("window", uint64(s.window)))
 			continue
 		}
@@ -167,7 +167,7 @@ func (c *batchCollector) find(s *orderedSeal) {
 	case have || c.orphans.belongsToAnother(s):
 		s.givenUp = true
 		c.missing.remove(s)
-		c.cfg.Log.Warn("a seal names a batch that is not its own; it is no evidence",
+		c.cfg.Log.Warn("a seal names a batch that is not its own; it is not evidence",
 			slog.String("nation", string(s.nation)), slog.Uint64("window", uint64(s.window)))
 	default:
 		if raw := c.orphans.take(s.digest); raw != nil {
@@ -194,7 +194,7 @@ func (c *batchCollector) forget(first, last treaty.Window) {
 
 // prune takes the batches of windows before the first that the tally remembers from the disk.
 //
-// What no incident can cite any more is no evidence: the tally forgets the seals by the same horizon. What an incident
+// What no incident can cite any more is not evidence: the tally forgets the seals by the same horizon. What an incident
 // cites stays while its case may go on (keep), at most one horizon and one deadline longer. So one nation's batches
 // take at most (2 horizons + deadline) / window times 2 MiB of the disk, 14 GiB by the default policy, whatever it
 // cites.

@@ -32,7 +32,7 @@ func (p *predecessor) load() error {
 	}
 	b, err := p.decode(raw)
 	if err != nil {
-		p.cfg.Log.Error("what the accord before leaves is damaged on the disk", slog.Any("error", err))
+		p.cfg.Log.Error("the predecessor's handover is corrupt on disk", slog.Any("error", err))
 		return nil
 	}
 	p.known.Store(b)
@@ -81,7 +81,7 @@ func (p *predecessor) run(ctx context.Context) {
 			continue
 		}
 		if err := p.cfg.Store.PutBefore(treaty.Encode(b)); err != nil {
-			p.cfg.Log.Error("what the accord before leaves cannot be kept", slog.Any("error", err))
+			p.cfg.Log.Error("the predecessor's handover cannot be stored", slog.Any("error", err))
 			continue
 		}
 		p.known.Store(b)
@@ -120,7 +120,7 @@ func (p *Pipeline) NoticesBefore() []treaty.CountedNotice {
 // lackAfter is for how long after the change nobody wonders that the old ledger is not known.
 const lackAfter = 5 * time.Minute
 
-// LacksPredecessor says whether this nation holds accusations back because it does not know the old ledger's notices.
+// LacksPredecessor reports whether this nation holds accusations back because it does not know the old ledger's notices.
 func (p *Pipeline) LacksPredecessor() bool {
 	a, now := p.cfg.Net.Accord, p.cfg.Ledger.FinalLedgerTime()
 	_, asked := a.NoticesUntil(now)

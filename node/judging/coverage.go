@@ -61,7 +61,7 @@ func (c *coverage) run(ctx context.Context) {
 		for ctx.Err() == nil && c.readNext() {
 		}
 		if err := c.file(ctx); err != nil && ctx.Err() == nil {
-			c.cfg.Log.Error("what this nation's node says of a day's coverage is not filed yet; it will try again",
+			c.cfg.Log.Error("this nation's coverage of a day is not filed yet; the node will try again",
 				slog.Any("error", err))
 		}
 		due := c.cfg.Until(c.next.Add(cover.Quarter + readAfter))
@@ -93,7 +93,7 @@ func (c *coverage) readNext() bool {
 	c.announce()
 	if c.next = c.next.Add(cover.Quarter); len(c.rolls) > undecided {
 		if err := c.decide(c.rolls[0]); err != nil {
-			c.cfg.Log.Error("a quarter-hour's coverage cannot be kept; this nation will not speak of that hour",
+			c.cfg.Log.Error("a quarter-hour's coverage cannot be stored; this nation will claim none for that hour",
 				slog.Any("error", err))
 		}
 		c.rolls = c.rolls[1:]

@@ -105,7 +105,7 @@ func TestVoiceOutlivesAnOrder(t *testing.T) {
 		liars := r.make("DNK", e.Time,
 			&treaty.Incident{Time: e.Time, Class: treaty.ClassOther, Cites: treaty.NewCites(e.Members[:1])})
 		for _, order := range [][]*treaty.Record{{s, honest}, {s, liars, honest}} {
-			if err := r.l.Reset(); err != nil { // the order is taken anew from the certified point on (Member.goBack)
+			if err := r.l.Reset(); err != nil { // the order is taken again from the certified point on (Member.goBack)
 				t.Fatal(err)
 			}
 			r.order(order...)

@@ -145,7 +145,7 @@ func (f *eventFinder) forget(final treaty.Time) {
 	f.late.forget(final.Add(-f.cfg.Net.Accord.Policy.Horizon()))
 }
 
-// liveSearchDue says whether the live search is due: a window was completed, and something has changed.
+// liveSearchDue reports whether the live search is due: a window was completed, and something has changed.
 func (f *eventFinder) liveSearchDue() bool { return f.windowCompleted && f.evidenceChanged }
 
 // untilSearch is the real time until a search may begin; never, if none waits.
@@ -283,7 +283,7 @@ type SearchProgress struct {
 	Complete treaty.Time // until then all nations' evidence is here
 }
 
-// TooSlow says whether searches fall so far behind that this computer cannot keep up: the next may no longer see the
+// TooSlow reports whether searches fall so far behind that this computer cannot keep up: the next may no longer see the
 // beginning of what was measured.
 func (p *SearchProgress) TooSlow() bool {
 	return p.Complete.Sub(p.Searched) > liveDepth/2
@@ -303,7 +303,7 @@ func (f *eventFinder) searchedTime() treaty.Time {
 	return f.searchedThrough.End(f.cfg.Net.Accord.Policy.Window())
 }
 
-// canAssess says whether startAssessment may be called: it is its turn, and nothing else is computed.
+// canAssess reports whether startAssessment may be called: it is its turn, and nothing else is computed.
 func (f *eventFinder) canAssess() bool {
 	return f.job == nil && (f.assessed < maxAssessments || f.untilSearch() > 0)
 }

@@ -297,7 +297,7 @@ func (u unsearched) add(b *treaty.Batch) {
 	}
 }
 
-// any says whether there is something of the windows up to the last.
+// any reports whether there is something of the windows up to the last.
 func (u unsearched) any(last treaty.Window) bool {
 	for w := range u {
 		if w <= last {

@@ -48,7 +48,7 @@ type judgeResult struct {
 	judgeJob
 	events         []attribution.Event
 	unjudged       attribution.Unjudged // by the search
-	passages       treaty.Passages      // of the search, including those that are no events
+	passages       treaty.Passages      // of the search, including those that are not events
 	assessment     treaty.Assessment
 	nothingToJudge bool        // the nations need not judge it
 	failure        *jobFailure // nil unless the job panicked

@@ -13,7 +13,7 @@ import (
 // buffered, a node that was away, a crater that is measured the next day. The minute that it is about is searched again
 // (search.go), with it.
 //
-// It is no independent witness: by then the others have revealed what they heard, and anybody could seal a copy. And
+// It is not independent witness: by then the others have revealed what they heard, and anybody could seal a copy. And
 // one nation has only so much of it in each minute, so its noise costs the others a bounded time.
 
 const (
@@ -27,7 +27,7 @@ const (
 // lateBatches is the batches with late detections, by the spans whose events they may tell of.
 type lateBatches map[span]map[treaty.Nation][]batchRef
 
-// isLate says whether a detection is sealed too late for the searches of its time. end is that of its window.
+// isLate reports whether a detection is sealed too late for the searches of its time. end is that of its window.
 func isLate(d *treaty.Detection, end treaty.Time) bool {
 	return d.Status == nil && d.Time.Value.Add(doubt(d)) < end.Add(-maxBehindWindow)
 }

@@ -26,7 +26,7 @@ func nothingToJudge(j *attribution.Judge, job *judgeJob, a *treaty.Assessment) b
 		}))
 }
 
-// mayBeFire says whether a sound may have been fire: it is that of a weapon, wherever that stood, for a shell comes
+// mayBeFire reports whether a sound may have been fire: it is that of a weapon, wherever that stood, for a shell comes
 // down elsewhere than it was fired; or nobody can tell, and a breach is likelier than not, whichever party held the
 // place.
 func mayBeFire(e *attribution.Event, a *treaty.Assessment) bool {

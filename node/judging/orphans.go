@@ -43,7 +43,7 @@ func (o orphans) noteOwner(digest treaty.Hash, b *treaty.Batch) {
 	}
 }
 
-// belongsToAnother says whether the batch that a seal names is known to be another's.
+// belongsToAnother reports whether the batch that a seal names is known to be another's.
 func (o orphans) belongsToAnother(s *orderedSeal) bool {
 	for _, list := range o {
 		for _, x := range list {

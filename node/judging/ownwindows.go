@@ -52,10 +52,10 @@ func newOwnWindows(cfg *Config, sealer *seal.Sealer) *ownWindows {
 // add takes detections of this nation's sensors for the next seal.
 func (w *ownWindows) add(ds []treaty.Detection) { w.sealer.Add(w.cfg.Clock(), ds...) }
 
-// due says whether a window is to be sealed.
+// due reports whether a window is to be sealed.
 func (w *ownWindows) due() bool { return w.sealer.Due(w.cfg.Clock()) }
 
-// mustSeal says whether a window is to be sealed and this nation's clock allows it.
+// mustSeal reports whether a window is to be sealed and this nation's clock allows it.
 func (w *ownWindows) mustSeal() bool { return !w.clockAhead && w.due() }
 
 // untilDue is the real time until the next window may be sealed.
@@ -112,7 +112,7 @@ func (w *ownWindows) seal(ctx context.Context) error {
 	return nil
 }
 
-// clockTooFarAhead says whether this nation's clock is so far ahead of ledger time that the tally would refuse its
+// clockTooFarAhead reports whether this nation's clock is so far ahead of ledger time that the tally would refuse its
 // seal. A window is sealed once, so one that is sealed by a wrong clock keeps this nation from sealing until that time
 // has come. Where everybody was away it is ledger time that is behind: it moves on as soon as a majority has said what
 // time it is. And where it stands still nobody is there to agree with: what is sealed then counts when they are back.
@@ -162,7 +162,7 @@ func (w *ownWindows) reveal() error {
 // run yet.
 const besideAway = time.Minute
 
-// openBeside says whether a window is still open in this nation's other network: whoever copied from here could then
+// openBeside reports whether a window is still open in this nation's other network: whoever copied from here could then
 // pass there for a witness.
 func (w *ownWindows) openBeside(window treaty.Window) bool {
 	if w.cfg.ClosedBeside == nil {

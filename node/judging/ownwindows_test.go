@@ -13,7 +13,7 @@ import (
 )
 
 // The tally refuses an own seal, here because its window is far ahead of ledger time. Catches detections that are lost
-// with it: they must go into the next window, also where the node was started anew since it sealed them, or the tally
+// with it: they must go into the next window, also where the node was started again since it sealed them, or the tally
 // took the seal in an order that was thrown away.
 func TestRefusedSealIsSealedAgain(t *testing.T) {
 	for _, was := range []string{"sealed", "sealed before a restart", "taken before"} {
@@ -44,7 +44,7 @@ func refusedSeal(t *testing.T, was string) {
 		t.Errorf("%s: a refused window still waits to be revealed: %v, %v", was, r.p.own.unrevealed, r.p.own.unordered)
 	}
 	r.order(ahead) // again, as after a catch-up
-	// The operator sets the clock right, and starts the node anew before it has sealed anything.
+	// The operator sets the clock right, and starts the node again before it has sealed anything.
 	cfg := *r.p.cfg
 	now := treatytest.Founded.Add(time.Hour)
 	cfg.Clock = func() treaty.Time { return now }
@@ -88,7 +88,7 @@ func refusedSeal(t *testing.T, was string) {
 	}
 }
 
-// An own seal is ordered, and before the pipeline hears of it the order is taken anew, as when a node catches up: the
+// An own seal is ordered, and before the pipeline hears of it the order is taken again, as when a node catches up: the
 // tally does not have the seal now, and will again. Catches detections that are then sealed twice, and a seal in the
 // ledger whose batch is gone.
 func TestSealComesAgain(t *testing.T) {

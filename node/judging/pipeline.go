@@ -86,7 +86,7 @@ type Config struct {
 	Review bool
 	// Stagger is the real time between the ranks of proposers of one incident.
 	Stagger time.Duration
-	// BackupNodeWaits says whether a nation in backup mode waits for certificates: then every window is sealed, or
+	// BackupNodeWaits reports whether a nation in backup mode waits for certificates: then every window is sealed, or
 	// there may be no certificate for a minute.
 	BackupNodeWaits func() bool
 	// Behind reports whether the ledger lacks entries that were final when this node started; nil means never.
@@ -278,7 +278,7 @@ func (p *Pipeline) takeSeal(r *treaty.Record) {
 	}
 	if ask(); !taken {
 		if _, _, here := p.cfg.Ledger.Find(r.ID); !here {
-			return // the order was taken anew since, and brings it again
+			return // the order was taken again since, and brings it again
 		}
 		ask() // it may have done so just now
 	}
@@ -292,7 +292,7 @@ func (p *Pipeline) takeSeal(r *treaty.Record) {
 	p.batches.expect(r, view.Late)
 }
 
-// concerns says whether ordered has any use for a record.
+// concerns reports whether ordered has any use for a record.
 func concerns(r *treaty.Record) bool {
 	return r.Seal != nil || r.Incident != nil || r.Attestation != nil
 }

@@ -26,7 +26,7 @@ func (w *ownWindows) sealAgain(o *ownWindow) {
 	w.resealDetections(o.digest)
 }
 
-// sealedBefore is an own window that was sealed before the last start and shown to nobody, nil where r is no seal of
+// sealedBefore is an own window that was sealed before the last start and shown to nobody, nil where r is not a seal of
 // one.
 func (w *ownWindows) sealedBefore(r *treaty.Record) *ownWindow {
 	if r.Nation != w.cfg.Nation || r.Seal.Count == 0 {

@@ -254,7 +254,7 @@ func TestMoreDoesNotHideWhatCame(t *testing.T) {
 	}
 	l.noteBatch(batchAt("AUT", at, 0), at)
 	if !l.covers(at, "AUT", count) {
-		t.Error("what came later is no reason to wait")
+		t.Error("what came later is not a reason to wait")
 	}
 }
 

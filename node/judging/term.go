@@ -37,7 +37,7 @@ func (c *Config) term(s *tally.State) (t cases.Term) {
 // LateEvidence is for how long after its term an accord's ledger takes what tells of acts within it.
 const LateEvidence = 31 * 24 * time.Hour
 
-// Ended says whether this network has nothing more to do: a successor has taken over, and the time for late evidence is
+// Ended reports whether this network has nothing more to do: a successor has taken over, and the time for late evidence is
 // over too.
 func (p *Pipeline) Ended() bool {
 	var until treaty.Time

@@ -35,7 +35,7 @@ type Config struct {
 	Batch func(digest treaty.Hash) (*treaty.Batch, error)
 	// Begin is the first ledger entry whose citations can still be kept, for a node that has never kept any.
 	Begin func() uint64
-	// Room says whether the disk has room for more. While it has none the keeper waits, and what is pruned meanwhile
+	// Room reports whether the disk has room for more. While it has none the keeper waits, and what is pruned meanwhile
 	// is gone.
 	Room func() bool
 	// Copy is the second copy, or nil.
@@ -160,7 +160,7 @@ func (k *Keeper) catchUp(ctx context.Context) error {
 	return k.forgetPlaces(k.aimTime)
 }
 
-// room says whether the disk has room, and tells when that changes.
+// room reports whether the disk has room, and tells when that changes.
 func (k *Keeper) room() bool {
 	low := !k.cfg.Room()
 	if low && !k.low {
@@ -246,12 +246,12 @@ func (k *Keeper) seal(id treaty.Hash) (*sealed, error) {
 	return k.seals[id], nil
 }
 
-// pays says whether a nation's citations may cost so much more today, and notes it.
+// pays reports whether a nation's citations may cost so much more today, and notes it.
 func (k *Keeper) pays(by treaty.Nation, size int) bool {
 	if k.state.Spent[by]+uint64(size) > MaxPerDay {
 		if k.refused != by {
 			k.refused = by
-			k.cfg.Log.Warn("a nation cites more than is kept for it of one day; what others cite is kept",
+			k.cfg.Log.Warn("a nation exceeded its daily quota of cited evidence; other nations' citations are still stored",
 				slog.String("nation", string(by)), slog.Int("bytes_a_day", MaxPerDay))
 		}
 		return false

@@ -127,7 +127,7 @@ func loadState(db *pebble.DB) (state, error) {
 	return decodeState(raw)
 }
 
-// updateState counts the usage anew, applies a change and syncs the store.
+// updateState counts the usage again, applies a change and syncs the store.
 func updateState(db *pebble.DB, change func(*state)) error {
 	s, err := loadState(db)
 	if err != nil {

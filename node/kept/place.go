@@ -31,7 +31,7 @@ func (k *Keeper) logs() [2]*rawlog.Log {
 // besideWithin is how long the node beside is waited for when this one has started: it starts later.
 const besideWithin = 2 * time.Minute
 
-// awaitsBeside says whether the node beside is still to start. What is only in its raw log is not gone.
+// awaitsBeside reports whether the node beside is still to start. What is only in its raw log is not gone.
 func (k *Keeper) awaitsBeside() bool {
 	return k.cfg.Beside != nil && time.Now().Before(k.besideBy) && k.cfg.Beside() == nil
 }

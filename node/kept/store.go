@@ -158,7 +158,7 @@ func (s *Store) get(k []byte) ([]byte, error) {
 	return v, nil
 }
 
-// has says whether a key is there, also for something that was gone.
+// has reports whether a key is there, also for something that was gone.
 func (s *Store) has(k []byte) (bool, error) {
 	_, err := s.get(k)
 	if errors.Is(err, ErrNotKept) {

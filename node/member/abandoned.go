@@ -16,7 +16,7 @@ import (
 )
 
 // abandonedEntries keeps what this nation had applied and threw away, until the height is settled. The order may be
-// taken anew while some honest nation is locked on a checkpoint of the old one: then nothing else may become final at
+// taken again while some honest nation is locked on a checkpoint of the old one: then nothing else may become final at
 // that height, and those who prepared it must still have it, or nothing ever would (R4 of package finality). It is
 // written before anything is thrown away, into the same log of Pebble's: a power cut of everybody loses both or
 // neither. Safe for concurrent use.
@@ -185,7 +185,7 @@ func (s *abandonedEntries) prepare(height uint64, c treaty.Checkpoint) {
 	}
 }
 
-// has says whether a layer leads to exactly this checkpoint, and whether the order has left it.
+// has reports whether a layer leads to exactly this checkpoint, and whether the order has left it.
 func (s *abandonedEntries) has(c treaty.Checkpoint) (held, left bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

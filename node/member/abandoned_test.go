@@ -34,7 +34,7 @@ func openAlone(t *testing.T, fix *treatytest.Fixture, fs vfs.FS) *Member {
 	return n
 }
 
-// What a node has applied must survive that it takes the order anew, and a power cut right after it: somebody may be
+// What a node has applied must survive that it takes the order again, and a power cut right after it: somebody may be
 // locked on it, and then nothing else ever becomes final. It must go when the height is settled. Catches a layer that
 // is thrown away at once, one that is only in memory, one that is half there, and a disk that fills up.
 func TestThrownAwayIsPutAside(t *testing.T) {

@@ -70,7 +70,7 @@ func (n *Member) awaitFinal(ctx context.Context, id treaty.Hash, done chan struc
 	}
 }
 
-// IsFinal says whether the ledger entry with this id is FINAL here.
+// IsFinal reports whether the ledger entry with this id is FINAL here.
 func (n *Member) IsFinal(id treaty.Hash) bool {
 	i, _, ok := n.ledger.Find(id)
 	return ok && i < n.ledger.CosignedSize()

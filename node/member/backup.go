@@ -45,7 +45,7 @@ var ErrAgain = errors.New("the node must be opened again")
 var ErrElsewhere = errors.New("another node with this nation's keys is running: find it and stop one of the two; never run a copy of a node's folder")
 
 // errNoVotes is a store that holds a ledger and not what this node has voted.
-var errNoVotes = errors.New("what this node has voted is gone from its store")
+var errNoVotes = errors.New("this node's vote state is missing from its store")
 
 var (
 	keyBackup = []byte("v/backup")

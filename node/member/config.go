@@ -198,7 +198,7 @@ func (c Config) Validate() error {
 	need(c.Tamper == nil || c.Net != nil && c.Net.Accord.Exercise,
 		"a node may be made hostile in an exercise only: remove Tamper")
 	need(c.TenureEntries == 0 || c.TenureEntries >= minTenureEntries,
-		"TenureEntries is %d: at least %d, or the order does nothing but change leaders", c.TenureEntries,
+		"TenureEntries is %d: at least %d, or Raft does nothing but change leaders", c.TenureEntries,
 		minTenureEntries)
 	need(len(c.Listen) > 0, "no libp2p address to listen on")
 	return errors.Join(errs...)

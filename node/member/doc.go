@@ -1,10 +1,7 @@
-// Package member is one nation as member of one network. It puts together what judges (node/judging), what votes on
-// what is final (node/finalize) and what speaks with the others (node/peer), numbers and signs records, and orders them
-// with the others.
+// Package member implements one nation's part in one network. It combines node/judging, node/finalize and node/peer,
+// and numbers, signs and orders records.
 //
-// It promises: what it acknowledges is on disk and becomes FINAL; nothing that binds its nation leaves before it is
-// written down; what it signed it stands by, also after a power cut or on a restored disk (backup.go).
-//
-// It does not know listeners, operators' tokens or how sensors speak (package node does), so that a machine can be
-// member of two networks.
+// An acknowledged record is on disk and becomes FINAL. The nation never contradicts its own signatures, even after a
+// power cut or a restore (backup.go). Listeners and sensors belong to package node, so that one machine can be a member
+// of two networks.
 package member

@@ -23,5 +23,5 @@ func (n *Member) Listening() judging.Listening { return n.pipeline.Listening() }
 // Overloads returns where and when evidence was not judged within the last hour.
 func (n *Member) Overloads() []judging.Overload { return n.pipeline.Overloads() }
 
-// Ended says whether this network has nothing more to do.
+// Ended reports whether this network has nothing more to do.
 func (n *Member) Ended() bool { return n.pipeline.Ended() }

@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/finality"
+	"truceline/internal/fullset"
 	"truceline/node/evidence"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -344,6 +345,7 @@ func (s *stage) attack() map[treaty.Nation]string {
 // Would catch a rule that an honest nation can be made to break, by its peers or by a power cut anywhere, and a check
 // that convicts for less than two signatures of the accused: then an innocent nation could be framed.
 func TestNobodyHonestIsFramed(t *testing.T) {
+	fullset.InCI(t)
 	seeds := 12
 	if testing.Short() {
 		seeds = 4

@@ -27,14 +27,14 @@ type FsckConfig struct {
 	FS     vfs.FS // nil is the machine's
 	Net    *treaty.Network
 	Nation treaty.Nation
-	// Repair mends what is wrong; without it nothing is changed.
+	// Repair repairs what is wrong; without it nothing is changed.
 	Repair   bool
 	Progress fsck.Progress // nil: nobody is told
 	Log      *slog.Logger
 	// EvidenceCopy is the second copy of cited evidence, or nil.
 	EvidenceCopy *kept.Copy
 	// Index checks what the machine keeps in the store beside the member's (derived says whether nobody signed a ledger
-	// entry), Files what it keeps beside the store; mend does what they found to do. Nil: there is nothing.
+	// entry), Files what it keeps beside the store; repair does what they found to do. Nil: there is nothing.
 	Index func(db *pebble.DB, size uint64, derived func(uint64) (bool, error), out *fsck.Report) error
 	Files func(out *fsck.Report) (mend func() error, err error)
 }
@@ -44,30 +44,30 @@ type FsckReport struct {
 	Findings []fsck.Finding `json:"findings"`
 	// More is how many findings there were beyond the bound.
 	More int `json:"more,omitempty"`
-	// Repaired: everything that can be mended is, and synced. Backup: the node is in backup mode now, or was before.
+	// Repaired: everything that can be repaired is, and synced. Backup: the node is in backup mode now, or was before.
 	Repaired bool `json:"repaired"`
 	Backup   bool `json:"backup_mode"`
-	// Aside is where the damaged store was put, whole; "" when it was mended in its place.
+	// Aside is where the damaged store was put, whole; "" when it was repaired in its place.
 	Aside string `json:"aside,omitempty"`
 	// Restored counts the values of cited evidence that came from the second copy. Lost is what is still missing.
 	Restored int         `json:"evidence_restored,omitempty"`
 	Lost     []kept.Loss `json:"evidence_lost,omitempty"`
 }
 
-// Mended says whether nothing is wrong, or nothing any more.
+// Repaired reports whether nothing is wrong, or nothing any more.
 func (r *FsckReport) Mended() bool {
 	return len(r.Findings) == 0 || r.Repaired && len(r.Lost) == 0 && !slices.ContainsFunc(r.Findings, hopeless)
 }
 
-// hopeless says whether nothing here can mend a finding.
+// hopeless reports whether nothing here can repair a finding.
 func hopeless(x fsck.Finding) bool { return x.Repair == "" }
 
-// Fsck checks everything a stopped node keeps, and mends it if asked to. Errors are those that stopped the check
+// Fsck checks everything a stopped node keeps, and repairs it if asked to. Errors are those that stopped the check
 // itself.
 //
 // Where it is enough to remove keys that nobody needs, or that are made again, a repair does that, in one synced write.
 // Otherwise it puts the store aside, whole, and begins a new one, in backup mode, with what only this nation has of
-// what can be read (keep); the node fetches the rest from the others, as a new one does. Then the raw log is mended,
+// what can be read (keep); the node fetches the rest from the others, as a new one does. Then the raw log is repaired,
 // file by file. A repair can lose its power anywhere and be run again.
 func Fsck(cfg FsckConfig) (*FsckReport, error) {
 	if cfg.FS == nil {
@@ -201,7 +201,7 @@ func (f *checker) vote(k, v []byte) error {
 	return errors.New("the node has no such key")
 }
 
-// abandoned judges the entries that were kept when the order was taken anew.
+// abandoned judges the entries that were kept when the order was taken again.
 func (f *checker) abandoned(db *pebble.DB) error {
 	if _, err := openAbandonedEntries(db); err != nil {
 		f.out.Add(fsck.Finding{

@@ -20,7 +20,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// fsckOf checks AUT's store on a disk, or has it mended.
+// fsckOf checks AUT's store on a disk, or has it repaired.
 func fsckOf(t *testing.T, fix *treatytest.Fixture, fs vfs.FS, repair bool) *FsckReport {
 	t.Helper()
 	r, err := Fsck(FsckConfig{

@@ -20,14 +20,14 @@ import (
 
 // Names in a node's data folder. A repair that takes a new store makes it beside the old one:
 //
-//	store ──what only this nation has──► store.new ──synced, closed──► store.mended
-//	store → store.damaged-1, store.mended → store
+//	store ──what only this nation has──► store.new ──synced, closed──► store.repaired
+//	store → store.damaged-1, store.repaired → store
 //
 // Between the last two renames there is no store, and a node must not found one: it would not know what it has voted.
 const (
 	storeName   = "store"
 	newName     = "store.new"
-	mendedName  = "store.mended"
+	mendedName  = "store.repaired"
 	damagedName = "store.damaged-"
 	cutName     = "store.cut" // for the time of a repair: the store, less what is damaged of its write-ahead logs
 )
@@ -36,7 +36,7 @@ const (
 // cut can leave either alone.
 const firstMarker = "marker.manifest.000001.MANIFEST-000001"
 
-// founded says whether a data folder has a store. Where Pebble does not find a manifest it begins a new store, and
+// founded reports whether a data folder has a store. Where Pebble does not find a manifest it begins a new store, and
 // removes the tables that are there. So it is an error if there was one, but not if the very first start was cut short.
 func founded(fs vfs.FS, dir string) (bool, error) {
 	store := fs.PathJoin(dir, storeName)
@@ -72,7 +72,7 @@ func (f *checker) exists(name string) (bool, error) {
 	return err == nil, err
 }
 
-// store checks the store, and mends it.
+// store checks the store, and repairs it.
 func (f *checker) store() error {
 	there, err := f.exists(storeName)
 	mended, err2 := f.exists(mendedName)

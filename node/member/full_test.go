@@ -68,7 +68,7 @@ func TestEntriesOfNothing(t *testing.T) {
 }
 
 // Finality is out while the order goes on until it is full. Then records wait that nobody can order before the next
-// certificate, and to leave them out is no censorship. Catches nations that object for ever: the order waits for
+// certificate, and to leave them out is not censorship. Catches nations that object for ever: the order waits for
 // finality, and finality for the order.
 func TestFullOrderIsNoCensorship(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -58,7 +58,7 @@ func lockOf(t *testing.T, n *Member, height uint64) *treaty.Certificate {
 	return s.Lock
 }
 
-// One nation alone is locked on a checkpoint when everybody takes the order anew: as after a leader that showed two
+// One nation alone is locked on a checkpoint when everybody takes the order again: as after a leader that showed two
 // orders, and a liar that showed its votes to that one nation only. Nothing else may become final then, and nobody
 // holds it any more. Would catch finality that stands still for good.
 func TestLockOutlivesItsOrder(t *testing.T) {
@@ -76,7 +76,7 @@ func TestLockOutlivesItsOrder(t *testing.T) {
 		c.stop[ks[3]]() // else the three others could do without who is locked
 		ks = ks[:3]
 		// While one height waits, ten entries of the order gather for the next, whose checkpoint is on the last of
-		// them. Ordered anew, the same records are in fewer entries: Raft's new log is shorter than what is certified.
+		// them. Ordered again, the same records are in fewer entries: Raft's new log is shorter than what is certified.
 		g.mute.Store(true)
 		first := c.nodes[ks[0]].final.Height()
 		var waiting []treaty.Hash

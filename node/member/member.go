@@ -66,14 +66,14 @@ type Member struct {
 	disk             slowness
 	keys             keyWatch
 	progress         progress
-	restarts         chan string           // why the order is to be taken anew
+	restarts         chan string           // why the order is to be taken again
 	contradicted     chan finalize.Fetched // what the nations have certified instead of what this node has applied
 	distrust         atomic.Bool           // the log of the order goes then, not only what was applied of it
 	started          time.Time
 	running          context.Context // ends when the node stops; set before anything runs
 	stop             context.CancelCauseFunc
 	fetch            *fetcher // used by the finalizer alone
-	stallRestartSize uint64   // final size when the order was last taken anew for a stalled ledger; owned by maintain
+	stallRestartSize uint64   // final size when the order was last taken again for a stalled ledger; owned by maintain
 
 	arrivals chan arrival // records of peers, to be verified
 
@@ -273,10 +273,10 @@ func (n *Member) maintain(ctx context.Context) error {
 	}
 }
 
-// checkOrder asks for the order to be taken anew when it or the ledger can only go on from the certified point.
+// checkOrder asks for the order to be taken again when it or the ledger can only go on from the certified point.
 func (n *Member) checkOrder() {
 	if c := n.ledger.Certified(); c != nil && n.logs.Contradicts(c.Checkpoint.Index, c.Checkpoint.Term) {
-		n.requestRollback("this node's log of the order is not the one that the nations have certified")
+		n.requestRollback("this node's Raft log is not the one that the nations have certified")
 	}
 	// A stalled ledger has room again once finality has moved on.
 	if err, size := n.ledger.Stalled(), n.ledger.FinalSize(); err != nil && size > n.stallRestartSize {
@@ -292,11 +292,11 @@ func (n *Member) compact() {
 	}
 	to := floor - n.cfg.KeepEntries
 	if last, err := n.logs.LastIndex(); err == nil && last > 0 && last < to {
-		n.requestRollback("this node's log of the order ends before what is certified")
+		n.requestRollback("this node's Raft log ends before what is certified")
 		return
 	}
 	if err := n.logs.CompactTo(to); err != nil {
-		n.fail(fmt.Errorf("compact the order's log: %w", err))
+		n.fail(fmt.Errorf("compact the Raft log: %w", err))
 	}
 }
 

@@ -47,7 +47,7 @@ func newMetrics(r prometheus.Registerer) *metrics {
 		}),
 		leader: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "truceline_order_leader",
-			Help: "1 while this node leads the order.",
+			Help: "1 while this node is the Raft leader.",
 		}),
 		lag: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name:    "truceline_final_seconds",
@@ -57,11 +57,11 @@ func newMetrics(r prometheus.Registerer) *metrics {
 
 		complaints: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "truceline_order_complaints_total",
-			Help: "How often this node wanted another leader of the order, by reason.",
+			Help: "How often this node wanted another Raft leader, by reason.",
 		}, []string{"about"}),
 		deposed: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "truceline_order_deposed_total",
-			Help: "Views of the order that ended, by their leader and this node's reason.",
+			Help: "Raft views that ended, by their leader and this node's reason.",
 		},
 			[]string{"leader", "about"}),
 		tenure: prometheus.NewGauge(prometheus.GaugeOpts{

@@ -217,7 +217,7 @@ func (w *misbehaviourReporter) rank(about treaty.Hash) int {
 	return rank
 }
 
-// recorded says whether the ledger has it already, tentatively or not.
+// recorded reports whether the ledger has it already, tentatively or not.
 func (w *misbehaviourReporter) recorded(p offence) (yes bool) {
 	w.tally(func(s *tally.State) {
 		yes = slices.ContainsFunc(s.Misbehaviour(p.nation), func(m tally.Misbehaviour) bool {

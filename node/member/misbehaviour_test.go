@@ -212,7 +212,7 @@ func TestWitnessIsBounded(t *testing.T) {
 	for range tally.MaxMisbehaviour {
 		s.want("a vote", treaty.TwoVotes, "DNK")
 	}
-	s.w.note("BEL", treaty.TwoVotes, nil, nil) // and nonsense is no statement
+	s.w.note("BEL", treaty.TwoVotes, nil, nil) // and nonsense is not a statement
 	s.w.mu.Lock()
 	noted := len(s.w.reported)
 	s.w.mu.Unlock()

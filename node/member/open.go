@@ -61,7 +61,7 @@ func (n *Member) openStore() error {
 	}
 	if err != nil {
 		return fmt.Errorf("%w (is another process using this folder? If not: truceline node fsck --dir D says what is "+
-			"damaged, and with --repair it mends it)", err)
+			"damaged, and with --repair it repairs it)", err)
 	}
 	n.db = db
 	n.onClose("store", db.Close)
@@ -194,7 +194,7 @@ func (n *Member) openOrder() error {
 	}
 	snapshots, err := raftlog.NewSnapshots(raftlog.SnapshotsConfig{
 		Certified: certified{n}, Configuration: func() raft.Configuration { return servers }, Log: n.logs,
-		OnDiverged: func(uint64) { n.requestRollback("a certificate contradicts this node's log of the order") },
+		OnDiverged: func(uint64) { n.requestRollback("a certificate contradicts this node's Raft log") },
 	})
 	if err != nil {
 		return err

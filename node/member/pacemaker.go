@@ -65,7 +65,7 @@ type pacemakerConfig struct {
 	DiskSlowsLeader func() bool
 	// Barred says that this node must not lead: it is in backup mode.
 	Barred bool
-	// Entered has the order taken anew, in the view that was entered.
+	// Entered has the order taken again, in the view that was entered.
 	Entered func()
 
 	Record, Finality, Silence, Tenure time.Duration
@@ -301,7 +301,7 @@ func (p *pacemaker) perform(es []view.Effect) error {
 			c := view.Change{Nation: p.cfg.Nation, View: e.Sign.View, Raw: raw}
 			if !e.Sign.Again {
 				p.cfg.Metrics.complaints.WithLabelValues(string(e.Sign.Why)).Inc()
-				p.cfg.Log.Info("this nation wants another leader of the order",
+				p.cfg.Log.Info("this nation wants another Raft leader",
 					slog.String("leader", string(p.machine.Leader())),
 					slog.Uint64("view", e.Sign.View), slog.String("about", string(e.Sign.Why)))
 			}
@@ -339,7 +339,7 @@ func (p *pacemaker) enter(e *view.Entry) error {
 		p.shown.Deposed, p.shown.About, p.shown.At = before, string(e.Why), time.Now()
 		p.cfg.Metrics.deposed.WithLabelValues(string(before), string(e.Why)).Inc()
 	}
-	p.cfg.Log.Info("a nation leads the order", slog.String("leader", string(e.Leader)), slog.Uint64("view", e.View),
+	p.cfg.Log.Info("a nation is the Raft leader", slog.String("leader", string(e.Leader)), slog.Uint64("view", e.View),
 		slog.String("about", string(e.Why)))
 	return nil
 }

@@ -37,7 +37,7 @@ type memoryReply struct {
 	Token uint64 `cbor:"5,keyasint,omitempty"`
 }
 
-// otherInstances says whether other instances of the asker's node are heard.
+// otherInstances reports whether other instances of the asker's node are heard.
 type otherInstances uint8
 
 const (
@@ -123,7 +123,7 @@ func (m *peerMemory) rememberRecord(r *treaty.Record) {
 // waitsMark follows the instance and the token of who asks in backup mode.
 const waitsMark = 1
 
-// backupNodeWaits says whether somebody is in backup mode, and waits for certificates.
+// backupNodeWaits reports whether somebody is in backup mode, and waits for certificates.
 func (m *peerMemory) backupNodeWaits() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -180,7 +180,7 @@ func (m *peerMemory) noteInstance(k treaty.Nation, id Instance, token uint64, no
 // token is what an answer given now carries.
 func (m *peerMemory) token(now time.Time) uint64 { return uint64(max(0, now.Sub(m.began))) }
 
-// runsTwice says whether two instances of a nation's node speak at once.
+// runsTwice reports whether two instances of a nation's node speak at once.
 func (m *peerMemory) runsTwice(k treaty.Nation, now time.Time) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -270,7 +270,7 @@ func checkMemoryReply(
 		w.height = c.Height
 		for _, s := range c.Sigs {
 			if s.Nation == self && (c.Height > state.Height || c.Height == state.Height && state.Committed == nil) {
-				w.unknownHere = fmt.Sprintf("our commit stands in the certificate of height %d, and this disk does not know it", c.Height)
+				w.unknownHere = fmt.Sprintf("this node's commit is in the certificate of height %d, and this disk does not know it", c.Height)
 			}
 		}
 	}
@@ -314,7 +314,7 @@ func checkMemoryReply(
 	return w, nil
 }
 
-// unknownTo says whether an own vote or wish is beyond what a state says was signed, or contradicts it.
+// unknownTo reports whether an own vote or wish is beyond what a state says was signed, or contradicts it.
 func unknownTo(s finality.State, msg finality.Message) bool {
 	beyond := func(have *finality.Cast, v *finality.Vote) bool {
 		if v.Height != s.Height {

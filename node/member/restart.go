@@ -13,7 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// requestRollback asks for the order to be taken anew. It never blocks: it is called from Raft's own goroutines.
+// requestRollback asks for the order to be taken again. It never blocks: it is called from Raft's own goroutines.
 func (n *Member) requestRollback(reason string) {
 	select {
 	case n.restarts <- reason:
@@ -21,7 +21,7 @@ func (n *Member) requestRollback(reason string) {
 	}
 }
 
-// runOrder takes the order anew from the last certificate on: when a view begins, and when something showed that what
+// runOrder takes the order again from the last certificate on: when a view begins, and when something showed that what
 // this node had applied is not the order. Nothing final is touched.
 func (n *Member) runOrder(ctx context.Context) error {
 	present := n.group.View()
@@ -41,13 +41,13 @@ func (n *Member) runOrder(ctx context.Context) error {
 			n.awaitSettled(ctx)
 			n.distrust.Store(true)
 			present = v
-		} else if n.log.Warn("taking the order anew from the certified point on", slog.String("reason", reason), slog.Uint64("final", n.ledger.FinalSize())); leads && n.distrust.Load() {
+		} else if n.log.Warn("rolling the Raft log back to the certified checkpoint", slog.String("reason", reason), slog.Uint64("final", n.ledger.FinalSize())); leads && n.distrust.Load() {
 			n.pacemaker.unfit.Store(v.Number) // what it has sent the others it cannot take back
 		}
 		n.order.interruptRestore() // Raft stops only when it is over, and it waits for the finalizer
 		back := func() error { return n.rollBackToCertificate(ctx, certified) }
 		if err := n.group.Reopen(ctx, func() error { return n.final.Alone(ctx, back) }); err != nil && ctx.Err() == nil {
-			return fmt.Errorf("take the order anew from the certified point on: %w", err)
+			return fmt.Errorf("roll the Raft log back to the certified checkpoint: %w", err)
 		}
 		n.final.Advance()
 	}
@@ -157,7 +157,7 @@ func (n *Member) caughtUp(from, to, index uint64, beyond bool) {
 		return
 	}
 	if beyond || n.group.AppliedIndex() > index {
-		n.requestRollback("the order went on while this node caught up")
+		n.requestRollback("the Raft log grew while this node caught up")
 	}
 }
 
@@ -176,7 +176,7 @@ func (n *Member) restorePreparedEntries() error {
 	for i := n.ledger.LastIndex() + 1; i <= last; i++ {
 		var l raft.Log
 		if err := n.logs.GetLog(i, &l); err != nil {
-			return fmt.Errorf("entry %d of the order, which this nation may have voted for: %w", i, err)
+			return fmt.Errorf("entry %d of the Raft log, which this nation may have voted for: %w", i, err)
 		}
 		if l.Type == raft.LogCommand {
 			n.ledger.Apply(i, l.Term, n.order.records(i, l.Data))

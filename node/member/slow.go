@@ -96,7 +96,7 @@ func (n *Member) measure(ctx context.Context) error {
 	}
 }
 
-// diskSlowsLeader says whether all wait for this node's disk if it leads, and would not for another's: a quorum without
+// diskSlowsLeader reports whether all wait for this node's disk if it leads, and would not for another's: a quorum without
 // it has been quick meanwhile. Where most disks are slow another leader is no quicker.
 func (n *Member) diskSlowsLeader() bool {
 	_, slow := n.disk.now()

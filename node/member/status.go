@@ -146,7 +146,7 @@ func (n *Member) problems(s *Status) (all []Problem) {
 		add(NoQuorum, "too few nations are connected for anything to become final")
 	}
 	if s.Leader == "" {
-		add(NoLeader, "the order has no leader")
+		add(NoLeader, "Raft has no leader")
 	}
 	return all
 }

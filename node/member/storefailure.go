@@ -17,10 +17,10 @@ type storeError struct{ text string }
 
 func (e *storeError) Error() string {
 	return "the store cannot be written or read: " + e.text +
-		"; free space or mend the disk, then start the node again: nothing acknowledged is lost. If bytes are damaged, truceline node fsck says which"
+		"; free space or repair the disk, then start the node again: nothing acknowledged is lost. If bytes are damaged, truceline node fsck says which"
 }
 
-// full says whether an error is want of room.
+// full reports whether an error is want of room.
 func full(err error) bool { return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) }
 
 // storeFailure is the one moment from which on a store is of no use, and its cause.

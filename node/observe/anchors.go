@@ -56,7 +56,7 @@ type AnchorView struct {
 func (s *Server) anchor(w http.ResponseWriter, r *http.Request) {
 	earlier, err := treaty.ParseHash(r.PathValue("id"))
 	if err != nil {
-		s.fail(w, http.StatusBadRequest, "%q is no accord's digest: 64 hexadecimal characters", r.PathValue("id"))
+		s.fail(w, http.StatusBadRequest, "%q is not an accord's digest: 64 hexadecimal characters", r.PathValue("id"))
 		return
 	}
 	at, err := s.get(s.key(kindAnchor, earlier[:]))

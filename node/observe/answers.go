@@ -124,7 +124,7 @@ func (s *Server) deliveryAt(i uint64) (*treaty.Record, error) {
 	}
 	r, err := treaty.PeekRecord(entry)
 	if err != nil || r.Delivery == nil {
-		return nil, fmt.Errorf("answer at %d: the entry is none: %w", i, cmp.Or(err, treaty.ErrMalformed))
+		return nil, fmt.Errorf("answer at %d: the entry has another type: %w", i, cmp.Or(err, treaty.ErrMalformed))
 	}
 	return r, nil
 }

@@ -13,7 +13,7 @@ import (
 // maxGrouped is how many verdicts, the newest, are grouped for an answer; truceline verdict list --barrages reads more.
 const maxGrouped = 2000
 
-// BarrageList is verdicts grouped for people to read. It is no finding.
+// BarrageList is verdicts grouped for people to read. It is not a finding.
 type BarrageList struct {
 	Note     string `json:"note"`
 	Exercise bool   `json:"exercise"`

@@ -11,11 +11,12 @@ import (
 	"testing"
 
 	"truceline/internal/basemap"
+	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
 
-// It would catch a page that gets the whole world or somebody else's towns, and one that loads them anew at each visit.
+// It would catch a page that gets the whole world or somebody else's towns, and one that loads them again at each visit.
 func TestBaseMap(t *testing.T) {
 	w := newWorld(t)
 	packed := func(r *http.Request) { r.Header.Set("Accept-Encoding", "gzip, br") }
@@ -48,6 +49,7 @@ func TestBaseMap(t *testing.T) {
 // It would catch a map without towns, one that no key moves, and verdicts in one place of which only the topmost can be
 // chosen.
 func TestPageMap(t *testing.T) {
+	fullset.InCI(t)
 	w := newWorld(t)
 	for range 12 {
 		w.judge(treaty.Breach, "B", place(47.97, 38.05), treaty.Hash{})
@@ -80,6 +82,7 @@ func TestPageMap(t *testing.T) {
 // It would catch an operator's map that stays blank, whether it is GeoJSON or has tiles of either schema, and a credit
 // that becomes markup.
 func TestPageDrawsTheOperatorsMap(t *testing.T) {
+	fullset.InCI(t)
 	const samples = "../../../shared/data/tiles_samples/"
 	painted := `new Promise((r) => setTimeout(r, 100)).then(() => String([...document.querySelectorAll("#map canvas")].some((c) =>
 		new Set(new Uint32Array(c.getContext("2d").getImageData(0, 0, c.width, c.height).data.buffer)).size > 20)))`

@@ -16,7 +16,7 @@ func (s *Server) consistency(w http.ResponseWriter, r *http.Request) {
 	for i, name := range []string{"older", "newer"} {
 		n, err := strconv.ParseUint(r.PathValue(name), 10, 62)
 		if err != nil || n == 0 || r.PathValue(name) != strconv.FormatUint(n, 10) {
-			s.fail(w, http.StatusBadRequest, "%s is no size of a ledger: want a decimal number above 0", name)
+			s.fail(w, http.StatusBadRequest, "%s is not a size of a ledger: want a decimal number above 0", name)
 			return
 		}
 		sizes[i] = n

@@ -196,7 +196,7 @@ func (s *Server) repliesTo(about treaty.Hash) (out []ReplyView, err error) {
 		}
 		r, err := treaty.PeekRecord(entry)
 		if err != nil || r.Reply == nil {
-			return nil, fmt.Errorf("reply at %d: the entry is none: %w", i, err)
+			return nil, fmt.Errorf("reply at %d: the entry has another type: %w", i, err)
 		}
 		nations, err := s.filers(s.cfg.DB, about, treaty.HashOf(treaty.Encode(r.Reply)))
 		if err != nil {

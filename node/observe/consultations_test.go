@@ -28,7 +28,7 @@ func (w *world) answer(k treaty.Nation, a treaty.Answer) *treaty.Record {
 
 // It would catch an answer that is shown although it has no effect, or missed; a government called silent that is not;
 // a state, round or trigger that is not the latest; a reply of one liar; and an index that answers otherwise once it is
-// made anew.
+// made again.
 func TestConsultations(t *testing.T) {
 	w := newWorldOf(t, treatytest.NewWith(4, treatytest.Consulting))
 	if l := get[ConsultationList](t, w, "/v1/consultations", 200); len(l.Consultations) != 0 {
@@ -126,7 +126,7 @@ func TestConsultations(t *testing.T) {
 	w.db.Close()
 	w.open()
 	w.catchUp()
-	check("after the index was made anew")
+	check("after the index was made again")
 }
 
 // It would catch an answer that is no longer shown once the government has given another, or that is shown although the

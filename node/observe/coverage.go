@@ -83,7 +83,7 @@ func (s *Server) coverageOf(day treaty.Time, size uint64) (out []uint64, err err
 func (s *Server) coverageDay(w http.ResponseWriter, r *http.Request) (day treaty.Time, ok bool) {
 	t, err := time.Parse(time.DateOnly, r.PathValue("day"))
 	if err != nil || t.Year() < 1971 || t.Year() > 2200 {
-		s.fail(w, http.StatusBadRequest, "%.40q is no day: write 2026-12-20", r.PathValue("day"))
+		s.fail(w, http.StatusBadRequest, "%.40q is not a date: use YYYY-MM-DD", r.PathValue("day"))
 		return 0, false
 	}
 	c := treaty.Coverage{Day: treaty.TimeOf(t)}

@@ -46,7 +46,7 @@ func TestDenseHours(t *testing.T) {
 }
 
 // Would catch a day that is told too early, hours that a quorum does not reach, a liar who speaks often and pushes out
-// others, and an index that is made anew and has less.
+// others, and an index that is made again and has less.
 func TestCoverage(t *testing.T) {
 	w := newWorld(t)
 	day := treaty.DayOf(treatytest.Founded)

@@ -1,6 +1,5 @@
-// Package observe shows the world what is FINAL, and how to check it without trusting this server: verdicts with their
-// proofs, the C2SP transparency log, a page with a map. It reads only; every method but GET and HEAD is refused, every
-// request is bounded in size, rate and time. Nothing tentative is ever shown.
+// Package observe serves the public API: FINAL verdicts with their proofs, the C2SP transparency log, and the page. It
+// is read-only, never shows tentative entries, and bounds every request in size, rate and time.
 //
-// Under an accord with a public log a node has two servers. That of the public log never sees the ledger (public.go).
+// Under an accord with a public log a node has two servers. The public one has no access to the ledger (public.go).
 package observe

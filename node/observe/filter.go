@@ -131,14 +131,14 @@ func parsePlaces(s, want string, bounds ...float64) (out []float64, err error) {
 	for i, p := range parts {
 		n, err := strconv.ParseFloat(strings.TrimSpace(p), 64)
 		if err != nil || !(math.Abs(n) <= bounds[i]) {
-			return nil, fmt.Errorf("%q is no number from %g to %g: write %s", p, -bounds[i], bounds[i], want)
+			return nil, fmt.Errorf("%q is not a number from %g to %g: write %s", p, -bounds[i], bounds[i], want)
 		}
 		out = append(out, n)
 	}
 	return out, nil
 }
 
-// Takes says whether a verdict is among those chosen.
+// Takes reports whether a verdict is among those chosen.
 func (f *Filter) Takes(v *treaty.Verdict) bool { r := rowOf(0, v, 0); return f.takes(&r) }
 
 func (f *Filter) takes(r *verdictRow) bool {
@@ -155,7 +155,7 @@ func (f *Filter) takes(r *verdictRow) bool {
 	return (f.Box == nil || f.Box.holds(lat, lon)) && (f.Near == nil || f.Near.holds(lat, lon))
 }
 
-// covers says whether a clause is another or one that refines it, as 1.2 refines 1.
+// covers reports whether a clause is another or one that refines it, as 1.2 refines 1.
 func covers(clause, other treaty.ClauseID) bool {
 	rest, ok := strings.CutPrefix(string(other), string(clause))
 	return ok && (rest == "" || rest[0] == '.')

@@ -60,9 +60,9 @@ func TestFilters(t *testing.T) {
 		"outcome=breach": "use BREACH",
 		"from=yesterday": "write a day as", "from=1999-12-31T01:00:00+02:00": "%2B", "from=0001-01-01": "year",
 		"from=2000-01-02&until=2000-01-01": "not after",
-		"bbox=1,2,3":                       "WEST,SOUTH,EAST,NORTH", "bbox=37,49,38,48": "south", "bbox=37,48,38,NaN": "no number",
+		"bbox=1,2,3":                       "WEST,SOUTH,EAST,NORTH", "bbox=37,49,38,48": "south", "bbox=37,48,38,NaN": "not a number",
 		"near=48,38": "KILOMETRES", "near=48,38,0": "above 0",
-		"near=98,38,1": "no number from -90",
+		"near=98,38,1": "not a number from -90",
 	} {
 		if p := get[problem](t, w, "/v1/verdicts?"+query, 400); !strings.Contains(p.Error, cause) {
 			t.Errorf("%s: %q does not say %q", query, p.Error, cause)
@@ -70,7 +70,7 @@ func TestFilters(t *testing.T) {
 	}
 }
 
-// It would catch an answer about everybody that reads as one about B, and an answer that is no JSON because of it.
+// It would catch an answer about everybody that reads as one about B, and an answer that is not JSON because of it.
 func TestIgnoredParameters(t *testing.T) {
 	w := newWorld(t)
 	w.night()

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/treaty/treatytest"
 )
 
@@ -64,6 +65,7 @@ func (f *firefox) call(command string, params map[string]any) any {
 // It would catch a page that only one maker's browser runs, or in which another one cannot check what the nations
 // signed.
 func TestPageInFirefox(t *testing.T) {
+	fullset.InCI(t)
 	program, err := exec.LookPath("firefox-esr")
 	if err != nil {
 		t.Skip("no firefox-esr on this machine")

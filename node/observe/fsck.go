@@ -33,7 +33,7 @@ func Check(db *pebble.DB, size uint64, verdict func(index uint64) (bool, error),
 }
 
 func check(db *pebble.DB, prefix byte, size uint64, verdict func(uint64) (bool, error), out *fsck.Report) error {
-	if another, err := otherVersion(db, prefix); err != nil || another { // that one is made anew when the node starts
+	if another, err := otherVersion(db, prefix); err != nil || another { // that one is made again when the node starts
 		return err
 	}
 	it, err := db.NewIter(&pebble.IterOptions{LowerBound: []byte{prefix}, UpperBound: []byte{prefix + 1}})
@@ -57,7 +57,7 @@ func check(db *pebble.DB, prefix byte, size uint64, verdict func(uint64) (bool, 
 	return nil
 }
 
-// otherVersion says whether the index was written by a program that keeps it in another form.
+// otherVersion reports whether the index was written by a program that keeps it in another form.
 func otherVersion(db *pebble.DB, prefix byte) (bool, error) {
 	v, err := kv.Get(db, kv.Key(prefix, kindCursor))
 	if err != nil {

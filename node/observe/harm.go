@@ -58,7 +58,7 @@ func (s *Server) harmOf(v *treaty.Verdict) (*treaty.HarmCount, error) {
 	return s.cfg.Net.CountHarm(said), err
 }
 
-// has says whether the index has anything under a prefix.
+// has reports whether the index has anything under a prefix.
 func (s *Server) has(under []byte) (bool, error) {
 	it, err := s.cfg.DB.NewIter(&pebble.IterOptions{
 		LowerBound: under,

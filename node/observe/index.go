@@ -90,7 +90,7 @@ func (s *Server) get(k []byte) ([]byte, error) { return kv.Get(s.cfg.DB, k) }
 const maxCatchUp = 4096
 
 // indexVersion changes when keys or values get another form. It is the first byte of the cursor, so that every program
-// takes an index of another version for one that is ahead of the ledger, and makes it anew.
+// takes an index of another version for one that is ahead of the ledger, and makes it again.
 const indexVersion = 5
 
 func encodeCursor(next uint64) []byte { return be64(indexVersion<<56 | next) }
@@ -111,7 +111,7 @@ func (s *Server) cursor() (uint64, error) {
 	if ours && next <= s.cfg.Ledger.CosignedSize() {
 		return next, nil
 	}
-	s.cfg.Log.Warn("the observers' index is of another version or ahead of the ledger; making it anew",
+	s.cfg.Log.Warn("the observers' index is of another version or ahead of the ledger; rebuilding it",
 		slog.Uint64("index", next))
 	return 0, s.cfg.DB.DeleteRange([]byte{s.prefix()}, []byte{s.prefix() + 1}, pebble.NoSync)
 }

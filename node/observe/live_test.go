@@ -3,12 +3,14 @@ package observe
 import (
 	"testing"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 )
 
 // A browser opens six connections to a host over HTTP/1.1. It would catch tabs that hold a stream each: the seventh
 // would wait for ever.
 func TestPageSevenTabs(t *testing.T) {
+	fullset.InCI(t)
 	w := newWorld(t)
 	w.night()
 	tabs := []*tab{openPage(t, w, "/")}

@@ -128,7 +128,7 @@ func (s *Server) misbehaviourView(i uint64, text string) (MisbehaviourView, erro
 	}
 	r, err := treaty.PeekRecord(entry)
 	if err != nil || r.Misbehaviour == nil {
-		return MisbehaviourView{}, fmt.Errorf("misbehaviour at %d: the entry is none: %w", i, err)
+		return MisbehaviourView{}, fmt.Errorf("misbehaviour at %d: the entry has another type: %w", i, err)
 	}
 	base := "/v1/misbehaviour/" + r.ID.String()
 	return MisbehaviourView{
@@ -175,7 +175,7 @@ func (s *Server) findMisbehaviour(w http.ResponseWriter, r *http.Request) (v Mis
 		s.internal(w, err)
 		return v, false
 	case text == nil:
-		s.fail(w, http.StatusNotFound, "this id is no proven misbehaviour, or not the first proof of it")
+		s.fail(w, http.StatusNotFound, "this id is not a proven misbehaviour, or not the first proof of it")
 		return v, false
 	}
 	if v, err = s.misbehaviourView(index, string(text)); err != nil {

@@ -91,7 +91,7 @@ func TestMisbehaviour(t *testing.T) {
 	if _, _, err := treaty.VerifyEntry(entry, proof, w.f.Net.Policy()); err != nil {
 		t.Errorf("its proof: %v", err)
 	}
-	// A new server over the same index, and one that makes it anew, answer the same.
+	// A new server over the same index, and one that makes it again, answer the same.
 	w.db.Close()
 	w.open()
 	check("after a restart")
@@ -101,7 +101,7 @@ func TestMisbehaviour(t *testing.T) {
 	w.db.Close()
 	w.open()
 	w.catchUp()
-	check("after the index was made anew")
+	check("after the index was made again")
 	if body := w.ask("GET", "/v1/misbehaviour?limit=0").Body.String(); !strings.Contains(body, "limit") {
 		t.Errorf("a bad query: %s", body)
 	}

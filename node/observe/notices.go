@@ -70,7 +70,7 @@ func (s *Server) noticesFor(v *treaty.Verdict, index uint64) (out []NoticeView, 
 		}
 		r, err := treaty.PeekRecord(entry)
 		if err != nil || r.Notice == nil {
-			return nil, fmt.Errorf("notice at %d: the entry is none: %w", first[id], err)
+			return nil, fmt.Errorf("notice at %d: the entry has another type: %w", first[id], err)
 		}
 		out = append(out, NoticeView{Notice: *r.Notice, Nations: filed[id]})
 	}

@@ -37,7 +37,7 @@ func TestTrustedProxies(t *testing.T) {
 		}
 	}
 	w := newWorld(t)
-	w.srv.cfg.TrustedProxies = trusted
+	w.srv.cfg.TrustedProxies, w.srv.limit = trusted, newLimiter(perSecond)
 	refused := map[string]int{}
 	for i := range 2 * burstSeconds * perSecond {
 		reader := fmt.Sprintf("203.0.113.%d", i%2)

@@ -28,7 +28,7 @@ func (s *Server) public() bool { return s.cfg.Net.IsPublicLog() }
 
 // networkView returns the state of the network as this server may show it. A public log's readers do not learn who is
 // connected, how many records a nation has signed or how far the search has come: each tells when sensors hear
-// something or are silent. The view is built anew, so that a field added later is withheld by default.
+// something or are silent. The view is built again, so that a field added later is withheld by default.
 func (s *Server) networkView() NetworkView {
 	v := s.cfg.Network()
 	if v.Origin = s.cfg.Net.Origin(); !s.public() {

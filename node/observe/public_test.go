@@ -111,6 +111,7 @@ func TestPublicLogIsRebuilt(t *testing.T) {
 
 // A slow phone verifies that a busy day is complete, from the public log alone.
 func TestPageVerifiesPublicLog(t *testing.T) {
+	fullset.InCI(t)
 	verdicts := 300
 	if fullset.On() {
 		verdicts = 10_000

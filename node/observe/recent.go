@@ -41,7 +41,7 @@ func (s *Server) StandingEntry(id treaty.Hash) ([]byte, error) {
 	}
 	by, err := s.SupersededBy(id)
 	if err == nil && !by.IsZero() {
-		err = fmt.Errorf("verdict %s stands no more: %s has taken its place", id.Short(), by)
+		err = fmt.Errorf("verdict %s is superseded by %s", id.Short(), by)
 	}
 	return entry, err
 }

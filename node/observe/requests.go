@@ -37,7 +37,7 @@ func (s *Server) askedBefore(round uint64, about treaty.Party) (out []AskedView,
 		}
 		r, err := treaty.PeekRecord(entry)
 		if err != nil || r.Request == nil {
-			return nil, fmt.Errorf("request at %d: the entry is none: %w", i, err)
+			return nil, fmt.Errorf("request at %d: the entry has another type: %w", i, err)
 		}
 		out = append(out, AskedView{r.Nation, r.Request.Text, r.Time})
 	}

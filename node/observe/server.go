@@ -51,7 +51,7 @@ type Config struct {
 	Before func(read func(*Server) error) error
 	// Later returns the servers of the later accords that are in this process; nil: there are none.
 	Later func() []*Server
-	// Settled says whether nothing that is open could still replace a verdict; nil: that is not known.
+	// Settled reports whether nothing that is open could still replace a verdict; nil: that is not known.
 	Settled func(id treaty.Hash, v *treaty.Verdict) bool
 	// PerSecond is how many requests one address may make a second; 0: 50.
 	PerSecond int

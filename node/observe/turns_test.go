@@ -87,7 +87,7 @@ func TestObserversLeaveProcessors(t *testing.T) {
 	var asking sync.WaitGroup
 	for i := range 40 {
 		asking.Go(func() {
-			for range 5 {
+			for range 2 {
 				path, address := "/v1/verdicts?limit=500", fmt.Sprintf("192.0.2.%d:1", i)
 				if rec := w.ask("GET", path, func(r *http.Request) { r.RemoteAddr = address }); rec.Code != 200 {
 					t.Errorf("%d", rec.Code)

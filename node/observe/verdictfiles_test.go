@@ -54,7 +54,7 @@ func TestVerdictsCSV(t *testing.T) {
 	}
 }
 
-// It would catch latitude and longitude that changed places, and a file that is no GeoJSON when it is empty or has two
+// It would catch latitude and longitude that changed places, and a file that is not GeoJSON when it is empty or has two
 // verdicts.
 func TestVerdictsGeoJSON(t *testing.T) {
 	w := newWorld(t)

@@ -167,7 +167,7 @@ func (s *Server) views(indexes []uint64) ([]VerdictView, error) {
 func (s *Server) find(w http.ResponseWriter, r *http.Request) (index uint64, id treaty.Hash, ok bool) {
 	id, err := treaty.ParseHash(r.PathValue("id"))
 	if err != nil {
-		s.fail(w, http.StatusBadRequest, "%q is no id: 64 hexadecimal characters", r.PathValue("id"))
+		s.fail(w, http.StatusBadRequest, "%q is not an id: 64 hexadecimal characters", r.PathValue("id"))
 		return 0, id, false
 	}
 	index, final, found := s.cfg.Ledger.Find(id)
@@ -310,7 +310,7 @@ func (s *Server) findIncident(w http.ResponseWriter, r *http.Request) (id treaty
 	case err != nil:
 		s.internal(w, err)
 	case v.Incident == nil:
-		s.fail(w, http.StatusNotFound, "this id is no incident")
+		s.fail(w, http.StatusNotFound, "this id is not an incident")
 	}
 	return id, []RecordView{v}, err == nil && v.Incident != nil
 }

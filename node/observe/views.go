@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"truceline/internal/gazetteer"
-	"truceline/internal/words"
 	"truceline/node/observe/report"
 	"truceline/treaty"
 )
@@ -53,15 +52,8 @@ type PlaceView struct {
 
 // PlaceViewOf names a position. places is nil for the built-in names.
 func PlaceViewOf(places *gazetteer.List, at treaty.Position) *PlaceView {
-	v := &PlaceView{Names: map[string]string{}, list: places}
-	if p := places.Near(at.Degrees()); p != nil {
-		v.Town = p.Town
-	}
-	for _, l := range words.Languages() {
-		in, _ := words.In(l.Code)
-		v.Names[l.Code] = report.PlaceName(in, places, at)
-	}
-	return v
+	names, town := report.PlaceNames(places, at)
+	return &PlaceView{town, names, places}
 }
 
 // places returns the list from which the verdict's place was named.

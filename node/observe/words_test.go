@@ -82,7 +82,7 @@ func TestPageWords(t *testing.T) {
 	for _, file := range regexp.MustCompile(`<script src="(/web/[^"/]+)"`).FindAllStringSubmatch(html, -1) {
 		for _, m := range regexp.MustCompile(`"([a-z]+(?:\.[a-zA-Z_]+)+)"`).FindAllStringSubmatch(w.ask("GET", file[1]).Body.String(), -1) {
 			if !english.Has(m[1]) {
-				t.Errorf("%s asks for %q, which is no message", file[1], m[1])
+				t.Errorf("%s asks for %q, which is not a message", file[1], m[1])
 			}
 		}
 	}

@@ -91,6 +91,7 @@ func (w *world) open() {
 	}
 	if w.srv, err = New(Config{
 		Net: w.f.Net, Ledger: shown, DB: w.db, Network: w.network, Gatherer: w.reg, Registerer: w.reg, Log: log,
+		PerSecond: 10_000, // pages are reloaded faster than people do; tests of the limit set their own
 	}); err != nil {
 		w.t.Fatal(err)
 	}

@@ -10,6 +10,8 @@ import (
 	"sync"
 	"time"
 
+	"truceline/internal/release"
+
 	"github.com/libp2p/go-libp2p"
 	p2pcrypto "github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/host"
@@ -91,23 +93,18 @@ func (c HostConfig) Validate() error {
 // agentName is how a node's program calls itself to its peers, before a slash and its version.
 const agentName = "truceline"
 
-// Version is that of this program: what the module was released as, else the revision it was built from.
+// Version returns the program's version, followed by the revision that it was built from.
 func Version() string { return version() }
 
 var version = sync.OnceValue(func() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "unknown"
-	}
-	if v := info.Main.Version; v != "" && v != "(devel)" {
-		return v
-	}
-	for _, s := range info.Settings {
-		if s.Key == "vcs.revision" {
-			return s.Value[:min(len(s.Value), 12)]
+	if info, ok := debug.ReadBuildInfo(); ok {
+		for _, s := range info.Settings {
+			if s.Key == "vcs.revision" {
+				return release.Version + "+" + s.Value[:min(len(s.Value), 8)]
+			}
 		}
 	}
-	return "unknown"
+	return release.Version
 })
 
 // PeerID is the libp2p identity of a node key.

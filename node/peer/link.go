@@ -225,7 +225,7 @@ func (l *link) failed(reason string) {
 	}
 }
 
-// rttUnknown says whether the connection has not been measured yet.
+// rttUnknown reports whether the connection has not been measured yet.
 func (l *link) rttUnknown() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -174,7 +174,7 @@ func (m *Mesh) Start() error {
 		new(event.EvtPeerIdentificationCompleted), new(event.EvtPeerProtocolsUpdated),
 	})
 	if err != nil {
-		return fmt.Errorf("peer mesh: hear what peers speak: %w", err)
+		return fmt.Errorf("peer mesh: subscribe to peers' protocols: %w", err)
 	}
 	m.wg.Go(func() { m.followProtocols(events) })
 	for _, p := range m.silentProtocols() {

@@ -79,7 +79,7 @@ func (m *Mesh) Serving(k Method) []treaty.Nation {
 
 // silentProtocols tell peers about this program, and carry nothing.
 func (m *Mesh) silentProtocols() []protocol.ID {
-	rules := m.cfg.Net.Accord.NewestRules()
+	rules := uint32(treaty.NewestRules)
 	all := []protocol.ID{m.protocol(supportsName), m.protocol(rulesName + fmt.Sprint(rules))}
 	for k := range m.serve {
 		if methods[k].optional {

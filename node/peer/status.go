@@ -93,7 +93,7 @@ func (m *Mesh) Connected() []treaty.Nation {
 
 // Violation counts a breach of the protocol against a nation. Users of the mesh report what only they can see, such as
 // a record that does not parse. After maxViolations within violationWindow nothing is taken in from the nation for
-// barFor; we go on sending to it, because its votes are its own affair and what it hears from us may mend it.
+// barFor; we go on sending to it, because its votes are its own affair and what it hears from us may repair it.
 func (m *Mesh) Violation(n treaty.Nation, reason string) {
 	l := m.links[n]
 	if l == nil {
@@ -122,7 +122,7 @@ func (m *Mesh) Violation(n treaty.Nation, reason string) {
 	}
 }
 
-// barred says whether nothing is taken in from the peer now.
+// barred reports whether nothing is taken in from the peer now.
 func (l *link) barred() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -1,9 +1,8 @@
-// Package pool keeps the signed records that wait for their place in the order: one bounded queue for each nation, by
-// the author's own numbers. Everybody keeps everybody's records, so a record is lost only when every nation that holds
-// it loses it, and a leader that leaves one out is seen doing so.
+// Package pool holds signed records until they are ordered, in one bounded queue for each nation. Every node holds
+// every nation's records, so they survive the loss of a node, and a leader that omits one is noticed.
 //
-// The pool admits exactly the records that the tally applies. The caller verifies signatures. It is safe for concurrent
-// use.
+// The pool admits exactly the records that the tally applies. The caller verifies signatures. The pool is safe for
+// concurrent use.
 package pool
 
 import (

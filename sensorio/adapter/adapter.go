@@ -1,15 +1,11 @@
-// Package adapter is a source that runs a program kept outside this repository: a nation's own adapter to its own
-// sensors (example/east.py has the rules for its author).
+// Package adapter is a source that runs a nation's own program. example/east.py has the rules for its author.
 //
-//	program's stdout ──▶ messages, cut as the format says ──▶ Read
-//	program's stderr ──▶ the node's log
-//	program's stdin  ◀── "hello 1", then "ack N": the first N messages are in the raw log, synced
+//	stdout  messages, framed as the format requires
+//	stderr  goes to the node's log
+//	stdin   "hello 1", then "ack N" once the first N messages are synced
 //
-// It promises: the program runs in a process group of its own and is killed with it; it is started again, with backoff,
-// when it ends in any way; it gets none of the node's environment; whatever it writes, memory stays bounded; a line is
-// acknowledged only when it survives a power cut. What was not acknowledged when it ends, the program sends again.
-//
-// It does not sandbox the program: it runs as the node's account, and what it says is as good as its source's identity.
+// The program runs in its own process group, without the node's environment, and is restarted with backoff. It must
+// resend unacknowledged messages. It runs under the node's account, without a sandbox.
 package adapter
 
 import (
@@ -82,7 +78,7 @@ func New(cfg Config) *Source {
 	return &Source{cfg: cfg}
 }
 
-// Missing says why the program cannot be started: it is not there, or it is no program.
+// Missing says why the program cannot be started: it is not there, or it is not a program.
 func (s *Source) Missing() error {
 	path := s.cfg.Command[0]
 	if strings.Contains(path, "/") && !filepath.IsAbs(path) {
@@ -244,7 +240,7 @@ func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 func (s *Source) ended(ctx context.Context) error {
 	r := s.run
 	if r.readEr != nil {
-		return fmt.Errorf("what the adapter writes cannot be read on: %w", r.readEr)
+		return fmt.Errorf("the adapter's output cannot be read: %w", r.readEr)
 	}
 	select {
 	case <-r.exited:

@@ -308,7 +308,7 @@ func TestExample(t *testing.T) {
 		return string(b) == fmt.Sprint(len(spool))
 	}
 	if s := h.until(t, fs, cfg, func() bool { return h.count() == 3 && acknowledged() }); s.DeadLetters != 1 {
-		t.Errorf("%d dead letters, want the one that is no reading", s.DeadLetters)
+		t.Errorf("%d dead letters, want the one that is not a reading", s.DeadLetters)
 	}
 	spool += "1700000003 87 268\n"
 	write("east.spool", spool)

@@ -183,7 +183,7 @@ func TestStructure(t *testing.T) {
 	for _, c := range []struct{ name, hex, want string }{
 		{"one plot", "30 0006 80 19c9", ""},
 		{"nothing", "", ""},
-		{"half a head", "30 00", "no data block"},
+		{"half a head", "30 00", "not a data block"},
 		{"a length below its head", "30 0003", "says that it has 3 bytes"},
 		{"a length beyond the message", "30 0007 80 19c9", "says that it has 7 bytes, and 6 are here"},
 		{"no items", "30 0004 00", "I048: byte 3: nothing is in it"},

@@ -44,7 +44,7 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 	}
 	n := int(head[1])<<8 | int(head[2])
 	if n <= blockHead {
-		return sensorio.Piece{}, fmt.Errorf("%w: byte %d: a data block of %d bytes: this is no ASTERIX, or something is lost before it",
+		return sensorio.Piece{}, fmt.Errorf("%w: byte %d: a data block of %d bytes: this is not ASTERIX, or something is lost before it",
 			treaty.ErrMalformed, c.read, n)
 	}
 	b := make([]byte, n)
@@ -56,7 +56,7 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 	return sensorio.Piece{Bytes: b, Read: c.read}, nil
 }
 
-// Sniff says whether a file begins with a data block of a category that is known here, with records as it may have, or
+// Sniff reports whether a file begins with a data block of a category that is known here, with records as it may have, or
 // is a recording of such.
 func Sniff(head []byte) bool {
 	if isFinal(head) {

@@ -107,7 +107,7 @@ func (d *Decoder) record(p *report) (err error) {
 	}
 	tod, ok := p.Get(m.time)
 	if !ok {
-		return fmt.Errorf("/%s is missing: nobody can tell when it was", m.time)
+		return fmt.Errorf("/%s is missing: the record has no time", m.time)
 	}
 	p.d = p.s.detection()
 	p.d.Raw = p.digest
@@ -161,7 +161,7 @@ func resolve(tod int64, received treaty.Time) (treaty.Time, error) {
 	return at, nil
 }
 
-// flag says whether any of some elements is 1.
+// flag reports whether any of some elements is 1.
 func (r *Record) flag(names ...string) bool {
 	for _, n := range names {
 		if v, _ := r.Get(n); v == 1 {
@@ -171,7 +171,7 @@ func (r *Record) flag(names ...string) bool {
 	return false
 }
 
-// pretends lowers the mode of a report that is no real target's. A report can only take REAL away: that is the
+// pretends lowers the mode of a report that is not a real target's. A report can only take REAL away: that is the
 // smallest.
 func (p *report) pretends(is bool, mode treaty.Mode) {
 	if is {

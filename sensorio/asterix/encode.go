@@ -19,7 +19,7 @@ func Encode(number uint8, records ...[]Value) ([]byte, error) {
 		w := writer{values: values}
 		b = w.items(b, c.items, "")
 		if w.err == nil && len(w.values) > 0 {
-			w.err = fmt.Errorf("there is no %s, or it does not come after what stands before it", w.values[0].Name)
+			w.err = fmt.Errorf("there is no %s, or it is out of order", w.values[0].Name)
 		}
 		if w.err == nil && len(values) == 0 {
 			w.err = errors.New("nothing is in it")
@@ -42,7 +42,7 @@ type writer struct {
 	err    error
 }
 
-// within says whether the next value belongs to an item.
+// within reports whether the next value belongs to an item.
 func (w *writer) within(path string) bool {
 	if len(w.values) == 0 {
 		return false

@@ -17,11 +17,11 @@ const finalHead = 8
 
 var finalEnd = []byte{0xa5, 0xa5, 0xa5, 0xa5}
 
-// mayBeFinal says whether what begins so is no data block of a category that is known here: the first is 015, and no
+// mayBeFinal reports whether what begins so is not a data block of a category that is known here: the first is 015, and no
 // datagram that was recorded has 15 times 256 bytes.
 func mayBeFinal(head []byte) bool { return len(head) > 0 && head[0] < 15 }
 
-// isFinal says whether a file begins with such a record.
+// isFinal reports whether a file begins with such a record.
 func isFinal(head []byte) bool {
 	if !mayBeFinal(head) || len(head) < finalHead+blockHead {
 		return false

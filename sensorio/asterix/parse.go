@@ -65,7 +65,7 @@ func Parse(b []byte, skip func(category uint8) bool) (out []Record, err error) {
 // blockSize is the length of the data block that b begins with.
 func blockSize(b []byte) (int, error) {
 	if len(b) < blockHead {
-		return 0, fmt.Errorf("%w: %d bytes are no data block", treaty.ErrMalformed, len(b))
+		return 0, fmt.Errorf("%w: %d bytes are not a data block", treaty.ErrMalformed, len(b))
 	}
 	n := int(b[1])<<8 | int(b[2])
 	if n <= blockHead || n > len(b) {

@@ -82,7 +82,7 @@ func (c *Config) Validate() error {
 	return errors.Join(errs...)
 }
 
-// check says whether reports of the sensor can become detections at all: it tries a status.
+// check reports whether reports of the sensor can become detections at all: it tries a status.
 func (s *Sensor) check() error {
 	d := s.detection()
 	d.Time.Value, d.Status = 1, &treaty.SensorStatus{System: "OK"}
@@ -174,7 +174,7 @@ func (r *Record) source() (Source, bool) {
 func (d *Decoder) sensor(r *Record) (*Sensor, error) {
 	from, ok := r.source()
 	if !ok {
-		return nil, errors.New("/010 is missing: nobody knows who speaks")
+		return nil, errors.New("/010 is missing: the record has no source")
 	}
 	if d.others[from] {
 		return nil, nil

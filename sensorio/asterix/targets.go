@@ -64,7 +64,7 @@ func (p *report) raise(r *treaty.RangeBearing) {
 	})
 }
 
-// doubted says whether a radar takes its own plot back, in I048/030: reflections (1), side lobes (2), echoes of the
+// doubted reports whether a radar takes its own plot back, in I048/030: reflections (1), side lobes (2), echoes of the
 // pulse before (4), angels (5), phantoms (10), birds (19, 20) and wind turbines (23).
 func (p *report) doubted() bool {
 	item, ok := p.find("030")
@@ -73,9 +73,9 @@ func (p *report) doubted() bool {
 	})
 }
 
-const byRadio = "the target tells by radio who it is: set aircraft to have those"
+const byRadio = "the target identifies itself by radio: set aircraft to accept such targets"
 
-// aircraft says whether a target that tells who it is shall be reported.
+// aircraft reports whether a target that tells who it is shall be reported.
 func (p *report) aircraft(unmanned bool) bool {
 	if p.d.Class = treaty.ClassAircraft; unmanned {
 		p.d.Class = treaty.ClassUAV
@@ -131,7 +131,7 @@ func (p *report) incs() error {
 		at.HAEmm = gh * 10
 		correlation := metres("600/HPP/COSDHPXY", 1./128)
 		if correlation == -1 {
-			return errors.New("/600/HPP: a correlation of -1 is none: the place would be a line")
+			return errors.New("/600/HPP: a correlation of -1 is invalid: the place would be a line")
 		}
 		return p.add(p.place(at, metres("600/HPP/SDHPX", 0.25), metres("600/HPP/SDHPY", 0.25), correlation))
 	}

@@ -8,7 +8,7 @@ type Value struct {
 	Number int64
 }
 
-// Has says whether the record has an item, such as 040, or a part of one, such as 600/HPP.
+// Has reports whether the record has an item, such as 040, or a part of one, such as 600/HPP.
 func (r *Record) Has(name string) bool {
 	_, ok := r.find(name)
 	return ok

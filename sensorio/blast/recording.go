@@ -35,7 +35,7 @@ const (
 	warm = 5 * time.Second
 )
 
-// stood says whether the station stood at a time where it does now.
+// stood reports whether the station stood at a time where it does now.
 func (s *Station) stood(at treaty.Time) bool {
 	return slices.ContainsFunc(s.epochs, func(c waveform.Channel) bool {
 		return at >= c.From && (c.Until == 0 || at < c.Until)
@@ -46,7 +46,7 @@ func (s *Station) stood(at treaty.Time) bool {
 func (s *Station) Delays(r Rock, b Blast) (waveform.Delays, error) {
 	if b.FarM > farthest {
 		return waveform.Delays{}, fmt.Errorf("the blast was %.0f km off, and nothing is felt over %d km: "+
-			"are latitude and longitude in their places?", b.FarM/1000, farthest/1000)
+			"are latitude and longitude swapped?", b.FarM/1000, farthest/1000)
 	}
 	p, end := b.way(r.P), b.way(r.S)
 	from, to := b.Time.Add(p-most(p)-warm), b.Time.Add(end+most(end)+time.Second)
@@ -57,13 +57,13 @@ func (s *Station) Delays(r Rock, b Blast) (waveform.Delays, error) {
 	return r.Delays(b, s.Onsets)
 }
 
-// Recorded says whether any recording is of the station.
+// Recorded reports whether any recording is of the station.
 func (s *Station) Recorded() bool { return s.came }
 
 // Recordings are files, listened to as a node would.
 type Recordings struct {
 	Stations map[miniseed.SourceID]*Station
-	// Others are the channels in them that are none of the stations'.
+	// Others are the channels in them that are not among the stations'.
 	Others map[string]bool
 	cfg    waveform.Config
 }
@@ -244,5 +244,5 @@ func (f *file) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	return sensorio.Raw{}, nil, ctx.Err()
 }
 
-// OtherNames are the channels that are none of the stations', in order.
+// OtherNames are the channels that are not among the stations', in order.
 func (r *Recordings) OtherNames() []string { return slices.Sorted(maps.Keys(r.Others)) }

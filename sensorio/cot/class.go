@@ -15,7 +15,7 @@ type kind struct {
 }
 
 // kinds are the branches of the type tree (CoTtypes.xml, MITRE public release) that report what happened, or what is
-// there; the longest that fits decides, and no class means that it is no evidence. In a pattern, * stands for one atom,
+// there; the longest that fits decides, and no class means that it is not evidence. In a pattern, * stands for one atom,
 // and lower case is another atom than upper case. A weapon on the ground is NotFiring.
 var kinds = []struct {
 	pattern string
@@ -86,7 +86,7 @@ func kindOf(typ string) (k kind, ok bool) {
 // for an opex that nobody has defined: whatever it means, it is not taken for real.
 //
 // In types, x-... is the exercise branch, and the affiliations j and k (joker, faker) are parts played in an exercise.
-// An s elsewhere is no simulation: a-s is suspect, b-d-s seismic.
+// An s elsewhere is not a simulation: a-s is suspect, b-d-s seismic.
 func modeOf(e *Event, f facts) (m treaty.Mode, ok bool) {
 	opex, _, _ := strings.Cut(e.Opex, "-")
 	switch opex {

@@ -134,7 +134,7 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 		return out, "", err
 	}
 	if s == nil {
-		return out, fmt.Sprintf("uid %q and its parents are none of the stations: list it if it is a sensor of yours",
+		return out, fmt.Sprintf("uid %q and its parents are not among the stations: list it if it is a sensor of yours",
 			e.UID), nil
 	}
 	if k.modality == 0 {

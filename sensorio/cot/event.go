@@ -42,7 +42,7 @@ func bad(format string, args ...any) error {
 // Dropped reports whether the event removes its uid ("drop track"): it is stale at its start.
 func (e *Event) Dropped() bool { return e.Stale <= e.Start }
 
-// Check says whether e is an event: all that event.xsd requires is there, and in bounds.
+// Check reports whether e is an event: all that event.xsd requires is there, and in bounds.
 func (e *Event) Check() error {
 	for _, a := range []struct{ name, s string }{
 		{"uid", e.UID}, {"type", e.Type}, {"how", e.How}, {"opex", e.Opex}, {"qos", e.QoS}, {"access", e.Access},

@@ -103,7 +103,7 @@ func Parse(b []byte) (Event, error) {
 	return ParseProto(b[1+k:])
 }
 
-// Sniff says whether a message begins as an event does: a datagram of TAK, or XML.
+// Sniff reports whether a message begins as an event does: a datagram of TAK, or XML.
 func Sniff(head []byte) bool {
 	if len(head) >= 3 && head[0] == start {
 		return head[1] <= 1 && head[2] == start
@@ -113,7 +113,7 @@ func Sniff(head []byte) bool {
 		bytes.HasPrefix(head, []byte("<?xml")) && bytes.Contains(head, []byte("<event"))
 }
 
-// framed says whether b is exactly one frame of a stream. A datagram's version is 0 or 1, and no message has one byte.
+// framed reports whether b is exactly one frame of a stream. A datagram's version is 0 or 1, and no message has one byte.
 func framed(b []byte) bool {
 	n, k := binary.Uvarint(b[1:])
 	return k > 0 && n == uint64(len(b)-1-k)

@@ -13,11 +13,11 @@ const handSigmaMm = 100_000
 // maxAge is how long after a marker was set it may be sent and still say when something was there.
 const maxAge = 24 * time.Hour
 
-// byHand says whether a person has written the event.
+// byHand reports whether a person has written the event.
 func byHand(e *Event) bool { return e.made("h") }
 
 // between takes what a marker reports for true at some time between its making and its sending: ATAK sends markers
-// again and again, each time with a new start. It says whether that is a time at all; a making that is no time, or is
+// again and again, each time with a new start. It says whether that is a time at all; a making that is not a time, or is
 // later, says nothing.
 func between(t *treaty.TimeQuantity, made string) bool {
 	var from treaty.Time

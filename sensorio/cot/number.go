@@ -11,7 +11,7 @@ import (
 // place on Earth are refused.
 func scaled(name string, v, scale float64) (int64, error) {
 	if math.IsNaN(v) || math.Abs(v) > 1e7 {
-		return 0, bad("%s is no number in range", name)
+		return 0, bad("%s is not a number in range", name)
 	}
 	return int64(math.Round(v * scale)), nil
 }

@@ -89,7 +89,7 @@ func TestMarkers(t *testing.T) {
 func TestPassedOver(t *testing.T) {
 	for _, c := range []struct{ name, old, new, why string }{
 		{"a dropped track", `stale="2026-08-02T05:01:00Z"`, `stale="2026-08-02T05:00:07Z"`, "dropped"},
-		{"somebody else's", `uid="acoustic-7"`, `uid="ANDROID-31"`, "none"},
+		{"somebody else's", `uid="acoustic-7"`, `uid="ANDROID-31"`, "not among the stations"},
 		{"an explosive that was found", `a-u-A-M-F-Q`, `b-d-c-e`, "b-d-c-e"},
 		{"a car of ours", `a-u-A-M-F-Q`, `a-f-G-E-V-C`, "a-f-G-E-V-C"},
 		{"a report", ``, ``, ""},

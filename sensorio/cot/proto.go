@@ -75,7 +75,7 @@ func ParseProto(b []byte) (e Event, err error) {
 	if err := fields(b, func(n int, kind byte, _ uint64, c []byte) error {
 		if n == 2 {
 			if kind != chunk || seen {
-				return bad("cotEvent is no message, or comes twice")
+				return bad("cotEvent is not a message, or comes twice")
 			}
 			event, seen = c, true
 		}
@@ -107,7 +107,7 @@ func parseCotEvent(b []byte) (e Event, err error) {
 		case n == 15:
 			err = fields(c, func(n int, kind byte, _ uint64, c []byte) error {
 				if n == 1 && kind != chunk {
-					return bad("xmlDetail is no text")
+					return bad("xmlDetail is not text")
 				} else if n == 1 {
 					e.Detail = string(c)
 				}

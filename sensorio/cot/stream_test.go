@@ -193,7 +193,7 @@ func TestPingAndGarbage(t *testing.T) {
 	}
 }
 
-// Would catch a mesh datagram, XML or protobuf, that is no event any more when it comes over the wire, and one of
+// Would catch a mesh datagram, XML or protobuf, that is not an event any more when it comes over the wire, and one of
 // somebody who does not speak for the sensor.
 func TestUDP(t *testing.T) {
 	s, err := datagram.New(datagram.Config{

@@ -48,7 +48,7 @@ func (c Config) Validate() error {
 	}
 	for _, p := range c.Peers {
 		if !p.IsValid() {
-			errs = append(errs, fmt.Errorf("peers: %s is no network", p))
+			errs = append(errs, fmt.Errorf("peers: %s is not a network", p))
 		}
 	}
 	if c.MaxSize < 0 || c.MaxSize > MaxSize {
@@ -63,7 +63,7 @@ func (c Config) Validate() error {
 	return errors.Join(errs...)
 }
 
-// allows says whether an address may send.
+// allows reports whether an address may send.
 func (c *Config) allows(a netip.Addr) bool {
 	for _, p := range c.Peers {
 		if p.Contains(a) {

@@ -81,7 +81,7 @@ func loss(t *testing.T, r sensorio.Raw) sensorio.Loss {
 	t.Helper()
 	l, err := sensorio.ParseLoss(r.Bytes)
 	if err != nil || r.MediaType != sensorio.MediaLoss || r.Peer != "" {
-		t.Fatalf("%+v is no loss: %v", r, err)
+		t.Fatalf("%+v is not a loss: %v", r, err)
 	}
 	return l
 }

@@ -132,7 +132,7 @@ func (s *Source) prepare(group bool) error {
 		}
 	}
 	if _, err := dropped(s.conn); err != nil {
-		s.cfg.Log.Warn("what the kernel drops is not known here", slog.Any("error", err))
+		s.cfg.Log.Warn("this system does not report dropped datagrams", slog.Any("error", err))
 	}
 	return nil
 }
@@ -174,7 +174,7 @@ func (s *Source) receive(c *net.UDPConn) {
 	}
 }
 
-// put says whether there was room.
+// put reports whether there was room.
 func (s *Source) put(d datagram) bool {
 	if s.held.Add(int64(len(d.bytes))) <= maxHeld {
 		select {

@@ -1,15 +1,10 @@
-// Package directory is a source that reads files which others put into a folder: downloads, exports, spools.
+// Package directory is a source that reads the files that other programs put into a folder. docs/FORMATS.md says which
+// files it takes.
 //
-// It promises: a file is taken when it is whole (its size and time stay the same from one look to the next, or it
-// appears by a rename); every message of it reaches the intake; what was acknowledged is remembered on disk, so that a
-// restart, a file that grows, and one that is written anew with rows that came before bring only what is new. It
-// changes nothing in the folder unless it is told to move what is done.
-//
-// Between the raw log's sync and this memory's (at most maxUnsynced messages) a power cut leaves messages in doubt:
-// they are read again, and the intake recognises them for its own time of memory. The memory holds the newest maxKnown
-// messages: a file with more of them, interrupted, is begun again from its first.
-//
-// It does not follow links, look into sub-folders, or read names that begin with a dot or end in .tmp or .part.
+// Acknowledged messages are recorded on disk, so a restart or a rewritten file brings only new messages. After a power
+// cut, up to maxUnsynced messages are read again, and the intake drops them as duplicates. The record holds the newest
+// maxKnown messages; a longer file that was interrupted is read again from its start. The folder is changed only if
+// processed files are to be moved.
 package directory
 
 import (
@@ -235,7 +230,7 @@ func (s *Source) settle(r *reading, err error) error {
 		}
 	}
 	if err != nil {
-		s.failed = fmt.Errorf("remember what is done: %w", err)
+		s.failed = fmt.Errorf("remember the list of processed files: %w", err)
 	}
 	return err
 }
@@ -312,7 +307,7 @@ func (s *Source) look() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err := s.memory.sync(); err != nil {
-		return fmt.Errorf("remember what is done: %w", err)
+		return fmt.Errorf("remember the list of processed files: %w", err)
 	}
 	for _, e := range list {
 		name := e.Name()
@@ -344,7 +339,7 @@ func (s *Source) look() error {
 	return nil
 }
 
-// unfinished says whether a name is one that writers give to what is not whole.
+// unfinished reports whether a name is one that writers give to what is not whole.
 func unfinished(name string) bool {
 	return strings.HasPrefix(name, ".") || strings.HasSuffix(name, ".tmp") || strings.HasSuffix(name, ".part")
 }

@@ -47,7 +47,7 @@ func newFolder(t *testing.T, change func(*Config)) *folder {
 	return f
 }
 
-// restart opens the source anew without closing the old one, as after a power cut.
+// restart opens the source again without closing the old one, as after a power cut.
 func (f *folder) restart() {
 	f.t.Helper()
 	f.Source = New(f.cfg)
@@ -91,7 +91,7 @@ func (f *folder) want(got, want string) {
 }
 
 // Would catch a file that is taken twice, one that is taken half written, and rows that are lost when a file grows or
-// is written anew.
+// is written again.
 func TestFiles(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFolder(t, nil)
@@ -311,7 +311,7 @@ func TestMemoryBound(t *testing.T) {
 }
 
 // Would catch a real row that is lost or taken twice on its way through a folder and the intake: the three days as
-// three files, one of them written anew with rows of the day before, over restarts, and with an intake that forgets at
+// three files, one of them written again with rows of the day before, over restarts, and with an intake that forgets at
 // once.
 func TestRealDays(t *testing.T) {
 	rows := realRows(t)

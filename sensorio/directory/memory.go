@@ -21,7 +21,7 @@ import (
 //	m <32 hexadecimal digits>          a message is in the raw log: the first half of its SHA-256
 //	f <size> <time in ns> <"name">     a file is done, as it was then
 //
-// A last line that is torn by a power cut is cut off. The file is written anew when most of it is out of date.
+// A last line that is torn by a power cut is cut off. The file is written again when most of it is out of date.
 type memory struct {
 	path  string
 	f     *os.File
@@ -56,14 +56,14 @@ func openMemory(path string) (*memory, error) {
 	m := &memory{path: path, known: map[key]bool{}, files: map[string]look{}}
 	b, err := durable.ReadFile(path, maxMemory)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("what is done: %w", err)
+		return nil, fmt.Errorf("the list of processed files: %w", err)
 	}
 	whole := bytes.LastIndexByte(b, '\n') + 1
 	n := 0
 	for line := range bytes.Lines(b[:whole]) {
 		n++
 		if err := m.line(string(line[:len(line)-1])); err != nil {
-			return nil, fmt.Errorf("what is done: %s, line %d: %w: the disk has damaged it; without the file all files are read again", path, n, err)
+			return nil, fmt.Errorf("the list of processed files: %s, line %d: %w: the disk has damaged it; without the file all files are read again", path, n, err)
 		}
 	}
 	if m.size = whole; whole < len(b) || whole == 0 || n > 2*(len(m.known)+len(m.files))+1000 {
@@ -78,7 +78,7 @@ func (m *memory) line(text string) error {
 	case "m":
 		var k key
 		if n, err := hex.Decode(k[:], []byte(rest)[:min(len(rest), 32)]); err != nil || n != len(k) || len(rest) != 32 {
-			return fmt.Errorf("%q is no digest", rest)
+			return fmt.Errorf("%q is not a digest", rest)
 		}
 		m.remember(k)
 		return nil
@@ -86,7 +86,7 @@ func (m *memory) line(text string) error {
 		var l look
 		var name string
 		if n, err := fmt.Sscanf(rest, "%d %d %q", &l.size, &l.mod, &name); n != 3 || err != nil {
-			return fmt.Errorf("%q is no file", rest)
+			return fmt.Errorf("%q is not a file", rest)
 		}
 		m.files[name] = l
 		return nil
@@ -136,7 +136,7 @@ func fileLine(name string, l look) string {
 	return fmt.Sprintf("f %d %d %s\n", l.size, l.mod, strconv.QuoteToASCII(name))
 }
 
-// forget drops files that are gone; their lines stay until the file is written anew.
+// forget drops files that are gone; their lines stay until the file is written again.
 func (m *memory) forget(there map[string]look) {
 	for name := range m.files {
 		if _, ok := there[name]; !ok {
@@ -167,7 +167,7 @@ func (m *memory) sync() error {
 	return nil
 }
 
-// rewrite writes the file anew, as a whole or not at all.
+// rewrite writes the file again, as a whole or not at all.
 func (m *memory) rewrite() error {
 	var b []byte
 	for _, k := range m.order[m.head:] {

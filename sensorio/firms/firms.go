@@ -1,20 +1,8 @@
-// Package firms reads NASA FIRMS hot spots: CSV from the area API, the 24 h and 7 d files, the country archives, MODIS
-// and VIIRS, and files that others have clipped from them.
+// Package firms reads NASA FIRMS hot spots from CSV: MODIS and VIIRS, from the area API, the 24 h and 7 d files and the
+// country archives. docs/FORMATS.md has the interpretation.
 //
-// It promises: columns are found by their header's name, in any order; every spelling of times and confidences seen in
-// the wild is read (0112, 112, 01:12, 01:12:00; l, low, 30); a row with a missing, unknown or impossible value is an
-// error that names the column, and the rows around it are read all the same.
-//
-// What a table says of itself:
-//
-//	time    UTC, as all of FIRMS; the middle of its minute; seconds are read
-//	place   the pixel, with its size, in WGS 84
-//	unit    kelvin and megawatts, as all of FIRMS
-//	kind    type: volcanoes and other heat that is always there are no fires
-//
-// What it cannot know it does not claim: a pixel is a place and a minute at which something was hot. One row is never a
-// breach; clouds, overpass times, farming and industry stand between it and the truth. Rows of near-real-time files may
-// be corrected later; the correction is a new detection.
+// It finds columns by name, and accepts the known spellings of times (0112, 112, 01:12) and confidences (l, low, 30). A
+// bad row is an error that names the column, and does not affect other rows.
 package firms
 
 import (

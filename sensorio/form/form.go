@@ -50,7 +50,7 @@ func newHandler(in *sensorio.Intake, line func() []treaty.Position) *handler {
 	return &handler{in, line}
 }
 
-// OwnPage says whether a request comes from nowhere or from a page of the same listener: what a form of ours may send.
+// OwnPage reports whether a request comes from nowhere or from a page of the same listener: what a form of ours may send.
 func OwnPage(r *http.Request) bool {
 	origin, site := r.Header.Get("Origin"), r.Header.Get("Sec-Fetch-Site")
 	return (origin == "" || origin == "http://"+r.Host || origin == "https://"+r.Host) &&

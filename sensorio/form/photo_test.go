@@ -43,7 +43,7 @@ func (d *desk) send(t *testing.T, typed url.Values, name string, photo []byte) (
 	return w.Code, w.Body.String()
 }
 
-// A photo is kept with its report, and the detection's hash binds both. Who may not report, and what is no photo, is
+// A photo is kept with its report, and the detection's hash binds both. Who may not report, and what is not a photo, is
 // refused; who chose none reports without.
 func TestPhoto(t *testing.T) {
 	var photo bytes.Buffer

@@ -116,7 +116,7 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 // Join puts before each packet of a source what it needs from earlier ones, as Cut does; what has it is left as it is.
 func Join(s sensorio.Source) sensorio.Source { return sensorio.Rewrite(s, new(memory).join) }
 
-// Sniff says whether a file begins with a packet.
+// Sniff reports whether a file begins with a packet.
 func Sniff(head []byte) bool {
 	n, err := size(head)
 	return err == nil && n > headerSize+segmentHead && len(head) > headerSize && head[headerSize] > 0 &&

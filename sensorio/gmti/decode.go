@@ -167,7 +167,7 @@ func (c Decoder) pose(lat SA32, lon BA32, altitudeCm int32, sigmaCm uint32) *tre
 }
 
 // dwell makes a detection of each target. They have no native ID: the intake tells what comes twice by its content, and
-// their own numbers (D32.1) may be left out, and begin anew in each dwell.
+// their own numbers (D32.1) may be left out, and begin again in each dwell.
 func (c Decoder) dwell(s *Dwell, job uint32, base treaty.Detection, was *before) (out []treaty.Detection, err error) {
 	if len(s.Targets) == 0 {
 		return nil, nil
@@ -209,7 +209,7 @@ func (c Decoder) dwell(s *Dwell, job uint32, base treaty.Detection, was *before)
 	return out, errors.Join(errs...)
 }
 
-// Simulated says whether a report was made from a simulated object: its class says so, or it names the object.
+// Simulated reports whether a report was made from a simulated object: its class says so, or it names the object.
 func (t *Target) Simulated() bool {
 	return t.Class >= 128 || t.TruthApplication != 0 || t.TruthEntity != 0
 }

@@ -211,7 +211,7 @@ func TestRefusals(t *testing.T) {
 		want   string
 	}{
 		{"no mission", func(p *Packet) { p.Segments = p.Segments[1:] }, "no mission segment"},
-		{"no day", func(p *Packet) { p.Segments[0].(*Mission).Day = 31 }, "day 2026-11-31"},
+		{"no day", func(p *Packet) { p.Segments[0].(*Mission).Day = 31 }, "date 2026-11-31"},
 		{"no platform", func(p *Packet) { p.Platform = "" }, "platform"},
 		{"a flood", func(p *Packet) {
 			dwellOf(p).Targets = make([]Target, treaty.MaxDetections+1)

@@ -30,7 +30,7 @@ const (
 	firstOfTarget            = 33
 )
 
-// Has says whether all of these fields are there.
+// Has reports whether all of these fields are there.
 func (m Mask) Has(fields Mask) bool { return m&fields == fields }
 
 // Dwell is one look of the radar at an area (D2 to D31).
@@ -76,7 +76,7 @@ type Target struct {
 	DeltaLat, DeltaLon int16
 	HeightM            int16 // above the ellipsoid
 	// VelocityCmS is along the line of sight, away from the sensor; WrapCmS is the speed at which the radar's Doppler
-	// begins anew, so that it may be off by a multiple of it.
+	// begins again, so that it may be off by a multiple of it.
 	VelocityCmS  int16
 	WrapCmS      uint16
 	SNRdB        int8

@@ -57,7 +57,7 @@ func (e Exercise) Mode() (treaty.Mode, error) {
 	case OperationSimulated, OperationSynthesized, ExerciseSimulated, ExerciseSynthesized:
 		return treaty.ModeSimulated, nil
 	}
-	return 0, bad("exercise indicator %d is none of 0-2 and 128-130: not taken for real", e)
+	return 0, bad("exercise indicator %d is not one of 0-2 and 128-130: not taken for real", e)
 }
 
 func (h *Header) fields(w *wire, size *uint32) {
@@ -105,7 +105,7 @@ func size(b []byte) (int, error) {
 		return 0, bad("a packet has a header of %d bytes, here are %d", headerSize, len(b))
 	}
 	if v := string(b[:2]); !slices.Contains(versions, v) {
-		return 0, bad("version %q is none of %q: it is another format, or an edition that is not read here", v,
+		return 0, bad("version %q is not one of %q: it is another format, or an edition that is not read here", v,
 			versions)
 	}
 	n := binary.BigEndian.Uint32(b[2:])

@@ -11,7 +11,7 @@ import (
 // (MIL-PRF-89020B, 3.13), which is 18 m.
 const groundSigmaM = 18
 
-// maxSigmaM: what is known no better than to 10 km is no place.
+// maxSigmaM: what is known no better than to 10 km is not a place.
 const maxSigmaM = 10_000
 
 // locate is a target's place. Its errors are of three kinds: along the line of sight, which on the ground is longer by
@@ -26,7 +26,7 @@ func (c Decoder) locate(s *Dwell, t *Target, job *JobDefinition, pose *treaty.Po
 	ground := math.Hypot(e, n)
 	far := math.Hypot(ground, u)
 	if ground < far/20 || far < 1 {
-		return nil, bad("it is right below the radar, where a range tells no place")
+		return nil, bad("it is right below the radar, where a range gives no position")
 	}
 	slant, cross := c.SlantSigmaM, c.CrossSigmaDeg*math.Pi/180*far
 	if job != nil && job.SlantCm != 0 && job.SlantCm != 0xffff {

@@ -28,7 +28,7 @@ func (m *Mission) fields(w *wire) error {
 func (m *Mission) Time(ms uint32) (treaty.Time, error) {
 	day := time.Date(int(m.Year), time.Month(m.Month), int(m.Day), 0, 0, 0, 0, time.UTC)
 	if m.Year < 1990 || m.Year > 2200 || day.Month() != time.Month(m.Month) || day.Day() != int(m.Day) {
-		return 0, bad("the mission's day %d-%d-%d is none: correct the platform's mission plan", m.Year, m.Month, m.Day)
+		return 0, bad("the mission's date %d-%d-%d is invalid: correct the platform's mission plan", m.Year, m.Month, m.Day)
 	}
 	return treaty.TimeOf(day).Add(time.Duration(ms) * time.Millisecond), nil
 }

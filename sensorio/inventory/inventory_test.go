@@ -93,7 +93,7 @@ func TestRefused(t *testing.T) {
 		one("hight: 3"):          "unknown here",
 		"sensors: [{sensor: s}]": "give lat, lon",
 		one("hears: 9km"):        "", one("hears: 800m"): "",
-		one("hears: 9"):                                                   "is no length",
+		one("hears: 9"):                                                   "is not a length",
 		one("hears: 9m"):                                                  "how far it hears a howitzer",
 		one("hears: 900km"):                                               "how far it hears a howitzer",
 		one("hears: 0km"):                                                 "how far it hears a howitzer",

@@ -119,5 +119,5 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 	return sensorio.Piece{Bytes: c.before.join(b), Read: c.file.n}, nil
 }
 
-// Sniff says whether a file begins with a set or with packets of a transport stream.
+// Sniff reports whether a file begins with a set or with packets of a transport stream.
 func Sniff(head []byte) bool { return bytes.HasPrefix(head, key) || isTransport(head) }

@@ -173,7 +173,7 @@ const seaLevel = "MSL"
 func (s Set) time(before Set) (at treaty.Time, late time.Duration, err error) {
 	b := s.Bytes(TimeStamp)
 	if b == nil {
-		return 0, 0, bad("item 2 is missing: without a time it is no measurement")
+		return 0, 0, bad("item 2 is missing: without a time it is not a measurement")
 	}
 	var leap, off int64
 	if b := s.or(before, LeapSeconds); len(b) <= 4 {
@@ -185,7 +185,7 @@ func (s Set) time(before Set) (at treaty.Time, late time.Duration, err error) {
 	const most = 1 << 52 // microseconds: the year 2112
 	us := raw(b, false)
 	if us <= 0 || us > most || leap < -100 || leap > 100 || off < -most || off > most || us+off <= 0 || us+off > most {
-		return 0, 0, bad("%d microseconds since 1970, corrected by %d, and %d leap seconds are no time", us, off, leap)
+		return 0, 0, bad("%d microseconds since 1970, corrected by %d, and %d leap seconds are not a time", us, off, leap)
 	}
 	late = time.Duration(leap)*time.Second + time.Duration(off)*time.Microsecond
 	return treaty.Time(us * 1000).Add(late), late, nil

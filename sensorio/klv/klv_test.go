@@ -310,9 +310,9 @@ func TestRefusals(t *testing.T) {
 		"an item twice":         {look(Number(SensorLatitude, 49)), "comes twice"},
 		"a short latitude":      {Set{look()[0], {SensorLatitude, []byte{1, 2}}}, "has 2 bytes"},
 		"too many items":        {many, "more than 1024 items"},
-		"a time before 1970":    {append(Set{whole(TimeStamp, -1)}, look()[1:]...), "are no time"},
-		"a time far off":        {append(Set{whole(TimeStamp, 1<<53)}, look()[1:]...), "are no time"},
-		"a minute of leap time": {look(Item{LeapSeconds, []byte{0, 200}}), "are no time"},
+		"a time before 1970":    {append(Set{whole(TimeStamp, -1)}, look()[1:]...), "are not a time"},
+		"a time far off":        {append(Set{whole(TimeStamp, 1<<53)}, look()[1:]...), "are not a time"},
+		"a minute of leap time": {look(Item{LeapSeconds, []byte{0, 200}}), "are not a time"},
 	} {
 		if ds, err := decoder().Decode(sensorio.Raw{Bytes: Append(nil, c.s)}); !errors.Is(err, treaty.ErrMalformed) || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v %v", name, ds, err)

@@ -140,7 +140,7 @@ func (t *transport) section(pid uint16, starts bool, data []byte) {
 	}
 }
 
-// isKLV says whether a stream of this type and with these descriptors is KLV: metadata in PES packets (0x15), or
+// isKLV reports whether a stream of this type and with these descriptors is KLV: metadata in PES packets (0x15), or
 // private data (6) with a registration descriptor (5) of KLVA (ST 1402, 7). Web video has timed ID3 tags in streams of
 // type 0x15.
 func isKLV(kind byte, descriptors []byte) bool {

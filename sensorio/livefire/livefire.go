@@ -1,25 +1,17 @@
-// Package livefire replays recordings of a live-fire test: pulses that real acoustic sensors reported, the surveyed
-// place of the shooter, and the weather, in local metres.
+// Package livefire replays the recordings of a live-fire test: the pulses of real acoustic sensors, the shooter's
+// surveyed position, and the weather.
 //
-// A folder holds test_NNN.allpulses.json, .survey.json, .weather.json and .nlos-tuples.json (a human's labels of which
-// pulse belongs to which shot: for measuring results, never given to the network). Load reads one such folder or a
-// folder of them.
+// A test's folder holds test_NNN.allpulses.json, .survey.json, .weather.json and .nlos-tuples.json. The last has the
+// publisher's labels, which serve only for scoring. Load reads one such folder, or a folder of them.
 //
-// What becomes of a pulse, and why:
+//   - Every pulse has mode REPLAY, class SHOT and an unknown phase. Its confidence rises from 0.05 at 3 dB to 0.9 at 20
+//     dB, because most weak pulses are clutter.
+//   - The time's sigma is 1 ms, for rounding and the sensor's clock.
+//   - Heights keep their differences, since the local origin's height is arbitrary.
+//   - The weather becomes one status for each sensor. The wind speed has no unit in the files, and is taken as m/s. It
+//     was measured at a distant airport, so its direction has a sigma of 30 degrees.
 //
-//   - Mode REPLAY, always. Class SHOT with a confidence that rises with the signal to noise ratio from 0.05 at 3 dB to
-//     0.9 at 20 dB: the devices report any impulsive sound and mean gunshots by it, and most weak pulses are clutter. Phase
-//     unknown: they do not say which wave they heard.
-//   - Time sigma 1 ms: rounding to 1 ms (0.29 ms, uniform) and up to a millisecond of the sensor's clock. What walls
-//     and wind do to the path is the solver's business.
-//   - Heights keep their differences: the local origin's height is arbitrary, so z of the Placement's origin becomes
-//     the anchor's height.
-//   - Weather becomes one SensorStatus per sensor, a second before its test: the folders give degrees Celsius, and a
-//     wind speed without a unit that is taken for m/s from true north (it is 0 in all files seen). It was measured at an
-//     airport kilometres away, so the wind's direction carries 30 degrees of uncertainty.
-//
-// It promises that local distances keep to 1e-7 degree (11 mm) when laid on the ellipsoid, and that the same sensors go
-// to the same nations every time. It does not judge, filter or use the labels.
+// Local distances are preserved to 11 mm, and the same sensors always go to the same nations.
 package livefire
 
 import (

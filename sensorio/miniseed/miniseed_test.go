@@ -267,7 +267,7 @@ func TestWriteRefusals(t *testing.T) {
 	h := header(Steim2, 3)
 	h.Extra = json.RawMessage(`{"a":`)
 	if _, _, err := Append3(nil, h, Samples{Ints: []int32{1}}, 64); err == nil {
-		t.Error("extra headers that are no JSON were written")
+		t.Error("extra headers that are not JSON were written")
 	}
 	if _, _, err := Append3(nil, header(Steim2, 3), Samples{Ints: []int32{1}}, MaxRecord); err == nil {
 		t.Error("a record over MaxRecord was written")

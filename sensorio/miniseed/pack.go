@@ -149,7 +149,7 @@ func (e Encoding) width() int {
 	return 4
 }
 
-// check says whether the samples are of the encoding's kind.
+// check reports whether the samples are of the encoding's kind.
 func (s Samples) check(e Encoding) error {
 	var have int
 	switch e {

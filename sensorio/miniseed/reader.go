@@ -85,7 +85,7 @@ func (r *Reader) skip(n int) error {
 // version 3 have any length.
 func (r *Reader) seek() error {
 	if r.vain > maxVain+2*r.n {
-		return fmt.Errorf("%w: miniSEED: too much of it is none: the rest from byte %d is not read",
+		return fmt.Errorf("%w: miniSEED: too much of the data is invalid: the rest from byte %d is not read",
 			treaty.ErrMalformed, r.n)
 	}
 	for from := 1; ; from = 0 {
@@ -106,7 +106,7 @@ func (r *Reader) seek() error {
 	}
 }
 
-// Begins says whether b, of 48 bytes or more, begins like a record: its first bytes and its time of day are possible.
+// Begins reports whether b, of 48 bytes or more, begins like a record: its first bytes and its time of day are possible.
 func Begins(b []byte) bool {
 	if len(b) < header2 {
 		return false

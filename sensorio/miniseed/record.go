@@ -189,7 +189,7 @@ func (r *Record) Decode(s *Samples) error {
 	return nil
 }
 
-// checkPayload says whether the samples can lie in n bytes.
+// checkPayload reports whether the samples can lie in n bytes.
 func (h *Header) checkPayload(n int) error {
 	if h.Samples == 0 {
 		return nil
@@ -208,7 +208,7 @@ func (e Encoding) known() bool {
 	return e == Text || e == Int16 || e == Int32 || e == Float32 || e == Float64 || e == Steim1 || e == Steim2
 }
 
-// maxRate bounds sample rates, Hz: one beyond a sample each picosecond is no rate.
+// maxRate bounds sample rates, Hz: one beyond a sample each picosecond is not a rate.
 const maxRate = 1e12
 
 func malformed(format string, args ...any) error {

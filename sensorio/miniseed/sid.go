@@ -41,7 +41,7 @@ func ParseSourceID(s string) (SourceID, error) {
 	return id, id.Check()
 }
 
-// Check says whether the codes are made of A to Z, 0 to 9 and, in station and location, '-'. Band, source and subsource
+// Check reports whether the codes are made of A to Z, 0 to 9 and, in station and location, '-'. Band, source and subsource
 // may be lower case, as vendors use it. An empty network or station is taken: recordings without them exist, and a
 // channel must be told from another by what else binds it.
 func (id SourceID) Check() error {

@@ -54,7 +54,7 @@ func parse2(b []byte) (Record, error) {
 		}
 	}
 	if q := r.Quality; q != 'D' && q != 'R' && q != 'Q' && q != 'M' {
-		return Record{}, malformed("quality indicator %q is none of D, R, Q, M", q)
+		return Record{}, malformed("quality indicator %q is not one of D, R, Q, M", q)
 	}
 	var err error
 	if r.Source, err = SEED(padded(b[18:20]), padded(b[8:13]), padded(b[13:15]), padded(b[15:18])); err != nil {
@@ -70,7 +70,7 @@ func parse2(b []byte) (Record, error) {
 	return r.body2(b, order)
 }
 
-// numbered says whether b begins as a version 2 record does: with six digits, or what stands for them.
+// numbered reports whether b begins as a version 2 record does: with six digits, or what stands for them.
 func numbered(b []byte) bool {
 	for _, c := range b[:6] {
 		if !(c >= '0' && c <= '9' || c == ' ' || c == 0) {

@@ -112,7 +112,7 @@ func (f Format2) head(b []byte, order binary.ByteOrder, h Header, exp int, exact
 	}
 }
 
-// check2 says whether version 2 can hold the header.
+// check2 reports whether version 2 can hold the header.
 func (h *Header) check2() error {
 	if err := h.Source.Check(); err != nil {
 		return err
@@ -122,11 +122,11 @@ func (h *Header) check2() error {
 	case id.Channel() == "" || len(id.Network) > 2 || len(id.Station) > 5 || len(id.Location) > 2:
 		return malformed("the codes of %s do not fit version 2: 2, 5, 2 and three times 1 characters", id)
 	case h.Quality != 'D' && h.Quality != 'R' && h.Quality != 'Q' && h.Quality != 'M':
-		return malformed("quality indicator %q is none of D, R, Q, M", h.Quality)
+		return malformed("quality indicator %q is not one of D, R, Q, M", h.Quality)
 	case h.Sequence > 999_999:
 		return malformed("sequence number %d, at most 999999", h.Sequence)
 	case h.Start%1000 != 0:
-		return malformed("the start is no whole microsecond: version 2 cannot say more, round it")
+		return malformed("the start is not a whole microsecond: version 2 cannot say more, round it")
 	case !(h.Rate >= 0 && h.Rate <= maxRate):
 		return malformed("rate %v Hz", h.Rate)
 	case h.TimingQuality < NoQuality || h.TimingQuality > 100:

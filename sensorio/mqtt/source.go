@@ -18,7 +18,7 @@ import (
 
 const (
 	patience = 10 * time.Second // for connecting, and for each answer of the broker
-	// ackEvery is how often acknowledgements go out, in order; with 1,000 in flight that is no limit below 200,000 a
+	// ackEvery is how often acknowledgements go out, in order; with 1,000 in flight that is not a limit below 200,000 a
 	// second.
 	ackEvery = 5 * time.Millisecond
 	// ready bounds the messages between the library and Read. Those of QoS 0 are dropped when it is full: nothing can
@@ -107,7 +107,7 @@ func (s *Source) Connect(ctx context.Context) error {
 	return s.subscribe(ctx, c)
 }
 
-// Resumed says whether the broker has kept for us what was published since the connection before; of the goroutine that
+// Resumed reports whether the broker has kept for us what was published since the connection before; of the goroutine that
 // calls Connect.
 func (s *Source) Resumed() bool { return s.kept }
 

@@ -8,7 +8,7 @@ import (
 	"truceline/treaty"
 )
 
-// Encode writes one line, without its newline. Decode reads the same detection back. It refuses what is no valid
+// Encode writes one line, without its newline. Decode reads the same detection back. It refuses what is not a valid
 // detection and what has no such form: a time outside the years 1971 to 2200, a temperature without HaveTemp, more than
 // 2^32 lost.
 func Encode(d *treaty.Detection) ([]byte, error) {

@@ -267,7 +267,7 @@ func (c Decoder) pose(r row) (p treaty.Pose, err error) {
 	}
 	if r["coordinates"] != "" {
 		if r["lat"] != "" || r["lon"] != "" {
-			return p, errors.New("it stands there twice: under lat and lon, and under coordinates")
+			return p, errors.New("the position is given twice: under lat and lon, and under coordinates")
 		}
 		at, err := spotOf(r["coordinates"])
 		p.Position, p.SigmaMm = at.Position, at.sigmaMm(p.SigmaMm)
@@ -286,7 +286,7 @@ func (c Decoder) pose(r row) (p treaty.Pose, err error) {
 	return p, err
 }
 
-// CheckOffset refuses what is no offset from UTC; "" is none.
+// CheckOffset refuses what is not an offset from UTC; "" is none.
 func CheckOffset(s string) error {
 	_, err := localtime.Read(s, "")
 	return err

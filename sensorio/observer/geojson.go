@@ -35,7 +35,7 @@ func (g *geometry) point() []yaml.Node {
 		return g.Coordinates
 	}
 	var at []yaml.Node
-	_ = g.Coordinates[0].Decode(&at) // what is no list has no point
+	_ = g.Coordinates[0].Decode(&at) // what is not a list has no point
 	return at
 }
 
@@ -104,7 +104,7 @@ func features(b []byte) (out []entry, err error) {
 			case !ok:
 				bad("property %q is unknown: put what it says under text, or leave it out", name)
 			case v.Kind != yaml.ScalarNode:
-				bad("property %q is no text and no number", name)
+				bad("property %q is neither text nor a number", name)
 			case e.row[c] != "":
 				bad("%q comes twice", c)
 			default:

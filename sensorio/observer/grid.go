@@ -44,7 +44,7 @@ func gridSpot(s string) (p spot, is bool, err error) {
 	return p, false, nil
 }
 
-// inBand says whether a latitude is in a band. The last one goes up to 84 degrees. A square may lie over a band's edge.
+// inBand reports whether a latitude is in a band. The last one goes up to 84 degrees. A square may lie over a band's edge.
 func inBand(lat float64, band string, over float64) bool {
 	south := float64(strings.Index(bands, band)*8 - 80)
 	north := south + 8
@@ -54,7 +54,7 @@ func inBand(lat float64, band string, over float64) bool {
 	return lat >= south-over && lat <= north+over
 }
 
-// inZone says whether a longitude can be of a zone: Norway and Svalbard have wider ones.
+// inZone reports whether a longitude can be of a zone: Norway and Svalbard have wider ones.
 func inZone(lon float64, zone int, band string) bool {
 	off := math.Abs(math.Mod(lon-float64(zone*6-183)+540, 360) - 180)
 	return off < 3.5 || (band == "V" || band == "X") && off < 9

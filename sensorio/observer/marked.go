@@ -28,10 +28,10 @@ func (r Rows) Check() error {
 // strike begins the element of a font that strikes out.
 var strike = []byte("strike")
 
-// canStrike says whether anything in a part of a workbook may be struck out.
+// canStrike reports whether anything in a part of a workbook may be struck out.
 func canStrike(part []byte) bool { return bytes.Contains(part, strike) }
 
-// unseen says whether a row of the sheet, from 1, is to be left out, or why that must be asked.
+// unseen reports whether a row of the sheet, from 1, is to be left out, or why that must be asked.
 func (s sheet) unseen(row int) (skip bool, err error) {
 	visible, err := s.f.GetRowVisible(s.name, row)
 	if err != nil || visible || s.Hidden == ReadRows {
@@ -44,7 +44,7 @@ func (s sheet) unseen(row int) (skip bool, err error) {
 	return true, nil
 }
 
-// struckOut says whether a cell is: all of it, or a part, as in a text that was mended.
+// struckOut reports whether a cell is: all of it, or a part, as in a text that was repaired.
 func (s sheet) struckOut(cell string) (all, part bool, err error) {
 	if !s.strikes || s.Struck == ReadRows {
 		return false, false, nil

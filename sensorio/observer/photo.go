@@ -64,7 +64,7 @@ func KeptPhoto(b []byte) ([]byte, error) {
 	c, kind, err := image.DecodeConfig(bytes.NewReader(b))
 	switch {
 	case err != nil:
-		return nil, errors.New("the photo is no JPEG and no PNG: let the phone save it as JPEG")
+		return nil, errors.New("the photo is neither JPEG nor PNG: let the phone save it as JPEG")
 	case len(b) <= keptPhoto:
 		return b, nil
 	case kind != "jpeg":

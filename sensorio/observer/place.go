@@ -69,7 +69,7 @@ func spotOf(s string) (p spot, err error) {
 		}
 		return spotAt(lat, lon)
 	}
-	return p, fmt.Errorf("%q is no place: write latitude and longitude, such as 48.0123, 37.8015 or 48°00'44\"N 37°48'05\"E, or a grid reference, such as 37U DP 10619 18362", s)
+	return p, fmt.Errorf("%q is not a place: write latitude and longitude, such as 48.0123, 37.8015 or 48°00'44\"N 37°48'05\"E, or a grid reference, such as 37U DP 10619 18362", s)
 }
 
 // spotAt reads a latitude and a longitude.
@@ -104,14 +104,14 @@ func degreesE7(s, letters string) (v int64, widthMm float64, err error) {
 	case side == "O":
 		return 0, 0, fmt.Errorf("%q: O is east in German and west in French and Spanish: write E or W", s)
 	case len(side) != 1 || !strings.ContainsAny(side, "NSEW"):
-		return 0, 0, fmt.Errorf("%q are no decimal degrees, such as 48.0123, and no degrees and minutes, such as 48°00.7'N", s)
+		return 0, 0, fmt.Errorf("%q are not decimal degrees, such as 48.0123, or degrees and minutes, such as 48°00.7'N", s)
 	case !strings.Contains(letters, side):
 		return 0, 0, fmt.Errorf("%q is the other coordinate: latitude is north or south, longitude east or west", s)
 	}
 	text = strings.TrimSpace(strings.TrimPrefix(strings.TrimSuffix(text, side), side))
 	m := angular.FindStringSubmatch(text)
 	if m == nil || m[3] != "" && m[4] != "" || m[5] != "" && m[6] != "" || side != "" && m[1] != "" {
-		return 0, 0, fmt.Errorf("%q are no decimal degrees, such as 48.0123, and no degrees and minutes, such as 48°00.7'N", s)
+		return 0, 0, fmt.Errorf("%q are not decimal degrees, such as 48.0123, or degrees and minutes, such as 48°00.7'N", s)
 	}
 	degrees, _ := ndjson.Decimal(m[2]+"."+m[3]+"0", 7)
 	minutes, _ := ndjson.Decimal("0"+m[4]+"."+m[5]+"0", 7)

@@ -111,8 +111,8 @@ func TestHours(t *testing.T) {
 		{"2018-09-07", "22:00-04:00", "", "-05:00", "may be an interval"},
 		{"2018-09-07", "22:00-03:00", "", "Z", "may be an interval"},
 		{"2018-09-07", "22:00-03:00", "", "", "without its offset"},
-		{"2018-09-07", "10.25", "", "Z", "is no time"},
-		{"2018-09-07", "2560", "", "Z", "is no time"},
+		{"2018-09-07", "10.25", "", "Z", "is not a time"},
+		{"2018-09-07", "2560", "", "Z", "is not a time"},
 	} {
 		d := decoder
 		d.Offset = c.offset
@@ -172,9 +172,9 @@ func TestPlaces(t *testing.T) {
 		}
 	}
 	for s, want := range map[string]string{
-		"": "is no place", "48.0123": "is no place", "48 37": "is no place", "48,0123,37,8015": "is no place",
-		"the mill": "is no place", "48.5N 37.8N": "other coordinate",
-		"48°61'N 37°48'E": "60 minutes", "98.1,37": "latitude", "48.5°30'N 37°48'E": "no decimal degrees",
+		"": "is not a place", "48.0123": "is not a place", "48 37": "is not a place", "48,0123,37,8015": "is not a place",
+		"the mill": "is not a place", "48.5N 37.8N": "other coordinate",
+		"48°61'N 37°48'E": "60 minutes", "98.1,37": "latitude", "48.5°30'N 37°48'E": "not decimal degrees",
 		"18S UJ 2348 064":  "digits",
 		"18S AA 2348 0647": "no square", "18S UJ 234 06470": "digits", "18T UJ 23480 06470": "does not lie in",
 		"18S 323480 4306470": "southern hemisphere",
@@ -186,7 +186,7 @@ func TestPlaces(t *testing.T) {
 	}
 	for s, want := range map[string]string{
 		"37.8E": "other coordinate", "37.8O": "O is east in German",
-		"-48S": "no decimal degrees",
+		"-48S": "not decimal degrees",
 	} {
 		if _, _, err := degreesE7(s, "NS"); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("latitude %q: %v, want %q", s, err, want)

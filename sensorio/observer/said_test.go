@@ -95,7 +95,7 @@ func TestDaysInWorkbooks(t *testing.T) {
 		"ISO date and time": {iso("2018-09-07", "10:25:00"), "2018-09-07T07:25:30Z"},
 		"half past midnight": {
 			at(day, formatted{1.0208333333333333, "[h]:mm:ss"}),
-			"what was after midnight has the next day's date",
+			"after midnight, use the next day's date",
 		},
 		"a day in the time": {at(day, formatted{43350.43402777778, "h:mm"}), "2018-09-07T07:25:30Z"},
 		"another day in it": {

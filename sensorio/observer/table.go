@@ -78,7 +78,7 @@ func (r row) set(columns []string, k int, text string) error {
 	switch {
 	case text == "":
 	case k >= len(columns) || columns[k] == "":
-		return fmt.Errorf("%q stands under no column", text)
+		return fmt.Errorf("%q has no column heading", text)
 	case columns[k] != numberOfRow:
 		r[columns[k]] = text
 	}
@@ -170,7 +170,7 @@ type cutter struct {
 	table   *textio.Table
 	rows    counting
 	columns []string
-	err     error // of a file that is no table
+	err     error // of a file that is not a table
 }
 
 // Cut cuts a table into rows under its header; a workbook and GeoJSON are one message each.
@@ -227,7 +227,7 @@ func Message(cells map[string]string) []byte {
 	return b.Bytes()
 }
 
-// Sniff says whether a file that begins with head looks like reports: a table with a column of who or how it was
+// Sniff reports whether a file that begins with head looks like reports: a table with a column of who or how it was
 // observed.
 func Sniff(head []byte) bool {
 	if bytes.HasPrefix(head, zipMagic) {
@@ -237,7 +237,7 @@ func Sniff(head []byte) bool {
 	if isJSON(head) {
 		return bytes.Contains(head, []byte(`"FeatureCollection"`))
 	}
-	// To look for a header takes long: not in the thousands of datagrams of a capture that are no text.
+	// To look for a header takes long: not in the thousands of datagrams of a capture that are not text.
 	if first, _, _ := bytes.Cut(head, []byte{'\n'}); bytes.ContainsFunc(first, isBinary) {
 		return false
 	}

@@ -26,7 +26,7 @@ func day(s string) (time.Time, error) {
 			return t, nil
 		}
 	}
-	return time.Time{}, fmt.Errorf("%q is no date, or its day may be its month: write it as 2018-09-07 or 07.09.2018",
+	return time.Time{}, fmt.Errorf("%q is not a date, or its day may be its month: write it as 2018-09-07 or 07.09.2018",
 		s)
 }
 
@@ -50,10 +50,10 @@ func clock(s string) (at, width time.Duration, err error) {
 		}
 	}
 	if strings.HasPrefix(s, "24") {
-		return 0, 0, fmt.Errorf("%q is no time: "+
-			"what was after midnight has the next day's date, and a time such as 00:30", s)
+		return 0, 0, fmt.Errorf("%q is not a time: "+
+			"after midnight, use the next day's date and a time such as 00:30", s)
 	}
-	return 0, 0, fmt.Errorf("%q is no time: write it as 10:25, 10:25:30 or 10:25-11:00", s)
+	return 0, 0, fmt.Errorf("%q is not a time: write it as 10:25, 10:25:30 or 10:25-11:00", s)
 }
 
 var (

@@ -64,7 +64,7 @@ func direction(s string) (*treaty.Angle, error) {
 		}
 		i, ok := wind(word)
 		if !ok {
-			return nil, fmt.Errorf("%q is none of the 16 winds (N, NNE, north-east ...) and no number of degrees", word)
+			return nil, fmt.Errorf("%q is not one of the 16 winds (N, NNE, north-east ...) or a number of degrees", word)
 		}
 		hit[i] = true
 	}
@@ -102,7 +102,7 @@ func angle(degrees, sigma float64) *treaty.Angle {
 	}
 }
 
-// unknownWord says whether a cell says that nothing is known.
+// unknownWord reports whether a cell says that nothing is known.
 func unknownWord(s string) bool {
 	switch strings.ToLower(s) {
 	case "n/k", "nk", "n/a", "-", "unknown", "undetermined", "not known":
@@ -200,7 +200,7 @@ func distance(s string) (lo, hi int64, err error) {
 		"kilometers": 1e6, "м": 1e3, "км": 1e6,
 	}[r.rest]
 	if err != nil || unit == 0 || r.atLeast || r.hi == 0 {
-		return 0, 0, fmt.Errorf("%q is no distance: write it as 500 m, about 500 m, 5-6 km", s)
+		return 0, 0, fmt.Errorf("%q is not a distance: write it as 500 m, about 500 m, 5-6 km", s)
 	}
 	if unit == 1e3 && thousands.MatchString(s) { // as kilometres only one of the two can be heard
 		return 0, 0, fmt.Errorf("%q may be metres or thousands of them: write it as 1500 m or 1.5 km", s)
@@ -240,7 +240,7 @@ func count(s string) (lo, hi uint32, err error) {
 	r, err := quantity(s)
 	if err != nil || r.rest != "" || thousands.MatchString(s) || r.lo != math.Trunc(r.lo) || r.hi != math.Trunc(r.hi) ||
 		r.hi < 1 || r.hi > maxCount {
-		return 0, 0, fmt.Errorf("%q is no count: write it as 15, about 15, 10-15, at least 15 (at most %d)", s,
+		return 0, 0, fmt.Errorf("%q is not a count: write it as 15, about 15, 10-15, at least 15 (at most %d)", s,
 			maxCount)
 	}
 	a, b := r.lo, r.hi

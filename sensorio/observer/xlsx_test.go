@@ -109,7 +109,7 @@ func TestWorkbook(t *testing.T) {
 			"Other!C5": "2018-09-07", "Other!D5": "10:25",
 		}, good + " 2: 48.6903 10:25 1 - 900000"},
 		"a summary beside": {map[string]any{"Summary!A1": "observer", "Summary!B1": "reports"}, good},
-		"nothing under it": {map[string]any{"M2": "lost"}, `"lost" stands under no column`},
+		"nothing under it": {map[string]any{"M2": "lost"}, `"lost" has no column heading`},
 	} {
 		d := decoder
 		d.Offset = "Z"

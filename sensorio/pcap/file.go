@@ -45,7 +45,7 @@ type frames struct {
 	n     int
 }
 
-// IsCapture says whether a file that begins so is a capture.
+// IsCapture reports whether a file that begins so is a capture.
 func IsCapture(head []byte) bool {
 	_, err := magicOf(head)
 	return err == nil
@@ -56,7 +56,7 @@ const blockSection = 0x0a0d0d0a // reads the same in either order
 // magicOf tells the form of a file; a pcapng section tells its byte order later.
 func magicOf(head []byte) (f frames, err error) {
 	if len(head) < 4 {
-		return f, fmt.Errorf("%w: %d bytes are no capture", treaty.ErrMalformed, len(head))
+		return f, fmt.Errorf("%w: %d bytes are not a capture", treaty.ErrMalformed, len(head))
 	}
 	for _, order := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
 		switch order.Uint32(head) {

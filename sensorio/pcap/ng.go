@@ -59,7 +59,7 @@ func (f *frames) block() (out Frame, err error) {
 	return f.packetBlock(kind, b)
 }
 
-// section begins anew, perhaps in the other byte order.
+// section begins again, perhaps in the other byte order.
 func (f *frames) section(size [4]byte) error {
 	b, err := f.take(4)
 	if err != nil {

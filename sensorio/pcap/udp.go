@@ -18,7 +18,7 @@ type Datagram struct {
 	Payload  []byte // valid until the next one is read
 }
 
-// PacketError is why one packet is no datagram; the next may be one.
+// PacketError is why one packet is not a datagram; the next may be one.
 type PacketError struct {
 	Number int
 	err    error
@@ -195,7 +195,7 @@ func extensions(next byte, b []byte) ([]byte, error) {
 			if len(b) >= 8 {
 				size = 8 + 8*int(b[1])
 			}
-		case 44: // fragment; one that is whole is no fragment (RFC 6946)
+		case 44: // fragment; one that is whole is not a fragment (RFC 6946)
 			if size = 8; len(b) >= 8 && binary.BigEndian.Uint16(b[2:])&^6 != 0 {
 				if b[0] != 17 {
 					return nil, errOther

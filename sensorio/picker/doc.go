@@ -1,17 +1,11 @@
-// Package picker finds onsets in waveforms: when a wave reached a sensor, how sure that is, and from where it came to
-// an array.
+// Package picker finds onsets in waveforms, with their uncertainty and, for an array, their direction.
 //
 //	samples -> band -> energy -> short / long average (trigger) -> AIC (onset) -> Pick
 //	picks or waveforms of an array's elements -> lags -> plane wave -> Direction
 //
-// The trigger is the recursive STA/LTA of Allen (1978) and Withers et al. (1998), the onset the minimum of Akaike's
-// criterion (Maeda 1985), the sigma the spread of what that criterion says is likely, widened for signals that rise
-// slowly.
+// The trigger is the recursive STA/LTA of Allen (1978) and Withers et al. (1998). The onset is the minimum of Akaike's
+// criterion (Maeda 1985), and the sigma is the criterion's spread, widened for slow signals.
 //
-// It promises: bounded memory a channel and bounded work a sample; the same samples give the same picks, in whatever
-// blocks they are pushed; and a sigma that holds: on synthetic onsets of known time, sharp or slow, in white or red
-// noise, at least 68 % of the picks lie within one sigma (TestSigma).
-//
-// It does not say what made the sound, which phase it is, or where the source stands: whoever knows the sensor names
-// the phase, attribution does the rest. Sigma is that of the onset in the samples: the clock's error is to be added.
+// Memory and work are bounded, and the picks do not depend on the block size. At least 68 % of synthetic onsets lie
+// within one sigma (TestSigma). The caller adds the clock's error.
 package picker

@@ -40,7 +40,7 @@ func (q *biquad) step(x float64) float64 {
 	return y
 }
 
-// settle sets the state as if x had stood there for ever, so that an offset is no onset.
+// settle sets the state as if x had stood there for ever, so that an offset is not an onset.
 func (q *biquad) settle(x float64) float64 {
 	y := x * (q.b0 + q.b1 + q.b2) / (1 + q.a1 + q.a2)
 	q.s2 = q.b2*x - q.a2*y

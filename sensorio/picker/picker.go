@@ -27,14 +27,14 @@ type Pick struct {
 
 // Joint says how samples fit to those before them.
 type Joint struct {
-	// Gap is what is missing before the samples; the picker has begun anew.
+	// Gap is what is missing before the samples; the picker has begun again.
 	Gap time.Duration
 	// Repeated is how many of the samples were pushed before; they were not looked at.
 	Repeated int
-	// Bad is how many samples were no numbers, or too large; the picker has begun anew after them.
+	// Bad is how many samples were no numbers, or too large; the picker has begun again after them.
 	Bad int
 	// Flat is how many samples stood still to the last bit, after Config.Before of them had: a dead sensor, or a
-	// recorder that fills a gap. Zeros in a channel far from zero count at once. The picker has begun anew after them.
+	// recorder that fills a gap. Zeros in a channel far from zero count at once. The picker has begun again after them.
 	Flat int
 }
 
@@ -132,7 +132,7 @@ func (p *Picker) Push(at treaty.Time, x []float64, emit func(Pick)) (j Joint) {
 // A zero begins a filled gap if it comes after fillAfter samples, by a step of fillJump times their usual one.
 const fillAfter, fillJump = 16, 20
 
-// begin starts anew with the sample v.
+// begin starts again with the sample v.
 func (p *Picker) begin(at treaty.Time, v float64) {
 	p.high = highPass(p.cfg.Low, p.cfg.Rate)
 	v = p.high.settle(v)

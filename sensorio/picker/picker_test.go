@@ -171,7 +171,7 @@ func TestJoints(t *testing.T) {
 	}
 	loud[5], loud[6] = math.NaN(), math.Inf(1)
 	if j := p.Push(epoch+14e9, loud, count); j.Bad != 2 || n != 0 {
-		t.Errorf("two samples that are no numbers: %+v, %d picks", j, n)
+		t.Errorf("two samples that are not numbers: %+v, %d picks", j, n)
 	}
 	if j := p.Push(epoch+18e9, nil, count); j != (Joint{}) {
 		t.Errorf("no samples: %+v", j)

@@ -35,7 +35,7 @@ const statusEvery = 10 * time.Minute
 
 // Works is a sensor's word, at a time at which its samples came, that it works. last is the turn of its last word, 0
 // for none, and next that of this one; false: it is not time yet, or nobody knows how far it hears. The same turn has
-// the same native id, so a repeat after a lost connection is no second word.
+// the same native id, so a repeat after a lost connection is not a second word.
 func (s Sensor) Works(at, last treaty.Time) (d treaty.Detection, next treaty.Time, due bool) {
 	next = at / treaty.Time(statusEvery)
 	if s.HearsM == 0 || next == last {

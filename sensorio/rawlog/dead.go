@@ -101,7 +101,7 @@ func (l *Log) Redrive(m Letter) error {
 	return l.mark(binary.BigEndian.AppendUint64([]byte{kindResolved}, uint64(m.Position)))
 }
 
-// redriven says whether a letter whose redriving was begun before a crash is in the log already.
+// redriven reports whether a letter whose redriving was begun before a crash is in the log already.
 func (l *Log) redriven(m Letter) (bool, error) {
 	if !m.begun {
 		return false, nil

@@ -1,29 +1,20 @@
-// Package rawlog keeps what sensors sent, byte for byte, before anybody tells the sensor that it arrived.
+// Package rawlog stores sensors' messages byte for byte, before they are acknowledged.
 //
-// It promises: when Append returns nil, the bytes survive a power cut and are read back in the order of their
-// positions; when it returns an error, nothing may be acknowledged. What could not be decoded is kept beside it with
-// the reason (dead letters) until Redrive decodes it. A torn tail, left by a power cut, is cut off at Open: nothing in
-// it was ever acknowledged. Damage elsewhere is reported and read around, never repaired by guessing.
+// When Append returns nil, the message survives a power cut. Undecodable messages are stored as dead letters until
+// Redrive. Open truncates a torn tail, which was never acknowledged. Other damage is reported and skipped.
 //
-// It does not decode, judge or wait for sensors, and it keeps no index: it is read by position, forward.
+// The folder holds:
 //
-// On disk, in one folder:
+//	raw-<base>.seg    messages; base is the position of the first byte, in 16 hexadecimal digits
+//	dead-<base>.seg   dead letters, and marks for the redriven ones
+//	checkpoint        the position up to which messages are sealed, as CBOR with a CRC
 //
-//	raw-<base>.seg    messages        base: position of the file's first byte, 16 hexadecimal digits
-//	dead-<base>.seg   dead letters and marks that one was redriven
-//	checkpoint        how far everything is sealed (CBOR and a CRC), replaced as a whole; Open looks for a torn tail behind it
+// A segment is "TLRAW01\n", the base (8 bytes, big-endian), and frames. A frame is the length (4 bytes, big-endian),
+// the CRC-32C of length and payload, and the payload (frame.go). A position is the base plus the offset.
 //
-// A segment is "TLRAW01\n", the base (8 bytes, big-endian), then frames: length (4 bytes, big-endian), CRC-32C of
-// length and payload (4 bytes), payload (frame.go). A position is base plus offset in the file: it never repeats.
+// Fully sealed segments are removed, oldest first, when the log exceeds Config.MaxBytes or free space is below
+// Config.MinFree. If that is not enough, Append returns ErrBacklog or ErrLow. MaxDeadBytes bounds the dead letters.
 //
-// Retention: segments are removed oldest first when all of them together exceed Config.MaxBytes, or less of the disk is
-// free than Config.MinFree, which is the store's; and only those in which everything is sealed. If that is not enough,
-// Append refuses with ErrBacklog or ErrLow, and the sensors wait. Dead letters have a
-// bound of their own (MaxDeadBytes); beyond it the oldest segment of them is dropped, counted and logged.
-//
-// A failed write or sync is final: after it nobody knows what the disk holds (a second fsync may report success for
-// lost pages), so the log refuses everything until it is opened again. The node stops with that error.
-//
-// Files go through an injected pebble vfs.FS, and only for one reason: its in-memory disk can be crashed at any write
-// (vfs.MemFS.CrashClone), so that the promises above are tested and not believed.
+// After a failed write or sync the log refuses all writes until it is reopened, because a second fsync may report
+// success for lost pages. Files go through a pebble vfs.FS, so that tests can crash the disk at every write.
 package rawlog

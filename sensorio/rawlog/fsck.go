@@ -19,7 +19,7 @@ const StoreName = "raw log"
 // Aside is what a damaged segment's name is followed by, once a repair has cut it: its bytes are kept for people.
 const Aside = ".damaged"
 
-// Mend is the repair of what one Check found.
+// Repair is the repair of what one Check found.
 type Mend struct {
 	fs         vfs.FS
 	dir        string
@@ -94,7 +94,7 @@ func (m *Mend) segments(prefix string, sealed Position, out *fsck.Report, progre
 			Store: StoreName, Key: m.fs.PathBase(l.name(seg.base)),
 			Wrong: fmt.Sprintf("%d bytes from offset %d do not read back; they were acknowledged once", seg.size-good,
 				good),
-			Repair: fmt.Sprintf("cut it there and keep it as it is beside, as *%s; nobody else has these messages: if sensors keep them, send them again", Aside),
+			Repair: fmt.Sprintf("truncate it there and keep the original as *%s; nobody else has these messages: if sensors keep them, send them again", Aside),
 		})
 	}
 	return nil
@@ -109,11 +109,11 @@ func readSegment(fs vfs.FS, name string, size int64) ([]byte, error) {
 	return b, errors.Join(err, f.Close())
 }
 
-// Apply mends. Order, for each file: the damaged one gets its second name, synced; then its whole frames replace it.
+// Apply repairs. Order, for each file: the damaged one gets its second name, synced; then its whole frames replace it.
 func (m *Mend) Apply() error {
 	for _, c := range m.cuts {
 		if err := m.fs.Link(c.name, c.name+Aside); err != nil && !oserror.IsExist(err) {
-			return fmt.Errorf("mend raw log: %w", err)
+			return fmt.Errorf("repair raw log: %w", err)
 		}
 		l := segments{fs: m.fs, dir: m.dir}
 		if err := l.syncDir(); err != nil {
@@ -121,7 +121,7 @@ func (m *Mend) Apply() error {
 		}
 		if c.good <= segmentHead {
 			if err := m.fs.Remove(c.name); err != nil {
-				return fmt.Errorf("mend raw log: %w", err)
+				return fmt.Errorf("repair raw log: %w", err)
 			}
 			continue
 		}
@@ -130,12 +130,12 @@ func (m *Mend) Apply() error {
 			err = vfsfile.Replace(m.fs, m.dir, c.name, b)
 		}
 		if err != nil {
-			return fmt.Errorf("mend raw log: %w", err)
+			return fmt.Errorf("repair raw log: %w", err)
 		}
 	}
 	if m.checkpoint {
 		if err := m.fs.Remove(m.fs.PathJoin(m.dir, "checkpoint")); err != nil {
-			return fmt.Errorf("mend raw log: %w", err)
+			return fmt.Errorf("repair raw log: %w", err)
 		}
 	}
 	if len(m.cuts) == 0 && !m.checkpoint {

@@ -158,7 +158,7 @@ func (l *Log) Append(raws ...Raw) error {
 // before: a write that fails is final.
 func (l *Log) AppendLow(r Raw) error { return l.keep(appendRaw([]byte{kindRaw}, &r)) }
 
-// Spare says whether there is room for that.
+// Spare reports whether there is room for that.
 func (l *Log) Spare() bool {
 	u, err := l.cfg.FS.GetDiskUsage(l.cfg.Dir)
 	return err == nil && u.AvailBytes >= 1<<20
@@ -195,7 +195,7 @@ func (l *Log) room(size int64) error {
 			err := fmt.Errorf("%w: %d bytes are missing in %s beside %d that are left to the node's store", ErrLow,
 				short, l.cfg.Dir, l.cfg.MinFree)
 			if l.lower(true) {
-				l.cfg.Log.Error("what sensors bring is not taken in, they wait; the node goes on otherwise",
+				l.cfg.Log.Error("sensor intake is paused; the rest of the node keeps running",
 					slog.Any("error", err))
 			}
 			return err

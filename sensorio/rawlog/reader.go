@@ -36,7 +36,7 @@ func (f *frames) next() (payload []byte, at, end Position, err error) {
 		}
 		seg := l.files[i]
 		l.mu.Unlock()
-		f.pos = max(f.pos, seg.base+segmentHead) // older segments may be gone; a head is no frame
+		f.pos = max(f.pos, seg.base+segmentHead) // older segments may be gone; a head is not a frame
 		stop := min(seg.end(), limit)
 		if f.pos >= stop {
 			if stop == limit {

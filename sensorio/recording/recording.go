@@ -1,9 +1,6 @@
-// Package recording shows people what a sensor has recorded: sound to listen to, and pictures of it; the trace of a
-// seismic station; an observer's photo.
-//
-// It promises: what it returns is of the message alone, and of the media types named here, so that a page may show it.
-//
-// It does not check that the message is the one that was sealed: treaty.Network.OpenExhibit does.
+// Package recording renders a sensor's message for people: sound with its plots, a seismic trace, or a photo. It
+// returns only the media types named here, so a page can show them safely. treaty.Network.OpenExhibit verifies that the
+// message was sealed.
 package recording
 
 import (

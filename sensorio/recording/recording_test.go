@@ -58,7 +58,7 @@ func bang(t *testing.T) []byte {
 	}
 }
 
-// wellFormed says whether a browser can draw it.
+// wellFormed reports whether a browser can draw it.
 func wellFormed(b []byte) error {
 	for d := xml.NewDecoder(bytes.NewReader(b)); ; {
 		if _, err := d.Token(); errors.Is(err, io.EOF) {

@@ -81,7 +81,7 @@ func Parse(b []byte) (ms []Message, err error) {
 		b = b[3:]
 	}
 	if len(b) == 0 || len(b)%Size != 0 || len(b) > maxMessages*Size {
-		return nil, fmt.Errorf("%w: %d bytes are no Remote ID: 1 to %d messages of %d bytes", treaty.ErrMalformed,
+		return nil, fmt.Errorf("%w: %d bytes are not Remote ID: 1 to %d messages of %d bytes", treaty.ErrMalformed,
 			len(b), maxMessages, Size)
 	}
 	var errs []error

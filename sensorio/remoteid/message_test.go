@@ -217,7 +217,7 @@ func TestRoundTrip(t *testing.T) {
 	}
 }
 
-// Would catch bytes that are no Remote ID and are read as one, and values that a message would change without a word.
+// Would catch bytes that are not Remote ID and are read as one, and values that a message would change without a word.
 func TestRefusals(t *testing.T) {
 	good := published[0].bytes
 	for name, c := range map[string]struct {

@@ -1,9 +1,5 @@
-// Package sac reads seismograms in SAC, the Seismic Analysis Code's format: one evenly sampled channel in a file,
-// versions 6 and 7, of either byte order.
-//
-// It promises: a file is read as a whole or refused; no file takes more memory than its own length allows.
-//
-// It does not read spectra, unevenly sampled series, or the header's words on events and picks.
+// Package sac reads evenly sampled seismograms in SAC, versions 6 and 7, of either byte order. Memory is bounded by the
+// file's length. Spectra and the header's events and picks are not read.
 package sac
 
 import (
@@ -46,7 +42,7 @@ func order(b []byte) binary.ByteOrder {
 	return nil
 }
 
-// Begins says whether a file that begins with head is SAC.
+// Begins reports whether a file that begins with head is SAC.
 func Begins(head []byte) bool { return order(head) != nil }
 
 // Decode reads a file.

@@ -48,7 +48,7 @@ type Node struct {
 	zone string // of UTM, as its registration names it
 }
 
-// Check says whether reports of the node can become detections at all: it tries a status.
+// Check reports whether reports of the node can become detections at all: it tries a status.
 func (n *Node) Check() error {
 	_, d, err := Decoder{map[string]Node{"": *n}}.base("", sensorio.Raw{})
 	if err != nil {
@@ -142,12 +142,12 @@ func (c Decoder) why(m *Message, b []byte) string {
 	_, ours := c.Nodes[id]
 	switch {
 	case !ours && id != "":
-		return fmt.Sprintf("node_id %s is none of the nodes: add it with its place and mode if it is a sensor of yours",
+		return fmt.Sprintf("node_id %s is not one of the nodes: add it with its place and mode if it is a sensor of yours",
 			id)
 	case m.Kind == 0 || m.Status != nil:
 		return ""
 	case m.Detection == nil:
-		return "it is no report: a registration, a task, an alert, or an answer"
+		return "it is not a report: a registration, a task, an alert, or an answer"
 	case m.Detection.lost():
 		return "an object was lost: its place is an old one"
 	case m.Detection.unobserved():

@@ -12,7 +12,7 @@ import (
 // maxParts bounds what repeats in one message: reasons, capabilities, modes, notes.
 const maxParts = 256
 
-// RegistrationAck says whether a registration is accepted.
+// RegistrationAck reports whether a registration is accepted.
 type RegistrationAck struct {
 	Accepted bool
 	Reasons  []string

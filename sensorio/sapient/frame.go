@@ -71,7 +71,7 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 	m, err := Parse(b)
 	if err != nil {
 		if c.bad++; c.bad > maxBad {
-			return sensorio.Piece{}, fmt.Errorf("%w: %d messages in a row are no SAPIENT: it is another format",
+			return sensorio.Piece{}, fmt.Errorf("%w: %d messages in a row are not SAPIENT: it is another format",
 				treaty.ErrMalformed, maxBad)
 		}
 	} else {

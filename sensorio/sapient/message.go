@@ -204,5 +204,5 @@ func isULID(s string) bool {
 	return strings.Trim(s, "0123456789ABCDEFGHJKMNPQRSTVWXYZ") == ""
 }
 
-// IsNodeID says whether s is a node_id as it is kept here: a UUID of version 4 in lower case.
+// IsNodeID reports whether s is a node_id as it is kept here: a UUID of version 4 in lower case.
 func IsNodeID(s string) bool { return isUUID4(s) && strings.ToLower(s) == s }

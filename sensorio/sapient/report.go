@@ -58,7 +58,7 @@ func parseDetection(b []byte) (*DetectionReport, error) {
 	return d, nil
 }
 
-// lost says whether the report is that a track has ended: its place is an old one, and nobody has seen the object anew.
+// lost reports whether the report is that a track has ended: its place is an old one, and nobody has seen the object again.
 func (d *DetectionReport) lost() bool { return strings.Contains(strings.ToLower(d.State), "lost") }
 
 // unobserved reports whether the state says that the node has computed the report, or takes it back.

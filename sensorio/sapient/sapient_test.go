@@ -225,7 +225,7 @@ func TestRefusals(t *testing.T) {
 			detection(msg(6, dbl(1, 4e5), dbl(2, 5.3e6), num(7, 5), num(8, 1), str(9, "40N"))), nil,
 			"1,000 km",
 		},
-		"UTM none":       {detection(msg(6, dbl(1, 4e6), dbl(2, 5.3e6), num(7, 5), num(8, 1))), nil, "no easting"},
+		"UTM none":       {detection(msg(6, dbl(1, 4e6), dbl(2, 5.3e6), num(7, 5), num(8, 1))), nil, "not an easting"},
 		"swapped":        {detection(msg(6, dbl(1, 48), dbl(2, 37.75), num(7, 1), num(8, 1))), nil, "1,000 km"},
 		"UTM as degrees": {detection(msg(6, dbl(1, 4e5), dbl(2, 5e6), num(7, 1), num(8, 1))), nil, "outside"},
 		"geoid":          {detection(msg(6, dbl(1, 37), dbl(2, 48), dbl(3, 1), num(7, 1), num(8, 2))), nil, "geoid"},
@@ -247,14 +247,14 @@ func TestOthers(t *testing.T) {
 		with Decoder
 		why  string
 	}{
-		"a sensor of another nation": {detection(good), Decoder{}, "none of the nodes"},
+		"a sensor of another nation": {detection(good), Decoder{}, "not one of the nodes"},
 		"its status": {
 			wrap(msg(6, str(1, ulid), num(2, 1), num(3, 1))),
 			Decoder{},
-			"none of the nodes",
+			"not one of the nodes",
 		},
-		"in its own way":          {detection(), Decoder{}, "none of the nodes"},
-		"our node's registration": {wrap(msg(9, str(1, ulid), num(2, 1))), decoder(nil), "no report"},
+		"in its own way":          {detection(), Decoder{}, "not one of the nodes"},
+		"our node's registration": {wrap(msg(9, str(1, ulid), num(2, 1))), decoder(nil), "not a report"},
 		"our node's report":       {detection(good), decoder(nil), ""},
 	} {
 		raw := sensorio.Raw{Bytes: c.raw}

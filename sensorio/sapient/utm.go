@@ -58,7 +58,7 @@ const utmN = 1 / 298.257223563 / (2 - 1/298.257223563)
 func (z zone) place(easting, northing float64) (lat, lon float64, err error) {
 	if !(easting >= 0 && easting <= 1_000_000 && northing >= 0 && northing <= 10_000_000) {
 		return 0, 0, fmt.Errorf(
-			"x %v and y %v are no easting and northing: x must be 0 to 1,000,000 m, y 0 to 10,000,000 m", easting,
+			"x %v and y %v are not an easting and northing: x must be 0 to 1,000,000 m, y 0 to 10,000,000 m", easting,
 			northing,
 		)
 	}

@@ -67,7 +67,7 @@ func (r *reader) each(b []byte, visit func(value)) {
 	}
 }
 
-// once says whether a singular field is of the right kind and here for the first time.
+// once reports whether a singular field is of the right kind and here for the first time.
 func (r *reader) once(v value, field string, typ protowire.Type) bool {
 	if v.typ != typ {
 		r.bad(field, "has wire type %d, must be %d", v.typ, typ)

@@ -1,15 +1,12 @@
-// Package seal cuts what a node takes in into windows of ingest time and commits to each window before anybody else may
-// see it.
+// Package seal cuts a node's detections into windows of ingest time, and commits to each window before it is revealed.
 //
-// It promises: windows are sealed in rising order, each at most once and never before its end; every detection added
-// leaves in exactly one batch, in the order it was added; a batch never exceeds treaty.MaxDetections or treaty.MaxBatch
-// (what does not fit moves on to the next window); the same calls give the same seals.
+// Windows are sealed in ascending order, once each, after their end. Every detection leaves in exactly one batch, in
+// the order added. Detections beyond treaty.MaxDetections or treaty.MaxBatch move to the next window.
 //
-// A measurement is sealed in the window in which it arrives. A sensor's status waits for the next seal that is made for
-// any reason, at most until the end of the minute. Every seal takes all statuses that have arrived by its window, so the
-// evidence up to a window that all nations seal is the same as if no status had waited.
+// A measurement is sealed in the window of its arrival. A status waits for the next seal, at most until the end of the
+// minute. Every seal takes all statuses that have arrived, so waiting does not change the evidence up to a window that
+// all nations seal.
 //
-// It does no I/O, reads no clock and draws no chance: time, salt and the previous seal's record id are arguments. It
-// does not sign, store or send. The caller's order is: keep the batch, synced; make the seal's record and keep it,
-// synced; send it; tell sensorio.Intake what was sealed.
+// The package is pure: time, salt and the previous seal's id are arguments. The caller syncs the batch, syncs the
+// signed seal, sends it, and then informs sensorio.Intake.
 package seal

@@ -125,7 +125,7 @@ func (s *Sealer) Pending() int { return len(s.pending) }
 // Last is the window sealed last, 0 for none.
 func (s *Sealer) Last() treaty.Window { return s.last }
 
-// Due says whether Close has something to close now.
+// Due reports whether Close has something to close now.
 func (s *Sealer) Due(now treaty.Time) bool {
 	_, ok := s.next(now)
 	return ok

@@ -39,7 +39,7 @@ func OpenBook(path string) (*Book, error) {
 		return nil, fmt.Errorf("seedlink: sequence numbers: %w", err)
 	}
 	if err := json.Unmarshal(text, &b.last); err != nil {
-		return nil, fmt.Errorf("seedlink: sequence numbers in %s: %w; remove the file to begin anew", path, err)
+		return nil, fmt.Errorf("seedlink: sequence numbers in %s: %w; remove the file to begin again", path, err)
 	}
 	if b.last == nil {
 		b.last = map[string]uint64{}

@@ -68,7 +68,7 @@ func (c Config) Validate() error {
 		bad("version %d: 3, 4, or 0 for what the server speaks", c.Version)
 	}
 	if c.Book == nil {
-		bad("no book for the sequence numbers: without one each start begins anew")
+		bad("no file for the sequence numbers: without one, each start loses its position")
 	}
 	if c.Timeout < 0 || c.From < 0 {
 		bad("timeout %s, from %d: neither may be negative", c.Timeout, c.From)

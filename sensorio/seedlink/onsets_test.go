@@ -18,7 +18,7 @@ import (
 )
 
 // Would catch an onset that is lost or told twice between a server whose connections break and the detections: the
-// whole way from SeedLink by package waveform, with the node's start anew in between.
+// whole way from SeedLink by package waveform, with the node's start again in between.
 func TestOnsets(t *testing.T) {
 	id := miniseed.SourceID{Network: "XX", Station: "AAA", Band: "H", Source: "H", Subsource: "Z"}
 	sensor := picker.Sensor{
@@ -54,7 +54,7 @@ func TestOnsets(t *testing.T) {
 			switch i % 9 {
 			case 4: // the connection breaks
 				s.cut()
-			case 8: // the node starts anew
+			case 8: // the node starts again
 				if err := src.Close(); err != nil {
 					t.Fatal(err)
 				}

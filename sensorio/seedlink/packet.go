@@ -17,7 +17,7 @@ import (
 type packet struct {
 	station string // NET_STA
 	seq     uint64
-	record  []byte // nil for an answer to INFO, and other things that are no records
+	record  []byte // nil for an answer to INFO, and other things that are not records
 }
 
 const (

@@ -139,7 +139,7 @@ func TestHandshake(t *testing.T) {
 	})
 }
 
-// Would catch a record that is lost or comes twice when the connection breaks or the node starts anew, with servers
+// Would catch a record that is lost or comes twice when the connection breaks or the node starts again, with servers
 // that begin at the number that is named and with those that begin after it, over the turn of 24 bits.
 func TestResume(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -177,7 +177,7 @@ func TestResume(t *testing.T) {
 				s.cut()
 				add(4)
 				add(5)
-				cfg.Book = book(t, path) // the node starts anew
+				cfg.Book = book(t, path) // the node starts again
 				c = source(t, cfg)
 				if err := c.Connect(t.Context()); err != nil {
 					t.Fatal(err)
@@ -410,17 +410,17 @@ func TestUserAgent(t *testing.T) {
 func TestRefusals(t *testing.T) {
 	dir := t.TempDir()
 	for want, change := range map[string]func(*Config){
-		"address":   func(c *Config) { c.Address = "host" },
-		"version":   func(c *Config) { c.Version = 2 },
-		"no book":   func(c *Config) { c.Book = nil },
-		"timeout":   func(c *Config) { c.Timeout = -1 },
-		"0 station": func(c *Config) { c.Stations = nil },
-		"twice":     func(c *Config) { c.Stations = append(c.Stations, c.Stations[0]) },
-		`"xx_A"`:    func(c *Config) { c.Stations = []Station{{Network: "xx", Code: "A"}} },
-		`"X_A\r`:    func(c *Config) { c.Stations = []Station{{Network: "X", Code: "A\r\nBYE"}} },
-		"selector":  func(c *Config) { c.Stations = []Station{{"X", "A", []Selector{{"", "HHZ.D"}}}} },
-		"+{Lo":      func(c *Config) { c.Stations = []Station{{"X", "A", []Selector{{"?", "HHZ"}}}} },
-		"65 select": func(c *Config) { c.Stations = []Station{{"X", "A", make([]Selector, 65)}} },
+		"address":     func(c *Config) { c.Address = "host" },
+		"version":     func(c *Config) { c.Version = 2 },
+		"no file for": func(c *Config) { c.Book = nil },
+		"timeout":     func(c *Config) { c.Timeout = -1 },
+		"0 station":   func(c *Config) { c.Stations = nil },
+		"twice":       func(c *Config) { c.Stations = append(c.Stations, c.Stations[0]) },
+		`"xx_A"`:      func(c *Config) { c.Stations = []Station{{Network: "xx", Code: "A"}} },
+		`"X_A\r`:      func(c *Config) { c.Stations = []Station{{Network: "X", Code: "A\r\nBYE"}} },
+		"selector":    func(c *Config) { c.Stations = []Station{{"X", "A", []Selector{{"", "HHZ.D"}}}} },
+		"+{Lo":        func(c *Config) { c.Stations = []Station{{"X", "A", []Selector{{"?", "HHZ"}}}} },
+		"65 select":   func(c *Config) { c.Stations = []Station{{"X", "A", make([]Selector, 65)}} },
 	} {
 		cfg := config(t, newServer(true), filepath.Join(dir, "book"))
 		change(&cfg)

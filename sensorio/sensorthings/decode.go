@@ -119,7 +119,7 @@ func idOf(raw json.RawMessage) string {
 	return strings.Trim(string(raw), `"`)
 }
 
-// Decode reads one Observation, or those of a page. One that says that nothing happened is no detection.
+// Decode reads one Observation, or those of a page. One that says that nothing happened is not a detection.
 func (d Decoder) Decode(r sensorio.Raw) (ds []treaty.Detection, err error) {
 	text, err := textio.Decode(r.Bytes, "")
 	if err != nil {
@@ -352,7 +352,7 @@ func (s *Stream) results(x *treaty.Detection, raw json.RawMessage) (happened boo
 			}
 			happened, likely = happened && p > 0, min(likely, p)
 		case !isNumber(v):
-			return false, fmt.Errorf("result: %.40s is no number: want %s", v, q)
+			return false, fmt.Errorf("result: %.40s is not a number: want %s", v, q)
 		default:
 			if err := s.take(x, q, v); err != nil {
 				return false, err

@@ -177,9 +177,9 @@ func TestRefusals(t *testing.T) {
 		{"", `{"result":1,"Result":2,"Datastream":{"@iot.id":1}}`, "comes twice"},
 		{"", `{"Datastream":{"@iot.id":1}}`, "no temp_c"},
 		{"", `{"result":null,"Datastream":{"@iot.id":1}}`, "no temp_c"},
-		{"", `{"result":"21.4","Datastream":{"@iot.id":1}}`, "is no number"},
-		{"", `{"result":294.55,"Datastream":{"@iot.id":1}}`, "is no temp_c"},
-		{"", `{"result":1e99999999999999999999,"Datastream":{"@iot.id":1}}`, "is no temp_c"},
+		{"", `{"result":"21.4","Datastream":{"@iot.id":1}}`, "is not a number"},
+		{"", `{"result":294.55,"Datastream":{"@iot.id":1}}`, "is not a valid temp_c"},
+		{"", `{"result":1e99999999999999999999,"Datastream":{"@iot.id":1}}`, "is not a valid temp_c"},
 		{"", `{"result":[1,2],"Datastream":{"@iot.id":1}}`, "2 items"},
 		{"", `{"result":1,"MultiDatastream":{"@iot.id":1}}`, "1 items"},
 		{"", `{"result":1,"phenomenonTime":"yesterday","Datastream":{"@iot.id":1}}`, "phenomenonTime"},
@@ -267,7 +267,7 @@ func TestCheck(t *testing.T) {
 	exact.SigmaUrad = 0
 	for want, streams := range map[string]map[string]Stream{
 		"list those":          nil,
-		"is no address":       {"7": station("x", "temp_c")},
+		"is not an address":   {"7": station("x", "temp_c")},
 		"without quotes":      {"Datastreams('a')": station("x", "temp_c")},
 		"0 of them":           {"Datastreams(7)": station("x")},
 		"2 of them":           {"Datastreams(7)": station("x", "temp_c", "confidence")},

@@ -91,7 +91,7 @@ func addressIn(s string) string { return strings.ReplaceAll(address.FindString(s
 // check says what is wrong with the configuration of a stream.
 func (s *Stream) check(name string) error {
 	if addressIn(name) != name {
-		return fmt.Errorf("%q is no address such as Datastreams(7) or MultiDatastreams(3), without quotes", name)
+		return fmt.Errorf("%q is not an address such as Datastreams(7) or MultiDatastreams(3), without quotes", name)
 	}
 	if len(s.Results) != 1 && (len(s.Results) == 0 || !strings.HasPrefix(name, "Multi")) {
 		return fmt.Errorf("results: %d of them; a Datastream has one, a MultiDatastream one or more", len(s.Results))
@@ -161,7 +161,7 @@ func (s *Stream) take(d *treaty.Detection, q Quantity, number string) error {
 	k := quantities[q]
 	v, ok := ndjson.Decimal(number, k.places)
 	if l := limits[q]; !ok || v < l[0] || v > l[1] {
-		return fmt.Errorf("result: %s is no %s", number, q)
+		return fmt.Errorf("result: %s is not a valid %s", number, q)
 	}
 	k.set(d, v, s.SigmaUrad)
 	if unit := map[Quantity]string{"wind_km_h": " km/h", "wind_kn": " kn"}[q]; unit != "" {

@@ -1,13 +1,8 @@
-// Package signed reads detections that sensors sign themselves: COSE_Sign1 (RFC 9052, section 4.2) over one detection,
-// as a canonical line (package ndjson) or in canonical CBOR (treaty.Encode).
+// Package signed reads detections that sensors sign themselves: COSE_Sign1 (RFC 9052) over a canonical line or
+// canonical CBOR. docs/FORMATS.md says when a signature counts.
 //
-// It promises: a detection is trusted as signed by its sensor only when the signature verifies under the key that the
-// nation's own configuration has for that sensor, and one whose signature is wrong is refused. What a payload or a
-// header says about keys and trust counts for nothing. The signed bytes are the message: the raw log keeps them as they
-// came, and the detection's digest names them, so that anybody who has the key can verify it again.
-//
-// A sensor without a key is not refused; its signature is kept, and its detections are trusted as far as their channel
-// is.
+// Keys come only from the nation's configuration. The raw log keeps the signed bytes, so the signature can be verified
+// again later.
 package signed
 
 import (

@@ -122,7 +122,7 @@ func TestParseKey(t *testing.T) {
 	}
 }
 
-// Would catch a message that makes the decoder panic, or gives what is no detection.
+// Would catch a message that makes the decoder panic, or gives what is not a detection.
 func FuzzDecode(f *testing.F) {
 	_, ed, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {

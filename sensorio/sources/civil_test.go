@@ -92,7 +92,7 @@ func TestCivilRefusals(t *testing.T) {
 		"{type: metcm, place: here}":                                             "place:",
 		"{type: sensorthings}":                                                   "list those that may report",
 		"{type: sensorthings, datastreams: {Datastreams(7): {}}}":                "0 of them",
-		"{type: sensorthings, datastreams: {7: {sensor: x, results: [temp_c]}}}": "is no address",
+		"{type: sensorthings, datastreams: {7: {sensor: x, results: [temp_c]}}}": "is not an address",
 		"{type: sensorthings, datastreams: {Datastreams(7): {sensor: x, results: [temp_c], pose_sigma_m: 5, time_sigma: 1s}}}":                                     "time_source",
 		"{type: sensorthings, datastreams: {Datastreams(7): {sensor: x, results: [temp_c], pose_sigma_m: 5, time_sigma: 1s, time_source: NTP}}, features: {a: b}}": "features",
 	} {

@@ -145,7 +145,7 @@ func newCoTClient(o Options, _ OpenFormat, env Env) (Input, error) {
 // noTLS stands, in Validate, for settings that are read when the source is built.
 var noTLS = &tls.Config{MinVersion: tls.VersionTLS12}
 
-// pemFiles says whether the files of a TLS connection are all named, or none is and none is needed.
+// pemFiles reports whether the files of a TLS connection are all named, or none is and none is needed.
 func pemFiles(ca, cert, key string, may bool) error {
 	if ca == "" && cert == "" && key == "" {
 		return nil
@@ -177,7 +177,7 @@ func loadTLS(dir, ca, cert, key string) (*tls.Config, error) {
 // noDecoder is a decoder in the place of one that is not built yet.
 type noDecoder struct{}
 
-// Name is no decoder's.
+// Name is not a decoder's.
 func (noDecoder) Name() string { return "nothing/0" }
 
 // Decode reads nothing.

@@ -125,7 +125,7 @@ func TestSapientOptions(t *testing.T) {
 		{good, server("plaintext: true, " + tls), "belong together"},
 		{good, server(tls + ", peers: {" + id + ": 'tcp:10.0.0.7'}"), "name a certificate"},
 		{good, server(tls + ", peers: {" + id + ": 'tls:12'}"), "64 hexadecimal digits"},
-		{good, server("plaintext: true, peers: {me: 'tcp:10.0.0.7'}"), "no node_id"},
+		{good, server("plaintext: true, peers: {me: 'tcp:10.0.0.7'}"), "not a node_id"},
 		{good, server("plaintext: true, interval: 1ms"), "interval"},
 		{good, strings.Replace(server("plaintext: true"), us, "us", 1), "UUID"},
 		{good, client("plaintext: true, name: x"), ""},

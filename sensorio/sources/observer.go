@@ -33,7 +33,7 @@ type observerOptions struct {
 	Encoding string `yaml:"encoding"`
 }
 
-// maxWatch: a watch that is further off is no watch.
+// maxWatch: a watch that is further off is not a watch.
 const maxWatch = time.Hour
 
 // Validate reports all problems.

@@ -117,11 +117,8 @@ func (p TypedOptions) MarshalYAML() (any, error) {
 	return out, nil
 }
 
-// unknown is how the YAML library calls a field that a struct does not have; line numbers in options would be wrong.
-var (
-	unknown   = regexp.MustCompile(`not found in type \S+`)
-	lineWords = regexp.MustCompile(`line \d+: `)
-)
+// lineWords matches the YAML library's line numbers, which would be wrong for a source's options.
+var lineWords = regexp.MustCompile(`line \d+: `)
 
 // read reads the options strictly into what make makes, and validates them. It reports all problems.
 func (p TypedOptions) read(what string, make func() Options) (Options, error) {

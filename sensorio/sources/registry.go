@@ -30,7 +30,7 @@ type Format struct {
 	Sample string
 	// Extensions are those of its files, with the dot, in small letters.
 	Extensions []string
-	// Sniff says whether a file or a message that begins with head (up to SniffBytes) is of this format; nil: it cannot
+	// Sniff reports whether a file or a message that begins with head (up to SniffBytes) is of this format; nil: it cannot
 	// be told.
 	Sniff func(head []byte) bool
 	// Files: it can be cut out of files and streams, OpenFormat.Cut. Folder: a recording of it is a folder,
@@ -251,7 +251,7 @@ func (r *Registry) Detect(name string, head []byte, folder bool) (*Format, error
 		}
 	}
 	if byName == nil {
-		return nil, fmt.Errorf("%s: neither what it begins with nor its name tells its format: give --format, see truceline sensor sources", name)
+		return nil, fmt.Errorf("%s: the format cannot be detected from content or name: give --format, see truceline sensor sources", name)
 	}
 	return byName, nil
 }
@@ -294,7 +294,7 @@ func sample(f *Format, t *Transport) string {
 	return s
 }
 
-// carries says whether a transport and a format go together.
+// carries reports whether a transport and a format go together.
 func carries(t *Transport, f *Format) bool {
 	return (t.Formats == nil || slices.Contains(t.Formats, f.Name)) && (!t.Streams || f.Files) && (f.Files || !f.Folder)
 }

@@ -116,7 +116,7 @@ func (o *sapientLink) validate() (errs []error) {
 		hash, secure := strings.CutPrefix(o.Peers[id], "tls:")
 		switch {
 		case !sapient.IsNodeID(strings.ToLower(id)):
-			errs = append(errs, fmt.Errorf("peers: %q is no node_id: a UUID of version 4", id))
+			errs = append(errs, fmt.Errorf("peers: %q is not a node_id: a UUID of version 4", id))
 		case secure != (o.CA != ""):
 			errs = append(errs, fmt.Errorf("peers: node %s: name a certificate (tls:...) with TLS, an address (tcp:...) without", id))
 		case secure && (len(hash) != 64 || strings.Trim(hash, "0123456789abcdef") != ""):

@@ -54,7 +54,7 @@ func (i *Identity) byAddress() error {
 	}
 	for _, p := range slices.Sorted(maps.Keys(i.Peers)) {
 		if a, err := netip.ParseAddr(p); err != nil || a.String() != p {
-			errs = append(errs, fmt.Errorf("identity: peers: %q is no IP address", p))
+			errs = append(errs, fmt.Errorf("identity: peers: %q is not an IP address", p))
 		}
 	}
 	return errors.Join(errs...)

@@ -33,7 +33,7 @@ type Channel struct {
 	SigmaMm int64
 	// Azimuth is clockwise from north and Dip downwards from the horizon, in microradians, where they are given.
 	Azimuth, Dip *int64
-	// Rate is samples per second, 0 for channels that are no series in time.
+	// Rate is samples per second, 0 for channels that are not series in time.
 	Rate float64
 	// Sensitivity is nil where none is given.
 	Sensitivity *Sensitivity
@@ -115,7 +115,7 @@ func (c *Channel) check() error {
 	// 12 km are deeper than any hole; the position itself is judged as it would stand in a detection.
 	if c.DepthMm < -1e6 || c.DepthMm > 12e6 || c.ElevationMm < -12e6 || c.ElevationMm > 10e6 || c.SigmaMm < 0 ||
 		c.SigmaMm > 1e9 {
-		return bad("elevation %d mm, depth %d mm or error %d mm is no sensor's", c.ElevationMm, c.DepthMm, c.SigmaMm)
+		return bad("elevation %d mm, depth %d mm or error %d mm is not a sensor's", c.ElevationMm, c.DepthMm, c.SigmaMm)
 	}
 	if err := (treaty.Position{LatE7: c.LatE7, LonE7: c.LonE7}).Check(); err != nil {
 		return bad("%v", err)

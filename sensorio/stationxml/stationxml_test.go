@@ -215,7 +215,7 @@ func TestRefusals(t *testing.T) {
 		"Latitude is missing":   edit(`<Latitude plusError="0.00001" minusError="0.00002">50.70120005</Latitude>`, ""),
 		"too large":             edit(`<Depth>3.5`, `<Depth>3.5e99`),
 		"is not a number":       edit(`<Depth>3.5`, `<Depth>3.5e999999999`),
-		"no sensor's":           edit(`<Depth>3.5`, `<Depth>35000`),
+		"not a sensor's":        edit(`<Depth>3.5`, `<Depth>35000`),
 		"in \"FEET\"":           edit(`<Depth>3.5`, `<Depth unit="FEET">3.5`),
 		"in datum \"SK42\"":     edit(`<Longitude unit="DEGREES">`, `<Longitude datum="SK42">`),
 		"latitude":              edit(`50.70120005`, `90.1`),

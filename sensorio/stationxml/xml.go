@@ -196,7 +196,7 @@ func inUTF8(name string, in io.Reader) (io.Reader, error) {
 	return e.NewDecoder().Reader(in), nil
 }
 
-// end says whether anything but space follows the document.
+// end reports whether anything but space follows the document.
 func end(dec *xml.Decoder) error {
 	for {
 		t, err := dec.Token()

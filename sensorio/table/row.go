@@ -15,7 +15,7 @@ type Row struct {
 	errs  []error
 }
 
-// Has says whether the table has a column.
+// Has reports whether the table has a column.
 func (r *Row) Has(column string) bool { _, ok := r.at[column]; return ok }
 
 // Text is what stands in a column, without outer spaces; "" where the table does not have it.
@@ -45,7 +45,7 @@ func (r *Row) Decimal(column string, places int) int64 {
 func (r *Row) Time(column, layout string) treaty.Time {
 	t, err := time.Parse(layout, r.Text(column))
 	if err != nil || t.Year() < 1970 || t.Year() > 2200 { // nanoseconds come round again after 584 years
-		r.Bad(column, "%q is no time such as %s", r.Text(column), layout)
+		r.Bad(column, "%q is not a time such as %s", r.Text(column), layout)
 		return 0
 	}
 	return treaty.TimeOf(t)

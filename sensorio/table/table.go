@@ -1,11 +1,8 @@
-// Package table makes a sensor format of a CSV table: a Kind says what the columns are called and what a row means.
-// Package firms has one; the list in sensorio/sources/tables.go makes it known to node.yaml and to truceline sensor.
+// Package table turns a CSV table into a sensor format. A Kind names the columns and converts a row; package firms is
+// an example, and sensorio/sources/tables.go registers it.
 //
-// It promises: the header may stand below titles, in any order and with columns that nobody knows; commas, semicolons
-// and tabs are told apart; a row with a missing, unknown or impossible value is an error that names the column, and the
-// rows around it are read all the same; numbers are read digit by digit, without floating point.
-//
-// It does not guess: what a row does not say, its Kind leaves out.
+// The header may follow titles, and have unknown columns in any order. The separator is detected. A bad row is an error
+// that names the column, and does not affect other rows. Numbers are read without floating point.
 package table
 
 import (
@@ -52,7 +49,7 @@ func (k *Kind) MediaType() string { return "text/csv; profile=" + k.Name }
 // Cut cuts a table into rows: every message is the header and one row, so that one bad row is one dead letter.
 func (k *Kind) Cut(r io.Reader) sensorio.Cutter { return sensorio.NewTableCutter(r, k.settings()) }
 
-// Sniff says whether a file that begins with head is of this kind. There may be a title above the header.
+// Sniff reports whether a file that begins with head is of this kind. There may be a title above the header.
 func (k *Kind) Sniff(head []byte) bool {
 	for line := range bytes.Lines(textio.Head(head)) {
 		line = bytes.ToLower(line)

@@ -44,7 +44,7 @@ func fromCodePage(text []byte, codePage string) ([]byte, error) {
 		return nil, err
 	}
 	if text, err = page.NewDecoder().Bytes(text); err == nil && bytes.ContainsRune(text, utf8.RuneError) {
-		err = errors.New("it holds bytes that are no letters there")
+		err = errors.New("it has bytes that are invalid in that encoding")
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: the text is not in %s: %w", treaty.ErrMalformed, codePage, err)

@@ -1,12 +1,8 @@
-// Package textio reads text as people and their programs save it, for every format whose files are text.
+// Package textio reads text as people and their programs save it.
 //
-//	any stream ──▶ NewReader ──▶ UTF-8 with line feeds ──▶ lines (sensorio.LineCutter), or NewTable ──▶ header and rows
-//	one message ──▶ Decode ──▶ UTF-8
+// NewReader converts a stream, and Decode a message, to UTF-8 without a byte-order mark. Both detect UTF-16 and UTF-32,
+// and accept CR, LF and CRLF. NewTable reads tables with commas, semicolons, tabs or bars, with titles above the
+// header, and with Excel's sep= line. A stray quotation mark affects only its own row. Memory is bounded by one row.
 //
-// It promises: a byte-order mark is no part of the text; UTF-16 and UTF-32 are read, with a mark or without; a line
-// ends with CR, LF or both. Tables are parted by commas, semicolons, tabs or bars, may have a title above their header,
-// and may say sep=;. A stray quotation mark costs its own row. Memory is bounded by a row, whatever comes.
-//
-// It does not guess a code page: the same byte is another letter in each. Text that is not UTF-8 needs the name of its
-// encoding, or is refused with that cause.
+// A code page cannot be detected, so such text needs the name of its encoding.
 package textio

@@ -21,7 +21,7 @@ const (
 	closed              // behind the mark that may close it
 )
 
-// open says whether a quoted text goes on in the next line.
+// open reports whether a quoted text goes on in the next line.
 func (s *splitter) open() bool { return s.at == quoted && !s.torn }
 
 func (s *splitter) add(line []byte) {

@@ -57,7 +57,7 @@ const (
 	maxTitle = 20
 	// enough columns that are known make a header, though others of it are wrong.
 	enough = 3
-	// maxTorn bounds the rows that cannot be taken apart: with more of them it is no table.
+	// maxTorn bounds the rows that cannot be taken apart: with more of them it is not a table.
 	maxTorn = 1000
 	// separators are those of tables, in the order in which they are tried.
 	separators = ",;\t|"

@@ -87,8 +87,8 @@ func TestCodePages(t *testing.T) {
 	if _, err := Decode(b, ""); !errors.Is(err, treaty.ErrMalformed) || !strings.Contains(err.Error(), "CSV UTF-8") {
 		t.Errorf("without its name: %v", err)
 	}
-	if _, err := Decode([]byte("\x81"), "windows-1252"); err == nil || !strings.Contains(err.Error(), "no letters there") {
-		t.Errorf("a byte that is none of it: %v", err)
+	if _, err := Decode([]byte("\x81"), "windows-1252"); err == nil || !strings.Contains(err.Error(), "invalid in that encoding") {
+		t.Errorf("a byte that is not one of it: %v", err)
 	}
 	if err := CheckCodePage("latin"); err == nil || !strings.Contains(err.Error(), "windows-1251") || CheckCodePage("") != nil || CheckCodePage("cp866") != nil {
 		t.Errorf("a name that is none: %v", err)

@@ -36,7 +36,7 @@ func localTime(name string) (s stamp, rest string, ok bool) {
 	if m[14] >= 0 {
 		fraction, end = name[m[14]:m[15]], m[15]
 	}
-	ok = s.set("20060102150405", digits, fraction) // else digits that are no time
+	ok = s.set("20060102150405", digits, fraction) // else digits that are not a time
 	rest = name[end:]
 	if m := numberBehind.FindStringSubmatch(rest); m != nil && fraction == "" {
 		s.number, _ = strconv.Atoi(m[1])

@@ -82,7 +82,7 @@ func offsetOf(sign, hours, minutes string) *time.Duration {
 	return &d
 }
 
-// isOffset says whether clocks somewhere are d ahead of UTC: whole quarters of an hour, from -12:00 to +14:00.
+// isOffset reports whether clocks somewhere are d ahead of UTC: whole quarters of an hour, from -12:00 to +14:00.
 func isOffset(d time.Duration) bool {
 	return d >= -12*time.Hour && d <= 14*time.Hour && d%(15*time.Minute) == 0
 }

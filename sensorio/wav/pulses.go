@@ -90,7 +90,7 @@ func (p *Pulses) Next(emit func(channel int, k picker.Pick)) error {
 	return err
 }
 
-// All calls emit for the pulses up to the end, which is no error here.
+// All calls emit for the pulses up to the end, which is not an error here.
 func (p *Pulses) All(emit func(channel int, k picker.Pick)) error {
 	for {
 		if err := p.Next(emit); errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {

@@ -55,7 +55,7 @@ const (
 
 func (f Format) frame() int { return f.Channels * f.Encoding.bytes() }
 
-// Validate says whether samples of this form are read here.
+// Validate reports whether samples of this form are read here.
 func (f Format) Validate() error {
 	if f.Rate < 1 || f.Rate > maxRate || f.Channels < 1 || f.Channels > maxChannels || f.Encoding.bytes() == 0 {
 		return malformed("%d channels at %d Hz of encoding %d: 1 to %d channels at 1 to %d Hz of a known one",
@@ -142,7 +142,7 @@ func NewReader(r io.Reader) (*Reader, error) {
 	}
 }
 
-// unknown says whether a size is what writers put into a header until they know: nothing, or about the most that fits
+// unknown reports whether a size is what writers put into a header until they know: nothing, or about the most that fits
 // 32 bits or 31. Those that write to a pipe (ffmpeg, sox, arecord), or lose their power, leave it so.
 func unknown(size int64) bool {
 	const about = 8192
@@ -166,7 +166,7 @@ func (r *Reader) begin(n, data, size, at int64, rf64 bool) error {
 	more := !unknown(size) && size+8 > at+n+n%2 // chunks behind the samples, so that those have an end
 	switch {
 	case n == 0 && more:
-		return malformed("the header says that there are no samples, and that %d bytes follow it: have a sound editor write it anew", size+8-at)
+		return malformed("the header says that there are no samples, and that %d bytes follow it: have a sound editor write it again", size+8-at)
 	case unknown(n) && !more:
 		r.left, r.torn = -1, true
 		return nil

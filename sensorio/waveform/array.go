@@ -185,7 +185,7 @@ func (l *listening) direction(from treaty.Time) (*treaty.Angle, error) {
 		return nil, err
 	}
 	if d.TraceVelocity < slowest {
-		return nil, fmt.Errorf("%w: %.0f m/s along the ground is no wave's speed", picker.ErrNoDirection,
+		return nil, fmt.Errorf("%w: %.0f m/s along the ground is not a wave's speed", picker.ErrNoDirection,
 			d.TraceVelocity)
 	}
 	return &treaty.Angle{

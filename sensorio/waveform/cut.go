@@ -79,7 +79,7 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 	}
 }
 
-// passes says whether a record is nobody's mistake.
+// passes reports whether a record is nobody's mistake.
 func (c *cutter) passes(b []byte) bool {
 	rec, err := miniseed.Parse(b)
 	if err != nil {
@@ -94,7 +94,7 @@ func (c *cutter) passes(b []byte) bool {
 	return true
 }
 
-// came says whether a configured channel has had a record.
+// came reports whether a configured channel has had a record.
 func (c *cutter) came() bool {
 	for _, all := range c.s.streams {
 		for _, st := range all {

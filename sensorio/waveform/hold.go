@@ -44,7 +44,7 @@ const (
 	sweepEvery = 256
 )
 
-var errAgain = errors.New("the picker begins anew and needs it again")
+var errAgain = errors.New("the picker begins again and needs it again")
 
 // restart gives back everything that is held, to be sent again.
 func (h *hold) restart(ctx context.Context) {

@@ -122,7 +122,7 @@ func (b builder) heard(l Listen, where stationxml.Channel) Channel {
 	}
 }
 
-// same says whether nothing but the times differs.
+// same reports whether nothing but the times differs.
 func (c Channel) same(d Channel) bool {
 	c.From, c.Until = d.From, d.Until
 	return c == d

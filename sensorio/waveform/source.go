@@ -32,7 +32,7 @@ type Channel struct {
 
 func (c Channel) holds(at treaty.Time) bool { return at >= c.From && (c.Until == 0 || at < c.Until) }
 
-// meets says whether there is a time of which both are so.
+// meets reports whether there is a time of which both are so.
 func (c Channel) meets(d Channel) bool {
 	return (c.Until == 0 || d.From < c.Until) && (d.Until == 0 || c.From < d.Until)
 }
@@ -150,7 +150,7 @@ func New(cfg Config) (*Source, error) {
 	return &Source{cfg: cfg}, nil
 }
 
-// Connect connects the source of records. All pickers begin anew: what they need comes again.
+// Connect connects the source of records. All pickers begin again: what they need comes again.
 func (s *Source) Connect(ctx context.Context) error {
 	if s.ended {
 		return sensorio.ErrEnd

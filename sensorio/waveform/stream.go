@@ -41,7 +41,7 @@ type dead struct {
 	lost int
 }
 
-// begin makes all streams anew.
+// begin makes all streams again.
 func (s *Source) begin() error {
 	if s.until == nil {
 		s.until = map[miniseed.SourceID]treaty.Time{}
@@ -89,7 +89,7 @@ func (s *Source) before(id miniseed.SourceID) (end treaty.Time) {
 	return end
 }
 
-// look is how far back a stream looks: a picker that begins anew there finds the same onsets, at the same times.
+// look is how far back a stream looks: a picker that begins again there finds the same onsets, at the same times.
 func (st *stream) look() treaty.Time {
 	d := st.Picker.Long + st.Picker.Before + st.Picker.After + st.Picker.Dead
 	if st.Delays.S.Sigma > 0 {
@@ -124,7 +124,7 @@ func (st *stream) gaps(rec miniseed.Record, joint picker.Joint) (out []treaty.Ga
 	switch was := st.dead; {
 	case lost > 0 && was.lost == 0:
 		st.dead = dead{rec.Start, lost}
-		add(rec.Start, rec.Next(), lost, "samples stand still, or are no numbers")
+		add(rec.Start, rec.Next(), lost, "samples are constant, or are not numbers")
 	case lost > 0:
 		st.dead.lost += lost
 	case was.lost > 0:

@@ -5,11 +5,13 @@ import (
 	"testing"
 
 	"truceline/attribution/worldtest"
+	"truceline/internal/fullset"
 	"truceline/testnet/accuracy/internal/battle"
 )
 
 // Would catch the attacked party found in breach after an ordinary attack, with sensors that misclassify.
 func TestVictimIsNotAccused(t *testing.T) {
+	fullset.InCI(t)
 	for _, kind := range battle.Kinds() {
 		t.Run(kind.Name, func(t *testing.T) {
 			t.Parallel()

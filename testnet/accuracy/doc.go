@@ -1,4 +1,4 @@
-// Package accuracy measures how good attribution is: how many events it finds, how near it places them, whether what it
+// Package accuracy measures the accuracy of attribution: how many events it finds, how near it places them, whether what it
 // says of its own uncertainty is true, and whether liars can turn a finding. Each figure comes with its sample size, a
 // 95 % interval and what it must be; docs/ACCURACY.md lists them, `truceline evaluate` prints them.
 //
@@ -17,7 +17,7 @@
 //     published firing position that lies best on that line (within 10 degrees and 30 km). A direction alone makes no
 //     event, so only 20 of 58 fields can be judged: 26 have a direction, 20 of these such a position. The border is the
 //     eastern edge of the map in contact_line_deepstate, taken to be sure to 300 m. That width was chosen on these
-//     fields, so they are no independent test of it.
+//     fields, so they are not an independent test of it.
 //   - Infrasound. Humming Roadrunner 5, from five arrays 230 to 470 km away, each a nation's: azimuths to 2.5 degrees,
 //     celerity 300 ± 20 m/s.
 //   - Range table. Under the air that American tables of 1935 assume, 15 °C throughout, on a flat earth that stands

@@ -93,7 +93,7 @@ func liveFire(ctx context.Context, r *run) ([]Row, error) {
 		all.six, all.sixIn, all.fewer = all.six+f.six, all.sixIn+f.sixIn, all.fewer+f.fewer
 	}
 	s := with(share(all.found, all.shots), "all five: shots found, within 25 m")
-	s.Note = fmt.Sprintf("%d events that are no shot", all.spurious)
+	s.Note = fmt.Sprintf("%d events that are not a shot", all.spurious)
 	six := with(share(all.sixIn, all.six), "all five: within 15 m with 6 random sensors")
 	six.Note = fmt.Sprintf("%d draws for each shot; published 96.3 %%, from labelled pulses; not found counts as outside; %d shots were heard by fewer than 6", draws, all.fewer)
 	return append(rows, s.atLeast(99), six.atLeast(97)), nil

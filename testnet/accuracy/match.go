@@ -72,7 +72,7 @@ func (n *night) origins(found []attribution.Event) []*feed.Event {
 	return out
 }
 
-// cameFrom says whether a sound can have travelled from an event to where it was heard: at 340 m/s, give or take 3 %
+// cameFrom reports whether a sound can have travelled from an event to where it was heard: at 340 m/s, give or take 3 %
 // for wind and warmth, and 0.2 s for a late pick.
 func cameFrom(d *treaty.Detection, e *feed.Event) bool {
 	travel := d.Time.Value.Sub(e.Time).Seconds()

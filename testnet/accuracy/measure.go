@@ -117,14 +117,14 @@ func (c Config) Validate() error {
 	}
 	for _, g := range c.Only {
 		if !slices.Contains(Groups(), g) {
-			return fmt.Errorf("%q is no group: use some of %v", g, Groups())
+			return fmt.Errorf("%q is not a group: use some of %v", g, Groups())
 		}
 	}
 	return nil
 }
 
 // Measure measures as many groups at once as there are processors, and hands each group's rows to show in their order.
-// It says whether all that must hold does.
+// It reports whether all that must hold does.
 func Measure(ctx context.Context, c Config, show func([]Row)) (ok bool, err error) {
 	if err := c.Validate(); err != nil {
 		return false, err

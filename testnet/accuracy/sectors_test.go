@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"truceline/attribution"
+	"truceline/internal/fullset"
 	"truceline/testnet/feed"
 	"truceline/testnet/trial"
 	"truceline/treaty"
@@ -24,6 +25,7 @@ func playSectors(t *testing.T, c condition) *sectorNight {
 
 // Would catch a judge that holds a few watchers to the e of 35 nations, or believes e liars or any number of outsiders.
 func TestSectors(t *testing.T) {
+	fullset.InCI(t)
 	for _, c := range conditions[:4] {
 		n := playSectors(t, c)
 		got := n.result()

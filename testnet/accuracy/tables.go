@@ -30,7 +30,7 @@ func columns(name string) (map[string][]float64, int, error) {
 	defer f.Close()
 	rows, err := csv.NewReader(f).ReadAll()
 	if err != nil || len(rows) < 2 {
-		return nil, 0, fmt.Errorf("%s is no table: %w", name, err)
+		return nil, 0, fmt.Errorf("%s is not a table: %w", name, err)
 	}
 	out := map[string][]float64{}
 	for _, r := range rows[1:] {

@@ -1,10 +1,15 @@
 package accuracy
 
-import "testing"
+import (
+	"testing"
+
+	"truceline/internal/fullset"
+)
 
 // TestBreachNamesItsWeapon catches breaches that stop at the general clause though the shot was heard well, and those
 // that name another weapon's.
 func TestBreachNamesItsWeapon(t *testing.T) {
+	fullset.InCI(t)
 	_, err := Measure(t.Context(), Config{Scenes: 600, Only: []string{"weapons"}}, func(rows []Row) {
 		for _, r := range rows {
 			t.Logf("%s: %s, n=%d; %s", r.What, r, r.N, r.Note)

@@ -70,7 +70,7 @@ func TestEquivocatorConvictsItself(t *testing.T) {
 	}
 }
 
-// Others' votes, and what is no vote, must pass unchanged: an adversary has its own key only.
+// Others' votes, and what is not a vote, must pass unchanged: an adversary has its own key only.
 func TestEquivocatorLeavesOthersAlone(t *testing.T) {
 	f := treatytest.New(4)
 	e := NewEquivocator(self(f, 0))
@@ -149,13 +149,13 @@ func TestParseCast(t *testing.T) {
 		}
 	}
 	for bad, want := range map[string]string{
-		"":                           "is no behaviour: use one of accuser",
-		"Silent":                     "is no behaviour",
+		"":                           "is not a behaviour: use one of accuser",
+		"Silent":                     "is not a behaviour",
 		"censor":                     "needs a nation: write censor:NATION",
 		"censor:XXX":                 "is not in the accord's roster",
 		"censor:":                    "is not in the accord's roster",
 		"silent:" + string(ks[1]):    "leave out",
-		"silent+":                    "is no behaviour",
+		"silent+":                    "is not a behaviour",
 		strings.Repeat("silent+", 9): "at most 8",
 	} {
 		if _, err := ParseCast(bad, f.Net); err == nil || !strings.Contains(err.Error(), want) {

@@ -28,7 +28,7 @@ const Cloner = "cloner"
 
 var behaviours = []Behaviour{
 	{
-		"accuser", "wants another leader of the order all the time, without cause", "",
+		"accuser", "wants another Raft leader all the time, without cause", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewAccuser(s), nil },
 	},
 	{
@@ -165,7 +165,7 @@ func idle(s Self, _ treaty.Nation) (node.Tamper, error) {
 	return &b, nil
 }
 
-// Idle says whether a behaviour does nothing.
+// Idle reports whether a behaviour does nothing.
 func (b Behaviour) Idle() bool { return strings.HasPrefix(b.Does, "does nothing") }
 
 // Cast is the behaviours of one nation, as written after --adversary NATION=: "censor:POL+flooder".
@@ -190,7 +190,7 @@ func ParseCast(text string, net *treaty.Network) (c Cast, err error) {
 		name, against, named := strings.Cut(part, ":")
 		at := slices.IndexFunc(behaviours, func(b Behaviour) bool { return b.Name == name })
 		if at < 0 {
-			return nil, fmt.Errorf("%q is no behaviour: use one of %s", name, strings.Join(names(), ", "))
+			return nil, fmt.Errorf("%q is not a behaviour: use one of %s", name, strings.Join(names(), ", "))
 		}
 		r := Role{behaviours[at], treaty.Nation(against)}
 		_, member := net.Member(r.Against)

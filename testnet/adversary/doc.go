@@ -1,9 +1,6 @@
-// Package adversary is the hostile nations of exercises: nodes that run the real code (node.New) with one behaviour
-// changed through node.Config.Tamper. A behaviour has its nation's keys and nothing more: it signs what it likes as
-// that nation, and says, hides, repeats and invents what it likes on its own wire. Behaviours compose with All; the
-// choices of each follow its seed.
+// Package adversary defines hostile behaviours for exercises. A hostile nation runs the real node with
+// node.Config.Tamper, and has only its own keys. Behaviours are seeded, and compose with All.
 //
-// Lies of sensors need no hostile node and so are none of these: they go in where sensors do. Attacks on Raft are made
-// by its own tampering with frames (raftnet.Tamper), behind signing and framing; what a member can send that its Raft
-// would never frame at all is tested in consensus/raftnet.
+// False detections need no hostile node, and enter like any sensor's. Attacks on Raft use raftnet.Tamper; malformed
+// frames are tested in consensus/raftnet.
 package adversary

@@ -91,7 +91,7 @@ func (r *Replayer) Run(ctx context.Context, h node.AdversaryAPI) error {
 	})
 }
 
-// Poisoner sends bytes that are no frames of any class: noise, frames cut short, true frames with one bit changed.
+// Poisoner sends bytes that are not frames of any class: noise, frames cut short, true frames with one bit changed.
 type Poisoner struct {
 	base
 	seen kept

@@ -34,7 +34,7 @@ func frames(frame []byte, m *raftnet.Message) [][]byte {
 	return [][]byte{frame}
 }
 
-// leads says whether this nation leads the order, as far as its node knows.
+// leads reports whether this nation leads the order, as far as its node knows.
 func (b *base) leads(st node.Status) bool { return st.Network.Node.Leader == string(b.Nation) }
 
 // rewriter has one changed entry for each that its Raft orders, the same whenever it is sent again.

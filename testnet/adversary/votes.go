@@ -15,7 +15,7 @@ import (
 	"truceline/treaty"
 )
 
-// revote signs the vote of a frame once more, for a checkpoint that does not exist. Nil when the frame is no vote.
+// revote signs the vote of a frame once more, for a checkpoint that does not exist. Nil when the frame is not a vote.
 func (b *base) revote(c peer.Class, frame []byte) []byte {
 	if c != peer.Votes || len(frame) < 2 {
 		return nil

@@ -1,6 +1,5 @@
-// Package bench measures a whole network on this machine: real nodes in one process, real loopback sockets, real disks
-// with fsync, every record's signature verified by every node, from submission to FINAL (cosigned). It prints figures
-// and judges none.
+// Package bench measures the latency and throughput from submission to FINAL, with real nodes in one process, loopback
+// sockets and synced disks.
 package bench
 
 import (

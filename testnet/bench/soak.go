@@ -81,7 +81,7 @@ type Soak struct {
 	Grows bool       `json:"grows"` // memory does
 }
 
-// Good says whether nothing was lost, nothing came twice, and memory stayed flat.
+// Good reports whether nothing was lost, nothing came twice, and memory stayed flat.
 func (s *Soak) Good() bool { return s.Lost == 0 && s.Twice == 0 && !s.Grows }
 
 // RunSoak takes a day of a busy line through every nation's raw log, intake and sealer, with all their syncs, and calls
@@ -208,7 +208,7 @@ func resident() uint64 {
 // bits is a set of small numbers.
 type bits []uint64
 
-// add says whether n is new.
+// add reports whether n is new.
 func (b *bits) add(n int) bool {
 	if need := n/64 + 1; need > len(*b) {
 		*b = slices.Grow(*b, need-len(*b))[:need]

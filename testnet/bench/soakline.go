@@ -295,7 +295,7 @@ func (l *soakLine) readBack(path string) error {
 		}
 		n := binary.BigEndian.Uint32(head[:])
 		if n > treaty.MaxBatch || i >= len(l.digests) {
-			return fmt.Errorf("%s: batch %d of %d bytes is none of ours", l.nation, i, n)
+			return fmt.Errorf("%s: batch %d of %d bytes was not written by this program", l.nation, i, n)
 		}
 		raw := make([]byte, n)
 		if _, err := io.ReadFull(r, raw); err != nil {

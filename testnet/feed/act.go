@@ -22,7 +22,7 @@ const (
 	clearlyM     = 100 // who goes less far than this over a bound has perhaps not gone over it
 )
 
-// moves says whether the event is what a mover did, or a passage.
+// moves reports whether the event is what a mover did, or a passage.
 func (e *Event) moves() bool {
 	return e.Kind == KindCrossing || e.Kind == KindFlight || e.Kind == KindPresence || e.Kind == KindMovement ||
 		e.Kind == KindPassage

@@ -73,11 +73,11 @@ func (s *Scenario) check(p *problems) {
 			p.bad(true, "fault %d: kind %q: use one of silent, backlog, clock, dog", i, f.Kind)
 		}
 		p.bad(f.Nation < 0 || f.Sensor < 0, "fault %d: nation and sensor count from 0", i)
-		p.bad(f.From < 0 || f.To <= f.From || f.To > 24*time.Hour, "fault %d: from %s to %s is no span of time", i,
+		p.bad(f.From < 0 || f.To <= f.From || f.To > 24*time.Hour, "fault %d: from %s to %s is not a span of time", i,
 			f.From, f.To)
 	}
 	for i, l := range s.Links {
-		p.bad(l.At < 0 || l.Until <= l.At, "link %d: at %s until %s is no span of time", i, l.At, l.Until)
+		p.bad(l.At < 0 || l.Until <= l.At, "link %d: at %s until %s is not a span of time", i, l.At, l.Until)
 		p.bad(l.Nation < 0, "link %d: nation counts from 0", i)
 		p.bad(l.Do != "cut" && l.Do != "kill" && l.Do != "stop", "link %d: do %q: use one of cut, kill, stop", i, l.Do)
 	}
@@ -113,7 +113,7 @@ func (t *Terms) check(p *problems) {
 		p.bad(z.ID == "" || z.Name == "" || seen[z.ID], "accord: zone %q needs an id of its own and a name",
 			z.ID)
 		seen[z.ID] = true
-		p.bad(t.side(z.Side) < 0, "accord: zone %q: side %q is no party", z.ID, z.Side)
+		p.bad(t.side(z.Side) < 0, "accord: zone %q: side %q is not a party", z.ID, z.Side)
 		p.bad(!span(z.AlongKm, lineLength(t.LineKm)) || !span(z.DepthKm, 100),
 			"accord: zone %q: along_km and depth_km are from, to; along the line and within 100 km of it",
 			z.ID)
@@ -157,7 +157,7 @@ func (s *Scenario) checkFire(p *problems) {
 	for i, f := range s.Fire {
 		p.bad(!within(f.PerHour, 0, maxRounds), "fire %d: per_hour %g, must be up to %d", i, f.PerHour, maxRounds)
 		p.bad(!within(f.OffM[0], 1, 100_000) || !within(f.OffM[1], f.OffM[0], 100_000),
-			"fire %d: off_m %v, must be two distances from the line, rising", i, f.OffM)
+			"fire %d: off_m %v, must be two distances from the line, in ascending order", i, f.OffM)
 		total += f.PerHour * s.Duration.Hours()
 	}
 	p.bad(!within(total, 0, maxRounds), "fire: %.0f rounds, at most %d", total, maxRounds)
@@ -179,7 +179,7 @@ func (s *Scenario) checkEvents(p *problems) {
 		seen[e.ID] = true
 		p.bad(!known || e.Kind == KindImpact || e.Kind == KindStrike,
 			"event %s: kind %q: use one of artillery, mortar, rocket, small-arms, quarry, thunder", e.ID, e.Kind)
-		p.bad(s.Terms.side(e.Side) < 0, "event %s: side %q is no party", e.ID, e.Side)
+		p.bad(s.Terms.side(e.Side) < 0, "event %s: side %q is not a party", e.ID, e.Side)
 		p.bad(e.At < 0 || e.At > s.Duration, "event %s: at %s is outside the night", e.ID, e.At)
 		p.bad(!within(e.AlongKm, 0, length), "event %s: along_km %g is outside the line (0 to %.1f)", e.ID, e.AlongKm,
 			length)

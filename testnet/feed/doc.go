@@ -1,13 +1,8 @@
-// Package feed makes up nights: what really happened along a made-up contact line, and what every nation's sensors
-// reported of it.
+// Package feed generates scenarios: the true events along a made-up line, and every nation's detections of them.
 //
-// It promises that a night is the same for the same scenario, seed and nations; that the sensors' reports follow from
-// physics other than the solver's (bent rays through wind and temperature that change with height, turbulence,
-// drifting clocks, echoes, gusts, passing lorries; radars whose north is off, plots that are missed or made up for a
-// while, woods that hide what is in them), so that a network that finds the truth has not merely been handed
-// its own model back; and that the truth says what a fair judge would have to answer, and what nobody could have heard.
+//	YAML -> Scenario -> Play -> Night{Truth, Feed} ; Score(Truth, verdicts) -> Table
 //
-// It does not know how anything is judged, does no I/O and reads no clock.
-//
-//	YAML -> Scenario -> Play -> Night{Truth, Feed} ; Score(Truth, what was decided) -> Table
+// The same scenario, seed and nations give the same night. The physics deliberately differ from the solver's: rays bend
+// in wind and temperature profiles, clocks drift, radars are misaligned, and there are echoes, gusts, false plots and
+// cover. The truth includes the verdict that a fair judge would reach, and marks events that no sensor could detect.
 package feed

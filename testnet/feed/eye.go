@@ -21,7 +21,7 @@ type eye struct {
 }
 
 // What eyes state of themselves, and how they are. A radar's north is off by up to its northOff, and no average over
-// its plots mends that.
+// its plots repairs that.
 const (
 	radarAz, radarRange   = 0.30 * deg, 8.0 // 1 sigma; m
 	cameraAz, cameraRange = 0.08 * deg, 3.0

@@ -140,7 +140,7 @@ func (p *player) fly() {
 	}
 }
 
-// passages writes down each time that a flyer goes over the line. Its way home is no breach of the other party.
+// passages writes down each time that a flyer goes over the line. Its way home is not a breach of the other party.
 func (p *player) passages(f *flyer) {
 	t := &p.s.Terms
 	const step = 250 * time.Millisecond
@@ -204,7 +204,7 @@ func (s *Scenario) checkFlights(p *problems, seen map[string]bool) {
 		seen[f.ID] = true
 		p.bad(!known, "flight %s: kind %q: use one of small-drone, winged-drone, missile, glide-bomb, aircraft, birds", f.ID,
 			f.Kind)
-		p.bad(s.Terms.side(f.Side) < 0, "flight %s: side %q is no party", f.ID, f.Side)
+		p.bad(s.Terms.side(f.Side) < 0, "flight %s: side %q is not a party", f.ID, f.Side)
 		p.bad(f.At < 0 || f.At > s.Duration, "flight %s: at %s is outside the night", f.ID, f.At)
 		p.bad(len(f.Path) < 2 || len(f.Path) > maxFlightPoints, "flight %s: path has %d points, must be 2 to %d", f.ID,
 			len(f.Path), maxFlightPoints)

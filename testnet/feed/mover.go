@@ -137,7 +137,7 @@ func (m *mover) where(at time.Duration) (vec, bool) {
 	return p, true
 }
 
-// covered says whether a wood or a valley hides what is on the ground there.
+// covered reports whether a wood or a valley hides what is on the ground there.
 func (t *Terms) covered(covers []CoverSpec, p vec) bool {
 	along, off := t.read(p)
 	for _, c := range covers {
@@ -162,7 +162,7 @@ func (s *Scenario) checkMovers(p *problems, seen map[string]bool) {
 			return o.ID == m.With && o.With == ""
 		}),
 			"mover %s: with %q names no mover before it that goes by itself", m.ID, m.With)
-		p.bad(s.Terms.side(m.Side) < 0, "mover %s: side %q is no party", m.ID, m.Side)
+		p.bad(s.Terms.side(m.Side) < 0, "mover %s: side %q is not a party", m.ID, m.Side)
 		p.bad(m.At < 0 || m.At > s.Duration, "mover %s: at %s is outside the night", m.ID, m.At)
 		p.bad(len(m.Path) == 0 || len(m.Path) > 100, "mover %s: path has %d points, must be 1 to 100", m.ID,
 			len(m.Path))
@@ -178,7 +178,7 @@ func (s *Scenario) checkMovers(p *problems, seen map[string]bool) {
 		}
 	}
 	for i, c := range s.Cover {
-		p.bad(s.Terms.side(c.Side) < 0, "cover %d: side %q is no party", i, c.Side)
+		p.bad(s.Terms.side(c.Side) < 0, "cover %d: side %q is not a party", i, c.Side)
 		p.bad(!span(c.AlongKm, length), "cover %d: along_km is from, to; along the line (0 to %.1f)", i, length)
 		p.bad(!within(c.OffM[0], -20_000, c.OffM[1]) || !within(c.OffM[1], c.OffM[0], 20_000),
 			"cover %d: off_m is from, to; within 20000 m of the line", i)

@@ -93,7 +93,7 @@ func (s *Scenario) Play(nations []treaty.Nation) (*Night, error) {
 	slices.Sort(names)
 	for i, n := range names {
 		if !n.Valid() || i > 0 && n == names[i-1] {
-			return nil, fmt.Errorf("play scenario %s: nation %q is no alpha-3 code or named twice", s.Name, n)
+			return nil, fmt.Errorf("play scenario %s: nation %q is not an alpha-3 code or named twice", s.Name, n)
 		}
 	}
 	p := &player{s: s, nations: len(names), sensors: s.place(len(names)), line: s.Terms.line()}
@@ -183,7 +183,7 @@ func (n *Night) Postpone(by time.Duration) {
 	}
 }
 
-// silent says whether a nation takes nothing in at that moment.
+// silent reports whether a nation takes nothing in at that moment.
 func (p *player) silent(nation int, at time.Duration) bool {
 	for _, f := range p.s.Faults {
 		if f.Kind == FaultSilent && f.Nation%p.nations == nation && at >= f.From && at < f.To {

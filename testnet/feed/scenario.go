@@ -295,7 +295,7 @@ func Default() *Scenario {
 	return s
 }
 
-// problems collects what is wrong, so that a person mends a file once.
+// problems collects what is wrong, so that a person repairs a file once.
 type problems []string
 
 func (p *problems) bad(is bool, format string, args ...any) {
@@ -308,5 +308,5 @@ func (p problems) err() error {
 	if len(p) == 0 {
 		return nil
 	}
-	return fmt.Errorf("scenario: mend these and start again:\n  %s", strings.Join(p, "\n  "))
+	return fmt.Errorf("scenario: correct these mistakes:\n  %s", strings.Join(p, "\n  "))
 }

@@ -226,7 +226,7 @@ func Score(truth []Event, verdicts []Judged) *Table {
 	return out
 }
 
-// coarser says whether a word is true of a class without naming it.
+// coarser reports whether a word is true of a class without naming it.
 func coarser(word, class treaty.EventClass) bool {
 	switch word {
 	case treaty.ClassUndetermined:

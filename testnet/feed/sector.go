@@ -97,7 +97,7 @@ func (s *Scenario) checkSectors(p *problems) {
 		p.bad(c.ID == "" || seen[c.ID], "sector %d: id %q is missing or used twice", i, c.ID)
 		seen[c.ID] = true
 		p.bad(!(c.ToKm > from) || from >= length,
-			"sector %s: from km %g to km %g is not a part of the line (0 to %.1f): list the sectors in order", c.ID,
+			"sector %s: from km %g to km %g is not part of the line (0 to %.1f): list the sectors in order", c.ID,
 			from, c.ToKm, length)
 		from = c.ToKm
 		watchers := c.Watchers()

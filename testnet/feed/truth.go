@@ -50,7 +50,7 @@ type Event struct {
 	CameFrom treaty.Party
 }
 
-// Seeable says whether the sensors gave anybody a fair chance: of three nations, and four of them where they only hear.
+// Seeable reports whether the sensors gave anybody a fair chance: of three nations, and four of them where they only hear.
 func (e *Event) Seeable() bool { return (e.Heard >= 4 || e.moves()) && e.Nations >= 3 }
 
 // lands says that it happened to whose ground it was, and was done from elsewhere.

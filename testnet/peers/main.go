@@ -1,6 +1,5 @@
-// Command peers measures Truceline against CometBFT v1.0.1 and plain hashicorp/raft with raft-wal, in turn, on this
-// machine, with fsync, and prints the ratios of that one run: absolute figures move with the machine, ratios far less.
-// It is a module of its own, so that nothing else compiles the peers. README.md says how to run it and how to read it.
+// Command peers benchmarks Truceline against CometBFT v1.0.1 and plain hashicorp/raft, on this machine and with fsync.
+// It prints ratios, which depend less on the machine than absolute figures. It is a separate module; see its README.md.
 package main
 
 import (
@@ -213,7 +212,7 @@ func numbers(s string) (out []int, err error) {
 		}
 		n, err := strconv.Atoi(f)
 		if err != nil || n < 1 {
-			return nil, fmt.Errorf("%q is no list of numbers, as 4,7,16", s)
+			return nil, fmt.Errorf("%q is not a list of numbers, as 4,7,16", s)
 		}
 		out = append(out, n)
 	}

@@ -1,7 +1,4 @@
-// Package scenarios holds the built-in scenarios of a testnet as the files a person would write.
-//
-// It promises that every file here parses (package feed tests it). It gives out bytes and knows nothing of their
-// meaning: package feed reads them.
+// Package scenarios embeds the built-in scenario files. Package feed parses them.
 package scenarios
 
 import (

@@ -95,7 +95,7 @@ func (d *decade) fire(change treaty.Time, absent, liar treaty.Nation, accords ..
 	}
 }
 
-// onEdge says whether a measured time may fall on either side of what decides about an act: the end of a notice, or of
+// onEdge reports whether a measured time may fall on either side of what decides about an act: the end of a notice, or of
 // the time for which both accords judge it. Then either is right.
 func (d *decade) onEdge(at, change treaty.Time) bool {
 	edges := []treaty.Time{change.Add(-bothFor), change.Add(bothFor)}
@@ -123,7 +123,7 @@ func (d *decade) alone(a *accord, x *act, epoch uint32) treaty.Party {
 // bothFor is how long before and after a change both accords judge an act.
 const bothFor = 10 * time.Second
 
-// should is what an accord's ledger must say of an act; ok is false where it is none of its.
+// should is what an accord's ledger must say of an act; ok is false where it is not one of its.
 func (d *decade) should(a *accord, x *act) (want treaty.Finding, party treaty.Party, ok bool) {
 	if a.before != nil && x.at < a.Net.Accord.Founded.Add(-bothFor) ||
 		a.next != nil && x.at >= a.next.Net.Accord.Founded.Add(bothFor) {
@@ -205,7 +205,7 @@ func (d *decade) judged(a *accord) {
 	}
 }
 
-// leftToNext says whether only the next accord's ledger can call an act at the change a breach: a nation that leaves
+// leftToNext reports whether only the next accord's ledger can call an act at the change a breach: a nation that leaves
 // does not know that accord's notices, and too few honest ones stay for a quorum.
 func (a *accord) leftToNext(x *act) bool {
 	if a.next == nil || x.at.Sub(a.next.Net.Accord.Founded).Abs() > bothFor {
@@ -215,7 +215,7 @@ func (a *accord) leftToNext(x *act) bool {
 	return len(staying) < a.Net.Q
 }
 
-// canTell says whether one judge alone, who has all evidence at once, calls an act a breach from each set of witnesses.
+// canTell reports whether one judge alone, who has all evidence at once, calls an act a breach from each set of witnesses.
 // Else nobody can be blamed who leaves it open.
 func (a *accord) canTell(x *act) bool {
 	judge, err := attribution.New(attribution.Config{Net: a.Net})

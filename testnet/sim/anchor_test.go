@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/node/observe"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -14,6 +15,7 @@ import (
 // The nodes of an accord stop at different checkpoints. Would catch nations that do not file the same anchor by
 // themselves, and an anchor that leaves a verdict out.
 func TestEndedAccordIsAnchored(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		run := NewDecade(seed, []int{4})

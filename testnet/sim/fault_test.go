@@ -36,7 +36,7 @@ func TestLeaderCutOffMidTally(t *testing.T) {
 	})
 }
 
-// tallying says whether some nation's ledger shows an incident that is being decided.
+// tallying reports whether some nation's ledger shows an incident that is being decided.
 func (w *World) tallying() bool {
 	for _, s := range w.seats {
 		if s.node != nil && s.node.Status().Open > 0 {
@@ -203,7 +203,7 @@ func TestFarBehind(t *testing.T) {
 		}
 		w.Settle(time.Minute)
 		if f := w.seats[w.Leader()].node.Status().First; f < 40 {
-			t.Errorf("the order's log begins at %d: nothing was compacted, so this tests nothing", f)
+			t.Errorf("the Raft log begins at %d: nothing was compacted, so this tests nothing", f)
 		}
 		w.Start(3)
 		w.Settle(2 * time.Minute)

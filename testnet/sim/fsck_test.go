@@ -283,7 +283,7 @@ func TestFsck(t *testing.T) {
 			if d.backup {
 				w.again(3, 2*time.Minute)
 			}
-			w.SubmitFinal(3, "mended: "+d.name, 2*time.Minute)
+			w.SubmitFinal(3, "repaired: "+d.name, 2*time.Minute)
 		}
 		stop()
 		w.End()
@@ -336,7 +336,7 @@ func TestFsckPowerCuts(t *testing.T) {
 				}
 				stride := 1
 				if name == "a table" {
-					stride = 24 // Pebble looks for the bit that would mend a block: 6 ms each time
+					stride = 24 // Pebble looks for the bit that would repair a block: 6 ms each time
 				}
 				hurt := base.CrashClone(vfs.CrashCloneCfg{})
 				d.do(t, hurt)

@@ -17,7 +17,9 @@ func TestFuzzer(t *testing.T) {
 	for rules := range uint32(treaty.NewestRules + 1) {
 		for _, consults := range []bool{false, true} {
 			t.Run(fmt.Sprintf("rules=%d,consultations=%t", rules, consults), func(t *testing.T) {
-				if consults || rules != treaty.DefaultRules {
+				if !consults {
+					fullset.Only(t, "the same without consultations")
+				} else if rules != treaty.DefaultRules {
 					fullset.InCI(t)
 				}
 				each(t, func(t *testing.T, seed uint64) {

@@ -8,7 +8,7 @@ import (
 	"truceline/treaty"
 )
 
-// A gun fires while the nodes of all nations are opened anew one after the other, each in its process, as when another
+// A gun fires while the nodes of all nations are opened again one after the other, each in its process, as when another
 // accord takes over. Catches a node that is silent for so long that the others go on without what it has sealed: the
 // shot is then inconclusive at first.
 func TestTurnsHideNoShot(t *testing.T) {

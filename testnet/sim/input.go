@@ -102,7 +102,7 @@ func (w *World) Chatter(d time.Duration) (stop func()) {
 	return func() { cancel(); done.Wait() }
 }
 
-// Junk posts lines that are no detections to every nation that is up, every d: they go to the raw log, synced, and from
+// Junk posts lines that are not detections to every nation that is up, every d: they go to the raw log, synced, and from
 // there to the dead letters, and stop nothing.
 func (w *World) Junk(d time.Duration) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())

@@ -59,7 +59,7 @@ func (w *World) settled() bool {
 	return true
 }
 
-// holds says whether a node shows all these as FINAL.
+// holds reports whether a node shows all these as FINAL.
 func holds(s *seat, ids []treaty.Hash) bool {
 	for _, id := range ids {
 		if !s.node.IsFinal(id) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"truceline/attribution/ground"
+	"truceline/internal/fullset"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )
@@ -14,6 +15,7 @@ import (
 // restarted, a weapon fires from there. Catches nodes that forget the intruder and accuse the party that holds the
 // ground.
 func TestIntruderIsRemembered(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Nations: 4})
@@ -54,7 +56,7 @@ func TestIntruderIsRemembered(t *testing.T) {
 		w.playing.Wait()
 		w.Wait("a verdict", 5*time.Minute, func() bool { return len(w.Verdicts(0)) > 0 })
 		for _, v := range w.Verdicts(0) {
-			if v.Verdict.Outcome != treaty.Inconclusive || !slices.Contains(v.Verdict.Reasons, treaty.ReasonOwnerUnknown) {
+			if v.Verdict.Outcome != treaty.Inconclusive || !slices.Contains(v.Verdict.Reasons, treaty.ReasonContestedGround) {
 				t.Error(v.Verdict.Summary)
 			}
 		}

@@ -33,7 +33,7 @@ func (d *decade) mustTell(a *accord, away treaty.Nation) {
 	}
 }
 
-// mustBeCalm catches an alarm when all is well again after a change. That governments owe an answer is no alarm.
+// mustBeCalm catches an alarm when all is well again after a change. That governments owe an answer is not an alarm.
 func (d *decade) mustBeCalm(a *accord) {
 	if len(a.honest()) < a.Net.N {
 		return

@@ -144,7 +144,7 @@ func (f teasingForker) Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte 
 	return f.teaser.Out(to, c, msg)
 }
 
-// What an honest nation is locked on must not be lost when the order is mended after a fork: nothing else may become
+// What an honest nation is locked on must not be lost when the order is repaired after a fork: nothing else may become
 // final, so nothing would ever again.
 func TestForkUnderALock(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
@@ -180,7 +180,7 @@ func TestCommitLiars(t *testing.T) {
 	})
 }
 
-// Leaders that order what is no entry must crash nobody, now or at a later start.
+// Leaders that order what is not an entry must crash nobody, now or at a later start.
 func TestOrderPoison(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()

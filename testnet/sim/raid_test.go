@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/node/observe"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -16,6 +17,7 @@ import (
 // radars of one nation report the other side. Catches a strike that does not wait for its passage, nodes that forget an
 // open passage, and exports without the flight.
 func TestRaid(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Nations: 4, Scenario: "raid", Accord: func(a *treaty.Accord) {

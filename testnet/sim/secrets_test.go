@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/node/observe"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -22,6 +23,7 @@ import (
 // A party to the ceasefire reads all that is public during thirty gunshots, and searches a grid for the places whose
 // sound travel times fit. It would catch any route, entry or time of publication that tells when a nation hears a shot.
 func TestPublicRecordHidesSensors(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	for publish, expect := range map[treaty.Publish]func(errorM float64) bool{
 		treaty.PublishEverything: func(m float64) bool { return m < 300 }, // or the search would prove nothing

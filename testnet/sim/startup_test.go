@@ -15,6 +15,7 @@ import (
 
 	"truceline/consensus/ledger"
 	"truceline/consensus/raftlog"
+	"truceline/internal/fullset"
 	"truceline/node"
 	"truceline/node/evidence"
 	"truceline/testnet/adversary"
@@ -207,6 +208,7 @@ func restartCost(t *testing.T, old, recent int) (cost startupCost) {
 // Would catch a start that reads every entry or verdict in the ledger. It counts
 // allocations, which do not depend on the machine's load. With -v it prints the figures of docs/CAPACITY.md.
 func TestStartup(t *testing.T) {
+	fullset.InCI(t)
 	n := *startupVerdicts
 	short, long := restartCost(t, 0, n), restartCost(t, 9*n, n)
 	t.Logf("%d recent verdicts: %s", n, short)

@@ -65,7 +65,7 @@ func successorWithdraws(t *testing.T, seed uint64, rules uint32) {
 		d.end(old)
 		d.awaitComputers()
 		next.Ready()
-		withdraw(0, http.StatusBadRequest, "no verdict that is FINAL here")
+		withdraw(0, http.StatusBadRequest, "not a verdict that is FINAL here")
 		remark.Withdraws = verdicts[0].Verdict
 		remark.Earlier = &treaty.EarlierAccord{Digest: old.Net.Digest, Epoch: old.Net.Accord.Epoch}
 		var stop func()
@@ -76,7 +76,7 @@ func successorWithdraws(t *testing.T, seed uint64, rules uint32) {
 		withdraw(i, http.StatusOK, "record")
 	}
 	d.pass(d.now().Add(10 * time.Second))
-	withdraw(3, http.StatusBadRequest, "stands no more")
+	withdraw(3, http.StatusBadRequest, "is withdrawn")
 
 	answer := httptest.NewRecorder()
 	reader.ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "/v1/verdicts/"+remark.About.String(), nil))

@@ -304,7 +304,7 @@ func (w *World) PowerCut(i int) {
 // Arm lets the power of a nation fail at the k-th operation of a kind from now; see disk.
 func (w *World) Arm(i int, kind string, k int) { w.seats[i].disk.arm(kind, k) }
 
-// Failed says whether the power of a nation has failed since it was armed.
+// Failed reports whether the power of a nation has failed since it was armed.
 func (w *World) Failed(i int) bool { return w.seats[i].isDark() }
 
 // Cut leaves packets only between nations of one group; who is in no group is alone with the others in none.
@@ -320,7 +320,7 @@ func (w *World) Cut(groups ...[]int) {
 	})
 }
 
-// Heal mends all cables.
+// Heal repairs all cables.
 func (w *World) Heal() {
 	w.note("heal")
 	w.wire.set(func() { clear(w.wire.group); clear(w.wire.slow); clear(w.wire.deaf) })

@@ -1,15 +1,11 @@
-// Package trucetest runs a whole network inside a Go test, as net/http/httptest runs a server, so that what is
-// connected to Truceline is tested against real nodes.
+// Package trucetest runs a whole network inside a Go test, as net/http/httptest runs a server.
 //
 //	net := trucetest.Start(t, trucetest.Options{Speed: 10})
 //	net.Play("breach")
 //	v := net.Wait("a breach by B", time.Minute, func(v *observe.VerdictView) bool { return v.Verdict.Party == "B" })
 //
-// It promises: the nodes run in the test's own process and end with the test, however that ends; their log is shown
-// when the test has failed; everything is the exercise that truceline testnet runs, with HTTP, disks and ports of its
-// own.
-//
-// It does not: judge anything, or say that what was decided is right.
+// The nodes run in the test's process, with their own disks and ports, and stop with the test. Their log is printed if
+// the test fails.
 package trucetest
 
 import (

@@ -26,7 +26,7 @@ func (l *linter) lines() {
 		for k := range i {
 			b := &l.a.Lines[k]
 			if !(span{a.From, a.Until}).and(span{b.From, b.Until}).empty() && crossing(a.Vertices, b.Vertices) {
-				l.add(Error, "lines-cross", where, "end the old line where the new one begins, or mend one of them",
+				l.add(Error, "lines-cross", where, "end the old line where the new one begins, or correct one of them",
 					"it crosses line %d, and both are in force %s", k+1,
 					span{a.From, a.Until}.and(span{b.From, b.Until}))
 			}
@@ -150,7 +150,7 @@ func names(ids []string, id string) bool {
 	return false
 }
 
-// spares says whether a clause, or one above it, has an exception in a zone.
+// spares reports whether a clause, or one above it, has an exception in a zone.
 func (l *linter) spares(c *treaty.Clause, zone string) bool {
 	for id := c.ID; id != ""; id = id.Parent() {
 		c := l.by[id]
@@ -166,7 +166,7 @@ func (l *linter) spares(c *treaty.Clause, zone string) bool {
 	return false
 }
 
-// meet says whether two zones share ground: exactly for two rings, by the vertices for a ring and a band.
+// meet reports whether two zones share ground: exactly for two rings, by the vertices for a ring and a band.
 func (l *linter) meet(a, b *treaty.Zone) bool {
 	if a.Band == nil && b.Band == nil {
 		return crossing(a.Ring, b.Ring) || ringInside(a.Ring, b.Ring) || ringInside(b.Ring, a.Ring)

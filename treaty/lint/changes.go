@@ -277,7 +277,7 @@ func moved(before, after *treaty.Line, parties []treaty.PartyInfo) []string {
 // movedM is how far apart two drawings of one line may lie, metres.
 const movedM = 50
 
-// turnedAround says whether a line ends where the other begins.
+// turnedAround reports whether a line ends where the other begins.
 func turnedAround(a, b []treaty.Position) bool {
 	aEnd, bEnd := a[len(a)-1], b[len(b)-1]
 	return apart(a[0], bEnd)+apart(aEnd, b[0]) < apart(a[0], b[0])+apart(aEnd, bEnd)

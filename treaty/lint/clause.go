@@ -78,7 +78,7 @@ func (l *linter) clause(c *treaty.Clause) {
 	if !slices.ContainsFunc(l.weapons(c), func(w weapon) bool {
 		return slices.ContainsFunc(concluded(c.Act), w.class.Covers)
 	}) {
-		l.add(Warning, "not-concluded", where, "name a class that sensors can tell, beside it",
+		l.add(Warning, "not-concluded", where, "also name a class that sensors can recognize",
 			"no sensor fusion of this version concludes any of its classes")
 	}
 }
@@ -155,12 +155,12 @@ func (l *linter) excepted(c *treaty.Clause, where string) {
 	}
 }
 
-// covers says whether a zone is in force whenever another is.
+// covers reports whether a zone is in force whenever another is.
 func covers(x, z *treaty.Zone) bool {
 	return len(span{z.From, z.Until}.less([]span{{x.From, x.Until}})) == 0
 }
 
-// weapon is one class with calibres in [from, below); below 0 is no bound.
+// weapon is one class with calibres in [from, below); below 0 is not a bound.
 type weapon struct {
 	class       treaty.EventClass
 	from, below uint32

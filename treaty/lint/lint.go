@@ -1,6 +1,5 @@
-// Package lint looks for what is wrong with an accord's rules though each of them is well formed: clauses that can
-// never apply, contradictions, gaps in time, space and calibre. It promises to explain what is wrong and what to do
-// about it; it does not decide anything that nodes must agree on, so it may measure with floats.
+// Package lint finds mistakes in a well-formed accord: clauses that can never apply, contradictions, and gaps in time,
+// space or calibre. Nodes need not agree on its results, so it may use floating point.
 package lint
 
 import (

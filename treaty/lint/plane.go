@@ -15,7 +15,7 @@ func turn(a, b, p treaty.Position) int {
 	return cmp.Compare((b.LonE7-a.LonE7)*(p.LatE7-a.LatE7), (b.LatE7-a.LatE7)*(p.LonE7-a.LonE7))
 }
 
-// cross says whether two stretches share a point.
+// cross reports whether two stretches share a point.
 func cross(a, b, c, d treaty.Position) bool {
 	if max(a.LonE7, b.LonE7) < min(c.LonE7, d.LonE7) || max(c.LonE7, d.LonE7) < min(a.LonE7, b.LonE7) ||
 		max(a.LatE7, b.LatE7) < min(c.LatE7, d.LatE7) || max(c.LatE7, d.LatE7) < min(a.LatE7, b.LatE7) {
@@ -45,12 +45,12 @@ func selfCrossing(ps []treaty.Position, ring bool) (x, y int, ok bool) {
 	return 0, 0, false
 }
 
-// through says whether two stretches cross, not only touch.
+// through reports whether two stretches cross, not only touch.
 func through(a, b, c, d treaty.Position) bool {
 	return cross(a, b, c, d) && turn(a, b, c)*turn(a, b, d) < 0 && turn(c, d, a)*turn(c, d, b) < 0
 }
 
-// crossing says whether two lines or rings cross; where one ends or runs along the other they only touch.
+// crossing reports whether two lines or rings cross; where one ends or runs along the other they only touch.
 func crossing(as, bs []treaty.Position) bool {
 	for i := 1; i < len(as); i++ {
 		for k := 1; k < len(bs); k++ {
@@ -62,7 +62,7 @@ func crossing(as, bs []treaty.Position) bool {
 	return false
 }
 
-// inside says whether p lies in a closed ring.
+// inside reports whether p lies in a closed ring.
 func inside(ring []treaty.Position, p treaty.Position) bool {
 	in := false
 	for i := 1; i < len(ring); i++ {
@@ -77,7 +77,7 @@ func inside(ring []treaty.Position, p treaty.Position) bool {
 	return in
 }
 
-// ringInside says whether a ring lies wholly within another; edges may touch.
+// ringInside reports whether a ring lies wholly within another; edges may touch.
 func ringInside(in, out []treaty.Position) bool {
 	if len(out) == 0 {
 		return false

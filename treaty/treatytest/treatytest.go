@@ -1,4 +1,4 @@
-// Package treatytest makes networks for tests: the same nations with the same keys every time. Tests only.
+// Package treatytest creates networks for tests, always with the same nations and keys.
 package treatytest
 
 import (

@@ -1,6 +1,5 @@
-// Package firing holds published firing tables against the flights that package ballistic computes.
-//
-// It is for those who judge ballistic: its tests, and the report of testnet/accuracy. No verdict rests on it.
+// Package firing compares the flights of package ballistic with published firing tables. Only tests and
+// testnet/accuracy use it.
 package firing
 
 import (

@@ -12,7 +12,7 @@ import (
 // excuse it as air defence. A true target is followed by several radars at once, or by one for long.
 
 const (
-	// A track that lasts longTrack seconds is no clutter.
+	// A track that lasts longTrack seconds is not clutter.
 	longTrack = 30
 	// Radars within sharedView metres of each other see the same sky.
 	sharedView = 2000

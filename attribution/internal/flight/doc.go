@@ -11,8 +11,8 @@
 //	F3  Below 30 m/s it may be birds. It is an event only if over e nations, and at least two, have seen it with
 //	    something other than a radar, or have heard its engine or radio.
 //	F4  Its kind follows from speed, height and the sensors' classes. A kind that cannot come home takes the word of
-//	    e+2 nations. A shell is no passage (kind.go).
-//	F5  What over e nations only glimpsed near the line, and what may be birds, is no event. It still counts as an open
+//	    e+2 nations. A shell is not a passage (kind.go).
+//	F5  What over e nations only glimpsed near the line, and what may be birds, is not an event. It still counts as an open
 //	    passage (glimpse.go).
 //	F6  A passage may be a return if an open passage led onto the ground that it comes from, within the accord's limits
 //	    for a kind that both may be (returning.go).

@@ -30,7 +30,7 @@ var classes = [...]treaty.EventClass{
 	treaty.ClassUAV, treaty.ClassAircraft, treaty.ClassMissile, treaty.ClassGlideBomb, treaty.ClassProjectile,
 }
 
-// commonClass returns the class that most plots of some tracks have; 0 if that is none of classes.
+// commonClass returns the class that most plots of some tracks have; 0 if that is not one of classes.
 func commonClass(tracks ...*track) treaty.EventClass {
 	var votes [len(classes) + 1]int
 	for _, tr := range tracks {

@@ -23,7 +23,7 @@ type Passage struct {
 	crossings []*crossing // at most one of each sensor
 	best      []*crossing // one of each nation
 	middle    *crossing
-	signs     []*event.Evidence // that it is no bird, one of each nation
+	signs     []*event.Evidence // that it is not a bird, one of each nation
 }
 
 // maxCrossings bounds the crossings of one nation in one picture: four times what the busiest nation has on a day of

@@ -25,9 +25,7 @@ clauses:
     within: 10km
     except:
       - {kind: exercise, zones: [range-north], notice_ahead: 24h}
-{{- if .}}
       - {kind: air_defence} # fire at something that came over the line; it needs no notice
-{{- end}}
     severity: 2
     from: FOUNDED
   - id: "1.1"

@@ -11,7 +11,7 @@ import (
 // Accord returns the command "accord verify".
 func Accord() *ucli.Command {
 	return &ucli.Command{
-		Name: "verify", Usage: "check a founding document and say who has not signed", ArgsUsage: "FOUNDING",
+		Name: "verify", Usage: "verify a founding document, and list missing signatures", ArgsUsage: "FOUNDING",
 		Action: verifyAccord, Flags: []ucli.Flag{term.JSONFlag()},
 	}
 }

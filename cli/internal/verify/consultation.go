@@ -21,11 +21,12 @@ func Consultation() *ucli.Command {
 			"none was left out or put in.\n" +
 			"It fails if an entry is missing up to the time that it states, or if " + casefolder.PageName +
 			" was altered.\n" +
-			"All rests on the policy's fingerprint: compare it with somebody you trust, or give the founding document.",
+			"The result depends on the policy. Compare its fingerprint with a source that you trust, or " +
+			"give the founding document.",
 		Flags: []ucli.Flag{
 			term.Text("fingerprint", "", "the policy's `FINGERPRINT`, from somebody you trust"),
 			term.Text("policy", "",
-				"a policy or founding document (`FILE`) from somebody you trust, in place of the folder's"),
+				"a trusted policy or founding document (`FILE`), instead of the one in the folder"),
 			term.JSONFlag(),
 		},
 	}

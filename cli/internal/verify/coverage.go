@@ -17,7 +17,7 @@ import (
 // Coverage returns the command "coverage verify".
 func Coverage() *ucli.Command {
 	return &ucli.Command{
-		Name: "verify", Usage: "recount a day's coverage from the nations' records, offline", ArgsUsage: "FILE",
+		Name: "verify", Usage: "verify and recount a day's coverage, offline", ArgsUsage: "FILE",
 		Action: verifyCoverage,
 		Description: "It checks that every record is in a ledger that a quorum signed, and counts the covered hours.\n" +
 			"Leaving out records can only reduce the coverage.",
@@ -92,7 +92,7 @@ func ShowCoverage(c *ucli.Context, v *offline.Covered) {
 	term.Columns(c.App.Writer, rows)
 	term.Printf(c, "\nIn so many hours fire from there would have been found: of 100 single shots %d at least,\n"+
 		"and %d with liars near, as made-up nights show.\n"+
-		"That none was found is no proof that there was none.\n", cover.FoundHonest, cover.FoundLiars)
+		"That none was found is not proof that there was none.\n", cover.FoundHonest, cover.FoundLiars)
 }
 
 // runs describes each run of pieces of the line that have the same number of hours, unless it is 0.

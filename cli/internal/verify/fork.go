@@ -15,7 +15,7 @@ import (
 // Fork returns the command "prove-fork". If connect is nil, the command has no flag --from.
 func Fork(connect Connect) *ucli.Command {
 	c := &ucli.Command{
-		Name: "prove-fork", Usage: "name the nations that cosigned two conflicting checkpoints", ArgsUsage: "A B",
+		Name: "prove-fork", Usage: "name the nations that signed two conflicting checkpoints", ArgsUsage: "A B",
 		Action: func(c *ucli.Context) error { return proveFork(c, connect) },
 		Description: "A and B are cosigned checkpoints, as GET /checkpoint returns them. If they conflict, more\n" +
 			"nations broke the rules than the network withstands, and at least f+1 that signed both are named:\n" +

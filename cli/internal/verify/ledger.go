@@ -22,7 +22,7 @@ import (
 // Ledger returns the command "ledger check". If connect is nil, the command reads folders only.
 func Ledger(connect Connect) *ucli.Command {
 	c := &ucli.Command{
-		Name: "check", Usage: "check a whole ledger: signatures, order, and that each verdict follows",
+		Name: "check", Usage: "verify a whole ledger and recount its verdicts",
 		ArgsUsage: "DIR", Description: "The argument is a folder of truceline ledger save.", Flags: TrustFlags(),
 		Action: func(c *ucli.Context) error { return ReadLedger(c, connect, "") },
 	}

@@ -14,7 +14,7 @@ import (
 // Misbehaviour returns the command "misbehaviour verify".
 func Misbehaviour() *ucli.Command {
 	return &ucli.Command{
-		Name: "verify", Usage: "check a proof of misbehaviour from its files, offline",
+		Name: "verify", Usage: "verify a proof of misbehaviour, offline",
 		ArgsUsage: "ENTRY ACCORD [PROOF]",
 		Action:    verifyMisbehaviour,
 		Description: "ACCORD is the founding document or the accord file: the nations' keys in it are all\n" +

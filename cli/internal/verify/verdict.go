@@ -15,7 +15,7 @@ import (
 // Verdict returns the command "verdict verify".
 func Verdict() *ucli.Command {
 	return &ucli.Command{
-		Name: "verify", Usage: "check a verdict from its files, offline",
+		Name: "verify", Usage: "verify a verdict from its files, offline",
 		ArgsUsage: "ENTRY PROOF POLICY|FOUNDING [LINK...]", Action: verifyVerdict,
 		Description: "The one file of verdict export --out replaces ENTRY and PROOF, and holds a policy too.\n" +
 			"Harmless changes by mail programs and editors, such as line ends, are undone first.\n" +
@@ -27,7 +27,7 @@ func Verdict() *ucli.Command {
 			"once a verdict's accord has ended, the founding document of the newest accord is enough.",
 		Flags: []ucli.Flag{&ucli.BoolFlag{
 			Name:  "own-policy",
-			Usage: "the policy is one you wrote: accept whatever it demands",
+			Usage: "accept a policy that you wrote yourself, whatever its quorum",
 		}, term.JSONFlag()},
 	}
 }
@@ -154,7 +154,7 @@ func showVerdict(c *ucli.Context, v *offline.Verified, history *offline.History)
 	if v.Founded {
 		term.Note(c, "Compare the accord with somebody you trust: anybody can found a network.\n")
 	} else {
-		term.Note(c, "That holds if the policy is the network's. Anybody can write one, "+
+		term.Note(c, "This result is valid only if the policy is the network's. Anybody can write one, "+
 			"also one that names the true accord beside other keys.\n"+
 			"Give the founding document in its place, and compare the accord with somebody you trust.\n")
 	}

@@ -90,7 +90,7 @@ func (m *Model) Conflict(s *State) string {
 	return ""
 }
 
-// cosigned says whether q cosignatures of a value can be put together.
+// cosigned reports whether q cosignatures of a value can be put together.
 func (m *Model) cosigned(s *State, h int, v Value) bool {
 	n := m.liars
 	for i := range m.honest {

@@ -207,7 +207,7 @@ func (g *stage) take(t Step) error {
 	return nil
 }
 
-// has says whether the model has taken a step. A settle counts whatever round's commits it rests on.
+// has reports whether the model has taken a step. A settle counts whatever round's commits it rests on.
 func (g *stage) has(t Step) bool {
 	i, h, r := t.Nation, t.Height, t.Round
 	switch t.Kind {

@@ -61,7 +61,7 @@ func (m *Model) Steps(s State) (out []Step) {
 	return out
 }
 
-// Allows says whether the rules let a nation take a step.
+// Allows reports whether the rules let a nation take a step.
 func (m *Model) Allows(s *State, t Step) bool {
 	i, h, r := t.Nation, t.Height, t.Round
 	switch {
@@ -95,7 +95,7 @@ func (m *Model) commits(s *State, t Step) bool {
 	return m.count(s, prepared(t.Height, t.Round), t.Value)+m.liars >= m.quorum
 }
 
-// mayShow says whether a wish may carry that lock: the highest its signer committed on below the round, no other.
+// mayShow reports whether a wish may carry that lock: the highest its signer committed on below the round, no other.
 func (m *Model) mayShow(s *State, t Step) bool {
 	if m.Rules.Forgetful {
 		return t.Lock == NoLock || s.get(t.Nation, committed(t.Height, t.Lock)) != 0
@@ -113,12 +113,12 @@ func (m *Model) Lock(s *State, i, h, below int) int {
 	return NoLock
 }
 
-// provable says whether the liars can show a prepare certificate.
+// provable reports whether the liars can show a prepare certificate.
 func (m *Model) provable(s *State, h, r int, v Value) bool {
 	return m.Rules.NoPrepareRound || s.proven[h][r]&uint8(v) != 0 || m.count(s, prepared(h, r), v)+m.liars >= m.quorum
 }
 
-// certifiable says whether q commits of one round for a value can be put together, and of which round.
+// certifiable reports whether q commits of one round for a value can be put together, and of which round.
 func (m *Model) certifiable(s *State, h int, v Value) (round int, ok bool) {
 	for r := range m.Rounds {
 		if m.count(s, committed(h, r), v)+m.liars >= m.quorum {

@@ -131,7 +131,7 @@ func (c *tallied) remove(b *breach) {
 	}
 }
 
-// enough says whether a count meets a trigger.
+// enough reports whether a count meets a trigger.
 func (c *tallied) enough(t *treaty.Trigger) bool {
 	return c.quarters >= int(t.Quarters) && c.stretches >= int(t.Stretches)
 }
@@ -214,7 +214,7 @@ func earliest(t *treaty.Trigger, bs []*breach) int {
 	return -1
 }
 
-// stands says whether a trigger that was met is met still; with settled set, whether by breaches that cannot be undone.
+// stands reports whether a trigger that was met is met still; with settled set, whether by breaches that cannot be undone.
 func (s *State) stands(i int, g ground, settled bool) bool {
 	bs := slices.Collect(s.against(i, int(g.Trigger), g.From, g.Until))
 	if settled {

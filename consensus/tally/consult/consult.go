@@ -1,8 +1,5 @@
-// Package consult says when a party's breaches are put to the governments, and what follows from their answers.
-//
-// It is a part of the tally, and as pure: what the verdicts, requests and answers of the ledger are, in their order,
-// decides everything, in integers and without a clock. At most one consultation stands about a party, until the
-// governments close it:
+// Package consult decides when a party's breaches open a consultation, and what follows from the governments' answers.
+// It is part of the tally, and equally pure. Each party has at most one consultation at a time:
 //
 //	     trigger met, or           enough                   quiet
 //	     f+1 nations ask           affirm                 for long
@@ -13,30 +10,23 @@
 //	                     LAPSED, VOID ◄───────┘             any ── enough close ──► (nothing)
 //	                     (what began it is undone)
 //
-// The rules:
+// From rules 1 on (rounds.go):
 //
-//   - A round of answers has two deadlines, and its outcome stands with the last. What comes later is kept and marked
+//   - A round of answers has two deadlines, and its outcome stands at the second. Later answers are kept and marked
 //     late.
-//   - A trigger that is met during a round, and nations that ask then, begin the next when it ends.
-//   - A round asks anew. If it begins no later after the last one than the first time to answer, late answers count in
-//     it, and earlier affirmations go on. Affirmations on which an affirmed consultation rests go on in any case.
-//   - An affirmation counts with a mandate that is given, until it ends, or that is not needed.
-//   - Closing and taking back wait for no round. Once it is affirmed, an affirmation that is taken back counts for as
-//     long as the first time to answer: nobody ends the guarantee in the hour of an attack.
-//   - Quiet is counted from the last breach, whatever governments say meanwhile.
+//   - A trigger or a request during a round starts the next round when this one ends.
+//   - Each round asks again. If it starts within the first deadline's length after the last round, late answers count
+//     and affirmations carry over. The affirmations of an affirmed consultation always carry over.
+//   - An affirmation counts while its mandate is given, or if it needs none.
+//   - Closing and retracting need no round. A retracted affirmation of an affirmed consultation still counts for the
+//     first deadline's length, so that nobody can end the guarantee during an attack.
+//   - The quiet period runs from the last breach.
 //
-// What it promises while at most f of n nations, and governments, lie:
+// Under rules 0 (rules0.go) deadlines do not bind.
 //
-//   - They open no consultation alone, keep none from opening, and neither affirm nor close one: each takes more than
-//     f.
-//   - No time counts in which the ledger stood still.
-//   - Nobody answers for another government, or files an old answer again. Who steals a government's key can neither
-//     use up its numbers nor go on once it has answered with the spare key.
-//
-// What it does not do: decide anything for a government.
-//
-// That is rules 1 (rounds.go). Ledgers whose accord names no rules keep theirs (rules0.go), in which deadlines do not
-// bind.
+// Up to f nations and governments can neither open, block, affirm nor close a consultation. Time in which the ledger
+// was stalled does not count. An answer cannot be forged or replayed. The thief of a government's key cannot exhaust
+// its answer numbers, and is locked out once the spare key has answered.
 package consult
 
 import (
@@ -106,7 +96,7 @@ type answer struct {
 	Stance treaty.Stance `cbor:"2,keyasint"`
 	Record treaty.Hash   `cbor:"3,keyasint"`
 	At     time.Duration `cbor:"4,keyasint"` // in Ran
-	// What follows is of rules 1. Without a stance the government was asked anew since.
+	// What follows is of rules 1. Without a stance the government was asked again since.
 	Mandate treaty.Mandate `cbor:"5,keyasint,omitempty"`
 	Until   treaty.Time    `cbor:"6,keyasint,omitempty"`
 	Late    bool           `cbor:"7,keyasint,omitempty"`
@@ -132,7 +122,7 @@ func New(net *treaty.Network) *State {
 	return s
 }
 
-// old says whether the accord names no rules.
+// old reports whether the accord names no rules.
 func (s *State) old() bool { return !s.net.Accord.Policy.RoundsBind() }
 
 // Advance tells that ledger time has gone on. covering is how many nations listen, and asked only where it matters.
@@ -177,7 +167,7 @@ func (s *State) Ask(now treaty.Time, nation int, about treaty.Party) (entries []
 	return s.asked(i, now)
 }
 
-// enoughAsk says whether f+1 nations ask for a consultation about a party.
+// enoughAsk reports whether f+1 nations ask for a consultation about a party.
 func (s *State) enoughAsk(p *party) bool {
 	asking := 0
 	for _, at := range p.Asked {

@@ -9,10 +9,10 @@ import (
 
 // Rounds of answers under rules 1; the package comment says what they are.
 
-// runs says whether a round runs: its last deadline has not passed.
+// runs reports whether a round runs: its last deadline has not passed.
 func (m *consultation) runs() bool { return m.Passed < 2 }
 
-// affirmed says whether enough governments have affirmed, and still do.
+// affirmed reports whether enough governments have affirmed, and still do.
 func (m *consultation) affirmed() bool {
 	return m.State == treaty.ConsultationAffirmed || m.State == treaty.ConsultationStandingDown
 }
@@ -154,7 +154,7 @@ func (s *State) asked(i int, now treaty.Time) [][]byte {
 	return append([][]byte{entry}, s.settle(i, now)...)
 }
 
-// breached takes note of a breach by a party. anew says that it takes the place of none by the same party.
+// breached takes note of a breach by a party. again says that it takes the place of none by the same party.
 func (s *State) breached(i int, now treaty.Time, id treaty.Hash, v *treaty.Verdict, anew bool) (entries [][]byte) {
 	b, p := s.insert(i, id, v, min(v.Time, maxTime)), &s.Parties[i]
 	m := p.Matter

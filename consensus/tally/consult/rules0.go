@@ -60,7 +60,7 @@ func (s *State) begin0(i, known int, now treaty.Time, e treaty.ConsultationEvent
 	return entry
 }
 
-// running says whether a round that the same trigger, or a request, began is younger than the first deadline. It does
+// running reports whether a round that the same trigger, or a request, began is younger than the first deadline. It does
 // not begin another then: there is still time to answer, and who breaks the accord every hour would otherwise put off
 // every deadline for ever.
 func (s *State) running(p *party, known int) bool {
@@ -96,7 +96,7 @@ func (s *State) answer0(i int, now treaty.Time, nation int, a *treaty.Answer, re
 	return entries
 }
 
-// breached0 takes note of a breach by a party. anew says that it takes the place of none by the same party.
+// breached0 takes note of a breach by a party. again says that it takes the place of none by the same party.
 func (s *State) breached0(i int, now treaty.Time, id treaty.Hash, v *treaty.Verdict, anew bool) (entries [][]byte) {
 	entries = s.add0(i, now, id, v)
 	if m := s.Parties[i].Matter; m != nil && len(entries) == 0 && anew && (s.counts(v.Clause) != 0 || len(s.net.Accord.Triggers) == 0) {

@@ -70,7 +70,7 @@ func (s *State) Restore(net *treaty.Network) error {
 			}
 		}
 		for _, a := range m.Answers {
-			asked := a.Stance == 0 && !s.old() // anew
+			asked := a.Stance == 0 && !s.old() // again
 			if !asked && (a.Number == 0) != (a.Stance == 0) || a.Stance != 0 && !a.Stance.Valid() || a.At < 0 ||
 				a.At > s.Ran ||
 				a.Mandate != 0 && !a.Mandate.Valid() || a.Until < 0 || a.Holds < 0 ||

@@ -1,15 +1,10 @@
-// Package succession decides which accord follows the one in force.
+// Package succession decides which accord follows the one in force. It is part of the tally, and equally pure.
 //
-// It is a part of the tally, and as pure: the supports of the ledger, in their order, decide. Each nation supports one
-// text at a time, its latest; the first that a quorum support at once, a day or more before its time, is the successor.
-// That is said once, and for good.
+// Only a nation's latest support counts. The first accord that a quorum supports at the same time, at least a day
+// before it starts, is the successor for good.
 //
-// What it promises while at most f of n nations lie: they choose no successor, and bring back no draft that the others
-// have left, for whoever supports a text has checked that all its members signed it and that it can follow
-// (treaty.Accord.CheckFollows), and f+1 of a quorum are honest. Nobody has to agree: who is no part of the quorum is
-// outvoted, and who is to be a member without having signed cannot be one.
-//
-// What it keeps is bounded by one support a nation.
+// An honest supporter has checked the members' signatures and treaty.Accord.CheckFollows, and a quorum includes f+1
+// honest nations. So f nations can neither choose a successor nor revive an abandoned draft.
 package succession
 
 import (

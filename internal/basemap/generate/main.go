@@ -98,7 +98,7 @@ func places(path string) ([]basemap.Town, error) {
 }
 
 // joined puts lines together where two of one kind and name, and no third, end at one place: a dashed line must not
-// begin anew every kilometre.
+// begin again every kilometre.
 func joined(shapes []basemap.Shape) []basemap.Shape {
 	type end struct {
 		kind basemap.Kind

@@ -73,7 +73,7 @@ func Covered(a *treaty.Accord, day treaty.Time, said []CoveredClass, judged []Ju
 	return out
 }
 
-// mayBeFire says whether a verdict is about fire of a class, or fire that nobody could name: then "none found" would be
+// mayBeFire reports whether a verdict is about fire of a class, or fire that nobody could name: then "none found" would be
 // wrong.
 func mayBeFire(v *treaty.Verdict, class treaty.EventClass) bool {
 	if v.Outcome == treaty.NoBreach && slices.Contains(v.Reasons, treaty.ReasonNotFire) {

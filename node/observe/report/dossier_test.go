@@ -12,7 +12,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// It would catch a name or a reply that becomes markup, also in the map, a map that is no XML, and one that hangs or
+// It would catch a name or a reply that becomes markup, also in the map, a map that is not XML, and one that hangs or
 // goes wrong where a line has a vertex twice or there is none.
 func TestDossierText(t *testing.T) {
 	const evil = `<script>"&'`

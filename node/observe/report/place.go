@@ -12,7 +12,24 @@ import (
 // PlaceName says where a position is, such as "3 km south-west of Novopokrovka". Far from any town it returns the
 // coordinates. places is nil for the built-in names.
 func PlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) string {
+	return placeName(w, places.Near(at.Degrees()), at)
+}
+
+// PlaceNames returns PlaceName in all languages, and the town. It searches the list once.
+func PlaceNames(places *gazetteer.List, at treaty.Position) (names map[string]string, town *gazetteer.Town) {
 	p := places.Near(at.Degrees())
+	names = map[string]string{}
+	for _, l := range words.Languages() {
+		w, _ := words.In(l.Code)
+		names[l.Code] = placeName(w, p, at)
+	}
+	if p != nil {
+		town = p.Town
+	}
+	return names, town
+}
+
+func placeName(w *words.Words, p *gazetteer.Place, at treaty.Position) string {
 	switch {
 	case p == nil:
 		return Place(at)
@@ -24,7 +41,8 @@ func PlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) strin
 
 // FullPlaceName is PlaceName with the raion and the code of the settlement, since half of all names repeat.
 func FullPlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) string {
-	name, p := PlaceName(w, places, at), places.Near(at.Degrees())
+	p := places.Near(at.Degrees())
+	name := placeName(w, p, at)
 	if p == nil || p.Town.Raion == "" {
 		return name
 	}

@@ -1,9 +1,8 @@
-// Package report makes a day readable: who broke the accord where and how often, against the day before and the week,
-// what could not be decided, and when too few nations listened. Make computes the data from verdicts; Markdown, HTML
-// and CSV write them in a reader's language. A Dossier does the same for one verdict.
+// Package report renders verdicts for readers, in their language: the first screen, the day's report, a verdict's
+// dossier and a consultation's page. It also names places and matches allegations.
 //
-// It promises the same report from the same verdicts, and that what people wrote stays text in every format. It judges
-// nothing, and does not check that its input is FINAL: its callers do.
+// The output depends only on the input, and users' text is escaped in every format. The caller checks that the input is
+// FINAL.
 package report
 
 import (
@@ -26,7 +25,7 @@ type Report struct {
 	Size       uint64      `json:"size"`
 	Root       treaty.Hash `json:"root"`
 	LedgerTime treaty.Time `json:"ledger_time"`
-	// Open says that acts of the day can still be judged, or judged anew.
+	// Open says that acts of the day can still be judged, or judged again.
 	Open     bool  `json:"open"`
 	Breaches []Row `json:"breaches"`
 	// Undecided is how many events had no finding, Reasons why; one event can have several.

@@ -20,7 +20,7 @@ type section struct {
 	Numbers int
 }
 
-// Right says whether a column holds numbers.
+// Right reports whether a column holds numbers.
 func (s section) Right(column int) bool { return column >= len(s.Head)-s.Numbers }
 
 // heading is what stands above the sections.

@@ -7,7 +7,7 @@ const KINDS = {
   artillery: ["ARTILLERY", "ROCKET_ARTILLERY", "TANK"], mortar: ["MORTAR"], small_arms: ["SMALL_ARMS", "SHOT", "BURST"], other: [],
 };
 const kindOf = (x) => Object.keys(KINDS).find((k) => KINDS[k].includes(x.class)) ?? "other";
-const MOST_VERIFIED = 500; // breaches of a day; a larger count is shown as the node's word
+const MOST_VERIFIED = 200; // breaches of a day; a larger count is shown as the node's word
 
 const verifying = () => !!(source.net || source.checked);
 const nodesWord = () => verifying() ? [" ", el("span", { class: "tag" }, t("verify.says"))] : [];
@@ -38,7 +38,8 @@ function villagesOf(breaches) {
 
 // recount replaces the node's numbers for the day and its latest verdicts by what is proven.
 async function recount(front) {
-  const read = await ask(`/v1/verdicts?outcome=BREACH&from=${front.day}&limit=${MOST_VERIFIED}`);
+  const read = sum(front.days.at(-1)) > MOST_VERIFIED ? { verdicts: [], next: true }
+    : await ask(`/v1/verdicts?outcome=BREACH&from=${front.day}&limit=${MOST_VERIFIED}`);
   const listed = await Promise.all(front.latest.map((l) => ask(`/v1/verdicts/${l.id}`).catch(() => [])));
   const all = provenVerdicts([...read.verdicts, ...listed.flat()]), said = new Map(front.latest.map((l) => [l.id, l]));
   front.latest = all.filter((v) => !v.verdict.withdrawn && !v.standing && (!v.gone || v.withdrawn)).slice(0, 6).map((v) => ({

@@ -46,7 +46,7 @@ func Normal(text string) string {
 	return aside.ReplaceAllString(strings.ToLower(strings.ReplaceAll(text, "’", "'")), " ")
 }
 
-// StanceOf returns the weakest stance that a text takes. It knows a list of English words, so Plain is no proof that
+// StanceOf returns the weakest stance that a text takes. It knows a list of English words, so Plain is not proof that
 // the author is sure.
 func StanceOf(text string) Stance {
 	if text == "" {

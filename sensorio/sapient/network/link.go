@@ -34,7 +34,7 @@ func newLink(c net.Conn, peer string) *link {
 	return &link{conn: c, peer: peer, out: make(chan []byte, answers), gone: make(chan struct{})}
 }
 
-// read hands messages over until the connection ends. Streams cannot be mended: a frame that cannot be is the end.
+// read hands messages over until the connection ends. Streams cannot be repaired: a frame that cannot be is the end.
 func (l *link) read(do func([]byte) error) error {
 	r := bufio.NewReaderSize(l.conn, 16<<10)
 	for {

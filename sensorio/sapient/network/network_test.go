@@ -249,7 +249,7 @@ func TestClientAndServer(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for range 2 { // a second time: everything begins anew
+	for range 2 { // a second time: everything begins again
 		if err := c.Connect(t.Context()); err != nil {
 			t.Fatal(err)
 		}

@@ -56,7 +56,7 @@ func NewChild(cfg ChildConfig, now treaty.Time) *Child {
 	return c
 }
 
-// Open registers us, on every link anew.
+// Open registers us, on every link again.
 func (c *Child) Open(l Link, peer string, now treaty.Time) []Output {
 	c.link, c.peer, c.phase, c.since, c.errs = l, peer, registering, now, 0
 	return []Output{{Send: []Letter{letter(l, &sapient.Message{

@@ -1,7 +1,5 @@
-// Package session is the exchange of SAPIENT messages on a connection, as BSI Flex 335 v2 has it in clauses 4.4 to 4.9
-// and 6.2, without the connection: what comes in and the time are arguments, what is to be kept, sent and closed are
-// results. There are two roles: Fusion is the fusion node that edge nodes connect to; Child is one that connects to a
-// middleware and hears the nodes behind it.
+// Package session implements the exchange of SAPIENT messages (BSI Flex 335 v2, clauses 4.4 to 4.9 and 6.2) as a pure
+// state machine. Fusion is the role that edge nodes connect to, and Child the role that connects to a middleware.
 //
 //	edge node                      Fusion                     raw log
 //	   | Registration ------------->|  known, by its peer? ------>|
@@ -14,10 +12,7 @@
 //	   | (three intervals of nothing) silence ------------------->|  status: the sensor is down
 //	   | StatusReport GOODBYE ----->|---------------------------->|
 //
-// It promises: nothing is answered that is to be kept and is not kept yet (Output.Send goes out after Output.Keep is);
-// a node speaks only from the peer that is bound to it, and after its registration is accepted; what is out of turn is
-// answered with an Error, never silently dropped, and an Error is never answered; the same inputs give the same
-// outputs; state is bounded by the number of configured nodes, of links and of MaxTasks.
-//
-// It does not: judge detections (the decoder does), or trust node_id where no peer is bound (a plaintext link).
+// The caller must store Output.Keep before it sends Output.Send. A node is accepted only from its bound peer, and only
+// after its registration. A message out of turn gets an Error, and an Error is never answered. The state is bounded by
+// the configured nodes, the links and MaxTasks.
 package session

@@ -78,7 +78,7 @@ func (f *Fusion) Lost(l Link, now treaty.Time) []Output {
 // Unkept notes that a message of a link could not be kept: its nodes must register again, and say again what was not.
 func (f *Fusion) Unkept(l Link) []Output {
 	if l == 0 {
-		return nil // a record of ours: the node stops, and waits anew when it starts
+		return nil // a record of ours: the node stops, and waits again when it starts
 	}
 	for _, id := range f.ids {
 		if n := f.nodes[id]; n.link == l {
@@ -114,7 +114,7 @@ func (f *Fusion) Receive(l Link, b []byte, now treaty.Time) []Output {
 	return f.accept(l, d, n, &m, b, now)
 }
 
-// present says whether the node is registered, here or on a link that ended not long ago.
+// present reports whether the node is registered, here or on a link that ended not long ago.
 func (f *Fusion) present(n *node, l Link, d *linkState, now treaty.Time) bool {
 	if !n.registered || n.link == 0 && now.Sub(n.left) > Away {
 		return false
@@ -161,7 +161,7 @@ func (f *Fusion) register(l Link, d *linkState, n *node, m *sapient.Message, b [
 	})
 }
 
-// statistics warns of errors in reports that are no standard deviations: the standard leaves it to the registration.
+// statistics warns of errors in reports that are not standard deviations: the standard leaves it to the registration.
 func statistics(m *sapient.Message) string {
 	for _, s := range m.Registration.Statistics {
 		if !strings.EqualFold(s, "Standard Deviation") {
@@ -172,7 +172,7 @@ func statistics(m *sapient.Message) string {
 	return ""
 }
 
-// shared says whether another node speaks on this one's link.
+// shared reports whether another node speaks on this one's link.
 func (f *Fusion) shared(n *node) bool {
 	for _, o := range f.nodes {
 		if o != n && o.link == n.link {

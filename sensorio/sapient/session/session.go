@@ -112,7 +112,7 @@ func (n *node) keep(l Link, peer string, b []byte) *Keep {
 	return &Keep{Link: l, Peer: peer, MediaType: n.said.MediaType(), Bytes: b}
 }
 
-// overdue says whether the node has been silent for too long; it becomes silent by this.
+// overdue reports whether the node has been silent for too long; it becomes silent by this.
 func (n *node) overdue(id string, now treaty.Time) (out Output, due bool) {
 	wait := Missed * n.interval
 	if n.state == expected {
@@ -129,7 +129,7 @@ func (n *node) overdue(id string, now treaty.Time) (out Output, due bool) {
 	}, true
 }
 
-// hold begins a node's patience anew. The clock may have been set back.
+// hold begins a node's patience again. The clock may have been set back.
 func (n *node) hold(now treaty.Time) { n.held, n.last = now, min(n.last, now) }
 
 // words are the texts of an Error about err.

@@ -37,7 +37,7 @@
 //	    of it. An event is not proposed if its incident would be about another event.
 //	P4  A proposal omits the detections of another event's case, for which the tally would refuse it.
 //	P5  A Refused incident stands for its event for one more minute. Then the event is proposed again.
-//	P6  An event that continues this node's breach, such as a tank that has not moved, is no new incident.
+//	P6  An event that continues this node's breach, such as a tank that has not moved, is not a new incident.
 //	P7  After a restart, nothing is proposed or amended until the node has the ledger that its peers had by then. A
 //	    second incident on a judged shot would end INCONCLUSIVE beside the BREACH.
 //

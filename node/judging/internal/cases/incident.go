@@ -149,7 +149,7 @@ func (m *Machine) reorder(c *incident, index uint64, view *tally.IncidentView, a
 	}
 	c.state = Refused
 	if amended := m.incidents.byID[c.Amends]; amended != nil {
-		amended.lastLook.arrivals = 0 // a refused amendment is no attempt
+		amended.lastLook.arrivals = 0 // a refused amendment is not an attempt
 	}
 }
 
