@@ -43,7 +43,8 @@ var Page = sync.OnceValue(func() []byte {
 		if err != nil {
 			panic(err) // embedded at build time
 		}
-		text := string(b)
+		// A browser turns CRLF into LF before it computes the digest.
+		text := strings.ReplaceAll(string(b), "\r\n", "\n")
 		loaded[m[1]] = true
 		switch path.Ext(m[1]) {
 		case ".js":

@@ -81,6 +81,9 @@ func TestSavedPage(t *testing.T) {
 	if got := c.eval("document.querySelector('main').checkVisibility()"); string(got) != "false" {
 		t.Error("verdicts are shown before there is anything to verify them by")
 	}
+	if got := c.eval(`[...document.querySelectorAll("style")].filter((s) => !s.sheet).length`); string(got) != "0" {
+		t.Fatalf("the page's security policy blocks %s of its own style sheets", got)
+	}
 	link := page + "#fingerprint=" + w.f.Net.Digest.String() + "&node=" + srv.URL
 	type changes = map[string]func([]byte) []byte
 	again := func(how changes) {
