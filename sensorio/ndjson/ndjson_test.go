@@ -135,14 +135,17 @@ func TestGolden(t *testing.T) {
 
 // Would catch an example in the documentation that does not work.
 func TestDocumentedExample(t *testing.T) {
-	src, err := os.ReadFile("doc.go")
+	page, err := os.ReadFile("../../docs/LINES.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+	// The example is the first indented block.
 	var b strings.Builder
-	for line := range strings.Lines(string(src)) {
-		if rest, ok := strings.CutPrefix(line, "//\t"); ok {
+	for line := range strings.Lines(string(page)) {
+		if rest, ok := strings.CutPrefix(line, "    "); ok {
 			b.WriteString(strings.TrimSpace(rest))
+		} else if b.Len() > 0 {
+			break
 		}
 	}
 	d, err := Decode([]byte(b.String()))
