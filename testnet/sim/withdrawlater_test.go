@@ -76,7 +76,11 @@ func successorWithdraws(t *testing.T, seed uint64, rules uint32) {
 		withdraw(i, http.StatusOK, "record")
 	}
 	d.pass(d.now().Add(10 * time.Second))
-	withdraw(3, http.StatusBadRequest, "is withdrawn")
+	refusal := "is withdrawn"
+	if rules == 0 {
+		refusal = "is superseded" // the old node still runs, and answers first
+	}
+	withdraw(3, http.StatusBadRequest, refusal)
 
 	answer := httptest.NewRecorder()
 	reader.ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "/v1/verdicts/"+remark.About.String(), nil))
