@@ -112,9 +112,9 @@ func TestPublicLogIsRebuilt(t *testing.T) {
 // A slow phone verifies that a busy day is complete, from the public log alone.
 func TestPageVerifiesPublicLog(t *testing.T) {
 	fullset.InCI(t)
-	verdicts := 300
+	verdicts, slowdown := 300, 1
 	if fullset.On() {
-		verdicts = 10_000
+		verdicts, slowdown = 10_000, 4 // a phone's processor
 	}
 	w := newWorldOf(t, treatytest.NewWith(4, treatytest.Findings))
 	w.pass(time.Since(w.now.Std()) - time.Duration(verdicts)*w.f.Net.Accord.Policy.Window())
@@ -133,7 +133,7 @@ func TestPageVerifiesPublicLog(t *testing.T) {
 	t.Cleanup(srv.Close)
 	t.Cleanup(w.srv.streams.close)
 	c := openConsole(t, "about:blank#")
-	c.Call(c.session, "Emulation.setCPUThrottlingRate", map[string]any{"rate": 4}, nil)
+	c.Call(c.session, "Emulation.setCPUThrottlingRate", map[string]any{"rate": slowdown}, nil)
 	begin := time.Now()
 	c.open(srv.URL + "/#fingerprint=" + w.f.Net.Digest.String())
 	c.wait(`document.getElementById("verification")?.className.includes("whole")`)

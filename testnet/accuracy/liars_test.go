@@ -13,7 +13,11 @@ func TestLiarsChooseNoWitnesses(t *testing.T) {
 	if got, err := mirrored(780085, 16); err != nil || got != found {
 		t.Errorf("five liars of 16, who stand where they say: outcome %d; %v", got, err)
 	}
-	for i := range 23 {
+	step := 3
+	if fullset.On() {
+		step = 1
+	}
+	for i := 0; i < 23; i += step {
 		for _, nations := range []int{10, 13 + i%23} {
 			for _, sensors := range []int{sensorsEach, int(3 * sensorsEach)} {
 				if got, err := pretended(uint64(i), nations, sensors); err != nil || got == told {

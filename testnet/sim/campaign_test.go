@@ -37,7 +37,7 @@ const (
 // A few runs of the campaign, of which `truceline testnet campaign` does thousands: all must hold, and must have done
 // something.
 func TestCampaign(t *testing.T) {
-	fullset.InCI(t)
+	fullset.Only(t, ".ci/run plays the campaign with the program itself")
 	seeds := uint64(4)
 	if testing.Short() {
 		seeds = 2

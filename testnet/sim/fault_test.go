@@ -49,7 +49,7 @@ func (w *World) tallying() bool {
 // Power cuts at seeded random moments, of one nation after the other and sometimes of all at once, during a night: no
 // acknowledged record may be lost, no vote taken back, no verdict changed.
 func TestPowerCutsAtRandom(t *testing.T) {
-	fullset.InCI(t)
+	fullset.Only(t, "the campaign also cuts the power at random")
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})

@@ -17,10 +17,8 @@ func TestFuzzer(t *testing.T) {
 	for rules := range uint32(treaty.NewestRules + 1) {
 		for _, consults := range []bool{false, true} {
 			t.Run(fmt.Sprintf("rules=%d,consultations=%t", rules, consults), func(t *testing.T) {
-				if !consults {
-					fullset.Only(t, "the same without consultations")
-				} else if rules != treaty.DefaultRules {
-					fullset.InCI(t)
+				if !consults || rules != treaty.DefaultRules {
+					fullset.Only(t, "the same under older rules, or without consultations")
 				}
 				each(t, func(t *testing.T, seed uint64) {
 					w := New(t, Options{
