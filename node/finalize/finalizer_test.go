@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -116,4 +117,25 @@ func TestAloneRunsOnTheFinalizer(t *testing.T) {
 			t.Errorf("after the end: %v", err)
 		}
 	})
+}
+
+// A full ledger orders nothing before the next certificate. Catches a node that objects to that certificate because a
+// record is overdue: ordering and finality would then wait for each other.
+func TestFullLedgerIsNoObjection(t *testing.T) {
+	cfg := newFinalizerAlone(t, nil).cfg
+	view := ledgerView{cfg.Ledger, cfg.Pool, cfg.Inclusion}
+	r, err := cfg.Signer.SignRecord(1, treatytest.Founded, &treaty.Remark{Text: "overdue"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := cfg.Pool.Add(r, time.Now().Add(-2*cfg.Inclusion)); err != nil {
+		t.Fatal(err)
+	}
+	if view.Objection(view.Frontier()) == "" {
+		t.Error("no objection, although the ledger has room for an overdue record")
+	}
+	cfg.Ledger.Apply(1, 1, slices.Repeat([]*treaty.Record{r}, 1<<20+1)) // more than the tentative layer holds
+	if why := view.Objection(view.Frontier()); why != "" {
+		t.Errorf("objection while the ledger is full: %s", why)
+	}
 }
