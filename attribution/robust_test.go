@@ -311,9 +311,9 @@ func TestCopied(t *testing.T) {
 	}
 }
 
-// TestLiarAmongNoise catches a breach that one liar makes of nothing: sensors report noise, twice a minute each, and it
-// adds to a coincidence of theirs, which it has seen, what a rifle shot there would have been at eight sensors of its
-// own.
+// TestLiarAmongNoise catches a breach that one liar makes of nothing: sensors take noise for rifle fire, twice a
+// minute each, and it adds to a coincidence of theirs, which it has seen, what a rifle shot there would have been at
+// eight sensors of its own.
 func TestLiarAmongNoise(t *testing.T) {
 	j := newJudge(t, 4, nil)
 	p := DefaultParams()
@@ -328,8 +328,7 @@ func TestLiarAmongNoise(t *testing.T) {
 		w.Weather(2500)
 		for range 160 {
 			i := w.Rand.IntN(len(w.At))
-			w.Arrival(i, w.Rand.Float64()*200, treaty.ClassUndetermined, 88+5*w.Rand.NormFloat64(), 0.003)
-			w.Evidence[len(w.Evidence)-1].Detection.Arrival.Phase = treaty.PhaseUnknown
+			w.Arrival(i, w.Rand.Float64()*200, treaty.ClassSmallArms, 88+5*w.Rand.NormFloat64(), 0.003)
 		}
 		liar, noise := w.Nation(0), w.Evidence
 		for _, g := range low.Associate(slices.DeleteFunc(of(noise), func(e Evidence) bool {
@@ -338,11 +337,12 @@ func TestLiarAmongNoise(t *testing.T) {
 			w.Evidence = slices.Clone(noise)
 			for k := range 8 {
 				d := w.Base(0, 0)
+				d.Class = treaty.ClassSmallArms
 				d.Sensor = treaty.SensorID(fmt.Sprintf("liar%d", k))
 				sa, ca := math.Sincos(float64(k) * math.Pi / 4)
 				d.Pose.Position = ground.Shifted(g.Position, 400*sa, 400*ca, 0)
 				d.Time.Value = g.Time + 1_181_683_900
-				d.Arrival = &treaty.Arrival{Phase: treaty.PhaseUnknown, AmplitudeMB: 9300, PeriodUs: 3000}
+				d.Arrival = &treaty.Arrival{Phase: treaty.PhaseMuzzleBlast, AmplitudeMB: 9300, PeriodUs: 3000}
 				w.Add(liar, d)
 				w.Evidence[len(w.Evidence)-1].Independent = false
 			}
