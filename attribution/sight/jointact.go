@@ -222,9 +222,9 @@ func (g *JointAct) add(a *Act) {
 	}
 }
 
-// addWitnesses takes in who saw the act go on where those that saw it begin followed it then. What goes on is not an event
-// of its own, whoever sees it sooner or later. It says whether the act is new: not if more nations than may lie had
-// seen it before.
+// addWitnesses adds the nations that saw the act continue along the track of its first witnesses. A continuation is
+// not a separate event, whenever it is seen. It reports whether the act is new, which it is not if more nations than
+// may lie had seen it before.
 func (g *JointAct) addWitnesses(as []Act, used []bool, w treaty.Watch) bool {
 	began, before, m := slices.Clone(g.Acts), 0, g.Middle()
 	for k := range as {

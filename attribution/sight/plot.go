@@ -118,9 +118,9 @@ func (w *watcher) plotOf(e *event.Evidence) plot {
 // actEdge is how near to a change of the accord nobody can say on which side of it an act was: three of atOnceSigma.
 const actEdge = 22500 * time.Millisecond
 
-// splitAtChanges divides what a sensor saw where the accord changes. What was done around such a moment is nobody's
-// fault, and who is over a line when it begins to hold did not cross it. What was seen before the map was redrawn is
-// left out.
+// splitAtChanges splits a sensor's plots at each change of the accord. An act near such a change is not attributed,
+// and an object that is beyond a line when the line takes effect has not crossed it. Plots from before the map was
+// redrawn are dropped.
 func (j *Finder) splitAtChanges(w *watcher) (out []*watcher) {
 	rest := w.plots
 	from := func(t treaty.Time) int {

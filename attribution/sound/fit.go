@@ -154,7 +154,7 @@ func (f *fit) timely() (dof int, sum float64) {
 }
 
 // anneal runs graduated Gauss-Newton: the Tukey cutoff shrinks from from times its final size, and each step chooses
-// each sensor's nearest arrival again. It says whether at least minArrivals remained.
+// each sensor's nearest arrival again. It reports whether at least minArrivals remained.
 func (s *scene) anneal(f *fit, set []int, from float64, steps int) bool {
 	k := from
 	shrink := num.Exp(-num.Log(from) / float64(max(1, steps-4)))

@@ -55,7 +55,7 @@ func (l *Ledger) load() error {
 }
 
 // removeHoled empties a ledger with a mark for a missing entry: release 1 repaired by taking bad entries out, and the
-// node stopped before it had fetched them. What peers have of it is fetched again.
+// node stopped before it had fetched them. The entries are fetched from peers again.
 func (l *Ledger) removeHoled() error {
 	it, err := l.store.db.NewIter(&pebble.IterOptions{
 		LowerBound: l.store.key(kindHole),

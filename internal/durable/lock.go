@@ -47,7 +47,7 @@ func LockDir(dir string) (*Lock, error) {
 	return &Lock{f: f}, nil
 }
 
-// Locked reports whether a process holds the directory. Who locks it at that very moment is refused, as if another had it.
+// Locked reports whether a process holds the directory. A concurrent attempt to lock it fails.
 func Locked(dir string) (bool, error) {
 	f, err := os.Open(filepath.Join(dir, LockName))
 	if errors.Is(err, fs.ErrNotExist) {
