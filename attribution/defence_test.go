@@ -76,6 +76,10 @@ func TestDefence(t *testing.T) {
 		{"the drone stays beyond the line", lightMortar, func(w *worldtest.World) {
 			plotted(w, 7, uav, ground.Vec{-1000, 800, 200}, ground.Vec{1000, 800, 200}, 1900, 2000)
 		}, 0},
+		{"the drone came over and has just left", lightMortar, func(w *worldtest.World) {
+			plotted(w, 3, uav, ground.Vec{-1200, 200, 200}, ground.Vec{-300, -100, 200}, 1940, 1970)
+			plotted(w, 3, uav, ground.Vec{-240, -100, 200}, ground.Vec{900, 400, 200}, 1972, 2012)
+		}, treaty.ReasonException},
 		{"a missile comes in", longRocket, func(w *worldtest.World) {
 			plotted(w, 3, missile, ground.Vec{3000, 9000, 900}, ground.Vec{3000, -1000, 900}, 1960, 2000)
 		}, treaty.ReasonException},
@@ -108,6 +112,25 @@ func TestDefence(t *testing.T) {
 				t.Errorf("%s by %q, %s, %v", a.Finding, a.Party, a.Class, a.Reasons)
 			}
 		})
+	}
+}
+
+// Would catch an interceptor that only cameras saw taken for a gun, whose target must be near, and a flash excused by a
+// drone beyond any missile's reach.
+func TestFlashMayBeAnInterceptor(t *testing.T) {
+	launcher := ground.Vec{0, -4000, 0}
+	for east, want := range map[float64]treaty.Party{9000: "", 26_000: "B"} {
+		w := worldtest.New(5, 7, 7, 6000, 3000)
+		for n := range 7 {
+			camera := ground.Vec{900*float64(n) - 2700, -1000, 0}
+			w.Witness(n, camera, 2000, 0.04, treaty.ModalityCamera, func(d *treaty.Detection) {
+				d.Class, d.Location = treaty.ClassMuzzleFlash, w.Location(launcher, 30)
+			})
+		}
+		plotted(w, 7, treaty.ClassUAV, ground.Vec{east, 1500, 200}, ground.Vec{east, -1000, 200}, 1900, 2000)
+		if got := blasts(t, newJudge(t, 7, nil), w); len(got) != 1 || got[0].Party != want {
+			t.Errorf("a drone %.0f m to the east: want one blast by %q, got %+v", east, want, got)
+		}
 	}
 }
 

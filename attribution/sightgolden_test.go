@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is golden for scenes in which others than microphones have their say, or the only one.
-const goldenSights = "191a18759b16498e8934d47cb0cb5d61a7ef69bfc0623df79f90c837da8e6741"
+const goldenSights = "7f78dac118a3fcfd5a0e006328ebc168cf230f83f21e209dd4e7dbac67a2d42c"
 
 // integerSights is a shot as three radars, a camera and a crater tell of it, with errors from integers, made with this
 // package's own mathematics only.

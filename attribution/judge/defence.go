@@ -5,7 +5,6 @@ import (
 
 	"truceline/attribution/event"
 	"truceline/attribution/num"
-	"truceline/attribution/weapon"
 	"truceline/treaty"
 )
 
@@ -25,7 +24,7 @@ func (q *inquiry) defence(ev []*event.Evidence, c *outcome, shot *event.Event, e
 	switch {
 	case j.movers.Intruders(ev, shot, party) > e:
 		reason = treaty.ReasonContestedGround
-	case j.movers.AirTargets(q.stillFlying(ev, shot, e), shot, party, reachOf(c.shot.Classes())) > e:
+	case j.movers.AirTargets(q.stillFlying(ev, shot, e), shot, party, reachOf(c)) > e:
 		reason = treaty.ReasonAirDefence
 	default:
 		return 0, false
@@ -56,7 +55,14 @@ func (q *inquiry) excuse(a *treaty.Assessment, c *outcome, shot *event.Event, re
 }
 
 // reachOf returns how far away the target of a weapon may be, if it is one of air defence.
-func reachOf(cls weapon.Classes) float64 {
+func reachOf(c *outcome) float64 {
+	// A flash does not show the weapon, so without a sound it may be an interceptor's.
+	_, modalities := c.shot.Contributors()
+	gun := c.class == treaty.ClassArtillery || c.class == treaty.ClassMortar || c.class == treaty.ClassSmallArms
+	if !gun && !slices.Contains(modalities, treaty.ModalityAcoustic) {
+		return missileReach
+	}
+	cls := c.shot.Classes()
 	for _, w := range cls.Weapons(false) {
 		if w.Class == treaty.ClassRocketArtillery && w.Odds.Float() >= mayBeMissile {
 			return missileReach

@@ -84,7 +84,9 @@ func (s *surroundings) threatens(tr *track, reach float64) bool {
 	if hasCourse {
 		closing = (to - from) / seconds(dt)
 	}
-	return max(from, to, to+num.Mul(approach+seconds(lost), closing)) > -margin
+	// A drone may have come over the line and left again within its last leg.
+	wasOver := slices.ContainsFunc(leg, func(p plot) bool { return s.depth(&p) > 0 })
+	return wasOver || max(from, to, to+num.Mul(approach+seconds(lost), closing)) > -margin
 }
 
 // unlocatedDrone reports whether a detection is of a drone without a position, which may be within reach of the shot.
