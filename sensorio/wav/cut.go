@@ -256,7 +256,7 @@ func (c *cutter) silence(ch, lost int, from treaty.Time, last bool) {
 			if !last {
 				c.gap(ch, treaty.Gap{
 					Begin: from, End: until, Lost: uint64(lost),
-					Cause: "samples are constant, or are not numbers",
+					Cause: "samples stand still, or are no numbers",
 				})
 			}
 		}

@@ -124,7 +124,7 @@ func (st *stream) gaps(rec miniseed.Record, joint picker.Joint) (out []treaty.Ga
 	switch was := st.dead; {
 	case lost > 0 && was.lost == 0:
 		st.dead = dead{rec.Start, lost}
-		add(rec.Start, rec.Next(), lost, "samples are constant, or are not numbers")
+		add(rec.Start, rec.Next(), lost, "samples stand still, or are no numbers")
 	case lost > 0:
 		st.dead.lost += lost
 	case was.lost > 0:

@@ -234,7 +234,7 @@ func TestGaps(t *testing.T) {
 		}
 		causes[d.Gap.Cause] = d
 	}
-	missing, dead, over := causes["samples are missing"], causes["samples are constant, or are not numbers"],
+	missing, dead, over := causes["samples are missing"], causes["samples stand still, or are no numbers"],
 		causes["samples stood still, or were no numbers"]
 	if len(causes) != 3 || missing.Gap.Lost != uint64(lost) || missing.Gap.Begin != rec.Start ||
 		missing.Gap.End != rec.Next() {
