@@ -43,7 +43,7 @@ func TestVerdictOfSuccessor(t *testing.T) {
 		want  string
 	}{
 		"all links":            {[]string{two, trusted, one}, 0, "VERIFIED: BREACH"},
-		"a dead network":       {[]string{trusted, byGovernments, two}, 0, "UNCONFIRMED by the ledger before it"},
+		"a dead network":       {[]string{trusted, byGovernments, two}, 0, "UNCONFIRMED by the predecessor's ledger"},
 		"no links":             {[]string{trusted}, 2, "add the links that lead to it"},
 		"the last is missing":  {[]string{trusted, one}, 1, "from accord " + second.Net.Digest.Short() + " on"},
 		"the first is missing": {[]string{trusted, two}, 1, "from accord " + first.Net.Digest.Short() + " on"},

@@ -309,7 +309,7 @@ func TestConsultation(t *testing.T) {
 		t.Errorf("numbers %v", numbers)
 	}
 	for want, flags := range map[string][]string{
-		"is over":        {"--stance", "affirm", "--mandate", "given", "--until", "2001-01-31"},
+		"is in the past": {"--stance", "affirm", "--mandate", "given", "--until", "2001-01-31"},
 		"only a mandate": {"--stance", "affirm", "--mandate", "pending", "--until", "2199-01-31"},
 		"maybe":          {"--stance", "maybe", "--mandate", "pending"},
 		"give --mandate": {"--stance", "affirm"},
@@ -381,7 +381,7 @@ func TestConsultation(t *testing.T) {
 		t.Fatalf("%v %v", records, err)
 	}
 	for _, x := range []struct{ file, want string }{
-		{verdicts[0], "left out"},
+		{verdicts[0], "some were removed"},
 		{records[0], "missing"},
 		{folder + "/0001-trigger.entry", "consultation"},
 	} {

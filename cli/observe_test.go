@@ -85,11 +85,11 @@ func TestObserveHere(t *testing.T) {
 		want string
 		args []string
 	}{
-		{2, "give --policy FILE or --fingerprint", nil},
-		{2, "give --policy FILE or --fingerprint", []string{"--policy", "policy.txt", "--fingerprint", "ab"}},
+		{2, "give either --policy FILE or --fingerprint", nil},
+		{2, "give either --policy FILE or --fingerprint", []string{"--policy", "policy.txt", "--fingerprint", "ab"}},
 		{1, "is the policy of another", []string{"--policy", "other.txt"}},
 		{
-			1, "another accord than the fingerprint's",
+			1, "the node belongs to another accord, whose fingerprint",
 			[]string{"--fingerprint", treatytest.New(5).Net.Digest.Fingerprint()},
 		},
 		{3, "is the node running", []string{"--policy", "founding.cbor", "--from", gone.URL}},

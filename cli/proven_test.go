@@ -123,7 +123,7 @@ func observerOf(p *treatytest.Proven) http.Handler {
 	})
 	m.HandleFunc("/refusing/v1/verdicts/", func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(http.StatusNotFound)
-		_, _ = w.Write([]byte(`{"error":"nothing FINAL has this id here","exercise":true}`))
+		_, _ = w.Write([]byte(`{"error":"no FINAL entry has this id on this node","exercise":true}`))
 	})
 	twins := observe.VerdictList{Exercise: true}
 	for i := range 2 {

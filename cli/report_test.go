@@ -32,7 +32,7 @@ func TestReport(t *testing.T) {
 		{"--day 2026-12-20 --format csv --out " + file + " --from " + at, 0, ""},
 		{"--day 2026-12-21 --from " + at, 3, "another day"},
 		{"--day 20.12.2026 --from 127.0.0.1:1", 2, "use YYYY-MM-DD"},
-		{"--day 2026-12-20 --lang xx --from 127.0.0.1:1", 2, "no such language"},
+		{"--day 2026-12-20 --lang xx --from 127.0.0.1:1", 2, "unknown language"},
 		{"--day 2026-12-20 --format pdf --from 127.0.0.1:1", 2, "use one of markdown, html, csv, json"},
 		{"--from 127.0.0.1:1", 2, "give --day"},
 	} {

@@ -77,15 +77,15 @@ func TestNothingReadable(t *testing.T) {
 		`"time_source":"GNSS","lat":48.01,"lon":37.8,"pose_sigma_m":1.5,"class":"SHOT","confidence":0.8,"trust":"channel","arrival":{"phase":"unknown","amplitude_db":14.2}}` + "\n"
 	bad := strings.Repeat("no\n", 20_000) // twice as many as are tried
 	for text, want := range map[string]string{
-		bad:                           "so the rest was not looked at\n",
+		bad:                           "so the rest was skipped\n",
 		good + bad:                    "1 detections",
-		good + strings.Repeat(bad, 5): "so the rest was not looked at\n",
+		good + strings.Repeat(bad, 5): "so the rest was skipped\n",
 	} {
 		var out, errs bytes.Buffer
 		code := Run(t.Context(), []string{"sensor", "lint", "-", "--format", "ndjson"}, strings.NewReader(text), &out,
 			&errs)
 		if code != term.ExitNo || !strings.Contains(out.String(), want) || strings.Contains(out.String(),
-			"not looked at") != (text != good+bad) {
+			"the rest was skipped") != (text != good+bad) {
 			t.Errorf("exit code %d: %s%s", code, &errs, out.Bytes()[max(0, out.Len()-300):])
 		}
 	}

@@ -146,7 +146,7 @@ func TestWholeListLeavesNothingOut(t *testing.T) {
 		t.Errorf("a breach left out: exit code %d\n%s%s", code, out, errs)
 	}
 	shorter := ledgerOf(t, p.Fixture, entries[:200], func(_ int, e []byte) []byte { return e })
-	if code, out, errs := run(t, "verdict", "list", "--from", shorter, "--policy", policy); code != 1 || out != "" || !strings.Contains(errs, "200 entries, and 301 were there before") {
+	if code, out, errs := run(t, "verdict", "list", "--from", shorter, "--policy", policy); code != 1 || out != "" || !strings.Contains(errs, "200 entries, but showed 301 before") {
 		t.Errorf("a shorter ledger than before: exit code %d\n%s%s", code, out, errs)
 	}
 	if code, out, errs := run(t, "verdict", "list", "--from", "http://127.0.0.1:1", "--policy", policy); code != 3 || out != "" || strings.Contains(errs, "VERIFIED") {

@@ -219,7 +219,7 @@ func (n *Node) sendBackup(
 		}
 	}
 	if !one.TryLock() {
-		refuse(w, http.StatusConflict, errors.New("another backup is being taken: wait for its end"))
+		refuse(w, http.StatusConflict, errors.New("another backup is running: wait until it finishes"))
 		return
 	}
 	defer one.Unlock()

@@ -28,7 +28,7 @@ func (c *conditions) over() bool {
 	}
 	c.add(alert.Condition{
 		Kind: alert.AccordEnded, Class: alert.Task, About: c.s.Network.Accord.String(),
-		What: fmt.Sprintf("accord %s has ended, and %s is not a member of the next: nobody needs this node any more",
+		What: fmt.Sprintf("accord %s has ended, and %s is not a member of the next: this node is no longer needed",
 			c.s.Network.Accord.Short(), c.s.Network.Node.Nation),
 		Do: "stop it; " + destroy(c.s.KeysAt),
 	})
@@ -76,7 +76,7 @@ func (c *conditions) accords() {
 			c.add(alert.Condition{
 				Kind: alert.Successor, Class: alert.Fault, About: a.Accord.String(),
 				Do:   "correct that; if it does not start within a minute, restart the node",
-				What: fmt.Sprintf("the node for accord %s does not run as it should: %s", a.Accord.Short(), a.Why),
+				What: fmt.Sprintf("the node for accord %s has a fault: %s", a.Accord.Short(), a.Why),
 			})
 		}
 		c.connections(&a)
@@ -133,8 +133,8 @@ func (c *conditions) undecided(x *SuccessorStatus) {
 		return
 	}
 	k.Kind, k.Since = alert.ChangeFailed, c.real(x.DecideBy)
-	k.What = fmt.Sprintf("accord %s does not take over: %d of %d nations supported it in time, and %d must. The accord in force goes on",
-		x.Accord.Short(), len(x.Supporters), n.N, n.Quorum)
+	k.What = fmt.Sprintf("accord %s does not take over: %d of %d nations supported it in time, and %d must. "+
+		"The present accord stays in force", x.Accord.Short(), len(x.Supporters), n.N, n.Quorum)
 	k.Do = "draft it again for a later time (truceline accord amend)"
 	if ours {
 		k.Do += "; take the support back (truceline accord support --withdraw)"

@@ -53,7 +53,7 @@ func TestChangeOfAccord(t *testing.T) {
 		{"too late", supported("AUT", "BEL"), 2, "change-failed!", "2 of 4 nations supported it in time, and 3 must"},
 		{
 			"long ago, and this nation supports it still", supported("AUT", "BEL"), 9, "change-failed!",
-			"The accord in force goes on",
+			"The present accord stays in force",
 		},
 		{"long ago, and it never did", supported("BEL", "CZE"), 9, "", ""},
 		{"another is decided", func(s *Status) {
@@ -72,7 +72,7 @@ func TestChangeOfAccord(t *testing.T) {
 		},
 		{
 			"it cannot run", decided(AccordStatus{Accord: next, Why: "no keys"}), 0, "successor!",
-			"does not run as it should: no keys",
+			"has a fault: no keys",
 		},
 		{
 			"it has taken over", decided(AccordStatus{Accord: next, Runs: true, Front: true, Wrong: "the disk"}), 4, "",
@@ -83,7 +83,7 @@ func TestChangeOfAccord(t *testing.T) {
 		{"its node is needed no more", func(s *Status) {
 			decided(outside)(s)
 			s.Network.Node.Margin, s.Peers[0].Connected, s.KeysAt = -2, false, "/k"
-		}, 35, "accord-ended!", "nobody needs this node"},
+		}, 35, "accord-ended!", "this node is no longer needed"},
 		{"an old accord's keys are here", func(s *Status) {
 			s.Accords = []AccordStatus{{Accord: next, Ended: true, KeysAt: "/k"}}
 		}, 0, "accord-ended!", "its keys are still here"},

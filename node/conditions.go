@@ -98,18 +98,20 @@ func standsStill(since, now time.Time) *alert.Condition {
 
 // toDo is what helps against a problem of the member.
 var toDo = map[member.ProblemKind]string{
-	member.LedgerStalled: "the node goes on by itself; if it does not within minutes, look at its log",
-	member.BackupMode:    "nothing: it ends by itself once enough others are final (Restore in docs/RECOVER.md)",
-	member.KeyElsewhere:  "find out who started it, and never run a copy of a node's folder; if it was not you, the keys are stolen: tell the other guarantors",
-	member.KeysAway:      "start the key agent again, unlock it, or look at its token; the node goes on by itself",
-	member.KeysSlow:      "look at the key agent and its token, and at what else asks it",
-	member.DiskSlow:      "look at the disk's health and at what else uses it",
-	member.JudgeFailed:   "send the stack trace in the node's log to the maintainers: a breach may have no verdict",
-	member.SearchSlow:    "give this node a faster processor, or reduce the machine's other load; late events are still judged",
-	member.NoticesAway:   "see why the node for the accord before does not run (truceline node status); a new member has them from the others",
-	member.NoQuorum:      "bring back the nations that are not connected",
-	"index":              "restart the node; if that does not help, truceline node fsck",
-	member.NoLeader:      "nothing: the nations choose another within seconds; if not, check the connections",
+	member.LedgerStalled: "the node recovers automatically; if it does not within minutes, check its log",
+	member.BackupMode: "nothing: backup mode ends once enough other nations have finalized a later checkpoint " +
+		"(Restore in docs/RECOVER.md)",
+	member.KeyElsewhere: "find out who started it, and never run a copy of a node's folder; if it was not you, the keys are stolen: tell the other guarantors",
+	member.KeysAway:     "restart the key agent, unlock it, or check its token; the node then resumes automatically",
+	member.KeysSlow:     "check the key agent, its token and its other clients",
+	member.DiskSlow:     "check the disk's health and its other load",
+	member.JudgeFailed:  "send the stack trace in the node's log to the maintainers: a breach may have no verdict",
+	member.SearchSlow:   "give this node a faster processor, or reduce the machine's other load; late events are still judged",
+	member.NoticesAway: "find out why the predecessor's node is not running (truceline node status); " +
+		"a new member fetches them from the other nations",
+	member.NoQuorum: "bring back the nations that are not connected",
+	"index":         "restart the node; if that does not help, truceline node fsck",
+	member.NoLeader: "nothing: the nations choose another within seconds; if not, check the connections",
 }
 
 func (c *conditions) finality() {
@@ -138,7 +140,7 @@ func (c *conditions) finality() {
 		return k.Kind == alert.Finality
 	}) {
 		c.fault(alert.OtherProblem, time.Time{},
-			"the node goes on by itself when the cause is gone; docs/RECOVER.md says what it may be", "%s", v.Problem)
+			"the node resumes when the cause is gone; docs/RECOVER.md lists the causes", "%s", v.Problem)
 	}
 	if v.Margin == 0 {
 		c.fault(alert.NoMargin, c.lostAt(c.s.Network.N-c.s.Network.Quorum),
@@ -192,7 +194,7 @@ func (c *conditions) nations() {
 	for _, p := range c.s.Peers {
 		if !p.DroppedUntil.IsZero() {
 			about(alert.Dropped, alert.Fault, p.Nation, "tell that nation: its node breaks the protocol",
-				"nothing is taken in from %s until %s: %s",
+				"no records are accepted from %s until %s: %s",
 				p.Nation, p.DroppedUntil.UTC().Format(time.TimeOnly), p.LastViolation)
 		}
 	}
@@ -204,7 +206,8 @@ func (c *conditions) nations() {
 	}
 	for _, f := range c.s.Floods {
 		about(alert.Flood, alert.Task, f.Nation, "tell that nation and the other guarantors, and watch the disk",
-			"%s floods the ledger: %d remarks and the like, and %d MiB in all, within an hour", f.Nation, f.Statements,
+			"%s floods the ledger: %d remarks and similar records, and %d MiB in all, within an hour",
+			f.Nation, f.Statements,
 			f.Bytes>>20)
 	}
 	for _, k := range c.s.Network.Node.Equivocators {
@@ -212,7 +215,8 @@ func (c *conditions) nations() {
 			"%s was caught voting twice", k)
 	}
 	for _, k := range c.s.Network.Node.Contradicting {
-		about(alert.Contradiction, alert.Task, k, "tell the other guarantors", "%s attested to two things at once", k)
+		about(alert.Contradiction, alert.Task, k, "tell the other guarantors", "%s signed two "+
+			"conflicting attestations", k)
 	}
 }
 
@@ -243,15 +247,15 @@ func (c *conditions) machine() {
 	d := c.s.Disk
 	switch {
 	case c.s.Sensors.Low:
-		c.fault(alert.DiskFull, time.Time{}, "make room on the disk of the data folder; they go on by themselves then",
-			"the disk is almost full: nothing is taken in from sensors")
+		c.fault(alert.DiskFull, time.Time{}, "free space on the disk of the data folder; "+
+			"intake then resumes automatically", "the disk is almost full: sensor intake is paused")
 	case d.Total > 0 && d.Free < lowDisk && d.Free < d.Total/100*lowShare:
-		c.fault(alert.DiskLow, time.Time{}, "make room on the disk of the data folder before it is full",
+		c.fault(alert.DiskLow, time.Time{}, "free space on the disk of the data folder before it is full",
 			"the disk has only %d MiB left", d.Free>>20)
 	}
 	if a := c.s.Alerts; a != nil && !a.Failing.IsZero() {
 		c.fault(alert.AlertsFail, a.Failing,
-			"check alerts in node.yaml and whoever receives them; they are tried again",
+			"check alerts in node.yaml and their receiver; delivery is retried",
 			"%d alerts are not delivered: %s", a.Waiting, a.Error)
 	}
 }

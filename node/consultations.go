@@ -17,8 +17,8 @@ import (
 // refused before anything is signed.
 
 // errNoConsultations is why an accord takes none of it.
-var errNoConsultations = errors.New("this accord has no consultations: it sets no answers, that is how long governments have to answer; " +
-	"only a new accord can (truceline accord show)")
+var errNoConsultations = errors.New("this accord has no consultations: it lacks the setting answers, " +
+	"the governments' deadlines; only a new accord can add it (truceline accord show)")
 
 // Delivered is what became of a government's answer.
 type Delivered struct {
@@ -55,7 +55,8 @@ func (n *Node) checkAnswer(raw []byte) (*treaty.Answer, treaty.Nation, error) {
 	case why == tally.RejectedVoidKey:
 		return nil, "", fmt.Errorf("%s has answered with its spare key, so its first key is void: sign with the spare key", nation)
 	case why == tally.RejectedNumberAhead:
-		return nil, "", fmt.Errorf("the answer's number, %d, is that of a later day: set the clock of the machine that signs, and make a new answer", a.Number)
+		return nil, "", fmt.Errorf("the answer's number, %d, belongs to a future day: "+
+			"set the clock of the machine that signs, and make a new answer", a.Number)
 	case a.Number == last:
 		return nil, "", fmt.Errorf("answer %d of %s is in the ledger already: there is nothing to do, or make a new answer", last, nation)
 	case a.Number < last:
@@ -76,7 +77,8 @@ func (n *Node) noConsultation(id treaty.Hash) error {
 		return fmt.Errorf("%s is a later entry about consultation %s: name the consultation by that id", id.Short(),
 			c.Opened)
 	}
-	return fmt.Errorf("consultation %s is closed and takes no more answers: truceline consultation list shows what stands", id.Short())
+	return fmt.Errorf("consultation %s is closed and takes no more answers: "+
+		"truceline consultation list shows the present state", id.Short())
 }
 
 // toldOf is the consultation's entry with an id; nil: there is none.

@@ -134,7 +134,7 @@ func (n *Node) getCoverage(w http.ResponseWriter, r *http.Request) {
 	m := coverageMap(n.cfg.Net, n.member.Listening(), n.cfg.Nation, int(more), hears)
 	if m == nil {
 		refuse(w, http.StatusServiceUnavailable,
-			errors.New("this node does not know yet who listens: ask again half an hour after its start"))
+			errors.New("this node does not know yet which sensors are active: ask again half an hour after its start"))
 		return
 	}
 	if r.URL.Query().Get("format") != "svg" {

@@ -34,12 +34,12 @@ type duty struct {
 }
 
 var waitingDesc = prometheus.NewDesc(
-	"truceline_duty_conditions", "What waits for the duty officer, as truceline node status shows it, by kind.",
+	"truceline_duty_conditions", "Active alarms for the duty officer, by kind, as in truceline node status.",
 	[]string{"kind"}, nil,
 )
 
 var alertsDesc = prometheus.NewDesc("truceline_alerts_waiting",
-	"Alerts that a receiver of node.yaml has not taken yet.", nil, nil)
+	"Alerts that a receiver of node.yaml has not accepted yet.", nil, nil)
 
 // verdictsDesc counts the ledger's and not this process's, so that a restart hides none.
 var verdictsDesc = prometheus.NewDesc(
@@ -181,7 +181,7 @@ func (n *Node) nowAndThen(ctx context.Context, task string, do func() error) err
 		case <-tick.C:
 		}
 		if err := do(); err != nil && ctx.Err() == nil {
-			n.log.Error("a task has failed and is tried again", slog.String("task", task), slog.Any("error", err))
+			n.log.Error("a task failed and is retried", slog.String("task", task), slog.Any("error", err))
 		}
 	}
 }

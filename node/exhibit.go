@@ -66,7 +66,7 @@ func (n *Node) exhibitor() exhibitor {
 	return exhibitor{n.cfg.Net, n.cfg.Nation, n.member.DB(), n.member.Ledger(), n.observer, n.pseudonyms}
 }
 
-var errUnknownVerdict = errors.New("is not a verdict that is FINAL here: copy the id from truceline verdict list")
+var errUnknownVerdict = errors.New("is not a FINAL verdict on this node: copy the id from truceline verdict list")
 
 func (e exhibitor) open(verdict treaty.Hash, sensor treaty.SensorID, public bool) (*treaty.Exhibit, error) {
 	all, err := e.citedOwn(verdict)
@@ -95,7 +95,7 @@ func (e exhibitor) open(verdict treaty.Hash, sensor treaty.SensorID, public bool
 	if sensors = slices.Compact(sensors); len(sensors) == 0 {
 		return nil, fmt.Errorf("no recording of this nation behind verdict %s is kept here%s", verdict.Short(), lost)
 	}
-	return nil, fmt.Errorf("behind verdict %s are these sensors of this nation: %s%s", verdict.Short(),
+	return nil, fmt.Errorf("verdict %s rests on these sensors of this nation: %s%s", verdict.Short(),
 		plain.List(sensors), lost)
 }
 
@@ -175,7 +175,8 @@ func (e exhibitor) exhibit(store *kept.Store, c *cited, b *treaty.Batch, public 
 			return nil, err
 		}
 	case public:
-		return nil, errors.New("under this accord's rules a recording can be shown only with all that this nation sealed together with it: to one government, not to the public")
+		return nil, errors.New("under this accord's rules a recording can be shown only together with its whole " +
+			"sealed batch: to one government, not to the public")
 	default:
 		x.Batch = treaty.Encode(b)
 	}

@@ -117,7 +117,7 @@ func (n *Node) deleteInvite(w http.ResponseWriter, r *http.Request) {
 	list, err := n.restingOn(form.InvitedSensor(name))
 	if err != nil {
 		refuse(w, http.StatusInternalServerError,
-			fmt.Errorf("the link has ended, but which verdicts rest on it cannot be read: %w", err))
+			fmt.Errorf("the link is revoked, but the verdicts that rest on it cannot be listed: %w", err))
 		return
 	}
 	reply(w, http.StatusOK, InviteEnded{Name: name, Verdicts: list})

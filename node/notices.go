@@ -92,7 +92,8 @@ func (n *Node) FileNotice(ctx context.Context, b *treaty.Notice) (*treaty.Record
 	case !asked:
 		return nil, fmt.Errorf("no clause of the accord has an exception %s: such a notice changes nothing", b.Kind)
 	case covers == 0:
-		return nil, errors.New("it comes too late for every act of its span: truceline accord show says how long before or after an act a notice is due")
+		return nil, errors.New("the notice is too late for every act in its time span: " +
+			"truceline accord show says how long before or after an act a notice is due")
 	}
 	own := 0
 	for _, it := range n.Notices() {
@@ -104,8 +105,9 @@ func (n *Node) FileNotice(ctx context.Context, b *treaty.Notice) (*treaty.Record
 		}
 	}
 	if own >= treaty.MaxFilings {
-		return nil, fmt.Errorf("this nation has %d notices before the others, and no more count at once: file one for a longer time or a larger "+
-			"place, or wait until one is over for %s", own, a.Policy.Horizon())
+		return nil, fmt.Errorf("this nation has %d active notices, which is the limit: "+
+			"file one for a longer time or a larger area, or wait until one has been over for %s",
+			own, a.Policy.Horizon())
 	}
 	return n.member.Submit(ctx, b)
 }

@@ -147,7 +147,8 @@ func noBrowsers(h http.Handler) http.Handler {
 		}
 		if foreign || host != "localhost" && net.ParseIP(strings.Trim(host, "[]")) == nil {
 			refuse(w, http.StatusForbidden,
-				errors.New("this listener takes no requests of web pages: use the truceline command, or type the address of the page yourself"))
+				errors.New("this listener refuses cross-origin requests: use the truceline command, "+
+					"or type the address of the page yourself"))
 			return
 		}
 		h.ServeHTTP(w, r)
@@ -206,7 +207,7 @@ func (n *Node) guarded(m http.Handler) http.Handler {
 	busy := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Retry-After", "5")
 		refuse(w, http.StatusServiceUnavailable,
-			errors.New("too many send large requests; nothing was kept, send it again"))
+			errors.New("too many clients are sending large requests; nothing was kept, send it again"))
 	})
 	return httplimit.NewBodies().Handler(http.MaxBytesHandler(noBrowsers(m), 8<<20), busy)
 }

@@ -4,7 +4,7 @@ info:
   version: "1"
   summary: For the sensors and the operator of one nation's node. What observers may ask is another listener's, with a description of its own.
   description: >
-    It belongs on loopback or a guarded network, and takes no requests of web pages. A route with the security `operator` speaks for the nation, or
+    It belongs on loopback or a guarded network, and refuses cross-origin requests. A route with the security `operator` speaks for the nation, or
     shows what only its operator may see: it needs the token in the file operator.token of the node's folder. With hide_sensors in node.yaml,
     routes that show sensor positions need it too. Below /ledger/ is the observers' API on the members' ledger, with the token. What is wrong is said as {"error": "..."}.
 paths:
@@ -65,7 +65,7 @@ paths:
     get: {summary: Observers who report by phone., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
     post: {summary: Invite one., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/invites/{name}: {delete: {summary: End an invitation., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
-  /v1/alert: {post: {summary: An alert to try who is told., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
+  /v1/alert: {post: {summary: Send a test alert., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/backup: {post: {summary: A backup of the node., security: [{operator: []}], responses: {"200": {description: The backup}}}}
 components:
   securitySchemes: {operator: {type: http, scheme: bearer}}

@@ -24,7 +24,7 @@ type BackupSize struct {
 }
 
 // ErrNotWhole is a backup that is cut off, damaged, or no backup.
-var ErrNotWhole = errors.New("this is not a whole backup: take another, or use an older one")
+var ErrNotWhole = errors.New("this backup is incomplete: take another, or use an older one")
 
 // maxBackupText bounds backup.json and SHA256SUMS: 100,000 files.
 const maxBackupText = 16 << 20
@@ -130,7 +130,7 @@ func restoreNext(
 		case err != nil && !errors.Is(err, fs.ErrNotExist):
 			return err
 		case len(names) > 0:
-			return fmt.Errorf("%s has something in it: stop the node and move that folder away", *data)
+			return fmt.Errorf("%s is not empty: stop the node and move that folder away", *data)
 		}
 		part, err = os.MkdirTemp(filepath.Dir(*data), "."+filepath.Base(*data)+".tmp-*")
 		return err
@@ -219,7 +219,7 @@ func readBackup(
 				return about, size, err
 			}
 			if string(b) != sums.String() {
-				return about, size, bad("its bytes are not those that were written")
+				return about, size, bad("its bytes are corrupt")
 			}
 			if _, err := archive.Next(); !errors.Is(err, io.EOF) {
 				return about, size, bad("something follows its end")

@@ -140,9 +140,9 @@ func TestReviewPage(t *testing.T) {
 			"another finding than was shown", "has changed since it was shown", with("seen", treaty.Hash{1}.String()), 400,
 			nil,
 		},
-		{"another site's page", "no requests of web pages", whole, 403, []string{"Sec-Fetch-Site", "cross-site"}},
+		{"another site's page", "refuses cross-origin requests", whole, 403, []string{"Sec-Fetch-Site", "cross-site"}},
 		{
-			"another port's page", "no requests of web pages", whole, 403,
+			"another port's page", "refuses cross-origin requests", whole, 403,
 			[]string{"Sec-Fetch-Site", "", "Origin", "http://127.0.0.1:7002"},
 		},
 	} {

@@ -21,7 +21,7 @@ func (c *conditions) sensors() {
 			lost := k
 			lost.Since, lost.Do = src.Losses[0],
 				"repair the source's program or connection: detections may be lost meanwhile; the node's log has its output"
-			lost.What = fmt.Sprintf("source %s is lost again and again, %d times since %s UTC: %s", src.ID, n,
+			lost.What = fmt.Sprintf("source %s disconnects repeatedly, %d times since %s UTC: %s", src.ID, n,
 				src.Losses[0].Format(time.TimeOnly), src.LastError)
 			c.add(lost)
 		case !src.Connected:
@@ -31,7 +31,8 @@ func (c *conditions) sensors() {
 		if limit := c.s.Silence[src.ID]; limit > 0 && !src.Ended && now != 0 && now.Sub(max(src.Heard, began)) > limit {
 			k.Kind, k.Since = alert.SensorsSilent, c.real(max(src.Heard, began))
 			k.After = time.Duration(float64(limit) / c.s.Clock.Speed)
-			k.Do = "check the sensors and the way to this node; silence in node.yaml says how long each source may be quiet"
+			k.Do = "check the sensors and their connection to this node; " +
+				"silence in node.yaml says how long each source may be quiet"
 			k.What = fmt.Sprintf("nothing has come from source %s for %s", src.ID,
 				now.Sub(max(src.Heard, began)).Round(time.Second))
 			if src.ID == sensorio.PushID {
@@ -43,7 +44,8 @@ func (c *conditions) sensors() {
 		if ago := now.Sub(src.LateAt); src.LateAt != 0 && ago < lateFor {
 			c.add(alert.Condition{
 				Kind: alert.SensorsLate, Class: alert.Task, About: src.ID,
-				Do: "compare its clock and time zone with UTC, and see what holds its messages up (docs/SENSORS.md)",
+				Do: "compare its clock and time zone with UTC, and find out what delays its " +
+					"messages (docs/SENSORS.md)",
 				What: fmt.Sprintf("detections of source %s arrive %s late, and count for less", src.ID,
 					src.LateBy.Round(time.Second)),
 			})
@@ -78,5 +80,5 @@ func (c *conditions) movedSensors() {
 	c.fault(alert.SensorsMoved, time.Time{},
 		"suspect spoofed satellite navigation, and tell the other nations; if a sensor was really moved, or is mobile, "+
 			"say so in the inventory (docs/SENSORS.md)",
-		"fixed sensors state a position that has jumped, and are not believed: %s", names)
+		"fixed sensors state a position that has jumped, so their detections are refused: %s", names)
 }

@@ -28,7 +28,7 @@ func (n *Node) openIntake() error {
 	n.rawLog = raw
 	n.closers = append(n.closers, raw.Close)
 	if err := n.cfg.FS.MkdirAll(n.cfg.FS.PathJoin(n.cfg.Dir, "sources"), 0o700); err != nil {
-		return fmt.Errorf("make the folder for what sources remember: %w", err)
+		return fmt.Errorf("create the folder for the sources' state: %w", err)
 	}
 	if err := n.openPseudonyms(); err != nil {
 		return err

@@ -91,20 +91,21 @@ func checkSupport(
 	if !s.Entry.IsZero() {
 		rest := "A further change needs a successor of that accord"
 		if same, err := treaty.VerifyFounding(founding); err == nil && same.Digest == s.Successor.Accord {
-			rest = "It needs no more support: go on with truceline node join"
+			rest = "It needs no more support: continue with truceline node join"
 		}
 		return nil, 0, fmt.Errorf("it is decided: accord %s takes over at %s. %s", s.Successor.Accord.Short(),
 			s.Successor.From, rest)
 	}
 	if len(founding) == 0 {
 		if own == *b {
-			return nil, 0, errors.New("this nation supports no successor: there is nothing to take back")
+			return nil, 0, errors.New("this nation supports no successor: there is no support to withdraw")
 		}
 		return b, 0, nil
 	}
 	next, err := treaty.VerifyFounding(founding)
 	if errors.Is(err, treaty.ErrIncomplete) {
-		return nil, 0, fmt.Errorf("%w: nobody becomes a member who has not signed; gather the signatures first (truceline accord merge)", err)
+		return nil, 0, fmt.Errorf("%w: every member must sign; gather the signatures first (truceline accord merge)",
+			err)
 	}
 	if err == nil {
 		err = errors.Join(next.Accord.CheckRules(), next.Accord.CheckFollows(before))

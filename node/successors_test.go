@@ -35,7 +35,7 @@ func TestCheckSupport(t *testing.T) {
 		"good": {founding: next.Founding(), now: early},
 		"an unwilling member": {
 			founding: next.Founding("AUT", "BEL", "CZE", "DNK"), now: early,
-			want: "EST: nobody becomes a member who has not signed",
+			want: "EST: every member must sign",
 		},
 		"no successor": {
 			founding: treatytest.New(5).Founding(), now: early,
@@ -45,7 +45,7 @@ func TestCheckSupport(t *testing.T) {
 		"supported already":    {founding: next.Founding(), own: good, now: early, want: "supports it already"},
 		"after the decision": {
 			founding: next.Founding(), state: decided, now: early,
-			want: "go on with truceline node join",
+			want: "continue with truceline node join",
 		},
 		"another is decided": {
 			founding: treatytest.Next(first, 4, nil).Founding(), state: decided, now: early,

@@ -59,7 +59,7 @@ func (n *Node) takeUnfinished(ctx context.Context) error {
 	if accord.Answers == nil {
 		return nil
 	}
-	return n.nowAndThen(ctx, "ask for what the accord before leaves unfinished", func() error {
+	return n.nowAndThen(ctx, "request the predecessor's open consultations", func() error {
 		u := n.cfg.siblings().Unfinished()
 		if u == nil || n.member.Ledger().FinalLedgerTime() < accord.Founded {
 			return nil
@@ -81,7 +81,7 @@ func (n *Node) takeUnfinished(ctx context.Context) error {
 				return err
 			}
 			asked[p.Code] = time.Now()
-			n.log.Info("this nation asks for a consultation that the accord before leaves unfinished",
+			n.log.Info("this nation requests a consultation that the predecessor left open",
 				slog.String("party", string(p.Code)), slog.String("record", r.ID.String()), slog.String("why", why))
 		}
 		return nil

@@ -23,7 +23,7 @@ func (n *Node) postWithdrawal(w http.ResponseWriter, r *http.Request) {
 func (n *Node) completeWithdrawal(q *treaty.Remark) error {
 	net, id := n.cfg.Net, q.About
 	if !net.Accord.Policy.WithdrawsVerdicts() {
-		return errors.New("this accord's rules know no withdrawal of a verdict: say it as a remark, " +
+		return errors.New("this accord's rules do not allow a verdict to be withdrawn: file a remark, " +
 			"and agree on a new accord (truceline accord amend)")
 	}
 	entry, err := n.observer.StandingEntry(id)
@@ -41,11 +41,11 @@ func (n *Node) completeWithdrawal(q *treaty.Remark) error {
 		}
 		*q = *found
 	case q.Earlier == nil || net.WithdrawnID(q) != id:
-		return fmt.Errorf("%s is not a verdict that is FINAL here: copy the id from truceline verdict list", id.Short())
+		return fmt.Errorf("%s is not a FINAL verdict on this node: copy the id from truceline verdict list", id.Short())
 	}
 	switch {
 	case q.Withdraws.Outcome == treaty.Inconclusive:
-		return fmt.Errorf("verdict %s finds nothing, so there is nothing to withdraw", id.Short())
+		return fmt.Errorf("verdict %s has no finding, so there is nothing to withdraw", id.Short())
 	case q.Earlier != nil && !net.Accord.Policy.WithdrawsEarlierVerdicts():
 		return fmt.Errorf("verdict %s is of the earlier accord %s, and only an accord with rules 2 can withdraw it",
 			id.Short(), q.Earlier.Digest.Short())

@@ -101,8 +101,8 @@ func CheckClaims(sources []SourceConfig) error {
 	var errs []error
 	against := func(c, b claim) {
 		if c.source != b.source || c.peer != b.peer {
-			errs = append(errs, fmt.Errorf("%s claims sensor %q, which %s claims already as %q: a sensor has one way in",
-				c.who(), c.sensor, b.who(), b.sensor))
+			errs = append(errs, fmt.Errorf("%s claims sensor %q, which %s claims already as %q: "+
+				"a sensor can have only one source", c.who(), c.sensor, b.who(), b.sensor))
 		}
 	}
 	for i := range sources {

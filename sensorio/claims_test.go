@@ -26,7 +26,7 @@ func TestCheckClaims(t *testing.T) {
 		}, ""},
 		{"same", []SourceConfig{{ID: "a", Sensors: sensors("x:1")}, {ID: "b", Sensors: sensors("x:1")}}, `source "b" claims sensor "x:1", which source "a"`},
 		{"within", []SourceConfig{{ID: "a", Sensors: sensors("x:*")}, {ID: "b", Sensors: sensors("x:1")}}, `as "x:*"`},
-		{"around", []SourceConfig{{ID: "a", Sensors: sensors("x:1")}, {ID: "b", Sensors: sensors("x*")}}, "one way in"},
+		{"around", []SourceConfig{{ID: "a", Sensors: sensors("x:1")}, {ID: "b", Sensors: sensors("x*")}}, "only one source"},
 		{"peers", []SourceConfig{{ID: "a", Bindings: []Binding{{"p", sensors("x:1")}, {"q", sensors("x:1")}}}}, `peer "q" of source "a"`},
 		{"said twice", []SourceConfig{{ID: "a", Sensors: sensors("x:1", "x:1")}}, ""},
 	} {

@@ -51,7 +51,7 @@ func (in *Intake) consume(ctx context.Context) error {
 			}
 			continue
 		case errors.Is(err, rawlog.ErrDamaged):
-			in.cfg.Log.Error("part of the raw log is lost; the rest is read on", slog.Any("error", err))
+			in.cfg.Log.Error("part of the raw log is lost; reading continues with the rest", slog.Any("error", err))
 			continue
 		case err != nil:
 			return err

@@ -148,7 +148,8 @@ func (h *handler) take(w http.ResponseWriter, r *http.Request, peer string, line
 			if err != nil {
 				w.Header().Set("Retry-After", "5")
 				answer(w, http.StatusServiceUnavailable,
-					Answer{Error: "not kept: " + err.Error() + "; send all of it again, what was kept is recognised"})
+					Answer{Error: "not kept: " + err.Error() + "; send all of it again; " +
+						"stored lines are not duplicated"})
 				return
 			}
 		case <-r.Context().Done():

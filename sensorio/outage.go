@@ -160,8 +160,8 @@ func (in *Intake) since(p *input) {
 	defer p.mu.Unlock()
 	p.outage.begin(in.cfg.Clock.Now(), v.remembered(), v.Resumed != nil)
 	if len(p.cfg.Stations) == 0 {
-		in.cfg.Log.Warn("no gap is sealed while this source is not connected, and silence passes for quiet: nobody has listed its sensors",
-			slog.String("source", p.cfg.ID))
+		in.cfg.Log.Warn("this source lists no sensors, so no gap is sealed while it is disconnected, "+
+			"and an outage looks like quiet", slog.String("source", p.cfg.ID))
 	}
 }
 

@@ -27,7 +27,8 @@ var (
 	errNoDecoder = errors.New("no decoder: no configured source has this id or media type; configure one and redrive")
 	// errPanic: a decoder has a bug. The message is in the raw log by then: a node that ended of it would end of it at
 	// each start.
-	errPanic = errors.New("the decoder breaks on this message: report it, and redrive with a version that corrects it")
+	errPanic = errors.New("the decoder crashed on this message: report it, " +
+		"and redrive with a version that corrects it")
 )
 
 // judge decodes a message and applies every rule that needs no memory. It is a pure function of the message and the

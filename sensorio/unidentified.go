@@ -18,7 +18,7 @@ import (
 // was made for.
 
 // ErrUnidentified: the sender brought no credential, and the configuration does not name his address.
-var ErrUnidentified = errors.New("credential: nobody knows who sent this")
+var ErrUnidentified = errors.New("credential: the sender is unknown")
 
 const withoutCredential = " without a credential"
 

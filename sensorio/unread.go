@@ -19,7 +19,7 @@ func Unread(path string, why error) Raw {
 }
 
 // errNothing is about a file that ended well, and brought no message.
-var errNothing = errors.New("nothing was found in it, and it is not empty: is it of this format?")
+var errNothing = errors.New("nothing was found in it, and it is not empty: is the format right?")
 
 // ownWords reports whether a message is the source's own, and none that it brings.
 func ownWords(mediaType string) bool { return mediaType == MediaLoss || mediaType == MediaUnread }

@@ -83,7 +83,7 @@ func (c Founding) Validate() error {
 			len(nations)))
 	}
 	if c.Scenario == nil {
-		errs = append(errs, errors.New("testnet: no scenario to take the land from: set Scenario"))
+		errs = append(errs, errors.New("testnet: no scenario to take the line from: set Scenario"))
 	}
 	return errors.Join(errs...)
 }

@@ -63,7 +63,7 @@ func Behaviours() (out []Behaviour) {
 	for _, b := range adversary.Behaviours() {
 		out = append(out, Behaviour{b.Name, b.Takes, b.Does})
 	}
-	out = append(out, Behaviour{clockName, "+5h", "has a sensor clock that is wrong by so much (+5h, -90s)"})
+	out = append(out, Behaviour{clockName, "+5h", "has a sensor clock that is wrong by the given offset (+5h, -90s)"})
 	out = append(out, Behaviour{
 		falseOrigin, "",
 		"has sensors that report every event of a scenario as one of the other side, all of them alike",
@@ -93,7 +93,7 @@ func ParseHostile(text string, net *treaty.Network) (Hostile, error) {
 		}
 		d, err := time.ParseDuration(offset)
 		if err != nil || d == 0 || d.Abs() > maxClock || h.Clock != 0 {
-			return h, fmt.Errorf("clock:%s: say once by how much the clock is wrong, at most %s: clock:+5h or clock:-90s", offset, maxClock)
+			return h, fmt.Errorf("clock:%s: give one offset of at most %s: clock:+5h or clock:-90s", offset, maxClock)
 		}
 		h.Clock = d
 	}

@@ -45,11 +45,11 @@ func TestParseHostile(t *testing.T) {
 		"floder":              `"floder" is not a behaviour: use one of`,
 		"censor":              "write censor:NATION",
 		"censor:POL":          `"POL" is not in the accord's roster`,
-		"clock":               "say once by how much",
-		"clock:0s":            "say once by how much",
-		"clock:+5":            "say once by how much",
-		"clock:-99999h":       "say once by how much",
-		"clock:+1h+clock:-1h": "say once by how much",
+		"clock":               "give one offset",
+		"clock:0s":            "give one offset",
+		"clock:+5":            "give one offset",
+		"clock:-99999h":       "give one offset",
+		"clock:+1h+clock:-1h": "give one offset",
 	} {
 		if _, err := ParseHostile(text, net); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)

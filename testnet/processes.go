@@ -185,7 +185,7 @@ func (p *Processes) startIn(s Seat) error {
 	for range 2400 { // a minute: machines are busy
 		select {
 		case err := <-ended:
-			return fmt.Errorf("testnet: the node of %s ended at once (%w): see %s", s.Nation,
+			return fmt.Errorf("testnet: the node of %s exited at once (%w): see %s", s.Nation,
 				errors.Join(err, lastLine(log.Name())), log.Name())
 		case <-time.After(25 * time.Millisecond):
 			// Not Running: a probe takes the folder for a moment, and the node that starts just then would find it
@@ -196,7 +196,7 @@ func (p *Processes) startIn(s Seat) error {
 			}
 		}
 	}
-	return fmt.Errorf("testnet: the node of %s does not take its folder: see %s", s.Nation, log.Name())
+	return fmt.Errorf("testnet: the node of %s has not locked its folder: see %s", s.Nation, log.Name())
 }
 
 // lastLine is what a log ended with.
@@ -306,8 +306,8 @@ func (p *Processes) wait(ctx context.Context, s Seat, within time.Duration) erro
 	defer cancel()
 	for p.Running(s) {
 		if err := pause(ctx, 25*time.Millisecond); err != nil {
-			return fmt.Errorf("testnet: the node of %s has not ended within %s: kill it with truceline testnet kill %s",
-				s.Nation, within, s.Nation)
+			return fmt.Errorf("testnet: the node of %s has not exited within %s: "+
+				"kill it with truceline testnet kill %s", s.Nation, within, s.Nation)
 		}
 	}
 	return nil
@@ -332,7 +332,7 @@ func (p *Processes) Restart(ctx context.Context, s Seat) error {
 		for !open(x.Dir) {
 			if !held(x.Dir) {
 				ended(ctx, x.Dir)
-				return fmt.Errorf("testnet: the node of %s has ended again (%w): see %s", s.Nation, lastLine(log), log)
+				return fmt.Errorf("testnet: the node of %s has exited again (%w): see %s", s.Nation, lastLine(log), log)
 			}
 			if err := pause(ctx, 50*time.Millisecond); err != nil {
 				return fmt.Errorf("testnet: the node of %s is not open yet (%w): see %s", s.Nation, err, log)

@@ -175,8 +175,8 @@ func (n *Session) onItsLand(s *feed.Scenario) error {
 	}
 	for _, c := range want.Clauses {
 		if !slices.ContainsFunc(has.Clauses, func(h treaty.Clause) bool { return h.Text == c.Text }) {
-			return fmt.Errorf("scenario %s is about a clause that this testnet's accord has not (%s): found a testnet on its land, with "+
-				"truceline testnet up --scenario %s", s.Name, c.Text, s.Name)
+			return fmt.Errorf("scenario %s needs a clause that this testnet's accord lacks (%s): "+
+				"found a testnet for it with truceline testnet up --scenario %s", s.Name, c.Text, s.Name)
 		}
 	}
 	if want.Answers != nil && (has.Answers == nil || *has.Answers != *want.Answers) {

@@ -63,7 +63,7 @@ func Decode(b []byte, limit int, v any) error {
 		return fmt.Errorf("%w: %T: %v", ErrMalformed, v, err)
 	}
 	if !bytes.Equal(again, b) {
-		return fmt.Errorf("%w: %T is not in its one encoding (RFC 8949 4.2.1)", ErrMalformed, v)
+		return fmt.Errorf("%w: %T is not in canonical encoding (RFC 8949 4.2.1)", ErrMalformed, v)
 	}
 	return nil
 }

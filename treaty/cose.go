@@ -167,7 +167,8 @@ func parseSigned(raw []byte, limit int, known map[string]Header) (*Signed, error
 	}
 	protected, payload, sig, ok := readSign1(raw[1:])
 	if !ok {
-		return nil, fmt.Errorf("%w: COSE_Sign1: not the one encoding of protected header, empty map, payload, signature", ErrMalformed)
+		return nil, fmt.Errorf("%w: COSE_Sign1: not the canonical encoding of protected header, empty map, "+
+			"payload, signature", ErrMalformed)
 	}
 	s := &Signed{Raw: raw, Payload: payload, protected: protected, sig: sig}
 	if h, ok := known[string(protected)]; ok {

@@ -203,7 +203,7 @@ func ParseCard(b []byte) (*Card, error) {
 	signed := toBeSigned(header(kind, c.Member.Nation, Hash{}, 0, pub), payload)
 	if len(c.Signature) != ed25519.SignatureSize ||
 		!voi.VerifyWithOptions(voi.PublicKey(pub), signed, c.Signature, zip215) {
-		return nil, fmt.Errorf("%w: card of %s: it was changed on its way; ask for it again", ErrBadSignature,
+		return nil, fmt.Errorf("%w: card of %s: it was changed in transit; ask for it again", ErrBadSignature,
 			c.Member.Nation)
 	}
 	return c, nil

@@ -40,7 +40,7 @@ func joinPieces(pieces [][]Position) ([]Position, error) {
 			"close the gap, or give the piece a line of its own", formatDecimal(at.LatE7, 7), formatDecimal(at.LonE7, 7))
 	}
 	if len(pieces) > 1 && meet(line[0], line[len(line)-1]) {
-		return nil, errors.New("the pieces lead back to where they begin: remove a piece that is there twice")
+		return nil, errors.New("the pieces lead back to where they begin: remove the duplicate piece")
 	}
 	return line, nil
 }

@@ -95,7 +95,7 @@ func TestLinesThatAreRefused(t *testing.T) {
 		{strings.Repeat(`{"a":`, 100) + "1" + strings.Repeat("}", 100), "nested"},
 		{"PK\x03\x04....", "unpack it"},
 		{`<gpx version="1.1"><trk/></gpx>`, `file of "gpx"`},
-		{fmt.Sprintf(kml, kmlLine+kmlLine), "there twice"},
+		{fmt.Sprintf(kml, kmlLine+kmlLine), "the duplicate piece"},
 		{fmt.Sprintf(kml, "<Point><coordinates>10.5,50</coordinates></Point>"), "has a Point, want a LineString"},
 		{`{"type":"Polygon","coordinates":[[[10,50],[11,50],[11,51],[10,50]]]}`, "truceline accord line"},
 		{fmt.Sprintf(kml, "<LineString>"), "not KML that can be read"},

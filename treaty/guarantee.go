@@ -105,7 +105,7 @@ func (a *Accord) checkGuarantee(p *problems) {
 	}
 	w := a.Answers
 	p.bad(w.First() < leastAnswer || w.Full() < w.First() || w.Full() > mostAnswer,
-		"answers: first is at least %s, full no less than first, and at most a year", leastAnswer)
+		"answers: first must be at least %s, and full between first and one year", leastAnswer)
 	p.bad(a.Quiet() < leastAnswer || a.Quiet() > 10*mostAnswer, "quiet is %s, must be %s to 10 years", a.Quiet(),
 		leastAnswer)
 	if n := len(a.Members); n > 0 {

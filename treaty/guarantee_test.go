@@ -22,7 +22,7 @@ func TestGuaranteeTermsAreChecked(t *testing.T) {
 	}{
 		{func(a *treaty.Accord) { a.Answers = nil }, "need answers"},
 		{func(a *treaty.Accord) { a.Members[1].Keys = a.Members[1].Keys[:3] }, "BEL has no government key"},
-		{func(a *treaty.Accord) { a.Answers.FullNs = a.Answers.FirstNs - 1 }, "full no less than first"},
+		{func(a *treaty.Accord) { a.Answers.FullNs = a.Answers.FirstNs - 1 }, "full between first and one year"},
 		{func(a *treaty.Accord) { a.Answers.Affirm = 1 }, "must be 2 to 4: the 1 that may lie"},
 		{func(a *treaty.Accord) { a.Answers.Close = 5 }, "close is 5"},
 		{func(a *treaty.Accord) { a.QuietNs = 0 }, "quiet is 0s"},

@@ -31,11 +31,11 @@ func (a *Accord) CheckFollows(before *Accord) error {
 	}
 	p.bad(a.Exercise && !before.Exercise, "it is an exercise and follows an accord that is not one")
 	p.bad(!a.Exercise && before.Exercise, "it is not an exercise and follows one")
-	p.bad(a.Epoch != before.Epoch+1, "its epoch is %d, must be %d: one more than that of the accord before", a.Epoch,
+	p.bad(a.Epoch != before.Epoch+1, "its epoch is %d, must be %d: one more than that of its predecessor", a.Epoch,
 		before.Epoch+1)
-	p.bad(a.Founded <= before.Founded, "it is founded at %s, and the accord before not earlier, at %s", a.Founded,
+	p.bad(a.Founded <= before.Founded, "it is founded at %s, which is not later than its predecessor, at %s", a.Founded,
 		before.Founded)
-	p.bad(a.Origin == before.Origin, "its origin is that of the accord before, %q: every ledger has one of its own",
+	p.bad(a.Origin == before.Origin, "its origin %q is its predecessor's: every ledger needs its own origin",
 		a.Origin)
 	name := func(m Member, k Key) string { return string(m.Nation) + "'s " + k.Role.String() + " key" }
 	old := map[string]string{}
@@ -48,9 +48,9 @@ func (a *Accord) CheckFollows(before *Accord) error {
 		for _, k := range m.Keys {
 			was, reused := old[string(k.Public)]
 			p.bad(reused && !a.Policy.KeepsKeys(),
-				"%s was %s in the accord before: every member makes new keys, and a new card", name(m, k), was)
+				"%s was %s in the previous accord: every member makes new keys, and a new card", name(m, k), was)
 			p.bad(reused && a.Policy.KeepsKeys() && was != name(m, k),
-				"%s was %s in the accord before: a key can be kept only by its nation, in its role", name(m, k), was)
+				"%s was %s in the previous accord: a key can be kept only by its nation, in its role", name(m, k), was)
 		}
 	}
 	return p.err("successor")

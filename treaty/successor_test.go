@@ -41,7 +41,7 @@ func TestCheckFollows(t *testing.T) {
 		}, "it is not an exercise and follows one"},
 		"the same ledger":   {4, func(a *treaty.Accord) { a.Origin = before.Origin }, "origin"},
 		"an epoch left out": {4, func(a *treaty.Accord) { a.Epoch++ }, "its epoch is 3, must be 2"},
-		"before its time":   {4, func(a *treaty.Accord) { a.Founded = before.Founded }, "not earlier"},
+		"before its time":   {4, func(a *treaty.Accord) { a.Founded = before.Founded }, "not later than its predecessor"},
 	} {
 		err := treatytest.Next(first, c.n, c.change).Net.Accord.CheckFollows(before)
 		if c.want == "" && err != nil ||

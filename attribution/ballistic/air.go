@@ -52,7 +52,7 @@ func NewAir(levels []Level) (*Air, error) {
 	for i, l := range levels {
 		switch {
 		case !within(l.Height, -1000, 32_000) || !within(l.Temperature, 150, 350) || !within(l.Pressure, 100, 120_000):
-			return nil, errors.New("a weather level is not weather: give metres, kelvin, pascal")
+			return nil, errors.New("a weather level is out of range: use metres, kelvin, pascal")
 		case !within(l.WindEast, -150, 150) || !within(l.WindNorth, -150, 150):
 			return nil, errors.New("a wind above 150 m/s: give metres a second")
 		case i > 0 && !(l.Height >= levels[i-1].Height+1):

@@ -16,7 +16,8 @@ const (
 )
 
 // ErrNoGround says that a flight does not reach the height asked for within the bounds of the model.
-var ErrNoGround = errors.New("the flight does not meet that height within 400 s, 2 km below and 60 km above the origin")
+var ErrNoGround = errors.New("the flight does not reach that height within 400 s, " +
+	"2 km below and 60 km above the origin")
 
 // World is what a shell flies in. Latitude and Height are the origin's.
 type World struct {
@@ -70,7 +71,8 @@ func (w *World) check(s State, b Shell) error {
 		ok = ok && within(s.P[i], -200_000, 200_000) && within(s.V[i], -3000, 3000)
 	}
 	if !ok {
-		return errors.New("no shell flies so: give metres and seconds within 200 km of the origin, K in m²/kg")
+		return errors.New("the shell's state is out of range: use metres and seconds within 200 km of " +
+			"the origin, K in m²/kg")
 	}
 	return nil
 }

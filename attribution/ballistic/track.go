@@ -21,9 +21,10 @@ const (
 
 // Reasons why a track says nothing.
 var (
-	ErrFewPlots = errors.New("too few plots agree on one flight: four or more over a second or more, and six in ten of all, must")
-	ErrMisfit   = errors.New("the plots are not free flight: a thrust, a lift, or noise beyond what the radar states")
-	ErrVague    = errors.New("the track does not say where within 3 km")
+	ErrFewPlots = errors.New("too few plots fit one trajectory: it needs at least four plots over one second, " +
+		"and 60 % of all")
+	ErrMisfit = errors.New("the plots are not free flight: a thrust, a lift, or noise beyond what the radar states")
+	ErrVague  = errors.New("the track does not locate the origin within 3 km")
 )
 
 // Plot is one measurement of a radar. Sigmas are one standard deviation; SigmaRate is 0 where there is no Doppler.
@@ -137,7 +138,7 @@ func (w *World) checkTrack(tr *Track) error {
 	for i, p := range tr.Plots {
 		switch {
 		case !within(p.T, 0, 1e6) || i > 0 && !(p.T > tr.Plots[i-1].T):
-			return errors.New("plots must come in the order of time, from 0 s on")
+			return errors.New("plots must be in time order, starting at 0 s or later")
 		case !within(p.T-tr.Plots[0].T, 0, maxTrack):
 			return errors.New("a track lasts at most 120 s: cut it")
 		case !within(p.Range, 10, 150_000) || !within(p.Azimuth, -7, 7) || !within(p.Elevation, -1.5, 1.5) ||

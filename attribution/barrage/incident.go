@@ -40,12 +40,12 @@ type Span struct {
 func (i *Incident) Check() error {
 	switch {
 	case i.Time <= 0 || i.SigmaNs <= 0 || i.SigmaNs > 60e9:
-		return fmt.Errorf("%w: a time of %d ns, unsure by %d: want one after 1970, sure to a minute",
-			treaty.ErrMalformed, i.Time, i.SigmaNs)
+		return fmt.Errorf("%w: time %d ns with uncertainty %d: want a time after 1970 and at most a "+
+			"minute of uncertainty", treaty.ErrMalformed, i.Time, i.SigmaNs)
 	case !i.Class.Valid() || !i.Outcome.Valid():
 		return fmt.Errorf("%w: no class or outcome", treaty.ErrMalformed)
 	case (i.Outcome == treaty.Breach) != (i.Party != ""):
-		return fmt.Errorf("%w: a breach names a party, nothing else does", treaty.ErrMalformed)
+		return fmt.Errorf("%w: a breach must name a party, and other outcomes must not", treaty.ErrMalformed)
 	case i.Rounds.Least < 0 || i.Rounds.Most < i.Rounds.Least || i.Rounds.Most > 1000:
 		return fmt.Errorf("%w: %d to %d rounds, want at most 1000", treaty.ErrMalformed, i.Rounds.Least, i.Rounds.Most)
 	}

@@ -141,7 +141,7 @@ func amendTemplate(c *ucli.Context, before *treaty.Accord) error {
 		return err
 	}
 	file := c.String("template")
-	head := fmt.Sprintf("# What follows accord %s, to be edited: what is below is in force now.\n"+
+	head := fmt.Sprintf("# Template for the successor of accord %s. Edit the present settings below.\n"+
 		"# Members are not here: truceline accord amend takes them from the nations' new cards.\n", before.Digest())
 	next := before.Successor(at)
 	older, err := rulesForAll(c, next, before, c.Args().First())

@@ -57,7 +57,7 @@ func draft(c *ucli.Context, b []byte, cards []string, staying []treaty.Member, c
 		return nil, term.Usagef("%s: %s", file, strings.TrimPrefix(err.Error(), "yaml: "))
 	}
 	if _, has := doc["members"]; has {
-		return nil, term.Usagef("%s has members: remove them, the cards bring them", file)
+		return nil, term.Usagef("%s has members: remove them, because the members are taken from the cards", file)
 	}
 	var text bytes.Buffer
 	fmt.Fprintf(&text, "%s\nmembers:\n", bytes.TrimRight(b, "\n"))

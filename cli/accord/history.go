@@ -86,7 +86,7 @@ func accordHistory(c *ucli.Context) error {
 	if file != "" {
 		term.Printf(c, "%s\n", file)
 	}
-	term.Note(c, "Compare the first accord with somebody you trust: anybody can found a network.\n")
+	term.Note(c, "Compare the first accord's fingerprint with somebody you trust: anybody can found a network.\n")
 	return nil
 }
 
@@ -114,7 +114,8 @@ func newLink(c *ucli.Context, before *treaty.Network) (l *treaty.Link, err error
 		return l, err
 	}
 	if c.String("from") == "" {
-		return nil, term.Usagef("--next needs --from, a node of accord %s, whose ledger says what follows; or the --handover of its governments", before.Digest.Short())
+		return nil, term.Usagef("--next needs --from, a node of accord %s, whose ledger names the successor; "+
+			"or the --handover of its governments", before.Digest.Short())
 	}
 	cl, err := client.New(c.String("from"))
 	if err != nil {

@@ -83,7 +83,7 @@ lines:
 	}
 	out = fmt.Appendf(out, stretchesTemplate, off, strings.Join(watchers, ", "))
 	out = append(out, policyTemplate...)
-	const about = "how this ledger is counted; a node needs a version of truceline that knows them"
+	const about = "the version of the tally's rules; every node must support it"
 	out = fmt.Appendf(out, "  rules: %d # %s\n", treaty.DefaultRules, about)
 	if off = "# "; flights || !exercise { // a plain exercise shows its whole ledger, for learning
 		off = ""
@@ -166,7 +166,7 @@ func accordInit(c *ucli.Context) error {
 	}
 	var doc yaml.Node
 	if err := yaml.Unmarshal(b, &doc); err != nil {
-		return term.Usagef("the name or origin cannot be written down: %w", err)
+		return term.Usagef("the name or origin cannot be encoded: %w", err)
 	}
 	for name, b := range map[string][]byte{"accord-template.yaml": b, "line.geojson": []byte(lineTemplate)} {
 		if err := term.WriteNew(c, filepath.Join(dir, name), b, 0o644); err != nil {

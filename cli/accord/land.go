@@ -276,7 +276,7 @@ func parsePlace(s string) (*treaty.Position, error) {
 			s)
 	}
 	if m[2] != "" && strings.ContainsAny(m[1], "+-") || m[4] != "" && strings.ContainsAny(m[3], "+-") {
-		return nil, fmt.Errorf("%q has a sign and a letter: write -33.9 or 33.9 S", s)
+		return nil, fmt.Errorf("%q has both a sign and a hemisphere: write -33.9 or 33.9 S", s)
 	}
 	lat, errLat := strconv.ParseFloat(m[1], 64)
 	lon, errLon := strconv.ParseFloat(m[3], 64)

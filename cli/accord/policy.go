@@ -17,12 +17,12 @@ func accordPolicy(c *ucli.Context) error {
 		return err
 	}
 	var net *treaty.Network
-	whose := "The founding document's signatures are by its own keys, so anybody can have made it all."
+	whose := "The founding document is signed by the keys that it lists, so anybody could have made it."
 	if document.IsAccordText(b) {
 		if net, err = document.ReadNetwork(c.Args().First()); err != nil {
 			return err
 		}
-		whose = "This accord's text bears no signatures."
+		whose = "This accord's text is not signed."
 	} else if net, err = treaty.VerifyFounding(b); err != nil {
 		return document.Explain(err, c.Args().First(), b, document.Founding)
 	}

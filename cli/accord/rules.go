@@ -38,8 +38,8 @@ func rulesForAll(c *ucli.Context, next, before *treaty.Accord, at string) (older
 	}
 	if !strings.Contains(at, "://") {
 		next.Policy.Rules = before.Policy.Rules
-		term.Note(c, "It keeps rules %d. For rules %d name a node's URL in place of %s: it knows which the members read.\n",
-			before.Policy.Rules, newest, at)
+		term.Note(c, "It keeps rules %d. For rules %d name a node's URL in place of %s: "+
+			"the node knows which rules the members support.\n", before.Policy.Rules, newest, at)
 		return nil, nil
 	}
 	cl, err := client.New(at)
@@ -51,8 +51,9 @@ func rulesForAll(c *ucli.Context, next, before *treaty.Accord, at string) (older
 		return nil, err
 	}
 	if older = chooseRules(next, before, v.Members); len(older) > 0 {
-		term.Note(c, "It has rules %d, not %d: the programs of %s do not read those, or their nodes are away. "+
-			"Once they have upgraded, amend again.\n", next.Policy.Rules, newest, term.Join(older))
+		term.Note(c, "It has rules %d, not %d: the programs of %s do not support the newer rules, "+
+			"or their nodes are offline. Once they have upgraded, amend again.\n",
+			next.Policy.Rules, newest, term.Join(older))
 	}
 	return older, nil
 }

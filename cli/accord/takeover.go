@@ -46,10 +46,11 @@ func (t *takeover) say(c *ucli.Context) {
 	lines := []string{fmt.Sprintf("%d of %s must support it until %s (truceline accord support); it takes over at %s.",
 		t.Quorum, term.Join(t.Members), t.DecideBy, t.From)}
 	if t.TooLate {
-		lines = append(lines, "That time is over: if they have not, draft it again for a later one.")
+		lines = append(lines, "That deadline has passed. If too few supported it, draft it again with a later time.")
 	}
 	if len(t.Leaving) > 0 {
-		lines = append(lines, fmt.Sprintf("Members no more: %s. Their nodes run until %s, for late evidence; then they destroy their keys.", term.Join(t.Leaving), t.LateUntil))
+		lines = append(lines, fmt.Sprintf("Leaving members: %s. Their nodes run until %s, for late evidence; "+
+			"then they destroy their keys.", term.Join(t.Leaving), t.LateUntil))
 	}
 	for _, l := range lines {
 		for _, part := range term.Folded(l, 76) {

@@ -75,8 +75,8 @@ func accordTriggers(c *ucli.Context) error {
 	for _, m := range met {
 		term.Printf(c, "%s  %s\n", m.Time.Std().Format("2006-01-02 15:04"), term.Printable(m.Summary))
 	}
-	term.Printf(c, "%s; met a trigger: %s. A trigger that is met again before its first deadline begins nothing new.\n",
-		term.Count(len(vs), "verdict"), term.Count(len(met), "time"))
+	term.Printf(c, "%s; met a trigger: %s. A trigger that is met again before its first deadline opens no "+
+		"new consultation.\n", term.Count(len(vs), "verdict"), term.Count(len(met), "time"))
 	return nil
 }
 

@@ -35,7 +35,7 @@ const (
 const width = 256 // of a full tile
 
 // ErrWrong means that the ledger contradicts itself, its signatures or the rules.
-var ErrWrong = errors.New("the ledger is not as its nations have signed it")
+var ErrWrong = errors.New("the ledger differs from the one that its nations signed")
 
 // Source returns the file at a path, of at most limit bytes.
 type Source func(ctx context.Context, path string, limit int) ([]byte, error)

@@ -53,7 +53,7 @@ func (k *checker) take(e []byte) error {
 		return k.count(e)
 	}
 	if treaty.IsDerived(e) {
-		return fmt.Errorf("%w: nobody has signed entry %d, and it does not follow from the records before it", ErrWrong,
+		return fmt.Errorf("%w: entry %d is unsigned, and does not follow from the records before it", ErrWrong,
 			i)
 	}
 	r, err := k.net.ParseRecord(e)
@@ -62,7 +62,7 @@ func (k *checker) take(e []byte) error {
 	}
 	res := k.state.Apply(r)
 	if !res.Taken {
-		return fmt.Errorf("%w: entry %d of %s is one that the rules refuse: %s", ErrWrong, i, r.Nation, res.Refused)
+		return fmt.Errorf("%w: entry %d of %s is refused by the rules: %s", ErrWrong, i, r.Nation, res.Refused)
 	}
 	k.due, k.LedgerTime = res.Derived, k.state.LedgerTime()
 	return k.signedBy(r.Nation, r.Signed)

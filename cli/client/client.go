@@ -146,7 +146,8 @@ func (c *Client) Answer(resp *http.Response, path string, limit int) ([]byte, er
 		return nil, term.Unreachable(fmt.Errorf("read the answer of %s: %w", c.Base.Host, err))
 	}
 	if len(b) > limit {
-		return nil, term.Unreachable(fmt.Errorf("the answer of %s to %s is over %d bytes: it is not a Truceline node, or a lying one", c.Base.Host, path, limit))
+		return nil, term.Unreachable(fmt.Errorf("the answer of %s to %s is over %d bytes: "+
+			"it is not a Truceline node, or it is faulty", c.Base.Host, path, limit))
 	}
 	if resp.StatusCode == http.StatusOK {
 		return b, nil
@@ -247,7 +248,7 @@ func account() string {
 // Decode reads a JSON answer that is here already into v.
 func (c *Client) Decode(b []byte, path string, v any) error {
 	if err := json.Unmarshal(b, v); err != nil {
-		return term.Unreachable(fmt.Errorf("%s%s does not answer as a Truceline node of this version does: %w",
+		return term.Unreachable(fmt.Errorf("%s%s sent a response that this version of Truceline cannot read: %w",
 			c.Base.Host, path, err))
 	}
 	return nil

@@ -49,7 +49,7 @@ func ID(c *ucli.Context, thing, where string, list func() ([]treaty.Hash, error)
 	case 1:
 		return id, nil
 	}
-	return id, term.Usagef("%s begins the ids of %d: give more of the one you mean\n%s", given, len(fit),
+	return id, term.Usagef("the prefix %s matches %d ids: give more characters\n%s", given, len(fit),
 		strings.Join(words, "\n"))
 }
 

@@ -75,7 +75,8 @@ func NewestVerdicts(c *ucli.Context, cl *Client, chosen Filter, limit int) (*obs
 		}
 		// Each page must be older than the one before, or a lying node could keep us here for ever.
 		if read > 0 && len(got.Verdicts) > 0 && got.Verdicts[0].Index >= oldest {
-			return nil, term.Unreachable(fmt.Errorf("the node's pages do not go back in time: ask another node"))
+			return nil, term.Unreachable(fmt.Errorf("the node's pages are not in descending time order: " +
+				"ask another node"))
 		}
 		if read == 0 {
 			all.Exercise = got.Exercise

@@ -21,7 +21,7 @@ func TextFlags() []ucli.Flag {
 func GivenText(c *ucli.Context) (string, error) {
 	said, file := c.String("text"), c.String("text-file")
 	if (said == "") == (file == "") {
-		return "", term.Usagef("%s: give the words, with either --text or --text-file", term.Path(c))
+		return "", term.Usagef("%s: give the text, with either --text or --text-file", term.Path(c))
 	}
 	if file != "" {
 		b, err := term.ReadFile(file, 4*treaty.MaxText)

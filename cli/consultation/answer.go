@@ -53,7 +53,7 @@ func consultationAnswer(c *ucli.Context) error {
 			return err
 		}
 		if a.Until <= a.Time {
-			return term.Usagef("--until %s is over: the clock of this machine says %s", a.Until, a.Time)
+			return term.Usagef("--until %s is in the past: the clock of this machine says %s", a.Until, a.Time)
 		}
 	}
 	if c.String("act") != "" {

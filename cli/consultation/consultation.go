@@ -167,7 +167,7 @@ func readConsultation(c *ucli.Context, cl *client.Client) (v observe.Consultatio
 		return v, err
 	}
 	if v.ID.IsZero() || len(v.Events) == 0 {
-		return v, term.Unreachable(errors.New("the node answers with something else than a consultation: ask another node"))
+		return v, term.Unreachable(errors.New("the node's response is not a consultation: ask another node"))
 	}
 	return v, nil
 }
@@ -299,5 +299,5 @@ func consultationReply(c *ucli.Context) error {
 	}
 	return client.SpeakWords(c, "/v1/replies",
 		&treaty.Reply{About: about, Party: treaty.Party(c.String("party")), Text: said},
-		"filed: the reply of "+c.String("party")+" is shown once enough nations have filed the same words")
+		"filed: the reply of "+c.String("party")+" is shown once enough nations have filed the same text")
 }

@@ -29,7 +29,7 @@ func consultationExport(c *ucli.Context) error {
 	dir := c.String("out")
 	in, ok := words.In(c.String("lang"))
 	if !ok {
-		return term.Usagef("--lang %q: there is no such language here: use en, uk, ru, fr, de or pl", c.String("lang"))
+		return term.Usagef("--lang %q: unknown language: use en, uk, ru, fr, de or pl", c.String("lang"))
 	}
 	if err := term.RequireFlags(c, "out"); err != nil {
 		return err
@@ -224,7 +224,8 @@ func (k *collector) events(id treaty.Hash) (indexes []uint64, err error) {
 		}
 		// Each page must be older than the one before, or a lying node could keep us here for ever.
 		if len(older) == 0 || len(indexes) > 0 && slices.Max(older) >= indexes[0] {
-			return nil, term.Unreachable(errors.New("the node's pages do not go back in time: ask another node"))
+			return nil, term.Unreachable(errors.New("the node's pages are not in descending time order: " +
+				"ask another node"))
 		}
 		indexes, path = append(older, indexes...), page.Earlier
 	}
@@ -273,7 +274,8 @@ func (k *collector) breaches(told *treaty.Consultation, before uint64) (out []of
 		next = page.Next
 		for _, v := range page.Verdicts {
 			if v.Verdict == nil || v.Index >= at {
-				return nil, term.Unreachable(errors.New("the node's list of verdicts does not go back in time: ask another node"))
+				return nil, term.Unreachable(errors.New("the node's list of verdicts is not in descending time " +
+					"order: ask another node"))
 			}
 			at = v.Index
 			if v.Verdict.LedgerTime < g.From { // whatever was judged before then is about earlier acts

@@ -88,7 +88,7 @@ func export(c *ucli.Context) error {
 	term.Printf(c, "%s\n", term.Printable(name))
 	verify.ShowCoverage(c, done)
 	if told {
-		term.Note(c, "That holds if the node named the true accord. To be sure, anywhere:\n"+
+		term.Note(c, "This result is valid only if the node named the true accord. To check it offline:\n"+
 			"truceline coverage verify %s --policy founding.cbor, with a founding document that you trust\n",
 			term.Printable(name))
 	}

@@ -65,7 +65,7 @@ func plan(c *ucli.Context) error {
 	}
 	term.Columns(c.App.Writer, rows)
 	for _, a := range m.Absent {
-		term.Printf(c, "%s: %d microphones are silent; %d km more were covered if they came back\n",
+		term.Printf(c, "%s: %d microphones are silent; with them, %d km more would be covered\n",
 			term.Printable(string(a.Nation)), a.Microphones, a.Cells)
 	}
 	term.Printf(c, "\n")
@@ -75,11 +75,12 @@ func plan(c *ucli.Context) error {
 		rows = append(rows, []string{
 			fmt.Sprintf("sensor %d", i+1), fmt.Sprintf("near km %d, side %s", p.Km, term.Printable(string(p.Party))),
 			fmt.Sprintf("%.4f,%.4f", lat, lon),
-			fmt.Sprintf("covers %d km more, helps %d that lack others too", p.Cells, p.Helps),
+			fmt.Sprintf("covers %d km more, and helps %d km that also need other nations", p.Cells, p.Helps),
 		})
 	}
 	if len(rows) == 0 {
-		term.Printf(c, "No further sensor of this nation alone covers more: other nations must come to its help.\n")
+		term.Printf(c, "More sensors of this nation alone would not extend the coverage: "+
+			"other nations must add sensors.\n")
 	}
 	term.Columns(c.App.Writer, rows)
 	return nil

@@ -54,7 +54,8 @@ func check(part []byte) string {
 // Split makes one share for each of n custodians, of whom any `need` restore the keys.
 func Split(keys []treaty.KeyFile, need, n int) ([]Share, error) {
 	if need < 2 || n < need || n > MaxCustodians {
-		return nil, fmt.Errorf("%d of %d custodians: at least 2 must be needed, and there may be %d", need, n,
+		return nil, fmt.Errorf("%d of %d custodians: the threshold must be at least 2, "+
+			"and there may be at most %d custodians", need, n,
 			MaxCustodians)
 	}
 	if len(keys) == 0 {
@@ -162,7 +163,8 @@ func Join(shares []*Share) ([]treaty.KeyFile, error) {
 		}
 		private := ed25519.NewKeyFromSeed(b[len(b)-ed25519.SeedSize:])
 		if hex.EncodeToString(private.Public().(ed25519.PublicKey)) != k.Public {
-			return nil, fmt.Errorf("the shares do not make the %s key of %s: one of them is false; try others", k.Role,
+			return nil, fmt.Errorf("the shares do not restore the %s key of %s: one share is wrong; try other shares",
+				k.Role,
 				first.Nation)
 		}
 		keys = append(keys, treaty.KeyFile{Nation: first.Nation, Role: k.Role, Private: private})

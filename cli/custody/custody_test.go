@@ -66,7 +66,7 @@ func TestWrongShares(t *testing.T) {
 	for want, some := range map[string][]*Share{
 		"3 shares are needed, and there are 2 different ones": {&shares[0], &shares[4], &shares[0]},
 		"were not made together":                              {&shares[0], &shares[1], &others[2]},
-		"one of them is false":                                {&shares[0], &false1, &shares[2]},
+		"one share is wrong":                                  {&shares[0], &false1, &shares[2]},
 	} {
 		if _, err := Join(some); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want %q, got %v", want, err)

@@ -81,7 +81,7 @@ func open(c *ucli.Context) error {
 	}
 	var lost error
 	if x.Message == nil && !c.Bool("public") {
-		lost = fmt.Errorf("the recording itself is lost: %s has only the detection that was made of it", c.String("out"))
+		lost = fmt.Errorf("the recording itself is lost: %s has only the detection derived from it", c.String("out"))
 	}
 	if c.Bool("json") {
 		return errors.Join(term.PrintJSON(c, map[string]any{"file": c.String("out"), "bytes": len(b)}), lost)
@@ -113,7 +113,7 @@ func verify(c *ucli.Context) error {
 	}
 	if out := c.String("recording"); out != "" {
 		if x.Message == nil {
-			return term.BadInput(fmt.Errorf("%s has no recording in it: it shows only what was made of it", file))
+			return term.BadInput(fmt.Errorf("%s contains no recording, only the detection derived from it", file))
 		}
 		if err := term.WriteNew(c, out, x.Message, 0o600); err != nil {
 			return err

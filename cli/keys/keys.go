@@ -89,7 +89,7 @@ func keysNew(c *ucli.Context) error {
 	if err := showKeys(c, nation, dir, roles, public); err != nil || c.Bool("json") {
 		return err
 	}
-	term.Note(c, "Keep a sealed copy where you keep seals of state, and never start a second node with it.\n"+
+	term.Note(c, "Keep an offline copy in a safe, and never start a second node with it.\n"+
 		"Next: truceline accord card --nation %s --name NAME --keys %s\n", nation, dir)
 	return nil
 }

@@ -103,14 +103,15 @@ func askWitness(ctx context.Context, cl, outside *client.Client, checkpoint []by
 			return b, nil
 		case resp.StatusCode == http.StatusConflict:
 			if seen, err = strconv.ParseInt(said, 10, 64); err != nil || seen < 0 {
-				return nil, term.Unreachable(fmt.Errorf("the witness does not say which size it knows: %q",
+				return nil, term.Unreachable(fmt.Errorf("the witness did not report its ledger size: %q",
 					term.Printable(said)))
 			}
 			if seen > size {
 				return nil, fmt.Errorf("the witness has seen %d entries, and this node shows %d: ask another node; if that is so there too, look for a fork (truceline prove-fork)", seen, size)
 			}
 		case resp.StatusCode == http.StatusNotFound:
-			return nil, errors.New("the witness does not know this ledger: ask who runs it to add its name and key, the line log of truceline accord policy")
+			return nil, errors.New("the witness does not know this ledger: " +
+				"ask its operator to add the ledger's name and key, from the log line of truceline accord policy")
 		case resp.StatusCode == http.StatusUnprocessableEntity:
 			return nil, errors.New("NOT VERIFIED: the witness has seen another ledger of this name: keep this checkpoint, and compare with other nodes (truceline prove-fork)")
 		default:
@@ -118,7 +119,7 @@ func askWitness(ctx context.Context, cl, outside *client.Client, checkpoint []by
 				term.Printable(said)))
 		}
 	}
-	return nil, term.Unreachable(errors.New("the witness names another size each time: try again later"))
+	return nil, term.Unreachable(errors.New("the witness reports a different size each time: try again later"))
 }
 
 // extension is the proof that a ledger begins with that of an earlier size; lines of base64.

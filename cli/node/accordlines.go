@@ -44,10 +44,10 @@ func accordState(s *node.Status, a *node.AccordStatus) string {
 		case x.Decided:
 			return fmt.Sprintf("takes over at %s%s", x.From, inTrouble(a))
 		case x.DecideBy != 0 && now >= x.DecideBy: // older nodes do not say it
-			return fmt.Sprintf("does not take over: %d of %d nations supported it, and %d decide",
+			return fmt.Sprintf("does not take over: %d of %d nations supported it, and %d are needed",
 				len(x.Supporters), s.Network.N, s.Network.Quorum)
 		default:
-			return fmt.Sprintf("is supported by %s (%d decide), to take over at %s",
+			return fmt.Sprintf("is supported by %s (%d are needed), to take over at %s",
 				cmp.Or(term.Join(x.Supporters), "nobody"), s.Network.Quorum, x.From)
 		}
 	}

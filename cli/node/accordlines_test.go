@@ -50,7 +50,7 @@ func TestStatusShowsAllAccords(t *testing.T) {
 		"before": "takes late evidence until 2027-05-22T12:00:00Z; see truceline node status --dir FOLDER/accords/" +
 			id("before").Short() + "*",
 		"next":   "takes over at 2027-05-06T12:00:00Z",
-		"failed": "does not take over: 1 of 4 nations supported it, and 3 decide",
+		"failed": "does not take over: 1 of 4 nations supported it, and 3 are needed",
 	} {
 		if want = "accord " + id(name).Short() + " " + want; !strings.Contains(text, want) {
 			t.Errorf("%q is not in the status:\n%s", want, text)

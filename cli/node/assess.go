@@ -133,7 +133,7 @@ func sayCase(c *ucli.Context, f *node.Briefing) {
 	}
 	term.Printf(c, "Detections cited: %d\n", len(f.Cited))
 	for _, d := range f.Cited {
-		words, said := "was not revealed to this node, or is gone by its age", ""
+		words, said := "was not revealed to this node, or has expired", ""
 		if d.Detection != nil {
 			words, said = casefile.Describe(d.Detection), casefile.Originals(d.Detection, "       ")
 		}

@@ -51,7 +51,7 @@ func nodeBackup(c *ucli.Context) error {
 		return term.Usagef("there is no folder %s: create it, or give a file name that ends in .tar", file)
 	}
 	if _, err := os.Lstat(file); err == nil {
-		return term.Usagef("%s exists, and a backup replaces nothing: choose another name", file)
+		return term.Usagef("%s exists, and a backup never overwrites a file: choose another name", file)
 	}
 	from, err := openAll(c, dir, f)
 	if err != nil {
@@ -180,8 +180,8 @@ func openBackup(
 		}
 		return resp.Body, nil
 	case errors.Is(err, fs.ErrNotExist):
-		return nil, term.BadInput(fmt.Errorf("%s is not there: this node has never run, so there is nothing to back up",
-			data))
+		return nil, term.BadInput(fmt.Errorf("%s does not exist: this node has never run, "+
+			"so there is nothing to back up", data))
 	case err != nil:
 		return nil, term.BadInput(err)
 	}

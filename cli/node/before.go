@@ -31,12 +31,14 @@ func inheritSettings(f *nodefile.File, dir, before string, next *founding) error
 		"operator": {f.Operator, old.Operator},
 	} {
 		if addresses[0] != "" && addresses[0] == addresses[1] && !strings.HasSuffix(addresses[0], ":0") {
-			return term.Usagef("--%s: both nodes run together for a while, and %s is the old one's: give another", what,
+			return term.Usagef("--%s: both nodes run together for a while, and the old node uses %s: "+
+				"give another address", what,
 				addresses[0])
 		}
 	}
 	if slices.ContainsFunc(f.Listen, func(l string) bool { return slices.Contains(old.Listen, l) }) {
-		return term.Usagef("--listen: both nodes run together for a while, and these addresses are the old one's: give others")
+		return term.Usagef("--listen: both nodes run together for a while, " +
+			"and the old node uses these addresses: give others")
 	}
 	f.Review, f.Clock, f.Timing, f.LogLevel, f.TrustedProxies = f.Review || old.Review, old.Clock, old.Timing,
 		old.LogLevel, old.TrustedProxies

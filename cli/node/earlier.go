@@ -47,7 +47,7 @@ func (f *folder) addFolder(
 	}
 	first := slices.IndexFunc(later, func(a nodedir.Accord) bool { return a.Dir == laterDir })
 	if first < 0 {
-		return nil, errors.New("the accord that follows it cannot be read")
+		return nil, errors.New("its successor cannot be read")
 	}
 	successor := later[first].Net.Accord
 	last := slices.IndexFunc(accords, func(a nodedir.Accord) bool { return a.Net.Digest == successor.Follows })
@@ -58,7 +58,7 @@ func (f *folder) addFolder(
 		return nil, err
 	}
 	if theirs, ours := accords[last].File.Nation, c.ActiveConfig.Nation; theirs != ours {
-		return nil, fmt.Errorf("it is the node of %s, and this one is that of %s", theirs, ours)
+		return nil, fmt.Errorf("that node belongs to %s, but this node belongs to %s", theirs, ours)
 	}
 	unlock, err := nodedir.Lock(f.log, dir, dir, dir)
 	if err != nil {

@@ -84,7 +84,7 @@ func (f *folder) withoutNode(broken map[string]error, nation treaty.Nation) (all
 // activeConfig returns the configuration of the active node, and logs warnings about risky settings.
 func (f *folder) activeConfig(a *nodedir.Accord) (node.Config, error) {
 	if setting := a.File.Taken(a.File.Listen); setting != "" {
-		return node.Config{}, term.Usagef("listen has a port that %s has too: move one of them", setting)
+		return node.Config{}, term.Usagef("listen uses the same port as %s: change one of them", setting)
 	}
 	cfg, err := nodeConfig(f.dir, a.File, f.log)
 	if err != nil {

@@ -85,8 +85,8 @@ func fsckPart(c *ucli.Context, dir string) (*node.FsckReport, error) {
 	}
 	data, keys := term.Beside(dir, f.Data), nodedir.KeyPlace(dir, f.Keys)
 	if _, err := os.Stat(data); errors.Is(err, fs.ErrNotExist) {
-		return nil, term.BadInput(fmt.Errorf("%s is not there: this node has never run, so there is nothing to check",
-			data))
+		return nil, term.BadInput(fmt.Errorf("%s does not exist: this node has never run, "+
+			"so there is nothing to check", data))
 	}
 	if _, err := os.Stat(keys); errors.Is(err, fs.ErrNotExist) { // they are destroyed when their accord has ended
 		keys = data
@@ -129,7 +129,8 @@ func sayFsck(c *ucli.Context, net *treaty.Network, nation treaty.Nation, r *node
 		term.Printf(c, "\n%s: %s\n  wrong:  %s\n", x.Store, x.Key, x.Wrong)
 		switch {
 		case x.Repair == "":
-			term.Printf(c, "  nothing here can repair it. If folder and release are the right ones, put the folder aside, make it again with truceline node init, and start with --from-backup\n")
+			term.Printf(c, "  fsck cannot repair it. If the folder and the release are correct, "+
+				"move the folder away, create it again with truceline node init, and start with --from-backup\n")
 		case r.Repaired:
 			term.Printf(c, "  repaired: %s\n", x.Repair)
 		default:
@@ -143,8 +144,8 @@ func sayFsck(c *ucli.Context, net *treaty.Network, nation treaty.Nation, r *node
 		term.Printf(c, "\nCited evidence was restored from the second copy: %s.\n", term.Count(r.Restored, "value"))
 	}
 	if len(r.Lost) > 0 {
-		term.Printf(c, "\nNOT MENDED: this cited evidence is missing. The node will search its raw log\n"+
-			"for it, and truceline node status will name what is lost for good.\n")
+		term.Printf(c, "\nNOT REPAIRED: this cited evidence is missing. The node will search its raw log\n"+
+			"for it, and truceline node status will list what is permanently lost.\n")
 	}
 	for _, l := range r.Lost {
 		term.Printf(c, "  %s\n", l)
@@ -153,7 +154,8 @@ func sayFsck(c *ucli.Context, net *treaty.Network, nation treaty.Nation, r *node
 		term.Printf(c, "\nThe damaged store is kept in %s. Remove it once the node runs well.\n", r.Aside)
 	}
 	if r.Backup {
-		term.Printf(c, "\nThe node is in backup mode: it signs nothing until it is past whatever it may have signed, and leaves the mode by itself.\n")
+		term.Printf(c, "\nThe node is in backup mode: it signs nothing until the network has passed everything that "+
+			"it may have signed before. It leaves the mode automatically.\n")
 	}
 	if !r.Repaired && len(r.Findings) > 0 {
 		term.Note(c, "Nothing was changed. Give --repair to repair it; copy the folder first if you want to look into the damage.\n")

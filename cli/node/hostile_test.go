@@ -29,7 +29,7 @@ func TestHostileInExercisesOnly(t *testing.T) {
 		{exercise.Net, "censor:" + string(names[1]) + "+equivocator", ""},
 		{exercise.Net, "censor", "write censor:NATION"},
 		{exercise.Net, "equivocater", "is not a behaviour"},
-		{real.Net, "equivocator", "in an exercise only"},
+		{real.Net, "equivocator", "only under an exercise accord"},
 	} {
 		f := &nodefile.File{Nation: names[0], Adversary: c.text}
 		tamper, err := hostile(f, "", c.net, node.Keys{Treaty: exercise.Keys[names[0]].Treaty})

@@ -179,14 +179,15 @@ func newPart(c *ucli.Context, net *treaty.Network, before *nodedir.Accord) (p no
 	case own == nil:
 		p.Listen = nodefile.NextPorts(f.Listen)
 	case slices.ContainsFunc(own, func(l string) bool { return slices.Contains(f.Listen, l) }):
-		return p, term.Usagef("your card names a port that the accord before has until it ends: choose another with "+
-			"--listen, and have your firewall lead %s there", term.Join(own))
+		return p, term.Usagef("your card names a port that the predecessor accord uses until it ends: "+
+			"choose another with --listen, and forward %s to it in your firewall", term.Join(own))
 	default:
 		p.Listen = own
 	}
 	if setting := f.Taken(p.Listen); setting != "" {
-		return p, term.Usagef("the port for the other nations, %s, is that of %s in node.yaml: move that one and start "+
-			"the node again, or choose another with --listen and tell the others", term.Join(p.Listen), setting)
+		return p, term.Usagef("the port for the other nations, %s, is used by %s in node.yaml: "+
+			"change that setting and restart the node, or choose another with --listen and tell the others",
+			term.Join(p.Listen), setting)
 	}
 	for nation, addresses := range f.Peers {
 		if _, member := net.Member(nation); member && len(p.Peers[nation]) == 0 {
@@ -225,7 +226,7 @@ func sayJoined(c *ucli.Context, net *treaty.Network, p nodefile.Part, file strin
 		})
 	}
 	term.Printf(c, "%s\n", file)
-	term.Note(c, "%s joins accord %s%s, which begins at %s. A node that runs takes it up by itself.\n"+
+	term.Note(c, "%s joins accord %s%s, which begins at %s. A running node loads it automatically.\n"+
 		"The others reach it at %s: open these ports.\n",
 		p.Nation, net.Digest.Short(), term.ExerciseMark(net.Accord.Exercise), net.Accord.Founded, term.Join(p.Listen))
 	var unknown []treaty.Nation

@@ -108,7 +108,7 @@ func restore(c *ucli.Context, file string, r io.Reader) error {
 		return data, err
 	})
 	if err == nil && len(restored) == 0 {
-		err = fmt.Errorf("%s has something in it: stop the node and move that folder away", skipped[0])
+		err = fmt.Errorf("%s is not empty: stop the node and move that folder away", skipped[0])
 	}
 	if err != nil {
 		for _, name := range slices.Backward(made) {
@@ -126,8 +126,8 @@ func restore(c *ucli.Context, file string, r io.Reader) error {
 		return fmt.Errorf("the data is in %s now, but the node will NOT start:\n%w", dir, err)
 	}
 	if !c.Bool("json") {
-		term.Note(c, "It is in %s now. The node will start in backup mode, and sign nothing until it is past "+
-			"whatever it may have signed.\n", dir)
+		term.Note(c, "It is in %s now. The node will start in backup mode, "+
+			"and sign nothing until the network has passed everything that it may have signed before.\n", dir)
 	}
 	return nil
 }
@@ -141,7 +141,8 @@ func wouldStart(dir string, accords []node.BackupInfo) error {
 		switch {
 		case err != nil:
 		case a.File.Nation != b.Nation:
-			err = fmt.Errorf("the backup is of %s, and the folder of %s", term.Printable(string(b.Nation)), a.File.Nation)
+			err = fmt.Errorf("the backup belongs to %s, but the folder belongs to %s",
+				term.Printable(string(b.Nation)), a.File.Nation)
 		case i == 0:
 			err = errors.Join(checkListedKeys(dir, a), checkSettings(dir, *a.File))
 		case !slices.Contains(ended, b.Accord.String()):
@@ -192,6 +193,6 @@ func dataOf(dir string, f *nodefile.File, b *node.BackupInfo) (string, error) {
 			return term.Beside(dir, a.File.Data), nil
 		}
 	}
-	return "", fmt.Errorf("it is of %s under accord %s, and the node in %s is of %s under accord %.12s",
+	return "", fmt.Errorf("it belongs to %s under accord %s, but the node in %s belongs to %s under accord %.12s",
 		term.Printable(string(b.Nation)), b.Accord.Short(), dir, f.Nation, f.Accord)
 }

@@ -110,7 +110,8 @@ func reviewDecide(action string) ucli.ActionFunc {
 		d := node.Decision{Action: action, Why: c.String("why"), Officer: c.String("officer")}
 		if action == "change" {
 			if err := d.Finding.UnmarshalText([]byte(c.String("finding"))); err != nil || d.Finding == treaty.Breach {
-				return term.Usagef("--finding %q: want INCONCLUSIVE or NO_BREACH; a person may doubt what was computed, but not accuse where it does not", c.String("finding"))
+				return term.Usagef("--finding %q: want INCONCLUSIVE or NO_BREACH; "+
+					"an officer may weaken the computed finding, but may not add an accusation", c.String("finding"))
 			}
 		}
 		cl, err := client.Operator(c)

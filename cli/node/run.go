@@ -54,7 +54,7 @@ func nodeRun(c *ucli.Context) error {
 
 	fromBackup, voteAnyway := c.Bool("from-backup"), c.Bool("vote-anyway")
 	if fromBackup && voteAnyway {
-		return term.Usagef("--from-backup and --vote-anyway say opposite things: give one")
+		return term.Usagef("--from-backup and --vote-anyway contradict each other: give only one")
 	}
 	ctx, cancel := whileNeeded(c.Context, dir, c.Int("until-exit"), log)
 	defer cancel()
@@ -81,12 +81,12 @@ func serve(ctx context.Context, n *node.Node, at nodedir.Running, dir string, lo
 		slog.Bool("exercise", at.Exercise), slog.String("observe", at.Observe), slog.String("operator", at.Operator))
 	err = n.Run(ctx)
 	if rm := os.Remove(file); rm != nil && !errors.Is(rm, fs.ErrNotExist) {
-		log.Warn("running.json stays behind; it means nothing now", slog.Any("error", rm))
+		log.Warn("running.json could not be removed; it is stale and harmless", slog.Any("error", rm))
 	}
 	if err != nil {
 		if errors.Is(err, syscall.ENOSPC) {
-			return fmt.Errorf("%w: the disk is full; make room and start again, nothing that was acknowledged is lost",
-				err)
+			return fmt.Errorf("%w: the disk is full; free some space and restart the node; "+
+				"no acknowledged data is lost", err)
 		}
 		return err
 	}
@@ -142,7 +142,8 @@ func nodeConfig(dir string, f *nodefile.File, log *slog.Logger) (node.Config, er
 		return cfg, nil
 	}
 	if !network.Accord.Exercise {
-		return cfg, errors.New("clock: a made-up clock is for exercises, and this accord is not one: remove it from node.yaml")
+		return cfg, errors.New("clock: a simulated clock is allowed only under an exercise accord: " +
+			"remove it from node.yaml")
 	}
 	cfg.Clock, err = sensorio.NewClock(f.Clock.At, treaty.TimeOf(f.Clock.Base), f.Clock.Speed)
 	return cfg, err
@@ -181,7 +182,8 @@ func hostile(f *nodefile.File, dir string, network *treaty.Network, keys node.Ke
 		return nil, nil
 	}
 	if !network.Accord.Exercise {
-		return nil, errors.New("adversary: a node may be made hostile in an exercise only, and this accord is not one: remove it from node.yaml")
+		return nil, errors.New("adversary: a hostile node is allowed only under an exercise accord: " +
+			"remove it from node.yaml")
 	}
 	cast, err := adversary.ParseCast(f.Adversary, network)
 	if err != nil {

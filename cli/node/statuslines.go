@@ -113,7 +113,8 @@ func coverageWords(v *node.CoverageStatus) string {
 		words += fmt.Sprintf("; %d more if %s's %d silent microphones came back", a.Cells, a.Nation, a.Microphones)
 	}
 	if n := len(v.Deaf); n > 0 {
-		words += fmt.Sprintf("; %s heard less than half of the breaches near it: look after it, or correct hears in the inventory", term.Printable(string(v.Deaf[0])))
+		words += fmt.Sprintf("; %s heard less than half of the breaches near it: check the sensor, "+
+			"or correct hears in the inventory", term.Printable(string(v.Deaf[0])))
 		if n > 1 {
 			words += fmt.Sprintf("; so did %d more", n-1)
 		}
@@ -267,7 +268,7 @@ func nationNote(m *observe.MemberView, p *peer.PeerStatus) string {
 		queued, lost = queued+q.Queued, lost+q.Dropped
 	}
 	if queued > 0 || lost > 0 {
-		notes = append(notes, fmt.Sprintf("messages to it: %d wait, %d given up", queued, lost))
+		notes = append(notes, fmt.Sprintf("outgoing messages: %d queued, %d dropped", queued, lost))
 	}
 	for _, reason := range slices.Sorted(maps.Keys(m.Refused)) {
 		notes = append(notes, fmt.Sprintf("%d refused (%s)", m.Refused[reason], reason))
@@ -296,7 +297,7 @@ func sourceLines(s *node.Status, d *term.Display, now time.Time) []string {
 				" does not authenticate senders: it accepts anybody who can reach it (docs/SENSORS.md, Identity)", statusWidth)...)
 		}
 		if src.PassedOver > 0 {
-			notes = append(notes, term.Folded(fmt.Sprintf("%s: %d messages passed over, the latest because %s", src.ID,
+			notes = append(notes, term.Folded(fmt.Sprintf("%s: %d messages skipped, the latest because %s", src.ID,
 				src.PassedOver,
 				term.Printable(src.PassedOverFor)), statusWidth)...)
 		}

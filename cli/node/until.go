@@ -22,7 +22,7 @@ func whileNeeded(ctx context.Context, dir string, process int, log *slog.Logger)
 				return
 			}
 			if process > 0 && errors.Is(syscall.Kill(process, 0), syscall.ESRCH) {
-				log.Info("the node stops: the process that it was started for has ended", slog.Int("process", process))
+				log.Info("the node stops: its supervising process has ended", slog.Int("process", process))
 				return
 			}
 			select {

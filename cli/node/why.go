@@ -67,15 +67,17 @@ func sayWhy(c *ucli.Context, w *node.Why) {
 		term.Columns(c.App.Writer, rows)
 	}
 	if late > 0 {
-		sayFolded(c, "", fmt.Sprintf("What comes over %s after it was measured counts for less.", treaty.MaxBehind))
+		sayFolded(c, "", fmt.Sprintf("Detections that arrive over %s after their measurement have less weight.",
+			treaty.MaxBehind))
 	}
 	judged := slices.ContainsFunc(w.Events, func(e node.WhyEvent) bool { return !e.Verdict.IsZero() })
 	if !judged && w.Now < w.At.Add(time.Minute) {
 		sayFolded(c, "", "That was less than a minute ago: more may come. Ask again.")
 	}
 	if len(w.Events) == 0 {
-		sayFolded(c, "", "That makes no event: one takes several sensors, mostly of more than one nation, whose times agree on "+
-			"one place. Did all detections reach their nodes? truceline sensor letters lists those that could not be read.")
+		sayFolded(c, "", "These detections form no event. An event needs several sensors, "+
+			"usually of more than one nation, whose times fit one place. "+
+			"Did all detections reach their nodes? truceline sensor letters lists those that could not be read.")
 	}
 	english, _ := words.In("en")
 	for _, e := range w.Events {
@@ -92,7 +94,8 @@ func sayWhy(c *ucli.Context, w *node.Why) {
 		case !e.Incident.IsZero():
 			sayFolded(c, "  ", fmt.Sprintf("Incident %s waits for its verdict.", e.Incident.Short()))
 		default:
-			sayFolded(c, "  ", "No nation has put it before the others: it is too new, or was no fire.")
+			sayFolded(c, "  ", "No nation has proposed it as an incident: it is too recent, "+
+				"or it was not weapon fire.")
 		}
 	}
 }

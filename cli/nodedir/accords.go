@@ -94,7 +94,7 @@ func Accords(dir string) (all []Accord, current int, broken map[string]error, er
 	slices.SortStableFunc(all, func(a, b Accord) int { return cmp.Compare(a.Net.Accord.Founded, b.Net.Accord.Founded) })
 	current = slices.IndexFunc(all, func(a Accord) bool { return a.File.Accord == now })
 	if current < 0 {
-		return nil, 0, nil, term.BadInput(fmt.Errorf("%s names accord %.12s, which is not here: put its part back",
+		return nil, 0, nil, term.BadInput(fmt.Errorf("%s names accord %.12s, which is missing: restore its subfolder",
 			filepath.Join(dir, accordsDir, currentFile), now))
 	}
 	return all, current, broken, nil
@@ -166,7 +166,7 @@ func underMachine(part string, f, machine *nodefile.File) (_ *nodefile.File, err
 		return nil, fmt.Errorf("%s: %w", filepath.Join(part, NodeFile), err)
 	}
 	if f.Accord != filepath.Base(part) || f.Nation != machine.Nation {
-		return nil, fmt.Errorf("%s is of %s under accord %.12s, and does not belong here",
+		return nil, fmt.Errorf("%s belongs to %s under accord %.12s, and does not belong here",
 			filepath.Join(part, NodeFile), f.Nation, f.Accord)
 	}
 	if f, err = absolute(part, f); err != nil {

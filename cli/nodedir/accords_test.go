@@ -83,7 +83,7 @@ func TestAccords(t *testing.T) {
 	if err := os.RemoveAll(at); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, _, err := nodedir.Accords(dir); err == nil || !strings.Contains(err.Error(), "put its part back") {
+	if _, _, _, err := nodedir.Accords(dir); err == nil || !strings.Contains(err.Error(), "restore its subfolder") {
 		t.Errorf("without the accord in force: %v", err)
 	}
 }

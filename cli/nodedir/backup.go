@@ -60,7 +60,7 @@ func PutBack(dir string, files map[string][]byte) (made []string, err error) {
 		if path.Join(accordsDir, currentFile) != name && path.Join(accordsDir, endedFile) != name &&
 			(err != nil || !slices.Contains(partFiles, file) ||
 				path.Join(accordsDir, path.Base(folder), file) != name) {
-			return made, fmt.Errorf("%q does not belong into a node's folder", name)
+			return made, fmt.Errorf("%q does not belong in a node's folder", name)
 		}
 		mkdir := func(name string) error { return os.Mkdir(name, 0o700) }
 		err = errors.Join(missing(accordsDir, mkdir), missing(path.Clean(folder), mkdir))

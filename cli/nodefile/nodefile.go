@@ -88,7 +88,7 @@ func (a *Alerts) validate() error {
 	case a.Webhook == "" && len(a.Command) == 0:
 		return errors.New("alerts: give webhook, command or both")
 	case a.Webhook == "" && a.HeaderFile != "":
-		return errors.New("alerts: webhook_header_file is of no use without webhook")
+		return errors.New("alerts: webhook_header_file requires webhook")
 	case len(a.Command) > 0 && a.Command[0] == "":
 		return errors.New("alerts: command: the program has no name")
 	case a.Webhook != "":
@@ -272,10 +272,12 @@ func checkSources(list []sources.Spec, inventory bool) error {
 	return sources.Builtin().Check(list, sensorio.PushID)
 }
 
-const sourcesComment = `Inputs beside POST /v1/detections on the operator's listener. truceline sensor sources lists formats and transports.
-sources:
-  - {id: array-1, format: ndjson, transport: {type: file, path: /run/array-1.pipe}, identity: {trust: channel, sensors: ["acoustic:1*"]}}
-  - {id: sky, format: firms, transport: {type: file, path: firms.csv}, identity: {sensors: ["firms:*"]}, mode: REAL}`
+const sourcesComment = "Inputs other than POST /v1/detections on the operator's listener. " +
+	"truceline sensor sources lists formats and transports.\n" +
+	"sources:\n  - {id: array-1, format: ndjson, transport: {type: file, path: /run/array-1.pipe}, identity: {trust: " +
+	"channel, sensors: [\"acoustic:1*\"]}}\n" +
+	"  - {id: sky, format: firms, transport: {type: file, path: firms.csv}, identity: {sensors: " +
+	"[\"firms:*\"]}, mode: REAL}"
 
 const (
 	alertsComment = `Receivers of alerts: CloudEvents in JSON, by HTTP POST, or on the standard input of a program that runs without
@@ -310,7 +312,7 @@ func (f *File) Encode() []byte {
 	put("The digest of the accord this node was set up for. Another founding document is refused: changing it by hand\nputs this nation's signature under another agreement.", one("accord", f.Accord))
 	put("The accord with all nations' signatures (truceline accord merge).", one("founding", f.Founding))
 	put("The folder of treaty.key, cosign.key and node.key, readable by this account alone; or agent:SOCKET, an ssh-agent that has them.", one("keys", f.Keys))
-	put("Everything the node must keep. Never start a node from an old copy of it while newer ones exist.",
+	put("The node's stored data. Never start a node from an old copy while a newer one exists.",
 		one("data", f.Data))
 	const copyComment = "An existing folder on another disk. The node keeps a second copy of cited evidence there, which no other nation has."
 	if f.EvidenceCopy != "" {
@@ -325,7 +327,8 @@ func (f *File) Encode() []byte {
 		put(skipComment+"\nskip_earlier_ledgers: true", nil)
 	}
 	if f.Before != "" {
-		put("The folder of this nation's node under the accord before. It runs beside this one, which takes over its sensors, until that accord has ended.", one("before", f.Before))
+		put("The folder of this nation's node under the predecessor accord. "+
+			"That node runs until its accord has ended; this node takes over its sensors.", one("before", f.Before))
 	}
 	put("Where the other nations reach this node: libp2p multiaddresses, TCP and QUIC.", one("listen", f.Listen))
 	if len(f.Peers) > 0 {
@@ -335,10 +338,11 @@ func (f *File) Encode() []byte {
 	}
 	put("The public, read-only API for observers; empty: none.", one("observe", f.Observe))
 	if len(f.TrustedProxies) > 0 {
-		put("Reverse proxies before it, addresses or networks: their X-Forwarded-For says who asks.",
+		put("Addresses or networks of reverse proxies whose X-Forwarded-For header is trusted.",
 			one("trusted_proxies", f.TrustedProxies))
 	} else {
-		put("Reverse proxies before it, addresses or networks: their X-Forwarded-For says who asks. Without this all their readers share one limit.\ntrusted_proxies: [127.0.0.1]", nil)
+		put("Addresses or networks of reverse proxies whose X-Forwarded-For header is trusted. Without this, "+
+			"all their readers share one rate limit.\ntrusted_proxies: [127.0.0.1]", nil)
 	}
 	if len(f.Observers) > 0 {
 		put("Where readers find other nations' nodes, to compare them with this one.", one("observers", f.Observers))
@@ -373,15 +377,18 @@ func (f *File) Encode() []byte {
 		put("The nation's sensors and where they stand (truceline sensor inventory).\ninventory: sensors.yaml", nil)
 	}
 	if len(f.Sources) > 0 {
-		put("Inputs beside POST /v1/detections on the operator's listener.", one("sources", f.Sources))
+		put("Inputs other than POST /v1/detections on the operator's listener.", one("sources", f.Sources))
 	} else {
 		put(sourcesComment, nil)
 	}
 	if len(f.Silence) > 0 {
-		put("How long a source may say nothing before the duty officer is alerted; 0s: for ever.",
+		put("How long a source may be silent before the duty officer is alerted; 0s: no limit.",
 			one("silence", f.Silence))
 	} else {
-		put("How long a source may say nothing before the duty officer is alerted; 0s: for ever. Live ones may for\n15 minutes, and so may http, which is what is posted, where there is no other source; the rest may for ever.\nsilence: {http: 5m}", nil)
+		put("How long a source may be silent before the duty officer is alerted; 0s: no limit. "+
+			"The default is 15 minutes for\n"+
+			"live sources, and for http (posted detections) if there is no other source. "+
+			"Other sources have no limit.\nsilence: {http: 5m}", nil)
 	}
 	if f.Alerts != nil {
 		put(alertsComment, one("alerts", f.Alerts))
@@ -400,7 +407,7 @@ func (f *File) Encode() []byte {
 		put("Under an exercise accord only: a sensor clock that runs faster than real time, the same on all nodes.\nclock: {at: 2026-11-23T08:00:00Z, base: 2026-11-22T22:00:00Z, speed: 10}", nil)
 	}
 	if f.Adversary != "" {
-		put("This node is HOSTILE: it attacks the others as truceline testnet adversaries tells. Exercises only.",
+		put("This node is HOSTILE: it attacks the others as truceline testnet adversaries describes. Exercises only.",
 			one("adversary", f.Adversary))
 	}
 	put("DEBUG, INFO, WARN or ERROR.", one("log_level", f.LogLevel.String()))

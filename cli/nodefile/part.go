@@ -51,8 +51,9 @@ func (f *File) CheckPart() error {
 
 // Encode writes the node.yaml of one accord.
 func (p Part) Encode() []byte {
-	b := bytes.NewBufferString("# What this node has of one accord. The machine's settings are in the folder's node.yaml.\n" +
-		"# Where no address of a nation stands under peers, it has to reach this node at one of those under listen.\n")
+	b := bytes.NewBufferString("# This node's settings for one accord. " +
+		"The machine's settings are in the folder's node.yaml.\n" +
+		"# A nation without an address under peers must connect to an address under listen.\n")
 	y, err := yaml.Marshal(p)
 	if err != nil {
 		panic(fmt.Sprintf("nodefile: write node.yaml: %v", err)) // plain data; a bug of ours

@@ -22,7 +22,8 @@ func Proxies(list []string) (out []netip.Prefix, err error) {
 		case bad != nil:
 			err = errors.Join(err, fmt.Errorf("trusted_proxies: %q is not an address such as 127.0.0.1, or a network such as 10.1.0.0/16", s))
 		case p.Bits() == 0:
-			err = errors.Join(err, fmt.Errorf("trusted_proxies: %s is everybody, and then any reader could pose as many: name the proxies alone", s))
+			err = errors.Join(err, fmt.Errorf("trusted_proxies: %s matches every address, "+
+				"so any reader could evade the rate limit: list only the proxies", s))
 		default:
 			out = append(out, p.Masked())
 		}

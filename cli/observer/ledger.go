@@ -82,7 +82,8 @@ func (l *ledger) update(ctx context.Context) error {
 	case err != nil:
 		return err
 	case tree.N < before.N:
-		return fmt.Errorf("%w: the node shows a ledger of %d entries, and %d were there before: it is behind, or hides what came later", errFalse, tree.N, before.N)
+		return fmt.Errorf("%w: the node shows a ledger of %d entries, but showed %d before: it is behind, "+
+			"or hides later entries", errFalse, tree.N, before.N)
 	case before.N > 0:
 		root := tree.Hash
 		if tree.N > before.N {
@@ -91,8 +92,9 @@ func (l *ledger) update(ctx context.Context) error {
 			}
 		}
 		if root != before.Hash {
-			err := fmt.Errorf("%w: there are two ledgers, of %d and %d entries, and only one can be true: more nations lie than the network withstands. "+
-				"truceline prove-fork names them", errFalse, before.N, tree.N)
+			err := fmt.Errorf("%w: there are two conflicting ledgers, of %d and %d entries: "+
+				"more nations lie than the network tolerates. truceline prove-fork names them",
+				errFalse, before.N, tree.N)
 			return errors.Join(err, l.remember(note, true))
 		}
 	}
@@ -142,7 +144,7 @@ func (l *ledger) check(ctx context.Context, index uint64, entry []byte) error {
 		return l.failed(err)
 	}
 	if h[0] != tlog.RecordHash(entry) {
-		return fmt.Errorf("%w: the ledger that the nations signed has something else at %d", errFalse, index)
+		return fmt.Errorf("%w: the ledger that the nations signed has a different entry at index %d", errFalse, index)
 	}
 	return nil
 }

@@ -203,7 +203,7 @@ func (p *Page) ask(r *http.Request, path string, v any) error {
 		return err
 	}
 	if err := json.Unmarshal(b, v); err != nil {
-		return fmt.Errorf("%s answers %s as no node of this version does: %w", p.cfg.Address, path, err)
+		return fmt.Errorf("%s answered %s with a response that this version cannot read: %w", p.cfg.Address, path, err)
 	}
 	return nil
 }
@@ -221,7 +221,7 @@ func (p *Page) network(w http.ResponseWriter, r *http.Request) {
 	net, a := p.cfg.Net, p.cfg.Net.Accord
 	if v.Accord != net.Digest {
 		p.fail(w, p.refuse("the network",
-			fmt.Errorf("%w: the node is of accord %s, not of %s", errFalse, v.Accord.Short(), net.Digest.Short())))
+			fmt.Errorf("%w: the node belongs to accord %s, not to %s", errFalse, v.Accord.Short(), net.Digest.Short())))
 		return
 	}
 	v.Name, v.Origin, v.Exercise, v.Epoch, v.N, v.F, v.Quorum = a.Name, net.Origin(), a.Exercise, a.Epoch, net.N, net.F,

@@ -195,9 +195,9 @@ func TestOnlyWhatHolds(t *testing.T) {
 	}{
 		{"the truth", v, "A", ""},
 		{"another party under its id", accusing, "A", ""},
-		{"what no ledger has", ghost, "", "has something else at 300"},
+		{"what no ledger has", ghost, "", "has a different entry at index 300"},
 		{"beyond the end", beyond, "", "is beyond the ledger"},
-		{"superseded by a verdict on something else", superseded, "", "said to supersede it does not"},
+		{"superseded by a verdict on something else", superseded, "", "its successor does not supersede it"},
 		{"superseded", true2, "A", ""},
 	} {
 		h := page(t, n, nil)
@@ -346,8 +346,8 @@ func TestLedgerOnlyGrows(t *testing.T) {
 		want string
 	}{
 		{"it grows", longer, 303, ""},
-		{"it is shorter", short, 302, "200 entries, and 302 were there before"},
-		{"it is another", other, 302, "there are two ledgers"},
+		{"it is shorter", short, 302, "200 entries, but showed 302 before"},
+		{"it is another", other, 302, "there are two conflicting ledgers"},
 		{"too few signed it", few, 302, "checkpoint"},
 	} {
 		h := page(t, x.node, seen)

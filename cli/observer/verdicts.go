@@ -22,13 +22,13 @@ import (
 func (p *Page) prove(ctx context.Context, id treaty.Hash, index uint64) (*treaty.Verdict, []byte, error) {
 	entry, err := p.cfg.Node.Get(ctx, "/v1/verdicts/"+id.String()+"/entry", treaty.MaxRecord)
 	if codeOf(err) != 0 {
-		return nil, nil, fmt.Errorf("%w: the node does not show what proves it: %v", errFalse, err)
+		return nil, nil, fmt.Errorf("%w: the node does not provide the proof: %v", errFalse, err)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
 	if treaty.HashOf(entry) != id {
-		return nil, nil, fmt.Errorf("%w: the node sends another entry than the one with this id", errFalse)
+		return nil, nil, fmt.Errorf("%w: the node sent an entry that does not match this id", errFalse)
 	}
 	v, err := p.cfg.Net.ParseVerdict(entry)
 	if err == nil {
@@ -66,7 +66,7 @@ func (p *Page) view(ctx context.Context, v *observe.VerdictView) error {
 			later, _, err = p.prove(ctx, v.SupersededBy, by.Index)
 		}
 		if err == nil && later.Amends != v.ID {
-			err = fmt.Errorf("%w: the verdict that is said to supersede it does not", errFalse)
+			err = fmt.Errorf("%w: the verdict named as its successor does not supersede it", errFalse)
 		}
 		if err != nil {
 			return p.refuse("verdict "+v.ID.Short(), err)
@@ -352,7 +352,7 @@ func sameEntries(bundle []byte, hashes []tlog.Hash) error {
 			return err
 		}
 		if tlog.RecordHash(entry) != h {
-			return fmt.Errorf("entry %d of the bundle is another", i)
+			return fmt.Errorf("entry %d of the bundle does not match its hash", i)
 		}
 		bundle = rest
 	}

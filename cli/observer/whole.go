@@ -140,7 +140,7 @@ func (p *Page) missing(list *observe.VerdictList, below uint64) {
 	for _, f := range r.verdicts {
 		if f.index >= last && f.index < min(below, r.held) && !shown[f.id] {
 			_ = p.refuse("verdict "+f.id.Short(),
-				fmt.Errorf("%w: %s keeps it back, and the ledger has it: %s", errFalse, p.cfg.Address,
+				fmt.Errorf("%w: %s withholds it, although it is in the ledger: %s", errFalse, p.cfg.Address,
 					f.verdict.Summary))
 		}
 	}

@@ -33,7 +33,7 @@ func TestReadsTheWholeLedger(t *testing.T) {
 		}
 		n.answers[list] = asJSON(observe.VerdictList{})
 		time.Sleep(time.Minute)
-		if r := strings.Join(h.Report().Refused, "\n"); !strings.Contains(r, "http://node.example keeps it back") || !strings.Contains(r, v.ID.Short()) {
+		if r := strings.Join(h.Report().Refused, "\n"); !strings.Contains(r, "http://node.example withholds it") || !strings.Contains(r, v.ID.Short()) {
 			t.Errorf("a verdict is left out of the list, and refused is %q", r)
 		}
 		end()

@@ -14,7 +14,7 @@ func VerifyAnchored(entry []byte, p *treaty.AnchorProof, net *treaty.Network) (*
 		return nil, err
 	}
 	if by != net.Digest {
-		return nil, fmt.Errorf("%w: the anchor is of accord %s, not of %s", treaty.ErrWrongAccord, by.Short(),
+		return nil, fmt.Errorf("%w: the anchor belongs to accord %s, not to %s", treaty.ErrWrongAccord, by.Short(),
 			net.Digest.Short())
 	}
 	policy := net.Policy()
@@ -27,7 +27,7 @@ func VerifyAnchored(entry []byte, p *treaty.AnchorProof, net *treaty.Network) (*
 	}
 	a := &anchored.Anchor
 	if a.Earlier != (treaty.EarlierAccord{Digest: accord, Epoch: epoch}) {
-		return nil, fmt.Errorf("%w: the anchor is that of accord %s, and the verdict is of accord %s",
+		return nil, fmt.Errorf("%w: the anchor belongs to accord %s, but the verdict belongs to accord %s",
 			treaty.ErrWrongAccord, a.Earlier.Digest.Short(), accord.Short())
 	}
 	if err := a.Includes(entry, p.Index, p.Path); err != nil {

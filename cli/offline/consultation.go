@@ -287,7 +287,7 @@ func (out *Consulted) checkGrounds(c *treaty.Consultation, at uint64, verdicts [
 	g := c.Grounds
 	if g == nil {
 		if len(verdicts) > 0 {
-			return fmt.Errorf("%w: it was met by no breaches, and %d verdicts lie with it", treaty.ErrMalformed,
+			return fmt.Errorf("%w: no breach triggered it, but the folder has %d verdicts", treaty.ErrMalformed,
 				len(verdicts))
 		}
 		return nil
@@ -315,8 +315,8 @@ func (out *Consulted) checkGrounds(c *treaty.Consultation, at uint64, verdicts [
 		ids = append(ids, id)
 	}
 	if len(ids) != int(g.Count) || consult.Digest(ids) != g.Verdicts {
-		return fmt.Errorf("%w: trigger %s was met by %d verdicts, and the %d here are not these: some were left out, put in or exchanged",
-			treaty.ErrMalformed, g.Trigger, g.Count, len(ids))
+		return fmt.Errorf("%w: trigger %s was met by %d verdicts, but the %d in the folder differ: "+
+			"some were removed, added or replaced", treaty.ErrMalformed, g.Trigger, g.Count, len(ids))
 	}
 	out.Triggers, out.Verdicts = out.Triggers+1, out.Verdicts+len(ids)
 	return nil

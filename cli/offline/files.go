@@ -16,7 +16,7 @@ import (
 // prove nothing, and leave every other case to Verify.
 
 // ErrFiles means that the files do not belong together. Nothing was checked.
-var ErrFiles = errors.New("these files are not one verdict's")
+var ErrFiles = errors.New("these files do not belong to one verdict")
 
 // Sort puts an entry, its proof and a policy into this order, whichever way they were given.
 func Sort(files [3][]byte) ([3][]byte, error) {

@@ -63,7 +63,8 @@ func Walk(trusted *treaty.Network, links []*treaty.Link) (*History, error) {
 	for _, l := range links {
 		// links before the trusted accord do not matter
 		if a := to[l]; !reached[a.Follows] && a.Epoch > trusted.Accord.Epoch {
-			return nil, fmt.Errorf("%w: from accord %s on. One of the files leads on from accord %s, and none leads there", ErrMissing, h.Last().Digest.Short(), a.Follows.Short())
+			return nil, fmt.Errorf("%w: from accord %s on. One link starts at accord %s, "+
+				"but no link leads to that accord", ErrMissing, h.Last().Digest.Short(), a.Follows.Short())
 		}
 	}
 	return h, nil

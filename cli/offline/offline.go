@@ -160,8 +160,8 @@ func (p *policyFile) checkCanonical(b []byte, accord treaty.Hash, epoch uint32) 
 	for at < min(len(have), len(want))-1 && have[at] == want[at] {
 		at++
 	}
-	return fmt.Errorf("%w: line %d of the policy is not what the network of this verdict has there: it was changed, or is of another network (if you wrote it yourself: --own-policy)",
-		treaty.ErrMalformed, at+2)
+	return fmt.Errorf("%w: line %d of the policy differs from the policy of this verdict's network: it was changed, "+
+		"or belongs to another network (if you wrote it yourself: --own-policy)", treaty.ErrMalformed, at+2)
 }
 
 // signers counts the nations whose cosignatures are on the checkpoint. Every line must be known and hold, and every
@@ -178,7 +178,7 @@ func signers(proof []byte, p *policyFile) (count int, at string, err error) {
 // splitProof returns a proof's index, its hashes in base64, and its checkpoint with the signatures.
 func splitProof(proof []byte) (index uint64, hashes []string, checkpoint string, err error) {
 	if strings.ContainsRune(string(proof), '\r') {
-		return 0, nil, "", fmt.Errorf("%w: the proof has a carriage return: it was changed on its way",
+		return 0, nil, "", fmt.Errorf("%w: the proof has a carriage return: it was changed in transit",
 			treaty.ErrMalformed)
 	}
 	head, checkpoint, ok := strings.Cut(string(proof), "\n\n")
@@ -191,7 +191,7 @@ func splitProof(proof []byte) (index uint64, hashes []string, checkpoint string,
 	}
 	written := strings.TrimPrefix(lines[1], "index ")
 	if index, err = strconv.ParseUint(written, 10, 63); err != nil || strconv.FormatUint(index, 10) != written {
-		return 0, nil, "", fmt.Errorf("%w: the proof's index is written in another way than nodes do",
+		return 0, nil, "", fmt.Errorf("%w: the proof's index is not in canonical form",
 			treaty.ErrMalformed)
 	}
 	return index, lines[2:], checkpoint, nil
@@ -209,7 +209,8 @@ func cosigned(checkpoint string, texts []string, p *policyFile) (count int, at s
 	}
 	for _, t := range texts {
 		if _, err := base64.StdEncoding.Strict().DecodeString(t); err != nil {
-			return 0, "", fmt.Errorf("%w: the proof is not written as nodes write it: the base64 text that begins %.12q", treaty.ErrMalformed, t)
+			return 0, "", fmt.Errorf("%w: the proof is not in canonical form: the base64 text that begins %.12q",
+				treaty.ErrMalformed, t)
 		}
 	}
 	var known []note.Verifier
@@ -226,7 +227,8 @@ func cosigned(checkpoint string, texts []string, p *policyFile) (count int, at s
 		return 0, "", fmt.Errorf("%w: checkpoint: %v", treaty.ErrBadSignature, err)
 	}
 	if len(n.UnverifiedSigs) > 0 {
-		return 0, "", fmt.Errorf("%w: the checkpoint has a signature of %q that the policy does not know: it was changed on its way", treaty.ErrBadSignature, n.UnverifiedSigs[0].Name)
+		return 0, "", fmt.Errorf("%w: the checkpoint has a signature of %q that the policy does not know: "+
+			"it was changed in transit", treaty.ErrBadSignature, n.UnverifiedSigs[0].Name)
 	}
 	if lines := strings.Count(signatures, "\n"); lines != len(n.Sigs) {
 		return 0, "", fmt.Errorf("%w: a nation signs the checkpoint twice", treaty.ErrMalformed)

@@ -54,7 +54,7 @@ func restore(b []byte) ([]byte, error) {
 	case header == 0:
 		return restoreProof(words)
 	case header > 0:
-		return nil, errors.New("other text stands before the proof")
+		return nil, errors.New("other text precedes the proof")
 	case len(words) > 3 && numberText.MatchString(words[1]) && hashText.MatchString(words[2]):
 		return restoreCheckpoint(words)
 	case slices.ContainsFunc(lines, func(l string) bool { return strings.HasPrefix(l, policyTitle) }):

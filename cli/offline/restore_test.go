@@ -79,7 +79,7 @@ func TestDamageIsNamed(t *testing.T) {
 	p := treatytest.NewProven(4)
 	proof := string(p.Proof(0))
 	for _, c := range []struct{ file, want string }{
-		{"Dear minister,\n" + proof, "other text stands before"},
+		{"Dear minister,\n" + proof, "other text precedes"},
 		{proof + "-- \nSent from my phone\n", "other text was added"},
 		{proof[:len(proof)-30], "cut short"},
 		{proof[:100], "cut short"},

@@ -140,7 +140,7 @@ func (f *sensorFile) formatOfCapture(c *ucli.Context) (string, error) {
 		}
 	}
 	if all == 0 {
-		return "", term.Usagef("%s: there are no datagrams in it, or none to --port", f.path)
+		return "", term.Usagef("%s: the capture has no datagrams, or none for --port", f.path)
 	}
 	for name, n := range known {
 		if n == all {
@@ -175,7 +175,8 @@ func inspectCapture(c *ucli.Context, f *sensorFile) error {
 		for _, p := range v.Problems {
 			term.Note(c, "%s:%d: %s\n", term.Printable(f.path), p.Line, term.Printable(p.Reason))
 		}
-		term.Printf(c, "%d flows of datagrams, %d other packets, %d refused. What they mean: --format NAME, with --port N for one of them\n", len(v.Flows), v.Others, v.Refused)
+		term.Printf(c, "%d flows of datagrams, %d other packets, %d refused. To decode them, use --format NAME, "+
+			"with --port N for one flow\n", len(v.Flows), v.Others, v.Refused)
 	}
 	if err == nil && v.Refused > 0 {
 		return term.ErrAnswerIsNo

@@ -69,12 +69,12 @@ func (k *knownBlasts) Set(text string) error {
 	_, fraction, _ := strings.Cut(when, ".")
 	digits := len(fraction) - len(strings.TrimLeft(fraction, "0123456789"))
 	if digits == 0 {
-		return fmt.Errorf("%s is known to the second, and the delays are tenths of one: ask when the first hole "+
-			"went off, to a hundredth", when)
+		return fmt.Errorf("%s is given in whole seconds, but delays are tenths of a second: "+
+			"give the time of the first detonation to 0.01 s", when)
 	}
 	at := treaty.TimeOf(t)
 	if slices.ContainsFunc(*k, func(b knownBlast) bool { return b.at == at }) {
-		return fmt.Errorf("the blast of %s is there twice", when)
+		return fmt.Errorf("the blast of %s is given twice", when)
 	}
 	*k = append(*k, knownBlast{
 		at, time.Duration(math.Ceil(0.5e9 / math.Pow10(digits))),
@@ -96,7 +96,7 @@ func sensorDelay(c *ucli.Context) error {
 	}
 	blasts := *c.Generic("blast").(*knownBlasts)
 	if len(blasts) == 0 {
-		return term.Usagef("%s: say with --blast when and where it was", term.Path(c))
+		return term.Usagef("%s: give the blast's time and place with --blast", term.Path(c))
 	}
 	file, is := configuration(c.Args().First())
 	if !is {
@@ -161,7 +161,7 @@ func listenTo(c *ucli.Context, file string, recordings []string) (rock blast.Roc
 		}
 	}
 	if !slices.ContainsFunc(out, func(l listened) bool { return l.Recorded() }) {
-		return rock, nil, fmt.Errorf("the recordings are of no seismic station in %s: they have %s",
+		return rock, nil, fmt.Errorf("the recordings match no seismic station in %s: they contain %s",
 			file, strings.Join(all[0].OtherNames(), ", "))
 	}
 	return blast.RockOf(net.Accord.Policy), out, nil

@@ -128,7 +128,7 @@ func sayDelays(c *ucli.Context, views []*delayView) {
 	}
 	term.Printf(c, "%s", problems)
 	if entries != "" {
-		term.Printf(c, "\nIn node.yaml, under sources, format, these entries take the place of the stations'. "+
+		term.Printf(c, "\nIn node.yaml, under sources, format, these entries replace the stations' entries. "+
 			"Then restart the node:\n%s", entries)
 	}
 }

@@ -189,7 +189,7 @@ type item struct {
 // same. So would the rest of one in which that goes on for ten times as many.
 const triedMessages = 10_000
 
-var errNoneReadable = errors.New("none of so many messages in a row can be read, so the rest was not looked at")
+var errNoneReadable = errors.New("too many consecutive messages are unreadable, so the rest was skipped")
 
 // each calls do for every detection and every problem, in the file's order. It returns what keeps the file from being
 // read.

@@ -151,10 +151,10 @@ func sensorUninvite(c *ucli.Context) error {
 	}
 	term.Printf(c, "The link of %s has ended.\n", term.Printable(ended.Name))
 	if len(ended.Verdicts) == 0 {
-		term.Printf(c, "No verdict rests on what came by it.\n")
+		term.Printf(c, "No verdict rests on its detections.\n")
 		return nil
 	}
-	term.Printf(c, "%d verdicts rest on what came by it, among other evidence:\n", len(ended.Verdicts))
+	term.Printf(c, "%d verdicts rest on its detections, among other evidence:\n", len(ended.Verdicts))
 	for _, v := range ended.Verdicts {
 		term.Printf(c, "%s %s\n  %s\n", v.ID, v.Outcome, term.Printable(v.Summary))
 	}

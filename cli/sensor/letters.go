@@ -40,9 +40,9 @@ func sensorLetters(c *ucli.Context) error {
 	}
 	term.Printf(c, "%d dead letters%s\n", list.Total, older)
 	if list.LetIn != "" {
-		term.Printf(c, "\nNobody knows who sent some of them. Of this, put what you know under sources in\n"+
-			"node.yaml (or under peers, where source http is there already), start the node\n"+
-			"again, then truceline sensor redrive:\n\n")
+		term.Printf(c, "\nSome of them have an unknown sender. Add the senders that you recognize under\n"+
+			"sources in node.yaml (or under peers, if source http exists), restart the node,\n"+
+			"then run truceline sensor redrive:\n\n")
 		for l := range strings.Lines(list.LetIn) {
 			term.Printf(c, "%s\n", term.Printable(strings.TrimRight(l, "\n")))
 		}
@@ -83,7 +83,7 @@ func stopped(c *ucli.Context, dir string) bool {
 func lockTaken(dir string, f *nodefile.File, log *slog.Logger) (data string, unlock func(), err error) {
 	data = term.Beside(dir, f.Data)
 	if _, err := os.Stat(filepath.Join(data, "raw")); err != nil {
-		return "", nil, term.BadInput(fmt.Errorf("%w: this node has taken in nothing yet", err))
+		return "", nil, term.BadInput(fmt.Errorf("%w: this node has received no messages yet", err))
 	}
 	unlock, err = nodedir.Lock(log, dir, nodedir.KeyPlace(dir, f.Keys), data)
 	return data, unlock, term.BadInput(err)

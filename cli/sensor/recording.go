@@ -132,13 +132,15 @@ func inspectRecording(c *ucli.Context, f *sensorFile) error {
 		for _, l := range t.Lines(0) {
 			term.Printf(c, "%s\n", l)
 		}
-		term.Printf(c, "%d channels of miniSEED. What is heard on them: --format waveform, with --options that name its StationXML\n", len(list))
+		term.Printf(c, "%d channels of miniSEED. To detect events in them, use --format waveform, "+
+			"with --options that name its StationXML\n", len(list))
 	}
 	if over.text+over.blank > 0 {
-		term.Note(c, "%s: passed over: records of text: %d, blank: %d\n", term.Printable(f.path), over.text, over.blank)
+		term.Note(c, "%s: skipped: text records: %d, blank records: %d\n",
+			term.Printable(f.path), over.text, over.blank)
 	}
 	if over.odd > 0 {
-		term.Note(c, "%s: records that are read though they are not quite right: %d, the first: %s\n",
+		term.Note(c, "%s: records read despite minor defects: %d, the first: %s\n",
 			term.Printable(f.path), over.odd, term.Printable(over.warning))
 	}
 	if over.bad > 0 {

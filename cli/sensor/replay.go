@@ -56,7 +56,7 @@ func sensorReplay(c *ucli.Context) error {
 		return err
 	}
 	if from != 0 && start == 0 {
-		return term.Usagef("--from goes with --start: it is the file's time that becomes --start")
+		return term.Usagef("--from requires --start: it is the file's time that becomes --start")
 	}
 	cl, err := client.Operator(c)
 	if err != nil {
@@ -89,8 +89,8 @@ func sensorReplay(c *ucli.Context) error {
 	err = r.run(c.Context)
 	r.disp.Close()
 	if err != nil {
-		return fmt.Errorf("after %d of %d detections (play the same again, with the same --start; what was kept is recognised): %w",
-			r.accepted+r.refused, len(r.tape.all), err)
+		return fmt.Errorf("after %d of %d detections (repeat the replay with the same --start; "+
+			"stored detections are not duplicated): %w", r.accepted+r.refused, len(r.tape.all), err)
 	}
 	if c.Bool("json") {
 		sum := map[string]int{"sent": len(r.tape.all), "accepted": r.accepted, "dead_letters": r.refused}
@@ -231,8 +231,8 @@ func (r *replay) post(ctx context.Context, lines []tapeLine) error {
 		}
 		var a sensorio.Answer
 		if err := json.Unmarshal(b, &a); err != nil {
-			return term.Unreachable(fmt.Errorf("the node does not answer as a Truceline node of this version does: %w",
-				err))
+			return term.Unreachable(fmt.Errorf("the node sent a response that this version of "+
+				"Truceline cannot read: %w", err))
 		}
 		r.accepted, r.refused = r.accepted+a.Accepted, r.refused+a.DeadLetters
 		for _, p := range a.Problems {

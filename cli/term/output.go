@@ -92,7 +92,7 @@ func WriteNew(c *ucli.Context, path string, b []byte, perm fs.FileMode) error {
 	if old, err := outfile.Read(path, len(b)); err == nil && string(old) == string(b) {
 		return nil
 	}
-	return Usagef("%s exists and holds something else: move it away, or choose another name", path)
+	return Usagef("%s exists with different content: move it away, or choose another name", path)
 }
 
 // MakeDir makes a folder of the node's own.

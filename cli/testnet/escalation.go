@@ -26,7 +26,7 @@ func demoEscalation(c *ucli.Context) error {
 	}
 	for _, f := range []string{"nations", "seed", "speed", "dir"} {
 		if c.IsSet(f) {
-			return term.Usagef("--%s does not go with scenario %s: it is always the same play of 7 nations", f,
+			return term.Usagef("--%s cannot be used with scenario %s, which is a fixed script for 7 nations", f,
 				escalation)
 		}
 	}

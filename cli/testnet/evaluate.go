@@ -17,10 +17,10 @@ import (
 func EvaluateCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "evaluate", Usage: "measure the accuracy of attribution",
-		Description: "Prints a table of figures, each with its sample size, a 95 % interval and its requirement (docs/ACCURACY.md), and ends\n" +
-			"with 1 where a must is missed. With --scenes 200 it is quick, but the intervals are wide.\n\n" +
-			"Three groups take long, and are measured only when --only names them:\n" +
-			"  " + accuracy.Pretenders + "  22,000 scenes in which liars choose where they stand\n" +
+		Description: "Prints a table of figures, each with its sample size, " +
+			"a 95 % interval and its requirement (docs/ACCURACY.md), and exits\n" +
+			"with status 1 if a requirement is missed. With --scenes 200 it is quick, but the intervals are wide.\n" +
+			"\nThree groups take long, and are measured only when --only names them:\n  " + accuracy.Pretenders + "  22,000 scenes in which liars choose where they stand\n" +
 			"  " + accuracy.Flights + "     10,000 scenes with drones, missiles, birds and false flags\n" +
 			"  " + accuracy.Attacks + "     60,000 scenes in which the attacked side must not be accused",
 		Flags: []ucli.Flag{
@@ -90,14 +90,14 @@ func runEvaluate(c *ucli.Context) error {
 		}
 	}
 	if !ok {
-		return &term.ExitError{Code: term.ExitNo, Err: errors.New("a must is missed: see the table")}
+		return &term.ExitError{Code: term.ExitNo, Err: errors.New("a requirement is missed: see the table")}
 	}
 	return nil
 }
 
 // printRows prints one group's.
 func printRows(c *ucli.Context, d *term.Display, rows []accuracy.Row) {
-	t := term.Table{Head: []string{"", "what", "measured", "n", "must be", ""}}
+	t := term.Table{Head: []string{"", "measure", "measured", "n", "required", ""}}
 	for _, r := range rows {
 		mark := ""
 		switch {

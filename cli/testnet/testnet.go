@@ -86,15 +86,18 @@ func Command() *ucli.Command {
 				Name: "status", Usage: "show the state of every node", Flags: []ucli.Flag{dir, term.JSONFlag()},
 				Action: testnetStatus,
 			},
-			one("stop", "ask nodes to end, and wait until they have", func(ctx context.Context, p *testnet.Processes, s testnet.Seat) error {
-				return p.Stop(ctx, s)
-			}),
-			one("kill", "end nodes at once, as a power cut would", func(ctx context.Context, p *testnet.Processes, s testnet.Seat) error {
-				return p.Kill(ctx, s)
-			}),
-			one("pause", "hold nodes still, as an overloaded machine would", func(_ context.Context, p *testnet.Processes, s testnet.Seat) error {
-				return p.Pause(s)
-			}),
+			one("stop", "stop nodes gracefully, and wait for them",
+				func(ctx context.Context, p *testnet.Processes, s testnet.Seat) error {
+					return p.Stop(ctx, s)
+				}),
+			one("kill", "kill nodes at once, as a power cut would",
+				func(ctx context.Context, p *testnet.Processes, s testnet.Seat) error {
+					return p.Kill(ctx, s)
+				}),
+			one("pause", "pause nodes, as an overloaded machine would",
+				func(_ context.Context, p *testnet.Processes, s testnet.Seat) error {
+					return p.Pause(s)
+				}),
 			one("resume", "let paused nodes go on", func(_ context.Context, p *testnet.Processes, s testnet.Seat) error {
 				return p.Resume(s)
 			}),

@@ -106,7 +106,7 @@ func verdictDossier(c *ucli.Context) error {
 		if d.Withdrawn {
 			what += ", WITHDRAWN"
 		}
-		term.Note(c, "%s. It holds if the accord is the network's: "+
+		term.Note(c, "%s. This result is valid only if the accord is the network's: "+
 			"compare the fingerprint in it with somebody you trust.\n", what)
 		return nil
 	}
@@ -126,7 +126,7 @@ func networkOf(c *ucli.Context, cl *client.Client) (*treaty.Network, error) {
 	}
 	net, err := treaty.NewNetwork(a)
 	if err != nil {
-		return nil, term.Unreachable(fmt.Errorf("the node's accord makes no network: %w", err))
+		return nil, term.Unreachable(fmt.Errorf("the node's accord is invalid: %w", err))
 	}
 	return cl.Log(net), nil
 }

@@ -57,7 +57,7 @@ func showVerdicts(c *ucli.Context, all *observe.VerdictList) error {
 	}
 	if len(all.Verdicts) == 0 {
 		if chosen, err := client.FilterIn(c); err == nil && len(chosen.Query) > 0 {
-			term.Printf(c, "No FINAL verdict is like that (ledger of %d entries).\n", all.Size)
+			term.Printf(c, "No FINAL verdict matches (ledger of %d entries).\n", all.Size)
 		} else {
 			term.Printf(c, "No verdict is FINAL yet (ledger of %d entries).\n", all.Size)
 		}

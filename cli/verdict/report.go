@@ -43,7 +43,7 @@ func reportDay(c *ucli.Context) error {
 	}
 	in, ok := catalogue.In(c.String("lang"))
 	if !ok {
-		return term.Usagef("--lang %q: there is no such language here (try: truceline report --help)", c.String("lang"))
+		return term.Usagef("--lang %q: unknown language (try: truceline report --help)", c.String("lang"))
 	}
 	format := c.String("format")
 	if !slices.Contains(report.Formats, format) {

@@ -64,7 +64,7 @@ func verdictWait(c *ucli.Context) error {
 			}
 		}
 		if time.Now().After(until) {
-			err := fmt.Errorf("no verdict like that within %s%s: truceline verdict list --from %s shows what there is",
+			err := fmt.Errorf("no matching verdict within %s%s: truceline verdict list --from %s lists all verdicts",
 				c.Duration("timeout"), unsettled(open), c.String("from"))
 			return &term.ExitError{Code: term.ExitNo, Err: err}
 		}

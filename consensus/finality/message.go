@@ -169,7 +169,7 @@ func (p *Proposal) open(net *treaty.Network) error {
 			return err
 		}
 		if wished[w.From] || w.Height != p.Height || w.Round != p.Round {
-			return fmt.Errorf("%w: proposal of height %d, round %d with a wish too many: %s for height %d, round %d",
+			return fmt.Errorf("%w: proposal of height %d, round %d with a surplus wish: %s for height %d, round %d",
 				treaty.ErrMalformed, p.Height, p.Round, w.From, w.Height, w.Round)
 		}
 		wished[w.From] = true

@@ -109,9 +109,9 @@ var (
 	// what it was: keep both certificates as evidence, stop, and call people.
 	ErrConflict = errors.New("certificate contradicts the final ledger")
 	// ErrMismatch: entries of a peer do not lead to the certified root. Drop the peer, ask another one.
-	ErrMismatch = errors.New("entries do not lead to the certificate")
+	ErrMismatch = errors.New("entries do not match the certificate")
 	// ErrCorrupt: the store does not add up. Restore it, or delete it and fetch everything from peers.
-	ErrCorrupt = errors.New("ledger store does not add up")
+	ErrCorrupt = errors.New("ledger store is inconsistent")
 	// ErrFull: the tentative layer has reached its bound. Wait for a certificate, then Reset and apply again.
 	ErrFull = errors.New("tentative layer is full")
 	// ErrNotFinal: asked for an entry, proof or tile beyond what is final (for proofs and tiles: cosigned).

@@ -45,7 +45,8 @@ func Check(cfg Config, out *fsck.Report, progress fsck.Progress) (*Ledger, error
 	case errors.Is(err, errReplay): // the entries are as they were certified, so a peer would send the same
 		out.Add(fsck.Finding{
 			Store: StoreName, Key: "entries",
-			Wrong: "this program does not count what is certified as the one that wrote it; use that release: " +
+			Wrong: "this program tallies the certified entries differently from the release that wrote them; " +
+				"use that release: " +
 				err.Error(),
 		})
 	case errors.Is(err, ErrCorrupt):
@@ -127,7 +128,7 @@ func (c *check) checkKeys() error {
 				err = (&Ledger{cfg: c.cfg}).checkCertificate(cert)
 			}
 			if err == nil && cert.Checkpoint.Size < c.last().Size {
-				err = errors.New("it covers less than the one before it")
+				err = errors.New("it covers fewer entries than its predecessor")
 			}
 			if err != nil {
 				c.wrong(fmt.Sprintf("certificate %d", height), err)
@@ -159,7 +160,7 @@ func (c *check) checkEntries() error {
 		n++
 	}
 	if c.ids != 0 && !c.damaged {
-		c.wrong("index", errors.New("an id in it leads to no entry, or to another one"))
+		c.wrong("index", errors.New("an id in it points to a missing or wrong entry"))
 	}
 	if c.progress != nil {
 		return c.progress(StoreName, size, size)
@@ -186,7 +187,7 @@ func (c *check) checkEntry(n uint64, e []byte) error {
 		c.ids--
 	}
 	if !bytes.Equal(c.push(n, leaf), stored) {
-		c.wrong(fmt.Sprintf("hashes of entry %d", n), errors.New("they are not the Merkle tree's"))
+		c.wrong(fmt.Sprintf("hashes of entry %d", n), errors.New("they do not match the Merkle tree"))
 	}
 	return nil
 }
@@ -217,7 +218,7 @@ func (c *check) checkRoots() error {
 			return err
 		} else if h != cert.Checkpoint.Root {
 			c.wrong(fmt.Sprintf("certificate %d", cert.Height),
-				errors.New("the entries do not make the root that it says"))
+				errors.New("the entries do not hash to its root"))
 		}
 	}
 	for _, size := range c.notes {

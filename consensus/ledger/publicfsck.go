@@ -30,7 +30,7 @@ func checkPublicLog(l *Ledger, out *fsck.Report) error {
 	if errors.Is(err, ErrCorrupt) {
 		out.Add(fsck.Finding{
 			Store: publicName, Key: "entries", Wrong: err.Error(),
-			Repair: "remove them: they are taken from the ledger again", Remove: [][2][]byte{{{PublicPrefix}, noteKey}},
+			Repair: "remove them: they are rebuilt from the ledger", Remove: [][2][]byte{{{PublicPrefix}, noteKey}},
 		})
 	} else if err != nil {
 		return err

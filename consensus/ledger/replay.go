@@ -140,7 +140,7 @@ func (l *Ledger) rebuild() (*layer, error) {
 	}
 	// What the replayed leaves were hashed to is what is stored for them: else a proof would come out wrong later.
 	if root, err := tlog.TreeHash(int64(l.finalSize), l.store); err != nil || c.Size > 0 && treaty.Hash(root) != c.Root {
-		return nil, fmt.Errorf("%w: the stored hashes of %d leaves do not make the certified root (%v)", ErrCorrupt,
+		return nil, fmt.Errorf("%w: the stored hashes of %d leaves do not yield the certified root (%v)", ErrCorrupt,
 			c.Size, err)
 	}
 	t.lastIndex = c.Index

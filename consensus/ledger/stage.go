@@ -179,7 +179,7 @@ func (l *Ledger) graft(b *pebble.Batch, s *Staged, cert *treaty.Certificate, ent
 	}
 	settle := s.publish
 	s.publish = func() {
-		l.cfg.Log.Warn("ledger: grafted; the tentative layer is thrown away, reopen Raft at the certificate",
+		l.cfg.Log.Warn("ledger: grafted; the tentative layer is discarded, reopen Raft at the certificate",
 			"height", cert.Height, "from", s.From, "to", s.To, "index", c.Index, "dropped",
 			l.tentative.end()-l.finalSize)
 		s.Beyond = l.tentative.lastIndex > c.Index

@@ -134,7 +134,7 @@ func (c *Config) Validate() error {
 	for _, m := range c.Members {
 		need(m.ID != "" && len(m.ID) <= maxName, fmt.Sprintf("member ID %q: 1 to %d bytes", m.ID, maxName))
 		need(m.Peer != "", fmt.Sprintf("member %s has no peer identity", m.ID))
-		need(!ids[m.ID] && !peers[m.Peer], fmt.Sprintf("member %s is named twice, or its key is", m.ID))
+		need(!ids[m.ID] && !peers[m.Peer], fmt.Sprintf("member %s or its key is listed twice", m.ID))
 		ids[m.ID], peers[m.Peer] = true, true
 		if m.ID == c.Self && c.Host != nil {
 			need(m.Peer == c.Host.ID(), fmt.Sprintf("the host's identity is not that of member %s: wrong node key",

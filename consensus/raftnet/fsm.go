@@ -67,7 +67,7 @@ func (f *fsm) Restore(r io.ReadCloser) error {
 		}
 	}
 	if at.index == 0 {
-		return errors.New("raft restore: the snapshot does not say its index")
+		return errors.New("raft restore: the snapshot has no index")
 	}
 	b, err := io.ReadAll(io.LimitReader(r, MaxSnapshot+1))
 	if err != nil || len(b) > MaxSnapshot {

@@ -127,7 +127,7 @@ func (l *link) open(ctx context.Context) error {
 	}
 	if s.Conn().RemotePeer() != l.to.Peer {
 		_ = s.Reset()
-		return fmt.Errorf("open %s stream to %s: somebody else answered", l.class, l.to.ID)
+		return fmt.Errorf("open %s stream to %s: a different peer answered", l.class, l.to.ID)
 	}
 	o := &outStream{l: l, s: s}
 	if !l.t.track(o.read) {
@@ -225,7 +225,7 @@ func (o *outStream) read() {
 		o.mu.Unlock()
 		if c == nil {
 			o.l.t.guard.note(o.l.to.ID, refusedFrame)
-			o.fail(fmt.Errorf("%s stream to %s: answer to no call: %w", o.l.class, o.l.to.ID, errFrame))
+			o.fail(fmt.Errorf("%s stream to %s: response without a request: %w", o.l.class, o.l.to.ID, errFrame))
 			return
 		}
 		if f, ok := reply.(failure); ok {

@@ -22,7 +22,7 @@ type Tamper interface {
 	Answer(to string, asked, frame []byte) []byte
 }
 
-var errTampered = errors.New("this node's own tampering kept the call back")
+var errTampered = errors.New("this node's tampering dropped the call")
 
 // tampered sends what the Tamper makes of a request. l.turn is held.
 func (l *link) tampered(c *call, frame []byte) error {
@@ -47,7 +47,7 @@ func ownCall() *call { return &call{done: func(any, error) {}} }
 func (g *Group) Inject(ctx context.Context, to string, pace time.Duration, frames ...[]byte) error {
 	f := g.t.to[to]
 	if g.cfg.Tamper == nil || f == nil || len(frames) == 0 {
-		return fmt.Errorf("nothing to inject, for %q, or no right to", to)
+		return fmt.Errorf("cannot inject a call for %q: it is empty or not permitted", to)
 	}
 	c := classAppend
 	for k := class(0); k < classes; k++ {

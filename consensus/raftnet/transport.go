@@ -20,8 +20,8 @@ import (
 
 var (
 	errClosed   = errors.New("raft transport is closed")
-	errMasked   = errors.New("peer claims a later term; terms rise by views alone")
-	errTransfer = errors.New("a leader does not choose who comes after it")
+	errMasked   = errors.New("peer claims a later term; terms increase only with views")
+	errTransfer = errors.New("a leader cannot choose its successor")
 )
 
 // Transport carries raft's calls. It outlives the raft instances of a Group: each gets a session on it.

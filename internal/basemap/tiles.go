@@ -17,7 +17,7 @@ func IsTiles(head []byte) (bool, error) {
 	case len(head) < TilesHeader || head[version] != 3:
 		return true, errors.New("it is not PMTiles of version 3: convert it with pmtiles convert")
 	case head[kind] != vector:
-		return true, errors.New("it has pictures: use vector tiles in the Protomaps or OpenMapTiles schema")
+		return true, errors.New("it has raster tiles: use vector tiles in the Protomaps or OpenMapTiles schema")
 	case head[inner] > gzipped || head[tiles] > gzipped:
 		return true, errors.New("browsers cannot unpack its compression: use gzip")
 	}

@@ -64,7 +64,7 @@ func (p *process) rollBack(cause error) error {
 	p.Log.Error("the changeover to this accord failed: its predecessor keeps the sensors and listeners",
 		slog.String("accord", c.to.Short()), slog.Any("error", cause))
 	p.failures[c.to] = failure{
-		reason:  "it cannot have the sensors and listeners, which the accord before keeps: " + cause.Error(),
+		reason:  "it cannot take over the sensors and listeners, so the predecessor keeps them: " + cause.Error(),
 		retryAt: p.Clock.Now().Add(changeRetryInterval),
 	}
 	return p.Folder.Activate(c.to, c.from)

@@ -18,7 +18,8 @@ type Finding struct {
 }
 
 // NewStore is the repair of everything that removing a few keys does not repair.
-const NewStore = "put the store aside, and begin a new one with what only this nation has; the node fetches the rest from the others, in backup mode"
+const NewStore = "move the store aside, and create a new one with the data that only this nation has; " +
+	"the node fetches the rest from the others, in backup mode"
 
 // Progress is told how far a check of one store is, and can end it with an error. Neither number is bytes.
 type Progress func(store string, done, total uint64) error

@@ -108,7 +108,8 @@ func cause(err error, within time.Duration) error {
 		return fmt.Errorf("%w: it belongs to another account; run this as that account, or start an agent as this one",
 			fs.ErrPermission)
 	case isLost(err):
-		return errors.New("it ends the connection: it has stopped, or belongs to another account, which alone may use it")
+		return errors.New("it closes the connection: it has stopped, or belongs to another account, " +
+			"which alone may use it")
 	case errors.As(err, &op):
 		return op.Err
 	}
@@ -169,8 +170,8 @@ func (a *Agent) Add(private ed25519.PrivateKey, comment string) error {
 		if err == nil || isLost(err) || isTimeout(err) {
 			return err
 		}
-		return fmt.Errorf("it takes no key: it is locked (SSH_AUTH_SOCK=%s ssh-add -X unlocks it), "+
-			"its question was declined, or its keys are in hardware", a.socket)
+		return fmt.Errorf("it refuses the key: it is locked (SSH_AUTH_SOCK=%s ssh-add -X unlocks it), "+
+			"its confirmation prompt was declined, or its keys are in hardware", a.socket)
 	})
 }
 
@@ -257,6 +258,6 @@ func (s signer) refused(c agent.ExtendedAgent) error {
 	case !slices.ContainsFunc(all, has):
 		return fmt.Errorf("it no longer has the key %s: truceline keys load puts it there", fingerprint(s.pub))
 	}
-	return fmt.Errorf("it refuses to sign with the key %s: its question was declined, or the key's token is away",
-		fingerprint(s.pub))
+	return fmt.Errorf("it refuses to sign with the key %s: its confirmation prompt was declined, "+
+		"or the key's token is unplugged", fingerprint(s.pub))
 }

@@ -39,7 +39,7 @@ func Offset(s string) (time.Duration, error) {
 		}
 	}
 	if _, err := named(s); err == nil {
-		return 0, fmt.Errorf("%q is a time zone and no offset from UTC: write zone: %s in its place", s, s)
+		return 0, fmt.Errorf("%q is a time zone, not an offset from UTC: write zone: %s instead", s, s)
 	}
 	return 0, fmt.Errorf("%q is not an offset from UTC: write it as Z or +03:00", s)
 }
@@ -90,7 +90,7 @@ var ErrUnclear = errors.New("the clocks were changed")
 // changed it is an error that says what may have been meant.
 func (z Zone) Offset(local time.Time) (time.Duration, error) {
 	if z.rules == nil {
-		return 0, errors.New("nobody says how far it is ahead of UTC")
+		return 0, errors.New("its offset from UTC is unknown")
 	}
 	wall := time.Date(local.Year(), local.Month(), local.Day(), local.Hour(), local.Minute(), local.Second(),
 		local.Nanosecond(), time.UTC)

@@ -125,7 +125,7 @@ func through(ctx context.Context, path string, data []byte) error {
 		}
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("write %s: nobody has read all of it: %w", path, ctx.Err())
+		return fmt.Errorf("write %s: the reader did not read all of it: %w", path, ctx.Err())
 	}
 }
 

@@ -42,7 +42,7 @@ func CheckClient(server, addr string, conf *tls.Config, plaintext bool) []error 
 	case conf == nil && !plaintext:
 		errs = append(errs, fmt.Errorf("no TLS settings: give them, or set plaintext for a %s on this machine", server))
 	case conf != nil && conf.InsecureSkipVerify:
-		errs = append(errs, fmt.Errorf("TLS that does not check the %s's certificate is not TLS", server))
+		errs = append(errs, fmt.Errorf("TLS must verify the %s's certificate", server))
 	}
 	return errs
 }

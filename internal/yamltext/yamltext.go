@@ -26,7 +26,7 @@ func Check(b []byte) error {
 	for line, left := 1, b; len(left) > 0; line++ {
 		text, rest, _ := bytes.Cut(left, []byte{'\n'})
 		if !utf8.Valid(text) {
-			return fmt.Errorf("line %d holds letters that are not in UTF-8: save the file as UTF-8", line)
+			return fmt.Errorf("line %d is not valid UTF-8: save the file as UTF-8", line)
 		}
 		left = rest
 	}

@@ -180,7 +180,7 @@ func (a *Alerter) serve(ctx context.Context, r Receiver) {
 			pause = wish.after
 		}
 		pause = min(max(pause, firstPause), longPause)
-		a.cfg.Log.Warn("an alert was not taken; trying again", slog.String("receiver", r.Name()),
+		a.cfg.Log.Warn("an alert was not delivered; retrying", slog.String("receiver", r.Name()),
 			slog.String("event", o.ID), slog.Any("error", err),
 			slog.Duration("in", pause))
 		select {

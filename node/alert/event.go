@@ -41,7 +41,7 @@ func typeOf(k Kind, over bool) string {
 func Trial(nation string) []byte {
 	c := Config{Source: "/truceline/trial/" + nation, Nation: nation}
 	_, raw := c.event(Condition{
-		Kind: "trial", Class: News, What: "this is a trial: alerts of this node arrive here",
+		Kind: "trial", Class: News, What: "this is a test: alerts of this node arrive here",
 		Do: "nothing",
 	}, false, time.Now())
 	return raw

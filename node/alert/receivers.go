@@ -147,7 +147,7 @@ func (c *command) Deliver(ctx context.Context, event []byte) error {
 	err := cmd.Run()
 	switch {
 	case err != nil && ctx.Err() != nil:
-		return errors.New("it did not end in time")
+		return errors.New("it timed out")
 	case errors.Is(err, exec.ErrWaitDelay): // it has ended well, and something that it started holds its output
 		return nil
 	case err != nil:

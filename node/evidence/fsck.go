@@ -156,7 +156,7 @@ func Check(cfg Config, ordered uint64, out *fsck.Report, progress fsck.Progress)
 	}
 	if signed := max(last, ordered); n.Last < signed && !unsure {
 		out.Damaged(StoreName, forms[kindNumbers].name,
-			fmt.Sprintf("there is our record %d, and only %d are signed", signed, n.Last))
+			fmt.Sprintf("own record %d is stored, but only %d are signed", signed, n.Last))
 	}
 	return nil
 }

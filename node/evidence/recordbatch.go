@@ -19,7 +19,8 @@ func (s *Store) NextRecords(
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.broken != nil {
-		return nil, nil, fmt.Errorf("own records: an earlier write failed, so what is on disk is not known; restart the node: %w", s.broken)
+		return nil, nil, fmt.Errorf("own records: an earlier write failed, so the state on disk is unknown; "+
+			"restart the node: %w", s.broken)
 	}
 	rs, errs := make([]*treaty.Record, n), make([]error, n)
 	w := s.db.NewBatch()

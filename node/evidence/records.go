@@ -91,7 +91,7 @@ func (s *Store) Keep(r *treaty.Record) error {
 func (s *Store) writeRecord(r *treaty.Record) error {
 	fail := func(err error) error { return fmt.Errorf("own record %d: %w", r.Seq, err) }
 	if s.broken != nil {
-		return fail(fmt.Errorf("an earlier write failed, so what is on disk is not known; restart the node: %w",
+		return fail(fmt.Errorf("an earlier write failed, so the state on disk is unknown; restart the node: %w",
 			s.broken))
 	}
 	if r.Nation != s.nation {

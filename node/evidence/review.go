@@ -46,7 +46,8 @@ func (s *Store) PutReview(a *treaty.Attestation, at treaty.Time) error {
 		return fail(err)
 	}
 	if !have && s.pendingReviews >= MaxPending {
-		return fail(fmt.Errorf("%w: %d attestations wait already; approve or decline some", ErrFull, s.pendingReviews))
+		return fail(fmt.Errorf("%w: %d attestations are already waiting; approve or decline some",
+			ErrFull, s.pendingReviews))
 	}
 	if err := s.write(k, treaty.Encode(&Pending{Attestation: *a, At: at})); err != nil {
 		return fail(err)

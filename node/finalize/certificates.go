@@ -168,7 +168,7 @@ func (f *Finalizer) tryPending(ctx context.Context, effects *[]finality.Effect) 
 	if last := f.cfg.Ledger.Certified(); last != nil {
 		from = last.Checkpoint.Size
 	}
-	f.cfg.Log.Warn("this node lacks what the nations have certified; fetching it from peers",
+	f.cfg.Log.Warn("this node lacks certified entries; fetching them from peers",
 		slog.Uint64("from", from), slog.Uint64("to", cert.Checkpoint.Size), slog.Bool("conflict", conflict))
 	go func() {
 		at, entries, err := f.cfg.Fetch(ctx, from, cert)

@@ -161,7 +161,7 @@ func New(cfg Config) (*Finalizer, error) {
 	}
 	if voted == nil && !cfg.Broken { // so that a store without it has lost it (Member.openBackup)
 		if err := cfg.DB.Set(KeyVoted, f.voted.Encode(), pebble.Sync); err != nil {
-			return nil, fmt.Errorf("write down that this node has not voted: %w", err)
+			return nil, fmt.Errorf("record that this node has not voted: %w", err)
 		}
 	}
 	mine, err := kv.Get(cfg.DB, KeyCosign)

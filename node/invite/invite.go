@@ -42,8 +42,8 @@ const (
 
 var (
 	// ErrUnknown: nobody of that name has a link.
-	ErrUnknown = errors.New("nobody of that name is invited: truceline sensor invite lists who is")
-	errFull    = fmt.Errorf("%d observers have been invited, which is all that there is room for", maxInvitations)
+	ErrUnknown = errors.New("no observer of that name is invited: truceline sensor invite lists the invitations")
+	errFull    = fmt.Errorf("%d observers have been invited, which is the limit", maxInvitations)
 )
 
 // Book is the list, in a file. Safe for concurrent use.
@@ -70,7 +70,7 @@ func Open(fs vfs.FS, dir string) (*Book, error) {
 		err = errors.Join(err, f.Close())
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read who is invited: %w (without %s nobody is: then invite them again)", err, b.file)
+		return nil, fmt.Errorf("read the invitations: %w (remove %s, then invite the observers again)", err, b.file)
 	}
 	return b, nil
 }

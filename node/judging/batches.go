@@ -84,7 +84,7 @@ func (c *batchCollector) take(b arrivedBatch) error {
 	}
 	digest := treaty.HashOf(b.raw)
 	if !b.want.IsZero() && digest != b.want {
-		c.cfg.Log.Warn("a peer answered with another batch than it was asked for", slog.String("from", string(b.from)))
+		c.cfg.Log.Warn("a peer answered with the wrong batch", slog.String("from", string(b.from)))
 		return nil
 	}
 	if len(c.missing[digest]) == 0 {
@@ -103,7 +103,7 @@ func (c *batchCollector) take(b arrivedBatch) error {
 	}
 	if err != nil {
 		for _, s := range c.missing[digest] {
-			c.cfg.Log.Error("a sealed batch is malformed: its author sealed what cannot be evidence",
+			c.cfg.Log.Error("a sealed batch is malformed: it is not used as evidence",
 				slog.String("nation", string(s.nation)), slog.Any("error", err))
 			s.givenUp = true
 		}
@@ -138,8 +138,8 @@ func (c *batchCollector) use(digest treaty.Hash, b *treaty.Batch) {
 		}
 		if !s.root.IsZero() && s.root != b.Root() {
 			s.givenUp = true
-			c.cfg.Log.Warn("a seal's root does not fit its batch, so that nothing of it could be shown later; it is not evidence",
-				slog.String("nation", string(s.nation)), slog.Uint64("window", uint64(s.window)))
+			c.cfg.Log.Warn("a seal's root does not match its batch, so no detection of it can be proved; "+
+				"it is not evidence", slog.String("nation", string(s.nation)), slog.Uint64("window", uint64(s.window)))
 			continue
 		}
 		s.arrived = true

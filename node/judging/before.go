@@ -86,7 +86,7 @@ func (p *predecessor) run(ctx context.Context) {
 		}
 		p.known.Store(b)
 		p.news.Store(true)
-		p.cfg.Log.Info("the notices of the accord before are here", slog.Int("notices", len(b.Notices)))
+		p.cfg.Log.Info("the predecessor's notices have arrived", slog.Int("notices", len(b.Notices)))
 	}
 }
 

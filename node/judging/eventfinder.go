@@ -102,7 +102,7 @@ func (f *eventFinder) add(s *orderedSeal, b *treaty.Batch) {
 	}
 	if left > 0 {
 		f.cfg.metrics.uncounted.WithLabelValues(string(s.nation)).Add(float64(left))
-		f.cfg.Log.Warn("a nation has sealed more detections than its share; the rest are kept, and not looked at",
+		f.cfg.Log.Warn("a nation has sealed more detections than its share; the rest are stored but not judged",
 			slog.String("nation", string(s.nation)), slog.Uint64("window", uint64(s.window)),
 			slog.Int("detections", left))
 	}

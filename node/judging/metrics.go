@@ -19,7 +19,7 @@ func newMetrics(r prometheus.Registerer) *metrics {
 		}),
 		revealed: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "truceline_batches_revealed_total",
-			Help: "Batches of all nations that are here and match their seal.",
+			Help: "Batches of all nations that are stored and match their seal.",
 		}),
 		attested: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "truceline_attestations_total",
@@ -27,7 +27,7 @@ func newMetrics(r prometheus.Registerer) *metrics {
 		}, []string{"finding"}),
 		uncounted: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "truceline_detections_uncounted_total",
-			Help: "Detections that are kept and not looked at, because they exceed their nation's share.",
+			Help: "Detections that are stored but not judged, because they exceed their nation's share.",
 		},
 			[]string{"nation"}),
 		events: prometheus.NewGauge(prometheus.GaugeOpts{

@@ -113,7 +113,7 @@ func (c *batchCollector) fetchMissing(ctx context.Context, s *orderedSeal, heldB
 	if waited > patience && !s.givenUp {
 		s.givenUp, s.askAfter = true, 2*waited
 		c.unresponsive[s.nation] = true
-		c.cfg.Log.Warn("a sealed batch was not revealed; going on without it",
+		c.cfg.Log.Warn("a sealed batch was not revealed; continuing without it",
 			slog.String("nation", string(s.nation)), slog.Uint64("window", uint64(s.window)))
 		return
 	}

@@ -129,7 +129,8 @@ func (w *ownWindows) clockTooFarAhead(ctx context.Context) (bool, error) {
 		return true, nil
 	}
 	w.clockReportedAt = time.Now()
-	w.cfg.Log.Error("this node's clock is far ahead of ledger time: it seals nothing until they agree; unless all were away, check the clock",
+	w.cfg.Log.Error("this node's clock is far ahead of ledger time: it seals nothing until they agree; "+
+		"check the clock, unless the whole network was down",
 		slog.String("clock", w.cfg.Clock().String()), slog.String("ledger", now.String()))
 	if _, err := w.cfg.Submit(ctx, &treaty.Remark{Text: "this is what time it is here"}); err != nil && ctx.Err() == nil {
 		return true, fmt.Errorf("say what time it is: %w", err)

@@ -34,7 +34,7 @@ func (w *ownWindows) sealedBefore(r *treaty.Record) *ownWindow {
 	}
 	hidden, err := w.cfg.Store.Hidden()
 	if err != nil {
-		w.cfg.Log.Error("whether a refused seal has a batch cannot be read", slog.Any("error", err))
+		w.cfg.Log.Error("the batch of a refused seal cannot be looked up", slog.Any("error", err))
 	}
 	if !slices.Contains(hidden, r.Seal.Window) {
 		return nil

@@ -164,7 +164,7 @@ func (d *caseDriver) review(ctx context.Context, e cases.Attest) error {
 	case err != nil:
 		return fmt.Errorf("carry the duty officer's decision over to incident %s: %w", id.Short(), err)
 	}
-	d.cfg.Log.Info("the duty officer's decision holds for the reopened case", slog.String("incident", id.Short()),
+	d.cfg.Log.Info("the duty officer's decision applies to the reopened case", slog.String("incident", id.Short()),
 		slog.String("decided_on", earlier.Incident.Short()), slog.String("action", decision.Action),
 		slog.String("officer", decision.Officer), slog.Bool("signed", r != nil))
 	return nil

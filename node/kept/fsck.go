@@ -22,7 +22,7 @@ var forms = map[byte]struct {
 }{
 	kindState: {2, "state"}, kindBatch: {42, "batch of window"}, kindDetection: {46, "detection of window"},
 	kindMessage: {42, "message of window"}, kindCheckpoint: {10, "checkpoint of size"},
-	kindPlace: {10, "place in the raw logs of window"},
+	kindPlace: {10, "position in the raw logs of window"},
 }
 
 // Sound says what is wrong with a key and its value, nil for nothing.
@@ -48,7 +48,7 @@ func Sound(k, v []byte) error {
 		wrong = len(v) != 16 && len(v) != 32
 	}
 	if wrong {
-		return errors.New("its bytes are not those that were written")
+		return errors.New("its bytes are corrupt")
 	}
 	return nil
 }

@@ -164,7 +164,7 @@ func (k *Keeper) catchUp(ctx context.Context) error {
 func (k *Keeper) room() bool {
 	low := !k.cfg.Room()
 	if low && !k.low {
-		k.cfg.Log.Error("the disk is almost full: make room, or what incidents cite is lost in some hours")
+		k.cfg.Log.Error("the disk is almost full: free some space, or cited evidence will be lost within hours")
 	}
 	k.low = low
 	return !low

@@ -29,7 +29,7 @@ var (
 	// ErrNotKept: no incident that this node has read cites it, or its author had used up MaxPerDay.
 	ErrNotKept = errors.New("it is not kept")
 	// ErrGone: it is cited, and had left this node's disk before it could be kept.
-	ErrGone = errors.New("it was gone before it could be kept")
+	ErrGone = errors.New("it expired before it could be stored")
 	// ErrCorrupt: the bytes are not those that were written.
 	ErrCorrupt = errors.New("the store of cited evidence is corrupt: run truceline node fsck")
 

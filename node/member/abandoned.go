@@ -101,7 +101,7 @@ func openAbandonedEntries(db *pebble.DB) (*abandonedEntries, error) {
 		err = fmt.Errorf("%w: a layer leads nowhere", treaty.ErrMalformed)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("entries that were put aside: %w; run truceline node fsck", err)
+		return nil, fmt.Errorf("entries saved for a rollback: %w; run truceline node fsck", err)
 	}
 	return s, nil
 }
@@ -219,7 +219,8 @@ func (s *abandonedEntries) entries(c treaty.Checkpoint) (entries [][]byte, err e
 		return nil
 	})
 	if err == nil && len(entries) != n {
-		err = fmt.Errorf("%w: of %d entries that were put aside %d are left", treaty.ErrMalformed, n, len(entries))
+		err = fmt.Errorf("%w: of %d entries saved for a rollback, only %d are left",
+			treaty.ErrMalformed, n, len(entries))
 	}
 	return entries, err
 }

@@ -96,7 +96,8 @@ func (a *author) submit(ctx context.Context, body treaty.Body, before func(treat
 	case <-ctx.Done():
 	}
 	if s.claimed.CompareAndSwap(false, true) {
-		return nil, fmt.Errorf("nothing is signed: this node signs nothing now (truceline node status says why) or is overloaded: %w", ctx.Err())
+		return nil, fmt.Errorf("the record is not signed: signing is suspended (truceline node status says why) or "+
+			"the node is overloaded: %w", ctx.Err())
 	}
 	got := <-s.done // it is being written down
 	return got.record, got.err
@@ -349,7 +350,7 @@ func (a *author) recover() error {
 		a.remember(r, time.Time{})
 	}
 	if n > 0 {
-		a.log.Info("own records from before are sent again", slog.Int("records", n))
+		a.log.Info("own records from before the restart are sent again", slog.Int("records", n))
 	}
 	return nil
 }

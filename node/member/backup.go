@@ -75,7 +75,7 @@ func (n *Member) openBackup() (err error) {
 	if raw != nil {
 		n.backup = new(backupMark)
 		if err := treaty.Decode(raw, maxMark, n.backup); err != nil {
-			n.backup.Reason = "the mark of backup mode cannot be read"
+			n.backup.Reason = "the backup mode marker cannot be read"
 		}
 	}
 	reason := n.folderWasCopied()
@@ -113,7 +113,7 @@ func (n *Member) openBackup() (err error) {
 	if n.backup != nil {
 		n.leafQueue.dropped.Store(true)
 		n.metrics.backup.Set(1)
-		n.log.Error("BACKUP MODE: this node signs nothing until it is past everything it may have signed",
+		n.log.Error("BACKUP MODE: this node signs nothing until the network has passed everything it may have signed",
 			slog.String("reason", n.backup.Reason))
 	}
 	return nil
@@ -123,7 +123,7 @@ func (n *Member) openBackup() (err error) {
 func markBackup(db *pebble.DB, reason string) (*backupMark, error) {
 	m := &backupMark{Version: 1, Since: time.Now().Unix(), Reason: reason[:min(len(reason), maxMark/2)]}
 	if err := db.Set(keyBackup, treaty.Encode(m), pebble.Sync); err != nil {
-		return nil, fmt.Errorf("write down that this node is in backup mode: %w", err)
+		return nil, fmt.Errorf("record that this node is in backup mode: %w", err)
 	}
 	return m, nil
 }
@@ -197,7 +197,7 @@ func (n *Member) checkInstances(ctx context.Context) error {
 				}
 			}
 			if last, _ := n.store.Last(); n.ownLast() > last {
-				return n.enterBackup(fmt.Sprintf("the ledger holds our record %d, and this disk knows of %d",
+				return n.enterBackup(fmt.Sprintf("the ledger holds our record %d, but the last one on this disk is %d",
 					n.ownLast(), last))
 			}
 			if len(answers) >= n.cfg.Net.Q-1 && says[otherInstanceRecent] < honest {
@@ -319,7 +319,7 @@ func (n *Member) leaveBackup(ctx context.Context, answers map[treaty.Nation]repl
 	if err != nil {
 		return err
 	}
-	n.log.Warn("backup mode is over: certificates have led beyond everything this node may have signed")
+	n.log.Warn("backup mode is over: the network has passed everything this node may have signed")
 	return fmt.Errorf("%w: backup mode is over", ErrAgain)
 }
 

@@ -134,7 +134,8 @@ func (f *fetcher) entries(ctx context.Context, k treaty.Nation, from, to uint64)
 			return entries, nil
 		}
 		if at < to && len(b) < fullReply {
-			return nil, fmt.Errorf("it has only %d of %d entries, or hands them out in crumbs", at-from, to-from)
+			return nil, fmt.Errorf("it has only %d of %d entries, or sends them in pieces that are too small",
+				at-from, to-from)
 		}
 	}
 	return entries, nil

@@ -35,7 +35,8 @@ func (n *Member) folderWasCopied() string {
 		return "the file " + markerName +
 			" is missing from the data folder: the store was copied or restored without it"
 	case !bytes.Equal(have, treaty.Encode(now)):
-		return "this data folder was copied or restored, or its owner or mode was set (chown, chmod): its files are not as the store was written"
+		return "this data folder was copied or restored, or its owner or mode was set (chown, chmod): " +
+			"the metadata of its files has changed"
 	}
 	return ""
 }

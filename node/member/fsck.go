@@ -205,7 +205,8 @@ func (f *checker) vote(k, v []byte) error {
 func (f *checker) abandoned(db *pebble.DB) error {
 	if _, err := openAbandonedEntries(db); err != nil {
 		f.out.Add(fsck.Finding{
-			Store: votesName, Key: "entries put aside", Wrong: err.Error(), Repair: "remove them: others have them too",
+			Store: votesName, Key: "entries put aside", Wrong: err.Error(), Repair: "remove them: other " +
+				"nations have copies",
 			Remove: [][2][]byte{{[]byte(abandonedPrefix), []byte(abandonedEnd)}},
 		})
 	}

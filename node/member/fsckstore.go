@@ -50,13 +50,13 @@ func founded(fs vfs.FS, dir string) (bool, error) {
 			continue
 		}
 		if !marked {
-			return false, fmt.Errorf("the store is damaged: the file marker.manifest.* is gone from %s", store)
+			return false, fmt.Errorf("the store is damaged: the file marker.manifest.* is missing from %s", store)
 		}
 		return true, nil
 	}
 	for _, name := range []string{mendedName, markerName} {
 		if _, err := fs.Stat(fs.PathJoin(dir, name)); err == nil {
-			return false, fmt.Errorf("the store is gone from %s, and %s is there", dir, name)
+			return false, fmt.Errorf("the store is missing from %s, although %s exists", dir, name)
 		}
 	}
 	return false, nil

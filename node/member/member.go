@@ -292,7 +292,7 @@ func (n *Member) compact() {
 	}
 	to := floor - n.cfg.KeepEntries
 	if last, err := n.logs.LastIndex(); err == nil && last > 0 && last < to {
-		n.requestRollback("this node's Raft log ends before what is certified")
+		n.requestRollback("this node's Raft log ends before the certified point")
 		return
 	}
 	if err := n.logs.CompactTo(to); err != nil {

@@ -51,7 +51,7 @@ func newMetrics(r prometheus.Registerer) *metrics {
 		}),
 		lag: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name:    "truceline_final_seconds",
-			Help:    "From making an own record to its being FINAL.",
+			Help:    "Time from the creation of an own record until it is FINAL.",
 			Buckets: prometheus.ExponentialBuckets(0.001, 2, 16),
 		}),
 
@@ -66,12 +66,12 @@ func newMetrics(r prometheus.Registerer) *metrics {
 			[]string{"leader", "about"}),
 		tenure: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "truceline_order_tenure_seconds",
-			Help: "For how long the present view has lasted.",
+			Help: "Age of the present view.",
 		}),
 	}
 	m.standing = prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "truceline_final_standing_seconds",
-		Help: "For how long something has waited to become FINAL while nothing did; 0 when nothing waits.",
+		Help: "Time for which records have waited without any becoming FINAL; 0 when none waits.",
 	})
 	m.backup = prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "truceline_backup_mode",

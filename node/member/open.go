@@ -60,8 +60,8 @@ func (n *Member) openStore() error {
 		return &storeError{err.Error()}
 	}
 	if err != nil {
-		return fmt.Errorf("%w (is another process using this folder? If not: truceline node fsck --dir D says what is "+
-			"damaged, and with --repair it repairs it)", err)
+		return fmt.Errorf("%w (is another process using this folder? If not: "+
+			"truceline node fsck --dir D lists the damage, and --repair repairs it)", err)
 	}
 	n.db = db
 	n.onClose("store", db.Close)

@@ -322,7 +322,7 @@ func (p *pacemaker) perform(es []view.Effect) error {
 // be explained to anybody after a power cut.
 func (p *pacemaker) enter(e *view.Entry) error {
 	if err := p.cfg.Stable.Set(viewKey, encodeChanges(e.Proof)); err != nil {
-		return fmt.Errorf("write down the proof of view %d: %w", e.View, err)
+		return fmt.Errorf("store the proof of view %d: %w", e.View, err)
 	}
 	v := p.view()
 	p.cfg.Order().Enter(v)

@@ -308,7 +308,8 @@ func checkMemoryReply(
 			return w, err
 		}
 		if w.record = rec; rec.Seq > last {
-			w.unknownHere = fmt.Sprintf("a peer holds our record %d, and this disk knows of %d", rec.Seq, last)
+			w.unknownHere = fmt.Sprintf("a peer holds our record %d, but the last one on this disk is %d",
+				rec.Seq, last)
 		}
 	}
 	return w, nil

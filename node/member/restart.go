@@ -33,7 +33,8 @@ func (n *Member) runOrder(ctx context.Context) error {
 			return nil
 		case reason = <-n.restarts:
 		case got := <-n.contradicted:
-			reason, certified = "the nations have certified another order than this node had applied", &got
+			reason, certified = "the nations have certified a Raft log that differs from the one this node applied",
+				&got
 			n.distrust.Store(true)
 		}
 		_, leads := n.group.Leader()
@@ -142,7 +143,7 @@ func (n *Member) fetchLedger(
 		if err == nil {
 			return to, entries, nil
 		}
-		n.log.Error("entries that were put aside are gone; asking the others", slog.Any("error", err))
+		n.log.Error("entries saved for a rollback are missing; fetching them from peers", slog.Any("error", err))
 	}
 	return n.fetch.fetch(ctx, from, to)
 }

@@ -78,7 +78,7 @@ func (s *slowness) measure(write func() error) error {
 
 func (s *slowness) String() string {
 	took, _ := s.now()
-	return fmt.Sprintf("this node's disk is slow: a write takes %s; look at its health and at what else uses it",
+	return fmt.Sprintf("this node's disk is slow: a write takes %s; check its health and its other load",
 		took.Round(100*time.Millisecond))
 }
 
@@ -120,7 +120,7 @@ func (n *Member) tellSlow(ctx context.Context) error {
 		case slow && !told:
 			n.log.Warn(n.disk.String())
 		case told && !slow:
-			n.log.Info("this node's disk is quick again", slog.Duration("sync", took))
+			n.log.Info("this node's disk is fast again", slog.Duration("sync", took))
 		}
 		told = slow
 	}

@@ -136,11 +136,12 @@ func (n *Member) problems(s *Status) (all []Problem) {
 		add(JudgeFailed, text)
 	}
 	if at := s.Searched; at.TooSlow() {
-		add(SearchSlow, fmt.Sprintf("evidence comes faster than this computer searches it: it is %s behind",
-			at.Complete.Sub(at.Searched).Round(time.Second)))
+		add(SearchSlow, fmt.Sprintf("evidence arrives faster than this computer can search it: "+
+			"the search is %s behind", at.Complete.Sub(at.Searched).Round(time.Second)))
 	}
 	if n.pipeline.LacksPredecessor() {
-		add(NoticesAway, "the notices of the accord before are not here: this nation accuses nobody whom one could excuse")
+		add(NoticesAway, "the predecessor's notices have not arrived: "+
+			"this nation attests no breach that a notice could excuse")
 	}
 	if s.Margin < 0 {
 		add(NoQuorum, "too few nations are connected for anything to become final")

@@ -317,7 +317,7 @@ func (s *Server) consultation(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if !treaty.IsConsultation(entry) {
-		s.fail(w, http.StatusNotFound, "this id names something else than a consultation")
+		s.fail(w, http.StatusNotFound, "this id does not name a consultation")
 		return
 	}
 	c, err := s.cfg.Net.ParseConsultation(entry)

@@ -89,7 +89,7 @@ func (s *Server) coverageDay(w http.ResponseWriter, r *http.Request) (day treaty
 	c := treaty.Coverage{Day: treaty.TimeOf(t)}
 	if s.cfg.Ledger.FinalLedgerTime() < c.Due() {
 		s.fail(w, http.StatusNotFound,
-			"the nations say a day after its end what they would have heard: ask again from %s on", c.Due())
+			"the nations report a day's coverage one day after it ends: ask again after %s", c.Due())
 		return 0, false
 	}
 	return c.Day, true

@@ -52,7 +52,7 @@ func TestCoverage(t *testing.T) {
 	day := treaty.DayOf(treatytest.Founded)
 	w.night()
 	if early := w.ask("GET", "/v1/coverage/"+day.Date()); early.Code != 404 ||
-		!strings.Contains(early.Body.String(), "ask again from 2000-01-02") {
+		!strings.Contains(early.Body.String(), "ask again after 2000-01-02") {
 		t.Errorf("on the same day: %d %s", early.Code, early.Body)
 	}
 	w.now = day.Add(48 * time.Hour)

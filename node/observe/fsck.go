@@ -50,7 +50,7 @@ func check(db *pebble.DB, prefix byte, size uint64, verdict func(uint64) (bool, 
 	if wrong != nil {
 		out.Add(fsck.Finding{
 			Store: StoreName, Key: "everything", Wrong: wrong.Error(),
-			Repair: "remove it: it is made again from the ledger",
+			Repair: "remove it: it is rebuilt from the ledger",
 			Remove: [][2][]byte{{{prefix}, {prefix + 1}}},
 		})
 	}
@@ -78,7 +78,7 @@ func judge(k, v []byte, size uint64, verdict func(uint64) (bool, error)) (wrong,
 	}
 	f, known := form[kind]
 	if !known || len(k) != f[0] || f[1] >= 0 && len(v) != f[1] || kind == kindAnswer && len(v) != 8 && len(v) != 16 {
-		return fmt.Errorf("no key or value is like %q", k), nil
+		return fmt.Errorf("unknown key or malformed value %q", k), nil
 	}
 	at := uint64(0)
 	switch kind {

@@ -131,7 +131,7 @@ paths:
       summary: Where along the line fire would have been found on a day, and in how many of its hours.
       description: >
         Each nation says two days after a day began where and for how long microphones covered each piece of the line; what a quorum reaches counts. It is
-        never said which hours. 0 hours claim nothing. That none was found is no proof that there was none: found_percent says how many single shots
+        never said which hours. 0 hours claim nothing. The absence of a verdict does not prove that nobody fired: found_percent says how many single shots
         are found.
       parameters:
         - {name: day, in: path, required: true, schema: {type: string, format: date}}

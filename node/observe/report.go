@@ -23,7 +23,7 @@ type reports struct {
 
 // Errors of a day that the ledger has nothing of, and of an index that is a moment behind.
 var (
-	errNoDay    = errors.New("the ledger has nothing of that day")
+	errNoDay    = errors.New("the ledger has no entries for that day")
 	errNotAsFar = errors.New("this node is still reading its ledger: ask again in a moment")
 )
 

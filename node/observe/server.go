@@ -193,7 +193,7 @@ func (s *Server) routes() {
 	m.HandleFunc("GET /web/basemap.json", BaseMap(s.cfg.Basemap, s.cfg.Net.Accord))
 	m.Handle("GET /web/words/", webFiles())
 	m.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
-		s.fail(w, http.StatusNotFound, "there is nothing here; /openapi.yaml lists what there is")
+		s.fail(w, http.StatusNotFound, "no such route; /openapi.yaml lists the routes")
 	})
 	s.mux = m
 }

@@ -77,7 +77,8 @@ func (s *Server) inTurn(h http.HandlerFunc) http.HandlerFunc {
 	// net/http ends the context with ReadTimeout, whether the client is there or not
 	late := func(w http.ResponseWriter) {
 		w.Header().Set("Retry-After", "2")
-		s.fail(w, http.StatusTooManyRequests, "too many wait for large answers; ask again in two seconds")
+		s.fail(w, http.StatusTooManyRequests, "too many clients are waiting for large responses; "+
+			"ask again in two seconds")
 	}
 	return func(w http.ResponseWriter, r *http.Request) {
 		l, gone := s.turns.shareOf(httplimit.AddressOf(r.RemoteAddr))

@@ -172,7 +172,7 @@ func (s *Server) find(w http.ResponseWriter, r *http.Request) (index uint64, id 
 	}
 	index, final, found := s.cfg.Ledger.Find(id)
 	if !found || !final || index >= s.cfg.Ledger.CosignedSize() {
-		s.fail(w, http.StatusNotFound, "nothing FINAL has this id here")
+		s.fail(w, http.StatusNotFound, "no FINAL entry has this id on this node")
 		return 0, id, false
 	}
 	return index, id, true
@@ -190,7 +190,7 @@ func (s *Server) findVerdict(w http.ResponseWriter, r *http.Request) (entry []by
 		return nil, 0, false
 	}
 	if !treaty.IsVerdict(entry) {
-		s.fail(w, http.StatusNotFound, "this id names something else than a verdict")
+		s.fail(w, http.StatusNotFound, "this id does not name a verdict")
 		return nil, 0, false
 	}
 	return entry, index, true

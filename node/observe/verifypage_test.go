@@ -142,7 +142,7 @@ func TestSavedPage(t *testing.T) {
 	again(nil)
 	c.wait(text("Genuine: 6 verdicts"))
 	again(changes{"/checkpoint": func([]byte) []byte { return before }})
-	c.wait(text("it is behind, or hides what came later."))
+	c.wait(text("it is behind, or hides later entries."))
 }
 
 // It would catch a page that calls a list complete from which its node leaves a verdict out.

@@ -247,7 +247,7 @@ func (s *Source) ended(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	case <-time.After(s.cfg.Grace):
-		return fmt.Errorf("%w: the adapter has closed its output and does not end", sensorio.ErrNotConnected)
+		return fmt.Errorf("%w: the adapter has closed its output and does not exit", sensorio.ErrNotConnected)
 	}
 	if r.exitEr != nil {
 		return fmt.Errorf("%w: the adapter has ended: %w", sensorio.ErrNotConnected, r.exitEr)
@@ -288,7 +288,7 @@ func (s *Source) Close() error {
 	select {
 	case <-r.exited:
 	case <-t.C:
-		s.cfg.Log.Warn("the adapter does not end, and is killed", slog.Int("pid", r.cmd.Process.Pid))
+		s.cfg.Log.Warn("the adapter does not exit, and is killed", slog.Int("pid", r.cmd.Process.Pid))
 		_ = syscall.Kill(-r.cmd.Process.Pid, syscall.SIGKILL)
 		<-r.exited
 	}

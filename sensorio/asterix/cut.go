@@ -37,19 +37,21 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 	}
 	head, err := c.r.Peek(blockHead)
 	if errors.Is(err, io.EOF) && len(head) > 0 {
-		return sensorio.Piece{}, fmt.Errorf("%w: byte %d: the last data block is torn", treaty.ErrMalformed, c.read)
+		return sensorio.Piece{}, fmt.Errorf("%w: byte %d: the last data block is truncated",
+			treaty.ErrMalformed, c.read)
 	}
 	if err != nil {
 		return sensorio.Piece{}, err
 	}
 	n := int(head[1])<<8 | int(head[2])
 	if n <= blockHead {
-		return sensorio.Piece{}, fmt.Errorf("%w: byte %d: a data block of %d bytes: this is not ASTERIX, or something is lost before it",
-			treaty.ErrMalformed, c.read, n)
+		return sensorio.Piece{}, fmt.Errorf("%w: byte %d: a data block of %d bytes: this is not ASTERIX, "+
+			"or earlier data was lost", treaty.ErrMalformed, c.read, n)
 	}
 	b := make([]byte, n)
 	if _, err := io.ReadFull(c.r, b); err != nil {
-		return sensorio.Piece{}, fmt.Errorf("%w: byte %d: the last data block is torn: %w", treaty.ErrMalformed, c.read,
+		return sensorio.Piece{}, fmt.Errorf("%w: byte %d: the last data block is truncated: %w",
+			treaty.ErrMalformed, c.read,
 			err)
 	}
 	c.read += int64(n)

@@ -45,18 +45,18 @@ func (c *cutter) record() (sensorio.Piece, error) {
 		return sensorio.Piece{}, io.EOF
 	}
 	if err != nil {
-		return sensorio.Piece{}, fmt.Errorf("%w: byte %d: the last FINAL record is torn: %w", treaty.ErrMalformed,
+		return sensorio.Piece{}, fmt.Errorf("%w: byte %d: the last FINAL record is truncated: %w", treaty.ErrMalformed,
 			c.read, err)
 	}
 	b := make([]byte, max(int(head[0])<<8|int(head[1]), finalHead+len(finalEnd)))
 	if _, err := io.ReadFull(c.r, b); err != nil {
-		return sensorio.Piece{}, fmt.Errorf("%w: byte %d: the last FINAL record is torn: %w", treaty.ErrMalformed,
+		return sensorio.Piece{}, fmt.Errorf("%w: byte %d: the last FINAL record is truncated: %w", treaty.ErrMalformed,
 			c.read, err)
 	}
 	body, ok := bytes.CutSuffix(b[finalHead:], finalEnd)
 	if !ok || len(body) <= blockHead {
-		return sensorio.Piece{}, fmt.Errorf("%w: byte %d: a FINAL record of %d bytes does not end with A5 A5 A5 A5: something is lost before it",
-			treaty.ErrMalformed, c.read, len(b))
+		return sensorio.Piece{}, fmt.Errorf("%w: byte %d: a FINAL record of %d bytes does not end with A5 A5 A5 A5: "+
+			"earlier data was lost", treaty.ErrMalformed, c.read, len(b))
 	}
 	c.read += int64(len(b))
 	return sensorio.Piece{Bytes: body, Read: c.read}, nil

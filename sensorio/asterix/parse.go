@@ -105,7 +105,8 @@ func follow(slots []item, b []byte, at int, list bool) (out []content, end int, 
 			count++
 		}
 		if more && (at-begin+1)*7 >= len(slots) {
-			return nil, 0, fmt.Errorf(": byte %d: more items than the category has: it is of a later edition, or none of this category", at)
+			return nil, 0, fmt.Errorf(": byte %d: more items than the category has: "+
+				"the record belongs to a later edition, or to another category", at)
 		}
 	}
 	if count == 0 {
@@ -120,7 +121,8 @@ func follow(slots []item, b []byte, at int, list bool) (out []content, end int, 
 			continue
 		}
 		if i >= len(slots) || slots[i].form == spare {
-			return nil, 0, fmt.Errorf(": byte %d: unknown item at place %d: it is of a later edition", begin+i/7, i+1)
+			return nil, 0, fmt.Errorf(": byte %d: unknown item at index %d: it belongs to a later edition",
+				begin+i/7, i+1)
 		}
 		n, err := slots[i].size(b, at)
 		if err != nil {

@@ -189,6 +189,6 @@ func (d *Decoder) sensor(r *Record) (*Sensor, error) {
 	if s := d.sensors[key{from, -1}]; s != nil {
 		return s, nil
 	}
-	return nil, fmt.Errorf("/010: %w: nobody has configured SAC/SIC %s: add it with its place, or list it under ignore",
+	return nil, fmt.Errorf("/010: %w: SAC/SIC %s is not configured: add it with its place, or list it under ignore",
 		sensorio.ErrIdentity, from)
 }

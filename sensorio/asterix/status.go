@@ -41,7 +41,7 @@ func (p *report) radarStatus() error {
 		return errors.New("/000 is missing: it says what kind of message this is")
 	}
 	if typ != north && typ != crossing || !p.Has("050/COM") {
-		return p.pass("it does not say how the radar is")
+		return p.pass("it does not give the radar's status")
 	}
 	switch {
 	case p.flag("050/COM/NOGO"):
@@ -50,7 +50,7 @@ func (p *report) radarStatus() error {
 		return p.status(statusWarning)
 	}
 	if sector, _ := p.Get("020"); typ == crossing && sector != 0 {
-		return p.pass("the radar is well, which it says once a turn")
+		return p.pass("it is the radar's routine status of each turn")
 	}
 	return p.status(statusOK)
 }

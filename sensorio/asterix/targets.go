@@ -22,7 +22,7 @@ func (p *report) plot() error {
 	const none, primary = 0, 1
 	rho, measured := p.Get("040/RHO")
 	if !measured || typ == none || p.flag("170/GHO") || p.doubted() {
-		return p.pass("the radar has not seen it this turn, or takes it for none")
+		return p.pass("the radar did not detect the target in this turn, or marks it as false")
 	}
 	// A turn without an answer still has the code of the turns before.
 	if (typ != primary || p.Has("070") || p.Has("220")) && !p.aircraft(false) {

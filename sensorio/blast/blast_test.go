@@ -177,7 +177,7 @@ func TestStationDelays(t *testing.T) {
 			"half",
 			waveform.Config{Channels: map[miniseed.SourceID]waveform.Channel{id: here}},
 			65_000,
-			file[:len(file)*5/9], "no whole recording from 10:00:03.40 to 10:00:20.66",
+			file[:len(file)*5/9], "no gapless recording from 10:00:03.40 to 10:00:20.66",
 		},
 		{
 			"too far",
@@ -191,7 +191,7 @@ func TestStationDelays(t *testing.T) {
 				Channels: map[miniseed.SourceID]waveform.Channel{id: moved},
 				Moved:    map[miniseed.SourceID][]waveform.Channel{id: {then}},
 			},
-			65_000, file, "where the station stands now",
+			65_000, file, "at the station's present position",
 		},
 	} {
 		r := New(c.cfg)

@@ -99,8 +99,9 @@ func (b Blast) wave(name string, speed float64, after treaty.Time, all []Onset) 
 	o := fits[0]
 	sigma := time.Duration(math.Ceil(1e9 * math.Sqrt(sq(o.Sigma.Seconds())+sq(b.Sigma.Seconds())+sq(placeSigma/speed))))
 	if sigma > unsure {
-		return waveform.Delay{}, 0, fmt.Errorf("its %s wave came at %s, give or take %s: take a blast that was felt "+
-			"better, or a time when the clock was locked", name, clock(o.Time), sigma.Round(time.Millisecond))
+		return waveform.Delay{}, 0, fmt.Errorf("its %s wave came at %s, give or take %s: "+
+			"choose a blast with a clearer onset, or a time when the clock was locked",
+			name, clock(o.Time), sigma.Round(time.Millisecond))
 	}
 	return waveform.Delay{By: off(o), Sigma: sigma}, o.Time, nil
 }

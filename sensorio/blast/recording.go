@@ -45,14 +45,14 @@ func (s *Station) stood(at treaty.Time) bool {
 // Delays are those of the station by one blast, as far as they could be found: Rock.Delays has the rest.
 func (s *Station) Delays(r Rock, b Blast) (waveform.Delays, error) {
 	if b.FarM > farthest {
-		return waveform.Delays{}, fmt.Errorf("the blast was %.0f km off, and nothing is felt over %d km: "+
+		return waveform.Delays{}, fmt.Errorf("the blast was %.0f km off, but the range is at most %d km: "+
 			"are latitude and longitude swapped?", b.FarM/1000, farthest/1000)
 	}
 	p, end := b.way(r.P), b.way(r.S)
 	from, to := b.Time.Add(p-most(p)-warm), b.Time.Add(end+most(end)+time.Second)
 	if !slices.ContainsFunc(s.spans, func(r span) bool { return r.from <= from && r.to >= to }) {
-		return waveform.Delays{}, fmt.Errorf("there is no whole recording from %s to %s, when the blast's waves came, "+
-			"made where the station stands now", clock(from), clock(to))
+		return waveform.Delays{}, fmt.Errorf("there is no gapless recording from %s to %s, "+
+			"when the blast's waves arrived, at the station's present position", clock(from), clock(to))
 	}
 	return r.Delays(b, s.Onsets)
 }

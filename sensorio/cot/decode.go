@@ -66,7 +66,7 @@ type Decoder struct{ stations []Station }
 func NewDecoder(stations []Station) (*Decoder, error) {
 	errs := []error{}
 	if len(stations) == 0 {
-		errs = append(errs, errors.New("cot: no stations: nobody could report"))
+		errs = append(errs, errors.New("cot: no stations are configured"))
 	}
 	for i, s := range stations {
 		d := s.detection(treaty.Time(1e18), treaty.ClassOther, s.Modality)
@@ -143,7 +143,7 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 	out = s.detection(e.Start, k.class, k.modality)
 	mode, ok := modeOf(&e, f)
 	if !ok {
-		return out, "", bad("opex %q: it begins with o, e or s; not taken for real", e.Opex)
+		return out, "", bad("opex %q: must begin with o, e or s; not treated as real", e.Opex)
 	}
 	out.Mode = max(out.Mode, mode) // REAL is the smallest
 	if belief.StanceOf(f.remarks) != belief.Plain {
@@ -159,7 +159,7 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 	}
 	out.Raw = treaty.HashOf(r.Bytes)
 	if f.made != "" && byHand(&e) && !between(&out.Time, f.made) {
-		return out, "the marker was set over a day before it was sent: nobody knows when it was true", nil
+		return out, "the marker was set over a day before it was sent: the time of the observation is unknown", nil
 	}
 	return out, "", s.measure(&out, &e, f)
 }
@@ -200,7 +200,8 @@ func (s *Station) measure(out *treaty.Detection, e *Event, f facts) error {
 			return bearing(out, *f.sensor)
 		}
 		if e.UID == s.UID {
-			return bad("station %q is %.0f m from where the configuration has it: correct its place, for its bearings begin there", s.UID, apart)
+			return bad("station %q is %.0f m from where the configuration has it: correct its place, "+
+				"because its bearings start there", s.UID, apart)
 		}
 	}
 	var sigma float64

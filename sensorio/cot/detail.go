@@ -47,7 +47,7 @@ func scan(detail string) (f facts, err error) {
 			continue
 		}
 		if p.depth == 1 && p.elements > 1 {
-			return f, bad("the detail ends before its end")
+			return f, bad("the detail element is closed too early")
 		}
 		switch name := strings.ToLower(strings.TrimLeft(x.Name.Local, "_")); {
 		case strings.HasPrefix(name, "exercise"):

@@ -50,7 +50,7 @@ func (e *Event) Check() error {
 		if len(a.s) > maxText || !utf8.ValidString(a.s) || strings.ContainsFunc(a.s, func(r rune) bool {
 			return r < ' ' || r == 0x7f || r >= 0xfffe
 		}) {
-			return bad("%s is too long or has characters that no XML has", a.name)
+			return bad("%s is too long or has characters that XML does not allow", a.name)
 		}
 	}
 	if e.UID == "" || e.Type == "" || e.How == "" {

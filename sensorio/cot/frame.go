@@ -97,7 +97,7 @@ func Parse(b []byte) (Event, error) {
 		return ParseProto(b[3:])
 	}
 	if !framed(b) {
-		return Event{}, bad("the length of a TAK message is not that of its bytes")
+		return Event{}, bad("the length of a TAK message does not match its header")
 	}
 	_, k := binary.Uvarint(b[1:])
 	return ParseProto(b[1+k:])

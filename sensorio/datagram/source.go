@@ -162,7 +162,7 @@ func (s *Source) receive(c *net.UDPConn) {
 		case !s.cfg.allows(peer):
 			s.refused.Inc()
 			if !told {
-				s.cfg.Log.Warn("a sender that is not on the list of peers is not heard",
+				s.cfg.Log.Warn("a sender that is not on the list of peers is ignored",
 					slog.String("peer", peer.String()))
 				told = true
 			}

@@ -190,7 +190,7 @@ func (s *Source) acknowledge(r *reading, key key, err error) error {
 
 // spoiled notes that a file cannot be read on: what was cut off is its last message.
 func (s *Source) spoiled(r *reading, why error) {
-	s.cfg.Log.Error("a file cannot be read; it is looked at again when it changes", slog.String("file", r.name),
+	s.cfg.Log.Error("a file cannot be read; it is read again when it changes", slog.String("file", r.name),
 		slog.Any("error", why))
 	s.bad[r.name], r.cut = r.look, noMore{}
 	s.mu.Lock()
@@ -221,8 +221,8 @@ func (s *Source) settle(r *reading, err error) error {
 		if !r.again {
 			err = s.memory.done(r.name, r.look)
 			if r.taken+r.known == 0 && r.look.size > 0 {
-				s.cfg.Log.Warn("nothing was found in a file that is not empty: is it of this format? It is looked at again when it changes",
-					slog.String("file", r.name))
+				s.cfg.Log.Warn("nothing was found in a file that is not empty: "+
+					"is the format right? It is read again when it changes", slog.String("file", r.name))
 			} else {
 				s.cfg.Log.Info("a file is done", slog.String("file", r.name), slog.Int("messages", r.taken),
 					slog.Int("known", r.known))
@@ -263,7 +263,7 @@ func (s *Source) next(ctx context.Context) error {
 	}
 	if err != nil {
 		if s.shut[name] != s.now[name] {
-			s.cfg.Log.Error("a file cannot be opened; it is tried again at each look", slog.String("file", name),
+			s.cfg.Log.Error("a file cannot be opened; it is retried at each poll", slog.String("file", name),
 				slog.Any("error", err))
 			s.shut[name] = s.now[name]
 		}
@@ -351,7 +351,7 @@ func (s *Source) move(name string) {
 	}
 	to := filepath.Join(s.cfg.MoveTo, name)
 	if _, err := os.Lstat(to); !errors.Is(err, fs.ErrNotExist) {
-		s.cfg.Log.Warn("a file that is done is not moved: there is one of that name", slog.String("file", name))
+		s.cfg.Log.Warn("a processed file is not moved: the target exists", slog.String("file", name))
 		return
 	}
 	err := os.Rename(filepath.Join(s.cfg.Dir, name), to)
@@ -359,7 +359,7 @@ func (s *Source) move(name string) {
 		err = errors.Join(durable.SyncDir(s.cfg.MoveTo), durable.SyncDir(s.cfg.Dir))
 	}
 	if err != nil {
-		s.cfg.Log.Warn("a file that is done is not moved", slog.String("file", name), slog.Any("error", err))
+		s.cfg.Log.Warn("a processed file cannot be moved", slog.String("file", name), slog.Any("error", err))
 		return
 	}
 	delete(s.now, name)

@@ -247,7 +247,7 @@ func TestNothingFound(t *testing.T) {
 		f.write("blank", "\n \n")
 		f.want(f.read(nil), "")
 		f.want(f.read(nil), "")
-		if s := log.String(); strings.Count(s, "level=WARN") != 1 || !strings.Contains(s, "not empty: is it of this format? It is looked at again when it changes\" file=blank") {
+		if s := log.String(); strings.Count(s, "level=WARN") != 1 || !strings.Contains(s, "not empty: is the format right? It is read again when it changes\" file=blank") {
 			t.Error(s)
 		}
 	})

@@ -63,7 +63,8 @@ func openMemory(path string) (*memory, error) {
 	for line := range bytes.Lines(b[:whole]) {
 		n++
 		if err := m.line(string(line[:len(line)-1])); err != nil {
-			return nil, fmt.Errorf("the list of processed files: %s, line %d: %w: the disk has damaged it; without the file all files are read again", path, n, err)
+			return nil, fmt.Errorf("the list of processed files: %s, line %d: %w: the list is corrupt; "+
+				"if you remove it, all files are read again", path, n, err)
 		}
 	}
 	if m.size = whole; whole < len(b) || whole == 0 || n > 2*(len(m.known)+len(m.files))+1000 {

@@ -42,7 +42,7 @@ func InvitedSource(mode treaty.Mode, who func(token string) string) sensorio.Sou
 			if name := who(token); name != "" {
 				return name, nil
 			}
-			return "", errors.New("credential: this link does not work, or no more: ask for another")
+			return "", errors.New("credential: this link is invalid or was revoked: ask for a new one")
 		},
 	}
 }

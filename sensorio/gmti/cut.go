@@ -106,7 +106,8 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 	}
 	b := make([]byte, n)
 	if _, err := io.ReadFull(c.r, b); err != nil {
-		return sensorio.Piece{}, fmt.Errorf("%w: at byte %d the last packet is torn: %w", treaty.ErrMalformed, c.read,
+		return sensorio.Piece{}, fmt.Errorf("%w: at byte %d the last packet is truncated: %w",
+			treaty.ErrMalformed, c.read,
 			err)
 	}
 	c.read += int64(n)

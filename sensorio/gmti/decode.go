@@ -100,7 +100,7 @@ func (c Decoder) packet(p *Packet, was *before, hash treaty.Hash) (out []treaty.
 		return nil, err
 	}
 	if p.Platform == "" || strings.ContainsFunc(p.Platform, func(r rune) bool { return r < ' ' || r > '~' }) {
-		return nil, bad("the platform's ID %q is empty or no ASCII: without one nobody has measured this", p.Platform)
+		return nil, bad("the platform's ID %q is empty or not ASCII, so the sensor cannot be identified", p.Platform)
 	}
 	base := c.base(&p.Header, hash)
 	base.Mode = max(base.Mode, mode) // REAL is the smallest

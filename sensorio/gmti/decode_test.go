@@ -221,7 +221,7 @@ func TestRefusals(t *testing.T) {
 		{"far too vague", func(p *Packet) {
 			p.Segments = append([]Segment{&JobDefinition{Job: 3, CrossRange: 0x7fff}}, p.Segments...)
 			p.Segments[2].(*Dwell).Targets[0].CrossDm = 0
-		}, "good to"},
+		}, "accurate to only"},
 	} {
 		p := flightOf()
 		c.change(&p)

@@ -57,7 +57,7 @@ func (e Exercise) Mode() (treaty.Mode, error) {
 	case OperationSimulated, OperationSynthesized, ExerciseSimulated, ExerciseSynthesized:
 		return treaty.ModeSimulated, nil
 	}
-	return 0, bad("exercise indicator %d is not one of 0-2 and 128-130: not taken for real", e)
+	return 0, bad("exercise indicator %d is not one of 0-2 and 128-130: not treated as real", e)
 }
 
 func (h *Header) fields(w *wire, size *uint32) {

@@ -47,7 +47,7 @@ func (c Decoder) locate(s *Dwell, t *Target, job *JobDefinition, pose *treaty.Po
 	}
 	along := math.Hypot(slant*far/ground, height*u/ground)
 	if max(along, cross) > maxSigmaM {
-		return nil, bad("its place is good to %.0f km only", max(along, cross)/1000)
+		return nil, bad("its position is accurate to only %.0f km", max(along, cross)/1000)
 	}
 	own := float64(pose.SigmaMm) * float64(pose.SigmaMm)
 	a, b, sin, cos := along*along*1e6, cross*cross*1e6, e/ground, n/ground

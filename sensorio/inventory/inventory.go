@@ -139,7 +139,8 @@ func (inv *Inventory) Check(id treaty.SensorID, at treaty.Time, p treaty.Pose) e
 	}
 	s, ok := inv.At(id, at)
 	if !ok {
-		return fmt.Errorf("%w: of %q it has none at %s: add an entry from when it was moved", ErrPlace, id, at)
+		return fmt.Errorf("%w: it has no entry for %q at %s: add one that starts when the sensor was moved",
+			ErrPlace, id, at)
 	}
 	if s.Mobile {
 		return nil
@@ -171,7 +172,8 @@ func (inv *Inventory) order() error {
 	for i := 1; i < len(inv.Sensors); i++ {
 		a, b := &inv.Sensors[i-1], &inv.Sensors[i]
 		if a.ID == b.ID && (a.Until == 0 || a.Until > b.From) {
-			errs = append(errs, fmt.Errorf("sensor %q: two entries hold at %s: a sensor that was moved has one to that time, and one from it", a.ID, b.From))
+			errs = append(errs, fmt.Errorf("sensor %q: two entries overlap at %s: "+
+				"end the first when the sensor was moved, and start the second then", a.ID, b.From))
 		}
 	}
 	return errors.Join(errs...)
@@ -186,7 +188,7 @@ func (s *Sensor) check() error {
 		}
 	}
 	bad(s.From < 0 || s.Until < 0 || s.Until != 0 && s.Until <= s.From,
-		"it holds from %s to %s: give from before to, or leave one out", s.From, s.Until)
+		"it is valid from %s to %s: from must be earlier than to", s.From, s.Until)
 	// What a detection's pose must be, this must.
 	d := treaty.Detection{
 		Sensor: s.ID, Modality: s.Modality, Mode: treaty.ModeTest, Time: treaty.TimeQuantity{Value: 1, SigmaNs: 1},

@@ -93,7 +93,7 @@ func Parse(b []byte) (m Message, err error) {
 		return m, fmt.Errorf("%w: a METCM begins with METCM, not with %.20q", treaty.ErrMalformed, b)
 	case n < zoneSize || n%zoneSize != 0 || n > Zones*zoneSize:
 		return m, fmt.Errorf(
-			"%w: a METCM of %d characters: want %d and %d for each of 1 to %d zones; a group is missing or torn",
+			"%w: a METCM of %d characters: want %d and %d for each of 1 to %d zones; a group is missing or truncated",
 			treaty.ErrMalformed, len(text), headSize, zoneSize, Zones,
 		)
 	}
@@ -123,7 +123,7 @@ func Parse(b []byte) (m Message, err error) {
 			TempK10:  r.num(zone+"tenths of a kelvin", 4, 1500, 3500), PressureMb: r.num(zone+"millibars", 4, 1, 1100),
 		}
 		if z.Knots > 0 && z.FromMils == 0 {
-			r.bad("%sa wind of %d knots from nowhere: north is 640", zone, z.Knots)
+			r.bad("%sa wind of %d knots has no direction: north is 640", zone, z.Knots)
 		}
 		if i > 0 && z.PressureMb > m.Zones[i-1].PressureMb {
 			r.bad("%sthe pressure rises with height", zone)
@@ -175,7 +175,7 @@ func Append(to []byte, m Message) ([]byte, error) {
 	}
 	again, err := Parse(b)
 	if err == nil && !reflect.DeepEqual(again, m) {
-		err = fmt.Errorf("%w: METCM: a number is between the steps that the message knows", treaty.ErrMalformed)
+		err = fmt.Errorf("%w: METCM: a number is finer than the format's resolution", treaty.ErrMalformed)
 	}
 	if err != nil {
 		return to, err

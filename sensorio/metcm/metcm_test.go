@@ -110,8 +110,8 @@ func TestPosition(t *testing.T) {
 func TestRefusals(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
 		{"METCM3", "METB33", "begins with METCM"},
-		{"METCM3 ", "METCM ", "missing or torn"},
-		{"2867", "286", "missing or torn"},
+		{"METCM3 ", "METCM ", "missing or truncated"},
+		{"2867", "286", "missing or truncated"},
 		{"02270014 28450948\n", "", "zone 02: its number"},
 		{"480378", "480978", "in octant 3"},
 		{"480378", "48O378", "in octant 3"},
@@ -124,8 +124,8 @@ func TestRefusals(t *testing.T) {
 		{"2867", "-287", "kelvin"},
 		{"28450948", "28450978", "rises with height"},
 		{"0989", "0000", "millibars"},
-		{sample, "METCM3 480378 221558 021989", "missing or torn"},
-		{sample, sample + strings.Repeat("04280018 28190903\n", 29), "missing or torn"},
+		{sample, "METCM3 480378 221558 021989", "missing or truncated"},
+		{sample, sample + strings.Repeat("04280018 28190903\n", 29), "missing or truncated"},
 		{sample, sample + strings.Repeat(" ", maxText), "over"},
 	} {
 		bad := strings.Replace(sample, c.old, c.new, 1)

@@ -91,7 +91,7 @@ func (c Config) Validate() error {
 	case u.Scheme == "mqtts" && c.TLS == nil:
 		bad("url %q needs TLS settings: a CA, and a client certificate where the broker asks for one", c.URL)
 	case u.Scheme == "mqtts" && c.TLS.InsecureSkipVerify:
-		bad("TLS that does not check the broker's certificate is not TLS")
+		bad("TLS must verify the broker's certificate")
 	}
 	if c.ClientID == "" || len(c.ClientID) > 64 {
 		bad("client_id must have 1 to 64 bytes, and stay the same: the session is kept under it")

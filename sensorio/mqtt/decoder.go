@@ -11,7 +11,8 @@ import (
 )
 
 // ErrRetained: a broker delivered what it had kept.
-var ErrRetained = errors.New("retained: the broker kept this from before, nobody knows for how long: publish detections without retain")
+var ErrRetained = errors.New("retained: the broker stored this message, and its age is unknown: " +
+	"publish detections without retain")
 
 // Binding lets a topic speak for sensors. Where the broker's access list gives each user topics of its own, this binds
 // the user.
@@ -53,7 +54,7 @@ func (c DecoderConfig) Validate() error {
 		errs = append(errs, errors.New("mqtt: topics are bound and there is no decoder for them"))
 	}
 	if len(c.Bindings)+len(c.Presence) == 0 {
-		errs = append(errs, errors.New("mqtt: no topic is bound to a sensor: nobody could report"))
+		errs = append(errs, errors.New("mqtt: no topic is bound to a sensor"))
 	}
 	for _, b := range c.Bindings {
 		if err := checkFilter(b.Filter); err != nil {
@@ -68,8 +69,8 @@ func (c DecoderConfig) Validate() error {
 			errs = append(errs, fmt.Errorf("mqtt: presence: %w", err))
 		}
 		if p.Up == "" || p.Down == "" || p.Up == p.Down || len(p.Sensors) == 0 {
-			errs = append(errs, fmt.Errorf("mqtt: presence %q: up and down are two words, and some sensor is meant",
-				p.Filter))
+			errs = append(errs, fmt.Errorf("mqtt: presence %q: up and down must differ, "+
+				"and at least one sensor must be listed", p.Filter))
 		}
 		for _, s := range p.Sensors {
 			d := p.status(s, treaty.TimeOf(time.Unix(1, 0)), "OK", nil)

@@ -101,7 +101,8 @@ func (s *Source) Connect(ctx context.Context) error {
 	s.conn = c
 	if !ack.SessionPresent && s.told {
 		s.lost.Add(1)
-		s.cfg.Log.Warn("the broker has forgotten our session: what was published while we were away may be lost")
+		s.cfg.Log.Warn("the broker has lost this node's session: messages published while it was " +
+			"disconnected may be lost")
 	}
 	s.told, s.kept = true, ack.SessionPresent
 	return s.subscribe(ctx, c)

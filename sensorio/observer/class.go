@@ -156,7 +156,7 @@ func classOf(description, remarks string) (class treaty.EventClass, doubted bool
 	named := slices.DeleteFunc(slices.Clone(all), func(m mention) bool { return m.denied })
 	switch {
 	case len(named) == 0 && len(all) > 0:
-		return 0, false, fmt.Errorf("%q says what there was not: report what there was, or leave it out", description)
+		return 0, false, fmt.Errorf("%q describes an absence: report what was observed, or leave it out", description)
 	case len(named) == 0 && strings.TrimSpace(description) != "":
 		return 0, false, fmt.Errorf("%q names none of the classes: use the column what, or one of %s", description, strings.Join(classWords(), ", "))
 	}

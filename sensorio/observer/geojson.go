@@ -102,7 +102,7 @@ func features(b []byte) (out []entry, err error) {
 			switch {
 			case v.Tag == "!!null" || c == numberOfRow:
 			case !ok:
-				bad("property %q is unknown: put what it says under text, or leave it out", name)
+				bad("property %q is unknown: move its content to text, or leave it out", name)
 			case v.Kind != yaml.ScalarNode:
 				bad("property %q is neither text nor a number", name)
 			case e.row[c] != "":

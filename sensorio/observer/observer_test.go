@@ -176,7 +176,7 @@ func TestRefusals(t *testing.T) {
 		{"500 m", "500", "not a distance"},
 		{"500 m", "5 miles", "not a distance"},
 		{"500 m", "at least 5 km", "not a distance"},
-		{"500 m", "900 km", "further than"},
+		{"500 m", "900 km", "beyond the range"},
 		{"500 m", "6-5 km", "not a distance"},
 		{"500 m,", "500 m,howitzer \xab", "is not UTF-8"}, // a table in Windows' own letters
 	} {

@@ -80,7 +80,7 @@ func KeptPhoto(b []byte) ([]byte, error) {
 	}
 	photo, ok := full.(*image.YCbCr)
 	if !ok {
-		return nil, fmt.Errorf("the photo has other colours than a camera's, and %d KB: send one of at most %d KB",
+		return nil, fmt.Errorf("the photo has an unusual colour model, and %d KB: send one of at most %d KB",
 			len(b)>>10, keptPhoto>>10)
 	}
 	notes := cameraNotes(b)

@@ -34,8 +34,8 @@ func TestClasses(t *testing.T) {
 		}
 	}
 	for s, want := range map[string]string{
-		"no shots": "what there was not", "an explosion was not heard": "what there was not",
-		"neither outgoing nor incoming": "what there was not",
+		"no shots": "describes an absence", "an explosion was not heard": "describes an absence",
+		"neither outgoing nor incoming": "describes an absence",
 		"anti-tank mine":                "names none of", "anti personnel mines": "names none of", "grenade launcher": "names none of",
 		"launch pad": "names none of",
 		"snapshots":  "names none of",

@@ -102,7 +102,7 @@ func header(cells []string) (columns []string, err error) {
 		switch {
 		case strings.TrimSpace(c) == "":
 		case !ok:
-			errs = append(errs, fmt.Errorf("column %q is unknown: put what it says under text, or leave it out", c))
+			errs = append(errs, fmt.Errorf("column %q is unknown: move its content to text, or leave it out", c))
 		case slices.Contains(columns, name):
 			errs = append(errs, fmt.Errorf("column %q comes twice", name))
 		}

@@ -214,7 +214,7 @@ func distance(s string) (lo, hi int64, err error) {
 	}
 	lo, hi = int64(math.Round(r.lo*(1-spread)*unit)), int64(math.Round(r.hi*(1+spread)*unit))
 	if hi > maxDistanceMm || hi < 1 {
-		return 0, 0, fmt.Errorf("%q is further than anybody hears or sees", s)
+		return 0, 0, fmt.Errorf("%q is beyond the range of hearing or sight", s)
 	}
 	return lo, hi, nil
 }

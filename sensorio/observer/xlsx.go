@@ -98,7 +98,7 @@ func extent(part []byte) error {
 		}
 		if ok && e.Name.Local == "mergeCell" {
 			if merged++; merged > maxMerged { // the library looks through all of them for each cell
-				return fmt.Errorf("%w: over %d merged cells: take them apart", treaty.ErrTooLarge, maxMerged)
+				return fmt.Errorf("%w: over %d merged cells: unmerge them", treaty.ErrTooLarge, maxMerged)
 			}
 		}
 		if !ok || e.Name.Local != "row" && e.Name.Local != "c" {
@@ -147,7 +147,7 @@ func (c Decoder) workbook(b []byte) (out []entry, err error) {
 	f, err := excelize.OpenReader(bytes.NewReader(b),
 		excelize.Options{UnzipSizeLimit: maxUnpacked, UnzipXMLSizeLimit: maxUnpacked})
 	if errors.Is(err, io.EOF) {
-		return nil, errors.New("it lacks what a workbook consists of: open it in a spreadsheet program and save it as .xlsx")
+		return nil, errors.New("it is not a complete workbook: open it in a spreadsheet program and save it as .xlsx")
 	}
 	if err != nil {
 		return nil, err
@@ -346,7 +346,8 @@ func (s sheet) text(cell, column string) (string, error) {
 	switch {
 	case dated && form == "":
 		shown, _ := s.f.GetCellValue(s.name, cell)
-		return "", fmt.Errorf("%s: the spreadsheet has made the date or time %q of what was typed: format the column as text, and type it again", column, shown)
+		return "", fmt.Errorf("%s: the spreadsheet converted the input to the date or time %q: "+
+			"format the column as text, and type it again", column, shown)
 	case column == "time" && dated && v >= 1 && v == float64(int64(v)):
 		return "", fmt.Errorf("%s: %v was typed where a time is shown: type it as 10:25", column, v)
 	case form == "", column == "time" && v >= 1 && !dated, column != "time" && (v < 61 || v > 200_000): // 1025 is a time as soldiers write it

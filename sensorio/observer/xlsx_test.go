@@ -96,7 +96,7 @@ func TestWorkbook(t *testing.T) {
 			map[string]any{"D1": "datetime", "D2": 43350.43402777778, "E1": "text", "E2": "x"},
 			good,
 		},
-		"10-15 became a date": {map[string]any{"G2": formatted{46310, "d-mmm"}}, `count: the spreadsheet has made the date or time "15-Oct"`},
+		"10-15 became a date": {map[string]any{"G2": formatted{46310, "d-mmm"}}, `count: the spreadsheet converted the input to the date or time "15-Oct"`},
 		"1025 in a cell of time": {
 			map[string]any{"E2": formatted{1025, "hh:mm"}},
 			"1025 was typed where a time is shown",

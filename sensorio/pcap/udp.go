@@ -29,7 +29,8 @@ func (e *PacketError) Unwrap() error { return e.err }
 
 var (
 	// ErrFragment: part of a datagram that was sent in several packets.
-	ErrFragment = fmt.Errorf("%w: a fragment of a datagram: fragments are not put together; let the sensor send smaller ones", treaty.ErrMalformed)
+	ErrFragment = fmt.Errorf("%w: a fragment of a datagram: fragments are not reassembled; "+
+		"let the sensor send smaller ones", treaty.ErrMalformed)
 	// ErrCut: not all of it is in the file.
 	ErrCut = fmt.Errorf("%w: it was cut off when it was captured: capture whole packets (tcpdump -s 0)",
 		treaty.ErrMalformed)

@@ -43,7 +43,8 @@ func readCheckpoint(fs vfs.FS, name string) (c Checkpoint, err error) {
 		return c, fmt.Errorf("raw log: read %s: %w", name, err)
 	}
 	if len(b) < 4 || crc32.Checksum(b[4:], castagnoli) != binary.BigEndian.Uint32(b) {
-		return c, fmt.Errorf("%w: %s does not read back. Removing it is safe for the evidence (everything kept is decoded again, and the ledger takes a detection once more in a later window), but find out why the disk lost it",
+		return c, fmt.Errorf("%w: %s is corrupt. Removing it is safe for the evidence (everything kept is decoded "+
+			"again, and the ledger takes a detection once more in a later window), but find out why the disk lost it",
 			ErrDamaged, name)
 	}
 	if err := treaty.Decode(b[4:], maxCheckpoint, &c); err != nil {

@@ -164,7 +164,7 @@ func (c *cursor) raw() (r Raw) {
 // end reports what is wrong with the whole payload.
 func (c *cursor) end(what string) error {
 	if c.bad || len(c.b) > 0 {
-		return fmt.Errorf("%w: %s: the payload does not have its form", ErrDamaged, what)
+		return fmt.Errorf("%w: %s: the payload is malformed", ErrDamaged, what)
 	}
 	return nil
 }

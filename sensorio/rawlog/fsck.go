@@ -92,7 +92,7 @@ func (m *Mend) segments(prefix string, sealed Position, out *fsck.Report, progre
 		m.cuts = append(m.cuts, cut{l.name(seg.base), good})
 		out.Add(fsck.Finding{
 			Store: StoreName, Key: m.fs.PathBase(l.name(seg.base)),
-			Wrong: fmt.Sprintf("%d bytes from offset %d do not read back; they were acknowledged once", seg.size-good,
+			Wrong: fmt.Sprintf("%d bytes from offset %d are corrupt, although they were acknowledged", seg.size-good,
 				good),
 			Repair: fmt.Sprintf("truncate it there and keep the original as *%s; nobody else has these messages: if sensors keep them, send them again", Aside),
 		})

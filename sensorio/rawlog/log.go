@@ -21,7 +21,7 @@ var (
 	ErrBacklog = errors.New("the raw log is full of messages that are not sealed yet")
 	// ErrLow: what is free on the disk is left to the node's store (Config.MinFree). Nothing was written: let the
 	// sensors wait and try again.
-	ErrLow = errors.New("the disk of the raw log is almost full: make room on it")
+	ErrLow = errors.New("the disk of the raw log is almost full: free some space")
 	// ErrDamaged: bytes that were once synced do not read back.
 	ErrDamaged = errors.New("the raw log is damaged")
 	// ErrClosed: the log is closed.
@@ -192,7 +192,8 @@ func (l *Log) room(size int64) error {
 			short = l.short(size)
 		}
 		if short > 0 {
-			err := fmt.Errorf("%w: %d bytes are missing in %s beside %d that are left to the node's store", ErrLow,
+			err := fmt.Errorf("%w: %d bytes more are needed in %s, besides the %d that are reserved "+
+				"for the node's store", ErrLow,
 				short, l.cfg.Dir, l.cfg.MinFree)
 			if l.lower(true) {
 				l.cfg.Log.Error("sensor intake is paused; the rest of the node keeps running",
@@ -201,7 +202,7 @@ func (l *Log) room(size int64) error {
 			return err
 		}
 		if l.lower(false) {
-			l.cfg.Log.Info("there is room again for what sensors bring")
+			l.cfg.Log.Info("the disk has space again; sensor intake resumes")
 		}
 	}
 	if total, _ := l.raw.total(); total+size <= l.cfg.MaxBytes {
@@ -228,7 +229,7 @@ func (l *Log) short(size int64) int64 {
 func (l *Log) trim(limit int64, keep Position) error {
 	removed, err := l.raw.trim(limit, keep)
 	if removed > 0 {
-		l.cfg.Log.Info("removed the oldest raw segments: all in them is sealed", slog.Int("segments", removed))
+		l.cfg.Log.Info("removed the oldest raw segments: all their messages are sealed", slog.Int("segments", removed))
 	}
 	return err
 }

@@ -52,7 +52,7 @@ func (f *frames) next() (payload []byte, at, end Position, err error) {
 		if errors.Is(err, errTorn) {
 			// The length cannot be trusted either: what follows in this segment is lost to the reader.
 			f.pos = stop
-			return nil, at, stop, fmt.Errorf("%w: %s: %d bytes from offset %d do not read back; the disk lost them",
+			return nil, at, stop, fmt.Errorf("%w: %s: %d bytes from offset %d are corrupt on disk",
 				ErrDamaged, l.name(seg.base), stop-at, at-seg.base)
 		}
 		if err != nil {

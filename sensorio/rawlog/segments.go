@@ -326,7 +326,7 @@ func (l *segments) usable() error {
 func (l *segments) fail(err error) error {
 	if l.err == nil {
 		if errors.Is(err, syscall.ENOSPC) || errors.Is(err, ErrDiskFull) {
-			err = fmt.Errorf("%w: %s: make room on it and start the node again; nothing that was acknowledged is lost: %w",
+			err = fmt.Errorf("%w: %s: free some space and restart the node; nothing that was acknowledged is lost: %w",
 				ErrDiskFull, l.dir, err)
 		} else {
 			err = fmt.Errorf("%w: %s: check the disk and start the node again; nothing that was acknowledged is lost: %w",

@@ -73,7 +73,7 @@ func Decode(b []byte) (t Trace, err error) {
 		known = known && integer(i) >= within[0] && integer(i) <= within[1]
 	}
 	if !known {
-		return t, fmt.Errorf("%w: SAC: it does not say when it begins: have NZYEAR to NZMSEC and B written into it",
+		return t, fmt.Errorf("%w: SAC: the start time is missing: set NZYEAR to NZMSEC, and B",
 			treaty.ErrMalformed)
 	}
 	t.Channel, err = miniseed.SEED(word(words+8*21), word(words), word(words+8*3), word(words+8*20))

@@ -61,7 +61,7 @@ func TestRefused(t *testing.T) {
 		"no header":         func(b []byte) []byte { return b[:headerBytes-1] },
 		"there is room for": func(b []byte) []byte { return b[:len(b)-1] },
 		"no evenly sampled": func(b []byte) []byte { le.PutUint32(b[integers+4*15:], 2); return b },
-		"when it begins": func(b []byte) []byte {
+		"the start time is missing": func(b []byte) []byte {
 			le.PutUint32(b[integers:],
 				uint32(math.MaxUint32-12344))
 			return b

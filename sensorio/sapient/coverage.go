@@ -237,7 +237,8 @@ func (n *Node) shapes(rs []Region, hidden bool) (out []shape, err error) {
 			const metres = 1852 * 60
 			east, north := (lon-lon0)*metres*math.Cos(lat0*math.Pi/180), (lat-lat0)*metres
 			if !(math.Hypot(east, north) <= maxAway) {
-				return nil, fmt.Errorf("a corner lies over 1,000 km from its node: see that x is the longitude or easting, and the zone")
+				return nil, fmt.Errorf("a corner lies over 1,000 km from its node: " +
+					"check that x is the longitude or easting, and check the zone")
 			}
 			s.corners = append(s.corners, [2]float64{east, north})
 		}

@@ -125,7 +125,8 @@ func (n *Node) location(d *treaty.Detection, p *Location) error {
 		return err
 	}
 	if away := distance(pos, n.Pose.Position); away > maxAway {
-		return errors.New("location is over 1,000 km from its node: see that x is the longitude or easting, and the zone")
+		return errors.New("location is over 1,000 km from its node: check that x is the longitude or easting, " +
+			"and check the zone")
 	}
 	d.Location = &treaty.Location{Position: pos, Covariance: treaty.Covariance{EE: se * se, NN: sn * sn}}
 	return nil

@@ -79,7 +79,7 @@ func (c Config) Validate() error {
 	seen := map[string]bool{}
 	for _, s := range c.Stations {
 		if !code(s.Network, 8) || !code(s.Code, 8) || seen[s.ID()] {
-			bad("station %q is there twice, or its codes are not 1 to 8 of A-Z and 0-9", s.ID())
+			bad("station %q is listed twice, or its codes are not 1 to 8 of A-Z and 0-9", s.ID())
 		}
 		seen[s.ID()] = true
 		if len(s.Select) > maxSelect {

@@ -118,7 +118,7 @@ func (s *Source) handshake() (err error) {
 		return errors.Join(without...)
 	}
 	for _, err := range without {
-		s.cfg.Log.Warn("the server does not give a station: nothing is heard of it until the next connection, check its name",
+		s.cfg.Log.Warn("the server refuses a station, which has no data until the next connection: check its name",
 			slog.String("server", s.cfg.Address), slog.Any("error", err))
 	}
 	return h.send("END")

@@ -176,8 +176,9 @@ func (d Decoder) detection(
 		name = d.Unnamed
 	}
 	if name == "" {
-		return x, false, errors.New("it does not say of which Datastream it is, neither in itself nor by the way it came: " +
-			"ask the service with $expand=Datastream, name the file by the address, such as Datastreams(7).json, or write the address under unnamed")
+		return x, false, errors.New("neither the Observation nor its origin names its Datastream: " +
+			"ask the service with $expand=Datastream, name the file by the address, such as Datastreams(7).json, " +
+			"or write the address under unnamed")
 	}
 	s, ok := d.Streams[name]
 	if !ok {

@@ -65,7 +65,7 @@ func TestPost(t *testing.T) {
 				strings.Replace(body, "21.4", "21.5", 1), 201, "",
 			},
 			{"POST", "civil/v1.1/Observations", "open sesame", `{"result":21.6,"Datastream":{"@iot.id":1}}`, 201, ""},
-			{"POST", "civil/v1.1/Observations", "open sesame", body, 400, "does not say"},
+			{"POST", "civil/v1.1/Observations", "open sesame", body, 400, "names its Datastream"},
 			{"POST", "civil/v1.1/Datastreams(2)/Observations", "open sesame", body, 400, "identity"}, // another's sensor
 			{
 				"POST", "civil/v1.1/Datastreams(1)/Observations", "open sesame",

@@ -169,7 +169,7 @@ func TestResults(t *testing.T) {
 func TestRefusals(t *testing.T) {
 	topic := mqtt.Origin{Topic: "v1.1/Datastreams(2)/Observations"}.String()
 	for _, c := range []struct{ peer, text, want string }{
-		{"", `{"result":1}`, "does not say of which"},
+		{"", `{"result":1}`, "names its Datastream"},
 		{"", `{"result":1,"Datastream":{"@iot.id":9}}`, "no stream"},
 		{"", `{"result":1,"MultiDatastream":{"@iot.id":4}}`, "no stream"},
 		{topic, `{"result":1,"Datastream":{"@iot.id":1}}`, `of "Datastreams(1)" and of "Datastreams(2)"`},

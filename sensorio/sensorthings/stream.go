@@ -117,7 +117,8 @@ func (s *Stream) check(name string) error {
 		return strings.HasPrefix(string(q), "wind_") && q != windFrom
 	})
 	if slices.Contains(s.Results, windFrom) != speed {
-		errs = append(errs, errors.New("results: a wind has a speed and a direction: both belong into one MultiDatastream"))
+		errs = append(errs, errors.New("results: a wind has a speed and a direction: "+
+			"both belong in one MultiDatastream"))
 	}
 	if slices.Contains(s.Results, windFrom) && s.SigmaUrad < 1 {
 		errs = append(errs, errors.New("angle_sigma: a wind's direction needs its 1 sigma"))

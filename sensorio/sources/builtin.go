@@ -67,7 +67,8 @@ func Builtin() *Registry {
 			},
 			asterixFormat(),
 			{
-				Name: "waveform", About: "seismic, infrasound and acoustic channels of miniSEED: onsets are picked, arrays tell where from",
+				Name: "waveform", About: "seismic, infrasound and acoustic channels of miniSEED: onsets are picked, " +
+					"arrays give the direction",
 				Sample: `{type: waveform, inventory: stations.xml, geoid_m: 24.5, pose_sigma_m: 5, clock: {source: GNSS, sigma: 1ms}, ` +
 					`channels: [{channel: "FDSN:UA_AAA__H_H_Z", sensor: "seismic:aaa", as: seismic}]} ` +
 					`# stations.xml: FDSN StationXML of these channels, from whoever runs them; geoid_m: sea level above the ellipsoid there`,
@@ -121,13 +122,15 @@ func Builtin() *Registry {
 			observationsTransport(),
 			{
 				Name: "file", About: "a file or a named pipe, read once to its end, and again after a restart: " +
-					"what is older than 10 minutes is then sealed twice, which directory avoids",
+					"detections older than 10 minutes are then sealed twice, which transport directory avoids",
 				Sample:  "{type: file, path: /run/array-1.pipe}",
 				Streams: true, Options: func() Options { return new(fileOptions) }, New: newFile,
 			},
 			{
-				Name: "directory", About: "files that others put into a folder; what is done is remembered, and stays there unless it is to be moved; " +
-					"one is taken once it stops growing, at once with renamed: true, and not while it is called .*, *.tmp or *.part",
+				Name: "directory", About: "files that other programs put into a folder. " +
+					"Processed files are remembered, and stay there unless move_to is set. " +
+					"A file is read once it stops growing (at once with renamed: true), " +
+					"but not while it is called .*, *.tmp or *.part",
 				Sample: `{type: directory, path: /var/spool/firms, match: "*.csv", poll: 30s}`, Streams: true,
 				Options: func() Options { return new(directoryOptions) }, New: newDirectory,
 			},
@@ -137,7 +140,8 @@ func Builtin() *Registry {
 				Streams: true, Options: func() Options { return new(programOptions) }, New: newProgram,
 			},
 			{
-				Name: "mqtt", About: "an MQTT 5 broker: acknowledged when it is safe here, each topic bound to its sensors",
+				Name: "mqtt", About: "an MQTT 5 broker: messages are acknowledged once they are on disk; " +
+					"each topic is bound to its sensors",
 				Sample: `{type: mqtt, url: "mqtts://broker.example.org:8883", ca: ca.pem, cert: node.pem, key: node.key, client_id: node-1, ` +
 					`topics: {"sensors/array-7/detections": ["east:7"]}, presence: [{topic: sensors/array-7/presence, up: online, down: offline, ` +
 					`mode: REAL, sensors: [{sensor: "east:7", modality: acoustic, lat: 48.01, lon: 37.8, height_m: 210, pose_sigma_m: 2}]}]}`,
@@ -174,8 +178,11 @@ func Builtin() *Registry {
 				New: newSapientClient,
 			},
 			{
-				Name: "seedlink", About: "waveforms from a SeedLink server, version 3 or 4; what is safe here is remembered",
-				Sample:  `{type: seedlink, address: "seedlink.example.org:18000", stations: ["UA_AAA:00_HHZ,_BDF", UA_BBB]} # NETWORK_STATION:LOCATION_CHANNEL; what is heard of it, format lists`,
+				Name: "seedlink", About: "waveforms from a SeedLink server, version 3 or 4; " +
+					"after a restart it resumes at the last stored record",
+				Sample: "{type: seedlink, address: \"seedlink.example.org:18000\", stations: " +
+					"[\"UA_AAA:00_HHZ,_BDF\", UA_BBB]} # NETWORK_STATION:LOCATION_CHANNEL; " +
+					"format lists the channels to decode",
 				Formats: []string{"waveform"}, Options: func() Options {
 					return new(seedlinkOptions)
 				}, New: newSeedLink,
@@ -186,8 +193,9 @@ func Builtin() *Registry {
 				Formats: []string{"waveform"}, Options: func() Options { return new(mseedOptions) }, New: newMSEED,
 			},
 			{
-				Name: "udp", About: "datagrams to this machine or a multicast group, one message each; what is lost becomes a sealed gap of the stations; " +
-					"an address proves little, so guard the network and name the peers",
+				Name: "udp", About: "datagrams to this machine or a multicast group, one message each; " +
+					"losses are sealed as gaps of the stations; source addresses can be forged, " +
+					"so protect the network and name the peers",
 				Sample: `{type: udp, listen: "239.2.3.1:6969", interface: eth1, peers: [192.0.2.0/24], ` +
 					`stations: [{sensor: "east:net", modality: acoustic, lat: 48.01, lon: 37.8, pose_sigma_m: 5000}]}`,
 				Trust: treaty.TrustNetwork, Placed: placed, Options: func() Options {

@@ -84,8 +84,8 @@ func TestCivilFormats(t *testing.T) {
 func TestCivilRefusals(t *testing.T) {
 	for options, want := range map[string]string{
 		"{type: remoteid}": "list those that may report",
-		"{type: remoteid, receivers: [{receiver: a, sensor: x, pose_sigma_m: 5}, {receiver: a, sensor: y, pose_sigma_m: 5}]}": "no other has",
-		"{type: remoteid, receivers: [{sensor: x, pose_sigma_m: 5}]}":                                                         "needs the name",
+		"{type: remoteid, receivers: [{receiver: a, sensor: x, pose_sigma_m: 5}, {receiver: a, sensor: y, pose_sigma_m: 5}]}": "unique name",
+		"{type: remoteid, receivers: [{sensor: x, pose_sigma_m: 5}]}":                                                         "needs the unique name",
 		"{type: remoteid, receivers: [{receiver: a, sensor: x}]}":                                                             "pose.sigma_mm",
 		"{type: remoteid, place_sigma_m: 0, receivers: [{receiver: a, sensor: x, pose_sigma_m: 5}]}":                          "covariance",
 		"{type: metcm, sensor: ''}":                                              "name the met station",

@@ -116,8 +116,8 @@ func (m *datedDecoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 		}
 		_, ok := m.inv.At(d.Sensor, d.Time.Value)
 		if !ok {
-			errs = append(errs, fmt.Errorf("%w: of %q it has none at %s: add an entry for where it stood then",
-				inventory.ErrPlace, d.Sensor, d.Time.Value))
+			errs = append(errs, fmt.Errorf("%w: it has no entry for %q at %s: "+
+				"add one with the sensor's position at that time", inventory.ErrPlace, d.Sensor, d.Time.Value))
 		}
 		return !ok
 	})

@@ -94,7 +94,8 @@ func (o *mqttOptions) Validate() error {
 	var errs []error
 	if strings.HasPrefix(o.URL, "mqtts:") {
 		if o.CA == "" {
-			errs = append(errs, errors.New("ca: name the PEM file of whom you trust to be the broker"))
+			errs = append(errs, errors.New("ca: name the PEM file of the authority that signed the "+
+				"broker's certificate"))
 		}
 		cfg.TLS = noTLS // read when the source is built
 	}

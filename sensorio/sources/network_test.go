@@ -28,7 +28,7 @@ func TestNetworkOptions(t *testing.T) {
 		{"ndjson", mqttWith(strings.Replace(there, "a/there", "+/there", 1)), "topic of one client"},
 		{"ndjson", mqttWith(strings.Replace(there, "mode: REAL, ", "", 1)), "mode is missing"},
 		{"ndjson", mqttWith(strings.Replace(there, "lat: 48", "lat: 148", 1)), `sensor "s"`},
-		{"ndjson", mqttWith(strings.Replace(there, "mode", "up: offline, mode", 1)), "two words"},
+		{"ndjson", mqttWith(strings.Replace(there, "mode", "up: offline, mode", 1)), "must differ"},
 		{"ndjson", mqttWith(strings.Replace(there, "mode", "sigma: -1s, mode", 1)), "a sigma of -1s"},
 		{"firms", `{type: mqtt, url: "mqtts://b:8883", ca: c, client_id: n, topics: {a: [s]}}`, "does not carry format firms"},
 		{cot, `{type: cot-client, address: "a:8089", plaintext: true}`, ""},

@@ -29,7 +29,7 @@ func (o *remoteIDOptions) decoder(mode treaty.Mode, trust treaty.Trust) (remotei
 	var errs []error
 	for _, r := range o.Receivers {
 		if _, twice := d.Receivers[r.Receiver]; twice || r.Receiver == "" {
-			errs = append(errs, fmt.Errorf("receivers: %q: each needs the name that it gives itself, and no other has",
+			errs = append(errs, fmt.Errorf("receivers: %q: each receiver needs the unique name that it reports",
 				r.Receiver))
 		}
 		d.Receivers[r.Receiver] = remoteid.Receiver{Sensor: r.Sensor, Pose: r.pose()}

@@ -133,7 +133,8 @@ func newPCM(o Options, p Params) (OpenFormat, error) {
 
 func (o *soundOptions) reading(raw *wav.Format, p Params) (OpenFormat, error) {
 	if len(o.Channels) == 0 && !p.Look {
-		return OpenFormat{}, errors.New("channels: say whose sound it is and where they stand: [{sensor: \"acoustic:17\", lat: 48.01, lon: 37.8, pose_sigma_m: 2}]")
+		return OpenFormat{}, errors.New("channels: name the sensors and their positions: [{sensor: \"acoustic:17\", " +
+			"lat: 48.01, lon: 37.8, pose_sigma_m: 2}]")
 	}
 	cfg, err := o.config(p.Mode, p.Trust)
 	if err != nil {
@@ -206,8 +207,8 @@ func (o *soundOptions) start(r io.Reader) (at wav.Start, err error) {
 		at, err = began(about.Timestamp)
 	}
 	if err != nil {
-		return at, fmt.Errorf("nobody says when %s was recorded: not its name (20260512_081500Z), and not %s (timestamp): "+
-			"set start", name, filepath.Base(beside))
+		return at, fmt.Errorf("the recording time of %s is neither in its name (20260512_081500Z) nor in %s "+
+			"(timestamp): set start", name, filepath.Base(beside))
 	}
 	return at, nil
 }

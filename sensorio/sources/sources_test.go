@@ -98,7 +98,7 @@ func TestRefusals(t *testing.T) {
 		{"[{id: a, format: ndjson, transport: {type: file, path: x}, mode: REAL}]", "remove it here"},
 		{"[{id: a, format: ndjson, transport: stdin, identity: {peers: {'': [x]}}}]", "a peer without a name"},
 		{"[{id: a, format: ndjson, transport: stdin, identity: {peers: {p: []}}}]", "has no sensors"},
-		{"[{id: a, format: ndjson, transport: stdin, identity: {sensors: [x]}}, {id: b, format: ndjson, transport: {type: file, path: x}, identity: {sensors: [x]}}]", "one way in"},
+		{"[{id: a, format: ndjson, transport: stdin, identity: {sensors: [x]}}, {id: b, format: ndjson, transport: {type: file, path: x}, identity: {sensors: [x]}}]", "only one source"},
 	} {
 		err := r.Check(specs(t, c.text), "taken")
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
@@ -351,7 +351,7 @@ func TestSensorsFile(t *testing.T) {
 		t.Errorf("%+v, %v", got, err)
 	}
 	for _, c := range []struct{ a, b, want string }{
-		{"sensors_file: east", "sensors: [acoustic:21]", "one way in"},
+		{"sensors_file: east", "sensors: [acoustic:21]", "only one source"},
 		{"sensors_file: none", "", "lists no sensors"},
 		{"sensors_file: gone", "", "no such file"},
 		{"sensors_file: long", "", "1 to 64 bytes"},

@@ -80,7 +80,7 @@ func (r *Registry) bind(s *Spec) (b bound, err error) {
 		b.fo, err = s.Format.read("format", b.format.Options)
 		check(err)
 		bad(b.format.NeedsMode && s.Mode == 0 && !s.Replay,
-			"mode: %s does not say whether it is of the world: write mode: REAL, EXERCISE, SIMULATED or TEST",
+			"mode: %s does not say whether its data is real: write mode: REAL, EXERCISE, SIMULATED or TEST",
 			b.format.Name)
 		bad(!b.format.NeedsMode && s.Mode != 0, "mode: %s says it with each detection: remove it here", b.format.Name)
 	}
@@ -265,8 +265,8 @@ func (r *Registry) build(s, given *Spec, env Env) (c sensorio.SourceConfig, err 
 			c.Stations = listed(names, env.Inventory, env.At, cmp.Or(p.Mode, treaty.ModeReal))
 		}
 		if len(c.Stations) == 0 && in.Lossy {
-			return c, fmt.Errorf("transport %s: stations: datagrams get lost: name the sensors that report here, or one name for all of them, whose gap it is then",
-				b.transport.Name)
+			return c, fmt.Errorf("transport %s: stations: datagrams can be lost: name the sensors that report here, "+
+				"or one name for all, so that losses are sealed as their gaps", b.transport.Name)
 		}
 		if env.State != "" {
 			c.Live.Memory = filepath.Join(env.State, url.PathEscape(s.ID)+".heard")

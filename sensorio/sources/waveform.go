@@ -67,7 +67,7 @@ const fewProblems = 10
 func LogProblems(log *slog.Logger, problems []error) {
 	for i, err := range problems {
 		if i == fewProblems {
-			log.Warn("StationXML: and more that cannot be used", slog.Int("number", len(problems)-i))
+			log.Warn("StationXML: further entries cannot be used", slog.Int("number", len(problems)-i))
 			return
 		}
 		log.Warn("StationXML: a part cannot be used, the rest is", slog.Any("error", err))

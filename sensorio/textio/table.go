@@ -93,7 +93,7 @@ func (t *Table) Next() (Row, error) {
 		text, cells, _, err := t.record(l)
 		if err != nil {
 			if t.torn++; t.torn > maxTorn {
-				return Row{}, fmt.Errorf("line %d: over %d rows cannot be taken apart, and the rest is not read: %w",
+				return Row{}, fmt.Errorf("line %d: over %d rows cannot be parsed, and the rest is not read: %w",
 					l.number, maxTorn, err)
 			}
 		}

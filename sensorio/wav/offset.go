@@ -55,7 +55,7 @@ func offsetInName(name, rest string) (*time.Duration, error) {
 		if d := offsetOf(m[1], m[2], m[3]); d != nil {
 			return d, nil
 		}
-		return nil, fmt.Errorf("the name %q states an offset from UTC that there is not: set start", name)
+		return nil, fmt.Errorf("the name %q states an offset from UTC that does not exist: set start", name)
 	}
 	if m := furtherOn.FindStringSubmatch(rest); m != nil {
 		if d := offsetOf(m[1], m[2], m[3]); d != nil {

@@ -63,7 +63,7 @@ func (a Array) Validate() error {
 		if slices.ContainsFunc(a.Elements[:i], func(f Element) bool {
 			return f.ID == e.ID
 		}) || !(math.Hypot(e.East, e.North) <= 1e6) {
-			errs = append(errs, fmt.Errorf("element %s is there twice, or stands %v m away", e.ID,
+			errs = append(errs, fmt.Errorf("element %s is listed twice, or stands %v m away", e.ID,
 				math.Hypot(e.East, e.North)))
 		}
 	}

@@ -78,7 +78,7 @@ func (s Delays) Validate() error {
 			errs = append(errs, fmt.Errorf("delays: %s: a sigma of %s: say how sure the delay is, at most %s "+
 				"(truceline sensor delay)", w.name, sigma, maxDelaySigma))
 		case by > maxDelay:
-			errs = append(errs, fmt.Errorf("delays: %s: no ground holds a wave up by %s, at most by %s: "+
+			errs = append(errs, fmt.Errorf("delays: %s: a delay of %s is implausible, the limit is %s: "+
 				"a clock or a place is wrong", w.name, w.By, maxDelay))
 		}
 	}

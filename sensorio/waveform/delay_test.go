@@ -159,7 +159,7 @@ func TestDelaysRefused(t *testing.T) {
 	}
 	o := options(t, strings.Replace(sample, "as: infrasound", "as: infrasound, delays: {p: {by: 200ms, sigma: 30ms}}",
 		1))
-	if err := o.Validate(); err == nil || !strings.Contains(err.Error(), "leave them out") {
+	if err := o.Validate(); err == nil || !strings.Contains(err.Error(), "remove them") {
 		t.Errorf("the ground's delay of sound: %v", err)
 	}
 }

@@ -88,7 +88,8 @@ func (o *Options) Validate() error {
 		if err := l.Delays.Validate(); err != nil {
 			bad("sensor %q: %w", l.Sensor, err)
 		} else if l.Delays != (Delays{}) && l.As != "seismic" {
-			bad("sensor %q: delays: they are of the ground, and it is heard as %s: leave them out", l.Sensor, l.As)
+			bad("sensor %q: delays: they apply to seismic waves, but the channel is used as %s: remove them",
+				l.Sensor, l.As)
 		}
 		for _, name := range names {
 			if _, err := miniseed.ParseSourceID(name); err != nil {

@@ -93,7 +93,8 @@ func association(ctx context.Context, r *run) (rows []Row, err error) {
 				return nil, err
 			}
 		}
-		rows = append(rows, c.row(fmt.Sprintf("F1 at %g events an hour, 60 stations on 100 km, 30 %% false picks, weather errors", rate.perHour)).atLeast(rate.must))
+		rows = append(rows, c.row(fmt.Sprintf("F1 at %g events an hour, own noise (60 stations on 100 km, "+
+			"30 %% false picks)", rate.perHour)).atLeast(rate.must))
 	}
 	var c count
 	for hour := range hours {
@@ -103,7 +104,7 @@ func association(ctx context.Context, r *run) (rows []Row, err error) {
 		}
 		c.add(n.judge.Associate(n.ev), n.truth, n.picks)
 	}
-	rows = append(rows, c.row("the same at 400, other physics: all weapons, echoes, late picks").reported())
+	rows = append(rows, c.row("F1 at 400 events an hour, with all weapons, echoes and late picks").reported())
 	s, err := feed.Builtin("busiest")
 	if err != nil {
 		return nil, err
@@ -115,7 +116,7 @@ func association(ctx context.Context, r *run) (rows []Row, err error) {
 	c = count{}
 	c.add(n.judge.Associate(n.ev), n.truth, n.picks)
 	r.progress(len(rates)+1, len(rates)+1)
-	return append(rows, c.row("ten minutes of a war's busiest day: 10,000 sensors on 1,000 km").reported()), nil
+	return append(rows, c.row("F1 in ten minutes of the busiest day: 10,000 sensors on 1,000 km").reported()), nil
 }
 
 // count is how an association did.
@@ -154,7 +155,7 @@ func (c *count) row(what string) Row {
 	f1 := 2 * tp / den
 	return Row{
 		What: what, Value: f1, Low: f1 - 1.96*sd, High: math.Min(1, f1+1.96*sd), N: c.found + c.missed,
-		Note: fmt.Sprintf("%d found, %d missed, %d made up, of %d picks; median error %.0f m", c.found, c.missed,
+		Note: fmt.Sprintf("%d found, %d missed, %d false, from %d picks; median error %.0f m", c.found, c.missed,
 			c.made, c.picks, median(c.near)),
 	}
 }

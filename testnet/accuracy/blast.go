@@ -149,13 +149,13 @@ func knownBlast(ctx context.Context, r *run) ([]Row, error) {
 			}
 		}
 	}
-	held := with(share(in[2], len(off[2])), "their 95 % regions that hold the truth").atLeast(90)
+	held := with(share(in[2], len(off[2])), "their 95 % regions that contain the true position").atLeast(90)
 	held.Note = fmt.Sprintf(
 		"without the delays %.1f %%; half of the regions are smaller than %.0f km², without the delays than %.0f km²",
 		share(in[0], len(off[0])).Value, median(size[2]), median(size[0]))
 	return []Row{
 		Row{
-			What:  "explosions within 8 km of a known blast, from which the stations have their delays: median error",
+			What:  "median error within 8 km of a known blast, with all station delays",
 			Value: median(off[2]), Unit: " km", N: len(off[2]),
 			Note: fmt.Sprintf("without the delays %.2f km, with those of four of seven nations %.2f km",
 				median(off[0]), median(off[1])),

@@ -21,11 +21,12 @@ func cost(ctx context.Context, r *run) ([]Row, error) {
 	s, err := n.solve(ctx, len(n.ev), r.progress)
 	return []Row{
 		Row{
-			What: "arrivals associated and located, a second of one core", Value: s.PerSecond,
+			What: "arrivals associated and located per second of processor time", Value: s.PerSecond,
 			N: s.Arrivals,
 		}.atLeast(5000),
 		Row{
-			What: "a full assessment with its leave-out runs", Value: s.Assess.Seconds() * 1000, Unit: " ms",
+			What:  "processor time of one assessment, with its leave-out runs",
+			Value: s.Assess.Seconds() * 1000, Unit: " ms",
 			N: s.Events,
 		}.atMost(10),
 	}, err

@@ -28,8 +28,8 @@ func coverage(ctx context.Context, r *run) ([]Row, error) {
 		must  float64
 	}{
 		{"", 0, false, cover.FoundHonest},
-		{", two nations of seven say that they listen, and nothing else", 2, true, cover.FoundLiars},
-		{", two nations of seven tell of the other side", 2, false, cover.FoundLiars},
+		{", with two nations that only claim to listen", 2, true, cover.FoundLiars},
+		{", with two liars who report the other side", 2, false, cover.FoundLiars},
 	} {
 		var sum shots
 		for k := range nights {
@@ -41,10 +41,10 @@ func coverage(ctx context.Context, r *run) ([]Row, error) {
 				return nil, err
 			}
 		}
-		in := with(share(sum.total(true)), "shots where fire is covered: the right verdict"+c.what)
+		in := with(share(sum.total(true)), "the right verdict in covered places"+c.what)
 		in.Note = sum.byKind()
 		rows = append(rows, in.atLeast(c.must), with(share(sum.total(false)), "shots elsewhere"+c.what).reported(),
-			with(share(sum.wrong, sum.all), "of all: the wrong party"+c.what).atMost(0))
+			with(share(sum.wrong, sum.all), "the wrong party, in any place"+c.what).atMost(0))
 	}
 	return rows, nil
 }

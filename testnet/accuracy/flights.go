@@ -216,11 +216,11 @@ func traffic(ctx context.Context, r *run) (rows []Row, err error) {
 		all.add(c)
 	}
 	return append(rows,
-		with(share(all.withOrigin, all.origins), "their passages with the right came_from").atLeast(95),
-		with(share(all.wrongOrigins, all.origins), "with the wrong one").atMost(0),
+		with(share(all.withOrigin, all.origins), "drone passages with the right origin (came_from)").atLeast(95),
+		with(share(all.wrongOrigins, all.origins), "drone passages with the wrong origin").atMost(0),
 		with(share(all.extra, all.origins), "with a second incident").atMost(0),
 		counted(all.strikes, "strikes within 3 km that get their passage's party").atLeast(80),
-		with(share(all.wrong, all.origins), "wrong verdicts, of passages").atMost(0),
+		with(share(all.wrong, all.origins), "passages with a wrong verdict").atMost(0),
 	), nil
 }
 
@@ -238,7 +238,7 @@ func munitions(ctx context.Context, r *run) (rows []Row, err error) {
 		rows = append(rows, counted(c.passages, fmt.Sprintf("%ss named rightly", kind)).atLeast(95),
 			counted(c.strikes, "their strikes within 3 km").reported(),
 			with(share(c.extra, c.origins), "with a second incident").atMost(0),
-			with(share(c.wrong, c.origins), "wrong verdicts, of passages").atMost(0))
+			with(share(c.wrong, c.origins), "passages with a wrong verdict").atMost(0))
 	}
 	return rows, nil
 }

@@ -136,7 +136,7 @@ func pretenders(ctx context.Context, r *run) (rows []Row, err error) {
 		{"4 to 12 nations who choose where they stand", 4, 12, 0, r.Scenes},
 		{"13 to 35 nations who choose where they stand", 13, 35, 0, r.Scenes},
 		{
-			"4 to 35 nations who choose that, with up to six sensors each where others have two", 4, 35, 4,
+			"4 to 35 nations who choose where they stand, with up to six sensors each where others have two", 4, 35, 4,
 			max(1, r.Scenes/5),
 		},
 	} {
@@ -175,5 +175,5 @@ func (r *run) believed(ctx context.Context, who string, n int, play func(i int) 
 	if len(scenes) > 0 {
 		w.Note += fmt.Sprintf("; wrong in scenes %v", scenes[:min(20, len(scenes))])
 	}
-	return []Row{w.atMost(0), with(share(right, n), "of these the right party is named").reported()}, nil
+	return []Row{w.atMost(0), with(share(right, n), "the right party is named").reported()}, nil
 }

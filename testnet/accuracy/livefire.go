@@ -84,8 +84,8 @@ func liveFire(ctx context.Context, r *run) ([]Row, error) {
 		}
 		rms.Note = fmt.Sprintf("%d of %d shots found; published %.2f m from labelled pulses, plain least squares has %.2f m from them",
 			f.found, f.shots, fp.published, math.Sqrt(mean(f.labelled).Value))
-		held := with(share(f.held, len(f.sq)), fp.name+": 95 % regions that hold the surveyed shooter")
-		held.Note = fmt.Sprintf("%d of %d when the survey's own error, about %g m, is counted in", f.heldLoosely,
+		held := with(share(f.held, len(f.sq)), fp.name+": 95 % regions that contain the surveyed position")
+		held.Note = fmt.Sprintf("%d of %d when the survey's own error, about %g m, is included", f.heldLoosely,
 			len(f.sq), surveyError)
 		rows = append(rows, rms.atMost(fp.published+1.5), held.reported(),
 			with(share(f.sixIn, f.six), fp.name+": within 15 m with 6 random sensors of those that heard").reported())
@@ -93,7 +93,7 @@ func liveFire(ctx context.Context, r *run) ([]Row, error) {
 		all.six, all.sixIn, all.fewer = all.six+f.six, all.sixIn+f.sixIn, all.fewer+f.fewer
 	}
 	s := with(share(all.found, all.shots), "all five: shots found, within 25 m")
-	s.Note = fmt.Sprintf("%d events that are not a shot", all.spurious)
+	s.Note = fmt.Sprintf("false events: %d", all.spurious)
 	six := with(share(all.sixIn, all.six), "all five: within 15 m with 6 random sensors")
 	six.Note = fmt.Sprintf("%d draws for each shot; published 96.3 %%, from labelled pulses; not found counts as outside; %d shots were heard by fewer than 6", draws, all.fewer)
 	return append(rows, s.atLeast(99), six.atLeast(97)), nil

@@ -51,12 +51,12 @@ func efficiency(ctx context.Context, r *run) ([]Row, error) {
 	in := mean(ratio)
 	return []Row{
 		Row{
-			What: "RMS error over the Cramer-Rao bound with nuisances, 14 sensors of 6 nations", Value: v,
+			What: "RMS error divided by the Cramer-Rao bound, 14 sensors of 6 nations", Value: v,
 			Low: v * math.Sqrt(in.Low/in.Value), High: v * math.Sqrt(in.High/in.Value), N: len(ratio),
 			Note: "noise as the solver assumes it",
 		}.atMost(1.10),
-		with(mean(nees), "NEES with that noise (2 is honest, less is too careful)").reported(),
-		with(share(lost, total), "shots that made no event").reported(),
+		with(mean(nees), "mean NEES with that noise (2 is calibrated)").reported(),
+		with(share(lost, total), "shots that were not found").reported(),
 	}, nil
 }
 
@@ -128,16 +128,16 @@ func honesty(ctx context.Context, r *run) ([]Row, error) {
 		g.add(n, n.judge.Associate(n.ev))
 	}
 	total := len(g.nees)
-	held := with(share(g.in, total), "95 % regions that hold the truth")
-	held.Note = fmt.Sprintf("%d more events were made up of several shots' arrivals, and hold no truth", g.madeUp)
+	held := with(share(g.in, total), "95 % regions that contain the true position")
+	held.Note = fmt.Sprintf("%d more events mix the arrivals of several shots, and have no true position", g.madeUp)
 	out := with(share(g.far-g.farIn, total), "events placed over 1 km off, and outside their region")
 	out.Note = fmt.Sprintf("%d were placed over 1 km off, %d of them within their region", g.far, g.farIn)
 	return []Row{
-		with(mean(g.nees), "NEES, other physics than the solver's").within(1.9, 2.15),
+		with(mean(g.nees), "mean normalized squared error, NEES (2 is calibrated)").within(1.9, 2.15),
 		held.within(94, 96),
 		out.atMost(0.5),
 		Row{
-			What: "median of the NEES (1.39 is honest: a few large ones make the mean)", Value: median(g.nees), N: total,
+			What: "median NEES (1.39 is calibrated)", Value: median(g.nees), N: total,
 		}.reported(),
 	}, nil
 }

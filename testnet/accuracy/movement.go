@@ -23,7 +23,7 @@ func movers(ctx context.Context, r *run) ([]Row, error) {
 	for i, c := range []struct {
 		what  string
 		liars int
-	}{{"", 0}, {", two nations of seven tell of the other side", 2}} {
+	}{{"", 0}, {", with two liars who report the other side", 2}} {
 		var breaches, wrong, all, read, readRight int
 		became := map[feed.Result]int{} // of what were breaches
 		for k := range nights {
@@ -52,15 +52,15 @@ func movers(ctx context.Context, r *run) ([]Row, error) {
 			wrong += table.Count[feed.ResultWrong] + table.Count[feed.ResultTwice]
 		}
 		right := with(share(became[feed.ResultRight], all),
-			"of those that were breaches, the right party is named"+c.what)
+			"true breaches with the right verdict"+c.what)
 		right.Note = fmt.Sprintf("%d right, %d by the wrong party, %d NO_BREACH, %d INCONCLUSIVE, %d no event",
 			became[feed.ResultRight],
 			became[feed.ResultWrong], became[feed.ResultDenied], became[feed.ResultUndecided],
 			became[feed.ResultMissed]+became[feed.ResultUnseen])
 		rows = append(rows,
-			with(share(wrong, breaches), "crossings, flights and tanks: breaches found that were none, or twice"+
+			with(share(wrong, breaches), "crossings, flights and tanks: false or duplicate breaches"+
 				c.what).atMost(0), right.reported(),
-			with(share(readRight, read), "the same of those whose markings four honest nations could read"+
+			with(share(readRight, read), "the right verdict, where four honest nations could read the markings"+
 				c.what).reported())
 	}
 	return rows, nil

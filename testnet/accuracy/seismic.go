@@ -125,13 +125,13 @@ func seismic(ctx context.Context, r *run) ([]Row, error) {
 		}
 	}
 	located := with(share(found, total),
-		"explosions at 10 to 200 km that 6 to 12 seismic stations alone place, other physics").reported()
-	located.Note = fmt.Sprintf("%d more events were made up; median error %.1f km, median NEES %.2f (1.39 is honest)",
+		"explosions at 10 to 200 km that 6 to 12 seismic stations locate without other sensors").reported()
+	located.Note = fmt.Sprintf("false events: %d; median error %.1f km, median NEES %.2f (1.39 is calibrated)",
 		more, median(off), median(nees))
 	known, err := knownBlast(ctx, r)
 	return append([]Row{
 		located,
-		with(share(in, found), "their 95 % regions that hold the truth").atLeast(90),
-		with(share(decided, total), "of them judged a breach, or none: shaking tells no gun").atMost(0),
+		with(share(in, found), "their 95 % regions that contain the true position").atLeast(90),
+		with(share(decided, total), "findings that rest on seismic data alone").atMost(0),
 	}, known...), err
 }

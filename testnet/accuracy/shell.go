@@ -169,8 +169,8 @@ func firingTable(ctx context.Context, r *run) ([]Row, error) {
 			}
 		}
 	}
-	held := with(share(in, found), "its guns within 2 sigma of where four radars' tracks lead back to, other physics")
-	held.Note = fmt.Sprintf("%d more shots made no event; median error %.0f m, NEES %.2f", lost, median(off),
+	held := with(share(in, found), "guns within 2 sigma of the origin of four radars' tracks")
+	held.Note = fmt.Sprintf("%d more shots were not found; median error %.0f m, NEES %.2f", lost, median(off),
 		mean(nees).Value)
 	return []Row{
 		Row{

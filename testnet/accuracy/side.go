@@ -78,18 +78,18 @@ func control(ctx context.Context, r *run) ([]Row, error) {
 		}
 	}
 	e := Row{
-		What:  "expected calibration error of the side, 15 bins of equal mass, other physics",
+		What:  "expected calibration error of the side (15 bins of equal mass)",
 		Value: calibrationError(all), N: len(all),
 	}
-	e.Note = fmt.Sprintf("%d more events were made up, or name no side", events-len(all))
-	blamed := with(share(falsely, of[treaty.Breach]), "breaches that name the wrong party, or are none")
+	e.Note = fmt.Sprintf("%d more events are false, or name no side", events-len(all))
+	blamed := with(share(falsely, of[treaty.Breach]), "wrong BREACH verdicts")
 	blamed.Note = fmt.Sprintf("of %d events %d name the right party, %d a wrong one, %d are INCONCLUSIVE, %d NO_BREACH",
 		events, of[treaty.Breach]-falsely, falsely, of[treaty.Inconclusive], of[treaty.NoBreach])
-	weapons := with(share(rightly, named), "weapons that are named, which takes 80 %: of those rightly")
-	weapons.Note = fmt.Sprintf("%d events get no weapon's name", events-named)
+	weapons := with(share(rightly, named), "right weapon, where one is named (at 80 % probability)")
+	weapons.Note = fmt.Sprintf("%d events name no weapon", events-named)
 	return []Row{
 		e.atMost(0.01),
-		with(share(wrong, sure), "confidently wrong about the side (p > 0.95), of the confident").atMost(0.5),
+		with(share(wrong, sure), "wrong side, although 95 % sure").atMost(0.5),
 		blamed.atMost(0),
 		weapons.atLeast(80),
 	}, nil

@@ -26,14 +26,14 @@ func smallArms(ctx context.Context, r *run) ([]Row, error) {
 		lie  func(*night, *feed.Scenario) error
 	}{
 		{"", func(*night, *feed.Scenario) error { return nil }},
-		{", two nations of seven tell of the other side", func(n *night, s *feed.Scenario) error {
+		{", with two liars who report the other side", func(n *night, s *feed.Scenario) error {
 			return n.mislead(s.OtherSide(), 2)
 		}},
-		{", two nations of seven tell of rounds between the rounds", func(n *night, s *feed.Scenario) error {
+		{", with two liars who report extra rounds", func(n *night, s *feed.Scenario) error {
 			return n.mislead(moreRounds(s), 2)
 		}},
 		{
-			", two nations of seven tell of the place over the line that fits best",
+			", with two liars who report the best-fitting place across the line",
 			func(n *night, s *feed.Scenario) error {
 				return n.overLine(s, 2)
 			},
@@ -66,7 +66,7 @@ func smallArms(ctx context.Context, r *run) ([]Row, error) {
 			}
 		}
 		rows = append(rows,
-			with(share(right, all), "rifles' rounds that four nations heard: the right verdict"+c.what).reported(),
+			with(share(right, all), "right verdicts on rifle rounds that four nations heard"+c.what).reported(),
 			with(share(wrong, all), "the same: the wrong party, or a round that nobody fired"+c.what).atMost(0))
 	}
 	return rows, nil

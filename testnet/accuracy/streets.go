@@ -50,7 +50,7 @@ func streets(ctx context.Context, r *run) ([]Row, error) {
 			}
 		}
 	}
-	all := with(share(near, shots), "shots among made-up houses that six sensors place within 15 m")
+	all := with(share(near, shots), "shots that six sensors among simulated houses locate within 15 m")
 	all.Note = fmt.Sprintf("%d events are elsewhere", other)
 	return []Row{all.atLeast(96)}, nil
 }

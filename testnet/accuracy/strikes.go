@@ -193,9 +193,9 @@ func borderStrikes(ctx context.Context, r *run) ([]Row, error) {
 		}
 	}
 	sided := with(share(right, placed),
-		"fields of craters with a firing position on the line of fire: the side that the investigators found")
-	sided.Note = fmt.Sprintf("%d right, %d wrong, %d undecided; of %d fields %d have a direction, %d of these such a position",
-		right, wrong, placed-right-wrong, n, fields, placed)
+		"real crater fields: the same side as the investigators found")
+	sided.Note = fmt.Sprintf("%d right, %d wrong, %d undecided; of %d fields %d have a direction, "+
+		"and %d of these a firing position on it", right, wrong, placed-right-wrong, n, fields, placed)
 	return []Row{sided.atLeast(90), with(share(wrong, placed), "the other side").atMost(0)}, nil
 }
 
@@ -249,7 +249,7 @@ func infrasound(_ context.Context, r *run) ([]Row, error) {
 	if mahalanobis(e, east, north) < chi2at95 {
 		in = 1
 	}
-	held := with(share(in, 1), "the 95 % region holds the truth (one explosion, five arrays)")
+	held := with(share(in, 1), "the 95 % region contains the true position (one explosion, five arrays)")
 	held.Note = fmt.Sprintf("%.1f km off, %.1f sigma; %d arrays joined", math.Hypot(east, north)/1000,
 		math.Sqrt(mahalanobis(e, east, north)), len(e.Members))
 	return []Row{held.atLeast(100), Row{What: "size of that region", Value: area, N: 1, Unit: " km2"}.reported()}, nil

@@ -165,7 +165,7 @@ func cramerRao(context.Context, *run) ([]Row, error) {
 	ee, en, nn := ewgeoBound()
 	off := worst([]float64{ee/ewgeo[0] - 1, en/ewgeo[1] - 1, nn/ewgeo[2] - 1})
 	return []Row{Row{
-		What: "our Cramer-Rao bound against ewgeo's golden covariance: largest relative error", Value: off,
+		What: "Cramer-Rao bound against ewgeo's covariance: largest relative error", Value: off,
 		N: 3,
 	}.atMost(1e-5)}, nil
 }
@@ -193,7 +193,7 @@ func ellipsoid(context.Context, *run) ([]Row, error) {
 	return []Row{
 		Row{
 			What: "distances of 30 to 111 km against GeographicLib's: largest error", Value: worst(metres),
-			N: len(metres), Unit: " m", Note: "a place is kept to 1 cm",
+			N: len(metres), Unit: " m", Note: "positions are stored to 1 cm",
 		}.atMost(0.03),
 		Row{What: "their azimuths: largest error", Value: worst(turn), N: len(turn), Unit: " urad"}.atMost(1),
 	}, nil

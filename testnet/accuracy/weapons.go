@@ -31,7 +31,7 @@ func weapons(ctx context.Context, r *run) ([]Row, error) {
 	}{
 		{"", func(*rand.Rand, feed.Kind) float64 { return 0 }, 0},
 		{", with all charges", anyCharge, 0},
-		{", with all charges, two of seven nations tell of another weapon", anyCharge, 2},
+		{", with all charges and two nations that swap guns and mortars", anyCharge, 2},
 	} {
 		var t findings
 		for hour := range hours {
@@ -46,7 +46,7 @@ func weapons(ctx context.Context, r *run) ([]Row, error) {
 			r.progress(i*hours+hour, 3*hours)
 		}
 		reached := share(t.right, t.breaches)
-		reached.What = "breaches with heavy weapons heard by 8 sensors or more that name the weapon's clause" + c.what
+		reached.What = "breaches by heavy weapons, heard by 8 sensors, that name the weapon's clause" + c.what
 		general := t.breaches - t.right - t.wrong
 		reached.Note = fmt.Sprintf("%d name it, %d another one, %d the general clause", t.right, t.wrong, general)
 		if i == 0 {
@@ -54,11 +54,11 @@ func weapons(ctx context.Context, r *run) ([]Row, error) {
 		} else {
 			reached = reached.reported()
 		}
-		rightly := with(share(t.right, t.right+t.wrong), "of those that name a weapon's clause, the right one"+c.what)
+		rightly := with(share(t.right, t.right+t.wrong), "right clause, where one is named"+c.what)
 		ofAll := share(t.right, t.played)
-		ofAll.What = "of all that were played and heard so: found, with the right clause" + c.what
+		ofAll.What = "all breaches by heavy weapons: found, with the right clause" + c.what
 		ofAll.Note = fmt.Sprintf("%d are not found: %s", t.played-t.breaches, t.why)
-		blamed := with(share(t.blamed, t.breaches+t.blamed), "breaches that name the wrong party, or are none"+c.what)
+		blamed := with(share(t.blamed, t.breaches+t.blamed), "wrong BREACH verdicts"+c.what)
 		rows = append(rows, reached, rightly.atLeast(99), ofAll.reported(), blamed.atMost(0))
 	}
 	return rows, nil

@@ -36,15 +36,16 @@ var behaviours = []Behaviour{
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewAmnesiac(s), nil },
 	},
 	{
-		"censor", "as leader of the order leaves a nation out", "NATION",
+		"censor", "as Raft leader, omits a nation's records", "NATION",
 		func(s Self, k treaty.Nation) (node.Tamper, error) { return NewCensor(s, k), nil },
 	},
 	{
-		Cloner, "runs a second node from a copy of its folder, and asks nobody whether it may", "",
+		Cloner, "runs a second node from a copy of its folder, without the check for a second instance", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewUnheeding(s), nil },
 	},
 	{
-		"commit-liar", "as leader of the order tells one half that everything is ordered and the other that nothing is",
+		"commit-liar", "as Raft leader, tells half of the nations that everything is committed, " +
+			"and the others that nothing is",
 		"",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewCommitLiar(s), nil },
 	},
@@ -60,19 +61,19 @@ var behaviours = []Behaviour{
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewEquivocator(s), nil },
 	},
 	{
-		"false-acker", "acknowledges entries and snapshots that it did not take", "",
+		"false-acker", "acknowledges entries and snapshots that it did not store", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewFalseAcker(s), nil },
 	},
 	{
-		"favourer", "as leader of the order speaks to half of the nations only, and does not vote", "",
+		"favourer", "as Raft leader, talks to only half of the nations, and does not vote", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewFavourer(s), nil },
 	},
 	{
-		"flooder", "fills everything that has room, for a minute and a half after each start", "",
+		"flooder", "fills every queue and quota, for a minute and a half after each start", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewFlooder(s, 90*time.Second), nil },
 	},
 	{
-		"forker", "as leader of the order shows one half of the nations another order", "",
+		"forker", "as Raft leader, shows half of the nations a different log", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewForker(s) },
 	},
 	{
@@ -83,15 +84,15 @@ var behaviours = []Behaviour{
 		"head-forger", "does nothing: a leader signs no order", "", idle,
 	},
 	{
-		"idler", "as leader of the order sends heartbeats and no entries", "",
+		"idler", "as Raft leader, sends heartbeats and no entries", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewIdler(s), nil },
 	},
 	{
-		"mumbler", "as leader of the order never says that anything is ordered", "",
+		"mumbler", "as Raft leader, never advances the commit index", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewMumbler(s), nil },
 	},
 	{
-		"order-poisoner", "as leader of the order sends entries that are none", "",
+		"order-poisoner", "as Raft leader, sends malformed entries", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewPoison(s) },
 	},
 	{
@@ -107,7 +108,7 @@ var behaviours = []Behaviour{
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewPoisoner(s), nil },
 	},
 	{
-		"promise-breaker", "as leader of the order leaves a nation out, like a censor: there are no promises to break",
+		"promise-breaker", "as Raft leader, omits a nation's records, like a censor",
 		"NATION",
 		func(s Self, k treaty.Nation) (node.Tamper, error) { return NewCensor(s, k), nil },
 	},
@@ -115,7 +116,7 @@ var behaviours = []Behaviour{
 		"pusher", "does nothing: nobody stands for election", "", idle,
 	},
 	{
-		"replayer", "sends old frames again, and words that it signed under another accord", "",
+		"replayer", "replays old frames, and statements that it signed under another accord", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewReplayer(s) },
 	},
 	{
@@ -123,15 +124,15 @@ var behaviours = []Behaviour{
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewSilent(s), nil },
 	},
 	{
-		"slow-snapshot", "as leader of the order sends snapshots byte by byte", "",
+		"slow-snapshot", "as Raft leader, sends snapshots byte by byte", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewSnapshotBomber(s, true), nil },
 	},
 	{
-		"snapshot-bomber", "as leader of the order sends snapshots that are none", "",
+		"snapshot-bomber", "as Raft leader, sends malformed snapshots", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewSnapshotBomber(s, false), nil },
 	},
 	{
-		"talker", "buries what others say of an event's harm under more than a thousand remarks", "",
+		"talker", "buries other nations' harm reports under more than a thousand remarks", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return newTalker(s), nil },
 	},
 	{
@@ -139,11 +140,11 @@ var behaviours = []Behaviour{
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewTeaser(s), nil },
 	},
 	{
-		"term-bomber", "claims later terms in answers, and to lead in them", "",
+		"term-bomber", "claims later Raft terms in its responses, and claims to lead them", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewTermBomber(s), nil },
 	},
 	{
-		"usurper", "takes no entries, and gives orders when it does not lead", "",
+		"usurper", "refuses entries, and sends entries although it is not the leader", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewUsurper(s), nil },
 	},
 	{
@@ -154,7 +155,7 @@ var behaviours = []Behaviour{
 		func(s Self, k treaty.Nation) (node.Tamper, error) { return NewWithholder(s, k), nil },
 	},
 	{
-		"zombie", "as leader of the order sends heartbeats and orders nothing but its own", "",
+		"zombie", "as Raft leader, sends heartbeats and orders only its own records", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewCensor(s), nil },
 	},
 }

@@ -218,7 +218,7 @@ var damages = []struct {
 	{"the schema", put("ev", 0, "x"), []string{"evidence | schema"}, true},
 	{"own numbers", gone("el", 0), []string{"evidence | own record numbers"}, true},
 	{"votes", put("v/state", 0, "x"), []string{"votes | state"}, true},
-	{"no votes", gone("v/state", 0), []string{"votes | state | what this node has voted is gone"}, true},
+	{"no votes", gone("v/state", 0), []string{"votes | state | this node's vote state is missing"}, true},
 	{"a cosignature", flip("v/cosigned", 0), []string{"votes | cosigned"}, true},
 	{"the observers' index", put("oc", 0, "x"), []string{"observers' index | everything"}, false},
 	{"a key of nobody", func(t testing.TB, mem *vfs.MemFS) {

@@ -65,7 +65,7 @@ func successorWithdraws(t *testing.T, seed uint64, rules uint32) {
 		d.end(old)
 		d.awaitComputers()
 		next.Ready()
-		withdraw(0, http.StatusBadRequest, "not a verdict that is FINAL here")
+		withdraw(0, http.StatusBadRequest, "not a FINAL verdict on this node")
 		remark.Withdraws = verdicts[0].Verdict
 		remark.Earlier = &treaty.EarlierAccord{Digest: old.Net.Digest, Epoch: old.Net.Accord.Epoch}
 		var stop func()

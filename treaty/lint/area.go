@@ -17,7 +17,7 @@ func (l *linter) lines() {
 		spans = append(spans, span{a.From, a.Until})
 		where := fmt.Sprintf("line %d", i+1)
 		if x, y, ok := selfCrossing(a.Vertices, false); ok {
-			l.add(Error, "line-crosses-itself", where, "redraw it: which side is whose cannot be told inside a loop",
+			l.add(Error, "line-crosses-itself", where, "redraw it: inside a loop the sides are undefined",
 				"its stretch after vertex %d crosses the one after vertex %d, near %s", x+1, y+1, place(a.Vertices[y]))
 		}
 		if l.shape(where, a.Vertices) {
@@ -67,8 +67,8 @@ func (l *linter) areas() {
 	}
 	if wrong > 1 && right == 0 {
 		l.add(Warning, "line-reversed", "lines",
-			"turn the order of the line's vertices around, or exchange the parties",
-			"all %d zones lie on the other side than the party that they bind", wrong)
+			"reverse the order of the line's vertices, or exchange the parties",
+			"all %d zones lie on the side opposite the party that they bind", wrong)
 	}
 }
 
@@ -90,7 +90,8 @@ func (l *linter) side(z *treaty.Zone, where string) (own bool) {
 	}
 	switch {
 	case !together:
-		l.add(Warning, "zone-gap", where, "change its dates, or those of the lines", "no line is in force while it is")
+		l.add(Warning, "zone-gap", where, "change its dates, or those of the lines", "no line is in "+
+			"force during its period")
 	case near > reachM && other <= reachM:
 		l.add(Warning, "out-of-reach", where, "check its coordinates and the line's: GeoJSON has longitude first",
 			"it lies %.0f km from the line, and %.0f km with latitude and longitude exchanged in one of the two",

@@ -236,7 +236,7 @@ func moved(before, after *treaty.Line, parties []treaty.PartyInfo) []string {
 		return out
 	}
 	if turnedAround(before.Vertices, after.Vertices) {
-		out = append(out, "its direction is turned around, so that each party holds what was the other's")
+		out = append(out, "its direction is reversed, so that each party holds what was the other's")
 	}
 	all, off := 0.0, 0.0
 	var far [2]float64 // into the ground on the left of the old line, and on its right

@@ -86,7 +86,7 @@ func TestChangesInWords(t *testing.T) {
 		"line turned": {func(a *treaty.Accord) {
 			v := a.Lines[0].Vertices
 			v[0], v[1] = v[1], v[0]
-		}, "line: its direction is turned around, so that each party holds what was the other's / redrawn, nowhere by more than 50 m"},
+		}, "line: its direction is reversed, so that each party holds what was the other's / redrawn, nowhere by more than 50 m"},
 		"a line later": {func(a *treaty.Accord) {
 			next := a.Lines[0]
 			next.From = a.Founded + 1e18

@@ -79,7 +79,7 @@ func (l *linter) clause(c *treaty.Clause) {
 		return slices.ContainsFunc(concluded(c.Act), w.class.Covers)
 	}) {
 		l.add(Warning, "not-concluded", where, "also name a class that sensors can recognize",
-			"no sensor fusion of this version concludes any of its classes")
+			"no sensor fusion of this version can identify any of its classes")
 	}
 }
 

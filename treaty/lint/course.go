@@ -133,7 +133,7 @@ func (l *linter) sides(where string, vs []treaty.Position) {
 	name := l.a.Parties[0].Name
 	switch off := turned(left, first); {
 	case off > 120:
-		l.add(Warning, "line-reversed", where, "turn the order of its vertices around, or exchange the parties",
+		l.add(Warning, "line-reversed", where, "reverse the order of its vertices, or exchange the parties",
 			"going along it, %s holds the left, and that is its %s", name, winds[int(math.Round(left/45))%8])
 	case off > 60:
 		l.add(Warning, "latitude-first", where, "check the coordinates: GeoJSON has longitude first",

@@ -143,13 +143,13 @@ func (l *linter) unused() {
 	}
 	for _, z := range l.a.Zones {
 		if !zones[z.ID] && z.Kind != treaty.ZoneBuffer && len(z.Watchers) == 0 {
-			l.add(Warning, "zone-unused", "zone "+z.ID, "name it in a clause, or take it out",
+			l.add(Warning, "zone-unused", "zone "+z.ID, "name it in a clause, or remove it",
 				"no clause names this zone: it forbids and allows nothing")
 		}
 	}
 	for _, w := range l.a.Weapons {
 		if !kinds[w.ID] {
-			l.add(Warning, "weapon-unused", "weapon "+w.ID, "name it in a clause, or take it out",
+			l.add(Warning, "weapon-unused", "weapon "+w.ID, "name it in a clause, or remove it",
 				"no clause names this weapon: it is not forbidden")
 		}
 	}

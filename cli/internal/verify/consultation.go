@@ -51,9 +51,8 @@ func verifyConsultation(c *ucli.Context) error {
 	digest := treaty.HashOf(d.Policy)
 	matches := given == document.OnlyLetters(digest.Fingerprint()) || given == document.OnlyLetters(digest.Spoken())
 	if given != "" && !matches {
-		err = fmt.Errorf("the policy's fingerprint is not the one given: somebody has put another policy here. "+
-			"This one is\n%s",
-			digest.Fingerprint())
+		err = fmt.Errorf("the policy's fingerprint is not the one given: the policy was replaced. "+
+			"Its fingerprint is\n%s", digest.Fingerprint())
 	}
 	var done *casefolder.Result
 	if err == nil {
@@ -68,7 +67,8 @@ func verifyConsultation(c *ucli.Context) error {
 	term.Printf(c, "%s: ", term.NewDisplay(c.App.Writer).Paint(term.Good, "VERIFIED"))
 	ShowConsultation(c, done)
 	if given == "" && policy == nil {
-		term.Note(c, "That holds if the policy is the network's: anybody can write one. Compare its fingerprint with somebody you trust,\n"+
+		term.Note(c, "This result is valid only if the policy is the network's: anybody can write one. "+
+			"Compare its fingerprint with somebody you trust,\n"+
 			"or give the founding document: --policy founding.cbor\n")
 	}
 	return nil

@@ -90,9 +90,9 @@ func ShowCoverage(c *ucli.Context, v *offline.Covered) {
 		rows = append(rows, []string{"any fire", "too dense to judge", strings.Join(runs(v.DenseHours), "; ")})
 	}
 	term.Columns(c.App.Writer, rows)
-	term.Printf(c, "\nIn so many hours fire from there would have been found: of 100 single shots %d at least,\n"+
-		"and %d with liars near, as made-up nights show.\n"+
-		"That none was found is not proof that there was none.\n", cover.FoundHonest, cover.FoundLiars)
+	term.Printf(c, "\nIn these hours, fire from there would probably have been found: in simulations,\n"+
+		"at least %d of 100 single shots are, and %d with lying nations nearby.\n"+
+		"The absence of a verdict does not prove that nobody fired.\n", cover.FoundHonest, cover.FoundLiars)
 }
 
 // runs describes each run of pieces of the line that have the same number of hours, unless it is 0.

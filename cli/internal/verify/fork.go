@@ -39,7 +39,7 @@ func proveFork(c *ucli.Context, connect Connect) error {
 		return err
 	}
 	if (c.String("accord") == "") == (c.String("policy") == "") {
-		return term.Usagef("give --accord or --policy, one of them: whose signatures count")
+		return term.Usagef("give either --accord or --policy, to say whose signatures count")
 	}
 	if c.String("consistency") != "" && c.String("from") != "" {
 		return term.Usagef("give --consistency or --from, not both")
@@ -106,13 +106,14 @@ func fetchConsistency(c *ucli.Context, connect Connect, sizes [2]uint64) ([]byte
 }
 
 func showFork(c *ucli.Context, f *treaty.Fork) error {
-	answer, reason := "NO FORK", "both checkpoints are of one ledger"
+	answer, reason := "NO FORK", "both checkpoints belong to the same ledger"
 	switch {
 	case f.Conflict:
-		answer, reason = "FORK PROVEN", "no ledger has both; each nation below signed both"
+		answer, reason = "FORK PROVEN", "the checkpoints conflict; each nation below signed both"
 	case !f.Consistent:
 		answer = "NOT PROVEN"
-		reason = "the sizes differ, so both may be of one ledger: give --consistency, or truceline prove-fork --from"
+		reason = "the sizes differ, so both may belong to the same ledger: give --consistency, " +
+			"or truceline prove-fork --from"
 	}
 	both := []string{}
 	if f.Conflict {
@@ -143,7 +144,8 @@ func showFork(c *ucli.Context, f *treaty.Fork) error {
 	}
 	term.Columns(c.App.Writer, rows)
 	if f.Conflict && c.String("policy") != "" {
-		term.Note(c, "Whose keys these are is the policy's own word, and anybody can write one: accuse nobody before --accord with the founding document says the same.\n")
+		term.Note(c, "Only the policy says whose keys these are, and anybody can write a policy. "+
+			"Before you accuse a nation, confirm the result with --accord and the founding document.\n")
 	}
 	return nil
 }

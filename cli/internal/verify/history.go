@@ -15,7 +15,7 @@ func StepStatus(i int, s offline.Step) string {
 	case s.Confirmed:
 		return "confirmed"
 	}
-	return "UNCONFIRMED by the ledger before it; its governments name it"
+	return "UNCONFIRMED by the predecessor's ledger; only its governments name it"
 }
 
 // describeHistory lists the accords from the trusted one to the last.

@@ -134,7 +134,7 @@ func ReadLedger(c *ucli.Context, connect Connect, out string) error {
 func TrustedAccord(c *ucli.Context, founding func() ([]byte, error)) (*treaty.Network, []byte, error) {
 	file, typed := c.String("policy"), document.OnlyLetters(c.String("fingerprint"))
 	if (file == "") == (typed == "") {
-		return nil, nil, term.Usagef("give --policy FILE or --fingerprint GROUPS, one of them: which accord it is about")
+		return nil, nil, term.Usagef("give either --policy FILE or --fingerprint GROUPS, to identify the accord")
 	}
 	var policy []byte
 	if file != "" {
@@ -160,12 +160,12 @@ func TrustedAccord(c *ucli.Context, founding func() ([]byte, error)) (*treaty.Ne
 		return nil, nil, fmt.Errorf("NOT VERIFIED: the node's founding document: %w", err)
 	}
 	if policy != nil && !bytes.Equal(net.Policy(), policy) {
-		return nil, nil, fmt.Errorf("NOT VERIFIED: the node is of accord %s, and %s is the policy of another",
-			net.Digest.Short(), file)
+		return nil, nil, fmt.Errorf("NOT VERIFIED: the node belongs to accord %s, "+
+			"but %s is the policy of another accord", net.Digest.Short(), file)
 	}
 	if policy == nil && typed != net.Digest.String() && typed != document.OnlyLetters(net.Digest.Spoken()) {
-		return nil, nil, fmt.Errorf("NOT VERIFIED: the node is of another accord than the fingerprint's: "+
-			"its own begins %.4s %.4s", net.Digest, net.Digest.String()[4:])
+		return nil, nil, fmt.Errorf("NOT VERIFIED: the node belongs to another accord, "+
+			"whose fingerprint begins %.4s %.4s", net.Digest, net.Digest.String()[4:])
 	}
 	return net, b, nil
 }

@@ -73,7 +73,7 @@ func verifyVerdict(c *ucli.Context) error {
 	}
 	founded := trusted != nil
 	if len(links) > 0 && !founded {
-		return term.Usagef("links lead on from an accord: give its founding document in place of the policy")
+		return term.Usagef("links start from an accord: give its founding document instead of the policy")
 	}
 	given := parts
 	if parts, err = offline.Sort(parts); err != nil {
@@ -152,11 +152,11 @@ func showVerdict(c *ucli.Context, v *offline.Verified, history *offline.History)
 	}
 	term.Columns(c.App.Writer, rows)
 	if v.Founded {
-		term.Note(c, "Compare the accord with somebody you trust: anybody can found a network.\n")
+		term.Note(c, "Compare the accord's fingerprint with somebody you trust: anybody can found a network.\n")
 	} else {
 		term.Note(c, "This result is valid only if the policy is the network's. Anybody can write one, "+
-			"also one that names the true accord beside other keys.\n"+
-			"Give the founding document in its place, and compare the accord with somebody you trust.\n")
+			"even one that names the true accord with other keys.\n"+
+			"Give the founding document instead, and compare its fingerprint with somebody you trust.\n")
 	}
 }
 

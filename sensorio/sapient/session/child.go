@@ -95,7 +95,7 @@ func (c *Child) Receive(l Link, b []byte, now treaty.Time) []Output {
 		out := Output{
 			Keep: &Keep{Link: l, Peer: c.peer, MediaType: sapient.MediaType, Bytes: b}, Event: EventMalformed,
 			Send: []Letter{refusal(c.cfg.Self, "", l, now, b, words(err)...)},
-			Note: "the middleware sent what cannot be read: " + strings.Join(words(err), "; "),
+			Note: "the middleware sent an unreadable message: " + strings.Join(words(err), "; "),
 		}
 		if c.errs++; c.errs >= MaxErrors {
 			out.Close = l
@@ -217,7 +217,7 @@ func (c *Child) Tick(now treaty.Time) (outs []Output) {
 	switch {
 	case c.phase == registering && now.Sub(c.since) > Patience:
 		c.phase = listening
-		outs = append(outs, Output{Note: "the middleware has not answered our registration: we listen all the same"})
+		outs = append(outs, Output{Note: "the middleware has not answered our registration: listening anyway"})
 	case c.phase == admitted && now.Sub(c.since) >= c.cfg.Interval:
 		outs = append(outs, c.status(now, false, false))
 	}

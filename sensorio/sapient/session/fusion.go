@@ -233,7 +233,7 @@ func rejected(t *sapient.Task) *sapient.TaskAck {
 func (f *Fusion) malformed(l Link, d *linkState, to string, b []byte, err error, now treaty.Time) Output {
 	out := f.tally(l, d)
 	out.Send, out.Event = []Letter{refusal(f.cfg.Self, to, l, now, b, words(err)...)}, EventMalformed
-	out.Note = fmt.Sprintf("peer %s sent what cannot be read", d.peer)
+	out.Note = fmt.Sprintf("peer %s sent an unreadable message", d.peer)
 	if d.used {
 		out.Keep = &Keep{Link: l, Peer: d.peer, MediaType: sapient.MediaType, Bytes: b}
 	}
