@@ -120,13 +120,11 @@ func (h *history) finalize() {
 // startupCost is a node's work in its first 10 s, and the memory that it frees when it then stops.
 type startupCost struct {
 	allocations uint64
-	heap        int64
 	processor   time.Duration
 }
 
 func (c startupCost) String() string {
-	return fmt.Sprintf("%d allocations, %d kB of heap, %s of processor time", c.allocations, c.heap/1000,
-		c.processor.Round(time.Millisecond))
+	return fmt.Sprintf("%d allocations, %s of processor time", c.allocations, c.processor.Round(time.Millisecond))
 }
 
 func processorTime() time.Duration {
@@ -200,7 +198,7 @@ func restartCost(t *testing.T, old, recent int) (cost startupCost) {
 			t.Errorf("the node lists %d of %d verdicts", got, old+recent)
 		}
 		w.Stop(0)
-		cost.allocations, cost.heap = running.Mallocs-before.Mallocs, int64(running.HeapAlloc-memoryStats().HeapAlloc)
+		cost.allocations = running.Mallocs - before.Mallocs
 	})
 	return cost
 }
