@@ -12,6 +12,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 )
 
@@ -213,6 +214,7 @@ func floods() map[string][]Incident {
 
 // TestFloods catches work that grows with the square of the verdicts: that would not end within the time a test has.
 func TestFloods(t *testing.T) {
+	fullset.InCI(t)
 	if testing.Short() {
 		t.Skip("three times 100,000 verdicts")
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"truceline/cli/offline"
+	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -14,6 +15,7 @@ import (
 // Would catch any byte of the three files that is not looked at: a file could be changed on its way and still be
 // believed. Only the accord's name in the policy's first line, which is for people, is bound to nothing.
 func TestVerifyEveryByte(t *testing.T) {
+	fullset.InCI(t)
 	p := treatytest.NewProven(4)
 	files := [][]byte{p.Entry, p.Proof(0), p.Policy}
 	names := []string{"entry", "proof", "policy"}

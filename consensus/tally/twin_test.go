@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"truceline/consensus/tally"
+	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -350,6 +351,7 @@ func (w *twin) clause(agree []*treaty.Assessment) string {
 
 // The fast rules (sorted medians, bit sets, votes on ancestors, the queue of deadlines) must say what the slow ones do.
 func TestTwin(t *testing.T) {
+	fullset.InCI(t)
 	seed := rand.Uint64()
 	if v, err := strconv.ParseUint(os.Getenv("TRUCELINE_SEED"), 10, 64); err == nil {
 		seed = v

@@ -130,7 +130,7 @@ var only = []struct {
 	{"truceline/attribution/worldtest", nil, "it is made up"},
 	{"truceline/testnet/trucetest", nil, "it belongs to a test"},
 	{"truceline/internal/recordings", nil, "only tests read the recordings"},
-	{"truceline/internal/fullset", nil, "it says which tests to leave out"},
+	{"truceline/internal/fullset", []string{"internal/browsertest"}, "it says which tests to leave out"},
 	{"unsafe", nil, "no bytes from outside may meet it"},
 	{"math/rand", nil, "use math/rand/v2 with a seed from Config, or crypto/rand"},
 }

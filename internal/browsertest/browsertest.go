@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"truceline/internal/fullset"
 )
 
 // chromium is a running browser, which all tests share: to start it takes longer than most of them. It speaks the
@@ -87,9 +89,10 @@ type Browser struct {
 	context string
 }
 
-// Open returns a browser, or skips the test if the machine has none.
+// Open returns a browser, or skips the test if the machine has none. Pages take seconds to load, so only CI opens them.
 func Open(t *testing.T) *Browser {
 	t.Helper()
+	fullset.InCI(t)
 	c, err := sharedChromium()
 	if errors.Is(err, errNoChromium) {
 		t.Skip(err)

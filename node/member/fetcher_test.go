@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/node/peer"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -42,6 +43,7 @@ func (p provider) call(ctx context.Context, k treaty.Nation, m peer.Method, req 
 // A liar that hands full answers out as slowly as it may holds a node that catches up for one turn, and each other liar
 // for one more; links that are all slow are waited for. Catches a turn without an end, and patience that does not grow.
 func TestFetchIsNotHeldUp(t *testing.T) {
+	fullset.InCI(t)
 	fix := treatytest.New(4)
 	all := fix.Net.Nations()
 	const size = 2000 // 60 answers

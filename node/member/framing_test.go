@@ -382,6 +382,7 @@ func TestNobodyHonestIsFramed(t *testing.T) {
 // Would catch a framing test that sees nothing: nations that forget what they wrote down contradict themselves, in
 // votes and in records, and must be seen to.
 func TestFramingTestSees(t *testing.T) {
+	fullset.InCI(t)
 	votes, records := false, false
 	for seed := uint64(0); seed < 20 && !(votes && records); seed++ {
 		s := newStage(t, 4, seed, true)

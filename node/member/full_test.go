@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"truceline/consensus/raftnet"
+	"truceline/internal/fullset"
 	"truceline/treaty"
 )
 
@@ -30,6 +31,7 @@ func (c *cluster) again(change func(*Config)) {
 // are, the next leader must be able to order something, also after a power cut of everybody. Catches a bound on what
 // stands above the certified point: one liar could end the order for good in three seconds.
 func TestEntriesOfNothing(t *testing.T) {
+	fullset.InCI(t)
 	synctest.Test(t, func(t *testing.T) {
 		if testing.Short() {
 			t.Skip("60,000 entries")

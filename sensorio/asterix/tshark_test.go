@@ -17,6 +17,7 @@ import (
 	"strings"
 	"testing"
 
+	"truceline/internal/fullset"
 	"truceline/internal/recordings"
 )
 
@@ -256,6 +257,7 @@ func fields(items []item, to map[string]field) map[string]field {
 
 // Would catch a table that differs from Wireshark's, in what real radars and trackers sent.
 func TestTsharkRecordings(t *testing.T) {
+	fullset.InCI(t)
 	for _, name := range []string{"cat_034_048.pcap", "cat_062_065.pcap"} {
 		var payloads [][]byte
 		for _, d := range recording(t, name) {
@@ -267,6 +269,7 @@ func TestTsharkRecordings(t *testing.T) {
 
 // Would catch the same in every item that a recording does not have, and an encoder that only our decoder understands.
 func TestTsharkRandom(t *testing.T) {
+	fullset.InCI(t)
 	r := rand.New(rand.NewPCG(1, 2))
 	var payloads [][]byte
 	all := fields(categories()[62].items, map[string]field{})

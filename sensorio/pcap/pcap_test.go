@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"truceline/internal/fullset"
 	"truceline/internal/recordings"
 	"truceline/treaty"
 )
@@ -294,6 +295,7 @@ func TestRecording(t *testing.T) {
 
 // TestTshark compares with Wireshark's own reading of the same bytes.
 func TestTshark(t *testing.T) {
+	fullset.InCI(t)
 	tshark, err := exec.LookPath("tshark")
 	if err != nil {
 		t.Skip("no tshark here: install it to compare")

@@ -13,6 +13,7 @@ import (
 // A nation signs odd records of every type while a gun fires. Catches a record that stops finality, hides the breach,
 // or leaves a route without a decodable answer.
 func TestFuzzer(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	for rules := range uint32(treaty.NewestRules + 1) {
 		for _, consults := range []bool{false, true} {

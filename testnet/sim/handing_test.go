@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/node"
 	"truceline/treaty"
 )
@@ -12,6 +13,7 @@ import (
 // accord takes over. Catches a node that is silent for so long that the others go on without what it has sealed: the
 // shot is then inconclusive at first.
 func TestTurnsHideNoShot(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})

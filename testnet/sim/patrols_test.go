@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"truceline/attribution/ground"
+	"truceline/internal/fullset"
 	"truceline/node"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -16,6 +17,7 @@ import (
 // Patrols of four nations pass a howitzer in the withdrawal zone, minutes apart, and report it from their phones. One
 // report is sent late. Would catch reports that never become a breach, and a second breach for the same weapon.
 func TestPatrolsReportAHowitzer(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Nations: 4, Accord: func(a *treaty.Accord) { a.Policy.Rules = 2 }})

@@ -3,12 +3,14 @@ package sim
 import (
 	"testing"
 
+	"truceline/internal/fullset"
 	"truceline/node"
 	"truceline/treaty"
 )
 
 // Would catch nations that hide a breach by claiming microphones that do not exist.
 func TestPhantoms(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	against(t, Options{}, func(w *World, i int) node.Tamper { return w.play(i, "phantom") }, func(w *World) {
 		w.checkPhantoms(map[int]string{0: "phantom"})

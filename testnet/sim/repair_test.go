@@ -19,6 +19,7 @@ import (
 // that cannot start on an empty ledger with its own votes and numbers, and one whose sensors' batches, which only it
 // has, are gone.
 func TestLedgerRemovedBehindCompactedOrder(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, KeepEntries: 5})

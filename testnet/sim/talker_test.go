@@ -5,12 +5,14 @@ import (
 	"testing/synctest"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/node"
 	"truceline/treaty"
 )
 
 // Would catch a nation whose remarks erase the harm that others confirmed, or flood the ledger unreported.
 func TestTalker(t *testing.T) {
+	fullset.InCI(t)
 	synctest.Test(t, func(t *testing.T) {
 		talker := func(w *World, i int) node.Tamper { return w.play(i, "talker") }
 		w := New(t, Options{Hostile: map[int]func(*World, int) node.Tamper{3: talker}})

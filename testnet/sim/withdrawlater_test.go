@@ -22,6 +22,7 @@ import (
 // under rules 1 it could, so they must wait until it has stopped. Would catch a withdrawal that the successor does not
 // count, and readers of the old ledger for whom the breach still stands.
 func TestSuccessorWithdraws(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	for rules := range uint32(2) {
 		t.Run(fmt.Sprint("rules=", rules), func(t *testing.T) {

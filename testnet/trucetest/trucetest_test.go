@@ -71,6 +71,7 @@ func TestSettled(t *testing.T) {
 // The example of docs/TESTING.md speaks only HTTP, in real time. This catches a line, or an answer, that is no longer
 // as it has them, and a node that does not know why there is a verdict.
 func TestExample(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	python, err := exec.LookPath("python3")
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"truceline/consensus/tally/consult"
+	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -183,6 +184,7 @@ func (p *player) step(rng *rand.Rand, k int) {
 // Would catch a count that depends on anything but what governments said and when, a deadline that does not bind, an
 // answer that is lost, and a state that says other than the count.
 func TestRoundsAsSlowlyCounted(t *testing.T) {
+	fullset.InCI(t)
 	made := map[treaty.ConsultationEvent]int{}
 	for seed := range uint64(300) {
 		t.Run(fmt.Sprintf("seed %d", seed), func(t *testing.T) {
