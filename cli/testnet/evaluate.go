@@ -20,7 +20,8 @@ func EvaluateCommand() *ucli.Command {
 		Description: "Prints a table of figures, each with its sample size, " +
 			"a 95 % interval and its requirement (docs/ACCURACY.md), and exits\n" +
 			"with status 1 if a requirement is missed. With --scenes 200 it is quick, but the intervals are wide.\n" +
-			"\nThree groups take long, and are measured only when --only names them:\n  " + accuracy.Pretenders + "  22,000 scenes in which liars choose where they stand\n" +
+			"\nThree groups take long, and are measured only when --only names them:\n  " +
+			accuracy.Pretenders + "  22,000 scenes in which liars choose where they stand\n" +
 			"  " + accuracy.Flights + "     10,000 scenes with drones, missiles, birds and false flags\n" +
 			"  " + accuracy.Attacks + "     60,000 scenes in which the attacked side must not be accused",
 		Flags: []ucli.Flag{

@@ -90,8 +90,8 @@ func ShowCoverage(c *ucli.Context, v *offline.Covered) {
 		rows = append(rows, []string{"any fire", "too dense to judge", strings.Join(runs(v.DenseHours), "; ")})
 	}
 	term.Columns(c.App.Writer, rows)
-	term.Printf(c, "\nIn these hours, fire from there would probably have been found: in simulations,\n"+
-		"at least %d of 100 single shots are, and %d with lying nations nearby.\n"+
+	term.Printf(c, "\nIn these hours, fire from there would probably have been found. Simulations\n"+
+		"find at least %d of 100 single shots, and %d with lying nations nearby.\n"+
 		"The absence of a verdict does not prove that nobody fired.\n", cover.FoundHonest, cover.FoundLiars)
 }
 
