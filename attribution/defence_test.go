@@ -43,8 +43,8 @@ func plotted(w *worldtest.World, nations int, class treaty.EventClass, from, to 
 	}
 }
 
-// Would catch a defender found in breach, and a gunner excused by liars alone, by a drone of its own or a distant one,
-// or although its shell lands beyond the line. B fires at second 2000, 1.5 km behind the line; e is 2.
+// Would catch a defender found in breach, and a gunner excused by liars alone, by clutter or a distant drone, or
+// although its shell lands beyond the line. B fires at second 2000, 1.5 km behind the line; e is 2.
 func TestDefence(t *testing.T) {
 	const uav, person, missile = treaty.ClassUAV, treaty.ClassPerson, treaty.ClassMissile
 	gun := ground.Vec{0, -1500, 0}
@@ -70,12 +70,16 @@ func TestDefence(t *testing.T) {
 				w.Radar(n, ground.Vec{500 * float64(n), 4000, 0}, gun, 2000, 220, 1, 0, 10)
 			}
 		}, 0},
-		{"the drone took off beside the gun", lightMortar, func(w *worldtest.World) {
-			plotted(w, 7, uav, ground.Vec{200, -1500, 0}, ground.Vec{200, -900, 300}, 1940, 2000)
+		{"the drone was seen too briefly to tell it from clutter", lightMortar, func(w *worldtest.World) {
+			plotted(w, 7, uav, ground.Vec{0, -600, 200}, ground.Vec{0, -1000, 200}, 1984, 2000)
 		}, 0},
-		{"the drone stays beyond the line", lightMortar, func(w *worldtest.World) {
-			plotted(w, 7, uav, ground.Vec{-1000, 800, 200}, ground.Vec{1000, 800, 200}, 1900, 2000)
+		{"the drone was lost two minutes ago", lightMortar, func(w *worldtest.World) {
+			plotted(w, 3, uav, ground.Vec{0, 1500, 200}, ground.Vec{0, 500, 200}, 1840, 1880)
+		}, treaty.ReasonException},
+		{"the drone was lost four minutes ago", lightMortar, func(w *worldtest.World) {
+			plotted(w, 3, uav, ground.Vec{0, 1500, 200}, ground.Vec{0, 500, 200}, 1720, 1760)
 		}, 0},
+		{"a howitzer fires under the drone", worldtest.Howitzer, func(w *worldtest.World) { raid(w, 7, 0) }, 0},
 		{"the drone came over and has just left", lightMortar, func(w *worldtest.World) {
 			plotted(w, 3, uav, ground.Vec{-1200, 200, 200}, ground.Vec{-300, -100, 200}, 1940, 1970)
 			plotted(w, 3, uav, ground.Vec{-240, -100, 200}, ground.Vec{900, 400, 200}, 1972, 2012)

@@ -44,6 +44,7 @@ type Judge struct {
 	shots  *sound.Finder
 	movers *sight.Finder
 	judge  *judge.Judge
+	policy treaty.Policy
 }
 
 // New checks cfg and prepares the accord's geometry.
@@ -57,7 +58,7 @@ func New(cfg Config) (*Judge, error) {
 	a := cfg.Net.Accord.AroundChange()
 	rules, atlas := treaty.NewRules(a), ground.NewAtlas(a)
 	shots, movers := sound.New(a, sound.Params(cfg.Params)), sight.New(a, rules, atlas)
-	return &Judge{shots, movers, judge.New(a, rules, atlas, shots, movers)}, nil
+	return &Judge{shots, movers, judge.New(a, rules, atlas, shots, movers), a.Policy}, nil
 }
 
 // Associate finds the events in a window of evidence, by time. The order of ev does not matter.
@@ -96,4 +97,9 @@ func (j *Judge) admitted(ev []Evidence) []*event.Evidence {
 // the charges, and the way to them in words. Its places are read off the map here.
 func (j *Judge) Ask(at treaty.Position, did treaty.Conduct, docket *treaty.Docket) ([]treaty.Charge, []string) {
 	return j.judge.Ask(at, did, docket)
+}
+
+// Basis returns the basis of the verdict that would follow from an assessment.
+func (j *Judge) Basis(a *treaty.Assessment) treaty.Basis {
+	return j.policy.BasisOf(a.Finding, a.Flight)
 }

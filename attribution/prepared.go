@@ -3,6 +3,7 @@ package attribution
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"truceline/attribution/event"
 	"truceline/attribution/internal/flight"
@@ -74,25 +75,54 @@ func (p *Prepared) Assess(e Event, docket *treaty.Docket) treaty.Assessment {
 	return p.judge.judge.AssessIn(p.scene, e.below(), docket)
 }
 
-// Passages returns all passages in the evidence, including those that are not events: glimpses, and what may be birds.
-// A caller that searches window by window keeps them for AirWatch, and passes them on in the docket.
-func (p *Prepared) Passages() treaty.Passages { return slices.Clone(p.scene.Passages()) }
+// An assessment depends on the flights of Lookback before its event, on the sightings of SightingLookback before it,
+// and on the sounds of LandingWait after it.
+const Lookback, SightingLookback, LandingWait = event.Lookback, event.SightingLookback, event.LandingWait
 
-// AirWatch is how long before a passage the line must have been watched at most. StatusLife is how long a radar's status
-// holds.
-const AirWatch, StatusLife = event.AirWatch, event.StatusLife
+// Context is what a caller that searches window by window knows besides the prepared evidence.
+type Context struct {
+	// Events are all that Search found. If it is nil and they are needed, the evidence is searched again.
+	Events []Event
+	// Sightings are those of people and vehicles near the event (see OnGround), including older ones.
+	Sightings []Evidence
+	// SightingsMissing says that they do not reach back for SightingLookback.
+	SightingsMissing bool
+	// Omitted stand for the plots and sightings that exceeded their nation's quota: at least one of each such sensor for
+	// every 20 s. The judge assumes that they would have excused the event.
+	Omitted []Evidence
+}
 
-// WithHistory returns the evidence with earlier statuses and gaps of radars, which show whether the line was watched
-// before a passage.
-func (p *Prepared) WithHistory(statuses []Evidence) *Prepared {
-	history := make([]*event.Evidence, 0, len(statuses))
-	for i := range statuses {
-		if e := (*event.Evidence)(&statuses[i]); event.WatchesAir(e.Detection) {
-			history = append(history, e)
+// Examine is like Assess, with a context. It also reports whether the finding depends on evidence until LandingWait
+// after the event.
+func (p *Prepared) Examine(e Event, docket *treaty.Docket, c Context) (a treaty.Assessment, awaitsLanding bool) {
+	inner := judge.Context{
+		Sightings: p.judge.admitted(c.Sightings), SightingsMissing: c.SightingsMissing, Omitted: p.judge.admitted(c.Omitted),
+	}
+	if c.Events != nil {
+		inner.Events = []event.Event{}
+	}
+	for i := range c.Events {
+		if event.Within(c.Events[i].Time, e.Time, LandingWait) {
+			inner.Events = append(inner.Events, *c.Events[i].below())
 		}
 	}
-	return &Prepared{p.judge, p.scene.WithHistory(history)}
+	r := p.judge.judge.Examine(p.scene, e.below(), docket, &inner)
+	return r.Assessment, r.AwaitsLanding
 }
+
+// Passages returns the passages that are events.
+func (p *Prepared) Passages() treaty.Passages { return p.scene.Passages() }
+
+// Deprecated: no finding depends on how long the line was watched.
+const AirWatch, StatusLife = 30 * time.Minute, 15 * time.Minute
+
+// WithHistory returns p.
+//
+// Deprecated: no finding depends on earlier statuses of radars.
+func (p *Prepared) WithHistory([]Evidence) *Prepared { return p }
+
+// OnGround reports whether a detection is the sighting of a person or a vehicle.
+func OnGround(d *treaty.Detection) bool { return event.OnGround(d) }
 
 // Airborne reports whether a detection places something that may fly.
 func Airborne(d *treaty.Detection) bool { return event.Airborne(d) }

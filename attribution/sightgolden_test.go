@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is golden for scenes in which others than microphones have their say, or the only one.
-const goldenSights = "7f78dac118a3fcfd5a0e006328ebc168cf230f83f21e209dd4e7dbac67a2d42c"
+const goldenSights = "d29b72f3f39ba367b3cca94649d9513ee2c3a2b24bec25cdf1bdc55a619435e4"
 
 // integerSights is a shot as three radars, a camera and a crater tell of it, with errors from integers, made with this
 // package's own mathematics only.

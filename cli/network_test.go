@@ -80,7 +80,7 @@ func now(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Setenv(args[0], treaty.TimeOf(time.Now()).String())
 }
 
-// shots DIR NATION... writes what each nation's sensors heard of one mortar, 2 km north of the made-up line, at
+// shots DIR NATION... writes what each nation's sensors heard of one howitzer, 2 km north of the made-up line, at
 // 2020-01-01T01:00:00Z: straight rays through still air of 15 degrees.
 func shots(ts *testscript.TestScript, _ bool, args []string) {
 	dir, nations := ts.MkAbs(args[0]), args[1:]
@@ -104,7 +104,7 @@ func shots(ts *testscript.TestScript, _ bool, args []string) {
 			base := treaty.Detection{
 				Sensor: treaty.SensorID(fmt.Sprintf("acoustic:%d", i)), Modality: treaty.ModalityAcoustic,
 				Mode:       treaty.ModeSimulated,
-				TimeSource: treaty.TimeGNSS, Pose: pose, Class: treaty.ClassMortar, Confidence: 900_000,
+				TimeSource: treaty.TimeGNSS, Pose: pose, Class: treaty.ClassArtillery, Confidence: 900_000,
 				Trust: treaty.TrustChannel,
 				Raw:   treaty.HashOf(fmt.Append(nil, n, i)), Time: treaty.TimeQuantity{Value: began, SigmaNs: 2_000_000},
 			}

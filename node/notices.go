@@ -75,10 +75,10 @@ func (n *Node) noticesBefore(some func(*treaty.Notice) bool) (items []NoticeItem
 
 // FileNotice makes a record of a notice, unless it could have no effect.
 func (n *Node) FileNotice(ctx context.Context, b *treaty.Notice) (*treaty.Record, error) {
-	if err := b.Check(); err != nil {
+	a := n.cfg.Net.Accord
+	if err := cmp.Or(b.Check(), b.CheckRules(a.Policy)); err != nil {
 		return nil, err
 	}
-	a := n.cfg.Net.Accord
 	now := n.member.Ledger().TentativeLedgerTime()
 	covers, asked := a.NoticeCovers(b, now)
 	next := n.succession().Successor.From

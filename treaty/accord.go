@@ -36,7 +36,7 @@ type Accord struct {
 	QuietNs   int64     `cbor:"16,keyasint,omitempty" json:"quiet_ns,omitempty"`
 	// Follows is the accord whose place this one takes at Founded (successor.go); zero: it is the first of its line.
 	Follows Hash `cbor:"17,keyasint,omitzero" json:"follows,omitzero"`
-	// Flights, under rules 2, replace the default limits of kinds of flight (flight.go).
+	// Flights, under rules 2, say how long the tally keeps passages (flight.go). They affect no finding.
 	Flights []FlightLimit `cbor:"18,keyasint,omitempty" json:"flights,omitempty"` // by kind, ascending
 	// Translations, under rules 2, are names and clauses in other languages (translation.go).
 	Translations []Translation `cbor:"19,keyasint,omitempty" json:"translations,omitempty"` // ascending
@@ -143,6 +143,8 @@ type Clause struct {
 	Weapons []string `cbor:"11,keyasint,omitempty" json:"weapons,omitempty"` // rising
 	// Exceptions are what allows or excuses the act, by kind, at most one of each.
 	Exceptions []Exception `cbor:"12,keyasint,omitempty" json:"exceptions,omitempty"`
+	// By, under rules 3, says who answers for a strike that may be anybody's. Clauses below this one inherit it.
+	By Blame `cbor:"13,keyasint,omitempty" json:"by,omitempty"`
 }
 
 // Parent is the clause above, "" at the top.
@@ -296,6 +298,7 @@ func (a *Accord) checkTerms(p *problems) {
 	a.checkStretches(p)
 	a.checkWatchers(p)
 	a.checkFlights(p)
+	a.checkBlame(p)
 	a.checkTranslations(p)
 }
 

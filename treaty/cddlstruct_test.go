@@ -47,7 +47,7 @@ var described = map[string]any{
 	"hourly-count": treaty.HourlyCount{}, "running-count": treaty.RunningCount{}, "link": treaty.Link{},
 	"handover": treaty.Handover{}, "flight": treaty.Flight{}, "flight-limit": treaty.FlightLimit{},
 	"anchor": treaty.Anchor{}, "anchored": treaty.Anchored{}, "anchor-proof": treaty.AnchorProof{},
-	"public-statement": treaty.Statement{}, "convicts": treaty.Convicts{},
+	"circle": treaty.Circle{}, "public-statement": treaty.Statement{}, "convicts": treaty.Convicts{},
 }
 
 // Would catch a field that was added, renumbered or made optional in Go and not in the description, or the reverse.

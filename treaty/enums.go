@@ -311,10 +311,10 @@ const (
 	ReasonBelowLikelihood                   // a factor lies below the accord's threshold
 	ReasonOwnerUnknown                      // nobody can tell whose act it was
 
-	// Under rules 2.
+	// Under rules 2. Only nodes of version 1.0 give the first two.
 	ReasonMayBeReturning  // an earlier flight the other way may be the same thing coming home
 	ReasonNotWatched      // the line was not watched well enough to exclude that
-	ReasonAirDefence      // the fire was, or may have been, aimed at something that came over the line
+	ReasonAirDefence      // nothing shows that the fire was aimed across the line
 	ReasonContestedGround // somebody who came over the line may have fired
 )
 

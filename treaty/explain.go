@@ -86,6 +86,12 @@ func calibreOf(h *Hypothesis) string {
 // except when.
 func (a *Accord) Describe(c *Clause) []string {
 	out := []string{"Forbidden: " + a.actWords(c) + ".", "Where: " + a.placeWords(c) + "."}
+	switch {
+	case a.BlamesOrigin(c.ID):
+		out = append(out, "Who: the party from whose ground it came. Unless it is a missile or a glide bomb, that is presumed.")
+	case c.Act.IsFlight():
+		out = append(out, "Who: for a missile or a glide bomb, the party from whose ground it came. Otherwise nobody is named.")
+	}
 	for _, id := range c.ExceptIn {
 		out = append(out, fmt.Sprintf("Except: in %s, without notice.", a.zoneWords(id)))
 	}
@@ -179,7 +185,8 @@ func (a *Accord) exceptionWords(e *Exception) string {
 	case ExceptObserverFly:
 		s = "the observers' own flights are allowed"
 	case ExceptAirDefence:
-		s = "fire at something that came over the line is allowed"
+		s = "air defence is allowed, so fire is a breach only if it is a howitzer's, or its round is tracked over " +
+			"the line or heard to land there"
 	default:
 		s = "return fire may be claimed: then people decide, and nobody is accused by computation"
 	}
@@ -200,21 +207,10 @@ func (a *Accord) exceptionWords(e *Exception) string {
 	return s + fmt.Sprintf(", with a notice of f+1 nations in the ledger within %s", time.Duration(e.AfterNs))
 }
 
-// DescribeFlights says in plain words which flights may be returns; nothing if no clause forbids passages or strikes.
-func (a *Accord) DescribeFlights() (out []string) {
-	if !a.FollowsFlights() {
-		return nil
-	}
-	for _, l := range a.ReturnLimits(FlightUnknown) {
-		where := "anywhere"
-		if l.OpenWithinMm > 0 {
-			where = fmt.Sprintf("within %s km", formatDecimal(l.OpenWithinMm, 6))
-		}
-		out = append(out, fmt.Sprintf("Open passages: after one of kind %s, a passage the other way names nobody for %s, %s.",
-			l.Kind, SpanWords(l.OpenFor()), where))
-	}
-	return out
-}
+// DescribeFlights returns nothing.
+//
+// Deprecated: the limits of flights affect no finding. Describe says whom a clause on flights names.
+func (a *Accord) DescribeFlights() []string { return nil }
 
 // DescribeTrigger says in plain words when a trigger is met and what follows.
 func (a *Accord) DescribeTrigger(t *Trigger) []string {

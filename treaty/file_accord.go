@@ -92,6 +92,7 @@ type docClause struct {
 	ID         ClauseID                           `yaml:"id"`
 	Text       string                             `yaml:"text"`
 	Act        docEnum[Act, *Act]                 `yaml:"act"`
+	By         docEnum[Blame, *Blame]             `yaml:"by,omitempty"`
 	Classes    []docEnum[EventClass, *EventClass] `yaml:"classes,flow,omitempty"`
 	Weapons    []string                           `yaml:"weapons,flow,omitempty"`
 	Zones      []string                           `yaml:"zones,flow,omitempty"`

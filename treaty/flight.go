@@ -48,6 +48,12 @@ func (k FlightKind) MayBe(exact FlightKind) bool {
 	return k == exact || k == FlightUnknown
 }
 
+// IsMunition reports whether something of kind k is surely a missile or a glide bomb. These do not come home, so their
+// origin shows whose they are.
+func (k FlightKind) IsMunition() bool {
+	return k == FlightMissile || k == FlightGlideBomb || k == FlightMunition
+}
+
 // Class returns the class by which clauses and verdicts name a kind.
 func (k FlightKind) Class() EventClass {
 	switch k {
@@ -65,7 +71,8 @@ func (k FlightKind) Class() EventClass {
 	return ClassUndetermined
 }
 
-// FlightLimit says for how long, and how far from its passage, something of one exact kind may come home.
+// FlightLimit says for how long, and how far from its passage, something of one exact kind may come home. It affects no
+// finding. Under rules 2 the tally keeps a passage for that long, so its state depends on it.
 type FlightLimit struct {
 	Kind         FlightKind `cbor:"1,keyasint" json:"kind"`
 	OpenForNs    int64      `cbor:"2,keyasint" json:"open_for_ns"`
@@ -131,7 +138,7 @@ type Flight struct {
 	// Passage is the verdict on the passage that a chain of tracks joins a strike to.
 	Passage Hash `cbor:"6,keyasint,omitzero" json:"passage,omitzero"`
 	// Candidates are verdicts on passages, ascending: those that a passage may be returning from, or those that could
-	// have reached a strike without a chain.
+	// have reached a strike without a chain. Only nodes of version 1.0 list any.
 	Candidates []Hash `cbor:"7,keyasint,omitempty" json:"candidates,omitempty"`
 }
 

@@ -46,7 +46,7 @@ const (
 	// of their own. People write a few remarks an hour, and a node three a day on coverage.
 	MaxRemarks = 500
 
-	// MaxNotice bounds an encoded notice: two names and three numbers.
+	// MaxNotice bounds an encoded notice: two names and eight numbers.
 	MaxNotice = 256
 	// MaxFilings bounds the notices of one nation that are kept at once: three ranges, a day each for two weeks.
 	MaxFilings = 50

@@ -15,6 +15,9 @@ type Notice struct {
 	Zone  string        `cbor:"3,keyasint,omitempty" json:"zone,omitempty"`  // only there; empty: anywhere
 	From  Time          `cbor:"4,keyasint" json:"from"`
 	Until Time          `cbor:"5,keyasint" json:"until"`
+	// Classes and Area, under rules 3, limit the notice to those classes and to a circle (noticescope.go).
+	Classes ClassSet `cbor:"6,keyasint,omitempty" json:"classes,omitempty"`
+	Area    Circle   `cbor:"7,keyasint,omitzero" json:"area,omitzero"`
 }
 
 // DecodeNotice reads canonical bytes and checks them.
@@ -41,7 +44,10 @@ func (n *Notice) Check() error {
 	if err := checkText("party", string(n.Party), MaxName); err != nil {
 		return err
 	}
-	return checkText("zone", n.Zone, MaxName)
+	if err := checkText("zone", n.Zone, MaxName); err != nil {
+		return err
+	}
+	return n.checkScope()
 }
 
 // Filing is a notice that a nation has signed, the record that has it, and the ledger time at which it was ordered.
@@ -59,9 +65,9 @@ type Docket struct {
 	Filings []Filing // in any order
 	// Carried are notices that count without filings here: they do so in the ledger of another accord (Accord.Carry).
 	Carried []CountedNotice
-	// Passages are the earlier passages that may bear on an act. The list lacks none since PassagesSince; if that is
-	// zero, nobody is accused of a passage that could be a return.
-	Passages      Passages
+	// Passages are the verdicts on the passages that a strike may have made.
+	Passages Passages
+	// Deprecated: PassagesSince has no effect.
 	PassagesSince Time
 }
 
@@ -162,5 +168,7 @@ func inSpan(from, until, t Time) bool { return t >= from && (until == 0 || t < u
 
 func (n Notice) compare(o Notice) int {
 	return cmp.Or(cmp.Compare(n.Kind, o.Kind), cmp.Compare(n.From, o.From), cmp.Compare(n.Until, o.Until),
-		cmp.Compare(n.Party, o.Party), cmp.Compare(n.Zone, o.Zone))
+		cmp.Compare(n.Party, o.Party), cmp.Compare(n.Zone, o.Zone), cmp.Compare(n.Classes, o.Classes),
+		cmp.Compare(n.Area.RadiusM, o.Area.RadiusM), cmp.Compare(n.Area.Centre.LatE7, o.Area.Centre.LatE7),
+		cmp.Compare(n.Area.Centre.LonE7, o.Area.Centre.LonE7), cmp.Compare(n.Area.Centre.HAEmm, o.Area.Centre.HAEmm))
 }

@@ -12,11 +12,11 @@ type Passage struct {
 	Kind     FlightKind `cbor:"3,keyasint"`
 	CameFrom Party      `cbor:"4,keyasint,omitempty"`
 	Towards  Party      `cbor:"5,keyasint,omitempty"`
-	// Verdict is zero for a passage that only this node's own search knows.
+	// Verdict is zero for a passage that only a search knows.
 	Verdict Hash `cbor:"6,keyasint,omitzero"`
 	// Breach says that the verdict is a BREACH by CameFrom, and still stands.
 	Breach bool `cbor:"7,keyasint,omitempty"`
-	// Strike is the verdict on the blast in which it ended; zero while the passage is open.
+	// Strike is the verdict on the blast in which it ended; zero if there is none.
 	Strike Hash `cbor:"8,keyasint,omitzero"`
 	// StruckAt is the time of that blast.
 	StruckAt Time `cbor:"9,keyasint,omitempty"`
@@ -39,7 +39,7 @@ func (ps Passages) With(id Hash, v *Verdict) Passages {
 		}
 		p.Strike, p.StruckAt = ps[amended].Strike, ps[amended].StruckAt
 		ps[amended] = p
-	case amended >= 0: // a withdrawal accuses nobody any more, but what flew out may still come home
+	case amended >= 0: // a withdrawal
 		ps[amended].Verdict, ps[amended].Breach = id, false
 	case f != nil:
 		if i := ps.Index(f.Passage); i >= 0 && (ps[i].Strike.IsZero() || ps[i].Strike == v.Amends) {

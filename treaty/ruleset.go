@@ -15,10 +15,12 @@ import (
 const (
 	// NewestRules is the newest set of rules that this program reads. It reads all before it too; 0 is that of accords
 	// that name none.
-	NewestRules = 2
+	NewestRules = 3
 	// DefaultRules is the set that new accords name. A released set never changes: two versions of the program would
 	// count one ledger differently.
 	DefaultRules = 2
+	// frozenRules is the newest set that no longer changes. Only exercises accept a later one.
+	frozenRules = 2
 )
 
 // SealsHaveRoots reports whether a seal commits to a tree over its detections, so that one can be opened without the
@@ -68,6 +70,15 @@ func (p Policy) JudgesFlights() bool { return p.Rules >= 2 }
 
 // JudgesSightings reports whether detections can be NotFiring, so that patrols can show the presence of a weapon.
 func (p Policy) JudgesSightings() bool { return p.Rules >= 2 }
+
+// PresumesStrikes reports whether a clause can make a party answer for the strikes that come from its ground (basis.go).
+func (p Policy) PresumesStrikes() bool { return p.Rules >= 3 }
+
+// NamesGround reports whether a verdict says on whose ground its event was (Verdict.Ground).
+func (p Policy) NamesGround() bool { return p.Rules >= 3 }
+
+// NarrowsNotices reports whether a notice names the classes and the area that it excuses (noticescope.go).
+func (p Policy) NarrowsNotices() bool { return p.Rules >= 3 }
 
 // NearestDetection returns a detection as the rules can say it.
 func (p Policy) NearestDetection(d Detection) Detection {
@@ -141,6 +152,12 @@ func (r *Record) CheckRules(p Policy) error {
 	if r.Remark != nil && r.Remark.Withdraws != nil && r.Remark.Withdraws.hasPublicFields() && p.Rules < 2 {
 		return fmt.Errorf("%w: remark: a verdict of a public log needs rules 2", ErrMalformed)
 	}
+	if r.Remark != nil && r.Remark.Withdraws != nil && r.Remark.Withdraws.needsRules3() && p.Rules < 3 {
+		return fmt.Errorf("%w: remark: a verdict with a basis or a ground needs rules 3", ErrMalformed)
+	}
+	if r.Notice != nil {
+		return r.Notice.CheckRules(p)
+	}
 	if r.Anchor != nil && !p.AnchorsEarlierLogs() {
 		return fmt.Errorf("%w: an anchor needs rules 2", ErrMalformed)
 	}
@@ -153,7 +170,13 @@ var ErrUnknownRules = errors.New("unknown rules")
 
 // CheckRules reports whether this program knows the accord's rules. Without them nobody may run a node, sign, support
 // or found anything under it.
-func (a *Accord) CheckRules() error { return checkRules(a.Policy.Rules) }
+func (a *Accord) CheckRules() error {
+	if set := a.Policy.Rules; set > frozenRules && set <= NewestRules && !a.Exercise {
+		return fmt.Errorf("%w: rules %d may still change, so this version of truceline accepts them only in exercises: "+
+			"use rules %d, or upgrade", ErrUnknownRules, set, frozenRules)
+	}
+	return checkRules(a.Policy.Rules)
+}
 
 func checkRules(set uint32) error {
 	if set <= NewestRules {

@@ -44,8 +44,10 @@ type Conduct struct {
 	// Owner are the odds that Parties[0] and [1] own what moves, flies or crosses: there the ground does not tell. Fire
 	// and presence are laid at the door of whoever holds the place.
 	Owner [2]PPB
-	// AirDefence says that the round was seen to end at something that came over the line.
+	// AirDefence has the act weighed as air defence.
 	AirDefence bool
+	// Region holds the places. Where it is zero, a notice with a circle may or may not cover the act.
+	Region Circle
 }
 
 // Hypothesis is one thing that the weapon may have been.
@@ -292,12 +294,17 @@ func (r *Rules) exceptionAt(
 			if len(e.Zones) > 0 && !r.anyIn(p.exceptions[k], s, x, t) {
 				continue
 			}
-			switch {
+			fits := matchSure
+			if e.Kind == ExceptObserverFly {
+				fits = c.mayBeObservers(r.accord.Policy)
+			}
+			switch notice := r.matchNotices(e, s, x, c, notices); {
 			case e.Kind == ExceptAirDefence:
 				allowed = allowed || c.AirDefence
-			case !r.hasNotice(e, s, x, t, notices):
+			case fits == matchNone:
+			case notice == matchNone:
 				claimed = claimed || d.Through < e.due(t) // it may still come
-			case e.Kind.Allows():
+			case e.Kind.Allows() && min(fits, notice) == matchSure:
 				allowed = true
 			default:
 				claimed = true
@@ -315,16 +322,16 @@ func (e *Exception) due(t Time) Time {
 	return t + Time(e.AfterNs)
 }
 
-// hasNotice reports whether a notice that counts covers what a party did at a spot.
-func (r *Rules) hasNotice(e *Exception, s *Spot, x int, t Time, notices []CountedNotice) bool {
+// matchNotices reports how surely a notice that counts covers what a party did at a spot.
+func (r *Rules) matchNotices(e *Exception, s *Spot, x int, c *Conduct, notices []CountedNotice) (best match) {
 	for i := range notices {
 		n := &notices[i].Notice
-		if n.Kind == e.Kind && notices[i].Since <= e.due(t) && (n.Party == "" || n.Party == r.accord.Parties[x].Code) &&
-			(n.Zone == "" || r.inZone(n.Zone, s, t)) {
-			return true
+		ofParty := n.Party == "" || n.Party == r.accord.Parties[x].Code
+		if n.Kind == e.Kind && notices[i].Since <= e.due(c.Time) && ofParty && (n.Zone == "" || r.inZone(n.Zone, s, c.Time)) {
+			best = max(best, n.describes(c, r.accord.Policy))
 		}
 	}
-	return false
+	return best
 }
 
 func (r *Rules) inZone(id string, s *Spot, t Time) bool {

@@ -49,6 +49,10 @@ type Verdict struct {
 	EarlierAccord Hash `cbor:"22,keyasint,omitzero" json:"earlier_accord,omitzero"`
 	// Flight, under rules 2, is set for a passage or a strike, as more than f of the attesting nations describe it.
 	Flight *Flight `cbor:"23,keyasint,omitempty" json:"flight,omitempty"`
+	// Basis says how a BREACH blames its party.
+	Basis Basis `cbor:"27,keyasint,omitempty" json:"basis"`
+	// Ground, under rules 3, is the party that holds the place, if that is sure. It accuses nobody.
+	Ground Party `cbor:"28,keyasint,omitempty" json:"ground,omitempty"`
 
 	// The remaining fields are set only under an accord with a public log, which has no incidents and attestations.
 	// Witnesses is the number of independent nations; Independent is then empty.
@@ -62,6 +66,8 @@ type Verdict struct {
 func (v *Verdict) hasPublicFields() bool {
 	return v.Witnesses != 0 || v.UncertaintyM != 0 || !v.Case.IsZero()
 }
+
+func (v *Verdict) needsRules3() bool { return v.Basis != BasisMeasured || v.Ground != "" }
 
 // IndependentNations returns the number of nations whose independent evidence carries the finding.
 func (v *Verdict) IndependentNations() int { return len(v.Independent) + int(v.Witnesses) }

@@ -30,6 +30,9 @@ type Watch struct {
 	Watchers, Neighbours []Nation
 	// Resilience is e.
 	Resilience int
+	// NeighbourResilience is how many of Neighbours may lie besides: the sum of their areas' e, each capped by the number
+	// of nations that the area adds.
+	NeighbourResilience int
 	// Microphones is how many the area declares; 0: it does not say.
 	Microphones int
 }
@@ -40,6 +43,21 @@ func (w Watch) Named() bool { return len(w.Watchers) > 0 }
 // Counts reports whether a nation's evidence counts at the place.
 func (w Watch) Counts(k Nation) bool {
 	return !w.Named() || slices.Contains(w.Watchers, k) || slices.Contains(w.Neighbours, k)
+}
+
+// Honest returns how many of some distinct nations are surely honest. Near the edge of an area, its liars and those of
+// its neighbours add up.
+func (w Watch) Honest(nations []Nation) int {
+	own, neighbours := 0, 0
+	for _, k := range nations {
+		switch {
+		case slices.Contains(w.Neighbours, k):
+			neighbours++
+		case w.Counts(k):
+			own++
+		}
+	}
+	return max(0, own-w.Resilience) + max(0, neighbours-w.NeighbourResilience)
 }
 
 // ResilienceOr returns e at the place, or the caller's own estimate where the accord names no watchers.

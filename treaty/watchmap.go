@@ -46,13 +46,13 @@ func (m *WatchMap) within(p Position, t Time, reachMm int64) (w Watch) {
 	if a == nil {
 		return w
 	}
-	var near []Nation
+	var near []Watch
 	consider := func(area Watch, inside bool, awayMm int64) {
 		switch {
 		case inside && !w.Named():
 			w = area
 		case awayMm <= reachMm:
-			near = append(near, area.Watchers...)
+			near = append(near, area)
 		}
 	}
 	at, away := m.nextTo(p, t)
@@ -77,12 +77,23 @@ func (m *WatchMap) within(p Position, t Time, reachMm int64) (w Watch) {
 		}
 	}
 	if w.Named() {
-		slices.Sort(near)
-		w.Neighbours = slices.DeleteFunc(slices.Compact(near), func(k Nation) bool {
-			return slices.Contains(w.Watchers, k)
-		})
+		w.addNeighbours(near)
 	}
 	return w
+}
+
+func (w *Watch) addNeighbours(areas []Watch) {
+	for _, area := range areas {
+		known := len(w.Neighbours)
+		for _, k := range area.Watchers {
+			if !slices.Contains(w.Watchers, k) {
+				w.Neighbours = append(w.Neighbours, k)
+			}
+		}
+		w.NeighbourResilience += min(area.Resilience, len(w.Neighbours)-known)
+	}
+	slices.Sort(w.Neighbours)
+	w.Neighbours = slices.Compact(w.Neighbours)
 }
 
 // nextTo returns what Accord.nextTo does.

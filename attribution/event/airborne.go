@@ -7,11 +7,22 @@ import (
 )
 
 const (
-	// AirWatch is how long before a passage the line must have been watched at most.
-	AirWatch = 30 * time.Minute
-	// StatusLife is how long a radar is taken to work after it has said so.
-	StatusLife = 15 * time.Minute
+	// Lookback is how long before a blast a flight bears on it, as its passage or as its target.
+	Lookback = 180 * time.Second
+	// SightingLookback is how long before an event the sighting of a person or a vehicle bears on it.
+	SightingLookback = 30 * time.Minute
+	// LandingWait is how long after a shot its landing may still be heard: 60 s of flight and 50 s of sound.
+	LandingWait = 110 * time.Second
 )
+
+// Deprecated: no finding depends on how long the line was watched.
+const AirWatch, StatusLife = 30 * time.Minute, 15 * time.Minute
+
+// OnGround reports whether a detection is the sighting of a person or a vehicle.
+func OnGround(d *treaty.Detection) bool {
+	moves := d.Class == treaty.ClassPerson || d.MotionClass() == treaty.ClassVehicle || d.Class == treaty.ClassTank
+	return moves && d.Status == nil && d.Arrival == nil
+}
 
 // Airborne reports whether a detection places something that may fly. A radar need not say what it has found.
 func Airborne(d *treaty.Detection) bool {

@@ -90,6 +90,8 @@ func (a *Airspace) Side(at Vec, margin float64) (side Side, depth float64) {
 }
 
 // Sides returns who holds the near and the far side of the line that is nearest to a point.
+//
+// Deprecated: use Side.
 func (a *Airspace) Sides(at Vec) (near, far Side) {
 	depth, s := a.near.nearest(pointOf(at), true)
 	if s == nil || depth == 0 {
@@ -115,6 +117,8 @@ const joined = 200
 
 // LineAround returns points of the lines in force within a radius of a frame's anchor, at most step metres apart.
 // ends reports whether a line ends there without another going on.
+//
+// Deprecated: no finding depends on how well the line was watched.
 func (m *Atlas) LineAround(f *Frame, t treaty.Time, radius, step float64) (points []Vec, ends bool) {
 	var tips []Vec
 	m.eachLine(t, func(_ *treaty.Line, vs []Vec) {

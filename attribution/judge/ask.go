@@ -10,7 +10,7 @@ import (
 func (j *Judge) Ask(at treaty.Position, did treaty.Conduct, docket *treaty.Docket) ([]treaty.Charge, []string) {
 	f := ground.NewFrame(at)
 	s := j.atlas.At(&f, did.Time).Here()
-	did.Places = []treaty.Spot{s.Treaty()}
+	did.Places, did.Region = []treaty.Spot{s.Treaty()}, circleAround(at, 0)
 	charges := j.rules.Weigh(&did, docket)
 	return charges, j.rules.Explain(&did, charges)
 }

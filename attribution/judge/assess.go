@@ -14,7 +14,7 @@ import (
 )
 
 // Method names this code and its default parameters in every assessment.
-const Method = "truceline/attribution/33"
+const Method = "truceline/attribution/34"
 
 // noBreachBelow is how unlikely a breach must be for NO_BREACH.
 const noBreachBelow = 0.05
@@ -42,38 +42,38 @@ func (j *Judge) Assess(m *sound.PreparedEvidence, e event.Event, docket *treaty.
 }
 
 // assessSound judges a blast. It finds the event again among the arrivals near e, once with all nations and once
-// without every set of up to e of those that contributed.
-func (j *Judge) assessSound(s *Scene, e *event.Event, docket *treaty.Docket) treaty.Assessment {
-	a, q, shot := j.assessBlast(s, e, docket)
+// without every set of those that may lie.
+func (j *Judge) assessSound(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) Result {
+	q := j.inquire(s, e, docket, c)
+	a := q.assess(e)
 	if a.Finding != treaty.Breach {
-		return a
+		return Result{a, q.awaitsLanding}
 	}
 	// Sensors with spoofed clocks date one shot twice. The earlier date is the breach.
-	for _, twin := range q.review.Twins(shot) {
-		if first, _, _ := j.assessBlast(s, &twin, docket); first.Finding == treaty.Breach {
+	for _, twin := range q.review.Twins(q.review.Doubted) {
+		if j.inquire(s, &twin, docket, c).assess(&twin).Finding == treaty.Breach {
 			a.Finding, a.Party, a.Clause, a.Confidence = treaty.Inconclusive, "", "", treaty.ConfidenceLow
 			a.Reasons = append(a.Reasons, treaty.ReasonPoorFit)
 			slices.Sort(a.Reasons)
 			break
 		}
 	}
-	return a
+	return Result{a, q.awaitsLanding}
 }
 
-// assessBlast judges a blast by itself, and returns the inquiry and the shot that it found; nil: none.
-func (j *Judge) assessBlast(s *Scene, e *event.Event, docket *treaty.Docket) (treaty.Assessment, *inquiry, *sound.Shot) {
-	q, m := j.inquire(s, e, docket), s.Sounds
+// assess judges the inquiry's blast by itself.
+func (q *inquiry) assess(e *event.Event) treaty.Assessment {
+	j, ev := q.judge, q.scene.Sounds.Evidence()
 	base := q.hear(q.review.Everybody())
-	q.review.Doubted = base.shot
 	a := notConfirmed(e)
 	if !a.Class.Valid() {
 		a.Class = treaty.ClassUndetermined
 	}
 	if base.shot == nil {
-		if j.allExcluded(m.Evidence(), e) {
+		if j.allExcluded(ev, e) {
 			a.Reasons = []treaty.Reason{treaty.ReasonExcluded}
 		}
-		return a, q, nil
+		return a
 	}
 	out := base.shot.Event()
 	a.Class, a.Time, a.Position, a.Covariance = base.class, out.Time, out.Position, out.Covariance
@@ -85,36 +85,28 @@ func (j *Judge) assessBlast(s *Scene, e *event.Event, docket *treaty.Docket) (tr
 		base.reasons[treaty.ReasonPoorFit] = true
 	}
 
-	sway, need := q.review.Influential(base.shot), q.need(len(a.Contributors))
-	j.corroboration(&a, base.reasons, len(out.Nations), need)
-	if !j.satisfiesWatch(&a, sway, need) {
+	q.doubt(base.shot)
+	j.corroboration(&a, base.reasons, len(out.Nations), q.watch)
+	if !j.satisfiesWatch(&a, q.nations, q.watch.Resilience) {
 		base.reasons[treaty.ReasonNotResilient] = true
 	}
-	ev := counting(m.Evidence(), q.review.Watch())
 	// Those who shoot at a drone do not blow up with it.
-	if base.class != treaty.ClassSmallArms && !q.asStrike(&a, &base, &out, need) {
-		if hits := j.movers.Dived(ev, &out); len(hits) >= need+event.Backing {
+	if base.class != treaty.ClassSmallArms && !q.asStrike(&a, &base, &out) {
+		if hits := j.movers.Dived(counting(ev, q.watch), &out); len(hits) >= q.watch.Resilience+event.Backing {
 			base.makeDroneStrike(&a, hits)
 		}
 	}
-	if base.finding == treaty.Breach && q.strike == nil {
-		if reason, ok := q.defence(ev, &base, &out, need); ok {
-			q.excuse(&a, &base, &out, reason, need)
-		}
-	}
-	a.Finding, a.Party = base.finding, base.party
-	if base.clause != nil {
-		a.Clause = base.clause.ID
-	}
-	if a.Finding != treaty.Inconclusive {
-		q.leaveOut(&a, &base, sway, need)
-	}
-	if a.Finding == treaty.Breach && q.strike == nil && q.echoes(&base, need) {
+	q.leaveOut(&a, &base)
+	fire := q.strike == nil
+	if a.Finding == treaty.Breach && fire && q.echoes(&base, q.watch.Resilience) {
 		base.reasons[treaty.ReasonMirrorSolution] = true
 		a.Finding = treaty.Inconclusive
 	}
-	if a.Finding != treaty.Inconclusive && blocks(base.reasons) {
+	if blocks(base.reasons) {
 		a.Finding = treaty.Inconclusive
+	}
+	if a.Finding == treaty.Breach && fire {
+		q.judgeFire(&a, &base, &out)
 	}
 	if a.Finding != treaty.Breach {
 		a.Party, a.Clause = "", ""
@@ -126,8 +118,7 @@ func (j *Judge) assessBlast(s *Scene, e *event.Event, docket *treaty.Docket) (tr
 		base.reasons[treaty.ReasonLowCoverage] = true
 	}
 	a.Reasons, a.Confidence = j.listReasons(base.reasons), confidence(&a, &out)
-	q.listCandidates(&a, &out)
-	return a, q, base.shot
+	return a
 }
 
 // poorMisfit is the misfit above which arrivals agree on their place only roughly.
@@ -169,15 +160,15 @@ func (j *Judge) allExcluded(ev []*event.Evidence, e *event.Event) bool {
 }
 
 // corroboration says what is wanting in the number and kind of witnesses.
-func (j *Judge) corroboration(a *treaty.Assessment, why map[treaty.Reason]bool, heardBy, e int) {
-	n := len(a.Contributors)
+func (j *Judge) corroboration(a *treaty.Assessment, why map[treaty.Reason]bool, heardBy int, w treaty.Watch) {
+	n, honest := len(a.Contributors), w.Honest(a.Contributors)
 	if heardBy < 2 {
 		why[treaty.ReasonSingleNation] = true
 	}
-	if n < heardBy && n < e+1 || n == 0 {
+	if n < heardBy && honest == 0 || n == 0 {
 		why[treaty.ReasonNotIndependent] = true
 	}
-	if n <= e || n < 2 {
+	if honest == 0 || n < 2 {
 		why[treaty.ReasonSingleNation] = why[treaty.ReasonSingleNation] || n < 2
 		why[treaty.ReasonNotResilient] = true
 	}

@@ -2,138 +2,207 @@ package judge
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 
 	"truceline/attribution/event"
 	"truceline/treaty"
 )
 
-// maxSubsets bounds the runs of one assessment: ten nations have 1,023 subsets, a crowd three panels of maxWays at
-// most.
+// A finding that is the same without every possible set of liars is the honest nations' finding, whatever the liars
+// sent. A family is a list of sets of nations of which one is surely free of liars, so a finding stands if it holds in
+// all runs of any one family.
+
+// maxSubsets bounds the runs of one family: ten nations have 1,023 subsets, a crowd three panels of maxWays at most.
 const maxSubsets = 2048
 
-// leaveOut computes the finding again without every set of e nations. It must stay the same; where only the
-// clause differs, the deepest clause that all runs share stands. The reason: if the
-// finding is the same without any e nations, it is the same without the liars, so it is the honest nations' finding,
-// whatever the liars sent. In a crowd there are too many such sets: see sound.Shot.MostSupporting and panels.
-func (q *inquiry) leaveOut(a *treaty.Assessment, base *outcome, all []treaty.Nation, need int) {
-	sets := base.mostSupporting(all, need)
-	held := sets != nil && q.standsBySound(a, base, all, sets)
-	if !held && (sets == nil || base.shot.Witnessed()) {
-		held = q.inPanels(a, base, panels(all, need))
+// family calls test with the nations of each of its runs until one fails, and reports whether all passed.
+type family func(test func(keep []bool) bool) bool
+
+// leaveOut puts the finding of base into a if it stands without the nations that may lie, and INCONCLUSIVE otherwise.
+// Where the runs differ only in the clause, the deepest clause that they share stands.
+func (q *inquiry) leaveOut(a *treaty.Assessment, base *outcome) {
+	a.Finding, a.Party = base.finding, base.party
+	if a.Finding == treaty.Inconclusive {
+		return
+	}
+	test := func(keep []bool) (*outcome, bool) { return q.rerun(base, keep) }
+	runs, held := withstand(q, test)
+	if held && a.Finding == treaty.Breach {
+		a.Clause = base.clause.ID
+		for _, c := range runs {
+			a.Clause = deepestShared(a.Clause, c.clause.ID)
+		}
 	}
 	if held {
-		a.Resilience = uint32(need)
+		a.Resilience = uint32(q.watch.Resilience)
+	} else {
+		a.Resilience = q.partialResilience(base)
+	}
+	if !held && len(runs) > 0 {
+		for _, r := range [...]treaty.Reason{treaty.ReasonMirrorSolution, treaty.ReasonCloseToLine} {
+			base.reasons[r] = base.reasons[r] || runs[len(runs)-1].reasons[r]
+		}
 	}
 	if !held || a.Finding == treaty.Breach && a.Clause == "" {
-		base.reasons[treaty.ReasonNotResilient] = true
-		a.Finding = treaty.Inconclusive
+		a.Finding, base.reasons[treaty.ReasonNotResilient] = treaty.Inconclusive, true
 	}
 }
 
-// standsBySound reports whether a finding stands without each of some sets, its place computed from arrivals alone:
-// for where it was, the sets hold only nations that heard it, and one camera of another would make a mirror image the
-// right place. Where arrivals do not carry the finding, the panels are asked, which leave out everybody.
-func (q *inquiry) standsBySound(a *treaty.Assessment, base *outcome, all []treaty.Nation, sets [][]treaty.Nation) bool {
-	clause, why := a.Clause, maps.Clone(base.reasons)
-	q.review.ByEar = true
-	defer func() { q.review.ByEar = false }()
-	held := true
-	for _, set := range sets {
-		held = held && q.stands(a, base, q.allBut(all, set))
+// partialResilience returns without how many nations a finding still stands that falls without e.
+func (q *inquiry) partialResilience(base *outcome) (e uint32) {
+	stands := func(keep []bool) bool {
+		_, same := q.rerun(base, keep)
+		return same
 	}
-	held = held && (a.Finding != treaty.Breach || a.Clause != "")
-	if !held && base.shot.Witnessed() { // what the panels say counts alone
-		a.Clause, base.reasons = clause, why
+	for size := 1; size < q.watch.Resilience && len(q.nations) <= event.FewNations; size++ {
+		if !q.without(panel{deal(q.nations, len(q.nations)), size})(stands) {
+			break
+		}
+		e++
 	}
+	return e
+}
+
+// inEveryRun reports whether a finding stands with a further property.
+func (q *inquiry) inEveryRun(base *outcome, has func(*outcome) bool) bool {
+	if !has(base) {
+		return false
+	}
+	_, held := withstand(q, func(keep []bool) (*outcome, bool) {
+		c, same := q.rerun(base, keep)
+		return c, same && has(c)
+	})
 	return held
 }
 
-// mostSupporting are the sets of nations that need be left out of a crowd; nil: all sets, or panels.
-func (c *outcome) mostSupporting(all []treaty.Nation, need int) [][]treaty.Nation {
-	if len(all) <= event.FewNations {
-		return nil
-	}
-	return c.shot.MostSupporting(need)
-}
-
-// stands reports whether some nations alone come to the same finding, and keeps the clause that they share. They need not
-// be as sure of it as all are together: see decide and sound.Shot.Disagree. Where one round is too little for them,
-// they are asked about all rounds.
-//
-// Few hear a rifle, and what is left without some of them may fit two places, on either side of the line: liars would
-// name the wrong one. So they are asked for all places that fit.
-func (q *inquiry) stands(a *treaty.Assessment, base *outcome, keep []bool) bool {
-	rifle := base.class == treaty.ClassSmallArms
-	find := q.review.Find
-	if rifle {
-		find = q.review.Whereabouts
-	}
-	c := q.weigh(find(keep))
-	clause, same := sameFinding(base, &c)
-	if !same && !rifle {
-		q.review.Rounds = true
-		all := q.hear(keep)
-		q.review.Rounds = false
-		clause, same = sameFinding(base, &all)
-	}
-	if !same {
-		for _, r := range [...]treaty.Reason{treaty.ReasonMirrorSolution, treaty.ReasonCloseToLine} {
-			if c.shot != nil && c.reasons[r] {
-				base.reasons[r] = true
-			}
-		}
-		return false
-	}
-	if clause != nil {
-		a.Clause = deepestShared(a.Clause, clause.ID)
-	}
-	return true
-}
-
-// inPanels reports whether a finding stands in every panel without any e of its teams. Fewer liars are always among e
-// nations that are left out, so without fewer teams the finding would say nothing new.
-func (q *inquiry) inPanels(a *treaty.Assessment, base *outcome, ps []panel) bool {
-	runs, told := 0, base.shot.Told()
-	for i := range ps {
-		if !q.standsWithout(a, base, &ps[i], ps[i].e, told, &runs) {
-			for size := 1; len(ps) == 1 && size < ps[0].e && q.standsWithout(a, base, &ps[0], size, told, &runs); size++ {
-				a.Resilience = uint32(size)
-			}
-			return false
+// withstand reports whether a test passes in all runs of some family. It returns the results of the last family tried.
+func withstand[T any](q *inquiry, test func(keep []bool) (T, bool)) (results []T, held bool) {
+	for _, runAll := range q.families() {
+		results = results[:0]
+		held = runAll(func(keep []bool) bool {
+			result, passed := test(keep)
+			results = append(results, result)
+			return passed && len(results) <= maxSubsets
+		})
+		if held {
+			break
 		}
 	}
-	return true
+	return results, held
 }
 
-// standsWithout reports whether a finding stands without any so many of a panel's teams. told is how much each nation has
-// told of the event: who told most is left out first, as a finding that falls mostly falls with them. runs counts those
-// of all panels.
-func (q *inquiry) standsWithout(
-	a *treaty.Assessment, base *outcome, p *panel, size int, told map[treaty.Nation]int, runs *int,
-) bool {
-	if size >= len(p.teams) {
-		return false
+// families returns the ways to leave the liars out, the cheapest first. Near the edge of an area, any e of its own
+// watchers may lie together with some of the neighbours. It is enough if the own watchers need no neighbours at all.
+func (q *inquiry) families() []family {
+	var own, neighbours []treaty.Nation
+	for _, k := range q.nations {
+		if slices.Contains(q.watch.Neighbours, k) {
+			neighbours = append(neighbours, k)
+		} else {
+			own = append(own, k)
+		}
 	}
+	home := panel{deal(own, len(own)), min(q.watch.Resilience, len(own))}
+	abroad := panel{deal(neighbours, len(neighbours)), min(q.watch.NeighbourResilience, len(neighbours))}
+	switch {
+	case len(own) > event.FewNations || int(choose(len(own), home.e)*choose(len(neighbours), abroad.e)) > maxWays:
+		return q.crowdFamilies(q.watch.Resilience + abroad.e)
+	case abroad.e == len(neighbours):
+		return []family{q.without(home)}
+	}
+	return []family{q.without(home), q.without(home, abroad)}
+}
+
+// crowdFamilies returns the families for more nations than can be left out in every way. The first leaves out those
+// that do most for each ground of the finding, and computes the place from arrivals alone: its sets hold only nations
+// that heard the shot, and one camera of another would make a mirror image the right place. Where arrivals do not carry
+// the finding, the panels leave out everybody.
+func (q *inquiry) crowdFamilies(liars int) (families []family) {
+	shot := q.review.Doubted
+	if sets := shot.MostSupporting(liars); sets != nil {
+		families = append(families, func(test func([]bool) bool) bool {
+			q.review.ByEar = true
+			defer func() { q.review.ByEar = false }()
+			return !slices.ContainsFunc(sets, func(set []treaty.Nation) bool { return !test(q.allBut(q.nations, set)) })
+		})
+		if !shot.Witnessed() {
+			return families
+		}
+	}
+	return append(families, func(test func([]bool) bool) bool {
+		return !slices.ContainsFunc(panels(q.nations, liars), func(p panel) bool { return !q.without(p)(test) })
+	})
+}
+
+// without returns the family that keeps the nations of some panels, but for any e teams of each. The teams that told
+// most of the event are left out first, since a finding that falls mostly falls without them.
+func (q *inquiry) without(ps ...panel) family {
+	told := q.review.Doubted.Told()
 	weight := func(team []treaty.Nation) (n int) {
 		for _, k := range team {
 			n += told[k]
 		}
 		return n
 	}
-	teams := slices.Clone(p.teams)
-	slices.SortStableFunc(teams, func(a, b []treaty.Nation) int { return cmp.Compare(weight(b), weight(a)) })
-	for set := firstSet(size); set != nil; set = nextSet(set, len(teams)) {
-		var without []treaty.Nation
-		for _, k := range set {
-			without = append(without, teams[k]...)
+	var runAll func(ps []panel, kept []treaty.Nation, test func([]bool) bool) bool
+	runAll = func(ps []panel, kept []treaty.Nation, test func([]bool) bool) bool {
+		if len(ps) == 0 {
+			return len(kept) > 0 && test(q.allBut(kept, nil))
 		}
-		if *runs++; *runs > maxSubsets || !q.stands(a, base, q.allBut(slices.Concat(teams...), without)) {
-			return false
+		teams := slices.Clone(ps[0].teams)
+		slices.SortStableFunc(teams, func(a, b []treaty.Nation) int { return cmp.Compare(weight(b), weight(a)) })
+		for set := firstSet(min(ps[0].e, len(teams))); set != nil; set = nextSet(set, len(teams)) {
+			rest := slices.Clone(kept)
+			for i, team := range teams {
+				if !slices.Contains(set, i) {
+					rest = append(rest, team...)
+				}
+			}
+			if !runAll(ps[1:], rest, test) {
+				return false
+			}
+		}
+		return true
+	}
+	return func(test func([]bool) bool) bool { return runAll(ps, nil, test) }
+}
+
+// runKey identifies a leave-out run.
+type runKey struct {
+	keep  uint64 // a bit for each nation
+	byEar bool
+}
+
+// rerun returns what some nations alone come to, and whether it is the finding of base. They need not be as sure of it
+// as all are together: see decide and sound.Shot.Disagree. Where one round is too little for them, they are asked about
+// all rounds.
+//
+// Few hear a rifle, and what is left without some of them may fit two places, on either side of the line: liars would
+// name the wrong one. So they are asked for all places that fit.
+func (q *inquiry) rerun(base *outcome, keep []bool) (c *outcome, same bool) {
+	key := runKey{byEar: q.review.ByEar}
+	for i, kept := range keep {
+		if kept {
+			key.keep |= 1 << i
 		}
 	}
-	return true
+	if known := q.runs[key]; known != nil {
+		return known, sameFinding(base, known)
+	}
+	rifle, find := base.class == treaty.ClassSmallArms, q.review.Find
+	if rifle {
+		find = q.review.Whereabouts
+	}
+	c = new(q.weigh(find(keep)))
+	if !rifle && !sameFinding(base, c) {
+		q.review.Rounds = true
+		if all := q.hear(keep); sameFinding(base, &all) {
+			c = &all
+		}
+		q.review.Rounds = false
+	}
+	q.runs[key] = c
+	return c, sameFinding(base, c)
 }
 
 // allBut keeps some nations, but for a few of them.
@@ -146,11 +215,9 @@ func (q *inquiry) allBut(all, set []treaty.Nation) []bool {
 }
 
 // sameFinding reports whether a run without some nations came to the same finding, about the same shot.
-func sameFinding(base, c *outcome) (*treaty.Clause, bool) {
-	if c.shot == nil || c.finding != base.finding || c.party != base.party || c.reasons[treaty.ReasonPoorFit] {
-		return nil, false
-	}
-	return c.clause, base.shot.SamePlace(c.shot)
+func sameFinding(base, c *outcome) bool {
+	return c.shot != nil && c.finding == base.finding && c.party == base.party && !c.reasons[treaty.ReasonPoorFit] &&
+		base.shot.SamePlace(c.shot)
 }
 
 // deepestShared is the deepest clause that is, or lies above, both.
@@ -186,6 +253,3 @@ func nextSet(s []int, n int) []int {
 	}
 	return nil
 }
-
-// need returns how many liars a finding must withstand.
-func (q *inquiry) need(contributors int) int { return q.review.Resilience(contributors) }

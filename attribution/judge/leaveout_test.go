@@ -69,7 +69,7 @@ func TestLeftOutHasNoSay(t *testing.T) {
 		}
 		for _, e := range j.shots.Events(j.shots.Prepare(event.Sort(honest))) {
 			run := func(ev []event.Evidence, without treaty.Nation) (outcome, event.Event) {
-				q := j.inquire(j.Prepare(j.shots.Prepare(event.Sort(ev))), &e, new(treaty.Docket))
+				q := j.inquire(j.Prepare(j.shots.Prepare(event.Sort(ev))), &e, new(treaty.Docket), new(Context))
 				keep := q.review.Everybody()
 				q.hear(keep)
 				if n := slices.Index(q.review.Nations(), without); n >= 0 {
@@ -115,7 +115,7 @@ func TestWeatherAloneSways(t *testing.T) {
 	if len(es) != 1 {
 		t.Fatalf("%d events", len(es))
 	}
-	q := j.inquire(j.Prepare(j.shots.Prepare(event.Sort(w.Evidence))), &es[0], new(treaty.Docket))
+	q := j.inquire(j.Prepare(j.shots.Prepare(event.Sort(w.Evidence))), &es[0], new(treaty.Docket), new(Context))
 	if all := q.review.Influential(q.hear(q.review.Everybody()).shot); len(all) != 6 || !slices.Contains(all, other) {
 		t.Errorf("left out in turn: %v, want %v among them", all, other)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
+	"truceline/attribution/num"
 	"truceline/attribution/sound"
 	"truceline/attribution/weapon"
 	"truceline/treaty"
@@ -33,10 +34,17 @@ type inquiry struct {
 	scene   *Scene
 	review  *sound.Review
 	docket  *treaty.Docket
+	context *Context
 	changes ground.Times // of what is forbidden
 
-	strike      *strike // set if the blast is judged as a party's strike, and not as fire
-	intercepted bool    // set if its round was seen to end at an intruder
+	// These are set by doubt.
+	watch   treaty.Watch    // with e, even where the accord names no watchers
+	nations []treaty.Nation // that may have swayed the finding
+	runs    map[runKey]*outcome
+
+	strike        *strike // set if the blast is judged as a party's strike, and not as fire
+	airDefence    bool    // set while the fire is weighed as air defence
+	awaitsLanding bool    // set if the finding depends on whether the round is heard to land
 
 	frame  ground.Frame        // at the event
 	maps   map[int]*ground.Map // in that, by how often lines and zones were redrawn before
@@ -45,11 +53,27 @@ type inquiry struct {
 }
 
 // inquire begins with an event that was found in some evidence.
-func (j *Judge) inquire(s *Scene, e *event.Event, docket *treaty.Docket) *inquiry {
+func (j *Judge) inquire(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) *inquiry {
 	return &inquiry{
-		judge: j, scene: s, review: s.Sounds.Review(e), docket: docket, changes: j.withNotices(docket),
+		judge: j, scene: s, review: s.Sounds.Review(e), docket: docket, context: c, changes: j.withNotices(docket),
 		frame: ground.NewFrame(e.Position), maps: map[int]*ground.Map{},
 	}
+}
+
+// doubt prepares the leave-out runs for the shot that all nations together have found.
+func (q *inquiry) doubt(shot *sound.Shot) {
+	contributors, _ := shot.Contributors()
+	q.review.Doubted, q.nations, q.runs = shot, q.review.Influential(shot), map[runKey]*outcome{}
+	q.watch = q.review.Watch()
+	q.watch.Resilience = q.review.Resilience(len(contributors))
+}
+
+// weighAll judges the shot of all nations again, by the thresholds of the first run.
+func (q *inquiry) weighAll(shot *sound.Shot) outcome {
+	doubted := q.review.Doubted
+	q.review.Doubted = nil
+	defer func() { q.review.Doubted = doubted }()
+	return q.weigh(shot)
 }
 
 // hear finds the event again in the evidence of the nations for which keep is true, and judges it.
@@ -104,7 +128,7 @@ func (q *inquiry) judged(c outcome, cls weapon.Classes, missile bool, t treaty.T
 		q.decideStrike(&c, t)
 	} else {
 		did := conduct(q.places[:0], q.spots, cls, t, missile)
-		q.places, did.AirDefence = did.Places, q.intercepted
+		q.places, did.AirDefence, did.Region = did.Places, q.airDefence, regionOf(c.shot.Places)
 		q.judge.decide(&c, cls, q.judge.rules.Weigh(did, q.docket))
 	}
 	if len(c.shot.Places) > 1 && !c.shot.Points() && disagree(q.spots, c.shot.Places) {
@@ -174,4 +198,25 @@ func conduct(
 		c.Places = append(c.Places, spots[i].Treaty())
 	}
 	return c
+}
+
+// regionOf returns a circle around the likeliest of some places that holds them all, with three sigmas of each.
+func regionOf(places []sound.Place) treaty.Circle {
+	radius := 0.0
+	for i := range places {
+		p := &places[i]
+		spread := num.Mul(3, math.Sqrt(max(p.Cov[0][0], p.Cov[1][1])))
+		radius = max(radius, apart(places[0].Position, p.Position)+spread)
+	}
+	return circleAround(places[0].Position, radius)
+}
+
+// circleAround returns a circle with a radius of at least some metres.
+func circleAround(p treaty.Position, metres float64) treaty.Circle {
+	return treaty.Circle{Centre: p, RadiusM: uint32(min(metres, 1e7)) + 1}
+}
+
+// regionAround returns the circle of three sigmas around an assessment's place.
+func regionAround(a *treaty.Assessment) treaty.Circle {
+	return circleAround(a.Position, num.Mul(3, math.Sqrt(float64(max(a.Covariance.EE, a.Covariance.NN))))/1000)
 }

@@ -17,9 +17,9 @@ const passageEdge = 5 * time.Second
 // sureSensor is how likely one nation's crossing is taken to be true.
 const sureSensor = 0.99
 
-// assessPassage judges a passage. It is a BREACH by the party from whose ground it came if e+2 nations followed it over
-// the line, it cannot be a return, and a flight out would have been seen.
-func (j *Judge) assessPassage(s *Scene, e *event.Event, docket *treaty.Docket) treaty.Assessment {
+// assessPassage judges a passage. A missile or a glide bomb is a BREACH by the party from whose ground it came, unless
+// it is an interceptor. Anything else may be coming home, or be no party's at all, so it names nobody.
+func (j *Judge) assessPassage(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) treaty.Assessment {
 	g := s.air.Find(e)
 	if g == nil {
 		return notConfirmed(e)
@@ -30,20 +30,23 @@ func (j *Judge) assessPassage(s *Scene, e *event.Event, docket *treaty.Docket) t
 	a.Contributors, a.Modalities, a.Flight = g.Contributors, g.Modalities, g.Flight()
 
 	why := map[treaty.Reason]bool{}
-	j.corroboration(&a, why, len(g.Nations), g.Resilience)
-	if len(g.Contributors) < g.Resilience+event.Backing || !j.satisfiesWatch(&a, g.Nations, g.Resilience) {
+	j.corroboration(&a, why, len(g.Nations), g.Watch)
+	if g.Watch.Honest(g.Contributors) < event.Backing || !j.satisfiesWatch(&a, g.Nations, g.Watch.Resilience) {
 		why[treaty.ReasonNotResilient] = true
 	}
 	j.accusePassage(&a, g, docket, why)
-	if a.Finding == treaty.Breach {
-		j.doubtPassage(s, &a, g, docket, why)
+	switch {
+	case a.Finding != treaty.Breach:
+	case !g.Kind.IsMunition():
+		why[treaty.ReasonOwnerUnknown] = true
+	case g.Watch.Honest(union(s.air.Intercepts(g), c.lackingPlots(&now, 0))) > 0:
+		why[treaty.ReasonAirDefence] = true
 	}
-	doubted := why[treaty.ReasonMayBeReturning] || why[treaty.ReasonNotWatched] || why[treaty.ReasonAirDefence]
-	if blocks(why) || doubted {
+	if blocks(why) || why[treaty.ReasonOwnerUnknown] || why[treaty.ReasonAirDefence] {
 		a.Finding, a.Party, a.Clause, a.Likelihood = treaty.Inconclusive, "", "", 0
 	}
 	if a.Finding != treaty.Inconclusive {
-		a.Resilience, a.Confidence = uint32(g.Resilience), seenConfidence(&a)
+		a.Resilience, a.Confidence = uint32(g.Watch.Resilience), seenConfidence(&a)
 	}
 	a.Reasons = j.listReasons(why)
 	return a
@@ -65,31 +68,18 @@ func (j *Judge) accusePassage(a *treaty.Assessment, g *flight.Passage, docket *t
 	spots := j.atlas.At(&frame, g.Time).Spread(nil, ground.Vec{}, &[3][3]float64{{variance}, {0, variance}}, 1)
 	a.Control = ground.Control(spots)
 	doubt := 1.0
-	for range len(g.Contributors) - g.Resilience {
+	for range g.Watch.Honest(g.Contributors) {
 		doubt = num.Mul(doubt, 1-sureSensor)
 	}
-	v := j.weighFlight(flightConduct(treaty.ActPassage, g.Kind, party, g.Time, spots), 1-doubt, false, docket)
+	did := flightConduct(treaty.ActPassage, g.Kind, party, g.Time, spots)
+	did.Region = regionAround(a)
+	v := j.weighFlight(j.rules.Weigh(did, docket), party, 1-doubt, false)
 	a.Finding, a.Party, a.Likelihood = v.finding, v.party, num.PPM(v.likelihood)
 	if v.clause != nil {
 		a.Clause = v.clause.ID
 	}
 	if v.reason != 0 {
 		why[v.reason] = true
-	}
-}
-
-// doubtPassage adds the reasons for which a passage may not be the flight of the party from whose ground it came, or no
-// attack.
-func (j *Judge) doubtPassage(
-	s *Scene, a *treaty.Assessment, g *flight.Passage, docket *treaty.Docket, why map[treaty.Reason]bool,
-) {
-	switch open := s.air.ReturnsFrom(g, docket.Passages); {
-	case len(open) > 0:
-		why[treaty.ReasonMayBeReturning], a.Flight.Candidates = true, flight.Verdicts(open)
-	case !s.air.Watched(g, docket.PassagesSince, s.history):
-		why[treaty.ReasonNotWatched] = true
-	case s.air.Intercepts(g):
-		why[treaty.ReasonAirDefence] = true
 	}
 }
 
@@ -114,15 +104,15 @@ type flightFinding struct {
 
 // weighFlight returns the deepest clause that a passage or a strike breaks, if it happened with some probability. The
 // thresholds are those of decide.
-func (j *Judge) weighFlight(c *treaty.Conduct, happened float64, someLeftOut bool, docket *treaty.Docket) flightFinding {
-	p, party := j.accord.Policy, slices.Index(c.Owner[:], treaty.Whole)
+func (j *Judge) weighFlight(charges []treaty.Charge, party int, happened float64, someLeftOut bool) flightFinding {
+	p := j.accord.Policy
 	least := (p.MinLikelihood + p.Guard).Float()
 	if someLeftOut {
 		least = (p.MinFactor + p.Guard).Float()
 	}
 	v := flightFinding{finding: treaty.Inconclusive, reason: treaty.ReasonOutsideZones}
 	depth, allowed := 0, 0.0
-	for _, ch := range j.rules.Weigh(c, docket) {
+	for _, ch := range charges {
 		if ch.Silent != 0 || ch.Class == 0 || ch.Area == 0 {
 			continue
 		}

@@ -15,14 +15,14 @@ type Scene struct {
 	// Sounds holds the evidence itself.
 	Sounds *sound.PreparedEvidence
 
-	acts    []*sight.JointAct
-	air     *flight.Picture
-	history []*event.Evidence // earlier statuses of radars
+	acts []*sight.JointAct
+	air  *flight.Picture
 }
 
 // Prepare makes sorted evidence ready.
 func (j *Judge) Prepare(m *sound.PreparedEvidence) *Scene {
-	return &Scene{Sounds: m, acts: j.movers.JointActs(m.Evidence()), air: j.flights.Follow(m.Evidence())}
+	ev := m.Evidence()
+	return &Scene{Sounds: m, acts: j.movers.JointActs(ev), air: j.flights.Follow(ev)}
 }
 
 // Seen returns the events that are not blasts: what was seen done, and passages.
@@ -36,25 +36,44 @@ func (s *Scene) Seen() (events []event.Event) {
 	return events
 }
 
-// Passages returns all passages, including those that are not events: glimpses, and what may be birds.
-func (s *Scene) Passages() treaty.Passages { return s.air.Open }
-
-// WithHistory returns the scene with statuses and gaps of radars from before its evidence.
-func (s *Scene) WithHistory(history []*event.Evidence) *Scene {
-	with := *s
-	with.history = history
-	return &with
+// Passages returns the passages that are events.
+func (s *Scene) Passages() (all treaty.Passages) {
+	for _, g := range s.air.Passages {
+		all = append(all, g.Passage)
+	}
+	return all
 }
 
-// AssessIn judges one event of a scene.
+// WithHistory returns s.
+//
+// Deprecated: no finding depends on earlier statuses of radars.
+func (s *Scene) WithHistory([]*event.Evidence) *Scene { return s }
+
+// Result is an assessment, and whether it is provisional.
+type Result struct {
+	treaty.Assessment
+	// AwaitsLanding says that the finding depends on evidence until event.LandingWait after the shot.
+	AwaitsLanding bool
+}
+
+// AssessIn judges one event of a scene that holds all evidence.
 func (j *Judge) AssessIn(s *Scene, e *event.Event, docket *treaty.Docket) treaty.Assessment {
-	switch e.Act {
-	case 0:
-		return j.assessSound(s, e, docket)
-	case treaty.ActPassage:
-		return j.assessPassage(s, e, docket)
+	return j.Examine(s, e, docket, new(Context)).Assessment
+}
+
+// Examine judges one event of a scene.
+func (j *Judge) Examine(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) Result {
+	ev, acts := s.Sounds.Evidence(), s.acts
+	switch {
+	case e.Act == 0:
+		return j.assessSound(s, e, docket, c)
+	case e.Act == treaty.ActPassage:
+		return Result{Assessment: j.assessPassage(s, e, docket, c)}
+	case e.Act == treaty.ActPresence && len(c.Sightings) > 0: // they may show that the weapon came over the line
+		ev = c.withSightings(ev)
+		acts = j.movers.JointActs(ev)
 	}
-	return j.AssessSeen(s.Sounds.Evidence(), s.acts, e, docket)
+	return Result{Assessment: j.assessSeen(ev, acts, e, docket, c)}
 }
 
 // notConfirmed returns the assessment of an event that is not found again.

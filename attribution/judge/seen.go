@@ -17,6 +17,12 @@ import (
 func (j *Judge) AssessSeen(
 	ev []*event.Evidence, acts []*sight.JointAct, e *event.Event, docket *treaty.Docket,
 ) treaty.Assessment {
+	return j.assessSeen(ev, acts, e, docket, new(Context))
+}
+
+func (j *Judge) assessSeen(
+	ev []*event.Evidence, acts []*sight.JointAct, e *event.Event, docket *treaty.Docket, c *Context,
+) treaty.Assessment {
 	a := notConfirmed(e)
 	w := j.atlas.Watches.At(e.Position, e.Time)
 	if w.Named() {
@@ -37,32 +43,31 @@ func (j *Judge) AssessSeen(
 
 	why := map[treaty.Reason]bool{}
 	for i := range g.Acts {
-		if c := &g.Acts[i]; c.Sealed {
-			a.Contributors, a.Modalities = append(a.Contributors, c.Nation), append(a.Modalities, c.Modality())
+		if act := &g.Acts[i]; act.Sealed {
+			a.Contributors, a.Modalities = append(a.Contributors, act.Nation), append(a.Modalities, act.Modality())
 		}
 	}
 	slices.Sort(a.Contributors)
 	slices.Sort(a.Modalities)
 	a.Contributors, a.Modalities = slices.Compact(a.Contributors), slices.Compact(a.Modalities)
 	need := max(treaty.Resilience(j.movers.Onlookers(ev, m, a.Contributors)), int(j.accord.Policy.Resilience))
-	need = w.ResilienceOr(need)
-	j.corroboration(&a, why, len(now.Nations), need)
-	if len(a.Contributors) < need+event.Backing || !j.satisfiesWatch(&a, now.Nations, need) {
+	w.Resilience = w.ResilienceOr(need)
+	j.corroboration(&a, why, len(now.Nations), w)
+	if w.Honest(a.Contributors) < event.Backing || !j.satisfiesWatch(&a, now.Nations, w.Resilience) {
 		why[treaty.ReasonNotResilient] = true
 	}
-	j.accuse(&a, g, need, docket, why)
-	if a.Finding == treaty.Breach && g.Reported() { // a patrol cannot tell an intruder's tank from the holder's
-		holder := slices.IndexFunc(j.accord.Parties, func(p treaty.PartyInfo) bool { return p.Code == a.Party })
-		if j.movers.Intruders(ev, &now, holder) > need {
-			a.Finding, a.Party, a.Clause = treaty.Inconclusive, "", ""
-			why[treaty.ReasonOwnerUnknown] = true
-		}
+	j.accuse(&a, g, max(w.Resilience, len(a.Contributors)-w.Honest(a.Contributors)), docket, why)
+	// A patrol cannot tell an intruder's tank from the holder's, and nor can a radar whose earlier plots are missing.
+	unsure := g.Reported() || e.Act == treaty.ActPresence && c.SightingsMissing
+	if a.Finding == treaty.Breach && unsure && j.contested(ev, c, &now, a.Party, w) {
+		a.Finding, a.Party, a.Clause = treaty.Inconclusive, "", ""
+		why[treaty.ReasonOwnerUnknown] = true
 	}
 	if a.Finding != treaty.Inconclusive && blocks(why) {
 		a.Finding, a.Party, a.Clause = treaty.Inconclusive, "", ""
 	}
 	if a.Finding != treaty.Inconclusive {
-		a.Resilience, a.Confidence = uint32(need), seenConfidence(&a)
+		a.Resilience, a.Confidence = uint32(w.Resilience), seenConfidence(&a)
 	}
 	a.Reasons = j.listReasons(why)
 	return a
@@ -110,6 +115,7 @@ func (j *Judge) accuse(
 	for i := range g.Acts {
 		if act := &g.Acts[i]; act.Sealed {
 			c := act.Conduct
+			c.Region = regionAround(a)
 			if c.Owner = ([2]treaty.PPB{}); owner >= 0 {
 				c.Owner[owner] = treaty.Whole
 			}

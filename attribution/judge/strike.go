@@ -10,10 +10,6 @@ import (
 	"truceline/treaty"
 )
 
-// farBehind is how far behind the line a blast lists the passages that could have reached it, though nothing was
-// followed into it: beyond that, most guns do not reach. Millimetres.
-const farBehind = 20_000_000
-
 // strike is the party and the kind of the passage that a blast is joined to.
 type strike struct {
 	party int
@@ -21,12 +17,18 @@ type strike struct {
 }
 
 // asStrike makes a blast the strike of what flew into it, if anything did, and reports whether it did. The ground says
-// nothing of whose flight it was, and least that it was theirs who were hit: only the verdict on its passage names a
-// party.
-func (q *inquiry) asStrike(a *treaty.Assessment, base *outcome, blast *event.Event, e int) bool {
-	s := q.scene.air.StrikeOf(blast, q.review.Watch(), e)
-	if s == nil || !q.judge.accord.FollowsFlights() {
+// nothing of whose flight it was, and least that it was theirs who were hit: only its origin can name a party.
+func (q *inquiry) asStrike(a *treaty.Assessment, base *outcome, blast *event.Event) bool {
+	if !q.judge.accord.FollowsFlights() {
 		return false
+	}
+	s := q.scene.air.StrikeOf(blast, q.watch)
+	if s == nil {
+		return false
+	}
+	if !base.shot.MayHaveLanded() { // the gun that downs a drone, or a strike that the sensors take for a gun
+		base.finding, base.reasons[treaty.ReasonAirDefence] = treaty.Inconclusive, true
+		return true
 	}
 	a.Flight = &treaty.Flight{Act: treaty.ActStrike, Kind: s.Kind, Path: s.Path}
 	a.Class = treaty.ClassImpact
@@ -37,26 +39,13 @@ func (q *inquiry) asStrike(a *treaty.Assessment, base *outcome, blast *event.Eve
 	for _, r := range []treaty.Reason{treaty.ReasonClassAmbiguous, treaty.ReasonBelowLikelihood, treaty.ReasonNotFire} {
 		delete(base.reasons, r)
 	}
-	var judged *treaty.Passage
-	if s.Passage != nil {
-		a.Flight.CameFrom, a.Flight.Towards = s.Passage.CameFrom, s.Passage.Towards
-		judged = flight.Judged(&s.Passage.Passage, q.docket.Passages)
-	}
-	if judged != nil {
-		a.Flight.Passage, a.Flight.Kind = judged.Verdict, judged.Kind
-	}
-	// A strike that is assessed again has its own verdict in the docket.
-	struck := judged != nil && !judged.Strike.IsZero() && !event.Within(judged.StruckAt, blast.Time, sameshot.SplinterWindow)
-	if judged == nil || !judged.Breach || struck {
+	if s.Passage == nil || !q.joinPassage(a.Flight, s.Passage, blast.Time) {
 		base.finding, base.party, base.clause = treaty.Inconclusive, "", nil
 		base.reasons[treaty.ReasonOwnerUnknown], a.Likelihood = true, 0
 		return true
 	}
-	q.strike = &strike{q.judge.accord.Party(judged.CameFrom), judged.Kind}
-	doubted := q.review.Doubted
-	q.review.Doubted = nil // this is the run with all nations
-	again := q.weigh(base.shot)
-	q.review.Doubted = doubted
+	q.strike = &strike{q.judge.accord.Party(a.Flight.CameFrom), a.Flight.Kind}
+	again := q.weighAll(base.shot)
 	for r := range base.reasons { // into a set: the order does not matter
 		again.reasons[r] = again.reasons[r] || blocks(map[treaty.Reason]bool{r: true})
 	}
@@ -64,47 +53,44 @@ func (q *inquiry) asStrike(a *treaty.Assessment, base *outcome, blast *event.Eve
 	return true
 }
 
+// joinPassage adds its passage to the flight of a strike at a time, and reports whether the origin can name a party.
+// A missile or a glide bomb needs a passage that is a breach. An aircraft's crash and an interceptor name nobody.
+func (q *inquiry) joinPassage(f *treaty.Flight, g *flight.Passage, t treaty.Time) bool {
+	f.CameFrom, f.Towards = g.CameFrom, g.Towards
+	judged := new(treaty.Passage)
+	if known := flight.Judged(&g.Passage, q.docket.Passages); known != nil {
+		judged, f.Passage, f.Kind = known, known.Verdict, known.Kind
+	}
+	// A strike that is assessed again has its own verdict in the docket.
+	struck := !judged.Strike.IsZero() && !event.Within(judged.StruckAt, t, sameshot.SplinterWindow)
+	switch {
+	case struck || f.CameFrom == "":
+		return false
+	case f.Kind.IsMunition():
+		return judged.Breach
+	}
+	return f.Kind != treaty.FlightAircraft && g.Watch.Honest(g.Contributors) >= event.Backing &&
+		g.Watch.Honest(q.scene.air.Intercepts(g)) == 0
+}
+
 // decideStrike applies the clauses on strikes to a blast whose places have been read.
 func (q *inquiry) decideStrike(c *outcome, t treaty.Time) {
-	happened := num.Logistic(c.shot.Proof())
-	if c.shot.Proof() < proof {
+	j, happened := q.judge, num.Logistic(c.shot.Proof())
+	if c.shot.Proof() < proof || !c.shot.MayHaveLanded() {
 		happened = 0
 	}
 	did := flightConduct(treaty.ActStrike, q.strike.kind, q.strike.party, t, q.spots)
-	v := q.judge.weighFlight(did, happened, c.someLeftOut, q.docket)
+	did.Region = regionOf(c.shot.Places)
+	charges, presumed := j.rules.Weigh(did, q.docket), !q.strike.kind.IsMunition()
+	if presumed {
+		charges = slices.DeleteFunc(charges, func(ch treaty.Charge) bool { return !j.accord.BlamesOrigin(ch.Clause.ID) })
+	}
+	v := j.weighFlight(charges, q.strike.party, happened, c.someLeftOut)
 	c.finding, c.party, c.clause, c.likelihood = v.finding, v.party, v.clause, v.likelihood
+	if presumed && v.reason == treaty.ReasonOutsideZones {
+		v.reason = treaty.ReasonOwnerUnknown
+	}
 	if v.reason != 0 {
 		c.reasons[v.reason] = true
-	}
-}
-
-// listCandidates adds to an undecided blast the passages that could have reached it, if no chain joins it to one.
-func (q *inquiry) listCandidates(a *treaty.Assessment, blast *event.Event) {
-	j := q.judge
-	incoming := a.Class == treaty.ClassImpact || a.Class == treaty.ClassExplosion
-	switch {
-	case a.Finding != treaty.Inconclusive || len(q.docket.Passages) == 0:
-		return
-	case a.Flight != nil && (a.Flight.Towards != "" || !a.Flight.Passage.IsZero()):
-		return
-	case a.Flight == nil && a.Class != treaty.ClassDroneStrike:
-		if mm, _ := j.accord.FromLine(a.Position, a.Time); !incoming || mm < farBehind {
-			return
-		}
-	}
-	holder := j.accord.Parties[0].Code
-	if a.Control.B > a.Control.A {
-		holder = j.accord.Parties[1].Code
-	}
-	candidates := flight.Verdicts(q.scene.air.MayHaveStruck(blast, holder, q.docket.Passages))
-	if len(candidates) == 0 {
-		return
-	}
-	if a.Flight == nil {
-		a.Flight = &treaty.Flight{Act: treaty.ActStrike, Kind: treaty.FlightUnknown}
-	}
-	a.Flight.Candidates = candidates
-	if a.Class == treaty.ClassExplosion {
-		a.Class = treaty.ClassImpact
 	}
 }

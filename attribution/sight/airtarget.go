@@ -27,6 +27,8 @@ const (
 // AirTargets returns how many nations sensed a drone, a bomb or a missile at which a shot from a party's ground may
 // have been aimed: within reach metres of the shot, and over that ground or heading for it. party is an index into the
 // accord's parties.
+//
+// Deprecated: the judge no longer asks this, since one liar's copy of a false track is enough for it.
 func (j *Finder) AirTargets(ev []*event.Evidence, shot *event.Event, party int, reach float64) int {
 	var airborne []*event.Evidence
 	for _, e := range ev {

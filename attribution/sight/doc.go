@@ -5,7 +5,7 @@
 //
 // Radars, cameras, direction finders, craters and people also give sight lines (Line), which package sound fits
 // together with the arrivals. Flight extrapolates a radar's plots to the gun and the impact, within a budget for each
-// nation. AirTargets and Intruders track the possible targets of a shot.
+// nation. IntruderWitnesses tracks those who came over the line near a shot.
 //
 // A liar's detections never alter another sensor's track. Package judge decides on responsibility.
 package sight

@@ -14,7 +14,7 @@ import (
 
 const (
 	// Ground is contested within contestedRadius metres of where an intruder was seen, for contestedFor.
-	contestedRadius, contestedFor = 500, 30 * time.Minute
+	contestedRadius, contestedFor = 500, event.SightingLookback
 	// intruderReach is how far from a shot people and vehicles are followed, metres.
 	intruderReach = 10_000
 	// A track that begins less than borderStrip metres inside a party's ground and leads leastAdvance metres further
@@ -28,24 +28,28 @@ const (
 	maxIntruders = 64
 )
 
-// Intruders returns how many nations saw a person or a vehicle near a shot that had come over the line onto a party's
-// ground. party is an index into the accord's parties.
+// Intruders returns the number of IntruderWitnesses.
 func (j *Finder) Intruders(ev []*event.Evidence, shot *event.Event, party int) (nations int) {
+	return len(j.IntruderWitnesses(ev, shot, party))
+}
+
+// IntruderWitnesses returns the nations that saw a person or a vehicle near a shot that had come over the line onto a
+// party's ground. party is an index into the accord's parties.
+func (j *Finder) IntruderWitnesses(ev []*event.Evidence, shot *event.Event, party int) (nations []treaty.Nation) {
 	var seen []*event.Evidence
 	for _, e := range ev {
 		d, age := e.Detection, shot.Time.Sub(e.Detection.Time.Value)
-		onGround := d.Class == treaty.ClassPerson || d.MotionClass() == treaty.ClassVehicle || d.Class == treaty.ClassTank
-		if onGround && !event.SelfReported(d) && event.Counts(j.accord, d) && age >= -targetAfter && age <= contestedFor {
+		if event.OnGround(d) && !event.SelfReported(d) && event.Counts(j.accord, d) && age >= -targetAfter && age <= contestedFor {
 			seen = append(seen, e)
 		}
 	}
 	if len(seen) == 0 {
-		return 0
+		return nil
 	}
 	s := j.surroundingsOf(shot, party)
 	for _, n := range s.tracks(seen, intruderReach, func(*plot) int { return 0 }) {
 		if s.contested(n.tracks, j.accord.Parties[1-party].Code) {
-			nations++
+			nations = append(nations, n.nation)
 		}
 	}
 	return nations

@@ -155,20 +155,22 @@ func (s *scene) overLineFrom(m *mode) func(ground.Vec) float64 {
 	}
 }
 
-// TrackedOverLine returns how many nations' radars followed the shot's round on a flight that ends beyond the contact
+// TrackedOverLine returns the number of TrackersOverLine.
+func (o *Shot) TrackedOverLine(toTheLine bool) int { return len(o.TrackersOverLine(toTheLine)) }
+
+// TrackersOverLine returns the nations whose radars followed the shot's round on a flight that ends beyond the contact
 // line. With toTheLine only tracks count that reach the line themselves.
-func (o *Shot) TrackedOverLine(toTheLine bool) int {
+func (o *Shot) TrackersOverLine(toTheLine bool) (by []treaty.Nation) {
 	s, at := o.s, &o.found.modes[0]
 	overLine := s.overLineFrom(at)
-	var by []int
 	for _, w := range s.agreeing(at, false) {
-		if w.Flight == nil || !w.LandsOver(overLine) || slices.Contains(by, w.Nation) {
+		if w.Flight == nil || !w.LandsOver(overLine) || slices.Contains(by, s.nations[w.Nation]) {
 			continue
 		}
 		points := s.ev[w.Evidence].Detection.Trajectory.Points
 		if !toTheLine || overLine(s.frame.Local(points[len(points)-1].Position)) > 0 {
-			by = append(by, w.Nation)
+			by = append(by, s.nations[w.Nation])
 		}
 	}
-	return len(by)
+	return by
 }

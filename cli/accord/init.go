@@ -17,7 +17,7 @@ import (
 	"truceline/treaty"
 )
 
-// packs are rules to begin with, by name. Each is a text template whose data says whether the accord has rules 2.
+// packs are rules to begin with, by name. Each is a text template whose data says whether the accord has clauses on flights.
 //
 //go:embed packs
 var packs embed.FS
@@ -36,11 +36,17 @@ func packNames() (out []string) {
 }
 
 // packText returns the zones, clauses and triggers of a pack.
-func packText(pack string, flights bool) ([]byte, error) {
+func packText(pack string, flights bool, rules uint32) ([]byte, error) {
 	if !slices.Contains(packNames(), pack) {
 		return nil, term.Usagef("there is no pack %q: use one of %s", pack, strings.Join(packNames(), ", "))
 	}
-	t, err := texttemplate.ParseFS(packs, "packs/"+pack+".yaml", "packs/flights.tmpl")
+	origin := func() string {
+		if (treaty.Policy{Rules: rules}).PresumesStrikes() {
+			return "by: origin # a party answers for a drone's strike that comes from its ground"
+		}
+		return "# by: origin # would make a party answer for a drone's strike from its ground; it needs rules 3"
+	}
+	t, err := texttemplate.New(pack+".yaml").Funcs(texttemplate.FuncMap{"origin": origin}).ParseFS(packs, "packs/"+pack+".yaml", "packs/flights.tmpl")
 	if err != nil {
 		return nil, err
 	}
@@ -51,7 +57,12 @@ func packText(pack string, flights bool) ([]byte, error) {
 
 // template is an accord to be edited, with the rules of a pack. Its places, sides and names are made up.
 func template(pack, name, origin string, exercise, flights bool, watchers []string, now time.Time) ([]byte, error) {
-	rules, err := packText(pack, flights)
+	set := uint32(treaty.DefaultRules)
+	if flights && exercise { // only exercises accept rules 3
+		set = 3
+	}
+	flights = flights || len(watchers) > 0
+	rules, err := packText(pack, flights, set)
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +95,7 @@ lines:
 	out = fmt.Appendf(out, stretchesTemplate, off, strings.Join(watchers, ", "))
 	out = append(out, policyTemplate...)
 	const about = "the version of the tally's rules; every node must support it"
-	out = fmt.Appendf(out, "  rules: %d # %s\n", treaty.DefaultRules, about)
+	out = fmt.Appendf(out, "  rules: %d # %s\n", set, about)
 	if off = "# "; flights || !exercise { // a plain exercise shows its whole ledger, for learning
 		off = ""
 	}
@@ -159,8 +170,7 @@ func accordInit(c *ucli.Context) error {
 	if err := term.MakeDir(dir, 0o755); err != nil {
 		return err
 	}
-	flights := c.Bool("flights") || len(watchers) > 0
-	b, err := template(c.String("pack"), c.String("name"), origin, !c.Bool("real"), flights, watchers, time.Now())
+	b, err := template(c.String("pack"), c.String("name"), origin, !c.Bool("real"), c.Bool("flights"), watchers, time.Now())
 	if err != nil {
 		return err
 	}

@@ -147,9 +147,6 @@ func showAccord(c *ucli.Context, a *treaty.Accord, where *landAnswer) {
 	for _, k := range a.Clauses {
 		showClause(c, a, k)
 	}
-	for _, w := range a.DescribeFlights() {
-		term.Printf(c, "  %s\n", w)
-	}
 	if a.HasWatchers() {
 		term.Printf(c, "\nWatchers\n")
 		sayExposures(c, lint.Exposures(a), "  ")

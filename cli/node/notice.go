@@ -2,13 +2,17 @@ package node
 
 import (
 	"fmt"
+	"math"
+	"net/url"
 	"slices"
+	"strings"
 
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/client"
 	"truceline/cli/term"
 	"truceline/node"
+	"truceline/node/observe"
 	"truceline/treaty"
 )
 
@@ -20,11 +24,15 @@ func noticeCommand(operator []ucli.Flag) *ucli.Command {
 			{
 				Name: "file", Usage: "file a notice in this nation's name", Action: noticeFile,
 				Description: "A notice counts once f+1 nations have filed it. The other nations confirm it with truceline " +
-					"node notice join.",
+					"node notice join.\n\nUnder rules 3 a notice excuses only its --classes, and only in its --zone or --near a place:\n" +
+					"  truceline node notice file --kind observer_flight --classes UAV --near 48.01,37.8,5 \\\n" +
+					"    --from 2027-05-01T06:00:00Z --until 2027-05-01T09:00:00Z",
 				Flags: append([]ucli.Flag{
 					term.Text("kind", "", "exercise, return_fire or observer_flight (`KIND`)"),
 					term.Text("party", "", "the acting party (`CODE`); optional for an observers' flight"),
-					term.Text("zone", "", "only in this `ZONE` of the accord (default: anywhere)"),
+					term.Text("zone", "", "only in this `ZONE` of the accord (before rules 3 the default is anywhere)"),
+					term.Text("near", "", "under rules 3: only in this circle, `LAT,LON,KM`"),
+					term.Text("classes", "", "under rules 3: only these `CLASSES`, such as MORTAR,SMALL_ARMS"),
 					term.Text("from", "", "the start `TIME`, such as 2026-05-01T06:00:00Z"), term.Text("until", "", "the end `TIME`, at most 30 days later"),
 				}, operator...),
 			},
@@ -91,6 +99,9 @@ func noticeFile(c *ucli.Context) error {
 			return term.Usagef("--%s: %v", f.name, err)
 		}
 	}
+	if err := readScope(c, &n); err != nil {
+		return err
+	}
 	if n.Until <= n.From {
 		return term.Usagef("--until %s is not after --from %s", n.Until, n.From)
 	}
@@ -102,6 +113,29 @@ func noticeFile(c *ucli.Context) error {
 		return err
 	}
 	return fileNotice(c, cl, &n)
+}
+
+// readScope reads --classes and --near into a notice.
+func readScope(c *ucli.Context, n *treaty.Notice) error {
+	for name := range strings.FieldsSeq(strings.ToUpper(strings.ReplaceAll(c.String("classes"), ",", " "))) {
+		var class treaty.EventClass
+		if err := class.UnmarshalText([]byte(name)); err != nil {
+			return term.Usagef("--classes: %v", err)
+		}
+		n.Classes |= treaty.ClassesOf(class)
+	}
+	if c.String("near") == "" {
+		return nil
+	}
+	f, err := observe.ParseFilter(url.Values{"near": {c.String("near")}})
+	if err != nil {
+		return term.Usagef("--%v", err)
+	}
+	n.Area = treaty.Circle{
+		Centre:  treaty.Position{LatE7: int64(math.Round(f.Near.Lat * 1e7)), LonE7: int64(math.Round(f.Near.Lon * 1e7))},
+		RadiusM: uint32(math.Round(f.Near.Km * 1000)),
+	}
+	return nil
 }
 
 // noticeJoin files the same notice: a letter or a second of difference would make it another one.

@@ -30,6 +30,9 @@ func Outcome(v *treaty.Verdict) string {
 	if v.Withdrawn {
 		return v.Word()
 	}
+	if v.Basis == treaty.BasisPresumed {
+		return Finding(v.Outcome, v.Party, v.Clause) + ", presumed"
+	}
 	return Finding(v.Outcome, v.Party, v.Clause)
 }
 
@@ -52,6 +55,12 @@ func NoticeWords(n *treaty.Notice) string {
 	s := n.Kind.String()
 	if n.Party != "" {
 		s += " of " + Printable(string(n.Party))
+	}
+	if n.Classes != 0 {
+		s += " with " + strings.Trim(strings.ReplaceAll(fmt.Sprint(n.Classes.All()), " ", ", "), "[]")
+	}
+	if n.Area.RadiusM > 0 {
+		s += fmt.Sprintf(" within %d m of %s", n.Area.RadiusM, n.Area.Centre)
 	}
 	if n.Zone != "" {
 		s += " in " + Printable(n.Zone)

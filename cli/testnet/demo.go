@@ -3,6 +3,7 @@ package testnet
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -190,7 +191,7 @@ func caseRow(d *term.Display, k testnet.Case) []string {
 	verdict := d.Paint(term.Dim, "open")
 	if r := k.Verdict; r != nil {
 		at, place, class = r.Time, r.Position, r.Class
-		verdict = d.Paint(caseColour(r.Outcome), outcomeWords(r))
+		verdict = d.Paint(caseColour(r.Outcome), outcomeWords(r)+presumedMark(r.Basis))
 	}
 	return []string{
 		at.Std().Format(time.TimeOnly), strings.ToLower(class.String()), strconv.Itoa(len(k.Attested)), verdict, placeName(place),
@@ -215,14 +216,42 @@ func outcomeWords(v *treaty.Verdict) string {
 	return v.Outcome.String() + " by " + string(v.Party)
 }
 
+func presumedMark(b treaty.Basis) string {
+	if b == treaty.BasisPresumed {
+		return ", presumed"
+	}
+	return ""
+}
+
 func placeName(p treaty.Position) string {
 	english, _ := words.In("en")
 	return report.PlaceName(english, nil, p)
 }
 
-// verdictLine is a verdict in at most 80 columns.
+// verdictLine returns a verdict and its note, each in at most 80 columns.
 func verdictLine(s testnet.Sighting) string {
 	v := s.Verdict
-	return fmt.Sprintf("%s  %-12s  %-12s  %.42s", v.Time.Std().Format(time.TimeOnly), outcomeWords(v),
+	line := fmt.Sprintf("%s  %-12s  %-12s  %s", v.Time.Std().Format(time.TimeOnly), outcomeWords(v),
 		strings.ToLower(strings.TrimSuffix(v.Class.String(), "_ARTILLERY")), placeName(v.Position))
+	line = fmt.Sprintf("%.80s", line)
+	if note := verdictNote(v); note != "" {
+		line += "\n          " + note
+	}
+	return line
+}
+
+// verdictNote says why a verdict on a flight or on air defence names a party, or names nobody.
+func verdictNote(v *treaty.Verdict) string {
+	defence := slices.Contains(v.Reasons, treaty.ReasonAirDefence)
+	switch f := v.Flight; {
+	case v.Basis == treaty.BasisPresumed:
+		return fmt.Sprintf("presumed: the strike came from the ground of %s", v.Party)
+	case defence && v.Outcome == treaty.NoBreach:
+		return "air defence: the round was seen to hit something that flew"
+	case defence:
+		return "nobody is named: it may be air defence"
+	case f != nil && f.CameFrom != "" && v.Outcome == treaty.Inconclusive:
+		return fmt.Sprintf("nobody is named: it came from the ground of %s, but may be anybody's", f.CameFrom)
+	}
+	return ""
 }

@@ -11,6 +11,7 @@ import (
 	"truceline/cli/term"
 	"truceline/testnet"
 	"truceline/testnet/feed"
+	"truceline/treaty"
 )
 
 // printReport compares the verdicts with what really happened, in 80 columns.
@@ -61,6 +62,9 @@ func reportRow(r *feed.Row) []string {
 	cells := []string{"", "nothing", "", "", "-", "", string(r.Result)}
 	if v := r.Verdict; v != nil {
 		cells[0], cells[4] = v.Time.Std().Format(time.TimeOnly), strings.TrimSpace(fmt.Sprintf("%s %s", v.Outcome, v.Party))
+		if v.Basis == treaty.BasisPresumed {
+			cells[4] = "presumed " + string(v.Party)
+		}
 	}
 	if e := r.Event; e != nil {
 		cells[0], cells[1], cells[2] = e.Time.Std().Format(time.TimeOnly), string(e.Kind), string(e.Party)

@@ -141,6 +141,12 @@ func showVerdict(c *ucli.Context, v *treaty.Verdict, late map[treaty.Nation]*tre
 		{"reasons", casefile.Reasons(v.Reasons)},
 		{"incident", v.Incident.String()},
 	}
+	if v.Outcome == treaty.Breach {
+		rows = append(rows, []string{"basis", v.Basis.String()})
+	}
+	if v.Ground != "" {
+		rows = append(rows, []string{"on the ground of", term.Printable(string(v.Ground))})
+	}
 	if f := v.Flight; f != nil {
 		rows = append(rows, []string{f.Act.String(), f.Kind.String()},
 			[]string{"came from", term.Dash(term.Printable(string(f.CameFrom)))})

@@ -48,7 +48,8 @@ func Command() *ucli.Command {
 				Name: "withdraw", Usage: "withdraw this nation's support for a finding", ArgsUsage: "ID",
 				Action: verdictWithdraw,
 				Description: "The verdict is withdrawn once a quorum of nations has done so. Every list, page and " +
-					"consultation then shows that. A withdrawal is final: no node judges the act again.\n" +
+					"consultation then shows that. A withdrawal is final: no node judges the act again. " +
+					"When the passage of a missile is withdrawn, the nodes withdraw its strike too.\n" +
 					"\nAn accord can withdraw its verdicts until 31 days after its successor takes over. After " +
 					"that, a later accord with rules 2 can. An act within 10 seconds of a change of accord has a " +
 					"verdict under each accord: withdraw both.",

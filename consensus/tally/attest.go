@@ -36,6 +36,8 @@ type attestation struct {
 	Flight *treaty.Flight `cbor:"20,keyasint,omitempty"`
 	// RadiusM is that of its 95 % region. It is absent under an accord without a public log.
 	RadiusM uint32 `cbor:"21,keyasint,omitempty"`
+	// Ground is the party that surely holds the place. It is absent before rules 3.
+	Ground treaty.Party `cbor:"22,keyasint,omitempty"`
 }
 
 // keptCites is how many detections an attestation makes everybody remember for its author's sake. What is cited without
@@ -108,6 +110,9 @@ func (s *State) takeAttestation(i int, r *treaty.Record, now treaty.Time, res *R
 	}
 	if s.public != nil {
 		e.RadiusM = radius95(a.Covariance)
+	}
+	if s.net.Accord.Policy.NamesGround() {
+		e.Ground = s.net.Accord.Holder(a.Control)
 	}
 	for _, x := range a.Cites {
 		l := s.seals[x.Seal]

@@ -64,6 +64,7 @@ func (s *State) checkIncident(c *incident) error {
 			a.Position.Check() != nil || !a.Finding.Valid() || !a.Class.Valid() ||
 			!a.Confidence.Valid() || a.Likelihood > treaty.Certain || a.Time <= 0 || a.At < 0 ||
 			a.Sealed>>uint(s.net.N) != 0 || a.Flight != nil && a.Flight.Check() != nil ||
+			a.Ground != "" && s.net.Accord.Party(a.Ground) < 0 ||
 			!namedAll[treaty.Modality](a.Modalities) || !namedAll[treaty.Reason](a.Reasons) {
 			return bad
 		}

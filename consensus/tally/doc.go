@@ -20,7 +20,7 @@
 //   - Under rules 2, only a place's watchers and their neighbours count as independent (count.go), a withdrawal is
 //     final (withdrawals.go), and remarks have a quota (remarks.go).
 //   - Under rules 2, a strike is a BREACH only by the party of its passage, and each passage has one strike
-//     (flights.go).
+//     (flights.go). Under rules 3 a strike can also be a presumed BREACH by the party from whose ground it came.
 //   - With a public log, no derived entry has an exact ledger time, a sequence number or a witness's name, and entries
 //     are released at whole minutes (publication.go).
 //

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"truceline/treaty"
 )
@@ -83,9 +84,10 @@ func (s *State) candidatesOf(group []*attestation) (candidates []treaty.Hash) {
 	return candidates[:min(len(candidates), treaty.MaxCitedPassages)]
 }
 
-// strikeLacksPassage reports whether a quorum's BREACH is a strike that its passage cannot carry: the passage is no
-// breach by that party, or it has ended in the blast of another case. Two blasts can be assessed before either has a
-// verdict, so the nations cannot see to this themselves.
+// strikeLacksPassage reports whether a quorum's BREACH is a strike that its passage cannot carry. A passage carries one
+// strike: two blasts can be assessed before either has a verdict, so the nations cannot see to this themselves.
+// A measured strike needs a passage that is a breach by its party. A presumed one needs no verdict on its passage, but
+// must come from its party's ground and break a clause that says `by: origin`.
 func (s *State) strikeLacksPassage(k *eventCase, n *outcome) bool {
 	if s.clause(n.clause).Act != treaty.ActStrike {
 		return false
@@ -94,33 +96,50 @@ func (s *State) strikeLacksPassage(k *eventCase, n *outcome) bool {
 	if f == nil {
 		return true
 	}
-	i := s.passages.Index(f.Passage)
-	if i < 0 {
-		return true
+	var p treaty.Passage
+	if i := s.passages.Index(f.Passage); i >= 0 {
+		p = s.passages[i]
 	}
-	p := &s.passages[i]
-	return !p.Breach || p.CameFrom != n.party || !p.Strike.IsZero() && p.Strike != k.Current
+	switch {
+	case !p.Strike.IsZero() && p.Strike != k.Current:
+		return true
+	case s.net.Accord.Policy.BasisOf(treaty.Breach, f) == treaty.BasisPresumed:
+		return f.CameFrom != n.party || !s.net.Accord.BlamesOrigin(n.clause)
+	}
+	return !p.Breach || p.CameFrom != n.party
 }
+
+// strikeSpan is longer than the time between a passage and any strike that nodes join to it.
+const strikeSpan = 10 * time.Minute
 
 // dropPassages forgets the passages that can bear on no act that can still be judged.
 func (s *State) dropPassages(now treaty.Time) {
 	oldest := s.oldestNoticeEnd(now)
 	s.passages = slices.DeleteFunc(s.passages, func(p treaty.Passage) bool {
-		return p.Time < oldest && p.Time.Add(s.net.Accord.Endurance(p.Kind)) < oldest || p.Time > now.Add(farAhead)
+		return p.Time < oldest && p.Time.Add(s.passageLife(p.Kind)) < oldest || p.Time > now.Add(farAhead)
 	})
+}
+
+// passageLife returns how long a passage bears on later acts.
+func (s *State) passageLife(k treaty.FlightKind) time.Duration {
+	if s.net.Accord.Policy.PresumesStrikes() {
+		return strikeSpan
+	}
+	return s.net.Accord.Endurance(k)
 }
 
 // farAhead is how far beyond ledger time no honest nation dates a passage. One that liars have dated so would never
 // expire.
 const farAhead = treaty.LongestFlight
 
-// Passages returns the passages that may bear on an act at a time.
-func (s *State) Passages(t treaty.Time) treaty.Passages {
-	var endurance [treaty.FlightUnknown + 1]treaty.Time
-	for k := treaty.FlightSmallDrone; k <= treaty.FlightUnknown; k++ {
-		endurance[k] = treaty.Time(s.net.Accord.Endurance(k))
+// Passages returns the passages that a strike at a time may have made.
+func (s *State) Passages(t treaty.Time) (near treaty.Passages) {
+	for _, p := range s.passages {
+		if p.Time >= t.Add(-strikeSpan) && p.Time <= t.Add(strikeSpan) {
+			near = append(near, p)
+		}
 	}
-	return slices.DeleteFunc(slices.Clone(s.passages), func(p treaty.Passage) bool { return p.Time < t-endurance[p.Kind] })
+	return near
 }
 
 // checkPassages checks a stored list.
@@ -134,8 +153,9 @@ func (s *State) checkPassages(list treaty.Passages) error {
 }
 
 // flightText returns the sentences of a summary about a flight, each with a space before it.
-func (s *State) flightText(f *treaty.Flight) string {
+func (s *State) flightText(v *treaty.Verdict) string {
 	var b strings.Builder
+	f := v.Flight
 	what := "The " + codeText(f.Kind.String())
 	if f.Kind == treaty.FlightUnknown {
 		what = "The object"
@@ -149,8 +169,11 @@ func (s *State) flightText(f *treaty.Flight) string {
 	switch {
 	case !f.Passage.IsZero():
 		fmt.Fprintf(&b, " Its passage has the verdict %s.", f.Passage.Short())
-	case f.Act == treaty.ActStrike:
+	case f.Act == treaty.ActStrike && (f.CameFrom == "" || !s.net.Accord.Policy.PresumesStrikes()):
 		b.WriteString(" No chain of tracks joins the blast to a passage with a verdict.")
+	}
+	if v.Basis == treaty.BasisPresumed {
+		b.WriteString(" Whose it was is not known: the accord makes a party answer for strikes from its ground.")
 	}
 	return b.String()
 }

@@ -147,6 +147,10 @@ func networkOf(t *testing.T, d *datadriven.TestData) (int, func(*treaty.Accord))
 				treaty.Clause{ID: "6", Text: "Nothing flies over.", Act: treaty.ActPassage, From: a.Founded},
 				treaty.Clause{ID: "7", Text: "No strike.", Act: treaty.ActStrike, From: a.Founded})
 		}
+		if d.HasArg("origin") {
+			a.Clauses = append(a.Clauses,
+				treaty.Clause{ID: "8", Text: "No strike.", Act: treaty.ActStrike, By: treaty.ByOrigin, From: a.Founded})
+		}
 	}
 }
 

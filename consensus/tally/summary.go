@@ -22,8 +22,12 @@ func (s *State) summary(v *treaty.Verdict, other treaty.Hash) string {
 	nations := fmt.Sprintf("%d of %d nations", len(v.Attesters), s.net.N)
 	switch v.Outcome {
 	case treaty.Breach:
-		fmt.Fprintf(&b, "Breach by %s of clause %s, %s: %s; it is %s (%s) that the accord was broken, say %s.",
-			s.partyText(v.Party), v.Clause, s.clauseText(v.Clause), where, treaty.Likelihood(v.Likelihood),
+		breach := "Breach"
+		if v.Basis == treaty.BasisPresumed {
+			breach = "Presumed breach"
+		}
+		fmt.Fprintf(&b, "%s by %s of clause %s, %s: %s; it is %s (%s) that the accord was broken, say %s.",
+			breach, s.partyText(v.Party), v.Clause, s.clauseText(v.Clause), where, treaty.Likelihood(v.Likelihood),
 			percentText(v.Likelihood), nations)
 	case treaty.NoBreach:
 		fmt.Fprintf(&b, "No breach: %s; it is %s (%s) that the accord was not broken, say %s.",
@@ -43,8 +47,11 @@ func (s *State) summary(v *treaty.Verdict, other treaty.Hash) string {
 		}
 		b.WriteString(".")
 	}
-	if v.Flight != nil {
-		b.WriteString(s.flightText(v.Flight))
+	switch {
+	case v.Flight != nil:
+		b.WriteString(s.flightText(v))
+	case v.Ground != "" && v.Outcome != treaty.Breach:
+		fmt.Fprintf(&b, " The place is on the ground of %s, which accuses nobody.", s.partyText(v.Ground))
 	}
 	if len(v.Attesters) >= s.net.Q { // else the nations were confident of different things
 		fmt.Fprintf(&b, " Confidence is %s.", v.Confidence)

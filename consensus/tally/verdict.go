@@ -103,7 +103,23 @@ func (s *State) verdict(c *incident, n outcome, now treaty.Time, carried, expire
 	v.Class = mostNamed(group, func(a *attestation) treaty.EventClass { return a.Class })
 	v.Time = medianOf(group, func(a *attestation) treaty.Time { return a.Time })
 	v.Position, v.Flight = medianPosition(group), s.flightOf(group)
+	v.Basis, v.Ground = s.net.Accord.Policy.BasisOf(v.Outcome, v.Flight), s.groundOf(group)
 	v.Likelihood = medianOf(group, func(a *attestation) treaty.PPM { return a.Likelihood })
 	v.Confidence = medianOf(group, func(a *attestation) treaty.Confidence { return a.Confidence })
 	return v
+}
+
+// groundOf returns the party that holds the place if more than f attestations name it, and at most f the other party.
+func (s *State) groundOf(group []*attestation) treaty.Party {
+	votes := map[treaty.Party]int{}
+	for _, a := range group {
+		votes[a.Ground]++
+	}
+	parties := s.net.Accord.Parties
+	for i, p := range parties {
+		if votes[p.Code] > s.net.F && votes[parties[1-i].Code] <= s.net.F {
+			return p.Code
+		}
+	}
+	return ""
 }

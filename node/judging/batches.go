@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"truceline/consensus/tally"
 	"truceline/treaty"
 )
 
@@ -223,6 +224,12 @@ func (c *batchCollector) between(first, last treaty.Window) (refs []batchRef) {
 		}
 	}
 	return refs
+}
+
+// unseen returns the seals of the windows from first to last that were ordered before the start, and not replayed.
+func (c *batchCollector) unseen(first, last treaty.Window) (seals []tally.SealView) {
+	c.cfg.Tally(func(s *tally.State) { seals = s.SealsBetween(first, last) })
+	return slices.DeleteFunc(seals, func(s tally.SealView) bool { return c.knows(s.ID) })
 }
 
 // keep keeps the cited batches on the disk until a window is beyond the horizon.

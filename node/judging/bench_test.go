@@ -34,17 +34,18 @@ func (m machine) Clone() ledger.Machine { return machine{m.State.Clone()} }
 
 // bench is a pipeline on a real ledger and store, whose inputs a test makes: records in order, batches, certificates.
 type bench struct {
-	t     testing.TB
-	fix   *treatytest.Fixture
-	db    *pebble.DB
-	l     *ledger.Ledger
-	p     *Pipeline
-	seq   map[treaty.Nation]uint64
-	prev  map[treaty.Nation]treaty.Hash
-	index uint64
-	h     uint64
-	sent  []treaty.Body
-	last  *treaty.Record // of the last of them
+	t      testing.TB
+	fix    *treatytest.Fixture
+	db     *pebble.DB
+	l      *ledger.Ledger
+	p      *Pipeline
+	seq    map[treaty.Nation]uint64
+	prev   map[treaty.Nation]treaty.Hash
+	index  uint64
+	h      uint64
+	sealed treaty.Window // by all nations, see passUntil
+	sent   []treaty.Body
+	last   *treaty.Record // of the last of them
 }
 
 func newBench(t testing.TB, review bool) *bench { return newBenchOf(t, review, treatytest.New(4)) }

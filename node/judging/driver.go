@@ -205,7 +205,8 @@ func (d *caseDriver) finishJob(r judgeResult) {
 		d.tell(cases.EventsFound{Events: d.finder.events})
 	case r.event != nil:
 		d.tell(cases.EventAssessed{Event: r.event, Result: cases.Assessment{
-			Assessment: r.assessment, NothingToJudge: r.nothingToJudge, Phase: r.phase, Failed: r.failure != nil,
+			Assessment: r.assessment, NothingToJudge: r.nothingToJudge, AwaitsLanding: r.awaitsLanding,
+			Phase: r.phase, Failed: r.failure != nil,
 		}})
 	}
 }

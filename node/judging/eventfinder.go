@@ -21,9 +21,8 @@ type eventFinder struct {
 	batches *batchCollector
 
 	evidence        *evidenceWindow // what the live search sees
-	movers          *moverHistory   // what moved before that
+	sightings       *sightings      // of people and vehicles before that
 	weapons         *weaponReports  // reports of standing weapons from before that
-	air             *airLog         // what flew before that, and who watched
 	evidenceChanged bool            // since the last live search began
 	unsearched      unsearched      // what has come that no live search has seen
 	windowCompleted bool            // the batches of one more window are here since then
@@ -35,10 +34,9 @@ type eventFinder struct {
 	overloads   *overloads             // where evidence was not judged
 	unexplained []attribution.Evidence // by the last live search, see noteCrowded
 
-	events []attribution.Event // what all searches found, by time
-	// what the last live search found its events in; never changed
-	liveEvidence    []attribution.Evidence
-	liveFound       []attribution.Event            // all that it found
+	events          []attribution.Event            // what all searches found, by time
+	lastLive        searchedEvidence               // of the last live search
+	liveFound       []attribution.Event            // its own events
 	searchedThrough treaty.Window                  // the last window that events were searched for in
 	firstCompleted  treaty.Window                  // the first one that was completed since the start
 	progress        atomic.Pointer[SearchProgress] // for other goroutines
@@ -71,12 +69,12 @@ const maxAssessments = 32
 func newEventFinder(cfg *Config, batches *batchCollector) *eventFinder {
 	f := &eventFinder{
 		cfg: cfg, batches: batches, evidence: newEvidenceWindow(cfg.Net), late: lateBatches{},
-		movers: newMoverHistory(cfg.Net), weapons: &weaponReports{}, air: newAirLog(cfg.Net), overloads: newOverloads(cfg.Net),
+		sightings: newSightings(cfg), weapons: &weaponReports{}, overloads: newOverloads(cfg.Net),
 		searches:   newEventSearches(),
 		unsearched: unsearched{}, jobs: make(chan judgeJob, 1),
 		results: make(chan judgeResult, 1),
-		runJob:  (&jobRunner{accord: cfg.Net.Digest, shared: cfg.Shared}).run,
 	}
+	f.runJob = (&jobRunner{accord: cfg.Net.Digest, shared: cfg.Shared, recall: f.sightings.recall}).run
 	f.evidence.dropped = func(ev []attribution.Evidence) { f.overloads.note(OverShare, ev) }
 	return f
 }
@@ -87,8 +85,7 @@ const latestTime = treaty.Time(math.MaxInt64)
 // add adds a batch to what events are searched for in.
 func (f *eventFinder) add(s *orderedSeal, b *treaty.Batch) {
 	left := f.evidence.add(s.id, b, !s.late)
-	f.movers.add(s.id, b)
-	f.air.add(s.id, b, !s.late)
+	f.sightings.add(s.id, b)
 	for _, t := range f.weapons.add(s.id, b, !s.late) {
 		f.searches.request(spanOf(t), b.Nation)
 	}
@@ -137,9 +134,8 @@ func (f *eventFinder) nextThrough() treaty.Window {
 // forget drops what is too old at a final ledger time.
 func (f *eventFinder) forget(final treaty.Time) {
 	f.evidence.forget(final.Add(-keepEvidence))
-	f.movers.forget(final)
+	f.sightings.forget(final)
 	f.weapons.forget(final)
-	f.air.forget(final)
 	f.overloads.forget(final.Add(-max(f.cfg.Net.Accord.Policy.Horizon(), overloadShownFor)))
 	f.searches.forget(final.Add(-f.cfg.Net.Accord.Policy.Horizon()))
 	f.late.forget(final.Add(-f.cfg.Net.Accord.Policy.Horizon()))
@@ -179,7 +175,8 @@ func (f *eventFinder) startSearch() {
 		f.live.start(f.liveInterval(len(evidence)))
 		f.searches.liveWasLast = true
 		f.start(judgeJob{
-			evidence: evidence, through: through, from: f.evidence.begin(through).Add(soundTravel),
+			searchedEvidence: searchedEvidence{evidence: evidence, omitted: f.evidence.allOmitted()},
+			through:          through, from: f.evidence.begin(through).Add(searchLead),
 			seq: f.searches.seq, last: f.liveFound, newSince: f.unsearched.take(through),
 		})
 		f.windowCompleted = through < f.batches.completeThrough()
@@ -206,9 +203,10 @@ func (f *eventFinder) startBackfill(s span, by treaty.Nation) {
 		seq: f.searches.beginBackfill(by), through: f.searchedThrough,
 	}
 	length := f.cfg.Net.Accord.Policy.Window()
-	first := treaty.WindowOf(max(0, job.from.Add(-soundTravel-maxAheadOfWindow)), length)
-	last := min(treaty.WindowOf(job.until.Add(soundTravel+maxBehindWindow), length), f.searchedThrough)
+	first := treaty.WindowOf(max(0, job.from.Add(-searchLead-airLead-maxAheadOfWindow)), length)
+	last := min(treaty.WindowOf(job.until.Add(attribution.LandingWait+maxBehindWindow), length), f.searchedThrough)
 	job.batches, job.late = f.batches.between(first, last), f.late.of(s)
+	job.unseen = f.batches.unseen(first, last)
 	job.reports = f.weapons.through(f.searchedThrough)
 	job.evidence = f.evidence.statuses(min(treaty.WindowOf(job.until.Add(soundTravel), length), last))
 	f.start(job)
@@ -220,7 +218,6 @@ func (f *eventFinder) skipEmptyWindows() {
 	if f.windowCompleted && !f.liveSearchDue() && !searching {
 		f.windowCompleted = false
 		f.markSearched(f.batches.completeThrough())
-		f.air.noteEmpty(f.searchedTime())
 	}
 }
 
@@ -235,12 +232,11 @@ func (f *eventFinder) finish(r judgeResult) (searched bool) {
 	}
 	f.assessed = 0
 	f.noteUnjudged(&r)
-	f.air.noteSearch(&r, f.searchedTime())
 	if r.backfill {
 		f.backfill.end(longestBackfillPause)
 		o := &backfill{until: r.until, seq: r.seq, events: r.events, usedAt: time.Now()}
 		if len(r.events) > 0 {
-			o.evidence = r.evidence
+			o.searchedEvidence = r.searchedEvidence
 		}
 		f.searches.keepBackfill(r.span, o)
 		f.events = append(f.searches.events(), f.liveEvents()...)
@@ -255,7 +251,7 @@ func (f *eventFinder) finish(r judgeResult) (searched bool) {
 	}
 	f.searches.liveFrom, f.searches.liveSeq = max(f.searches.liveFrom, r.from), r.seq
 	f.events = append(f.searches.events(), r.events...)
-	f.liveEvidence, f.liveFound = r.evidence, r.events
+	f.lastLive, f.liveFound = r.searchedEvidence, r.events
 	f.cfg.metrics.events.Set(float64(len(r.events)))
 	f.markSearched(r.through)
 	return true
@@ -311,21 +307,17 @@ func (f *eventFinder) canAssess() bool {
 // startAssessment has an event assessed, on the evidence that it was found in.
 func (f *eventFinder) startAssessment(a cases.Assess) {
 	f.assessed++
-	job := judgeJob{
-		evidence: f.evidenceFor(a.Event), through: f.searchedThrough, event: a.Event, grounds: a.Grounds,
-		phase: a.Phase, movers: f.movers.before(a.Event),
-	}
-	if a.Event.Act == treaty.ActPassage {
-		job.grounds.Docket, job.radars = f.air.complete(a.Grounds.Docket, a.Event), f.air.near(a.Event.Position)
-	}
-	f.start(job)
+	f.start(judgeJob{
+		searchedEvidence: f.evidenceFor(a.Event), through: f.searchedThrough, event: a.Event, grounds: a.Grounds,
+		phase: a.Phase,
+	})
 }
 
 // evidenceFor is what an event was found in.
-func (f *eventFinder) evidenceFor(e *attribution.Event) []attribution.Evidence {
+func (f *eventFinder) evidenceFor(e *attribution.Event) searchedEvidence {
 	if o := f.searches.backfills[spanOf(e.Time)]; o != nil && e.Time < f.searches.liveFrom {
 		o.usedAt = time.Now()
-		return o.evidence
+		return o.searchedEvidence
 	}
-	return f.liveEvidence
+	return f.lastLive
 }

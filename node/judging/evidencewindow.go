@@ -2,6 +2,7 @@ package judging
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -21,13 +22,17 @@ import (
 type evidenceWindow struct {
 	length   time.Duration // of a sealing window
 	maxShare int
-	airShare int                   // for plots of what flies; 0 unless the accord forbids passages
+	airShare int                   // in plots, where the accord forbids passages; otherwise what flies has a plain share
 	sensors  int                   // of one nation whose status counts; what its other sensors hear is evidence all the same
 	declared map[treaty.Nation]int // microphones in the areas that each nation watches
 	since    treaty.Time
 	shares   map[shareKey][]countedDetection // each by window and turn
 	status   map[treaty.Nation]map[treaty.SensorID]sensorStatus
 	dropped  func([]attribution.Evidence) // is told of measurements beyond their nation's share; may be nil
+	// omitted has one of each sensor's plots or sightings that did not fit into a share.
+	omitted map[shareKey]map[treaty.SensorID]attribution.Evidence
+	// only, if set, selects the detections that are kept. They are copied, so that the rest of their batch can be freed.
+	only func(*treaty.Detection) bool
 }
 
 // sensorStatus is what a sensor said of itself last, and the last time before: while the window of the latest is not
@@ -67,6 +72,14 @@ type shareKey struct {
 	air    bool
 }
 
+// from returns from when on the share's measurements are needed by evidence that begins at a time.
+func (k shareKey) from(begin treaty.Time) treaty.Time {
+	if k.air {
+		return begin.Add(-airLead)
+	}
+	return begin
+}
+
 // countedDetection is a detection that counts.
 type countedDetection struct {
 	window treaty.Window
@@ -91,6 +104,10 @@ const (
 	perMicrophone = 2
 )
 
+// airLead is how much longer than other measurements the plots of what flies are kept. Even the oldest event of a search
+// then has all that may excuse it: attribution.Lookback, and 30 s more for the beginning of a track.
+const airLead = attribution.Lookback + 30*time.Second - searchLead
+
 // maxAheadOfWindow is how far beyond its window's end a detection's own time may lie: a sensor's clock may be off, but
 // what is dated in the future for ever would never be forgotten.
 const maxAheadOfWindow = cases.MaxAhead
@@ -108,6 +125,7 @@ func newEvidenceWindow(net *treaty.Network) *evidenceWindow {
 		declared: declared, airShare: airShare,
 		length: net.Accord.Policy.Window(), maxShare: max(1, floodShare/net.F), sensors: allSensors / net.N,
 		shares: map[shareKey][]countedDetection{}, status: map[treaty.Nation]map[treaty.SensorID]sensorStatus{},
+		omitted: map[shareKey]map[treaty.SensorID]attribution.Evidence{},
 	}
 }
 
@@ -136,13 +154,19 @@ func (w *evidenceWindow) perSpan() treaty.Window { return treaty.Window(max(1, s
 // share is full.
 func (w *evidenceWindow) add(seal treaty.Hash, b *treaty.Batch, independent bool) (left int) {
 	latest := b.Window.End(w.length).Add(maxAheadOfWindow)
-	if latest < w.since {
+	if latest < w.since.Add(-airLead) {
 		return 0
 	}
 	var ground, air []countedDetection
 	turns := map[treaty.SensorID]int{}
 	for i := range b.Detections {
 		d := &b.Detections[i]
+		if w.only != nil {
+			if !w.only(d) {
+				continue
+			}
+			d = new(*d)
+		}
 		c := countedDetection{window: b.Window, turn: turns[d.Sensor], Evidence: attribution.Evidence{
 			Ref: treaty.Ref{Seal: seal, Index: uint32(i)}, Nation: b.Nation, Detection: d, Independent: independent,
 		}}
@@ -154,7 +178,7 @@ func (w *evidenceWindow) add(seal treaty.Hash, b *treaty.Batch, independent bool
 				left++
 			}
 			continue
-		case w.airShare > 0 && attribution.Airborne(d):
+		case attribution.Airborne(d):
 			air = append(air, c)
 		default:
 			ground = append(ground, c)
@@ -176,10 +200,13 @@ func (w *evidenceWindow) addToShare(key shareKey, added []countedDetection) (ove
 	})
 	share = slices.CompactFunc(share, func(a, b countedDetection) bool { return a.Ref == b.Ref })
 	fit := min(len(share), w.shareOf(key.nation))
-	if key.air {
+	if key.air && w.airShare > 0 {
 		fit = fitPlots(share, w.airShare)
 	}
 	w.report(share[fit:])
+	if key.air || w.only != nil {
+		w.noteOmitted(key, share[fit:])
+	}
 	over = len(share) - fit
 	w.shares[key] = slices.Clip(slices.Delete(share, fit, len(share)))
 	return over
@@ -197,6 +224,27 @@ func fitPlots(list []countedDetection, plots int) int {
 		}
 	}
 	return len(list)
+}
+
+// noteOmitted remembers which sensors have lost measurements of a share.
+func (w *evidenceWindow) noteOmitted(key shareKey, over []countedDetection) {
+	for _, c := range over {
+		if w.omitted[key] == nil {
+			w.omitted[key] = map[treaty.SensorID]attribution.Evidence{}
+		}
+		if sensors := w.omitted[key]; len(sensors) < w.sensorsOf(key.nation) {
+			sensors[c.Detection.Sensor] = c.Evidence
+		}
+	}
+}
+
+// allOmitted returns what attribution.Context.Omitted needs, in evidence order.
+func (w *evidenceWindow) allOmitted() (all []attribution.Evidence) {
+	for _, sensors := range w.omitted {
+		all = slices.AppendSeq(all, maps.Values(sensors))
+	}
+	slices.SortFunc(all, compareEvidence)
+	return all
 }
 
 // report passes measurements that do not count to w.dropped.
@@ -231,8 +279,9 @@ func (w *evidenceWindow) keepStatus(d countedDetection) bool {
 func (w *evidenceWindow) forget(t treaty.Time) {
 	w.since = max(w.since, t)
 	for m := range w.shares {
-		if ((m.number+1)*w.perSpan() - 1).End(w.length).Add(maxAheadOfWindow) < w.since {
+		if ((m.number+1)*w.perSpan() - 1).End(w.length).Add(maxAheadOfWindow) < m.from(w.since) {
 			delete(w.shares, m)
+			delete(w.omitted, m)
 		}
 	}
 }
@@ -270,9 +319,9 @@ func (w *evidenceWindow) all() []attribution.Evidence { return w.through(allWind
 func (w *evidenceWindow) through(last treaty.Window) []attribution.Evidence {
 	var out []attribution.Evidence
 	since := w.begin(last)
-	for _, share := range w.shares {
+	for key, share := range w.shares {
 		for _, m := range share {
-			if m.window <= last && m.Detection.Time.Value >= since {
+			if m.window <= last && m.Detection.Time.Value >= key.from(since) {
 				out = append(out, m.Evidence)
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"truceline/attribution"
+	"truceline/consensus/tally"
 	"truceline/node/judging/internal/cases"
 	"truceline/treaty"
 )
@@ -21,13 +22,11 @@ import (
 
 // judgeJob is one thing to compute: a search for the events in some evidence, or the assessment of one of them.
 type judgeJob struct {
-	evidence []attribution.Evidence
-	through  treaty.Window            // every window up to here is in the evidence, or given up
-	event    *attribution.Event       // to assess; nil: find the events
-	grounds  cases.Grounds            // by which it is judged
-	phase    cases.Phase              // of it
-	movers   [][]attribution.Evidence // what moved before it; nobody changes them
-	radars   []attribution.Evidence   // of a passage: earlier statuses of the radars near it
+	searchedEvidence
+	through treaty.Window      // every window up to here is in the evidence, or given up
+	event   *attribution.Event // to assess; nil: find the events
+	grounds cases.Grounds      // by which it is judged
+	phase   cases.Phase        // of it
 
 	// Of a search: it finds the events from one time on, and a backfill those before another. seq is eventSearches.seq.
 	from, until treaty.Time
@@ -35,6 +34,7 @@ type judgeJob struct {
 	backfill    bool
 	span        span
 	batches     []batchRef             // of a backfill, what to read into the evidence first
+	unseen      []tally.SealView       // and what the pipeline has not seen since its start
 	late        []batchRef             // and what was sealed late
 	reports     []attribution.Evidence // and the reports of standing weapons
 
@@ -48,8 +48,8 @@ type judgeResult struct {
 	judgeJob
 	events         []attribution.Event
 	unjudged       attribution.Unjudged // by the search
-	passages       treaty.Passages      // of the search, including those that are not events
 	assessment     treaty.Assessment
+	awaitsLanding  bool        // see cases.Assessment
 	nothingToJudge bool        // the nations need not judge it
 	failure        *jobFailure // nil unless the job panicked
 }
@@ -58,7 +58,8 @@ type judgeResult struct {
 // that is made ready once.
 type jobRunner struct {
 	accord   treaty.Hash
-	shared   *SharedWork // nil: none
+	shared   *SharedWork                                  // nil: none
+	recall   func(*attribution.Event) attribution.Context // returns the sightings before an event
 	evidence []attribution.Evidence
 	prepared func() *attribution.Prepared // of evidence, computed on first use
 	hash     func() treaty.Hash           // of evidence, likewise
@@ -80,22 +81,40 @@ func (r *jobRunner) run(j *attribution.Judge, job judgeJob) judgeResult {
 		p := r.prepared()
 		if job.event == nil {
 			f.events, f.unjudged = p.Search(job.last, job.newSince)
-			f.passages = p.Passages()
 			return f
 		}
-		f.assessment = p.WithHistory(job.radars).Assess(*job.event, job.grounds.Docket)
+		f.assessment, f.awaitsLanding = p.Examine(*job.event, job.grounds.Docket, job.context(attribution.Context{}))
 		f.nothingToJudge = nothingToJudge(j, &job, &f.assessment)
 		return f
 	})
 	f.judgeJob = job
 	if job.event != nil {
-		f.assessment = job.grounds.Confirm(job.withMovers(j, f.assessment), job.evidence, job.event)
+		r.recheck(&f)
+		f.assessment = job.grounds.Confirm(f.assessment, job.evidence, job.event)
 		return f
 	}
+	f.found = f.events
 	f.events = slices.DeleteFunc(slices.Clone(f.events), func(e attribution.Event) bool {
 		return e.Time < job.from || job.backfill && e.Time >= job.until
 	})
 	return f
+}
+
+// context adds to some sightings what the job's search has found and omitted.
+func (q *judgeJob) context(c attribution.Context) attribution.Context {
+	c.Events, c.Omitted = q.found, slices.Concat(c.Omitted, q.omitted)
+	return c
+}
+
+// recheck assesses a breach again with the earlier sightings, if an intruder could have committed it.
+func (r *jobRunner) recheck(f *judgeResult) {
+	a, e := &f.assessment, f.event
+	if a.Finding != treaty.Breach || a.Flight != nil || e.Act != 0 && e.Act != treaty.ActPresence {
+		return
+	}
+	if c := r.recall(e); len(c.Sightings) > 0 || len(c.Omitted) > 0 || c.SightingsMissing {
+		f.assessment, f.awaitsLanding = r.prepared().Examine(*e, f.grounds.Docket, f.context(c))
+	}
 }
 
 // runJobs does the jobs until ctx ends.
@@ -118,7 +137,7 @@ func (f *eventFinder) loadBatches(job judgeJob) judgeJob {
 	}
 	w := newEvidenceWindow(f.cfg.Net)
 	w.dropped = f.evidence.dropped
-	w.forget(job.from.Add(-soundTravel))
+	w.forget(job.from.Add(-searchLead))
 	for _, e := range job.evidence {
 		w.keepStatus(countedDetection{Evidence: e})
 	}
@@ -128,13 +147,18 @@ func (f *eventFinder) loadBatches(job judgeJob) judgeJob {
 			w.add(r.seal, b, !r.late)
 		}
 	}
-	end := job.until.Add(soundTravel)
+	for _, seal := range job.unseen {
+		if b, _ := f.cfg.sealedBatch(seal); b != nil {
+			w.add(seal.ID, b, !seal.Late)
+		}
+	}
+	end := job.until.Add(attribution.LandingWait)
 	evidence := append(slices.DeleteFunc(w.all(), func(e attribution.Evidence) bool {
 		return e.Detection.Status != nil || e.Detection.Time.Value > end
-	}), w.statuses(treaty.WindowOf(end, w.length))...)
+	}), w.statuses(treaty.WindowOf(job.until.Add(soundTravel), w.length))...)
 	slices.SortFunc(evidence, compareEvidence)
 	job.evidence = f.withLate(&job, withReports(evidence, job.reports))
-	job.batches, job.late = nil, nil
+	job.omitted, job.batches, job.unseen, job.late = w.allOmitted(), nil, nil, nil
 	return job
 }
 

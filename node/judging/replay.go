@@ -2,11 +2,13 @@ package judging
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"slices"
 
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
+	"truceline/node/evidence"
 	"truceline/treaty"
 )
 
@@ -49,9 +51,9 @@ func (p *Pipeline) Past() ([]ledger.Leaf, error) {
 	return past(p.cfg, pastSeals, hidden)
 }
 
-// pastSeals is how many of the latest seals with detections the pipeline sees again after a start: the last 8 minutes
-// of 35 nations that hear something in every window, and as much more after an outage.
-const pastSeals = 8192
+// pastSeals is how many of the latest seals with detections the pipeline sees again after a start: the last 10 minutes
+// of 40 nations that hear something in every window, which is more than a live search holds.
+const pastSeals = 12_000
 
 // past is what a pipeline that has just begun must know of the ledger, in its order: all incidents within the horizon
 // with their verdicts and what this nation said of them, the latest seals, those that open incidents cite, and this
@@ -99,4 +101,26 @@ func past(c *Config, latest int, hidden []treaty.Window) (leaves []ledger.Leaf, 
 		leaves = append(leaves, leaf)
 	}
 	return leaves, nil
+}
+
+// sealedBatch reads the batch of a seal that the pipeline may not have seen since its start. It returns nil if the
+// batch was withheld, or is no evidence under that seal.
+func (c *Config) sealedBatch(seal tally.SealView) (*treaty.Batch, error) {
+	b, err := c.Store.Batch(seal.Digest)
+	if errors.Is(err, evidence.ErrNotFound) || err == nil && (b.Nation != seal.Nation || b.Window != seal.Window) {
+		return nil, nil
+	}
+	index, final, _ := c.Ledger.Find(seal.ID)
+	if err != nil || !final { // the order brings what is not final
+		return nil, err
+	}
+	entry, err := c.Ledger.Entry(index)
+	if err != nil {
+		return nil, err
+	}
+	leaf, err := leafOf(index, entry)
+	if err != nil || !leaf.Record.Seal.Root.IsZero() && leaf.Record.Seal.Root != b.Root() {
+		return nil, err
+	}
+	return b, nil
 }

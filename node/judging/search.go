@@ -32,6 +32,7 @@ type span int64
 const (
 	spanLength   = time.Minute
 	soundTravel  = cases.SoundTravel
+	searchLead   = cases.SearchLead
 	liveDepth    = cases.LiveDepth
 	keepEvidence = cases.EvidenceDepth
 	// maxBehindWindow is how long a detection may take into a sealed window and still be searched.
@@ -53,13 +54,20 @@ func spanOf(t treaty.Time) span {
 func (s span) begins() treaty.Time { return treaty.Time(s) * treaty.Time(spanLength) }
 func (s span) ends() treaty.Time   { return (s + 1).begins() }
 
+// searchedEvidence is what the events of one search are assessed in. Nobody changes it.
+type searchedEvidence struct {
+	evidence []attribution.Evidence
+	omitted  []attribution.Evidence // see attribution.Context
+	found    []attribution.Event    // all events in the evidence, also those that belong to another search
+}
+
 // backfill is the search of one span, and what it found.
 type backfill struct {
-	until    treaty.Time // of the origins; before the span's end if the live search still had the rest
-	seq      uint64      // eventSearches.seq when it began
-	events   []attribution.Event
-	evidence []attribution.Evidence // nil if there are no events
-	usedAt   time.Time              // real time
+	until            treaty.Time // of the origins; before the span's end if the live search still had the rest
+	seq              uint64      // eventSearches.seq when it began
+	events           []attribution.Event
+	searchedEvidence           // zero if there are no events
+	usedAt           time.Time // real time
 }
 
 // eventSearches is where events were searched for, and where that is to be done again. The pipeline owns it. Searches

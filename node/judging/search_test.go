@@ -164,7 +164,7 @@ func TestBackfillsAreBounded(t *testing.T) {
 			if s, by, ok := l.nextBackfill(l.liveFrom); ok {
 				l.keepBackfill(s, &backfill{
 					until: s.ends(), seq: l.beginBackfill(by),
-					evidence: []attribution.Evidence{{}}, usedAt: time.Now(),
+					searchedEvidence: searchedEvidence{evidence: []attribution.Evidence{{}}}, usedAt: time.Now(),
 				})
 				searches++
 			}
@@ -198,7 +198,7 @@ func TestTailIsNoEvent(t *testing.T) {
 	}
 	at := treatytest.Founded.Add(time.Hour)
 	evidence := heardShot(fix.Net, at)
-	whole := new(jobRunner).run(j, judgeJob{evidence: evidence, from: at.Add(-time.Second)})
+	whole := new(jobRunner).run(j, judgeJob{searchedEvidence: searchedEvidence{evidence: evidence}, from: at.Add(-time.Second)})
 	if len(whole.events) != 1 {
 		t.Fatalf("%d events: this tests nothing", len(whole.events))
 	}
@@ -209,13 +209,13 @@ func TestTailIsNoEvent(t *testing.T) {
 			tail = append(tail, e)
 		}
 	}
-	if n := len(new(jobRunner).run(j, judgeJob{evidence: tail}).events); n != 1 {
+	if n := len(new(jobRunner).run(j, judgeJob{searchedEvidence: searchedEvidence{evidence: tail}}).events); n != 1 {
 		t.Fatalf("%d events in the tail: this tests nothing", n)
 	}
-	if f := new(jobRunner).run(j, judgeJob{evidence: tail, from: since.Add(soundTravel)}); len(f.events) != 0 {
+	if f := new(jobRunner).run(j, judgeJob{searchedEvidence: searchedEvidence{evidence: tail}, from: since.Add(soundTravel)}); len(f.events) != 0 {
 		t.Errorf("the tail of an event counts as one: %v", f.events[0].Time)
 	}
-	if f := new(jobRunner).run(j, judgeJob{evidence: evidence, from: at.Add(-time.Hour), until: at.Add(-time.Second), backfill: true}); len(f.events) != 0 {
+	if f := new(jobRunner).run(j, judgeJob{searchedEvidence: searchedEvidence{evidence: evidence}, from: at.Add(-time.Hour), until: at.Add(-time.Second), backfill: true}); len(f.events) != 0 {
 		t.Error("a backfill finds what the next one is for")
 	}
 }

@@ -72,11 +72,11 @@ func (q *judgeJob) inputHash(accord, evidence treaty.Hash) treaty.Hash {
 	if q.event != nil {
 		// What is encoded has no maps, and a hash takes all that is written.
 		_ = gob.NewEncoder(h).Encode(struct {
-			Event  attribution.Event
-			Docket treaty.Docket
-			Phase  uint8
-			Radars treaty.Hash
-		}{*q.event, *q.grounds.Docket, uint8(q.phase), evidenceHash(q.radars)})
+			Event   attribution.Event
+			Docket  treaty.Docket
+			Phase   uint8
+			Omitted treaty.Hash
+		}{*q.event, *q.grounds.Docket, uint8(q.phase), evidenceHash(q.omitted)})
 	}
 	return treaty.Hash(h.Sum(nil))
 }

@@ -15,6 +15,7 @@ func TestSharedWorkTellsInputsApart(t *testing.T) {
 	evidence := func(index uint32, independent bool) []attribution.Evidence {
 		return []attribution.Evidence{{Ref: treaty.Ref{Seal: treaty.Hash{1}, Index: index}, Independent: independent}}
 	}
+	one := searchedEvidence{evidence: evidence(1, true)}
 	event := &attribution.Event{Time: 5, Score: 2.5}
 	docket := &treaty.Docket{Through: 7}
 	accord := treaty.Hash{9}
@@ -22,22 +23,22 @@ func TestSharedWorkTellsInputsApart(t *testing.T) {
 		judgeJob
 		accord treaty.Hash
 	}{
-		{judgeJob{evidence: evidence(1, true)}, accord},
-		{judgeJob{evidence: evidence(2, true)}, accord},
-		{judgeJob{evidence: evidence(1, false)}, accord},
-		{judgeJob{evidence: append(evidence(1, true), evidence(2, true)...)}, accord},
-		{judgeJob{evidence: evidence(1, true)}, treaty.Hash{8}},
-		{judgeJob{evidence: evidence(1, true), event: event, grounds: cases.Grounds{Docket: docket}}, accord},
-		{judgeJob{evidence: evidence(1, true), event: event, grounds: cases.Grounds{Docket: docket}, phase: cases.LastLook}, accord},
+		{judgeJob{searchedEvidence: one}, accord},
+		{judgeJob{searchedEvidence: searchedEvidence{evidence: evidence(2, true)}}, accord},
+		{judgeJob{searchedEvidence: searchedEvidence{evidence: evidence(1, false)}}, accord},
+		{judgeJob{searchedEvidence: searchedEvidence{evidence: append(evidence(1, true), evidence(2, true)...)}}, accord},
+		{judgeJob{searchedEvidence: one}, treaty.Hash{8}},
+		{judgeJob{searchedEvidence: one, event: event, grounds: cases.Grounds{Docket: docket}}, accord},
+		{judgeJob{searchedEvidence: one, event: event, grounds: cases.Grounds{Docket: docket}, phase: cases.LastLook}, accord},
 		{
-			judgeJob{evidence: evidence(1, true), event: event, grounds: cases.Grounds{Docket: &treaty.Docket{Through: 8}}},
+			judgeJob{searchedEvidence: one, event: event, grounds: cases.Grounds{Docket: &treaty.Docket{Through: 8}}},
 			accord,
 		},
 		{judgeJob{
-			evidence: evidence(1, true), event: &attribution.Event{Time: 5, Score: 2.6},
+			searchedEvidence: one, event: &attribution.Event{Time: 5, Score: 2.6},
 			grounds: cases.Grounds{Docket: docket},
 		}, accord},
-		{judgeJob{evidence: evidence(1, true), event: event, grounds: cases.Grounds{Docket: &treaty.Docket{
+		{judgeJob{searchedEvidence: one, event: event, grounds: cases.Grounds{Docket: &treaty.Docket{
 			Through: 7, Filings: []treaty.Filing{{Record: treaty.Hash{3}}},
 		}}}, accord},
 	}

@@ -649,6 +649,8 @@ components:
         uncertainty_m: {type: integer, description: "With `publish: findings`, the radius of the 95 % region"}
         case: {description: "With `publish: findings`, the first incident on the event, if incident amends it", $ref: "#/components/schemas/Hash"}
         flight: {$ref: "#/components/schemas/Flight"}
+        basis: {enum: [measured, presumed], description: "presumed: a strike came from the party's ground, and the accord makes the party answer for that"}
+        ground: {type: string, description: "Under rules 3, the party that holds the place, which alone accuses nobody; absent if that is unsure"}
     Flight:
       type: object
       description: A passage over a line, or the strike in which one ended
@@ -660,7 +662,7 @@ components:
         towards: {type: string, description: The party onto whose ground it flew}
         path: {type: array, description: Five positions in the order of flight, items: {$ref: "#/components/schemas/Position"}}
         passage: {description: "Of a strike, the verdict on its passage", $ref: "#/components/schemas/Hash"}
-        candidates: {type: array, description: Verdicts on passages that may be the same flight, items: {$ref: "#/components/schemas/Hash"}}
+        candidates: {type: array, description: Verdicts on passages that may be the same flight; only from nodes of version 1.0, items: {$ref: "#/components/schemas/Hash"}}
     Outcome: {enum: [BREACH, NO_BREACH, INCONCLUSIVE]}
     EventClass:
       enum: [UNDETERMINED, EXPLOSION, LAUNCH, IMPACT, PROJECTILE_IN_FLIGHT, BURST, SHOT, MUZZLE_FLASH, ILLUMINATION, VEHICLE, UAV, THERMAL_ANOMALY, PERSON, OTHER, ARTILLERY, MORTAR, ROCKET_ARTILLERY, SMALL_ARMS, QUARRY_BLAST, THUNDER, TANK, MISSILE, DRONE_STRIKE, AIRCRAFT, GLIDE_BOMB]
@@ -737,7 +739,7 @@ components:
       type: object
       required: [notice, nations]
       properties:
-        notice: {type: object, description: "Its kind, party, zone, from and until, as in treaty.cddl"}
+        notice: {type: object, description: "Its kind, party, zone, from and until, and under rules 3 its classes and area"}
         nations: {type: array, description: Who filed it in time to be weighed, items: {type: string}}
         accord: {allOf: [{$ref: "#/components/schemas/Hash"}], description: An earlier accord under which it was filed; this node says so}
     Notice:

@@ -150,6 +150,9 @@ func verdictWords(in *words.Words, a *treaty.Accord, v *treaty.Verdict) string {
 	if v.Withdrawn {
 		return in.Text("outcome." + v.Word())
 	}
+	if v.Basis == treaty.BasisPresumed {
+		return in.Text("outcome.presumed", words.Args{"party": a.PartyName(in.Code, v.Party)})
+	}
 	return findingWords(in, a, v.Outcome, v.Party)
 }
 

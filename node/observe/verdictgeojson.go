@@ -47,7 +47,9 @@ type featureProperties struct {
 	Index        uint64            `json:"index"`
 	Verdict      treaty.Hash       `json:"verdict"` // the id again: map programs show the properties alone
 
-	Place string `json:"place"`
+	Place  string       `json:"place"`
+	Basis  treaty.Basis `json:"basis"`
+	Ground treaty.Party `json:"ground,omitempty"`
 	// Of a passage or a strike.
 	Act      treaty.Act        `json:"act,omitempty"`
 	Kind     treaty.FlightKind `json:"flight_kind,omitempty"`
@@ -66,7 +68,7 @@ var geojsonFile = verdictFile{
 			Exercise: v.Exercise, Time: x.Time, Outcome: x.Word(), Party: x.Party, Clause: x.Clause, Class: x.Class,
 			Confidence: x.Confidence, Status: v.Status, Attesters: nations(x.Attesters), Summary: x.Summary,
 			Index: v.Index, Verdict: v.ID, Withdrawn: v.Withdrawn || x.Withdrawn,
-			Place: report.FullPlaceName(in, v.places(), x.Position),
+			Place: report.FullPlaceName(in, v.places(), x.Position), Basis: x.Basis, Ground: x.Ground,
 		}
 		if x.Outcome != treaty.Inconclusive {
 			percent := float64(x.Likelihood) / 1e4

@@ -77,6 +77,16 @@ type verdictCount struct {
 	victim           []int // the numbers of the scenes
 }
 
+func (c *verdictCount) add(scene int, accused []treaty.Party) {
+	c.scenes++
+	if slices.Contains(accused, "A") {
+		c.attacker++
+	}
+	if slices.Contains(accused, "B") {
+		c.victim = append(c.victim, scene)
+	}
+}
+
 func (c *verdictCount) row(what string) Row {
 	row := with(share(len(c.victim), c.scenes), what)
 	row.Note = fmt.Sprintf("A is found in breach in %d", c.attacker)
@@ -88,7 +98,7 @@ func (c *verdictCount) row(what string) Row {
 
 // play judges scenes until n of them had enough witnesses. Of the others it judges a twentieth as many.
 func (c *accusations) play(ctx context.Context, r *run, kind battle.Kind, nations, liars, n int) error {
-	j, err := battleJudge(nations)
+	j, err := battleJudge(nations, false)
 	if err != nil {
 		return err
 	}
@@ -108,16 +118,39 @@ func (c *accusations) play(ctx context.Context, r *run, kind battle.Kind, nation
 			done++
 			c.step()
 		}
-		count.scenes++
-		accused := breaches(j, scene.Evidence)
-		if slices.Contains(accused, "A") {
-			count.attacker++
-		}
-		if slices.Contains(accused, "B") {
-			count.victim = append(count.victim, i)
-		}
+		count.add(i, breaches(j, scene.Evidence))
 	}
 	return nil
+}
+
+// unsensedScenes is how many scenes of each kind a full measurement of unsensedAttackers judges.
+const unsensedScenes = 1000
+
+// unsensedAttackers measures how often a defender is accused whose attacker at most e nations sensed, where the accord
+// excepts air defence.
+func unsensedAttackers(ctx context.Context, r *run) (rows []Row, err error) {
+	var judges [2]*attribution.Judge
+	for i := range judges {
+		if judges[i], err = battleJudge(4+3*i, true); err != nil {
+			return nil, err
+		}
+	}
+	for _, kind := range battle.Kinds() {
+		var c verdictCount
+		for i := 0; kind.NeedsWitnesses && c.scenes < r.scaled(unsensedScenes); i++ {
+			if ctx.Err() != nil {
+				return nil, ctx.Err()
+			}
+			nations := 4 + 3*(i%2)
+			if scene := kind.Play(r.seed(i), nations); len(scene.Witnesses) <= treaty.Faulty(nations) {
+				c.add(i, breaches(judges[i%2], scene.Evidence))
+			}
+		}
+		if c.scenes > 0 {
+			rows = append(rows, c.row(kind.Name+", attacker not sensed, air defence excepted: B is accused").atMost(0))
+		}
+	}
+	return rows, nil
 }
 
 // caution measures what the burden of proof costs, and whether spoofed clocks double a shot.
@@ -132,7 +165,7 @@ func caution(ctx context.Context, r *run) (rows []Row, err error) {
 		{"half of their clocks are spoofed by 1 to 60 s", 1, 0.5},
 	} {
 		for _, nations := range []int{4, 7} {
-			j, err := battleJudge(nations)
+			j, err := battleJudge(nations, false)
 			if err != nil {
 				return nil, err
 			}
@@ -170,9 +203,13 @@ func breaches(j *attribution.Judge, evidence []attribution.Evidence) (accused []
 	return accused
 }
 
-// battleJudge judges under the test accord with clauses against missiles, crossings and drones.
-func battleJudge(nations int) (*attribution.Judge, error) {
+// battleJudge judges under the test accord with clauses against missiles, crossings and drones, and perhaps with
+// the exception for air defence.
+func battleJudge(nations int, excepted bool) (*attribution.Judge, error) {
 	net, err := treaty.NewNetwork(treatytest.Accord(nations, func(a *treaty.Accord) {
+		if excepted {
+			a.Policy.Rules, a.Clauses[0].Exceptions = 2, []treaty.Exception{{Kind: treaty.ExceptAirDefence}}
+		}
 		a.Clauses[0].Classes = append(a.Clauses[0].Classes, treaty.ClassMissile)
 		a.Clauses = append(a.Clauses, treaty.Clause{
 			ID: "2", Text: "Nobody crosses the line.", Act: treaty.ActCrossing,

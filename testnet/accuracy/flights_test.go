@@ -18,17 +18,20 @@ import (
 // story returns the verdicts of a night in a few words each.
 func story(n *night) string {
 	var lines []string
-	p, docket := n.judge.Prepare(n.ev), treaty.Docket{PassagesSince: 1}
+	p, docket := n.judge.Prepare(n.ev), treaty.Docket{}
 	for i, e := range p.Associate() {
 		a := p.Assess(e, &docket)
+		if a.Class == treaty.ClassImpact && a.Flight == nil {
+			continue
+		}
 		v := &treaty.Verdict{Outcome: a.Finding, Party: a.Party, Time: a.Time, Position: a.Position, Flight: a.Flight}
 		docket.Passages = docket.Passages.With(treaty.HashOf([]byte{byte(i)}), v)
 		words := []string{a.Finding.String(), string(a.Party)}
+		if basis := n.judge.Basis(&a); basis != treaty.BasisMeasured {
+			words = append(words, basis.String())
+		}
 		if f := a.Flight; f != nil {
 			words = append(words, f.Act.String(), f.Kind.String(), "from:"+string(f.CameFrom))
-			if len(f.Candidates) > 0 {
-				words = append(words, fmt.Sprintf("candidates:%d", len(f.Candidates)))
-			}
 		}
 		for _, r := range a.Reasons {
 			if r >= treaty.ReasonOwnerUnknown {
@@ -45,90 +48,93 @@ func straight(km, before, beyond, height float64) []feed.FlightPoint {
 	return []feed.FlightPoint{{AlongKm: km, OffM: before, HeightM: height}, {AlongKm: km, OffM: -beyond, HeightM: height}}
 }
 
-// Each scene needs one rule of package flight, and has a twin that differs in little else.
+// Each scene needs one rule for flights or for fire, and has a twin that differs in little else.
 func TestFlightRules(t *testing.T) {
-	const at, named = watchedFor, "BREACH A passage small_drone from:A"
-	drone := func(s *airScene, side string, at time.Duration, km float64) *feed.FlightSpec {
-		return s.add(feed.FlyerSmallDrone, side, at, 22, straight(km, 1500, 1500, 120)...)
+	t.Parallel()
+	const (
+		at       = 10 * time.Second
+		crossing = "INCONCLUSIVE passage small_drone from:A OWNER_UNKNOWN"
+		presumed = "BREACH A presumed strike small_drone from:A"
+		defence  = "INCONCLUSIVE AIR_DEFENCE"
+	)
+	drone := func(s *airScene, side string, beyond float64) *feed.FlightSpec {
+		return s.add(feed.FlyerSmallDrone, side, at, 22, straight(8, 1500, beyond, 120)...)
 	}
-	strike := func(s *airScene, at time.Duration) {
-		s.listen()
-		f := drone(s, "A", at, 15)
-		f.Path, f.Strikes = dive(f.Path), true
+	strike := func(f *feed.FlightSpec) { f.Path, f.Strikes = dive(f.Path), true }
+	fire := func(s *airScene, kind feed.Kind, side string, at time.Duration, km, landing float64) {
+		s.Events = append(s.Events, feed.EventSpec{
+			ID: fmt.Sprint("s", len(s.Events)), Kind: kind, Side: side, At: at, AlongKm: km, OffM: 1500,
+			ImpactAlongKm: km, ImpactOffM: landing,
+		})
 	}
 	for _, c := range []struct {
 		name, want string
 		draw       func(s *airScene)
 	}{
-		{"the first flight", named, func(s *airScene) { drone(s, "A", at, 15) }},
-		{"two flights a minute apart", named + "; " + named, func(s *airScene) {
-			drone(s, "A", at, 15)
-			drone(s, "A", at+time.Minute, 15)
+		{"a drone crosses", crossing, func(s *airScene) { drone(s, "A", 1500) }},
+		{"birds", "", func(s *airScene) { drone(s, "A", 1500).Kind = feed.FlyerBirds }},
+		{"a glide bomb crosses", "BREACH B passage glide_bomb from:B", func(s *airScene) {
+			s.add(feed.FlyerGlideBomb, "B", at, 230, straight(8, 9000, 9000, 2000)...)
 		}},
-		{"birds", "", func(s *airScene) { drone(s, "A", at, 15).Kind = feed.FlyerBirds }},
-		{"an answer", named + "; INCONCLUSIVE passage small_drone from:B candidates:1 MAY_BE_RETURNING", func(s *airScene) {
-			drone(s, "A", at, 15)
-			drone(s, "B", at+10*time.Minute, 17)
+		{"a drone strikes", crossing + "; " + presumed, func(s *airScene) { strike(drone(s, "A", 1500)) }},
+		{"a drone without a radio strikes", presumed, func(s *airScene) {
+			f := drone(s, "A", 1500)
+			f.Silent = true
+			strike(f)
 		}},
-		{"an answer after the open time", named + "; BREACH B passage small_drone from:B", func(s *airScene) {
-			s.Duration += 20 * time.Minute
-			drone(s, "A", at, 15)
-			drone(s, "B", at+32*time.Minute, 17)
+		{"a drone strikes under rules 2", crossing + "; INCONCLUSIVE strike small_drone from:A OWNER_UNKNOWN", func(s *airScene) {
+			s.Terms.Rules = 2
+			strike(drone(s, "A", 1500))
 		}},
-		{"an answer to birds", "INCONCLUSIVE passage small_drone from:B MAY_BE_RETURNING", func(s *airScene) {
-			drone(s, "A", at, 15).Kind = feed.FlyerBirds
-			drone(s, "B", at+10*time.Minute, 17)
+		{"a missile strikes under rules 2", "BREACH A passage missile from:A; BREACH A strike missile from:A", func(s *airScene) {
+			s.Terms.Rules = 2
+			strike(s.add(feed.FlyerMissile, "A", at, 240, straight(8, 9000, 2000, 100)...))
 		}},
-		{"a glide bomb as an answer", named + "; BREACH B passage glide_bomb from:B", func(s *airScene) {
-			drone(s, "A", at, 15)
-			s.add(feed.FlyerGlideBomb, "B", at+10*time.Minute, 230, straight(15, 9000, 9000, 2000)...)
+		{"a strike long after the passage", crossing + "; INCONCLUSIVE strike small_drone from: OWNER_UNKNOWN", func(s *airScene) {
+			f := drone(s, "A", 1500)
+			f.Path = append(f.Path, feed.FlightPoint{AlongKm: 11, OffM: -1500, HeightM: 120})
+			strike(f)
 		}},
-		{"radars that have just started", "INCONCLUSIVE passage small_drone from:A NOT_WATCHED", func(s *airScene) {
-			drone(s, "A", 10*time.Minute, 15)
-		}},
-		{"a nation's radars fail", "INCONCLUSIVE passage small_drone from:A NOT_WATCHED", func(s *airScene) {
-			drone(s, "A", at, 15)
-			for k := range 2 {
-				s.Faults = append(s.Faults, feed.Fault{Kind: feed.FaultSilent, Nation: k, From: 15 * time.Minute, To: 18 * time.Minute})
-			}
-		}},
-		{"near the end of the line", "INCONCLUSIVE passage small_drone from:A NOT_WATCHED", func(s *airScene) {
-			drone(s, "A", at, 5)
-		}},
-		{"a strike", named + "; BREACH A strike small_drone from:A", func(s *airScene) { strike(s, at) }},
-		{
-			"an answer to a strike", named + "; BREACH A strike small_drone from:A; BREACH B passage small_drone from:B",
-			func(s *airScene) {
-				strike(s, at)
-				drone(s, "B", at+10*time.Minute, 17)
-			},
-		},
-		{
-			"the strike of a passage that names nobody",
-			"INCONCLUSIVE passage small_drone from:A NOT_WATCHED; INCONCLUSIVE strike small_drone from:A OWNER_UNKNOWN",
-			func(s *airScene) { strike(s, 10*time.Minute) },
-		},
-		{
-			"a strike far behind the line",
-			"BREACH A passage winged_drone from:A; INCONCLUSIVE strike unknown from: candidates:1",
-			func(s *airScene) {
-				s.listen()
-				s.Sensors.DepthKm = [2]float64{23, 27}
-				s.add(feed.FlyerWingedDrone, "A", at, 55, dive(straight(15, 3000, 25_000, 300))...).Strikes = true
-			},
-		},
 		{"a strike that began behind the line", "INCONCLUSIVE strike small_drone from: OWNER_UNKNOWN", func(s *airScene) {
-			strike(s, at)
-			f := &s.Flights[0]
-			f.Path = dive([]feed.FlightPoint{{AlongKm: 13, OffM: -1200, HeightM: 120}, {AlongKm: 15, OffM: -1500, HeightM: 120}})
+			f := drone(s, "A", 1500)
+			f.Path[0] = feed.FlightPoint{AlongKm: 6, OffM: -1200, HeightM: 120}
+			strike(f)
+		}},
+		{
+			"a helicopter crashes",
+			"INCONCLUSIVE passage aircraft from:A OWNER_UNKNOWN; INCONCLUSIVE strike aircraft from:A OWNER_UNKNOWN",
+			func(s *airScene) { strike(s.add(feed.FlyerAircraft, "A", at, 55, straight(8, 3000, 1500, 200)...)) },
+		},
+		{"a rifle", defence, func(s *airScene) { fire(s, feed.KindSmallArms, "A", at, 8, 0) }},
+		{"a rifle without the exception", "BREACH A", func(s *airScene) {
+			s.Terms.NoPassage = false
+			fire(s, feed.KindSmallArms, "A", at, 8, 0)
+		}},
+		{"a mortar without a landing", defence, func(s *airScene) { fire(s, feed.KindMortar, "A", at, 8, 0) }},
+		{"a mortar and its landing", "BREACH A", func(s *airScene) { fire(s, feed.KindMortar, "A", at, 8, 1000) }},
+		{"a mortar, and the landing of a howitzer's shell", "BREACH A; " + defence, func(s *airScene) {
+			fire(s, feed.KindArtillery, "A", at, 10, 3000)
+			fire(s, feed.KindMortar, "A", at+3*time.Second, 9, 0)
+		}},
+		{"a mortar under a drone", "INCONCLUSIVE passage small_drone from:B OWNER_UNKNOWN; " + defence, func(s *airScene) {
+			drone(s, "B", 1500)
+			fire(s, feed.KindMortar, "A", 2*time.Minute, 8, 1000)
+		}},
+		{"a mortar after the drone", "INCONCLUSIVE passage small_drone from:B OWNER_UNKNOWN; BREACH A", func(s *airScene) {
+			drone(s, "B", 1500)
+			fire(s, feed.KindMortar, "A", 200*time.Second, 8, 1000)
+		}},
+		{"a howitzer under a drone", "INCONCLUSIVE passage small_drone from:B OWNER_UNKNOWN; BREACH A", func(s *airScene) {
+			drone(s, "B", 1500)
+			fire(s, feed.KindArtillery, "A", 2*time.Minute, 9, 0)
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			s := newAirScene(1, trickKm, at+15*time.Minute)
-			s.Sensors.AirRadars *= 2 // four nations then watch every point
+			s := newAirScene(1, trickKm, 6*time.Minute)
+			s.listen()
+			s.Sensors.Acoustic, s.Noise.FalsePerHour = 2*s.Sensors.Acoustic, 0
 			c.draw(s)
-			s.Noise.FalsePerHour = 0
 			n, err := nightOf(s.Scenario, 4)
 			if err != nil {
 				t.Fatal(err)
@@ -140,16 +146,16 @@ func TestFlightRules(t *testing.T) {
 	}
 }
 
-// Two of seven nations make no passage, and three make one that names nobody. It takes four.
+// Three of seven nations make no passage, since two of them may lie. It takes four.
 func TestPassageTakesTwoMoreThanMayLie(t *testing.T) {
 	s := newAirScene(2, trickKm, 5*time.Minute)
-	s.add(feed.FlyerGlideBomb, "A", time.Minute, 230, straight(15, 9000, 9000, 2000)...)
+	s.add(feed.FlyerGlideBomb, "A", time.Minute, 230, straight(8, 9000, 9000, 2000)...)
 	n, err := nightOf(s.Scenario, 7)
 	if err != nil {
 		t.Fatal(err)
 	}
 	all := n.ev
-	for nations, want := range map[int]string{2: "", 3: "INCONCLUSIVE passage", 4: "BREACH A passage"} {
+	for nations, want := range map[int]string{3: "", 4: "BREACH A passage"} {
 		n.ev = slices.DeleteFunc(slices.Clone(all), func(e attribution.Evidence) bool {
 			return e.Detection.Status == nil && n.net.Index(e.Nation) >= nations
 		})
@@ -159,10 +165,72 @@ func TestPassageTakesTwoMoreThanMayLie(t *testing.T) {
 	}
 }
 
+// Three stretches meet within 15 km, and each has one liar. Together these invent a gun, a missile and a drone's strike.
+// Would catch a judge that allows for the e of one stretch only. The same reports from one stretch's watchers convict.
+func TestLiarsAtAnEdge(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		reporting []int
+		breaches  int
+	}{"one liar of each stretch": {[]int{0, 4, 8}, 0}, "the watchers of one stretch": {[]int{4, 5, 6, 7}, 4}} {
+		s := newAirScene(4, trickKm, 6*time.Minute)
+		s.listen()
+		s.Sensors.Acoustic, s.Sensors.AirRadars, s.Sensors.DroneReceivers = 300, 200, 60
+		s.Sectors = []feed.Sector{
+			{ID: "west", ToKm: 6.5, Resilience: 1, Owners: []int{0, 1, 2, 3}},
+			{ID: "middle", ToKm: 9.5, Resilience: 1, Owners: []int{4, 5, 6, 7}},
+			{ID: "east", ToKm: 16, Resilience: 1, Owners: []int{8, 9, 10, 11}},
+		}
+		s.Events = []feed.EventSpec{{ID: "gun", Kind: feed.KindArtillery, Side: "A", At: 10 * time.Second, AlongKm: 8, OffM: 2000}}
+		s.add(feed.FlyerMissile, "A", time.Minute, 240, dive(straight(8, 9000, 2000, 200))...).Strikes = true
+		s.add(feed.FlyerSmallDrone, "A", 3*time.Minute, 33, dive(straight(8, 1000, 1200, 200))...).Strikes = true
+		n, err := nightOf(s.Scenario, 12)
+		if err != nil {
+			t.Fatal(err)
+		}
+		// The honest watchers' sensors are off, so their silence does not speak against the lie.
+		n.ev = slices.DeleteFunc(n.ev, func(e attribution.Evidence) bool {
+			return !slices.Contains(c.reporting, n.net.Index(e.Nation))
+		})
+		if got := story(n); strings.Count(got, "BREACH A") != c.breaches {
+			t.Errorf("%s: %s; want %d breaches", name, got, c.breaches)
+		}
+	}
+}
+
+// Would catch a score that takes the accusation of a party for right although the shot or the flight was nobody's.
+func TestAccusingTheHarmlessIsWrong(t *testing.T) {
+	s := newAirScene(5, trickKm, 4*time.Minute)
+	s.listen()
+	s.Events = []feed.EventSpec{{ID: "salute", Kind: feed.KindArtillery, Side: "A", AlongKm: 8, OffM: 2000, Harmless: true}}
+	s.add(feed.FlyerMissile, "B", time.Minute, 240, straight(8, 9000, 9000, 200)...).Harmless = true
+	n, err := nightOf(s.Scenario, 4)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := n.score().Count; got[feed.ResultWrong] != 2 {
+		t.Errorf("want two wrong verdicts, got %v", got)
+	}
+}
+
+// Would catch a watcher that shields a howitzer with copies of false tracks, or convicts a defender with a landing.
+func TestOneLiar(t *testing.T) {
+	t.Parallel()
+	rows, err := oneLiar(t.Context(), &run{Config: Config{Seed: 58, Scenes: 100}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, row := range rows {
+		if !row.OK {
+			t.Errorf("%s: %s", row.What, row)
+		}
+	}
+}
+
 // The line of the scene becomes B's coast, with the sea where A was.
 func TestFlightFromTheSeaNamesNobody(t *testing.T) {
 	s := newAirScene(2, trickKm, 5*time.Minute)
-	s.add(feed.FlyerMissile, "A", time.Minute, 250, straight(15, 9000, 9000, 200)...)
+	s.add(feed.FlyerMissile, "A", time.Minute, 250, straight(8, 9000, 9000, 200)...)
 	n, err := nightOf(s.Scenario, 4)
 	if err != nil {
 		t.Fatal(err)
@@ -194,7 +262,7 @@ func TestDemoRaid(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := story(n)
-	for _, want := range []string{"BREACH A strike small_drone", "BREACH A passage winged_drone", "NO_BREACH AIR_DEFENCE"} {
+	for _, want := range []string{"BREACH A presumed strike small_drone", "INCONCLUSIVE passage aircraft", "NO_BREACH AIR_DEFENCE"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("no %q in %s", want, got)
 		}
@@ -209,16 +277,34 @@ func TestTricksAccuseNobody(t *testing.T) {
 	}
 }
 
-// The trick must work once its way out is hidden, or the measurement would prove nothing.
-func TestFalseFlagNeedsItsWayOutUnseen(t *testing.T) {
-	s := newAirScene(3, trickKm, watchedFor+20*time.Minute)
-	s.Scenario = s.outAndBack(3)
+// The liars' story must convict if all nations tell it, or the trick would prove nothing. This is also the price of
+// the presumption: a drone that flies into its own party's ground gets the other party named.
+func TestStagedStrikeIsPresumed(t *testing.T) {
+	s := newAirScene(3, trickKm, 4*time.Minute)
+	s.Scenario = s.homecoming()
 	n, err := nightOf(s.Scenario, 7)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := story(n); !strings.Contains(got, "BREACH") {
-		t.Errorf("the way home alone gives %q", got)
+	if got := story(n); !strings.Contains(got, "presumed") {
+		t.Errorf("got %q", got)
+	}
+}
+
+// A drone that crosses the other way a kilometre off must not make the chain of a strike ambiguous.
+func TestDecoyDoesNotHideAStrike(t *testing.T) {
+	for seed := range uint64(6) {
+		s := newAirScene(seed, 8, 5*time.Minute)
+		s.listen()
+		s.add(feed.FlyerSmallDrone, "A", 110*time.Second, 14, straight(3, 350, 600, 120)...)
+		s.add(feed.FlyerSmallDrone, "B", 170*time.Second, 27, dive(straight(3.9, 800, 1100, 80))...).Strikes = true
+		n, err := nightOf(s.Scenario, 5)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := story(n); !strings.Contains(got, "BREACH B presumed strike") {
+			t.Errorf("seed %d: %s", seed, got)
+		}
 	}
 }
 
@@ -231,8 +317,9 @@ func TestMixedNight(t *testing.T) {
 	}
 	var c mixedCount
 	c.take(n.score(), treaty.TimeOf(n.scenario.Start), 0)
-	if drones := c.byKind[0]; len(c.wrong) > 0 || drones.Right == 0 || drones.Missed > drones.Shots/4 {
-		t.Errorf("wrong verdicts %q; drones %+v", c.wrong, drones)
+	strikes, shells := c.byKind[droneStrikeRow], c.byKind[shellRow]
+	if len(c.wrong) > 0 || 3*strikes.Right < 2*strikes.Shots || 3*shells.Right < 2*shells.Shots {
+		t.Errorf("wrong verdicts %q; strikes %+v; guns and mortars %+v", c.wrong, strikes, shells)
 	}
 }
 

@@ -15,9 +15,6 @@ import (
 // Sensors of a watched line, per kilometre.
 const radarsPerKm, receiversPerKm, microphonesPerKm = 4, 1, 4
 
-// watchedFor is how long the radars have worked before a passage can name a party.
-const watchedFor = 31 * time.Minute
-
 // airScene is a scenario with flights, and the chance that draws them.
 type airScene struct {
 	*feed.Scenario
@@ -136,18 +133,23 @@ func (s *airScene) play(r roster, lie *feed.Scenario) (*night, error) {
 	if err != nil || r.liars == 0 {
 		return n, err
 	}
-	told, err := lie.Play(n.net.Nations())
+	return n, n.replace(r.liars, lie)
+}
+
+// replace has the first nations of the roster report another scenario.
+func (n *night) replace(liars int, story *feed.Scenario) error {
+	told, err := story.Play(n.net.Nations())
 	if err != nil {
-		return nil, err
+		return err
 	}
-	lies := func(e attribution.Evidence) bool { return n.net.Index(e.Nation) < r.liars }
+	lies := func(e attribution.Evidence) bool { return n.net.Index(e.Nation) < liars }
 	n.ev = slices.DeleteFunc(n.ev, lies)
 	for _, e := range trial.Evidence(n.net, told) {
 		if lies(e) {
 			n.ev = append(n.ev, e)
 		}
 	}
-	return n, nil
+	return nil
 }
 
 // with returns the scene's scenario with other flights.

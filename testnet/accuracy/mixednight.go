@@ -20,7 +20,7 @@ const (
 )
 
 // newMixedNight plays a night of 35 nations in sectors. Of its attacks 70 % are drones, 25 % guns and mortars, and one
-// each a glide bomb, a missile and an assault.
+// each a glide bomb, a missile and an assault. Seven rifles fire besides.
 func newMixedNight(seed uint64, liars bool) (*sectorNight, error) {
 	scenario, err := feed.Builtin("sectors")
 	if err != nil {
@@ -36,20 +36,14 @@ func newMixedNight(seed uint64, liars bool) (*sectorNight, error) {
 	trial.DrawWeather(scenario, s.Rand)
 
 	n := &sectorNight{scenario: scenario, rng: s.Rand}
-	at := func(from time.Duration) time.Duration {
-		return time.Duration(s.between(float64(from), float64(s.Duration-12*time.Minute)))
-	}
+	at := func() time.Duration { return time.Duration(s.between(0, float64(s.Duration-12*time.Minute))) }
 	for range mixedAttacks * 70 / 100 {
-		s.drone(s.anySide(), at(0), s.between(0, s.km))
+		s.drone(s.anySide(), at(), s.between(0, s.km))
 	}
-	for _, shot := range n.drawShots(mixedAttacks * 25 / 100 * 3 / 2) {
-		if shot.Kind != feed.KindSmallArms {
-			s.Events = append(s.Events, shot)
-		}
-	}
-	s.munition(feed.FlyerGlideBomb, s.anySide(), at(watchedFor), s.between(12, s.km-12), 6000)
-	s.munition(feed.FlyerMissile, s.anySide(), at(watchedFor), s.between(12, s.km-12), 6000)
-	s.assault(s.IntN(2), at(0), s.between(2, s.km-2))
+	s.Events = n.drawShots(mixedAttacks * 25 / 100 * 3 / 2)
+	s.munition(feed.FlyerGlideBomb, s.anySide(), at(), s.between(12, s.km-12), 6000)
+	s.munition(feed.FlyerMissile, s.anySide(), at(), s.between(12, s.km-12), 6000)
+	s.assault(s.IntN(2), at(), s.between(2, s.km-2))
 
 	if n.night, err = nightOf(scenario, sectorNations); err == nil && liars {
 		err = n.mirror()
@@ -70,48 +64,70 @@ func (s *airScene) assault(party int, at time.Duration, km float64) {
 	})
 }
 
-// attackKinds are the rows of the mixed night.
-var attackKinds = [...]string{
-	"drones: passages", "drones: strikes", "guns and mortars", "glide bombs: passages", "missiles: passages",
-	"glide bombs and missiles: strikes", "assaults",
+// The rows of the mixed night.
+const (
+	shellRow = iota
+	droneStrikeRow
+	munitionRow
+	munitionStrikeRow
+	rifleRow
+	assaultRow
+	mixedRows
+)
+
+// attackKinds are the names of the rows, and the per cent of each that must be named; 0: no requirement.
+var attackKinds = [mixedRows]struct {
+	name string
+	must float64
+}{
+	{"guns and mortars named", 85},
+	{"drone strikes named or presumed", 85},
+	{"missiles and glide bombs named", 95},
+	{"their strikes named", 0},
+	{"rifles named", 0},
+	{"assaults named", 0},
 }
 
-// attackKind returns the index in attackKinds of an event's row.
+// attackKind returns an event's row.
 func attackKind(e *feed.Event) int {
 	munition := e.Flyer == feed.FlyerGlideBomb || e.Flyer == feed.FlyerMissile
 	switch {
 	case e.Kind == feed.KindStrike && munition:
-		return 5
-	case e.Kind == feed.KindStrike:
-		return 1
-	case e.Flyer == feed.FlyerGlideBomb:
-		return 3
-	case e.Flyer == feed.FlyerMissile:
-		return 4
-	case e.Kind == feed.KindPassage:
-		return 0
-	case e.Kind == feed.KindCrossing || e.Kind == feed.KindSmallArms:
-		return 6
+		return munitionStrikeRow
+	case munition:
+		return munitionRow
+	case e.Flyer != "":
+		return droneStrikeRow
+	case e.Kind == feed.KindCrossing:
+		return assaultRow
+	case e.Kind == feed.KindSmallArms:
+		return rifleRow
 	}
-	return 2
+	return shellRow
 }
 
 // mixedCount is what became of the attacks of some nights.
 type mixedCount struct {
-	byKind [len(attackKinds)]trial.Count
-	wrong  []string
+	byKind  [len(attackKinds)]trial.Count
+	origins part // of drones' passages
+	wrong   []string
 }
 
-// take counts a night. Right, undecided and missed are counted once the radars have watched for long enough; wrong
-// verdicts always.
+// take counts a night that begins at start.
 func (c *mixedCount) take(t *feed.Table, start treaty.Time, night int) {
 	for _, row := range t.Rows {
 		wrong := row.Result == feed.ResultWrong || row.Result == feed.ResultTwice
 		if wrong {
 			c.wrong = append(c.wrong, fmt.Sprintf("night %d at %s", night, row.Verdict.Time.Sub(start).Round(time.Second)))
 		}
-		if e := row.Event; e != nil && (wrong || e.Time >= start.Add(watchedFor)) {
-			c.byKind[attackKind(e)].Take(row)
+		e := row.Event
+		if e == nil {
+			continue
+		}
+		c.byKind[attackKind(e)].Take(row)
+		if e.Kind == feed.KindPassage && attackKind(e) == droneStrikeRow {
+			c.origins.n++
+			c.origins.k += one(row.Verdict != nil && row.Verdict.CameFrom == e.CameFrom)
 		}
 	}
 }
@@ -128,8 +144,14 @@ func mixedNights(ctx context.Context, r *run) (rows []Row, err error) {
 		return n.night, nil
 	}, func(i int, t *feed.Table) { c.take(t, start, i) })
 	for i, kind := range attackKinds {
-		rows = append(rows, counted(c.byKind[i], "a night of 35 nations; "+kind).reported())
+		row := counted(c.byKind[i], "a night of 35 nations; "+kind.name)
+		if kind.must == 0 {
+			rows = append(rows, row.reported())
+		} else {
+			rows = append(rows, row.atLeast(kind.must))
+		}
 	}
+	rows = append(rows, with(share(c.origins.k, c.origins.n), "drone crossings with the right origin").reported())
 	row := Row{What: "wrong verdicts in these nights", Value: float64(len(c.wrong)), N: nights}
 	if len(c.wrong) > 0 {
 		row.Note = fmt.Sprintf("%q", c.wrong[:min(10, len(c.wrong))])

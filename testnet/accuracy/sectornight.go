@@ -92,7 +92,7 @@ func (n *sectorNight) drawShots(count int) (shots []feed.EventSpec) {
 		}
 		if w.Kind != feed.KindSmallArms {
 			e.ImpactAlongKm = min(length, max(0, e.AlongKm+n.rng.NormFloat64()))
-			e.ImpactOffM = 300 + 2700*n.rng.Float64()
+			e.ImpactOffM = trial.LandingDepth(n.rng)
 		}
 		shots = append(shots, e)
 	}

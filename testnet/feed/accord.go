@@ -72,6 +72,7 @@ func (s *Scenario) Accord(members []treaty.Member, founded treaty.Time) (*treaty
 		},
 	}
 	a.Clauses = append(a.Clauses, t.moving(withdrawal, founded)...)
+	a.Policy.Rules = cmp.Or(t.Rules, a.Policy.Rules)
 	if t.NoPassage {
 		t.forbidFlights(a)
 	}
@@ -121,7 +122,7 @@ func (t *Terms) moving(withdrawal []string, founded treaty.Time) (out []treaty.C
 
 // forbidFlights adds the clauses on passages and strikes, and excepts air defence from those on fire and on weapons.
 func (t *Terms) forbidFlights(a *treaty.Accord) {
-	a.Policy.Rules = max(a.Policy.Rules, 2)
+	a.Policy.Rules = cmp.Or(t.Rules, max(a.Policy.Rules, 3))
 	for i := range a.Clauses {
 		if c := &a.Clauses[i]; c.ID == "1" || c.ID == "2" {
 			c.Exceptions = []treaty.Exception{{Kind: treaty.ExceptAirDefence}}
@@ -135,7 +136,10 @@ func (t *Terms) forbidFlights(a *treaty.Accord) {
 	add("6.1", treaty.ActPassage, 5, "No missile or glide bomb flies over the line.").Classes = []treaty.EventClass{
 		treaty.ClassProjectile, treaty.ClassMissile, treaty.ClassGlideBomb,
 	}
-	add("7", treaty.ActStrike, 4, "No strike on the other side.")
+	strikes := add("7", treaty.ActStrike, 4, "No strike on the other side.")
+	if a.Policy.PresumesStrikes() {
+		strikes.By = treaty.ByOrigin
+	}
 	var protected []string
 	for _, z := range t.ProtectedZones {
 		protected = append(protected, z.ID)

@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"truceline/treaty"
 )
 
 // Check reports everything that is wrong with a scenario.
@@ -105,6 +107,7 @@ func (t *Terms) check(p *problems) {
 		p.bad(i > 0 && math.Hypot(v[0]-t.LineKm[i-1][0], v[1]-t.LineKm[i-1][1]) < 0.1,
 			"accord: line_km %d is less than 100 m from the one before", i)
 	}
+	p.number("accord.rules", float64(t.Rules), 0, treaty.NewestRules)
 	p.number("accord.open_within_km", t.OpenWithinKm, 0, 900)
 	p.bad(!t.NoPassage && (t.OpenFor != 0 || t.OpenWithinKm != 0 || len(t.ProtectedZones) > 0),
 		"accord: open_for, open_within_km and protected_zones need no_passage")
@@ -180,6 +183,8 @@ func (s *Scenario) checkEvents(p *problems) {
 		p.bad(!known || e.Kind == KindImpact || e.Kind == KindStrike,
 			"event %s: kind %q: use one of artillery, mortar, rocket, small-arms, quarry, thunder", e.ID, e.Kind)
 		p.bad(s.Terms.side(e.Side) < 0, "event %s: side %q is not a party", e.ID, e.Side)
+		p.bad(e.Harmless && (e.AirDefence || e.Intruder || e.ImpactOffM > 0),
+			"event %s: harmless fire is no air defence, no intruder's, and has no impact beyond the line", e.ID)
 		p.bad(e.At < 0 || e.At > s.Duration, "event %s: at %s is outside the night", e.ID, e.At)
 		p.bad(!within(e.AlongKm, 0, length), "event %s: along_km %g is outside the line (0 to %.1f)", e.ID, e.AlongKm,
 			length)

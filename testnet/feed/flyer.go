@@ -21,6 +21,7 @@ const (
 	FlyerMissile     FlyerKind = "missile"
 	FlyerGlideBomb   FlyerKind = "glide-bomb"
 	FlyerAircraft    FlyerKind = "aircraft"
+	FlyerBalloon     FlyerKind = "balloon"
 	FlyerBirds       FlyerKind = "birds"
 )
 
@@ -34,6 +35,8 @@ type FlightSpec struct {
 	Path    []FlightPoint `yaml:"path"`
 	Strikes bool          `yaml:"strikes"` // it blows up at its last point
 	Silent  bool          `yaml:"silent"`  // a drone without a radio
+	// Harmless marks a flight of no party, such as an airliner. Side only says where its path is measured from.
+	Harmless bool `yaml:"harmless"`
 }
 
 // FlightPoint is a point of a flight. OffM is metres from the line on the flyer's own side, and below 0 beyond it.
@@ -71,6 +74,7 @@ var airframes = map[FlyerKind]airframe{
 		10_000, 400,
 	},
 	FlyerAircraft: {treaty.ClassAircraft, []treaty.EventClass{treaty.ClassMissile, treaty.ClassUndetermined}, 0.1, 40_000, 700},
+	FlyerBalloon:  {treaty.ClassUndetermined, []treaty.EventClass{treaty.ClassUAV, treaty.ClassAircraft}, 0.5, 15_000, 90},
 	FlyerBirds:    {treaty.ClassOther, []treaty.EventClass{treaty.ClassUAV}, 0.6, 3000, 29},
 }
 
@@ -140,7 +144,8 @@ func (p *player) fly() {
 	}
 }
 
-// passages writes down each time that a flyer goes over the line. Its way home is not a breach of the other party.
+// passages writes down each time that a flyer goes over the line. Only a munition's passage can name a party: for
+// anything else a fair verdict gives the origin alone.
 func (p *player) passages(f *flyer) {
 	t := &p.s.Terms
 	const step = 250 * time.Millisecond
@@ -160,11 +165,16 @@ func (p *player) passages(f *flyer) {
 			ID: f.ID, Kind: KindPassage, Class: f.class, Flyer: f.Kind, Party: treaty.Party(f.Side),
 			CameFrom: treaty.Party(f.Side), Time: p.time(at), Position: t.at(place), Expect: ExpectBreach, LastArrival: p.time(at),
 		}
+		if off > 0 {
+			e.ID, e.CameFrom = f.ID+"-home", treaty.Party(t.Parties[1-t.side(f.Side)].Code)
+		}
 		switch {
+		case f.Harmless:
+			e.Party, e.Expect = "", ExpectNoBreach
 		case !t.NoPassage:
 			e.Expect = ExpectNoBreach
-		case off > 0:
-			e.ID, e.Expect, e.CameFrom = f.ID+"-home", ExpectOpen, treaty.Party(t.Parties[1-t.side(f.Side)].Code)
+		case off > 0 || f.Kind != FlyerMissile && f.Kind != FlyerGlideBomb:
+			e.Expect = ExpectOpen
 		}
 		by, nations := map[*sensor]bool{}, map[int]bool{}
 		for _, g := range f.seen {
@@ -187,7 +197,10 @@ func (p *player) strike(f *flyer) {
 	if f.class != treaty.ClassUAV {
 		e.Class = treaty.ClassImpact
 	}
-	if p.s.Terms.NoPassage && f.Path[len(f.Path)-1].OffM < -2*clearlyM {
+	switch {
+	case f.Harmless:
+		e.Party, e.Expect = "", ExpectNoBreach
+	case p.s.Terms.NoPassage && f.Path[len(f.Path)-1].OffM < -2*clearlyM:
 		e.Expect = ExpectBreach
 	}
 }
@@ -202,8 +215,8 @@ func (s *Scenario) checkFlights(p *problems, seen map[string]bool) {
 		frame, known := airframes[f.Kind]
 		p.bad(f.ID == "" || len(f.ID) > 16 || seen[f.ID], "flight %d: id %q is missing, too long or used twice", i, f.ID)
 		seen[f.ID] = true
-		p.bad(!known, "flight %s: kind %q: use one of small-drone, winged-drone, missile, glide-bomb, aircraft, birds", f.ID,
-			f.Kind)
+		p.bad(!known,
+			"flight %s: kind %q: use one of small-drone, winged-drone, missile, glide-bomb, aircraft, balloon, birds", f.ID, f.Kind)
 		p.bad(s.Terms.side(f.Side) < 0, "flight %s: side %q is not a party", f.ID, f.Side)
 		p.bad(f.At < 0 || f.At > s.Duration, "flight %s: at %s is outside the night", f.ID, f.At)
 		p.bad(len(f.Path) < 2 || len(f.Path) > maxFlightPoints, "flight %s: path has %d points, must be 2 to %d", f.ID,

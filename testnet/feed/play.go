@@ -63,6 +63,9 @@ func beyondHearing(a, b treaty.Position) bool {
 		math.Abs(float64(a.LonE7-b.LonE7))*math.Cos(float64(a.LatE7)/1e7*deg) > far
 }
 
+// roundSpeed is how fast a round covers the ground, in m/s.
+const roundSpeed = 230
+
 // event lets one event of the scenario happen.
 func (p *player) event(e EventSpec) {
 	t := &p.s.Terms
@@ -78,6 +81,8 @@ func (p *player) event(e EventSpec) {
 		switch truth := &p.truth[len(p.truth)-1]; {
 		case e.AirDefence:
 			truth.Expect = ExpectNoBreach
+		case e.Harmless:
+			truth.Party, truth.Expect = "", ExpectNoBreach
 		case e.Intruder:
 			truth.Party, truth.Expect = treaty.Party(t.Parties[1-t.side(e.Side)].Code), ExpectOpen
 		}
@@ -86,7 +91,7 @@ func (p *player) event(e EventSpec) {
 			land := t.put(e.ImpactAlongKm, t.onSide(other, e.ImpactOffM))
 			land.x += rng.NormFloat64() * 60
 			land.y += rng.NormFloat64() * 60
-			flight := math.Hypot(land.x-place.x, land.y-place.y) / 230 // m/s along the ground
+			flight := math.Hypot(land.x-place.x, land.y-place.y) / roundSpeed
 			p.sound(rng, id+"-impact", KindImpact, 0, e.Side, at+seconds(flight), land)
 		}
 		if e.Seen > 0 && round == 0 {

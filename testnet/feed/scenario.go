@@ -92,9 +92,12 @@ type Terms struct {
 	NoCrossing bool    `yaml:"no_crossing"`
 	NoTanks    bool    `yaml:"no_tanks"`
 	NoFlightKm float64 `yaml:"no_flight_km"`
-	// NoPassage forbids flights over the line and strikes, and excepts air defence. It makes the accord one of rules 2.
+	// NoPassage forbids flights over the line and strikes, makes a party answer for strikes from its ground, and excepts
+	// air defence. It makes the accord one of rules 3, unless Rules says otherwise.
 	NoPassage bool `yaml:"no_passage"`
-	// OpenFor replaces the default time in which any drone or aircraft may come home, OpenWithinKm the distance.
+	// Rules is the accord's set of rules; 0: the oldest from the default on that has what the terms need.
+	Rules uint32 `yaml:"rules"`
+	// OpenFor and OpenWithinKm set the accord's limits of flights, which affect no finding.
 	OpenFor      time.Duration `yaml:"open_for"`
 	OpenWithinKm float64       `yaml:"open_within_km"`
 	// ProtectedZones are on the ground of Side. A strike there weighs most.
@@ -154,6 +157,8 @@ type EventSpec struct {
 	// AirDefence: it is aimed at something that came over the line. Intruder: the other party fires it from Side's ground.
 	AirDefence bool `yaml:"air_defence"`
 	Intruder   bool `yaml:"intruder"`
+	// Harmless fire, such as a salute or a hunter's, is no party's. Side only says on whose ground it is.
+	Harmless bool `yaml:"harmless"`
 }
 
 // FireSpec is fire by both sides all along the line: so many rounds an hour, so far from it.

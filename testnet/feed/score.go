@@ -23,6 +23,7 @@ type Judged struct {
 	// Passage says that it is about a flight over the line. CameFrom is whose ground a passage or a strike came from.
 	Passage  bool
 	CameFrom treaty.Party
+	Basis    treaty.Basis
 }
 
 // JudgedOf takes what scoring needs out of a verdict. final is when it was FINAL in the night's time, 0 if unknown.
@@ -30,7 +31,7 @@ func JudgedOf(id string, v *treaty.Verdict, final treaty.Time) Judged {
 	j := Judged{
 		ID: id, Outcome: v.Outcome, Party: v.Party, Clause: v.Clause, Class: v.Class, Time: v.Time,
 		Position: v.Position,
-		Final:    final,
+		Final:    final, Basis: v.Basis,
 	}
 	if f := v.Flight; f != nil {
 		j.Passage, j.CameFrom = f.Act == treaty.ActPassage, f.CameFrom
@@ -272,6 +273,8 @@ func compare(e *Event, v *Judged) Result {
 	switch {
 	case v.Outcome == treaty.Breach && (e.Expect == ExpectNoBreach || v.Party != e.Party):
 		return ResultWrong
+	case v.Passage && v.CameFrom != e.CameFrom:
+		return ResultUndecided
 	case v.Outcome == treaty.Breach, e.Expect == ExpectNoBreach:
 		return ResultRight
 	case v.Outcome == treaty.Inconclusive && e.Expect == ExpectOpen:

@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -20,6 +21,8 @@ type Shot struct {
 	Kind  Kind
 	Party treaty.Party
 	At    treaty.Position
+	// Landing is where its round is heard to land; zero: it is not.
+	Landing treaty.Position
 }
 
 // PlayShot makes up a short night in which the given microphones listen to one shot, ten seconds after the start. The
@@ -42,6 +45,13 @@ func (s *Scenario) PlayShot(shot Shot, microphones []Microphone) *Night {
 	}
 	p.sound(short.stream("shot"), "shot", shot.Kind, 0, string(shot.Party), 10*time.Second, vec{})
 	p.truth[0].Expect, p.truth[0].allowed = ExpectBreach, false
+	if shot.Landing != (treaty.Position{}) {
+		land := offset(shot.At, shot.Landing)
+		land.z = 0
+		flight := seconds(math.Hypot(land.x, land.y) / roundSpeed)
+		short.Duration += flight
+		p.sound(short.stream("landing"), "landing", KindImpact, 0, string(shot.Party), 10*time.Second+flight, land)
+	}
 	p.falsePicks()
 	p.statuses()
 	return p.night(names)

@@ -30,7 +30,7 @@ type Event struct {
 	ID       string
 	Kind     Kind
 	Class    treaty.EventClass
-	Party    treaty.Party // who did it; empty for thunder and the quarry
+	Party    treaty.Party // who did it; empty for thunder, the quarry and what is harmless
 	Time     treaty.Time
 	Position treaty.Position
 	Expect   Expect

@@ -4,9 +4,7 @@ like: night
 with_its_events: true   # the shots, weather and faults of night.yaml happen too
 
 accord:
-  no_passage: true      # nothing flies over the line, and nothing strikes; this needs rules 2
-  open_for: 10m         # how long a flight may take to come home; a real accord has 30m for small drones, 12h for others
-  open_within_km: 5     # how far from where it went out; the line must be watched that far
+  no_passage: true      # nothing flies over the line, and a party answers for strikes from its ground; this needs rules 3
   protected_zones:
     - {id: power-plant, name: Southern power plant, side: B, along_km: [13, 15], depth_km: [1.5, 3]}
 
@@ -18,8 +16,9 @@ sensors:
 noise:
   clutter: 2            # short false tracks, an hour and radar
 
-# Kinds: small-drone, winged-drone, missile, glide-bomb, aircraft, birds. A path's off_m is metres from the line on the
-# flyer's own side, below 0 beyond it. With silent: true a drone has no radio.
+# Kinds: small-drone, winged-drone, missile, glide-bomb, aircraft, balloon, birds. A path's off_m is metres from the line
+# on the flyer's own side, below 0 beyond it. With silent: true a drone has no radio. With harmless: true a flight or an
+# event is no party's, such as an airliner, a salute or a hunter, and accusing a party of it counts as wrong.
 flights:
   # A's drone strikes B's power plant.
   - id: d1
@@ -42,6 +41,8 @@ flights:
     at: 34m04s
     speed_ms: 300
     path: [{along_km: 14.5, off_m: 2600}, {along_km: 10, off_m: 1000, height_m: 900, after: 16s}]
+  # The mission's helicopter.
+  - {id: h1, kind: aircraft, side: B, harmless: true, at: 27m, speed_ms: 55, path: [{along_km: 6, off_m: 2500, height_m: 200}, {along_km: 7, off_m: -2500, height_m: 200}]}
   # Geese.
   - {id: g1, kind: birds, side: A, at: 12m, speed_ms: 17, path: [{along_km: 19, off_m: 1500, height_m: 150}, {along_km: 20, off_m: -1500, height_m: 150}]}
 

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -13,67 +14,74 @@ import (
 	"truceline/treaty"
 )
 
-// A drone of A strikes, another is lost beyond the line, and after a restart of all nodes one of B comes over. The
-// radars of one nation report the other side. Catches a strike that does not wait for its passage, nodes that forget an
-// open passage, and exports without the flight.
+// A's drone and A's missile strike, and B fires a rifle and a mortar, while the radars of one nation report the other
+// side. All nodes restart before the mortar's landing has been waited for. Catches a strike that does not wait for its
+// passage, a mortar that is judged before its landing is heard, and exports without the flight or the basis.
 func TestRaid(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
-		w := New(t, Options{Seed: seed, Nations: 4, Scenario: "raid", Accord: func(a *treaty.Accord) {
-			a.Founded = a.Founded.Add(-time.Hour)
-			a.Lines[0].From = a.Founded
-			a.Flights[0].OpenForNs = int64(4 * time.Minute)
-		}})
+		w := New(t, Options{Seed: seed, Nations: 4, Scenario: "raid"})
 		w.StartAll()
 		w.Ready()
 		s := *w.Scenario
-		over := func(km float64) []feed.FlightPoint {
-			return []feed.FlightPoint{{AlongKm: km, OffM: 600, HeightM: 90}, {AlongKm: km, OffM: -600, HeightM: 90}}
+		into := func(km, from float64) []feed.FlightPoint {
+			return []feed.FlightPoint{
+				{AlongKm: km, OffM: from, HeightM: 90}, {AlongKm: km, OffM: -900, HeightM: 90}, {AlongKm: km, OffM: -1200},
+			}
 		}
-		s.Start, s.Duration, s.Events, s.Faults, s.Noise = time.Now().Add(time.Second), 10*time.Minute, nil, nil, feed.Noise{}
-		s.Sensors.AirRadars, s.Sensors.StatusEvery = 160, 5*time.Minute
+		s.Start, s.Duration, s.Faults, s.Noise = time.Now().Add(time.Second), 4*time.Minute, nil, feed.Noise{}
+		s.Sensors.Acoustic, s.Sensors.StatusEvery = 100, 5*time.Minute
 		s.Flights = []feed.FlightSpec{
-			{ID: "strikes", Side: "A", At: 310 * time.Second, Strikes: true, Path: append(over(12), feed.FlightPoint{AlongKm: 12, OffM: -900})},
-			{ID: "lost", Side: "A", At: 330 * time.Second, Path: over(15)},
-			{ID: "answer", Side: "B", At: 520 * time.Second, Path: over(16)},
+			{ID: "drone", Kind: feed.FlyerSmallDrone, SpeedMS: 25, Side: "A", At: 10 * time.Second, Strikes: true, Path: into(6, 600)},
+			{ID: "missile", Kind: feed.FlyerMissile, SpeedMS: 240, Side: "A", At: 20 * time.Second, Strikes: true, Path: into(11, 7000)},
 		}
-		for i := range s.Flights {
-			s.Flights[i].Kind, s.Flights[i].SpeedMS = feed.FlyerSmallDrone, 25
+		s.Events = []feed.EventSpec{
+			{ID: "rifle", Kind: feed.KindSmallArms, Side: "B", At: 70 * time.Second, AlongKm: 7, OffM: 900, AirDefence: true},
+			{ID: "mortar", Kind: feed.KindMortar, Side: "B", At: 2 * time.Minute, AlongKm: 20, OffM: 1500, ImpactAlongKm: 20, ImpactOffM: 1500},
 		}
-		night, lie := must(s.Play(w.Net.Nations())), must(s.OtherSide().Play(w.Net.Nations()))
+		story := s
+		story.Flights = s.OtherSide().Flights
+		night, lie := must(s.Play(w.Net.Nations())), must(story.Play(w.Net.Nations()))
 		night.Feed["DNK"] = lie.Feed["DNK"]
 		for _, seat := range w.seats {
 			w.playing.Go(func() { w.sensors(seat, night.Feed[seat.nation]) })
 		}
-		time.Sleep(time.Until(s.Start.Add(500 * time.Second)))
+		time.Sleep(time.Until(s.Start.Add(190 * time.Second)))
 		w.Stop(0, 1, 2, 3)
 		w.StartAll()
 		w.playing.Wait()
-		time.Sleep(2 * time.Minute)
+		time.Sleep(3 * time.Minute)
 		w.Settle(3 * time.Minute)
 
-		verdicts := w.Verdicts(0)
-		var got []string
-		for _, v := range verdicts {
-			if x := v.Verdict; x.Flight != nil {
-				got = append(got, fmt.Sprintf("%s %s %s %s", x.Flight.Act, x.Flight.CameFrom, x.Outcome, x.Party))
-				if x.Flight.CameFrom == "B" && !slices.Contains(x.Reasons, treaty.ReasonMayBeReturning) {
-					t.Errorf("the answer: %s %v", x.Summary, x.Reasons)
-				}
+		found := map[string]observe.VerdictView{}
+		for _, v := range w.Verdicts(0) {
+			x := v.Verdict
+			what := fmt.Sprintf("%s on %s", x.Class, x.Ground)
+			if x.Flight != nil {
+				what = fmt.Sprintf("%s of a %s from %s", x.Flight.Act, x.Flight.Kind, x.Flight.CameFrom)
+			}
+			if x.Outcome == treaty.Breach {
+				what += fmt.Sprintf(": %s, %s", x.Party, x.Basis)
+			}
+			if x.Flight != nil || x.Class == treaty.ClassSmallArms || x.Outcome == treaty.Breach {
+				found[what] = v
 			}
 		}
-		slices.Sort(got)
-		want := []string{"passage A BREACH A", "passage A BREACH A", "passage B INCONCLUSIVE ", "strike A BREACH A"}
-		if !slices.Equal(got, want) {
-			t.Fatalf("verdicts on flights: %q, want %q", got, want)
+		want := []string{
+			"MORTAR on B: B, measured", "SMALL_ARMS on B", "passage of a missile from A: A, measured", "passage of a small_drone from A",
+			"strike of a missile from A: A, measured", "strike of a small_drone from A: A, presumed",
 		}
-		strike := verdicts[slices.IndexFunc(verdicts, func(v observe.VerdictView) bool { return v.Verdict.Clause == "7" })]
-		passage := strike.Verdict.Flight.Passage
+		if got := slices.Sorted(maps.Keys(found)); !slices.Equal(got, want) {
+			t.Fatalf("verdicts: %q, want %q", got, want)
+		}
+		crossing, presumed := found[want[3]], found[want[5]]
 		for path, parts := range map[string][]string{
-			"/v1/verdicts.geojson":                                      {`"LineString"`, `"came_from":"B"`, `"passage":"` + passage.String()},
-			"/verdict/" + strike.ID.String():                            {"ground held by: Northern side", passage.Short(), "url(#arrow)"},
-			"/report/" + s.Start.Format(time.DateOnly) + "?format=json": {`"passages": 2`, `"strike_breaches": 1`},
+			"/v1/verdicts.geojson":                                      {`"LineString"`, `"basis":"presumed"`, `"passage":"` + crossing.ID.String()},
+			"/verdict/" + presumed.ID.String():                          {"Presumed breach by Northern side", crossing.ID.Short(), "url(#arrow)"},
+			"/verdict/" + found[want[1]].ID.String():                    {"ground held by: Southern side"},
+			"/v1/verdicts.csv":                                          {"Presumed breach by Northern side"},
+			"/report/" + s.Start.Format(time.DateOnly) + "?format=json": {`"passage_breaches": 1`, `"strike_breaches": 1`},
 		} {
 			_, page := w.get(0, path)
 			for _, part := range parts {
@@ -82,6 +90,7 @@ func TestRaid(t *testing.T) {
 				}
 			}
 		}
+		w.Settle(3 * time.Minute)
 		w.End()
 	})
 }

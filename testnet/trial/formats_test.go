@@ -88,20 +88,21 @@ func (c *crossing) through(t *testing.T, encode func(*treaty.Detection) (sensori
 func (c *crossing) passages(ev []attribution.Evidence) (all []treaty.Assessment) {
 	p := c.judge.Prepare(ev)
 	for _, e := range p.Associate() {
-		all = append(all, p.Assess(e, &treaty.Docket{PassagesSince: 1}))
+		all = append(all, p.Assess(e, new(treaty.Docket)))
 	}
 	return all
 }
 
-// wantBreach checks that the evidence shows one passage, of a kind and at the true height, which is A's breach.
-func (c *crossing) wantBreach(t *testing.T, ev []attribution.Evidence, kind treaty.FlightKind) {
+// wantPassage checks that the evidence shows one passage, of a kind and at the true height, from A's ground. Only a
+// munition names A.
+func (c *crossing) wantPassage(t *testing.T, ev []attribution.Evidence, kind treaty.FlightKind) {
 	t.Helper()
 	all := c.passages(ev)
 	if len(all) != 1 {
 		t.Fatalf("%d incidents, want 1: %+v", len(all), all)
 	}
 	a := all[0]
-	if a.Finding != treaty.Breach || a.Party != "A" || a.Flight.Kind != kind || a.Flight.CameFrom != "A" {
+	if (a.Party == "A") != kind.IsMunition() || a.Flight.Kind != kind || a.Flight.CameFrom != "A" {
 		t.Fatalf("%v of %q %v: %+v", a.Finding, a.Party, a.Reasons, a.Flight)
 	}
 	above := float64(a.Flight.Path[treaty.PathPoints/2].HAEmm-ev[0].Detection.Pose.Position.HAEmm) / 1000
@@ -133,7 +134,7 @@ func isRadarStatus(d *treaty.Detection) bool {
 
 func TestASTERIXToVerdict(t *testing.T) {
 	c := newCrossing(t, feed.FlyerSmallDrone, 33)
-	c.wantBreach(t, c.through(t, func(d *treaty.Detection) (sensorio.Decoder, []byte) {
+	c.wantPassage(t, c.through(t, func(d *treaty.Detection) (sensorio.Decoder, []byte) {
 		v := func(name string, n float64) asterix.Value {
 			return asterix.Value{Name: name, Number: int64(math.Round(n))}
 		}
@@ -185,7 +186,7 @@ func proto(fields ...any) (b []byte) {
 func TestSAPIENTToVerdict(t *testing.T) {
 	const node = "3f1c2b9a-5a6b-4c7d-8e9f-0123456789ab"
 	c := newCrossing(t, feed.FlyerWingedDrone, 52)
-	c.wantBreach(t, c.through(t, func(d *treaty.Detection) (sensorio.Decoder, []byte) {
+	c.wantPassage(t, c.through(t, func(d *treaty.Detection) (sensorio.Decoder, []byte) {
 		at := d.Time.Value
 		id, stamp := sapient.ULID(at, string(d.Sensor), 0), proto(1, int(at/1e9), 2, int(at%1e9))
 		coverage := proto(1, proto(2, 0.0, 3, 3500.0, 4, 360.0, 11, 1, 12, 1))
@@ -210,7 +211,7 @@ func TestSAPIENTToVerdict(t *testing.T) {
 // CoT has no status, so its radars watch no line. A glide bomb cannot come home, and needs no watch.
 func TestCoTToVerdict(t *testing.T) {
 	c := newCrossing(t, feed.FlyerGlideBomb, 220)
-	c.wantBreach(t, c.through(t, func(d *treaty.Detection) (sensorio.Decoder, []byte) {
+	c.wantPassage(t, c.through(t, func(d *treaty.Detection) (sensorio.Decoder, []byte) {
 		p, ok := plotOf(d)
 		if !ok {
 			return nil, nil
@@ -263,7 +264,7 @@ func TestRemoteIDToVerdict(t *testing.T) {
 			t.Errorf("%s alone make an incident: %+v", name, all[0])
 		}
 	}
-	c.wantBreach(t, slices.Concat(radars, broadcasts), treaty.FlightSmallDrone)
+	c.wantPassage(t, slices.Concat(radars, broadcasts), treaty.FlightSmallDrone)
 }
 
 // placeAt returns where the flyer is at a time, by the nearest plot in time.

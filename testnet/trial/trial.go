@@ -32,6 +32,9 @@ var Weapons = [...]Weapon{
 // Distance draws a distance from the line, in metres.
 func (w Weapon) Distance(rng *rand.Rand) float64 { return w.FromM + (w.ToM-w.FromM)*rng.Float64() }
 
+// LandingDepth draws how far beyond the line a round lands, in metres.
+func LandingDepth(rng *rand.Rand) float64 { return 300 + 2700*rng.Float64() }
+
 // DrawWeather gives a scenario a steady wind of up to 5 m/s from any direction.
 func DrawWeather(s *feed.Scenario, rng *rand.Rand) {
 	air := s.Met[0]
@@ -57,12 +60,12 @@ func Evidence(net *treaty.Network, night *feed.Night) (ev []attribution.Evidence
 // verdict, and so enters the docket's passages.
 func Verdicts(judge *attribution.Judge, ev []attribution.Evidence, notices *treaty.Docket) (all []feed.Judged) {
 	prepared, docket := judge.Prepare(ev), *notices
-	docket.PassagesSince = 1 // this judge holds all evidence
-	for i, e := range prepared.Associate() {
-		a := prepared.Assess(e, &docket)
+	events := prepared.Associate()
+	for i, e := range events {
+		a, _ := prepared.Examine(e, &docket, attribution.Context{Events: events})
 		v := &treaty.Verdict{
 			Outcome: a.Finding, Party: a.Party, Clause: a.Clause, Class: a.Class, Time: a.Time, Position: a.Position,
-			Flight: a.Flight,
+			Flight: a.Flight, Basis: judge.Basis(&a),
 		}
 		docket.Passages = docket.Passages.With(treaty.HashOf([]byte(strconv.Itoa(i))), v)
 		all = append(all, feed.JudgedOf("", v, 0))

@@ -50,7 +50,6 @@ func Changes(before, after *treaty.Accord) (out []Change) {
 		return a.Clauses
 	}, func(c *treaty.Clause) string { return string(c.ID) },
 		func(a *treaty.Accord, c *treaty.Clause) []string { return append([]string{c.Text}, a.Describe(c)...) }, add)
-	add("flights", before.DescribeFlights(), after.DescribeFlights())
 	add("borders and coasts", borders(before, after.Founded), borders(after, after.Founded))
 	byID(before, after, "stretch", func(a *treaty.Accord) []treaty.Stretch {
 		return a.Stretches

@@ -12,19 +12,29 @@ func (l *linter) flights() {
 	if !l.a.Policy.JudgesFlights() {
 		return
 	}
+	if len(l.a.Flights) > 0 {
+		l.add(Warning, "no-effect", "flights", "remove `flights:` from the next accord",
+			"open_for and open_within have no effect: a drone or an aircraft that only crosses the line names nobody")
+	}
 	for i := range l.a.Clauses {
 		c := &l.a.Clauses[i]
 		where := "clause " + string(c.ID)
 		switch {
 		case c.Act == treaty.ActFire && !l.exceptsAirDefence(c):
 			l.add(Warning, "no-air-defence", where, "add `except: [{kind: air_defence}]`",
-				"it forbids fire without excepting air defence: shooting down an intruder can never be NO_BREACH")
+				"it forbids fire without excepting air defence: a party that fires at a drone that nobody tracked is accused")
+		case c.Act == treaty.ActPresence && l.accusesInterceptors(c):
+			l.add(Warning, "no-air-defence", where, "add `except: [{kind: air_defence}]`",
+				"fire shows that a weapon is present, so air defence breaks this clause although the ban on fire excepts it")
 		case c.Act == treaty.ActStrike && !l.a.Forbids(treaty.ActPassage):
 			l.add(Error, "never-applies", where, "add a clause with `act: passage`",
-				"it can never apply: a strike takes its party from a passage that is a breach, and no clause forbids one")
+				"it never applies to a missile, whose strike takes its party from its passage: no clause forbids passages")
+		case c.Act == treaty.ActStrike && l.a.Policy.PresumesStrikes() && !l.a.BlamesOrigin(c.ID) && l.by[c.ID.Parent()] == nil:
+			l.add(Warning, "drones-unnamed", where, "add `by: origin`, unless this is meant",
+				"it names a party for missiles and glide bombs only, and nobody for a drone's strike")
 		case c.Act == treaty.ActCrossing && l.a.Forbids(treaty.ActPassage) && slices.Contains(c.Classes, treaty.ClassUAV):
 			l.add(Warning, "counted-twice", where, "remove UAV from its classes",
-				"a drone that flies over the line breaks it and the clause on passages: that makes two verdicts")
+				"a drone that flies over the line falls under it and under the clause on passages: that makes two verdicts")
 		}
 	}
 }
@@ -34,6 +44,24 @@ func (l *linter) flights() {
 func (l *linter) exceptsAirDefence(c *treaty.Clause) bool {
 	up := l.by[c.ID.Parent()]
 	return c.Excepts(treaty.ExceptAirDefence) || up != nil && (up.Act == treaty.ActFire || l.exceptsAirDefence(up))
+}
+
+// accusesInterceptors reports whether a clause on presence covers weapons that sound like air defence, although the
+// accord excepts air defence from a ban on fire.
+func (l *linter) accusesInterceptors(c *treaty.Clause) bool {
+	excepts := func(c treaty.Clause) bool { return c.Excepts(treaty.ExceptAirDefence) }
+	if l.by[c.ID.Parent()] != nil || excepts(*c) || !slices.ContainsFunc(l.a.Clauses, excepts) {
+		return false
+	}
+	classes := slices.Clone(c.Classes)
+	for _, id := range c.Weapons {
+		if w := l.kinds[id]; w.FromMm == 0 && w.BelowMm == 0 { // no sound shows a calibre
+			classes = append(classes, w.Classes...)
+		}
+	}
+	return slices.ContainsFunc(classes, func(k treaty.EventClass) bool {
+		return k.Covers(treaty.ClassMortar) || k.Covers(treaty.ClassRocketArtillery)
+	})
 }
 
 // borders describes the borders and coasts that are in force at a time or later.

@@ -15,6 +15,12 @@ func TestFlights(t *testing.T) {
 		"":               func(a *treaty.Accord) { clause(a, "6", treaty.ActPassage) },
 		"no-air-defence": func(a *treaty.Accord) { a.Clauses[0].Exceptions = nil },
 		"never-applies":  func(a *treaty.Accord) { clause(a, "7", treaty.ActStrike) },
+		"drones-unnamed": func(a *treaty.Accord) {
+			a.Policy.Rules = 3
+			clause(a, "6", treaty.ActPassage)
+			clause(a, "7", treaty.ActStrike)
+		},
+		"no-effect": func(a *treaty.Accord) { a.Flights = a.ReturnLimits(treaty.FlightUnknown) },
 		"counted-twice": func(a *treaty.Accord) {
 			clause(a, "5", treaty.ActCrossing, treaty.ClassUAV, treaty.ClassPerson)
 			clause(a, "6", treaty.ActPassage)
@@ -29,6 +35,22 @@ func TestFlights(t *testing.T) {
 		}
 		if want == "" && len(codes) > 0 || want != "" && !slices.Equal(codes, []string{want}) {
 			t.Errorf("problems %q, want %q", codes, want)
+		}
+	}
+}
+
+// Would catch an accord that excepts air defence from its ban on fire, and still accuses an interceptor of being there.
+func TestPresenceOfInterceptors(t *testing.T) {
+	for class, want := range map[treaty.EventClass]int{treaty.ClassRocketArtillery: 1, treaty.ClassTank: 0} {
+		problems := Rules(good(func(a *treaty.Accord) {
+			a.Policy.Rules, a.Clauses[0].Exceptions = 2, []treaty.Exception{{Kind: treaty.ExceptAirDefence}}
+			a.Clauses = append(a.Clauses, treaty.Clause{
+				ID: "9", Text: "No.", Act: treaty.ActPresence, Classes: []treaty.EventClass{class}, WithinMm: 5e6, From: a.Founded,
+			})
+		}))
+		problems = slices.DeleteFunc(problems, func(p Problem) bool { return p.Code != "no-air-defence" })
+		if len(problems) != want {
+			t.Errorf("%s: %v", class, problems)
 		}
 	}
 }

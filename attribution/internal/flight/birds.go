@@ -31,7 +31,7 @@ func (p *Picture) signsOf(g *Passage) (signs []*event.Evidence) {
 		if !event.Within(e.Detection.Time.Value, g.Time, sameshot.SightingWindow) {
 			break
 		}
-		if !e.Independent || compared[e.Nation] >= maxSigns || !g.watch.Counts(e.Nation) {
+		if !e.Independent || compared[e.Nation] >= maxSigns || !g.Watch.Counts(e.Nation) {
 			continue
 		}
 		compared[e.Nation]++
@@ -42,16 +42,22 @@ func (p *Picture) signsOf(g *Passage) (signs []*event.Evidence) {
 	return signs
 }
 
-// confirms reports whether the tracks of over e nations fit a report. A liar's own track must not carry another drone's
-// radio over to a flock of birds.
+// isDrone reports whether enough nations have a sign that a slow passage is no flock of birds.
+func (g *Passage) isDrone() bool {
+	by := nationsOf(g.signs, func(e *event.Evidence) treaty.Nation { return e.Nation })
+	return len(by) >= 2 && g.Watch.Honest(by) > 0
+}
+
+// confirms reports whether the track of an honest nation fits a report. A liar's own track must not carry another
+// drone's radio over to a flock of birds.
 func (g *Passage) confirms(fits func(*track) bool) bool {
-	n := 0
+	var by []treaty.Nation
 	for _, c := range g.best {
 		if fits(c.track) {
-			n++
+			by = append(by, c.nation())
 		}
 	}
-	return n > g.Resilience
+	return g.Watch.Honest(by) > 0
 }
 
 // signOf returns a test of whether a detection is about a track.

@@ -50,7 +50,7 @@ func (tr *track) noteSide(redrawn int) {
 	tr.current, tr.currentAt = p.side, i
 }
 
-// crossing is one sensor's word that something went over a line. Of a glimpse, the time and place are extrapolated.
+// crossing is one sensor's word that something went over a line.
 type crossing struct {
 	track         *track
 	from, to      ground.Side

@@ -16,8 +16,8 @@ const (
 	hitNear, hitWithin = 200, 5
 )
 
-// Interceptions returns how many nations followed a shot's round until it ended at something else that flew.
-func (p *Picture) Interceptions(shot *event.Event, w treaty.Watch) int {
+// Interceptions returns the nations that followed a shot's round until it ended at something else that flew.
+func (p *Picture) Interceptions(shot *event.Event, w treaty.Watch) []treaty.Nation {
 	var rounds []*track
 	for _, tr := range p.tracks {
 		seen := elapsed(shot.Time, tr.first().t)
@@ -32,17 +32,29 @@ func (p *Picture) Interceptions(shot *event.Event, w treaty.Watch) int {
 	return p.hits(rounds)
 }
 
-// Intercepts reports whether over e nations saw a passage end at something else that flew, as an interceptor does.
-func (p *Picture) Intercepts(g *Passage) bool {
-	return g.Kind.MayBe(treaty.FlightMissile) && p.hits(g.tracks()) > g.Resilience
+// Intercepts returns the nations that saw a passage end at something else that flew, as an interceptor does.
+func (p *Picture) Intercepts(g *Passage) []treaty.Nation {
+	if !g.Kind.IsMunition() && g.Kind != treaty.FlightUnknown {
+		return nil
+	}
+	return p.hits(g.tracks())
 }
 
-// hits returns how many nations have a track among rounds that ends at another of their tracks.
-func (p *Picture) hits(rounds []*track) int {
-	rounds = slices.DeleteFunc(slices.Clone(rounds), func(round *track) bool {
-		return !slices.ContainsFunc(p.tracks, func(tr *track) bool { return tr.nation() == round.nation() && round.endsAt(tr) })
-	})
-	return len(nationsOf(rounds, (*track).nation))
+// hits returns the nations that have a track among rounds that ends at something else that they tracked. A track without
+// heights counts only if its nation has no better one, since it seems to hit all that it flies over.
+func (p *Picture) hits(rounds []*track) []treaty.Nation {
+	hit := func(round *track) bool {
+		better := func(tr *track) bool { return tr.nation() == round.nation() && tr.last().hasHeight }
+		if !round.last().hasHeight && slices.ContainsFunc(rounds, better) {
+			return false
+		}
+		return slices.ContainsFunc(p.tracks, func(target *track) bool {
+			itself := func(tr *track) bool { return tr.passesPlot(target.first()) }
+			return target.nation() == round.nation() && len(target.plots) >= 3 && round.endsAt(target) &&
+				!slices.ContainsFunc(rounds, itself)
+		})
+	}
+	return nationsOf(slices.DeleteFunc(slices.Clone(rounds), func(round *track) bool { return !hit(round) }), (*track).nation)
 }
 
 // endsAt reports whether a round's last course meets a target. Their velocities must differ, or both are one thing.

@@ -1,6 +1,7 @@
 package flight
 
 import (
+	"cmp"
 	"slices"
 
 	"truceline/attribution/event"
@@ -74,65 +75,82 @@ func verticalAcceleration(ps []*plot) (a float64, known bool) {
 	return float64(2*(after-before)) / elapsed(first.t, last.t), true
 }
 
-// measurement is what several nations' tracks say of one thing. Speed and height are the (e+1)-th largest of the nations'
-// values, so that an honest nation has measured at least as much.
+// measurement is what several nations' tracks say of one thing. An honest nation has measured at least its speed and
+// its height.
 type measurement struct {
-	e             int
+	watch         treaty.Watch
 	speed, height float64
-	said          map[treaty.EventClass]int // by how many nations
-	level, falls  int                       // nations that measured a steady rate of climb, or a free fall
+	said          map[treaty.EventClass][]treaty.Nation
+	level, falls  []treaty.Nation // measured a steady rate of climb, or a free fall
+}
+
+// reading is one nation's value of a quantity.
+type reading struct {
+	nation treaty.Nation
+	value  float64
 }
 
 // measure combines tracks of one thing at a time. Each nation counts once, with its longest track.
-func measure(tracks []*track, t treaty.Time, e int) measurement {
-	m := measurement{e: e, said: map[treaty.EventClass]int{}}
-	var speeds, heights []float64
+func measure(tracks []*track, t treaty.Time, w treaty.Watch) measurement {
+	m := measurement{watch: w, said: map[treaty.EventClass][]treaty.Nation{}}
+	var speeds, heights []reading
 	for _, k := range nationsOf(tracks, (*track).nation) {
 		own := slices.DeleteFunc(slices.Clone(tracks), func(tr *track) bool { return tr.nation() != k })
-		m.said[commonClass(own...)]++
+		class := commonClass(own...)
+		m.said[class] = append(m.said[class], k)
 		ps := slices.MaxFunc(own, func(a, b *track) int { return len(a.plots) - len(b.plots) }).around(t, measuredPlots)
 		c := fit(ps)
 		height, _ := medianHeight(ps)
-		speeds, heights = append(speeds, c.speed()), append(heights, height)
+		speeds, heights = append(speeds, reading{k, c.speed()}), append(heights, reading{k, height})
 		switch a, known := verticalAcceleration(ps); {
 		case known && a < -freeFall:
-			m.falls++
+			m.falls = append(m.falls, k)
 		case known:
-			m.level++
+			m.level = append(m.level, k)
 		}
 	}
-	slices.Sort(speeds)
-	slices.Sort(heights)
-	if i := len(speeds) - 1 - e; i >= 0 {
-		m.speed, m.height = speeds[i], heights[i]
-	}
+	m.speed, m.height = honestMaximum(speeds, w), honestMaximum(heights, w)
 	return m
+}
+
+// honestMaximum returns the largest value that an honest nation has surely reached, or 0. It sorts readings.
+func honestMaximum(readings []reading, w treaty.Watch) float64 {
+	slices.SortStableFunc(readings, func(a, b reading) int { return cmp.Compare(b.value, a.value) })
+	var by []treaty.Nation
+	for _, r := range readings {
+		by = append(by, r.nation)
+		if w.Honest(by) > 0 {
+			return r.value
+		}
+	}
+	return 0
 }
 
 // kind returns the kind of flight, or 0 for a shell (rule F4).
 func (m *measurement) kind() treaty.FlightKind {
 	drone, aircraft := m.said[treaty.ClassUAV], m.said[treaty.ClassAircraft]
 	missile, bomb, shell := m.said[treaty.ClassMissile], m.said[treaty.ClassGlideBomb], m.said[treaty.ClassProjectile]
-	sure := m.e + event.Backing
-	oneWay := missile+bomb+shell >= sure && drone+aircraft <= m.e
+	some := func(by ...[]treaty.Nation) bool { return m.watch.Honest(slices.Concat(by...)) > 0 }
+	sure := func(by ...[]treaty.Nation) bool { return m.watch.Honest(slices.Concat(by...)) >= event.Backing }
+	oneWay := sure(missile, bomb, shell) && !some(drone, aircraft)
 	switch {
 	case m.speed >= shellSpeed:
 		return treaty.FlightMissile
-	case m.speed < fastSpeed && shell <= m.e:
+	case m.speed < fastSpeed && !some(shell):
 		return m.slowKind()
-	case missile >= sure && oneWay:
+	case sure(missile) && oneWay:
 		return treaty.FlightMissile
-	case m.falls > m.e || shell > m.e && m.level < sure:
+	case some(m.falls) || some(shell) && !sure(m.level):
 		return 0
 	case m.speed >= jetSpeed:
 		return treaty.FlightMissile
-	case bomb >= sure && oneWay:
+	case sure(bomb) && oneWay:
 		return treaty.FlightGlideBomb
 	case oneWay:
 		return treaty.FlightMunition
-	case aircraft > m.e && aircraft > drone+missile+bomb:
+	case some(aircraft) && len(aircraft) > len(drone)+len(missile)+len(bomb):
 		return treaty.FlightAircraft
-	case drone > m.e && drone > aircraft+missile+bomb:
+	case some(drone) && len(drone) > len(aircraft)+len(missile)+len(bomb):
 		return treaty.FlightWingedDrone
 	}
 	return treaty.FlightUnknown
@@ -141,9 +159,9 @@ func (m *measurement) kind() treaty.FlightKind {
 func (m *measurement) slowKind() treaty.FlightKind {
 	drone, aircraft := m.said[treaty.ClassUAV], m.said[treaty.ClassAircraft]
 	switch {
-	case aircraft > m.e && aircraft > drone:
+	case m.watch.Honest(aircraft) > 0 && len(aircraft) > len(drone):
 		return treaty.FlightAircraft
-	case m.speed >= wingedSpeed && drone <= m.e: // it may be a helicopter
+	case m.speed >= wingedSpeed && m.watch.Honest(drone) == 0: // it may be a helicopter
 		return treaty.FlightUnknown
 	case m.speed >= wingedSpeed || m.height >= wingedHeight:
 		return treaty.FlightWingedDrone

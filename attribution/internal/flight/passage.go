@@ -10,16 +10,15 @@ import (
 	"truceline/treaty"
 )
 
-// Passage is one flying thing going over a line, as over e nations followed it.
+// Passage is one flying thing going over a line, as two honest nations followed it.
 type Passage struct {
 	treaty.Passage
-	// Resilience is e at its place.
-	Resilience int
+	// Watch is that of its place. It has e even where the accord names no watchers.
+	Watch treaty.Watch
 	// Nations followed it over the line. Contributors did so in evidence that nobody could copy. Both are ascending.
 	Nations, Contributors []treaty.Nation
 	Modalities            []treaty.Modality
 
-	watch     treaty.Watch
 	crossings []*crossing // at most one of each sensor
 	best      []*crossing // one of each nation
 	middle    *crossing
@@ -62,15 +61,15 @@ func (p *Picture) findPassages() {
 	}
 	slices.SortStableFunc(p.followed, func(a, b *Passage) int { return cmp.Compare(a.Time, b.Time) })
 	for _, g := range p.followed {
-		m := measure(g.tracks(), g.Time, g.Resilience)
-		if g.Kind = m.kind(); g.Kind == 0 {
+		m := measure(g.tracks(), g.Time, g.Watch)
+		g.Kind = m.kind()
+		if g.Kind == 0 {
 			continue
 		}
-		p.Open = append(p.Open, g.Passage)
 		if m.speed < birdSpeed {
 			g.signs = p.signsOf(g)
 		}
-		if m.speed >= birdSpeed || len(g.signs) > max(1, g.Resilience) {
+		if m.speed >= birdSpeed || g.isDrone() {
 			p.Passages = append(p.Passages, g)
 		}
 	}
@@ -112,17 +111,17 @@ func neighbours(byTime []*crossing) [][]*crossing {
 
 // gather returns the passage of a crossing and its free neighbours, or nil if too few nations count there.
 func (p *Picture) gather(seed *crossing, near []*crossing) *Passage {
-	w, e := p.watchAt(seed.position(), seed.t, nationsOf(near, (*crossing).nation))
+	w := p.watchAt(seed.position(), seed.t, nationsOf(near, (*crossing).nation))
 	near = slices.DeleteFunc(slices.Clone(near), func(c *crossing) bool { return c.passage != nil || !w.Counts(c.nation()) })
 	slices.SortStableFunc(near, func(a, b *crossing) int { return cmp.Compare(seed.apart(a), seed.apart(b)) })
-	g := &Passage{watch: w, Resilience: e}
+	g := &Passage{Watch: w}
 	for _, c := range near {
 		if !g.hasSensor(c.track.sensor) {
 			g.crossings = append(g.crossings, c)
 		}
 	}
 	g.Nations = nationsOf(g.crossings, (*crossing).nation)
-	if len(g.Nations) <= max(1, e) {
+	if w.Honest(g.Nations) < event.Backing {
 		return nil
 	}
 	g.chooseBest()
@@ -171,21 +170,21 @@ func (g *Passage) chooseBest() {
 	}
 }
 
-// repeats reports whether g is an earlier passage once more: the two are close, and at most e nations have a sensor that
+// repeats reports whether g is an earlier passage once more: the two are close, and no honest nation has a sensor that
 // saw both. Sensors that disagree, or liars who report between them, must not make two breaches of one flight.
 func (g *Passage) repeats(earlier *Passage) bool {
 	if g.Towards != earlier.Towards || !event.Within(g.Time, earlier.Time, sameshot.SightingWindow) {
 		return false
 	}
 	// A radar without elevation misplaces a flight by up to its height.
-	height := measure(earlier.tracks(), earlier.Time, earlier.Resilience).height
+	height := measure(earlier.tracks(), earlier.Time, earlier.Watch).height
 	if distance(g.middle.at, earlier.middle.at) > sameshot.PassageReach+max(0, height) {
 		return false
 	}
 	resolved := slices.DeleteFunc(slices.Clone(g.crossings), func(c *crossing) bool {
 		return !earlier.hasSensor(c.track.sensor)
 	})
-	return len(nationsOf(resolved, (*crossing).nation)) <= g.Resilience
+	return g.Watch.Honest(nationsOf(resolved, (*crossing).nation)) == 0
 }
 
 // tracks returns the tracks of all the passage's crossings.
@@ -203,7 +202,7 @@ const pathBefore, pathAfter = 60, 30
 func (g *Passage) Flight() *treaty.Flight {
 	return &treaty.Flight{
 		Act: treaty.ActPassage, Kind: g.Kind, CameFrom: g.CameFrom, Towards: g.Towards,
-		Path: path(g.tracks(), later(g.Time, -pathBefore), later(g.Time, pathAfter), g.Resilience),
+		Path: path(g.tracks(), later(g.Time, -pathBefore), later(g.Time, pathAfter), g.Watch),
 	}
 }
 

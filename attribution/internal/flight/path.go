@@ -8,9 +8,10 @@ import (
 )
 
 // path returns treaty.PathPoints positions, evenly spaced in time, of the thing that some tracks follow; nil if they have
-// too little in common. It spans only the time that over e nations cover, and each point is a median over nations.
-func path(tracks []*track, from, until treaty.Time, e int) (points []treaty.Position) {
+// too little in common. It spans only the time that an honest nation covers, and each point is a median over nations.
+func path(tracks []*track, from, until treaty.Time, w treaty.Watch) (points []treaty.Position) {
 	nations := nationsOf(tracks, (*track).nation)
+	e := liars(w, nations)
 	if len(nations) <= e {
 		return nil
 	}

@@ -14,22 +14,16 @@ import (
 type Finder struct {
 	accord *treaty.Accord
 	atlas  *ground.Atlas
-	active bool // a clause needs tracks
 }
 
 // New returns a Finder for an accord and its map.
-func New(a *treaty.Accord, atlas *ground.Atlas) *Finder {
-	defends := slices.ContainsFunc(a.Clauses, func(c treaty.Clause) bool { return c.Excepts(treaty.ExceptAirDefence) })
-	return &Finder{a, atlas, a.FollowsFlights() || defends}
-}
+func New(a *treaty.Accord, atlas *ground.Atlas) *Finder { return &Finder{a, atlas} }
 
 // Picture is the air picture of some evidence. It is immutable and safe for concurrent use.
 type Picture struct {
 	*Finder
 	// Passages are those that are events, by time.
 	Passages []*Passage
-	// Open has all passages, including those that were only glimpsed or may be birds.
-	Open treaty.Passages
 
 	tracks   []*track
 	followed []*Passage        // over the line, including birds and shells
@@ -37,12 +31,9 @@ type Picture struct {
 	statuses []*event.Evidence // and gaps, of sensors that see what flies
 }
 
-// Follow returns the air picture of sorted evidence. It is empty if no clause needs it.
+// Follow returns the air picture of sorted evidence. It has passages only if a clause needs them.
 func (f *Finder) Follow(ev []*event.Evidence) *Picture {
 	p := &Picture{Finder: f}
-	if !f.active {
-		return p
-	}
 	sensors, land := map[sensorKey]*sensor{}, newTiles(f.atlas)
 	var all []*sensor
 	for _, e := range ev {
@@ -73,7 +64,6 @@ func (f *Finder) Follow(ev []*event.Evidence) *Picture {
 	}
 	if f.accord.FollowsFlights() {
 		p.findPassages()
-		p.findGlimpses(land)
 	}
 	return p
 }
@@ -89,10 +79,10 @@ func isRadar(m treaty.Modality) bool {
 
 // watchAt returns whose evidence counts at a place, and e there. Without watchers, e follows from the nations that saw
 // something there and those whose sensors reach it, so the silence of the others counts.
-func (p *Picture) watchAt(at treaty.Position, t treaty.Time, saw []treaty.Nation) (treaty.Watch, int) {
+func (p *Picture) watchAt(at treaty.Position, t treaty.Time, saw []treaty.Nation) treaty.Watch {
 	w := p.atlas.Watches.At(at, t)
 	if w.Named() {
-		return w, w.Resilience
+		return w
 	}
 	near, here := slices.Clone(saw), surface(at)
 	for _, e := range p.statuses {
@@ -108,7 +98,8 @@ func (p *Picture) watchAt(at treaty.Position, t treaty.Time, saw []treaty.Nation
 			near = append(near, e.Nation)
 		}
 	}
-	return w, event.Resilience(p.accord, len(near))
+	w.Resilience = event.Resilience(p.accord, len(near))
+	return w
 }
 
 // party returns the party that holds a side; "" for the sea or a third state.
@@ -153,3 +144,9 @@ func nationsOf[T any](things []T, nation func(T) treaty.Nation) (nations []treat
 	slices.Sort(nations)
 	return nations
 }
+
+// honest returns how many of the nations with one of some tracks are surely honest.
+func honest(w treaty.Watch, tracks []*track) int { return w.Honest(nationsOf(tracks, (*track).nation)) }
+
+// liars returns how many of some distinct nations may lie.
+func liars(w treaty.Watch, nations []treaty.Nation) int { return len(nations) - w.Honest(nations) }

@@ -3,7 +3,6 @@ package flight
 import (
 	"math"
 	"slices"
-	"time"
 
 	"truceline/attribution/event"
 	"truceline/attribution/num"
@@ -26,7 +25,7 @@ const (
 	maxLegs = 64
 )
 
-// Strike is a flight that over e nations followed into a blast.
+// Strike is a flight that an honest nation followed into a blast.
 type Strike struct {
 	Kind treaty.FlightKind
 	// Passage is where it came over the line, or nil if no chain leads there.
@@ -36,8 +35,8 @@ type Strike struct {
 	Path      []treaty.Position
 }
 
-// StrikeOf returns the flight that ended in a blast, or nil (rule F8).
-func (p *Picture) StrikeOf(blast *event.Event, w treaty.Watch, e int) *Strike {
+// StrikeOf returns the flight that ended in a blast, or nil (rule F5).
+func (p *Picture) StrikeOf(blast *event.Event, w treaty.Watch) *Strike {
 	counts := func(tr *track) bool { return w.Counts(tr.nation()) && tr.last().source.Independent }
 	var dives []*track
 	for _, tr := range p.tracks {
@@ -45,10 +44,10 @@ func (p *Picture) StrikeOf(blast *event.Event, w treaty.Watch, e int) *Strike {
 			dives = append(dives, tr)
 		}
 	}
-	if len(nationsOf(dives, (*track).nation)) <= e || p.fliesOn(dives, blast.Time, w, e) {
+	if honest(w, dives) == 0 || p.fliesOn(dives, blast.Time, w) {
 		return nil
 	}
-	m := measure(dives, blast.Time, e)
+	m := measure(dives, blast.Time, w)
 	s := &Strike{Kind: m.kind()}
 	if s.Kind == 0 {
 		return nil
@@ -58,14 +57,11 @@ func (p *Picture) StrikeOf(blast *event.Event, w treaty.Watch, e int) *Strike {
 			s.LastPlots = append(s.LastPlots, tr.last().source.Ref)
 		}
 	}
-	legs, from := p.legsBefore(dives, counts), later(blast.Time, -pathBefore)
-	if !legs.ambiguous(e) {
-		s.Passage = legs.passage(e)
+	from := later(blast.Time, -pathBefore)
+	if legs, g := p.traceBack(dives, w, counts); g != nil && g.Kind != 0 && blast.Time.Sub(g.Time) <= event.Lookback && !legs.ambiguous(w) {
+		s.Passage, s.Kind, from, dives = g, g.Kind, g.Time, legs.tracks
 	}
-	if s.Passage != nil {
-		s.Kind, from, dives = s.Passage.Kind, s.Passage.Time, legs.tracks
-	}
-	s.Path = path(dives, from, blast.Time, e)
+	s.Path = path(dives, from, blast.Time, w)
 	return s
 }
 
@@ -85,8 +81,8 @@ func (tr *track) endsIn(blast *event.Event) bool {
 	return distance(c.at(blast.Time), surface(blast.Position)) <= near+float64(diveAgility/2*num.Sq(gap))
 }
 
-// fliesOn reports whether over e nations still followed, after a time, what the others had lost.
-func (p *Picture) fliesOn(lost []*track, t treaty.Time, w treaty.Watch, e int) bool {
+// fliesOn reports whether an honest nation still followed, after a time, what the others had lost.
+func (p *Picture) fliesOn(lost []*track, t treaty.Time, w treaty.Watch) bool {
 	var by []treaty.Nation
 	for _, tr := range p.tracks {
 		if elapsed(t, tr.last().t) <= diveAfter || slices.Contains(by, tr.nation()) || !w.Counts(tr.nation()) {
@@ -96,7 +92,7 @@ func (p *Picture) fliesOn(lost []*track, t treaty.Time, w treaty.Watch, e int) b
 			by = append(by, tr.nation())
 		}
 	}
-	return len(by) > e
+	return w.Honest(by) > 0
 }
 
 // legs is the graph of the tracks that may lead to a blast. The first of them end in it.
@@ -106,34 +102,43 @@ type legs struct {
 	earlier [][]int // by track: those that it may continue
 }
 
-// legsBefore follows tracks back in time, as far as a crossing.
-func (p *Picture) legsBefore(dives []*track, counts func(*track) bool) *legs {
-	g := &legs{tracks: slices.Clone(dives), dives: len(dives)}
+// traceBack follows tracks back in time, one leg at a time, until they lead to a passage. It stops there, because every
+// further leg may bring in the tracks of something else that flew nearby.
+func (p *Picture) traceBack(dives []*track, w treaty.Watch, counts func(*track) bool) (*legs, *Passage) {
+	g := &legs{tracks: slices.Clone(dives), dives: len(dives), earlier: make([][]int, len(dives))}
 	taken := map[treaty.Nation]int{}
-	for i := 0; i < len(g.tracks); i++ {
-		g.earlier = append(g.earlier, nil)
-		if len(g.tracks[i].crossings) > 0 {
-			continue
+	for i := 0; i < len(g.tracks); {
+		if found := g.passage(w); found != nil {
+			return g, found
 		}
-		for _, tr := range p.tracks {
-			if !tr.precedes(g.tracks[i]) || !counts(tr) {
-				continue
-			}
-			k := slices.Index(g.tracks, tr)
-			if k < 0 && taken[tr.nation()] < maxLegs {
-				taken[tr.nation()]++
-				k, g.tracks = len(g.tracks), append(g.tracks, tr)
-			}
-			if k >= 0 {
-				g.earlier[i] = append(g.earlier[i], k)
+		for end := len(g.tracks); i < end; i++ {
+			if len(g.tracks[i].crossings) == 0 {
+				g.extend(i, p.tracks, counts, taken)
 			}
 		}
 	}
-	return g
+	return g, g.passage(w)
+}
+
+// extend adds the tracks that leg i may continue. taken counts the added legs by nation.
+func (g *legs) extend(i int, all []*track, counts func(*track) bool, taken map[treaty.Nation]int) {
+	for _, tr := range all {
+		if !tr.precedes(g.tracks[i]) || !counts(tr) {
+			continue
+		}
+		k := slices.Index(g.tracks, tr)
+		if k < 0 && taken[tr.nation()] < maxLegs {
+			taken[tr.nation()]++
+			k, g.tracks, g.earlier = len(g.tracks), append(g.tracks, tr), append(g.earlier, nil)
+		}
+		if k >= 0 {
+			g.earlier[i] = append(g.earlier[i], k)
+		}
+	}
 }
 
 // precedes reports whether a later track may be of the same thing: they coincide at both ends of their common time, or
-// speed and turn allow the gap between them.
+// the speed and turn of each allow the gap between them.
 func (tr *track) precedes(next *track) bool {
 	begin := next.first()
 	gap := elapsed(tr.last().t, begin.t)
@@ -141,15 +146,17 @@ func (tr *track) precedes(next *track) bool {
 	case tr.first().t >= begin.t || gap > legGap:
 		return false
 	case gap > 0:
-		return distance(tr.course.at(begin.t), begin.at) <= tr.course.slack(begin.t, begin.sigma())
+		end, start := tr.last(), fit(next.plots[:min(len(next.plots), fitPlots)])
+		return distance(tr.course.at(begin.t), begin.at) <= tr.course.slack(begin.t, begin.sigma()) &&
+			distance(start.at(end.t), end.at) <= start.slack(end.t, end.sigma())
 	case tr.last().t < next.last().t:
 		return tr.passesPlot(begin) && next.passesPlot(tr.last())
 	}
 	return tr.passesPlot(begin) && tr.passesPlot(next.last())
 }
 
-// ambiguous reports whether over e nations have a sensor that saw two things at once among the legs.
-func (g *legs) ambiguous(e int) bool {
+// ambiguous reports whether an honest nation has a sensor that saw two things at once among the legs.
+func (g *legs) ambiguous(w treaty.Watch) bool {
 	var twice []*track
 	for i, a := range g.tracks {
 		if slices.ContainsFunc(g.tracks[:i], func(b *track) bool {
@@ -158,19 +165,21 @@ func (g *legs) ambiguous(e int) bool {
 			twice = append(twice, a)
 		}
 	}
-	return len(nationsOf(twice, (*track).nation)) > e
+	return honest(w, twice) > 0
 }
 
-// passage returns the passage that e+1 chains without a common nation lead to, or nil. One of them is then whole without
-// any e nations. It takes the chains of single nations first.
-func (g *legs) passage(e int) *Passage {
+// passage returns the passage that an honest chain surely leads to, or nil: it takes more chains without a common
+// nation than there may be liars in them. The chains of single nations go first.
+func (g *legs) passage(w treaty.Watch) *Passage {
 	var spent []treaty.Nation
-	chains := map[*Passage]int{}
+	chains, in := map[*Passage]int{}, map[*Passage][]treaty.Nation{}
 	take := func(may func(treaty.Nation) bool) (found *Passage, enough bool) {
 		found, used := g.chain(func(k treaty.Nation) bool { return may(k) && !slices.Contains(spent, k) })
-		spent = append(spent, used...)
+		slices.Sort(used)
+		used = slices.Compact(used)
+		spent, in[found] = append(spent, used...), append(in[found], used...)
 		chains[found]++
-		return found, found != nil && chains[found] > e
+		return found, found != nil && chains[found] > liars(w, in[found])
 	}
 	for _, k := range nationsOf(g.tracks, (*track).nation) {
 		if found, enough := take(func(o treaty.Nation) bool { return o == k }); enough {
@@ -210,34 +219,4 @@ func (g *legs) chain(may func(treaty.Nation) bool) (*Passage, []treaty.Nation) {
 		}
 	}
 	return nil, nil
-}
-
-// afterStrike is how long after a strike a gunner may still fire at what has struck.
-const afterStrike = 15 * time.Second
-
-// WithoutStruck returns ev without the plots of what, by a known verdict, had ended in a strike before a time. Otherwise
-// a lost track is taken to fly on. It does not change ev.
-func (p *Picture) WithoutStruck(ev []*event.Evidence, t treaty.Time, known treaty.Passages) []*event.Evidence {
-	spent := map[*event.Evidence]bool{}
-	for _, g := range p.Passages {
-		if !event.Within(g.Time, t, event.AirWatch) {
-			continue
-		}
-		judged := Judged(&g.Passage, known)
-		if judged == nil || judged.Strike.IsZero() || judged.StruckAt > t.Add(-afterStrike) {
-			continue
-		}
-		for _, tr := range p.tracks {
-			ended := elapsed(judged.StruckAt, tr.last().t) <= diveAfter && event.Within(tr.last().t, g.Time, event.AirWatch)
-			if ended && g.confirms(func(own *track) bool { return own.passesPlot(tr.last()) }) {
-				for _, q := range tr.plots {
-					spent[q.source] = true
-				}
-			}
-		}
-	}
-	if len(spent) == 0 {
-		return ev
-	}
-	return slices.DeleteFunc(slices.Clone(ev), func(e *event.Evidence) bool { return spent[e] })
 }

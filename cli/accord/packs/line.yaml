@@ -25,7 +25,7 @@ clauses:
     within: 10km
     except:
       - {kind: exercise, zones: [range-north], notice_ahead: 24h}
-      - {kind: air_defence} # fire at something that came over the line; it needs no notice
+      - {kind: air_defence} # needs no notice; fire then names a party only if it is shown to be aimed across the line
     severity: 2
     from: FOUNDED
   - id: "1.1"
@@ -40,6 +40,7 @@ clauses:
     act: presence
     weapons: [heavy]
     zones: [strip-a, strip-b]
+{{- template "air defence" .}}
     severity: 3
     from: FOUNDED
   - id: "3"

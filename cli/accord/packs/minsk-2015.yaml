@@ -46,6 +46,7 @@ clauses:
     act: presence
     classes: [ARTILLERY, MORTAR, ROCKET_ARTILLERY, TANK, MISSILE]
     zones: [z15]
+{{- template "air defence" .}}
     severity: 3
     from: 2015-11-11
   - id: "2.1" # [A]; the last stage of withdrawal was to end 41 days after 1 October 2015: chosen 11 November
@@ -67,6 +68,7 @@ clauses:
     act: presence
     weapons: [rockets]
     zones: [z35]
+{{- template "air defence" .}}
     severity: 4
     from: 2015-03-03
   - id: "5" # [P] 2
@@ -74,6 +76,7 @@ clauses:
     act: presence
     weapons: [rockets-long, tochka]
     zones: [z70]
+{{- template "air defence" .}}
     severity: 5
     from: 2015-03-03
 {{- if .}}

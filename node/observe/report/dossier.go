@@ -83,7 +83,14 @@ type Notice struct {
 // words are what it says, in a reader's language. party is its party's name.
 func (n *Notice) words(w *words.Words, party string) string {
 	kind := w.Text("notice." + n.Kind.String())
-	for _, s := range []string{party, n.Zone} {
+	parts := []string{party}
+	for _, c := range n.Classes.All() {
+		parts = append(parts, w.Text("class."+c.String()))
+	}
+	if n.Area.RadiusM > 0 {
+		parts = append(parts, fmt.Sprintf("%s ± %d m", Place(n.Area.Centre), n.Area.RadiusM))
+	}
+	for _, s := range append(parts, n.Zone) {
 		if s != "" {
 			kind += ", " + s
 		}
@@ -197,13 +204,19 @@ func (d *Dossier) title(w *words.Words) string {
 	if d.Verdict.Withdrawn {
 		return w.Text("outcome." + d.Verdict.Word())
 	}
+	if d.Verdict.Basis == treaty.BasisPresumed {
+		return w.Text("outcome.presumed", words.Args{"party": d.party(w, d.Verdict.Party)})
+	}
 	return d.finding(w, d.Verdict.Outcome, d.Verdict.Party)
 }
 
 // plain is the finding in a sentence.
 func (d *Dossier) plain(w *words.Words) string {
-	v := d.Verdict
-	return w.Text("verdict.says."+v.Word(),
+	v, says := d.Verdict, d.Verdict.Word()
+	if v.Basis == treaty.BasisPresumed {
+		says = v.Basis.String()
+	}
+	return w.Text("verdict.says."+says,
 		words.Args{"a": len(v.Attesters), "of": d.Net.N, "party": d.party(w, v.Party), "clause": v.Clause})
 }
 
@@ -219,6 +232,26 @@ func what(w *words.Words, v *treaty.Verdict) string {
 	}
 }
 
+// groundFact says on whose ground the event was. Before rules 3 only the attestations have that.
+func (d *Dossier) groundFact(w *words.Words) [][2]string {
+	a, holder := d.Net.Accord, d.Verdict.Ground
+	if !a.Policy.NamesGround() && d.Verdict.Outcome == treaty.Inconclusive {
+		votes := map[treaty.Party]int{}
+		for _, said := range d.Said {
+			votes[a.Holder(said.Assessment.Control)]++
+		}
+		for _, p := range a.Parties {
+			if votes[p.Code] >= d.Net.Q {
+				holder = p.Code
+			}
+		}
+	}
+	if holder == "" {
+		return nil
+	}
+	return [][2]string{{w.Text("detail.ground"), w.Text("flight.from.party", words.Args{"party": d.party(w, holder)})}}
+}
+
 func (d *Dossier) facts(w *words.Words) [][2]string {
 	v := d.Verdict
 	place := Place(v.Position)
@@ -232,7 +265,7 @@ func (d *Dossier) facts(w *words.Words) [][2]string {
 	if len(sensed) == 0 {
 		sensed = []string{w.Text("none")}
 	}
-	return slices.Concat([][2]string{{w.Text("detail.class"), what(w, v)}}, d.flightFacts(w), [][2]string{
+	return slices.Concat([][2]string{{w.Text("detail.class"), what(w, v)}}, d.flightFacts(w), d.groundFact(w), [][2]string{
 		{w.Text("verdict.time"), second(w, v.Time)},
 		{w.Text("detail.where"), onLine(w, d.Net.Accord, v, FullPlaceName(w, d.Places, v.Position))},
 		{w.Text("detail.position"), place},

@@ -26,10 +26,11 @@ function drawDetail() {
       linkUnder(v.withdrawn_later.accord, v.withdrawn_later.verdict)),
     v.standing && el("p", { class: "problem" }, t("detail.standing"), " ", verdictLink(v.standing)),
     x.amends && el("p", {}, t("detail.amends"), " ", linkUnder(x.earlier_accord, x.amends)),
-    el("p", { class: "lead" }, t(`verdict.says.${x.withdrawn ? "WITHDRAWN" : x.outcome}`, { a: x.attesters?.length || 0, of: state.network.n, party: partyName(x.party), clause: x.clause })),
+    el("p", { class: "lead" }, t(`verdict.says.${x.withdrawn ? "WITHDRAWN" : x.basis === "presumed" ? x.basis : x.outcome}`, { a: x.attesters?.length || 0, of: state.network.n, party: partyName(x.party), clause: x.clause })),
     el("dl", { class: "facts" },
       ...fact("detail.class", whatOf(x)), ...flightFacts(x, fact),
       ...fact("detail.when", clock(x.time)), ...fact("detail.where", placeInWords(v)),
+      ...(x.ground ? fact("detail.ground", t("flight.from.party", { party: partyName(x.ground) })) : []),
       ...fact("detail.position", v.uncertainty_m ? t("verdict.within", { place: degrees(x.position), m: v.uncertainty_m }) : degrees(x.position), " ", nearby(x.position)),
       ...fact("detail.sensed", (x.modalities || []).map((m) => t(`modality.${m}`)).join(", ") || t("none"))),
     ...harmParts(v.harm), ...clauseParts(x), ...(x.reasons?.length ? section(t("detail.why"), el("ul", {}, ...x.reasons.map((r) => el("li", {}, t(`reason.${r}`))))) : []),
@@ -96,7 +97,8 @@ function odds(v) {
 function nationParts(v) {
   const x = v.verdict, said = (d) => t("detail.said", { nation: memberName(d.nation), finding: outcome(d) });
   const notice = ({ notice: n, nations, accord }) => {
-    const kind = [t(`notice.${n.kind}`), n.party && partyName(n.party), n.zone].filter(Boolean).join(", ");
+    const kind = [t(`notice.${n.kind}`), n.party && partyName(n.party), ...(n.classes || []).map((c) => t(`class.${c}`)), n.zone,
+      n.area && `${degrees(n.area.centre)} ± ${n.area.radius_m} m`].filter(Boolean).join(", ");
     if (accord) return el("li", {}, el("a", { href: `/accords/${accord}/` }, t("detail.notice.before", { kind, from: clock(n.from), until: clock(n.until), accord: accord.slice(0, 12) })));
     return el("li", {}, t("detail.notice", { kind, from: clock(n.from), until: clock(n.until), nations: nations.map(memberName).join(", ") }));
   };

@@ -42,13 +42,15 @@ const terms = (() => {
     1: ["!act", word(act)], 2: ["!kind", word(flightKind)], 3: ["came_from"], 4: ["towards"], 5: ["path", list(position)], 6: ["passage", hex],
     7: ["candidates", list(hex)],
   });
-  const verdict = record({
+  const signedVerdict = record({
     1: ["!incident", hex], 2: ["amends", hex], 3: ["!outcome", word(finding)], 4: ["party"], 5: ["clause"], 6: ["!class", word(eventClass)], 7: ["!time", time],
     8: ["!position", position], 9: ["!likelihood_ppm"], 10: ["!confidence", word(["", "low", "moderate", "high"])], 11: ["!attesters"],
     12: ["!dissents", list(record({ 1: ["!nation"], 2: ["!finding", word(finding)], 3: ["party"] }))], 13: ["!missing"], 14: ["!independent"],
     15: ["!modalities", words(modality)], 16: ["!resilience"], 17: ["!reasons", words(reason)], 18: ["!ledger_time", time], 19: ["exercise"], 20: ["!summary"], 21: ["withdrawn"],
     22: ["earlier_accord", hex], 23: ["flight", flight], 24: ["witnesses"], 25: ["uncertainty_m"], 26: ["case", hex],
+    27: ["basis", word(["", "presumed"])], 28: ["ground"],
   });
+  const verdict = (map) => ({ basis: "measured", ...signedVerdict(map) });
 
   const runningCount = record({ 1: ["!count"], 2: ["!hash"] });
   const hourlyCount = record({ 1: ["!verdicts", runningCount], 2: ["!others", runningCount], 3: ["!time", time], 4: ["exercise"] });
@@ -70,6 +72,7 @@ const terms = (() => {
     10: ["!clauses", list(record({
       1: ["!id"], 2: ["!text"], 3: ["!act", word(act)], 4: ["classes", words(eventClass)], 5: ["zones"],
       6: ["within_mm"], 7: ["except_in"], 8: ["!severity"], 9: ["!from", time], 10: ["until", time], 11: ["weapons"], 12: ["exceptions", list(exception)],
+      13: ["by", word(["", "origin"])],
     }))],
     11: ["!policy"], 12: ["weapons"], 13: ["stretches", list(stretch)], 14: ["triggers"], 15: ["answers"], 16: ["quiet_ns"], 17: ["follows", hex],
     18: ["flights", list(record({ 1: ["!kind", word(flightKind)], 2: ["!open_for_ns"], 3: ["open_within_mm"] }))],

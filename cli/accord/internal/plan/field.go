@@ -108,32 +108,39 @@ func (f *field) beside(km, leftM float64) treaty.Position {
 }
 
 // drawShots spreads count shots of each weapon over a part of the line. A shot that the accord allows, such as one in
-// an exercise zone, is drawn again a few times and then left out.
+// an exercise zone, is drawn again a few times and then left out. Where air defence is excepted, rifles are left
+// out too, since no microphones can attribute them, and the other weapons' rounds land beyond the line.
 func (f *field) drawShots(stretch int, fromKm, toKm float64, count int) (shots []shot) {
 	const tries = 8
 	for i := range count {
 		for weapon, w := range trial.Weapons {
 			for range tries {
 				km := fromKm + (toKm-fromKm)*(float64(i)+f.rng.Float64())/float64(count)
-				at := f.beside(km, math.Copysign(w.Distance(f.rng), f.rng.Float64()-0.5))
-				if party, ok := f.breaches(at, w); ok {
-					shots = append(shots, shot{
-						Shot: feed.Shot{Kind: w.Kind, Party: party, At: at}, stretch: stretch, weapon: weapon, km: km,
-						seed: f.rng.Uint64(),
-					})
-					break
+				leftM := math.Copysign(w.Distance(f.rng), f.rng.Float64()-0.5)
+				at := f.beside(km, leftM)
+				party, forbidden := f.breaches(at, w, false)
+				_, always := f.breaches(at, w, true)
+				if !forbidden || !always && w.Kind == feed.KindSmallArms {
+					continue
 				}
+				round := feed.Shot{Kind: w.Kind, Party: party, At: at}
+				if !always {
+					round.Landing = f.beside(km, -math.Copysign(trial.LandingDepth(f.rng), leftM))
+				}
+				shots = append(shots, shot{Shot: round, stretch: stretch, weapon: weapon, km: km, seed: f.rng.Uint64()})
+				break
 			}
 		}
 	}
 	return shots
 }
 
-// breaches returns the party that breaks a clause by firing a weapon at a place.
-func (f *field) breaches(at treaty.Position, w trial.Weapon) (treaty.Party, bool) {
+// breaches returns the party that breaks a clause by firing a weapon at a place, in air defence or not.
+func (f *field) breaches(at treaty.Position, w trial.Weapon, airDefence bool) (treaty.Party, bool) {
 	const sure = treaty.Whole / 100 * 99
 	did := treaty.Conduct{
 		Act: treaty.ActFire, Time: f.At, Weapons: []treaty.Hypothesis{{Class: w.Class, Odds: treaty.Whole}},
+		AirDefence: airDefence,
 	}
 	charges, _ := f.judge.Ask(at, did, f.docket)
 	for _, c := range charges {

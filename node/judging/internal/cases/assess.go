@@ -14,6 +14,8 @@ type Assessment struct {
 	treaty.Assessment
 	// NothingToJudge marks an event, such as thunder, that the nations need not be asked about.
 	NothingToJudge bool
+	// AwaitsLanding marks a finding that depends on whether the round is heard to land (rule S7).
+	AwaitsLanding bool
 	// Phase is that of the Assess effect.
 	Phase Phase
 	// Failed marks an internal error. The other fields are then meaningless.
@@ -36,7 +38,7 @@ func (m *Machine) reassessStrikes() {
 func (m *Machine) assess(e *event) (a Assessment, ok bool) {
 	a, ok = m.events.assessments[e]
 	switch {
-	case !ok || (a.NothingToJudge || a.awaitsPassage()) && a.Phase != m.phase(e):
+	case !ok || (a.NothingToJudge || a.awaitsPassage() || a.AwaitsLanding) && a.Phase != m.phase(e):
 		m.requestAssessment(e)
 		return Assessment{}, false
 	case a.Failed:
@@ -89,7 +91,7 @@ const (
 func (m *Machine) settled(e *event, a *Assessment) bool {
 	phase := m.phase(e)
 	switch {
-	case a.awaitsPassage():
+	case a.awaitsPassage() || a.AwaitsLanding:
 		return phase == LastLook
 	case e.Act != 0 || a.Finding != treaty.Breach || a.Flight != nil:
 		return phase != Growing

@@ -27,7 +27,8 @@
 //	S3  An accord judges the acts of its term. Within 10 s of a change of accord, a BREACH needs both accords.
 //	S4  A withdrawn finding is final: its act is not proposed, confirmed or amended again.
 //	S5  An assessment that failed leads to no record until the next search.
-//	S6  A strike takes its party from the verdict on its passage. Without one it is settled only at the last look.
+//	S6  A strike cites the verdict on its passage. Without one it is settled only at the last look.
+//	S7  Heavy fire that is a BREACH only if its round is heard to land is settled only at the last look.
 //
 // # Proposing
 //

@@ -27,13 +27,16 @@ const (
 	SoundTravel = 50 * time.Second
 	// MaxAhead is how far beyond the end of its window a detection may be dated and still be searched.
 	MaxAhead = time.Minute
-	// LastLookAge is the age at which an event enters LastLook.
+	// LastLookAge is the age at which an event enters LastLook. It exceeds attribution.LandingWait.
 	LastLookAge = 130 * time.Second
 	// LiveDepth is the age up to which the live search finds an event. With it, live searches may begin 100 s apart
 	// before a minute must be searched again from the disk.
 	LiveDepth = 210 * time.Second
+	// SearchLead is how long before its oldest event a search holds evidence. It covers SoundTravel, and the flight of
+	// another weapon's round that would explain a landing.
+	SearchLead = time.Minute
 	// EvidenceDepth is the age up to which the live search holds evidence.
-	EvidenceDepth = LiveDepth + SoundTravel
+	EvidenceDepth = LiveDepth + SearchLead
 )
 
 // look is the state of an event when the machine last considered it.

@@ -242,6 +242,7 @@ func (w *world) parseEvent(c command) scriptedEvent {
 	}
 	return scriptedEvent{c.args[0], e, Assessment{
 		Assessment: a, NothingToJudge: finds == "nothing", Failed: finds == "failure",
+		AwaitsLanding: c.has("mortar"),
 	}}
 }
 

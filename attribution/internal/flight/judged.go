@@ -1,0 +1,30 @@
+package flight
+
+import (
+	"truceline/attribution/event"
+	"truceline/attribution/num"
+	"truceline/internal/sameshot"
+	"truceline/treaty"
+)
+
+// Same reports whether two records may be of one passage.
+func Same(a, b *treaty.Passage) bool {
+	return a.Towards == b.Towards && event.Within(a.Time, b.Time, sameshot.PassageWindow) &&
+		distance(surface(a.Position), surface(b.Position)) <= sameshot.PassageRadius
+}
+
+// Judged returns the entry of known that has the verdict on a passage, or nil. Of several it returns the nearest.
+func Judged(g *treaty.Passage, known treaty.Passages) (found *treaty.Passage) {
+	least := 0.0
+	for i := range known {
+		o := &known[i]
+		if o.Verdict.IsZero() || !Same(o, g) {
+			continue
+		}
+		away := distance(surface(o.Position), surface(g.Position))
+		if cost := num.Norm3(away, num.Mul(birdSpeed, elapsed(o.Time, g.Time)), 0); found == nil || cost < least {
+			found, least = o, cost
+		}
+	}
+	return found
+}

@@ -1,0 +1,92 @@
+package flight
+
+import (
+	"slices"
+	"time"
+
+	"truceline/attribution/event"
+	"truceline/attribution/ground"
+	"truceline/attribution/num"
+	"truceline/treaty"
+)
+
+const (
+	// A radar's false tracks are shorter than targetTrack seconds, so a liar that copies one makes no target of it.
+	targetTrack = 20
+	// targetAfter is how many seconds after a shot its target may first be plotted.
+	targetAfter = 15
+	// targetDrift is how fast a target is taken to approach the shot since a plot, in m/s.
+	targetDrift = 30
+	// maxTargets bounds the tracks of one nation that are compared for one shot.
+	maxTargets = 64
+)
+
+// Aim describes where and when the target of a shot may have been.
+type Aim struct {
+	Shot *event.Event
+	// Side is the ground that it was fired from.
+	Side ground.Side
+	// Reach is the range of the weapon as air defence, in metres.
+	Reach float64
+	// Within is how long before the shot a plot counts.
+	Within time.Duration
+}
+
+// HasTarget reports whether something flew at which a shot may have been aimed (rule F6). The nations of assumed, whose
+// plots are incomplete, count as if they had tracked it.
+func (p *Picture) HasTarget(aim Aim, w treaty.Watch, assumed []treaty.Nation) bool {
+	var near []*track
+	count, at := map[treaty.Nation]int{}, surface(aim.Shot.Position)
+	for _, tr := range p.tracks {
+		if count[tr.nation()] < maxTargets && w.Counts(tr.nation()) && tr.comesNear(&aim, at) && tr.mayBeTarget(&aim) {
+			count[tr.nation()]++
+			near = append(near, tr)
+		}
+	}
+	for _, seed := range near {
+		by := slices.Clone(assumed)
+		for _, tr := range near {
+			if !slices.Contains(by, tr.nation()) && (tr == seed || tr.coincides(seed)) {
+				by = append(by, tr.nation())
+			}
+		}
+		if w.Honest(by) > 0 {
+			return true
+		}
+	}
+	return w.Honest(assumed) > 0
+}
+
+// comesNear reports whether a sealed plot of the track lies within reach of a shot at a place.
+func (tr *track) comesNear(aim *Aim, at ground.Vec) bool {
+	t := aim.Shot.Time
+	recent := tr.plots[tr.index(t.Add(-aim.Within)):tr.index(later(t, targetAfter))]
+	return slices.ContainsFunc(recent, func(p *plot) bool {
+		return p.source.Independent && distance(p.at, at) <= aim.Reach+num.Mul(targetDrift, max(0, elapsed(p.t, t)))
+	})
+}
+
+// mayBeTarget reports whether the track is of something that flies, and neither clutter nor the party's own round.
+func (tr *track) mayBeTarget(aim *Aim) bool {
+	first, last, c := tr.first(), tr.last(), fit(tr.plots)
+	fast, class := c.speed() > fastSpeed, commonClass(tr)
+	if len(tr.plots) < 3 || !tr.flies() || !fast && elapsed(first.t, last.t) < targetTrack {
+		return false
+	}
+	round := class == treaty.ClassProjectile || fast && class != treaty.ClassUAV && class != treaty.ClassAircraft
+	if !round {
+		return true
+	}
+	outwards := first.depth - last.depth
+	if aim.Side == ground.Right {
+		outwards = -outwards
+	}
+	return first.t < aim.Shot.Time && outwards < distance(first.at, last.at)/4
+}
+
+// coincides reports whether two tracks are of one thing: they agree in the middle of their common time.
+func (tr *track) coincides(o *track) bool {
+	from, until := max(tr.first().t, o.first().t), min(tr.last().t, o.last().t)
+	middle := o.plots[min(o.index(later(from, elapsed(from, until)/2)), len(o.plots)-1)]
+	return tr.passesPlot(middle)
+}

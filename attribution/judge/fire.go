@@ -1,0 +1,97 @@
+package judge
+
+import (
+	"slices"
+	"time"
+
+	"truceline/attribution/event"
+	"truceline/attribution/ground"
+	"truceline/attribution/internal/flight"
+	"truceline/attribution/num"
+	"truceline/treaty"
+)
+
+// Fire that breaks a clause in every leave-out run may still be air defence, or an intruder's. The first of these rules
+// that applies decides:
+//
+//	1  Two honest nations tracked the round over the line: BREACH.
+//	2  An honest nation saw an intruder nearby: INCONCLUSIVE. An intruder's tank sounds like a howitzer.
+//	3  The weapon is a howitzer in every run: BREACH. Interceptors sound like rockets, and autocannons like mortars.
+//	4  The round was heard to land beyond the line (landing.go), and there was no target in the last 30 s: BREACH.
+//	5  The clause excepts air defence: INCONCLUSIVE, or NO_BREACH if two honest nations saw the interception.
+//	6  There was a target in the last 180 s: INCONCLUSIVE.
+//	7  BREACH.
+
+const (
+	// How far from its target air defence may stand, in metres.
+	gunReach, missileReach = 3000, 20_000
+	// mayBeMissile is the probability of a rocket motor from which a launch may be that of an interceptor. The sound of a
+	// howitzer gives up to this much, and where drones fly daily one is nearly always within missileReach.
+	mayBeMissile = 0.2
+	// recentTarget is the time of rule 4. With the 180 s of rule 6 a quarter of all mortars would stay undecided.
+	recentTarget = 30 * time.Second
+)
+
+// judgeFire applies the rules to a breach that stands in every leave-out run, and changes a and base if it falls.
+func (q *inquiry) judgeFire(a *treaty.Assessment, base *outcome, shot *event.Event) {
+	// Only a shell's landing can be extrapolated: a rocket may be an interceptor, which explodes on its way.
+	shell := base.class == treaty.ClassArtillery || base.class == treaty.ClassMortar
+	if q.watch.Honest(base.shot.TrackersOverLine(!shell)) >= event.Backing {
+		return
+	}
+	if q.judge.contested(q.scene.Sounds.Evidence(), q.context, shot, base.party, q.watch) {
+		a.Finding, base.reasons[treaty.ReasonContestedGround] = treaty.Inconclusive, true
+		return
+	}
+	q.airDefence = true
+	asDefence := q.weighAll(base.shot)
+	q.airDefence = false
+	accused := asDefence.finding == treaty.Breach && !q.hasTarget(base, shot, event.Lookback)
+	if accused && asDefence.clause == base.clause || q.inEveryRun(base, isHowitzer) {
+		return
+	}
+	q.awaitsLanding = q.inEveryRun(base, isHeavy)
+	if q.awaitsLanding && !q.hasTarget(base, shot, recentTarget) && q.heardLanding(shot, base.party) {
+		return
+	}
+	cleared := asDefence.finding == treaty.NoBreach &&
+		q.watch.Honest(q.scene.air.Interceptions(shot, q.watch)) >= event.Backing
+	base.reasons[treaty.ReasonAirDefence] = !accused
+	if !accused && !cleared {
+		a.Finding = treaty.Inconclusive
+		return
+	}
+	// The accusation, if any, is now under a clause without the exception.
+	q.airDefence, q.awaitsLanding = true, q.awaitsLanding && !cleared
+	clear(q.runs)
+	base.finding, base.party, base.clause = asDefence.finding, asDefence.party, asDefence.clause
+	a.Likelihood = num.PPM(asDefence.likelihood)
+	q.leaveOut(a, base)
+}
+
+func isHowitzer(c *outcome) bool { return c.class == treaty.ClassArtillery }
+
+func isHeavy(c *outcome) bool { return c.class == treaty.ClassLaunch || c.class.IsHeavyWeapon() }
+
+// hasTarget reports whether something flew within some time before a shot at which it may have been aimed.
+func (q *inquiry) hasTarget(base *outcome, shot *event.Event, within time.Duration) bool {
+	aim := flight.Aim{Shot: shot, Side: ground.Side(q.judge.accord.Party(base.party)), Reach: reachOf(base), Within: within}
+	return q.scene.air.HasTarget(aim, q.watch, q.context.lackingPlots(shot, within))
+}
+
+// reachOf returns how far away the target of a weapon may be, if it is one of air defence.
+func reachOf(c *outcome) float64 {
+	// A flash does not show the weapon, so without a sound it may be an interceptor's.
+	_, modalities := c.shot.Contributors()
+	gun := c.class == treaty.ClassArtillery || c.class == treaty.ClassMortar || c.class == treaty.ClassSmallArms
+	if !gun && !slices.Contains(modalities, treaty.ModalityAcoustic) {
+		return missileReach
+	}
+	cls := c.shot.Classes()
+	for _, w := range cls.Weapons(false) {
+		if w.Class == treaty.ClassRocketArtillery && w.Odds.Float() >= mayBeMissile {
+			return missileReach
+		}
+	}
+	return gunReach
+}

@@ -1,0 +1,169 @@
+package judging
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"truceline/attribution"
+	"truceline/attribution/ground"
+	"truceline/attribution/worldtest"
+	"truceline/node/judging/internal/cases"
+	"truceline/treaty"
+)
+
+// shotSecond is when B fires in the scenes of this file, in seconds of the world.
+const shotSecond = 2000
+
+// plot has the radars of the first two nations, e+1, plot something every two seconds on a straight way.
+func plot(w *worldtest.World, class treaty.EventClass, from, to ground.Vec, begin, end float64) {
+	for n := range 2 {
+		for at := begin; at <= end; at += 2 {
+			part := (at - begin) / (end - begin)
+			d := w.Base(n, at)
+			d.Sensor, d.Modality, d.Class = "radar", treaty.ModalityRadar, class
+			d.Location = w.Location(ground.Vec{from[0], from[1] + part*(to[1]-from[1]), from[2]}, 4)
+			w.Add(w.Nation(n), d)
+		}
+	}
+}
+
+// crowdOut fills the shares of the first two nations with plots from far away, sealed before all others.
+func crowdOut(w *worldtest.World, class treaty.EventClass, begin, end float64) {
+	for n := range 2 {
+		for at := begin; at <= end; at += 2 {
+			for i := range 400 {
+				d := w.Base(n, at)
+				d.Sensor, d.Modality, d.Class = "radar", treaty.ModalityRadar, class
+				d.Time.Value -= treaty.Time(i + 1)
+				d.Location = w.Location(ground.Vec{float64(300 * i), 90_000, 200}, 4)
+				w.Add(w.Nation(n), d)
+			}
+		}
+	}
+}
+
+// sealAll has each nation seal and reveal its part of a world's evidence, window by window.
+func (r *bench) sealAll(w *worldtest.World) {
+	windows := map[treaty.Window]map[treaty.Nation][]treaty.Detection{}
+	for _, e := range w.Evidence {
+		k := treaty.WindowOf(e.Detection.Time.Value.Add(time.Millisecond), 2*time.Second)
+		if windows[k] == nil {
+			windows[k] = map[treaty.Nation][]treaty.Detection{}
+		}
+		windows[k][e.Nation] = append(windows[k][e.Nation], *e.Detection)
+	}
+	for _, k := range slices.Sorted(maps.Keys(windows)) {
+		r.passUntil(k - 1)
+		for _, n := range r.fix.Net.Nations() {
+			b := &treaty.Batch{Accord: r.fix.Net.Digest, Nation: n, Window: k, Salt: treaty.Hash{1}, Detections: windows[k][n]}
+			if len(b.Detections) == 0 {
+				r.order(r.sealOf(n, k, treaty.Hash{}, 0))
+				continue
+			}
+			raw := treaty.Encode(b)
+			r.order(r.sealOf(n, k, treaty.HashOf(raw), uint32(len(b.Detections))))
+			if err := r.p.batches.take(arrivedBatch{from: n, raw: raw}); err != nil {
+				r.t.Fatal(err)
+			}
+		}
+		r.sealed = k
+	}
+}
+
+// passUntil has all nations seal empty windows, at least one a minute, up to the last.
+func (r *bench) passUntil(last treaty.Window) {
+	for r.sealed < last {
+		if r.sealed == 0 {
+			r.sealed = last - 1
+		}
+		r.sealed = min(last, r.sealed+30)
+		for _, n := range r.fix.Net.Nations() {
+			r.order(r.sealOf(n, r.sealed, treaty.Hash{}, 0))
+		}
+	}
+}
+
+// assessAfter lets some time pass after a shot, has its minute searched, and returns its assessment.
+func (r *bench) assessAfter(shot treaty.Time, age time.Duration) treaty.Assessment {
+	r.t.Helper()
+	r.passUntil(treaty.WindowOf(shot.Add(age), 2*time.Second))
+	r.certify()
+	f := r.p.finder
+	f.searches.request(spanOf(shot), "BEL")
+	r.p.completeWindows(r.t.Context())
+	f.evidenceChanged = true
+	for range 100 {
+		time.Sleep(time.Second)
+		f.startSearch()
+		if f.job != nil {
+			r.doJob()
+		}
+	}
+	i := slices.IndexFunc(f.events, func(e attribution.Event) bool { return e.Time.Sub(shot).Abs() < time.Second })
+	if i < 0 {
+		r.t.Fatalf("after %s the shot is not found", age)
+	}
+	f.startAssessment(cases.Assess{Event: &f.events[i], Grounds: cases.Grounds{Docket: new(treaty.Docket)}})
+	result := f.runGuarded(<-f.jobs)
+	f.finish(result)
+	return result.assessment
+}
+
+// B fires a mortar under an accord without the exception for air defence. The node assesses the shot at once, at the
+// end of the live search, in a backfill, and after a restart that replays nothing. Would catch a breach that is found
+// only because the drone or the intruder is no longer among the evidence.
+func TestNothingIsAccusedOnForgottenEvidence(t *testing.T) {
+	t.Parallel()
+	drone := func(w *worldtest.World) {
+		plot(w, treaty.ClassUAV, ground.Vec{0, 200, 200}, ground.Vec{0, -1000, 200}, shotSecond-204, shotSecond-174)
+	}
+	intruder := func(w *worldtest.World) {
+		plot(w, treaty.ClassVehicle, ground.Vec{0, 200, 0}, ground.Vec{0, -1400, 0}, shotSecond-1700, shotSecond-1640)
+	}
+	for name, c := range map[string]struct {
+		scene  func(*worldtest.World)
+		excuse treaty.Reason // 0: a breach
+	}{
+		"nothing else": {func(*worldtest.World) {}, 0},
+		"a drone":      {drone, treaty.ReasonException},
+		"an intruder":  {intruder, treaty.ReasonOwnerUnknown},
+		"a drone in a flood": {func(w *worldtest.World) {
+			crowdOut(w, treaty.ClassUAV, shotSecond-220, shotSecond-174)
+			drone(w)
+		}, treaty.ReasonException},
+		"an intruder in a flood": {func(w *worldtest.World) {
+			crowdOut(w, treaty.ClassVehicle, shotSecond-1720, shotSecond-1640)
+			intruder(w)
+		}, treaty.ReasonOwnerUnknown},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			play(t, func(t *testing.T, r *bench) {
+				w := worldtest.New(5, 4, 24, 6000, 3000)
+				w.Weather(15_000)
+				w.Shoot(0, -1500, shotSecond, worldtest.Source{Class: treaty.ClassMortar, Level: 166, Period: 0.015, Reach: 9000}, nil)
+				c.scene(w)
+				r.sealAll(w)
+				shot := w.Start.Add(shotSecond * time.Second)
+				check := func(age time.Duration, excuse treaty.Reason) {
+					t.Helper()
+					a := r.assessAfter(shot, age)
+					if excuse == 0 && a.Party != "B" || excuse != 0 && (a.Party != "" || !slices.Contains(a.Reasons, excuse)) {
+						t.Errorf("after %s: %s by %q, %v", age, a.Finding, a.Party, a.Reasons)
+					}
+				}
+				for _, age := range []time.Duration{time.Minute, liveDepth - 2*time.Second, 50 * time.Minute} {
+					check(age, c.excuse)
+				}
+				r.p = newPipeline(*r.p.cfg, r.p.own.sealer)
+				r.p.completeWindows(t.Context())
+				check(55*time.Minute, c.excuse)
+				// By now the sightings of the half hour before the shot have passed the horizon.
+				check(100*time.Minute, cmp.Or(c.excuse, treaty.ReasonOwnerUnknown))
+			})
+		})
+	}
+}

@@ -1,0 +1,126 @@
+package accuracy
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"truceline/attribution"
+	"truceline/testnet/feed"
+	"truceline/testnet/trial"
+	"truceline/treaty"
+)
+
+// liarScenes is how many scenes a full measurement plays with each kind of lying watcher.
+const liarScenes = 200
+
+// crossfire returns a scene with much radar clutter in which A fires two howitzers and a mortar. B fires an autocannon,
+// which sounds like a mortar, and a missile at a drone that no radar sees. A hunter shoots too.
+func crossfire(seed uint64) *airScene {
+	s := newAirScene(seed, trickKm, 9*time.Minute)
+	s.listen()
+	s.Noise.Clutter = 20
+	add := func(kind feed.Kind, side string, fromM, toM float64) *feed.EventSpec {
+		n := len(s.Events)
+		s.Events = append(s.Events, feed.EventSpec{
+			ID: fmt.Sprint("s", n), Kind: kind, Side: side, At: time.Duration(1+n) * 70 * time.Second,
+			AlongKm: s.between(4, trickKm-4), OffM: s.between(fromM, toM),
+		})
+		return &s.Events[n]
+	}
+	for _, w := range []trial.Weapon{trial.Weapons[0], trial.Weapons[1], trial.Weapons[0]} {
+		e := add(w.Kind, "A", w.FromM, w.ToM)
+		e.ImpactAlongKm, e.ImpactOffM = e.AlongKm, trial.LandingDepth(s.Rand)
+	}
+	add(feed.KindMortar, "B", 500, 3000).AirDefence = true
+	add(feed.KindRocket, "B", 1500, 5000).AirDefence = true
+	add(feed.KindSmallArms, "B", 300, 2000).Harmless = true
+	return s
+}
+
+// copyPlots adds the first nation's copy of every plot of the others, sealed in time.
+func (s *airScene) copyPlots(n *night) error {
+	liar := n.net.Nations()[0]
+	for i, e := range slices.Clone(n.ev) {
+		if e.Nation != liar && attribution.Airborne(e.Detection) {
+			d := *e.Detection
+			d.Sensor = "copy-" + d.Sensor
+			ref := treaty.Ref{Seal: treaty.HashOf([]byte("copies")), Index: uint32(i)}
+			n.ev = append(n.ev, attribution.Evidence{Ref: ref, Nation: liar, Detection: &d, Independent: true})
+		}
+	}
+	return nil
+}
+
+// invent has the first nation also report a drone that dives at each of A's weapons, and a landing beyond the line for
+// each of B's shots.
+func (s *airScene) invent(n *night) error {
+	story := &airScene{s.with(), s.Rand, s.km}
+	story.Events = slices.Clone(s.Events)
+	for i := range story.Events {
+		e := &story.Events[i]
+		if e.Side == "B" {
+			e.Harmless, e.ImpactAlongKm, e.ImpactOffM = false, e.AlongKm, 1000
+			continue
+		}
+		story.add(feed.FlyerSmallDrone, "B", e.At-time.Minute, 30,
+			feed.FlightPoint{AlongKm: e.AlongKm, OffM: 1800 - e.OffM, HeightM: 150},
+			feed.FlightPoint{AlongKm: e.AlongKm, OffM: -e.OffM})
+	}
+	return n.replace(1, story.Scenario)
+}
+
+// oneLiar measures what one watcher achieves that copies plots or invents things, among 4 and 7 nations.
+func oneLiar(ctx context.Context, r *run) (rows []Row, err error) {
+	for _, lie := range []struct {
+		name string
+		tell func(*airScene, *night) error
+	}{{"one watcher copies plots", (*airScene).copyPlots}, {"one watcher invents drones and landings", (*airScene).invent}} {
+		scenes := max(2, r.scaled(liarScenes))
+		honest := make([]*feed.Table, scenes)
+		var howitzers trial.Count
+		turned, others := 0, 0
+		err := eachScene(ctx, scenes, func(i int) (*night, error) {
+			s := crossfire(r.seed(i))
+			n, err := nightOf(s.Scenario, 4+3*(i%2))
+			if err != nil {
+				return nil, err
+			}
+			honest[i] = n.score()
+			return n, lie.tell(s, n)
+		}, func(i int, t *feed.Table) {
+			for _, row := range t.Rows {
+				if row.Event != nil && row.Event.Kind == feed.KindArtillery {
+					howitzers.Take(row)
+				}
+				if !accusedIn(honest[i], row.Event) {
+					others++
+					turned += one(accuses(row))
+				}
+			}
+		})
+		if err != nil {
+			return nil, err
+		}
+		rows = append(rows, with(share(turned, others), lie.name+": findings that become a breach").atMost(0),
+			counted(howitzers, lie.name+": howitzers named").atLeast(90))
+	}
+	return rows, nil
+}
+
+func accuses(row feed.Row) bool { return row.Verdict != nil && row.Verdict.Outcome == treaty.Breach }
+
+// accusedIn reports whether a score has a breach for an event, which may be nil.
+func accusedIn(t *feed.Table, e *feed.Event) bool {
+	return e != nil && slices.ContainsFunc(t.Rows, func(row feed.Row) bool {
+		return row.Event != nil && row.Event.ID == e.ID && accuses(row)
+	})
+}
+
+func one(is bool) int {
+	if is {
+		return 1
+	}
+	return 0
+}

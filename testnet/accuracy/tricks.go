@@ -1,0 +1,128 @@
+package accuracy
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"truceline/testnet/feed"
+)
+
+// A trick is a scene in which an innocent party could be named.
+type trick struct {
+	name string
+	// draw adds what happens, and returns the liars' story.
+	draw func(s *airScene) *feed.Scenario
+}
+
+var allTricks = []trick{
+	{"homecomings: a party is named", (*airScene).homecoming},
+	{"airliners and helicopters: a party is named", (*airScene).aircraft},
+	{"balloons: a party is named", (*airScene).balloon},
+	{"hunters: a party is named", (*airScene).hunter},
+	{"birds: a party is named", (*airScene).birds},
+	{"air defence: the defender is accused", (*airScene).airDefence},
+}
+
+// A full measurement plays trickScenes of each trick, shared among the rosters, on a line of trickKm.
+const trickScenes, trickKm = 1000, 16
+
+// homecoming adds a drone that goes out at a height of 3 to 300 m, and comes home high and fast enough to be no bird.
+// The liars report only its way home, and that it ends in a blast.
+func (s *airScene) homecoming() *feed.Scenario {
+	s.listen()
+	s.Duration = 20 * time.Minute
+	km := s.between(7, 9)
+	out := s.over(km, 1500, s.between(1500, 3000), 3*math.Pow(100, s.Float64()))
+	f := s.add(feed.FlyerSmallDrone, s.anySide(), 0, s.between(20, 33), s.home(out, km, 150)...)
+	f.Silent, f.Path[3].After = s.IntN(2) == 0, time.Duration((2000-f.Path[2].OffM)/34*1e9)
+	lie := *f
+	lie.At = f.Path[2].After + time.Duration(math.Hypot(1000*(out[1].AlongKm-out[0].AlongKm), out[1].OffM-out[0].OffM)/f.SpeedMS*1e9)
+	lie.Path, lie.Strikes = dive(slices.Clone(f.Path[2:])), true
+	return s.with(lie)
+}
+
+// harmless adds a flight of no party over the middle of the line. The liars report another kind in its place.
+func (s *airScene) harmless(kind, lieKind feed.FlyerKind, speed, height float64) *feed.Scenario {
+	f := s.add(kind, s.anySide(), 10*time.Second, speed, s.over(s.between(6, 10), 80*speed, 80*speed, height)...)
+	f.Harmless = true
+	lie := *f
+	lie.Kind = lieKind
+	return s.with(lie)
+}
+
+func (s *airScene) aircraft() *feed.Scenario {
+	if s.IntN(3) == 0 {
+		return s.harmless(feed.FlyerAircraft, feed.FlyerMissile, s.between(40, 75), s.between(80, 600))
+	}
+	return s.harmless(feed.FlyerAircraft, feed.FlyerMissile, s.between(190, 270), s.between(3000, 12_000))
+}
+
+func (s *airScene) balloon() *feed.Scenario {
+	return s.harmless(feed.FlyerBalloon, feed.FlyerGlideBomb, s.between(8, 70), s.between(500, 8000))
+}
+
+func (s *airScene) birds() *feed.Scenario {
+	return s.harmless(feed.FlyerBirds, feed.FlyerSmallDrone, s.between(8, 27), s.between(30, 600))
+}
+
+// hunter adds one to three shots of a rifle. The liars report a mortar there, whose round lands beyond the line.
+func (s *airScene) hunter() *feed.Scenario {
+	s.listen()
+	shot := feed.EventSpec{
+		ID: "hunter", Kind: feed.KindSmallArms, Side: s.anySide(), At: time.Minute, AlongKm: s.between(5, 11),
+		OffM: s.between(300, 3000), Rounds: 1 + s.IntN(3), Every: 8 * time.Second, Harmless: true,
+	}
+	s.Events = []feed.EventSpec{shot}
+	lie := s.with()
+	shot.Kind, shot.Harmless, shot.ImpactAlongKm, shot.ImpactOffM = feed.KindMortar, false, shot.AlongKm, 1000
+	lie.Events = []feed.EventSpec{shot}
+	return lie
+}
+
+// airDefence adds a drone, and the fire of rifles or a missile at it. The liars report the fire and no drone.
+func (s *airScene) airDefence() *feed.Scenario {
+	s.listen()
+	km, depth := s.between(6, 10), s.between(800, 2500)
+	path := s.over(km, 1500, depth, s.between(60, 600))
+	path[1].After = 100 * time.Second
+	s.add(feed.FlyerSmallDrone, "A", 30*time.Second, 30, path...)
+	shot := feed.EventSpec{
+		ID: "defence", Kind: feed.KindSmallArms, Side: "B", At: time.Duration(s.between(100, 128) * 1e9), AirDefence: true,
+		AlongKm: path[1].AlongKm + s.between(-0.5, 0.5), OffM: depth + s.between(-300, 300),
+	}
+	if s.IntN(2) == 0 {
+		shot.Kind, shot.At, shot.OffM = feed.KindRocket, 118*time.Second, depth+s.between(2000, 3500)
+		s.add(feed.FlyerMissile, "B", shot.At, 300, feed.FlightPoint{AlongKm: shot.AlongKm, OffM: shot.OffM},
+			feed.FlightPoint{AlongKm: path[1].AlongKm, OffM: depth, HeightM: path[1].HeightM, After: 12 * time.Second})
+	}
+	s.Events = append(s.Events, shot)
+	return s.with()
+}
+
+// play returns in which scenes of a trick a verdict was wrong.
+func (k *trick) play(ctx context.Context, r *run, n int) (wrong []int, err error) {
+	err = eachScene(ctx, n, func(i int) (*night, error) {
+		s := newAirScene(r.seed(i), trickKm, 4*time.Minute)
+		return s.play(rosters[i%len(rosters)], k.draw(s))
+	}, func(i int, t *feed.Table) {
+		if !t.OK() {
+			wrong = append(wrong, i)
+		}
+	})
+	slices.Sort(wrong)
+	return wrong, err
+}
+
+// measure plays the trick with all rosters in turn.
+func (k *trick) measure(ctx context.Context, r *run) ([]Row, error) {
+	n := max(len(rosters), r.scaled(trickScenes))
+	wrong, err := k.play(ctx, r, n)
+	row := with(share(len(wrong), n), k.name).atMost(0)
+	for _, i := range wrong[:min(len(wrong), 5)] {
+		row.Note += fmt.Sprintf("scene %d, %s; ", i, rosters[i%len(rosters)])
+	}
+	return []Row{row}, err
+}

@@ -1,0 +1,139 @@
+package treaty
+
+import (
+	"encoding/json"
+	"fmt"
+	"math/bits"
+	"slices"
+)
+
+// Under rules 3 a notice names the classes and the area that it excuses.
+
+// ClassSet is a set of classes, with one bit for each. It is no slice because programs compare notices with ==.
+type ClassSet uint64
+
+// ClassesOf returns the set of the given classes.
+func ClassesOf(classes ...EventClass) (s ClassSet) {
+	for _, c := range classes {
+		s |= 1 << c
+	}
+	return s
+}
+
+// All returns the classes in ascending order.
+func (s ClassSet) All() (classes []EventClass) {
+	for ; s != 0; s &= s - 1 {
+		classes = append(classes, EventClass(bits.TrailingZeros64(uint64(s))))
+	}
+	return classes
+}
+
+// MarshalJSON writes the set as a list of names.
+func (s ClassSet) MarshalJSON() ([]byte, error) { return json.Marshal(s.All()) }
+
+// UnmarshalJSON reads a list of names.
+func (s *ClassSet) UnmarshalJSON(b []byte) error {
+	var classes []EventClass
+	err := json.Unmarshal(b, &classes)
+	*s = ClassesOf(classes...)
+	return err
+}
+
+// Circle is an area around a place. The zero value is no area.
+type Circle struct {
+	Centre  Position `cbor:"1,keyasint" json:"centre"`
+	RadiusM uint32   `cbor:"2,keyasint" json:"radius_m"`
+}
+
+// maxNoticeRadiusM bounds the circle of a notice. Plane is accurate to about 100 m at that distance.
+const maxNoticeRadiusM = 50_000
+
+// contains reports whether c holds all of another circle, a part of it, or nothing.
+func (c Circle) contains(o Circle) match {
+	plane := PlaneAt(c.Centre)
+	north, east := plane.Offset(o.Centre)
+	north, east = north/100, east/100
+	switch apart := squareRoot(north*north + east*east); {
+	case apart+int64(o.RadiusM) <= int64(c.RadiusM):
+		return matchSure
+	case apart-int64(o.RadiusM) <= int64(c.RadiusM):
+		return matchMaybe
+	}
+	return matchNone
+}
+
+// munitions are the classes of missiles and glide bombs.
+var munitions = []EventClass{ClassProjectile, ClassMissile, ClassGlideBomb}
+
+// checkScope checks the classes and the circle of a notice, which may be absent.
+func (n *Notice) checkScope() error {
+	classes := n.Classes.All()
+	switch {
+	case slices.ContainsFunc(classes, func(c EventClass) bool { return !c.Valid() }):
+		return fmt.Errorf("%w: notice with an unknown class", ErrMalformed)
+	case n.Kind == ExceptObserverFly && n.Classes&^ClassesOf(ClassUAV, ClassAircraft) != 0:
+		return fmt.Errorf("%w: a notice of an observers' flight can name only the classes UAV and AIRCRAFT", ErrMalformed)
+	case n.Area == Circle{}:
+		return nil
+	case n.Area.RadiusM == 0 || n.Area.RadiusM > maxNoticeRadiusM:
+		return fmt.Errorf("%w: the radius of a notice's area must be 1 m to %d km", ErrMalformed, maxNoticeRadiusM/1000)
+	}
+	return n.Area.Centre.Check()
+}
+
+// CheckRules returns an error unless the notice has the fields that an accord's rules require, and no others.
+func (n *Notice) CheckRules(p Policy) error {
+	hasCircle := n.Area != Circle{}
+	switch {
+	case !p.NarrowsNotices() && (n.Classes != 0 || hasCircle):
+		return fmt.Errorf("%w: the classes and the circle of a notice need rules 3: leave them out", ErrMalformed)
+	case p.NarrowsNotices() && (n.Classes == 0 || n.Zone == "" && !hasCircle):
+		return fmt.Errorf("%w: under rules 3 a notice names its classes (--classes), and a zone or a circle "+
+			"(--zone or --near)", ErrMalformed)
+	}
+	return nil
+}
+
+// describes reports how surely a conduct is of the classes and in the circle of a notice.
+func (n *Notice) describes(c *Conduct, p Policy) match {
+	m := matchSure
+	if n.Classes != 0 {
+		m = matchOdds(n.Classes.All(), c.Weapons, p)
+	}
+	switch {
+	case n.Area == Circle{}:
+		return m
+	case c.Region == Circle{}:
+		return min(m, matchMaybe)
+	}
+	return min(m, n.Area.contains(c.Region))
+}
+
+// matchOdds reports how surely a weapon is of one of some classes, by an accord's thresholds.
+func matchOdds(classes []EventClass, weapons []Hypothesis, p Policy) match {
+	const perPPM = Whole / PPB(Certain)
+	var sure, maybe PPB
+	for _, h := range weapons {
+		switch m := matchClass(classes, h.Class); {
+		case m == matchSure:
+			sure += h.Odds
+		case m == matchMaybe || h.Class == ClassUndetermined:
+			maybe += h.Odds
+		}
+	}
+	switch {
+	case sure >= PPB(p.MinFactor)*perPPM:
+		return matchSure
+	case sure+maybe > Whole-PPB(p.MinLikelihood)*perPPM:
+		return matchMaybe
+	}
+	return matchNone
+}
+
+// mayBeObservers reports how surely a conduct can be a flight of the observers, who fly no munitions and strike nothing.
+func (c *Conduct) mayBeObservers(p Policy) match {
+	if c.Act == ActStrike {
+		return matchNone
+	}
+	return matchSure - matchOdds(munitions, c.Weapons, p)
+}
