@@ -123,6 +123,9 @@ func (n *Node) Run(ctx context.Context) error {
 	if a := n.cfg.Net.Accord; a.Policy.AnchorsEarlierLogs() && !a.Follows.IsZero() {
 		start("anchors", n.fileAnchors)
 	}
+	if n.cfg.Net.Accord.Policy.JudgesFlights() {
+		start("strikes", n.withdrawStrikes)
+	}
 	if t := n.cfg.Tamper; t != nil {
 		start("tamper", func(ctx context.Context) error { return t.Run(ctx, n.adversaryAPI()) })
 	}

@@ -2,7 +2,9 @@ package observe
 
 import (
 	"fmt"
+	"math"
 	"slices"
+	"time"
 
 	"truceline/treaty"
 )
@@ -44,6 +46,37 @@ func (s *Server) StandingEntry(id treaty.Hash) ([]byte, error) {
 		err = fmt.Errorf("verdict %s is superseded by %s", id.Short(), by)
 	}
 	return entry, err
+}
+
+// StrikeOn returns the FINAL verdict that is the BREACH of a strike and rests on another verdict, the BREACH of its
+// passage; zero if there is none.
+func (s *Server) StrikeOn(passage treaty.Hash) (treaty.Hash, error) {
+	i, final, _ := s.cfg.Ledger.Find(passage)
+	if !final {
+		return treaty.Hash{}, nil
+	}
+	p, err := s.view(i)
+	if err != nil || p.Verdict.Outcome != treaty.Breach || p.Verdict.Flight == nil {
+		return treaty.Hash{}, err
+	}
+	flown := s.cfg.Net.Accord.Endurance(p.Verdict.Flight.Kind)
+	later := Filter{
+		Outcome: treaty.Breach, Party: p.Verdict.Party, From: p.Verdict.Time.Add(-time.Minute), Until: p.Verdict.Time.Add(flown),
+	}
+	indexes, err := s.matching(&later, math.MaxUint64, math.MaxInt)
+	if err != nil {
+		return treaty.Hash{}, err
+	}
+	for _, i := range indexes {
+		v, err := s.view(i)
+		if err != nil {
+			return treaty.Hash{}, err
+		}
+		if f := v.Verdict.Flight; f != nil && f.Passage == passage && v.SupersededBy.IsZero() {
+			return v.ID, nil
+		}
+	}
+	return treaty.Hash{}, nil
 }
 
 // Attestations are those to an incident, oldest first.

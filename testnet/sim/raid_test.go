@@ -15,8 +15,9 @@ import (
 )
 
 // A's drone and A's missile strike, and B fires a rifle and a mortar, while the radars of one nation report the other
-// side. All nodes restart before the mortar's landing has been waited for. Catches a strike that does not wait for its
-// passage, a mortar that is judged before its landing is heard, and exports without the flight or the basis.
+// side. All nodes restart before the mortar's landing has been waited for. Then three nations withdraw the missile's
+// passage. Catches a strike that does not wait for its passage or outlives it, a mortar that is judged before its
+// landing is heard, and exports without the flight or the basis.
 func TestRaid(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
@@ -75,7 +76,7 @@ func TestRaid(t *testing.T) {
 		if got := slices.Sorted(maps.Keys(found)); !slices.Equal(got, want) {
 			t.Fatalf("verdicts: %q, want %q", got, want)
 		}
-		crossing, presumed := found[want[3]], found[want[5]]
+		missile, crossing, strike, presumed := found[want[2]], found[want[3]], found[want[4]], found[want[5]]
 		for path, parts := range map[string][]string{
 			"/v1/verdicts.geojson":                                      {`"LineString"`, `"basis":"presumed"`, `"passage":"` + crossing.ID.String()},
 			"/verdict/" + presumed.ID.String():                          {"Presumed breach by Northern side", crossing.ID.Short(), "url(#arrow)"},
@@ -89,6 +90,17 @@ func TestRaid(t *testing.T) {
 					t.Errorf("%s lacks %s:\n%.2000s", path, part, page)
 				}
 			}
+		}
+
+		for i := range w.Net.Q {
+			w.withdraw(i, &missile)
+		}
+		withdrawn := func(id treaty.Hash) bool {
+			return slices.ContainsFunc(w.Verdicts(3), func(v observe.VerdictView) bool { return v.ID == id && v.Withdrawn })
+		}
+		w.Wait("the withdrawal of the strike", 2*time.Minute, func() bool { return withdrawn(strike.ID) })
+		if withdrawn(presumed.ID) {
+			t.Error("the drone's strike falls with the missile's passage")
 		}
 		w.Settle(3 * time.Minute)
 		w.End()
