@@ -211,7 +211,7 @@ func TestFlat(t *testing.T) {
 	if err := d.Check(); err != nil {
 		t.Fatal(err)
 	}
-	want := treaty.Arrival{Phase: treaty.PhaseMuzzleBlast, SNRmB: 1000, AmplitudeMB: 11398, PeriodUs: 2000} // 10 Pa
+	want := treaty.Arrival{Phase: treaty.PhaseMuzzleBlast, SNRmB: 1000, AmplitudeMB: 11398} // 10 Pa
 	if d.Time.SigmaNs != 1_250_000 || d.Confidence != 400_000 || *d.Arrival != want {
 		t.Errorf("%+v %+v", d, d.Arrival)
 	}

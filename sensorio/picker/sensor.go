@@ -86,6 +86,10 @@ func (s Sensor) Detection(k Pick, raw treaty.Hash) treaty.Detection {
 		Confidence: treaty.PPM(min(max(50_000+(snr-300)*500, 50_000), 900_000)),
 		Arrival:    &treaty.Arrival{Phase: s.Phase, SNRmB: snr, PeriodUs: k.Period.Microseconds()},
 	}
+	// Behind the filter of Acoustic, a howitzer has the period of a rifle.
+	if s.Modality == treaty.ModalityAcoustic && s.Phase != treaty.PhaseInfrasound {
+		d.Arrival.PeriodUs = 0
+	}
 	if level := 20 * math.Log10(math.Abs(k.Peak)*s.Pascals/referencePascals); s.Pascals > 0 && k.Peak != 0 {
 		d.Arrival.AmplitudeMB = millibel(level)
 	}
