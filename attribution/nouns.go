@@ -44,7 +44,9 @@ type Event struct {
 	// Score is the log odds against chance, nats. Misfit is the reduced chi squared of the members.
 	Score, Misfit float64
 	// Quiet is how many sensors within half their range heard nothing.
-	Quiet      int
+	Quiet int
+	// MayBeNoise says that its sounds may agree by chance, as those of a gust or of false picks do.
+	MayBeNoise bool
 	ClassGuess treaty.EventClass
 	Impact     bool
 	// Act is what was seen done, 0 for what goes off: fire, and what only sounds like it.
@@ -64,7 +66,7 @@ func (e *Event) below() *event.Event {
 		OfOthers:      e.OfOthers,
 		Borrowed:      e.Borrowed,
 		Tracks:        e.Tracks, Landing: (*event.Component)(e.Landing), Nations: e.Nations, Score: e.Score,
-		Misfit: e.Misfit, Quiet: e.Quiet,
+		Misfit: e.Misfit, Quiet: e.Quiet, MayBeNoise: e.MayBeNoise,
 		ClassGuess: e.ClassGuess, Impact: e.Impact, Act: e.Act, LatestArrival: e.LatestArrival,
 	}
 	for _, c := range e.Mixture {
@@ -81,7 +83,7 @@ func above(e *event.Event) Event {
 		OfOthers:      e.OfOthers,
 		Borrowed:      e.Borrowed,
 		Tracks:        e.Tracks, Landing: (*Component)(e.Landing), Nations: e.Nations, Score: e.Score, Misfit: e.Misfit,
-		Quiet:      e.Quiet,
+		Quiet: e.Quiet, MayBeNoise: e.MayBeNoise,
 		ClassGuess: e.ClassGuess, Impact: e.Impact, Act: e.Act, LatestArrival: e.LatestArrival,
 	}
 	for _, c := range e.Mixture {

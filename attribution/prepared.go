@@ -23,6 +23,12 @@ func (j *Judge) Prepare(ev []Evidence) *Prepared {
 	return &Prepared{j, j.judge.Prepare(j.shots.Prepare(j.admitted(ev)))}
 }
 
+// Next is like Judge.Prepare for evidence that overlaps that of p. The result is the same, and takes less time.
+func (p *Prepared) Next(ev []Evidence) *Prepared {
+	j := p.judge
+	return &Prepared{j, j.judge.Prepare(j.shots.PrepareAfter(p.scene.Sounds, j.admitted(ev)))}
+}
+
 // Associate is Judge.Associate.
 func (p *Prepared) Associate() []Event { return p.AssociateAgain(nil, 0) }
 
@@ -41,7 +47,7 @@ type Unjudged struct {
 	Unexplained []Evidence
 }
 
-// Search is like AssociateAgain, and also returns the evidence of fire that it could not judge.
+// Search is like AssociateAgain, and also returns the evidence that it could not judge.
 func (p *Prepared) Search(last []Event, since treaty.Time) ([]Event, Unjudged) {
 	var heard []event.Event
 	for i := range last {
@@ -60,7 +66,7 @@ func (p *Prepared) Search(last []Event, since treaty.Time) ([]Event, Unjudged) {
 	for i := range found {
 		out = append(out, above(&found[i]))
 	}
-	return out, Unjudged{copies(left.Dropped), copies(left.Unexplained)}
+	return out, Unjudged{copies(p.scene.WithDropped(left.Dropped)), copies(left.Unexplained)}
 }
 
 func copies(ev []*event.Evidence) (out []Evidence) {

@@ -45,7 +45,9 @@ type Event struct {
 	// Score is the log odds against chance, nats. Misfit is the reduced chi squared of the members.
 	Score, Misfit float64
 	// Quiet is how many sensors within half their range heard nothing.
-	Quiet      int
+	Quiet int
+	// MayBeNoise says that its sounds may agree by chance, as those of a gust or of false picks do.
+	MayBeNoise bool
 	ClassGuess treaty.EventClass
 	Impact     bool
 	// Act is what was seen done, 0 for what goes off: fire, and what only sounds like it.

@@ -64,7 +64,7 @@ func (j *Judge) assessSound(s *Scene, e *event.Event, docket *treaty.Docket, c *
 // assess judges the inquiry's blast by itself.
 func (q *inquiry) assess(e *event.Event) treaty.Assessment {
 	j, ev := q.judge, q.scene.Sounds.Evidence()
-	base := q.hear(q.review.Everybody())
+	base := q.proveByLanding(q.hear(q.review.Everybody()))
 	a := notConfirmed(e)
 	if !a.Class.Valid() {
 		a.Class = treaty.ClassUndetermined
@@ -86,6 +86,9 @@ func (q *inquiry) assess(e *event.Event) treaty.Assessment {
 	}
 
 	q.doubt(base.shot)
+	if base.finding == treaty.Breach && !slices.Contains(a.Modalities, treaty.ModalityAcoustic) && len(q.tracers(&base)) > 0 {
+		a.Modalities = slices.Sorted(slices.Values(append(a.Modalities, treaty.ModalityAcoustic)))
+	}
 	j.corroboration(&a, base.reasons, len(out.Nations), q.watch)
 	if !j.satisfiesWatch(&a, q.nations, q.watch.Resilience) {
 		base.reasons[treaty.ReasonNotResilient] = true
@@ -98,7 +101,7 @@ func (q *inquiry) assess(e *event.Event) treaty.Assessment {
 	}
 	q.leaveOut(&a, &base)
 	fire := q.strike == nil
-	if a.Finding == treaty.Breach && fire && q.echoes(&base, q.watch.Resilience) {
+	if a.Finding == treaty.Breach && fire && q.echoes(&base, q.watch.Resilience) && q.watch.Honest(q.tracers(&base)) == 0 {
 		base.reasons[treaty.ReasonMirrorSolution] = true
 		a.Finding = treaty.Inconclusive
 	}

@@ -14,7 +14,7 @@ import (
 // Fire that breaks a clause in every leave-out run may still be air defence, or an intruder's. The first of these rules
 // that applies decides:
 //
-//	1  Two honest nations tracked the round over the line: BREACH.
+//	1  Two honest nations tracked the round over the line, or one to a landing that was heard (traced.go): BREACH.
 //	2  An honest nation saw an intruder nearby: INCONCLUSIVE. An intruder's tank sounds like a howitzer.
 //	3  The weapon is a howitzer in every run: BREACH. Interceptors sound like rockets, and autocannons like mortars.
 //	4  The round was heard to land beyond the line (landing.go), and there was no target in the last 30 s: BREACH.
@@ -36,7 +36,8 @@ const (
 func (q *inquiry) judgeFire(a *treaty.Assessment, base *outcome, shot *event.Event) {
 	// Only a shell's landing can be extrapolated: a rocket may be an interceptor, which explodes on its way.
 	shell := base.class == treaty.ClassArtillery || base.class == treaty.ClassMortar
-	if q.watch.Honest(base.shot.TrackersOverLine(!shell)) >= event.Backing {
+	if q.watch.Honest(base.shot.TrackersOverLine(!shell)) >= event.Backing ||
+		q.watch.Honest(q.tracers(base)) > 0 {
 		return
 	}
 	if q.judge.contested(q.scene.Sounds.Evidence(), q.context, shot, base.party, q.watch) {
@@ -50,8 +51,9 @@ func (q *inquiry) judgeFire(a *treaty.Assessment, base *outcome, shot *event.Eve
 	if accused && asDefence.clause == base.clause || q.inEveryRun(base, isHowitzer) {
 		return
 	}
-	q.awaitsLanding = q.inEveryRun(base, isHeavy)
-	if q.awaitsLanding && !q.hasTarget(base, shot, recentTarget) && q.heardLanding(shot, base.party) {
+	heavy := q.inEveryRun(base, isHeavy)
+	q.awaitsLanding = q.awaitsLanding || heavy
+	if heavy && !q.hasTarget(base, shot, recentTarget) && q.heardLanding(shot, base.party) {
 		return
 	}
 	cleared := asDefence.finding == treaty.NoBreach &&
@@ -62,7 +64,7 @@ func (q *inquiry) judgeFire(a *treaty.Assessment, base *outcome, shot *event.Eve
 		return
 	}
 	// The accusation, if any, is now under a clause without the exception.
-	q.airDefence, q.awaitsLanding = true, q.awaitsLanding && !cleared
+	q.airDefence, q.awaitsLanding = true, q.awaitsLanding && (!cleared || len(base.shot.Tracks()) > 0)
 	clear(q.runs)
 	base.finding, base.party, base.clause = asDefence.finding, asDefence.party, asDefence.clause
 	a.Likelihood = num.PPM(asDefence.likelihood)

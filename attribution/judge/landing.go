@@ -24,37 +24,44 @@ const (
 
 // heardLanding reports whether a party's shot was heard to land on the other party's ground.
 func (q *inquiry) heardLanding(shot *event.Event, party treaty.Party) bool {
-	events := q.context.Events
-	if events == nil {
-		events = q.blastsAround(shot)
-	}
-	var impacts []*event.Event
-	for i := range events {
-		if e := &events[i]; e.Impact && mayLandAt(shot, e) {
-			impacts = append(impacts, e)
-		}
-	}
-	slices.SortStableFunc(impacts, func(a, b *event.Event) int { return cmp.Compare(b.Score, a.Score) })
-	other := q.judge.accord.Parties[1-q.judge.accord.Party(party)].Code
-	return slices.ContainsFunc(impacts[:min(len(impacts), maxLandings)], func(impact *event.Event) bool {
+	impacts := q.impacts(func(e *event.Event) bool { return mayLandAt(shot, e) })
+	return slices.ContainsFunc(impacts, func(impact *event.Event) bool {
 		// Amid shelling some impact fits every shot by chance, so one that another weapon explains proves nothing.
 		explained := func(e event.Event) bool {
 			return e.Act == 0 && !e.Impact && mayLandAt(&e, impact) && apart(e.Position, shot.Position) > otherWeapon &&
 				q.isLaunch(&e, party)
 		}
-		return q.isLanding(impact, other) && !slices.ContainsFunc(events, explained)
+		return q.isLanding(impact, party) && !slices.ContainsFunc(q.blasts(), explained)
 	})
 }
 
-// blastsAround searches the evidence from near a shot's time and place for events.
-func (q *inquiry) blastsAround(shot *event.Event) []event.Event {
-	const earshot = 15_000
-	near := slices.DeleteFunc(slices.Clone(q.scene.Sounds.Evidence()), func(e *event.Evidence) bool {
-		d := e.Detection
-		return d.Status == nil && !event.Within(d.Time.Value, shot.Time, event.LandingWait) ||
-			apart(d.Pose.Position, shot.Position) > landingRange+landingRange+earshot
-	})
-	return q.judge.shots.Events(q.judge.shots.Prepare(near))
+// impacts returns the surest maxLandings impacts that fit.
+func (q *inquiry) impacts(fit func(*event.Event) bool) (impacts []*event.Event) {
+	events := q.blasts()
+	for i := range events {
+		if e := &events[i]; e.Impact && fit(e) {
+			impacts = append(impacts, e)
+		}
+	}
+	slices.SortStableFunc(impacts, func(a, b *event.Event) int { return cmp.Compare(b.Score, a.Score) })
+	return impacts[:min(len(impacts), maxLandings)]
+}
+
+// blasts returns the events around the inquiry's. If the context has none, it searches the evidence from nearby.
+func (q *inquiry) blasts() []event.Event {
+	const reach = 50_000 // metres: the range of a gun, and of the sound of its round
+	if q.context.Events != nil {
+		return q.context.Events
+	}
+	if q.searched == nil {
+		near := slices.DeleteFunc(slices.Clone(q.scene.Sounds.Evidence()), func(e *event.Evidence) bool {
+			d := e.Detection
+			return d.Status == nil && !event.Within(d.Time.Value, q.event.Time, event.LandingWait) ||
+				apart(d.Pose.Position, q.event.Position) > reach
+		})
+		q.searched = q.judge.shots.Events(q.judge.shots.Prepare(near))
+	}
+	return q.searched
 }
 
 // mayLandAt reports whether a blast follows a shot as its landing would.
@@ -66,8 +73,24 @@ func mayLandAt(shot, blast *event.Event) bool {
 	return apart(shot.Position, blast.Position) <= min(landingRange, num.Mul(landingSpeed, flown.Seconds()))
 }
 
-// isLanding reports whether a blast is an impact on a party's ground without any liars, and is no strike.
-func (q *inquiry) isLanding(blast *event.Event, holder treaty.Party) bool {
+// isLanding reports whether a blast is an impact on the ground of a party's enemy, without any liars, and is no strike.
+func (q *inquiry) isLanding(blast *event.Event, party treaty.Party) bool {
+	key := landingKey{blast, party}
+	is, known := q.landings[key]
+	if !known {
+		is = q.isImpactOn(blast, q.judge.accord.Parties[1-q.judge.accord.Party(party)].Code)
+		q.landings[key] = is
+	}
+	return is
+}
+
+// landingKey identifies a call of isLanding.
+type landingKey struct {
+	blast *event.Event
+	party treaty.Party
+}
+
+func (q *inquiry) isImpactOn(blast *event.Event, holder treaty.Party) bool {
 	r := q.judge.inquire(q.scene, blast, q.docket, q.context)
 	base := r.review.Find(r.review.Everybody())
 	landed := func(o *sound.Shot) bool {

@@ -175,7 +175,7 @@ type runKey struct {
 
 // rerun returns what some nations alone come to, and whether it is the finding of base. They need not be as sure of it
 // as all are together: see decide and sound.Shot.Disagree. Where one round is too little for them, they are asked about
-// all rounds.
+// all rounds, and then about the radars' tracks alone (traced.go).
 //
 // Few hear a rifle, and what is left without some of them may fit two places, on either side of the line: liars would
 // name the wrong one. So they are asked for all places that fit.
@@ -200,6 +200,11 @@ func (q *inquiry) rerun(base *outcome, keep []bool) (c *outcome, same bool) {
 			c = &all
 		}
 		q.review.Rounds = false
+	}
+	if base.finding == treaty.Breach && q.strike == nil && !key.byEar && !sameFinding(base, c) && len(base.shot.Tracks()) > 0 {
+		if traced := q.traced(base, keep); sameFinding(base, &traced) {
+			c = &traced
+		}
 	}
 	q.runs[key] = c
 	return c, sameFinding(base, c)

@@ -32,6 +32,7 @@ type outcome struct {
 type inquiry struct {
 	judge   *Judge
 	scene   *Scene
+	event   *event.Event
 	review  *sound.Review
 	docket  *treaty.Docket
 	context *Context
@@ -46,6 +47,9 @@ type inquiry struct {
 	airDefence    bool    // set while the fire is weighed as air defence
 	awaitsLanding bool    // set if the finding depends on whether the round is heard to land
 
+	searched []event.Event // see blasts
+	landings map[landingKey]bool
+
 	frame  ground.Frame        // at the event
 	maps   map[int]*ground.Map // in that, by how often lines and zones were redrawn before
 	spots  []ground.Spot       // room for what every run writes again
@@ -55,8 +59,8 @@ type inquiry struct {
 // inquire begins with an event that was found in some evidence.
 func (j *Judge) inquire(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) *inquiry {
 	return &inquiry{
-		judge: j, scene: s, review: s.Sounds.Review(e), docket: docket, context: c, changes: j.withNotices(docket),
-		frame: ground.NewFrame(e.Position), maps: map[int]*ground.Map{},
+		judge: j, scene: s, event: e, review: s.Sounds.Review(e), docket: docket, context: c, changes: j.withNotices(docket),
+		frame: ground.NewFrame(e.Position), maps: map[int]*ground.Map{}, landings: map[landingKey]bool{},
 	}
 }
 

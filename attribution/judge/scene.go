@@ -17,23 +17,52 @@ type Scene struct {
 
 	acts []*sight.JointAct
 	air  *flight.Picture
+
+	dropped []treaty.Ref // sightings that a limit has kept out of acts
 }
 
 // Prepare makes sorted evidence ready.
 func (j *Judge) Prepare(m *sound.PreparedEvidence) *Scene {
 	ev := m.Evidence()
-	return &Scene{Sounds: m, acts: j.movers.JointActs(ev), air: j.flights.Follow(ev)}
+	s := &Scene{Sounds: m, air: j.flights.Follow(ev)}
+	s.acts, s.dropped = j.movers.Search(ev)
+	return s
+}
+
+// WithDropped returns some evidence and the plots that the scene's limits have dropped, in evidence order.
+func (s *Scene) WithDropped(ev []*event.Evidence) []*event.Evidence {
+	if len(s.dropped)+len(s.air.Dropped) == 0 {
+		return ev
+	}
+	dropped := map[treaty.Ref]bool{}
+	for _, e := range slices.Concat(ev, s.air.Dropped) {
+		dropped[e.Ref] = true
+	}
+	for _, r := range s.dropped {
+		dropped[r] = true
+	}
+	return slices.DeleteFunc(slices.Clone(s.Sounds.Evidence()), func(e *event.Evidence) bool { return !dropped[e.Ref] })
 }
 
 // Seen returns the events that are not blasts: what was seen done, and passages.
 func (s *Scene) Seen() (events []event.Event) {
 	for _, g := range s.acts {
-		events = append(events, g.Event())
+		if e := g.Event(); !s.isMistakenFlight(g, &e) {
+			events = append(events, e)
+		}
 	}
 	for _, g := range s.air.Passages {
 		events = append(events, g.Event())
 	}
 	return events
+}
+
+// isMistakenFlight reports whether only radars saw an act on the ground, where other radars followed a flight. Radars
+// take one drone in some dozens for a vehicle.
+func (s *Scene) isMistakenFlight(g *sight.JointAct, e *event.Event) bool {
+	return e.ClassGuess != treaty.ClassUAV && len(e.Corroborating) == 0 &&
+		!slices.ContainsFunc(g.Acts, func(a sight.Act) bool { return a.Modality() != treaty.ModalityRadar }) &&
+		s.air.FliesOver(e.Position, e.Time)
 }
 
 // Passages returns the passages that are events.

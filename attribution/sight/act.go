@@ -102,11 +102,14 @@ func (j *Finder) owner(tr *track) int {
 // acts are what a sensor saw done that some clause forbids, and marks where it went on, or where its markings were read
 // before. Whoever goes over a line or into a zone must have been seen to come, by some: a vehicle that is lost and
 // found again beyond the line has not crossed it again. Drones start, and tanks come out of a wood, where they may not
-// be.
-func (j *Finder) acts(w *watcher) (out []Act, marks []sighting) {
+// be. dropped are the plots that exceed the sensor's limits.
+func (j *Finder) acts(w *watcher) (out []Act, marks []sighting, dropped []treaty.Ref) {
+	for i := maxTracked; i < len(w.plots); i++ {
+		dropped = append(dropped, w.plots[i].ref)
+	}
 	w.plots = w.plots[:min(len(w.plots), maxTracked)]
 	if len(w.plots) < confirmed {
-		return nil, nil
+		return nil, nil, nil
 	}
 	g := j.atlas.At(&w.frame, w.plots[0].t)
 	home := func(p *plot) int {
@@ -152,7 +155,11 @@ func (j *Finder) acts(w *watcher) (out []Act, marks []sighting) {
 				latest.depth, latest.Conduct, latest.Holds = a.depth, a.Conduct, a.Holds
 				latest.refs[len(latest.refs)-1] = a.ref
 			}
-			if run != confirmed || len(out) >= maxActs {
+			if run != confirmed {
+				continue
+			}
+			if len(out) >= maxActs {
+				dropped = append(dropped, a.ref)
 				continue
 			}
 			if !came && a.came() {
@@ -165,7 +172,7 @@ func (j *Finder) acts(w *watcher) (out []Act, marks []sighting) {
 			latest = &out[len(out)-1]
 		}
 	}
-	return out, marks
+	return out, marks, dropped
 }
 
 // Time returns when the act began.

@@ -127,3 +127,6 @@ func SpeedAlong(ps []treaty.TrackPoint) float64 {
 	}
 	return num.Median(vs)
 }
+
+// LandsAt returns when the flight ends.
+func (f *Flight) LandsAt() treaty.Time { return f.landing.time }

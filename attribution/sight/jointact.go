@@ -77,12 +77,12 @@ func (m *sighting) awayFrom(o *sighting) bool {
 // newActs are the acts of a window of evidence, of each nation first those that it saw begin: what one of its sensors
 // sees to go on is not a new act for another.
 // ownerClues are the sightings that say whose a thing may be: by its markings, also from who did not see the act begin,
-// or because it came over the line.
-func (j *Finder) newActs(ev []*event.Evidence) (out []Act, ownerClues []sighting) {
+// or because it came over the line. dropped are plots of the acts that exceed a limit.
+func (j *Finder) newActs(ev []*event.Evidence) (out []Act, ownerClues []sighting, dropped []treaty.Ref) {
 	by := map[treaty.Nation][]*watcher{}
 	var ws []*watcher
 	if !slices.ContainsFunc(j.accord.Clauses, isOnSeenAct) {
-		return nil, nil
+		return nil, nil, nil
 	}
 	if !j.bindsDrones() { // following their plots would cost most of a search
 		ev = slices.DeleteFunc(slices.Clone(ev), func(e *event.Evidence) bool { return flies(e.Detection.Class) })
@@ -97,8 +97,8 @@ func (j *Finder) newActs(ev []*event.Evidence) (out []Act, ownerClues []sighting
 		var own []Act
 		var marks []sighting
 		for _, w := range by[ws[i].nation] {
-			as, ms := j.acts(w)
-			own, marks = append(own, as...), append(marks, ms...)
+			as, ms, over := j.acts(w)
+			own, marks, dropped = append(own, as...), append(marks, ms...), append(dropped, over...)
 		}
 		for i := range own {
 			a := &own[i]
@@ -109,14 +109,18 @@ func (j *Finder) newActs(ev []*event.Evidence) (out []Act, ownerClues []sighting
 		slices.SortStableFunc(own, func(a, b Act) int {
 			return cmp.Or(cmp.Compare(a.begun, b.begun), cmp.Compare(a.t, b.t))
 		})
-		out = append(out, own[:min(len(own), maxSeen/len(by))]...)
+		kept := min(len(own), maxSeen/len(by))
+		out = append(out, own[:kept]...)
+		for _, a := range own[kept:] {
+			dropped = append(dropped, a.ref)
+		}
 		for _, m := range marks {
 			if m.owner >= 0 || m.firm && m.What == treaty.ActCrossing {
 				ownerClues = append(ownerClues, m)
 			}
 		}
 	}
-	return out, ownerClues
+	return out, ownerClues, dropped
 }
 
 // bindsDrones reports whether a clause forbids drones to fly somewhere, or to be beyond the line.
@@ -145,8 +149,9 @@ type JointAct struct {
 func (g *JointAct) Middle() *Act { return &g.middle }
 
 // groupActs puts the acts that several nations saw into groups, best seen first. What one nation alone saw is nothing:
-// it could not be held against anybody, and whoever wants could fill the ledger with it.
-func (j *Finder) groupActs(as []Act, ownerClues []sighting) (out []*JointAct) {
+// it could not be held against anybody, and whoever wants could fill the ledger with it. dropped are plots of the acts that are
+// left at maxTogether.
+func (j *Finder) groupActs(as []Act, ownerClues []sighting) (out []*JointAct, dropped []treaty.Ref) {
 	used := make([]bool, len(as))
 	for {
 		var best []int
@@ -167,8 +172,16 @@ func (j *Finder) groupActs(as []Act, ownerClues []sighting) (out []*JointAct) {
 				best, seed, nations = group, i, n
 			}
 		}
-		if best == nil || len(out) == maxTogether {
-			return out
+		if best == nil {
+			return out, nil
+		}
+		if len(out) == maxTogether {
+			for i := range as {
+				if !used[i] && as[i].begun == seenToBegin {
+					dropped = append(dropped, as[i].ref)
+				}
+			}
+			return out, dropped
 		}
 		w := j.atlas.Watches.At(as[seed].position(), as[seed].t)
 		best = narrow(as, best, as[seed].Nation, w.ResilienceOr(treaty.Resilience(nations)))
@@ -307,7 +320,15 @@ func (j *Finder) Events(ev []*event.Evidence) (out []event.Event) {
 
 // JointActs are the acts that several nations saw in a window of evidence.
 func (j *Finder) JointActs(ev []*event.Evidence) []*JointAct {
-	return append(j.groupActs(j.newActs(ev)), j.reportedWeapons(ev)...)
+	acts, _ := j.Search(ev)
+	return acts
+}
+
+// Search is like JointActs, and also returns plots of the acts that a limit has dropped.
+func (j *Finder) Search(ev []*event.Evidence) (acts []*JointAct, dropped []treaty.Ref) {
+	seen, ownerClues, dropped := j.newActs(ev)
+	acts, left := j.groupActs(seen, ownerClues)
+	return append(acts, j.reportedWeapons(ev)...), append(dropped, left...)
 }
 
 // Event is their public form.

@@ -54,6 +54,14 @@ func (w *Line) LandsOver(overLine func(ground.Vec) float64) bool {
 	return r != nil && r.landsOff >= 0 && overLine(r.lands) > float64(2*r.landsOff)
 }
 
+// Lands returns where the round that a line tells of comes down, and the sigma of that in metres, if it is known.
+func (w *Line) Lands() (at ground.Vec, sigma float64, known bool) {
+	if r := w.round; r != nil && r.landsOff >= 0 && w.End == Muzzle {
+		return r.lands, r.landsOff, true
+	}
+	return at, 0, false
+}
+
 // footprint returns points that outline the area in which the subject of a vague line may lie.
 func (w *Line) footprint() (out []ground.Vec) {
 	near, far := 0.0, float64(earshot)

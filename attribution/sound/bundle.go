@@ -138,7 +138,7 @@ func (m *PreparedEvidence) bundle(about *event.Event) *bundle {
 		}
 	}
 	b.earshot = heard.len()
-	b.prepareWitnesses()
+	b.prepareWitnesses(about)
 	return b
 }
 
@@ -197,8 +197,8 @@ func (b *bundle) addWord(w *word, way float64, index []int) {
 const maxGaps = 64
 
 // prepareWitnesses puts the witnesses in their order, and computes the flights that radars tell of, of each nation so
-// many.
-func (b *bundle) prepareWitnesses() {
+// many. The tracks that begin soon after the event in question go first.
+func (b *bundle) prepareWitnesses(about *event.Event) {
 	ids := make(map[int]treaty.Hash, len(b.witnesses))
 	for _, i := range b.witnesses {
 		ids[i] = b.ev[i].Detection.ID()
@@ -208,12 +208,21 @@ func (b *bundle) prepareWitnesses() {
 	})
 	b.flights = map[int]*sight.Flight{}
 	flights := make([]int, len(b.nations))
-	for _, i := range b.witnesses {
-		if sight.MayBeBallistic(b.ev[i].Detection) && flights[b.nation[i]] < sight.MaxFlights {
-			flights[b.nation[i]]++
-			b.flights[i] = sight.FlightOf(b.ev[i].Detection)
+	for _, soon := range [...]bool{true, false} {
+		for _, i := range b.witnesses {
+			d := b.ev[i].Detection
+			if sight.MayBeBallistic(d) && beginsSoonAfter(d, about) == soon && flights[b.nation[i]] < sight.MaxFlights {
+				flights[b.nation[i]]++
+				b.flights[i] = b.flightOf(d)
+			}
 		}
 	}
+}
+
+// beginsSoonAfter reports whether a track begins when a round of an event may rise into a radar's beam.
+func beginsSoonAfter(d *treaty.Detection, e *event.Event) bool {
+	const middle, half = 15 * time.Second, 20 * time.Second
+	return e != nil && event.Within(d.Trajectory.Points[0].Time, e.Time.Add(middle), half)
 }
 
 // among is a place amid some witnesses: the median of their nations' medians.

@@ -1,8 +1,6 @@
 package sound
 
 import (
-	"slices"
-
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
 	"truceline/treaty"
@@ -23,21 +21,27 @@ func (j *Finder) Events(m *PreparedEvidence) []event.Event { return j.Again(m, n
 
 func (j *Finder) eventsOf(s *scene) []event.Event {
 	fs := s.searchAll(gridCells, j.p.MaxEvents)
+	out := make([]event.Event, 0, len(fs))
+	var sure []found // noise must not claim the sights of a shot that nobody heard
 	for i := range fs {
-		if fs[i].before == nil {
-			s.place(&fs[i])
+		if f := &fs[i]; f.before != nil {
+			out = append(out, *f.before)
+		} else {
+			s.place(f)
+			out = append(out, s.event(f))
+		}
+		if !out[i].MayBeNoise {
+			sure = append(sure, fs[i])
 		}
 	}
-	fs = append(fs, s.unheard(fs, j.p.MaxEvents-len(fs))...)
-	fs = slices.DeleteFunc(fs, func(f found) bool { return f.fit.onlyFelt() && j.offTheLine(s, &f) })
-	out := make([]event.Event, 0, len(fs))
+	for _, f := range s.unheard(sure, j.p.MaxEvents-len(fs)) {
+		if !f.fit.onlyFelt() || !j.offTheLine(s, &f) {
+			fs, out = append(fs, f), append(out, s.event(&f))
+		}
+	}
 	for i := range fs {
-		if fs[i].before != nil {
-			out = append(out, *fs[i].before)
-		} else {
-			e := s.event(&fs[i])
-			e.OfOthers, e.Borrowed = s.ofOthers(fs, i), s.borrowed(fs, i)
-			out = append(out, e)
+		if fs[i].before == nil {
+			out[i].OfOthers, out[i].Borrowed = s.ofOthers(fs, i), s.borrowed(fs, i)
 		}
 	}
 	return out

@@ -21,6 +21,8 @@ type PreparedEvidence struct {
 	lines   []int          // what tells more than a lone microphone does, into ev
 	deaf    [][]treaty.Gap // of each device
 	finder  *Finder
+	// computed holds the flights of the first tracks of each nation, which a search and its assessments share.
+	computed map[*treaty.Detection]*sight.Flight
 }
 
 // device is a sensor of a nation.
@@ -44,7 +46,10 @@ type word struct {
 }
 
 // Prepare needs sorted evidence.
-func (j *Finder) Prepare(ev []*event.Evidence) *PreparedEvidence {
+func (j *Finder) Prepare(ev []*event.Evidence) *PreparedEvidence { return j.PrepareAfter(nil, ev) }
+
+// PrepareAfter is like Prepare, and reuses the flights that were computed for earlier evidence, which may be nil.
+func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *PreparedEvidence {
 	m := &PreparedEvidence{
 		accord: j.accord, p: &j.p, ev: ev, nation: make([]int, len(ev)), words: make([]word, 0, len(ev)),
 		times: make([]moment, 0, len(ev)), finder: j,
@@ -92,7 +97,35 @@ func (j *Finder) Prepare(ev []*event.Evidence) *PreparedEvidence {
 			m.words = append(m.words, word{i, false, number(device{n, d.Sensor}), at})
 		}
 	}
+	m.computeFlights(earlier)
 	return m
+}
+
+// computeFlights computes up to sight.MaxFlights new flights of each nation. Each takes milliseconds.
+func (m *PreparedEvidence) computeFlights(earlier *PreparedEvidence) {
+	m.computed = map[*treaty.Detection]*sight.Flight{}
+	var known map[*treaty.Detection]*sight.Flight
+	if earlier != nil {
+		known = earlier.computed
+	}
+	added := make([]int, len(m.nations))
+	for _, i := range m.lines {
+		d := m.ev[i].Detection
+		if f, ok := known[d]; ok {
+			m.computed[d] = f
+		} else if sight.MayBeBallistic(d) && added[m.nation[i]] < sight.MaxFlights {
+			added[m.nation[i]]++
+			m.computed[d] = sight.FlightOf(d)
+		}
+	}
+}
+
+// flightOf returns the flight of a radar's track, or nil.
+func (m *PreparedEvidence) flightOf(d *treaty.Detection) *sight.Flight {
+	if f, ok := m.computed[d]; ok {
+		return f
+	}
+	return sight.FlightOf(d)
 }
 
 // Evidence is what it was made of.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"truceline/attribution/event"
 	"truceline/attribution/num"
 	"truceline/treaty"
 )
@@ -84,7 +85,7 @@ func (q *Review) between(from, until treaty.Time) (first, last int) {
 
 // alike reports whether two sounds may be of one weapon, by their pitch.
 func (q *Review) alike(i, k int) bool {
-	pitch := func(i int) float64 { return pitchOf(q.ev[q.sounds[i].ev].Detection.Arrival.PeriodUs) }
+	pitch := func(i int) float64 { return pitchOf(event.Signature(q.ev[q.sounds[i].ev].Detection).PeriodUs) }
 	a := pick{pitch: pitch(i)}
 	return a.offPitch(pitch(k)) < mostOffPitch
 }

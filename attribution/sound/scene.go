@@ -161,7 +161,7 @@ func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 		if k.later != 0 { // how much later is known from sounds as vague as this one
 			p.sigma, p.again = float64(math.Sqrt2*p.sigma), true
 		}
-		p.pitch = pitchOf(d.Arrival.PeriodUs)
+		p.pitch = pitchOf(event.Signature(d).PeriodUs)
 		sn := &s.sensors[p.sensor]
 		sn.picks = append(sn.picks, len(s.picks))
 		s.picks = append(s.picks, p)

@@ -18,6 +18,8 @@ type Shot struct {
 	found *found
 	// Places are where it may have been, best first.
 	Places []Place
+
+	traced bool // its round was followed to a landing that was heard
 }
 
 // Place is one place an event may have been at: how likely, when, and how well it is known (of east, north and time; m²
@@ -64,7 +66,7 @@ func (o *Shot) Event() event.Event { return o.s.event(o.found) }
 func (o *Shot) Landed() bool { return o.found.impact }
 
 // MayHaveLanded reports whether the evidence fails to prove that the blast was outgoing fire.
-func (o *Shot) MayHaveLanded() bool { return !o.s.outgoing(o.found).Fired }
+func (o *Shot) MayHaveLanded() bool { return !o.traced && !o.s.outgoing(o.found).Fired }
 
 // Classes are the odds of what it was.
 func (o *Shot) Classes() weapon.Classes { return o.s.classify(o.found) }

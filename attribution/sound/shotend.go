@@ -14,9 +14,10 @@ import (
 
 // This file collects what each sensor says about the end of a shot. Package outgoing weighs it.
 
-// wordOf returns what a detection calls a blast. A class that the sensor itself doubts is not a statement.
+// wordOf returns what a detection calls a blast. A microphone without a classifier abstains, and so does a
+// sensor that doubts its own class.
 func wordOf(d *treaty.Detection) (w outgoing.Word, stated bool) {
-	if d.Confidence < treaty.Certain/2 {
+	if event.Unclassified(d) || d.Confidence < treaty.Certain/2 {
 		return outgoing.Undecided, false
 	}
 	switch end := sight.EndSaid(d); {

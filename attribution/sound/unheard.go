@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// Bounds of the search for events that no microphones tell of. Each nation starts it with so many places, and all
-// together with so many directions; 40 nations make 320 places and 780 crossings at most. maxMeets bounds all fits of a
+// Bounds of the search for events that no microphones tell of. Each nation starts a round of it with so many
+// places, and all together with so many directions; 40 nations make 320 places and 780 crossings at most. maxMeets bounds all fits of a
 // call.
 const (
 	seedPlaces     = 8
@@ -37,16 +37,35 @@ func (s *scene) unheard(fs []found, limit int) []found {
 	if n < 2 {
 		return nil
 	}
-	var out, trials []found
-	seeds := s.seeds(free)
-	for _, seed := range seeds {
-		if f, ok := s.fitSeed(seed, free); ok && !slices.ContainsFunc(fs, func(o found) bool { return sameMisplaced(&f, &o) }) {
-			trials = append(trials, f)
+	var out []found
+	tried, budget := make([]bool, len(s.sights)), maxMeets
+	trials, seeds := s.shaken(free), s.seeds(free, tried, true)
+	for len(seeds)+len(trials) > 0 {
+		var fitted []found
+		for _, seed := range seeds {
+			if f, ok := s.fitSeed(seed, free); ok && !slices.ContainsFunc(fs, func(o found) bool { return sameMisplaced(&f, &o) }) {
+				fitted = append(fitted, f)
+			}
+		}
+		budget -= len(seeds)
+		out = append(out, s.acceptUnheard(append(fitted, trials...), free, min(limit, maxUnheard)-len(out), &budget)...)
+		if len(out) >= min(limit, maxUnheard) || budget <= 0 {
+			break
+		}
+		trials, seeds = nil, s.seeds(free, tried, false)
+	}
+	for i := range s.sights {
+		if w := &s.sights[i]; free[i] && !tried[i] && w.NamesPlace() && s.maySeed(w) {
+			s.drop(w.Evidence)
 		}
 	}
-	trials = append(trials, s.shaken(free)...)
-	budget := maxMeets - len(seeds)
-	for len(out) < min(limit, maxUnheard) && len(trials) > 0 {
+	return out
+}
+
+// acceptUnheard returns up to limit trials, the best first, and takes their sights out of free. Each further fit
+// lowers budget.
+func (s *scene) acceptUnheard(trials []found, free []bool, limit int, budget *int) (out []found) {
+	for len(out) < limit && len(trials) > 0 {
 		best := 0
 		for i := range trials {
 			if trials[i].score > trials[best].score {
@@ -69,8 +88,8 @@ func (s *scene) unheard(fs []found, limit int) []found {
 				kept = append(kept, t)
 				continue
 			}
-			budget--
-			if budget < 0 {
+			*budget--
+			if *budget < 0 {
 				s.dropSights(&t.fit)
 				continue
 			}
@@ -96,22 +115,27 @@ func sameMisplaced(f, heard *found) bool {
 		math.Abs(a.v[nT]-b.v[nT]) < 3+float64(5*math.Sqrt(a.cov[2][2]+b.cov[2][2]))
 }
 
-// seeds are the sights that a search starts from: one that names a place, or two of different nations whose directions
-// cross.
-func (s *scene) seeds(free []bool) (out [][]sight.Line) {
+// maySeed reports whether a search may start from a sight.
+func (s *scene) maySeed(w *sight.Line) bool {
+	return w.SigmaT != 0 && sight.TellsOfFire(s.ev[w.Evidence].Detection)
+}
+
+// seeds returns the sights that a round of the search starts from: one that names a place and was not tried yet, or with
+// directions also two of different nations whose directions cross. It marks the former as tried.
+func (s *scene) seeds(free, tried []bool, directions bool) (out [][]sight.Line) {
 	places, ways := make([]int, len(s.nations)), make([]int, len(s.nations))
 	most := max(1, int(seedDirections/max(1, len(s.nations))))
 	var lines []sight.Line
 	for i := range s.sights {
 		w := s.sights[i]
-		if !free[i] || w.SigmaT == 0 || !sight.TellsOfFire(s.ev[w.Evidence].Detection) {
+		if !free[i] || tried[i] || !s.maySeed(&w) {
 			continue
 		}
 		if w.NamesPlace() {
 			if places[w.Nation]++; places[w.Nation] <= seedPlaces {
-				out = append(out, []sight.Line{w})
+				out, tried[i] = append(out, []sight.Line{w}), true
 			}
-		} else if w.GivesDirection() {
+		} else if directions && w.GivesDirection() {
 			if ways[w.Nation]++; ways[w.Nation] <= most {
 				lines = append(lines, w)
 			}

@@ -35,7 +35,7 @@ func (s *scene) classify(f *found) weapon.Classes {
 		sn := &s.sensors[k.sensor]
 		d := s.ev[k.ev].Detection
 		dx, dy, dz := sn.at[0]-v[nX], sn.at[1]-v[nY], sn.at[2]-v[nZ]
-		signs.Hear(s.nations[sn.nation], max(1, num.Norm3(dx, dy, dz)), d.Arrival)
+		signs.Hear(s.nations[sn.nation], max(1, num.Norm3(dx, dy, dz)), event.Signature(d))
 		signs.Call(sn.nation, d)
 	}
 	for _, w := range s.agreeing(&f.modes[0], f.impact) {

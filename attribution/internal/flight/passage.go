@@ -80,7 +80,11 @@ func (p *Picture) crossings() (all []*crossing) {
 	count := map[treaty.Nation]int{}
 	for _, tr := range p.tracks {
 		for _, c := range tr.crossings {
-			if len(tr.plots) >= 3 && p.party(c.to) != "" && count[tr.nation()] < maxCrossings && tr.flies() {
+			switch {
+			case len(tr.plots) < 3 || p.party(c.to) == "" || !tr.flies():
+			case count[tr.nation()] == maxCrossings:
+				p.Dropped = append(p.Dropped, tr.around(c.t, 1)[0].source)
+			default:
 				count[tr.nation()]++
 				all = append(all, c)
 			}

@@ -24,6 +24,8 @@ type Picture struct {
 	*Finder
 	// Passages are those that are events, by time.
 	Passages []*Passage
+	// Dropped are the plots that a limit has kept out of tracks or passages.
+	Dropped []*event.Evidence
 
 	tracks   []*track
 	followed []*Passage        // over the line, including birds and shells
@@ -60,7 +62,8 @@ func (f *Finder) Follow(ev []*event.Evidence) *Picture {
 	}
 	slices.SortStableFunc(all, func(a, b *sensor) int { return cmp.Compare(a.nation, b.nation) })
 	for _, s := range all {
-		p.tracks = append(p.tracks, s.follow(land)...)
+		tracks, dropped := s.follow(land)
+		p.tracks, p.Dropped = append(p.tracks, tracks...), append(p.Dropped, dropped...)
 	}
 	if f.accord.FollowsFlights() {
 		p.findPassages()
@@ -100,6 +103,20 @@ func (p *Picture) watchAt(at treaty.Position, t treaty.Time, saw []treaty.Nation
 	}
 	w.Resilience = event.Resilience(p.accord, len(near))
 	return w
+}
+
+// FliesOver reports whether an honest nation followed something that flies over a place, at a time that is known to
+// some seconds.
+func (p *Picture) FliesOver(at treaty.Position, t treaty.Time) bool {
+	const sigma = 50 // metres
+	var over []*track
+	here := surface(at)
+	for _, tr := range p.tracks {
+		if len(tr.plots) >= 3 && tr.passes(t, here, sigma) && tr.flies() {
+			over = append(over, tr)
+		}
+	}
+	return honest(p.watchAt(at, t, nationsOf(over, (*track).nation)), over) > 0
 }
 
 // party returns the party that holds a side; "" for the sea or a third state.

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"truceline/attribution/event"
 	"truceline/attribution/ground"
 	"truceline/attribution/num"
 	"truceline/treaty"
@@ -53,8 +54,8 @@ func topSpeed(c treaty.EventClass) float64 {
 	return 700
 }
 
-// follow joins the sensor's plots into tracks of at least two plots.
-func (s *sensor) follow(land *tiles) (all []*track) {
+// follow joins the sensor's plots into tracks of at least two plots. It also returns the plots beyond maxOpen.
+func (s *sensor) follow(land *tiles) (all []*track, dropped []*event.Evidence) {
 	slices.SortStableFunc(s.plots, func(a, b plot) int { return cmp.Compare(a.t, b.t) })
 	s.markContinued()
 	var open []*track
@@ -68,6 +69,7 @@ func (s *sensor) follow(land *tiles) (all []*track) {
 		}
 		switch {
 		case tr == nil && len(open) >= maxOpen:
+			dropped = append(dropped, p.source)
 			continue
 		case tr == nil:
 			tr = &track{sensor: s, sides: noSides}
@@ -82,7 +84,7 @@ func (s *sensor) follow(land *tiles) (all []*track) {
 			named[p.name] = tr
 		}
 	}
-	return slices.DeleteFunc(all, func(tr *track) bool { return len(tr.plots) < 2 })
+	return slices.DeleteFunc(all, func(tr *track) bool { return len(tr.plots) < 2 }), dropped
 }
 
 // markContinued marks the plots whose name the sensor uses again soon.

@@ -16,7 +16,7 @@ import (
 // Word is the class that one sensor gives a blast.
 type Word int
 
-// The words. The zero Word is that of a sensor that reports an explosion, or no class.
+// The words. The zero Word is that of a sensor that reports an explosion, or something else than fire.
 const (
 	Undecided Word = iota
 	Impact         // a munition detonated
