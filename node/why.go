@@ -13,6 +13,7 @@ import (
 	"truceline/attribution"
 	"truceline/consensus/tally"
 	"truceline/node/evidence"
+	"truceline/node/judging/search"
 	"truceline/node/observe"
 	"truceline/treaty"
 )
@@ -39,7 +40,8 @@ type WhyHeard struct {
 	Late       int           `json:"late,omitempty"`
 }
 
-// WhyEvent is an event as this node finds it now, and what came of it.
+// WhyEvent is an event as this node finds it now, and what came of it. Its finding and reasons are those that the nation
+// has signed, if it has signed any.
 type WhyEvent struct {
 	Time      treaty.Time       `json:"time"`
 	Position  treaty.Position   `json:"position"`
@@ -60,89 +62,126 @@ const (
 	// whyBefore and whyAfter are how long before and after a moment evidence of it is looked for: sensors say every few
 	// minutes that they work, and what comes an hour late has most likely the wrong time zone.
 	whyBefore, whyAfter = 5 * time.Minute, 65 * time.Minute
-	// maxWhyBatches bounds what is read: 35 nations for over four minutes. The earliest are read.
-	maxWhyBatches = 4096
+	// maxWhyBatches bounds what is read: 35 nations for a quarter of an hour. The earliest are read.
+	maxWhyBatches = 16_384
 	soundMS       = 340.0
 )
 
-// Why finds out. The place is known to so many kilometres.
+// Why searches the evidence around a time and place as a backfill does. The place is known to so many kilometres.
 func (n *Node) Why(at treaty.Time, near observe.Near) (*Why, error) {
 	place := treaty.Position{LatE7: int64(math.Round(near.Lat * 1e7)), LonE7: int64(math.Round(near.Lon * 1e7))}
-	out := &Why{At: at, Near: place, Now: n.cfg.Clock.Now(), Heard: []WhyHeard{}, Events: []WhyEvent{}}
-	all, err := n.evidenceAround(at)
+	out := &Why{At: at, Near: place, Now: n.cfg.Clock.Now(), Events: []WhyEvent{}}
+	batches, err := n.batchesAround(at)
 	if err != nil {
 		return nil, err
 	}
 	radius := 1000 * near.Km
-	heard := map[treaty.Nation]*WhyHeard{}
-	ev := make([]attribution.Evidence, len(all))
-	for i, x := range all {
-		if ev[i] = x.Evidence; !x.fits(at, place, radius) {
-			continue
-		}
-		if heard[x.Nation] == nil {
-			heard[x.Nation] = &WhyHeard{Nation: x.Nation}
-		}
-		heard[x.Nation].Detections++
-		if x.late {
-			heard[x.Nation].Late++
-		}
-	}
-	for _, k := range n.cfg.Net.Nations() {
-		if h := heard[k]; h != nil {
-			out.Heard = append(out.Heard, *h)
-		}
-	}
+	out.Heard = n.heardIn(batches, func(d *treaty.Detection) bool { return mayBeOf(d, at, place, radius) })
 	judge, err := attribution.New(attribution.Config{Net: n.cfg.Net})
 	if err != nil {
 		return nil, err
 	}
-	for _, e := range judge.Associate(ev) {
+	slack := time.Duration((5 + radius/soundMS) * float64(time.Second))
+	backfill := search.NewStore(n.cfg.Net).Backfill(at.Add(-slack), at.Add(slack), math.MaxUint64)
+	late, _ := slices.BinarySearchFunc(batches, backfill.Last+1, func(b search.Batch, w treaty.Window) int {
+		return cmp.Compare(b.Window, w)
+	})
+	snapshot, _ := backfill.Load(slices.Values(batches[:late]), slices.Values(batches[late:]))
+	searcher := search.Searcher{Judge: judge, Sightings: n.member.Sightings}
+	found := searcher.Find(&snapshot, nil)
+	for i := range found.Events {
+		e := &found.Events[i]
 		away := distance(place, e.Position)
-		if away > radius || e.Time.Sub(at).Abs().Seconds() > 5+radius/soundMS {
+		if away > radius {
 			continue
 		}
-		through, _ := n.cfg.Net.Accord.NoticesUntil(e.Time)
-		var docket *treaty.Docket
-		n.member.Tally(func(s *tally.State) { docket = s.Docket(through) })
-		docket.Carried = n.member.NoticesBefore()
-		a := judge.AssessWith(ev, e, docket)
-		w := WhyEvent{
-			Time: e.Time, Position: e.Position, AwayM: int(away), Class: a.Class, Nations: e.Nations,
-			Finding: a.Finding, Party: a.Party, Clause: a.Clause, Reasons: a.Reasons,
+		w := WhyEvent{Time: e.Time, Position: e.Position, AwayM: int(away), Nations: e.Nations}
+		a, err := n.signedOn(e, &w)
+		if err != nil {
+			return nil, err
 		}
-		n.member.Tally(func(s *tally.State) {
-			if id, ok := s.SameEvent(treaty.NewCites(e.Members), treaty.Hash{}); ok {
-				v, _ := s.Incident(id)
-				w.Incident, w.Verdict, w.Concluded = id, v.Current, v.CurrentOutcome
-				w.Withdrawn = s.CaseWithdrawn(id)
-				w.take(v.Attestations, n.cfg.Nation)
-			}
-		})
+		if a == nil {
+			a = new(searcher.Assess(&snapshot, found.All, e, n.groundsAt(e.Time), search.Complete).Assessment)
+		}
+		w.Class, w.Finding, w.Party, w.Clause = a.Class, a.Finding, a.Party, a.Clause
+		w.Reasons = append([]treaty.Reason{}, a.Reasons...)
 		out.Events = append(out.Events, w)
 	}
 	slices.SortStableFunc(out.Events, func(a, b WhyEvent) int { return cmp.Compare(a.AwayM, b.AwayM) })
 	return out, nil
 }
 
-// take puts what a nation has signed in place of what was worked out here, which knows one accord alone.
-func (w *WhyEvent) take(signed []tally.AttestationView, by treaty.Nation) {
-	i := slices.IndexFunc(signed, func(a tally.AttestationView) bool { return a.Nation == by })
-	if i < 0 || signed[i].Finding == w.Finding {
-		return
+// groundsAt returns the notices and passages that bear on an act.
+func (n *Node) groundsAt(t treaty.Time) (g search.Grounds) {
+	through, _ := n.cfg.Net.Accord.NoticesUntil(t)
+	n.member.Tally(func(s *tally.State) {
+		g.Docket = s.Docket(through)
+		g.Docket.Passages = s.Passages(t)
+	})
+	g.Docket.Carried = n.member.NoticesBefore()
+	return g
+}
+
+// signedOn fills in what the ledger says of an event, and returns the assessment that this nation has signed
+// last in its case; nil if there is none.
+func (n *Node) signedOn(e *attribution.Event, w *WhyEvent) (*treaty.Assessment, error) {
+	var last tally.AttestationView
+	n.member.Tally(func(s *tally.State) {
+		id, ok := s.SameEvent(treaty.NewCites(e.Members), treaty.Hash{})
+		if !ok {
+			return
+		}
+		v, _ := s.Incident(id)
+		w.Incident, w.Verdict, w.Concluded, w.Withdrawn = id, v.Current, v.CurrentOutcome, s.CaseWithdrawn(id)
+		inCase := []tally.IncidentView{v}
+		if v.Verdict != v.Current || v.Undecided > 0 { // it may have been amended
+			inCase = slices.DeleteFunc(s.Kept(), func(o tally.IncidentView) bool { return o.First != v.First })
+		}
+		for _, o := range inCase {
+			for _, a := range o.Attestations {
+				if a.Nation == n.cfg.Nation && a.OrderedAt >= last.OrderedAt {
+					last = a
+				}
+			}
+		}
+	})
+	i, _, ok := n.member.Ledger().Find(last.Record)
+	if !ok {
+		return nil, nil
 	}
-	w.Finding, w.Party, w.Clause, w.Reasons = signed[i].Finding, signed[i].Party, signed[i].Clause, []treaty.Reason{}
+	raw, err := n.member.Ledger().Entry(i)
+	if err != nil {
+		return nil, err
+	}
+	r, err := n.cfg.Net.ParseRecord(raw)
+	if err != nil || r.Attestation == nil {
+		return nil, err
+	}
+	return &r.Attestation.Assessment, nil
 }
 
-// whyEvidence is a detection that some nation has revealed.
-type whyEvidence struct {
-	attribution.Evidence
-	late bool
+// heardIn counts each nation's detections that fit.
+func (n *Node) heardIn(batches []search.Batch, fit func(*treaty.Detection) bool) []WhyHeard {
+	heard := make([]WhyHeard, n.cfg.Net.N)
+	for _, b := range batches {
+		h, end := &heard[n.cfg.Net.Index(b.Nation)], b.Window.End(n.cfg.Net.Accord.Policy.Window())
+		for i := range b.Detections {
+			d := &b.Detections[i]
+			if !fit(d) {
+				continue
+			}
+			h.Nation = b.Nation
+			h.Detections++
+			if !b.Independent || end.Sub(d.Time.Value) > treaty.MaxBehind {
+				h.Late++
+			}
+		}
+	}
+	return slices.DeleteFunc(heard, func(h WhyHeard) bool { return h.Detections == 0 })
 }
 
-// fits reports whether a detection can be of what was at a time and place.
-func (x *whyEvidence) fits(at treaty.Time, place treaty.Position, radius float64) bool {
-	d := x.Detection
+// mayBeOf reports whether a detection can be of what was at a time and place.
+func mayBeOf(d *treaty.Detection, at treaty.Time, place treaty.Position, radius float64) bool {
 	if d.Status != nil || d.Gap != nil {
 		return false
 	}
@@ -160,8 +199,8 @@ func distance(a, b treaty.Position) float64 {
 	return math.Hypot(east, north)
 }
 
-// evidenceAround is what all nations have revealed of the time around a moment.
-func (n *Node) evidenceAround(at treaty.Time) (all []whyEvidence, err error) {
+// batchesAround returns the batches that all nations have revealed of the time around a moment, by window.
+func (n *Node) batchesAround(at treaty.Time) (all []search.Batch, err error) {
 	length := n.cfg.Net.Accord.Policy.Window()
 	var seals []tally.SealView
 	n.member.Tally(func(s *tally.State) {
@@ -177,17 +216,7 @@ func (n *Node) evidenceAround(at treaty.Time) (all []whyEvidence, err error) {
 		if err != nil {
 			return nil, err
 		}
-		end := s.Window.End(length)
-		for i := range b.Detections {
-			d := &b.Detections[i]
-			all = append(all, whyEvidence{
-				attribution.Evidence{
-					Ref: treaty.Ref{Seal: s.ID, Index: uint32(i)}, Nation: s.Nation, Detection: d,
-					Independent: !s.Late,
-				},
-				s.Late || end.Sub(d.Time.Value) > treaty.MaxBehind,
-			})
-		}
+		all = append(all, search.Batch{Batch: b, Seal: s.ID, Independent: !s.Late})
 	}
 	return all, nil
 }

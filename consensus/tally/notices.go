@@ -37,7 +37,7 @@ func (s *State) takeNotice(i int, r *treaty.Record, now treaty.Time) (rejected s
 }
 
 // soundToSeal is more than lies between an act and the last seal of evidence for it that nodes search for it
-// (node/judging/search.go).
+// (node/judging/search).
 const soundToSeal = 10 * time.Minute
 
 // oldestNoticeEnd is when a notice must end, or later, to be kept: what was sealed can be judged for a horizon.

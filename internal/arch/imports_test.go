@@ -153,7 +153,12 @@ var strange = []struct {
 		"node/judging", "truceline/node", "truceline/node/evidence",
 		"it judges by what is in the ledger, however that got there, and has functions to say what it found",
 	},
-	{"node/judging/internal/cases", "truceline/node", "", "it is pure: stores, peers and clocks are its driver's"},
+	{
+		"node/judging/internal/cases", "truceline/node", "truceline/node/judging/search",
+		"it is pure: stores, peers and clocks are its driver's",
+	},
+	{"node/judging/search", "truceline/node", "", "it is pure, and runs without a node"},
+	{"node/judging/search", "truceline/consensus", "", "it is pure, and runs without a ledger"},
 	{"node/judging/internal/cases", "truceline/consensus", "truceline/consensus/tally", "it is pure: it reads a View"},
 	{
 		"node/finalize", "truceline/node", "truceline/node/pool",

@@ -29,7 +29,7 @@ func TestCopiedDigest(t *testing.T) {
 		if revealedFirst {
 			r.order(r.sealOf("DNK", w+1, b.Digest(), 1))
 		}
-		ev := r.p.finder.evidence.all()
+		ev := r.p.finder.store.Evidence()
 		if len(ev) != 1 {
 			t.Errorf("liar's seal after the reveal: %v: %d detections in evidence, must be BEL's one", revealedFirst,
 				len(ev))
@@ -70,7 +70,7 @@ func TestOldCopyOfADigest(t *testing.T) {
 		time.Sleep(10 * giveUpAfter)
 		r.p.completeWindows(t.Context())
 		r.p.completeWindows(t.Context())
-		if n := len(r.p.finder.evidence.all()); n != 1 {
+		if n := len(r.p.finder.store.Evidence()); n != 1 {
 			t.Errorf("%d detections in evidence, must be BEL's one", n)
 		}
 		if r.p.batches.through <= w+1 {
@@ -88,7 +88,7 @@ func TestBatchOfNobody(t *testing.T) {
 	if err := r.p.batches.take(arrivedBatch{from: "DNK", raw: treaty.Encode(b)}); err != nil {
 		t.Errorf("the pipeline, and with it every node, ends: %v", err)
 	}
-	if n := len(r.p.finder.evidence.all()); n != 0 {
+	if n := len(r.p.finder.store.Evidence()); n != 0 {
 		t.Errorf("%d detections of nobody are evidence", n)
 	}
 }
@@ -109,7 +109,7 @@ func TestRootThatDoesNotFit(t *testing.T) {
 		if err := r.p.batches.take(arrivedBatch{from: k, raw: treaty.Encode(b)}); err != nil {
 			t.Fatal(err)
 		}
-		if n := len(r.p.finder.evidence.all()); n != i {
+		if n := len(r.p.finder.store.Evidence()); n != i {
 			t.Errorf("after %s's batch %d detections are evidence, want %d", k, n, i)
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"truceline/consensus/tally"
 	"truceline/node/evidence"
 	"truceline/node/judging/internal/cases"
+	"truceline/node/judging/search"
 	"truceline/sensorio/seal"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -256,8 +257,8 @@ func (r *bench) shot(arrivals int) attribution.Event {
 		r.order(s)
 		e.Members = append(e.Members, treaty.Ref{Seal: s.ID}, treaty.Ref{Seal: s.ID, Index: 1})
 	}
-	r.p.finder.runJob = func(_ *attribution.Judge, q judgeJob) judgeResult {
-		return judgeResult{judgeJob: q, assessment: called(at, e.Members)}
+	r.p.finder.runJob = func(q judgeJob) judgeResult {
+		return judgeResult{judgeJob: q, assessment: search.Assessment{Assessment: called(at, e.Members)}}
 	}
 	return e
 }
@@ -274,8 +275,8 @@ func (r *bench) uneven() attribution.Event {
 			e.Members = append(e.Members, treaty.Ref{Seal: s.ID, Index: d})
 		}
 	}
-	r.p.finder.runJob = func(_ *attribution.Judge, q judgeJob) judgeResult {
-		return judgeResult{judgeJob: q, assessment: called(e.Time, e.Members)}
+	r.p.finder.runJob = func(q judgeJob) judgeResult {
+		return judgeResult{judgeJob: q, assessment: search.Assessment{Assessment: called(e.Time, e.Members)}}
 	}
 	r.found(e)
 	r.p.finder.searchedThrough = w + 100

@@ -115,7 +115,7 @@ func (c *coverage) read(first, last treaty.Window) {
 		nation, sealed := c.cfg.Net.Index(s.Nation), s.Window.End(c.cfg.Net.Accord.Policy.Window())
 		for i := range b.Detections {
 			d := &b.Detections[i]
-			late := s.Late || sealed.Sub(d.Time.Value) > maxBehindWindow // what it heard then is searched by nobody
+			late := s.Late || sealed.Sub(d.Time.Value) > treaty.MaxBehind // what it heard then is searched by nobody
 			c.ears.Hear(nation, d)
 			for _, r := range c.rolls {
 				r.Take(nation, d, late)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 )
 
@@ -72,15 +73,15 @@ func crowded(unexplained []attribution.Evidence, from, until treaty.Time) (out [
 func (f *eventFinder) noteUnjudged(r *judgeResult) {
 	until := latestTime
 	if r.backfill {
-		until = r.until.Add(soundTravel - explainWithin)
-		f.overloads.note(Crowded, crowded(r.unjudged.Unexplained, r.from, until))
+		until = r.Until.Add(search.SoundTravel - explainWithin)
+		f.overloads.note(Crowded, crowded(r.Unjudged.Unexplained, r.From, until))
 	} else {
-		f.unexplained = slices.DeleteFunc(slices.Clone(r.unjudged.Unexplained), func(e attribution.Evidence) bool {
-			return e.Detection.Time.Value < r.from
+		f.unexplained = slices.DeleteFunc(slices.Clone(r.Unjudged.Unexplained), func(e attribution.Evidence) bool {
+			return e.Detection.Time.Value < r.From
 		})
 	}
-	f.overloads.note(SearchLimit, slices.DeleteFunc(slices.Clone(r.unjudged.Dropped), func(e attribution.Evidence) bool {
-		return e.Detection.Time.Value < r.from || e.Detection.Time.Value >= until
+	f.overloads.note(SearchLimit, slices.DeleteFunc(slices.Clone(r.Unjudged.Dropped), func(e attribution.Evidence) bool {
+		return e.Detection.Time.Value < r.From || e.Detection.Time.Value >= until
 	}))
 }
 

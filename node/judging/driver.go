@@ -203,10 +203,8 @@ func (d *caseDriver) finishJob(r judgeResult) {
 	switch {
 	case searched:
 		d.tell(cases.EventsFound{Events: d.finder.events})
-	case r.event != nil:
-		d.tell(cases.EventAssessed{Event: r.event, Result: cases.Assessment{
-			Assessment: r.assessment, NothingToJudge: r.nothingToJudge, AwaitsLanding: r.awaitsLanding,
-			Phase: r.phase, Failed: r.failure != nil,
-		}})
+	case r.Event != nil:
+		r.assessment.Phase, r.assessment.Failed = r.Phase, r.failure != nil
+		d.tell(cases.EventAssessed{Event: r.Event, Result: r.assessment})
 	}
 }

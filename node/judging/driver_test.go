@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"truceline/attribution"
 	"truceline/consensus/tally"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -97,8 +97,8 @@ func TestVoiceOutlivesAnOrder(t *testing.T) {
 		for i := range uint32(6) {
 			e.Members = append(e.Members, treaty.Ref{Seal: s.ID, Index: i})
 		}
-		r.p.finder.runJob = func(_ *attribution.Judge, q judgeJob) judgeResult {
-			return judgeResult{judgeJob: q, assessment: called(e.Time, e.Members)}
+		r.p.finder.runJob = func(q judgeJob) judgeResult {
+			return judgeResult{judgeJob: q, assessment: search.Assessment{Assessment: called(e.Time, e.Members)}}
 		}
 		honest := r.make("CZE", e.Time,
 			&treaty.Incident{Time: e.Time, Class: treaty.ClassOther, Cites: treaty.NewCites(e.Members)})

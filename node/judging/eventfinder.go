@@ -11,6 +11,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/node/judging/internal/cases"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 )
 
@@ -20,14 +21,12 @@ type eventFinder struct {
 	cfg     *Config
 	batches *batchCollector
 
-	evidence        *evidenceWindow // what the live search sees
-	sightings       *sightings      // of people and vehicles before that
-	weapons         *weaponReports  // reports of standing weapons from before that
-	evidenceChanged bool            // since the last live search began
-	unsearched      unsearched      // what has come that no live search has seen
-	windowCompleted bool            // the batches of one more window are here since then
-	searches        *eventSearches  // where events were searched for
-	live, backfill  pause           // between two searches of a kind
+	store           *search.Store  // what the live search sees
+	sightings       *sightings     // of people and vehicles before that
+	evidenceChanged bool           // since the last live search began
+	windowCompleted bool           // the batches of one more window are here since then
+	searches        *eventSearches // where events were searched for
+	live, backfill  pause          // between two searches of a kind
 	late            lateBatches
 	caseTimes       func() []treaty.Time // see cases.Machine.ConfirmedTimes
 
@@ -43,10 +42,11 @@ type eventFinder struct {
 	// how many assessments were started since the last search ended
 	assessed int
 
-	job     *judgeJob        // being done; nil for none
-	jobs    chan judgeJob    // to runJobs
-	results chan judgeResult // from it, for finish
-	runJob  func(*attribution.Judge, judgeJob) judgeResult
+	job      *judgeJob        // being done; nil for none
+	jobs     chan judgeJob    // to runJobs
+	results  chan judgeResult // from it, for finish
+	runJob   func(judgeJob) judgeResult
+	searcher search.Searcher // only runJobs uses it
 
 	failure         atomic.Pointer[jobFailure] // the last one, for other goroutines
 	failureLoggedAt time.Time
@@ -55,12 +55,8 @@ type eventFinder struct {
 // judgeEvery is the real time that searches begin apart, at least.
 const judgeEvery = 40 * time.Millisecond
 
-// A search costs much the same whether one window is new or five. From largeSearch detections on, statuses included,
-// live searches begin largeSearchEvery apart on the sensors' clock, which delays a verdict by half of that on average.
-const (
-	largeSearch      = 8000
-	largeSearchEvery = 10 * time.Second
-)
+// largeSearch is the number of detections, statuses included, from which live searches begin search.Interval apart.
+const largeSearch = 8000
 
 // maxAssessments is how many assessments may go before the next search that waits: a flood of incidents must not
 // blind a nation, nor a flood of noise make it dumb.
@@ -68,14 +64,12 @@ const maxAssessments = 32
 
 func newEventFinder(cfg *Config, batches *batchCollector) *eventFinder {
 	f := &eventFinder{
-		cfg: cfg, batches: batches, evidence: newEvidenceWindow(cfg.Net), late: lateBatches{},
-		sightings: newSightings(cfg), weapons: &weaponReports{}, overloads: newOverloads(cfg.Net),
-		searches:   newEventSearches(),
-		unsearched: unsearched{}, jobs: make(chan judgeJob, 1),
-		results: make(chan judgeResult, 1),
+		cfg: cfg, batches: batches, store: search.NewStore(cfg.Net), late: lateBatches{},
+		sightings: newSightings(cfg), overloads: newOverloads(cfg.Net), searches: newEventSearches(),
+		jobs: make(chan judgeJob, 1), results: make(chan judgeResult, 1),
 	}
-	f.runJob = (&jobRunner{accord: cfg.Net.Digest, shared: cfg.Shared, recall: f.sightings.recall}).run
-	f.evidence.dropped = func(ev []attribution.Evidence) { f.overloads.note(OverShare, ev) }
+	f.searcher = search.Searcher{Judge: cfg.Judge, Sightings: f.sightings.recall, Cache: cfg.Shared.cacheOf(cfg.Net.Digest)}
+	f.runJob = f.compute
 	return f
 }
 
@@ -84,20 +78,25 @@ const latestTime = treaty.Time(math.MaxInt64)
 
 // add adds a batch to what events are searched for in.
 func (f *eventFinder) add(s *orderedSeal, b *treaty.Batch) {
-	left := f.evidence.add(s.id, b, !s.late)
-	f.sightings.add(s.id, b)
-	for _, t := range f.weapons.add(s.id, b, !s.late) {
+	batch := search.Batch{Batch: b, Seal: s.id, Independent: !s.late}
+	intake := f.store.Add(batch)
+	f.overloads.note(OverShare, intake.OverShare)
+	f.sightings.add(batch)
+	for _, t := range intake.Revisit {
 		f.searches.request(spanOf(t), b.Nation)
 	}
-	f.unsearched.add(b)
 	end := b.Window.End(f.cfg.Net.Accord.Policy.Window())
 	f.searches.noteBatch(b, end)
 	f.noteNews()
-	for _, again := range f.late.add(batchRef{s.id, s.digest, s.late}, b, end,
-		end.Add(-f.cfg.Net.Accord.Policy.Horizon()), f.caseTimes) {
-		f.searches.request(again, b.Nation)
+	horizon := end.Add(-f.cfg.Net.Accord.Policy.Horizon())
+	again, overLimit := f.late.add(batchRef{s.id, s.digest, s.late}, b, end, horizon, f.caseTimes)
+	for _, span := range again {
+		f.searches.request(span, b.Nation)
 	}
-	if left > 0 {
+	if overLimit {
+		f.overloads.note(OverShare, lateIn(b, end))
+	}
+	if left := intake.Uncounted; left > 0 {
 		f.cfg.metrics.uncounted.WithLabelValues(string(s.nation)).Add(float64(left))
 		f.cfg.Log.Warn("a nation has sealed more detections than its share; the rest are stored but not judged",
 			slog.String("nation", string(s.nation)), slog.Uint64("window", uint64(s.window)),
@@ -117,7 +116,7 @@ func (f *eventFinder) noteCompleted() {
 
 // noteNews notes whether there is something that the next live search would see for the first time.
 func (f *eventFinder) noteNews() {
-	f.evidenceChanged = f.evidenceChanged || f.unsearched.any(f.batches.completeThrough())
+	f.evidenceChanged = f.evidenceChanged || f.store.HasNews(f.batches.completeThrough())
 }
 
 // nextThrough is the last window of the next live search. Who cannot search every window searches the same ones as the
@@ -133,9 +132,8 @@ func (f *eventFinder) nextThrough() treaty.Window {
 
 // forget drops what is too old at a final ledger time.
 func (f *eventFinder) forget(final treaty.Time) {
-	f.evidence.forget(final.Add(-keepEvidence))
+	f.store.Forget(final)
 	f.sightings.forget(final)
-	f.weapons.forget(final)
 	f.overloads.forget(final.Add(-max(f.cfg.Net.Accord.Policy.Horizon(), overloadShownFor)))
 	f.searches.forget(final.Add(-f.cfg.Net.Accord.Policy.Horizon()))
 	f.late.forget(final.Add(-f.cfg.Net.Accord.Policy.Horizon()))
@@ -171,16 +169,14 @@ func (f *eventFinder) startSearch() {
 	switch {
 	case live && !(due && f.searches.liveWasLast):
 		through := f.nextThrough()
-		evidence := withReports(f.evidence.through(through), f.weapons.through(through))
-		f.live.start(f.liveInterval(len(evidence)))
+		snapshot := f.store.Live(through)
+		f.live.start(f.liveInterval(len(snapshot.Evidence)))
 		f.searches.liveWasLast = true
 		f.start(judgeJob{
-			searchedEvidence: searchedEvidence{evidence: evidence, omitted: f.evidence.allOmitted()},
-			through:          through, from: f.evidence.begin(through).Add(searchLead),
-			seq: f.searches.seq, last: f.liveFound, newSince: f.unsearched.take(through),
+			searchedEvidence: searchedEvidence{Snapshot: snapshot}, through: through, seq: f.searches.seq, last: f.liveFound,
 		})
 		f.windowCompleted = through < f.batches.completeThrough()
-		f.evidenceChanged = f.unsearched.any(f.batches.completeThrough())
+		f.evidenceChanged = f.store.HasNews(f.batches.completeThrough())
 	case due:
 		f.backfill.start(judgeEvery)
 		f.searches.liveWasLast = false
@@ -193,28 +189,20 @@ func (f *eventFinder) liveInterval(detections int) time.Duration {
 	if detections < largeSearch {
 		return judgeEvery
 	}
-	return max(judgeEvery, f.cfg.Until(f.cfg.Clock().Add(largeSearchEvery)))
+	return max(judgeEvery, f.cfg.Until(f.cfg.Clock().Add(search.Interval)))
 }
 
-// startBackfill has the events of a span searched for.
 func (f *eventFinder) startBackfill(s span, by treaty.Nation) {
-	job := judgeJob{
-		backfill: true, span: s, from: s.begins(), until: min(s.ends(), f.searches.liveFrom),
-		seq: f.searches.beginBackfill(by), through: f.searchedThrough,
-	}
-	length := f.cfg.Net.Accord.Policy.Window()
-	first := treaty.WindowOf(max(0, job.from.Add(-searchLead-airLead-maxAheadOfWindow)), length)
-	last := min(treaty.WindowOf(job.until.Add(attribution.LandingWait+maxBehindWindow), length), f.searchedThrough)
-	job.batches, job.late = f.batches.between(first, last), f.late.of(s)
-	job.unseen = f.batches.unseen(first, last)
-	job.reports = f.weapons.through(f.searchedThrough)
-	job.evidence = f.evidence.statuses(min(treaty.WindowOf(job.until.Add(soundTravel), length), last))
+	job := judgeJob{backfill: true, span: s, seq: f.searches.beginBackfill(by), through: f.searchedThrough}
+	job.From, job.Until = s.begins(), min(s.ends(), f.searches.liveFrom)
+	b := f.store.Backfill(job.From, job.Until, f.searchedThrough)
+	job.unloaded = &unloadedBackfill{b, f.batches.between(b.First, b.Last), f.late.of(s), f.batches.unseen(b.First, b.Last)}
 	f.start(job)
 }
 
 // skipEmptyWindows notes windows that hold nothing to search: what was found before them stands for them too.
 func (f *eventFinder) skipEmptyWindows() {
-	searching := f.job != nil && f.job.event == nil
+	searching := f.job != nil && f.job.Event == nil
 	if f.windowCompleted && !f.liveSearchDue() && !searching {
 		f.windowCompleted = false
 		f.markSearched(f.batches.completeThrough())
@@ -227,15 +215,15 @@ func (f *eventFinder) finish(r judgeResult) (searched bool) {
 	if r.failure != nil {
 		f.noteFailure(r.failure)
 	}
-	if r.event != nil {
+	if r.Event != nil {
 		return false
 	}
 	f.assessed = 0
 	f.noteUnjudged(&r)
 	if r.backfill {
 		f.backfill.end(longestBackfillPause)
-		o := &backfill{until: r.until, seq: r.seq, events: r.events, usedAt: time.Now()}
-		if len(r.events) > 0 {
+		o := &backfill{until: r.Until, seq: r.seq, events: r.Events, usedAt: time.Now()}
+		if len(r.Events) > 0 {
 			o.searchedEvidence = r.searchedEvidence
 		}
 		f.searches.keepBackfill(r.span, o)
@@ -249,10 +237,10 @@ func (f *eventFinder) finish(r judgeResult) (searched bool) {
 		f.markSearched(r.through)
 		return false
 	}
-	f.searches.liveFrom, f.searches.liveSeq = max(f.searches.liveFrom, r.from), r.seq
-	f.events = append(f.searches.events(), r.events...)
-	f.lastLive, f.liveFound = r.searchedEvidence, r.events
-	f.cfg.metrics.events.Set(float64(len(r.events)))
+	f.searches.liveFrom, f.searches.liveSeq = max(f.searches.liveFrom, r.From), r.seq
+	f.events = append(f.searches.events(), r.Events...)
+	f.lastLive, f.liveFound = r.searchedEvidence, r.Events
+	f.cfg.metrics.events.Set(float64(len(r.Events)))
 	f.markSearched(r.through)
 	return true
 }
@@ -282,7 +270,7 @@ type SearchProgress struct {
 // TooSlow reports whether searches fall so far behind that this computer cannot keep up: the next may no longer see the
 // beginning of what was measured.
 func (p *SearchProgress) TooSlow() bool {
-	return p.Complete.Sub(p.Searched) > liveDepth/2
+	return p.Complete.Sub(p.Searched) > search.LiveDepth/2
 }
 
 func (f *eventFinder) noteProgress() {
@@ -307,10 +295,7 @@ func (f *eventFinder) canAssess() bool {
 // startAssessment has an event assessed, on the evidence that it was found in.
 func (f *eventFinder) startAssessment(a cases.Assess) {
 	f.assessed++
-	f.start(judgeJob{
-		searchedEvidence: f.evidenceFor(a.Event), through: f.searchedThrough, event: a.Event, grounds: a.Grounds,
-		phase: a.Phase,
-	})
+	f.start(judgeJob{searchedEvidence: f.evidenceFor(a.Event), through: f.searchedThrough, Assess: a})
 }
 
 // evidenceFor is what an event was found in.

@@ -10,6 +10,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/node/judging/internal/cases"
+	"truceline/node/judging/search"
 	"truceline/sensorio/seal"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -39,7 +40,7 @@ func slowBench(t *testing.T) (r *bench, sealed *atomic.Uint64, searched *atomic.
 		}
 		return r.make("AUT", r.p.cfg.Clock(), b), nil
 	}
-	r.p.finder.runJob = func(_ *attribution.Judge, q judgeJob) judgeResult {
+	r.p.finder.runJob = func(q judgeJob) judgeResult {
 		searched.Add(1)
 		time.Sleep(time.Minute)
 		return judgeResult{judgeJob: q}
@@ -97,13 +98,13 @@ func TestFindingIsAsOldAsItSays(t *testing.T) {
 		}
 		q := <-r.p.finder.jobs
 		late := attribution.Event{Members: refs(1, 0, 1, 2, 3), LatestArrival: (w + 500).End(2 * time.Second)}
-		r.p.cases.finishJob(judgeResult{judgeJob: q, events: []attribution.Event{late}})
-		if r.p.finder.searchedThrough != w || cases.PhaseAt(&late, r.p.finder.searchedTime()) != cases.Growing {
+		r.p.cases.finishJob(judgeResult{judgeJob: q, Result: search.Result{Events: []attribution.Event{late}}})
+		if r.p.finder.searchedThrough != w || search.PhaseAt(&late, r.p.finder.searchedTime()) != search.Growing {
 			t.Errorf("searched through window %d, claims %d and all evidence of an event that is later", w,
 				r.p.finder.searchedThrough)
 		}
 		r.p.finder.skipEmptyWindows()
-		if r.p.finder.searchedThrough != w+1000 || cases.PhaseAt(&late, r.p.finder.searchedTime()) == cases.Growing {
+		if r.p.finder.searchedThrough != w+1000 || search.PhaseAt(&late, r.p.finder.searchedTime()) == search.Growing {
 			t.Errorf("nothing came since: searched through window %d", r.p.finder.searchedThrough)
 		}
 	})
@@ -126,7 +127,7 @@ func TestSearchKnowsActsOfAccordBefore(t *testing.T) {
 			if len(job.last) != known {
 				t.Errorf("the search knows %d earlier events, want %d", len(job.last), known)
 			}
-			r.p.cases.finishJob(judgeResult{judgeJob: job, events: []attribution.Event{before}})
+			r.p.cases.finishJob(judgeResult{judgeJob: job, Result: search.Result{Events: []attribution.Event{before}}})
 			time.Sleep(longestPause)
 		}
 		r.work()
@@ -179,7 +180,7 @@ func TestAssessmentsAndSearchesTakeTurns(t *testing.T) {
 				r.p.finder.startAssessment(cases.Assess{Event: &e})
 			}
 			r.p.finder.startSearch()
-			if q := <-r.p.finder.jobs; q.event == nil {
+			if q := <-r.p.finder.jobs; q.Event == nil {
 				searches++
 				r.p.cases.finishJob(judgeResult{judgeJob: q})
 			} else {
@@ -264,7 +265,7 @@ func TestBackfillSeesSensorsAsTheyWere(t *testing.T) {
 			d.Arrival, d.Status = nil, &treaty.SensorStatus{System: system}
 			f.searchedThrough = treaty.WindowOf(d.Time.Value, 2*time.Second)
 			b := &treaty.Batch{Nation: "BEL", Window: f.searchedThrough, Detections: []treaty.Detection{d}}
-			f.evidence.add(treaty.HashOf([]byte(sensor+after.String())), b, true)
+			f.store.Add(search.Batch{Batch: b, Seal: treaty.HashOf([]byte(sensor + after.String())), Independent: true})
 		}
 		say("gone", "OK", -time.Minute)
 		say("stays", "OK", -time.Minute)
@@ -276,7 +277,7 @@ func TestBackfillSeesSensorsAsTheyWere(t *testing.T) {
 		f.searches.liveFrom = s.ends().Add(10 * time.Minute)
 		f.startBackfill(s, "BEL")
 		got := map[treaty.SensorID]string{}
-		for _, e := range f.loadBatches(<-f.jobs).evidence {
+		for _, e := range f.loadBatches(<-f.jobs).Evidence {
 			got[e.Detection.Sensor] = e.Detection.Status.System
 		}
 		if want := map[treaty.SensorID]string{"gone": "OK", "stays": "OK"}; !maps.Equal(got, want) {

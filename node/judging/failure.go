@@ -27,14 +27,14 @@ func (f *eventFinder) runGuarded(job judgeJob) (r judgeResult) {
 			return
 		}
 		what := "a search for events"
-		if job.event != nil {
-			what = "the assessment of the event at " + job.event.Time.String()
+		if job.Event != nil {
+			what = "the assessment of the event at " + job.Event.Time.String()
 		}
 		r = judgeResult{judgeJob: job, failure: &jobFailure{
 			time.Now(), fmt.Sprintf("%s failed with an internal error: %v", what, p), string(debug.Stack()),
 		}}
 	}()
-	return f.runJob(f.cfg.Judge, job)
+	return f.runJob(job)
 }
 
 // noteFailure logs a failed job and keeps it for the node's status.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"truceline/attribution"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -16,12 +16,12 @@ func TestAssessmentPanics(t *testing.T) {
 		bad, good := r.shot(6), r.shot(6)
 		good.Time = good.Time.Add(time.Minute)
 		runs := 0
-		r.p.finder.runJob = func(_ *attribution.Judge, q judgeJob) judgeResult {
-			if q.event.Time == bad.Time {
+		r.p.finder.runJob = func(q judgeJob) judgeResult {
+			if q.Event.Time == bad.Time {
 				runs++
 				panic("index out of range")
 			}
-			return judgeResult{judgeJob: q, assessment: called(good.Time, good.Members)}
+			return judgeResult{judgeJob: q, assessment: search.Assessment{Assessment: called(good.Time, good.Members)}}
 		}
 		r.found(bad, good)
 		r.p.finder.searchedThrough = treaty.WindowOf(good.Time, 2*time.Second) + 100
@@ -51,14 +51,14 @@ func TestSearchPanics(t *testing.T) {
 			f, known := r.p.finder, r.shot(6)
 			r.found(known)
 			f.liveFound = f.events
-			f.runJob = (&jobRunner{shared: shared}).run
+			f.runJob, f.searcher.Cache = f.compute, shared.cacheOf(treaty.Hash{})
 			search := func() {
 				r.p.batches.through = max(f.searchedThrough, treaty.WindowOf(treatytest.Founded, 2*time.Second)) + 1
 				f.windowCompleted, f.evidenceChanged = true, true
 				time.Sleep(longestPause)
 				f.startSearch()
 			}
-			f.cfg.Judge = nil // attribution panics
+			f.searcher.Judge = nil // attribution panics
 			search()
 			r.doJob()
 			if len(f.events) != 1 || !strings.Contains(r.p.Failure(), "search") {

@@ -11,6 +11,7 @@ import (
 	"truceline/attribution/ground"
 	"truceline/attribution/worldtest"
 	"truceline/node/judging/internal/cases"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 )
 
@@ -106,10 +107,10 @@ func (r *bench) assessAfter(shot treaty.Time, age time.Duration) treaty.Assessme
 	if i < 0 {
 		r.t.Fatalf("after %s the shot is not found", age)
 	}
-	f.startAssessment(cases.Assess{Event: &f.events[i], Grounds: cases.Grounds{Docket: new(treaty.Docket)}})
+	f.startAssessment(cases.Assess{Event: &f.events[i], Grounds: search.Grounds{Docket: new(treaty.Docket)}})
 	result := f.runGuarded(<-f.jobs)
 	f.finish(result)
-	return result.assessment
+	return result.assessment.Assessment
 }
 
 // B fires a mortar under an accord without the exception for air defence. The node assesses the shot at once, at the
@@ -155,7 +156,7 @@ func TestNothingIsAccusedOnForgottenEvidence(t *testing.T) {
 						t.Errorf("after %s: %s by %q, %v", age, a.Finding, a.Party, a.Reasons)
 					}
 				}
-				for _, age := range []time.Duration{time.Minute, liveDepth - 2*time.Second, 50 * time.Minute} {
+				for _, age := range []time.Duration{time.Minute, search.LiveDepth - 2*time.Second, 50 * time.Minute} {
 					check(age, c.excuse)
 				}
 				r.p = newPipeline(*r.p.cfg, r.p.own.sealer)

@@ -7,6 +7,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/node/judging/internal/cases"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -28,7 +29,7 @@ func TestUndecidedUntilTheDeadline(t *testing.T) {
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			// then the live search has left the shot behind
-			deadline := func(a *treaty.Accord) { a.Policy.DeadlineNs = int64(liveDepth) }
+			deadline := func(a *treaty.Accord) { a.Policy.DeadlineNs = int64(search.LiveDepth) }
 			playWith(t, deadline, func(t *testing.T, r *bench) {
 				const long = 2 * time.Second
 				at := treatytest.Founded.Add(time.Hour)
@@ -40,21 +41,21 @@ func TestUndecidedUntilTheDeadline(t *testing.T) {
 				}
 				var members []treaty.Ref
 				// two arrivals are an event, three a breach
-				r.p.finder.runJob = func(_ *attribution.Judge, q judgeJob) judgeResult {
+				r.p.finder.runJob = func(q judgeJob) judgeResult {
 					f, e := judgeResult{judgeJob: q}, e
-					for _, v := range q.evidence {
+					for _, v := range q.Evidence {
 						if slices.Contains(members, v.Ref) {
 							e.Members = append(e.Members, v.Ref)
 						}
 					}
 					slices.SortFunc(e.Members, treaty.Ref.Compare)
 					switch {
-					case q.event == nil && len(e.Members) > 1 && at >= q.from && (!q.backfill || at < q.until):
-						f.events = []attribution.Event{e}
-					case q.event != nil && len(e.Members) > 2:
-						f.assessment = called(at, e.Members)
-					case q.event != nil:
-						f.assessment = cases.NotConfirmed(&treaty.Incident{Time: at, Cites: treaty.NewCites(e.Members)})
+					case q.Event == nil && len(e.Members) > 1 && at >= q.From && (!q.backfill || at < q.Until):
+						f.Events = []attribution.Event{e}
+					case q.Event != nil && len(e.Members) > 2:
+						f.assessment.Assessment = called(at, e.Members)
+					case q.Event != nil:
+						f.assessment.Assessment = cases.NotConfirmed(&treaty.Incident{Time: at, Cites: treaty.NewCites(e.Members)})
 					}
 					return f
 				}

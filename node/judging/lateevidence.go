@@ -6,12 +6,13 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 )
 
 // What is measured long before it is sealed is looked at too, as far back as the accord's horizon: a sensor that
 // buffered, a node that was away, a crater that is measured the next day. The minute that it is about is searched again
-// (search.go), with it.
+// (backfills.go), with it.
 //
 // It is not independent witness: by then the others have revealed what they heard, and anybody could seal a copy. And
 // one nation has only so much of it in each minute, so its noise costs the others a bounded time.
@@ -29,27 +30,22 @@ type lateBatches map[span]map[treaty.Nation][]batchRef
 
 // isLate reports whether a detection is sealed too late for the searches of its time. end is that of its window.
 func isLate(d *treaty.Detection, end treaty.Time) bool {
-	return d.Status == nil && d.Time.Value.Add(doubt(d)) < end.Add(-maxBehindWindow)
-}
-
-// doubt is how far from its time a detection may have been, either way.
-func doubt(d *treaty.Detection) time.Duration {
-	return min(time.Duration(2*min(d.Time.SigmaNs, int64(24*time.Hour))), 48*time.Hour)
+	return d.Status == nil && d.Time.Value.Add(search.TimeUncertainty(d)) < end.Add(-treaty.MaxBehind)
 }
 
 // add notes the late detections of a batch. It returns the spans that are to be searched again. cases are the times of
-// those that are known.
+// those that are known. overLimit reports that the nation has exceeded maxLateBatches or maxVague.
 func (l lateBatches) add(
 	ref batchRef, b *treaty.Batch, end, horizon treaty.Time, cases func() []treaty.Time,
-) (again []span) {
+) (again []span, overLimit bool) {
 	vague := 0
 	for i := range b.Detections {
 		d := &b.Detections[i]
 		if !isLate(d, end) || d.Time.Value < horizon {
 			continue
 		}
-		if off := doubt(d); off <= soundTravel {
-			for s := spanOf(d.Time.Value.Add(-soundTravel - off)); s <= spanOf(d.Time.Value.Add(off)); s++ {
+		if off := search.TimeUncertainty(d); off <= search.SoundTravel {
+			for s := spanOf(d.Time.Value.Add(-search.SoundTravel - off)); s <= spanOf(d.Time.Value.Add(off)); s++ {
 				again = append(again, s)
 			}
 			continue
@@ -63,7 +59,7 @@ func (l lateBatches) add(
 	}
 	slices.Sort(again)
 	again = slices.Compact(again)
-	return slices.DeleteFunc(again, func(s span) bool {
+	again = slices.DeleteFunc(again, func(s span) bool {
 		if l[s] == nil {
 			l[s] = map[treaty.Nation][]batchRef{}
 		}
@@ -71,14 +67,26 @@ func (l lateBatches) add(
 		if !full {
 			l[s][b.Nation] = append(l[s][b.Nation], ref)
 		}
+		overLimit = overLimit || full
 		return full
 	})
+	return again, overLimit || vague > maxVague
 }
 
-// nearest are the times within a detection's doubt, the nearest maxNearCases of them.
+// lateIn returns the late detections of a batch.
+func lateIn(b *treaty.Batch, end treaty.Time) (late []attribution.Evidence) {
+	for i := range b.Detections {
+		if d := &b.Detections[i]; isLate(d, end) {
+			late = append(late, attribution.Evidence{Nation: b.Nation, Detection: d})
+		}
+	}
+	return late
+}
+
+// nearest are the times within a detection's uncertainty, the nearest maxNearCases of them.
 func nearest(ts []treaty.Time, d *treaty.Detection) []treaty.Time {
 	off := func(t treaty.Time) time.Duration { return t.Sub(d.Time.Value).Abs() }
-	ts = slices.DeleteFunc(ts, func(t treaty.Time) bool { return off(t) > doubt(d) })
+	ts = slices.DeleteFunc(ts, func(t treaty.Time) bool { return off(t) > search.TimeUncertainty(d) })
 	slices.SortFunc(ts, func(a, b treaty.Time) int { return cmp.Or(cmp.Compare(off(a), off(b)), cmp.Compare(a, b)) })
 	return ts[:min(len(ts), maxNearCases)]
 }
@@ -98,30 +106,4 @@ func (l lateBatches) forget(horizon treaty.Time) {
 			delete(l, s)
 		}
 	}
-}
-
-// withLate adds to a backfill's evidence what was sealed late and may be of its time.
-func (f *eventFinder) withLate(job *judgeJob, ev []attribution.Evidence) []attribution.Evidence {
-	here, count := map[treaty.Ref]bool{}, map[treaty.Nation]int{}
-	for _, e := range ev {
-		here[e.Ref] = true
-	}
-	for _, r := range job.late {
-		b, err := f.cfg.Store.Batch(r.digest)
-		if err != nil {
-			continue // pruned, or said by fsck
-		}
-		for i := range b.Detections {
-			d, ref := &b.Detections[i], treaty.Ref{Seal: r.seal, Index: uint32(i)}
-			near := d.Time.Value.Add(doubt(d)) >= job.from.Add(-soundTravel) &&
-				d.Time.Value.Add(-doubt(d)) <= job.until.Add(soundTravel)
-			if d.Status != nil || here[ref] || !near || count[b.Nation] >= f.evidence.shareOf(b.Nation) {
-				continue
-			}
-			count[b.Nation]++
-			ev = append(ev, attribution.Evidence{Ref: ref, Nation: b.Nation, Detection: d})
-		}
-	}
-	slices.SortFunc(ev, compareEvidence)
-	return ev
 }

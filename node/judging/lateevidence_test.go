@@ -44,23 +44,23 @@ func TestLateEvidenceIsLookedAt(t *testing.T) {
 				var members []treaty.Ref
 				var proposed *treaty.Record
 				// two that tell of it are an event, three a breach
-				r.p.finder.runJob = func(_ *attribution.Judge, q judgeJob) judgeResult {
+				r.p.finder.runJob = func(q judgeJob) judgeResult {
 					f := judgeResult{judgeJob: q}
 					e := attribution.Event{
 						Time: at, ClassGuess: treaty.ClassShot,
 						LatestArrival: at.Add(10 * time.Second),
 					}
-					for _, v := range q.evidence {
+					for _, v := range q.Evidence {
 						if slices.Contains(members, v.Ref) {
 							e.Members = append(e.Members, v.Ref)
 						}
 					}
 					slices.SortFunc(e.Members, treaty.Ref.Compare)
 					switch {
-					case q.event == nil && len(e.Members) > 1 && at >= q.from && (!q.backfill || at < q.until):
-						f.events = []attribution.Event{e}
-					case q.event != nil:
-						f.assessment = called(at, e.Members)
+					case q.Event == nil && len(e.Members) > 1 && at >= q.From && (!q.backfill || at < q.Until):
+						f.Events = []attribution.Event{e}
+					case q.Event != nil:
+						f.assessment.Assessment = called(at, e.Members)
 						if len(e.Members) < 3 {
 							f.assessment.Finding, f.assessment.Party, f.assessment.Clause = treaty.Inconclusive, "", ""
 						}

@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"truceline/node/judging/search"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -38,7 +39,7 @@ func TestWithheldBatches(t *testing.T) {
 		behind := time.Duration(last-r.p.batches.through) * 2 * time.Second
 		if behind > 20*time.Second {
 			t.Errorf("after %d s every honest node judges %s behind (evidence is forgotten after %s)", 90*2, behind,
-				keepEvidence)
+				search.EvidenceDepth)
 		}
 		_ = r.db.Close()
 	})
@@ -116,7 +117,7 @@ func TestGivenUpBatchIsAskedForAgain(t *testing.T) {
 				}
 			}
 		}
-		if n := len(r.p.finder.evidence.all()) + len(r.p.finder.searches.requested); n == 0 {
+		if n := len(r.p.finder.store.Evidence()) + len(r.p.finder.searches.requested); n == 0 {
 			t.Error("a batch that was given up is never asked for again")
 		}
 		if n := asked.Load(); n > 40 {

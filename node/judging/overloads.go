@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 )
 
@@ -125,7 +126,7 @@ func (o *overloads) mark(k markKey, cause OverloadCause, d *treaty.Detection) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	t := d.Time.Value
-	for _, q := range [...]treaty.Time{quarterOf(t.Add(-soundTravel)), quarterOf(t)} {
+	for _, q := range [...]treaty.Time{quarterOf(t.Add(-search.SoundTravel)), quarterOf(t)} {
 		if q < o.since {
 			continue
 		}

@@ -105,7 +105,7 @@ func TestFireBeyondTheSearchIsReported(t *testing.T) {
 
 // noise returns arrivals at 20 microphones within one window, a few more than a share where two nations may lie.
 func noise(at func(i int) treaty.Position, w treaty.Window) (ds []treaty.Detection) {
-	for i := range floodShare/2 + 20 {
+	for i := range 350 + 20 {
 		d := shotAt(fmt.Sprint("noisy", i%20), w.End(2*time.Second).Add(-time.Duration(i*7919%2000)*time.Millisecond))
 		d.Pose.Position = at(i % 20)
 		ds = append(ds, d)

@@ -11,6 +11,7 @@ import (
 	"truceline/consensus/tally"
 	"truceline/node/evidence"
 	"truceline/node/judging/internal/cases"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 )
 
@@ -72,7 +73,7 @@ func (o *officer) decide(
 			return nil, errors.New("a duty officer may change a finding to INCONCLUSIVE or NO_BREACH only")
 		}
 		a.Assessment.Finding, a.Assessment.Party, a.Assessment.Clause = d.Finding, "", ""
-		a.Assessment.Reasons = cases.WithReason(a.Assessment.Reasons, treaty.ReasonOperator)
+		a.Assessment.Reasons = search.WithReason(a.Assessment.Reasons, treaty.ReasonOperator)
 	default:
 		return nil, fmt.Errorf("action is %q, must be approve, change or decline", d.Action)
 	}

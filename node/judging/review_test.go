@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"truceline/attribution"
 	"truceline/node/evidence"
 	"truceline/node/judging/internal/cases"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -182,8 +182,8 @@ func TestReopenedAfterReview(t *testing.T) {
 					e.Members = append(e.Members, treaty.Ref{Seal: s.ID}, treaty.Ref{Seal: s.ID, Index: 1})
 				}
 				finds := x.then
-				r.p.finder.runJob = func(_ *attribution.Judge, q judgeJob) judgeResult {
-					return judgeResult{judgeJob: q, assessment: finds(called(e.Time, e.Members))}
+				r.p.finder.runJob = func(q judgeJob) judgeResult {
+					return judgeResult{judgeJob: q, assessment: search.Assessment{Assessment: finds(called(e.Time, e.Members))}}
 				}
 				r.found(e)
 				r.p.finder.searchedThrough = treaty.WindowOf(e.Time, 2*time.Second) + 100

@@ -2,52 +2,48 @@ package judging
 
 import (
 	"log/slog"
-	"slices"
 	"sync"
 	"time"
 
 	"truceline/attribution"
 	"truceline/consensus/tally"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 )
 
-// Fire may be an intruder's long after the sensors saw him come over the line. A search sees only minutes of evidence,
-// so a breach is assessed again with the earlier sightings of people and vehicles. They are cached here, and read from
-// the disk where the cache does not reach: a node that has restarted, or that judges an old shot, has the same
-// sightings as one that judged it at once.
+// A search sees only minutes of evidence, so a breach is assessed again with the earlier sightings of people and
+// vehicles. They are cached here, and read from the disk where the cache does not reach: a node that has restarted, or
+// that judges an old shot, has the same sightings as one that judged it at once.
 
 const (
-	// keepSightings is how long sightings stay in the cache. It also covers a shot that is found some minutes late.
-	keepSightings = attribution.SightingLookback + 15*time.Minute
 	// oldestSightings bounds how far back they are read, whatever the horizon.
 	oldestSightings = 2 * time.Hour
 	// holdOldSightings is the ledger time for which older ones stay once they were read: late shots come in runs.
 	holdOldSightings = 5 * time.Minute
 )
 
-// sightings holds the sightings of people and vehicles, within the same share for each nation as the evidence of a
-// search. The pipeline's goroutine calls add and forget, and that of the jobs calls recall.
+// sightings caches the sightings of people and vehicles. It is safe for concurrent use.
 type sightings struct {
 	cfg *Config
 
+	recalling sync.Mutex // held while the cache is being completed, so that nobody reads it half full
+
 	mu        sync.Mutex
-	window    *evidenceWindow
+	cache     *search.Sightings
 	complete  treaty.Time // from then on the cache has all sightings that are on the disk
 	final     treaty.Time // ledger time
 	heldUntil treaty.Time // nothing is forgotten before that ledger time
 }
 
 func newSightings(cfg *Config) *sightings {
-	s := &sightings{cfg: cfg, window: newEvidenceWindow(cfg.Net), complete: latestTime}
-	s.window.only = attribution.OnGround
-	return s
+	return &sightings{cfg: cfg, cache: search.NewSightings(cfg.Net), complete: latestTime}
 }
 
 // add keeps the sightings of a revealed batch.
-func (s *sightings) add(seal treaty.Hash, b *treaty.Batch) {
+func (s *sightings) add(b search.Batch) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.window.add(seal, b, false)
+	s.cache.Add(b)
 }
 
 // forget drops what is too old at a final ledger time.
@@ -56,35 +52,23 @@ func (s *sightings) forget(final treaty.Time) {
 	defer s.mu.Unlock()
 	s.final = final
 	if final >= s.heldUntil {
-		s.window.forget(final.Add(-keepSightings))
-		s.complete = max(s.complete, s.window.since)
+		s.complete = max(s.complete, s.cache.Forget(final))
 	}
 }
 
-// recall returns the sightings that may bear on an event. It may read the disk for seconds.
-func (s *sightings) recall(e *attribution.Event) (c attribution.Context) {
-	from := e.Time.Add(-attribution.SightingLookback)
-	c.SightingsMissing = !s.load(e.Time)
+// Sightings returns the sightings of people and vehicles that may bear on an event. It may read the disk for seconds.
+func (p *Pipeline) Sightings(e *attribution.Event) attribution.Context {
+	return p.finder.sightings.recall(e)
+}
+
+func (s *sightings) recall(e *attribution.Event) attribution.Context {
+	s.recalling.Lock()
+	defer s.recalling.Unlock()
+	known := s.load(e.Time)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	bears := func(x *attribution.Evidence, until treaty.Time) bool {
-		d := x.Detection
-		at := d.Pose.Position
-		if d.Location != nil {
-			at = d.Location.Position
-		}
-		return d.Time.Value >= from && d.Time.Value <= until && isNear(at, e.Position, 1)
-	}
-	for _, share := range s.window.shares {
-		for i := range share {
-			if bears(&share[i].Evidence, e.Time) {
-				c.Sightings = append(c.Sightings, share[i].Evidence)
-			}
-		}
-	}
-	c.Omitted = slices.DeleteFunc(s.window.allOmitted(), func(x attribution.Evidence) bool {
-		return !bears(&x, e.Time.Add(shareSpan))
-	})
+	c := s.cache.Before(e)
+	c.SightingsMissing = !known
 	return c
 }
 
@@ -99,11 +83,12 @@ func (s *sightings) load(t treaty.Time) (known bool) {
 		s.mu.Unlock()
 		return false
 	}
-	from := max(0, oldest, t.Add(-attribution.SightingLookback-maxAheadOfWindow))
-	if from < s.final.Add(-keepSightings) {
+	from := max(0, oldest, t.Add(-attribution.SightingLookback-search.MaxAhead))
+	if from < s.final.Add(-search.KeepSightings) {
 		s.heldUntil = s.final.Add(holdOldSightings)
 	}
-	s.window.since, s.complete = min(s.window.since, from), min(until, from)
+	s.cache.KeepFrom(from)
+	s.complete = min(until, from)
 	s.mu.Unlock()
 	if from >= until {
 		return true
@@ -122,15 +107,8 @@ func (s *sightings) load(t treaty.Time) (known bool) {
 			return false
 		}
 		if b != nil {
-			s.add(seal.ID, b)
+			s.add(search.Batch{Batch: b, Seal: seal.ID})
 		}
 	}
 	return true
-}
-
-// isNear reports whether two places may be within so many times 20 km of each other, up to 70 degrees of latitude.
-// Attribution decides what is near; this bound only saves work.
-func isNear(a, b treaty.Position, times int64) bool {
-	lat, lon := a.LatE7-b.LatE7, a.LonE7-b.LonE7
-	return max(lat, -lat) <= times*2_000_000 && max(lon, -lon) <= times*6_000_000
 }

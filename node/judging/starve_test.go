@@ -66,7 +66,7 @@ func copiedDigests(t *testing.T, sealed bool) {
 	if err := r.p.batches.take(arrivedBatch{from: "BEL", raw: raw}); err != nil {
 		t.Fatal(err)
 	}
-	before := len(r.p.finder.evidence.all())
+	before := len(r.p.finder.store.Evidence())
 	one := testing.AllocsPerRun(1, func() { _, _ = treaty.DecodeBatch(raw) })
 	next := w - 1000
 	if got := testing.AllocsPerRun(20, func() {
@@ -75,9 +75,9 @@ func copiedDigests(t *testing.T, sealed bool) {
 	}); got > one/4 {
 		t.Errorf("a copied digest takes %.0f allocations, to read the batch %.0f", got, one)
 	}
-	if len(r.p.batches.missing) != 0 || len(r.p.finder.evidence.all()) != before {
+	if len(r.p.batches.missing) != 0 || len(r.p.finder.store.Evidence()) != before {
 		t.Errorf("%d batches are waited for; %d detections in evidence, were %d", len(r.p.batches.missing),
-			len(r.p.finder.evidence.all()), before)
+			len(r.p.finder.store.Evidence()), before)
 	}
 }
 

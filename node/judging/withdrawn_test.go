@@ -6,6 +6,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/consensus/tally"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 )
 
@@ -38,8 +39,8 @@ func (r *bench) withdrawnShot() (e attribution.Event, in *treaty.Record, late []
 
 // findBreach makes an event the only one known, and a breach when it is assessed.
 func (r *bench) findBreach(e attribution.Event) {
-	r.p.finder.runJob = func(_ *attribution.Judge, q judgeJob) judgeResult {
-		return judgeResult{judgeJob: q, assessment: called(e.Time, e.Members)}
+	r.p.finder.runJob = func(q judgeJob) judgeResult {
+		return judgeResult{judgeJob: q, assessment: search.Assessment{Assessment: called(e.Time, e.Members)}}
 	}
 	r.found(e)
 }

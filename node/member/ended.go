@@ -1,6 +1,7 @@
 package member
 
 import (
+	"truceline/attribution"
 	"truceline/node/judging"
 	"truceline/treaty"
 )
@@ -16,6 +17,9 @@ func (n *Member) TellBeside(change treaty.Time) *judging.Beside { return n.pipel
 
 // NoticesBefore are those of the accord before that hold under this one.
 func (n *Member) NoticesBefore() []treaty.CountedNotice { return n.pipeline.NoticesBefore() }
+
+// Sightings returns the sightings of people and vehicles that may bear on an event.
+func (n *Member) Sightings(e *attribution.Event) attribution.Context { return n.pipeline.Sightings(e) }
 
 // Listening is who listened along the line lately.
 func (n *Member) Listening() judging.Listening { return n.pipeline.Listening() }

@@ -18,12 +18,12 @@ const (
 )
 
 // entryPause returns the real time for which the leader gathers records between two entries. Each entry costs it a
-// message to every nation and then a round of finality, so a large roster gets at most three entries in a window.
+// message to every nation and then a round of finality, so a large roster gets at most two entries in a window.
 func (n *Member) entryPause() time.Duration {
 	if n.cfg.Net.N <= unpacedNations {
 		return 0
 	}
-	return n.cfg.Clock.Until(n.cfg.Clock.Now().Add(min(n.cfg.Net.Accord.Policy.Window()/3, time.Second)))
+	return n.cfg.Clock.Until(n.cfg.Clock.Now().Add(min(n.cfg.Net.Accord.Policy.Window()/2, time.Second)))
 }
 
 // lead packs the pool into entries of the order while this node leads it, and the ledger is not crowded.

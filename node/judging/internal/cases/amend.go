@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"truceline/consensus/tally"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 )
 
@@ -58,7 +59,7 @@ func (m *Machine) reconsider() {
 // recent returns the incidents that can be about an event of the live search or can have been decided since their
 // event left it, and the incidents about older known events.
 func (m *Machine) recent() []*incident {
-	from := m.view.FinalTime().Add(-EvidenceDepth)
+	from := m.view.FinalTime().Add(-search.EvidenceDepth)
 	recent := slices.Clip(m.incidents.since(from.Add(-2*m.cfg.Net.Accord.Policy.Deadline() - citedAhead)))
 	oldest := treaty.Time(math.MaxInt64)
 	if len(recent) > 0 {
@@ -151,7 +152,7 @@ func (m *Machine) inconclusiveToAmend(e *event, answered []*incident, attempts i
 			hasFinding, counted = s.Binds(c.id), s.Attested(c.id, m.cfg.Nation)
 		})
 		decided = decided && c.state != Answered // the tally can be ahead of the inputs
-		knownArrivals = max(knownArrivals, c.lastLook.arrivals)
+		knownArrivals = max(knownArrivals, c.lastLook.Arrivals)
 		if hasFinding || !decided && c.finding() != treaty.Inconclusive {
 			return nil
 		}
@@ -173,7 +174,7 @@ func (m *Machine) inconclusiveToAmend(e *event, answered []*incident, attempts i
 		return nil
 	}
 	// Among other guns a finding also depends on their arrivals, hence the last look.
-	lastLookDue := best.lastLook.phase != LastLook && m.phase(e) == LastLook
+	lastLookDue := best.lastLook.Phase != search.LastLook && m.phase(e) == search.LastLook
 	splitVote := called && best.state != Upheld
 	if len(e.Members) <= knownArrivals && !lastLookDue && !splitVote {
 		return nil
@@ -197,13 +198,13 @@ func (m *Machine) findingToAmend(e *event, answered []*incident, attempts int) (
 		if c.state == Answered {
 			return nil
 		}
-		knownArrivals = max(knownArrivals, c.answer.arrivals, c.lastLook.arrivals)
+		knownArrivals = max(knownArrivals, c.answer.arrivals, c.lastLook.Arrivals)
 	}
 	if len(e.Members) <= knownArrivals || attempts >= maxAmendments {
 		return nil
 	}
 	for _, c := range answered {
-		if countCited(e, c.answer.cites) == len(e.Members) { // after a restart answer.arrivals is unknown
+		if search.CountCited(e, c.answer.cites) == len(e.Members) { // after a restart answer.arrivals is unknown
 			return nil
 		}
 		if m.verdictStands(c) {
@@ -216,25 +217,21 @@ func (m *Machine) findingToAmend(e *event, answered []*incident, attempts int) (
 	return found
 }
 
-// worthAmending reports whether an assessment is a reason to amend an incident's verdict. A finding holds without any
-// e nations, so liars cannot cause one; but any nation that has seen all evidence can cause doubt.
+// worthAmending reports whether an assessment is a reason to amend an incident's verdict.
 func (m *Machine) worthAmending(c *incident, e *event, a *treaty.Assessment) bool {
 	if a.Finding == treaty.Breach {
 		if cites, _ := m.unspent(c, e, a); cites == nil {
 			return false
 		}
 	}
-	if c.inconclusive() {
-		return a.Finding == treaty.Breach
-	}
-	return a.Finding != treaty.Inconclusive && (a.Finding != c.verdict.Outcome || a.Party != c.verdict.Party)
+	return search.Overturns(a, c.verdict.Outcome, c.verdict.Party)
 }
 
 // reassessInconclusive queues this node's INCONCLUSIVE incidents again once the predecessor's notices have arrived.
 func (m *Machine) reassessInconclusive() {
 	for _, c := range m.incidents.byTime {
 		if c.finding() == treaty.Inconclusive && !c.hasFinding() {
-			c.answer.arrivals, c.lastLook.arrivals = 0, 0
+			c.answer.arrivals, c.lastLook.Arrivals = 0, 0
 			m.emit(Search{Time: m.plausibleTime(c), For: m.cfg.Nation})
 		}
 	}

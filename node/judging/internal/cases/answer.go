@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"truceline/consensus/tally"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 )
 
@@ -58,7 +59,7 @@ func (m *Machine) attest(c *incident, e *event, a treaty.Assessment) {
 	if a.Finding == treaty.Breach {
 		given.breach = &a
 		for _, other := range m.answeredWith(e) {
-			if other.finding() == treaty.Breach && other.first != c.first && overlaps(e, other.answerCites()) {
+			if other.finding() == treaty.Breach && other.first != c.first && search.Overlaps(e, other.answerCites()) {
 				effect.Replaces = append(effect.Replaces, other.id)
 			}
 		}
@@ -74,7 +75,7 @@ func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, read
 	if e == nil {
 		return nil, unconfirmed, overdue || m.searchedFor(c)
 	}
-	if !overdue && m.phase(e) == Growing {
+	if !overdue && m.phase(e) == search.Growing {
 		m.waits.LedgerTime = true
 		if !m.settledEarly(e) {
 			return nil, unconfirmed, false
@@ -114,7 +115,7 @@ func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, read
 }
 
 func (m *Machine) settledEarly(e *event) bool {
-	if !m.maySettleEarly(e) {
+	if !search.WorthAssessing(m.cfg.Net, e, search.Growing) {
 		return false
 	}
 	a, ok := m.assess(e)
@@ -172,5 +173,5 @@ func (m *Machine) citedUntil(c *incident) (until treaty.Time) {
 // plausibleTime returns an incident's date, limited to what its citations allow.
 func (m *Machine) plausibleTime(c *incident) treaty.Time {
 	until := m.citedUntil(c)
-	return min(max(c.Time, until.Add(-treaty.MaxBehind-SoundTravel)), until)
+	return min(max(c.Time, until.Add(-treaty.MaxBehind-search.SoundTravel)), until)
 }

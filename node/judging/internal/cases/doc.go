@@ -3,7 +3,8 @@
 //
 // It is a pure state machine: [Machine.Step] takes the time and one [Input], reads a [View], and returns effects. It
 // does no I/O, signs nothing, assesses nothing and reads no clock; the driver (node/judging) does. The files in
-// testdata/histories play each rule, and name it. Package sameshot defines when two observations are one shot.
+// testdata/histories play each rule, and name it. Package search holds the predicates that search.Replay shares with
+// these rules, and package sameshot defines when two observations are one shot.
 //
 // # The life of an incident
 //
@@ -33,7 +34,7 @@
 // # Proposing
 //
 //	P1  A settled event without an incident is proposed, the surest first. Nations take turns by a keyed rank.
-//	P2  An event with nothing to judge, such as thunder, is passed over until it gains evidence or changes phase.
+//	P2  An event with nothing to judge, such as thunder or noise, is passed over until it gains evidence or changes phase.
 //	P3  An incident is about the event that holds most of its citations, if a finding on that event can still come
 //	    of it. An event is not proposed if its incident would be about another event.
 //	P4  A proposal omits the detections of another event's case, for which the tally would refuse it.

@@ -2,6 +2,7 @@ package cases
 
 import (
 	"truceline/attribution"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 )
 
@@ -11,8 +12,8 @@ type Effect interface{ effect() }
 // Assess asks for the assessment of an event. The driver answers with EventAssessed, at any later time.
 type Assess struct {
 	Event   *attribution.Event
-	Grounds Grounds
-	Phase   Phase
+	Grounds search.Grounds
+	Phase   search.Phase
 }
 
 // Propose asks to sign and submit an incident or an amendment. The driver answers with ProposalSigned before it

@@ -7,6 +7,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/consensus/tally"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 )
 
@@ -15,34 +16,6 @@ import (
 
 // LongestNotice is the longest period for which a notice can run.
 const LongestNotice = 30 * 24 * time.Hour
-
-// Grounds are the notices and accords by which an act is judged.
-type Grounds struct {
-	Docket *treaty.Docket
-
-	nearChange  bool               // a BREACH needs the adjacent accord too
-	other       *attribution.Judge // of the adjacent accord; nil if it is unknown
-	otherDocket *treaty.Docket
-}
-
-// Confirm returns an assessment unchanged, unless it is a BREACH near a change of accord that the adjacent accord does
-// not confirm. It may assess the event again, so the driver calls it as part of an Assess effect.
-func (g *Grounds) Confirm(a treaty.Assessment, ev []attribution.Evidence, e *attribution.Event) treaty.Assessment {
-	if !g.nearChange || a.Finding != treaty.Breach {
-		return a
-	}
-	if g.other == nil {
-		return unconfirmed(a)
-	}
-	other := g.other.AssessWith(ev, *e, g.otherDocket)
-	switch {
-	case other.Finding != treaty.Breach:
-		return other
-	case other.Party != a.Party:
-		return unconfirmed(a)
-	}
-	return a
-}
 
 // Adjacent is the predecessor or successor of an accord, with the notices that count in its ledger at the change.
 type Adjacent struct {
@@ -66,7 +39,7 @@ type adjacentJudge struct {
 }
 
 // grounds returns the grounds for an act at t, once they are complete.
-func (m *Machine) grounds(t treaty.Time) (g Grounds, ok bool) {
+func (m *Machine) grounds(t treaty.Time) (g search.Grounds, ok bool) {
 	g.Docket, ok = m.docket(t)
 	if !ok {
 		return g, false
@@ -74,7 +47,7 @@ func (m *Machine) grounds(t treaty.Time) (g Grounds, ok bool) {
 	var passages treaty.Passages
 	m.view.Tally(func(s *tally.State) { passages = s.Passages(t) })
 	// A quiet ledger's time moves once a minute, so the wait lasts nearly as long as the live search knows the act.
-	const patience = LiveDepth - 40*time.Second
+	const patience = search.LiveDepth - 40*time.Second
 	term, own := m.view.Term(), m.cfg.Net.Accord
 	_, usesNotices := own.NoticesUntil(t)
 	ownNotices := g.Docket.Counted(m.cfg.Net.F + 1)
@@ -94,10 +67,10 @@ func (m *Machine) grounds(t treaty.Time) (g Grounds, ok bool) {
 		default: // an empty docket accuses nobody whom a notice could excuse
 			g.Docket = new(treaty.Docket)
 		}
-		g.nearChange = g.nearChange || near
+		g.NearChange = g.NearChange || near
 		if near && other != nil {
 			notices := append(other.Accord.Carry(own, ownNotices), other.Notices...)
-			g.other, g.otherDocket = other.judge, &treaty.Docket{Through: other.through, Carried: notices}
+			g.Adjacent, g.AdjacentDocket = other.judge, &treaty.Docket{Through: other.through, Carried: notices}
 		}
 	}
 	g.Docket.Passages = passages

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"truceline/consensus/tally"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 )
 
@@ -42,7 +43,7 @@ type incident struct {
 	verdict *treaty.Verdict // the latest, or nil
 
 	searchSeq uint64      // View.SearchSeq when all cited batches had arrived; zero before
-	lastLook  look        // its event when this node last considered an amendment
+	lastLook  search.Look // its event when this node last considered an amendment
 	eventTime treaty.Time // of its event, until this node has considered an amendment
 
 	seenAt      time.Time // when it was proposed, first ordered or found to be rolled back
@@ -129,7 +130,7 @@ func (m *Machine) onOrdered(r *treaty.Record, index uint64) {
 		seenAt: m.now,
 	}
 	// After a restart, a verdict whose evidence has left the live search is not this node's to doubt.
-	if attested || !view.Open() && c.Time < now.Add(-EvidenceDepth) {
+	if attested || !view.Open() && c.Time < now.Add(-search.EvidenceDepth) {
 		c.answer = &answer{}
 	}
 	c.advance()
@@ -149,7 +150,7 @@ func (m *Machine) reorder(c *incident, index uint64, view *tally.IncidentView, a
 	}
 	c.state = Refused
 	if amended := m.incidents.byID[c.Amends]; amended != nil {
-		amended.lastLook.arrivals = 0 // a refused amendment is not an attempt
+		amended.lastLook.Arrivals = 0 // a refused amendment is not an attempt
 	}
 }
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"truceline/consensus/tally"
-	"truceline/internal/sameshot"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 )
 
@@ -77,7 +77,7 @@ func (m *Machine) otherAccusers(c *incident) (n int) {
 func (m *Machine) accusesElsewhere(c *incident, e *event) bool {
 	return slices.ContainsFunc(m.nearInTime(e), func(other *incident) bool {
 		return other.state == Answered && other.first != c.first && other.finding() == treaty.Breach &&
-			overlaps(e, other.answerCites())
+			search.Overlaps(e, other.answerCites())
 	})
 }
 
@@ -113,7 +113,7 @@ func (m *Machine) verdictStands(c *incident) (yes bool) {
 
 // unspent returns the citations that a BREACH on e may use in the case of c, or nil if it must not be called (rule A7).
 // A report of artillery can fit two shots. It counts for the first, whatever comes of that one, or the second vote
-// would cancel the first. Only arrivals decide whether an event is spent, since a barrage gathers many such reports.
+// would cancel the first.
 func (m *Machine) unspent(c *incident, e *event, a *treaty.Assessment) (treaty.Cites, error) {
 	cites, err := m.view.Unspent(c.id, a.Cites)
 	if err != nil {
@@ -127,14 +127,12 @@ func (m *Machine) unspent(c *incident, e *event, a *treaty.Assessment) (treaty.C
 			slices.Contains(same, other) {
 			continue
 		}
-		if e.Act == 0 && other.breachStands() &&
-			sameshot.Splinter(origin(e.Time, e.Position), origin(a.Time, a.Position), origin(was.Time, was.Position)) {
+		if other.breachStands() && search.Splinter(e, a, was) {
 			return nil, nil
 		}
 		free = slices.DeleteFunc(free, was.Cites.Has)
 	}
-	cites, arrivals := treaty.NewCites(free), countCited(e, a.Cites)
-	if len(free) == 0 || arrivals > 0 && countCited(e, cites) < sameshot.Majority(arrivals) {
+	if cites = treaty.NewCites(free); search.Spent(e, a, cites) {
 		return nil, nil
 	}
 	return cites, nil

@@ -9,6 +9,7 @@ import (
 
 	"truceline/consensus/tally"
 	"truceline/internal/sameshot"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 )
 
@@ -23,7 +24,7 @@ func (m *Machine) propose() {
 		e := &m.events.list[i]
 		passed, ok := m.events.passed[e]
 		switch {
-		case ok && passed.phase == m.phase(e):
+		case ok && passed.Phase == m.phase(e):
 			m.waits.LedgerTime = m.waits.LedgerTime || passed.awaitsPhase
 		case !m.isProposed(e):
 			due = append(due, e)
@@ -50,13 +51,8 @@ func (m *Machine) propose() {
 
 // worthProposing reports whether an event is settled and has something to judge. Otherwise it arranges the next look.
 func (m *Machine) worthProposing(e *event) bool {
-	phase := m.phase(e)
-	switch {
-	case phase == Growing && !m.maySettleEarly(e):
-		m.passOver(e, true)
-		return false
-	case phase == Complete && e.ClassGuess == treaty.ClassOther: // thunder is assessed only at the last look
-		m.passOver(e, false)
+	if phase := m.phase(e); !search.WorthAssessing(m.cfg.Net, e, phase) {
+		m.passOver(e, phase == search.Growing)
 		return false
 	}
 	a, ok := m.assess(e)
@@ -78,13 +74,13 @@ func (m *Machine) worthProposing(e *event) bool {
 // passOver leaves an event alone until it changes or enters its next phase.
 func (m *Machine) passOver(e *event, awaitsPhase bool) {
 	a := m.events.assessments[e]
-	m.events.passed[e] = passedOver{m.look(e), awaitsPhase, a.awaitsPassage()}
+	m.events.passed[e] = passedOver{m.look(e), awaitsPhase, a.AwaitsPassage()}
 	m.waits.LedgerTime = m.waits.LedgerTime || awaitsPhase
 }
 
 // settledSince returns when an event was first worth proposing.
 func (m *Machine) settledSince(e *event) time.Time {
-	key := eventKey(e)
+	key := search.Key(e)
 	if m.events.settledAt[key].IsZero() {
 		m.events.settledAt[key] = m.now
 	}
@@ -170,7 +166,7 @@ func (m *Machine) onSigned(in *treaty.Incident, id treaty.Hash) {
 		Incident: in, id: id, proposer: m.cfg.Nation, state: Proposed, orderedAt: m.view.FinalTime(), seenAt: m.now,
 	}
 	if amended := m.incidents.byID[in.Amends]; amended != nil {
-		c.first, c.lastLook.arrivals = amended.first, amended.lastLook.arrivals
+		c.first, c.lastLook.Arrivals = amended.first, amended.lastLook.Arrivals
 	}
 	m.track(c)
 }

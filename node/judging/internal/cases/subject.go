@@ -6,6 +6,7 @@ import (
 
 	"truceline/consensus/tally"
 	"truceline/internal/sameshot"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 )
 
@@ -13,7 +14,7 @@ import (
 // is either judged under an incident or proposed as one.
 
 // citedAhead is how much later than the last cited window the event of an incident or of its answer can be.
-const citedAhead = MaxAhead + SoundTravel + 10*time.Second
+const citedAhead = search.MaxAhead + search.SoundTravel + 10*time.Second
 
 // subject returns the event that an incident is about, or nil.
 func (m *Machine) subject(c *incident) *event {
@@ -60,7 +61,7 @@ func (es *events) match(cites treaty.Cites) *event {
 // another event, or if it needs an amendment that the tally would refuse. The tally then accepts e as a new incident.
 func (m *Machine) canDecide(c *incident, e *event) bool {
 	switch {
-	case c.answerCites().Len() > 0 && !overlaps(e, c.answerCites()):
+	case c.answerCites().Len() > 0 && !search.Overlaps(e, c.answerCites()):
 		return false
 	case c.isAmendment():
 		return m.concerns(c.Amends, e)
@@ -74,21 +75,6 @@ func (m *Machine) canDecide(c *incident, e *event) bool {
 func (m *Machine) concerns(id treaty.Hash, e *event) (yes bool) {
 	m.view.Tally(func(s *tally.State) { yes = s.Concerns(id, treaty.NewCites(e.Members)) })
 	return yes
-}
-
-// overlaps reports whether cites are the arrivals of e, as an earlier or later search found them.
-func overlaps(e *event, cites treaty.Cites) bool {
-	return sameshot.Overlaps(countCited(e, cites), len(e.Members), cites.Len())
-}
-
-// countCited returns how many arrivals of e are among cites.
-func countCited(e *event, cites treaty.Cites) (n int) {
-	for _, r := range e.Members {
-		if cites.Has(r) {
-			n++
-		}
-	}
-	return n
 }
 
 // about returns the incidents whose subject is e.
@@ -134,28 +120,21 @@ func (m *Machine) answeredWith(e *event) []*incident {
 	return found
 }
 
-// continuedBy returns the incidents whose breach e shows again: a weapon that has not moved, or the same shot found
-// in other arrivals.
+// continuedBy returns the incidents whose breach e shows again.
 func (m *Machine) continuedBy(e *event) (found []*incident) {
 	candidates := m.incidents.breaches
 	switch e.Act {
-	case treaty.ActPassage: // a second drone at the same place is a second passage
+	case treaty.ActPassage:
 		return nil
 	case 0:
 		candidates = m.incidents.breachesAround(e.Time, sameshot.ShotWindow)
 	}
 	for _, c := range candidates {
-		was := c.breach()
-		sameShot := e.Act == 0 && sameshot.Shot(origin(e.Time, e.Position), origin(was.Time, was.Position))
-		if c.breachStands() && (sameShot || m.cfg.Judge.StillThere(e, was)) {
+		if c.breachStands() && search.Continues(m.cfg.Judge, e, c.breach()) {
 			found = append(found, c)
 		}
 	}
 	return found
-}
-
-func origin(t treaty.Time, p treaty.Position) sameshot.Origin {
-	return sameshot.Origin{TimeNs: int64(t), LatE7: p.LatE7, LonE7: p.LonE7}
 }
 
 // wellCited returns the nations of whose arrivals in e an incident cites a majority. It counts nations, because one

@@ -1,9 +1,9 @@
 package cases
 
 import (
-	"slices"
 	"time"
 
+	"truceline/node/judging/search"
 	"truceline/treaty"
 )
 
@@ -38,25 +38,9 @@ func (t Term) nearChange(at treaty.Time) bool { return t.Begin.isNear(at) || t.E
 func (t Term) restrict(a Assessment, e *event) Assessment {
 	switch {
 	case !t.judges(a.Time):
-		return a.dismissed(e)
+		return dismissed(a, e)
 	case a.Finding == treaty.Breach && t.nearChange(a.Time) && !t.nearChange(e.Time): // the other accord was not asked
-		a.Assessment = unconfirmed(a.Assessment)
+		a.Assessment = search.Unconfirmed(a.Assessment)
 	}
 	return a
-}
-
-// unconfirmed returns what remains of a BREACH near a change that the adjacent accord has not confirmed.
-func unconfirmed(a treaty.Assessment) treaty.Assessment {
-	a.Finding, a.Party, a.Clause, a.Confidence = treaty.Inconclusive, "", "", treaty.ConfidenceLow
-	a.Reasons = WithReason(a.Reasons, treaty.ReasonNearThreshold)
-	return a
-}
-
-// WithReason returns a sorted list of reasons that includes r. It does not modify reasons.
-func WithReason(reasons []treaty.Reason, r treaty.Reason) []treaty.Reason {
-	i, found := slices.BinarySearch(reasons, r)
-	if found {
-		return reasons
-	}
-	return slices.Insert(slices.Clone(reasons), i, r)
 }

@@ -1,4 +1,4 @@
-package judging
+package search
 
 import (
 	"slices"
@@ -16,17 +16,17 @@ const (
 )
 
 // weaponReports holds recent reports of heavy weapons that were not firing. Patrols of several nations pass a weapon
-// within an hour, and a search sees only minutes, so every search gets these reports too. The pipeline owns it.
+// within an hour, and a search sees only minutes, so every search gets these reports too.
 type weaponReports struct{ list []countedDetection } // in evidence order
 
 // add keeps the reports of a revealed batch. It returns the times at which they may complete an event.
-func (w *weaponReports) add(seal treaty.Hash, b *treaty.Batch, independent bool) (times []treaty.Time) {
+func (w *weaponReports) add(b Batch) (times []treaty.Time) {
 	for i := range b.Detections {
 		if !b.Detections[i].NotFiring {
 			continue
 		}
-		d := b.Detections[i] // the copy lets the rest of the batch be freed
-		e := attribution.Evidence{Ref: treaty.Ref{Seal: seal, Index: uint32(i)}, Nation: b.Nation, Detection: &d, Independent: independent}
+		e, d := b.evidence(i), b.Detections[i]
+		e.Detection = &d // the copy lets the rest of the batch be freed
 		at, known := slices.BinarySearchFunc(w.list, e, func(c countedDetection, e attribution.Evidence) int {
 			return compareEvidence(c.Evidence, e)
 		})
@@ -36,7 +36,7 @@ func (w *weaponReports) add(seal treaty.Hash, b *treaty.Batch, independent bool)
 		w.list = slices.Insert(w.list, at, countedDetection{window: b.Window, Evidence: e})
 		for _, later := range w.list[at:] {
 			if later.Detection.Time.Value.Sub(d.Time.Value) <= sameshot.ReportWindow &&
-				isNear(later.Detection.Pose.Position, d.Pose.Position, 1) {
+				isNear(later.Detection.Pose.Position, d.Pose.Position) {
 				times = append(times, later.Detection.Time.Value)
 			}
 		}

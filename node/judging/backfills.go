@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/node/judging/internal/cases"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 )
 
@@ -30,13 +30,7 @@ import (
 type span int64
 
 const (
-	spanLength   = time.Minute
-	soundTravel  = cases.SoundTravel
-	searchLead   = cases.SearchLead
-	liveDepth    = cases.LiveDepth
-	keepEvidence = cases.EvidenceDepth
-	// maxBehindWindow is how long a detection may take into a sealed window and still be searched.
-	maxBehindWindow = treaty.MaxBehind
+	spanLength = time.Minute
 	// maxBackfills is how many with evidence are held at once, and backfillLife the real time that each has for what it
 	// found to be proposed and answered. A span can be requested again.
 	maxBackfills = 12
@@ -56,9 +50,8 @@ func (s span) ends() treaty.Time   { return (s + 1).begins() }
 
 // searchedEvidence is what the events of one search are assessed in. Nobody changes it.
 type searchedEvidence struct {
-	evidence []attribution.Evidence
-	omitted  []attribution.Evidence // see attribution.Context
-	found    []attribution.Event    // all events in the evidence, also those that belong to another search
+	search.Snapshot
+	found []attribution.Event // see search.Result.All
 }
 
 // backfill is the search of one span, and what it found.
@@ -100,17 +93,17 @@ func (l *eventSearches) request(s span, by treaty.Nation) {
 
 // noteBatch requests the spans that a batch may have news of.
 func (l *eventSearches) noteBatch(b *treaty.Batch, end treaty.Time) {
-	first, last := end.Add(maxAheadOfWindow), end.Add(-maxBehindWindow)
+	first, last := end.Add(search.MaxAhead), end.Add(-treaty.MaxBehind)
 	for i := range b.Detections {
 		if d := &b.Detections[i]; d.Status == nil {
 			first, last = min(first, d.Time.Value), max(last, d.Time.Value)
 		}
 	}
-	first, last = max(first, end.Add(-maxBehindWindow)), min(last, end.Add(maxAheadOfWindow))
+	first, last = max(first, end.Add(-treaty.MaxBehind)), min(last, end.Add(search.MaxAhead))
 	if last < first {
 		return
 	}
-	for s := spanOf(first.Add(-soundTravel)); s <= spanOf(last); s++ {
+	for s := spanOf(first.Add(-search.SoundTravel)); s <= spanOf(last); s++ {
 		l.request(s, b.Nation)
 	}
 }
@@ -151,7 +144,7 @@ func (l *eventSearches) requestGaps(t treaty.Time, by treaty.Nation, seq uint64)
 func (l *eventSearches) nextBackfill(t treaty.Time) (s span, by treaty.Nation, ok bool) {
 	for k, want := range l.requested {
 		until := min(k.ends(), l.liveFrom)
-		if k.begins() >= l.liveFrom || until.Add(soundTravel) > t {
+		if k.begins() >= l.liveFrom || until.Add(search.SoundTravel) > t {
 			continue
 		}
 		if o := l.backfills[k]; o != nil && o.until == until && o.seq >= slices.Max(slices.Collect(maps.Values(want))) {
@@ -174,7 +167,7 @@ func (l *eventSearches) nextBackfill(t treaty.Time) (s span, by treaty.Nation, o
 // leastRecentlyUsed is the backfill that was used longest ago of those that hold evidence, and how many do.
 func (l *eventSearches) leastRecentlyUsed() (s span, full int) {
 	for _, k := range slices.Sorted(maps.Keys(l.backfills)) {
-		if l.backfills[k].evidence == nil {
+		if l.backfills[k].Evidence == nil {
 			continue
 		}
 		if full == 0 || l.backfills[k].usedAt.Before(l.backfills[s].usedAt) {
@@ -221,7 +214,7 @@ func (l *eventSearches) dropRequests(s span, seq uint64) {
 // finishLive notes that the last live search stands for all evidence through t.
 func (l *eventSearches) finishLive(t treaty.Time) {
 	for s := range l.requested {
-		if s.begins() >= l.liveFrom && s.ends().Add(soundTravel) <= t {
+		if s.begins() >= l.liveFrom && s.ends().Add(search.SoundTravel) <= t {
 			l.dropRequests(s, l.liveSeq)
 		}
 	}

@@ -2,12 +2,12 @@ package judging
 
 import (
 	"fmt"
-	"math"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"truceline/attribution"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -81,7 +81,7 @@ func TestSlowSearchesNeedNoBackfill(t *testing.T) {
 		for end := now.Add(-apart + 2*time.Second); end <= now; end = end.Add(2 * time.Second) {
 			l.noteBatch(batchAt("AUT", end, time.Second), end)
 		}
-		l.liveFrom, l.liveSeq = now.Add(-liveDepth), l.seq
+		l.liveFrom, l.liveSeq = now.Add(-search.LiveDepth), l.seq
 		l.finishLive(now)
 		if s, by, ok := l.nextBackfill(now); ok {
 			t.Fatalf("%s has span %d searched again, which began %s ago", by, s, now.Sub(s.begins()))
@@ -164,7 +164,7 @@ func TestBackfillsAreBounded(t *testing.T) {
 			if s, by, ok := l.nextBackfill(l.liveFrom); ok {
 				l.keepBackfill(s, &backfill{
 					until: s.ends(), seq: l.beginBackfill(by),
-					searchedEvidence: searchedEvidence{evidence: []attribution.Evidence{{}}}, usedAt: time.Now(),
+					searchedEvidence: searchedEvidence{Snapshot: search.Snapshot{Evidence: []attribution.Evidence{{}}}}, usedAt: time.Now(),
 				})
 				searches++
 			}
@@ -185,56 +185,6 @@ func TestBackfillsAreBounded(t *testing.T) {
 			t.Errorf("after %d searches %d minutes still wait", searches, len(l.requested))
 		}
 	})
-}
-
-// An event's first arrivals are out of sight, and the others look like one of their own. Catches a second verdict on it
-// (campaign seed 30065: a nation was jammed, and what it had heard came when the others' arrivals were being
-// forgotten).
-func TestTailIsNoEvent(t *testing.T) {
-	fix := treatytest.New(4)
-	j, err := attribution.New(attribution.Config{Net: fix.Net})
-	if err != nil {
-		t.Fatal(err)
-	}
-	at := treatytest.Founded.Add(time.Hour)
-	evidence := heardShot(fix.Net, at)
-	whole := new(jobRunner).run(j, judgeJob{searchedEvidence: searchedEvidence{evidence: evidence}, from: at.Add(-time.Second)})
-	if len(whole.events) != 1 {
-		t.Fatalf("%d events: this tests nothing", len(whole.events))
-	}
-	var tail []attribution.Evidence
-	since := evidence[len(evidence)/3].Detection.Time.Value
-	for _, e := range evidence {
-		if e.Detection.Time.Value >= since {
-			tail = append(tail, e)
-		}
-	}
-	if n := len(new(jobRunner).run(j, judgeJob{searchedEvidence: searchedEvidence{evidence: tail}}).events); n != 1 {
-		t.Fatalf("%d events in the tail: this tests nothing", n)
-	}
-	if f := new(jobRunner).run(j, judgeJob{searchedEvidence: searchedEvidence{evidence: tail}, from: since.Add(soundTravel)}); len(f.events) != 0 {
-		t.Errorf("the tail of an event counts as one: %v", f.events[0].Time)
-	}
-	if f := new(jobRunner).run(j, judgeJob{searchedEvidence: searchedEvidence{evidence: evidence}, from: at.Add(-time.Hour), until: at.Add(-time.Second), backfill: true}); len(f.events) != 0 {
-		t.Error("a backfill finds what the next one is for")
-	}
-}
-
-// heardShot is one shot as twelve microphones of the nations in turn hear it, 1 to 9 km away, by time.
-func heardShot(net *treaty.Network, at treaty.Time) (out []attribution.Evidence) {
-	for i := range 12 {
-		km := 1 + 8*float64(i)/11
-		angle := 2.4 * float64(i)
-		d := shotAt(fmt.Sprint("mic", i), at.Add(time.Duration(km/0.3405*1e9)))
-		d.Time.SigmaNs = 10e6
-		d.Pose.Position.LatE7 += int64(km * math.Cos(angle) / 111.2 * 1e7)
-		d.Pose.Position.LonE7 += int64(km * math.Sin(angle) / 74.5 * 1e7)
-		nation := net.Nations()[i%net.N]
-		out = append(out, attribution.Evidence{
-			Ref: treaty.Ref{Seal: treaty.HashOf(fmt.Append(nil, i))}, Nation: nation, Detection: &d, Independent: true,
-		})
-	}
-	return out
 }
 
 // A jammed nation reveals one old window after the other. An incident on the first of them must not be answered before
@@ -282,12 +232,12 @@ func TestSearchesCompleteWindows(t *testing.T) {
 	}
 	add("AUT", w)
 	add("BEL", w+1)
-	if job := search(w); len(job.evidence) != 1 || job.evidence[0].Nation != "AUT" {
-		t.Errorf("%d detections are searched when only AUT's window is complete", len(job.evidence))
+	if job := search(w); len(job.Evidence) != 1 || job.Evidence[0].Nation != "AUT" {
+		t.Errorf("%d detections are searched when only AUT's window is complete", len(job.Evidence))
 	}
 	first := r.batch("BEL", w+1).Detections[0].Time.Value
-	if job := search(w + 1); len(job.evidence) != 2 || job.newSince != first {
-		t.Errorf("%d detections are searched, new since %d; must be 2, since %d", len(job.evidence), job.newSince,
+	if job := search(w + 1); len(job.Evidence) != 2 || job.NewSince != first {
+		t.Errorf("%d detections are searched, new since %d; must be 2, since %d", len(job.Evidence), job.NewSince,
 			first)
 	}
 }

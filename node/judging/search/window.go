@@ -1,4 +1,4 @@
-package judging
+package search
 
 import (
 	"cmp"
@@ -8,18 +8,16 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/node/judging/internal/cases"
 	"truceline/treaty"
 )
 
-// evidenceWindow is the rolling evidence that attribution sees: what was measured within the last minutes, and the
-// latest status of every sensor, however old. The pipeline owns it.
+// window holds what was measured within the last minutes, and the latest status of every sensor, however old.
 //
-// A search for events takes longer the more there is to search, so of each nation a share counts: the first shareOf
-// measurements of each span of 20 s, by window, and within a window one of each sensor before the second of any. It
-// depends on that nation's own batches alone and on no order in which they came: the same at all nations that hold
-// them, and no noise of one nation pushes out another's evidence. What does not count stays on disk and in the ledger.
-type evidenceWindow struct {
+// A search takes longer the more evidence it has, so only a share of each nation counts: the first shareOf measurements
+// of each span of 20 s, by window, and within a window one of each sensor before the second of any. That depends on the
+// nation's own batches alone and not on their order, so it is the same at all nodes, and no nation's noise displaces
+// another's evidence. What does not count stays on disk and in the ledger.
+type window struct {
 	length   time.Duration // of a sealing window
 	maxShare int
 	airShare int                   // in plots, where the accord forbids passages; otherwise what flies has a plain share
@@ -28,7 +26,6 @@ type evidenceWindow struct {
 	since    treaty.Time
 	shares   map[shareKey][]countedDetection // each by window and turn
 	status   map[treaty.Nation]map[treaty.SensorID]sensorStatus
-	dropped  func([]attribution.Evidence) // is told of measurements beyond their nation's share; may be nil
 	// omitted has one of each sensor's plots or sightings that did not fit into a share.
 	omitted map[shareKey]map[treaty.SensorID]attribution.Evidence
 	// only, if set, selects the detections that are kept. They are copied, so that the rest of their batch can be freed.
@@ -106,13 +103,9 @@ const (
 
 // airLead is how much longer than other measurements the plots of what flies are kept. Even the oldest event of a search
 // then has all that may excuse it: attribution.Lookback, and 30 s more for the beginning of a track.
-const airLead = attribution.Lookback + 30*time.Second - searchLead
+const airLead = attribution.Lookback + 30*time.Second - Lead
 
-// maxAheadOfWindow is how far beyond its window's end a detection's own time may lie: a sensor's clock may be off, but
-// what is dated in the future for ever would never be forgotten.
-const maxAheadOfWindow = cases.MaxAhead
-
-func newEvidenceWindow(net *treaty.Network) *evidenceWindow {
+func newWindow(net *treaty.Network) *window {
 	declared := map[treaty.Nation]int{}
 	for _, k := range net.Nations() {
 		declared[k] = net.Accord.DeclaredMicrophones(k)
@@ -121,7 +114,7 @@ func newEvidenceWindow(net *treaty.Network) *evidenceWindow {
 	if net.Accord.FollowsFlights() {
 		airShare = min(mostPlots, floodPlots/net.F)
 	}
-	return &evidenceWindow{
+	return &window{
 		declared: declared, airShare: airShare,
 		length: net.Accord.Policy.Window(), maxShare: max(1, floodShare/net.F), sensors: allSensors / net.N,
 		shares: map[shareKey][]countedDetection{}, status: map[treaty.Nation]map[treaty.SensorID]sensorStatus{},
@@ -131,12 +124,12 @@ func newEvidenceWindow(net *treaty.Network) *evidenceWindow {
 
 // shareOf returns how many of a nation's measurements count in a span. The accord does not say how an area's
 // microphones are divided among its watchers, so each has room for all of them, but never more than f liars share.
-func (w *evidenceWindow) shareOf(k treaty.Nation) int {
+func (w *window) shareOf(k treaty.Nation) int {
 	return max(w.maxShare, min(floodShare, perMicrophone*w.declared[k]))
 }
 
 // sensorsOf returns of how many of a nation's sensors the status counts.
-func (w *evidenceWindow) sensorsOf(k treaty.Nation) int {
+func (w *window) sensorsOf(k treaty.Nation) int {
 	return max(w.sensors, perMicrophone*w.declared[k])
 }
 
@@ -148,34 +141,32 @@ func compareEvidence(a, b attribution.Evidence) int {
 }
 
 // perSpan is how many windows share a share.
-func (w *evidenceWindow) perSpan() treaty.Window { return treaty.Window(max(1, shareSpan/w.length)) }
+func (w *window) perSpan() treaty.Window { return treaty.Window(max(1, shareSpan/w.length)) }
 
-// add takes the detections of one revealed batch in. It says how many detections of the nation do not count because its
-// share is full.
-func (w *evidenceWindow) add(seal treaty.Hash, b *treaty.Batch, independent bool) (left int) {
-	latest := b.Window.End(w.length).Add(maxAheadOfWindow)
+// add adds a batch. It returns the nation's measurements that exceed its share, and how many of its statuses exceed its
+// limit of sensors.
+func (w *window) add(b Batch) (over []attribution.Evidence, statuses int) {
+	latest := b.Window.End(w.length).Add(MaxAhead)
 	if latest < w.since.Add(-airLead) {
-		return 0
+		return nil, 0
 	}
 	var ground, air []countedDetection
 	turns := map[treaty.SensorID]int{}
 	for i := range b.Detections {
 		d := &b.Detections[i]
-		if w.only != nil {
-			if !w.only(d) {
-				continue
-			}
-			d = new(*d)
+		if w.only != nil && !w.only(d) {
+			continue
 		}
-		c := countedDetection{window: b.Window, turn: turns[d.Sensor], Evidence: attribution.Evidence{
-			Ref: treaty.Ref{Seal: seal, Index: uint32(i)}, Nation: b.Nation, Detection: d, Independent: independent,
-		}}
+		c := countedDetection{window: b.Window, turn: turns[d.Sensor], Evidence: b.evidence(i)}
+		if w.only != nil {
+			c.Detection = new(*d)
+		}
 		switch {
 		case d.Time.Value > latest:
 			continue
 		case d.Status != nil:
 			if !w.keepStatus(c) {
-				left++
+				statuses++
 			}
 			continue
 		case attribution.Airborne(d):
@@ -186,13 +177,14 @@ func (w *evidenceWindow) add(seal treaty.Hash, b *treaty.Batch, independent bool
 		turns[d.Sensor]++
 	}
 	span := b.Window / w.perSpan()
-	return left + w.addToShare(shareKey{b.Nation, span, false}, ground) + w.addToShare(shareKey{b.Nation, span, true}, air)
+	over = w.addToShare(shareKey{b.Nation, span, false}, ground)
+	return append(over, w.addToShare(shareKey{b.Nation, span, true}, air)...), statuses
 }
 
-// addToShare adds measurements to a share, and returns how many do not fit.
-func (w *evidenceWindow) addToShare(key shareKey, added []countedDetection) (over int) {
+// addToShare adds measurements to a share, and returns those that do not fit.
+func (w *window) addToShare(key shareKey, added []countedDetection) (over []attribution.Evidence) {
 	if len(added) == 0 {
-		return 0
+		return nil
 	}
 	share := append(w.shares[key], added...)
 	slices.SortFunc(share, func(a, b countedDetection) int {
@@ -203,11 +195,12 @@ func (w *evidenceWindow) addToShare(key shareKey, added []countedDetection) (ove
 	if key.air && w.airShare > 0 {
 		fit = fitPlots(share, w.airShare)
 	}
-	w.report(share[fit:])
 	if key.air || w.only != nil {
 		w.noteOmitted(key, share[fit:])
 	}
-	over = len(share) - fit
+	for _, c := range share[fit:] {
+		over = append(over, c.Evidence)
+	}
 	w.shares[key] = slices.Clip(slices.Delete(share, fit, len(share)))
 	return over
 }
@@ -227,7 +220,7 @@ func fitPlots(list []countedDetection, plots int) int {
 }
 
 // noteOmitted remembers which sensors have lost measurements of a share.
-func (w *evidenceWindow) noteOmitted(key shareKey, over []countedDetection) {
+func (w *window) noteOmitted(key shareKey, over []countedDetection) {
 	for _, c := range over {
 		if w.omitted[key] == nil {
 			w.omitted[key] = map[treaty.SensorID]attribution.Evidence{}
@@ -239,7 +232,7 @@ func (w *evidenceWindow) noteOmitted(key shareKey, over []countedDetection) {
 }
 
 // allOmitted returns what attribution.Context.Omitted needs, in evidence order.
-func (w *evidenceWindow) allOmitted() (all []attribution.Evidence) {
+func (w *window) allOmitted() (all []attribution.Evidence) {
 	for _, sensors := range w.omitted {
 		all = slices.AppendSeq(all, maps.Values(sensors))
 	}
@@ -247,20 +240,8 @@ func (w *evidenceWindow) allOmitted() (all []attribution.Evidence) {
 	return all
 }
 
-// report passes measurements that do not count to w.dropped.
-func (w *evidenceWindow) report(over []countedDetection) {
-	if len(over) == 0 || w.dropped == nil {
-		return
-	}
-	ev := make([]attribution.Evidence, len(over))
-	for i := range over {
-		ev[i] = over[i].Evidence
-	}
-	w.dropped(ev)
-}
-
 // keepStatus keeps a sensor's latest status, unless its nation has too many sensors.
-func (w *evidenceWindow) keepStatus(d countedDetection) bool {
+func (w *window) keepStatus(d countedDetection) bool {
 	all := w.status[d.Nation]
 	if all == nil {
 		all = map[treaty.SensorID]sensorStatus{}
@@ -276,10 +257,10 @@ func (w *evidenceWindow) keepStatus(d countedDetection) bool {
 }
 
 // forget drops what was measured before t. A share is full also of what is forgotten, until all of it is.
-func (w *evidenceWindow) forget(t treaty.Time) {
+func (w *window) forget(t treaty.Time) {
 	w.since = max(w.since, t)
 	for m := range w.shares {
-		if ((m.number+1)*w.perSpan() - 1).End(w.length).Add(maxAheadOfWindow) < m.from(w.since) {
+		if ((m.number+1)*w.perSpan() - 1).End(w.length).Add(MaxAhead) < m.from(w.since) {
 			delete(w.shares, m)
 			delete(w.omitted, m)
 		}
@@ -287,7 +268,7 @@ func (w *evidenceWindow) forget(t treaty.Time) {
 }
 
 // statuses are the sensors' latest ones of the windows up to the last.
-func (w *evidenceWindow) statuses(last treaty.Window) (out []attribution.Evidence) {
+func (w *window) statuses(last treaty.Window) (out []attribution.Evidence) {
 	for _, sensors := range w.status {
 		for _, s := range sensors {
 			if e, ok := s.through(last); ok {
@@ -301,22 +282,21 @@ func (w *evidenceWindow) statuses(last treaty.Window) (out []attribution.Evidenc
 
 // begin is when what a search through a window sees begins. Nothing else but the window says it, unless the node is
 // more than a minute behind: then it has forgotten some.
-func (w *evidenceWindow) begin(last treaty.Window) treaty.Time {
+func (w *window) begin(last treaty.Window) treaty.Time {
 	if last == allWindows {
 		return w.since
 	}
-	return max(last.End(w.length).Add(-keepEvidence), w.since.Add(-maxAheadOfWindow))
+	return max(last.End(w.length).Add(-EvidenceDepth), w.since.Add(-MaxAhead))
 }
 
 // allWindows is after every window.
 const allWindows = treaty.Window(math.MaxUint64)
 
 // all is the evidence of all windows, in its one order.
-func (w *evidenceWindow) all() []attribution.Evidence { return w.through(allWindows) }
+func (w *window) all() []attribution.Evidence { return w.through(allWindows) }
 
-// through is the evidence of the windows up to the last, in its one order. Of a window that is not complete, each
-// nation has other batches yet: so all search the same, find the same, and agree.
-func (w *evidenceWindow) through(last treaty.Window) []attribution.Evidence {
+// through returns the evidence of the windows up to the last, in evidence order.
+func (w *window) through(last treaty.Window) []attribution.Evidence {
 	var out []attribution.Evidence
 	since := w.begin(last)
 	for key, share := range w.shares {
@@ -329,41 +309,4 @@ func (w *evidenceWindow) through(last treaty.Window) []attribution.Evidence {
 	out = append(out, w.statuses(last)...)
 	slices.SortFunc(out, compareEvidence)
 	return out
-}
-
-// unsearched is the earliest measurement of each window of which something has come that no live search has seen.
-type unsearched map[treaty.Window]treaty.Time
-
-func (u unsearched) add(b *treaty.Batch) {
-	for i := range b.Detections {
-		d := &b.Detections[i]
-		if d.Status != nil {
-			continue
-		}
-		if first, known := u[b.Window]; !known || d.Time.Value < first {
-			u[b.Window] = d.Time.Value
-		}
-	}
-}
-
-// any reports whether there is something of the windows up to the last.
-func (u unsearched) any(last treaty.Window) bool {
-	for w := range u {
-		if w <= last {
-			return true
-		}
-	}
-	return false
-}
-
-// take takes the windows up to the last out, and returns their earliest measurement.
-func (u unsearched) take(last treaty.Window) (earliest treaty.Time) {
-	earliest = latestTime
-	for w, first := range u {
-		if w <= last {
-			earliest = min(earliest, first)
-			delete(u, w)
-		}
-	}
-	return earliest
 }

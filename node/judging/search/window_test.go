@@ -1,4 +1,4 @@
-package judging
+package search
 
 import (
 	"fmt"
@@ -11,7 +11,7 @@ import (
 
 // A liar's batches hold detections dated in the future, or the status of sensors that do not exist.
 func TestWindowForgets(t *testing.T) {
-	w := newEvidenceWindow(treatytest.New(4).Net)
+	w := newWindow(treatytest.New(4).Net)
 	now := treatytest.Founded.Add(time.Hour)
 	for i := range 20 {
 		b := &treaty.Batch{Nation: "DNK", Window: treaty.WindowOf(now, 2*time.Second)}
@@ -22,7 +22,7 @@ func TestWindowForgets(t *testing.T) {
 			b.Detections = append(b.Detections, s)
 		}
 		b.Window += treaty.Window(i)
-		w.add(treaty.HashOf(fmt.Append(nil, i)), b, true)
+		w.add(Batch{b, treaty.HashOf(fmt.Append(nil, i)), true})
 	}
 	w.forget(now.Add(10 * 365 * 24 * time.Hour)) // ten years later
 	if n := len(w.all()); n > w.sensors {
@@ -38,7 +38,7 @@ func TestWindowForgets(t *testing.T) {
 func TestStatusOfEverySensorOfALongLine(t *testing.T) {
 	for _, n := range []int{4, 7, 35} {
 		net := treatytest.New(n).Net
-		w := newEvidenceWindow(net)
+		w := newWindow(net)
 		tell := func(nation treaty.Nation, sensors int) (left int) {
 			at := treatytest.Founded.Add(time.Hour)
 			b := &treaty.Batch{Nation: nation, Window: treaty.WindowOf(at, w.length)}
@@ -47,7 +47,7 @@ func TestStatusOfEverySensorOfALongLine(t *testing.T) {
 				s.Arrival, s.Status = nil, &treaty.SensorStatus{}
 				b.Detections = append(b.Detections, s)
 			}
-			return w.add(treaty.HashOf(fmt.Append(nil, nation, sensors)), b, true)
+			return uncounted(w, treaty.HashOf(fmt.Append(nil, nation, sensors)), b)
 		}
 		each := 10_000/n + 1
 		for _, nation := range net.Nations() {
@@ -73,7 +73,7 @@ func TestSharesFollowDeclaredMicrophones(t *testing.T) {
 	}).Net
 	at := treatytest.Founded.Add(time.Hour)
 	for nation, want := range map[int][2]int{0: {0, 0}, 4: {630 - 571, 630 - 63}} {
-		w := newEvidenceWindow(net)
+		w := newWindow(net)
 		var left [2]int
 		for kind := range left {
 			b := &treaty.Batch{Nation: net.Nations()[nation], Window: treaty.WindowOf(at, w.length)}
@@ -84,10 +84,26 @@ func TestSharesFollowDeclaredMicrophones(t *testing.T) {
 				}
 				b.Detections = append(b.Detections, s)
 			}
-			left[kind] = w.add(treaty.HashOf([]byte{byte(kind)}), b, true)
+			left[kind] = uncounted(w, treaty.HashOf([]byte{byte(kind)}), b)
 		}
 		if left != want || w.shareOf(net.Nations()[nation]) > floodShare {
 			t.Errorf("nation %d: %v statuses and arrivals are left out, want %v", nation, left, want)
 		}
+	}
+}
+
+// uncounted adds a batch, and returns how many detections of its nation do not count.
+func uncounted(w *window, seal treaty.Hash, b *treaty.Batch) int {
+	over, statuses := w.add(Batch{b, seal, true})
+	return len(over) + statuses
+}
+
+func shotAt(sensor string, at treaty.Time) treaty.Detection {
+	return treaty.Detection{
+		Sensor: treaty.SensorID(sensor), Modality: treaty.ModalityAcoustic, Mode: treaty.ModeSimulated,
+		Time: treaty.TimeQuantity{Value: at, SigmaNs: 1000}, TimeSource: treaty.TimeGNSS,
+		Pose:  treaty.Pose{Position: treaty.Position{LatE7: 48e7, LonE7: 38e7}, SigmaMm: 1000},
+		Class: treaty.ClassShot, Confidence: 500_000, Trust: treaty.TrustManual,
+		Arrival: &treaty.Arrival{Phase: treaty.PhaseUnknown},
 	}
 }

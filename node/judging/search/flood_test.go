@@ -1,4 +1,4 @@
-package judging
+package search
 
 import (
 	"fmt"
@@ -12,11 +12,11 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// flood is evidence of keepEvidence in which f of n nations seal full batches of noise and the others hear a little:
+// flood is evidence of EvidenceDepth in which f of n nations seal full batches of noise and the others hear a little:
 // some false picks and a few shots. ghosts: every arrival of the flooders is of another sensor.
-func flood(n int, ghosts bool) (*treaty.Network, *evidenceWindow) {
+func flood(n int, ghosts bool) (*treaty.Network, *window) {
 	net := treatytest.New(n).Net
-	w, r := newEvidenceWindow(net), rand.New(rand.NewPCG(1, uint64(n)))
+	w, r := newWindow(net), rand.New(rand.NewPCG(1, uint64(n)))
 	start := treatytest.Founded.Add(time.Hour)
 	places := map[string]treaty.Position{}
 	arrival := func(sensor string, at treaty.Time) treaty.Detection {
@@ -29,7 +29,7 @@ func flood(n int, ghosts bool) (*treaty.Network, *evidenceWindow) {
 		d.Pose.Position, d.Pose.SigmaMm, d.Time.SigmaNs = p, 3000, 30e6
 		return d
 	}
-	for k := treaty.WindowOf(start, w.length); k.End(w.length) < start.Add(keepEvidence); k++ {
+	for k := treaty.WindowOf(start, w.length); k.End(w.length) < start.Add(EvidenceDepth); k++ {
 		for i, nation := range net.Nations() {
 			b := &treaty.Batch{Nation: nation, Window: k}
 			count := max(0, r.IntN(4)-2)
@@ -45,7 +45,7 @@ func flood(n int, ghosts bool) (*treaty.Network, *evidenceWindow) {
 					arrival(sensor, k.End(w.length).Add(-time.Duration(r.Int64N(int64(w.length))))))
 			}
 			if len(b.Detections) > 0 {
-				w.add(treaty.HashOf(fmt.Append(nil, nation, k)), b, true)
+				w.add(Batch{b, treaty.HashOf(fmt.Append(nil, nation, k)), true})
 			}
 		}
 	}
@@ -90,10 +90,10 @@ func TestShare(t *testing.T) {
 		}
 	}
 	seen := func(batches []*treaty.Batch) (all []treaty.Ref, by map[treaty.Nation]int, mics int, left int) {
-		w := newEvidenceWindow(net)
+		w := newWindow(net)
 		by = map[treaty.Nation]int{}
 		for _, b := range batches {
-			n := w.add(treaty.HashOf(fmt.Append(nil, b.Nation, b.Window)), b, true)
+			n := uncounted(w, treaty.HashOf(fmt.Append(nil, b.Nation, b.Window)), b)
 			left += n
 		}
 		for _, e := range w.all() {

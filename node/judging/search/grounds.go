@@ -1,0 +1,53 @@
+package search
+
+import (
+	"slices"
+
+	"truceline/attribution"
+	"truceline/treaty"
+)
+
+// Grounds are the notices and accords by which an act is judged.
+type Grounds struct {
+	Docket *treaty.Docket
+
+	// NearChange says that a BREACH needs the adjacent accord too. Adjacent is nil while that is unknown.
+	NearChange     bool
+	Adjacent       *attribution.Judge
+	AdjacentDocket *treaty.Docket
+}
+
+// Confirm returns an assessment unchanged, unless it is a BREACH near a change of accord that the adjacent accord does
+// not confirm.
+func (g *Grounds) Confirm(a treaty.Assessment, ev []attribution.Evidence, e *attribution.Event) treaty.Assessment {
+	if !g.NearChange || a.Finding != treaty.Breach {
+		return a
+	}
+	if g.Adjacent == nil {
+		return Unconfirmed(a)
+	}
+	other := g.Adjacent.AssessWith(ev, *e, g.AdjacentDocket)
+	switch {
+	case other.Finding != treaty.Breach:
+		return other
+	case other.Party != a.Party:
+		return Unconfirmed(a)
+	}
+	return a
+}
+
+// Unconfirmed returns what remains of a BREACH near a change that the adjacent accord has not confirmed.
+func Unconfirmed(a treaty.Assessment) treaty.Assessment {
+	a.Finding, a.Party, a.Clause, a.Confidence = treaty.Inconclusive, "", "", treaty.ConfidenceLow
+	a.Reasons = WithReason(a.Reasons, treaty.ReasonNearThreshold)
+	return a
+}
+
+// WithReason returns a sorted list of reasons that includes r. It does not modify reasons.
+func WithReason(reasons []treaty.Reason, r treaty.Reason) []treaty.Reason {
+	i, found := slices.BinarySearch(reasons, r)
+	if found {
+		return reasons
+	}
+	return slices.Insert(slices.Clone(reasons), i, r)
+}

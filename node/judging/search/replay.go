@@ -1,0 +1,190 @@
+package search
+
+import (
+	"cmp"
+	"iter"
+	"maps"
+	"slices"
+
+	"truceline/attribution"
+	"truceline/treaty"
+)
+
+// Replay returns the last assessment that one honest node would sign of each event, in the order of time. batches come
+// in the order of their windows, and notices hold for all events.
+//
+// It makes a live search every Interval, and takes each settled assessment for the verdict, as if all nations agreed.
+// Lost messages, votes and evidence that comes too late for the live search are not played. It also returns the
+// evidence that a limit has kept from being judged.
+func Replay(
+	net *treaty.Network, judge *attribution.Judge, batches iter.Seq[Batch], notices *treaty.Docket,
+) (findings []treaty.Assessment, dropped []attribution.Evidence) {
+	r := &replay{
+		net: net, store: NewStore(net), sightings: NewSightings(net), docket: *notices,
+		byMember: map[treaty.Ref]*finding{}, passed: map[treaty.Ref]passedOver{}, dropped: map[treaty.Ref]attribution.Evidence{},
+	}
+	r.searcher = Searcher{Judge: judge, Sightings: r.sightings.Before}
+	length := net.Accord.Policy.Window()
+	step := treaty.Window(max(1, Interval/length))
+	var through, last treaty.Window
+	for b := range batches {
+		if through == 0 {
+			through = b.Window + step - 1
+		}
+		for ; through < b.Window; through += step {
+			r.search(through)
+		}
+		r.drop(r.store.Add(b).OverShare)
+		r.sightings.Add(b)
+		last = b.Window
+	}
+	for end := last + treaty.Window(LastLookAge/length) + step; last > 0 && through <= end; through += step {
+		r.search(through)
+	}
+	for _, f := range r.findings {
+		findings = append(findings, f.Assessment)
+	}
+	slices.SortStableFunc(findings, func(a, b treaty.Assessment) int { return cmp.Compare(a.Time, b.Time) })
+	return findings, slices.SortedFunc(maps.Values(r.dropped), compareEvidence)
+}
+
+// replay is the state of a Replay.
+type replay struct {
+	net       *treaty.Network
+	store     *Store
+	sightings *Sightings
+	searcher  Searcher
+	docket    treaty.Docket // with the passages of all findings
+
+	snapshot Snapshot // of the last search
+	found    Result
+
+	findings []*finding
+	byMember map[treaty.Ref]*finding
+	passed   map[treaty.Ref]passedOver // by Key
+	dropped  map[treaty.Ref]attribution.Evidence
+}
+
+// finding is the verdict on an event.
+type finding struct {
+	treaty.Assessment
+	members treaty.Cites // of the event when it got its first verdict
+	last    Look
+}
+
+// passedOver is an event whose assessment was not settled, or had nothing to judge.
+type passedOver struct {
+	event *attribution.Event
+	Look
+	awaitsPassage bool
+}
+
+func (r *replay) drop(ev []attribution.Evidence) {
+	for _, e := range ev {
+		r.dropped[e.Ref] = e
+	}
+}
+
+// search makes the live search of the windows up to one, and considers each event.
+func (r *replay) search(through treaty.Window) {
+	searched := through.End(r.net.Accord.Policy.Window())
+	r.store.Forget(searched)
+	r.sightings.Forget(searched)
+	if r.store.HasNews(through) {
+		r.snapshot = r.store.Live(through)
+		r.found = r.searcher.Find(&r.snapshot, r.found.Events)
+		r.drop(r.found.Unjudged.Dropped)
+	}
+	for i := range r.found.Events {
+		e := &r.found.Events[i]
+		look := Look{PhaseAt(e, searched), len(e.Members)}
+		if f := r.findingOn(e); f != nil {
+			r.amend(f, e, look)
+		} else if !r.continuesBreach(e) {
+			r.conclude(e, look)
+		}
+	}
+}
+
+// findingOn returns the finding on the event that an earlier search found in the same detections, or nil.
+func (r *replay) findingOn(e *attribution.Event) *finding {
+	for _, ref := range e.Members {
+		if f := r.byMember[ref]; f != nil && Overlaps(e, f.members) {
+			return f
+		}
+	}
+	return nil
+}
+
+func (r *replay) continuesBreach(e *attribution.Event) bool {
+	return slices.ContainsFunc(r.findings, func(f *finding) bool {
+		return f.Finding == treaty.Breach && Continues(r.searcher.Judge, e, &f.Assessment)
+	})
+}
+
+func (r *replay) assess(e *attribution.Event, phase Phase) Assessment {
+	return r.searcher.Assess(&r.snapshot, r.found.All, e, Grounds{Docket: &r.docket}, phase)
+}
+
+// conclude gives an event its first finding, if its assessment is settled and has something to judge.
+func (r *replay) conclude(e *attribution.Event, look Look) {
+	p, known := r.passed[Key(e)]
+	if known && p.Phase == look.Phase && !Changed(p.event, e, p.Look) || !WorthAssessing(r.net, e, look.Phase) {
+		return
+	}
+	a := r.assess(e, look.Phase)
+	if !Settled(r.net, e, &a, look.Phase) || a.NothingToJudge {
+		r.passed[Key(e)] = passedOver{new(*e), look, a.AwaitsPassage()}
+		return
+	}
+	f := &finding{members: treaty.NewCites(e.Members), last: look}
+	r.findings = append(r.findings, f)
+	for _, ref := range e.Members {
+		r.byMember[ref] = f
+	}
+	if r.repeats(f, e, &a) {
+		a.Assessment = Unconfirmed(a.Assessment)
+	}
+	r.decide(f, a.Assessment)
+}
+
+// repeats reports whether a BREACH rests on the detections of another finding than f, or is a fragment of its shot.
+func (r *replay) repeats(f *finding, e *attribution.Event, a *Assessment) bool {
+	if a.Finding != treaty.Breach {
+		return false
+	}
+	free := slices.Collect(a.Cites.All())
+	for _, other := range r.findings {
+		if other == f || other.Finding != treaty.Breach {
+			continue
+		}
+		if Splinter(e, &a.Assessment, &other.Assessment) {
+			return true
+		}
+		free = slices.DeleteFunc(free, other.Cites.Has)
+	}
+	return Spent(e, &a.Assessment, treaty.NewCites(free))
+}
+
+// amend assesses an event again if it has gained arrivals, and an undecided one also at its last look.
+func (r *replay) amend(f *finding, e *attribution.Event, look Look) {
+	lastLookDue := f.Finding == treaty.Inconclusive && f.last.Phase != LastLook && look.Phase == LastLook
+	if look.Arrivals <= f.last.Arrivals && !lastLookDue {
+		return
+	}
+	f.last = look
+	if a := r.assess(e, look.Phase); Overturns(&a.Assessment, f.Finding, f.Party) && !r.repeats(f, e, &a) {
+		r.decide(f, a.Assessment)
+	}
+}
+
+// decide makes an assessment the verdict. A verdict on a passage is what strikes wait for.
+func (r *replay) decide(f *finding, a treaty.Assessment) {
+	f.Assessment = a
+	if a.Flight == nil || a.Flight.Act != treaty.ActPassage {
+		return
+	}
+	v := &treaty.Verdict{Outcome: a.Finding, Party: a.Party, Time: a.Time, Position: a.Position, Flight: a.Flight}
+	r.docket.Passages = r.docket.Passages.With(treaty.HashOf(treaty.Encode(&a)), v)
+	maps.DeleteFunc(r.passed, func(_ treaty.Ref, p passedOver) bool { return p.awaitsPassage })
+}

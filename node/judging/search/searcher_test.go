@@ -1,0 +1,89 @@
+package search
+
+import (
+	"fmt"
+	"math"
+	"testing"
+	"time"
+
+	"truceline/attribution"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// An event's first arrivals are out of sight, and the others look like an event of their own. Would catch a second
+// verdict on it, as when a jammed nation reveals its arrivals while those of the others are being forgotten.
+func TestTailIsNoEvent(t *testing.T) {
+	net := treatytest.New(4).Net
+	j, err := attribution.New(attribution.Config{Net: net})
+	if err != nil {
+		t.Fatal(err)
+	}
+	at := treatytest.Founded.Add(time.Hour)
+	whole := heardShot(net, at)
+	tail := whole[len(whole)/3:]
+	for name, c := range map[string]struct {
+		Snapshot
+		events int
+	}{
+		"the whole shot":             {Snapshot{Evidence: whole, From: at.Add(-time.Second), Until: never}, 1},
+		"its tail, without a lead":   {Snapshot{Evidence: tail, Until: never}, 1},
+		"its tail":                   {Snapshot{Evidence: tail, From: tail[0].Detection.Time.Value.Add(SoundTravel), Until: never}, 0},
+		"the period before the shot": {Snapshot{Evidence: whole, Until: at.Add(-time.Second)}, 0},
+	} {
+		s := Searcher{Judge: j}
+		if got := len(s.Find(&c.Snapshot, nil).Events); got != c.events {
+			t.Errorf("%s: %d events, want %d", name, got, c.events)
+		}
+	}
+}
+
+// heardShot is one shot as twelve microphones of the nations in turn hear it, 1 to 9 km away, by time.
+func heardShot(net *treaty.Network, at treaty.Time) (out []attribution.Evidence) {
+	for i := range 12 {
+		km := 1 + 8*float64(i)/11
+		angle := 2.4 * float64(i)
+		d := shotAt(fmt.Sprint("mic", i), at.Add(time.Duration(km/0.3405*1e9)))
+		d.Time.SigmaNs = 10e6
+		d.Pose.Position.LatE7 += int64(km * math.Cos(angle) / 111.2 * 1e7)
+		d.Pose.Position.LonE7 += int64(km * math.Sin(angle) / 74.5 * 1e7)
+		nation := net.Nations()[i%net.N]
+		out = append(out, attribution.Evidence{
+			Ref: treaty.Ref{Seal: treaty.HashOf(fmt.Append(nil, i))}, Nation: nation, Detection: &d, Independent: true,
+		})
+	}
+	return out
+}
+
+// Nodes that have other evidence or other notices must not get each other's results.
+func TestCacheKeysTellInputsApart(t *testing.T) {
+	evidence := func(index uint32, independent bool) []attribution.Evidence {
+		return []attribution.Evidence{{Ref: treaty.Ref{Seal: treaty.Hash{1}, Index: index}, Independent: independent}}
+	}
+	one, event, docket := evidence(1, true), &attribution.Event{Time: 5, Score: 2.5}, &treaty.Docket{Through: 7}
+	seen := map[treaty.Hash]int{}
+	for i, in := range []struct {
+		evidence []attribution.Evidence
+		*question
+	}{
+		{one, nil},
+		{evidence(2, true), nil},
+		{evidence(1, false), nil},
+		{append(evidence(1, true), evidence(2, true)...), nil},
+		{one, &question{event: event, docket: docket}},
+		{one, &question{event: event, docket: docket, phase: LastLook}},
+		{one, &question{event: event, docket: docket, omitted: evidence(3, true)}},
+		{one, &question{event: event, docket: &treaty.Docket{Through: 8}}},
+		{one, &question{event: &attribution.Event{Time: 5, Score: 2.6}, docket: docket}},
+		{one, &question{event: event, docket: &treaty.Docket{Through: 7, Filings: []treaty.Filing{{Record: treaty.Hash{3}}}}}},
+	} {
+		key := in.key(evidenceHash(in.evidence))
+		if before, known := seen[key]; known {
+			t.Errorf("inputs %d and %d have one key", before, i)
+		}
+		seen[key] = i
+		if in.key(evidenceHash(in.evidence)) != key {
+			t.Errorf("input %d has two keys", i)
+		}
+	}
+}
