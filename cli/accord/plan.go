@@ -19,14 +19,15 @@ import (
 
 func planCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "plan", Usage: "predict what a layout of microphones gives, offline",
+		Name: "plan", Usage: "predict what a layout of sensors gives, offline",
 		ArgsUsage: "ACCORD|TEMPLATE|FOUNDING SENSORS.csv",
 		Description: "Plays made-up shots along the line to the real judge. SENSORS.csv has a row\n" +
-			"for each microphone, with the columns nation, lat and lon in decimal degrees.\n" +
+			"for each sensor, with the columns nation, lat and lon in decimal degrees, and\n" +
+			"optionally kind (microphone, array, weapon radar) and classifier (yes, no).\n" +
 			"Keep the result secret: it shows where fire goes unheard.",
 		Flags: []ucli.Flag{
 			&ucli.IntFlag{Name: "shots", DefaultText: "1 a km, 30 or more", Usage: "`N` shots for each stretch and weapon"},
-			&ucli.IntFlag{Name: "add", Value: 20, Usage: "try `N` more microphones in each weak 10 km; 0: none"},
+			&ucli.IntFlag{Name: "add", Value: 20, Usage: "try `N` more microphones in each weak 10 km; 0: no advice"},
 			term.Text("svg", "", "write a map to `FILE`, as SVG"),
 			term.Text("at", "", "fire at `TIME`, RFC 3339 (default: the founding)"),
 			&ucli.Uint64Flag{Name: "seed", Usage: "random seed for the shots"},
@@ -131,6 +132,12 @@ func sayPlan(c *ucli.Context, r *plan.Report) {
 	paragraph("%s on %d km. Single shots over open ground, all nations honest, from these distances to the line: %s.",
 		term.Count(r.Microphones, "microphone"), r.Km, strings.Join(ranges, ", "))
 	table(resultTable(r))
+	paragraph("How far behind the line 85 %% of the shots are attributed, with %s:", term.Count(r.WeaponRadars, "weapon radar"))
+	table(reachTable(r))
+	if len(r.AddRadars) > 0 {
+		paragraph("WITH RADARS adds %s (--json has their positions): %s.",
+			term.Count(len(r.AddRadars), "weapon radar"), strings.Join(owners(r.AddRadars), ", "))
+	}
 	paragraph("The fewest nations that together can invent or hide a breach:")
 	table(trustTable(r))
 	for _, w := range r.Warnings {
@@ -180,6 +187,40 @@ func resultTable(r *plan.Report) term.Table {
 	return t
 }
 
+func reachTable(r *plan.Report) term.Table {
+	t := term.Table{Head: []string{"WEAPON", "UP TO", "WITH RADARS", "% RIGHT AT KM"}}
+	distance := func(km float64) string {
+		if km == 0 {
+			return "nowhere"
+		}
+		return fmt.Sprintf("%g km", km)
+	}
+	for _, reach := range r.Reach {
+		var shares []string
+		for _, d := range reach.Distances {
+			shares = append(shares, fmt.Sprintf("%g:%d", d.Km, 100*d.Right/d.Shots))
+		}
+		row := []string{reach.Weapon, distance(reach.Km), "-", strings.Join(shares, " ")}
+		if reach.KmWithRadars != nil {
+			row[2] = distance(*reach.KmWithRadars)
+		}
+		t.Rows = append(t.Rows, row)
+	}
+	return t
+}
+
+// owners returns each nation's code with its number of sites.
+func owners(sites []plan.Site) (shares []string) {
+	count := map[treaty.Nation]int{}
+	for _, site := range sites {
+		count[site.Nation]++
+	}
+	for _, nation := range slices.Sorted(maps.Keys(count)) {
+		shares = append(shares, fmt.Sprintf("%s %d", nation, count[nation]))
+	}
+	return shares
+}
+
 func trustTable(r *plan.Report) term.Table {
 	t := term.Table{Head: []string{"STRETCH", "KM", "MICROPHONES", "WATCHERS", "E", "INVENT", "HIDE"}}
 	for _, s := range r.Stretches {
@@ -202,19 +243,11 @@ func trustTable(r *plan.Report) term.Table {
 func adviceTable(r *plan.Report) term.Table {
 	t := term.Table{Head: []string{"", "STRETCH", "KM", "RIGHT", "THEN", "WHOSE"}}
 	for i, a := range r.Advice {
-		whose := map[treaty.Nation]int{}
-		for _, site := range a.Add {
-			whose[site.Nation]++
-		}
-		var shares []string
-		for _, nation := range slices.Sorted(maps.Keys(whose)) {
-			shares = append(shares, fmt.Sprintf("%s %d", nation, whose[nation]))
-		}
 		row := []string{
 			fmt.Sprint(i + 1), shortName(a.Stretch), fmt.Sprintf("%.0f-%.0f", a.FromKm, a.ToKm),
 			percentOf(a.Before.Right, a.Before), percentOf(a.After.Right, a.After),
 		}
-		for line := range slices.Chunk(shares, 4) {
+		for line := range slices.Chunk(owners(a.Add), 4) {
 			t.Rows = append(t.Rows, append(row, strings.Join(line, ", ")))
 			row = make([]string, len(row))
 		}

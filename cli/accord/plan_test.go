@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"encoding/xml"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -77,6 +78,41 @@ func TestPlanFindsTheHole(t *testing.T) {
 	}
 }
 
+// Would catch a plan that promises far guns to microphones, advises radars that do not help once they are in the list,
+// or takes recorders for classifiers.
+func TestPlanReach(t *testing.T) {
+	run := func(sensors string) (r plan.Report) {
+		t.Helper()
+		out, err := runPlan(t, "--json", "--shots", "2", "--add", "1", exampleAccord, sensors)
+		if err != nil || json.Unmarshal([]byte(out), &r) != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		return r
+	}
+	farRight := func(r plan.Report) (n int) {
+		for _, d := range r.Reach[0].Distances[3:] { // guns from 15 km on
+			n += d.Right
+		}
+		return n
+	}
+	r := run(exampleSensors)
+	if guns := r.Reach[0]; guns.Km < 3 || farRight(r) > 0 || guns.KmWithRadars == nil || len(r.AddRadars) < 20 {
+		t.Fatalf("without radars: %+v, advised %d", guns, len(r.AddRadars))
+	}
+	rows := "sensor,nation,lat,lon,kind\n"
+	for _, site := range r.AddRadars {
+		rows += fmt.Sprintf("r,%s,%f,%f,Weapon radar\n", site.Nation, site.Lat, site.Lon)
+	}
+	if r = run(edited(t, exampleSensors, "^sensor,.*\n", rows)); farRight(r) < 4 || len(r.AddRadars) > 0 {
+		t.Errorf("with the advised radars: %+v, advised %d", r.Reach[0], len(r.AddRadars))
+	}
+	out, err := runPlan(t, "--shots", "1", "--add", "0", exampleAccord,
+		edited(t, exampleSensors, `(\d)$`, "$1,no", ",lon$", ",lon,classifier"))
+	if err != nil || !strings.Contains(out, "Recorders alone") || !regexp.MustCompile(`guns +nowhere`).MatchString(out) {
+		t.Errorf("%v: %s", err, out)
+	}
+}
+
 // Would catch a report that is too wide or differs between two runs, a map in which a name becomes markup, and a real
 // accord without watchers whose judge ignores the made-up detections.
 func TestPlanTextAndMap(t *testing.T) {
@@ -113,7 +149,7 @@ func TestPlanRefuses(t *testing.T) {
 	for want, args := range map[string][]string{
 		"swapped":           {exampleAccord, edited(t, exampleSensors, "lat,lon", "lon,lat")},
 		"no line":           {"--at", "2020-01-01T00:00:00Z", exampleAccord, exampleSensors},
-		"no clause forbids": {edited(t, exampleAccord, "within: 10km", "within: 100m"), exampleSensors},
+		"no clause forbids": {edited(t, exampleAccord, "within: 30km", "within: 100m"), exampleSensors},
 		"no column nation":  {exampleAccord, exampleAccord},
 		"use 1 to":          {"--shots", "0", exampleAccord, exampleSensors},
 	} {

@@ -20,9 +20,12 @@ func EvaluateCommand() *ucli.Command {
 		Description: "Prints a table of figures, each with its sample size, " +
 			"a 95 % interval and its requirement (docs/ACCURACY.md), and exits\n" +
 			"with status 1 if a requirement is missed. With --scenes 200 it is quick, but the intervals are wide.\n" +
-			"\nThree groups take long, and are measured only when --only names them:\n  " +
-			accuracy.Pretenders + "  22,000 scenes in which liars choose where they stand\n" +
-			"  " + accuracy.Flights + "     10,000 scenes with drones, missiles, birds and false flags\n" +
+			"The first table is that of the reference night.\n" +
+			"\nThese groups take long, and are measured only when --only names them:\n" +
+			"  " + accuracy.MassRaid + "   800 drones and 60 missiles, and air defence\n" +
+			"  " + accuracy.Sectors + "     near fire along 1,200 km, with mute, lying and outside nations\n" +
+			"  " + accuracy.Flights + "     7,000 scenes with drones, missiles, birds and false flags\n" +
+			"  " + accuracy.Pretenders + "  22,000 scenes in which liars choose where they stand\n" +
 			"  " + accuracy.Attacks + "     60,000 scenes in which the attacked side must not be accused",
 		Flags: []ucli.Flag{
 			term.Text("data", "", "folder with the real recordings (docs/DATASETS.md); without it those rows are left out"),
@@ -96,10 +99,35 @@ func runEvaluate(c *ucli.Context) error {
 	return nil
 }
 
-// printRows prints one group's.
+// printOutcomes prints the rows that count a kind of act as a table of shares.
+func printOutcomes(c *ucli.Context, rows []accuracy.Row) {
+	t := term.Table{Head: []string{rows[0].Group + ", %", "n", "named", "presumed", "origin", "undecided", "missed", "wrong"}}
+	for _, r := range rows {
+		o := r.Outcomes
+		if o == nil {
+			continue
+		}
+		cells := []string{o.Kind, fmt.Sprintf("%4d", o.All())}
+		for _, n := range []int{o.Named, o.Presumed, o.OriginKnown, o.Undecided, o.Missed, o.Wrong} {
+			cells = append(cells, fmt.Sprintf("%*.1f", len(t.Head[len(cells)]), 100*float64(n)/float64(o.All())))
+		}
+		t.Rows = append(t.Rows, cells)
+	}
+	if len(t.Rows) > 0 {
+		term.Printf(c, "%s\n\n", strings.Join(t.Lines(0), "\n"))
+	}
+}
+
+// printRows prints the rows of one group.
 func printRows(c *ucli.Context, d *term.Display, rows []accuracy.Row) {
+	if len(rows) > 0 {
+		printOutcomes(c, rows)
+	}
 	t := term.Table{Head: []string{"", "measure", "measured", "n", "required", ""}}
 	for _, r := range rows {
+		if r.Outcomes != nil {
+			continue
+		}
 		mark := ""
 		switch {
 		case !r.OK:

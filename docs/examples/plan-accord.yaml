@@ -16,10 +16,10 @@ lines:
 
 clauses:
   - id: "1"
-    text: No fire within 10 km of the line.
+    text: No fire within 30 km of the line.
     act: fire
     classes: [EXPLOSION, LAUNCH, BURST, SHOT, SMALL_ARMS, MORTAR, ARTILLERY, ROCKET_ARTILLERY]
-    within: 10km
+    within: 30km
     severity: 2
     from: 2031-03-01
 

@@ -69,9 +69,15 @@ func nightOf(s *feed.Scenario, nations int) (*night, error) {
 	return n, nil
 }
 
-// score has everything judged by one nation that holds all the evidence, and compares it with the truth.
+// verdicts returns what one honest node finds in the night's evidence.
+func (n *night) verdicts() []feed.Judged {
+	verdicts, _ := trial.Verdicts(n.net, n.judge, n.ev, new(treaty.Docket))
+	return verdicts
+}
+
+// score compares the night's verdicts with the truth.
 func (n *night) score() *feed.Table {
-	return feed.Score(n.truth, trial.Verdicts(n.judge, n.ev, new(treaty.Docket)))
+	return feed.Score(n.truth, n.verdicts())
 }
 
 // wanted is how many sensors must have heard an event that is missed if it is not found.

@@ -13,14 +13,14 @@ import (
 	"truceline/testnet/trial"
 )
 
-// flights measures passages and strikes: tricks that must accuse nobody, how many true flights are named, real paths,
-// and a whole night.
+// flights measures passages and strikes: tricks that must accuse nobody, how many true flights are named, and
+// real paths.
 func flights(ctx context.Context, r *run) (rows []Row, err error) {
 	var parts []func(context.Context, *run) ([]Row, error)
 	for _, k := range allTricks {
 		parts = append(parts, k.measure)
 	}
-	parts = append(parts, unsensedAttackers, oneLiar, traffic, munitions, realFlights, mixedNights)
+	parts = append(parts, unsensedAttackers, oneLiar, traffic, munitions, realFlights)
 	for i, part := range parts {
 		r.progress(i, len(parts))
 		more, err := part(ctx, r)

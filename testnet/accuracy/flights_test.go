@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/internal/fullset"
 	"truceline/internal/recordings"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -305,21 +304,6 @@ func TestDecoyDoesNotHideAStrike(t *testing.T) {
 		if got := story(n); !strings.Contains(got, "BREACH B presumed strike") {
 			t.Errorf("seed %d: %s", seed, got)
 		}
-	}
-}
-
-// One night of 35 nations in sectors, in which e watchers of each stretch report the other side.
-func TestMixedNight(t *testing.T) {
-	fullset.InCI(t)
-	n, err := newMixedNight(1, true)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var c mixedCount
-	c.take(n.score(), treaty.TimeOf(n.scenario.Start), 0)
-	strikes, shells := c.byKind[droneStrikeRow], c.byKind[shellRow]
-	if len(c.wrong) > 0 || 3*strikes.Right < 2*strikes.Shots || 3*shells.Right < 2*shells.Shots {
-		t.Errorf("wrong verdicts %q; strikes %+v; guns and mortars %+v", c.wrong, strikes, shells)
 	}
 }
 

@@ -34,8 +34,11 @@ const Pretenders = "pretenders"
 // Flights is the group of drones, missiles and glide bombs.
 const Flights = "flights"
 
+// MassRaid is the group of a raid of 800 drones and 60 missiles, and Sectors that of near fire along 1,200 km.
+const MassRaid, Sectors = "mass-raid", "sectors"
+
 // long are the groups that are measured only by name.
-var long = []string{Pretenders, Attacks, Flights}
+var long = []string{Pretenders, Attacks, Flights, MassRaid, Sectors}
 
 // Groups are what can be measured, in this order.
 func Groups() []string {
@@ -54,7 +57,9 @@ type group struct {
 }
 
 var groups = []group{
-	{name: "sectors", run: sectors},
+	{name: "reference", run: reference},
+	{name: MassRaid, run: massRaid},
+	{name: Sectors, run: sectors},
 	{name: Flights, run: flights},
 	{name: "association", run: association},
 	{name: "bound", run: efficiency},

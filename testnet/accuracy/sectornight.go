@@ -122,30 +122,39 @@ func (n *sectorNight) counts(e *feed.Event) bool {
 	return n.hostile == nil || n.isFull(n.scenario.Sectors[n.net.Accord.StretchOf(e.Position, e.Time)])
 }
 
-func (n *sectorNight) isHostile(e attribution.Evidence) bool {
-	return slices.Contains(n.hostile, n.net.Index(e.Nation))
+// isOf returns a function that reports whether evidence is of some nations, by their indices in the roster.
+func (n *sectorNight) isOf(nations []int) func(attribution.Evidence) bool {
+	return func(e attribution.Evidence) bool { return slices.Contains(nations, n.net.Index(e.Nation)) }
 }
 
 // mute has e watchers of each stretch say that they listen, and nothing else.
 func (n *sectorNight) mute() error {
 	n.chooseHostile()
-	n.ev = slices.DeleteFunc(n.ev, func(e attribution.Evidence) bool {
-		return n.isHostile(e) && e.Detection.Status == nil
-	})
+	n.silence(n.hostile)
 	return nil
 }
 
-// mirror has e watchers of each stretch report every shot as if the other party had fired it from its side. All liars
-// tell the same story.
+func (n *sectorNight) silence(nations []int) {
+	silent := n.isOf(nations)
+	n.ev = slices.DeleteFunc(n.ev, func(e attribution.Evidence) bool { return silent(e) && e.Detection.Status == nil })
+}
+
+// mirror has e watchers of each stretch report every shot as if the other party had fired it from its side.
 func (n *sectorNight) mirror() error {
 	n.chooseHostile()
-	lie, err := n.scenario.OtherSide().Play(n.net.Nations())
+	return n.tellOtherSide(n.hostile)
+}
+
+// tellOtherSide replaces the evidence of some nations with that of the mirrored night. All tell the same story.
+func (n *sectorNight) tellOtherSide(nations []int) error {
+	story, err := n.scenario.OtherSide().Play(n.net.Nations())
 	if err != nil {
 		return err
 	}
-	n.ev = slices.DeleteFunc(n.ev, n.isHostile)
-	for _, e := range trial.Evidence(n.net, lie) {
-		if n.isHostile(e) {
+	lying := n.isOf(nations)
+	n.ev = slices.DeleteFunc(n.ev, lying)
+	for _, e := range trial.Evidence(n.net, story) {
+		if lying(e) {
 			n.ev = append(n.ev, e)
 		}
 	}

@@ -78,7 +78,7 @@ type sectorResult struct {
 }
 
 func (n *sectorNight) result() (out sectorResult) {
-	verdicts := trial.Verdicts(n.judge, n.ev, new(treaty.Docket))
+	verdicts := n.verdicts()
 	start := treaty.TimeOf(n.scenario.Start)
 	hearing := n.hearing(treaty.DayOf(start), start)
 	var unexplained []feed.Judged // an invented shot may lie beside a true one

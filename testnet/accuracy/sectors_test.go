@@ -54,7 +54,8 @@ func TestOutsidersAreConvincing(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got trial.Count
-	for _, row := range feed.Score(n.invented, trial.Verdicts(judge, claimed, new(treaty.Docket))).Rows {
+	verdicts, _ := trial.Verdicts(net, judge, claimed, new(treaty.Docket))
+	for _, row := range feed.Score(n.invented, verdicts).Rows {
 		got.Take(row)
 	}
 	if got.Right <= got.Shots/2 {

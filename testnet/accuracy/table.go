@@ -22,6 +22,8 @@ type Row struct {
 	OK bool `json:"ok"`
 	// Note says what else there is to know.
 	Note string `json:"note,omitempty"`
+	// Outcomes is set in the rows that count one kind of act.
+	Outcomes *Outcomes `json:"outcomes,omitempty"`
 }
 
 // String is the value with its unit and interval.

@@ -42,6 +42,16 @@ func (s *Scenario) check(p *problems) {
 	p.number("sensors.drone_receivers", float64(y.DroneReceivers), 0, 10_000)
 	p.number("sensors.air_depth_km[0]", y.AirDepthKm[0], 0, 50)
 	p.number("sensors.air_depth_km[1]", y.AirDepthKm[1], y.AirDepthKm[0], 50)
+	p.number("sensors.weapon_radars", float64(y.WeaponRadars), 0, 1000)
+	p.bad((y.WeaponRadars > 0) != (len(y.WeaponRadarOwners) > 0), "sensors.weapon_radars and sensors.weapon_radar_owners need each other")
+	p.number("the number of sensors.weapon_radar_owners", float64(len(y.WeaponRadarOwners)), 0, treaty.MaxNations)
+	for _, owner := range y.WeaponRadarOwners {
+		p.number("each of sensors.weapon_radar_owners", float64(owner), 0, treaty.MaxNations-1)
+	}
+	p.number("sensors.recorders", y.Recorders, 0, 1)
+	p.number("noise.recorder_false_per_hour", s.Noise.RecorderFalsePerHour, 0, 10_000)
+	p.number("noise.recorder_false_per_hour times recorders and hours",
+		s.Noise.RecorderFalsePerHour*y.Recorders*float64(y.Acoustic)*s.Duration.Hours(), 0, 1e6)
 	p.number("sensors.survey_sigma_m", y.SurveySigmaM, 0.1, 1000)
 	p.number("sensors.holdover", float64(y.Holdover), 0, float64(y.Acoustic))
 	p.bad(y.StatusEvery < 10*time.Second, "sensors.status_every is %s, must be 10s or more", y.StatusEvery)

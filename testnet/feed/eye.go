@@ -81,6 +81,9 @@ func (p *player) everySensor() []*sensor {
 	for _, x := range p.airSensors {
 		out = append(out, x.sensor)
 	}
+	for _, x := range p.weaponRadars {
+		out = append(out, x.sensor)
+	}
 	return out
 }
 

@@ -28,6 +28,12 @@ func (o Place) at(heightM float64, p vec) treaty.Position {
 	}
 }
 
+// shifted returns the place of a point of the plane around another place.
+func shifted(origin treaty.Position, p vec) treaty.Position {
+	lat, lon := origin.Degrees()
+	return Place{lat, lon}.at(origin.Height(), p)
+}
+
 // offset is where b lies from a, metres east, north and up at a.
 func offset(a, b treaty.Position) vec {
 	e, n, u := wgs84.Offset(a, b)

@@ -40,6 +40,8 @@ type player struct {
 	airSensors []*airSensor
 	flyers     []*flyer
 
+	weaponRadars []*weaponRadar
+
 	out   []report
 	truth []Event
 }
@@ -97,7 +99,9 @@ func (s *Scenario) Play(nations []treaty.Nation) (*Night, error) {
 		}
 	}
 	p := &player{s: s, nations: len(names), sensors: s.place(len(names)), line: s.Terms.line()}
+	p.weaponRadars = s.weaponRadars(len(names))
 	p.events()
+	p.watchWeapons()
 	p.falsePicks()
 	p.gusts()
 	p.convoys()

@@ -30,8 +30,12 @@ func (p *player) falsePicks() {
 			continue
 		}
 		rng := p.s.stream("false", x.id)
-		if p.s.Noise.FalsePerHour > 0 {
-			gap := float64(time.Hour) / p.s.Noise.FalsePerHour
+		perHour := p.s.Noise.FalsePerHour
+		if x.recorder {
+			perHour = p.s.Noise.RecorderFalsePerHour
+		}
+		if perHour > 0 {
+			gap := float64(time.Hour) / perHour
 			for at := rng.ExpFloat64() * gap; at < float64(p.s.Duration); at += rng.ExpFloat64() * gap {
 				p.stray(rng, x, time.Duration(at), 0.012, unsure)
 			}

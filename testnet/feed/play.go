@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -63,8 +64,12 @@ func beyondHearing(a, b treaty.Position) bool {
 		math.Abs(float64(a.LonE7-b.LonE7))*math.Cos(float64(a.LatE7)/1e7*deg) > far
 }
 
-// roundSpeed is how fast a round covers the ground, in m/s.
-const roundSpeed = 230
+const (
+	// roundSpeed is how fast a round covers the ground where no weapon radar needs its flight, in m/s.
+	roundSpeed = 230
+	// An interceptor explodes after interceptorFuse, on a course that ends interceptorOvershoot metres beyond the line.
+	interceptorFuse, interceptorOvershoot = 12 * time.Second, 3000
+)
 
 // event lets one event of the scenario happen.
 func (p *player) event(e EventSpec) {
@@ -91,8 +96,11 @@ func (p *player) event(e EventSpec) {
 			land := t.put(e.ImpactAlongKm, t.onSide(other, e.ImpactOffM))
 			land.x += rng.NormFloat64() * 60
 			land.y += rng.NormFloat64() * 60
-			flight := math.Hypot(land.x-place.x, land.y-place.y) / roundSpeed
-			p.sound(rng, id+"-impact", KindImpact, 0, e.Side, at+seconds(flight), land)
+			flight := seconds(math.Hypot(land.x-place.x, land.y-place.y) / roundSpeed)
+			flight = cmp.Or(p.fire(id, e.Kind, at, t.at(place), t.at(land), time.Hour), flight)
+			p.sound(rng, id+"-impact", KindImpact, 0, e.Side, at+flight, land)
+		} else if e.AirDefence && e.Kind == KindRocket { // to a weapon radar an interceptor is a rocket that will cross the line
+			p.fire(id, e.Kind, at, t.at(place), t.at(t.put(e.AlongKm, t.onSide(e.Side, -interceptorOvershoot))), interceptorFuse)
 		}
 		if e.Seen > 0 && round == 0 {
 			p.thermal(rng, at+e.Seen, place)

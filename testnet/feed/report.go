@@ -92,6 +92,9 @@ func (p *player) pick(rng *rand.Rand, x *sensor, h heard, vague float64, reporte
 		Phase: phaseOf(d.Class), SNRmB: round(100 * h.snr), AmplitudeMB: round(100 * level),
 		PeriodUs: max(1, round(1e6*h.period*math.Exp(0.08*rng.NormFloat64()))),
 	}
+	if x.recorder { // as sensorio/picker reports
+		d.Class, d.Arrival = treaty.ClassUndetermined, &treaty.Arrival{Phase: treaty.PhaseUnknown, SNRmB: d.Arrival.SNRmB}
+	}
 	if x.array && !math.IsNaN(h.from) {
 		d.Arrival.BackAzimuth = bearing(h.from+rng.NormFloat64()*1.5*deg, 1.7*deg)
 	}

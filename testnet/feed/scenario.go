@@ -16,7 +16,7 @@ import (
 )
 
 // Scenario is one made-up night as a person writes it. scenarios/night.yaml explains every field, movement.yaml
-// those about what moves, raid.yaml those about what flies.
+// those about what moves, raid.yaml those about what flies, reference.yaml those about weapon radars and recorders.
 type Scenario struct {
 	Name string `yaml:"name"`
 	// Like is a built-in scenario whose land, sensors, sectors, noise and first weather hold where this one says
@@ -123,6 +123,11 @@ type Sensors struct {
 	AirRadars      int        `yaml:"air_radars"`
 	DroneReceivers int        `yaml:"drone_receivers"`
 	AirDepthKm     [2]float64 `yaml:"air_depth_km"`
+	// Each of WeaponRadarOwners, by their indices in the roster, has WeaponRadars along the line.
+	WeaponRadars      int   `yaml:"weapon_radars"`
+	WeaponRadarOwners []int `yaml:"weapon_radar_owners"`
+	// Recorders is the share of the single microphones that have no classifier, and measure neither level nor period.
+	Recorders float64 `yaml:"recorders"`
 }
 
 // Noise is what the sensors report beside the events.
@@ -135,6 +140,8 @@ type Noise struct {
 	Late         float64 `yaml:"late"`
 	// Undecided is the share of the arrivals from a heavy weapon that a microphone does not recognize as a launch.
 	Undecided float64 `yaml:"undecided"`
+	// RecorderFalsePerHour replaces FalsePerHour for the microphones without a classifier.
+	RecorderFalsePerHour float64 `yaml:"recorder_false_per_hour"`
 }
 
 // EventSpec is one thing that happens, or several rounds of it.

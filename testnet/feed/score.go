@@ -24,6 +24,9 @@ type Judged struct {
 	Passage  bool
 	CameFrom treaty.Party
 	Basis    treaty.Basis
+	Why      any // ZZ
+	// Ground is the party that holds the place; empty if that is unsure, or the rules do not state it.
+	Ground treaty.Party
 }
 
 // JudgedOf takes what scoring needs out of a verdict. final is when it was FINAL in the night's time, 0 if unknown.
@@ -31,7 +34,7 @@ func JudgedOf(id string, v *treaty.Verdict, final treaty.Time) Judged {
 	j := Judged{
 		ID: id, Outcome: v.Outcome, Party: v.Party, Clause: v.Clause, Class: v.Class, Time: v.Time,
 		Position: v.Position,
-		Final:    final, Basis: v.Basis,
+		Final:    final, Basis: v.Basis, Ground: v.Ground,
 	}
 	if f := v.Flight; f != nil {
 		j.Passage, j.CameFrom = f.Act == treaty.ActPassage, f.CameFrom

@@ -23,6 +23,7 @@ type sensor struct {
 	plane    vec             // the truth, in the plane
 	pose     treaty.Pose     // what its nation believes
 	array    bool
+	recorder bool // it has no classifier
 	observer bool
 	holdover bool
 	drift    float64 // s per hour, on holdover
@@ -72,6 +73,7 @@ func (s *Scenario) place(nations int) []*sensor {
 			x.id = treaty.SensorID(fmt.Sprintf("array:%02d", i))
 		default:
 			x.id = treaty.SensorID(fmt.Sprintf("acoustic:%02d", i))
+			x.recorder = s.stream("recorder", i).Float64() < s.Sensors.Recorders
 		}
 	}
 	for range s.Sensors.Holdover {

@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -10,10 +11,19 @@ import (
 
 // Microphone is a sensor at a given place, such as a row of a planner's list.
 type Microphone struct {
+	ID       treaty.SensorID
+	Nation   treaty.Nation
+	At       treaty.Position
+	Array    bool // it measures a bearing too
+	Recorder bool // it has no classifier
+}
+
+// Radar is a weapon radar at a given place.
+type Radar struct {
 	ID     treaty.SensorID
 	Nation treaty.Nation
-	At     treaty.Position
-	Array  bool // it measures a bearing too
+	// It stands At, and the middle of its sector points at Faces.
+	At, Faces treaty.Position
 }
 
 // Shot is one round that breaks the accord.
@@ -25,34 +35,44 @@ type Shot struct {
 	Landing treaty.Position
 }
 
-// PlayShot makes up a short night in which the given microphones listen to one shot, ten seconds after the start. The
+// PlayShot makes up a short night in which the given sensors report one shot, ten seconds after the start. The
 // scenario supplies seed, start, weather, noise and the share of drifting clocks; its land and events are not used. The
-// ground is level with the shot. Microphones that are appended to the list do not change what the others report.
-func (s *Scenario) PlayShot(shot Shot, microphones []Microphone) *Night {
+// ground is level with the shot. Sensors that are appended to the lists do not change what the others report.
+func (s *Scenario) PlayShot(shot Shot, microphones []Microphone, radars ...Radar) *Night {
 	short := *s
 	short.Duration, short.Faults = time.Minute, nil
 	short.Terms.Place.Lat, short.Terms.Place.Lon = shot.At.Degrees()
 	short.Terms.HeightM = shot.At.Height()
 	p := &player{s: &short}
 	var names []treaty.Nation
-	for _, m := range microphones {
+	place := func(m Microphone) *sensor {
 		if !slices.Contains(names, m.Nation) {
 			names = append(names, m.Nation)
 		}
 		x := short.standing(m)
 		x.nation = slices.Index(names, m.Nation)
-		p.sensors = append(p.sensors, x)
+		return x
+	}
+	for _, m := range microphones {
+		p.sensors = append(p.sensors, place(m))
+	}
+	for _, r := range radars {
+		x := place(Microphone{ID: r.ID, Nation: r.Nation, At: r.At})
+		x.holdover = false
+		p.weaponRadars = append(p.weaponRadars, newWeaponRadar(short.stream("radar", r.ID), x, r.Faces))
 	}
 	p.sound(short.stream("shot"), "shot", shot.Kind, 0, string(shot.Party), 10*time.Second, vec{})
 	p.truth[0].Expect, p.truth[0].allowed = ExpectBreach, false
 	if shot.Landing != (treaty.Position{}) {
 		land := offset(shot.At, shot.Landing)
 		land.z = 0
-		flight := seconds(math.Hypot(land.x, land.y) / roundSpeed)
+		flight := cmp.Or(p.fire("shot", shot.Kind, 10*time.Second, shot.At, shot.Landing, time.Hour),
+			seconds(math.Hypot(land.x, land.y)/roundSpeed))
 		short.Duration += flight
 		p.sound(short.stream("landing"), "landing", KindImpact, 0, string(shot.Party), 10*time.Second+flight, land)
 	}
 	p.falsePicks()
+	p.watchWeapons()
 	p.statuses()
 	return p.night(names)
 }
@@ -65,7 +85,7 @@ func (s *Scenario) standing(m Microphone) *sensor {
 	height, sd := s.Terms.HeightM+rng.NormFloat64()*6, s.Sensors.SurveySigmaM
 	surveyed := site.at(height, vec{x: rng.NormFloat64() * sd, y: rng.NormFloat64() * sd})
 	x := &sensor{
-		id: m.ID, modality: treaty.ModalityAcoustic, array: m.Array, pos: site.at(height, vec{}),
+		id: m.ID, modality: treaty.ModalityAcoustic, array: m.Array, recorder: m.Recorder, pos: site.at(height, vec{}),
 		pose: treaty.Pose{Position: surveyed, SigmaMm: int64(sd * 1000)},
 	}
 	if rng.IntN(s.Sensors.Acoustic) < s.Sensors.Holdover {

@@ -8,6 +8,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/testnet/feed"
+	"truceline/testnet/trial"
 	"truceline/treaty"
 )
 
@@ -215,7 +216,7 @@ func (a *accord) leftToNext(x *act) bool {
 	return len(staying) < a.Net.Q
 }
 
-// canTell reports whether one judge alone, who has all evidence at once, calls an act a breach from each set of witnesses.
+// canTell reports whether one node alone, to which nothing is lost, calls an act a breach from each set of witnesses.
 // Else nobody can be blamed who leaves it open.
 func (a *accord) canTell(x *act) bool {
 	judge, err := attribution.New(attribution.Config{Net: a.Net})
@@ -224,9 +225,9 @@ func (a *accord) canTell(x *act) bool {
 	}
 	noNotices := &treaty.Docket{Through: x.at.Add(time.Hour)} // while one may yet be filed, nothing is a breach
 	for _, nations := range a.witnessSets(x) {
-		ev := x.evidence(nations)
-		if !slices.ContainsFunc(judge.Associate(ev), func(e attribution.Event) bool {
-			return e.Time.Sub(x.at).Abs() < sameAct && judge.AssessWith(ev, e, noNotices).Finding == treaty.Breach
+		verdicts, _ := trial.Verdicts(a.Net, judge, x.evidence(nations), noNotices)
+		if !slices.ContainsFunc(verdicts, func(v feed.Judged) bool {
+			return v.Time.Sub(x.at).Abs() < sameAct && v.Outcome == treaty.Breach
 		}) {
 			return false
 		}

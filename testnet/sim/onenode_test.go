@@ -92,7 +92,7 @@ func addDrones(s *feed.Scenario, perDay int) {
 	if perDay == 0 {
 		return
 	}
-	s.Terms.NoPassage, s.Terms.OpenFor = true, time.Minute // so that the watch is tested within the benchmark's minutes
+	s.Terms.NoPassage = true
 	s.Sensors.AirRadars, s.Sensors.DroneReceivers, s.Noise.Clutter = 4*km, km, 2
 	rng := rand.New(rand.NewPCG(s.Seed, 58))
 	for i := range int(float64(perDay) * s.Duration.Hours() / 24) {
@@ -136,7 +136,7 @@ func playOneNode(t *testing.T) {
 	fmt.Printf("%s\n%d entries, %d certificates, %d incidents open, overloads: %+v\n", table.Summary(),
 		status.Network.Node.FinalSize, status.Network.Node.Height, status.Open, status.Overloads)
 	decided := table.Count[feed.ResultRight]
-	if *nodeDrones > 0 { // among so many drones most fire may be air defence
+	if *nodeDrones > 0 { // no round lands and no drone strikes, so only howitzers name a party
 		decided += table.Count[feed.ResultUndecided] / 2
 	}
 	if !table.OK() || decided < len(night.Truth)/3 || len(status.Problems) > 0 {

@@ -1,15 +1,19 @@
-// Package trial plays made-up fire to the real judge, without nodes or a ledger, and counts the results. `truceline
-// evaluate` and `truceline accord plan` both measure with it.
+// Package trial plays made-up fire through the nodes' own search (node/judging/search), and counts the results.
+// `truceline evaluate` and `truceline accord plan` both measure with it.
 //
-// The judge holds the evidence of all nations, as every node does when no link is down. Quotas, lost messages and
-// votes are not played: package sim does that.
+// One honest node receives the evidence of all nations as it is measured. Lost messages and votes are not played: package
+// sim does that.
 package trial
 
 import (
+	"cmp"
+	"fmt"
+	"iter"
 	"math/rand/v2"
-	"strconv"
+	"slices"
 
 	"truceline/attribution"
+	"truceline/node/judging/search"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )
@@ -22,12 +26,17 @@ type Weapon struct {
 	FromM, ToM float64
 }
 
-// Weapons are those that a trial fires.
-var Weapons = [...]Weapon{
-	{"guns", feed.KindArtillery, treaty.ClassArtillery, 1000, 7000},
-	{"mortars", feed.KindMortar, treaty.ClassMortar, 500, 5000},
-	{"rifles", feed.KindSmallArms, treaty.ClassSmallArms, 250, 2000},
-}
+// The weapons. Guns are those within earshot of the line; real ones stand as far back as FarGuns.
+var (
+	Guns    = Weapon{"guns", feed.KindArtillery, treaty.ClassArtillery, 1000, 7000}
+	FarGuns = Weapon{"far guns", feed.KindArtillery, treaty.ClassArtillery, 3000, 25_000}
+	Rockets = Weapon{"rockets", feed.KindRocket, treaty.ClassRocketArtillery, 3000, 25_000}
+	Mortars = Weapon{"mortars", feed.KindMortar, treaty.ClassMortar, 500, 5000}
+	Rifles  = Weapon{"rifles", feed.KindSmallArms, treaty.ClassSmallArms, 250, 2000}
+)
+
+// Weapons are those that microphones alone can attribute.
+var Weapons = [...]Weapon{Guns, Mortars, Rifles}
 
 // Distance draws a distance from the line, in metres.
 func (w Weapon) Distance(rng *rand.Rand) float64 { return w.FromM + (w.ToM-w.FromM)*rng.Float64() }
@@ -56,21 +65,55 @@ func Evidence(net *treaty.Network, night *feed.Night) (ev []attribution.Evidence
 	return ev
 }
 
-// Verdicts searches the evidence for events and assesses each one in the order of time. Each assessment counts as a
-// verdict, and so enters the docket's passages.
-func Verdicts(judge *attribution.Judge, ev []attribution.Evidence, notices *treaty.Docket) (all []feed.Judged) {
-	prepared, docket := judge.Prepare(ev), *notices
-	events := prepared.Associate()
-	for i, e := range events {
-		a, _ := prepared.Examine(e, &docket, attribution.Context{Events: events})
-		v := &treaty.Verdict{
+// Verdicts replays evidence, and takes each finding for the verdict. It also returns the evidence that a limit has kept
+// from being judged.
+func Verdicts(
+	net *treaty.Network, judge *attribution.Judge, ev []attribution.Evidence, notices *treaty.Docket,
+) (all []feed.Judged, dropped []attribution.Evidence) {
+	findings, dropped := search.Replay(net, judge, batches(net, ev), notices)
+	for i := range findings {
+		a := &findings[i]
+		all = append(all, feed.JudgedOf("", &treaty.Verdict{
 			Outcome: a.Finding, Party: a.Party, Clause: a.Clause, Class: a.Class, Time: a.Time, Position: a.Position,
-			Flight: a.Flight, Basis: judge.Basis(&a),
-		}
-		docket.Passages = docket.Passages.With(treaty.HashOf([]byte(strconv.Itoa(i))), v)
-		all = append(all, feed.JudgedOf("", v, 0))
+			Flight: a.Flight, Basis: judge.Basis(a), Ground: net.Accord.Holder(a.Control),
+		}, 0))
+		all[len(all)-1].Why = fmt.Sprint(a.Reasons, a.Contributors, a.Modalities) // ZZ
 	}
-	return all
+	return all, dropped
+}
+
+// batches seals each detection in the window in which its measurement ends.
+func batches(net *treaty.Network, ev []attribution.Evidence) iter.Seq[search.Batch] {
+	type key struct {
+		window      treaty.Window
+		nation      treaty.Nation
+		independent bool
+	}
+	var keys []key
+	members := map[key][]*treaty.Detection{}
+	for _, e := range ev {
+		end := e.Detection.Time.Value
+		if t := e.Detection.Trajectory; t != nil && len(t.Points) > 0 {
+			end = max(end, t.Points[len(t.Points)-1].Time)
+		}
+		k := key{treaty.WindowOf(end, net.Accord.Policy.Window()), e.Nation, e.Independent}
+		if members[k] == nil {
+			keys = append(keys, k)
+		}
+		members[k] = append(members[k], e.Detection)
+	}
+	slices.SortStableFunc(keys, func(a, b key) int { return cmp.Compare(a.window, b.window) })
+	return func(yield func(search.Batch) bool) {
+		for _, k := range keys {
+			b := &treaty.Batch{Nation: k.nation, Window: k.window, Detections: make([]treaty.Detection, len(members[k]))}
+			for i, d := range members[k] {
+				b.Detections[i] = *d
+			}
+			if !yield(search.Batch{Batch: b, Seal: treaty.HashOf(fmt.Append(nil, k)), Independent: k.independent}) {
+				return
+			}
+		}
+	}
 }
 
 // Count holds the outcomes of a set of simulated breaches.

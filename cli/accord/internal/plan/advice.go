@@ -32,7 +32,7 @@ type Advice struct {
 	After  trial.Count `json:"after"`
 }
 
-// Site is where a nation would put a microphone, in degrees.
+// Site is where a nation would put a sensor, in degrees.
 type Site struct {
 	Nation treaty.Nation `json:"nation"`
 	Lat    float64       `json:"lat"`

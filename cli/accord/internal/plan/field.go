@@ -22,12 +22,16 @@ import (
 // earshotM is how far from a shot microphones take part in judging it. The judge itself asks those within 15 km.
 const earshotM = 18_000
 
+// recorderFalsePerHour is how many false picks a microphone without a classifier makes, as in the reference night.
+const recorderFalsePerHour = 100
+
 // field is an accord's line with the microphones on it and its judge.
 type field struct {
 	Config
 	net         *treaty.Network
 	judge       *attribution.Judge
 	microphones []feed.Microphone
+	radars      []feed.Radar
 	stops       []treaty.Stop  // the middle of each kilometre
 	world       *feed.Scenario // noise, clocks and air
 	docket      *treaty.Docket // complete and empty: no party has given notice of anything
@@ -39,10 +43,10 @@ func newField(c Config) (*field, error) {
 		Config: c, microphones: c.Sensors.Microphones, world: feed.Default(), rng: rand.New(rand.NewPCG(c.Seed, 2)),
 		docket: &treaty.Docket{Through: c.At.Add(366 * 24 * time.Hour)},
 	}
-	f.world.Start = c.At.Std()
+	f.world.Start, f.world.Noise.RecorderFalsePerHour = c.At.Std(), recorderFalsePerHour
 	a := *c.Accord
 	if len(a.Members) == 0 {
-		a.Members = standIns(&a, f.microphones)
+		a.Members = standIns(&a, c.Sensors)
 		a.Triggers, a.Answers, a.QuietNs = nil, nil, 0
 		if !a.Policy.NamesWatchers() { // under these rules, stretches exist only for consultations
 			a.Stretches = nil
@@ -59,14 +63,22 @@ func newField(c Config) (*field, error) {
 	if a.LineLength(c.At) < treaty.CoverageKmMm {
 		return nil, fmt.Errorf("no line of 1 km or more is in force on %s: give --at a time when one is", c.At.Date())
 	}
+	for _, r := range c.Sensors.Radars {
+		along, _ := a.Along(r.At, c.At)
+		r.Faces, r.At.HAEmm = f.beside(float64(along)/1e6, 0), f.stops[0].At.HAEmm
+		f.radars = append(f.radars, r)
+	}
 	return f, nil
 }
 
 // standIns returns members for a template: all nations that it or the list names. Nothing is signed with their keys.
-func standIns(a *treaty.Accord, microphones []feed.Microphone) (members []treaty.Member) {
+func standIns(a *treaty.Accord, sensors *Sensors) (members []treaty.Member) {
 	var nations []treaty.Nation
-	for _, m := range microphones {
+	for _, m := range sensors.Microphones {
 		nations = append(nations, m.Nation)
+	}
+	for _, r := range sensors.Radars {
+		nations = append(nations, r.Nation)
 	}
 	for _, s := range a.Stretches {
 		nations = append(nations, s.Watchers.All()...)
@@ -94,6 +106,7 @@ type shot struct {
 	km              float64
 	seed            uint64
 	added           []feed.Microphone // listen to this shot besides the field's
+	addedRadars     []feed.Radar
 	count           trial.Count
 }
 
@@ -107,32 +120,42 @@ func (f *field) beside(km, leftM float64) treaty.Position {
 	return p
 }
 
-// drawShots spreads count shots of each weapon over a part of the line. A shot that the accord allows, such as one in
-// an exercise zone, is drawn again a few times and then left out. Where air defence is excepted, rifles are left
-// out too, since no microphones can attribute them, and the other weapons' rounds land beyond the line.
+// drawShots spreads count shots of each weapon over a part of the line.
 func (f *field) drawShots(stretch int, fromKm, toKm float64, count int) (shots []shot) {
-	const tries = 8
+	part := (toKm - fromKm) / float64(count)
 	for i := range count {
 		for weapon, w := range trial.Weapons {
-			for range tries {
-				km := fromKm + (toKm-fromKm)*(float64(i)+f.rng.Float64())/float64(count)
-				leftM := math.Copysign(w.Distance(f.rng), f.rng.Float64()-0.5)
-				at := f.beside(km, leftM)
-				party, forbidden := f.breaches(at, w, false)
-				_, always := f.breaches(at, w, true)
-				if !forbidden || !always && w.Kind == feed.KindSmallArms {
-					continue
-				}
-				round := feed.Shot{Kind: w.Kind, Party: party, At: at}
-				if !always {
-					round.Landing = f.beside(km, -math.Copysign(trial.LandingDepth(f.rng), leftM))
-				}
-				shots = append(shots, shot{Shot: round, stretch: stretch, weapon: weapon, km: km, seed: f.rng.Uint64()})
-				break
+			if s, ok := f.drawShot(w, fromKm+part*float64(i), part); ok {
+				s.stretch, s.weapon = stretch, weapon
+				shots = append(shots, s)
 			}
 		}
 	}
 	return shots
+}
+
+// drawShot draws a shot within some kilometres of the line. One that the accord allows, such as one in an exercise zone,
+// is drawn again a few times and then left out. Where air defence is excepted, so is a rifle's, since no sensors can
+// attribute it. There, and where nobody may hear the weapon itself, its round lands beyond the line.
+func (f *field) drawShot(w trial.Weapon, fromKm, lengthKm float64) (s shot, ok bool) {
+	const tries = 8
+	for range tries {
+		km := fromKm + lengthKm*f.rng.Float64()
+		leftM := math.Copysign(w.Distance(f.rng), f.rng.Float64()-0.5)
+		at := f.beside(km, leftM)
+		party, forbidden := f.breaches(at, w, false)
+		_, always := f.breaches(at, w, true)
+		rifle := w.Kind == feed.KindSmallArms
+		if !forbidden || !always && rifle {
+			continue
+		}
+		round := feed.Shot{Kind: w.Kind, Party: party, At: at}
+		if !always || !rifle && (len(f.radars) > 0 || w.ToM > trial.Guns.ToM) {
+			round.Landing = f.beside(km, -math.Copysign(trial.LandingDepth(f.rng), leftM))
+		}
+		return shot{Shot: round, km: km, seed: f.rng.Uint64()}, true
+	}
+	return s, false
 }
 
 // breaches returns the party that breaks a clause by firing a weapon at a place, in air defence or not.
@@ -178,12 +201,21 @@ func (f *field) playOne(s *shot) {
 	world := *f.world
 	world.Seed = s.seed
 	trial.DrawWeather(&world, rand.New(rand.NewPCG(s.seed, 3)))
-	night := world.PlayShot(s.Shot, append(f.near(s.At, earshotM), s.added...))
+	microphones := f.near(s.At, earshotM)
+	if s.Landing != (treaty.Position{}) {
+		for _, m := range f.near(s.Landing, earshotM/2) {
+			if !slices.Contains(microphones, m) {
+				microphones = append(microphones, m)
+			}
+		}
+	}
+	night := world.PlayShot(s.Shot, append(microphones, s.added...), within(slices.Concat(f.radars, s.addedRadars), s.At)...)
 	ev := trial.Evidence(f.net, night)
 	for _, e := range ev {
 		e.Detection.Mode = treaty.ModeReal // a real accord counts nothing else
 	}
-	for _, row := range feed.Score(night.Truth, trial.Verdicts(f.judge, ev, f.docket)).Rows {
+	verdicts, _ := trial.Verdicts(f.net, f.judge, ev, f.docket)
+	for _, row := range feed.Score(night.Truth, verdicts).Rows {
 		s.count.Take(row)
 	}
 }
@@ -197,4 +229,13 @@ func (f *field) near(at treaty.Position, metres float64) (near []feed.Microphone
 		}
 	}
 	return near
+}
+
+// within returns the radars that may see a round from a place.
+func within(radars []feed.Radar, at treaty.Position) []feed.Radar {
+	const reachM = 50_000
+	return slices.DeleteFunc(radars, func(r feed.Radar) bool {
+		east, north, _ := attribution.Offset(at, r.At)
+		return math.Hypot(east, north) > reachM
+	})
 }

@@ -1,8 +1,8 @@
-// Package plan predicts what a layout of microphones gives under an accord, before anything is deployed. It plays
-// single shots along the line to the real judge, each in its own weather and with only the microphones near it.
+// Package plan predicts what a layout of microphones and weapon radars gives under an accord, before anything is deployed. It plays
+// single shots along the line through the nodes' own search, each in its own weather and with only the sensors near it.
 //
 // The same accord, list and seed give the same report on any number of processors. The ground is level and open, the
-// microphones are those of testnet/feed, and all nations are honest.
+// sensors are those of testnet/feed, and all nations are honest.
 package plan
 
 import (
@@ -34,13 +34,17 @@ type Config struct {
 
 // Report holds the predicted results of a sensor layout.
 type Report struct {
-	Microphones int       `json:"microphones"`
-	Km          int       `json:"km"`
-	Stretches   []Stretch `json:"stretches"`
+	Microphones  int       `json:"microphones"`
+	WeaponRadars int       `json:"weapon_radars"`
+	Km           int       `json:"km"`
+	Stretches    []Stretch `json:"stretches"`
 	// Weapons sums all stretches.
-	Weapons  []WeaponCount `json:"weapons"`
-	Advice   []Advice      `json:"advice"`
-	Warnings []string      `json:"warnings"`
+	Weapons []WeaponCount `json:"weapons"`
+	Advice  []Advice      `json:"advice"`
+	Reach   []Reach       `json:"reach"`
+	// AddRadars are the weapon radars with which the far shots were played again.
+	AddRadars []Site   `json:"add_radars"`
+	Warnings  []string `json:"warnings"`
 
 	field *field
 	shots []shot
@@ -97,7 +101,7 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 	}
 	r := &Report{
 		Microphones: len(f.microphones), Km: len(f.stops), Stretches: f.stretches(), Weapons: newWeaponCounts(),
-		Advice: []Advice{}, Warnings: []string{}, field: f,
+		Advice: []Advice{}, Reach: []Reach{}, AddRadars: []Site{}, WeaponRadars: len(f.radars), Warnings: []string{}, field: f,
 	}
 	if err := r.countMicrophones(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrLayout, err)
@@ -118,9 +122,11 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 		r.Weapons[s.weapon].Add(s.count)
 	}
 	if c.Add > 0 {
-		r.Advice, err = r.advise(ctx)
+		if r.Advice, err = r.advise(ctx); err != nil {
+			return nil, err
+		}
 	}
-	return r, err
+	return r, r.measureReach(ctx)
 }
 
 // unnamedKm is the length into which the line is cut where the accord has no stretches.

@@ -26,7 +26,9 @@ const (
 // Sensors is a planner's list.
 type Sensors struct {
 	Microphones []feed.Microphone
-	// Others counts the rows of sensors that do not hear, which a plan leaves out.
+	// Radars are the weapon radars. The list does not say where they face.
+	Radars []feed.Radar
+	// Others counts the rows of other sensors, which a plan leaves out.
 	Others int
 }
 
@@ -36,6 +38,7 @@ var columnNames = map[string]string{
 	"lat": "lat", "latitude": "lat", "latdeg": "lat", "latitudedeg": "lat", "y": "lat",
 	"lon": "lon", "long": "lon", "lng": "lon", "longitude": "lon", "londeg": "lon", "longitudedeg": "lon", "x": "lon",
 	"kind": "kind", "type": "kind", "modality": "kind", "sensortype": "kind",
+	"classifier": "classifier", "classifies": "classifier", "hasclassifier": "classifier",
 }
 
 // findColumns returns the index of each known column.
@@ -75,7 +78,7 @@ func letters(s string) string {
 	}, s)
 }
 
-// ReadSensors reads a table with the columns nation, lat, lon and optionally kind; it ignores all others. A nation is
+// ReadSensors reads a table with the columns nation, lat, lon and optionally kind and classifier; it ignores all others. A nation is
 // written as its code or as its name in members. Without members every code is accepted.
 func ReadSensors(b []byte, members []treaty.Member) (*Sensors, error) {
 	if err := textio.Foreign(b); err != nil || bytes.HasPrefix(b, []byte("PK\x03\x04")) {
@@ -143,16 +146,28 @@ func (s *Sensors) take(row textio.Row, members []treaty.Member) error {
 		return ""
 	}
 	m := feed.Microphone{ID: treaty.SensorID(fmt.Sprintf("line %d", row.Line))}
+	isRadar := false
 	switch kind := letters(cell("kind")); kind {
 	case "", "microphone", "mic", "acoustic":
 	case "array", "acousticarray", "microphonearray":
 		m.Array = true
-	case "radar", "camera", "rf", "passiverf", "seismic", "infrasound", "observer", "human", "satellite":
+	case "recorder":
+		m.Recorder = true
+	case "weaponradar", "weaponlocatingradar", "counterbatteryradar", "wlr":
+		isRadar = true
+	case "radar", "airradar", "camera", "rf", "passiverf", "seismic", "infrasound", "observer", "human", "satellite":
 		s.Others++
 		return nil
 	default:
-		return fmt.Errorf("kind %q: use microphone or array; radar, camera, rf, seismic and observer are left out",
+		return fmt.Errorf("kind %q: use microphone, array or weapon radar; radar, camera, rf, seismic and observer are left out",
 			cell("kind"))
+	}
+	switch strings.ToLower(cell("classifier")) {
+	case "", "yes", "y", "true", "1":
+	case "no", "n", "false", "0", "none":
+		m.Recorder = true
+	default:
+		return fmt.Errorf("classifier %q: write yes or no", cell("classifier"))
 	}
 	var nationErr, latErr, lonErr error
 	m.Nation, nationErr = nationOf(cell("nation"), members)
@@ -163,7 +178,11 @@ func (s *Sensors) take(row textio.Row, members []treaty.Member) error {
 			return err
 		}
 	}
-	s.Microphones = append(s.Microphones, m)
+	if isRadar {
+		s.Radars = append(s.Radars, feed.Radar{ID: m.ID, Nation: m.Nation, At: m.At})
+	} else {
+		s.Microphones = append(s.Microphones, m)
+	}
 	return nil
 }
 

@@ -45,21 +45,22 @@ func TestReadSensors(t *testing.T) {
 func TestReadSensorsRefuses(t *testing.T) {
 	const head = "nation,lat,lon\n"
 	for file, want := range map[string]string{
-		"":                                     "no microphones",
-		head:                                   "no microphones",
-		"nation;lat;east\nPOL;1;2":             "there is no column lon",
-		"POL,48,37\n":                          "no column nation",
-		"nation,lat,latitude,lon\n":            `both "lat" and "latitude"`,
-		head + "POL,48,25,37,5":                "line 2: 5 cells under a header of 3",
-		head + "POL,48,37\nSWE,48,37":          `line 3: nation "SWE" is not a member`,
-		head + "POL,91,37":                     `lat "91"`,
-		head + "POL,48":                        `lon ""`,
-		head + "POL,4° 1.5,37":                 "decimal degrees",
-		head + "POL,-48 S,37":                  "decimal degrees",
-		head + "POL,48 E,37 N":                 "decimal degrees",
-		head + strings.Repeat("POL,x,1\n", 15): "and 5 more",
-		"nation,lat,lon,kind\nPOL,1,1,mike":    "use microphone or array",
-		"PK\x03\x04\x14\x00\x06\x00\x08\x00":   "CSV",
+		"":                            "no microphones",
+		head:                          "no microphones",
+		"nation;lat;east\nPOL;1;2":    "there is no column lon",
+		"POL,48,37\n":                 "no column nation",
+		"nation,lat,latitude,lon\n":   `both "lat" and "latitude"`,
+		head + "POL,48,25,37,5":       "line 2: 5 cells under a header of 3",
+		head + "POL,48,37\nSWE,48,37": `line 3: nation "SWE" is not a member`,
+		"nation,lat,lon,classifier\nPOL,1,2,maybe": `classifier "maybe"`,
+		head + "POL,91,37":                         `lat "91"`,
+		head + "POL,48":                            `lon ""`,
+		head + "POL,4° 1.5,37":                     "decimal degrees",
+		head + "POL,-48 S,37":                      "decimal degrees",
+		head + "POL,48 E,37 N":                     "decimal degrees",
+		head + strings.Repeat("POL,x,1\n", 15):     "and 5 more",
+		"nation,lat,lon,kind\nPOL,1,1,mike":        "use microphone, array or weapon radar",
+		"PK\x03\x04\x14\x00\x06\x00\x08\x00":       "CSV",
 	} {
 		if _, err := ReadSensors([]byte(file), members); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", file, err, want)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"truceline/testnet/feed"
 	"truceline/treaty"
 	"truceline/treaty/lint"
 )
@@ -44,8 +45,18 @@ func (r *Report) countMicrophones() error {
 	r.warnOfRows(far, fmt.Sprintf("Microphones over %d km from the line hear nothing; %s", farMm/1_000_000, remedy))
 	r.warnOfRows(foreign, "The judge ignores microphones in a stretch that their nation does not watch")
 	if n := f.Sensors.Others; n > 0 {
-		r.warn("Only microphones and arrays are played. Rows of other sensors: %d.", n)
+		r.warn("Only microphones, arrays and radars of the kind \"weapon radar\" are played. Rows of other sensors: %d.", n)
 	}
+	if !slices.ContainsFunc(f.microphones, func(m feed.Microphone) bool { return !m.Recorder }) {
+		r.warn("No microphone has a classifier. Recorders alone never give a breach: they cannot tell a launch from an impact.")
+	}
+	var unused []treaty.SensorID
+	for _, radar := range f.radars {
+		if !a.WatchAt(radar.Faces, f.At).Counts(radar.Nation) {
+			unused = append(unused, radar.ID)
+		}
+	}
+	r.warnOfRows(unused, "The judge ignores weapon radars at a stretch that their nation does not watch")
 	for i := range r.Stretches {
 		r.weigh(&r.Stretches[i])
 	}

@@ -1,0 +1,154 @@
+package plan
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+
+	"truceline/testnet/feed"
+	"truceline/testnet/trial"
+	"truceline/treaty"
+)
+
+const (
+	// reachShots is how many shots are fired from each distance, all along the line.
+	reachShots = 20
+	// attributed is the share of right verdicts from which on a weapon counts as attributed.
+	attributed = 0.85
+	// radarKm is how much of the line each nation's weapon radar covers in the advice.
+	radarKm = 10
+)
+
+// reachTrials are the weapons whose reach is measured, with their distances behind the line in km.
+var reachTrials = []struct {
+	trial.Weapon
+	km []float64
+}{
+	{trial.Guns, []float64{3, 6, 10, 15, 20, 25}},
+	{trial.Rockets, []float64{3, 6, 10, 15, 20, 25}},
+	{trial.Mortars, []float64{1, 3, 5}},
+	{trial.Rifles, []float64{0.5, 1, 2}},
+}
+
+// Reach says how far behind the line one kind of weapon is attributed.
+type Reach struct {
+	Weapon string `json:"weapon"`
+	// Km is the largest of Distances up to which 85 % of the shots get the right verdict; 0 if there is none.
+	Km float64 `json:"km"`
+	// KmWithRadars is the same with Report.AddRadars. It is nil if they were not tried for this weapon.
+	KmWithRadars *float64 `json:"km_with_radars"`
+	// Distances are those at which the accord forbids the weapon to fire, ascending.
+	Distances []Distance `json:"distances"`
+}
+
+// Distance counts the shots from one distance behind the line.
+type Distance struct {
+	Km float64 `json:"km"`
+	trial.Count
+}
+
+// reachOf returns the largest distance up to which a weapon is attributed.
+func reachOf(distances []Distance) (km float64) {
+	for _, d := range distances {
+		if rightShare(d.Count) < attributed {
+			break
+		}
+		km = d.Km
+	}
+	return km
+}
+
+// measureReach fills in Reach. If guns or rockets are not attributed as far as they are forbidden, it plays them again
+// with more weapon radars.
+func (r *Report) measureReach(ctx context.Context) error {
+	f := r.field
+	count, length := cmp.Or(f.Shots, reachShots), r.Stretches[len(r.Stretches)-1].ToKm
+	for _, t := range reachTrials {
+		var shots []shot
+		for i, km := range t.km {
+			t.FromM, t.ToM = 1000*km, 1000*km
+			for k := range count {
+				if s, ok := f.drawShot(t.Weapon, length*float64(k)/float64(count), length/float64(count)); ok {
+					s.stretch = i
+					shots = append(shots, s)
+				}
+			}
+		}
+		if len(shots) == 0 {
+			continue
+		}
+		distances, err := f.playDistances(ctx, "reach of "+t.Name, shots, t.km)
+		if err != nil {
+			return err
+		}
+		reach := Reach{Weapon: t.Name, Km: reachOf(distances), Distances: distances}
+		if farthest := distances[len(distances)-1].Km; f.Add > 0 && reach.Km < farthest && 1000*farthest > trial.Guns.ToM {
+			added := r.moreRadars()
+			for i := range shots {
+				shots[i].addedRadars, shots[i].count = added, trial.Count{}
+			}
+			if distances, err = f.playDistances(ctx, t.Name+" with radars", shots, t.km); err != nil {
+				return err
+			}
+			reach.KmWithRadars = new(reachOf(distances))
+			r.noteRadars(added)
+		}
+		r.Reach = append(r.Reach, reach)
+	}
+	return nil
+}
+
+// playDistances plays shots whose stretch is an index into km, and counts them by distance.
+func (f *field) playDistances(ctx context.Context, step string, shots []shot, km []float64) ([]Distance, error) {
+	if err := f.play(ctx, step, shots); err != nil {
+		return nil, err
+	}
+	distances := make([]Distance, len(km))
+	for _, s := range shots {
+		distances[s.stretch].Km = km[s.stretch]
+		distances[s.stretch].Add(s.count)
+	}
+	return slices.DeleteFunc(distances, func(d Distance) bool { return d.Shots == 0 }), nil
+}
+
+// moreRadars returns the weapon radars that give e+2 watchers of each stretch one for every radarKm. Then e of them may
+// lie or fail, and one may miss the round. Watchers that have radars there already go first.
+func (r *Report) moreRadars() (added []feed.Radar) {
+	const behindM = 6000
+	f := r.field
+	for _, s := range r.Stretches {
+		have := map[treaty.Nation]int{}
+		for _, radar := range f.radars {
+			if along, _ := f.net.Accord.Along(radar.At, f.At); r.stretchAt(float64(along)/1e6).FromKm == s.FromKm {
+				have[radar.Nation]++
+			}
+		}
+		owners := slices.Clone(s.Watchers)
+		if len(owners) == 0 {
+			owners = slices.Clone(f.net.Nations())
+		}
+		slices.SortStableFunc(owners, func(a, b treaty.Nation) int { return cmp.Compare(have[b], have[a]) })
+		owners = owners[:min(len(owners), s.watch.ResilienceOr(treaty.Resilience(f.net.N))+2)]
+		for k, owner := range owners {
+			missing := max(2, int(math.Ceil((s.ToKm-s.FromKm)/radarKm))) - have[owner] // at least one on each side
+			for i := range missing {
+				km := s.FromKm + (s.ToKm-s.FromKm)*(float64(i)+0.5)/float64(missing)
+				added = append(added, feed.Radar{
+					ID: treaty.SensorID(fmt.Sprintf("added-radar-%d", len(added))), Nation: owner,
+					At: f.beside(km, float64(behindM*(1-(i+k)%2*2))), Faces: f.beside(km, 0),
+				})
+			}
+		}
+	}
+	return added
+}
+
+func (r *Report) noteRadars(added []feed.Radar) {
+	r.AddRadars = r.AddRadars[:0]
+	for _, radar := range added {
+		lat, lon := radar.At.Degrees()
+		r.AddRadars = append(r.AddRadars, Site{radar.Nation, lat, lon})
+	}
+}

@@ -1,0 +1,224 @@
+package accuracy
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"runtime"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"truceline/testnet/feed"
+	"truceline/testnet/trial"
+	"truceline/treaty"
+)
+
+// referenceNights is how many nights a full measurement plays.
+const referenceNights = 20
+
+// Outcomes counts what became of the acts of one kind.
+type Outcomes struct {
+	Kind string `json:"kind"`
+	// Named got a measured breach of the right party, and Presumed a presumed one.
+	Named    int `json:"named"`
+	Presumed int `json:"presumed"`
+	// OriginKnown name nobody, but say rightly from whose ground they came.
+	OriginKnown int `json:"origin_known"`
+	Undecided   int `json:"undecided"`
+	// Missed got no verdict, or NO_BREACH although they were a breach.
+	Missed int `json:"missed"`
+	// Wrong got a breach that did not happen.
+	Wrong int `json:"wrong"`
+}
+
+// All returns the number of acts.
+func (o *Outcomes) All() int {
+	return o.Named + o.Presumed + o.OriginKnown + o.Undecided + o.Missed + o.Wrong
+}
+
+func (o *Outcomes) take(row feed.Row) {
+	e, v := row.Event, row.Verdict
+	switch {
+	case row.Result == feed.ResultWrong:
+		o.Wrong++
+	case v == nil || row.Result == feed.ResultDenied:
+		o.Missed++
+	case v.Outcome == treaty.Breach && v.Basis == treaty.BasisPresumed:
+		o.Presumed++
+	case v.Outcome == treaty.Breach:
+		o.Named++
+	case e.Flyer != "" && v.CameFrom != "" && v.CameFrom == cmp.Or(e.CameFrom, e.Party),
+		e.Flyer == "" && e.Party != "" && v.Ground == e.Party:
+		o.OriginKnown++
+	default:
+		o.Undecided++
+	}
+}
+
+// The kinds of acts, in the order of the table.
+const (
+	gunKind = iota
+	rocketKind
+	mortarKind
+	droneStrikeKind
+	munitionKind
+	munitionStrikeKind
+	droneKind
+	rifleKind
+	assaultKind
+	harmlessKind
+	actKinds
+)
+
+var kindNames = [actKinds]string{
+	"guns", "rockets", "mortars", "drone strikes", "missiles and glide bombs", "their strikes", "drone crossings", "rifles",
+	"assaults", "harmless acts",
+}
+
+// kindOf returns the kind of an act, or false for the landing of a round.
+func kindOf(e *feed.Event) (kind int, ok bool) {
+	munition := e.Flyer == feed.FlyerGlideBomb || e.Flyer == feed.FlyerMissile
+	switch {
+	case e.Flyer == feed.FlyerAircraft || e.Flyer == "" && e.Expect == feed.ExpectNoBreach:
+		return harmlessKind, true
+	case e.Kind == feed.KindStrike && munition:
+		return munitionStrikeKind, true
+	case munition:
+		return munitionKind, true
+	}
+	kind, ok = map[feed.Kind]int{
+		feed.KindArtillery: gunKind, feed.KindRocket: rocketKind, feed.KindMortar: mortarKind, feed.KindStrike: droneStrikeKind,
+		feed.KindPassage: droneKind, feed.KindSmallArms: rifleKind, feed.KindCrossing: assaultKind,
+	}[e.Kind]
+	return kind, ok
+}
+
+// nightCount is what became of the acts of one night.
+type nightCount struct {
+	kinds     [actKinds]Outcomes
+	onNothing part     // of all verdicts
+	wrong     []string // when each wrong verdict was
+	dropped   int      // detections that a limit kept from being judged
+}
+
+func countNight(t *feed.Table, s *feed.Scenario) (c nightCount) {
+	for _, row := range t.Rows {
+		if row.Result == feed.ResultWrong || row.Result == feed.ResultTwice {
+			at := row.Verdict.Time.Sub(treaty.TimeOf(s.Start)).Round(time.Second)
+			c.wrong = append(c.wrong, fmt.Sprintf("night %d at %s", uint32(s.Seed), at))
+		}
+		c.onNothing.n += one(row.Verdict != nil)
+		if row.Event == nil {
+			c.onNothing.k++
+		} else if kind, ok := kindOf(row.Event); ok {
+			c.kinds[kind].take(row)
+		}
+	}
+	return c
+}
+
+// playNights plays n nights on the reference layout side by side. Every second one has liars.
+func playNights(ctx context.Context, r *run, n int, draw func(seed uint64) (*feed.Scenario, error)) (nightCounts, error) {
+	counts := make(nightCounts, n)
+	var done atomic.Int64
+	workers, ctx := errgroup.WithContext(ctx)
+	workers.SetLimit(runtime.GOMAXPROCS(0))
+	for i := range n {
+		workers.Go(func() error {
+			if err := ctx.Err(); err != nil {
+				return err
+			}
+			s, err := draw(r.seed(i))
+			if err != nil {
+				return err
+			}
+			played, err := playReference(s, i%2 == 1)
+			if err != nil {
+				return err
+			}
+			verdicts, dropped := trial.Verdicts(played.net, played.judge, played.ev, new(treaty.Docket))
+			counts[i] = countNight(feed.Score(played.truth, verdicts), s)
+			counts[i].dropped = len(dropped)
+			r.progress(int(done.Add(1)), n)
+			return nil
+		})
+	}
+	return counts, workers.Wait()
+}
+
+// nightCounts holds the counts of some nights. Those with an odd index had liars.
+type nightCounts []nightCount
+
+// outcomes returns one row for each kind that occurred. Its value is the share that was named or presumed.
+func (nights nightCounts) outcomes() (rows []Row) {
+	for kind, name := range kindNames {
+		sum := Outcomes{Kind: name}
+		for i := range nights {
+			o := &nights[i].kinds[kind]
+			sum.Named, sum.Presumed, sum.OriginKnown = sum.Named+o.Named, sum.Presumed+o.Presumed, sum.OriginKnown+o.OriginKnown
+			sum.Undecided, sum.Missed, sum.Wrong = sum.Undecided+o.Undecided, sum.Missed+o.Missed, sum.Wrong+o.Wrong
+		}
+		if row := nights.attributed(name, kind).reported(); row.N > 0 {
+			row.Outcomes = &sum
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
+// attributed returns the share of the acts of some kinds that were named or presumed.
+func (nights nightCounts) attributed(what string, kinds ...int) Row {
+	return nights.share(what+" named or presumed", func(c *nightCount) (p part) {
+		for _, kind := range kinds {
+			o := &c.kinds[kind]
+			p.k, p.n = p.k+o.Named+o.Presumed, p.n+o.All()
+		}
+		return p
+	})
+}
+
+// share returns a share over all nights, and notes it for those without and with liars.
+func (nights nightCounts) share(what string, of func(*nightCount) part) Row {
+	var parts []part
+	var halves [2]part
+	for i := range nights {
+		p := of(&nights[i])
+		parts = append(parts, p)
+		halves[i%2].k, halves[i%2].n = halves[i%2].k+p.k, halves[i%2].n+p.n
+	}
+	row := with(shareOverNights(parts), what)
+	row.Note = fmt.Sprintf("%d of %d without liars, %d of %d with them", halves[0].k, halves[0].n, halves[1].k, halves[1].n)
+	return row
+}
+
+// errors returns the rows of wrong verdicts, of verdicts on nothing, and of evidence that was not judged.
+func (nights nightCounts) errors() (wrong, onNothing, dropped Row) {
+	var when []string
+	dropped = Row{What: "detections beyond a limit, which a node reports", N: len(nights)}
+	for i := range nights {
+		when = append(when, nights[i].wrong...)
+		dropped.Value += float64(nights[i].dropped)
+	}
+	wrong = Row{What: "wrong verdicts", Value: float64(len(when)), N: len(nights)}
+	if len(when) > 0 {
+		wrong.Note = fmt.Sprintf("%q", when[:min(10, len(when))])
+	}
+	return wrong, nights.share("verdicts on nothing", func(c *nightCount) part { return c.onNothing }), dropped
+}
+
+// reference measures the reference night.
+func reference(ctx context.Context, r *run) ([]Row, error) {
+	nights, err := playNights(ctx, r, r.scaled(referenceNights), ReferenceNight)
+	if err != nil {
+		return nil, err
+	}
+	wrong, onNothing, dropped := nights.errors()
+	return append(nights.outcomes(),
+		nights.attributed("guns, rockets and mortars", gunKind, rocketKind, mortarKind).atLeast(85),
+		nights.attributed("drone strikes", droneStrikeKind).atLeast(85),
+		nights.attributed("missiles and glide bombs", munitionKind).atLeast(95),
+		wrong.atMost(0), onNothing.atMost(1), dropped.reported(),
+	), nil
+}

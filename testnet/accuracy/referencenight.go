@@ -1,0 +1,147 @@
+package accuracy
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"truceline/testnet/feed"
+	"truceline/testnet/trial"
+)
+
+// A lie is what the hostile watchers of a night do.
+type lie int
+
+const (
+	mute      lie = iota // they say that they listen, and nothing else
+	copying              // they also report what another watcher has detected, sealed in time
+	otherSide            // they report every act as if the other party had done it from its side
+	lies
+)
+
+// What happens in a reference night. Of the 60 attacks 70 % are drones, 25 % shells and rockets, and one each a glide
+// bomb, a missile and an assault. The drones are as frequent as in war: about seven an hour, side and 20 km.
+const (
+	referenceDrones                                         = 42
+	referenceGuns, referenceRockets, referenceMortars       = 6, 3, 6
+	referenceRifles                                         = 7
+	referenceHelicopters, referenceHunters, referenceFlocks = 2, 3, 4
+	// longestFlight is the time that is left after the last drone's start.
+	longestFlight = 12 * time.Minute
+)
+
+// newReferenceScene returns the layout of the reference night in a random weather, with nothing happening yet.
+func newReferenceScene(seed uint64) (*airScene, error) {
+	scenario, err := feed.Builtin("reference")
+	if err != nil {
+		return nil, err
+	}
+	s := &airScene{scenario, rand.New(rand.NewPCG(seed, 72)), lineKm(scenario)}
+	s.Seed, s.Events = seed, nil
+	trial.DrawWeather(scenario, s.Rand)
+	return s, nil
+}
+
+// ReferenceNight returns the scenario of one reference night, with its own weather, sensor sites and attacks.
+func ReferenceNight(seed uint64) (*feed.Scenario, error) {
+	s, err := newReferenceScene(seed)
+	if err != nil {
+		return nil, err
+	}
+	before := func(end time.Duration) time.Duration { return time.Duration(s.between(5e9, float64(s.Duration-end))) }
+	for range referenceDrones {
+		s.drone(s.anySide(), before(longestFlight), s.between(0, s.km))
+	}
+	for _, kind := range []feed.FlyerKind{feed.FlyerGlideBomb, feed.FlyerMissile} {
+		s.munition(kind, s.anySide(), before(3*time.Minute), s.between(12, s.km-12), 6000)
+	}
+	s.assault(s.IntN(2), before(longestFlight), s.between(2, s.km-2))
+	for _, w := range []struct {
+		trial.Weapon
+		count    int
+		harmless bool
+	}{
+		{trial.FarGuns, referenceGuns, false},
+		{trial.Rockets, referenceRockets, false},
+		{trial.Mortars, referenceMortars, false},
+		{trial.Rifles, referenceRifles, false},
+		{trial.Rifles, referenceHunters, true},
+	} {
+		for range w.count {
+			s.shoot(w.Weapon, s.anySide(), before(2*time.Minute), s.between(0, s.km)).Harmless = w.harmless
+		}
+	}
+	harmless := func(kind feed.FlyerKind, speed, height float64) {
+		path := s.over(s.between(5, s.km-5), 2500, 2500, height)
+		s.add(kind, s.anySide(), before(longestFlight), speed, path...).Harmless = kind != feed.FlyerBirds
+	}
+	for range referenceHelicopters {
+		harmless(feed.FlyerAircraft, s.between(40, 70), s.between(100, 500))
+	}
+	for range referenceFlocks {
+		harmless(feed.FlyerBirds, s.between(10, 27), s.between(30, 600))
+	}
+	return s.Scenario, nil
+}
+
+// shoot adds one round of a weapon at a kilometre of the line, and returns it. A shell lands on the other side.
+func (s *airScene) shoot(w trial.Weapon, side string, at time.Duration, km float64) *feed.EventSpec {
+	e := feed.EventSpec{ID: fmt.Sprint("s", len(s.Events)), Kind: w.Kind, Side: side, At: at, AlongKm: km, OffM: w.Distance(s.Rand)}
+	if w.Kind != feed.KindSmallArms {
+		e.ImpactAlongKm, e.ImpactOffM = min(s.km, max(0, km+s.NormFloat64())), trial.LandingDepth(s.Rand)
+	}
+	s.Events = append(s.Events, e)
+	return &s.Events[len(s.Events)-1]
+}
+
+// assault adds a soldier of a party who walks over the line at a kilometre, and fires there.
+func (s *airScene) assault(party int, at time.Duration, km float64) {
+	const depth, speed = 350, 1.8
+	s.Movers = append(s.Movers, feed.MoverSpec{
+		ID: "assault", Kind: feed.MoverPerson, Side: s.Terms.Parties[party].Code, At: at, SpeedMS: speed,
+		Path: []feed.Waypoint{{AlongKm: km, OffM: depth}, {AlongKm: km, OffM: -depth}},
+	})
+	s.Events = append(s.Events, feed.EventSpec{
+		ID: "assault-fire", Kind: feed.KindSmallArms, Side: s.Terms.Parties[1-party].Code, Intruder: true,
+		At: at + 7*time.Minute, AlongKm: km, OffM: depth,
+	})
+}
+
+// playReference returns the evidence of a scenario on the reference layout. With liars, e watchers of each stretch each
+// tell one of the lies.
+func playReference(s *feed.Scenario, liars bool) (*night, error) {
+	played, err := nightOf(s, sectorNations)
+	if err != nil || !liars {
+		return played, err
+	}
+	n := &sectorNight{night: played, scenario: s, rng: rand.New(rand.NewPCG(s.Seed, 73))}
+	n.chooseHostile()
+	var by [lies][]int
+	for _, nation := range n.hostile {
+		chosen := n.rng.IntN(int(lies))
+		by[chosen] = append(by[chosen], nation)
+	}
+	for _, nation := range by[copying] {
+		n.copyWatcher(nation)
+	}
+	n.silence(by[mute])
+	return played, n.tellOtherSide(by[otherSide])
+}
+
+// copyWatcher adds a nation's copy of all that one honest watcher of its first stretch has detected.
+func (n *sectorNight) copyWatcher(nation int) {
+	i := slices.IndexFunc(n.scenario.Sectors, func(c feed.Sector) bool { return slices.Contains(c.Owners, nation) })
+	if i < 0 {
+		return
+	}
+	honest := slices.DeleteFunc(n.scenario.Sectors[i].Watchers(), func(k int) bool { return slices.Contains(n.hostile, k) })
+	from := n.net.Nations()[honest[n.rng.IntN(len(honest))]]
+	for _, e := range slices.Clone(n.ev) {
+		if e.Nation == from {
+			e.Nation, e.Detection = n.net.Nations()[nation], new(*e.Detection)
+			e.Detection.Sensor = "copy-" + e.Detection.Sensor
+			n.ev = append(n.ev, e)
+		}
+	}
+}

@@ -1,0 +1,158 @@
+package feed
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"time"
+
+	"truceline/internal/wgs84"
+	"truceline/treaty"
+)
+
+// weaponRadar is a radar that locates guns, mortars and rocket launchers. It watches a sector across the line, and
+// follows a round for some seconds after that has risen above the terrain.
+type weaponRadar struct {
+	*sensor
+	faces       float64 // azimuth of the sector's middle, radians
+	mask        float64 // elevation of the terrain, radians
+	north, tilt float64 // errors of its alignment, radians
+}
+
+const (
+	// WeaponRadarFromM and WeaponRadarToM bound how far behind the line a weapon radar stands.
+	WeaponRadarFromM, WeaponRadarToM = 4000, 9000
+	// weaponSector is the width of its sector, and weaponAngle one sigma of a plot's direction.
+	weaponSector, weaponAngle = 90 * deg, 0.003
+	// weaponOdds is how often it locates a round within its sector and reach.
+	weaponOdds = 0.85
+	// falseWeaponsPerHour is how often it takes something else for a round.
+	falseWeaponsPerHour = 1
+)
+
+// weaponRadars lays out each owner's weapon radars along the line, on both sides in turn.
+func (s *Scenario) weaponRadars(nations int) (all []*weaponRadar) {
+	length, count := lineLength(s.Terms.LineKm)*1000, s.Sensors.WeaponRadars
+	for k, owner := range s.Sensors.WeaponRadarOwners {
+		rng := s.stream("weapon-radar", k)
+		for i := range count {
+			along := (float64(i) + rng.Float64()) * length / float64(count)
+			x := s.site(rng, along, (i+k)%2, [2]float64{WeaponRadarFromM / 1000, WeaponRadarToM / 1000})
+			x.id, x.nation = treaty.SensorID(fmt.Sprintf("weapon-radar:%02d", len(all))), owner%nations
+			all = append(all, newWeaponRadar(rng, x, s.Terms.at(s.Terms.put(along/1000, 0))))
+		}
+	}
+	return all
+}
+
+// newWeaponRadar makes a sensor a weapon radar that faces a place.
+func newWeaponRadar(rng *rand.Rand, x *sensor, towards treaty.Position) *weaponRadar {
+	x.modality = treaty.ModalityWeaponRadar
+	way := offset(x.pos, towards)
+	return &weaponRadar{
+		sensor: x, faces: math.Atan2(way.x, way.y), mask: deg * (1 + 2*rng.Float64()),
+		north: 0.001 * rng.NormFloat64(), tilt: 0.001 * rng.NormFloat64(),
+	}
+}
+
+// sees reports whether a place lies in the radar's sector, above the terrain and within a distance.
+func (x *weaponRadar) sees(at treaty.Position, reach float64) bool {
+	o := offset(x.pos, at)
+	level := math.Hypot(o.x, o.y)
+	return level <= reach && math.Atan2(o.z, level) >= x.mask &&
+		math.Abs(math.Remainder(math.Atan2(o.x, o.y)-x.faces, 2*math.Pi)) <= weaponSector/2
+}
+
+// fire lets a round fly from a weapon towards a place, and the weapon radars report it. The round explodes after some
+// time, unless it lands earlier. fire returns the time of its flight, or 0 if no radar could follow it.
+func (p *player) fire(id string, kind Kind, at time.Duration, from, to treaty.Position, fuse time.Duration) time.Duration {
+	way := offset(from, to)
+	b, flies := projectiles[kind]
+	if !flies || len(p.weaponRadars) == 0 {
+		return 0
+	}
+	rng := p.s.stream("round", id)
+	east, north := p.s.air(at).wind(300)
+	path := b.lob(rng, way, vec{2 * east, 2 * north, 0}) // the wind aloft is stronger
+	path = path[:min(len(path), int(fuse.Seconds()/flightStep))]
+	place := func(i int) treaty.Position { return shifted(from, path[i]) }
+	for _, x := range p.weaponRadars {
+		if beyondHearing(from, x.pos) {
+			continue
+		}
+		rng := p.s.stream("locate", id, x.id)
+		first := 1
+		for first < len(path) && path[first].z > path[first-1].z && !x.sees(place(first), b.reachM) {
+			first += 5
+		}
+		if first >= len(path) || path[first].z <= path[first-1].z || rng.Float64() > weaponOdds { // only a rising round
+			continue
+		}
+		var points []treaty.TrackPoint
+		for i, n := first, 8+rng.IntN(9); i < len(path) && len(points) < n && x.sees(place(i), b.reachM); i += 5 {
+			points = append(points, x.plot(rng, p.time(at+seconds(float64(i)*flightStep)), place(i)))
+		}
+		if len(points) >= 4 {
+			p.locate(rng, x, points, from, to)
+		}
+	}
+	return seconds(float64(len(path)) * flightStep)
+}
+
+// plot returns a radar's measurement of a place.
+func (x *weaponRadar) plot(rng *rand.Rand, t treaty.Time, at treaty.Position) treaty.TrackPoint {
+	o := offset(x.pos, at)
+	level := math.Hypot(o.x, o.y)
+	slant := math.Hypot(level, o.z) + 15*rng.NormFloat64()
+	az := math.Atan2(o.x, o.y) + x.north + weaponAngle*rng.NormFloat64()
+	up := math.Atan2(o.z, level) + x.tilt + weaponAngle*rng.NormFloat64()
+	level = slant * math.Cos(up)
+	off := vec{level*math.Sin(az) - o.x, level*math.Cos(az) - o.y, slant*math.Sin(up) - o.z}
+	return treaty.TrackPoint{Time: t, Position: shifted(at, off), SigmaMm: round(1000 * max(15, weaponAngle*slant))}
+}
+
+// locate reports a track, with the radar's own estimates of where it began and where it ends.
+func (p *player) locate(rng *rand.Rand, x *weaponRadar, points []treaty.TrackPoint, from, to treaty.Position) {
+	estimate := func(at treaty.Position, sigma float64) *treaty.Location {
+		variance := round(sigma * sigma * 1e6)
+		return &treaty.Location{
+			Position:   shifted(at, vec{sigma * rng.NormFloat64(), sigma * rng.NormFloat64(), 0}),
+			Covariance: treaty.Covariance{EE: variance, NN: variance},
+		}
+	}
+	start := treaty.TimeOf(p.s.Start)
+	first, last := points[0].Time.Sub(start), points[len(points)-1].Time.Sub(start)
+	d := p.base(x.sensor, first, eyeClock)
+	d.Class, d.Confidence = treaty.ClassProjectile, 900_000
+	d.Trajectory = &treaty.Trajectory{
+		Points: points, Launch: estimate(from, max(40, 0.005*wgs84.Apart(x.pos, from))),
+		Impact: estimate(to, max(100, 0.04*wgs84.Apart(from, to))),
+	}
+	p.out = append(p.out, report{x.sensor, first, last + seconds(1+rng.ExpFloat64()), d})
+}
+
+// watchWeapons makes the weapon radars' statuses and false locations: straight, rising tracks, as of an aircraft in a
+// side lobe.
+func (p *player) watchWeapons() {
+	for _, x := range p.weaponRadars {
+		rng := p.s.stream("weapon-clutter", x.id)
+		for at := seconds(5 * rng.Float64()); at < p.s.Duration; at += p.s.Sensors.StatusEvery {
+			d := p.base(x.sensor, at, eyeClock)
+			d.Class, d.Status = treaty.ClassOther, &treaty.SensorStatus{System: "OK", RangeM: round(projectiles[KindArtillery].reachM)}
+			p.out = append(p.out, report{x.sensor, at, at + time.Second, d})
+		}
+		const gap = float64(time.Hour / falseWeaponsPerHour)
+		for at := gap * rng.ExpFloat64(); at < float64(p.s.Duration); at += gap * rng.ExpFloat64() {
+			az, far := x.faces+weaponSector*(rng.Float64()-0.5), 10_000+15_000*rng.Float64()
+			along := func(metres, height float64) treaty.Position {
+				return shifted(x.pos, vec{metres * math.Sin(az), metres * math.Cos(az), height})
+			}
+			var points []treaty.TrackPoint
+			for i := range 8 {
+				t := float64(i) / 2
+				points = append(points, x.plot(rng, p.time(time.Duration(at)+seconds(t)), along(far-200*t, 800+100*t)))
+			}
+			p.locate(rng, x, points, along(far+1600, 0), along(far/3, 0))
+		}
+	}
+}

@@ -1,0 +1,137 @@
+package sim
+
+import (
+	"flag"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"truceline/attribution"
+	"truceline/internal/fullset"
+	"truceline/node/judging/search"
+	"truceline/node/observe"
+	"truceline/testnet/accuracy"
+	"truceline/testnet/feed"
+	"truceline/testnet/trial"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// playAndReplay plays a scenario to a network. It returns the night, its score by the ledger of the first node, and its
+// score by the search that truceline evaluate measures.
+func playAndReplay(w *World, s *feed.Scenario) (night *feed.Night, ledger, replay *feed.Table) {
+	s.Start = time.Now().Add(time.Second)
+	night = must(s.Play(w.Net.Nations()))
+	for _, seat := range w.seats {
+		w.playing.Go(func() { w.sensors(seat, night.Feed[seat.nation]) })
+	}
+	w.playing.Wait()
+	time.Sleep(search.LiveDepth)
+	w.Settle(3 * time.Minute)
+	judge := must(attribution.New(attribution.Config{Net: w.Net}))
+	verdicts, _ := trial.Verdicts(w.Net, judge, trial.Evidence(w.Net, night), new(treaty.Docket))
+	return night, feed.Score(night.Truth, w.standing(0)), feed.Score(night.Truth, verdicts)
+}
+
+// differences lists the acts whose verdicts differ between two scores of one night, and counts those that have one.
+func differences(ledger, replay *feed.Table) (lines []string, judged int) {
+	words := func(t *feed.Table) map[string]string {
+		all := map[string]string{}
+		for _, row := range t.Rows {
+			if v := row.Verdict; row.Event != nil && v != nil {
+				all[row.Event.ID] = fmt.Sprintf("%s %s %s", v.Outcome, v.Party, v.CameFrom)
+			}
+		}
+		return all
+	}
+	signed, replayed := words(ledger), words(replay)
+	for _, row := range ledger.Rows {
+		if e := row.Event; e != nil && signed[e.ID] != replayed[e.ID] {
+			lines = append(lines, fmt.Sprintf("%s (%s): the ledger has %q, the replay %q", e.ID, e.Kind, signed[e.ID], replayed[e.ID]))
+		}
+	}
+	return lines, len(signed)
+}
+
+// A night with a far gun, a mortar, a drone strike, air defence and noisy recorders. Would catch published figures that
+// describe another search than the nodes run, and a why that gives other reasons than its nation has signed.
+func TestReplayAgreesWithTheNetwork(t *testing.T) {
+	fullset.InCI(t)
+	t.Parallel()
+	each(t, func(t *testing.T, seed uint64) {
+		s := must(feed.Parse([]byte(`
+name: mixed
+like: raid
+duration: 4m
+accord: {ceasefire_km: 30}
+sensors: {acoustic: 112, recorders: 0.33, air_radars: 60, weapon_radars: 6, weapon_radar_owners: [0, 1, 2]}
+noise: {recorder_false_per_hour: 100, gusts: 1, convoys: 0}
+events:
+  - {id: far, kind: artillery, side: A, at: 10s, along_km: 20, off_m: 19000, impact_along_km: 21, impact_off_m: 1500}
+  - {id: rifle, kind: small-arms, side: B, at: 70s, along_km: 7, off_m: 900, air_defence: true}
+  - {id: mortar, kind: mortar, side: B, at: 2m, along_km: 17, off_m: 1500, impact_along_km: 17, impact_off_m: 1500}
+flights:
+  - id: drone
+    kind: small-drone
+    side: A
+    at: 20s
+    speed_ms: 25
+    strikes: true
+    path: [{along_km: 6, off_m: 600, height_m: 90}, {along_km: 6, off_m: -900, height_m: 90}, {along_km: 6, off_m: -1200}]
+`)))
+		w := scenarioWorld(t, seed, 4, s)
+		night, ledger, replay := playAndReplay(w, s)
+		lines, judged := differences(ledger, replay)
+		if len(lines) > 0 || judged < 7 || ledger.Count[feed.ResultSpurious] != replay.Count[feed.ResultSpurious] {
+			t.Errorf("%s\nledger: %s\nreplay: %s", strings.Join(lines, "\n"), ledger.Summary(), replay.Summary())
+		}
+
+		rifle := night.Truth[slices.IndexFunc(night.Truth, func(e feed.Event) bool { return e.ID == "rifle" })]
+		lat, lon := rifle.Position.Degrees()
+		n := w.seats[0].node
+		why := must(n.Why(rifle.Time, observe.Near{Lat: lat, Lon: lon, Km: 0.3}))
+		if len(why.Events) != 1 {
+			t.Fatalf("why finds %+v", why.Events)
+		}
+		got, signed := why.Events[0], must(n.CaseFile(why.Events[0].Incident)).Own
+		if got.Finding != signed.Finding || !slices.Equal(got.Reasons, signed.Reasons) || !slices.Contains(got.Reasons, treaty.ReasonAirDefence) {
+			t.Errorf("why says %s %v, and the nation has signed %s %v", got.Finding, got.Reasons, signed.Finding, signed.Reasons)
+		}
+		w.End()
+	})
+}
+
+// scenarioWorld starts a network under the accord of a scenario.
+func scenarioWorld(t *testing.T, seed uint64, nations int, s *feed.Scenario) *World {
+	s.Start = time.Now().Add(time.Hour)
+	fix := treatytest.NewWith(nations, func(a *treaty.Accord) { *a = *must(s.Accord(a.Members, a.Founded)) })
+	w := New(t, Options{Seed: seed, Fixture: fix})
+	w.StartAll()
+	w.Ready()
+	return w
+}
+
+var referenceSeed = flag.Uint64("reference", 0, "the reference night that TestReferenceNight plays to 35 nodes; 0: none")
+
+// One whole reference night through 35 nodes, which takes a quarter of an hour. The nodes search at other moments than the
+// replay, so a few faint events may differ.
+func TestReferenceNight(t *testing.T) {
+	if *referenceSeed == 0 {
+		t.Skip("plays 35 nodes for half an hour: -reference SEED runs it")
+	}
+	synctest.Test(t, func(t *testing.T) {
+		s := must(accuracy.ReferenceNight(*referenceSeed))
+		w := scenarioWorld(t, *referenceSeed, 35, s)
+		_, ledger, replay := playAndReplay(w, s)
+		lines, judged := differences(ledger, replay)
+		t.Logf("%d of %d verdicts differ\n%s\nledger: %s\nreplay: %s", len(lines), judged, strings.Join(lines, "\n"),
+			ledger.Summary(), replay.Summary())
+		if !ledger.OK() || 20*len(lines) > judged {
+			t.Error("the network has a wrong verdict, or over 5 % of its verdicts differ")
+		}
+		w.End()
+	})
+}
