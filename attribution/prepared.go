@@ -85,7 +85,7 @@ func (p *Prepared) Assess(e Event, docket *treaty.Docket) treaty.Assessment {
 // and on the sounds of LandingWait after it.
 const Lookback, SightingLookback, LandingWait = event.Lookback, event.SightingLookback, event.LandingWait
 
-// Context is what a caller that searches window by window knows besides the prepared evidence.
+// Context holds the inputs that a windowed search adds to the prepared evidence.
 type Context struct {
 	// Events are all that Search found. If it is nil and they are needed, the evidence is searched again.
 	Events []Event

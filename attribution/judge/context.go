@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// Context is what an assessment knows besides the evidence of its scene. The zero value is right for a scene that holds
+// Context holds an assessment's inputs besides its scene's evidence. The zero value is right for a scene that holds
 // all evidence.
 type Context struct {
 	// Events are those that a search found in the scene. If it is nil and they are needed, the scene is searched again.

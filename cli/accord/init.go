@@ -17,7 +17,7 @@ import (
 	"truceline/treaty"
 )
 
-// packs are rules to begin with, by name. Each is a text template whose data says whether the accord has clauses on flights.
+// packs are the accord templates, by name. Each is a text template whose data says whether the accord has clauses on flights.
 //
 //go:embed packs
 var packs embed.FS

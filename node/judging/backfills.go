@@ -48,7 +48,7 @@ func spanOf(t treaty.Time) span {
 func (s span) begins() treaty.Time { return treaty.Time(s) * treaty.Time(spanLength) }
 func (s span) ends() treaty.Time   { return (s + 1).begins() }
 
-// searchedEvidence is what the events of one search are assessed in. Nobody changes it.
+// searchedEvidence is the snapshot of one search, with its events. It is immutable.
 type searchedEvidence struct {
 	search.Snapshot
 	found []attribution.Event // see search.Result.All

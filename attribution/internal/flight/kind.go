@@ -75,7 +75,7 @@ func verticalAcceleration(ps []*plot) (a float64, known bool) {
 	return float64(2*(after-before)) / elapsed(first.t, last.t), true
 }
 
-// measurement is what several nations' tracks say of one thing. An honest nation has measured at least its speed and
+// measurement combines several nations' tracks of one flight. An honest nation has measured at least its speed and
 // its height.
 type measurement struct {
 	watch         treaty.Watch

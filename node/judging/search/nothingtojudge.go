@@ -7,9 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// Nobody is asked about thunder. What was fire, or may have been, is proposed whatever this node finds, an INCONCLUSIVE
-// too: people want to know of a shot near the line, or of one that was allowed. What else is heard is left alone, until
-// more tells of it.
+// An event that may be fire is proposed whatever the finding, since an undecided or allowed shot is of public interest
+// too. Thunder and noise are not proposed unless they gain evidence.
 
 func (s *Searcher) nothingToJudge(e *attribution.Event, a *Assessment, docket *treaty.Docket) bool {
 	if e.MayBeNoise { // a liar can make a shot look like noise, but cannot hide a breach that way
