@@ -192,6 +192,7 @@ func (f *eventFinder) liveInterval(detections int) time.Duration {
 	return max(judgeEvery, f.cfg.Until(f.cfg.Clock().Add(search.Interval)))
 }
 
+// startBackfill starts the search for the events of a span.
 func (f *eventFinder) startBackfill(s span, by treaty.Nation) {
 	job := judgeJob{backfill: true, span: s, seq: f.searches.beginBackfill(by), through: f.searchedThrough}
 	job.From, job.Until = s.begins(), min(s.ends(), f.searches.liveFrom)

@@ -10,6 +10,8 @@ import (
 // An event that may be fire is proposed whatever the finding, since an undecided or allowed shot is of public interest
 // too. Thunder and noise are not proposed unless they gain evidence.
 
+// nothingToJudge reports whether the nations need not judge an assessed event. At the last look that must also hold
+// without any one nation, or a liar could have a shot taken for thunder.
 func (s *Searcher) nothingToJudge(e *attribution.Event, a *Assessment, docket *treaty.Docket) bool {
 	if e.MayBeNoise { // a liar can make a shot look like noise, but cannot hide a breach that way
 		return a.Finding != treaty.Breach
