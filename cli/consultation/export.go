@@ -17,6 +17,7 @@ import (
 
 	"truceline/cli/client"
 	"truceline/cli/internal/casefolder"
+	"truceline/cli/internal/casepage"
 	"truceline/cli/internal/verify"
 	"truceline/cli/offline"
 	"truceline/cli/term"
@@ -58,7 +59,7 @@ func consultationExport(c *ucli.Context) error {
 		return fmt.Errorf("the node's answer does not verify; nothing was written; ask another node: %w", err)
 	}
 	done := casefolder.NewResult(proven)
-	page, err := casefolder.Page(proven).HTML(in)
+	page, err := casefolder.Page(proven).HTML(casepage.Current, in.Code)
 	if err != nil {
 		return err
 	}

@@ -10,7 +10,7 @@ import (
 var layers = [][]string{
 	{"internal"},
 	{"treaty"},
-	{"sensorio", "attribution", "consensus"},
+	{"sensorio", "attribution", "consensus", "internal/svgmap"},
 	{"node/peer", "node/pool", "node/evidence", "node/observe", "node/casefile", "node/alert", "node/kept"},
 	{"node/judging", "node/finalize"},
 	{"node/member"},

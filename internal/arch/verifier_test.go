@@ -23,9 +23,9 @@ var verifierModules = []string{
 var verifierPackages = []string{
 	"cli/truceline-verify", "cli/internal/verify", "cli/internal/casefolder", "cli/offline", "cli/archive",
 	"cli/document", "cli/term", "=treaty", "internal",
-	"consensus/tally",     // recounts a saved ledger
-	"node/observe/report", // renders a case folder's page again, for comparison
-	"sensorio/textio",     // decodes files that an editor has saved
+	"consensus/tally",       // recounts a saved ledger
+	"cli/internal/casepage", // renders a case folder's page again, for comparison
+	"sensorio/textio",       // decodes files that an editor has saved
 	// names the classes of fire and their strips
 	"attribution/cover", "attribution/event", "attribution/num",
 }

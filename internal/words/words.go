@@ -80,11 +80,14 @@ type Words struct {
 }
 
 // all reads the messages on first use: reading them at the start would slow every command down.
-var all = sync.OnceValue(func() (out []*Words) {
+var all = sync.OnceValue(func() []*Words { return MustLoad(embedded, "messages") })
+
+// MustLoad reads an embedded catalogue, which has a file CODE.json in dir for each language.
+func MustLoad(files embed.FS, dir string) (out []*Words) {
 	for _, l := range Languages() {
 		w := &Words{Language: l, tag: language.Make(l.Code)}
 		w.numbers = message.NewPrinter(w.tag)
-		b, err := embedded.ReadFile("messages/" + l.Code + ".json")
+		b, err := files.ReadFile(dir + "/" + l.Code + ".json")
 		if err == nil {
 			err = json.Unmarshal(b, &w.texts)
 		}
@@ -94,7 +97,7 @@ var all = sync.OnceValue(func() (out []*Words) {
 		out = append(out, w)
 	}
 	return out
-})
+}
 
 // In are the messages of a language, by its code.
 func In(code string) (w *Words, ok bool) {

@@ -7,10 +7,10 @@ import (
 	"os"
 	"path/filepath"
 
+	"truceline/cli/internal/casepage"
 	"truceline/cli/offline"
 	"truceline/cli/term"
 	"truceline/internal/words"
-	"truceline/node/observe/report"
 )
 
 // maxPage bounds a case page: a row of 500 bytes for each of 100,000 breaches.
@@ -37,29 +37,28 @@ func NewResult(done *offline.Consulted) *Result {
 }
 
 // Page returns the content of the page for a verified dossier.
-func Page(done *offline.Consulted) *report.Case {
-	page := &report.Case{
+func Page(done *offline.Consulted) *casepage.Case {
+	page := &casepage.Case{
 		ID: done.ID, Net: done.Net, Last: done.Last, Size: done.Checkpoint, Signed: done.Signed,
 		Complete: done.Complete,
 	}
 	if done.Before != nil {
 		page.Continues, page.Breaches = done.Before.ID, Page(done.Before).Breaches
 		for i := range page.Breaches {
-			if page.Breaches[i].Before == nil {
-				page.Breaches[i].Before = done.Before.Net.Accord
+			if page.Breaches[i].Accord == nil {
+				page.Breaches[i].Accord = done.Before.Net.Accord
 			}
 		}
 	}
 	for _, b := range done.Breaches {
-		row := report.CaseBreach{Judged: report.Judged{ID: b.ID, Verdict: b.Verdict, Harm: b.Harm}, Withdrawn: b.Withdrawn}
-		if b.Latest != nil {
-			row.Latest = &report.Judged{ID: b.SupersededBy, Verdict: b.Latest}
-		}
-		page.Breaches = append(page.Breaches, row)
+		page.Breaches = append(page.Breaches, casepage.Breach{
+			ID: b.ID, Verdict: b.Verdict, Harm: b.Harm, Latest: b.Latest, LatestID: b.SupersededBy,
+			Withdrawn: b.Withdrawn,
+		})
 	}
 	for _, a := range done.Said {
 		page.Answers = append(page.Answers,
-			report.Answered{Nation: a.Nation, Answer: a.Answer, Received: a.Received, Late: a.Late, Current: a.Current})
+			casepage.Answer{Nation: a.Nation, Answer: a.Answer, Received: a.Received, Late: a.Late, Current: a.Current})
 	}
 	return page
 }
@@ -79,10 +78,17 @@ func Verify(dir string, d *offline.Dossier) (*Result, error) {
 		return nil, err
 	}
 	page := Page(done)
+	format, stated := casepage.StatedFormat(stored)
+	if !stated {
+		format = casepage.Format2
+	}
 	switch {
-	case isPage(stored, page.HTML):
+	case format > casepage.Current:
+		return nil, fmt.Errorf("%s has format %d, and this program knows formats up to %d: verify it with a newer one",
+			PageName, format, casepage.Current)
+	case isPage(stored, page, format):
 		return v, nil
-	case !done.Complete && isPage(stored, page.HTMLV1):
+	case !done.Complete && isPage(stored, page, casepage.Format1):
 		v.NotChecked = append(v.NotChecked, "the present status of the breaches on "+PageName+
 			". The page is unaltered, but an earlier version wrote it: it shows neither withdrawals nor harm.")
 		return v, nil
@@ -92,15 +98,17 @@ func Verify(dir string, d *offline.Dossier) (*Result, error) {
 		PageName, term.Printable(PartyName(done)), done.State)
 }
 
-// isPage reports whether render yields a page in some language, apart from line ends and a byte-order mark.
-func isPage(page []byte, render func(*words.Words) ([]byte, error)) bool {
+// isPage reports whether a case yields the page in some language, apart from line ends and a byte-order mark.
+func isPage(page []byte, c *casepage.Case, format casepage.Format) bool {
+	if format < casepage.Format3 && c.Net.Accord.Policy.Rules > 2 {
+		return false // no release wrote such a page, and format 1 would hide the basis of a breach
+	}
 	plain := func(b []byte) []byte {
 		return bytes.TrimSpace(bytes.ReplaceAll(bytes.TrimPrefix(b, []byte("\uFEFF")), []byte("\r"), nil))
 	}
 	page = plain(page)
 	for _, l := range words.Languages() {
-		in, _ := words.In(l.Code)
-		if made, err := render(in); err == nil && bytes.Equal(plain(made), page) {
+		if made, err := c.HTML(format, l.Code); err == nil && bytes.Equal(plain(made), page) {
 			return true
 		}
 	}
@@ -116,7 +124,7 @@ func PartyName(done *offline.Consulted) string {
 	return string(done.Party)
 }
 
-// BreachStatus counts the breaches behind a consultation by status; it returns "" if stored are none.
+// BreachStatus counts the breaches behind a consultation by status; it returns "" if there are none.
 func BreachStatus(v *offline.Consulted) string {
 	all, withdrawn, superseded := Page(v).Breaches, 0, 0
 	for _, b := range all {

@@ -94,7 +94,7 @@ func (r *Report) Markdown(w *words.Words) []byte {
 //go:embed report.css
 var style string
 
-// fullStyle is the style of pages with a map. style alone must not change: see HTMLV1.
+// fullStyle is the style of pages with a map.
 var fullStyle = style + "body { max-width: 78rem; }\n.front { margin: 1.5rem 0; }\nfigure { max-width: 40rem; }\n" + FrontStyle
 
 // StyleHash names the page's style for a Content-Security-Policy.

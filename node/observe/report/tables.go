@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/consensus/tally/consult"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
@@ -163,7 +162,11 @@ func (r *Report) sections(w *words.Words) []section {
 }
 
 func (c *Consultation) affirmed(w *words.Words) string {
-	return countedWords(w, consult.Counted{Affirm: c.Affirmed, Leaving: c.Leaving}, c.ToAffirm)
+	text := w.Text("consultation.needed", words.Args{"a": c.Affirmed - c.Leaving, "needed": c.ToAffirm})
+	if c.Leaving > 0 {
+		text += "; " + w.Text("consultation.more.held", words.Args{"n": c.Leaving})
+	}
+	return text
 }
 
 func (c *Consultation) silent(w *words.Words) string {

@@ -1,0 +1,170 @@
+// Package casepage renders case.html, the page of an exported consultation.
+//
+// A folder verifies only with the exact page that its proofs yield, so the bytes of a released format never change.
+// The package therefore has its own template, styles, messages and rules for place names. It shares only geometry and
+// the built-in map data with other pages, and its tests pin both.
+//
+// To change the page after a release, add a Format and make the change depend on it. A message "KEY@N" replaces KEY
+// from format N on.
+package casepage
+
+import (
+	"bytes"
+	"embed"
+	"fmt"
+	"html/template"
+	"regexp"
+	"slices"
+	"strconv"
+	"sync"
+
+	"truceline/internal/words"
+	"truceline/treaty"
+)
+
+// Format is a version of the page.
+type Format int
+
+// The formats.
+const (
+	Format1 Format = iota + 1 // release 0.3
+	Format2                   // release 1.0.0: adds the summary, the map, statuses and harm
+	Format3                   // states its format, the basis of a breach, and the licences of the map
+
+	Current = Format3
+)
+
+var formatTag = regexp.MustCompile(`<meta name="truceline-case-format" content="(\d{1,6})">`)
+
+// StatedFormat returns the format that a page states. Formats 1 and 2 state none.
+func StatedFormat(page []byte) (f Format, ok bool) {
+	m := formatTag.FindSubmatch(page)
+	if m == nil {
+		return 0, false
+	}
+	n, err := strconv.Atoi(string(m[1]))
+	return Format(n), err == nil
+}
+
+// Case is the content of a page.
+type Case struct {
+	ID       treaty.Hash
+	Net      *treaty.Network
+	Last     *treaty.Consultation // the latest entry
+	Breaches []Breach             // including those of the consultation that this one continues
+	Answers  []Answer             // oldest first
+	// Continues is the consultation under the previous accord, or zero.
+	Continues treaty.Hash
+	// Size and Signed are the size and the time of the checkpoint that proves the content.
+	Size   uint64
+	Signed string
+	// Complete reports whether the folder proves that no entry is missing up to Signed.
+	Complete bool
+}
+
+// Breach is a breach behind a consultation.
+type Breach struct {
+	ID      treaty.Hash
+	Verdict *treaty.Verdict
+	Harm    *treaty.HarmCount // nil if none was reported
+	Accord  *treaty.Accord    // the earlier accord under which it was judged, or nil
+	// Latest is the verdict that supersedes it, or nil.
+	Latest    *treaty.Verdict
+	LatestID  treaty.Hash
+	Withdrawn bool
+}
+
+// Answer is a government's answer.
+type Answer struct {
+	Nation   treaty.Nation
+	Answer   treaty.Answer
+	Received treaty.Time // ledger time
+	Late     bool        // no round was open
+	// Current reports whether it is the government's latest answer, and no later round has asked again.
+	Current bool
+}
+
+var (
+	//go:embed assets/page.html assets/*.json
+	assets embed.FS
+	//go:embed assets/format1.css
+	styleFormat1 string
+	//go:embed assets/format2.css
+	styleFormat2 string
+
+	catalogue = sync.OnceValue(func() []*words.Words { return words.MustLoad(assets, "assets") })
+	layout    = template.Must(template.ParseFS(assets, "assets/page.html"))
+)
+
+// page is a case in one format and language. The template reads its exported names.
+type page struct {
+	*Case
+	Format   Format
+	Language string
+	Title    string
+	Style    template.CSS
+	Summary  *summary
+	Sections []section
+
+	words *words.Words
+}
+
+// HTML renders the case as one self-contained page.
+func (c *Case) HTML(format Format, language string) ([]byte, error) {
+	i := slices.IndexFunc(catalogue(), func(w *words.Words) bool { return w.Code == language })
+	if i < 0 || format < Format1 || format > Current {
+		return nil, fmt.Errorf("there is no case page of format %d in language %q", format, language)
+	}
+	p := &page{Case: c, Format: format, Language: language, words: catalogue()[i]}
+	p.Title = p.Text("consultation.about", "party", p.party(c.Last.Party)) + ": " + p.state()
+	if format == Format1 {
+		p.Style, p.Sections = template.CSS(styleFormat1), p.sectionsFormat1()
+	} else {
+		p.Style, p.Summary, p.Sections = template.CSS(styleFormat1+styleFormat2), p.summary(), p.sections()
+		if n := c.Withdrawn(); n > 0 {
+			p.Title += ". " + p.Text("case.withdrawn", "n", n, "of", len(c.Breaches))
+		}
+	}
+	var b bytes.Buffer
+	err := layout.Execute(&b, p)
+	return b.Bytes(), err
+}
+
+// Withdrawn counts the withdrawn breaches.
+func (c *Case) Withdrawn() (n int) {
+	for _, b := range c.Breaches {
+		if b.Withdrawn {
+			n++
+		}
+	}
+	return n
+}
+
+// Text returns a message, with its placeholders given as pairs of name and value.
+func (p *page) Text(key string, pairs ...any) string {
+	args := words.Args{}
+	for pair := range slices.Chunk(pairs, 2) {
+		args[pair[0].(string)] = pair[1]
+	}
+	for f := p.Format; f > 0; f-- {
+		if versioned := fmt.Sprintf("%s@%d", key, f); p.words.Has(versioned) {
+			return p.words.Text(versioned, args)
+		}
+	}
+	return p.words.Text(key, args)
+}
+
+func (p *page) texts(keys ...string) (texts []string) {
+	for _, key := range keys {
+		texts = append(texts, p.Text(key))
+	}
+	return texts
+}
+
+func (p *page) party(code treaty.Party) string { return p.Net.Accord.PartyName(p.Language, code) }
+
+func (p *page) state() string { return p.Text("state." + p.Last.State.String()) }
+
+func (p *page) minute(t treaty.Time) string { return p.words.Day(t.Std()) + t.Std().Format(" 15:04") }
+
+func (p *page) second(t treaty.Time) string { return p.minute(t) + t.Std().Format(":05") }
