@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"truceline/internal/decimal"
 )
 
 // What the rules say, in words that a duty officer can read.
@@ -70,7 +72,7 @@ func (r *Rules) step(ch *Charge, c *Conduct) string {
 }
 
 // String is the probability in percent, rounded down.
-func (p PPB) String() string { return formatDecimal(int64(p/100_000), 2) + " %" }
+func (p PPB) String() string { return decimal.Format(int64(p/100_000), 2) + " %" }
 
 func calibreOf(h *Hypothesis) string {
 	switch {
@@ -153,7 +155,7 @@ func (a *Accord) placeWords(c *Clause) string {
 		}
 		return strings.Join(zs, "; or ")
 	case c.WithinMm > 0:
-		return fmt.Sprintf("both parties, within %s km of the line in force", formatDecimal(c.WithinMm, 6))
+		return fmt.Sprintf("both parties, within %s km of the line in force", decimal.Format(c.WithinMm, 6))
 	}
 	return "both parties, anywhere"
 }
@@ -166,8 +168,8 @@ func (a *Accord) zoneWords(id string) string {
 		}
 		s := fmt.Sprintf("%s (%s", z.Name, z.Kind)
 		if z.Band != nil {
-			s += fmt.Sprintf(", %s to %s km from the line in force", formatDecimal(z.Band.FromMm, 6),
-				formatDecimal(z.Band.ToMm, 6))
+			s += fmt.Sprintf(", %s to %s km from the line in force", decimal.Format(z.Band.FromMm, 6),
+				decimal.Format(z.Band.ToMm, 6))
 		}
 		if z.Party != "" {
 			return s + "; binds " + string(z.Party) + ")"

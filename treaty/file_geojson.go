@@ -8,6 +8,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"truceline/internal/decimal"
 	"truceline/internal/geojson"
 )
 
@@ -122,7 +123,7 @@ func positions(list *yaml.Node) ([]Position, error) {
 			if i == 2 {
 				places = 3
 			}
-			v, err := parseDecimal(c.Value, places, true)
+			v, err := decimal.ParsePlain(c.Value, places)
 			if c.Kind != yaml.ScalarNode || err != nil {
 				return nil, lineError(c, "coordinate %q is not a plain decimal number such as 48.0123", c.Value)
 			}
@@ -177,9 +178,9 @@ func checkCRS(n *yaml.Node) error {
 
 // coordinates are the position's GeoJSON numbers, as text.
 func (p Position) coordinates() []string {
-	c := []string{formatDecimal(p.LonE7, 7), formatDecimal(p.LatE7, 7)}
+	c := []string{decimal.Format(p.LonE7, 7), decimal.Format(p.LatE7, 7)}
 	if p.HAEmm != 0 {
-		c = append(c, formatDecimal(p.HAEmm, 3))
+		c = append(c, decimal.Format(p.HAEmm, 3))
 	}
 	return c
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 
 	"gopkg.in/yaml.v3"
+
+	"truceline/internal/decimal"
 )
 
 // GuaranteeTerms is what an accord file says of consultations. A scenario's land has it too.
@@ -48,7 +50,7 @@ type docKm int64
 
 func (k *docKm) UnmarshalYAML(n *yaml.Node) error {
 	return scalar(n, func(s string) error {
-		v, err := parseDecimal(s, 6, false)
+		v, err := decimal.ParseExact(s, 6)
 		if err != nil {
 			return fmt.Errorf("%q is not a number of kilometres: write 40 or 7.5", s)
 		}
@@ -58,7 +60,7 @@ func (k *docKm) UnmarshalYAML(n *yaml.Node) error {
 }
 
 func (k docKm) MarshalYAML() (any, error) {
-	return &yaml.Node{Kind: yaml.ScalarNode, Value: formatDecimal(int64(k), 6)}, nil
+	return &yaml.Node{Kind: yaml.ScalarNode, Value: decimal.Format(int64(k), 6)}, nil
 }
 
 // Fill puts the terms into an accord.

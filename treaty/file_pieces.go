@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"truceline/internal/decimal"
 )
 
 // meetE7 is how far apart the ends of two pieces may be and still meet: about a metre.
@@ -37,7 +39,7 @@ func joinPieces(pieces [][]Position) ([]Position, error) {
 	if len(rest) > 0 {
 		at := rest[0][0]
 		return nil, fmt.Errorf("the piece that ends at latitude %s, longitude %s does not meet an end of the line: "+
-			"close the gap, or give the piece a line of its own", formatDecimal(at.LatE7, 7), formatDecimal(at.LonE7, 7))
+			"close the gap, or give the piece a line of its own", decimal.Format(at.LatE7, 7), decimal.Format(at.LonE7, 7))
 	}
 	if len(pieces) > 1 && meet(line[0], line[len(line)-1]) {
 		return nil, errors.New("the pieces lead back to where they begin: remove the duplicate piece")

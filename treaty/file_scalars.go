@@ -12,9 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"truceline/internal/yamltext"
-
 	"gopkg.in/yaml.v3"
+
+	"truceline/internal/decimal"
+	"truceline/internal/yamltext"
 )
 
 // The scalars of the accord file. Each reads from its text, exactly, and says on which line it could not.
@@ -114,7 +115,7 @@ func ParseLength(s string) (mm int64, err error) {
 		if u.name == "m" && thousands.MatchString(number) {
 			return 0, fmt.Errorf("%q may be metres or thousands of them: write it as 1500m, 1.5km or 1.5m", s)
 		}
-		if mm, err = parseDecimal(strings.TrimSpace(number), u.places, false); err != nil {
+		if mm, err = decimal.ParseExact(strings.TrimSpace(number), u.places); err != nil {
 			return 0, fmt.Errorf("length: %w", err)
 		}
 		return mm, nil
@@ -134,9 +135,9 @@ var lengthUnits = []struct {
 
 func (l docLength) MarshalYAML() (any, error) {
 	if l%1_000_000 == 0 {
-		return formatDecimal(int64(l), 6) + "km", nil
+		return decimal.Format(int64(l), 6) + "km", nil
 	}
-	return formatDecimal(int64(l), 3) + "m", nil
+	return decimal.Format(int64(l), 3) + "m", nil
 }
 
 // docCalibre is a calibre in whole millimetres, such as "120mm".
@@ -164,7 +165,7 @@ func (p *docPPM) UnmarshalYAML(n *yaml.Node) error {
 		if !ok {
 			return fmt.Errorf("%q is not a percentage: write 95%%", s)
 		}
-		v, err := parseDecimal(strings.TrimSpace(number), 4, false)
+		v, err := decimal.ParseExact(strings.TrimSpace(number), 4)
 		if err != nil {
 			return fmt.Errorf("percentage: %w", err)
 		}
@@ -175,7 +176,7 @@ func (p *docPPM) UnmarshalYAML(n *yaml.Node) error {
 		return nil
 	})
 }
-func (p docPPM) MarshalYAML() (any, error) { return formatDecimal(int64(p), 4) + "%", nil }
+func (p docPPM) MarshalYAML() (any, error) { return decimal.Format(int64(p), 4) + "%", nil }
 
 // docBytes is a public key in hexadecimal or base64.
 type docBytes []byte

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 
+	"truceline/internal/decimal"
 	"truceline/treaty"
 )
 
@@ -108,7 +109,7 @@ func (w *writer) num(name string, v int64, places int) {
 	if v > 999_999_999_999_999_999 || v < -999_999_999_999_999_999 {
 		w.fail("%s: %d has more than 18 digits", name, v)
 	}
-	w.b = appendDecimal(w.b, v, places)
+	w.b = decimal.Append(w.b, v, places)
 }
 
 func (w *writer) maybeNum(name string, v int64, places int) {

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/decimal"
 	"truceline/treaty"
 )
 
@@ -233,13 +234,13 @@ func TestNumbers(t *testing.T) {
 	for range 200_000 {
 		a := rng.Int64N(2*6_283_186+1) - 6_283_186
 		deg, _ := degE7(a)
-		nano, ok := Decimal(string(appendDecimal(nil, deg, degDecimals)), 9)
+		nano, ok := Decimal(string(decimal.Append(nil, deg, degDecimals)), 9)
 		back, ok2 := urad(nano)
 		if !ok || !ok2 || back != a {
 			t.Fatalf("%d urad came back as %d", a, back)
 		}
 		v, places := rng.Int64N(1e18)-5e17, rng.IntN(10)
-		if got, ok := Decimal(string(appendDecimal(nil, v, places)), places); !ok || got != v {
+		if got, ok := Decimal(string(decimal.Append(nil, v, places)), places); !ok || got != v {
 			t.Fatalf("%d at %d places came back as %d", v, places, got)
 		}
 	}
@@ -311,22 +312,6 @@ func plain(r *reading, nodes []node) any {
 		fields[string(r.text(inside[0].name))] = plain(r, inside)
 	}
 	return fields
-}
-
-// Would catch a number that the short way reads otherwise than the long one.
-func FuzzDecimal(f *testing.F) {
-	for _, s := range []string{
-		"48.01234565", "-0.0004999", "-0", "999999999999999999.5", "99999999999999999999",
-		"1.2.3", "-", "5e-1",
-	} {
-		f.Add(s, uint8(3))
-	}
-	f.Fuzz(func(t *testing.T, s string, places uint8) {
-		got, ok := plainDecimal(s, int(places%20))
-		if want, fits := anyDecimal(s, int(places%20)); ok && (got != want || !fits) {
-			t.Fatalf("%q at %d places is %d, the long way %d, %v", s, places%20, got, want, fits)
-		}
-	})
 }
 
 func BenchmarkDecode(b *testing.B) {

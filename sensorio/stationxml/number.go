@@ -8,33 +8,24 @@ import (
 	"strings"
 	"time"
 
+	"truceline/internal/decimal"
 	"truceline/treaty"
 )
 
 // plain is an xsd:double that a document has reason to hold: the exponent is bounded before big.Rat sees it.
 var plain = regexp.MustCompile(`^[+-]?[0-9]{1,20}(\.[0-9]{0,30})?([eE][+-]?[0-9]{1,2})?$`)
 
-// fixed reads a number as a whole count of unit, from its digits, rounded half away from zero.
+// fixed returns a number as a count of unit, rounded half away from zero.
 func fixed(name, text string, unit *big.Rat) (int64, error) {
 	text = strings.TrimSpace(text)
-	r := new(big.Rat)
 	if !plain.MatchString(text) {
 		return 0, malformed("%s: %.40q is not a number", name, text)
 	}
-	if _, ok := r.SetString(text); !ok {
-		return 0, malformed("%s: %.40q is not a number", name, text)
-	}
-	r.Quo(r, unit)
-	half := big.NewRat(1, 2)
-	if r.Sign() < 0 {
-		half.Neg(half)
-	}
-	r.Add(r, half)
-	q := new(big.Int).Quo(r.Num(), r.Denom()) // towards zero
-	if !q.IsInt64() || q.CmpAbs(big.NewInt(1<<53)) > 0 {
+	v, ok := decimal.ParseIn(text, unit)
+	if !ok || max(v, -v) > 1<<53 {
 		return 0, malformed("%s: %s is too large", name, text)
 	}
-	return q.Int64(), nil
+	return v, nil
 }
 
 // Units: a 1e-7 degree, a millimetre, and a microradian of degrees.

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"truceline/internal/decimal"
 	"truceline/treaty"
 )
 
@@ -51,24 +52,15 @@ func (r *Row) Time(column, layout string) treaty.Time {
 	return treaty.TimeOf(t)
 }
 
-// Decimal reads a plain decimal in steps of 10^-places, rounded half away from zero, without floats.
+// Decimal returns a cell's number in units of 10^-places, rounded half away from zero. It accepts a decimal comma. It
+// refuses an exponent, because spreadsheets drop digits in that notation.
 func Decimal(s string, places int) (int64, error) {
-	digits, negative := strings.CutPrefix(s, "-")
-	a, b, _ := strings.Cut(strings.Replace(digits, ",", ".", 1), ".") // a spreadsheet writes the comma of its country
-	if a+b == "" || len(a) > 9 || strings.Trim(a+b, "0123456789") != "" {
+	const maxWholeDigits = 9
+	text := strings.Replace(s, ",", ".", 1)
+	whole, _, _ := strings.Cut(strings.TrimPrefix(text, "-"), ".")
+	v, ok := decimal.Parse(text, places)
+	if !ok || len(whole) > maxWholeDigits || strings.ContainsAny(text, "+eE") {
 		return 0, fmt.Errorf("%q is not a plain number", s)
-	}
-	up := len(b) > places && b[places] >= '5'
-	b = (b + strings.Repeat("0", places))[:places]
-	var v int64
-	for _, c := range []byte(a + b) {
-		v = v*10 + int64(c-'0')
-	}
-	if up {
-		v++
-	}
-	if negative {
-		v = -v
 	}
 	return v, nil
 }
