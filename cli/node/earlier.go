@@ -10,7 +10,7 @@ import (
 
 	"truceline/cli/nodedir"
 	"truceline/cli/term"
-	"truceline/internal/changeover"
+	"truceline/node/changeover"
 	"truceline/node"
 )
 

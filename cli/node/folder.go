@@ -9,7 +9,7 @@ import (
 
 	"truceline/cli/nodedir"
 	"truceline/cli/term"
-	"truceline/internal/changeover"
+	"truceline/node/changeover"
 	"truceline/internal/durable"
 	"truceline/node"
 	"truceline/treaty"

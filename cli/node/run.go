@@ -22,7 +22,7 @@ import (
 	"truceline/cli/nodefile"
 	"truceline/cli/term"
 	"truceline/consensus/raftnet"
-	"truceline/internal/changeover"
+	"truceline/node/changeover"
 	"truceline/internal/durable"
 	"truceline/internal/keyagent"
 	"truceline/node"

@@ -15,11 +15,12 @@ var layers = [][]string{
 	{"node/judging", "node/finalize"},
 	{"node/member"},
 	{"node"},
-	{"internal/changeover"},
+	{"node/changeover"},
 	{"cli", "testnet"},
 }
 
-// parents connect the packages below them: they import those, and not the other way round.
+// parents connect the packages below them: they import those, and not the other way round. The exception is
+// node/changeover, which runs whole nodes.
 var parents = []string{"consensus", "node"}
 
 // layerOf returns the layer of the most specific entry that contains pkg, or -1.
@@ -59,7 +60,7 @@ func importError(pkg string, test bool, target string) string {
 		return "imports go down only: a package that knows its users cannot be tested, or trusted, without them"
 	case test:
 		return "" // a test may import its neighbours, to run the real one
-	case slices.Contains(parents, target) && pkg != target && in(pkg, target):
+	case slices.Contains(parents, target) && pkg != target && in(pkg, target) && pkg != "node/changeover":
 		return "a package does not import the parent that connects it: " + target + " is its user"
 	case from == to && unitOf(pkg) != unitOf(target) && unitOf(pkg) != "":
 		return "packages of one layer do not import each other: declare the small interface you need in " + pkg
@@ -233,8 +234,8 @@ func TestLayerRules(t *testing.T) {
 		{"node/peer", "node", false, false},
 		{"node/peer", "node/evidence", false, false},
 		{"node/observe", "consensus/ledger", false, true},
-		{"internal/changeover", "node", false, true},
-		{"node", "internal/changeover", false, false},
+		{"node/changeover", "node", false, true},
+		{"node", "node/changeover", false, false},
 		{"cli/truceline", "cli", false, true},
 		{"cli", "testnet", false, true},
 		{"node", "testnet", false, false},

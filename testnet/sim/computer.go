@@ -10,7 +10,7 @@ import (
 	"sync"
 	"testing"
 
-	"truceline/internal/changeover"
+	"truceline/node/changeover"
 	"truceline/node"
 	"truceline/treaty"
 )

@@ -14,7 +14,7 @@
 //	truceline testnet campaign --seeds 1000 --n 4,5,6,7
 //	truceline testnet campaign --decade --seeds 1 --seed 17
 //
-// In a decade, accords follow one another. Each nation runs internal/changeover (computer.go), and acts.go computes the
+// In a decade, accords follow one another. Each nation runs node/changeover (computer.go), and acts.go computes the
 // expected verdicts.
 //
 // To find liveness faults, use silent adversaries and one-way cuts, and repeat a failing seed many times. A retry
