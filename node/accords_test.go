@@ -27,7 +27,7 @@ func TestOneListenerForAllAccords(t *testing.T) {
 		return []AccordNode{{Accord: gone, Why: "no keys"}, {Accord: first.Net.Digest, Node: old}}
 	}
 	n := opened(t, cfg)
-	h := n.forAll(func(n *Node) http.Handler {
+	h := n.routeByAccord(func(n *Node) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			body, _ := io.ReadAll(r.Body)
 			name := map[bool]string{true: "old", false: "new"}[n == old]
@@ -67,8 +67,8 @@ func TestOneListenerForAllAccords(t *testing.T) {
 		{"/v1/successor/old", "x", "unknown: new /v1/successor/old x"}, // what follows the accord before does not follow this one
 		{"/verdict/" + gone.String() + "/old", "x", "old /verdict/" + gone.String() + "/old x"},
 		{
-			"/report/old", strings.Repeat("x", maxAskedTwice+1),
-			"unknown: new /report/old " + strings.Repeat("x", maxAskedTwice+1),
+			"/report/old", strings.Repeat("x", 64<<10+1),
+			"unknown: new /report/old " + strings.Repeat("x", 64<<10+1),
 		},
 	} {
 		if got := ask(c[0], c[1]); got != c[2] {
@@ -82,8 +82,8 @@ func TestOneListenerForAllAccords(t *testing.T) {
 	if c := Conditions(&s, s.Now); !strings.Contains(s.Accords[0].Why, "no keys") || Quiet(c) {
 		t.Errorf("the node that does not run is not told of: %+v", s.Accords)
 	}
-	old.guests.close()
-	defer old.guests.Unlock()
+	old.proxiedRequests.close()
+	defer old.proxiedRequests.Unlock()
 	if got := ask("/report/old", "x"); got != "unknown: new /report/old x" {
 		t.Errorf("a node that has closed answers %q", got)
 	}
@@ -107,7 +107,7 @@ func TestArchive(t *testing.T) {
 	now := loner(t, vfs.NewMem())
 	now.Net = treatytest.NewWith(4, treatytest.Consulting).Net
 	now.Accords = func() []AccordNode { return []AccordNode{{Accord: cfg.Net.Digest, Archive: a}} }
-	h := opened(t, now).forAll((*Node).Observer, (*Archive).Handler)
+	h := opened(t, now).routeByAccord((*Node).Observer, (*Archive).Handler)
 	get := func(path string) (int, string) {
 		w := httptest.NewRecorder()
 		h.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/accords/"+cfg.Net.Digest.String()+path, http.NoBody))
@@ -125,5 +125,29 @@ func TestArchive(t *testing.T) {
 	}
 	if code, _ := get("/v1/accord"); code != http.StatusNotFound {
 		t.Errorf("answers %d after it has closed", code)
+	}
+}
+
+// Would catch a government that is asked to answer under an ended accord although it consults under the successor.
+func TestConsultsElsewhere(t *testing.T) {
+	silent := treatytest.Next(treatytest.New(4), 4, nil).Net
+	consulting := treatytest.Next(treatytest.NewWith(4, treatytest.Consulting), 4, nil).Net
+	from := silent.Accord.Founded
+	for _, c := range []struct {
+		name string
+		next *treaty.Network
+		now  treaty.Time
+		want bool
+	}{
+		{"the next accord is in force", consulting, from, true},
+		{"it is not yet", consulting, from - 1, false},
+		{"it has no consultations", silent, from, false},
+	} {
+		cfg := loner(t, vfs.NewMem())
+		cfg.HandedOver = &HandedOver{Handover: treaty.Handover{Accord: c.next.Digest}, From: from}
+		cfg.Accords = func() []AccordNode { return []AccordNode{{Accord: c.next.Digest, Net: c.next}} }
+		if got := opened(t, cfg).consultsElsewhere(c.now); got != c.want {
+			t.Errorf("%s: %v", c.name, got)
+		}
 	}
 }

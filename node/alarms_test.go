@@ -134,12 +134,32 @@ func TestLogAway(t *testing.T) {
 	s := n.Status()
 	said := ""
 	for range 10 {
-		said = n.logAway(said, Conditions(&s, s.Now))
+		said = logDisconnected(n.log, said, Conditions(&s, s.Now))
 	}
 	if got := log.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, "not connected: BEL, CZE, DNK") {
 		t.Errorf("the log says %q", got)
 	}
-	if said = n.logAway(said, nil); said != "" {
+	said = logDisconnected(n.log, said, nil)
+	if said != "" {
 		t.Errorf("all are back, and %q is remembered", said)
+	}
+}
+
+// Would catch a test alert that succeeds although the node itself cannot reach the receiver.
+func TestNodeTriesItsOwnReceivers(t *testing.T) {
+	cfg := loner(t, vfs.NewMem())
+	refuses, err := alert.NewCommand(t.TempDir(), []string{"cat", "/nothing/is/here"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	cfg.Receivers = []alert.Receiver{refuses}
+	h, err := opened(t, cfg).Operator()
+	if err != nil {
+		t.Fatal(err)
+	}
+	w := httptest.NewRecorder()
+	h.ServeHTTP(w, httptest.NewRequest(http.MethodPost, "http://127.0.0.1/v1/alert", http.NoBody))
+	if w.Code != http.StatusOK || !strings.Contains(w.Body.String(), "/nothing/is/here") {
+		t.Errorf("%d: %s", w.Code, w.Body)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"truceline/consensus/ledger"
+	"truceline/node/internal/backup"
 	"truceline/node/kept"
 	"truceline/node/member"
 	"truceline/node/observe"
@@ -19,9 +20,9 @@ import (
 
 // Archive shows observers the ledger of an accord that has ended. It needs no keys and is member of no network.
 type Archive struct {
-	guests
+	proxiedRequests
 	cfg     Config
-	backups sync.Mutex // held while one is taken
+	backups *backup.Source
 	db      *pebble.DB
 	ledger  *ledger.Ledger
 	// beforeClose, if set, returns once nothing writes to db any more.
@@ -44,7 +45,7 @@ func OpenArchive(cfg Config) (*Archive, error) {
 
 // newArchive takes over db, and closes it on an error.
 func newArchive(cfg Config, db *pebble.DB, ledger *ledger.Ledger) (a *Archive, err error) {
-	a = &Archive{cfg: cfg, db: db, ledger: ledger}
+	a = &Archive{cfg: cfg, db: db, ledger: ledger, backups: cfg.backupSource(db)}
 	view := func() observe.NetworkView {
 		v := observe.DescribeLog(cfg.Net, ledger)
 		v.Node.Nation = cfg.Nation
@@ -82,6 +83,6 @@ func (a *Archive) Run(ctx context.Context) error {
 	if a.beforeClose != nil {
 		a.beforeClose()
 	}
-	a.guests.close()
+	a.proxiedRequests.close()
 	return errors.Join(err, a.db.Close())
 }

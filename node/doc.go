@@ -1,5 +1,5 @@
-// Package node is one nation's machine: its disk, sensors, listeners, start and stop. Package member implements the
-// nation's part in a network. docs/FOLDER.md describes the files and the database.
+// Package node opens, connects and stops the parts of one nation's machine: its member of the network, its sensors and
+// its listeners. docs/FOLDER.md describes the files and the database.
 //
 // # The order of writes
 //

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,19 +13,17 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"truceline/node/alert"
+	"truceline/node/internal/status"
 	"truceline/sensorio"
 	"truceline/treaty"
 )
 
-// lookEvery is how often the conditions are worked out for metrics and alerts.
-const lookEvery = 5 * time.Second
-
-// silentAfter is how long a source may say nothing that should always have something to say.
+// silentAfter is the default limit on the silence of a live source.
 const silentAfter = 15 * time.Minute
 
-// duty counts the conditions, and the alerts that wait, for metrics.
+// duty exports conditions, pending alerts and verdicts as metrics.
 type duty struct {
-	alerter  *alert.Alerter // nil: there is none
+	alerter  *alert.Alerter // nil without receivers
 	outcomes func() map[treaty.Finding]int
 	mu       sync.Mutex
 	counts   map[alert.Kind]int
@@ -41,13 +38,13 @@ var waitingDesc = prometheus.NewDesc(
 var alertsDesc = prometheus.NewDesc("truceline_alerts_waiting",
 	"Alerts that a receiver of node.yaml has not accepted yet.", nil, nil)
 
-// verdictsDesc counts the ledger's and not this process's, so that a restart hides none.
+// verdictsDesc counts the verdicts in the whole ledger, so that a restart does not reset it.
 var verdictsDesc = prometheus.NewDesc(
 	"truceline_verdicts_total", "FINAL verdicts in the ledger, by outcome.", []string{"outcome"}, nil,
 )
 
-// breachDesc has a series for each breach, because a counter says nothing of what became FINAL while the node or
-// Prometheus was down.
+// breachDesc has a series for each breach, because a counter would miss breaches that became FINAL while the
+// node or Prometheus was down.
 var breachDesc = prometheus.NewDesc(
 	"truceline_breach_timestamp_seconds",
 	"When a breach of the last 24 hours became FINAL, in Unix time; one that was withdrawn is left out.",
@@ -98,7 +95,7 @@ func (d *duty) set(all []alert.Condition, recent []BreachStatus) {
 }
 
 func (n *Node) openDuty() (err error) {
-	n.recent = &recent{observer: n.observer, nation: n.cfg.Nation}
+	n.recent = &status.Recent{Index: n.observer, Nation: n.cfg.Nation}
 	n.silence = silences(n.cfg.Sources, n.cfg.Silence)
 	if len(n.cfg.Receivers) > 0 {
 		if n.alerter, err = n.newAlerter(); err != nil {
@@ -117,7 +114,7 @@ func (n *Node) newAlerter() (*alert.Alerter, error) {
 	})
 }
 
-// silences is Config.Silence with what is not set.
+// silences returns Config.Silence with defaults for the sources that it omits.
 func silences(sources []sensorio.SourceConfig, set map[string]time.Duration) map[string]time.Duration {
 	out := map[string]time.Duration{}
 	if !slices.ContainsFunc(sources, func(s sensorio.SourceConfig) bool { return s.ID != sensorio.PushID }) {
@@ -134,72 +131,32 @@ func silences(sources []sensorio.SourceConfig, set map[string]time.Duration) map
 	return out
 }
 
-// watch works out the conditions from time to time, for metrics and alerts.
-func (n *Node) watch(ctx context.Context) error {
-	away := ""
-	return n.nowAndThen(ctx, "work out the conditions", func() error {
-		s := n.Status()
-		all := Conditions(&s, s.Now)
-		n.duty.set(all, s.Breaches)
-		away = n.logAway(away, all)
-		if n.alerter != nil {
-			n.alerter.Take(s.Now, all)
-		}
-		return nil
-	})
+// updateConditions passes the current conditions to the metrics, the log and the alerter.
+func (n *Node) updateConditions(context.Context) {
+	s := n.Status()
+	all := Conditions(&s, s.Now)
+	n.duty.set(all, s.Breaches)
+	n.disconnected = logDisconnected(n.log, n.disconnected, all)
+	if n.alerter != nil {
+		n.alerter.Take(s.Now, all)
+	}
 }
 
-// logAway tells the log which nations are not connected, once and again when that changes. It returns what it has told;
-// before is what it told last.
-func (n *Node) logAway(before string, all []alert.Condition) string {
-	var whats []string
+// logDisconnected logs the disconnected nations if they differ from those in the previous result, before.
+func logDisconnected(log *slog.Logger, before string, all []alert.Condition) string {
+	var messages []string
 	for _, c := range all {
 		if c.Kind == alert.Away || c.Kind == alert.NoQuorum {
-			whats = append(whats, c.What)
+			messages = append(messages, c.What)
 		}
 	}
-	now := strings.Join(whats, "; ")
+	now := strings.Join(messages, "; ")
 	switch {
 	case now == before:
 	case now == "":
-		n.log.Info("all nations are connected")
+		log.Info("all nations are connected")
 	default:
-		n.log.Warn(now)
+		log.Warn(now)
 	}
 	return now
-}
-
-// nowAndThen does a task every few seconds until ctx ends. Where it fails it is tried again: the rest of the node does
-// not wait for it.
-func (n *Node) nowAndThen(ctx context.Context, task string, do func() error) error {
-	tick := time.NewTicker(lookEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
-		if err := do(); err != nil && ctx.Err() == nil {
-			n.log.Error("a task failed and is retried", slog.String("task", task), slog.Any("error", err))
-		}
-	}
-}
-
-// getHealth is 200 when truceline node status says that nothing is wrong, and else 503 and what is, one on each line.
-func (n *Node) getHealth(w http.ResponseWriter, _ *http.Request) {
-	s := n.Status()
-	all := Conditions(&s, s.Now)
-	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-	w.Header().Set("Cache-Control", "no-store")
-	if Quiet(all) {
-		_, _ = w.Write([]byte("ok\n"))
-		return
-	}
-	w.WriteHeader(http.StatusServiceUnavailable)
-	for _, c := range all {
-		if c.Class != alert.News {
-			_, _ = fmt.Fprintf(w, "%s: %s\n", c.Kind, strings.Join(strings.Fields(c.What), " "))
-		}
-	}
 }

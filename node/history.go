@@ -15,6 +15,7 @@ import (
 
 	"truceline/consensus/ledger"
 	"truceline/internal/vfsfile"
+	"truceline/node/internal/status"
 	"truceline/node/member"
 	"truceline/sensorio"
 	"truceline/treaty"
@@ -143,7 +144,7 @@ func (h *History) replicate(ctx context.Context, cfg Config, ends treaty.Time) e
 // catchUp takes one step. It returns the pause before the next, and whether the ledger is that of an ended accord.
 func (h *History) catchUp(ctx context.Context, r *member.Replica, ends treaty.Time) (pause time.Duration, complete bool) {
 	n := h.active()
-	if u, err := h.cfg.FS.GetDiskUsage(h.dir); n == nil || err == nil && u.AvailBytes < 2*lowDisk {
+	if u, err := h.cfg.FS.GetDiskUsage(h.dir); n == nil || err == nil && u.AvailBytes < 2*status.LowDisk {
 		return pollRunning, false
 	}
 	ended := h.cfg.Clock.Now() > ends
@@ -178,9 +179,9 @@ func (c *Config) earlierLedger(accord treaty.Hash, read func([]byte, *ledger.Led
 		switch {
 		case a.Accord != accord || a.Net == nil || a.Net.Accord.Epoch >= c.Net.Accord.Epoch:
 		case a.Node != nil:
-			_, err = a.Node.guests.while(func() error { return read(a.Node.cfg.Founding, a.Node.member.Ledger()) })
+			a.Node.proxiedRequests.whileOpen(func() { err = read(a.Node.cfg.Founding, a.Node.member.Ledger()) })
 		case a.Archive != nil:
-			_, err = a.Archive.guests.while(func() error { return read(a.Archive.cfg.Founding, a.Archive.ledger) })
+			a.Archive.whileOpen(func() { err = read(a.Archive.cfg.Founding, a.Archive.ledger) })
 		}
 	}
 	return err

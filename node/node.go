@@ -11,7 +11,11 @@ import (
 	"time"
 
 	"truceline/node/alert"
+	"truceline/node/internal/backup"
+	"truceline/node/internal/filing"
+	"truceline/node/internal/inspect"
 	"truceline/node/internal/pseudonym"
+	"truceline/node/internal/status"
 	"truceline/node/invite"
 	"truceline/node/kept"
 	"truceline/node/member"
@@ -35,22 +39,28 @@ type Node struct {
 	closers []func() error
 	servers []server
 	started time.Time
-	recent  *recent
-	silence map[string]time.Duration // how long each source may say nothing
-	alerter *alert.Alerter           // nil: nobody is to be told
+	recent  *status.Recent
+	silence map[string]time.Duration // each source's longest permitted silence
+	alerter *alert.Alerter           // nil without receivers
 	duty    *duty
-	backups sync.Mutex // held while one is taken
+	// disconnected is the last logged list of disconnected nations.
+	disconnected string
 
-	pseudonyms *pseudonym.Book
-	invites    *invite.Book
-	noInvites  error // why nobody can be invited; nil: they can
+	backups    *backup.Source
+	filer      *filing.Filer
+	inspector  *inspect.Inspector
+	recordings *inspect.Recordings
+
+	pseudonyms      *pseudonym.Book
+	invites         *invite.Book
+	invitesDisabled error // the reason why observers cannot be invited, or nil
 
 	observeAt, operatorAt, sensorsAt net.Listener
-	operator                         http.Handler // of the operator's listener
-	guests                           guests
+	operator, sensors                http.Handler
+	proxiedRequests                  proxiedRequests
 }
 
-// Why a node stops that must be opened again (Keep), and one whose nation already has one running.
+// Run returns ErrAgain if the node must be reopened (see Supervise), and ErrElsewhere if another node has its keys.
 var (
 	ErrAgain     = member.ErrAgain
 	ErrElsewhere = member.ErrElsewhere
@@ -80,6 +90,8 @@ func New(cfg Config) (_ *Node, err error) {
 		{"cited evidence", n.openKeeper},
 		{"observers", n.openObservers},
 		{"alerts", n.openDuty},
+		{"operator's API", n.openOperator},
+		{"listeners", n.openListeners},
 	} {
 		if err := n.member.Guard(step.open); err != nil {
 			return nil, errors.Join(fmt.Errorf("%s: open %s: %w", cfg.Nation, step.name, err), n.close(),
@@ -101,9 +113,9 @@ func (n *Node) close() (err error) {
 func (n *Node) Run(ctx context.Context) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	var beside sync.WaitGroup
+	var wg sync.WaitGroup
 	start := func(name string, run func(context.Context) error) {
-		beside.Go(func() {
+		wg.Go(func() {
 			if err := run(ctx); err != nil && ctx.Err() == nil {
 				stop(fmt.Errorf("%s: %w", name, err))
 			}
@@ -112,37 +124,28 @@ func (n *Node) Run(ctx context.Context) error {
 	start("sensors", n.intake.Run)
 	start("cited evidence", n.keeper.Run)
 	start("observers", n.serve)
-	start("conditions", n.watch)
+	for _, t := range n.tasks() {
+		wg.Go(func() { t.poll(ctx, n.log) })
+	}
 	if n.alerter != nil {
 		start("alerts", n.alerter.Run)
-	}
-	if n.cfg.siblings().HasAdjacent() {
-		start("unfinished", n.tellUnfinished)
-		start("consultations", n.takeUnfinished)
-	}
-	if a := n.cfg.Net.Accord; a.Policy.AnchorsEarlierLogs() && !a.Follows.IsZero() {
-		start("anchors", n.fileAnchors)
-	}
-	if n.cfg.Net.Accord.Policy.JudgesFlights() {
-		start("strikes", n.withdrawStrikes)
 	}
 	if t := n.cfg.Tamper; t != nil {
 		start("tamper", func(ctx context.Context) error { return t.Run(ctx, n.adversaryAPI()) })
 	}
 	return n.member.Run(ctx, func() error {
 		stop(nil)
-		beside.Wait()
+		wg.Wait()
 		return n.close()
 	})
 }
 
-// Submit makes a record of this nation: it is kept, synced, before it leaves, and becomes FINAL even if this node
-// crashes.
+// Submit signs a record for this nation. The record is synced before it is sent, and becomes FINAL even after a crash.
 func (n *Node) Submit(ctx context.Context, body treaty.Body) (*treaty.Record, error) {
 	return n.member.Submit(ctx, body)
 }
 
-// SubmitFinal makes a record and returns when it is FINAL: under a cosigned checkpoint.
+// SubmitFinal is like Submit, but waits until a cosigned checkpoint covers the record.
 func (n *Node) SubmitFinal(ctx context.Context, body treaty.Body) (*treaty.Record, error) {
 	return n.member.SubmitFinal(ctx, body)
 }

@@ -89,9 +89,9 @@ func (c *Config) observerBefore(who audience, read func(*observe.Server) error) 
 func (a *AccordNode) withObserver(who audience, read func(*observe.Server) error) (err error) {
 	switch {
 	case a.Node != nil:
-		_, err = a.Node.guests.while(func() error { return read(who(&a.Node.observers)) })
+		a.Node.proxiedRequests.whileOpen(func() { err = read(who(&a.Node.observers)) })
 	case a.Archive != nil:
-		_, err = a.Archive.guests.while(func() error { return read(who(&a.Archive.observers)) })
+		a.Archive.whileOpen(func() { err = read(who(&a.Archive.observers)) })
 	}
 	return err
 }

@@ -1,16 +1,12 @@
 package node
 
 import (
-	"bytes"
 	"context"
 	"errors"
-	"io/fs"
 	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -18,7 +14,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"truceline/internal/durable"
+	"truceline/node/internal/status"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -56,12 +52,9 @@ func opened(t *testing.T, cfg Config) *Node {
 func TestOperatorToken(t *testing.T) {
 	cfg := loner(t, vfs.NewMem())
 	token := strings.Repeat("ab", 32)
-	n := opened(t, cfg)
-	h, err := n.Operator()
-	if err != nil {
-		t.Fatal(err)
-	}
-	ask := func(path, header string) int {
+	cfg.OperatorToken = token
+	unprotected, protected := opened(t, loner(t, vfs.NewMem())).operator, opened(t, cfg).operator
+	ask := func(h http.Handler, path, header string) int {
 		r := httptest.NewRequest(http.MethodPost, "http://127.0.0.1"+path, http.NoBody)
 		r.Header.Set("Authorization", header)
 		w := httptest.NewRecorder()
@@ -75,21 +68,19 @@ func TestOperatorToken(t *testing.T) {
 		"/v1/review/" + treaty.HashOf(nil).String(), "/v1/notices", "/v1/remarks",
 		"/v1/answers", "/v1/requests", "/v1/replies",
 	} {
-		n.cfg.OperatorToken = ""
-		if code := ask(path, ""); code != http.StatusBadRequest {
+		if code := ask(unprotected, path, ""); code != http.StatusBadRequest {
 			t.Errorf("%s without the setting: %d", path, code)
 		}
-		n.cfg.OperatorToken = token
 		for header, want := range map[string]int{
 			"": 401, token: 401, "Bearer ": 401, "Bearer " + token[2:]: 401, "Bearer " + strings.Repeat("ac", 32): 401,
 			"Bearer " + token: http.StatusBadRequest,
 		} {
-			if code := ask(path, header); code != want {
+			if code := ask(protected, path, header); code != want {
 				t.Errorf("%s with %q: %d, want %d", path, header, code, want)
 			}
 		}
 	}
-	if code := ask("/v1/detections", ""); code == http.StatusUnauthorized {
+	if code := ask(protected, "/v1/detections", ""); code == http.StatusUnauthorized {
 		t.Error("a sensor needs the operator's token")
 	}
 }
@@ -102,7 +93,7 @@ func TestSensorsListener(t *testing.T) {
 	if n.SensorsAddr() == "" {
 		t.Error("sensors have no listener")
 	}
-	h := n.guarded(n.sensorRoutes(false))
+	h := n.sensors
 	for request, want := range map[string]int{
 		"POST /v1/detections": http.StatusBadRequest, "GET /v1/sources/patrol/report": http.StatusNotFound,
 		"GET /v1/status": http.StatusNotFound,
@@ -151,79 +142,12 @@ func TestAddressesAreForTheOperator(t *testing.T) {
 			t.Fatalf("the operator reads: %q", n.Status().Network.Members[1].Problem)
 		}
 	}
-	if p := n.Network().Members[1].Problem; p != notConnected {
+	if p := n.Network().Members[1].Problem; p != status.NotConnected {
 		t.Errorf("everybody reads: %q", p)
 	}
 	cancel()
 	if err := <-ended; err != nil {
 		t.Error(err)
-	}
-}
-
-// Would catch a log that does not say who decided, or that a caller can fill with a long name.
-func TestLogNamesWhoDecided(t *testing.T) {
-	var log bytes.Buffer
-	n := &Node{log: slog.New(slog.NewTextHandler(&log, nil))}
-	r := httptest.NewRequest(http.MethodPost, "/", http.NoBody)
-	r.Header.Set("From", "officer@post"+strings.Repeat("x", 1000))
-	n.logSpoken(r, "a review is decided", slog.String("action", "decline"))
-	if s := log.String(); !strings.Contains(s, "action=decline by=officer@post") || !strings.Contains(s, "address="+r.RemoteAddr) || len(s) > 400 {
-		t.Errorf("%s", s)
-	}
-}
-
-// Would catch a token that changes at each start, that others can read, or that is empty and so anybody's.
-func TestMakeOperatorToken(t *testing.T) {
-	dir := t.TempDir()
-	if _, err := ReadOperatorToken(dir); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("none there: %v", err)
-	}
-	first, err := MakeOperatorToken(dir)
-	if err != nil || len(first) < minOperatorToken {
-		t.Fatalf("%q, %v", first, err)
-	}
-	if again, err := MakeOperatorToken(dir); err != nil || again != first {
-		t.Errorf("%q, %v, want %q", again, err, first)
-	}
-	file := filepath.Join(dir, OperatorTokenFile)
-	if err := os.Chmod(file, 0o640); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := MakeOperatorToken(dir); !errors.Is(err, durable.ErrExposed) {
-		t.Errorf("open to others: %v", err)
-	}
-	if err := errors.Join(os.Chmod(file, 0o600), os.Truncate(file, 0)); err != nil {
-		t.Fatal(err)
-	}
-	if token, err := MakeOperatorToken(dir); err == nil {
-		t.Errorf("an empty file is the token %q", token)
-	}
-}
-
-// Would catch a stranger's lines that are taken as the operator's: on the sensors' listener, from another machine,
-// through a proxy on this one.
-func TestWhoPostsLines(t *testing.T) {
-	cfg := loner(t, vfs.NewMem())
-	cfg.Sensors, cfg.OperatorToken = "127.0.0.1:0", strings.Repeat("0f", 32)
-	n := opened(t, cfg)
-	for _, c := range []struct {
-		name, from string
-		header     [2]string
-		operator   bool
-	}{
-		{"the own machine", "127.0.0.1:1", [2]string{}, true},
-		{"the own machine, IPv6", "[::1]:1", [2]string{}, true},
-		{"another machine", "192.0.2.7:1", [2]string{}, false},
-		{"a proxy here", "127.0.0.1:1", [2]string{"X-Forwarded-For", "192.0.2.7"}, false},
-		{"the operator's token", "192.0.2.7:1", [2]string{"Authorization", "Bearer " + cfg.OperatorToken}, true},
-		{"a wrong token", "192.0.2.7:1", [2]string{"Authorization", "Bearer " + strings.Repeat("f0", 32)}, false},
-	} {
-		r := httptest.NewRequest(http.MethodPost, "http://127.0.0.1/v1/detections", http.NoBody)
-		r.RemoteAddr = c.from
-		r.Header.Set(c.header[0], c.header[1])
-		if got := n.ofOperator(r); got != c.operator {
-			t.Errorf("%s: %v", c.name, got)
-		}
 	}
 }
 

@@ -45,7 +45,7 @@ func (n *Node) openIntake() error {
 		sources[i].Line = sensorio.LineOf(n.cfg.Net.Accord)
 	}
 	n.intake, err = sensorio.NewIntake(sensorio.IntakeConfig{
-		RawLog: raw, Clock: n.cfg.Clock, Sources: sources, Hand: n.hand, Registerer: n.cfg.Registry, Log: n.log,
+		RawLog: raw, Clock: n.cfg.Clock, Sources: sources, Hand: n.dispatch, Registerer: n.cfg.Registry, Log: n.log,
 		Positions: positionFile{n.cfg.FS, n.cfg.Dir}, Conceal: n.pseudonyms.Conceal,
 	})
 	if err != nil {
@@ -58,8 +58,8 @@ func (n *Node) openIntake() error {
 	return n.intake.Sealed(sealed)
 }
 
-// hand passes detections from the sensors to the node's siblings and to its own member.
-func (n *Node) hand(ctx context.Context, ds []treaty.Detection) error {
+// dispatch passes detections from the sensors to the node's siblings and to its own member.
+func (n *Node) dispatch(ctx context.Context, ds []treaty.Detection) error {
 	n.cfg.siblings().Share(ds)
 	return n.member.Take(ctx, ds)
 }
@@ -120,7 +120,7 @@ func Redrive(
 	}
 	sources = withPush(sources, inv)
 	// Whether it decodes is all that matters here, and the mode does not.
-	if s := form.InvitedSource(treaty.ModeTest, func(string) string { return "" }); fits(s, sources) == nil {
+	if s := form.InvitedSource(treaty.ModeTest, func(string) string { return "" }); checkNoConflict(s, sources) == nil {
 		sources = append(sources, s)
 	}
 	for i := range sources {

@@ -10,8 +10,8 @@ import (
 
 	"truceline/cli/nodedir"
 	"truceline/cli/term"
-	"truceline/node/changeover"
 	"truceline/node"
+	"truceline/node/changeover"
 )
 
 // Earlier accords may be in a folder of their own. node.yaml names that folder under "before", and that folder's

@@ -9,9 +9,9 @@ import (
 
 	"truceline/cli/nodedir"
 	"truceline/cli/term"
-	"truceline/node/changeover"
 	"truceline/internal/durable"
 	"truceline/node"
+	"truceline/node/changeover"
 	"truceline/treaty"
 )
 

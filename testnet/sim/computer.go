@@ -10,8 +10,8 @@ import (
 	"sync"
 	"testing"
 
-	"truceline/node/changeover"
 	"truceline/node"
+	"truceline/node/changeover"
 	"truceline/treaty"
 )
 

@@ -1,0 +1,94 @@
+package arch
+
+import (
+	"fmt"
+	"go/ast"
+	"path"
+	"strings"
+	"testing"
+)
+
+// nodeParts lists, for each part of a node, the packages below node/ that it may import.
+var nodeParts = map[string]string{
+	"internal/accordmux": "",
+	"internal/backup":    "member kept observe internal/index",
+	"internal/filing":    "casefile peer observe internal/index",
+	"internal/inspect":   "casefile evidence kept judging/search observe internal/index internal/pseudonym",
+	"internal/status":    "alert judging kept member peer observe internal/index",
+	"internal/operator": "internal/backup internal/filing internal/inspect internal/status " +
+		"alert casefile evidence invite judging observe",
+}
+
+// wholes maps each type that connects many parts to the packages that may name it.
+var wholes = map[string][]string{
+	"node.Node":           {"node/changeover", "cli", "testnet"},
+	"node/member.Member":  {"=node", "testnet"},
+	"node/observe.Server": {"=node", "cli", "testnet"},
+}
+
+// nodeViolations returns a file's violations of nodeParts and wholes.
+func nodeViolations(s source) (found []string) {
+	allowed, isPart := nodeParts[strings.TrimPrefix(s.pkg, "node/")]
+	servesHTTP := in(s.pkg, "node/internal/operator", "node/internal/accordmux")
+	packages := map[string]string{} // by their names in the file
+	for _, spec := range s.ast.Imports {
+		target := strings.TrimPrefix(strings.Trim(spec.Path.Value, `"`), module+"/")
+		name := path.Base(target)
+		if spec.Name != nil {
+			name = spec.Name.Name
+		}
+		packages[name] = target
+		below, inNode := strings.CutPrefix(target, "node/")
+		if isPart && (inNode && !in(below, strings.Fields(allowed)...) || target == "net/http" && !servesHTTP) {
+			found = append(found, fmt.Sprintf("%s imports %s, which is outside its job", s.path, target))
+		}
+	}
+	for n := range ast.Preorder(s.ast) {
+		selector, ok := n.(*ast.SelectorExpr)
+		if !ok {
+			continue
+		}
+		qualifier, ok := selector.X.(*ast.Ident)
+		if !ok || qualifier.Obj != nil {
+			continue
+		}
+		name := packages[qualifier.Name] + "." + selector.Sel.Name
+		if owners, isWhole := wholes[name]; isWhole && !in(s.pkg, owners...) {
+			found = append(found, fmt.Sprintf("%s uses a whole %s: pass only the values and functions that it needs",
+				fset.Position(n.Pos()), name))
+		}
+	}
+	return found
+}
+
+// Would catch a part of the node that takes on a second job, or that reaches everything through one large type.
+func TestNodeParts(t *testing.T) {
+	for _, s := range sources(t) {
+		if s.test {
+			continue
+		}
+		for _, violation := range nodeViolations(s) {
+			t.Error(violation)
+		}
+	}
+}
+
+// Would catch a checker that accepts everything.
+func TestNodePartsRule(t *testing.T) {
+	for _, c := range []struct {
+		pkg, code  string
+		violations int
+	}{
+		{"node/internal/status", `import "truceline/node/member"; var _ member.Status`, 0},
+		{"node/internal/status", `import m "truceline/node/member"; var _ *m.Member`, 1},
+		{"node/internal/filing", `import "net/http"`, 1},
+		{"node/internal/inspect", `import "truceline/node/internal/filing"`, 1},
+		{"node/observe/page", `import "truceline/node/observe"; func f(*observe.Server)`, 1},
+		{"node/internal/operator", `import "truceline/node"; func f(*node.Node)`, 1},
+		{"node/changeover", `import "truceline/node"; func f(*node.Node)`, 0},
+	} {
+		if got := nodeViolations(parse(t, c.pkg+"/x.go", []byte("package x; "+c.code))); len(got) != c.violations {
+			t.Errorf("%s: %s: got %v, want %d violations", c.pkg, c.code, got, c.violations)
+		}
+	}
+}

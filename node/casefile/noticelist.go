@@ -1,0 +1,50 @@
+package casefile
+
+import (
+	"cmp"
+	"slices"
+
+	"truceline/treaty"
+)
+
+// GroupFilings groups a docket's filings by notice, and returns the notices in the order of their start.
+func GroupFilings(net *treaty.Network, d *treaty.Docket) []Notice {
+	items := []Notice{}
+	at := map[treaty.Notice]int{}
+	slices.SortStableFunc(d.Filings, func(a, b treaty.Filing) int { return cmp.Compare(a.At, b.At) })
+	for _, f := range d.Filings {
+		i, known := at[f.Notice]
+		if !known {
+			i = len(items)
+			at[f.Notice] = i
+			items = append(items, Notice{
+				ID: treaty.HashOf(treaty.Encode(&f.Notice)), Notice: f.Notice,
+				Needed: net.F + 1,
+			})
+		}
+		it := &items[i]
+		it.Filed = append(it.Filed, f)
+		if len(it.Filed) == it.Needed {
+			it.Since = f.At
+			it.Covers, _ = net.Accord.NoticeCovers(&it.Notice, f.At)
+		}
+	}
+	slices.SortFunc(items, func(a, b Notice) int {
+		return cmp.Or(cmp.Compare(a.Notice.From, b.Notice.From), treaty.CompareHash(a.ID, b.ID))
+	})
+	return items
+}
+
+// CarriedNotices returns the matching notices among those carried over from the previous accord.
+func CarriedNotices(carried []treaty.CountedNotice, match func(*treaty.Notice) bool) (items []Notice) {
+	for _, x := range carried {
+		if match(&x.Notice) {
+			id := treaty.HashOf(treaty.Encode(&x.Notice))
+			items = append(items, Notice{
+				ID: id, Notice: x.Notice, Filed: []treaty.Filing{}, Since: x.Since,
+				Covers: x.Notice.From, Accord: x.Accord,
+			})
+		}
+	}
+	return items
+}

@@ -1,0 +1,40 @@
+package filing
+
+import (
+	"context"
+	"log/slog"
+
+	"truceline/consensus/tally"
+	"truceline/treaty"
+)
+
+// FileAnchors files the anchor of each complete earlier ledger. It is periodic: the next call retries whatever has
+// failed. Every accord anchors all its predecessors, so the proof of a verdict of any age takes one step.
+func (f *Filer) FileAnchors(ctx context.Context) {
+	if f.anchored == nil {
+		f.anchored = map[treaty.Hash]bool{}
+	}
+	for _, a := range f.Earlier() {
+		if !a.Complete || f.anchored[a.Net.Digest] {
+			continue
+		}
+		done, err := f.fileAnchor(ctx, a)
+		f.anchored[a.Net.Digest] = done
+		if err != nil && ctx.Err() == nil {
+			f.Log.Debug("an earlier accord is not anchored yet", slog.Any("error", err))
+		}
+	}
+}
+
+func (f *Filer) fileAnchor(ctx context.Context, earlier EarlierAccord) (done bool, err error) {
+	anchor, known, err := earlier.Anchor()
+	if !known {
+		return false, err
+	}
+	var filed treaty.Anchor
+	f.Tally(func(s *tally.State) { filed = s.FiledAnchor(f.Nation, anchor.Earlier.Epoch) })
+	if filed != anchor {
+		_, err = f.Submit(ctx, &anchor)
+	}
+	return err == nil, err
+}

@@ -1,0 +1,73 @@
+// Package filing validates the nation's statements and submits them to the ledger. A statement that could have no
+// effect is refused, with a remedy, before anything is signed.
+package filing
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"truceline/consensus/ledger"
+	"truceline/consensus/tally"
+	"truceline/node/observe"
+	"truceline/node/peer"
+	"truceline/treaty"
+)
+
+// A Filer files statements under one accord. Its exported fields are required and must not change after first use.
+// Its methods may run concurrently, except that a method documented as periodic must not overlap with itself.
+type Filer struct {
+	Net    *treaty.Network
+	Nation treaty.Nation
+	Ledger *ledger.Ledger
+	Index  Index
+	// Tally calls read with the tentative state of the tally.
+	Tally func(read func(*tally.State))
+	// Submit signs a record. The record is durable when Submit returns.
+	Submit func(context.Context, treaty.Body) (*treaty.Record, error)
+	Peers  func() []peer.PeerStatus
+	// CarriedNotices returns the previous accord's notices that still apply.
+	CarriedNotices func() []treaty.CountedNotice
+	// Earlier returns the earlier accords on this machine, oldest first.
+	Earlier func() []EarlierAccord
+	Log     *slog.Logger
+
+	anchored        map[treaty.Hash]bool       // accords that FileAnchors has finished
+	checkedPassages map[treaty.Hash]bool       // withdrawn verdicts that WithdrawStrikes has finished
+	requestedAt     map[treaty.Party]time.Time // the last requests of ContinueConsultations
+	collected       uint64                     // the size of the index at the last result of CollectUnfinished
+}
+
+// Index is the part of a ledger's index that a Filer reads.
+type Index interface {
+	Indexed() uint64
+	Recent(from, to uint64, since treaty.Time, limit int) ([]observe.FinalVerdict, error)
+	StandingEntry(verdict treaty.Hash) ([]byte, error)
+	SupersededBy(verdict treaty.Hash) (treaty.Hash, error)
+	StrikeOn(passage treaty.Hash) (treaty.Hash, error)
+	LatestConsultation(treaty.Party) (observe.ConsultationView, bool, error)
+}
+
+// EarlierAccord gives access to the ledger of an earlier accord.
+type EarlierAccord struct {
+	Net *treaty.Network
+	// Live is true while the accord's network still finalizes entries.
+	Live bool
+	// Complete is true if the accord has ended and this machine holds its whole ledger.
+	Complete bool
+	// ReadIndex calls read with the ledger's index. It does nothing if the ledger is closed.
+	ReadIndex func(read func(Index) error) error
+	// Anchor returns the anchor of the accord's public log, if it is available.
+	Anchor func() (anchor treaty.Anchor, ok bool, err error)
+}
+
+// checkEventID returns an error unless id names a FINAL verdict or incident.
+func (f *Filer) checkEventID(id treaty.Hash) error {
+	entry, err := f.Ledger.FinalEntry(id)
+	if err != nil || entry != nil && (treaty.IsVerdict(entry) || treaty.PeekType(entry) == treaty.TypeIncident) {
+		return err
+	}
+	return fmt.Errorf("%s is not a verdict or incident that is FINAL here: copy the id from truceline verdict list",
+		id.Short())
+}

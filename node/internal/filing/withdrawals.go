@@ -1,0 +1,94 @@
+package filing
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"truceline/consensus/tally"
+	"truceline/treaty"
+)
+
+// Withdraw files the nation's withdrawal of the verdict q.About, with q.Text as the reason.
+func (f *Filer) Withdraw(ctx context.Context, q *treaty.Remark) (*treaty.Record, error) {
+	if err := q.Check(); err != nil {
+		return nil, err
+	}
+	if err := f.completeWithdrawal(q); err != nil {
+		return nil, err
+	}
+	return f.Submit(ctx, q)
+}
+
+// completeWithdrawal adds the withdrawn finding to a remark, or returns why the withdrawal would have no effect. If the
+// machine lacks the ledger of the verdict's accord, the remark must already contain the verdict.
+func (f *Filer) completeWithdrawal(q *treaty.Remark) error {
+	net, id := f.Net, q.About
+	if !net.Accord.Policy.WithdrawsVerdicts() {
+		return errors.New("this accord's rules do not allow a verdict to be withdrawn: file a remark, " +
+			"and agree on a new accord (truceline accord amend)")
+	}
+	entry, err := f.Index.StandingEntry(id)
+	if err == nil && entry == nil {
+		entry, err = f.earlierVerdict(id)
+	}
+	if err != nil {
+		return err
+	}
+	switch {
+	case entry != nil:
+		found, err := net.Withdrawal(entry, q.Text)
+		if err != nil {
+			return err
+		}
+		*q = *found
+	case q.Earlier == nil || net.WithdrawnID(q) != id:
+		return fmt.Errorf("%s is not a FINAL verdict on this node: copy the id from truceline verdict list", id.Short())
+	}
+	switch {
+	case q.Withdraws.Outcome == treaty.Inconclusive:
+		return fmt.Errorf("verdict %s has no finding, so there is nothing to withdraw", id.Short())
+	case q.Earlier != nil && !net.Accord.Policy.WithdrawsEarlierVerdicts():
+		return fmt.Errorf("verdict %s is of the earlier accord %s, and only an accord with rules 2 can withdraw it",
+			id.Short(), q.Earlier.Digest.Short())
+	}
+	return f.checkNotWithdrawn(id)
+}
+
+// earlierVerdict returns the ledger entry of a verdict that stands under an earlier accord, or nil. It returns an error
+// while that accord's network can withdraw the verdict itself: that network could still amend the verdict, and the
+// nations' votes could be split between two ledgers.
+func (f *Filer) earlierVerdict(id treaty.Hash) (entry []byte, err error) {
+	for _, a := range f.Earlier() {
+		err = a.ReadIndex(func(s Index) (err error) {
+			entry, err = s.StandingEntry(id)
+			if entry != nil && a.Live && a.Net.Accord.Policy.WithdrawsVerdicts() {
+				return fmt.Errorf("verdict %s is of accord %s, whose network still runs: withdraw it there, "+
+					"with --dir FOLDER/accords/%s", id.Short(), a.Net.Digest.Short(), a.Net.Digest)
+			}
+			return err
+		})
+		if entry != nil || err != nil {
+			return entry, err
+		}
+	}
+	return nil, nil
+}
+
+// checkNotWithdrawn returns an error if this nation or a quorum has already withdrawn the verdict.
+func (f *Filer) checkNotWithdrawn(id treaty.Hash) (err error) {
+	f.Tally(func(s *tally.State) {
+		filed := slices.ContainsFunc(s.Withdrawing(), func(w tally.Withdrawal) bool {
+			return w.Verdict == id && slices.Contains(w.By, f.Nation)
+		})
+		switch {
+		case filed:
+			err = fmt.Errorf("this nation has said already that it no longer stands by verdict %s: "+
+				"it is withdrawn once %d nations have", id.Short(), f.Net.Q)
+		case slices.Contains(s.Withdrawn(), id):
+			err = fmt.Errorf("verdict %s is withdrawn", id.Short())
+		}
+	})
+	return err
+}

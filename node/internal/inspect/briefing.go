@@ -1,0 +1,164 @@
+package inspect
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"truceline/consensus/tally"
+	"truceline/internal/words"
+	"truceline/node/casefile"
+	"truceline/node/evidence"
+	"truceline/treaty"
+)
+
+// CaseFile names the embedded field of Briefing.
+type CaseFile = casefile.File
+
+// Briefing is a case file with the context that the duty officer needs for a decision.
+type Briefing struct {
+	CaseFile
+
+	// Deadline is when the attestations are counted, and Now is the ledger time.
+	Deadline treaty.Time `json:"deadline"`
+	Now      treaty.Time `json:"ledger_time"`
+	// Standing is the current verdict's outcome if the case was reopened, and otherwise zero.
+	Standing treaty.Finding `json:"standing,omitzero"`
+	Means    *Meaning       `json:"means,omitempty"` // the consequences of Own
+	// Decisions lists the duty officers' decisions in this case, newest first.
+	Decisions []*evidence.Decision `json:"decisions"`
+}
+
+// Meaning describes the consequences that a finding would have if it became the verdict now.
+type Meaning struct {
+	Claim evidence.Claim `json:"claim"`
+	// Party and Text are the accused party's name and the clause's text.
+	Party string `json:"party,omitempty"`
+	Text  string `json:"text,omitempty"`
+	// Agree counts the nations with this finding, including this nation. Needed is the quorum.
+	Agree  int `json:"agree"`
+	Needed int `json:"needed"`
+	// Counts lists the triggers that count the breach, and Meets is the trigger that it would meet. Round is the
+	// round of consultation that would then begin; round 1 opens a consultation.
+	Counts []string `json:"counts"`
+	Meets  string   `json:"meets,omitempty"`
+	Round  uint32   `json:"round,omitempty"`
+	// Consulted is true if a consultation about the party is already in progress.
+	Consulted bool `json:"consulted,omitempty"`
+}
+
+// Briefing returns the briefing for an incident, or ErrNoIncident.
+func (in *Inspector) Briefing(incident treaty.Hash) (*Briefing, error) {
+	f, err := in.CaseFile(incident)
+	if err != nil {
+		return nil, err
+	}
+	b := &Briefing{CaseFile: *f, Decisions: []*evidence.Decision{}}
+	all, err := in.Decisions()
+	if err != nil {
+		return nil, err
+	}
+	in.Tally(func(s *tally.State) {
+		v, _ := s.Incident(incident)
+		b.Deadline, b.Now = v.Deadline, s.LedgerTime()
+		if !v.Incident.Amends.IsZero() {
+			b.Standing = v.CurrentOutcome
+		}
+		for _, d := range all {
+			if o, known := s.Incident(d.Incident); known && o.First == v.First {
+				b.Decisions = append(b.Decisions, d)
+			}
+		}
+		if f.Own != nil {
+			b.Means = in.meaning(s, f, v.Current)
+		}
+	})
+	return b, nil
+}
+
+// meaning computes the consequences of this nation's finding. current is the verdict that the finding would replace.
+func (in *Inspector) meaning(s *tally.State, f *casefile.File, current treaty.Hash) *Meaning {
+	a, accord := f.Own, in.Net.Accord
+	m := &Meaning{Claim: evidence.ClaimOf(a), Agree: 1, Needed: in.Net.Q, Counts: []string{}}
+	for _, x := range f.Nations {
+		if x.Nation != in.Nation && x.Finding == a.Finding && x.Party == a.Party {
+			m.Agree++
+		}
+	}
+	if a.Finding != treaty.Breach {
+		return m
+	}
+	m.Party = PartyName(accord, a.Party)
+	if i := slices.IndexFunc(accord.Clauses, func(c treaty.Clause) bool { return c.ID == a.Clause }); i >= 0 {
+		m.Text = accord.Clauses[i].Text
+	}
+	for i := range accord.Triggers {
+		if accord.Triggers[i].Covers(a.Clause) {
+			m.Counts = append(m.Counts, accord.Triggers[i].ID)
+		}
+	}
+	_, m.Consulted = s.Consultation(a.Party)
+	for _, entry := range s.Foresee(&treaty.Verdict{
+		Incident: f.Incident, Outcome: a.Finding, Party: a.Party, Clause: a.Clause, Time: a.Time, Position: a.Position,
+		Amends: current, Exercise: accord.Exercise,
+	}) {
+		if c, err := in.Net.ParseConsultation(entry); err == nil && c.Event == treaty.EventTrigger {
+			m.Meets, m.Round = c.Grounds.Trigger, c.Round
+		}
+	}
+	return m
+}
+
+// PartyName returns a party's name, or its code if the accord does not list the party.
+func PartyName(a *treaty.Accord, code treaty.Party) string {
+	if i := a.Party(code); i >= 0 {
+		return a.Parties[i].Name
+	}
+	return string(code)
+}
+
+// Words returns the consequences as localized sentences.
+func (m *Meaning) Words(w *words.Words) []string {
+	votes := w.Text("review.means.votes", words.Args{"a": m.Agree, "needed": m.Needed})
+	if m.Claim.Finding != treaty.Breach {
+		return []string{w.Text("review.means.nobody"), votes}
+	}
+	out := []string{
+		w.Text("review.means.breach", words.Args{"party": m.Party, "id": m.Claim.Clause, "text": m.Text}),
+		votes,
+	}
+	if len(m.Counts) == 0 {
+		return append(out, w.Text("review.means.uncounted"))
+	}
+	out = append(out, w.Text("review.means.counts", words.Args{"ids": strings.Join(m.Counts, ", ")}))
+	switch {
+	case m.Meets == "" && m.Consulted:
+		return append(out, w.Text("review.means.stands", words.Args{"party": m.Party}))
+	case m.Meets == "":
+		return append(out, w.Text("review.means.unmet"))
+	case m.Round == 1:
+		return append(out, w.Text("review.means.opens", words.Args{"id": m.Meets}))
+	}
+	return append(out, w.Text("review.means.round", words.Args{"id": m.Meets}))
+}
+
+// Words returns the outcome of the vote, or the time left for it, as a localized sentence.
+func (b *Briefing) Words(w *words.Words) string { return describeVote(w, b.Outcome, b.Deadline, b.Now) }
+
+// Words returns the outcome of the vote, or the time left for it, as a localized sentence.
+func (it *ReviewItem) Words(w *words.Words) string {
+	return describeVote(w, it.Outcome, it.Deadline, it.Now)
+}
+
+func describeVote(w *words.Words, outcome treaty.Finding, deadline, now treaty.Time) string {
+	switch {
+	case outcome == treaty.Inconclusive:
+		return w.Text("review.open")
+	case outcome != 0:
+		return w.Text("review.over", words.Args{"finding": w.Text("outcome." + outcome.String())})
+	}
+	return w.Text("review.left", words.Args{
+		"time": deadline.Std().UTC().Format("15:04:05"),
+		"left": max(0, deadline.Sub(now)).Round(time.Second).String(),
+	})
+}

@@ -1,0 +1,29 @@
+// Package inspect explains incidents to the duty officer: the pending reviews, the evidence behind a finding, and the
+// reason why an event has no verdict. It only reads.
+package inspect
+
+import (
+	"truceline/attribution"
+	"truceline/consensus/ledger"
+	"truceline/consensus/tally"
+	"truceline/node/evidence"
+	"truceline/node/internal/pseudonym"
+	"truceline/treaty"
+)
+
+// An Inspector reads the incidents of one running accord. All fields are required. It is safe for concurrent use.
+type Inspector struct {
+	Net        *treaty.Network
+	Nation     treaty.Nation
+	Ledger     *ledger.Ledger
+	Evidence   *evidence.Store
+	Pseudonyms *pseudonym.Book
+	// Tally calls read with the tentative state of the tally.
+	Tally func(read func(*tally.State))
+	// CarriedNotices returns the previous accord's notices that still apply.
+	CarriedNotices func() []treaty.CountedNotice
+	// Sightings returns the sightings around an event, as the node's own search sees them.
+	Sightings func(*attribution.Event) attribution.Context
+	// Now reads the sensor clock.
+	Now func() treaty.Time
+}

@@ -1,0 +1,61 @@
+package operator
+
+import (
+	"errors"
+	"log/slog"
+	"net"
+	"net/http"
+	"path"
+	"strings"
+	"time"
+
+	"truceline/internal/httplimit"
+	"truceline/sensorio/form"
+)
+
+// NewServer returns a server with limits on connections, header size and time.
+func NewServer(h http.Handler, log *slog.Logger) *http.Server {
+	srv := &http.Server{
+		Handler: h, ReadHeaderTimeout: 5 * time.Second, ReadTimeout: time.Minute, WriteTimeout: time.Minute,
+		IdleTimeout:    time.Minute,
+		MaxHeaderBytes: 16 << 10, ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug),
+	}
+	httplimit.New(nil).Protect(srv)
+	return srv
+}
+
+// guard limits the size of request bodies and rejects cross-origin requests.
+func guard(m http.Handler) http.Handler {
+	busy := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Retry-After", "5")
+		writeError(w, http.StatusServiceUnavailable,
+			errors.New("too many clients are sending large requests; nothing was kept, send it again"))
+	})
+	return httplimit.NewBodies().Handler(http.MaxBytesHandler(rejectCrossOrigin(m), 8<<20), busy)
+}
+
+// rejectCrossOrigin protects against cross-site request forgery from the operator's browser. It rejects requests that
+// Origin or Sec-Fetch-Site attribute to a web page, except those of the report and review pages to their own paths. To
+// prevent DNS rebinding, Host must be an IP address or localhost.
+func rejectCrossOrigin(h http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		host := r.Host
+		if bare, _, err := net.SplitHostPort(host); err == nil {
+			host = bare
+		}
+		site := r.Header.Get("Sec-Fetch-Site")
+		foreign := r.Header.Get("Origin") != "" || site != "" && site != "none"
+		report, _ := path.Match("/v1/sources/*/report", r.URL.Path)
+		if report || r.URL.Path == "/" || strings.HasPrefix(r.URL.Path, "/review/") ||
+			strings.HasPrefix(r.URL.Path, "/report/") {
+			foreign = !form.OwnPage(r)
+		}
+		if foreign || host != "localhost" && net.ParseIP(strings.Trim(host, "[]")) == nil {
+			writeError(w, http.StatusForbidden,
+				errors.New("this listener refuses cross-origin requests: use the truceline command, "+
+					"or type the address of the page yourself"))
+			return
+		}
+		h.ServeHTTP(w, r)
+	})
+}

@@ -1,0 +1,107 @@
+package operator
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/url"
+	"time"
+
+	"truceline/node/evidence"
+	"truceline/node/internal/inspect"
+	"truceline/node/judging"
+	"truceline/node/observe"
+	"truceline/treaty"
+)
+
+func (s *api) postReview(w http.ResponseWriter, r *http.Request) {
+	incident, err := treaty.ParseHash(r.PathValue("incident"))
+	if err != nil {
+		writeError(w, http.StatusBadRequest, err)
+		return
+	}
+	var d judging.Decision
+	if !readJSON(w, r, "decision", &d) {
+		return
+	}
+	rec, err := s.decide(r, incident, d)
+	switch {
+	case errors.Is(err, evidence.ErrNotFound):
+		writeError(w, http.StatusNotFound, err)
+	case err != nil:
+		writeError(w, http.StatusBadRequest, err)
+	case rec == nil:
+		writeJSON(w, http.StatusOK, map[string]string{"declined": incident.String()})
+	default:
+		writeJSON(w, http.StatusOK, map[string]string{"record": rec.ID.String(), "incident": incident.String()})
+	}
+}
+
+// decide applies and audits a review decision.
+func (s *api) decide(r *http.Request, incident treaty.Hash, d judging.Decision) (*treaty.Record, error) {
+	if d.Officer == "" { // older clients send only the header
+		d.Officer = callerName(r)
+	}
+	rec, err := s.Decide(r.Context(), incident, d)
+	if err == nil {
+		s.audit(r, "a review is decided", slog.String("incident", incident.String()),
+			slog.String("action", d.Action), slog.String("officer", d.Officer), slog.String("why", d.Why))
+	}
+	return rec, err
+}
+
+func (s *api) getCaseFile(w http.ResponseWriter, r *http.Request) {
+	incident, err := treaty.ParseHash(r.PathValue("incident"))
+	if err != nil {
+		writeError(w, http.StatusBadRequest, err)
+		return
+	}
+	f, err := s.Inspector.Briefing(incident)
+	switch {
+	case errors.Is(err, inspect.ErrNoIncident):
+		writeError(w, http.StatusNotFound, err)
+	case err != nil:
+		writeError(w, http.StatusInternalServerError, err)
+	default:
+		writeJSON(w, http.StatusOK, f)
+	}
+}
+
+func (s *api) getWhy(w http.ResponseWriter, r *http.Request) {
+	q := r.URL.Query()
+	at, err := time.Parse(time.RFC3339Nano, q.Get("at"))
+	if err != nil {
+		writeError(w, http.StatusBadRequest,
+			fmt.Errorf("at is %q: write a moment such as 2026-12-20T03:00:00Z", q.Get("at")))
+		return
+	}
+	f, err := observe.ParseFilter(url.Values{"near": {q.Get("near")}})
+	if err != nil {
+		writeError(w, http.StatusBadRequest, err)
+		return
+	}
+	why, err := s.Inspector.Why(treaty.TimeOf(at), *f.Near)
+	writeResult(w, why, err)
+}
+
+// getExhibit sends one of this nation's recordings behind a verdict, encoded as a treaty.Exhibit.
+func (s *api) getExhibit(w http.ResponseWriter, r *http.Request) {
+	verdict, err := treaty.ParseHash(r.PathValue("verdict"))
+	var x *treaty.Exhibit
+	if err == nil {
+		q := r.URL.Query()
+		x, err = s.Recordings.Exhibit(verdict, treaty.SensorID(q.Get("sensor")), q.Get("public") == "true")
+	}
+	if errors.Is(err, inspect.ErrUnknownVerdict) { // after a 404 the listener tries the other accords
+		writeError(w, http.StatusNotFound, err)
+		return
+	}
+	if err != nil {
+		writeError(w, http.StatusBadRequest, err)
+		return
+	}
+	s.audit(r, "a recording behind a verdict is opened")
+	w.Header().Set("Content-Type", "application/cbor")
+	_, _ = w.Write(treaty.Encode(x))
+}

@@ -1,0 +1,71 @@
+package operator
+
+import (
+	"cmp"
+	"net"
+	"net/http"
+	"net/netip"
+	"strings"
+	"time"
+
+	"truceline/sensorio"
+	"truceline/treaty"
+)
+
+// postDetections passes sensor input to the source that the path or the sender's token names, or else to the default
+// source. The default source has no tokens, so it treats every sender but the operator as unidentified. trustLocal is
+// false on the sensors' listener, where a proxy or VPN makes all senders look local.
+func (s *api) postDetections(trustLocal bool) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		id := cmp.Or(r.PathValue("id"), s.Intake.SourceOf(r), sensorio.PushID)
+		push, err := s.Intake.Handler(id)
+		if err != nil {
+			writeError(w, http.StatusNotFound, err)
+			return
+		}
+		if id == sensorio.PushID && !(trustLocal && s.fromOperator(r)) {
+			unidentified := *r
+			unidentified.RemoteAddr = sensorio.UnidentifiedPeer(r.RemoteAddr)
+			r = &unidentified
+		}
+		push.ServeHTTP(w, r)
+	}
+}
+
+// fromOperator reports whether a request comes from the node's own machine, or with the operator's token.
+func (s *api) fromOperator(r *http.Request) bool {
+	token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
+	if ok && s.Token != "" && s.validToken(token) {
+		return true
+	}
+	for _, h := range []string{"Forwarded", "X-Forwarded-For", "Via"} { // set by a local proxy
+		if r.Header.Get(h) != "" {
+			return false
+		}
+	}
+	from, err := netip.ParseAddrPort(r.RemoteAddr)
+	if err != nil {
+		return false
+	}
+	address := from.Addr().Unmap().WithZone("")
+	if address.IsLoopback() {
+		return true
+	}
+	at, ok := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
+	return ok && at.AddrPort().Addr().Unmap().WithZone("") == address
+}
+
+// currentLine returns the vertices of the contact line in force.
+func (s *api) currentLine() []treaty.Position {
+	return sensorio.LineOf(s.Net.Accord)(treaty.TimeOf(time.Now()))
+}
+
+func (s *api) getLetters(w http.ResponseWriter, r *http.Request) {
+	letters, err := s.Intake.Letters(r.Context())
+	writeResult(w, letters, err)
+}
+
+func (s *api) postRedrive(w http.ResponseWriter, r *http.Request) {
+	result, err := s.Intake.Redrive(r.Context())
+	writeResult(w, result, err)
+}

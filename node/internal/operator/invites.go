@@ -1,0 +1,78 @@
+package operator
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"time"
+
+	"truceline/node/internal/inspect"
+	"truceline/node/invite"
+	"truceline/sensorio/form"
+)
+
+// InviteMade is an observer's new personal link to the report page.
+type InviteMade struct {
+	Name string `json:"name"`
+	// Path is the link's path, and Listener the address of the listener that serves it.
+	Path     string `json:"path"`
+	Listener string `json:"listener"`
+}
+
+// InviteEnded is the receipt for a revoked link.
+type InviteEnded struct {
+	Name string `json:"name"`
+	// Verdicts lists the verdicts that cite the observer's reports, oldest first.
+	Verdicts []inspect.CitingVerdict `json:"verdicts"`
+}
+
+func (s *api) getInvites(w http.ResponseWriter, _ *http.Request) {
+	writeJSON(w, http.StatusOK, s.Invites.List())
+}
+
+func (s *api) postInvite(w http.ResponseWriter, r *http.Request) {
+	var request struct {
+		Name string `json:"name"`
+	}
+	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, 4<<10)).Decode(&request); err != nil {
+		writeError(w, http.StatusBadRequest, fmt.Errorf("invite: %w", err))
+		return
+	}
+	if s.InvitesDisabled != nil {
+		writeError(w, http.StatusConflict, fmt.Errorf("observers cannot be invited here: %w", s.InvitesDisabled))
+		return
+	}
+	if err := invite.CheckName(request.Name); err != nil {
+		writeError(w, http.StatusBadRequest, err)
+		return
+	}
+	token, err := s.Invites.Invite(request.Name, time.Now())
+	if err != nil {
+		writeError(w, http.StatusInternalServerError, err)
+		return
+	}
+	s.audit(r, "an observer is invited", slog.String("observer", request.Name))
+	writeJSON(w, http.StatusOK, InviteMade{Name: request.Name, Path: "/report/" + token, Listener: s.ReportAddr()})
+}
+
+func (s *api) deleteInvite(w http.ResponseWriter, r *http.Request) {
+	name := r.PathValue("name")
+	switch err := s.Invites.End(name, time.Now()); {
+	case errors.Is(err, invite.ErrUnknown):
+		writeError(w, http.StatusNotFound, err)
+		return
+	case err != nil:
+		writeError(w, http.StatusInternalServerError, err)
+		return
+	}
+	s.audit(r, "an observer's link is revoked", slog.String("observer", name))
+	verdicts, err := s.Recordings.VerdictsCiting(form.InvitedSensor(name))
+	if err != nil {
+		writeError(w, http.StatusInternalServerError,
+			fmt.Errorf("the link is revoked, but the verdicts that rest on it cannot be listed: %w", err))
+		return
+	}
+	writeJSON(w, http.StatusOK, InviteEnded{Name: name, Verdicts: verdicts})
+}

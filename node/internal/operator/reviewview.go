@@ -1,0 +1,225 @@
+package operator
+
+import (
+	"fmt"
+	"strings"
+
+	"truceline/internal/words"
+	"truceline/node/casefile"
+	"truceline/node/evidence"
+	"truceline/node/internal/inspect"
+	"truceline/node/judging"
+	"truceline/node/observe/report"
+	"truceline/sensorio/recording"
+	"truceline/treaty"
+)
+
+// reviewPage is the template's data, for either the queue or one case.
+type reviewPage struct {
+	Words                       *words.Words
+	Languages                   []words.Language
+	Query                       string // keeps the language that was chosen
+	Nation, Accord, Title, Head string
+	Exercise                    bool
+	Problem                     string
+	Waiting                     []waitingRow
+	Decided                     []decidedRow
+	Case                        *caseView
+	NeedsToken, BadToken        bool
+	Typed                       struct{ Choice, Officer, Why string }
+}
+
+// Text returns a message in the page's language.
+func (p *reviewPage) Text(key string) string { return p.Words.Text(key) }
+
+type waitingRow struct{ ID, Head, About, State, Said string }
+
+type decidedRow struct{ ID, Query, What, Time, Officer, Why, Again string }
+
+type caseView struct {
+	ID, State, Reopened, Said, Seen, More string
+	Means, Nations                        []string
+	Grounds                               []detectionView
+	Facts                                 []struct{ Name, Value string }
+	Earlier                               []decidedRow
+	Choices                               []struct{ Value, Text string } // empty unless a review is pending
+}
+
+// detectionView describes a cited detection. Only this nation's detections have media.
+type detectionView struct {
+	Text     string
+	Recorded []mediaView
+}
+
+type mediaView struct {
+	Address string
+	Sound   bool
+}
+
+// A case's page lists at most maxDetections detections, and embeds the media of at most maxRecordings.
+const maxDetections, maxRecordings = 60, 6
+
+// fillQueue adds the pending reviews and the latest decisions to p.
+func (s *api) fillQueue(p *reviewPage, items []inspect.ReviewItem, decided []*evidence.Decision) {
+	for i := range items {
+		it := &items[i]
+		a := &it.Assessment
+		p.Waiting = append(p.Waiting, waitingRow{
+			ID: it.Incident.String(), Head: s.formatClaim(p.Words, evidence.ClaimOf(a)),
+			State: it.Words(p.Words),
+			About: strings.Join([]string{
+				p.Text("class." + a.Class.String()), formatTime(p.Words, a.Time),
+				formatPlace(p.Words, a.Position),
+			}, " \u00b7 "),
+			Said: p.Words.Text("review.said", words.Args{"a": len(it.Nations), "of": s.Net.N}),
+		})
+	}
+	p.Decided = s.decisionRows(p, decided[:min(len(decided), 20)])
+	p.Head = p.Text("review.nothing")
+	if len(items) > 0 {
+		p.Head = p.Words.Text("review.waiting", words.Args{"n": len(items)})
+	}
+}
+
+// fillCase adds one case to p.
+func (s *api) fillCase(p *reviewPage, b *inspect.Briefing) {
+	t := p.Words
+	c := &caseView{
+		ID: b.Incident.String(), State: b.Words(t),
+		Said: t.Text("review.said", words.Args{"a": len(b.Nations), "of": s.Net.N}),
+	}
+	if b.Standing != 0 {
+		c.Reopened = t.Text("review.reopened", words.Args{"finding": t.Text("outcome." + b.Standing.String())})
+	}
+	for _, x := range b.Nations {
+		c.Nations = append(c.Nations, t.Text("detail.said",
+			words.Args{
+				"nation":  x.Nation,
+				"finding": s.formatClaim(t, evidence.Claim{Finding: x.Finding, Party: x.Party, Clause: x.Clause}),
+			}))
+	}
+	p.Head = t.Text("class." + b.Proposed.Class.String())
+	if b.Own != nil {
+		p.Head, c.Means = s.formatClaim(t, b.Means.Claim), b.Means.Words(t)
+		c.addFacts(t, b.Own)
+		if !b.Signed {
+			c.Seen = judging.SeenOf(b.Own).String()
+			c.addChoices(t, b.Own.Finding, p.Head)
+			c.Earlier = s.decisionRows(p, b.Decisions)
+		}
+	}
+	s.addDetections(t, c, b)
+	p.Case = c
+}
+
+func (s *api) addDetections(t *words.Words, c *caseView, b *inspect.Briefing) {
+	recordings := 0
+	for i := range b.Cited {
+		if i == maxDetections {
+			c.More = t.Text("review.grounds.more",
+				words.Args{"n": fmt.Sprintf("truceline node review show %s", b.Incident)})
+			break
+		}
+		d := &b.Cited[i]
+		text := t.Text("review.grounds.hidden")
+		if d.Detection != nil {
+			text = casefile.Brief(d.Detection)
+		}
+		if d.Late {
+			text = t.Text("review.grounds.late") + " " + text
+		}
+		ground := detectionView{Text: string(d.Nation) + ": " + text}
+		if recordings < maxRecordings && d.Nation == s.Nation {
+			ground.Recorded = s.mediaLinks(b.Incident, d)
+			if ground.Recorded != nil {
+				recordings++
+			}
+		}
+		c.Grounds = append(c.Grounds, ground)
+	}
+}
+
+// mediaLinks returns links to the sounds and pictures of a cited detection.
+func (s *api) mediaLinks(incident treaty.Hash, d *casefile.CitedDetection) (out []mediaView) {
+	for i, part := range s.Recordings.Media(treaty.Ref{Seal: d.Seal, Index: d.Index}) {
+		out = append(out, mediaView{
+			fmt.Sprintf("/review/%s/recording/%s/%d/%d", incident, d.Seal, d.Index, i),
+			part.MediaType == recording.WAV,
+		})
+	}
+	return out
+}
+
+func (c *caseView) addChoices(t *words.Words, found treaty.Finding, claim string) {
+	add := func(value, text string) { c.Choices = append(c.Choices, struct{ Value, Text string }{value, text}) }
+	add("approve", t.Text("review.approve", words.Args{"finding": claim}))
+	for _, f := range []treaty.Finding{treaty.Inconclusive, treaty.NoBreach} {
+		if f != found {
+			add("change:"+f.String(), t.Text("review.change", words.Args{"finding": t.Text("outcome." + f.String())}))
+		}
+	}
+	add("decline", t.Text("review.decline"))
+}
+
+func (c *caseView) addFacts(t *words.Words, a *treaty.Assessment) {
+	add := func(name, value string) { c.Facts = append(c.Facts, struct{ Name, Value string }{t.Text(name), value}) }
+	add("detail.class", t.Text("class."+a.Class.String()))
+	add("detail.when", formatTime(t, a.Time))
+	add("detail.where", formatPlace(t, a.Position))
+	add("detail.likelihood", fmt.Sprintf("%s (%d %%)", t.Text("likelihood."+treaty.Likelihood(a.Likelihood)),
+		a.Likelihood/10_000))
+	add("detail.confidence", t.Text("confidence."+a.Confidence.String()))
+	by := make([]string, len(a.Contributors))
+	for i, k := range a.Contributors {
+		by[i] = string(k)
+	}
+	add("review.heard", strings.Join(by, ", "))
+	for _, r := range a.Reasons {
+		add("detail.why", t.Text("reason."+r.String()))
+	}
+}
+
+func (s *api) decisionRows(p *reviewPage, ds []*evidence.Decision) (out []decidedRow) {
+	for _, d := range ds {
+		row := decidedRow{
+			ID: d.Incident.String(), Query: p.Query, Time: formatTime(p.Words, d.At), Officer: d.Officer,
+			Why: d.Why,
+		}
+		found := s.formatClaim(p.Words, d.Found)
+		switch {
+		case d.Signed == nil:
+			row.What = p.Words.Text("review.decided.declined", words.Args{"found": found})
+		case *d.Signed == d.Found:
+			row.What = p.Words.Text("review.decided.approved", words.Args{"finding": found})
+		default:
+			row.What = p.Words.Text("review.decided.changed",
+				words.Args{"finding": s.formatClaim(p.Words, *d.Signed), "found": found})
+		}
+		if !d.Again.IsZero() {
+			row.Again = p.Text("review.decided.again")
+		}
+		out = append(out, row)
+	}
+	return out
+}
+
+// formatClaim describes a finding, with the party and clause of a breach.
+func (s *api) formatClaim(t *words.Words, c evidence.Claim) string {
+	if c.Finding != treaty.Breach {
+		return t.Text("outcome." + c.Finding.String())
+	}
+	by := t.Text("outcome.by", words.Args{"party": inspect.PartyName(s.Net.Accord, c.Party)})
+	return t.Text("review.claim", words.Args{"finding": by, "id": c.Clause})
+}
+
+func formatTime(t *words.Words, at treaty.Time) string {
+	return t.Day(at.Std().UTC()) + at.Std().UTC().Format(" 15:04:05 UTC")
+}
+
+// formatPlace returns coordinates, followed by the nearest town if there is one.
+func formatPlace(t *words.Words, at treaty.Position) string {
+	if near := report.PlaceName(t, nil, at); near != report.Place(at) {
+		return at.String() + " \u00b7 " + near
+	}
+	return at.String()
+}

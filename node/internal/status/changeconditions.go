@@ -1,0 +1,190 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"truceline/internal/plain"
+	"truceline/node/alert"
+	"truceline/node/judging"
+	"truceline/treaty"
+)
+
+// Each node reports the change that ends its own accord, and only the active node reports on the machine's other nodes.
+// Thus no condition is reported twice.
+
+// LateEvidenceDeadline returns the end of the period in which a replaced accord still accepts evidence. Its members
+// keep their nodes and keys until then.
+func LateEvidenceDeadline(replaced treaty.Time) treaty.Time {
+	return replaced.Add(judging.LateEvidence)
+}
+
+// retired reports whether the accord has ended and this nation is not a member of its successor. If so, it adds the
+// only remaining task; disconnected peers are then no fault.
+func (c *conditions) retired() bool {
+	i := slices.IndexFunc(c.s.Successors, func(x Successor) bool { return x.Decided })
+	if i < 0 || !c.leaves(&c.s.Successors[i]) || c.s.Clock.Now <= LateEvidenceDeadline(c.s.Successors[i].From) {
+		return false
+	}
+	c.add(alert.Condition{
+		Kind: alert.AccordEnded, Class: alert.Task, About: c.s.Network.Accord.String(),
+		What: fmt.Sprintf("accord %s has ended, and %s is not a member of the next: this node is no longer needed",
+			c.s.Network.Accord.Short(), c.s.Network.Node.Nation),
+		Do: "stop it; " + destroyKeysAdvice(c.s.KeysAt),
+	})
+	return true
+}
+
+func destroyKeysAdvice(keysAt string) string {
+	return "destroy treaty.key, cosign.key and node.key in " + cmp.Or(keysAt, "its keys' folder") +
+		" and all their copies, and keep the data (Change the accord in docs/ACCORD.md)"
+}
+
+// accord returns the state of the machine's node under another accord, or nil.
+func (c *conditions) accord(accord treaty.Hash) *Accord {
+	if i := slices.IndexFunc(c.s.Accords, func(a Accord) bool { return a.Accord == accord }); i >= 0 {
+		return &c.s.Accords[i]
+	}
+	return nil
+}
+
+// isActive reports whether this node has the machine's listeners.
+func (c *conditions) isActive() bool {
+	return !slices.ContainsFunc(c.s.Accords, func(a Accord) bool { return a.Front })
+}
+
+// leaves reports whether this nation is not a member of the successor.
+func (c *conditions) leaves(x *Successor) bool {
+	a := c.accord(x.Accord)
+	return a != nil && a.Outside
+}
+
+func (c *conditions) accords() {
+	decided := slices.ContainsFunc(c.s.Successors, func(x Successor) bool { return x.Decided })
+	for i := range c.s.Successors {
+		switch x := &c.s.Successors[i]; {
+		case x.Decided:
+			c.takesOver(x)
+		case !decided && x.DecideBy != 0: // older nodes omit DecideBy
+			c.undecided(x)
+		}
+	}
+	if !c.isActive() {
+		return
+	}
+	for _, a := range c.s.Accords {
+		if a.Why != "" {
+			c.add(alert.Condition{
+				Kind: alert.Successor, Class: alert.Fault, About: a.Accord.String(),
+				Do:   "correct that; if it does not start within a minute, restart the node",
+				What: fmt.Sprintf("the node for accord %s has a fault: %s", a.Accord.Short(), a.Why),
+			})
+		}
+		c.connections(&a)
+		if a.Ended && a.KeysAt != "" {
+			c.add(alert.Condition{
+				Kind: alert.AccordEnded, Class: alert.Task, About: a.Accord.String(), Do: destroyKeysAdvice(a.KeysAt),
+				What: fmt.Sprintf("accord %s has ended, and its keys are still here", a.Accord.Short()),
+			})
+		}
+	}
+}
+
+// connections reports an earlier accord that has stalled, and a successor that would begin without some nations.
+func (c *conditions) connections(a *Accord) {
+	k := alert.Condition{About: a.Accord.String(), Do: statusCommand(a.Accord)}
+	switch {
+	case a.From < c.s.Founded && a.Stalled != "":
+		k.Kind, k.Class = alert.EarlierStalled, alert.Fault
+		k.What = fmt.Sprintf("the earlier accord %s cannot take late evidence: %s", a.Accord.Short(), a.Stalled)
+	case a.From > c.s.Clock.Now && len(a.Away) > 0:
+		k.Kind, k.Class, k.Until = alert.NextUnconnected, alert.News, c.wallTime(a.From)
+		k.What = fmt.Sprintf("under the next accord, %s, there is no connection yet with %s", a.Accord.Short(),
+			plain.List(a.Away))
+		k.Do = "ask whether they have joined it, and check that its port is open in your firewall"
+	default:
+		return
+	}
+	c.add(k)
+}
+
+func statusCommand(accord treaty.Hash) string {
+	return "truceline node status --dir FOLDER/accords/" + accord.Short() + "*"
+}
+
+// undecided reports a proposed successor that lacks a quorum. A proposal that this nation has neither supported nor
+// joined is reported only if more than f nations support it, and only until its start.
+func (c *conditions) undecided(x *Successor) {
+	n, lead, now := &c.s.Network, x.From.Sub(x.DecideBy), c.s.Clock.Now
+	supported, joined := slices.Contains(x.Supporters, n.Node.Nation), c.accord(x.Accord) != nil
+	irrelevant := !supported && !joined && (len(x.Supporters) <= n.F || now >= x.From)
+	if irrelevant || now < x.DecideBy.Add(-2*lead) {
+		return
+	}
+	var missing []string
+	for _, m := range n.Members {
+		if !slices.Contains(x.Supporters, m.Nation) {
+			missing = append(missing, string(m.Nation))
+		}
+	}
+	k := alert.Condition{Class: alert.Task, About: x.Accord.String()}
+	if now < x.DecideBy {
+		k.Kind, k.Until = alert.SupportMissing, c.wallTime(x.DecideBy)
+		k.What = fmt.Sprintf("accord %s is to take over at %s: %d of %d nations support it, and %d must. Missing: %s",
+			x.Accord.Short(), x.From, len(x.Supporters), n.N, n.Quorum, strings.Join(missing, ", "))
+		k.Do = "call them"
+		if !supported {
+			k.Do = "truceline accord support, if this nation wants it; call the others"
+		}
+		c.add(k)
+		return
+	}
+	k.Kind, k.Since = alert.ChangeFailed, c.wallTime(x.DecideBy)
+	k.What = fmt.Sprintf("accord %s does not take over: %d of %d nations supported it in time, and %d must. "+
+		"The present accord stays in force", x.Accord.Short(), len(x.Supporters), n.N, n.Quorum)
+	k.Do = "draft it again for a later time (truceline accord amend)"
+	if supported {
+		k.Do += "; take the support back (truceline accord support --withdraw)"
+	}
+	if joined {
+		k.Do += "; remove accords/" + x.Accord.Short() + "* from the node's folder"
+	}
+	c.add(k)
+}
+
+// takesOver reports whether the machine is ready for the decided successor.
+func (c *conditions) takesOver(x *Successor) {
+	a, n := c.accord(x.Accord), &c.s.Network
+	k := alert.Condition{Kind: alert.Successor, Class: alert.Task, About: x.Accord.String(), Until: c.wallTime(x.From)}
+	takes := fmt.Sprintf("accord %s takes over at %s", x.Accord.Short(), x.From)
+	switch {
+	case a == nil && len(c.s.Accords) == 0 && c.s.Beside: // older nodes do not say which accords run
+		return
+	case a == nil:
+		k.What = takes + ", and this nation's node has not joined it"
+		k.Do = "before that: truceline node join, also if this nation is not a member of it " +
+			"(Change the accord in docs/ACCORD.md)"
+	case a.Outside:
+		k.Kind, k.Class, k.Until = alert.Leaving, alert.News, c.wallTime(LateEvidenceDeadline(x.From))
+		if c.s.Clock.Now >= x.From {
+			takes = fmt.Sprintf("accord %s took over at %s", x.Accord.Short(), x.From)
+		}
+		k.What = takes + ", and " + string(n.Node.Nation) +
+			" is not a member of it: this node takes late evidence for 31 days more"
+		k.Do = "keep it running; then it says which keys to destroy"
+	case a.Why != "" || !c.isActive(): // accords reports the fault, or the changeover is done
+		return
+	case a.Wrong != "" && c.s.Clock.Now >= x.DecideBy: // until then the others may still join
+		k.Class = alert.Fault
+		k.What = takes + ", and its node is not ready: " + a.Wrong
+		k.Do = statusCommand(x.Accord)
+	case c.s.Clock.Now < x.From:
+		k.Kind, k.Class, k.What, k.Do = alert.Takeover, alert.News, takes+", and its node is ready",
+			"nothing: the node changes over by itself"
+	default:
+		return
+	}
+	c.add(k)
+}

@@ -1,0 +1,70 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"truceline/node/alert"
+)
+
+// maxClockError is the largest tolerated offset from the other nations' clocks. The tally refuses a seal at 5 s.
+const maxClockError = time.Second
+
+func (c *conditions) machine() {
+	if off, n, ok := ClockError(c.s); ok && off.Abs() > maxClockError {
+		direction := "behind"
+		if off > 0 {
+			direction = "ahead of"
+		}
+		c.fault(alert.Clock, time.Time{},
+			"repair NTP or GNSS on this machine: evidence sealed by a wrong clock does not count as independent",
+			"this node's clock is %s %s the clocks of %d other nations",
+			off.Abs().Round(100*time.Millisecond), direction, n)
+	}
+	c.disk()
+	if a := c.s.Alerts; a != nil && !a.Failing.IsZero() {
+		c.fault(alert.AlertsFail, a.Failing,
+			"check alerts in node.yaml and their receiver; delivery is retried",
+			"%d alerts are not delivered: %s", a.Waiting, a.Error)
+	}
+}
+
+func (c *conditions) keysAndEvidence() {
+	if c.s.KeysGone {
+		c.fault(alert.KeysGone, time.Time{}, "put them back from your offline copy; do not stop the node before",
+			"this node's keys are no longer in %s, so it cannot start again", c.s.KeysAt)
+	}
+	if why := c.s.CitedCopy.Problem; why != "" {
+		c.fault(alert.EvidenceCopy, time.Time{}, "check the folder that evidence_copy in node.yaml names, and its disk",
+			"cited evidence is not being copied: %s", why)
+	}
+	if lost := c.s.CitedLost; len(lost) > 0 {
+		var names []string
+		for _, l := range lost[:min(len(lost), 5)] {
+			names = append(names, l.String())
+		}
+		c.add(alert.Condition{
+			Kind: alert.EvidenceLost, Class: alert.Task, About: names[0],
+			What: fmt.Sprintf("cited evidence is lost: %s (%d in all)", strings.Join(names, "; "), len(lost)),
+			Do:   "if a second copy exists, name it under evidence_copy in node.yaml and restart the node",
+		})
+	}
+}
+
+// ClockError returns how far this node's clock is ahead of the median of its peers' clocks. ok is false with fewer than
+// 2f+1 readings, because f liars could then control the median.
+func ClockError(s *Status) (ahead time.Duration, nations int, ok bool) {
+	var offsets []time.Duration
+	for _, p := range s.Peers {
+		if p.Connected && p.ClockAhead != nil {
+			offsets = append(offsets, *p.ClockAhead)
+		}
+	}
+	if len(offsets) < 2*s.Network.F+1 {
+		return 0, len(offsets), false
+	}
+	slices.Sort(offsets)
+	return -offsets[(len(offsets)-1)/2], len(offsets), true
+}

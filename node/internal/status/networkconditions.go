@@ -1,0 +1,174 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"truceline/node/alert"
+	"truceline/node/member"
+	"truceline/node/peer"
+	"truceline/treaty"
+)
+
+const (
+	// stalledAfter is how long records may wait before finality counts as stalled.
+	stalledAfter = 15 * time.Second
+	// duplicateKeyAlarm is how long a second node with this nation's keys is reported. That node stops within seconds.
+	duplicateKeyAlarm = time.Hour
+	// maxBehind is how many entries may wait to become FINAL.
+	maxBehind = 1000
+)
+
+// finalityStalled returns a fault if records have waited too long for finality, and otherwise nil.
+func finalityStalled(since, now time.Time) *alert.Condition {
+	if since.IsZero() || now.Sub(since) < stalledAfter {
+		return nil
+	}
+	return &alert.Condition{
+		Kind: alert.Finality, Class: alert.Fault, Since: since, After: stalledAfter,
+		What: fmt.Sprintf("finality has stalled: nothing has become FINAL for %s, although records are waiting",
+			now.Sub(since).Round(time.Second)),
+		Do: "call the nations that are not connected; if all are, look at this node's log, clock and disk",
+	}
+}
+
+// remedies maps each kind of problem to advice for the operator.
+var remedies = map[member.ProblemKind]string{
+	member.LedgerStalled: "the node recovers automatically; if it does not within minutes, check its log",
+	member.BackupMode: "nothing: backup mode ends once enough other nations have finalized a later checkpoint " +
+		"(Restore in docs/RECOVER.md)",
+	member.KeyElsewhere: "find out who started it, and never run a copy of a node's folder; " +
+		"if it was not you, the keys are stolen: tell the other guarantors",
+	member.KeysAway:    "restart the key agent, unlock it, or check its token; the node then resumes automatically",
+	member.KeysSlow:    "check the key agent, its token and its other clients",
+	member.DiskSlow:    "check the disk's health and its other load",
+	member.JudgeFailed: "send the stack trace in the node's log to the maintainers: a breach may have no verdict",
+	member.SearchSlow: "give this node a faster processor, or reduce the machine's other load; " +
+		"late events are still judged",
+	member.NoticesAway: "find out why the predecessor's node is not running (truceline node status); " +
+		"a new member fetches them from the other nations",
+	member.NoQuorum: "bring back the nations that are not connected",
+	"index":         "restart the node; if that does not help, truceline node fsck",
+	member.NoLeader: "nothing: the nations choose another within seconds; if not, check the connections",
+}
+
+func (c *conditions) finality() {
+	v := &c.s.Network.Node
+	if k := finalityStalled(c.s.WaitsSince, c.now); k != nil {
+		c.add(*k)
+	}
+	if at := c.s.ElsewhereAt; !at.IsZero() && c.now.Sub(at) < duplicateKeyAlarm {
+		c.add(alert.Condition{
+			Kind: alert.KeyElsewhere, Class: alert.Task, Do: remedies[member.KeyElsewhere],
+			What: fmt.Sprintf("another node with this nation's keys was started; it was last seen at %s UTC",
+				at.UTC().Format(time.TimeOnly)),
+		})
+	}
+	for _, p := range c.s.Problems {
+		if p.Kind == member.KeyElsewhere {
+			continue // reported above
+		}
+		since := time.Time{}
+		if p.Kind == member.NoQuorum {
+			since = c.lostAt(c.s.Network.N - c.s.Network.Quorum + 1)
+		}
+		c.fault(alert.Kind(p.Kind), since, remedies[p.Kind], "%s", p.Text)
+	}
+	if len(c.s.Problems) == 0 && v.Problem != "" && !slices.ContainsFunc(c.all, func(k alert.Condition) bool {
+		return k.Kind == alert.Finality
+	}) {
+		c.fault(alert.OtherProblem, time.Time{},
+			"the node resumes when the cause is gone; docs/RECOVER.md lists the causes", "%s", v.Problem)
+	}
+	if v.Margin == 0 {
+		c.fault(alert.NoMargin, c.lostAt(c.s.Network.N-c.s.Network.Quorum),
+			"bring back the nations that are not connected",
+			"no margin: one more nation lost, and nothing becomes FINAL")
+	}
+	if v.Margin >= 0 && v.TentativeSize > v.CosignedSize+maxBehind {
+		c.fault(alert.Behind, time.Time{},
+			"check this node's disk and clock; it is catching up, or finality has stalled",
+			"%d entries wait to become FINAL", v.TentativeSize-v.CosignedSize)
+	}
+}
+
+// lostAt returns the time at which the k-th of the currently disconnected nations was lost.
+func (c *conditions) lostAt(k int) time.Time {
+	var losses []time.Time
+	for _, p := range c.s.Peers {
+		if !p.Connected {
+			at := p.Since
+			if at.IsZero() {
+				at = c.started
+			}
+			losses = append(losses, at)
+		}
+	}
+	slices.SortFunc(losses, time.Time.Compare)
+	if k < 1 || k > len(losses) {
+		return time.Time{}
+	}
+	return losses[k-1].UTC()
+}
+
+func (c *conditions) nations() {
+	var away []string
+	for _, p := range c.s.Peers {
+		switch {
+		case p.OtherProtocol != 0:
+			c.otherProtocol(&p)
+		case !p.Connected:
+			away = append(away, string(p.Nation))
+		}
+	}
+	if len(away) > 0 {
+		c.fault(alert.Away, c.lostAt(1),
+			"check the addresses under peers in node.yaml, the network, and call those nations", "not connected: %s",
+			strings.Join(away, ", "))
+	}
+	about := func(k alert.Kind, class alert.Class, n treaty.Nation, do, what string, args ...any) {
+		c.add(alert.Condition{Kind: k, Class: class, About: string(n), Do: do, What: fmt.Sprintf(what, args...)})
+	}
+	for _, p := range c.s.Peers {
+		if !p.DroppedUntil.IsZero() {
+			about(alert.Dropped, alert.Fault, p.Nation, "tell that nation: its node breaks the protocol",
+				"no records are accepted from %s until %s: %s",
+				p.Nation, p.DroppedUntil.UTC().Format(time.TimeOnly), p.LastViolation)
+		}
+	}
+	for _, m := range c.s.Network.Members {
+		if m.Problem == runsTwice {
+			about(alert.Twice, alert.Fault, m.Nation, "tell that nation: it must find and stop one of them", "%s: %s",
+				m.Nation, m.Problem)
+		}
+	}
+	for _, f := range c.s.Floods {
+		about(alert.Flood, alert.Task, f.Nation, "tell that nation and the other guarantors, and watch the disk",
+			"%s floods the ledger: %d remarks and similar records, and %d MiB in all, within an hour",
+			f.Nation, f.Statements,
+			f.Bytes>>20)
+	}
+	for _, k := range c.s.Network.Node.Equivocators {
+		about(alert.VotedTwice, alert.Task, k, "keep the evidence (it is in the log) and tell the other guarantors",
+			"%s was caught voting twice", k)
+	}
+	for _, k := range c.s.Network.Node.Contradicting {
+		about(alert.Contradiction, alert.Task, k, "tell the other guarantors",
+			"%s signed two conflicting attestations", k)
+	}
+}
+
+// otherProtocol reports a peer whose protocol version is incompatible with this node's.
+func (c *conditions) otherProtocol(p *peer.PeerStatus) {
+	k := alert.Condition{
+		Kind: alert.Away, Class: alert.Fault, About: string(p.Nation), Do: "ask that nation to upgrade its node",
+		What: fmt.Sprintf("%s counts as not connected: it speaks protocol %d of older programs, and this node %d",
+			p.Nation, p.OtherProtocol, peer.ProtocolVersion),
+	}
+	if p.OtherProtocol > peer.ProtocolVersion {
+		k.Do, k.What = "upgrade this node", strings.Replace(k.What, "older", "newer", 1)
+	}
+	c.add(k)
+}

@@ -1,0 +1,121 @@
+// Package status describes the state of a node, and derives from it the conditions that need the duty officer's
+// attention. The command line, alerts, metrics and the health check all use [Conditions], so they cannot disagree.
+package status
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"truceline/consensus/tally"
+	"truceline/node/alert"
+	"truceline/node/judging"
+	"truceline/node/kept"
+	"truceline/node/member"
+	"truceline/node/observe"
+	"truceline/node/peer"
+	"truceline/sensorio"
+	"truceline/treaty"
+)
+
+// Status is a snapshot of one node for its operator.
+type Status struct {
+	Network observe.NetworkView          `json:"network"`
+	Peers   []peer.PeerStatus            `json:"peers"`
+	Sensors sensorio.Stats               `json:"sensors"`
+	Refused map[string]map[string]uint64 `json:"refused"` // Raft frames, by peer and reason
+	Review  int                          `json:"review_waiting"`
+	Term    uint64                       `json:"order_term"`
+	Index   uint64                       `json:"order_index"`
+	First   uint64                       `json:"order_first"`    // the oldest retained Raft entry
+	Open    int                          `json:"open_incidents"` // incidents without a verdict
+	Lead    Leader                       `json:"order_lead"`
+	Hostile bool                         `json:"hostile,omitempty"` // this node attacks the others, for an exercise
+
+	// Now is the wall clock and Clock the sensor clock. They differ only in exercises.
+	Now   time.Time `json:"now,omitzero"`
+	Clock Clock     `json:"clock"`
+	// FinalAt is when an entry last became FINAL, or zero if none has since the start. WaitsSince is the start of
+	// the current wait for finality, or zero.
+	FinalAt    time.Time        `json:"final_at,omitzero"`
+	WaitsSince time.Time        `json:"final_waits_since,omitzero"`
+	Problems   []member.Problem `json:"problems,omitempty"`
+	// ElsewhereAt is when another node with this nation's keys was last seen.
+	ElsewhereAt time.Time `json:"elsewhere_at,omitzero"`
+	// Reviews lists the pending reviews, the most urgent first, at most maxReviews.
+	Reviews       []Review       `json:"reviews,omitempty"`
+	Breaches      []Breach       `json:"breaches,omitempty"`
+	Consultations []Consultation `json:"consultations,omitempty"`
+	// Withdrawing lists the verdicts that some nations, but not yet a quorum, have withdrawn.
+	Withdrawing []tally.Withdrawal `json:"withdrawing,omitempty"`
+	// Floods lists the nations that add excessive data to the ledger.
+	Floods []observe.Flood `json:"floods,omitempty"`
+	// Overloads are the times and places of the last hour at which evidence was not judged.
+	Overloads []judging.Overload `json:"overloads,omitempty"`
+	// Founded is when this node's accord takes effect.
+	Founded treaty.Time `json:"founded,omitempty"`
+	// Successors lists the proposed successors that any nation supports or this nation has joined.
+	Successors []Successor `json:"successors,omitempty"`
+	// Beside is true if this nation's node under another accord runs in the same process.
+	Beside bool `json:"beside,omitempty"`
+	// Accords lists the machine's other accords.
+	Accords []Accord `json:"accords,omitempty"`
+	// KeysAt is the location of this node's keys.
+	KeysAt string `json:"keys_at,omitempty"`
+	Disk   Disk   `json:"disk"`
+	// Cited is the size of the cited evidence, which is never pruned.
+	Cited kept.Usage `json:"cited_evidence"`
+	// CitedCopy is the state of its second copy, and CitedLost lists the items found missing within the last day.
+	CitedCopy kept.CopyStatus `json:"cited_evidence_copy"`
+	CitedLost []kept.Loss     `json:"cited_evidence_lost,omitempty"`
+	// KeysGone means that the keys' files are no longer at KeysAt.
+	KeysGone bool `json:"keys_gone,omitempty"`
+	// Coverage is the current sensor coverage, or nil if it is not known yet.
+	Coverage *CoverageStatus `json:"coverage,omitempty"`
+	// Silence is each source's longest permitted silence, on the sensor clock.
+	Silence map[string]time.Duration `json:"silence_ns,omitempty"`
+	// SensorsExposed means that the accord is not an exercise, and that node.yaml lacks hide_sensors.
+	SensorsExposed bool `json:"sensors_exposed,omitempty"`
+	// Alerts is the state of alert delivery, or nil if no receiver is configured.
+	Alerts  *alert.Status `json:"alerts,omitempty"`
+	Version string        `json:"version,omitempty"`
+}
+
+// Clock is a reading of the sensor clock, with its speed relative to real time.
+type Clock struct {
+	Now   treaty.Time `json:"now,omitempty"`
+	Speed float64     `json:"speed,omitempty"`
+}
+
+// Leader describes this node's view of the Raft leader.
+type Leader struct {
+	// Tenure is the leader's time in office, in seconds. Complaining lists the nations that ask for a view change.
+	Tenure      float64         `json:"tenure_seconds"`
+	Complaining []treaty.Nation `json:"complaining,omitempty"`
+	// Deposed is the previous leader. About is why its view ended, if known, and At is when.
+	Deposed treaty.Nation `json:"deposed,omitempty"`
+	About   string        `json:"deposed_about,omitempty"`
+	At      time.Time     `json:"deposed_at,omitzero"`
+}
+
+// Review is an assessment that awaits the duty officer's decision.
+type Review struct {
+	Incident treaty.Hash    `json:"incident"`
+	Finding  treaty.Finding `json:"finding"`
+	Since    treaty.Time    `json:"since"`
+	// Deadline is when the verdict is reached without this nation, or 0 if that time has passed.
+	Deadline treaty.Time `json:"deadline,omitempty"`
+}
+
+// maxReviews limits Status.Reviews.
+const maxReviews = 200
+
+// MostUrgent sorts reviews by deadline, with overdue ones last, and returns as many as a Status lists.
+func MostUrgent(reviews []Review) []Review {
+	slices.SortFunc(reviews, func(a, b Review) int {
+		return cmp.Or(cmp.Compare(cmp.Or(a.Deadline, math.MaxInt64), cmp.Or(b.Deadline, math.MaxInt64)),
+			cmp.Compare(a.Since, b.Since), treaty.CompareHash(a.Incident, b.Incident))
+	})
+	return reviews[:min(len(reviews), maxReviews)]
+}

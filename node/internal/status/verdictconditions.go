@@ -1,0 +1,99 @@
+package status
+
+import (
+	"fmt"
+	"time"
+
+	"truceline/internal/plain"
+	"truceline/node/alert"
+	"truceline/treaty"
+)
+
+// tasks reports pending reviews and answers that the government owes.
+func (c *conditions) tasks() {
+	for _, r := range c.s.Reviews {
+		k := alert.Condition{
+			Kind: alert.Review, Class: alert.Task, About: r.Incident.String(), Since: c.wallTime(r.Since),
+			Until: c.wallTime(r.Deadline),
+			Do:    "truceline node review list, then approve, change or decline it",
+		}
+		k.What = fmt.Sprintf("incident %s waits for review: %s", r.Incident.Short(), r.Finding)
+		if r.Deadline == 0 {
+			k.What += "; its deadline has passed, and an answer counts only while the verdict is INCONCLUSIVE"
+		}
+		c.add(k)
+	}
+	if more := c.s.Review - len(c.s.Reviews); more > 0 {
+		c.add(alert.Condition{
+			Kind: alert.Review, Class: alert.Task, About: "more",
+			What: fmt.Sprintf("%d more incidents wait for review", more), Do: "truceline node review list",
+		})
+	}
+	for _, q := range c.s.Consultations {
+		if !q.Owed || q.State != treaty.ConsultationOpen {
+			continue
+		}
+		began, due := c.wallTime(q.Began), c.wallTime(q.Due)
+		c.add(alert.Condition{
+			Kind: alert.AnswerDue, Class: alert.Task, About: fmt.Sprintf("%s/%d", q.ID, q.Round), Since: began,
+			Until: due,
+			Tell:  began.Add(due.Sub(began) / 2), // a reminder: the consultation itself is announced at once
+			What: fmt.Sprintf("this nation's government has not answered in consultation %s about party %s",
+				q.ID.Short(), q.Party),
+			Do: "bring it to the government: truceline consultation show " + q.ID.String(),
+		})
+	}
+}
+
+// news reports withdrawals in progress, consultations and breaches.
+func (c *conditions) news() {
+	for _, w := range c.s.Withdrawing {
+		c.add(alert.Condition{
+			Kind: alert.Withdrawing, Class: alert.News, About: w.Verdict.String(),
+			What: fmt.Sprintf("%s no longer stand by verdict %s; once %d nations do not, it is withdrawn",
+				plain.List(w.By), w.Verdict.Short(), c.s.Network.Quorum),
+			Do: "read why on its page (truceline verdict show " + w.Verdict.String() +
+				"), and decide whether this nation does: truceline verdict withdraw",
+		})
+	}
+	for _, q := range c.s.Consultations {
+		c.add(alert.Condition{
+			Kind: alert.Consultation, Class: alert.News, About: fmt.Sprintf("%s/%d", q.ID, q.Round),
+			Since: c.wallTime(q.Began), Until: c.wallTime(q.Due),
+			What: fmt.Sprintf("the governments consult about party %s (%s, round %d)", q.Party, q.State, q.Round),
+			Do:   "truceline consultation show " + q.ID.String(),
+		})
+	}
+	c.breaches()
+}
+
+// barragePause is how long a party must commit no breach before its next one is an alert again. The rule
+// TrucelineBreach for Prometheus has the same number.
+const barragePause = 15 * time.Minute
+
+// breaches lists the recent breaches. Only the first of a barrage is an alert.
+func (c *conditions) breaches() {
+	// A breach at the old end of the list may follow one that has left the list.
+	listedFrom := c.s.Clock.Now.Add(-recentWindow)
+	if len(c.s.Breaches) >= maxBreaches {
+		listedFrom = c.s.Breaches[0].Decided
+	}
+	last := map[treaty.Party]treaty.Time{}
+	for _, b := range c.s.Breaches {
+		k := alert.Condition{
+			Kind: alert.Breach, Class: alert.News, About: b.ID.String(), Since: c.wallTime(b.Decided),
+			What: b.Summary, Do: "truceline verdict show " + b.Verdict.String(),
+			Silent: b.Decided < max(last[b.Party], listedFrom).Add(barragePause),
+		}
+		last[b.Party] = b.Decided
+		if b.Party != "" {
+			c.add(k)
+		}
+		k.Silent = false
+		if b.Withdrawn {
+			k.Kind, k.What = alert.BreachUndone,
+				fmt.Sprintf("verdict %s is superseded by a later one", b.ID.Short())
+			c.add(k)
+		}
+	}
+}

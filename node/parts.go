@@ -1,0 +1,107 @@
+package node
+
+import (
+	"cmp"
+	"net/http"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"truceline/node/internal/backup"
+	"truceline/node/internal/filing"
+	"truceline/node/internal/inspect"
+	"truceline/node/internal/operator"
+	"truceline/node/observe"
+	"truceline/node/peer"
+	"truceline/treaty"
+)
+
+// This file gives each package below node/internal the parts of the node that it needs.
+
+func (n *Node) openBackups() error {
+	n.backups = n.cfg.backupSource(n.member.DB())
+	checkpoint := n.backups.Checkpoint
+	n.backups.Checkpoint = func(dir string) error {
+		return n.member.Guard(func() error { return checkpoint(dir) })
+	}
+	n.closers = append(n.closers, n.backups.Close)
+	return n.backups.RemoveStale()
+}
+
+func (c *Config) backupSource(db *pebble.DB) *backup.Source {
+	return &backup.Source{
+		FS: c.FS, Dir: c.Dir, Nation: c.Nation, Accord: c.Net.Digest,
+		Checkpoint: func(dir string) error { return db.Checkpoint(dir, pebble.WithFlushedWAL()) },
+	}
+}
+
+func (n *Node) openObservers() (err error) {
+	n.observers, err = openObservers(&n.cfg, n.member.Ledger(), observe.Config{
+		DB: n.member.DB(), Network: n.Network, Gatherer: n.cfg.Registry, Registerer: n.cfg.Registry, Log: n.log,
+		NoticesBefore: n.member.NoticesBefore, Settled: n.settled,
+	})
+	if err != nil {
+		return err
+	}
+	n.closers = append(n.closers, func() error { n.proxiedRequests.close(); return nil })
+	return nil
+}
+
+func (n *Node) openOperator() error {
+	cfg, m := &n.cfg, n.member
+	n.filer = &filing.Filer{
+		Net: cfg.Net, Nation: cfg.Nation, Ledger: m.Ledger(), Index: n.observer, Tally: m.Tally, Submit: m.Submit,
+		Peers:          func() []peer.PeerStatus { return m.Status().Peers },
+		CarriedNotices: m.NoticesBefore, Earlier: n.earlierAccords, Log: n.log,
+	}
+	n.inspector = &inspect.Inspector{
+		Net: cfg.Net, Nation: cfg.Nation, Ledger: m.Ledger(), Evidence: m.Evidence(), Pseudonyms: n.pseudonyms,
+		Tally: m.Tally, CarriedNotices: m.NoticesBefore, Sightings: m.Sightings, Now: cfg.Clock.Now,
+	}
+	n.recordings = &inspect.Recordings{
+		Net: cfg.Net, Nation: cfg.Nation, DB: m.DB(), Ledger: m.Ledger(), Index: n.observer, Pseudonyms: n.pseudonyms,
+	}
+	api := operator.Config{
+		Net: cfg.Net, Nation: cfg.Nation, Places: cfg.Places, Log: n.log,
+		Token: cfg.OperatorToken, HideSensors: cfg.HideSensors,
+		Status: n.Status, Listening: m.Listening, Metrics: cfg.Registry, Receivers: cfg.Receivers,
+		Filer: n.filer, Inspector: n.inspector, Recordings: n.recordings, Backups: n.backups, Decide: m.Decide,
+		Intake: n.intake, Invites: n.invites, InvitesDisabled: n.invitesDisabled,
+		ReportAddr: func() string { return cmp.Or(n.SensorsAddr(), n.OperatorAddr()) },
+	}
+	n.operator, n.sensors = operator.Handler(api), operator.SensorHandler(api)
+	return nil
+}
+
+// archiveOperator returns the operator's API for an ended accord, with this node's token and pseudonyms.
+func (n *Node) archiveOperator(a *Archive) http.Handler {
+	return operator.ArchiveHandler(operator.Config{
+		Token: n.cfg.OperatorToken, Log: n.log, Backups: a.backups,
+		Recordings: &inspect.Recordings{
+			Net: a.cfg.Net, Nation: a.cfg.Nation, DB: a.db, Ledger: a.ledger, Index: a.observer,
+			Pseudonyms: n.pseudonyms,
+		},
+	})
+}
+
+// earlierAccords implements filing.Filer.Earlier.
+func (n *Node) earlierAccords() (earlier []filing.EarlierAccord) {
+	for _, a := range n.cfg.siblings().Accords() {
+		if a.Net == nil || a.Net.Accord.Epoch >= n.cfg.Net.Accord.Epoch {
+			continue
+		}
+		earlier = append(earlier, filing.EarlierAccord{
+			Net: a.Net, Live: a.Node != nil && !a.Node.lagsBehind(n), Complete: a.Archive != nil && !a.Growing,
+			ReadIndex: func(read func(filing.Index) error) error {
+				return a.withObserver(forMembers, func(s *observe.Server) error { return read(s) })
+			},
+			Anchor: func() (anchor treaty.Anchor, ok bool, err error) {
+				err = a.withObserver(forPublic, func(s *observe.Server) (err error) {
+					anchor, ok, err = s.Anchor()
+					return err
+				})
+				return anchor, ok, err
+			},
+		})
+	}
+	return earlier
+}

@@ -1,0 +1,69 @@
+package node
+
+import (
+	"context"
+	"log/slog"
+	"time"
+)
+
+const (
+	// pollInterval is the time between two runs of most periodic tasks.
+	pollInterval = 5 * time.Second
+	// strikePollInterval is the time between two checks for a newly withdrawn passage.
+	strikePollInterval = 2 * time.Second
+)
+
+// A task is periodic work whose failure does not stop the node.
+type task struct {
+	name     string
+	interval time.Duration
+	run      func(context.Context) error
+}
+
+// tasks returns the periodic tasks that the node's accord and siblings call for.
+func (n *Node) tasks() []task {
+	accord, siblings := n.cfg.Net.Accord, n.cfg.siblings()
+	tasks := []task{{"update the conditions", pollInterval, infallible(n.updateConditions)}}
+	if siblings.HasAdjacent() {
+		handOver := func(context.Context) error {
+			u, err := n.filer.CollectUnfinished()
+			if u != nil {
+				siblings.SetUnfinished(u)
+			}
+			return err
+		}
+		takeOver := func(ctx context.Context) error { return n.filer.ContinueConsultations(ctx, siblings.Unfinished()) }
+		tasks = append(tasks, task{"hand over this accord's open consultations", pollInterval, handOver},
+			task{"request the predecessor's open consultations", pollInterval, takeOver})
+	}
+	if accord.Policy.AnchorsEarlierLogs() && !accord.Follows.IsZero() {
+		tasks = append(tasks, task{"anchor earlier accords", pollInterval, infallible(n.filer.FileAnchors)})
+	}
+	if accord.Policy.JudgesFlights() {
+		tasks = append(tasks, task{"withdraw strikes", strikePollInterval, infallible(n.filer.WithdrawStrikes)})
+	}
+	return tasks
+}
+
+func infallible(run func(context.Context)) func(context.Context) error {
+	return func(ctx context.Context) error {
+		run(ctx)
+		return nil
+	}
+}
+
+// poll runs the task at its interval until ctx ends.
+func (t task) poll(ctx context.Context, log *slog.Logger) {
+	tick := time.NewTicker(t.interval)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		if err := t.run(ctx); err != nil && ctx.Err() == nil {
+			log.Error("a task failed and is retried", slog.String("task", t.name), slog.Any("error", err))
+		}
+	}
+}
