@@ -71,8 +71,11 @@ func TestDefence(t *testing.T) {
 			}
 		}, 0},
 		{"the drone was seen too briefly to tell it from clutter", lightMortar, func(w *worldtest.World) {
-			plotted(w, 7, uav, ground.Vec{0, -600, 200}, ground.Vec{0, -1000, 200}, 1984, 2000)
+			plotted(w, 3, uav, ground.Vec{0, -600, 200}, ground.Vec{0, -1000, 200}, 1984, 2000)
 		}, 0},
+		{"two honest nations saw it briefly", lightMortar, func(w *worldtest.World) {
+			plotted(w, 4, uav, ground.Vec{0, -600, 200}, ground.Vec{0, -1000, 200}, 1984, 2000)
+		}, treaty.ReasonException},
 		{"the drone was lost two minutes ago", lightMortar, func(w *worldtest.World) {
 			plotted(w, 3, uav, ground.Vec{0, 1500, 200}, ground.Vec{0, 500, 200}, 1840, 1880)
 		}, treaty.ReasonException},

@@ -22,24 +22,60 @@ const (
 const maxSigns = 4096
 
 // signsOf returns one report of each nation that has seen a passage with something other than a radar, or has heard its
-// engine or radio (rule F3).
+// engine or radio (rule F3). It returns none unless the reports fix a position: receivers stand along the line, so a
+// distant drone often lies in the same direction as a flock.
 func (p *Picture) signsOf(g *Passage) (signs []*event.Evidence) {
 	from, _ := slices.BinarySearchFunc(p.signs, g.Time.Add(-sameshot.SightingWindow),
 		func(e *event.Evidence, t treaty.Time) int { return cmp.Compare(e.Detection.Time.Value, t) })
-	compared := map[treaty.Nation]int{}
+	compared, reported := map[treaty.Nation]int{}, map[treaty.Nation]bool{}
+	var fix positionFix
 	for _, e := range p.signs[from:] {
 		if !event.Within(e.Detection.Time.Value, g.Time, sameshot.SightingWindow) {
 			break
 		}
-		if !e.Independent || compared[e.Nation] >= maxSigns || !g.Watch.Counts(e.Nation) {
+		if !e.Independent || compared[e.Nation] >= maxSigns || fix.found && reported[e.Nation] || !g.Watch.Counts(e.Nation) {
 			continue
 		}
 		compared[e.Nation]++
-		if fits := signOf(e.Detection); g.confirms(fits) {
-			signs, compared[e.Nation] = append(signs, e), maxSigns
+		if !g.confirms(signOf(e.Detection)) {
+			continue
+		}
+		fix.add(e.Detection)
+		if !reported[e.Nation] {
+			signs, reported[e.Nation] = append(signs, e), true
 		}
 	}
+	if !fix.found {
+		return nil
+	}
 	return signs
+}
+
+const (
+	degree = 17_453 // microradians
+	// minCrossing is the angle, in degrees, at which two bearings must cross to fix a position.
+	minCrossing = 60
+)
+
+// positionFix tests whether reports that fit a track also exclude other positions.
+type positionFix struct {
+	found    bool
+	bearings []int64 // distinct, in whole degrees below 180
+}
+
+func (f *positionFix) add(d *treaty.Detection) {
+	if f.found || d.Bearing == nil || event.Airborne(d) {
+		f.found = true
+		return
+	}
+	azimuth := d.Bearing.Azimuth.Urad / degree % 180
+	f.found = slices.ContainsFunc(f.bearings, func(other int64) bool {
+		angle := max(azimuth-other, other-azimuth)
+		return min(angle, 180-angle) >= minCrossing
+	})
+	if !slices.Contains(f.bearings, azimuth) {
+		f.bearings = append(f.bearings, azimuth)
+	}
 }
 
 // isDrone reports whether enough nations have a sign that a slow passage is no flock of birds.

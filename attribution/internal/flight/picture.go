@@ -106,13 +106,17 @@ func (p *Picture) watchAt(at treaty.Position, t treaty.Time, saw []treaty.Nation
 }
 
 // FliesOver reports whether an honest nation followed something that flies over a place, at a time that is known to
-// some seconds.
+// some seconds. A radar without elevation misplaces a flight by up to its height.
 func (p *Picture) FliesOver(at treaty.Position, t treaty.Time) bool {
 	const sigma = 50 // metres
 	var over []*track
 	here := surface(at)
 	for _, tr := range p.tracks {
-		if len(tr.plots) >= 3 && tr.passes(t, here, sigma) && tr.flies() {
+		if len(tr.plots) < 3 || !tr.covers(t, overhang) {
+			continue
+		}
+		height, _ := medianHeight(tr.around(t, 2))
+		if tr.passes(t, here, sigma+max(0, height)/sideSigmas) && tr.flies() {
 			over = append(over, tr)
 		}
 	}

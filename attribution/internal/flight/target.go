@@ -35,26 +35,43 @@ type Aim struct {
 // HasTarget reports whether something flew at which a shot may have been aimed (rule F6). The nations of assumed, whose
 // plots are incomplete, count as if they had tracked it.
 func (p *Picture) HasTarget(aim Aim, w treaty.Watch, assumed []treaty.Nation) bool {
-	var near []*track
-	count, at := map[treaty.Nation]int{}, surface(aim.Shot.Position)
+	var lasting, brief []*track
+	at := surface(aim.Shot.Position)
 	for _, tr := range p.tracks {
-		if count[tr.nation()] < maxTargets && w.Counts(tr.nation()) && tr.comesNear(&aim, at) && tr.mayBeTarget(&aim) {
-			count[tr.nation()]++
-			near = append(near, tr)
+		switch {
+		case !w.Counts(tr.nation()) || !tr.comesNear(&aim, at) || !tr.mayBeTarget(&aim):
+		case tr.mayBeClutter():
+			brief = appendWithinLimit(brief, tr)
+		default:
+			lasting = appendWithinLimit(lasting, tr)
 		}
 	}
-	for _, seed := range near {
+	// A brief radar track may be clutter that liars have copied, unless a second honest nation has it too.
+	return confirmed(lasting, assumed, w, 1) || confirmed(slices.Concat(lasting, brief), assumed, w, event.Backing)
+}
+
+// appendWithinLimit appends a track to a list that is sorted by nation, unless its nation has maxTargets there.
+func appendWithinLimit(list []*track, tr *track) []*track {
+	if len(list) >= maxTargets && list[len(list)-maxTargets].nation() == tr.nation() {
+		return list
+	}
+	return append(list, tr)
+}
+
+// confirmed reports whether the tracks of so many honest nations, those of assumed included, are of one object.
+func confirmed(tracks []*track, assumed []treaty.Nation, w treaty.Watch, nations int) bool {
+	for _, seed := range tracks {
 		by := slices.Clone(assumed)
-		for _, tr := range near {
+		for _, tr := range tracks {
 			if !slices.Contains(by, tr.nation()) && (tr == seed || tr.coincides(seed)) {
 				by = append(by, tr.nation())
 			}
 		}
-		if w.Honest(by) > 0 {
+		if w.Honest(by) >= nations {
 			return true
 		}
 	}
-	return w.Honest(assumed) > 0
+	return w.Honest(assumed) >= nations
 }
 
 // comesNear reports whether a sealed plot of the track lies within reach of a shot at a place.
@@ -66,11 +83,17 @@ func (tr *track) comesNear(aim *Aim, at ground.Vec) bool {
 	})
 }
 
-// mayBeTarget reports whether the track is of something that flies, and neither clutter nor the party's own round.
+// mayBeClutter reports whether the track is a radar's, and as brief and slow as its false tracks.
+func (tr *track) mayBeClutter() bool {
+	c := fit(tr.plots)
+	return isRadar(tr.sensor.modality) && c.speed() <= fastSpeed && elapsed(tr.first().t, tr.last().t) < targetTrack
+}
+
+// mayBeTarget reports whether the track is of a flying object other than the party's own round.
 func (tr *track) mayBeTarget(aim *Aim) bool {
 	first, last, c := tr.first(), tr.last(), fit(tr.plots)
 	fast, class := c.speed() > fastSpeed, commonClass(tr)
-	if len(tr.plots) < 3 || !tr.flies() || !fast && elapsed(first.t, last.t) < targetTrack {
+	if len(tr.plots) < 3 || !tr.flies() {
 		return false
 	}
 	round := class == treaty.ClassProjectile || fast && class != treaty.ClassUAV && class != treaty.ClassAircraft
