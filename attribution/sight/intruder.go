@@ -58,13 +58,20 @@ func (j *Finder) IntruderWitnesses(ev []*event.Evidence, shot *event.Event, part
 // contested reports whether some tracks show an intruder of the enemy near the shot.
 func (s *surroundings) contested(tracks []*track, enemy treaty.Party) bool {
 	slices.SortStableFunc(tracks, func(a, b *track) int { return cmp.Compare(a.plots[0].t, b.plots[0].t) })
-	var intruders []*track
+	isNear := func(p plot) bool { return s.near(&p, contestedRadius) && s.depth(&p) > 0 }
+	last := -1 // that comes near; finding the origin of later tracks would be costly and useless
 	for i, tr := range tracks {
 		s.extrapolate(tr, tracks[i+1:])
+		if slices.ContainsFunc(tr.plots, isNear) {
+			last = i
+		}
+	}
+	var intruders []*track
+	for _, tr := range tracks[:last+1] {
 		if !s.cameOver(tr, enemy) && !slices.ContainsFunc(intruders, tr.continues) {
 			continue
 		}
-		if slices.ContainsFunc(tr.plots, func(p plot) bool { return s.near(&p, contestedRadius) && s.depth(&p) > 0 }) {
+		if slices.ContainsFunc(tr.plots, isNear) {
 			return true
 		}
 		intruders = append(intruders[max(0, len(intruders)-maxIntruders):], tr)

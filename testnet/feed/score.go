@@ -24,7 +24,6 @@ type Judged struct {
 	Passage  bool
 	CameFrom treaty.Party
 	Basis    treaty.Basis
-	Why      any // ZZ
 	// Ground is the party that holds the place; empty if that is unsure, or the rules do not state it.
 	Ground treaty.Party
 }

@@ -77,7 +77,6 @@ func Verdicts(
 			Outcome: a.Finding, Party: a.Party, Clause: a.Clause, Class: a.Class, Time: a.Time, Position: a.Position,
 			Flight: a.Flight, Basis: judge.Basis(a), Ground: net.Accord.Holder(a.Control),
 		}, 0))
-		all[len(all)-1].Why = fmt.Sprint(a.Reasons, a.Contributors, a.Modalities) // ZZ
 	}
 	return all, dropped
 }

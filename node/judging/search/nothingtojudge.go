@@ -19,7 +19,7 @@ func (s *Searcher) nothingToJudge(e *attribution.Event, a *Assessment, docket *t
 	return e.Act == 0 && a.Flight == nil && !mayBeFire(e, &a.Assessment) &&
 		(a.Phase != LastLook || !slices.ContainsFunc(e.Nations, func(k treaty.Nation) bool {
 			others := slices.DeleteFunc(slices.Clone(s.evidence), func(x attribution.Evidence) bool { return x.Nation == k })
-			b := s.Judge.AssessWith(others, *e, docket)
+			b := s.prepare().Next(others).Assess(*e, docket)
 			return mayBeFire(e, &b)
 		}))
 }
