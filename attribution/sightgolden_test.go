@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is golden for scenes in which others than microphones have their say, or the only one.
-const goldenSights = "d29b72f3f39ba367b3cca94649d9513ee2c3a2b24bec25cdf1bdc55a619435e4"
+const goldenSights = "9427030766a1c9dbd2502282bc69cef67d80d7cc6976ef8d68b3ffdd7c91d911"
 
 // integerSights is a shot as three radars, a camera and a crater tell of it, with errors from integers, made with this
 // package's own mathematics only.

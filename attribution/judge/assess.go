@@ -14,7 +14,7 @@ import (
 )
 
 // Method names this code and its default parameters in every assessment.
-const Method = "truceline/attribution/34"
+const Method = "truceline/attribution/35"
 
 // noBreachBelow is how unlikely a breach must be for NO_BREACH.
 const noBreachBelow = 0.05

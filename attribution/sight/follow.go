@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"truceline/attribution/internal/motion"
 	"truceline/attribution/num"
 	"truceline/treaty"
 )
@@ -30,8 +31,6 @@ const (
 	groundSpeed, airSpeed, walkSpeed = 40.0, 80.0, 4.0
 	missileSpeed                     = 2500.0
 	agility                          = 4.0
-	// gateSigmas is how many sigmas off a plot may be and still belong.
-	gateSigmas = 3.5
 	// smooth is how far before and after a moment plots tell of it.
 	smooth = 6 * time.Second
 )
@@ -155,7 +154,7 @@ func (tr *track) repeats(p *plot) bool {
 	dt := p.t.Sub(l.t)
 	off := math.Sqrt(num.Sq(p.at[0]-l.at[0]) + num.Sq(p.at[1]-l.at[1]))
 	return dt < scan && dt > 0 && flies(l.class) == flies(p.class) &&
-		off <= num.Mul(2, math.Sqrt(l.ee+l.nn))+num.Mul(p.topSpeed(p.class)/2, seconds(dt))
+		off <= num.Mul(2, l.noise())+num.Mul(p.topSpeed(p.class)/2, seconds(dt))
 }
 
 // nearest is the track that a plot continues best, of those that have none from its scan yet; nil if all have.
@@ -171,23 +170,32 @@ func nearest(trs []*track, p *plot) (best *track) {
 	return best
 }
 
-// offCourse is how far a plot is from where some plots lead, metres, and whether it may be their next.
+// offCourse returns the distance of a plot from the prediction of some plots, and whether it may be their next.
 func offCourse(ps []plot, p *plot) (off float64, ok bool) {
 	if len(ps) == 0 || flies(ps[0].class) != flies(p.class) || ps[0].fast != p.fast {
 		return 0, false
 	}
-	l := &ps[len(ps)-1]
-	dt := seconds(p.t.Sub(l.t))
-	slack := num.Mul(gateSigmas, math.Sqrt(l.ee+l.nn+p.ee+p.nn)) + num.Mul(agility/2, num.Sq(dt))
-	x, y := l.at[0], l.at[1]
-	if few := ps[max(0, len(ps)-6):]; len(few) >= 3 && l.t.Sub(few[0].t) >= 2*time.Second {
-		c := fitLine(few, l.t)
-		x, y = x+num.Mul(c.vx, dt), y+num.Mul(c.vy, dt)
-	} else {
-		slack += num.Mul(l.topSpeed(mostTakenFor(ps)), dt)
+	last, recent := &ps[len(ps)-1], ps[max(0, len(ps)-6):]
+	if len(recent) >= 3 && last.t.Sub(recent[0].t) >= 2*time.Second {
+		c := fit(recent)
+		off = p.distance(c.At(p.t))
+		return off, off <= c.Gate(p.t, p.noise(), agility)
 	}
-	off = math.Sqrt(num.Sq(p.at[0]-x) + num.Sq(p.at[1]-y))
-	return off, off <= slack
+	// Without a course it may have gone anywhere at its top speed.
+	c := fit(ps[len(ps)-1:])
+	off = p.distance(last.at)
+	reach := num.Mul(last.topSpeed(mostTakenFor(ps)), motion.Elapsed(last.t, p.t))
+	return off, off <= c.Gate(p.t, p.noise(), agility)+reach
+}
+
+// noise returns the radial error of a plot, in metres.
+func (p *plot) noise() float64 { return math.Sqrt(p.ee + p.nn) }
+
+// fit returns the course through some plots.
+func fit(ps []plot) motion.Course {
+	return motion.Fit(len(ps), func(i int) motion.Fix {
+		return motion.Fix{Time: ps[i].t, At: ps[i].at, Noise: ps[i].noise()}
+	})
 }
 
 // course is where and how fast something went at a moment, in the frame of who saw it.
@@ -196,24 +204,15 @@ type course struct {
 	ee, en, nn   float64 // m²: of one plot, for what is off in one is mostly off in the next as well
 }
 
-// fitLine lays a straight line through plots, all alike, and reads it at t.
+// fitLine returns the course through some plots at a time, with their mean covariance.
 func fitLine(ps []plot, t treaty.Time) course {
-	n := float64(len(ps))
-	c := course{}
-	var mt, common float64
+	line, n := fit(ps), float64(len(ps))
+	at := line.At(t)
+	c := course{x: at[0], y: at[1], vx: line.Velocity[0], vy: line.Velocity[1]}
+	var common float64
 	for i := range ps {
 		p := &ps[i]
-		mt, c.x, c.y = mt+seconds(p.t.Sub(t))/n, c.x+p.at[0]/n, c.y+p.at[1]/n
 		c.ee, c.en, c.nn, common = c.ee+p.ee/n, c.en+p.en/n, c.nn+p.nn/n, max(common, p.common)
-	}
-	var tt, tx, ty float64
-	for i := range ps {
-		dt := seconds(ps[i].t.Sub(t)) - mt
-		tt, tx, ty = tt+num.Sq(dt), tx+num.Mul(dt, ps[i].at[0]-c.x), ty+num.Mul(dt, ps[i].at[1]-c.y)
-	}
-	if tt > 0.25 {
-		c.vx, c.vy = tx/tt, ty/tt
-		c.x, c.y = c.x-num.Mul(c.vx, mt), c.y-num.Mul(c.vy, mt)
 	}
 	c.ee, c.nn = c.ee+common, c.nn+common
 	return c

@@ -33,11 +33,11 @@ func (p *Picture) signsOf(g *Passage) (signs []*event.Evidence) {
 		if !event.Within(e.Detection.Time.Value, g.Time, sameshot.SightingWindow) {
 			break
 		}
-		if !e.Independent || compared[e.Nation] >= maxSigns || fix.found && reported[e.Nation] || !g.Watch.Counts(e.Nation) {
+		if !e.Independent || compared[e.Nation] >= maxSigns || !g.Watch.Counts(e.Nation) {
 			continue
 		}
 		compared[e.Nation]++
-		if !g.confirms(signOf(e.Detection)) {
+		if fix.found && reported[e.Nation] || !g.confirms(signOf(e.Detection)) {
 			continue
 		}
 		fix.add(e.Detection)
@@ -112,7 +112,7 @@ func signOf(d *treaty.Detection) func(*track) bool {
 			return false
 		}
 		c := fit(tr.around(t, 2))
-		v := frame.FromECEF(c.at(t))
+		v := frame.FromECEF(c.At(t))
 		away := num.Norm3(v[0], v[1], 0)
 		if d.Bearing == nil {
 			return away <= earshot && v[2] > -bearingReach
@@ -120,6 +120,6 @@ func signOf(d *treaty.Detection) func(*track) bool {
 		east, north := num.Sincos(float64(d.Bearing.Azimuth.Urad) / 1e6)
 		along, across := num.Mul(v[0], east)+num.Mul(v[1], north), num.Mul(v[0], north)-num.Mul(v[1], east)
 		sigma := num.Mul(away, float64(d.Bearing.Azimuth.SigmaUrad)/1e6)
-		return along > 0 && length(v) <= bearingReach && math.Abs(across) <= gate(sigma, c.noise, c.speed())
+		return along > 0 && length(v) <= bearingReach && math.Abs(across) <= gate(sigma, c.Noise, c.Speed())
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"truceline/attribution/ground"
+	"truceline/attribution/internal/motion"
 	"truceline/attribution/num"
 	"truceline/treaty"
 )
@@ -78,7 +79,7 @@ func (tr *track) crossing(before, after int) *crossing {
 	}
 	a, b := tr.plots[i-1], tr.plots[i]
 	part := math.Abs(a.depth) / max(math.Abs(a.depth)+math.Abs(b.depth), 1)
-	c.t, c.at = later(a.t, num.Mul(part, elapsed(a.t, b.t))), advance(a.at, b.at.Sub(a.at), part)
+	c.t, c.at = motion.Later(a.t, num.Mul(part, motion.Elapsed(a.t, b.t))), motion.Advance(a.at, b.at.Sub(a.at), part)
 	c.sigma = max(a.sigma(), b.sigma())
 	return c
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"truceline/attribution/event"
+	"truceline/attribution/internal/motion"
 	"truceline/attribution/num"
 	"truceline/treaty"
 )
@@ -20,12 +21,12 @@ const (
 func (p *Picture) Interceptions(shot *event.Event, w treaty.Watch) []treaty.Nation {
 	var rounds []*track
 	for _, tr := range p.tracks {
-		seen := elapsed(shot.Time, tr.first().t)
+		seen := motion.Elapsed(shot.Time, tr.first().t)
 		if seen < -diveAfter || seen > roundSeen || !w.Counts(tr.nation()) || !tr.last().source.Independent {
 			continue
 		}
 		c := fit(tr.plots[:min(len(tr.plots), fitPlots)])
-		if c.speed() > fastSpeed && distance(c.at(shot.Time), surface(shot.Position)) <= launchNear {
+		if c.Speed() > fastSpeed && distance(c.At(shot.Time), surface(shot.Position)) <= launchNear {
 			rounds = append(rounds, tr)
 		}
 	}
@@ -65,11 +66,11 @@ func (tr *track) endsAt(target *track) bool {
 	}
 	ps := target.around(t, 2)
 	c, own := fit(ps), &tr.course
-	apart, closing := own.at(t).Sub(c.at(t)), own.velocity.Sub(c.velocity)
-	if length(closing) < max(fastSpeed, own.speed()/2) {
+	apart, closing := own.At(t).Sub(c.At(t)), own.Velocity.Sub(c.Velocity)
+	if length(closing) < max(fastSpeed, own.Speed()/2) {
 		return false
 	}
 	nearest := min(max(0, -apart.Dot(closing)/closing.Dot(closing)), hitWithin)
-	sigma := num.Norm3(own.sigma(later(t, nearest)), own.bias, 0)
-	return length(advance(apart, closing, nearest)) <= hitNear+gate(sigma, ps[0].sigma(), 0)
+	sigma := num.Norm3(own.Sigma(motion.Later(t, nearest)), own.Bias, 0)
+	return length(motion.Advance(apart, closing, nearest)) <= hitNear+gate(sigma, ps[0].sigma(), 0)
 }

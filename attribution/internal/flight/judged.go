@@ -2,6 +2,7 @@ package flight
 
 import (
 	"truceline/attribution/event"
+	"truceline/attribution/internal/motion"
 	"truceline/attribution/num"
 	"truceline/internal/sameshot"
 	"truceline/treaty"
@@ -22,7 +23,7 @@ func Judged(g *treaty.Passage, known treaty.Passages) (found *treaty.Passage) {
 			continue
 		}
 		away := distance(surface(o.Position), surface(g.Position))
-		if cost := num.Norm3(away, num.Mul(birdSpeed, elapsed(o.Time, g.Time)), 0); found == nil || cost < least {
+		if cost := num.Norm3(away, num.Mul(birdSpeed, motion.Elapsed(o.Time, g.Time)), 0); found == nil || cost < least {
 			found, least = o, cost
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"truceline/attribution/event"
+	"truceline/attribution/internal/motion"
 	"truceline/attribution/num"
 	"truceline/treaty"
 )
@@ -52,7 +53,7 @@ func (tr *track) flies() bool {
 	}
 	height, known := medianHeight(tr.plots)
 	c := fit(tr.plots)
-	return len(tr.plots) >= 3 && (c.speed() > roadSpeed || known && height > treeHeight)
+	return len(tr.plots) >= 3 && (c.Speed() > roadSpeed || known && height > treeHeight)
 }
 
 func medianHeight(ps []*plot) (height float64, known bool) {
@@ -71,8 +72,9 @@ func verticalAcceleration(ps []*plot) (a float64, known bool) {
 	if len(ps) < 3 || !first.hasHeight || !mid.hasHeight || !last.hasHeight {
 		return 0, false
 	}
-	before, after := (mid.height-first.height)/elapsed(first.t, mid.t), (last.height-mid.height)/elapsed(mid.t, last.t)
-	return float64(2*(after-before)) / elapsed(first.t, last.t), true
+	before := (mid.height - first.height) / motion.Elapsed(first.t, mid.t)
+	after := (last.height - mid.height) / motion.Elapsed(mid.t, last.t)
+	return float64(2*(after-before)) / motion.Elapsed(first.t, last.t), true
 }
 
 // measurement combines several nations' tracks of one flight. An honest nation has measured at least its speed and
@@ -101,7 +103,7 @@ func measure(tracks []*track, t treaty.Time, w treaty.Watch) measurement {
 		ps := slices.MaxFunc(own, func(a, b *track) int { return len(a.plots) - len(b.plots) }).around(t, measuredPlots)
 		c := fit(ps)
 		height, _ := medianHeight(ps)
-		speeds, heights = append(speeds, reading{k, c.speed()}), append(heights, reading{k, height})
+		speeds, heights = append(speeds, reading{k, c.Speed()}), append(heights, reading{k, height})
 		switch a, known := verticalAcceleration(ps); {
 		case known && a < -freeFall:
 			m.falls = append(m.falls, k)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"truceline/attribution/event"
+	"truceline/attribution/internal/motion"
 	"truceline/attribution/num"
 	"truceline/internal/sameshot"
 	"truceline/treaty"
@@ -137,7 +138,7 @@ func (p *Picture) gather(seed *crossing, near []*crossing) *Passage {
 
 // apart returns how far apart two crossings are in place and time, in metres of flight.
 func (c *crossing) apart(o *crossing) float64 {
-	return num.Norm3(distance(c.at, o.at), num.Mul(c.track.course.speed(), elapsed(c.t, o.t)), 0)
+	return num.Norm3(distance(c.at, o.at), num.Mul(c.track.course.Speed(), motion.Elapsed(c.t, o.t)), 0)
 }
 
 func (g *Passage) hasSensor(s *sensor) bool {
@@ -206,7 +207,7 @@ const pathBefore, pathAfter = 60, 30
 func (g *Passage) Flight() *treaty.Flight {
 	return &treaty.Flight{
 		Act: treaty.ActPassage, Kind: g.Kind, CameFrom: g.CameFrom, Towards: g.Towards,
-		Path: path(g.tracks(), later(g.Time, -pathBefore), later(g.Time, pathAfter), g.Watch),
+		Path: path(g.tracks(), motion.Later(g.Time, -pathBefore), motion.Later(g.Time, pathAfter), g.Watch),
 	}
 }
 

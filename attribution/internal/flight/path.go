@@ -3,6 +3,7 @@ package flight
 import (
 	"slices"
 
+	"truceline/attribution/internal/motion"
 	"truceline/attribution/num"
 	"truceline/treaty"
 )
@@ -29,7 +30,7 @@ func path(tracks []*track, from, until treaty.Time, w treaty.Watch) (points []tr
 	slices.Sort(ends)
 	from, until = max(from, begins[e]), min(until, ends[len(ends)-1-e])
 	for i := range treaty.PathPoints {
-		t := later(from, float64(elapsed(from, until)*float64(i)/(treaty.PathPoints-1)))
+		t := motion.Later(from, float64(motion.Elapsed(from, until)*float64(i)/(treaty.PathPoints-1)))
 		at, ok := medianPlace(tracks, t)
 		if !ok || until <= from {
 			return nil
@@ -49,7 +50,7 @@ func medianPlace(tracks []*track, t treaty.Time) (p treaty.Position, ok bool) {
 		}
 		ps := tr.around(t, 2)
 		c, mid := fit(ps), ps[len(ps)/2]
-		at := tr.sensor.position(c.at(t), mid.height)
+		at := tr.sensor.position(c.At(t), mid.height)
 		asked, lat, lon = append(asked, tr.nation()), append(lat, float64(at.LatE7)), append(lon, float64(at.LonE7))
 		if mid.hasHeight {
 			hae = append(hae, float64(at.HAEmm))

@@ -142,19 +142,6 @@ func distance(a, b ground.Vec) float64 { return length(a.Sub(b)) }
 
 func length(v ground.Vec) float64 { return num.Norm3(v[0], v[1], v[2]) }
 
-// advance returns from + k·by.
-func advance(from, by ground.Vec, k float64) ground.Vec {
-	return ground.Vec{from[0] + num.Mul(k, by[0]), from[1] + num.Mul(k, by[1]), from[2] + num.Mul(k, by[2])}
-}
-
-// elapsed returns the seconds from one time to another.
-func elapsed(from, to treaty.Time) float64 { return float64(to-from) / 1e9 }
-
-// later returns the time so many seconds after t.
-func later(t treaty.Time, seconds float64) treaty.Time {
-	return t + treaty.Time(num.Round(float64(seconds*1e9)))
-}
-
 // nationsOf returns the distinct nations of some things, ascending.
 func nationsOf[T any](things []T, nation func(T) treaty.Nation) (nations []treaty.Nation) {
 	for _, x := range things {

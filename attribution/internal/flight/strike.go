@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"truceline/attribution/event"
+	"truceline/attribution/internal/motion"
 	"truceline/attribution/num"
 	"truceline/treaty"
 )
@@ -57,7 +58,7 @@ func (p *Picture) StrikeOf(blast *event.Event, w treaty.Watch) *Strike {
 			s.LastPlots = append(s.LastPlots, tr.last().source.Ref)
 		}
 	}
-	from := later(blast.Time, -pathBefore)
+	from := motion.Later(blast.Time, -pathBefore)
 	if legs, g := p.traceBack(dives, w, counts); g != nil && g.Kind != 0 && blast.Time.Sub(g.Time) <= event.Lookback && !legs.ambiguous(w) {
 		s.Passage, s.Kind, from, dives = g, g.Kind, g.Time, legs.tracks
 	}
@@ -68,24 +69,24 @@ func (p *Picture) StrikeOf(blast *event.Event, w treaty.Watch) *Strike {
 // endsIn reports whether the track's last plots lead to a blast.
 func (tr *track) endsIn(blast *event.Event) bool {
 	l, c := tr.last(), &tr.course
-	gap := elapsed(l.t, blast.Time)
+	gap := motion.Elapsed(l.t, blast.Time)
 	if gap > diveBefore || gap < -diveAfter || len(tr.plots) < 3 {
 		return false
 	}
 	gap = max(0, gap)
-	if l.hasHeight && l.height > diveHeight+num.Mul(c.speed(), gap+1) {
+	if l.hasHeight && l.height > diveHeight+num.Mul(c.Speed(), gap+1) {
 		return false
 	}
 	blastSigma := math.Sqrt(float64(max(blast.Covariance.EE, blast.Covariance.NN))) / 1000
-	near := diveNear + gate(blastSigma, num.Norm3(c.sigma(blast.Time), c.bias, 0), c.speed()) - leastGate
-	return distance(c.at(blast.Time), surface(blast.Position)) <= near+float64(diveAgility/2*num.Sq(gap))
+	near := diveNear + gate(blastSigma, num.Norm3(c.Sigma(blast.Time), c.Bias, 0), c.Speed()) - leastGate
+	return distance(c.At(blast.Time), surface(blast.Position)) <= near+float64(diveAgility/2*num.Sq(gap))
 }
 
 // fliesOn reports whether an honest nation still followed, after a time, what the others had lost.
 func (p *Picture) fliesOn(lost []*track, t treaty.Time, w treaty.Watch) bool {
 	var by []treaty.Nation
 	for _, tr := range p.tracks {
-		if elapsed(t, tr.last().t) <= diveAfter || slices.Contains(by, tr.nation()) || !w.Counts(tr.nation()) {
+		if motion.Elapsed(t, tr.last().t) <= diveAfter || slices.Contains(by, tr.nation()) || !w.Counts(tr.nation()) {
 			continue
 		}
 		if slices.ContainsFunc(lost, func(l *track) bool { return tr.passesPlot(l.last()) }) {
@@ -141,14 +142,14 @@ func (g *legs) extend(i int, all []*track, counts func(*track) bool, taken map[t
 // the speed and turn of each allow the gap between them.
 func (tr *track) precedes(next *track) bool {
 	begin := next.first()
-	gap := elapsed(tr.last().t, begin.t)
+	gap := motion.Elapsed(tr.last().t, begin.t)
 	switch {
 	case tr.first().t >= begin.t || gap > legGap:
 		return false
 	case gap > 0:
 		end, start := tr.last(), fit(next.plots[:min(len(next.plots), fitPlots)])
-		return distance(tr.course.at(begin.t), begin.at) <= tr.course.slack(begin.t, begin.sigma()) &&
-			distance(start.at(end.t), end.at) <= start.slack(end.t, end.sigma())
+		return distance(tr.course.At(begin.t), begin.at) <= courseGate(&tr.course, begin.t, begin.sigma()) &&
+			distance(start.At(end.t), end.at) <= courseGate(&start, end.t, end.sigma())
 	case tr.last().t < next.last().t:
 		return tr.passesPlot(begin) && next.passesPlot(tr.last())
 	}
@@ -160,7 +161,8 @@ func (g *legs) ambiguous(w treaty.Watch) bool {
 	var twice []*track
 	for i, a := range g.tracks {
 		if slices.ContainsFunc(g.tracks[:i], func(b *track) bool {
-			return a.sensor == b.sensor && elapsed(max(a.first().t, b.first().t), min(a.last().t, b.last().t)) >= resolvedFor
+			return a.sensor == b.sensor &&
+				motion.Elapsed(max(a.first().t, b.first().t), min(a.last().t, b.last().t)) >= resolvedFor
 		}) {
 			twice = append(twice, a)
 		}

@@ -6,6 +6,7 @@ import (
 
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
+	"truceline/attribution/internal/motion"
 	"truceline/attribution/num"
 	"truceline/treaty"
 )
@@ -77,22 +78,24 @@ func confirmed(tracks []*track, assumed []treaty.Nation, w treaty.Watch, nations
 // comesNear reports whether a sealed plot of the track lies within reach of a shot at a place.
 func (tr *track) comesNear(aim *Aim, at ground.Vec) bool {
 	t := aim.Shot.Time
-	recent := tr.plots[tr.index(t.Add(-aim.Within)):tr.index(later(t, targetAfter))]
+	recent := tr.plots[tr.index(t.Add(-aim.Within)):tr.index(motion.Later(t, targetAfter))]
 	return slices.ContainsFunc(recent, func(p *plot) bool {
-		return p.source.Independent && distance(p.at, at) <= aim.Reach+num.Mul(targetDrift, max(0, elapsed(p.t, t)))
+		return p.source.Independent &&
+			distance(p.at, at) <= aim.Reach+num.Mul(targetDrift, max(0, motion.Elapsed(p.t, t)))
 	})
 }
 
 // mayBeClutter reports whether the track is a radar's, and as brief and slow as its false tracks.
 func (tr *track) mayBeClutter() bool {
 	c := fit(tr.plots)
-	return isRadar(tr.sensor.modality) && c.speed() <= fastSpeed && elapsed(tr.first().t, tr.last().t) < targetTrack
+	return isRadar(tr.sensor.modality) && c.Speed() <= fastSpeed &&
+		motion.Elapsed(tr.first().t, tr.last().t) < targetTrack
 }
 
 // mayBeTarget reports whether the track is of a flying object other than the party's own round.
 func (tr *track) mayBeTarget(aim *Aim) bool {
 	first, last, c := tr.first(), tr.last(), fit(tr.plots)
-	fast, class := c.speed() > fastSpeed, commonClass(tr)
+	fast, class := c.Speed() > fastSpeed, commonClass(tr)
 	if len(tr.plots) < 3 || !tr.flies() {
 		return false
 	}
@@ -110,6 +113,6 @@ func (tr *track) mayBeTarget(aim *Aim) bool {
 // coincides reports whether two tracks are of one thing: they agree in the middle of their common time.
 func (tr *track) coincides(o *track) bool {
 	from, until := max(tr.first().t, o.first().t), min(tr.last().t, o.last().t)
-	middle := o.plots[min(o.index(later(from, elapsed(from, until)/2)), len(o.plots)-1)]
+	middle := o.plots[min(o.index(motion.Later(from, motion.Elapsed(from, until)/2)), len(o.plots)-1)]
 	return tr.passesPlot(middle)
 }

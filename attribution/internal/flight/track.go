@@ -7,6 +7,7 @@ import (
 
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
+	"truceline/attribution/internal/motion"
 	"truceline/attribution/num"
 	"truceline/treaty"
 )
@@ -15,7 +16,7 @@ import (
 type track struct {
 	sensor    *sensor
 	plots     []*plot
-	course    course // at its last plot
+	course    motion.Course // at its last plot
 	crossings []*crossing
 	sides
 }
@@ -31,8 +32,6 @@ const (
 	// A track ends after lostAfter without a plot, or after three of its own intervals, but after longestGap at the
 	// latest. After that, what appears may be another thing.
 	lostAfter, longestGap = 13, 40
-	// gateSigmas is how many sigmas from its prediction a plot may lie.
-	gateSigmas = 3.5
 	// Accelerations in m/s² of things below and above fastSpeed, in m/s.
 	slowAgility, fastAgility, fastSpeed = 5, 25, 110
 	// heightGate is how far apart in height two plots of a track may be, besides what it can climb.
@@ -74,7 +73,7 @@ func (s *sensor) follow(land *tiles) (all []*track, dropped []*event.Evidence) {
 		case tr == nil:
 			tr = &track{sensor: s, sides: noSides}
 			open, all = append(open, tr), append(all, tr)
-		case elapsed(tr.last().t, p.t) < minStep:
+		case motion.Elapsed(tr.last().t, p.t) < minStep:
 			tr.last().continued = p.continued
 			continue
 		}
@@ -93,7 +92,7 @@ func (s *sensor) markContinued() {
 	for i := range slices.Backward(s.plots) {
 		if p := &s.plots[i]; p.name != (trackName{}) {
 			t, ok := next[p.name]
-			p.continued, next[p.name] = ok && elapsed(p.t, t) <= longestGap, p.t
+			p.continued, next[p.name] = ok && motion.Elapsed(p.t, t) <= longestGap, p.t
 		}
 	}
 }
@@ -101,17 +100,17 @@ func (s *sensor) markContinued() {
 // mayReach reports whether a plot can continue the track that the sensor has given it to. Sensors reuse numbers.
 func (tr *track) mayReach(p *plot) bool {
 	l := tr.last()
-	dt := elapsed(l.t, p.t)
-	return l.name == p.name && dt <= longestGap &&
-		distance(l.at, p.at) <= num.Mul(topSpeed(p.source.Detection.Class), dt)+num.Mul(gateSigmas, l.noise+p.noise)
+	dt := motion.Elapsed(l.t, p.t)
+	reach := num.Mul(topSpeed(p.source.Detection.Class), dt) + num.Mul(motion.GateSigmas, l.noise+p.noise)
+	return l.name == p.name && dt <= longestGap && distance(l.at, p.at) <= reach
 }
 
 func (tr *track) lost(t treaty.Time) bool {
 	idle := float64(lostAfter)
 	if n := len(tr.plots); n > 1 {
-		idle = min(max(idle, num.Mul(3.2, elapsed(tr.plots[n-2].t, tr.last().t))), longestGap)
+		idle = min(max(idle, num.Mul(3.2, motion.Elapsed(tr.plots[n-2].t, tr.last().t))), longestGap)
 	}
-	return elapsed(tr.last().t, t) > idle
+	return motion.Elapsed(tr.last().t, t) > idle
 }
 
 // pick returns the open track that a plot continues, or nil, and the tracks that stay open. Longer tracks go first. If
@@ -142,17 +141,17 @@ func pick(open []*track, p *plot) (best *track, stillOpen []*track) {
 // offCourse returns how far a plot lies from the track's prediction, and whether it may be the track's next.
 func (tr *track) offCourse(p *plot) (off float64, fits bool) {
 	l := tr.last()
-	dt := elapsed(l.t, p.t)
+	dt := motion.Elapsed(l.t, p.t)
 	if l.continued || dt == 0 || dt < minStep && l.name != p.name {
 		return 0, false
 	}
 	var slack float64
 	speed := topSpeed(p.source.Detection.Class)
 	if len(tr.plots) == 1 {
-		off, slack = distance(l.at, p.at), num.Mul(speed, dt)+num.Mul(gateSigmas, l.noise+p.noise)
+		off, slack = distance(l.at, p.at), num.Mul(speed, dt)+num.Mul(motion.GateSigmas, l.noise+p.noise)
 	} else {
-		speed = tr.course.speed()
-		off, slack = distance(tr.course.at(p.t), p.at), tr.course.slack(p.t, p.noise)
+		speed = tr.course.Speed()
+		off, slack = distance(tr.course.At(p.t), p.at), courseGate(&tr.course, p.t, p.noise)
 	}
 	climbs := !l.hasHeight || !p.hasHeight || math.Abs(p.height-l.height) <= heightGate+num.Mul(speed, dt)
 	return off, off <= slack && climbs
@@ -164,54 +163,19 @@ func (tr *track) add(p *plot, redrawn int) {
 	tr.noteSide(redrawn)
 }
 
-// course is a straight line through some plots.
-type course struct {
-	mid, end treaty.Time // the plots' mean time, and the last one's
-	place    ground.Vec  // at mid
-	velocity ground.Vec
-	noise    float64 // of one plot
-	bias     float64
-	n        float64
-	spread   float64 // sum of the squares of the plots' times from mid, s²
+// fit returns the course through some plots.
+func fit(ps []*plot) motion.Course {
+	return motion.Fit(len(ps), func(i int) motion.Fix {
+		return motion.Fix{Time: ps[i].t, At: ps[i].at, Noise: ps[i].noise, Bias: ps[i].bias}
+	})
 }
 
-func fit(ps []*plot) course {
-	c := course{n: float64(len(ps)), end: ps[len(ps)-1].t}
-	mean := 0.0
-	for _, p := range ps {
-		mean += elapsed(ps[0].t, p.t) / c.n
-		c.place = advance(c.place, p.at, 1/c.n)
-		c.noise, c.bias = c.noise+p.noise/c.n, max(c.bias, p.bias)
+// courseGate returns how far from its prediction a plot with some noise may lie, after any manoeuvre.
+func courseGate(c *motion.Course, t treaty.Time, noise float64) float64 {
+	if c.Speed() > fastSpeed {
+		return c.Gate(t, noise, fastAgility)
 	}
-	c.mid = later(ps[0].t, mean)
-	for _, p := range ps {
-		dt := elapsed(c.mid, p.t)
-		c.spread += num.Sq(dt)
-		c.velocity = advance(c.velocity, p.at.Sub(c.place), dt)
-	}
-	if c.spread > 0 {
-		c.velocity = advance(ground.Vec{}, c.velocity, 1/c.spread)
-	}
-	return c
-}
-
-func (c *course) speed() float64 { return length(c.velocity) }
-
-func (c *course) at(t treaty.Time) ground.Vec { return advance(c.place, c.velocity, elapsed(c.mid, t)) }
-
-// sigma returns the error of the place at a time, without the sensor's bias.
-func (c *course) sigma(t treaty.Time) float64 {
-	return num.Mul(c.noise, math.Sqrt(1/c.n+num.Sq(elapsed(c.mid, t))/max(c.spread, 0.1)))
-}
-
-// slack returns how far from the prediction a plot with some noise may lie, after any manoeuvre.
-func (c *course) slack(t treaty.Time, noise float64) float64 {
-	agility := float64(slowAgility)
-	if c.speed() > fastSpeed {
-		agility = fastAgility
-	}
-	turn := float64(agility / 2 * math.Abs(elapsed(c.end, t)) * math.Abs(elapsed(c.mid, t)))
-	return num.Mul(gateSigmas, math.Sqrt(num.Sq(noise)+num.Sq(c.sigma(t)))) + turn
+	return c.Gate(t, noise, slowAgility)
 }
 
 // index returns the index of the first plot at or after a time.
@@ -228,7 +192,7 @@ func (tr *track) around(t treaty.Time, n int) []*plot {
 
 // covers reports whether a time lies between the track's ends, give or take some seconds.
 func (tr *track) covers(t treaty.Time, margin float64) bool {
-	return elapsed(t, tr.first().t) <= margin && elapsed(tr.last().t, t) <= margin
+	return motion.Elapsed(t, tr.first().t) <= margin && motion.Elapsed(tr.last().t, t) <= margin
 }
 
 const (
@@ -256,7 +220,7 @@ func (tr *track) passes(t treaty.Time, at ground.Vec, sigma float64) bool {
 		return false
 	}
 	c := fit(ps)
-	return distance(c.at(t), at) <= gate(sigma, num.Norm3(c.sigma(t), c.bias, 0), c.speed())
+	return distance(c.At(t), at) <= gate(sigma, num.Norm3(c.Sigma(t), c.Bias, 0), c.Speed())
 }
 
 func (tr *track) passesPlot(p *plot) bool { return tr.passes(p.t, p.at, p.sigma()) }

@@ -1,0 +1,97 @@
+// Package motion estimates the course of a tracked object, and the gate within which its next plot must lie.
+//
+// Packages flight and sight both track with it. Each has its own rule for a plot that fits several tracks, because a
+// passage must keep its origin, and a vehicle also its markings.
+package motion
+
+import (
+	"math"
+
+	"truceline/attribution/ground"
+	"truceline/attribution/num"
+	"truceline/treaty"
+)
+
+// GateSigmas is how many sigmas from its prediction a plot may lie.
+const GateSigmas = 3.5
+
+// Fix is a measured position, in any Cartesian frame and in metres.
+type Fix struct {
+	Time treaty.Time
+	At   ground.Vec
+	// Noise is one sigma of the error that differs from fix to fix, and Bias of the error that does not.
+	Noise, Bias float64
+}
+
+// Course is the least-squares line through some fixes.
+type Course struct {
+	Velocity ground.Vec
+	// Noise is the mean of the fixes', and Bias the largest.
+	Noise, Bias float64
+
+	mid, end treaty.Time // the mean time of the fixes, and the last one's
+	place    ground.Vec  // at mid
+	n        float64
+	spread   float64 // sum of the squared times from mid, s²
+}
+
+// minSpread is the spread of times, in s², up to which fixes give no velocity.
+const minSpread = 0.25
+
+// Fit returns the course through n > 0 fixes in ascending time.
+func Fit(n int, fix func(i int) Fix) Course {
+	first := fix(0).Time
+	c := Course{n: float64(n)}
+	mean := 0.0
+	for i := range n {
+		f := fix(i)
+		mean += Elapsed(first, f.Time) / c.n
+		c.place = Advance(c.place, f.At, 1/c.n)
+		c.Noise, c.Bias, c.end = c.Noise+f.Noise/c.n, max(c.Bias, f.Bias), f.Time
+	}
+	c.mid = Later(first, mean)
+	var moment ground.Vec
+	for i := range n {
+		f := fix(i)
+		dt := Elapsed(c.mid, f.Time)
+		c.spread += num.Sq(dt)
+		moment = Advance(moment, f.At.Sub(c.place), dt)
+	}
+	if c.spread > minSpread {
+		c.Velocity = Advance(ground.Vec{}, moment, 1/c.spread)
+	}
+	return c
+}
+
+// Speed returns the speed in m/s.
+func (c *Course) Speed() float64 { return num.Norm3(c.Velocity[0], c.Velocity[1], c.Velocity[2]) }
+
+// At returns the position at a time.
+func (c *Course) At(t treaty.Time) ground.Vec { return Advance(c.place, c.Velocity, Elapsed(c.mid, t)) }
+
+// Sigma returns the error of the position at a time, without the bias.
+func (c *Course) Sigma(t treaty.Time) float64 {
+	if c.spread <= minSpread {
+		return c.Noise
+	}
+	return num.Mul(c.Noise, math.Sqrt(1/c.n+num.Sq(Elapsed(c.mid, t))/c.spread))
+}
+
+// Gate returns how far from At(t) a fix with some noise may lie, if the object accelerates by up to agility m/s².
+func (c *Course) Gate(t treaty.Time, noise, agility float64) float64 {
+	turn := float64(agility / 2 * math.Abs(Elapsed(c.end, t)) * math.Abs(Elapsed(c.mid, t)))
+	return num.Mul(GateSigmas, math.Sqrt(num.Sq(noise)+num.Sq(c.Sigma(t)))) + turn
+}
+
+// Advance returns from + k·by.
+func Advance(from, by ground.Vec, k float64) ground.Vec {
+	return ground.Vec{from[0] + num.Mul(k, by[0]), from[1] + num.Mul(k, by[1]), from[2] + num.Mul(k, by[2])}
+}
+
+// Elapsed returns the seconds from one time to another.
+func Elapsed(from, to treaty.Time) float64 { return float64(to-from) / 1e9 }
+
+// Later returns the time so many seconds after t.
+func Later(t treaty.Time, seconds float64) treaty.Time {
+	return t + treaty.Time(num.Round(float64(seconds*1e9)))
+}
