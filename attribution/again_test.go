@@ -14,6 +14,7 @@ import (
 // TestAssociateAgain catches a search of what is new that loses events, finds them twice or elsewhere: ten minutes of a
 // contact line come in window by window, and one nation's evidence a minute late.
 func TestAssociateAgain(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 7, nil)
 	w := worldtest.New(5, 7, 60, 100_000, 6_000)
 	w.Weather(15_000)

@@ -44,6 +44,7 @@ func check(t testing.TB, a treaty.Assessment) {
 // TestOneHowitzer catches a chain that cannot find the plain case: a howitzer 3 km north of the line, heard well by
 // six nations, is party A's breach of the heavy-weapons clause.
 func TestOneHowitzer(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	w := worldtest.New(1, 6, 18, 16_000, 6_000)
 	w.Weather(15_000)
@@ -71,6 +72,7 @@ func TestOneHowitzer(t *testing.T) {
 // A gun fires five seconds before an accord with a new line takes over from another one. Both judge the act, and it is
 // a breach only where both forbid it. Catches one that is let off because the new accord has no line yet.
 func TestRightBeforeTheAccord(t *testing.T) {
+	t.Parallel()
 	w := worldtest.New(1, 6, 18, 16_000, 6_000)
 	w.Weather(15_000)
 	w.Shoot(1000, 3000, 100, worldtest.Howitzer, nil)

@@ -37,6 +37,7 @@ func borrowed(seed uint64) *worldtest.World {
 
 // TestBorrowedArrivals catches a made-up shot that stands without the liar, by what others heard of a true one.
 func TestBorrowedArrivals(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 4, nil)
 	// In these seeds the made-up shot stands unless its place and its borrowed arrivals are checked.
 	seeds, found := []uint64{298, 1035, 161, 1087, 1358}, 0
@@ -64,6 +65,7 @@ func TestBorrowedArrivals(t *testing.T) {
 // TestBorrowedFromVagueShot catches a made-up shot that keeps a row of arrivals, because the true shot is placed too
 // vaguely without them to predict them.
 func TestBorrowedFromVagueShot(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 4, nil)
 	for _, seed := range []uint64{16, 29, 137, 383, 470} {
 		es := j.Associate(of(borrowed(seed).Evidence))
@@ -79,6 +81,7 @@ func TestBorrowedFromVagueShot(t *testing.T) {
 // A rifle's round is looked for again in other ways than a gun's. Catches one that stands, or cannot be judged at all,
 // though no arrival is left to confirm it.
 func TestEveryArrivalBorrowed(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 4, nil)
 	rifle := worldtest.Source{Class: treaty.ClassSmallArms, Level: 155, Period: 0.002, Reach: 3_000}
 	breaches := 0

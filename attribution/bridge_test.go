@@ -8,6 +8,7 @@ import (
 
 // TestLiarJoinsNoCrossings catches two crossings that become one event, because liars report one between them.
 func TestLiarJoinsNoCrossings(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct{ honest, liars []int }{
 		{[]int{1, 2, 3}, []int{0}}, {[]int{0, 1, 2}, []int{3}}, {[]int{0, 2, 3, 5, 6}, []int{1, 4}},
 	} {

@@ -13,6 +13,7 @@ import (
 // are honest: what they say is consistent, and as near to the truth as the ground allows, so that the honest arrivals
 // fit it too.
 func TestCarriers(t *testing.T) {
+	t.Parallel()
 	for _, n := range []int{16, 22, 35} {
 		j := newJudge(t, n, nil)
 		f := (n - 1) / 3
@@ -109,6 +110,7 @@ func gun(_ *worldtest.World, d *treaty.Detection, _ int) {
 // landing's flash for a muzzle's, and those who were hit are accused; or it sees the gun in the mirror image of its
 // place, where all who heard it stand in a row and cannot tell the sides.
 func TestWhoOnlySees(t *testing.T) {
+	t.Parallel()
 	const n = 13
 	j := newJudge(t, n, nil)
 	landing := worldtest.Source{Class: treaty.ClassImpact, Level: 185, Period: 0.05, Reach: 15_000}
@@ -147,6 +149,7 @@ func TestWhoOnlySees(t *testing.T) {
 // TestBesideTheRow catches an axis that liars move: the honest stand in a row and cannot tell the sides of the line,
 // liars say from the first that they stand beside it, and heard the shot where its mirror image is.
 func TestBesideTheRow(t *testing.T) {
+	t.Parallel()
 	const n, f = 22, 7
 	j := newJudge(t, n, nil)
 	lies := func(i int) bool { return i%n < f }

@@ -12,6 +12,7 @@ import (
 // TestClauseWithoutOne catches breaches that are lost, or lose their weapon's clause, because some nations alone are a
 // little less sure of it than all are together; and a liar whose word makes a gun a mortar.
 func TestClauseWithoutOne(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, func(a *treaty.Accord) {
 		mortars, guns := a.Clauses[2], a.Clauses[2]
 		mortars.ID, mortars.Classes = "1.2.1", []treaty.EventClass{treaty.ClassMortar}

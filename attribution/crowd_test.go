@@ -12,6 +12,7 @@ import (
 // an event, the loudest must not be the only ones who are asked. f liars report one consistent shot at all their
 // sensors, and fill the window with more; the others have sensors that work, and heard nothing.
 func TestCrowdOfLiars(t *testing.T) {
+	t.Parallel()
 	for _, n := range []int{13, 16, 22, len(treatytest.Names)} {
 		j := newJudge(t, n, nil)
 		f := (n - 1) / 3
@@ -39,6 +40,7 @@ func TestCrowdOfLiars(t *testing.T) {
 // TestCrowdIsHeard catches a guard that silences: with many nations around a shot, of whom one claims to have heard it
 // far away and a few tell of a place across the line, the honest are still heard.
 func TestCrowdIsHeard(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("some 20 s of one core")
 	}

@@ -46,6 +46,7 @@ func plotted(w *worldtest.World, nations int, class treaty.EventClass, from, to 
 // Would catch a defender found in breach, and a gunner excused by liars alone, by clutter or a distant drone, or
 // although its shell lands beyond the line. B fires at second 2000, 1.5 km behind the line; e is 2.
 func TestDefence(t *testing.T) {
+	t.Parallel()
 	const uav, person, missile = treaty.ClassUAV, treaty.ClassPerson, treaty.ClassMissile
 	gun := ground.Vec{0, -1500, 0}
 	raid := func(w *worldtest.World, nations int, east float64) {
@@ -125,6 +126,7 @@ func TestDefence(t *testing.T) {
 // Would catch an interceptor that only cameras saw taken for a gun, whose target must be near, and a flash excused by a
 // drone beyond any missile's reach.
 func TestFlashMayBeAnInterceptor(t *testing.T) {
+	t.Parallel()
 	launcher := ground.Vec{0, -4000, 0}
 	for east, want := range map[float64]treaty.Party{9000: "", 26_000: "B"} {
 		w := worldtest.New(5, 7, 7, 6000, 3000)
@@ -143,6 +145,7 @@ func TestFlashMayBeAnInterceptor(t *testing.T) {
 
 // Would catch a party accused of a drone that bears its markings and came from the other side.
 func TestFalseMarkings(t *testing.T) {
+	t.Parallel()
 	for markings, want := range map[treaty.Party]treaty.Party{"A": "A", "B": ""} {
 		j, w := watching(t, 7)
 		w.Sees(all7, treaty.ClassUAV, markings, [2]float64{0, 2500}, [2]float64{0, 500}, 40, 140)
@@ -159,6 +162,7 @@ func TestFalseMarkings(t *testing.T) {
 // Would catch observers' reports of a gun held against another blast that they also fit, and reports that count for
 // nothing where they fit one blast only. The microphones cannot classify.
 func TestReportIsOfOneEvent(t *testing.T) {
+	t.Parallel()
 	gun := ground.Vec{0, -6000, 0}
 	for _, c := range []struct {
 		name   string
@@ -201,6 +205,7 @@ func TestReportIsOfOneEvent(t *testing.T) {
 
 // Would catch a class that the sensors themselves doubt taken as proof of fire.
 func TestDoubtedLaunch(t *testing.T) {
+	t.Parallel()
 	w := worldtest.New(5, 7, 28, 6000, 3000)
 	w.Weather(15_000)
 	w.Shoot(0, -1500, 100, worldtest.Howitzer, nil)
@@ -215,6 +220,7 @@ func TestDoubtedLaunch(t *testing.T) {
 // Would catch a shot that counts twice because half of the sensors have spoofed clocks, and true rounds from one place
 // that are taken for such copies.
 func TestSpoofedClocks(t *testing.T) {
+	t.Parallel()
 	for _, offset := range []treaty.Time{0, 3e9, -7e9, 45e9} {
 		w := worldtest.New(8, 7, 56, 9000, 3500)
 		w.Weather(15_000)
@@ -242,6 +248,7 @@ func TestSpoofedClocks(t *testing.T) {
 // Would catch a defender accused because a nation lost the intruder before he reached the line, and a gunner excused
 // by an enemy sentry who stays in sight on his own side.
 func TestGlimpseOfIntruder(t *testing.T) {
+	t.Parallel()
 	for seenUntil, want := range map[float64]treaty.Party{104: "", 400: "B"} {
 		w := worldtest.New(5, 7, 28, 6000, 3000)
 		w.Weather(15_000)

@@ -30,6 +30,7 @@ func everyone(int) bool { return true }
 // TestEchoOfFew catches a search that takes the echoes of a shot that six sensors heard for the shot: from
 // the middle of a large cell the way to it ends beside it.
 func TestEchoOfFew(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 5, nil)
 	const n = 100
 	found, made := 0, 0
@@ -50,6 +51,7 @@ func TestEchoOfFew(t *testing.T) {
 
 // TestLateArrival catches a place that is moved by one sound that had to go round a house: late it may be, early never.
 func TestLateArrival(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 5, nil)
 	const n = 40
 	off := map[float64]float64{} // mean error by how late one sound is, seconds
@@ -85,6 +87,7 @@ func TestLateArrival(t *testing.T) {
 // TestOneLateOfFew catches breaches that are lost because one sound came late: where some nations are left out, so few
 // others remain that they seem to disagree.
 func TestOneLateOfFew(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 7, nil)
 	const n = 30
 	breaches := 0

@@ -11,6 +11,7 @@ import (
 // A search can make an event of a few arrivals of a shot and some stray ones. Catches an assessment of that fragment
 // that finds the whole shot again, and so makes it a second breach.
 func TestFragmentIsNoSecondBreach(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 4, nil)
 	w := worldtest.New(3, 4, 32, 8_000, 5_000)
 	w.Weather(12_000)
@@ -37,6 +38,7 @@ func TestFragmentIsNoSecondBreach(t *testing.T) {
 
 // Echoes of one shot and the first sounds of the next can fit a third place, though badly.
 func TestPoorFitBesideASurerEventIsNoBreach(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 4, nil)
 	poor := 0
 	for seed := range uint64(20) {

@@ -15,6 +15,7 @@ var fused = regexp.MustCompile(`\t(F(N)?M(ADD|SUB)|VFN?M(ADD|SUB)|WFM(A|S)[DS]B)
 // TestNoFusedInstructions compiles the rules for every processor that a nation may use and looks at what came out: the
 // same evidence must give the same bits everywhere. Catches what TestNoFusableProducts, which reads the source, misses.
 func TestNoFusedInstructions(t *testing.T) {
+	t.Parallel()
 	if !full() {
 		t.Skip("compiles for six processors: set TRUCELINE_FULL=1 to run it")
 	}
@@ -45,6 +46,7 @@ func TestNoFusedInstructions(t *testing.T) {
 
 // TestFusedIsSeen catches a pattern that matches nothing: what a compiler makes of a*b+c where it may fuse.
 func TestFusedIsSeen(t *testing.T) {
+	t.Parallel()
 	if !full() {
 		t.Skip("compiles for six processors: set TRUCELINE_FULL=1 to run it")
 	}

@@ -98,6 +98,7 @@ func goldenDigest(t *testing.T) string {
 
 // The same evidence must come to the same bits on every processor.
 func TestGoldenDigest(t *testing.T) {
+	t.Parallel()
 	if got := goldenDigest(t); got != golden {
 		t.Errorf("digest %s, was %s: if the method was meant to change, put the new one here", got, golden)
 	}

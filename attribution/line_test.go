@@ -14,6 +14,7 @@ import (
 // TestLineHour catches an association that works in a city only: an hour of a 100 km line of 60 stations, 400 events,
 // 30 % false picks, with weather. Wanted are the events that at least five sensors heard.
 func TestLineHour(t *testing.T) {
+	t.Parallel()
 	events := 400
 	if testing.Short() {
 		events = 100

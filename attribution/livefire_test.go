@@ -194,6 +194,7 @@ func (y *tally) row(name string) string {
 // TestLiveFire catches an association or location that does not work on the real thing: unlabelled pulses of a real
 // live-fire test, most of them clutter and echoes.
 func TestLiveFire(t *testing.T) {
+	t.Parallel()
 	fs := readFirings(t)
 	for _, setup := range []struct {
 		nations int
@@ -293,6 +294,7 @@ func TestLiveFire(t *testing.T) {
 // TestLiveFireSide catches a real shot being blamed on the wrong side, or never on the right one: the line runs 50 m to
 // 300 m from the shooter, on either side.
 func TestLiveFireSide(t *testing.T) {
+	t.Parallel()
 	fs := readFirings(t)
 	j := newJudge(t, 7, nil)
 	for line, north := range []float64{-50, 50, 300} {

@@ -10,6 +10,7 @@ import (
 
 // Would catch a field of an event that is lost between this package and those below.
 func TestEventsKeepTheirFields(t *testing.T) {
+	t.Parallel()
 	place := Component{Weight: 7, Time: 8, Position: treaty.Position{LatE7: 1}, Covariance: treaty.Covariance{EE: 2}}
 	refs := func(i uint32) []treaty.Ref { return []treaty.Ref{{Index: i}} }
 	e := Event{

@@ -130,6 +130,7 @@ func (s *hostileScene) takeArrivals(liar int, a, b *treaty.Detection) {
 // TestLiarsHideNoShot catches a search in which a nation can hide a gun that the others heard, or make two events of
 // it. Ghosts must not cost the verdict either, even where two nations claim them.
 func TestLiarsHideNoShot(t *testing.T) {
+	t.Parallel()
 	for name, attack := range attacksOnTheSearch {
 		for _, c := range []struct{ nations, liars int }{{4, 1}, {7, 2}} {
 			silent := strings.HasPrefix(name, "ghosts")

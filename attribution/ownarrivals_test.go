@@ -12,6 +12,7 @@ import (
 // in a thin row, a gun near them, and nothing else that night. Stations beyond the reach of the others hear it too, the
 // nations' caps are all full, and in the second half of the scenes the wood throws every fifth sound back.
 func TestOneShot(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 4, nil)
 	n := worldtest.Scenes(t, 60)
 	for _, depth := range []float64{800, 2500, 4000} {
@@ -37,6 +38,7 @@ func TestOneShot(t *testing.T) {
 // TestTwoShots catches a second shot being taken for the echo of the first: two guns 400 m apart, a second and a half
 // between them.
 func TestTwoShots(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	for seed := range worldtest.Scenes(t, 30) {
 		w := worldtest.New(uint64(seed)+1, 6, 24, 16_000, 5_000)
@@ -52,6 +54,7 @@ func TestTwoShots(t *testing.T) {
 // TestEcho catches the echo of a gun taken for one on the other side: a straight bluff behind the line throws the shot
 // back, and all who hear that place it at the gun's mirror image. The gun itself is found.
 func TestEcho(t *testing.T) {
+	t.Parallel()
 	const bluff = -800.0
 	j := newJudge(t, 6, nil)
 	found := 0
@@ -80,6 +83,7 @@ func TestEcho(t *testing.T) {
 // TestNoEchoOfItself catches a gun that is excused as its own echo: downwind its sound comes earlier than in still air,
 // and those arrivals alone, all from one side, fit a shot whose ground nobody can tell.
 func TestNoEchoOfItself(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 5, nil)
 	for _, seed := range []uint64{23_143, 23_216, 23_237} { // with such a wind
 		w := worldtest.New(seed, 5, 30, 16_000, 3_000)
@@ -98,6 +102,7 @@ func TestNoEchoOfItself(t *testing.T) {
 // TestBothSidesAtOnce catches guns that excuse each other: two sides fire within a tenth of a second, sensors stand on
 // both.
 func TestBothSidesAtOnce(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	found := map[treaty.Party]int{}
 	for seed := range uint64(6) {

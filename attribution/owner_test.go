@@ -11,6 +11,7 @@ import (
 // Would catch a drone that lends its markings to another one: A's, which all can read, flies where it may; another,
 // which nobody can read, flies where none may, two kilometres off or just beside it.
 func TestMarkingsOfAnother(t *testing.T) {
+	t.Parallel()
 	for name, other := range map[string]struct {
 		from, to [2]float64
 		begin    float64
@@ -43,6 +44,7 @@ func TestMarkingsOfAnother(t *testing.T) {
 // Who reads a vehicle's markings on its way to the line often does not see it go over. Would catch his word being lost;
 // and being lent to another vehicle, that crosses where the one with markings has turned back.
 func TestMarkingsReadBefore(t *testing.T) {
+	t.Parallel()
 	north, line, south := [2]float64{0, 400}, [2]float64{21, 60}, [2]float64{50, -400}
 	read, follow := []int{0, 1, 2, 3}, []int{4, 5, 6, 7, 8}
 	j, w := watching(t, 9)
@@ -83,6 +85,7 @@ func training(a *treaty.Accord, w *worldtest.World, west, south, east, north flo
 // One vehicle with A's markings comes to the line and stays; another, that nobody can read, comes with it and goes
 // over: perhaps on its way home. Would catch A accused of that.
 func TestMarkingsOfOneThatStays(t *testing.T) {
+	t.Parallel()
 	for _, beside := range []float64{30, 60, 140, 200} {
 		j, w := watching(t, 7)
 		w.Sees(all7, treaty.ClassVehicle, "A", [2]float64{beside, 400}, [2]float64{beside, 50}, 10, 50)
@@ -100,6 +103,7 @@ func TestMarkingsOfOneThatStays(t *testing.T) {
 // Markings are read two minutes before the act, and the thing is followed all the way. Would catch that word being
 // lost.
 func TestMarkingsReadLongBefore(t *testing.T) {
+	t.Parallel()
 	read, follow := []int{0, 1, 2, 3}, []int{4, 5, 6, 7, 8}
 	j, w := watching(t, 9)
 	w.Sees(read, treaty.ClassVehicle, "A", [2]float64{0, 1500}, [2]float64{0, 1000}, 10, 60)
@@ -110,6 +114,7 @@ func TestMarkingsReadLongBefore(t *testing.T) {
 // Two drones meet where both may fly, and nobody can say any more which is which. One had A's markings; one goes on to
 // where none may. Would catch A accused for what was read before they met.
 func TestMarkingsReadBeforeAMeeting(t *testing.T) {
+	t.Parallel()
 	for _, apart := range []float64{0, 10, 25} {
 		j, w := watching(t, 7)
 		meet := [2]float64{0, 4000}
@@ -128,6 +133,7 @@ func TestMarkingsReadBeforeAMeeting(t *testing.T) {
 // Four nations' cameras, busy elsewhere, have one look each and read the markings; five follow the thing. Would catch
 // that word being lost.
 func TestMarkingsReadInOneLook(t *testing.T) {
+	t.Parallel()
 	j, w := watching(t, 9)
 	w.Sees([]int{0, 1, 2, 3}, treaty.ClassVehicle, "", [2]float64{2000, 900}, [2]float64{2000, 900}, 40, 90)
 	w.Sees([]int{0, 1, 2, 3}, treaty.ClassVehicle, "A", [2]float64{0, 300}, [2]float64{0, 280}, 20, 22)

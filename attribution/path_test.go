@@ -11,6 +11,7 @@ import (
 // out: what the way takes is between nothing and 3 dB a kilometre. Every other sensor knows a launch. The class is
 // named rightly or not at all; guns and mortars mostly rightly when the way takes nothing.
 func TestFarWeapon(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	for _, k := range []worldtest.Source{
 		{Class: treaty.ClassArtillery, Level: 181, Period: 0.042, Reach: 15_000},

@@ -13,6 +13,7 @@ import (
 // TestPlagiarist catches breaches that nobody committed, found in the far sounds of real shots: sensors hear guns twice
 // as far as they say that they can, and a liar reports what others heard as heard by sensors of his own beside theirs.
 func TestPlagiarist(t *testing.T) {
+	t.Parallel()
 	fullset.InCI(t)
 	j := newJudge(t, 4, nil)
 	for seed := range uint64(worldtest.Scenes(t, 12)) {

@@ -12,6 +12,7 @@ import (
 // TestPresent catches a drone that becomes a witness of fire by saying that it is near: its claim is nobody's
 // measurement. The same place of an explosion counts.
 func TestPresent(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	w := worldtest.New(1, 6, 18, 16_000, 6_000)
 	w.Weather(15_000)

@@ -13,6 +13,7 @@ import (
 // amd64. Every product must be the direct argument of a conversion, in every file that is not a test. It also refuses
 // the mathematics whose results differ between processors, and clocks, randomness and goroutines.
 func TestNoFusableProducts(t *testing.T) {
+	t.Parallel()
 	var files []string
 	for _, dir := range []string{
 		".", "num", "event", "ground", "weapon", "sight", "sound", "judge", "internal/outgoing", "internal/flight",
@@ -46,6 +47,7 @@ func TestNoFusableProducts(t *testing.T) {
 
 // TestImpuritiesAreSeen catches a checker that accepts everything.
 func TestImpuritiesAreSeen(t *testing.T) {
+	t.Parallel()
 	for src, want := range map[string]int{
 		"func f(a, b, c float64) float64 { return a*b + c }":                         1,
 		"func f(a, b, c float64) float64 { return float64(a*b) + c }":                0,

@@ -13,6 +13,7 @@ import (
 // out of its earshot: they say that they listen, and nothing else. What the array alone shows must stand among them
 // too.
 func TestSilentStations(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 5, nil)
 	shot := worldtest.Source{Class: treaty.ClassSmallArms, Level: 158, Period: 0.0022, Reach: 1_500}
 	alone, among := 0, 0
@@ -74,6 +75,7 @@ func stands(at []ground.Vec, v ground.Vec) bool {
 // TestSensorsThatMoved catches arrivals that count where their sensors first were: patrols that drove south since their
 // first word would hear a gun on the wrong side of the line.
 func TestSensorsThatMoved(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	for seed := range uint64(6) {
 		w := worldtest.New(seed+1, 6, 18, 10_000, 3_000)
@@ -98,6 +100,7 @@ func TestSensorsThatMoved(t *testing.T) {
 // listens and reports nothing, so without one more only two are left: their caps are full, and every further arrival
 // makes the place sharper and with that less likely beforehand.
 func TestOneOfFourTellsNothing(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 4, nil)
 	for _, sensors := range []int{28, 80} {
 		for seed := range uint64(20) {

@@ -12,6 +12,7 @@ import (
 
 // Would catch an assessment that ignores sensors because they stand close together, far from the shot that they heard.
 func TestDenseArrayConfirmsDistantShot(t *testing.T) {
+	t.Parallel()
 	w := worldtest.New(2, 7, 70, 700, 350)
 	w.Sigma = 0.002
 	w.Weather(15_000)

@@ -13,6 +13,7 @@ import (
 // TestSecondPlace catches a region around one of two places that fit a shot alike: who stands in a row cannot tell them
 // apart.
 func TestSecondPlace(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 5, nil)
 	seconds := 0
 	for seed := range uint64(20) {
@@ -46,6 +47,7 @@ func TestSecondPlace(t *testing.T) {
 // TestSharpPicks catches a region that shrinks because arrivals agree better than they claim: what nobody knows of the
 // wind and the warmth moves them all together.
 func TestSharpPicks(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	in, all := 0, 0
 	for seed := range 120 {
@@ -78,6 +80,7 @@ func TestSharpPicks(t *testing.T) {
 // TestAllOff catches a region of a metre around a shot that forty sensors heard well, all of which are off by a few
 // metres together.
 func TestAllOff(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	in, all := 0, 0
 	for seed := range 60 {
@@ -105,6 +108,7 @@ func TestAllOff(t *testing.T) {
 // TestHandfuls catches a gun that becomes several, each kilometres off: stations stand in groups of four, and every
 // group that hears it is taken for an array of its own.
 func TestHandfuls(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 5, nil)
 	for seed := range uint64(8) {
 		w := worldtest.New(seed+22_000, 5, 0, 0, 0)
@@ -130,6 +134,7 @@ func TestHandfuls(t *testing.T) {
 // TestOtherPitch catches an arrival taken for a mortar's that is a rifle's: it comes when the mortar could have been
 // heard there.
 func TestOtherPitch(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 5, nil)
 	taken := 0
 	for seed := range uint64(20) {
@@ -156,6 +161,7 @@ func TestOtherPitch(t *testing.T) {
 // TestWalls catches a shot placed by what walls throw back: three of six sensors hear an echo that fits another place
 // as well as the sound itself fits the right one.
 func TestWalls(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 5, nil)
 	right := 0
 	for seed := range uint64(40) {
@@ -185,6 +191,7 @@ func TestWalls(t *testing.T) {
 // TestBearingsThatAgree catches a region that shrinks because the bearings of a few infrasound arrays happen to cross
 // in one point.
 func TestBearingsThatAgree(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 5, nil)
 	in, all := 0, 0
 	for seed := range uint64(300) {

@@ -10,6 +10,7 @@ import (
 // TestRepeats catches a handful of sensors among clutter that cannot hear three shots from one place, each of which is
 // too little to tell from chance; and shots that are made up because others stand by them.
 func TestRepeats(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 5, nil)
 	const n = 100
 	search := func(apart float64) (found, other int) {

@@ -18,6 +18,7 @@ import (
 // heard and reports, at all of them, a consistent event mirrored across the line. A wrong side is never found; saying
 // nothing is allowed.
 func TestLiars(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	right, silent, lost := 0, 0, 0
 	reasons := map[treaty.Reason]int{}
@@ -66,6 +67,7 @@ func TestLiars(t *testing.T) {
 // TestPermutation catches any dependence on the order in which evidence came, and repeats that count: also where one
 // sensor reports two things of one moment.
 func TestPermutation(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	w := worldtest.New(4, 6, 18, 16_000, 6_000)
 	w.Weather(15_000)
@@ -101,6 +103,7 @@ func TestPermutation(t *testing.T) {
 
 // TestMirror catches a straight row of sensors being trusted to tell its two sides apart.
 func TestMirror(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	flagged := 0
 	n := worldtest.Scenes(t, 30)
@@ -130,6 +133,7 @@ func TestMirror(t *testing.T) {
 
 // TestCoverage catches an ellipse that is a lie: with weather errors, the 95 % ellipse holds the truth in 90 to 99 %.
 func TestCoverage(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	in, all := 0, 0
 	sum := 0.0
@@ -160,6 +164,7 @@ func TestCoverage(t *testing.T) {
 // TestFalseArrival catches ellipses that are too narrow in clutter: where a sensor missed the shot and heard something
 // else about then, what the others do not contradict, the ellipse must hold the truth all the same.
 func TestFalseArrival(t *testing.T) {
+	t.Parallel()
 	fullset.InCI(t)
 	j := newJudge(t, 6, nil)
 	in, all := 0, 0
@@ -203,6 +208,7 @@ func TestFalseArrival(t *testing.T) {
 
 // TestNearLine catches a side being named on a coin's toss: fire 20 m from the line.
 func TestNearLine(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	w := worldtest.New(21, 6, 18, 16_000, 6_000)
 	w.Weather(15_000)
@@ -220,6 +226,7 @@ func TestNearLine(t *testing.T) {
 
 // TestRules catches a clause, zone, exception or mode that does not do what the accord says.
 func TestRules(t *testing.T) {
+	t.Parallel()
 	box := func(id string, kind treaty.ZoneKind, s, n int64) treaty.Zone {
 		return treaty.Zone{ID: id, Name: id, Kind: kind, From: treatytest.Founded, Ring: []treaty.Position{
 			{LatE7: s, LonE7: 379e6},
@@ -295,6 +302,7 @@ func TestRules(t *testing.T) {
 // TestCopied catches evidence counted that was sealed after it could be copied: with one independent nation left, no
 // finding.
 func TestCopied(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	w := worldtest.New(1, 6, 18, 16_000, 6_000)
 	w.Weather(15_000)
@@ -315,6 +323,7 @@ func TestCopied(t *testing.T) {
 // minute each, and it adds to a coincidence of theirs, which it has seen, what a rifle shot there would have been at
 // eight sensors of its own.
 func TestLiarAmongNoise(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 4, nil)
 	p := DefaultParams()
 	p.AcceptScore = 3
@@ -358,6 +367,7 @@ func TestLiarAmongNoise(t *testing.T) {
 // Where two may lie, a shot that seven sensors of five nations heard is not proven: without two nations, three of them
 // are left. Catches a finding on it, and an assessment that does not say that it would stand without one.
 func TestResilience(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 5, func(a *treaty.Accord) { a.Policy.Resilience = 2 })
 	withoutOne := 0
 	for seed := range 12 {

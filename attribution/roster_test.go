@@ -44,6 +44,7 @@ func withDistantNations(ev []Evidence, roster int) []Evidence {
 // TestDistantNations catches a finding that changes because the accord has more members, who watch elsewhere: by
 // their weather, by the e of the whole roster, or by panels of nations that heard nothing.
 func TestDistantNations(t *testing.T) {
+	t.Parallel()
 	scenes := map[string]*worldtest.World{"borrowed arrivals": borrowed(161), "more borrowed arrivals": borrowed(1087)}
 	for _, nations := range []int{2, 3, 4, 6} {
 		w := worldtest.New(uint64(nations), nations, 16, 9_000, 3_500)

@@ -23,6 +23,7 @@ func callShots(w *worldtest.World) {
 // TestRounds catches a rifle that fires four times in a minute and stays unjudged, because each round was heard by two
 // thirds of eleven sensors: without any two nations that is too little of one round, and enough of all.
 func TestRounds(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 7, nil)
 	count := func(rounds int) (breaches int) {
 		for seed := range uint64(30) {
@@ -57,6 +58,7 @@ func TestRounds(t *testing.T) {
 // TestRoundsNobodyFired catches rounds that two nations of seven add to those of a rifle, and that become breaches
 // because its place is known.
 func TestRoundsNobodyFired(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 7, nil)
 	heard := 0
 	for seed := range uint64(30) {

@@ -10,6 +10,7 @@ import (
 
 // TestWholeRules catches a rule of calibre, width or notice that the judge does not keep: a howitzer 3 km north.
 func TestWholeRules(t *testing.T) {
+	t.Parallel()
 	w := worldtest.New(1, 6, 18, 16_000, 6_000)
 	w.Weather(15_000)
 	w.Shoot(1000, 3000, 100, worldtest.Howitzer, nil)

@@ -80,6 +80,7 @@ var all7 = []int{0, 1, 2, 3, 4, 5, 6}
 // Would catch somebody accused for where he came from: a vehicle that goes over the line may be on its way home. Only
 // its markings accuse, read by more nations than may lie, and they clear whoever goes home.
 func TestWhoCrosses(t *testing.T) {
+	t.Parallel()
 	north, south := [2]float64{0, 400}, [2]float64{50, -400}
 	j, w := watching(t, 7)
 	w.Sees(all7, treaty.ClassVehicle, "", north, south, 10, 90)
@@ -100,6 +101,7 @@ func TestWhoCrosses(t *testing.T) {
 
 // Would catch two vehicles taken for one that crossed: both come to the line, meet, and go back.
 func TestMeetingIsNoCrossing(t *testing.T) {
+	t.Parallel()
 	for _, marked := range []bool{false, true} {
 		j, w := watching(t, 7)
 		for _, v := range []struct {
@@ -121,6 +123,7 @@ func TestMeetingIsNoCrossing(t *testing.T) {
 
 // Would catch a tank that e nations make up, and one that e nations deny: the others' cameras reach there.
 func TestLiarsSeeATank(t *testing.T) {
+	t.Parallel()
 	there := [2]float64{100, 1500}
 	j, w := watching(t, 7)
 	w.Sees([]int{0, 1}, treaty.ClassTank, "", there, there, 20, 80)
@@ -148,6 +151,7 @@ func TestLiarsSeeATank(t *testing.T) {
 
 // Would catch evidence that was copied from what others had revealed, and counts.
 func TestCopiedSightings(t *testing.T) {
+	t.Parallel()
 	j, w := watching(t, 7)
 	w.Sees(all7, treaty.ClassTank, "", [2]float64{0, 1000}, [2]float64{0, 1000}, 20, 80)
 	for i := range w.Evidence {
@@ -158,6 +162,7 @@ func TestCopiedSightings(t *testing.T) {
 
 // Would catch a result that depends on the order in which evidence came.
 func TestSeenInAnyOrder(t *testing.T) {
+	t.Parallel()
 	j, w := watching(t, 7)
 	w.Sees(all7, treaty.ClassUAV, "B", [2]float64{0, -5000}, [2]float64{0, 500}, 10, 300)
 	want := only(t, j, w)
@@ -172,6 +177,7 @@ func TestSeenInAnyOrder(t *testing.T) {
 
 // Would catch a crossing found at a place where the line was redrawn in that moment: nobody could know where he was.
 func TestLineThatMoves(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 7, func(a *treaty.Accord) {
 		moving(a)
 		moved := a.Lines[0]
@@ -190,6 +196,7 @@ func TestLineThatMoves(t *testing.T) {
 // Would catch an observers' flight that was announced, and is held against its owner; or one that is said to be no
 // breach before enough nations have filed it.
 func TestAnnouncedFlight(t *testing.T) {
+	t.Parallel()
 	j := judgeOfExactly(t, 7, func(a *treaty.Accord) {
 		moving(a)
 		a.Clauses[4].Exceptions = []treaty.Exception{{Kind: treaty.ExceptObserverFly, AheadNs: 60e9}}
@@ -221,6 +228,7 @@ func TestAnnouncedFlight(t *testing.T) {
 // Would catch the invaded accused of the invader's tank: it comes over the line, is lost in a wood, and is seen again
 // where it stands.
 func TestTankFromOver(t *testing.T) {
+	t.Parallel()
 	_, w := watching(t, 7)
 	j := newJudge(t, 7, func(a *treaty.Accord) {
 		moving(a)
@@ -238,6 +246,7 @@ func TestTankFromOver(t *testing.T) {
 // A tank stands where it may not, on the side that its markings name. Would catch it going free because something else
 // came over the line there.
 func TestTankBesideACrossing(t *testing.T) {
+	t.Parallel()
 	j, w := watching(t, 7)
 	w.Sees(all7, treaty.ClassVehicle, "", [2]float64{0, 500}, [2]float64{50, -500}, 10, 110)
 	w.Sees(all7, treaty.ClassTank, "B", [2]float64{600, -900}, [2]float64{600, -900}, 130, 190)
@@ -257,6 +266,7 @@ func TestTankBesideACrossing(t *testing.T) {
 // Would catch one nation that takes a breach away by sheer number: sixty cameras of its own that see it later, further
 // on and by nobody known, or that see something impossibly fast which might be anywhere.
 func TestOneNationOfManyCameras(t *testing.T) {
+	t.Parallel()
 	for name, lie := range map[string]struct {
 		from, to   [2]float64
 		begin, end float64
@@ -289,6 +299,7 @@ func TestOneNationOfManyCameras(t *testing.T) {
 
 // Would catch one tank that is a new breach each time it is seen, and another tank, place or act that is taken for it.
 func TestStillThere(t *testing.T) {
+	t.Parallel()
 	j, w := watching(t, 7)
 	at := func(north float64) treaty.Position { return w.Frame.Position(ground.Vec{0, north, 0}) }
 	was := treaty.Assessment{
@@ -315,6 +326,7 @@ func TestStillThere(t *testing.T) {
 // Three nations see a vehicle come over the line; two find it only beyond. Would catch their word being lost, and a
 // second event made of it.
 func TestFoundBeyondTheLine(t *testing.T) {
+	t.Parallel()
 	j, w := watching(t, 7)
 	w.Sees([]int{0, 1, 2}, treaty.ClassVehicle, "A", [2]float64{0, 400}, [2]float64{0, -400}, 10, 90)
 	w.Sees([]int{3, 4}, treaty.ClassVehicle, "A", [2]float64{0, -200}, [2]float64{0, -400}, 70, 90)
@@ -323,6 +335,7 @@ func TestFoundBeyondTheLine(t *testing.T) {
 
 // One drone still flies where it may not when another comes, 700 m off. Would catch the second taken for the first.
 func TestSecondDrone(t *testing.T) {
+	t.Parallel()
 	j, w := watching(t, 7)
 	w.Sees(all7, treaty.ClassUAV, "A", [2]float64{0, 3500}, [2]float64{0, 2000}, 10, 200)
 	w.Sees(all7, treaty.ClassUAV, "A", [2]float64{700, 3500}, [2]float64{700, 2000}, 60, 200)

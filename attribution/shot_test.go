@@ -14,6 +14,7 @@ import (
 // TestRadarsAlone catches tracks that make no event of their own: five nations' radars follow a shell that no
 // microphone hears. The gun is found where it stands, its side named, and without any nation's word deciding.
 func TestRadarsAlone(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	n := worldtest.Scenes(t, 10)
 	breaches, in := 0, 0
@@ -63,6 +64,7 @@ func TestRadarsAlone(t *testing.T) {
 // TestOriginAndImpact catches an origin and an impact that are taken for two shots: microphones hear both, radars
 // follow the shell.
 func TestOriginAndImpact(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	w := worldtest.New(5, 6, 24, 16_000, 6_000)
 	w.Weather(15_000)
@@ -90,6 +92,7 @@ func TestOriginAndImpact(t *testing.T) {
 // TestOneRadarIsNoProof catches one nation's made-up tracks that make an event, or turn one: a liar's radar shows every
 // shot on the other side.
 func TestOneRadarIsNoProof(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	right := 0
 	n := worldtest.Scenes(t, 12)
@@ -124,6 +127,7 @@ func TestOneRadarIsNoProof(t *testing.T) {
 // TestBearingBreaksMirror catches a mirror image that no bearing can remove: microphones in a straight row on the line
 // do not tell its sides apart; two nations' cameras that saw the flash do.
 func TestBearingBreaksMirror(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	for _, seen := range []bool{false, true} {
 		w := worldtest.New(50, 6, 12, 12_000, 0)
@@ -156,6 +160,7 @@ func TestBearingBreaksMirror(t *testing.T) {
 // TestHeardAndTrackedBadly catches one shot that becomes two: radars whose common error puts the gun 400 m beside where
 // microphones hear it, too far for the fit and too near for another gun.
 func TestHeardAndTrackedBadly(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	w := worldtest.New(8, 6, 18, 16_000, 6_000)
 	w.Weather(15_000)
@@ -173,6 +178,7 @@ func TestHeardAndTrackedBadly(t *testing.T) {
 // TestTrafficIsNoFire catches events made of what moves: two nations' cameras follow a lorry, and do not know what it
 // is.
 func TestTrafficIsNoFire(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	for _, class := range []treaty.EventClass{treaty.ClassUndetermined, treaty.ClassVehicle, treaty.ClassMuzzleFlash} {
 		w := worldtest.New(8, 6, 6, 16_000, 6_000)
@@ -192,6 +198,7 @@ func TestTrafficIsNoFire(t *testing.T) {
 // TestAbsurdWitnesses catches a crash, a NaN or a finding from witnesses that say what cannot be: at the poles and the
 // antipodes, sure to a millimetre or to nothing, all at one place, years apart, a track that stands still.
 func TestAbsurdWitnesses(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	r := rand.New(rand.NewPCG(5, 5))
 	pick := func(vs ...int64) int64 { return vs[r.IntN(len(vs))] }

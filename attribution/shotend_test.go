@@ -10,6 +10,7 @@ import (
 // TestBangIsNoGun catches an accusation that rests on a bang: a shell that lands sounds much like a gun. It takes
 // most nations' sensors to call it a launch, and one nation alone decides nothing either way.
 func TestBangIsNoGun(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	for _, c := range []struct {
 		name            string

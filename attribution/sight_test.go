@@ -13,6 +13,7 @@ import (
 // TestEveryKindMoves catches a kind of witness that is listed and not fitted: four microphones in a row leave the gun's
 // distance open; each kind must narrow the place, and pull it to where it says.
 func TestEveryKindMoves(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	gun := ground.Vec{1000, 6000, 0}
 	const at = 100.0
@@ -68,6 +69,7 @@ func w0(e Event) ground.Vec {
 // Would catch a gun that is accused of standing there: seven nations' cameras see it, and nobody fires; or one of them
 // takes a glint for a flash; or a shell lands beside it, and all hear the bang.
 func TestParkedGun(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 7, nil)
 	gun := ground.Vec{800, 3000, 0}
 	for _, what := range []string{"", "glint", "hit"} {

@@ -80,6 +80,7 @@ func integerSights(seed uint64) []Evidence {
 
 // TestGoldenDigestOfSights catches measurement models or flights that differ between processors.
 func TestGoldenDigestOfSights(t *testing.T) {
+	t.Parallel()
 	j, err := New(Config{Net: treatytest.New(10).Net})
 	if err != nil {
 		t.Fatal(err)

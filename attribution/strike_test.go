@@ -12,6 +12,7 @@ import (
 // Would catch those who were hit by a drone accused of having fired: microphones that cannot tell hear a heavy weapon's
 // bang there. And a blast called a drone strike although the drone flies on.
 func TestDroneStrike(t *testing.T) {
+	t.Parallel()
 	for _, ends := range []bool{true, false} {
 		j := newJudge(t, 7, moving)
 		w := worldtest.New(3, 7, 28, 6_000, 4_000)
@@ -47,6 +48,7 @@ func TestDroneStrike(t *testing.T) {
 
 // Would catch a missile that is taken for a rocket, and a rocket for a missile because one nation's radar says so.
 func TestMissile(t *testing.T) {
+	t.Parallel()
 	for radars, want := range map[int]treaty.EventClass{5: treaty.ClassMissile, 1: treaty.ClassRocketArtillery} {
 		j := newJudge(t, 7, nil)
 		w := worldtest.New(4, 7, 28, 12_000, 5_000)

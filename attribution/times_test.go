@@ -22,6 +22,7 @@ func begins(a *treaty.Accord, w *worldtest.World, t float64, ids ...treaty.Claus
 // Would catch somebody accused of the last shot before a ceasefire, by clocks that missed a leap second; and a shot
 // well after it that nobody is accused of.
 func TestLastShot(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		at   float64
 		want treaty.Finding
@@ -39,6 +40,7 @@ func TestLastShot(t *testing.T) {
 
 // Would catch somebody accused of the last shot of an exercise that was announced.
 func TestLastShotOfExercise(t *testing.T) {
+	t.Parallel()
 	w := worldtest.New(1, 6, 18, 10_000, 4_000)
 	j := judgeOfExactly(t, 6, func(a *treaty.Accord) {
 		for i := range a.Clauses {
@@ -67,6 +69,7 @@ func TestLastShotOfExercise(t *testing.T) {
 // Would catch somebody accused of what craters and a gun's scars tell of, found an hour after the ceasefire began and
 // dated to six hours: however many saw them, the fire was perhaps the night before.
 func TestOldCraters(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 7, nil)
 	w := worldtest.New(1, 7, 7, 12_000, 4000)
 	gun, field := ground.Vec{800, 9000, 0}, ground.Vec{800, -3000, 0}
@@ -88,6 +91,7 @@ func TestOldCraters(t *testing.T) {
 // Would catch a vehicle that is accused of crossing because a clause begins to hold while it drives home; and one that
 // is not because some clause began a minute before it crossed.
 func TestOverWhenItBegins(t *testing.T) {
+	t.Parallel()
 	for begin, want := range map[float64]int{50: 0, 12: 1} {
 		_, w := watching(t, 7)
 		j := newJudge(t, 7, func(a *treaty.Accord) { moving(a); begins(a, w, begin, "2") })
@@ -108,6 +112,7 @@ func TestOverWhenItBegins(t *testing.T) {
 // Would catch somebody accused for the edge of a band that nobody can draw: the line is sure to 300 m, and a gun or a
 // tank stands 100 m within what is measured from it.
 func TestEdgeOfABand(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		depth float64
 		want  treaty.Finding

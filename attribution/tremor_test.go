@@ -37,6 +37,7 @@ var around = []ground.Vec{
 // TestTremor catches an explosion that seismic stations felt and nobody places; one that is placed by other speeds than
 // the accord's; and a verdict on whose it was, which might have been an earthquake.
 func TestTremor(t *testing.T) {
+	t.Parallel()
 	slow := func(a *treaty.Accord) { a.Policy.PWaveMm, a.Policy.SWaveMm = 5_000_000, 2_900_000 }
 	for _, c := range []struct {
 		name   string
@@ -71,6 +72,7 @@ func TestTremor(t *testing.T) {
 // TestTremorHeard catches an explosion that two seismic stations felt and an infrasound array heard, and that is lost,
 // or placed beyond them.
 func TestTremorHeard(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 7, nil)
 	w := worldtest.New(1, 7, 1, 0, 0)
 	from, array := ground.Vec{4000, 3000, 0}, ground.Vec{150_000, -30_000, 0}
@@ -98,6 +100,7 @@ func TestTremorHeard(t *testing.T) {
 
 // TestQuarryFarOff catches blasts of every day, 90 km from the line, that come before the nations.
 func TestQuarryFarOff(t *testing.T) {
+	t.Parallel()
 	w := worldtest.New(1, 7, 1, 0, 0)
 	for i, at := range around {
 		feel(w, i, at, ground.Vec{4000, 90_000, 0}, 100, 6500, 3750)
@@ -110,6 +113,7 @@ func TestQuarryFarOff(t *testing.T) {
 // TestTremorIsAWitness catches stations that felt a gun's shot and do not count, and one that triggered by chance when
 // its P wave would have come, and counts.
 func TestTremorIsAWitness(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 9, nil)
 	w := worldtest.New(1, 5, 15, 16_000, 6_000)
 	w.Weather(15_000)
@@ -136,6 +140,7 @@ func TestTremorIsAWitness(t *testing.T) {
 // TestTremorsOfLiars catches seismic stations by which liars move a shot to the other side: they tell of it mirrored,
 // by ear and by what they felt.
 func TestTremorsOfLiars(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 7, nil)
 	right := 0
 	n := worldtest.Scenes(t, 60)

@@ -74,6 +74,7 @@ func watchedShot(seed uint64) *worldtest.World {
 // Three nations that watch elsewhere claim microphones, a frost and a shot of their own beside four watchers. Would
 // catch any change to the watchers' events or assessments.
 func TestOutsidersChangeNothing(t *testing.T) {
+	t.Parallel()
 	watched := newJudge(t, 8, watchedBy(stretch(-20, 20, 0, 4), stretch(40, 70, 4, 4)))
 	open, invented := newJudge(t, 8, nil), 0
 	for seed := range uint64(4) {
@@ -103,6 +104,7 @@ func TestOutsidersChangeNothing(t *testing.T) {
 // Three nations hear a shot 2 km inside another stretch. Would catch neighbours who are not heard, and nations that are
 // heard although they watch nothing, whether their event comes from the search or from a proposal.
 func TestNeighboursCountOutsidersDoNot(t *testing.T) {
+	t.Parallel()
 	ev := outsiders(3, 0.2, 7, func(w *worldtest.World) {
 		w.Weather(12_000)
 		w.Shoot(-2_000, 2_000, 40, worldtest.Howitzer, nil)
@@ -125,6 +127,7 @@ func TestNeighboursCountOutsidersDoNot(t *testing.T) {
 // Would catch an e that follows the number of nations nearby instead of the accord, or a finding that was tested under
 // the lower e of the stretch next door.
 func TestResilienceIsTheStretchs(t *testing.T) {
+	t.Parallel()
 	w := worldtest.New(5, 8, 40, 9_000, 3_500)
 	w.Weather(12_000)
 	w.Shoot(100, 2_400, 40, worldtest.Howitzer, nil)
@@ -146,6 +149,7 @@ func TestResilienceIsTheStretchs(t *testing.T) {
 
 // Three nations' cameras see a vehicle cross the line. Would catch outsiders who accuse with what they claim to see.
 func TestOutsidersSeeNothing(t *testing.T) {
+	t.Parallel()
 	ev := outsiders(1, -1, 1, func(w *worldtest.World) {
 		w.Sees([]int{0, 1, 2}, treaty.ClassVehicle, "A", [2]float64{0, 600}, [2]float64{0, -600}, 0, 120)
 	})
@@ -166,6 +170,7 @@ func TestOutsidersSeeNothing(t *testing.T) {
 // Some of a stretch's watchers report a shot that the others, who listen, do not hear. Would catch a judge that fewer
 // nations can deceive than accord lint and docs/TRUST.md say: e+2.
 func TestItTakesTwoMoreThanEToInvent(t *testing.T) {
+	t.Parallel()
 	for e := 1; e <= 2; e++ {
 		s := stretch(-20, 20, 0, 2*e+2)
 		s.Resilience = uint32(e)

@@ -10,6 +10,7 @@ import (
 // TestWindOfLiars catches a wind that only e of many nations tell, who chose it so that a gun near the line seems to be
 // across it.
 func TestWindOfLiars(t *testing.T) {
+	t.Parallel()
 	const n = 16
 	j := newJudge(t, n, nil)
 	for seed := range uint64(3) {

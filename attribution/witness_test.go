@@ -13,6 +13,7 @@ import (
 // TestKinds catches a classifier that blames the weather or a quarry, or calls a gun thunder: the usual sources at
 // their usual levels and periods, sensors saying little.
 func TestKinds(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	for _, k := range []struct {
 		worldtest.Source
@@ -81,6 +82,7 @@ func TestKinds(t *testing.T) {
 
 // TestWitnesses catches a gate that lets in what does not fit, or shuts out what does.
 func TestWitnesses(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	w := worldtest.New(1, 6, 18, 16_000, 6_000)
 	w.Weather(15_000)
@@ -155,6 +157,7 @@ func TestWitnesses(t *testing.T) {
 
 // TestWrongDate catches an association that one wrong clock or one made-up place can spoil.
 func TestWrongDate(t *testing.T) {
+	t.Parallel()
 	j := newJudge(t, 6, nil)
 	w := worldtest.New(1, 6, 18, 16_000, 6_000)
 	w.Weather(15_000)
