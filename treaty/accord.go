@@ -40,6 +40,8 @@ type Accord struct {
 	Flights []FlightLimit `cbor:"18,keyasint,omitempty" json:"flights,omitempty"` // by kind, ascending
 	// Translations, under rules 2, are names and clauses in other languages (translation.go).
 	Translations []Translation `cbor:"19,keyasint,omitempty" json:"translations,omitempty"` // ascending
+	// Inquiries, under rules 3, is nil if the accord has none (inquiry.go).
+	Inquiries *InquiryTerms `cbor:"20,keyasint,omitempty" json:"inquiries,omitempty"`
 }
 
 // PartyInfo is one side of the conflict.
@@ -299,6 +301,7 @@ func (a *Accord) checkTerms(p *problems) {
 	a.checkWatchers(p)
 	a.checkFlights(p)
 	a.checkBlame(p)
+	a.checkInquiries(p)
 	a.checkTranslations(p)
 }
 

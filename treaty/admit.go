@@ -34,6 +34,9 @@ func (n *Network) Admit(r *Record) error {
 			return err
 		}
 	}
+	if err := n.admitInquiry(r); err != nil {
+		return err
+	}
 	h := &r.Signed.Header
 	if h.Claims.Issuer != r.Nation || n.Index(r.Nation) < 0 {
 		return fmt.Errorf("%w: %s", ErrUnknownNation, r.Nation)

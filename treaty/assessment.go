@@ -154,7 +154,8 @@ func (r *Remark) Check() error {
 	if v := r.Withdraws; v != nil && v.Outcome != Breach && v.Outcome != NoBreach {
 		return fmt.Errorf("%w: only a finding can be withdrawn, and this is %s", ErrMalformed, v.Outcome)
 	}
-	if r.Withdraws == nil && r.Earlier != nil || r.Withdraws != nil && !r.Withdraws.EarlierAccord.IsZero() {
+	if v := r.Withdraws; v == nil && r.Earlier != nil ||
+		v != nil && v.Basis != BasisInquiry && !v.EarlierAccord.IsZero() {
 		return fmt.Errorf("%w: remark: only a withdrawal names an earlier accord", ErrMalformed)
 	}
 	return checkText("remark", r.Text, MaxText)

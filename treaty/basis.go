@@ -15,9 +15,11 @@ const (
 	// BasisPresumed means that the evidence shows from whose ground a strike came, and that the accord makes that party
 	// answer for it.
 	BasisPresumed
+	// BasisInquiry means that the officers of a quorum examined exhibits. Such a verdict has no likelihood.
+	BasisInquiry
 )
 
-var basisNames = names{"measured", "presumed"}
+var basisNames = names{"measured", "presumed", "inquiry"}
 
 func (b Basis) String() string               { return basisNames.text(uint8(b)) }
 func (b Basis) Valid() bool                  { return int(b) < len(basisNames) }
@@ -25,7 +27,7 @@ func (b Basis) MarshalText() ([]byte, error) { return []byte(b.String()), nil }
 func (b *Basis) UnmarshalText(text []byte) error {
 	i := slices.Index(basisNames, string(text))
 	if i < 0 {
-		return fmt.Errorf("%w: basis %q: use measured or presumed", ErrMalformed, text)
+		return fmt.Errorf("%w: basis %q: use measured, presumed or inquiry", ErrMalformed, text)
 	}
 	*b = Basis(i)
 	return nil

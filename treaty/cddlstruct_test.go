@@ -48,6 +48,9 @@ var described = map[string]any{
 	"handover": treaty.Handover{}, "flight": treaty.Flight{}, "flight-limit": treaty.FlightLimit{},
 	"anchor": treaty.Anchor{}, "anchored": treaty.Anchored{}, "anchor-proof": treaty.AnchorProof{},
 	"circle": treaty.Circle{}, "public-statement": treaty.Statement{}, "convicts": treaty.Convicts{},
+	"inquiry-terms": treaty.InquiryTerms{}, "inquiry-request": treaty.InquiryRequest{}, "inquiry": treaty.Inquiry{},
+	"inquiry-exhibit": treaty.InquiryExhibit{}, "cited-exhibit": treaty.CitedExhibit{},
+	"determination": treaty.Determination{}, "inquiry-vote": treaty.InquiryVote{},
 }
 
 // Would catch a field that was added, renumbered or made optional in Go and not in the description, or the reverse.

@@ -43,6 +43,12 @@ const (
 	TypeSupport ContentType = "application/vnd.truceline.support-v1+cbor"
 	// TypeAnchor: "this is the log of that earlier accord, as my node holds it". It counts when a quorum files the same.
 	TypeAnchor ContentType = "application/vnd.truceline.anchor-v1+cbor"
+	// TypeInquiryRequest: "my nation wants this question examined". It counts when f+1 nations file the same.
+	TypeInquiryRequest ContentType = "application/vnd.truceline.inquiry-request-v1+cbor"
+	// TypeInquiryExhibit: "my nation holds this file, and submits it to that inquiry".
+	TypeInquiryExhibit ContentType = "application/vnd.truceline.inquiry-exhibit-v1+cbor"
+	// TypeDetermination: "my officer concludes this from these exhibits, whose files my node holds".
+	TypeDetermination ContentType = "application/vnd.truceline.determination-v1+cbor"
 	// TypeStatus and TypeProposal are hints: a wrong one costs time.
 	TypeStatus   ContentType = "application/vnd.truceline.status-v1+cbor"
 	TypeProposal ContentType = "application/vnd.truceline.proposal-v1+cbor"

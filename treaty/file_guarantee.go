@@ -8,12 +8,13 @@ import (
 	"truceline/internal/decimal"
 )
 
-// GuaranteeTerms is what an accord file says of consultations. A scenario's land has it too.
+// GuaranteeTerms is what an accord file says of consultations and inquiries. A scenario's land has it too.
 type GuaranteeTerms struct {
-	Stretches []docStretch `yaml:"stretches,omitempty"`
-	Triggers  []docTrigger `yaml:"triggers,omitempty"`
-	Answers   *docAnswers  `yaml:"answers,omitempty"`
-	Quiet     docDuration  `yaml:"quiet,omitempty"`
+	Stretches []docStretch  `yaml:"stretches,omitempty"`
+	Triggers  []docTrigger  `yaml:"triggers,omitempty"`
+	Answers   *docAnswers   `yaml:"answers,omitempty"`
+	Quiet     docDuration   `yaml:"quiet,omitempty"`
+	Inquiries *docInquiries `yaml:"inquiries,flow,omitempty"`
 }
 
 type docStretch struct {
@@ -43,6 +44,12 @@ type docAnswers struct {
 	FullNs  docDuration `yaml:"full"`
 	Affirm  uint32      `yaml:"affirm,omitempty"`
 	Close   uint32      `yaml:"close,omitempty"`
+}
+
+type docInquiries struct {
+	HearingNs docDuration `yaml:"hearing"`
+	WithinNs  docDuration `yaml:"within"`
+	Sources   uint32      `yaml:"sources"`
 }
 
 // docKm is a distance along the line in kilometres, exact to a millimetre.

@@ -85,8 +85,13 @@ type docDuration time.Duration
 func (d *docDuration) UnmarshalYAML(n *yaml.Node) error {
 	return scalar(n, func(s string) error {
 		v, err := time.ParseDuration(s)
+		if number, ok := strings.CutSuffix(s, "d"); ok {
+			var days uint64
+			days, err = strconv.ParseUint(number, 10, 16)
+			v = time.Duration(days) * 24 * time.Hour
+		}
 		if err != nil {
-			return fmt.Errorf("%q is not a duration: write 500ms, 2s, 1m30s or 2h", s)
+			return fmt.Errorf("%q is not a duration: write 500ms, 2s, 1m30s, 2h or 30d", s)
 		}
 		*d = docDuration(v)
 		return nil

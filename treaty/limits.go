@@ -51,6 +51,27 @@ const (
 	// MaxFilings bounds the notices of one nation that are kept at once: three ranges, a day each for two weeks.
 	MaxFilings = 50
 
+	// LongestInquiry bounds InquiryTerms.Within.
+	LongestInquiry = 30 * 24 * time.Hour
+	// MaxInquiries bounds the requested and open inquiries that one nation has joined: two a day for 30 days.
+	MaxInquiries = 64
+	// MaxInquiryExhibits bounds one nation's exhibits in one inquiry, and MaxDeterminations its determinations.
+	MaxInquiryExhibits = 256
+	MaxDeterminations  = 32
+	// MaxOpenExhibits and MaxOpenExhibitBytes bound one nation's exhibits in all requested and open inquiries.
+	MaxOpenExhibits           = 2_048
+	MaxOpenExhibitBytes int64 = 128 * MaxExhibitFile
+	// MaxExhibitFile bounds the file of one exhibit.
+	MaxExhibitFile = 512 << 20
+	// MaxCitedExhibits bounds the exhibits of one determination: 128 x 73 bytes and the reasons fit in a statement.
+	MaxCitedExhibits = 128
+	// MaxFootprint bounds the vertices of an exhibit's footprint.
+	MaxFootprint = 64
+	// maxLabel bounds an exhibit's file name, media type and producer.
+	maxLabel = 255
+	// maxSubject bounds the verdict in a request for an inquiry: a clause's text, 40 nations and a flight.
+	maxSubject = 12 << 10
+
 	// MaxAccord bounds an accord's canonical bytes: a 3,000-vertex line is 60 KiB, 40 nations x 3 keys 6 KiB.
 	MaxAccord = 1 << 20
 	// MaxAccordFile bounds the YAML or GeoJSON that people write: 4 characters for each canonical byte.

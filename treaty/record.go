@@ -31,6 +31,10 @@ type Record struct {
 
 	Support *Support
 	Anchor  *Anchor
+	// These are records only under an accord with Inquiries.
+	InquiryRequest *InquiryRequest
+	InquiryExhibit *InquiryExhibit
+	Determination  *Determination
 }
 
 // Type is what kind of record r is.
@@ -57,6 +61,10 @@ func (*Reply) recordType() ContentType        { return TypeReply }
 func (*Support) recordType() ContentType      { return TypeSupport }
 func (*Anchor) recordType() ContentType       { return TypeAnchor }
 
+func (*InquiryRequest) recordType() ContentType { return TypeInquiryRequest }
+func (*InquiryExhibit) recordType() ContentType { return TypeInquiryExhibit }
+func (*Determination) recordType() ContentType  { return TypeDetermination }
+
 // places are where a record keeps the bodies of each type. A new kind of record is a field, a method above and a line
 // here.
 var places = map[ContentType]place{
@@ -71,6 +79,10 @@ var places = map[ContentType]place{
 	TypeReply:        placeOf(func(r *Record) **Reply { return &r.Reply }),
 	TypeSupport:      placeOf(func(r *Record) **Support { return &r.Support }),
 	TypeAnchor:       placeOf(func(r *Record) **Anchor { return &r.Anchor }),
+
+	TypeInquiryRequest: placeOf(func(r *Record) **InquiryRequest { return &r.InquiryRequest }),
+	TypeInquiryExhibit: placeOf(func(r *Record) **InquiryExhibit { return &r.InquiryExhibit }),
+	TypeDetermination:  placeOf(func(r *Record) **Determination { return &r.Determination }),
 }
 
 type place struct {

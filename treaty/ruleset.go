@@ -80,6 +80,9 @@ func (p Policy) NamesGround() bool { return p.Rules >= 3 }
 // NarrowsNotices reports whether a notice names the classes and the area that it excuses (noticescope.go).
 func (p Policy) NarrowsNotices() bool { return p.Rules >= 3 }
 
+// AllowsInquiries reports whether the accord can have inquiries (inquiry.go).
+func (p Policy) AllowsInquiries() bool { return p.Rules >= 3 }
+
 // NearestDetection returns a detection as the rules can say it.
 func (p Policy) NearestDetection(d Detection) Detection {
 	if d.NotFiring && !p.JudgesSightings() { // without the mark a weapon's class would mean fire
@@ -154,6 +157,9 @@ func (r *Record) CheckRules(p Policy) error {
 	}
 	if r.Remark != nil && r.Remark.Withdraws != nil && r.Remark.Withdraws.needsRules3() && p.Rules < 3 {
 		return fmt.Errorf("%w: remark: a verdict with a basis or a ground needs rules 3", ErrMalformed)
+	}
+	if !p.AllowsInquiries() && !r.InquiryID().IsZero() {
+		return fmt.Errorf("%w: an inquiry needs rules 3", ErrMalformed)
 	}
 	if r.Notice != nil {
 		return r.Notice.CheckRules(p)

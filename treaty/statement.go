@@ -20,6 +20,8 @@ type Statement struct {
 	Delivery *Delivery `cbor:"7,keyasint,omitempty"`
 	Reply    *Reply    `cbor:"8,keyasint,omitempty"`
 	Convicts *Convicts `cbor:"9,keyasint,omitempty"`
+
+	Determination *Determination `cbor:"10,keyasint,omitempty"`
 }
 
 // Convicts is a proven misbehaviour without its proof, which may consist of seals.
@@ -49,7 +51,7 @@ func IsStatement(entry []byte) bool { return isDerivedAs(entry, TypeStatement) }
 func (n *Network) StatementEntry(r *Record) []byte {
 	s := &Statement{
 		Record: r.ID, Nation: r.Nation, Time: n.Accord.Policy.PublicTime(r.Time),
-		Notice: r.Notice, Request: r.Request, Delivery: r.Delivery, Reply: r.Reply,
+		Notice: r.Notice, Request: r.Request, Delivery: r.Delivery, Reply: r.Reply, Determination: r.Determination,
 	}
 	if m := r.Misbehaviour; m != nil {
 		s.Convicts = &Convicts{m.Accused, m.Kind}
@@ -71,6 +73,7 @@ func (s *Statement) record() *Record {
 	r := &Record{
 		ID: s.Record, Nation: s.Nation, Time: s.Time,
 		Remark: s.Remark, Notice: s.Notice, Request: s.Request, Delivery: s.Delivery, Reply: s.Reply,
+		Determination: s.Determination,
 	}
 	if c := s.Convicts; c != nil {
 		r.Misbehaviour = &Misbehaviour{Accused: c.Accused, Kind: c.Kind, Statements: [][]byte{}}

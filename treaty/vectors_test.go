@@ -219,7 +219,7 @@ func vectors(t testing.TB) []vector {
 	anchor := treaty.Anchor{Earlier: treaty.EarlierAccord{Digest: h("earlier"), Epoch: 1}, Size: 9, Root: h("root")}
 	anchored := f.Net.AnchoredEntry(&treaty.Anchored{Anchor: anchor, Nations: f.Net.Nations()[:3], LedgerTime: at})
 	request := must(s.SignRecord(7, at, &treaty.Request{Party: "B", Text: "What was that?"}))
-	return append(rules2Vectors(), []vector{
+	return append(slices.Concat(rules2Vectors(), inquiryVectors()), []vector{
 		{"record-anchor", "record-anchor", record(11, &anchor)},
 		{"anchored-entry", "anchored-entry", anchored},
 		{"anchor-proof", "anchor-proof", treaty.Encode(&treaty.AnchorProof{
@@ -355,6 +355,14 @@ var decoders = map[string]func(b []byte) ([]byte, error){
 			return nil, cmp.Or(err, treaty.ErrWrongAccord)
 		}
 		return net.AnchoredEntry(a), nil
+	},
+	"record-inquiry-request": recordAs(treaty.TypeInquiryRequest),
+	"record-inquiry-exhibit": recordAs(treaty.TypeInquiryExhibit),
+	"record-determination":   recordAs(treaty.TypeDetermination),
+	"inquiry-entry": func(b []byte) ([]byte, error) {
+		net := treatytest.New(4).Net
+		q, err := net.ParseInquiry(b)
+		return net.InquiryEntry(q), err
 	},
 	"statement-entry": func(b []byte) ([]byte, error) {
 		net := treatytest.New(4).Net

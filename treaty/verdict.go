@@ -1,6 +1,7 @@
 package treaty
 
 import (
+	"cmp"
 	"fmt"
 
 	"truceline/internal/sameshot"
@@ -45,7 +46,7 @@ type Verdict struct {
 	// Withdrawn, under rules 1: this is not a new finding, but a quorum (Attesters) no longer stands by the one that it
 	// supersedes.
 	Withdrawn bool `cbor:"21,keyasint,omitempty" json:"withdrawn,omitempty"`
-	// EarlierAccord, under rules 2, is set if the withdrawn finding and its incident are in an earlier accord's ledger.
+	// EarlierAccord, under rules 2, is set if the superseded verdict and its incident are in an earlier accord's ledger.
 	EarlierAccord Hash `cbor:"22,keyasint,omitzero" json:"earlier_accord,omitzero"`
 	// Flight, under rules 2, is set for a passage or a strike, as more than f of the attesting nations describe it.
 	Flight *Flight `cbor:"23,keyasint,omitempty" json:"flight,omitempty"`
@@ -53,6 +54,11 @@ type Verdict struct {
 	Basis Basis `cbor:"27,keyasint,omitempty" json:"basis"`
 	// Ground, under rules 3, is the party that holds the place, if that is sure. It accuses nobody.
 	Ground Party `cbor:"28,keyasint,omitempty" json:"ground,omitempty"`
+	// Inquiry is set in the verdict of an inquiry, and in its withdrawal. If the subject was an area there is no
+	// incident, and Incident holds the id of the first inquiry. Independent are the nations whose files were relied on.
+	Inquiry Hash `cbor:"29,keyasint,omitzero" json:"inquiry,omitzero"`
+	// CountsAt is set in a BREACH by inquiry; see TriggerTime.
+	CountsAt Time `cbor:"30,keyasint,omitempty" json:"counts_at,omitempty"`
 
 	// The remaining fields are set only under an accord with a public log, which has no incidents and attestations.
 	// Witnesses is the number of independent nations; Independent is then empty.
@@ -67,7 +73,16 @@ func (v *Verdict) hasPublicFields() bool {
 	return v.Witnesses != 0 || v.UncertaintyM != 0 || !v.Case.IsZero()
 }
 
-func (v *Verdict) needsRules3() bool { return v.Basis != BasisMeasured || v.Ground != "" }
+func (v *Verdict) needsRules3() bool {
+	return v.Basis != BasisMeasured || v.Ground != "" || !v.Inquiry.IsZero() || v.CountsAt != 0
+}
+
+// TriggerTime returns the time at which a BREACH counts for triggers: the time of the act or, if an inquiry was the
+// first to find the breach, the time of its verdict.
+func (v *Verdict) TriggerTime() Time { return cmp.Or(v.CountsAt, v.Time) }
+
+// Overturns reports whether v, which supersedes old, clears the party that old accused.
+func (v *Verdict) Overturns(old *Verdict) bool { return old.Outcome == Breach && v.Party != old.Party }
 
 // IndependentNations returns the number of nations whose independent evidence carries the finding.
 func (v *Verdict) IndependentNations() int { return len(v.Independent) + int(v.Witnesses) }

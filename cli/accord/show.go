@@ -173,7 +173,7 @@ func showGuarantee(c *ucli.Context, a *treaty.Accord) {
 			term.Printf(c, "      %s\n", term.Printable(w))
 		}
 	}
-	for _, w := range a.DescribeAnswers() {
+	for _, w := range append(a.DescribeAnswers(), a.DescribeInquiries()...) {
 		term.Printf(c, "  %s\n", w)
 	}
 }

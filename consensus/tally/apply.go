@@ -22,7 +22,7 @@ type Result struct {
 	// attested to. For a repeated misbehaviour or notice, the record that had it first.
 	About treaty.Hash
 	// Derived are the ledger entries that follow from it, in order: bytes of treaty.Network.VerdictEntry,
-	// ConsultationEntry, SuccessorEntry, AnchoredEntry, StatementEntry and HourlyCountEntry.
+	// ConsultationEntry, SuccessorEntry, AnchoredEntry, InquiryEntry, StatementEntry and HourlyCountEntry.
 	Derived [][]byte
 }
 
@@ -88,6 +88,7 @@ func (s *State) Apply(r *treaty.Record) Result {
 	if inTime {
 		s.letConsult(before, now, &res)
 	}
+	s.advanceInquiries(before, now, &res)
 	switch {
 	case r.Seal != nil:
 		res.Rejected = s.takeSeal(i, r, before, now)
@@ -111,6 +112,12 @@ func (s *State) Apply(r *treaty.Record) Result {
 		s.takeSupport(i, r, now, &res)
 	case r.Anchor != nil:
 		s.takeAnchor(i, r.Anchor, now, &res)
+	case r.InquiryRequest != nil:
+		s.takeInquiryRequest(i, r.InquiryRequest, now, &res)
+	case r.InquiryExhibit != nil:
+		res.Rejected = s.takeExhibit(r)
+	case r.Determination != nil:
+		s.takeDetermination(r, now, &res)
 	}
 	s.deriveStatement(i, r, &res)
 	s.closeWindows(now)

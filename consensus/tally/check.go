@@ -15,7 +15,8 @@ func (s *State) checkCases() error {
 		for _, k := range s.nations[i].cases {
 			if k == nil || len(k.Incidents) == 0 || k.Outcome > treaty.Inconclusive ||
 				(k.Outcome == 0) != k.Current.IsZero() || k.LastAt < 0 || k.LastAt > maxTime ||
-				k.Closed && (k.Outcome != treaty.Inconclusive || !s.net.Accord.Policy.WithdrawalsAreFinal()) {
+				k.Closed && !s.net.Accord.Policy.WithdrawalsAreFinal() ||
+				k.Closed && k.Outcome != treaty.Inconclusive && s.net.Accord.Inquiries == nil {
 				return fmt.Errorf("%w: tally state: a case", treaty.ErrMalformed)
 			}
 			for j, c := range k.Incidents {

@@ -122,6 +122,9 @@ func networkOf(t *testing.T, d *datadriven.TestData) (int, func(*treaty.Accord))
 		if consulting {
 			treatytest.Consulting(a)
 		}
+		if d.HasArg("inquiries") {
+			treatytest.Inquiring(a)
+		}
 		if d.HasArg("watchers") {
 			a.Stretches = []treaty.Stretch{
 				{ID: "west", ToMm: 70e6, Watchers: treaty.ListOf(treatytest.Names[:4]...)},

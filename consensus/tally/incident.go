@@ -38,7 +38,7 @@ type eventCase struct {
 	Outcome treaty.Finding `cbor:"3,keyasint,omitempty"`
 	// LastAt is the ledger time of the case's last verdict.
 	LastAt treaty.Time `cbor:"4,keyasint,omitempty"`
-	// Closed, under rules 2, says that Current is a withdrawal. Nothing supersedes it.
+	// Closed, under rules 2, says that Current is a withdrawal or an inquiry's verdict. No incident supersedes it.
 	Closed bool `cbor:"5,keyasint,omitempty"`
 }
 
@@ -143,7 +143,7 @@ func (s *State) takeIncident(i int, r *treaty.Record, now treaty.Time) (rejected
 			return RejectedNotDecided, b.Amends
 		}
 	}
-	if amends != nil && amends.inCase.Closed || s.actWithdrawn(b.Time, b.Position) {
+	if amends != nil && amends.inCase.Closed || s.actClosed(b.Time, b.Position) {
 		return RejectedWithdrawn, b.Amends
 	}
 	if why := s.checkCites(b.Cites); why != "" {

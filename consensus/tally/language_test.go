@@ -87,7 +87,7 @@ func (h *history) run(f []string) (string, error) {
 	}
 	need := map[string]int{
 		"tick": 2, "seal": 3, "incident": 3, "attest": 4, "notice": 4, "again": 2, "ask": 3,
-		"answer": 3, "support": 3, "withdraw": 3, "anchor": 2,
+		"answer": 3, "support": 3, "withdraw": 3, "anchor": 2, "inquire": 3, "exhibit": 4, "determine": 4,
 	}
 	if len(words) < need[words[0]] {
 		return "", fmt.Errorf("needs %d words", need[words[0]])
@@ -180,6 +180,8 @@ func (h *history) run(f []string) (string, error) {
 				Size:    uint64(a.num("size", 1)), Root: treaty.HashOf([]byte(a["root"])),
 			}, nil
 		})
+	case "inquire", "exhibit", "determine":
+		return h.runInquiry(words, a)
 	case "again": // again <record name>: the same bytes once more
 		r := h.records[words[1]]
 		if r == nil {
@@ -440,6 +442,10 @@ func (h *history) take(name string, r *treaty.Record) string {
 			fmt.Fprintf(&b, "ANCHORED: %d entries, by %s\n", x.Anchor.Size, x.Nations)
 			continue
 		}
+		if q, err := h.Net.ParseInquiry(e); err == nil {
+			b.WriteString(h.describeInquiry(q))
+			continue
+		}
 		if x, err := h.Net.ReadRecord(e); err == nil {
 			fmt.Fprintf(&b, "STATEMENT of %s, signed at %s\n", h.name(x.ID), seconds(x.Time))
 			continue
@@ -466,6 +472,9 @@ func describeVerdict(v *treaty.Verdict, name func(treaty.Hash) string) string {
 	}
 	if !v.Amends.IsZero() {
 		fmt.Fprintf(&b, ", supersedes %s", name(v.Amends))
+	}
+	if v.CountsAt != 0 {
+		fmt.Fprintf(&b, ", counts at %s", seconds(v.CountsAt))
 	}
 	fmt.Fprintf(&b, "\n  attesters %s, dissents", v.Attesters)
 	if len(v.Dissents) == 0 {

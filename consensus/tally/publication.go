@@ -48,16 +48,16 @@ func (s *State) Published() uint64 {
 }
 
 // deriveStatement puts the public form of a record with effect before the entries that follow from it. A nation has
-// treaty.MaxRemarks statements an hour, so that it cannot flood the public log. Answers do not count: the entries of
-// a consultation name them.
+// treaty.MaxRemarks statements an hour, so that it cannot flood the public log. Answers and determinations do not
+// count: the entries of consultations and inquiries name them.
 func (s *State) deriveStatement(i int, r *treaty.Record, res *Result) {
-	p := s.public
-	if p == nil || res.Rejected != "" || r.Delivery == nil && p.Statements[i] >= treaty.MaxRemarks {
+	p, limited := s.public, r.Delivery == nil && r.Determination == nil
+	if p == nil || res.Rejected != "" || limited && p.Statements[i] >= treaty.MaxRemarks {
 		return
 	}
 	if entry := s.net.StatementEntry(r); entry != nil {
 		res.Derived = slices.Insert(res.Derived, 0, entry)
-		if r.Delivery == nil {
+		if limited {
 			p.Statements[i]++
 		}
 	}

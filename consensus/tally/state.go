@@ -38,8 +38,10 @@ type State struct {
 	hourly         *hourly      // nil under rules without hourly counts
 	withdrawals    []withdrawal // by verdict
 	passages       treaty.Passages
-	anchors        []anchorVotes // by epoch
-	public         *publication  // nil under an accord without a public log
+	anchors        []anchorVotes  // by epoch
+	public         *publication   // nil under an accord without a public log
+	inquiries      []*inquiry     // requested or open, in ledger order
+	ended          []endedInquiry // in ledger order
 
 	// What follows is found again from the above by index.
 	incidents map[treaty.Hash]*incident
@@ -159,6 +161,7 @@ func (s *State) Clone() *State {
 		closedBefore: s.closedBefore, seals: make(map[treaty.Hash]*seal, len(s.seals)),
 		succession: s.succession.Clone(), withdrawals: slices.Clone(s.withdrawals), passages: slices.Clone(s.passages),
 		anchors: cloneAnchors(s.anchors), public: s.public.clone(),
+		inquiries: cloneInquiries(s.inquiries), ended: slices.Clone(s.ended),
 	}
 	if s.consult != nil {
 		c.consult = s.consult.Clone()

@@ -18,12 +18,15 @@ import (
 //   - Attestations that come after INCONCLUSIVE may still carry BREACH or NO_BREACH, and supersede that
 //     INCONCLUSIVE, unless an amending incident has been decided by then.
 //   - BREACH and NO_BREACH are superseded by the verdict of an amending incident alone.
-//   - Under rules 2 nothing supersedes a withdrawal.
+//   - Under rules 2 no incident supersedes a withdrawal, or the verdict of an inquiry.
 func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) {
 	k, n := c.inCase, s.countVotes(c.Attestations)
 	if n.finding == treaty.Breach && s.strikeLacksPassage(k, &n) {
 		n.finding = 0
 		n.failed.add(int(treaty.ReasonOwnerUnknown))
+	}
+	if k.Closed && s.net.Accord.Inquiries != nil && n.finding != treaty.Inconclusive {
+		n.finding = 0 // the attestations are from before the case was closed
 	}
 	carried := n.finding != 0
 	if c.decided() {
@@ -52,6 +55,7 @@ func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) 
 	if stands {
 		k.Current, k.Outcome = c.Verdict, v.Outcome
 		s.passages = s.passages.With(c.Verdict, v)
+		s.replaceSubject(v.Amends, entry)
 	}
 	k.LastAt = now
 	s.closing = append(s.closing, decidedCase{k, now})

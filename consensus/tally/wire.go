@@ -37,6 +37,9 @@ type stateWire struct {
 	Anchors []anchorVotes `cbor:"12,keyasint,omitempty"`
 	// Public is absent under an accord without a public log.
 	Public *publication `cbor:"13,keyasint,omitempty"`
+	// Inquiries and Ended are absent under an accord without inquiries.
+	Inquiries []*inquiry     `cbor:"14,keyasint,omitempty"`
+	Ended     []endedInquiry `cbor:"15,keyasint,omitempty"`
 }
 
 type nationWire struct {
@@ -77,7 +80,7 @@ func (s *State) Encode() []byte {
 	w := stateWire{
 		Version: versionOf(s.net), Accord: s.net.Digest, Epoch: s.net.Accord.Epoch, Order: s.incidentsTaken,
 		Closed: uint64(s.closedBefore), Consult: s.consult, Hourly: s.hourly, Withdrawals: s.withdrawals,
-		Passages: s.passages, Anchors: s.anchors, Public: s.public,
+		Passages: s.passages, Anchors: s.anchors, Public: s.public, Inquiries: s.inquiries, Ended: s.ended,
 	}
 	if !s.succession.Empty() {
 		w.Succession = s.succession
@@ -176,6 +179,9 @@ func Decode(net *treaty.Network, b []byte) (*State, error) {
 		return nil, err
 	}
 	s.withdrawals, s.passages, s.anchors, s.public = w.Withdrawals, w.Passages, w.Anchors, w.Public
+	if err := s.restoreInquiries(w.Inquiries, w.Ended); err != nil {
+		return nil, err
+	}
 	for i, m := range w.Nations {
 		if m.LastWindow > treaty.WindowOf(maxTime, net.Accord.Policy.Window()) ||
 			m.Named.IsZero() && !m.LastSeal.IsZero() {

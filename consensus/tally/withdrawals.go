@@ -21,13 +21,18 @@ type withdrawal struct {
 	Verdict treaty.Hash `cbor:"1,keyasint"`
 	By      set         `cbor:"2,keyasint"`
 	// Act, under rules 2, is what the finding was about, once a quorum has withdrawn it.
-	Act *withdrawnAct `cbor:"3,keyasint,omitempty"`
+	Act *closedAct `cbor:"3,keyasint,omitempty"`
 }
 
-// withdrawnAct never changes.
-type withdrawnAct struct {
+// closedAct is an act that the nodes may not judge again. It is immutable.
+type closedAct struct {
 	Time     treaty.Time     `cbor:"1,keyasint"`
 	Position treaty.Position `cbor:"2,keyasint"`
+}
+
+func (a *closedAct) is(t treaty.Time, p treaty.Position) bool {
+	return a != nil &&
+		(&treaty.Verdict{Time: t, Position: p}).SameAct(&treaty.Verdict{Time: a.Time, Position: a.Position})
 }
 
 func (w withdrawal) nations() int { return bits.OnesCount64(uint64(w.By)) }
@@ -39,27 +44,25 @@ const (
 )
 
 // RejectedWithdrawn is why, under rules 2, an incident or a finding about an act whose verdict was withdrawn has no
-// effect.
+// effect. It also covers an act that an inquiry has decided.
 const RejectedWithdrawn = "WITHDRAWN"
 
-// actWithdrawn reports whether a finding at a time and place was withdrawn for good. Late evidence can bring other
-// detections, and a case is forgotten after the horizon, so neither tells an act reliably.
-func (s *State) actWithdrawn(t treaty.Time, p treaty.Position) bool {
-	return slices.ContainsFunc(s.withdrawals, func(w withdrawal) bool {
-		return w.Act != nil &&
-			(&treaty.Verdict{Time: t, Position: p}).SameAct(&treaty.Verdict{Time: w.Act.Time, Position: w.Act.Position})
-	})
+// actClosed reports whether a withdrawal or an inquiry has closed the act at a time and place. Late evidence can bring
+// other detections, and a case is forgotten after the horizon, so neither tells an act reliably.
+func (s *State) actClosed(t treaty.Time, p treaty.Position) bool {
+	return slices.ContainsFunc(s.withdrawals, func(w withdrawal) bool { return w.Act.is(t, p) }) ||
+		slices.ContainsFunc(s.ended, func(e endedInquiry) bool { return e.Act.is(t, p) || e.SubjectAct.is(t, p) })
 }
 
 // judgesWithdrawn reports whether one more finding on an incident would count toward a verdict on a withdrawn act. It
 // tests the medians that the verdict would have: a liar who completes a quorum may name any place.
 func (s *State) judgesWithdrawn(c *incident, a *treaty.Assessment) bool {
-	if len(s.withdrawals) == 0 {
+	if len(s.withdrawals) == 0 && len(s.ended) == 0 {
 		return false
 	}
 	g := append(withFinding(c.Attestations, a.Finding, a.Party), &attestation{Time: a.Time, Position: a.Position})
 	return c.inCase.Closed ||
-		s.actWithdrawn(medianOf(g, func(a *attestation) treaty.Time { return a.Time }), medianPosition(g))
+		s.actClosed(medianOf(g, func(a *attestation) treaty.Time { return a.Time }), medianPosition(g))
 }
 
 // takeWithdrawal counts a nation that no longer stands by a finding.
@@ -67,6 +70,10 @@ func (s *State) takeWithdrawal(i int, r *treaty.Record, now treaty.Time, res *Re
 	old, id := r.Remark.Withdraws, r.Remark.About
 	if s.net.WithdrawnID(r.Remark) != id {
 		res.Rejected = RejectedOtherVerdict
+		return
+	}
+	if by := s.supersededByInquiry(id); !by.IsZero() {
+		res.Rejected, res.About = RejectedSuperseded, by
 		return
 	}
 	var k *eventCase // nil: it is forgotten, or of an earlier accord
@@ -115,13 +122,13 @@ func (s *State) withdrawFinding(k *eventCase, r *treaty.Remark, w *withdrawal, n
 		Confidence: treaty.ConfidenceLow, Attesters: by, Dissents: []treaty.Dissent{}, Missing: s.net.Missing(by),
 		Independent: []treaty.Nation{}, Modalities: []treaty.Modality{}, Reasons: []treaty.Reason{},
 		LedgerTime: s.net.Accord.Policy.EntryTime(now), Exercise: s.net.Accord.Exercise, Withdrawn: true,
-		Case: old.Case,
+		Case: old.Case, Inquiry: old.Inquiry,
 	}
 	if r.Earlier != nil {
 		v.EarlierAccord = r.Earlier.Digest
 	}
 	if final {
-		w.Act = &withdrawnAct{old.Time, old.Position}
+		w.Act = &closedAct{old.Time, old.Position}
 	}
 	v.Summary = s.withdrawnSummary(v, old)
 	entry := s.net.VerdictEntry(v)
@@ -130,6 +137,7 @@ func (s *State) withdrawFinding(k *eventCase, r *treaty.Remark, w *withdrawal, n
 		k.Current, k.Outcome, k.Closed = id, v.Outcome, final
 	}
 	s.passages = s.passages.With(id, v)
+	s.replaceSubject(v.Amends, entry)
 	res.Derived = append(res.Derived, entry)
 	if s.consult != nil {
 		res.Derived = append(res.Derived, s.consult.Withdrawn(now, id, v, old)...)
@@ -191,7 +199,7 @@ func (s *State) Withdrawn() (verdicts []treaty.Hash) {
 // CaseWithdrawn reports whether a finding in an incident's case was withdrawn, and no other stands in its place.
 func (s *State) CaseWithdrawn(id treaty.Hash) bool {
 	c := s.incidents[id]
-	if c == nil || c.binds() && !c.inCase.Closed {
+	if c == nil || c.inCase.Outcome == treaty.Breach || c.inCase.Outcome == treaty.NoBreach {
 		return false
 	}
 	withdrawn := s.Withdrawn()

@@ -19,10 +19,10 @@ type withdrawals struct {
 	parsed map[treaty.Hash]*treaty.Verdict // by id; a final entry never changes
 }
 
-// findings returns the withdrawn findings that are final at this node.
+// findings returns the final verdicts on acts that a withdrawal or an inquiry has closed.
 func (w *withdrawals) findings() (found []*treaty.Verdict) {
 	var ids []treaty.Hash
-	w.cfg.Tally(func(s *tally.State) { ids = s.Withdrawn() })
+	w.cfg.Tally(func(s *tally.State) { ids = s.ClosedVerdicts() })
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.parsed == nil {
@@ -69,7 +69,8 @@ func (p *Pipeline) checkNotWithdrawn(incident treaty.Hash, d Decision) error {
 		return cases.SameAct(v, a)
 	})
 	if signsFinding && withdrawn {
-		return errors.New("the nations have withdrawn their finding on this act, and that is final: decline it")
+		return errors.New("the nations have withdrawn their finding on this act, or decided it by inquiry, " +
+			"and that is final: decline it")
 	}
 	return nil
 }

@@ -64,6 +64,7 @@ func Changes(before, after *treaty.Accord) (out []Change) {
 		func(a *treaty.Accord, t *treaty.Trigger) []string { return a.DescribeTrigger(t)[:1] }, add)
 	add("translations", translationsOnlyIn(before, after), translationsOnlyIn(after, before))
 	add("consultations", answerWords(before), answerWords(after))
+	add("inquiries", before.DescribeInquiries(), after.DescribeInquiries())
 	for i, p := range policyWords(before.Policy) {
 		q := policyWords(after.Policy)[i]
 		add(p[0], p[1:], q[1:])

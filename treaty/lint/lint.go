@@ -67,6 +67,7 @@ func Rules(a *treaty.Accord) []Problem {
 	l.triggers()
 	l.watchers()
 	l.flights()
+	l.inquiries()
 	slices.SortStableFunc(l.found, func(x, y Problem) int { return cmp.Compare(x.Level, y.Level) })
 	return l.found
 }

@@ -133,3 +133,11 @@ func NewWith(n int, change func(*treaty.Accord)) *Fixture {
 	}
 	return f
 }
+
+// Inquiring gives an accord rules 3 and the usual terms for inquiries.
+func Inquiring(a *treaty.Accord) {
+	a.Policy.Rules = 3
+	a.Inquiries = &treaty.InquiryTerms{
+		HearingNs: int64(24 * time.Hour), WithinNs: int64(treaty.LongestInquiry), Sources: 2,
+	}
+}

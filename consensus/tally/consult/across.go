@@ -21,7 +21,7 @@ func MetAcross(
 	var stand []standing
 	for id, v := range verdicts {
 		stand = slices.DeleteFunc(stand, func(x standing) bool { return x.id == v.Amends })
-		if v.Outcome == treaty.Breach && v.Party == about && v.Time >= since {
+		if v.Outcome == treaty.Breach && v.Party == about && v.TriggerTime() >= since {
 			stand = append(stand, standing{id, v})
 		}
 	}

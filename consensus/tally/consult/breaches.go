@@ -70,7 +70,7 @@ func (s *State) remove(verdict treaty.Hash) (party int) {
 // insert puts a breach among those that stand, in a stretch of the line as it ran at a time. It counts for no trigger
 // where Triggers is 0, and then is not kept.
 func (s *State) insert(i int, id treaty.Hash, v *treaty.Verdict, line treaty.Time) breach {
-	b := breach{Verdict: id, Time: min(v.Time, maxTime), Party: uint8(i), Triggers: s.counts(v.Clause)}
+	b := breach{Verdict: id, Time: min(v.TriggerTime(), maxTime), Party: uint8(i), Triggers: s.counts(v.Clause)}
 	if b.Triggers != 0 {
 		b.Stretch = uint8(1 + s.net.Accord.StretchOf(v.Position, line))
 		at, _ := slices.BinarySearchFunc(s.Breaches, b, breach.compare)

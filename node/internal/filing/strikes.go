@@ -9,7 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// WithdrawStrikes withdraws each strike whose passage a quorum has withdrawn. It is periodic: the next call retries
+// WithdrawStrikes withdraws each strike whose passage was withdrawn or overturned. It is periodic: the next call retries
 // whatever has failed.
 //
 // A missile's strike takes its party from the verdict on its passage, so it falls with that verdict. The tally cannot
@@ -19,7 +19,7 @@ func (f *Filer) WithdrawStrikes(ctx context.Context) {
 		f.checkedPassages = map[treaty.Hash]bool{}
 	}
 	var withdrawn []treaty.Hash
-	f.Tally(func(s *tally.State) { withdrawn = s.Withdrawn() })
+	f.Tally(func(s *tally.State) { withdrawn = append(s.Withdrawn(), s.Overturned()...) })
 	for _, id := range withdrawn {
 		if f.checkedPassages[id] {
 			continue

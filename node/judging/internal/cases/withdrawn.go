@@ -8,7 +8,7 @@ import (
 )
 
 // Under rules 0 and 1 the tally would count a new finding on a withdrawn act, and the evidence that led to the first
-// finding is still there. So every node refrains (rule S4).
+// finding is still there. So every node refrains (rule S4). The same holds for an act that an inquiry has decided.
 
 // isWithdrawn reports whether a finding on an event was withdrawn. Late evidence can move an event or replace its
 // detections, so either identifies it: the detections of an incident, or the time and place of the finding.
@@ -32,7 +32,7 @@ func SameAct(v *treaty.Verdict, a *treaty.Assessment) bool {
 // hasWithdrawnIncident reports whether the verdict on an incident about an event was withdrawn.
 func (m *Machine) hasWithdrawnIncident(e *event) (yes bool) {
 	var withdrawn []treaty.Hash
-	m.view.Tally(func(s *tally.State) { withdrawn = s.Withdrawn() })
+	m.view.Tally(func(s *tally.State) { withdrawn = s.ClosedVerdicts() })
 	if len(withdrawn) == 0 {
 		return false
 	}

@@ -1,0 +1,31 @@
+package lint
+
+import (
+	"time"
+
+	"truceline/treaty"
+)
+
+// shortHearing is too short for a party to learn of an inquiry and reply.
+const shortHearing = 6 * time.Hour
+
+// inquiries checks that an inquiry can find a breach, hears the accused, and keeps its exhibits among the members.
+func (l *linter) inquiries() {
+	t, n := l.a.Inquiries, len(l.a.Members)
+	if t == nil {
+		return
+	}
+	if honest := n - treaty.Faulty(n); n > 0 && int(t.Sources) > honest {
+		l.add(Error, "inquiry-sources", "inquiries", "lower sources",
+			"a breach needs files from %d nations, but only %d of the %d are sure to cooperate", t.Sources, honest, n)
+	}
+	if t.Hearing() < shortHearing {
+		l.add(Warning, "inquiry-hearing", "inquiries", "raise hearing, for example to 24h",
+			"an accused party has only %s to reply", treaty.SpanWords(t.Hearing()))
+	}
+	if !l.a.Policy.HasPublicLog() {
+		l.add(Warning, "inquiry-public", "inquiries", "write `publish: findings` in the policy",
+			"the ledger is public, so everybody can read requests and the descriptions of exhibits, "+
+				"such as a photographer's position")
+	}
+}
