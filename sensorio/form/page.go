@@ -88,6 +88,9 @@ func (p *page) Languages() []words.Language { return words.Languages() }
 // ReportsAs says who an invited observer is.
 func (p *page) ReportsAs() string { return p.Text("form.as", words.Args{"name": p.Invited}) }
 
+// CarriedOver reports whether the position is that of the previous report, so that the observer must confirm it.
+func (p *page) CarriedOver() bool { return p.Kept != "" && p.Cell["lat"] != "" }
+
 // question is a group of radio buttons.
 type question struct {
 	Name, Legend string

@@ -1,5 +1,7 @@
 // The buttons "here" and "now", and the outbox. A report is stored on the phone before it is sent, and removed when the
 // node has confirmed it. The node recognizes a report that is sent twice by its id.
+//
+// The script must run in Safari 14 and Chrome 80. Where it fails, the browser sends the form as plain HTML.
 "use strict";
 
 const form = document.querySelector("form");
@@ -7,6 +9,13 @@ const field = (name) => form.elements.namedItem(name);
 const byId = (id) => document.getElementById(id);
 const two = (n) => String(n).padStart(2, "0");
 const retryMs = 15000;
+const storageTimeoutMs = 5000;
+const positionLifeMs = 120000; // an older position needs confirmation
+
+function setChildren(id, children) {
+  byId(id).textContent = "";
+  byId(id).append(...children);
+}
 
 function note(kind, ...lines) {
   const box = Object.assign(document.createElement("div"), { className: "note " + kind });
@@ -15,7 +24,7 @@ function note(kind, ...lines) {
 }
 
 function show(...notes) {
-  byId("answer").replaceChildren(...notes);
+  setChildren("answer", notes);
   scrollTo(0, 0);
 }
 
@@ -30,15 +39,48 @@ byId("now").onclick = () => {
   field("from").value = `${two(now.getHours())}:${two(now.getMinutes())}`;
   field("until").value = "";
   setOffset(now);
+  if (usesPhonePosition && !field("lat").value) locate();
 };
 field("date").onchange = () => field("offset").value || setOffset(new Date(field("date").value + "T12:00"));
 
-byId("here").onclick = () => navigator.geolocation.getCurrentPosition(({ coords }) => {
-  field("lat").value = coords.latitude.toFixed(6);
-  field("lon").value = coords.longitude.toFixed(6);
-  field("position_sigma_m").value = Math.min(100000, Math.max(5, Math.ceil(coords.accuracy)));
-}, () => show(note("bad", form.dataset.gps)), { enableHighAccuracy: true, timeout: 30000 });
-field("lat").oninput = field("lon").oninput = () => field("position_sigma_m").value = "";
+let positionAt = Date.now(); // when the position was last measured, typed or confirmed
+let usesPhonePosition = false;
+
+function askToConfirmPosition(ask) {
+  Object.assign(byId("same"), { required: ask, checked: false });
+  byId("same").parentElement.hidden = !ask;
+}
+
+function positionGiven() {
+  positionAt = Date.now();
+  usesPhonePosition = field("position_sigma_m").value !== "";
+  // Without coordinates the node would use the configured place of the observer's post.
+  if (usesPhonePosition) field("lat").required = field("lon").required = true;
+  askToConfirmPosition(false);
+}
+
+function forgetPhonePosition() {
+  if (field("position_sigma_m").value) field("lat").value = field("lon").value = field("position_sigma_m").value = "";
+}
+
+function locate() {
+  forgetPhonePosition();
+  const before = field("lat").value;
+  navigator.geolocation.getCurrentPosition(({ coords }) => {
+    if (!usesPhonePosition && field("lat").value !== before) return; // the observer has typed one meanwhile
+    field("lat").value = coords.latitude.toFixed(6);
+    field("lon").value = coords.longitude.toFixed(6);
+    field("position_sigma_m").value = Math.min(100000, Math.max(5, Math.ceil(coords.accuracy)));
+    positionGiven();
+  }, () => show(note("bad", form.dataset.gps)), { enableHighAccuracy: true, timeout: 30000 });
+}
+
+byId("here").onclick = locate;
+byId("same").onchange = () => positionAt = Date.now();
+field("lat").oninput = field("lon").oninput = () => {
+  field("position_sigma_m").value = "";
+  positionGiven();
+};
 byId("here").hidden = byId("now").hidden = false;
 
 const database = new Promise((resolve, reject) => {
@@ -46,6 +88,7 @@ const database = new Promise((resolve, reject) => {
   request.onupgradeneeded = () => request.result.createObjectStore("reports", { keyPath: "id" });
   request.onsuccess = () => resolve(request.result);
   request.onerror = () => reject(request.error);
+  setTimeout(() => reject(new Error("the storage does not open")), storageTimeoutMs);
 });
 
 // outbox runs one request on the stored reports, and resolves when it is on disk.
@@ -70,27 +113,38 @@ function clear() {
   for (const name of ["direction", "distance", "count", "weapon", "description", "text", "photo", "from", "until"]) field(name).value = "";
   for (const name of ["what", "fire", "observation", "certainty"]) field(name).forEach((b) => b.checked = false);
   field("source").value = "own";
+  restoredPhoto = undefined;
   byId("far").hidden = true;
+  forgetPhonePosition();
+  askToConfirmPosition(field("lat").value !== "");
   newID();
 }
 
+let restoredPhoto; // of the report that is being corrected; older browsers cannot put it back into its field
+
 // correct puts a refused report back into the form. It stays stored until it is sent again.
 function correct(report) {
+  restoredPhoto = undefined;
   for (const [name, value] of report.entries) {
     if (!(value instanceof File)) {
       field(name).value = value;
     } else if (value.size) {
-      const files = new DataTransfer();
-      files.items.add(value);
-      field(name).files = files.files;
+      try {
+        const files = new DataTransfer();
+        files.items.add(value);
+        field(name).files = files.files;
+      } catch {
+        restoredPhoto = value;
+      }
     }
   }
+  positionGiven();
   field("sure").value = report.answer.far ?? "";
   byId("far").hidden = !report.answer.far;
 }
 
 async function listOutbox() {
-  byId("outbox").replaceChildren(...(await stored()).map((report) => {
+  setChildren("outbox", (await stored()).map((report) => {
     if (!report.answer) return note("", report.title, form.dataset.waiting);
     const box = note("bad", report.title, form.dataset.refused, ...report.answer.problems);
     const button = Object.assign(document.createElement("button"), { textContent: form.dataset.correct });
@@ -104,7 +158,8 @@ async function listOutbox() {
 async function post(report) {
   const body = new FormData();
   for (const [name, value] of report.entries) body.append(name, value);
-  const signal = AbortSignal.timeout(body.get("photo")?.size ? 600000 : 30000);
+  const timeout = new AbortController(), signal = timeout.signal;
+  setTimeout(() => timeout.abort(), body.get("photo")?.size ? 600000 : 30000);
   try {
     const response = await fetch(location.href, { method: "POST", body, signal, headers: { Accept: "application/json" } });
     if (response.status >= 500 || response.status === 429) return undefined;
@@ -134,11 +189,13 @@ async function sendAll() {
   }
 }
 
-form.onsubmit = async (event) => {
-  event.preventDefault();
+// accept stores the form's report, or else sends it at once. It reports whether the outbox has it.
+async function accept() {
+  const entries = [...new FormData(form)].filter(([, value]) => !(value instanceof File) || value.size);
+  if (restoredPhoto && !field("photo").value) entries.push(["photo", restoredPhoto]);
   const what = form.querySelector("[name=what]:checked").parentElement.textContent;
   const report = {
-    id: field("id").value, path: location.pathname, title: `${what}, ${field("from").value}`, entries: [...new FormData(form)],
+    id: field("id").value, path: location.pathname, title: `${what}, ${field("from").value}`, entries,
   };
   try {
     await outbox((s) => s.put(report));
@@ -146,13 +203,28 @@ form.onsubmit = async (event) => {
     const answer = await post(report) ?? { problems: [form.dataset.again] };
     if (answer.kept) clear();
     else correct({ ...report, answer });
-    return show(answer.kept ? note("good", answer.kept) : note("bad", form.dataset.refused, ...answer.problems));
+    show(answer.kept ? note("good", answer.kept) : note("bad", form.dataset.refused, ...answer.problems));
+    return false;
   }
-  clear();
   show();
   await listOutbox();
-  await sendAll();
+  clear();
+  return true;
+}
+
+form.onsubmit = (event) => {
+  if (field("lat").value && Math.abs(Date.now() - positionAt) > positionLifeMs) {
+    event.preventDefault();
+    askToConfirmPosition(true);
+    form.reportValidity();
+  } else if (window.fetch && window.AbortController) {
+    event.preventDefault();
+    accept().then((inOutbox) => inOutbox && sendAll(), () => form.submit());
+  }
 };
+
+// The receipt of the previous report must not pass for that of a report which the browser holds back.
+form.addEventListener("invalid", () => document.querySelectorAll(".note.good").forEach((n) => n.remove()), true);
 
 newID(); // the page may be a saved copy
 addEventListener("online", sendAll);

@@ -15,6 +15,7 @@ import (
 func TestMain(m *testing.M) { browsertest.Main(m) }
 
 // Would catch a form that does not fit a phone, and a report that is lost, or sent twice, without a connection.
+// Would also catch a stale position, and a function that older browsers lack.
 func TestOnAPhone(t *testing.T) {
 	b, d := browsertest.Open(t), newDesk(t)
 	defer d.stop()
@@ -45,6 +46,10 @@ func TestOnAPhone(t *testing.T) {
 		b.Call(tab, "Page.navigate", map[string]any{"url": server.URL + page7 + "?lang=uk"}, nil)
 		await(`!window.old && !document.getElementById("now").hidden`)
 	}
+	b.Call(tab, "Page.enable", map[string]any{}, nil)
+	b.Call(tab, "Page.addScriptToEvaluateOnNewDocument", map[string]any{
+		"source": "delete AbortSignal.timeout; delete Element.prototype.replaceChildren; delete window.DataTransfer",
+	}, nil)
 	b.Grant("geolocation")
 	b.Call(tab, "Emulation.setDeviceMetricsOverride", map[string]any{"width": 360, "height": 740, "deviceScaleFactor": 1, "mobile": true}, nil)
 	b.Call(tab, "Emulation.setTimezoneOverride", map[string]any{"timezoneId": "Asia/Kolkata"}, nil)
@@ -55,6 +60,7 @@ func TestOnAPhone(t *testing.T) {
 		.every((e) => !e.checkVisibility() || Math.min(e.offsetWidth, e.offsetHeight) >= 44)`)
 	await(`navigator.serviceWorker.ready.then((r) => r.active.state === "activated")`)
 
+	await(`!AbortSignal.timeout`)
 	offline.Store(true)
 	run(`for (const [name, value] of Object.entries({token: "open sesame", observer: "post 7", what: "artillery", fire: "none",
 		observation: "saw", certainty: "sure", direction: "40", distance: "далеко"})) field(name).value = value;
@@ -74,17 +80,44 @@ func TestOnAPhone(t *testing.T) {
 	}
 	run(`field("distance").value = "600"; byId("send").click()`)
 	await(`byId("answer").innerText.includes("Отримано: Гаубиця") && byId("outbox").innerText === ""`)
-	var got []treaty.Detection
-	for until := time.Now().Add(time.Minute); len(got) == 0 && time.Now().Before(until); time.Sleep(10 * time.Millisecond) {
-		d.mu.Lock()
-		got = d.got
-		d.mu.Unlock()
+	report := func(n int) treaty.Detection {
+		t.Helper()
+		var got []treaty.Detection
+		for until := time.Now().Add(time.Minute); len(got) < n && time.Now().Before(until); time.Sleep(10 * time.Millisecond) {
+			d.mu.Lock()
+			got = d.got
+			d.mu.Unlock()
+		}
+		if len(got) != n {
+			t.Fatalf("%d reports, want %d", len(got), n)
+		}
+		return got[n-1]
 	}
-	if len(got) != 1 {
-		t.Fatalf("%d reports", len(got))
-	}
-	if g := got[0]; g.Class != treaty.ClassArtillery || !g.NotFiring || g.Pose.Position.LatE7 != 484_100_000 ||
+	if g := report(1); g.Class != treaty.ClassArtillery || !g.NotFiring || g.Pose.Position.LatE7 != 484_100_000 ||
 		g.Pose.SigmaMm != 12_000 || g.Human.DistanceMaxMm != 750_000 || time.Since(g.Time.Value.Std()).Abs() > 20*time.Minute {
 		t.Errorf("%+v %+v", g, g.Human)
 	}
+
+	// The patrol drives on, and takes its time over the next report.
+	const fill = `for (const [name, value] of Object.entries({what: "artillery", fire: "none", observation: "saw",
+		certainty: "sure"})) field(name).value = value; byId("now").click();`
+	const asked = `byId("same").checkVisibility() && !form.checkValidity()`
+	await(`field("lat").validity.valueMissing`)
+	b.Call(tab, "Emulation.setGeolocationOverride", map[string]any{"latitude": 48.47, "longitude": 38.52, "accuracy": 30}, nil)
+	run(fill)
+	await(`form.checkValidity()`)
+	run(`const later = Date.now() + 600000; Date.now = () => later; byId("send").click()`)
+	await(asked)
+	run(`byId("same").click(); byId("send").click()`)
+	if pose := report(2).Pose; pose.Position.LatE7 != 484_700_000 || pose.SigmaMm != 30_000 {
+		t.Errorf("after the drive: %+v", pose)
+	}
+
+	// The script fails, so the browser posts the form. The next page asks before it reuses the typed position.
+	run(`field("lat").value = "48.45"; field("lon").value = "38.5"; field("lat").oninput();` + fill +
+		`window.old = true; delete window.FormData; byId("send").click()`)
+	if pose := report(3).Pose; pose.Position.LatE7 != 484_500_000 {
+		t.Errorf("without the script: %+v", pose)
+	}
+	await(`!window.old && field("lat").value === "48.45" && byId("same").required && ` + asked)
 }

@@ -16,10 +16,12 @@ async function networkFirst(request) {
   const cache = await caches.open("form");
   const saved = await cache.match(request);
   try {
-    const response = await fetch(request.url, saved && { signal: AbortSignal.timeout(patienceMs) });
+    const timeout = new AbortController();
+    if (saved) setTimeout(() => timeout.abort(), patienceMs);
+    const response = await fetch(request.url, { signal: timeout.signal });
     if (response.ok) await cache.put(request, response.clone());
     return response.status >= 500 && saved ? saved : response;
   } catch {
-    return saved ?? Response.error();
+    return saved || Response.error();
   }
 }
