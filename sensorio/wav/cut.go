@@ -152,15 +152,18 @@ func (c *cutter) begin() (err error) {
 	if c.sensors, err = c.cfg.validate(r.Channels); err != nil {
 		return err
 	}
-	start := c.cfg.Start
-	if c.cfg.Raw == nil && c.cfg.Now == nil {
+	start, name := c.cfg.Start, ""
+	if f, ok := c.from.(interface{ Name() string }); ok {
+		name = filepath.Base(f.Name())
+	}
+	if c.cfg.Raw == nil && c.cfg.Now == nil && (r.hasTrigger || triggeredName.MatchString(name)) {
 		r.triggered()
 	}
 	if c.cfg.Now != nil {
 		c.live = &live{now: c.cfg.Now, start: c.cfg.Now()}
 		start = c.live.start
-	} else if f, ok := c.from.(interface{ Name() string }); ok {
-		c.began = came(filepath.Base(f.Name()), start)
+	} else if name != "" {
+		c.began = came(name, start)
 	}
 	c.dead, c.said, c.tape.Format = make([]dead, r.Channels), make([]treaty.Time, r.Channels), r.Format
 	c.pulses, err = NewPulses(r, start, picker.Acoustic(float64(r.Rate)))
@@ -245,6 +248,9 @@ func (c *cutter) leftOut(waiting int, g treaty.Gap) {
 	}
 }
 
+// OpenGapCause is the cause of a gap that has not ended yet.
+const OpenGapCause = "samples stand still, or are no numbers"
+
 // silence tells when a microphone dies, and when it has come back, once each and not with every block in between. lost
 // are the samples of the block from a time that say nothing.
 func (c *cutter) silence(ch, lost int, from treaty.Time, last bool) {
@@ -256,7 +262,7 @@ func (c *cutter) silence(ch, lost int, from treaty.Time, last bool) {
 			if !last {
 				c.gap(ch, treaty.Gap{
 					Begin: from, End: until, Lost: uint64(lost),
-					Cause: "samples stand still, or are no numbers",
+					Cause: OpenGapCause,
 				})
 			}
 		}

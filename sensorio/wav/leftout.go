@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"encoding/binary"
 	"fmt"
+	"regexp"
 	"time"
 
 	"truceline/treaty"
@@ -17,6 +18,13 @@ const (
 	leftOutDigits = 32
 	// maxLeftOut is more than a recorder's longest period.
 	maxLeftOut = 24 * time.Hour
+)
+
+// AudioMoth marks a triggered recording with a T behind the time in its name, and states the trigger in its comment.
+// Only such files are searched for omitted silence, because a fade to digital silence can look like the mark.
+var (
+	triggeredName    = regexp.MustCompile(`(?i)(?:_\d{6}(?:_\d{3})?|^\d{6}|^[\dA-F]{8})T[._ (]`)
+	triggeredComment = regexp.MustCompile(`Amplitude threshold was|Frequency trigger`)
 )
 
 // triggered makes Read tell the quiet that a triggered recorder has left out, as leftOut. It reads ahead, which live
@@ -73,7 +81,10 @@ func quietIn(b []byte) (at int, blocks int64) {
 						blocks |= 1 << k
 					}
 				}
-				return at, blocks
+				if blocks != 0 && blocks != 1<<leftOutDigits-1 { // equal digits are the end of a fade
+					return at, blocks
+				}
+				blocks = 0
 			}
 		}
 		digits = 0

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"slices"
 	"testing"
 	"time"
 
@@ -25,6 +26,45 @@ func quiet(blocks uint32) (b []byte) {
 	return append(b, make([]byte, leftOutBlock-len(b))...)
 }
 
+func trigger() []byte { return chunk("LIST", []byte("by AudioMoth. Amplitude threshold was 512.")) }
+
+type recorderFile struct {
+	io.Reader
+	name string
+}
+
+func (f recorderFile) Name() string { return f.name }
+
+// Would catch the last bits of a fade that are taken for a count of omitted blocks, and so move every later pulse.
+func TestFadeIsNoMark(t *testing.T) {
+	t.Parallel()
+	const rate, start, unmoved = 8000, treaty.Time(1e18), 2032 * time.Millisecond
+	for _, c := range []struct {
+		name   string
+		digits uint32
+		want   time.Duration
+	}{
+		{"20270304_050607.WAV", 125, unmoved},
+		{"20270304T050607_EAST.wav", 0xAAAAAAAA, unmoved},
+		{"20270304_050607T.WAV", 0, unmoved},
+		{"20270304_050607T.WAV", 1<<32 - 1, unmoved},
+		{"20270304_050607T.WAV", 125, 6 * time.Second},
+		{"20270304_050607t (1).wav", 125, 6 * time.Second},
+	} {
+		sound := slices.Concat(noise(rate, 0, 0), quiet(c.digits), noise(2*rate, 0, 0, rate))
+		file := recorderFile{bytes.NewReader(riff(pcm(1, 1, rate, 16), chunk("data", sound))), c.name}
+		var got time.Duration
+		for _, m := range messages(t, file, Config{Start: start, Sensors: []picker.Sensor{microphone("a")}}) {
+			if ds, _ := (Decoder{}).Decode(sensorio.Raw{Bytes: m}); ds[0].Arrival != nil {
+				got = ds[0].Time.Value.Sub(start)
+			}
+		}
+		if (got - c.want).Abs() > time.Millisecond {
+			t.Errorf("%s, digits %x: pulse after %s, want %s", c.name, c.digits, got, c.want)
+		}
+	}
+}
+
 // Would catch a shot that is dated early by all the quiet that a triggered recorder left out before it, and that
 // quiet for heard.
 func TestLeftOut(t *testing.T) {
@@ -34,7 +74,7 @@ func TestLeftOut(t *testing.T) {
 		sound := append(before, noise(2*rate, 0, 0, rate)...)
 		sound = append(sound, quiet(250)...) // 64,000 frames: 8 s
 		sound = append(append(sound, quiet(125)...), noise(2*rate, 0, 0, 800)...)
-		file := riff(pcm(1, 1, rate, 16), chunk("data", sound), chunk("LIST", []byte("behind")))
+		file := riff(pcm(1, 1, rate, 16), trigger(), chunk("data", sound), chunk("LIST", []byte("behind")))
 		shots, gaps := []time.Duration{}, []treaty.Gap{}
 		for _, m := range messages(t, bytes.NewReader(file), Config{
 			Start:   start,
@@ -60,7 +100,7 @@ func TestLeftOut(t *testing.T) {
 	}
 	// A damaged file, and one that ends in quiet.
 	for blocks, want := range map[uint32]error{1 << 31: treaty.ErrMalformed, 1: io.EOF} {
-		c := Cut(bytes.NewReader(riff(pcm(1, 1, rate, 16), chunk("data", quiet(blocks)))), Config{
+		c := Cut(bytes.NewReader(riff(pcm(1, 1, rate, 16), trigger(), chunk("data", quiet(blocks)))), Config{
 			Start:   start,
 			Sensors: []picker.Sensor{microphone("a")},
 		})
@@ -77,7 +117,7 @@ func TestLeftOut(t *testing.T) {
 // Would catch a file that makes the reader of comments or of left out quiet panic, go on without end, or give what
 // the decoder refuses.
 func FuzzFile(f *testing.F) {
-	f.Add("20260512_081500T.WAV", riff(pcm(1, 1, 8000, 16), chunk("data", append(noise(2000, 0, 0, 1000),
+	f.Add("20260512_081500T.WAV", riff(pcm(1, 1, 8000, 16), trigger(), chunk("data", append(noise(2000, 0, 0, 1000),
 		quiet(250)...))))
 	f.Add("20260512_081500_250.wav", riff(chunk("LIST",
 		[]byte("Recorded at 08:15:00.2 12/05/2026 (UTC+2) by AudioMoth"))))

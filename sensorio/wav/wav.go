@@ -2,6 +2,7 @@ package wav
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -75,6 +76,8 @@ type Reader struct {
 	// ahead is r where quiet may be left out, and leftOut how many frames of it were, before those of the last Read.
 	ahead   *bufio.Reader
 	leftOut int64
+	// hasTrigger is set if a comment before the samples states a trigger.
+	hasTrigger bool
 }
 
 // NewRaw reads raw PCM until it ends.
@@ -134,9 +137,15 @@ func NewReader(r io.Reader) (*Reader, error) {
 			if skipped += n + n%2; skipped > maxSkip {
 				return nil, fmt.Errorf("%w: WAV: more than %d bytes before the samples", treaty.ErrTooLarge, maxSkip)
 			}
-			if _, err := io.CopyN(io.Discard, r, n+n%2); err != nil {
+			var comment bytes.Buffer
+			to := io.Discard
+			if n <= maxComment {
+				to = &comment
+			}
+			if _, err := io.CopyN(to, r, n+n%2); err != nil {
 				return nil, cut("a chunk", err)
 			}
+			out.hasTrigger = out.hasTrigger || triggeredComment.Match(comment.Bytes())
 		}
 		at += n + n%2
 	}
