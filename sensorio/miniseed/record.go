@@ -102,6 +102,8 @@ type Record struct {
 	Length int // of the whole record, bytes
 	// Warning says what is wrong with a record that can be read all the same; "" for nothing.
 	Warning string
+	// Calibration and Glitches are the digitiser's flags for calibration signals, and for spikes or glitches.
+	Calibration, Glitches bool
 
 	whole   []byte
 	payload []byte

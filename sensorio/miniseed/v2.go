@@ -24,8 +24,11 @@ const (
 	maxLength2    = 16 // 2^16 = 65,536 bytes
 
 	// activity and I/O flags, data quality flags (fields 12, 13 and 14 of the fixed header)
+	actCalibration   = 0x01
 	actTimeCorrected = 0x02
 	ioClockLocked    = 0x20
+	dqSpikes         = 0x04
+	dqGlitches       = 0x08
 	dqTimeQuestion   = 0x80
 	tick             = 100 * time.Microsecond // unit of BTIME fractions and of the time correction
 	firstYear        = 1900
@@ -96,6 +99,7 @@ func (r *Record) fixed2(b []byte, order binary.ByteOrder) error {
 	if b[36]&actTimeCorrected == 0 {
 		r.Start += treaty.Time(int32(order.Uint32(b[40:]))) * treaty.Time(tick)
 	}
+	r.Calibration, r.Glitches = b[36]&actCalibration != 0, b[38]&(dqSpikes|dqGlitches) != 0
 	r.ClockLocked = b[37]&ioClockLocked != 0
 	r.TimeQuestionable = b[38]&dqTimeQuestion != 0
 	return nil

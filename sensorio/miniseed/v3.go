@@ -14,6 +14,7 @@ import (
 const (
 	header3 = 40
 
+	flag3Calibration      = 0x01
 	flag3TimeQuestionable = 0x02
 	flag3ClockLocked      = 0x04
 )
@@ -78,6 +79,7 @@ func parse3(b []byte) (Record, error) {
 	if r.Source, err = ParseSourceID(string(b[header3 : header3+sid])); err != nil {
 		return Record{}, err
 	}
+	r.Calibration = b[3]&flag3Calibration != 0
 	if extra > 0 {
 		if err := r.extra(b[header3+sid : header3+sid+extra]); err != nil {
 			return Record{}, err
@@ -88,11 +90,12 @@ func parse3(b []byte) (Record, error) {
 	return r, r.checkPayload(len(r.payload))
 }
 
-// extra checks the extra headers and reads the timing quality from them.
+// extra checks the extra headers and reads the timing quality and the flags from them.
 func (r *Record) extra(b []byte) error {
 	var v struct {
 		FDSN struct {
-			Time struct {
+			Flags struct{ Spikes, Glitches bool }
+			Time  struct {
 				Quality *float64
 			}
 		}
@@ -109,6 +112,6 @@ func (r *Record) extra(b []byte) error {
 		}
 		r.TimingQuality = int8(*q)
 	}
-	r.Extra = b
+	r.Extra, r.Glitches = b, v.FDSN.Flags.Spikes || v.FDSN.Flags.Glitches
 	return nil
 }

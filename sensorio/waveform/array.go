@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"truceline/sensorio/internal/belief"
 	"truceline/sensorio/miniseed"
 	"truceline/sensorio/picker"
 	"truceline/treaty"
@@ -87,12 +88,22 @@ type waiting struct {
 	pick   picker.Pick
 	sensor picker.Sensor
 	before treaty.Time // the onset before it
+
+	calibration, glitches bool // the flags of its records
 }
 
 // onsetOf is an onset as the channel reports it.
 func (c Channel) onsetOf(w waiting) treaty.Detection {
 	d := w.sensor.Detection(w.pick, treaty.Hash{})
 	c.Delays.Correct(&d, w.before)
+	if w.calibration {
+		d.Mode = max(d.Mode, treaty.ModeTest)
+		d.AddOriginal(treaty.Original{Field: "mode", Value: "calibration signals present"})
+	}
+	if w.glitches {
+		belief.Doubt(&d)
+		d.AddOriginal(treaty.Original{Field: "confidence", Value: "spikes or glitches detected"})
+	}
 	return d
 }
 

@@ -241,11 +241,17 @@ func (s *Source) pick(st *stream, rec miniseed.Record, raw sensorio.Raw) {
 		s.opened++
 		s.say(st, d, raw)
 	}
+	if rec.Calibration {
+		st.calibrationEnd = rec.Next()
+	}
+	if rec.Glitches {
+		st.glitchesEnd = rec.Next()
+	}
 	s.floats = s.samples.AppendFloats(s.floats[:0])
 	if st.picker != nil {
 		joint := st.picker.Push(rec.Start, s.floats, func(k picker.Pick) {
 			s.opened++
-			w := waiting{k, sensor, st.onset}
+			w := waiting{k, sensor, st.onset, k.Time < st.calibrationEnd, k.Time < st.glitchesEnd}
 			st.onset = k.Time
 			if st.array != nil {
 				st.array.wait = append(st.array.wait, w)

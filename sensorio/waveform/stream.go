@@ -19,6 +19,8 @@ type stream struct {
 	clock    clock
 	said     treaty.Time // the turn in which it last said that it works
 	onset    treaty.Time // the latest, by the recording; 0: none
+	// The ends of the latest records with these flags. A later record may complete an onset that lies in them.
+	calibrationEnd, glitchesEnd treaty.Time
 
 	array *listening // nil for a channel by itself
 	index int        // in the array
