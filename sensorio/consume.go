@@ -131,6 +131,9 @@ func (in *Intake) message(e rawlog.Entry, old, spoiled bool, kept []treaty.Hash)
 	if err == nil && len(good) == 0 && !old {
 		in.pass(c, e.Raw)
 	}
+	if len(good) > 0 && !old {
+		in.recordUnused(e.Raw)
+	}
 	if spoiled {
 		good = slices.DeleteFunc(good, func(d treaty.Detection) bool {
 			return !slices.Contains(kept, doneKey(&d)) && !slices.Contains(kept, idOf(&d)) // letters of before had ids

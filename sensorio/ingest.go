@@ -121,7 +121,8 @@ type input struct {
 	cfg   SourceConfig
 	queue *queue
 
-	behind int64 // bytes that it has brought since the start and that are not decoded; of Intake.mu
+	behind int64       // bytes that it has brought since the start and that are not decoded; of Intake.mu
+	quota  unusedQuota // only the consumer uses it
 
 	mu        sync.Mutex
 	connected bool
@@ -135,6 +136,7 @@ type input struct {
 	passedFor string        // why the latest was passed over
 	lateAt    treaty.Time   // when something came late last
 	lateBy    time.Duration // and how late
+	unused    UnusedNames
 	outage    outage
 }
 

@@ -9,18 +9,23 @@ import (
 // rewritten is a source whose messages are changed before they are kept.
 type rewritten struct {
 	Source
-	change func([]byte) []byte
+	change func(*Raw)
 }
 
 // Rewrite passes every message of a source through change before it is kept: for formats that send now and then what
 // each message needs to be understood. change is called by one goroutine, in the order of the messages.
-func Rewrite(s Source, change func([]byte) []byte) Source { return &rewritten{s, change} }
+func Rewrite(s Source, change func([]byte) []byte) Source {
+	return RewriteRaw(s, func(r *Raw) { r.Bytes = change(r.Bytes) })
+}
+
+// RewriteRaw is like Rewrite, but change may also set the media type.
+func RewriteRaw(s Source, change func(*Raw)) Source { return &rewritten{s, change} }
 
 // Read returns the next message, changed.
 func (r *rewritten) Read(ctx context.Context) (Raw, Ack, error) {
 	raw, ack, err := r.Source.Read(ctx)
 	if err == nil && !ownWords(raw.MediaType) {
-		raw.Bytes = r.change(raw.Bytes)
+		r.change(&raw)
 	}
 	return raw, ack, err
 }

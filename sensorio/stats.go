@@ -46,6 +46,8 @@ type SourceStats struct {
 	// LateAt is when something that it heard came in too late to count like the rest, last, and LateBy how late.
 	LateAt treaty.Time   `json:"late_at,omitempty"`
 	LateBy time.Duration `json:"late_by_ns,omitempty"`
+	// Unused names the parts of accepted messages that the decoder has not used since the start.
+	Unused []string `json:"unused,omitempty"`
 	// Anybody is SourceConfig's.
 	Anybody bool `json:"asks_nobody,omitempty"`
 }
@@ -59,8 +61,8 @@ func (in *Intake) Stats() Stats {
 			ID: p.cfg.ID, Connected: p.connected || p.cfg.Source == nil, Ended: p.ended, Heard: p.latest, Kept: p.kept,
 			Lost:       p.lost,
 			PassedOver: p.passed, PassedOverFor: p.passedFor, Queued: p.queue.len(), LastError: p.lastErr,
-			Anybody: p.cfg.Anybody,
-			Losses:  slices.Clone(p.losses), LateAt: p.lateAt, LateBy: p.lateBy,
+			Anybody: p.cfg.Anybody, Unused: slices.Clone(p.unused),
+			Losses: slices.Clone(p.losses), LateAt: p.lateAt, LateBy: p.lateBy,
 		})
 		p.mu.Unlock()
 	}

@@ -296,6 +296,10 @@ func sourceLines(s *node.Status, d *term.Display, now time.Time) []string {
 			notes = append(notes, term.Folded(src.ID+
 				" does not authenticate senders: it accepts anybody who can reach it (docs/SENSORS.md, Identity)", statusWidth)...)
 		}
+		if len(src.Unused) > 0 {
+			unused := term.Printable(strings.Join(src.Unused, ", "))
+			notes = append(notes, term.Folded(src.ID+": not used: "+unused, statusWidth)...)
+		}
 		if src.PassedOver > 0 {
 			notes = append(notes, term.Folded(fmt.Sprintf("%s: %d messages skipped, the latest because %s", src.ID,
 				src.PassedOver,

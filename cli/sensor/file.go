@@ -32,6 +32,7 @@ type sensorFile struct {
 	total   int64       // bytes, for progress; 0: not known
 	stdin   io.Reader   // for "-" and named pipes
 	passed  unusedMessages
+	undated error // why the start of a recording is not known
 }
 
 // formatFlags choose how a file is read.
@@ -122,10 +123,17 @@ func (f *sensorFile) chooseFormat(c *ucli.Context, head []byte) (err error) {
 		}
 		options = fmt.Sprintf("{at: %q}", at)
 	}
-	f.reading, err = list.Open(f.format, options, sources.Params{
+	params := sources.Params{
 		Dir: ".", Mode: treaty.ModeReplay, Trust: treaty.TrustManual, Look: c.Command.Name != "replay", File: true,
 		Log: slog.New(slog.NewTextHandler(c.App.ErrWriter, nil)),
-	})
+	}
+	if c.Command.Name == "inspect" {
+		params.Undated = func(cause error) treaty.Time {
+			f.undated = cause
+			return undatedStart
+		}
+	}
+	f.reading, err = list.Open(f.format, options, params)
 	switch {
 	case err != nil:
 		return term.BadInput(err)
@@ -254,7 +262,10 @@ func (f *sensorFile) all(do func(item) error) error {
 		if p.Time != 0 {
 			raw.Recv = p.Time
 		}
-		ds, err := sensorio.Read(f.reading.Decoder, raw)
+		ds, err := f.decode(raw)
+		if len(ds) > 0 {
+			f.passed.parts.Add(sensorio.Unused(f.reading.Decoder, raw)...)
+		}
 		if err == nil && len(ds) == 0 {
 			if why := sensorio.PassedOver(f.reading.Decoder, raw); why != "" {
 				f.passed.add(why)
@@ -271,6 +282,13 @@ func (f *sensorFile) all(do func(item) error) error {
 			}
 		}
 	}
+}
+
+func (f *sensorFile) decode(raw sensorio.Raw) ([]treaty.Detection, error) {
+	if f.unplacedSound() {
+		return f.reading.Decoder.Decode(raw) // Read would refuse a detection without a position
+	}
+	return sensorio.Read(f.reading.Decoder, raw)
 }
 
 // datagrams are a capture's as a source, for formats whose messages need what came before.
@@ -297,7 +315,7 @@ func joined(
 	return func() (sensorio.Piece, error) {
 		raw, _, err := s.Read(context.Background())
 		p := in.last
-		p.Bytes = raw.Bytes
+		p.Bytes, p.MediaType = raw.Bytes, raw.MediaType
 		return p, err
 	}, err
 }

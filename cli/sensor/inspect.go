@@ -43,6 +43,13 @@ func sensorInspect(c *ucli.Context) error {
 			if reason := plainReason(it.err); same.add(it.line, reason) {
 				term.Note(c, "%s:%d: %s\n", term.Printable(f.path), it.line, term.Printable(reason))
 			}
+		case f.unplacedSound() && isOpenGap(it.d):
+		case f.unplacedSound():
+			shown++
+			if c.Bool("json") {
+				return list.add(f.viewSound(it.d))
+			}
+			term.Printf(c, "%s\n", f.viewSound(it.d))
 		case c.Bool("json"):
 			shown++
 			return list.add(it.d)
@@ -62,10 +69,14 @@ func sensorInspect(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	if passed := f.passed.lines(f.path); c.Bool("json") {
-		term.Note(c, "%s", passed)
+	notes := f.passed.lines(f.path)
+	if f.unplacedSound() {
+		notes += f.soundAdvice(shown)
+	}
+	if c.Bool("json") {
+		term.Note(c, "%s", notes)
 	} else {
-		term.Printf(c, "%s", passed)
+		term.Printf(c, "%s", notes)
 	}
 	if bad > 0 {
 		return term.ErrAnswerIsNo

@@ -33,6 +33,8 @@ type lintView struct {
 	Problems []lintProblem  `json:"problems"`
 	// PassedOver are messages that report nothing here.
 	PassedOver []passedFor `json:"passed_over,omitempty"`
+	// Unused names the parts of the other messages that the decoder does not use.
+	Unused []string `json:"unused,omitempty"`
 }
 
 type lintProblem struct {
@@ -81,7 +83,11 @@ func sensorLint(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	v.PassedOver = f.passed.Reasons
+	v.PassedOver, v.Unused = f.passed.Reasons, f.passed.parts
+	if f.unplacedSound() {
+		v.Bad++
+		v.Problems = append(v.Problems, lintProblem{Reason: needsChannels})
+	}
 	if v.Good+v.Bad+len(v.PassedOver) == 0 {
 		v.Problems = append(v.Problems, lintProblem{Reason: "there is nothing in it"})
 	}

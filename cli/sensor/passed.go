@@ -2,14 +2,17 @@ package sensor
 
 import (
 	"fmt"
+	"strings"
 
 	"truceline/cli/term"
+	"truceline/sensorio"
 )
 
 // unusedMessages counts messages that report nothing, by the reason.
 type unusedMessages struct {
 	Reasons []passedFor
-	others  int // for further reasons
+	others  int                  // for further reasons
+	parts   sensorio.UnusedNames // of the messages that do report something
 }
 
 type passedFor struct {
@@ -34,6 +37,9 @@ func (p *unusedMessages) add(reason string) {
 	p.Reasons = append(p.Reasons, passedFor{1, reason})
 }
 
+// noteWidth is the column at which notes are folded.
+const noteWidth = 80
+
 // lines are for people.
 func (p *unusedMessages) lines(path string) (out string) {
 	for _, r := range p.Reasons {
@@ -42,6 +48,10 @@ func (p *unusedMessages) lines(path string) (out string) {
 	}
 	if p.others > 0 {
 		out += fmt.Sprintf("%s: %s passed over for other reasons\n", term.Printable(path), messages(p.others))
+	}
+	if len(p.parts) > 0 {
+		note := term.Printable(path + ": not used: " + strings.Join(p.parts, ", "))
+		out += strings.Join(term.Folded(note, noteWidth), "\n") + "\n"
 	}
 	return out
 }

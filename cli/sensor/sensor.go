@@ -28,7 +28,8 @@ func Command() *ucli.Command {
 				Name: "inspect", Usage: "describe the detections in a file", ArgsUsage: "FILE|FOLDER|-",
 				Action: interruptible(sensorInspect),
 				Description: "For a network capture (pcap, pcapng) it lists senders, receivers and the likely format; " +
-					"with --format it decodes the datagrams. For waveforms (miniSEED) it lists the channels.",
+					"with --format it decodes the datagrams. For waveforms (miniSEED) it lists the channels. " +
+					"For sound without options it lists the pulses, and says what a source needs.",
 				Flags: append(formatFlags(), &ucli.IntFlag{Name: "limit", Usage: "show at most `N` detections; 0 shows all"}, term.JSONFlag()),
 			},
 			{

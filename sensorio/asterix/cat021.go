@@ -1,6 +1,6 @@
 package asterix
 
-// cat021 is ADS-B Target Reports, edition 2.6 of 21 December 2021: what aircraft say of themselves by radio.
+// cat021 is ADS-B Target Reports, edition 2.6 of 21 December 2021, with the validation state of edition 2.7.
 func cat021() []item {
 	return []item{
 		one("010", "SAC:8 SIC:8"),
@@ -31,7 +31,8 @@ func cat021() []item {
 			"NUCRNACV:3 NUCPNIC:4 "+
 				"NICBARO SIL:2 NACP:4 "+
 				"_:2 SILS SDA:2 GVA:2 "+
-				"PIC:4 _:3",
+				"PIC:4 _:3 "+
+				"_:2 VALSTATE/EP VALSTATE/VAL:2 _:2",
 		),
 		one("210", "_ VNS VN:3 LTT:3"),
 		one("070", "_:4 MODE3A:12"),

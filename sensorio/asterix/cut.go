@@ -14,17 +14,26 @@ import (
 const MediaType = "application/x-asterix"
 
 type cutter struct {
-	r     *bufio.Reader
-	read  int64
-	final bool // it is a recording in the FINAL format
+	r      *bufio.Reader
+	read   int64
+	final  bool // it is a recording in the FINAL format
+	faults faultTracker
 }
 
 // Cut cuts a stream into data blocks, one a message, and a recording in EUROCONTROL's FINAL format into what its
 // records hold. A length that cannot be ends it: what follows cannot be found.
-func Cut(r io.Reader) sensorio.Cutter { return &cutter{r: bufio.NewReaderSize(r, maxMessage+1)} }
+func Cut(r io.Reader) sensorio.Cutter {
+	return &cutter{r: bufio.NewReaderSize(r, maxMessage+1), faults: faultTracker{}}
+}
 
 // Next returns the next data block, or record.
 func (c *cutter) Next() (sensorio.Piece, error) {
+	p, err := c.next()
+	p.MediaType = c.faults.next(p.Bytes)
+	return p, err
+}
+
+func (c *cutter) next() (sensorio.Piece, error) {
 	if c.read == 0 {
 		head, _ := c.r.Peek(blockHead)
 		if len(head) == blockHead && mayBeFinal(head) { // no more is waited for than a live stream is sure to bring

@@ -4,7 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"truceline/sensorio"
@@ -12,29 +14,35 @@ import (
 )
 
 // Name is the decoder's name and version.
-func (*Decoder) Name() string { return "asterix/1" }
+func (*Decoder) Name() string { return "asterix/2" }
 
 // Decode reads one message, of any number of data blocks. The detections of good records go on beside bad ones.
 func (d *Decoder) Decode(raw sensorio.Raw) ([]treaty.Detection, error) {
 	if raw.MediaType == MediaSilence {
 		return d.silence(raw)
 	}
-	out, _, err := d.read(raw)
-	return out, err
+	p, err := d.read(raw)
+	return p.out, err
 }
 
-// PassedOver says why the last record of a message brings nothing.
+// PassedOver returns why the records of a message give no detection.
 func (d *Decoder) PassedOver(raw sensorio.Raw) string {
-	_, why, _ := d.read(raw)
-	return why
+	p, _ := d.read(raw)
+	if len(p.skipped) == 0 {
+		return "its categories are ignored"
+	}
+	return strings.Join(p.skipped, "; ")
 }
 
-func (d *Decoder) read(raw sensorio.Raw) (out []treaty.Detection, passed string, err error) {
+func (d *Decoder) read(raw sensorio.Raw) (*report, error) {
 	records, err := Parse(raw.Bytes, func(category uint8) bool { return d.skip[category] })
 	errs, told := []error{err}, map[string]bool{}
 	p := report{
-		passed: "its categories are ignored", out: make([]treaty.Detection, 0, len(records)),
+		out:    make([]treaty.Detection, 0, len(records)),
 		digest: treaty.HashOf(raw.Bytes), received: raw.Recv,
+	}
+	if !d.skip[34] {
+		p.faults = faultsIn(raw.MediaType)
 	}
 	if d.received != 0 {
 		p.received = d.received
@@ -50,8 +58,11 @@ func (d *Decoder) read(raw sensorio.Raw) (out []treaty.Detection, passed string,
 				errs = append(errs, fmt.Errorf("byte %d: I%s%w", p.offset, p.category, err))
 			}
 		}
+		if len(p.out) > good {
+			p.used = append(p.used, p.Record)
+		}
 	}
-	return p.out, p.passed, errors.Join(errs...)
+	return &p, errors.Join(errs...)
 }
 
 // report is one record on its way to detections.
@@ -63,11 +74,19 @@ type report struct {
 	digest   treaty.Hash
 	received treaty.Time
 	out      []treaty.Detection
-	passed   string // why a record brings nothing
+	faults   map[Source]faults // of each radar, up to this record
+	used     []*Record         // the records that gave detections
+	skipped  []string          // why others gave none
+	unused   []string          // codes and classes without a meaning here
 }
 
 // pass notes why a record brings nothing.
-func (p *report) pass(why string) error { p.passed = why; return nil }
+func (p *report) pass(why string) error {
+	if !slices.Contains(p.skipped, why) {
+		p.skipped = append(p.skipped, why)
+	}
+	return nil
+}
 
 // meaning is where a category's time of day is, "" for a choice of several, and who reads its reports. What reports
 // nothing that happened adds nothing.
@@ -97,9 +116,12 @@ func meaningOf(category uint8) meaning {
 }
 
 func (d *Decoder) record(p *report) (err error) {
-	if p.s, err = d.sensor(p.Record); p.s == nil {
-		p.passed = "its sender is ignored"
+	p.s, err = d.sensor(p.Record)
+	if err != nil {
 		return err
+	}
+	if p.s == nil {
+		return p.pass("its sender is ignored")
 	}
 	m := meaningOf(p.Category())
 	if m.time == "" {
@@ -113,6 +135,13 @@ func (d *Decoder) record(p *report) (err error) {
 	p.d.Raw = p.digest
 	if p.d.Time.Value, err = resolve(tod, p.received); err != nil {
 		return fmt.Errorf("/%s: %w", m.time, err)
+	}
+	switch f := p.faults[p.s.Source]; {
+	case p.Category() == 34:
+	case f&inhibited != 0:
+		return p.pass("the radar is not released for operational use (NOGO)")
+	case f&clockInvalid != 0:
+		p.d.TimeSource, p.d.Time.SigmaNs = treaty.TimeUnknown, max(p.d.Time.SigmaNs, int64(time.Second))
 	}
 	return m.read(p)
 }

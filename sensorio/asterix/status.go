@@ -32,27 +32,33 @@ func (p *report) clock() string {
 	return ""
 }
 
-// radarStatus reads category 034. A radar says how it is in item 050, which not every message has: those without say
-// nothing here, for alive is not yet well. One status a turn is enough while all is well: that of north.
+// radarStatus reads category 034. It gives a status once a turn, and with each report or end of a fault. Only item 050
+// can show that a radar is healthy.
 func (p *report) radarStatus() error {
-	const north, crossing = 1, 2
 	typ, ok := p.Get("000")
 	if !ok {
 		return errors.New("/000 is missing: it says what kind of message this is")
 	}
-	if typ != north && typ != crossing || !p.Has("050/COM") {
-		return p.pass("it does not give the radar's status")
-	}
+	before := p.faults[p.s.Source]
+	reported, revoked := p.statedFaults()
+	now := before&^revoked | reported
+	p.faults[p.s.Source] = now
+
+	sector, _ := p.Get("020")
+	newTurn := typ == northMarker || typ == sectorCrossing && sector == 0
 	switch {
-	case p.flag("050/COM/NOGO"):
-		return p.status(statusError)
-	case p.flag("050/COM/OVLRDP", "050/COM/OVLXMT", "050/COM/TSV", "050/PSR/OVL", "050/SSR/OVL", "050/MDS/OVLSUR"):
-		return p.status(statusWarning)
-	}
-	if sector, _ := p.Get("020"); typ == crossing && sector != 0 {
+	case now == 0 && !p.Has("050/COM"):
+		return p.pass("it does not give the radar's status")
+	case !newTurn && reported == 0 && now == before:
 		return p.pass("it is the radar's routine status of each turn")
+	case now == 0:
+		return p.status(statusOK)
 	}
-	return p.status(statusOK)
+	p.d.AddOriginal(treaty.Original{Field: "status.system", Value: now.String()})
+	if now&(inhibited|primaryOff) != 0 {
+		return p.status(statusError)
+	}
+	return p.status(statusWarning)
 }
 
 // services are what I065/050 says of a service, by its number.

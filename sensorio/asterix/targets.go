@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"slices"
 
 	"truceline/sensorio/internal/belief"
 	"truceline/treaty"
@@ -21,7 +20,7 @@ func (p *report) plot() error {
 	p.pretends(p.flag("020/TST", "020/RAB"), treaty.ModeTest) // RAB is a transponder on a mast, to test with
 	const none, primary = 0, 1
 	rho, measured := p.Get("040/RHO")
-	if !measured || typ == none || p.flag("170/GHO") || p.doubted() {
+	if !measured || typ == none || p.flag("170/GHO") || !p.applyWarnings() {
 		return p.pass("the radar did not detect the target in this turn, or marks it as false")
 	}
 	// A turn without an answer still has the code of the turns before.
@@ -34,7 +33,7 @@ func (p *report) plot() error {
 	}
 	theta, _ := p.Get("040/THETA")
 	p.numbered("161/TRN")
-	p.tentative("170/CNF")
+	p.tentative("170/CNF", "170/DOU")
 	p.d.AddOriginal(treaty.Original{Field: "range_bearing.range_m", Value: fmt.Sprintf("%v NM", float64(rho)/256)})
 	err := p.polar(float64(rho)*1852/256, 0, float64(theta)*360/65536, 0)
 	if err == nil {
@@ -64,14 +63,7 @@ func (p *report) raise(r *treaty.RangeBearing) {
 	})
 }
 
-// doubted reports whether a radar takes its own plot back, in I048/030: reflections (1), side lobes (2), echoes of the
-// pulse before (4), angels (5), phantoms (10), birds (19, 20) and wind turbines (23).
-func (p *report) doubted() bool {
-	item, ok := p.find("030")
-	return ok && slices.ContainsFunc(item.values(nil), func(v Value) bool {
-		return slices.Contains([]int64{1, 2, 4, 5, 10, 19, 20, 23}, v.Number)
-	})
-}
+const onSurface = "the target is on the surface"
 
 const byRadio = "the target identifies itself by radio: set aircraft to accept such targets"
 
@@ -166,7 +158,7 @@ func (p *report) incs() error {
 	return p.add(err)
 }
 
-// classify weighs the classes of I015/300, whose probabilities are per cent. If the configuration knows none of them,
+// classify weighs the classes of I015/300, whose probabilities are per cent. If the configuration has no classes,
 // the sensor's own class stays.
 func (p *report) classify() {
 	item, ok := p.find("300")
@@ -174,22 +166,23 @@ func (p *report) classify() {
 		return
 	}
 	var candidates []belief.Candidate
-	known := false
 	for v := item.values(nil); len(v) > 1; v = v[2:] { // CLS and PRB
 		c, ok := p.s.Classes[v[0].Number]
-		known = known || ok
+		if !ok {
+			p.unused = append(p.unused, fmt.Sprintf("I015/300 class %d (add it to classes)", v[0].Number))
+		}
 		candidates = append(candidates, belief.Candidate{
 			Class: cmp.Or(c, treaty.ClassUndetermined), P: min(1, float64(v[1].Number)/100),
 		})
 	}
-	if known {
+	if len(p.s.Classes) > 0 {
 		belief.Classify(&p.d, candidates...)
 	}
 }
 
 // tentative lowers the confidence of a track that its sensor has not confirmed yet.
-func (p *report) tentative(flag string) {
-	if p.flag(flag) {
+func (p *report) tentative(flags ...string) {
+	if p.flag(flags...) {
 		p.d.Confidence = min(p.d.Confidence, belief.Doubtful)
 	}
 }
@@ -208,10 +201,24 @@ func (p *report) track() error {
 	}
 	const uav = 13
 	emitter, _ := p.Get("380/EMC")
-	if (p.Has("060") || p.Has("380") || p.Has("390")) && !p.aircraft(emitter == uav) {
+	broadcast := p.broadcastOnly()
+	cooperative := broadcast || p.is("080/SDS", cooperativeOnly) || p.Has("060") || p.Has("380") || p.Has("390")
+	switch {
+	case p.flag("080/FPLT"):
+		return p.pass("the track is computed from a flight plan")
+	case p.flag("080/SFC", "380/SAB/GBS") || surfaceEmitter(emitter):
+		return p.pass(onSurface)
+	case cooperative && !p.aircraft(emitter == uav):
 		return p.pass(byRadio)
+	case broadcast:
+		p.d.SetSelfReported()
 	}
-	at.HAEmm = p.feet("130")
+	const fromCoverage, fromSpeed, byDefault = 4, 5, 6
+	if p.Has("130") && p.is("080/SRC", fromCoverage, fromSpeed, byDefault) {
+		p.unused = append(p.unused, "I062/130 where the tracker assumes the height")
+	} else {
+		at.HAEmm = p.feet("130")
+	}
 	p.numbered("040")
 	p.tentative("080/CNF")
 
@@ -257,8 +264,12 @@ func (p *report) adsb() error {
 	if !p.aircraft(emitter == uav) {
 		return p.pass(byRadio)
 	}
-	if !ok || p.flag("040/CL") { // CL 1: the station suspects it
+	if !ok || p.failedValidation() {
 		return p.pass("the aircraft has no place, or is suspected by its station")
+	}
+	const vehicleAddress = 2
+	if p.flag("040/GBS") || p.is("040/ATP", vehicleAddress) || surfaceEmitter(emitter) {
+		return p.pass(onSurface)
 	}
 	at.HAEmm = p.feet("140")
 	sigma := 0.0

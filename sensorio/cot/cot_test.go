@@ -62,7 +62,6 @@ func TestXML(t *testing.T) {
 	for _, c := range []struct{ name, old, new string }{
 		{"a DTD", `<event v`, `<!DOCTYPE event [<!ENTITY a "aaaa">]><event v`},
 		{"an entity", `&lt;`, `&a;`},
-		{"Latin-1", `UTF-8`, `ISO-8859-1`},
 		{"two points", `<detail>`, `<point lat="0" lon="0" hae="0" ce="0" le="0"/><detail>`},
 		{"no point", `<point lat="48.0123456" lon="-37.7654321" hae="142.5" ce="21.46" le="9999999"/>`, ``},
 		{"no latitude", `lat="48.0123456"`, ``},

@@ -106,6 +106,23 @@ func (d *Decoder) PassedOver(r sensorio.Raw) string {
 	return passed
 }
 
+// Unused names the parts of an event's detail that the decoder does not read.
+func (*Decoder) Unused(r sensorio.Raw) (names []string) {
+	e, _ := Parse(r.Bytes) // Decode reports the errors
+	f, _ := scan(e.Detail)
+	for _, element := range f.others {
+		names = append(names, "<"+element+">")
+	}
+	if f.sensor != nil {
+		for _, a := range f.sensor.Attr {
+			if name := a.Name.Local; name != "azimuth" && name != "fov" {
+				names = append(names, "<sensor "+name+">")
+			}
+		}
+	}
+	return names
+}
+
 // read makes a detection of an event, or says why it is passed over.
 func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err error) {
 	e, err := Parse(r.Bytes)

@@ -17,6 +17,7 @@ type facts struct {
 	made    string            // production_time of the first such link: when a person set the marker
 	remarks string            // the text of all <remarks>
 	sensor  *xml.StartElement // the last <sensor> that has an azimuth; shape reads it
+	others  []string          // the names of the other elements at the top
 }
 
 // sensorShape is <sensor azimuth fov>: where it looks, and how wide, in degrees.
@@ -59,6 +60,8 @@ func scan(detail string) (f facts, err error) {
 			f.made = cmp.Or(f.made, attr(x, "production_time"))
 		case name == "sensor" && attr(x, "azimuth") != "":
 			f.sensor = &x
+		case p.depth == 2 && !inRemarks:
+			f.others = append(f.others, x.Name.Local)
 		}
 	}
 }

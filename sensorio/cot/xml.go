@@ -6,9 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
+	"golang.org/x/text/encoding/htmlindex"
+
+	"truceline/sensorio/textio"
 	"truceline/treaty"
 )
 
@@ -30,13 +35,27 @@ func newPull(b []byte) (*pull, error) {
 		return nil, fmt.Errorf("%w: an event of %d bytes, at most %d", treaty.ErrTooLarge, len(b), MaxEvent)
 	}
 	d := xml.NewDecoder(bytes.NewReader(b))
-	d.CharsetReader = func(name string, r io.Reader) (io.Reader, error) {
-		if strings.HasPrefix(strings.ToLower(name), "utf-16") { // Parse has made it UTF-8
-			return r, nil
-		}
-		return nil, errors.New("write UTF-8")
-	}
+	d.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // see toUTF8
 	return &pull{d: d}, nil
+}
+
+var declaredEncoding = regexp.MustCompile(`^\s*<\?xml[^>]*\sencoding\s*=\s*["']([^"']*)`)
+
+// toUTF8 converts a whole event from its declared encoding, because the detail is cut out by its offsets. Valid UTF-8
+// stays as it is: an editor that converts a file leaves the declaration.
+func toUTF8(b []byte) ([]byte, error) {
+	if len(b) > MaxEvent || utf8.Valid(b) {
+		return b, nil
+	}
+	m := declaredEncoding.FindSubmatch(b)
+	if m == nil || bytes.HasPrefix(bytes.ToLower(m[1]), []byte("utf")) {
+		return b, nil // the parser reports the invalid bytes
+	}
+	encoding, err := htmlindex.Get(string(m[1]))
+	if err != nil {
+		return textio.Decode(b, string(m[1]))
+	}
+	return encoding.NewDecoder().Bytes(b)
 }
 
 // next returns the next start or end of an element; io.EOF at the end.
@@ -81,6 +100,10 @@ func (p *pull) next() (xml.Token, error) {
 
 // ParseXML reads one event.
 func ParseXML(b []byte) (e Event, err error) {
+	b, err = toUTF8(b)
+	if err != nil {
+		return Event{}, bad("%v", err)
+	}
 	p, err := newPull(b)
 	if err != nil {
 		return Event{}, err

@@ -22,10 +22,7 @@ var Table = &table.Kind{
 		"latitude", "longitude", "acq_date", "acq_time", "scan", "track", "satellite", "confidence",
 		"frp",
 	},
-	Optional: []string{
-		"bright_ti4", "bright_ti5", "brightness", "bright_t31", "instrument", "version", "daynight",
-		"type", "country_id",
-	},
+	Optional: []string{"bright_ti4", "brightness", "instrument", "daynight", "type"},
 	Check: func(has func(string) bool) error {
 		if has("bright_ti4") == has("brightness") {
 			return errors.New("need either bright_ti4 (VIIRS) or brightness (MODIS)")
@@ -55,6 +52,9 @@ func (c Decoder) Name() string { return c.decoder().Name() }
 
 // Decode reads a header and the rows below it.
 func (c Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) { return c.decoder().Decode(r) }
+
+// Unused names the columns that the decoder does not read.
+func (c Decoder) Unused(r sensorio.Raw) []string { return c.decoder().Unused(r) }
 
 func row(r *table.Row) treaty.Detection {
 	modis := r.Has("brightness")

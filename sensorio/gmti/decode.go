@@ -64,6 +64,28 @@ func (Decoder) PassedOver(sensorio.Raw) string {
 	return "it has no target that moves on the ground"
 }
 
+// Unused names the segments and targets that the decoder skips.
+func (Decoder) Unused(r sensorio.Raw) []string {
+	var names sensorio.UnusedNames
+	for p, rest, err := Parse(r.Bytes); err == nil; p, rest, err = Parse(rest) {
+		for _, s := range p.Segments {
+			switch s := s.(type) {
+			case *FreeText:
+				names.Add("free text")
+			case *Other:
+				names.Add(fmt.Sprintf("segments of type %d", s.Kind))
+			case *Dwell:
+				for i := range s.Targets {
+					if t := &s.Targets[i]; t.class(s.Mask) == 0 {
+						names.Add(fmt.Sprintf("targets of class %d (neither vehicle nor person)", t.Class))
+					}
+				}
+			}
+		}
+	}
+	return names
+}
+
 // Decode reads a message. What is wrong with one segment or target does not keep the others.
 func (c Decoder) Decode(r sensorio.Raw) (out []treaty.Detection, err error) {
 	var errs []error

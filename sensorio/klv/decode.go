@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"truceline/sensorio"
@@ -59,6 +60,30 @@ func (Decoder) Name() string { return "klv/1" }
 // PassedOver says why a message brings nothing.
 func (Decoder) PassedOver(sensorio.Raw) string {
 	return "the set does not say where the camera is: it is between two fixes, or of items that change rarely"
+}
+
+// usedTags are the items that the decoder reads.
+var usedTags = []Tag{
+	Checksum, TimeStamp, SensorLatitude, SensorLongitude, SensorAltitude, TargetLatitude, TargetLongitude,
+	TargetElevation, TargetCE90, Flags, SensorHeight, OperationalMode, Amendment, SensorHeightHigh, LeapSeconds,
+	CorrectionOffset,
+}
+
+// Unused names the items that the decoder does not read, and a target that it skips.
+func (c Decoder) Unused(r sensorio.Raw) (names []string) {
+	hasTarget := false
+	for s, rest, err := Parse(r.Bytes); err == nil; s, rest, err = Parse(rest) {
+		_, hasTarget = s.Target()
+		for _, item := range s {
+			if !slices.Contains(usedTags, item.Tag) {
+				names = append(names, fmt.Sprintf("item %d", item.Tag))
+			}
+		}
+	}
+	if ds, _ := c.Decode(r); hasTarget && len(ds) == 1 { // the status alone
+		names = append(names, "the target while neither tracker nor laser is on")
+	}
+	return names
 }
 
 // Decode reads a message: the last set is the message, those before it say what it leaves out.

@@ -38,6 +38,15 @@ const (
 	windSigmaUrad = 174_533
 )
 
+// Unused names the parts of a message that the decoder does not use.
+func (Decoder) Unused(r sensorio.Raw) []string {
+	names := []string{"pressure", "period of validity"}
+	if m, err := Parse(r.Bytes); err == nil && len(m.Zones) > 1 {
+		names = append(names, "zones above 00")
+	}
+	return names
+}
+
 // Decode reads one message.
 func (d Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	m, err := Parse(r.Bytes)

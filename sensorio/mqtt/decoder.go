@@ -144,6 +144,9 @@ func (d *Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 // PassedOver is the payload's word for it.
 func (d *Decoder) PassedOver(r sensorio.Raw) string { return sensorio.PassedOver(d.cfg.Payload, r) }
 
+// Unused asks the payload's decoder.
+func (d *Decoder) Unused(r sensorio.Raw) []string { return sensorio.Unused(d.cfg.Payload, r) }
+
 func (p Presence) decode(o Origin, r sensorio.Raw) (out []treaty.Detection, err error) {
 	system := map[string]string{p.Up: "OK", p.Down: "GOODBYE"}[string(r.Bytes)]
 	if system == "" {

@@ -255,13 +255,21 @@ func Sniff(head []byte) bool {
 // isBinary tells the control characters that no program leaves in a table.
 func isBinary(r rune) bool { return r < '\t' || r > '\r' && r < ' ' }
 
+// Unused names the sheets of a workbook that have no header of reports. An unknown column is an error of Decode.
+func (c Decoder) Unused(r sensorio.Raw) (names []string) {
+	if bytes.HasPrefix(r.Bytes, zipMagic) {
+		_, _ = c.workbook(r.Bytes, func(sheet string) { names = append(names, fmt.Sprintf("sheet %q", sheet)) })
+	}
+	return names
+}
+
 // rowsOf reads a message in whichever of the three forms it is.
 func (c Decoder) rowsOf(b []byte) (out []entry, err error) {
 	if err := textio.Foreign(b[:min(len(b), 4096)]); err != nil {
 		return nil, err
 	}
 	if bytes.HasPrefix(b, zipMagic) {
-		if out, err = c.workbook(b); err != nil {
+		if out, err = c.workbook(b, func(string) {}); err != nil {
 			return nil, fmt.Errorf("workbook: %w", err)
 		}
 		return out, nil

@@ -133,8 +133,8 @@ func extent(part []byte) error {
 	}
 }
 
-// workbook reads the reports of all sheets that have the columns.
-func (c Decoder) workbook(b []byte) (out []entry, err error) {
+// workbook reads the reports of all sheets that have the columns, and calls skip for other sheets with content.
+func (c Decoder) workbook(b []byte, skip func(sheet string)) (out []entry, err error) {
 	strikes, err := measure(b)
 	if err != nil {
 		return nil, err
@@ -184,6 +184,9 @@ func (c Decoder) workbook(b []byte) (out []entry, err error) {
 			continue
 		}
 		if columns == nil {
+			if len(table) > 0 {
+				skip(name)
+			}
 			continue
 		}
 		found = true

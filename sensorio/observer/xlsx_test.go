@@ -168,3 +168,12 @@ func TestWorkbookBounds(t *testing.T) {
 		}
 	}
 }
+
+// Would catch a sheet with foreign headings that is dropped without a word.
+func TestUnusedSheet(t *testing.T) {
+	t.Parallel()
+	got := Decoder{}.Unused(sensorio.Raw{Bytes: reportBook(t, map[string]any{"Nacht!A1": "Beobachter"})})
+	if fmt.Sprint(got) != `[sheet "Nacht"]` {
+		t.Error(got)
+	}
+}

@@ -52,6 +52,27 @@ func (Decoder) PassedOver(sensorio.Raw) string {
 	return "the drone is on the ground, or has not said where it is"
 }
 
+// Unused names the statements of a drone that the decoder does not use.
+func (Decoder) Unused(r sensorio.Raw) (names []string) {
+	all, _ := read(r.Bytes) // Decode reports the error
+	for _, h := range all {
+		for _, m := range h.messages {
+			switch m := m.(type) {
+			case AuthPage:
+				names = append(names, "authentication pages")
+			case Location:
+				if m.SpeedCmS != Unknown {
+					names = append(names, "velocity")
+				}
+				if m.PressureDm != Unknown || m.HeightDm != Unknown {
+					names = append(names, "pressure altitude and height above ground")
+				}
+			}
+		}
+	}
+	return names
+}
+
 // Decode makes a detection of an aircraft that is not on the ground, and one of its operator. Messages without a place
 // make none.
 func (d Decoder) Decode(r sensorio.Raw) (ds []treaty.Detection, err error) {
@@ -139,6 +160,9 @@ func (d Decoder) detections(h *heard, rec Receiver) (ds []treaty.Detection, err 
 			// It is said again and again; as long as it stays the same it is one detection (sensorio's dedupe).
 			x := d.detection(h, rec, treaty.ClassPerson, m.LatE7, m.LonE7, m.GeodeticDm, d.PlaceSigmaMm)
 			x.NativeID = native(fmt.Sprintf("operator of %s@%d,%d", name, m.LatE7, m.LonE7))
+			if m.From == 0 {
+				x.AddOriginal(treaty.Original{Field: "location", Value: "the take-off place"})
+			}
 			ds = append(ds, x)
 		}
 	}

@@ -107,9 +107,12 @@ func (s *StatusReport) note(r *reader, v value) {
 		r.bad("status", "must be at most %d messages", maxParts)
 		return
 	}
-	const notDetecting = 11
+	const notDetecting, warningLevel = 11, 3
 	in := reader{name: "status"}
 	in.each(v.bytes, func(v value) {
+		if v.num == 1 && v.typ == protowire.VarintType && v.bits >= warningLevel {
+			s.impaired = true
+		}
 		if v.num == 4 && in.once(v, "status_type", protowire.VarintType) && v.bits == notDetecting {
 			s.NotDetecting = true
 		}

@@ -1,11 +1,9 @@
 package sapient
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"math"
-	"slices"
 
 	"truceline/sensorio"
 	"truceline/sensorio/internal/belief"
@@ -41,8 +39,8 @@ type Node struct {
 	AngleSigmaDeg, RangeSigmaM, PlaceSigmaM float64
 	// Confidence stands in for a report without detection_confidence.
 	Confidence treaty.PPM
-	// Classes maps the node's taxonomy to ours: a classification.type, or one with a sub-class, such as "Air vehicle/UAV
-	// fixed wing". A type that is not here is UNDETERMINED.
+	// Classes maps the node's taxonomy to ours: a classification.type, or one with sub-classes, such as "Air vehicle/UAV
+	// fixed wing", in any letter case. A type that is not here is UNDETERMINED.
 	Classes map[string]treaty.EventClass
 
 	zone string // of UTM, as its registration names it
@@ -80,7 +78,7 @@ func (n *Node) Check() error {
 type Decoder struct{ Nodes map[string]Node }
 
 // Name is the decoder's name and version.
-func (Decoder) Name() string { return "sapient/1" }
+func (Decoder) Name() string { return "sapient/2" }
 
 // Decode reads one message.
 func (c Decoder) Decode(raw sensorio.Raw) ([]treaty.Detection, error) {
@@ -113,6 +111,9 @@ func (c Decoder) Decode(raw sensorio.Raw) ([]treaty.Detection, error) {
 	if s := m.Status; s != nil {
 		d.NativeID, d.Class, d.Confidence = s.ReportID, treaty.ClassOther, treaty.Certain
 		d.Status = &treaty.SensorStatus{System: [...]string{1: "OK", 2: "WARNING", 3: "ERROR", 5: "GOODBYE"}[s.System]}
+		if s.impaired && s.System == 1 {
+			d.Status.System = "WARNING"
+		}
 		if s.NotDetecting && s.System < 3 {
 			d.Status.System = "ERROR" // healthy or not: its silence says nothing
 		}
@@ -217,7 +218,7 @@ func (n *Node) report(d *treaty.Detection, p *DetectionReport) error {
 	if p.Confidence != nil {
 		d.Confidence = treaty.PPM(math.Round(*p.Confidence * float64(treaty.Certain)))
 	}
-	belief.Classify(d, n.candidates(p.Classes)...)
+	belief.Classify(d, n.candidates(p.taxa)...)
 	if belief.StanceOf(p.State) != belief.Plain {
 		belief.Doubt(d)
 	}
@@ -229,19 +230,6 @@ func (n *Node) report(d *treaty.Detection, p *DetectionReport) error {
 		return n.location(d, p.Location)
 	}
 	return n.rangeBearing(d, p.RangeBearing)
-}
-
-// candidates translates classifications. One without a confidence is certain, unless another states its own.
-func (n *Node) candidates(cs []Classification) (out []belief.Candidate) {
-	unstated := 1.0
-	if slices.ContainsFunc(cs, func(c Classification) bool { return c.Confidence != nil }) {
-		unstated = 0
-	}
-	for _, c := range cs {
-		class := cmp.Or(n.Classes[c.Type+"/"+c.SubClass], n.Classes[c.Type], treaty.ClassUndetermined)
-		out = append(out, belief.Candidate{Class: class, P: *cmp.Or(c.Confidence, &unstated)})
-	}
-	return out
 }
 
 func (n *Node) rangeBearing(d *treaty.Detection, p *RangeBearing) error {

@@ -53,6 +53,7 @@ type DetectionReport struct {
 	Confidence         *float64         // 7: 0 to 1
 	Said               treaty.Mode      // what object_info 10 says of the mode; 0: nothing
 	Classes            []Classification // 11
+	taxa               []taxon          // Classes with all their sub-classes
 	notes              int
 }
 
@@ -91,8 +92,9 @@ type StatusReport struct {
 	// NotDetecting: one of status 11 says that the node is not detecting.
 	NotDetecting bool `json:",omitempty"`
 
-	place []byte // Place as it came
-	notes int
+	place    []byte // Place as it came
+	impaired bool   // an entry of status 11 is a warning or an error
+	notes    int
 }
 
 // Parse reads one message without its frame.

@@ -8,10 +8,7 @@ import (
 	"truceline/sensorio/internal/belief"
 )
 
-const (
-	maxClasses = 64  // classifications of one report
-	maxPlace   = 256 // bytes of a node_location, which goes with each message of its node
-)
+const maxPlace = 256 // bytes of a node_location, which goes with each message of its node
 
 func parseDetection(b []byte) (*DetectionReport, error) {
 	d := new(DetectionReport)
@@ -33,7 +30,7 @@ func parseDetection(b []byte) (*DetectionReport, error) {
 			r.message(v, "location", func(b []byte) (err error) { d.Location, err = parseLocation(b); return err })
 		case 7:
 			r.single(v, "detection_confidence", &d.Confidence)
-		case 10:
+		case 8, 10:
 			d.note(&r, v)
 		case 11:
 			d.classification(&r, v)
@@ -68,7 +65,7 @@ func (d *DetectionReport) unobserved() bool {
 		strings.Contains(state, "extrapolat") || belief.StanceOf(state) == belief.Retracted
 }
 
-// note reads one object_info for what it says of the mode; the rest of it is nothing to us.
+// note reads the mode from one track_info or object_info.
 func (d *DetectionReport) note(r *reader, v value) {
 	if d.notes++; v.typ != protowire.BytesType || d.notes > maxParts {
 		r.bad("object_info", "must be at most %d messages", maxParts)
@@ -88,55 +85,6 @@ func (d *DetectionReport) note(r *reader, v value) {
 	if d.Said == 0 {
 		d.Said = modeOfNote(typ, val)
 	}
-}
-
-func (d *DetectionReport) classification(r *reader, v value) {
-	if v.typ != protowire.BytesType || len(d.Classes) == maxClasses {
-		r.bad("classification", "must be at most %d messages", maxClasses)
-		return
-	}
-	var c Classification
-	in, surest := reader{name: "classification"}, 0.0
-	in.each(v.bytes, func(v value) {
-		switch v.num {
-		case 1:
-			in.text(v, "type", &c.Type)
-		case 2:
-			in.single(v, "confidence", &c.Confidence)
-		case 3:
-			if typ, p := subClass(v); p >= 0.5 && p > surest {
-				c.SubClass, surest = typ, p
-			}
-		}
-	})
-	in.need(c.Type != "", "type")
-	if p := c.Confidence; p != nil && (*p < 0 || *p > 1) {
-		in.bad("confidence", "is %v, must be 0 to 1", *p)
-	}
-	r.errs = append(r.errs, in.errs...)
-	d.Classes = append(d.Classes, c)
-}
-
-// subClass returns the type and the confidence of a sub_class. One that cannot be read has no confidence, and leaves the
-// report its coarser class.
-func subClass(v value) (typ string, confidence float64) {
-	var stated *float64
-	r := reader{name: "sub_class"}
-	r.each(v.bytes, func(v value) {
-		switch v.num {
-		case 1:
-			r.text(v, "type", &typ)
-		case 2:
-			r.single(v, "confidence", &stated)
-		}
-	})
-	switch {
-	case r.err() != nil:
-		return "", 0
-	case stated == nil:
-		return typ, 1
-	}
-	return typ, *stated
 }
 
 func parseRangeBearing(b []byte) (*RangeBearing, error) {

@@ -136,10 +136,12 @@ func newAsterix(o Options, p Params) (OpenFormat, error) {
 		r.Stations = append(r.Stations,
 			sensorio.Station{Sensor: s.ID, Modality: s.Modality, Mode: s.Mode, Pose: s.Pose})
 	}
-	if ao.Silence > 0 && !p.File {
-		r.Wrap = func(s sensorio.Source) (sensorio.Source, error) {
-			return asterix.NewWatch(s, cfg.Sensors, ao.Silence), nil
+	r.Wrap = func(s sensorio.Source) (sensorio.Source, error) {
+		s = asterix.Join(s)
+		if ao.Silence > 0 && !p.File {
+			s = asterix.NewWatch(s, cfg.Sensors, ao.Silence)
 		}
+		return s, nil
 	}
 	return r, err
 }

@@ -83,8 +83,12 @@ func TestASTERIXFile(t *testing.T) {
 	for _, file := range []bool{false, true} {
 		r, err := sources.Builtin().Open("asterix", options,
 			sources.Params{Mode: treaty.ModeReplay, Trust: treaty.TrustManual, File: file})
-		if err != nil || (r.Wrap == nil) != file {
-			t.Errorf("from a file %v: %v, watched %v", file, err, r.Wrap != nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s, err := r.Wrap(nil)
+		if _, watched := s.(*asterix.Watch); err != nil || watched == file {
+			t.Errorf("from a file %v: %v, watched %v", file, err, watched)
 		}
 	}
 }

@@ -133,6 +133,9 @@ func (m *datedDecoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 // PassedOver is the format's word for it, which does not hang on where its sensors stood.
 func (m *datedDecoder) PassedOver(r sensorio.Raw) string { return sensorio.PassedOver(m.Decoder, r) }
 
+// Unused asks the format's decoder.
+func (m *datedDecoder) Unused(r sensorio.Raw) []string { return sensorio.Unused(m.Decoder, r) }
+
 // of is the decoder of the time since a change.
 func (m *datedDecoder) of(from, at treaty.Time) (sensorio.Decoder, error) {
 	m.mu.Lock()

@@ -153,7 +153,7 @@ func TestSapientOptions(t *testing.T) {
 	build := func(transport string) error {
 		got, err := sources.Builtin().Build(specs(t, "[{id: a, transport: "+transport+", format: "+good+"}]"),
 			sources.Env{Dir: t.TempDir(), Log: slog.New(slog.DiscardHandler)})
-		if err == nil && (len(got) != 1 || got[0].Source == nil || got[0].Decoder.Name() != "sapient/1") {
+		if err == nil && (len(got) != 1 || got[0].Source == nil || got[0].Decoder.Name() != "sapient/2") {
 			t.Errorf("%s built %+v", transport, got)
 		}
 		return err

@@ -14,7 +14,7 @@ import (
 // without a fix that is located off Africa.
 func TestPassedOver(t *testing.T) {
 	const event = `<event version="2.0" uid="t-%d" type="%s" how="m-r" time="2026-08-02T05:00:08Z" start="2026-08-02T05:00:08Z" stale="2026-08-02T05:01:00Z">` +
-		`<point lat="%s" lon="%s" hae="0" ce="9" le="9999999"/><detail><link uid="%s" relation="p-p" type="a-f-G"/></detail></event>`
+		`<point lat="%s" lon="%s" hae="0" ce="9" le="9999999"/><detail><track speed="9"/><link uid="%s" relation="p-p" type="a-f-G"/></detail></event>`
 	dir := t.TempDir()
 	write(t, dir, "tak.cot", strings.Join([]string{
 		fmt.Sprintf(event, 1, "a-f-G-U-C", "48.1", "37.9", "watch"),
@@ -29,6 +29,9 @@ func TestPassedOver(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := takeIn(t, built, func(d *treaty.Detection) bool { return d.Location != nil })
+	if got := fmt.Sprint(s.Sources[0].Unused); got != "[<track>]" {
+		t.Errorf("unused: %s", got)
+	}
 	if got := s.Sources[0]; got.PassedOver != 2 || !strings.Contains(got.PassedOverFor, "t-2") || s.DeadLetters != 1 || s.Accepted != 1 {
 		t.Errorf("%+v", s)
 	}

@@ -63,6 +63,9 @@ type Params struct {
 	Trust treaty.Trust
 	// Look: somebody looks at a file, and nothing of it goes to a node. Who measured and where may be left unsaid then.
 	Look bool
+	// Undated, with Look, returns a stand-in for the start of sound that has neither a time nor channels; nil: such
+	// sound is refused.
+	Undated func(cause error) treaty.Time
 	// File: it is read from a file, at whose end nobody falls silent.
 	File bool
 	// Reach is how far a sensor hears a howitzer by the inventory, metres; 0, and nil: nobody knows.

@@ -156,6 +156,9 @@ func (o *soundOptions) reading(raw *wav.Format, p Params) (OpenFormat, error) {
 				return wav.Cut(r, cfg)
 			}
 			start, err := o.start(r)
+			if err != nil && cfg.Guest != nil && p.Undated != nil {
+				start, err = wav.Start{At: p.Undated(err)}, nil
+			}
 			if err != nil {
 				return unreadable{err}
 			}

@@ -135,6 +135,19 @@ func (d Decoder) Decode(r sensorio.Raw) (ds []treaty.Detection, err error) {
 	return ds, errors.Join(errs...)
 }
 
+// Unused names the columns that the kind does not know.
+func (d Decoder) Unused(r sensorio.Raw) (names []string) {
+	row, _ := textio.NewTable(bytes.NewReader(r.Bytes), d.Kind.settings()).Next() // Decode reports the error
+	known, _ := d.Kind.columns(row.Header)
+	for _, name := range row.Header {
+		name = strings.TrimSpace(name)
+		if _, ok := known[strings.ToLower(name)]; !ok && name != "" {
+			names = append(names, fmt.Sprintf("column %q", name))
+		}
+	}
+	return names
+}
+
 func (d Decoder) row(from textio.Row) (x treaty.Detection, err error) {
 	if from.Err != nil {
 		return x, from.Err

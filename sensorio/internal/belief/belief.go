@@ -6,6 +6,7 @@ package belief
 
 import (
 	"math"
+	"slices"
 
 	"truceline/treaty"
 )
@@ -25,12 +26,34 @@ type Candidate struct {
 	P     float64
 }
 
+// Sum merges candidates that exclude each other into one for each class.
+func Sum(candidates []Candidate) (sums []Candidate) {
+	for _, c := range candidates {
+		if i := slices.IndexFunc(sums, func(s Candidate) bool { return s.Class == c.Class }); i >= 0 {
+			sums[i].P += c.P
+		} else {
+			sums = append(sums, c)
+		}
+	}
+	return sums
+}
+
+// maxTotal is the most that the rounded probabilities of exclusive classes add up to.
+const maxTotal = 1.02
+
 // Classify gives d the likeliest of the candidates, and multiplies its confidence by that probability. If no class is
 // at least as likely as not, or two are equally likely, d becomes UNDETERMINED and keeps its confidence: something is
 // there all the same. Without candidates d is unchanged.
 func Classify(d *treaty.Detection, candidates ...Candidate) {
 	if len(candidates) == 0 {
 		return
+	}
+	total := 0.0
+	for _, c := range candidates {
+		total += c.P
+	}
+	if total <= maxTotal { // several of the source's classes may be one of ours
+		candidates = Sum(candidates)
 	}
 	best := candidates[0]
 	for _, c := range candidates {

@@ -1,0 +1,191 @@
+package asterix
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"truceline/sensorio"
+)
+
+// faults is a set of the impairments that a radar reports in category 034. The raw log stores these values.
+type faults uint16
+
+const (
+	inhibited faults = 1 << iota
+	primaryOff
+	secondaryOff
+	clockInvalid
+	overloaded
+	reduced
+	filtered
+	jammed
+	solarStorm
+
+	// latched faults last until the radar revokes them. The others also end when it stops repeating them.
+	latched = inhibited | primaryOff | secondaryOff | clockInvalid
+)
+
+// faultNames are in the order of the bits. They get signed, as an original of the status.
+var faultNames = [...]string{
+	"NOGO", "primary channel off", "secondary channel off", "invalid time source", "overload", "data reduction",
+	"geographical filter", "jamming", "solar storm",
+}
+
+func (f faults) String() string {
+	var names []string
+	for bit, name := range faultNames {
+		if f&(1<<bit) != 0 {
+			names = append(names, name)
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+// The message types of I034/000.
+const (
+	northMarker = 1 + iota
+	sectorCrossing
+	geographicalFilter
+	jammingStrobe
+	solarStormMessage
+	ssrJammingStrobe
+	modeSJammingStrobe
+)
+
+// faultElements lists the elements that state each fault.
+var faultElements = []struct {
+	fault    faults
+	whenZero bool // 0 states the fault; otherwise every other value does
+	elements []string
+}{
+	{inhibited, false, []string{"050/COM/NOGO"}},
+	{primaryOff, true, []string{"050/PSR/CHAB"}},
+	{secondaryOff, true, []string{"050/SSR/CHAB", "050/MDS/CHAB"}},
+	{clockInvalid, false, []string{"050/COM/TSV"}},
+	{overloaded, false, []string{"050/COM/OVLRDP", "050/COM/OVLXMT", "050/PSR/OVL", "050/SSR/OVL", "050/MDS/OVLSUR"}},
+	{reduced, false, []string{"060/COM/REDRDP", "060/COM/REDXMT", "060/PSR/REDRAD", "060/SSR/REDRAD", "060/MDS/REDRAD"}},
+}
+
+// statedFaults returns the faults that a record of category 034 reports, and those that it revokes.
+func (r *Record) statedFaults() (reported, revoked faults) {
+	for _, f := range faultElements {
+		for _, name := range f.elements {
+			switch v, ok := r.Get(name); {
+			case !ok:
+			case (v == 0) == f.whenZero:
+				reported |= f.fault
+			default:
+				revoked |= f.fault
+			}
+		}
+	}
+	switch typ, _ := r.Get("000"); typ {
+	case jammingStrobe, ssrJammingStrobe, modeSJammingStrobe:
+		reported |= jammed
+	case solarStormMessage:
+		reported |= solarStorm
+	case geographicalFilter:
+		const weather, enhancedSurveillance = 1, 6 // these filters remove no target
+		if filter, _ := r.Get("110"); filter != weather && filter != enhancedSurveillance {
+			reported |= filtered
+		}
+	}
+	return reported, revoked &^ reported
+}
+
+// faultParameter is the parameter of a media type that gives the SAC, SIC and faults of one radar before the message.
+// It is stored with the message, so that decoding needs no earlier one.
+const faultParameter = "%d.%d=%d"
+
+// faultsIn returns the faults that a media type carries.
+func faultsIn(mediaType string) map[Source]faults {
+	all := map[Source]faults{}
+	for _, parameter := range strings.Split(mediaType, "; ")[1:] {
+		var from Source
+		var f faults
+		if _, err := fmt.Sscanf(parameter, faultParameter, &from.SAC, &from.SIC, &f); err == nil {
+			all[from] = f
+		}
+	}
+	return all
+}
+
+const (
+	ticksPerDay = 24 * 60 * 60 * 128
+	// faultLifeTicks is how long a fault outlasts its last report: over two turns of a slow antenna.
+	faultLifeTicks = 30 * 128
+)
+
+// radarFaults holds the present faults of one radar, and the time of day at which it last reported each.
+type radarFaults struct {
+	active   faults
+	reported [len(faultNames)]int64
+}
+
+func (s *radarFaults) expire(now int64) {
+	for bit, at := range s.reported {
+		apart := max(now-at, at-now)
+		if min(apart, ticksPerDay-apart) > faultLifeTicks {
+			s.active &^= 1 << bit &^ latched
+		}
+	}
+}
+
+func (s *radarFaults) update(r *Record, now int64) {
+	reported, revoked := r.statedFaults()
+	s.active = s.active&^revoked | reported
+	for bit := range s.reported {
+		if reported&(1<<bit) != 0 {
+			s.reported[bit] = now
+		}
+	}
+}
+
+// A faultTracker follows the radars of one stream. It holds only those that have a fault.
+type faultTracker map[Source]radarFaults
+
+// next takes the stream's next message, and returns its media type, or "" if none of its radars had a fault.
+func (t faultTracker) next(message []byte) string {
+	// The decoder reports malformed records.
+	records, _ := Parse(message, func(category uint8) bool { return category != 34 && len(t) == 0 })
+	var seen []Source
+	parameters := ""
+	for i := range records {
+		r := &records[i]
+		from, named := r.source()
+		now, timed := r.Get(meaningOf(r.Category()).time)
+		if !named || !timed {
+			continue
+		}
+		state := t[from]
+		state.expire(now)
+		if !slices.Contains(seen, from) {
+			seen = append(seen, from)
+			if state.active != 0 {
+				parameters += "; " + fmt.Sprintf(faultParameter, from.SAC, from.SIC, state.active)
+			}
+		}
+		if r.Category() == 34 {
+			state.update(r, now)
+		}
+		t[from] = state
+		if state.active == 0 {
+			delete(t, from)
+		}
+	}
+	if parameters == "" {
+		return ""
+	}
+	return MediaType + parameters
+}
+
+// Join marks each message of a source with the faults that its radars have reported earlier, as Cut does in a file.
+func Join(s sensorio.Source) sensorio.Source {
+	tracker := faultTracker{}
+	return sensorio.RewriteRaw(s, func(r *sensorio.Raw) {
+		if mediaType := tracker.next(r.Bytes); mediaType != "" {
+			r.MediaType = mediaType
+		}
+	})
+}

@@ -1,0 +1,82 @@
+package asterix
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"truceline/sensorio/internal/belief"
+	"truceline/treaty"
+)
+
+// applyWarnings applies the codes of I048/030, and reports whether the radar takes the plot for a real target.
+func (p *report) applyWarnings() bool {
+	item, ok := p.find("030")
+	if !ok {
+		return true
+	}
+	var classes []belief.Candidate
+	for _, code := range item.values(nil) {
+		switch code.Number {
+		case 1, 2, 4, 5, 10, 19, 20, 23: // reflection, side lobe, second time around, angel, phantom, birds, turbine
+			return false
+		case 3, 7, 9: // split, fixed or low-quality plot
+			p.d.Confidence = min(p.d.Confidence, belief.Doubtful)
+		case 6:
+			classes = append(classes, belief.Candidate{Class: treaty.ClassVehicle, P: 1})
+		case 24: // helicopter
+			classes = append(classes, belief.Candidate{Class: treaty.ClassAircraft, P: 1})
+		default:
+			p.unused = append(p.unused, fmt.Sprintf("I048/030 code %d", code.Number))
+		}
+	}
+	belief.Classify(&p.d, classes...)
+	return true
+}
+
+// The values of I062/080 SDS.
+const cooperativeOnly, nonCooperativeOnly = 1, 2
+
+// broadcastOnly reports whether a track of category 062 follows the target's own position reports, and no sensor has
+// measured it lately.
+func (r *Record) broadcastOnly() bool {
+	if r.is("080/SDS", nonCooperativeOnly) {
+		return false
+	}
+	// A set flag means that the last update of its kind is old. Trackers may leave 0 for a kind that they do not have,
+	// so the ages of item 290 take precedence.
+	const never, slack = math.MaxInt32, 15 * 4 // quarter seconds: one turn of a slow antenna
+	broadcast, measured := int64(never), int64(never)
+	for _, kind := range []string{"ADS", "ES", "VDL", "UAT"} {
+		if age, ok := r.Get("290/" + kind); ok && !r.flag("080/ADS") {
+			broadcast = min(broadcast, age)
+		}
+	}
+	for _, kind := range [][2]string{{"PSR", "PSR"}, {"SSR", "SSR"}, {"MDS", "MDS"}, {"MLT", "MLAT"}} {
+		if age, ok := r.Get("290/" + kind[0]); ok && !r.flag("080/"+kind[1]) {
+			measured = min(measured, age)
+		}
+	}
+	if broadcast != never {
+		return measured > broadcast+slack
+	}
+	primary := !r.flag("080/PSR") && !r.is("080/SDS", cooperativeOnly)
+	secondary := r.flag("080/SSR") != r.flag("080/MDS") // two zeros prove nothing
+	return r.is("080/ADS", 0) && !primary && !secondary && measured > slack
+}
+
+// failedValidation reports whether the ground station distrusts a report of category 021.
+func (r *Record) failedValidation() bool {
+	const suspect, failed = 1, 3
+	return r.is("040/CL", suspect) || r.flag("040/LLC", "040/IPC", "040/NOGO", "040/CPR", "040/LDPJ", "040/RCF") ||
+		r.flag("090/VALSTATE/EP") && r.is("090/VALSTATE/VAL", failed)
+}
+
+// surfaceEmitter reports whether an ADS-B emitter category is that of a vehicle or an obstacle.
+func surfaceEmitter(category int64) bool { return category >= 20 && category <= 24 }
+
+// is reports whether an element is present and has one of the values.
+func (r *Record) is(name string, values ...int64) bool {
+	v, ok := r.Get(name)
+	return ok && slices.Contains(values, v)
+}

@@ -1,0 +1,165 @@
+package sapient
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"truceline/sensorio/internal/belief"
+	"truceline/treaty"
+)
+
+const (
+	maxClasses = 64 // of one report, or below one class
+	maxLevels  = 8  // the standard's taxonomy has three
+	maxKey     = 1024
+)
+
+// A taxon is a classification or a sub-class, with its own sub-classes.
+type taxon struct {
+	name       string
+	confidence *float64
+	subs       []taxon
+	incomplete bool // a sub-class was malformed or beyond the limits
+}
+
+// parseTaxon reads a classification (level 0) or a sub_class. A bad sub-class leaves the report its coarser class.
+func parseTaxon(b []byte, level int) (t taxon, errs []error) {
+	subClassField := protowire.Number(4)
+	if level == 0 {
+		subClassField = 3
+	}
+	r := reader{name: "classification"}
+	r.each(b, func(v value) {
+		switch {
+		case v.num == 1:
+			r.text(v, "type", &t.name)
+		case v.num == 2:
+			r.single(v, "confidence", &t.confidence)
+		case v.num != subClassField:
+		case level+1 == maxLevels || len(t.subs) == maxClasses:
+			t.incomplete = true
+		default:
+			if sub, errs := parseTaxon(v.bytes, level+1); len(errs) == 0 {
+				t.subs = append(t.subs, sub)
+			} else {
+				t.incomplete = true
+			}
+		}
+	})
+	r.need(t.name != "", "type")
+	if p := t.confidence; p != nil && (*p < 0 || *p > 1) {
+		r.bad("confidence", "is %v, must be 0 to 1", *p)
+	}
+	return t, r.errs
+}
+
+func (d *DetectionReport) classification(r *reader, v value) {
+	if v.typ != protowire.BytesType || len(d.Classes) == maxClasses {
+		r.bad("classification", "must be at most %d messages", maxClasses)
+		return
+	}
+	t, errs := parseTaxon(v.bytes, 0)
+	c, surest := Classification{Type: t.name, Confidence: t.confidence}, 0.0
+	for i, p := range probabilities(t.subs, 1) {
+		if p >= 0.5 && p > surest {
+			c.SubClass, surest = t.subs[i].name, p
+		}
+	}
+	r.errs = append(r.errs, errs...)
+	d.Classes, d.taxa = append(d.Classes, c), append(d.taxa, t)
+}
+
+// stated returns the confidence of t, or else the sum of those below it. It reports false if there is none.
+func (t taxon) stated() (p float64, ok bool) {
+	if t.confidence != nil {
+		return *t.confidence, true
+	}
+	for _, sub := range t.subs {
+		q, has := sub.stated()
+		p, ok = p+q, ok || has
+	}
+	return min(p, 1), ok
+}
+
+// probabilities returns the probability of each sibling. Where none states one, each has that of the parent.
+func probabilities(siblings []taxon, parent float64) []float64 {
+	ps, anyStated := make([]float64, len(siblings)), false
+	for i, t := range siblings {
+		p, ok := t.stated()
+		ps[i], anyStated = p, anyStated || ok
+	}
+	if !anyStated || len(siblings) == 1 && siblings[0].confidence == nil {
+		return slices.Repeat([]float64{parent}, len(siblings))
+	}
+	return ps
+}
+
+// key returns the name of t in Node.Classes, given that of its parent with a final slash.
+func (t taxon) key(prefix string) string {
+	key := prefix + strings.TrimSpace(t.name)
+	return key[:min(len(key), maxKey)]
+}
+
+// classOf returns the configured class of a key in any letter case, or 0. The exact spelling takes precedence.
+func (n *Node) classOf(key string) treaty.EventClass {
+	if class, ok := n.Classes[key]; ok {
+		return class
+	}
+	var found treaty.EventClass
+	for configured, class := range n.Classes {
+		switch {
+		case !strings.EqualFold(configured, key):
+		case found != 0 && found != class:
+			return treaty.ClassUndetermined
+		default:
+			found = class
+		}
+	}
+	return found
+}
+
+// candidates translates the classifications of a report.
+func (n *Node) candidates(taxa []taxon) (out []belief.Candidate) {
+	for i, p := range probabilities(taxa, 1) {
+		out = append(out, belief.Sum(n.distribute(taxa[i], "", treaty.ClassUndetermined, p))...)
+	}
+	return out
+}
+
+// distribute divides the probability p of a taxon among its sub-classes, and leaves the rest to the taxon itself. A
+// taxon that is not configured inherits the class of its parent.
+func (n *Node) distribute(t taxon, prefix string, inherited treaty.EventClass, p float64) (out []belief.Candidate) {
+	key := t.key(prefix)
+	class := cmp.Or(n.classOf(key), inherited)
+	shares, sum := probabilities(t.subs, p), 0.0
+	for _, share := range shares {
+		sum += share
+	}
+	for i, share := range shares {
+		if sum > p { // the sensor states them on the condition that t is right
+			share = share / sum * p
+		}
+		out = append(out, n.distribute(t.subs[i], key+"/", class, share)...)
+	}
+	return append(out, belief.Candidate{Class: class, P: max(0, p-sum)})
+}
+
+// unknownClasses adds the classes to names for which the configuration has no entry at any level.
+func (n *Node) unknownClasses(names []string, taxa []taxon, prefix string, inherits bool) []string {
+	for _, t := range taxa {
+		key := t.key(prefix)
+		known := inherits || n.classOf(key) != 0
+		if t.incomplete {
+			names = append(names, fmt.Sprintf("an unreadable sub-class of %.80q", key))
+		}
+		if !known && len(t.subs) == 0 {
+			names = append(names, fmt.Sprintf("class %.80q (add it to classes)", key))
+		}
+		names = n.unknownClasses(names, t.subs, key+"/", known)
+	}
+	return names
+}
