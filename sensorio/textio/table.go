@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 	"unicode/utf8"
 
 	"truceline/treaty"
@@ -155,6 +156,7 @@ func (t *Table) record(first line) (text []byte, cells []string, more []line, er
 	s := splitter{comma: t.comma}
 	s.add(first.text)
 	text = first.text
+	wide := false // a further line has as many cells as a row
 	for s.open() && len(text) <= t.Limit {
 		l, err := t.next()
 		if err != nil {
@@ -162,18 +164,40 @@ func (t *Table) record(first line) (text []byte, cells []string, more []line, er
 		}
 		more = append(more, l)
 		alone := splitter{comma: t.comma}
-		if alone.add(l.text); len(t.columns) >= enough && len(alone.end()) >= len(t.columns) {
-			break
+		alone.add(l.text)
+		if own := alone.end(); len(t.columns) >= enough && len(own) >= len(t.columns) {
+			if beginsLike(own, s.cells) {
+				break
+			}
+			wide = true
 		}
 		text = append(text, l.text...)
 		s.add(l.text)
 	}
 	if !s.open() && !s.torn && len(text) <= t.Limit {
-		return text, s.end(), more, nil
+		if cells := s.end(); !wide || len(cells) == len(t.columns) {
+			return text, cells, more, nil
+		}
 	}
 	t.ahead = append(more, t.ahead...)
 	return first.text, nil, nil, fmt.Errorf(
 		"a quotation mark begins a text that does not end before the next %q: take the mark away, or write it twice within a quoted text", t.comma)
+}
+
+// beginsLike reports whether cells have digits in the columns where the start of a row has them. That distinguishes the
+// next row, with its date and position, from prose with many commas.
+func beginsLike(cells, start []string) (like bool) {
+	const digits = "0123456789"
+	for i, cell := range cells[:min(len(cells), len(start))] {
+		if cell == "" || !strings.ContainsAny(start[i], digits) {
+			continue
+		}
+		if !strings.ContainsAny(cell, digits) {
+			return false
+		}
+		like = true
+	}
+	return like
 }
 
 // decode reads the cells of a row that is not UTF-8.
