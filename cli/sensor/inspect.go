@@ -78,6 +78,7 @@ func sensorInspect(c *ucli.Context) error {
 	} else {
 		term.Printf(c, "%s", notes)
 	}
+	term.Note(c, "%s", f.passed.partsNote(f.path))
 	if bad > 0 {
 		return term.ErrAnswerIsNo
 	}

@@ -103,6 +103,7 @@ func sensorLint(c *ucli.Context) error {
 			term.Printf(c, "... and %d more\n", v.Bad-len(v.Problems))
 		}
 		term.Printf(c, "%s", f.passed.lines(v.File))
+		term.Note(c, "%s", f.passed.partsNote(v.File))
 		term.Printf(c, "%s (%s): %d detections%s, %d problems\n", term.Printable(v.File), v.Format, v.Good,
 			counts(v.Kinds), v.Bad)
 	}

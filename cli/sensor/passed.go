@@ -49,11 +49,16 @@ func (p *unusedMessages) lines(path string) (out string) {
 	if p.others > 0 {
 		out += fmt.Sprintf("%s: %s passed over for other reasons\n", term.Printable(path), messages(p.others))
 	}
-	if len(p.parts) > 0 {
-		note := term.Printable(path + ": not used: " + strings.Join(p.parts, ", "))
-		out += strings.Join(term.Folded(note, noteWidth), "\n") + "\n"
-	}
 	return out
+}
+
+// partsNote names the unused parts. It goes to standard error, because scripts count the lines of the answer.
+func (p *unusedMessages) partsNote(path string) string {
+	if len(p.parts) == 0 {
+		return ""
+	}
+	note := term.Printable(path + ": not used: " + strings.Join(p.parts, ", "))
+	return strings.Join(term.Folded(note, noteWidth), "\n") + "\n"
 }
 
 func messages(n int) string {

@@ -83,7 +83,8 @@ func TestOnAPhone(t *testing.T) {
 	report := func(n int) treaty.Detection {
 		t.Helper()
 		var got []treaty.Detection
-		for until := time.Now().Add(time.Minute); len(got) < n && time.Now().Before(until); time.Sleep(10 * time.Millisecond) {
+		until := time.Now().Add(time.Minute)
+		for ; len(got) < n && time.Now().Before(until); time.Sleep(10 * time.Millisecond) {
 			d.mu.Lock()
 			got = d.got
 			d.mu.Unlock()
@@ -103,7 +104,8 @@ func TestOnAPhone(t *testing.T) {
 		certainty: "sure"})) field(name).value = value; byId("now").click();`
 	const asked = `byId("same").checkVisibility() && !form.checkValidity()`
 	await(`field("lat").validity.valueMissing`)
-	b.Call(tab, "Emulation.setGeolocationOverride", map[string]any{"latitude": 48.47, "longitude": 38.52, "accuracy": 30}, nil)
+	b.Call(tab, "Emulation.setGeolocationOverride",
+		map[string]any{"latitude": 48.47, "longitude": 38.52, "accuracy": 30}, nil)
 	run(fill)
 	await(`form.checkValidity()`)
 	run(`const later = Date.now() + 600000; Date.now = () => later; byId("send").click()`)

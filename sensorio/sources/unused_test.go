@@ -19,7 +19,9 @@ func TestUnused(t *testing.T) {
 	t.Parallel()
 	packet, err := gmti.Append(nil, &gmti.Packet{Header: gmti.Header{Version: "30"}, Segments: []gmti.Segment{
 		&gmti.Other{Kind: 3},
-		&gmti.Dwell{Mask: gmti.Mandatory | gmti.TargetPlace | gmti.TargetClass, Targets: []gmti.Target{{Class: 1}, {Class: 6}}},
+		&gmti.Dwell{
+			Mask: gmti.Mandatory | gmti.TargetPlace | gmti.TargetClass, Targets: []gmti.Target{{Class: 1}, {Class: 6}},
+		},
 	}})
 	if err != nil {
 		t.Fatal(err)
