@@ -8,12 +8,12 @@
 //
 //	store a sensor's message, acknowledge it                     sensorio: Intake.keep
 //	store detections and seal, send, advance the raw log         node/judging: ownWindows.seal
-//	store an own record and its number, send                     node/member: author.publish
+//	store an own record and its number, send                     node/member: Author.publish
 //	store a vote, send                                           node/finalize: Finalizer.perform
 //	store entries, certificate and cosignature together, send    node/finalize: Finalizer.commitCertificate
 //	mark a batch as revealed, send it                            node/judging: ownWindows.reveal
 //	store cited evidence, prune the batches                      node/kept: Keeper.read
-//	store the proof of a view, follow its leader                 node/member: pacemaker.enter
+//	store the proof of a view, follow its leader                 node/member: Pacemaker.enter
 //
 // The tally can refuse a seal that is late or has a wrong time. Its detections are then sealed again. A power cut at
 // that moment seals them twice, and a node that stops before it learns of the refusal does not seal them again.

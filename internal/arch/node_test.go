@@ -17,6 +17,15 @@ var nodeParts = map[string]string{
 	"internal/status":    "alert judging kept member peer observe internal/index",
 	"internal/operator": "internal/backup internal/filing internal/inspect internal/status " +
 		"alert casefile evidence invite judging observe",
+
+	"member/internal/author":       "evidence peer pool",
+	"member/internal/database":     "",
+	"member/internal/fsck":         "evidence finalize kept member/internal",
+	"member/internal/misbehaviour": "pool member/internal/tallyledger",
+	"member/internal/order":        "finalize pool member/internal/tallyledger",
+	"member/internal/pacemaker":    "finalize pool",
+	"member/internal/peermemory":   "peer",
+	"member/internal/tallyledger":  "",
 }
 
 // wholes maps each type that connects many parts to the packages that may name it.
@@ -85,6 +94,7 @@ func TestNodePartsRule(t *testing.T) {
 		{"node/internal/inspect", `import "truceline/node/internal/filing"`, 1},
 		{"node/observe/page", `import "truceline/node/observe"; func f(*observe.Server)`, 1},
 		{"node/internal/operator", `import "truceline/node"; func f(*node.Node)`, 1},
+		{"node/member/internal/fsck", `import "truceline/node/member"`, 1},
 		{"node/changeover", `import "truceline/node"; func f(*node.Node)`, 0},
 	} {
 		if got := nodeViolations(parse(t, c.pkg+"/x.go", []byte("package x; "+c.code))); len(got) != c.violations {

@@ -103,9 +103,9 @@ type Config struct {
 	Heard func(*finality.Opened)
 	// Connected reports whether there is a connection to a nation.
 	Connected func(treaty.Nation) bool
-	// Broken says that the node is in backup mode: what it has voted may be unreadable, and it says nothing.
-	Broken  bool
-	Timeout time.Duration
+	// BackupMode disables voting, because the stored votes may be unreadable.
+	BackupMode bool
+	Timeout    time.Duration
 	// Inclusion is how long a record may wait before checkpoints without it are objected to.
 	Inclusion time.Duration
 	// CatchUp is how long a certificate may wait for Raft before its entries are fetched from a peer.
@@ -142,7 +142,7 @@ func New(cfg Config) (*Finalizer, error) {
 	}
 	var state *finality.State
 	if voted != nil {
-		if state, err = finality.DecodeState(voted); err != nil && !cfg.Broken {
+		if state, err = finality.DecodeState(voted); err != nil && !cfg.BackupMode {
 			return nil, err
 		}
 	}
@@ -159,7 +159,7 @@ func New(cfg Config) (*Finalizer, error) {
 	if state != nil && state.Height >= f.voted.Height {
 		f.voted = *state
 	}
-	if voted == nil && !cfg.Broken { // so that a store without it has lost it (Member.openBackup)
+	if voted == nil && !cfg.BackupMode { // so that a store without it has lost it (Member.openBackup)
 		if err := cfg.DB.Set(KeyVoted, f.voted.Encode(), pebble.Sync); err != nil {
 			return nil, fmt.Errorf("record that this node has not voted: %w", err)
 		}
@@ -172,7 +172,7 @@ func New(cfg Config) (*Finalizer, error) {
 	if mine != nil {
 		cosig = new(treaty.Cosignature)
 		switch err := treaty.Decode(mine, treaty.MaxCertificate, cosig); {
-		case err != nil && cfg.Broken:
+		case err != nil && cfg.BackupMode:
 			cosig = nil
 		case err != nil:
 			return nil, fmt.Errorf("this node's last cosignature cannot be read, so it must not cosign: %w", err)

@@ -8,6 +8,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/ledger"
+	"truceline/node/member/internal/database"
+	"truceline/node/member/internal/tallyledger"
 	"truceline/treaty"
 )
 
@@ -19,13 +21,13 @@ func OpenArchive(disk vfs.FS, dir string, net *treaty.Network, log *slog.Logger)
 func openLedgerAlone(
 	disk vfs.FS, dir string, net *treaty.Network, log *slog.Logger, create bool,
 ) (*pebble.DB, *ledger.Ledger, error) {
-	db, err := pebble.Open(disk.PathJoin(dir, storeName), &pebble.Options{
-		FS: disk, ErrorIfNotExists: !create, FormatMajorVersion: StoreFormat, Logger: pebbleQuiet{},
+	db, err := pebble.Open(disk.PathJoin(dir, database.Name), &pebble.Options{
+		FS: disk, ErrorIfNotExists: !create, FormatMajorVersion: database.Format, Logger: database.QuietLogger{},
 	})
 	if err != nil {
 		return nil, nil, err
 	}
-	l, err := ledger.Open(ledgerConfig(db, net, log))
+	l, err := ledger.Open(tallyledger.Config(db, net, log))
 	if err != nil {
 		return nil, nil, errors.Join(err, db.Close())
 	}

@@ -14,7 +14,7 @@ import (
 func (n *Member) SubmitFinal(ctx context.Context, body treaty.Body) (*treaty.Record, error) {
 	done := make(chan struct{})
 	// Asked for before the record leaves, so that it cannot be FINAL yet and need not be looked up.
-	r, err := n.author.submit(ctx, body, func(id treaty.Hash) {
+	r, err := n.author.SubmitWithHook(ctx, body, func(id treaty.Hash) {
 		n.finalMu.Lock()
 		defer n.finalMu.Unlock()
 		n.awaited[id] = &awaitedRecord{done: []chan struct{}{done}}
@@ -122,6 +122,6 @@ func (n *Member) cosigned(size uint64) {
 		}
 	}
 	n.finalMu.Unlock()
-	n.author.final()
+	n.author.NotifyFinal()
 	n.cfg.Cosigned(size)
 }

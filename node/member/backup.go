@@ -2,11 +2,10 @@ package member
 
 import (
 	"context"
-	"encoding/binary"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"log/slog"
-	"slices"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -15,70 +14,63 @@ import (
 	"truceline/consensus/ledger"
 	"truceline/internal/kv"
 	"truceline/node/finalize"
+	"truceline/node/member/internal/database"
+	"truceline/node/member/internal/peermemory"
+	"truceline/node/member/internal/tallyledger"
 	"truceline/node/peer"
 	"truceline/treaty"
 )
 
-// Backup mode. A node whose disk is older than what its key has signed must not sign: it would contradict itself. At
-// every start the node says nothing that binds its nation until q-1 others have told what they last saw it sign. What
-// shows a disk that is too old (such an answer, a folder that was copied, a vote that cannot be read, the operator)
-// puts it into backup mode, which is written down, synced, and outlives restarts:
+// Backup mode keeps a node whose disk is older than its signatures from contradicting itself. At every start the node
+// signs nothing until q-1 peers have reported what they last saw it sign. It enters backup mode if a reply shows that
+// the disk is stale, the folder was copied, the votes are unreadable, or the operator says so. The mode is durable:
 //
 //	starting ──q-1 answers, none beyond this disk──────────────────────────► voting
 //	    └──something beyond this disk──► backup ──► (starts again) ──► starting
 //
-// In backup mode it applies the others' certificates, and signs nothing. Let h be the height at which its lost self
-// was. That self held a certificate of h-1, with commits of q-1 other nations; they share f+1 with any q others, so an
-// honest one, Y. Y committed at h-1, so it held a certificate of h-2 for good. Of any q others' answers one therefore
-// shows a certificate of h-2 or later: with C the highest shown, h is at most C+2. Backup mode ends when certificates
-// lead beyond C+2. A liar can withhold its answer, but q answers of others are needed, and certificates cannot be made
-// up.
+// In backup mode the node applies certificates, and signs nothing. Let h be the height that it had reached before the
+// loss. It then held a certificate of h-1 with commits of q-1 peers. These share f+1 nations with any q peers, and so
+// an honest one, which has stored a certificate of h-2. If C is the highest certificate in q replies, h is therefore at
+// most C+2, and the mode ends once that height is certified. A hostile peer can withhold its reply, but cannot forge a
+// certificate.
 //
-// It cannot notice what was said only to nations that do not answer or have restarted since; most votes go to one
-// nation alone, one in 5 s to all. While f others are silent and n = 3f+1 it waits for one of them.
+// The check misses statements that reached only peers that are silent or have restarted. Most votes go to one peer, and
+// one every 5 s to all. With n = 3f+1 and f silent peers, the node waits for one of them.
 
-// ErrAgain is why a node stops that must be opened again, at once, by whoever runs it: it goes into backup mode, or
-// out.
+// ErrAgain means that the caller must reopen the node at once, for example to enter or leave backup mode.
 var ErrAgain = errors.New("the node must be opened again")
 
-// ErrElsewhere is why a node stops whose nation already has one running.
-var ErrElsewhere = errors.New("another node with this nation's keys is running: find it and stop one of the two; never run a copy of a node's folder")
+// ErrElsewhere means that the nation already has a running node.
+var ErrElsewhere = errors.New("another node with this nation's keys is running: " +
+	"find it and stop one of the two; never run a copy of a node's folder")
 
-// errNoVotes is a store that holds a ledger and not what this node has voted.
-var errNoVotes = errors.New("this node's vote state is missing from its store")
+// Instance is a random identifier of one start of a node. It distinguishes machines that share keys or a copied disk.
+type Instance [16]byte
 
-var (
-	keyBackup = []byte("v/backup")
-	keyFolder = []byte("v/place")
-)
-
-// backupMark is backup mode on the disk.
-type backupMark struct {
-	Version uint32 `cbor:"1,keyasint"`
-	Since   int64  `cbor:"2,keyasint"` // Unix seconds
-	Reason  string `cbor:"3,keyasint"`
+// NewInstance returns a random Instance.
+func NewInstance() (id Instance) {
+	_, _ = rand.Read(id[:]) // crypto/rand never fails
+	return id
 }
 
-// maxMark bounds it.
-const maxMark = 2048
-
-// openBackup reads the mode, and looks for reasons to go into it.
+// openBackup loads backup mode, and enters it if the store may be stale.
 func (n *Member) openBackup() (err error) {
-	if n.instance = n.cfg.Instance; n.instance == (Instance{}) {
+	n.instance = n.cfg.Instance
+	if n.instance == (Instance{}) {
 		n.instance = NewInstance()
 	}
-	n.memory, n.signingAllowed = newPeerMemory(), make(chan struct{})
-	raw, err := kv.Get(n.db, keyBackup)
+	n.memory, n.signingAllowed = peermemory.New(), make(chan struct{})
+	raw, err := kv.Get(n.db, database.KeyBackup)
 	if err != nil {
 		return err
 	}
 	if raw != nil {
-		n.backup = new(backupMark)
-		if err := treaty.Decode(raw, maxMark, n.backup); err != nil {
+		n.backup = new(database.BackupMark)
+		if err := treaty.Decode(raw, database.MaxMark, n.backup); err != nil {
 			n.backup.Reason = "the backup mode marker cannot be read"
 		}
 	}
-	reason := n.folderWasCopied()
+	reason := database.CopyReason(n.db, n.cfg.FS, n.cfg.Dir)
 	if n.cfg.FromBackup {
 		reason = "the operator says that this folder was restored from a backup"
 	}
@@ -92,26 +84,26 @@ func (n *Member) openBackup() (err error) {
 		}
 	} else if began, err := ledger.Began(n.db, 0); err != nil {
 		return err
-	} else if began { // it is written before anything is final: finalize.New
-		reason = errNoVotes.Error()
+	} else if began { // finalize.New stores the vote state before anything is final
+		reason = database.ErrNoVotes.Error()
 	}
 	if n.cfg.VoteAnyway && (n.backup != nil || reason != "") {
 		n.log.Error("the operator ends backup mode by hand: this node may contradict what its key has signed")
 		n.backup, reason = nil, ""
-		if err := n.db.Delete(keyBackup, pebble.Sync); err != nil {
+		if err := n.db.Delete(database.KeyBackup, pebble.Sync); err != nil {
 			return err
 		}
 	}
 	if reason != "" && n.backup == nil && n.cfg.Tamper == nil {
-		if n.backup, err = markBackup(n.db, reason); err != nil {
+		if n.backup, err = database.MarkBackup(n.db, reason); err != nil {
 			return err
 		}
 	}
-	if err := n.markFolder(); err != nil {
+	if err := database.MarkFolder(n.db, n.cfg.FS, n.cfg.Dir); err != nil {
 		return err
 	}
 	if n.backup != nil {
-		n.leafQueue.dropped.Store(true)
+		n.leafQueue.Disable()
 		n.metrics.backup.Set(1)
 		n.log.Error("BACKUP MODE: this node signs nothing until the network has passed everything it may have signed",
 			slog.String("reason", n.backup.Reason))
@@ -119,16 +111,7 @@ func (n *Member) openBackup() (err error) {
 	return nil
 }
 
-// markBackup writes backup mode down, synced.
-func markBackup(db *pebble.DB, reason string) (*backupMark, error) {
-	m := &backupMark{Version: 1, Since: time.Now().Unix(), Reason: reason[:min(len(reason), maxMark/2)]}
-	if err := db.Set(keyBackup, treaty.Encode(m), pebble.Sync); err != nil {
-		return nil, fmt.Errorf("record that this node is in backup mode: %w", err)
-	}
-	return m, nil
-}
-
-// onceSigningAllowed runs something once this node may sign.
+// onceSigningAllowed returns a function that delays run until this node may sign.
 func (n *Member) onceSigningAllowed(run func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) error {
 		select {
@@ -143,45 +126,45 @@ func (n *Member) onceSigningAllowed(run func(context.Context) error) func(contex
 // peerReply is one peer's answer.
 type peerReply struct {
 	from treaty.Nation
-	replyProof
+	peermemory.Answer
 }
 
-// checkInstances asks the peers about this nation's node, for as long as it runs: first whether it may sign, then
-// whether another instance of it runs.
+// checkInstances polls the peers: first to learn whether this node may sign, then to detect a second instance.
 func (n *Member) checkInstances(ctx context.Context) error {
-	if n.cfg.Tamper != nil { // what a liar signs is its own affair
+	if n.cfg.Tamper != nil { // a hostile node may contradict itself
 		return n.allowSigning(ctx)
 	}
-	answers := map[treaty.Nation]replyProof{}
+	answers := map[treaty.Nation]peermemory.Answer{}
 	allowed := false    // to sign
-	target := uint64(0) // in backup mode: the height to get beyond
+	target := uint64(0) // the height that ends backup mode
 	for {
 		for _, a := range n.askAll(ctx, answers) {
-			answers[a.from] = a.replyProof
+			answers[a.from] = a.Answer
 		}
 		if ctx.Err() != nil {
 			return nil
 		}
-		says := map[otherInstances]int{}
+		reports := map[peermemory.OtherInstances]int{}
 		for _, a := range answers {
-			says[a.instances]++
+			reports[a.Instances]++
 		}
 		honest := n.cfg.Net.F + 1
-		if n.newerInstanceRuns.Store(says[newerInstanceRuns] >= honest); n.newerInstanceRuns.Load() {
+		n.newerInstanceRuns.Store(reports[peermemory.NewerInstanceRuns] >= honest)
+		if n.newerInstanceRuns.Load() {
 			now := time.Now()
-			n.elsewhereAt.Store(&now) // it stops by itself, and people must know of it all the same
+			n.elsewhereAt.Store(&now) // the newer instance stops itself, but the operator must still be told
 		}
 		switch {
-		case says[olderInstanceRuns] >= honest:
+		case reports[peermemory.OlderInstanceRuns] >= honest:
 			return ErrElsewhere
 		case allowed:
 		case n.backup != nil:
 			if len(answers) < n.cfg.Net.Q {
 				break
 			}
-			if target == 0 { // once: whatever they certify from now on was certified without this node
+			if target == 0 { // set once, since this node has no part in later certificates
 				for _, a := range answers {
-					target = max(target, a.height+2)
+					target = max(target, a.Height+2)
 				}
 				n.log.Info("enough nations have answered", slog.Uint64("certified", target-2),
 					slog.Uint64("signing after", target))
@@ -192,17 +175,17 @@ func (n *Member) checkInstances(ctx context.Context) error {
 			return n.leaveBackup(ctx, answers)
 		default:
 			for _, a := range answers {
-				if a.unknownHere != "" {
-					return n.enterBackup(a.unknownHere)
+				if a.Unstored != "" {
+					return n.enterBackup(a.Unstored)
 				}
 			}
 			if last, _ := n.store.Last(); n.ownLast() > last {
 				return n.enterBackup(fmt.Sprintf("the ledger holds our record %d, but the last one on this disk is %d",
 					n.ownLast(), last))
 			}
-			if len(answers) >= n.cfg.Net.Q-1 && says[otherInstanceRecent] < honest {
+			if len(answers) >= n.cfg.Net.Q-1 && reports[peermemory.OtherInstanceRecent] < honest {
 				for _, a := range answers {
-					n.startHeight.Store(max(n.startHeight.Load(), a.height))
+					n.startHeight.Store(max(n.startHeight.Load(), a.Height))
 				}
 				if err := n.allowSigning(ctx); err != nil {
 					return err
@@ -210,7 +193,7 @@ func (n *Member) checkInstances(ctx context.Context) error {
 				allowed = true
 			}
 		}
-		wait := askEvery
+		wait := peermemory.PollInterval
 		if !allowed && len(answers) < n.cfg.Net.Q {
 			wait = 200 * time.Millisecond
 		}
@@ -222,25 +205,22 @@ func (n *Member) checkInstances(ctx context.Context) error {
 	}
 }
 
-// askAll asks every connected nation once, all at once; before is what each answered last.
-func (n *Member) askAll(ctx context.Context, before map[treaty.Nation]replyProof) (as []peerReply) {
+// askAll queries all connected peers concurrently. before holds their previous answers.
+func (n *Member) askAll(ctx context.Context, before map[treaty.Nation]peermemory.Answer) (as []peerReply) {
 	peers := n.mesh.Connected()
 	got := make(chan peerReply, len(peers))
 	for _, k := range peers {
-		req := binary.BigEndian.AppendUint64(slices.Clone(n.instance[:]), before[k].token)
-		if n.backup != nil {
-			req = append(req, waitsMark)
-		}
+		req := peermemory.Request(peermemory.Instance(n.instance), before[k].Token, n.backup != nil)
 		go func() {
 			a := peerReply{from: k}
 			raw, err := n.mesh.Call(ctx, k, peer.MethodMemory, req)
 			if err == nil {
 				last, _ := n.store.Last()
 				select {
-				case <-n.signingAllowed: // then only who else runs matters: nothing is verified again and again
-					a.replyProof, err = readMemoryReply(raw)
+				case <-n.signingAllowed: // only other instances matter now, so skip the signature checks
+					a.Answer, err = peermemory.ParseReply(raw)
 				default:
-					a.replyProof, err = checkMemoryReply(n.cfg.Net, n.cfg.Nation, raw, n.final.Voted(), last)
+					a.Answer, err = peermemory.VerifyReply(n.cfg.Net, n.cfg.Nation, raw, n.final.Voted(), last)
 				}
 				if err != nil {
 					n.violation(k, "bad recollection")
@@ -275,23 +255,20 @@ func (n *Member) behindSinceStart() bool {
 	return height < n.startHeight.Load()
 }
 
-// ownLast is the number of this nation's last record in the ledger.
-func (n *Member) ownLast() (seq uint64) {
-	n.ledger.With(func(live ledger.Machine, _ uint64) { seq = live.(tallyMachine).LastSeq(n.cfg.Nation) })
-	return seq
-}
+// ownLast returns the sequence number of this nation's last record in the ledger.
+func (n *Member) ownLast() uint64 { return tallyledger.LastSeq(n.ledger, n.cfg.Nation) }
 
-// enterBackup writes the mode down; the node is opened again in it.
+// enterBackup stores backup mode, and returns ErrAgain.
 func (n *Member) enterBackup(reason string) error {
-	if _, err := markBackup(n.db, reason); err != nil {
+	if _, err := database.MarkBackup(n.db, reason); err != nil {
 		return err
 	}
 	return fmt.Errorf("%w in backup mode: %s", ErrAgain, reason)
 }
 
-// leaveBackup takes the highest own number that anybody showed, then forgets the mode: a power cut in between leaves
-// the node in it.
-func (n *Member) leaveBackup(ctx context.Context, answers map[treaty.Nation]replyProof) error {
+// leaveBackup adopts the highest sequence number that a peer has shown, and only then clears backup mode, so that a
+// power cut between the two writes is safe.
+func (n *Member) leaveBackup(ctx context.Context, answers map[treaty.Nation]peermemory.Answer) error {
 	err := n.final.Alone(ctx, func() error {
 		if last, _ := n.store.Last(); n.ownLast() > last {
 			if err := n.store.MarkFinal(n.ownLast()); err != nil {
@@ -300,8 +277,8 @@ func (n *Member) leaveBackup(ctx context.Context, answers map[treaty.Nation]repl
 		}
 		var latest *treaty.Record
 		for _, a := range answers {
-			if a.record != nil && (latest == nil || a.record.Seq > latest.Seq) {
-				latest = a.record
+			if a.Record != nil && (latest == nil || a.Record.Seq > latest.Seq) {
+				latest = a.Record
 			}
 		}
 		if last, _ := n.store.Last(); latest != nil && latest.Seq > last {
@@ -311,7 +288,8 @@ func (n *Member) leaveBackup(ctx context.Context, answers map[treaty.Nation]repl
 		}
 		b := n.db.NewBatch()
 		defer func() { _ = b.Close() }()
-		if err := errors.Join(b.Delete(keyBackup, nil), n.resetUnreadableVotes(b), b.Commit(pebble.Sync)); err != nil {
+		err := errors.Join(b.Delete(database.KeyBackup, nil), n.resetUnreadableVotes(b), b.Commit(pebble.Sync))
+		if err != nil {
 			return fmt.Errorf("leave backup mode: %w", err)
 		}
 		return nil
@@ -323,13 +301,13 @@ func (n *Member) leaveBackup(ctx context.Context, answers map[treaty.Nation]repl
 	return fmt.Errorf("%w: backup mode is over", ErrAgain)
 }
 
-// resetUnreadableVotes replaces, at the end of backup mode, what of our votes is gone or cannot be read.
+// resetUnreadableVotes replaces a missing or unreadable vote state, and deletes an unreadable cosignature.
 func (n *Member) resetUnreadableVotes(b *pebble.Batch) error {
 	voted, err := kv.Get(n.db, finalize.KeyVoted)
 	if err != nil {
 		return err
 	}
-	bad := errNoVotes
+	bad := database.ErrNoVotes
 	if voted != nil {
 		_, bad = finality.DecodeState(voted)
 	}
@@ -344,4 +322,12 @@ func (n *Member) resetUnreadableVotes(b *pebble.Batch) error {
 		return err
 	}
 	return b.Delete(finalize.KeyCosign, nil)
+}
+
+func (n *Member) serveMemory(_ context.Context, from treaty.Nation, req []byte) ([]byte, error) {
+	reply, inBackupMode, err := n.memory.Reply(from, req, n.ledger.Certified())
+	if inBackupMode {
+		n.pipeline.Wake() // the caller needs new certificates
+	}
+	return reply, err
 }

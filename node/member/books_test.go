@@ -9,6 +9,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/ledger"
+	"truceline/node/member/internal/database"
+	"truceline/node/member/internal/tallyledger"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -26,21 +28,15 @@ type books struct {
 func newBooks(t *testing.T) *books {
 	b := &books{t: t, fix: treatytest.New(4), seq: map[treaty.Nation]uint64{}}
 	var err error
-	if b.db, err = pebble.Open("db", &pebble.Options{FS: vfs.NewMem(), Logger: quiet{}}); err != nil {
+	if b.db, err = pebble.Open("db", &pebble.Options{FS: vfs.NewMem(), Logger: database.QuietLogger{}}); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = b.db.Close() })
-	if b.l, err = ledger.Open(ledgerConfig(b.db, b.fix.Net, slog.New(slog.DiscardHandler))); err != nil {
+	if b.l, err = ledger.Open(tallyledger.Config(b.db, b.fix.Net, slog.New(slog.DiscardHandler))); err != nil {
 		t.Fatal(err)
 	}
 	return b
 }
-
-type quiet struct{}
-
-func (quiet) Infof(string, ...any)  {}
-func (quiet) Errorf(string, ...any) {}
-func (quiet) Fatalf(string, ...any) { panic("pebble") }
 
 func (b *books) record(k treaty.Nation) *treaty.Record {
 	b.seq[k]++
@@ -90,5 +86,3 @@ func (b *books) certify(index, term uint64, rs ...*treaty.Record) {
 	}
 	commit(func(p *pebble.Batch) (*ledger.Staged, error) { return b.l.SetCosigned(p, c.Size, note) })
 }
-
-// hear has a vote of a nation go by.

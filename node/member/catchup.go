@@ -48,7 +48,7 @@ const (
 func (f *fetcher) fetch(
 	ctx context.Context, from uint64, to *treaty.Certificate,
 ) (*treaty.Certificate, [][]byte, error) {
-	last := errors.New("nobody is connected")
+	last := errors.New("no connected peers")
 	f.patience = max(f.patience, fetchPatience)
 	f.firstPeer++
 	peers, slow := f.peers(), false

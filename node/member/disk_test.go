@@ -16,6 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"truceline/node/finalize"
+	"truceline/node/member/internal/database"
 	"truceline/treaty/treatytest"
 )
 
@@ -136,8 +137,8 @@ func TestRepairOnAFullDisk(t *testing.T) {
 	kept := vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(1, 1))}
 	disk := vfs.NewCrashableMem()
 	cfg := loner(t, disk)
-	db, err := pebble.Open("/data/"+storeName,
-		&pebble.Options{FS: disk, FormatMajorVersion: pebble.FormatNewest, Logger: pebbleQuiet{}})
+	db, err := pebble.Open("/data/"+database.Name,
+		&pebble.Options{FS: disk, FormatMajorVersion: pebble.FormatNewest, Logger: database.QuietLogger{}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,6 +16,7 @@ import (
 	"truceline/internal/kv"
 	"truceline/node/evidence"
 	"truceline/node/finalize"
+	"truceline/node/member/internal/database"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -36,8 +37,8 @@ func fsckOf(t *testing.T, fix *treatytest.Fixture, fs vfs.FS, repair bool) *Fsck
 // openStoreOn opens the store on a disk.
 func openStoreOn(t *testing.T, fs vfs.FS) *pebble.DB {
 	t.Helper()
-	db, err := pebble.Open("/data/"+storeName,
-		&pebble.Options{FS: fs, FormatMajorVersion: pebble.FormatNewest, Logger: pebbleQuiet{}})
+	db, err := pebble.Open("/data/"+database.Name,
+		&pebble.Options{FS: fs, FormatMajorVersion: pebble.FormatNewest, Logger: database.QuietLogger{}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -120,7 +121,7 @@ func TestRepairKeepsWhatIsOurs(t *testing.T) {
 			if r := fsckOf(t, fix, fs, false); len(r.Findings) != 1 || r.Backup {
 				t.Fatalf("backup mode %v before the repair, findings %+v", r.Backup, r.Findings)
 			}
-			if r := fsckOf(t, fix, fs, true); !r.Mended() || r.Aside != "/data/"+damagedName+"1" {
+			if r := fsckOf(t, fix, fs, true); !r.Mended() || r.Aside != "/data/store.damaged-1" {
 				t.Errorf("%+v", r)
 			}
 			if r := fsckOf(t, fix, fs, false); len(r.Findings) != 0 || !r.Backup {
@@ -147,16 +148,16 @@ func TestNoStartReplacesAStore(t *testing.T) {
 				t.Fatal(err)
 			}
 			o := putOurs(t, fix, fs)
-			names, err := fs.List("/data/" + storeName)
+			names, err := fs.List("/data/" + database.Name)
 			for _, name := range names {
 				if strings.HasPrefix(name, gone) {
-					err = errors.Join(err, fs.Remove("/data/"+storeName+"/"+name))
+					err = errors.Join(err, fs.Remove("/data/"+database.Name+"/"+name))
 				}
 			}
 			if err != nil {
 				t.Fatal(err)
 			}
-			left := files(t, fs, storeName)
+			left := files(t, fs, database.Name)
 			if n, err := New(cfg); err == nil {
 				_ = n.close()
 				t.Error("the node starts")
@@ -166,13 +167,13 @@ func TestNoStartReplacesAStore(t *testing.T) {
 			if r := fsckOf(t, fix, fs, false); len(r.Findings) != 1 {
 				t.Errorf("findings: %+v", r.Findings)
 			}
-			if now := files(t, fs, storeName); !maps.Equal(now, left) {
+			if now := files(t, fs, database.Name); !maps.Equal(now, left) {
 				t.Errorf("a start or a check has changed the store:\n%v\n%v", left, now)
 			}
 			if r := fsckOf(t, fix, fs, true); !r.Mended() || !r.Backup {
 				t.Errorf("repair: %+v", r)
 			}
-			if aside := files(t, fs, damagedName+"1"); !maps.Equal(aside, left) {
+			if aside := files(t, fs, "store.damaged-1"); !maps.Equal(aside, left) {
 				t.Errorf("the store was not put aside whole:\n%v\n%v", left, aside)
 			}
 			if gone != "" {

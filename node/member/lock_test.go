@@ -106,7 +106,7 @@ func TestLockOutlivesItsOrder(t *testing.T) {
 		for _, k := range ks {
 			n := c.nodes[k]
 			done.Go(func() {
-				n.distrust.Store(true)
+				n.discardLog.Store(true)
 				if err := n.group.Reopen(ctx, func() error {
 					defer stopped.Wait()
 					defer stopped.Done()

@@ -19,6 +19,13 @@ import (
 	"truceline/node/evidence"
 	"truceline/node/finalize"
 	"truceline/node/judging"
+	"truceline/node/member/internal/author"
+	"truceline/node/member/internal/database"
+	"truceline/node/member/internal/misbehaviour"
+	"truceline/node/member/internal/order"
+	"truceline/node/member/internal/pacemaker"
+	"truceline/node/member/internal/peermemory"
+	"truceline/node/member/internal/tallyledger"
 	"truceline/node/peer"
 	"truceline/node/pool"
 	"truceline/treaty"
@@ -37,38 +44,39 @@ type Member struct {
 	db           *pebble.DB
 	store        *evidence.Store
 	ledger       *ledger.Ledger
-	abandoned    *abandonedEntries
+	abandoned    *order.Abandoned
 	pool         *pool.Pool
-	relay        *relay
-	author       *author
+	signer       *treaty.Signer
+	relay        *author.Relay
+	author       *author.Author
 	final        *finalize.Finalizer
-	leafQueue    *leafQueue
-	misbehaviour *misbehaviourReporter
-	pacemaker    *pacemaker
+	leafQueue    *order.LeafQueue
+	misbehaviour *misbehaviour.Reporter
+	pacemaker    *pacemaker.Pacemaker
 	host         host.Host
 	mesh         *peer.Mesh
 	logs         *raftlog.Store
-	order        *order
+	order        *order.Applier
 	group        *raftnet.Group
 	pipeline     *judging.Pipeline
 	closers      []closer
 
-	memory            *peerMemory               // what the others signed last, and which instances of their nodes speak
+	memory            *peermemory.Memory        // what the others signed last, and which instances of their nodes speak
 	instance          Instance                  // of this start
 	signingAllowed    chan struct{}             // closed once this node may sign
 	startHeight       atomic.Uint64             // of the highest certificate that peers showed before that
-	backup            *backupMark               // not nil: backup mode
+	backup            *database.BackupMark      // not nil: backup mode
 	newerInstanceRuns atomic.Bool               // a newer instance of this nation's node is heard
 	elsewhereAt       atomic.Pointer[time.Time] // when that was so last
 
 	fatal            chan error
-	storeFailure     *storeFailure
-	disk             slowness
+	storeFailure     *database.Failure
+	disk             diskLatency
 	keys             keyWatch
 	progress         progress
-	restarts         chan string           // why the order is to be taken again
+	restarts         chan string           // reasons for a rollback
 	contradicted     chan finalize.Fetched // what the nations have certified instead of what this node has applied
-	distrust         atomic.Bool           // the log of the order goes then, not only what was applied of it
+	discardLog       atomic.Bool           // the next rollback also wipes the Raft log
 	started          time.Time
 	running          context.Context // ends when the node stops; set before anything runs
 	stop             context.CancelCauseFunc
@@ -113,13 +121,16 @@ func New(cfg Config) (_ *Member, err error) {
 	n.metrics.begin(cfg.Net.Nations())
 	n.keys.log = n.log
 	n.running, n.stop = context.WithCancelCause(context.Background())
-	n.storeFailure = newStoreFailure(n.stopOnStoreFailure)
-	n.leafQueue = newLeafQueue(n.running.Done())
+	n.storeFailure = database.NewFailure(func(err *database.Error) {
+		n.log.Error("this node stops", slog.Any("error", err))
+		n.stop(err)
+	})
+	n.leafQueue = order.NewLeafQueue(n.running.Done())
 	n.arrivals = make(chan arrival, 1024)
 	defer func() {
 		if err != nil {
 			n.stop(err)
-			err = errors.Join(err, n.storeFailure.guard(n.close))
+			err = errors.Join(err, n.storeFailure.Guard(n.close))
 		}
 	}()
 	for _, step := range []struct {
@@ -136,7 +147,7 @@ func New(cfg Config) (_ *Member, err error) {
 		{"order", n.openOrder},
 		{"pipeline", n.openPipeline},
 	} {
-		if err := n.storeFailure.guard(step.open); err != nil {
+		if err := n.storeFailure.Guard(step.open); err != nil {
 			return nil, fmt.Errorf("%s: open %s: %w", cfg.Nation, step.name, err)
 		}
 	}
@@ -197,15 +208,15 @@ func (n *Member) Run(ctx context.Context, stopped func() error) error {
 	start("slow disk", n.tellSlow)
 	if n.backup == nil { // else nothing is made before the node is opened again
 		start("replay", n.replayEvents)
-		start("author", n.onceSigningAllowed(n.author.run))
+		start("author", n.onceSigningAllowed(n.author.Run))
 		start("pipeline", n.onceSigningAllowed(n.pipeline.Run))
 	}
-	start("reports of misbehaviour", n.misbehaviour.run)
+	start("reports of misbehaviour", n.misbehaviour.Run)
 	start("verifier", n.verify)
 	start("finality", n.final.Run)
 	start("leader", n.lead)
-	start("pacemaker", n.pacemaker.run)
-	start("relay", func(ctx context.Context) error { return n.relay.run(ctx, n.leader) })
+	start("pacemaker", n.pacemaker.Run)
+	start("relay", func(ctx context.Context) error { return n.relay.Run(ctx, n.leader) })
 	start("maintenance", n.maintain)
 	start("order", n.runOrder)
 	select {
@@ -219,7 +230,7 @@ func (n *Member) Run(ctx context.Context, stopped func() error) error {
 		return errors.Join(stopped(), n.close())
 	})
 	cause := context.Cause(ctx)
-	var broken *storeError
+	var broken *database.Error
 	switch {
 	case errors.As(errors.Join(cause, err), &broken): // whatever came first: this store is not opened again
 		return fmt.Errorf("%s stopped: %w", n.cfg.Nation, broken)
@@ -236,7 +247,7 @@ func (n *Member) Close() error {
 }
 
 // Guard does what needs the store, or says why the store cannot go on: a call into a store that failed does not return.
-func (n *Member) Guard(do func() error) error { return n.storeFailure.guard(do) }
+func (n *Member) Guard(do func() error) error { return n.storeFailure.Guard(do) }
 
 // errStopped is why a node stops that was asked to.
 var errStopped = errors.New("asked to stop")
@@ -305,6 +316,21 @@ func (n *Member) Submit(ctx context.Context, body treaty.Body) (*treaty.Record, 
 	return n.author.Submit(ctx, body)
 }
 
+// submit signs a record of the judging pipeline.
+func (n *Member) submit(ctx context.Context, body treaty.Body) (*treaty.Record, error) {
+	if n.cfg.Tamper != nil {
+		body = n.cfg.Tamper.Author(body)
+	}
+	return n.author.Submit(ctx, body)
+}
+
+// replayEvents passes the recent entries to the pipeline after a start.
+func (n *Member) replayEvents(context.Context) error {
+	leaves, err := n.pipeline.Past()
+	n.leafQueue.PushBacklog(leaves)
+	return err
+}
+
 // Take hands detections of this nation's own sensors over. They are durable already; after a crash they come again.
 func (n *Member) Take(ctx context.Context, ds []treaty.Detection) error {
 	return n.pipeline.Take(ctx, ds)
@@ -317,7 +343,7 @@ func (n *Member) Decide(ctx context.Context, incident treaty.Hash, d judging.Dec
 
 // Tally reads the live tally.
 func (n *Member) Tally(read func(*tally.State)) {
-	n.ledger.With(func(live ledger.Machine, _ uint64) { read(live.(tallyMachine).State) })
+	tallyledger.Read(n.ledger, read)
 }
 
 // Ledger is this member's. Only the member changes it.
@@ -333,8 +359,8 @@ func (n *Member) DB() *pebble.DB { return n.db }
 func (n *Member) settled(c treaty.Checkpoint) {
 	n.metrics.height.Set(float64(n.final.Machine().Height()))
 	n.metrics.final.Set(float64(c.Size))
-	if err := n.abandoned.settled(n.ledger.Certified().Height); err != nil {
-		n.fail(fmt.Errorf("forget what was put aside: %w", err))
+	if err := n.abandoned.Prune(n.ledger.Certified().Height); err != nil {
+		n.fail(fmt.Errorf("prune abandoned entries: %w", err))
 	}
 	n.pipeline.Wake()
 }

@@ -2,14 +2,9 @@ package member
 
 import (
 	"context"
-	"fmt"
-	"log/slog"
 	"slices"
 	"time"
 
-	"github.com/cockroachdb/errors/oserror"
-	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/hashicorp/raft"
 
 	"truceline/attribution"
@@ -20,52 +15,27 @@ import (
 	"truceline/node/evidence"
 	"truceline/node/finalize"
 	"truceline/node/judging"
+	"truceline/node/member/internal/author"
+	"truceline/node/member/internal/database"
+	"truceline/node/member/internal/misbehaviour"
+	"truceline/node/member/internal/order"
+	"truceline/node/member/internal/pacemaker"
+	"truceline/node/member/internal/tallyledger"
 	"truceline/node/peer"
 	"truceline/node/pool"
 	"truceline/sensorio/seal"
 	"truceline/treaty"
 )
 
-// StoreFormat is the Pebble format of all releases. Pebble never lowers a store's format, so a newer one here would
-// keep operators from going back to an earlier release.
-const StoreFormat = pebble.FormatValueSeparation
-
-func (n *Member) openStore() error {
-	opts := &pebble.Options{
-		FS: n.cfg.FS, MemTableSize: uint64(n.cfg.MemTableBytes), L0CompactionThreshold: 4,
-		MemTableStopWritesThreshold: 4, Logger: pebbleLog{n}, EventListener: n.pebbleEvents(),
-		FormatMajorVersion: StoreFormat,
+func (n *Member) openStore() (err error) {
+	n.db, err = database.Open(database.Config{
+		FS: n.cfg.FS, Dir: n.cfg.Dir, CacheBytes: n.cfg.CacheBytes, MemTableBytes: n.cfg.MemTableBytes,
+		FlushPatience: n.cfg.FlushPatience, Failure: n.storeFailure, Log: n.log,
+	})
+	if err == nil {
+		n.onClose("store", n.db.Close)
 	}
-	// Pebble takes its write buffers, the full one and the next, out of the cache
-	cache := pebble.NewCache(n.cfg.CacheBytes + 2*n.cfg.MemTableBytes)
-	defer cache.Unref()
-	opts.Cache = cache
-	for i := range opts.Levels { // before it calls a breach, a node looks for each of its detections, and finds none
-		opts.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
-	}
-	opts.EnsureDefaults()
-	there, err := founded(n.cfg.FS, n.cfg.Dir)
-	if err != nil {
-		return fmt.Errorf("%w: run truceline node fsck --dir D --repair", err)
-	}
-	opts.ErrorIfNotExists = there
-	store := n.cfg.FS.PathJoin(n.cfg.Dir, storeName)
-	if !there {
-		if err := n.cfg.FS.Remove(n.cfg.FS.PathJoin(store, firstMarker)); err != nil && !oserror.IsNotExist(err) {
-			return err
-		}
-	}
-	db, err := pebble.Open(store, opts)
-	if full(err) {
-		return &storeError{err.Error()}
-	}
-	if err != nil {
-		return fmt.Errorf("%w (is another process using this folder? If not: "+
-			"truceline node fsck --dir D lists the damage, and --repair repairs it)", err)
-	}
-	n.db = db
-	n.onClose("store", db.Close)
-	return nil
+	return err
 }
 
 func (n *Member) openEvidence() (err error) {
@@ -76,11 +46,11 @@ func (n *Member) openEvidence() (err error) {
 	return err
 }
 
-// caseOf is the first incident of the case that an incident belongs to, as far as the tally remembers.
+// caseOf returns the first incident of an incident's case, or the incident itself if the tally no longer has it.
 func (n *Member) caseOf(incident treaty.Hash) (first treaty.Hash) {
 	first = incident
-	n.ledger.With(func(live ledger.Machine, _ uint64) {
-		if v, ok := live.(tallyMachine).Incident(incident); ok {
+	n.Tally(func(live *tally.State) {
+		if v, ok := live.Incident(incident); ok {
 			first = v.First
 		}
 	})
@@ -88,57 +58,42 @@ func (n *Member) caseOf(incident treaty.Hash) (first treaty.Hash) {
 }
 
 func (n *Member) openLedger() (err error) {
-	if n.abandoned, err = openAbandonedEntries(n.db); err != nil {
+	if n.abandoned, err = order.OpenAbandoned(n.db); err != nil {
 		return err
 	}
-	cfg := ledgerConfig(n.db, n.cfg.Net, n.log)
+	cfg := tallyledger.Config(n.db, n.cfg.Net, n.log)
 	cfg.MaxTentative = n.cfg.MaxTentative
 	n.ledger, err = ledger.Open(cfg)
 	return err
 }
 
-func ledgerConfig(db *pebble.DB, net *treaty.Network, log *slog.Logger) ledger.Config {
-	return ledger.Config{
-		DB: db, Net: net, Log: log,
-		New: func() ledger.Machine { return tallyMachine{tally.New(net)} },
-		Load: func(b []byte) (ledger.Machine, error) {
-			s, err := tally.Decode(net, b)
-			if err != nil {
-				return nil, err
-			}
-			return tallyMachine{s}, nil
-		},
-	}
-}
-
-func (n *Member) openAuthor() error {
-	signer, err := treaty.NewSigner(n.cfg.Net, n.cfg.Nation, n.keys.watch(treaty.RoleTreaty, n.cfg.Keys.Treaty))
+func (n *Member) openAuthor() (err error) {
+	n.signer, err = treaty.NewSigner(n.cfg.Net, n.cfg.Nation, n.keys.watch(treaty.RoleTreaty, n.cfg.Keys.Treaty))
 	if err != nil {
 		return err
 	}
 	n.pool = pool.New(n.cfg.Net)
 	n.syncPool(n.pool.Applied)
-	n.relay = newRelay(n.cfg.Net, n.cfg.Nation, n.pool,
+	n.relay = author.NewRelay(n.cfg.Net, n.cfg.Nation, n.pool,
 		func(to treaty.Nation) peer.QueueState { return n.mesh.Queue(to, peer.Records) }, // the mesh opens later
 		func(to treaty.Nation, raw []byte) { n.send(to, peer.Records, raw) })
-	n.author = newAuthor(n.cfg.Net, signer, n.store, n.pool, n.cfg.Clock.Now, n.relay.sendOwn,
-		func(id treaty.Hash) bool {
-			i, _, ok := n.ledger.Find(id)
-			return ok && i < n.ledger.CosignedSize()
-		}, n.log)
-	n.author.took = func(d time.Duration) { n.metrics.lag.Observe(d.Seconds()) }
-	n.misbehaviour = newMisbehaviourReporter(misbehaviourConfig{
+	n.author = author.New(author.Config{
+		Net: n.cfg.Net, Signer: n.signer, Store: n.store, Pool: n.pool, Clock: n.cfg.Clock.Now,
+		Send: n.relay.SendOwn, IsFinal: n.IsFinal, Log: n.log,
+		ObserveLatency: func(d time.Duration) { n.metrics.lag.Observe(d.Seconds()) },
+	})
+	n.misbehaviour = misbehaviour.New(misbehaviour.Config{
 		Net: n.cfg.Net, Nation: n.cfg.Nation, Ledger: n.ledger, Pool: n.pool, Submit: n.author.Submit,
 		Stagger: n.cfg.Stagger, Log: n.log,
 	})
 	return nil
 }
 
-// syncPool tells the pool how far every nation's records are in the ledger.
+// syncPool calls set with the sequence number of each nation's last record in the ledger.
 func (n *Member) syncPool(set func(treaty.Nation, uint64)) {
-	n.ledger.With(func(live ledger.Machine, _ uint64) {
+	n.Tally(func(live *tally.State) {
 		for _, k := range n.cfg.Net.Nations() {
-			set(k, live.(tallyMachine).LastSeq(k))
+			set(k, live.LastSeq(k))
 		}
 	})
 }
@@ -152,15 +107,16 @@ func (n *Member) openFinalizer() (err error) {
 		},
 	}
 	n.final, err = finalize.New(finalize.Config{
-		Net: n.cfg.Net, Nation: n.cfg.Nation, Signer: n.author.signer,
+		Net: n.cfg.Net, Nation: n.cfg.Nation, Signer: n.signer,
 		Cosign: n.keys.watch(treaty.RoleCosign, n.cfg.Keys.Cosign), DB: n.db,
 		Ledger: n.ledger, Pool: n.pool,
 		Send:        func(to treaty.Nation, msg []byte) { n.send(to, peer.Votes, msg) },
-		Equivocated: n.misbehaviour.noteVotes, Fetch: n.fetchLedger, Aside: n.abandoned.has, Violation: n.violation, CaughtUp: n.caughtUp, Contradicted: n.contradicted, Forked: func(view uint64) {
-			n.pacemaker.forked.Store(view)
-		}, Settled: n.settled, Cosigned: n.cosigned, Published: n.cfg.Published,
-		Fatal: n.fail, Heard: n.memory.rememberStatement, Broken: n.backup != nil,
-		Prepared: n.abandoned.prepare, Connected: func(k treaty.Nation) bool {
+		Equivocated: n.misbehaviour.NoteVotes, Fetch: n.fetchLedger, Aside: n.abandoned.Has,
+		Violation: n.violation, CaughtUp: n.caughtUp, Contradicted: n.contradicted,
+		Forked:  func(view uint64) { n.pacemaker.NoteFork(view) }, // the pacemaker opens later
+		Settled: n.settled, Cosigned: n.cosigned, Published: n.cfg.Published,
+		Fatal: n.fail, Heard: n.memory.RememberStatement, BackupMode: n.backup != nil,
+		Prepared: n.abandoned.NotePrepared, Connected: func(k treaty.Nation) bool {
 			return slices.Contains(n.mesh.Connected(), k)
 		},
 		Timeout: n.cfg.RoundTimeout, Inclusion: n.cfg.Inclusion, CatchUp: n.cfg.CatchUp, Log: n.log,
@@ -169,10 +125,11 @@ func (n *Member) openFinalizer() (err error) {
 }
 
 func (n *Member) openOrder() error {
+	snapshot := order.Snapshot{Net: n.cfg.Net, Ledger: n.ledger}
 	var err error
 	n.logs, err = raftlog.Open(raftlog.Config{
-		DB: n.db, Floor: n.floor, OnTruncate: func(uint64) error { // never of what was applied (raftnet)
-			n.abandoned.follows(nil)
+		DB: n.db, Floor: n.floor, OnTruncate: func(uint64) error { // raftnet never truncates applied entries
+			n.abandoned.SetLogged(nil)
 			return nil
 		},
 		OnFatal: n.fail,
@@ -193,23 +150,23 @@ func (n *Member) openOrder() error {
 		})
 	}
 	snapshots, err := raftlog.NewSnapshots(raftlog.SnapshotsConfig{
-		Certified: certified{n}, Configuration: func() raft.Configuration { return servers }, Log: n.logs,
+		Certified: snapshot, Configuration: func() raft.Configuration { return servers }, Log: n.logs,
 		OnDiverged: func(uint64) { n.requestRollback("a certificate contradicts this node's Raft log") },
 	})
 	if err != nil {
 		return err
 	}
-	if _, err := n.logs.Align(certified{n}.entry()); err != nil { // also where a repair has removed the ledger
+	if _, err := n.logs.Align(snapshot.Position()); err != nil { // a repair may have removed the ledger
 		return err
 	}
-	n.order = &order{
-		net: n.cfg.Net, pool: n.pool, ledger: n.ledger, leafQueue: n.leafQueue, final: n.final, onApplied: n.onApplied,
-		seen: func(r *treaty.Record) {
-			n.memory.rememberRecord(r)
-			n.misbehaviour.ordered(r)
-		}, log: n.log, running: n.running,
-	}
-	n.order.allowRestore()
+	n.order = order.NewApplier(n.running, order.Config{
+		Net: n.cfg.Net, Pool: n.pool, Ledger: n.ledger, Queue: n.leafQueue, Finalizer: n.final, OnLeaves: n.onApplied,
+		OnRecord: func(r *treaty.Record) {
+			n.memory.RememberRecord(r)
+			n.misbehaviour.CheckOrdered(r)
+		},
+		Log: n.log,
+	})
 	if err := n.restorePreparedEntries(); err != nil {
 		return err
 	}
@@ -220,8 +177,8 @@ func (n *Member) openOrder() error {
 	n.group, err = raftnet.Open(raftnet.Config{
 		Self: string(n.cfg.Nation), Members: members, Host: n.host, Logs: n.logs, Stable: n.logs, Snapshots: snapshots,
 		Applier: n.order, Log: n.log, Timing: n.cfg.Timing, OnFatal: n.fail,
-		Net: n.cfg.Net, Certified: certified{n}.entry, Accept: certified{n}.Accept, Tamper: orderTamper,
-		View: n.pacemaker.view(), OtherView: n.pacemaker.helpLater,
+		Net: n.cfg.Net, Certified: snapshot.Position, Accept: snapshot.Accept, Tamper: orderTamper,
+		View: n.pacemaker.View(), OtherView: n.pacemaker.NoteLagging,
 	})
 	if err != nil {
 		return err
@@ -232,22 +189,23 @@ func (n *Member) openOrder() error {
 }
 
 func (n *Member) openPacemaker() (err error) {
-	n.pacemaker, err = newPacemaker(pacemakerConfig{
-		Net: n.cfg.Net, Nation: n.cfg.Nation, Signer: n.author.signer, Stable: n.logs, Pool: n.pool, Ledger: n.ledger,
-		Order: func() *raftnet.Group { return n.group }, Lags: n.final.Lags, Connected: n.mesh.Connected,
+	n.pacemaker, err = pacemaker.New(pacemaker.Config{
+		Net: n.cfg.Net, Nation: n.cfg.Nation, Signer: n.signer, Stable: n.logs, Pool: n.pool, Ledger: n.ledger,
+		Raft: func() *raftnet.Group { return n.group }, Lags: n.final.Lags, Connected: n.mesh.Connected,
 		Send:      func(to treaty.Nation, msg []byte) { n.send(to, peer.Votes, msg) },
-		Violation: n.violation, DiskSlowsLeader: n.diskSlowsLeader, Barred: n.backup != nil, Entered: func() {
+		Violation: n.violation, DiskSlowsLeader: n.diskSlowsLeader, BackupMode: n.backup != nil, Entered: func() {
 			n.requestRollback("a view begins")
 		},
 		Record: n.cfg.Complain, Finality: n.cfg.Progress, Silence: 2 * n.cfg.Timing.Heartbeat, Tenure: n.cfg.Tenure,
-		Entries: n.cfg.TenureEntries, Metrics: n.metrics, Log: n.log,
+		ForwardAfter: author.ForwardAfter, Entries: n.cfg.TenureEntries, Log: n.log,
+		Complaints: n.metrics.complaints, Deposed: n.metrics.deposed, TenureSeconds: n.metrics.tenure,
 	})
 	return err
 }
 
-// floor is the order's certified index: nothing at or below it is ever truncated.
+// floor returns the certified Raft index. No entry up to it is ever truncated.
 func (n *Member) floor() uint64 {
-	index, _ := certified{n}.entry()
+	index, _ := order.Snapshot{Ledger: n.ledger}.Position()
 	return index
 }
 
@@ -269,10 +227,10 @@ func (n *Member) openPipeline() error {
 	n.pipeline, err = judging.New(judging.Config{
 		Net: n.cfg.Net, Nation: n.cfg.Nation, Clock: n.cfg.Clock.Now, Until: n.cfg.Clock.Until, Judge: judge,
 		Shared: n.cfg.Shared,
-		Store:  n.store, Ledger: n.ledger, Tally: n.Tally, Leaves: n.leafQueue.queue, Submit: n.submit,
+		Store:  n.store, Ledger: n.ledger, Tally: n.Tally, Leaves: n.leafQueue.Leaves(), Submit: n.submit,
 		Reveal: func(raw []byte) {
 			n.send("", peer.Evidence, raw)
-		}, Fetch: n.fetchBatch, BackupNodeWaits: n.memory.backupNodeWaits, Sealed: n.cfg.Sealed,
+		}, Fetch: n.fetchBatch, BackupNodeWaits: n.memory.BackupNodeWaits, Sealed: n.cfg.Sealed,
 		LastSeal: lastSeal, Review: n.cfg.Review, ClosedBeside: n.cfg.ClosedBeside, Beside: n.cfg.Beside,
 		HandedOver: n.cfg.HandedOver, Ask: n.ask, Stagger: n.cfg.Stagger, Registerer: n.cfg.Registry, Log: n.log,
 		Behind: n.behindSinceStart,
@@ -282,8 +240,8 @@ func (n *Member) openPipeline() error {
 
 // lastSeal finds this nation's latest seal: in the ledger, or still in its outbox.
 func (n *Member) lastSeal() (id treaty.Hash, w treaty.Window, err error) {
-	n.ledger.With(func(live ledger.Machine, _ uint64) {
-		id, w, _ = live.(tallyMachine).LastSeal(n.cfg.Nation)
+	n.Tally(func(live *tally.State) {
+		id, w, _ = live.LastSeal(n.cfg.Nation)
 	})
 	for r, err := range n.store.Outbox() {
 		if err != nil {
@@ -295,37 +253,4 @@ func (n *Member) lastSeal() (id treaty.Hash, w treaty.Window, err error) {
 	}
 	// A window is sealed once, also when the tally refused its seal: two seals of one window are misbehaviour.
 	return id, max(w, n.store.Sealed()), nil
-}
-
-// certified is what Raft sees as this node's snapshot: the last certificate.
-type certified struct{ n *Member }
-
-// Latest is the certified point.
-func (c certified) Latest() (index, term uint64, data []byte, ok bool) {
-	cert := c.n.ledger.Certified()
-	if cert == nil {
-		return 0, 0, nil, false
-	}
-	return cert.Checkpoint.Index, cert.Checkpoint.Term, treaty.Encode(cert), true
-}
-
-// entry is the last entry of the order that is certified, and its term; 0 at the start.
-func (c certified) entry() (index, term uint64) {
-	if cert := c.n.ledger.Certified(); cert != nil {
-		return cert.Checkpoint.Index, cert.Checkpoint.Term
-	}
-	return 0, 0
-}
-
-// Accept checks a snapshot that a leader sends: it must be a certificate of exactly that place in the order.
-func (c certified) Accept(index, term uint64, data []byte) error {
-	cert, err := treaty.DecodeCertificate(data)
-	if err != nil {
-		return err
-	}
-	if cert.Checkpoint.Index != index || cert.Checkpoint.Term != term || cert.Step != treaty.StepCommit {
-		return fmt.Errorf("%w: the snapshot is for index %d, its certificate for %d", treaty.ErrMalformed, index,
-			cert.Checkpoint.Index)
-	}
-	return c.n.cfg.Net.VerifyCertificate(cert)
 }

@@ -73,7 +73,7 @@ func (n *Member) receive(from treaty.Nation, c peer.Class, msg []byte) {
 	switch c {
 	case peer.Votes:
 		if len(msg) > 0 && (msg[0] == finalize.WireViewChange || msg[0] == finalize.WireViewProof) {
-			n.pacemaker.receive(from, msg)
+			n.pacemaker.Receive(from, msg)
 			return
 		}
 		n.final.Receive(n.running, from, msg)
@@ -131,14 +131,14 @@ func (n *Member) verify(ctx context.Context) error {
 				n.badRecord(from[i], err)
 				continue
 			}
-			n.memory.rememberRecord(rs[i])
+			n.memory.RememberRecord(rs[i])
 			// A record that the pool refuses is not held against the sender: older programs pass such records on.
 			fresh, err := n.pool.Add(rs[i], now)
 			if err != nil && !errors.Is(err, pool.ErrFull) {
 				n.log.Debug("a record is not kept", slog.Any("error", err))
 			}
 			if !fresh {
-				n.misbehaviour.checkRepeat(rs[i])
+				n.misbehaviour.CheckRepeat(rs[i])
 			}
 		}
 	}
@@ -204,7 +204,7 @@ func (n *Member) ask(ctx context.Context, from treaty.Nation, digest treaty.Hash
 func batchFrom(ctx context.Context, peers []treaty.Nation, author treaty.Nation, digest treaty.Hash,
 	call func(context.Context, treaty.Nation, peer.Method, []byte) ([]byte, error),
 ) ([]byte, error) {
-	err := errors.New("nobody is connected")
+	err := errors.New("no connected peers")
 	for _, k := range firstThenShuffled(peers, author) {
 		ask, cancel := context.WithTimeout(ctx, batchPatience)
 		var raw []byte

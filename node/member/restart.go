@@ -13,7 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// requestRollback asks for the order to be taken again. It never blocks: it is called from Raft's own goroutines.
+// requestRollback schedules a rollback to the last certificate. It never blocks, because Raft's goroutines call it.
 func (n *Member) requestRollback(reason string) {
 	select {
 	case n.restarts <- reason:
@@ -21,8 +21,7 @@ func (n *Member) requestRollback(reason string) {
 	}
 }
 
-// runOrder takes the order again from the last certificate on: when a view begins, and when something showed that what
-// this node had applied is not the order. Nothing final is touched.
+// runOrder restarts Raft from the last certificate when a view begins, or when the applied log proves to be wrong.
 func (n *Member) runOrder(ctx context.Context) error {
 	present := n.group.View()
 	for {
@@ -35,26 +34,31 @@ func (n *Member) runOrder(ctx context.Context) error {
 		case got := <-n.contradicted:
 			reason, certified = "the nations have certified a Raft log that differs from the one this node applied",
 				&got
-			n.distrust.Store(true)
+			n.discardLog.Store(true)
 		}
 		_, leads := n.group.Leader()
 		if v := n.group.View(); v != present {
 			n.awaitSettled(ctx)
-			n.distrust.Store(true)
+			n.discardLog.Store(true)
 			present = v
-		} else if n.log.Warn("rolling the Raft log back to the certified checkpoint", slog.String("reason", reason), slog.Uint64("final", n.ledger.FinalSize())); leads && n.distrust.Load() {
-			n.pacemaker.unfit.Store(v.Number) // what it has sent the others it cannot take back
+		} else {
+			n.log.Warn("rolling the Raft log back to the certified checkpoint",
+				slog.String("reason", reason), slog.Uint64("final", n.ledger.FinalSize()))
+			if leads && n.discardLog.Load() {
+				n.pacemaker.Resign(v.Number) // a leader cannot retract the entries that it has sent
+			}
 		}
-		n.order.interruptRestore() // Raft stops only when it is over, and it waits for the finalizer
+		n.order.InterruptRestore() // Raft cannot stop while a Restore waits for the finalizer
 		back := func() error { return n.rollBackToCertificate(ctx, certified) }
-		if err := n.group.Reopen(ctx, func() error { return n.final.Alone(ctx, back) }); err != nil && ctx.Err() == nil {
+		err := n.group.Reopen(ctx, func() error { return n.final.Alone(ctx, back) })
+		if err != nil && ctx.Err() == nil {
 			return fmt.Errorf("roll the Raft log back to the certified checkpoint: %w", err)
 		}
 		n.final.Advance()
 	}
 }
 
-// awaitSettled gives finality a moment to certify what the leader before has ordered: the rest is thrown away.
+// awaitSettled briefly waits for the previous leader's entries to be certified, since the rest will be discarded.
 func (n *Member) awaitSettled(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.Timing.Heartbeat/3)
 	defer cancel()
@@ -69,46 +73,45 @@ func (n *Member) awaitSettled(ctx context.Context) {
 	}
 }
 
-// rollBackToCertificate takes this node back to the last certificate. Raft is stopped, and this runs on the finalizer's
-// goroutine, so that nothing else moves the ledger. certified is what the nations have certified instead of what this
-// node had applied; nil when they have not.
+// rollBackToCertificate discards the tentative layer. Raft must be stopped, and the call must run on the finalizer's
+// goroutine. certified holds certified entries that contradict the applied ones, or is nil.
 func (n *Member) rollBackToCertificate(ctx context.Context, certified *finalize.Fetched) error {
-	// 1. What was applied and is not certified is put aside: somebody may be locked on it.
+	// 1. Save the uncertified entries, because a nation may be locked on them.
 	applied, err := n.ledger.Unfinal()
 	if err == nil {
-		err = n.abandoned.put(applied)
+		err = n.abandoned.Put(applied)
 	}
-	// 2. The ledger goes back to the last certificate.
+	// 2. Reset the ledger to the last certificate.
 	if err == nil {
 		err = n.ledger.Reset()
 	}
-	// 3. A certificate that contradicts what was applied is written down, with its entries.
+	// 3. Store the contradicting certificate with its entries.
 	if err == nil && certified != nil {
 		err = n.final.TakeCertified(ctx, *certified)
 	}
 	if err != nil {
 		return err
 	}
-	// 4. Records that were applied and are not final wait in the pool again.
+	// 4. Return the discarded records to the pool.
 	n.syncPool(n.pool.Applied)
 	n.syncPool(n.pool.Rewind)
-	if err := n.keep(applied.Entries); err != nil {
+	if err := n.requeue(applied.Entries); err != nil {
 		return err
 	}
 	n.onRolledBack()
-	// 5. The log stays where it tells the same history, and Raft hands it over again.
-	n.order.allowRestore()
+	// 5. Keep the Raft log if it agrees with the certificate. Raft then applies it again.
+	n.order.AllowRestore()
 	c := n.ledger.Certified()
-	if !n.distrust.Swap(false) && (c == nil || n.logs.Aligned(c.Checkpoint.Index, c.Checkpoint.Term)) {
+	if !n.discardLog.Swap(false) && (c == nil || n.logs.Aligned(c.Checkpoint.Index, c.Checkpoint.Term)) {
 		return nil
 	}
-	n.abandoned.follows(nil)
+	n.abandoned.SetLogged(nil)
 	return n.logs.Wipe()
 }
 
-// keep puts the records of entries that were applied back into the pool, and this nation's own that are not final. A
-// log that was wiped does not bring them again, they have gone from every pool, and their authors have sent them.
-func (n *Member) keep(entries [][]byte) error {
+// requeue returns discarded records and this nation's pending ones to the pool. No pool has them any more, and their
+// authors consider them sent.
+func (n *Member) requeue(entries [][]byte) error {
 	add := func(r *treaty.Record) {
 		if _, err := n.pool.Add(r, time.Now()); err != nil {
 			n.log.Warn("a record is left to others to send again", slog.String("record", r.ID.Short()),
@@ -134,12 +137,12 @@ func (n *Member) keep(entries [][]byte) error {
 	return nil
 }
 
-// fetchLedger gets certified entries that this node lacks: those that it put aside itself, or from the others.
+// fetchLedger returns missing certified entries, from the abandoned entries or else from peers.
 func (n *Member) fetchLedger(
 	ctx context.Context, from uint64, to *treaty.Certificate,
 ) (*treaty.Certificate, [][]byte, error) {
-	if held, _ := n.abandoned.has(to.Checkpoint); held {
-		entries, err := n.abandoned.entries(to.Checkpoint)
+	if held, _ := n.abandoned.Has(to.Checkpoint); held {
+		entries, err := n.abandoned.Entries(to.Checkpoint)
 		if err == nil {
 			return to, entries, nil
 		}
@@ -148,12 +151,14 @@ func (n *Member) fetchLedger(
 	return n.fetch.fetch(ctx, from, to)
 }
 
-// caughtUp is called by the finalizer after entries [from, to) came from a peer instead of from Raft, up to index of
-// the order. What Raft had handed over beyond it went with the tentative layer, and must come again.
+// caughtUp is called after the entries [from, to), which end at the given Raft index, were fetched from a peer. Later
+// Raft entries were discarded with the tentative layer, and must be applied again.
 func (n *Member) caughtUp(from, to, index uint64, beyond bool) {
 	n.syncPool(n.pool.Applied)
 	n.onRolledBack()
-	if err := n.pushEvents(from, to); err != nil {
+	leaves, err := n.pipeline.Entries(from, to)
+	n.leafQueue.PushBacklog(leaves)
+	if err != nil {
 		n.fail(err)
 		return
 	}
@@ -162,14 +167,14 @@ func (n *Member) caughtUp(from, to, index uint64, beyond bool) {
 	}
 }
 
-// restorePreparedEntries puts aside what this nation may have prepared before it was stopped. It is in Raft's log alone
-// now, which the next view throws away. Raft is not running yet.
+// restorePreparedEntries saves the entries that this nation may have prepared before it stopped. They exist only in the
+// Raft log, which the next view discards. Raft must not be running yet.
 func (n *Member) restorePreparedEntries() error {
 	v := n.final.Voted()
 	if v.Prepared == nil || v.Height != n.final.Machine().Height() {
 		return nil
 	}
-	n.abandoned.prepare(v.Height, v.Prepared.Checkpoint)
+	n.abandoned.NotePrepared(v.Height, v.Prepared.Checkpoint)
 	last, err := n.logs.LastIndex()
 	if err != nil {
 		return err
@@ -180,13 +185,13 @@ func (n *Member) restorePreparedEntries() error {
 			return fmt.Errorf("entry %d of the Raft log, which this nation may have voted for: %w", i, err)
 		}
 		if l.Type == raft.LogCommand {
-			n.ledger.Apply(i, l.Term, n.order.records(i, l.Data))
+			n.ledger.Apply(i, l.Term, n.order.Records(i, l.Data))
 		}
 	}
 	u, err := n.ledger.Unfinal()
 	if err != nil {
 		return err
 	}
-	n.abandoned.follows(u.Bounds)
-	return errors.Join(n.abandoned.put(u), n.ledger.Reset())
+	n.abandoned.SetLogged(u.Bounds)
+	return errors.Join(n.abandoned.Put(u), n.ledger.Reset())
 }

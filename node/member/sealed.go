@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"truceline/consensus/ledger"
+	"truceline/consensus/tally"
 	"truceline/node/evidence"
 	"truceline/treaty"
 )
@@ -36,7 +36,7 @@ func (n *Member) LastSealed() (sealed []treaty.Detection, err error) {
 		}
 	}
 	var last treaty.Hash
-	n.ledger.With(func(live ledger.Machine, _ uint64) { last, _, _ = live.(tallyMachine).LastSeal(n.cfg.Nation) })
+	n.Tally(func(live *tally.State) { last, _, _ = live.LastSeal(n.cfg.Nation) })
 	if i, final, ok := n.ledger.Find(last); ok && final {
 		entry, err := n.ledger.Entry(i)
 		if err != nil {

@@ -18,8 +18,8 @@ const (
 	syncEvery = 2 * time.Second
 )
 
-// slowness is how slow the disk of the store is.
-type slowness struct {
+// diskLatency tracks how long the store takes to sync.
+type diskLatency struct {
 	mu    sync.Mutex
 	began time.Time     // of the sync under way; zero for none
 	took  time.Duration // the last one
@@ -28,7 +28,7 @@ type slowness struct {
 }
 
 // now is how long a sync takes, and whether the disk is slow: every vote and every entry of the order waits for one.
-func (s *slowness) now() (took time.Duration, slow bool) {
+func (s *diskLatency) now() (took time.Duration, slow bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	took, since, until := s.took, s.since, s.until
@@ -46,7 +46,7 @@ func (s *slowness) now() (took time.Duration, slow bool) {
 }
 
 // first is when the first of the syncs that take too long began.
-func (s *slowness) first() time.Time {
+func (s *diskLatency) first() time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.since.IsZero() {
@@ -56,7 +56,7 @@ func (s *slowness) first() time.Time {
 }
 
 // measure measures one sync.
-func (s *slowness) measure(write func() error) error {
+func (s *diskLatency) measure(write func() error) error {
 	s.mu.Lock()
 	s.began = time.Now()
 	s.mu.Unlock()
@@ -76,7 +76,7 @@ func (s *slowness) measure(write func() error) error {
 	return err
 }
 
-func (s *slowness) String() string {
+func (s *diskLatency) String() string {
 	took, _ := s.now()
 	return fmt.Sprintf("this node's disk is slow: a write takes %s; check its health and its other load",
 		took.Round(100*time.Millisecond))

@@ -119,7 +119,7 @@ func TestSlowIsMoreThanOnce(t *testing.T) {
 		{[]time.Duration{4 * time.Second}, true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			var s slowness
+			var s diskLatency
 			done := make(chan struct{})
 			go func() {
 				defer close(done)

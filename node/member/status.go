@@ -5,8 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"truceline/consensus/ledger"
+	"truceline/consensus/tally"
 	"truceline/node/judging"
+	"truceline/node/member/internal/pacemaker"
 	"truceline/node/peer"
 	"truceline/treaty"
 )
@@ -47,6 +48,9 @@ type Status struct {
 	Problem  string
 }
 
+// LeadStatus describes the current and the previous Raft leadership.
+type LeadStatus pacemaker.Status
+
 // Problem is something that keeps this node from its part.
 type Problem struct {
 	Kind ProblemKind `json:"kind"`
@@ -74,7 +78,7 @@ const (
 // Status is how the member stands now.
 func (n *Member) Status() Status {
 	s := Status{
-		Term: n.group.Term(), Index: n.group.LastIndex(), Lead: n.pacemaker.state(),
+		Term: n.group.Term(), Index: n.group.LastIndex(), Lead: LeadStatus(n.pacemaker.Status()),
 		Height: n.final.Height(), Round: n.final.Round(),
 		Final: n.ledger.FinalSize(), Cosigned: n.ledger.CosignedSize(), Tentative: n.ledger.Frontier().Size,
 		LedgerTime: n.ledger.FinalLedgerTime(),
@@ -85,16 +89,16 @@ func (n *Member) Status() Status {
 	s.Leader, _ = n.group.Leader()
 	s.First, _ = n.logs.FirstIndex() // it cannot fail
 	s.Margin = len(s.Connected) - n.cfg.Net.Q
-	n.ledger.With(func(live ledger.Machine, _ uint64) {
+	n.Tally(func(live *tally.State) {
 		for _, k := range n.cfg.Net.Nations() {
-			if c, _ := live.(tallyMachine).Contradictions(k); c > 0 {
+			if c, _ := live.Contradictions(k); c > 0 {
 				s.Contradicting = append(s.Contradicting, k)
 			}
 		}
 	})
 	for _, k := range n.cfg.Net.Nations() {
 		n.metrics.twice.WithLabelValues(string(k)).Set(0)
-		if n.memory.runsTwice(k, time.Now()) {
+		if n.memory.RunsTwice(k, time.Now()) {
 			n.metrics.twice.WithLabelValues(string(k)).Set(1)
 			s.Twice = append(s.Twice, k)
 		}

@@ -1,4 +1,4 @@
-package member
+package fsck
 
 import (
 	"bytes"
@@ -13,46 +13,37 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/record"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"truceline/node/member/internal/database"
 )
 
-// open opens a store, or begins the one that a repair makes. It compacts nothing, and a block that cannot be read is an
-// error where it is read.
+// open opens a store without compactions, so that a corrupt block fails only its readers. It creates only newName.
 func (f *checker) open(name string, write bool) (*pebble.DB, error) {
 	cache := pebble.NewCache(8 << 20)
 	defer cache.Unref()
 	opts := &pebble.Options{
 		FS: f.cfg.FS, Cache: cache, ReadOnly: !write, ErrorIfNotExists: name != newName,
 		DisableAutomaticCompactions: true,
-		Logger:                      pebbleQuiet{f.storeFailure}, FormatMajorVersion: StoreFormat,
+		Logger:                      database.QuietLogger{Failure: f.failure}, FormatMajorVersion: database.Format,
 	}
 	opts.EventListener = &pebble.EventListener{
 		DataCorruption: func(pebble.DataCorruptionInfo) {},
 		BackgroundError: func(err error) {
-			if full(err) {
-				f.storeFailure.raise(err.Error())
+			if database.IsFull(err) {
+				f.failure.Raise(err.Error())
 			}
 		},
 	}
 	return pebble.Open(f.path(name), opts)
 }
 
-// pebbleQuiet passes nothing on: what is wrong becomes a finding.
-type pebbleQuiet struct{ storeFailure *storeFailure }
-
-func (pebbleQuiet) Infof(string, ...any)  {}
-func (pebbleQuiet) Errorf(string, ...any) {}
-
-func (q pebbleQuiet) Fatalf(format string, args ...any) {
-	q.storeFailure.raise(fmt.Sprintf(format, args...))
+// keyRange is an unreadable range of keys, [from, to).
+type keyRange struct {
+	from, to []byte // a nil to means no upper bound
+	cause    string
 }
 
-// stretch is a part of the key space that cannot be read: everything from one key up to, not including, another.
-type stretch struct {
-	from, to []byte // to nil: to the end
-	why      string
-}
-
-func (s stretch) String() string {
+func (s keyRange) String() string {
 	if s.to == nil {
 		return fmt.Sprintf("%q to the end", s.from)
 	}
@@ -64,12 +55,12 @@ func firstLine(err error) string {
 	return line
 }
 
-// maxStretches bounds the unreadable parts that are told apart.
-const maxStretches = 1024
+// maxBadRanges bounds the unreadable ranges that are reported separately.
+const maxBadRanges = 1024
 
-// scan calls do for every key from one up to another that can be read; nil is the first, and the end. An empty bound is
-// one that Pebble's own checks (tag invariants, and -race) trip over.
-func (f *checker) scan(db *pebble.DB, from, to []byte, do func(k, v []byte) error) (bad []stretch, err error) {
+// scan calls do for every readable key in [from, to), and returns the unreadable ranges. An open bound must be nil:
+// Pebble's invariant checks reject an empty one.
+func (f *checker) scan(db *pebble.DB, from, to []byte, do func(k, v []byte) error) (bad []keyRange, err error) {
 	at := from
 	for n := uint64(0); ; {
 		it, err := db.NewIter(&pebble.IterOptions{LowerBound: at, UpperBound: to})
@@ -82,33 +73,34 @@ func (f *checker) scan(db *pebble.DB, from, to []byte, do func(k, v []byte) erro
 				break
 			}
 			at = append(bytes.Clone(it.Key()), 0)
-			if n++; n%(1<<14) == 0 && f.cfg.Progress != nil {
-				err = f.cfg.Progress(storeName, n, 0)
+			n++
+			if n%(1<<14) == 0 && f.cfg.Progress != nil {
+				err = f.cfg.Progress(database.Name, n, 0)
 			}
 			if err = errors.Join(err, do(it.Key(), v)); err != nil {
 				return nil, errors.Join(err, it.Close())
 			}
 		}
-		why := it.Error()
-		_ = it.Close() // says the same
-		if why == nil {
+		cause := it.Error()
+		_ = it.Close() // repeats it.Error
+		if cause == nil {
 			return bad, nil
 		}
-		next := f.beyond(db, at)
-		if len(bad) == maxStretches {
+		next := f.nextReadable(db, at)
+		if len(bad) == maxBadRanges {
 			next = nil
 		}
-		bad = append(bad, stretch{from: at, to: next, why: "its bytes are damaged: " + firstLine(why)})
-		if at = next; at == nil || to != nil && bytes.Compare(at, to) >= 0 {
+		bad = append(bad, keyRange{from: at, to: next, cause: "its bytes are damaged: " + firstLine(cause)})
+		at = next
+		if at == nil || to != nil && bytes.Compare(at, to) >= 0 {
 			return bad, nil
 		}
 	}
 }
 
-// beyond is the first key after a damaged block that can be read, nil for none. The first ten bytes of a key, which is
-// a kind and a number or hash, are counted up in doubling steps until something can be read, then the gap is halved:
-// 160 looks.
-func (f *checker) beyond(db *pebble.DB, from []byte) []byte {
+// nextReadable returns the first readable key after a corrupt block, or nil. It runs an exponential and then a binary
+// search over the first ten bytes of the key, with at most 160 probes.
+func (f *checker) nextReadable(db *pebble.DB, from []byte) []byte {
 	const bits = 80
 	head := make([]byte, bits/8)
 	copy(head, from)
@@ -135,7 +127,7 @@ func (f *checker) beyond(db *pebble.DB, from []byte) []byte {
 			continue
 		}
 		if bit > 0 {
-			low, _, _ = probe(low, bit-1) // which cannot be read
+			low, _, _ = probe(low, bit-1) // the last unreadable position
 		}
 		for b := int(bit) - 2; b >= 0; b-- {
 			if mid, k, ok := probe(low, uint(b)); ok {
@@ -149,16 +141,16 @@ func (f *checker) beyond(db *pebble.DB, from []byte) []byte {
 	return nil
 }
 
-// openOld opens the store for reading. One that does not open, because its write-ahead logs are damaged or its markers
-// gone, is read from a copy without that damage. It is nil where there is none, or nothing of it can be read.
+// openOld opens the damaged store for reading. If its write-ahead logs or markers prevent that, it opens a patched
+// copy. It returns nil if there is no readable store.
 func (f *checker) openOld() (*pebble.DB, error) {
-	if there, err := f.exists(storeName); err != nil || !there {
+	if exists, err := f.exists(database.Name); err != nil || !exists {
 		return nil, err
 	}
-	if db, err := f.open(storeName, false); err == nil {
+	if db, err := f.open(database.Name, false); err == nil {
 		return db, nil
 	}
-	if err := errors.Join(f.cutLogs(f.path(cutName)), f.mark(f.path(cutName))); err != nil {
+	if err := errors.Join(f.copyReadable(f.path(cutName)), f.restoreMarkers(f.path(cutName))); err != nil {
 		return nil, err
 	}
 	db, err := f.open(cutName, false)
@@ -168,10 +160,10 @@ func (f *checker) openOld() (*pebble.DB, error) {
 	return db, nil
 }
 
-// cutLogs copies a store: tables by link, which nobody ever writes to; write-ahead logs up to the first record that
-// does not read back, and none behind it. What remains is the store as it was at some moment before.
-func (f *checker) cutLogs(to string) error {
-	fs, from := f.cfg.FS, f.path(storeName)
+// copyReadable copies the store as it was before the first corrupt record of its write-ahead logs. Tables are
+// immutable, and are linked.
+func (f *checker) copyReadable(to string) error {
+	fs, from := f.cfg.FS, f.path(database.Name)
 	names, err := fs.List(from)
 	if err != nil {
 		return err
@@ -179,7 +171,7 @@ func (f *checker) cutLogs(to string) error {
 	if err := fs.MkdirAll(to, 0o700); err != nil {
 		return err
 	}
-	slices.Sort(names) // numbers have six digits at least
+	slices.Sort(names) // file numbers are padded to six digits
 	ended := false
 	for _, name := range names {
 		old, new := fs.PathJoin(from, name), fs.PathJoin(to, name)
@@ -203,10 +195,10 @@ func (f *checker) cutLogs(to string) error {
 	return nil
 }
 
-// mark gives a copy of a store the markers that it lacks: empty files whose names say which manifest counts and how new
-// the format is. Pebble marks a manifest once it is whole, so the newest is the right one. Where a marker is gone other
-// files can be gone too: so a node never goes on with such a store, and only takes what is its own from it.
-func (f *checker) mark(store string) error {
+// restoreMarkers recreates the empty files whose names give the current manifest and format. Pebble marks a manifest
+// only when it is complete, so the newest is correct. Other files may be missing too, so such a store is only salvaged,
+// never run.
+func (f *checker) restoreMarkers(store string) error {
 	names, err := f.cfg.FS.List(store)
 	if err != nil {
 		return err
@@ -219,7 +211,7 @@ func (f *checker) mark(store string) error {
 		}
 	}
 	for _, m := range []struct{ marker, value string }{
-		{"marker.manifest.", manifest}, {"marker.format-version.", StoreFormat.String()},
+		{"marker.manifest.", manifest}, {"marker.format-version.", database.Format.String()},
 	} {
 		if slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, m.marker) }) {
 			continue
@@ -236,12 +228,12 @@ func (f *checker) mark(store string) error {
 	return nil
 }
 
-// numbered calls a function of Pebble whose number is of a type that has no name outside.
-func numbered[N ~uint64](open func(io.Reader, N) *record.Reader, file io.Reader, number uint64) *record.Reader {
+// newLogReader calls record.NewReader, whose parameter has a type that is internal to Pebble.
+func newLogReader[N ~uint64](open func(io.Reader, N) *record.Reader, file io.Reader, number uint64) *record.Reader {
 	return open(file, N(number))
 }
 
-// readLog says how much of a write-ahead log reads back, and whether it is damaged behind that.
+// readLog returns the length of a write-ahead log's readable prefix, and reports whether corruption follows it.
 func (f *checker) readLog(name, number string) (good int64, damaged bool, err error) {
 	n, err := strconv.ParseUint(number, 10, 64)
 	if err != nil {
@@ -251,7 +243,7 @@ func (f *checker) readLog(name, number string) (good int64, damaged bool, err er
 	if err != nil {
 		return 0, false, err
 	}
-	r := numbered(record.NewReader, file, n)
+	r := newLogReader(record.NewReader, file, n)
 	for {
 		good = r.Offset()
 		rec, err := r.Next()

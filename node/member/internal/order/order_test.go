@@ -1,4 +1,4 @@
-package member
+package order
 
 import (
 	"context"
@@ -12,21 +12,45 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/finality"
+	"truceline/consensus/ledger"
 	"truceline/node/finalize"
+	"truceline/node/member/internal/database"
+	"truceline/node/member/internal/tallyledger"
 	"truceline/node/pool"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
 
+func newLedger(t *testing.T, fix *treatytest.Fixture) (*pebble.DB, *ledger.Ledger) {
+	t.Helper()
+	db, err := pebble.Open("db", &pebble.Options{FS: vfs.NewMem(), Logger: database.QuietLogger{}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = db.Close() })
+	l, err := ledger.Open(tallyledger.Config(db, fix.Net, slog.New(slog.DiscardHandler)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return db, l
+}
+
 // Would catch a leader that keeps everybody busy with copies of one record; and a record left out because a forged one
 // of its number came first.
 func TestOnlyWhatIsDueIsVerified(t *testing.T) {
-	b := newBooks(t)
-	old, next, after := b.record("BEL"), b.record("BEL"), b.record("BEL")
-	b.certify(2, 1, old)
-	b.record("BEL")
-	far := b.record("BEL")
-	as := *b.fix.Signers["CZE"]
+	t.Parallel()
+	fix := treatytest.New(4)
+	_, l := newLedger(t, fix)
+	record := func(seq uint64) *treaty.Record {
+		r, err := fix.Signers["BEL"].SignRecord(seq, treatytest.Founded.Add(time.Hour), &treaty.Remark{Text: "x"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r
+	}
+	old, next, after, far := record(1), record(2), record(3), record(5)
+	l.Apply(2, 1, []*treaty.Record{old})
+	as := *fix.Signers["CZE"]
 	as.Nation = "BEL"
 	forged, err := as.SignRecord(next.Seq, next.Time, &treaty.Remark{Text: "it was not me"})
 	if err != nil {
@@ -36,8 +60,10 @@ func TestOnlyWhatIsDueIsVerified(t *testing.T) {
 	for _, r := range []*treaty.Record{old, forged, next, next, next, far, after, old} {
 		entry = append(binary.AppendUvarint(entry, uint64(len(r.Raw()))), r.Raw()...)
 	}
-	o := &order{net: b.fix.Net, pool: pool.New(b.fix.Net), ledger: b.l, log: slog.New(slog.DiscardHandler)}
-	due, n := o.due(), 0
+	a := NewApplier(t.Context(), Config{
+		Net: fix.Net, Pool: pool.New(fix.Net), Ledger: l, Log: slog.New(slog.DiscardHandler),
+	})
+	due, n := a.sequenceFilter(), 0
 	for _, r := range []*treaty.Record{old, forged, next, next, next, far, after, old} {
 		if due(r) {
 			n++
@@ -46,15 +72,14 @@ func TestOnlyWhatIsDueIsVerified(t *testing.T) {
 	if n != 3 {
 		t.Errorf("%d records are verified, want 3", n)
 	}
-	if got := o.records(3, entry); len(got) != 2 || got[0].ID != next.ID || got[1].ID != after.ID {
+	if got := a.Records(3, entry); len(got) != 2 || got[0].ID != next.ID || got[1].ID != after.ID {
 		t.Errorf("%d records are taken, want 2", len(got))
 	}
 }
 
-// A certificate that Raft delivers in place of a snapshot comes from a leader who may lie. One that does not hold must
-// be refused before anything is asked for; a good one goes on to the finalizer. Catches a Restore that trusts the
-// leader.
+// Would catch a Restore that passes a leader's certificate to the finalizer without verifying it.
 func TestRestoreRefusesBadCertificate(t *testing.T) {
+	t.Parallel()
 	fix := treatytest.New(4)
 	c := treaty.Checkpoint{Size: 3, Root: treaty.HashOf([]byte("root")), Index: 1, Term: 1}
 	v := treaty.Vote{Height: 1, Step: treaty.StepCommit, Checkpoint: c, Prepared: treaty.HashOf([]byte("prepared"))}
@@ -71,26 +96,17 @@ func TestRestoreRefusesBadCertificate(t *testing.T) {
 		good.Sigs = append(good.Sigs, msg.Vote.Sig)
 	}
 	log := slog.New(slog.DiscardHandler)
-	db, err := pebble.Open("db", &pebble.Options{FS: vfs.NewMem()})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer db.Close()
-	n := &Member{db: db, log: log, cfg: Config{Net: fix.Net}}
-	if err := n.openLedger(); err != nil {
-		t.Fatal(err)
-	}
+	db, l := newLedger(t, fix)
 	final, err := finalize.New(finalize.Config{
-		Net: fix.Net, Nation: "AUT", DB: db, Ledger: n.ledger,
+		Net: fix.Net, Nation: "AUT", DB: db, Ledger: l,
 		Pool: pool.New(fix.Net), Timeout: time.Second,
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := &order{net: fix.Net, running: t.Context(), log: log, final: final}
-	o.allowRestore()
-	o.interruptRestore() // whoever is let through to the finalizer finds that Raft is to stop
-	restore := func(c treaty.Certificate) error { return o.Restore(treaty.Encode(&c)) }
+	a := NewApplier(t.Context(), Config{Net: fix.Net, Log: log, Finalizer: final})
+	a.InterruptRestore() // a certificate that reaches the finalizer now fails with context.Canceled
+	restore := func(c treaty.Certificate) error { return a.Restore(treaty.Encode(&c)) }
 
 	if err := restore(good); !errors.Is(err, context.Canceled) {
 		t.Fatalf("a good certificate was not handed on: %v", err)
@@ -104,7 +120,7 @@ func TestRestoreRefusesBadCertificate(t *testing.T) {
 	if err := restore(other); !errors.Is(err, treaty.ErrBadSignature) {
 		t.Errorf("signatures for something else: %v", err)
 	}
-	if err := o.Restore([]byte("no certificate")); !errors.Is(err, treaty.ErrMalformed) {
+	if err := a.Restore([]byte("no certificate")); !errors.Is(err, treaty.ErrMalformed) {
 		t.Errorf("no certificate at all: %v", err)
 	}
 }

@@ -1,4 +1,4 @@
-package member
+package author
 
 import (
 	"slices"
@@ -15,7 +15,7 @@ import (
 type relayBench struct {
 	t      *testing.T
 	fix    *treatytest.Fixture
-	relay  *relay
+	relay  *Relay
 	now    time.Time
 	leader treaty.Nation
 	queue  peer.QueueState               // of every peer
@@ -27,7 +27,7 @@ func newRelayBench(t *testing.T) *relayBench {
 		t: t, fix: treatytest.New(4), now: treatytest.Founded.Std(), leader: "BEL",
 		queue: peer.QueueState{Connected: true, Empty: true}, sent: map[[2]treaty.Nation][]uint64{},
 	}
-	b.relay = newRelay(b.fix.Net, "AUT", pool.New(b.fix.Net), func(treaty.Nation) peer.QueueState { return b.queue },
+	b.relay = NewRelay(b.fix.Net, "AUT", pool.New(b.fix.Net), func(treaty.Nation) peer.QueueState { return b.queue },
 		func(to treaty.Nation, raw []byte) {
 			r, err := treaty.ParseRecord(raw)
 			if err != nil {
@@ -51,7 +51,7 @@ func (b *relayBench) add(author treaty.Nation, seq uint64) {
 	if err != nil {
 		b.t.Fatal(err)
 	}
-	b.relay.sendOwn()
+	b.relay.SendOwn()
 }
 
 func (b *relayBench) pass(d time.Duration) {
@@ -73,6 +73,7 @@ func (b *relayBench) expect(to, author treaty.Nation, want ...uint64) {
 
 // Catches copies that pile up during an outage, and a backlog that a reconnected or restarted peer never gets.
 func TestRelaySendsOncePerConnection(t *testing.T) {
+	t.Parallel()
 	b := newRelayBench(t)
 	b.pass(2 * time.Second)
 	b.expect("CZE", "AUT", 1, 2, 3)
@@ -92,6 +93,7 @@ func TestRelaySendsOncePerConnection(t *testing.T) {
 
 // Catches a record that is lost for good because a peer dropped its only copy, and repeats that do not slow down.
 func TestRelayRepeatsWhatIsNotOrdered(t *testing.T) {
+	t.Parallel()
 	b := newRelayBench(t)
 	b.pass(2 * time.Second)
 	clear(b.sent)
@@ -112,6 +114,7 @@ func TestRelayRepeatsWhatIsNotOrdered(t *testing.T) {
 
 // Catches repeats and other nations' records that queue up on a busy link in front of a fresh seal.
 func TestRelayLeavesBusyLinkToFreshRecords(t *testing.T) {
+	t.Parallel()
 	b := newRelayBench(t)
 	clear(b.sent)
 	b.queue.Empty, b.queue.Epoch = false, 1

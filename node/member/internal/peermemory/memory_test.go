@@ -1,4 +1,4 @@
-package member
+package peermemory
 
 import (
 	"bytes"
@@ -12,13 +12,13 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// recalled is what AUT may be told about itself, by real signatures.
-type recalled struct {
+// signer makes the signed statements that a reply can contain.
+type signer struct {
 	f *treatytest.Fixture
 	t testing.TB
 }
 
-func (r recalled) signed(by treaty.Nation, t treaty.ContentType, v any) []byte {
+func (r signer) signed(by treaty.Nation, t treaty.ContentType, v any) []byte {
 	raw, err := r.f.Signers[by].Sign(t, treaty.Encode(v))
 	if err != nil {
 		r.t.Fatal(err)
@@ -26,7 +26,7 @@ func (r recalled) signed(by treaty.Nation, t treaty.ContentType, v any) []byte {
 	return raw
 }
 
-func (r recalled) vote(by treaty.Nation, step treaty.Step, height, round uint64, what string) []byte {
+func (r signer) vote(by treaty.Nation, step treaty.Step, height, round uint64, what string) []byte {
 	v := treaty.Vote{Height: height, Round: round, Step: step, Checkpoint: checkpointOf(what)}
 	if step == treaty.StepCommit {
 		v.Prepared = treaty.HashOf([]byte("q prepares"))
@@ -34,11 +34,11 @@ func (r recalled) vote(by treaty.Nation, step treaty.Step, height, round uint64,
 	return r.signed(by, treaty.TypeVote, v)
 }
 
-func (r recalled) wish(by treaty.Nation, height, round uint64) []byte {
+func (r signer) wish(by treaty.Nation, height, round uint64) []byte {
 	return r.signed(by, treaty.TypeWish, treaty.Wish{Height: height, Round: round})
 }
 
-func (r recalled) record(by treaty.Nation, seq uint64) []byte {
+func (r signer) record(by treaty.Nation, seq uint64) []byte {
 	rec, err := r.f.Signers[by].SignRecord(seq, treaty.TimeOf(time.Unix(1_700_000_000, 0)),
 		&treaty.Remark{Text: "said before"})
 	if err != nil {
@@ -47,7 +47,7 @@ func (r recalled) record(by treaty.Nation, seq uint64) []byte {
 	return rec.Raw()
 }
 
-func (r recalled) certificate(step treaty.Step, height uint64, by ...treaty.Nation) []byte {
+func (r signer) certificate(step treaty.Step, height uint64, by ...treaty.Nation) []byte {
 	c := treaty.Certificate{Height: height, Step: step, Checkpoint: checkpointOf("certified")}
 	for _, k := range by {
 		raw := r.vote(k, step, height, 0, "certified")
@@ -68,21 +68,21 @@ func checkpointOf(what string) treaty.Checkpoint {
 	return treaty.Checkpoint{Size: 9, Root: treaty.HashOf([]byte(what)), Index: 3, Term: 1}
 }
 
-// onDisk is what AUT's disk says: at height 5 it prepared in round 2 and committed in round 1; its last record is 7.
+// onDisk is AUT's stored vote state. Its last stored record is number 7.
 var onDisk = finality.State{
 	Height: 5, Round: 2,
 	Prepared:  &finality.Cast{Round: 2, Checkpoint: checkpointOf("p")},
 	Committed: &finality.Cast{Round: 1, Checkpoint: checkpointOf("c")},
 }
 
-// What the others show puts a node into backup mode exactly when its own key has signed more than its disk knows; and
-// nothing that another nation signed, or nobody, ever does.
+// Would catch a stale disk that goes unnoticed, and a peer that forces backup mode without this nation's signature.
 func TestCheckMemoryReply(t *testing.T) {
-	r := recalled{treatytest.New(4), t}
+	t.Parallel()
+	r := signer{treatytest.New(4), t}
 	all := r.f.Net.Nations()
 	self, others := all[0], all[1:]
-	enc := func(x memoryReply) []byte { return treaty.Encode(x) }
-	votes := func(vs ...[]byte) []byte { return enc(memoryReply{Votes: vs}) }
+	enc := func(x reply) []byte { return treaty.Encode(x) }
+	votes := func(vs ...[]byte) []byte { return enc(reply{Votes: vs}) }
 	flipped := bytes.Clone(r.wish(self, 9, 1))
 	flipped[len(flipped)-1] ^= 1
 	for _, c := range []struct {
@@ -91,7 +91,7 @@ func TestCheckMemoryReply(t *testing.T) {
 		beyond string // part of the reason; "" for none
 		bad    bool   // refused
 	}{
-		{"nothing", enc(memoryReply{}), "", false},
+		{"nothing", enc(reply{}), "", false},
 		{"the same prepare", votes(r.vote(self, treaty.StepPrepare, 5, 2, "p")), "", false},
 		{"an older prepare", votes(r.vote(self, treaty.StepPrepare, 5, 1, "x")), "", false},
 		{"a prepare of an older height", votes(r.vote(self, treaty.StepPrepare, 4, 9, "x")), "", false},
@@ -107,75 +107,75 @@ func TestCheckMemoryReply(t *testing.T) {
 		{"the same wish", votes(r.wish(self, 5, 2)), "", false},
 		{"a later wish", votes(r.wish(self, 5, 3)), "round 3", false},
 		{"good ones first", votes(r.wish(self, 5, 2), r.vote(self, treaty.StepCommit, 5, 2, "c")), "round 2", false},
-		{"its last record", enc(memoryReply{Record: r.record(self, 7)}), "", false},
-		{"a later record", enc(memoryReply{Record: r.record(self, 8)}), "record 8", false},
+		{"its last record", enc(reply{Record: r.record(self, 7)}), "", false},
+		{"a later record", enc(reply{Record: r.record(self, 8)}), "record 8", false},
 		{
-			"a certificate without it", enc(memoryReply{Certificate: r.certificate(treaty.StepCommit, 9, others...)}), "",
+			"a certificate without it", enc(reply{Certificate: r.certificate(treaty.StepCommit, 9, others...)}), "",
 			false,
 		},
 		{
 			"its commit in a certificate",
-			enc(memoryReply{Certificate: r.certificate(treaty.StepCommit, 6, self, others[0], others[1])}), "height 6",
+			enc(reply{Certificate: r.certificate(treaty.StepCommit, 6, self, others[0], others[1])}), "height 6",
 			false,
 		},
 		{
 			"its commit in one that it knows",
-			enc(memoryReply{Certificate: r.certificate(treaty.StepCommit, 5, self, others[0], others[1])}), "", false,
+			enc(reply{Certificate: r.certificate(treaty.StepCommit, 5, self, others[0], others[1])}), "", false,
 		},
 
 		{"another nation's vote", votes(r.vote(others[0], treaty.StepPrepare, 9, 0, "p")), "", true},
-		{"another nation's record", enc(memoryReply{Record: r.record(others[0], 99)}), "", true},
+		{"another nation's record", enc(reply{Record: r.record(others[0], 99)}), "", true},
 		{"a bad signature", votes(flipped), "", true},
 		{
 			"a certificate short of a signature",
-			enc(memoryReply{Certificate: r.certificate(treaty.StepCommit, 9, others[:2]...)}), "", true,
+			enc(reply{Certificate: r.certificate(treaty.StepCommit, 9, others[:2]...)}), "", true,
 		},
 		{
-			"a prepare certificate", enc(memoryReply{Certificate: r.certificate(treaty.StepPrepare, 9, others...)}), "",
+			"a prepare certificate", enc(reply{Certificate: r.certificate(treaty.StepPrepare, 9, others...)}), "",
 			true,
 		},
 		{"a status where a vote must be", votes(r.signed(self, treaty.TypeStatus, treaty.Status{Height: 9})), "", true},
 		{"four votes", votes(r.wish(self, 5, 2), r.wish(self, 5, 1), r.wish(self, 4, 1), r.wish(self, 3, 1)), "", true},
-		{"a fate that there is not", enc(memoryReply{Others: newerInstanceRuns + 1}), "", true},
-		{"bytes behind", append(enc(memoryReply{}), 0), "", true},
+		{"a fate that there is not", enc(reply{Others: NewerInstanceRuns + 1}), "", true},
+		{"bytes behind", append(enc(reply{}), 0), "", true},
 		{"nothing at all", nil, "", true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			w, err := checkMemoryReply(r.f.Net, self, c.raw, onDisk, 7)
+			answer, err := VerifyReply(r.f.Net, self, c.raw, onDisk, 7)
 			if (err != nil) != c.bad {
 				t.Fatalf("error %v", err)
 			}
-			if err == nil && ((w.unknownHere == "") != (c.beyond == "") || !strings.Contains(w.unknownHere, c.beyond)) {
-				t.Errorf("beyond its disk: %q, want %q", w.unknownHere, c.beyond)
+			if err == nil && ((answer.Unstored == "") != (c.beyond == "") || !strings.Contains(answer.Unstored, c.beyond)) {
+				t.Errorf("beyond its disk: %q, want %q", answer.Unstored, c.beyond)
 			}
 		})
 	}
 }
 
-// Two starts that overlap are two; one that ended before the next began is not, whenever the network brings its last
-// words.
+// Would catch overlapping instances that go unnoticed, and a restart that a delayed request makes look like an overlap.
 func TestNoteInstance(t *testing.T) {
+	t.Parallel()
 	at := func(s float64) time.Time { return time.Unix(1000, 0).Add(time.Duration(s * float64(time.Second))) }
 	first, second := Instance{1}, Instance{2}
 	for _, c := range []struct {
 		name string
 		asks []float64      // negative: of the first start, at that second
-		want otherInstances // what the last one hears
+		want OtherInstances // what the last one hears
 	}{
-		{"one that goes on", []float64{-1, -4, -7}, noOtherInstance},
-		{"restarted at once", []float64{-1, -4, 5}, otherInstanceRecent},
-		{"restarted, and asked again", []float64{-1, -4, 5, 8}, otherInstanceRecent},
-		{"restarted long after", []float64{-1, 20}, noOtherInstance},
-		{"restarted, the first one forgotten", []float64{-1, -4, 5, 8, 11, 14}, noOtherInstance},
-		{"both go on: the second", []float64{-1, 2, -4, 5, -7, 8}, olderInstanceRuns},
-		{"both go on: the first", []float64{-1, 2, -4, 5, -7}, newerInstanceRuns},
-		{"the first one's last word crossed the second's first", []float64{-1, 2, -3, 5}, otherInstanceRecent},
-		{"the first one's last word comes very late", []float64{-1, -4, 5, 8, -10, 11}, otherInstanceRecent},
+		{"one that goes on", []float64{-1, -4, -7}, NoOtherInstance},
+		{"restarted at once", []float64{-1, -4, 5}, OtherInstanceRecent},
+		{"restarted, and asked again", []float64{-1, -4, 5, 8}, OtherInstanceRecent},
+		{"restarted long after", []float64{-1, 20}, NoOtherInstance},
+		{"restarted, the first one forgotten", []float64{-1, -4, 5, 8, 11, 14}, NoOtherInstance},
+		{"both go on: the second", []float64{-1, 2, -4, 5, -7, 8}, OlderInstanceRuns},
+		{"both go on: the first", []float64{-1, 2, -4, 5, -7}, NewerInstanceRuns},
+		{"the first one's last word crossed the second's first", []float64{-1, 2, -3, 5}, OtherInstanceRecent},
+		{"the first one's last word comes very late", []float64{-1, -4, 5, 8, -10, 11}, OtherInstanceRecent},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			m := newPeerMemory()
-			m.began = at(0)
-			var got otherInstances
+			m := New()
+			m.started = at(0)
+			var got OtherInstances
 			tokens := map[Instance]uint64{}
 			for _, s := range c.asks {
 				id, now := second, at(max(s, -s))
@@ -192,26 +192,27 @@ func TestNoteInstance(t *testing.T) {
 	}
 }
 
-// The starts that a nation claims to have are bounded, whatever it says.
+// Would catch a peer that exhausts memory by inventing instances.
 func TestInstancesAreBounded(t *testing.T) {
-	m := newPeerMemory()
+	t.Parallel()
+	m := New()
 	for i := range 1000 {
 		m.noteInstance("AUT", Instance{byte(i), byte(i >> 8)}, 0, time.Unix(int64(i), 0))
 	}
-	if n := len(m.instances["AUT"]); n > maxStarts {
-		t.Errorf("%d starts are remembered, want at most %d", n, maxStarts)
+	if n := len(m.instances["AUT"]); n > maxInstances {
+		t.Errorf("%d starts are remembered, want at most %d", n, maxInstances)
 	}
 }
 
 // FuzzMemoryReply gives a node any reply: it must not panic, and never believe what its own key did not sign.
 func FuzzMemoryReply(f *testing.F) {
-	r := recalled{treatytest.New(4), f}
+	r := signer{treatytest.New(4), f}
 	all := r.f.Net.Nations()
-	for _, x := range []memoryReply{
+	for _, x := range []reply{
 		{},
 		{
 			Votes:  [][]byte{r.wish(all[0], 5, 3), r.vote(all[0], treaty.StepCommit, 6, 0, "c")},
-			Others: olderInstanceRuns,
+			Others: OlderInstanceRuns,
 		},
 		{Record: r.record(all[0], 8), Certificate: r.certificate(treaty.StepCommit, 9, all[1:]...)},
 		{Votes: [][]byte{r.wish(all[1], 5, 3)}, Record: r.record(all[1], 99)},
@@ -222,16 +223,16 @@ func FuzzMemoryReply(f *testing.F) {
 		if len(raw) > peer.MaxMemory {
 			return
 		}
-		w, err := checkMemoryReply(r.f.Net, all[0], raw, onDisk, 7)
+		answer, err := VerifyReply(r.f.Net, all[0], raw, onDisk, 7)
 		if err != nil {
 			return
 		}
-		var x memoryReply
+		var x reply
 		if err := treaty.Decode(raw, peer.MaxMemory, &x); err != nil {
 			t.Fatal(err)
 		}
-		if w.unknownHere != "" && len(x.Votes) == 0 && len(x.Record) == 0 && len(x.Certificate) == 0 {
-			t.Errorf("%q rests on nothing", w.unknownHere)
+		if answer.Unstored != "" && len(x.Votes) == 0 && len(x.Record) == 0 && len(x.Certificate) == 0 {
+			t.Errorf("%q rests on nothing", answer.Unstored)
 		}
 		for _, v := range x.Votes {
 			if s, err := treaty.ParseSigned(v, treaty.MaxVote); err != nil || s.Header.Claims.Issuer != all[0] || r.f.Net.Verify(s) != nil {

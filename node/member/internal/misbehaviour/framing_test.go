@@ -1,4 +1,4 @@
-package member
+package misbehaviour
 
 import (
 	"errors"
@@ -15,6 +15,7 @@ import (
 	"truceline/consensus/finality"
 	"truceline/internal/fullset"
 	"truceline/node/evidence"
+	"truceline/node/member/internal/database"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -218,7 +219,7 @@ func (s *stage) write(k treaty.Nation, steps int) {
 	var store *evidence.Store
 	open := func(fs *vfs.MemFS) {
 		var err error
-		if db, err = pebble.Open("db", &pebble.Options{FS: fs, Logger: quietLog{}}); err != nil {
+		if db, err = pebble.Open("db", &pebble.Options{FS: fs, Logger: database.QuietLogger{}}); err != nil {
 			s.t.Fatal(err)
 		}
 		log := slog.New(slog.NewTextHandler(io.Discard, nil))
@@ -274,11 +275,6 @@ func (s *stage) write(k treaty.Nation, steps int) {
 	_ = db.Close()
 }
 
-type quietLog struct{}
-
-func (quietLog) Infof(string, ...any)            {}
-func (quietLog) Errorf(string, ...any)           {}
-func (quietLog) Fatalf(format string, a ...any)  { panic(fmt.Sprintf(format, a...)) }
 func (s *stage) isHonest(k treaty.Nation) bool   { return !s.liars[k] }
 func (s *stage) attacker() (liar *treaty.Signer) { return s.f.Signers[s.f.Net.Nations()[s.f.Net.N-1]] }
 
@@ -345,6 +341,7 @@ func (s *stage) attack() map[treaty.Nation]string {
 // Would catch a rule that an honest nation can be made to break, by its peers or by a power cut anywhere, and a check
 // that convicts for less than two signatures of the accused: then an innocent nation could be framed.
 func TestNobodyHonestIsFramed(t *testing.T) {
+	t.Parallel()
 	fullset.InCI(t)
 	seeds := 12
 	if testing.Short() {
@@ -382,6 +379,7 @@ func TestNobodyHonestIsFramed(t *testing.T) {
 // Would catch a framing test that sees nothing: nations that forget what they wrote down contradict themselves, in
 // votes and in records, and must be seen to.
 func TestFramingTestSees(t *testing.T) {
+	t.Parallel()
 	fullset.InCI(t)
 	votes, records := false, false
 	for seed := uint64(0); seed < 20 && !(votes && records); seed++ {

@@ -1,4 +1,4 @@
-package member
+package misbehaviour
 
 import (
 	"context"
@@ -14,41 +14,36 @@ import (
 	"truceline/consensus/finality"
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
+	"truceline/node/member/internal/database"
+	"truceline/node/member/internal/tallyledger"
 	"truceline/node/pool"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
 
-// stand is AUT's reporter over a real ledger and pool; what it reports is ordered at once.
-type stand struct {
+// fixture is AUT's reporter with a real ledger and pool. Its reports are ordered at once.
+type fixture struct {
 	t        *testing.T
 	f        *treatytest.Fixture
-	w        *misbehaviourReporter
+	reporter *Reporter
 	seq      uint64
-	mu       sync.Mutex // one at a time orders, as Raft does
+	mu       sync.Mutex // serializes order, as Raft does
 	index    uint64     // guarded by mu
 	reported chan *treaty.Misbehaviour
 }
 
-func newStand(t *testing.T) *stand {
-	db, err := pebble.Open("db", &pebble.Options{FS: vfs.NewMem(), Logger: quietLog{}})
+func newFixture(t *testing.T) *fixture {
+	db, err := pebble.Open("db", &pebble.Options{FS: vfs.NewMem(), Logger: database.QuietLogger{}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &stand{t: t, f: treatytest.New(4), index: 1, reported: make(chan *treaty.Misbehaviour, 64)}
+	s := &fixture{t: t, f: treatytest.New(4), index: 1, reported: make(chan *treaty.Misbehaviour, 64)}
 	log := slog.New(slog.NewTextHandler(io.Discard, nil))
-	l, err := ledger.Open(ledger.Config{
-		DB: db, Net: s.f.Net, Log: log,
-		New: func() ledger.Machine { return tallyMachine{tally.New(s.f.Net)} },
-		Load: func(b []byte) (ledger.Machine, error) {
-			st, err := tally.Decode(s.f.Net, b)
-			return tallyMachine{st}, err
-		},
-	})
+	l, err := ledger.Open(tallyledger.Config(db, s.f.Net, log))
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.w = newMisbehaviourReporter(misbehaviourConfig{
+	s.reporter = New(Config{
 		Net: s.f.Net, Nation: "AUT", Ledger: l, Pool: pool.New(s.f.Net), Log: log,
 		Submit: func(_ context.Context, body treaty.Body) (*treaty.Record, error) {
 			r := s.sign("AUT", s.seq+1, body)
@@ -60,7 +55,7 @@ func newStand(t *testing.T) *stand {
 	})
 	ctx, stop := context.WithCancel(t.Context())
 	done := make(chan error, 1)
-	go func() { done <- s.w.run(ctx) }()
+	go func() { done <- s.reporter.Run(ctx) }()
 	t.Cleanup(func() {
 		stop()
 		if err := <-done; err != nil {
@@ -71,7 +66,7 @@ func newStand(t *testing.T) *stand {
 	return s
 }
 
-func (s *stand) sign(k treaty.Nation, seq uint64, body treaty.Body) *treaty.Record {
+func (s *fixture) sign(k treaty.Nation, seq uint64, body treaty.Body) *treaty.Record {
 	r, err := s.f.Signers[k].SignRecord(seq, treatytest.Founded.Add(time.Hour), body)
 	if err != nil {
 		s.t.Fatal(err)
@@ -79,28 +74,28 @@ func (s *stand) sign(k treaty.Nation, seq uint64, body treaty.Body) *treaty.Reco
 	return r
 }
 
-// order does what order.Apply does with a record.
-func (s *stand) order(r *treaty.Record) {
+// order applies a record as if Raft had committed it.
+func (s *fixture) order(r *treaty.Record) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.index++
-	for _, leaf := range s.w.cfg.Ledger.Apply(s.index, 1, []*treaty.Record{r}) {
+	for _, leaf := range s.reporter.cfg.Ledger.Apply(s.index, 1, []*treaty.Record{r}) {
 		if leaf.Record != nil {
-			s.w.ordered(leaf.Record)
-			s.w.cfg.Pool.Applied(leaf.Record.Nation, leaf.Record.Seq)
+			s.reporter.CheckOrdered(leaf.Record)
+			s.reporter.cfg.Pool.Applied(leaf.Record.Nation, leaf.Record.Seq)
 		}
 	}
 }
 
-// arrive does what Member.verify does with a record.
-func (s *stand) arrive(r *treaty.Record) {
-	if fresh, _ := s.w.cfg.Pool.Add(r, time.Now()); !fresh {
-		s.w.checkRepeat(r)
+// arrive handles a record as if a peer had sent it.
+func (s *fixture) arrive(r *treaty.Record) {
+	if fresh, _ := s.reporter.cfg.Pool.Add(r, time.Now()); !fresh {
+		s.reporter.CheckRepeat(r)
 	}
 }
 
 // want waits for one report, which must convict.
-func (s *stand) want(what string, kind treaty.MisbehaviourKind, accused treaty.Nation) {
+func (s *fixture) want(what string, kind treaty.MisbehaviourKind, accused treaty.Nation) {
 	s.t.Helper()
 	m := <-s.reported
 	if m.Kind != kind || m.Accused != accused {
@@ -111,7 +106,7 @@ func (s *stand) want(what string, kind treaty.MisbehaviourKind, accused treaty.N
 	}
 }
 
-func (s *stand) vote(round uint64, root string) finality.Vote {
+func (s *fixture) vote(round uint64, root string) finality.Vote {
 	v := treaty.Vote{
 		Height: 1, Round: round, Step: treaty.StepPrepare,
 		Checkpoint: treaty.Checkpoint{Size: 3, Root: treaty.HashOf([]byte(root)), Index: 1, Term: 1},
@@ -127,21 +122,20 @@ func (s *stand) vote(round uint64, root string) finality.Vote {
 	return *m.Vote
 }
 
-// Would catch a contradiction that reaches this node and never the ledger, by each way it can come; one reported twice;
-// and a report of what is none. Reports come in the order of their being seen, so one too many shows as a wrong next
-// one.
-func TestWitness(t *testing.T) {
-	s := newStand(t)
+// Would catch a missed, duplicate or unfounded report. Reports keep their order, so a surplus one fails the next check.
+func TestReporter(t *testing.T) {
+	t.Parallel()
+	s := newFixture(t)
 	remark := func(text string) treaty.Body { return &treaty.Remark{Text: text} }
 	seal := func(w treaty.Window, digest string, prev treaty.Hash) treaty.Body {
 		return &treaty.Seal{Window: w, Count: 1, Digest: treaty.HashOf([]byte(digest)), Prev: prev}
 	}
-	// Votes; the same pair again, and a pair that is none, say nothing.
+	// A repeated pair of votes, and votes of different rounds, cause no report.
 	x, y := s.vote(0, "x"), s.vote(0, "y")
-	s.w.noteVotes(finality.Equivocation{Nation: "DNK", A: x, B: y})
+	s.reporter.NoteVotes(finality.Equivocation{Nation: "DNK", A: x, B: y})
 	s.want("votes", treaty.TwoVotes, "DNK")
-	s.w.noteVotes(finality.Equivocation{Nation: "DNK", A: y, B: x})
-	s.w.noteVotes(finality.Equivocation{Nation: "DNK", A: x, B: s.vote(1, "y")})
+	s.reporter.NoteVotes(finality.Equivocation{Nation: "DNK", A: y, B: x})
+	s.reporter.NoteVotes(finality.Equivocation{Nation: "DNK", A: x, B: s.vote(1, "y")})
 
 	// A second record of a number that waits, of one that was ordered a moment ago, and ordered before the one that
 	// waits.
@@ -195,8 +189,8 @@ func TestWitness(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.order(s.sign("CZE", 3, m))
-	s.w.note("BEL", treaty.TwoHeads, head("one"), head("two"))
-	s.w.noteVotes(finality.Equivocation{Nation: "DNK", A: s.vote(2, "x"), B: s.vote(2, "y")})
+	s.reporter.note("BEL", treaty.TwoHeads, head("one"), head("two"))
+	s.reporter.NoteVotes(finality.Equivocation{Nation: "DNK", A: s.vote(2, "x"), B: s.vote(2, "y")})
 	s.want("after one that is known", treaty.TwoVotes, "DNK")
 	if len(s.reported) != 0 {
 		t.Errorf("%d reports too many", len(s.reported))
@@ -204,19 +198,20 @@ func TestWitness(t *testing.T) {
 }
 
 // Would catch a liar that makes this node remember, or report, without end.
-func TestWitnessIsBounded(t *testing.T) {
-	s := newStand(t)
+func TestReporterIsBounded(t *testing.T) {
+	t.Parallel()
+	s := newFixture(t)
 	for round := range uint64(3 * tally.MaxMisbehaviour) {
-		s.w.noteVotes(finality.Equivocation{Nation: "DNK", A: s.vote(round, "x"), B: s.vote(round, "y")})
+		s.reporter.NoteVotes(finality.Equivocation{Nation: "DNK", A: s.vote(round, "x"), B: s.vote(round, "y")})
 	}
 	for range tally.MaxMisbehaviour {
 		s.want("a vote", treaty.TwoVotes, "DNK")
 	}
-	s.w.note("BEL", treaty.TwoVotes, nil, nil) // and nonsense is not a statement
-	s.w.mu.Lock()
-	noted := len(s.w.reported)
-	s.w.mu.Unlock()
-	if noted != tally.MaxMisbehaviour || len(s.w.queue) != 0 {
-		t.Errorf("%d noted, %d queued", noted, len(s.w.queue))
+	s.reporter.note("BEL", treaty.TwoVotes, nil, nil) // and nonsense is not a statement
+	s.reporter.mu.Lock()
+	noted := len(s.reporter.reported)
+	s.reporter.mu.Unlock()
+	if noted != tally.MaxMisbehaviour || len(s.reporter.queue) != 0 {
+		t.Errorf("%d noted, %d queued", noted, len(s.reporter.queue))
 	}
 }

@@ -1,4 +1,4 @@
-package member
+package author
 
 import (
 	"context"
@@ -10,18 +10,17 @@ import (
 	"truceline/treaty"
 )
 
-// relay sends the pool's records to the peers.
+// Relay sends the pool's records to the peers.
 //
 //   - This nation's records go to every peer at once, and once per connection. They go in the order of their numbers,
 //     since the tally cannot take a fresh seal before the records that precede it.
-//   - Another nation's record goes to the leader once it has waited for handOver, in case its author cannot reach the
-//     leader.
+//   - Another nation's record goes to the leader after ForwardAfter, in case its author cannot reach the leader.
 //   - A message can be lost unnoticed, for example to a full pool. So while an author's next record is not ordered, the
 //     relay repeats it at growing intervals: to every peer, so that all notice a leader that leaves it out, and with
 //     the records behind it to the leader.
 //
 // The last two wait until the queue to the peer is empty, so copies never pile up in front of a fresh seal.
-type relay struct {
+type Relay struct {
 	self  treaty.Nation
 	pool  *pool.Pool
 	queue func(to treaty.Nation) peer.QueueState
@@ -39,25 +38,28 @@ type relayPeer struct {
 	authors map[treaty.Nation]*relayCursor
 }
 
-// relayCursor is what one peer has been sent of one author.
+// relayCursor tracks which of one author's records a peer has been sent.
 type relayCursor struct {
-	sent     uint64 // the highest number
-	next     uint64 // the number that the order must bring next; 0 restarts the interval
+	sent     uint64 // the highest sequence number sent
+	next     uint64 // the author's first unordered record; 0 restarts the interval
 	interval time.Duration
 	repeatAt time.Time
 }
 
 const (
-	relayTick = 250 * time.Millisecond
+	// ForwardAfter is how long another nation's record waits before it is forwarded to the leader.
+	ForwardAfter = time.Second
+	relayTick    = 250 * time.Millisecond
 	// With the default times, two repeats fall before a leader is blamed for a record.
 	firstRepeat = 3 * time.Second
 	maxRepeat   = 30 * time.Second
 )
 
-func newRelay(net *treaty.Network, self treaty.Nation, p *pool.Pool, queue func(treaty.Nation) peer.QueueState,
+// NewRelay returns a Relay. queue returns the state of the send queue to a peer.
+func NewRelay(net *treaty.Network, self treaty.Nation, p *pool.Pool, queue func(treaty.Nation) peer.QueueState,
 	send func(treaty.Nation, []byte),
-) *relay {
-	r := &relay{self: self, pool: p, queue: queue, send: send}
+) *Relay {
+	r := &Relay{self: self, pool: p, queue: queue, send: send}
 	for _, k := range net.Nations() {
 		if k != self {
 			r.peers = append(r.peers, &relayPeer{nation: k, authors: map[treaty.Nation]*relayCursor{}})
@@ -66,7 +68,8 @@ func newRelay(net *treaty.Network, self treaty.Nation, p *pool.Pool, queue func(
 	return r
 }
 
-func (r *relay) run(ctx context.Context, leader func() treaty.Nation) error {
+// Run forwards and repeats records until ctx ends.
+func (r *Relay) Run(ctx context.Context, leader func() treaty.Nation) error {
 	tick := time.NewTicker(relayTick)
 	defer tick.Stop()
 	for {
@@ -79,8 +82,8 @@ func (r *relay) run(ctx context.Context, leader func() treaty.Nation) error {
 	}
 }
 
-// sendOwn sends every connected peer this nation's records that it has not been sent.
-func (r *relay) sendOwn() {
+// SendOwn sends this nation's unsent records to every connected peer.
+func (r *Relay) SendOwn() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, p := range r.peers {
@@ -89,7 +92,7 @@ func (r *relay) sendOwn() {
 }
 
 // sendOwnTo reports whether the queue to the peer was connected and empty.
-func (r *relay) sendOwnTo(p *relayPeer) (idle bool) {
+func (r *Relay) sendOwnTo(p *relayPeer) (idle bool) {
 	q := r.queue(p.nation)
 	if !q.Connected {
 		return false
@@ -107,11 +110,11 @@ func (r *relay) sendOwnTo(p *relayPeer) (idle bool) {
 	return q.Empty
 }
 
-// step sends what is due at now.
-func (r *relay) step(now time.Time, leader treaty.Nation) {
+// step sends the records that are due at now.
+func (r *Relay) step(now time.Time, leader treaty.Nation) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	waiting := r.pool.Waiting(now, handOver)
+	waiting := r.pool.Waiting(now, ForwardAfter)
 	for _, p := range r.peers {
 		if !r.sendOwnTo(p) {
 			continue
@@ -147,8 +150,8 @@ func (p *relayPeer) cursor(author treaty.Nation) *relayCursor {
 // repeatDue reports whether next has been the author's next record for another interval, and starts the following one.
 func (c *relayCursor) repeatDue(now time.Time, next uint64) bool {
 	if c.next != next {
-		// The record has waited for handOver already.
-		c.next, c.interval, c.repeatAt = next, firstRepeat, now.Add(firstRepeat-handOver)
+		// The record has already waited for ForwardAfter.
+		c.next, c.interval, c.repeatAt = next, firstRepeat, now.Add(firstRepeat-ForwardAfter)
 	}
 	if now.Before(c.repeatAt) {
 		return false

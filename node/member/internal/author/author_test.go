@@ -1,4 +1,4 @@
-package member
+package author
 
 import (
 	"context"
@@ -17,8 +17,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// authorAlone is the author of a nation without a network.
-func authorAlone(t *testing.T, isFinal func(treaty.Hash) bool) *author {
+// newAuthor returns an Author without peers.
+func newAuthor(t *testing.T, isFinal func(treaty.Hash) bool) *Author {
 	t.Helper()
 	fix := treatytest.New(4)
 	db, err := pebble.Open("db", &pebble.Options{FS: vfs.NewMem()})
@@ -33,23 +33,24 @@ func authorAlone(t *testing.T, isFinal func(treaty.Hash) bool) *author {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return newAuthor(fix.Net, fix.Signers["AUT"], store, pool.New(fix.Net), func() treaty.Time {
-		return treatytest.Founded
-	}, func() {},
-		isFinal, slog.New(slog.DiscardHandler))
+	return New(Config{
+		Net: fix.Net, Signer: fix.Signers["AUT"], Store: store, Pool: pool.New(fix.Net),
+		Clock: func() treaty.Time { return treatytest.Founded }, Send: func() {}, IsFinal: isFinal,
+		ObserveLatency: func(time.Duration) {}, Log: slog.New(slog.DiscardHandler),
+	})
 }
 
-// An officer who was told that a notice could not be filed files another, or none. Catches a node that signs it later
-// all the same, such as when it may sign again.
-func TestWhatFailedIsNotSignedLater(t *testing.T) {
+// Would catch a node that signs a notice after it has told the officer that filing failed.
+func TestCancelledSubmissionIsNeverSigned(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		a := authorAlone(t, func(treaty.Hash) bool { return false })
+		a := newAuthor(t, func(treaty.Hash) bool { return false })
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		if r, err := a.Submit(ctx, &treaty.Remark{Text: "given up"}); !errors.Is(err, context.DeadlineExceeded) {
 			t.Fatalf("%v, %v from an author that does not run", r, err)
 		}
-		go func() { _ = a.run(t.Context()) }()
+		go func() { _ = a.Run(t.Context()) }()
 		r, err := a.Submit(t.Context(), &treaty.Remark{Text: "the next"})
 		if err != nil || r.Seq != 1 {
 			t.Fatalf("the next is record %+v, %v: what failed was signed before it", r, err)
@@ -57,15 +58,14 @@ func TestWhatFailedIsNotSignedLater(t *testing.T) {
 	})
 }
 
-// A nation that was cut off for hours has more records than its queue in the pool takes. When the queue is ordered, the
-// rest must follow: the order takes an author's records without gaps. Catches an author that forgets what found no
-// room.
+// After a long outage a nation has more records than the pool holds. Would catch an author that forgets the overflow.
 func TestAuthorRefillsThePool(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		ordered := map[treaty.Hash]bool{}
-		a := authorAlone(t, func(id treaty.Hash) bool { return ordered[id] })
-		p := a.pool
-		go func() { _ = a.run(t.Context()) }()
+		a := newAuthor(t, func(id treaty.Hash) bool { return ordered[id] })
+		p := a.cfg.Pool
+		go func() { _ = a.Run(t.Context()) }()
 		submit := func(n int) {
 			for range n {
 				if _, err := a.Submit(t.Context(), &treaty.Remark{Text: "x"}); err != nil {
@@ -82,7 +82,7 @@ func TestAuthorRefillsThePool(t *testing.T) {
 			ordered[r.ID] = true
 		}
 		p.Applied("AUT", pool.MaxPerNation)
-		a.final()
+		a.NotifyFinal()
 		synctest.Wait()
 		submit(5)
 		for seq := uint64(pool.MaxPerNation + 1); seq <= pool.MaxPerNation+15; seq++ {

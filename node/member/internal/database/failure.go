@@ -1,0 +1,131 @@
+package database
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+)
+
+// Error is a disk failure from which Pebble cannot recover, such as a full or missing disk. Stored data is intact.
+type Error struct{ text string }
+
+func (e *Error) Error() string {
+	return "the store cannot be written or read: " + e.text +
+		"; free space or repair the disk, then start the node again: nothing acknowledged is lost. " +
+		"If bytes are damaged, truceline node fsck says which"
+}
+
+// IsFull reports whether err means that the disk or quota is full.
+func IsFull(err error) bool { return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) }
+
+// Failure records the first fatal error of a store, and releases the callers of Guard.
+type Failure struct {
+	once   sync.Once
+	cause  *Error        // set before failed is closed
+	failed chan struct{} // closed by Raise
+	report func(*Error)
+}
+
+// NewFailure returns a Failure that calls report once, with the cause.
+func NewFailure(report func(*Error)) *Failure {
+	return &Failure{failed: make(chan struct{}), report: report}
+}
+
+// Raise records a fatal error and blocks for ever. If it returned, Pebble would report a failed commit as successful,
+// release a lock that it does not hold, or retry without end.
+func (f *Failure) Raise(text string) {
+	f.once.Do(func() {
+		f.cause = &Error{text}
+		f.report(f.cause)
+		close(f.failed)
+	})
+	select {}
+}
+
+// Guard returns the result of do, or the store's fatal error, since a call into a failed store never returns.
+func (f *Failure) Guard(do func() error) error {
+	done := make(chan error, 1)
+	go func() { done <- do() }()
+	select {
+	case err := <-done:
+		return err
+	case <-f.failed:
+		return f.cause
+	}
+}
+
+// QuietLogger is a pebble.Logger that discards all messages except fatal ones.
+type QuietLogger struct{ Failure *Failure }
+
+// Infof discards the message.
+func (QuietLogger) Infof(string, ...any) {}
+
+// Errorf discards the message.
+func (QuietLogger) Errorf(string, ...any) {}
+
+// Fatalf raises the failure, or panics if there is no Failure to raise.
+func (l QuietLogger) Fatalf(format string, args ...any) {
+	if l.Failure == nil {
+		panic(fmt.Sprintf(format, args...))
+	}
+	l.Failure.Raise(fmt.Sprintf(format, args...))
+}
+
+// logger also logs Pebble's errors.
+type logger struct {
+	QuietLogger
+	log *slog.Logger
+}
+
+func (l logger) Errorf(format string, args ...any) {
+	l.log.Error("store", slog.String("message", fmt.Sprintf(format, args...)))
+}
+
+// eventListener raises the errors that Pebble would otherwise retry for ever.
+func eventListener(cfg Config, opened *atomic.Bool) *pebble.EventListener {
+	var mu sync.Mutex
+	var loggedAt, failingSince time.Time
+	// An empty flush also ends with an error. A flush has failed only if BackgroundError repeats its error.
+	var flushErr error
+	var flushFailed bool
+	return &pebble.EventListener{
+		BackgroundError: func(err error) {
+			mu.Lock()
+			defer mu.Unlock()
+			now := time.Now()
+			if flushErr != nil && errors.Is(err, flushErr) {
+				flushFailed = true
+				if failingSince.IsZero() {
+					failingSince = now
+				}
+			}
+			if IsFull(err) || flushFailed && now.Sub(failingSince) >= cfg.FlushPatience {
+				cfg.Failure.Raise(err.Error())
+			}
+			if now.Sub(loggedAt) >= time.Second {
+				loggedAt = now
+				cfg.Log.Error("store", slog.String("message", "background error: "+err.Error()))
+			}
+		},
+		FlushEnd: func(f pebble.FlushInfo) {
+			mu.Lock()
+			defer mu.Unlock()
+			if !flushFailed {
+				failingSince = time.Time{}
+			}
+			flushErr, flushFailed = f.Err, false
+		},
+		WALCreated: func(w pebble.WALCreateInfo) {
+			// Open returns this error itself. Later, Pebble would crash with a misleading message about locks.
+			if w.Err != nil && opened.Load() {
+				cfg.Failure.Raise(w.Err.Error())
+			}
+		},
+	}
+}

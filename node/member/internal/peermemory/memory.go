@@ -1,0 +1,212 @@
+// Package peermemory lets a node ask its peers what it last signed, and whether another node uses its keys. A node
+// with a stale disk thereby learns that it must not sign.
+package peermemory
+
+import (
+	"encoding/binary"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"truceline/consensus/finality"
+	"truceline/treaty"
+)
+
+// Instance is a random identifier of one start of a node. It distinguishes machines that share keys or a copied disk.
+type Instance [16]byte
+
+// OtherInstances tells a caller whether other instances of its node are active.
+type OtherInstances uint8
+
+// The values of OtherInstances are part of the wire format.
+const (
+	NoOtherInstance     OtherInstances = iota
+	OtherInstanceRecent                // another instance called recently, and may have stopped since
+	OlderInstanceRuns                  // an instance that started before the caller is still active
+	NewerInstanceRuns                  // an instance that started after the caller is active
+)
+
+const (
+	// PollInterval is how often a node queries its peers.
+	PollInterval = 3 * time.Second
+	// instanceTimeout is how long an instance counts as active after its last request.
+	instanceTimeout = 7 * time.Second
+)
+
+// Memory holds each peer's latest signed statements and instances. It is volatile, and safe for concurrent use.
+type Memory struct {
+	started       time.Time
+	mu            sync.Mutex
+	votes         map[treaty.Nation]*[3]signedStatement // prepare, commit, wish
+	lastRecords   map[treaty.Nation]*treaty.Record      // the highest sequence number of each nation
+	instances     map[treaty.Nation][]*instanceSeen
+	backupAskedAt time.Time // the last request from a node in backup mode
+}
+
+type signedStatement struct {
+	height, round uint64
+	raw           []byte
+}
+
+// instanceSeen tracks the requests of one instance.
+type instanceSeen struct {
+	id                    Instance
+	firstHeard, lastHeard time.Time
+	// aliveAt is the time of the reply whose token the instance last echoed. Unlike lastHeard, it cannot be advanced by
+	// a delayed request.
+	aliveAt      time.Time
+	olderHeardAt time.Time // the last request of an older instance that was alive after firstHeard
+}
+
+// maxInstances bounds the instances tracked for each nation.
+const maxInstances = 4
+
+// New returns an empty Memory.
+func New() *Memory {
+	return &Memory{
+		started: time.Now(), votes: map[treaty.Nation]*[3]signedStatement{},
+		lastRecords: map[treaty.Nation]*treaty.Record{}, instances: map[treaty.Nation][]*instanceSeen{},
+	}
+}
+
+// RememberStatement keeps a verified vote or wish if it is the signer's latest of that kind.
+func (m *Memory) RememberStatement(o *finality.Opened) {
+	kind := 2
+	switch o.Type {
+	case treaty.TypeVote:
+		kind = int(o.Step) - int(treaty.StepPrepare)
+	case treaty.TypeWish:
+	default:
+		return
+	}
+	if kind < 0 || kind > 2 {
+		return
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	k := o.Signed.Header.Claims.Issuer
+	if m.votes[k] == nil {
+		m.votes[k] = new([3]signedStatement)
+	}
+	if s := &m.votes[k][kind]; o.Height > s.height || o.Height == s.height && o.Round >= s.round {
+		*s = signedStatement{o.Height, o.Round, o.Signed.Raw}
+	}
+}
+
+// RememberRecord keeps a verified record if it has its author's highest sequence number.
+func (m *Memory) RememberRecord(r *treaty.Record) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if old := m.lastRecords[r.Nation]; old == nil || r.Seq > old.Seq {
+		m.lastRecords[r.Nation] = r
+	}
+}
+
+// backupFlag ends the request of a node in backup mode.
+const backupFlag = 1
+
+// BackupNodeWaits reports whether a peer is in backup mode, and needs new certificates to leave it.
+func (m *Memory) BackupNodeWaits() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return !m.backupAskedAt.IsZero() && time.Since(m.backupAskedAt) <= instanceTimeout
+}
+
+// noteInstance records a request, and returns the state of the nation's other instances. A killed process's request may
+// arrive after its successor has started. An older instance therefore counts as running only if it echoes a token
+// issued after the newer one first called.
+func (m *Memory) noteInstance(k treaty.Nation, id Instance, token uint64, now time.Time) OtherInstances {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	list := m.instances[k]
+	at := slices.IndexFunc(list, func(p *instanceSeen) bool { return p.id == id })
+	if at < 0 {
+		if len(list) == maxInstances {
+			oldest := 0
+			for i, p := range list {
+				if p.lastHeard.Before(list[oldest].lastHeard) {
+					oldest = i
+				}
+			}
+			list = slices.Delete(list, oldest, oldest+1)
+		}
+		list = append(list, &instanceSeen{id: id, firstHeard: now})
+		at = len(list) - 1
+		m.instances[k] = list
+	}
+	caller := list[at]
+	caller.lastHeard = now
+	if token <= m.token(now) {
+		caller.aliveAt = m.started.Add(time.Duration(token))
+	}
+	others := NoOtherInstance
+	for _, p := range list {
+		if p == caller || now.Sub(p.lastHeard) > instanceTimeout {
+			continue
+		}
+		if p.firstHeard.After(caller.firstHeard) {
+			if caller.aliveAt.After(p.firstHeard) {
+				p.olderHeardAt = now
+				others = max(others, NewerInstanceRuns)
+			}
+			continue
+		}
+		others = max(others, OtherInstanceRecent)
+	}
+	if !caller.olderHeardAt.IsZero() && now.Sub(caller.olderHeardAt) <= instanceTimeout {
+		others = OlderInstanceRuns
+	}
+	return others
+}
+
+// token returns the token of a reply sent at now.
+func (m *Memory) token(now time.Time) uint64 { return uint64(max(0, now.Sub(m.started))) }
+
+// RunsTwice reports whether two instances of a nation's node were recently active at the same time.
+func (m *Memory) RunsTwice(k treaty.Nation, now time.Time) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return slices.ContainsFunc(m.instances[k], func(p *instanceSeen) bool {
+		return !p.olderHeardAt.IsZero() && now.Sub(p.olderHeardAt) <= 4*instanceTimeout
+	})
+}
+
+// Request encodes a request. token comes from the same peer's previous Answer, or is 0.
+func Request(id Instance, token uint64, backupMode bool) []byte {
+	req := binary.BigEndian.AppendUint64(id[:], token)
+	if backupMode {
+		req = append(req, backupFlag)
+	}
+	return req
+}
+
+// Reply answers a request, and reports whether the caller is in backup mode. last is the last certificate, or nil.
+func (m *Memory) Reply(from treaty.Nation, req []byte, last *treaty.Certificate) (_ []byte, backup bool, _ error) {
+	const plain = len(Instance{}) + 8
+	if len(req) != plain && (len(req) != plain+1 || req[plain] != backupFlag) {
+		return nil, false, fmt.Errorf("%w: an instance and a token have %d bytes", treaty.ErrMalformed, plain)
+	}
+	now, id, token := time.Now(), Instance(req[:len(Instance{})]), binary.BigEndian.Uint64(req[len(Instance{}):])
+	r := reply{Others: m.noteInstance(from, id, token, now), Token: m.token(now)}
+	if last != nil {
+		r.Certificate = treaty.Encode(last)
+	}
+	backup = len(req) > plain
+	m.mu.Lock()
+	if backup {
+		m.backupAskedAt = now
+	}
+	if vs := m.votes[from]; vs != nil {
+		for _, s := range vs {
+			if s.raw != nil {
+				r.Votes = append(r.Votes, s.raw)
+			}
+		}
+	}
+	if rec := m.lastRecords[from]; rec != nil {
+		r.Record = rec.Raw()
+	}
+	m.mu.Unlock()
+	return treaty.Encode(r), backup, nil
+}
