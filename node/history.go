@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/ledger"
+	"truceline/internal/sleep"
 	"truceline/internal/vfsfile"
 	"truceline/node/internal/status"
 	"truceline/node/member"
@@ -71,7 +72,7 @@ func (h *History) Run(ctx context.Context, next *treaty.Network) {
 		cfg, err := h.configOf(ctx, digest)
 		if err != nil {
 			h.cfg.Log.Debug("an earlier accord cannot be fetched yet", slog.Any("error", err))
-			wait(ctx, pollRunning)
+			sleep.For(ctx, pollRunning)
 			continue
 		}
 		next = cfg.Net
@@ -135,7 +136,7 @@ func (h *History) replicate(ctx context.Context, cfg Config, ends treaty.Time) e
 			a.observer.Cosigned(0)
 			a.public.Cosigned(0)
 			h.set(AccordNode{Accord: cfg.Net.Digest, Net: cfg.Net, Archive: a, Growing: !complete})
-			wait(ctx, pause)
+			sleep.For(ctx, pause)
 		}
 	}()
 	return a.Run(ctx)
@@ -164,13 +165,6 @@ func (h *History) set(a AccordNode) {
 	defer h.mu.Unlock()
 	h.replicas = append(slices.DeleteFunc(h.replicas, func(o AccordNode) bool { return o.Accord == a.Accord }), a)
 	slices.SortFunc(h.replicas, func(a, b AccordNode) int { return int(a.Net.Accord.Epoch) - int(b.Net.Accord.Epoch) })
-}
-
-func wait(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }
 
 // earlierLedger implements member.EarlierFunc.

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"truceline/internal/sleep"
 	"truceline/treaty"
 )
 
@@ -154,23 +155,11 @@ func (c *Clock) SleepUntil(ctx context.Context, t treaty.Time) error {
 		if c.changed.Load() != nil { // it may soon run faster
 			d = min(d, lookAgain)
 		}
-		if err := sleep(ctx, d); err != nil {
-			return err
+		if !sleep.For(ctx, d) {
+			return ctx.Err()
 		}
 	}
 }
 
 // lookAgain is how long anybody sleeps at once by a clock whose speed was set.
 const lookAgain = 100 * time.Millisecond
-
-// sleep waits in real time.
-func sleep(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"time"
 
+	"truceline/internal/sleep"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
 )
@@ -50,7 +51,7 @@ func (in *Intake) read(ctx context.Context, p *input) {
 			wait = nextBackoff(wait)
 			log.Warn("the source does not connect; trying again", slog.Any("error", err),
 				slog.Duration("in_at_most", wait))
-			if sleep(ctx, jitter(wait)) != nil {
+			if !sleep.For(ctx, jitter(wait)) {
 				return
 			}
 			continue
@@ -80,7 +81,7 @@ func (in *Intake) read(ctx context.Context, p *input) {
 		in.connection(p, false)
 		wait = nextBackoff(wait)
 		log.Warn("the source was lost; connecting again", slog.Any("error", err), slog.Duration("in_at_most", wait))
-		if sleep(ctx, jitter(wait)) != nil {
+		if !sleep.For(ctx, jitter(wait)) {
 			return
 		}
 	}

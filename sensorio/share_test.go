@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/sleep"
 	"truceline/treaty"
 )
 
@@ -24,8 +25,8 @@ func (c *chatter) Close() error                  { return nil }
 func (c *chatter) Read(ctx context.Context) (Raw, Ack, error) {
 	c.n++
 	if c.n%20 == 0 {
-		if err := sleep(ctx, 10*time.Millisecond); err != nil { // 2,000 a second
-			return Raw{}, nil, err
+		if !sleep.For(ctx, 10*time.Millisecond) { // 2,000 a second
+			return Raw{}, nil, ctx.Err()
 		}
 	}
 	return Raw{MediaType: MediaNDJSON, Bytes: line(c.t, detection(c.n))}, nil, nil

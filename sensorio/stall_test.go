@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"truceline/internal/sleep"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
 )
@@ -23,8 +24,8 @@ type steadySource struct {
 
 func (p *steadySource) Read(ctx context.Context) (Raw, Ack, error) {
 	if p.next > 0 {
-		if err := sleep(ctx, p.every); err != nil {
-			return Raw{}, nil, err
+		if !sleep.For(ctx, p.every) {
+			return Raw{}, nil, ctx.Err()
 		}
 	}
 	return p.feed.Read(ctx)

@@ -24,6 +24,7 @@ import (
 	"truceline/cli/archive"
 	"truceline/cli/nodedir"
 	"truceline/cli/term"
+	"truceline/internal/sleep"
 	"truceline/node"
 	"truceline/treaty"
 )
@@ -295,8 +296,8 @@ func (c *Client) GetWithRetry(ctx context.Context, path string, limit int) ([]by
 		if s, ok := errors.AsType[*Status](err); !ok || s.StatusCode != http.StatusTooManyRequests {
 			return b, err
 		}
-		if err := Sleep(ctx, 2*time.Second); err != nil {
-			return nil, err
+		if !sleep.For(ctx, 2*time.Second) {
+			return nil, ctx.Err()
 		}
 	}
 }
@@ -308,15 +309,3 @@ func (c *Client) File(ctx context.Context, path string, limit int) ([]byte, erro
 
 // Code is the answer's HTTP status.
 func (s *Status) Code() int { return s.StatusCode }
-
-// Sleep waits between two requests, or until ctx ends.
-func Sleep(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}

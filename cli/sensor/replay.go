@@ -14,6 +14,7 @@ import (
 
 	"truceline/cli/client"
 	"truceline/cli/term"
+	"truceline/internal/sleep"
 	"truceline/sensorio"
 	"truceline/sensorio/pcap"
 	"truceline/treaty"
@@ -182,8 +183,8 @@ func (r *replay) run(ctx context.Context) error {
 	all := r.tape.all
 	for i := 0; i < len(all); {
 		r.progress(i, due(last))
-		if err := client.Sleep(ctx, time.Until(due(all[i].at))); err != nil {
-			return err
+		if !sleep.For(ctx, time.Until(due(all[i].at))) {
+			return ctx.Err()
 		}
 		n, size, until := i, 0, time.Now().Add(gather)
 		for n < len(all) && n-i < maxPostLine && size+all[n].size <= maxPost &&
@@ -221,8 +222,8 @@ func (r *replay) post(ctx context.Context, lines []tapeLine) error {
 		b, err := r.client.Do(ctx, http.MethodPost, "/v1/detections", sensorio.MediaNDJSON, body, client.MaxAnswer)
 		if s, ok := errors.AsType[*client.Status](err); ok && s.StatusCode == http.StatusServiceUnavailable && time.Now().Before(giveUp) {
 			seconds, _ := strconv.Atoi(s.RetryAfter)
-			if err := client.Sleep(ctx, time.Duration(min(max(seconds, 1), 10))*time.Second); err != nil {
-				return err
+			if !sleep.For(ctx, time.Duration(min(max(seconds, 1), 10))*time.Second) {
+				return ctx.Err()
 			}
 			continue
 		}

@@ -8,6 +8,7 @@ import (
 
 	"truceline/cli/client"
 	"truceline/cli/term"
+	"truceline/internal/sleep"
 	"truceline/node/observe"
 )
 
@@ -68,8 +69,8 @@ func verdictWait(c *ucli.Context) error {
 				c.Duration("timeout"), unsettled(open), c.String("from"))
 			return &term.ExitError{Code: term.ExitNo, Err: err}
 		}
-		if err := client.Sleep(c.Context, lookEvery); err != nil {
-			return err
+		if !sleep.For(c.Context, lookEvery) {
+			return c.Context.Err()
 		}
 	}
 }

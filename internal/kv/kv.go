@@ -2,6 +2,7 @@
 package kv
 
 import (
+	"encoding/binary"
 	"errors"
 	"fmt"
 
@@ -44,3 +45,6 @@ func Each(db pebble.Reader, from, to []byte, do func(key, value []byte) error) e
 	}
 	return errors.Join(err, it.Error(), it.Close())
 }
+
+// Uint64 encodes n so that keys sort in numerical order.
+func Uint64(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }

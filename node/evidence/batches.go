@@ -8,6 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -67,7 +68,7 @@ func (s *Store) put(raw []byte, own bool) (treaty.Hash, error) {
 		w.Set(windowKey(b, digest), nil, nil),
 	}
 	if own {
-		errs = append(errs, w.Set(key(kindHidden, digest[:]), be64(uint64(b.Window)), nil))
+		errs = append(errs, w.Set(key(kindHidden, digest[:]), kv.Uint64(uint64(b.Window)), nil))
 	}
 	if err := errors.Join(append(errs, w.Commit(pebble.Sync))...); err != nil {
 		return digest, fmt.Errorf("keep batch %s: %w", digest.Short(), err)
@@ -121,7 +122,7 @@ func (s *Store) Reveal(digest treaty.Hash) error {
 }
 
 func windowKey(b *treaty.Batch, digest treaty.Hash) []byte {
-	return key(kindByWindow, be64(uint64(b.Window)), []byte(b.Nation), digest[:])
+	return key(kindByWindow, kv.Uint64(uint64(b.Window)), []byte(b.Nation), digest[:])
 }
 
 func splitWindowKey(k []byte) (treaty.Window, treaty.Nation, treaty.Hash, error) {
@@ -142,7 +143,7 @@ func (s *Store) Cite(digest treaty.Hash, until treaty.Window) error {
 	if err != nil || old >= until {
 		return err
 	}
-	if err := s.db.Set(key(kindCitedUntil, digest[:]), be64(uint64(until)), pebble.NoSync); err != nil {
+	if err := s.db.Set(key(kindCitedUntil, digest[:]), kv.Uint64(uint64(until)), pebble.NoSync); err != nil {
 		return fmt.Errorf("keep the cited batch %s: %w", digest.Short(), err)
 	}
 	return nil
@@ -181,7 +182,7 @@ func (s *Store) Refuse(digest treaty.Hash) error {
 	k := key(kindHidden, digest[:])
 	hidden, err := s.has(k)
 	if hidden && err == nil {
-		err = s.db.Set(k, be64(refused), pebble.Sync)
+		err = s.db.Set(k, kv.Uint64(refused), pebble.Sync)
 	}
 	if err != nil {
 		return fmt.Errorf("note that batch %s was refused: %w", digest.Short(), err)

@@ -8,13 +8,14 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
 func windows(t *testing.T, s *Store, from, to treaty.Window) string {
 	t.Helper()
 	var out []string
-	err := s.each(kindByWindow, be64(uint64(from)), func(k, _ []byte) (bool, error) {
+	err := s.each(kindByWindow, kv.Uint64(uint64(from)), func(k, _ []byte) (bool, error) {
 		w, n, digest, err := splitWindowKey(k)
 		if err != nil || w > to {
 			return false, err

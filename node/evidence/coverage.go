@@ -7,6 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -14,7 +15,7 @@ import (
 // What is there already stays: after a restart there may be less left to compute it from. Order: synced, as nothing
 // brings it again.
 func (s *Store) PutCoverage(quarter treaty.Time, cells []byte) error {
-	k := key(kindCoverage, be64(uint64(quarter)))
+	k := key(kindCoverage, kv.Uint64(uint64(quarter)))
 	if have, err := s.has(k); have || err != nil {
 		return err
 	}
@@ -23,7 +24,7 @@ func (s *Store) PutCoverage(quarter treaty.Time, cells []byte) error {
 
 // Coverage is what PutCoverage kept; nil: nothing.
 func (s *Store) Coverage(quarter treaty.Time) ([]byte, error) {
-	raw, err := s.get(key(kindCoverage, be64(uint64(quarter))))
+	raw, err := s.get(key(kindCoverage, kv.Uint64(uint64(quarter))))
 	if errors.Is(err, ErrNotFound) {
 		return nil, nil
 	}
@@ -33,12 +34,12 @@ func (s *Store) Coverage(quarter treaty.Time) ([]byte, error) {
 // PutOverloads stores where evidence went unjudged in a quarter-hour, as package judging encodes it, in place of what
 // was there. Order: synced.
 func (s *Store) PutOverloads(quarter treaty.Time, marks []byte) error {
-	return s.write(key(kindOverloads, be64(uint64(quarter))), marks)
+	return s.write(key(kindOverloads, kv.Uint64(uint64(quarter))), marks)
 }
 
 // Overloads returns what PutOverloads stored, or nil.
 func (s *Store) Overloads(quarter treaty.Time) ([]byte, error) {
-	raw, err := s.get(key(kindOverloads, be64(uint64(quarter))))
+	raw, err := s.get(key(kindOverloads, kv.Uint64(uint64(quarter))))
 	if errors.Is(err, ErrNotFound) {
 		return nil, nil
 	}
@@ -61,7 +62,7 @@ func (s *Store) FirstCoverage() (quarter treaty.Time, err error) {
 // brings back is forgotten again.
 func (s *Store) ForgetCoverage(before treaty.Time) error {
 	for _, kind := range []byte{kindCoverage, kindOverloads} { // a day that is filed again still finds its overloads
-		if err := s.db.DeleteRange(key(kind), key(kind, be64(uint64(before))), pebble.NoSync); err != nil {
+		if err := s.db.DeleteRange(key(kind), key(kind, kv.Uint64(uint64(before))), pebble.NoSync); err != nil {
 			return fmt.Errorf("forget the coverage before %s: %w", before, err)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"truceline/internal/fsck"
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -199,7 +200,7 @@ func Keep(
 				return nil
 			}
 			if marked[digest] = marked[digest] || k[1] == kindHidden; wrong != nil {
-				v, wrong = be64(uint64(window)), nil
+				v, wrong = kv.Uint64(uint64(window)), nil
 			}
 		case kindAttested, kindCited:
 			if wrong != nil {
@@ -223,7 +224,7 @@ func Keep(
 	for digest, window := range batches {
 		// it may be hidden, and must not be shown early: it is shown once its window is closed
 		if !all && !marked[digest] {
-			err = errors.Join(err, set(key(kindHidden, digest[:]), be64(uint64(window))))
+			err = errors.Join(err, set(key(kindHidden, digest[:]), kv.Uint64(uint64(window))))
 		}
 	}
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -35,7 +36,7 @@ func (s *Store) NextRecords(
 		case r.Attestation != nil:
 			err = fmt.Errorf("own record %d: attestations are signed one by one", r.Seq)
 		default:
-			err = w.Set(key(kindOutbox, be64(r.Seq)), r.Raw(), nil)
+			err = w.Set(key(kindOutbox, kv.Uint64(r.Seq)), r.Raw(), nil)
 		}
 		if err != nil {
 			errs[i] = err

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -105,7 +106,7 @@ func (s *Store) writeRecord(r *treaty.Record) error {
 	n := s.numbers.afterRecord(r)
 	waited, err := s.addBindings(w, r)
 	if err = errors.Join(err,
-		w.Set(key(kindOutbox, be64(r.Seq)), r.Raw(), nil),
+		w.Set(key(kindOutbox, kv.Uint64(r.Seq)), r.Raw(), nil),
 		w.Set(key(kindNumbers), treaty.Encode(n), nil),
 	); err != nil {
 		return fail(err)
@@ -125,7 +126,7 @@ func (s *Store) writeRecord(r *treaty.Record) error {
 
 // checkRepeat accepts an own record again if it is the one we hold.
 func (s *Store) checkRepeat(r *treaty.Record) error {
-	raw, err := s.get(key(kindOutbox, be64(r.Seq)))
+	raw, err := s.get(key(kindOutbox, kv.Uint64(r.Seq)))
 	switch {
 	case errors.Is(err, ErrNotFound):
 		return fmt.Errorf("%w: own record %d: the number is used and its record final or unknown", ErrDoubleSign, r.Seq)
@@ -286,10 +287,10 @@ func (s *Store) MarkFinal(seq uint64) error {
 	var errs []error
 	if from := s.numbers.Final + 1; seq-from < maxSingly {
 		for k := from; k <= seq; k++ {
-			errs = append(errs, w.Delete(key(kindOutbox, be64(k)), nil))
+			errs = append(errs, w.Delete(key(kindOutbox, kv.Uint64(k)), nil))
 		}
 	} else {
-		errs = append(errs, w.DeleteRange(key(kindOutbox), key(kindOutbox, be64(seq+1)), nil))
+		errs = append(errs, w.DeleteRange(key(kindOutbox), key(kindOutbox, kv.Uint64(seq+1)), nil))
 	}
 	if err := errors.Join(
 		errors.Join(errs...),

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -147,7 +148,7 @@ func (s *Store) addNote(n Note, also func(*pebble.Batch) error) error {
 	}
 	w := s.db.NewBatch()
 	defer w.Close()
-	err = errors.Join(w.Set(key(kindNote, be64(number)), treaty.Encode(&n), nil), also(w), w.Commit(pebble.Sync))
+	err = errors.Join(w.Set(key(kindNote, kv.Uint64(number)), treaty.Encode(&n), nil), also(w), w.Commit(pebble.Sync))
 	if err != nil {
 		return fmt.Errorf("note: %w", err)
 	}

@@ -216,7 +216,6 @@ func (s *Store) openSchema() error {
 // key joins a kind and its parts.
 func key(kind byte, parts ...[]byte) []byte { return kv.Key(prefix, kind, parts...) }
 
-func be64(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
 func be32(n uint32) []byte { return binary.BigEndian.AppendUint32(nil, n) }
 
 // get reads one value. Errors: ErrNotFound.

@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -359,17 +360,17 @@ func TestCorrupt(t *testing.T) {
 		t.Errorf("revealed: %v", err)
 	}
 	// Whole and sound values under the wrong key.
-	raw, err := s.get(key(kindOutbox, be64(1)))
+	raw, err := s.get(key(kindOutbox, kv.Uint64(1)))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := db.Set(key(kindOutbox, be64(2)), raw, pebble.NoSync); err != nil {
+	if err := db.Set(key(kindOutbox, kv.Uint64(2)), raw, pebble.NoSync); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := Open(config(db)); !errors.Is(err, ErrCorrupt) {
 		t.Errorf("record under another number: %v", err)
 	}
-	if err := db.Delete(key(kindOutbox, be64(2)), pebble.NoSync); err != nil {
+	if err := db.Delete(key(kindOutbox, kv.Uint64(2)), pebble.NoSync); err != nil {
 		t.Fatal(err)
 	}
 	raw, err = s.get(key(kindReview, []byte{1, 1}, make([]byte, 30)))

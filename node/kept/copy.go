@@ -60,7 +60,7 @@ var (
 // rangeOf returns the first key of the range that a key is in, and the first of the next range.
 func rangeOf(k []byte) (from, to []byte) {
 	first := binary.BigEndian.Uint64(k[2:]) >> rangeBits << rangeBits
-	return key(k[1], be64(first)), key(k[1], be64(first+1<<rangeBits))
+	return key(k[1], kv.Uint64(first)), key(k[1], kv.Uint64(first+1<<rangeBits))
 }
 
 func (c *Copy) fileOf(from []byte) string {

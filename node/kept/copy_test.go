@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -96,7 +97,7 @@ func TestFailingCopyDoesNotStopTheKeeper(t *testing.T) {
 }
 
 func FuzzCopy(f *testing.F) {
-	k, valid := key(kindCheckpoint, be64(1)), frames{}
+	k, valid := key(kindCheckpoint, kv.Uint64(1)), frames{}
 	from, _ := rangeOf(k)
 	valid.add(k, []byte("note"))
 	f.Add(valid[string(from)][:20])

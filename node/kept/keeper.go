@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"truceline/consensus/ledger"
+	"truceline/internal/kv"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
 )
@@ -268,7 +269,7 @@ func (k *Keeper) forgetPlaces(at treaty.Time) error {
 		return nil
 	}
 	k.cut = cut
-	return k.cfg.DB.DeleteRange(key(kindPlace), key(kindPlace, be64(uint64(cut))), pebble.NoSync)
+	return k.cfg.DB.DeleteRange(key(kindPlace), key(kindPlace, kv.Uint64(uint64(cut))), pebble.NoSync)
 }
 
 // save adds the state to a batch.

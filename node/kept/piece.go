@@ -8,6 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"truceline/internal/kv"
 	"truceline/sensorio/ndjson"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
@@ -122,7 +123,7 @@ func (p *piece) keepBatch(by treaty.Nation, s *sealed, b *treaty.Batch) (bool, e
 		return false, nil
 	}
 	p.k.state.Usage.Batches++
-	return true, errors.Join(p.put(k, raw), p.put(key(kindCheckpoint, be64(size)), note))
+	return true, errors.Join(p.put(k, raw), p.put(key(kindCheckpoint, kv.Uint64(size)), note))
 }
 
 func (p *piece) put(k, v []byte) error {

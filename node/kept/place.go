@@ -10,6 +10,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"truceline/internal/kv"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
 )
@@ -55,7 +56,7 @@ func (k *Keeper) Sealed(w treaty.Window) error {
 		v = binary.BigEndian.AppendUint64(v, uint64(log.End()))
 		k.before[i].from = sealed
 	}
-	return k.cfg.DB.Set(key(kindPlace, be64(uint64(w))), v, pebble.NoSync)
+	return k.cfg.DB.Set(key(kindPlace, kv.Uint64(uint64(w))), v, pebble.NoSync)
 }
 
 func decodePlace(v []byte) (p place) {
@@ -77,7 +78,7 @@ func (k *Keeper) placeOf(w treaty.Window) (p place, err error) {
 		return p, err
 	}
 	p[0].to, p[1].to = math.MaxUint64, math.MaxUint64
-	at := key(kindPlace, be64(uint64(w)))
+	at := key(kindPlace, kv.Uint64(uint64(w)))
 	exact := false
 	if it.SeekGE(at) {
 		exact = slices.Equal(it.Key(), at)

@@ -131,7 +131,7 @@ func (s *Store) Message(seal *treaty.Seal, index uint32) (*Message, error) {
 // ErrNotKept.
 func (s *Store) Checkpoint(entry uint64) (size uint64, note []byte, err error) {
 	it, err := s.db.NewIter(&pebble.IterOptions{
-		LowerBound: key(kindCheckpoint, be64(entry+1)), UpperBound: key(kindCheckpoint + 1),
+		LowerBound: key(kindCheckpoint, kv.Uint64(entry+1)), UpperBound: key(kindCheckpoint + 1),
 	})
 	if err != nil {
 		return 0, nil, err
@@ -177,16 +177,14 @@ func ignore(err, expected error) error {
 // key joins a kind and its parts.
 func key(kind byte, parts ...[]byte) []byte { return kv.Key(Prefix, kind, parts...) }
 
-func be64(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
-
 func batchKey(w treaty.Window, digest treaty.Hash) []byte {
-	return key(kindBatch, be64(uint64(w)), digest[:])
+	return key(kindBatch, kv.Uint64(uint64(w)), digest[:])
 }
 
 func detectionKey(w treaty.Window, digest treaty.Hash, index uint32) []byte {
-	return key(kindDetection, be64(uint64(w)), digest[:], binary.BigEndian.AppendUint32(nil, index))
+	return key(kindDetection, kv.Uint64(uint64(w)), digest[:], binary.BigEndian.AppendUint32(nil, index))
 }
 
 func messageKey(w treaty.Window, hash treaty.Hash) []byte {
-	return key(kindMessage, be64(uint64(w)), hash[:])
+	return key(kindMessage, kv.Uint64(uint64(w)), hash[:])
 }

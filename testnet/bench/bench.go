@@ -16,6 +16,7 @@ import (
 	"syscall"
 	"time"
 
+	"truceline/internal/sleep"
 	"truceline/node"
 	"truceline/testnet"
 	"truceline/testnet/feed"
@@ -151,11 +152,11 @@ func measure(ctx context.Context, cfg Config, nodes []*node.Node, c int) (Point,
 			}
 		})
 	}
-	sleep(ctx, cmp.Or(cfg.Warm, cfg.Duration/4))
+	sleep.For(ctx, cmp.Or(cfg.Warm, cfg.Duration/4))
 	height := nodes[0].Network().Node.Height
 	cpu, begin := cpuTime(), time.Now()
 	counting.Store(true)
-	sleep(ctx, cfg.Duration)
+	sleep.For(ctx, cfg.Duration)
 	counting.Store(false)
 	wall, used := time.Since(begin), cpuTime()-cpu
 	heights := nodes[0].Network().Node.Height - height
@@ -175,13 +176,6 @@ func measure(ctx context.Context, cfg Config, nodes []*node.Node, c int) (Point,
 	}
 	p.CPUNode = p.CPU / time.Duration(len(nodes))
 	return p, nil
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }
 
 func cpuTime() time.Duration {

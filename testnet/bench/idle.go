@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"truceline/internal/sleep"
 )
 
 // Idle is what one idle node takes, as the operating system counts it.
@@ -47,7 +49,7 @@ func WatchIdle(ctx context.Context, pids []int, over time.Duration, told func(ti
 	begin := time.Now()
 	for time.Since(begin) < over {
 		told(time.Since(begin))
-		sleep(ctx, min(time.Second, over-time.Since(begin)))
+		sleep.For(ctx, min(time.Second, over-time.Since(begin)))
 		if ctx.Err() != nil {
 			return Idle{}, ctx.Err()
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/internal/sleep"
 	"truceline/node"
 	"truceline/node/peer"
 	"truceline/sensorio/ndjson"
@@ -107,7 +108,7 @@ func (c *claimant) Serve(treaty.Nation) bool {
 func (c *claimant) Run(ctx context.Context, h node.AdversaryAPI) error {
 	c.AdversaryAPI = h
 	for c.fired() == 0 {
-		if !sleep(ctx, 100*time.Millisecond) {
+		if !sleep.For(ctx, 100*time.Millisecond) {
 			return nil
 		}
 	}
@@ -161,7 +162,7 @@ func (c *claimant) evidence() (out []attribution.Evidence) {
 
 // wait waits until at least k detections of a kind are there.
 func (c *claimant) wait(ctx context.Context, k int, want func(attribution.Evidence) bool) (found []treaty.Ref) {
-	for len(found) < k && sleep(ctx, 5*time.Millisecond) {
+	for len(found) < k && sleep.For(ctx, 5*time.Millisecond) {
 		found = nil
 		for _, e := range c.evidence() {
 			if want(e) {

@@ -8,6 +8,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/internal/fullset"
+	"truceline/internal/sleep"
 	"truceline/node/observe"
 	"truceline/node/peer"
 	"truceline/sensorio/ndjson"
@@ -28,7 +29,7 @@ func TestSmotheredShot(t *testing.T) {
 		first := c.wait(ctx, 1, heard(c.shot))[:1]
 		id := c.propose(ctx, treaty.Hash{}, first...)
 		for range 3 { // it has no effect before there is a verdict
-			sleep(ctx, 1500*time.Millisecond)
+			sleep.For(ctx, 1500*time.Millisecond)
 			c.propose(ctx, id, append(first, c.wait(ctx, 12, status)[:12]...)...)
 		}
 	}, whole)
@@ -41,7 +42,7 @@ func TestCrammedIncident(t *testing.T) {
 	claimed(t, func(ctx context.Context, c *claimant) {
 		first := c.wait(ctx, 1, heard(c.shot))[:1]
 		id := c.propose(ctx, treaty.Hash{}, first...)
-		sleep(ctx, 50*time.Second)
+		sleep.For(ctx, 50*time.Second)
 		cites := c.event(c.shot).Members
 		if len(cites) < 10 {
 			c.w.t.Error("the shot is not there: this tests nothing")
@@ -127,8 +128,8 @@ func few(w *World, most int, deaf ...int) {
 // nobody.
 func (c *claimant) hold(ctx context.Context) []treaty.Ref {
 	const window = 2 * time.Second
-	sleep(ctx, c.shot.Add(18*time.Second).Sub(c.Now()))
-	sleep(ctx, treaty.WindowOf(c.event(c.shot).LatestArrival,
+	sleep.For(ctx, c.shot.Add(18*time.Second).Sub(c.Now()))
+	sleep.For(ctx, treaty.WindowOf(c.event(c.shot).LatestArrival,
 		window).End(window).Add(-1500*time.Millisecond).Sub(c.Now()))
 	c.mu.Lock()
 	c.holds = true
@@ -147,7 +148,7 @@ func TestSplitVotes(t *testing.T) {
 	claimed(t, func(ctx context.Context, c *claimant) {
 		arrivals := c.hold(ctx)
 		c.propose(ctx, treaty.Hash{}, arrivals...)
-		sleep(ctx, time.Until(c.heldAt.Add(4*time.Second)))
+		sleep.For(ctx, time.Until(c.heldAt.Add(4*time.Second)))
 		c.Send(c.w.Net.Nations()[0], peer.Evidence, c.held)
 	}, func(w *World, c *claimant) {
 		kept(w, c)
@@ -175,9 +176,9 @@ func TestUndecidedUntilTheDeadline(t *testing.T) {
 		c.mum = true
 		c.mu.Unlock()
 		c.hold(ctx)
-		sleep(ctx, time.Until(c.heldAt.Add(4*time.Second)))
+		sleep.For(ctx, time.Until(c.heldAt.Add(4*time.Second)))
 		c.Send(c.w.Net.Nations()[0], peer.Evidence, c.held)
-		sleep(ctx, 8*time.Second)
+		sleep.For(ctx, 8*time.Second)
 		for _, k := range c.w.Net.Nations()[1:3] {
 			c.Send(k, peer.Evidence, c.held)
 		}
@@ -203,9 +204,9 @@ func TestUndecidedUntilTheDeadline(t *testing.T) {
 // one that says the same.
 func TestBreachIsSaidOnce(t *testing.T) {
 	claimed(t, func(ctx context.Context, c *claimant) {
-		sleep(ctx, c.shot.Add(45*time.Second).Sub(c.Now()))
+		sleep.For(ctx, c.shot.Add(45*time.Second).Sub(c.Now()))
 		for range 5 {
-			sleep(ctx, 4*time.Second)
+			sleep.For(ctx, 4*time.Second)
 			for _, v := range c.w.Verdicts(0) {
 				if v.Verdict.Outcome == treaty.Breach && v.SupersededBy.IsZero() {
 					c.propose(ctx, v.Verdict.Incident, c.event(c.shot).Members...)

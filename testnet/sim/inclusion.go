@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"truceline/internal/sleep"
 	"truceline/treaty"
 )
 
@@ -101,7 +102,7 @@ func (w *World) watchInclusion() (finish func() (time.Duration, error)) {
 	var late *acknowledged
 	go func() {
 		defer close(last)
-		for left := 1; left > 0 && late == nil && sleep(w.t.Context(), pace); {
+		for left := 1; left > 0 && late == nil && sleep.For(w.t.Context(), pace); {
 			over := false // nobody makes any more
 			select {
 			case <-ended:

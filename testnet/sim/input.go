@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"truceline/internal/sleep"
 	"truceline/node"
 	"truceline/sensorio"
 	"truceline/sensorio/ndjson"
@@ -85,7 +86,7 @@ func (w *World) Chatter(d time.Duration) (stop func()) {
 	rng := w.fork()
 	var done sync.WaitGroup
 	done.Go(func() {
-		for k := 0; sleep(ctx, time.Duration(rng.Int64N(int64(2*d)))); k++ {
+		for k := 0; sleep.For(ctx, time.Duration(rng.Int64N(int64(2*d)))); k++ {
 			i := rng.IntN(len(w.seats))
 			s := w.seats[i]
 			n := s.up()
@@ -109,24 +110,12 @@ func (w *World) Junk(d time.Duration) (stop func()) {
 	var done sync.WaitGroup
 	for _, s := range w.seats {
 		done.Go(func() {
-			for sleep(ctx, d) {
+			for sleep.For(ctx, d) {
 				w.post(s, []byte("{\"junk\":true}\n"))
 			}
 		})
 	}
 	return func() { cancel(); done.Wait() }
-}
-
-// sleep waits and says whether to go on.
-func sleep(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-t.C:
-		return true
-	}
 }
 
 // Play begins the night of the scenario in a second from now. Each nation's sensors post to its node's operator

@@ -13,6 +13,7 @@ import (
 
 	"truceline/consensus/finality"
 	"truceline/consensus/raftnet"
+	"truceline/internal/sleep"
 	"truceline/node/finalize"
 	"truceline/node/peer"
 	"truceline/sensorio/seal"
@@ -116,7 +117,7 @@ func (s *standIn) submit(body treaty.Body) *treaty.Record {
 
 // seal asks for the first view, and then seals every window and reveals each batch one window later.
 func (s *standIn) seal(items []feed.Timed) {
-	for len(s.mesh.Connected()) == 0 && sleep(s.ctx, 100*time.Millisecond) {
+	for len(s.mesh.Connected()) == 0 && sleep.For(s.ctx, 100*time.Millisecond) {
 	}
 	proof := treaty.ViewProof{Changes: [][]byte{must(s.signer.SignViewChange(1))}}
 	s.mesh.Send(s.leader, peer.Votes, append([]byte{finalize.WireViewChange}, treaty.Encode(&proof)...))
@@ -127,7 +128,7 @@ func (s *standIn) seal(items []feed.Timed) {
 	var hidden [][]byte
 	for {
 		end := treaty.WindowOf(treaty.TimeOf(time.Now()), policy.Window()).End(policy.Window())
-		if !sleep(s.ctx, time.Until(end.Std())+rand.N(sealSpread)) {
+		if !sleep.For(s.ctx, time.Until(end.Std())+rand.N(sealSpread)) {
 			return
 		}
 		for _, raw := range hidden {
@@ -162,7 +163,7 @@ func (s *standIn) receive(_ treaty.Nation, class peer.Class, msg []byte) {
 			return
 		}
 		s.tasks.Go(func() {
-			if sleep(s.ctx, rand.N(attestSpread)) {
+			if sleep.For(s.ctx, rand.N(attestSpread)) {
 				s.submit(r.Attestation)
 			}
 		})
