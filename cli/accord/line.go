@@ -1,15 +1,18 @@
 package accord
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/accord/internal/edge"
 	"truceline/cli/term"
+	"truceline/internal/gazetteer"
 	"truceline/internal/outfile"
 	"truceline/treaty"
 )
@@ -18,11 +21,16 @@ func lineCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
 	return &ucli.Command{
 		Name: "line", Usage: "make a contact line from a map of held land", ArgsUsage: "MAP", Action: accordLine,
 		Description: "MAP is GeoJSON or KML with the polygons that one party holds. The line is\n" +
-			"their edge between two points. The command lists the areas that it left out.",
+			"their edge between two points. The command lists the areas that it left out.\n" +
+			"If the map also shows other land, --held selects the polygons. On DeepState's\n" +
+			"map the default is the occupied land.",
 		Flags: []ucli.Flag{
 			term.Text("from", "", "where the line begins: `LAT,LON`"),
 			term.Text("to", "", "where the line ends: `LAT,LON`"),
 			term.Text("via", "", "a `LAT,LON` near the line (default: the shorter way round)"),
+			&ucli.StringSliceFlag{
+				Name: "held", Usage: "`NAME` or KEY=VALUE of the held polygons, with * for any text; may be repeated",
+			},
 			out("line.geojson", "`FILE` to write"), term.JSONFlag(),
 		},
 	}
@@ -47,7 +55,16 @@ func accordLine(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	rings, err := edge.Read(b)
+	m, err := edge.Read(b)
+	if err != nil {
+		return term.Usagef("%s: %w", c.Args().First(), err)
+	}
+	held, kinds, err := m.Select(c.StringSlice("held"))
+	if err != nil {
+		term.Note(c, "The map has:\n%s%s", listKinds(kinds, true), listKinds(kinds, false))
+		return term.Usagef("%s: %w", c.Args().First(), err)
+	}
+	rings, err := edge.Merge(held)
 	if err != nil {
 		return term.Usagef("%s: %w", c.Args().First(), err)
 	}
@@ -61,14 +78,63 @@ func accordLine(c *ucli.Context) error {
 	if err := outfile.Write(c.Context, c.String("out"), append(b, '\n'), 0o644); err != nil {
 		return term.BadInput(err)
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{"file": c.String("out"), "vertices": len(line.Points), "line": line})
+	for i, flag := range []string{"from", "to"} {
+		if line.OffKm[i] > edge.NearKm {
+			term.Note(c, "warning: the line ends %.0f km from --%s, at the edge's nearest vertex\n", line.OffKm[i], flag)
+		}
 	}
-	sayLine(c, line)
+	towns := townsBeside(line, held)
+	if c.Bool("json") {
+		return term.PrintJSON(c, map[string]any{
+			"file": c.String("out"), "vertices": len(line.Points), "line": line, "kinds": kinds, "towns": towns,
+			"other_features": m.Others,
+		})
+	}
+	printLine(c, line, towns)
+	term.Printf(c, "Taken as held land:\n%s", listKinds(kinds, true))
+	unused := listKinds(kinds, false)
+	if m.Others > 0 {
+		unused += fmt.Sprintf("  features that are no polygons: %d\n", m.Others)
+	}
+	if unused != "" {
+		term.Printf(c, "Not taken (--held chooses):\n%s", unused)
+	}
 	return nil
 }
 
-func sayLine(c *ucli.Context, l *edge.Line) {
+// listKinds returns a line for each kind that is held, or for each that is not.
+func listKinds(kinds []edge.Kind, held bool) (text string) {
+	for _, k := range kinds {
+		if k.Held == held {
+			text += fmt.Sprintf("  %.200s (polygons: %d, %.0f km2)\n", term.Printable(k.Name), k.Polygons, k.Km2)
+		}
+	}
+	return text
+}
+
+// sideTowns names a town on each side of a line, so that a reader can check the sides.
+type sideTowns struct {
+	Held  string `json:"held,omitempty"`
+	Other string `json:"other,omitempty"`
+}
+
+// townsBeside returns the largest town inside and outside the held land, near the middle of the line.
+func townsBeside(l *edge.Line, held []edge.Polygon) (names sideTowns) {
+	const degrees = 0.4
+	lon, lat := l.Points[len(l.Points)/2][0], l.Points[len(l.Points)/2][1]
+	towns := (*gazetteer.List)(nil).Within(lat-degrees, lon-degrees, lat+degrees, lon+degrees)
+	slices.SortStableFunc(towns, func(a, b *gazetteer.Town) int { return b.People - a.People })
+	for _, t := range towns {
+		if edge.Contains(held, edge.Point{t.Lon, t.Lat}) {
+			names.Held = cmp.Or(names.Held, t.Name)
+		} else {
+			names.Other = cmp.Or(names.Other, t.Name)
+		}
+	}
+	return names
+}
+
+func printLine(c *ucli.Context, l *edge.Line, towns sideTowns) {
 	place := func(p edge.Point) string {
 		return cardinal(treaty.Position{LatE7: int64(math.Round(p[1] * 1e7)), LonE7: int64(math.Round(p[0] * 1e7))})
 	}
@@ -78,6 +144,8 @@ func sayLine(c *ucli.Context, l *edge.Line) {
 	}
 	term.Printf(c, "%s: %.0f km, %d vertices\nIt runs from %s to %s.\nThe held land is on its %s under parties.\n",
 		term.Printable(c.String("out")), l.Km, len(l.Points), place(l.Points[0]), place(l.Points[len(l.Points)-1]), side)
+	term.Printf(c, "In the held land: %s. Outside it: %s.\n", cmp.Or(towns.Held, "no town nearby"),
+		cmp.Or(towns.Other, "no town nearby"))
 	term.Printf(c, "Left out:\n  the other %.0f km of the edge\n", l.RestKm)
 	const listed = 12
 	for _, a := range l.LeftOut[:min(len(l.LeftOut), listed)] {

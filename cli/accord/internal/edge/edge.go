@@ -31,6 +31,8 @@ type Area struct {
 type Line struct {
 	Points []Point `json:"-"`
 	Km     float64 `json:"km"`
+	// OffKm is the distance of each end from the point that was asked for.
+	OffKm [2]float64 `json:"ends_off_km"`
 	// RestKm is the length of the rest of the edge.
 	RestKm float64 `json:"rest_of_edge_km"`
 	// HeldLeft reports whether the held land is on the left, going along the line.
@@ -38,21 +40,43 @@ type Line struct {
 	LeftOut  []Area `json:"left_out"` // the nearest first
 }
 
-// maxOffKm is how far from an edge the given ends may be.
-const maxOffKm = 50
+// An end may be maxOffKm from the point that was asked for. Beyond NearKm it deserves a warning.
+const NearKm, maxOffKm = 5, 50
+
+// ringWithEnds returns the index of the outer ring that is nearest to both ends.
+func ringWithEnds(rings []Ring, from, to Point) (int, error) {
+	const islandKm2 = 100
+	best, bestKm := -1, [2]float64{math.Inf(1), math.Inf(1)}
+	anyKm := bestKm // from each end to any ring that is no island
+	for i, r := range rings {
+		if r.Hole {
+			continue
+		}
+		_, a := nearest(r.Points, from)
+		_, b := nearest(r.Points, to)
+		if max(a, b) < max(bestKm[0], bestKm[1]) {
+			best, bestKm = i, [2]float64{a, b}
+		}
+		if math.Abs(signedKm2(r.Points)) > islandKm2 {
+			anyKm = [2]float64{min(anyKm[0], a), min(anyKm[1], b)}
+		}
+	}
+	switch {
+	case max(anyKm[0], anyKm[1]) <= maxOffKm && max(bestKm[0]-anyKm[0], bestKm[1]-anyKm[1]) > NearKm:
+		return 0, fmt.Errorf("the ends lie on separate areas, over %d m apart: make a line for each, "+
+			"or add the land between them with --held", GapM)
+	case max(bestKm[0], bestKm[1]) > maxOffKm:
+		return 0, fmt.Errorf("no polygon has both ends within %d km of its edge: give them as latitude,longitude", maxOffKm)
+	}
+	return best, nil
+}
 
 // Between returns the edge of held land from its vertex nearest to from, to the one nearest to to. Of the two ways
 // round it takes the one nearer to via, or the shorter if via is nil.
 func Between(rings []Ring, from, to Point, via *Point) (*Line, error) {
-	best, off := -1, math.Inf(1)
-	for i, r := range rings {
-		_, a := nearest(r.Points, from)
-		if _, b := nearest(r.Points, to); !r.Hole && max(a, b) < off {
-			best, off = i, max(a, b)
-		}
-	}
-	if off > maxOffKm {
-		return nil, fmt.Errorf("no polygon has both ends within %d km of its edge: give them as latitude,longitude", maxOffKm)
+	best, err := ringWithEnds(rings, from, to)
+	if err != nil {
+		return nil, err
 	}
 	ring := rings[best].Points
 	first, _ := nearest(ring, from)
@@ -76,6 +100,7 @@ func Between(rings []Ring, from, to Point, via *Point) (*Line, error) {
 	var loops [][]Point
 	l.Points, loops = withoutLoops(with)
 	l.Km, l.RestKm = length(l.Points), length(against)
+	l.OffKm = [2]float64{km(from, l.Points[0]), km(to, l.Points[len(l.Points)-1])}
 	for _, loop := range loops {
 		l.leaveOut("loop of the edge", loop)
 	}
@@ -103,6 +128,10 @@ func (l *Line) leaveOut(kind string, ring []Point) {
 // withoutLoops cuts out the parts of a line between two legs that cross or touch: the sides are undefined there.
 func withoutLoops(ps []Point) (line []Point, loops [][]Point) {
 	for _, p := range ps {
+		if i := slices.Index(line, p); i >= 0 && i+1 < len(line) {
+			loops, line = append(loops, slices.Clone(line[i:])), line[:i+1]
+			continue
+		}
 		for i := 0; i+2 < len(line); i++ {
 			if touch(line[i], line[i+1], line[len(line)-1], p) {
 				loops = append(loops, slices.Clone(line[i+1:]))
@@ -122,8 +151,13 @@ func touch(a, b, c, d Point) bool {
 			return false
 		}
 	}
-	side := func(p, q, r Point) float64 { return (q[0]-p[0])*(r[1]-p[1]) - (q[1]-p[1])*(r[0]-p[0]) }
 	return side(a, b, c)*side(a, b, d) <= 0 && side(c, d, a)*side(c, d, b) <= 0
+}
+
+// side is positive if r lies left of the line from p to q. The conversions prevent fused multiplication, with which the
+// result for r == q would not be zero.
+func side(p, q, r Point) float64 {
+	return float64((q[0]-p[0])*(r[1]-p[1])) - float64((q[1]-p[1])*(r[0]-p[0]))
 }
 
 const kmPerDegree = 111.2

@@ -2,15 +2,19 @@ package edge
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"encoding/xml"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"math"
 	"regexp"
 	"slices"
 	"strings"
+
+	"golang.org/x/text/encoding/htmlindex"
 
 	"truceline/internal/geojson"
 )
@@ -18,115 +22,186 @@ import (
 // MaxFile bounds a map, and maxPoints the points of its polygons, which are compared with each other.
 const MaxFile, maxPoints = 32 << 20, 100_000
 
-// Read returns the rings of all polygons in a GeoJSON or KML file.
-func Read(b []byte) ([]Ring, error) {
-	var m polygons
-	var err error
-	if b = bytes.TrimSpace(bytes.TrimPrefix(b, []byte("\xef\xbb\xbf"))); bytes.HasPrefix(b, []byte("<")) {
-		err = m.readKML(b)
-	} else {
-		var root object
-		if err = json.Unmarshal(b, &root); err != nil {
-			return nil, fmt.Errorf("it is neither GeoJSON nor KML (unpack a KMZ first): %w", err)
-		}
-		err = m.readGeoJSON(&root)
-	}
-	if err == nil && len(m.rings) == 0 {
-		err = errors.New("it has no polygon; a file of lines can be named in the accord as it is")
-	}
-	return m.rings, err
-}
+// Map is the content of a file.
+type Map struct {
+	Polygons []Polygon
+	Others   int // points, lines and links, which are not used
 
-type polygons struct {
-	rings  []Ring
 	points int
 }
 
-// add keeps a ring with its points rounded as an accord has them.
-func (m *polygons) add(ps []Point, hole bool) error {
-	if m.points += len(ps); m.points > maxPoints {
-		return fmt.Errorf("it has over %d points: simplify it, or cut it to the front", maxPoints)
+// Polygon is an outer ring and its holes. A ring's last point is not its first.
+type Polygon struct {
+	Rings      [][]Point
+	Properties properties
+}
+
+// properties are a feature's name, style and attributes, with keys in lower case.
+type properties map[string]string
+
+func (p properties) set(key, value string) {
+	value = strings.Join(strings.Fields(value), " ")
+	if value != "" {
+		p[strings.ToLower(key)] = value
 	}
-	for i, p := range ps {
-		if !(math.Abs(p[0]) <= 180 && math.Abs(p[1]) <= 90) {
-			return fmt.Errorf("%v is not a longitude and a latitude: export the map in WGS 84 (EPSG:4326)", p)
+}
+
+// Read reads a GeoJSON or KML file.
+func Read(b []byte) (m *Map, err error) {
+	m, b = new(Map), bytes.TrimSpace(bytes.TrimPrefix(b, []byte("\ufeff")))
+	if bytes.HasPrefix(b, []byte("<")) {
+		err = m.readKML(b)
+	} else {
+		var root object
+		if err := json.Unmarshal(b, &root); err != nil {
+			return nil, fmt.Errorf("it is neither GeoJSON nor KML (unpack a KMZ first): %w", err)
 		}
-		ps[i] = Point{math.Round(p[0]*1e7) / 1e7, math.Round(p[1]*1e7) / 1e7}
+		err = m.addObject(&root, nil)
 	}
-	if ps = slices.Compact(ps); len(ps) > 1 && ps[0] == ps[len(ps)-1] {
-		ps = ps[:len(ps)-1]
+	if err == nil && len(m.Polygons) == 0 {
+		err = errors.New("it has no polygon; a file of lines can be named in the accord as it is")
 	}
-	if len(ps) >= 3 {
-		m.rings = append(m.rings, Ring{ps, hole})
+	return m, err
+}
+
+// add keeps a polygon, with its points rounded as in an accord.
+func (m *Map) add(rings [][]Point, props properties) error {
+	polygon := Polygon{Properties: props}
+	for _, ring := range rings {
+		m.points += len(ring)
+		if m.points > maxPoints {
+			return fmt.Errorf("it has over %d points: simplify it, or cut it to the front", maxPoints)
+		}
+		for i, p := range ring {
+			if !(math.Abs(p[0]) <= 180 && math.Abs(p[1]) <= 90) {
+				return fmt.Errorf("%v is not a longitude and a latitude: export the map in WGS 84 (EPSG:4326)", p)
+			}
+			ring[i] = snap(p)
+		}
+		ring = slices.Compact(ring)
+		if len(ring) > 1 && ring[0] == ring[len(ring)-1] {
+			ring = ring[:len(ring)-1]
+		}
+		if len(ring) < 3 {
+			m.Others++
+			continue
+		}
+		polygon.Rings = append(polygon.Rings, ring)
+	}
+	if polygon.Rings != nil {
+		m.Polygons = append(m.Polygons, polygon)
 	}
 	return nil
 }
 
+// object is any GeoJSON object. DeepState's site wraps its collection in "map".
 type object struct {
 	Type                 string
 	CRS                  *geojson.CRS
 	Features, Geometries []*object
-	Geometry             *object
+	Geometry, Map        *object
+	Properties           any
 	Coordinates          json.RawMessage
 }
 
-func (m *polygons) readGeoJSON(o *object) error {
+func (m *Map) addObject(o *object, props properties) error {
 	if o == nil {
 		return nil
 	}
-	all := make([][][]Point, 1)
-	err := o.CRS.Check()
-	switch o.Type {
+	if own, ok := o.Properties.(map[string]any); ok {
+		props = properties{}
+		for key, value := range own {
+			props.set(key, fmt.Sprint(cmp.Or(value, "")))
+		}
+	}
+	polygons, err := make([][][]Point, 1), o.CRS.Check()
+	switch {
+	case o.Type == "Polygon":
+		err = cmp.Or(err, json.Unmarshal(o.Coordinates, &polygons[0]))
+	case o.Type == "MultiPolygon":
+		err = cmp.Or(err, json.Unmarshal(o.Coordinates, &polygons))
+	case o.Coordinates != nil:
+		m.Others++
+	}
+	for _, rings := range polygons {
+		err = cmp.Or(err, m.add(rings, props))
+	}
+	for _, child := range slices.Concat(o.Features, o.Geometries, []*object{o.Geometry, o.Map}) {
+		err = cmp.Or(err, m.addObject(child, props))
+	}
+	return err
+}
+
+// element is any KML element.
+type element struct {
+	XMLName  xml.Name
+	Name     string    `xml:"name"`
+	StyleURL string    `xml:"styleUrl"`
+	Colour   string    `xml:"Style>PolyStyle>color"`
+	Data     []datum   `xml:"ExtendedData>Data"`
+	Typed    []datum   `xml:"ExtendedData>SchemaData>SimpleData"`
+	Outer    []string  `xml:"outerBoundaryIs>LinearRing>coordinates"`
+	Inner    []string  `xml:"innerBoundaryIs>LinearRing>coordinates"`
+	Children []element `xml:",any"`
+}
+
+type datum struct {
+	Name  string `xml:"name,attr"`
+	Value string `xml:"value"`
+	Text  string `xml:",chardata"`
+}
+
+func (m *Map) readKML(b []byte) error {
+	d := xml.NewDecoder(bytes.NewReader(bytes.ToValidUTF8(b, []byte("?"))))
+	d.CharsetReader = func(name string, r io.Reader) (io.Reader, error) {
+		encoding, err := htmlindex.Get(name)
+		if err != nil || strings.HasPrefix(strings.ToLower(name), "utf") {
+			return r, nil // coordinates are ASCII
+		}
+		return encoding.NewDecoder().Reader(bytes.NewReader(b[min(d.InputOffset(), int64(len(b))):])), nil
+	}
+	var root element
+	if err := d.Decode(&root); err != nil {
+		return err
+	}
+	return m.addElement(&root, properties{})
+}
+
+func (m *Map) addElement(e *element, props properties) (err error) {
+	props = maps.Clone(props)
+	switch e.XMLName.Local {
+	case "Document", "Folder":
+		props.set("folder", e.Name)
+	case "Placemark":
+		for _, d := range slices.Concat(e.Data, e.Typed) {
+			props.set(d.Name, d.Value+d.Text)
+		}
+		props.set("name", e.Name)
+		props.set("style", cmp.Or(e.Colour, e.StyleURL))
+	case "Point", "LineString", "LinearRing", "NetworkLink", "GroundOverlay":
+		m.Others++
 	case "Polygon":
-		err = errors.Join(err, json.Unmarshal(o.Coordinates, &all[0]))
-	case "MultiPolygon":
-		err = errors.Join(err, json.Unmarshal(o.Coordinates, &all))
+		rings, err := parseRings(slices.Concat(e.Outer, e.Inner))
+		return cmp.Or(err, m.add(rings, props))
 	}
-	for _, polygon := range all {
-		for i := 0; i < len(polygon) && err == nil; i++ {
-			err = m.add(polygon[i], i > 0)
-		}
-	}
-	for _, child := range slices.Concat(o.Features, o.Geometries, []*object{o.Geometry}) {
-		if err == nil {
-			err = m.readGeoJSON(child)
-		}
+	for i := range e.Children {
+		err = cmp.Or(err, m.addElement(&e.Children[i], props))
 	}
 	return err
 }
 
 var spacedComma = regexp.MustCompile(`\s*,\s*`)
 
-func (m *polygons) readKML(b []byte) error {
-	d := xml.NewDecoder(bytes.NewReader(bytes.ToValidUTF8(b, []byte("?"))))
-	d.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // coordinates are ASCII
-	for {
-		token, err := d.Token()
-		if errors.Is(err, io.EOF) {
-			return nil
-		} else if err != nil {
-			return err
-		}
-		e, ok := token.(xml.StartElement)
-		if !ok || e.Name.Local != "outerBoundaryIs" && e.Name.Local != "innerBoundaryIs" {
-			continue
-		}
-		var boundary struct {
-			Coordinates string `xml:"LinearRing>coordinates"`
-		}
-		if err := d.DecodeElement(&boundary, &e); err != nil {
-			return err
-		}
-		var ps []Point
-		for tuple := range strings.FieldsSeq(spacedComma.ReplaceAllString(boundary.Coordinates, ",")) {
+func parseRings(coordinates []string) ([][]Point, error) {
+	rings := make([][]Point, len(coordinates))
+	for i, text := range coordinates {
+		for tuple := range strings.FieldsSeq(spacedComma.ReplaceAllString(text, ",")) {
 			var p Point
 			if _, err := fmt.Sscanf(tuple, "%g,%g", &p[0], &p[1]); err != nil {
-				return fmt.Errorf("%.40q is not longitude,latitude", tuple)
+				return nil, fmt.Errorf("%.40q is not longitude,latitude", tuple)
 			}
-			ps = append(ps, p)
-		}
-		if err := m.add(ps, e.Name.Local == "innerBoundaryIs"); err != nil {
-			return err
+			rings[i] = append(rings[i], p)
 		}
 	}
+	return rings, nil
 }
