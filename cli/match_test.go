@@ -26,6 +26,9 @@ func matchArgs(t *testing.T, more int) []string {
 		v := *p.Verdict
 		v.Incident, v.Time, v.Class, v.Party = treaty.HashOf(fmt.Append(nil, hour)), treatytest.Founded.Add(24*time.Hour+hour), treaty.ClassMortar, party
 		v.Position = treaty.Position{LatE7: int64(lat * 1e7), LonE7: int64(lon * 1e7)}
+		if party == "A" && hour == 12*time.Hour { // only a strike refutes an allegation
+			v.Class = treaty.ClassDroneStrike
+		}
 		if party == "" {
 			v.Outcome, v.Clause = treaty.Inconclusive, ""
 		}
@@ -99,7 +102,11 @@ func TestVerdictMatch(t *testing.T) {
 	if code, out, errs := run(t, append(args, utf8)...); code != 2 || out != "" || !strings.Contains(errs, "--zone") {
 		t.Errorf("without a zone: exit code %d\n%s%s", code, out, errs)
 	}
-	bad := save(t, "bad.csv", []byte("time,place\n2000-01-01T10:00:00Z,=Atlantis\n03/04/2000,Robotyne\n2000-01-01T05:00:00-05:00,Robotyne\n"))
+	own := save(t, "own.csv", []byte("when,spot,who,ref\n2000-01-01 13:00 MSK,Hill Farm,the Reds,7\n"))
+	contains(t, exits(t, 0, append(args, own, "--column", "place=spot", "--column", "accused=who", "--party", "B=The Reds",
+		"--places", save(t, "places.csv", []byte("name,lat,lon,height\nHill Farm,47.44,35.83,90\n")))...),
+		",confirmed,", `Ignored: "ref"`, `ignored: the column "height"`)
+	bad := save(t, "bad.csv", []byte("time,place,side\n2000-01-01T10:00:00Z,=Atlantis\n03/04/2000,Robotyne\n2000-01-01T05:00:00-05:00,Robotyne,B\n"))
 	code, out, errs := run(t, append(args, bad)...)
 	if code != 2 || !slices.Equal(resultsOf(t, out, ','), []string{"unreadable", "unreadable", "confirmed"}) || !strings.Contains(out, "'=Atlantis") {
 		t.Errorf("bad rows: exit code %d\n%s%s", code, out, errs)
@@ -108,9 +115,9 @@ func TestVerdictMatch(t *testing.T) {
 
 // It would catch a long list that loses rows. go test -v prints how long it took.
 func TestVerdictMatchOfALongList(t *testing.T) {
-	args, list := matchArgs(t, 10_000), []byte("Time (UTC),place\n")
+	args, list := matchArgs(t, 10_000), []byte("Time (UTC),place,side\n")
 	for i := range 15_000 {
-		list = fmt.Appendf(list, "2000-01-01 %02d:%02d,Robotyne\n", i/60%24, i%60)
+		list = fmt.Appendf(list, "2000-01-01 %02d:%02d,Robotyne,B\n", i/60%24, i%60)
 	}
 	code, out, errs := run(t, append(args, save(t, "list.csv", list))...)
 	if results := resultsOf(t, out, ','); code != 0 || len(results) != 15_000 || results[600] != "confirmed" || results[0] != "not found" {

@@ -20,26 +20,30 @@ import (
 	"truceline/cli/offline"
 	"truceline/cli/term"
 	"truceline/cli/verdict/internal/allegation"
-	"truceline/internal/localtime"
+	"truceline/internal/gazetteer"
 	"truceline/internal/outfile"
 	catalogue "truceline/internal/words"
+	"truceline/node/observe/match"
 	"truceline/node/observe/report"
-	"truceline/sensorio/textio"
 	"truceline/treaty"
 )
 
 func matchCommand(from ucli.Flag) *ucli.Command {
 	return &ucli.Command{
 		Name: "match", Usage: "answer a list of alleged violations", ArgsUsage: "ALLEGATIONS.csv", Action: verdictMatch,
-		Description: "The list is CSV or XLSX with the columns time, place (or lat and lon), kind and accused. " +
-			"Each row is answered from the whole, verified ledger: confirmed, attributed to the other party, seen but " +
-			"undecided, or not found. The column covered_hours says in how many hours of that day such fire would have " +
-			"been found there. \"Not found\" does not prove that nothing happened.",
+		Description: "The list is CSV or XLSX with the columns time, place (or lat and lon), kind and accused, or an " +
+			"export of ACLED, UCDP or VIINA. The command first says how it understands the columns. " +
+			"Each row is answered from the whole, verified ledger: confirmed, seen but undecided, fire in range, " +
+			"attributed to the other party, not found, or ambiguous place. The column covered_hours says in how many " +
+			"hours of that day such fire would have been found there. \"Not found\" does not prove that nothing happened.",
 		Flags: []ucli.Flag{
 			from, term.Text("policy", "", "the founding document (`FILE`), from a source that you trust"),
-			term.Text("zone", "", "time `ZONE` of times without an offset, such as Europe/Kyiv or UTC"),
-			term.Text("within", fmt.Sprint(report.MatchKm, "km"), "how far from the alleged place a verdict may lie (`LENGTH`)"),
-			&ucli.DurationFlag{Name: "slack", Value: report.MatchTime, Usage: "how far from the alleged time a verdict may lie"},
+			term.Text("zone", "", "time `ZONE` where the list states none, such as Europe/Kyiv or UTC"),
+			&ucli.StringSliceFlag{Name: "column", Usage: "the meaning of a column, as `ROLE=HEADING`; may be repeated"},
+			&ucli.StringSliceFlag{Name: "party", Usage: "another name of a party, as `CODE=NAME`; may be repeated"},
+			term.Text("places", "", "CSV `FILE` with further settlements and names"),
+			term.Text("within", fmt.Sprint(match.DefaultKm, "km"), "how far from the alleged place a verdict may lie (`LENGTH`)"),
+			&ucli.DurationFlag{Name: "slack", Value: match.DefaultSlack, Usage: "how far from the alleged time a verdict may lie"},
 			term.Text("encoding", "", "code page of a CSV file that is not Unicode, such as windows-1251 (`NAME`)"),
 			term.Text("checkpoint", "", "`FILE` that remembers the largest ledger seen (default ACCORD.checkpoint)"),
 			term.Text("out", "", "write the answers to `FILE`"),
@@ -54,7 +58,8 @@ type matcher struct {
 	net      *treaty.Network
 	standing []report.Judged
 	coverage map[treaty.Time][]report.CoveredClass // by day
-	km       float64
+	places   *gazetteer.List
+	rules    *match.Matcher
 }
 
 func verdictMatch(c *ucli.Context) error {
@@ -65,7 +70,7 @@ func verdictMatch(c *ucli.Context) error {
 	if err != nil {
 		return term.Usagef("--within: %v", err)
 	}
-	m := &matcher{c: c, km: float64(mm) / 1e6, coverage: map[treaty.Time][]report.CoveredClass{}}
+	m := &matcher{c: c, coverage: map[treaty.Time][]report.CoveredClass{}}
 	if m.net, err = verify.FoundingFlag(c); err != nil {
 		return err
 	}
@@ -73,6 +78,9 @@ func verdictMatch(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
+	explainList(c, list)
+	m.places, m.rules = list.Places, match.New(m.net)
+	m.rules.Km, m.rules.Slack = float64(mm)/1e6, c.Duration("slack")
 	if m.client, err = client.New(c.String("from")); err != nil {
 		return err
 	}
@@ -89,31 +97,12 @@ func verdictMatch(c *ucli.Context) error {
 	return m.answerAll(list)
 }
 
-func readAllegations(c *ucli.Context, a *treaty.Accord) (*allegation.Reader, error) {
-	zone, err := localtime.Read("", c.String("zone"))
-	if err = errors.Join(err, textio.CheckCodePage(c.String("encoding"))); err != nil {
-		return nil, term.Usagef("%w", err)
-	}
-	name := c.Args().First()
-	b, err := term.ReadFile(name, allegation.MaxFile)
-	if err != nil {
-		return nil, err
-	}
-	table, err := allegation.Read(b, c.String("encoding"))
-	if errors.Is(err, textio.ErrCodePage) {
-		err = fmt.Errorf(`%w: save it as "CSV UTF-8", or use --encoding`, err)
-	}
-	if err != nil {
-		return nil, term.BadInput(fmt.Errorf("%s: %w", name, err))
-	}
-	return &allegation.Reader{Table: table, Accord: a, Zone: zone}, nil
-}
-
 var answerColumns = []string{
 	"result", "covered_hours", "verdict", "finding", "verdict_time_utc", "verdict_place", "km_away", "fire_in_range", "note",
 }
 
-const unreadable = "unreadable"
+// The results of rows that are not compared with the ledger.
+const unreadable, outOfScope = "unreadable", "out of scope"
 
 func (m *matcher) answerAll(list *allegation.Reader) error {
 	b := bytes.NewBufferString("\ufeff")
@@ -130,20 +119,24 @@ func (m *matcher) answerAll(list *allegation.Reader) error {
 	write(list.Header, answerColumns)
 	counts := map[string]int{}
 	for _, row := range list.Rows {
-		a, err := list.Allegation(row)
+		a, notes, err := list.Allegation(row)
 		answer := make([]string, len(answerColumns))
 		switch {
 		case errors.Is(err, allegation.ErrNoZone):
 			return term.Usagef("%w: use --zone, such as --zone Europe/Kyiv or --zone UTC", err)
+		case errors.Is(err, allegation.ErrRegionOnly):
+			answer[0], answer[len(answer)-1] = string(match.Ambiguous), err.Error()
+		case errors.Is(err, allegation.ErrOutOfScope):
+			answer[0], answer[len(answer)-1] = outOfScope, err.Error()
 		case err != nil:
 			answer[0], answer[len(answer)-1] = unreadable, err.Error()
 		default:
-			if answer, err = m.answer(a); err != nil {
+			if answer, err = m.answer(a, notes); err != nil {
 				return err
 			}
 		}
 		counts[answer[0]]++
-		write(row, answer)
+		write(row.Cells, answer)
 	}
 	out.Flush()
 	var err error
@@ -152,7 +145,7 @@ func (m *matcher) answerAll(list *allegation.Reader) error {
 	} else {
 		_, err = b.WriteTo(m.c.App.Writer)
 	}
-	for _, result := range []report.Result{report.Confirmed, report.OtherParty, report.Undecided, report.NotFound} {
+	for _, result := range append(slices.Clone(match.Results), outOfScope) {
 		term.Note(m.c, "%7d %s\n", counts[string(result)], result)
 	}
 	if err == nil && counts[unreadable] > 0 {
@@ -162,30 +155,41 @@ func (m *matcher) answerAll(list *allegation.Reader) error {
 }
 
 // answer returns the cells of answerColumns.
-func (m *matcher) answer(a *report.Allegation) ([]string, error) {
+func (m *matcher) answer(a *match.Allegation, notes []string) ([]string, error) {
 	classes, err := m.covered(treaty.DayOf(a.From))
 	if err != nil {
 		return nil, err
 	}
-	found := report.Match(a, m.standing, m.km, m.c.Duration("slack"))
+	found := m.rules.Answer(a, m.standing)
 	var hours, id, finding, at, place, km, inRange string
-	var notes []string
-	if n, ok := report.CoveredHours(m.net.Accord, a, classes); ok {
+	english, _ := catalogue.In("en")
+	if n, ok := m.rules.CoveredHours(a, classes); ok {
 		hours = strconv.Itoa(n)
 	}
 	if v := found.Verdict; v != nil {
-		english, _ := catalogue.In("en")
 		id, finding, at = found.ID.String(), term.Outcome(v), v.Time.Std().Format(time.DateTime)
-		place, km = report.FullPlaceName(english, nil, v.Position), strconv.Itoa(int(math.Round(found.Km)))
+		place, km = report.FullPlaceName(english, m.places, v.Position), strconv.Itoa(int(math.Round(found.Km)))
 	}
-	if !found.InRange.IsZero() {
-		inRange = found.InRange.String()
+	if !found.Fire.IsZero() {
+		inRange = found.Fire.String()
 	}
 	if m.net.Accord.Exercise {
-		notes = append(notes, "EXERCISE")
+		notes = slices.Insert(notes, 0, "EXERCISE")
 	}
-	if len(a.Places) > 1 {
-		notes = append(notes, fmt.Sprintf("%d settlements near the line have this name", len(a.Places)))
+	switch names := strings.Join(a.Names(), ", "); {
+	case len(a.Places) > 1:
+		notes = append(notes, "the name is ambiguous, so add its raion or code: "+names)
+	case names != "":
+		notes = append(notes, "read as "+names)
+	}
+	if v := found.Verdict; v != nil && v.Party != "" && a.Accused == "" {
+		notes = append(notes, "the row accuses nobody, and the verdict is against "+m.net.Accord.PartyName("en", v.Party))
+	}
+	if found.Verdict != nil && len(a.Kinds) == 0 {
+		notes = append(notes, "no weapon was compared")
+	}
+	if found.Caveat != "" {
+		notes = append(notes, english.Text(string(found.Caveat)))
 	}
 	if a.Until < m.net.Accord.Founded {
 		notes = append(notes, "before this accord began: use the founding document of its predecessor")

@@ -8,9 +8,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 	"sync"
-	"unicode"
 )
 
 // Town is a settlement.
@@ -56,26 +54,20 @@ type Place struct {
 
 // List is a set of towns. The nil List is the built-in one.
 type List struct {
-	towns  []*Town // by latitude
-	byName func() map[string][]*Town
+	// Ignored describes the parts of an operator's file that were not used.
+	Ignored []string
+
+	towns           []*Town // by latitude
+	byName, bySound func() map[string][]*Town
 }
 
 func newList(towns []*Town) *List {
 	slices.SortStableFunc(towns, func(a, b *Town) int { return cmp.Compare(a.Lat, b.Lat) })
-	return &List{towns, sync.OnceValue(func() map[string][]*Town {
-		index := map[string][]*Town{}
-		for _, t := range towns {
-			keys := []string{key(t.Name)}
-			for _, name := range t.Local {
-				keys = append(keys, key(name))
-			}
-			slices.Sort(keys)
-			for _, k := range slices.Compact(keys) {
-				index[k] = append(index[k], t)
-			}
-		}
-		return index
-	})}
+	return &List{
+		towns:   towns,
+		byName:  sync.OnceValue(func() map[string][]*Town { return indexBy(towns, key, true) }),
+		bySound: sync.OnceValue(func() map[string][]*Town { return indexBy(towns, phonetic, false) }),
+	}
 }
 
 func (l *List) orBuiltIn() *List {
@@ -122,16 +114,4 @@ func (l *List) Near(lat, lon float64) *Place {
 		}
 	}
 	return nil
-}
-
-// Named returns the towns of a name in any language. Letter case and punctuation do not count.
-func (l *List) Named(name string) []*Town { return l.orBuiltIn().byName()[key(name)] }
-
-func key(name string) string {
-	return strings.Map(func(r rune) rune {
-		if !unicode.IsLetter(r) || r == 'ʼ' {
-			return -1
-		}
-		return unicode.ToLower(r)
-	}, name)
 }

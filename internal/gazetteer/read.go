@@ -11,6 +11,7 @@ import (
 	"io"
 	"maps"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -48,7 +49,7 @@ func embedded(name string) (towns []*Town) {
 		text, err = gzip.NewReader(f)
 	}
 	if err == nil {
-		towns, err = readCSV(text, ',')
+		towns, _, err = readCSV(text, ',')
 	}
 	if err != nil {
 		panic(fmt.Sprintf("gazetteer %s: %v", name, err)) // embedded at build time
@@ -70,7 +71,7 @@ func Read(b []byte) (*List, error) {
 	if header, _, _ := bytes.Cut(b, []byte("\n")); bytes.ContainsRune(header, ';') {
 		comma = ';'
 	}
-	own, err := readCSV(bytes.NewReader(b), comma)
+	own, ignored, err := readCSV(bytes.NewReader(b), comma)
 	if err != nil {
 		return nil, err
 	}
@@ -82,6 +83,9 @@ func Read(b []byte) (*List, error) {
 		switch i, known := byCode[t.Code]; {
 		case known && t.Code != "":
 			renamed := *towns[i]
+			if t.Lat != 0 && (t.Lat != renamed.Lat || t.Lon != renamed.Lon) || t.People != 0 && t.People != renamed.People {
+				ignored = append(ignored, "the positions and populations of built-in settlements")
+			}
 			renamed.Name, renamed.Local = cmp.Or(t.Name, renamed.Name), maps.Clone(renamed.Local)
 			maps.Copy(renamed.Local, t.Local)
 			towns[i] = &renamed
@@ -91,13 +95,23 @@ func Read(b []byte) (*List, error) {
 			towns = append(towns, t)
 		}
 	}
-	return newList(towns), nil
+	list := newList(towns)
+	list.Ignored = slices.Compact(ignored)
+	return list, nil
 }
 
-func readCSV(text io.Reader, comma rune) (towns []*Town, err error) {
+var knownColumn = regexp.MustCompile(`^(?:name(?:_..)?|code|lat|lon|people)$`)
+
+func readCSV(text io.Reader, comma rune) (towns []*Town, ignored []string, err error) {
 	r := csv.NewReader(text)
 	r.Comma = comma
 	header, err := r.Read()
+	for i, heading := range header {
+		header[i] = strings.ToLower(strings.TrimSpace(heading))
+		if !knownColumn.MatchString(header[i]) {
+			ignored = append(ignored, fmt.Sprintf("the column %q", heading))
+		}
+	}
 	r.ReuseRecord = true
 	for err == nil {
 		var cells []string
@@ -106,16 +120,16 @@ func readCSV(text io.Reader, comma rune) (towns []*Town, err error) {
 		}
 		t := new(Town)
 		for i, cell := range cells {
-			if err := t.set(strings.ToLower(header[i]), strings.TrimSpace(cell)); err != nil {
-				return nil, fmt.Errorf("row %d: %w", len(towns)+2, err)
+			if err := t.set(header[i], strings.TrimSpace(cell)); err != nil {
+				return nil, nil, fmt.Errorf("row %d: %w", len(towns)+2, err)
 			}
 		}
 		towns = append(towns, t)
 	}
 	if !errors.Is(err, io.EOF) {
-		return nil, err
+		return nil, nil, err
 	}
-	return towns, nil
+	return towns, ignored, nil
 }
 
 func (t *Town) set(column, cell string) (err error) {

@@ -1,0 +1,149 @@
+package allegation
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"truceline/internal/words"
+	"truceline/treaty"
+)
+
+var (
+	numericDate = regexp.MustCompile(`^(\d{1,4})([-./])(\d{1,2})[-./](\d{1,4})([T, ].*)?$`)
+	compactDate = regexp.MustCompile(`^((?:19|20)\d\d)(\d\d)(\d\d)([T, ].*)?$`)
+	dayFirst    = regexp.MustCompile(`^(\d{1,2})\.?[ -](\pL{3,})\.?[ -](\d{4}|\d\d)(?: [рг]\.)?([, ].*)?$`)
+	monthFirst  = regexp.MustCompile(`^(\pL{3,})\.? (\d{1,2}),? (\d{4})`)
+	clock       = regexp.MustCompile(`^(?i)(\d{1,2})[:.h](\d\d)(?::(\d\d)(?:\.\d+)?)? ?([AP]M)?`)
+	midnight    = regexp.MustCompile(`[T ]0?0:00(?::00(?:\.0+)?)?$`)
+	rangeDash   = regexp.MustCompile(`^ ?[-–—] ?`)
+	// isoOffset matches a time with a negative offset, which would otherwise read as a range.
+	isoOffset = regexp.MustCompile(`(?:\dT\d\d:\d\d|:\d\d:\d\d(?:\.\d+)?) ?-\d\d:\d\d$`)
+)
+
+// number returns 0 unless s is an integer.
+func number(s string) int {
+	n, _ := strconv.Atoi(s)
+	return n
+}
+
+// period returns the first and the last moment that a row may mean.
+func (r *Reader) period(f *fields) (from, until treaty.Time, err error) {
+	start := joinDateTime(f.text["date"], f.text["time"])
+	from, until, err = r.parsePeriod(start, f)
+	endDate, endTime := f.text["end-date"], f.text["end-time"]
+	if err != nil || endDate+endTime == "" {
+		return from.Add(-f.reportDelay), until, err
+	}
+	day, _, _ := parseDate(start)
+	end := joinDateTime(cmp.Or(endDate, day.Format(time.DateOnly)), endTime)
+	_, until, err = r.parsePeriod(end, f)
+	if until < from && endDate == "" && end != endTime { // past midnight
+		until = until.Add(24 * time.Hour)
+	}
+	if err == nil && until < from {
+		err = fmt.Errorf("the end %q is before the start %q", end, start)
+	}
+	return from, until, err
+}
+
+// joinDateTime joins two cells. Midnight in a column of dates is no time: databases export days that way.
+func joinDateTime(date, timeOfDay string) string {
+	if _, _, err := parseDate(timeOfDay); err == nil {
+		return timeOfDay
+	}
+	return strings.TrimSpace(midnight.ReplaceAllString(date, "") + " " + timeOfDay)
+}
+
+var errNoTime = errors.New("is not a time: use 2026-12-20 14:30, or a range such as 2026-12-20 14:30-15:00")
+
+// parsePeriod reads a day, optionally with a time or a range of times, and a zone.
+func (r *Reader) parsePeriod(text string, f *fields) (from, until treaty.Time, err error) {
+	day, rest, err := parseDate(text)
+	if err != nil {
+		return 0, 0, fmt.Errorf("%q %w", text, err)
+	}
+	first, rest, hasClock := parseClock(strings.TrimLeft(rest, "T, "))
+	last := first
+	if !hasClock {
+		last = 24*time.Hour - time.Second
+	} else if rangeDash.MatchString(rest) && !isoOffset.MatchString(text) {
+		if end, after, ok := parseClock(rangeDash.ReplaceAllString(rest, "")); ok {
+			last, rest = end, after
+		}
+	}
+	if last < first {
+		last += 24 * time.Hour
+	}
+	if rest != "" && rest[0] >= '0' && rest[0] <= '9' {
+		return 0, 0, fmt.Errorf("%q %w", text, errNoTime)
+	}
+	zone, err := r.zone(cmp.Or(strings.Trim(rest, " ()"), f.text["zone"]))
+	if err != nil {
+		return 0, 0, err
+	}
+	firstOffset, errFirst := zone.Offset(day.Add(first))
+	lastOffset, errLast := zone.Offset(day.Add(last))
+	return treaty.TimeOf(day.Add(first - firstOffset)), treaty.TimeOf(day.Add(last - lastOffset)),
+		cmp.Or(errFirst, errLast)
+}
+
+// parseDate reads the date at the start of a text.
+func parseDate(text string) (date time.Time, rest string, err error) {
+	var year, month, day int
+	text = monthFirst.ReplaceAllString(compactDate.ReplaceAllString(text, "$1-$2-$3$4"), "$2 $1 $3")
+	if m := dayFirst.FindStringSubmatch(text); m != nil {
+		year, month, day, rest = number(m[3]), monthNamed(m[2]), number(m[1]), m[4]
+	} else if m := numericDate.FindStringSubmatch(text); m != nil {
+		year, month, day, rest = number(m[4]), number(m[3]), number(m[1]), m[5]
+		switch {
+		case len(m[1]) == 4:
+			year, day = day, year
+		case m[2] == "/" && month > 12:
+			month, day = day, month
+		case m[2] == "/" && day <= 12 && day != month:
+			return date, "", errors.New("can have the day or the month first: use 2026-12-20")
+		}
+	}
+	if year < 100 {
+		year += 2000
+	}
+	date = time.Date(year, time.Month(month), day, 0, 0, 0, 0, time.UTC)
+	if date.Day() != day || int(date.Month()) != month || year < 1971 || year > 2200 {
+		return date, "", errNoTime
+	}
+	return date, rest, nil
+}
+
+// monthNamed returns the number of a month from its name or abbreviation in any of the languages, or 0.
+func monthNamed(name string) int {
+	for _, l := range words.Languages() {
+		w, _ := words.In(l.Code)
+		for i, month := range strings.Split(strings.ToLower(w.Text("months")), ",") {
+			if strings.HasPrefix(month, strings.ToLower(name)) {
+				return i + 1
+			}
+		}
+	}
+	return 0
+}
+
+// parseClock reads the time of day at the start of a text.
+func parseClock(text string) (sinceMidnight time.Duration, rest string, ok bool) {
+	m := clock.FindStringSubmatch(text)
+	if m == nil || number(m[1]) > 24 || number(m[2]) > 59 {
+		return 0, text, false
+	}
+	hour := number(m[1])
+	switch strings.ToUpper(m[4]) {
+	case "AM":
+		hour %= 12
+	case "PM":
+		hour = hour%12 + 12
+	}
+	return time.Duration(hour*3600+number(m[2])*60+number(m[3])) * time.Second, text[len(m[0]):], true
+}

@@ -1,0 +1,112 @@
+package match
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"truceline/internal/svgmap"
+	"truceline/node/observe/report"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// Would catch an answer that blames the party that was hit, or that rests on one nation's word.
+func TestAnswer(t *testing.T) {
+	t.Parallel()
+	net, noon := treatytest.New(4).Net, treatytest.Founded.Add(12*time.Hour)
+	net.Accord.Clauses = append(net.Accord.Clauses, treaty.Clause{ID: "2", Act: treaty.ActPresence})
+	north := func(km float64) treaty.Position { return svgmap.Degrees(48+km/111.2, 38) } // A holds the north
+	type verdicts = []*treaty.Verdict
+	event := func(class treaty.EventClass, party treaty.Party, km float64, reasons ...treaty.Reason) *treaty.Verdict {
+		v := &treaty.Verdict{
+			Outcome: treaty.Inconclusive, Class: class, Time: noon, Position: north(km), Attesters: net.Nations(),
+			Reasons: reasons,
+		}
+		if party != "" {
+			v.Outcome, v.Party, v.Clause = treaty.Breach, party, "1"
+		}
+		return v
+	}
+	gun := func(party treaty.Party, km float64) *treaty.Verdict { return event(treaty.ClassArtillery, party, km) }
+	impact := func(reasons ...treaty.Reason) *treaty.Verdict { return event(treaty.ClassImpact, "", 2, reasons...) }
+	missile := func(party treaty.Party, km float64) *treaty.Verdict {
+		v := event(treaty.ClassImpact, party, km)
+		v.Flight = &treaty.Flight{Act: treaty.ActStrike, Kind: treaty.FlightMissile}
+		return v
+	}
+	parked, unanswered := gun("B", -1), impact(treaty.ReasonDeadline)
+	parked.Clause, unanswered.Attesters = "2", net.Nations()[:1]
+	// The alleged place is 2 km inside A's side. want has the results if A, B and nobody is accused.
+	for name, c := range map[string]struct {
+		ledger verdicts
+		want   [3]Result
+	}{
+		"a gun just across the line": {verdicts{gun("B", -1)}, [3]Result{NotFound, Confirmed, Confirmed}},
+		"a far gun":                  {verdicts{gun("B", -20)}, [3]Result{NotFound, InRange, InRange}},
+		"a gun out of range":         {verdicts{gun("B", -60)}, [3]Result{NotFound, NotFound, NotFound}},
+		"the holder's gun nearby":    {verdicts{gun("A", 6), gun("", 6)}, [3]Result{NotFound, NotFound, NotFound}},
+		"the holder's gun there":     {verdicts{gun("A", 3)}, [3]Result{Confirmed, NotFound, Undecided}},
+		"a duel":                     {verdicts{gun("B", -20), impact(), gun("A", 3)}, [3]Result{Undecided, Undecided, Undecided}},
+		"a strike":                   {verdicts{missile("B", 2)}, [3]Result{OtherParty, Confirmed, Confirmed}},
+		"the holder's strike across": {verdicts{missile("A", -1)}, [3]Result{NotFound, NotFound, NotFound}},
+		"a gun that did not fire":    {verdicts{parked}, [3]Result{NotFound, Undecided, Undecided}},
+		"another weapon":             {verdicts{event(treaty.ClassMortar, "B", -1)}, [3]Result{NotFound, NotFound, NotFound}},
+		"one nation's word": {
+			verdicts{impact(treaty.ReasonNotConfirmed), impact(treaty.ReasonSingleNation), unanswered},
+			[3]Result{NotFound, NotFound, NotFound},
+		},
+	} {
+		var standing []report.Judged
+		for i, v := range c.ledger {
+			standing = append(standing, report.Judged{ID: treaty.Hash{byte(i + 1)}, Verdict: v})
+		}
+		for i, accused := range []treaty.Party{"A", "B", ""} {
+			a := &Allegation{noon, noon, []Place{{Position: north(2)}}, []string{"artillery", "missile"}, accused}
+			got := New(net).Answer(a, standing)
+			if got.Result != c.want[i] {
+				t.Errorf("%s, accused %q: %s, want %s", name, accused, got.Result, c.want[i])
+			}
+			if name == "a duel" && (got.ID != standing[1].ID || (got.Fire == standing[0].ID) != (accused != "A")) {
+				t.Errorf("%s, accused %q: %+v", name, accused, got)
+			}
+			a.Places = append(a.Places, Place{Position: north(200)})
+			if got := New(net).Answer(a, standing); (got.Result == Ambiguous) != (c.want[i] != NotFound) {
+				t.Errorf("%s, accused %q, with a namesake: %s", name, accused, got.Result)
+			}
+		}
+	}
+}
+
+// Would catch a namesake that is chosen against the stated region, or without saying so.
+func TestResolve(t *testing.T) {
+	t.Parallel()
+	accord := treatytest.Accord(4, nil)
+	for _, c := range []struct {
+		address Address
+		several bool
+		want    string
+	}{
+		{Address{Name: "г. Авдеевка"}, false, "Avdiivka (Pokrovskyi"},
+		{Address{Name: "Avdiivka"}, false, "left out"},
+		{Address{Name: "Avdiivka", Oblast: "Chernihiv"}, true, "UA74"},
+		{Address{Name: "Avdiivka", Raion: "Sosnytskyi"}, true, "not a known raion"},
+		{Address{Name: "Rabotino"}, false, "Robotyne"},
+		{Address{Name: "село Клещеевка, Бахмутский район, ДНР"}, false, "Klishchiivka"},
+		{Address{Name: "Андреевка"}, true, "Andriivka"},
+		{Address{Name: "Orikhiv (Polohivskyi raion, UA2310017001)"}, false, "Orikhiv"},
+		{Address{Name: "Robotyne (Sumy oblast)"}, false, "no settlement"},
+		{Address{Name: "Robotyne", Oblast: "Belgorod"}, false, "no settlement"},
+		{Address{Name: "Shebekino", Oblast: "Belgorod"}, false, "Shebekino (50."},
+		{Address{}, false, "no settlement"},
+	} {
+		places, notes, err := Resolve(accord, nil, c.address, accord.Founded)
+		got := strings.Join(append((&Allegation{Places: places}).Names(), notes...), "; ")
+		if err != nil {
+			got = err.Error()
+		}
+		if len(places) > 1 != c.several || !strings.Contains(got, c.want) {
+			t.Errorf("%v: %s", c.address, got)
+		}
+	}
+}

@@ -1,0 +1,150 @@
+package match
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"truceline/internal/gazetteer"
+	"truceline/internal/svgmap"
+	"truceline/treaty"
+)
+
+// Place is a place that an allegation may mean.
+type Place struct {
+	Position treaty.Position
+	Name     string // with raion and code; empty for coordinates
+}
+
+// Address is a settlement's name as a list gives it. Name may go on with regions, after commas or in brackets.
+type Address struct{ Name, Raion, Oblast string }
+
+const (
+	// frontMm is the distance from the line within which a settlement is preferred to its namesakes.
+	frontMm = 30_000_000
+	// cityPeople is the size from which a town is a likely target at any distance.
+	cityPeople = 50_000
+	// theatreKm excludes namesakes in other parts of the world.
+	theatreKm = 3000
+)
+
+var (
+	settlementWords = regexp.MustCompile(`(?i)^(?:near )?(?:(?:н\. ?п|с|м|г|п|пос|смт|пгт)\. ?|` +
+		`(?:нп|смт|пгт|село|селище|с-ще|місто|город|пос[её]лок|(?:village|town|city) of) )?| (?:village|town|city)$`)
+	regionWords = [...]*regexp.Regexp{
+		gazetteer.Oblast: regexp.MustCompile(`(?i) (?:oblast'?|region|province|область|обл\.?)$`),
+		gazetteer.Raion:  regexp.MustCompile(`(?i) (?:ra[iyj]on|district|район|р-н)$`),
+	}
+	countryName = regexp.MustCompile(`(?i)^(?:ukraine|укра[їи]на)$`)
+	// SettlementCode matches the code of a settlement of Ukraine, which identifies it without a name.
+	SettlementCode = regexp.MustCompile(`UA\d{10}`)
+)
+
+// Resolve returns the settlements that an address may mean, and notes on each assumption that it made.
+func Resolve(accord *treaty.Accord, list *gazetteer.List, address Address, at treaty.Time) ([]Place, []string, error) {
+	if code := SettlementCode.FindString(address.Name); code != "" {
+		address = Address{Name: code}
+	}
+	parts := strings.Split(strings.NewReplacer("(", ",", ")", ",", "\u00a0", " ").Replace(address.Name), ",")
+	name := settlementWords.ReplaceAllString(strings.TrimSpace(parts[0]), "")
+	var regions regionFilter
+	regions.add(address.Oblast, gazetteer.Oblast)
+	regions.add(address.Raion, gazetteer.Raion)
+	for _, part := range parts[1:] {
+		regions.add(part, gazetteer.Oblast, gazetteer.Raion)
+	}
+	possible := func(t *gazetteer.Town) bool {
+		return regions.contains(t) && kmBetween(positionOf(t), accord.Lines[0].Vertices[0]) < theatreKm
+	}
+	likely := func(t *gazetteer.Town) bool {
+		mm, _ := accord.FromLine(positionOf(t), max(at, accord.Founded))
+		return mm <= frontMm || t.People >= cityPeople
+	}
+	exact := filter(list.Named(name), possible)
+	towns := exact
+	if !slices.ContainsFunc(exact, func(t *gazetteer.Town) bool { return t.Code != "" || likely(t) }) {
+		towns = slices.Concat(exact, filter(list.Similar(name), possible))
+	}
+	if len(towns) == 0 {
+		return nil, nil, fmt.Errorf("no settlement is named %q%s: check the spelling, or use latitude and longitude",
+			name, regions.text)
+	}
+	var notes []string
+	for _, region := range regions.unknown {
+		notes = append(notes, fmt.Sprintf("%q is not a known raion or oblast", region))
+	}
+	// An unknown region may contradict the choice by distance.
+	if kept := filter(towns, likely); len(kept) > 0 && len(kept) < len(towns) && regions.unknown == nil {
+		notes = append(notes, fmt.Sprintf("namesakes far from the line that were left out: %d", len(towns)-len(kept)))
+		towns = kept
+	}
+	places := make([]Place, len(towns))
+	for i, t := range towns {
+		places[i] = Place{positionOf(t), fmt.Sprintf("%s (%.3f, %.3f)", t.Name, t.Lat, t.Lon)}
+		if t.Raion != "" {
+			places[i].Name = fmt.Sprintf("%s (%s raion, %s)", t.Name, t.Raion, t.Code)
+		}
+	}
+	if !slices.Contains(exact, towns[0]) {
+		notes = append(notes, "the name was matched by similar spelling")
+	}
+	return places, notes, nil
+}
+
+// Names returns the names of the settlements that an allegation may mean.
+func (a *Allegation) Names() (names []string) {
+	for _, p := range a.Places {
+		if p.Name != "" {
+			names = append(names, p.Name)
+		}
+	}
+	return names
+}
+
+func positionOf(t *gazetteer.Town) treaty.Position { return svgmap.Degrees(t.Lat, t.Lon) }
+
+func filter(towns []*gazetteer.Town, keep func(*gazetteer.Town) bool) []*gazetteer.Town {
+	return slices.DeleteFunc(slices.Clone(towns), func(t *gazetteer.Town) bool { return !keep(t) })
+}
+
+// regionFilter selects the towns that lie in all of some regions.
+type regionFilter struct {
+	codes   [][]string // for each region, the codes that its name may mean
+	abroad  bool       // an oblast is not one of Ukraine
+	unknown []string
+	text    string // for messages
+}
+
+// add adds a region of one of some levels. A word such as "oblast" in the name overrides the levels.
+func (f *regionFilter) add(name string, levels ...gazetteer.Level) {
+	name = strings.TrimSpace(name)
+	if strings.Trim(name, "-–?") == "" || countryName.MatchString(name) {
+		return
+	}
+	f.text += fmt.Sprintf(" in %q", name)
+	for level, word := range regionWords {
+		if word.MatchString(name) {
+			name, levels = word.ReplaceAllString(name, ""), []gazetteer.Level{gazetteer.Level(level)}
+		}
+	}
+	var codes []string
+	for _, level := range levels {
+		codes = append(codes, gazetteer.Regions(level, name)...)
+	}
+	if codes != nil {
+		f.codes = append(f.codes, codes)
+		return
+	}
+	f.unknown = append(f.unknown, name)
+	f.abroad = f.abroad || !slices.Contains(levels, gazetteer.Raion)
+}
+
+func (f *regionFilter) contains(t *gazetteer.Town) bool {
+	for _, codes := range f.codes {
+		if !slices.ContainsFunc(codes, func(code string) bool { return strings.HasPrefix(t.Code, code) }) {
+			return false
+		}
+	}
+	return !f.abroad || t.Code == ""
+}

@@ -1,0 +1,74 @@
+package match
+
+import (
+	"slices"
+
+	"truceline/node/observe/report"
+	"truceline/treaty"
+)
+
+// isImpact reports whether a verdict locates a place that was or may have been hit.
+func isImpact(v *treaty.Verdict) bool {
+	switch {
+	case v.Flight != nil:
+		return v.Flight.Act == treaty.ActStrike
+	case v.Class == treaty.ClassExplosion, v.Class == treaty.ClassUndetermined:
+		return v.Outcome != treaty.Breach // a breach of that class is fire from the party's own ground
+	}
+	return v.Class == treaty.ClassImpact || v.Class == treaty.ClassDroneStrike
+}
+
+// kindOf returns the kind of weapon. A missile's strike has the class IMPACT, so its flight decides.
+func kindOf(v *treaty.Verdict) string {
+	if v.Flight != nil && v.Flight.Kind.IsMunition() {
+		return report.KindOf(treaty.ClassMissile)
+	}
+	return report.KindOf(v.Class)
+}
+
+// hasUnknownWeapon reports whether an event may be of any weapon.
+func hasUnknownWeapon(v *treaty.Verdict) bool {
+	return kindOf(v) == "other" && v.Class != treaty.ClassVehicle && v.Class != treaty.ClassPerson
+}
+
+// isAttack reports whether a verdict is a breach by fire or a strike, unlike a movement or a flight.
+func (m *Matcher) isAttack(v *treaty.Verdict) bool {
+	clauses := m.net.Accord.Clauses
+	i := slices.IndexFunc(clauses, func(c treaty.Clause) bool { return c.ID == v.Clause })
+	if v.Outcome != treaty.Breach || i < 0 {
+		return false
+	}
+	if clauses[i].Act == treaty.ActPresence { // a weapon that was heard in a withdrawal zone has fired
+		return slices.Contains(v.Modalities, treaty.ModalityAcoustic)
+	}
+	return clauses[i].Act == treaty.ActFire || clauses[i].Act == treaty.ActStrike
+}
+
+// corroborated reports whether an event rests on more than one nation's word. Every proposal gets a verdict, even an
+// invented one.
+func (m *Matcher) corroborated(v *treaty.Verdict) bool {
+	if v.Outcome != treaty.Inconclusive || len(v.Dissents) > m.net.F {
+		return true
+	}
+	// A reason needs f+1 votes, so with fewer than 2f+1 attestations its absence shows nothing.
+	return len(v.Attesters)+len(v.Dissents) > 2*m.net.F &&
+		!slices.Contains(v.Reasons, treaty.ReasonNotConfirmed) && !slices.Contains(v.Reasons, treaty.ReasonSingleNation)
+}
+
+// actor returns the party of a breach, or the side on which an undecided gun stood, or "".
+func (m *Matcher) actor(v *treaty.Verdict) treaty.Party {
+	if v.Party == "" && rangeKm[v.Class] > 0 && !slices.Contains(v.Reasons, treaty.ReasonCloseToLine) {
+		return m.holder(v.Position, v.Time)
+	}
+	return v.Party
+}
+
+func (m *Matcher) caveat(v *treaty.Verdict) Caveat {
+	switch {
+	case v.Outcome != treaty.Breach || isImpact(v):
+		return ""
+	case m.isAttack(v):
+		return WeaponOnly
+	}
+	return NoAttack
+}
