@@ -221,7 +221,7 @@ func answerLand(c *ucli.Context, a *treaty.Accord) (*landAnswer, error) {
 // draw makes a map of it.
 func (l *land) draw(point *landmark) []byte {
 	m := casefile.LineMap{
-		Accord: l.accord, At: l.at, Lines: l.lines, Base: l.base,
+		Accord: l.accord, At: l.at, Base: l.base,
 		Words: "The line " + lint.Courses(l.accord)[l.lines[0]].Words,
 	}
 	if len(l.lines) > 1 {

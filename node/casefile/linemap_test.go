@@ -25,7 +25,7 @@ func TestLineMap(t *testing.T) {
 	v := a.Lines[0].Vertices[0]
 	at := basemap.Place{LatE7: v.LatE7, LonE7: v.LonE7}
 	m := &LineMap{
-		Accord: a, At: a.Founded, Lines: []int{0}, Words: "<b>runs", Point: &v, Side: "<b>neither side's",
+		Accord: a, At: a.Founded, Words: "<b>runs", Point: &v, Side: "<b>neither side's",
 		Base: &basemap.Map{
 			Credit: "<b>somebody", Towns: []basemap.Town{{Place: at, Name: "<b>Ford"}},
 			Shapes: []basemap.Shape{{

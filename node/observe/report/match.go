@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"truceline/internal/gazetteer"
+	"truceline/internal/svgmap"
 	"truceline/treaty"
 )
 
@@ -89,7 +90,7 @@ func Match(a *Allegation, standing []Judged, km float64, slack time.Duration) An
 
 func kmBetween(a, b treaty.Position) float64 {
 	north, east := float64(a.LatE7-b.LatE7), float64(a.LonE7-b.LonE7)*math.Cos(float64(a.LatE7)/1e7*math.Pi/180)
-	return math.Sqrt(north*north+east*east) / 1e7 * metresPerDegree / 1000
+	return math.Sqrt(north*north+east*east) / 1e7 * 111_195 / 1000
 }
 
 // CoveredHours returns in how many hours of a day the alleged fire would have been found there. It returns false for
@@ -114,7 +115,7 @@ func CoveredHours(accord *treaty.Accord, a *Allegation, classes []CoveredClass) 
 func PlacesNamed(a *treaty.Accord, places *gazetteer.List, name string, at treaty.Time) (found []treaty.Position, err error) {
 	away := map[treaty.Position]int64{}
 	for _, t := range places.Named(name) {
-		p := position(t.Lat, t.Lon)
+		p := svgmap.Degrees(t.Lat, t.Lon)
 		if mm, _ := a.FromLine(p, max(at, a.Founded)); kmBetween(p, a.Lines[0].Vertices[0]) < 3000 {
 			found, away[p] = append(found, p), mm
 		}

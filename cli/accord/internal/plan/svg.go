@@ -3,10 +3,9 @@ package plan
 import (
 	"bytes"
 	"fmt"
-	"html"
 	"math"
-	"slices"
 
+	"truceline/internal/svgmap"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 )
@@ -26,55 +25,47 @@ const (
 	colourMissed    = "#8c1515"
 )
 
-// drawing is an SVG document in the making, with the projection of its map.
-type drawing struct {
-	bytes.Buffer
-	plane         treaty.Plane
-	left, top     float64 // pixels of the plane's origin
-	scale, height float64 // pixels a kilometre; of the map
-}
+// drawing is the SVG document around the map.
+type drawing struct{ bytes.Buffer }
 
 func (d *drawing) printf(format string, args ...any) { fmt.Fprintf(d, format+"\n", args...) }
 
 func (d *drawing) text(x, y float64, attributes, text string) {
-	d.printf(`<text x="%.1f" y="%.1f" %s>%s</text>`, x, y, attributes, html.EscapeString(text))
+	d.printf(`<text x="%.1f" y="%.1f" %s>%s</text>`, x, y, attributes, svgmap.Escape(text))
 }
 
-func (d *drawing) point(p treaty.Position) (x, y float64) {
-	north, east := d.plane.Offset(p)
-	return d.left + float64(east)/1e5*d.scale, d.top - float64(north)/1e5*d.scale
-}
-
-// fit chooses the projection so that the line and everything within earshot fills the map.
-func (d *drawing) fit(stops []treaty.Stop) {
-	d.plane, d.scale = treaty.PlaneAt(stops[len(stops)/2].At), 1
-	var xs, ys []float64
+// projection shows the line and everything within earshot. A line from west to east gets a lower map.
+func projection(stops []treaty.Stop) svgmap.Projection {
+	const borderM = 10_000
+	var shown []treaty.Position
 	for _, s := range stops {
-		x, y := d.point(s.At)
-		xs, ys = append(xs, x), append(ys, y)
+		shown = append(shown, s.At)
 	}
-	const borderKm = 10
-	width, height := slices.Max(xs)-slices.Min(xs)+2*borderKm, slices.Max(ys)-slices.Min(ys)+2*borderKm
-	d.scale = min((pageWidth-3*margin)/width, mapHeight/height)
-	d.height = height*d.scale + margin
-	d.left = pageWidth/2 - (slices.Max(xs)+slices.Min(xs))/2*d.scale
-	d.top = mapTop + d.height/2 - (slices.Max(ys)+slices.Min(ys))/2*d.scale
+	p := svgmap.Fit(shown, pageWidth, mapHeight, 1)
+	widthM, heightM := 0.0, 0.0
+	for _, at := range shown {
+		x, y := p.Point(at)
+		widthM, heightM = max(widthM, (2*x-p.Width)/p.Scale+2*borderM), max(heightM, (2*y-p.Height)/p.Scale+2*borderM)
+	}
+	p.Scale = min((pageWidth-3*margin)/widthM, mapHeight/heightM)
+	p.Height = math.Round(heightM*p.Scale + 2*margin)
+	return p
 }
 
 // SVG returns a map of the microphones, the shots and the advice, above a chart of the results along the line.
 func (r *Report) SVG() []byte {
 	d := new(drawing)
-	d.fit(r.field.stops)
-	stripsTop := mapTop + d.height + 60
+	c := svgmap.New(projection(r.field.stops))
+	stripsTop := mapTop + c.Height + 40
 	height := stripsTop + float64(len(trial.Weapons))*(stripHeight+6) + 40
 	d.printf(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %.0f %.0f" font-family="sans-serif" font-size="13">`,
 		pageWidth, height)
 	title := fmt.Sprintf("%s: %d microphones on %d km", r.field.Accord.Name, r.Microphones, r.Km)
-	d.printf(`<title>%s</title><rect width="100%%" height="100%%" fill="white"/>`, html.EscapeString(title))
+	d.printf(`<title>%s</title><rect width="100%%" height="100%%" fill="white"/>`, svgmap.Escape(title))
 	d.text(margin, 40, `font-size="20"`, title)
 	d.legend()
-	r.drawMap(d)
-	d.scaleBar()
+	r.drawMap(c)
+	d.printf("%s", c.Nested(mapTop, title))
 	r.drawStrips(d, stripsTop)
 	d.printf(`</svg>`)
 	return d.Bytes()
@@ -95,51 +86,42 @@ func (d *drawing) legend() {
 	}
 }
 
-func (r *Report) drawMap(d *drawing) {
+func (r *Report) drawMap(c *svgmap.Canvas) {
 	f := r.field
-	for _, l := range f.Accord.Lines {
-		if l.From > f.At || l.Until != 0 && l.Until <= f.At {
-			continue
-		}
-		d.WriteString(`<polyline fill="none" stroke="#555" stroke-width="0.7" points="`)
-		for _, v := range l.Vertices {
-			x, y := d.point(v)
-			fmt.Fprintf(d, "%.1f,%.1f ", x, y)
-		}
-		d.printf(`"/>`)
-	}
-	radius := min(4, max(1.2, d.scale/3))
+	c.Terms(svgmap.Terms{Lines: svgmap.TermsAt(f.Accord, f.At).Lines})
+	perKm := 1000 * c.Scale
+	radius := min(4, max(1.2, perKm/3))
 	drawShots := func(colour string, is func(trial.Count) bool) {
 		for _, s := range r.shots {
-			if x, y := d.point(s.At); is(s.count) {
-				d.printf(`<circle cx="%.1f" cy="%.1f" r="%.1f" fill="%s"/>`, x, y, radius, colour)
+			if x, y := c.Point(s.At); is(s.count) {
+				c.Printf(`<circle cx="%.1f" cy="%.1f" r="%.1f" fill="%s"/>`, x, y, radius, colour)
 			}
 		}
 	}
 	drawShots(colourRight, func(c trial.Count) bool { return c.Right > 0 })
 	for _, m := range f.microphones {
-		if x, y := d.point(m.At); y > mapTop && y < mapTop+d.height {
+		if x, y := c.Point(m.At); y > 0 && y < c.Height {
 			side := radius * 0.7
-			d.printf(`<rect x="%.1f" y="%.1f" width="%.1f" height="%.1[3]f" fill="#444"/>`, x-side/2, y-side/2, side)
+			c.Printf(`<rect x="%.1f" y="%.1f" width="%.1f" height="%.1[3]f" fill="#444"/>`, x-side/2, y-side/2, side)
 		}
 	}
 	drawShots(colourUndecided, func(c trial.Count) bool { return c.Undecided > 0 })
 	drawShots(colourMissed, func(c trial.Count) bool { return c.Missed+c.Wrong > 0 })
-	labelM := 7500 + 18/d.scale*1000 // beyond the shots
+	labelM := 7500 + 18/perKm*1000 // beyond the shots
 	for _, s := range r.Stretches {
-		x1, y1 := d.point(f.beside(s.FromKm, labelM))
-		x2, y2 := d.point(f.beside(s.FromKm, -7500))
-		d.printf(`<path d="M%.1f %.1fL%.1f %.1f" stroke="#999" stroke-width="0.7"/>`, x1, y1, x2, y2)
-		x, y := d.point(f.beside((s.FromKm+s.ToKm)/2, labelM))
-		d.text(x, y+4, `text-anchor="middle" font-size="11"`, s.Name())
+		x1, y1 := c.Point(f.beside(s.FromKm, labelM))
+		x2, y2 := c.Point(f.beside(s.FromKm, -7500))
+		c.Printf(`<path d="M%.1f %.1fL%.1f %.1f" stroke="#999" stroke-width="0.7"/>`, x1, y1, x2, y2)
+		x, y := c.Point(f.beside((s.FromKm+s.ToKm)/2, labelM))
+		c.Text(x, y+4, `text-anchor="middle" font-size="11"`, s.Name())
 	}
 	for i, a := range r.Advice {
 		middle := (a.FromKm + a.ToKm) / 2
-		x, y := d.point(f.beside(middle, 0))
-		d.printf(`<circle cx="%.1f" cy="%.1f" r="%.1f" fill="none" stroke="black" stroke-width="1.5"/>`, x, y,
-			max(8, (a.ToKm-a.FromKm)/2*d.scale))
-		x, y = d.point(f.beside(middle, -labelM))
-		d.text(x, y+5, `text-anchor="middle" font-weight="bold"`, fmt.Sprint(i+1))
+		x, y := c.Point(f.beside(middle, 0))
+		c.Printf(`<circle cx="%.1f" cy="%.1f" r="%.1f" fill="none" stroke="black" stroke-width="1.5"/>`, x, y,
+			max(8, (a.ToKm-a.FromKm)/2*perKm))
+		x, y = c.Point(f.beside(middle, -labelM))
+		c.Text(x, y+5, `text-anchor="middle" font-weight="bold"`, fmt.Sprint(i+1))
 	}
 }
 
@@ -152,13 +134,6 @@ func roundBelow(v float64) float64 {
 		}
 	}
 	return unit
-}
-
-func (d *drawing) scaleBar() {
-	km, y := roundBelow(200/d.scale), mapTop+d.height+10
-	right := pageWidth - margin
-	d.printf(`<path d="M%.1f %.1fv5h%.1fv-5" fill="none" stroke="black"/>`, right, y, -km*d.scale)
-	d.text(right-km*d.scale-8, y+6, `text-anchor="end"`, fmt.Sprintf("north is up; %g km", km))
 }
 
 // drawStrips draws, for each weapon and piece of the line, the shares of its results on top of each other.
