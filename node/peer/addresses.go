@@ -33,8 +33,9 @@ const (
 // ports, under the next accord.
 type addressRecord struct {
 	peer.PeerRecord
-	accord treaty.Hash
-	signed []byte
+	accord  treaty.Hash
+	signed  []byte
+	payload []byte // the part of signed that the signature covers
 }
 
 func (r *addressRecord) Domain() string { return "truceline-addresses/" + r.accord.String() }
@@ -88,7 +89,7 @@ func (b *addressBook) add(signed []byte) (newer bool, err error) {
 	if len(signed) > maxAddressRecord {
 		return false, fmt.Errorf("%w: an address record of %d bytes", treaty.ErrTooLarge, len(signed))
 	}
-	r := &addressRecord{accord: b.net.Digest, signed: signed}
+	r := &addressRecord{accord: b.net.Digest}
 	envelope, err := record.ConsumeTypedEnvelope(signed, r)
 	if err != nil {
 		return false, err
@@ -97,9 +98,17 @@ func (b *addressBook) add(signed []byte) (newer bool, err error) {
 	if !member || !r.PeerID.MatchesPublicKey(envelope.PublicKey) || len(r.Addrs) > maxAddresses {
 		return false, fmt.Errorf("%w: an address record that is not a member's own, or too long", treaty.ErrMalformed)
 	}
+	r.signed, err = envelope.Marshal() // without unknown fields, which would change the book's digest
+	if err != nil {
+		return false, err
+	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if old := b.records[k]; old != nil && cmp.Or(cmp.Compare(r.Seq, old.Seq), bytes.Compare(signed, old.signed)) <= 0 {
+	// Unlike libp2p's RFC 0003, a tie is broken, so that all books agree if a nation signs one number twice. Only the
+	// payload breaks it, because any member can alter the rest of an envelope.
+	r.payload = envelope.RawPayload
+	old := b.records[k]
+	if old != nil && cmp.Or(cmp.Compare(r.Seq, old.Seq), bytes.Compare(r.payload, old.payload)) <= 0 {
 		return false, nil
 	}
 	b.records[k] = r

@@ -2,6 +2,7 @@ package peer
 
 import (
 	"net/netip"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -75,6 +76,10 @@ func TestOtherAccordIsNoConnection(t *testing.T) {
 			t.Errorf("%+v", s)
 		}
 		b.close()
+		padded := append(slices.Clone(b.mesh.addresses.records["BEL"].signed), 15<<3, 1) // an unsigned field
+		if newer, err := b.mesh.addresses.add(padded); newer || err != nil {
+			t.Errorf("a record replaces itself: %v", err)
+		}
 		if _, err := a.mesh.addresses.merge(record); err == nil || record == nil {
 			t.Error("an address record of another accord is accepted")
 		}
