@@ -63,6 +63,7 @@ func openLand(c *ucli.Context, a *treaty.Accord) (*land, error) {
 	own, err := ReadBasemap(c.String("basemap"))
 	if own != nil {
 		l.base = own
+		term.NoteIgnored(c, c.String("basemap"), own.Ignored)
 	}
 	return l, err
 }

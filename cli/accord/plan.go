@@ -96,6 +96,7 @@ func planConfig(c *ucli.Context) (cfg plan.Config, err error) {
 	if cfg.Sensors, err = plan.ReadSensors(b, cfg.Accord.Members); err != nil {
 		return cfg, term.BadInput(fmt.Errorf("%s: %w", file, err))
 	}
+	term.NoteIgnored(c, file, cfg.Sensors.Ignored)
 	return cfg, nil
 }
 

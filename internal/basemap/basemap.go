@@ -18,6 +18,8 @@ type Map struct {
 	Shapes []Shape
 	// Tiles is the name of a PMTiles file, which the page draws instead of towns and shapes.
 	Tiles string
+	// Ignored describes the parts of an operator's file that are not drawn.
+	Ignored []string
 }
 
 // Place is a point in units of 1e-7 degrees, as the treaty's positions are. Encode keeps 1e-5 degrees, about a metre.

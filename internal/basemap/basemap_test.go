@@ -54,6 +54,10 @@ func TestRead(t *testing.T) {
 	if got, want := strings.Join(shapes, "; "), `water "Ford Water" false 2; water "Ford Water" false 2; border "" false 2; other "" false 2; water "" true 4`; got != want {
 		t.Errorf("shapes are %s, want %s", got, want)
 	}
+	if len(m.Ignored) != 1 || !strings.HasSuffix(m.Ignored[0], ": 2") {
+		t.Errorf("ignored: %q", m.Ignored)
+	}
+	m.Ignored = nil
 	back, err := basemap.Decode(m.Encode())
 	if err != nil || !reflect.DeepEqual(m, back) {
 		t.Errorf("encoded and decoded it is another map: %+v, %v", back, err)

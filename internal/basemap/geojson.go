@@ -22,7 +22,7 @@ const (
 
 // Read makes a map of GeoJSON as QGIS, ogr2ogr and web servers write it. Points with a name are towns; lines and
 // polygons are water, borders or something else by what their properties say. A point without a name and a feature
-// without a geometry are passed over.
+// without a geometry are counted in Ignored.
 func Read(b []byte) (*Map, error) {
 	if len(b) > MaxFile {
 		return nil, fmt.Errorf("the map has %d MB, at most %d: cut it to the land around the line, or simplify its shapes", len(b)>>20, MaxFile>>20)
@@ -37,6 +37,9 @@ func Read(b []byte) (*Map, error) {
 	}
 	if r.places == 0 {
 		return nil, errors.New("there is nothing to draw in this GeoJSON: want points with a name, lines or polygons")
+	}
+	if r.skipped > 0 {
+		r.m.Ignored = []string{fmt.Sprintf(`features without a geometry, or points without a "name": %d`, r.skipped)}
 	}
 	r.m.sort()
 	return r.m, nil
@@ -59,11 +62,12 @@ type feature struct {
 }
 
 type reader struct {
-	m      *Map
-	places int
-	name   string // of the feature being read, with the next two
-	people int64
-	kind   Kind
+	m       *Map
+	places  int
+	skipped int
+	name    string // of the feature being read, with the next two
+	people  int64
+	kind    Kind
 }
 
 func (r *reader) feature(f *feature) error {
@@ -80,6 +84,7 @@ func (r *reader) feature(f *feature) error {
 		return nil
 	case "Feature":
 		if f.Geometry == nil {
+			r.skipped++
 			return nil
 		}
 		r.describe(f.Properties)
@@ -166,6 +171,7 @@ func number(v any) int64 {
 // points reads towns: a place, or a list of them.
 func (r *reader) points(f *feature, depth int) error {
 	if r.name == "" {
+		r.skipped++
 		return nil
 	}
 	return r.each(f.Coordinates, depth, func(raw json.RawMessage) error {

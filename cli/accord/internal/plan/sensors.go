@@ -30,6 +30,8 @@ type Sensors struct {
 	Radars []feed.Radar
 	// Others counts the rows of other sensors, which a plan leaves out.
 	Others int
+	// Ignored describes the columns that were not read.
+	Ignored []string
 }
 
 // columnNames maps the names that a header may use, in lower case and without spaces or units, to the columns.
@@ -68,6 +70,15 @@ func findColumns(header []string) (map[string]int, error) {
 	return at, nil
 }
 
+func ignoredColumns(header []string) (ignored []string) {
+	for _, heading := range header {
+		if at, _ := findColumns([]string{heading}); len(at) == 0 && heading != "" {
+			ignored = append(ignored, fmt.Sprintf("column %q", heading))
+		}
+	}
+	return ignored
+}
+
 // letters returns the letters of a text, in lower case.
 func letters(s string) string {
 	return strings.Map(func(r rune) rune {
@@ -78,7 +89,7 @@ func letters(s string) string {
 	}, s)
 }
 
-// ReadSensors reads a table with the columns nation, lat, lon and optionally kind and classifier; it ignores all others. A nation is
+// ReadSensors reads a table with the columns nation, lat, lon and optionally kind and classifier. A nation is
 // written as its code or as its name in members. Without members every code is accepted.
 func ReadSensors(b []byte, members []treaty.Member) (*Sensors, error) {
 	if err := textio.Foreign(b); err != nil || bytes.HasPrefix(b, []byte("PK\x03\x04")) {
@@ -110,6 +121,9 @@ func ReadSensors(b []byte, members []treaty.Member) (*Sensors, error) {
 			return nil, err
 		case count == maxSensors:
 			return nil, fmt.Errorf("more than %d sensors: plan the line in parts", maxSensors)
+		}
+		if count == 0 {
+			list.Ignored = ignoredColumns(row.Header)
 		}
 		if err := list.take(row, members); err != nil {
 			problems = append(problems, fmt.Errorf("line %d: %w", row.Line, err))

@@ -83,3 +83,11 @@ func FuzzReadSensors(f *testing.F) {
 		}
 	})
 }
+
+// Would catch a plan that counts a broken microphone without saying that it did not read the column.
+func TestIgnoredColumnsAreReported(t *testing.T) {
+	list, err := ReadSensors([]byte("nation,Lat (deg),lon,status\nAUT,48,38,broken\n"), nil)
+	if err != nil || len(list.Ignored) != 1 || list.Ignored[0] != `column "status"` {
+		t.Errorf("%+v, %v", list, err)
+	}
+}
