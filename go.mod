@@ -6,6 +6,7 @@ go 1.26.0
 require (
 	filippo.io/age v1.3.2 // confidential measures, encrypted to the Ed25519 keys that governments have already (agessh); Filippo Valsorda
 	filippo.io/torchwood v0.9.1-0.20260706112420-c22a68158d96 // C2SP policies, cosignatures, proofs; Filippo Valsorda
+	github.com/bep/imagemeta v1.0.1 // EXIF, XMP and IPTC of photographs in inquiries; Bjørn Erik Pedersen, for Hugo
 	github.com/cloudflare/circl v1.6.5 // backups of keys that several custodians hold together (secretsharing)
 	github.com/cockroachdb/datadriven v1.0.3 // tests: histories as text
 	github.com/cockroachdb/errors v1.11.3 // what pebble's errors are made of

@@ -11,6 +11,7 @@ var layers = [][]string{
 	{"internal"},
 	{"treaty"},
 	{"sensorio", "attribution", "consensus", "internal/svgmap"},
+	{"internal/exhibit"},
 	{"node/peer", "node/pool", "node/evidence", "node/observe", "node/casefile", "node/alert", "node/kept", "node/invite"},
 	{"node/judging", "node/finalize"},
 	{"node/member"},

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/internal/exhibit/crater"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -170,14 +171,12 @@ func borderStrikes(ctx context.Context, r *run) ([]Row, error) {
 		r.progress(i, n)
 		fields++
 		field := degrees(sites["lat"][i], sites["lon"][i])
-		// The firing position that lies best on the line, within 10 degrees and 30 km.
+		// The firing position in the field's sector that is nearest to its back azimuth.
 		var gun *treaty.Position
-		best := 10.0
+		sector, best := crater.NewSector(field, az, 0, 0, 0), math.Inf(1)
 		for k := range m {
 			p := degrees(guns["lat"][k], guns["lon"][k])
-			e, no, _ := attribution.Offset(field, p)
-			off := math.Abs(math.Remainder(math.Atan2(e, no)*180/math.Pi-az, 360))
-			if d := math.Hypot(e, no); off < best && d > 3000 && d < 30_000 {
+			if off, inside := sector.Deviation(p); inside && off < best {
 				best, gun = off, &p
 			}
 		}

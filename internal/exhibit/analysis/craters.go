@@ -1,0 +1,69 @@
+package analysis
+
+import (
+	"truceline/attribution/ground"
+	"truceline/attribution/num"
+	"truceline/internal/exhibit/crater"
+	"truceline/treaty"
+)
+
+// A FiringArea is the ground from which the craters of one exhibit can have been fired. The sectors are not
+// intersected, because nothing shows that one weapon made all craters.
+type FiringArea struct {
+	Exhibit treaty.Hash `json:"exhibit"`
+	File    string      `json:"file"`
+	Craters int         `json:"craters"`
+	// Sectors has an entry for each crater of a ballistic weapon with a back azimuth.
+	Sectors []Sector `json:"sectors,omitempty"`
+	// Shares is the mean over the sectors.
+	Shares Shares `json:"shares"`
+	// AssumedError and AssumedRange count the sectors whose crater came without an error or a weapon.
+	AssumedError int `json:"assumed_error"`
+	AssumedRange int `json:"assumed_range"`
+}
+
+// A Sector is the result for one crater.
+type Sector struct {
+	Name string `json:"name"`
+	crater.Sector
+	Ring   []treaty.Position `json:"ring"`
+	Shares Shares            `json:"shares"`
+}
+
+// Shares divides an area between both parties, and ground that neither holds.
+type Shares [3]struct {
+	Party treaty.Party `json:"party,omitempty"`
+	PPM   treaty.PPM   `json:"ppm"`
+}
+
+func (in *Input) shares(sums [3]float64, count int) (s Shares) {
+	s[0].Party, s[1].Party = in.Net.Accord.Parties[0].Code, in.Net.Accord.Parties[1].Code
+	for side, sum := range sums {
+		s[side].PPM = treaty.PPM(num.Round(sum * 1e6 / float64(max(1, count))))
+	}
+	return s
+}
+
+func (in *Input) firingArea(atlas *ground.Atlas, x Exhibit) FiringArea {
+	area := FiringArea{Exhibit: x.ID, File: x.Name, Craters: len(x.Content.Craters)}
+	var sums [3]float64
+	for _, c := range x.Content.Craters[:min(area.Craters, maxComputed)] {
+		if c.BackAzimuthDeg == nil || !crater.Ballistic(c.Class) {
+			continue
+		}
+		sector := crater.NewSector(c.Position, *c.BackAzimuthDeg, c.SigmaDeg, c.Class, c.CalibreMm)
+		shares := sector.Shares(atlas, in.Subject.Until) // a crater's own time is that of its survey
+		area.Sectors = append(area.Sectors, Sector{c.Name, sector, sector.Outline(), in.shares(shares, 1)})
+		for side := range sums {
+			sums[side] += shares[side]
+		}
+		if c.SigmaDeg == 0 {
+			area.AssumedError++
+		}
+		if c.Class == 0 {
+			area.AssumedRange++
+		}
+	}
+	area.Shares = in.shares(sums, len(area.Sectors))
+	return area
+}

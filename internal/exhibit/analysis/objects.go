@@ -1,0 +1,98 @@
+package analysis
+
+import (
+	"cmp"
+	"slices"
+
+	"truceline/attribution/ground"
+	"truceline/internal/exhibit"
+	"truceline/treaty"
+)
+
+// A Ruling applies the accord's clauses on presence to an annotated object.
+type Ruling struct {
+	Exhibit treaty.Hash `json:"exhibit"`
+	File    string      `json:"file"`
+	exhibit.Object
+	// Ground is the party that surely holds the place, and LineM the distance from the line, or -1 without one.
+	Ground treaty.Party `json:"ground,omitempty"`
+	LineM  int64        `json:"line_m"`
+	// Breaches lists the clauses that the object breaches, the most specific and severe first.
+	Breaches []treaty.ClauseID `json:"breaches,omitempty"`
+	// Possible lists the clauses that depend on an unknown calibre, time or side, or on a claimed exception.
+	Possible []treaty.ClauseID `json:"possible,omitempty"`
+}
+
+// sure is the probability from which a side or a breach is stated without reservation.
+const sure = treaty.Whole / 100 * 99
+
+// periodShown returns when an exhibit's objects were present: its own time, that of its original, or the subject's.
+func (in *Input) periodShown(x Exhibit) (from, until treaty.Time) {
+	if x.From != 0 {
+		return x.From, max(x.From, x.Until)
+	}
+	for _, original := range in.Exhibits {
+		if original.From != 0 && slices.Contains(x.DerivedFrom, original.File) {
+			from, until = min(cmp.Or(from, original.From), original.From), max(until, original.From, original.Until)
+		}
+	}
+	return cmp.Or(from, in.Subject.From), cmp.Or(until, in.Subject.Until)
+}
+
+func (in *Input) rulings(atlas *ground.Atlas, rules *treaty.Rules, x Exhibit) (rulings []Ruling) {
+	from, until := in.periodShown(x)
+	for _, o := range x.Content.Objects[:min(len(x.Content.Objects), maxComputed)] {
+		// A clause or a line may have changed during the period, so a breach must hold at both ends.
+		first, last := in.rule(atlas, rules, o, cmp.Or(o.Time, from)), in.rule(atlas, rules, o, cmp.Or(o.Time, until))
+		r := Ruling{Exhibit: x.ID, File: x.Name, Object: o, LineM: last.LineM}
+		if first.Ground == last.Ground || first.LineM < 0 {
+			r.Ground = last.Ground
+		}
+		for _, id := range slices.Concat(last.Breaches, first.Breaches, last.Possible, first.Possible) {
+			list := &r.Possible
+			if r.Ground != "" && slices.Contains(first.Breaches, id) && slices.Contains(last.Breaches, id) {
+				list = &r.Breaches
+			}
+			if !slices.Contains(*list, id) {
+				*list = append(*list, id)
+			}
+		}
+		rulings = append(rulings, r)
+	}
+	return rulings
+}
+
+// rule weighs an object's presence at one time.
+func (in *Input) rule(atlas *ground.Atlas, rules *treaty.Rules, o exhibit.Object, t treaty.Time) Ruling {
+	frame := ground.NewFrame(o.Position)
+	here := atlas.At(&frame, t).Here()
+	spot, r := here.Treaty(), Ruling{LineM: -1}
+	if spot.LineMm >= 0 {
+		r.LineM = spot.LineMm / 1000
+	}
+	for side, holds := range spot.Holds {
+		if holds >= sure {
+			r.Ground = in.Net.Accord.Parties[side].Code
+		}
+	}
+	if o.Class == 0 {
+		return r
+	}
+	charges := rules.Weigh(&treaty.Conduct{
+		Act: treaty.ActPresence, Time: t, Places: []treaty.Spot{spot},
+		Region:  treaty.Circle{Centre: o.Position, RadiusM: 1},
+		Weapons: []treaty.Hypothesis{{Class: o.Class, Odds: treaty.Whole, FromMm: o.CalibreMm, ToMm: o.CalibreMm}},
+	}, in.Docket)
+	slices.SortStableFunc(charges, func(a, b treaty.Charge) int {
+		return cmp.Or(cmp.Compare(b.Depth, a.Depth), cmp.Compare(b.Clause.Severity, a.Clause.Severity))
+	})
+	for _, c := range charges {
+		switch {
+		case c.Class >= sure && max(c.Place[0], c.Place[1]) >= sure:
+			r.Breaches = append(r.Breaches, c.Clause.ID)
+		case c.Class+c.Maybe > 0 && c.Area-c.Exempt > treaty.Whole-sure:
+			r.Possible = append(r.Possible, c.Clause.ID)
+		}
+	}
+	return r
+}

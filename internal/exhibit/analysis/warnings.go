@@ -1,0 +1,133 @@
+package analysis
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"truceline/attribution/ground"
+	"truceline/attribution/num"
+	"truceline/internal/exhibit"
+	"truceline/treaty"
+)
+
+// A Warning is a reason to look twice at an exhibit.
+type Warning struct {
+	Exhibit treaty.Hash `json:"exhibit"`
+	File    string      `json:"file"`
+	Kind    string      `json:"kind"` // time, place, reused or unread
+	Text    string      `json:"text"`
+}
+
+const (
+	// surveyTime is how long after an event its traces are usually recorded.
+	surveyTime = 7 * 24 * time.Hour
+	// sightM allows for a photographer or wreckage outside the subject's area.
+	sightM = 2000
+)
+
+// warnings checks both the record and the file, since a nation may describe its file wrongly.
+func (in *Input) warnings(x Exhibit, duplicate bool) (warnings []Warning) {
+	warn := func(kind, text string) {
+		if w := (Warning{x.ID, x.Name, kind, text}); text != "" && !slices.Contains(warnings, w) {
+			warnings = append(warnings, w)
+		}
+	}
+	for _, other := range x.AlsoIn {
+		warn("reused", "the same file was filed in inquiry "+other.Short())
+	}
+	if duplicate {
+		warn("reused", "another exhibit has the same file, so it is no second source")
+	}
+	s, content := in.Subject, x.Content
+	warn("time", s.timeMisfit(x.From, max(x.From, x.Until)))
+	switch {
+	case content != nil && len(content.Footprint) > 0:
+		warn("place", s.footprintMisfit(content.Footprint...))
+	case len(x.Footprint) > 0:
+		warn("place", s.footprintMisfit(x.Footprint))
+	case x.Position != nil:
+		warn("place", s.placesMisfit(*x.Position))
+	}
+	if content == nil {
+		warn("unread", "the file is not here, so its content was not analysed")
+		return warnings
+	}
+	warn("time", s.timeMisfit(content.From, content.Until))
+	if len(content.Footprint) == 0 {
+		warn("place", s.placesMisfit(content.Places()...))
+	}
+	if content.TimeUncertain != "" {
+		warn("time", "its time is uncertain: "+content.TimeUncertain)
+	}
+	if count := len(content.Objects) + len(content.Craters); count > maxComputed {
+		warn("unread", fmt.Sprintf("only the first %d of its %d places were analysed", maxComputed, count))
+	}
+	return warnings
+}
+
+func (s Subject) timeMisfit(from, until treaty.Time) string {
+	switch gap := s.gap(from, until); {
+	case from == 0:
+	case gap < -time.Minute:
+		return "it dates from " + roughly(-gap) + " before the subject"
+	case gap > surveyTime:
+		return "it dates from " + roughly(gap) + " after the subject"
+	}
+	return ""
+}
+
+func roughly(d time.Duration) string {
+	switch {
+	case d >= 48*time.Hour:
+		return fmt.Sprintf("%d days", d/(24*time.Hour))
+	case d >= 2*time.Hour:
+		return fmt.Sprintf("%d hours", d/time.Hour)
+	}
+	return fmt.Sprintf("%d min", d/time.Minute)
+}
+
+func (s Subject) placesMisfit(places ...treaty.Position) string {
+	outside, farthest := 0, 0.0
+	for _, p := range places {
+		if d := s.distance(p); d > sightM {
+			outside, farthest = outside+1, max(farthest, d)
+		}
+	}
+	switch {
+	case outside == 0:
+		return ""
+	case len(places) == 1:
+		return fmt.Sprintf("its place is %.0f km outside the subject's area", farthest/1000)
+	}
+	return fmt.Sprintf("%d of its %d places are up to %.0f km outside the subject's area",
+		outside, len(places), farthest/1000)
+}
+
+func (s Subject) footprintMisfit(rings ...[]treaty.Position) string {
+	if slices.ContainsFunc(rings, s.touches) {
+		return ""
+	}
+	return "its footprint does not cover the subject's area"
+}
+
+// touches reports whether a polygon overlaps the subject's area.
+func (s Subject) touches(ring []treaty.Position) bool {
+	if exhibit.Distance(s.Area.Centre, ring[0]) > ground.Diameter/2 { // the plane would mirror the Earth's far side
+		return false
+	}
+	frame := ground.NewFrame(s.Area.Centre)
+	inside, nearest := false, math.Inf(1)
+	for i := range ring {
+		a, b := frame.Local(ring[i]), frame.Local(ring[(i+1)%len(ring)])
+		a[2], b[2] = 0, 0
+		edge := b.Sub(a)
+		if (a[1] > 0) != (b[1] > 0) && a[0]-a[1]*edge[0]/edge[1] > 0 {
+			inside = !inside
+		}
+		along := min(1, max(0, -a.Dot(edge)/max(1e-9, edge.Dot(edge))))
+		nearest = min(nearest, num.Norm3(a[0]+num.Mul(along, edge[0]), a[1]+num.Mul(along, edge[1]), 0))
+	}
+	return inside || nearest <= float64(s.Area.RadiusM)
+}

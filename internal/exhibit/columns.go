@@ -1,0 +1,141 @@
+package exhibit
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode"
+)
+
+// A field is the meaning of a column or an attribute.
+type field int
+
+const (
+	fieldUnknown field = iota
+	fieldID
+	fieldName
+	fieldNote
+	fieldLat
+	fieldLon
+	fieldPlace
+	fieldTime
+	fieldClass
+	fieldWeapon
+	fieldCalibre
+	fieldAzimuth
+	fieldError
+	fieldUnit
+	fieldCount
+)
+
+// angleUnit matches a unit in a normalized text.
+const angleUnit = `(deg|degrees?|(?:nato)?(?:mils?)?(?:6[04]00)?(?:mils?)?)`
+
+// fieldNames match normalized names. The first group, if there is one, is the unit.
+var fieldNames = [fieldCount]*regexp.Regexp{
+	fieldID:      whole(`f?id|no|(?:site|crater)(?:id|no)?`),
+	fieldName:    whole(`name|label|title`),
+	fieldNote:    whole(`description|(?:note|remark|comment)s?|status|confidence`),
+	fieldLat:     whole(`(?:lat|latitude|y)(?:deg|dd)?`),
+	fieldLon:     whole(`(?:lon|long|lng|longitude|x)(?:deg|dd)?`),
+	fieldPlace:   whole(`wkt|wktgeom|geometry|mgrs|position|coordinates`),
+	fieldTime:    whole(`(?:time|date|datetime|timestamp)(utc)?`),
+	fieldClass:   whole(`class|type|category|object|equipment`),
+	fieldWeapon:  whole(`weapon(?:type)?|model|system`),
+	fieldCalibre: whole(`(?:calibre|caliber)(?:mm)?`),
+	fieldAzimuth: whole(`(?:back)?(?:azimuth|az|bearing)` + angleUnit),
+	fieldError:   whole(`(?:back)?(?:azimuth|az|bearing)?(?:error|err|sigma|uncertainty)` + angleUnit),
+	fieldUnit:    whole(`(?:azimuth|angle)?units?`),
+}
+
+func whole(pattern string) *regexp.Regexp { return regexp.MustCompile(`^(?:` + pattern + `)$`) }
+
+// normalize keeps the letters and digits of a name, in lower case.
+func normalize(name string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsLetter(r) || unicode.IsDigit(r) {
+			return unicode.ToLower(r)
+		}
+		return -1
+	}, strings.ReplaceAll(name, "°", "deg"))
+}
+
+type column struct {
+	field field
+	unit  string
+}
+
+func columnOf(name string) column {
+	name = normalize(name)
+	for f := fieldUnknown + 1; f < fieldCount; f++ {
+		if match := fieldNames[f].FindStringSubmatch(name); match != nil {
+			return column{f, strings.Join(match[1:], "")}
+		}
+	}
+	return column{}
+}
+
+// parseNumber accepts a decimal point or comma, and returns NaN for anything else.
+func parseNumber(s string) float64 {
+	v, err := strconv.ParseFloat(strings.Replace(strings.TrimSpace(s), ",", ".", 1), 64)
+	if err != nil || math.IsInf(v, 0) {
+		return math.NaN()
+	}
+	return v
+}
+
+var (
+	// dashedMils is the notation of the 6,000 system: 15-00 is a right angle.
+	dashedMils  = whole(`(\d{1,2})-(\d\d)`)
+	groupedMils = regexp.MustCompile(`^([1-6])[., '\x{a0}\x{202f}](\d{3})\b`)
+	angleText   = whole(`[±+]? ?([\d.,]+)(.*)`)
+	knownUnit   = whole(angleUnit)
+
+	errWhichMils = errors.New("a circle has 6000 or 6400 mils: name the column back_azimuth_mils6000 or _mils6400")
+)
+
+// fullCircle returns the units in a circle, by the first of some normalized units that decides it. Without any unit
+// an angle is in degrees.
+func fullCircle(units ...string) (float64, error) {
+	var undecided error
+	for _, unit := range units {
+		switch {
+		case unit == "":
+		case !knownUnit.MatchString(unit):
+			return 0, fmt.Errorf("unknown unit %.20q: use deg, mils6000 or mils6400", unit)
+		case strings.Contains(unit, "6000"):
+			return 6000, nil
+		case strings.Contains(unit, "6400") || strings.Contains(unit, "nato"):
+			return 6400, nil
+		case strings.HasPrefix(unit, "deg"):
+			return 360, undecided
+		default:
+			undecided = errWhichMils
+		}
+	}
+	return 360, undecided
+}
+
+// parseAngle returns an angle in degrees, and the unit that it was given in. A unit in the text precedes units.
+func parseAngle(text string, units ...string) (degrees float64, unit string, err error) {
+	if m := dashedMils.FindStringSubmatch(text); m != nil {
+		text, units = m[1]+m[2]+" mils", append(units, "6000")
+	}
+	ungrouped := angleText.FindStringSubmatch(groupedMils.ReplaceAllString(text, "$1$2"))
+	if ungrouped == nil {
+		return 0, "", fmt.Errorf("%.20q is not an angle", text)
+	}
+	circle, err := fullCircle(append([]string{normalize(ungrouped[2])}, units...)...)
+	value, unit := parseNumber(ungrouped[1]), fmt.Sprint(circle)
+	if circle == 360 { // in degrees, 1.500 has a decimal point
+		value, unit = parseNumber(angleText.FindStringSubmatch(text)[1]), "deg"
+	}
+	if err == nil && value <= circle {
+		return value * 360 / circle, unit, nil
+	}
+	return 0, "", cmp.Or(err, fmt.Errorf("%.20q is not between 0 and %g", text, circle))
+}

@@ -1,0 +1,186 @@
+// Package exhibit reads the files that nations submit to an inquiry: STAC Items, photographs, analysts' annotations
+// and lists of craters. docs/EXHIBITS.md describes the formats.
+//
+// Any file is a valid exhibit, so reading never fails: a Description lists what could not be read. It depends on the
+// file's bytes alone, and no URL in a file is followed.
+package exhibit
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"unicode"
+
+	"truceline/attribution/ground"
+	"truceline/attribution/num"
+	"truceline/treaty"
+)
+
+// A Description is the result of reading one file. All its texts are printable and bounded.
+type Description struct {
+	Format    string `json:"format,omitempty"` // empty if the file has none of the supported formats
+	MediaType string `json:"media_type"`
+	Kind      string `json:"kind,omitempty"` // the likely kind of exhibit: satellite, photo or crater
+	Producer  string `json:"producer,omitempty"`
+
+	// From and Until enclose all times in the file. TimeUncertain gives the reason if they are unreliable.
+	From          treaty.Time `json:"from,omitempty"`
+	Until         treaty.Time `json:"until,omitempty"`
+	TimeUncertain string      `json:"time_uncertain,omitempty"`
+	// Area encloses all places in the file.
+	Area treaty.Circle `json:"area,omitzero"`
+
+	// Position and DirectionDeg are those of a camera.
+	Position     *treaty.Position `json:"position,omitempty"`
+	DirectionDeg *float64         `json:"direction_deg,omitempty"`
+
+	// Footprint has the outer rings of all scenes, and ResolutionM is that of their finest band.
+	Footprint   [][]treaty.Position `json:"footprint,omitempty"`
+	Platforms   []string            `json:"platforms,omitempty"`
+	ResolutionM float64             `json:"resolution_m,omitempty"`
+
+	Objects []Object `json:"objects,omitempty"`
+	Craters []Crater `json:"craters,omitempty"`
+
+	// Missing lists the details that the officer should supply: kind, producer, time and place.
+	Missing []string `json:"missing,omitempty"`
+	// Discloses lists metadata that other members will learn, although a viewer does not show it.
+	Discloses []Metadata `json:"discloses,omitempty"`
+	// Problems lists everything that was skipped or assumed.
+	Problems []string `json:"problems,omitempty"`
+
+	moreProblems, moreMetadata int
+}
+
+// Metadata is a named value in a file.
+type Metadata struct {
+	Name  string `json:"name"`
+	Value string `json:"value"`
+}
+
+// An Object is something that an analyst has marked.
+type Object struct {
+	Name      string            `json:"name"`
+	Position  treaty.Position   `json:"position"`
+	Class     treaty.EventClass `json:"class,omitempty"` // zero if the label was not understood
+	CalibreMm uint32            `json:"calibre_mm,omitempty"`
+	Time      treaty.Time       `json:"time,omitempty"`
+	Note      string            `json:"note,omitempty"`
+}
+
+// A Crater is one crater or one field of craters. Its class and calibre are those of the weapon.
+type Crater struct {
+	Object
+	// BackAzimuthDeg points towards the weapon, clockwise from true north. It is nil if it was not measured.
+	BackAzimuthDeg *float64 `json:"back_azimuth_deg,omitempty"`
+	SigmaDeg       float64  `json:"sigma_deg,omitempty"` // zero if the file does not give it
+}
+
+const (
+	maxListed = 40  // problems, and items of metadata
+	maxText   = 300 // characters
+)
+
+// printable makes a text from a file safe for a terminal, and shortens it.
+func printable(s string) string {
+	var out []rune
+	for _, r := range strings.TrimSpace(s) {
+		if len(out) == maxText {
+			return string(out) + "…"
+		}
+		if !unicode.IsPrint(r) {
+			r = ' '
+		}
+		out = append(out, r)
+	}
+	return strings.TrimSpace(string(out))
+}
+
+func (d *Description) problemf(format string, args ...any) {
+	switch text := printable(fmt.Sprintf(format, args...)); {
+	case slices.Contains(d.Problems, text):
+	case len(d.Problems) == maxListed:
+		d.moreProblems++
+	default:
+		d.Problems = append(d.Problems, text)
+	}
+}
+
+func (d *Description) disclose(name, value string) {
+	switch item := (Metadata{printable(name), printable(value)}); {
+	case item.Value == "" || slices.Contains(d.Discloses, item):
+	case len(d.Discloses) == maxListed:
+		d.moreMetadata++
+	default:
+		d.Discloses = append(d.Discloses, item)
+	}
+}
+
+// finish derives the fields that summarize the others.
+func (d *Description) finish() {
+	d.Area = enclose(d.Places())
+	need := func(detail string, missing bool) {
+		if missing {
+			d.Missing = append(d.Missing, detail)
+		}
+	}
+	need("kind", d.Kind == "")
+	need("producer", d.Producer == "")
+	need("time", d.From == 0 || d.TimeUncertain != "")
+	need("place", d.Area.RadiusM == 0)
+	if d.moreProblems > 0 {
+		d.Problems = append(d.Problems, fmt.Sprintf("and %d more problems", d.moreProblems))
+	}
+	if d.moreMetadata > 0 {
+		d.Discloses = append(d.Discloses, Metadata{"further items", fmt.Sprint(d.moreMetadata)})
+	}
+}
+
+// Places returns every position in the file.
+func (d *Description) Places() []treaty.Position {
+	places := slices.Concat(d.Footprint...)
+	if d.Position != nil {
+		places = append(places, *d.Position)
+	}
+	for _, o := range d.Objects {
+		places = append(places, o.Position)
+	}
+	for _, c := range d.Craters {
+		places = append(places, c.Position)
+	}
+	return places
+}
+
+// enclose returns a circle around places, centred on their bounding box. The box may cross the antimeridian.
+func enclose(places []treaty.Position) (c treaty.Circle) {
+	if len(places) == 0 {
+		return c
+	}
+	wrap := func(lonE7 int64) int64 { return (lonE7+540e7)%360e7 - 180e7 }
+	south, north, west, east := places[0].LatE7, places[0].LatE7, int64(0), int64(0)
+	for _, p := range places {
+		lon := wrap(p.LonE7 - places[0].LonE7)
+		south, north, west, east = min(south, p.LatE7), max(north, p.LatE7), min(west, lon), max(east, lon)
+	}
+	c.Centre = treaty.Position{LatE7: (south + north) / 2, LonE7: wrap(places[0].LonE7 + (west+east)/2)}
+	for _, p := range places {
+		c.RadiusM = max(c.RadiusM, uint32(Distance(c.Centre, p))+1)
+	}
+	return c
+}
+
+// Distance returns the distance between two places along the ground, in metres.
+func Distance(a, b treaty.Position) float64 {
+	a.HAEmm, b.HAEmm = 0, 0
+	v := ground.ECEF(a).Sub(ground.ECEF(b))
+	sine := min(1, num.Norm3(v[0], v[1], v[2])/ground.Diameter)
+	return num.Mul(ground.Diameter, num.Atan2(sine, math.Sqrt(1-num.Sq(sine))))
+}
+
+func positionOf(lat, lon float64) (treaty.Position, error) {
+	if math.Abs(lat) <= 90 && math.Abs(lon) <= 180 {
+		return treaty.Position{LatE7: num.Round(num.Mul(lat, 1e7)), LonE7: num.Round(num.Mul(lon, 1e7))}, nil
+	}
+	return treaty.Position{}, fmt.Errorf("latitude %g and longitude %g are not degrees: export in EPSG:4326", lat, lon)
+}

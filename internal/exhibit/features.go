@@ -1,0 +1,225 @@
+package exhibit
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"truceline/sensorio/observer"
+	"truceline/treaty"
+)
+
+// A feature is a row of a table, a GeoJSON feature or a KML placemark.
+type feature struct {
+	where      string
+	attributes []Metadata
+	shape      []treaty.Position // nil if the attributes give the position
+	err        error
+
+	values, units [fieldCount]string
+}
+
+const (
+	maxFeatures   = 10_000
+	maxAttributes = 200
+	// maxOutlineM is the radius of the largest polygon that counts as the outline of one object.
+	maxOutlineM = 250
+)
+
+var (
+	errNoPosition      = errors.New("it has no point or polygon")
+	errTooManyFeatures = fmt.Errorf("it lists more than %d places: split it", maxFeatures)
+)
+
+// at returns a copy of f for each shape.
+func (f feature) at(shapes [][]treaty.Position, err error) (features []feature) {
+	f.err = cmp.Or(f.err, err)
+	if len(shapes) > maxAttributes {
+		f.err = fmt.Errorf("it has more than %d parts", maxAttributes)
+	}
+	if f.err != nil || len(shapes) == 0 {
+		return []feature{f}
+	}
+	for _, f.shape = range shapes {
+		features = append(features, f)
+	}
+	return features
+}
+
+// readFeatures reads a list of either craters or objects.
+func (d *Description) readFeatures(features []feature) error {
+	if len(features) == 0 {
+		return errors.New("it lists no places")
+	}
+	if len(features) > maxFeatures {
+		return errTooManyFeatures
+	}
+	columns := map[string]column{}
+	for i := range features {
+		features[i].assignFields(columns)
+	}
+	craters := listsCraters(columns)
+	if craters {
+		d.Kind = "crater"
+		d.checkAngleUnit(features)
+	}
+	d.reportColumns(columns, craters)
+	for i := range features {
+		f := &features[i]
+		switch object, err := d.readObject(f); {
+		case err != nil:
+			d.problemf("%s was skipped: %v", f.where, err)
+		case craters:
+			d.Craters = append(d.Craters, d.readCrater(f, object))
+		default:
+			labels := []string{f.values[fieldClass], f.values[fieldWeapon]}
+			if cmp.Or(labels...) == "" { // Google Earth has only these two fields
+				labels = []string{f.values[fieldName], f.values[fieldNote]}
+			}
+			d.readWeapon(f, &object, labels...)
+			d.Objects = append(d.Objects, object)
+		}
+	}
+	return nil
+}
+
+// assignFields sorts the attributes into f.values, and adds their names to columns.
+func (f *feature) assignFields(columns map[string]column) {
+	if len(f.attributes) > maxAttributes {
+		f.err = fmt.Errorf("it has more than %d attributes", maxAttributes)
+		return
+	}
+	for _, a := range f.attributes {
+		c, seen := columns[a.Name]
+		if !seen {
+			c = columnOf(a.Name)
+			columns[a.Name] = c
+		}
+		value, earlier := strings.TrimSpace(a.Value), f.values[c.field]
+		if c.field != fieldPlace {
+			value = printable(value)
+		}
+		switch {
+		case value == "" || value == earlier || c.field == fieldUnknown:
+		case earlier == "":
+			f.values[c.field], f.units[c.field] = value, c.unit
+		case slices.Contains([]field{fieldID, fieldName, fieldNote, fieldTime, fieldClass, fieldWeapon}, c.field):
+			f.values[c.field], f.units[c.field] = earlier+" "+value, cmp.Or(c.unit, f.units[c.field])
+		default: // a second column for one number, such as both X and lon
+			columns[a.Name] = column{}
+		}
+	}
+}
+
+// listsCraters tells craters from objects. Beside a class, a plain azimuth is the direction of a barrel.
+func listsCraters(columns map[string]column) bool {
+	var has [fieldCount]bool
+	for name, c := range columns {
+		has[c.field] = true
+		name = normalize(name)
+		if strings.HasPrefix(name, "crater") || strings.HasPrefix(name, "backaz") || strings.HasPrefix(name, "backbear") {
+			return true
+		}
+	}
+	return has[fieldAzimuth] && !has[fieldClass]
+}
+
+func (d *Description) reportColumns(columns map[string]column, craters bool) {
+	var unused []string
+	for _, name := range slices.Sorted(maps.Keys(columns)) {
+		switch f := columns[name].field; {
+		case f == fieldUnknown, !craters && (f == fieldAzimuth || f == fieldError || f == fieldUnit):
+			unused = append(unused, cmp.Or(name, "(unnamed)"))
+		case f == fieldAzimuth && !strings.HasPrefix(normalize(name), "back"):
+			d.problemf("%q was read as the direction from a crater to the weapon", name)
+		}
+	}
+	if len(unused) > 0 {
+		d.problemf("these columns were not used: %s", strings.Join(unused, ", "))
+		d.disclose("further columns", strings.Join(unused, ", "))
+	}
+}
+
+// checkAngleUnit keeps the small values of a column in unnamed mils from being read as degrees.
+func (d *Description) checkAngleUnit(features []feature) {
+	if slices.ContainsFunc(features, func(f feature) bool {
+		return f.units[fieldAzimuth]+f.values[fieldUnit] == "" && parseNumber(f.values[fieldAzimuth]) > 360
+	}) {
+		d.problemf("the azimuths have no unit, and some exceed 360")
+		for i := range features {
+			features[i].units[fieldAzimuth] = cmp.Or(features[i].units[fieldAzimuth], "mils")
+		}
+	}
+}
+
+var wktShape = regexp.MustCompile(`(?i)^(?:MULTI)?(?:POINT|POLYGON) ?Z?M? ?\(+([^()]*)\)+$`)
+
+func (f *feature) position() (p treaty.Position, err error) {
+	shape, place := f.shape, f.values[fieldPlace]
+	switch {
+	case f.err != nil:
+		return p, f.err
+	case shape != nil:
+	case f.values[fieldLat] != "" && f.values[fieldLon] != "":
+		p, err = observer.ParsePlace(f.values[fieldLat] + ";" + f.values[fieldLon])
+		if err != nil && parseNumber(f.values[fieldLat]) > 90 {
+			return positionOf(parseNumber(f.values[fieldLat]), parseNumber(f.values[fieldLon]))
+		}
+		return p, err
+	case wktShape.MatchString(place):
+		shape, err = parseShape(wktShape.FindStringSubmatch(place)[1], ",", " ")
+	case place != "":
+		return observer.ParsePlace(printable(place))
+	default:
+		return p, errNoPosition
+	}
+	outline := enclose(shape)
+	if outline.RadiusM > maxOutlineM {
+		return p, fmt.Errorf("it is an area %d m across: mark each object in it", 2*outline.RadiusM)
+	}
+	return outline.Centre, err
+}
+
+func (d *Description) readObject(f *feature) (o Object, err error) {
+	o.Name = printable(cmp.Or(f.values[fieldName], f.values[fieldID], f.where))
+	o.Note = printable(f.values[fieldNote])
+	o.Position, err = f.position()
+	if err != nil || f.values[fieldTime] == "" {
+		return o, err
+	}
+	t, err := parseTimestamp(f.values[fieldTime])
+	if err != nil {
+		d.problemf("%s: %v", f.where, err)
+		return o, nil
+	}
+	t.zoned = t.zoned || f.units[fieldTime] == "utc"
+	d.addTime(t)
+	if t.zoned && !t.dayOnly {
+		o.Time = t.clock
+	}
+	return o, nil
+}
+
+func (d *Description) readCrater(f *feature, o Object) Crater {
+	c := Crater{Object: o}
+	if label := cmp.Or(f.values[fieldWeapon], f.values[fieldClass]); label != "" {
+		d.readWeapon(f, &c.Object, label)
+	}
+	if f.values[fieldAzimuth] == "" {
+		return c
+	}
+	azimuth, unit, err := parseAngle(f.values[fieldAzimuth], normalize(f.values[fieldUnit]), f.units[fieldAzimuth])
+	if err == nil && f.values[fieldError] != "" {
+		c.SigmaDeg, _, err = parseAngle(f.values[fieldError], f.units[fieldError], unit)
+	}
+	if err != nil {
+		d.problemf("%s: the back azimuth was not used: %v", f.where, err)
+		return c
+	}
+	c.BackAzimuthDeg = &azimuth
+	return c
+}

@@ -1,0 +1,150 @@
+package exhibit
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"truceline/internal/geojson"
+	"truceline/treaty"
+)
+
+// A geoObject is a GeoJSON Feature or FeatureCollection, with the members that STAC adds.
+type geoObject struct {
+	Type        string
+	CRS         *geojson.CRS
+	Features    []json.RawMessage
+	Geometry    *geometry
+	Properties  json.RawMessage
+	STACVersion string `json:"stac_version"`
+	Assets      map[string]stacAsset
+	Links       []struct{ Rel, Href string }
+}
+
+type geometry struct {
+	Type        string
+	Coordinates json.RawMessage
+}
+
+func (d *Description) readGeoJSON(text []byte) error {
+	var root geoObject
+	if err := json.Unmarshal(text, &root); err != nil {
+		return fmt.Errorf("invalid GeoJSON: %w", err)
+	}
+	d.MediaType = "application/json"
+	switch {
+	case root.Type == "Feature":
+		root.Features = []json.RawMessage{text}
+	case root.Type == "FeatureCollection":
+	case root.STACVersion != "":
+		return errors.New("a STAC Catalog or Collection describes no scene: file its Items")
+	default:
+		return errUnknownFormat
+	}
+	d.Format, d.MediaType = "GeoJSON", "application/geo+json"
+	if err := root.CRS.Check(); err != nil {
+		return err
+	}
+	if len(root.Features) > maxFeatures {
+		return errTooManyFeatures
+	}
+	d.readLinks(&root)
+	var features []feature
+	for i, raw := range root.Features {
+		var item geoObject
+		where := fmt.Sprintf("feature %d", i+1)
+		switch err := json.Unmarshal(raw, &item); {
+		case err != nil:
+			d.problemf("%s was skipped: %v", where, err)
+		case item.STACVersion != "" || root.STACVersion != "":
+			d.readSTACItem(fmt.Sprintf("item %d", i+1), &item)
+		default:
+			features = append(features, item.features(where)...)
+		}
+		if len(features) > maxFeatures {
+			return errTooManyFeatures
+		}
+	}
+	if d.Kind != "" && len(features) == 0 {
+		return nil
+	}
+	return d.readFeatures(features)
+}
+
+// features returns one feature for each part of the object's geometry.
+func (o *geoObject) features(where string) []feature {
+	f := feature{where: where}
+	var properties map[string]any
+	if len(o.Properties) > 0 {
+		f.err = json.Unmarshal(o.Properties, &properties)
+	}
+	for _, name := range slices.Sorted(maps.Keys(properties)) {
+		if value := properties[name]; value != nil {
+			f.attributes = append(f.attributes, Metadata{name, fmt.Sprint(value)})
+		}
+	}
+	return f.at(o.Geometry.shapes())
+}
+
+// shapes returns the points of a geometry, or the outer rings of its polygons.
+func (g *geometry) shapes() (shapes [][]treaty.Position, err error) {
+	if g == nil {
+		return nil, nil
+	}
+	var polygons [][][][]float64
+	switch g.Type {
+	case "Point":
+		polygons = [][][][]float64{{{nil}}}
+		err = json.Unmarshal(g.Coordinates, &polygons[0][0][0])
+	case "MultiPoint":
+		var points [][]float64
+		err = json.Unmarshal(g.Coordinates, &points)
+		for _, p := range points {
+			polygons = append(polygons, [][][]float64{{p}})
+		}
+	case "Polygon":
+		polygons = [][][][]float64{nil}
+		err = json.Unmarshal(g.Coordinates, &polygons[0])
+	case "MultiPolygon":
+		err = json.Unmarshal(g.Coordinates, &polygons)
+	default:
+		err = fmt.Errorf("its geometry %.40q is neither a point nor a polygon", g.Type)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, rings := range polygons {
+		if len(rings) == 0 {
+			return nil, errNoPosition
+		}
+		shape, err := shapeOf(rings[0])
+		if err != nil {
+			return nil, err
+		}
+		shapes = append(shapes, shape)
+	}
+	return shapes, nil
+}
+
+// maxVertices bounds one ring.
+const maxVertices = 10_000
+
+// shapeOf converts coordinates that have the longitude first.
+func shapeOf(coordinates [][]float64) (shape []treaty.Position, err error) {
+	if len(coordinates) == 0 || len(coordinates) > maxVertices {
+		return nil, fmt.Errorf("a shape needs 1 to %d points", maxVertices)
+	}
+	for _, c := range coordinates {
+		if len(c) < 2 {
+			return nil, errNoPosition
+		}
+		p, err := positionOf(c[1], c[0])
+		if err != nil {
+			return nil, err
+		}
+		shape = append(shape, p)
+	}
+	return shape, nil
+}

@@ -1,0 +1,198 @@
+package exhibit
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/bep/imagemeta"
+)
+
+type imageFormat struct {
+	name, mediaType string
+	decoder         imagemeta.ImageFormat
+	offset          int
+	signatures      []string
+}
+
+var imageFormats = []imageFormat{
+	{"JPEG", "image/jpeg", imagemeta.JPEG, 0, []string{"\xff\xd8\xff"}},
+	{"TIFF", "image/tiff", imagemeta.TIFF, 0, []string{"II*\x00", "MM\x00*"}},
+	{"HEIC", "image/heic", imagemeta.HEIF, 4, []string{"ftypheic", "ftypheix", "ftypmif1"}},
+	{"PNG", "image/png", imagemeta.PNG, 0, []string{"\x89PNG\r\n"}},
+	{"WebP", "image/webp", imagemeta.WebP, 8, []string{"WEBPVP8"}},
+}
+
+func imageFormatOf(head []byte) *imageFormat {
+	for i, f := range imageFormats {
+		for _, signature := range f.signatures {
+			if strings.HasPrefix(string(head[min(f.offset, len(head)):]), signature) {
+				return &imageFormats[i]
+			}
+		}
+	}
+	return nil
+}
+
+// A budgetReader fails after a number of bytes and seeks, which ends a loop among a file's offsets.
+type budgetReader struct {
+	r    io.ReadSeeker
+	left int
+}
+
+var errBudget = errors.New("it is too large or refers to itself")
+
+func (b *budgetReader) Read(p []byte) (int, error) {
+	b.left -= len(p)
+	if b.left < 0 {
+		return 0, errBudget
+	}
+	return b.r.Read(p)
+}
+
+func (b *budgetReader) Seek(offset int64, whence int) (int64, error) {
+	b.left -= 64
+	if b.left < 0 {
+		return 0, errBudget
+	}
+	return b.r.Seek(offset, whence)
+}
+
+// photoTags holds a photograph's tags by name. EXIF takes precedence over XMP and IPTC.
+type photoTags map[string]any
+
+func (t photoTags) text(name string) string {
+	if t[name] == nil {
+		return ""
+	}
+	return printable(fmt.Sprint(t[name]))
+}
+
+// number returns a numeric tag, or NaN.
+func (t photoTags) number(name string) float64 {
+	if rational, ok := t[name].(interface{ Float64() float64 }); ok {
+		return rational.Float64()
+	}
+	return parseNumber(t.text(name))
+}
+
+func (d *Description) readPhoto(r io.ReadSeeker, format *imageFormat) {
+	d.Format, d.MediaType, d.Kind = format.name, format.mediaType, "photo"
+	tags := photoTags{}
+	_, err := imagemeta.Decode(imagemeta.Options{
+		R: &budgetReader{r, maxParsed}, ImageFormat: format.decoder,
+		ShouldHandleTag: func(imagemeta.TagInfo) bool { return true },
+		HandleTag: func(tag imagemeta.TagInfo) error {
+			if strings.HasPrefix(tag.Namespace, "IFD1") {
+				d.disclose("preview image", "it may show the picture before any editing")
+			} else if tags[tag.Tag] == nil || tag.Source == imagemeta.EXIF {
+				tags[tag.Tag] = tag.Value
+			}
+			return nil
+		},
+	})
+	if err != nil {
+		d.problemf("the metadata was not read completely: %v", err)
+	}
+	d.Producer = cmp.Or(tags.text("Artist"), tags.text("Creator"))
+	d.readCameraPosition(tags)
+	d.readCameraTime(tags)
+	d.discloseTags(tags)
+}
+
+func (d *Description) readCameraPosition(tags photoTags) {
+	if direction := tags.number("GPSImgDirection"); direction >= 0 && direction <= 360 {
+		d.DirectionDeg = &direction
+		if tags.text("GPSImgDirectionRef") == "M" {
+			d.problemf("the direction of view refers to magnetic north")
+		}
+	}
+	if tags["GPSLatitude"] == nil && tags["GPSLongitude"] == nil {
+		return
+	}
+	lat, lon := tags.number("GPSLatitude"), tags.number("GPSLongitude")
+	if tags.text("GPSLatitudeRef") == "S" {
+		lat = -math.Abs(lat)
+	}
+	if tags.text("GPSLongitudeRef") == "W" {
+		lon = -math.Abs(lon)
+	}
+	p, err := positionOf(lat, lon)
+	if err != nil || lat == 0 && lon == 0 {
+		d.problemf("the GPS position is empty or invalid")
+		return
+	}
+	d.disclose("the photographer's position", p.String())
+	if tags.text("GPSStatus") == "V" {
+		d.problemf("the camera had no GPS fix, so its position was not used")
+		return
+	}
+	d.Position = &p
+}
+
+// clockTolerance allows for the drift of a camera's clock and the age of its last GPS fix.
+const clockTolerance = 5 * time.Minute
+
+func (d *Description) readCameraTime(tags photoTags) {
+	gpsText := tags.text("GPSDateStamp") + " " + tags.text("GPSTimeStamp") + "Z"
+	gps, err := parseTimestamp(gpsText)
+	hasGPS := err == nil && !gps.dayOnly
+	if hasGPS {
+		d.addTime(gps)
+	}
+	text := cmp.Or(tags.text("DateTimeOriginal"), tags.text("CreateDate"))
+	if text == "" {
+		return
+	}
+	camera, err := parseTimestamp(text + cmp.Or(tags.text("OffsetTimeOriginal"), tags.text("OffsetTimeDigitized")))
+	if err != nil { // cameras write an unknown offset as blanks around a colon
+		camera, err = parseTimestamp(text)
+	}
+	switch ahead := camera.clock.Sub(gps.clock); {
+	case err != nil:
+		d.problemf("the camera's clock: %v", err)
+	case !hasGPS, camera.zoned && ahead.Abs() <= clockTolerance:
+		d.From, d.Until = 0, 0
+		d.addTime(camera)
+	case !camera.zoned && ahead.Abs() <= maxAheadUTC && (ahead-ahead.Round(30*time.Minute)).Abs() <= clockTolerance:
+		d.TimeUncertain = "the camera's clock has no time zone, so this is the time of the last GPS fix"
+	default:
+		d.addTime(camera)
+		zone := ""
+		if !camera.zoned {
+			zone = ", no time zone"
+		}
+		d.TimeUncertain = fmt.Sprintf("the camera's clock (%s%s) disagrees with the GPS time (%s)",
+			text, zone, gps.clock.Std().Format(time.RFC3339))
+	}
+}
+
+// revealingTag matches the tags that can identify a person, a device or a place.
+var revealingTag = regexp.MustCompile(`(?i)^(make|model|software|hostcomputer|datetimeoriginal|gpsaltitude)$|` +
+	`artist|author|creator|owner|copyright|by-?line|contact|serial|uniqueid|comment|description|caption|` +
+	`title|keywords|person|city|location`)
+
+func (d *Description) discloseTags(tags photoTags) {
+	others := 0
+	for _, name := range slices.Sorted(maps.Keys(tags)) {
+		_, isRational := tags[name].(interface{ Float64() float64 })
+		switch {
+		case !revealingTag.MatchString(name):
+			others++
+		case isRational:
+			d.disclose(name, fmt.Sprintf("%.1f", tags.number(name)))
+		default:
+			d.disclose(name, tags.text(name))
+		}
+	}
+	if others > 0 {
+		d.disclose("other tags", fmt.Sprintf("%d; a manufacturer's private tags may include a serial number", others))
+	}
+}

@@ -1,0 +1,123 @@
+package exhibit
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"net/url"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+type stacAsset struct {
+	Href        string
+	GSD         float64
+	Checksum    string `json:"file:checksum"`
+	OldChecksum string `json:"checksum:multihash"`
+}
+
+type stacProperties struct {
+	Datetime                string
+	Start                   string `json:"start_datetime"`
+	End                     string `json:"end_datetime"`
+	Platform, Constellation string
+	GSD                     float64
+	OldGSD                  float64 `json:"eo:gsd"`
+	RangeResolution         float64 `json:"sar:resolution_range"`
+	AzimuthResolution       float64 `json:"sar:resolution_azimuth"`
+	CloudCover              float64 `json:"eo:cloud_cover"`
+	Providers               []struct {
+		Name  string
+		Roles []string
+	}
+}
+
+var knownSTACVersion = regexp.MustCompile(`^(0\.9|1\.[01])\b|^$`)
+
+func (d *Description) readSTACItem(where string, item *geoObject) {
+	d.Format, d.Kind = "STAC", "satellite"
+	if !knownSTACVersion.MatchString(item.STACVersion) {
+		d.problemf("STAC %.20s was read as version 1.1", item.STACVersion)
+	}
+	var p stacProperties
+	if err := json.Unmarshal(item.Properties, &p); err != nil {
+		d.problemf("%s: some properties were not read: %v", where, err)
+	}
+	for _, text := range []string{cmp.Or(p.Start, p.Datetime), cmp.Or(p.End, p.Datetime)} {
+		t, err := parseTimestamp(text)
+		if err != nil {
+			d.problemf("%s: %v", where, err)
+			continue
+		}
+		d.addTime(t)
+	}
+	rings, err := item.Geometry.shapes()
+	if len(rings) == 0 {
+		d.problemf("%s has no footprint: %v", where, cmp.Or(err, errNoPosition))
+	}
+	d.Footprint = append(d.Footprint, rings...)
+	platform := printable(cmp.Or(p.Platform, p.Constellation))
+	if platform != "" && !slices.Contains(d.Platforms, platform) {
+		d.Platforms = append(d.Platforms, platform)
+	}
+	for _, provider := range p.Providers {
+		if d.Producer == "" && slices.Contains(provider.Roles, "producer") {
+			d.Producer = printable(provider.Name)
+		}
+	}
+	if p.CloudCover >= 50 {
+		d.problemf("%s: clouds cover %.0f %% of the scene", where, p.CloudCover)
+	}
+	d.addResolution(cmp.Or(p.GSD, p.OldGSD, max(p.RangeResolution, p.AzimuthResolution)))
+	d.readAssets(where, item.Assets)
+	d.readLinks(item)
+}
+
+func (d *Description) addResolution(metres float64) {
+	if metres > 0 && (d.ResolutionM == 0 || metres < d.ResolutionM) {
+		d.ResolutionM = metres
+	}
+}
+
+func (d *Description) readAssets(where string, assets map[string]stacAsset) {
+	unbound := 0
+	for _, name := range slices.Sorted(maps.Keys(assets)) {
+		asset := assets[name]
+		d.addResolution(asset.GSD)
+		d.discloseAddress(asset.Href)
+		if asset.Checksum == "" && asset.OldChecksum == "" {
+			unbound++
+		}
+	}
+	if unbound > 0 {
+		d.problemf("%s: %d of %d assets have no file:checksum, so the Item does not prove their content",
+			where, unbound, len(assets))
+	}
+}
+
+func (d *Description) readLinks(o *geoObject) {
+	for _, link := range o.Links {
+		d.discloseAddress(link.Href)
+		if link.Rel == "next" {
+			d.problemf("the file is one page of a longer result")
+		}
+	}
+}
+
+// discloseAddress lists the server or folder of a link. Signed links also give access to the nation's account.
+func (d *Description) discloseAddress(href string) {
+	href = strings.ReplaceAll(href, `\`, "/")
+	switch u, err := url.Parse(href); {
+	case err != nil:
+		d.disclose("link", href)
+	case u.User != nil || u.RawQuery != "":
+		d.disclose("links that may contain an access token", cmp.Or(u.Host, "relative"))
+	case u.Host != "":
+		d.disclose("server", u.Host)
+	case path.IsAbs(u.Path):
+		folders := strings.Split(path.Dir(u.Path), "/")
+		d.disclose("local folder", strings.Join(folders[:min(4, len(folders))], "/"))
+	}
+}

@@ -1,0 +1,85 @@
+package observer
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/xuri/excelize/v2"
+)
+
+// A SheetRow is a row of a workbook that is not empty.
+type SheetRow struct {
+	Sheet  string
+	Number int      // from 1
+	Cells  []string // dates are in ISO 8601, and numbers have no format
+	// Err is set if the row is hidden or struck out, or has a cell that cannot be read.
+	Err error
+}
+
+// ReadSheets returns the rows of an XLSX workbook with any columns, within the size limits for reports.
+func ReadSheets(b []byte) (rows []SheetRow, err error) {
+	strikes, err := measure(b)
+	if err != nil {
+		return nil, err
+	}
+	defer func() {
+		if p := recover(); p != nil { // excelize panics on some inconsistent sheets
+			rows, err = nil, fmt.Errorf("the workbook is damaged: save it again (%v)", p)
+		}
+	}()
+	f, err := excelize.OpenReader(bytes.NewReader(b),
+		excelize.Options{UnzipSizeLimit: maxUnpacked, UnzipXMLSizeLimit: maxUnpacked})
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	props, err := f.GetWorkbookProps()
+	if err != nil {
+		return nil, err
+	}
+	s := sheet{f: f, old: props.Date1904 != nil && *props.Date1904, strikes: strikes, styles: map[int]*excelize.Style{}}
+	for _, s.name = range f.GetSheetList() {
+		table, err := rowsIn(f, s.name)
+		if err != nil {
+			return nil, fmt.Errorf("sheet %q: %w", s.name, err)
+		}
+		for i, cells := range table {
+			if strings.TrimSpace(strings.Join(cells, "")) != "" {
+				rows = append(rows, s.plainRow(i+1, cells))
+			}
+		}
+	}
+	return rows, nil
+}
+
+func (s sheet) plainRow(number int, stored []string) SheetRow {
+	row := SheetRow{Sheet: s.name, Number: number, Cells: stored}
+	sheetShown, sheetErr := s.f.GetSheetVisible(s.name)
+	rowShown, rowErr := s.f.GetRowVisible(s.name, number)
+	if !sheetShown || !rowShown {
+		row.Err = cmp.Or(sheetErr, rowErr, errors.New("the row is hidden"))
+	}
+	for i, text := range stored {
+		if text != "" && row.Err == nil {
+			row.Cells[i], row.Err = s.plainCell(i+1, number)
+		}
+	}
+	return row
+}
+
+func (s sheet) plainCell(column, row int) (string, error) {
+	cell, err := excelize.CoordinatesToCellName(column, row)
+	if err != nil {
+		return "", err
+	}
+	if _, struck, err := s.struckOut(cell); err != nil || struck {
+		return "", cmp.Or(err, fmt.Errorf("cell %s is struck out", cell))
+	}
+	if dateFormat, _ := s.shows(cell); dateFormat != "" { // text reports the error
+		return s.text(cell, "datetime")
+	}
+	return s.text(cell, "cell "+cell)
+}
