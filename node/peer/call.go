@@ -26,6 +26,7 @@ const (
 	MethodReceipt                       // a leader's promise to order a record: nobody serves it any more
 	MethodAddresses                     // the signed addresses of all nations
 	MethodEarlier                       // a part of an earlier accord's ledger
+	MethodExhibit                       // a part of an exhibit's file
 )
 
 // methodRule bounds one method on both ends.
@@ -48,7 +49,11 @@ var methods = map[Method]methodRule{
 	MethodEarlier: {
 		name: "earlier", request: 64, reply: max(MaxReply, treaty.MaxFounding), deadline: 30 * time.Second, optional: true,
 	},
+	MethodExhibit: {name: "exhibit", request: 64, reply: MaxExhibitChunk, deadline: 30 * time.Second, optional: true},
 }
+
+// MaxExhibitChunk bounds the reply to MethodExhibit.
+const MaxExhibitChunk = 1 << 20
 
 // MaxMemory bounds what a nation is told of itself: three statements of finality, a record and a certificate.
 const MaxMemory = 3*treaty.MaxVote + treaty.MaxRecord + treaty.MaxCertificate + 1024

@@ -1,0 +1,67 @@
+package exhibitstore
+
+import (
+	"truceline/treaty"
+)
+
+// The states of a file.
+const (
+	Held     = "held"
+	Fetching = "fetching"
+	Absent   = "absent"
+)
+
+// Status is the state of one file on this node.
+type Status struct {
+	State    string `json:"state"`
+	Received int64  `json:"received"`
+	Size     int64  `json:"size"`
+	// Problem says why a transfer is waiting. The node retries by itself.
+	Problem string `json:"problem,omitempty"`
+}
+
+// Status returns the state of a file without reading it. An upload counts as absent.
+func (s *Store) Status(hash treaty.Hash) Status {
+	f, err := s.own.readLabel(hash, wanted) // first, because a transfer removes it last
+	if d, held := s.holder(hash); held {
+		size := d.size(hash, content)
+		return Status{State: Held, Received: size, Size: size}
+	}
+	if err != nil {
+		return Status{State: Absent}
+	}
+	received := max(0, s.own.size(hash, partial))
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return Status{Fetching, received, f.Size, s.problems[hash]}
+}
+
+func (s *Store) setProblem(hash treaty.Hash, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err == nil {
+		delete(s.problems, hash)
+	} else {
+		s.problems[hash] = err.Error()
+	}
+}
+
+// Health lists the faults that need the operator.
+type Health struct {
+	// Damaged names the files that this node has lost and not yet fetched again.
+	Damaged     []string `json:"damaged,omitempty"`
+	CopyProblem string   `json:"copy_problem,omitempty"`
+}
+
+// Health returns the store's faults.
+func (s *Store) Health() (h Health) {
+	for _, f := range s.own.pending() {
+		if f.Damage != "" {
+			h.Damaged = append(h.Damaged, f.String()+": "+f.Damage)
+		}
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	h.CopyProblem = s.copyProblem
+	return h
+}
