@@ -12,6 +12,7 @@ import (
 
 	"truceline/node/alert"
 	"truceline/node/internal/backup"
+	"truceline/node/internal/exhibitstore"
 	"truceline/node/internal/filing"
 	"truceline/node/internal/inspect"
 	"truceline/node/internal/pseudonym"
@@ -47,6 +48,7 @@ type Node struct {
 	disconnected string
 
 	backups    *backup.Source
+	exhibits   *exhibitstore.Store
 	filer      *filing.Filer
 	inspector  *inspect.Inspector
 	recordings *inspect.Recordings
@@ -89,6 +91,7 @@ func New(cfg Config) (_ *Node, err error) {
 		{"sensors", n.openIntake},
 		{"cited evidence", n.openKeeper},
 		{"observers", n.openObservers},
+		{"exhibits", n.openExhibits},
 		{"alerts", n.openDuty},
 		{"operator's API", n.openOperator},
 		{"listeners", n.openListeners},
@@ -123,6 +126,7 @@ func (n *Node) Run(ctx context.Context) error {
 	}
 	start("sensors", n.intake.Run)
 	start("cited evidence", n.keeper.Run)
+	start("exhibits", n.runExhibits)
 	start("observers", n.serve)
 	for _, t := range n.tasks() {
 		wg.Go(func() { t.poll(ctx, n.log) })

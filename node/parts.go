@@ -65,7 +65,7 @@ func (n *Node) openOperator() error {
 		Token: cfg.OperatorToken, HideSensors: cfg.HideSensors,
 		Status: n.Status, Listening: m.Listening, Metrics: cfg.Registry, Receivers: cfg.Receivers,
 		Filer: n.filer, Inspector: n.inspector, Recordings: n.recordings, Backups: n.backups, Decide: m.Decide,
-		Intake: n.intake, Invites: n.invites, InvitesDisabled: n.invitesDisabled,
+		Exhibits: n.exhibits, Intake: n.intake, Invites: n.invites, InvitesDisabled: n.invitesDisabled,
 		ReportAddr: func() string { return cmp.Or(n.SensorsAddr(), n.OperatorAddr()) },
 	}
 	n.operator, n.sensors = operator.Handler(api), operator.SensorHandler(api)

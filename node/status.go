@@ -68,7 +68,8 @@ func (n *Node) localStatus() Status {
 		Sensors: n.intake.Stats(), Silence: n.silence, SensorsExposed: !cfg.HideSensors && !cfg.Net.Accord.Exercise,
 		Overloads: n.member.Overloads(), Coverage: status.SummarizeCoverage(cfg.Net, cfg.Nation, n.member.Listening()),
 		Cited: n.keeper.Usage(), CitedCopy: n.keeper.CopyStatus(), CitedLost: n.keeper.Lost(),
-		KeysAt: cfg.KeysAt, KeysGone: cfg.KeysPresent != nil && !cfg.KeysPresent(),
+		Exhibits: n.exhibits.Health(),
+		KeysAt:   cfg.KeysAt, KeysGone: cfg.KeysPresent != nil && !cfg.KeysPresent(),
 		Founded: cfg.Net.Accord.Founded, Hostile: cfg.Tamper != nil, Version: peer.Version(),
 	}
 	status.AddDialErrors(s.Network.Members, s.Peers)

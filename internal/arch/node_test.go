@@ -10,12 +10,13 @@ import (
 
 // nodeParts lists, for each part of a node, the packages below node/ that it may import.
 var nodeParts = map[string]string{
-	"internal/accordmux": "",
-	"internal/backup":    "member kept observe internal/index",
-	"internal/filing":    "casefile peer observe internal/index",
-	"internal/inspect":   "casefile evidence kept judging/search observe internal/index internal/pseudonym",
-	"internal/status":    "alert judging kept member peer observe internal/index",
-	"internal/operator": "internal/backup internal/filing internal/inspect internal/status " +
+	"internal/accordmux":    "",
+	"internal/exhibitstore": "peer",
+	"internal/backup":       "internal/exhibitstore member kept observe internal/index",
+	"internal/filing":       "casefile peer observe internal/index",
+	"internal/inspect":      "casefile evidence kept judging/search observe internal/index internal/pseudonym",
+	"internal/status":       "internal/exhibitstore alert judging kept member peer observe internal/index",
+	"internal/operator": "internal/backup internal/exhibitstore internal/filing internal/inspect internal/status " +
 		"alert casefile evidence invite judging observe",
 
 	"member/internal/author":       "evidence peer pool",

@@ -240,3 +240,6 @@ func (n *Member) serveBatch(_ context.Context, from treaty.Nation, req []byte) (
 	}
 	return n.store.Revealed(treaty.Hash(req)) // own batches only once they are revealed
 }
+
+// Mesh returns the connections to the other nations.
+func (n *Member) Mesh() *peer.Mesh { return n.mesh }

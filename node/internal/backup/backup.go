@@ -4,6 +4,7 @@
 //
 //	backup.json              nation, accord and time
 //	sources/ raw/ store/     the files of these folders
+//	exhibits/                complete exhibits with their labels
 //	SHA256SUMS               checksums of all preceding files, in the format of sha256sum
 //
 // A backup contains no keys. It also omits the file "place", so a restored node starts in backup mode. The backup of a

@@ -1,11 +1,13 @@
 package backup
 
 import (
+	"errors"
 	"log/slog"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/fsck"
+	"truceline/node/internal/exhibitstore"
 	"truceline/node/kept"
 	"truceline/node/member"
 	"truceline/node/observe"
@@ -41,7 +43,9 @@ func Fsck(cfg FsckConfig) (*member.FsckReport, error) {
 			if err != nil {
 				return nil, err
 			}
-			return raw.Apply, nil
+			exhibits := exhibitstore.New(exhibitstore.Config{FS: cfg.FS, Dir: cfg.Dir, CopyDir: cfg.EvidenceCopy})
+			repairExhibits, err := exhibits.Check(out, cfg.Progress)
+			return func() error { return errors.Join(raw.Apply(), repairExhibits()) }, err
 		},
 	})
 }

@@ -9,7 +9,10 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
+
+	"truceline/node/internal/exhibitstore"
 )
 
 // Size counts the data files in a backup.
@@ -22,6 +25,9 @@ func (s *Size) add(more Size) { s.Files, s.Bytes = s.Files+more.Files, s.Bytes+m
 
 // ErrIncomplete means that a file is truncated, corrupt, or not a backup.
 var ErrIncomplete = errors.New("this backup is incomplete: take another, or use an older one")
+
+// dataFolders are the folders that a backup may contain.
+var dataFolders = []string{"sources", "raw", "store", exhibitstore.Folder}
 
 // maxText limits the size of backup.json and SHA256SUMS. It allows for 100,000 files.
 const maxText = 16 << 20
@@ -156,7 +162,7 @@ func (r *reader) readInfo() (info Info, err error) {
 
 func (r *reader) readData(h *tar.Header, visit func(*tar.Header, io.Reader) error) error {
 	folder, base := filepath.Split(h.Name)
-	if folder != "sources/" && folder != "raw/" && folder != "store/" || strings.Trim(base, ".") == "" {
+	if !slices.Contains(dataFolders, strings.TrimSuffix(folder, "/")) || strings.Trim(base, ".") == "" {
 		return incomplete("unexpected file %q", h.Name)
 	}
 	sum := sha256.New()

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"truceline/internal/durable"
@@ -81,7 +82,7 @@ func restoreNext(
 	if err != nil || staging == "" {
 		return info, size, err
 	}
-	for _, folder := range []string{"sources", "raw", "store", "."} {
+	for _, folder := range slices.Concat(dataFolders, []string{"."}) {
 		if err := durable.SyncDir(filepath.Join(staging, folder)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return info, size, err
 		}

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"truceline/node/internal/exhibitstore"
 )
 
 // snapshotDir exists in the data folder while a backup runs.
@@ -42,8 +44,8 @@ func takeSnapshot(disk vfs.FS, data string, checkpoint func(dir string) error) (
 	return s, nil
 }
 
-// fill links the progress markers first, then the store, and last the raw messages that both refer to. In this order
-// no file refers to data that the snapshot lacks.
+// fill links the progress markers first, then the store, and last the messages and exhibits that they refer to. In
+// this order no file refers to data that the snapshot lacks.
 func (s *snapshot) fill(data string, checkpoint func(dir string) error) error {
 	if err := s.remove(); err != nil { // a killed process may have left a snapshot
 		return err
@@ -56,7 +58,7 @@ func (s *snapshot) fill(data string, checkpoint func(dir string) error) error {
 	if err := s.addStore(data, checkpoint); err != nil {
 		return err
 	}
-	return s.link(data, "raw", isSegment)
+	return errors.Join(s.link(data, "raw", isSegment), s.link(data, exhibitstore.Folder, exhibitstore.InBackup))
 }
 
 func anyFile(string) bool { return true }

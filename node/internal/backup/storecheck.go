@@ -12,6 +12,8 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/record"
 	"github.com/cockroachdb/pebble/v2/sstable"
+
+	"truceline/node/internal/exhibitstore"
 )
 
 // ErrStoreCorrupt means that a backup is an exact copy of a corrupt store.
@@ -24,13 +26,18 @@ const maxTable = 1 << 30
 // tableMagic ends a complete table. A node that was killed may leave an incomplete one, which Pebble deletes.
 const tableMagic = "\xf0\x9f\xaa\xb3\xf0\x9f\xaa\xb3"
 
-// checkStoreFile reads one file of a backup, and verifies Pebble's own checksums in it. The backup's checksums
-// cannot reveal damage that predates the backup.
+// checkStoreFile reads one file of a backup, and verifies Pebble's checksums or an exhibit's hash. The backup's
+// checksums cannot reveal damage that predates the backup.
 func checkStoreFile(name string, size int64, r io.Reader) error {
 	folder, base := path.Split(name)
 	number, kind, _ := strings.Cut(base, ".")
 	var damage error
 	switch n, err := strconv.ParseUint(number, 10, 64); {
+	case folder == exhibitstore.Folder+"/":
+		damage = exhibitstore.CheckStream(base, r)
+		if !errors.Is(damage, exhibitstore.ErrAltered) {
+			return damage
+		}
 	case folder != "store/" || err != nil:
 	case kind == "sst" && size <= maxTable:
 		table, err := io.ReadAll(r)

@@ -31,7 +31,15 @@ func guard(m http.Handler) http.Handler {
 		writeError(w, http.StatusServiceUnavailable,
 			errors.New("too many clients are sending large requests; nothing was kept, send it again"))
 	})
-	return httplimit.NewBodies().Handler(http.MaxBytesHandler(rejectCrossOrigin(m), 8<<20), busy)
+	unlimited := rejectCrossOrigin(m)
+	limited := httplimit.NewBodies().Handler(http.MaxBytesHandler(unlimited, 8<<20), busy)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == exhibitFilesPath {
+			unlimited.ServeHTTP(w, r)
+			return
+		}
+		limited.ServeHTTP(w, r)
+	})
 }
 
 // rejectCrossOrigin protects against cross-site request forgery from the operator's browser. It rejects requests that

@@ -66,6 +66,18 @@ paths:
     post: {summary: Invite one., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/invites/{name}: {delete: {summary: End an invitation., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/alert: {post: {summary: Send a test alert., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
+  /v1/exhibit-files:
+    post:
+      summary: Upload and describe a file of up to 512 MB. It stays private, and is deleted after a day unless it is filed.
+      security: [{operator: []}]
+      requestBody: {content: {application/octet-stream: {}}}
+      responses: {"200": {description: "sha256, size and description"}, "413": {description: Too large}, "507": {description: The disk is too full}}
+  /v1/exhibit-files/{sha256}:
+    get:
+      summary: The verified file of an exhibit.
+      security: [{operator: []}]
+      parameters: [{name: sha256, in: path, required: true, schema: {type: string}}]
+      responses: {"200": {description: The file}, "404": {description: This node does not hold it}}
   /v1/backup: {post: {summary: A backup of the node., security: [{operator: []}], responses: {"200": {description: The backup}}}}
 components:
   securitySchemes: {operator: {type: http, scheme: bearer}}

@@ -18,6 +18,7 @@ import (
 	"truceline/internal/gazetteer"
 	"truceline/node/alert"
 	"truceline/node/internal/backup"
+	"truceline/node/internal/exhibitstore"
 	"truceline/node/internal/filing"
 	"truceline/node/internal/inspect"
 	"truceline/node/internal/status"
@@ -49,6 +50,7 @@ type Config struct {
 	Filer      *filing.Filer
 	Inspector  *inspect.Inspector
 	Recordings *inspect.Recordings
+	Exhibits   *exhibitstore.Store
 	Backups    *backup.Source
 	// Decide applies a review decision. It returns the signed attestation, or nil if the review was declined.
 	Decide func(context.Context, treaty.Hash, judging.Decision) (*treaty.Record, error)
@@ -94,6 +96,8 @@ func Handler(cfg Config) http.Handler {
 	m.HandleFunc("DELETE /v1/invites/{name}", s.requireToken(s.deleteInvite))
 	m.HandleFunc("POST /v1/backup", s.requireToken(s.postBackup))
 	m.HandleFunc("POST /v1/alert", s.requireToken(s.postAlert))
+	m.HandleFunc("POST /v1/exhibit-files", s.requireToken(s.postExhibitFile))
+	m.HandleFunc("GET /v1/exhibit-files/{sha256}", s.requireToken(s.getExhibitFile))
 	s.reviewRoutes(m)
 	return guard(m)
 }

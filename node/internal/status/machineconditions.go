@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -36,9 +37,15 @@ func (c *conditions) keysAndEvidence() {
 		c.fault(alert.KeysGone, time.Time{}, "put them back from your offline copy; do not stop the node before",
 			"this node's keys are no longer in %s, so it cannot start again", c.s.KeysAt)
 	}
-	if why := c.s.CitedCopy.Problem; why != "" {
+	if why := cmp.Or(c.s.CitedCopy.Problem, c.s.Exhibits.CopyProblem); why != "" {
 		c.fault(alert.EvidenceCopy, time.Time{}, "check the folder that evidence_copy in node.yaml names, and its disk",
 			"cited evidence is not being copied: %s", why)
+	}
+	for _, file := range c.s.Exhibits.Damaged[:min(len(c.s.Exhibits.Damaged), 5)] {
+		c.add(alert.Condition{
+			Kind: alert.EvidenceLost, Class: alert.Task, About: file, What: "exhibit " + file,
+			Do: "the node asks the other nations for it; if none has it, run truceline inquiry add with the original",
+		})
 	}
 	if lost := c.s.CitedLost; len(lost) > 0 {
 		var names []string

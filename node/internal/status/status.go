@@ -10,6 +10,7 @@ import (
 
 	"truceline/consensus/tally"
 	"truceline/node/alert"
+	"truceline/node/internal/exhibitstore"
 	"truceline/node/judging"
 	"truceline/node/kept"
 	"truceline/node/member"
@@ -69,6 +70,8 @@ type Status struct {
 	// CitedCopy is the state of its second copy, and CitedLost lists the items found missing within the last day.
 	CitedCopy kept.CopyStatus `json:"cited_evidence_copy"`
 	CitedLost []kept.Loss     `json:"cited_evidence_lost,omitempty"`
+	// Exhibits lists the faults in the store of the inquiries' files.
+	Exhibits exhibitstore.Health `json:"exhibits,omitzero"`
 	// KeysGone means that the keys' files are no longer at KeysAt.
 	KeysGone bool `json:"keys_gone,omitempty"`
 	// Coverage is the current sensor coverage, or nil if it is not known yet.
