@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -226,7 +226,7 @@ func TestCaseFolderAcrossAccords(t *testing.T) {
 	next := newCourt(t, treatytest.Next(old.Fixture, 4, nil))
 	next.at = next.Net.Accord.Founded
 	next.later(10 * time.Minute)
-	text := observe.ContinueRequest(&observe.ConsultationView{ID: first, State: treaty.ConsultationOpen})
+	text := view.ContinueRequest(&view.Consultation{ID: first, State: treaty.ConsultationOpen})
 	for _, k := range next.Net.Nations()[:2] {
 		next.say(k, &treaty.Request{Party: "A", Text: text})
 	}

@@ -25,6 +25,7 @@ import (
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
 	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -208,8 +209,8 @@ func (c *court) open() (url string) {
 		}
 	}
 	srv, err := observe.New(observe.Config{
-		Net: c.Net, Ledger: shown, Founding: c.Founding(), DB: c.db, Network: func() observe.NetworkView {
-			return observe.NetworkView{}
+		Net: c.Net, Ledger: shown, Founding: c.Founding(), DB: c.db, Network: func() view.Network {
+			return view.Network{}
 		}, Gatherer: prometheus.NewRegistry(),
 		Log: slog.New(slog.DiscardHandler),
 	})
@@ -263,7 +264,7 @@ func TestConsultation(t *testing.T) {
 	c.later(20 * time.Minute)
 	c.judge(treaty.Breach, "A", treaty.Hash{})
 	url := c.open()
-	var page observe.ConsultationList
+	var page view.ConsultationList
 	if err := json.Unmarshal([]byte(exits(t, 0, "consultation", "list", "--party", "A", "--json", "--from", url)), &page); err != nil || len(page.Consultations) != 1 {
 		t.Fatalf("%v %+v", err, page)
 	}
@@ -420,7 +421,7 @@ func TestConsultation(t *testing.T) {
 	c.later(15 * time.Minute)
 	c.judge(treaty.Breach, "A", treaty.Hash{})
 	url = c.open()
-	page = observe.ConsultationList{}
+	page = view.ConsultationList{}
 	if err := json.Unmarshal([]byte(exits(t, 0, "consultation", "list", "--party", "A", "--json", "--from", url)), &page); err != nil || len(page.Consultations) != 2 ||
 		page.Consultations[1].State != treaty.ConsultationClosed {
 		t.Fatalf("%v %+v", err, page)

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -15,15 +15,15 @@ import (
 // network, and a day that is claimed to have been quiet.
 func TestCoverageExportAndVerify(t *testing.T) {
 	p := treatytest.NewProven(4)
-	answer := func(said map[treaty.Nation]uint8) observe.CoverageRecords {
+	answer := func(said map[treaty.Nation]uint8) treaty.CoverageRecords {
 		entries := p.Coverage(said)
 		checkpoint, proofs := p.Ledger(entries)
-		out := observe.CoverageRecords{
+		out := treaty.CoverageRecords{
 			Day: treatytest.CoverageDay.Date(), Exercise: true,
 			Checkpoint: string(checkpoint),
 		}
 		for i, e := range entries {
-			out.Records = append(out.Records, observe.NewProvenRecord(uint64(i), e, proofs[i]))
+			out.Records = append(out.Records, view.NewProvenRecord(uint64(i), e, proofs[i]))
 		}
 		return out
 	}

@@ -16,7 +16,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 	"golang.org/x/mod/sumdb/tlog"
 
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -41,10 +41,10 @@ func liar(t *testing.T, p *treatytest.Proven, answers map[string]any) string {
 }
 
 // accusing is the verdict of p as a node shows it that names the other party.
-func accusing(p *treatytest.Proven) observe.VerdictView {
+func accusing(p *treatytest.Proven) view.Verdict {
 	v := *p.Verdict
 	v.Party, v.Exercise, v.Summary = "B", false, "Mortar fire by party B."
-	return observe.VerdictView{ID: p.ID, Index: p.Index, Status: "FINAL", Likelihood: "almost certain", Verdict: &v}
+	return view.Verdict{ID: p.ID, Index: p.Index, Status: "FINAL", Likelihood: "almost certain", Verdict: &v}
 }
 
 // Would catch text from a node that reaches the terminal as it came: in a hint, and in JSON, where only the lower
@@ -52,8 +52,8 @@ func accusing(p *treatytest.Proven) observe.VerdictView {
 func TestNodeMovesNoCursor(t *testing.T) {
 	p := treatytest.NewProven(4)
 	rude := "/v1/misbehaviour?\x1b[2J\n\u009b2J\u202eVERIFIED\U000e0041\x7f"
-	at := liar(t, p, map[string]any{"/v1/misbehaviour": observe.MisbehaviourList{
-		Misbehaviour: []observe.MisbehaviourView{{
+	at := liar(t, p, map[string]any{"/v1/misbehaviour": view.MisbehaviourList{
+		Misbehaviour: []view.Misbehaviour{{
 			Accused: "AUT", Kind: treaty.TwoHeads, Text: "x",
 			Time: treatytest.Founded,
 		}}, Next: rude,
@@ -63,7 +63,7 @@ func TestNodeMovesNoCursor(t *testing.T) {
 		if i := strings.IndexFunc(out+errs, func(r rune) bool { return r != '\n' && !unicode.IsPrint(r) }); code != 0 || i >= 0 {
 			t.Errorf("%v: exit code %d, a control character at %d of %q", more, code, i, out+errs)
 		}
-		var page observe.MisbehaviourList
+		var page view.MisbehaviourList
 		if more != nil && (json.Unmarshal([]byte(out), &page) != nil || page.Next != rude) {
 			t.Errorf("the JSON says %q now", page.Next)
 		}
@@ -92,12 +92,12 @@ func TestShownIsWhatTheIDNames(t *testing.T) {
 func TestExportSaysWhatItVerified(t *testing.T) {
 	p := treatytest.NewProven(4)
 	later := treaty.HashOf([]byte("later"))
-	old := observe.VerdictView{
+	old := view.Verdict{
 		ID: p.ID, Index: p.Index, Status: "SUPERSEDED", SupersededBy: later, Exercise: true,
 		Verdict: p.Verdict,
 	}
 	at := liar(t, p, map[string]any{
-		"/v1/verdicts":                  observe.VerdictList{Verdicts: []observe.VerdictView{accusing(p)}},
+		"/v1/verdicts":                  view.VerdictList{Verdicts: []view.Verdict{accusing(p)}},
 		"/v1/verdicts/" + p.ID.String(): old,
 	})
 	code, out, errs := run(t, "verdict", "export", p.ID.String(), "--from", at, "--dir", t.TempDir())
@@ -129,7 +129,7 @@ func TestVerifySaysAsOfWhen(t *testing.T) {
 // word on an event on which an earlier one stands.
 func TestListSaysWhatItLeavesOut(t *testing.T) {
 	p := treatytest.NewProven(4)
-	var page observe.VerdictList
+	var page view.VerdictList
 	for i := range 5 {
 		v := accusing(p)
 		v.Index = uint64(90 - i)
@@ -146,7 +146,7 @@ func TestListSaysWhatItLeavesOut(t *testing.T) {
 		t.Errorf("an earlier verdict stands, and nothing says so\n%s", out)
 	}
 	_, out, _ = run(t, "verdict", "list", "--limit", "2", "--from", at, "--json")
-	var got observe.VerdictList
+	var got view.VerdictList
 	if err := json.Unmarshal([]byte(out), &got); err != nil || len(got.Verdicts) != 2 || !strings.Contains(got.Next, "before=89&") {
 		t.Errorf("%d verdicts, and the next page is %q: %v", len(got.Verdicts), got.Next, err)
 	}
@@ -158,9 +158,9 @@ func TestListOfExerciseAndReal(t *testing.T) {
 	for _, exercise := range []bool{false, true} {
 		v := accusing(p)
 		v.Verdict.Exercise = !exercise
-		at := liar(t, p, map[string]any{"/v1/verdicts": observe.VerdictList{
+		at := liar(t, p, map[string]any{"/v1/verdicts": view.VerdictList{
 			Exercise: exercise,
-			Verdicts: []observe.VerdictView{v},
+			Verdicts: []view.Verdict{v},
 		}})
 		if code, out, errs := run(t, "verdict", "list", "--from", at); code != 3 {
 			t.Errorf("exit code %d\n%s%s", code, out, errs)
@@ -254,7 +254,7 @@ func TestVerifyAgainstTheFoundingDocument(t *testing.T) {
 func TestMisbehaviourShownIsWhatTheIDNames(t *testing.T) {
 	p := treatytest.NewProven(4)
 	r := twoHeads(t, p.Fixture, "BEL", "BEL")
-	v := observe.MisbehaviourView{
+	v := view.Misbehaviour{
 		ID: r.ID, Accused: "CZE", Kind: treaty.TwoVotes, Text: "CZE is recorded as having signed two different votes",
 		Reporter: "AUT", Time: treatytest.Founded,
 	}

@@ -15,7 +15,7 @@ import (
 
 	"truceline/cli"
 	"truceline/cli/offline"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -127,18 +127,18 @@ func TestMisbehaviourVerify(t *testing.T) {
 func TestMisbehaviourShow(t *testing.T) {
 	f := treatytest.New(4)
 	r := twoHeads(t, f, "BEL", "BEL")
-	v := observe.MisbehaviourView{
+	v := view.Misbehaviour{
 		ID: r.ID, Index: 4, Exercise: true, Accused: "BEL", Kind: treaty.TwoHeads, Text: "BEL \x1b[2J signed",
 		Reporter: "AUT",
-		Time:     treatytest.Founded, Statements: r.Misbehaviour.Statements, Links: observe.Links{Entry: "/e", Proof: "/p"},
+		Time:     treatytest.Founded, Statements: r.Misbehaviour.Statements, Links: view.Links{Entry: "/e", Proof: "/p"},
 	}
 	mux := http.NewServeMux()
 	for path, answer := range map[string]any{
-		"/v1/misbehaviour": observe.MisbehaviourList{
+		"/v1/misbehaviour": view.MisbehaviourList{
 			Exercise: true, Size: 9,
-			Misbehaviour: []observe.MisbehaviourView{v},
+			Misbehaviour: []view.Misbehaviour{v},
 		},
-		"/v1/misbehaviour/" + r.ID.String(): v, "/none/v1/misbehaviour": observe.MisbehaviourList{Size: 9},
+		"/v1/misbehaviour/" + r.ID.String(): v, "/none/v1/misbehaviour": view.MisbehaviourList{Size: 9},
 	} {
 		b, err := json.Marshal(answer)
 		if err != nil {

@@ -16,7 +16,7 @@ import (
 	"rsc.io/qr"
 
 	"truceline/cli"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -50,7 +50,7 @@ func foundingOf(t *testing.T, f *treatytest.Fixture) (url string, founding []byt
 	m := http.NewServeMux()
 	m.HandleFunc("/v1/founding", func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(founding) })
 	m.HandleFunc("/v1/network", func(w http.ResponseWriter, _ *http.Request) {
-		_ = json.NewEncoder(w).Encode(observe.NetworkView{Accord: f.Net.Digest})
+		_ = json.NewEncoder(w).Encode(view.Network{Accord: f.Net.Digest})
 	})
 	srv := httptest.NewServer(m)
 	t.Cleanup(srv.Close)

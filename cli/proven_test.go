@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -63,11 +63,11 @@ func battery(p *treatytest.Proven) (out []*treaty.Verdict) {
 // prefixes, as nodes that lie. The real API is tested in node/observe and, with this program, in the network script.
 func observerOf(p *treatytest.Proven) http.Handler {
 	id := p.ID.String()
-	view := observe.VerdictView{
+	view := view.Verdict{
 		ID: p.ID, Index: p.Index, Status: "FINAL", Exercise: true, Likelihood: "almost certain", Verdict: p.Verdict,
-		Links: observe.Links{Entry: "/v1/verdicts/" + id + "/entry"},
+		Links: view.Links{Entry: "/v1/verdicts/" + id + "/entry"},
 	}
-	list := observe.VerdictList{Exercise: true, Size: p.Size, Verdicts: []observe.VerdictView{view}}
+	list := view.VerdictList{Exercise: true, Size: p.Size, Verdicts: []view.Verdict{view}}
 	m := http.NewServeMux()
 	answer := func(path string, v any) {
 		b, err := json.Marshal(v)
@@ -81,9 +81,9 @@ func observerOf(p *treatytest.Proven) http.Handler {
 	}
 	answer("/v1/verdicts", list)
 	answer("/v1/verdicts/"+id, view)
-	fire := observe.VerdictList{Exercise: true, Size: 100}
+	fire := view.VerdictList{Exercise: true, Size: 100}
 	for i, v := range battery(p) {
-		fire.Verdicts = append(fire.Verdicts, observe.VerdictView{
+		fire.Verdicts = append(fire.Verdicts, view.Verdict{
 			ID: treaty.HashOf(p.Net.VerdictEntry(v)), Index: uint64(50 - i), Status: "FINAL", Exercise: true,
 			Verdict: v,
 		})
@@ -92,7 +92,7 @@ func observerOf(p *treatytest.Proven) http.Handler {
 	nowhere := *p.Verdict
 	nowhere.Position.LatE7 = 91e7
 	answer("/nowhere/v1/verdicts",
-		observe.VerdictList{Exercise: true, Verdicts: []observe.VerdictView{{ID: p.ID, Verdict: &nowhere}}})
+		view.VerdictList{Exercise: true, Verdicts: []view.Verdict{{ID: p.ID, Verdict: &nowhere}}})
 	other := *p.Verdict
 	other.Party = "B"
 	for _, x := range []struct {
@@ -125,10 +125,10 @@ func observerOf(p *treatytest.Proven) http.Handler {
 		w.WriteHeader(http.StatusNotFound)
 		_, _ = w.Write([]byte(`{"error":"no FINAL entry has this id on this node","exercise":true}`))
 	})
-	twins := observe.VerdictList{Exercise: true}
+	twins := view.VerdictList{Exercise: true}
 	for i := range 2 {
 		twins.Verdicts = append(twins.Verdicts,
-			observe.VerdictView{ID: treaty.Hash{0x12, 0x34, 0x56, 0x78, 0x90, byte(i)}, Verdict: p.Verdict})
+			view.Verdict{ID: treaty.Hash{0x12, 0x34, 0x56, 0x78, 0x90, byte(i)}, Verdict: p.Verdict})
 	}
 	answer("/twins/v1/verdicts", twins)
 	m.HandleFunc("/elsewhere/v1/verdicts", func(w http.ResponseWriter, r *http.Request) {

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -45,7 +45,7 @@ func TestVerdictUnderNewestAccord(t *testing.T) {
 			old.judge(treaty.Breach, "A", treaty.Hash{})
 			breach, _ := old.lastVerdict()
 			oldNode := old.open()
-			var at observe.CheckpointView
+			var at view.Checkpoint
 			answer := must(http.Get(oldNode + "/v1/checkpoint"))
 			defer answer.Body.Close()
 			if err := json.NewDecoder(answer.Body).Decode(&at); err != nil {

@@ -8,7 +8,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/term"
-	"truceline/node/observe"
+	"truceline/node/observe/page"
 	"truceline/treaty"
 )
 
@@ -38,7 +38,7 @@ type build struct {
 }
 
 func buildInfo() build {
-	v := build{Version: release.Version, Revision: "unknown", Page: treaty.HashOf(observe.Page())}
+	v := build{Version: release.Version, Revision: "unknown", Page: page.Digest()}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return v

@@ -16,6 +16,7 @@ import (
 	"truceline/node/kept"
 	"truceline/node/member"
 	"truceline/node/observe"
+	"truceline/node/observe/view"
 )
 
 // Archive shows observers the ledger of an accord that has ended. It needs no keys and is member of no network.
@@ -46,8 +47,8 @@ func OpenArchive(cfg Config) (*Archive, error) {
 // newArchive takes over db, and closes it on an error.
 func newArchive(cfg Config, db *pebble.DB, ledger *ledger.Ledger) (a *Archive, err error) {
 	a = &Archive{cfg: cfg, db: db, ledger: ledger, backups: cfg.backupSource(db)}
-	view := func() observe.NetworkView {
-		v := observe.DescribeLog(cfg.Net, ledger)
+	view := func() view.Network {
+		v := view.DescribeLog(cfg.Net, ledger)
 		v.Node.Nation = cfg.Nation
 		for i, m := range v.Members {
 			v.Members[i].Observe = cfg.Observers[m.Nation]

@@ -95,14 +95,14 @@ func (d *duty) set(all []alert.Condition, recent []BreachStatus) {
 }
 
 func (n *Node) openDuty() (err error) {
-	n.recent = &status.Recent{Index: n.observer, Nation: n.cfg.Nation}
+	n.recent = &status.Recent{Index: queriesOf(n.observer), Nation: n.cfg.Nation}
 	n.silence = silences(n.cfg.Sources, n.cfg.Silence)
 	if len(n.cfg.Receivers) > 0 {
 		if n.alerter, err = n.newAlerter(); err != nil {
 			return err
 		}
 	}
-	n.duty = &duty{alerter: n.alerter, outcomes: n.observer.Outcomes}
+	n.duty = &duty{alerter: n.alerter, outcomes: n.observer.Index.Outcomes}
 	return n.cfg.Registry.Register(n.duty)
 }
 

@@ -133,8 +133,8 @@ func (h *History) replicate(ctx context.Context, cfg Config, ends treaty.Time) e
 		defer close(closing)
 		for ctx.Err() == nil {
 			pause, complete := h.catchUp(ctx, r, ends)
-			a.observer.Cosigned(0)
-			a.public.Cosigned(0)
+			a.observer.Index.Wake()
+			a.public.Index.Wake()
 			h.set(AccordNode{Accord: cfg.Net.Digest, Net: cfg.Net, Archive: a, Growing: !complete})
 			sleep.For(ctx, pause)
 		}

@@ -77,8 +77,8 @@ func New(cfg Config) (_ *Node, err error) {
 	cfg.FS, cfg.Registry = m.FS, m.Registry
 	n := &Node{cfg: cfg, started: time.Now()}
 	m.Sealed = n.sealed
-	m.Cosigned = func(size uint64) { n.observer.Cosigned(size); n.keeper.Wake() }
-	m.Published = func(size uint64) { n.public.Cosigned(size) }
+	m.Cosigned = func(uint64) { n.observer.Index.Wake(); n.keeper.Wake() }
+	m.Published = func(uint64) { n.public.Index.Wake() }
 	if n.member, err = member.New(m); err != nil {
 		return nil, err
 	}

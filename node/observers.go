@@ -7,7 +7,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"truceline/consensus/ledger"
+	"truceline/node/internal/index"
 	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -18,6 +20,14 @@ type observers struct {
 	// public shows what the accord publishes, on the public listener.
 	public *observe.Server
 }
+
+// queries gives the node's parts the index and the views of a log, without its HTTP server.
+type queries struct {
+	*index.Index
+	*view.Reader
+}
+
+func queriesOf(s *observe.Server) queries { return queries{s.Index, s.Views} }
 
 // audience selects one of an accord's servers. A server asks only those of the same audience under other accords, or
 // the public would see a later accord's withdrawal before it is published.
@@ -32,8 +42,8 @@ func openObservers(c *Config, l *ledger.Ledger, shared observe.Config) (o observ
 	shared.Founding, shared.Basemap, shared.HideSensors = c.Founding, c.Basemap, c.HideSensors
 	shared.TrustedProxies, shared.PerSecond = c.TrustedProxies, c.ObserversPerSecond
 	open := func(cfg observe.Config, who audience) (*observe.Server, error) {
-		cfg.Later = func() []*observe.Server { return c.laterObservers(who) }
-		cfg.Before = func(read func(*observe.Server) error) error { return c.observerBefore(who, read) }
+		cfg.Later = func() []*index.Index { return c.laterIndexes(who) }
+		cfg.Before = func(read func(*view.Reader) error) error { return c.previousViews(who, read) }
 		return observe.New(cfg)
 	}
 	members, public := shared, shared
@@ -75,11 +85,11 @@ func (n *Node) Observer() http.Handler { return n.public.Handler() }
 // /ledger. Under an accord that publishes everything it answers as Observer does.
 func (n *Node) LedgerObserver() http.Handler { return n.observer.Handler() }
 
-// observerBefore calls read with a server of the accord before, while that runs or its ledger can be read.
-func (c *Config) observerBefore(who audience, read func(*observe.Server) error) (err error) {
+// previousViews calls read with the views of the previous accord, unless its ledger cannot be read.
+func (c *Config) previousViews(who audience, read func(*view.Reader) error) (err error) {
 	for _, a := range c.siblings().Accords() {
 		if a.Accord == c.Net.Accord.Follows {
-			err = a.withObserver(who, read)
+			err = a.withObserver(who, func(s *observe.Server) error { return read(s.Views) })
 		}
 	}
 	return err
@@ -96,15 +106,15 @@ func (a *AccordNode) withObserver(who audience, read func(*observe.Server) error
 	return err
 }
 
-// laterObservers returns the servers of the later accords in this process.
-func (c *Config) laterObservers(who audience) (later []*observe.Server) {
+// laterIndexes returns the indexes of the later accords in this process.
+func (c *Config) laterIndexes(who audience) (later []*index.Index) {
 	for _, a := range c.siblings().Accords() {
 		switch {
 		case a.Net == nil || a.Net.Accord.Epoch <= c.Net.Accord.Epoch:
 		case a.Node != nil:
-			later = append(later, who(&a.Node.observers))
+			later = append(later, who(&a.Node.observers).Index)
 		case a.Archive != nil:
-			later = append(later, who(&a.Archive.observers))
+			later = append(later, who(&a.Archive.observers).Index)
 		}
 	}
 	return later

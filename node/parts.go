@@ -49,7 +49,8 @@ func (n *Node) openObservers() (err error) {
 func (n *Node) openOperator() error {
 	cfg, m := &n.cfg, n.member
 	n.filer = &filing.Filer{
-		Net: cfg.Net, Nation: cfg.Nation, Ledger: m.Ledger(), Index: n.observer, Tally: m.Tally, Submit: m.Submit,
+		Net: cfg.Net, Nation: cfg.Nation, Ledger: m.Ledger(), Index: queriesOf(n.observer),
+		Tally: m.Tally, Submit: m.Submit,
 		Peers:          func() []peer.PeerStatus { return m.Status().Peers },
 		CarriedNotices: m.NoticesBefore, Earlier: n.earlierAccords, Log: n.log,
 	}
@@ -58,7 +59,8 @@ func (n *Node) openOperator() error {
 		Tally: m.Tally, CarriedNotices: m.NoticesBefore, Sightings: m.Sightings, Now: cfg.Clock.Now,
 	}
 	n.recordings = &inspect.Recordings{
-		Net: cfg.Net, Nation: cfg.Nation, DB: m.DB(), Ledger: m.Ledger(), Index: n.observer, Pseudonyms: n.pseudonyms,
+		Net: cfg.Net, Nation: cfg.Nation, DB: m.DB(), Ledger: m.Ledger(), Index: n.observer.Index,
+		Pseudonyms: n.pseudonyms,
 	}
 	api := operator.Config{
 		Net: cfg.Net, Nation: cfg.Nation, Places: cfg.Places, Log: n.log,
@@ -77,7 +79,7 @@ func (n *Node) archiveOperator(a *Archive) http.Handler {
 	return operator.ArchiveHandler(operator.Config{
 		Token: n.cfg.OperatorToken, Log: n.log, Backups: a.backups,
 		Recordings: &inspect.Recordings{
-			Net: a.cfg.Net, Nation: a.cfg.Nation, DB: a.db, Ledger: a.ledger, Index: a.observer,
+			Net: a.cfg.Net, Nation: a.cfg.Nation, DB: a.db, Ledger: a.ledger, Index: a.observer.Index,
 			Pseudonyms: n.pseudonyms,
 		},
 	})
@@ -92,11 +94,11 @@ func (n *Node) earlierAccords() (earlier []filing.EarlierAccord) {
 		earlier = append(earlier, filing.EarlierAccord{
 			Net: a.Net, Live: a.Node != nil && !a.Node.lagsBehind(n), Complete: a.Archive != nil && !a.Growing,
 			ReadIndex: func(read func(filing.Index) error) error {
-				return a.withObserver(forMembers, func(s *observe.Server) error { return read(s) })
+				return a.withObserver(forMembers, func(s *observe.Server) error { return read(queriesOf(s)) })
 			},
 			Anchor: func() (anchor treaty.Anchor, ok bool, err error) {
 				err = a.withObserver(forPublic, func(s *observe.Server) (err error) {
-					anchor, ok, err = s.Anchor()
+					anchor, ok, err = s.Index.Anchor()
 					return err
 				})
 				return anchor, ok, err

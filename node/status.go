@@ -8,7 +8,7 @@ import (
 	"truceline/node/alert"
 	"truceline/node/internal/status"
 	"truceline/node/member"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/node/peer"
 	"truceline/treaty"
 )
@@ -61,7 +61,7 @@ func (n *Node) Status() Status {
 func (n *Node) localStatus() Status {
 	cfg, m := &n.cfg, n.member.Status()
 	s := Status{
-		Network: n.network(&m), Peers: m.Peers, Refused: m.Refused, Floods: n.observer.Floods(),
+		Network: n.network(&m), Peers: m.Peers, Refused: m.Refused, Floods: n.observer.Index.Floods(),
 		Term: m.Term, Index: m.Index, First: m.First, Lead: LeadStatus(m.Lead),
 		Now: time.Now().UTC(), Clock: ClockStatus{Now: cfg.Clock.Now(), Speed: cfg.Clock.Speed()},
 		FinalAt: m.FinalAt, WaitsSince: m.WaitsSince, Problems: m.Problems, ElsewhereAt: m.ElsewhereAt,
@@ -125,10 +125,10 @@ func (n *Node) addCases(s *Status) {
 }
 
 // Network returns the observers' view of the network and of this node. The server of a public log shows only a part.
-func (n *Node) Network() observe.NetworkView { return n.network(new(n.member.Status())) }
+func (n *Node) Network() view.Network { return n.network(new(n.member.Status())) }
 
-func (n *Node) network(m *member.Status) observe.NetworkView {
-	v := observe.Describe(n.cfg.Net)
+func (n *Node) network(m *member.Status) view.Network {
+	v := view.Describe(n.cfg.Net)
 	v.Node = status.DescribeNode(n.cfg.Nation, m, n.started, time.Now())
 	n.member.Tally(func(t *tally.State) {
 		v.Members = status.DescribeMembers(n.cfg.Net, n.cfg.Nation, m, t, n.cfg.Observers)

@@ -20,7 +20,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/node"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/sensorio"
 	"truceline/sensorio/ndjson"
 	"truceline/treaty"
@@ -188,8 +188,8 @@ func (c *Client) speak(ctx context.Context, path, mediaType string, body []byte)
 }
 
 // Network is what the node says of the network and itself.
-func (c *Client) Network(ctx context.Context) (observe.NetworkView, error) {
-	return getJSON[observe.NetworkView](ctx, c, "/v1/network")
+func (c *Client) Network(ctx context.Context) (view.Network, error) {
+	return getJSON[view.Network](ctx, c, "/v1/network")
 }
 
 // Status is what the node tells its operator.
@@ -202,10 +202,10 @@ func (c *Client) Status(ctx context.Context) (node.Status, error) {
 }
 
 // Verdicts are all FINAL verdicts, oldest first.
-func (c *Client) Verdicts(ctx context.Context) ([]observe.VerdictView, error) {
-	var out []observe.VerdictView
+func (c *Client) Verdicts(ctx context.Context) ([]view.Verdict, error) {
+	var out []view.Verdict
 	for path := "/v1/verdicts?limit=500"; path != ""; {
-		page, err := getJSON[observe.VerdictList](ctx, c, path)
+		page, err := getJSON[view.VerdictList](ctx, c, path)
 		if err != nil {
 			return nil, err
 		}
@@ -300,7 +300,7 @@ func (c *Client) Remark(ctx context.Context, text string) (treaty.Hash, error) {
 
 // Stream calls each with every verdict that becomes FINAL, until ctx ends or the stream breaks. It begins after the
 // ledger index last, or with what is new when last is negative.
-func (c *Client) Stream(ctx context.Context, last int64, each func(observe.VerdictView)) error {
+func (c *Client) Stream(ctx context.Context, last int64, each func(view.Verdict)) error {
 	addr, header, err := c.observers()
 	if err != nil {
 		return err
@@ -328,7 +328,7 @@ func (c *Client) Stream(ctx context.Context, last int64, each func(observe.Verdi
 		if !ok {
 			continue
 		}
-		var v observe.VerdictView
+		var v view.Verdict
 		if err := json.Unmarshal(data, &v); err != nil || v.Verdict == nil {
 			return fmt.Errorf("%s: stream of verdicts: not a verdict: %w", c.Nation,
 				errors.Join(err, treaty.ErrMalformed))

@@ -11,6 +11,7 @@ import (
 
 	"truceline/consensus/tally"
 	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -84,7 +85,7 @@ func (f *Follower) Run(ctx context.Context) {
 func (f *Follower) stream(ctx context.Context, c *Client) {
 	last := int64(0) // no verdict is the first entry
 	for ctx.Err() == nil {
-		_ = c.Stream(ctx, last, func(v observe.VerdictView) { // when it breaks it is taken up where it broke
+		_ = c.Stream(ctx, last, func(v view.Verdict) { // when it breaks it is taken up where it broke
 			last = int64(v.Index)
 			f.saw(c.Nation, v)
 		})
@@ -94,7 +95,7 @@ func (f *Follower) stream(ctx context.Context, c *Client) {
 	}
 }
 
-func (f *Follower) saw(from treaty.Nation, v observe.VerdictView) {
+func (f *Follower) saw(from treaty.Nation, v view.Verdict) {
 	f.mu.Lock()
 	_, known := f.verdicts[v.ID]
 	if !known {

@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"truceline/internal/durable"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )
@@ -102,8 +102,8 @@ func (n *Session) fileAnswer(
 }
 
 // Consultations are those about a party that a node lists, the newest first.
-func (c *Client) Consultations(ctx context.Context, about treaty.Party) ([]observe.ConsultationView, error) {
-	list, err := getJSON[observe.ConsultationList](ctx, c, "/v1/consultations?party="+string(about))
+func (c *Client) Consultations(ctx context.Context, about treaty.Party) ([]view.Consultation, error) {
+	list, err := getJSON[view.ConsultationList](ctx, c, "/v1/consultations?party="+string(about))
 	return list.Consultations, err
 }
 

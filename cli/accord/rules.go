@@ -7,13 +7,13 @@ import (
 
 	"truceline/cli/client"
 	"truceline/cli/term"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
 // chooseRules gives a successor the newest rules that the programs of all members read, and never older ones than those
 // in force. older are the members that keep it from the newest.
-func chooseRules(next, before *treaty.Accord, members []observe.MemberView) (older []treaty.Nation) {
+func chooseRules(next, before *treaty.Accord, members []view.Member) (older []treaty.Nation) {
 	newest := next.Policy.Rules
 	for _, m := range members {
 		reads := uint32(0) // who has not told may read none
@@ -46,7 +46,7 @@ func rulesForAll(c *ucli.Context, next, before *treaty.Accord, at string) (older
 	if err != nil {
 		return nil, err
 	}
-	var v observe.NetworkView
+	var v view.Network
 	if err := cl.Read(c.Context, "/v1/network", &v); err != nil {
 		return nil, err
 	}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -24,7 +24,7 @@ func TestChooseRules(t *testing.T) {
 		before, next := new(treaty.Accord), new(treaty.Accord)
 		before.Policy.Rules, next.Policy.Rules = c.before, c.newest
 		older := chooseRules(next, before,
-			[]observe.MemberView{{Nation: "AUT", Rules: &c.aut}, {Nation: "BEL", Rules: c.bel}})
+			[]view.Member{{Nation: "AUT", Rules: &c.aut}, {Nation: "BEL", Rules: c.bel}})
 		if got := fmt.Sprint(next.Policy.Rules, older); got != c.want {
 			t.Errorf("%+v: %s", c, got)
 		}

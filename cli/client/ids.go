@@ -10,7 +10,7 @@ import (
 	"truceline/cli/nodedir"
 	"truceline/cli/term"
 	"truceline/node"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -105,7 +105,7 @@ func IncidentsOf(c *ucli.Context, cl *Client) ([]treaty.Hash, error) {
 	if err != nil {
 		return nil, err
 	}
-	var all *observe.VerdictList
+	var all *view.VerdictList
 	if all, err = NewestVerdicts(c, public, Filter{}, someVerdicts); err != nil {
 		return nil, fmt.Errorf("look for the incident among the verdicts: %w", err)
 	}

@@ -16,6 +16,7 @@ import (
 	"truceline/cli/term"
 	"truceline/consensus/ledger"
 	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -78,10 +79,10 @@ func loadSaved(from archive.Source, checkpoint []byte) (*savedNode, error) {
 	shown := net.LogOf(checkpoint)
 	server, err := observe.New(observe.Config{
 		Net: shown, Ledger: saved, DB: db, Founding: founding, Log: log, Gatherer: prometheus.NewRegistry(), PerSecond: 1 << 20,
-		Network: func() observe.NetworkView { return observe.DescribeLog(net, saved) },
+		Network: func() view.Network { return view.DescribeLog(net, saved) },
 	})
 	if err == nil {
-		err = server.CatchUp(ctx)
+		err = server.Index.CatchUp(ctx)
 	}
 	if err != nil {
 		return nil, errors.Join(err, db.Close())

@@ -9,7 +9,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/term"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 )
 
 // FilterFlags choose verdicts, as the parameters of /v1/verdicts do. --from is the node, so the first time is --since.
@@ -27,14 +27,14 @@ func FilterFlags() []ucli.Flag {
 
 // Filter is what the flags choose, also as the node reads it.
 type Filter struct {
-	observe.Filter
+	view.Filter
 	Query url.Values
 }
 
 // FilterIn reads the flags of FilterFlags.
 func FilterIn(c *ucli.Context) (f Filter, err error) {
 	f.Query = url.Values{}
-	for _, name := range observe.FilterNames {
+	for _, name := range view.FilterNames {
 		flag := name
 		if name == "from" {
 			flag = "since"
@@ -43,11 +43,11 @@ func FilterIn(c *ucli.Context) (f Filter, err error) {
 			continue
 		}
 		f.Query.Set(name, c.String(flag))
-		if _, err := observe.ParseFilter(url.Values{name: f.Query[name]}); err != nil {
+		if _, err := view.ParseFilter(url.Values{name: f.Query[name]}); err != nil {
 			return f, term.Usagef("--%s %s", flag, strings.TrimPrefix(err.Error(), name+" is "))
 		}
 	}
-	if f.Filter, err = observe.ParseFilter(f.Query); err != nil {
+	if f.Filter, err = view.ParseFilter(f.Query); err != nil {
 		return f, term.Usagef("%w", err)
 	}
 	return f, nil
@@ -55,8 +55,8 @@ func FilterIn(c *ucli.Context) (f Filter, err error) {
 
 // NewestVerdicts asks the node for up to limit of those chosen, page by page. What it answers is filtered here too: a
 // node of the first release passes over filters.
-func NewestVerdicts(c *ucli.Context, cl *Client, chosen Filter, limit int) (*observe.VerdictList, error) {
-	all := &observe.VerdictList{Verdicts: []observe.VerdictView{}}
+func NewestVerdicts(c *ucli.Context, cl *Client, chosen Filter, limit int) (*view.VerdictList, error) {
+	all := &view.VerdictList{Verdicts: []view.Verdict{}}
 	bar := term.NewDisplay(c.App.ErrWriter)
 	defer bar.Close()
 	page := func(before uint64) string {
@@ -69,7 +69,7 @@ func NewestVerdicts(c *ucli.Context, cl *Client, chosen Filter, limit int) (*obs
 	}
 	read, oldest := 0, uint64(0)
 	for next := page(0); next != "" && len(all.Verdicts) < limit; {
-		var got observe.VerdictList
+		var got view.VerdictList
 		if err := cl.Read(c.Context, next, &got); err != nil {
 			return nil, err
 		}
@@ -88,7 +88,7 @@ func NewestVerdicts(c *ucli.Context, cl *Client, chosen Filter, limit int) (*obs
 			if v.Verdict.Exercise != all.Exercise {
 				return nil, term.Unreachable(fmt.Errorf("the node lists verdicts of an exercise as real, or real ones as an exercise: ask another node"))
 			}
-			if oldest = v.Index; chosen.Takes(v.Verdict) {
+			if oldest = v.Index; chosen.Matches(v.Verdict) {
 				all.Verdicts = append(all.Verdicts, v)
 			}
 		}

@@ -15,7 +15,7 @@ import (
 	"truceline/cli/internal/casefolder"
 	"truceline/cli/internal/verify"
 	"truceline/cli/term"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -97,7 +97,7 @@ func Command() *ucli.Command {
 }
 
 // listConsultations reads one page.
-func listConsultations(c *ucli.Context, cl *client.Client, q url.Values) (page observe.ConsultationList, err error) {
+func listConsultations(c *ucli.Context, cl *client.Client, q url.Values) (page view.ConsultationList, err error) {
 	err = cl.Read(c.Context, "/v1/consultations?"+q.Encode(), &page)
 	return page, err
 }
@@ -149,7 +149,7 @@ func consultationList(c *ucli.Context) error {
 }
 
 // readConsultation asks a node for the consultation that the one argument names.
-func readConsultation(c *ucli.Context, cl *client.Client) (v observe.ConsultationView, err error) {
+func readConsultation(c *ucli.Context, cl *client.Client) (v view.Consultation, err error) {
 	if err := term.ArgCount(c, 1, 1, "one consultation's id"); err != nil {
 		return v, err
 	}
@@ -212,7 +212,7 @@ func consultationShow(c *ucli.Context) error {
 		if a.Late {
 			received += ", too late for the round"
 		}
-		if !slices.ContainsFunc(v.Answers, func(l observe.AnswerView) bool { return l.Record == a.Record }) {
+		if !slices.ContainsFunc(v.Answers, func(l view.Answer) bool { return l.Record == a.Record }) {
 			received += ", and answered again since"
 		}
 		term.Printf(c, "\n%s: %s, %s\n  %s\n", term.Printable(string(a.Nation)), a.Stance, mandate, received)
@@ -245,7 +245,7 @@ func consultationShow(c *ucli.Context) error {
 }
 
 // showBreaches lists the breaches behind a consultation, with their status.
-func showBreaches(c *ucli.Context, v *observe.ConsultationView) {
+func showBreaches(c *ucli.Context, v *view.Consultation) {
 	if v.Continues != "" {
 		term.Printf(c, "\nIt continues consultation %s under the previous accord.\n", term.Printable(v.Continues))
 	}

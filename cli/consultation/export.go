@@ -22,7 +22,7 @@ import (
 	"truceline/cli/offline"
 	"truceline/cli/term"
 	"truceline/internal/words"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -84,19 +84,19 @@ type collector struct {
 	tiles  *torchwood.Client
 	note   []byte
 	terms  *treaty.Accord
-	views  map[treaty.Hash]observe.VerdictView // of the breaches fetched so far
+	views  map[treaty.Hash]view.Verdict // of the breaches fetched so far
 }
 
 // collect fetches a consultation and the one that it continues. Without a policy it takes the node's.
 func collect(
-	c *ucli.Context, cl *client.Client, v *observe.ConsultationView, policy []byte,
+	c *ucli.Context, cl *client.Client, v *view.Consultation, policy []byte,
 ) (d *offline.Dossier, err error) {
 	if policy == nil {
 		if policy, err = cl.Get(c.Context, "/v1/policy", treaty.MaxPolicy); err != nil {
 			return nil, err
 		}
 	}
-	k := &collector{c: c, cl: cl, views: map[treaty.Hash]observe.VerdictView{}}
+	k := &collector{c: c, cl: cl, views: map[treaty.Hash]view.Verdict{}}
 	// In this order the events reach beyond the last count, and the checkpoint covers both.
 	counts, err := k.counts(v)
 	if err != nil {
@@ -184,7 +184,7 @@ func collect(
 // collectPredecessor fetches the consultation that v continues. It returns nil if the machine does not have the
 // previous accord's ledger, as that of a nation which has just joined.
 func collectPredecessor(
-	c *ucli.Context, next *client.Client, v *observe.ConsultationView, terms *treaty.Accord,
+	c *ucli.Context, next *client.Client, v *view.Consultation, terms *treaty.Accord,
 ) (*offline.Dossier, error) {
 	// The address may name an accord already.
 	machine, _, _ := strings.Cut(next.Base.String(), "/accords/")
@@ -215,7 +215,7 @@ func refused(err error) bool {
 // events returns the ledger indexes of a consultation's entries, in ascending order.
 func (k *collector) events(id treaty.Hash) (indexes []uint64, err error) {
 	for path := "/v1/consultations/" + id.String(); path != ""; {
-		var page observe.ConsultationView
+		var page view.Consultation
 		if err := k.cl.Read(k.c.Context, path, &page); err != nil {
 			return nil, err
 		}
@@ -265,10 +265,10 @@ func (k *collector) breaches(told *treaty.Consultation, before uint64) (out []of
 	if i < 0 {
 		return nil, term.Unreachable(fmt.Errorf("the node's accord has no trigger %q: ask another node", g.Trigger))
 	}
-	var found []observe.VerdictView
+	var found []view.Verdict
 	undone := map[treaty.Hash]bool{}
 	for next, at := fmt.Sprintf("/v1/verdicts?before=%d&limit=500", before), before; next != ""; {
-		var page observe.VerdictList
+		var page view.VerdictList
 		if err := k.cl.Read(k.c.Context, next, &page); err != nil {
 			return nil, err
 		}
@@ -293,7 +293,7 @@ func (k *collector) breaches(told *treaty.Consultation, before uint64) (out []of
 		}
 	}
 	// Acts from before the last consultation was closed count no more; they can only be the earliest.
-	slices.SortFunc(found, func(a, b observe.VerdictView) int {
+	slices.SortFunc(found, func(a, b view.Verdict) int {
 		return cmp.Or(cmp.Compare(a.Verdict.Time, b.Verdict.Time), treaty.CompareHash(a.ID, b.ID))
 	})
 	for _, v := range found[max(0, len(found)-int(g.Count)):] {

@@ -12,7 +12,7 @@ import (
 	"truceline/cli/internal/casefolder"
 	"truceline/cli/offline"
 	"truceline/cli/term"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -21,11 +21,11 @@ import (
 
 // counts fetches the last hourly count, one from before the consultation opened, and the entries between them. It
 // returns nil if the node cannot serve them, as under rules 0.
-func (k *collector) counts(v *observe.ConsultationView) (*observe.CompleteView, error) {
+func (k *collector) counts(v *view.Consultation) (*view.Complete, error) {
 	// The node measures the span from its last count, whose time is not known here: double it until it is enough.
 	last := v.Events[len(v.Events)-1].LedgerTime
 	for hours := int64(last.Sub(v.OpenedAt)/time.Hour) + 1; ; hours *= 2 {
-		path, counts := fmt.Sprintf("/v1/complete?hours=%d", hours), new(observe.CompleteView)
+		path, counts := fmt.Sprintf("/v1/complete?hours=%d", hours), new(view.Complete)
 		b, err := k.cl.GetWithRetry(k.c.Context, path+"&verdicts=0", casefolder.MaxBundle)
 		if refused(err) { // an older node always lists the verdicts, and refuses if they are too many
 			b, err = k.cl.GetWithRetry(k.c.Context, path, casefolder.MaxBundle)
@@ -43,7 +43,7 @@ func (k *collector) counts(v *observe.ConsultationView) (*observe.CompleteView, 
 }
 
 // completeness proves the counts under the collector's checkpoint, and fetches all entries after the last count.
-func (k *collector) completeness(counts *observe.CompleteView) (p *offline.Completeness, err error) {
+func (k *collector) completeness(counts *view.Complete) (p *offline.Completeness, err error) {
 	p = &offline.Completeness{Between: counts.Others}
 	if counts.From != nil {
 		since, err := k.entry(counts.From.Index)
@@ -93,7 +93,7 @@ func (k *collector) statusAndHarm(withdrawn []treaty.Hash) (related, harm []offl
 			if _, known := k.views[id]; known || id.IsZero() {
 				continue
 			}
-			var other observe.VerdictView
+			var other view.Verdict
 			if err := k.read("/v1/verdicts/"+id.String(), &other); err != nil {
 				return err
 			}
@@ -135,7 +135,7 @@ func (k *collector) statusAndHarm(withdrawn []treaty.Hash) (related, harm []offl
 func (k *collector) harm(incident treaty.Hash) (out []offline.Proven, err error) {
 	path := "/v1/incidents/" + incident.String()
 	for next, seen := path, uint64(0); strings.HasPrefix(next, path); {
-		var page observe.IncidentView
+		var page view.Incident
 		if err := k.read(next, &page); err != nil {
 			return nil, err
 		}

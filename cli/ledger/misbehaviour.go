@@ -10,7 +10,7 @@ import (
 	"truceline/cli/client"
 	"truceline/cli/internal/verify"
 	"truceline/cli/term"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -38,7 +38,7 @@ func misbehaviourList(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	var page observe.MisbehaviourList
+	var page view.MisbehaviourList
 	if err := cl.Read(c.Context, "/v1/misbehaviour?limit=20", &page); err != nil {
 		return err
 	}
@@ -78,7 +78,7 @@ func misbehaviourShow(c *ucli.Context) error {
 		return err
 	}
 	id, err := client.ID(c, "record", "truceline misbehaviour list", func() (ids []treaty.Hash, err error) {
-		var page observe.MisbehaviourList
+		var page view.MisbehaviourList
 		err = cl.Read(c.Context, "/v1/misbehaviour?limit=500", &page)
 		for _, m := range page.Misbehaviour {
 			ids = append(ids, m.ID)
@@ -88,7 +88,7 @@ func misbehaviourShow(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	var v observe.MisbehaviourView
+	var v view.Misbehaviour
 	if err := cl.Read(c.Context, "/v1/misbehaviour/"+id.String(), &v); err != nil {
 		return err
 	}

@@ -15,7 +15,7 @@ import (
 	"truceline/cli/internal/verify"
 	"truceline/cli/observer"
 	"truceline/cli/term"
-	"truceline/node/observe"
+	"truceline/node/observe/page"
 	"truceline/treaty"
 )
 
@@ -47,11 +47,11 @@ func ObserveCommand() *ucli.Command {
 }
 
 func observePage(c *ucli.Context) error {
-	if err := term.WriteNew(c, c.String("out"), observe.Page(), 0o644); err != nil {
+	if err := term.WriteNew(c, c.String("out"), page.Standalone(), 0o644); err != nil {
 		return err
 	}
 	term.Printf(c, "%s\n", c.String("out"))
-	term.Note(c, "SHA-256 %s\n", treaty.HashOf(observe.Page()))
+	term.Note(c, "SHA-256 %s\n", page.Digest())
 	return nil
 }
 

@@ -8,7 +8,7 @@ import (
 
 	"truceline/cli/term"
 	"truceline/node"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -20,9 +20,9 @@ func TestStatusShowsAllAccords(t *testing.T) {
 	id := func(name string) treaty.Hash { return treaty.HashOf([]byte(name)) }
 	s := &node.Status{
 		Now: now, Founded: in(-10), Clock: node.ClockStatus{Now: in(0), Speed: 1},
-		Network: observe.NetworkView{
+		Network: view.Network{
 			Accord: id("ours"), N: 4, F: 1, Quorum: 3,
-			Node: observe.NodeView{Nation: "AUT", Margin: 1},
+			Node: view.Node{Nation: "AUT", Margin: 1},
 		},
 		Accords: []node.AccordStatus{
 			{Accord: id("next"), From: in(5), Runs: true},

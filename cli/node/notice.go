@@ -12,7 +12,7 @@ import (
 	"truceline/cli/client"
 	"truceline/cli/term"
 	"truceline/node"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -127,7 +127,7 @@ func readScope(c *ucli.Context, n *treaty.Notice) error {
 	if c.String("near") == "" {
 		return nil
 	}
-	f, err := observe.ParseFilter(url.Values{"near": {c.String("near")}})
+	f, err := view.ParseFilter(url.Values{"near": {c.String("near")}})
 	if err != nil {
 		return term.Usagef("--%v", err)
 	}

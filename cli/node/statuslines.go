@@ -11,7 +11,7 @@ import (
 	"truceline/cli/term"
 	"truceline/node"
 	"truceline/node/alert"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/node/peer"
 	"truceline/sensorio"
 	"truceline/treaty"
@@ -175,7 +175,7 @@ func clockTime(t, now time.Time) string {
 	return t.UTC().Format(layout) + " UTC (" + since(now.Sub(t)) + ")"
 }
 
-func margin(n observe.NetworkView, d *term.Display) string {
+func margin(n view.Network, d *term.Display) string {
 	m := n.Node.Margin
 	s := fmt.Sprintf("%d connected of %d, quorum %d: ", m+n.Quorum, n.N, n.Quorum)
 	switch {
@@ -249,7 +249,7 @@ func version(v string) string {
 }
 
 // nationNote is what is odd about a nation.
-func nationNote(m *observe.MemberView, p *peer.PeerStatus) string {
+func nationNote(m *view.Member, p *peer.PeerStatus) string {
 	var notes []string
 	if m.Problem != "" {
 		notes = append(notes, m.Problem)

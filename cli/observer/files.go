@@ -9,7 +9,9 @@ import (
 
 	"truceline/internal/words"
 	"truceline/node/observe"
+	"truceline/node/observe/page"
 	"truceline/node/observe/report"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -33,9 +35,9 @@ func language(r *http.Request) *words.Words {
 func (p *Page) save(w http.ResponseWriter, r *http.Request) {
 	q := r.URL.Query()
 	q.Del("lang")
-	var all []observe.VerdictView
+	var all []view.Verdict
 	for next := "/v1/verdicts?" + q.Encode(); next != ""; {
-		var page observe.VerdictList
+		var page view.VerdictList
 		err := p.ask(r, next, &page)
 		asked := len(page.Verdicts)
 		if err == nil {
@@ -70,11 +72,11 @@ func (p *Page) dossier(w http.ResponseWriter, r *http.Request) {
 	if !ok {
 		return
 	}
-	var said []observe.RecordView
-	var replies []observe.ReplyView
+	var said []view.Record
+	var replies []view.Reply
 	at := "/v1/incidents/" + v.Verdict.Incident.String()
 	for next := at + "?limit=500"; next != "" && len(said) < maxRecords; {
-		var page observe.IncidentView
+		var page view.Incident
 		err := p.ask(r, next, &page)
 		for i := range page.Records {
 			if err == nil {
@@ -90,7 +92,7 @@ func (p *Page) dossier(w http.ResponseWriter, r *http.Request) {
 		}
 		said, replies = append(said, page.Records...), page.Replies
 	}
-	d := observe.DossierOf(p.cfg.Net, &v, said, replies)
+	d := page.DossierOf(p.cfg.Net, &v, said, replies)
 	tree, _ := p.ledger.now()
 	_, _, d.Time = p.ledger.state()
 	d.Size, d.Root, d.From = uint64(tree.N), treaty.Hash(tree.Hash), (&url.URL{Scheme: "http", Host: r.Host}).String()

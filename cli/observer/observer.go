@@ -19,6 +19,7 @@ import (
 	"filippo.io/torchwood"
 
 	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -211,7 +212,7 @@ func (p *Page) ask(r *http.Request, path string, v any) error {
 // network has the accord's words from the accord, and the rest from the node.
 func (p *Page) network(w http.ResponseWriter, r *http.Request) {
 	var v struct {
-		observe.NetworkView
+		view.Network
 		Checked *Report `json:"checked"`
 	}
 	if err := p.ask(r, "/v1/network", &v.NetworkView); err != nil {
@@ -231,8 +232,8 @@ func (p *Page) network(w http.ResponseWriter, r *http.Request) {
 	said := v.Members
 	v.Members = nil
 	for _, g := range net.Members() {
-		m := observe.MemberView{}
-		if i := slices.IndexFunc(said, func(m observe.MemberView) bool { return m.Nation == g.Nation }); i >= 0 {
+		m := view.Member{}
+		if i := slices.IndexFunc(said, func(m view.Member) bool { return m.Nation == g.Nation }); i >= 0 {
 			m = said[i]
 		}
 		m.Nation, m.Name = g.Nation, g.Name

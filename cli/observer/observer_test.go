@@ -15,7 +15,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/cli/observer"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -126,15 +126,15 @@ func asJSON(v any) []byte {
 }
 
 // show adds a verdict to the ledger and to what the node answers.
-func (n *node) show(v treaty.Verdict) observe.VerdictView {
+func (n *node) show(v treaty.Verdict) view.Verdict {
 	entry := n.f.Net.VerdictEntry(&v)
-	view := observe.VerdictView{ID: treaty.HashOf(entry), Index: n.add(entry), Status: "FINAL", Verdict: &v}
+	view := view.Verdict{ID: treaty.HashOf(entry), Index: n.add(entry), Status: "FINAL", Verdict: &v}
 	at := "/v1/verdicts/" + view.ID.String()
 	n.answers[at], n.answers[at+"/entry"] = asJSON(view), entry
 	return view
 }
 
-func newNode(t *testing.T) (*node, observe.VerdictView) {
+func newNode(t *testing.T) (*node, view.Verdict) {
 	p := treatytest.NewProven(4)
 	n := &node{t: t, f: p.Fixture, answers: map[string][]byte{}}
 	for i := range 300 {
@@ -142,9 +142,9 @@ func newNode(t *testing.T) (*node, observe.VerdictView) {
 	}
 	v := n.show(*p.Verdict)
 	n.add([]byte("after"))
-	n.answers["/v1/network"] = asJSON(observe.NetworkView{
+	n.answers["/v1/network"] = asJSON(view.Network{
 		Accord: n.f.Net.Digest, Name: "Another name", N: 99,
-		Members: []observe.MemberView{{Nation: "BEL", Name: "X", Connected: true}},
+		Members: []view.Member{{Nation: "BEL", Name: "X", Connected: true}},
 	})
 	return n, v
 }
@@ -176,7 +176,7 @@ func TestOnlyWhatHolds(t *testing.T) {
 	accusing := v
 	accusing.Verdict = &lie
 	forged := n.f.Net.VerdictEntry(&lie) // with an id of its own, and in no ledger
-	ghost := observe.VerdictView{ID: treaty.HashOf(forged), Index: v.Index, Verdict: &lie}
+	ghost := view.Verdict{ID: treaty.HashOf(forged), Index: v.Index, Verdict: &lie}
 	n.answers["/v1/verdicts/"+ghost.ID.String()+"/entry"] = forged
 	n.answers["/v1/verdicts/"+ghost.ID.String()] = asJSON(ghost)
 	beyond := ghost
@@ -189,7 +189,7 @@ func TestOnlyWhatHolds(t *testing.T) {
 	true2.SupersededBy = n.show(later).ID
 	for _, x := range []struct {
 		name    string
-		say     observe.VerdictView
+		say     view.Verdict
 		party   treaty.Party // "": refused
 		refusal string
 	}{
@@ -201,11 +201,11 @@ func TestOnlyWhatHolds(t *testing.T) {
 		{"superseded", true2, "A", ""},
 	} {
 		h := page(t, n, nil)
-		n.answers["/v1/verdicts?limit=3"] = asJSON(observe.VerdictList{
-			Verdicts: []observe.VerdictView{x.say},
+		n.answers["/v1/verdicts?limit=3"] = asJSON(view.VerdictList{
+			Verdicts: []view.Verdict{x.say},
 			Next:     "https://node.example/",
 		})
-		var list observe.VerdictList
+		var list view.VerdictList
 		w := ask(h, "/v1/verdicts?limit=3")
 		if err := json.Unmarshal(w.Body.Bytes(), &list); err != nil || w.Code != http.StatusOK {
 			t.Fatalf("%s: %d %s", x.name, w.Code, w.Body)
@@ -222,7 +222,7 @@ func TestOnlyWhatHolds(t *testing.T) {
 			t.Errorf("%s: %s", x.name, w.Body)
 		}
 	}
-	n.answers["/v1/network"] = asJSON(observe.NetworkView{Accord: treaty.HashOf(nil)})
+	n.answers["/v1/network"] = asJSON(view.Network{Accord: treaty.HashOf(nil)})
 	if w := ask(page(t, n, nil), "/v1/network"); w.Code != http.StatusBadGateway {
 		t.Errorf("a node of another accord: %d %s", w.Code, w.Body)
 	}
@@ -237,22 +237,22 @@ func TestFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	said := observe.RecordView{
+	said := view.Record{
 		ID: record.ID, Index: n.add(record.Raw()), Nation: "BEL", Time: treatytest.Founded,
 		Remark: &treaty.Remark{Text: "A lie"},
 	}
 	n.answers["/v1/incidents/"+v.Verdict.Incident.String()+
-		"?limit=500"] = asJSON(observe.IncidentView{Records: []observe.RecordView{said, said}})
+		"?limit=500"] = asJSON(view.Incident{Records: []view.Record{said, said}})
 	lie := *v.Verdict
 	lie.Party = "B"
 	accusing, ghost := v, v
 	accusing.Verdict, ghost.ID = &lie, treaty.HashOf(nil)
-	n.answers["/v1/verdicts?party=A"] = asJSON(observe.VerdictList{
-		Verdicts: []observe.VerdictView{accusing},
+	n.answers["/v1/verdicts?party=A"] = asJSON(view.VerdictList{
+		Verdicts: []view.Verdict{accusing},
 		Next:     "/v1/verdicts?party=A&before=3",
 	})
-	n.answers["/v1/verdicts?party=A&before=3"] = asJSON(observe.VerdictList{Verdicts: []observe.VerdictView{accusing}})
-	n.answers["/v1/verdicts?"] = asJSON(observe.VerdictList{Verdicts: []observe.VerdictView{v, ghost}})
+	n.answers["/v1/verdicts?party=A&before=3"] = asJSON(view.VerdictList{Verdicts: []view.Verdict{accusing}})
+	n.answers["/v1/verdicts?"] = asJSON(view.VerdictList{Verdicts: []view.Verdict{v, ghost}})
 	h := page(t, n, nil)
 	for path, want := range map[string]string{
 		"/v1/verdicts.csv?party=A&lang=en": "Breach by Northern side", "/v1/verdicts.geojson?party=A": v.ID.String(),
@@ -376,7 +376,7 @@ func TestStreamAndNetwork(t *testing.T) {
 		t.Errorf("the stream is\n%s", got)
 	}
 	var net struct {
-		observe.NetworkView
+		view.Network
 		Checked observer.Report
 	}
 	if err := json.Unmarshal(ask(page(t, n, nil), "/v1/network").Body.Bytes(), &net); err != nil {

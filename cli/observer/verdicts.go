@@ -14,7 +14,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 	"golang.org/x/sync/errgroup"
 
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -39,16 +39,16 @@ func (p *Page) prove(ctx context.Context, id treaty.Hash, index uint64) (*treaty
 
 // view puts what is proven into the node's answer about a verdict. That another verdict supersedes it is taken from
 // that one.
-func (p *Page) view(ctx context.Context, v *observe.VerdictView) error {
+func (p *Page) view(ctx context.Context, v *view.Verdict) error {
 	var err error
 	if v.Verdict, _, err = p.prove(ctx, v.ID, v.Index); err != nil {
 		return p.refuse("verdict "+v.ID.Short(), err)
 	}
 	v.Status, v.Withdrawn, v.Exercise, v.Likelihood = "FINAL", false, v.Verdict.Exercise,
 		treaty.Likelihood(v.Verdict.Likelihood)
-	v.Place = observe.PlaceViewOf(nil, v.Verdict.Position)
+	v.Place = view.PlaceOf(nil, v.Verdict.Position)
 	at := "/v1/verdicts/" + v.ID.String()
-	v.Links = observe.Links{
+	v.Links = view.Links{
 		Entry: at + "/entry", Proof: at + "/proof", Policy: "/v1/policy",
 		Incident: "/v1/incidents/" + v.Verdict.Incident.String(),
 	}
@@ -56,7 +56,7 @@ func (p *Page) view(ctx context.Context, v *observe.VerdictView) error {
 		v.SupersededBy = treaty.Hash{}
 	}
 	if !v.SupersededBy.IsZero() {
-		var by observe.VerdictView
+		var by view.Verdict
 		b, err := p.cfg.Node.Get(ctx, "/v1/verdicts/"+v.SupersededBy.String(), maxAnswer)
 		if err == nil {
 			err = json.Unmarshal(b, &by)
@@ -77,7 +77,7 @@ func (p *Page) view(ctx context.Context, v *observe.VerdictView) error {
 }
 
 // views keeps those that hold. The others are in the report.
-func (p *Page) views(ctx context.Context, all []observe.VerdictView) ([]observe.VerdictView, error) {
+func (p *Page) views(ctx context.Context, all []view.Verdict) ([]view.Verdict, error) {
 	var some errgroup.Group
 	some.SetLimit(8) // questions that a far node is asked at once
 	holds := make([]bool, len(all))
@@ -93,7 +93,7 @@ func (p *Page) views(ctx context.Context, all []observe.VerdictView) ([]observe.
 	if err := some.Wait(); err != nil {
 		return nil, err
 	}
-	out := make([]observe.VerdictView, 0, len(all))
+	out := make([]view.Verdict, 0, len(all))
 	for i := range all {
 		if holds[i] {
 			out = append(out, all[i])
@@ -103,7 +103,7 @@ func (p *Page) views(ctx context.Context, all []observe.VerdictView) ([]observe.
 }
 
 func (p *Page) list(w http.ResponseWriter, r *http.Request) {
-	var v observe.VerdictList
+	var v view.VerdictList
 	err := p.ask(r, r.URL.RequestURI(), &v)
 	if err == nil {
 		v.Verdicts, err = p.views(r.Context(), v.Verdicts)
@@ -123,7 +123,7 @@ func (p *Page) list(w http.ResponseWriter, r *http.Request) {
 }
 
 // find asks for the verdict in the path. It answers the request itself when it fails.
-func (p *Page) find(w http.ResponseWriter, r *http.Request) (v observe.VerdictView, ok bool) {
+func (p *Page) find(w http.ResponseWriter, r *http.Request) (v view.Verdict, ok bool) {
 	id, err := treaty.ParseHash(r.PathValue("id"))
 	if err != nil {
 		answer(w, http.StatusBadRequest, map[string]any{"error": err.Error(), "exercise": p.cfg.Net.Accord.Exercise})
@@ -170,7 +170,7 @@ func (p *Page) proof(w http.ResponseWriter, r *http.Request) {
 
 // incident has its records from the ledger, and its verdicts. Replies are the node's word.
 func (p *Page) incident(w http.ResponseWriter, r *http.Request) {
-	var v observe.IncidentView
+	var v view.Incident
 	err := p.ask(r, r.URL.RequestURI(), &v)
 	if err == nil {
 		v.Verdicts, err = p.views(r.Context(), v.Verdicts)
@@ -201,7 +201,7 @@ func (p *Page) incident(w http.ResponseWriter, r *http.Request) {
 	answer(w, http.StatusOK, v)
 }
 
-func (p *Page) record(ctx context.Context, v *observe.RecordView) error {
+func (p *Page) record(ctx context.Context, v *view.Record) error {
 	entry, _, _, err := p.ledger.entry(ctx, v.Index)
 	if err != nil {
 		return err
@@ -213,7 +213,7 @@ func (p *Page) record(ctx context.Context, v *observe.RecordView) error {
 	if rec.ID != v.ID {
 		return fmt.Errorf("%w: the ledger has another record at %d", errFalse, v.Index)
 	}
-	*v = observe.RecordView{
+	*v = view.Record{
 		ID: rec.ID, Index: v.Index, Nation: rec.Nation, Time: rec.Time, Incident: rec.Incident,
 		Attestation: rec.Attestation, Remark: rec.Remark,
 	}
@@ -234,7 +234,7 @@ func (p *Page) stream(w http.ResponseWriter, r *http.Request) {
 	for lines.Scan() {
 		line := lines.Text()
 		if data, ok := strings.CutPrefix(line, "data: "); ok {
-			var v observe.VerdictView
+			var v view.Verdict
 			err := json.Unmarshal([]byte(data), &v)
 			if err == nil {
 				err = p.view(r.Context(), &v)
@@ -266,7 +266,7 @@ func (p *Page) checkpointView(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	tree, note := p.ledger.now()
-	v := observe.CheckpointView{
+	v := view.Checkpoint{
 		Origin: p.cfg.Net.Origin(), Exercise: p.cfg.Net.Accord.Exercise, Size: uint64(tree.N),
 		Root: treaty.Hash(tree.Hash), Note: string(note),
 		Signers: []treaty.Nation{},

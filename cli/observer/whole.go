@@ -10,7 +10,7 @@ import (
 
 	"filippo.io/torchwood"
 
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -100,7 +100,7 @@ func (p *Page) hold(ctx context.Context, size uint64, signed treaty.Time) error 
 	if err != nil {
 		return err
 	}
-	var list observe.VerdictList
+	var list view.VerdictList
 	if err := json.Unmarshal(b, &list); err != nil {
 		return fmt.Errorf("%w: its list cannot be read: %v", errFalse, err)
 	}
@@ -121,7 +121,7 @@ func (p *Page) hold(ctx context.Context, size uint64, signed treaty.Time) error 
 }
 
 // missing refuses a page of the list that leaves out a verdict between its last one and an index.
-func (p *Page) missing(list *observe.VerdictList, below uint64) {
+func (p *Page) missing(list *view.VerdictList, below uint64) {
 	shown, last := map[treaty.Hash]bool{}, uint64(0)
 	for _, v := range list.Verdicts {
 		shown[v.ID] = true

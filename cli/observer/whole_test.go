@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 )
 
 // It would catch a page that calls a list whole from which its node leaves a verdict out, that says so before all was
@@ -16,7 +16,7 @@ func TestReadsTheWholeLedger(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, v := newNode(t)
 		const list = "/v1/verdicts?limit=100"
-		n.answers[list] = asJSON(observe.VerdictList{Verdicts: []observe.VerdictView{v}})
+		n.answers[list] = asJSON(view.VerdictList{Verdicts: []view.Verdict{v}})
 		h := page(t, n, nil)
 		ctx, end := context.WithCancel(t.Context())
 		defer end()
@@ -31,7 +31,7 @@ func TestReadsTheWholeLedger(t *testing.T) {
 		if r := h.Report(); r.Whole.Read != 302 || r.Whole.Of != 302 || r.Whole.Until == 0 || r.Refused != nil {
 			t.Errorf("%+v", r)
 		}
-		n.answers[list] = asJSON(observe.VerdictList{})
+		n.answers[list] = asJSON(view.VerdictList{})
 		time.Sleep(time.Minute)
 		if r := strings.Join(h.Report().Refused, "\n"); !strings.Contains(r, "http://node.example withholds it") || !strings.Contains(r, v.ID.Short()) {
 			t.Errorf("a verdict is left out of the list, and refused is %q", r)

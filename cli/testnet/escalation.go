@@ -13,7 +13,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/term"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/testnet/sim"
 )
 
@@ -55,7 +55,7 @@ func demoEscalation(c *ucli.Context) error {
 	return nil
 }
 
-func watchEscalation(ctx context.Context, me string, d *term.Display) (list []observe.ConsultationView, err error) {
+func watchEscalation(ctx context.Context, me string, d *term.Display) (list []view.Consultation, err error) {
 	cmd := exec.CommandContext(ctx, me, "demo", "--scenario", escalation, "--alone") //nolint:gosec // our own program
 	out, err := cmd.StdoutPipe()
 	if err != nil {
@@ -85,7 +85,7 @@ func watchEscalation(ctx context.Context, me string, d *term.Display) (list []ob
 	return list, nil
 }
 
-func showEscalation(c *ucli.Context, list []observe.ConsultationView, lines []string) {
+func showEscalation(c *ucli.Context, list []view.Consultation, lines []string) {
 	for _, v := range slices.Backward(list) {
 		term.Printf(c, "Consultation about %s, %s\n", term.Printable(string(v.Party)), v.ID.Short())
 		for _, e := range v.Events {

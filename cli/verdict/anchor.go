@@ -13,7 +13,7 @@ import (
 	"truceline/cli/client"
 	"truceline/cli/offline"
 	"truceline/cli/term"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -28,7 +28,7 @@ func anchorOf(c *ucli.Context, cl *client.Client, v *offline.Verified, entry []b
 	if err != nil {
 		return nil, err
 	}
-	var view observe.AnchorView
+	var view view.Anchor
 	err = newest.Read(c.Context, "/v1/anchors/"+v.Accord.String(), &view)
 	if s, ok := errors.AsType[*client.Status](err); ok && s.Code() == http.StatusNotFound {
 		return nil, nil
@@ -43,7 +43,7 @@ func anchorOf(c *ucli.Context, cl *client.Client, v *offline.Verified, entry []b
 }
 
 func proveAnchored(
-	c *ucli.Context, cl *client.Client, view *observe.AnchorView, index uint64, entry []byte,
+	c *ucli.Context, cl *client.Client, view *view.Anchor, index uint64, entry []byte,
 ) (*treaty.AnchorProof, error) {
 	anchored, _, _, err := treaty.PeekAnchored(view.Entry)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"truceline/cli/accord"
 	"truceline/cli/client"
 	"truceline/cli/term"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -20,7 +20,7 @@ const barrageLimit = 2000
 
 // verdictBarrages groups a node's newest verdicts, or those in files, for people to read.
 func verdictBarrages(c *ucli.Context, limit int) error {
-	out := observe.BarrageList{Note: barrage.Note}
+	out := view.BarrageList{Note: barrage.Note}
 	var js []barrage.Judged
 	chosen, err := client.FilterIn(c)
 	if err != nil {
@@ -33,7 +33,7 @@ func verdictBarrages(c *ucli.Context, limit int) error {
 		}
 		term.Note(c, "The files were not checked here: truceline verdict verify does that.\n")
 		bad, out.Exercise = term.BadInput, js[0].Verdict.Exercise // one accord, so all of them are or none
-		js = slices.DeleteFunc(js, func(j barrage.Judged) bool { return !chosen.Takes(j.Verdict) })
+		js = slices.DeleteFunc(js, func(j barrage.Judged) bool { return !chosen.Matches(j.Verdict) })
 	} else {
 		cl, err := client.New(c.String("from"))
 		if err != nil {
@@ -63,7 +63,7 @@ func verdictBarrages(c *ucli.Context, limit int) error {
 	return nil
 }
 
-func showBarrages(c *ucli.Context, l *observe.BarrageList) {
+func showBarrages(c *ucli.Context, l *view.BarrageList) {
 	if l.Exercise {
 		term.Printf(c, "EXERCISE: none of these is a real event.\n")
 	}

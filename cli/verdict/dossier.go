@@ -11,7 +11,8 @@ import (
 	"truceline/cli/term"
 	"truceline/internal/outfile"
 	catalogue "truceline/internal/words"
-	"truceline/node/observe"
+	"truceline/node/observe/page"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -62,15 +63,15 @@ func verdictDossier(c *ucli.Context) error {
 	if err != nil {
 		return fmt.Errorf("the node's answer does not verify; nothing was written; ask another node: %w", err)
 	}
-	var v observe.VerdictView
+	var v view.Verdict
 	if err := cl.Read(c.Context, "/v1/verdicts/"+id.String(), &v); err != nil {
 		return err
 	}
 	v.ID, v.Index, v.Verdict = id, proven.Index, proven.Verdict
-	var said []observe.RecordView
-	var replies []observe.ReplyView
+	var said []view.Record
+	var replies []view.Reply
 	for next := "/v1/incidents/" + v.Verdict.Incident.String() + "?limit=500"; next != "" && len(said) < 2000; {
-		var page observe.IncidentView
+		var page view.Incident
 		if err := cl.Read(c.Context, next, &page); err != nil {
 			return err
 		}
@@ -80,7 +81,7 @@ func verdictDossier(c *ucli.Context) error {
 		}
 		said, replies = append(said, page.Records...), page.Replies
 	}
-	d := observe.DossierOf(net, &v, said, replies)
+	d := page.DossierOf(net, &v, said, replies)
 	checkpoint, err := cl.Get(c.Context, "/checkpoint", treaty.MaxCheckpointNote)
 	if err != nil {
 		return err

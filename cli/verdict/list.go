@@ -5,7 +5,7 @@ import (
 
 	"truceline/cli/client"
 	"truceline/cli/term"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -48,7 +48,7 @@ func verdictList(c *ucli.Context) error {
 	return showVerdicts(c, all)
 }
 
-func showVerdicts(c *ucli.Context, all *observe.VerdictList) error {
+func showVerdicts(c *ucli.Context, all *view.VerdictList) error {
 	if c.Bool("json") {
 		return term.PrintJSON(c, all)
 	}
@@ -89,7 +89,7 @@ func showVerdicts(c *ucli.Context, all *observe.VerdictList) error {
 }
 
 // statusOf returns a verdict's status for readers. In JSON a withdrawn verdict is SUPERSEDED, with withdrawn set.
-func statusOf(v *observe.VerdictView) string {
+func statusOf(v *view.Verdict) string {
 	if v.Withdrawn {
 		return "WITHDRAWN"
 	}

@@ -10,7 +10,7 @@ import (
 	"truceline/cli/client"
 	"truceline/cli/term"
 	"truceline/node/casefile"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -23,7 +23,7 @@ func verdictShow(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	var v observe.VerdictView
+	var v view.Verdict
 	if err := cl.Read(c.Context, "/v1/verdicts/"+id.String(), &v); err != nil {
 		return err
 	}
@@ -79,7 +79,7 @@ func lateAnswers(c *ucli.Context, cl *client.Client, v *treaty.Verdict) (map[tre
 		return late, nil
 	}
 	for next, pages := "/v1/incidents/"+v.Incident.String(), 0; next != "" && pages < maxIncidentPages; pages++ {
-		var page observe.IncidentView
+		var page view.Incident
 		if err := cl.Read(c.Context, next, &page); err != nil {
 			return nil, err
 		}
@@ -183,7 +183,7 @@ func outcomeColour(f treaty.Finding) term.Colour {
 
 // hintLater says what the node knows and no proof can: whether this is still the last word on the event.
 func hintLater(c *ucli.Context, cl *client.Client, id treaty.Hash) {
-	var v observe.VerdictView
+	var v view.Verdict
 	err := cl.Read(c.Context, "/v1/verdicts/"+id.String(), &v)
 	switch {
 	case err != nil || v.ID != id:

@@ -10,6 +10,7 @@ import (
 	"truceline/cli/term"
 	"truceline/internal/sleep"
 	"truceline/node/observe"
+	"truceline/node/observe/view"
 )
 
 func waitCommand(from ucli.Flag) *ucli.Command {
@@ -58,7 +59,7 @@ func verdictWait(c *ucli.Context) error {
 			case c.Bool("json"):
 				return term.PrintJSON(c, v)
 			default:
-				return showVerdicts(c, &observe.VerdictList{
+				return showVerdicts(c, &view.VerdictList{
 					Exercise: all.Exercise, Size: all.Size,
 					Verdicts: all.Verdicts[i : i+1],
 				})

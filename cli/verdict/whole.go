@@ -16,13 +16,13 @@ import (
 	"truceline/cli/observer"
 	"truceline/cli/offline"
 	"truceline/cli/term"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
 // wholeList reads a node's whole ledger and proves it against a policy: what it lists is all that was final when the
 // checkpoint was signed. The node can be silent, or old, and no more.
-func wholeList(c *ucli.Context, cl *client.Client, chosen client.Filter, limit int) (*observe.VerdictList, error) {
+func wholeList(c *ucli.Context, cl *client.Client, chosen client.Filter, limit int) (*view.VerdictList, error) {
 	policy, err := term.ReadFile(c.String("policy"), max(treaty.MaxPolicy, treaty.MaxFounding))
 	if err != nil {
 		return nil, err
@@ -74,13 +74,13 @@ func wholeList(c *ucli.Context, cl *client.Client, chosen client.Filter, limit i
 		return nil, fmt.Errorf("NOT VERIFIED: %w", err)
 	}
 	bar.Close()
-	all := &observe.VerdictList{Size: uint64(l.Tree.N), Verdicts: []observe.VerdictView{}}
+	all := &view.VerdictList{Size: uint64(l.Tree.N), Verdicts: []view.Verdict{}}
 	for _, f := range slices.Backward(found) {
 		all.Exercise = f.Verdict.Exercise // offline.Ledger has held each to the ledger's name
-		if !chosen.Takes(f.Verdict) {
+		if !chosen.Matches(f.Verdict) {
 			continue
 		}
-		v := observe.VerdictView{
+		v := view.Verdict{
 			ID: f.ID, Index: f.Index, Status: "FINAL", SupersededBy: f.SupersededBy, Standing: f.Standing,
 			Withdrawn: f.Withdrawn, Exercise: f.Verdict.Exercise,
 			Likelihood: treaty.Likelihood(f.Verdict.Likelihood), Verdict: f.Verdict,

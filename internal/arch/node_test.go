@@ -12,12 +12,13 @@ import (
 var nodeParts = map[string]string{
 	"internal/accordmux":    "",
 	"internal/exhibitstore": "peer",
-	"internal/backup":       "internal/exhibitstore member kept observe internal/index",
-	"internal/filing":       "casefile peer observe internal/index",
-	"internal/inspect":      "casefile evidence kept judging/search observe internal/index internal/pseudonym",
-	"internal/status":       "internal/exhibitstore alert judging kept member peer observe internal/index",
+	"internal/backup":       "internal/exhibitstore member kept internal/index",
+	"internal/filing":       "casefile peer observe/view internal/index",
+	"internal/inspect":      "casefile evidence kept judging/search observe/view internal/index internal/pseudonym",
+	"internal/status": "internal/exhibitstore alert judging kept member peer observe/view observe/report " +
+		"internal/index",
 	"internal/operator": "internal/backup internal/exhibitstore internal/filing internal/inspect internal/status " +
-		"alert casefile evidence invite judging observe",
+		"alert casefile evidence invite judging observe/view observe/report",
 
 	"member/internal/author":       "evidence peer pool",
 	"member/internal/database":     "",
@@ -27,13 +28,19 @@ var nodeParts = map[string]string{
 	"member/internal/pacemaker":    "finalize pool",
 	"member/internal/peermemory":   "peer",
 	"member/internal/tallyledger":  "",
+
+	"internal/index":        "",
+	"observe/report":        "",
+	"observe/view":          "internal/index observe/report",
+	"observe/page":          "internal/index observe/report observe/view",
+	"observe/internal/feed": "observe/report observe/view",
 }
 
 // wholes maps each type that connects many parts to the packages that may name it.
 var wholes = map[string][]string{
 	"node.Node":           {"node/changeover", "cli", "testnet"},
 	"node/member.Member":  {"=node", "testnet"},
-	"node/observe.Server": {"=node", "cli", "testnet"},
+	"node/observe.Server": {"=node", "node/observe/internal/observetest", "cli", "testnet"},
 }
 
 // nodeViolations returns a file's violations of nodeParts and wholes.
@@ -93,7 +100,9 @@ func TestNodePartsRule(t *testing.T) {
 		{"node/internal/status", `import m "truceline/node/member"; var _ *m.Member`, 1},
 		{"node/internal/filing", `import "net/http"`, 1},
 		{"node/internal/inspect", `import "truceline/node/internal/filing"`, 1},
-		{"node/observe/page", `import "truceline/node/observe"; func f(*observe.Server)`, 1},
+		{"node/observe/page", `import "truceline/node/observe"; func f(*observe.Server)`, 2},
+		{"node/observe/view", `import "net/http"`, 1},
+		{"node/internal/index", `import "truceline/node/observe/view"`, 1},
 		{"node/internal/operator", `import "truceline/node"; func f(*node.Node)`, 1},
 		{"node/member/internal/fsck", `import "truceline/node/member"`, 1},
 		{"node/changeover", `import "truceline/node"; func f(*node.Node)`, 0},

@@ -1,49 +1,74 @@
 package observe
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
+	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/prometheus/client_golang/prometheus"
+
 	dto "github.com/prometheus/client_model/go"
 )
 
-// metrics returns what observers may scrape. Nearly every metric of a node moves when its sensors hear something, even
-// those of processor time and traffic, so a node that hides its sensors shows only the counters of this server.
-func (s *Server) metrics() prometheus.Gatherer {
-	if !s.cfg.HideSensors && !s.public() {
-		return publicMetrics(s.cfg.Gatherer)
+// requestCounter counts requests by route and status. Clients control neither label, so the series are bounded.
+type requestCounter struct{ *prometheus.CounterVec }
+
+// newRequestCounter registers the server's metrics, unless r is nil.
+func newRequestCounter(r prometheus.Registerer, streams *streamLimit) (requestCounter, error) {
+	c := requestCounter{prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "truceline_observe_requests_total", Help: "Observers' requests by route and status.",
+	}, []string{"route", "status"})}
+	if r == nil {
+		return c, nil
+	}
+	open := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "truceline_observe_streams", Help: "Open streams of verdicts.",
+	}, func() float64 { return float64(streams.count()) })
+	return c, errors.Join(r.Register(c.CounterVec), r.Register(open))
+}
+
+func (c requestCounter) count(r *http.Request, code int) {
+	c.WithLabelValues(cmp.Or(r.Pattern, "refused"), strconv.Itoa(cmp.Or(code, http.StatusOK))).Inc()
+}
+
+// visibleMetrics returns the metrics that observers may scrape. Nearly every metric of a node, even processor time and
+// traffic, reveals when its sensors are active. A node that hides its sensors therefore shows only this server's.
+func visibleMetrics(cfg *Config) prometheus.Gatherer {
+	if !cfg.HideSensors && !cfg.Net.IsPublicLog() {
+		return publicMetrics(cfg.Gatherer)
 	}
 	return prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
-		families, err := s.cfg.Gatherer.Gather()
+		families, err := cfg.Gatherer.Gather()
 		return slices.DeleteFunc(families, func(f *dto.MetricFamily) bool {
 			return !strings.HasPrefix(f.GetName(), "truceline_observe_")
 		}), err
 	})
 }
 
-// operatorsOwn are metrics that would tell everybody what the duty officer has to do, and that the sensors are silent.
-var operatorsOwn = []string{"truceline_duty_conditions", "truceline_alerts_waiting"}
+// operatorMetrics would reveal the duty officer's alarms, such as silent sensors.
+var operatorMetrics = []string{"truceline_duty_conditions", "truceline_alerts_waiting"}
 
-// publicMetrics keeps single sensors and sources out of what everybody may read: where they are, and when they are
-// silent, would tell an attacker where nobody listens. Of all together, counters are added up, and of gauges the
-// largest stands.
+// publicMetrics hides individual sensors and sources, whose silence would tell an attacker where nobody listens.
 func publicMetrics(g prometheus.Gatherer) prometheus.Gatherer {
 	return prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
 		families, err := g.Gather()
 		families = slices.DeleteFunc(families, func(f *dto.MetricFamily) bool {
-			return slices.Contains(operatorsOwn, f.GetName())
+			return slices.Contains(operatorMetrics, f.GetName())
 		})
 		for _, f := range families {
-			f.Metric = together(f.Metric)
+			f.Metric = aggregateSensors(f.Metric)
 		}
 		return families, err
 	})
 }
 
-func together(metrics []*dto.Metric) (out []*dto.Metric) {
-	sums := map[string]*dto.Metric{} // by the labels that are left
+// aggregateSensors removes the labels sensor and source. It sums counters, and takes the maximum of gauges.
+func aggregateSensors(metrics []*dto.Metric) (out []*dto.Metric) {
+	sums := map[string]*dto.Metric{} // by the remaining labels
 	for _, m := range metrics {
 		labels := slices.DeleteFunc(slices.Clone(m.Label), func(l *dto.LabelPair) bool {
 			return l.GetName() == "sensor" || l.GetName() == "source"
@@ -59,7 +84,7 @@ func together(metrics []*dto.Metric) (out []*dto.Metric) {
 		}
 		sum := sums[key]
 		switch {
-		case m.Counter == nil && m.Gauge == nil: // of histograms there is none by sensor or source
+		case m.Counter == nil && m.Gauge == nil: // no histogram has these labels
 		case sum == nil:
 			sums[key] = m
 			out = append(out, m)

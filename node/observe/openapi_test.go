@@ -1,4 +1,4 @@
-package observe
+package observe_test
 
 import (
 	"bytes"
@@ -12,31 +12,35 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"gopkg.in/yaml.v3"
 
+	"truceline/node/internal/ledgertest"
+	"truceline/node/observe/internal/observetest"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
 
-// It would catch a route without a description, a description without a route, and an answer with fields that its
+// Would catch a route without a description, a description without a route, and an answer with fields that its
 // schema does not name or without fields that it requires.
 func TestOpenAPI(t *testing.T) {
-	w := newWorldOf(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
-	w.night()
+	t.Parallel()
+	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+	w.Night()
 	var doc map[string]any
-	if err := yaml.Unmarshal(w.ask("GET", "/openapi.yaml").Body.Bytes(), &doc); err != nil {
+	if err := yaml.Unmarshal(w.Request("GET", "/openapi.yaml").Body.Bytes(), &doc); err != nil {
 		t.Fatal(err)
 	}
 	closed(doc["components"])
 	schemas := jsonschema.NewCompiler()
 	schemas.AssertFormat()
-	if err := schemas.AddResource("openapi.json", must(jsonschema.UnmarshalJSON(bytes.NewReader(must(json.Marshal(doc)))))); err != nil {
+	if err := schemas.AddResource("openapi.json", ledgertest.Must(jsonschema.UnmarshalJSON(bytes.NewReader(ledgertest.Must(json.Marshal(doc)))))); err != nil {
 		t.Fatal(err)
 	}
-	source, err := os.ReadFile("server.go")
+	source, err := os.ReadFile("routes.go")
 	if err != nil {
 		t.Fatal(err)
 	}
 	var routes []string
-	for _, m := range regexp.MustCompile(`m\.Handle(?:Func)?\("GET ([^"]+)"`).FindAllStringSubmatch(string(source), -1) {
+	for _, m := range regexp.MustCompile(`\("GET ([^"]+)"`).FindAllStringSubmatch(string(source), -1) {
 		routes = append(routes, strings.NewReplacer("{$}", "", "...}", "}").Replace(m[1]))
 	}
 	var described []string
@@ -48,10 +52,10 @@ func TestOpenAPI(t *testing.T) {
 	if !slices.Equal(routes, described) || len(routes) < 10 {
 		t.Errorf("routes   %v\ndescribed %v", routes, described)
 	}
-	w.misbehave("DNK", 7)
-	covered := w.cover(treaty.DayOf(w.now), 20, 3)
-	w.finish()
-	v := get[VerdictList](t, w, "/v1/verdicts", 200).Verdicts[4]
+	w.Misbehave("DNK", 7)
+	covered := w.Cover(treaty.DayOf(w.Now), 20, 3)
+	w.Finish()
+	v := observetest.Get[view.VerdictList](t, w, "/v1/verdicts", 200).Verdicts[4]
 	for path, name := range map[string]string{
 		"/v1/verdicts?limit=1": "VerdictList", "/v1/verdicts/" + v.ID.String(): "VerdictView",
 		"/v1/checkpoint": "CheckpointView",
@@ -60,17 +64,17 @@ func TestOpenAPI(t *testing.T) {
 		"/v1/complete":            "CompleteView",
 		"/v1/coverage/" + covered: "CoverageView", "/v1/coverage/" + covered + "/records": "CoverageRecords",
 		"/v1/consultations": "ConsultationList",
-		"/v1/consultations/" + get[ConsultationList](t, w, "/v1/consultations",
+		"/v1/consultations/" + observetest.Get[view.ConsultationList](t, w, "/v1/consultations",
 			200).Consultations[0].ID.String(): "ConsultationView",
 		"/v1/misbehaviour": "MisbehaviourList",
-		get[MisbehaviourList](t, w, "/v1/misbehaviour",
+		observetest.Get[view.MisbehaviourList](t, w, "/v1/misbehaviour",
 			200).Misbehaviour[0].Links.Entry[:len("/v1/misbehaviour/")+64]: "MisbehaviourView",
 		"/v1/incidents/" + v.Verdict.Incident.String() + "?limit=1": "IncidentView", "/v1/network": "NetworkView",
 		"/none": "Problem",
 	} {
-		got, err := jsonschema.UnmarshalJSON(w.ask("GET", path).Body)
+		got, err := jsonschema.UnmarshalJSON(w.Request("GET", path).Body)
 		if err == nil {
-			err = must(schemas.Compile("openapi.json#/components/schemas/" + name)).Validate(got)
+			err = ledgertest.Must(schemas.Compile("openapi.json#/components/schemas/" + name)).Validate(got)
 		}
 		if err != nil {
 			t.Errorf("%s: %v", path, err)

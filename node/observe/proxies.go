@@ -4,57 +4,48 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"slices"
 	"strings"
 )
 
-// proxies are those whose word is taken for who asks. Without them the readers behind a proxy share one address, and so
-// its limits.
+// proxies are the trusted reverse proxies, whose headers identify the client.
 type proxies []netip.Prefix
 
-func (p proxies) trust(a netip.Addr) bool {
-	for _, n := range p {
-		if n.Contains(a.Unmap().WithZone("")) {
-			return true
-		}
-	}
-	return false
+func (p proxies) contains(a netip.Addr) bool {
+	return slices.ContainsFunc(p, func(prefix netip.Prefix) bool { return prefix.Contains(a.Unmap().WithZone("")) })
 }
 
-// trustAddress is trust for HOST:PORT.
-func (p proxies) trustAddress(remote string) bool {
+// containsHost is like contains for an address of the form HOST:PORT.
+func (p proxies) containsHost(remote string) bool {
 	a, err := netip.ParseAddrPort(remote)
-	return err == nil && p.trust(a.Addr())
+	return err == nil && p.contains(a.Addr())
 }
 
-// reader is the HOST:PORT of who asks. Each proxy adds to X-Forwarded-For whom it heard from, so it is read from its
-// end, as far as trusted proxies wrote it: what stands before that, the reader may have written himself.
-func (p proxies) reader(r *http.Request) string {
-	if !p.trustAddress(r.RemoteAddr) {
-		return r.RemoteAddr
-	}
+// clientAddress returns the HOST:PORT of the client. Each proxy appends its peer to X-Forwarded-For, so the header is
+// read backwards up to the first untrusted address. The client may have forged anything before that.
+func (p proxies) clientAddress(r *http.Request) string {
+	client := r.RemoteAddr
 	hops := strings.Split(strings.Join(r.Header.Values("X-Forwarded-For"), ","), ",")
-	heard := r.RemoteAddr
-	for i := len(hops) - 1; i >= 0; i-- {
+	for i := len(hops) - 1; i >= 0 && p.containsHost(client); i-- {
 		hop := strings.TrimSpace(hops[i])
 		a, err := netip.ParseAddr(strings.Trim(hop, "[]"))
 		if err != nil {
 			withPort, err := netip.ParseAddrPort(hop)
 			if err != nil {
-				return heard
+				break
 			}
 			a = withPort.Addr()
 		}
-		if heard = net.JoinHostPort(a.String(), "0"); !p.trust(a) {
-			return heard
-		}
+		client = net.JoinHostPort(a.String(), "0")
 	}
-	return heard
+	return client
 }
 
-// setReader puts into a request who asks, and whether over TLS.
-func (p proxies) setReader(r *http.Request) {
-	if r.URL.Scheme = "http"; r.TLS != nil || p.trustAddress(r.RemoteAddr) && r.Header.Get("X-Forwarded-Proto") == "https" {
+// resolveClient sets the request's remote address and scheme to those of the original client.
+func (p proxies) resolveClient(r *http.Request) {
+	r.URL.Scheme = "http"
+	if r.TLS != nil || p.containsHost(r.RemoteAddr) && r.Header.Get("X-Forwarded-Proto") == "https" {
 		r.URL.Scheme = "https"
 	}
-	r.RemoteAddr = p.reader(r)
+	r.RemoteAddr = p.clientAddress(r)
 }

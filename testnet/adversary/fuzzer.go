@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"truceline/node"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/node/peer"
 	"truceline/treaty"
 )
@@ -54,8 +54,8 @@ func (f *fuzzer) readLedger(ctx context.Context, api http.Handler) {
 		api.ServeHTTP(answer, httptest.NewRequestWithContext(ctx, http.MethodGet, path, nil))
 		_ = json.Unmarshal(answer.Body.Bytes(), into) // without an answer the fuzzer makes ids up
 	}
-	var verdicts observe.VerdictList
-	var consultations observe.ConsultationList
+	var verdicts view.VerdictList
+	var consultations view.ConsultationList
 	read("/v1/verdicts?limit=8", &verdicts)
 	read("/v1/consultations", &consultations)
 	f.mu.Lock()

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -28,7 +28,7 @@ func TestEndedAccordIsAnchored(t *testing.T) {
 		}
 		d.fireOnce(old)
 		d.pass(at.Add(110 * time.Second))
-		var breach observe.VerdictView
+		var breach view.Verdict
 		if err := json.Unmarshal(old.awaitPublic(0, "/v1/verdicts/"+old.Verdicts(0)[0].ID.String()), &breach); err != nil {
 			t.Fatal(err)
 		}
@@ -40,7 +40,7 @@ func TestEndedAccordIsAnchored(t *testing.T) {
 		}
 		d.awaitComputers()
 		next.Ready()
-		var v observe.AnchorView
+		var v view.Anchor
 		if err := json.Unmarshal(next.awaitPublic(0, "/v1/anchors/"+old.Net.Digest.String()), &v); err != nil {
 			t.Fatal(err)
 		}

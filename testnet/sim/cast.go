@@ -8,7 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"truceline/node"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/testnet/adversary"
 	"truceline/treaty"
 )
@@ -55,7 +55,7 @@ func (w *World) hostileProposed(i int, incident treaty.Hash) bool {
 func (w *World) isHostile(k treaty.Nation) bool { return w.seats[w.Net.Index(k)].tamper != nil }
 
 // incident returns an incident and its records as the public API of seat i shows them.
-func (w *World) incident(i int, incident treaty.Hash) (view observe.IncidentView) {
+func (w *World) incident(i int, incident treaty.Hash) (view view.Incident) {
 	w.t.Helper()
 	code, answer := w.get(i, "/v1/incidents/"+incident.String())
 	err := json.Unmarshal(answer, &view)

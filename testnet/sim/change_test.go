@@ -8,7 +8,7 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/node"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )
@@ -112,7 +112,7 @@ func (c *change) fireFor(running []*World, guns ...gun) {
 func (c *change) outcomes(w *World) (out []treaty.Finding) {
 	c.t.Helper()
 	vs := w.Verdicts(0)
-	slices.SortFunc(vs, func(a, b observe.VerdictView) int { return cmp.Compare(a.Verdict.Time, b.Verdict.Time) })
+	slices.SortFunc(vs, func(a, b view.Verdict) int { return cmp.Compare(a.Verdict.Time, b.Verdict.Time) })
 	for _, v := range vs {
 		c.t.Logf("epoch %d: %s", w.Net.Accord.Epoch, v.Verdict.Summary)
 		out = append(out, v.Verdict.Outcome)

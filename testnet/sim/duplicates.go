@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"truceline/internal/wgs84"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )
@@ -25,11 +25,11 @@ func (w *World) checkDuplicates(i int, shots []feed.Event) {
 	w.t.Helper()
 	verdicts := w.Verdicts(i)
 	for _, shot := range shots {
-		about := slices.DeleteFunc(slices.Clone(verdicts), func(v observe.VerdictView) bool {
+		about := slices.DeleteFunc(slices.Clone(verdicts), func(v view.Verdict) bool {
 			return !v.SupersededBy.IsZero() || v.Verdict.Withdrawn || v.Verdict.Time.Sub(shot.Time).Abs() >= sameAct ||
 				wgs84.Apart(v.Verdict.Position, shot.Position) > sameSiteM
 		})
-		at := slices.IndexFunc(about, func(v observe.VerdictView) bool { return v.Verdict.Outcome == treaty.Breach })
+		at := slices.IndexFunc(about, func(v view.Verdict) bool { return v.Verdict.Outcome == treaty.Breach })
 		if at < 0 {
 			continue
 		}
@@ -49,7 +49,7 @@ const sameSiteM = 1500
 const crossingTime = 5 * time.Second
 
 // unpreventable reports whether an INCONCLUSIVE verdict beside a BREACH is exempt from checkDuplicates.
-func (w *World) unpreventable(i int, v, breach *observe.VerdictView) bool {
+func (w *World) unpreventable(i int, v, breach *view.Verdict) bool {
 	proposal := w.incident(i, v.Verdict.Incident).Records[0]
 	records := w.incident(i, breach.Verdict.Incident).Records
 	var decidedAt treaty.Time // not the ledger time, which lags after an outage

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/sensorio"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -107,7 +107,7 @@ var should = map[treaty.Party][]treaty.ConsultationEvent{
 }
 
 // Play does it in a bubble and returns what the ledger says of the consultations.
-func (p Escalation) Play(t *testing.T) []observe.ConsultationView {
+func (p Escalation) Play(t *testing.T) []view.Consultation {
 	began, base := time.Now(), treaty.TimeOf(time.Now())
 	w := New(t, Options{
 		Nations: 7, Seed: 1, Clock: clockOf(t, began, base),
@@ -200,7 +200,7 @@ func (e *escalating) submit(i int, b treaty.Body) {
 
 // withdrawFirst has five nations withdraw the first breach.
 func (e *escalating) withdrawFirst() {
-	var list observe.VerdictList
+	var list view.VerdictList
 	if code, b := e.get(0, "/v1/verdicts?outcome=BREACH"); code != 200 || json.Unmarshal(b, &list) != nil || len(list.Verdicts) == 0 {
 		e.t.Fatalf("breaches: %d %s", code, b)
 	}
@@ -231,12 +231,12 @@ func (e *escalating) answer(i int, stance treaty.Stance, party treaty.Party, spa
 	e.submit((i+1)%len(e.seats), &treaty.Delivery{Answer: raw})
 }
 
-func (e *escalating) consultations(party treaty.Party) []observe.ConsultationView {
+func (e *escalating) consultations(party treaty.Party) []view.Consultation {
 	path := "/v1/consultations"
 	if party != "" {
 		path += "?party=" + string(party)
 	}
-	var list observe.ConsultationList
+	var list view.ConsultationList
 	if code, b := e.get(0, path); code != 200 || json.Unmarshal(b, &list) != nil {
 		e.t.Fatalf("%s: %d %s", path, code, b)
 	}
@@ -244,7 +244,7 @@ func (e *escalating) consultations(party treaty.Party) []observe.ConsultationVie
 }
 
 // Compared is what should and what did happen, a line for each consultation, and whether they agree.
-func Compared(list []observe.ConsultationView) (lines []string, ok bool) {
+func Compared(list []view.Consultation) (lines []string, ok bool) {
 	ok = len(list) == len(should)
 	for _, c := range slices.Backward(list) {
 		var did []treaty.ConsultationEvent
@@ -262,10 +262,10 @@ func Compared(list []observe.ConsultationView) (lines []string, ok bool) {
 
 // ToldLine is a line that Alone prints: the story as it goes on, and at the end the consultations.
 type ToldLine struct {
-	Say           string                     `json:"say,omitempty"`
-	Done          int                        `json:"done,omitempty"`
-	Total         int                        `json:"total,omitempty"`
-	Consultations []observe.ConsultationView `json:"consultations,omitempty"`
+	Say           string              `json:"say,omitempty"`
+	Done          int                 `json:"done,omitempty"`
+	Total         int                 `json:"total,omitempty"`
+	Consultations []view.Consultation `json:"consultations,omitempty"`
 }
 
 // PlayEscalationAlone plays it in this process, which does nothing else, prints ToldLines as JSON, and ends the

@@ -5,13 +5,13 @@ import (
 	"testing/synctest"
 
 	"truceline/internal/fullset"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 )
 
 // The play must end as its story says. It is what truceline demo --scenario escalation shows.
 func TestEscalation(t *testing.T) {
 	fullset.Only(t, "two weeks of virtual time")
-	var list []observe.ConsultationView
+	var list []view.Consultation
 	synctest.Test(t, func(t *testing.T) {
 		list = Escalation{Say: func(l string) { t.Log(l) }, Step: func(int, int) {}}.Play(t)
 	})

@@ -9,7 +9,7 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/node"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/node/peer"
 	"truceline/testnet/adversary"
 	"truceline/testnet/feed"
@@ -192,7 +192,7 @@ func TestPlagiarists(t *testing.T) {
 }
 
 // deaf plays the night to the honest nations alone, holds the verdicts against it, and returns the breaches among them.
-func (w *World) deaf() (breaches []observe.VerdictView) {
+func (w *World) deaf() (breaches []view.Verdict) {
 	w.t.Helper()
 	var liars []int
 	for i, s := range w.seats {

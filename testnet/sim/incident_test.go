@@ -10,6 +10,7 @@ import (
 	"truceline/internal/fullset"
 	"truceline/internal/sleep"
 	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/node/peer"
 	"truceline/sensorio/ndjson"
 	"truceline/testnet/feed"
@@ -191,7 +192,7 @@ func TestUndecidedUntilTheDeadline(t *testing.T) {
 		night := w.Play()
 		w.playing.Wait()
 		time.Sleep(5 * time.Minute)
-		if v := w.Verdicts(0); !slices.ContainsFunc(v, func(v observe.VerdictView) bool {
+		if v := w.Verdicts(0); !slices.ContainsFunc(v, func(v view.Verdict) bool {
 			return v.Verdict.Outcome == treaty.Inconclusive && slices.Contains(v.Verdict.Reasons, treaty.ReasonDeadline)
 		}) {
 			t.Error("no incident was open until its deadline: this tests nothing")

@@ -17,7 +17,7 @@ import (
 
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/testnet"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -70,9 +70,9 @@ func holds(s *seat, ids []treaty.Hash) bool {
 }
 
 // Verdicts are what a nation's public API lists, oldest first.
-func (w *World) Verdicts(i int) []observe.VerdictView {
+func (w *World) Verdicts(i int) []view.Verdict {
 	w.t.Helper()
-	var list observe.VerdictList
+	var list view.VerdictList
 	code, b := w.get(i, "/v1/verdicts?limit=500")
 	if code != http.StatusOK {
 		w.t.Fatalf("%s: verdicts: %d %s", w.seats[i].nation, code, b)

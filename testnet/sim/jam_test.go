@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )
@@ -60,7 +60,7 @@ func TestJammedAtTheDeadline(t *testing.T) {
 				w.Heal()
 				time.Sleep(30 * time.Second)
 				w.judge(night)
-				amended := slices.ContainsFunc(w.Verdicts(0), func(v observe.VerdictView) bool {
+				amended := slices.ContainsFunc(w.Verdicts(0), func(v view.Verdict) bool {
 					return v.Verdict.Outcome == treaty.Breach && !v.Verdict.Amends.IsZero()
 				})
 				if c.judged && !amended {

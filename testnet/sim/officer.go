@@ -7,7 +7,7 @@ import (
 
 	"truceline/node"
 	"truceline/node/alert"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -54,15 +54,15 @@ func (d *decade) mustGoOn(old, next *accord) {
 			continue
 		}
 		d.say("the governments still consult about %s", c.Party)
-		if !slices.ContainsFunc(now, func(x observe.ConsultationView) bool { return x.Party == c.Party }) {
+		if !slices.ContainsFunc(now, func(x view.Consultation) bool { return x.Party == c.Party }) {
 			d.t.Errorf("VIOLATION: the consultation about %s is open under accord %d, and does not go on", c.Party,
 				old.Net.Accord.Epoch)
 		}
 	}
 }
 
-func (a *accord) consultations() []observe.ConsultationView {
-	var list observe.ConsultationList
+func (a *accord) consultations() []view.Consultation {
+	var list view.ConsultationList
 	if code, b := a.get(a.honest()[0], "/v1/consultations"); code != http.StatusOK || json.Unmarshal(b, &list) != nil {
 		a.t.Fatalf("consultations: %d %s", code, b)
 	}

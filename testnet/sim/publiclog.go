@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"truceline/consensus/ledger"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/testnet"
 	"truceline/treaty"
 )
@@ -40,7 +40,7 @@ func (w *World) awaitPublication() {
 				w.t.Errorf("VIOLATION: %s publishes verdict %s without a valid proof: %v", s.nation, v.ID.Short(), err)
 			}
 		}
-		var list observe.VerdictList
+		var list view.VerdictList
 		if err := json.Unmarshal(w.awaitPublic(i, "/v1/verdicts?limit=500"), &list); err != nil {
 			w.t.Fatal(err)
 		}

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )
@@ -55,7 +55,7 @@ func TestRaid(t *testing.T) {
 		time.Sleep(3 * time.Minute)
 		w.Settle(3 * time.Minute)
 
-		found := map[string]observe.VerdictView{}
+		found := map[string]view.Verdict{}
 		for _, v := range w.Verdicts(0) {
 			x := v.Verdict
 			what := fmt.Sprintf("%s on %s", x.Class, x.Ground)
@@ -96,7 +96,7 @@ func TestRaid(t *testing.T) {
 			w.withdraw(i, &missile)
 		}
 		withdrawn := func(id treaty.Hash) bool {
-			return slices.ContainsFunc(w.Verdicts(3), func(v observe.VerdictView) bool { return v.ID == id && v.Withdrawn })
+			return slices.ContainsFunc(w.Verdicts(3), func(v view.Verdict) bool { return v.ID == id && v.Withdrawn })
 		}
 		w.Wait("the withdrawal of the strike", 2*time.Minute, func() bool { return withdrawn(strike.ID) })
 		if withdrawn(presumed.ID) {

@@ -12,7 +12,7 @@ import (
 	"truceline/attribution"
 	"truceline/internal/fullset"
 	"truceline/node/judging/search"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/testnet/accuracy"
 	"truceline/testnet/feed"
 	"truceline/testnet/trial"
@@ -92,7 +92,7 @@ flights:
 		rifle := night.Truth[slices.IndexFunc(night.Truth, func(e feed.Event) bool { return e.ID == "rifle" })]
 		lat, lon := rifle.Position.Degrees()
 		n := w.seats[0].node
-		why := must(n.Why(rifle.Time, observe.Near{Lat: lat, Lon: lon, Km: 0.3}))
+		why := must(n.Why(rifle.Time, view.Near{Lat: lat, Lon: lon, Km: 0.3}))
 		if len(why.Events) != 1 {
 			t.Fatalf("why finds %+v", why.Events)
 		}

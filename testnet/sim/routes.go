@@ -13,8 +13,8 @@ import (
 	"strings"
 
 	"truceline/node"
-	"truceline/node/observe"
 	"truceline/node/observe/report"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -46,18 +46,18 @@ func (w *World) checkRoutes(i int) {
 	w.t.Helper()
 	today, earlier := w.now().Date(), w.now().Add(-3*treaty.CoverageDay).Date()
 	public := map[string]decoder{
-		"/": asPage, "/metrics": asBytes, "/v1/network": asJSON[observe.NetworkView],
-		"/v1/checkpoint": asJSON[observe.CheckpointView],
-		"/v1/verdicts":   asJSON[observe.VerdictList], "/v1/verdicts.csv": asCSV, "/v1/verdicts.atom": asXML,
-		"/v1/verdicts.geojson": asJSON[any], "/v1/barrages": asJSON[observe.BarrageList],
-		"/v1/misbehaviour": asJSON[observe.MisbehaviourList], "/v1/consultations": asJSON[observe.ConsultationList],
-		"/v1/consultations.atom": asXML, "/v1/coverage/" + earlier: asJSON[observe.CoverageView],
+		"/": asPage, "/metrics": asBytes, "/v1/network": asJSON[view.Network],
+		"/v1/checkpoint": asJSON[view.Checkpoint],
+		"/v1/verdicts":   asJSON[view.VerdictList], "/v1/verdicts.csv": asCSV, "/v1/verdicts.atom": asXML,
+		"/v1/verdicts.geojson": asJSON[any], "/v1/barrages": asJSON[view.BarrageList],
+		"/v1/misbehaviour": asJSON[view.MisbehaviourList], "/v1/consultations": asJSON[view.ConsultationList],
+		"/v1/consultations.atom": asXML, "/v1/coverage/" + earlier: asJSON[view.Coverage],
 		"/v1/coverage/" + earlier + "/records": asJSON[any], "/report/" + today: asPage,
 		"/report/" + today + "?format=json": asJSON[report.Report], "/report/" + today + "?format=csv": asCSV,
 		"/report/" + today + "?format=markdown": asBytes,
 	}
 	if w.Net.Accord.Policy.CountsHourly() {
-		public["/v1/complete"] = asJSON[observe.CompleteView]
+		public["/v1/complete"] = asJSON[view.Complete]
 	}
 	operator := map[string]decoder{
 		"/v1/status": asJSON[node.Status], "/v1/notices": asJSON[[]node.NoticeItem],
@@ -67,13 +67,13 @@ func (w *World) checkRoutes(i int) {
 		id := treaty.HashOf(entry).String()
 		switch {
 		case treaty.IsVerdict(entry):
-			public["/v1/verdicts/"+id], public["/verdict/"+id] = asJSON[observe.VerdictView], asPage
+			public["/v1/verdicts/"+id], public["/verdict/"+id] = asJSON[view.Verdict], asPage
 		case treaty.IsConsultation(entry):
-			public["/v1/consultations/"+id] = asJSON[observe.ConsultationView]
+			public["/v1/consultations/"+id] = asJSON[view.Consultation]
 		case treaty.PeekType(entry) == treaty.TypeMisbehaviour:
-			public["/v1/misbehaviour/"+id] = asJSON[observe.MisbehaviourView]
+			public["/v1/misbehaviour/"+id] = asJSON[view.Misbehaviour]
 		case treaty.PeekType(entry) == treaty.TypeIncident:
-			public["/v1/incidents/"+id] = asJSON[observe.IncidentView]
+			public["/v1/incidents/"+id] = asJSON[view.Incident]
 			operator["/v1/incidents/"+id], operator["/review/"+id] = asJSON[node.Briefing], asPage
 		}
 	}

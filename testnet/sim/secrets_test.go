@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )
@@ -125,7 +125,7 @@ func withoutLines(text []byte, with string) []byte {
 
 // readLog reads every public entry.
 func (s *spy) readLog() {
-	var at observe.CheckpointView
+	var at view.Checkpoint
 	if err := json.Unmarshal(s.w.awaitPublic(0, "/v1/checkpoint"), &at); err != nil {
 		s.w.t.Fatal(err)
 	}

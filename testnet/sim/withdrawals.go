@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -16,7 +16,7 @@ func (w *World) withdrawAtRandom(rng *rand.Rand, before treaty.Time) {
 	honest := w.honest()
 	for ; w.now() < before; time.Sleep(2 * time.Second) {
 		verdicts := w.Verdicts(honest[0])
-		at := slices.IndexFunc(verdicts, func(v observe.VerdictView) bool {
+		at := slices.IndexFunc(verdicts, func(v view.Verdict) bool {
 			return v.Verdict.Outcome == treaty.Breach && v.SupersededBy.IsZero()
 		})
 		if at < 0 {
@@ -37,7 +37,7 @@ func (w *World) withdrawAtRandom(rng *rand.Rand, before treaty.Time) {
 }
 
 // withdraw has a running nation sign that it no longer stands by a verdict.
-func (w *World) withdraw(i int, v *observe.VerdictView) {
+func (w *World) withdraw(i int, v *view.Verdict) {
 	s := w.seats[i]
 	w.note("%s withdraws verdict %s", s.nation, v.ID.Short())
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)

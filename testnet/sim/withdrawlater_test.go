@@ -13,7 +13,7 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/node"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -85,7 +85,7 @@ func successorWithdraws(t *testing.T, seed uint64, rules uint32) {
 
 	answer := httptest.NewRecorder()
 	reader.ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "/v1/verdicts/"+remark.About.String(), nil))
-	var v observe.VerdictView
+	var v view.Verdict
 	by := next.Verdicts(0)
 	if err := json.Unmarshal(answer.Body.Bytes(), &v); err != nil || len(by) != 1 || !v.Withdrawn ||
 		v.SupersededBy != by[0].ID || by[0].Verdict.EarlierAccord != old.Net.Digest {

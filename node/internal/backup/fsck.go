@@ -8,9 +8,9 @@ import (
 
 	"truceline/internal/fsck"
 	"truceline/node/internal/exhibitstore"
+	"truceline/node/internal/index"
 	"truceline/node/kept"
 	"truceline/node/member"
-	"truceline/node/observe"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
 )
@@ -37,7 +37,7 @@ func Fsck(cfg FsckConfig) (*member.FsckReport, error) {
 	return member.Fsck(member.FsckConfig{
 		Dir: cfg.Dir, FS: cfg.FS, Net: cfg.Net, Nation: cfg.Nation, Repair: cfg.Repair, Progress: cfg.Progress,
 		Log:   cfg.Log,
-		Index: observe.Check, EvidenceCopy: kept.OpenCopy(cfg.FS, cfg.EvidenceCopy, cfg.Net.Digest),
+		Index: index.Check, EvidenceCopy: kept.OpenCopy(cfg.FS, cfg.EvidenceCopy, cfg.Net.Digest),
 		Files: func(out *fsck.Report) (func() error, error) {
 			raw, err := rawlog.Check(cfg.FS, cfg.FS.PathJoin(cfg.Dir, "raw"), out, cfg.Progress)
 			if err != nil {

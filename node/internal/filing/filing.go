@@ -10,7 +10,8 @@ import (
 
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
-	"truceline/node/observe"
+	"truceline/node/internal/index"
+	"truceline/node/observe/view"
 	"truceline/node/peer"
 	"truceline/treaty"
 )
@@ -42,11 +43,11 @@ type Filer struct {
 // Index is the part of a ledger's index that a Filer reads.
 type Index interface {
 	Indexed() uint64
-	Recent(from, to uint64, since treaty.Time, limit int) ([]observe.FinalVerdict, error)
+	Recent(from, to uint64, since treaty.Time, limit int) ([]index.FinalVerdict, error)
 	StandingEntry(verdict treaty.Hash) ([]byte, error)
 	SupersededBy(verdict treaty.Hash) (treaty.Hash, error)
 	StrikeOn(passage treaty.Hash) (treaty.Hash, error)
-	LatestConsultation(treaty.Party) (observe.ConsultationView, bool, error)
+	LatestConsultation(treaty.Party) (view.Consultation, bool, error)
 }
 
 // EarlierAccord gives access to the ledger of an earlier accord.

@@ -8,7 +8,8 @@ import (
 	"time"
 
 	"truceline/consensus/tally/consult"
-	"truceline/node/observe"
+	"truceline/node/internal/index"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -17,8 +18,8 @@ const maxUnfinished = 1000
 
 // Unfinished holds the consultations and verdicts that an accord passes on to its successor.
 type Unfinished struct {
-	Consultations []observe.ConsultationView // the latest about each party
-	Verdicts      []observe.FinalVerdict     // the latest, oldest first
+	Consultations []view.Consultation  // the latest about each party
+	Verdicts      []index.FinalVerdict // the latest, oldest first
 }
 
 // CollectUnfinished returns the state that the successor needs to continue consultations. It is periodic, and returns
@@ -87,11 +88,11 @@ func (f *Filer) continuationText(about treaty.Party, u *Unfinished) (why string,
 		return "", err
 	}
 	var since treaty.Time
-	k := slices.IndexFunc(u.Consultations, func(c observe.ConsultationView) bool { return c.Party == about })
+	k := slices.IndexFunc(u.Consultations, func(c view.Consultation) bool { return c.Party == about })
 	if k >= 0 {
 		c := &u.Consultations[k]
 		if c.State == treaty.ConsultationOpen || c.State == treaty.ConsultationAffirmed {
-			return observe.ContinueRequest(c), nil
+			return view.ContinueRequest(c), nil
 		}
 		since = c.Events[len(c.Events)-1].LedgerTime // the governments have already considered earlier breaches
 	}
@@ -100,7 +101,7 @@ func (f *Filer) continuationText(about treaty.Party, u *Unfinished) (why string,
 		return "", err
 	}
 	trigger := consult.MetAcross(f.Net, about, since, func(yield func(treaty.Hash, *treaty.Verdict) bool) {
-		for _, list := range [][]observe.FinalVerdict{u.Verdicts, current} {
+		for _, list := range [][]index.FinalVerdict{u.Verdicts, current} {
 			for _, v := range list {
 				if !yield(v.ID, v.Verdict) {
 					return

@@ -9,9 +9,9 @@ import (
 
 	"truceline/consensus/ledger"
 	"truceline/internal/plain"
+	"truceline/node/internal/index"
 	"truceline/node/internal/pseudonym"
 	"truceline/node/kept"
-	"truceline/node/observe"
 	"truceline/sensorio/recording"
 	"truceline/treaty"
 )
@@ -29,7 +29,7 @@ type Recordings struct {
 // Index is the part of the ledger's index that Recordings reads.
 type Index interface {
 	Indexed() uint64
-	Recent(from, to uint64, since treaty.Time, limit int) ([]observe.FinalVerdict, error)
+	Recent(from, to uint64, since treaty.Time, limit int) ([]index.FinalVerdict, error)
 	Attestations(incident treaty.Hash) ([]*treaty.Record, error)
 }
 

@@ -11,7 +11,7 @@ import (
 	"truceline/consensus/tally"
 	"truceline/node/evidence"
 	"truceline/node/judging/search"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -62,7 +62,7 @@ const (
 )
 
 // Why searches the evidence around a time and place, in the same way as a backfill.
-func (in *Inspector) Why(at treaty.Time, near observe.Near) (*Why, error) {
+func (in *Inspector) Why(at treaty.Time, near view.Near) (*Why, error) {
 	place := treaty.Position{LatE7: int64(math.Round(near.Lat * 1e7)), LonE7: int64(math.Round(near.Lon * 1e7))}
 	out := &Why{At: at, Near: place, Now: in.Now(), Events: []WhyEvent{}}
 	batches, err := in.batchesAround(at)

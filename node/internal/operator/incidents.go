@@ -11,7 +11,7 @@ import (
 	"truceline/node/evidence"
 	"truceline/node/internal/inspect"
 	"truceline/node/judging"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -76,7 +76,7 @@ func (s *api) getWhy(w http.ResponseWriter, r *http.Request) {
 			fmt.Errorf("at is %q: write a moment such as 2026-12-20T03:00:00Z", q.Get("at")))
 		return
 	}
-	f, err := observe.ParseFilter(url.Values{"near": {q.Get("near")}})
+	f, err := view.ParseFilter(url.Values{"near": {q.Get("near")}})
 	if err != nil {
 		writeError(w, http.StatusBadRequest, err)
 		return

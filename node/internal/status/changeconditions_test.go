@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"truceline/node/alert"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -98,7 +98,7 @@ func TestChangeOfAccord(t *testing.T) {
 	} {
 		s := healthy()
 		for _, k := range []treaty.Nation{"AUT", "BEL", "CZE", "DNK"} {
-			s.Network.Members = append(s.Network.Members, observe.MemberView{Nation: k})
+			s.Network.Members = append(s.Network.Members, view.Member{Nation: k})
 		}
 		c.happen(s)
 		s.Silence = nil

@@ -9,9 +9,10 @@ import (
 
 	"truceline/consensus/tally"
 	"truceline/node/alert"
+	"truceline/node/internal/index"
 	"truceline/node/judging"
 	"truceline/node/member"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/node/peer"
 	"truceline/sensorio"
 	"truceline/treaty"
@@ -25,9 +26,9 @@ func at(seconds float64) time.Time { return noon.Add(time.Duration(seconds * flo
 // healthy returns the status of a node that has run for an hour in a network of four nations.
 func healthy() *Status {
 	s := &Status{
-		Network: observe.NetworkView{
+		Network: view.Network{
 			N: 4, F: 1, Quorum: 3,
-			Node: observe.NodeView{Nation: "AUT", Margin: 1, Uptime: time.Hour},
+			Node: view.Node{Nation: "AUT", Margin: 1, Uptime: time.Hour},
 		},
 		Now: noon, Clock: Clock{treaty.TimeOf(noon), 1}, Disk: Disk{Free: 90 << 30, Total: 100 << 30},
 		Sensors: sensorio.Stats{Sources: []sensorio.SourceStats{{
@@ -137,7 +138,7 @@ func TestConditions(t *testing.T) {
 		}, ""},
 		{"two sensors have jumped", func(s *Status) { s.Sensors.Moved = []treaty.SensorID{"a", "b"} }, "sensors-moved"},
 		{"a nation floods the ledger", func(s *Status) {
-			s.Floods = []observe.Flood{{Nation: "BEL"}}
+			s.Floods = []index.Flood{{Nation: "BEL"}}
 		}, "nation-floods BEL"},
 		{"fire is too dense at two places, and one nation is over its share", func(s *Status) {
 			several := []treaty.Nation{"AUT", "BEL"}

@@ -6,7 +6,7 @@ import (
 
 	"truceline/consensus/tally"
 	"truceline/node/member"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/node/peer"
 	"truceline/treaty"
 )
@@ -18,8 +18,8 @@ const (
 )
 
 // DescribeNode returns the observers' view of this nation's node.
-func DescribeNode(self treaty.Nation, m *member.Status, started, now time.Time) observe.NodeView {
-	v := observe.NodeView{
+func DescribeNode(self treaty.Nation, m *member.Status, started, now time.Time) view.Node {
+	v := view.Node{
 		Nation: self, Leader: m.Leader, Height: m.Height, Round: m.Round,
 		FinalSize: m.Final, CosignedSize: m.Cosigned, TentativeSize: m.Tentative,
 		LedgerTime: m.LedgerTime, SearchedUntil: m.Searched.Searched,
@@ -38,9 +38,9 @@ func DescribeNode(self treaty.Nation, m *member.Status, started, now time.Time) 
 // DescribeMembers returns the observers' view of each nation. pages holds the addresses of their public pages.
 func DescribeMembers(
 	net *treaty.Network, self treaty.Nation, m *member.Status, t *tally.State, pages map[treaty.Nation]string,
-) (views []observe.MemberView) {
+) (views []view.Member) {
 	for _, g := range net.Members() {
-		v := observe.MemberView{
+		v := view.Member{
 			Nation: g.Nation, Name: g.Name, Connected: slices.Contains(m.Connected, g.Nation),
 			LastSeq: t.LastSeq(g.Nation), Waiting: m.Waiting[g.Nation], Refused: map[string]uint64{},
 			Misbehaviour: len(t.Misbehaviour(g.Nation)), Observe: pages[g.Nation],
@@ -69,7 +69,7 @@ func DescribeMembers(
 
 // AddDialErrors appends the last connection error to each disconnected member's problem. The errors contain addresses,
 // so only the operator may see them.
-func AddDialErrors(members []observe.MemberView, peers []peer.PeerStatus) {
+func AddDialErrors(members []view.Member, peers []peer.PeerStatus) {
 	for i := range members {
 		m := &members[i]
 		if cause := findPeer(peers, m.Nation).LastError; m.Problem == NotConnected && cause != "" {

@@ -5,7 +5,8 @@ import (
 	"sync"
 	"time"
 
-	"truceline/node/observe"
+	"truceline/node/internal/index"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -44,8 +45,8 @@ const (
 // Index is the part of the ledger's index that Recent reads.
 type Index interface {
 	Indexed() uint64
-	Recent(from, to uint64, since treaty.Time, limit int) ([]observe.FinalVerdict, error)
-	Consulting() ([]observe.ConsultationView, error)
+	Recent(from, to uint64, since treaty.Time, limit int) ([]index.FinalVerdict, error)
+	Consulting() ([]view.Consultation, error)
 }
 
 // Recent caches the latest FINAL breaches and the open consultations from the index. It is safe for concurrent use.
@@ -111,7 +112,7 @@ func (r *Recent) advance(to uint64, since treaty.Time) error {
 }
 
 // addVerdict applies a verdict to the list of breaches. An amendment that repeats the finding is not a new breach.
-func addVerdict(all []Breach, v observe.FinalVerdict) []Breach {
+func addVerdict(all []Breach, v index.FinalVerdict) []Breach {
 	b := Breach{
 		ID: v.ID, Verdict: v.ID, Party: v.Verdict.Party, Clause: v.Verdict.Clause, Time: v.Verdict.Time,
 		Decided: v.Verdict.LedgerTime, Summary: v.Verdict.Summary,

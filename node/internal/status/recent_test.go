@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/node/observe"
+	"truceline/node/internal/index"
 	"truceline/treaty"
 )
 
@@ -37,7 +37,7 @@ func TestAddVerdict(t *testing.T) {
 				t.Fatal(err)
 			}
 			names[id(f[0])] = f[0]
-			all = addVerdict(all, observe.FinalVerdict{ID: id(f[0]), Verdict: v})
+			all = addVerdict(all, index.FinalVerdict{ID: id(f[0]), Verdict: v})
 		}
 		var got []string
 		for _, b := range all {

@@ -11,10 +11,11 @@ import (
 	"truceline/consensus/tally"
 	"truceline/node/alert"
 	"truceline/node/internal/exhibitstore"
+	"truceline/node/internal/index"
 	"truceline/node/judging"
 	"truceline/node/kept"
 	"truceline/node/member"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/node/peer"
 	"truceline/sensorio"
 	"truceline/treaty"
@@ -22,7 +23,7 @@ import (
 
 // Status is a snapshot of one node for its operator.
 type Status struct {
-	Network observe.NetworkView          `json:"network"`
+	Network view.Network                 `json:"network"`
 	Peers   []peer.PeerStatus            `json:"peers"`
 	Sensors sensorio.Stats               `json:"sensors"`
 	Refused map[string]map[string]uint64 `json:"refused"` // Raft frames, by peer and reason
@@ -51,7 +52,7 @@ type Status struct {
 	// Withdrawing lists the verdicts that some nations, but not yet a quorum, have withdrawn.
 	Withdrawing []tally.Withdrawal `json:"withdrawing,omitempty"`
 	// Floods lists the nations that add excessive data to the ledger.
-	Floods []observe.Flood `json:"floods,omitempty"`
+	Floods []index.Flood `json:"floods,omitempty"`
 	// Overloads are the times and places of the last hour at which evidence was not judged.
 	Overloads []judging.Overload `json:"overloads,omitempty"`
 	// Founded is when this node's accord takes effect.

@@ -1,0 +1,85 @@
+package standing
+
+import (
+	"cmp"
+	"slices"
+
+	"truceline/treaty"
+)
+
+// A Set holds verdicts in memory. The zero value is an empty set.
+type Set struct {
+	verdicts  map[treaty.Hash]*treaty.Verdict
+	successor map[treaty.Hash]treaty.Hash // by the amended verdict
+	first     map[treaty.Hash]treaty.Hash // the first verdict that was added for each incident
+	amends    map[treaty.Hash]treaty.Hash // the incident that each incident amends
+}
+
+func put[V any](m *map[treaty.Hash]V, key treaty.Hash, value V) {
+	if *m == nil {
+		*m = map[treaty.Hash]V{}
+	}
+	(*m)[key] = value
+}
+
+// Add adds a verdict. The set need not contain the verdict that it amends.
+func (s *Set) Add(id treaty.Hash, v *treaty.Verdict) {
+	put(&s.verdicts, id, v)
+	if !v.Amends.IsZero() {
+		put(&s.successor, v.Amends, id)
+	}
+	if s.first[v.Incident].IsZero() {
+		put(&s.first, v.Incident, id)
+	}
+}
+
+// AddIncident links an incident to its case. Status needs this for verdicts that do not name their case.
+func (s *Set) AddIncident(id treaty.Hash, incident *treaty.Incident) {
+	if !incident.Amends.IsZero() {
+		put(&s.amends, id, incident.Amends)
+	}
+}
+
+// Verdict returns the verdict with an id, or nil.
+func (s *Set) Verdict(id treaty.Hash) *treaty.Verdict { return s.verdicts[id] }
+
+// Superseded reports whether a verdict of the set amends the given one.
+func (s *Set) Superseded(id treaty.Hash) bool { return !s.successor[id].IsZero() }
+
+// Status is like StatusOf for a verdict of the set.
+func (s *Set) Status(id treaty.Hash) Status {
+	status, _ := StatusOf(setHistory{s}, id, s.verdicts[id])
+	return status
+}
+
+// Fate is like the function Fate.
+func (s *Set) Fate(finding treaty.Hash) Entry {
+	fate, _ := Fate(setHistory{s}, finding)
+	return fate
+}
+
+// Chain returns a verdict of the set with all its predecessors and successors, oldest first.
+func (s *Set) Chain(id treaty.Hash) (chain []Entry) {
+	later, _ := successors(setHistory{s}, id)
+	for ; s.verdicts[id] != nil; id = s.verdicts[id].Amends {
+		chain = append(chain, Entry{id, s.verdicts[id]})
+	}
+	slices.Reverse(chain)
+	return append(chain, later...)
+}
+
+// setHistory implements History, and never fails.
+type setHistory struct{ *Set }
+
+func (s setHistory) Successor(verdict treaty.Hash) (Entry, error) {
+	id := s.successor[verdict]
+	return Entry{id, s.verdicts[id]}, nil
+}
+
+func (s setHistory) FirstOfCase(v *treaty.Verdict) (incident, verdict treaty.Hash, err error) {
+	incident = cmp.Or(v.Case, v.Incident)
+	for !s.amends[incident].IsZero() {
+		incident = s.amends[incident]
+	}
+	return incident, s.first[incident], nil
+}

@@ -1,0 +1,28 @@
+package index
+
+import "sync"
+
+// A Cache holds values that were computed from one revision of an index, so that many readers cost as much as one.
+// The zero value is empty. It is safe for concurrent use.
+type Cache[V any] struct {
+	mu       sync.Mutex
+	revision uint64
+	values   map[string]V
+}
+
+// Get returns the value for a key, and calls build if the index has changed since it was stored.
+func (c *Cache[V]) Get(x *Index, key string, build func() (V, error)) (V, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if revision := x.Revision(); c.values == nil || c.revision != revision {
+		c.revision, c.values = revision, map[string]V{}
+	}
+	if value, ok := c.values[key]; ok {
+		return value, nil
+	}
+	value, err := build()
+	if err == nil {
+		c.values[key] = value
+	}
+	return value, err
+}

@@ -1,0 +1,94 @@
+package index
+
+import (
+	"errors"
+
+	"truceline/internal/kv"
+	"truceline/treaty"
+)
+
+func (w *writer) addHourlyCount(i uint64, entry []byte) error {
+	count, err := w.net.ParseHourlyCount(entry)
+	if err != nil {
+		return err
+	}
+	return errors.Join(w.set(w.key(kindHourly, kv.Uint64(uint64(count.LedgerTime))), kv.Uint64(i)), w.resetRemarkQuotas())
+}
+
+// HourlyCount returns the index and ledger time of the last hourly count at or before latest. The time is zero if
+// there is none.
+func (x *Index) HourlyCount(latest treaty.Time) (index uint64, at treaty.Time, err error) {
+	times, err := scanDescending(x.db, x.key(kindHourly), uint64(max(0, latest))+1, 1)
+	if err != nil || len(times) == 0 {
+		return 0, 0, err
+	}
+	index, _, err = getNumber(x.db, x.key(kindHourly, kv.Uint64(times[0])))
+	return index, treaty.Time(times[0]), err
+}
+
+// StartTime returns the time of the log's first entry. A public log may begin with an hourly count.
+func (x *Index) StartTime() (treaty.Time, error) {
+	first, err := x.Record(0)
+	if err != nil || first.Time != 0 {
+		return first.Time, err
+	}
+	counts, err := scanAscending(x.db, x.key(kindHourly), 0, End, 1)
+	if err != nil || len(counts) == 0 {
+		return x.net.Accord.Founded, err
+	}
+	return treaty.Time(counts[0]).Add(-treaty.PublishEvery), nil
+}
+
+// Derived returns up to limit indexes in [from, to) of derived entries other than verdicts, statements and hourly
+// counts, oldest first.
+func (x *Index) Derived(from, to uint64, limit int) ([]uint64, error) {
+	return scanAscending(x.db, x.key(kindDerived), from, to, limit)
+}
+
+// NextAccord returns the index of the entry that names the accord's successor, if there is one.
+func (x *Index) NextAccord() (index uint64, ok bool, err error) {
+	found, err := scanDescending(x.db, x.key(kindSuccessor), End, 1)
+	if err != nil || len(found) == 0 {
+		return 0, false, err
+	}
+	return found[0], true, nil
+}
+
+// addAnchor overwrites any previous anchor of the same accord, since the latest covers the most entries.
+func (w *writer) addAnchor(i uint64, entry []byte) error {
+	a, _, _, err := treaty.PeekAnchored(entry)
+	if err != nil {
+		return err
+	}
+	return w.set(w.key(kindAnchor, a.Anchor.Earlier.Digest[:]), kv.Uint64(i))
+}
+
+// AnchorOf returns the index of the latest anchor of an earlier accord, if there is one.
+func (x *Index) AnchorOf(accord treaty.Hash) (index uint64, ok bool, err error) {
+	return getNumber(x.db, x.key(kindAnchor, accord[:]))
+}
+
+// Anchor returns the anchor of this log for a later accord: its tree up to the last verdict or other derived entry.
+// Hourly counts and statements are excluded, because they continue until each node stops. ok is false while the index
+// trails the log, or if there is no such entry.
+func (x *Index) Anchor() (a treaty.Anchor, ok bool, err error) {
+	size := x.log.CosignedSize()
+	if x.Indexed() < size {
+		return a, false, nil
+	}
+	for _, kind := range []byte{kindVerdict, kindDerived} {
+		last, err := scanDescending(x.db, x.key(kind), size, 1)
+		if err != nil {
+			return a, false, err
+		}
+		if len(last) > 0 {
+			a.Size = max(a.Size, last[0]+1)
+		}
+	}
+	if a.Size == 0 {
+		return a, false, nil
+	}
+	a.Earlier = treaty.EarlierAccord{Digest: x.net.Digest, Epoch: x.net.Accord.Epoch}
+	a.Root, err = x.log.RootAt(a.Size)
+	return a, err == nil, err
+}

@@ -1,0 +1,84 @@
+package index
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"truceline/treaty"
+)
+
+// The tally accepts any number of valid records, and every node keeps them for ever. A nation floods the ledger when
+// it reaches either limit within floodWindow.
+const (
+	floodWindow = time.Hour
+	// floodStatements limits the records that people write: all except seals, incidents and attestations.
+	floodStatements = 500
+	floodBytes      = 64 << 20
+)
+
+// Flood counts the records that one nation added to the ledger within an hour.
+type Flood struct {
+	Nation     treaty.Nation `json:"nation"`
+	Statements int           `json:"statements"`
+	Bytes      int64         `json:"bytes"`
+}
+
+func (f Flood) excessive() bool { return f.Statements >= floodStatements || f.Bytes >= floodBytes }
+
+// floodMeter counts the records that were indexed since the node started. It is safe for concurrent use.
+type floodMeter struct {
+	net *treaty.Network
+
+	mu sync.Mutex
+	// latest holds the time of each nation's newest record. The (f+1)th highest is the meter's clock, which no flooder
+	// controls and which also works while the index catches up.
+	latest []treaty.Time
+	// current counts the window that starts at began, and previous the window before it.
+	began             treaty.Time
+	current, previous []Flood
+}
+
+func newFloodMeter(net *treaty.Network) *floodMeter {
+	return &floodMeter{
+		net: net, latest: make([]treaty.Time, net.N), current: make([]Flood, net.N), previous: make([]Flood, net.N),
+	}
+}
+
+func (m *floodMeter) count(r *treaty.Record) {
+	i := m.net.Index(r.Nation)
+	if i < 0 {
+		return
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.latest[i] = max(m.latest[i], r.Time)
+	if r.Time.Sub(m.began) >= floodWindow {
+		now := slices.Sorted(slices.Values(m.latest))[m.net.N-1-m.net.F]
+		if now.Sub(m.began) >= floodWindow {
+			m.began, m.previous, m.current = now, m.current, make([]Flood, m.net.N)
+		}
+	}
+	f := &m.current[i]
+	f.Nation = r.Nation
+	f.Bytes += int64(len(r.Raw()))
+	if r.Seal == nil && r.Incident == nil && r.Attestation == nil {
+		f.Statements++
+	}
+}
+
+// Floods returns the nations that have flooded the ledger in the current or the previous hour.
+func (x *Index) Floods() (floods []Flood) {
+	m := x.floods
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for i, f := range m.current {
+		switch {
+		case f.excessive():
+			floods = append(floods, f)
+		case m.previous[i].excessive():
+			floods = append(floods, m.previous[i])
+		}
+	}
+	return floods
+}

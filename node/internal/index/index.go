@@ -1,0 +1,167 @@
+// Package index indexes the FINAL part of a ledger or public log, so that readers find verdicts and related records
+// without a scan. The index is derived data: it can be deleted at any time, and is then rebuilt from the log.
+package index
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"log/slog"
+	"sync/atomic"
+
+	"github.com/cockroachdb/pebble/v2"
+	"golang.org/x/mod/sumdb/tlog"
+
+	"truceline/internal/kv"
+	"truceline/treaty"
+)
+
+// Log is a Merkle log with cosigned checkpoints: a *ledger.Ledger, or its *ledger.PublicLog.
+type Log interface {
+	Cosigned() (size uint64, note []byte, ok bool)
+	CosignedSize() uint64
+	FinalLedgerTime() treaty.Time
+	Entry(index uint64) ([]byte, error)
+	Entries(from, to uint64) (iter.Seq2[uint64, []byte], func() error)
+	Find(id treaty.Hash) (index uint64, final, ok bool)
+	RootAt(size uint64) (treaty.Hash, error)
+	ProveRecord(index, size uint64) (tlog.RecordProof, error)
+	ProveTree(older, newer uint64) (tlog.TreeProof, error)
+	Tile(tlog.Tile) ([]byte, error)
+	EntryTile(tlog.Tile) ([]byte, error)
+}
+
+// Config configures an Index. Only Later is optional.
+type Config struct {
+	// Net has the origin of Log. For the members' ledger, use the result of treaty.Network.Ledger.
+	Net *treaty.Network
+	Log Log
+	// DB stores the index, under a prefix of its own.
+	DB     *pebble.DB
+	Logger *slog.Logger
+	// Later returns the indexes of later accords in this process, which may withdraw this accord's verdicts.
+	Later func() []*Index
+}
+
+// Index is the index of one log. Queries may run concurrently with each other and with one call of Run or CatchUp.
+type Index struct {
+	net    *treaty.Network
+	log    Log
+	db     *pebble.DB
+	later  func() []*Index
+	prefix byte
+	wake   chan struct{}
+	floods *floodMeter
+
+	indexed atomic.Uint64
+	grown   atomic.Pointer[chan struct{}]
+	failure atomic.Pointer[error]
+
+	// These summaries of the stored index are immutable, and replaced after a batch that changes them.
+	outcomes    atomic.Pointer[map[treaty.Finding]int]
+	convictions atomic.Pointer[map[treaty.Nation][]Conviction]
+	withdrawals atomic.Pointer[earlierWithdrawals]
+}
+
+// Open opens an index. It deletes a stored index that has another version or is ahead of the log.
+func Open(cfg Config) (*Index, error) {
+	x := &Index{
+		net: cfg.Net, log: cfg.Log, db: cfg.DB, later: cfg.Later, prefix: ledgerPrefix,
+		wake: make(chan struct{}, 1), floods: newFloodMeter(cfg.Net),
+	}
+	if cfg.Net.IsPublicLog() {
+		x.prefix = publicPrefix
+	}
+	x.grown.Store(new(make(chan struct{})))
+	if err := x.loadCursor(cfg.Logger); err != nil {
+		return nil, fmt.Errorf("open %s: %w", StoreName, err)
+	}
+	if err := errors.Join(x.loadOutcomes(), x.loadConvictions(), x.loadEarlierWithdrawals()); err != nil {
+		return nil, fmt.Errorf("open %s: %w", StoreName, err)
+	}
+	return x, nil
+}
+
+func (x *Index) loadCursor(logger *slog.Logger) error {
+	stored, err := kv.Get(x.db, x.key(kindCursor))
+	if err != nil || len(stored) != 8 {
+		return err
+	}
+	next, current := decodeCursor(stored)
+	if current && next <= x.log.CosignedSize() {
+		x.indexed.Store(next)
+		return nil
+	}
+	logger.Warn("the observers' index is of another version or ahead of the ledger; rebuilding it",
+		slog.Uint64("index", next))
+	return x.db.DeleteRange([]byte{x.prefix}, []byte{x.prefix + 1}, pebble.NoSync)
+}
+
+// Net returns the network whose log is indexed.
+func (x *Index) Net() *treaty.Network { return x.net }
+
+// Log returns the indexed log.
+func (x *Index) Log() Log { return x.log }
+
+// Indexed returns the number of entries that have been indexed.
+func (x *Index) Indexed() uint64 { return x.indexed.Load() }
+
+// Grown returns a channel that is closed after the next batch. Call it before a query, or a batch may be missed.
+func (x *Index) Grown() <-chan struct{} { return *x.grown.Load() }
+
+// Wake tells Run that the log has a new cosigned checkpoint. It never blocks.
+func (x *Index) Wake() {
+	select {
+	case x.wake <- struct{}{}:
+	default:
+	}
+}
+
+// Run indexes entries as they become FINAL, until ctx ends or an error occurs.
+func (x *Index) Run(ctx context.Context) error {
+	for {
+		if err := x.CatchUp(ctx); err != nil {
+			x.failure.Store(&err)
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-x.wake:
+		}
+	}
+}
+
+const (
+	maxBatch = 4096
+	// maxLag is the number of FINAL entries by which a healthy index may trail the log.
+	maxLag = 4 * maxBatch
+)
+
+// CatchUp indexes all FINAL entries that are not indexed yet.
+func (x *Index) CatchUp(ctx context.Context) error {
+	for {
+		from, size := x.Indexed(), x.log.CosignedSize()
+		if from >= size || ctx.Err() != nil {
+			return nil
+		}
+		to := min(size, from+maxBatch)
+		if err := x.indexRange(from, to); err != nil {
+			return fmt.Errorf("index entries [%d, %d): %w", from, to, err)
+		}
+		x.indexed.Store(to)
+		close(*x.grown.Swap(new(make(chan struct{}))))
+	}
+}
+
+// Problems describes why the index is unhealthy, if it is.
+func (x *Index) Problems() (problems []string) {
+	if err := x.failure.Load(); err != nil {
+		problems = append(problems, fmt.Sprintf("the index of verdicts has stopped, restart the node: %v", *err))
+	}
+	if size, done := x.log.CosignedSize(), x.Indexed(); size > done+maxLag {
+		problems = append(problems, fmt.Sprintf("the index of verdicts is %d entries behind the ledger", size-done))
+	}
+	return problems
+}

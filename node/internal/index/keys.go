@@ -1,0 +1,131 @@
+package index
+
+import (
+	"encoding/binary"
+	"fmt"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"truceline/internal/kv"
+)
+
+// Each key starts with one of these prefixes, followed by its kind.
+const (
+	ledgerPrefix = 'o'
+	publicPrefix = 'q'
+)
+
+// The kinds of key, with the rest of the key and the value. "index" is a position in the log. Everything that one
+// nation can write is keyed or bounded by nation, so that no nation can displace the records of another.
+const (
+	kindCursor = 'c' // -> version, next index to read
+
+	kindVerdict   = 'v' // index -> verdictRow
+	kindOutcome   = 'g' // outcome -> number of verdicts
+	kindSupersede = 's' // verdict id -> id of its successor
+	kindJudged    = 'j' // incident id, index of a verdict on it
+	kindEarlier   = 'y' // index of the withdrawal of an earlier accord's verdict
+
+	kindAbout    = 'a' // subject id, index of an attestation or remark -> nation, lane
+	kindRemarks  = 'z' // nation -> number of its remarks since the last hourly count
+	kindHarm     = 'x' // case id, nation, source -> index of the latest remark on harm
+	kindCoverage = 't' // day, class, nation -> index of the first report of coverage
+	kindNotice   = 'n' // nation, until, hash -> index of the first filing, its time, the notice's start
+	kindReply    = 'r' // subject id, hash, nation -> index of the first filing of a party's reply
+	kindReplied  = 'q' // subject id, index of the (f+1)th filing -> hash of the reply
+
+	kindMisbehaviour = 'm' // index -> description of the misbehaviour
+	kindFirstProof   = 'p' // nation, kind, subject -> index of the first proof
+
+	kindConsultation = 'k' // index of the opening entry -> ConsultationRow
+	kindEvent        = 'e' // consultation id, index of an entry about it
+	kindAnswer       = 'w' // consultation id, nation, number -> index of the delivery and, from rules 1, of its entry
+	kindRequest      = 'u' // party's number, nation, index of a request for a consultation
+
+	kindDerived   = 'd' // index of a derived entry other than a verdict, statement or hourly count
+	kindHourly    = 'h' // ledger time -> index of the hourly count
+	kindSuccessor = 'f' // index of the entry that names the next accord
+	kindAnchor    = 'b' // earlier accord -> index of its latest anchor
+)
+
+// End is greater than every index and time in a key.
+const End = 1 << 63
+
+// version changes with the format of keys or values. It is the first byte of the cursor, so that even a program that
+// predates versions finds the index ahead of the ledger, and rebuilds it.
+const version = 5
+
+func encodeCursor(next uint64) []byte { return kv.Uint64(version<<56 | next) }
+
+func decodeCursor(b []byte) (next uint64, current bool) {
+	n := binary.BigEndian.Uint64(b)
+	return n & (1<<56 - 1), n>>56 == version
+}
+
+func (x *Index) key(kind byte, parts ...[]byte) []byte { return kv.Key(x.prefix, kind, parts...) }
+
+// getNumber returns the number that is stored under a key, and whether the key exists.
+func getNumber(db pebble.Reader, key []byte) (n uint64, ok bool, err error) {
+	value, err := kv.Get(db, key)
+	if err != nil || value == nil {
+		return 0, false, err
+	}
+	if len(value) != 8 {
+		return 0, false, errCorrupt("a number", value)
+	}
+	return binary.BigEndian.Uint64(value), true, nil
+}
+
+func errCorrupt(what string, value []byte) error {
+	return fmt.Errorf("the %s is corrupt (%s of %d bytes): run truceline node fsck", StoreName, what, len(value))
+}
+
+// numberRange selects the keys that consist of a prefix and a number in [from, to).
+func numberRange(prefix []byte, from, to uint64) *pebble.IterOptions {
+	return &pebble.IterOptions{
+		LowerBound: slices.Concat(prefix, kv.Uint64(from)), UpperBound: slices.Concat(prefix, kv.Uint64(to)),
+	}
+}
+
+// scanAscending returns up to limit numbers in [from, to) that follow a prefix, lowest first.
+func scanAscending(db pebble.Reader, prefix []byte, from, to uint64, limit int) (numbers []uint64, err error) {
+	it, err := db.NewIter(numberRange(prefix, from, to))
+	if err != nil {
+		return nil, err
+	}
+	for ok := it.First(); ok && len(numbers) < limit; ok = it.Next() {
+		numbers = append(numbers, binary.BigEndian.Uint64(it.Key()[len(prefix):]))
+	}
+	return numbers, it.Close()
+}
+
+// scanDescending returns up to limit numbers below before that follow a prefix, highest first.
+func scanDescending(db pebble.Reader, prefix []byte, before uint64, limit int) (numbers []uint64, err error) {
+	it, err := db.NewIter(numberRange(prefix, 0, before))
+	if err != nil {
+		return nil, err
+	}
+	for ok := it.Last(); ok && len(numbers) < limit; ok = it.Prev() {
+		numbers = append(numbers, binary.BigEndian.Uint64(it.Key()[len(prefix):]))
+	}
+	return numbers, it.Close()
+}
+
+// eachNation calls do for each key that consists of a prefix, a nation's code and any suffix.
+func eachNation(db pebble.Reader, prefix []byte, do func(key, value []byte) error) error {
+	return kv.Each(db, prefix, slices.Concat(prefix, []byte{0xff}), do)
+}
+
+// Load calls read for each key, and returns the results in the same order. It returns nil only with an error.
+func Load[K, T any](keys []K, read func(K) (T, error)) ([]T, error) {
+	all := make([]T, 0, len(keys))
+	for _, key := range keys {
+		value, err := read(key)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, value)
+	}
+	return all, nil
+}

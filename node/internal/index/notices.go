@@ -1,0 +1,69 @@
+package index
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"truceline/internal/kv"
+	"truceline/treaty"
+)
+
+// Notice is a notice that at least f+1 nations filed in time for a verdict.
+type Notice struct {
+	Notice  treaty.Notice   `json:"notice"`
+	Nations []treaty.Nation `json:"nations"`
+	// Accord is the earlier accord under which it was filed, according to this node. It is zero for this accord.
+	Accord treaty.Hash `json:"accord,omitzero"`
+}
+
+// maxNoticesRead bounds the scan of one nation's notices. The tally keeps only treaty.MaxFilings at a time, and a
+// nation that files more hides only its own.
+const maxNoticesRead = 1000
+
+func (w *writer) addNotice(i uint64, r *treaty.Record) error {
+	id := treaty.HashOf(treaty.Encode(r.Notice))
+	_, err := w.setOnce(w.key(kindNotice, []byte(r.Nation), kv.Uint64(uint64(r.Notice.Until)), id[:]),
+		slices.Concat(kv.Uint64(i), kv.Uint64(uint64(r.Time)), kv.Uint64(uint64(r.Notice.From))))
+	return err
+}
+
+// Notices returns the notices that cover the time of an act. It counts the filings below the index before that were
+// signed no later than signedBy.
+func (x *Index) Notices(act, signedBy treaty.Time, before uint64) (notices []Notice, err error) {
+	it, err := x.db.NewIter(&pebble.IterOptions{LowerBound: x.key(kindNotice), UpperBound: x.key(kindNotice + 1)})
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, it.Close()) }()
+	filers := map[treaty.Hash][]treaty.Nation{}
+	var counted []uint64 // one filing of each notice that has f+1
+	for _, nation := range x.net.Nations() {
+		prefix := x.key(kindNotice, []byte(nation))
+		ok := it.SeekGE(slices.Concat(prefix, kv.Uint64(uint64(act)+1)))
+		for n := 0; ok && n < maxNoticesRead && bytes.HasPrefix(it.Key(), prefix); n, ok = n+1, it.Next() {
+			id, row := treaty.Hash(it.Key()[len(prefix)+8:]), it.Value()
+			i := binary.BigEndian.Uint64(row)
+			signed, from := binary.BigEndian.Uint64(row[8:]), binary.BigEndian.Uint64(row[16:])
+			if i >= before || signed > uint64(signedBy) || from > uint64(act) {
+				continue
+			}
+			filers[id] = append(filers[id], nation)
+			if len(filers[id]) == x.net.F+1 {
+				counted = append(counted, i)
+			}
+		}
+	}
+	for _, i := range counted {
+		r, err := x.Record(i)
+		if r.Notice == nil {
+			return nil, cmp.Or(err, errWrongType(i, "a notice"))
+		}
+		notices = append(notices, Notice{Notice: *r.Notice, Nations: filers[treaty.HashOf(treaty.Encode(r.Notice))]})
+	}
+	return notices, nil
+}

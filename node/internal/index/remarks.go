@@ -1,0 +1,97 @@
+package index
+
+import (
+	"encoding/binary"
+	"math"
+	"slices"
+
+	"truceline/internal/kv"
+	"truceline/treaty"
+)
+
+func (w *writer) addRemark(i uint64, r *treaty.Record) error {
+	policy := &w.net.Accord.Policy
+	if policy.LimitsRemarks() && r.Remark.Withdraws == nil {
+		// The tally ignores remarks beyond a nation's quota, so no page, harm or coverage may rest on them.
+		n, err := w.increment(w.key(kindRemarks, []byte(r.Nation)))
+		if err != nil || n > treaty.MaxRemarks {
+			return err
+		}
+	}
+	if harm, ok := treaty.ReadHarm(r.Remark); ok {
+		if err := w.addHarm(i, r, harm.Source); err != nil {
+			return err
+		}
+	}
+	if c, ok := treaty.ReadCoverage(r); ok && (!c.TooDense || policy.ReportsDenseFire()) {
+		_, err := w.setOnce(w.key(kindCoverage, kv.Uint64(uint64(c.Day)), []byte{byte(c.Class)}, []byte(r.Nation)), kv.Uint64(i))
+		return err
+	}
+	return w.addAbout(i, r, r.Remark.About)
+}
+
+func (w *writer) resetRemarkQuotas() error {
+	if !w.net.Accord.Policy.LimitsRemarks() {
+		return nil
+	}
+	return w.batch.DeleteRange(w.key(kindRemarks), w.key(kindRemarks+1), nil)
+}
+
+// Coverage returns the indexes below size of each nation's first coverage reports for a day, by class and nation.
+func (x *Index) Coverage(day treaty.Time, size uint64) (indexes []uint64, err error) {
+	from, to := x.key(kindCoverage, kv.Uint64(uint64(day))), x.key(kindCoverage, kv.Uint64(uint64(day)+1))
+	err = kv.Each(x.db, from, to, func(_, value []byte) error {
+		if i := binary.BigEndian.Uint64(value); i < size {
+			indexes = append(indexes, i)
+		}
+		return nil
+	})
+	return indexes, err
+}
+
+// addHarm files a remark on harm under its case, where it replaces the nation's previous remark from the same source.
+// It ignores a remark about an unknown subject.
+func (w *writer) addHarm(i uint64, r *treaty.Record, source treaty.HarmSource) error {
+	incident := r.Remark.About
+	if at, _, ok := w.log.Find(incident); ok {
+		entry, err := w.log.Entry(at)
+		if err != nil {
+			return err
+		}
+		if treaty.IsVerdict(entry) {
+			v, err := w.net.ParseVerdict(entry)
+			if err != nil {
+				return err
+			}
+			incident = v.Incident
+		}
+	}
+	caseID, err := w.caseOf(w.batch, incident)
+	if err != nil || caseID.IsZero() {
+		return err
+	}
+	sourceNumber := byte(slices.Index(treaty.HarmSources, source))
+	return w.set(w.key(kindHarm, caseID[:], []byte(r.Nation), []byte{sourceNumber}), kv.Uint64(i))
+}
+
+// Harm returns the harm that nations have reported for an incident's case, or nil.
+func (x *Index) Harm(incident treaty.Hash) (*treaty.HarmCount, error) {
+	// Finding the case reads the log, which is unnecessary while no nation has reported any harm.
+	reported, err := scanAscending(x.db, x.key(kindHarm), 0, math.MaxUint64, 1)
+	if err != nil || len(reported) == 0 {
+		return nil, err
+	}
+	caseID, err := x.caseOf(x.db, incident)
+	if err != nil || caseID.IsZero() {
+		return nil, err
+	}
+	var reports []treaty.SaidHarm
+	err = eachNation(x.db, x.key(kindHarm, caseID[:]), func(_, value []byte) error {
+		r, err := x.Record(binary.BigEndian.Uint64(value))
+		if harm, ok := treaty.ReadHarm(r.Remark); ok {
+			reports = append(reports, treaty.SaidHarm{Nation: r.Nation, Harm: *harm})
+		}
+		return err
+	})
+	return x.net.CountHarm(reports), err
+}

@@ -1,0 +1,69 @@
+package index
+
+import (
+	"cmp"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"truceline/internal/kv"
+	"truceline/treaty"
+)
+
+// Reply is a party's reply that at least f+1 nations have filed, so that one of them is honest.
+type Reply struct {
+	Party   treaty.Party    `json:"party"`
+	Text    string          `json:"text"`
+	Nations []treaty.Nation `json:"nations"`
+}
+
+// maxReplies bounds the replies that are returned for one subject.
+const maxReplies = 500
+
+func (w *writer) addReply(i uint64, r *treaty.Record) error {
+	if w.net.Accord.Party(r.Reply.Party) < 0 {
+		return nil
+	}
+	subject, hash := r.Reply.About, treaty.HashOf(treaty.Encode(r.Reply))
+	added, err := w.setOnce(w.key(kindReply, subject[:], hash[:], []byte(r.Nation)), kv.Uint64(i))
+	if err != nil || !added {
+		return err
+	}
+	nations, err := w.filersOf(w.batch, r.Reply)
+	if err != nil || len(nations) != w.net.F+1 {
+		return err
+	}
+	return w.set(w.key(kindReplied, subject[:], kv.Uint64(i)), hash[:])
+}
+
+// filersOf returns the nations that filed a reply, in alphabetical order.
+func (x *Index) filersOf(db pebble.Reader, reply *treaty.Reply) (nations []treaty.Nation, err error) {
+	hash := treaty.HashOf(treaty.Encode(reply))
+	prefix := x.key(kindReply, reply.About[:], hash[:])
+	err = eachNation(db, prefix, func(key, _ []byte) error {
+		nations = append(nations, treaty.Nation(key[len(prefix):]))
+		return nil
+	})
+	return nations, err
+}
+
+// Replies returns the parties' replies about each subject in turn, oldest first.
+func (x *Index) Replies(subjects ...treaty.Hash) (replies []Reply, err error) {
+	for _, subject := range subjects {
+		indexes, err := scanAscending(x.db, x.key(kindReplied, subject[:]), 0, End, maxReplies)
+		if err != nil {
+			return nil, err
+		}
+		for _, i := range indexes {
+			r, err := x.Record(i)
+			if r.Reply == nil {
+				return nil, cmp.Or(err, errWrongType(i, "a reply"))
+			}
+			nations, err := x.filersOf(x.db, r.Reply)
+			if err != nil {
+				return nil, err
+			}
+			replies = append(replies, Reply{r.Reply.Party, r.Reply.Text, nations})
+		}
+	}
+	return replies, nil
+}

@@ -1,0 +1,100 @@
+package index
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"truceline/internal/kv"
+	"truceline/internal/standing"
+	"truceline/treaty"
+)
+
+// Status returns the status of a verdict, taking later accords' withdrawals into account.
+func (x *Index) Status(v FinalVerdict) (standing.Status, error) {
+	return standing.StatusOf(x, v.ID, v.Verdict)
+}
+
+// Successor implements standing.History. A successor in this log takes precedence over one in a later accord's.
+func (x *Index) Successor(verdict treaty.Hash) (standing.Entry, error) {
+	id, err := kv.Get(x.db, x.key(kindSupersede, verdict[:]))
+	if err != nil {
+		return standing.Entry{}, err
+	}
+	if len(id) != len(verdict) {
+		withdrawal, _ := x.LaterWithdrawal(verdict)
+		return withdrawal, nil
+	}
+	i, _, ok := x.log.Find(treaty.Hash(id))
+	if !ok {
+		return standing.Entry{}, fmt.Errorf("the log lacks the successor of verdict %s", verdict.Short())
+	}
+	v, err := x.Verdict(i)
+	return standing.Entry{ID: v.ID, Verdict: v.Verdict}, err
+}
+
+// FirstOfCase implements standing.History.
+func (x *Index) FirstOfCase(v *treaty.Verdict) (incident, verdict treaty.Hash, err error) {
+	incident, err = x.caseOf(x.db, v.Incident)
+	if err != nil {
+		return incident, verdict, err
+	}
+	first, err := x.firstVerdictOn(x.db, incident)
+	return incident, first.ID, err
+}
+
+// SupersededBy returns the id of a verdict's successor, or zero.
+func (x *Index) SupersededBy(verdict treaty.Hash) (treaty.Hash, error) {
+	successor, err := x.Successor(verdict)
+	return successor.ID, err
+}
+
+// StandingEntry returns the entry of a FINAL verdict, or nil if the log has no such verdict. It also returns an error
+// if the verdict is superseded.
+func (x *Index) StandingEntry(id treaty.Hash) ([]byte, error) {
+	i, final, _ := x.log.Find(id)
+	if !final {
+		return nil, nil
+	}
+	entry, err := x.log.Entry(i)
+	if err != nil || !treaty.IsVerdict(entry) {
+		return nil, err
+	}
+	by, err := x.SupersededBy(id)
+	if err == nil && !by.IsZero() {
+		err = fmt.Errorf("verdict %s is superseded by %s", id.Short(), by)
+	}
+	return entry, err
+}
+
+// caseOf returns the incident that opened an incident's case, or zero if it is unknown.
+func (x *Index) caseOf(db pebble.Reader, incident treaty.Hash) (treaty.Hash, error) {
+	if x.net.IsPublicLog() { // it has no incidents, but each verdict names its case
+		first, err := x.firstVerdictOn(db, incident)
+		if err != nil || first.Verdict == nil {
+			return incident, err
+		}
+		return cmp.Or(first.Verdict.Case, incident), nil
+	}
+	for {
+		i, _, ok := x.log.Find(incident)
+		if !ok {
+			return treaty.Hash{}, nil
+		}
+		r, err := x.Record(i)
+		if err != nil || r.Incident == nil || r.Incident.Amends.IsZero() {
+			return incident, err
+		}
+		incident = r.Incident.Amends
+	}
+}
+
+// firstVerdictOn returns the zero value if the incident has no verdict.
+func (x *Index) firstVerdictOn(db pebble.Reader, incident treaty.Hash) (FinalVerdict, error) {
+	indexes, err := scanAscending(db, x.key(kindJudged, incident[:]), 0, End, 1)
+	if err != nil || len(indexes) == 0 {
+		return FinalVerdict{}, err
+	}
+	return x.Verdict(indexes[0])
+}

@@ -1,0 +1,9 @@
+package observe
+
+const (
+	ChunkSize    = chunkSize
+	DefaultBurst = burstSeconds * defaultPerSecond
+	MaxURL       = maxURL
+)
+
+type Problem = problem

@@ -1,0 +1,128 @@
+package observe
+
+import (
+	"bytes"
+	"context"
+	"log/slog"
+	"net/http"
+	"slices"
+
+	"truceline/internal/words"
+	"truceline/node/observe/internal/feed"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+)
+
+// feedAPI serves feeds, downloads and the event stream.
+type feedAPI struct {
+	views   *view.Reader
+	streams *streamLimit
+	queue   *fairQueue
+	log     *slog.Logger
+}
+
+var feedParams = append([]string{"lang"}, listParams...)
+
+const atomType = feed.AtomType + "; charset=utf-8"
+
+func (a feedAPI) tag(lang *words.Words) string { return indexTag(a.views.Index) + "-" + lang.Code }
+
+func (a feedAPI) verdictsAtom(w http.ResponseWriter, r *http.Request) error {
+	p := paramsOf(r).only(feedParams...)
+	filter, paging := p.verdictList(a.views.Accord(), defaultPage, view.MaxPage)
+	lang := p.language(w)
+	if err := p.err(); err != nil || notModified(w, r, a.tag(lang)) {
+		return err
+	}
+	body, err := feed.Atom{Views: a.views, Lang: lang, Base: baseURL(r), URL: r.URL}.Verdicts(filter, paging)
+	return writeBody(w, atomType, body, err)
+}
+
+func (a feedAPI) consultationsAtom(w http.ResponseWriter, r *http.Request) error {
+	p := paramsOf(r).only("lang")
+	lang := p.language(w)
+	if err := p.err(); err != nil || notModified(w, r, a.tag(lang)) {
+		return err
+	}
+	body, err := feed.Atom{Views: a.views, Lang: lang, Base: baseURL(r), URL: r.URL}.Consultations()
+	return writeBody(w, atomType, body, err)
+}
+
+// download streams all verdicts that match a filter as one file, newest first.
+func (a feedAPI) download(w http.ResponseWriter, r *http.Request) error {
+	const unlimited = 1 << 62
+	p := paramsOf(r).only(feedParams...)
+	filter, paging := p.verdictList(a.views.Accord(), unlimited, unlimited)
+	lang := p.language(w)
+	if err := p.err(); err != nil || notModified(w, r, a.tag(lang)) {
+		return err
+	}
+	indexes, err := a.views.Index.Matching(filter, 0, paging.Before, paging.Limit)
+	if err != nil {
+		return err
+	}
+	encoder := feed.NewEncoder(r.URL.Path, a.views.Accord(), lang)
+	w.Header().Set("Content-Type", encoder.ContentType())
+	return a.streams.serve(w, r, func(out streamWriter) {
+		if err := a.sendFile(r.Context(), out, encoder, indexes); err != nil {
+			a.log.Debug("a download of verdicts was interrupted", slog.Any("error", err))
+			panic(http.ErrAbortHandler) // cuts the connection, so that the client cannot mistake a part for the whole
+		}
+	})
+}
+
+func (a feedAPI) sendFile(ctx context.Context, out streamWriter, encoder feed.Encoder, indexes []uint64) error {
+	var b bytes.Buffer
+	encoder.Begin(&b)
+	for chunk := range slices.Chunk(indexes, chunkSize) {
+		if err := a.encodeChunk(ctx, &b, chunk, encoder.Add); err != nil {
+			return err
+		}
+		if err := out.send(b.Bytes()); err != nil {
+			return err
+		}
+		b.Reset()
+	}
+	encoder.End(&b)
+	return out.send(b.Bytes())
+}
+
+// chunkSize is the number of verdicts that a stream encodes before it yields to other clients.
+const chunkSize = 64
+
+// encodeChunk appends verdicts to b. It waits for a worker, so that streams cannot occupy all processors.
+func (a feedAPI) encodeChunk(
+	ctx context.Context, b *bytes.Buffer, indexes []uint64, encode func(*bytes.Buffer, *view.Verdict) error,
+) error {
+	release := acquire(ctx, a.queue.workers)
+	if release == nil {
+		return ctx.Err()
+	}
+	defer release()
+	for _, i := range indexes {
+		v, err := a.views.VerdictAt(i)
+		if err == nil {
+			err = encode(b, &v)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// VerdictFile encodes verdicts as a node does at /v1/NAME, where name is verdicts.csv or verdicts.geojson.
+func VerdictFile(
+	name string, a *treaty.Accord, lang *words.Words, verdicts []view.Verdict,
+) (contentType string, body []byte, err error) {
+	var b bytes.Buffer
+	encoder := feed.NewEncoder(name, a, lang)
+	encoder.Begin(&b)
+	for i := range verdicts {
+		if err := encoder.Add(&b, &verdicts[i]); err != nil {
+			return "", nil, err
+		}
+	}
+	encoder.End(&b)
+	return encoder.ContentType(), b.Bytes(), nil
+}

@@ -1,0 +1,76 @@
+package observe
+
+import (
+	"fmt"
+	"net/http"
+
+	"truceline/internal/httplimit"
+)
+
+const (
+	allowedMethods = "GET, HEAD, OPTIONS"
+	maxURL         = 2048
+)
+
+// gate sets the headers that all responses share, and rejects requests that exceed the limits of size or rate.
+type gate struct {
+	next     http.Handler
+	errs     errorWriter
+	proxies  proxies
+	limiter  *limiter
+	requests requestCounter
+}
+
+func (g *gate) ServeHTTP(inner http.ResponseWriter, r *http.Request) {
+	w := &statusWriter{ResponseWriter: inner}
+	defer func() { g.requests.count(r, w.code) }()
+	h := w.Header()
+	h.Set("X-Content-Type-Options", "nosniff")
+	h.Set("Content-Security-Policy", "default-src 'self'; connect-src 'self' http: https:; "+noEmbedding)
+	h.Set("Referrer-Policy", "no-referrer")
+	h.Set("Access-Control-Allow-Origin", "*") // everything here is public
+	h.Set("Access-Control-Expose-Headers", "Content-Range, ETag, Retry-After, X-Truceline-Exercise")
+	if g.errs.exercise {
+		h.Set("X-Truceline-Exercise", "EXERCISE")
+	}
+	g.proxies.resolveClient(r)
+	switch {
+	case r.Method != http.MethodGet && r.Method != http.MethodHead && r.Method != http.MethodOptions:
+		h.Set("Allow", allowedMethods)
+		g.errs.write(w, &statusError{code: http.StatusMethodNotAllowed, text: "this server is read-only: use GET"})
+	case max(len(r.RequestURI), len(r.URL.RequestURI())) > maxURL:
+		text := fmt.Sprintf("the address is too long: at most %d bytes", maxURL)
+		g.errs.write(w, &statusError{code: http.StatusRequestURITooLong, text: text})
+	case r.ContentLength != 0: // -1 means a body of unknown length
+		g.errs.write(w, &statusError{code: http.StatusRequestEntityTooLarge, text: "send no body"})
+	case !g.limiter.allow(httplimit.AddressOf(r.RemoteAddr)):
+		g.errs.write(w, errRateLimit)
+	case r.Method == http.MethodOptions: // a CORS preflight
+		h.Set("Allow", allowedMethods)
+		h.Set("Access-Control-Allow-Methods", allowedMethods)
+		h.Set("Access-Control-Allow-Headers", "If-None-Match, Last-Event-ID, Range")
+		h.Set("Access-Control-Max-Age", "86400")
+		w.WriteHeader(http.StatusNoContent)
+	default:
+		g.next.ServeHTTP(w, r)
+	}
+}
+
+// noEmbedding ends every Content-Security-Policy.
+const noEmbedding = "base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+
+// statusWriter records the status code of a response.
+type statusWriter struct {
+	http.ResponseWriter
+	code int
+}
+
+func (w *statusWriter) WriteHeader(code int) {
+	if w.code == 0 {
+		w.code = code
+	}
+	w.ResponseWriter.WriteHeader(code)
+}
+
+// Unwrap supports http.ResponseController.
+func (w *statusWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }

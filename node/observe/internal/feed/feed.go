@@ -1,0 +1,48 @@
+// Package feed writes verdicts and consultations as CSV, GeoJSON and Atom.
+package feed
+
+import (
+	"bytes"
+	"strings"
+
+	"truceline/internal/words"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+)
+
+// An Encoder writes one list of verdicts piece by piece, so that a long list need not fit into memory.
+type Encoder interface {
+	ContentType() string
+	Begin(*bytes.Buffer)
+	Add(*bytes.Buffer, *view.Verdict) error
+	End(*bytes.Buffer)
+}
+
+// NewEncoder returns the Encoder for a file name: CSV if it ends in .csv, and otherwise GeoJSON.
+func NewEncoder(name string, accord *treaty.Accord, lang *words.Words) Encoder {
+	if strings.HasSuffix(name, ".csv") {
+		return &csvEncoder{accord, lang}
+	}
+	return &geoJSONEncoder{lang: lang}
+}
+
+// statusKey returns the key of the message that states whether a verdict stands.
+func statusKey(v *view.Verdict) string {
+	switch {
+	case v.Withdrawn:
+		return "list.withdrawn"
+	case !v.SupersededBy.IsZero():
+		return "list.superseded"
+	case !v.Standing.IsZero():
+		return "list.standing"
+	}
+	return "verdict.final"
+}
+
+func joinNations(nations []treaty.Nation) string {
+	codes := make([]string, len(nations))
+	for i, nation := range nations {
+		codes[i] = string(nation)
+	}
+	return strings.Join(codes, ", ")
+}

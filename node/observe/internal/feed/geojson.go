@@ -1,0 +1,124 @@
+package feed
+
+import (
+	"bytes"
+	"encoding/json"
+
+	"truceline/internal/words"
+	"truceline/node/observe/report"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+)
+
+// feature is a verdict as a GeoJSON point (RFC 7946), or its flight path as a line.
+type feature struct {
+	Type       string            `json:"type"`
+	ID         string            `json:"id"`
+	Geometry   geometry          `json:"geometry"`
+	Properties featureProperties `json:"properties"`
+}
+
+type geometry struct {
+	Type        string `json:"type"`
+	Coordinates any    `json:"coordinates"`
+}
+
+func coordinates(p treaty.Position) [2]float64 {
+	lat, lon := p.Degrees()
+	return [2]float64{lon, lat}
+}
+
+// featureProperties is flat, like the attribute tables of GIS programs.
+type featureProperties struct {
+	Exercise     bool              `json:"exercise"`
+	Time         treaty.Time       `json:"time"`
+	Outcome      string            `json:"outcome"` // WITHDRAWN for a withdrawal
+	Party        treaty.Party      `json:"party"`
+	Clause       treaty.ClauseID   `json:"clause"`
+	Class        treaty.EventClass `json:"class"`
+	Uncertainty  *uint32           `json:"uncertainty_m"`
+	Likelihood   *float64          `json:"likelihood_percent"` // null for an INCONCLUSIVE
+	Confidence   treaty.Confidence `json:"confidence"`
+	Status       string            `json:"status"`
+	Withdrawn    bool              `json:"withdrawn"` // true for a withdrawn finding and for its withdrawal
+	SupersededBy *treaty.Hash      `json:"superseded_by"`
+	Standing     *treaty.Hash      `json:"standing"`
+	Attesters    string            `json:"attesters"`
+	Summary      string            `json:"summary"`
+	Index        uint64            `json:"index"`
+	Verdict      treaty.Hash       `json:"verdict"` // repeats the id, which GIS programs do not show
+
+	Place  string       `json:"place"`
+	Basis  treaty.Basis `json:"basis"`
+	Ground treaty.Party `json:"ground,omitempty"`
+	// These are set for a passage or a strike.
+	Act      treaty.Act        `json:"act,omitempty"`
+	Kind     treaty.FlightKind `json:"flight_kind,omitempty"`
+	CameFrom treaty.Party      `json:"came_from,omitempty"`
+	Passage  treaty.Hash       `json:"passage,omitzero"`
+}
+
+type geoJSONEncoder struct {
+	lang    *words.Words
+	started bool // a feature has been written
+}
+
+func (*geoJSONEncoder) ContentType() string { return "application/geo+json" }
+
+func (*geoJSONEncoder) Begin(b *bytes.Buffer) {
+	b.WriteString(`{"type": "FeatureCollection", "features": [`)
+}
+
+func (*geoJSONEncoder) End(b *bytes.Buffer) { b.WriteString("\n]}\n") }
+
+func (e *geoJSONEncoder) Add(b *bytes.Buffer, shown *view.Verdict) error {
+	v := shown.Verdict
+	f := feature{"Feature", shown.ID.String(), geometry{"Point", coordinates(v.Position)}, e.properties(shown)}
+	if err := e.write(b, &f); err != nil || v.Flight == nil || len(v.Flight.Path) == 0 {
+		return err
+	}
+	var path [][2]float64
+	for _, p := range v.Flight.Path {
+		path = append(path, coordinates(p))
+	}
+	f.ID, f.Geometry = f.ID+"-path", geometry{"LineString", path}
+	return e.write(b, &f)
+}
+
+func (e *geoJSONEncoder) properties(shown *view.Verdict) featureProperties {
+	v := shown.Verdict
+	p := featureProperties{
+		Exercise: shown.Exercise, Time: v.Time, Outcome: v.Word(), Party: v.Party, Clause: v.Clause, Class: v.Class,
+		Confidence: v.Confidence, Status: shown.Status, Attesters: joinNations(v.Attesters), Summary: v.Summary,
+		Index: shown.Index, Verdict: shown.ID, Withdrawn: shown.Withdrawn || v.Withdrawn,
+		Place: report.FullPlaceName(e.lang, shown.Gazetteer(), v.Position), Basis: v.Basis, Ground: v.Ground,
+		Uncertainty: nilIfZero(shown.Uncertainty), SupersededBy: nilIfZero(shown.SupersededBy),
+		Standing: nilIfZero(shown.Standing),
+	}
+	if v.Outcome != treaty.Inconclusive {
+		p.Likelihood = new(float64(v.Likelihood) / 1e4)
+	}
+	if f := v.Flight; f != nil {
+		p.Act, p.Kind, p.CameFrom, p.Passage = f.Act, f.Kind, f.CameFrom, f.Passage
+	}
+	return p
+}
+
+func nilIfZero[T comparable](value T) *T {
+	var zero T
+	if value == zero {
+		return nil
+	}
+	return &value
+}
+
+func (e *geoJSONEncoder) write(b *bytes.Buffer, f *feature) error {
+	line, err := json.Marshal(f)
+	if e.started {
+		b.WriteByte(',')
+	}
+	e.started = true
+	b.WriteByte('\n')
+	b.Write(line)
+	return err
+}

@@ -1,0 +1,43 @@
+package page
+
+import (
+	"truceline/internal/basemap"
+	"truceline/treaty"
+
+	_ "embed"
+)
+
+// BuiltInTiles is the default map, as a PMTiles archive.
+//
+//go:embed ukraine.pmtiles
+var BuiltInTiles []byte
+
+// marginE7 is the margin of the map around the lines and zones, in 1e-7 degrees: about 200 km.
+const marginE7 = 2e7
+
+// BaseMap returns the towns, rivers and borders around an accord's lines and zones, as JSON. It uses the built-in
+// data if m is nil or has only tiles.
+func BaseMap(m *basemap.Map, a *treaty.Accord) []byte {
+	if m == nil || m.Tiles != "" {
+		m = basemap.NaturalEarth()
+	}
+	return m.Within(boundingBox(a)).Encode()
+}
+
+// boundingBox returns the corners of the area around an accord's lines and zones.
+func boundingBox(a *treaty.Accord) (low, high basemap.Place) {
+	low, high = basemap.Place{LatE7: 90e7, LonE7: 180e7}, basemap.Place{LatE7: -90e7, LonE7: -180e7}
+	widen := func(ps []treaty.Position) {
+		for _, p := range ps {
+			low = basemap.Place{LatE7: min(low.LatE7, p.LatE7-marginE7), LonE7: min(low.LonE7, p.LonE7-marginE7)}
+			high = basemap.Place{LatE7: max(high.LatE7, p.LatE7+marginE7), LonE7: max(high.LonE7, p.LonE7+marginE7)}
+		}
+	}
+	for i := range a.Lines {
+		widen(a.Lines[i].Vertices)
+	}
+	for i := range a.Zones {
+		widen(a.Zones[i].Ring)
+	}
+	return low, high
+}

@@ -1,0 +1,136 @@
+package page_test
+
+import (
+	"compress/gzip"
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"strings"
+	"testing"
+
+	"truceline/internal/basemap"
+	"truceline/internal/fullset"
+	"truceline/node/internal/ledgertest"
+	"truceline/node/observe/internal/observetest"
+	"truceline/node/observe/page"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// Would catch a page that gets the whole world or somebody else's towns, and one that loads them again at each visit.
+func TestBaseMap(t *testing.T) {
+	w := observetest.New(t)
+	packed := func(r *http.Request) { r.Header.Set("Accept-Encoding", "gzip, br") }
+	first := w.Request("GET", "/web/basemap.json", packed)
+	z, err := gzip.NewReader(first.Body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	b, err := io.ReadAll(z)
+	if err != nil || !strings.Contains(string(b), `"Donetsk"`) || strings.Contains(string(b), `"Tokyo"`) {
+		t.Errorf("around the line there are %.300s, %v", b, err)
+	}
+	if plain := w.Request("GET", "/web/basemap.json").Body.String(); plain != string(b) {
+		t.Error("packed it is another map")
+	}
+	again := w.Request("GET", "/web/basemap.json", packed, func(r *http.Request) {
+		r.Header.Set("If-None-Match", first.Header().Get("ETag"))
+	})
+	if again.Code != http.StatusNotModified {
+		t.Errorf("asked again it answers %d", again.Code)
+	}
+	own := &basemap.Map{Towns: []basemap.Town{{Name: "Upper Ford", Place: basemap.Place{LatE7: 48e7, LonE7: 38e7}}}}
+	w.Config.Basemap = own
+	w.Restart()
+	if got := w.Request("GET", "/web/basemap.json").Body.String(); !strings.Contains(got, "Upper Ford") || strings.Contains(got, "Donetsk") {
+		t.Errorf("with an operator's own map it answers %.300s", got)
+	}
+}
+
+// Would catch a map without towns, one that no key moves, and verdicts in one place of which only the topmost can be
+// chosen.
+func TestPageMap(t *testing.T) {
+	fullset.InCI(t)
+	w := observetest.New(t)
+	for range 12 {
+		w.Judge(treaty.Breach, "B", ledgertest.Place(47.97, 38.05), treaty.Hash{})
+	}
+	w.Judge(treaty.Breach, "A", ledgertest.Place(48.2, 37.7), treaty.Hash{})
+	w.Finish()
+	p := openPage(t, w, "/")
+	p.shows(">Live<", "leaflet-tile-loaded", `aria-label="12 verdicts: Breach by Southern side: 12"`, `"map-credit">© OpenStreetMap`)
+	p.run(`byId("map").focus(); view.before = view.leaflet.getZoom(); ""`)
+	p.press("+", 187)
+	p.press("ArrowLeft", 37)
+	p.shows(`id="fit-verdicts" type="button" aria-pressed="false"`)
+	if by := p.run("String(view.leaflet.getZoom() - view.before)"); by != "1" {
+		t.Errorf("the + key zooms by %s", by)
+	}
+	p.press("0", 48)
+	p.shows(`id="fit-verdicts" type="button" aria-pressed="true"`)
+	chosen := map[string]bool{}
+	for range 12 {
+		p.run(`document.querySelector("#map .many").focus(); ""`)
+		p.press("Enter", 13)
+		p.shows(`"detail.choose">Breach by Southern side`)
+		chosen[p.run("state.chosen")] = true
+	}
+	if len(chosen) != 12 {
+		t.Errorf("of 12 verdicts in one place %d can be chosen", len(chosen))
+	}
+}
+
+// Would catch an operator's map that stays blank, whether it is GeoJSON or has tiles of either schema, and a credit
+// that becomes markup.
+func TestPageDrawsTheOperatorsMap(t *testing.T) {
+	fullset.InCI(t)
+	const samples = "../../../../shared/data/tiles_samples/"
+	painted := `new Promise((r) => setTimeout(r, 100)).then(() => String([...document.querySelectorAll("#map canvas")].some((c) =>
+		new Set(new Uint32Array(c.getContext("2d").getImageData(0, 0, c.width, c.height).data.buffer)).size > 20)))`
+	for name, at := range map[string]treaty.Position{
+		"east_ukraine_openmaptiles.pmtiles": ledgertest.Place(48, 37.8), "otaniemi_protomaps.pmtiles": ledgertest.Place(60.185, 24.828),
+	} {
+		t.Run(name, func(t *testing.T) {
+			if _, err := os.Stat(samples + name); err != nil {
+				t.Skip("there is no " + samples + name)
+			}
+			w := observetest.NewWith(t, treatytest.NewWith(4, func(a *treaty.Accord) {
+				a.Lines[0].Vertices = []treaty.Position{at, {LatE7: at.LatE7, LonE7: at.LonE7 + 1e5}}
+			}))
+			w.Config.Basemap = &basemap.Map{Tiles: samples + name}
+			w.Restart()
+			p := openPage(t, w, "/")
+			if page := p.shows(">Live<", "leaflet-tile-loaded", "OpenStreetMap"); strings.Contains(page, "openmaptiles.org") {
+				t.Error("the file's credit is on the page as markup")
+			}
+			for tries := 0; p.run(painted) != "true"; tries++ {
+				if tries == 200 {
+					t.Fatal("the tiles stay blank")
+				}
+			}
+		})
+	}
+	w := observetest.New(t)
+	ford := basemap.Place{LatE7: 48.1e7, LonE7: 38e7}
+	w.Config.Basemap = &basemap.Map{
+		Towns:  []basemap.Town{{Name: "Upper Ford", Place: ford}},
+		Shapes: []basemap.Shape{{Kind: basemap.Water, Places: []basemap.Place{ford, {LatE7: 47.9e7, LonE7: 38e7}}}},
+	}
+	w.Restart()
+	browse(t, w, ">Upper Ford</text>", `class="base water"`)
+}
+
+// Would catch a change to the libraries that run in the verifying page. NOTICE names their versions.
+func TestVendoredFilesAreUnchanged(t *testing.T) {
+	for name, want := range map[string]string{
+		"leaflet.js":           "db49d009c841f5ca34a888c96511ae936fd9f5533e90d8b2c4d57596f4e5641a",
+		"leaflet.css":          "a7837102824184820dfa198d1ebcd109ff6d0ff9a2672a074b9a1b4d147d04c6",
+		"protomaps-leaflet.js": "26af014f7b1af308ec120b791cff76657bb9c3383633b52033e6edf9e5e4cdb5",
+	} {
+		if got := fmt.Sprintf("%x", sha256.Sum256(ledgertest.Must(page.File("vendor/"+name)))); got != want {
+			t.Errorf("%s has SHA-256 %s", name, got)
+		}
+	}
+}

@@ -1,0 +1,127 @@
+package page_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"truceline/node/internal/ledgertest"
+	"truceline/node/observe/internal/observetest"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// consult lets breaches come to the governments: some answer, the accused party replies, a nation remarks. All write
+// what could be markup.
+func consult(w *observetest.World, t *testing.T) {
+	t.Helper()
+	inc := w.Judge(treaty.Breach, "A", ledgertest.Place(48.015, 37.902), treaty.Hash{})
+	w.Finish()
+	id := observetest.Get[view.ConsultationList](t, w, "/v1/consultations", 200).Consultations[0].ID
+	w.Answer("AUT", treaty.Answer{
+		Consultation: id, Number: 1, Stance: treaty.StanceAffirm,
+		Measures: "Sanctions <i>at once</i>.",
+	})
+	w.Answer("CZE", treaty.Answer{
+		Consultation: id, Number: 1, Stance: treaty.StanceNotYet, Mandate: treaty.MandateGiven,
+		Until: w.Now.Add(time.Hour), Act: treaty.HashOf([]byte("act")),
+	})
+	verdict, _ := w.TallyVerdict(inc.ID)
+	for _, k := range []treaty.Nation{"AUT", "BEL"} {
+		w.Submit(k, &treaty.Reply{About: id, Party: "A", Text: "We are <b>innocent</b>."})
+		w.Submit(k, &treaty.Reply{About: verdict, Party: "A", Text: "It was <b>thunder</b>."})
+	}
+	w.Submit("DNK", &treaty.Remark{About: inc.ID, Text: "Our radar saw <img src=x>."})
+	w.Finish()
+}
+
+// Would catch a government that answered and is not shown, one that is silent and not named, a deadline or a reply
+// that is missing, and words of governments and parties that the browser takes for markup.
+func TestPageConsultations(t *testing.T) {
+	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.Consulting))
+	consult(w, t)
+	dom := browse(t, w, "About Northern side \u00b7 Open", "Nation AUT: the guarantee applies",
+		"Sanctions &lt;i&gt;at once&lt;/i&gt;.", "Nation CZE: not yet",
+		"mandate of parliament given, until ", "1, 3 needed", ">Nation BEL</li>", ">Nation DNK</li>",
+		"We are &lt;b&gt;innocent&lt;/b&gt;.", "Reply of Northern side, filed by Nation AUT, Nation BEL",
+		"It was &lt;b&gt;thunder&lt;/b&gt;.", "Our radar saw &lt;img src=x&gt;.", "Last deadline")
+	if strings.Contains(dom, "<img") || strings.Contains(dom, "<b>") {
+		t.Error("people's words became markup")
+	}
+}
+
+// Would catch a reader who is told that governments affirm which must wait for their parliaments, or who sees only
+// their latest word.
+func TestPageSaysWhoMayAct(t *testing.T) {
+	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+	w.Judge(treaty.Breach, "A", ledgertest.Place(48.015, 37.902), treaty.Hash{})
+	w.Finish()
+	id := observetest.Get[view.ConsultationList](t, w, "/v1/consultations", 200).Consultations[0].ID
+	w.Answer("AUT", treaty.Answer{Consultation: id, Number: 1, Stance: treaty.StanceReject})
+	w.Answer("AUT", treaty.Answer{Consultation: id, Number: 2, Stance: treaty.StanceAffirm})
+	w.Answer("BEL", treaty.Answer{
+		Consultation: id, Number: 1, Stance: treaty.StanceAffirm,
+		Mandate: treaty.MandatePending,
+	})
+	w.Finish()
+	browse(t, w, "1, 3 needed; 1 more if parliaments agree", "Nation AUT: the guarantee does not apply",
+		"answered again since", "Nation AUT: the guarantee applies",
+		"received ", "a government answers")
+}
+
+// Would catch a page on which governments "say so" after they have rejected, and a consultation that is shown
+// without the status and harm of its breaches, or without the act behind a mandate.
+func TestPageShowsThePresentState(t *testing.T) {
+	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+	incident := w.Judge(treaty.Breach, "A", ledgertest.Place(48.015, 37.902), treaty.Hash{}).ID
+	w.Finish()
+	c := observetest.Get[view.ConsultationList](t, w, "/v1/consultations", 200).Consultations[0]
+	if len(c.Breaches) != 1 || c.Breaches[0].Withdrawn {
+		t.Fatalf("%+v", c.Breaches)
+	}
+	act := treaty.HashOf([]byte("act"))
+	for _, k := range w.Net.Nations()[:3] {
+		w.Answer(k, treaty.Answer{
+			Consultation: c.ID, Number: 1, Stance: treaty.StanceAffirm, Mandate: treaty.MandateGiven, Act: act,
+		})
+	}
+	w.Answer("BEL", treaty.Answer{Consultation: c.ID, Number: 2, Stance: treaty.StanceReject})
+	for _, k := range w.Net.Nations()[:3] {
+		harm := &treaty.Harm{Numbers: treaty.HarmNumbers{Hurt: new(uint32(7))}, Source: "own-medics"}
+		w.Submit(k, harm.Remark(incident))
+		w.Submit(k, &treaty.Remark{About: c.Breaches[0].ID, Text: "It was a quarry.", Withdraws: c.Breaches[0].Verdict})
+	}
+	w.Finish()
+	b := observetest.Get[view.Consultation](t, w, "/v1/consultations/"+c.ID.String(), 200).Breaches
+	if len(b) != 1 || !b[0].Withdrawn || b[0].Harm == nil {
+		t.Errorf("%+v", b)
+	}
+	const sentence = "2 governments say so, 3 had to. Affirmations that were taken back"
+	if sent := w.Request("GET", "/").Body.String(); !strings.Contains(sent, sentence) {
+		t.Error(sent)
+	}
+	browse(t, w, sentence, "<strong>Withdrawn</strong>", "7 confirmed", act.String(), "2, 3 needed; 1 more taken back",
+		"Nation BEL: the guarantee does not apply", "Earlier answers")
+}
+
+// Would catch a consultation that is shown without its breaches after the accord has changed.
+func TestConsultationKeepsItsBreaches(t *testing.T) {
+	old := observetest.NewWith(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+	old.Judge(treaty.Breach, "A", ledgertest.Place(48.015, 37.902), treaty.Hash{})
+	old.Finish()
+	first := observetest.Get[view.ConsultationList](t, old, "/v1/consultations", 200).Consultations[0]
+	w := observetest.NewWith(t, treatytest.Next(old.Fixture, 4, nil))
+	w.Now = w.Net.Accord.Founded
+	w.Config.Before = func(read func(*view.Reader) error) error { return read(old.Server.Views) }
+	w.Restart()
+	for _, k := range w.Net.Nations() {
+		w.Submit(k, &treaty.Request{Party: "A", Text: view.ContinueRequest(&first)})
+	}
+	w.Finish()
+	c := observetest.Get[view.ConsultationList](t, w, "/v1/consultations", 200).Consultations[0]
+	if c.Continues != first.ID.Short() || len(c.Breaches) != 1 || c.Breaches[0].ID != first.Breaches[0].ID ||
+		c.Breaches[0].Accord != old.Net.Digest {
+		t.Errorf("%+v", c)
+	}
+}

@@ -1,0 +1,51 @@
+package page_test
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"truceline/node/internal/ledgertest"
+	"truceline/node/observe/internal/observetest"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// Would catch an accord that follows another and that no browser can verify, and a link with an earlier accord's
+// fingerprint that the page of the accord in force refuses, or that changes whom its reader trusts.
+func TestPageOfEarlierAccord(t *testing.T) {
+	old := observetest.New(t)
+	old.Judge(treaty.Breach, "A", ledgertest.Place(48.012, 37.9), treaty.Hash{})
+	old.Finish()
+	now := observetest.NewWith(t, treatytest.Next(old.Fixture, 4, nil))
+	now.Judge(treaty.Breach, "B", ledgertest.Place(47.97, 38.05), treaty.Hash{})
+	now.Finish()
+	mux := http.NewServeMux()
+	mux.Handle("/", now.Server.Handler())
+	for _, w := range []*observetest.World{old, now} {
+		w.Config.Founding = w.Fixture.Founding()
+		w.Restart()
+		below := "/accords/" + w.Net.Digest.String()
+		mux.Handle(below+"/", http.StripPrefix(below, w.Server.Handler()))
+	}
+	srv := observetest.Serve(t, mux)
+	text := func(s string) string { return "document.body.innerText.includes(" + js(s) + ")" }
+	link := func(w *observetest.World) string { return srv.URL + "/#fingerprint=" + w.Net.Digest.String() }
+	verifies := func(w *observetest.World) string { return "source.net?.name === " + js(w.Net.Digest) }
+	isOld := verifies(old) + " && " + text("Genuine: 1 verdict") + " && " + text("no longer in force") +
+		" && location.pathname === " +
+		js("/accords/"+old.Net.Digest.String()+"/")
+
+	c := openConsole(t, link(old))
+	c.wait(isOld)
+	c.eval("localStorage.clear()")
+	c.open("about:blank#")
+	c.open(link(now))
+	c.wait(verifies(now) + " && location.pathname === '/'")
+	c.open("about:blank#")
+	c.open(link(old))
+	c.wait(isOld)
+	if got := string(c.eval("given.read().fingerprint")); !strings.Contains(got, now.Net.Digest.String()) {
+		t.Errorf("after a link the reader trusts %s", got)
+	}
+}

@@ -1,0 +1,39 @@
+package page
+
+import (
+	"embed"
+	"io/fs"
+	"strings"
+	"sync"
+
+	"truceline/internal/words"
+	"truceline/node/observe/report"
+)
+
+//go:embed web
+var embedded embed.FS
+
+// Web returns the page's scripts, styles and icon.
+func Web() fs.FS { return must(fs.Sub(embedded, "web")) }
+
+// must panics on an error, which embedded files can only cause through a bug.
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+// File returns a file that the page loads, by its path below /web/.
+func File(name string) ([]byte, error) {
+	if name == "front.css" { // shared with the daily report
+		return []byte(report.FrontStyle), nil
+	}
+	if language, ok := strings.CutPrefix(name, "words/"); ok {
+		return fs.ReadFile(words.Files(), language)
+	}
+	return embedded.ReadFile("web/" + name)
+}
+
+// Skeleton returns the page without any content from a log.
+var Skeleton = sync.OnceValue(func() string { return string(must(File("index.html"))) })

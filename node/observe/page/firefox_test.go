@@ -1,0 +1,127 @@
+package page_test
+
+import (
+	"bufio"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"truceline/internal/fullset"
+	"truceline/node/internal/ledgertest"
+	"truceline/node/observe/internal/observetest"
+	"truceline/treaty/treatytest"
+)
+
+// firefox is a session of Marionette, which Firefox speaks: JSON lists, each after its length and a colon.
+type firefox struct {
+	t    *testing.T
+	conn net.Conn
+	from *bufio.Reader
+	last int
+}
+
+func (f *firefox) read() (message []any) {
+	f.t.Helper()
+	size, err := f.from.ReadString(':')
+	var n int
+	if err == nil {
+		n, err = strconv.Atoi(strings.TrimSuffix(size, ":"))
+	}
+	b := make([]byte, n)
+	if err == nil {
+		_, err = io.ReadFull(f.from, b)
+	}
+	if err == nil && b[0] == '[' {
+		err = json.Unmarshal(b, &message)
+	}
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	return message
+}
+
+func (f *firefox) call(command string, params map[string]any) any {
+	f.t.Helper()
+	f.last++
+	b := ledgertest.Must(json.Marshal([]any{0, f.last, command, params}))
+	if _, err := fmt.Fprintf(f.conn, "%d:%s", len(b), b); err != nil {
+		f.t.Fatal(err)
+	}
+	answer := f.read()
+	if answer[2] != nil {
+		f.t.Fatalf("%s: %v", command, answer[2])
+	}
+	return answer[3]
+}
+
+// Would catch a page that only one maker's browser runs, or in which another one cannot check what the nations
+// signed.
+func TestPageInFirefox(t *testing.T) {
+	fullset.InCI(t)
+	program, err := exec.LookPath("firefox-esr")
+	if err != nil {
+		t.Skip("no firefox-esr on this machine")
+	}
+	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+	w.Advance(time.Since(w.Now.Std())) // only a recent count makes the page green
+	w.Night()
+	w.Advance(time.Hour)
+	w.Finish()
+	w.Config.Founding = w.Fixture.Founding()
+	w.Restart()
+	srv := observetest.Serve(t, w.Server.Handler())
+	profile := t.TempDir()
+	// Any port that is free. What Firefox asks its makers for goes to a proxy that is not there; this computer is asked
+	// without one.
+	settings := `user_pref("marionette.port", 0); user_pref("network.proxy.type", 1);
+		user_pref("network.proxy.http", "127.0.0.1"); user_pref("network.proxy.http_port", 9);
+		user_pref("network.proxy.ssl", "127.0.0.1"); user_pref("network.proxy.ssl_port", 9);`
+	if err := os.WriteFile(filepath.Join(profile, "user.js"), []byte(settings), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.CommandContext(t.Context(), program, "--headless", "--marionette", "--no-remote", "--profile", profile)
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = cmd.Wait() })
+	f := &firefox{t: t}
+	for end := time.Now().Add(time.Minute); f.conn == nil; {
+		port, err := os.ReadFile(filepath.Join(profile, "MarionetteActivePort"))
+		if err == nil && len(port) > 0 {
+			f.conn, err = net.Dial("tcp", "127.0.0.1:"+string(port))
+		}
+		if err != nil && time.Now().After(end) {
+			t.Fatal(err)
+		}
+	}
+	f.from = bufio.NewReader(f.conn)
+	f.read() // who it is
+	f.call("WebDriver:NewSession", map[string]any{})
+	f.call("WebDriver:SetTimeouts", map[string]any{"script": 60_000})
+	f.call("WebDriver:Navigate", map[string]any{"url": srv.URL + "/?lang=en#fingerprint=" + w.Net.Digest.String()})
+	got := fmt.Sprint(f.call("WebDriver:ExecuteAsyncScript", map[string]any{"script": `const [tell] = arguments, look = () => {
+		const text = document.body.innerText;
+		if (text.includes("Complete until") && text.includes("Artillery by Northern side") && document.querySelector("#front-map .leaflet-tile-loaded")) tell(text); else if (performance.now() > 50_000) tell("TIMEOUT " + text); else setTimeout(look, 100);
+	}; look();`, "args": []any{}}))
+	if strings.Contains(got, "TIMEOUT ") || !strings.Contains(got, ": 5 verdicts in the day before") {
+		t.Errorf("it shows\n%s", got)
+	}
+	if dir := os.Getenv("TRUCELINE_SHOTS"); dir != "" {
+		f.call("WebDriver:SetWindowRect", map[string]any{"width": 1400, "height": 1100})
+		time.Sleep(2 * time.Second) // for the tiles
+		shot := f.call("WebDriver:TakeScreenshot", map[string]any{"full": false}).(map[string]any)["value"].(string)
+		if err := os.WriteFile(filepath.Join(dir, t.Name()+".png"), ledgertest.Must(base64.StdEncoding.DecodeString(shot)), 0o644); err != nil {
+			t.Error(err)
+		}
+	}
+	f.call("Marionette:Quit", map[string]any{})
+}

@@ -1,0 +1,54 @@
+package page_test
+
+import (
+	"strings"
+	"testing"
+
+	"truceline/node/internal/ledgertest"
+	"truceline/node/observe/internal/observetest"
+	"truceline/node/observe/report"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// Would catch readers who do not learn that governments consult, who asked for it and why, or that it has ended.
+func TestConsultationIsHeardOf(t *testing.T) {
+	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+	w.Seal()
+	for _, x := range []struct {
+		nation treaty.Nation
+		text   string
+	}{{"AUT", "An older question."}, {"AUT", "Why are there guns?"}, {"CZE", "We see <b>them</b> too."}} {
+		w.Submit(x.nation, &treaty.Request{Party: "A", Text: x.text})
+	}
+	w.Finish()
+	v := observetest.Get[view.ConsultationList](t, w, "/v1/consultations", 200).Consultations[0]
+	if len(v.Asked) != 2 || v.Asked[0].Text != "Why are there guns?" || v.Asked[1].Nation != "CZE" || v.Because != "" {
+		t.Errorf("asked: %+v, because %q", v.Asked, v.Because)
+	}
+	browse(t, w, `href="#`+v.ID.String()+`">Who said what`, "Does the guarantee apply because of Northern side?", "We see &lt;b&gt;them&lt;/b&gt; too.")
+	feed := w.Request("GET", "/v1/consultations.atom?lang=en").Body.String()
+	for _, want := range []string{
+		"EXERCISE: About Northern side: Open", uuidOf(v.ID),
+		"2 nations ask for a consultation",
+	} {
+		if !strings.Contains(feed, want) {
+			t.Errorf("the feed has no %q: %s", want, feed)
+		}
+	}
+
+	for _, k := range w.Net.Nations() {
+		w.Answer(k, treaty.Answer{Consultation: v.ID, Number: 1, Stance: treaty.StanceClose})
+	}
+	w.Finish()
+	day := w.Now.Std().Format("2006-01-02")
+	if r := observetest.Get[report.Report](t, w, "/report/"+day+"?format=json", 200); len(r.Consultations) != 1 || r.Consultations[0].State != treaty.ConsultationClosed {
+		t.Errorf("the report of the day on which it was closed: %+v", r.Consultations)
+	}
+	w.Judge(treaty.Breach, "A", ledgertest.Place(48.015, 37.902), treaty.Hash{})
+	w.Finish()
+	if v := observetest.Get[view.ConsultationList](t, w, "/v1/consultations", 200).Consultations[0]; !strings.Contains(v.Because, "by a party's breaches of clause") || len(v.Asked) > 0 {
+		t.Errorf("because %q, asked %+v", v.Because, v.Asked)
+	}
+}

@@ -1,0 +1,126 @@
+package page
+
+import (
+	"cmp"
+	"errors"
+	"time"
+
+	"truceline/attribution/cover"
+	"truceline/internal/words"
+	"truceline/node/internal/index"
+	"truceline/node/observe/report"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+)
+
+const errNoDay = view.NotFoundError("the ledger has no entries for that day")
+
+// ErrIndexBehind means that the index has not reached the latest checkpoint. A retry will soon succeed.
+var ErrIndexBehind = errors.New("this node is still reading its ledger: ask again in a moment")
+
+// basisOf returns the latest cosigned checkpoint of a log, or nil if it has none.
+func basisOf(x *index.Index) (*report.Basis, error) {
+	size, _, ok := x.Log().Cosigned()
+	if !ok {
+		return nil, nil
+	}
+	if x.Indexed() < size {
+		return nil, ErrIndexBehind
+	}
+	root, err := x.Log().RootAt(size)
+	return &report.Basis{Accord: x.Net().Digest, Size: size, Root: root}, err
+}
+
+// Report returns the report on a day, as of the latest cosigned checkpoint.
+func (b *Builder) Report(day time.Time, lang *words.Words) (*report.Report, error) {
+	basis, err := basisOf(b.index)
+	if err != nil || basis == nil {
+		return nil, cmp.Or[error](err, errNoDay)
+	}
+	from, until, now := treaty.TimeOf(day), treaty.TimeOf(day).Add(oneDay), b.index.Log().FinalLedgerTime()
+	start, err := b.index.StartTime()
+	if err != nil || from > now || until <= start {
+		return nil, cmp.Or[error](err, errNoDay)
+	}
+	accord := b.views.Accord()
+	p := &accord.Policy
+	lastMeasuredVerdict := until.Add(p.Horizon() + p.Deadline() + p.SealAhead())
+	r := &report.Report{
+		Size: basis.Size, Root: basis.Root, LedgerTime: now, Open: now <= lastMeasuredVerdict,
+		Needed: int(p.OneModalityNations), Uncovered: []report.Span{}, UncoveredWithheld: b.index.Net().IsPublicLog(),
+	}
+	judged, err := b.judgedWithPrevious(r, treaty.TimeOf(report.Since(day)), until)
+	if err != nil {
+		return nil, err
+	}
+	for _, n := range b.views.EarlierNotices(from, until) {
+		r.Notices = append(r.Notices, report.Notice{Notice: n.Notice, Accord: n.Accord})
+	}
+	r.Make(accord.In(lang.Code), day, judged)
+	r.Accord, r.Places = accord, b.views.Places
+
+	var errFront, errGaps, errCoverage error
+	r.Front, errFront = b.front(lang, from)
+	if !r.UncoveredWithheld {
+		observed := report.Span{From: max(from, start), Until: min(until, now.Add(-p.SealAhead()))}
+		r.Uncovered, errGaps = b.sealers.gaps(b.index, from, observed, r.Size)
+	}
+	if now >= (&treaty.Coverage{Day: from}).Due() {
+		r.Coverage, errCoverage = b.coverage(from, r.Size, judged)
+	}
+	r.Consultations, err = b.consultations(lang, from, until)
+	return r, errors.Join(errFront, errGaps, errCoverage, err)
+}
+
+// judgedWithPrevious returns the verdicts on acts in [from, until), starting with those of the previous accord if its
+// log can be read. It records that log's checkpoint in r.
+func (b *Builder) judgedWithPrevious(r *report.Report, from, until treaty.Time) ([]report.Judged, error) {
+	own, err := b.views.Judged(from, until, r.Size)
+	if err != nil || b.views.Previous == nil || from >= b.views.Accord().Founded {
+		return own, err
+	}
+	var earlier []report.Judged
+	err = b.views.Previous(func(previous *view.Reader) (err error) {
+		r.Before, err = basisOf(previous.Index)
+		if err != nil || r.Before == nil {
+			return err
+		}
+		judged, err := previous.Judged(from, until, r.Before.Size)
+		for _, j := range judged {
+			if _, _, inOwnLog := b.index.Log().Find(j.ID); !inOwnLog {
+				j.Before = previous.Accord()
+				earlier = append(earlier, j)
+			}
+		}
+		return err
+	})
+	return append(earlier, own...), err
+}
+
+func (b *Builder) coverage(day treaty.Time, size uint64, judged []report.Judged) (*report.Coverage, error) {
+	classes, err := b.views.CoveredClasses(day, size)
+	return &report.Coverage{
+		FoundPercent: cover.FoundHonest, FoundDespiteLiars: cover.FoundLiars,
+		Rows: report.Covered(b.views.Accord(), day, view.ReportClasses(classes), judged),
+	}, err
+}
+
+// consultations returns the consultations that are not closed, or that closed in [from, until), by party.
+func (b *Builder) consultations(lang *words.Words, from, until treaty.Time) ([]report.Consultation, error) {
+	listed := []report.Consultation{}
+	for _, party := range b.views.Accord().In(lang.Code).Parties {
+		all, err := b.views.ConsultationSummaries(view.ConsultationFilter{Party: party.Code, Since: from}, view.MaxPage)
+		if err != nil {
+			return nil, err
+		}
+		for _, c := range all {
+			if c.State != treaty.ConsultationClosed || c.Events[len(c.Events)-1].LedgerTime < until {
+				listed = append(listed, report.Consultation{
+					ID: c.ID, Party: c.Party, Name: party.Name, State: c.State, Affirmed: c.Counted.Affirm,
+					ToAffirm: c.ToAffirm, Leaving: c.Counted.Leaving, Silent: c.Silent, Deadline: c.FullDeadline,
+				})
+			}
+		}
+	}
+	return listed, nil
+}

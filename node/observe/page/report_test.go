@@ -1,0 +1,78 @@
+package page_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"truceline/node/internal/ledgertest"
+	"truceline/node/observe/internal/observetest"
+	"truceline/node/observe/report"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// quarter moves the world to the next quarter-hour, and lets some nations seal there.
+func quarter(w *observetest.World, nations ...treaty.Nation) {
+	w.T.Helper()
+	length := w.Net.Accord.Policy.Window()
+	w.Now = (w.Now/treaty.Time(treaty.Quarter) + 1) * treaty.Time(treaty.Quarter)
+	w.Window = treaty.WindowOf(w.Now, length)
+	for _, k := range nations {
+		r := w.Submit(k, &treaty.Seal{Window: w.Window, Prev: w.LastSeal[k]})
+		w.LastSeal[k] = r.ID
+	}
+	w.Now = w.Window.End(length)
+}
+
+// Would catch a report of the wrong day, a superseded or undecided event counted as a breach, a quarter-hour called
+// covered in which too few nations listened or the other way round, a day that grows without its report, and a
+// consultation that is left out.
+func TestReport(t *testing.T) {
+	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.Consulting))
+	all := w.Net.Nations()
+	w.Night()
+	today := w.Now.Std().Format(time.DateOnly)
+	made := observetest.Get[report.Report](t, w, "/report/"+today+"?format=json", 200)
+	if n := len(made.Breaches); n < 3 || made.Breaches[0].Day != 1 || made.Breaches[0].Verdicts != 1 || made.Breaches[1].Day != 1 || made.Undecided != 1 || !made.Open || len(made.Consultations) != 2 {
+		t.Errorf("%+v", made)
+	}
+	quarter(w, all...)
+	quarter(w, all[:2]...) // one too few
+	silent := w.Now.Std().Truncate(treaty.Quarter)
+	quarter(w, all[1:]...)
+	for range 100 {
+		quarter(w, all...)
+	}
+	w.Judge(treaty.Breach, "A", ledgertest.Place(48.015, 37.902), treaty.Hash{})
+	w.Finish()
+	made = observetest.Get[report.Report](t, w, "/report/"+silent.Format(time.DateOnly)+"?format=json", 200)
+	if len(made.Uncovered) != 1 || !made.Uncovered[0].From.Std().Equal(silent) ||
+		made.Uncovered[0].Until.Sub(made.Uncovered[0].From) != treaty.Quarter {
+		t.Errorf("uncovered: %+v, want %s", made.Uncovered, silent)
+	}
+	made = observetest.Get[report.Report](t, w, "/report/"+w.Now.Std().Format(time.DateOnly)+"?format=json", 200)
+	if a := made.Breaches[0]; a.Day != 1 || a.Week != 2 {
+		t.Errorf("the last day: %+v", a)
+	}
+	for path, code := range map[string]int{
+		"2026-13-01": 400, "yesterday": 400, today + "?lang=xx": 400, today + "?format=pdf": 400,
+		today + "?form=csv": 400, "1999-01-01": 404, "2150-01-01": 404,
+		today: 200, today + "?format=csv&lang=de": 200, today + "?format=markdown": 200,
+	} {
+		if rec := w.Request("GET", "/report/"+path); rec.Code != code {
+			t.Errorf("%s: %d, want %d: %s", path, rec.Code, code, rec.Body)
+		}
+	}
+}
+
+// Would catch a report that a browser shows without its style, because the page's own policy forbids it.
+func TestReportInBrowser(t *testing.T) {
+	w := observetest.New(t)
+	w.Night()
+	path := "/report/" + w.Now.Std().Format(time.DateOnly) + "?lang=pl"
+	if style := w.Request("GET", path).Header().Get("Content-Security-Policy"); !strings.Contains(style, report.StyleHash()) {
+		t.Errorf("policy %q", style)
+	}
+	browseAt(t, w, path, "Kwadranse z naruszeniami", "Northern side (A)")
+}

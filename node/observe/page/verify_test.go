@@ -1,0 +1,326 @@
+package page_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/mod/sumdb/tlog"
+
+	"truceline/internal/browsertest"
+	"truceline/node/internal/ledgertest"
+	"truceline/node/observe"
+	"truceline/node/observe/internal/observetest"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// console runs JavaScript in a page of a browser.
+type console struct {
+	t *testing.T
+	*browsertest.Browser
+	session string
+}
+
+// openConsole opens an address in a page of its own.
+func openConsole(t *testing.T, url string) console {
+	t.Helper()
+	b := browsertest.Open(t)
+	c := console{t, b, b.OpenTab()}
+	c.open(url)
+	return c
+}
+
+func (c console) open(url string) {
+	c.t.Helper()
+	c.Call(c.session, "Page.navigate", map[string]any{"url": url}, nil)
+	c.wait("document.readyState === 'complete' && location.href !== 'about:blank'")
+}
+
+// eval gives back what an expression comes to. What it throws is text that begins with "!".
+func (c console) eval(expression string) json.RawMessage {
+	c.t.Helper()
+	var out struct {
+		Result           struct{ Value json.RawMessage }
+		ExceptionDetails json.RawMessage
+	}
+	c.Call(c.session, "Runtime.evaluate", map[string]any{
+		"expression": "(async () => { try { return " + expression + " } catch (e) { return `!${e}` } })()", "awaitPromise": true, "returnByValue": true,
+	}, &out)
+	if out.ExceptionDetails != nil {
+		c.t.Fatalf("%s: %s", expression, out.ExceptionDetails)
+	}
+	return out.Result.Value
+}
+
+// wait waits for up to a minute until an expression is true.
+func (c console) wait(expression string) {
+	c.t.Helper()
+	for end := time.Now().Add(time.Minute); time.Now().Before(end); {
+		if string(c.eval("!!("+expression+") || new Promise((r) => setTimeout(() => r(false), 50))")) == "true" {
+			return
+		}
+	}
+	c.t.Fatalf("it never came to %s; the page says:\n%s", expression, c.eval("document.body.innerText"))
+}
+
+// js writes bytes and texts as JavaScript.
+func js(v any) string {
+	if b, ok := v.([]byte); ok {
+		return "Uint8Array.from(atob(" + js(bytes64(b)) + "), (c) => c.charCodeAt(0))"
+	}
+	b, err := json.Marshal(v)
+	if err != nil {
+		panic(err)
+	}
+	return string(b)
+}
+
+func bytes64(b []byte) string { return strings.Trim(string(ledgertest.Must(json.Marshal(b))), `"`) }
+
+// scripts is a page that has the checking scripts and nothing else.
+func scripts(t *testing.T) console {
+	t.Helper()
+	mux := http.NewServeMux()
+	mux.Handle("GET /web/", observe.PageFiles())
+	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) {
+		for _, f := range []string{"verify-cbor.js", "verify-terms.js", "verify.js"} {
+			fmt.Fprintf(w, "<script src=/web/%s></script>", f)
+		}
+	})
+	srv := observetest.Serve(t, mux)
+	return openConsole(t, srv.URL)
+}
+
+// same compares two JSON texts by what they say.
+func same(a, b []byte) bool {
+	var x, y any
+	return json.Unmarshal(a, &x) == nil && json.Unmarshal(b, &y) == nil &&
+		bytes.Equal(ledgertest.Must(json.Marshal(x)), ledgertest.Must(json.Marshal(y)))
+}
+
+func TestVerifyInBrowser(t *testing.T) {
+	c := scripts(t) // a browser takes longer to start than all that is asked of it
+	browserVerifies(t, c)
+	browserComparesLedgers(t, c)
+	browserKnowsAllWords(t, c)
+}
+
+// Would catch a browser that believes what truceline verdict verify refuses, or refuses what it believes.
+func browserVerifies(t *testing.T, c console) {
+	p, other := treatytest.NewProven(7), treatytest.NewProven(4)
+	doc, digest := p.Founding(), p.Net.Digest.String()
+	flip := func(b []byte, at int) []byte { b = bytes.Clone(b); b[at] ^= 1; return b }
+	proof, entry := p.Proof(0), p.Entry
+	hash := bytes.Index(proof, []byte("index 5\n")) + 12
+	lie := *p.Verdict
+	lie.Party = "B"
+	accusing := p.Net.VerdictEntry(&lie)
+	for _, x := range []struct {
+		name              string
+		founding          []byte
+		fingerprint       string
+		entry, proof      []byte
+		id                treaty.Hash
+		want, words, last string
+	}{
+		{name: "as it is"},
+		{name: "a quorum", proof: p.Proof(5)},
+		{name: "by the words", fingerprint: p.Net.Digest.Spoken()},
+		{name: "another founding document", founding: other.Founding(), want: "verify.accord"},
+		{
+			name: "a founding document that a nation has not signed", founding: p.Founding(p.Net.Nations()[1:]...),
+			want: "verify.founding", words: "AUT",
+		},
+		{name: "a founding document that is damaged", founding: flip(doc, len(doc)-3), want: "verify.founding"},
+		{name: "an accord that is damaged", founding: flip(doc, 30), want: "verify.accord"},
+		{name: "no founding document", founding: []byte("{}"), want: "verify.encoding"},
+		{name: "a verdict that is damaged", entry: flip(entry, len(entry)-4), want: "verify.damaged"},
+		{name: "another verdict under its id", entry: accusing, want: "verify.damaged"},
+		{name: "another verdict with its own id", entry: accusing, id: treaty.HashOf(accusing), want: "verify.proof"},
+		{name: "another network's verdict", entry: other.Entry, id: other.ID, want: "verify.accord"},
+		{name: "no verdict", entry: []byte{0xa0}, id: treaty.HashOf([]byte{0xa0}), want: "verify.kind"},
+		{name: "a wrong root", proof: flip(proof, hash), want: "verify.proof"},
+		{
+			name: "another place", proof: bytes.Replace(proof, []byte("index 5"), []byte("index 4"), 1),
+			want: "verify.proof",
+		},
+		{
+			name: "beyond the end", proof: bytes.Replace(proof, []byte("index 5"), []byte("index 11"), 1),
+			want: "verify.proof",
+		},
+		{name: "a checkpoint of another size", proof: bytes.Replace(proof, []byte("\n11\n"), []byte("\n12\n"), 1), want: "verify.quorum", words: `"a":0`},
+		{name: "too few signatures", proof: p.Proof(0)[:bytes.LastIndex(p.Proof(5), []byte("\u2014"))], want: "verify.quorum", words: `"a":4,"needed":5,"of":7`},
+		{name: "another network's proof", proof: other.Proof(0), want: "verify.quorum"},
+		{name: "no proof", proof: []byte("not found"), want: "verify.encoding"},
+	} {
+		if x.founding == nil {
+			x.founding = doc
+		}
+		if x.fingerprint == "" {
+			x.fingerprint = p.Net.Digest.Fingerprint()
+		}
+		if x.entry == nil {
+			x.entry = entry
+		}
+		if x.proof == nil {
+			x.proof = proof
+		}
+		if x.id.IsZero() {
+			x.id = p.ID
+		}
+		got := c.eval(fmt.Sprintf(`await (async () => {
+			const net = await verify.founding(%s, verify.fingerprint(%s)), entry = %s;
+			const verdict = await verify.verdict(net, entry, %s);
+			const { index, checkpoint } = await verify.proof(entry, %s, (note) => verify.checkpoint(net, note));
+			return { verdict, index, size: checkpoint.size, signers: checkpoint.signers.length, time: checkpoint.time };
+		})()`, js(x.founding), js(x.fingerprint), js(x.entry), js(x.id), js(string(x.proof))))
+		want := ledgertest.Must(json.Marshal(map[string]any{
+			"verdict": p.Verdict, "index": p.Index, "size": p.Size,
+			"signers": bytes.Count(x.proof, []byte("\u2014")) - 1, "time": "2000-01-01T00:00:00Z",
+		}))
+		switch {
+		case x.want == "" && !same(got, want):
+			t.Errorf("%s:\n%s\nwant\n%s", x.name, got, want)
+		case x.want != "" && (!strings.HasPrefix(string(got), `"!Error: `+x.want+" ") || !strings.Contains(strings.ReplaceAll(string(got), `\`, ""), x.words)):
+			t.Errorf("%s: %s, want %s %s", x.name, got, x.want, x.words)
+		}
+	}
+	for _, typed := range []string{"", digest[:63], digest + "0", strings.Repeat("g", 64)} {
+		if got := c.eval("verify.fingerprint(" + js(typed) + ")"); string(got) != `""` {
+			t.Errorf("%q is read as the fingerprint %s", typed, got)
+		}
+	}
+}
+
+// Would catch a browser that takes one ledger for the beginning of another, at sizes where a Merkle tree has other
+// shapes.
+func browserComparesLedgers(t *testing.T, c console) {
+	var hashes []tlog.Hash
+	reader := tlog.HashReaderFunc(func(at []int64) ([]tlog.Hash, error) {
+		out := make([]tlog.Hash, len(at))
+		for i, x := range at {
+			out[i] = hashes[x]
+		}
+		return out, nil
+	})
+	const most = 20
+	for i := range int64(most) {
+		hashes = append(hashes, ledgertest.Must(tlog.StoredHashes(i, []byte{byte(i)}, reader))...)
+	}
+	root := func(n int64) treaty.Hash { return treaty.Hash(ledgertest.Must(tlog.TreeHash(n, reader))) }
+	type pair struct {
+		Small, Large int64
+		A, B         string
+		Proof        string
+		Want         string
+	}
+	var pairs []pair
+	for large := int64(2); large <= most; large++ {
+		for small := int64(1); small < large; small++ {
+			p := string(treaty.FormatConsistency(root(small), ledgertest.Must(tlog.ProveTree(large, small, reader))))
+			a, b := root(small), root(large)
+			pairs = append(pairs, pair{small, large, bytes64(a[:]), bytes64(b[:]), p, "true"})
+			b[3] ^= 1
+			pairs = append(pairs, pair{small, large, bytes64(a[:]), bytes64(b[:]), p, "verify.proof"})
+			a[3] ^= 1
+			b[3] ^= 1
+			pairs = append(pairs, pair{small, large, bytes64(a[:]), bytes64(b[:]), p, "false"})
+		}
+	}
+	got := c.eval(`await (async () => {
+		const wrong = [], b = (s) => Uint8Array.from(atob(s), (c) => c.charCodeAt(0));
+		for (const p of ` + js(pairs) + `) {
+			const got = await verify.begins({ size: p.Small, root: b(p.A) }, { size: p.Large, root: b(p.B) }, p.Proof).catch((e) => "verify." + e.reason);
+			if (String(got) !== p.Want) wrong.push([p.Small, p.Large, got, p.Want]);
+		}
+		return wrong;
+	})()`)
+	if string(got) != "[]" {
+		t.Errorf("size, larger size, answer, want: %s", got)
+	}
+}
+
+// Would catch a word of signed bytes that the browser does not know, or calls by another name than the API: a
+// verdict with it could not be shown.
+func browserKnowsAllWords(t *testing.T, c console) {
+	v := *treatytest.NewProven(4).Verdict
+	v.Amends, v.Position.HAEmm = treaty.HashOf(nil), -3
+	v.Dissents = []treaty.Dissent{
+		{Nation: "AUT", Finding: treaty.Breach, Party: "B"},
+		{Nation: "BEL", Finding: treaty.Inconclusive},
+	}
+	var all []treaty.Verdict
+	for i := range 256 {
+		if r := treaty.Reason(i); r.Valid() {
+			v.Reasons = append(v.Reasons, r)
+		}
+		if m := treaty.Modality(i); m.Valid() {
+			v.Modalities = append(slices.Clone(v.Modalities), m)
+		}
+	}
+	v.Modalities = v.Modalities[1:]
+	for i := range 256 {
+		w := v
+		w.Class = treaty.EventClass(i)
+		w.Outcome, w.Confidence = treaty.Finding(1+i%3), treaty.Confidence(1+i%3)
+		w.Time = []treaty.Time{v.Time, v.Time + 1, v.Time + 120_000_000, v.Time + 999_999_999}[i%4]
+		if w.Class.Valid() {
+			all = append(all, w)
+		}
+	}
+	lines := func(a *treaty.Accord) {
+		treatytest.Consulting(a)
+		strips(a)
+		a.Zones = append(a.Zones, treaty.Zone{
+			ID: "z", Name: "Range", Kind: treaty.ZoneExercise, From: 5, Until: 7,
+			Ring: []treaty.Position{ledgertest.Place(48, 37), ledgertest.Place(48, 38), ledgertest.Place(49, 38), ledgertest.Place(48, 37)},
+		})
+		a.Clauses[1].Zones, a.Clauses[1].ExceptIn = []string{"strip-a"}, []string{"z"}
+		a.Clauses[2].Exceptions = []treaty.Exception{
+			{Kind: treaty.ExceptExercise, Zones: []string{"z"}, AheadNs: 5},
+			{Kind: treaty.ExceptReturnFire, AfterNs: 6},
+			{Kind: treaty.ExceptObserverFly, AheadNs: 7},
+		}
+	}
+	net := treatytest.NewWith(4, lines).Net
+	raw := [][]byte{treaty.Encode(net.Accord)}
+	for i := range all {
+		raw = append(raw, treaty.Encode(&all[i]))
+	}
+	var got []json.RawMessage
+	if err := json.Unmarshal(c.eval(js(raw)+`.map((s, i) => (i ? terms.verdict : terms.accord)(cbor.decode(Uint8Array.from(atob(s), (c) => c.charCodeAt(0)))))`), &got); err != nil {
+		t.Fatal(err)
+	}
+	for i, g := range got[1:] {
+		if want := ledgertest.Must(json.Marshal(all[i])); !same(g, want) {
+			t.Errorf("%s\nwant\n%s", g, want)
+		}
+	}
+	var accord, want map[string]json.RawMessage
+	if err := json.Unmarshal(got[0], &accord); err != nil {
+		t.Fatal(err)
+	}
+	_ = json.Unmarshal(ledgertest.Must(json.Marshal(net.Accord)), &want)
+	for _, k := range []string{
+		"name", "origin", "epoch", "exercise", "founded", "parties", "lines", "zones",
+		"clauses",
+	} {
+		if !same(accord[k], want[k]) {
+			t.Errorf("%s: %s\nwant\n%s", k, accord[k], want[k])
+		}
+	}
+	var odds []treaty.PPM
+	var words []string
+	for p := treaty.PPM(0); p <= treaty.Certain; p += 5_000 {
+		odds, words = append(odds, p, p+1), append(words, treaty.Likelihood(p), treaty.Likelihood(p+1))
+	}
+	if got := c.eval(js(odds) + ".map(terms.likelihood)"); !same(got, ledgertest.Must(json.Marshal(words))) {
+		t.Errorf("likelihoods %s", got)
+	}
+}

@@ -1,0 +1,124 @@
+package observe
+
+import (
+	"net/http"
+	"time"
+
+	"truceline/node/internal/index"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+)
+
+// proofAPI serves entries, checkpoints and proofs, which clients verify themselves.
+type proofAPI struct{ index *index.Index }
+
+// checkpointTag returns the ETag of a response that depends only on its URL and the checkpoint.
+func checkpointTag(p *view.Prover) string { return treaty.HashOf(p.Note).Short() }
+
+func (a proofAPI) find(r *http.Request, finder view.Finder) (view.Entry, error) {
+	p := paramsOf(r)
+	id := p.id()
+	if err := p.err(); err != nil {
+		return view.Entry{}, err
+	}
+	return finder(a.index, id)
+}
+
+func (a proofAPI) entry(finder view.Finder) handler {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		e, err := a.find(r, finder)
+		return writeImmutable(w, binaryType, e.Bytes, err)
+	}
+}
+
+func (a proofAPI) proof(finder view.Finder) handler {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		e, err := a.find(r, finder)
+		return a.writeProof(w, r, e, err)
+	}
+}
+
+func (a proofAPI) writeProof(w http.ResponseWriter, r *http.Request, e view.Entry, err error) error {
+	prover := view.NewProver(a.index)
+	if err != nil || notModified(w, r, checkpointTag(prover)) {
+		return err
+	}
+	proven, err := prover.Prove(e.Index)
+	return writeBody(w, textType, []byte(proven.Proof), err)
+}
+
+func (a proofAPI) successorEntry(w http.ResponseWriter, _ *http.Request) error {
+	e, err := view.FindSuccessor(a.index)
+	return writeBody(w, binaryType, e.Bytes, err)
+}
+
+func (a proofAPI) successorProof(w http.ResponseWriter, r *http.Request) error {
+	e, err := view.FindSuccessor(a.index)
+	return a.writeProof(w, r, e, err)
+}
+
+func (a proofAPI) anchor(w http.ResponseWriter, r *http.Request) error {
+	p := paramsOf(r)
+	accord := p.id()
+	if err := p.err(); err != nil {
+		return err
+	}
+	anchor, err := view.NewProver(a.index).Anchor(accord)
+	return writeJSON(w, anchor, err)
+}
+
+func (a proofAPI) complete(w http.ResponseWriter, r *http.Request) error {
+	const century = 24 * 366 * 100
+	p, prover := paramsOf(r), view.NewProver(a.index)
+	hours, withVerdicts := p.number("hours", 0, 1, century), p.number("verdicts", 1, 0, 1) == 1
+	if err := p.err(); err != nil || notModified(w, r, checkpointTag(prover)) {
+		return err
+	}
+	complete, err := prover.Complete(time.Duration(hours)*time.Hour, withVerdicts)
+	return writeJSON(w, complete, err)
+}
+
+func (a proofAPI) coverageRecords(w http.ResponseWriter, r *http.Request) error {
+	p, prover := paramsOf(r), view.NewProver(a.index)
+	day := p.day()
+	if err := p.err(); err != nil || notModified(w, r, checkpointTag(prover)) {
+		return err
+	}
+	records, err := prover.CoverageRecords(day)
+	return writeJSON(w, records, err)
+}
+
+func (a proofAPI) consistency(w http.ResponseWriter, r *http.Request) error {
+	p := paramsOf(r)
+	older, newer := p.treeSize("older"), p.treeSize("newer")
+	if err := p.err(); err != nil {
+		return err
+	}
+	if older >= newer {
+		return view.InvalidError("the older size comes first, and is the smaller one")
+	}
+	proof, err := view.Consistency(a.index.Log(), older, newer)
+	return writeImmutable(w, textType, proof, err)
+}
+
+func (a proofAPI) checkpoint(w http.ResponseWriter, _ *http.Request) error {
+	checkpoint, err := view.NewProver(a.index).Checkpoint()
+	return writeJSON(w, checkpoint, err)
+}
+
+// note serves the cosigned checkpoint verbatim, as C2SP tlog-tiles requires.
+func (a proofAPI) note(w http.ResponseWriter, r *http.Request) error {
+	prover := view.NewProver(a.index)
+	if len(prover.Note) == 0 {
+		return view.ErrNothingFinal
+	}
+	if notModified(w, r, checkpointTag(prover)) {
+		return nil
+	}
+	return writeBody(w, textType, prover.Note, nil)
+}
+
+func (a proofAPI) tile(w http.ResponseWriter, r *http.Request) error {
+	tile, err := view.Tile(a.index.Log(), "tile/"+r.PathValue("path"))
+	return writeImmutable(w, binaryType, tile, err)
+}

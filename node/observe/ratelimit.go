@@ -1,0 +1,46 @@
+package observe
+
+import (
+	"net/http"
+	"sync"
+
+	"golang.org/x/time/rate"
+)
+
+// These limits apply to each address. All clients behind an untrusted reverse proxy share one address.
+const (
+	defaultPerSecond = 50
+	burstSeconds     = 4 // the size of a bucket, in seconds of requests
+	maxAddresses     = 8192
+)
+
+var errRateLimit = &statusError{http.StatusTooManyRequests, "too many requests from your address; wait two seconds", 2}
+
+// limiter keeps a token bucket for each address, in two generations of bounded size. When the young generation is full,
+// the old one is dropped. An active address thus keeps its bucket, and cannot refill it by using many other addresses.
+type limiter struct {
+	perSecond  int
+	mu         sync.Mutex
+	young, old map[string]*rate.Limiter
+}
+
+func newLimiter(perSecond int) *limiter {
+	return &limiter{perSecond: perSecond, young: map[string]*rate.Limiter{}}
+}
+
+func (l *limiter) allow(address string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if bucket := l.young[address]; bucket != nil {
+		return bucket.Allow()
+	}
+	bucket := l.old[address]
+	if bucket == nil {
+		bucket = rate.NewLimiter(rate.Limit(l.perSecond), burstSeconds*l.perSecond)
+	}
+	if len(l.young) >= maxAddresses {
+		l.old, l.young = l.young, make(map[string]*rate.Limiter, maxAddresses)
+	}
+	l.young[address] = bucket
+	return bucket.Allow()
+}

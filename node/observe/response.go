@@ -1,0 +1,141 @@
+package observe
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"truceline/node/internal/index"
+	"truceline/node/observe/page"
+	"truceline/node/observe/view"
+)
+
+const (
+	binaryType = "application/octet-stream"
+	htmlType   = "text/html; charset=utf-8"
+	jsonType   = "application/json; charset=utf-8"
+	textType   = "text/plain; charset=utf-8"
+	yamlType   = "application/yaml"
+)
+
+// A handler returns an error only if it has not written a response.
+type handler func(http.ResponseWriter, *http.Request) error
+
+// statusError is an error with an HTTP status code.
+type statusError struct {
+	code       int
+	text       string
+	retryAfter int // seconds, or 0
+}
+
+func (e *statusError) Error() string { return e.text }
+
+// errorWriter turns errors into responses.
+type errorWriter struct {
+	exercise bool
+	log      *slog.Logger
+}
+
+// problem is the body of an error response.
+type problem struct {
+	Error    string `json:"error"`
+	Exercise bool   `json:"exercise"`
+}
+
+func (e errorWriter) handle(h handler) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if err := h(w, r); err != nil {
+			e.write(w, err)
+		}
+	}
+}
+
+func (e errorWriter) write(w http.ResponseWriter, err error) {
+	status := &statusError{text: err.Error()}
+	switch {
+	case errors.As(err, &status):
+	case errors.As(err, new(view.InvalidError)):
+		status.code = http.StatusBadRequest
+	case errors.As(err, new(view.NotFoundError)):
+		status.code = http.StatusNotFound
+	case errors.Is(err, page.ErrIndexBehind):
+		status.code, status.retryAfter = http.StatusServiceUnavailable, 1
+	default:
+		e.log.Error("an observer's request failed", slog.Any("error", err))
+		status.code = http.StatusInternalServerError
+		status.text = "this node cannot read its ledger; ask another nation's node"
+	}
+	h := w.Header()
+	if status.retryAfter > 0 {
+		h.Set("Retry-After", strconv.Itoa(status.retryAfter))
+	}
+	h.Del("ETag")
+	h.Set("Cache-Control", "no-cache")
+	body, _ := json.MarshalIndent(problem{status.text, e.exercise}, "", "  ") // cannot fail
+	writeStatus(w, status.code, jsonType, append(body, '\n'))
+}
+
+func writeStatus(w http.ResponseWriter, code int, contentType string, body []byte) {
+	w.Header().Set("Content-Type", contentType)
+	w.Header().Set("Content-Length", strconv.Itoa(len(body)))
+	w.WriteHeader(code)
+	_, _ = w.Write(body) // fails only if the client has gone
+}
+
+// writeBody responds with a body, unless err is not nil. It returns err, as do the other write functions.
+func writeBody(w http.ResponseWriter, contentType string, body []byte, err error) error {
+	if err == nil {
+		writeStatus(w, http.StatusOK, contentType, body)
+	}
+	return err
+}
+
+func writeImmutable(w http.ResponseWriter, contentType string, body []byte, err error) error {
+	w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")
+	return writeBody(w, contentType, body, err)
+}
+
+func writeJSON(w http.ResponseWriter, value any, err error) error {
+	if err != nil {
+		return err
+	}
+	object, err := json.MarshalIndent(value, "", "  ")
+	return writeEncodedJSON(w, object, err)
+}
+
+// writeEncodedJSON responds with a JSON object, which it does not modify.
+func writeEncodedJSON(w http.ResponseWriter, object []byte, err error) error {
+	if err != nil {
+		return err
+	}
+	if ignored, ok := w.(*ignoredParams); ok {
+		names, _ := json.Marshal(ignored.names) // cannot fail
+		object = slices.Concat([]byte("{\n  \"ignored\": "), names, []byte(","), object[1:])
+	}
+	w.Header().Set("Cache-Control", "no-cache")
+	return writeBody(w, jsonType, slices.Concat(object, []byte("\n")), nil)
+}
+
+// notModified sets the ETag. If the client already has that version, it responds with 304 and returns true.
+func notModified(w http.ResponseWriter, r *http.Request, tag string) bool {
+	tag = strconv.Quote(tag)
+	w.Header().Set("ETag", tag)
+	w.Header().Set("Cache-Control", "no-cache")
+	for cached := range strings.SplitSeq(r.Header.Get("If-None-Match"), ",") {
+		if strings.TrimPrefix(strings.TrimSpace(cached), "W/") == tag {
+			w.WriteHeader(http.StatusNotModified)
+			return true
+		}
+	}
+	return false
+}
+
+// indexTag returns the ETag of a response that depends only on its URL and the index.
+func indexTag(x *index.Index) string {
+	return fmt.Sprintf("%s-%d", x.Net().Digest.Short(), x.Revision())
+}

@@ -1,0 +1,84 @@
+package observe
+
+import (
+	"net/http"
+
+	"github.com/klauspost/compress/gzhttp"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"truceline/node/observe/page"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+)
+
+// routes returns the handler of every path. TestOpenAPI compares this list with openapi.yaml.
+func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWriter) http.Handler {
+	x, queue, mux := views.Index, newFairQueue(), http.NewServeMux()
+	var (
+		data   = &dataAPI{views: views}
+		proofs = proofAPI{x}
+		feeds  = feedAPI{views, streams, queue, cfg.Log}
+		pages  = pageAPI{x, page.NewBuilder(views)}
+		status = &statusAPI{views: views}
+	)
+	direct := func(pattern string, h handler) { mux.Handle(pattern, errs.handle(h)) }
+	queued := func(pattern string, h handler) { direct(pattern, queue.wrap(h)) }
+	gzipped := func(pattern string, h handler) { mux.Handle(pattern, gzhttp.GzipHandler(errs.handle(queue.wrap(h)))) }
+
+	queued("GET /v1/verdicts", withKnownParams(data.verdicts, listParams...))
+	queued("GET /v1/verdicts/{id}", withKnownParams(item(x, views.Verdict)))
+	queued("GET /v1/incidents/{id}", withKnownParams(data.incident, "from", "limit"))
+	queued("GET /v1/barrages", withKnownParams(data.barrages))
+	queued("GET /v1/match", withKnownParams(data.match, "time", "place", "kind", "party"))
+	queued("GET /v1/coverage/{day}", withKnownParams(data.coverage))
+	queued("GET /v1/misbehaviour", withKnownParams(data.misbehaviours, "before", "limit"))
+	direct("GET /v1/misbehaviour/{id}", withKnownParams(item(x, views.Misbehaviour)))
+	queued("GET /v1/consultations", data.consultations)
+	queued("GET /v1/consultations/{id}", data.consultation)
+
+	direct("GET /v1/verdicts/{id}/entry", proofs.entry(view.FindVerdict))
+	direct("GET /v1/verdicts/{id}/proof", proofs.proof(view.FindVerdict))
+	direct("GET /v1/misbehaviour/{id}/entry", proofs.entry(view.FindMisbehaviour))
+	direct("GET /v1/misbehaviour/{id}/proof", proofs.proof(view.FindMisbehaviour))
+	direct("GET /v1/consultations/{id}/entry", withoutParams(proofs.entry(view.FindConsultationEntry)))
+	direct("GET /v1/consultations/{id}/proof", withoutParams(proofs.proof(view.FindConsultationEntry)))
+	direct("GET /v1/successor/entry", proofs.successorEntry)
+	direct("GET /v1/successor/proof", proofs.successorProof)
+	queued("GET /v1/anchors/{id}", withKnownParams(proofs.anchor))
+	queued("GET /v1/complete", withKnownParams(proofs.complete, "hours", "verdicts"))
+	queued("GET /v1/coverage/{day}/records", withKnownParams(proofs.coverageRecords))
+	direct("GET /v1/consistency/{older}/{newer}", proofs.consistency)
+	direct("GET /v1/checkpoint", withKnownParams(proofs.checkpoint))
+	direct("GET /checkpoint", proofs.note)
+	queued("GET /tile/{path...}", proofs.tile)
+
+	direct("GET /v1/verdicts.csv", feeds.download)
+	direct("GET /v1/verdicts.geojson", feeds.download)
+	queued("GET /v1/verdicts.atom", feeds.verdictsAtom)
+	queued("GET /v1/consultations.atom", feeds.consultationsAtom)
+	direct("GET /v1/stream", feeds.stream)
+
+	gzipped("GET /{$}", pages.home)
+	gzipped("GET /v1/today", withKnownParams(pages.today, "lang"))
+	queued("GET /verdict/{id}", pages.dossier)
+	queued("GET /report/{day}", pages.report)
+
+	direct("GET /v1/network", withKnownParams(status.network))
+	direct("GET /healthz", status.health)
+	mux.Handle("GET /metrics", promhttp.HandlerFor(visibleMetrics(cfg), promhttp.HandlerOpts{MaxRequestsInFlight: 4}))
+
+	direct("GET /v1/policy", document(cfg.Net, textType, cfg.Net.Policy()))
+	direct("GET /v1/accord", document(cfg.Net, yamlType, treaty.FormatAccordYAML(cfg.Net.Accord)))
+	direct("GET /v1/founding", founding(cfg.Net, cfg.Founding))
+	mux.HandleFunc("GET /openapi.yaml", serveOpenAPI)
+	mux.HandleFunc("GET /observer.html", serveStandalone)
+	mux.Handle("GET /web/", webFiles())
+	mux.Handle("GET /web/words/", webFiles())
+	mux.Handle("GET /web/basemap.pmtiles", Tiles(cfg.Basemap))
+	mux.Handle("GET /web/basemap.json", BaseMap(cfg.Basemap, cfg.Net.Accord))
+
+	direct("/", func(http.ResponseWriter, *http.Request) error {
+		return view.NotFoundError("no such route; /openapi.yaml lists the routes")
+	})
+	return mux
+}

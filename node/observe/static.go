@@ -1,0 +1,131 @@
+package observe
+
+import (
+	"bytes"
+	"compress/gzip"
+	_ "embed"
+	"net/http"
+	"os"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/klauspost/compress/gzhttp"
+
+	"truceline/internal/basemap"
+	"truceline/internal/words"
+	"truceline/node/observe/page"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+)
+
+//go:embed openapi.yaml
+var openAPI []byte
+
+func serveOpenAPI(w http.ResponseWriter, _ *http.Request) {
+	writeStatus(w, http.StatusOK, yamlType, openAPI)
+}
+
+func serveStandalone(w http.ResponseWriter, r *http.Request) {
+	if !notModified(w, r, page.Digest().String()) {
+		w.Header().Set("Content-Disposition", `attachment; filename="truceline-observer.html"`)
+		writeStatus(w, http.StatusOK, htmlType, page.Standalone())
+	}
+}
+
+// document serves a body that changes only with the accord.
+func document(net *treaty.Network, contentType string, body []byte) handler {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		if !notModified(w, r, net.Digest.Short()) {
+			writeStatus(w, http.StatusOK, contentType, body)
+		}
+		return nil
+	}
+}
+
+func founding(net *treaty.Network, body []byte) handler {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		if body == nil {
+			return view.NotFoundError("this node was started without a founding document's file; " +
+				"/v1/accord has the accord without its signatures")
+		}
+		w.Header().Set("Content-Disposition", `attachment; filename="founding.cbor"`)
+		return document(net, "application/cbor", body)(w, r)
+	}
+}
+
+// PageFiles serves the page's files and the description of the API, without any log.
+func PageFiles() http.Handler {
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) {
+		writeStatus(w, http.StatusOK, htmlType, []byte(page.Skeleton()))
+	})
+	mux.Handle("GET /web/", webFiles())
+	mux.HandleFunc("GET /openapi.yaml", serveOpenAPI)
+	mux.HandleFunc("GET /observer.html", serveStandalone)
+	return mux
+}
+
+// webFiles serves /web/, compressed. Browsers revalidate each file, so that a node's update reaches them at once.
+func webFiles() http.Handler {
+	listings := http.NewServeMux()
+	listings.Handle("/web/", http.StripPrefix("/web", http.FileServerFS(page.Web())))
+	listings.Handle("/web/words/", http.StripPrefix("/web/words", http.FileServerFS(words.Files())))
+	return gzhttp.GzipHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Cache-Control", "no-cache")
+		name := strings.TrimPrefix(r.URL.Path, "/web/")
+		body, err := page.File(name)
+		if err != nil {
+			listings.ServeHTTP(w, r)
+		} else if !notModified(w, r, treaty.HashOf(body).Short()) {
+			http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(body))
+		}
+	}))
+}
+
+// Tiles serves the map's vector tiles to range requests: the operator's, or the built-in ones if m is nil. If the
+// operator's map is GeoJSON, it responds with 404, and the page falls back to BaseMap.
+func Tiles(m *basemap.Map) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Type", "application/vnd.pmtiles")
+		w.Header().Set("Cache-Control", "max-age=3600")
+		if m == nil {
+			http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(page.BuiltInTiles))
+			return
+		}
+		f, err := os.Open(m.Tiles)
+		if err != nil {
+			http.NotFound(w, r)
+			return
+		}
+		defer f.Close()
+		http.ServeContent(w, r, "", time.Time{}, f)
+	}
+}
+
+// BaseMap serves the result of page.BaseMap, which it builds and compresses at the first request.
+func BaseMap(m *basemap.Map, a *treaty.Accord) http.HandlerFunc {
+	plain := sync.OnceValues(func() (body []byte, tag string) {
+		body = page.BaseMap(m, a)
+		return body, treaty.HashOf(body).Short()
+	})
+	compressed := sync.OnceValues(func() ([]byte, string) {
+		body, tag := plain()
+		var b bytes.Buffer
+		w := gzip.NewWriter(&b)
+		_, _ = w.Write(body) // writing to a buffer cannot fail
+		_ = w.Close()
+		return b.Bytes(), tag + "-gzip"
+	})
+	return func(w http.ResponseWriter, r *http.Request) {
+		body, tag := plain()
+		w.Header().Set("Vary", "Accept-Encoding")
+		if strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
+			body, tag = compressed()
+			w.Header().Set("Content-Encoding", "gzip")
+		}
+		if !notModified(w, r, tag) {
+			writeStatus(w, http.StatusOK, jsonType, body)
+		}
+	}
+}

@@ -1,0 +1,59 @@
+package observe
+
+import (
+	"encoding/json"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"truceline/node/observe/view"
+)
+
+// statusAPI serves the state of the network and the node. It caches that state for networkMaxAge, because reading it
+// takes locks that consensus needs, and its JSON can reach a megabyte.
+type statusAPI struct {
+	views *view.Reader
+
+	mu      sync.Mutex
+	readAt  time.Time
+	body    []byte
+	problem string
+}
+
+const networkMaxAge = time.Second
+
+// read returns the JSON of the network, and the node's problem if it has one.
+func (a *statusAPI) read() (body []byte, problem string, err error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if now := time.Now(); a.body == nil || now.Sub(a.readAt) >= networkMaxAge {
+		network := a.views.Network()
+		a.readAt, a.problem = now, network.Node.Problem
+		a.body, err = json.Marshal(network)
+	}
+	return a.body, a.problem, err
+}
+
+func (a *statusAPI) network(w http.ResponseWriter, _ *http.Request) error {
+	body, _, err := a.read()
+	return writeEncodedJSON(w, body, err)
+}
+
+// health responds with "ok", or with status 503 and all problems.
+func (a *statusAPI) health(w http.ResponseWriter, _ *http.Request) error {
+	var problems []string
+	_, problem, err := a.read()
+	if err != nil {
+		problems = append(problems, "the state of the network cannot be shown: "+err.Error())
+	}
+	if problem != "" {
+		problems = append(problems, problem)
+	}
+	problems = append(problems, a.views.Index.Problems()...)
+	if len(problems) > 0 {
+		return &statusError{code: http.StatusServiceUnavailable, text: strings.Join(problems, "; ")}
+	}
+	w.Header().Set("Cache-Control", "no-store")
+	return writeBody(w, textType, []byte("ok\n"), nil)
+}

@@ -1,0 +1,100 @@
+package observe
+
+import (
+	"errors"
+	"net/http"
+	"sync"
+	"time"
+
+	"truceline/internal/httplimit"
+)
+
+const (
+	maxStreams           = 256
+	maxStreamsPerAddress = 32
+)
+
+var errTooManyStreams = &statusError{
+	http.StatusServiceUnavailable, "too many streams are open; try again, or ask another nation's node", 30,
+}
+
+// streamLimit bounds the number of long responses: event streams and downloads.
+type streamLimit struct {
+	closed chan struct{} // closed when the server stops
+	close  func()
+
+	mu        sync.Mutex
+	total     int
+	byAddress map[string]int
+}
+
+func newStreamLimit() *streamLimit {
+	closed := make(chan struct{})
+	return &streamLimit{closed: closed, close: sync.OnceFunc(func() { close(closed) }), byAddress: map[string]int{}}
+}
+
+// serve calls send to write the body of a long response, unless there are too many.
+func (s *streamLimit) serve(w http.ResponseWriter, r *http.Request, send func(streamWriter)) error {
+	if r.Method == http.MethodHead {
+		return nil
+	}
+	address := httplimit.AddressOf(r.RemoteAddr)
+	if !s.add(address) {
+		return errTooManyStreams
+	}
+	defer s.remove(address)
+	// The server's ReadTimeout would cancel the request's context in the middle of the response.
+	err := http.NewResponseController(w).SetReadDeadline(time.Time{})
+	if err != nil && !errors.Is(err, http.ErrNotSupported) {
+		panic(http.ErrAbortHandler)
+	}
+	send(streamWriter{w})
+	return nil
+}
+
+func (s *streamLimit) add(address string) bool {
+	select {
+	case <-s.closed:
+		return false
+	default:
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.total >= maxStreams || s.byAddress[address] >= maxStreamsPerAddress {
+		return false
+	}
+	s.total++
+	s.byAddress[address]++
+	return true
+}
+
+func (s *streamLimit) remove(address string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.total--
+	s.byAddress[address]--
+	if s.byAddress[address] == 0 {
+		delete(s.byAddress, address)
+	}
+}
+
+func (s *streamLimit) count() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.total
+}
+
+// streamWriter writes a long response, with a new deadline for each piece.
+type streamWriter struct{ w http.ResponseWriter }
+
+func (s streamWriter) send(piece []byte) error {
+	control := http.NewResponseController(s.w)
+	err := control.SetWriteDeadline(time.Now().Add(writeTimeout))
+	if err != nil && !errors.Is(err, http.ErrNotSupported) {
+		return err
+	}
+	if _, err := s.w.Write(piece); err != nil {
+		return err
+	}
+	return control.Flush()
+}

@@ -1,0 +1,40 @@
+package view
+
+import (
+	"slices"
+
+	"truceline/attribution/barrage"
+)
+
+// maxGrouped is the number of verdicts that Barrages reads. truceline verdict list --barrages reads more.
+const maxGrouped = 2000
+
+// BarrageList groups verdicts as an aid to reading. It is not a finding.
+type BarrageList struct {
+	Note     string `json:"note"`
+	Exercise bool   `json:"exercise"`
+	Size     uint64 `json:"size"`
+	// Verdicts counts the verdicts that were read, including superseded ones, which belong to no barrage.
+	Verdicts int `json:"verdicts"`
+	barrage.Reading
+}
+
+// Barrages groups the newest verdicts.
+func (r *Reader) Barrages() (*BarrageList, error) {
+	size := r.Index.Indexed()
+	verdicts, err := r.Index.Recent(0, size, 0, maxGrouped)
+	if err != nil {
+		return nil, err
+	}
+	var judged []barrage.Judged
+	for _, v := range slices.Backward(verdicts) {
+		if later, _ := r.Index.LaterWithdrawal(v.ID); later.ID.IsZero() {
+			judged = append(judged, barrage.Judged{ID: v.ID, Verdict: v.Verdict})
+		}
+	}
+	reading, err := barrage.Read(barrage.Of(judged))
+	if err != nil {
+		return nil, err
+	}
+	return &BarrageList{barrage.Note, r.Accord().Exercise, size, len(verdicts), *reading}, nil
+}

@@ -1,0 +1,175 @@
+package view
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"sync"
+
+	"truceline/internal/standing"
+	"truceline/node/internal/index"
+	"truceline/treaty"
+)
+
+// Breach is a breach behind a consultation, with its current status.
+type Breach struct {
+	ID      treaty.Hash     `json:"id"`
+	Verdict *treaty.Verdict `json:"verdict"`
+	Place   *Place          `json:"place,omitempty"`
+	// Accord is the earlier accord whose ledger holds the verdict. It is zero for this accord.
+	Accord treaty.Hash `json:"accord,omitzero"`
+	// Latest is the verdict that now takes its place (standing.Fate), and SupersededBy is that verdict's id.
+	SupersededBy treaty.Hash       `json:"superseded_by,omitzero"`
+	Latest       *treaty.Verdict   `json:"latest,omitempty"`
+	Withdrawn    bool              `json:"withdrawn,omitempty"`
+	Harm         *treaty.HarmCount `json:"harm,omitempty"`
+}
+
+// maxBreaches bounds the breaches in a Consultation.
+const maxBreaches = 100
+
+// ContinueRequest returns the text with which a nation asks that c continue under the next accord. This signed text is
+// the ledger's only link between the two consultations, so continueRequest must always match it.
+func ContinueRequest(c *Consultation) string {
+	return fmt.Sprintf("Consultation %s under the accord before is %s: it goes on under this one.",
+		c.ID.Short(), c.State)
+}
+
+var continueRequest = regexp.MustCompile(`^Consultation ([0-9a-f]{12}) under the accord before is `)
+
+// addBreaches adds the breaches behind c, after those of the consultation that c continues.
+func (r *Reader) addBreaches(c *Consultation) error {
+	indexes, err := r.grounds.get(r.Index, c.ID)
+	if err != nil {
+		return err
+	}
+	if err := r.addPredecessor(c); err != nil {
+		return err
+	}
+	skipped := max(0, len(indexes)-maxBreaches)
+	own, err := index.Load(indexes[skipped:], r.breachAt)
+	c.Breaches = append(c.Breaches, own...)
+	excess := max(0, len(c.Breaches)-maxBreaches)
+	c.Breaches, c.MoreBreaches = c.Breaches[excess:], c.MoreBreaches+skipped+excess
+	return err
+}
+
+// addPredecessor names the consultation that c continues, and adds its breaches if this machine has that ledger.
+func (r *Reader) addPredecessor(c *Consultation) error {
+	follows := r.Accord().Follows
+	if follows.IsZero() {
+		return nil
+	}
+	first, err := r.Index.Event(c.Index)
+	if err != nil || first.Event != treaty.EventAsked {
+		return err
+	}
+	requests, err := r.Index.Requests(c.Index, c.Party)
+	for _, request := range requests {
+		if m := continueRequest.FindStringSubmatch(request.Text); m != nil {
+			c.Continues = m[1]
+		}
+	}
+	if err != nil || c.Continues == "" || r.Previous == nil {
+		return err
+	}
+	return r.Previous(func(previous *Reader) error {
+		earlier, ok, err := previous.LatestConsultation(c.Party)
+		if err != nil || !ok || earlier.ID.Short() != c.Continues {
+			return err
+		}
+		err = previous.addBreaches(&earlier)
+		c.Breaches, c.MoreBreaches = earlier.Breaches, earlier.MoreBreaches
+		for i := range c.Breaches {
+			c.Breaches[i].Accord = cmp.Or(c.Breaches[i].Accord, follows)
+		}
+		return err
+	})
+}
+
+func (r *Reader) breachAt(i uint64) (Breach, error) {
+	v, err := r.Index.Verdict(i)
+	if err != nil {
+		return Breach{}, err
+	}
+	fate, errFate := standing.Fate(r.Index, v.ID)
+	harm, errHarm := r.Index.Harm(v.Verdict.Incident)
+	return Breach{
+		ID: v.ID, Verdict: v.Verdict, Place: PlaceOf(r.Places, v.Verdict.Position),
+		SupersededBy: fate.ID, Latest: fate.Verdict, Withdrawn: fate.IsWithdrawal(), Harm: harm,
+	}, errors.Join(errFate, errHarm)
+}
+
+// groundsCache remembers which verdicts met each consultation's triggers. They never change, and every open page polls
+// for them. The cache holds eight bytes for each such verdict.
+type groundsCache struct {
+	mu             sync.Mutex
+	byConsultation map[treaty.Hash]cachedGrounds
+}
+
+type cachedGrounds struct {
+	next     uint64   // the next index of the log to read
+	verdicts []uint64 // indexes, ascending
+}
+
+// get returns the indexes of the verdicts that met a consultation's triggers or were withdrawn while it ran.
+func (c *groundsCache) get(x *index.Index, consultation treaty.Hash) ([]uint64, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	cached := c.byConsultation[consultation]
+	events, err := x.Events(consultation, x.Indexed(), math.MaxInt)
+	if err != nil {
+		return nil, err
+	}
+	for _, i := range slices.Backward(events) {
+		if i < cached.next {
+			continue
+		}
+		e, err := x.Event(i)
+		if err != nil {
+			return nil, err
+		}
+		verdicts, err := groundsOf(x, e)
+		if err != nil {
+			return nil, err
+		}
+		if withdrawn, _, found := x.Log().Find(e.Withdrawn); found {
+			verdicts = append(verdicts, withdrawn)
+		}
+		verdicts = append(verdicts, cached.verdicts...)
+		slices.Sort(verdicts)
+		cached = cachedGrounds{i + 1, slices.Compact(verdicts)}
+	}
+	if c.byConsultation == nil {
+		c.byConsultation = map[treaty.Hash]cachedGrounds{}
+	}
+	c.byConsultation[consultation] = cached
+	return cached.verdicts, nil
+}
+
+// groundsOf returns the indexes of the breaches that met the trigger of an entry, if it has one.
+func groundsOf(x *index.Index, e index.Event) (indexes []uint64, err error) {
+	g := e.Grounds
+	if g == nil {
+		return nil, nil
+	}
+	trigger := findTrigger(x.Net().Accord, g.Trigger)
+	if trigger == nil {
+		return nil, fmt.Errorf("consultation at %d: the accord has no trigger %q", e.Index, g.Trigger)
+	}
+	// A verdict that was decided before the period concerns an earlier act.
+	verdicts, err := x.Recent(0, e.Index, g.From.Add(-x.Net().Accord.Policy.SealAhead()), math.MaxInt)
+	var set standing.Set
+	at := map[treaty.Hash]uint64{}
+	for _, v := range verdicts {
+		set.Add(v.ID, v.Verdict)
+		at[v.ID] = v.Index
+	}
+	for _, breach := range set.Grounds(e.Consultation, trigger) {
+		indexes = append(indexes, at[breach.ID])
+	}
+	return indexes, err
+}

@@ -1,0 +1,98 @@
+package view
+
+import (
+	"errors"
+	"fmt"
+
+	"truceline/node/internal/index"
+	"truceline/treaty"
+)
+
+// Record is a FINAL record about an incident.
+type Record struct {
+	ID          treaty.Hash         `json:"id"`
+	Index       uint64              `json:"index"`
+	Nation      treaty.Nation       `json:"nation"`
+	Time        treaty.Time         `json:"time"`
+	Incident    *treaty.Incident    `json:"incident,omitempty"`
+	Attestation *treaty.Attestation `json:"attestation,omitempty"`
+	Remark      *treaty.Remark      `json:"remark,omitempty"`
+}
+
+// Incident is an incident with the FINAL entries about it. Records[0] is the proposal, except in a public log, which
+// has neither proposals nor attestations.
+type Incident struct {
+	ID       treaty.Hash `json:"id"`
+	Exercise bool        `json:"exercise"`
+	Records  []Record    `json:"records"`
+	Verdicts []Verdict   `json:"verdicts"`
+	// Replies are the parties' replies about the incident or its verdicts.
+	Replies []Reply `json:"replies,omitempty"`
+	// Next is the path of the next page of records. Every page repeats the proposal and the verdicts.
+	Next string `json:"next,omitempty"`
+}
+
+// Incident returns an incident with up to limit records, starting at the index from.
+func (r *Reader) Incident(id treaty.Hash, from uint64, limit int) (Incident, error) {
+	out := Incident{ID: id, Exercise: r.Accord().Exercise, Records: []Record{}}
+	verdicts, err := r.Index.VerdictsOn(id, MaxPage)
+	if err != nil {
+		return out, err
+	}
+	proposal, err := findProposal(r.Index, id)
+	_, missing := errors.AsType[NotFoundError](err)
+	switch {
+	case err == nil:
+		out.Records = append(out.Records, recordOf(r.Index.Net(), proposal))
+	case !missing || len(verdicts) == 0 || !r.Index.Net().IsPublicLog():
+		return out, err
+	}
+	out.Verdicts, err = index.Load(verdicts, r.VerdictAt)
+	if err != nil {
+		return out, err
+	}
+	subjects := []treaty.Hash{id}
+	for _, v := range out.Verdicts {
+		subjects = append(subjects, v.ID)
+	}
+	records, err := r.RecordsAbout(subjects, from, limit+1)
+	if err != nil {
+		return out, err
+	}
+	page, more := cutPage(records, limit)
+	if more {
+		out.Next = fmt.Sprintf("/v1/incidents/%s?from=%d&limit=%d", id, records[limit].Index, limit)
+	}
+	out.Records = append(out.Records, page...)
+	out.Replies, err = r.Index.Replies(subjects...)
+	return out, err
+}
+
+func findProposal(x *index.Index, id treaty.Hash) (index.Record, error) {
+	e, err := findEntry(x, id)
+	if err != nil {
+		return index.Record{}, err
+	}
+	proposal, err := x.Record(e.Index)
+	if err == nil && proposal.Incident == nil {
+		err = notFound("this id is not an incident")
+	}
+	return proposal, err
+}
+
+// RecordsAbout returns up to limit attestations and remarks about the subjects, starting at the index from.
+func (r *Reader) RecordsAbout(subjects []treaty.Hash, from uint64, limit int) (views []Record, err error) {
+	records, err := r.Index.RecordsAbout(subjects, from, r.Index.Indexed(), limit)
+	for _, record := range records {
+		views = append(views, recordOf(r.Index.Net(), record))
+	}
+	return views, err
+}
+
+func recordOf(net *treaty.Network, r index.Record) Record {
+	// The tally ignores a withdrawal that does not carry the verdict it names. Such a verdict may hold any values.
+	if m := r.Remark; m != nil && m.Withdraws != nil && net.WithdrawnID(m) != m.About {
+		m.Withdraws, m.Earlier = nil, nil
+	}
+	return Record{r.ID, r.Index, r.Nation, r.Time, r.Incident, r.Attestation, r.Remark}
+}

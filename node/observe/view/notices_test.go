@@ -1,0 +1,98 @@
+package view_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"truceline/node/internal/ledgertest"
+	"truceline/node/observe/internal/observetest"
+	"truceline/node/observe/report"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// An exercise was announced under the accord before, a shot of the day is in both ledgers, another in the old one.
+// Catches a verdict and a report that do not say what excuses, and a day of which only half is told.
+func TestAccordBefore(t *testing.T) {
+	t.Parallel()
+	old := observetest.New(t)
+	old.Judge(treaty.Breach, "A", ledgertest.Place(48.05, 38.12), treaty.Hash{})
+	old.Now = old.Now.Add(time.Hour)
+	old.Judge(treaty.Breach, "A", ledgertest.Place(48.05, 38.12), treaty.Hash{})
+	old.Finish()
+	f := treatytest.NewWith(4, func(a *treaty.Accord) {
+		a.Follows, a.Epoch, a.Founded = old.Net.Digest, 2, a.Founded.Add(2*time.Hour)
+		a.Clauses[0].Exceptions = []treaty.Exception{{Kind: treaty.ExceptExercise, AheadNs: int64(time.Minute)}}
+	})
+	w := observetest.NewWith(t, f)
+	w.Now = f.Net.Accord.Founded
+	from := treaty.CountedNotice{Accord: old.Net.Digest, Notice: treaty.Notice{
+		Kind: treaty.ExceptExercise, Party: "B", From: w.Now.Add(-time.Hour), Until: w.Now.Add(time.Hour),
+	}}
+	w.Config.NoticesBefore = func() []treaty.CountedNotice { return []treaty.CountedNotice{from} }
+	w.Config.Before = func(read func(*view.Reader) error) error { return read(old.Server.Views) }
+	w.Restart()
+	w.Exception = treaty.ReasonException
+	w.Judge(treaty.NoBreach, "", ledgertest.Place(48.05, 38.12), treaty.Hash{})
+	w.Finish()
+	list := observetest.Get[view.VerdictList](t, w, "/v1/verdicts", 200).Verdicts
+	if len(list) != 1 || len(list[0].Notices) != 1 || list[0].Notices[0].Accord != old.Net.Digest {
+		t.Errorf("%+v", list)
+	}
+	day := "/report/" + w.Now.Std().Format(time.DateOnly)
+	r := observetest.Get[report.Report](t, w, day+"?format=json", 200)
+	if len(r.Notices) != 1 || r.Before == nil || r.Before.Accord != old.Net.Digest || r.Breaches[0].Verdicts != 2 {
+		t.Errorf("%+v", r)
+	}
+	if text := w.Request("GET", day+"?format=markdown").Body.String(); strings.Count(text, old.Net.Digest.Short()) != 2 {
+		t.Error(text)
+	}
+}
+
+// Two nations of four have announced training, one another, one a third time too late, and one floods the ledger with
+// them. Catches a verdict that does not say what it rests on, or names what one liar wrote, what came too late, or what
+// covers another time.
+func TestNoticesOfVerdicts(t *testing.T) {
+	t.Parallel()
+	w := observetest.NewWith(t, treatytest.NewWith(4, func(a *treaty.Accord) {
+		a.Clauses[0].Exceptions = []treaty.Exception{{Kind: treaty.ExceptExercise, AheadNs: int64(time.Minute)}}
+	}))
+	at := w.Now
+	notice := func(zone string, from, until time.Duration) *treaty.Notice {
+		return &treaty.Notice{
+			Kind: treaty.ExceptExercise, Party: "A", Zone: zone, From: at.Add(from),
+			Until: at.Add(until),
+		}
+	}
+	drill, lie, over := notice("range", -time.Hour, time.Hour), notice("", -time.Hour, time.Hour),
+		notice("range", -time.Hour, -time.Minute)
+	late := notice("late", -time.Hour, time.Hour)
+	for range 2 { // again changes nothing
+		w.Submit("DNK", drill)
+		w.Submit("DNK", lie)
+	}
+	for i := range 2 * maxNoticesRead {
+		w.Submit("CZE", notice("noise", -time.Hour, time.Minute+time.Duration(i)))
+	}
+	w.Submit("AUT", drill)
+	w.Submit("AUT", over)
+	w.Submit("BEL", over)
+	w.Submit("AUT", late)
+	w.Judge(treaty.NoBreach, "", ledgertest.Place(48.05, 38.12), treaty.Hash{})
+	w.Exception = treaty.ReasonException
+	w.Judge(treaty.NoBreach, "", ledgertest.Place(48.05, 38.12), treaty.Hash{})
+	w.Now = w.Now.Add(time.Hour / 2)
+	w.Submit("BEL", late)
+	w.Finish()
+	list := observetest.Get[view.VerdictList](t, w, "/v1/verdicts", 200).Verdicts
+	if len(list) != 2 || len(list[1].Notices) != 0 {
+		t.Fatalf("%d verdicts; that it was no fire rests on %v", len(list), list[1].Notices)
+	}
+	got := list[0].Notices
+	if len(got) != 1 || got[0].Notice != *drill || !slices.Equal(got[0].Nations, []treaty.Nation{"AUT", "DNK"}) {
+		t.Errorf("rests on %+v", got)
+	}
+}

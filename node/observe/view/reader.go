@@ -1,0 +1,69 @@
+// Package view builds the JSON answers of the observers' API from the index. Clients decode into the same types.
+// A view is derived from the log's entries, and is never signed itself.
+package view
+
+import (
+	"fmt"
+
+	"truceline/internal/gazetteer"
+	"truceline/node/internal/index"
+	"truceline/treaty"
+)
+
+// A Reader builds views of one log. Only Index and Status are required. It is safe for concurrent use.
+type Reader struct {
+	Index *index.Index
+	// Status returns the current state of the network.
+	Status func() Network
+	// Places names positions. If it is nil, the built-in list does.
+	Places *gazetteer.List
+	// CarriedNotices returns the notices of earlier accords that still apply.
+	CarriedNotices func() []treaty.CountedNotice
+	// Previous calls read with the Reader of the previous accord, unless its log cannot be read.
+	Previous func(read func(*Reader) error) error
+	// Settled reports whether no open incident could still supersede a verdict.
+	Settled func(id treaty.Hash, v *treaty.Verdict) bool
+
+	grounds groundsCache
+	// Reports on past days have their own cache, so that they do not evict today's.
+	todaysActs, pastActs actCache
+}
+
+// MaxPage is the largest number of items on a page.
+const MaxPage = 500
+
+// Links are the paths of the files that prove an entry.
+type Links struct {
+	Entry    string `json:"entry"`
+	Proof    string `json:"proof"`
+	Policy   string `json:"policy"`
+	Incident string `json:"incident,omitempty"`
+}
+
+func linksOf(collection string, id treaty.Hash) Links {
+	base := "/v1/" + collection + "/" + id.String()
+	return Links{Entry: base + "/entry", Proof: base + "/proof", Policy: "/v1/policy"}
+}
+
+// NotFoundError means that the log does not have the requested item, or not yet.
+type NotFoundError string
+
+func (e NotFoundError) Error() string { return string(e) }
+
+func notFound(format string, args ...any) error { return NotFoundError(fmt.Sprintf(format, args...)) }
+
+// ErrNothingFinal means that the log has no cosigned checkpoint.
+const ErrNothingFinal = NotFoundError("nothing is final yet")
+
+// InvalidError means that a request is malformed.
+type InvalidError string
+
+func (e InvalidError) Error() string { return string(e) }
+
+// Accord returns the accord of the log.
+func (r *Reader) Accord() *treaty.Accord { return r.Index.Net().Accord }
+
+// cutPage limits a list that was read with one item to spare, and reports whether another page follows.
+func cutPage[T any](items []T, limit int) (page []T, more bool) {
+	return items[:min(len(items), limit)], len(items) > limit
+}

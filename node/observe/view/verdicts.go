@@ -1,0 +1,186 @@
+package view
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"truceline/internal/gazetteer"
+	"truceline/node/internal/index"
+	"truceline/node/observe/report"
+	"truceline/treaty"
+)
+
+// Verdict is a FINAL verdict with its current status and the paths of its proof.
+type Verdict struct {
+	ID     treaty.Hash `json:"id"`
+	Index  uint64      `json:"index"`
+	Status string      `json:"status"` // FINAL or SUPERSEDED
+	// SupersededBy is the id of the verdict that amends this one.
+	SupersededBy treaty.Hash `json:"superseded_by,omitzero"`
+	// Withdrawn is true if SupersededBy is a withdrawal.
+	Withdrawn bool `json:"withdrawn,omitempty"`
+	// WithdrawnLater is set if a later accord withdrew the verdict. A page that verifies shows it as unverified.
+	WithdrawnLater *LaterWithdrawal `json:"withdrawn_later,omitempty"`
+	// Standing is the id of the earlier verdict on the same event that this INCONCLUSIVE left standing.
+	Standing treaty.Hash `json:"standing,omitzero"`
+	// Settled is true if no open incident could still supersede the verdict.
+	Settled    bool   `json:"settled,omitempty"`
+	Exercise   bool   `json:"exercise"`
+	Likelihood string `json:"likelihood"` // in the terms of ICD 203
+	// Uncertainty is the median radius of the agreeing nations' 95 % regions, in metres.
+	Uncertainty uint32          `json:"uncertainty_m,omitempty"`
+	Verdict     *treaty.Verdict `json:"verdict"`
+	// Misbehaviour lists the convictions of the attesting nations, including those after the verdict.
+	Misbehaviour []Conviction `json:"misbehaviour,omitempty"`
+	// Notices are the notices behind an exception that the verdict names.
+	Notices []Notice `json:"notices,omitempty"`
+	// Harm is the harm that nations have reported for the event. It is not part of the verdict.
+	Harm  *treaty.HarmCount `json:"harm,omitempty"`
+	Place *Place            `json:"place,omitempty"`
+	Links Links             `json:"links"`
+}
+
+// The API shows these types of the index unchanged.
+type (
+	Conviction = index.Conviction
+	Notice     = index.Notice
+	Reply      = index.Reply
+	Request    = index.Request
+)
+
+// LaterWithdrawal locates a withdrawal in a later accord's log. This accord's keys cannot prove it.
+type LaterWithdrawal struct {
+	Accord  treaty.Hash `json:"accord"`
+	Verdict treaty.Hash `json:"verdict"` // the id of the withdrawal in that accord's ledger
+}
+
+// Place names a position in all languages. Names are not signed.
+type Place struct {
+	Town  *gazetteer.Town   `json:"town,omitempty"`
+	Names map[string]string `json:"names"`
+
+	list *gazetteer.List
+}
+
+// PlaceOf names a position. places is nil for the built-in names.
+func PlaceOf(places *gazetteer.List, at treaty.Position) *Place {
+	names, town := report.PlaceNames(places, at)
+	return &Place{town, names, places}
+}
+
+// Gazetteer returns the list from which the verdict's place was named, or nil for the built-in list.
+func (v *Verdict) Gazetteer() *gazetteer.List {
+	if v.Place == nil {
+		return nil
+	}
+	return v.Place.list
+}
+
+// VerdictList is a page of verdicts, newest first.
+type VerdictList struct {
+	Exercise bool      `json:"exercise"`
+	Size     uint64    `json:"size"`
+	Verdicts []Verdict `json:"verdicts"`
+	// Next is the path of the next, older page, if there is one.
+	Next string `json:"next,omitempty"`
+}
+
+// Verdict returns the verdict with an id.
+func (r *Reader) Verdict(id treaty.Hash) (Verdict, error) {
+	e, err := FindVerdict(r.Index, id)
+	if err != nil {
+		return Verdict{}, err
+	}
+	return r.VerdictAt(e.Index)
+}
+
+// VerdictAt returns the verdict at an index of the log.
+func (r *Reader) VerdictAt(i uint64) (Verdict, error) {
+	final, err := r.Index.Verdict(i)
+	if err != nil {
+		return Verdict{}, err
+	}
+	id, v := final.ID, final.Verdict
+	status, errStatus := r.Index.Status(final)
+	notices, errNotices := r.noticesBehind(final)
+	uncertainty, errUncertainty := r.Index.UncertaintyM(i)
+	harm, errHarm := r.Index.Harm(v.Incident)
+	if err := errors.Join(errStatus, errNotices, errUncertainty, errHarm); err != nil {
+		return Verdict{}, fmt.Errorf("verdict at %d: %w", i, err)
+	}
+	out := Verdict{
+		ID: id, Index: i, Status: "FINAL", Standing: status.YieldsTo, Exercise: v.Exercise,
+		Likelihood: treaty.Likelihood(v.Likelihood), Uncertainty: uncertainty, Verdict: v,
+		Misbehaviour: convictionsOfAttesters(r.Index, v), Notices: notices, Harm: harm,
+		Place: PlaceOf(r.Places, v.Position), Links: linksOf("verdicts", id),
+	}
+	out.Links.Incident = "/v1/incidents/" + v.Incident.String()
+	if !status.Superseded() {
+		out.Settled = r.Settled != nil && r.Settled(id, v)
+		return out, nil
+	}
+	out.Status, out.SupersededBy, out.Withdrawn = "SUPERSEDED", status.Successor.ID, status.Successor.IsWithdrawal()
+	if later, accord := r.Index.LaterWithdrawal(id); later.ID == out.SupersededBy {
+		out.WithdrawnLater = &LaterWithdrawal{accord, later.ID}
+	}
+	return out, nil
+}
+
+// convictionsOfAttesters includes the nations that dissented.
+func convictionsOfAttesters(x *index.Index, v *treaty.Verdict) (all []Conviction) {
+	for _, nation := range v.Attesters {
+		all = append(all, x.Convictions(nation)...)
+	}
+	for _, d := range v.Dissents {
+		all = append(all, x.Convictions(d.Nation)...)
+	}
+	return all
+}
+
+// noticesBehind returns the notices behind a verdict that names an exception, and nil for any other verdict.
+func (r *Reader) noticesBehind(final index.FinalVerdict) ([]Notice, error) {
+	v := final.Verdict
+	signedBy, required := r.Accord().NoticesUntil(v.Time)
+	if !required || !slices.Contains(v.Reasons, treaty.ReasonException) {
+		return nil, nil
+	}
+	notices, err := r.Index.Notices(v.Time, signedBy, final.Index)
+	return append(notices, r.EarlierNotices(v.Time, v.Time+1)...), err
+}
+
+// EarlierNotices returns the notices of earlier accords that overlap [from, until).
+func (r *Reader) EarlierNotices(from, until treaty.Time) (notices []Notice) {
+	if r.CarriedNotices == nil {
+		return nil
+	}
+	for _, n := range r.CarriedNotices() {
+		if n.Notice.From < until && n.Notice.Until > from {
+			notices = append(notices, Notice{Notice: n.Notice, Nations: []treaty.Nation{}, Accord: n.Accord})
+		}
+	}
+	return notices
+}
+
+// Paging selects a page of a list that is ordered newest first.
+type Paging struct {
+	Before uint64 // an index of the log
+	Limit  int
+	// Next returns the path of the page that begins below an index.
+	Next func(before uint64) string
+}
+
+// Verdicts returns a page of the verdicts that match f.
+func (r *Reader) Verdicts(f *Filter, p Paging) (VerdictList, error) {
+	list := VerdictList{Exercise: r.Accord().Exercise, Size: r.Index.Indexed()}
+	indexes, err := r.Index.Matching(f, 0, min(p.Before, list.Size), p.Limit+1)
+	if err != nil {
+		return list, err
+	}
+	indexes, more := cutPage(indexes, p.Limit)
+	if more {
+		list.Next = p.Next(indexes[p.Limit-1])
+	}
+	list.Verdicts, err = index.Load(indexes, r.VerdictAt)
+	return list, err
+}
