@@ -9,7 +9,6 @@ import (
 	"truceline/cli/client"
 	"truceline/cli/term"
 	"truceline/internal/sleep"
-	"truceline/node/observe"
 	"truceline/node/observe/view"
 )
 

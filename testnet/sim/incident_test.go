@@ -9,7 +9,6 @@ import (
 	"truceline/attribution"
 	"truceline/internal/fullset"
 	"truceline/internal/sleep"
-	"truceline/node/observe"
 	"truceline/node/observe/view"
 	"truceline/node/peer"
 	"truceline/sensorio/ndjson"

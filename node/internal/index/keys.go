@@ -43,6 +43,14 @@ const (
 	kindAnswer       = 'w' // consultation id, nation, number -> index of the delivery and, from rules 1, of its entry
 	kindRequest      = 'u' // party's number, nation, index of a request for a consultation
 
+	kindInquiry        = 'i' // index of the opening entry -> index of the latest entry
+	kindInquiryID      = 'I' // inquiry id -> index of the opening entry
+	kindDetermination  = 'D' // index of the opening entry, nation, index of a determination
+	kindInquiryRequest = 'R' // inquiry id, nation -> index of the first request
+	kindExhibit        = 'X' // inquiry id, nation, index of an exhibit
+	kindFile           = 'F' // SHA-256 of a file, nation, index of an exhibit
+	kindCitation       = 'C' // hash of a citation and its inquiry -> index of the exhibit
+
 	kindDerived   = 'd' // index of a derived entry other than a verdict, statement or hourly count
 	kindHourly    = 'h' // ledger time -> index of the hourly count
 	kindSuccessor = 'f' // index of the entry that names the next accord

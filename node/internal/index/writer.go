@@ -101,6 +101,12 @@ func (w *writer) addRecord(i uint64, r *treaty.Record) error {
 		return w.addDelivery(i, r)
 	case r.Reply != nil:
 		return w.addReply(i, r)
+	case r.InquiryRequest != nil:
+		return w.addInquiryRequest(i, r)
+	case r.InquiryExhibit != nil:
+		return w.addExhibit(i, r)
+	case r.Determination != nil:
+		return w.addDetermination(i, r)
 	}
 	return nil
 }
@@ -116,6 +122,8 @@ func (w *writer) addDerived(i uint64, entry []byte) error {
 	switch {
 	case treaty.IsConsultation(entry):
 		return w.addConsultation(i, entry)
+	case treaty.IsInquiry(entry):
+		return w.addInquiry(i, entry)
 	case treaty.IsAnchored(entry):
 		return w.addAnchor(i, entry)
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"truceline/node/internal/ledgertest"
+	"truceline/node/observe"
 	"truceline/node/observe/internal/observetest"
 	"truceline/treaty"
 )
@@ -43,7 +44,7 @@ func TestPageOfAccordBefore(t *testing.T) {
 	w.Finish()
 	below := "/accords/" + w.Net.Digest.String()
 	mux := http.NewServeMux()
-	mux.Handle("/", PageFiles())
+	mux.Handle("/", observe.PageFiles())
 	mux.Handle(below+"/", http.StripPrefix(below, w.Server.Handler()))
 	p := openPageOf(t, w, mux, below+"/")
 	p.shows(">Live<", `id="count" class="quiet">1<`, below+"/v1/policy")

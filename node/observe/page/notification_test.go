@@ -30,7 +30,7 @@ func TestConsultationIsHeardOf(t *testing.T) {
 	browse(t, w, `href="#`+v.ID.String()+`">Who said what`, "Does the guarantee apply because of Northern side?", "We see &lt;b&gt;them&lt;/b&gt; too.")
 	feed := w.Request("GET", "/v1/consultations.atom?lang=en").Body.String()
 	for _, want := range []string{
-		"EXERCISE: About Northern side: Open", uuidOf(v.ID),
+		"EXERCISE: About Northern side: Open", "urn:uuid:" + v.ID.String()[:8],
 		"2 nations ask for a consultation",
 	} {
 		if !strings.Contains(feed, want) {

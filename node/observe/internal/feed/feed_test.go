@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"truceline/node/internal/ledgertest"
+	"truceline/node/observe/internal/feed"
 	"truceline/node/observe/internal/observetest"
 	"truceline/treaty"
 )
@@ -19,7 +20,7 @@ func TestVerdictsCSV(t *testing.T) {
 	t.Parallel()
 	w := observetest.New(t)
 	w.Night()
-	for range perWrite {
+	for range severalChunks {
 		w.Judge(treaty.NoBreach, "", ledgertest.Place(-48.1, -38.0000199), treaty.Hash{})
 	}
 	w.Finish()
@@ -32,7 +33,7 @@ func TestVerdictsCSV(t *testing.T) {
 		in := csv.NewReader(strings.NewReader(body))
 		in.Comma = rune(want[0][0])
 		rows, err := in.ReadAll()
-		if err != nil || !marked || len(rows) != perWrite+6 {
+		if err != nil || !marked || len(rows) != severalChunks+6 {
 			t.Fatalf("%s: %d rows, %v", lang, len(rows), err)
 		}
 		if r := rows[1]; r[5] != want[1] || r[6] != want[2] || r[1] != want[3] || r[8] != want[4] || len(r[17]) != 64 {
@@ -92,7 +93,7 @@ func TestVerdictsAtom(t *testing.T) {
 	t.Parallel()
 	w := observetest.New(t)
 	w.Night()
-	read := func(path string) (f atomFeed) {
+	read := func(path string) (f feed.AtomFeed) {
 		rec := w.Request("GET", path, func(r *http.Request) { r.Host = "node.example" })
 		if err := xml.Unmarshal(rec.Body.Bytes(), &f); rec.Code != 200 || err != nil {
 			t.Fatalf("%s: %d %v %s", path, rec.Code, err, rec.Body)
@@ -129,3 +130,6 @@ func TestVerdictsAtom(t *testing.T) {
 		t.Errorf("it leads to %s", first.Links[0].Href)
 	}
 }
+
+// severalChunks is more verdicts than the server encodes at a time.
+const severalChunks = 100

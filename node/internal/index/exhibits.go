@@ -1,0 +1,100 @@
+package index
+
+import (
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"slices"
+
+	"truceline/internal/kv"
+	"truceline/treaty"
+)
+
+// Requests for inquiries and exhibits are for members only. A public log has neither, and no view shows them.
+
+func (w *writer) addInquiryRequest(i uint64, r *treaty.Record) error {
+	id := r.InquiryRequest.ID()
+	_, err := w.setOnce(w.key(kindInquiryRequest, id[:], []byte(r.Nation)), kv.Uint64(i))
+	return err
+}
+
+// InquiryRequests returns each nation's first request for an inquiry, oldest first. The inquiry need not have opened.
+func (x *Index) InquiryRequests(inquiry treaty.Hash) ([]Record, error) {
+	var indexes []uint64
+	err := eachNation(x.db, x.key(kindInquiryRequest, inquiry[:]), func(_, value []byte) error {
+		indexes = append(indexes, binary.BigEndian.Uint64(value))
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	slices.Sort(indexes)
+	return Load(indexes, x.Record)
+}
+
+func (x *Index) citationKey(inquiry treaty.Hash, cited treaty.CitedExhibit) []byte {
+	hash := treaty.HashOf(append(treaty.Encode(cited), inquiry[:]...))
+	return x.key(kindCitation, hash[:])
+}
+
+// addExhibit ignores a repeated exhibit, and one for an inquiry that has ended.
+func (w *writer) addExhibit(i uint64, r *treaty.Record) error {
+	e, nation := r.InquiryExhibit, []byte(r.Nation)
+	opened, latest, err := w.findInquiry(w.batch, e.Inquiry)
+	if err != nil && !errors.Is(err, ErrNoInquiry) || latest != opened {
+		return err
+	}
+	added, err := w.setOnce(w.citationKey(e.Inquiry, e.Cite(r.Nation)), kv.Uint64(i))
+	if err != nil || !added {
+		return err
+	}
+	return errors.Join(w.set(w.key(kindExhibit, e.Inquiry[:], nation, kv.Uint64(i)), nil),
+		w.set(w.key(kindFile, e.File[:], nation, kv.Uint64(i)), nil))
+}
+
+// Exhibits returns the exhibits of an inquiry, oldest first: the first treaty.MaxInquiryExhibits of each nation, and
+// all on which a counted determination relies. The inquiry need not have opened.
+func (x *Index) Exhibits(inquiry treaty.Hash) ([]Record, error) {
+	q, err := x.Inquiry(inquiry)
+	if err != nil && !errors.Is(err, ErrNoInquiry) {
+		return nil, err
+	}
+	var cited []uint64
+	for _, d := range q.Determinations {
+		for _, c := range d.Determination.Exhibits {
+			i, found, err := getNumber(x.db, x.citationKey(inquiry, c))
+			if err != nil {
+				return nil, err
+			}
+			if found {
+				cited = append(cited, i)
+			}
+		}
+	}
+	return x.loadExhibits(x.key(kindExhibit, inquiry[:]), cited)
+}
+
+// ExhibitsOfFile returns the exhibits of all inquiries that describe the file with a SHA-256, oldest first, and at
+// most treaty.MaxInquiryExhibits of each nation.
+func (x *Index) ExhibitsOfFile(file treaty.Hash) ([]Record, error) {
+	return x.loadExhibits(x.key(kindFile, file[:]), nil)
+}
+
+// loadExhibits returns the records at indexes, together with each nation's share of those under a prefix.
+func (x *Index) loadExhibits(prefix []byte, indexes []uint64) ([]Record, error) {
+	for _, nation := range x.net.Nations() {
+		own, err := scanAscending(x.db, slices.Concat(prefix, []byte(nation)), 0, End, treaty.MaxInquiryExhibits)
+		if err != nil {
+			return nil, err
+		}
+		indexes = append(indexes, own...)
+	}
+	slices.Sort(indexes)
+	return Load(slices.Compact(indexes), func(i uint64) (Record, error) {
+		r, err := x.Record(i)
+		if r.InquiryExhibit == nil {
+			return r, cmp.Or(err, errWrongType(i, "an exhibit"))
+		}
+		return r, nil
+	})
+}

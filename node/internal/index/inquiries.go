@@ -1,0 +1,195 @@
+package index
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"truceline/internal/kv"
+	"truceline/treaty"
+)
+
+// InquiryEntry is the tally's entry that opens or ends an inquiry, with its hash and its index in the log.
+type InquiryEntry struct {
+	*treaty.Inquiry
+	Hash  treaty.Hash
+	Index uint64
+}
+
+// Inquiry is the public part of an inquiry that has opened.
+type Inquiry struct {
+	ID treaty.Hash
+	// Latest is the entry that ended the inquiry. While the inquiry is open, it equals Opening.
+	Opening, Latest InquiryEntry
+	// Determinations has each nation's latest determination, by nation.
+	Determinations []Record
+}
+
+// ErrNoInquiry means that no inquiry with an id has opened in the indexed part of the log.
+var ErrNoInquiry = errors.New("no such inquiry")
+
+func (w *writer) addInquiry(i uint64, entry []byte) error {
+	q, err := w.net.ParseInquiry(entry)
+	if err != nil {
+		return err
+	}
+	id := q.Request.ID()
+	if q.State != treaty.InquiryOpen {
+		opened, _, err := w.findInquiry(w.batch, id)
+		if err != nil {
+			return err
+		}
+		return w.set(w.key(kindInquiry, kv.Uint64(opened)), kv.Uint64(i))
+	}
+	return errors.Join(w.set(w.key(kindInquiry, kv.Uint64(i)), kv.Uint64(i)),
+		w.set(w.key(kindInquiryID, id[:]), kv.Uint64(i)))
+}
+
+// findInquiry returns the indexes of an inquiry's first and latest entries, or ErrNoInquiry.
+func (x *Index) findInquiry(db pebble.Reader, id treaty.Hash) (opened, latest uint64, err error) {
+	opened, ok, err := getNumber(db, x.key(kindInquiryID, id[:]))
+	if !ok {
+		return 0, 0, cmp.Or(err, ErrNoInquiry)
+	}
+	latest, _, err = getNumber(db, x.key(kindInquiry, kv.Uint64(opened)))
+	return opened, latest, err
+}
+
+// addDetermination lists a determination of an open inquiry, unless the tally rejects it.
+func (w *writer) addDetermination(i uint64, r *treaty.Record) error {
+	opened, latest, err := w.findInquiry(w.batch, r.Determination.Inquiry)
+	if errors.Is(err, ErrNoInquiry) {
+		return nil
+	}
+	if err != nil || latest != opened {
+		return err
+	}
+	prefix := w.key(kindDetermination, kv.Uint64(opened), []byte(r.Nation))
+	if !w.net.IsPublicLog() { // a public log has only the accepted ones
+		ok, err := w.acceptsDetermination(prefix, r.Determination)
+		if err != nil || !ok {
+			return err
+		}
+	}
+	return w.set(slices.Concat(prefix, kv.Uint64(i)), nil)
+}
+
+// acceptsDetermination applies the rules of tally.State.RefusesDetermination, except for the quotas of exhibits.
+// prefix lists the nation's earlier determinations.
+func (w *writer) acceptsDetermination(prefix []byte, d *treaty.Determination) (bool, error) {
+	earlier, err := scanDescending(w.batch, prefix, End, treaty.MaxDeterminations)
+	if err != nil || len(earlier) == treaty.MaxDeterminations {
+		return false, err
+	}
+	if len(earlier) > 0 {
+		last, err := w.Record(earlier[0])
+		if err != nil || bytes.Equal(treaty.Encode(last.Determination), treaty.Encode(d)) {
+			return false, err
+		}
+	}
+	for _, cited := range d.Exhibits {
+		_, known, err := getNumber(w.batch, w.citationKey(d.Inquiry, cited))
+		if !known {
+			return false, err
+		}
+	}
+	clauseInForce := slices.ContainsFunc(w.net.Accord.Clauses, func(c treaty.Clause) bool {
+		return c.ID == d.Clause && d.Time >= c.From && (c.Until == 0 || d.Time < c.Until)
+	})
+	return d.Finding != treaty.Breach || clauseInForce && w.net.Accord.Party(d.Party) >= 0, nil
+}
+
+// Inquiry returns the inquiry with an id, or ErrNoInquiry.
+func (x *Index) Inquiry(id treaty.Hash) (Inquiry, error) {
+	opened, _, err := x.findInquiry(x.db, id)
+	if err != nil {
+		return Inquiry{}, err
+	}
+	return x.inquiryAt(opened)
+}
+
+// Inquiries returns up to limit inquiries that opened below before, newest first. A state of 0 matches all states.
+func (x *Index) Inquiries(state treaty.InquiryState, before uint64, limit int) ([]Inquiry, error) {
+	all, err := scanDescending(x.db, x.key(kindInquiry), before, math.MaxInt)
+	if err != nil {
+		return nil, err
+	}
+	var matching []uint64
+	for k := 0; k < len(all) && len(matching) < limit; k++ {
+		latest, err := x.latestInquiryEntry(all[k])
+		if err != nil {
+			return nil, err
+		}
+		if state == 0 || latest.State == state {
+			matching = append(matching, all[k])
+		}
+	}
+	return Load(matching, x.inquiryAt)
+}
+
+func (x *Index) inquiryAt(opened uint64) (Inquiry, error) {
+	opening, errOpening := x.inquiryEntry(opened)
+	latest, errLatest := x.latestInquiryEntry(opened)
+	if err := errors.Join(errOpening, errLatest); err != nil {
+		return Inquiry{}, err
+	}
+	indexes, err := x.countedDeterminations(latest)
+	if err != nil {
+		return Inquiry{}, err
+	}
+	determinations, err := Load(indexes, func(i uint64) (Record, error) {
+		r, err := x.Record(i)
+		if r.Determination == nil {
+			return r, cmp.Or(err, errWrongType(i, "a determination"))
+		}
+		return r, nil
+	})
+	return Inquiry{opening.Request.ID(), opening, latest, determinations}, err
+}
+
+// countedDeterminations returns the index of each nation's latest determination. Once an inquiry has ended, its entry
+// names them.
+func (x *Index) countedDeterminations(latest InquiryEntry) (indexes []uint64, err error) {
+	if latest.State != treaty.InquiryOpen {
+		return Load(latest.Votes, func(vote treaty.InquiryVote) (uint64, error) {
+			i, _, found := x.log.Find(vote.Record)
+			if !found {
+				return 0, fmt.Errorf("the log lacks the determination %s", vote.Record.Short())
+			}
+			return i, nil
+		})
+	}
+	for _, nation := range x.net.Nations() {
+		last, err := scanDescending(x.db, x.key(kindDetermination, kv.Uint64(latest.Index), []byte(nation)), End, 1)
+		if err != nil {
+			return nil, err
+		}
+		indexes = append(indexes, last...)
+	}
+	return indexes, nil
+}
+
+func (x *Index) latestInquiryEntry(opened uint64) (InquiryEntry, error) {
+	latest, _, err := getNumber(x.db, x.key(kindInquiry, kv.Uint64(opened)))
+	if err != nil {
+		return InquiryEntry{}, err
+	}
+	return x.inquiryEntry(latest)
+}
+
+func (x *Index) inquiryEntry(i uint64) (InquiryEntry, error) {
+	entry, err := x.log.Entry(i)
+	var q *treaty.Inquiry
+	if err == nil {
+		q, err = x.net.ParseInquiry(entry)
+	}
+	if err != nil {
+		return InquiryEntry{}, fmt.Errorf("inquiry at %d: %w", i, err)
+	}
+	return InquiryEntry{q, treaty.HashOf(entry), i}, nil
+}

@@ -1,0 +1,3 @@
+package feed
+
+type AtomFeed = atomFeed
