@@ -215,7 +215,7 @@ func (p *Page) network(w http.ResponseWriter, r *http.Request) {
 		view.Network
 		Checked *Report `json:"checked"`
 	}
-	if err := p.ask(r, "/v1/network", &v.NetworkView); err != nil {
+	if err := p.ask(r, "/v1/network", &v.Network); err != nil {
 		p.fail(w, err)
 		return
 	}

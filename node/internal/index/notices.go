@@ -21,9 +21,9 @@ type Notice struct {
 	Accord treaty.Hash `json:"accord,omitzero"`
 }
 
-// maxNoticesRead bounds the scan of one nation's notices. The tally keeps only treaty.MaxFilings at a time, and a
+// MaxNoticesRead bounds the scan of one nation's notices. The tally keeps only treaty.MaxFilings at a time, and a
 // nation that files more hides only its own.
-const maxNoticesRead = 1000
+const MaxNoticesRead = 1000
 
 func (w *writer) addNotice(i uint64, r *treaty.Record) error {
 	id := treaty.HashOf(treaty.Encode(r.Notice))
@@ -45,7 +45,7 @@ func (x *Index) Notices(act, signedBy treaty.Time, before uint64) (notices []Not
 	for _, nation := range x.net.Nations() {
 		prefix := x.key(kindNotice, []byte(nation))
 		ok := it.SeekGE(slices.Concat(prefix, kv.Uint64(uint64(act)+1)))
-		for n := 0; ok && n < maxNoticesRead && bytes.HasPrefix(it.Key(), prefix); n, ok = n+1, it.Next() {
+		for n := 0; ok && n < MaxNoticesRead && bytes.HasPrefix(it.Key(), prefix); n, ok = n+1, it.Next() {
 			id, row := treaty.Hash(it.Key()[len(prefix)+8:]), it.Value()
 			i := binary.BigEndian.Uint64(row)
 			signed, from := binary.BigEndian.Uint64(row[8:]), binary.BigEndian.Uint64(row[16:])

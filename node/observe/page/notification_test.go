@@ -1,6 +1,7 @@
 package page_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -30,7 +31,9 @@ func TestConsultationIsHeardOf(t *testing.T) {
 	browse(t, w, `href="#`+v.ID.String()+`">Who said what`, "Does the guarantee apply because of Northern side?", "We see &lt;b&gt;them&lt;/b&gt; too.")
 	feed := w.Request("GET", "/v1/consultations.atom?lang=en").Body.String()
 	for _, want := range []string{
-		"EXERCISE: About Northern side: Open", "urn:uuid:" + v.ID.String()[:8],
+		"EXERCISE: About Northern side: Open",
+		fmt.Sprintf("urn:uuid:%x-%x-%x%02x-%x%02x-%x",
+			v.ID[:4], v.ID[4:6], v.ID[6]&0x0f|0x80, v.ID[7], v.ID[8]&0x3f|0x80, v.ID[9], v.ID[10:16]),
 		"2 nations ask for a consultation",
 	} {
 		if !strings.Contains(feed, want) {

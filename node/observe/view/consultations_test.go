@@ -114,7 +114,7 @@ func TestConsultations(t *testing.T) {
 	if err := index.Check(w.DB, w.Ledger.CosignedSize(), func(i uint64) (bool, error) { e, err := w.Ledger.Entry(i); return treaty.IsVerdict(e), err }, &report); err != nil || len(report.Findings) > 0 {
 		t.Errorf("fsck: %v %+v", err, report)
 	}
-	if err := w.DB.DeleteRange([]byte{prefix}, []byte{prefix + 1}, pebble.NoSync); err != nil {
+	if err := w.DB.DeleteRange([]byte{'o'}, []byte{'o' + 1}, pebble.NoSync); err != nil {
 		t.Fatal(err)
 	}
 	w.DB.Close()

@@ -62,7 +62,7 @@ func TestFilters(t *testing.T) {
 		"near=48,38": "KILOMETRES", "near=48,38,0": "above 0",
 		"near=98,38,1": "not a number from -90",
 	} {
-		if p := observetest.Get[problem](t, w, "/v1/verdicts?"+query, 400); !strings.Contains(p.Error, cause) {
+		if p := observetest.Get[struct{ Error string }](t, w, "/v1/verdicts?"+query, 400); !strings.Contains(p.Error, cause) {
 			t.Errorf("%s: %q does not say %q", query, p.Error, cause)
 		}
 	}

@@ -74,7 +74,7 @@ func TestMisbehaviour(t *testing.T) {
 	w.DB.Close()
 	w.Open()
 	check("after a restart")
-	if err := w.DB.DeleteRange([]byte{prefix}, []byte{prefix + 1}, pebble.NoSync); err != nil {
+	if err := w.DB.DeleteRange([]byte{'o'}, []byte{'o' + 1}, pebble.NoSync); err != nil {
 		t.Fatal(err)
 	}
 	w.DB.Close()

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/node/internal/index"
 	"truceline/node/internal/ledgertest"
 	"truceline/node/observe/internal/observetest"
 	"truceline/node/observe/report"
@@ -74,7 +75,7 @@ func TestNoticesOfVerdicts(t *testing.T) {
 		w.Submit("DNK", drill)
 		w.Submit("DNK", lie)
 	}
-	for i := range 2 * maxNoticesRead {
+	for i := range 2 * index.MaxNoticesRead {
 		w.Submit("CZE", notice("noise", -time.Hour, time.Minute+time.Duration(i)))
 	}
 	w.Submit("AUT", drill)
