@@ -2,9 +2,11 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -14,6 +16,7 @@ import (
 
 	"truceline/node/alert"
 	"truceline/node/internal/status"
+	"truceline/node/peer"
 	"truceline/sensorio"
 	"truceline/treaty"
 )
@@ -103,7 +106,16 @@ func (n *Node) openDuty() (err error) {
 		}
 	}
 	n.duty = &duty{alerter: n.alerter, outcomes: n.observer.Index.Outcomes}
-	return n.cfg.Registry.Register(n.duty)
+	n.disk = newDiskMonitor(n.cfg.FS, n.cfg.Dir)
+	registry := n.cfg.Registry
+	return errors.Join(registry.Register(n.duty), registry.Register(n.disk.metric()), registry.Register(buildInfo()))
+}
+
+func buildInfo() prometheus.Collector {
+	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "truceline_build_info", Help: "Always 1. The labels give the versions of the program and of Go.",
+		ConstLabels: prometheus.Labels{"version": peer.Version(), "goversion": runtime.Version()},
+	}, func() float64 { return 1 })
 }
 
 func (n *Node) newAlerter() (*alert.Alerter, error) {
@@ -140,7 +152,12 @@ func (n *Node) updateConditions(context.Context) {
 	if n.alerter != nil {
 		n.alerter.Take(s.Now, all)
 	}
+	n.checks.Add(1)
 }
+
+// SelfChecks counts the running node's checks of its own status. The count grows every few seconds, even without peers.
+// It stops if the ledger, the store, the sensor intake or the peer table is blocked, so a watchdog can detect a hang.
+func (n *Node) SelfChecks() uint64 { return n.checks.Load() }
 
 // logDisconnected logs the disconnected nations if they differ from those in the previous result, before.
 func logDisconnected(log *slog.Logger, before string, all []alert.Condition) string {

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"truceline/node/alert"
@@ -44,6 +45,8 @@ type Node struct {
 	silence map[string]time.Duration // each source's longest permitted silence
 	alerter *alert.Alerter           // nil without receivers
 	duty    *duty
+	disk    *diskMonitor
+	checks  atomic.Uint64 // see SelfChecks
 	// disconnected is the last logged list of disconnected nations.
 	disconnected string
 

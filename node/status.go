@@ -27,6 +27,7 @@ type (
 	CoverageStatus     = status.CoverageStatus
 	CoveredKind        = status.CoveredKind
 	CoveredSide        = status.CoveredSide
+	DiskForecast       = status.DiskForecast
 	DiskStatus         = status.Disk
 	LeadStatus         = status.Leader
 	ProposedPlace      = status.ProposedPlace
@@ -78,9 +79,7 @@ func (n *Node) localStatus() Status {
 			s.Peers[i].ClockAhead = new(cfg.Clock.Real(*ahead))
 		}
 	}
-	if u, err := cfg.FS.GetDiskUsage(cfg.Dir); err == nil {
-		s.Disk = DiskStatus{Free: u.AvailBytes, Total: u.TotalBytes}
-	}
+	s.Disk, s.DiskForecast = n.disk.usage(), n.disk.forecast.Load()
 	if n.alerter != nil {
 		s.Alerts = new(n.alerter.Status())
 	}

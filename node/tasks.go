@@ -23,7 +23,10 @@ type task struct {
 // tasks returns the periodic tasks that the node's accord and siblings call for.
 func (n *Node) tasks() []task {
 	accord, siblings := n.cfg.Net.Accord, n.cfg.siblings()
-	tasks := []task{{"update the conditions", pollInterval, infallible(n.updateConditions)}}
+	tasks := []task{
+		{"update the conditions", pollInterval, infallible(n.updateConditions)},
+		{"measure the disk", pollInterval, n.disk.update},
+	}
 	if siblings.HasAdjacent() {
 		handOver := func(context.Context) error {
 			u, err := n.filer.CollectUnfinished()

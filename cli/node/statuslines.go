@@ -78,6 +78,7 @@ func summaryLines(s *node.Status, d *term.Display, now time.Time) (out []string)
 	if s.Disk.Total > 0 {
 		row("disk", "%.1f GiB free of %.1f GiB; cited evidence takes %s",
 			float64(s.Disk.Free)/(1<<30), float64(s.Disk.Total)/(1<<30), sizeWords(s.Cited.Bytes))
+		row("growth", "%s", describeGrowth(s.DiskForecast))
 	}
 	switch {
 	case s.CitedCopy.Dir != "":
@@ -362,4 +363,15 @@ func conditionLines(all []alert.Condition, d *term.Display, now time.Time) (out 
 		}
 	}
 	return out
+}
+
+func describeGrowth(f *node.DiskForecast) string {
+	switch {
+	case f == nil:
+		return "not known yet: the disk's forecast needs one day of measurements"
+	case f.DaysLeft == nil:
+		return "none: the disk is not filling"
+	}
+	return fmt.Sprintf("%s a day: the disk will be full in %s", sizeWords(uint64(f.GrowthPerDay)),
+		term.Count(int(*f.DaysLeft), "day"))
 }

@@ -1,6 +1,8 @@
 package alert
 
-import "time"
+import (
+	"time"
+)
 
 // Condition is one thing that the duty officer should know of.
 type Condition struct {
@@ -54,6 +56,7 @@ const (
 	EvidenceCopy  Kind = "evidence-copy"
 	KeysGone      Kind = "keys-gone"
 	DiskLow       Kind = "disk-low"
+	DiskFilling   Kind = "disk-filling"
 	SensorsSilent Kind = "sensors-silent"
 	SourceDown    Kind = "source-down"
 	MessagesLost  Kind = "messages-lost"
@@ -101,6 +104,6 @@ func Kinds() []Kind {
 		Takeover, Leaving, AccordEnded, Consultation, Breach, BreachUndone, Withdrawing, OtherProblem,
 		LedgerStalled, BackupMode, KeyElsewhere, KeysAway, KeysSlow, DiskSlow, SearchSlow, NoticesAway, NoQuorum,
 		NoLeader, Index, JudgeFailed, TooDense, OverLimit, EvidenceLost, EvidenceCopy, KeysGone, NextUnconnected,
-		EarlierStalled,
+		EarlierStalled, DiskFilling,
 	}
 }

@@ -49,8 +49,10 @@ func visibleMetrics(cfg *Config) prometheus.Gatherer {
 	})
 }
 
-// operatorMetrics would reveal the duty officer's alarms, such as silent sensors.
-var operatorMetrics = []string{"truceline_duty_conditions", "truceline_alerts_waiting"}
+// operatorMetrics would reveal the node's weak points, such as silent sensors, a full disk or an old version.
+var operatorMetrics = []string{
+	"truceline_duty_conditions", "truceline_alerts_waiting", "truceline_disk_days_left", "truceline_build_info",
+}
 
 // publicMetrics hides individual sensors and sources, whose silence would tell an attacker where nobody listens.
 func publicMetrics(g prometheus.Gatherer) prometheus.Gatherer {

@@ -4,12 +4,18 @@ groups:
   - name: truceline
     rules:
       - alert: TrucelineWaits
-        expr: truceline_duty_conditions{kind!~"breach|breach-withdrawn|consultation|support-missing|change-failed|takeover|leaving|accord-ended|successor-unconnected"} > 0
+        expr: truceline_duty_conditions{kind!~"disk-filling|breach|breach-withdrawn|consultation|support-missing|change-failed|takeover|leaving|accord-ended|successor-unconnected"} > 0
         for: 15s
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }}: {{ $labels.kind }}"
           description: "truceline node status says what it is and what to do."
+      - alert: TrucelineDiskFilling
+        expr: truceline_disk_days_left <= 30
+        labels: {severity: warn}
+        annotations:
+          summary: "{{ $labels.instance }}: the disk will be full in {{ $value | humanize }} days"
+          description: "Enlarge the disk of the data folder, or free space on it."
       # A change of the accord leaves days to act.
       - alert: TrucelineAccordChanges
         expr: truceline_duty_conditions{kind=~"support-missing|change-failed|takeover|leaving|accord-ended|successor-unconnected"} > 0

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"fmt"
 	"time"
 
 	"truceline/node/alert"
@@ -18,8 +19,11 @@ const (
 	lowDiskPercent = 10
 )
 
+// diskWarningDays leaves time to order and install a disk.
+const diskWarningDays = 30
+
 func (c *conditions) disk() {
-	d := c.s.Disk
+	d, f := c.s.Disk, c.s.DiskForecast
 	switch {
 	case c.s.Sensors.Low:
 		c.fault(alert.DiskFull, time.Time{}, "free space on the disk of the data folder; "+
@@ -27,5 +31,12 @@ func (c *conditions) disk() {
 	case d.Total > 0 && d.Free < LowDisk && d.Free < d.Total/100*lowDiskPercent:
 		c.fault(alert.DiskLow, time.Time{}, "free space on the disk of the data folder before it is full",
 			"the disk has only %d MiB left", d.Free>>20)
+	case f != nil && f.DaysLeft != nil && *f.DaysLeft <= diskWarningDays && c.isActive():
+		c.add(alert.Condition{
+			Kind: alert.DiskFilling, Class: alert.Task,
+			What: fmt.Sprintf("the disk will be full in %.1f days: it fills by %d MiB a day", *f.DaysLeft,
+				f.GrowthPerDay>>20),
+			Do: "enlarge the disk of the data folder, or free space on it (The disk in docs/SERVICE.md)",
+		})
 	}
 }

@@ -66,6 +66,8 @@ type Status struct {
 	// KeysAt is the location of this node's keys.
 	KeysAt string `json:"keys_at,omitempty"`
 	Disk   Disk   `json:"disk"`
+	// DiskForecast is nil until the node has measured the disk for a day.
+	DiskForecast *DiskForecast `json:"disk_forecast,omitempty"`
 	// Cited is the size of the cited evidence, which is never pruned.
 	Cited kept.Usage `json:"cited_evidence"`
 	// CitedCopy is the state of its second copy, and CitedLost lists the items found missing within the last day.
