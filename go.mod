@@ -11,6 +11,7 @@ require (
 	github.com/cockroachdb/datadriven v1.0.3 // tests: histories as text
 	github.com/cockroachdb/errors v1.11.3 // what pebble's errors are made of
 	github.com/cockroachdb/pebble/v2 v2.1.7 // the store, and its crashable file system in tests
+	github.com/coreos/go-systemd/v22 v22.8.0 // the heartbeat for systemd's watchdog (daemon); the CoreOS project
 	github.com/eclipse/paho.golang v0.23.0 // MQTT 5 with manual acknowledgement
 	github.com/fxamacker/cbor/v2 v2.10.0 // deterministic CBOR with strict decoding; Faye Amacker
 	github.com/hashicorp/go-hclog v1.6.3 // raft's log

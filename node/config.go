@@ -3,6 +3,7 @@ package node
 import (
 	"crypto"
 	"crypto/ed25519"
+	"crypto/tls"
 	"log/slog"
 	"net/netip"
 	"time"
@@ -58,6 +59,8 @@ type Config struct {
 	// Sensors is the address of a listener that takes sensors' input and observers' reports and nothing else; empty:
 	// none. Operator takes them too.
 	Sensors string
+	// OperatorTLS and SensorsTLS switch those listeners to HTTPS. Each may be nil.
+	OperatorTLS, SensorsTLS *tls.Config
 	// OperatorToken is what a request to the operator's listener must bring to speak for the nation: to decide a
 	// review, file a notice or make a remark. Empty: whoever reaches the listener may.
 	OperatorToken string

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -20,12 +21,13 @@ type server struct {
 func (n *Node) openListeners() error {
 	for _, l := range []struct {
 		addr string
+		tls  *tls.Config
 		srv  *http.Server
 		at   *net.Listener
 	}{
-		{n.cfg.Observe, n.public.HTTPServer(n.routeByAccord((*Node).Observer, (*Archive).Handler)), &n.observeAt},
-		{n.cfg.Operator, operator.NewServer(n.operatorListener(), n.log), &n.operatorAt},
-		{n.cfg.Sensors, operator.NewServer(n.sensors, n.log), &n.sensorsAt},
+		{n.cfg.Observe, nil, n.public.HTTPServer(n.routeByAccord((*Node).Observer, (*Archive).Handler)), &n.observeAt},
+		{n.cfg.Operator, n.cfg.OperatorTLS, operator.NewServer(n.operatorListener(), n.log), &n.operatorAt},
+		{n.cfg.Sensors, n.cfg.SensorsTLS, operator.NewServer(n.sensors, n.log), &n.sensorsAt},
 	} {
 		if l.addr == "" {
 			continue
@@ -33,6 +35,9 @@ func (n *Node) openListeners() error {
 		ln, err := net.Listen("tcp", l.addr)
 		if err != nil {
 			return fmt.Errorf("%w (is another node using this address?)", err)
+		}
+		if l.tls != nil {
+			ln = tls.NewListener(ln, l.tls)
 		}
 		*l.at = ln
 		n.servers = append(n.servers, server{l.srv, ln})

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"cmp"
 	"net/http"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -68,7 +67,12 @@ func (n *Node) openOperator() error {
 		Status: n.Status, Listening: m.Listening, Metrics: cfg.Registry, Receivers: cfg.Receivers,
 		Filer: n.filer, Inspector: n.inspector, Recordings: n.recordings, Backups: n.backups, Decide: m.Decide,
 		Exhibits: n.exhibits, Intake: n.intake, Invites: n.invites, InvitesDisabled: n.invitesDisabled,
-		ReportAddr: func() string { return cmp.Or(n.SensorsAddr(), n.OperatorAddr()) },
+		ReportListener: func() (address string, usesTLS bool) {
+			if cfg.Sensors != "" {
+				return n.SensorsAddr(), cfg.SensorsTLS != nil
+			}
+			return n.OperatorAddr(), cfg.OperatorTLS != nil
+		},
 	}
 	n.operator, n.sensors = operator.Handler(api), operator.SensorHandler(api)
 	return nil

@@ -38,6 +38,7 @@ type Client struct {
 	dir    string // the node's folder, where the operator's token is; "": not known
 	// speaker is the header by which a node knows who speaks for the nation.
 	speaker http.Header
+	remote  bool // Base is an operator's listener that the user named
 }
 
 // MaxAnswer bounds a JSON answer: a page of 500 verdicts of about 2 KiB, or a network with a 3,000-vertex line.
@@ -69,7 +70,7 @@ func ledgerOf(dir string) (*Client, error) {
 		return nil, err
 	}
 	cl.dir, cl.Ledger = dir, true
-	return cl, cl.Authenticate()
+	return cl, errors.Join(cl.useLocalTLS(dir), cl.Authenticate())
 }
 
 // Log returns the network with the origin and policy of the log that the client reads.
@@ -135,7 +136,7 @@ func (c *Client) Send(ctx context.Context, method, path, kind string, body []byt
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		return nil, term.Unreachable(fmt.Errorf("%w: is the node running, and is this its address?", err))
+		return nil, term.Unreachable(fmt.Errorf("%w: %s", err, c.connectionAdvice(err)))
 	}
 	return resp, nil
 }
@@ -258,16 +259,34 @@ func (c *Client) Decode(b []byte, path string, v any) error {
 // Operator finds a node by --operator or by the running.json in --dir, where the operator's token is too.
 func Operator(c *ucli.Context) (*Client, error) {
 	at, dir := c.String("operator"), c.String("dir")
-	if at == "" {
-		if dir == "" {
-			return nil, term.Usagef("%s: give --operator ADDRESS, or --dir FOLDER of a node on this machine",
-				term.Path(c))
-		}
-		var err error
-		if at, err = operatorAddress(dir); err != nil {
-			return nil, err
-		}
+	if at == "" && dir == "" {
+		return nil, term.Usagef("%s: give --operator ADDRESS, or --dir FOLDER of a node on this machine", term.Path(c))
 	}
+	if at == "" {
+		return Local(dir)
+	}
+	cl, err := operatorAt(at, dir)
+	if err != nil {
+		return nil, err
+	}
+	cl.remote = true
+	return cl, cl.useRemoteTLS()
+}
+
+// Local returns a client of the operator's listener of the node that runs in a folder.
+func Local(dir string) (*Client, error) {
+	at, err := operatorAddress(dir)
+	if err != nil {
+		return nil, err
+	}
+	cl, err := operatorAt(at, dir)
+	if err != nil {
+		return nil, err
+	}
+	return cl, cl.useLocalTLS(dir)
+}
+
+func operatorAt(at, dir string) (*Client, error) {
 	cl, err := atAddress(at)
 	if err != nil {
 		return nil, err

@@ -84,7 +84,7 @@ func withoutNode(c *ucli.Context) (bool, error) {
 	if machine == dir || nodedir.RunningIn(dir) != nil || nodedir.RunningIn(machine) == nil {
 		return false, nil
 	}
-	cl, err := client.New(nodedir.RunningIn(machine).Operator)
+	cl, err := client.Local(machine)
 	if err != nil {
 		return false, err
 	}

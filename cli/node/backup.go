@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -30,7 +31,14 @@ func backupCommand() *ucli.Command {
 		Description: "Writes the data of all accords into one file. The file gets its name only after it has been " +
 			"read back. If the argument is a folder, the file is named after the nation and the time. " +
 			"The backup does not contain keys, node.yaml, or files that node.yaml names.",
-		Flags: []ucli.Flag{term.Text("dir", "", "the node's `FOLDER`"), term.JSONFlag()},
+		Flags: []ucli.Flag{
+			term.Text("dir", "", "the node's `FOLDER`"),
+			&ucli.UintFlag{
+				Name: "keep", DefaultText: "all",
+				Usage: "after a successful backup into a folder, delete all but this nation's newest `N` there",
+			},
+			term.JSONFlag(),
+		},
 	}
 }
 
@@ -43,9 +51,14 @@ func nodeBackup(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
+	if c.Uint("keep") > 0 && nodedir.Machine(dir) != dir {
+		return term.Usagef("--keep would replace complete backups by one accord's: give --dir %s", nodedir.Machine(dir))
+	}
 	file := c.Args().First()
 	if info, err := os.Stat(file); err == nil && info.IsDir() {
-		file = filepath.Join(file, fmt.Sprintf("%s-%s.tar", f.Nation, time.Now().UTC().Format("20060102T150405Z")))
+		file = filepath.Join(file, fmt.Sprintf("%s-%s.tar", f.Nation, time.Now().UTC().Format(backupTimeLayout)))
+	} else if c.Uint("keep") > 0 {
+		return term.Usagef("--keep needs an existing folder, and %s is not one", file)
 	}
 	if _, err := os.Stat(file); err != nil && looksLikeFolder(file) {
 		return term.Usagef("there is no folder %s: create it, or give a file name that ends in .tar", file)
@@ -63,6 +76,9 @@ func nodeBackup(c *ucli.Context) error {
 			return c.Context.Err()
 		}
 		return fmt.Errorf("%s was not written: %w", file, err)
+	}
+	if err := pruneBackups(file, f.Nation, c.Uint("keep")); err != nil {
+		return fmt.Errorf("%s is complete, but older backups were not deleted: %w", file, err)
 	}
 	if err := sayBackup(c, file, about, size); err != nil || c.Bool("json") {
 		return err
@@ -242,4 +258,33 @@ func sayBackup(c *ucli.Context, file string, about node.BackupInfo, size node.Ba
 		about.Accord.Short(),
 		about.Taken.UTC().Format(time.RFC3339), float64(size.Bytes)/1e6, term.Count(size.Files, "file"))
 	return nil
+}
+
+// backupTimeLayout formats the time in a backup's name, so that names sort by age.
+const backupTimeLayout = "20060102T150405Z"
+
+// pruneBackups deletes the nation's oldest automatically named backups in the folder of latest, until keep are left. It
+// never deletes latest, and does nothing if keep is 0.
+func pruneBackups(latest string, nation treaty.Nation, keep uint) error {
+	if keep == 0 {
+		return nil
+	}
+	dir := filepath.Dir(latest)
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return err
+	}
+	count := uint(1)
+	for _, e := range slices.Backward(entries) {
+		suffix, ours := strings.CutPrefix(e.Name(), string(nation)+"-")
+		_, errName := time.Parse(backupTimeLayout+".tar", suffix)
+		if !ours || errName != nil || e.Name() == filepath.Base(latest) {
+			continue
+		}
+		count++
+		if count > keep {
+			err = errors.Join(err, os.Remove(filepath.Join(dir, e.Name())))
+		}
+	}
+	return err
 }

@@ -21,7 +21,8 @@ type folder struct {
 	log    *slog.Logger
 	joined string // nodedir.Joined at the last Load
 	// known holds every accord that Load has read, so that a rollback works even if the next Load fails.
-	known map[treaty.Hash]*nodedir.Accord
+	known    map[treaty.Hash]*nodedir.Accord
+	watchdog watchdog
 }
 
 func newFolder(dir string, log *slog.Logger) *folder {
@@ -54,7 +55,7 @@ func (f *folder) Load() (*changeover.Contents, error) {
 	c.Active = len(c.Accords) + active
 	for _, a := range accords {
 		f.known[a.Net.Digest] = &a
-		c.Accords = append(c.Accords, newAccordPart(f.dir, a, f.log).describe())
+		c.Accords = append(c.Accords, newAccordPart(f.dir, a, &f.watchdog, f.log).describe())
 	}
 	return c, nil
 }
@@ -104,6 +105,7 @@ type accordPart struct {
 	nodedir.Accord
 	folder     string
 	standbyDir string // where the node writes running.json as a standby
+	watchdog   *watchdog
 	processLog *slog.Logger
 	log        *slog.Logger // names the accord
 	keysAt     func() string
@@ -111,10 +113,10 @@ type accordPart struct {
 	lastOfEarlier bool
 }
 
-func newAccordPart(folder string, a nodedir.Accord, log *slog.Logger) *accordPart {
+func newAccordPart(folder string, a nodedir.Accord, w *watchdog, log *slog.Logger) *accordPart {
 	return &accordPart{
 		Accord: a, folder: folder, standbyDir: nodedir.PartDir(folder, a.Net.Digest),
-		processLog: log, log: log.With(slog.String("accord", a.Net.Digest.Short())),
+		watchdog: w, processLog: log, log: log.With(slog.String("accord", a.Net.Digest.Short())),
 		keysAt: keysLeft(a.Net, a.File.Nation, nodedir.KeyPlace(folder, a.File.Keys)),
 	}
 }
@@ -164,6 +166,7 @@ func (p *accordPart) ArchiveConfig() (cfg node.Config, release func(), err error
 
 func (p *accordPart) Serve(ctx context.Context, n, active *node.Node) error {
 	if active == nil {
+		defer p.watchdog.watch(n.SelfChecks)()
 		return serve(ctx, n, p.running(n, nil), p.folder, p.processLog)
 	}
 	return serve(ctx, n, p.running(n, active), p.standbyDir, p.log)
@@ -173,7 +176,8 @@ func (p *accordPart) Serve(ctx context.Context, n, active *node.Node) error {
 func (p *accordPart) running(n, active *node.Node) nodedir.Running {
 	r := nodedir.Running{
 		Nation: p.File.Nation, PID: os.Getpid(), Accord: p.Net.Digest, Exercise: p.Net.Accord.Exercise,
-		Observe: n.ObserveAddr(), Operator: n.OperatorAddr(), Sensors: n.SensorsAddr(),
+		Observe: n.ObserveAddr(), Operator: withScheme(n.OperatorAddr(), p.File.OperatorTLS),
+		Sensors: withScheme(n.SensorsAddr(), p.File.SensorsTLS),
 	}
 	if active == nil {
 		return r
@@ -184,7 +188,8 @@ func (p *accordPart) running(n, active *node.Node) nodedir.Running {
 		}
 		return address + "/accords/" + p.Net.Digest.String()
 	}
-	r.Observe, r.Operator = through(r.Observe, active.ObserveAddr()), through(r.Operator, active.OperatorAddr())
+	r.Observe = through(r.Observe, active.ObserveAddr())
+	r.Operator = through(r.Operator, withScheme(active.OperatorAddr(), p.File.OperatorTLS))
 	return r
 }
 

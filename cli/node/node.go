@@ -52,6 +52,7 @@ func Command() *ucli.Command {
 			},
 			changeCommand(),
 			joinCommand(),
+			healthCommand(),
 			fsckCommand(),
 			backupCommand(),
 			restoreCommand(),

@@ -176,7 +176,8 @@ func checkSettings(dir string, f nodefile.File) (err error) {
 	_, errPages := observersConfig(dir, &f)
 	_, _, errSources := nodedir.Sources(dir, &f, slog.New(slog.DiscardHandler))
 	_, errAlerts := receivers(dir, f.Alerts)
-	return errors.Join(errPages, errSources, errAlerts)
+	_, _, errTLS := listenersTLS(dir, &f, slog.New(slog.DiscardHandler))
+	return errors.Join(errTLS, errPages, errSources, errAlerts)
 }
 
 // dataOf is where the node in a folder has its data under a backup's accord.

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
-	"net"
 	"os"
 	"path/filepath"
 	"syscall"
@@ -58,8 +57,10 @@ func nodeRun(c *ucli.Context) error {
 	}
 	ctx, cancel := whileNeeded(c.Context, dir, c.Int("until-exit"), log)
 	defer cancel()
+	folder := newFolder(dir, log)
+	go folder.watchdog.run(ctx, func() { sendHeartbeat(dir, log) })
 	return changeover.Run(ctx, changeover.Config{
-		Folder: newFolder(dir, log), Clock: changeover.SystemClock{}, Log: log,
+		Folder: folder, Clock: changeover.SystemClock{}, Log: log,
 		FromBackup: fromBackup, VoteAnyway: voteAnyway,
 	})
 }
@@ -128,6 +129,9 @@ func nodeConfig(dir string, f *nodefile.File, log *slog.Logger) (node.Config, er
 	cfg.Silence, cfg.HideSensors, cfg.EvidenceCopy = f.Silence, public.HideSensors, public.EvidenceCopy
 	cfg.KeysPresent, cfg.Places = keysPresent(cfg.KeysAt), public.Places
 	if cfg.Receivers, err = receivers(dir, f.Alerts); err != nil {
+		return cfg, err
+	}
+	if cfg.OperatorTLS, cfg.SensorsTLS, err = listenersTLS(dir, f, log); err != nil {
 		return cfg, err
 	}
 	if cfg.Tamper, err = hostile(f, dir, network, keys); err != nil {
@@ -219,13 +223,18 @@ func checkKeys(net *treaty.Network, nation treaty.Nation, keys node.Keys) error 
 
 // warnOpen says what is allowed and still probably a mistake.
 func warnOpen(log *slog.Logger, f *nodefile.File, network *treaty.Network) {
-	if host, _, err := net.SplitHostPort(f.Operator); err == nil {
-		if !f.OperatorToken {
-			log.Warn("anybody who reaches the operator's listener can act for the nation: set operator_token: true in node.yaml", slog.String("operator", f.Operator))
-		}
-		if ip := net.ParseIP(host); host != "localhost" && (ip == nil || !ip.IsLoopback()) {
-			log.Warn("the operator's listener is not on loopback: anybody who reaches it sees the pending reviews, and it is not encrypted", slog.String("operator", f.Operator))
-		}
+	operator := slog.String("operator", f.Operator)
+	if f.Operator != "" && !f.OperatorToken {
+		log.Warn("anybody who reaches the operator's listener can act for the nation: "+
+			"set operator_token: true in node.yaml", operator)
+	}
+	if beyondLoopback(f.Operator) && f.OperatorTLS == nil {
+		log.Warn("the operator's listener is not on loopback: anybody who reaches it sees the pending reviews, "+
+			"and it is not encrypted; set operator_tls in node.yaml", operator)
+	}
+	if beyondLoopback(f.Sensors) && f.SensorsTLS == nil {
+		log.Warn("the sensors' listener is not encrypted: set sensors_tls in node.yaml, unless a VPN protects it",
+			slog.String("sensors", f.Sensors))
 	}
 	for _, k := range network.Missing([]treaty.Nation{f.Nation}) {
 		if len(f.Peers[k]) == 0 {

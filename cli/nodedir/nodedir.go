@@ -15,6 +15,7 @@ import (
 	"syscall"
 
 	"truceline/cli/document"
+	"truceline/cli/internal/httptls"
 	"truceline/cli/nodefile"
 	"truceline/cli/term"
 	"truceline/internal/durable"
@@ -83,7 +84,7 @@ func Founding(dir string, f *nodefile.File) (*treaty.Network, []byte, error) {
 	return network, b, nil
 }
 
-// Running is running.json: where a running node is found.
+// Running is running.json: the addresses of a running node. That of a TLS listener begins with https://.
 type Running struct {
 	Nation   treaty.Nation `json:"nation"`
 	PID      int           `json:"pid"`
@@ -133,6 +134,12 @@ func KeyPlace(dir, keys string) string {
 // EvidenceCopy returns the folder for the second copy of cited evidence, or "". dir may be the part of an accord.
 func EvidenceCopy(dir string, f *nodefile.File) string {
 	return term.Beside(Machine(dir), f.EvidenceCopy)
+}
+
+// TLSFiles resolves the paths of a listener's TLS files. dir may be the part of an accord.
+func TLSFiles(dir string, t *nodefile.TLS) httptls.Files {
+	resolve := func(name string) string { return term.Beside(Machine(dir), name) }
+	return httptls.Files{Cert: resolve(t.Cert), Key: resolve(t.Key), CA: resolve(t.ClientCA)}
 }
 
 // RelativeKeys is the keys' place as node.yaml in dir names it.

@@ -44,6 +44,9 @@ type File struct {
 	Operator  string                   `yaml:"operator,omitempty"`
 	// Sensors is a listener for sensors' input alone.
 	Sensors string `yaml:"sensors,omitempty"`
+	// OperatorTLS and SensorsTLS switch those listeners to HTTPS.
+	OperatorTLS *TLS `yaml:"operator_tls,omitempty"`
+	SensorsTLS  *TLS `yaml:"sensors_tls,omitempty"`
 	// OperatorToken: only who has the node's operator.token speaks for the nation on the operator's listener.
 	OperatorToken bool `yaml:"operator_token,omitempty"`
 	// HideSensors keeps metrics off the public listener, and sensors' positions behind the token.
@@ -249,6 +252,7 @@ func (f *File) Validate() error {
 	if err := errors.Join(f.checkSilence(), f.Alerts.validate()); err != nil {
 		errs = append(errs, err)
 	}
+	errs = append(errs, f.OperatorTLS.validate("operator", f.Operator), f.SensorsTLS.validate("sensors", f.Sensors))
 	t := f.Timing
 	bad(min(t.Heartbeat, t.Election, t.Lease, t.Commit, t.Round, t.Inclusion, t.CatchUp, t.Stagger) < 0,
 		"timing: a time is negative")
@@ -360,6 +364,7 @@ func (f *File) Encode() []byte {
 		put("More place names: CSV with name, lat, lon.\nplaces: places.csv", nil)
 	}
 	put("The operator's own listener: status, review, sensors' input. Keep it on loopback or a guarded network; empty: none.", one("operator", f.Operator))
+	put(f.OperatorTLS.encoded("operator"))
 	put("true: reviews, notices and remarks need the token that the node writes to operator.token in this folder.\nfalse: anybody who reaches the operator's listener can act for the nation.", one("operator_token", f.OperatorToken))
 	put("true: the public listener shows none of the node's metrics, which tell when its sensors hear something,\n"+
 		"and the operator's listener shows where they stand only with the token.", one("hide_sensors", f.HideSensors))
@@ -369,6 +374,7 @@ func (f *File) Encode() []byte {
 	} else {
 		put("A listener for sensors and observers' phones alone, so that they need not reach the operator's.\nsensors: 192.0.2.1:8703", nil)
 	}
+	put(f.SensorsTLS.encoded("sensors"))
 	put("true: nothing is attested before the duty officer approves it (truceline node review).",
 		one("review", f.Review))
 	if f.Inventory != "" {

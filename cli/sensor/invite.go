@@ -60,6 +60,9 @@ func sensorInvite(c *ucli.Context) error {
 	if at == "" {
 		at = phonesReach(made.Listener)
 	}
+	if made.TLS && !strings.Contains(at, "://") {
+		at = "https://" + at
+	}
 	link := "http://" + strings.TrimSuffix(strings.TrimPrefix(at, "http://"), "/") + made.Path
 	if strings.HasPrefix(at, "https://") {
 		link = strings.TrimSuffix(at, "/") + made.Path

@@ -3,6 +3,7 @@ package httplimit
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"io"
 	"net"
 	"net/http"
@@ -148,6 +149,9 @@ func (c *Conns) makeRoom(address string) bool {
 		return false
 	}
 	c.forget(oldest)
+	if t, ok := oldest.(*tls.Conn); ok {
+		oldest = t.NetConn() // a graceful close could block on a client that does not read
+	}
 	_ = oldest.Close()
 	return true
 }

@@ -44,7 +44,7 @@ func guard(m http.Handler) http.Handler {
 
 // rejectCrossOrigin protects against cross-site request forgery from the operator's browser. It rejects requests that
 // Origin or Sec-Fetch-Site attribute to a web page, except those of the report and review pages to their own paths. To
-// prevent DNS rebinding, Host must be an IP address or localhost.
+// prevent DNS rebinding, Host must be an IP address or localhost, unless the browser has verified the name by TLS.
 func rejectCrossOrigin(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		host := r.Host
@@ -58,7 +58,7 @@ func rejectCrossOrigin(h http.Handler) http.Handler {
 			strings.HasPrefix(r.URL.Path, "/report/") {
 			foreign = !form.OwnPage(r)
 		}
-		if foreign || host != "localhost" && net.ParseIP(strings.Trim(host, "[]")) == nil {
+		if foreign || r.TLS == nil && host != "localhost" && net.ParseIP(strings.Trim(host, "[]")) == nil {
 			writeError(w, http.StatusForbidden,
 				errors.New("this listener refuses cross-origin requests: use the truceline command, "+
 					"or type the address of the page yourself"))

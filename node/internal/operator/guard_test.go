@@ -67,3 +67,16 @@ func TestRejectCrossOrigin(t *testing.T) {
 		}
 	}
 }
+
+// Would catch a TLS listener that refuses the name in its certificate, or that drops the check of the origin.
+func TestHostNameOverTLS(t *testing.T) {
+	t.Parallel()
+	for origin, want := range map[string]int{"": 404, "https://node.example": 404, "https://other.example": 403} {
+		r, w := httptest.NewRequest(http.MethodPost, "https://node.example/review/x", nil), httptest.NewRecorder()
+		r.Header.Set("Origin", origin)
+		rejectCrossOrigin(http.NotFoundHandler()).ServeHTTP(w, r)
+		if w.Code != want {
+			t.Errorf("origin %q: %d, want %d", origin, w.Code, want)
+		}
+	}
+}

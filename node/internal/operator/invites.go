@@ -19,6 +19,7 @@ type InviteMade struct {
 	// Path is the link's path, and Listener the address of the listener that serves it.
 	Path     string `json:"path"`
 	Listener string `json:"listener"`
+	TLS      bool   `json:"tls,omitempty"` // the listener uses HTTPS
 }
 
 // InviteEnded is the receipt for a revoked link.
@@ -54,7 +55,9 @@ func (s *api) postInvite(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s.audit(r, "an observer is invited", slog.String("observer", request.Name))
-	writeJSON(w, http.StatusOK, InviteMade{Name: request.Name, Path: "/report/" + token, Listener: s.ReportAddr()})
+	made := InviteMade{Name: request.Name, Path: "/report/" + token}
+	made.Listener, made.TLS = s.ReportListener()
+	writeJSON(w, http.StatusOK, made)
 }
 
 func (s *api) deleteInvite(w http.ResponseWriter, r *http.Request) {

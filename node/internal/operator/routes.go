@@ -2,7 +2,7 @@
 // calls one function of package status, filing, inspect or backup, and encodes the result.
 //
 // Signing in the nation's name requires the operator's token. The status does not, so the operator's listener belongs
-// on loopback or a protected network. Package observe serves the public API.
+// on loopback or behind client certificates. Package observe serves the public API.
 package operator
 
 import (
@@ -59,8 +59,8 @@ type Config struct {
 	Invites *invite.Book
 	// InvitesDisabled is the reason why observers cannot be invited, or nil.
 	InvitesDisabled error
-	// ReportAddr returns the address of the listener for observers' reports.
-	ReportAddr func() string
+	// ReportListener describes the listener for observers' reports.
+	ReportListener func() (address string, usesTLS bool)
 }
 
 type api struct{ Config }
