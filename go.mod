@@ -2,6 +2,9 @@ module truceline
 
 go 1.26.0
 
+// Releases are built with exactly this version, so that every nation gets the same bytes.
+toolchain go1.26.8
+
 // Standard library first: each module that the program imports itself says here what it is for.
 require (
 	filippo.io/age v1.3.2 // confidential measures, encrypted to the Ed25519 keys that governments have already (agessh); Filippo Valsorda

@@ -17,6 +17,7 @@ import (
 	"truceline/cli/term"
 	"truceline/cli/testnet"
 	"truceline/cli/verdict"
+	"truceline/internal/licences"
 )
 
 // commands is the program's list of commands: adding one is one line.
@@ -45,6 +46,7 @@ func commands() []*ucli.Command {
 		completeCommand(),
 		manCommand(),
 		versionCommand(),
+		term.LicencesCommand(licences.Truceline),
 	}
 }
 

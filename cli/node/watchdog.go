@@ -82,14 +82,14 @@ func nodeHealth(c *ucli.Context) error {
 	if err := term.RequireFlags(c, "dir"); err != nil {
 		return term.BadInput(err)
 	}
-	dir := nodedir.Machine(c.String("dir"))
+	dir, mayAbort := nodedir.Machine(c.String("dir")), c.Bool("abort")
 	running := nodedir.RunningIn(dir)
 	if running == nil {
 		return fmt.Errorf("no node runs in %s, or it is still starting", dir)
 	}
 	heartbeat, err := checkHeartbeat(c.Context, filepath.Join(dir, nodedir.RunningFile))
 	switch {
-	case errors.Is(err, errHung) && c.Bool("abort"):
+	case errors.Is(err, errHung) && mayAbort:
 		return errors.Join(err, abort(running.PID))
 	case err != nil:
 		return err

@@ -1,5 +1,5 @@
-// Command release writes a container image with the programs, root certificates and the node's folder, and no shell.
-// The output is an OCI image layout that docker and podman both load.
+// Command release writes a container image with the programs, their licences, root certificates and the node's folder,
+// and no shell. The output is an OCI image layout that docker and podman both load.
 package main
 
 import (
@@ -26,6 +26,7 @@ import (
 
 const (
 	home = "/var/lib/truceline"
+	docs = "usr/share/doc/truceline/"
 	user = 65532 // nobody on the machine that runs it
 )
 
@@ -71,8 +72,14 @@ func write(programs, arch, version, dir string) error {
 		User: fmt.Sprintf("%d:%d", user, user), WorkingDir: home,
 		Volumes: map[string]struct{}{home: {}},
 		Labels: map[string]string{
-			"org.opencontainers.image.title":   "truceline",
-			"org.opencontainers.image.version": version, "org.opencontainers.image.licenses": "Apache-2.0",
+			"org.opencontainers.image.title":    "truceline",
+			"org.opencontainers.image.version":  version,
+			"org.opencontainers.image.licenses": "Apache-2.0 AND LicenseRef-truceline-LICENCES",
+		},
+		// Docker restarts only a container that has exited, so the check itself ends a hung node.
+		Healthcheck: &v1.HealthConfig{
+			Test:     []string{"CMD", "/usr/bin/truceline", "node", "health", "--abort", "--dir", home},
+			Interval: 30 * time.Second, Timeout: 30 * time.Second, StartPeriod: 5 * time.Minute,
 		},
 	}
 	if img, err = mutate.ConfigFile(img, config); err != nil {
@@ -111,7 +118,10 @@ func content(programs string, at time.Time) ([]byte, error) {
 			_, err = t.Write(b)
 		}
 	}
-	for _, d := range []string{"etc/", "etc/ssl/", "etc/ssl/certs/", "usr/", "usr/bin/", "var/", "var/lib/"} {
+	for _, d := range []string{
+		"etc/", "etc/ssl/", "etc/ssl/certs/", "usr/", "usr/bin/", "usr/share/", "usr/share/doc/", docs,
+		"var/", "var/lib/",
+	} {
 		put(d, 0o755, 0, nil)
 	}
 	put("tmp/", 0o1777, 0, nil)
@@ -123,6 +133,11 @@ func content(programs string, at time.Time) ([]byte, error) {
 			return nil, err
 		}
 		put("usr/bin/"+name, 0o755, 0, binary)
+		licences, err := os.ReadFile(filepath.Join(programs, name+".LICENCES"))
+		if err != nil {
+			return nil, err
+		}
+		put(docs+name+".LICENCES", 0o644, 0, licences)
 	}
 	err = errors.Join(err, t.Close())
 	return out.Bytes(), err

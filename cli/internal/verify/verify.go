@@ -10,6 +10,7 @@ import (
 
 	"truceline/cli/archive"
 	"truceline/cli/term"
+	"truceline/internal/licences"
 )
 
 // Connect returns the files that the node or web server at an address serves.
@@ -34,6 +35,7 @@ func App() *ucli.App {
 			group("ledger", Ledger(nil)),
 			group("accord", Accord()),
 			Fork(nil),
+			term.LicencesCommand(licences.Verifier),
 		},
 	})
 }

@@ -20,7 +20,7 @@ func (c *conditions) machine() {
 			direction = "ahead of"
 		}
 		c.fault(alert.Clock, time.Time{},
-			"repair NTP or GNSS on this machine: evidence sealed by a wrong clock does not count as independent",
+			"repair this machine's time sources: evidence sealed by a wrong clock does not count as independent",
 			"this node's clock is %s %s the clocks of %d other nations",
 			off.Abs().Round(100*time.Millisecond), direction, n)
 	}

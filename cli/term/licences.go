@@ -1,0 +1,18 @@
+package term
+
+import (
+	"io"
+
+	ucli "github.com/urfave/cli/v2"
+)
+
+// LicencesCommand returns the command that prints a program's licences.
+func LicencesCommand(text string) *ucli.Command {
+	return &ucli.Command{
+		Name: "licences", Aliases: []string{"licenses"}, Usage: "print the licences of all that the program contains",
+		Action: func(c *ucli.Context) error {
+			_, err := io.WriteString(c.App.Writer, text)
+			return err
+		},
+	}
+}

@@ -1,0 +1,19 @@
+// Package licences embeds the licences and notices of everything that the two programs contain. The texts are generated
+// from each program's imports, and a test fails when they are out of date.
+package licences
+
+import (
+	_ "embed"
+)
+
+//go:generate go run ./generate
+
+// Truceline is the text for the program truceline.
+//
+//go:embed truceline.LICENCES
+var Truceline string
+
+// Verifier is the text for the program truceline-verify.
+//
+//go:embed truceline-verify.LICENCES
+var Verifier string
