@@ -11,10 +11,10 @@ import (
 	"truceline/treaty"
 )
 
-// roomBeside is how much of the disk cited evidence leaves to the store and the sensors.
-const roomBeside = 256 << 20
+// diskReserve is the free space that cited evidence leaves to the store and the sensors.
+const diskReserve = 256 << 20
 
-// openKeeper opens what keeps the evidence that incidents cite.
+// openKeeper opens the permanent store of cited evidence.
 func (n *Node) openKeeper() (err error) {
 	store := n.member.Evidence()
 	var sharedLog func() *rawlog.Log // if it is set, the keeper waits for that log after a start
@@ -35,7 +35,7 @@ func (n *Node) openKeeper() (err error) {
 		},
 		Room: func() bool {
 			u, err := n.cfg.FS.GetDiskUsage(n.cfg.Dir)
-			return err != nil || u.AvailBytes >= roomBeside // not every file system can say
+			return err != nil || u.AvailBytes >= diskReserve // not every file system reports its usage
 		},
 		Log: n.log,
 	})
@@ -45,8 +45,8 @@ func (n *Node) openKeeper() (err error) {
 	return err
 }
 
-// oldestIncident is the ledger entry of the oldest incident within the horizon: batches that only older ones cite are
-// gone.
+// oldestIncident returns the ledger index of the oldest incident within the horizon. Batches that only older incidents
+// cite are already pruned.
 func (n *Node) oldestIncident() uint64 {
 	var vs []tally.IncidentView
 	n.member.Tally(func(t *tally.State) { vs = t.Kept() })

@@ -29,11 +29,11 @@ type Keys struct {
 	Treaty, Cosign crypto.Signer
 	// Node is the libp2p identity.
 	Node ed25519.PrivateKey
-	// NodeSigner is the libp2p identity instead of Node, where that key lies outside this program.
+	// NodeSigner replaces Node if that key is held outside this process.
 	NodeSigner crypto.Signer
 }
 
-// Identity is the node key, wherever it lies.
+// Identity returns the signer of the libp2p identity.
 func (k Keys) Identity() crypto.Signer {
 	if k.NodeSigner != nil {
 		return k.NodeSigner
@@ -41,7 +41,7 @@ func (k Keys) Identity() crypto.Signer {
 	return k.Node
 }
 
-// Config is what a node needs: its listeners and sensors, and what its member of the network needs.
+// Config configures a node's listeners, its sensors and its member of the network.
 type Config struct {
 	// Dir is the node's data folder: store/ (Pebble) and raw/ (the sensors' bytes). One process at a time.
 	Dir string
@@ -50,9 +50,9 @@ type Config struct {
 	// Observe is the address of the public read-only API ("127.0.0.1:8080"), Operator that of the operator's own
 	// listener for sensors and review; empty: none. Keep Operator on loopback or a guarded network.
 	Observe, Operator string
-	// TrustedProxies are the reverse proxies before the observers' listener whose X-Forwarded-For is believed.
+	// TrustedProxies are the reverse proxies of the observers' listener whose X-Forwarded-For is trusted.
 	TrustedProxies []netip.Prefix
-	// ObserversPerSecond is how many requests one address may make a second to the observers' listener; 0: 50.
+	// ObserversPerSecond limits each address's requests to the observers' listener; 0 means 50.
 	ObserversPerSecond int
 	// Observers are the addresses of other nations' observers' pages, for readers who compare them.
 	Observers map[treaty.Nation]string
@@ -61,8 +61,8 @@ type Config struct {
 	Sensors string
 	// OperatorTLS and SensorsTLS switch those listeners to HTTPS. Each may be nil.
 	OperatorTLS, SensorsTLS *tls.Config
-	// OperatorToken is what a request to the operator's listener must bring to speak for the nation: to decide a
-	// review, file a notice or make a remark. Empty: whoever reaches the listener may.
+	// OperatorToken authorizes requests that act for the nation, such as review decisions, notices and remarks. If it
+	// is empty, anybody who reaches the operator's listener is authorized.
 	OperatorToken string
 	// HideSensors keeps the node's metrics off the public listener, and makes the operator's listener ask for the token
 	// before it shows where sensors stand.
@@ -71,23 +71,22 @@ type Config struct {
 	Clock *sensorio.Clock
 	// Sources are the sensors' inputs beside POST /v1/detections on the operator's listener.
 	Sources []sensorio.SourceConfig
-	// Inventory is the nation's list of sensors, for what is posted there; nil: it has none.
+	// Inventory is the nation's list of sensors, applied to posted detections; it may be nil.
 	Inventory *inventory.Inventory
 	// Basemap has towns, rivers and borders for the observers' map; nil: those that are built in.
 	Basemap *basemap.Map
 	// Places names places for observers; nil: the built-in list.
 	Places *gazetteer.List
-	// Silence is how long a source may say nothing, by its id and the sensor clock, before the duty officer is told; 0:
-	// for ever. One that is not listed: 15 minutes if it is connected live, or if nothing else is there than what is
-	// posted to PushID, and else for ever.
+	// Silence maps a source's id to its longest silence without an alarm, on the sensor clock; 0 means no limit. The
+	// default is 15 minutes for live sources, and for PushID if it is the only source. Others have no limit.
 	Silence map[string]time.Duration
-	// Receivers are told what waits for the duty officer; nil: nobody is.
+	// Receivers get the alerts for the duty officer.
 	Receivers []alert.Receiver
 	// Siblings are this nation's nodes under other accords in this process; nil: there are none.
 	Siblings Siblings
 	// HandedOver is described at member.Config.
 	HandedOver *HandedOver
-	// KeysAt is where the keys lie, for the duty officer: one day he is to destroy them.
+	// KeysAt is the location of the keys, for the reminder to destroy them when the accord has ended.
 	KeysAt string
 	// KeysPresent reports whether the keys are still at KeysAt. It may be nil.
 	KeysPresent func() bool
@@ -96,7 +95,7 @@ type Config struct {
 	// Tamper makes the node hostile, under an exercise accord only; nil everywhere else.
 	Tamper Tamper
 
-	// What follows is described at the same names of member.Config.
+	// The following fields are documented at member.Config.
 
 	FS                        vfs.FS
 	Net                       *treaty.Network
@@ -139,7 +138,7 @@ type Config struct {
 	Accords func() []AccordNode
 }
 
-// member is the part that is a nation's place in the network, with defaults filled in.
+// member returns the member's configuration, with defaults filled in.
 func (c *Config) member() member.Config {
 	m := member.Config{
 		Dir: c.Dir, FS: c.FS, Net: c.Net, Nation: c.Nation, Keys: member.Keys(c.Keys), Listen: c.Listen, Peers: c.Peers,
@@ -157,7 +156,7 @@ func (c *Config) member() member.Config {
 	if c.Clock != nil {
 		m.Clock = c.Clock
 	}
-	if c.Tamper != nil { // else it would be an interface that holds nothing, and not nil
+	if c.Tamper != nil { // keep m.Tamper a nil interface otherwise
 		m.Tamper = c.Tamper
 	}
 	return m.WithDefaults()

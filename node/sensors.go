@@ -73,7 +73,7 @@ func (n *Node) ClosedUntil() treaty.Time { return n.member.ClosedUntil() }
 // Beside holds an accord's terms and notices, for the node of an adjacent accord.
 type Beside = judging.Beside
 
-// HandedOver is how this node's network ended that could certify nothing any more.
+// HandedOver records that the governments have replaced an accord whose network could no longer certify entries.
 type HandedOver = judging.HandedOver
 
 // SharedWork is described at its type.
@@ -86,15 +86,15 @@ func (n *Node) TellBeside(change treaty.Time) *Beside { return n.member.TellBesi
 // evidence is over too.
 func (n *Node) Ended() bool { return n.member.Ended() }
 
-// withPush adds the source that is always there: what is posted to /v1/detections. Of the one in node.yaml it takes who
-// may speak for whom.
+// withPush adds the built-in source for POST /v1/detections. A configured source with the same id contributes only its
+// bindings of senders to sensors.
 func withPush(sources []sensorio.SourceConfig, inv *inventory.Inventory) []sensorio.SourceConfig {
 	push := sensorio.PushSource(sensorio.PushID)
 	push.Inventory, push.Operators = inv, true
 	sources = slices.Clone(sources)
 	if i := slices.IndexFunc(sources, func(s sensorio.SourceConfig) bool { return s.ID == sensorio.PushID }); i >= 0 {
 		push.Bindings = sources[i].Bindings
-		// whoever comes through a proxy or a VPN here
+		// A binding for loopback admits every sender behind a local proxy or VPN.
 		push.Anybody = slices.ContainsFunc(push.Bindings, func(b sensorio.Binding) bool {
 			a, err := netip.ParseAddr(b.Peer)
 			return err == nil && a.IsLoopback()
@@ -148,7 +148,7 @@ func Letters(ctx context.Context, dir string, log *slog.Logger) (list sensorio.D
 }
 
 // Ingest hands detections to the pipeline as if a source had brought them, without raw bytes: for simulations in one
-// process. Whatever they are marked, they must not be REAL.
+// process. It refuses detections that are marked REAL.
 func (n *Node) Ingest(ctx context.Context, ds []treaty.Detection) error {
 	ds = slices.Clone(ds)
 	for i := range ds {

@@ -7,12 +7,11 @@ import (
 	"truceline/treaty"
 )
 
-// reconsider is the real time in which nations that know more than a verdict says put it before the others: they search
-// what they have, and take turns.
-const reconsider = 5 * time.Second
+// amendmentDelay is the real time that nations with more evidence need to search it and propose an amendment.
+const amendmentDelay = 5 * time.Second
 
-// settled reports whether nothing that is open could still replace a verdict that nothing has superseded. Evidence that
-// comes later may: nobody knows of it.
+// settled reports whether a current verdict is stable: no pending attestation or amendment can replace it. Late
+// evidence still can.
 func (n *Node) settled(id treaty.Hash, v *treaty.Verdict) bool {
 	var c tally.IncidentView
 	known := false
@@ -20,8 +19,8 @@ func (n *Node) settled(id treaty.Hash, v *treaty.Verdict) bool {
 	if !known {
 		return true // beyond the accord's horizon
 	}
-	now := n.cfg.Clock.Now() // the ledger's time stands still while nobody hears anything
+	now := n.cfg.Clock.Now() // ledger time barely advances on a quiet line
 	answersMayCarry := v.Outcome == treaty.Inconclusive && len(c.Attestations) < n.cfg.Net.N && now < c.Deadline
-	wait := time.Duration(n.cfg.Clock.Speed() * float64(reconsider))
+	wait := time.Duration(n.cfg.Clock.Speed() * float64(amendmentDelay))
 	return c.Current == id && c.Undecided == 0 && !answersMayCarry && now >= v.LedgerTime.Add(wait)
 }

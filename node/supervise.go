@@ -7,16 +7,15 @@ import (
 	"truceline/node/member"
 )
 
-// Instance tells the others that two nodes of a nation are in one process, and so never run at once.
+// Instance identifies a process, so that peers can tell a reopened node from a second node with the same keys.
 type Instance = member.Instance
 
-// NewInstance is one for a process.
+// NewInstance returns a new identity for a process.
 func NewInstance() Instance { return member.NewInstance() }
 
-// Supervise opens a node and lives with it until it stops for good: while live ends with ErrAgain (the node goes into
-// backup mode, or out of it), it is opened again at once. Whoever runs nodes runs them through it. live must call
-// Node.Run, which closes what New opened. What the operator said with Config.FromBackup and VoteAnyway is said once;
-// after the first time a node has metrics of its own, because a registry takes a name once.
+// Supervise opens a node and calls live, which must call Node.Run. It reopens the node whenever live returns ErrAgain,
+// as when backup mode begins or ends. Config.FromBackup and VoteAnyway apply only to the first start. So does
+// Config.Registry, because a registry accepts each metric only once.
 func Supervise(cfg Config, live func(*Node) error) error {
 	for {
 		n, err := New(cfg)

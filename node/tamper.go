@@ -15,7 +15,7 @@ import (
 
 // Tamper makes this node hostile: it stands between the real code and the wire. It exists for exercises of the
 // network's defences (testnet/adversary); Validate refuses it under any accord that is not an exercise. A Tamper has no
-// more power than a nation has that changed its node: its own keys, its own words, its own wire.
+// more power than a nation has that changed its node: it controls only its own keys and messages.
 type Tamper interface {
 	// Author sees what the pipeline is about to sign (seals, incidents, attestations) and returns what is signed
 	// instead.
@@ -36,12 +36,12 @@ type OrderTamper interface {
 	raftnet.Tamper
 }
 
-// AdversaryAPI is what a Tamper may do on its own account.
+// AdversaryAPI holds the actions that a Tamper can initiate.
 type AdversaryAPI struct {
-	// Send passes by Out.
+	// Send bypasses Out.
 	Send   func(to treaty.Nation, c peer.Class, msg []byte) bool
 	Submit func(context.Context, treaty.Body) (*treaty.Record, error)
-	// Post is what its own sensors do: canonical NDJSON lines into its own intake.
+	// Post submits NDJSON lines to the node's sensor intake.
 	Post func(context.Context, []byte) error
 	// Now is its sensor clock.
 	Now    func() treaty.Time
@@ -85,7 +85,7 @@ func (n *Node) post(ctx context.Context, lines []byte) error {
 	return nil
 }
 
-// handlerReply is what a handler that is called without a network answers.
+// handlerReply records the response of a handler that is called directly.
 type handlerReply struct {
 	header http.Header
 	code   int

@@ -2,21 +2,21 @@ openapi: 3.1.0
 info:
   title: Truceline operator API
   version: "1"
-  summary: For the sensors and the operator of one nation's node. What observers may ask is another listener's, with a description of its own.
+  summary: For the sensors and the operator of one nation's node. The public API has its own listener and description.
   description: >
-    It belongs on loopback or a guarded network, and refuses cross-origin requests. A route with the security `operator` speaks for the nation, or
-    shows what only its operator may see: it needs the token in the file operator.token of the node's folder. With hide_sensors in node.yaml,
-    routes that show sensor positions need it too. Below /ledger/ is the observers' API on the members' ledger, with the token. What is wrong is said as {"error": "..."}.
+    The listener belongs on loopback or behind TLS with client certificates, and refuses cross-origin requests. A route with the security
+    `operator` signs for the nation or shows confidential data: it needs the token in the file operator.token of the node's folder. With hide_sensors in node.yaml,
+    routes that show sensor positions need it too. Below /ledger/ is the observers' API on the members' ledger, with the token. An error has the body {"error": "..."}.
 paths:
   /v1/detections:
     post:
       summary: Detections of programs on the node's own machine, one JSON object a line.
-      description: For sensors that no source claims. It answers when the lines survive a power cut.
+      description: For sensors that no source claims. The response is sent after the lines are on disk.
       requestBody: {$ref: "#/components/requestBodies/Lines"}
       responses: {"200": {$ref: "#/components/responses/Lines"}, "503": {$ref: "#/components/responses/Later"}}
   /v1/sources/{id}/detections:
     post:
-      summary: The same for a source of node.yaml, with one of its tokens.
+      summary: Detections for a source of node.yaml, with one of its tokens.
       parameters: [{$ref: "#/components/parameters/id"}]
       requestBody: {$ref: "#/components/requestBodies/Lines"}
       responses:
@@ -25,46 +25,46 @@ paths:
         "503": {$ref: "#/components/responses/Later"}
   /v1/status:
     get:
-      summary: Everything about this node, its sources, and the nations.
-      responses: {"200": {description: "clock.now is the sensors' clock; sensors.sources says how each source is", content: {application/json: {}}}}
+      summary: The status of this node, its sources, and the nations.
+      responses: {"200": {description: "clock.now is the sensors' clock; sensors.sources has each source's state", content: {application/json: {}}}}
   /v1/why:
     get:
-      summary: What is known of something on which a verdict is expected.
+      summary: The detections, events and verdicts at a time and place.
       parameters:
         - {name: at, in: query, required: true, schema: {type: string, format: date-time}}
         - {name: near, in: query, required: true, description: "LATITUDE,LONGITUDE,KILOMETRES", schema: {type: string}}
-      responses: {"200": {description: "Who heard it, the events that it makes, and the reasons of this node's finding", content: {application/json: {}}}}
-  /healthz: {get: {summary: Whether this node is well., responses: {"200": {description: ok}, "503": {description: What is wrong}}}}
+      responses: {"200": {description: "The nations with detections, the events found, and the reasons for this node's finding", content: {application/json: {}}}}
+  /healthz: {get: {summary: Whether any condition needs action., responses: {"200": {description: ok}, "503": {description: One line per condition}}}}
   /metrics: {get: {summary: Prometheus metrics., responses: {"200": {description: Metrics}}}}
   /openapi.yaml: {get: {summary: This description., responses: {"200": {description: OpenAPI 3.1}}}}
   /v1/letters: {get: {summary: Messages that could not be read., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
-  /v1/redrive: {post: {summary: Read them again., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
-  /v1/review: {get: {summary: What waits for the duty officer., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
+  /v1/redrive: {post: {summary: Decode the rejected messages again., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
+  /v1/review: {get: {summary: The pending reviews., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/review/{incident}:
-    post: {summary: "His decision, {action, finding, why}.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
+    post: {summary: "The duty officer's decision, {action, finding, why}.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/incidents/{incident}: {get: {summary: An incident's case file., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/coverage:
-    get: {summary: "Where fire would be found now; with format=svg as a map.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
+    get: {summary: "The current sensor coverage; with format=svg as a map.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/evidence/{verdict}:
     get: {summary: The measurements behind a verdict., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
-  /v1/notes: {get: {summary: What nations remarked., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
-  /v1/decisions: {get: {summary: What duty officers decided., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
+  /v1/notes: {get: {summary: The reasons why reviews were declined or have expired., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
+  /v1/decisions: {get: {summary: The duty officers' latest decisions., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/remarks: {post: {summary: "A remark, {about, text}.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Record"}}}}
   /v1/withdrawals:
-    post: {summary: This nation no longer stands by a verdict., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Record"}}}
+    post: {summary: Withdraw this nation's support for a verdict., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Record"}}}
   /v1/notices:
-    get: {summary: Notices of training and the like., responses: {"200": {$ref: "#/components/responses/Answer"}}}
-    post: {summary: File one., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Record"}}}
+    get: {summary: The parties' notices., responses: {"200": {$ref: "#/components/responses/Answer"}}}
+    post: {summary: File a notice., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Record"}}}
   /v1/answers:
     post: {summary: "A government's answer, the file of truceline consultation answer.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Record"}}}
   /v1/requests: {post: {summary: "A request, {party, text}.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Record"}}}}
   /v1/replies: {post: {summary: "A party's reply, {about, party, text}.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Record"}}}}
   /v1/supports:
-    post: {summary: "Support of the next accord, its founding document; nothing withdraws it.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Record"}}}
+    post: {summary: "Support a successor by its founding document; an empty body withdraws the support.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Record"}}}
   /v1/invites:
     get: {summary: Observers who report by phone., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
-    post: {summary: Invite one., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
-  /v1/invites/{name}: {delete: {summary: End an invitation., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
+    post: {summary: Invite an observer., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
+  /v1/invites/{name}: {delete: {summary: Revoke an invitation., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/alert: {post: {summary: Send a test alert., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/exhibit-files:
     post:
@@ -85,11 +85,11 @@ components:
   requestBodies:
     Lines: {description: "At most 1,000 lines and 4 MiB; sensorio/ndjson/doc.go has the fields", content: {application/x-ndjson: {}}}
   responses:
-    Answer: {description: What was asked for, content: {application/json: {}}}
+    Answer: {description: The requested resource, content: {application/json: {}}}
     Record: {description: The signed record, content: {application/json: {schema: {type: object, properties: {record: {type: string}}}}}}
     Later: {description: "Nothing was kept: send it again after Retry-After"}
     Lines:
-      description: What became of the lines
+      description: The numbers of accepted and rejected lines
       content:
         application/json:
           schema:
@@ -99,6 +99,6 @@ components:
               lines: {type: integer}
               accepted: {type: integer}
               late: {type: integer, description: "Accepted lines that hold something measured over 200 s ago: it counts for less; absent for 0"}
-              dead_letters: {type: integer, description: Lines that cannot be taken}
+              dead_letters: {type: integer, description: Rejected lines}
               problems: {type: array, items: {type: object, properties: {line: {type: integer}, reason: {type: string}}}}
               let_in: {type: string, description: An entry for node.yaml that would let this sender in}

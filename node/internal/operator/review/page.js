@@ -1,5 +1,5 @@
 "use strict";
-// Keeps the officer's name and token in this tab, and what changes by itself up to date. The page works without it.
+// Remembers the officer's name and token in this tab, and refreshes the page. The page also works without scripts.
 
 const form = document.querySelector("form");
 for (const name of ["officer", "token"]) {
@@ -11,14 +11,14 @@ for (const name of ["officer", "token"]) {
 }
 document.getElementById("wrong")?.focus();
 
-// refresh takes the live parts of the page as the node writes it now. What somebody is typing stays.
+// refresh reloads the elements marked data-live, and leaves the form's input alone.
 async function refresh() {
   if (document.hidden) return;
   let page;
   try {
     const answer = await fetch(location.pathname + location.search);
     if (answer.ok) page = new DOMParser().parseFromString(await answer.text(), "text/html");
-  } catch { /* said below */ }
+  } catch { /* reported below */ }
   document.getElementById("stale").hidden = !!page;
   if (!page) return;
   if (form && !page.querySelector("form")) return location.replace(location.href.split("#")[0]); // decided elsewhere
