@@ -4,9 +4,12 @@ package casefile
 
 import "truceline/treaty"
 
-// File is all that this nation has on one incident: what was proposed, what this node computed, what the nations say,
+// File is the short name of CaseFile. The long one also names the embedded field of node.Briefing.
+type File = CaseFile
+
+// CaseFile holds all data on one incident: what was proposed, what this node computed, what the nations say,
 // the detections behind it, and the map.
-type File struct {
+type CaseFile struct {
 	Incident treaty.Hash     `json:"incident"`
 	Exercise bool            `json:"exercise"`
 	Proposer treaty.Nation   `json:"proposer"`

@@ -12,12 +12,9 @@ import (
 	"truceline/treaty"
 )
 
-// CaseFile names the embedded field of Briefing.
-type CaseFile = casefile.File
-
 // Briefing is a case file with the context that the duty officer needs for a decision.
 type Briefing struct {
-	CaseFile
+	casefile.CaseFile
 
 	// Deadline is when the attestations are counted, and Now is the ledger time.
 	Deadline treaty.Time `json:"deadline"`
