@@ -55,3 +55,18 @@ func TestLinks(t *testing.T) {
 		t.Error("no links were found")
 	}
 }
+
+// Would catch a guide that sends a developer to a file or package that has moved.
+func TestGuidePaths(t *testing.T) {
+	base := root(t)
+	guide, err := os.ReadFile(filepath.Join(base, "docs", "DEVELOP.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	quoted := regexp.MustCompile("`((?:attribution|cli|consensus|internal|node|sensorio|testnet|treaty)/[a-z_/.-]+)`")
+	for _, m := range quoted.FindAllStringSubmatch(string(guide), -1) {
+		if _, err := os.Stat(filepath.Join(base, m[1])); err != nil {
+			t.Errorf("docs/DEVELOP.md names %s, which does not exist", m[1])
+		}
+	}
+}
