@@ -28,7 +28,8 @@ func (t *TLS) validate(listener, address string) error {
 func (t *TLS) encoded(listener string) (comment string, value any) {
 	comment = "HTTPS for that listener, from PEM files. With client_ca it also requires client certificates."
 	if t == nil {
-		return comment + "\n" + listener + "_tls: {cert: tls/server.crt, key: tls/server.key, client_ca: tls/ca.crt}", nil
+		const example = "{cert: tls/server.crt, key: tls/server.key, client_ca: tls/ca.crt}"
+		return comment + "\n" + listener + "_tls: " + example, nil
 	}
 	return comment, map[string]*TLS{listener + "_tls": t}
 }
