@@ -63,11 +63,11 @@ func battery(p *treatytest.Proven) (out []*treaty.Verdict) {
 // prefixes, as nodes that lie. The real API is tested in node/observe and, with this program, in the network script.
 func observerOf(p *treatytest.Proven) http.Handler {
 	id := p.ID.String()
-	view := view.Verdict{
+	shown := view.Verdict{
 		ID: p.ID, Index: p.Index, Status: "FINAL", Exercise: true, Likelihood: "almost certain", Verdict: p.Verdict,
 		Links: view.Links{Entry: "/v1/verdicts/" + id + "/entry"},
 	}
-	list := view.VerdictList{Exercise: true, Size: p.Size, Verdicts: []view.Verdict{view}}
+	list := view.VerdictList{Exercise: true, Size: p.Size, Verdicts: []view.Verdict{shown}}
 	m := http.NewServeMux()
 	answer := func(path string, v any) {
 		b, err := json.Marshal(v)
@@ -80,7 +80,7 @@ func observerOf(p *treatytest.Proven) http.Handler {
 		m.HandleFunc(path, func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(b) })
 	}
 	answer("/v1/verdicts", list)
-	answer("/v1/verdicts/"+id, view)
+	answer("/v1/verdicts/"+id, shown)
 	fire := view.VerdictList{Exercise: true, Size: 100}
 	for i, v := range battery(p) {
 		fire.Verdicts = append(fire.Verdicts, view.Verdict{
