@@ -10,6 +10,7 @@ import (
 	"truceline/cli/internal/verify"
 	"truceline/cli/keys"
 	"truceline/cli/term"
+	"truceline/internal/packs"
 )
 
 // Command is truceline accord.
@@ -32,9 +33,10 @@ func Command() *ucli.Command {
 				Flags: []ucli.Flag{
 					term.Text("dir", ".", "`FOLDER` to write to"), term.Text("name", "A made-up line", "the accord's `NAME`"),
 					term.Text("origin", "line.example/1", "the ledger's `NAME` for observers, without the EXERCISE"),
-					term.Text("pack", defaultPack, "the `RULES` to begin with: "+strings.Join(packNames(), ", ")),
+					term.Text("pack", defaultPack, "the `RULES` to begin with: "+strings.Join(packs.Names(), ", ")),
 					term.Text("watchers", "", "the `NATIONS` whose evidence counts, such as POL,NOR,TUR,CAN"),
 					&ucli.BoolFlag{Name: "flights", Usage: "add clauses on drones, missiles and air defence"},
+					&ucli.BoolFlag{Name: "inquiries", Usage: "add inquiries, which officers decide on exhibits (rules 3)"},
 					&ucli.BoolFlag{Name: "real", Usage: "not an exercise: only REAL detections count"}, term.JSONFlag(),
 				},
 			},

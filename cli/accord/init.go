@@ -1,72 +1,52 @@
 package accord
 
 import (
-	"bytes"
-	"embed"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"strings"
-	texttemplate "text/template"
 	"time"
 
 	ucli "github.com/urfave/cli/v2"
 	"gopkg.in/yaml.v3"
 
 	"truceline/cli/term"
+	"truceline/internal/packs"
 	"truceline/treaty"
 )
 
-// packs are the accord templates, by name. Each is a text template whose data says whether the accord has clauses on flights.
-//
-//go:embed packs
-var packs embed.FS
-
 const defaultPack = "plain"
 
-// packNames lists the packs there are.
-func packNames() (out []string) {
-	files, _ := packs.ReadDir("packs") // it is built in
-	for _, f := range files {
-		if name, ok := strings.CutSuffix(f.Name(), ".yaml"); ok {
-			out = append(out, name)
-		}
-	}
-	return out
+// features are the optional parts of a template.
+type features struct {
+	exercise, flights, inquiries bool
+	watchers                     []string
 }
 
-// packText returns the zones, clauses and triggers of a pack.
-func packText(pack string, flights bool, rules uint32) ([]byte, error) {
-	if !slices.Contains(packNames(), pack) {
-		return nil, term.Usagef("there is no pack %q: use one of %s", pack, strings.Join(packNames(), ", "))
-	}
-	origin := func() string {
-		if (treaty.Policy{Rules: rules}).PresumesStrikes() {
-			return "by: origin # a party answers for a drone's strike that comes from its ground"
-		}
-		return "# by: origin # would make a party answer for a drone's strike from its ground; it needs rules 3"
-	}
-	t, err := texttemplate.New(pack+".yaml").Funcs(texttemplate.FuncMap{"origin": origin}).ParseFS(packs, "packs/"+pack+".yaml", "packs/flights.tmpl")
-	if err != nil {
-		return nil, err
-	}
-	var b bytes.Buffer
-	err = t.Execute(&b, flights)
-	return b.Bytes(), err
-}
+const inquiriesTemplate = `
+inquiries: # questions that the nations' officers decide on exhibits, such as satellite scenes and wreckage
+  hearing: 24h # no breach is found before the accused has had this long to reply
+  within: 30d # an inquiry without a verdict then lapses
+  sources: 2 # a breach rests on the files of this many nations
+`
 
 // template is an accord to be edited, with the rules of a pack. Its places, sides and names are made up.
-func template(pack, name, origin string, exercise, flights bool, watchers []string, now time.Time) ([]byte, error) {
+func template(pack, name, origin string, with features, now time.Time) ([]byte, error) {
+	exercise, watchers, day := with.exercise, with.watchers, now.UTC().Format(time.DateOnly)
 	set := uint32(treaty.DefaultRules)
-	if flights && exercise { // only exercises accept rules 3
+	if with.flights && exercise || with.inquiries {
 		set = 3
 	}
-	flights = flights || len(watchers) > 0
-	rules, err := packText(pack, flights, set)
-	if err != nil {
-		return nil, err
+	if err := (&treaty.Accord{Exercise: exercise, Policy: treaty.Policy{Rules: set}}).CheckRules(); err != nil {
+		return nil, term.Usagef("--inquiries: %v", err)
 	}
-	day := now.UTC().Format(time.DateOnly)
+	flights := with.flights || len(watchers) > 0
+	rules, err := packs.Text(pack, flights, set, day)
+	if err != nil {
+		return nil, term.Usagef("%v", err)
+	}
+	if set >= 3 { // also for flights: only an inquiry can rebut a presumed strike
+		rules = append(rules, inquiriesTemplate...)
+	}
 	out := fmt.Appendf(nil, `# An accord, to be edited. Members are not here: truceline accord draft takes them from the nations' cards.
 # Dates are UTC, or written in full: 2026-11-23T08:00:00Z. Lists may stand in any order, except the two parties.
 
@@ -87,7 +67,7 @@ lines:
     file: line.geojson # a GeoJSON LineString beside this file; or write it here as geometry: {...}
 
 `, name, origin, exercise, day)
-	out = append(out, bytes.ReplaceAll(rules, []byte("FOUNDED"), []byte(day))...)
+	out = append(out, rules...)
 	off := ""
 	if len(watchers) == 0 {
 		off, watchers = "# ", []string{"AUT", "BEL", "CZE", "DNK"}
@@ -96,7 +76,8 @@ lines:
 	out = append(out, policyTemplate...)
 	const about = "the version of the tally's rules; every node must support it"
 	out = fmt.Appendf(out, "  rules: %d # %s\n", set, about)
-	if off = "# "; flights || !exercise { // a plain exercise shows its whole ledger, for learning
+	off = "# "
+	if flights || with.inquiries || !exercise { // a plain exercise shows its whole ledger, for learning
 		off = ""
 	}
 	return fmt.Appendf(out, "  %spublish: findings # the public gets the verdicts, and not the ledger, "+
@@ -170,7 +151,10 @@ func accordInit(c *ucli.Context) error {
 	if err := term.MakeDir(dir, 0o755); err != nil {
 		return err
 	}
-	b, err := template(c.String("pack"), c.String("name"), origin, !c.Bool("real"), c.Bool("flights"), watchers, time.Now())
+	with := features{
+		exercise: !c.Bool("real"), flights: c.Bool("flights"), inquiries: c.Bool("inquiries"), watchers: watchers,
+	}
+	b, err := template(c.String("pack"), c.String("name"), origin, with, time.Now())
 	if err != nil {
 		return err
 	}

@@ -72,9 +72,18 @@ func (s *Scenario) Accord(members []treaty.Member, founded treaty.Time) (*treaty
 		},
 	}
 	a.Clauses = append(a.Clauses, t.moving(withdrawal, founded)...)
+	if t.Inquiries != nil {
+		a.Policy.Rules = max(a.Policy.Rules, 3)
+		(&treaty.GuaranteeTerms{Inquiries: t.Inquiries}).Fill(a) // they need no government
+	}
 	a.Policy.Rules = cmp.Or(t.Rules, a.Policy.Rules)
 	if t.NoPassage {
 		t.forbidFlights(a)
+	}
+	if t.Pack != "" {
+		if err := usePack(a, t.Pack); err != nil {
+			return nil, fmt.Errorf("accord of scenario %s: %w", s.Name, err)
+		}
 	}
 	// else nobody could answer
 	if !slices.ContainsFunc(a.Members, func(m treaty.Member) bool { return !hasGovernment(m) }) {

@@ -102,6 +102,8 @@ type Terms struct {
 	OpenWithinKm float64       `yaml:"open_within_km"`
 	// ProtectedZones are on the ground of Side. A strike there weighs most.
 	ProtectedZones []ZoneSpec `yaml:"protected_zones"`
+	// Pack names a rule pack of truceline accord init, whose zones, weapons and clauses replace the scenario's.
+	Pack string `yaml:"pack"`
 	// When breaches come to the governments, as an accord says it.
 	treaty.GuaranteeTerms `yaml:",inline"`
 }

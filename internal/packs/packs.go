@@ -1,0 +1,50 @@
+// Package packs holds the rule packs: the zones, weapons, clauses and triggers with which an accord can begin.
+package packs
+
+import (
+	"bytes"
+	"embed"
+	"fmt"
+	"slices"
+	"strings"
+	"text/template"
+
+	"truceline/treaty"
+)
+
+// Each pack is a text template whose data says whether the accord has clauses on flights.
+//
+//go:embed *.yaml flights.tmpl
+var files embed.FS
+
+// Names returns the names of all packs.
+func Names() (names []string) {
+	list, _ := files.ReadDir(".") // it is built in
+	for _, f := range list {
+		if name, ok := strings.CutSuffix(f.Name(), ".yaml"); ok {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// Text returns a pack as part of an accord file. founded is the accord's founding time, as the file writes it.
+func Text(pack string, flights bool, rules uint32, founded string) ([]byte, error) {
+	if !slices.Contains(Names(), pack) {
+		return nil, fmt.Errorf("there is no pack %q: use one of %s", pack, strings.Join(Names(), ", "))
+	}
+	origin := func() string {
+		if (treaty.Policy{Rules: rules}).PresumesStrikes() {
+			return "by: origin # a party answers for a drone's strike that comes from its ground"
+		}
+		return "# by: origin # would make a party answer for a drone's strike from its ground; it needs rules 3"
+	}
+	name := pack + ".yaml"
+	t, err := template.New(name).Funcs(template.FuncMap{"origin": origin}).ParseFS(files, name, "flights.tmpl")
+	if err != nil {
+		return nil, err
+	}
+	var b bytes.Buffer
+	err = t.Execute(&b, flights)
+	return bytes.ReplaceAll(b.Bytes(), []byte("FOUNDED"), []byte(founded)), err
+}
