@@ -10,6 +10,7 @@ import (
 	"truceline/cli/consultation"
 	"truceline/cli/coverage"
 	"truceline/cli/evidence"
+	"truceline/cli/inquiry"
 	"truceline/cli/keys"
 	"truceline/cli/ledger"
 	"truceline/cli/node"
@@ -34,6 +35,7 @@ func commands() []*ucli.Command {
 		ledger.ObserveCommand(),
 		ledger.Command(),
 		consultation.Command(),
+		inquiry.Command(),
 		coverage.Command(),
 		evidence.Command(),
 		verdict.ReportCommand(),

@@ -47,6 +47,11 @@ func TestScripts(t *testing.T) {
 			e.Setenv("ID", p.ID.String())
 			e.Setenv("SHORT", p.ID.String()[:12])
 			e.Setenv("NO_COLOR", "")
+			examples, err := filepath.Abs("../docs/examples")
+			if err != nil {
+				return err
+			}
+			e.Setenv("EXAMPLES", examples)
 			e.Defer(func() { // what a testnet's script left running when it failed
 				if p, err := testnet.Open(filepath.Join(e.WorkDir, "net")); err == nil {
 					_ = p.Down(context.Background())

@@ -15,6 +15,7 @@ import (
 	"truceline/node/internal/backup"
 	"truceline/node/internal/exhibitstore"
 	"truceline/node/internal/filing"
+	"truceline/node/internal/inquiries"
 	"truceline/node/internal/inspect"
 	"truceline/node/internal/pseudonym"
 	"truceline/node/internal/status"
@@ -53,6 +54,7 @@ type Node struct {
 	backups    *backup.Source
 	exhibits   *exhibitstore.Store
 	filer      *filing.Filer
+	inquiries  *inquiries.Desk
 	inspector  *inspect.Inspector
 	recordings *inspect.Recordings
 
@@ -95,6 +97,7 @@ func New(cfg Config) (_ *Node, err error) {
 		{"cited evidence", n.openKeeper},
 		{"observers", n.openObservers},
 		{"exhibits", n.openExhibits},
+		{"inquiries", n.openInquiries},
 		{"alerts", n.openDuty},
 		{"operator's API", n.openOperator},
 		{"listeners", n.openListeners},

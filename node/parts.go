@@ -73,6 +73,7 @@ func (n *Node) openOperator() error {
 			}
 			return n.OperatorAddr(), cfg.OperatorTLS != nil
 		},
+		Inquiries: n.inquiries,
 	}
 	n.operator, n.sensors = operator.Handler(api), operator.SensorHandler(api)
 	return nil

@@ -98,6 +98,7 @@ func (n *Node) addCases(s *Status) {
 			}
 		}
 		s.Withdrawing = t.Withdrawing()
+		s.Inquiries = status.Inquiries(t, n.cfg.Nation)
 	})
 	for p, err := range n.member.Evidence().Reviews() {
 		if err != nil {

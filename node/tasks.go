@@ -42,6 +42,9 @@ func (n *Node) tasks() []task {
 	if accord.Policy.AnchorsEarlierLogs() && !accord.Follows.IsZero() {
 		tasks = append(tasks, task{"anchor earlier accords", pollInterval, infallible(n.filer.FileAnchors)})
 	}
+	if accord.Inquiries != nil && !accord.Follows.IsZero() {
+		tasks = append(tasks, task{"continue the predecessor's inquiries", pollInterval, n.inquiries.Continue})
+	}
 	if accord.Policy.JudgesFlights() {
 		tasks = append(tasks, task{"withdraw strikes", strikePollInterval, infallible(n.filer.WithdrawStrikes)})
 	}

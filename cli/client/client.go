@@ -127,11 +127,16 @@ func (c *Client) Send(ctx context.Context, method, path, kind string, body []byt
 	if err != nil {
 		return nil, err
 	}
-	maps.Copy(req.Header, c.speaker)
 	if body != nil {
 		req.Header.Set("Content-Type", kind)
 	}
-	resp, err := c.HTTP.Do(req)
+	return c.send(c.HTTP, req)
+}
+
+func (c *Client) send(via *http.Client, req *http.Request) (*http.Response, error) {
+	ctx := req.Context()
+	maps.Copy(req.Header, c.speaker)
+	resp, err := via.Do(req)
 	if err != nil {
 		if ctx.Err() != nil {
 			return nil, ctx.Err()

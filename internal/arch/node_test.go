@@ -14,10 +14,11 @@ var nodeParts = map[string]string{
 	"internal/exhibitstore": "peer",
 	"internal/backup":       "internal/exhibitstore member kept internal/index",
 	"internal/filing":       "casefile peer observe/view internal/index",
+	"internal/inquiries":    "internal/exhibitstore internal/index",
 	"internal/inspect":      "casefile evidence kept judging/search observe/view internal/index internal/pseudonym",
 	"internal/status": "internal/exhibitstore alert judging kept member peer observe/view observe/report " +
 		"internal/index",
-	"internal/operator": "internal/backup internal/exhibitstore internal/filing internal/inspect internal/status " +
+	"internal/operator": "internal/backup internal/exhibitstore internal/filing internal/inquiries internal/inspect internal/status " +
 		"alert casefile evidence invite judging observe/view observe/report",
 
 	"member/internal/author":       "evidence peer pool",

@@ -76,6 +76,8 @@ const (
 	AccordEnded     Kind = "accord-ended"
 	NextUnconnected Kind = "successor-unconnected"
 	EarlierStalled  Kind = "earlier-stalled"
+	Inquiry         Kind = "inquiry"
+	InquiryDue      Kind = "inquiry-due"
 	Consultation    Kind = "consultation"
 	Breach          Kind = "breach"
 	BreachUndone    Kind = "breach-withdrawn"
@@ -104,6 +106,6 @@ func Kinds() []Kind {
 		Takeover, Leaving, AccordEnded, Consultation, Breach, BreachUndone, Withdrawing, OtherProblem,
 		LedgerStalled, BackupMode, KeyElsewhere, KeysAway, KeysSlow, DiskSlow, SearchSlow, NoticesAway, NoQuorum,
 		NoLeader, Index, JudgeFailed, TooDense, OverLimit, EvidenceLost, EvidenceCopy, KeysGone, NextUnconnected,
-		EarlierStalled, DiskFilling,
+		EarlierStalled, DiskFilling, Inquiry, InquiryDue,
 	}
 }

@@ -13,17 +13,16 @@ import (
 // usePack replaces an accord's zones, weapons and clauses with those of a rule pack.
 func usePack(a *treaty.Accord, name string) error {
 	text, err := packs.Text(name, false, a.Policy.Rules, a.Founded.String())
-	if err != nil {
+	if err := cmp.Or(err, a.Check()); err != nil {
 		return err
 	}
 	// A pack is only a part of an accord file, so it is parsed together with the other parts.
-	frame := *a
-	frame.Members = nil
 	var file, pack map[string]yaml.Node
-	if err := cmp.Or(yaml.Unmarshal(treaty.FormatAccordYAML(&frame), &file), yaml.Unmarshal(text, &pack)); err != nil {
+	if err := cmp.Or(yaml.Unmarshal(treaty.FormatAccordYAML(a), &file), yaml.Unmarshal(text, &pack)); err != nil {
 		return err
 	}
 	maps.Copy(file, pack)
+	delete(file, "members") // the pack's triggers would demand government keys
 	text, err = yaml.Marshal(file)
 	if err != nil {
 		return err

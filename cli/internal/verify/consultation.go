@@ -23,12 +23,7 @@ func Consultation() *ucli.Command {
 			" was altered.\n" +
 			"The result depends on the policy. Compare its fingerprint with a source that you trust, or " +
 			"give the founding document.",
-		Flags: []ucli.Flag{
-			term.Text("fingerprint", "", "the policy's `FINGERPRINT`, from somebody you trust"),
-			term.Text("policy", "",
-				"a trusted policy or founding document (`FILE`), instead of the one in the folder"),
-			term.JSONFlag(),
-		},
+		Flags: trustFlags(),
 	}
 }
 
@@ -47,13 +42,7 @@ func verifyConsultation(c *ucli.Context) error {
 	if policy != nil {
 		d.Policy = policy
 	}
-	given := document.OnlyLetters(c.String("fingerprint"))
-	digest := treaty.HashOf(d.Policy)
-	matches := given == document.OnlyLetters(digest.Fingerprint()) || given == document.OnlyLetters(digest.Spoken())
-	if given != "" && !matches {
-		err = fmt.Errorf("the policy's fingerprint is not the one given: the policy was replaced. "+
-			"Its fingerprint is\n%s", digest.Fingerprint())
-	}
+	err = checkFingerprint(c, d.Policy)
 	var done *casefolder.Result
 	if err == nil {
 		done, err = casefolder.Verify(c.Args().First(), d)
@@ -66,11 +55,7 @@ func verifyConsultation(c *ucli.Context) error {
 	}
 	term.Printf(c, "%s: ", term.NewDisplay(c.App.Writer).Paint(term.Good, "VERIFIED"))
 	ShowConsultation(c, done)
-	if given == "" && policy == nil {
-		term.Note(c, "This result is valid only if the policy is the network's: anybody can write one. "+
-			"Compare its fingerprint with somebody you trust,\n"+
-			"or give the founding document: --policy founding.cbor\n")
-	}
+	noteUntrusted(c)
 	return nil
 }
 

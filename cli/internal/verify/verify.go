@@ -30,6 +30,7 @@ func App() *ucli.App {
 		Commands: []*ucli.Command{
 			group("verdict", Verdict()),
 			group("consultation", Consultation()),
+			group("inquiry", Inquiry()),
 			group("coverage", Coverage()),
 			group("misbehaviour", Misbehaviour()),
 			group("ledger", Ledger(nil)),

@@ -16,7 +16,7 @@ import (
 type Warning struct {
 	Exhibit treaty.Hash `json:"exhibit"`
 	File    string      `json:"file"`
-	Kind    string      `json:"kind"` // time, place, reused or unread
+	Kind    string      `json:"kind"` // time, place, reused, unread or source
 	Text    string      `json:"text"`
 }
 

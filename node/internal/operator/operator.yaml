@@ -61,6 +61,59 @@ paths:
   /v1/replies: {post: {summary: "A party's reply, {about, party, text}.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Record"}}}}
   /v1/supports:
     post: {summary: "Support a successor by its founding document; an empty body withdraws the support.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Record"}}}
+  /v1/inquiries:
+    get:
+      summary: >-
+        Requests and inquiries of all accords on this machine. internal/inquiryapi defines the JSON of these routes.
+      security: [{operator: []}]
+      responses: {"200": {$ref: "#/components/responses/Answer"}}
+    post:
+      summary: >-
+        Request an inquiry, {verdict, question} or {area, from, until, question}.
+      security: [{operator: []}]
+      responses: {"200": {$ref: "#/components/responses/Answer"}}
+  /v1/inquiries/{id}:
+    get:
+      summary: >-
+        An inquiry with its exhibits, determinations and arithmetic.
+      security: [{operator: []}]
+      responses: {"200": {$ref: "#/components/responses/Answer"}}
+      parameters: [{$ref: "#/components/parameters/id"}]
+  /v1/inquiries/{id}/proofs:
+    get:
+      summary: >-
+        Its ledger entries with their inclusion proofs.
+      security: [{operator: []}]
+      responses: {"200": {$ref: "#/components/responses/Answer"}}
+      parameters: [{$ref: "#/components/parameters/id"}]
+  /v1/inquiries/{id}/join:
+    post:
+      summary: >-
+        Join the request.
+      security: [{operator: []}]
+      responses: {"200": {$ref: "#/components/responses/Answer"}}
+      parameters: [{$ref: "#/components/parameters/id"}]
+  /v1/inquiries/{id}/exhibits:
+    post:
+      summary: >-
+        File an uploaded file, {sha256, name, kind, producer, from, until, position, derived_from}.
+      security: [{operator: []}]
+      responses: {"200": {$ref: "#/components/responses/Answer"}}
+      parameters: [{$ref: "#/components/parameters/id"}]
+  /v1/inquiries/{id}/fetch:
+    post:
+      summary: >-
+        Fetch files from the other members, {exhibits}. The response has each file's progress.
+      security: [{operator: []}]
+      responses: {"200": {$ref: "#/components/responses/Answer"}}
+      parameters: [{$ref: "#/components/parameters/id"}]
+  /v1/inquiries/{id}/determinations:
+    post:
+      summary: >-
+        Determine, {finding, party, clause, class, time, position, confidence, exhibits, reasons} or {adopt}.
+      security: [{operator: []}]
+      responses: {"200": {$ref: "#/components/responses/Answer"}}
+      parameters: [{$ref: "#/components/parameters/id"}]
   /v1/invites:
     get: {summary: Observers who report by phone., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
     post: {summary: Invite an observer., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}

@@ -20,6 +20,7 @@ import (
 	"truceline/node/internal/backup"
 	"truceline/node/internal/exhibitstore"
 	"truceline/node/internal/filing"
+	"truceline/node/internal/inquiries"
 	"truceline/node/internal/inspect"
 	"truceline/node/internal/status"
 	"truceline/node/invite"
@@ -48,6 +49,7 @@ type Config struct {
 	Receivers []alert.Receiver
 
 	Filer      *filing.Filer
+	Inquiries  *inquiries.Desk
 	Inspector  *inspect.Inspector
 	Recordings *inspect.Recordings
 	Exhibits   *exhibitstore.Store
@@ -89,6 +91,14 @@ func Handler(cfg Config) http.Handler {
 	m.HandleFunc("POST /v1/requests", s.signing(file(s, "request for a consultation", s.Filer.Request)))
 	m.HandleFunc("POST /v1/replies", s.signing(file(s, "party's reply", s.Filer.Reply)))
 	m.HandleFunc("POST /v1/supports", s.signing(s.postSupport))
+	m.HandleFunc("GET /v1/inquiries", s.requireToken(list(s.Inquiries.List)))
+	m.HandleFunc("POST /v1/inquiries", postToInquiry(s, "request for an inquiry", s.openInquiry))
+	m.HandleFunc("GET /v1/inquiries/{id}", onInquiry(s, s.Inquiries.Case))
+	m.HandleFunc("GET /v1/inquiries/{id}/proofs", onInquiry(s, s.Inquiries.Proofs))
+	m.HandleFunc("POST /v1/inquiries/{id}/join", onInquiry(s, s.Inquiries.Join))
+	m.HandleFunc("POST /v1/inquiries/{id}/exhibits", postToInquiry(s, "exhibit", s.Inquiries.Add))
+	m.HandleFunc("POST /v1/inquiries/{id}/fetch", postToInquiry(s, "list of exhibits", s.Inquiries.Fetch))
+	m.HandleFunc("POST /v1/inquiries/{id}/determinations", postToInquiry(s, "determination", s.Inquiries.Determine))
 	m.HandleFunc("GET /v1/letters", s.requireTokenIfHidden(s.getLetters))
 	m.HandleFunc("POST /v1/redrive", s.postRedrive)
 	m.HandleFunc("GET /v1/invites", s.requireToken(s.getInvites))

@@ -27,7 +27,9 @@ func Conditions(s *Status, now time.Time) []alert.Condition {
 	c.movedSensors()
 	c.overloads()
 	c.tasks()
+	c.dueInquiries()
 	c.accords()
+	c.inquiries()
 	c.news()
 	return c.all
 }

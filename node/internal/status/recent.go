@@ -53,6 +53,8 @@ type Index interface {
 type Recent struct {
 	Index  Index
 	Nation treaty.Nation
+	// Overturned reports whether an inquiry has overturned a breach.
+	Overturned func(verdict treaty.Hash) bool
 
 	mu       sync.Mutex
 	loaded   bool
@@ -85,6 +87,12 @@ func (r *Recent) advance(to uint64, since treaty.Time) error {
 	}
 	all := slices.Clone(r.breaches)
 	for _, v := range list {
+		listed := func(b Breach) bool { return b.Verdict == v.Verdict.Amends }
+		if w := v.Verdict; w.Basis == treaty.BasisInquiry && !slices.ContainsFunc(all, listed) && r.Overturned(w.Amends) {
+			all = append(all, Breach{
+				ID: w.Amends, Verdict: v.ID, Time: w.Time, Decided: w.LedgerTime, Summary: w.Summary, Withdrawn: true,
+			})
+		}
 		all = addVerdict(all, v)
 	}
 	consulting, err := r.Index.Consulting()

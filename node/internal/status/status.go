@@ -51,6 +51,8 @@ type Status struct {
 	Consultations []Consultation `json:"consultations,omitempty"`
 	// Withdrawing lists the verdicts that some nations, but not yet a quorum, have withdrawn.
 	Withdrawing []tally.Withdrawal `json:"withdrawing,omitempty"`
+	// Inquiries lists the requested and open inquiries.
+	Inquiries []Inquiry `json:"inquiries,omitempty"`
 	// Floods lists the nations that add excessive data to the ledger.
 	Floods []index.Flood `json:"floods,omitempty"`
 	// Overloads are the times and places of the last hour at which evidence was not judged.

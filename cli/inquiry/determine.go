@@ -1,0 +1,96 @@
+package inquiry
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/client"
+	"truceline/cli/term"
+	api "truceline/internal/inquiryapi"
+	"truceline/treaty"
+)
+
+func determineCommand() *ucli.Command {
+	flags := []ucli.Flag{
+		term.Text("adopt", "", "adopt the determination of this `NATION`, or the one with this id"),
+		term.Text("finding", "", "breach, no-breach or inconclusive (`FINDING`)"),
+		term.Text("party", "", "the `PARTY` that committed the breach"),
+		term.Text("clause", "", "the `CLAUSE` that it broke"),
+		&ucli.StringSliceFlag{Name: "exhibit", Usage: "the id or file name of an `EXHIBIT` relied on, or all"},
+		term.Text("class", "", "the `CLASS` of the act, such as MISSILE or ARTILLERY"),
+		term.Text("time", "", "the `TIME` of the act"),
+		term.Text("place", "", "the place of the act, as `LAT,LON`"),
+		term.Text("confidence", "", "low, moderate or high (`LEVEL`, default moderate)"),
+		term.Text("text", "", "the reasons, which become public (`TEXT`)"),
+		term.Text("text-file", "", "a `FILE` with the reasons"),
+		waitFlag(), yesFlag(),
+	}
+	return &ucli.Command{
+		Name: "determine", Usage: "sign this nation's conclusion", ArgsUsage: "INQUIRY", Action: determine,
+		Description: "The nation's latest determination counts. Class, time and place default to the subject's; " +
+			"a breach in an area needs --class and --time. The node first fetches every file relied on.",
+		Flags: nodeFlags(flags...),
+	}
+}
+
+func determine(c *ucli.Context) error {
+	d, err := readDetermination(c)
+	if err != nil {
+		return err
+	}
+	s, err := connect(c, 1, 1, "one inquiry's id")
+	if err != nil {
+		return err
+	}
+	names := c.StringSlice("exhibit")
+	if c.IsSet("adopt") {
+		adopted, err := s.adopt(c.String("adopt"))
+		if err != nil {
+			return err
+		}
+		d.Adopt = adopted.Record
+		if len(names) == 0 {
+			for _, x := range adopted.Exhibits {
+				names = append(names, x.ID.String())
+			}
+		}
+	}
+	exhibits, err := s.exhibits(names)
+	if err != nil {
+		return err
+	}
+	if err := s.fetch(exhibits); err != nil {
+		return err
+	}
+	d.Exhibits = idsOf(exhibits)
+	return s.file(s.path("/determinations"), d, "determined")
+}
+
+func readDetermination(c *ucli.Context) (d api.Determine, err error) {
+	if c.IsSet("adopt") == c.IsSet("finding") {
+		return d, term.Usagef("%s: give either --finding or --adopt", term.Path(c))
+	}
+	if c.IsSet("finding") || c.IsSet("text") || c.IsSet("text-file") {
+		d.Reasons, err = client.GivenText(c)
+	}
+	d.Party, d.Clause = treaty.Party(c.String("party")), treaty.ClauseID(c.String("clause"))
+	err = cmp.Or(err, wordFlag(c, "finding", &d.Finding), wordFlag(c, "class", &d.Class),
+		wordFlag(c, "confidence", &d.Confidence), timeFlag(c, "time", &d.Time), placeFlag(c, &d.Position))
+	return d, err
+}
+
+// adopt shows the determination of a nation or with an id, and returns it once the officer has confirmed it.
+func (s *session) adopt(name string) (api.Determination, error) {
+	i := slices.IndexFunc(s.Determinations, func(d api.Determination) bool {
+		return strings.EqualFold(name, string(d.Nation)) || hasPrefix(d.Record, name)
+	})
+	if i < 0 {
+		return api.Determination{}, term.Usagef("--adopt: %q names no current determination: "+
+			"see truceline inquiry show %s", name, s.ID.Short())
+	}
+	printDetermination(s.c.App.ErrWriter, s.Determinations[i])
+	return s.Determinations[i], confirm(s.c, "Adopt it in this nation's name?")
+}

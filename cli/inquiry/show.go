@@ -1,0 +1,133 @@
+package inquiry
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/term"
+	api "truceline/internal/inquiryapi"
+	"truceline/treaty"
+)
+
+func showCommand() *ucli.Command {
+	return &ucli.Command{
+		Name: "show", Usage: "show an inquiry's exhibits, arithmetic and votes", ArgsUsage: "INQUIRY",
+		Description: "The arithmetic covers the files that this node holds: run truceline inquiry get first.",
+		Flags:       nodeFlags(),
+		Action: func(c *ucli.Context) error {
+			s, err := connect(c, 1, 1, "one inquiry's id")
+			if err != nil {
+				return err
+			}
+			if c.Bool("json") {
+				return term.PrintJSON(c, s.Case)
+			}
+			printCase(c.App.Writer, &s.Case)
+			return nil
+		},
+	}
+}
+
+func printCase(w io.Writer, k *api.Case) {
+	fmt.Fprintf(w, "Inquiry %s%s\n", k.ID.Short(), term.ExerciseMark(k.Exercise))
+	term.Paragraph(w, "  ", k.Request.Question)
+	if q := &k.Request; k.Subject == nil {
+		term.Paragraph(w, "", fmt.Sprintf("Subject: %d m around %s, %s", q.Area.RadiusM, q.Area.Centre,
+			period(q.From, q.Until)))
+	} else {
+		fmt.Fprintf(w, "Subject: verdict %s\n", k.Subject.ID.Short())
+		term.Paragraph(w, "  ", k.Subject.Summary)
+	}
+	term.Paragraph(w, "", "Requested by "+term.Join(k.Joined))
+	printProgress(w, k)
+
+	fmt.Fprintf(w, "\nExhibits: %d\n", len(k.Exhibits))
+	for _, x := range k.Exhibits {
+		printExhibit(w, k, x)
+	}
+	if k.Report != nil {
+		fmt.Fprint(w, "\nArithmetic, which decides nothing\n")
+		printLines(w, k.Report.Lines())
+	}
+	fmt.Fprintf(w, "\nDeterminations: %d\n", len(k.Determinations))
+	for _, d := range k.Determinations {
+		printDetermination(w, d)
+	}
+	if len(k.Silent) > 0 {
+		term.Paragraph(w, "  ", "Silent: "+term.Join(k.Silent))
+	}
+}
+
+// printProgress prints the state of an inquiry, with its verdict or what it lacks for one.
+func printProgress(w io.Writer, k *api.Case) {
+	switch {
+	case k.Pending():
+		fmt.Fprintf(w, "%s until %s UTC\n", k.State, term.Minute(k.Deadline))
+		printLines(w, k.Needs)
+	case k.Decision != nil:
+		fmt.Fprintf(w, "%s by verdict %s\n", k.State, k.Decision.ID.Short())
+		term.Paragraph(w, "  ", k.Decision.Summary)
+		if by := k.Decision.SupersededBy; !by.IsZero() {
+			fmt.Fprintf(w, "That verdict no longer stands: verdict %s supersedes it.\n", by.Short())
+		}
+	default:
+		fmt.Fprintln(w, k.State)
+		term.Paragraph(w, "  ", k.Inquiry.Summary)
+	}
+}
+
+func printExhibit(w io.Writer, k *api.Case, x api.Exhibit) {
+	term.Paragraph(w, "  ", fmt.Sprintf("%s %s (%s), filed by %s", x.ID.Short(), x.Name, x.Kind, x.Nation))
+	details := []string{"produced by " + x.Producer}
+	if x.From != 0 {
+		details = append(details, period(x.From, x.Until))
+	}
+	if x.Position != nil {
+		details = append(details, x.Position.String())
+	}
+	for _, file := range x.DerivedFrom {
+		name := "file " + file.Short()
+		for _, original := range k.Exhibits {
+			if original.File == file {
+				name = original.Name
+				break
+			}
+		}
+		details = append(details, "derived from "+name)
+	}
+	details = append(details, fmt.Sprintf("%d bytes, %s at this node", x.Size, x.Status.State))
+	if x.Status.Problem != "" {
+		details = append(details, x.Status.Problem)
+	}
+	term.Paragraph(w, "      ", strings.Join(details, "; "))
+}
+
+func printDetermination(w io.Writer, d api.Determination) {
+	term.Paragraph(w, "  ", fmt.Sprintf("%s %s: %s, %s confidence", d.Record.Short(), d.Nation,
+		term.Finding(d.Finding, d.Party, d.Clause), d.Confidence))
+	term.Paragraph(w, "      ", fmt.Sprintf("%s at %s, %s", d.Class, d.Position, period(d.Time, 0)))
+	var ids []string
+	for _, x := range d.Exhibits {
+		ids = append(ids, x.ID.Short())
+	}
+	term.Paragraph(w, "      ", "Exhibits: "+term.Dash(strings.Join(ids, ", ")))
+	term.Paragraph(w, "      ", "Reasons: "+d.Reasons)
+}
+
+// printLines indents lines, and keeps their own indentation.
+func printLines(w io.Writer, lines []string) {
+	for _, line := range lines {
+		text := strings.TrimLeft(line, " ")
+		term.Paragraph(w, "  "+line[:len(line)-len(text)], text)
+	}
+}
+
+func period(from, until treaty.Time) string {
+	if until <= from {
+		return term.Minute(from) + " UTC"
+	}
+	return term.Minute(from) + " to " + term.Minute(until) + " UTC"
+}

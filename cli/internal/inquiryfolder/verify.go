@@ -1,0 +1,173 @@
+package inquiryfolder
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"truceline/cli/offline"
+	"truceline/internal/outfile"
+	"truceline/treaty"
+)
+
+// Result is the verified content of a case folder.
+type Result struct {
+	Valid       bool        `json:"valid"`
+	ID          treaty.Hash `json:"id"`
+	Accord      treaty.Hash `json:"accord"`
+	Fingerprint string      `json:"fingerprint"` // of the observers' policy
+	*treaty.Inquiry
+	// Verdicts holds the inquiry's verdict, and then those in the folder that superseded it.
+	Verdicts       []*treaty.Verdict `json:"verdicts,omitempty"`
+	Exhibits       []Exhibit         `json:"exhibits"`
+	Determinations []Determination   `json:"determinations"`
+	MissingFiles   []string          `json:"missing_files"`
+	NotChecked     []string          `json:"not_checked"`
+
+	lastVerdict treaty.Hash
+}
+
+// Exhibit is a verified exhibit. Present is true if the folder has its file.
+type Exhibit struct {
+	Nation treaty.Nation `json:"nation"`
+	*treaty.InquiryExhibit
+	Present bool `json:"present"`
+}
+
+// Determination is a verified determination.
+type Determination struct {
+	Record treaty.Hash   `json:"record"`
+	Nation treaty.Nation `json:"nation"`
+	*treaty.Determination
+}
+
+// Verify checks a case folder under an accord that the caller trusts. A missing file is reported in the result; a
+// missing entry or an altered file is an error.
+func Verify(dir string, net *treaty.Network) (*Result, error) {
+	entries, err := readEntries(dir, net.Ledger().Policy())
+	if err != nil {
+		return nil, err
+	}
+	r := &Result{Accord: net.Digest, Fingerprint: offline.Fingerprint(net.Policy()), MissingFiles: []string{}}
+	for _, index := range slices.Sorted(maps.Keys(entries)) {
+		if err := r.add(net, entries[index]); err != nil {
+			return nil, fmt.Errorf("entry %d: %w", index, err)
+		}
+	}
+	if err := r.checkComplete(net); err != nil {
+		return nil, err
+	}
+	later := "whether the ledger has later entries, such as a withdrawal, or exhibits that nobody relied on"
+	if r.State == treaty.InquiryOpen {
+		later = "whether these are all determinations, and the latest: the folder does not show the inquiry's end"
+	}
+	r.Valid, r.NotChecked = true, []string{later, Summary + ", which nobody signed"}
+	return r, r.checkFiles(dir)
+}
+
+// readEntries returns the entries by their proven indexes.
+func readEntries(dir string, policy []byte) (map[uint64][]byte, error) {
+	list, err := os.ReadDir(filepath.Join(dir, Entries))
+	if err != nil {
+		return nil, err
+	}
+	entries := map[uint64][]byte{}
+	for _, file := range list {
+		name, isEntry := strings.CutSuffix(file.Name(), EntrySuffix)
+		if !isEntry || strings.HasPrefix(name, ".") { // macOS adds such files on a memory stick
+			continue
+		}
+		path := filepath.Join(dir, Entries, name)
+		entry, entryErr := outfile.Read(path+EntrySuffix, treaty.MaxRecord)
+		proof, proofErr := outfile.Read(path+ProofSuffix, treaty.MaxProof)
+		_, index, err := treaty.VerifyEntry(entry, offline.Restore(proof), policy)
+		if err := cmp.Or(entryErr, proofErr, err); err != nil {
+			return nil, fmt.Errorf("%s: %w", filepath.Join(Entries, file.Name()), err)
+		}
+		entries[index] = entry
+	}
+	return entries, nil
+}
+
+// add takes the next entry in ledger order.
+func (r *Result) add(net *treaty.Network, entry []byte) error {
+	switch {
+	case treaty.IsInquiry(entry):
+		q, err := net.ParseInquiry(entry)
+		if err != nil {
+			return err
+		}
+		r.Inquiry = q
+		return r.checkID(q.Request.ID())
+	case treaty.IsVerdict(entry):
+		v, err := net.ParseVerdict(entry)
+		if err != nil {
+			return err
+		}
+		if len(r.Verdicts) > 0 && v.Amends != r.lastVerdict {
+			return errors.New("this verdict does not supersede the one before it")
+		}
+		r.Verdicts, r.lastVerdict = append(r.Verdicts, v), treaty.HashOf(entry)
+		return nil
+	}
+	rec, err := net.ParseRecord(entry)
+	if err != nil {
+		return err
+	}
+	switch {
+	case rec.InquiryExhibit != nil:
+		r.Exhibits = append(r.Exhibits, Exhibit{Nation: rec.Nation, InquiryExhibit: rec.InquiryExhibit})
+	case rec.Determination != nil:
+		r.Determinations = append(r.Determinations, Determination{rec.ID, rec.Nation, rec.Determination})
+	default:
+		return errors.New("this record is neither an exhibit nor a determination")
+	}
+	return cmp.Or(net.Verify(rec.Signed), r.checkID(rec.InquiryID()))
+}
+
+func (r *Result) checkID(id treaty.Hash) error {
+	r.ID = cmp.Or(r.ID, id)
+	if id != r.ID {
+		return fmt.Errorf("it belongs to inquiry %s, not to %s", id.Short(), r.ID.Short())
+	}
+	return nil
+}
+
+// checkComplete compares the folder with the inquiry's last entry, which names the verdict and every vote.
+func (r *Result) checkComplete(net *treaty.Network) error {
+	if r.Inquiry == nil {
+		return errors.New("the entry that opened the inquiry is missing")
+	}
+	var verdict treaty.Hash
+	if len(r.Verdicts) > 0 {
+		verdict = treaty.HashOf(net.VerdictEntry(r.Verdicts[0]))
+	}
+	if verdict != r.Verdict {
+		return errors.New("the inquiry's verdict, or the entry that names it, is missing")
+	}
+	for _, v := range r.Votes {
+		if !slices.ContainsFunc(r.Determinations, func(d Determination) bool { return d.Record == v.Record }) {
+			return fmt.Errorf("the determination of %s is missing", v.Nation)
+		}
+	}
+	if r.State != treaty.InquiryOpen && len(r.Determinations) > len(r.Votes) {
+		return errors.New("the folder has a determination that did not count")
+	}
+	described := map[treaty.CitedExhibit]bool{}
+	for _, x := range r.Exhibits {
+		described[x.Cite(x.Nation)] = true
+	}
+	for _, d := range r.Determinations {
+		for _, x := range d.Exhibits {
+			if !described[x] {
+				return fmt.Errorf("the entry of exhibit %s, on which %s relies, is missing", x.ID.Short(), d.Nation)
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,145 @@
+// Package inquiryapi defines the JSON of the operator's routes below /v1/inquiries.
+package inquiryapi
+
+import (
+	"slices"
+
+	"truceline/internal/exhibit"
+	"truceline/internal/exhibit/analysis"
+	"truceline/treaty"
+)
+
+// Summary is an inquiry in a list.
+type Summary struct {
+	ID     treaty.Hash `json:"id"`
+	Accord treaty.Hash `json:"accord"`
+	treaty.Inquiry
+}
+
+// Pending reports whether the inquiry is requested or open.
+func (s *Summary) Pending() bool {
+	return s.State == treaty.InquiryRequested || s.State == treaty.InquiryOpen
+}
+
+// Case is everything that a node knows of an inquiry.
+type Case struct {
+	Summary
+	Nation treaty.Nation `json:"nation"` // of the node that answers
+	// Needs lists, in plain words, what a requested or open inquiry lacks for a verdict.
+	Needs []string `json:"needs,omitempty"`
+	// Subject is the verdict in question, or the one that has superseded it during the inquiry. It is nil for an area.
+	Subject *Verdict `json:"subject,omitempty"`
+	// Decision is the inquiry's verdict.
+	Decision       *Verdict         `json:"decision,omitempty"`
+	Exhibits       []Exhibit        `json:"exhibits"`
+	Determinations []Determination  `json:"determinations"` // each nation's latest
+	Silent         []treaty.Nation  `json:"silent"`
+	Report         *analysis.Report `json:"report,omitempty"`
+}
+
+// Verdict is a verdict with its id.
+type Verdict struct {
+	ID treaty.Hash `json:"id"`
+	*treaty.Verdict
+	SupersededBy treaty.Hash `json:"superseded_by,omitzero"`
+}
+
+// Exhibit is a filed exhibit.
+type Exhibit struct {
+	ID     treaty.Hash   `json:"id"`
+	Record treaty.Hash   `json:"record"`
+	Nation treaty.Nation `json:"nation"`
+	*treaty.InquiryExhibit
+	Status FileStatus `json:"status"`
+	// Content is set if the node holds the file.
+	Content *exhibit.Description `json:"content,omitempty"`
+}
+
+// FileStatus says whether a node holds the file of an exhibit.
+type FileStatus struct {
+	State    string `json:"state"` // held, fetching or absent
+	Received int64  `json:"received"`
+	Size     int64  `json:"size"`
+	Problem  string `json:"problem,omitempty"`
+}
+
+// Held reports whether the node has the whole file.
+func (s FileStatus) Held() bool { return s.State == "held" }
+
+// Determination is a filed determination.
+type Determination struct {
+	Record treaty.Hash   `json:"record"`
+	Nation treaty.Nation `json:"nation"`
+	*treaty.Determination
+}
+
+// Open requests an inquiry into a verdict, or into an area and a period.
+type Open struct {
+	Verdict  treaty.Hash   `json:"verdict,omitzero"`
+	Area     treaty.Circle `json:"area,omitzero"`
+	From     treaty.Time   `json:"from,omitempty"`
+	Until    treaty.Time   `json:"until,omitempty"`
+	Question string        `json:"question"`
+}
+
+// Add files an uploaded file as an exhibit. Details that are absent are read from the file.
+type Add struct {
+	File        treaty.Hash        `json:"sha256"`
+	Name        string             `json:"name"`
+	Kind        treaty.ExhibitKind `json:"kind,omitempty"`
+	Producer    string             `json:"producer,omitempty"`
+	From        treaty.Time        `json:"from,omitempty"`
+	Until       treaty.Time        `json:"until,omitempty"`
+	Position    *treaty.Position   `json:"position,omitempty"`
+	DerivedFrom []treaty.Hash      `json:"derived_from,omitempty"` // ids of exhibits
+}
+
+// Lacks returns the details that neither the officer nor the file supplies.
+func (a *Add) Lacks(content *exhibit.Description) []string {
+	given := map[string]bool{
+		"kind": a.Kind != 0, "producer": a.Producer != "", "time": a.From != 0, "place": a.Position != nil,
+	}
+	return slices.DeleteFunc(slices.Clone(content.Missing), func(detail string) bool { return given[detail] })
+}
+
+// Fetch starts the transfer of exhibits' files. The response has a FileStatus for each.
+type Fetch struct {
+	Exhibits []treaty.Hash `json:"exhibits"`
+}
+
+// Determine files a determination. Fields that are absent come from the adopted determination, or from the subject.
+type Determine struct {
+	// Adopt names a record, not a nation, so that the author cannot change it after the officer has read it.
+	Adopt      treaty.Hash       `json:"adopt,omitzero"`
+	Finding    treaty.Finding    `json:"finding,omitempty"`
+	Party      treaty.Party      `json:"party,omitempty"`
+	Clause     treaty.ClauseID   `json:"clause,omitempty"`
+	Class      treaty.EventClass `json:"class,omitempty"`
+	Time       treaty.Time       `json:"time,omitempty"`
+	Position   *treaty.Position  `json:"position,omitempty"`
+	Confidence treaty.Confidence `json:"confidence,omitempty"`
+	Exhibits   []treaty.Hash     `json:"exhibits,omitempty"`
+	Reasons    string            `json:"reasons,omitempty"`
+}
+
+// Receipt confirms that a record is signed and stored.
+type Receipt struct {
+	Inquiry treaty.Hash `json:"inquiry"`
+	Exhibit treaty.Hash `json:"exhibit,omitzero"`
+	Record  treaty.Hash `json:"record"`
+	// Final is false if the record is still on its way into the ledger.
+	Final bool `json:"final"`
+}
+
+// Proofs holds the entries of an inquiry, with inclusion proofs under one cosigned checkpoint of the members' ledger.
+type Proofs struct {
+	Checkpoint []byte  `json:"checkpoint"`
+	Entries    []Proof `json:"entries"`
+}
+
+// Proof is a ledger entry and its RFC 6962 inclusion proof.
+type Proof struct {
+	Index uint64        `json:"index"`
+	Entry []byte        `json:"entry"`
+	Path  []treaty.Hash `json:"path"`
+}

@@ -1,0 +1,172 @@
+package inquiries
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"slices"
+
+	"truceline/consensus/tally"
+	api "truceline/internal/inquiryapi"
+	"truceline/node/internal/index"
+	"truceline/treaty"
+)
+
+// List returns the inquiries of all accords on this machine: the open ones, the requests, and then those that ended.
+func (d *Desk) List() ([]api.Summary, error) {
+	all, listed := []api.Summary{}, map[treaty.Hash]bool{}
+	add := func(s api.Summary) {
+		if !listed[s.ID] {
+			all, listed[s.ID] = append(all, s), true
+		}
+	}
+	err := d.eachIndex(func(x *index.Index) error {
+		opened, err := x.Inquiries(0, index.End, math.MaxInt)
+		for _, q := range opened {
+			add(summarize(x, q))
+		}
+		return err
+	})
+	d.Tally(func(s *tally.State) {
+		for _, v := range slices.Backward(s.Inquiries()) {
+			add(api.Summary{ID: v.ID, Accord: d.Net.Digest, Inquiry: v.Inquiry})
+		}
+	})
+	urgency := map[treaty.InquiryState]int{treaty.InquiryOpen: 2, treaty.InquiryRequested: 1}
+	slices.SortStableFunc(all, func(a, b api.Summary) int { return urgency[b.State] - urgency[a.State] })
+	return all, err
+}
+
+func summarize(x *index.Index, q index.Inquiry) api.Summary {
+	s := api.Summary{ID: q.ID, Accord: x.Net().Digest, Inquiry: *q.Latest.Inquiry}
+	s.Votes = []treaty.InquiryVote{} // the entry that opens an inquiry has none
+	for _, r := range q.Determinations {
+		b := r.Determination
+		s.Votes = append(s.Votes, treaty.InquiryVote{
+			Nation: r.Nation, Record: r.ID, Finding: b.Finding, Party: b.Party, Clause: b.Clause,
+		})
+	}
+	return s
+}
+
+// Case returns an inquiry with the content of the files that this node holds, and the arithmetic on them.
+func (d *Desk) Case(ctx context.Context, id treaty.Hash) (*api.Case, error) {
+	d.catchUp(ctx)
+	k, err := d.load(id)
+	if err != nil {
+		return nil, err
+	}
+	for i := range k.Exhibits {
+		x := &k.Exhibits[i]
+		x.Status = api.FileStatus(d.Files.Status(x.File))
+		if !x.Status.Held() {
+			continue
+		}
+		x.Content, err = d.Files.Describe(x.File)
+		if err != nil {
+			x.Status = api.FileStatus(d.Files.Status(x.File))
+			x.Status.Problem = err.Error()
+		}
+	}
+	if v, ok := d.pending(id); ok && k.Pending() {
+		k.Needs = d.needs(&v)
+	}
+	return k, d.analyse(k)
+}
+
+// withOpened calls read with the newest ledger in which an inquiry has opened, or returns ErrUnknown.
+func (d *Desk) withOpened(id treaty.Hash, read func(*index.Index, index.Inquiry) error) error {
+	result := ErrUnknown
+	err := d.eachIndex(func(x *index.Index) error {
+		q, err := x.Inquiry(id)
+		if !errors.Is(result, ErrUnknown) || errors.Is(err, index.ErrNoInquiry) {
+			return nil
+		}
+		if err == nil {
+			result = read(x, q)
+		}
+		return err
+	})
+	return cmp.Or(err, result)
+}
+
+// load returns the part of a case that is in the ledgers.
+func (d *Desk) load(id treaty.Hash) (k *api.Case, err error) {
+	err = d.withOpened(id, func(x *index.Index, q index.Inquiry) (err error) {
+		k, err = d.assemble(x, summarize(x, q), q.Determinations)
+		return err
+	})
+	// A request takes the place of an earlier accord's inquiry only if that was unfinished.
+	unfinished := err == nil && k.Accord != d.Net.Digest && (k.Pending() || k.State == treaty.InquiryTransferred)
+	v, isPending := d.pending(id)
+	if isPending && (unfinished || errors.Is(err, ErrUnknown)) {
+		k, err = d.assemble(d.Index, api.Summary{ID: id, Accord: d.Net.Digest, Inquiry: v.Inquiry}, nil)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if isPending && k.Pending() {
+		k.Joined = v.Joined
+		k.Exhibits = slices.DeleteFunc(k.Exhibits, func(x api.Exhibit) bool { return !slices.Contains(v.Exhibits, x.Record) })
+	}
+	return k, d.addVerdicts(k, v.Subject)
+}
+
+func (d *Desk) assemble(x *index.Index, s api.Summary, determinations []index.Record) (*api.Case, error) {
+	k := &api.Case{Summary: s, Nation: d.Nation, Exhibits: []api.Exhibit{}, Determinations: []api.Determination{}}
+	var voters []treaty.Nation
+	for _, r := range determinations {
+		voters = append(voters, r.Nation)
+		k.Determinations = append(k.Determinations,
+			api.Determination{Record: r.ID, Nation: r.Nation, Determination: r.Determination})
+	}
+	k.Silent = x.Net().Missing(voters)
+	exhibits, err := x.Exhibits(s.ID)
+	for _, r := range exhibits {
+		k.Exhibits = append(k.Exhibits, api.Exhibit{
+			ID: r.InquiryExhibit.Cite(r.Nation).ID, Record: r.ID, Nation: r.Nation, InquiryExhibit: r.InquiryExhibit,
+		})
+	}
+	return k, err
+}
+
+// addVerdicts sets the subject and the decision. current is the subject according to the tally, or zero.
+func (d *Desk) addVerdicts(k *api.Case, current treaty.Hash) (err error) {
+	k.Decision, _, err = d.findVerdict(k.Verdict)
+	requested, id := k.Request.Subject()
+	if err != nil || requested == nil {
+		return err
+	}
+	if k.Decision != nil {
+		current = k.Decision.Amends
+	}
+	k.Subject, _, err = d.findVerdict(cmp.Or(current, id))
+	if k.Subject == nil { // a new member may lack the earlier ledger
+		k.Subject = &api.Verdict{ID: id, Verdict: requested}
+	}
+	return err
+}
+
+// findVerdict returns a FINAL verdict of any accord on this machine and its entry, or nil.
+func (d *Desk) findVerdict(id treaty.Hash) (found *api.Verdict, entry []byte, err error) {
+	err = d.eachIndex(func(x *index.Index) error {
+		i, final, _ := x.Log().Find(id)
+		if !final {
+			return nil
+		}
+		raw, err := x.Log().Entry(i)
+		if err != nil || !treaty.IsVerdict(raw) {
+			return err
+		}
+		v, err := x.Verdict(i)
+		if err != nil {
+			return err
+		}
+		status, err := x.Status(v)
+		by := cmp.Or(status.Successor.ID, status.YieldsTo)
+		found, entry = &api.Verdict{ID: id, Verdict: v.Verdict, SupersededBy: by}, raw
+		return err
+	})
+	return found, entry, err
+}

@@ -1,0 +1,126 @@
+package inquiries
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"log/slog"
+	"math"
+	"slices"
+
+	api "truceline/internal/inquiryapi"
+	"truceline/node/internal/exhibitstore"
+	"truceline/node/internal/index"
+	"truceline/treaty"
+)
+
+// Continue files again, under this accord, the nation's part of each inquiry that the predecessor left open. It is
+// periodic: each call files what the tally accepts by then, so it needs no state across a restart.
+func (d *Desk) Continue(ctx context.Context) error {
+	accord, now, earlier := d.Net.Accord, d.Index.Log().FinalLedgerTime(), d.Earlier()
+	i := slices.IndexFunc(earlier, func(a EarlierAccord) bool { return a.Net.Digest == accord.Follows })
+	// A new member has filed nothing, and its copy of the ledger may not reach an inquiry's end yet.
+	if i < 0 || earlier[i].Net.Index(d.Nation) < 0 ||
+		now < accord.Founded || now > accord.Founded.Add(accord.Inquiries.Within()) {
+		return nil
+	}
+	old := earlier[i]
+	var cases []*api.Case
+	err := old.ReadIndex(func(x *index.Index) (err error) {
+		cases, err = d.unfinished(x, old.Live)
+		return err
+	})
+	for _, k := range cases {
+		err = errors.Join(err, d.continueCase(ctx, k, old.Net.Accord))
+	}
+	return err
+}
+
+// unfinished returns the predecessor's transferred inquiries, and its open ones if its network is lost. The subject
+// of each request is the verdict that stood at the change.
+func (d *Desk) unfinished(x *index.Index, live bool) (cases []*api.Case, err error) {
+	state := treaty.InquiryTransferred
+	if !live && x.Log().FinalLedgerTime() < d.Net.Accord.Founded {
+		state = treaty.InquiryOpen
+	}
+	inquiries, err := x.Inquiries(state, index.End, math.MaxInt)
+	for _, q := range inquiries {
+		k, caseErr := d.assemble(x, summarize(x, q), q.Determinations)
+		_, subject := k.Request.Subject()
+		chain, chainErr := verdictChain(x, subject)
+		if err := errors.Join(caseErr, chainErr); err != nil {
+			return nil, err
+		}
+		for _, v := range chain {
+			if k.Pending() || v.Index < q.Latest.Index {
+				k.Request.Verdict = x.Net().VerdictEntry(v.Verdict)
+			}
+		}
+		cases = append(cases, k)
+	}
+	return cases, err
+}
+
+func (d *Desk) continueCase(ctx context.Context, k *api.Case, old *treaty.Accord) (err error) {
+	id := k.Request.ID() // differs from k.ID if the subject was superseded
+	v, _ := d.pending(id)
+	if v.State != treaty.InquiryOpen { // every nation joins, because those that asked may have left
+		err = d.refile(ctx, &k.Request)
+	}
+	for _, x := range k.Exhibits {
+		if x.Nation == d.Nation {
+			again := *x.InquiryExhibit
+			again.Inquiry = id
+			err = errors.Join(err, d.refile(ctx, &again, exhibitstore.FileOf(&again, d.Nation)))
+		}
+	}
+	own := slices.IndexFunc(k.Determinations, func(x api.Determination) bool { return x.Nation == d.Nation })
+	if own < 0 || id != k.ID || !sameClause(old, d.Net.Accord, k.Determinations[own].Clause) {
+		return err
+	}
+	b := k.Determinations[own].Determination
+	exhibits, findErr := d.findExhibits(k, citedIDs(b))
+	if findErr != nil {
+		return errors.Join(err, findErr)
+	}
+	return errors.Join(err, d.refileVote(ctx, b, filesOf(exhibits)))
+}
+
+// refileVote files an earlier determination, unless the officer has signed a newer one.
+func (d *Desk) refileVote(ctx context.Context, b *treaty.Determination, files []exhibitstore.File) error {
+	d.voting.Lock()
+	defer d.voting.Unlock()
+	v, _ := d.pending(b.Inquiry)
+	if slices.ContainsFunc(v.Votes, func(x treaty.InquiryVote) bool { return x.Nation == d.Nation }) ||
+		slices.Contains(d.determined, b.Inquiry) {
+		return nil
+	}
+	return d.refile(ctx, b, files...)
+}
+
+// refile signs a statement once, as soon as it would have an effect.
+func (d *Desk) refile(ctx context.Context, body treaty.Body, files ...exhibitstore.File) error {
+	key := treaty.HashOf(treaty.Encode(body))
+	if d.refiled[key] || d.refusal(body) != "" {
+		return nil
+	}
+	r, err := d.sign(ctx, body, files...)
+	if err != nil {
+		return err
+	}
+	if d.refiled == nil {
+		d.refiled = map[treaty.Hash]bool{}
+	}
+	d.refiled[key] = true
+	d.Log.Info("an inquiry of the predecessor continues", slog.String("inquiry", r.InquiryID().Short()),
+		slog.String("type", string(r.Type())), slog.String("record", r.ID.String()))
+	return nil
+}
+
+// sameClause reports whether a clause and those above it are identical in two accords.
+func sameClause(a, b *treaty.Accord, id treaty.ClauseID) bool {
+	encode := func(accord *treaty.Accord) []byte {
+		return treaty.Encode(slices.DeleteFunc(slices.Clone(accord.Clauses), func(c treaty.Clause) bool { return c.ID != id }))
+	}
+	return id == "" || bytes.Equal(encode(a), encode(b)) && sameClause(a, b, id.Parent())
+}

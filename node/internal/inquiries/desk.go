@@ -1,0 +1,179 @@
+// Package inquiries is a nation's side of inquiries. It presents them to the officer, validates and signs the officer's
+// statements, and continues open inquiries under the next accord. Package tally does the counting.
+package inquiries
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"truceline/consensus/tally"
+	api "truceline/internal/inquiryapi"
+	"truceline/node/internal/exhibitstore"
+	"truceline/node/internal/index"
+	"truceline/treaty"
+)
+
+// A Desk handles inquiries under one accord. Its exported fields are required and must not change after first use.
+// Its methods may run concurrently, except that Continue must not overlap with itself.
+type Desk struct {
+	Net    *treaty.Network
+	Nation treaty.Nation
+	Index  *index.Index // of the members' ledger
+	Files  *exhibitstore.Store
+	// Tally calls read with the tentative state of the tally, and Ordered returns the tentative size of the ledger.
+	Tally   func(read func(*tally.State))
+	Ordered func() uint64
+	// Submit signs a record. The record is durable when Submit returns.
+	Submit func(context.Context, treaty.Body) (*treaty.Record, error)
+	// Earlier returns the earlier accords on this machine, oldest first.
+	Earlier func() []EarlierAccord
+	Now     func() treaty.Time
+	Log     *slog.Logger
+
+	refiled map[treaty.Hash]bool // the bodies that Continue has submitted
+
+	// voting keeps Continue from replacing a determination that the officer has just signed.
+	voting     sync.Mutex
+	determined []treaty.Hash // the inquiries in which the officer has determined
+}
+
+// EarlierAccord gives access to the ledger of an earlier accord.
+type EarlierAccord struct {
+	Net *treaty.Network
+	// Live is true while the accord's network still finalizes entries.
+	Live bool
+	// ReadIndex calls read with the ledger's index. It does nothing if the ledger is closed.
+	ReadIndex func(read func(*index.Index) error) error
+}
+
+// ErrUnknown means that no ledger on this machine has an inquiry.
+var ErrUnknown = errors.New("this node knows no such inquiry: copy the id from truceline inquiry list")
+
+// eachIndex calls read for this accord and then for the earlier ones, newest first.
+func (d *Desk) eachIndex(read func(*index.Index) error) error {
+	err := read(d.Index)
+	for _, a := range slices.Backward(d.Earlier()) {
+		if err == nil {
+			err = a.ReadIndex(read)
+		}
+	}
+	return err
+}
+
+// pending returns the tally's view of a requested or open inquiry.
+func (d *Desk) pending(id treaty.Hash) (v tally.InquiryView, ok bool) {
+	d.Tally(func(s *tally.State) { v, ok = s.Inquiry(id) })
+	return v, ok
+}
+
+const (
+	// readWait and signWait limit how long a read and a filing wait for finality.
+	readWait = 2 * time.Second
+	signWait = 10 * time.Second
+)
+
+// await reports whether the index satisfies a condition within a time.
+func (d *Desk) await(ctx context.Context, limit time.Duration, holds func() bool) bool {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	for {
+		grown := d.Index.Grown()
+		if holds() {
+			return true
+		}
+		select {
+		case <-grown:
+		case <-ctx.Done():
+			return false
+		}
+	}
+}
+
+// catchUp lets the index reach the tally, so that an officer sees what another has just filed.
+func (d *Desk) catchUp(ctx context.Context) {
+	ordered := d.Ordered()
+	d.await(ctx, readWait, func() bool { return d.Index.Indexed() >= ordered })
+}
+
+// sign submits a statement that would have an effect, once the node has verified and kept the files that it names.
+func (d *Desk) sign(ctx context.Context, body treaty.Body, files ...exhibitstore.File) (*treaty.Record, error) {
+	if err := body.Check(); err != nil {
+		return nil, err
+	}
+	if why := d.refusal(body); why != "" {
+		return nil, d.explain(why)
+	}
+	for _, f := range files {
+		if err := d.Files.Keep(f); err != nil {
+			return nil, err
+		}
+	}
+	// The limit starts here, because hashing large files can take longer.
+	ctx, cancel := context.WithTimeout(ctx, signWait)
+	defer cancel()
+	return d.Submit(ctx, body)
+}
+
+// file signs an officer's statement, and waits briefly for it to become FINAL.
+func (d *Desk) file(ctx context.Context, body treaty.Body, files ...exhibitstore.File) (*api.Receipt, error) {
+	r, err := d.sign(ctx, body, files...)
+	if err != nil {
+		return nil, err
+	}
+	receipt := &api.Receipt{Inquiry: r.InquiryID(), Record: r.ID}
+	if r.InquiryExhibit != nil {
+		receipt.Exhibit = r.InquiryExhibit.Cite(d.Nation).ID
+	}
+	receipt.Final = d.await(ctx, signWait, func() bool {
+		i, final, _ := d.Index.Log().Find(r.ID)
+		return final && i < d.Index.Indexed()
+	})
+	return receipt, nil
+}
+
+// refusal returns the reason why the tally would reject a statement, or "".
+func (d *Desk) refusal(body treaty.Body) (why string) {
+	d.Tally(func(s *tally.State) {
+		switch b := body.(type) {
+		case *treaty.InquiryRequest:
+			why = s.RefusesInquiryRequest(d.Nation, b)
+		case *treaty.InquiryExhibit:
+			why = s.RefusesExhibit(d.Nation, b)
+		case *treaty.Determination:
+			why = s.RefusesDetermination(d.Nation, b)
+		}
+	})
+	return why
+}
+
+// explain turns the tally's reason into a message with a remedy.
+func (d *Desk) explain(why string) error {
+	switch parties := d.Net.Accord.Parties; why {
+	case tally.RejectedRepeated:
+		return errors.New("this nation has already filed that")
+	case tally.RejectedUnknownInquiry, tally.RejectedInquiryEnded:
+		return errors.New("the inquiry has ended: request a new one, with another question or into its verdict")
+	case tally.RejectedNotInForce:
+		return errors.New("the accord's ledger has not started, or the next accord is taking over: try again later")
+	case tally.RejectedNotOpen:
+		return fmt.Errorf("the inquiry is not open yet: %d nations must join it first", d.Net.F+1)
+	case tally.RejectedSuperseded:
+		return errors.New("that verdict does not stand: copy the current one from truceline verdict list")
+	case tally.RejectedUnknownExhibit:
+		return errors.New("the inquiry has no such exhibit: copy the id from truceline inquiry show")
+	case tally.RejectedUnknownParty:
+		return fmt.Errorf("the accord has no such party: use %s or %s", parties[0].Code, parties[1].Code)
+	case tally.RejectedUnknownClause:
+		return errors.New("no such clause was in force at the time of the act: see truceline accord show")
+	case tally.RejectedQuota:
+		return fmt.Errorf("this nation has reached a quota, until an inquiry ends: %d inquiries with %d exhibits "+
+			"and %d GB in all, or %d exhibits and %d determinations in one", treaty.MaxInquiries,
+			treaty.MaxOpenExhibits, treaty.MaxOpenExhibitBytes>>30, treaty.MaxInquiryExhibits, treaty.MaxDeterminations)
+	}
+	return fmt.Errorf("the tally would reject it: %s", why)
+}

@@ -1,0 +1,115 @@
+package inquiries
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"truceline/consensus/tally"
+	"truceline/internal/exhibit"
+	api "truceline/internal/inquiryapi"
+	"truceline/node/internal/exhibitstore"
+	"truceline/treaty"
+)
+
+// Add files an uploaded file as an exhibit. The file is durable before the record is signed.
+func (d *Desk) Add(ctx context.Context, id treaty.Hash, a *api.Add) (*api.Receipt, error) {
+	k, err := d.loadPending(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	originals, err := d.findExhibits(k, a.DerivedFrom)
+	if err != nil {
+		return nil, err
+	}
+	x, err := d.describe(a)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", a.Name, err)
+	}
+	x.Inquiry = id
+	for _, original := range originals {
+		x.DerivedFrom = append(x.DerivedFrom, original.File)
+	}
+	return d.file(ctx, x, exhibitstore.FileOf(x, d.Nation))
+}
+
+// describe completes the officer's details from the file.
+func (d *Desk) describe(a *api.Add) (*treaty.InquiryExhibit, error) {
+	file, size, err := d.Files.Open(a.File)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	content, err := d.Files.Describe(a.File)
+	if err != nil {
+		return nil, err
+	}
+	x := &treaty.InquiryExhibit{
+		File: a.File, Size: size, MediaType: content.MediaType, Name: a.Name, Kind: a.Kind,
+		Producer: cmp.Or(a.Producer, content.Producer), From: a.From, Until: a.Until,
+		Position: cmp.Or(a.Position, content.Position),
+	}
+	if x.From == 0 && content.TimeUncertain == "" { // a signed time would lose its caveat
+		x.From, x.Until = content.From, cmp.Or(a.Until, content.Until)
+	}
+	if x.Position == nil {
+		x.Footprint = footprint(content)
+	}
+	if x.Kind == 0 && content.Kind != "" {
+		err = x.Kind.UnmarshalText([]byte(content.Kind))
+	}
+	return x, err
+}
+
+// footprint returns a scene's outline if it fits in a record, or else the bounding box of all places in the file.
+func footprint(content *exhibit.Description) []treaty.Position {
+	places := content.Places()
+	if len(places) == 0 || len(content.Footprint) == 1 && len(places) <= treaty.MaxFootprint {
+		return places
+	}
+	south, west := places[0].LatE7, places[0].LonE7
+	north, east := south, west
+	for _, p := range places {
+		south, north = min(south, p.LatE7), max(north, p.LatE7)
+		west, east = min(west, p.LonE7), max(east, p.LonE7)
+	}
+	at := func(lat, lon int64) treaty.Position { return treaty.Position{LatE7: lat, LonE7: lon} }
+	return []treaty.Position{at(south, west), at(south, east), at(north, east), at(north, west), at(south, west)}
+}
+
+// Fetch starts the transfers that are not running yet, and returns the state of each file.
+func (d *Desk) Fetch(_ context.Context, id treaty.Hash, f *api.Fetch) ([]api.FileStatus, error) {
+	k, err := d.load(id)
+	if err != nil {
+		return nil, err
+	}
+	exhibits, err := d.findExhibits(k, f.Exhibits)
+	states := make([]api.FileStatus, len(exhibits))
+	for i, file := range filesOf(exhibits) {
+		failure := d.Files.Fetch(file)
+		states[i] = api.FileStatus(d.Files.Status(file.Hash))
+		if failure != nil {
+			states[i].Problem = failure.Error()
+		}
+	}
+	return states, err
+}
+
+func (d *Desk) findExhibits(k *api.Case, ids []treaty.Hash) (found []api.Exhibit, err error) {
+	for _, id := range ids {
+		i := slices.IndexFunc(k.Exhibits, func(x api.Exhibit) bool { return x.ID == id })
+		if i < 0 {
+			return nil, fmt.Errorf("%s: %w", id.Short(), d.explain(tally.RejectedUnknownExhibit))
+		}
+		found = append(found, k.Exhibits[i])
+	}
+	return found, nil
+}
+
+func filesOf(exhibits []api.Exhibit) (files []exhibitstore.File) {
+	for _, x := range exhibits {
+		files = append(files, exhibitstore.FileOf(x.InquiryExhibit, x.Nation))
+	}
+	return files
+}

@@ -1,0 +1,50 @@
+package inquiries
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"truceline/consensus/tally"
+	"truceline/treaty"
+)
+
+// needs returns what a requested or open inquiry lacks for a verdict.
+func (d *Desk) needs(v *tally.InquiryView) (needs []string) {
+	add := func(format string, args ...any) { needs = append(needs, fmt.Sprintf(format, args...)) }
+	if err := d.checkSubject(v); err != nil {
+		add("It cannot be decided: %v.", err)
+	}
+	if v.State == treaty.InquiryRequested {
+		add("It opens when %d nations have joined (so far %d).", d.Net.F+1, len(v.Joined))
+		return needs
+	}
+	if len(v.Agreeing) < d.Net.Q {
+		add("A verdict needs %d nations that agree (so far %d).", d.Net.Q, len(v.Agreeing))
+	}
+	clears := func(x treaty.InquiryVote) bool { return x.Finding != treaty.Breach && x.Nation == v.Agreeing[0] }
+	if slices.ContainsFunc(v.Votes, clears) {
+		return needs
+	}
+	if sources := int(d.Net.Accord.Inquiries.Sources); v.Sources < sources {
+		add("A breach needs %d sources (so far %d). A nation is a source once %d agreeing nations rely on its file.",
+			sources, v.Sources, d.Net.F+1)
+	}
+	if d.Index.Log().FinalLedgerTime() < v.HearingEnds {
+		add("A breach waits for the hearing, until ledger time reaches %s UTC.", v.HearingEnds.Std().Format(time.DateTime))
+	}
+	return needs
+}
+
+// checkSubject returns an error if the verdict in question is invented or does not stand. The tally cannot know that
+// of an old verdict, or of an earlier accord's.
+func (d *Desk) checkSubject(v *tally.InquiryView) error {
+	if v.Subject.IsZero() {
+		return nil
+	}
+	subject, _, err := d.findVerdict(v.Subject)
+	if err != nil || subject == nil && v.State == treaty.InquiryOpen { // one of the f+1 who joined has checked it
+		return err
+	}
+	return checkStanding(v.Subject, subject)
+}

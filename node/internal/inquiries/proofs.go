@@ -1,0 +1,71 @@
+package inquiries
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	api "truceline/internal/inquiryapi"
+	"truceline/node/internal/index"
+	"truceline/treaty"
+)
+
+// Proofs returns the entries for the case folder of an inquiry that has opened.
+func (d *Desk) Proofs(ctx context.Context, id treaty.Hash) (proofs *api.Proofs, err error) {
+	d.catchUp(ctx)
+	err = d.withOpened(id, func(x *index.Index, q index.Inquiry) error {
+		exhibits, err := x.Exhibits(id)
+		if err != nil {
+			return err
+		}
+		verdicts, err := verdictChain(x, q.Latest.Verdict)
+		if err != nil {
+			return err
+		}
+		indexes := []uint64{q.Opening.Index, q.Latest.Index}
+		for _, r := range slices.Concat(exhibits, q.Determinations) {
+			indexes = append(indexes, r.Index)
+		}
+		for _, v := range verdicts {
+			indexes = append(indexes, v.Index)
+		}
+		slices.Sort(indexes)
+		proofs, err = prove(x.Log(), slices.Compact(indexes))
+		return err
+	})
+	if _, requested := d.pending(id); requested && errors.Is(err, ErrUnknown) {
+		return nil, errors.New("an inquiry has a case folder only once it has opened")
+	}
+	return proofs, err
+}
+
+// verdictChain returns a verdict and its successors, as far as they are in one ledger.
+func verdictChain(x *index.Index, id treaty.Hash) (chain []index.FinalVerdict, err error) {
+	for {
+		i, final, _ := x.Log().Find(id)
+		if !final {
+			return chain, nil
+		}
+		v, readErr := x.Verdict(i)
+		id, err = x.SupersededBy(id)
+		if err := cmp.Or(readErr, err); err != nil {
+			return nil, err
+		}
+		chain = append(chain, v)
+	}
+}
+
+func prove(log index.Log, indexes []uint64) (*api.Proofs, error) {
+	size, checkpoint, _ := log.Cosigned() // it covers every indexed entry
+	entries, err := index.Load(indexes, func(i uint64) (api.Proof, error) {
+		entry, entryErr := log.Entry(i)
+		path, pathErr := log.ProveRecord(i, size)
+		p := api.Proof{Index: i, Entry: entry}
+		for _, hash := range path {
+			p.Path = append(p.Path, treaty.Hash(hash))
+		}
+		return p, cmp.Or(entryErr, pathErr)
+	})
+	return &api.Proofs{Checkpoint: checkpoint, Entries: entries}, err
+}

@@ -1,0 +1,78 @@
+package inquiries
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"truceline/consensus/tally"
+	api "truceline/internal/inquiryapi"
+	"truceline/treaty"
+)
+
+// Open files a request for an inquiry. If another nation has filed the same request, this nation joins it.
+func (d *Desk) Open(ctx context.Context, o *api.Open) (*api.Receipt, error) {
+	switch {
+	case d.Net.Accord.Inquiries == nil:
+		return nil, errors.New("this accord has no inquiries: agree on a successor with `rules: 3` and `inquiries` " +
+			"(truceline accord amend)")
+	case d.Now() < d.Net.Accord.Founded:
+		return nil, errors.New("this accord is not in force yet")
+	}
+	request := &treaty.InquiryRequest{Area: o.Area, From: o.From, Until: o.Until, Question: o.Question}
+	if !o.Verdict.IsZero() {
+		subject, entry, err := d.findVerdict(o.Verdict)
+		if err := cmp.Or(err, checkStanding(o.Verdict, subject)); err != nil {
+			return nil, err
+		}
+		request.Verdict = entry
+	}
+	k, err := d.load(request.ID())
+	switch {
+	case errors.Is(err, ErrUnknown):
+	case err != nil:
+		return nil, err
+	case k.State == treaty.InquiryDecided || k.State == treaty.InquiryLapsed:
+		return nil, d.explain(tally.RejectedInquiryEnded)
+	}
+	return d.file(ctx, request)
+}
+
+// Join files the same request as another nation.
+func (d *Desk) Join(ctx context.Context, id treaty.Hash) (*api.Receipt, error) {
+	k, err := d.loadPending(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	return d.file(ctx, &k.Request)
+}
+
+// loadPending returns an inquiry that accepts statements.
+func (d *Desk) loadPending(ctx context.Context, id treaty.Hash) (*api.Case, error) {
+	d.catchUp(ctx)
+	k, err := d.load(id)
+	if err != nil {
+		return nil, err
+	}
+	if k.State == treaty.InquiryTransferred {
+		return nil, errors.New("the next accord has taken over: if it has inquiries, " +
+			"truceline inquiry list shows this one as OPEN again within minutes")
+	}
+	v, ok := d.pending(id)
+	if !ok || !k.Pending() {
+		return nil, d.explain(tally.RejectedInquiryEnded)
+	}
+	return k, d.checkSubject(&v)
+}
+
+// checkStanding returns an error unless v, the result of findVerdict for id, is a verdict that stands.
+func checkStanding(id treaty.Hash, v *api.Verdict) error {
+	switch {
+	case v == nil:
+		return fmt.Errorf("%s is not a FINAL verdict on this node: see truceline verdict list", id.Short())
+	case !v.SupersededBy.IsZero():
+		return fmt.Errorf("verdict %s does not stand: request an inquiry into verdict %s", id.Short(), v.SupersededBy)
+	}
+	return nil
+}

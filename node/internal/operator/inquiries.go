@@ -1,0 +1,59 @@
+package operator
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"net/http"
+	"time"
+
+	"truceline/internal/inquiryapi"
+	"truceline/node/internal/inquiries"
+	"truceline/treaty"
+)
+
+// inquiryTimeout allows for hashing many large files before a response.
+const inquiryTimeout = 15 * time.Minute
+
+func (s *api) openInquiry(ctx context.Context, _ treaty.Hash, o *inquiryapi.Open) (*inquiryapi.Receipt, error) {
+	return s.Inquiries.Open(ctx, o)
+}
+
+// onInquiry returns a handler that sends the result of call for the inquiry in the path, if the path has one.
+// Reading requires the token too, because requests and exhibits are confidential.
+func onInquiry[R any](s *api, call func(context.Context, treaty.Hash) (R, error)) http.HandlerFunc {
+	return s.requireToken(func(w http.ResponseWriter, r *http.Request) {
+		id, err := treaty.ParseHash(r.PathValue("id"))
+		if err != nil && r.PathValue("id") != "" {
+			writeError(w, http.StatusBadRequest, err)
+			return
+		}
+		conn, deadline := http.NewResponseController(w), time.Now().Add(inquiryTimeout)
+		_, _ = conn.SetReadDeadline(deadline), conn.SetWriteDeadline(deadline) // they fail only without a connection
+		result, err := call(r.Context(), id)
+		switch {
+		case errors.Is(err, inquiries.ErrUnknown):
+			writeError(w, http.StatusNotFound, err)
+		case err != nil:
+			writeError(w, http.StatusBadRequest, err)
+		default:
+			if receipt, signed := any(result).(*inquiryapi.Receipt); signed {
+				s.audit(r, "a statement in an inquiry is signed", slog.String("path", r.URL.Path),
+					slog.String("record", receipt.Record.String()))
+			}
+			writeJSON(w, http.StatusOK, result)
+		}
+	})
+}
+
+// postToInquiry is like onInquiry for a request with a JSON body.
+func postToInquiry[B, R any](
+	s *api, subject string, call func(context.Context, treaty.Hash, *B) (R, error),
+) http.HandlerFunc {
+	return s.requireToken(func(w http.ResponseWriter, r *http.Request) {
+		var body B
+		if readJSON(w, r, subject, &body) {
+			onInquiry(s, func(ctx context.Context, id treaty.Hash) (R, error) { return call(ctx, id, &body) })(w, r)
+		}
+	})
+}
