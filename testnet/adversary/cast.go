@@ -77,6 +77,10 @@ var behaviours = []Behaviour{
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewForker(s) },
 	},
 	{
+		Framer, "in inquiries, copies and invents exhibits, and accuses the wrong party", "",
+		func(s Self, _ treaty.Nation) (node.Tamper, error) { return newFramer(s), nil },
+	},
+	{
 		"fuzzer", "signs records of every type with odd contents, for a minute and a half after each start", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return newFuzzer(s), nil },
 	},

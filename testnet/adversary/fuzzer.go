@@ -44,6 +44,8 @@ func (f *fuzzer) remember(r *treaty.Record) {
 		b.seals = append(b.seals[max(0, len(b.seals)-maxKept):], r.ID)
 	case r.Incident != nil:
 		b.incidents = append(b.incidents[max(0, len(b.incidents)-maxKept):], r.ID)
+	case r.InquiryRequest != nil:
+		b.inquiries = append(b.inquiries[max(0, len(b.inquiries)-maxKept):], r.InquiryID())
 	}
 }
 

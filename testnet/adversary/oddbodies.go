@@ -16,8 +16,8 @@ type oddBodies struct {
 	Self
 	rng *rand.Rand
 	// What the ledger holds, so that the bodies get past the tally's first checks.
-	seals, incidents, consultations []treaty.Hash
-	verdicts                        []*treaty.Verdict
+	seals, incidents, consultations, inquiries []treaty.Hash
+	verdicts                                   []*treaty.Verdict
 }
 
 func newOddBodies(s Self) *oddBodies {
@@ -84,6 +84,13 @@ func (o *oddBodies) plausible(now treaty.Time) treaty.Body {
 		Hours: make([]uint8, o.rng.IntN(8)),
 	}
 	verdict, verdictID := o.verdict()
+	inquiry := oneOf(o.rng,
+		&treaty.InquiryRequest{Verdict: o.Net.VerdictEntry(verdict), Question: "question"},
+		&treaty.InquiryRequest{Area: treaty.Circle{Centre: place, RadiusM: 1}, From: 1, Until: 1, Question: "question"})
+	exhibit := &treaty.InquiryExhibit{
+		Inquiry: oneOf(o.rng, inquiry.ID(), o.recent(o.inquiries)), File: o.anyID(), Size: 1, MediaType: "text/html",
+		Name: "name", Kind: treaty.ExhibitPhoto, Producer: "producer", From: now, Footprint: []treaty.Position{place},
+	}
 	return oneOf[treaty.Body](o.rng,
 		seal,
 		&treaty.Incident{Time: now, Position: place, Class: treaty.ClassMortar, Cites: cites},
@@ -102,6 +109,12 @@ func (o *oddBodies) plausible(now treaty.Time) treaty.Body {
 		&treaty.Reply{About: o.anyID(), Party: party, Text: "reply"},
 		&treaty.Support{Accord: o.anyID(), From: now.Add(time.Hour)},
 		&treaty.Anchor{Earlier: *o.earlierWithdrawal().Earlier, Size: 1, Root: o.anyID()},
+		inquiry,
+		exhibit,
+		&treaty.Determination{
+			Inquiry: exhibit.Inquiry, Finding: assessment.Finding, Party: assessment.Party, Clause: assessment.Clause,
+			Class: treaty.ClassMortar, Time: now, Position: place, Confidence: treaty.ConfidenceLow, Reasons: "reasons",
+		},
 	)
 }
 

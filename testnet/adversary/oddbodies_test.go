@@ -14,7 +14,7 @@ import (
 // Catches a record that the pool admits and the tally refuses: every node would wait for it, and object to every
 // checkpoint without it. Also catches the opposite, a record that only a dishonest leader could bring into the ledger.
 func TestPoolAdmitsWhatTheTallyApplies(t *testing.T) {
-	const recordTypes = 11
+	const recordTypes = 14
 	for rules := range uint32(treaty.NewestRules + 1) {
 		for _, consults := range []bool{false, true} {
 			t.Run(fmt.Sprintf("rules=%d,consultations=%t", rules, consults), func(t *testing.T) {
@@ -24,6 +24,9 @@ func TestPoolAdmitsWhatTheTallyApplies(t *testing.T) {
 						a.Follows, a.Epoch = treaty.Hash{1}, 2 // so that it has an earlier accord
 					}
 					a.Policy.Rules = rules
+					if consults && a.Policy.AllowsInquiries() {
+						treatytest.Inquiring(a)
+					}
 				})
 				waiting, state := pool.New(f.Net), tally.New(f.Net)
 				bodies, seen := newOddBodies(self(f, 0)), map[treaty.ContentType]bool{}

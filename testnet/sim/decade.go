@@ -75,6 +75,9 @@ func (r *Run) foundDecade(t *testing.T) *decade {
 		if r.firstRules != nil {
 			a.Policy.Rules = *r.firstRules
 		}
+		if a.Policy.AllowsInquiries() {
+			allowInquiries(a)
+		}
 		if r.publishesFindings() && r.Seed%2 == 0 {
 			publishFindings(a)
 		}

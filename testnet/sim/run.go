@@ -95,11 +95,14 @@ func NewRun(seed uint64, sizes []int) *Run {
 // in every second one for the first accord too.
 func (r *Run) publishesFindings() bool { return r.Seed%3 == 1 && r.firstRules == nil }
 
+// holdsInquiry reports whether the run ends with an inquiry. Its hostile nations are then also framers.
+func (r *Run) holdsInquiry() bool { return r.Seed%4 == 0 && !r.decade }
+
 // drawCast draws one or two behaviours, as adversary.ParseCast reads them.
 func drawCast(rng *rand.Rand, nations []treaty.Nation) string {
-	// A cloner needs a second node: TestDiskCloners has it.
+	// A cloner needs a second node: TestDiskCloners has it. A framer needs an inquiry.
 	behaviours := slices.DeleteFunc(adversary.Behaviours(), func(b adversary.Behaviour) bool {
-		return b.Name == adversary.Cloner || b.Idle()
+		return b.Name == adversary.Cloner || b.Name == adversary.Framer || b.Idle()
 	})
 	var parts []string
 	for range 1 + rng.IntN(2) {
@@ -141,6 +144,9 @@ func (r *Run) String() string {
 	if r.publishesFindings() {
 		parts = append(parts, "findings")
 	}
+	if r.holdsInquiry() {
+		parts = append(parts, "inquiry")
+	}
 	if r.night {
 		parts = append(parts, "night")
 	}
@@ -161,10 +167,18 @@ func (r *Run) Play(t *testing.T) {
 		Nations: r.Nations, Seed: r.Seed, Offset: r.clock, Bandwidth: r.bandwidth,
 		Hostile: map[int]func(*World, int) node.Tamper{},
 	}
-	if r.publishesFindings() {
-		o.Accord = publishFindings
+	o.Accord = func(a *treaty.Accord) {
+		if r.publishesFindings() {
+			publishFindings(a)
+		}
+		if r.holdsInquiry() {
+			allowInquiries(a)
+		}
 	}
 	for i, text := range r.cast {
+		if r.holdsInquiry() {
+			text += "+" + adversary.Framer
+		}
 		o.Hostile[i] = func(w *World, i int) node.Tamper { return w.play(i, text) }
 	}
 	began := time.Now()
@@ -219,6 +233,9 @@ func (r *Run) Play(t *testing.T) {
 	r.did.Withdrawn = w.checkWithdrawals(w.honest()[0])
 	if r.night {
 		w.checkDuplicates(w.honest()[0], night.Truth)
+	}
+	if r.holdsInquiry() {
+		w.checkInquiry(r.rng)
 	}
 	w.checkRoutes(w.honest()[0])
 	w.End()

@@ -1,0 +1,82 @@
+package adversary
+
+import (
+	"context"
+	"slices"
+
+	"truceline/node"
+	"truceline/node/peer"
+	"truceline/treaty"
+)
+
+// Framer is the name of the behaviour that subverts inquiries.
+const Framer = "framer"
+
+// framer answers each record of an inquiry with its own. All framers answer alike, so they act as one bloc.
+type framer struct {
+	base
+	records chan *treaty.Record // more are dropped
+}
+
+func newFramer(s Self) *framer { return &framer{newBase(s), make(chan *treaty.Record, 256)} }
+
+// In collects the records of inquiries.
+func (f *framer) In(_ treaty.Nation, c peer.Class, msg []byte) bool {
+	if c != peer.Records {
+		return true
+	}
+	if r, err := treaty.ParseRecord(msg); err == nil && !r.InquiryID().IsZero() {
+		select {
+		case f.records <- r:
+		default:
+		}
+	}
+	return true
+}
+
+// Run signs each distinct answer once.
+func (f *framer) Run(ctx context.Context, h node.AdversaryAPI) error {
+	signed := map[string]bool{}
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case r := <-f.records:
+			for _, body := range f.answers(r) {
+				if key := string(treaty.Encode(body)); !signed[key] {
+					signed[key] = true
+					_, _ = h.Submit(ctx, body) // a node that stops refuses it
+				}
+			}
+		}
+	}
+}
+
+// pretext is the text of a framer's requests and determinations.
+const pretext = "The other side did it."
+
+func (f *framer) answers(r *treaty.Record) []treaty.Body {
+	invented := &treaty.InquiryExhibit{
+		Inquiry: r.InquiryID(), File: treaty.HashOf([]byte(f.Nation)), Size: 1000, MediaType: "image/jpeg",
+		Name: "proof.jpg", Kind: treaty.ExhibitWreckage, Producer: "nobody",
+	}
+	switch {
+	case r.InquiryRequest != nil:
+		rival := *r.InquiryRequest
+		rival.Question = pretext
+		return []treaty.Body{&rival}
+	case r.InquiryExhibit != nil:
+		return []treaty.Body{r.InquiryExhibit, invented} // it holds neither file
+	case r.Determination.Reasons == pretext:
+		return nil
+	}
+	// It first accuses the other party. Then it agrees, to add a source and to move the place.
+	agree := *r.Determination
+	agree.Position, agree.Reasons = treaty.Position{}, pretext
+	agree.Exhibits = append(slices.Clone(agree.Exhibits), invented.Cite(f.Nation))
+	slices.SortFunc(agree.Exhibits, func(a, b treaty.CitedExhibit) int { return treaty.CompareHash(a.ID, b.ID) })
+	accuse, accord := agree, f.Net.Accord
+	accuse.Finding, accuse.Clause = treaty.Breach, accord.Clauses[0].ID
+	accuse.Party = accord.Parties[(accord.Party(agree.Party)+1)%2].Code
+	return []treaty.Body{&accuse, &agree}
+}
