@@ -189,7 +189,7 @@ func (m *matcher) answer(a *match.Allegation, notes []string) ([]string, error) 
 		notes = append(notes, "no weapon was compared")
 	}
 	if found.Caveat != "" {
-		notes = append(notes, english.Text(string(found.Caveat)))
+		notes = append(notes, english.Text("match.caveat."+string(found.Caveat)))
 	}
 	if a.Until < m.net.Accord.Founded {
 		notes = append(notes, "before this accord began: use the founding document of its predecessor")

@@ -32,7 +32,8 @@ var nodeParts = map[string]string{
 
 	"internal/index":        "",
 	"observe/report":        "",
-	"observe/view":          "internal/index observe/report",
+	"observe/match":         "observe/report",
+	"observe/view":          "internal/index observe/match observe/report",
 	"observe/page":          "internal/index observe/report observe/view",
 	"observe/internal/feed": "observe/report observe/view",
 }

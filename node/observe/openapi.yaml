@@ -166,7 +166,7 @@ paths:
       description: A verdict matches within 15 minutes and 5 km, plus its own uncertainty.
       parameters:
         - {name: time, in: query, required: true, description: "A day or an RFC 3339 time", schema: {type: string}}
-        - {name: place, in: query, required: true, description: "A settlement's name, or LATITUDE,LONGITUDE", schema: {type: string}}
+        - {name: place, in: query, required: true, description: "The place that was hit: a settlement's code, its name with optional raion or oblast after a comma, or LATITUDE,LONGITUDE", schema: {type: string}}
         - {name: kind, in: query, schema: {enum: [drone, missile, artillery, mortar, small_arms, other]}}
         - {name: party, in: query, description: The code of the accused party, schema: {type: string}}
       responses:
@@ -580,7 +580,12 @@ components:
       required: [exercise, result]
       properties:
         exercise: {type: boolean}
-        result: {enum: [confirmed, attributed to the other party, seen but undecided, not found]}
+        result: {enum: [confirmed, attributed to the other party, seen but undecided, not found, fire in range, ambiguous place]}
+        places: {type: array, items: {type: string}, description: The settlements that the name may mean}
+        notes: {type: array, items: {type: string}, description: Assumptions about the place}
+        caveat:
+          enum: [weapon, noattack, unconfirmed]
+          description: The verdict locates the weapon; the breach is neither fire nor a strike; only one nation reported an event
         verdict: {$ref: "#/components/schemas/Hash"}
         km: {type: number, description: From the alleged place}
         fire_in_range: {description: A breach of that kind and party farther away but within the weapon's range, $ref: "#/components/schemas/Hash"}

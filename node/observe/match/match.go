@@ -39,14 +39,14 @@ const (
 // Results lists all results by precedence. Any verdict that may support an allegation outranks one that contradicts it.
 var Results = []Result{Confirmed, Undecided, InRange, OtherParty, NotFound, Ambiguous}
 
-// Caveat limits what an answer shows. It is the key of a message.
+// Caveat limits what an answer shows. Its message has the key match.caveat.NAME.
 type Caveat string
 
 // The caveats.
 const (
-	WeaponOnly  Caveat = "match.caveat.weapon"
-	NoAttack    Caveat = "match.caveat.noattack"
-	Unconfirmed Caveat = "match.caveat.unconfirmed"
+	WeaponOnly  Caveat = "weapon"
+	NoAttack    Caveat = "noattack"
+	Unconfirmed Caveat = "unconfirmed"
 )
 
 // Answer is a result and the verdict behind it.
@@ -125,7 +125,7 @@ func (m *Matcher) Answer(a *Allegation, standing []report.Judged) Answer {
 
 func (m *Matcher) answerAt(a *Allegation, place treaty.Position, verdicts []report.Judged) Answer {
 	wasHit := slices.ContainsFunc(verdicts, func(j report.Judged) bool {
-		return isImpact(j.Verdict) && m.corroborated(j.Verdict) && m.isNear(place, j.Verdict)
+		return m.isImpact(j.Verdict) && m.corroborated(j.Verdict) && m.isNear(place, j.Verdict)
 	})
 	best := Answer{Result: NotFound, Km: math.Inf(1)}
 	var fire []Answer
@@ -158,7 +158,7 @@ func (m *Matcher) compare(a *Allegation, place treaty.Position, v *treaty.Verdic
 	km, near := kmBetween(place, v.Position), m.isNear(place, v) && v.Time >= a.From.Add(-m.Slack)
 	sameKind := len(a.Kinds) == 0 || slices.Contains(a.Kinds, kindOf(v))
 	established := sameKind && m.isAttack(v)
-	inRange := established && !isImpact(v) && km <= rangeKm[v.Class]
+	inRange := established && !m.isImpact(v) && km <= rangeKm[v.Class]
 	if !near && !inRange || !sameKind && !hasUnknownWeapon(v) {
 		return NotFound, ""
 	}
@@ -171,11 +171,11 @@ func (m *Matcher) compare(a *Allegation, place treaty.Position, v *treaty.Verdic
 	case actor == "":
 		return Undecided, caveat
 	case a.Accused != "" && actor != a.Accused:
-		if established && fromAcross && isImpact(v) {
+		if established && fromAcross && m.isImpact(v) {
 			return OtherParty, caveat
 		}
 		return NotFound, ""
-	case actor == holder && (!near || km > samePlaceKm || wasHit && !isImpact(v)):
+	case actor == holder && (!near || km > samePlaceKm || wasHit && !m.isImpact(v)):
 		return NotFound, "" // otherwise the allegation may name the firing position
 	case !near:
 		return InRange, caveat

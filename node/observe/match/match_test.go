@@ -17,6 +17,7 @@ func TestAnswer(t *testing.T) {
 	net, noon := treatytest.New(4).Net, treatytest.Founded.Add(12*time.Hour)
 	net.Accord.Clauses = append(net.Accord.Clauses, treaty.Clause{ID: "2", Act: treaty.ActPresence})
 	north := func(km float64) treaty.Position { return svgmap.Degrees(48+km/111.2, 38) } // A holds the north
+	type results = [3]Result
 	type verdicts = []*treaty.Verdict
 	event := func(class treaty.EventClass, party treaty.Party, km float64, reasons ...treaty.Reason) *treaty.Verdict {
 		v := &treaty.Verdict{
@@ -37,24 +38,27 @@ func TestAnswer(t *testing.T) {
 	}
 	parked, unanswered := gun("B", -1), impact(treaty.ReasonDeadline)
 	parked.Clause, unanswered.Attesters = "2", net.Nations()[:1]
+	craters := gun("B", 2)
+	craters.Basis = treaty.BasisInquiry
 	// The alleged place is 2 km inside A's side. want has the results if A, B and nobody is accused.
 	for name, c := range map[string]struct {
 		ledger verdicts
-		want   [3]Result
+		want   results
 	}{
-		"a gun just across the line": {verdicts{gun("B", -1)}, [3]Result{NotFound, Confirmed, Confirmed}},
-		"a far gun":                  {verdicts{gun("B", -20)}, [3]Result{NotFound, InRange, InRange}},
-		"a gun out of range":         {verdicts{gun("B", -60)}, [3]Result{NotFound, NotFound, NotFound}},
-		"the holder's gun nearby":    {verdicts{gun("A", 6), gun("", 6)}, [3]Result{NotFound, NotFound, NotFound}},
-		"the holder's gun there":     {verdicts{gun("A", 3)}, [3]Result{Confirmed, NotFound, Undecided}},
-		"a duel":                     {verdicts{gun("B", -20), impact(), gun("A", 3)}, [3]Result{Undecided, Undecided, Undecided}},
-		"a strike":                   {verdicts{missile("B", 2)}, [3]Result{OtherParty, Confirmed, Confirmed}},
-		"the holder's strike across": {verdicts{missile("A", -1)}, [3]Result{NotFound, NotFound, NotFound}},
-		"a gun that did not fire":    {verdicts{parked}, [3]Result{NotFound, Undecided, Undecided}},
-		"another weapon":             {verdicts{event(treaty.ClassMortar, "B", -1)}, [3]Result{NotFound, NotFound, NotFound}},
+		"a gun just across the line": {verdicts{gun("B", -1)}, results{NotFound, Confirmed, Confirmed}},
+		"a far gun":                  {verdicts{gun("B", -20)}, results{NotFound, InRange, InRange}},
+		"a gun out of range":         {verdicts{gun("B", -60)}, results{NotFound, NotFound, NotFound}},
+		"the holder's gun nearby":    {verdicts{gun("A", 6), gun("", 6)}, results{NotFound, NotFound, NotFound}},
+		"the holder's gun there":     {verdicts{gun("A", 3)}, results{Confirmed, NotFound, Undecided}},
+		"a duel":                     {verdicts{gun("B", -20), impact(), gun("A", 3)}, results{Undecided, Undecided, Undecided}},
+		"an inquiry":                 {verdicts{craters}, results{OtherParty, Confirmed, Confirmed}},
+		"a strike":                   {verdicts{missile("B", 2)}, results{OtherParty, Confirmed, Confirmed}},
+		"the holder's strike across": {verdicts{missile("A", -1)}, results{NotFound, NotFound, NotFound}},
+		"a gun that did not fire":    {verdicts{parked}, results{NotFound, Undecided, Undecided}},
+		"another weapon":             {verdicts{event(treaty.ClassMortar, "B", -1)}, results{NotFound, NotFound, NotFound}},
 		"one nation's word": {
 			verdicts{impact(treaty.ReasonNotConfirmed), impact(treaty.ReasonSingleNation), unanswered},
-			[3]Result{NotFound, NotFound, NotFound},
+			results{NotFound, NotFound, NotFound},
 		},
 	} {
 		var standing []report.Judged

@@ -8,8 +8,12 @@ import (
 )
 
 // isImpact reports whether a verdict locates a place that was or may have been hit.
-func isImpact(v *treaty.Verdict) bool {
+func (m *Matcher) isImpact(v *treaty.Verdict) bool {
 	switch {
+	case v.Basis == treaty.BasisInquiry && v.Outcome != treaty.Breach:
+		return true
+	case v.Basis == treaty.BasisInquiry: // officers name the weapon, but may give the place of its craters
+		return m.isAttack(v) && m.holder(v.Position, v.Time) != v.Party
 	case v.Flight != nil:
 		return v.Flight.Act == treaty.ActStrike
 	case v.Class == treaty.ClassExplosion, v.Class == treaty.ClassUndetermined:
@@ -57,7 +61,8 @@ func (m *Matcher) corroborated(v *treaty.Verdict) bool {
 
 // actor returns the party of a breach, or the side on which an undecided gun stood, or "".
 func (m *Matcher) actor(v *treaty.Verdict) treaty.Party {
-	if v.Party == "" && rangeKm[v.Class] > 0 && !slices.Contains(v.Reasons, treaty.ReasonCloseToLine) {
+	isGun := rangeKm[v.Class] > 0 && !m.isImpact(v)
+	if v.Party == "" && isGun && !slices.Contains(v.Reasons, treaty.ReasonCloseToLine) {
 		return m.holder(v.Position, v.Time)
 	}
 	return v.Party
@@ -65,7 +70,7 @@ func (m *Matcher) actor(v *treaty.Verdict) treaty.Party {
 
 func (m *Matcher) caveat(v *treaty.Verdict) Caveat {
 	switch {
-	case v.Outcome != treaty.Breach || isImpact(v):
+	case v.Outcome != treaty.Breach || m.isImpact(v):
 		return ""
 	case m.isAttack(v):
 		return WeaponOnly

@@ -200,7 +200,9 @@ func TestPageAnswersAnAllegation(t *testing.T) {
 	p.shows(">Live<")
 	for _, c := range [][4]string{
 		{"Robotyne", "01:05", "B", "Confirmed."},
-		{"Роботине", "", "A", "Attributed to the other party."},
+		{"Работино", "", "A", "Not found."}, // the holder's own gun refutes nothing
+		{"47.505,35.84", "01:05", "B", "fired within range"},
+		{"Novoselivka, Polohy raion", "09:00", "B", "Compared with: Novoselivka (Polohivskyi"},
 		{"47.445,35.84", "09:00", "B", "Not found."},
 		{"Nowhere at all", "01:05", "B", "no settlement is named"},
 	} {

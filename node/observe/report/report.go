@@ -1,5 +1,5 @@
-// Package report renders verdicts for readers, in their language: the first screen, the day's report, a verdict's
-// dossier. It also names places and matches allegations.
+// Package report renders verdicts for readers, in their language: the first screen, the day's report and a verdict's
+// dossier. It also names places.
 //
 // The output depends only on the input, and users' text is escaped in every format. The caller checks that the input is
 // FINAL.

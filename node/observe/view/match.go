@@ -10,45 +10,58 @@ import (
 	"time"
 
 	"truceline/internal/gazetteer"
+	"truceline/node/observe/match"
 	"truceline/node/observe/report"
 	"truceline/treaty"
 )
 
 // Match is the answer to an allegation.
 type Match struct {
-	Exercise bool          `json:"exercise"`
-	Result   report.Result `json:"result"`
-	Verdict  treaty.Hash   `json:"verdict,omitzero"`
-	Km       float64       `json:"km,omitempty"`
-	InRange  treaty.Hash   `json:"fire_in_range,omitzero"`
+	Exercise bool         `json:"exercise"`
+	Result   match.Result `json:"result"`
+	Verdict  treaty.Hash  `json:"verdict,omitzero"`
+	Km       float64      `json:"km,omitempty"`
+	InRange  treaty.Hash  `json:"fire_in_range,omitzero"`
 	// Hours counts that day's hours in which such fire would have been detected there. It is nil without any claim.
 	Hours *int `json:"covered_hours,omitempty"`
+	// Places are the settlements that the name may mean, and Notes the assumptions behind them, in English.
+	Places []string     `json:"places,omitempty"`
+	Notes  []string     `json:"notes,omitempty"`
+	Caveat match.Caveat `json:"caveat,omitempty"`
+}
+
+// Allegation is a parsed allegation, with the assumptions made about its place.
+type Allegation struct {
+	match.Allegation
+	Notes []string
 }
 
 // Match compares an allegation with the verdicts that are not superseded.
-func (r *Reader) Match(a *report.Allegation) (Match, error) {
-	size := r.Index.Indexed()
-	judged, errJudged := r.Judged(a.From.Add(-report.MatchTime), a.Until.Add(report.MatchTime+1), size)
+func (r *Reader) Match(a *Allegation) (Match, error) {
+	size, rules := r.Index.Indexed(), match.New(r.Index.Net())
+	first, last := rules.Period(&a.Allegation)
+	judged, errJudged := r.Judged(first, last+1, size)
 	classes, errCovered := r.CoveredClasses(treaty.DayOf(a.From), size)
 	if err := errors.Join(errJudged, errCovered); err != nil {
 		return Match{}, err
 	}
 	slices.SortFunc(judged, func(x, y report.Judged) int { return cmp.Compare(x.Verdict.Time, y.Verdict.Time) })
-	found := report.Match(a, judged, report.MatchKm, report.MatchTime)
+	found := rules.Answer(&a.Allegation, judged)
 	out := Match{
 		Exercise: r.Accord().Exercise, Result: found.Result, Verdict: found.ID, Km: math.Round(found.Km*10) / 10,
-		InRange: found.InRange,
+		InRange: found.Fire, Places: a.Names(), Notes: a.Notes, Caveat: found.Caveat,
 	}
 	classes = slices.DeleteFunc(classes, func(c CoveredClass) bool { return c.Nations == 0 })
-	if hours, ok := report.CoveredHours(r.Accord(), a, ReportClasses(classes)); ok {
+	if hours, ok := rules.CoveredHours(&a.Allegation, ReportClasses(classes)); ok {
 		out.Hours = &hours
 	}
 	return out, nil
 }
 
 // ParseAllegation parses the parameters time, place, kind and party.
-func ParseAllegation(accord *treaty.Accord, places *gazetteer.List, q url.Values) (a *report.Allegation, err error) {
-	a = &report.Allegation{Kind: q.Get("kind"), Accused: treaty.Party(q.Get("party"))}
+func ParseAllegation(accord *treaty.Accord, places *gazetteer.List, q url.Values) (a *Allegation, err error) {
+	a = new(Allegation)
+	a.Accused = treaty.Party(q.Get("party"))
 	a.From, a.Until, err = parsePeriod(q.Get("time"))
 	if err != nil {
 		return nil, fmt.Errorf("time: %w", err)
@@ -59,13 +72,15 @@ func ParseAllegation(accord *treaty.Accord, places *gazetteer.List, q url.Values
 	if err := CheckFilter(accord, &Filter{Party: a.Accused}); err != nil {
 		return nil, err
 	}
-	if a.Kind != "" && !slices.Contains(report.Kinds, a.Kind) {
-		return nil, fmt.Errorf("kind is %q: use one of %v", a.Kind, report.Kinds)
+	if kind := q.Get("kind"); slices.Contains(report.Kinds, kind) {
+		a.Kinds = []string{kind}
+	} else if kind != "" {
+		return nil, fmt.Errorf("kind is %q: use one of %v", kind, report.Kinds)
 	}
 	if n, err := parseNumbers(q.Get("place"), "LATITUDE,LONGITUDE", 90, 180); err == nil {
-		a.Places = []treaty.Position{{LatE7: int64(n[0] * 1e7), LonE7: int64(n[1] * 1e7)}}
+		a.Places = []match.Place{{Position: treaty.Position{LatE7: int64(n[0] * 1e7), LonE7: int64(n[1] * 1e7)}}}
 		return a, nil
 	}
-	a.Places, err = report.PlacesNamed(accord, places, q.Get("place"), a.From)
+	a.Places, a.Notes, err = match.Resolve(accord, places, match.Address{Name: q.Get("place")}, a.From)
 	return a, err
 }

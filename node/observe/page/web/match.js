@@ -3,7 +3,7 @@
 
 const RESULTS = {
   confirmed: "match.confirmed", "attributed to the other party": "match.other", "seen but undecided": "match.undecided",
-  "not found": "match.none",
+  "not found": "match.none", "fire in range": "match.inrange", "ambiguous place": "match.ambiguous",
 };
 
 async function matchAnswer({ place, day: date, time: at, kind, party }) {
@@ -15,7 +15,10 @@ async function matchAnswer({ place, day: date, time: at, kind, party }) {
   };
   return [
     el("p", {}, el("strong", {}, t(RESULTS[m.result])), " ", m.verdict ? await link(m.verdict) : "", ...nodesWord()),
-    m.fire_in_range ? el("p", {}, t("match.range"), " ", await link(m.fire_in_range)) : "",
+    m.caveat ? el("p", {}, t(`match.caveat.${m.caveat}`)) : "",
+    m.places ? el("p", {}, t("match.places", { towns: m.places.join("; ") })) : "",
+    m.notes ? el("p", { class: "quiet", lang: "en" }, m.notes.join("; ")) : "",
+    m.fire_in_range && m.fire_in_range !== m.verdict ? el("p", {}, t("match.range"), " ", await link(m.fire_in_range)) : "",
     el("p", { class: "quiet" }, m.covered_hours === undefined ? t("match.uncovered") : t("match.covered", { hours: m.covered_hours }))];
 }
 
