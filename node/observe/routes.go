@@ -50,7 +50,7 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWri
 	direct("GET /v1/consistency/{older}/{newer}", proofs.consistency)
 	direct("GET /v1/checkpoint", withKnownParams(proofs.checkpoint))
 	direct("GET /checkpoint", proofs.note)
-	queued("GET /tile/{path...}", proofs.tile)
+	gzipped("GET /tile/{path...}", proofs.tile)
 
 	direct("GET /v1/verdicts.csv", feeds.download)
 	direct("GET /v1/verdicts.geojson", feeds.download)
@@ -74,8 +74,9 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWri
 	mux.HandleFunc("GET /observer.html", serveStandalone)
 	mux.Handle("GET /web/", webFiles())
 	mux.Handle("GET /web/words/", webFiles())
-	mux.Handle("GET /web/basemap.pmtiles", Tiles(cfg.Basemap))
-	mux.Handle("GET /web/basemap.json", BaseMap(cfg.Basemap, cfg.Net.Accord))
+	base := usableMap(cfg)
+	mux.Handle("GET /web/basemap.pmtiles", Tiles(base))
+	mux.Handle("GET /web/basemap.json", BaseMap(base, cfg.Net.Accord))
 
 	direct("/", func(http.ResponseWriter, *http.Request) error {
 		return view.NotFoundError("no such route; /openapi.yaml lists the routes")

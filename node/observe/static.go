@@ -83,6 +83,26 @@ func webFiles() http.Handler {
 	}))
 }
 
+// usableMap returns the operator's map, or nil for the built-in one. It logs what the page will not show. A bad map
+// must not keep a node from judging.
+func usableMap(cfg *Config) *basemap.Map {
+	if cfg.Places != nil && cfg.Places.Ignored != nil {
+		cfg.Log.Warn("parts of the list of places are not used", "ignored", strings.Join(cfg.Places.Ignored, "; "))
+	}
+	m := cfg.Basemap
+	if m == nil {
+		return nil
+	}
+	if err := page.CheckMap(m, cfg.Net.Accord); err != nil {
+		cfg.Log.Warn("the page cannot draw the basemap, and uses the built-in map", "error", err)
+		return nil
+	}
+	if m.Ignored != nil {
+		cfg.Log.Warn("parts of the basemap are not drawn", "ignored", strings.Join(m.Ignored, "; "))
+	}
+	return m
+}
+
 // Tiles serves the map's vector tiles to range requests: the operator's, or the built-in ones if m is nil. If the
 // operator's map is GeoJSON, it responds with 404, and the page falls back to BaseMap.
 func Tiles(m *basemap.Map) http.HandlerFunc {

@@ -1,6 +1,9 @@
 package page
 
 import (
+	"errors"
+	"os"
+
 	"truceline/internal/basemap"
 	"truceline/treaty"
 
@@ -22,6 +25,28 @@ func BaseMap(m *basemap.Map, a *treaty.Accord) []byte {
 		m = basemap.NaturalEarth()
 	}
 	return m.Within(boundingBox(a)).Encode()
+}
+
+// CheckMap returns an error if an operator's map would leave the page blank around an accord's lines.
+func CheckMap(m *basemap.Map, a *treaty.Accord) error {
+	if m.Tiles == "" {
+		if near := m.Within(boundingBox(a)); len(near.Towns)+len(near.Shapes) == 0 {
+			return errors.New("it has nothing near the accord's line: check its region, and that longitudes come first")
+		}
+		return nil
+	}
+	var line []basemap.Place
+	for _, l := range a.Lines {
+		for _, v := range l.Vertices {
+			line = append(line, basemap.Place{LatE7: v.LatE7, LonE7: v.LonE7})
+		}
+	}
+	f, err := os.Open(m.Tiles)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	return basemap.CheckTiles(f, line)
 }
 
 // boundingBox returns the corners of the area around an accord's lines and zones.

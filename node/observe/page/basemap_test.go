@@ -102,7 +102,8 @@ func TestPageDrawsTheOperatorsMap(t *testing.T) {
 			w.Config.Basemap = &basemap.Map{Tiles: samples + name}
 			w.Restart()
 			p := openPage(t, w, "/")
-			if page := p.shows(">Live<", "leaflet-tile-loaded", "OpenStreetMap"); strings.Contains(page, "openmaptiles.org") {
+			page := p.shows(">Live<", "leaflet-tile-loaded", `"map-credit"><a href="http`)
+			if strings.Contains(page, `target="_blank"`) {
 				t.Error("the file's credit is on the page as markup")
 			}
 			for tries := 0; p.run(painted) != "true"; tries++ {
@@ -120,6 +121,22 @@ func TestPageDrawsTheOperatorsMap(t *testing.T) {
 	}
 	w.Restart()
 	browse(t, w, ">Upper Ford</text>", `class="base water"`)
+}
+
+// Would catch a blank map where the operator's tiles are unusable, and map data that is served without its licences.
+func TestUnusableTilesAreReplaced(t *testing.T) {
+	w := observetest.New(t)
+	w.Config.Basemap = &basemap.Map{Tiles: t.TempDir() + "/half.pmtiles"}
+	if err := os.WriteFile(w.Config.Basemap.Tiles, page.BuiltInTiles[:len(page.BuiltInTiles)/2], 0o600); err != nil {
+		t.Fatal(err)
+	}
+	w.Restart()
+	if n := w.Request("GET", "/web/basemap.pmtiles").Body.Len(); n != len(page.BuiltInTiles) {
+		t.Errorf("the node serves %d bytes of tiles", n)
+	}
+	if notice := w.Request("GET", "/web/NOTICE.txt").Body.String(); !strings.Contains(notice, "ODbL") {
+		t.Error(notice)
+	}
 }
 
 // Would catch a change to the libraries that run in the verifying page. NOTICE names their versions.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"truceline"
 	"truceline/internal/words"
 	"truceline/node/observe/report"
 )
@@ -28,6 +29,9 @@ func must[T any](value T, err error) T {
 func File(name string) ([]byte, error) {
 	if name == "front.css" { // shared with the daily report
 		return []byte(report.FrontStyle), nil
+	}
+	if name == "NOTICE.txt" {
+		return []byte(truceline.Notice), nil
 	}
 	if language, ok := strings.CutPrefix(name, "words/"); ok {
 		return fs.ReadFile(words.Files(), language)

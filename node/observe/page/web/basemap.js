@@ -13,6 +13,7 @@ function tileStyle(isFree) {
   const kind = ({ props: p }) => p.kind ?? p["pmap:kind"] ?? p.class;
   const isArea = (_, f) => f.geomType === 3, isLine = (_, f) => f.geomType === 2;
   const isState = (_, f) => kind(f) === "country" || f.props.admin_level <= 2;
+  const isDisputed = (_, f) => [true, 1, "true", "yes"].includes(f.props.disputed) || kind(f) === "unrecognized_country";
   const isMain = (_, f) => ["highway", "major_road", "motorway", "trunk", "primary"].includes(kind(f));
   const isTown = (_, f) => ["locality", "city", "town", "village"].includes(kind(f));
   const isLarge = ({ props: p }) => p.population >= 10_000 || p.class === "city";
@@ -41,7 +42,8 @@ function tileStyle(isFree) {
       ...rule(["buildings", "building"], new PolygonSymbolizer({ fill: "#e6e3da" }), isArea),
       ...rule(["boundaries", "boundary"], new LineSymbolizer({ color: "#e0ded8", width: 0.8 }), (z, f) => !isState(z, f)),
       ...rule(["roads", "transportation"], new LineSymbolizer({ color: INK.road, width: (z, f) => isMain(z, f) ? 2 : 0.8 })),
-      ...rule(["boundaries", "boundary"], new LineSymbolizer({ color: INK.border, width: 1 }), isState),
+      ...rule(["boundaries", "boundary"], new LineSymbolizer({ color: INK.border, width: 1 }), (z, f) => isState(z, f) && !isDisputed(z, f)),
+      ...rule(["boundaries", "boundary"], new LineSymbolizer({ color: INK.land, dashColor: INK.border, dash: [2, 4] }), isDisputed),
     ],
     labelRules: [
       ...names(town(name("600 13px system-ui, sans-serif", "#1b1d22")), (z, f) => isTown(z, f) && isLarge(f)),
@@ -59,12 +61,19 @@ const readBase = () => baseRead ??= (async () => {
     const bounds = L.latLngBounds([h.minLat, h.minLon], [h.maxLat, h.maxLon]);
     if (state.network.lines.some((l) => l.vertices.some((p) => bounds.contains(latLng(p))))) {
       const { attribution = "" } = await file.getMetadata();
-      const credit = String(attribution).replace(/<[^>]*>/g, "").replaceAll("&copy;", "\u00a9");
-      return { file, maxDataZoom: h.maxZoom, credit };
+      return { file, minDataZoom: h.minZoom, maxDataZoom: h.maxZoom, credit: String(attribution) };
     }
   } catch { /* the node has no tiles */ }
   try { return await (await source.get("/web/basemap.json")).json(); } catch { return {}; }
 })();
+
+const withoutTags = (html) => html.replace(/<[^>]*>/g, "").replaceAll("&copy;", "\u00a9").replaceAll("&amp;", "&");
+
+// creditNodes returns a map's attribution as text and web links, which licences may require. It drops all other markup.
+const creditNodes = (html) => html.split(/(<a\s[^>]*>.*?<\/a>)/i).map((part) => {
+  const address = /^<a\s[^>]*href=["'](https?:\/\/[^"']+)/i.exec(part)?.[1];
+  return address ? el("a", { href: withoutTags(address), rel: "noreferrer" }, withoutTags(part)) : withoutTags(part);
+});
 
 // shapeLayer draws a shape of /web/basemap.json.
 function shapeLayer([kind, , area, steps]) {
@@ -94,6 +103,7 @@ class LandMap {
     new ResizeObserver(() => { this.quietly(() => this.leaflet.invalidateSize()); paint(); }).observe(element);
     readBase().then((base) => {
       if (base.file) {
+        this.quietly(() => this.leaflet.setMinZoom(Math.max(3, base.minDataZoom + 1))); // a tile is drawn one level above its own
         const style = tileStyle((zoom, point) => this.isFree(zoom, point));
         this.tiles = protomapsL.leafletLayer({ url: base.file, maxDataZoom: base.maxDataZoom, ...style }).addTo(this.leaflet);
       }

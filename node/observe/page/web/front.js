@@ -121,8 +121,8 @@ function drawOverview() {
   if (!overview.moved) map.show(circles.length ? circles : wholeLine(), 20_000);
   map.keepFree([...circles, ...villages.filter((v) => v.name).map((v) => positionOf(v.town_lat, v.town_lon))]);
   drawLand(map, () => drawCircles(map));
-  const credit = t("map.sources"), more = map.credit.split(/[,\u00a9]/).some((part) => !credit.includes(part.trim()));
-  byId("front-credit").textContent = more ? `${credit} ${map.credit}` : credit;
+  const credit = t("map.sources"), more = withoutTags(map.credit).split(/[,\u00a9]/).some((part) => !credit.includes(part.trim()));
+  byId("front-credit").replaceChildren(credit, ...more ? [" ", ...creditNodes(map.credit)] : []);
 }
 
 function drawFront(f) {

@@ -31,7 +31,7 @@ function drawMap() {
   timeline.following = state.chosen;
   drawLand(view, () => drawSigns(shown, focused));
   byId("map-middle").textContent = t("map.middle", { place: degrees(view.placeAt(view.width / 2, view.height / 2)) });
-  byId("map-credit").textContent = view.credit;
+  if (!byId("map-credit").textContent) byId("map-credit").replaceChildren(...creditNodes(view.credit));
 }
 
 function openMap() {
