@@ -6,6 +6,7 @@ import (
 	"html/template"
 	"strings"
 
+	"truceline/internal/style"
 	"truceline/sensorio/recording"
 	"truceline/treaty"
 )
@@ -23,6 +24,9 @@ type page struct {
 	Facts [][]string
 	Parts []pagePart
 }
+
+// Style returns the stylesheet for the template.
+func (page) Style() template.CSS { return template.CSS(style.Sheet) }
 
 type pagePart struct {
 	Sound bool

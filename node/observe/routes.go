@@ -60,8 +60,8 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWri
 
 	gzipped("GET /{$}", pages.home)
 	gzipped("GET /v1/today", withKnownParams(pages.today, "lang"))
-	queued("GET /verdict/{id}", pages.dossier)
-	queued("GET /report/{day}", pages.report)
+	gzipped("GET /verdict/{id}", pages.dossier)
+	gzipped("GET /report/{day}", pages.report)
 
 	direct("GET /v1/network", withKnownParams(status.network))
 	direct("GET /healthz", status.health)

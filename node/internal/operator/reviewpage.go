@@ -9,7 +9,9 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"time"
 
+	"truceline/internal/style"
 	"truceline/internal/words"
 	"truceline/node/casefile"
 	"truceline/node/evidence"
@@ -48,7 +50,9 @@ func (s *api) reviewRoutes(m *http.ServeMux) {
 	m.HandleFunc("GET /review/{incident}/map.svg", page(s.getCaseMap))
 	m.HandleFunc("GET /review/{incident}/recording/{seal}/{index}/{part}", page(s.getMedia))
 	files := http.FileServerFS(reviewFiles)
-	m.HandleFunc("GET /review/page.css", page(files.ServeHTTP))
+	m.HandleFunc("GET /review/page.css", page(func(w http.ResponseWriter, r *http.Request) {
+		http.ServeContent(w, r, "page.css", time.Time{}, strings.NewReader(style.Sheet))
+	}))
 	m.HandleFunc("GET /review/page.js", page(files.ServeHTTP))
 }
 

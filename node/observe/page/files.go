@@ -7,14 +7,14 @@ import (
 	"sync"
 
 	"truceline"
+	"truceline/internal/style"
 	"truceline/internal/words"
-	"truceline/node/observe/report"
 )
 
 //go:embed web
 var embedded embed.FS
 
-// Web returns the page's scripts, styles and icon.
+// Web returns the page's scripts and icon.
 func Web() fs.FS { return must(fs.Sub(embedded, "web")) }
 
 // must panics on an error, which embedded files can only cause through a bug.
@@ -27,8 +27,8 @@ func must[T any](value T, err error) T {
 
 // File returns a file that the page loads, by its path below /web/.
 func File(name string) ([]byte, error) {
-	if name == "front.css" { // shared with the daily report
-		return []byte(report.FrontStyle), nil
+	if name == "page.css" {
+		return []byte(style.Sheet), nil
 	}
 	if name == "NOTICE.txt" {
 		return []byte(truceline.Notice), nil

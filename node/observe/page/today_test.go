@@ -145,7 +145,7 @@ func TestFirstScreen(t *testing.T) {
 		}
 	}
 	size := 0
-	for _, path := range []string{"/", "/web/vendor/leaflet.css", "/web/front.css", "/web/page.css", "/web/verify.css"} {
+	for _, path := range []string{"/", "/web/vendor/leaflet.css", "/web/page.css"} {
 		size += w.Request("GET", path, func(r *http.Request) { r.Header.Set("Accept-Encoding", "gzip") }).Body.Len()
 	}
 	if t.Logf("the first screen takes %d bytes", size); size > 40_000 {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"truceline/internal/gazetteer"
+	"truceline/internal/style"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
@@ -119,7 +120,7 @@ type paragraph struct{ Head, Text string }
 func (d *Dossier) HTML(w *words.Words, links bool) ([]byte, error) {
 	v, a := d.Verdict, d.Net.Accord
 	data := map[string]any{
-		"Dossier": d, "Words": w, "Style": template.CSS(fullStyle), "Title": d.title(w), "Plain": d.plain(w),
+		"Dossier": d, "Words": w, "Style": template.CSS(style.Sheet), "Title": d.title(w), "Plain": d.plain(w),
 		"Facts": d.facts(w),
 		"Map":   template.HTML(d.drawing(w)), "Clauses": d.clauses(w), "Who": d.who(w),
 		"Fingerprint": d.Net.Digest.Fingerprint(),
@@ -166,7 +167,7 @@ func (d *Dossier) HTML(w *words.Words, links bool) ([]byte, error) {
 func NoVerdict(w *words.Words, id string) ([]byte, error) {
 	var b bytes.Buffer
 	err := dossierPage.ExecuteTemplate(&b, "none", map[string]any{
-		"Words": w, "Style": template.CSS(fullStyle), "Why": w.Text("verdict.none.why", words.Args{"id": id}),
+		"Words": w, "Style": template.CSS(style.Sheet), "Why": w.Text("verdict.none.why", words.Args{"id": id}),
 	})
 	return b.Bytes(), err
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"truceline/internal/style"
 	"truceline/internal/words"
 )
 
@@ -91,15 +92,9 @@ func (r *Report) Markdown(w *words.Words) []byte {
 	return b.Bytes()
 }
 
-//go:embed report.css
-var style string
-
-// fullStyle is the style of pages with a map.
-var fullStyle = style + "body { max-width: 78rem; }\n.front { margin: 1.5rem 0; }\nfigure { max-width: 40rem; }\n" + FrontStyle
-
 // StyleHash names the page's style for a Content-Security-Policy.
 func StyleHash() string {
-	h := sha256.Sum256([]byte(fullStyle))
+	h := sha256.Sum256([]byte(style.Sheet))
 	return "'sha256-" + base64.StdEncoding.EncodeToString(h[:]) + "'"
 }
 
@@ -120,7 +115,7 @@ func (r *Report) HTML(w *words.Words, links bool) ([]byte, error) {
 	}
 	data := map[string]any{
 		"About": w.Text("report.breaches") + ": " + strings.Join(counts, ", "), "Report": r, "Words": w, "Title": title,
-		"Notes": notes, "Sections": r.sections(w), "Style": template.CSS(fullStyle), "Links": links,
+		"Notes": notes, "Sections": r.sections(w), "Style": template.CSS(style.Sheet), "Links": links,
 	}
 	if r.Front != nil && r.Accord != nil {
 		front, err := FrontView{Front: r.Front, Words: w, Accord: r.Accord, Places: r.Places, Links: links}.HTML("front")

@@ -17,11 +17,6 @@ import (
 	"truceline/treaty"
 )
 
-// FrontStyle is the style sheet of the first screen.
-//
-//go:embed front.css
-var FrontStyle string
-
 //go:embed front.html
 var frontSource string
 

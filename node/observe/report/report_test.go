@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/style"
 	"truceline/internal/words"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -211,7 +212,7 @@ func TestFormatsKeepText(t *testing.T) {
 		w, _ := words.In(l.Code)
 		page, err := r.HTML(w, true)
 		if err != nil || strings.Contains(string(page), "<script") || strings.Contains(string(page), "<b>") ||
-			!strings.Contains(string(page), "&lt;script&gt;") || !strings.Contains(string(page), style) {
+			!strings.Contains(string(page), "&lt;script&gt;") || !strings.Contains(string(page), style.Sheet) {
 			t.Errorf("%s: %v\n%s", l.Name, err, page)
 		}
 		columns := 0

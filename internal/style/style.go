@@ -1,0 +1,10 @@
+// Package style holds the stylesheet of all live pages. The class of a page's body selects its layout: observer,
+// officer or document. Exported case pages are frozen, and have their own.
+package style
+
+import _ "embed"
+
+// Sheet is the stylesheet.
+//
+//go:embed page.css
+var Sheet string
