@@ -10,9 +10,10 @@ import (
 var layers = [][]string{
 	{"internal"},
 	{"treaty"},
-	{"internal/standing"},
+	{"internal/standing", "internal/packs"},
 	{"sensorio", "attribution", "consensus", "internal/svgmap"},
 	{"internal/exhibit"},
+	{"internal/inquiryapi"},
 	{"node/internal/index", "node/internal/ledgertest"},
 	{"node/peer", "node/pool", "node/evidence", "node/observe", "node/casefile", "node/alert", "node/kept", "node/invite"},
 	{"node/judging", "node/finalize"},
