@@ -19,9 +19,9 @@ func (c *Config) earlierFolders() (earlier []exhibitstore.Earlier) {
 		switch {
 		case a.Net == nil || a.Net.Accord.Epoch >= c.Net.Accord.Epoch:
 		case a.Node != nil:
-			earlier = append(earlier, exhibitstore.Earlier{Dir: a.Node.cfg.Dir})
+			earlier = append(earlier, exhibitstore.Earlier{FS: a.Node.cfg.FS, Dir: a.Node.cfg.Dir})
 		case a.Archive != nil:
-			earlier = append(earlier, exhibitstore.Earlier{Dir: a.Archive.cfg.Dir, Ended: true})
+			earlier = append(earlier, exhibitstore.Earlier{FS: a.Archive.cfg.FS, Dir: a.Archive.cfg.Dir, Ended: true})
 		}
 	}
 	return earlier

@@ -97,7 +97,7 @@ func (s *Store) inheritTransfers() (err error) {
 		if !e.Ended {
 			continue
 		}
-		old := folderIn(s.cfg.FS, e.Dir)
+		old := folderIn(e.FS, e.Dir)
 		for _, f := range old.pending() {
 			if s.own.has(f.Hash, wanted) || s.own.has(f.Hash, content) {
 				continue

@@ -68,6 +68,7 @@ type Config struct {
 
 // Earlier is the data folder of an earlier accord. Once that has ended, the store takes over its transfers.
 type Earlier struct {
+	FS    vfs.FS
 	Dir   string
 	Ended bool
 }
@@ -199,7 +200,7 @@ func (s *Store) reportDamage(f File, damage error) error {
 
 func (s *Store) earlier() (folders []folder) {
 	for _, e := range s.cfg.Earlier() {
-		folders = append(folders, folderIn(s.cfg.FS, e.Dir))
+		folders = append(folders, folderIn(e.FS, e.Dir))
 	}
 	return folders
 }

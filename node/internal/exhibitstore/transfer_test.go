@@ -105,7 +105,7 @@ func TestTransferResumes(t *testing.T) {
 
 		for _, n := range nations[:2] {
 			n.Store = newStore(t, n.cfg.FS, "/successor")
-			n.cfg.Earlier = func() []Earlier { return []Earlier{{"/data", true}} }
+			n.cfg.Earlier = func() []Earlier { return []Earlier{{n.cfg.FS, "/data", true}} }
 		}
 		n.start(t)
 		n.await(t, f, held)
