@@ -169,6 +169,7 @@ func (c *checker) replay() {
 	state := tally.New(c.Net)
 	var due [][]byte
 	votes := map[treaty.Hash]map[treaty.Nation]treaty.Assessment{} // by incident, of the entries so far
+	determined := determinations{}
 	for i, e := range c.entries {
 		if len(due) > 0 {
 			if !bytes.Equal(due[0], e) {
@@ -176,7 +177,7 @@ func (c *checker) replay() {
 			}
 			due = due[1:]
 			if treaty.IsVerdict(e) {
-				c.quorum(uint64(i), e, votes)
+				c.quorum(uint64(i), e, votes, determined)
 				c.verdicts = append(c.verdicts, uint64(i))
 			}
 		} else if treaty.IsDerived(e) {
@@ -189,6 +190,9 @@ func (c *checker) replay() {
 				c.bad("entry %d, of %s, is one that the tally does not take: %s", i, r.Nation, got.Refused)
 			}
 			due = got.Derived
+			if r.Determination != nil && got.Rejected == "" {
+				determined.add(r)
+			}
 			if a := r.Attestation; a != nil {
 				if votes[a.Incident] == nil {
 					votes[a.Incident] = map[treaty.Nation]treaty.Assessment{}
@@ -234,10 +238,16 @@ func (c *checker) signatures() {
 }
 
 // quorum counts the distinct nations behind a verdict, without the tally.
-func (c *checker) quorum(i uint64, entry []byte, votes map[treaty.Hash]map[treaty.Nation]treaty.Assessment) {
+func (c *checker) quorum(
+	i uint64, entry []byte, votes map[treaty.Hash]map[treaty.Nation]treaty.Assessment, determined determinations,
+) {
 	v, err := c.Net.ParseVerdict(entry)
 	if err != nil {
 		c.bad("entry %d: %v", i, err)
+		return
+	}
+	if v.Basis == treaty.BasisInquiry {
+		c.inquiryQuorum(i, v, determined)
 		return
 	}
 	if v.Outcome != treaty.Breach && v.Outcome != treaty.NoBreach {
