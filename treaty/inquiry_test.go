@@ -38,8 +38,11 @@ func inquiryVectors() []vector {
 		{"statement-determination", "statement-entry", f.Net.StatementEntry(record(d))},
 		{"inquiry-entry", "inquiry-entry", f.Net.InquiryEntry(&treaty.Inquiry{
 			Request: treaty.InquiryRequest{Verdict: f.Net.VerdictEntry(v), Question: "Was it staged?"},
-			State:   treaty.InquiryDecided, Joined: f.Net.Nations()[:2], Opened: at, HearingEnds: at + 1, Deadline: at + 2,
-			Votes:   []treaty.InquiryVote{{Nation: "BEL", Record: h("vote"), Finding: d.Finding, Party: "A", Clause: "1"}},
+			State:   treaty.InquiryDecided, Joined: f.Net.Nations()[:2],
+			Opened: at, HearingEnds: at + 1, Deadline: at + 2,
+			Votes: []treaty.InquiryVote{
+				{Nation: "BEL", Record: h("vote"), Finding: d.Finding, Party: "A", Clause: "1"},
+			},
 			Verdict: h("verdict"), LedgerTime: at, Exercise: true, Summary: "Decided.",
 		})},
 	}
@@ -90,7 +93,8 @@ func TestMalformedInquiriesAreRefused(t *testing.T) {
 		treatytest.Inquiring(a)
 		q, x, d = inquiryBodies()
 		spoil()
-		if valid := a.Check() == nil && q.Check() == nil && x.Check() == nil && d.Check() == nil; valid != (name == "") {
+		valid := a.Check() == nil && q.Check() == nil && x.Check() == nil && d.Check() == nil
+		if valid != (name == "") {
 			t.Errorf("%q: valid is %v", name, valid)
 		}
 	}

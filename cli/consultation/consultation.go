@@ -86,7 +86,7 @@ func Command() *ucli.Command {
 				Flags: append(append([]ucli.Flag{party}, words...), operator...),
 			},
 			{
-				Name: "reply", Usage: "file a party's reply to a verdict or a consultation", ArgsUsage: "ID",
+				Name: "reply", Usage: "file a party's reply to a verdict, consultation or inquiry", ArgsUsage: "ID",
 				Action: consultationReply,
 				Description: "The reply counts once f+1 nations have filed the same text. Therefore file the party's " +
 					"letter unchanged, from a file.",

@@ -23,12 +23,15 @@ func addCommand() *ucli.Command {
 			"it reads in the file, and which metadata the members will learn. Flags replace what it reads. " +
 			"The limit is 512 MB: file a larger scene as its STAC Item.",
 		Flags: nodeFlags(
-			term.Text("kind", "", "satellite, aerial, photo, wreckage, crater, recording, document or submission (`KIND`)"),
+			term.Text("kind", "",
+				"satellite, aerial, photo, wreckage, crater, recording, document or submission (`KIND`)"),
 			term.Text("producer", "", "the organisation or unit that produced the file (`NAME`)"),
 			term.Text("time", "", "the `TIME` that the file shows"),
 			term.Text("until", "", "the end of the period that it shows (`TIME`)"),
 			term.Text("place", "", "the place that it shows, as `LAT,LON`"),
-			&ucli.StringSliceFlag{Name: "derived-from", Usage: "the id or file name of an `EXHIBIT` that it was made from"},
+			&ucli.StringSliceFlag{
+				Name: "derived-from", Usage: "the id or file name of an `EXHIBIT` that it was made from",
+			},
 			&ucli.BoolFlag{Name: "dry-run", Usage: "show what would be disclosed, and file nothing"}, yesFlag(),
 		),
 	}

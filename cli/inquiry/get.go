@@ -169,7 +169,9 @@ type progress struct {
 const largeFile = 16 << 20
 
 func newProgress(c *ucli.Context, label string, size int64) *progress {
-	return &progress{term.NewDisplay(c.App.ErrWriter), term.Bar{Label: term.Printable(label), Total: size, Unit: "bytes"}}
+	return &progress{
+		term.NewDisplay(c.App.ErrWriter), term.Bar{Label: term.Printable(label), Total: size, Unit: "bytes"},
+	}
 }
 
 func (p *progress) Write(b []byte) (int, error) {

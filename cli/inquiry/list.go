@@ -50,7 +50,8 @@ func list(c *ucli.Context) error {
 		if q.Pending() {
 			deadline = term.Minute(q.Deadline)
 		}
-		rows = append(rows, []string{q.ID.Short(), q.State.String(), deadline, fmt.Sprint(len(q.Votes)), string(question)})
+		rows = append(rows,
+			[]string{q.ID.Short(), q.State.String(), deadline, fmt.Sprint(len(q.Votes)), string(question)})
 	}
 	term.Columns(c.App.Writer, rows)
 	return nil

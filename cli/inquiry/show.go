@@ -43,6 +43,10 @@ func printCase(w io.Writer, k *api.Case) {
 	}
 	term.Paragraph(w, "", "Requested by "+term.Join(k.Joined))
 	printProgress(w, k)
+	for _, r := range k.Replies {
+		term.Paragraph(w, "", fmt.Sprintf("Reply of %s, filed by %s", r.Party, term.Join(r.Nations)))
+		term.Paragraph(w, "  ", r.Text)
+	}
 
 	fmt.Fprintf(w, "\nExhibits: %d\n", len(k.Exhibits))
 	for _, x := range k.Exhibits {

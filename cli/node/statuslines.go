@@ -329,7 +329,8 @@ const maxOfKind = 5
 func conditionLines(all []alert.Condition, d *term.Display, now time.Time) (out []string) {
 	// For weeks nothing is wrong, and yet the officer must see these.
 	mustSee := func(c alert.Condition) bool {
-		return c.Kind == alert.Leaving || c.Kind == alert.Withdrawing || c.Kind == alert.NextUnconnected
+		return c.Kind == alert.Leaving || c.Kind == alert.Withdrawing || c.Kind == alert.NextUnconnected ||
+			c.Kind == alert.Inquiry
 	}
 	if node.Quiet(all) && !slices.ContainsFunc(all, mustSee) {
 		return []string{d.Paint(term.Good, "Nothing is wrong.")}

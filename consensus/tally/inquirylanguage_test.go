@@ -61,7 +61,8 @@ func (h *history) determination(id treaty.Hash, finding string, p treaty.Positio
 func (h *history) describeInquiry(q *treaty.Inquiry) string {
 	var votes []string
 	for _, v := range q.Votes {
-		votes = append(votes, strings.TrimRight(fmt.Sprintf("%s:%s:%s:%s", v.Nation, v.Finding, v.Party, v.Clause), ":"))
+		votes = append(votes,
+			strings.TrimRight(fmt.Sprintf("%s:%s:%s:%s", v.Nation, v.Finding, v.Party, v.Clause), ":"))
 	}
 	return fmt.Sprintf("INQUIRY %s %s, votes %s\n  %s\n", h.name(q.Request.ID()), q.State, votes, q.Summary)
 }

@@ -34,6 +34,7 @@ type Case struct {
 	Exhibits       []Exhibit        `json:"exhibits"`
 	Determinations []Determination  `json:"determinations"` // each nation's latest
 	Silent         []treaty.Nation  `json:"silent"`
+	Replies        []Reply          `json:"replies,omitempty"`
 	Report         *analysis.Report `json:"report,omitempty"`
 }
 
@@ -71,6 +72,13 @@ type Determination struct {
 	Record treaty.Hash   `json:"record"`
 	Nation treaty.Nation `json:"nation"`
 	*treaty.Determination
+}
+
+// Reply is a party's reply to the inquiry or its subject, which f+1 nations have filed.
+type Reply struct {
+	Party   treaty.Party    `json:"party"`
+	Text    string          `json:"text"`
+	Nations []treaty.Nation `json:"nations"`
 }
 
 // Open requests an inquiry into a verdict, or into an area and a period.

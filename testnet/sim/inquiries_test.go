@@ -34,7 +34,8 @@ func TestFramers(t *testing.T) {
 		k := q.await(0, "the invented exhibit", func(k *api.Case) bool { return len(k.Exhibits) == 3 })
 		i := slices.IndexFunc(k.Exhibits, func(x api.Exhibit) bool { return !x.Status.Held() })
 		body := `{"finding": "NO_BREACH", "reasons": "Hearsay.", "exhibits": ["` + k.Exhibits[i].ID.String() + `"]}`
-		code, answer := w.operate(w.seats[0], w.seats[0].up(), q.path("/determinations"), "application/json", []byte(body))
+		code, answer := w.operate(w.seats[0], w.seats[0].up(), q.path("/determinations"),
+			"application/json", []byte(body))
 		if code != http.StatusBadRequest || !strings.Contains(string(answer), k.Exhibits[i].Name) {
 			t.Errorf("a determination on a file that nobody has: %d %s", code, answer)
 		}
@@ -129,7 +130,7 @@ func TestInquiryOutlastsAccord(t *testing.T) {
 	})
 }
 
-// inquireIntoWithdrawn leaves an inquiry open whose subject the nations have since withdrawn. It returns the withdrawal.
+// inquireIntoWithdrawn leaves an inquiry open whose subject was since withdrawn. It returns the withdrawal.
 func inquireIntoWithdrawn(w *World) treaty.Hash {
 	request, _ := w.unseenAct()
 	first := w.openInquiry(request, 0, 1)

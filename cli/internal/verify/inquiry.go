@@ -85,7 +85,8 @@ func showInquiry(c *ucli.Context, r *inquiryfolder.Result) {
 		if x.Present {
 			state = "  ok"
 		}
-		rows = append(rows, []string{state, string(x.Nation), x.Kind.String(), inquiryfolder.FileName(x.InquiryExhibit)})
+		rows = append(rows,
+			[]string{state, string(x.Nation), x.Kind.String(), inquiryfolder.FileName(x.InquiryExhibit)})
 	}
 	term.Columns(w, rows)
 	term.Printf(c, "\nPolicy:\n%s\n", r.Fingerprint)

@@ -42,7 +42,7 @@ func (f *Filer) Request(ctx context.Context, q *treaty.Request) (*treaty.Record,
 	return f.Submit(ctx, q)
 }
 
-// Reply files a party's reply to a verdict, incident or consultation.
+// Reply files a party's reply to a verdict, incident, consultation or open inquiry.
 func (f *Filer) Reply(ctx context.Context, q *treaty.Reply) (*treaty.Record, error) {
 	if err := cmp.Or(q.Check(), f.checkParty(q.Party), f.checkReplySubject(q.About)); err != nil {
 		return nil, err
@@ -129,9 +129,14 @@ func (f *Filer) checkParty(p treaty.Party) error {
 	return nil
 }
 
-// checkReplySubject returns an error unless id names a verdict, an incident or a consultation. No page would show a
-// reply to anything else.
+// checkReplySubject returns an error unless id names a verdict, an incident, a consultation or an open inquiry.
+// No page would show a reply to anything else.
 func (f *Filer) checkReplySubject(id treaty.Hash) error {
+	var inquiry tally.InquiryView
+	f.Tally(func(s *tally.State) { inquiry, _ = s.Inquiry(id) })
+	if inquiry.State == treaty.InquiryOpen {
+		return nil
+	}
 	c, err := f.findConsultation(id)
 	if err != nil {
 		return err

@@ -72,7 +72,18 @@ func (d *Desk) Case(ctx context.Context, id treaty.Hash) (*api.Case, error) {
 	if v, ok := d.pending(id); ok && k.Pending() {
 		k.Needs = d.needs(&v)
 	}
-	return k, d.analyse(k)
+	return k, cmp.Or(d.addReplies(k), d.analyse(k))
+}
+
+func (d *Desk) addReplies(k *api.Case) error {
+	_, subject := k.Request.Subject()
+	return d.eachIndex(func(x *index.Index) error {
+		replies, err := x.Replies(subject, k.ID)
+		for _, r := range replies {
+			k.Replies = append(k.Replies, api.Reply(r))
+		}
+		return err
+	})
 }
 
 // withOpened calls read with the newest ledger in which an inquiry has opened, or returns ErrUnknown.
@@ -108,7 +119,8 @@ func (d *Desk) load(id treaty.Hash) (k *api.Case, err error) {
 	}
 	if isPending && k.Pending() {
 		k.Joined = v.Joined
-		k.Exhibits = slices.DeleteFunc(k.Exhibits, func(x api.Exhibit) bool { return !slices.Contains(v.Exhibits, x.Record) })
+		k.Exhibits = slices.DeleteFunc(k.Exhibits,
+			func(x api.Exhibit) bool { return !slices.Contains(v.Exhibits, x.Record) })
 	}
 	return k, d.addVerdicts(k, v.Subject)
 }

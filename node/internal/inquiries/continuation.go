@@ -120,7 +120,8 @@ func (d *Desk) refile(ctx context.Context, body treaty.Body, files ...exhibitsto
 // sameClause reports whether a clause and those above it are identical in two accords.
 func sameClause(a, b *treaty.Accord, id treaty.ClauseID) bool {
 	encode := func(accord *treaty.Accord) []byte {
-		return treaty.Encode(slices.DeleteFunc(slices.Clone(accord.Clauses), func(c treaty.Clause) bool { return c.ID != id }))
+		return treaty.Encode(slices.DeleteFunc(slices.Clone(accord.Clauses),
+			func(c treaty.Clause) bool { return c.ID != id }))
 	}
 	return id == "" || bytes.Equal(encode(a), encode(b)) && sameClause(a, b, id.Parent())
 }

@@ -35,7 +35,8 @@ func (d *Desk) Determine(ctx context.Context, id treaty.Hash, o *api.Determine) 
 	b := &treaty.Determination{
 		Inquiry: id, Finding: cmp.Or(o.Finding, base.Finding),
 		Party: cmp.Or(o.Party, base.Party), Clause: cmp.Or(o.Clause, base.Clause),
-		Class: cmp.Or(o.Class, base.Class), Time: cmp.Or(o.Time, base.Time), Position: *cmp.Or(o.Position, &base.Position),
+		Class: cmp.Or(o.Class, base.Class), Time: cmp.Or(o.Time, base.Time),
+		Position:   *cmp.Or(o.Position, &base.Position),
 		Confidence: cmp.Or(o.Confidence, base.Confidence), Reasons: cmp.Or(o.Reasons, base.Reasons),
 	}
 	for _, x := range exhibits {
@@ -94,7 +95,8 @@ func (d *Desk) checkAccusation(k *api.Case, b *treaty.Determination) error {
 	}
 	switch {
 	case b.Party == "" || b.Clause == "" || b.Class == 0 || b.Time == 0 || len(b.Exhibits) == 0:
-		return errors.New("a breach needs a party, a clause and at least one exhibit; in an area, also a class and a time")
+		return errors.New("a breach needs a party, a clause and at least one exhibit; " +
+			"in an area, also a class and a time")
 	case b.Time > d.Now().Add(sameActTime):
 		return fmt.Errorf("the time of the act, %s, is in the future", b.Time)
 	case from.Sub(b.Time) > actSlack || b.Time.Sub(until) > actSlack:
@@ -107,11 +109,12 @@ func (d *Desk) checkAccusation(k *api.Case, b *treaty.Determination) error {
 	topClause, _, _ := strings.Cut(string(b.Clause), ".")
 	same, _, err := d.standingVerdicts(&index.Filter{
 		Outcome: treaty.Breach, Party: b.Party, Clause: treaty.ClauseID(topClause),
-		From: b.Time.Add(-sameActTime), Until: b.Time.Add(sameActTime), Near: &index.Near{Lat: lat, Lon: lon, Km: sameActKm},
+		From: b.Time.Add(-sameActTime), Until: b.Time.Add(sameActTime),
+		Near: &index.Near{Lat: lat, Lon: lon, Km: sameActKm},
 	})
 	if len(same) > 0 {
-		return fmt.Errorf("this breach already has a verdict, and would count twice: request an inquiry into verdict %s",
-			same[0].ID)
+		return fmt.Errorf("this breach already has a verdict, and would count twice: "+
+			"request an inquiry into verdict %s", same[0].ID)
 	}
 	return err
 }

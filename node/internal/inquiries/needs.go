@@ -31,7 +31,8 @@ func (d *Desk) needs(v *tally.InquiryView) (needs []string) {
 			sources, v.Sources, d.Net.F+1)
 	}
 	if d.Index.Log().FinalLedgerTime() < v.HearingEnds {
-		add("A breach waits for the hearing, until ledger time reaches %s UTC.", v.HearingEnds.Std().Format(time.DateTime))
+		add("A breach waits for the hearing, until ledger time reaches %s UTC.",
+			v.HearingEnds.Std().Format(time.DateTime))
 	}
 	return needs
 }

@@ -18,7 +18,8 @@ const maxVerdicts = 20_000
 func (d *Desk) analyse(k *api.Case) error {
 	in := analysis.Input{Net: d.Net, Subject: analysis.SubjectOf(&k.Request), Docket: new(treaty.Docket)}
 	for _, x := range k.Exhibits {
-		in.Exhibits = append(in.Exhibits, analysis.Exhibit{ID: x.ID, InquiryExhibit: x.InquiryExhibit, Content: x.Content})
+		in.Exhibits = append(in.Exhibits,
+			analysis.Exhibit{ID: x.ID, InquiryExhibit: x.InquiryExhibit, Content: x.Content})
 	}
 	from, until := in.Subject.Period()
 	verdicts, truncated, err := d.standingVerdicts(&index.Filter{From: from, Until: until})
@@ -36,7 +37,8 @@ func (d *Desk) analyse(k *api.Case) error {
 	if truncated {
 		k.Report.Warnings = append(k.Report.Warnings, analysis.Warning{
 			File: "the ledger", Kind: "unread",
-			Text: fmt.Sprintf("only the last %d verdicts of the period were read, so the counts are too low", maxVerdicts),
+			Text: fmt.Sprintf("only the last %d verdicts of the period were read, so the counts are too low",
+				maxVerdicts),
 		})
 	}
 	if nation := soleOrigin(k.Exhibits); nation != "" {
