@@ -99,7 +99,7 @@ func (c *Canvas) band(line []treaty.Position, band *treaty.Band, party int, titl
 		c.Printf(`<path d="%s" fill="none" stroke="#000" stroke-width="%.1f" stroke-linecap="round"/>`,
 			path, c.bothSides(band.FromMm))
 	}
-	c.Printf(`</mask><path class="strip %s" mask="url(#band-%d)" d="%s" fill="none" stroke="%s" stroke-opacity=".13" `+
+	c.Printf(`</mask><path class="strip %s" mask="url(#band-%d)" d="%s" fill="none" stroke="%s" stroke-opacity=".07" `+
 		`stroke-width="%.1f" stroke-linecap="round"><title>%s, %s to %s from the line</title></path>`,
 		sideClass(party), c.masks, path, SideColour(party), c.bothSides(band.ToMm), title,
 		plain.Metres(band.FromMm), plain.Metres(band.ToMm))

@@ -96,7 +96,7 @@ func (m *LineMap) tintSides(c *svgmap.Canvas) {
 		}
 	}
 	for party := range squares {
-		c.Printf(`<path shape-rendering="crispEdges" d="%s" fill="%s" fill-opacity=".13"/>`,
+		c.Printf(`<path shape-rendering="crispEdges" d="%s" fill="%s" fill-opacity=".18"/>`,
 			&squares[party], svgmap.SideColour(party))
 	}
 }
