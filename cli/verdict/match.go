@@ -42,8 +42,11 @@ func matchCommand(from ucli.Flag) *ucli.Command {
 			&ucli.StringSliceFlag{Name: "column", Usage: "the meaning of a column, as `ROLE=HEADING`; may be repeated"},
 			&ucli.StringSliceFlag{Name: "party", Usage: "another name of a party, as `CODE=NAME`; may be repeated"},
 			term.Text("places", "", "CSV `FILE` with further settlements and names"),
-			term.Text("within", fmt.Sprint(match.DefaultKm, "km"), "how far from the alleged place a verdict may lie (`LENGTH`)"),
-			&ucli.DurationFlag{Name: "slack", Value: match.DefaultSlack, Usage: "how far from the alleged time a verdict may lie"},
+			term.Text("within", fmt.Sprint(match.DefaultKm, "km"),
+				"how far from the alleged place a verdict may lie (`LENGTH`)"),
+			&ucli.DurationFlag{
+				Name: "slack", Value: match.DefaultSlack, Usage: "how far from the alleged time a verdict may lie",
+			},
 			term.Text("encoding", "", "code page of a CSV file that is not Unicode, such as windows-1251 (`NAME`)"),
 			term.Text("checkpoint", "", "`FILE` that remembers the largest ledger seen (default ACCORD.checkpoint)"),
 			term.Text("out", "", "write the answers to `FILE`"),
@@ -98,7 +101,8 @@ func verdictMatch(c *ucli.Context) error {
 }
 
 var answerColumns = []string{
-	"result", "covered_hours", "verdict", "finding", "verdict_time_utc", "verdict_place", "km_away", "fire_in_range", "note",
+	"result", "covered_hours", "verdict", "finding", "verdict_time_utc", "verdict_place", "km_away", "fire_in_range",
+	"note",
 }
 
 // The results of rows that are not compared with the ledger.
@@ -149,7 +153,8 @@ func (m *matcher) answerAll(list *allegation.Reader) error {
 		term.Note(m.c, "%7d %s\n", counts[string(result)], result)
 	}
 	if err == nil && counts[unreadable] > 0 {
-		err = term.BadInput(fmt.Errorf("%d of %d rows cannot be read: the column note says why", counts[unreadable], len(list.Rows)))
+		err = term.BadInput(fmt.Errorf("%d of %d rows cannot be read: the column note says why",
+			counts[unreadable], len(list.Rows)))
 	}
 	return err
 }

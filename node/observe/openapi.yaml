@@ -584,8 +584,8 @@ components:
         places: {type: array, items: {type: string}, description: The settlements that the name may mean}
         notes: {type: array, items: {type: string}, description: Assumptions about the place}
         caveat:
-          enum: [weapon, noattack, unconfirmed]
-          description: The verdict locates the weapon; the breach is neither fire nor a strike; only one nation reported an event
+          enum: [weapon, noattack, unconfirmed, otherfire]
+          description: The verdict locates the weapon; the breach is neither fire nor a strike; only one nation reported an event; other fire nearby was not counted
         verdict: {$ref: "#/components/schemas/Hash"}
         km: {type: number, description: From the alleged place}
         fire_in_range: {description: A breach of that kind and party farther away but within the weapon's range, $ref: "#/components/schemas/Hash"}

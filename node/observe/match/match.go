@@ -47,6 +47,7 @@ const (
 	WeaponOnly  Caveat = "weapon"
 	NoAttack    Caveat = "noattack"
 	Unconfirmed Caveat = "unconfirmed"
+	OtherFire   Caveat = "otherfire"
 )
 
 // Answer is a result and the verdict behind it.
@@ -167,6 +168,10 @@ func (m *Matcher) compare(a *Allegation, place treaty.Position, v *treaty.Verdic
 	}
 	actor, holder, caveat := m.actor(v), m.holder(place, v.Time), m.caveat(v)
 	fromAcross := holder != "" && actor != holder
+	var unrelated Caveat
+	if near && established {
+		unrelated = OtherFire
+	}
 	switch {
 	case actor == "":
 		return Undecided, caveat
@@ -174,9 +179,9 @@ func (m *Matcher) compare(a *Allegation, place treaty.Position, v *treaty.Verdic
 		if established && fromAcross && m.isImpact(v) {
 			return OtherParty, caveat
 		}
-		return NotFound, ""
+		return NotFound, unrelated
 	case actor == holder && (!near || km > samePlaceKm || wasHit && !m.isImpact(v)):
-		return NotFound, "" // otherwise the allegation may name the firing position
+		return NotFound, unrelated // otherwise the allegation may name the firing position
 	case !near:
 		return InRange, caveat
 	case established && (a.Accused != "" || fromAcross):

@@ -50,7 +50,9 @@ func TestAnswer(t *testing.T) {
 		"a gun out of range":         {verdicts{gun("B", -60)}, results{NotFound, NotFound, NotFound}},
 		"the holder's gun nearby":    {verdicts{gun("A", 6), gun("", 6)}, results{NotFound, NotFound, NotFound}},
 		"the holder's gun there":     {verdicts{gun("A", 3)}, results{Confirmed, NotFound, Undecided}},
-		"a duel":                     {verdicts{gun("B", -20), impact(), gun("A", 3)}, results{Undecided, Undecided, Undecided}},
+		"a duel": {
+			verdicts{gun("B", -20), impact(), gun("A", 3)}, results{Undecided, Undecided, Undecided},
+		},
 		"an inquiry":                 {verdicts{craters}, results{OtherParty, Confirmed, Confirmed}},
 		"a strike":                   {verdicts{missile("B", 2)}, results{OtherParty, Confirmed, Confirmed}},
 		"the holder's strike across": {verdicts{missile("A", -1)}, results{NotFound, NotFound, NotFound}},
@@ -73,6 +75,9 @@ func TestAnswer(t *testing.T) {
 			}
 			if name == "a duel" && (got.ID != standing[1].ID || (got.Fire == standing[0].ID) != (accused != "A")) {
 				t.Errorf("%s, accused %q: %+v", name, accused, got)
+			}
+			if name == "the holder's gun nearby" && got.Caveat != OtherFire {
+				t.Errorf("%s, accused %q: the answer does not mention it", name, accused)
 			}
 			a.Places = append(a.Places, Place{Position: north(200)})
 			if got := New(net).Answer(a, standing); (got.Result == Ambiguous) != (c.want[i] != NotFound) {
