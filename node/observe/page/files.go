@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"truceline"
+	"truceline/internal/licences"
 	"truceline/internal/style"
 	"truceline/internal/words"
 )
@@ -31,7 +31,7 @@ func File(name string) ([]byte, error) {
 		return []byte(style.Sheet), nil
 	}
 	if name == "NOTICE.txt" {
-		return []byte(truceline.Notice), nil
+		return []byte(licences.Truceline), nil
 	}
 	if language, ok := strings.CutPrefix(name, "words/"); ok {
 		return fs.ReadFile(words.Files(), language)
