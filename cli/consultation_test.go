@@ -57,6 +57,9 @@ type court struct {
 	last   map[treaty.Nation]treaty.Hash
 	order  uint64
 	height uint64
+
+	config observe.Config  // open uses its Later
+	server *observe.Server // of the last call of open
 }
 
 func newCourt(t *testing.T, f *treatytest.Fixture) *court {
@@ -212,8 +215,9 @@ func (c *court) open() (url string) {
 		Net: c.Net, Ledger: shown, Founding: c.Founding(), DB: c.db, Network: func() view.Network {
 			return view.Network{}
 		}, Gatherer: prometheus.NewRegistry(),
-		Log: slog.New(slog.DiscardHandler),
+		Log: slog.New(slog.DiscardHandler), Later: c.config.Later,
 	})
+	c.server = srv
 	if err == nil {
 		err = srv.Run(idle{c.Context()})
 	}

@@ -10,6 +10,7 @@ import (
 	"filippo.io/torchwood"
 
 	"truceline/consensus/tally"
+	"truceline/internal/standing"
 	"truceline/node/observe"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -222,20 +223,18 @@ func (f *Follower) waiting() []tally.IncidentView {
 // event's first verdict was FINAL.
 func Standing(all []Sighting) []Sighting {
 	byID := map[treaty.Hash]Sighting{}
-	gone := map[treaty.Hash]bool{}
+	var verdicts standing.Set
 	for _, s := range all {
 		byID[s.ID] = s
-		if !s.Verdict.Amends.IsZero() {
-			gone[s.Verdict.Amends] = true
-		}
+		verdicts.Add(s.ID, s.Verdict)
 	}
 	var out []Sighting
 	for _, s := range all {
-		if gone[s.ID] || !s.Standing.IsZero() {
+		if verdicts.Superseded(s.ID) || !s.Standing.IsZero() {
 			continue
 		}
 		for prev, ok := byID[s.Verdict.Amends]; ok; prev, ok = byID[prev.Verdict.Amends] {
-			if prev.Verdict.Outcome != s.Verdict.Outcome || prev.Verdict.Party != s.Verdict.Party {
+			if !standing.Upholds(s.Verdict, prev.Verdict.Outcome, prev.Verdict.Party) {
 				break // it says something else: only then was this known
 			}
 			s.Final = prev.Final

@@ -3,6 +3,7 @@ package barrage
 import (
 	"fmt"
 
+	"truceline/internal/standing"
 	"truceline/treaty"
 )
 
@@ -71,15 +72,13 @@ type Judged struct {
 
 // Of takes verdicts as incidents, without passages and without those that another one of them supersedes.
 func Of(vs []Judged) []Incident {
-	old := map[treaty.Hash]bool{}
+	var all standing.Set
 	for _, v := range vs {
-		if !v.Verdict.Amends.IsZero() {
-			old[v.Verdict.Amends] = true
-		}
+		all.Add(v.ID, v.Verdict)
 	}
 	out := make([]Incident, 0, len(vs))
 	for _, v := range vs {
-		if x := v.Verdict; !old[v.ID] && (x.Flight == nil || x.Flight.Act != treaty.ActPassage) {
+		if x := v.Verdict; !all.Superseded(v.ID) && (x.Flight == nil || x.Flight.Act != treaty.ActPassage) {
 			out = append(out, Incident{
 				Verdict: v.ID, Time: x.Time, SigmaNs: verdictSigmaNs, Position: x.Position,
 				Covariance: treaty.Covariance{EE: verdictSigmaMm * verdictSigmaMm, NN: verdictSigmaMm * verdictSigmaMm},

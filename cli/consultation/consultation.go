@@ -256,13 +256,19 @@ func showBreaches(c *ucli.Context, v *view.Consultation) {
 		}
 		status := "stands"
 		switch {
+		case b.Overturned && b.Verdict.Basis == treaty.BasisPresumed:
+			status = "REBUTTED by inquiry: verdict " + b.SupersededBy.Short()
+		case b.Overturned:
+			status = "OVERTURNED by inquiry: verdict " + b.SupersededBy.Short()
 		case b.Withdrawn:
 			status = "WITHDRAWN"
+		case b.Latest != nil && b.Latest.Basis == treaty.BasisInquiry:
+			status = "confirmed by inquiry: verdict " + b.SupersededBy.Short()
 		case b.Latest != nil:
 			status = "superseded by " + b.SupersededBy.Short()
 		}
 		clause := "breach of clause " + term.Printable(string(b.Verdict.Clause))
-		rows = append(rows, []string{term.Minute(b.Verdict.Time), clause, status, b.ID.Short()})
+		rows = append(rows, []string{term.Minute(b.Verdict.Time), clause, term.Basis(b.Verdict), status, b.ID.Short()})
 	}
 	if len(rows) > 0 {
 		term.Printf(c, "\n")

@@ -1,7 +1,6 @@
 package consultation
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -21,6 +20,7 @@ import (
 	"truceline/cli/internal/verify"
 	"truceline/cli/offline"
 	"truceline/cli/term"
+	"truceline/internal/standing"
 	"truceline/internal/words"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -265,8 +265,8 @@ func (k *collector) breaches(told *treaty.Consultation, before uint64) (out []of
 	if i < 0 {
 		return nil, term.Unreachable(fmt.Errorf("the node's accord has no trigger %q: ask another node", g.Trigger))
 	}
-	var found []view.Verdict
-	undone := map[treaty.Hash]bool{}
+	var verdicts standing.Set
+	views := map[treaty.Hash]view.Verdict{}
 	for next, at := fmt.Sprintf("/v1/verdicts?before=%d&limit=500", before), before; next != ""; {
 		var page view.VerdictList
 		if err := k.cl.Read(k.c.Context, next, &page); err != nil {
@@ -283,20 +283,15 @@ func (k *collector) breaches(told *treaty.Consultation, before uint64) (out []of
 				next = ""
 				break
 			}
-			undone[v.Verdict.Amends] = true
-			if w := v.Verdict; !undone[v.ID] && w.Outcome == treaty.Breach && w.Party == told.Party && w.Time >= g.From && w.Time < g.Until && k.terms.Triggers[i].Covers(w.Clause) {
-				found = append(found, v)
-			}
+			verdicts.Add(v.ID, v.Verdict)
+			views[v.ID] = v
 		}
 		if !strings.HasPrefix(next, "/v1/verdicts?") {
 			next = ""
 		}
 	}
-	// Acts from before the last consultation was closed count no more; they can only be the earliest.
-	slices.SortFunc(found, func(a, b view.Verdict) int {
-		return cmp.Or(cmp.Compare(a.Verdict.Time, b.Verdict.Time), treaty.CompareHash(a.ID, b.ID))
-	})
-	for _, v := range found[max(0, len(found)-int(g.Count)):] {
+	for _, breach := range verdicts.Grounds(told, &k.terms.Triggers[i]) {
+		v := views[breach.ID]
 		p, err := k.entry(v.Index)
 		if err != nil {
 			return nil, err

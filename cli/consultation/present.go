@@ -111,24 +111,60 @@ func (k *collector) statusAndHarm(withdrawn []treaty.Hash) (related, harm []offl
 		}
 		return nil
 	}
+	withdrawn, err = k.inThisAccord(withdrawn)
+	if err != nil {
+		return nil, nil, err
+	}
 	if err := fetch(withdrawn); err != nil {
 		return nil, nil, err
 	}
 	for ; len(queue) > 0; queue = queue[1:] {
 		v := k.views[queue[0]]
 		others := []treaty.Hash{v.SupersededBy}
+		if later := v.Later(); later != nil {
+			others = nil // this accord's checkpoint cannot prove it
+			term.Note(k.c, "The node says that the later accord %s has superseded verdict %s.\n",
+				later.Accord.Short(), v.ID.Short())
+		}
 		if v.Harm != nil { // a remark may name any verdict or incident of the event
 			remarks, err := k.harm(v.Verdict.Incident)
 			if err != nil {
 				return nil, nil, err
 			}
-			harm, others = append(harm, remarks...), append(others, v.Verdict.Amends)
+			harm = append(harm, remarks...)
+			if v.Verdict.EarlierAccord.IsZero() {
+				others = append(others, v.Verdict.Amends)
+			}
 		}
 		if err := fetch(others); err != nil {
 			return nil, nil, err
 		}
 	}
 	return related, harm, nil
+}
+
+// inThisAccord replaces the id of each withdrawn verdict of an earlier accord by that of its successor in this one.
+// It omits the verdict if the node lacks that accord's ledger.
+func (k *collector) inThisAccord(withdrawn []treaty.Hash) (ids []treaty.Hash, err error) {
+	if k.terms.Follows.IsZero() {
+		return withdrawn, nil
+	}
+	for _, id := range withdrawn {
+		if id.IsZero() {
+			continue
+		}
+		var v view.Verdict
+		switch err := k.read("/v1/verdicts/"+id.String(), &v); {
+		case refused(err):
+		case err != nil:
+			return nil, err
+		case v.Later() != nil:
+			ids = append(ids, v.Later().Verdict)
+		default:
+			ids = append(ids, id)
+		}
+	}
+	return ids, nil
 }
 
 // harm fetches the remarks on harm about an incident and its verdicts.

@@ -128,10 +128,10 @@ func asJSON(v any) []byte {
 // show adds a verdict to the ledger and to what the node answers.
 func (n *node) show(v treaty.Verdict) view.Verdict {
 	entry := n.f.Net.VerdictEntry(&v)
-	view := view.Verdict{ID: treaty.HashOf(entry), Index: n.add(entry), Status: "FINAL", Verdict: &v}
-	at := "/v1/verdicts/" + view.ID.String()
-	n.answers[at], n.answers[at+"/entry"] = asJSON(view), entry
-	return view
+	shown := view.Verdict{ID: treaty.HashOf(entry), Index: n.add(entry), Status: "FINAL", Verdict: &v}
+	at := "/v1/verdicts/" + shown.ID.String()
+	n.answers[at], n.answers[at+"/entry"] = asJSON(shown), entry
+	return shown
 }
 
 func newNode(t *testing.T) (*node, view.Verdict) {

@@ -44,15 +44,14 @@ func (p *Page) view(ctx context.Context, v *view.Verdict) error {
 	if v.Verdict, _, err = p.prove(ctx, v.ID, v.Index); err != nil {
 		return p.refuse("verdict "+v.ID.Short(), err)
 	}
-	v.Status, v.Withdrawn, v.Exercise, v.Likelihood = "FINAL", false, v.Verdict.Exercise,
-		treaty.Likelihood(v.Verdict.Likelihood)
+	v.Status, v.Withdrawn, v.Exercise, v.Likelihood = "FINAL", false, v.Verdict.Exercise, view.LikelihoodOf(v.Verdict)
 	v.Place = view.PlaceOf(nil, v.Verdict.Position)
 	at := "/v1/verdicts/" + v.ID.String()
 	v.Links = view.Links{
 		Entry: at + "/entry", Proof: at + "/proof", Policy: "/v1/policy",
 		Incident: "/v1/incidents/" + v.Verdict.Incident.String(),
 	}
-	if v.WithdrawnLater != nil { // this accord's keys cannot prove it, so the page shows it as the node's word
+	if v.Later() != nil { // this accord's keys cannot prove it, so the page shows it as the node's word
 		v.SupersededBy = treaty.Hash{}
 	}
 	if !v.SupersededBy.IsZero() {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"truceline/internal/standing"
 	"truceline/treaty"
 )
 
@@ -17,23 +18,27 @@ type Breach struct {
 	Latest       *treaty.Verdict   `json:"latest,omitempty"`
 	Withdrawn    bool              `json:"withdrawn,omitempty"`
 	Harm         *treaty.HarmCount `json:"harm,omitempty"`
+	// Overturned is true if an inquiry has cleared the party. The breach then also counts as withdrawn.
+	Overturned bool `json:"overturned,omitempty"`
+}
+
+func (b *Breach) setFate(fate standing.Entry) {
+	b.SupersededBy, b.Latest = fate.ID, fate.Verdict
+	b.Withdrawn, b.Overturned = fate.Annuls(b.Verdict), fate.Overturns(b.Verdict)
 }
 
 // breaches returns the breaches of a dossier whose entries are proven already, and proves its related verdicts and
-// remarks on harm.
-func (c *checked) breaches(d *Dossier) ([]Breach, error) {
+// remarks on harm. It also updates the breaches of the consultation before, which this accord may have annulled.
+func (c *checked) breaches(d *Dossier, before *Consulted) ([]Breach, error) {
 	out, withdrawn := []Breach{}, map[treaty.Hash]bool{}
-	verdicts, successor := map[treaty.Hash]*treaty.Verdict{}, map[treaty.Hash]treaty.Hash{}
+	var verdicts standing.Set
 	add := func(entry []byte) error {
 		id := treaty.HashOf(entry)
 		v, err := c.net.ParseVerdict(entry)
 		if err != nil {
 			return fmt.Errorf("verdict %s: %w", id.Short(), err)
 		}
-		verdicts[id] = v
-		if !v.Amends.IsZero() {
-			successor[v.Amends] = id
-		}
+		verdicts.Add(id, v)
 		return nil
 	}
 	var announced []treaty.Hash // the withdrawals that the governments were told of, in the ledger's order
@@ -45,13 +50,13 @@ func (c *checked) breaches(d *Dossier) ([]Breach, error) {
 		withdrawn[told.Withdrawn], announced = true, append(announced, told.Withdrawn)
 		for _, p := range t.Verdicts {
 			id := treaty.HashOf(p.Entry)
-			if verdicts[id] != nil {
+			if verdicts.Verdict(id) != nil {
 				continue
 			}
 			if err := add(p.Entry); err != nil {
 				return nil, err
 			}
-			out = append(out, Breach{ID: id, Verdict: verdicts[id]})
+			out = append(out, Breach{ID: id, Verdict: verdicts.Verdict(id)})
 		}
 	}
 	for _, p := range d.Related {
@@ -63,9 +68,21 @@ func (c *checked) breaches(d *Dossier) ([]Breach, error) {
 		}
 	}
 	for _, id := range announced { // a consultation that nations asked for has no other breaches
-		v := verdicts[id]
+		v := verdicts.Verdict(id)
 		if v != nil && !slices.ContainsFunc(out, func(b Breach) bool { return b.ID == id || b.ID == v.Amends }) {
 			out = append(out, Breach{ID: id, Verdict: v})
+		}
+	}
+	for ; before != nil; before = before.Before {
+		for i := range before.Breaches {
+			b := &before.Breaches[i]
+			id := cmp.Or(b.SupersededBy, b.ID)
+			if !b.Withdrawn && verdicts.Superseded(id) {
+				verdicts.Add(id, cmp.Or(b.Latest, b.Verdict))
+				b.setFate(verdicts.Fate(id))
+			}
+			// Folders of rules 2 were exported with pages that ignore such an announcement.
+			b.Withdrawn = b.Withdrawn || withdrawn[id] && c.net.Accord.Policy.AllowsInquiries()
 		}
 	}
 	remarks, err := c.harmRemarks(d.Harm)
@@ -74,19 +91,12 @@ func (c *checked) breaches(d *Dossier) ([]Breach, error) {
 	}
 	for i := range out {
 		b := &out[i]
-		last := b.ID
-		b.Withdrawn = withdrawn[last]
-		for !successor[last].IsZero() {
-			last = successor[last]
-			// A withdrawal is final, whatever nodes of earlier versions signed after it.
-			if b.Latest == nil || !b.Latest.Withdrawn {
-				b.SupersededBy, b.Latest = last, verdicts[last]
-			}
-			b.Withdrawn = b.Withdrawn || withdrawn[last] || verdicts[last].Withdrawn
-		}
+		b.setFate(verdicts.Fate(b.ID))
 		event := map[treaty.Hash]bool{} // the ids by which a remark can name it
-		for id := last; verdicts[id] != nil; id = verdicts[id].Amends {
-			event[id], event[verdicts[id].Incident] = true, true
+		for _, e := range verdicts.Chain(b.ID) {
+			event[e.ID], event[e.Verdict.Incident] = true, true
+			// An announcement for b or a successor counts even if the folder lacks the withdrawal itself.
+			b.Withdrawn = b.Withdrawn || event[b.ID] && withdrawn[e.ID]
 		}
 		var said []treaty.SaidHarm
 		for _, r := range remarks {

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/consensus/tally/consult"
+	"truceline/internal/standing"
 	"truceline/treaty"
 )
 
@@ -203,7 +204,12 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 		return nil, err
 	}
 	out.State, out.Summary, out.LastEntry, out.Net, out.Last = last.State, last.Summary, last.LedgerTime, net, last
-	if out.Breaches, err = under.breaches(d); err != nil {
+	if d.Before != nil {
+		if out.Before, err = verifyPredecessor(*d.Before, net, began); err != nil {
+			return nil, fmt.Errorf("the consultation under the previous accord: %w", err)
+		}
+	}
+	if out.Breaches, err = under.breaches(d, out.Before); err != nil {
 		return nil, err
 	}
 	if d.Complete != nil {
@@ -211,11 +217,6 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 			return nil, err
 		}
 		out.Complete = true
-	}
-	if d.Before != nil {
-		if out.Before, err = verifyPredecessor(*d.Before, net, began); err != nil {
-			return nil, fmt.Errorf("the consultation under the previous accord: %w", err)
-		}
 	}
 	return out, nil
 }
@@ -307,8 +308,7 @@ func (out *Consulted) checkGrounds(c *treaty.Consultation, at uint64, verdicts [
 		if err != nil {
 			return fmt.Errorf("verdict %s: %w", id.Short(), err)
 		}
-		if i >= at || !under.net.Accord.Triggers[k].Covers(v.Clause) || v.Outcome != treaty.Breach ||
-			v.Party != c.Party || v.Time < g.From || v.Time >= g.Until {
+		if i >= at || !standing.MeetsTrigger(v, c, &under.net.Accord.Triggers[k]) {
 			return fmt.Errorf("%w: verdict %s is not a breach by %s from %s to %s that trigger %s counts and that was known then",
 				treaty.ErrMalformed, id.Short(), c.Party, g.From, g.Until, g.Trigger)
 		}

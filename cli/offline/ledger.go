@@ -1,13 +1,13 @@
 package offline
 
 import (
-	"cmp"
 	"fmt"
 	"iter"
 	"strings"
 
 	"golang.org/x/mod/sumdb/tlog"
 
+	"truceline/internal/standing"
 	"truceline/treaty"
 )
 
@@ -49,7 +49,8 @@ func OpenLedger(checkpoint, policy []byte) (*Ledger, error) {
 // Verdicts reads all entries, which must have been checked against Tree, and lists the verdicts, oldest first.
 func (l *Ledger) Verdicts(entries iter.Seq2[int64, []byte]) ([]Listed, error) {
 	var out []Listed
-	at, first, amends, next := map[treaty.Hash]int{}, map[treaty.Hash]int{}, map[treaty.Hash]treaty.Hash{}, int64(0)
+	var verdicts standing.Set
+	next := int64(0)
 	for i, e := range entries {
 		if i != next {
 			return nil, fmt.Errorf("%w: entry %d comes where %d should", treaty.ErrMalformed, i, next)
@@ -57,7 +58,7 @@ func (l *Ledger) Verdicts(entries iter.Seq2[int64, []byte]) ([]Listed, error) {
 		next++
 		if !treaty.IsVerdict(e) {
 			if r, err := treaty.ParseRecord(e); err == nil && r.Incident != nil {
-				amends[r.ID] = r.Incident.Amends
+				verdicts.AddIncident(r.ID, r.Incident)
 			}
 			continue
 		}
@@ -72,33 +73,15 @@ func (l *Ledger) Verdicts(entries iter.Seq2[int64, []byte]) ([]Listed, error) {
 			return nil, fmt.Errorf("entry %d: %w", i, err)
 		}
 		x := Listed{ID: treaty.HashOf(e), Index: uint64(i), Verdict: v}
-		if old, ok := at[v.Amends]; ok {
-			out[old].SupersededBy, out[old].Withdrawn = x.ID, v.Withdrawn
-		}
-		if _, ok := first[v.Incident]; !ok {
-			first[v.Incident] = len(out)
-		}
-		at[x.ID] = len(out)
+		verdicts.Add(x.ID, v)
 		out = append(out, x)
 	}
 	if next != l.Tree.N {
 		return nil, fmt.Errorf("%w: %d entries of %d", treaty.ErrMalformed, next, l.Tree.N)
 	}
 	for i := range out {
-		v := out[i].Verdict
-		if v.Outcome != treaty.Inconclusive || !v.Amends.IsZero() {
-			continue
-		}
-		begun := cmp.Or(v.Case, v.Incident)
-		for !amends[begun].IsZero() { // ends, because an incident can only amend an earlier one
-			begun = amends[begun]
-		}
-		if k, ok := first[begun]; ok && begun != v.Incident {
-			for !out[k].SupersededBy.IsZero() {
-				k = at[out[k].SupersededBy]
-			}
-			out[i].Standing = out[k].ID
-		}
+		x, status := &out[i], verdicts.Status(out[i].ID)
+		x.SupersededBy, x.Withdrawn, x.Standing = status.Successor.ID, status.Successor.IsWithdrawal(), status.YieldsTo
 	}
 	return out, nil
 }

@@ -33,7 +33,18 @@ func Outcome(v *treaty.Verdict) string {
 	if v.Basis == treaty.BasisPresumed {
 		return Finding(v.Outcome, v.Party, v.Clause) + ", presumed"
 	}
+	if v.Basis == treaty.BasisInquiry {
+		return Finding(v.Outcome, v.Party, v.Clause) + ", determined by inquiry"
+	}
 	return Finding(v.Outcome, v.Party, v.Clause)
+}
+
+// Basis returns measured, presumed or inquiry, or a dash for a withdrawal.
+func Basis(v *treaty.Verdict) string {
+	if v.Withdrawn {
+		return "-"
+	}
+	return v.Basis.String()
 }
 
 // Minute formats a time to the minute, in UTC.

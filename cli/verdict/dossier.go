@@ -82,6 +82,13 @@ func verdictDossier(c *ucli.Context) error {
 		said, replies = append(said, page.Records...), page.Replies
 	}
 	d := page.DossierOf(net, &v, said, replies)
+	if v.Verdict.Basis == treaty.BasisInquiry {
+		var q view.Inquiry
+		if err := cl.Read(c.Context, "/v1/inquiries/"+v.Verdict.Inquiry.String(), &q); err != nil {
+			return err
+		}
+		d.Question, d.Determinations = q.Question, q.Determinations
+	}
 	checkpoint, err := cl.Get(c.Context, "/checkpoint", treaty.MaxCheckpointNote)
 	if err != nil {
 		return err

@@ -5,6 +5,7 @@ import (
 
 	"truceline/cli/client"
 	"truceline/cli/term"
+	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -64,7 +65,7 @@ func showVerdicts(c *ucli.Context, all *view.VerdictList) error {
 		return nil
 	}
 	d := term.NewDisplay(c.App.Writer)
-	t := term.Table{Head: []string{"time", "outcome", "party", "clause", "likelihood", "class", "status", "id"}}
+	t := term.Table{Head: []string{"time", "outcome", "party", "clause", "likelihood", "basis", "class", "status", "id"}}
 	for _, v := range all.Verdicts {
 		status := statusOf(&v)
 		if !v.Standing.IsZero() {
@@ -73,7 +74,7 @@ func showVerdicts(c *ucli.Context, all *view.VerdictList) error {
 		t.Rows = append(t.Rows, []string{
 			v.Verdict.Time.Std().Format("2006-01-02 15:04:05"), outcome(d, v.Verdict),
 			term.Dash(string(v.Verdict.Party)), term.Dash(string(v.Verdict.Clause)),
-			likelihood(v.Verdict), v.Verdict.Class.String(), status, v.ID.String(),
+			likelihood(v.Verdict), term.Basis(v.Verdict), v.Verdict.Class.String(), status, v.ID.String(),
 		})
 	}
 	for _, l := range t.Lines(0) {
@@ -96,10 +97,9 @@ func statusOf(v *view.Verdict) string {
 	return term.Printable(v.Status)
 }
 
-// likelihood is that of what was found. An INCONCLUSIVE has none: what the nations computed may be of a breach or of
-// none.
+// likelihood returns the term for a verdict's likelihood, or a dash if it has none.
 func likelihood(v *treaty.Verdict) string {
-	if v.Outcome == treaty.Inconclusive {
+	if !report.HasLikelihood(v) {
 		return "-"
 	}
 	return treaty.Likelihood(v.Likelihood)

@@ -10,6 +10,7 @@ import (
 	"truceline/cli/client"
 	"truceline/cli/term"
 	"truceline/node/casefile"
+	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -38,7 +39,7 @@ func verdictShow(c *ucli.Context) error {
 	if v.Verdict, _, _, err = treaty.PeekVerdict(entry); err != nil {
 		return term.Unreachable(fmt.Errorf("the entry with this id is not a verdict: %w", err))
 	}
-	v.Exercise, v.Likelihood = v.Verdict.Exercise, treaty.Likelihood(v.Verdict.Likelihood)
+	v.Exercise, v.Likelihood = v.Verdict.Exercise, view.LikelihoodOf(v.Verdict)
 	if c.Bool("json") {
 		return term.PrintJSON(c, v)
 	}
@@ -63,6 +64,9 @@ func verdictShow(c *ucli.Context) error {
 	if !v.SupersededBy.IsZero() {
 		rows = append(rows, []string{"superseded by", v.SupersededBy.String()})
 	}
+	if s := v.SupersededLater; s != nil {
+		rows = append(rows, []string{"superseded under", "the later accord " + s.Accord.String()})
+	}
 	if w := v.WithdrawnLater; w != nil {
 		rows = append(rows, []string{"withdrawn under", "the later accord " + w.Accord.String()})
 	}
@@ -75,7 +79,8 @@ func verdictShow(c *ucli.Context) error {
 // lateAnswers are what nations have said that had not answered yet when a verdict was reached, as the node tells it.
 func lateAnswers(c *ucli.Context, cl *client.Client, v *treaty.Verdict) (map[treaty.Nation]*treaty.Assessment, error) {
 	late := map[treaty.Nation]*treaty.Assessment{}
-	if len(v.Missing) == 0 || v.Withdrawn { // attestations answer the incident, not its withdrawal
+	// Attestations answer the incident, not a withdrawal or an inquiry.
+	if len(v.Missing) == 0 || v.Withdrawn || v.Basis == treaty.BasisInquiry {
 		return late, nil
 	}
 	for next, pages := "/v1/incidents/"+v.Incident.String(), 0; next != "" && pages < maxIncidentPages; pages++ {
@@ -106,7 +111,7 @@ func showVerdict(c *ucli.Context, v *treaty.Verdict, late map[treaty.Nation]*tre
 	d := term.NewDisplay(c.App.Writer)
 	term.Printf(c, "%s\n%s\n\n", d.Paint(outcomeColour(v.Outcome), term.Outcome(v)), term.Printable(v.Summary))
 	odds := likelihood(v)
-	if v.Outcome != treaty.Inconclusive {
+	if report.HasLikelihood(v) {
 		odds += " (" + term.Percent(v.Likelihood) + ")"
 	}
 	dissents := []string{}
@@ -136,14 +141,8 @@ func showVerdict(c *ucli.Context, v *treaty.Verdict, late map[treaty.Nation]*tre
 		{"dissenting", term.Dash(strings.Join(dissents, ", "))},
 		{"answered later", term.Dash(strings.Join(later, ", "))},
 		{"missing", term.Dash(term.Join(missing))},
-		{"independent evidence", independent(v)},
-		{"resilience", fmt.Sprintf("tested without %d of them", v.Resilience)},
-		{"reasons", casefile.Reasons(v.Reasons)},
-		{"incident", v.Incident.String()},
 	}
-	if v.Outcome == treaty.Breach {
-		rows = append(rows, []string{"basis", v.Basis.String()})
-	}
+	rows = append(rows, basisRows(v)...)
 	if v.Ground != "" {
 		rows = append(rows, []string{"on the ground of", term.Printable(string(v.Ground))})
 	}
@@ -161,6 +160,20 @@ func showVerdict(c *ucli.Context, v *treaty.Verdict, late map[treaty.Nation]*tre
 		rows = append(rows, []string{"supersedes", v.Amends.String()})
 	}
 	term.Columns(c.App.Writer, rows)
+}
+
+// basisRows returns the rows that state what a verdict rests on.
+func basisRows(v *treaty.Verdict) [][]string {
+	if v.Basis == treaty.BasisInquiry {
+		return [][]string{{"basis", term.Basis(v)}, {"inquiry", v.Inquiry.String()}, {"exhibits from", independent(v)}}
+	}
+	return [][]string{
+		{"independent evidence", independent(v)},
+		{"resilience", fmt.Sprintf("tested without %d of them", v.Resilience)},
+		{"reasons", casefile.Reasons(v.Reasons)},
+		{"incident", v.Incident.String()},
+		{"basis", term.Basis(v)},
+	}
 }
 
 // independent names the independent nations, or counts them where the accord does not publish their names.

@@ -83,7 +83,7 @@ func wholeList(c *ucli.Context, cl *client.Client, chosen client.Filter, limit i
 		v := view.Verdict{
 			ID: f.ID, Index: f.Index, Status: "FINAL", SupersededBy: f.SupersededBy, Standing: f.Standing,
 			Withdrawn: f.Withdrawn, Exercise: f.Verdict.Exercise,
-			Likelihood: treaty.Likelihood(f.Verdict.Likelihood), Verdict: f.Verdict,
+			Likelihood: view.LikelihoodOf(f.Verdict), Verdict: f.Verdict,
 		}
 		if !v.SupersededBy.IsZero() {
 			v.Status = "SUPERSEDED"

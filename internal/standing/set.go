@@ -52,9 +52,9 @@ func (s *Set) Status(id treaty.Hash) Status {
 	return status
 }
 
-// Fate is like the function Fate.
+// Fate is like the function Fate, for a verdict of the set.
 func (s *Set) Fate(finding treaty.Hash) Entry {
-	fate, _ := Fate(setHistory{s}, finding)
+	fate, _ := Fate(setHistory{s}, finding, s.verdicts[finding])
 	return fate
 }
 

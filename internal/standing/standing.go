@@ -2,8 +2,9 @@
 //
 //   - A verdict supersedes the verdict that it amends.
 //   - An INCONCLUSIVE that amends nothing, in a case that already has a verdict, yields to the case's current verdict.
-//   - A withdrawal ends a finding for good. Under rules 1 the tally accepts a later verdict on the same event. That
-//     verdict stands as a new finding, and does not revive the withdrawn one.
+//   - A withdrawal annuls a finding for good, and so does an inquiry that overturns a breach. The tally may accept a
+//     later verdict on the same event: by inquiry, or under rules 1. That verdict stands as a new finding, and does not
+//     revive the annulled one.
 //
 // The functions read any History, such as a node's index. A Set is a History in memory.
 package standing
@@ -22,6 +23,14 @@ type Entry struct {
 
 // IsWithdrawal reports whether e withdraws the verdict that it amends.
 func (e Entry) IsWithdrawal() bool { return e.Verdict != nil && e.Verdict.Withdrawn }
+
+// Overturns reports whether e is the verdict of an inquiry that clears the party which a finding accused.
+func (e Entry) Overturns(finding *treaty.Verdict) bool {
+	return e.Verdict != nil && e.Verdict.Basis == treaty.BasisInquiry && e.Verdict.Overturns(finding)
+}
+
+// Annuls reports whether e, a successor of a finding, withdraws or overturns it.
+func (e Entry) Annuls(finding *treaty.Verdict) bool { return e.IsWithdrawal() || e.Overturns(finding) }
 
 // History looks up the verdicts of a ledger. Both methods return the zero value if they find nothing.
 type History interface {
@@ -55,22 +64,28 @@ func StatusOf(h History, id treaty.Hash, v *treaty.Verdict) (s Status, err error
 	if err != nil || first.IsZero() || incident == v.Incident {
 		return s, err
 	}
-	later, err := successors(h, first)
-	s.YieldsTo = first
-	if len(later) > 0 {
-		s.YieldsTo = later[len(later)-1].ID
-	}
+	current, err := Current(h, Entry{ID: first})
+	s.YieldsTo = current.ID
 	return s, err
 }
 
-// Fate returns the verdict that now takes the place of a finding: its withdrawal, or else its last amendment. It
-// returns the zero value if nothing supersedes the finding.
-func Fate(h History, finding treaty.Hash) (Entry, error) {
-	later, err := successors(h, finding)
+// Current returns the verdict that stands on e's event: the last of its successors, or e itself.
+func Current(h History, e Entry) (Entry, error) {
+	later, err := successors(h, e.ID)
+	if len(later) == 0 {
+		return e, err
+	}
+	return later[len(later)-1], err
+}
+
+// Fate returns the verdict that now takes the place of a finding: the first that annuls it, or else its last
+// amendment. It returns the zero value if nothing supersedes the finding.
+func Fate(h History, id treaty.Hash, finding *treaty.Verdict) (Entry, error) {
+	later, err := successors(h, id)
 	if err != nil || len(later) == 0 {
 		return Entry{}, err
 	}
-	if i := slices.IndexFunc(later, Entry.IsWithdrawal); i >= 0 {
+	if i := slices.IndexFunc(later, func(e Entry) bool { return e.Annuls(finding) }); i >= 0 {
 		return later[i], nil
 	}
 	return later[len(later)-1], nil

@@ -15,7 +15,7 @@ type (
 	ConsultationView      = view.Consultation
 	FinalVerdict          = index.FinalVerdict
 	Flood                 = index.Flood
-	LaterWithdrawal       = view.LaterWithdrawal
+	LaterWithdrawal       = view.LaterSuccessor
 	Links                 = view.Links
 	MemberView            = view.Member
 	Near                  = view.Near

@@ -2,6 +2,7 @@ package observe
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 
 	"truceline/node/internal/index"
@@ -117,4 +118,18 @@ func (a *dataAPI) consultation(w http.ResponseWriter, r *http.Request) error {
 	}
 	consultation, err := a.views.Consultation(id, before)
 	return writeJSON(w, consultation, err)
+}
+
+func (a *dataAPI) inquiries(w http.ResponseWriter, r *http.Request) error {
+	p := paramsOf(r).only("state", "before", "limit")
+	paging := p.paging(view.MaxInquiries, view.MaxInquiries, "state")
+	var state treaty.InquiryState
+	if p.Has("state") && (state.UnmarshalText([]byte(p.Get("state"))) != nil || state <= treaty.InquiryRequested) {
+		p.check(fmt.Errorf("state is %q: use OPEN, DECIDED, LAPSED or TRANSFERRED", p.Get("state")))
+	}
+	if err := p.err(); err != nil || notModified(w, r, indexTag(a.views.Index)) {
+		return err
+	}
+	list, err := a.views.Inquiries(state, paging)
+	return writeJSON(w, list, err)
 }

@@ -233,6 +233,42 @@ paths:
         "200": {description: A tlog-proof, content: {text/plain: {}}}
         "304": {description: Unchanged}
         "404": {$ref: "#/components/responses/Problem"}
+  /v1/inquiries:
+    get:
+      summary: Inquiries that have opened, with the nations' determinations, newest first, in pages.
+      description: Requests that have not opened and exhibits are never listed. Other parameters are refused.
+      parameters:
+        - {name: state, in: query, schema: {$ref: "#/components/schemas/InquiryState"}}
+        - {name: before, in: query, description: Only those opened below this ledger index, schema: {type: integer, minimum: 0}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 20, default: 20}}
+      responses:
+        "200": {description: A page, content: {application/json: {schema: {$ref: "#/components/schemas/InquiryList"}}}}
+        "304": {description: Unchanged}
+        "400": {$ref: "#/components/responses/Problem"}
+  /v1/inquiries/{id}:
+    parameters: [{$ref: "#/components/parameters/id"}]
+    get:
+      summary: One inquiry.
+      responses:
+        "200": {description: The inquiry, content: {application/json: {schema: {$ref: "#/components/schemas/Inquiry"}}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+  /v1/inquiries/{id}/entry:
+    parameters: [{$ref: "#/components/parameters/id"}]
+    get:
+      summary: An entry that opens or ends an inquiry, or a determination, by the id in links or in the determination's record.
+      responses:
+        "200": {description: The entry, content: {application/octet-stream: {}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+  /v1/inquiries/{id}/proof:
+    parameters: [{$ref: "#/components/parameters/id"}]
+    get:
+      summary: C2SP tlog-proof of that entry under the newest cosigned checkpoint.
+      responses:
+        "200": {description: A tlog-proof, content: {text/plain: {}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
   /v1/consultations:
     get:
       summary: Consultations of the governments about a party's breaches, newest first, in pages.
@@ -600,6 +636,10 @@ components:
         place: {$ref: "#/components/schemas/Place"}
         superseded_by: {$ref: "#/components/schemas/Hash"}
         withdrawn: {type: boolean, description: The later verdict withdraws this one; absent for false}
+        superseded_later:
+          description: Like withdrawn_later, for the verdict of a later accord's inquiry
+          type: object
+          properties: {accord: {$ref: "#/components/schemas/Hash"}, verdict: {$ref: "#/components/schemas/Hash"}}
         withdrawn_later:
           description: A later accord has withdrawn it. The withdrawal is proven under that accord, below /accords/DIGEST/
           type: object
@@ -607,7 +647,7 @@ components:
         standing: {description: Of an INCONCLUSIVE that superseded nothing - the earlier verdict on the same event that goes on to stand, $ref: "#/components/schemas/Hash"}
         settled: {type: boolean, description: "Nothing open could still replace it, only evidence that was held back; absent for false. An ETag does not tell when it changes"}
         exercise: {type: boolean}
-        likelihood: {type: string, description: ICD 203 word}
+        likelihood: {type: string, description: ICD 203 word; empty for an inquiry}
         uncertainty_m: {type: integer, description: "The act was this near to the verdict's position with 95 % certainty, by the median of what the agreeing nations computed; absent if unknown"}
         verdict: {$ref: "#/components/schemas/Verdict"}
         misbehaviour: {type: array, description: Attesting nations that are recorded for misbehaviour, items: {$ref: "#/components/schemas/Notice"}}
@@ -636,7 +676,7 @@ components:
         class: {$ref: "#/components/schemas/EventClass"}
         time: {type: string, format: date-time, description: "When it happened. Time, position and likelihood are medians of the agreeing nations, or of all without a quorum"}
         position: {$ref: "#/components/schemas/Position"}
-        likelihood_ppm: {type: integer, minimum: 0, maximum: 1000000, description: Millionths}
+        likelihood_ppm: {type: integer, minimum: 0, maximum: 1000000, description: Millionths; 0 and without meaning for an inquiry}
         confidence: {enum: [low, moderate, high], description: In the grounds}
         attesters: {description: Nations that agree with the outcome, $ref: "#/components/schemas/Nations"}
         dissents: {type: [array, "null"], items: {$ref: "#/components/schemas/Dissent"}}
@@ -649,12 +689,14 @@ components:
         exercise: {type: boolean, description: "Absent for false"}
         summary: {type: string, description: One sentence in English}
         withdrawn: {type: boolean, description: "The attesters no longer stand by the finding that this supersedes; absent for false"}
-        earlier_accord: {description: The earlier accord whose verdict this withdraws, $ref: "#/components/schemas/Hash"}
+        earlier_accord: {description: The earlier accord whose verdict this supersedes, $ref: "#/components/schemas/Hash"}
         witnesses: {type: integer, description: "With `publish: findings`, the number of independent nations; independent is then empty"}
         uncertainty_m: {type: integer, description: "With `publish: findings`, the radius of the 95 % region"}
         case: {description: "With `publish: findings`, the first incident on the event, if incident amends it", $ref: "#/components/schemas/Hash"}
         flight: {$ref: "#/components/schemas/Flight"}
-        basis: {enum: [measured, presumed], description: "presumed: a strike came from the party's ground, and the accord makes the party answer for that"}
+        inquiry: {description: The inquiry that determined it or the withdrawn finding, $ref: "#/components/schemas/Hash"}
+        counts_at: {description: When a breach by inquiry counts for triggers, type: string, format: date-time}
+        basis: {enum: [measured, presumed, inquiry], description: "presumed: a strike came from the party's ground, and the accord makes the party answer for that"}
         ground: {type: string, description: "Under rules 3, the party that holds the place, which alone accuses nobody; absent if that is unsure"}
     Flight:
       type: object
@@ -807,6 +849,67 @@ components:
         party: {type: string}
         text: {type: string}
         nations: {$ref: "#/components/schemas/Nations"}
+    InquiryState: {enum: [OPEN, DECIDED, LAPSED, TRANSFERRED]}
+    InquiryList:
+      type: object
+      required: [exercise, size, inquiries]
+      properties:
+        exercise: {type: boolean}
+        size: {type: integer, description: Ledger entries that were read for this answer}
+        inquiries: {type: array, items: {$ref: "#/components/schemas/Inquiry"}}
+        next: {type: string, description: Path of the next page}
+    Inquiry:
+      type: object
+      description: Its subject is a verdict, possibly of an earlier accord, or an area and a period.
+      required: [id, index, exercise, state, question, place, requested_by, opened_at, hearing_ends, deadline, determinations, silent, summary, links]
+      properties:
+        id: {$ref: "#/components/schemas/Hash"}
+        index: {type: integer, description: Of the entry that opened it}
+        exercise: {type: boolean}
+        state: {$ref: "#/components/schemas/InquiryState"}
+        question: {type: string}
+        subject: {$ref: "#/components/schemas/Hash"}
+        subject_accord: {$ref: "#/components/schemas/Hash"}
+        area: {type: object, properties: {centre: {$ref: "#/components/schemas/Position"}, radius_m: {type: integer}}}
+        from: {type: string, format: date-time}
+        until: {type: string, format: date-time}
+        place: {$ref: "#/components/schemas/Place"}
+        requested_by: {$ref: "#/components/schemas/Nations"}
+        opened_at: {type: string, format: date-time}
+        hearing_ends: {type: string, format: date-time}
+        deadline: {type: string, format: date-time}
+        ended_at: {type: string, format: date-time}
+        verdict: {$ref: "#/components/schemas/Hash"}
+        determinations: {type: array, description: The latest of each nation, items: {$ref: "#/components/schemas/Determination"}}
+        silent: {$ref: "#/components/schemas/Nations"}
+        replies: {type: array, items: {$ref: "#/components/schemas/ReplyView"}}
+        summary: {type: string, description: The signed text of the latest entry}
+        links: {type: object, required: [entry, proof, policy], additionalProperties: {type: string}}
+    Determination:
+      type: object
+      description: One nation's conclusion, not a verdict. Class, time and position describe the act.
+      required: [nation, record, signed, inquiry, finding, class, time, position, confidence, exhibits, reasons]
+      properties:
+        nation: {type: string}
+        record: {$ref: "#/components/schemas/Hash"}
+        signed: {type: string, format: date-time}
+        inquiry: {$ref: "#/components/schemas/Hash"}
+        finding: {$ref: "#/components/schemas/Outcome"}
+        party: {type: string}
+        clause: {type: string}
+        class: {$ref: "#/components/schemas/EventClass"}
+        time: {type: string, format: date-time}
+        position: {$ref: "#/components/schemas/Position"}
+        confidence: {enum: [low, moderate, high]}
+        reasons: {type: string}
+        exhibits:
+          type: array
+          items:
+            type: object
+            properties:
+              id: {$ref: "#/components/schemas/Hash"}
+              file: {description: SHA-256 of the file, $ref: "#/components/schemas/Hash"}
+              kind: {enum: [satellite, aerial, photo, wreckage, crater, recording, document, submission]}
     ConsultationState: {enum: [OPEN, AFFIRMED, LAPSED, VOID, STANDING_DOWN, CLOSED]}
     ConsultationList:
       type: object
@@ -850,6 +953,7 @@ components:
               superseded_by: {description: Id of the latest verdict in its place, $ref: "#/components/schemas/Hash"}
               latest: {description: That verdict, $ref: "#/components/schemas/Verdict"}
               withdrawn: {type: boolean}
+              overturned: {type: boolean, description: An inquiry has cleared the party; withdrawn is then true too}
               harm: {$ref: "#/components/schemas/Harm"}
         more_breaches: {type: integer, description: How many earlier breaches are not listed}
         counted:
@@ -912,6 +1016,8 @@ components:
         ledger_time: {type: string, format: date-time}
         open: {type: boolean, description: Acts of the day can still be judged}
         breaches: {type: array, description: "Quarter-hours with breaches by part of the line and party, on the day, the day before and in the seven days that end with it", items: {type: object}}
+        presumed: {type: integer, description: The day's presumed breaches}
+        by_inquiry: {type: integer, description: The day's breaches that inquiries determined}
         undecided: {type: integer, description: Events without a finding}
         reasons: {type: array, description: How many of them have which reason, items: {type: object}}
         flights: {type: array, description: "Passages and strikes by kind and origin, and how many were breaches; absent if there were none", items: {type: object}}
@@ -948,6 +1054,7 @@ components:
         zones: {type: [array, "null"], items: {type: object}}
         clauses: {type: array, items: {type: object}}
         stretches: {type: array, items: {type: object}}
+        inquiries: {type: object, description: "The terms for inquiries, if any: hearing_ns, within_ns, sources"}
         translations: {type: array, description: The accord's names and clauses in other languages, items: {type: object}}
         publish: {const: findings, description: "Set if this is a public log. Members and node then say nothing of connections, sequence numbers or progress"}
         members: {type: array, items: {type: object}}

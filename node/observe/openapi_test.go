@@ -16,14 +16,13 @@ import (
 	"truceline/node/observe/internal/observetest"
 	"truceline/node/observe/view"
 	"truceline/treaty"
-	"truceline/treaty/treatytest"
 )
 
 // Would catch a route without a description, a description without a route, and an answer with fields that its
 // schema does not name or without fields that it requires.
 func TestOpenAPI(t *testing.T) {
 	t.Parallel()
-	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+	w := observetest.NewWith(t, ledgertest.Inquiring(false))
 	w.Night()
 	var doc map[string]any
 	if err := yaml.Unmarshal(w.Request("GET", "/openapi.yaml").Body.Bytes(), &doc); err != nil {
@@ -53,9 +52,10 @@ func TestOpenAPI(t *testing.T) {
 		t.Errorf("routes   %v\ndescribed %v", routes, described)
 	}
 	w.Misbehave("DNK", 7)
+	w.Decide(w.OpenInquiry(w.AreaRequest()), treaty.Breach, "A")
 	covered := w.Cover(treaty.DayOf(w.Now), 20, 3)
 	w.Finish()
-	v := observetest.Get[view.VerdictList](t, w, "/v1/verdicts", 200).Verdicts[4]
+	v := observetest.Get[view.VerdictList](t, w, "/v1/verdicts", 200).Verdicts[5]
 	for path, name := range map[string]string{
 		"/v1/verdicts?limit=1": "VerdictList", "/v1/verdicts/" + v.ID.String(): "VerdictView",
 		"/v1/checkpoint": "CheckpointView",
@@ -70,6 +70,7 @@ func TestOpenAPI(t *testing.T) {
 		observetest.Get[view.MisbehaviourList](t, w, "/v1/misbehaviour",
 			200).Misbehaviour[0].Links.Entry[:len("/v1/misbehaviour/")+64]: "MisbehaviourView",
 		"/v1/incidents/" + v.Verdict.Incident.String() + "?limit=1": "IncidentView", "/v1/network": "NetworkView",
+		"/v1/inquiries": "InquiryList", "/v1/verdicts": "VerdictList",
 		"/none": "Problem",
 	} {
 		got, err := jsonschema.UnmarshalJSON(w.Request("GET", path).Body)

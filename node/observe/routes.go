@@ -35,6 +35,8 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWri
 	direct("GET /v1/misbehaviour/{id}", withKnownParams(item(x, views.Misbehaviour)))
 	queued("GET /v1/consultations", data.consultations)
 	queued("GET /v1/consultations/{id}", data.consultation)
+	queued("GET /v1/inquiries", data.inquiries)
+	queued("GET /v1/inquiries/{id}", withoutParams(item(x, views.Inquiry)))
 
 	direct("GET /v1/verdicts/{id}/entry", proofs.entry(view.FindVerdict))
 	direct("GET /v1/verdicts/{id}/proof", proofs.proof(view.FindVerdict))
@@ -42,6 +44,8 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWri
 	direct("GET /v1/misbehaviour/{id}/proof", proofs.proof(view.FindMisbehaviour))
 	direct("GET /v1/consultations/{id}/entry", withoutParams(proofs.entry(view.FindConsultationEntry)))
 	direct("GET /v1/consultations/{id}/proof", withoutParams(proofs.proof(view.FindConsultationEntry)))
+	queued("GET /v1/inquiries/{id}/entry", withoutParams(proofs.entry(view.FindInquiryEntry)))
+	queued("GET /v1/inquiries/{id}/proof", withoutParams(proofs.proof(view.FindInquiryEntry)))
 	direct("GET /v1/successor/entry", proofs.successorEntry)
 	direct("GET /v1/successor/proof", proofs.successorProof)
 	queued("GET /v1/anchors/{id}", withKnownParams(proofs.anchor))

@@ -54,7 +54,7 @@ func (w *World) checkRoutes(i int) {
 		"/v1/consultations.atom": asXML, "/v1/coverage/" + earlier: asJSON[view.Coverage],
 		"/v1/coverage/" + earlier + "/records": asJSON[any], "/report/" + today: asPage,
 		"/report/" + today + "?format=json": asJSON[report.Report], "/report/" + today + "?format=csv": asCSV,
-		"/report/" + today + "?format=markdown": asBytes,
+		"/report/" + today + "?format=markdown": asBytes, "/v1/inquiries": asJSON[view.InquiryList],
 	}
 	if w.Net.Accord.Policy.CountsHourly() {
 		public["/v1/complete"] = asJSON[view.Complete]

@@ -10,6 +10,7 @@ import (
 	"truceline/cli/internal/casepage"
 	"truceline/cli/offline"
 	"truceline/cli/term"
+	"truceline/internal/standing"
 	"truceline/internal/words"
 )
 
@@ -126,9 +127,11 @@ func PartyName(done *offline.Consulted) string {
 
 // BreachStatus counts the breaches behind a consultation by status; it returns "" if there are none.
 func BreachStatus(v *offline.Consulted) string {
-	all, withdrawn, superseded := Page(v).Breaches, 0, 0
+	all, withdrawn, superseded, overturned := Page(v).Breaches, 0, 0, 0
 	for _, b := range all {
 		switch {
+		case standing.Entry{Verdict: b.Latest}.Overturns(b.Verdict):
+			overturned++
 		case b.Withdrawn:
 			withdrawn++
 		case b.Latest != nil:
@@ -138,5 +141,10 @@ func BreachStatus(v *offline.Consulted) string {
 	if len(all) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%d standing, %d withdrawn, %d superseded", len(all)-withdrawn-superseded, withdrawn, superseded)
+	counts := fmt.Sprintf("%d standing, %d withdrawn, %d superseded",
+		len(all)-withdrawn-superseded-overturned, withdrawn, superseded)
+	if overturned > 0 {
+		counts += fmt.Sprintf(", %d overturned by inquiry", overturned)
+	}
+	return counts
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"truceline/consensus/tally/consult"
+	"truceline/internal/standing"
 	"truceline/treaty"
 )
 
@@ -89,6 +90,8 @@ func (p *page) breaches() section {
 
 func (p *page) status(b *Breach) string {
 	switch {
+	case standing.Entry{Verdict: b.Latest}.Overturns(b.Verdict):
+		return p.Text("case.overturned", "id", b.LatestID.Short(), "finding", p.finding(b.Latest))
 	case b.Withdrawn:
 		return p.Text("outcome.WITHDRAWN")
 	case b.Latest != nil:

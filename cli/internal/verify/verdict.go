@@ -139,7 +139,11 @@ func showVerdict(c *ucli.Context, v *offline.Verified, history *offline.History)
 		{"accord", under},
 		{"when", v.Verdict.Time.String()},
 		{"where", v.Verdict.Position.String()},
+		{"basis", term.Basis(v.Verdict)},
 		{"id", v.ID.String()},
+	}
+	if !v.Verdict.Inquiry.IsZero() {
+		rows = append(rows, []string{"inquiry", v.Verdict.Inquiry.String()})
 	}
 	if !v.Verdict.Amends.IsZero() {
 		rows = append(rows, []string{"supersedes", v.Verdict.Amends.String()})

@@ -12,7 +12,8 @@ func (w *writer) addHourlyCount(i uint64, entry []byte) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(w.set(w.key(kindHourly, kv.Uint64(uint64(count.LedgerTime))), kv.Uint64(i)), w.resetRemarkQuotas())
+	key := w.key(kindHourly, kv.Uint64(uint64(count.LedgerTime)))
+	return errors.Join(w.set(key, kv.Uint64(i)), w.resetRemarkQuotas())
 }
 
 // HourlyCount returns the index and ledger time of the last hourly count at or before latest. The time is zero if

@@ -2,7 +2,6 @@ package index
 
 import (
 	"cmp"
-	"encoding/binary"
 	"errors"
 	"slices"
 
@@ -10,27 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// Requests for inquiries and exhibits are for members only. A public log has neither, and no view shows them.
-
-func (w *writer) addInquiryRequest(i uint64, r *treaty.Record) error {
-	id := r.InquiryRequest.ID()
-	_, err := w.setOnce(w.key(kindInquiryRequest, id[:], []byte(r.Nation)), kv.Uint64(i))
-	return err
-}
-
-// InquiryRequests returns each nation's first request for an inquiry, oldest first. The inquiry need not have opened.
-func (x *Index) InquiryRequests(inquiry treaty.Hash) ([]Record, error) {
-	var indexes []uint64
-	err := eachNation(x.db, x.key(kindInquiryRequest, inquiry[:]), func(_, value []byte) error {
-		indexes = append(indexes, binary.BigEndian.Uint64(value))
-		return nil
-	})
-	if err != nil {
-		return nil, err
-	}
-	slices.Sort(indexes)
-	return Load(indexes, x.Record)
-}
+// Exhibits are for members only. A public log has none, and no view shows them.
 
 func (x *Index) citationKey(inquiry treaty.Hash, cited treaty.CitedExhibit) []byte {
 	hash := treaty.HashOf(append(treaty.Encode(cited), inquiry[:]...))

@@ -24,7 +24,7 @@ var lengths = map[byte]struct{ key, value int }{
 	kindAbout: {42, 4}, kindRemarks: {5, 8}, kindHarm: {38, 8}, kindCoverage: {14, 8}, kindNotice: {45, 24},
 	kindReply: {69, 8}, kindReplied: {42, 32}, kindMisbehaviour: {10, anyLength}, kindFirstProof: {38, 8},
 	kindConsultation: {10, anyLength}, kindEvent: {42, 0}, kindAnswer: {45, anyLength}, kindRequest: {14, 0},
-	kindInquiry: {10, 8}, kindInquiryID: {34, 8}, kindDetermination: {21, 0}, kindInquiryRequest: {37, 8},
+	kindInquiry: {10, 8}, kindInquiryID: {34, 8}, kindDetermination: {21, 0},
 	kindExhibit: {45, 0}, kindFile: {45, 0}, kindCitation: {34, 8},
 	kindDerived: {10, 0}, kindHourly: {10, 8}, kindSuccessor: {10, 0}, kindAnchor: {34, 8},
 }
@@ -94,7 +94,7 @@ func checkKey(key, value []byte, size uint64, isVerdict func(uint64) (bool, erro
 	case kindSupersede, kindOutcome, kindRemarks:
 		return nil, nil
 	case kindFirstProof, kindNotice, kindAnswer, kindReply, kindHourly, kindCoverage, kindHarm, kindAnchor,
-		kindInquiry, kindInquiryID, kindInquiryRequest, kindCitation:
+		kindInquiry, kindInquiryID, kindCitation:
 		target = binary.BigEndian.Uint64(value)
 	default:
 		target = binary.BigEndian.Uint64(key[len(key)-8:])

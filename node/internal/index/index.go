@@ -40,7 +40,7 @@ type Config struct {
 	// DB stores the index, under a prefix of its own.
 	DB     *pebble.DB
 	Logger *slog.Logger
-	// Later returns the indexes of later accords in this process, which may withdraw this accord's verdicts.
+	// Later returns the indexes of later accords in this process, which may supersede this accord's verdicts.
 	Later func() []*Index
 }
 
@@ -61,7 +61,7 @@ type Index struct {
 	// These summaries of the stored index are immutable, and replaced after a batch that changes them.
 	outcomes    atomic.Pointer[map[treaty.Finding]int]
 	convictions atomic.Pointer[map[treaty.Nation][]Conviction]
-	withdrawals atomic.Pointer[earlierWithdrawals]
+	ofEarlier   atomic.Pointer[amendments]
 }
 
 // Open opens an index. It deletes a stored index that has another version or is ahead of the log.
@@ -77,7 +77,7 @@ func Open(cfg Config) (*Index, error) {
 	if err := x.loadCursor(cfg.Logger); err != nil {
 		return nil, fmt.Errorf("open %s: %w", StoreName, err)
 	}
-	if err := errors.Join(x.loadOutcomes(), x.loadConvictions(), x.loadEarlierWithdrawals()); err != nil {
+	if err := errors.Join(x.loadOutcomes(), x.loadConvictions(), x.loadEarlierAmendments()); err != nil {
 		return nil, fmt.Errorf("open %s: %w", StoreName, err)
 	}
 	return x, nil

@@ -25,7 +25,7 @@ const (
 	kindOutcome   = 'g' // outcome -> number of verdicts
 	kindSupersede = 's' // verdict id -> id of its successor
 	kindJudged    = 'j' // incident id, index of a verdict on it
-	kindEarlier   = 'y' // index of the withdrawal of an earlier accord's verdict
+	kindEarlier   = 'y' // index of a successor of an earlier accord's verdict
 
 	kindAbout    = 'a' // subject id, index of an attestation or remark -> nation, lane
 	kindRemarks  = 'z' // nation -> number of its remarks since the last hourly count
@@ -43,13 +43,12 @@ const (
 	kindAnswer       = 'w' // consultation id, nation, number -> index of the delivery and, from rules 1, of its entry
 	kindRequest      = 'u' // party's number, nation, index of a request for a consultation
 
-	kindInquiry        = 'i' // index of the opening entry -> index of the latest entry
-	kindInquiryID      = 'I' // inquiry id -> index of the opening entry
-	kindDetermination  = 'D' // index of the opening entry, nation, index of a determination
-	kindInquiryRequest = 'R' // inquiry id, nation -> index of the first request
-	kindExhibit        = 'X' // inquiry id, nation, index of an exhibit
-	kindFile           = 'F' // SHA-256 of a file, nation, index of an exhibit
-	kindCitation       = 'C' // hash of a citation and its inquiry -> index of the exhibit
+	kindInquiry       = 'i' // index of the opening entry -> index of the latest entry
+	kindInquiryID     = 'I' // inquiry id -> index of the opening entry
+	kindDetermination = 'D' // index of the opening entry, nation, index of a determination
+	kindExhibit       = 'X' // inquiry id, nation, index of an exhibit
+	kindFile          = 'F' // SHA-256 of a file, nation, index of an exhibit
+	kindCitation      = 'C' // hash of a citation and its inquiry -> index of the exhibit
 
 	kindDerived   = 'd' // index of a derived entry other than a verdict, statement or hourly count
 	kindHourly    = 'h' // ledger time -> index of the hourly count

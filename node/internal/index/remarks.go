@@ -24,7 +24,8 @@ func (w *writer) addRemark(i uint64, r *treaty.Record) error {
 		}
 	}
 	if c, ok := treaty.ReadCoverage(r); ok && (!c.TooDense || policy.ReportsDenseFire()) {
-		_, err := w.setOnce(w.key(kindCoverage, kv.Uint64(uint64(c.Day)), []byte{byte(c.Class)}, []byte(r.Nation)), kv.Uint64(i))
+		key := w.key(kindCoverage, kv.Uint64(uint64(c.Day)), []byte{byte(c.Class)}, []byte(r.Nation))
+		_, err := w.setOnce(key, kv.Uint64(i))
 		return err
 	}
 	return w.addAbout(i, r, r.Remark.About)

@@ -11,7 +11,7 @@ import (
 	"truceline/treaty"
 )
 
-// Status returns the status of a verdict, taking later accords' withdrawals into account.
+// Status returns the status of a verdict, taking later accords into account.
 func (x *Index) Status(v FinalVerdict) (standing.Status, error) {
 	return standing.StatusOf(x, v.ID, v.Verdict)
 }
@@ -23,8 +23,8 @@ func (x *Index) Successor(verdict treaty.Hash) (standing.Entry, error) {
 		return standing.Entry{}, err
 	}
 	if len(id) != len(verdict) {
-		withdrawal, _ := x.LaterWithdrawal(verdict)
-		return withdrawal, nil
+		later, _ := x.LaterSuccessor(verdict)
+		return later, nil
 	}
 	i, _, ok := x.log.Find(treaty.Hash(id))
 	if !ok {
@@ -79,8 +79,12 @@ func (x *Index) caseOf(db pebble.Reader, incident treaty.Hash) (treaty.Hash, err
 	}
 	for {
 		i, _, ok := x.log.Find(incident)
-		if !ok {
-			return treaty.Hash{}, nil
+		if !ok { // an inquiry's verdict names an earlier accord's incident, or the inquiry itself
+			first, err := x.firstVerdictOn(db, incident)
+			if first.Verdict == nil {
+				return treaty.Hash{}, err
+			}
+			return incident, nil
 		}
 		r, err := x.Record(i)
 		if err != nil || r.Incident == nil || r.Incident.Amends.IsZero() {

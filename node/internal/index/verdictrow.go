@@ -78,7 +78,7 @@ func (x *Index) UncertaintyM(i uint64) (uint32, error) {
 // medianUncertainty returns the median 95 % radius, in metres, of the attestations that agree with the verdict at an
 // index, or of all attestations if none agrees.
 func (w *writer) medianUncertainty(v *treaty.Verdict, at uint64) (uint32, error) {
-	if w.net.Accord.Policy.HasPublicLog() {
+	if w.net.Accord.Policy.HasPublicLog() || !v.Inquiry.IsZero() {
 		return v.UncertaintyM, nil
 	}
 	indexes, err := scanAscending(w.batch, w.key(kindAbout, v.Incident[:]), 0, at, math.MaxInt)

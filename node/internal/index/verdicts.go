@@ -36,11 +36,7 @@ func (w *writer) addVerdict(i uint64, entry []byte) error {
 		id := treaty.HashOf(entry)
 		err = errors.Join(err, w.set(w.key(kindSupersede, v.Amends[:]), id[:]))
 	}
-	if !v.EarlierAccord.IsZero() {
-		w.newEarlierWithdrawal = true
-		err = errors.Join(err, w.set(w.key(kindEarlier, kv.Uint64(i)), nil))
-	}
-	return errors.Join(err, w.set(w.key(kindVerdict, kv.Uint64(i)), row.encode()),
+	return errors.Join(err, w.addEarlierAmendment(i, v), w.set(w.key(kindVerdict, kv.Uint64(i)), row.encode()),
 		w.set(w.key(kindJudged, v.Incident[:], kv.Uint64(i)), nil))
 }
 

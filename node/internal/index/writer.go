@@ -15,7 +15,7 @@ type writer struct {
 	*Index
 	batch *pebble.Batch
 
-	newConviction, newEarlierWithdrawal bool
+	newConviction, newEarlierAmendment bool
 }
 
 func (x *Index) indexRange(from, to uint64) (err error) {
@@ -35,8 +35,8 @@ func (x *Index) indexRange(from, to uint64) (err error) {
 		return err
 	}
 	err = x.loadOutcomes()
-	if w.newEarlierWithdrawal {
-		err = errors.Join(err, x.loadEarlierWithdrawals())
+	if w.newEarlierAmendment {
+		err = errors.Join(err, x.loadEarlierAmendments())
 	}
 	if w.newConviction {
 		err = errors.Join(err, x.loadConvictions())
@@ -101,8 +101,6 @@ func (w *writer) addRecord(i uint64, r *treaty.Record) error {
 		return w.addDelivery(i, r)
 	case r.Reply != nil:
 		return w.addReply(i, r)
-	case r.InquiryRequest != nil:
-		return w.addInquiryRequest(i, r)
 	case r.InquiryExhibit != nil:
 		return w.addExhibit(i, r)
 	case r.Determination != nil:

@@ -154,3 +154,9 @@ func (w *World) TallyVerdict(incident treaty.Hash) (id treaty.Hash, ok bool) {
 	w.Ledger.With(func(live ledger.Machine, _ uint64) { id, _, ok = live.(machine).Verdict(incident) })
 	return id, ok
 }
+
+// Tally returns a copy of the tally's tentative state.
+func (w *World) Tally() (state *tally.State) {
+	w.Ledger.With(func(live ledger.Machine, _ uint64) { state = live.(machine).State.Clone() })
+	return state
+}

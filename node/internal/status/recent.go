@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"truceline/internal/standing"
 	"truceline/node/internal/index"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -133,7 +134,7 @@ func addVerdict(all []Breach, v index.FinalVerdict) []Breach {
 	}
 	if amended >= 0 {
 		old := &all[amended]
-		if v.Verdict.Outcome == treaty.Breach && old.Party == b.Party && old.Clause == b.Clause {
+		if standing.Upholds(v.Verdict, treaty.Breach, old.Party) && old.Clause == b.Clause {
 			old.Verdict, old.Summary = b.Verdict, b.Summary
 			return all
 		}

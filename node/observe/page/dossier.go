@@ -16,7 +16,7 @@ func (b *Builder) Dossier(id treaty.Hash, lang *words.Words, base string) ([]byt
 	if err != nil {
 		return nil, err
 	}
-	subjects, log := []treaty.Hash{v.Verdict.Incident, v.ID}, b.index.Log()
+	subjects, log := append([]treaty.Hash{v.Verdict.Incident}, v.Subjects()...), b.index.Log()
 	records, errRecords := b.views.RecordsAbout(subjects, 0, index.MaxRecordsAbout)
 	replies, errReplies := b.index.Replies(subjects...)
 	d := DossierOf(b.index.Net(), &v, records, replies)
@@ -24,6 +24,13 @@ func (b *Builder) Dossier(id treaty.Hash, lang *words.Words, base string) ([]byt
 	d.Root, err = log.RootAt(d.Size)
 	if err := errors.Join(errRecords, errReplies, err); err != nil {
 		return nil, err
+	}
+	if v.Verdict.Basis == treaty.BasisInquiry {
+		q, err := b.views.Inquiry(v.Verdict.Inquiry)
+		if err != nil {
+			return nil, err
+		}
+		d.Question, d.Determinations = q.Question, q.Determinations
 	}
 	return d.HTML(lang, true)
 }
@@ -35,10 +42,12 @@ func DossierOf(net *treaty.Network, v *view.Verdict, records []view.Record, repl
 		SupersededBy: v.SupersededBy, Standing: v.Standing, Withdrawn: v.Withdrawn, Harm: v.Harm, Places: v.Gazetteer(),
 		Said: map[treaty.Nation]report.Said{}, More: len(records) >= index.MaxRecordsAbout,
 	}
+	// An inquiry shares the incident of its subject, but does not rest on the attestations.
+	attestable := v.Verdict.Inquiry.IsZero()
 	remarks := map[treaty.Nation]int{}
 	for _, r := range records {
 		_, attested := d.Said[r.Nation] // only a nation's first attestation counts
-		if r.Attestation != nil && r.Attestation.Incident == v.Verdict.Incident && !attested {
+		if attestable && r.Attestation != nil && r.Attestation.Incident == v.Verdict.Incident && !attested {
 			d.Said[r.Nation] = report.Said{Time: r.Time, Assessment: r.Attestation.Assessment}
 		}
 		if _, isHarm := treaty.ReadHarm(r.Remark); r.Remark == nil || isHarm { // harm has its own section

@@ -21,13 +21,13 @@ func TestPageOfEarlierAccord(t *testing.T) {
 	now.Judge(treaty.Breach, "B", ledgertest.Place(47.97, 38.05), treaty.Hash{})
 	now.Finish()
 	mux := http.NewServeMux()
-	mux.Handle("/", now.Server.Handler())
 	for _, w := range []*observetest.World{old, now} {
 		w.Config.Founding = w.Fixture.Founding()
 		w.Restart()
 		below := "/accords/" + w.Net.Digest.String()
 		mux.Handle(below+"/", http.StripPrefix(below, w.Server.Handler()))
 	}
+	mux.Handle("/", now.Server.Handler())
 	srv := observetest.Serve(t, mux)
 	text := func(s string) string { return "document.body.innerText.includes(" + js(s) + ")" }
 	link := func(w *observetest.World) string { return srv.URL + "/#fingerprint=" + w.Net.Digest.String() }

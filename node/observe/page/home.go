@@ -12,9 +12,10 @@ import (
 	"truceline/node/internal/index"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
+	"truceline/treaty"
 )
 
-// maxListed is the number of verdicts that are read for browsers without JavaScript.
+// maxListed is the number of verdicts and of inquiries that are read for browsers without JavaScript.
 const maxListed = 50
 
 // headTags has the title and the preview that other sites show for a link.
@@ -39,6 +40,14 @@ var noscriptList = template.Must(template.New("list").Parse(`<noscript>
 <li>{{.Words.Text "list.empty"}}</li>
 {{- end}}
 </ul>
+{{- with .Inquiries}}
+<h2>{{$.Words.Text "inquiries.title"}}</h2>
+<p>{{$.Words.Text "inquiries.note"}}</p>
+{{- range .}}
+<h3><a href="/v1/inquiries/{{.ID}}"><bdi>{{.Question}}</bdi></a></h3>
+<ul>{{range .Determinations}}<li>{{.}}</li>{{else}}<li>{{$.Words.Text "none.yet"}}</li>{{end}}</ul>
+{{- end}}
+{{- end}}
 <p>{{.Words.Text "list.files"}} <a href="/v1/verdicts.csv?lang={{.Words.Code}}">{{.Words.Text "list.csv"}}</a>
 <a href="/v1/verdicts.atom?lang={{.Words.Code}}">{{.Words.Text "list.atom"}}</a></p>
 </div>
@@ -61,14 +70,15 @@ func (b *Builder) Home(lang *words.Words) ([]byte, error) {
 }
 
 func (b *Builder) renderHome(lang *words.Words) ([]byte, error) {
-	verdicts, err := b.listVerdicts(lang)
-	if err != nil {
+	verdicts, errVerdicts := b.listVerdicts(lang)
+	inquiries, errInquiries := b.listInquiries(lang)
+	if err := errors.Join(errVerdicts, errInquiries); err != nil {
 		return nil, err
 	}
 	a, page := b.views.Accord(), translate(Skeleton(), lang)
 	data := map[string]any{
-		"Words": lang, "Languages": words.Languages(), "Network": a.Name, "Verdicts": verdicts,
-		"Title": view.MarkExercise(lang, a, a.Name+" - "+lang.Text("page.title")), "About": lang.Text("list.empty"),
+		"Words": lang, "Languages": words.Languages(), "Network": a.Name, "Verdicts": verdicts, "Inquiries": inquiries,
+		"Title": report.MarkExercise(lang, a, a.Name+" - "+lang.Text("page.title")), "About": lang.Text("list.empty"),
 	}
 	replacements := []string{
 		`<html lang="en">`, `<html lang="` + lang.Code + `">`,
@@ -120,10 +130,30 @@ func (b *Builder) listVerdicts(lang *words.Words) (items []listItem, err error) 
 		}
 		if !status.Superseded() {
 			items = append(items, listItem{
-				v.ID.String(), view.Title(lang, b.views.Accord(), v.Verdict),
+				v.ID.String(), report.Title(lang, b.views.Accord(), v.Verdict),
 				report.PlaceName(lang, b.views.Places, v.Verdict.Position), lang.Time(v.Verdict.Time.Std()),
 			})
 		}
 	}
 	return items, nil
+}
+
+// inquiryItem is an open inquiry in noscriptList. It omits the reasons, since every reader downloads that list.
+type inquiryItem struct {
+	ID, Question   string
+	Determinations []string
+}
+
+func (b *Builder) listInquiries(lang *words.Words) (items []inquiryItem, err error) {
+	open, err := b.index.Inquiries(treaty.InquiryOpen, index.End, maxListed)
+	for _, q := range open {
+		item := inquiryItem{ID: q.ID.String(), Question: q.Opening.Request.Question}
+		for _, r := range q.Determinations {
+			finding := report.FindingText(lang, b.views.Accord(), r.Determination.Finding, r.Determination.Party)
+			text := lang.Text("detail.said", words.Args{"nation": r.Nation, "finding": finding})
+			item.Determinations = append(item.Determinations, text)
+		}
+		items = append(items, item)
+	}
+	return items, err
 }

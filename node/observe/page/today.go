@@ -98,6 +98,7 @@ func (b *Builder) latestVerdicts(lang *words.Words, until treaty.Time) ([]report
 		l := report.Latest{
 			ID: final.ID, Time: v.Time, Position: v.Position, Outcome: v.Outcome, Party: v.Party, Class: v.Class,
 			Likelihood: v.Likelihood, Withdrawn: withdrawn, Place: report.PlaceName(lang, b.views.Places, v.Position),
+			Basis: v.Basis,
 		}
 		harm, errHarm := b.index.Harm(v.Incident)
 		attestations, errAttestations := b.index.Attestations(v.Incident)
@@ -127,6 +128,9 @@ func countNations(l *report.Latest, v *treaty.Verdict, attestations []*treaty.Re
 	}
 	for _, d := range v.Dissents {
 		count(d.Finding, d.Party)
+	}
+	if v.Basis == treaty.BasisInquiry {
+		return // the attestations belong to its subject
 	}
 	for _, nation := range v.Missing {
 		if i := slices.IndexFunc(attestations, func(r *treaty.Record) bool { return r.Nation == nation }); i >= 0 {

@@ -318,11 +318,11 @@ func TestPageThatCannotVerify(t *testing.T) {
 	if !regexp.MustCompile(`^<!doctype html>\n<html data-saved `).Match(page.Standalone()) || regexp.MustCompile(`<(?:script|link)[^>]* (?:src|href)="/web/`).Match(page.Standalone()) {
 		t.Error("the saved page needs files that it does not have")
 	}
-	srv := observetest.Serve(t, w.Server.Handler())
 
 	// Two nodes, one of which keeps a verdict back. The page comes from the other, and may ask both.
 	w.Config.Founding = w.Fixture.Founding()
 	w.Restart()
+	srv := observetest.Serve(t, w.Server.Handler())
 	breach := observetest.Get[view.VerdictList](t, w, "/v1/verdicts", 200).Verdicts[1]
 	liar := observetest.Serve(t, &changed{
 		Handler: w.Server.Handler(),

@@ -40,16 +40,13 @@ type CoveredClass struct {
 // Covered puts the day's verdicts beside what the nations say of its coverage. Verdicts that another among them
 // supersedes count for nothing.
 func Covered(a *treaty.Accord, day treaty.Time, said []CoveredClass, judged []Judged) (out []CoveredPieces) {
-	gone := map[treaty.Hash]bool{}
-	for _, j := range judged {
-		gone[j.Verdict.Amends] = true
-	}
+	judged = withoutSuperseded(judged)
 	const pieceKm = int(treaty.CoveragePieceMm / treaty.CoverageKmMm)
 	for _, s := range said {
 		verdicts := make([]int, len(s.Hours))
 		for _, j := range judged {
 			v := j.Verdict
-			if gone[j.ID] || treaty.DayOf(v.Time) != day || !mayBeFire(v, s.Class) {
+			if treaty.DayOf(v.Time) != day || !mayBeFire(v, s.Class) {
 				continue
 			}
 			if mm, ok := a.Along(v.Position, day.Add(treaty.CoverageDay-1)); ok &&

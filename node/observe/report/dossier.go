@@ -2,7 +2,6 @@ package report
 
 import (
 	"bytes"
-	"cmp"
 	_ "embed"
 	"fmt"
 	"html/template"
@@ -42,6 +41,9 @@ type Dossier struct {
 	Time treaty.Time
 	// From is the address of a node that has the proof.
 	From string
+	// Question and Determinations belong to the inquiry that reached the verdict, if they are known.
+	Question       string
+	Determinations []Determination
 	// Places is nil for the built-in names.
 	Places *gazetteer.List
 }
@@ -151,6 +153,7 @@ func (d *Dossier) HTML(w *words.Words, links bool) ([]byte, error) {
 	}
 	data["Why"], data["Notes"], data["Notices"], data["Replies"], data["Remarks"] = why, notes, notices, replies,
 		remarks
+	data["Determinations"] = d.determinations(w)
 	data["Exercise"], data["Network"] = a.Exercise, a.Name
 	if d.Harm != nil {
 		data["Harm"], data["HarmNote"] = harmRows(w, d.Harm), harmNote(w, d.Harm)
@@ -194,22 +197,10 @@ func codes(ks []treaty.Nation) string {
 }
 
 func (d *Dossier) finding(w *words.Words, f treaty.Finding, p treaty.Party) string {
-	if f == treaty.Breach && p != "" {
-		return w.Text("outcome.by", words.Args{"party": d.party(w, p)})
-	}
-	return w.Text("outcome." + f.String())
+	return FindingText(w, d.Net.Accord, f, p)
 }
 
-// title is the finding in a few words.
-func (d *Dossier) title(w *words.Words) string {
-	if d.Verdict.Withdrawn {
-		return w.Text("outcome." + d.Verdict.Word())
-	}
-	if d.Verdict.Basis == treaty.BasisPresumed {
-		return w.Text("outcome.presumed", words.Args{"party": d.party(w, d.Verdict.Party)})
-	}
-	return d.finding(w, d.Verdict.Outcome, d.Verdict.Party)
-}
+func (d *Dossier) title(w *words.Words) string { return Title(w, d.Net.Accord, d.Verdict) }
 
 // plain is the finding in a sentence.
 func (d *Dossier) plain(w *words.Words) string {
@@ -259,20 +250,11 @@ func (d *Dossier) facts(w *words.Words) [][2]string {
 	if d.Uncertainty > 0 {
 		place = w.Text("verdict.within", words.Args{"place": place, "m": int(d.Uncertainty)})
 	}
-	var sensed []string
-	for _, m := range v.Modalities {
-		sensed = append(sensed, w.Text("modality."+m.String()))
-	}
-	if len(sensed) == 0 {
-		sensed = []string{w.Text("none")}
-	}
 	return slices.Concat([][2]string{{w.Text("detail.class"), what(w, v)}}, d.flightFacts(w), d.groundFact(w), [][2]string{
 		{w.Text("verdict.time"), second(w, v.Time)},
 		{w.Text("detail.where"), onLine(w, d.Net.Accord, v, FullPlaceName(w, d.Places, v.Position))},
 		{w.Text("detail.position"), place},
-		{w.Text("detail.sensed"), strings.Join(sensed, ", ")},
-		{w.Text("detail.likelihood"), cmp.Or(likelihood(w, v.Outcome, v.Likelihood),
-			w.Text("detail.likelihood.INCONCLUSIVE"))},
+	}, d.basisFacts(w), [][2]string{
 		{w.Text("detail.confidence"), w.Text("confidence." + v.Confidence.String())},
 		{w.Text("verdict.decided"), second(w, v.LedgerTime)},
 	})
@@ -331,9 +313,13 @@ func (d *Dossier) who(w *words.Words) (out [][4]string) {
 			row[1] = d.finding(w, v.Dissents[i].Finding, v.Dissents[i].Party)
 		}
 		if slices.Contains(v.Attesters, k) {
-			if row[1] = d.title(w); v.Withdrawn { // what it had signed before counts no more
+			row[1] = d.title(w)
+			if v.Withdrawn { // its attestation no longer counts
 				row[2], row[3] = "", ""
 			}
+		}
+		if i := slices.IndexFunc(d.Determinations, func(x Determination) bool { return x.Nation == k }); i >= 0 {
+			row[3] = second(w, d.Determinations[i].Signed)
 		}
 		if spoke && slices.Contains(v.Missing, k) {
 			row[1] = w.Text("verdict.late", words.Args{"finding": row[1]})

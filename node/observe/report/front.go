@@ -58,6 +58,7 @@ type Latest struct {
 	Party      treaty.Party      `json:"party,omitempty"`
 	Class      treaty.EventClass `json:"class"`
 	Likelihood treaty.PPM        `json:"likelihood_ppm"`
+	Basis      treaty.Basis      `json:"basis"`
 	Withdrawn  bool              `json:"withdrawn,omitempty"`
 	Place      string            `json:"place"`
 	Agree      int               `json:"agree"`

@@ -227,9 +227,10 @@ func (v FrontView) LatestViews() (out []LatestView) {
 			x.Side, x.Letter = strconv.Itoa(i), string(l.Party)
 		}
 		said := []string{v.Say("front.agree", "a", l.Agree, "of", len(v.Accord.Members))}
-		if l.Outcome != treaty.Inconclusive {
+		if l.Outcome != treaty.Inconclusive && l.Basis != treaty.BasisInquiry {
 			said[0] = capital(v.Text("likelihood."+treaty.Likelihood(l.Likelihood))) + " · " + said[0]
 		}
+		said[0] = v.Text("basis."+l.Basis.String()) + " · " + said[0]
 		if l.Unsure > 0 {
 			said = append(said, v.Say("front.unsure", "n", l.Unsure))
 		}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"truceline/internal/gazetteer"
+	"truceline/internal/standing"
 	"truceline/treaty"
 )
 
@@ -29,8 +30,11 @@ type Report struct {
 	Open     bool  `json:"open"`
 	Breaches []Row `json:"breaches"`
 	// Undecided is how many events had no finding, Reasons why; one event can have several.
-	Undecided int      `json:"undecided"`
-	Withdrawn int      `json:"withdrawn,omitempty"` // findings on acts of the day that nations no longer stand by
+	Undecided int `json:"undecided"`
+	Withdrawn int `json:"withdrawn,omitempty"` // findings on acts of the day that nations no longer stand by
+	// Presumed and ByInquiry count the day's breaches that were not measured.
+	Presumed  int      `json:"presumed,omitempty"`
+	ByInquiry int      `json:"by_inquiry,omitempty"`
 	Reasons   []Reason `json:"reasons"`
 	// Flights counts the day's passages and strikes, whatever their outcome.
 	Flights []Flights `json:"flights,omitempty"`
@@ -132,6 +136,15 @@ type Judged struct {
 	Before *treaty.Accord
 }
 
+// withoutSuperseded returns the verdicts that no other verdict of the list supersedes.
+func withoutSuperseded(judged []Judged) []Judged {
+	var all standing.Set
+	for _, j := range judged {
+		all.Add(j.ID, j.Verdict)
+	}
+	return slices.DeleteFunc(slices.Clone(judged), func(j Judged) bool { return all.Superseded(j.ID) })
+}
+
 // Since is when the week of a day begins, from which on Make wants the verdicts.
 func Since(day time.Time) time.Time { return day.AddDate(0, 0, -6) }
 
@@ -140,10 +153,7 @@ func Since(day time.Time) time.Time { return day.AddDate(0, 0, -6) }
 func (r *Report) Make(a *treaty.Accord, day time.Time, judged []Judged) {
 	r.Day, r.Network, r.Exercise = day.Format(time.DateOnly), a.Name, a.Exercise
 	r.Breaches, r.Reasons = []Row{}, []Reason{}
-	gone := map[treaty.Hash]bool{}
-	for _, j := range judged {
-		gone[j.Verdict.Amends] = true
-	}
+	judged = withoutSuperseded(judged)
 	counts := map[place]*count{}
 	for i := range a.Parties {
 		counts[place{Line, -1, i}] = newCount()
@@ -154,9 +164,9 @@ func (r *Report) Make(a *treaty.Accord, day time.Time, judged []Judged) {
 		ago := int(day.Sub(v.Time.Std().Truncate(24*time.Hour)) / (24 * time.Hour)) // days before this one
 		inBoth := j.Before != nil && v.Time.Sub(a.Founded).Abs() < time.Minute &&
 			slices.ContainsFunc(judged, func(own Judged) bool {
-				return own.Before == nil && !gone[own.ID] && own.Verdict.SameAct(v)
+				return own.Before == nil && own.Verdict.SameAct(v)
 			})
-		if gone[j.ID] || ago < 0 || ago > 6 || inBoth {
+		if ago < 0 || ago > 6 || inBoth {
 			continue
 		}
 		if j.Harm != nil && ago == 0 && !j.Standing {
@@ -177,6 +187,12 @@ func (r *Report) Make(a *treaty.Accord, day time.Time, judged []Judged) {
 		party := a.Party(v.Party)
 		if v.Outcome != treaty.Breach || party < 0 {
 			continue
+		}
+		if ago == 0 && v.Basis == treaty.BasisPresumed {
+			r.Presumed++
+		}
+		if ago == 0 && v.Basis == treaty.BasisInquiry {
+			r.ByInquiry++
 		}
 		at := []place{{Line, -1, party}}
 		if len(a.Stretches) > 0 {

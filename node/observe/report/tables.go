@@ -82,6 +82,10 @@ func (r *Report) sections(w *words.Words) []section {
 		Title: w.Text("report.breaches"), Notes: []string{w.Text("report.breaches.note")},
 		Head: heads(w, "stretch", "party", "day", "before", "week", "verdicts"), Numbers: 4,
 	}
+	if r.Presumed+r.ByInquiry > 0 {
+		bases := w.Text("report.bases", words.Args{"presumed": r.Presumed, "inquiry": r.ByInquiry})
+		breaches.Notes = append(breaches.Notes, bases)
+	}
 	parts := section{
 		Title: w.Text("report.parts"),
 		Head:  heads(w, "stretch", "party", "clause", "weapon", "quarters", "verdicts"), Numbers: 2,

@@ -11,6 +11,7 @@ import (
 
 	"truceline/internal/gazetteer"
 	"truceline/internal/sameshot"
+	"truceline/internal/standing"
 	"truceline/node/internal/index"
 	"truceline/node/observe/report"
 	"truceline/treaty"
@@ -21,8 +22,8 @@ func firstVerdictFor(x *index.Index, t treaty.Time) (uint64, error) {
 	return x.FirstDecidedAt(t.Add(-x.Net().Accord.Policy.SealAhead()))
 }
 
-// Judged returns the verdicts among the first size entries on acts in [from, until), in log order, followed by later
-// accords' withdrawals for that period. It selects by the time of the act, since a verdict can be superseded at any
+// Judged returns the verdicts among the first size entries on acts in [from, until), in log order, followed by their
+// successors in later accords. It selects by the time of the act, since a withdrawal or an inquiry can come at any
 // later date. It omits superseded verdicts.
 func (r *Reader) Judged(from, until treaty.Time, size uint64) ([]report.Judged, error) {
 	first, err := firstVerdictFor(r.Index, from)
@@ -51,7 +52,11 @@ func (r *Reader) Judged(from, until treaty.Time, size uint64) ([]report.Judged, 
 		}
 		switch at, _, inThisLog := r.Index.Log().Find(status.Successor.ID); {
 		case !inThisLog:
-			elsewhere = append(elsewhere, report.Judged{ID: status.Successor.ID, Verdict: status.Successor.Verdict})
+			current, err := standing.Current(r.Index, status.Successor)
+			if err != nil {
+				return nil, err
+			}
+			elsewhere = append(elsewhere, report.Judged{ID: current.ID, Verdict: current.Verdict, Harm: harm})
 		case at >= size:
 			judged = append(judged, j)
 		}
@@ -65,7 +70,8 @@ type Act struct {
 	// Incident is zero if the verdict is in an earlier accord's log.
 	Incident treaty.Hash
 
-	index uint64
+	verdict treaty.Hash
+	index   uint64
 }
 
 // sameAs reports whether two accords have judged the same act at their changeover.
@@ -96,8 +102,11 @@ func (r *Reader) Acts(from treaty.Time) ([]Act, error) {
 	err = r.Previous(func(previous *Reader) error {
 		earlier, err := previous.Acts(from)
 		for _, a := range earlier {
+			if _, _, inThisLog := r.Index.Log().Find(a.verdict); inThisLog {
+				continue
+			}
 			if a.Time.Sub(founded).Abs() > time.Minute || !slices.ContainsFunc(own, a.sameAs) {
-				all = append(all, Act{Act: a.Act})
+				all = append(all, Act{Act: a.Act, verdict: a.verdict})
 			}
 		}
 		return err
@@ -145,15 +154,30 @@ func (c *actCache) update(x *index.Index, places *gazetteer.List) error {
 		}
 		v := final.Verdict
 		delete(c.acts, v.Amends)
-		if status.Stands() && !v.Withdrawn && v.Time >= c.from {
-			c.acts[final.ID] = Act{report.ActOf(v, places), v.Incident, i}
+		if status.YieldsTo.IsZero() {
+			c.add(standing.Entry{ID: final.ID, Verdict: v}, i, places)
 		}
 		c.next = i + 1
 	}
-	for _, withdrawals := range x.LaterWithdrawals {
-		for id := range withdrawals {
+	for _, successors := range x.LaterAmendments {
+		for id, successor := range successors {
+			old, ok := c.acts[id]
+			if !ok {
+				continue
+			}
+			current, err := standing.Current(x, successor)
+			if err != nil {
+				return err
+			}
 			delete(c.acts, id)
+			c.add(current, old.index, places)
 		}
 	}
 	return nil
+}
+
+func (c *actCache) add(e standing.Entry, i uint64, places *gazetteer.List) {
+	if v := e.Verdict; !v.Withdrawn && v.Time >= c.from {
+		c.acts[e.ID] = Act{report.ActOf(v, places), v.Incident, e.ID, i}
+	}
 }

@@ -28,7 +28,7 @@ func (r *Reader) Barrages() (*BarrageList, error) {
 	}
 	var judged []barrage.Judged
 	for _, v := range slices.Backward(verdicts) {
-		if later, _ := r.Index.LaterWithdrawal(v.ID); later.ID.IsZero() {
+		if later, _ := r.Index.LaterSuccessor(v.ID); later.ID.IsZero() {
 			judged = append(judged, barrage.Judged{ID: v.ID, Verdict: v.Verdict})
 		}
 	}

@@ -26,6 +26,8 @@ type Breach struct {
 	Latest       *treaty.Verdict   `json:"latest,omitempty"`
 	Withdrawn    bool              `json:"withdrawn,omitempty"`
 	Harm         *treaty.HarmCount `json:"harm,omitempty"`
+	// Overturned is true if an inquiry has cleared the party. The breach then also counts as withdrawn.
+	Overturned bool `json:"overturned,omitempty"`
 }
 
 // maxBreaches bounds the breaches in a Consultation.
@@ -95,11 +97,12 @@ func (r *Reader) breachAt(i uint64) (Breach, error) {
 	if err != nil {
 		return Breach{}, err
 	}
-	fate, errFate := standing.Fate(r.Index, v.ID)
+	fate, errFate := standing.Fate(r.Index, v.ID, v.Verdict)
 	harm, errHarm := r.Index.Harm(v.Verdict.Incident)
 	return Breach{
 		ID: v.ID, Verdict: v.Verdict, Place: PlaceOf(r.Places, v.Verdict.Position),
-		SupersededBy: fate.ID, Latest: fate.Verdict, Withdrawn: fate.IsWithdrawal(), Harm: harm,
+		SupersededBy: fate.ID, Latest: fate.Verdict, Harm: harm,
+		Withdrawn: fate.Annuls(v.Verdict), Overturned: fate.Overturns(v.Verdict),
 	}, errors.Join(errFate, errHarm)
 }
 

@@ -3,6 +3,7 @@ package view
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"truceline/node/internal/index"
 	"truceline/treaty"
@@ -19,8 +20,8 @@ type Record struct {
 	Remark      *treaty.Remark      `json:"remark,omitempty"`
 }
 
-// Incident is an incident with the FINAL entries about it. Records[0] is the proposal, except in a public log, which
-// has neither proposals nor attestations.
+// Incident is an incident with the FINAL entries about it. Records[0] is the proposal, if the log has it. A public
+// log has none, and neither has an inquiry into an area or into an earlier accord's verdict.
 type Incident struct {
 	ID       treaty.Hash `json:"id"`
 	Exercise bool        `json:"exercise"`
@@ -39,21 +40,24 @@ func (r *Reader) Incident(id treaty.Hash, from uint64, limit int) (Incident, err
 	if err != nil {
 		return out, err
 	}
+	out.Verdicts, err = index.Load(verdicts, r.VerdictAt)
+	if err != nil {
+		return out, err
+	}
+	withoutProposal := slices.ContainsFunc(out.Verdicts, func(v Verdict) bool {
+		return r.Index.Net().IsPublicLog() || v.Verdict.Basis == treaty.BasisInquiry
+	})
 	proposal, err := findProposal(r.Index, id)
 	_, missing := errors.AsType[NotFoundError](err)
 	switch {
 	case err == nil:
 		out.Records = append(out.Records, recordOf(r.Index.Net(), proposal))
-	case !missing || len(verdicts) == 0 || !r.Index.Net().IsPublicLog():
-		return out, err
-	}
-	out.Verdicts, err = index.Load(verdicts, r.VerdictAt)
-	if err != nil {
+	case !missing || !withoutProposal:
 		return out, err
 	}
 	subjects := []treaty.Hash{id}
 	for _, v := range out.Verdicts {
-		subjects = append(subjects, v.ID)
+		subjects = append(subjects, v.Subjects()...)
 	}
 	records, err := r.RecordsAbout(subjects, from, limit+1)
 	if err != nil {

@@ -27,6 +27,8 @@ type Network struct {
 	Translations []treaty.Translation `json:"translations,omitempty"`
 	Members      []Member             `json:"members"`
 	Node         Node                 `json:"node"`
+	// Inquiries is nil if the accord has none.
+	Inquiries *treaty.InquiryTerms `json:"inquiries,omitempty"`
 	// Publish is set by the server of a public log. It withholds the state of the members and the node.
 	Publish treaty.Publish `json:"publish,omitempty"`
 }
@@ -101,7 +103,7 @@ func Describe(net *treaty.Network) Network {
 	return Network{
 		Name: a.Name, Origin: a.Origin, Exercise: a.Exercise, Accord: net.Digest, Epoch: a.Epoch,
 		N: net.N, F: net.F, Quorum: net.Q, Parties: a.Parties, Lines: a.Lines, Zones: a.Zones, Clauses: a.Clauses,
-		Stretches: a.Stretches, Translations: a.Translations,
+		Stretches: a.Stretches, Translations: a.Translations, Inquiries: a.Inquiries,
 	}
 }
 

@@ -41,7 +41,7 @@ func TestBreachWithdrawnByLaterAccord(t *testing.T) {
 	}
 	next.Finish()
 	by := observetest.Get[view.VerdictList](t, next, "/v1/verdicts", 200).Verdicts[0]
-	if later, _ := old.Server.Index.LaterWithdrawal(v.ID); later.ID != by.ID {
+	if later, _ := old.Server.Index.LaterSuccessor(v.ID); later.ID != by.ID {
 		t.Fatal("the running server does not know its withdrawal")
 	}
 	if err := next.DB.Close(); err != nil {
@@ -51,7 +51,7 @@ func TestBreachWithdrawnByLaterAccord(t *testing.T) {
 	next.CatchUp()
 
 	now := observetest.Get[view.Verdict](t, old, "/v1/verdicts/"+v.ID.String(), 200)
-	if !now.Withdrawn || now.SupersededBy != by.ID || *now.WithdrawnLater != (view.LaterWithdrawal{next.Net.Digest, by.ID}) {
+	if !now.Withdrawn || now.SupersededBy != by.ID || *now.WithdrawnLater != (view.LaterSuccessor{Accord: next.Net.Digest, Verdict: by.ID}) {
 		t.Errorf("%+v", now)
 	}
 	if old.Request("GET", "/v1/verdicts", func(r *http.Request) { r.Header.Set("If-None-Match", tag) }).Code != 200 {

@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -21,13 +22,15 @@ type Verdict struct {
 	// Withdrawn is true if SupersededBy is a withdrawal.
 	Withdrawn bool `json:"withdrawn,omitempty"`
 	// WithdrawnLater is set if a later accord withdrew the verdict. A page that verifies shows it as unverified.
-	WithdrawnLater *LaterWithdrawal `json:"withdrawn_later,omitempty"`
+	WithdrawnLater *LaterSuccessor `json:"withdrawn_later,omitempty"`
+	// SupersededLater is like WithdrawnLater, for the verdict of a later accord's inquiry.
+	SupersededLater *LaterSuccessor `json:"superseded_later,omitempty"`
 	// Standing is the id of the earlier verdict on the same event that this INCONCLUSIVE left standing.
 	Standing treaty.Hash `json:"standing,omitzero"`
 	// Settled is true if no open incident could still supersede the verdict.
 	Settled    bool   `json:"settled,omitempty"`
 	Exercise   bool   `json:"exercise"`
-	Likelihood string `json:"likelihood"` // in the terms of ICD 203
+	Likelihood string `json:"likelihood"` // in the terms of ICD 203; empty for an inquiry
 	// Uncertainty is the median radius of the agreeing nations' 95 % regions, in metres.
 	Uncertainty uint32          `json:"uncertainty_m,omitempty"`
 	Verdict     *treaty.Verdict `json:"verdict"`
@@ -49,10 +52,10 @@ type (
 	Request    = index.Request
 )
 
-// LaterWithdrawal locates a withdrawal in a later accord's log. This accord's keys cannot prove it.
-type LaterWithdrawal struct {
+// LaterSuccessor locates a verdict's successor in a later accord's log. This accord's keys cannot prove it.
+type LaterSuccessor struct {
 	Accord  treaty.Hash `json:"accord"`
-	Verdict treaty.Hash `json:"verdict"` // the id of the withdrawal in that accord's ledger
+	Verdict treaty.Hash `json:"verdict"` // the successor's id in that accord's ledger
 }
 
 // Place names a position in all languages. Names are not signed.
@@ -75,6 +78,25 @@ func (v *Verdict) Gazetteer() *gazetteer.List {
 		return nil
 	}
 	return v.Place.list
+}
+
+// LikelihoodOf returns the term of ICD 203 for a verdict's likelihood, or "" for an inquiry, which computes none.
+func LikelihoodOf(v *treaty.Verdict) string {
+	if v.Basis == treaty.BasisInquiry {
+		return ""
+	}
+	return treaty.Likelihood(v.Likelihood)
+}
+
+// Later returns the verdict's successor if a later accord has it, and otherwise nil.
+func (v *Verdict) Later() *LaterSuccessor { return cmp.Or(v.WithdrawnLater, v.SupersededLater) }
+
+// Subjects returns the ids by which remarks and replies can refer to the verdict, apart from its incident.
+func (v *Verdict) Subjects() []treaty.Hash {
+	if v.Verdict.Basis == treaty.BasisInquiry && v.Verdict.Inquiry != v.Verdict.Incident {
+		return []treaty.Hash{v.ID, v.Verdict.Inquiry}
+	}
+	return []treaty.Hash{v.ID}
 }
 
 // VerdictList is a page of verdicts, newest first.
@@ -111,7 +133,7 @@ func (r *Reader) VerdictAt(i uint64) (Verdict, error) {
 	}
 	out := Verdict{
 		ID: id, Index: i, Status: "FINAL", Standing: status.YieldsTo, Exercise: v.Exercise,
-		Likelihood: treaty.Likelihood(v.Likelihood), Uncertainty: uncertainty, Verdict: v,
+		Likelihood: LikelihoodOf(v), Uncertainty: uncertainty, Verdict: v,
 		Misbehaviour: convictionsOfAttesters(r.Index, v), Notices: notices, Harm: harm,
 		Place: PlaceOf(r.Places, v.Position), Links: linksOf("verdicts", id),
 	}
@@ -121,8 +143,12 @@ func (r *Reader) VerdictAt(i uint64) (Verdict, error) {
 		return out, nil
 	}
 	out.Status, out.SupersededBy, out.Withdrawn = "SUPERSEDED", status.Successor.ID, status.Successor.IsWithdrawal()
-	if later, accord := r.Index.LaterWithdrawal(id); later.ID == out.SupersededBy {
-		out.WithdrawnLater = &LaterWithdrawal{accord, later.ID}
+	switch later, accord := r.Index.LaterSuccessor(id); {
+	case later.ID != out.SupersededBy:
+	case out.Withdrawn:
+		out.WithdrawnLater = &LaterSuccessor{accord, later.ID}
+	default:
+		out.SupersededLater = &LaterSuccessor{accord, later.ID}
 	}
 	return out, nil
 }

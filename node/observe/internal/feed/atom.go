@@ -70,7 +70,7 @@ func (a Atom) newFeed(name, titleKey string) *atomFeed {
 	accord := a.Views.Accord()
 	return &atomFeed{
 		Lang: a.Lang.Code, ID: uuidOf(treaty.HashOf([]byte(a.Views.Index.Net().Digest.String() + " " + name))),
-		Title:  view.MarkExercise(a.Lang, accord, accord.Name+": "+a.Lang.Text(titleKey)),
+		Title:  report.MarkExercise(a.Lang, accord, accord.Name+": "+a.Lang.Text(titleKey)),
 		Author: accord.Name, Updated: accord.Founded.String(),
 		Links: []atomLink{{"self", AtomType, a.Base + a.URL.RequestURI()}, a.pageLink("/", "")},
 	}
@@ -117,7 +117,7 @@ func (a Atom) Verdicts(f *view.Filter, p view.Paging) ([]byte, error) {
 
 func (a Atom) title(shown *view.Verdict) string {
 	v, lang, accord := shown.Verdict, a.Lang, a.Views.Accord()
-	what := fmt.Sprintf("%s (%s), %s", view.MarkExercise(lang, accord, view.Title(lang, accord, v)),
+	what := fmt.Sprintf("%s (%s), %s", report.MarkExercise(lang, accord, report.Title(lang, accord, v)),
 		lang.Text("class."+v.Class.String()), report.PlaceName(lang, shown.Gazetteer(), v.Position))
 	when := lang.Time(v.Time.Std()) + " UTC"
 	if !shown.SupersededBy.IsZero() {
@@ -137,7 +137,7 @@ func (a Atom) Consultations() ([]byte, error) {
 	feed, accord := a.newFeed("consultations", "consultation.title"), a.Views.Accord()
 	for _, c := range all {
 		about := a.Lang.Text("consultation.about", words.Args{"party": accord.Parties[accord.Party(c.Party)].Name})
-		title := view.MarkExercise(a.Lang, accord, about+": "+a.Lang.Text("state."+c.State.String()))
+		title := report.MarkExercise(a.Lang, accord, about+": "+a.Lang.Text("state."+c.State.String()))
 		feed.Entries = append(feed.Entries, atomEntry{
 			ID: uuidOf(c.ID), Title: title, Summary: latest(c).Summary,
 			Updated: latest(c).LedgerTime.String(), Published: c.OpenedAt.String(),

@@ -35,7 +35,7 @@ func (e *csvEncoder) Begin(b *bytes.Buffer) {
 	for _, kind := range treaty.HarmKinds {
 		header = append(header, "harm."+kind+".confirmed", "harm."+kind+".most")
 	}
-	header = append(header, "detail.where")
+	header = append(header, "detail.where", "basis", "inquiries.one")
 	for i, key := range header {
 		header[i] = e.lang.Text(key)
 	}
@@ -49,14 +49,14 @@ func (e *csvEncoder) Add(b *bytes.Buffer, shown *view.Verdict) error {
 	v, lang, accord := shown.Verdict, e.lang, e.accord
 	var dissents, reasons []string
 	for _, d := range v.Dissents {
-		finding := view.FindingText(lang, accord, d.Finding, d.Party)
+		finding := report.FindingText(lang, accord, d.Finding, d.Party)
 		dissents = append(dissents, lang.Text("detail.said", words.Args{"nation": d.Nation, "finding": finding}))
 	}
 	for _, r := range v.Reasons {
 		reasons = append(reasons, lang.Text("reason."+r.String()))
 	}
-	var clause, party, uncertainty, successor, likelihood string
-	if v.Outcome != treaty.Inconclusive { // otherwise the number may refer to a breach or to its absence
+	var clause, party, uncertainty, likelihood string
+	if report.HasLikelihood(v) {
 		likelihood = e.decimal(int64(v.Likelihood)/1000, 1)
 	}
 	if v.Clause != "" { // spreadsheets would read a bare 1.2 as a date
@@ -68,21 +68,19 @@ func (e *csvEncoder) Add(b *bytes.Buffer, shown *view.Verdict) error {
 	if shown.Uncertainty > 0 {
 		uncertainty = strconv.Itoa(int(shown.Uncertainty))
 	}
-	if !shown.SupersededBy.IsZero() {
-		successor = shown.SupersededBy.String()
-	}
 	// Coordinates and percentages are truncated, as in the summary that the nations sign.
 	row := []string{
-		timeCell(v.Time), view.MarkExercise(lang, accord, view.Title(lang, accord, v)),
+		timeCell(v.Time), report.MarkExercise(lang, accord, report.Title(lang, accord, v)),
 		report.Cell(party), report.Cell(clause), lang.Text("class." + v.Class.String()),
 		e.decimal(v.Position.LatE7/100, 5), e.decimal(v.Position.LonE7/100, 5), uncertainty, likelihood,
 		lang.Text("confidence." + v.Confidence.String()), lang.Text(statusKey(shown)),
 		joinNations(v.Attesters), report.Cell(strings.Join(dissents, "; ")), joinNations(v.Missing),
-		strings.Join(reasons, " "), timeCell(v.LedgerTime), successor, shown.ID.String(), report.Cell(v.Summary),
+		strings.Join(reasons, " "), timeCell(v.LedgerTime), hashCell(shown.SupersededBy), shown.ID.String(),
+		report.Cell(v.Summary),
 	}
 	row = append(row, harmCells(shown.Harm)...)
 	row = append(row, report.Cell(report.FullPlaceName(lang, shown.Gazetteer(), v.Position)))
-	return e.writeRow(b, row)
+	return e.writeRow(b, append(row, report.BasisText(lang, v), hashCell(v.Inquiry)))
 }
 
 func (e *csvEncoder) separator() rune { return rune(e.lang.Text("csv.separator")[0]) }
@@ -121,3 +119,10 @@ func harmCells(c *treaty.HarmCount) (cells []string) {
 
 // timeCell formats a time in UTC, in a form that spreadsheets recognize.
 func timeCell(t treaty.Time) string { return t.Std().Format(time.DateTime) }
+
+func hashCell(h treaty.Hash) string {
+	if h.IsZero() {
+		return ""
+	}
+	return h.String()
+}

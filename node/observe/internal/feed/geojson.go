@@ -37,7 +37,7 @@ type featureProperties struct {
 	Clause       treaty.ClauseID   `json:"clause"`
 	Class        treaty.EventClass `json:"class"`
 	Uncertainty  *uint32           `json:"uncertainty_m"`
-	Likelihood   *float64          `json:"likelihood_percent"` // null for an INCONCLUSIVE
+	Likelihood   *float64          `json:"likelihood_percent"` // null for an INCONCLUSIVE or an inquiry
 	Confidence   treaty.Confidence `json:"confidence"`
 	Status       string            `json:"status"`
 	Withdrawn    bool              `json:"withdrawn"` // true for a withdrawn finding and for its withdrawal
@@ -48,9 +48,10 @@ type featureProperties struct {
 	Index        uint64            `json:"index"`
 	Verdict      treaty.Hash       `json:"verdict"` // repeats the id, which GIS programs do not show
 
-	Place  string       `json:"place"`
-	Basis  treaty.Basis `json:"basis"`
-	Ground treaty.Party `json:"ground,omitempty"`
+	Place   string       `json:"place"`
+	Basis   treaty.Basis `json:"basis"`
+	Inquiry treaty.Hash  `json:"inquiry,omitzero"`
+	Ground  treaty.Party `json:"ground,omitempty"`
 	// These are set for a passage or a strike.
 	Act      treaty.Act        `json:"act,omitempty"`
 	Kind     treaty.FlightKind `json:"flight_kind,omitempty"`
@@ -93,9 +94,9 @@ func (e *geoJSONEncoder) properties(shown *view.Verdict) featureProperties {
 		Index: shown.Index, Verdict: shown.ID, Withdrawn: shown.Withdrawn || v.Withdrawn,
 		Place: report.FullPlaceName(e.lang, shown.Gazetteer(), v.Position), Basis: v.Basis, Ground: v.Ground,
 		Uncertainty: nilIfZero(shown.Uncertainty), SupersededBy: nilIfZero(shown.SupersededBy),
-		Standing: nilIfZero(shown.Standing),
+		Standing: nilIfZero(shown.Standing), Inquiry: v.Inquiry,
 	}
-	if v.Outcome != treaty.Inconclusive {
+	if report.HasLikelihood(v) {
 		p.Likelihood = new(float64(v.Likelihood) / 1e4)
 	}
 	if f := v.Flight; f != nil {

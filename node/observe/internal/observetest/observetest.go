@@ -12,9 +12,11 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"truceline/node/internal/index"
 	"truceline/node/internal/ledgertest"
 	"truceline/node/observe"
 	"truceline/node/observe/view"
+	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
 
@@ -140,4 +142,14 @@ func Serve(t testing.TB, h http.Handler) *httptest.Server {
 	server.Start()
 	t.Cleanup(server.Close)
 	return server
+}
+
+// Publish is like Finish, but first waits until a public log would have all entries. It returns the newest verdict.
+func (w *World) Publish() (newest view.Verdict) {
+	w.Advance(treaty.PublishEvery)
+	w.Finish()
+	for _, v := range ledgertest.Must(w.Server.Index.Recent(0, index.End, 0, 1)) {
+		newest = ledgertest.Must(w.Server.Views.VerdictAt(v.Index))
+	}
+	return newest
 }

@@ -33,9 +33,10 @@ function countedWords(c) {
 // breachItem is a breach behind a consultation, with its present status and its harm.
 function breachItem(b) {
   const x = b.verdict, text = `${clock(x.time)} \u00b7 ${whatOf(x)} \u00b7 ${placeInWords(b)}`;
-  let status = t("case.stands", { word: t(`likelihood.${terms.likelihood(x.likelihood_ppm)}`) });
-  if (b.latest) status = t("case.superseded", { id: b.superseded_by.slice(0, 12), finding: outcome(b.latest) });
-  if (b.withdrawn) status = t("outcome.WITHDRAWN");
+  const measured = (x.basis ?? "measured") === "measured";
+  let status = t("case.stands", { word: measured ? t(`likelihood.${terms.likelihood(x.likelihood_ppm)}`) : outcome(x) });
+  if (b.latest) status = t(b.overturned ? "case.overturned" : "case.superseded", { id: b.superseded_by.slice(0, 12), finding: outcome(b.latest) });
+  if (b.withdrawn && !b.overturned) status = t("outcome.WITHDRAWN");
   const link = b.accord ? el("a", { href: `/accords/${b.accord}/verdict/${b.id}?lang=${words.code}` }, text)
     : verdictLink(b.id, text);
   return el("li", {}, el("strong", {}, status), el("p", {}, link), ...harmParts(b.harm));
@@ -101,7 +102,7 @@ async function drawSaid(v) {
       const page = await ask(next);
       replies = page.replies || [];
       for (const r of page.records) {
-        if (r.attestation && x.missing?.includes(r.nation)) late.set(r.nation, r.attestation.assessment);
+        if (r.attestation && !x.inquiry && x.missing?.includes(r.nation)) late.set(r.nation, r.attestation.assessment);
         if (r.remark && !/^HARM( [a-z]+=\d+)* source=[a-z-]+$/.test(r.remark.text)) remarks.push(r); // harm has a box of its own
       }
       next = page.next;

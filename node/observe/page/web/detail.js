@@ -1,5 +1,5 @@
 "use strict";
-// What a link names: a verdict with its grounds, who agreed, who did not, and how to check it; or an incident, or a consultation.
+// What a link names: a verdict with its grounds, who agreed, who did not, and how to check it; or an incident or consultation.
 
 const nationList = (ks, text = memberName) => ks?.length
   ? el("ul", { class: "nations" }, ...ks.map((k) => el("li", { title: k.nation || k }, text(k))))
@@ -19,11 +19,12 @@ function drawDetail() {
   const v = state.opened;
   if (!v) return;
   const x = v.verdict, fact = (name, ...value) => [el("dt", {}, t(name)), el("dd", {}, ...value)];
+  const later = v.withdrawn_later ?? v.superseded_later, byInquiry = x.basis === "inquiry";
   drawText(outcome(x),
     v.status === "SUPERSEDED" && el("p", { class: "problem" }, t(v.withdrawn ? "detail.withdrawn" : "detail.superseded"), " ",
-      linkUnder(v.withdrawn_later?.accord, v.superseded_by)),
-    v.status !== "SUPERSEDED" && v.withdrawn_later && el("p", { class: "problem" }, t("detail.withdrawn.later"), " ",
-      linkUnder(v.withdrawn_later.accord, v.withdrawn_later.verdict)),
+      linkUnder(later?.accord, v.superseded_by)),
+    v.status !== "SUPERSEDED" && later && el("p", { class: "problem" },
+      t(v.withdrawn_later ? "detail.withdrawn.later" : "detail.superseded.later"), " ", linkUnder(later.accord, later.verdict)),
     v.standing && el("p", { class: "problem" }, t("detail.standing"), " ", verdictLink(v.standing)),
     x.amends && el("p", {}, t("detail.amends"), " ", linkUnder(x.earlier_accord, x.amends)),
     el("p", { class: "lead" }, t(`verdict.says.${x.withdrawn ? "WITHDRAWN" : x.basis === "presumed" ? x.basis : x.outcome}`, { a: x.attesters?.length || 0, of: state.network.n, party: partyName(x.party), clause: x.clause })),
@@ -32,9 +33,11 @@ function drawDetail() {
       ...fact("detail.when", clock(x.time)), ...fact("detail.where", placeInWords(v)),
       ...(x.ground ? fact("detail.ground", t("flight.from.party", { party: partyName(x.ground) })) : []),
       ...fact("detail.position", v.uncertainty_m ? t("verdict.within", { place: degrees(x.position), m: v.uncertainty_m }) : degrees(x.position), " ", nearby(x.position)),
-      ...fact("detail.sensed", (x.modalities || []).map((m) => t(`modality.${m}`)).join(", ") || t("none"))),
+      ...(x.withdrawn ? [] : fact("basis", basisText(x))), ...(x.inquiry ? fact("inquiries.one", verdictLink(x.inquiry)) : []),
+      ...byInquiry ? fact("detail.confidence", t(`confidence.${x.confidence}`))
+        : fact("detail.sensed", (x.modalities || []).map((m) => t(`modality.${m}`)).join(", ") || t("none"))),
     ...harmParts(v.harm), ...clauseParts(x), ...(x.reasons?.length ? section(t("detail.why"), el("ul", {}, ...x.reasons.map((r) => el("li", {}, t(`reason.${r}`))))) : []),
-    odds(v), el("p", { class: "links" }, el("a", { href: `/verdict/${v.id}?lang=${words.code}` }, t("detail.print"))), el("div", { id: "said" }), ...nationParts(v), ...checkParts(v));
+    !byInquiry && odds(v), el("p", { class: "links" }, el("a", { href: `/verdict/${v.id}?lang=${words.code}` }, t("detail.print"))), el("div", { id: "said" }), ...nationParts(v), ...checkParts(v));
   drawSaid(v);
 }
 
@@ -109,7 +112,8 @@ function nationParts(v) {
     ...(v.misbehaviour?.length ? section(t("detail.misbehaviour"), el("ul", {}, ...v.misbehaviour.map((m) =>
       el("li", {}, t("detail.said", { nation: memberName(m.nation), finding: t(`misbehaviour.${m.kind}`) }), " ", el("a", { href: `/v1/misbehaviour/${m.id}` }, t("detail.proof")))))) : []),
     ...(v.notices?.length ? section(t("detail.notices"), el("ul", {}, ...v.notices.map(notice))) : []),
-    ...section(t("detail.independent"), x.witnesses ? el("p", {}, t("detail.witnesses", { n: x.witnesses })) : nationList(x.independent))];
+    ...x.basis === "inquiry" ? section(t("inquiries.sources"), x.witnesses ? el("p", {}, String(x.witnesses)) : nationList(x.independent))
+      : section(t("detail.independent"), x.witnesses ? el("p", {}, t("detail.witnesses", { n: x.witnesses })) : nationList(x.independent))];
 }
 
 // checkParts are the verdict's own sentence, its proof, and the commands that check it.

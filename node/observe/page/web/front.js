@@ -71,8 +71,8 @@ function frontBallot(b) {
 function frontVerdict(l, today) {
   const what = t(`class.${l.class}`), named = partyIndex(l.party) >= 0, void_ = l.withdrawn || l.outcome === "NO_BREACH";
   const title = named ? capital(t("front.by", { what, party: partyName(l.party) })) : t("front.finding", { finding: t(`outcome.${l.outcome}`), what });
-  const likely = l.outcome === "INCONCLUSIVE" ? "" : `${capital(t(`likelihood.${terms.likelihood(l.likelihood_ppm)}`))} \u00b7 `;
-  const sure = [likely + t("front.agree", { a: l.agree, of: state.network.n }),
+  const likely = l.outcome === "INCONCLUSIVE" || l.basis === "inquiry" ? "" : `${capital(t(`likelihood.${terms.likelihood(l.likelihood_ppm)}`))} \u00b7 `;
+  const sure = [`${basisText(l)} \u00b7 ${likely}` + t("front.agree", { a: l.agree, of: state.network.n }),
     ...["unsure", "disagree"].filter((k) => l[k]).map((k) => t(`front.${k}`, { n: l[k] }))].join("; ");
   const harm = harmWords(l, "tag.").join(", ");
   return el("li", {}, el("a", { href: `#${l.id}` }, ...spaced(

@@ -1,5 +1,5 @@
 "use strict";
-// What the address names after its #: a verdict, an incident or a consultation, by its id. Only that is opened. A link that names nothing
+// What the address names after its #: a verdict, inquiry, incident or consultation, by its id. Only that is opened. A link that names nothing
 // says so: another verdict in its place could accuse another party.
 
 const linked = () => location.hash.slice(1).toLowerCase();
@@ -28,6 +28,7 @@ async function openLink(lead) {
   state.opened = found.verdict ?? null;
   state.chosen = found.verdict?.id ?? "";
   if (found.verdict) drawDetail(); else if (found.incident) drawIncident(found.incident); else if (found.consultation) drawConsultation(found.consultation);
+  else if (found.inquiry) drawInquiry(found.inquiry);
   else if (id) drawNothing(found.why, found.args); else drawText(t("detail.choose"), el("p", { class: "quiet" }, t("detail.hint")));
   drawChosen(was); drawMap();
   if (!lead) return;
@@ -40,7 +41,8 @@ async function openLink(lead) {
 async function find(id) {
   if (!isID(id)) return { why: "link.damaged", args: { text: id.slice(0, 80), n: id.length } };
   try {
-    for (const [kind, at] of [["verdict", "verdicts"], ["incident", "incidents"], ["consultation", "consultations"]]) {
+    // An inquiry into an area also stands in for the incident of its verdict, so it is looked up first.
+    for (const [kind, at] of [["verdict", "verdicts"], ["inquiry", "inquiries"], ["incident", "incidents"], ["consultation", "consultations"]]) {
       const there = (kind === "verdict" && state.verdicts.get(id)) || await ask(`/v1/${at}/${id}`).catch((e) => { if (e.status !== 404) throw e; });
       if (there) return { [kind]: there };
     }

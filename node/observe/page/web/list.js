@@ -9,12 +9,13 @@ const rows = new Map(), supersededBy = new Map(); // both by the verdict's id
 function rowOf(v, fresh) {
   const x = v.verdict, superseded = v.status === "SUPERSEDED";
   const tag = superseded ? t(replacedKey(v)) : v.withdrawn_later ? `${t("list.withdrawn")}?`
-    : v.standing ? t("list.standing") : "";
+    : v.superseded_later ? `${t("list.superseded")}?` : v.standing ? t("list.standing") : "";
   return el("li", { class: `${superseded ? "superseded" : ""}${fresh ? " fresh" : ""}` },
     el("a", { href: `#${v.id}`, "aria-current": v.id === state.chosen && "true" },
       el("span", { class: "item-head" }, icon(x, superseded), el("span", { class: `word ${x.outcome}` }, outcome(x)),
         tag && el("span", { class: "tag" }, tag), el("span", { class: "when" }, clock(x.time))),
-      el("span", { class: "item-sub" }, whatOf(x) + (x.clause ? ` \u00b7 ${t("detail.clause", { id: x.clause })}` : "") + ` \u00b7 ${placeName(v)}`)));
+      el("span", { class: "item-sub" }, whatOf(x) + (x.clause ? ` \u00b7 ${t("detail.clause", { id: x.clause })}` : "") + ` \u00b7 ${placeName(v)}` +
+        (x.withdrawn ? "" : ` \u00b7 ${basisText(x)}`))));
 }
 
 // placeOf is where a ledger index is in the list, or would be.
@@ -64,6 +65,7 @@ const arrived = [];
 function arrive(v) {
   arrived.push(v);
   soon(takeArrived); soon(drawMap); soon(regroup); soon(drawToday);
+  if (v.verdict.inquiry) soon(drawInquiries);
 }
 const regroup = () => state.barrages && group(true);
 

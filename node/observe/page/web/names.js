@@ -18,8 +18,13 @@ const degrees = (p) => `${degree(p.lat_e7, "N", "S")} ${degree(p.lon_e7, "E", "W
 const percent = (ppm) => words.tenths.format(Math.trunc(ppm / 1000) / 10) + " %";
 const bound = (z, text) => z.party ? t("map.binds", { zone: text, party: partyName(z.party) }) : text;
 const bandText = (z) => bound(z, t("map.band", { name: z.name, kind: t(`zone.${z.kind}`), from: (z.band.from_mm || 0) / 1e6, to: z.band.to_mm / 1e6 }));
-const outcome = ({ outcome: found, withdrawn, finding = withdrawn ? "WITHDRAWN" : found, party, basis }) =>
-  finding === "BREACH" && party ? t(basis === "presumed" ? "outcome.presumed" : "outcome.by", { party: partyName(party) }) : t(`outcome.${finding}`);
+function outcome({ outcome: found, withdrawn, finding = withdrawn ? "WITHDRAWN" : found, party, basis }) {
+  const key = finding !== "BREACH" || !party ? `outcome.${finding}` : basis === "presumed" ? "outcome.presumed" : "outcome.by";
+  const text = t(key, { party: partyName(party) });
+  return basis === "inquiry" ? t("outcome.inquiry", { finding: text }) : text;
+}
+// basisText says whether a verdict was measured, presumed or determined by inquiry. Older nodes send no basis.
+const basisText = (x) => t(`basis.${x.basis ?? "measured"}`);
 // newestFirst are the verdicts that the map shows: those of the list, and the chosen one.
 const newestFirst = () => !state.opened || state.verdicts.has(state.chosen) ? state.newest : [...state.newest, state.opened].sort((a, b) => b.index - a.index);
 // replacedKey is the message for a verdict that another one has replaced.

@@ -56,6 +56,8 @@ async function start() {
   drawConsultations().then(drawToday);
   byId("coverage-day").addEventListener("change", drawCoverage);
   drawCoverage();
+  drawInquiries();
+  setInterval(drawInquiries, 30_000);
   setInterval(() => document.hidden || refreshNetwork(), 5000);
   setInterval(() => drawConsultations().then(drawToday), 30_000);
 }

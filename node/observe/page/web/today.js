@@ -18,8 +18,8 @@ function provenVerdicts(read) {
   const views = new Map([...state.verdicts.values(), ...read].map((v) => [v.id, v]));
   const successor = new Map([...source.proven.values()].map(({ verdict: x }) => [x.amends, x]));
   return [...source.proven].map(([id, { verdict }]) => {
-    const v = views.get(id), by = successor.get(id), kept = by?.outcome === "INCONCLUSIVE" && !by.withdrawn;
-    return { ...v, id, verdict, withdrawn: !!(by?.withdrawn || v?.withdrawn), gone: !!by && !kept || v?.status === "SUPERSEDED" };
+    const v = views.get(id), by = successor.get(id);
+    return { ...v, id, verdict, withdrawn: !!(by?.withdrawn || v?.withdrawn), gone: !!by || v?.status === "SUPERSEDED" };
   }).sort((a, b) => Date.parse(b.verdict.time) - Date.parse(a.verdict.time));
 }
 

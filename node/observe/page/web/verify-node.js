@@ -2,6 +2,9 @@
 // Who answers this page, and how far he is believed. It asks the node that sent it; saved to a disk, it asks the one that its reader names. Once the
 // accord's fingerprint is known, a verdict is shown as the nations signed it, whatever the node says, or not at all.
 
+// In the answers of these routes, "verdict" is only an id.
+const NAMES_VERDICT = /^\/v1\/(inquiries|match)\b/;
+
 const source = {
   node: "", //              the address of the node that answers; "" is where the page came from
   net: null, //             the network of the founding document with that fingerprint; null: nothing is verified here
@@ -77,14 +80,15 @@ const source = {
 
   // view is a node's answer about a verdict with everything in it that can be proven. That another verdict supersedes it is taken from that one.
   async view(answer, id = answer.id) {
-    // This accord's keys cannot prove a later accord's withdrawal: withdrawn_later stays as the node's word.
-    const { verdict, index } = await source.prove(id), by = answer.withdrawn_later ? undefined : answer.superseded_by;
+    // This accord's keys cannot prove a successor in a later accord, so that remains the node's word.
+    const { verdict, index } = await source.prove(id), by = answer.withdrawn_later || answer.superseded_later ? undefined : answer.superseded_by;
     const later = by && (await source.prove(by)).verdict;
     if (later && later.amends !== id) throw new Unproven("superseded");
     const path = `/v1/verdicts/${id}`, exercise = !!verdict.exercise;
     return {
       ...answer, ...(verdict.uncertainty_m && { uncertainty_m: verdict.uncertainty_m }), id, index, verdict, exercise, superseded_by: by,
-      status: by ? "SUPERSEDED" : "FINAL", withdrawn: !!later?.withdrawn, likelihood: terms.likelihood(verdict.likelihood_ppm),
+      status: by ? "SUPERSEDED" : "FINAL", withdrawn: !!later?.withdrawn,
+      likelihood: verdict.basis === "inquiry" ? "" : terms.likelihood(verdict.likelihood_ppm),
       links: { entry: `${path}/entry`, proof: `${path}/proof`, policy: "/v1/policy", incident: `/v1/incidents/${verdict.incident}` },
     };
   },
@@ -93,7 +97,7 @@ const source = {
   async believe(answer, path = "") {
     if (!source.net || source.checked) {
       if (answer.checked && /^(localhost|127\..*|\[::1\])$/.test(location.hostname)) source.checked = answer.checked; // truceline observe, on this computer
-      if (source.checked) for (const v of answer.verdicts || [answer]) if (v.verdict) source.proven.set(v.id, v);
+      if (source.checked && !NAMES_VERDICT.test(path)) for (const v of answer.verdicts || [answer]) if (v.verdict) source.proven.set(v.id, v);
       if (answer.members || source.checked) drawVerification();
       return answer;
     }
@@ -102,11 +106,11 @@ const source = {
       const said = new Map(answer.members.map((m) => [m.nation, m]));
       return {
         ...answer, name: accord.name, origin: accord.origin, exercise: !!accord.exercise, accord: name, epoch: accord.epoch, n, f, quorum, parties: accord.parties,
-        lines: accord.lines, zones: accord.zones || [], clauses: accord.clauses, stretches: accord.stretches,
+        lines: accord.lines, zones: accord.zones || [], clauses: accord.clauses, stretches: accord.stretches, inquiries: accord.inquiries,
         translations: accord.translations, members: accord.members.map((m) => ({ ...said.get(m.nation), nation: m.nation, name: m.name })),
       };
     }
-    if (answer.verdict) return source.orRefuse(source.view(answer, /^\/v1\/verdicts\/([0-9a-f]{64})$/.exec(path)?.[1]), answer.id);
+    if (!NAMES_VERDICT.test(path) && answer.verdict) return source.orRefuse(source.view(answer, /^\/v1\/verdicts\/([0-9a-f]{64})$/.exec(path)?.[1]), answer.id);
     if (!answer.verdicts?.[0]?.verdict) return answer;
     const views = await Promise.all(answer.verdicts.map((v) => source.orRefuse(source.view(v), v.id).catch((e) => { if (!(e instanceof Unproven)) throw e; })));
     return { ...answer, verdicts: views.filter(Boolean) };

@@ -131,7 +131,7 @@ function drawVerification() {
   panel.children[1].replaceChildren(...[reasons.length && el("ul", { class: "problem" }, ...reasons), ...(checked ? drawChecked(checked) : []),
     latest && !checked && said("facts", { a: latest.signers.length, of: net.n, n: latest.size, time: clock(latest.time) }), any && said("word", {}, { class: "quiet" })].filter(Boolean));
   if (any && state.network && !panel.querySelector(".compare")) panel.children[1].after(comparison());
-  for (const title of any ? ["network-title", "consultations-title", "note"] : []) {
+  for (const title of any ? ["network-title", "consultations-title", "inquiries-title", "note"] : []) {
     if (!byId(title).querySelector(".tag")) byId(title).append(" ", el("span", { class: "tag" }, t("verify.says")));
   }
 }

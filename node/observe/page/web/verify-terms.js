@@ -48,7 +48,7 @@ const terms = (() => {
     12: ["!dissents", list(record({ 1: ["!nation"], 2: ["!finding", word(finding)], 3: ["party"] }))], 13: ["!missing"], 14: ["!independent"],
     15: ["!modalities", words(modality)], 16: ["!resilience"], 17: ["!reasons", words(reason)], 18: ["!ledger_time", time], 19: ["exercise"], 20: ["!summary"], 21: ["withdrawn"],
     22: ["earlier_accord", hex], 23: ["flight", flight], 24: ["witnesses"], 25: ["uncertainty_m"], 26: ["case", hex],
-    27: ["basis", word(["", "presumed"])], 28: ["ground"],
+    27: ["basis", word(["", "presumed", "inquiry"])], 28: ["ground"], 29: ["inquiry", hex], 30: ["counts_at", time],
   });
   const verdict = (map) => ({ basis: "measured", ...signedVerdict(map) });
 
@@ -77,6 +77,7 @@ const terms = (() => {
     11: ["!policy"], 12: ["weapons"], 13: ["stretches", list(stretch)], 14: ["triggers"], 15: ["answers"], 16: ["quiet_ns"], 17: ["follows", hex],
     18: ["flights", list(record({ 1: ["!kind", word(flightKind)], 2: ["!open_for_ns"], 3: ["open_within_mm"] }))],
     19: ["translations", list(record({ 1: ["!language"], 2: ["!of"], 3: ["!id"], 4: ["!text"] }))],
+    20: ["inquiries", record({ 1: ["!hearing_ns"], 2: ["!within_ns"], 3: ["!sources"] })],
   });
 
   // likelihood is the word of ICD 203 for a probability in millionths.

@@ -1,4 +1,4 @@
-package view
+package report
 
 import (
 	"truceline/internal/words"
@@ -21,7 +21,25 @@ func Title(lang *words.Words, a *treaty.Accord, v *treaty.Verdict) string {
 	if v.Basis == treaty.BasisPresumed {
 		return lang.Text("outcome.presumed", words.Args{"party": a.PartyName(lang.Code, v.Party)})
 	}
-	return FindingText(lang, a, v.Outcome, v.Party)
+	finding := FindingText(lang, a, v.Outcome, v.Party)
+	if v.Basis == treaty.BasisInquiry {
+		return lang.Text("outcome.inquiry", words.Args{"finding": finding})
+	}
+	return finding
+}
+
+// BasisText states whether a verdict was measured, presumed or determined by inquiry. It is empty for a withdrawal.
+func BasisText(lang *words.Words, v *treaty.Verdict) string {
+	if v.Withdrawn {
+		return ""
+	}
+	return lang.Text("basis." + v.Basis.String())
+}
+
+// HasLikelihood reports whether a verdict's likelihood means anything. That of an INCONCLUSIVE may refer to a breach or
+// to its absence, and an inquiry computes none.
+func HasLikelihood(v *treaty.Verdict) bool {
+	return v.Outcome != treaty.Inconclusive && v.Basis != treaty.BasisInquiry
 }
 
 // MarkExercise marks a text under an exercise accord. Rows and titles need the mark, since they are read in isolation.

@@ -1,0 +1,119 @@
+package cli_test
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"truceline/node/observe/view"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+func withInquiries(terms func(*treaty.Accord)) *treatytest.Fixture {
+	return treatytest.NewWith(4, func(a *treaty.Accord) {
+		terms(a)
+		treatytest.Inquiring(a)
+		a.Inquiries.HearingNs = int64(time.Hour)
+	})
+}
+
+// blameB has an inquiry find that the act of a verdict was a breach by B. It returns the id of the new verdict.
+func (c *court) blameB(subject []byte) treaty.Hash {
+	request := &treaty.InquiryRequest{Verdict: subject, Question: "Whose gun was it?"}
+	v, _ := request.Subject()
+	d := &treaty.Determination{
+		Inquiry: request.ID(), Finding: treaty.Breach, Party: "B", Clause: v.Clause, Class: v.Class, Time: v.Time,
+		Position: v.Position, Confidence: treaty.ConfidenceHigh, Reasons: "The fragments show it.",
+	}
+	for _, k := range c.Net.Nations()[:2] {
+		x := &treaty.InquiryExhibit{
+			Inquiry: d.Inquiry, File: treaty.HashOf([]byte(k)), Size: 3, MediaType: "image/jpeg", Name: "a.jpg",
+			Kind: treaty.ExhibitWreckage, Producer: "a patrol",
+		}
+		c.say(k, request)
+		c.say(k, x)
+		d.Exhibits = append(d.Exhibits, x.Cite(k))
+	}
+	slices.SortFunc(d.Exhibits, func(a, b treaty.CitedExhibit) int { return treaty.CompareHash(a.ID, b.ID) })
+	for _, k := range c.Net.Nations()[:3] {
+		c.say(k, d)
+	}
+	c.later(70 * time.Minute)
+	id, _ := c.lastVerdict()
+	return id
+}
+
+// An inquiry clears A and accuses B. Would catch a command that rejects or misreports its verdict, and a case folder
+// that looks for the breach at the time of the act.
+func TestCommandsReadAnInquirysVerdict(t *testing.T) {
+	t.Parallel()
+	for _, terms := range []func(*treaty.Accord){treatytest.Consulting, treatytest.Findings} {
+		c, dir := newCourt(t, withInquiries(terms)), t.TempDir()
+		c.judge(treaty.Breach, "A", treaty.Hash{})
+		aboutA, _ := c.standing("A")
+		_, subject := c.lastVerdict()
+		id := c.blameB(c.Net.VerdictEntry(subject))
+		aboutB, _ := c.standing("B")
+		node, founding := c.open(), dir+"/founding.cbor"
+		must(0, os.WriteFile(founding, c.Founding(), 0o644))
+		run := func(args ...string) string { return exits(t, 0, append(args, "--from", node)...) }
+
+		shown := run("verdict", "show", id.String()) + run("verdict", "list", "--policy", founding)
+		contains(t, shown, "determined by inquiry", "exhibits from", " measured ", "SUPERSEDED")
+		if strings.Contains(shown, "remote") || strings.Contains(shown, "DNK (") {
+			t.Errorf("the verdict has a likelihood, or its subject's attestations:\n%s", shown)
+		}
+		contains(t, run("verdict", "dossier", id.String()), "The fragments show it.")
+		run("verdict", "export", id.String(), "--out", dir+"/verdict.txt")
+		contains(t, exits(t, 0, "verdict", "verify", dir+"/verdict.txt", founding), "VERIFIED", "determined by inquiry")
+
+		contains(t, run("consultation", "show", aboutA.String()), "OVERTURNED by inquiry: verdict "+id.Short())
+		run("consultation", "export", aboutA.String(), "--out", dir+"/a")
+		contains(t, exits(t, 0, "consultation", "verify", dir+"/a"), "0 standing", "1 overturned by inquiry")
+		contains(t, string(must(os.ReadFile(dir+"/a/case.html"))), "Overturned by an inquiry, in verdict "+id.Short())
+		run("consultation", "export", aboutB.String(), "--out", dir+"/b")
+		contains(t, exits(t, 0, "consultation", "verify", dir+"/b"), "1 standing")
+	}
+}
+
+// Would catch a continued consultation that cannot be exported, or still shows its breach, after the next accord has
+// overturned that breach.
+func TestCaseFolderAfterLaterInquiry(t *testing.T) {
+	t.Parallel()
+	old := newCourt(t, withInquiries(treatytest.Consulting))
+	old.judge(treaty.Breach, "A", treaty.Hash{})
+	first, _ := old.standing("A")
+	breach, subject := old.lastVerdict()
+	next := newCourt(t, treatytest.Next(old.Fixture, 4, nil))
+	next.at = next.Net.Accord.Founded
+	next.later(10 * time.Minute)
+	text := view.ContinueRequest(&view.Consultation{ID: first, State: treaty.ConsultationOpen})
+	for _, k := range next.Net.Nations()[:2] {
+		next.say(k, &treaty.Request{Party: "A", Text: text})
+	}
+	id, _ := next.standing("A")
+	next.blameB(old.Net.VerdictEntry(subject))
+	newMember, machine, below := next.open(), http.NewServeMux(), "/accords/"+old.Net.Digest.String()
+	old.config.Later = only(next.server.Index)
+	earlier := httputil.NewSingleHostReverseProxy(must(url.Parse(old.open())))
+	machine.Handle("/", next.server.Handler())
+	machine.Handle("/v1/verdicts/"+breach.String(), earlier) // a node looks for an id in all its accords
+	machine.Handle(below+"/", http.StripPrefix(below, earlier))
+	both := httptest.NewServer(machine)
+	defer both.Close()
+
+	folder := t.TempDir()
+	exits(t, 0, "consultation", "export", id.String(), "--out", folder, "--from", both.URL)
+	contains(t, exits(t, 0, "consultation", "verify", folder), "0 standing", "1 overturned by inquiry")
+	exits(t, 0, "consultation", "export", id.String(), "--out", t.TempDir(), "--from", newMember)
+}
+
+// only returns a function that lists one value, whose type this package cannot name.
+func only[T any](value T) func() []T { return func() []T { return []T{value} } }

@@ -1,0 +1,56 @@
+package index
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"truceline/internal/kv"
+	"truceline/node/internal/ledgertest"
+	"truceline/treaty"
+)
+
+// Would catch a determination that the index shows although the tally has rejected it, exhibits that are lost or
+// doubled, and damage to the keys of inquiries that fsck overlooks.
+func TestInquiryAgreesWithTally(t *testing.T) {
+	t.Parallel()
+	w := ledgertest.New(t, ledgertest.Inquiring(false))
+	w.Seal()
+	valid := w.OpenInquiry(w.AreaRequest())
+	w.OpenInquiry(w.AreaRequest()) // repeats every record
+	w.Submit("AUT", &valid)
+	for _, spoil := range []func(*treaty.Determination){
+		func(*treaty.Determination) {},
+		func(d *treaty.Determination) { d.Finding, d.Party, d.Clause = treaty.Breach, "Z", "1.2" },
+		func(d *treaty.Determination) { d.Finding, d.Party, d.Clause = treaty.Breach, "A", "99" },
+		func(d *treaty.Determination) { d.Exhibits = []treaty.CitedExhibit{{Kind: treaty.ExhibitPhoto}} },
+	} {
+		d := valid
+		spoil(&d)
+		w.Submit("AUT", &d)
+	}
+	for i := range treaty.MaxDeterminations + 1 {
+		valid.Reasons = fmt.Sprint("revision ", i)
+		w.Submit("BEL", &valid)
+	}
+	w.Cosign(w.Certify())
+	x := open(w)
+	want, _ := w.Tally().Inquiry(valid.Inquiry)
+	got := ledgertest.Must(x.Inquiry(valid.Inquiry)).Determinations
+	sameRecord := func(r Record, v treaty.InquiryVote) bool { return r.ID == v.Record }
+	if len(got) != 2 || !slices.EqualFunc(got, want.Votes, sameRecord) {
+		t.Errorf("determinations %+v, want %+v", got, want.Votes)
+	}
+	exhibits := ledgertest.Must(x.Exhibits(valid.Inquiry))
+	if !slices.EqualFunc(exhibits, want.Exhibits, func(r Record, id treaty.Hash) bool { return r.ID == id }) {
+		t.Errorf("exhibits %+v, want %v", exhibits, want.Exhibits)
+	}
+	if ofFile := ledgertest.Must(x.ExhibitsOfFile(valid.Exhibits[0].File)); len(ofFile) != 1 {
+		t.Errorf("%d exhibits of one file", len(ofFile))
+	}
+	sound := findings(w)
+	store(x, x.key(kindInquiryID, valid.Inquiry[:]), kv.Uint64(1<<40))
+	if damaged := findings(w); len(sound) != 0 || len(damaged) != 1 {
+		t.Errorf("fsck finds %+v before the damage, and %+v after it", sound, damaged)
+	}
+}

@@ -1,0 +1,81 @@
+package index
+
+import (
+	"math"
+
+	"truceline/internal/kv"
+	"truceline/internal/standing"
+	"truceline/treaty"
+)
+
+// A later accord can supersede a verdict of this one, by a withdrawal or an inquiry. The new verdict is in the later
+// accord's log, so an index consults the indexes of its successors.
+
+// amendments maps the ids of superseded verdicts to their successors.
+type amendments map[treaty.Hash]standing.Entry
+
+// addEarlierAmendment lists the verdict at an index if it supersedes an earlier accord's, directly or through others.
+func (w *writer) addEarlierAmendment(i uint64, v *treaty.Verdict) error {
+	if v.EarlierAccord.IsZero() {
+		if v.Amends.IsZero() {
+			return nil
+		}
+		at, _, _ := w.log.Find(v.Amends)
+		listed, err := scanAscending(w.batch, w.key(kindEarlier), at, at+1, 1)
+		if err != nil || len(listed) == 0 {
+			return err
+		}
+	}
+	w.newEarlierAmendment = true
+	return w.set(w.key(kindEarlier, kv.Uint64(i)), nil)
+}
+
+// loadEarlierAmendments keeps them in memory, where other indexes can read them even after this store has closed.
+func (x *Index) loadEarlierAmendments() error {
+	indexes, err := scanAscending(x.db, x.key(kindEarlier), 0, End, math.MaxInt)
+	if err != nil {
+		return err
+	}
+	all := amendments{}
+	for _, i := range indexes {
+		v, err := x.Verdict(i)
+		if err != nil {
+			return err
+		}
+		all[v.Verdict.Amends] = standing.Entry{ID: v.ID, Verdict: v.Verdict}
+	}
+	x.ofEarlier.Store(&all)
+	return nil
+}
+
+// LaterAmendments iterates over the later accords, with each one's successors to earlier accords' verdicts, by the id
+// of the superseded verdict. The caller must not modify the maps.
+func (x *Index) LaterAmendments(yield func(accord treaty.Hash, successors map[treaty.Hash]standing.Entry) bool) {
+	if x.later == nil {
+		return
+	}
+	for _, later := range x.later() {
+		if !yield(later.net.Digest, *later.ofEarlier.Load()) {
+			return
+		}
+	}
+}
+
+// LaterSuccessor returns a verdict's successor in a later accord, and that accord. Both are zero if there is none.
+func (x *Index) LaterSuccessor(verdict treaty.Hash) (successor standing.Entry, accord treaty.Hash) {
+	for later, successors := range x.LaterAmendments {
+		if e, ok := successors[verdict]; ok {
+			return e, later
+		}
+	}
+	return successor, accord
+}
+
+// Revision returns a number that changes whenever the result of a query may change.
+func (x *Index) Revision() uint64 {
+	n := x.Indexed()
+	for _, successors := range x.LaterAmendments {
+		n += uint64(len(successors))
+	}
+	return n
+}

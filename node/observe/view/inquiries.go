@@ -1,0 +1,129 @@
+package view
+
+import (
+	"errors"
+
+	"truceline/node/internal/index"
+	"truceline/node/observe/report"
+	"truceline/treaty"
+)
+
+// Inquiry is the public state of an inquiry that has opened. Of its exhibits it has only the hashes and kinds that
+// determinations cite.
+type Inquiry struct {
+	ID       treaty.Hash         `json:"id"`
+	Index    uint64              `json:"index"` // of the entry that opened it
+	Exercise bool                `json:"exercise"`
+	State    treaty.InquiryState `json:"state"`
+	Question string              `json:"question"`
+	// The subject is either a verdict, which may belong to the earlier accord SubjectAccord, or an area and a period.
+	Subject       treaty.Hash   `json:"subject,omitzero"`
+	SubjectAccord treaty.Hash   `json:"subject_accord,omitzero"`
+	Area          treaty.Circle `json:"area,omitzero"`
+	From          treaty.Time   `json:"from,omitempty"`
+	Until         treaty.Time   `json:"until,omitempty"`
+	Place         *Place        `json:"place"`
+	// RequestedBy lists the nations whose requests opened it.
+	RequestedBy []treaty.Nation `json:"requested_by"`
+	OpenedAt    treaty.Time     `json:"opened_at"`
+	HearingEnds treaty.Time     `json:"hearing_ends"`
+	Deadline    treaty.Time     `json:"deadline"`
+	EndedAt     treaty.Time     `json:"ended_at,omitempty"`
+	Verdict     treaty.Hash     `json:"verdict,omitzero"`
+	// Determinations has each nation's latest determination, and Silent the nations that have none.
+	Determinations []Determination `json:"determinations"`
+	Silent         []treaty.Nation `json:"silent"`
+	Replies        []Reply         `json:"replies,omitempty"`
+	// Summary and Links belong to the latest entry.
+	Summary string `json:"summary"`
+	Links   Links  `json:"links"`
+}
+
+// Determination is one nation's conclusion in an inquiry. It is not a verdict.
+type Determination = report.Determination
+
+// InquiryList is a page of inquiries, newest first.
+type InquiryList struct {
+	Exercise  bool      `json:"exercise"`
+	Size      uint64    `json:"size"`
+	Inquiries []Inquiry `json:"inquiries"`
+	// Next is the path of the next, older page, if there is one.
+	Next string `json:"next,omitempty"`
+}
+
+// MaxInquiries bounds a page of inquiries, each of which can hold the reasons of all nations.
+const MaxInquiries = 20
+
+// errNoInquiry does not reveal whether nations have requested the inquiry.
+const errNoInquiry = NotFoundError("no inquiry with this id has opened on this node")
+
+// Inquiry returns the inquiry with an id.
+func (r *Reader) Inquiry(id treaty.Hash) (Inquiry, error) {
+	q, err := r.Index.Inquiry(id)
+	if errors.Is(err, index.ErrNoInquiry) {
+		err = errNoInquiry
+	}
+	if err != nil {
+		return Inquiry{}, err
+	}
+	return r.inquiryOf(q)
+}
+
+// Inquiries returns a page of the inquiries in a state, or in any state if it is 0.
+func (r *Reader) Inquiries(state treaty.InquiryState, p Paging) (InquiryList, error) {
+	list := InquiryList{Exercise: r.Accord().Exercise, Size: r.Index.Indexed()}
+	found, err := r.Index.Inquiries(state, min(p.Before, list.Size), p.Limit+1)
+	if err != nil {
+		return list, err
+	}
+	found, more := cutPage(found, p.Limit)
+	if more {
+		list.Next = p.Next(found[p.Limit-1].Opening.Index)
+	}
+	list.Inquiries, err = index.Load(found, r.inquiryOf)
+	return list, err
+}
+
+func (r *Reader) inquiryOf(q index.Inquiry) (out Inquiry, err error) {
+	latest, request, net := q.Latest, &q.Latest.Request, r.Index.Net()
+	out = Inquiry{
+		ID: q.ID, Index: q.Opening.Index, Exercise: latest.Exercise, State: latest.State, Question: request.Question,
+		Area: request.Area, From: request.From, Until: request.Until, RequestedBy: q.Opening.Joined,
+		OpenedAt: latest.Opened, HearingEnds: latest.HearingEnds, Deadline: latest.Deadline, Verdict: latest.Verdict,
+		Determinations: []Determination{}, Summary: latest.Summary, Links: linksOf("inquiries", latest.Hash),
+	}
+	if latest.State != treaty.InquiryOpen {
+		out.EndedAt = latest.LedgerTime
+	}
+	position := request.Area.Centre
+	if subject, accord, _, err := treaty.PeekVerdict(request.Verdict); err == nil {
+		out.Subject, position = treaty.HashOf(request.Verdict), subject.Position
+		if accord != net.Digest {
+			out.SubjectAccord = accord
+		}
+	}
+	var determined []treaty.Nation
+	for _, d := range q.Determinations {
+		determined = append(determined, d.Nation)
+		out.Determinations = append(out.Determinations, Determination{
+			Nation: d.Nation, Record: d.ID, Signed: d.Time, Determination: *d.Determination,
+		})
+	}
+	out.Place, out.Silent = PlaceOf(r.Places, position), net.Missing(determined)
+	out.Replies, err = r.Index.Replies(q.ID)
+	return out, err
+}
+
+// FindInquiryEntry is the Finder of the entries and determinations of inquiries that have opened.
+func FindInquiryEntry(x *index.Index, id treaty.Hash) (Entry, error) {
+	e, err := findEntry(x, id)
+	if err != nil || treaty.IsInquiry(e.Bytes) {
+		return e, err
+	}
+	if r, err := treaty.PeekRecord(e.Bytes); err == nil && r.Determination != nil {
+		if _, err := x.Inquiry(r.Determination.Inquiry); !errors.Is(err, index.ErrNoInquiry) {
+			return e, err
+		}
+	}
+	return Entry{}, notFound("this id names neither an entry of an inquiry nor a determination")
+}
