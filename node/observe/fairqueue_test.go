@@ -61,7 +61,7 @@ func TestSlowReadersHoldLittle(t *testing.T) {
 	})
 }
 
-// Would catch observers who take the processors from the node's own work: a page of 500 verdicts is 40 ms of one.
+// Would catch observers that occupy all processors. A page of 500 verdicts takes 40 ms of processor time.
 func TestObserversLeaveProcessors(t *testing.T) {
 	w := observetest.New(t)
 	for range 40 {

@@ -9,7 +9,7 @@ import (
 	"truceline/node/observe/internal/observetest"
 )
 
-// Would catch metrics that tell everybody which sensor is silent, and sums by which an alarm stays quiet.
+// Would catch metrics that reveal a silent sensor, and aggregates that would suppress an alarm.
 func TestPublicMetricsNameNoSensor(t *testing.T) {
 	t.Parallel()
 	w := observetest.New(t)

@@ -83,8 +83,7 @@ func TestOpenAPI(t *testing.T) {
 	}
 }
 
-// closed makes every object of a description refuse keys that it does not name. Programs that follow it must go on when
-// there are new ones; a test must not.
+// closed makes every object schema reject unknown keys. Clients must tolerate new keys, but this test must not.
 func closed(doc any) {
 	switch x := doc.(type) {
 	case map[string]any:

@@ -25,7 +25,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch an answer about everybody that reads as one about B, and an answer that is not JSON because of it.
+// Would catch an ignored parameter that is not reported, or whose report breaks the JSON.
 func TestIgnoredParameters(t *testing.T) {
 	t.Parallel()
 	w := observetest.New(t)
@@ -43,7 +43,7 @@ func TestIgnoredParameters(t *testing.T) {
 	}
 }
 
-// Would catch anything of a verdict that is ordered, or certified, but not cosigned.
+// Would catch a route that shows a verdict before it is cosigned.
 func TestNothingTentative(t *testing.T) {
 	t.Parallel()
 	w := observetest.New(t)
@@ -186,7 +186,7 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// Would catch a client that is sent again what it has, and one that is told "unchanged" when there is a new verdict.
+// Would catch an ETag that never matches, or that still matches after a new verdict.
 func TestETag(t *testing.T) {
 	t.Parallel()
 	w := observetest.New(t)
@@ -234,7 +234,7 @@ func FuzzRequest(f *testing.F) {
 	})
 }
 
-// Would catch a page of another site that cannot use what it was told about unchanged answers.
+// Would catch CORS headers that keep other sites from using ETags.
 func TestOtherSites(t *testing.T) {
 	t.Parallel()
 	w := observetest.New(t)

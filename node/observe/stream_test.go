@@ -91,8 +91,7 @@ func TestStream(t *testing.T) {
 	})
 }
 
-// Whoever waits for breaches by B must not be woken by others. This catches a stream that passes over its filter, or
-// sends nothing at all.
+// Would catch a stream that ignores its filter, or sends nothing.
 func TestStreamFilters(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -12,8 +12,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// consult lets breaches come to the governments: some answer, the accused party replies, a nation remarks. All write
-// what could be markup.
+// consult adds governments' answers, a party's reply and a remark. All of their texts look like markup.
 func consult(w *observetest.World, t *testing.T) {
 	t.Helper()
 	inc := w.Judge(treaty.Breach, "A", ledgertest.Place(48.015, 37.902), treaty.Hash{})

@@ -21,7 +21,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// firefox is a session of Marionette, which Firefox speaks: JSON lists, each after its length and a colon.
+// firefox is a session of the Marionette protocol, whose messages are JSON lists after a length and a colon.
 type firefox struct {
 	t    *testing.T
 	conn net.Conn
@@ -63,8 +63,7 @@ func (f *firefox) call(command string, params map[string]any) any {
 	return answer[3]
 }
 
-// Would catch a page that only one maker's browser runs, or in which another one cannot check what the nations
-// signed.
+// Would catch a page that works or verifies only in Chromium.
 func TestPageInFirefox(t *testing.T) {
 	fullset.InCI(t)
 	program, err := exec.LookPath("firefox-esr")
@@ -80,8 +79,7 @@ func TestPageInFirefox(t *testing.T) {
 	w.Restart()
 	srv := observetest.Serve(t, w.Server.Handler())
 	profile := t.TempDir()
-	// Any port that is free. What Firefox asks its makers for goes to a proxy that is not there; this computer is asked
-	// without one.
+	// Firefox picks a free port. Its background requests go to a nonexistent proxy, which localhost bypasses.
 	settings := `user_pref("marionette.port", 0); user_pref("network.proxy.type", 1);
 		user_pref("network.proxy.http", "127.0.0.1"); user_pref("network.proxy.http_port", 9);
 		user_pref("network.proxy.ssl", "127.0.0.1"); user_pref("network.proxy.ssl_port", 9);`

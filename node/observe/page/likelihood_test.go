@@ -9,8 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// What nations compute for an INCONCLUSIVE may be the likelihood of a breach or of none. Would catch a file, a page
-// to print or a page that shows it, and a likelihood that does not say of what it is.
+// The number in an INCONCLUSIVE may refer to a breach or to its absence. Would catch an export or page that shows it,
+// and a likelihood that does not name its subject.
 func TestLikelihoodOfWhat(t *testing.T) {
 	w := observetest.New(t)
 	open := w.Judge(treaty.Inconclusive, "", ledgertest.Place(48.012, 37.9), treaty.Hash{})

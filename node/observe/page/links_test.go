@@ -37,7 +37,7 @@ func TestPageLinks(t *testing.T) {
 	p.shows(`"detail.choose">Breach by Northern side`)
 }
 
-// Would catch a page of an accord before the one in force that shows what is decided under this one.
+// Would catch an earlier accord's page that shows the current accord's verdicts.
 func TestPageOfAccordBefore(t *testing.T) {
 	w := observetest.New(t)
 	w.Judge(treaty.Breach, "A", ledgertest.Place(48.012, 37.9), treaty.Hash{})

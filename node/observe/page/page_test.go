@@ -31,8 +31,8 @@ func TestServePage(t *testing.T) {
 	t.Log(hs.ListenAndServe())
 }
 
-// browse opens the observers' page in a real browser, waits for up to 20 s until it shows all that is wanted, and gives
-// back the document that its script has made. TRUCELINE_SHOTS names a folder for pictures of it.
+// browse opens the page in a browser, waits up to 20 s for the wanted texts, and returns the rendered document.
+// TRUCELINE_SHOTS names a folder for screenshots.
 func browse(t *testing.T, w *observetest.World, wanted ...string) string {
 	t.Helper()
 	return browseAt(t, w, "/", wanted...)
@@ -56,7 +56,7 @@ func openPage(t *testing.T, w *observetest.World, path string) *tab {
 	return openPageOf(t, w, w.Server.Handler(), path)
 }
 
-// openPageOf is openPage where something stands before the server.
+// openPageOf is like openPage, for a handler that wraps the server.
 func openPageOf(t *testing.T, w *observetest.World, h http.Handler, path string) *tab {
 	t.Helper()
 	srv := observetest.Serve(t, h)
@@ -66,7 +66,7 @@ func openPageOf(t *testing.T, w *observetest.World, h http.Handler, path string)
 	return p
 }
 
-// run runs a script in the page, waits for its promise and gives back its text.
+// run evaluates a script in the page, awaits its promise and returns the resulting string.
 func (p *tab) run(script string) string {
 	p.t.Helper()
 	var answer struct{ Result struct{ Value string } }
@@ -106,7 +106,7 @@ func (p *tab) press(key string, code int) {
 	}
 }
 
-// shows waits for up to 20 s until the page has all that is wanted, and gives back its document.
+// shows waits up to 20 s for the wanted texts, and returns the document.
 func (p *tab) shows(wanted ...string) (document string) {
 	p.t.Helper()
 	missing := wanted
@@ -146,7 +146,7 @@ func strips(a *treaty.Accord) {
 	}
 }
 
-// Would catch a page that stops at a zone without a ring: it had no map and no verdict under such an accord.
+// Would catch a script that fails on a zone without a ring.
 func TestPageBands(t *testing.T) {
 	w := observetest.NewWith(t, treatytest.NewWith(4, strips))
 	w.Night()
@@ -176,8 +176,7 @@ func TestPageLate(t *testing.T) {
 	}
 }
 
-// Would catch a page that never shows what became final while it was not connected, when that is more than one
-// answer holds.
+// Would catch a page that misses verdicts after a disconnection, if they fill more than one response.
 func TestPageMissesNothing(t *testing.T) {
 	w := observetest.New(t)
 	w.Night()

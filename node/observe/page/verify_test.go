@@ -42,7 +42,7 @@ func (c console) open(url string) {
 	c.wait("document.readyState === 'complete' && location.href !== 'about:blank'")
 }
 
-// eval gives back what an expression comes to. What it throws is text that begins with "!".
+// eval returns the value of an expression. An exception becomes a string that starts with "!".
 func (c console) eval(expression string) json.RawMessage {
 	c.t.Helper()
 	var out struct {
@@ -97,7 +97,7 @@ func scripts(t *testing.T) console {
 	return openConsole(t, srv.URL)
 }
 
-// same compares two JSON texts by what they say.
+// same reports whether two JSON texts have equal values.
 func same(a, b []byte) bool {
 	var x, y any
 	return json.Unmarshal(a, &x) == nil && json.Unmarshal(b, &y) == nil &&
@@ -111,7 +111,7 @@ func TestVerifyInBrowser(t *testing.T) {
 	browserKnowsAllWords(t, c)
 }
 
-// Would catch a browser that believes what truceline verdict verify refuses, or refuses what it believes.
+// Would catch a browser that disagrees with truceline verdict verify.
 func browserVerifies(t *testing.T, c console) {
 	p, other := treatytest.NewProven(7), treatytest.NewProven(4)
 	doc, digest := p.Founding(), p.Net.Digest.String()
@@ -246,8 +246,7 @@ func browserComparesLedgers(t *testing.T, c console) {
 	}
 }
 
-// Would catch a word of signed bytes that the browser does not know, or calls by another name than the API: a
-// verdict with it could not be shown.
+// Would catch an enumerated value that the browser does not know, or names differently from the API.
 func browserKnowsAllWords(t *testing.T, c console) {
 	v := *treatytest.NewProven(4).Verdict
 	v.Amends, v.Position.HAEmm = treaty.HashOf(nil), -3

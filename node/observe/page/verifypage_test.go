@@ -60,7 +60,7 @@ func TestPageVerifiesPublicLog(t *testing.T) {
 	}
 }
 
-// changed is a node some of whose answers are changed on their way.
+// changed is a node that alters some of its responses.
 type changed struct {
 	http.Handler
 	mu      sync.Mutex

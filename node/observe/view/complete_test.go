@@ -15,7 +15,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// countOf reads a count as an observer does: under a quorum's checkpoint.
+// countOf verifies an hourly count under a cosigned checkpoint, and returns it.
 func countOf(w *observetest.World, c *view.Proven) *treaty.HourlyCount {
 	w.T.Helper()
 	if c == nil {
@@ -78,7 +78,7 @@ func TestComplete(t *testing.T) {
 	}
 }
 
-// Under older rules nobody can say that a list is whole, and a node must not.
+// Would catch a claim of completeness under rules without hourly counts.
 func TestNotComplete(t *testing.T) {
 	t.Parallel()
 	w := observetest.New(t)

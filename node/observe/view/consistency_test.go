@@ -9,8 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a consistency proof that does not decide what two checkpoints of two sizes are to each other, one that
-// is shown before its size is final, and sizes that are none.
+// Would catch a consistency proof that does not verify or is served before its size is final, and accepted invalid
+// sizes.
 func TestConsistency(t *testing.T) {
 	t.Parallel()
 	w := observetest.New(t)

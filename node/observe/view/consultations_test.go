@@ -86,7 +86,7 @@ func TestConsultations(t *testing.T) {
 		return a
 	}
 	a = check("affirmed")
-	// By any entry's id there is the consultation, the entry and its proof.
+	// The id of any entry finds the consultation, the entry and its proof.
 	for _, id := range []treaty.Hash{a.ID, a.Events[1].ID, given.ID} {
 		path := "/v1/consultations/" + id.String()
 		entry := w.Request("GET", path+"/entry").Body.Bytes()

@@ -31,8 +31,8 @@ func TestDenseHours(t *testing.T) {
 	}
 }
 
-// Would catch a day that is told too early, hours that a quorum does not reach, a liar who speaks often and pushes out
-// others, and an index that is made again and has less.
+// Would catch coverage that is shown too early or without a quorum, a liar whose repetitions displace other reports,
+// and a rebuilt index that loses reports.
 func TestCoverage(t *testing.T) {
 	t.Parallel()
 	w := observetest.New(t)

@@ -68,8 +68,7 @@ func TestFilters(t *testing.T) {
 	}
 }
 
-// The place of a verdict is as uncertain as the agreeing nations say: it would catch a radius of one sigma, or in
-// millimetres.
+// Would catch an uncertainty of one sigma, or in millimetres.
 func TestUncertainty(t *testing.T) {
 	t.Parallel()
 	w := observetest.New(t)

@@ -70,7 +70,7 @@ func TestMisbehaviour(t *testing.T) {
 	if _, _, err := treaty.VerifyEntry(entry, proof, w.Net.Policy()); err != nil {
 		t.Errorf("its proof: %v", err)
 	}
-	// A new server over the same index, and one that makes it again, answer the same.
+	// The answers are the same after a restart, and after the index is rebuilt.
 	w.DB.Close()
 	w.Open()
 	check("after a restart")

@@ -15,8 +15,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// An exercise was announced under the accord before, a shot of the day is in both ledgers, another in the old one.
-// Catches a verdict and a report that do not say what excuses, and a day of which only half is told.
+// The previous accord has a notice and two shots of the day, one of which is in both ledgers. Would catch a verdict or
+// report that omits the notice, and a report that covers only one ledger.
 func TestAccordBefore(t *testing.T) {
 	t.Parallel()
 	old := observetest.New(t)

@@ -1,7 +1,7 @@
 "use strict";
-// The same verdicts, a barrage a line.
+// The list of verdicts, grouped by barrage.
 
-// drawBarrages lists the same verdicts, a barrage a line. What nobody is named for is counted apart.
+// drawBarrages draws one row for each barrage. Unattributed events are counted separately.
 function drawBarrages() {
   const list = byId("barrages"), { barrages } = state.barrages, held = list.contains(document.activeElement) ? document.activeElement.hash : "";
   const numbers = (ns) => words.either.format(ns.map((n) => `#${n}`));

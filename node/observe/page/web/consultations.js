@@ -1,11 +1,11 @@
 "use strict";
-// What the governments answer when breaches come to them, and what the accused party says to it. Their words are shown as they wrote them.
+// Consultations, with the governments' answers and the accused party's replies. Their texts are shown verbatim.
 
 const replyList = (replies) => (replies || []).flatMap((r) => [
   el("p", { class: "quiet" }, t("consultation.reply", { party: partyName(r.party), nations: r.nations.map(memberName).join(", ") })),
   el("blockquote", { class: "written" }, r.text)]);
 
-// answerItem is one of a consultation's answers. The ledger keeps all, also those whose government has given another.
+// answerItem renders one answer. The ledger also keeps answers that a government has since replaced.
 function answerItem(a, latest) {
   const facts = [t("consultation.received", { time: clock(a.received || a.time) }),
     t(`mandate.${a.mandate}`) + (a.until ? ", " + t("consultation.until", { time: clock(a.until) }) : "")];
@@ -20,8 +20,8 @@ function answerItem(a, latest) {
     a.confidential ? el("p", { class: "quiet" }, t("consultation.confidential")) : "");
 }
 
-// countedWords say how many governments may act, and how many more would. A saved page may ask an older node, which counts nothing and lists
-// the latest answers alone.
+// countedWords states how many governments may act, and how many more would. A saved page may query an older node,
+// which sends only the latest answers and no count.
 function countedWords(c) {
   const n = c.counted || { affirm: c.answers.filter((a) => a.stance === "affirm").length };
   return [t("consultation.needed", { a: n.affirm - (n.leaving || 0), needed: c.to_affirm }),
@@ -81,7 +81,7 @@ function consultationItem(c) {
     el("p", { class: "links" }, el("a", { href: c.links.entry }, t("detail.entry")), el("a", { href: c.links.proof }, t("detail.proof")), el("a", { href: c.links.policy }, t("detail.policy"))));
 }
 
-// drawConsultations shows the newest. What has not changed stays as it is, with what a reader has selected in it.
+// drawConsultations shows the newest consultations. It redraws only after a change, so the reader keeps any selection.
 async function drawConsultations() {
   if (document.hidden || !state.network) return;
   let list;
@@ -93,7 +93,7 @@ async function drawConsultations() {
   byId("consultation-list").replaceChildren(...list.map(consultationItem));
 }
 
-// drawSaid shows what nations and the accused party said about a verdict's incident, and what came from those whose answer was late.
+// drawSaid shows the remarks, replies and late attestations for a verdict's incident.
 async function drawSaid(v) {
   const x = v.verdict, late = new Map(), remarks = [];
   let replies = [];

@@ -1,14 +1,14 @@
 "use strict";
-// Where fire would have been found on a day, and whether any was. It never says which hours, and never that it was quiet.
+// A day's coverage: where fire would have been detected, and whether any was. It never names hours or claims quiet.
 
-// coveredRow says of pieces of the line in a row what the day's report says of them.
+// coveredRow describes adjacent pieces of the line, in the words of the daily report.
 function coveredRow(r) {
   const what = r.verdicts ? t("report.coverage.found", { n: r.verdicts }) : r.hours ? t("report.coverage.none", { hours: r.hours }) : t("report.coverage.noclaim");
   const dense = r.too_dense_hours ? `; ${t("report.coverage.dense", { hours: r.too_dense_hours })}` : "";
   return el("li", {}, `${t("report.coverage.km", { from: r.from_km, to: r.to_km })} \u00b7 ${t(`class.${r.class}`)}: ${what}${dense}`);
 }
 
-// drawCoverage shows a day. The nations speak of it a day after its end; a saved page may ask an older node, which knows nothing of it.
+// drawCoverage shows the selected day. Nations report one day after it ends, and older nodes lack this route.
 async function drawCoverage() {
   const choice = byId("coverage-day"), now = state.network?.node.ledger_time;
   if (!now) return;

@@ -1,5 +1,5 @@
 "use strict";
-// What a link names: a verdict with its grounds, who agreed, who did not, and how to check it; or an incident or consultation.
+// The detail panel: a verdict with its grounds, votes and proof, or an incident or consultation.
 
 const nationList = (ks, text = memberName) => ks?.length
   ? el("ul", { class: "nations" }, ...ks.map((k) => el("li", { title: k.nation || k }, text(k))))
@@ -52,14 +52,14 @@ function flightFacts({ flight: f, outcome: found }, fact) {
     ...(f.candidates ? fact("flight.candidates", ...f.candidates.flatMap((id) => [verdictLink(id), " "])) : [])];
 }
 
-// nearby leads to what else was found around a place.
+// nearby returns a button that filters the list to the surroundings of a place.
 function nearby(place) {
   const button = el("button", { type: "button" }, t("detail.nearby", { n: 5 }));
   button.addEventListener("click", () => filterBy({ near: nearOf(place, 5) }).catch(silent));
   return button;
 }
 
-// harmParts are what nations say of the harm that was done, in a box of its own: it is no part of the verdict.
+// harmParts renders the reported harm in a separate box, because it is not part of the verdict.
 function harmParts(h) {
   if (!h) return [];
   const said = (least, most) => least === most ? t("harm.one", { n: most }) : t("harm.said", { least, most });
@@ -73,7 +73,7 @@ function harmParts(h) {
     el("p", { class: "quiet" }, t("harm.note", { nations: h.by.map(memberName).join(", "), from: h.from.map((s) => t(`harm.source.${s}`)).join(", ") })))];
 }
 
-// clauseParts are the clause in the accord's own words, and what it forbids in the reader's.
+// clauseParts quotes the clause, and names the forbidden act in the reader's language.
 function clauseParts(x) {
   if (!x.clause) return [];
   const c = state.network?.clauses.find((k) => k.id === x.clause);
@@ -83,8 +83,8 @@ function clauseParts(x) {
     el("p", { class: "quiet" }, t("clause.forbids", { act: t(`act.${c.act}`) }) + (what && ` (${what})`)));
 }
 
-// odds says how likely the finding is, and how good its grounds are. An INCONCLUSIVE has no likelihood: what the nations computed may be of a
-// breach or of none.
+// odds renders likelihood and confidence. An INCONCLUSIVE shows no likelihood, since its number may refer to a breach
+// or to its absence.
 function odds(v) {
   const x = v.verdict, found = x.outcome !== "INCONCLUSIVE", agreed = x.attesters?.length >= state.network?.quorum;
   const meter = found && draw("svg", { class: "meter", viewBox: "0 0 100 7", preserveAspectRatio: "none", "aria-hidden": "true" },
@@ -96,7 +96,7 @@ function odds(v) {
     agreed ? el("div", {}, el("span", { class: "quiet" }, t("detail.confidence")), el("strong", {}, t(`confidence.${x.confidence}`)), found ? t("detail.resilience", { n: x.resilience }) : "") : "");
 }
 
-// nationParts are what each nation did.
+// nationParts lists the nations by their vote, with any misbehaviour and notices.
 function nationParts(v) {
   const x = v.verdict, said = (d) => t("detail.said", { nation: memberName(d.nation), finding: outcome(d) });
   const notice = ({ notice: n, nations, accord }) => {
@@ -116,7 +116,7 @@ function nationParts(v) {
       : section(t("detail.independent"), x.witnesses ? el("p", {}, t("detail.witnesses", { n: x.witnesses })) : nationList(x.independent))];
 }
 
-// checkParts are the verdict's own sentence, its proof, and the commands that check it.
+// checkParts renders the signed summary, the links to the proof, and the commands that verify it.
 function checkParts(v) {
   const origin = source.node || location.origin, stem = v.id.slice(0, 12), file = (kind) => el("a", { href: v.links[kind], download: `${stem}.${kind}` }, t(`detail.${kind}`));
   return [

@@ -1,5 +1,5 @@
 "use strict";
-// Every node of the page is built here, by script: no HTML is written from text that was given.
+// Helpers that build DOM nodes. Outside text is never parsed as HTML.
 
 const SVG = "http://www.w3.org/2000/svg";
 const byId = (id) => document.getElementById(id);
@@ -29,5 +29,5 @@ function draw(name, attrs = {}, ...children) {
   return e;
 }
 
-// Without scripts the page shows how else to read the verdicts, and nothing that waits for one.
+// These elements need JavaScript, so the HTML hides them.
 for (const e of document.querySelectorAll("main, .aside")) e.hidden = false;

@@ -1,6 +1,6 @@
 "use strict";
-// Which verdicts the list has. The address holds what is asked for, under the names that /v1/verdicts has for it, so that a filtered view can
-// be linked; and the server alone chooses, among all verdicts.
+// The list's filter. It is kept in the URL, under the parameter names of /v1/verdicts, so that readers can link to a
+// filtered list. The server applies it.
 
 const FILTERS = ["outcome", "party", "clause", "from", "until", "bbox", "near"];
 
@@ -17,10 +17,10 @@ function addressOf(filter) {
   return `${location.pathname}${q.size ? `?${q}` : ""}${location.hash}`;
 }
 
-// nearOf asks for what lies within some kilometres of a place.
+// nearOf returns the value of the near parameter for a place and a radius in kilometres.
 const nearOf = (p, km) => `${p.lat_e7 / 1e7},${p.lon_e7 / 1e7},${km}`;
 
-// filterBy shows another filter's verdicts, and leads to them.
+// filterBy applies a new filter, and takes the reader to the list.
 async function filterBy(filter) {
   history.pushState(null, "", addressOf(filter));
   byId("filter").parentElement.open = false; // what it found lies below it
@@ -29,7 +29,7 @@ async function filterBy(filter) {
   byId("list-title").focus();
 }
 
-// applyFilter loads the list that the address asks for.
+// applyFilter loads the list for the filter in the URL.
 async function applyFilter() {
   const filter = readFilter(), problem = byId("filter-problem");
   Object.assign(state, { filter: String(filter), refused: false });
@@ -69,7 +69,7 @@ function drawFilter(filter) {
 }
 const moment = (s) => /^\d{4}-\d\d-\d\d/.test(s) ? `${day(s)} ${s.slice(11).replace("Z", " UTC")}`.trim() : s;
 
-// readForm is the filter that the form asks for.
+// readForm returns the filter in the form.
 function readForm() {
   const { elements: f } = byId("filter"), now = readFilter(), place = f.place.value;
   const time = (name) => f[name].value && f[`${name}-time`].value ? `${f[name].value}T${f[`${name}-time`].value}Z` : f[name].value;

@@ -1,5 +1,5 @@
 "use strict";
-// What every map shows of the accord: the contact line, the parties' sides and the zones.
+// The accord's geography, which every map shows: the contact line, the parties' sides and the zones.
 
 const path = (points) => points.map(([x, y], i) => `${i ? "L" : "M"}${x.toFixed(1)} ${y.toFixed(1)}`).join("");
 const current = (list) => (list || []).filter((x) => !x.until);
@@ -17,18 +17,18 @@ function besideLine(view, points, [px, py]) {
   return best && view.inView(best.x, best.y, 0) ? best : null;
 }
 
-// leftOf is the outline of everything on the left of a line, far beyond the map: the line, drawn on straight at both ends, and an arc around the
-// land on its left.
+// leftOf returns a polygon for the land to the left of a line. It extends both ends far beyond the map, and joins them
+// with an arc.
 function leftOf(view, points) {
   const far = 4e6 * view.scale + 1e4, [a, b] = points, [y, z] = points.slice(-2), round = 2 * Math.PI;
-  // Angles are those of a map with north up; the arc runs against the clock from where the line leaves to where it came from.
+  // North is up. The arc runs anticlockwise from the line's end to its start.
   const end = Math.atan2(y[1] - z[1], z[0] - y[0]), start = Math.atan2(b[1] - a[1], a[0] - b[0]), turn = ((start - end) % round + round) % round || round;
   const on = ([x, y], angle) => [x + far * Math.cos(angle), y - far * Math.sin(angle)], arc = [on(z, end)];
   for (let i = 1; i < 32; i++) arc.push(on([view.width / 2, view.height / 2], end + turn * i / 32));
   return [...points, ...arc, on(a, start)];
 }
 
-// strip draws a band along a line. One that binds a party lies on that party's side: there its weapons stand.
+// strip draws a band along a line. A band that binds one party lies on that party's side.
 function strip(view, points, z, id) {
   const width = (mm) => (mm / 500 * view.scale).toFixed(1), d = path(points), all = { x: 0, y: 0, width: view.width, height: view.height };
   const inner = draw("mask", { id: `inner-${id}`, maskUnits: "userSpaceOnUse", ...all }, draw("rect", { ...all, fill: "white" }));
@@ -81,7 +81,7 @@ function sides(view, line, points) {
   }
 }
 
-// drawLand draws a map's upper layer anew. drawSigns adds to it before the names, which then keep away.
+// drawLand redraws a map's overlay. drawSigns runs before the labels are placed, so that they avoid its markers.
 function drawLand(view, drawSigns) {
   const { svg } = view, lines = current(state.network.lines), zones = current(state.network.zones);
   const points = lines.map((l) => L.LineUtil.simplify(l.vertices.map((p) => L.point(view.pixel(p))), 0.5).map(({ x, y }) => [x, y]));

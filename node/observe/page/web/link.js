@@ -1,25 +1,26 @@
 "use strict";
-// What the address names after its #: a verdict, inquiry, incident or consultation, by its id. Only that is opened. A link that names nothing
-// says so: another verdict in its place could accuse another party.
+// Opens the verdict, inquiry, incident or consultation whose id is the URL's fragment. An unknown id gives an error,
+// since a substitute verdict could accuse another party.
 
 const linked = () => location.hash.slice(1).toLowerCase();
 const isID = (s) => /^[0-9a-f]{64}$/.test(s);
 let opener = null; // where the reader was when he chose what is shown
 
-// choose opens what an id names, as a link to it does, and leads to its text.
+// choose opens the item with an id, and focuses the detail panel.
 function choose(id) {
   if (!byId("detail").contains(document.activeElement)) opener = document.activeElement;
   if (linked() !== id) history.pushState(null, "", `#${id}`);
   return openLink(true);
 }
 
-// goBack leads to where the reader chose what is shown, or else to its row in the list.
+// goBack returns the focus to the element that opened the detail panel, or else to the item's row.
 function goBack() {
   const place = opener?.isConnected && opener !== document.body ? opener : document.querySelector(".rows:not([hidden]) [aria-current]");
   (place ?? byId("list-title")).focus();
 }
 
-// openLink shows what the address names; if it names nothing, the newest verdict of the list. lead: somebody has just asked for it.
+// openLink shows the item in the fragment, or the newest verdict if there is no fragment. If lead is true, it moves the
+// focus there.
 async function openLink(lead) {
   const id = linked(), was = state.chosen;
   if (id && byId(id)) return; // a place in the page
@@ -37,7 +38,7 @@ async function openLink(lead) {
   if (top < 0 || top > innerHeight / 2) title.scrollIntoView();
 }
 
-// find asks for what has an id, or says why there is nothing to show.
+// find fetches the item with an id, or returns the reason why it cannot.
 async function find(id) {
   if (!isID(id)) return { why: "link.damaged", args: { text: id.slice(0, 80), n: id.length } };
   try {

@@ -1,6 +1,5 @@
 "use strict";
-// The list of verdicts, one by one, newest first. It can have thousands, so a row is drawn when its verdict comes or is superseded, and
-// nothing here goes through all of them for one.
+// The list of verdicts, newest first. It can have thousands of rows, so each update touches only the affected rows.
 
 const SOME = 50; // rows that are drawn without a pause in which the reader can act
 const pause = () => new Promise((r) => setTimeout(r));
@@ -18,7 +17,7 @@ function rowOf(v, fresh) {
         (x.withdrawn ? "" : ` \u00b7 ${basisText(x)}`))));
 }
 
-// placeOf is where a ledger index is in the list, or would be.
+// placeOf returns the position of a ledger index in the list, by binary search.
 function placeOf(index) {
   let low = 0, high = state.newest.length;
   while (low < high) {
@@ -28,7 +27,7 @@ function placeOf(index) {
   return low;
 }
 
-// insert puts a row into its place. Rows lie in parts: the browser passes over each part that is out of sight.
+// insert adds a row. Rows are grouped in chunks, so that the browser can skip the layout of those off screen.
 function insert(row, at) {
   const newer = rows.get(state.newest[at - 1]?.id), older = rows.get(state.newest[at + 1]?.id), part = (older ?? newer)?.parentElement;
   if (part && (newer && older || part.children.length < SOME)) part.insertBefore(row, older ?? null);
@@ -36,7 +35,7 @@ function insert(row, at) {
   else byId("list").append(el("ol", {}, row));
 }
 
-// take puts a verdict into the list, or in the place of what was known of it.
+// take adds a verdict to the list, or updates it.
 function take(v, fresh) {
   supersede(v);
   const by = supersededBy.get(v.id);
@@ -51,7 +50,7 @@ function take(v, fresh) {
   if (focused) row.firstChild.focus({ preventScroll: true });
 }
 
-// supersede marks the verdict that another one supersedes, in the list and where its text is shown.
+// supersede marks a verdict's predecessor as superseded, in the list and in the detail panel.
 function supersede(by) {
   const id = by.verdict.amends, old = state.verdicts.get(id);
   if (!id || supersededBy.has(id)) return;
@@ -60,7 +59,7 @@ function supersede(by) {
   if (id === state.chosen && state.opened.status !== "SUPERSEDED") openLink();
 }
 
-// arrive takes a verdict that has just become FINAL.
+// arrive queues a verdict that has just become FINAL.
 const arrived = [];
 function arrive(v) {
   arrived.push(v);
@@ -69,7 +68,7 @@ function arrive(v) {
 }
 const regroup = () => state.barrages && group(true);
 
-// takeArrived adds them to the list. Which ones a filter chooses the server alone says.
+// takeArrived adds the queued verdicts to the list. With a filter, it asks the server which ones match.
 async function takeArrived() {
   while (arrived.length) {
     for (const v of arrived.splice(0, SOME)) if (state.filter) supersede(v); else take(v, true);
@@ -78,7 +77,7 @@ async function takeArrived() {
   if (state.filter) await catchUp(); else drawCount();
 }
 
-// soon does once what a burst of verdicts asks for many times.
+// soon schedules f, and merges repeated calls during a burst of verdicts.
 const awaited = new Set();
 function soon(f) {
   if (!awaited.size) setTimeout(async () => {
@@ -101,7 +100,7 @@ async function loadPage(at) {
   return list === state.newest ? page : null;
 }
 
-// loadOlder adds the next page below the list, or the first. Who asks again meanwhile waits for the same one.
+// loadOlder appends the next page, or loads the first. It ignores calls while that page is loading.
 async function loadOlder() {
   const at = state.next || listPath();
   if (state.loading === at) return;
@@ -114,7 +113,8 @@ async function loadOlder() {
   drawCount(); soon(drawMap);
 }
 
-// catchUp adds what is newer than the list, however much, so that no gap is left. What is live goes on above a gap that is not closed yet.
+// catchUp loads all verdicts that are newer than the list. state.gap marks where it must reach, since live verdicts may
+// arrive meanwhile.
 async function catchUp() {
   if (state.refused) return;
   const known = state.gap ?? state.newest[0]?.index;
@@ -144,7 +144,7 @@ function drawCount() {
   byId("older").hidden = !state.next || !!state.barrages;
 }
 
-// drawChosen marks the row of the verdict whose text is shown, and no longer that of the one before.
+// drawChosen moves the highlight to the row of the open verdict.
 function drawChosen(was) {
   rows.get(was)?.firstChild.removeAttribute("aria-current");
   rows.get(state.chosen)?.firstChild.setAttribute("aria-current", "true");

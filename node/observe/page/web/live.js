@@ -1,8 +1,8 @@
 "use strict";
-// What becomes FINAL, as it happens. A stream keeps one of the six connections that a browser opens to a host over HTTP/1.1, so all tabs share
-// one: a worker holds it and tells them. This file is both the page's part and the worker.
+// Live updates. A browser allows six HTTP/1.1 connections to a host, so all tabs share one stream through a worker.
+// This file contains both the worker and its client.
 
-// follow tells what the node's stream brings: "open", "error", or "verdict" and its text. It goes on by itself when the stream breaks off.
+// follow reports the stream's events: "open", "error", or "verdict" with its data. It reconnects after a failure.
 function follow(at, tell) {
   const events = new EventSource(at);
   events.addEventListener("open", () => tell("open"));
@@ -13,7 +13,7 @@ function follow(at, tell) {
   });
 }
 
-// share is the worker. A tab that comes later learns first how the stream is.
+// share runs in the worker. It sends the stream's current state to each new tab.
 function share() {
   const tabs = [];
   let now;
@@ -27,7 +27,8 @@ function share() {
   });
 }
 
-// listen keeps the page up to date. A page saved to a disk, and a browser without shared workers, has a stream of its own.
+// listen keeps the page up to date. A page saved to a disk, and a browser without shared workers, has a stream of its
+// own.
 function listen() {
   const hear = async (kind, text) => {
     if (kind === "error") return live(false, t("live.lost"));

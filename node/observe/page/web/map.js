@@ -1,10 +1,10 @@
 "use strict";
-// The map of all verdicts: what it shows, and how it follows the list until somebody moves it.
+// The map of verdicts. It follows the list until the reader moves it.
 
 let view = null; // a LandMap
 const timeline = { until: Infinity, following: "" };
 
-// shownBox is what the map shows, as a filter asks for it: west, south, east, north.
+// shownBox returns the visible area as a bbox parameter: west, south, east, north.
 function shownBox() {
   const low = view.placeAt(0, view.height), high = view.placeAt(view.width, 0);
   return [low.lon_e7, low.lat_e7, high.lon_e7, high.lat_e7].map((e7) => (e7 / 1e7).toFixed(4)).join(",");

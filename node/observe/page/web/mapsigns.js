@@ -1,10 +1,9 @@
 "use strict";
-// The verdicts on the map. Signs that would cover each other are drawn as one, with their number, so that ten thousand verdicts are a few dozen signs.
+// The verdicts' markers. Overlapping markers are clustered, so that ten thousand verdicts need only a few dozen.
 
 const APART = 38; // pixels
 
-// crowds puts verdicts together whose signs would lie on each other, each crowd at the place of its newest. What is superseded stands behind what
-// is not.
+// crowds clusters overlapping verdicts at the position of the newest. Superseded verdicts come last.
 function crowds(verdicts) {
   const found = new Map(), out = [];
   for (const v of verdicts) {
@@ -25,7 +24,7 @@ function crowds(verdicts) {
   return out;
 }
 
-// signOf is one verdict's sign, or the number of many in a ring of their outcomes.
+// signOf returns the marker of one verdict, or a cluster's count within a ring of its outcomes.
 function signOf(c) {
   const x = c.x.toFixed(1), y = c.y.toFixed(1), n = c.standing.length;
   if (n === 1) return mark(x, y, c.first.verdict, c.first.status === "SUPERSEDED");
@@ -48,7 +47,7 @@ function labelOf(c) {
   return `${t("map.many", { n: c.standing.length })}: ${[...counts].map(([name, n]) => t("barrages.count", { what: name, n })).join(", ")}`;
 }
 
-// press chooses a verdict. Several part when the map comes nearer; where they lie in one place, each press chooses the next.
+// press opens a verdict or zooms in on a cluster. If its verdicts share one position, each press opens the next.
 function press(c) {
   if (c.standing.length === 1) return choose(c.first.id);
   const places = c.standing.map((v) => v.verdict.position), [xs, ys] = [0, 1].map((i) => places.map((p) => view.pixel(p)[i]));
@@ -68,7 +67,7 @@ function flightPath(x) {
   return [draw("path", { class: `flight ${x.outcome}`, d: path(points) + path([barb(0.45), [bx, by], barb(-0.45)]) }, draw("title", {}, t("flight.path")))];
 }
 
-// drawSigns puts the newest on top, and gives back the focus that a sign had.
+// drawSigns draws the markers with the newest on top, and restores the focus.
 function drawSigns(verdicts, focused) {
   const signs = draw("g"), regions = draw("g");
   for (const c of crowds(verdicts).reverse()) {

@@ -1,5 +1,5 @@
 "use strict";
-// The map's slider of time: the map shows what had happened by a quarter-hour. At the slider's end it shows all, also what comes.
+// The map's time slider hides events after the selected quarter-hour. At its end, it shows all, including new ones.
 
 const QUARTER = 900_000;
 const byThen = (v) => Date.parse(v.verdict.time) < timeline.until;
@@ -15,7 +15,7 @@ function drawTime(verdicts) {
   byId("map-until").textContent = text;
 }
 
-// openTime lets people move it. The map stays where it is meanwhile.
+// openTime connects the slider. The map does not move while the slider does.
 function openTime() {
   byId("map-time").addEventListener("input", ({ target: s }) => {
     timeline.until = s.value === s.max ? Infinity : s.value * QUARTER;

@@ -1,8 +1,8 @@
 "use strict";
-// What the page knows of the network and its verdicts, and how it writes names, places and numbers.
+// The page's shared state, and the formatting of names, places and numbers.
 
-// state.newest are the verdicts of the list, by falling ledger index, and state.verdicts the same by id. state.opened is the one whose text
-// is shown, in the list or not, and state.chosen its id.
+// state.newest holds the listed verdicts by descending ledger index, and state.verdicts holds them by id. state.opened
+// is the verdict in the detail panel, which need not be listed, and state.chosen is its id.
 const state = { network: null, verdicts: new Map(), newest: [], next: "", filter: "", opened: null, chosen: "", fit: "verdicts", barrages: null };
 
 const partyName = (code) => (state.network?.parties.find((p) => p.code === code) || { name: code }).name;
@@ -11,8 +11,8 @@ const sideOf = (code) => partyIndex(code) < 0 ? "side-none" : `side-${partyIndex
 const capital = (s) => s.charAt(0).toLocaleUpperCase(words.code) + s.slice(1);
 const memberName = (code) => (state.network?.members?.find((m) => m.nation === code) || { name: code }).name;
 const clauseText = (id) => state.network?.clauses.find((c) => c.id === id)?.text;
-// Places and percentages are cut off, not rounded, as in the summary that the nations sign. Places are written alike in all languages, for
-// maps to take.
+// Coordinates and percentages are truncated, as in the signed summary. Coordinates have one format in all languages, so
+// that readers can paste them into a map.
 const degree = (e7, plus, minus) => `${(Math.trunc(Math.abs(e7) / 100) / 1e5).toFixed(5)} ${e7 < 0 ? minus : plus}`;
 const degrees = (p) => `${degree(p.lat_e7, "N", "S")} ${degree(p.lon_e7, "E", "W")}`;
 const percent = (ppm) => words.tenths.format(Math.trunc(ppm / 1000) / 10) + " %";
@@ -29,7 +29,7 @@ const basisText = (x) => t(`basis.${x.basis ?? "measured"}`);
 const newestFirst = () => !state.opened || state.verdicts.has(state.chosen) ? state.newest : [...state.newest, state.opened].sort((a, b) => b.index - a.index);
 // replacedKey is the message for a verdict that another one has replaced.
 const replacedKey = (v) => v.withdrawn ? "list.withdrawn" : "list.superseded";
-// whatOf is what a verdict is about: of an INCONCLUSIVE, only possibly so.
+// whatOf names the class of a verdict's event, which an INCONCLUSIVE qualifies as possible.
 function whatOf(x) {
   if (x.class === "UNDETERMINED") return t("detail.class.unknown");
   const what = t(`class.${x.class}`);

@@ -1,5 +1,5 @@
 "use strict";
-// The page shows what /v1 answers. This file starts it and asks.
+// Starts the page, and fetches its data from /v1.
 
 async function ask(at) {
   const r = await source.get(at);
@@ -23,7 +23,7 @@ function live(on, text) {
 
 const silent = () => live(false, t("live.silent"));
 
-// moved follows the browser back and forward, and an address that was typed: to another filter, or to another verdict.
+// moved applies a change of URL through the browser's history or address bar.
 async function moved() {
   if (location.hash.includes("fingerprint=")) return location.reload(); // a link of another kind: openSource reads it
   const inText = byId("detail").parentElement.contains(document.activeElement);

@@ -1,5 +1,5 @@
 "use strict";
-// Where a place is, in words: by the nearest town, the stretch of the contact line, and how far from the line.
+// Describes a position by the nearest town, the stretch of the contact line, and the distance from the line.
 
 // placeName is the node's name for the place of a verdict, such as "3 km south-west of Novopokrovka". A node of an
 // earlier version has none.
@@ -12,8 +12,8 @@ function fullPlaceName(v) {
   return town?.raion ? t("place.raion", { place, raion: localName(town.local_raion, town.raion), code: town.code }) : place;
 }
 
-// besideLines is how far along the lines in force at a time a place lies, and how far from them, in km; null without a line. It measures as
-// nodes do (treaty/along.go), so that both name one stretch.
+// besideLines returns a position's distance along and from the lines in force at a time, in km, or null without a line.
+// It measures as treaty/along.go does, so that both name the same stretch.
 function besideLines(p, at) {
   let best = null, before = 0;
   for (const { from, until, vertices, border_of } of state.network.lines || []) {
@@ -30,7 +30,7 @@ function besideLines(p, at) {
   return best;
 }
 
-// placeInWords is where a verdict's act was.
+// placeInWords describes the position of a verdict's act.
 function placeInWords(v) {
   const x = v.verdict, place = fullPlaceName(v), line = besideLines(x.position, Date.parse(x.time));
   if (!line) return place;

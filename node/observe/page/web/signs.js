@@ -1,7 +1,7 @@
 "use strict";
-// The signs of verdicts, alike on the map, in its legend and in the list.
+// The markers of verdicts, shared by the map, its legend and the list.
 
-// mark draws a verdict's sign: shape and letter say what colour says.
+// mark draws a verdict's marker. Shape and letter repeat the meaning of the colour.
 function mark(x, y, v, superseded) {
   const g = draw("g", { class: `mark ${v.outcome} ${sideOf(v.party)}${superseded ? " superseded" : ""}`, transform: `translate(${x} ${y})` });
   g.append(draw("circle", { class: "halo", r: 18 }));

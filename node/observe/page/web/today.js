@@ -12,8 +12,8 @@ const MOST_VERIFIED = 200; // breaches of a day; a larger count is shown as the 
 const verifying = () => !!(source.net || source.checked);
 const nodesWord = () => verifying() ? [" ", el("span", { class: "tag" }, t("verify.says"))] : [];
 
-// provenVerdicts are all that the page has verified, the newest act first. A node that is asked for breaches alone
-// could leave out one that the page knows, or keep silent about its successor.
+// provenVerdicts returns all verdicts that the page has verified, newest act first. A node's filtered list could omit
+// one of them, or hide its successor.
 function provenVerdicts(read) {
   const views = new Map([...state.verdicts.values(), ...read].map((v) => [v.id, v]));
   const successor = new Map([...source.proven.values()].map(({ verdict: x }) => [x.amends, x]));
@@ -36,7 +36,7 @@ function villagesOf(breaches) {
   return [...found.values()].sort((a, b) => b.count - a.count || (a.name < b.name ? -1 : 1));
 }
 
-// recount replaces the node's numbers for the day and its latest verdicts by what is proven.
+// recount replaces the node's counts and latest verdicts with verified ones.
 async function recount(front) {
   const read = sum(front.days.at(-1)) > MOST_VERIFIED ? { verdicts: [], next: true }
     : await ask(`/v1/verdicts?outcome=BREACH&from=${front.day}&limit=${MOST_VERIFIED}`);
@@ -57,7 +57,7 @@ async function recount(front) {
   return Object.assign(front, { villages: villagesOf(breaches) });
 }
 
-// readToday returns the first screen. The day is that of the ledger; what the nations signed outranks the node's word.
+// readToday returns the first screen for the ledger's day. A cosigned time takes precedence over the node's.
 async function readToday() {
   const now = source.latest?.time ?? state.network.node.ledger_time, today = now.slice(0, 10);
   const said = await ask(`/v1/today?lang=${words.code}`).catch((e) => { if (e.status !== 404 || !verifying()) throw e; });

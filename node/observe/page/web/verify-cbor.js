@@ -1,9 +1,10 @@
 "use strict";
-// The one encoding of what nations sign (RFC 8949 4.2.1): shortest integers, definite lengths, map keys in rising order, no floats. All else
-// is refused, as nodes refuse it: what has one hash must not read in two ways.
+// Deterministic CBOR (RFC 8949 4.2.1): shortest integers, definite lengths, ascending map keys, no floats. Like the
+// nodes, this decoder rejects all else, so that signed bytes have only one meaning.
 
 const cbor = {
-  // decode reads bytes that hold one item. Maps become Map, byte strings Uint8Array; integers beyond 2^53, such as times, BigInt.
+  // decode reads bytes that hold one item. Maps become Map, byte strings Uint8Array; integers beyond 2^53, such as
+  // times, BigInt.
   decode(bytes) {
     const r = { bytes, view: new DataView(bytes.buffer, bytes.byteOffset, bytes.length), at: 0 };
     const item = cbor.item(r, 0);
@@ -59,7 +60,7 @@ const cbor = {
     return a.length - b.length;
   },
 
-  // string encodes a byte string, for what was signed.
+  // string encodes a byte string, for the input of a signature.
   string(bytes) {
     const n = bytes.length;
     const head = n < 24 ? [0x40 | n] : n < 256 ? [0x58, n] : n < 65536 ? [0x59, n >> 8, n & 255] : [0x5a, n >>> 24, n >> 16 & 255, n >> 8 & 255, n & 255];
@@ -67,7 +68,7 @@ const cbor = {
   },
 };
 
-// Unproven is why something could not be verified: a message verify.REASON, with what stands in its placeholders.
+// Unproven is a failure of verification. Its text is the message verify.REASON, filled with args.
 class Unproven extends Error {
   constructor(reason, args = {}) {
     super(`verify.${reason} ${JSON.stringify(args)}`);

@@ -1,7 +1,7 @@
 "use strict";
-// Two nations' nodes beside each other. One that lies can keep verdicts back, which no proof shows: another nation's node does.
+// Compares two nations' nodes. An inclusion proof cannot reveal a withheld verdict, but a second node can.
 
-// compare asks another node, and says in sentences what the two have in common and what only one of them shows.
+// compare queries another node, and describes where the two agree and differ.
 async function compare(other) {
   source.net ??= await verify.founding(await source.bytes("/v1/founding"), state.network.accord); // by truceline observe, which has verified it
   const theirs = { ...await verify.checkpoint(source.net, await source.text("/checkpoint", other)), node: other };
@@ -21,7 +21,7 @@ async function compare(other) {
   return said;
 }
 
-// comparison is the form for it, with the addresses that the reader's link or the node names.
+// comparison returns the form, with suggested addresses from the reader's link and the node.
 function comparison() {
   const field = el("input", { type: "text", inputmode: "url", placeholder: "https://", autocomplete: "off", spellcheck: "false", "aria-label": t("verify.other") });
   const answer = el("div", { role: "status" });

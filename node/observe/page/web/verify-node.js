@@ -1,6 +1,6 @@
 "use strict";
-// Who answers this page, and how far he is believed. It asks the node that sent it; saved to a disk, it asks the one that its reader names. Once the
-// accord's fingerprint is known, a verdict is shown as the nations signed it, whatever the node says, or not at all.
+// Fetches and verifies the page's data. The source is the node that served the page or, for a saved page, the node that
+// the reader names. Once the accord's fingerprint is known, only verified verdicts are shown.
 
 // In the answers of these routes, "verdict" is only an id.
 const NAMES_VERDICT = /^\/v1\/(inquiries|match)\b/;
@@ -18,7 +18,7 @@ const source = {
 
   at: (path) => source.node + path,
 
-  // get asks a node. Who asks too much at once is told to wait.
+  // get fetches a path from a node. It limits concurrent requests, and retries after HTTP 429.
   async get(path, node = source.node) {
     while (source.asking > 7) await new Promise((r) => setTimeout(r, 20));
     source.asking++;
@@ -38,7 +38,7 @@ const source = {
     return new Uint8Array(await r.arrayBuffer());
   },
 
-  // own is a file that belongs to the page. A saved page has it in itself: a node's could put other words to a verdict.
+  // own loads one of the page's files. A saved page embeds them, since a node's copy could reword a verdict.
   async own(path) {
     const here = document.getElementById(path);
     return JSON.parse(here ? here.textContent : await source.text(path, ""));
@@ -46,15 +46,16 @@ const source = {
 
   text: async (path, node) => new TextDecoder().decode(await source.bytes(path, node)),
 
-  // oneLedger says whether the smaller of two checkpoints is the beginning of the larger one. Whoever showed the larger one has the proof.
+  // oneLedger reports whether the larger of two checkpoints extends the smaller. The larger one's node supplies the
+  // proof.
   async oneLedger(a, b) {
     const [small, large] = a.size < b.size ? [a, b] : [b, a];
     if (small.size === large.size) return verify.equal(small.root, large.root);
     return verify.begins(small, large, await source.text(`/v1/consistency/${small.size}/${large.size}`, large.node));
   },
 
-  // checkpoint verifies one of the node, and that it is of the same ledger as all before it: one at a time, or two could each agree with a third and
-  // not with each other.
+  // checkpoint verifies a checkpoint and its consistency with all earlier ones. Calls are serialized, or two
+  // checkpoints could each agree with a third but not with each other.
   checkpoint(note) {
     const next = source.waiting.then(async () => {
       if (source.checkpoints.has(note)) return source.checkpoints.get(note);
@@ -68,7 +69,7 @@ const source = {
     return next;
   },
 
-  // prove fetches the verdict with an id, and what proves it. check verifies the checkpoint that it is under.
+  // prove fetches and verifies the verdict with an id. check verifies the proof's checkpoint.
   async prove(id, node, check = source.checkpoint) {
     if (!source.proven.has(id)) {
       const entry = await source.bytes(`/v1/verdicts/${id}/entry`, node), verdict = await verify.verdict(source.net, entry, id);
@@ -78,7 +79,7 @@ const source = {
     return source.proven.get(id);
   },
 
-  // view is a node's answer about a verdict with everything in it that can be proven. That another verdict supersedes it is taken from that one.
+  // view replaces the provable fields of a node's answer with verified values. It also verifies any successor.
   async view(answer, id = answer.id) {
     // This accord's keys cannot prove a successor in a later accord, so that remains the node's word.
     const { verdict, index } = await source.prove(id), by = answer.withdrawn_later || answer.superseded_later ? undefined : answer.superseded_by;
@@ -93,7 +94,8 @@ const source = {
     };
   },
 
-  // believe is what of an answer may be shown. path is what was asked for. Of a list, what does not hold is left out and remembered.
+  // believe returns the part of the answer to path that may be shown. It drops and records unverifiable items of a
+  // list.
   async believe(answer, path = "") {
     if (!source.net || source.checked) {
       if (answer.checked && /^(localhost|127\..*|\[::1\])$/.test(location.hostname)) source.checked = answer.checked; // truceline observe, on this computer
@@ -116,7 +118,7 @@ const source = {
     return { ...answer, verdicts: views.filter(Boolean) };
   },
 
-  // orRefuse remembers why something does not hold. A node that is silent, or fails, proves nothing either way.
+  // orRefuse records why a verification failed. A network or server error proves nothing, and is not recorded.
   async orRefuse(promise, what) {
     try { return await promise; } catch (e) {
       if (e.status === 0 || e.status >= 500) throw e;

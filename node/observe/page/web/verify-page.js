@@ -1,9 +1,9 @@
 "use strict";
-// The panel that says whether what the page shows was verified, and what to do where it was not.
+// The panel that shows the state of verification, and the remedy if it is off or has failed.
 
 const saved = "saved" in document.documentElement.dataset; // the page is a file that the reader has (truceline observe page)
 
-// What the reader gave once: the fingerprint and addresses. It stays in his browser.
+// The fingerprint and addresses that the reader has entered. They never leave the browser.
 const given = {
   read() {
     try { return JSON.parse(localStorage.getItem("truceline")) || {}; } catch { return {}; }
@@ -15,11 +15,12 @@ const given = {
   now: {},
 };
 
-// Each accord before the one in force has a page of its own. source.earlier is the fingerprint of that accord on its page.
+// Each accord before the one in force has a page of its own. source.earlier is the fingerprint of that accord on its
+// page.
 source.earlier = /^\/accords\/([0-9a-f]{64})\//.exec(location.pathname)?.[1];
 const inForce = () => source.get("/v1/network", "").then((r) => r.json()).then((n) => n.accord).catch(() => "");
 
-// pageOf opens the page of an earlier accord that a link to this one names. It comes back where there is none.
+// pageOf redirects to the page of the earlier accord with a fingerprint. It returns only if there is no such page.
 async function pageOf(fingerprint) {
   const at = `/accords/${fingerprint}`;
   if (saved || fingerprint === (source.earlier || await inForce()) || !(await source.get(`${at}/v1/founding`, "").catch(() => ({}))).ok) return;
@@ -27,7 +28,7 @@ async function pageOf(fingerprint) {
   await new Promise(() => {});
 }
 
-// accordHere is the accord of this page: the one with the reader's fingerprint, or one that it follows, which all its nations signed.
+// accordHere verifies this page's accord, which must have the reader's fingerprint or precede the accord that does.
 async function accordHere(fingerprint) {
   let known = fingerprint;
   while (source.earlier && known && known !== source.earlier) {
@@ -42,7 +43,7 @@ async function tellEarlier() {
   if (now && now !== source.earlier) document.querySelector("main").before(el("p", { class: "problem" }, el("a", { href: "/" }, t("accord.earlier"))));
 }
 
-// takeLink reads what a link or a scanned code brings after its #, which browsers send to nobody, and takes it out of the address.
+// takeLink reads and removes the settings in the URL's fragment, which browsers never send to a server.
 async function takeLink() {
   const q = new URLSearchParams(location.hash.slice(1)), fingerprint = verify.fingerprint(q.get("fingerprint") || "");
   if (!q.has("fingerprint")) return;
@@ -51,12 +52,12 @@ async function takeLink() {
   if (!fingerprint) return source.refused.set("link", new Unproven("typo"));
   if (!wanted) given.keep({ fingerprint });
   await pageOf(fingerprint);
-  // What the reader trusts is not changed by whoever sends him a link.
+  // A link must not replace the fingerprint that the reader trusts.
   if (wanted && wanted !== fingerprint) return source.refused.set("link", new Unproven("link", { got: fingerprint.slice(0, 16), wanted: wanted.slice(0, 16) }));
   given.keep({ fingerprint, ...(q.has("node") ? { node: addressOfNode(q.get("node")) } : {}), others: q.getAll("other").map(addressOfNode).filter(Boolean) });
 }
 
-// addressOfNode reads an address as people write it. "": it is none.
+// addressOfNode normalizes a typed address. It returns "" for an invalid one.
 function addressOfNode(typed) {
   try {
     const u = new URL(/^https?:\/\//i.test(typed.trim()) ? typed.trim() : `http://${typed.trim()}`);
@@ -64,7 +65,8 @@ function addressOfNode(typed) {
   } catch { return ""; }
 }
 
-// openSource comes back when the page may ask: at once where nothing is to be verified, and never where the reader wants it and it fails.
+// openSource resolves when the page may load its data. It never resolves if the reader wants verification and that
+// fails.
 async function openSource() {
   given.now = given.read();
   await takeLink();
@@ -93,7 +95,7 @@ async function openSource() {
   await new Promise(() => {}); // the reader gives something else, and the page loads again
 }
 
-// remembered holds the node to the largest checkpoint that this browser has ever seen: a ledger never gets shorter.
+// remembered checks the node against the largest checkpoint that this browser has seen, since a ledger never shrinks.
 async function remembered() {
   const name = `truceline ${source.net.name}`;
   let before = null;
@@ -110,7 +112,7 @@ async function remembered() {
 const said = (key, args, attrs = {}) => el("p", attrs, t(`verify.${key}`, args));
 const whyNot = (e) => t(`verify.${e.reason}`, e.args);
 
-// drawVerification writes the panel's title and what was found; forms that a reader may be writing in stay.
+// drawVerification updates the panel's title and findings, but leaves its forms untouched.
 function drawVerification() {
   if (!words.plural) return; // there are no words yet
   const panel = byId("verification") || makePanel(), { net, latest, refused, checked } = source, any = net || checked;
@@ -166,6 +168,6 @@ function fingerprintForm() {
   return form;
 }
 
-// drawChecked tells what truceline observe, which serves this page on the reader's own computer, has verified.
+// drawChecked shows the findings of truceline observe, when it serves this page on the reader's computer.
 const drawChecked = (c) => [...(c.refused || []).map((text) => el("p", { class: "problem", lang: "en" }, text)),
   el("p", {}, t("verify.local", { node: c.node })), ...(c.size ? [said("facts", { a: c.signers, of: c.nations, n: c.size, time: clock(c.signed) })] : [])];

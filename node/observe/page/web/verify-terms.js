@@ -1,15 +1,15 @@
 "use strict";
-// What the numbers in signed bytes mean (treaty/treaty.cddl): from them it makes what /v1 answers in JSON.
+// Converts signed CBOR (treaty/treaty.cddl) to the JSON of /v1.
 
 const terms = (() => {
   const refuse = () => { throw new Unproven("encoding"); };
   const same = (v) => v;
   const list = (of) => (v) => Array.isArray(v) ? v.map(of) : refuse();
   const word = (names) => (n) => names[n] || refuse();
-  // Lists of numbered words are byte strings, one byte a word.
+  // A list of enumerated values is a byte string, with one byte for each value.
   const words = (names) => (v) => v instanceof Uint8Array ? Array.from(v, word(names)) : refuse();
   const hex = (v) => v instanceof Uint8Array ? Array.from(v, (b) => b.toString(16).padStart(2, "0")).join("") : refuse();
-  // record reads a map by the names of its numbers; a number without a name is refused. What always stands in the map begins with "!".
+  // record decodes a map with integer keys, and rejects unknown keys. The name of a required field starts with "!".
   const record = (fields) => (map) => {
     if (!(map instanceof Map)) refuse();
     const out = {};
@@ -19,7 +19,7 @@ const terms = (() => {
     }
     return Object.keys(out).length === map.size ? out : refuse();
   };
-  // time is RFC 3339 of nanoseconds since 1970, without zeros at the end.
+  // time formats nanoseconds since 1970 as RFC 3339, without trailing zeros.
   const time = (v) => {
     const ns = BigInt(v), second = 1_000_000_000n, rest = (ns % second + second) % second;
     const part = rest ? "." + String(rest).padStart(9, "0").replace(/0+$/, "") : "";

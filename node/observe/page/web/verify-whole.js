@@ -1,11 +1,12 @@
 "use strict";
-// Whether the node shows all verdicts that there are. Under rules 1 the ledger says each hour how many it has, with a hash over their ids
-// (treaty/hourlycount.go); under older rules only who reads the whole ledger knows (truceline observe).
+// Verifies that the node withholds no verdict. From rules 1, the ledger has an hourly count of its verdicts, with a
+// hash of their ids (treaty/hourlycount.go). Under rules 0, only truceline observe can tell, by reading the whole
+// ledger.
 
 const whole = {
   proven: null, // { n, until }: in the day before this ledger time there are n verdicts, and the node shows them
 
-  // check holds the node's list against the ledger's count of at least the last day.
+  // check compares the node's list with the hourly counts of at least the last day.
   async check() {
     if (!source.net || source.checked || !(source.net.accord.policy.get(13) >= 1)) return;
     const r = await source.get("/v1/complete?hours=24");
@@ -22,7 +23,8 @@ const whole = {
   },
 
   // recent reports whether a proof of completeness is new enough for the green tick. An old count stays genuine for
-  // ever, so a node could replay one to hide all that came later. The ledger counts hourly; watch asks every 10 minutes.
+  // ever, so a node could replay one to hide all that came later. The ledger counts hourly; watch asks every 10
+  // minutes.
   recent(until) {
     const now = Math.max(Date.now(), source.latest ? Date.parse(source.latest.time) : 0);
     return now - Date.parse(until) <= 75 * 60_000;
@@ -36,8 +38,8 @@ const whole = {
     return verify.hourlyCount(source.net, entry);
   },
 
-  // shown refuses a list that leaves out one of the latest verdicts that the ledger counts. Where a filter chooses, or the list goes back
-  // less far, it says nothing of the rest.
+  // shown reports each counted verdict that the list omits. It skips a filtered list, and verdicts older than the
+  // loaded pages.
   async shown(answer) {
     if (state.filter) return;
     const missing = () => {

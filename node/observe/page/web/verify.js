@@ -1,6 +1,6 @@
 "use strict";
-// What truceline verdict verify does, in a browser: from the accord's fingerprint to a verdict, by signatures and hashes alone. Bytes come in,
-// facts go out; it asks nobody.
+// The browser's version of truceline verdict verify. It derives trust in a verdict from the accord's fingerprint, by
+// signatures and hashes alone, and makes no requests.
 
 const verify = (() => {
   const utf8 = new TextEncoder();
@@ -21,12 +21,13 @@ const verify = (() => {
     return Uint8Array.from(b, (c) => c.charCodeAt(0));
   };
 
-  // possible says whether this browser offers what is needed: it does only to pages from https, localhost or a disk.
+  // possible reports whether Ed25519 is available. Browsers offer it only to pages from HTTPS, localhost or a file.
   async function possible() {
     try { return !!await crypto.subtle.importKey("raw", new Uint8Array(32), "Ed25519", false, ["verify"]); } catch { return false; }
   }
 
-  // fingerprint reads what people type or scan: 64 hexadecimal characters, or the sixteen words for them, in any groups. "": it is neither.
+  // fingerprint parses 64 hexadecimal characters or the equivalent sixteen words, in any grouping. It returns ""
+  // otherwise.
   function fingerprint(typed) {
     const s = typed.toLowerCase().replace(/[^a-z0-9]/g, "");
     if (/^[0-9a-f]{64}$/.test(s)) return s;
@@ -37,7 +38,8 @@ const verify = (() => {
     }).join("");
   }
 
-  // founding checks a founding document: its accord has the fingerprint, and every member nation signed it. It returns the network.
+  // founding checks a founding document: its accord has the fingerprint, and every member nation signed it. It returns
+  // the network.
   async function founding(bytes, wanted) {
     const doc = cbor.decode(bytes), raw = doc instanceof Map && doc.get(1), signatures = doc instanceof Map && doc.get(2);
     if (!(raw instanceof Uint8Array) || !Array.isArray(signatures) || doc.size !== 2) throw new Unproven("encoding");
@@ -56,7 +58,7 @@ const verify = (() => {
     return { accord, digest, name, origin, n, f, quorum: Math.floor((n + f) / 2) + 1, cosigners };
   }
 
-  // consent checks one nation's signature of the accord (COSE_Sign1), and says whose it is.
+  // consent verifies one signature of the accord (COSE_Sign1), and returns its nation.
   async function consent(s, digest, accord, key) {
     const parts = s instanceof Uint8Array && s[0] === 0xd2 ? cbor.decode(s.subarray(1)) : [];
     const [head, open, payload, signature] = parts;
@@ -69,8 +71,8 @@ const verify = (() => {
     return nation;
   }
 
-  // checkpoint checks that a quorum of the nations cosigned a checkpoint (C2SP tlog-checkpoint). The log's own signature says nothing: everybody
-  // can make it.
+  // checkpoint verifies that a quorum cosigned a checkpoint (C2SP tlog-checkpoint). It ignores the log's own signature,
+  // whose key is public.
   async function checkpoint(net, note) {
     const [body, lines, more] = note.split("\n\n"), [origin, size, root, extension] = body.split("\n");
     if (!lines || more !== undefined || extension !== undefined || !/^[1-9]\d{0,15}$/.test(size)) throw new Unproven("encoding");
@@ -84,14 +86,14 @@ const verify = (() => {
     }
     if (times.size < net.quorum) throw new Unproven("quorum", { a: times.size, needed: net.quorum, of: net.n });
     const rising = [...times.values()].sort((a, b) => a - b);
-    // When it was signed is the lower median, which liars cannot move beyond what honest nations say.
+    // The time is the lower median of the cosignatures, which liars cannot move outside the honest nations' range.
     return { size: Number(size), root: base64(root), note, signers: [...times.keys()].sort(), time: new Date(rising[Math.floor((rising.length - 1) / 2)] * 1000).toISOString().replace(".000Z", "Z") };
   }
 
   const node = (left, right) => hash([1], left, right);
   const split = (size) => { let k = 1; while (2 * k < size) k *= 2; return k; }; // the left part of a Merkle tree (RFC 6962)
 
-  // rootWith is the root of a tree that has a leaf at an index, by the hashes of a proof.
+  // rootWith computes a tree's root from a leaf, its index and its inclusion proof.
   async function rootWith(leaf, index, size, path) {
     if (size === 1 || !path.length) {
       if (size !== 1 || path.length) throw new Unproven("proof");
@@ -101,7 +103,8 @@ const verify = (() => {
     return index < k ? node(await rootWith(leaf, index, k, rest), last) : node(last, await rootWith(leaf, index - k, size - k, rest));
   }
 
-  // proof checks that an entry is in the ledger (C2SP tlog-proof), under a checkpoint that a quorum cosigned. check verifies that checkpoint.
+  // proof checks that an entry is in the ledger (C2SP tlog-proof), under a checkpoint that a quorum cosigned. check
+  // verifies that checkpoint.
   async function proof(entry, written, check) {
     const cut = written.indexOf("\n\n"), [kind, index, ...path] = written.slice(0, cut).split("\n"), at = /^index (0|[1-9]\d{0,15})$/.exec(index);
     if (cut < 0 || kind !== "c2sp.org/tlog-proof@v1" || !at || path.length > 63) throw new Unproven("encoding");
@@ -149,7 +152,7 @@ const verify = (() => {
   const hourlyCount = (net, entry) => terms.hourlyCount(derived(net, entry, "hourly-count"));
   const none = { count: 0, hash: new Uint8Array(32) };
 
-  // follows says whether a running count goes on from an earlier one by exactly these ids.
+  // follows reports whether exactly these ids lead from one running count to a later one.
   async function follows(from, until, ids) {
     let sum = from.hash;
     for (const id of ids) sum = await hash(sum, id);

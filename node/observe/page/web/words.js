@@ -1,9 +1,9 @@
 "use strict";
-// All that people read here comes from /web/words/LANGUAGE.json. What people wrote, and the ledger's own sentences, stay as they are.
+// All messages come from /web/words/LANGUAGE.json. Officers' texts and signed summaries are not translated.
 
 const words = { code: "en", texts: {} };
 
-// readWords takes the language of ?lang=, or else the first of the browser's that there is, and puts it into the page.
+// readWords loads the language in ?lang=, or else the browser's first supported language, and translates the page.
 async function readWords() {
   const choice = document.getElementById("language"), known = [...choice.options].map((o) => o.value);
   const wanted = [new URLSearchParams(location.search).get("lang"), ...navigator.languages.map((l) => l.split("-")[0])];
@@ -26,14 +26,15 @@ async function readWords() {
   });
 }
 
-// t is a message with its placeholders filled. A number n chooses the form; a name without a message stands for itself.
+// t returns a message with its placeholders filled. args.n selects the plural form. An unknown key is returned as it
+// is.
 function t(key, args = {}) {
   let s = words.texts[key] ?? key;
   if (typeof s === "object") s = s[words.plural.select(args.n)] ?? s.other;
   return s.replace(/\{(\w+)\}/g, (all, name) => typeof args[name] === "number" ? words.numbers.format(args[name]) : isolate(args[name]) ?? all);
 }
 
-// day and time write what the API gives, such as 2026-12-20T03:12:00.5Z; all times are UTC.
+// day and time format a timestamp of the API, such as 2026-12-20T03:12:00.5Z. All times are UTC.
 function day(at) {
   const [y, m, d] = at.slice(0, 10).split("-");
   return t("date", { y, m, d });
