@@ -24,7 +24,7 @@ var samples = map[string][]string{
 	"q": {"24"}, "rate": {"4.3"}, "root": {"0a1b2c3d"}, "silent": {"1"}, "size": {"5000"},
 	"stretch": {"west"}, "text": {"0a1b"}, "time": {"22.12.2026 14:05"}, "to": {"5"}, "town": {"Horlivka"},
 	"until": {"25.12.2026 14:05"}, "wanted": {"4d5e6f70"},
-	"who": {"Northern side: 2, Southern side: 1"}, "y": {"2026"}, "zone": {"Buffer"},
+	"who": {"Northern side: 2, Southern side: 1"}, "y": {"2026"}, "zone": {"Buffer"}, "presumed": {"2"}, "inquiry": {"1"},
 
 	"act": {"act."}, "direction": {"compass."}, "finding": {"outcome."}, "found": {"outcome."},
 	"kind": {"zone.", "notice."}, "state": {"state."}, "what": {"class."},
