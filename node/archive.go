@@ -6,6 +6,8 @@ import (
 	"log/slog"
 	"net/http"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -17,6 +19,7 @@ import (
 	"truceline/node/member"
 	"truceline/node/observe"
 	"truceline/node/observe/view"
+	"truceline/treaty"
 )
 
 // Archive shows observers the ledger of an accord that has ended. It needs no keys and is member of no network.
@@ -28,6 +31,8 @@ type Archive struct {
 	ledger  *ledger.Ledger
 	// beforeClose, if set, returns once nothing writes to db any more.
 	beforeClose func()
+	// growing is set while a replica may still receive entries.
+	growing atomic.Bool
 	observers
 }
 
@@ -37,7 +42,7 @@ func OpenArchive(cfg Config) (*Archive, error) {
 	if cfg.FS == nil {
 		cfg.FS = vfs.Default
 	}
-	db, l, err := member.OpenArchive(cfg.FS, cfg.Dir, cfg.Net, cfg.Log)
+	db, l, err := member.OpenArchive(cfg.member())
 	if err != nil {
 		return nil, err
 	}
@@ -80,10 +85,26 @@ func (a *Archive) Run(ctx context.Context) error {
 			}
 		})
 	}
+	var archiving sync.WaitGroup
+	ctx, stop := context.WithCancel(ctx)
+	archiving.Go(func() { a.cfg.newArchiver(a.db, a.ledger, a.retentionTime).Run(ctx) })
 	err := a.observers.index(ctx)
+	stop()
+	archiving.Wait()
 	if a.beforeClose != nil {
 		a.beforeClose()
 	}
 	a.proxiedRequests.close()
 	return errors.Join(err, a.db.Close())
+}
+
+// retentionTime returns the time by which the seals of an ended ledger age, since its ledger time stands still.
+func (a *Archive) retentionTime() treaty.Time {
+	switch {
+	case a.growing.Load():
+		return 0
+	case a.cfg.Clock != nil:
+		return a.cfg.Clock.Now()
+	}
+	return treaty.TimeOf(time.Now())
 }

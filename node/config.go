@@ -12,6 +12,7 @@ import (
 	"github.com/libp2p/go-libp2p"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"truceline/consensus/ledger"
 	"truceline/consensus/raftnet"
 	"truceline/internal/basemap"
 	"truceline/internal/gazetteer"
@@ -92,6 +93,10 @@ type Config struct {
 	KeysPresent func() bool
 	// EvidenceCopy is a folder, on another disk, for a second copy of cited evidence; empty: there is none.
 	EvidenceCopy string
+	// ArchiveDir is an existing folder to which uncited seals move once they are older than KeepSeals (0: 90 days).
+	// If it is empty, the store keeps every seal.
+	ArchiveDir string
+	KeepSeals  time.Duration
 	// Tamper makes the node hostile, under an exercise accord only; nil everywhere else.
 	Tamper Tamper
 
@@ -159,7 +164,11 @@ func (c *Config) member() member.Config {
 	if c.Tamper != nil { // keep m.Tamper a nil interface otherwise
 		m.Tamper = c.Tamper
 	}
-	return m.WithDefaults()
+	m = m.WithDefaults()
+	if c.Net != nil {
+		m.Archive = ledger.NewArchive(m.FS, c.ArchiveDir, c.Net.Digest)
+	}
+	return m
 }
 
 // Validate reports all problems.

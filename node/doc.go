@@ -13,6 +13,7 @@
 //	store entries, certificate and cosignature together, send    node/finalize: Finalizer.commitCertificate
 //	mark a batch as revealed, send it                            node/judging: ownWindows.reveal
 //	store cited evidence, prune the batches                      node/kept: Keeper.read
+//	store old seals in the archive, delete them                  consensus/ledger: Ledger.Prune
 //	store the proof of a view, follow its leader                 node/member: Pacemaker.enter
 //
 // The tally can refuse a seal that is late or has a wrong time. Its detections are then sealed again. A power cut at

@@ -117,7 +117,7 @@ func (h *History) configOf(ctx context.Context, accord treaty.Hash) (cfg Config,
 
 // replicate serves one replica and keeps it up to date. ends is when its accord stops taking late evidence.
 func (h *History) replicate(ctx context.Context, cfg Config, ends treaty.Time) error {
-	r, err := member.OpenReplica(cfg.FS, cfg.Dir, cfg.Net)
+	r, err := member.OpenReplica(cfg.member())
 	if err != nil {
 		return err
 	}
@@ -127,12 +127,14 @@ func (h *History) replicate(ctx context.Context, cfg Config, ends treaty.Time) e
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
+	a.growing.Store(true)
 	closing := make(chan struct{})
 	a.beforeClose = func() { stop(); <-closing }
 	go func() {
 		defer close(closing)
 		for ctx.Err() == nil {
 			pause, complete := h.catchUp(ctx, r, ends)
+			a.growing.Store(!complete)
 			a.observer.Index.Wake()
 			a.public.Index.Wake()
 			h.set(AccordNode{Accord: cfg.Net.Digest, Net: cfg.Net, Archive: a, Growing: !complete})

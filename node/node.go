@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"truceline/node/alert"
+	"truceline/node/internal/archiver"
 	"truceline/node/internal/backup"
 	"truceline/node/internal/exhibitstore"
 	"truceline/node/internal/filing"
@@ -51,6 +52,7 @@ type Node struct {
 	// disconnected is the last logged list of disconnected nations.
 	disconnected string
 
+	archiver   *archiver.Archiver
 	backups    *backup.Source
 	exhibits   *exhibitstore.Store
 	filer      *filing.Filer
@@ -88,6 +90,7 @@ func New(cfg Config) (_ *Node, err error) {
 		return nil, err
 	}
 	n.log = cfg.Log.With(slog.String("nation", string(cfg.Nation)))
+	n.archiver = n.cfg.newArchiver(n.member.DB(), n.member.Ledger(), nil)
 	for _, step := range []struct {
 		name string
 		open func() error
@@ -134,6 +137,7 @@ func (n *Node) Run(ctx context.Context) error {
 	start("cited evidence", n.keeper.Run)
 	start("exhibits", n.runExhibits)
 	start("observers", n.serve)
+	wg.Go(func() { n.archiver.Run(ctx) })
 	for _, t := range n.tasks() {
 		wg.Go(func() { t.poll(ctx, n.log) })
 	}

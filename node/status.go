@@ -6,6 +6,7 @@ import (
 
 	"truceline/consensus/tally"
 	"truceline/node/alert"
+	"truceline/node/internal/archiver"
 	"truceline/node/internal/status"
 	"truceline/node/member"
 	"truceline/node/observe/view"
@@ -20,6 +21,7 @@ type Status = status.Status
 type (
 	AbsentNation       = status.AbsentNation
 	AccordStatus       = status.Accord
+	ArchiveStatus      = archiver.Status
 	BreachStatus       = status.Breach
 	ClockStatus        = status.Clock
 	ConsultationStatus = status.Consultation
@@ -69,8 +71,8 @@ func (n *Node) localStatus() Status {
 		Sensors: n.intake.Stats(), Silence: n.silence, SensorsExposed: !cfg.HideSensors && !cfg.Net.Accord.Exercise,
 		Overloads: n.member.Overloads(), Coverage: status.SummarizeCoverage(cfg.Net, cfg.Nation, n.member.Listening()),
 		Cited: n.keeper.Usage(), CitedCopy: n.keeper.CopyStatus(), CitedLost: n.keeper.Lost(),
-		Exhibits: n.exhibits.Health(),
-		KeysAt:   cfg.KeysAt, KeysGone: cfg.KeysPresent != nil && !cfg.KeysPresent(),
+		Archive: n.archiver.Status(), Exhibits: n.exhibits.Health(),
+		KeysAt: cfg.KeysAt, KeysGone: cfg.KeysPresent != nil && !cfg.KeysPresent(),
 		Founded: cfg.Net.Accord.Founded, Hostile: cfg.Tamper != nil, Version: peer.Version(),
 	}
 	status.AddDialErrors(s.Network.Members, s.Peers)

@@ -4,14 +4,17 @@ package archive
 
 import (
 	"bytes"
+	"compress/gzip"
 	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 
+	"filippo.io/torchwood"
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/cli/offline"
@@ -40,11 +43,46 @@ var ErrWrong = errors.New("the ledger differs from the one that its nations sign
 // Source returns the file at a path, of at most limit bytes.
 type Source func(ctx context.Context, path string, limit int) ([]byte, error)
 
-// Folder is an archive on this machine.
+// Folder reads a saved ledger, or an accord's folder in a node's archive.
 func Folder(dir string) Source {
 	return func(_ context.Context, path string, limit int) ([]byte, error) {
-		return durable.ReadFile(filepath.Join(dir, filepath.FromSlash(path)), limit)
+		b, err := durable.ReadFile(filepath.Join(dir, filepath.FromSlash(path)), limit)
+		if !errors.Is(err, fs.ErrNotExist) {
+			return b, err
+		}
+		if b, errCompressed := readCompressed(dir, path); !errors.Is(errCompressed, fs.ErrNotExist) {
+			return b, errCompressed
+		}
+		return nil, err
 	}
+}
+
+// readCompressed returns a full or partial bundle from a node's archive, which has only full ones, compressed.
+func readCompressed(dir, path string) ([]byte, error) {
+	tile, err := torchwood.ParseTilePath(path)
+	if err != nil || tile.L != -1 {
+		return nil, fs.ErrNotExist
+	}
+	full := tile
+	full.W = width
+	f, err := os.Open(filepath.Join(dir, filepath.FromSlash(tilePath(full))+".gz"))
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close() // read only
+	var bundle []byte
+	r, err := gzip.NewReader(f)
+	if err == nil {
+		bundle, err = io.ReadAll(io.LimitReader(r, maxBundle))
+	}
+	rest := bundle
+	for i := 0; i < tile.W && err == nil; i++ {
+		_, rest, err = torchwood.ReadTileEntry(rest)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s is corrupt: copy it from another nation's archive: %w", f.Name(), err)
+	}
+	return bundle[:len(bundle)-len(rest)], nil
 }
 
 // Config holds the arguments of Read.

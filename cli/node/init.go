@@ -46,7 +46,7 @@ func nodeInit(c *ucli.Context) error {
 		Nation: nation, Accord: net.Digest.String(), Founding: nodedir.FoundingFile, Data: "data",
 		Listen: c.StringSlice("listen"),
 		Peers:  peers, Observe: c.String("observe"), Operator: c.String("operator"), OperatorToken: true,
-		HideSensors: true, Review: c.Bool("review"), LogLevel: slog.LevelInfo,
+		HideSensors: true, Review: c.Bool("review"), LogLevel: slog.LevelInfo, Archive: "archive", Keep: "90d",
 	}
 	if len(f.Listen) == 0 {
 		f.Listen = own
@@ -73,6 +73,9 @@ func nodeInit(c *ucli.Context) error {
 		partFile{nodedir.FoundingFile, founding.document, 0o644},
 		partFile{nodedir.NodeFile, append(f.Encode(), '\n'), 0o600},
 	); err != nil {
+		return err
+	}
+	if err := term.MakeDir(filepath.Join(dir, f.Archive), 0o700); err != nil {
 		return err
 	}
 	if c.Bool("json") {

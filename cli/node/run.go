@@ -127,6 +127,7 @@ func nodeConfig(dir string, f *nodefile.File, log *slog.Logger) (node.Config, er
 		return cfg, err
 	}
 	cfg.Silence, cfg.HideSensors, cfg.EvidenceCopy = f.Silence, public.HideSensors, public.EvidenceCopy
+	cfg.ArchiveDir, cfg.KeepSeals = public.ArchiveDir, public.KeepSeals
 	cfg.KeysPresent, cfg.Places = keysPresent(cfg.KeysAt), public.Places
 	if cfg.Receivers, err = receivers(dir, f.Alerts); err != nil {
 		return cfg, err
@@ -156,6 +157,10 @@ func nodeConfig(dir string, f *nodefile.File, log *slog.Logger) (node.Config, er
 // observersConfig returns the settings that a node shares with the archive of an ended accord.
 func observersConfig(dir string, f *nodefile.File) (cfg node.Config, err error) {
 	cfg.Observers, cfg.HideSensors, cfg.EvidenceCopy = f.Observers, f.HideSensors, nodedir.EvidenceCopy(dir, f)
+	cfg.ArchiveDir = term.Beside(nodedir.Machine(dir), f.Archive)
+	if cfg.KeepSeals, err = f.KeepSeals(); err != nil {
+		return cfg, err
+	}
 	if cfg.TrustedProxies, err = nodefile.Proxies(f.TrustedProxies); err != nil {
 		return cfg, err
 	}

@@ -54,6 +54,9 @@ type File struct {
 	Review      bool `yaml:"review,omitempty"`
 	// EvidenceCopy is a folder on another disk for a second copy of cited evidence.
 	EvidenceCopy string `yaml:"evidence_copy,omitempty"`
+	// Archive is the folder for old seals, and Keep the age at which they move there, such as "90d".
+	Archive string `yaml:"archive,omitempty"`
+	Keep    string `yaml:"keep,omitempty"`
 	// SkipEarlierLedgers keeps the node from copying the ledgers of accords that it does not have.
 	SkipEarlierLedgers bool `yaml:"skip_earlier_ledgers,omitempty"`
 	// Basemap is a PMTiles or GeoJSON file for the observers' map.
@@ -253,6 +256,9 @@ func (f *File) Validate() error {
 		errs = append(errs, err)
 	}
 	errs = append(errs, f.OperatorTLS.validate("operator", f.Operator), f.SensorsTLS.validate("sensors", f.Sensors))
+	if _, err := f.KeepSeals(); err != nil {
+		errs = append(errs, err)
+	}
 	t := f.Timing
 	bad(min(t.Heartbeat, t.Election, t.Lease, t.Commit, t.Round, t.Inclusion, t.CatchUp, t.Stagger) < 0,
 		"timing: a time is negative")
@@ -324,6 +330,7 @@ func (f *File) Encode() []byte {
 	} else {
 		put(copyComment+"\nevidence_copy: /mnt/second/truceline", nil)
 	}
+	put(f.archiveSettings())
 	const skipComment = "true: do not copy the ledgers of accords from before this nation joined. Its pages then lack their verdicts."
 	if f.SkipEarlierLedgers {
 		put(skipComment, one("skip_earlier_ledgers", true))
@@ -404,7 +411,7 @@ func (f *File) Encode() []byte {
 	if f.Timing != (Timing{}) {
 		put("Overrides of the node's times.", one("timing", f.Timing))
 	} else {
-		put("Overrides of the node's times; these are the defaults, which fit a wide-area network.\ntiming: {heartbeat: 3s, election: 3s, lease: 2s, commit: 50ms, round: 2s, inclusion: 20s, catch_up: 3s, stagger: 250ms}", nil)
+		put("Overrides of the node's times; these are the defaults, which fit a wide-area network.\ntiming: {heartbeat: 3s, election: 3s, lease: 2s, commit: 500ms, round: 2s, inclusion: 20s, catch_up: 3s, stagger: 250ms}", nil)
 	}
 	if f.Clock != nil {
 		put("The sensor clock: at the real time \"at\" it shows \"base\". Exercises only; the same on all nodes.",

@@ -49,7 +49,9 @@ type Config struct {
 	MaxTentative uint64
 	// MaxTentativeBytes bounds their entries; 0 means 1 GiB: 1<<20 leaves of 1 KiB.
 	MaxTentativeBytes uint64
-	Log               *slog.Logger
+	// Archive receives the seals that Prune removes. It may be nil, even for a pruned store.
+	Archive *Archive
+	Log     *slog.Logger
 }
 
 // Validate reports everything that is wrong.
@@ -118,6 +120,8 @@ var (
 	ErrNotFinal = errors.New("not final yet")
 	// ErrNotFound: nothing is stored under that height or size.
 	ErrNotFound = errors.New("not in the ledger")
+	// ErrArchived: the request needs pruned seals, and the archive cannot supply them.
+	ErrArchived = errors.New("old seals have moved to an archive that is not available")
 	// ErrBusy: a staged certificate waits for Done or Drop.
 	ErrBusy = errors.New("a staged certificate is not done")
 )

@@ -13,6 +13,7 @@
 //   - A certificate that contradicts the final layer is refused with ErrConflict. It proves that more than f nations
 //     lied.
 //   - No proof or tile is served beyond the cosigned size.
+//   - Prune deletes only old, uncited seals, and only after the Archive has them. Every other entry keeps its proof.
 //
 // The caller verifies the signatures of applied records. The package starts no goroutine and reads no clock.
 //
@@ -27,6 +28,10 @@
 //	k size    cosigned checkpoint note
 //	z         size of the last cosigned checkpoint
 //	x n       empty: entry n is missing. Only release 1 wrote it; a ledger that has one is removed and fetched again
+//	p         progress of pruning (pruneState), CBOR
+//	t tile    prunedTile, in place of the tile's h keys and of its archived seals
+//	u n       empty: a record cites entry n, which is not pruned yet
+//	d time    Quarters of the day that begins at this time, CBOR
 //
 // Under an accord with a public log (PublicLog) its keys follow the prefix PublicPrefix:
 //

@@ -23,6 +23,7 @@ type check struct {
 	progress fsck.Progress
 
 	damaged bool
+	next    uint64                // the first entry that is not checked yet
 	certs   []*treaty.Certificate // that verify, by height
 	notes   []uint64              // sizes
 	ids     int                   // in the index, less the entries that it leads to
@@ -91,6 +92,7 @@ var keyLengths = map[byte]int{
 	kindEntry: numberedKey, kindHashes: numberedKey, kindID: 34, kindCertificate: numberedKey, kindFinal: 2,
 	kindMark: 2,
 	kindNote: numberedKey, kindCosigned: 2, kindHole: numberedKey,
+	kindTile: numberedKey, kindPruneState: 2, kindCited: numberedKey, kindQuarters: numberedKey,
 }
 
 // progressEvery is how many entries lie between two calls of progress.
@@ -118,6 +120,10 @@ func (c *check) checkKeys() error {
 		switch k[1] {
 		case kindID:
 			c.ids++
+		case kindQuarters:
+			if _, err := decodeQuarters(it.Value()); err != nil {
+				c.wrong(fmt.Sprintf("%q", k), err)
+			}
 		case kindNote:
 			size, _ := decodeNumber("size", k[2:])
 			c.notes = append(c.notes, size)
@@ -142,22 +148,20 @@ func (c *check) checkKeys() error {
 
 // checkEntries hashes every certified entry again and holds it against the Merkle tree and the index by id.
 func (c *check) checkEntries() error {
-	n, size := uint64(0), c.last().Size
-	for e, err := range c.store.entries(0, size) {
-		if err == nil && n%progressEvery == 0 && c.progress != nil {
-			err = c.progress(StoreName, n, size)
-		}
-		if err == nil {
-			err = c.checkEntry(n, e)
-		}
-		if errors.Is(err, ErrCorrupt) { // missing: what lies behind it cannot be hashed
-			c.wrong(fmt.Sprintf("entry %d", n), err)
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		n++
+	size := c.last().Size
+	st, err := c.store.pruneState(c.cfg.Net)
+	for err == nil && c.next < st.Pruned {
+		err = c.checkPrunedTile(c.next / tileWidth)
+	}
+	if err == nil {
+		err = c.store.eachRetained(c.next, size, c.checkEntry)
+	}
+	if errors.Is(err, ErrCorrupt) { // the later entries cannot be hashed
+		c.wrong(fmt.Sprintf("entry %d", c.next), err)
+		return nil
+	}
+	if err != nil {
+		return err
 	}
 	if c.ids != 0 && !c.damaged {
 		c.wrong("index", errors.New("an id in it points to a missing or wrong entry"))
@@ -166,6 +170,47 @@ func (c *check) checkEntries() error {
 		return c.progress(StoreName, size, size)
 	}
 	return nil
+}
+
+// advance counts n entries as checked, and reports progress.
+func (c *check) advance(n uint64) (err error) {
+	if c.next%progressEvery == 0 && c.progress != nil {
+		err = c.progress(StoreName, c.next, c.last().Size)
+	}
+	c.next += n
+	return err
+}
+
+// checkPrunedTile verifies a tile's retained entries, their ids and the tile's hashes. It does not read the archive.
+func (c *check) checkPrunedTile(tile uint64) error {
+	p, err := c.store.prunedTile(tile)
+	if err != nil {
+		return err
+	}
+	if p == nil || !bytes.Equal(c.pushSubtree(c.next, tileHeight, p.root()), p.upper) {
+		return fmt.Errorf("%w: the hashes of pruned tile %d are missing or wrong", ErrCorrupt, tile)
+	}
+	if _, err := c.store.retainedTree(tile, p); err != nil {
+		return err
+	}
+	err = c.store.eachRetained(c.next, c.next+tileWidth, func(n uint64, e []byte) error {
+		raw, _, err := c.store.get(c.store.idKey(treaty.HashOf(e)))
+		c.checkID(n, raw)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return c.advance(tileWidth)
+}
+
+// checkID checks the value that is stored under the id of entry n.
+func (c *check) checkID(n uint64, raw []byte) {
+	if at, err := decodeNumber("index", raw); err != nil || at < n {
+		c.wrong(fmt.Sprintf("index of entry %d", n), errors.New("the index by id does not lead to the entry"))
+	} else if at == n { // else it leads to a later one with the same bytes
+		c.ids--
+	}
 }
 
 func (c *check) checkEntry(n uint64, e []byte) error {
@@ -181,21 +226,21 @@ func (c *check) checkEntry(n uint64, e []byte) error {
 	if !found && !bytes.HasPrefix(stored, leaf[:]) && len(stored) >= len(leaf) {
 		c.wrong(fmt.Sprintf("entry %d", n), errors.New("its bytes do not hash to what the Merkle tree holds for them"))
 		leaf = tlog.Hash(stored[:len(leaf)])
-	} else if at, err := decodeNumber("index", raw); err != nil || at < n {
-		c.wrong(fmt.Sprintf("index of entry %d", n), errors.New("the index by id does not lead to the entry"))
-	} else if at == n { // else it leads to a later one with the same bytes
-		c.ids--
+	} else {
+		c.checkID(n, raw)
 	}
 	if !bytes.Equal(c.push(n, leaf), stored) {
 		c.wrong(fmt.Sprintf("hashes of entry %d", n), errors.New("they do not match the Merkle tree"))
 	}
-	return nil
+	return c.advance(1)
 }
 
 // push adds a leaf to the tree and returns the hashes it completes, as they are stored (RFC 6962 section 2.1).
-func (c *check) push(n uint64, h tlog.Hash) (stored []byte) {
+func (c *check) push(n uint64, h tlog.Hash) []byte { return c.pushSubtree(n, 0, h) }
+
+// pushSubtree is like push, for a full subtree of the given level that begins at leaf n.
+func (c *check) pushSubtree(n uint64, level int, h tlog.Hash) (stored []byte) {
 	stored = append(stored, h[:]...)
-	level := 0
 	for ; n>>level&1 == 1; level++ {
 		h = tlog.NodeHash(c.levels[level], h)
 		stored = append(stored, h[:]...)

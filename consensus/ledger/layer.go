@@ -41,11 +41,12 @@ type layer struct {
 
 	// bounds are the sizes reached at the end of each Raft entry that changed the size, rising, and times what the
 	// machine's clock said there. A zero root has not been asked for yet; once set it never changes.
-	bounds     []treaty.Checkpoint
-	times      []clockReading
-	rootsKnown int // the first so many of bounds have a root
-	marks      []mark
-	lastMark   uint64 // size of the last mark, here or stored
+	bounds       []treaty.Checkpoint
+	times        []clockReading
+	rootsKnown   int // the first so many of bounds have a root
+	marks        []mark
+	lastMark     uint64      // size of the last mark, here or stored
+	lastMarkTime treaty.Time // zero until this layer has made a mark
 
 	lastIndex uint64 // last Raft index applied
 }
@@ -161,10 +162,13 @@ func clockOf(m Machine) clockReading { return clockReading{m.LedgerTime(), m.Clo
 func (t *layer) endEntry(index, term uint64) {
 	t.bounds = append(t.bounds, treaty.Checkpoint{Size: t.end(), Index: index, Term: term})
 	t.times = append(t.times, clockOf(t.machine))
-	if t.end()-t.lastMark < t.cfg.MarkEvery {
+	// Pruning stops at the last mark, so with an archive a quiet ledger is also marked once in every horizon.
+	now := t.machine.LedgerTime()
+	stale := t.cfg.Archive != nil && now.Sub(t.lastMarkTime) >= t.cfg.Net.Accord.Policy.Horizon()
+	if t.end()-t.lastMark < t.cfg.MarkEvery && !stale {
 		return
 	}
-	t.lastMark = t.end()
+	t.lastMark, t.lastMarkTime = t.end(), now
 	t.marks = append(t.marks, mark{size: t.end(), machine: t.machine.Clone()})
 	if len(t.marks) > maxMarks {
 		kept := t.marks[:0]

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"fmt"
+	"sync/atomic"
 
 	"truceline/treaty"
 )
@@ -14,10 +15,11 @@ type Leaf struct {
 	Record *treaty.Record
 }
 
-// Ledger is one node's log. Three kinds of goroutine use it:
+// Ledger is one node's log. These goroutines use it:
 //
 //   - Raft's state machine calls Apply;
 //   - the finality driver, one goroutine, calls Stage, Graft, SetCosigned, Done, Drop and Reset;
+//   - one goroutine calls Prune;
 //   - anybody reads.
 //
 // Nobody waits for a disk under the lock: Stage takes views of the tentative layer under it (what they show never
@@ -45,6 +47,10 @@ type Ledger struct {
 	// is read. Owned by Stage and Graft, without mu.
 	lastKeptSize uint64
 	lastKeptRead bool
+
+	version    uint32        // of the store's format
+	markSize   atomic.Uint64 // the size of the stored tally state
+	prunedSize atomic.Uint64
 }
 
 // Open reads what is final and adds it up: the last certificate's signatures and root, the leaves since the last mark
@@ -66,8 +72,8 @@ func openLedger(cfg Config) (*Ledger, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	l := &Ledger{cfg: cfg.withDefaults()}
-	l.store, l.log = store{db: l.cfg.DB, prefix: l.cfg.Prefix}, l.cfg.Log
+	l := &Ledger{cfg: cfg.withDefaults(), version: finalVersion}
+	l.store, l.log = store{db: l.cfg.DB, prefix: l.cfg.Prefix, archive: cfg.Archive}, l.cfg.Log
 	if err := l.load(); err != nil {
 		return nil, fmt.Errorf("open ledger: %w", err)
 	}

@@ -80,13 +80,14 @@ func (p *PublicLog) pointer() (at publicPointer, err error) {
 // rebuild stores the derived entries among the ledger's entries [from, to).
 func (p *PublicLog) rebuild(from, to uint64) error {
 	var leaves []leaf
-	for e, err := range p.ledger.store.entries(from, to) {
-		if err != nil {
-			return err
-		}
+	err := p.ledger.store.eachRetained(from, to, func(_ uint64, e []byte) error {
 		if treaty.IsDerived(e) {
 			leaves = append(leaves, leaf{entry: bytes.Clone(e)})
 		}
+		return nil
+	})
+	if err != nil {
+		return err
 	}
 	b := p.ledger.cfg.DB.NewBatch()
 	defer func() { _ = b.Close() }()

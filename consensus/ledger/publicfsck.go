@@ -52,22 +52,23 @@ func (p *PublicLog) compare(note []byte) (noteFits bool, err error) {
 		wrong = fmt.Errorf("%w: the public log is ahead of the ledger", ErrCorrupt)
 	}
 	var hashes check
-	size, stored, index := uint64(0), uint64(0), uint64(0)
-	for e, err := range p.ledger.store.entries(0, p.ledger.finalSize) {
-		if err != nil {
-			return false, err
-		}
-		if index++; !treaty.IsDerived(e) {
-			continue
+	var size, stored uint64
+	err = p.ledger.store.eachRetained(0, p.ledger.finalSize, func(index uint64, e []byte) error {
+		if !treaty.IsDerived(e) {
+			return nil
 		}
 		completed := hashes.push(size, tlog.RecordHash(e))
-		if wrong == nil && index <= at.Ledger {
+		if wrong == nil && index < at.Ledger {
 			stored, wrong = stored+1, p.compareEntry(size, e, completed)
 		}
 		size++
 		if bytes.Contains(note[:min(len(note), 256)], fmt.Appendf(nil, "\n%d\n", size)) {
 			noteFits = p.ledger.cfg.Net.VerifyNote(size, treaty.Hash(hashes.root(size)), note) == nil
 		}
+		return nil
+	})
+	if err != nil {
+		return false, err
 	}
 	if wrong == nil && stored != at.Size {
 		wrong = fmt.Errorf("%w: its pointer says %d entries, the ledger has %d", ErrCorrupt, at.Size, stored)

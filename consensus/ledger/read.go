@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -68,11 +69,11 @@ func (l *Ledger) CertificateUpTo(size uint64) (*treaty.Certificate, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer it.Close() // read only: an error shows as a certificate that is not found
+	defer it.Close() // read only
 	// Sizes rise with heights, and heights have gaps where this node grafted: search by height, read what is next.
 	at := func(height uint64) (*treaty.Certificate, error) {
 		if !it.SeekGE(l.store.numberKey(kindCertificate, height)) {
-			return nil, errors.Join(ErrNotFound, it.Error())
+			return nil, cmp.Or(it.Error(), ErrNotFound)
 		}
 		next, err := decodeNumber("height", it.Key()[2:])
 		if err != nil {

@@ -270,8 +270,8 @@ func TestOpenFindsDamage(t *testing.T) {
 	for name, harm := range map[string]func(b *pebble.Batch){
 		"final pointer lost":    remove(s.key(kindFinal)),
 		"final pointer flipped": flip(s.key(kindFinal)),
-		"final pointer of version 2": func(b *pebble.Batch) {
-			b.Set(s.key(kindFinal), treaty.Encode(finalPointer{Version: 2, Height: height, Time: l.FinalLedgerTime()}),
+		"final pointer of version 3": func(b *pebble.Batch) {
+			b.Set(s.key(kindFinal), treaty.Encode(finalPointer{Version: 3, Height: height, Time: l.FinalLedgerTime()}),
 				nil)
 		},
 		"other ledger time": func(b *pebble.Batch) {

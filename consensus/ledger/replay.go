@@ -40,6 +40,12 @@ func (l *Ledger) load() error {
 	if err := l.checkCertificate(cert); err != nil {
 		return fmt.Errorf("%w: last certificate, height %d: %w", ErrCorrupt, cert.Height, err)
 	}
+	st, err := l.store.pruneState(l.cfg.Net)
+	if err != nil {
+		return err
+	}
+	l.version = final.Version
+	l.prunedSize.Store(st.Pruned)
 	l.cert, l.finalSize, l.finalClock = cert, cert.Checkpoint.Size, clockReading{time: final.Time}
 	if l.tentative, err = l.rebuild(); err != nil {
 		return err
@@ -48,6 +54,7 @@ func (l *Ledger) load() error {
 	if err := l.storeMark(); err != nil {
 		return err
 	}
+	l.markSize.Store(l.tentative.lastMark)
 	if _, more, err := l.store.get(l.store.numberKey(kindEntry, l.finalSize)); err != nil || more {
 		return fmt.Errorf("%w: there is an entry %d behind the certified size (%v)", ErrCorrupt, l.finalSize, err)
 	}
@@ -75,7 +82,7 @@ func (l *Ledger) removeHoled() error {
 // storeMark writes the tally state down where many entries had to be replayed, all of them after an upgrade that counts
 // otherwise: or every Reset would replay them again, and so would the next start.
 func (l *Ledger) storeMark() error {
-	if l.finalSize-l.tentative.lastMark < l.cfg.MarkEvery {
+	if l.finalSize-l.tentative.lastMark < l.cfg.MarkEvery && l.tentative.lastMark >= l.PrunedSize() {
 		return nil
 	}
 	err := l.cfg.DB.Set(l.store.key(kindMark), encodeMark(l.finalSize, l.tentative.machine.Encode()), pebble.Sync)
@@ -250,44 +257,6 @@ func (t *layer) replay(entries iter.Seq2[[]byte, error], verify func([]*treaty.R
 		return fmt.Errorf("the entries end at %d, and the tally derives %d more leaves there", next, t.end()-next)
 	}
 	return nil
-}
-
-// entries reads entries [from, to) and fails on the first that is missing.
-func (s store) entries(from, to uint64) iter.Seq2[[]byte, error] {
-	return func(yield func([]byte, error) bool) {
-		if from >= to {
-			return
-		}
-		it, err := s.db.NewIter(&pebble.IterOptions{
-			LowerBound: s.numberKey(kindEntry, from),
-			UpperBound: s.numberKey(kindEntry, to),
-		})
-		if err != nil {
-			yield(nil, fmt.Errorf("ledger: read entries: %w", err))
-			return
-		}
-		defer it.Close() // read only: what matters is it.Error below
-		next := from
-		for ok := it.First(); ok; ok = it.Next() {
-			if !bytes.Equal(it.Key(), s.numberKey(kindEntry, next)) {
-				break
-			}
-			v, err := it.ValueAndErr()
-			if err != nil {
-				yield(nil, fmt.Errorf("ledger: read entry %d: %w", next, err))
-				return
-			}
-			if !yield(v, nil) {
-				return
-			}
-			next++
-		}
-		if err := it.Error(); err != nil {
-			yield(nil, fmt.Errorf("ledger: read entry %d: %w", next, err))
-		} else if next < to {
-			yield(nil, fmt.Errorf("%w: entry %d of %d is missing", ErrCorrupt, next, to))
-		}
-	}
 }
 
 // loadCosigned reads and checks the last cosigned checkpoint.

@@ -229,6 +229,7 @@ func (l *Ledger) write(b *pebble.Batch, s *Staged, t *layer, cert *treaty.Certif
 	leaves := t.leaves.view(s.From, s.To)
 	hashes := t.hashes.view(uint64(tlog.StoredHashCount(int64(s.From))), uint64(tlog.StoredHashCount(int64(s.To))))
 	m, due := t.markAt(s.To)
+	version := l.version
 	l.mu.Unlock()
 
 	if err := l.store.putLeaves(b, s.From, leaves, hashes); err != nil {
@@ -250,7 +251,7 @@ func (l *Ledger) write(b *pebble.Batch, s *Staged, t *layer, cert *treaty.Certif
 	if err := l.pruneCertificates(b, cert.Height); err != nil {
 		return err
 	}
-	final := treaty.Encode(finalPointer{Version: finalVersion, Height: cert.Height, Time: at.time})
+	final := treaty.Encode(finalPointer{Version: version, Height: cert.Height, Time: at.time})
 	if err := b.Set(l.store.key(kindFinal), final, nil); err != nil {
 		return err
 	}
@@ -261,6 +262,9 @@ func (l *Ledger) write(b *pebble.Batch, s *Staged, t *layer, cert *treaty.Certif
 			l.cfg.Log.Error("ledger: cannot move the edge; restart this node", "size", s.To, "err", err)
 		}
 		l.cert, l.finalSize, l.finalClock = cert, s.To, at
+		if due {
+			l.markSize.Store(m.size)
+		}
 		if l.public != nil {
 			l.public.stored = storedPublic
 		}

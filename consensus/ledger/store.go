@@ -15,8 +15,9 @@ import (
 
 // store is the keys and values of the final layer; it has no state of its own.
 type store struct {
-	db     pebble.Reader
-	prefix byte
+	db      pebble.Reader
+	prefix  byte
+	archive *Archive // may be nil
 }
 
 // The kinds of key, see the package comment.
@@ -30,6 +31,10 @@ const (
 	kindNote        = 'k'
 	kindCosigned    = 'z'
 	kindHole        = 'x'
+	kindTile        = 't'
+	kindPruneState  = 'p'
+	kindCited       = 'u'
+	kindQuarters    = 'd'
 )
 
 const numberedKey = 10 // prefix, kind, number
@@ -50,6 +55,26 @@ func (s store) get(key []byte) (v []byte, ok bool, err error) {
 	return v, v != nil, err
 }
 
+// indexOf returns the index of the stored entry with an id.
+func (s store) indexOf(id treaty.Hash) (index uint64, found bool, err error) {
+	raw, found, err := s.get(s.idKey(id))
+	if err != nil || !found {
+		return 0, false, err
+	}
+	index, err = decodeNumber("index", raw)
+	return index, err == nil, err
+}
+
+// numbers returns the numbers in [from, to) that have a key of the given kind, in ascending order.
+func (s store) numbers(kind byte, from, to uint64) (all []uint64, err error) {
+	err = kv.Each(s.db, s.numberKey(kind, from), s.numberKey(kind, to), func(key, _ []byte) error {
+		n, err := decodeNumber("key", key[2:])
+		all = append(all, n)
+		return err
+	})
+	return all, err
+}
+
 // Began reports whether a database holds a ledger with anything final. prefix is Config.Prefix.
 func Began(db *pebble.DB, prefix byte) (bool, error) {
 	s := store{db: db, prefix: Config{Prefix: prefix}.withDefaults().Prefix}
@@ -57,8 +82,11 @@ func Began(db *pebble.DB, prefix byte) (bool, error) {
 	return ok, err
 }
 
-// finalVersion is the format of all keys and values. A change takes the next number and reads this one.
-const finalVersion = 1
+// The format versions of all keys and values. A change takes the next number, and reads the earlier ones.
+const (
+	finalVersion  = 1 // every entry is stored
+	sparseVersion = 2 // entries may be absent
+)
 
 // finalPointer says which certificate is the last.
 type finalPointer struct {
@@ -73,9 +101,9 @@ func decodeFinal(b []byte) (finalPointer, error) {
 	if err := treaty.Decode(b, 64, &f); err != nil {
 		return f, fmt.Errorf("%w: final pointer: %w", ErrCorrupt, err)
 	}
-	if f.Version != finalVersion {
+	if f.Version != finalVersion && f.Version != sparseVersion {
 		return f, fmt.Errorf("%w: format version %d, this program reads %d; use the release that wrote it", ErrCorrupt,
-			f.Version, finalVersion)
+			f.Version, sparseVersion)
 	}
 	return f, nil
 }
@@ -119,14 +147,17 @@ func decodeNumber(what string, b []byte) (uint64, error) {
 // ReadHashes is tlog.HashReader over the final layer.
 func (s store) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
 	hashes := make([]tlog.Hash, len(indexes))
-	key := s.numberKey(kindHashes, 0)
+	key, trees := s.numberKey(kindHashes, 0), map[uint64]*tileTree{}
 	for i, index := range indexes {
 		level, k := tlog.SplitStoredHashIndex(index)
 		n := (uint64(k)+1)<<level - 1 // the entry that completed it
 		binary.BigEndian.PutUint64(key[2:], n)
 		raw, closer, err := s.db.Get(key)
 		if errors.Is(err, pebble.ErrNotFound) {
-			return nil, fmt.Errorf("%w: no hashes stored for entry %d", ErrCorrupt, n)
+			if hashes[i], err = s.prunedHash(n, level, trees); err != nil {
+				return nil, err
+			}
+			continue
 		}
 		if err != nil {
 			return nil, fmt.Errorf("ledger: read hashes of entry %d: %w", n, err)

@@ -43,21 +43,30 @@ func (l *tree) Cosigned() (size uint64, note []byte, ok bool) {
 	return l.cosignedSize, l.cosignedNote, l.cosignedSize > 0
 }
 
-// Entry is the entry at an index below the final size. Errors: ErrNotFinal.
+// Entry is the entry at an index below the final size. Errors: ErrNotFinal, ErrArchived.
 func (l *tree) Entry(i uint64) ([]byte, error) {
 	if size := l.FinalSize(); i >= size {
 		return nil, fmt.Errorf("%w: entry %d, the final size is %d", ErrNotFinal, i, size)
 	}
 	e, ok, err := l.store.get(l.store.numberKey(kindEntry, i))
 	if err == nil && !ok {
-		err = fmt.Errorf("%w: entry %d is missing", ErrCorrupt, i)
+		return (&absentEntries{store: l.store, mode: readArchived}).get(i)
 	}
 	return e, err
 }
 
-// Entries are the entries from up to, not including, to, with their indexes. An entry is valid until the next one is
-// asked for. Ask the function for an error when the loop is over. Errors: ErrNotFinal, ErrCorrupt.
+// Entries returns the entries in [from, to) with their indexes, except seals that have moved to the archive. An entry
+// is valid until the next one. Call the returned function after the loop. Errors: ErrNotFinal, ErrCorrupt.
 func (l *tree) Entries(from, to uint64) (iter.Seq2[uint64, []byte], func() error) {
+	return l.scan(from, to, skipArchived)
+}
+
+// AllEntries is like Entries, but reads the archive instead of skipping seals. It can also fail with ErrArchived.
+func (l *tree) AllEntries(from, to uint64) (iter.Seq2[uint64, []byte], func() error) {
+	return l.scan(from, to, readArchived)
+}
+
+func (l *tree) scan(from, to uint64, mode scanMode) (iter.Seq2[uint64, []byte], func() error) {
 	var failed error
 	seq := func(yield func(uint64, []byte) bool) {
 		failed = nil
@@ -65,17 +74,7 @@ func (l *tree) Entries(from, to uint64) (iter.Seq2[uint64, []byte], func() error
 			failed = fmt.Errorf("%w: entries [%d, %d), the final size is %d", ErrNotFinal, from, to, size)
 			return
 		}
-		i := from
-		for e, err := range l.store.entries(from, to) {
-			if err != nil {
-				failed = err
-				return
-			}
-			if !yield(i, e) {
-				return
-			}
-			i++
-		}
+		failed = l.store.scan(from, to, mode, yield)
 	}
 	return seq, func() error { return failed }
 }
@@ -121,13 +120,9 @@ func (l *tree) RootAt(size uint64) (treaty.Hash, error) {
 
 // findBelow returns the index of the entry with an id, if it is below a size.
 func (l *tree) findBelow(id treaty.Hash, size uint64) (index uint64, ok bool) {
-	raw, found, err := l.store.get(l.store.idKey(id))
+	index, found, err := l.store.indexOf(id)
 	if err != nil {
 		l.log.Error("ledger: cannot look up an entry", "id", id, "err", err)
 	}
-	if !found {
-		return 0, false
-	}
-	index, err = decodeNumber("index", raw)
-	return index, err == nil && index < size
+	return index, found && index < size
 }

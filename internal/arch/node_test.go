@@ -10,6 +10,7 @@ import (
 
 // nodeParts lists, for each part of a node, the packages below node/ that it may import.
 var nodeParts = map[string]string{
+	"internal/archiver":     "",
 	"internal/accordmux":    "",
 	"internal/exhibitstore": "peer",
 	"internal/backup":       "internal/exhibitstore member kept internal/index",
@@ -17,7 +18,7 @@ var nodeParts = map[string]string{
 	"internal/inquiries":    "internal/exhibitstore internal/index",
 	"internal/inspect":      "casefile evidence kept judging/search observe/view internal/index internal/pseudonym",
 	"internal/status": "internal/exhibitstore alert judging kept member peer observe/view observe/report " +
-		"internal/index",
+		"internal/archiver internal/index",
 	"internal/operator": "internal/backup internal/exhibitstore internal/filing internal/inquiries internal/inspect internal/status " +
 		"alert casefile evidence invite judging observe/view observe/report",
 

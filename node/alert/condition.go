@@ -1,8 +1,6 @@
 package alert
 
-import (
-	"time"
-)
+import "time"
 
 // Condition is one thing that the duty officer should know of.
 type Condition struct {
@@ -54,6 +52,7 @@ const (
 	DiskFull      Kind = "disk-full"
 	EvidenceLost  Kind = "evidence-lost"
 	EvidenceCopy  Kind = "evidence-copy"
+	Archive       Kind = "archive"
 	KeysGone      Kind = "keys-gone"
 	DiskLow       Kind = "disk-low"
 	DiskFilling   Kind = "disk-filling"
@@ -106,6 +105,6 @@ func Kinds() []Kind {
 		Takeover, Leaving, AccordEnded, Consultation, Breach, BreachUndone, Withdrawing, OtherProblem,
 		LedgerStalled, BackupMode, KeyElsewhere, KeysAway, KeysSlow, DiskSlow, SearchSlow, NoticesAway, NoQuorum,
 		NoLeader, Index, JudgeFailed, TooDense, OverLimit, EvidenceLost, EvidenceCopy, KeysGone, NextUnconnected,
-		EarlierStalled, DiskFilling, Inquiry, InquiryDue,
+		EarlierStalled, DiskFilling, Inquiry, InquiryDue, Archive,
 	}
 }

@@ -182,11 +182,12 @@ func (k *Keeper) read(size uint64) error {
 		k.state.Day = day
 		clear(k.state.Spent)
 	}
-	next, p := k.state.Next, &piece{k: k, b: k.cfg.DB.NewBatch(), wanted: map[string]*want{}, frames: frames{}}
+	next := min(size, k.state.Next+maxEntries)
+	p := &piece{k: k, b: k.cfg.DB.NewBatch(), wanted: map[string]*want{}, frames: frames{}}
 	defer func() { _ = p.b.Close() }()
-	entries, failed := k.cfg.Ledger.Entries(next, min(size, next+maxEntries))
+	entries, failed := k.cfg.Ledger.Entries(k.state.Next, next)
 	for i, e := range entries {
-		if next = i + 1; treaty.IsDerived(e) {
+		if treaty.IsDerived(e) {
 			continue
 		}
 		r, err := k.cfg.Net.ParseRecord(e)
@@ -203,6 +204,7 @@ func (k *Keeper) read(size uint64) error {
 			}
 		}
 		if p.full() {
+			next = i + 1
 			break
 		}
 	}

@@ -144,6 +144,19 @@ func (s *Store) Checkpoint(entry uint64) (size uint64, note []byte, err error) {
 	return size, note, errors.Join(err, it.Close())
 }
 
+// CheckpointSizes returns the sizes in (from, to] of the checkpoints that date cited evidence.
+func (s *Store) CheckpointSizes(from, to uint64) (sizes []uint64, err error) {
+	first, end := key(kindCheckpoint, kv.Uint64(from+1)), key(kindCheckpoint, kv.Uint64(to+1))
+	err = kv.Each(s.db, first, end, func(k, _ []byte) error {
+		if len(k) != len(first) {
+			return ErrCorrupt
+		}
+		sizes = append(sizes, binary.BigEndian.Uint64(k[2:]))
+		return nil
+	})
+	return sizes, err
+}
+
 // get reads one value. Errors: ErrNotKept, ErrGone.
 func (s *Store) get(k []byte) ([]byte, error) {
 	v, err := kv.Get(s.db, k)

@@ -174,7 +174,7 @@ func entriesReply(l *ledger.Ledger, req []byte) ([]byte, error) {
 		return nil, fmt.Errorf("this node has %d final entries", l.FinalSize())
 	}
 	var out []byte
-	entries, failed := l.Entries(from, to)
+	entries, failed := l.AllEntries(from, to)
 	for _, e := range entries {
 		if len(out)+len(e)+2 > peer.MaxReply {
 			break

@@ -12,6 +12,7 @@ import (
 	"github.com/libp2p/go-libp2p"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"truceline/consensus/ledger"
 	"truceline/consensus/raftnet"
 	"truceline/node/judging"
 	"truceline/treaty"
@@ -90,6 +91,8 @@ type Config struct {
 	// KeepEntries is how much of the order's log below the certified point is kept for peers that are a little behind;
 	// who is further behind gets a snapshot: the certificate, and the ledger from any peer. 0 is 10,000.
 	KeepEntries uint64
+	// Archive holds the ledger's old seals. It may be nil.
+	Archive *ledger.Archive
 	// Review queues assessments for the duty officer instead of attesting automatically.
 	Review bool
 	// Shared is what members in one process compute together; nil: this one computes alone.

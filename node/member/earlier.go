@@ -9,7 +9,6 @@ import (
 	"math/rand/v2"
 
 	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/ledger"
 	"truceline/node/peer"
@@ -100,13 +99,14 @@ type Replica struct {
 	fetch  fetcher
 }
 
-// OpenReplica opens a replica in a folder, or begins one.
-func OpenReplica(disk vfs.FS, dir string, net *treaty.Network) (*Replica, error) {
-	db, l, err := openLedgerAlone(disk, dir, net, slog.New(slog.DiscardHandler), true) // every step is a graft, which warns
+// OpenReplica opens or creates a replica. It uses the fields FS, Dir, Net and Archive.
+func OpenReplica(cfg Config) (*Replica, error) {
+	cfg.Log = slog.New(slog.DiscardHandler) // every step is a graft, which warns
+	db, l, err := openLedgerAlone(cfg, true)
 	if err != nil {
 		return nil, err
 	}
-	return &Replica{DB: db, Ledger: l, net: net, fetch: fetcher{net: net, room: maxFetchBytes}}, nil
+	return &Replica{DB: db, Ledger: l, net: cfg.Net, fetch: fetcher{net: cfg.Net, room: maxFetchBytes}}, nil
 }
 
 // CatchUp takes one step towards the ledger of one of n's peers, and reports whether it has reached that ledger's end.

@@ -62,7 +62,7 @@ func (n *Member) openLedger() (err error) {
 		return err
 	}
 	cfg := tallyledger.Config(n.db, n.cfg.Net, n.log)
-	cfg.MaxTentative = n.cfg.MaxTentative
+	cfg.MaxTentative, cfg.Archive = n.cfg.MaxTentative, n.cfg.Archive
 	n.ledger, err = ledger.Open(cfg)
 	return err
 }

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"truceline/consensus/ledger"
 	"truceline/node/internal/index"
 	"truceline/node/observe/page"
 	"truceline/node/observe/view"
@@ -65,6 +66,9 @@ func (e errorWriter) write(w http.ResponseWriter, err error) {
 		status.code = http.StatusNotFound
 	case errors.Is(err, page.ErrIndexBehind):
 		status.code, status.retryAfter = http.StatusServiceUnavailable, 1
+	case errors.Is(err, ledger.ErrArchived):
+		e.log.Debug("an observer's request needs the archive", slog.Any("error", err))
+		status.code, status.text = http.StatusNotFound, ledger.ErrArchived.Error()+"; ask another nation's node"
 	default:
 		e.log.Error("an observer's request failed", slog.Any("error", err))
 		status.code = http.StatusInternalServerError

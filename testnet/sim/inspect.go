@@ -228,7 +228,9 @@ func (w *World) store(s *seat) (*pebble.DB, *ledger.Ledger, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	l, err := ledger.Open(w.ledgerConfig(db))
+	cfg := w.ledgerConfig(db)
+	cfg.Archive = ledger.NewArchive(s.disk.mem, archiveDir, w.Net.Digest)
+	l, err := ledger.Open(cfg)
 	if err != nil {
 		return nil, nil, errors.Join(err, db.Close())
 	}
@@ -260,7 +262,7 @@ func (w *World) chain(s *seat, evidence map[treaty.Hash][2][]byte) (ch testnet.C
 		Nation: s.nation, Size: size, Public: publicChain(s.nation, l),
 		Entries: func() iter.Seq2[[]byte, error] {
 			return func(yield func([]byte, error) bool) {
-				es, failed := l.Entries(0, size)
+				es, failed := l.AllEntries(0, size)
 				for _, e := range es {
 					if !yield(e, nil) {
 						return

@@ -50,6 +50,8 @@ type Options struct {
 	Clock *sensorio.Clock
 	// KeepEntries is node.Config.KeepEntries.
 	KeepEntries uint64
+	// Archive gives every node an archive, to which seals move as early as the accord's horizon allows.
+	Archive bool
 	// MemTable is Pebble's write buffer, small so that flushes and compactions happen; 0 is 64 KiB.
 	MemTable int64
 	// Fixture is the network, with everybody's keys; nil: one of so many Nations is founded.
@@ -178,6 +180,9 @@ func (w *World) disk(s *seat, mem *vfs.MemFS) *disk {
 	})
 }
 
+// archiveDir is the root of a seat's archive. It exists on an empty disk too.
+const archiveDir = "/"
+
 // timing is Raft's in the simulator: a leader that is gone is missed after one to two seconds.
 var timing = raftnet.Timing{
 	Heartbeat: time.Second, Election: time.Second, Lease: 500 * time.Millisecond,
@@ -211,6 +216,9 @@ func (w *World) config(s *seat) (node.Config, error) {
 		KeepEntries: w.opts.KeepEntries, Tamper: s.tamper, Shared: &w.shared, CacheBytes: 1 << 20,
 		MemTableBytes: w.opts.MemTable,
 		Log:           slog.New(slog.NewTextHandler(w.log, &slog.HandlerOptions{Level: slog.LevelInfo})),
+	}
+	if w.opts.Archive {
+		cfg.ArchiveDir, cfg.KeepSeals = archiveDir, time.Nanosecond
 	}
 	if w.opts.Config != nil {
 		w.opts.Config(s.i, &cfg)

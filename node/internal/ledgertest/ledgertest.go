@@ -86,7 +86,7 @@ func (w *World) Open() {
 // LedgerConfig returns the configuration with which Open opens the ledger.
 func (w *World) LedgerConfig() ledger.Config {
 	return ledger.Config{
-		DB: w.DB, Net: w.Net, Log: slog.New(slog.DiscardHandler),
+		DB: w.DB, Net: w.Net, Log: slog.New(slog.DiscardHandler), Archive: ledger.NewArchive(w.FS, "/", w.Net.Digest),
 		New: func() ledger.Machine { return machine{tally.New(w.Net)} },
 		Load: func(b []byte) (ledger.Machine, error) {
 			s, err := tally.Decode(w.Net, b)

@@ -10,6 +10,7 @@ import (
 
 	"truceline/consensus/tally"
 	"truceline/node/alert"
+	"truceline/node/internal/archiver"
 	"truceline/node/internal/exhibitstore"
 	"truceline/node/internal/index"
 	"truceline/node/judging"
@@ -70,6 +71,8 @@ type Status struct {
 	Disk   Disk   `json:"disk"`
 	// DiskForecast is nil until the node has measured the disk for a day.
 	DiskForecast *DiskForecast `json:"disk_forecast,omitempty"`
+	// Archive says which ledger entries are in the store, and which in the archive.
+	Archive archiver.Status `json:"archive"`
 	// Cited is the size of the cited evidence, which is never pruned.
 	Cited kept.Usage `json:"cited_evidence"`
 	// CitedCopy is the state of its second copy, and CitedLost lists the items found missing within the last day.

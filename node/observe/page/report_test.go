@@ -1,10 +1,12 @@
 package page_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"truceline/consensus/ledger"
 	"truceline/node/internal/ledgertest"
 	"truceline/node/observe/internal/observetest"
 	"truceline/node/observe/report"
@@ -50,6 +52,14 @@ func TestReport(t *testing.T) {
 	if len(made.Uncovered) != 1 || !made.Uncovered[0].From.Std().Equal(silent) ||
 		made.Uncovered[0].Until.Sub(made.Uncovered[0].From) != treaty.Quarter {
 		t.Errorf("uncovered: %+v, want %s", made.Uncovered, silent)
+	}
+	if _, err := w.Ledger.Prune(ledger.Retention{}); err != nil || w.Ledger.PrunedSize() == 0 {
+		t.Fatalf("nothing is archived: %v", err)
+	}
+	w.Restart()
+	pruned := observetest.Get[report.Report](t, w, "/report/"+silent.Format(time.DateOnly)+"?format=json", 200)
+	if !slices.Equal(pruned.Uncovered, made.Uncovered) {
+		t.Errorf("uncovered after the seals were archived: %+v", pruned.Uncovered)
 	}
 	made = observetest.Get[report.Report](t, w, "/report/"+w.Now.Std().Format(time.DateOnly)+"?format=json", 200)
 	if a := made.Breaches[0]; a.Day != 1 || a.Week != 2 {

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"truceline/consensus/ledger"
 	"truceline/node/internal/index"
 	"truceline/node/observe/report"
 	"truceline/treaty"
@@ -14,9 +15,9 @@ import (
 
 // sealers records which nations sealed in each quarter-hour of a day. It reads each entry of the ledger only once.
 type sealers struct {
-	quarters [oneDay / treaty.Quarter]uint64 // one bit for each nation
-	next     uint64                          // the next index to read
-	complete bool                            // all later entries belong to later days
+	quarters ledger.Quarters
+	next     uint64 // the next index to read
+	complete bool   // all later entries belong to later days
 }
 
 // sealerCache holds the days that readers have requested, at 800 bytes each.
@@ -26,7 +27,7 @@ type sealerCache struct {
 }
 
 // maxReordering bounds how far the ledger's order deviates from the records' times, even after an outage.
-const maxReordering = time.Hour
+const maxReordering = ledger.SealDisorder
 
 // gaps returns the periods of a day, within observed, in which fewer nations sealed than a finding needs.
 func (c *sealerCache) gaps(x *index.Index, day treaty.Time, observed report.Span, size uint64) ([]report.Span, error) {
@@ -97,10 +98,22 @@ func (s *sealers) update(x *index.Index, day treaty.Time, size uint64) error {
 		}
 		return !s.complete
 	})
-	if err == nil {
-		s.next = size
+	if err != nil {
+		return err
 	}
-	return err
+	// The summary is read last, so that it covers any seals that were archived during the scan.
+	if l, prunable := x.Log().(*ledger.Ledger); prunable {
+		archived, err := l.SealedQuarters(day)
+		if err != nil {
+			s.complete = false
+			return err
+		}
+		for i, nations := range archived {
+			s.quarters[i] |= nations
+		}
+	}
+	s.next = size
+	return nil
 }
 
 // firstSealedAt returns the approximate index of the first seal that was signed at or after t. At each step of the

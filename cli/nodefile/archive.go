@@ -1,0 +1,43 @@
+package nodefile
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// The minimum exceeds the 31 days for which an accord accepts late evidence.
+const minKeepDays, maxKeepDays = 32, 36_500
+
+// KeepSeals returns the value of keep, or 0 if it is not set.
+func (f *File) KeepSeals() (time.Duration, error) {
+	if f.Keep == "" {
+		return 0, nil
+	}
+	number, hasUnit := strings.CutSuffix(f.Keep, "d")
+	days, err := strconv.Atoi(number)
+	switch {
+	case !hasUnit || err != nil:
+		return 0, fmt.Errorf("keep: %q is not a number of days: write it like 90d", f.Keep)
+	case days < minKeepDays || days > maxKeepDays:
+		return 0, fmt.Errorf("keep: %s is out of range: use %dd to %dd", f.Keep, minKeepDays, maxKeepDays)
+	case f.Archive == "":
+		return 0, errors.New("keep has no effect without archive: name a folder for old seals, or remove keep")
+	}
+	return time.Duration(days) * 24 * time.Hour, nil
+}
+
+// archiveSettings returns the comment and the values of archive and keep, for Encode.
+func (f *File) archiveSettings() (comment string, values any) {
+	comment = "An existing folder, best on another disk. Seals that nothing cites move there when they are older\n" +
+		"than keep (at least 32d). Without it the store keeps every seal. See docs/ARCHIVE.md."
+	if f.Archive == "" {
+		return comment + "\narchive: /mnt/archive/truceline\nkeep: 90d", nil
+	}
+	return comment, struct {
+		Archive string `yaml:"archive"`
+		Keep    string `yaml:"keep,omitempty"`
+	}{f.Archive, f.Keep}
+}

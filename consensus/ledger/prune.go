@@ -1,0 +1,236 @@
+package ledger
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+	"golang.org/x/mod/sumdb/tlog"
+
+	"truceline/treaty"
+)
+
+// Retention selects the seals that Prune leaves in the store, besides the cited ones.
+type Retention struct {
+	// Keep is the age in ledger time up to which every seal stays. It is raised to the accord's horizon plus its
+	// deadline, after which no record can cite a seal.
+	Keep time.Duration
+	// Now replaces ledger time once the ledger has ended. It must be zero while the ledger can grow.
+	Now treaty.Time
+	// Checkpoints, if set, returns the sizes in (from, to] of checkpoints that are held outside the ledger. Proofs
+	// under them remain possible without the archive.
+	Checkpoints func(from, to uint64) ([]uint64, error)
+}
+
+// pruneStep bounds the entries that one call of Prune surveys, and those that it prunes.
+const pruneStep = 16 * tileWidth
+
+// PrunedSize returns the size below which uncited seals have moved to the archive.
+func (l *Ledger) PrunedSize() uint64 { return l.prunedSize.Load() }
+
+// Archive returns Config.Archive.
+func (l *Ledger) Archive() *Archive { return l.cfg.Archive }
+
+// Prune moves a bounded number of old, uncited seals to the archive, and reports whether more work is waiting. It may
+// run concurrently with any other method, but not with itself. An error or a crash at any point loses nothing:
+//
+//  1. Survey the later entries for citations.
+//  2. Verify each old tile against the Merkle tree, write it to the archive, sync it and read it back.
+//  3. Raise the store's format version, so that older programs refuse it.
+//  4. In one batch, replace the tiles' seals and hashes by a prunedTile each.
+func (l *Ledger) Prune(r Retention) (more bool, err error) {
+	if l.cfg.Archive == nil {
+		return false, nil
+	}
+	st, err := l.store.pruneState(l.cfg.Net)
+	if err != nil {
+		return false, err
+	}
+	size := l.FinalSize()
+	if st.Surveyed < size {
+		if err := l.survey(&st, min(size, st.Surveyed+pruneStep)); err != nil {
+			return false, fmt.Errorf("survey the ledger: %w", err)
+		}
+	}
+	more = st.Surveyed < size
+
+	b := l.cfg.DB.NewBatch()
+	defer func() { _ = b.Close() }()
+	pruned, err := l.archiveTiles(b, &st, r)
+	if err != nil || pruned == st.Pruned {
+		return more, err
+	}
+	if err := l.archiveCheckpoint(st.Pruned, pruned); err != nil {
+		return false, fmt.Errorf("archive a checkpoint: %w", err)
+	}
+	if raised, err := l.raiseVersion(); err != nil || !raised {
+		return more, err
+	}
+	st.Pruned = pruned
+	if err := b.Set(l.store.key(kindPruneState), treaty.Encode(&st), nil); err != nil {
+		return false, err
+	}
+	if err := b.Commit(pebble.Sync); err != nil {
+		return false, err
+	}
+	l.prunedSize.Store(pruned)
+	return true, nil
+}
+
+// archiveTiles archives the next old tiles, adds their pruning to b, and returns the size at which it stopped.
+func (l *Ledger) archiveTiles(b *pebble.Batch, st *pruneState, r Retention) (uint64, error) {
+	policy := &l.cfg.Net.Accord.Policy
+	now := st.reachedBy(l.cfg.Net.N/2 + 1) // at most the ledger time at st.Surveyed, which is a median too
+	if st.Surveyed == l.FinalSize() {
+		now = max(now, r.Now)
+	}
+	cutoff := now.Add(-max(r.Keep, policy.Horizon()+policy.Deadline()))
+	// Open replays the entries after the stored tally state, and must not need the archive for that.
+	from, to := st.Pruned, min(st.Pruned+pruneStep, st.Surveyed, l.markSize.Load())
+	if cutoff <= 0 || from+tileWidth > to {
+		return from, nil
+	}
+	pinned, err := l.pinned(from, to, r)
+	if err != nil {
+		return 0, err
+	}
+	for ; from+tileWidth <= to; from += tileWidth {
+		entries, row, err := l.planTile(from, treaty.WindowOf(cutoff, policy.Window()), pinned)
+		if err != nil || row == nil {
+			return from, err
+		}
+		if err := l.cfg.Archive.put(from/tileWidth, entries); err != nil {
+			return 0, fmt.Errorf("write to the archive: %w", err)
+		}
+		if err := l.store.pruneTile(b, from, entries, row); err != nil {
+			return 0, err
+		}
+	}
+	return from, nil
+}
+
+// pinned returns the indexes in [from, to) that must stay: cited seals, and the last entry of every checkpoint, whose
+// path yields the checkpoint's root.
+func (l *Ledger) pinned(from, to uint64, r Retention) (map[uint64]bool, error) {
+	cited, errCited := l.store.numbers(kindCited, from, to)
+	sizes, errNotes := l.store.numbers(kindNote, from+1, to+1)
+	if err := errors.Join(errCited, errNotes); err != nil {
+		return nil, err
+	}
+	for size := to; size > from; {
+		c, err := l.CertificateUpTo(size)
+		if errors.Is(err, ErrNotFound) {
+			break
+		}
+		if err != nil {
+			return nil, err
+		}
+		sizes, size = append(sizes, c.Checkpoint.Size), c.Checkpoint.Size-1
+	}
+	if r.Checkpoints != nil {
+		outside, err := r.Checkpoints(from, to)
+		if err != nil {
+			return nil, err
+		}
+		sizes = append(sizes, outside...)
+	}
+	pinned := map[uint64]bool{}
+	for _, index := range cited {
+		pinned[index] = true
+	}
+	for _, size := range sizes {
+		pinned[size-1] = true
+	}
+	return pinned, nil
+}
+
+// planTile reads and verifies the tile that begins at from, and selects the entries that stay. It returns a nil row if
+// the tile is too young: f+1 nations have sealed the cutoff window or a later one in it.
+func (l *Ledger) planTile(from uint64, cutoff treaty.Window, pinned map[uint64]bool) ([][]byte, *prunedTile, error) {
+	var entries [][]byte
+	row, young := new(prunedTile), map[treaty.Nation]bool{}
+	err := l.store.eachRetained(from, from+tileWidth, func(i uint64, entry []byte) error {
+		entries = append(entries, bytes.Clone(entry))
+		if treaty.PeekType(entry) != treaty.TypeSeal {
+			row.retain(i)
+			return nil
+		}
+		r, err := treaty.ParseRecord(entry)
+		if err != nil {
+			return fmt.Errorf("%w: entry %d: %w", ErrCorrupt, i, err)
+		}
+		if r.Seal.Window >= cutoff {
+			young[r.Nation] = true
+		}
+		if r.Seal.Window >= cutoff || pinned[i] {
+			row.retain(i)
+		}
+		return nil
+	})
+	if err != nil || len(young) > l.cfg.Net.F {
+		return nil, nil, err
+	}
+	last := from + tileWidth - 1
+	hashes, _, err := l.store.get(l.store.numberKey(kindHashes, last))
+	if err != nil {
+		return nil, nil, err
+	}
+	t := newTileTree(entries)
+	if root, err := decodeHash(last, tileHeight, hashes); err != nil || root != t[1] {
+		return nil, nil, fmt.Errorf("%w: entries %d to %d do not match the Merkle tree", ErrCorrupt, from, last)
+	}
+	row.upper = hashes[tileHeight*tlog.HashSize:]
+	for _, node := range row.siblingNodes() {
+		row.siblings = append(row.siblings, t[node][:]...)
+	}
+	return entries, row, nil
+}
+
+// pruneTile adds to b the replacement of the tile that begins at from.
+func (s store) pruneTile(b *pebble.Batch, from uint64, entries [][]byte, row *prunedTile) error {
+	err := b.Set(s.numberKey(kindTile, from/tileWidth), row.encode(), nil)
+	remove := func(key []byte) { err = errors.Join(err, b.Delete(key, nil)) }
+	for offset, entry := range entries {
+		i := from + uint64(offset)
+		remove(s.numberKey(kindHashes, i))
+		if row.retains(i) {
+			remove(s.numberKey(kindCited, i))
+			continue
+		}
+		remove(s.numberKey(kindEntry, i))
+		remove(s.idKey(treaty.HashOf(entry)))
+	}
+	return err
+}
+
+// archiveCheckpoint copies the last cosigned checkpoint in (from, to] to the archive, which makes it verifiable alone.
+func (l *Ledger) archiveCheckpoint(from, to uint64) error {
+	sizes, err := l.store.numbers(kindNote, from+1, to+1)
+	if err != nil || len(sizes) == 0 {
+		return err
+	}
+	note, ok, err := l.store.get(l.store.numberKey(kindNote, slices.Max(sizes)))
+	if err != nil || !ok {
+		return err
+	}
+	return l.cfg.Archive.writeFile("checkpoint", note)
+}
+
+// raiseVersion moves the store to sparseVersion. It returns false if a staged certificate might write the old version
+// back. Later certificates carry the new one.
+func (l *Ledger) raiseVersion() (bool, error) {
+	if l.PrunedSize() > 0 {
+		return true, nil
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.version = sparseVersion
+	if l.staged != nil {
+		return false, nil
+	}
+	final := finalPointer{Version: l.version, Height: l.cert.Height, Time: l.finalClock.time}
+	return true, l.cfg.DB.Set(l.store.key(kindFinal), treaty.Encode(final), pebble.NoSync)
+}

@@ -1,0 +1,135 @@
+package ledger
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"truceline/treaty"
+)
+
+// The survey runs ahead of pruning. It marks the seals that records cite, and summarizes who sealed when.
+
+// pruneState is the stored progress of the survey and of pruning.
+type pruneState struct {
+	Pruned   uint64 `cbor:"1,keyasint"` // a multiple of tileWidth
+	Surveyed uint64 `cbor:"2,keyasint"`
+	// Clocks holds the time of each nation's latest surveyed seal, in roster order.
+	Clocks []treaty.Time `cbor:"3,keyasint"`
+}
+
+func (s store) pruneState(net *treaty.Network) (st pruneState, err error) {
+	raw, ok, err := s.get(s.key(kindPruneState))
+	if err != nil || !ok {
+		return pruneState{Clocks: make([]treaty.Time, net.N)}, err
+	}
+	err = treaty.Decode(raw, 1<<10, &st)
+	if err != nil || len(st.Clocks) != net.N || st.Pruned%tileWidth != 0 || st.Pruned > st.Surveyed {
+		return st, fmt.Errorf("%w: the state of pruning is invalid", ErrCorrupt)
+	}
+	return st, nil
+}
+
+// reachedBy returns the latest time that the seals of k nations have reached.
+func (st *pruneState) reachedBy(k int) treaty.Time {
+	var buf [treaty.MaxNations]treaty.Time
+	clocks := append(buf[:0], st.Clocks...)
+	slices.Sort(clocks)
+	return clocks[len(clocks)-k]
+}
+
+const day = 24 * time.Hour
+
+// SealDisorder is how long before or after a day a seal may enter the ledger and still count for that day.
+const SealDisorder = time.Hour
+
+// Quarters holds, for each quarter-hour of a day, the nations that sealed a window of it, as bits in roster order.
+type Quarters [day / treaty.Quarter]uint64
+
+// SealedQuarters returns who sealed on the day that begins at midnight. It covers at least the archived seals.
+func (l *Ledger) SealedQuarters(midnight treaty.Time) (q Quarters, err error) {
+	raw, ok, err := l.store.get(l.store.numberKey(kindQuarters, uint64(midnight)))
+	if err != nil || !ok {
+		return q, err
+	}
+	return decodeQuarters(raw)
+}
+
+func decodeQuarters(raw []byte) (q Quarters, err error) {
+	if err := treaty.Decode(raw, 1<<10, &q); err != nil {
+		return q, fmt.Errorf("%w: summary of a day's seals: %w", ErrCorrupt, err)
+	}
+	return q, nil
+}
+
+// survey advances st.Surveyed to the given size, and stores the results atomically.
+func (l *Ledger) survey(st *pruneState, to uint64) error {
+	cited, days := map[treaty.Hash]bool{}, map[treaty.Time]*Quarters{}
+	err := l.store.eachRetained(st.Surveyed, to, func(i uint64, entry []byte) error {
+		if treaty.IsDerived(entry) {
+			return nil
+		}
+		r, err := treaty.ParseRecord(entry)
+		var cites treaty.Cites
+		switch {
+		case err != nil || l.cfg.Net.Index(r.Nation) < 0:
+			return fmt.Errorf("%w: entry %d is not a member's record", ErrCorrupt, i)
+		case r.Seal != nil:
+			return l.surveySeal(st, r, days)
+		case r.Incident != nil:
+			cites = r.Incident.Cites
+		case r.Attestation != nil:
+			cites = r.Attestation.Assessment.Cites
+		}
+		for _, c := range cites {
+			cited[c.Seal] = true
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	b := l.cfg.DB.NewBatch()
+	defer func() { _ = b.Close() }()
+	for id := range cited {
+		index, found, err := l.store.indexOf(id)
+		if found && index >= st.Pruned {
+			err = b.Set(l.store.numberKey(kindCited, index), nil, nil)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	for midnight, q := range days {
+		if err := b.Set(l.store.numberKey(kindQuarters, uint64(midnight)), treaty.Encode(q), nil); err != nil {
+			return err
+		}
+	}
+	st.Surveyed = to
+	if err := b.Set(l.store.key(kindPruneState), treaty.Encode(st), nil); err != nil {
+		return err
+	}
+	return b.Commit(pebble.NoSync) // after a power cut, the same entries are surveyed again
+}
+
+func (l *Ledger) surveySeal(st *pruneState, r *treaty.Record, days map[treaty.Time]*Quarters) error {
+	nation, window := l.cfg.Net.Index(r.Nation), l.cfg.Net.Accord.Policy.Window()
+	st.Clocks[nation] = max(st.Clocks[nation], r.Time)
+	start := r.Seal.Window.End(window).Add(-window)
+	midnight, now := start-start%treaty.Time(day), cmp.Or(st.reachedBy(l.cfg.Net.F+1), r.Time)
+	if start < 0 || now < midnight.Add(-SealDisorder) || now > midnight.Add(day+SealDisorder) {
+		return nil
+	}
+	if days[midnight] == nil {
+		q, err := l.SealedQuarters(midnight)
+		if err != nil {
+			return err
+		}
+		days[midnight] = &q
+	}
+	days[midnight][start.Sub(midnight)/treaty.Quarter] |= 1 << nation
+	return nil
+}
