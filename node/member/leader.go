@@ -4,6 +4,8 @@ import (
 	"context"
 	"log/slog"
 	"time"
+
+	"truceline/treaty"
 )
 
 // maxProposals bounds the entries of the order under way at once: enough to keep the disk and the wire busy, few enough
@@ -11,26 +13,26 @@ import (
 const maxProposals = 4
 
 const (
-	// unpacedNations is the largest roster whose leader proposes each record at once.
+	// unpacedNations is the largest roster whose leader proposes each seal at once.
 	unpacedNations = 10
-	// largeEntry is the size in bytes from which an entry suggests a backlog. The next one follows without a pause.
-	largeEntry = 32 << 10
+	// maxSealDelay bounds the time for which a larger roster's leader holds a seal back.
+	maxSealDelay = 2 * time.Second
 )
 
-// entryPause returns the real time for which the leader gathers records between two entries. Each entry costs it a
-// message to every nation and then a round of finality, so a large roster gets at most two entries in a window.
-func (n *Member) entryPause() time.Duration {
-	if n.cfg.Net.N <= unpacedNations {
-		return 0
-	}
-	return n.cfg.Clock.Until(n.cfg.Clock.Now().Add(min(n.cfg.Net.Accord.Policy.Window()/2, time.Second)))
+// nextSealSlot returns the first time after now at which the leader of a large roster proposes the waiting seals. Each
+// entry costs it a round of finality with every nation, so there is one slot a window. Nations seal at the end of a
+// window, and the slot follows when their seals have had time to arrive.
+func nextSealSlot(now treaty.Time, window time.Duration) treaty.Time {
+	period := min(window, maxSealDelay)
+	return treaty.WindowOf(now.Add(-period/4), period).End(period).Add(period / 4)
 }
 
 // lead packs the pool into entries of the order while this node leads it, and the ledger is not crowded.
 func (n *Member) lead(ctx context.Context) error {
 	type outcome struct{ err error }
 	g, p := n.group, n.pool
-	var pause <-chan time.Time // nil unless records are being gathered
+	paced, sealsDue := n.cfg.Net.N > unpacedNations, false
+	var slot <-chan time.Time
 	done := make(chan outcome, maxProposals)
 	under, wasLeader := 0, false
 	// the order took nothing just now: wait for the next tick or outcome
@@ -43,7 +45,14 @@ func (n *Member) lead(ctx context.Context) error {
 			p.Repropose()
 		}
 		wasLeader = leader
-		for leader && !hold && pause == nil && under < maxProposals && !n.ledger.Crowded() {
+		if leader && paced && slot == nil {
+			slot = time.After(n.cfg.Clock.Until(nextSealSlot(n.cfg.Clock.Now(), n.cfg.Net.Accord.Policy.Window())))
+		}
+		for leader && !hold && under < maxProposals && !n.ledger.Crowded() {
+			if paced && !sealsDue && p.OnlySeals() {
+				break
+			}
+			sealsDue = false
 			entry := p.Pack()
 			if entry == nil {
 				break
@@ -56,16 +65,13 @@ func (n *Member) lead(ctx context.Context) error {
 			}
 			under++
 			go func() { done <- outcome{proposal.Wait(ctx)} }()
-			if d := n.entryPause(); d > 0 && len(entry) < largeEntry {
-				pause = time.After(d)
-			}
 		}
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-p.Added():
-		case <-pause:
-			pause = nil
+		case <-slot:
+			slot, sealsDue = nil, true
 		case <-check.C:
 			hold = false
 		case o := <-done:

@@ -199,6 +199,23 @@ func (p *Pool) Pack() []byte {
 	return entry
 }
 
+// OnlySeals reports whether all records that Pack would take are seals, and too few to fill half an entry.
+func (p *Pool) OnlySeals() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	size := 0
+	for _, l := range p.queues {
+		for seq := l.proposed + 1; l.held[seq].r != nil; seq++ {
+			r := l.held[seq].r
+			size += len(r.Raw())
+			if r.Seal == nil || size >= packSize/2 {
+				return false
+			}
+		}
+	}
+	return true
+}
+
 // entryVersion is the first byte of an entry of the order.
 const entryVersion = 1
 
