@@ -103,6 +103,19 @@ func (a *Archive) writeFile(path string, content []byte) error {
 	return nil
 }
 
+// Entries returns the entries [from, to) up to the first unreadable file, unverified. a may be nil.
+func (a *Archive) Entries(from, to uint64) (entries [][]byte) {
+	for from < to {
+		tile, err := a.get(from / tileWidth)
+		if err != nil {
+			break
+		}
+		n := min(to-from, tileWidth-from%tileWidth)
+		entries, from = append(entries, tile[from%tileWidth:][:n]...), from+n
+	}
+	return entries
+}
+
 // get returns a tile's entries, unverified. a may be nil.
 func (a *Archive) get(tile uint64) ([][]byte, error) {
 	if a == nil {

@@ -49,7 +49,8 @@ type Config struct {
 	MaxTentative uint64
 	// MaxTentativeBytes bounds their entries; 0 means 1 GiB: 1<<20 leaves of 1 KiB.
 	MaxTentativeBytes uint64
-	// Archive receives the seals that Prune removes. It may be nil, even for a pruned store.
+	// Archive receives the seals that Prune removes. It may be nil, even for a pruned store. A ledger
+	// stores snapshots only if it has an archive.
 	Archive *Archive
 	Log     *slog.Logger
 }
@@ -122,6 +123,8 @@ var (
 	ErrNotFound = errors.New("not in the ledger")
 	// ErrArchived: the request needs pruned seals, and the archive cannot supply them.
 	ErrArchived = errors.New("old seals have moved to an archive that is not available")
+	// ErrIncomplete: the request needs entries that Backfill has not stored yet.
+	ErrIncomplete = errors.New("this node started from a snapshot, and is still fetching the earlier entries")
 	// ErrBusy: a staged certificate waits for Done or Drop.
 	ErrBusy = errors.New("a staged certificate is not done")
 )

@@ -1,7 +1,7 @@
 // Package ledger is a node's Merkle log of signed records and derived entries.
 //
 // The final layer is in Pebble: entries, Merkle hashes (as in golang.org/x/mod/sumdb/tlog), certificates, cosigned
-// checkpoints, and periodic snapshots of the tally's state, called marks. The tentative layer is in memory, and holds
+// checkpoints, and periodic copies of the tally's state, called marks. The tentative layer is in memory, and holds
 // what Raft has applied beyond the last certificate. It can be discarded and rebuilt at any time.
 //
 // The package guarantees:
@@ -14,6 +14,7 @@
 //     lied.
 //   - No proof or tile is served beyond the cosigned size.
 //   - Prune deletes only old, uncited seals, and only after the Archive has them. Every other entry keeps its proof.
+//   - After a start from a Snapshot, reading a skipped entry fails with ErrIncomplete until Backfill has verified it.
 //
 // The caller verifies the signatures of applied records. The package starts no goroutine and reads no clock.
 //
@@ -32,10 +33,14 @@
 //	t tile    prunedTile, in place of the tile's h keys and of its archived seals
 //	u n       empty: a record cites entry n, which is not pruned yet
 //	d time    Quarters of the day that begins at this time, CBOR
+//	o size    SnapshotInfo, CBOR
+//	s size k  chunk k of the Snapshot
+//	g         the range that a snapshot has skipped, and the tree's edge at its end, CBOR
 //
 // Under an accord with a public log (PublicLog) its keys follow the prefix PublicPrefix:
 //
 //	e n, h n, i id   as above, for its entries; the id of a statement is that of its record
 //	f                its size, and the size of the ledger from which it was taken
+//	g                as above
 //	z                its last cosigned checkpoint note
 package ledger

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 
@@ -93,6 +94,7 @@ var keyLengths = map[byte]int{
 	kindMark: 2,
 	kindNote: numberedKey, kindCosigned: 2, kindHole: numberedKey,
 	kindTile: numberedKey, kindPruneState: 2, kindCited: numberedKey, kindQuarters: numberedKey,
+	kindGap: 2, kindSnapshotInfo: numberedKey, kindSnapshot: numberedKey + 8,
 }
 
 // progressEvery is how many entries lie between two calls of progress.
@@ -124,6 +126,10 @@ func (c *check) checkKeys() error {
 			if _, err := decodeQuarters(it.Value()); err != nil {
 				c.wrong(fmt.Sprintf("%q", k), err)
 			}
+		case kindSnapshotInfo:
+			if err := c.checkSnapshot(binary.BigEndian.Uint64(k[2:]), it.Value()); err != nil {
+				return errors.Join(err, it.Close())
+			}
 		case kindNote:
 			size, _ := decodeNumber("size", k[2:])
 			c.notes = append(c.notes, size)
@@ -149,9 +155,17 @@ func (c *check) checkKeys() error {
 // checkEntries hashes every certified entry again and holds it against the Merkle tree and the index by id.
 func (c *check) checkEntries() error {
 	size := c.last().Size
-	st, err := c.store.pruneState(c.cfg.Net)
+	st, errState := c.store.pruneState(c.cfg.Net)
+	g, errGap := c.store.gap()
+	err := errors.Join(errState, errGap)
 	for err == nil && c.next < st.Pruned {
 		err = c.checkPrunedTile(c.next / tileWidth)
+	}
+	if err == nil && g.End.Size > 0 {
+		err = c.store.eachRetained(c.next, g.From, c.checkEntry)
+		if err == nil {
+			c.skipTo(g.End)
+		}
 	}
 	if err == nil {
 		err = c.store.eachRetained(c.next, size, c.checkEntry)

@@ -48,6 +48,8 @@ type layer struct {
 	lastMark     uint64      // size of the last mark, here or stored
 	lastMarkTime treaty.Time // zero until this layer has made a mark
 
+	snapshots []mark // not stored yet, the oldest first
+
 	lastIndex uint64 // last Raft index applied
 }
 
@@ -132,6 +134,7 @@ func (t *layer) push(entry []byte, id treaty.Hash) error {
 
 // apply gives one record to the tally and adds it and the leaves it derives.
 func (t *layer) apply(r *treaty.Record, out []Leaf) (_ []Leaf, taken bool, err error) {
+	before := t.machine.LedgerTime()
 	taken, derived := t.machine.Apply(r)
 	if !taken {
 		return out, false, nil
@@ -146,6 +149,7 @@ func (t *layer) apply(r *treaty.Record, out []Leaf) (_ []Leaf, taken bool, err e
 			return out, true, fmt.Errorf("derived by record %s of %s: %w", r.ID.Short(), r.Nation, err)
 		}
 	}
+	t.snapshotIfDue(before)
 	return out, true, nil
 }
 
@@ -253,7 +257,8 @@ func (t *layer) trim(size uint64) error {
 		return cmp.Compare(b.Size, size)
 	})
 	t.bounds, t.times, t.rootsKnown = dropped(t.bounds, n), dropped(t.times, n), max(0, t.rootsKnown-n)
-	t.marks = slices.DeleteFunc(t.marks, func(m mark) bool { return m.size <= size })
+	isFinal := func(m mark) bool { return m.size <= size }
+	t.marks, t.snapshots = slices.DeleteFunc(t.marks, isFinal), slices.DeleteFunc(t.snapshots, isFinal)
 	return nil
 }
 

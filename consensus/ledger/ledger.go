@@ -19,7 +19,7 @@ type Leaf struct {
 //
 //   - Raft's state machine calls Apply;
 //   - the finality driver, one goroutine, calls Stage, Graft, SetCosigned, Done, Drop and Reset;
-//   - one goroutine calls Prune;
+//   - one goroutine calls Prune, and one Backfill;
 //   - anybody reads.
 //
 // Nobody waits for a disk under the lock: Stage takes views of the tentative layer under it (what they show never

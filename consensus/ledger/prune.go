@@ -50,6 +50,9 @@ func (l *Ledger) Prune(r Retention) (more bool, err error) {
 		return false, err
 	}
 	size := l.FinalSize()
+	if missing := l.Missing(); missing.Len() > 0 {
+		size = missing.From
+	}
 	if st.Surveyed < size {
 		if err := l.survey(&st, min(size, st.Surveyed+pruneStep)); err != nil {
 			return false, fmt.Errorf("survey the ledger: %w", err)

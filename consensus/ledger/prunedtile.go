@@ -123,7 +123,7 @@ func (s store) prunedHash(n uint64, level int, trees map[uint64]*tileTree) (h tl
 	case err != nil:
 		return h, err
 	case p == nil:
-		return h, fmt.Errorf("%w: no hashes stored for entry %d", ErrCorrupt, n)
+		return s.gapHash(n, level)
 	case level >= tileHeight:
 		return decodeHash(tile, level-tileHeight, p.upper)
 	}

@@ -41,7 +41,7 @@ func newPublicLog(l *Ledger) *PublicLog {
 func openPublicLog(l *Ledger) (*PublicLog, error) {
 	p := newPublicLog(l)
 	at, err := p.pointer()
-	if err != nil {
+	if err := errors.Join(err, p.loadGap()); err != nil {
 		return nil, err
 	}
 	if at.Ledger > l.finalSize {
@@ -91,7 +91,7 @@ func (p *PublicLog) rebuild(from, to uint64) error {
 	}
 	b := p.ledger.cfg.DB.NewBatch()
 	defer func() { _ = b.Close() }()
-	stored, err := p.stage(b, leaves, to)
+	stored, err := p.stage(b, treeBase{p.stored, p.store}, leaves, to)
 	if err != nil {
 		return err
 	}
@@ -101,35 +101,38 @@ func (p *PublicLog) rebuild(from, to uint64) error {
 
 // stage adds the derived ones of the ledger's leaves up to a size to a batch, and returns the log's size with them. It
 // does nothing if p is nil.
-func (p *PublicLog) stage(b *pebble.Batch, leaves []leaf, ledgerSize uint64) (size uint64, err error) {
+func (p *PublicLog) stage(b *pebble.Batch, base treeBase, leaves []leaf, ledgerSize uint64) (size uint64, err error) {
 	if p == nil {
 		return 0, nil
 	}
-	var t *layer
-	for _, lf := range leaves {
-		if !treaty.IsDerived(lf.entry) {
-			continue
+	leaves = publicLeaves(leaves)
+	if len(leaves) > 0 {
+		t, err := base.extend(leaves)
+		if err != nil {
+			return 0, err
 		}
-		if t == nil {
-			if t, err = newLayer(nil, nil, p.stored, p.store); err != nil {
-				return 0, err
-			}
-		}
-		if err := t.push(lf.entry, treaty.EntryID(lf.entry)); err != nil {
+		if err := p.store.putLeaves(b, base.size, leaves, t.hashes.items); err != nil {
 			return 0, err
 		}
 	}
-	size = p.stored
-	if t != nil {
-		size, err = t.end(), p.store.putLeaves(b, p.stored, t.leaves.items, t.hashes.items)
+	size = base.size + uint64(len(leaves))
+	return size, b.Set(p.store.key(kindFinal), treaty.Encode(publicPointer{size, ledgerSize}), nil)
+}
+
+// publicLeaves returns the derived ones of the ledger's leaves, with their ids in the public log.
+func publicLeaves(leaves []leaf) (public []leaf) {
+	for _, lf := range leaves {
+		if treaty.IsDerived(lf.entry) {
+			public = append(public, leaf{entry: lf.entry, id: treaty.EntryID(lf.entry)})
+		}
 	}
-	return size, errors.Join(err, b.Set(p.store.key(kindFinal), treaty.Encode(publicPointer{size, ledgerSize}), nil))
+	return public
 }
 
 // Due returns the checkpoint that the last certificate publishes. Its size is 0 while there is none.
 func (p *PublicLog) Due() (treaty.Checkpoint, error) {
 	size := p.published()
-	if size == 0 {
+	if size == 0 || size < p.Missing().To {
 		return treaty.Checkpoint{}, nil
 	}
 	root, err := tlog.TreeHash(int64(size), p.store)

@@ -27,7 +27,9 @@ func checkPublicLog(l *Ledger, out *fsck.Report) error {
 		return err
 	}
 	noteFits, err := p.compare(note)
-	if errors.Is(err, ErrCorrupt) {
+	if errors.Is(err, ErrCorrupt) && l.Missing().Len() > 0 { // only a complete ledger can rebuild it
+		out.Damaged(publicName, "entries", err.Error())
+	} else if errors.Is(err, ErrCorrupt) {
 		out.Add(fsck.Finding{
 			Store: publicName, Key: "entries", Wrong: err.Error(),
 			Repair: "remove them: they are rebuilt from the ledger", Remove: [][2][]byte{{{PublicPrefix}, noteKey}},
@@ -53,7 +55,12 @@ func (p *PublicLog) compare(note []byte) (noteFits bool, err error) {
 	}
 	var hashes check
 	var size, stored uint64
-	err = p.ledger.store.eachRetained(0, p.ledger.finalSize, func(index uint64, e []byte) error {
+	checkNote := func() {
+		if bytes.Contains(note[:min(len(note), 256)], fmt.Appendf(nil, "\n%d\n", size)) {
+			noteFits = p.ledger.cfg.Net.VerifyNote(size, treaty.Hash(hashes.root(size)), note) == nil
+		}
+	}
+	visit := func(index uint64, e []byte) error {
 		if !treaty.IsDerived(e) {
 			return nil
 		}
@@ -62,12 +69,20 @@ func (p *PublicLog) compare(note []byte) (noteFits bool, err error) {
 			stored, wrong = stored+1, p.compareEntry(size, e, completed)
 		}
 		size++
-		if bytes.Contains(note[:min(len(note), 256)], fmt.Appendf(nil, "\n%d\n", size)) {
-			noteFits = p.ledger.cfg.Net.VerifyNote(size, treaty.Hash(hashes.root(size)), note) == nil
-		}
+		checkNote()
 		return nil
-	})
-	if err != nil {
+	}
+	missing := p.ledger.Missing()
+	g, err := p.store.gap()
+	if err := errors.Join(err, p.ledger.store.eachRetained(0, missing.From, visit)); err != nil {
+		return false, err
+	}
+	if g.End.Size > 0 {
+		hashes.skipTo(g.End)
+		size, stored = g.End.Size, stored+g.End.Size-g.From
+		checkNote()
+	}
+	if err := p.ledger.store.eachRetained(missing.To, p.ledger.finalSize, visit); err != nil {
 		return false, err
 	}
 	if wrong == nil && stored != at.Size {

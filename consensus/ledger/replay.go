@@ -41,7 +41,7 @@ func (l *Ledger) load() error {
 		return fmt.Errorf("%w: last certificate, height %d: %w", ErrCorrupt, cert.Height, err)
 	}
 	st, err := l.store.pruneState(l.cfg.Net)
-	if err != nil {
+	if err := errors.Join(err, l.loadGap()); err != nil {
 		return err
 	}
 	l.version = final.Version

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 	"golang.org/x/mod/sumdb/tlog"
@@ -22,7 +23,8 @@ type Staged struct {
 	// again.
 	Beyond bool
 
-	l *Ledger
+	l        *Ledger
+	snapshot *Snapshot // the state that the leaves follow, if that is not the last certified one
 	// publish moves the pointers in memory, under the lock.
 	publish func()
 }
@@ -131,7 +133,15 @@ func (s *Staged) release() {
 // layer stays as it is. Errors: ErrMismatch and treaty's (ask another peer), ErrFull (graft an earlier certificate
 // first), ErrOld, ErrConflict, ErrBusy. On an error the batch is to be thrown away.
 func (l *Ledger) Graft(b *pebble.Batch, cert *treaty.Certificate, entries iter.Seq2[[]byte, error]) (*Staged, error) {
-	s := new(Staged)
+	return l.GraftAfter(b, nil, cert, entries)
+}
+
+// GraftAfter is like Graft, but unless snapshot is nil the entries begin there, and the skipped ones become Missing.
+// The certificate proves only the snapshot's ledger hashes, so f+1 nations must have confirmed its digest.
+func (l *Ledger) GraftAfter(
+	b *pebble.Batch, snapshot *Snapshot, cert *treaty.Certificate, entries iter.Seq2[[]byte, error],
+) (*Staged, error) {
+	s := &Staged{snapshot: snapshot}
 	if err := l.checkCertificate(cert); err != nil { // seldom called, so it need not rely on its caller
 		return nil, fmt.Errorf("graft: %w", err)
 	}
@@ -147,15 +157,18 @@ func (l *Ledger) Graft(b *pebble.Batch, cert *treaty.Certificate, entries iter.S
 
 func (l *Ledger) graft(b *pebble.Batch, s *Staged, cert *treaty.Certificate, entries iter.Seq2[[]byte, error]) error {
 	c := cert.Checkpoint
-	if n := c.Size - l.finalSize; n > l.cfg.MaxTentative {
+	if s.snapshot != nil {
+		s.From = s.snapshot.Ledger.Size
+	}
+	if n := c.Size - s.From; n > l.cfg.MaxTentative {
 		return fmt.Errorf("%w: %d leaves at once, at most %d; graft an earlier certificate first", ErrFull, n,
 			l.cfg.MaxTentative)
 	}
-	t, err := l.layerAtCertificate()
+	t, err := l.layerToGraft(b, s)
 	if err != nil {
 		return err
 	}
-	if err := t.replay(limited(entries, c.Size-l.finalSize), l.cfg.Verify); err != nil {
+	if err := t.replay(limited(entries, c.Size-s.From), l.cfg.Verify); err != nil {
 		if errors.Is(err, ErrFull) {
 			return err
 		}
@@ -184,14 +197,20 @@ func (l *Ledger) graft(b *pebble.Batch, s *Staged, cert *treaty.Certificate, ent
 			l.tentative.end()-l.finalSize)
 		s.Beyond = l.tentative.lastIndex > c.Index
 		l.tentative, l.stalled = t, nil
+		if s.snapshot != nil {
+			l.publishSnapshot(s.snapshot)
+		}
 		settle()
 	}
 	return nil
 }
 
-// layerAtCertificate is a new layer that ends at the last certificate: a copy when nothing tentative is in the way,
-// which is so while catching up, else rebuilt.
-func (l *Ledger) layerAtCertificate() (*layer, error) {
+// layerToGraft returns a new layer that ends at s.From. Without a snapshot it is a copy of the tentative layer if that
+// is empty, as it is while catching up, and is rebuilt otherwise.
+func (l *Ledger) layerToGraft(b *pebble.Batch, s *Staged) (*layer, error) {
+	if s.snapshot != nil {
+		return l.layerAtSnapshot(b, s)
+	}
 	l.mu.Lock()
 	if l.tentative.end() > l.finalSize || l.stalled != nil {
 		l.mu.Unlock()
@@ -229,13 +248,20 @@ func (l *Ledger) write(b *pebble.Batch, s *Staged, t *layer, cert *treaty.Certif
 	leaves := t.leaves.view(s.From, s.To)
 	hashes := t.hashes.view(uint64(tlog.StoredHashCount(int64(s.From))), uint64(tlog.StoredHashCount(int64(s.To))))
 	m, due := t.markAt(s.To)
+	snapshots := slices.DeleteFunc(slices.Clone(t.snapshots), func(m mark) bool { return m.size > s.To })
 	version := l.version
 	l.mu.Unlock()
+	if s.snapshot != nil {
+		version = sparseVersion
+	}
 
 	if err := l.store.putLeaves(b, s.From, leaves, hashes); err != nil {
 		return err
 	}
-	storedPublic, err := l.public.stage(b, leaves, s.To)
+	if err := l.stageSnapshots(b, s, leaves, snapshots); err != nil {
+		return err
+	}
+	storedPublic, err := l.public.stage(b, s.publicBase(), leaves, s.To)
 	if err != nil {
 		return err
 	}

@@ -22,19 +22,22 @@ type store struct {
 
 // The kinds of key, see the package comment.
 const (
-	kindEntry       = 'e'
-	kindHashes      = 'h'
-	kindID          = 'i'
-	kindCertificate = 'c'
-	kindFinal       = 'f'
-	kindMark        = 'm'
-	kindNote        = 'k'
-	kindCosigned    = 'z'
-	kindHole        = 'x'
-	kindTile        = 't'
-	kindPruneState  = 'p'
-	kindCited       = 'u'
-	kindQuarters    = 'd'
+	kindEntry        = 'e'
+	kindHashes       = 'h'
+	kindID           = 'i'
+	kindCertificate  = 'c'
+	kindFinal        = 'f'
+	kindMark         = 'm'
+	kindNote         = 'k'
+	kindCosigned     = 'z'
+	kindHole         = 'x'
+	kindTile         = 't'
+	kindPruneState   = 'p'
+	kindCited        = 'u'
+	kindQuarters     = 'd'
+	kindGap          = 'g'
+	kindSnapshotInfo = 'o'
+	kindSnapshot     = 's'
 )
 
 const numberedKey = 10 // prefix, kind, number

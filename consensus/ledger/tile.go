@@ -45,6 +45,9 @@ func (l *tree) EntryTile(t tlog.Tile) ([]byte, error) {
 	}
 	var out []byte
 	from := uint64(t.N) * torchwood.TileWidth
+	if err := l.checkPresent(from, from+uint64(t.W)); err != nil {
+		return nil, err
+	}
 	for e, err := range l.store.entries(from, from+uint64(t.W)) {
 		if err == nil {
 			out, err = torchwood.AppendTileEntry(out, e)

@@ -5,6 +5,7 @@ import (
 	"iter"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 
 	"golang.org/x/mod/sumdb/tlog"
 
@@ -13,8 +14,9 @@ import (
 
 // tree reads and proves the stored entries of a Merkle log: the ledger's final layer, or the public log.
 type tree struct {
-	store store
-	log   *slog.Logger
+	store   store
+	log     *slog.Logger
+	missing atomic.Pointer[Range]
 
 	mu           sync.Mutex
 	finalSize    uint64 // no entry at or above it is read
@@ -43,10 +45,13 @@ func (l *tree) Cosigned() (size uint64, note []byte, ok bool) {
 	return l.cosignedSize, l.cosignedNote, l.cosignedSize > 0
 }
 
-// Entry is the entry at an index below the final size. Errors: ErrNotFinal, ErrArchived.
+// Entry is the entry at an index below the final size. Errors: ErrNotFinal, ErrArchived, ErrIncomplete.
 func (l *tree) Entry(i uint64) ([]byte, error) {
 	if size := l.FinalSize(); i >= size {
 		return nil, fmt.Errorf("%w: entry %d, the final size is %d", ErrNotFinal, i, size)
+	}
+	if err := l.checkPresent(i, i+1); err != nil {
+		return nil, err
 	}
 	e, ok, err := l.store.get(l.store.numberKey(kindEntry, i))
 	if err == nil && !ok {
@@ -56,7 +61,8 @@ func (l *tree) Entry(i uint64) ([]byte, error) {
 }
 
 // Entries returns the entries in [from, to) with their indexes, except seals that have moved to the archive. An entry
-// is valid until the next one. Call the returned function after the loop. Errors: ErrNotFinal, ErrCorrupt.
+// is valid until the next one. Call the returned function after the loop. Errors: ErrNotFinal, ErrIncomplete,
+// ErrCorrupt.
 func (l *tree) Entries(from, to uint64) (iter.Seq2[uint64, []byte], func() error) {
 	return l.scan(from, to, skipArchived)
 }
@@ -74,7 +80,10 @@ func (l *tree) scan(from, to uint64, mode scanMode) (iter.Seq2[uint64, []byte], 
 			failed = fmt.Errorf("%w: entries [%d, %d), the final size is %d", ErrNotFinal, from, to, size)
 			return
 		}
-		failed = l.store.scan(from, to, mode, yield)
+		failed = l.checkPresent(from, to)
+		if failed == nil {
+			failed = l.store.scan(from, to, mode, yield)
+		}
 	}
 	return seq, func() error { return failed }
 }

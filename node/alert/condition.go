@@ -91,6 +91,7 @@ const (
 	DiskSlow        Kind = "disk-slow"
 	JudgeFailed     Kind = "judge-failed"
 	SearchSlow      Kind = "search-slow"
+	HistoryMissing  Kind = "history-missing"
 	NoQuorum        Kind = "no-quorum"
 	NoLeader        Kind = "no-leader"
 	Index           Kind = "index" // what observers ask cannot be read
@@ -105,6 +106,6 @@ func Kinds() []Kind {
 		Takeover, Leaving, AccordEnded, Consultation, Breach, BreachUndone, Withdrawing, OtherProblem,
 		LedgerStalled, BackupMode, KeyElsewhere, KeysAway, KeysSlow, DiskSlow, SearchSlow, NoticesAway, NoQuorum,
 		NoLeader, Index, JudgeFailed, TooDense, OverLimit, EvidenceLost, EvidenceCopy, KeysGone, NextUnconnected,
-		EarlierStalled, DiskFilling, Inquiry, InquiryDue, Archive,
+		EarlierStalled, DiskFilling, Inquiry, InquiryDue, Archive, HistoryMissing,
 	}
 }

@@ -22,9 +22,10 @@ type reachRequest struct {
 
 // Fetched is what the nations have certified, with its entries, as it came from a peer.
 type Fetched struct {
-	cert    *treaty.Certificate
-	entries [][]byte
-	err     error
+	snapshot *ledger.Snapshot // if set, the entries begin there
+	cert     *treaty.Certificate
+	entries  [][]byte
+	err      error
 }
 
 // Reach waits until the final state covers cert, fetching from peers what Raft does not bring.
@@ -129,7 +130,7 @@ func (f *Finalizer) cosignLate() ([]finality.Effect, error) {
 		return nil, err
 	}
 	if err := f.cfg.DB.Set(KeyCosign, treaty.Encode(cosig), pebble.Sync); err != nil {
-		return nil, fmt.Errorf("write down what is cosigned: %w", err)
+		return nil, fmt.Errorf("store cosignature: %w", err)
 	}
 	f.uncosigned = nil
 	return f.machine.CosignedLate(f.now(), cosig), nil
@@ -171,8 +172,15 @@ func (f *Finalizer) tryPending(ctx context.Context, effects *[]finality.Effect) 
 	f.cfg.Log.Warn("this node lacks certified entries; fetching them from peers",
 		slog.Uint64("from", from), slog.Uint64("to", cert.Checkpoint.Size), slog.Bool("conflict", conflict))
 	go func() {
-		at, entries, err := f.cfg.Fetch(ctx, from, cert)
-		f.fetched <- Fetched{at, entries, err}
+		var got Fetched
+		if !aside {
+			got.snapshot = f.cfg.FetchSnapshot(ctx, cert)
+		}
+		if got.snapshot != nil {
+			from = got.snapshot.Ledger.Size
+		}
+		got.cert, got.entries, got.err = f.cfg.Fetch(ctx, from, cert)
+		f.fetched <- got
 	}()
 	return nil
 }
@@ -220,7 +228,7 @@ func (f *Finalizer) graft(got Fetched) ([]finality.Effect, error) {
 	}
 	b := f.cfg.DB.NewBatch()
 	defer func() { _ = b.Close() }()
-	staged, err := f.cfg.Ledger.Graft(b, got.cert, func(yield func([]byte, error) bool) {
+	staged, err := f.cfg.Ledger.GraftAfter(b, got.snapshot, got.cert, func(yield func([]byte, error) bool) {
 		for _, e := range got.entries {
 			if !yield(e, nil) {
 				return
@@ -236,7 +244,7 @@ func (f *Finalizer) graft(got Fetched) ([]finality.Effect, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.cfg.CaughtUp(from, got.cert.Checkpoint.Size, got.cert.Checkpoint.Index, staged.Beyond)
+	f.cfg.CaughtUp(staged.From, got.cert.Checkpoint.Size, got.cert.Checkpoint.Index, staged.Beyond)
 	return effects, nil
 }
 

@@ -119,7 +119,7 @@ func (f *Finalizer) takePublic(from treaty.Nation, body []byte) error {
 func (f *Finalizer) storePublic(upTo uint64) error {
 	log := f.cfg.Ledger.Public()
 	cosigs := f.public.largestQuorum(f.cfg.Net, log.CosignedSize(), upTo)
-	if cosigs == nil {
+	if cosigs == nil || cosigs[0].Size < log.Missing().To {
 		return nil
 	}
 	note, err := f.cfg.Net.CheckpointNote(cosigs)

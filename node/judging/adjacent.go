@@ -36,7 +36,8 @@ func (p *Pipeline) TellBeside(change treaty.Time) *Beside {
 	p.cfg.Tally(func(s *tally.State) { d, decided = s.Docket(through), s.TakesOver() != 0 })
 	switch last := p.cfg.HandedOver; {
 	case last != nil && !decided:
-		if root, err := p.cfg.Ledger.RootAt(last.Size); err != nil || root != last.Root {
+		root, err := p.cfg.Ledger.RootAt(last.Size)
+		if err != nil || root != last.Root || p.cfg.Ledger.Missing().Len() > 0 {
 			return nil // another nation has the whole ledger
 		}
 		d.Filings = slices.DeleteFunc(d.Filings, func(f treaty.Filing) bool {

@@ -60,11 +60,12 @@ type Keeper struct {
 	besideBy time.Time // until when the node beside is waited for
 
 	// What follows is Run's own.
-	state   state
-	seals   map[treaty.Hash]*sealed // nil: another nation's, or none
-	low     bool                    // the disk had no room
-	refused treaty.Nation           // who has used up the day last, and it was logged
-	cut     treaty.Window           // places of earlier windows are removed
+	state        state
+	seals        map[treaty.Hash]*sealed // nil: another nation's, or none
+	low          bool                    // the disk had no room
+	refused      treaty.Nation           // who has used up the day last, and it was logged
+	cut          treaty.Window           // places of earlier windows are removed
+	afterMissing uint64                  // see unread
 	// aimTime is the ledger time when the ledger was certified up to aimSize: once that is read, batches from before
 	// may go.
 	aimTime treaty.Time
@@ -148,8 +149,12 @@ func (k *Keeper) catchUp(ctx context.Context) error {
 	if k.aimSize == 0 {
 		k.aimTime, k.aimSize = k.cfg.Ledger.FinalLedgerTime(), k.cfg.Ledger.FinalSize()
 	}
-	for ctx.Err() == nil && k.room() && !k.awaitsBeside() && k.state.Next < k.cfg.Ledger.CosignedSize() {
-		if err := k.read(k.cfg.Ledger.CosignedSize()); err != nil {
+	for ctx.Err() == nil && k.room() && !k.awaitsBeside() {
+		cursor, size := k.unread()
+		if *cursor >= size {
+			break
+		}
+		if err := k.read(cursor, size); err != nil {
 			return err
 		}
 	}
@@ -159,6 +164,20 @@ func (k *Keeper) catchUp(ctx context.Context) error {
 	k.until.Store(int64(k.aimTime))
 	k.aimSize = 0
 	return k.forgetPlaces(k.aimTime)
+}
+
+// unread returns the cursor to advance next, and its limit. While the ledger has missing entries, the stored cursor
+// waits for them, and so no batch is pruned. A second one reads the new entries before the raw log loses their messages.
+func (k *Keeper) unread() (cursor *uint64, size uint64) {
+	size, missing := k.cfg.Ledger.CosignedSize(), k.cfg.Ledger.Missing()
+	if k.state.Next >= missing.To {
+		return &k.state.Next, size
+	}
+	k.afterMissing = max(k.afterMissing, missing.To)
+	if k.afterMissing < size {
+		return &k.afterMissing, size
+	}
+	return &k.state.Next, min(size, missing.From)
 }
 
 // room reports whether the disk has room, and tells when that changes.
@@ -174,7 +193,7 @@ func (k *Keeper) room() bool {
 // read reads a piece of the ledger, at most up to a size, and keeps what is cited there. Order: all of it is synced
 // before PruneFrom moves on; after a power cut the same piece is read again, and what is there already is passed
 // over.
-func (k *Keeper) read(size uint64) error {
+func (k *Keeper) read(cursor *uint64, size uint64) error {
 	if len(k.seals) > maxSeals {
 		clear(k.seals)
 	}
@@ -182,10 +201,10 @@ func (k *Keeper) read(size uint64) error {
 		k.state.Day = day
 		clear(k.state.Spent)
 	}
-	next := min(size, k.state.Next+maxEntries)
+	next := min(size, *cursor+maxEntries)
 	p := &piece{k: k, b: k.cfg.DB.NewBatch(), wanted: map[string]*want{}, frames: frames{}}
 	defer func() { _ = p.b.Close() }()
-	entries, failed := k.cfg.Ledger.Entries(k.state.Next, next)
+	entries, failed := k.cfg.Ledger.Entries(*cursor, next)
 	for i, e := range entries {
 		if treaty.IsDerived(e) {
 			continue
@@ -211,7 +230,7 @@ func (k *Keeper) read(size uint64) error {
 	if err := failed(); err != nil {
 		return err
 	}
-	return p.finish(next)
+	return p.finish(cursor, next)
 }
 
 // citesOf is what a record cites. Whether the tally took it does not matter: a liar's costs only himself.

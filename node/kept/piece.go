@@ -136,11 +136,11 @@ func (p *piece) put(k, v []byte) error {
 }
 
 // finish looks for the messages and writes everything, synced, with how far the ledger is read.
-func (p *piece) finish(next uint64) error {
+func (p *piece) finish(cursor *uint64, next uint64) error {
 	if err := p.messages(); err != nil {
 		return err
 	}
-	p.k.state.Next = next
+	*cursor = next
 	return p.commit()
 }
 

@@ -20,6 +20,8 @@ import (
 const (
 	maxFetch      = 1 << 18
 	maxFetchBytes = 512 << 20
+	// fetchStep is about 5 MB of seals, which a link of 5 Mbit/s delivers within fetchPatience.
+	fetchStep = 1 << 14
 )
 
 // fetcher gets ledger entries from peers, one peer at a time. A peer has the turn for no longer than patience, or a
@@ -31,8 +33,9 @@ type fetcher struct {
 	peers func() []treaty.Nation
 	call  func(context.Context, treaty.Nation, peer.Method, []byte) ([]byte, error)
 
-	room      int // bytes that it holds at most; an answer more
-	firstPeer int // whose turn is first
+	step      uint64 // the preferred number of entries in one fetch; 0: maxFetch
+	room      int    // bytes that it holds at most; an answer more
+	firstPeer int    // whose turn is first
 	patience  time.Duration
 }
 
@@ -47,7 +50,16 @@ const (
 // is more than maxFetch away, up to an earlier one.
 func (f *fetcher) fetch(
 	ctx context.Context, from uint64, to *treaty.Certificate,
-) (*treaty.Certificate, [][]byte, error) {
+) (cert *treaty.Certificate, entries [][]byte, err error) {
+	err = f.tryPeers(ctx, func(ctx context.Context, k treaty.Nation) (err error) {
+		cert, entries, err = f.fetchFrom(ctx, k, from, to)
+		return err
+	})
+	return cert, entries, err
+}
+
+// tryPeers gives each peer a turn until try succeeds. The next call begins with the following peer.
+func (f *fetcher) tryPeers(ctx context.Context, try func(context.Context, treaty.Nation) error) error {
 	last := errors.New("no connected peers")
 	f.patience = max(f.patience, fetchPatience)
 	f.firstPeer++
@@ -55,19 +67,19 @@ func (f *fetcher) fetch(
 	for i := range peers {
 		k := peers[(i+f.firstPeer)%len(peers)]
 		turn, cancel := context.WithTimeout(ctx, f.patience)
-		cert, entries, err := f.fetchFrom(turn, k, from, to)
+		err := try(turn, k)
 		slow = slow || turn.Err() != nil
 		cancel()
 		if err == nil {
-			f.patience = fetchPatience
-			return cert, entries, nil
+			f.patience, f.firstPeer = fetchPatience, f.firstPeer+i
+			return nil
 		}
 		last = fmt.Errorf("from %s: %w", k, err)
 	}
 	if slow {
 		f.patience = min(2*f.patience, fetchTime)
 	}
-	return nil, nil, last
+	return last
 }
 
 // fetchFrom is one peer's turn. Where the entries are so large that not all fit, it is up to a certificate among those
@@ -92,6 +104,12 @@ func (f *fetcher) fetchFrom(
 func (f *fetcher) stepTowards(
 	ctx context.Context, k treaty.Nation, from uint64, to *treaty.Certificate,
 ) (*treaty.Certificate, error) {
+	if f.step > 0 && to.Checkpoint.Size-from > f.step {
+		// A peer that has itself caught up in larger steps has no certificate this near.
+		if cert, err := f.certificate(ctx, k, from, from+f.step); err == nil {
+			return cert, nil
+		}
+	}
 	if to.Checkpoint.Size-from <= maxFetch {
 		return to, nil
 	}
@@ -180,6 +198,9 @@ func entriesReply(l *ledger.Ledger, req []byte) ([]byte, error) {
 			break
 		}
 		out = append(binary.BigEndian.AppendUint16(out, uint16(len(e))), e...)
+	}
+	if errors.Is(failed(), ledger.ErrArchived) {
+		return nil, ledger.ErrArchived // without this machine's paths
 	}
 	return out, failed()
 }

@@ -25,6 +25,7 @@ import (
 	"truceline/node/member/internal/order"
 	"truceline/node/member/internal/pacemaker"
 	"truceline/node/member/internal/peermemory"
+	"truceline/node/member/internal/snapshot"
 	"truceline/node/member/internal/tallyledger"
 	"truceline/node/peer"
 	"truceline/node/pool"
@@ -82,6 +83,9 @@ type Member struct {
 	stop             context.CancelCauseFunc
 	fetch            *fetcher // used by the finalizer alone
 	stallRestartSize uint64   // final size when the order was last taken again for a stalled ledger; owned by maintain
+
+	snapshots   *snapshot.Client      // used by the finalizer alone
+	backfillErr atomic.Pointer[error] // the result of the last step
 
 	arrivals chan arrival // records of peers, to be verified
 
@@ -217,6 +221,7 @@ func (n *Member) Run(ctx context.Context, stopped func() error) error {
 	start("leader", n.lead)
 	start("pacemaker", n.pacemaker.Run)
 	start("relay", func(ctx context.Context) error { return n.relay.Run(ctx, n.leader) })
+	start("backfill", n.backfill)
 	start("maintenance", n.maintain)
 	start("order", n.runOrder)
 	select {

@@ -20,6 +20,7 @@ import (
 	"truceline/node/member/internal/misbehaviour"
 	"truceline/node/member/internal/order"
 	"truceline/node/member/internal/pacemaker"
+	"truceline/node/member/internal/snapshot"
 	"truceline/node/member/internal/tallyledger"
 	"truceline/node/peer"
 	"truceline/node/pool"
@@ -100,16 +101,23 @@ func (n *Member) syncPool(set func(treaty.Nation, uint64)) {
 
 func (n *Member) openFinalizer() (err error) {
 	n.fetch = &fetcher{
-		net: n.cfg.Net, room: maxFetchBytes, peers: func() []treaty.Nation { return n.mesh.Connected() },
+		net: n.cfg.Net, room: maxFetchBytes, step: fetchStep,
+		peers: func() []treaty.Nation { return n.mesh.Connected() },
 		// the mesh opens later
 		call: func(ctx context.Context, k treaty.Nation, m peer.Method, req []byte) ([]byte, error) {
 			return n.mesh.Call(ctx, k, m, req)
 		},
 	}
+	n.snapshots = &snapshot.Client{
+		F: n.cfg.Net.F, Peers: func() []treaty.Nation { return n.mesh.Serving(peer.MethodSnapshot) },
+		Call: func(ctx context.Context, k treaty.Nation, req []byte) ([]byte, error) {
+			return n.mesh.Call(ctx, k, peer.MethodSnapshot, req)
+		},
+	}
 	n.final, err = finalize.New(finalize.Config{
 		Net: n.cfg.Net, Nation: n.cfg.Nation, Signer: n.signer,
 		Cosign: n.keys.watch(treaty.RoleCosign, n.cfg.Keys.Cosign), DB: n.db,
-		Ledger: n.ledger, Pool: n.pool,
+		Ledger: n.ledger, Pool: n.pool, FetchSnapshot: n.fetchSnapshot,
 		Send:        func(to treaty.Nation, msg []byte) { n.send(to, peer.Votes, msg) },
 		Equivocated: n.misbehaviour.NoteVotes, Fetch: n.fetchLedger, Aside: n.abandoned.Has,
 		Violation: n.violation, CaughtUp: n.caughtUp, Contradicted: n.contradicted,
@@ -125,7 +133,7 @@ func (n *Member) openFinalizer() (err error) {
 }
 
 func (n *Member) openOrder() error {
-	snapshot := order.Snapshot{Net: n.cfg.Net, Ledger: n.ledger}
+	certified := order.Snapshot{Net: n.cfg.Net, Ledger: n.ledger}
 	var err error
 	n.logs, err = raftlog.Open(raftlog.Config{
 		DB: n.db, Floor: n.floor, OnTruncate: func(uint64) error { // raftnet never truncates applied entries
@@ -150,13 +158,13 @@ func (n *Member) openOrder() error {
 		})
 	}
 	snapshots, err := raftlog.NewSnapshots(raftlog.SnapshotsConfig{
-		Certified: snapshot, Configuration: func() raft.Configuration { return servers }, Log: n.logs,
+		Certified: certified, Configuration: func() raft.Configuration { return servers }, Log: n.logs,
 		OnDiverged: func(uint64) { n.requestRollback("a certificate contradicts this node's Raft log") },
 	})
 	if err != nil {
 		return err
 	}
-	if _, err := n.logs.Align(snapshot.Position()); err != nil { // a repair may have removed the ledger
+	if _, err := n.logs.Align(certified.Position()); err != nil { // a repair may have removed the ledger
 		return err
 	}
 	n.order = order.NewApplier(n.running, order.Config{
@@ -177,7 +185,7 @@ func (n *Member) openOrder() error {
 	n.group, err = raftnet.Open(raftnet.Config{
 		Self: string(n.cfg.Nation), Members: members, Host: n.host, Logs: n.logs, Stable: n.logs, Snapshots: snapshots,
 		Applier: n.order, Log: n.log, Timing: n.cfg.Timing, OnFatal: n.fail,
-		Net: n.cfg.Net, Certified: snapshot.Position, Accept: snapshot.Accept, Tamper: orderTamper,
+		Net: n.cfg.Net, Certified: certified.Position, Accept: certified.Accept, Tamper: orderTamper,
 		View: n.pacemaker.View(), OtherView: n.pacemaker.NoteLagging,
 	})
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 
 	"truceline/internal/vfsfile"
 	"truceline/node/finalize"
+	"truceline/node/member/internal/snapshot"
 	"truceline/node/peer"
 	"truceline/node/pool"
 	"truceline/treaty"
@@ -41,6 +42,9 @@ func (n *Member) openPeers() error {
 	n.mesh.Handle(peer.MethodBatch, n.serveBatch)
 	n.mesh.Handle(peer.MethodEntries, n.serveEntries)
 	n.mesh.Handle(peer.MethodCertificate, n.serveCertificate)
+	n.mesh.Handle(peer.MethodSnapshot, func(_ context.Context, _ treaty.Nation, req []byte) ([]byte, error) {
+		return snapshot.Serve(n.ledger, req)
+	})
 	n.mesh.Handle(peer.MethodMemory, n.serveMemory)
 	n.mesh.Handle(peer.MethodEarlier, n.serveEarlier)
 	return nil

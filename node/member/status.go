@@ -62,17 +62,18 @@ type ProblemKind string
 
 // The kinds, the worst first.
 const (
-	LedgerStalled ProblemKind = "ledger-stalled"
-	BackupMode    ProblemKind = "backup-mode"
-	KeyElsewhere  ProblemKind = "key-elsewhere" // another node with this nation's keys
-	KeysAway      ProblemKind = "keys-away"     // nothing can be signed
-	KeysSlow      ProblemKind = "keys-slow"
-	DiskSlow      ProblemKind = "disk-slow"
-	JudgeFailed   ProblemKind = "judge-failed" // a search or an assessment panicked
-	SearchSlow    ProblemKind = "search-slow"
-	NoticesAway   ProblemKind = "notices-away" // those of the accord before
-	NoQuorum      ProblemKind = "no-quorum"
-	NoLeader      ProblemKind = "no-leader"
+	LedgerStalled  ProblemKind = "ledger-stalled"
+	BackupMode     ProblemKind = "backup-mode"
+	KeyElsewhere   ProblemKind = "key-elsewhere" // another node with this nation's keys
+	KeysAway       ProblemKind = "keys-away"     // nothing can be signed
+	KeysSlow       ProblemKind = "keys-slow"
+	DiskSlow       ProblemKind = "disk-slow"
+	JudgeFailed    ProblemKind = "judge-failed" // a search or an assessment panicked
+	SearchSlow     ProblemKind = "search-slow"
+	NoticesAway    ProblemKind = "notices-away" // those of the accord before
+	NoQuorum       ProblemKind = "no-quorum"
+	NoLeader       ProblemKind = "no-leader"
+	HistoryMissing ProblemKind = "history-missing" // after a start from a snapshot
 )
 
 // Status is how the member stands now.
@@ -152,6 +153,14 @@ func (n *Member) problems(s *Status) (all []Problem) {
 	}
 	if s.Leader == "" {
 		add(NoLeader, "Raft has no leader")
+	}
+	if missing := n.ledger.Missing(); missing.Len() > 0 {
+		text := fmt.Sprintf("this node started from a snapshot, and shows no verdicts until it has fetched "+
+			"entries %d to %d", missing.From, missing.To-1)
+		if err := n.backfillErr.Load(); err != nil && *err != nil {
+			text += ": " + (*err).Error()
+		}
+		add(HistoryMissing, text)
 	}
 	return all
 }

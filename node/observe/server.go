@@ -117,7 +117,7 @@ func New(cfg Config) (*Server, error) {
 		Index: x, Views: views, log: cfg.Log, conns: httplimit.New(trusted.containsHost), streams: streams,
 		gate: &gate{
 			next: routes(&cfg, views, streams, errs), errs: errs, proxies: trusted, requests: requests,
-			limiter: newLimiter(cmp.Or(cfg.PerSecond, defaultPerSecond)),
+			index: x, limiter: newLimiter(cmp.Or(cfg.PerSecond, defaultPerSecond)),
 		},
 	}, nil
 }

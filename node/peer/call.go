@@ -27,6 +27,7 @@ const (
 	MethodAddresses                     // the signed addresses of all nations
 	MethodEarlier                       // a part of an earlier accord's ledger
 	MethodExhibit                       // a part of an exhibit's file
+	MethodSnapshot                      // the list of snapshots, or a chunk of one
 )
 
 // methodRule bounds one method on both ends.
@@ -46,6 +47,7 @@ var methods = map[Method]methodRule{
 	MethodMemory:      {name: "memory", request: 64, reply: MaxMemory, deadline: 5 * time.Second},
 	MethodReceipt:     {name: "receipt", request: 64, reply: treaty.MaxReceipt, deadline: 5 * time.Second},
 	MethodAddresses:   {name: "addresses", request: 32, reply: maxAddressBook, deadline: 15 * time.Second, optional: true},
+	MethodSnapshot:    {name: "snapshot", request: 16, reply: MaxReply, deadline: 30 * time.Second, optional: true},
 	MethodEarlier: {
 		name: "earlier", request: 64, reply: max(MaxReply, treaty.MaxFounding), deadline: 30 * time.Second, optional: true,
 	},

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -9,8 +10,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+
 	"truceline/cli/archive"
+	"truceline/internal/fullset"
 	"truceline/node"
+	"truceline/node/member"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -23,9 +29,10 @@ func quickAging(a *treaty.Accord) {
 // Would catch a verdict, dossier or cited recording that needs the archive, a recount that fails with it, and a node
 // that cannot catch up from peers that have pruned.
 func TestArchive(t *testing.T) {
+	fullset.Only(t, "four minutes of a network that seals every window")
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
-		w := New(t, Options{Seed: seed, Accord: quickAging, Archive: true})
+		w := New(t, Options{Seed: seed, Accord: quickAging, Archive: true, KeepEntries: 10})
 		w.Start(0, 1, 2)
 		w.Ready()
 		w.Play(3)
@@ -82,5 +89,106 @@ func TestArchive(t *testing.T) {
 		}
 		w.End()
 		w.fsckAll()
+	})
+}
+
+// A nation loses its disk while all archives are offline. Would catch a replacement that needs old entries to vote or
+// to judge, that shows a partial history, that loses cited evidence meanwhile, or that never completes its history.
+func TestReplacementStartsFromSnapshot(t *testing.T) {
+	fullset.InCI(t)
+	t.Parallel()
+	each(t, func(t *testing.T, seed uint64) {
+		w := New(t, Options{Seed: seed, Archive: true, KeepEntries: 10, Accord: func(a *treaty.Accord) {
+			quickAging(a)
+			publishFindings(a)
+		}})
+		w.StartAll()
+		w.Ready()
+		for _, s := range w.seats[:3] {
+			w.Wait("archived", 10*time.Minute, func() bool { return s.node.Status().Archive.Archived > 0 })
+		}
+		folder := w.seats[0].node.Status().Archive.Dir + "/tile/entries"
+		move := func(from, to string) {
+			for _, s := range w.seats[:3] {
+				if err := s.disk.mem.Rename(from, to); err != nil {
+					t.Fatal(err)
+				}
+			}
+		}
+		move(folder+"/000.gz", "/cold")
+		w.restore(3, vfs.NewCrashableMem())
+		start := time.Now()
+		w.Start(3)
+		w.again(3, time.Minute) // into backup mode
+		w.again(3, time.Minute) // and out of it
+		w.Stop(2)               // the quorum now needs the replacement
+		w.SubmitFinal(3, "the replacement votes", time.Minute)
+		t.Logf("the replacement votes after %s", time.Since(start))
+		w.Play(2)
+		w.Wait("a breach attested by the replacement", 5*time.Minute, func() bool {
+			return slices.ContainsFunc(w.Verdicts(0), func(v view.Verdict) bool {
+				return v.Verdict.Outcome == treaty.Breach
+			}) && w.seats[3].node.Status().Cited.Batches > 0
+		})
+		code, _ := w.get(3, "/v1/verdicts")
+		if code != http.StatusServiceUnavailable || !strings.Contains(w.problem(3), "archive that is not available") {
+			t.Errorf("without its history the node answers %d, and its status says %q", code, w.problem(3))
+		}
+
+		w.PowerCut(3)
+		disk := w.seats[3].disk.mem
+		err := errors.Join(disk.MkdirAll(folder, 0o700),
+			vfs.CopyAcrossFS(w.seats[0].disk.mem, "/cold", disk, folder+"/000.gz"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.Start(3)
+		w.Wait("complete, with a copied archive", time.Minute, func() bool { return w.problem(3) == "" })
+		move("/cold", folder+"/000.gz")
+
+		// The stopped nation is now far enough behind to skip the verdict with a snapshot.
+		w.playing.Wait()
+		w.Start(2)
+		w.SubmitFinal(2, "back again", time.Minute)
+		w.Wait("answering again", time.Minute, func() bool {
+			code, _ := w.get(2, "/v1/verdicts")
+			return code == http.StatusOK
+		})
+		if len(w.Verdicts(2)) == 0 {
+			t.Error("the node answers before it has indexed the skipped entries")
+		}
+		w.End()
+		w.fsckAll()
+	})
+}
+
+// Would catch a change of accord, a power cut or a hostile nation that a pruned or replaced node does not survive.
+func TestDecadeWithArchives(t *testing.T) {
+	fullset.Only(t, "half an hour of networks that seal every window")
+	t.Parallel()
+	each(t, func(t *testing.T, seed uint64) {
+		run := NewDecade(seed, []int{4})
+		run.agesQuickly, run.peaceful = true, true // backup mode needs all three other nations
+		d := run.foundDecade(t)
+		first, replaced := d.inForce, d.inForce.seats[3]
+		d.pass(d.now().Add(9 * time.Minute))
+		c := d.computers[replaced.nation]
+		c.cut()
+		replaced.disk, replaced.newDisk = first.disk(replaced, vfs.NewCrashableMem()), true
+		c.start()
+		first.Wait("started from a snapshot", time.Minute, func() bool {
+			n := replaced.up()
+			return n != nil && slices.ContainsFunc(n.Status().Problems, func(p member.Problem) bool {
+				return p.Kind == member.HistoryMissing
+			})
+		})
+		d.pass(d.now().Add(time.Minute))
+		for _, s := range first.seats {
+			if s.up().Status().Archive.Archived == 0 {
+				t.Fatalf("%s has archived nothing", s.nation)
+			}
+		}
+		run.peaceful = false
+		d.play()
 	})
 }

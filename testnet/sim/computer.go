@@ -207,7 +207,7 @@ func (p *part) Serve(ctx context.Context, n, _ *node.Node) error {
 	err := n.Run(ctx)
 	// A node that is closed for reopening returns the cause. errors.Is would also accept an error joined to the cause.
 	reopening := fmt.Sprintf("%s stopped: %v", s.nation, context.Cause(ctx))
-	if err != nil && err.Error() != reopening && !s.isDark() {
+	if err != nil && err.Error() != reopening && !s.isDark() && (!s.newDisk || !errors.Is(err, node.ErrAgain)) {
 		p.world.t.Errorf("%s: %v", s.nation, err)
 	}
 	return err

@@ -48,8 +48,9 @@ const (
 )
 
 // playDecade lets accords follow one another.
-func (r *Run) playDecade(t *testing.T) {
-	d := r.foundDecade(t)
+func (r *Run) playDecade(t *testing.T) { r.foundDecade(t).play() }
+
+func (d *decade) play() {
 	for range changes {
 		d.change()
 	}
@@ -72,6 +73,9 @@ func (r *Run) foundDecade(t *testing.T) *decade {
 		treatytest.Consulting(a) // the governments have keys
 		*a = *d.terms(a.Members, treatytest.Founded, 0)
 		a.Policy.Rules = d.rng.Uint32N(treaty.DefaultRules + 1)
+		if r.agesQuickly {
+			a.Policy.HeartbeatNs, a.Policy.HorizonNs = a.Policy.WindowNs, int64(3*time.Minute)
+		}
 		if r.firstRules != nil {
 			a.Policy.Rules = *r.firstRules
 		}
@@ -127,9 +131,15 @@ func (d *decade) open(fix *treatytest.Fixture, north float64) *accord {
 		hostile[i] = func(w *World, i int) node.Tamper { return w.play(i, text) }
 		d.say("%s is hostile under accord %d: %s", nations[i], fix.Net.Accord.Epoch, text)
 	}
-	a.World = New(d.t, Options{Seed: d.Seed, Fixture: fix, Hostile: hostile, Config: func(_ int, cfg *node.Config) {
-		cfg.Founding = fix.Founding()
-	}})
+	a.World = New(d.t, Options{
+		Seed: d.Seed, Fixture: fix, Hostile: hostile, Archive: true,
+		Config: func(_ int, cfg *node.Config) {
+			cfg.Founding = fix.Founding()
+			if d.agesQuickly {
+				cfg.KeepEntries = 10 // or the Raft log alone would restore an empty disk
+			}
+		},
+	})
 	a.unload = func() {
 		for _, k := range nations {
 			d.computers[k].remove(a.World)

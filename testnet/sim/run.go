@@ -30,10 +30,11 @@ type Run struct {
 	rng       *rand.Rand
 	did       Figures
 
-	decade     bool      // see NewDecade
-	peaceful   bool      // no nation of the decade is hostile
-	firstRules *uint32   // of a decade's first accord; nil: they are drawn
-	story      io.Writer // of a decade; nil: the test's output
+	decade      bool      // see NewDecade
+	peaceful    bool      // no nation of the decade is hostile
+	agesQuickly bool      // the decade's seals are archived within minutes
+	firstRules  *uint32   // of a decade's first accord; nil: they are drawn
+	story       io.Writer // of a decade; nil: the test's output
 }
 
 // Figures are what a run was made of: one that did nothing has shown nothing.

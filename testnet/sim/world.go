@@ -105,6 +105,8 @@ type seat struct {
 
 	tamper node.Tamper // nil for an honest nation
 
+	newDisk bool // a computer may reopen the node to enter and leave backup mode
+
 	change func(*node.Config) // what the next start does otherwise; nil for nothing
 }
 

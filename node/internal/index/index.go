@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"golang.org/x/mod/sumdb/tlog"
 
+	"truceline/consensus/ledger"
 	"truceline/internal/kv"
 	"truceline/treaty"
 )
@@ -21,6 +22,7 @@ import (
 type Log interface {
 	Cosigned() (size uint64, note []byte, ok bool)
 	CosignedSize() uint64
+	Missing() ledger.Range
 	FinalLedgerTime() treaty.Time
 	Entry(index uint64) ([]byte, error)
 	Entries(from, to uint64) (iter.Seq2[uint64, []byte], func() error)
@@ -54,9 +56,10 @@ type Index struct {
 	wake   chan struct{}
 	floods *floodMeter
 
-	indexed atomic.Uint64
-	grown   atomic.Pointer[chan struct{}]
-	failure atomic.Pointer[error]
+	indexed     atomic.Uint64
+	grown       atomic.Pointer[chan struct{}]
+	failure     atomic.Pointer[error]
+	backfilling atomic.Bool // see LacksHistory
 
 	// These summaries of the stored index are immutable, and replaced after a batch that changes them.
 	outcomes    atomic.Pointer[map[treaty.Finding]int]
@@ -107,6 +110,9 @@ func (x *Index) Log() Log { return x.log }
 // Indexed returns the number of entries that have been indexed.
 func (x *Index) Indexed() uint64 { return x.indexed.Load() }
 
+// LacksHistory reports whether entries that a snapshot skipped have yet to be fetched or indexed.
+func (x *Index) LacksHistory() bool { return x.log.Missing().Len() > 0 || x.backfilling.Load() }
+
 // Grown returns a channel that is closed after the next batch. Call it before a query, or a batch may be missed.
 func (x *Index) Grown() <-chan struct{} { return *x.grown.Load() }
 
@@ -143,6 +149,12 @@ const (
 func (x *Index) CatchUp(ctx context.Context) error {
 	for {
 		from, size := x.Indexed(), x.log.CosignedSize()
+		if missing := x.log.Missing(); missing.Len() > 0 {
+			x.backfilling.Store(true)
+			size = min(size, missing.From) // entries must be indexed in order
+		} else if from >= size {
+			x.backfilling.Store(false)
+		}
 		if from >= size || ctx.Err() != nil {
 			return nil
 		}

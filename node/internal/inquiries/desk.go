@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
 	api "truceline/internal/inquiryapi"
 	"truceline/node/internal/exhibitstore"
@@ -104,6 +105,9 @@ func (d *Desk) catchUp(ctx context.Context) {
 func (d *Desk) sign(ctx context.Context, body treaty.Body, files ...exhibitstore.File) (*treaty.Record, error) {
 	if err := body.Check(); err != nil {
 		return nil, err
+	}
+	if d.Index.LacksHistory() { // the officer may not have seen every exhibit
+		return nil, fmt.Errorf("%w: see truceline node status, and try again later", ledger.ErrIncomplete)
 	}
 	if why := d.refusal(body); why != "" {
 		return nil, d.explain(why)

@@ -1,0 +1,174 @@
+package ledger
+
+import (
+	"cmp"
+	"fmt"
+	"math/bits"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+	"golang.org/x/mod/sumdb/tlog"
+
+	"truceline/internal/kv"
+	"truceline/treaty"
+)
+
+// Range is the entries [From, To).
+type Range struct {
+	From uint64 `json:"from"`
+	To   uint64 `json:"to"`
+}
+
+// Len returns the number of entries.
+func (r Range) Len() uint64 { return r.To - r.From }
+
+// Missing returns the entries that a start from a snapshot has skipped, and that Backfill has yet to store.
+func (l *tree) Missing() Range {
+	if r := l.missing.Load(); r != nil && r.Len() > 0 {
+		return *r
+	}
+	return Range{}
+}
+
+// checkPresent returns ErrIncomplete if an entry in [from, to) is missing.
+func (l *tree) checkPresent(from, to uint64) error {
+	if r := l.Missing(); max(from, r.From) < min(to, r.To) {
+		return fmt.Errorf("%w: entries [%d, %d)", ErrIncomplete, r.From, r.To)
+	}
+	return nil
+}
+
+// gap is the stored form of the missing range. A log has at most one, and the zero value means none.
+type gap struct {
+	From uint64 `cbor:"1,keyasint"`
+	End  edge   `cbor:"2,keyasint"`
+}
+
+func (s store) gap() (g gap, err error) {
+	raw, ok, err := s.get(s.key(kindGap))
+	if err != nil || !ok {
+		return g, err
+	}
+	err = treaty.Decode(raw, len(raw), &g)
+	if err != nil || g.From >= g.End.Size || len(g.End.Hashes) != bits.OnesCount64(g.End.Size) {
+		return gap{}, fmt.Errorf("%w: the range of missing entries is invalid", ErrCorrupt)
+	}
+	return g, nil
+}
+
+func (s store) putGap(b *pebble.Batch, g gap) error {
+	if g.From == g.End.Size {
+		return b.Delete(s.key(kindGap), nil)
+	}
+	return b.Set(s.key(kindGap), treaty.Encode(&g), nil)
+}
+
+// loadGap updates the missing range from the store.
+func (l *tree) loadGap() error {
+	g, err := l.store.gap()
+	if err == nil {
+		l.missing.Store(&Range{g.From, g.End.Size})
+	}
+	return err
+}
+
+// gapHash returns a hash of entry n, which had no stored hashes a moment ago.
+func (s store) gapHash(n uint64, level int) (tlog.Hash, error) {
+	g, err := s.gap()
+	if err != nil {
+		return tlog.Hash{}, err
+	}
+	if g.From <= n && n < g.End.Size {
+		return g.End.hash(n, level)
+	}
+	raw, ok, err := s.get(s.numberKey(kindHashes, n)) // a concurrent Backfill may have stored it
+	if err != nil || !ok {
+		return tlog.Hash{}, cmp.Or(err, fmt.Errorf("%w: no hashes stored for entry %d", ErrCorrupt, n))
+	}
+	return decodeHash(n, level, raw)
+}
+
+// skipTo continues the check's tree from the end of a gap.
+func (c *check) skipTo(e edge) {
+	c.next = e.Size
+	for i, rest := 0, e.Size; rest > 0; i++ {
+		level := bits.Len64(rest) - 1
+		c.levels[level], rest = e.Hashes[i], rest-1<<level
+	}
+}
+
+// Backfill stores the first missing entries, synced. They are untrusted: they must either close the gap, or lead to
+// the root of cert, which is ignored otherwise. It may run concurrently with any other method, but not with itself.
+// Errors: ErrMismatch.
+func (l *Ledger) Backfill(entries [][]byte, cert *treaty.Certificate) error {
+	missing := l.Missing()
+	if len(entries) == 0 || uint64(len(entries)) > missing.Len() {
+		return fmt.Errorf("%w: got %d entries, and %d are missing", ErrMismatch, len(entries), missing.Len())
+	}
+	leaves := make([]leaf, len(entries))
+	for i, e := range entries {
+		leaves[i] = leaf{entry: e, id: treaty.HashOf(e)}
+	}
+	b := l.cfg.DB.NewBatch()
+	defer func() { _ = b.Close() }()
+	t, err := l.store.fillGap(b, leaves)
+	if err == nil && t.end() < missing.To {
+		err = l.stageBackfilledCertificate(b, t, cert)
+	}
+	if public := publicLeaves(leaves); err == nil && l.public != nil && len(public) > 0 {
+		_, err = l.public.store.fillGap(b, public)
+	}
+	if err == nil {
+		err = b.Commit(pebble.Sync)
+	}
+	if err == nil && l.public != nil {
+		err = l.public.loadGap()
+	}
+	if err != nil {
+		return fmt.Errorf("backfill from entry %d: %w", missing.From, err)
+	}
+	return l.loadGap()
+}
+
+func (l *Ledger) stageBackfilledCertificate(b *pebble.Batch, t *layer, cert *treaty.Certificate) error {
+	if err := l.checkCertificate(cert); err != nil {
+		return fmt.Errorf("%w: %w", ErrMismatch, err)
+	}
+	if root, err := t.root(t.end()); err != nil || root != cert.Checkpoint.Root || t.end() != cert.Checkpoint.Size {
+		return cmp.Or(err, ErrMismatch)
+	}
+	return b.Set(l.store.numberKey(kindCertificate, cert.Height), treaty.Encode(cert), nil)
+}
+
+// fillGap adds to b the leaves at the start of the gap. If they close it, it verifies them against the gap's edge.
+func (s store) fillGap(b *pebble.Batch, leaves []leaf) (*layer, error) {
+	g, err := s.gap()
+	if err != nil {
+		return nil, err
+	}
+	t, err := treeBase{g.From, s}.extend(leaves)
+	if err != nil {
+		return nil, err
+	}
+	e, err := t.edge()
+	if err != nil || e.Size >= g.End.Size && !slices.Equal(e.Hashes, g.End.Hashes) {
+		return nil, cmp.Or(err, ErrMismatch)
+	}
+	if err := s.putLeaves(b, g.From, leaves, t.hashes.items); err != nil {
+		return nil, err
+	}
+	for _, lf := range leaves {
+		if !treaty.IsDerived(lf.entry) {
+			continue
+		}
+		// Derived entries can repeat, and their id must keep pointing to the last one.
+		later, found, err := s.indexOf(lf.id)
+		if found && later >= g.End.Size {
+			err = b.Set(s.idKey(lf.id), kv.Uint64(later), nil)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return t, s.putGap(b, gap{t.end(), g.End})
+}

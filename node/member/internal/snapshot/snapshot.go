@@ -1,0 +1,134 @@
+// Package snapshot serves a ledger's snapshots to peers, and fetches one that f+1 nations confirm. At least one of
+// those is honest, so f hostile nations can neither forge a snapshot nor withhold it.
+package snapshot
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+
+	"truceline/consensus/ledger"
+	"truceline/internal/kv"
+	"truceline/treaty"
+)
+
+// Serve answers a peer. An empty request asks for the list of snapshots. Any other names a ledger size and a chunk.
+func Serve(l *ledger.Ledger, req []byte) ([]byte, error) {
+	switch len(req) {
+	case 0:
+		infos, err := l.Snapshots()
+		return treaty.Encode(list{infos}), err
+	case 16:
+		return l.ReadSnapshot(binary.BigEndian.Uint64(req), binary.BigEndian.Uint64(req[8:]))
+	}
+	return nil, fmt.Errorf("%w: a snapshot request of %d bytes", treaty.ErrMalformed, len(req))
+}
+
+type list struct {
+	Snapshots []ledger.SnapshotInfo `cbor:"1,keyasint,omitempty"`
+}
+
+const (
+	maxListBytes = 1 << 10
+	listTimeout  = 3 * time.Second
+	// firstTimeout is the time that one peer gets for a download. It doubles whenever f+1 peers were too slow, since
+	// one of them is honest.
+	firstTimeout = 10 * time.Second
+	maxDoublings = 7
+)
+
+// Client fetches snapshots. It is not safe for concurrent use.
+type Client struct {
+	F int
+	// Peers returns the connected nations that serve snapshots, and Call sends one of them a request.
+	Peers func() []treaty.Nation
+	Call  func(ctx context.Context, to treaty.Nation, req []byte) ([]byte, error)
+
+	doublings int
+	// The last download is cached, so that a peer that sends wrong entries after it cannot force another.
+	cachedInfo ledger.SnapshotInfo
+	cached     *ledger.Snapshot
+}
+
+// Fetch returns the newest confirmed snapshot that is later than after and smaller than size, or nil if there is none.
+func (c *Client) Fetch(ctx context.Context, after treaty.Time, size uint64) (*ledger.Snapshot, error) {
+	var best ledger.SnapshotInfo
+	offers := c.offers(ctx)
+	for info, nations := range offers {
+		if len(nations) > c.F && info.Time > after && info.Size < size && info.Size > best.Size {
+			best = info
+		}
+	}
+	if best.Size == 0 {
+		return nil, nil
+	}
+	if best == c.cachedInfo {
+		return c.cached, nil
+	}
+	var failure error
+	slow := 0
+	for _, i := range rand.Perm(len(offers[best])) {
+		snapshot, err := c.download(ctx, offers[best][i], best)
+		if err == nil {
+			c.cachedInfo, c.cached = best, snapshot
+			return snapshot, nil
+		}
+		failure = fmt.Errorf("from %s: %w", offers[best][i], err)
+		if errors.Is(err, context.DeadlineExceeded) {
+			slow++
+		}
+		if slow > c.F {
+			slow, c.doublings = 0, min(c.doublings+1, maxDoublings)
+		}
+	}
+	return nil, failure
+}
+
+// Release frees the cached snapshot.
+func (c *Client) Release() { c.cachedInfo, c.cached = ledger.SnapshotInfo{}, nil }
+
+// offers asks all peers at once, and returns the distinct nations that list each snapshot.
+func (c *Client) offers(ctx context.Context) map[ledger.SnapshotInfo][]treaty.Nation {
+	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
+	offers := map[ledger.SnapshotInfo][]treaty.Nation{}
+	var mu sync.Mutex
+	var calls sync.WaitGroup
+	for _, nation := range c.Peers() {
+		calls.Go(func() {
+			var l list
+			raw, err := c.Call(ctx, nation, nil)
+			if err != nil || treaty.Decode(raw, maxListBytes, &l) != nil {
+				return
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			for _, info := range l.Snapshots {
+				if !slices.Contains(offers[info], nation) {
+					offers[info] = append(offers[info], nation)
+				}
+			}
+		})
+	}
+	calls.Wait()
+	return offers
+}
+
+func (c *Client) download(ctx context.Context, from treaty.Nation, info ledger.SnapshotInfo) (*ledger.Snapshot, error) {
+	ctx, cancel := context.WithTimeout(ctx, firstTimeout<<c.doublings)
+	defer cancel()
+	var raw []byte
+	for i := uint64(0); i*ledger.SnapshotChunk < info.Bytes; i++ {
+		chunk, err := c.Call(ctx, from, append(kv.Uint64(info.Size), kv.Uint64(i)...))
+		if err != nil {
+			return nil, err
+		}
+		raw = append(raw, chunk...)
+	}
+	return info.Decode(raw)
+}
