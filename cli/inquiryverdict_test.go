@@ -65,7 +65,8 @@ func TestCommandsReadAnInquirysVerdict(t *testing.T) {
 		must(0, os.WriteFile(founding, c.Founding(), 0o644))
 		run := func(args ...string) string { return exits(t, 0, append(args, "--from", node)...) }
 
-		shown := run("verdict", "show", id.String()) + run("verdict", "list", "--policy", founding)
+		shown := run("verdict", "show", id.String()) +
+			run("verdict", "list", "--policy", founding, "--checkpoint", dir+"/seen")
 		contains(t, shown, "determined by inquiry", "exhibits from", " measured ", "SUPERSEDED")
 		if strings.Contains(shown, "remote") || strings.Contains(shown, "DNK (") {
 			t.Errorf("the verdict has a likelihood, or its subject's attestations:\n%s", shown)
