@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -209,8 +210,21 @@ func (n *Member) checkInstances(ctx context.Context) error {
 func (n *Member) askAll(ctx context.Context, before map[treaty.Nation]peermemory.Answer) (as []peerReply) {
 	peers := n.mesh.Connected()
 	got := make(chan peerReply, len(peers))
+	var brief []treaty.Nation
+	select {
+	case <-n.signingAllowed:
+		brief = n.mesh.Serving(peer.MethodSnapshot) // the programs that serve snapshots also know peermemory.Signing
+	default:
+	}
 	for _, k := range peers {
-		req := peermemory.Request(peermemory.Instance(n.instance), before[k].Token, n.backup != nil)
+		mode := peermemory.Starting
+		switch {
+		case n.backup != nil:
+			mode = peermemory.Backup
+		case slices.Contains(brief, k):
+			mode = peermemory.Signing
+		}
+		req := peermemory.Request(peermemory.Instance(n.instance), before[k].Token, mode)
 		go func() {
 			a := peerReply{from: k}
 			raw, err := n.mesh.Call(ctx, k, peer.MethodMemory, req)

@@ -103,8 +103,16 @@ func (m *Memory) RememberRecord(r *treaty.Record) {
 	}
 }
 
-// backupFlag ends the request of a node in backup mode.
-const backupFlag = 1
+// Mode is the state of the caller. Except for Starting, it is the last byte of a request.
+type Mode byte
+
+// The modes.
+const (
+	Starting Mode = iota
+	Backup
+	// Signing asks only for other instances, which saves a certificate in every reply. Version 1.0.0 refuses it.
+	Signing
+)
 
 // BackupNodeWaits reports whether a peer is in backup mode, and needs new certificates to leave it.
 func (m *Memory) BackupNodeWaits() bool {
@@ -173,10 +181,10 @@ func (m *Memory) RunsTwice(k treaty.Nation, now time.Time) bool {
 }
 
 // Request encodes a request. token comes from the same peer's previous Answer, or is 0.
-func Request(id Instance, token uint64, backupMode bool) []byte {
+func Request(id Instance, token uint64, mode Mode) []byte {
 	req := binary.BigEndian.AppendUint64(id[:], token)
-	if backupMode {
-		req = append(req, backupFlag)
+	if mode != Starting {
+		req = append(req, byte(mode))
 	}
 	return req
 }
@@ -184,15 +192,22 @@ func Request(id Instance, token uint64, backupMode bool) []byte {
 // Reply answers a request, and reports whether the caller is in backup mode. last is the last certificate, or nil.
 func (m *Memory) Reply(from treaty.Nation, req []byte, last *treaty.Certificate) (_ []byte, backup bool, _ error) {
 	const plain = len(Instance{}) + 8
-	if len(req) != plain && (len(req) != plain+1 || req[plain] != backupFlag) {
+	mode := Starting
+	if len(req) == plain+1 {
+		mode = Mode(req[plain])
+	}
+	if len(req) != plain && mode != Backup && mode != Signing {
 		return nil, false, fmt.Errorf("%w: an instance and a token have %d bytes", treaty.ErrMalformed, plain)
 	}
 	now, id, token := time.Now(), Instance(req[:len(Instance{})]), binary.BigEndian.Uint64(req[len(Instance{}):])
 	r := reply{Others: m.noteInstance(from, id, token, now), Token: m.token(now)}
+	if mode == Signing {
+		return treaty.Encode(r), false, nil
+	}
 	if last != nil {
 		r.Certificate = treaty.Encode(last)
 	}
-	backup = len(req) > plain
+	backup = mode == Backup
 	m.mu.Lock()
 	if backup {
 		m.backupAskedAt = now

@@ -241,3 +241,24 @@ func FuzzMemoryReply(f *testing.F) {
 		}
 	})
 }
+
+// Would catch proofs that are withheld from a node that may not sign yet, or sent to one that ignores them.
+func TestReplyDependsOnMode(t *testing.T) {
+	t.Parallel()
+	s, m := signer{treatytest.New(4), t}, New()
+	record, err := treaty.ParseRecord(s.record("AUT", 8))
+	if err != nil {
+		t.Fatal(err)
+	}
+	m.RememberRecord(record)
+	for _, mode := range []Mode{Starting, Backup, Signing} {
+		raw, backup, errReply := m.Reply("AUT", Request(Instance{1}, 0, mode), nil)
+		answer, err := VerifyReply(s.f.Net, "AUT", raw, onDisk, 7)
+		if errReply != nil || err != nil || backup != (mode == Backup) || (answer.Record == nil) != (mode == Signing) {
+			t.Errorf("mode %d: backup %v, %+v, %v, %v", mode, backup, answer, errReply, err)
+		}
+	}
+	if _, _, err := m.Reply("AUT", Request(Instance{1}, 0, Signing+1), nil); err == nil {
+		t.Error("an unknown mode is accepted")
+	}
+}
