@@ -75,7 +75,11 @@ func nodeInit(c *ucli.Context) error {
 	); err != nil {
 		return err
 	}
-	if err := term.MakeDir(filepath.Join(dir, f.Archive), 0o700); err != nil {
+	archive := filepath.Join(dir, f.Archive)
+	if err := term.MakeDir(archive, 0o700); err != nil {
+		return err
+	}
+	if err := giveTo(dir, archive); err != nil {
 		return err
 	}
 	if c.Bool("json") {
