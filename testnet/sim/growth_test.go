@@ -164,7 +164,7 @@ func TestGrowth(t *testing.T) {
 		time.Sleep(measured)
 		w.wire.set(func() { w.wire.tap = nil })
 		slices.Sort(sent)
-		time.Sleep(2 * time.Second) // for the last seals to become FINAL
+		time.Sleep(4 * time.Second) // for the last seals to become FINAL
 		w.Close()
 		count, size := 0, 0
 		for _, r := range w.records() {
