@@ -50,7 +50,7 @@ type Description struct {
 	// Problems lists everything that was skipped or assumed.
 	Problems []string `json:"problems,omitempty"`
 
-	moreProblems, moreMetadata int
+	moreProblems, moreMetadata, vertices int
 }
 
 // Metadata is a named value in a file.

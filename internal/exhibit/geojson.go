@@ -128,7 +128,7 @@ func (g *geometry) shapes() (shapes [][]treaty.Position, err error) {
 	return shapes, nil
 }
 
-// maxVertices bounds one ring.
+// maxVertices bounds one ring, and all footprints of a file together.
 const maxVertices = 10_000
 
 // shapeOf converts coordinates that have the longitude first.

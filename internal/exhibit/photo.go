@@ -85,9 +85,13 @@ func (t photoTags) number(name string) float64 {
 
 func (d *Description) readPhoto(r io.ReadSeeker, format *imageFormat) {
 	d.Format, d.MediaType, d.Kind = format.name, format.mediaType, "photo"
-	tags := photoTags{}
+	tags, sources := photoTags{}, imagemeta.EXIF|imagemeta.XMP|imagemeta.IPTC
+	if format.decoder == imagemeta.PNG { // imagemeta would decompress IPTC without a limit
+		sources = imagemeta.EXIF
+		d.disclose("unknown", "a PNG file's text chunks are not listed")
+	}
 	_, err := imagemeta.Decode(imagemeta.Options{
-		R: &budgetReader{r, maxParsed}, ImageFormat: format.decoder,
+		R: &budgetReader{r, maxParsed}, ImageFormat: format.decoder, Sources: sources,
 		ShouldHandleTag: func(imagemeta.TagInfo) bool { return true },
 		HandleTag: func(tag imagemeta.TagInfo) error {
 			if strings.HasPrefix(tag.Namespace, "IFD1") {

@@ -3,6 +3,7 @@ package exhibit
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"net/url"
 	"path"
@@ -54,6 +55,10 @@ func (d *Description) readSTACItem(where string, item *geoObject) {
 		d.addTime(t)
 	}
 	rings, err := item.Geometry.shapes()
+	d.vertices += len(slices.Concat(rings...))
+	if d.vertices > maxVertices {
+		rings, err = nil, fmt.Errorf("only %d vertices of a file are read", maxVertices)
+	}
 	if len(rings) == 0 {
 		d.problemf("%s has no footprint: %v", where, cmp.Or(err, errNoPosition))
 	}

@@ -27,7 +27,7 @@ func checkHeader(cells []string) (known int, err error) {
 func tableFeature(where string, header, cells []string, err error) feature {
 	f := feature{where: where, err: err}
 	for i, cell := range cells {
-		if i < len(header) {
+		if i < len(header) && header[i]+cell != "" {
 			f.attributes = append(f.attributes, Metadata{header[i], cell})
 		} else if cell != "" {
 			f.err = errors.New("it has more cells than the header")

@@ -174,6 +174,7 @@ func borderStrikes(ctx context.Context, r *run) ([]Row, error) {
 		// The firing position in the field's sector that is nearest to its back azimuth.
 		var gun *treaty.Position
 		sector, best := crater.NewSector(field, az, 0, 0, 0), math.Inf(1)
+		sector.NearM = 3000 // the published positions are those of artillery
 		for k := range m {
 			p := degrees(guns["lat"][k], guns["lon"][k])
 			if off, inside := sector.Deviation(p); inside && off < best {

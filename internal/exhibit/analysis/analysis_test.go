@@ -29,7 +29,8 @@ func inquiryAt(km float64, exhibits ...Exhibit) Input {
 			From: noon.Add(-24 * time.Hour),
 		}, treaty.Clause{ID: "3", Text: "No strikes.", Act: treaty.ActStrike, Severity: 5, From: a.Founded})
 	}).Net
-	return Input{Net: net, Subject: Subject{treaty.Circle{Centre: north(km), RadiusM: 500}, noon, noon}, Exhibits: exhibits}
+	area := treaty.Circle{Centre: north(km), RadiusM: 500}
+	return Input{Net: net, Subject: Subject{area, noon, noon}, Exhibits: exhibits}
 }
 
 func file(content string) Exhibit {
@@ -55,7 +56,8 @@ func TestCrossingsAndNearbyVerdicts(t *testing.T) {
 	in := inquiryAt(-150)
 	add := func(km float64, before time.Duration, f *treaty.Flight) treaty.Hash {
 		id := treaty.Hash{byte(len(in.Verdicts) + 1)}
-		in.Verdicts = append(in.Verdicts, Verdict{id, &treaty.Verdict{Time: noon.Add(-before), Position: north(km), Flight: f}})
+		v := &treaty.Verdict{Time: noon.Add(-before), Position: north(km), Flight: f}
+		in.Verdicts = append(in.Verdicts, Verdict{id, v})
 		return id
 	}
 	cross := func(kind treaty.FlightKind, from treaty.Party, before time.Duration) treaty.Hash {
@@ -88,6 +90,8 @@ func TestObjects(t *testing.T) {
 	} {
 		expect(t, inquiryAt(11, file("lat,lon,class\n"+row)), want)
 	}
+	expect(t, inquiryAt(11, file("lat,lon,class,status\n48.1,38,D-30,Probably a decoy")), "line, may breach clause 2")
+	expect(t, inquiryAt(11, file("lat,lon,class,real\n48.1,38,D-30,false")), "not used: real")
 	scene, marks := file("scene"), file("lat,lon,class\n48.1,38,D-30")
 	scene.From, marks.DerivedFrom = noon.Add(-72*time.Hour), []treaty.Hash{scene.File}
 	expect(t, inquiryAt(11, scene, marks), "breaches no clause", "3 days before")
@@ -98,7 +102,7 @@ func TestObjects(t *testing.T) {
 func TestCraters(t *testing.T) {
 	const header = "lat,lon,back_azimuth,weapon\n"
 	expect(t, inquiryAt(-1, file(header+"47.99,38,0,\n47.99,38,,\n47.99,38,180,missile")),
-		"1 of the 3 craters in file: 100 % on A's ground, 0 % on B's.", "error of 5° was assumed for 1")
+		"1 of the 3 craters in file: over 99 % on A's ground, under 1 % on B's.", "error of 5°: 1")
 	expect(t, inquiryAt(-1, file(header+"47.995,38,0,mortar")), "over 99 % on A's ground, under 1 % on B's")
 	expect(t, inquiryAt(-11, file(header+"47.9,38,0,mortar")), ": 0 % on A's ground, 100 % on B's")
 }

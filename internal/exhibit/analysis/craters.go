@@ -26,8 +26,7 @@ type FiringArea struct {
 type Sector struct {
 	Name string `json:"name"`
 	crater.Sector
-	Ring   []treaty.Position `json:"ring"`
-	Shares Shares            `json:"shares"`
+	Shares Shares `json:"shares"`
 }
 
 // Shares divides an area between both parties, and ground that neither holds.
@@ -53,7 +52,7 @@ func (in *Input) firingArea(atlas *ground.Atlas, x Exhibit) FiringArea {
 		}
 		sector := crater.NewSector(c.Position, *c.BackAzimuthDeg, c.SigmaDeg, c.Class, c.CalibreMm)
 		shares := sector.Shares(atlas, in.Subject.Until) // a crater's own time is that of its survey
-		area.Sectors = append(area.Sectors, Sector{c.Name, sector, sector.Outline(), in.shares(shares, 1)})
+		area.Sectors = append(area.Sectors, Sector{c.Name, sector, in.shares(shares, 1)})
 		for side := range sums {
 			sums[side] += shares[side]
 		}

@@ -34,7 +34,7 @@ func (r *Report) Lines() []string {
 		lines = append(lines, "Exhibits to check:")
 	}
 	for _, w := range r.Warnings {
-		lines = append(lines, fmt.Sprintf("  %s: %s.", w.File, w.Text))
+		lines = append(lines, "  "+strings.TrimPrefix(w.File+": "+w.Text+".", ": "))
 	}
 	return lines
 }
@@ -66,10 +66,11 @@ func (a FiringArea) lines() []string {
 		lines = append(lines, fmt.Sprintf("  And %d more.", len(a.Sectors)-maxLines))
 	}
 	if a.AssumedError > 0 {
-		lines = append(lines, fmt.Sprintf("  An error of %d° was assumed for %d.", crater.DefaultSigmaDeg, a.AssumedError))
+		lines = append(lines, fmt.Sprintf("  Craters with an assumed error of %d°: %d.",
+			crater.DefaultSigmaDeg, a.AssumedError))
 	}
 	if a.AssumedRange > 0 {
-		lines = append(lines, fmt.Sprintf("  The range of a gun was assumed for %d.", a.AssumedRange))
+		lines = append(lines, fmt.Sprintf("  Craters with an assumed range, for lack of a weapon: %d.", a.AssumedRange))
 	}
 	return append(lines, "  A share of the area is not the probability that a party fired.")
 }

@@ -2,6 +2,7 @@ package analysis
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 
 	"truceline/attribution/ground"
@@ -19,12 +20,17 @@ type Ruling struct {
 	LineM  int64        `json:"line_m"`
 	// Breaches lists the clauses that the object breaches, the most specific and severe first.
 	Breaches []treaty.ClauseID `json:"breaches,omitempty"`
-	// Possible lists the clauses that depend on an unknown calibre, time or side, or on a claimed exception.
+	// Possible lists the clauses that depend on an unknown calibre, time or side, a claimed exception, or the
+	// analyst's own doubt.
 	Possible []treaty.ClauseID `json:"possible,omitempty"`
 }
 
 // sure is the probability from which a side or a breach is stated without reservation.
 const sure = treaty.Whole / 100 * 99
+
+// reservation matches an analyst's common words of doubt. The report quotes every note in any case.
+var reservation = regexp.MustCompile(`(?i)\?|\b(not|low)\b|decoy|dummy|mock|possibl|probabl|likely|` +
+	`suspect|uncertain|unconfirmed|destroyed|wreck|burn|макет`)
 
 // periodShown returns when an exhibit's objects were present: its own time, that of its original, or the subject's.
 func (in *Input) periodShown(x Exhibit) (from, until treaty.Time) {
@@ -48,9 +54,10 @@ func (in *Input) rulings(atlas *ground.Atlas, rules *treaty.Rules, x Exhibit) (r
 		if first.Ground == last.Ground || first.LineM < 0 {
 			r.Ground = last.Ground
 		}
+		established := r.Ground != "" && !reservation.MatchString(o.Name+" "+o.Note)
 		for _, id := range slices.Concat(last.Breaches, first.Breaches, last.Possible, first.Possible) {
 			list := &r.Possible
-			if r.Ground != "" && slices.Contains(first.Breaches, id) && slices.Contains(last.Breaches, id) {
+			if established && slices.Contains(first.Breaches, id) && slices.Contains(last.Breaches, id) {
 				list = &r.Breaches
 			}
 			if !slices.Contains(*list, id) {

@@ -61,7 +61,13 @@ func (in *Input) warnings(x Exhibit, duplicate bool) (warnings []Warning) {
 	if content.TimeUncertain != "" {
 		warn("time", "its time is uncertain: "+content.TimeUncertain)
 	}
-	if count := len(content.Objects) + len(content.Craters); count > maxComputed {
+	count := len(content.Objects) + len(content.Craters)
+	if count > 0 { // a skipped row or column may change the results
+		for _, problem := range content.Problems {
+			warn("unread", problem)
+		}
+	}
+	if count > maxComputed {
 		warn("unread", fmt.Sprintf("only the first %d of its %d places were analysed", maxComputed, count))
 	}
 	return warnings

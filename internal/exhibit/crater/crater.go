@@ -33,7 +33,7 @@ func NewSector(at treaty.Position, azimuthDeg, sigmaDeg float64, class treaty.Ev
 }
 
 // weaponRange returns generous limits of a weapon's range in metres, since narrow ones could exclude the true origin.
-// An unknown weapon gets the usual range of guns and light rockets.
+// An unknown weapon may be anything from a nearby mortar to a gun.
 func weaponRange(class treaty.EventClass, calibreMm uint32) (near, far float64) {
 	atMost := func(mm uint32) bool { return calibreMm > 0 && calibreMm <= mm }
 	switch {
@@ -50,7 +50,7 @@ func weaponRange(class treaty.EventClass, calibreMm uint32) (near, far float64) 
 	case class == treaty.ClassRocketArtillery:
 		return 1000, 120_000
 	}
-	return 3000, 30_000
+	return 80, 30_000
 }
 
 // Ballistic reports whether a class of weapon flies straight, so that its crater points at its origin.
