@@ -7,13 +7,6 @@ import (
 	"truceline/node/peer"
 )
 
-// exhibitStore returns the store of the inquiries' files. filed may be nil.
-func (c *Config) exhibitStore(filed func() ([]exhibitstore.File, error)) *exhibitstore.Store {
-	return exhibitstore.New(exhibitstore.Config{
-		FS: c.FS, Dir: c.Dir, CopyDir: c.EvidenceCopy, Earlier: c.earlierFolders, Filed: filed, Log: c.Log,
-	})
-}
-
 func (c *Config) earlierFolders() (earlier []exhibitstore.Earlier) {
 	for _, a := range c.siblings().Accords() {
 		switch {
@@ -28,7 +21,13 @@ func (c *Config) earlierFolders() (earlier []exhibitstore.Earlier) {
 }
 
 func (n *Node) openExhibits() error {
-	n.exhibits = n.cfg.exhibitStore(nil)
+	cfg := &n.cfg
+	n.exhibits = exhibitstore.New(exhibitstore.Config{
+		FS: cfg.FS, Dir: cfg.Dir, CopyDir: cfg.EvidenceCopy, Earlier: cfg.earlierFolders, Log: n.log,
+		Filed: func() ([]exhibitstore.File, error) {
+			return exhibitstore.FiledBy(n.member.DB(), cfg.Net, cfg.Nation, n.member.Ledger().Entry)
+		},
+	})
 	n.member.Mesh().Handle(peer.MethodExhibit, n.exhibits.Serve)
 	return nil
 }

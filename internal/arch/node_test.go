@@ -12,7 +12,7 @@ import (
 var nodeParts = map[string]string{
 	"internal/archiver":     "",
 	"internal/accordmux":    "",
-	"internal/exhibitstore": "peer",
+	"internal/exhibitstore": "peer internal/index",
 	"internal/backup":       "internal/exhibitstore member kept internal/index",
 	"internal/filing":       "casefile peer observe/view internal/index",
 	"internal/inquiries":    "internal/exhibitstore internal/index",
@@ -20,7 +20,7 @@ var nodeParts = map[string]string{
 	"internal/status": "internal/exhibitstore alert judging kept member peer observe/view observe/report " +
 		"internal/archiver internal/index",
 	"internal/operator": "internal/backup internal/exhibitstore internal/filing internal/inquiries internal/inspect internal/status " +
-		"alert casefile evidence invite judging observe/view observe/report",
+		"internal/operator/inquirypage alert casefile evidence invite judging observe/view observe/report",
 
 	"member/internal/author":       "evidence peer pool",
 	"member/internal/database":     "",

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"log/slog"
 
+	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/fsck"
@@ -34,17 +35,21 @@ func Fsck(cfg FsckConfig) (*member.FsckReport, error) {
 	if cfg.FS == nil {
 		cfg.FS = vfs.Default
 	}
+	var filed []exhibitstore.File
 	return member.Fsck(member.FsckConfig{
 		Dir: cfg.Dir, FS: cfg.FS, Net: cfg.Net, Nation: cfg.Nation, Repair: cfg.Repair, Progress: cfg.Progress,
 		Log:   cfg.Log,
 		Index: index.Check, EvidenceCopy: kept.OpenCopy(cfg.FS, cfg.EvidenceCopy, cfg.Net.Digest),
+		ReadLedger: func(db *pebble.DB, entry func(uint64) ([]byte, error)) {
+			filed, _ = exhibitstore.FiledBy(db, cfg.Net, cfg.Nation, entry) // the store's own checks report its damage
+		},
 		Files: func(out *fsck.Report) (func() error, error) {
 			raw, err := rawlog.Check(cfg.FS, cfg.FS.PathJoin(cfg.Dir, "raw"), out, cfg.Progress)
 			if err != nil {
 				return nil, err
 			}
 			exhibits := exhibitstore.New(exhibitstore.Config{FS: cfg.FS, Dir: cfg.Dir, CopyDir: cfg.EvidenceCopy})
-			repairExhibits, err := exhibits.Check(out, cfg.Progress)
+			repairExhibits, err := exhibits.Check(filed, out, cfg.Progress)
 			return func() error { return errors.Join(raw.Apply(), repairExhibits()) }, err
 		},
 	})

@@ -215,6 +215,13 @@ func (d folder) markHeld(f File) error {
 	return d.remove(f.Hash, wanted, partial, upload)
 }
 
+func (d folder) restoreFrom(source folder, f File) error {
+	if err := d.copyFrom(source, f.Hash); err != nil {
+		return err
+	}
+	return d.markHeld(f)
+}
+
 // markDamaged sets any content aside, and records that the file is to be fetched again if its size is known.
 func (d folder) markDamaged(f File, damage error) error {
 	f.Damage = damage.Error()

@@ -2,6 +2,7 @@ package exhibitstore
 
 import (
 	"errors"
+	"slices"
 
 	"truceline/internal/fsck"
 )
@@ -14,13 +15,9 @@ type checker struct {
 }
 
 // Check verifies every file of a stopped node and its second copy, and reports each fault with the file's name. It
-// changes nothing, and returns the function that repairs the faults. progress may be nil.
-func (s *Store) Check(out *fsck.Report, progress fsck.Progress) (repair func() error, err error) {
-	filed, err := s.cfg.Filed()
-	if err != nil {
-		return nil, err
-	}
-	files, err := s.own.expected(filed)
+// changes nothing, and returns the function that repairs the faults. filed is the result of FiledBy.
+func (s *Store) Check(filed []File, out *fsck.Report, progress fsck.Progress) (repair func() error, err error) {
+	files, err := s.own.expected(slices.Concat(filed, s.own.damaged()))
 	if err != nil {
 		return nil, err
 	}
@@ -61,12 +58,8 @@ func (c *checker) checkFile(f File) {
 	case damage == nil:
 	case copyDamage == nil:
 		c.add(f, damage.Error(), "restore it from the second copy", func() error {
-			if err := c.own.copyFrom(c.second, f.Hash); err != nil {
-				return err
-			}
-			return c.own.markHeld(f)
+			return c.own.restoreFrom(c.second, f)
 		})
-	case errors.Is(damage, ErrMissing) && c.own.has(f.Hash, wanted): // the running node raises an alarm for it
 	default:
 		c.add(f, damage.Error(), "fetch it from another nation when the node runs", func() error {
 			return c.own.markDamaged(f, damage)

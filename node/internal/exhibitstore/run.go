@@ -56,6 +56,11 @@ func (d folder) pending() (files []File) {
 	return files
 }
 
+// damaged returns the wanted files that the folder once held.
+func (d folder) damaged() []File {
+	return slices.DeleteFunc(d.pending(), func(f File) bool { return f.Damage == "" })
+}
+
 // Run transfers wanted files, notices lost ones and maintains the second copy, until ctx ends. No failure stops it.
 func (s *Store) Run(ctx context.Context, peers Peers) {
 	var transfers sync.WaitGroup
@@ -99,14 +104,23 @@ func (s *Store) inheritTransfers() (err error) {
 		}
 		old := folderIn(e.FS, e.Dir)
 		for _, f := range old.pending() {
-			if s.own.has(f.Hash, wanted) || s.own.has(f.Hash, content) {
-				continue
-			}
-			err = errors.Join(err, s.own.writeLabel(f, wanted),
-				ignoreMissing(s.own.install(old.path(f.Hash, partial), f.Hash, partial)))
+			err = errors.Join(err, s.inherit(old, f))
 		}
 	}
 	return err
+}
+
+func (s *Store) inherit(old folder, f File) error {
+	switch {
+	case s.own.has(f.Hash, wanted):
+		return nil
+	case !s.own.has(f.Hash, content):
+		return errors.Join(s.own.writeLabel(f, wanted),
+			ignoreMissing(s.own.install(old.path(f.Hash, partial), f.Hash, partial)))
+	case f.Damage != "": // fsck expects the file in the earlier accord's folder
+		return old.restoreFrom(s.own, f)
+	}
+	return old.remove(f.Hash, wanted, partial)
 }
 
 // expected returns the files that the folder should hold: those with content or a label, and those that were filed.

@@ -55,10 +55,8 @@ type Health struct {
 
 // Health returns the store's faults.
 func (s *Store) Health() (h Health) {
-	for _, f := range s.own.pending() {
-		if f.Damage != "" {
-			h.Damaged = append(h.Damaged, f.String()+": "+f.Damage)
-		}
+	for _, f := range s.own.damaged() {
+		h.Damaged = append(h.Damaged, f.String()+": "+f.Damage)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

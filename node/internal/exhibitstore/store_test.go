@@ -95,10 +95,10 @@ func TestBadUploadsLeaveNothing(t *testing.T) {
 	}
 }
 
-func findings(t *testing.T, s *Store) (text string, repair func() error) {
+func findings(t *testing.T, s *Store, filed ...File) (text string, repair func() error) {
 	t.Helper()
 	var report fsck.Report
-	repair, err := s.Check(&report, nil)
+	repair, err := s.Check(filed, &report, nil)
 	check(t, err)
 	for _, f := range report.Findings {
 		text += fmt.Sprintln(f.Key, f.Wrong, f.Repair)
@@ -128,7 +128,7 @@ func TestCheckNamesAndRepairsDamage(t *testing.T) {
 	} {
 		s := newStore(t, vfs.NewMem(), "/data")
 		f := keep(t, s, 1000)
-		s.cfg.CopyDir, s.cfg.Filed = "/copy", func() ([]File, error) { return []File{f}, nil }
+		s.cfg.CopyDir = "/copy"
 		s.updateCopy(t.Context())
 		if s.Health().CopyProblem == "" {
 			t.Fatal("the copy was written although its disk is absent")
@@ -136,11 +136,11 @@ func TestCheckNamesAndRepairsDamage(t *testing.T) {
 		check(t, s.cfg.FS.MkdirAll("/copy", 0o700))
 		s.updateCopy(t.Context())
 		damage(s.own, folderIn(s.cfg.FS, "/copy"), f)
-		before, repair := findings(t, s)
+		before, repair := findings(t, s, f)
 		check(t, repair())
 		after, _ := findings(t, s)
 		lost := len(s.Health().Damaged) > 0
-		if !strings.Contains(before, want) || !strings.Contains(before, f.Name) || after != "" ||
+		if !strings.Contains(before, want) || !strings.Contains(before, f.Name) || lost == (after == "") ||
 			lost != strings.Contains(want, "fetch") || lost == (s.own.verify(f.Hash, content) == nil) {
 			t.Errorf("%s: before %q, after %q, %+v", want, before, after, s.Health())
 		}

@@ -48,7 +48,7 @@ func (c *conditions) keysAndEvidence() {
 	for _, file := range c.s.Exhibits.Damaged[:min(len(c.s.Exhibits.Damaged), 5)] {
 		c.add(alert.Condition{
 			Kind: alert.EvidenceLost, Class: alert.Task, About: file, What: "exhibit " + file,
-			Do: "the node asks the other nations for it; if none has it, run truceline inquiry add with the original",
+			Do: "the node asks the other nations for it; if none has it, copy the original to data/exhibits/SHA256",
 		})
 	}
 	if lost := c.s.CitedLost; len(lost) > 0 {

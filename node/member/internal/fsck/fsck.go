@@ -39,6 +39,8 @@ type Config struct {
 	EvidenceCopy *kept.Copy
 	// Index, if set, checks the observers' index. derived reports whether a ledger entry is a derived one.
 	Index func(db *pebble.DB, size uint64, derived func(uint64) (bool, error), out *fsck.Report) error
+	// ReadLedger, if set, is called before any repair, provided that the ledger can be opened.
+	ReadLedger func(db *pebble.DB, entry func(uint64) ([]byte, error))
 	// Files, if set, checks the files outside the store, and returns a function that repairs them.
 	Files func(out *fsck.Report) (repair func() error, err error)
 }
@@ -134,6 +136,9 @@ func (f *checker) checkStore(db *pebble.DB) error {
 	if l != nil {
 		if !f.backup { // in backup mode the stored sequence number may lag
 			own = tallyledger.LastSeq(l, f.cfg.Nation)
+		}
+		if f.cfg.ReadLedger != nil {
+			f.cfg.ReadLedger(db, l.Entry)
 		}
 		if f.cfg.Index != nil {
 			err = f.cfg.Index(db, l.FinalSize(), func(n uint64) (bool, error) {
