@@ -20,6 +20,7 @@ type UploadedFile struct {
 	Hash        treaty.Hash          `json:"sha256"`
 	Size        int64                `json:"size"`
 	Description *exhibit.Description `json:"description"`
+	Lines       []string             `json:"lines"` // the description as text
 }
 
 func writeFileError(w http.ResponseWriter, err error) {
@@ -47,7 +48,7 @@ func (s *api) postExhibitFile(w http.ResponseWriter, r *http.Request) {
 		writeFileError(w, err)
 		return
 	}
-	writeJSON(w, http.StatusOK, UploadedFile{hash, size, description})
+	writeJSON(w, http.StatusOK, UploadedFile{hash, size, description, description.Lines()})
 }
 
 // getExhibitFile sends a file as a download of no type, so that a browser never runs another nation's HTML or SVG.

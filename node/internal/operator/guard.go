@@ -5,7 +5,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
-	"path"
+	"regexp"
 	"strings"
 	"time"
 
@@ -42,8 +42,12 @@ func guard(m http.Handler) http.Handler {
 	})
 }
 
+// pagePath matches the listener's pages, and the routes that they call.
+var pagePath = regexp.MustCompile(
+	`^/$|^/v1/sources/[^/]*/report$|^/(review|report|inquiries|v1/inquiries|v1/exhibit-files)(/|$)`)
+
 // rejectCrossOrigin protects against cross-site request forgery from the operator's browser. It rejects requests that
-// Origin or Sec-Fetch-Site attribute to a web page, except those of the report and review pages to their own paths. To
+// Origin or Sec-Fetch-Site attribute to a web page, except those that the listener's own pages send to a pagePath. To
 // prevent DNS rebinding, Host must be an IP address or localhost, unless the browser has verified the name by TLS.
 func rejectCrossOrigin(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -53,9 +57,7 @@ func rejectCrossOrigin(h http.Handler) http.Handler {
 		}
 		site := r.Header.Get("Sec-Fetch-Site")
 		foreign := r.Header.Get("Origin") != "" || site != "" && site != "none"
-		report, _ := path.Match("/v1/sources/*/report", r.URL.Path)
-		if report || r.URL.Path == "/" || strings.HasPrefix(r.URL.Path, "/review/") ||
-			strings.HasPrefix(r.URL.Path, "/report/") {
+		if pagePath.MatchString(r.URL.Path) {
 			foreign = !form.OwnPage(r)
 		}
 		if foreign || r.TLS == nil && host != "localhost" && net.ParseIP(strings.Trim(host, "[]")) == nil {

@@ -124,7 +124,7 @@ paths:
       summary: Upload and describe a file of up to 512 MB. It stays private, and is deleted after a day unless it is filed.
       security: [{operator: []}]
       requestBody: {content: {application/octet-stream: {}}}
-      responses: {"200": {description: "sha256, size and description"}, "413": {description: Too large}, "507": {description: The disk is too full}}
+      responses: {"200": {description: "sha256, size, description, and the description as lines of text"}, "413": {description: Too large}, "507": {description: The disk is too full}}
   /v1/exhibit-files/{sha256}:
     get:
       summary: The verified file of an exhibit.

@@ -16,6 +16,7 @@ import (
 	"truceline/node/casefile"
 	"truceline/node/evidence"
 	"truceline/node/internal/inspect"
+	"truceline/node/internal/operator/inquirypage"
 	"truceline/node/judging"
 	"truceline/treaty"
 )
@@ -61,6 +62,9 @@ func (s *api) writeReview(w http.ResponseWriter, r *http.Request, code int, p *r
 	p.Accord, p.Nation, p.NeedsToken = s.Net.Accord.Name, string(s.Nation), s.Token != ""
 	if m, ok := s.Net.Member(s.Nation); ok {
 		p.Nation = m.Name
+	}
+	if s.Net.Accord.Inquiries != nil {
+		p.Inquiries = inquirypage.Title(p.Words)
 	}
 	p.Title = p.Head + " - " + p.Text("review.title")
 	var b bytes.Buffer

@@ -20,6 +20,7 @@ type reviewPage struct {
 	Languages                   []words.Language
 	Query                       string // keeps the language that was chosen
 	Nation, Accord, Title, Head string
+	Inquiries                   string // the link to the inquiries, if the accord has them
 	Exercise                    bool
 	Problem                     string
 	Waiting                     []waitingRow

@@ -22,6 +22,7 @@ import (
 	"truceline/node/internal/filing"
 	"truceline/node/internal/inquiries"
 	"truceline/node/internal/inspect"
+	"truceline/node/internal/operator/inquirypage"
 	"truceline/node/internal/status"
 	"truceline/node/invite"
 	"truceline/node/judging"
@@ -108,6 +109,10 @@ func Handler(cfg Config) http.Handler {
 	m.HandleFunc("POST /v1/alert", s.requireToken(s.postAlert))
 	m.HandleFunc("POST /v1/exhibit-files", s.requireToken(s.postExhibitFile))
 	m.HandleFunc("GET /v1/exhibit-files/{sha256}", s.requireToken(s.getExhibitFile))
+	m.Handle("/inquiries/", inquirypage.Handler(inquirypage.Config{
+		Net: s.Net, Nation: s.Nation, Places: s.Places,
+		Authorized: s.hasToken, List: s.Inquiries.List, Case: s.Inquiries.Case,
+	}))
 	s.reviewRoutes(m)
 	return guard(m)
 }

@@ -57,6 +57,11 @@ func (s *api) validToken(token string) bool {
 	return want == "" || subtle.ConstantTimeCompare([]byte(token), []byte(want)) == 1
 }
 
+func (s *api) hasToken(r *http.Request) bool {
+	token, isBearer := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
+	return s.Token == "" || isBearer && s.validToken(token)
+}
+
 // signing wraps a handler that signs for the nation: it requires the token and applies signTimeout.
 func (s *api) signing(h http.HandlerFunc) http.HandlerFunc {
 	return s.requireToken(func(w http.ResponseWriter, r *http.Request) {
@@ -69,8 +74,7 @@ func (s *api) signing(h http.HandlerFunc) http.HandlerFunc {
 // requireToken rejects requests without the operator's bearer token.
 func (s *api) requireToken(h http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
-		if s.Token != "" && !ok || !s.validToken(token) {
+		if !s.hasToken(r) {
 			w.Header().Add("WWW-Authenticate", "Bearer")
 			writeError(w, http.StatusUnauthorized,
 				fmt.Errorf("this needs the operator's token: give the truceline command --dir FOLDER, "+

@@ -1,0 +1,185 @@
+package node
+
+import (
+	"encoding/json"
+	"fmt"
+	"net"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"truceline/internal/browsertest"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+func TestMain(m *testing.M) { browsertest.Main(m) }
+
+// officerScript defines an officer's actions in the page.
+const officerScript = `
+const until = (what, find) => new Promise((resolve, reject) => {
+  const look = () => { const found = find(); if (found) resolve(found); };
+  new MutationObserver(look).observe(document, { subtree: true, childList: true, attributes: true });
+  setTimeout(() => reject(new Error("no " + what + " in:\n" + document.body.innerText)), 90000);
+  look();
+});
+const see = (text) => until(text, () => document.body?.innerText.includes(text));
+const get = (selector) => until(selector, () => document.querySelector(selector));
+const change = (field) => field.dispatchEvent(new Event("change", { bubbles: true }));
+async function submit(name, fields = {}) {
+  const button = await get("[name=" + name + "] button:enabled");
+  for (const [key, value] of Object.entries(fields)) {
+    button.form.elements[key].value = value;
+    change(button.form.elements[key]);
+  }
+  button.click();
+}
+async function choose(name, ...content) {
+  const chooser = await get("[type=file]:enabled"), chosen = new DataTransfer();
+  chosen.items.add(new File(content, name));
+  chooser.files = chosen.files;
+  change(chooser);
+}
+Object.defineProperty(document, "hidden", { value: false });
+confirm = (question) => { window.asked = question; return true; };
+`
+
+type officer struct {
+	t       *testing.T
+	browser *browsertest.Browser
+	tab     string
+}
+
+// do runs statements in the page, and returns the text that they return.
+func (o officer) do(format string, args ...any) string {
+	o.t.Helper()
+	var answer struct {
+		Result           struct{ Value string }
+		ExceptionDetails json.RawMessage
+	}
+	o.browser.Call(o.tab, "Runtime.evaluate", map[string]any{
+		"expression": "(async () => {" + fmt.Sprintf(format, args...) + "})()", "awaitPromise": true,
+	}, &answer)
+	if answer.ExceptionDetails != nil {
+		o.t.Fatalf("%s", answer.ExceptionDetails)
+	}
+	return answer.Result.Value
+}
+
+// startInquiring runs four nodes on loopback, under an accord with inquiries whose clause 3 withdraws artillery.
+func startInquiring(t *testing.T, token string) (nodes []*Node) {
+	fixture := treatytest.NewWith(4, func(a *treaty.Accord) {
+		treatytest.Consulting(a)
+		treatytest.Inquiring(a)
+		a.Founded, a.Inquiries.HearingNs = treaty.TimeOf(time.Now().Add(-time.Hour)), 1
+		a.Clauses = append(a.Clauses, treaty.Clause{
+			ID: "3", Text: "No artillery.", Act: treaty.ActPresence, Classes: []treaty.EventClass{treaty.ClassArtillery},
+			WithinMm: 25e6, Severity: 3, From: a.Founded,
+		})
+	})
+	peers, reserved := map[treaty.Nation][]string{}, map[treaty.Nation]net.Listener{}
+	for _, nation := range fixture.Net.Nations() {
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		peers[nation], reserved[nation] = []string{fmt.Sprint("/ip4/127.0.0.1/tcp/", l.Addr().(*net.TCPAddr).Port)}, l
+	}
+	var running sync.WaitGroup
+	t.Cleanup(running.Wait)
+	for _, nation := range fixture.Net.Nations() {
+		cfg, keys := loner(t, vfs.NewMem()), fixture.Keys[nation]
+		cfg.Net, cfg.Nation, cfg.Keys = fixture.Net, nation, Keys{Treaty: keys.Treaty, Cosign: keys.Cosign, Node: keys.Node}
+		cfg.Listen, cfg.Peers, cfg.Operator, cfg.OperatorToken = peers[nation], peers, "127.0.0.1:0", token
+		_ = reserved[nation].Close()
+		n, err := New(cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+		running.Go(func() {
+			if err := n.Run(t.Context()); t.Context().Err() == nil {
+				t.Errorf("%s has stopped: %v", nation, err)
+			}
+		})
+		nodes = append(nodes, n)
+	}
+	if _, err := nodes[0].SubmitFinal(t.Context(), &treaty.Remark{Text: "The network works."}); err != nil {
+		t.Fatal(err)
+	}
+	return nodes
+}
+
+// Three officers in Kyiv's time zone hold an inquiry on their pages alone. Would catch a step that the page cannot do,
+// a time that is read as local, a refresh that erases input, and another nation's text or file that runs as a script.
+func TestInquiryPage(t *testing.T) {
+	browser := browsertest.Open(t)
+	t.Parallel()
+	const token = "the operator's token"
+	nodes := startInquiring(t, token)
+	signIn := func(nation int, path string) officer {
+		o, url := officer{t, browser, browser.OpenTab()}, "http://"+nodes[nation].OperatorAddr()+path+"?lang=en"
+		browser.Call(o.tab, "Page.enable", map[string]any{}, nil)
+		browser.Call(o.tab, "Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": officerScript}, nil)
+		browser.Call(o.tab, "Emulation.setTimezoneOverride", map[string]any{"timezoneId": "Europe/Kiev"}, nil)
+		browser.Call(o.tab, "Page.navigate", map[string]any{"url": url}, nil)
+		o.do(`await import("/inquiries/assets/forms.js");
+			await submit("signIn", {token: "guess"}); await see("not this node's token");
+			await submit("signIn", {token: %q});`, token)
+		return o
+	}
+	const markup = `<img src=x onerror=alert(1)>`
+	at := time.Now().UTC().Truncate(time.Minute)
+	typed := at.Format("2006-01-02T15:04")
+
+	first := signIn(0, "/inquiries/")
+	first.do(`await submit("request", {question: %q, place: "48,1 37,5", from: %q, until: %[2]q});
+		await get("#summary");`, markup, typed) // the navigation ends this wait
+	path := first.do(`await see("Requested by"); await see(%[1]q);
+		await choose("huge.tif", ...Array(513).fill(new Blob([new Uint8Array(1 << 20)])));
+		await see("The limit is 512 MB");
+		await choose("marks.csv", "name,lat,lon,class,analyst\n%[1]s,48.1,37.501,152 mm howitzer,Olena");
+		await see("further columns: analyst"); await get("[name=producer].missing");
+		await submit("addExhibit", {kind: "satellite", producer: "Imagery centre"});
+		await see("%[1]s: ARTILLERY"); await see("breaches clause 3"); await get("#maps .object");
+		return location.pathname;`, markup)
+
+	second := signIn(1, path)
+	second.do(`await submit("join"); await see("Your determination");
+		const canvas = new OffscreenCanvas(64, 48);
+		canvas.getContext("2d");
+		await choose("gun.jpg", await canvas.convertToBlob({type: "image/jpeg"}));
+		await submit("addExhibit", {producer: "Patrol 4", place: "48.1, 37.502"}); await see("2. gun.jpg");`)
+
+	id, _ := treaty.ParseHash(path[len("/inquiries/"):])
+	for _, n := range nodes[:2] {
+		if _, err := n.Submit(t.Context(), &treaty.Reply{About: id, Party: "A", Text: "It is a monument."}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	asked := first.do(`await see("It is a monument.");
+		(await get("[name=reasons]")).value = "Both show the gun.";
+		(await get("#relied input")).click();
+		await submit("fetchFiles");
+		await (await get("#exhibits img[src]")).decode();
+		(await get("#relied input:enabled:not(:checked)")).click();
+		await submit("determine", {finding: "BREACH", party: "A", clause: "3", class: "ARTILLERY", time: %q});
+		await see("Relies on: [");
+		return asked.split("\n")[1];`, typed)
+	for _, o := range []officer{second, signIn(2, path)} {
+		o.do(`await see("Both show the gun.");
+			(await get("#determinations [name=fetchFiles] button")).click();
+			await submit("adopt");`)
+	}
+	first.do(`await see("Verdict: Breach by");
+		if (document.querySelector("[onerror], [name=determine]")) throw new Error(document.body.innerHTML);`)
+	k, err := nodes[0].inquiries.Case(t.Context(), id)
+	if err != nil {
+		t.Fatal(err)
+	}
+	v := k.Decision.Verdict
+	if asked != "Breach" || v.Party != "A" || v.Clause != "3" || !v.Time.Std().Equal(at) || v.Position.LatE7 != 481e6 {
+		t.Errorf("the officer confirmed %q, and the verdict is %+v", asked, v)
+	}
+}

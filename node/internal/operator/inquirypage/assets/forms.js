@@ -1,0 +1,135 @@
+// Turns the officer's forms into requests. Each form runs the action that has its name.
+
+import { fileURL, post, upload } from "./api.js";
+import { refresh } from "./live.js";
+
+const texts = document.getElementById("main").dataset;
+const inquiry = `inquiries/${location.pathname.split("/").pop()}`;
+let uploaded;
+
+// utc reads a datetime-local field as UTC, whatever the browser's zone.
+const utc = (text) => text && new Date(`${text}Z`).toISOString();
+
+// position reads "48.01, 37.80" or "48,01 37,80". A lone "48,01" is refused, since it may be one number.
+function position(text) {
+  if (!text) return undefined;
+  const match = /^(-?\d+\.\d+),(-?\d+\.\d+)$/.exec(text) ??
+    /^(-?\d+(?:[.,]\d+)?)(?:,?\s+|\s*;\s*)(-?\d+(?:[.,]\d+)?)$/.exec(text);
+  if (!match) throw new Error(texts.badPlace);
+  const [lat, lon] = match.slice(1).map((degrees) => Math.round(Number(degrees.replace(",", ".")) * 1e7));
+  return { lat_e7: lat, lon_e7: lon };
+}
+
+const all = (form, name) => new FormData(form).getAll(name);
+
+// values returns a form's fields that are enabled and not empty.
+function values(form) {
+  const fields = [...new FormData(form)].map(([name, value]) => [name, value.trim?.().replaceAll("\r\n", "\n")]);
+  return Object.fromEntries(fields.filter(([, value]) => value));
+}
+
+async function sign(path, body) {
+  const receipt = await post(`${inquiry}/${path}`, body);
+  return receipt.final ? texts.signed : texts.pending;
+}
+
+// An action may return a message for the officer.
+const actions = {
+  signIn: (_, { token }) => sessionStorage.setItem("token", token),
+
+  async request(_, { question, verdict, place, radius, from, until }) {
+    const subject = verdict
+      ? { verdict: verdict.match(/[0-9a-f]{64}/g).pop() }
+      : { area: { centre: position(place), radius_m: Math.round(radius * 1000) }, from: utc(from), until: utc(until) };
+    const receipt = await post("inquiries", { question, ...subject });
+    if (!receipt.final) return texts.pending;
+    location.assign(receipt.inquiry + location.search);
+    return texts.signed;
+  },
+
+  join: () => sign("join"),
+
+  async addExhibit(form, { kind, producer, time, place }) {
+    const message = await sign("exhibits", {
+      ...uploaded, kind, producer, from: utc(time), position: position(place), derived_from: all(form, "originals"),
+    });
+    form.reset();
+    form.elements.details.disabled = true;
+    return message;
+  },
+
+  async fetchFiles(form) {
+    const states = await post(`${inquiry}/fetch`, { exhibits: all(form, "exhibits") });
+    const failed = states.find((state) => state.problem);
+    if (failed) throw new Error(failed.problem);
+  },
+
+  async download(form) {
+    const link = document.createElement("a");
+    link.href = await fileURL(form.dataset.file, "application/octet-stream");
+    link.download = form.dataset.name;
+    link.click();
+    setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+  },
+
+  determine(form, { time, place, ...fields }) {
+    const body = { ...fields, time: utc(time), position: position(place), exhibits: all(form, "exhibits") };
+    const conclusion = ["finding", "party", "clause"].filter((name) => fields[name])
+      .map((name) => form.elements[name].selectedOptions[0].text);
+    return confirm([texts.confirm, ...conclusion].join("\n")) && sign("determinations", body);
+  },
+
+  adopt({ dataset }) {
+    return confirm(`${texts.confirm}\n${dataset.conclusion}`) && sign("determinations", { adopt: dataset.record });
+  },
+};
+
+// describeFile uploads the chosen file, and shows what it discloses before the officer can file it.
+async function describeFile(form) {
+  const { file: chooser, details, kind, producer, time, place } = form.elements;
+  const [file] = chooser.files;
+  const progress = form.querySelector("progress");
+  details.disabled = true;
+  if (!file) return;
+  if (file.size > Number(form.dataset.limit)) throw new Error(form.dataset.tooLarge);
+  progress.hidden = false;
+  const { sha256, description, lines } = await upload(file, (share) => { progress.value = share; })
+    .finally(() => { progress.hidden = true; });
+  uploaded = { sha256, name: file.name };
+  form.querySelector("pre").textContent = lines.join("\n");
+  kind.value = description.kind ?? "";
+  producer.value = description.producer ?? "";
+  time.value = place.value = "";
+  for (const field of [kind, producer, time, place]) {
+    field.classList.toggle("missing", description.missing?.includes(field.name) ?? false);
+  }
+  details.disabled = false;
+}
+
+async function run(form, action) {
+  const output = form.querySelector("output");
+  const controls = form.querySelectorAll("button, [type=file]");
+  output.className = output.textContent = "";
+  for (const control of controls) control.disabled = true;
+  try {
+    output.textContent = await action(form, values(form)) || "";
+    await refresh();
+  } catch (error) {
+    output.className = "problem";
+    output.textContent = error.message;
+  }
+  for (const control of controls) control.disabled = false;
+}
+
+document.addEventListener("submit", (event) => {
+  event.preventDefault();
+  run(event.target, actions[event.target.name]);
+});
+
+document.addEventListener("change", ({ target: { form, type } }) => {
+  if (type === "file") run(form, describeFile);
+  for (const part of form.querySelectorAll("[data-when]")) {
+    const [name, value] = part.dataset.when.split("=");
+    part.disabled = form.elements[name].value !== value;
+  }
+});

@@ -1,0 +1,107 @@
+package inquirypage
+
+import (
+	"html/template"
+	"slices"
+	"strings"
+
+	"truceline/attribution/ground"
+	"truceline/internal/basemap"
+	"truceline/internal/exhibit"
+	"truceline/internal/svgmap"
+	"truceline/treaty"
+)
+
+const (
+	mapWidth, mapHeight = 520, 380
+	// maxOverviewM keeps a misplaced exhibit from shrinking the overview.
+	maxOverviewM = 500_000
+	// maxCraters bounds the dots of one exhibit.
+	maxCraters = 500
+)
+
+// Maps returns a close view of the subject, and an overview that reaches the line and the firing areas.
+func (v *view) Maps() []template.HTML {
+	report := v.Case.Report
+	centre, radius := report.Subject.Area.Centre, float64(report.Subject.Area.RadiusM)
+	terms := svgmap.TermsAt(v.Accord, max(report.Subject.Until, v.Accord.Founded))
+	shown := []treaty.Position{ground.Shifted(centre, -radius, -radius, 0), ground.Shifted(centre, radius, radius, 0)}
+	closeView := svgmap.Fit(shown, mapWidth, mapHeight, 2000)
+	if line, _ := terms.NearestLine(closeView); line != nil {
+		nearest, _ := closeView.Nearest(line.Vertices)
+		shown = append(shown, ground.Shifted(centre, nearest[0], nearest[1], 0))
+	}
+	for _, area := range report.Craters {
+		for _, sector := range area.Sectors {
+			if exhibit.Distance(centre, sector.Crater) < maxOverviewM {
+				shown = append(shown, sector.Outline()...)
+			}
+		}
+	}
+	overview := svgmap.Fit(shown, mapWidth, mapHeight, 40_000)
+	return []template.HTML{v.drawMap(closeView, terms, true), v.drawMap(overview, terms, false)}
+}
+
+func (v *view) drawMap(p svgmap.Projection, terms svgmap.Terms, numbered bool) template.HTML {
+	c, subject := svgmap.New(p), v.Case.Report.Subject.Area
+	c.Shapes(basemap.Detailed())
+	c.Terms(terms)
+	if v.Accord.Exercise {
+		c.Stamp(v.Text("exercise"))
+	}
+	circle(c, subject.Centre, max(4, float64(subject.RadiusM)*c.Scale), "subject")
+	v.drawReport(c)
+	for i, x := range v.Case.Exhibits {
+		polygon(c, x.Footprint, "footprint")
+		if x.Content != nil {
+			for _, crater := range x.Content.Craters[:min(len(x.Content.Craters), maxCraters)] {
+				circle(c, crater.Position, 2.5, "crater")
+			}
+		}
+		if x.Position != nil && numbered {
+			px, py := c.Point(*x.Position)
+			c.Count(px, py, 10, -1, i+1)
+		}
+	}
+	c.PartyNames(terms)
+	c.Settlements(v.places, v.Words.Code, 12)
+	svg := c.SVG(v.Text("map"))
+	if numbered { // both maps are in one document, so their masks need different ids
+		svg = strings.NewReplacer(`id="`, `id="close-`, `"url(#`, `"url(#close-`).Replace(svg)
+	}
+	return template.HTML(svg) // svgmap escapes all texts
+}
+
+func (v *view) drawReport(c *svgmap.Canvas) {
+	report := v.Case.Report
+	for _, area := range report.Craters {
+		for _, sector := range area.Sectors {
+			polygon(c, sector.Outline(), "sector")
+		}
+	}
+	for _, e := range slices.Concat(report.Nearby, report.Crossings.Nearest) {
+		x, y := c.Point(e.Position)
+		c.Printf(`<path d="M%.1f %.1fl6 10h-12z" fill="%s"><title>%s</title></path>`, x, y-6, svgmap.Grey,
+			svgmap.Escape(v.Text("class.", e.Class)+", "+v.Time(e.Time)))
+	}
+	for _, o := range report.Objects {
+		x, y := c.Point(o.Position)
+		colour := svgmap.Grey
+		if len(o.Breaches) > 0 {
+			colour = svgmap.Red
+		}
+		c.Printf(`<rect class="object" x="%.1f" y="%.1f" width="8" height="8" fill="%s"><title>%s</title></rect>`,
+			x-4, y-4, colour, svgmap.Escape(o.Name))
+	}
+}
+
+func circle(c *svgmap.Canvas, at treaty.Position, radius float64, class string) {
+	x, y := c.Point(at)
+	c.Printf(`<circle class="%s" cx="%.1f" cy="%.1f" r="%.1f"/>`, class, x, y, radius)
+}
+
+func polygon(c *svgmap.Canvas, ring []treaty.Position, class string) {
+	if path := c.Path(ring); path != "" {
+		c.Printf(`<path class="%s" d="%sZ"/>`, class, path)
+	}
+}

@@ -1,0 +1,166 @@
+package inquirypage
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"truceline/internal/gazetteer"
+	"truceline/internal/inquiryapi"
+	"truceline/internal/words"
+	"truceline/treaty"
+)
+
+// A view is the data of the templates, which call its exported methods.
+type view struct {
+	Accord  *treaty.Accord
+	Nation  treaty.Nation
+	Screen  string // token, list, case or problem
+	Problem string
+	List    []inquiryapi.Summary
+	Case    *inquiryapi.Case
+
+	Words  *words.Words
+	Query  string // keeps a chosen language in links
+	places *gazetteer.List
+}
+
+func (v *view) selectLanguage(r *http.Request) {
+	v.Words = words.For(r.Header.Get("Accept-Language"))
+	if chosen, ok := words.In(r.URL.Query().Get("lang")); ok {
+		v.Words, v.Query = chosen, "?lang="+chosen.Code
+	}
+}
+
+// ownWords returns the page's messages in the language of the shared ones.
+func ownWords(shared *words.Words) *words.Words {
+	return catalogues()[slices.Index(words.Languages(), shared.Language)]
+}
+
+// Title returns the page's title, for links to it.
+func Title(language *words.Words) string { return ownWords(language).Text("title") }
+
+func (*view) Languages() []words.Language  { return words.Languages() }
+func (*view) MaxFile() int64               { return treaty.MaxExhibitFile }
+func (*view) Classes() []treaty.EventClass { return allValid[treaty.EventClass]() }
+func (*view) Kinds() []treaty.ExhibitKind  { return allValid[treaty.ExhibitKind]() }
+
+func allValid[E interface {
+	~uint8
+	Valid() bool
+}]() (values []E) {
+	for e := E(1); e.Valid(); e++ {
+		values = append(values, e)
+	}
+	return values
+}
+
+// Text returns a message of the page or of the shared catalogue. The parts are joined to form its key.
+func (v *view) Text(parts ...any) string {
+	key := fmt.Sprint(parts...)
+	if own := ownWords(v.Words); own.Has(key) {
+		return own.Text(key)
+	}
+	return v.Words.Text(key)
+}
+
+func (v *view) Time(t treaty.Time) string { return v.Words.Time(t.Std()) + " UTC" }
+
+func (v *view) Period(from, until treaty.Time) string {
+	if until == 0 || v.Time(from) == v.Time(until) {
+		return v.Time(from)
+	}
+	return v.Time(from) + " – " + v.Time(until)
+}
+
+func (v *view) Size(bytes int64) string {
+	if bytes < 10<<20 {
+		return v.Words.Number((bytes+1023)>>10) + " kB"
+	}
+	return v.Words.Number(bytes>>20) + " MB"
+}
+
+func (v *view) Party(code treaty.Party) string {
+	if i := v.Accord.Party(code); i >= 0 {
+		return fmt.Sprintf("%s (%s)", v.Accord.Parties[i].Name, code)
+	}
+	return string(code)
+}
+
+func (v *view) Conclusion(finding treaty.Finding, party treaty.Party, clause treaty.ClauseID) string {
+	if finding != treaty.Breach {
+		return v.Text("outcome.", finding)
+	}
+	breach := v.Words.Text("outcome.by", words.Args{"party": v.Party(party)})
+	return v.Words.Text("review.claim", words.Args{"finding": breach, "id": string(clause)})
+}
+
+// Verdict returns a verdict's conclusion, and says if that is presumed or no longer stands.
+func (v *view) Verdict(x *inquiryapi.Verdict) string {
+	text := v.Conclusion(x.Outcome, x.Party, x.Clause)
+	switch {
+	case x.Withdrawn:
+		text = v.Text("outcome.WITHDRAWN")
+	case x.Basis == treaty.BasisPresumed:
+		text = v.Words.Text("outcome.presumed", words.Args{"party": v.Party(x.Party)})
+	}
+	if !x.SupersededBy.IsZero() {
+		text += " · " + v.Text("superseded")
+	}
+	return text
+}
+
+func (v *view) IsOpen() bool { return v.Case.State == treaty.InquiryOpen }
+
+func (v *view) CanJoin() bool {
+	return v.Case.State == treaty.InquiryRequested && !slices.Contains(v.Case.Joined, v.Nation)
+}
+
+// AwaitsOfficer reports whether the nation has yet to join or to determine.
+func (v *view) AwaitsOfficer(s inquiryapi.Summary) bool {
+	voted := slices.ContainsFunc(s.Votes, func(x treaty.InquiryVote) bool { return x.Nation == v.Nation })
+	return s.State == treaty.InquiryOpen && !voted ||
+		s.State == treaty.InquiryRequested && !slices.Contains(s.Joined, v.Nation)
+}
+
+// Number returns the number of the first exhibit with an id or a file, or 0.
+func (v *view) Number(id treaty.Hash) int {
+	return 1 + slices.IndexFunc(v.Case.Exhibits, func(x inquiryapi.Exhibit) bool { return x.ID == id || x.File == id })
+}
+
+// Lacking returns the ids of the cited exhibits whose files the node does not hold.
+func (v *view) Lacking(cited []treaty.CitedExhibit) (ids []treaty.Hash) {
+	for _, c := range cited {
+		if n := v.Number(c.ID); n == 0 || !v.Case.Exhibits[n-1].Status.Held() {
+			ids = append(ids, c.ID)
+		}
+	}
+	return ids
+}
+
+// maxPreview bounds a photograph that the page loads without being asked.
+const maxPreview = 32 << 20
+
+// HasPreview trusts only this node's reading of the file, never the media type or size that the filer declared.
+func (*view) HasPreview(x inquiryapi.Exhibit) bool {
+	return x.Content != nil && x.Content.Kind == "photo" && x.Status.Size <= maxPreview
+}
+
+// A result is a statement of the report with its details.
+type result struct {
+	Text    string
+	Details []string
+}
+
+func (v *view) Results() (results []result) {
+	for _, line := range v.Case.Report.Lines() {
+		if detail, indented := strings.CutPrefix(line, "  "); indented {
+			last := &results[len(results)-1]
+			last.Details = append(last.Details, detail)
+		} else {
+			results = append(results, result{Text: line})
+		}
+	}
+	return results
+}
