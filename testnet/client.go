@@ -20,6 +20,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/node"
+	"truceline/node/observe"
 	"truceline/node/observe/view"
 	"truceline/sensorio"
 	"truceline/sensorio/ndjson"
@@ -202,14 +203,16 @@ func (c *Client) Status(ctx context.Context) (node.Status, error) {
 }
 
 // Verdicts are all FINAL verdicts, oldest first.
-func (c *Client) Verdicts(ctx context.Context) ([]view.Verdict, error) {
-	var out []view.Verdict
+func (c *Client) Verdicts(ctx context.Context) ([]observe.VerdictView, error) {
+	var out []observe.VerdictView
 	for path := "/v1/verdicts?limit=500"; path != ""; {
 		page, err := getJSON[view.VerdictList](ctx, c, path)
 		if err != nil {
 			return nil, err
 		}
-		out = append(out, page.Verdicts...)
+		for _, v := range page.Verdicts {
+			out = append(out, observe.VerdictView(v))
+		}
 		if path = page.Next; len(page.Verdicts) == 0 {
 			break
 		}
@@ -300,7 +303,7 @@ func (c *Client) Remark(ctx context.Context, text string) (treaty.Hash, error) {
 
 // Stream calls each with every verdict that becomes FINAL, until ctx ends or the stream breaks. It begins after the
 // ledger index last, or with what is new when last is negative.
-func (c *Client) Stream(ctx context.Context, last int64, each func(view.Verdict)) error {
+func (c *Client) Stream(ctx context.Context, last int64, each func(observe.VerdictView)) error {
 	addr, header, err := c.observers()
 	if err != nil {
 		return err
@@ -328,7 +331,7 @@ func (c *Client) Stream(ctx context.Context, last int64, each func(view.Verdict)
 		if !ok {
 			continue
 		}
-		var v view.Verdict
+		var v observe.VerdictView
 		if err := json.Unmarshal(data, &v); err != nil || v.Verdict == nil {
 			return fmt.Errorf("%s: stream of verdicts: not a verdict: %w", c.Nation,
 				errors.Join(err, treaty.ErrMalformed))

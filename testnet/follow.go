@@ -12,7 +12,6 @@ import (
 	"truceline/consensus/tally"
 	"truceline/internal/standing"
 	"truceline/node/observe"
-	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -86,7 +85,7 @@ func (f *Follower) Run(ctx context.Context) {
 func (f *Follower) stream(ctx context.Context, c *Client) {
 	last := int64(0) // no verdict is the first entry
 	for ctx.Err() == nil {
-		_ = c.Stream(ctx, last, func(v view.Verdict) { // when it breaks it is taken up where it broke
+		_ = c.Stream(ctx, last, func(v observe.VerdictView) { // when it breaks it is taken up where it broke
 			last = int64(v.Index)
 			f.saw(c.Nation, v)
 		})
@@ -96,7 +95,7 @@ func (f *Follower) stream(ctx context.Context, c *Client) {
 	}
 }
 
-func (f *Follower) saw(from treaty.Nation, v view.Verdict) {
+func (f *Follower) saw(from treaty.Nation, v observe.VerdictView) {
 	f.mu.Lock()
 	_, known := f.verdicts[v.ID]
 	if !known {

@@ -3,6 +3,7 @@ package observe
 import (
 	"truceline/node/internal/index"
 	"truceline/node/observe/view"
+	"truceline/treaty"
 )
 
 // Packages node, testnet and trucetest have exposed these types under these names, so programs may use them. New code
@@ -25,5 +26,27 @@ type (
 	NoticeView            = view.Notice
 	PlaceView             = view.Place
 	ReplyView             = view.Reply
-	VerdictView           = view.Verdict
 )
+
+// VerdictView is a [view.Verdict] as packages testnet and trucetest return it, with the released names of its fields'
+// types. Each converts to the other.
+type VerdictView struct {
+	ID              treaty.Hash       `json:"id"`
+	Index           uint64            `json:"index"`
+	Status          string            `json:"status"`
+	SupersededBy    treaty.Hash       `json:"superseded_by,omitzero"`
+	Withdrawn       bool              `json:"withdrawn,omitempty"`
+	WithdrawnLater  *LaterWithdrawal  `json:"withdrawn_later,omitempty"`
+	SupersededLater *LaterWithdrawal  `json:"superseded_later,omitempty"`
+	Standing        treaty.Hash       `json:"standing,omitzero"`
+	Settled         bool              `json:"settled,omitempty"`
+	Exercise        bool              `json:"exercise"`
+	Likelihood      string            `json:"likelihood"`
+	Uncertainty     uint32            `json:"uncertainty_m,omitempty"`
+	Verdict         *treaty.Verdict   `json:"verdict"`
+	Misbehaviour    []Notice          `json:"misbehaviour,omitempty"`
+	Notices         []NoticeView      `json:"notices,omitempty"`
+	Harm            *treaty.HarmCount `json:"harm,omitempty"`
+	Place           *PlaceView        `json:"place,omitempty"`
+	Links           Links             `json:"links"`
+}

@@ -2,7 +2,7 @@
 //
 //	net := trucetest.Start(t, trucetest.Options{Speed: 10})
 //	net.Play("breach")
-//	v := net.Wait("a breach by B", time.Minute, func(v *view.Verdict) bool { return v.Verdict.Party == "B" })
+//	v := net.Wait("a breach by B", time.Minute, func(v *observe.VerdictView) bool { return v.Verdict.Party == "B" })
 //
 // The nodes run in the test's process, with their own disks and ports, and stop with the test. Their log is printed if
 // the test fails.
@@ -20,7 +20,7 @@ import (
 	"testing"
 	"time"
 
-	"truceline/node/observe/view"
+	"truceline/node/observe"
 	"truceline/sensorio"
 	"truceline/testnet"
 	"truceline/testnet/feed"
@@ -143,7 +143,7 @@ func (n *Net) Play(name string) {
 
 // Wait returns the first FINAL verdict that takes says yes to, of those that nothing has superseded; v.Settled says
 // that nothing open could. The test fails when there is none within a real time; what says then what it waited for.
-func (n *Net) Wait(what string, within time.Duration, takes func(v *view.Verdict) bool) *view.Verdict {
+func (n *Net) Wait(what string, within time.Duration, takes func(v *observe.VerdictView) bool) *observe.VerdictView {
 	n.t.Helper()
 	ctx, cancel := context.WithTimeout(n.ctx, within)
 	defer cancel()
@@ -166,7 +166,7 @@ func (n *Net) Wait(what string, within time.Duration, takes func(v *view.Verdict
 }
 
 // list is verdicts in words.
-func list(all []view.Verdict) string {
+func list(all []observe.VerdictView) string {
 	if len(all) == 0 {
 		return " nothing"
 	}

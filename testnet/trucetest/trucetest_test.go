@@ -13,7 +13,7 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/node"
-	"truceline/node/observe/view"
+	"truceline/node/observe"
 	"truceline/testnet"
 	"truceline/testnet/feed"
 	"truceline/testnet/trucetest"
@@ -28,7 +28,7 @@ events:
   - {id: g, kind: artillery, side: B, at: 5s, along_km: 14, off_m: 2600}
 `
 
-func settled(v *view.Verdict) bool { return v.Settled }
+func settled(v *observe.VerdictView) bool { return v.Settled }
 
 // A gun in somebody's own scenario must become a breach that stays one. This catches a part that is not wired to the
 // next.
@@ -139,7 +139,7 @@ func TestWaitsInVain(t *testing.T) {
 				t.Error("it goes on")
 			}
 		}()
-		trucetest.Start(f, trucetest.Options{}).Wait("rain", time.Second, func(*view.Verdict) bool {
+		trucetest.Start(f, trucetest.Options{}).Wait("rain", time.Second, func(*observe.VerdictView) bool {
 			return false
 		})
 	}()
