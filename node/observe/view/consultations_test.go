@@ -73,7 +73,7 @@ func TestConsultations(t *testing.T) {
 			!slices.Equal(a.Silent, []treaty.Nation{"DNK"}) {
 			t.Errorf("%s: %+v", when, a)
 		}
-		want := []view.Reply{{"A", "We did not.", []treaty.Nation{"AUT", "BEL", "CZE"}}}
+		want := []view.Reply{{Party: "A", Text: "We did not.", Nations: []treaty.Nation{"AUT", "BEL", "CZE"}}}
 		if !reflect.DeepEqual(a.Replies, want) {
 			t.Errorf("%s: replies %+v", when, a.Replies)
 		}
