@@ -173,7 +173,7 @@ func (f *Finalizer) tryPending(ctx context.Context, effects *[]finality.Effect) 
 		slog.Uint64("from", from), slog.Uint64("to", cert.Checkpoint.Size), slog.Bool("conflict", conflict))
 	go func() {
 		var got Fetched
-		if !aside {
+		if !aside && f.cfg.FetchSnapshot != nil {
 			got.snapshot = f.cfg.FetchSnapshot(ctx, cert)
 		}
 		if got.snapshot != nil {

@@ -77,7 +77,7 @@ type Config struct {
 	// Fetch gets the ledger entries from a size on from some peer, up to a verified certificate or, when that is far
 	// away, up to one before it, which it returns.
 	Fetch func(ctx context.Context, from uint64, to *treaty.Certificate) (*treaty.Certificate, [][]byte, error)
-	// FetchSnapshot returns a confirmed snapshot before a certificate, or nil if this node should fetch all entries.
+	// FetchSnapshot, if set, returns a confirmed snapshot before a certificate, or nil if all entries are needed.
 	FetchSnapshot func(ctx context.Context, before *treaty.Certificate) *ledger.Snapshot
 	// Aside reports whether this node has put the entries up to a checkpoint aside, then Fetch gets them at once; and
 	// whether the order has left them.
