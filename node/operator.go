@@ -11,7 +11,7 @@ import (
 	"truceline/node/internal/inspect"
 	"truceline/node/internal/operator"
 	"truceline/node/judging"
-	"truceline/node/observe/view"
+	"truceline/node/observe"
 	"truceline/treaty"
 )
 
@@ -78,7 +78,7 @@ func (n *Node) Briefing(incident treaty.Hash) (*Briefing, error) {
 }
 
 // Why explains what the network detected at a time and place, and what verdict followed, if any.
-func (n *Node) Why(at treaty.Time, near view.Near) (*Why, error) { return n.inspector.Why(at, near) }
+func (n *Node) Why(at treaty.Time, near observe.Near) (*Why, error) { return n.inspector.Why(at, near) }
 
 // Exhibit returns a sensor's recording behind a verdict. A public exhibit discloses only the measurement and its time.
 func (n *Node) Exhibit(verdict treaty.Hash, sensor treaty.SensorID, public bool) (*treaty.Exhibit, error) {

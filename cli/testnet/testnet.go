@@ -79,7 +79,7 @@ func Command() *ucli.Command {
 			},
 			{
 				Name: "scenario", Usage: "print a built-in scenario, to copy and change",
-				ArgsUsage: strings.Join(scenarios.Names(), "|"), Action: testnetScenario,
+				ArgsUsage: scenarioUsage(), Action: testnetScenario,
 				Description: "A scenario that says \"like: breach\" takes its land, weather and sensors from that, and needs only a name and events.",
 			},
 			{

@@ -61,7 +61,9 @@ func PageFiles() http.Handler {
 		writeStatus(w, http.StatusOK, htmlType, []byte(page.Skeleton()))
 	})
 	mux.Handle("GET /web/", webFiles())
-	mux.HandleFunc("GET /openapi.yaml", serveOpenAPI)
+	mux.HandleFunc("GET /openapi.yaml", func(w http.ResponseWriter, _ *http.Request) {
+		writeStatus(w, http.StatusOK, "application/x-yaml", openAPI) // the released media type of truceline observe
+	})
 	mux.HandleFunc("GET /observer.html", serveStandalone)
 	return mux
 }
