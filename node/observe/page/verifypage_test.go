@@ -137,7 +137,8 @@ func TestSavedPage(t *testing.T) {
 	if got := c.eval(`performance.getEntriesByType("resource").map((r) => r.name).filter((n) => !n.startsWith(` + js(srv.URL+"/") + `))`); string(got) != "[]" {
 		t.Errorf("the saved page asks elsewhere: %s", got)
 	}
-	if got := c.eval(`[...document.querySelectorAll("a[href]")].map((a) => a.href).filter((h) => !h.startsWith(` + js(srv.URL+"/") + `) && !h.includes("#"))`); string(got) != "[]" {
+	const credits = `["https://www.openstreetmap.org/copyright", "https://openmaptiles.org/"]` // the map's licences
+	if got := c.eval(`[...document.querySelectorAll("a[href]")].map((a) => a.href).filter((h) => !h.startsWith(` + js(srv.URL+"/") + `) && !h.includes("#") && !` + credits + `.includes(h))`); string(got) != "[]" {
 		t.Errorf("links that lead nowhere: %s", got)
 	}
 
