@@ -224,6 +224,8 @@ func common(c *category, es []element) (out []string) {
 			continue // of a chain, the first is shown alone
 		case last == "EP" || c.number == 62 && (e.name == "080/MLAT" || e.name == "080/M5I"):
 			continue
+		case c.number == 21 && item == "090/VALSTATE/":
+			continue // new in edition 2.7
 		case c.number == 48 && slices.ContainsFunc([]string{
 			"ACASXV", "POXPR", "POACT", "DTFXPR", "DTFACT", "IRMXPR",
 			"IRMACT",
