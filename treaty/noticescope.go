@@ -65,13 +65,27 @@ func (c Circle) contains(o Circle) match {
 // munitions are the classes of missiles and glide bombs.
 var munitions = []EventClass{ClassProjectile, ClassMissile, ClassGlideBomb}
 
+// Excusable returns the widest classes that a notice of this kind can name.
+func (k ExceptionKind) Excusable() (widest ClassSet) {
+	if k == ExceptObserverFly {
+		return ClassesOf(ClassUAV, ClassAircraft)
+	}
+	all := slices.DeleteFunc((^ClassSet(0)).All(), func(c EventClass) bool { return !c.Valid() })
+	for _, c := range all {
+		if !slices.ContainsFunc(all, func(wider EventClass) bool { return wider != c && wider.Covers(c) }) {
+			widest |= ClassesOf(c)
+		}
+	}
+	return widest
+}
+
 // checkScope checks the classes and the circle of a notice, which may be absent.
 func (n *Notice) checkScope() error {
 	classes := n.Classes.All()
 	switch {
 	case slices.ContainsFunc(classes, func(c EventClass) bool { return !c.Valid() }):
 		return fmt.Errorf("%w: notice with an unknown class", ErrMalformed)
-	case n.Kind == ExceptObserverFly && n.Classes&^ClassesOf(ClassUAV, ClassAircraft) != 0:
+	case n.Kind == ExceptObserverFly && n.Classes&^n.Kind.Excusable() != 0:
 		return fmt.Errorf("%w: a notice of an observers' flight can name only the classes UAV and AIRCRAFT", ErrMalformed)
 	case n.Area == Circle{}:
 		return nil
@@ -87,9 +101,10 @@ func (n *Notice) CheckRules(p Policy) error {
 	switch {
 	case !p.NarrowsNotices() && (n.Classes != 0 || hasCircle):
 		return fmt.Errorf("%w: the classes and the circle of a notice need rules 3: leave them out", ErrMalformed)
-	case p.NarrowsNotices() && (n.Classes == 0 || n.Zone == "" && !hasCircle):
-		return fmt.Errorf("%w: under rules 3 a notice names its classes (--classes), and a zone or a circle "+
-			"(--zone or --near)", ErrMalformed)
+	case p.NarrowsNotices() && n.Zone == "" && !hasCircle:
+		return fmt.Errorf("%w: under rules 3 a notice names a zone or a circle: add --zone or --near", ErrMalformed)
+	case p.NarrowsNotices() && n.Classes == 0:
+		return fmt.Errorf("%w: under rules 3 a notice names its classes", ErrMalformed)
 	}
 	return nil
 }

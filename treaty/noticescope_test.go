@@ -3,6 +3,7 @@ package treaty_test
 import (
 	"encoding/json"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 
@@ -117,13 +118,27 @@ func TestRules3Bytes(t *testing.T) {
 	for want, change := range map[string]func(*treaty.Accord){
 		"needs `rules: 3`":    func(a *treaty.Accord) { a.Policy.Rules = 2 },
 		"needs `act: strike`": func(a *treaty.Accord) { a.Clauses[1].By = treaty.ByOrigin },
-		"only in exercises":   func(a *treaty.Accord) { a.Exercise, a.Origin = false, "verdicts.test/1" },
 	} {
 		a := flightAccord(3)
 		a.Clauses[2].By = treaty.ByOrigin
 		change(a)
 		if err := errors.Join(a.Check(), a.CheckRules()); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+	a := flightAccord(3)
+	a.Exercise, a.Origin = false, "verdicts.test/1"
+	if err := errors.Join(a.Check(), a.CheckRules()); err != nil {
+		t.Errorf("rules 3 outside an exercise: %v", err)
+	}
+}
+
+// Would catch a default that leaves a class of an announced exercise unexcused.
+func TestExcusable(t *testing.T) {
+	widest := treaty.ExceptExercise.Excusable().All()
+	for c := range treaty.EventClass(64) {
+		if c.Valid() && !slices.ContainsFunc(widest, func(w treaty.EventClass) bool { return w.Covers(c) }) {
+			t.Errorf("%v do not cover %s", widest, c)
 		}
 	}
 }

@@ -18,9 +18,7 @@ const (
 	NewestRules = 3
 	// DefaultRules is the set that new accords name. A released set never changes: two versions of the program would
 	// count one ledger differently.
-	DefaultRules = 2
-	// frozenRules is the newest set that no longer changes. Only exercises accept a later one.
-	frozenRules = 2
+	DefaultRules = 3
 )
 
 // SealsHaveRoots reports whether a seal commits to a tree over its detections, so that one can be opened without the
@@ -176,13 +174,7 @@ var ErrUnknownRules = errors.New("unknown rules")
 
 // CheckRules reports whether this program knows the accord's rules. Without them nobody may run a node, sign, support
 // or found anything under it.
-func (a *Accord) CheckRules() error {
-	if set := a.Policy.Rules; set > frozenRules && set <= NewestRules && !a.Exercise {
-		return fmt.Errorf("%w: rules %d may still change, so this version of truceline accepts them only in exercises: "+
-			"use rules %d, or upgrade", ErrUnknownRules, set, frozenRules)
-	}
-	return checkRules(a.Policy.Rules)
-}
+func (a *Accord) CheckRules() error { return checkRules(a.Policy.Rules) }
 
 func checkRules(set uint32) error {
 	if set <= NewestRules {

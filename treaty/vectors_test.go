@@ -200,6 +200,22 @@ func rules2Vectors() []vector {
 	}
 }
 
+// rules3Vectors have the fields that rules 3 add, apart from those of inquiryVectors.
+func rules3Vectors() []vector {
+	f, accord, verdict := treatytest.New(4), flightAccord(3), fullVerdict()
+	accord.Clauses[2].By = treaty.ByOrigin
+	verdict.Basis, verdict.Ground = treaty.BasisPresumed, "A"
+	notice := &treaty.Notice{
+		Kind: treaty.ExceptObserverFly, From: at, Until: at.Add(time.Hour),
+		Classes: treaty.ClassesOf(treaty.ClassUAV), Area: treaty.Circle{Centre: there, RadiusM: 5000},
+	}
+	return []vector{
+		{"accord-rules-3", "accord", treaty.Encode(accord)},
+		{"record-notice-rules-3", "record-notice", must(f.Signers["BEL"].SignRecord(1, at, notice)).Raw()},
+		{"verdict-entry-rules-3", "verdict-entry", f.Net.VerdictEntry(verdict)},
+	}
+}
+
 // vectors are one of everything, the same every time: keys and signatures are deterministic.
 func vectors(t testing.TB) []vector {
 	f := treatytest.New(4)
@@ -219,7 +235,7 @@ func vectors(t testing.TB) []vector {
 	anchor := treaty.Anchor{Earlier: treaty.EarlierAccord{Digest: h("earlier"), Epoch: 1}, Size: 9, Root: h("root")}
 	anchored := f.Net.AnchoredEntry(&treaty.Anchored{Anchor: anchor, Nations: f.Net.Nations()[:3], LedgerTime: at})
 	request := must(s.SignRecord(7, at, &treaty.Request{Party: "B", Text: "What was that?"}))
-	return append(slices.Concat(rules2Vectors(), inquiryVectors()), []vector{
+	return append(slices.Concat(rules2Vectors(), rules3Vectors(), inquiryVectors()), []vector{
 		{"record-anchor", "record-anchor", record(11, &anchor)},
 		{"anchored-entry", "anchored-entry", anchored},
 		{"anchor-proof", "anchor-proof", treaty.Encode(&treaty.AnchorProof{

@@ -36,7 +36,7 @@ func Command() *ucli.Command {
 					term.Text("pack", defaultPack, "the `RULES` to begin with: "+strings.Join(packs.Names(), ", ")),
 					term.Text("watchers", "", "the `NATIONS` whose evidence counts, such as POL,NOR,TUR,CAN"),
 					&ucli.BoolFlag{Name: "flights", Usage: "add clauses on drones, missiles and air defence"},
-					&ucli.BoolFlag{Name: "inquiries", Usage: "add inquiries, which officers decide on exhibits (rules 3)"},
+					&ucli.BoolFlag{Name: "inquiries", Usage: "add inquiries, which officers decide on exhibits"},
 					&ucli.BoolFlag{Name: "real", Usage: "not an exercise: only REAL detections count"}, term.JSONFlag(),
 				},
 			},

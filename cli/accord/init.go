@@ -32,19 +32,12 @@ inquiries: # questions that the nations' officers decide on exhibits, such as sa
 // template is an accord to be edited, with the rules of a pack. Its places, sides and names are made up.
 func template(pack, name, origin string, with features, now time.Time) ([]byte, error) {
 	exercise, watchers, day := with.exercise, with.watchers, now.UTC().Format(time.DateOnly)
-	set := uint32(treaty.DefaultRules)
-	if with.flights && exercise || with.inquiries {
-		set = 3
-	}
-	if err := (&treaty.Accord{Exercise: exercise, Policy: treaty.Policy{Rules: set}}).CheckRules(); err != nil {
-		return nil, term.Usagef("--inquiries: %v", err)
-	}
 	flights := with.flights || len(watchers) > 0
-	rules, err := packs.Text(pack, flights, set, day)
+	rules, err := packs.Text(pack, flights, treaty.DefaultRules, day)
 	if err != nil {
 		return nil, term.Usagef("%v", err)
 	}
-	if set >= 3 { // also for flights: only an inquiry can rebut a presumed strike
+	if with.inquiries || flights { // only an inquiry can rebut a presumed strike
 		rules = append(rules, inquiriesTemplate...)
 	}
 	out := fmt.Appendf(nil, `# An accord, to be edited. Members are not here: truceline accord draft takes them from the nations' cards.
@@ -75,7 +68,7 @@ lines:
 	out = fmt.Appendf(out, stretchesTemplate, off, strings.Join(watchers, ", "))
 	out = append(out, policyTemplate...)
 	const about = "the version of the tally's rules; every node must support it"
-	out = fmt.Appendf(out, "  rules: %d # %s\n", set, about)
+	out = fmt.Appendf(out, "  rules: %d # %s\n", treaty.DefaultRules, about)
 	off = "# "
 	if flights || with.inquiries || !exercise { // a plain exercise shows its whole ledger, for learning
 		off = ""

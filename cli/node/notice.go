@@ -32,7 +32,7 @@ func noticeCommand(operator []ucli.Flag) *ucli.Command {
 					term.Text("party", "", "the acting party (`CODE`); optional for an observers' flight"),
 					term.Text("zone", "", "only in this `ZONE` of the accord (before rules 3 the default is anywhere)"),
 					term.Text("near", "", "under rules 3: only in this circle, `LAT,LON,KM`"),
-					term.Text("classes", "", "under rules 3: only these `CLASSES`, such as MORTAR,SMALL_ARMS"),
+					term.Text("classes", "", "under rules 3: only these `CLASSES`, such as MORTAR,SMALL_ARMS (default: all)"),
 					term.Text("from", "", "the start `TIME`, such as 2026-05-01T06:00:00Z"), term.Text("until", "", "the end `TIME`, at most 30 days later"),
 				}, operator...),
 			},

@@ -67,7 +67,7 @@ func NoticeWords(n *treaty.Notice) string {
 	if n.Party != "" {
 		s += " of " + Printable(string(n.Party))
 	}
-	if n.Classes != 0 {
+	if n.Classes != 0 && n.Classes != n.Kind.Excusable() {
 		s += " with " + strings.Trim(strings.ReplaceAll(fmt.Sprint(n.Classes.All()), " ", ", "), "[]")
 	}
 	if n.Area.RadiusM > 0 {

@@ -84,7 +84,8 @@ func (q *inquiry) leading() (largest []*vote) {
 // sourcesOf returns the nations on whose files a group relies, and the number of sources with the subject.
 //
 // An exhibit counts if more than f of the group rely on it: otherwise a liar in the quorum could add a source. Of
-// several such exhibits with the same file only the first counts.
+// several such exhibits with the same file only the first counts. A derived file does not count, because it would
+// repeat a forged original.
 func (s *State) sourcesOf(q *inquiry, group []*vote) (nations set, count int) {
 	relying := map[treaty.Hash]int{}
 	for _, v := range group {
@@ -92,10 +93,14 @@ func (s *State) sourcesOf(q *inquiry, group []*vote) (nations set, count int) {
 			relying[x.ID]++
 		}
 	}
-	counted := map[treaty.Hash]bool{}
-	for _, x := range q.Exhibits {
-		if relying[x.Cite.ID] > s.net.F && !counted[x.Cite.File] {
-			counted[x.Cite.File] = true
+	relied := slices.DeleteFunc(slices.Clone(q.Exhibits), func(x exhibit) bool { return relying[x.Cite.ID] <= s.net.F })
+	excluded := map[treaty.Hash]bool{}
+	for _, x := range relied {
+		excluded[x.Cite.File] = excluded[x.Cite.File] || x.Derived
+	}
+	for _, x := range relied {
+		if !excluded[x.Cite.File] {
+			excluded[x.Cite.File] = true
 			nations.add(s.net.Index(x.Nation))
 		}
 	}

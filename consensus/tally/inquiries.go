@@ -36,6 +36,8 @@ type exhibit struct {
 	Nation treaty.Nation       `cbor:"2,keyasint"`
 	Record treaty.Hash         `cbor:"3,keyasint"`
 	Size   int64               `cbor:"4,keyasint"`
+	// Derived is true for a file that was made from other exhibits, such as annotations of a scene.
+	Derived bool `cbor:"5,keyasint,omitempty"`
 }
 
 // endedMemory is how long the tally remembers an ended inquiry. It exceeds the longest horizon, and the life of any
@@ -166,7 +168,7 @@ func (s *State) takeExhibit(r *treaty.Record) (rejected string) {
 		return why
 	}
 	q := s.findInquiry(b.Inquiry)
-	q.Exhibits = append(q.Exhibits, exhibit{b.Cite(r.Nation), r.Nation, r.ID, b.Size})
+	q.Exhibits = append(q.Exhibits, exhibit{b.Cite(r.Nation), r.Nation, r.ID, b.Size, len(b.DerivedFrom) > 0})
 	return ""
 }
 

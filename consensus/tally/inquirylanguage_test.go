@@ -33,10 +33,15 @@ func (h *history) runInquiry(words []string, a args) (string, error) {
 }
 
 func exhibitOf(inquiry treaty.Hash, file string) *treaty.InquiryExhibit {
-	return &treaty.InquiryExhibit{
+	file, original, derived := strings.Cut(file, "<")
+	x := &treaty.InquiryExhibit{
 		Inquiry: inquiry, File: treaty.HashOf([]byte(file)), Size: 1, MediaType: "image/jpeg", Name: file,
 		Kind: treaty.ExhibitPhoto, Producer: "a patrol",
 	}
+	if derived {
+		x.DerivedFrom = []treaty.Hash{treaty.HashOf([]byte(original))}
+	}
+	return x
 }
 
 func (h *history) determination(id treaty.Hash, finding string, p treaty.Position, a args) (treaty.Body, error) {

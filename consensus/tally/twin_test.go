@@ -463,5 +463,5 @@ var nets = []*treaty.Network{
 	treatytest.NewWith(4, func(a *treaty.Accord) { // incidents are forgotten before the seals of the future
 		a.Policy.DeadlineNs, a.Policy.HorizonNs = int64(10*time.Second), int64(10*time.Second)
 	}).Net,
-	treatytest.NewWith(4, func(a *treaty.Accord) { a.Policy.Rules = treaty.DefaultRules }).Net,
+	treatytest.NewWith(4, func(a *treaty.Accord) { a.Policy.Rules = 2 }).Net,
 }

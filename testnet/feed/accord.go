@@ -73,7 +73,6 @@ func (s *Scenario) Accord(members []treaty.Member, founded treaty.Time) (*treaty
 	}
 	a.Clauses = append(a.Clauses, t.moving(withdrawal, founded)...)
 	if t.Inquiries != nil {
-		a.Policy.Rules = max(a.Policy.Rules, 3)
 		(&treaty.GuaranteeTerms{Inquiries: t.Inquiries}).Fill(a) // they need no government
 	}
 	a.Policy.Rules = cmp.Or(t.Rules, a.Policy.Rules)
@@ -131,7 +130,6 @@ func (t *Terms) moving(withdrawal []string, founded treaty.Time) (out []treaty.C
 
 // forbidFlights adds the clauses on passages and strikes, and excepts air defence from those on fire and on weapons.
 func (t *Terms) forbidFlights(a *treaty.Accord) {
-	a.Policy.Rules = cmp.Or(t.Rules, max(a.Policy.Rules, 3))
 	for i := range a.Clauses {
 		if c := &a.Clauses[i]; c.ID == "1" || c.ID == "2" {
 			c.Exceptions = []treaty.Exception{{Kind: treaty.ExceptAirDefence}}

@@ -93,9 +93,9 @@ type Terms struct {
 	NoTanks    bool    `yaml:"no_tanks"`
 	NoFlightKm float64 `yaml:"no_flight_km"`
 	// NoPassage forbids flights over the line and strikes, makes a party answer for strikes from its ground, and excepts
-	// air defence. It makes the accord one of rules 3, unless Rules says otherwise.
+	// air defence.
 	NoPassage bool `yaml:"no_passage"`
-	// Rules is the accord's set of rules; 0: the oldest from the default on that has what the terms need.
+	// Rules is the accord's set of rules; 0 means treaty.DefaultRules.
 	Rules uint32 `yaml:"rules"`
 	// OpenFor and OpenWithinKm set the accord's limits of flights, which affect no finding.
 	OpenFor      time.Duration `yaml:"open_for"`

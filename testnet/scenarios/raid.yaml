@@ -4,7 +4,7 @@ like: night
 with_its_events: true   # the shots, weather and faults of night.yaml happen too
 
 accord:
-  no_passage: true      # nothing flies over the line, and a party answers for strikes from its ground; this needs rules 3
+  no_passage: true      # nothing flies over the line, and a party answers for strikes from its ground
   protected_zones:
     - {id: power-plant, name: Southern power plant, side: B, along_km: [13, 15], depth_km: [1.5, 3]}
 

@@ -139,7 +139,7 @@ func TestExerciseOutlastsAccord(t *testing.T) {
 		if got := c.outcomes(c.new); !slices.Equal(got, want) {
 			t.Errorf("under the new accord: %v, want %v", got, want)
 		}
-		late := &treaty.Notice{Kind: treaty.ExceptExercise, Party: "A", From: c.at, Until: c.at.Add(time.Hour)}
+		late := c.old.wideNotice(treaty.ExceptExercise, "A", c.at, c.at.Add(time.Hour))
 		if _, err := c.old.seats[0].node.FileNotice(t.Context(), late); err == nil {
 			t.Error("the old ledger takes a notice that nobody weighs")
 		}

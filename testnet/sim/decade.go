@@ -72,7 +72,7 @@ func (r *Run) foundDecade(t *testing.T) *decade {
 	first := treatytest.NewWith(r.Nations, func(a *treaty.Accord) {
 		treatytest.Consulting(a) // the governments have keys
 		*a = *d.terms(a.Members, treatytest.Founded, 0)
-		a.Policy.Rules = d.rng.Uint32N(treaty.DefaultRules + 1)
+		a.Policy.Rules = d.rng.Uint32N(treaty.DefaultRules) // older rules, so that an upgrade can follow
 		if r.agesQuickly {
 			a.Policy.HeartbeatNs, a.Policy.HorizonNs = a.Policy.WindowNs, int64(3*time.Minute)
 		}

@@ -150,6 +150,15 @@ func (d *decade) mayFail(failing []treaty.Nation, accords ...*accord) treaty.Nat
 	return k
 }
 
+// wideNotice returns a notice for all classes and the whole line, in the form that the accord's rules require.
+func (w *World) wideNotice(kind treaty.ExceptionKind, party treaty.Party, from, until treaty.Time) *treaty.Notice {
+	n := &treaty.Notice{Kind: kind, Party: party, From: from, Until: until}
+	if a := w.Net.Accord; a.Policy.NarrowsNotices() {
+		n.Classes, n.Area = kind.Excusable(), treaty.Circle{Centre: a.Lines[0].Vertices[0], RadiusM: 50_000}
+	}
+	return n
+}
+
 // announce has nations announce an exercise that may outlast accords: f+1 of them, or f, so that it does not count.
 func (d *decade) announce(a *accord) {
 	party, until := treaty.Party("A"), d.now().Add(draftFor+time.Duration(d.rng.Int64N(int64(15*time.Minute))))
@@ -157,7 +166,7 @@ func (d *decade) announce(a *accord) {
 		party = "B"
 	}
 	by := a.honest()[:a.Net.F+d.rng.IntN(2)]
-	b := &treaty.Notice{Kind: treaty.ExceptExercise, Party: party, From: d.now(), Until: until}
+	b := a.wideNotice(treaty.ExceptExercise, party, d.now(), until)
 	for _, i := range by {
 		s := a.seats[i]
 		r, err := s.up().FileNotice(d.t.Context(), b)

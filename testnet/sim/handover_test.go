@@ -24,7 +24,7 @@ func TestHandover(t *testing.T) {
 		if code, b := c.old.get(0, "/v1/checkpoint"); code != 200 || json.Unmarshal(b, &last.Handover) != nil {
 			t.Fatalf("checkpoint: %d %s", code, b)
 		}
-		late := &treaty.Notice{Kind: treaty.ExceptExercise, Party: "A", From: c.at, Until: c.at.Add(time.Hour)}
+		late := c.old.wideNotice(treaty.ExceptExercise, "A", c.at, c.at.Add(time.Hour))
 		for _, s := range c.old.seats[:2] {
 			r, err := s.node.FileNotice(t.Context(), late)
 			if err != nil {

@@ -13,8 +13,7 @@ import (
 func (w *World) file(kind treaty.ExceptionKind, from treaty.Time, is ...int) {
 	w.t.Helper()
 	for _, i := range is {
-		r, err := w.seats[i].node.FileNotice(w.t.Context(),
-			&treaty.Notice{Kind: kind, Party: "B", From: from, Until: from.Add(10 * time.Minute)})
+		r, err := w.seats[i].node.FileNotice(w.t.Context(), w.wideNotice(kind, "B", from, from.Add(10*time.Minute)))
 		if err != nil {
 			w.t.Errorf("%s files a notice: %v", w.seats[i].nation, err)
 			continue

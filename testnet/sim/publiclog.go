@@ -14,7 +14,9 @@ import (
 )
 
 // publishFindings gives an accord a public log.
-func publishFindings(a *treaty.Accord) { a.Policy.Rules, a.Policy.Publish = 2, treaty.PublishFindings }
+func publishFindings(a *treaty.Accord) {
+	a.Policy.Rules, a.Policy.Publish = max(a.Policy.Rules, 2), treaty.PublishFindings
+}
 
 // publishedWithin is how long a final entry may take to reach every honest nation's public listener: the next minute,
 // and a repeated cosignature for a node that was away.

@@ -1,7 +1,6 @@
 package filing
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,7 +25,11 @@ func (f *Filer) Notices() []casefile.Notice {
 // have filed it.
 func (f *Filer) Notice(ctx context.Context, b *treaty.Notice) (*treaty.Record, error) {
 	a := f.Net.Accord
-	if err := cmp.Or(b.Check(), b.CheckRules(a.Policy)); err != nil {
+	if a.Policy.NarrowsNotices() && b.Classes == 0 { // callers written for earlier rules name no classes
+		b = new(*b)
+		b.Classes = b.Kind.Excusable()
+	}
+	if err := b.Check(); err != nil {
 		return nil, err
 	}
 	now := f.Ledger.TentativeLedgerTime()
@@ -45,6 +48,9 @@ func (f *Filer) Notice(ctx context.Context, b *treaty.Notice) (*treaty.Record, e
 	case covers == 0:
 		return nil, errors.New("the notice is too late for every act in its time span: " +
 			"truceline accord show says how long before or after an act a notice is due")
+	}
+	if err := b.CheckRules(a.Policy); err != nil {
+		return nil, err
 	}
 	own := 0
 	for _, it := range f.Notices() {

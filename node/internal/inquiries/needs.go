@@ -27,8 +27,8 @@ func (d *Desk) needs(v *tally.InquiryView) (needs []string) {
 		return needs
 	}
 	if sources := int(d.Net.Accord.Inquiries.Sources); v.Sources < sources {
-		add("A breach needs %d sources (so far %d). A nation is a source once %d agreeing nations rely on its file.",
-			sources, v.Sources, d.Net.F+1)
+		add("A breach needs %d sources (so far %d). A nation is a source once %d agreeing nations rely on "+
+			"one of its original files.", sources, v.Sources, d.Net.F+1)
 	}
 	if d.Index.Log().FinalLedgerTime() < v.HearingEnds {
 		add("A breach waits for the hearing, until ledger time reaches %s UTC.",

@@ -50,8 +50,7 @@ func (d *Desk) analyse(k *api.Case) error {
 	return nil
 }
 
-// soleOrigin returns the nation that filed all original files, if there is only one. The tally counts an analyst's
-// annotations as a source, although they would repeat a forged scene.
+// soleOrigin returns the nation that filed all original files, if there is only one.
 func soleOrigin(exhibits []api.Exhibit) (nation treaty.Nation) {
 	seen := map[treaty.Hash]bool{}
 	for _, x := range exhibits {

@@ -50,7 +50,7 @@ func (s *api) postNotice(w http.ResponseWriter, r *http.Request) {
 		slog.String("party", string(b.Party)))
 	writeJSON(w, http.StatusOK, map[string]string{
 		"record": rec.ID.String(),
-		"notice": treaty.HashOf(treaty.Encode(&b)).String(),
+		"notice": treaty.HashOf(treaty.Encode(rec.Notice)).String(),
 	})
 }
 
