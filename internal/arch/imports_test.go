@@ -12,7 +12,7 @@ var layers = [][]string{
 	{"treaty"},
 	{"internal/standing", "internal/packs"},
 	{"sensorio", "attribution", "consensus", "internal/svgmap"},
-	{"internal/exhibit"},
+	{"internal/exhibit", "internal/events"},
 	{"internal/inquiryapi"},
 	{"node/internal/index", "node/internal/ledgertest"},
 	{"node/peer", "node/pool", "node/evidence", "node/observe", "node/casefile", "node/alert", "node/kept", "node/invite"},

@@ -13,7 +13,7 @@ var pure = []string{
 	"treaty", "attribution", "consensus/tally", "consensus/finality", "consensus/view", "sensorio/seal",
 	"sensorio/detect", "sensorio/decode",
 	"sensorio/sapient/session", "node/judging/internal/cases", "node/judging/search", "internal/sameshot",
-	"internal/decimal", "internal/exhibit/analysis", "internal/exhibit/crater",
+	"internal/decimal", "internal/exhibit/analysis", "internal/exhibit/crater", "internal/events",
 }
 
 const whyPure = "every nation must compute the same from the same input; time, chance and the world come in as arguments"

@@ -2,12 +2,14 @@ package index
 
 import (
 	"math"
+	"slices"
 	"strings"
 
+	"truceline/internal/events"
 	"truceline/treaty"
 )
 
-// Filter selects verdicts. A zero field matches every verdict.
+// Filter selects verdicts or events. A zero field matches all.
 type Filter struct {
 	Party   treaty.Party
 	Clause  treaty.ClauseID // includes its subclauses
@@ -18,6 +20,9 @@ type Filter struct {
 	From, Until treaty.Time
 	Box         *Box
 	Near        *Near
+	Basis       *treaty.Basis
+	Origin      treaty.Party  // see events.OriginOf
+	Status      events.Status // applies to events only
 }
 
 // Box is a bounding box in degrees. It crosses the antimeridian if West is greater than East.
@@ -27,7 +32,26 @@ type Box struct{ West, South, East, North float64 }
 type Near struct{ Lat, Lon, Km float64 }
 
 // Matches reports whether f selects v.
-func (f *Filter) Matches(v *treaty.Verdict) bool { return f.matchesRow(new(rowOf(v))) }
+func (f *Filter) Matches(v *treaty.Verdict) bool {
+	return f.matchesRow(new(rowOf(v))) && f.matchesEntry(v)
+}
+
+// matchesEntry tests the fields that a verdictRow lacks.
+func (f *Filter) matchesEntry(v *treaty.Verdict) bool {
+	return (f.Basis == nil || v.Basis == *f.Basis && !v.Withdrawn) && (f.Origin == "" || events.OriginOf(v) == f.Origin)
+}
+
+// MatchesEvent reports whether f selects e. The period applies to its start, the place and the clause to any of its
+// verdicts, and the other fields to its lead.
+func (f *Filter) MatchesEvent(e *events.Event) bool {
+	anyVerdict := func(part Filter) bool {
+		return slices.ContainsFunc(e.Members, func(m events.Member) bool { return part.Matches(m.Verdict) })
+	}
+	rest, lead := *f, rowOf(e.LeadVerdict())
+	rest.Clause, rest.Box, rest.Near, lead.time = "", nil, nil, e.Time
+	return (f.Status == "" || f.Status == e.Status) && rest.matchesRow(&lead) && f.matchesEntry(e.LeadVerdict()) &&
+		anyVerdict(Filter{Clause: f.Clause}) && anyVerdict(Filter{Box: f.Box, Near: f.Near})
+}
 
 func (f *Filter) matchesRow(r *verdictRow) bool {
 	switch {

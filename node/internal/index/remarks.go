@@ -96,3 +96,14 @@ func (x *Index) Harm(incident treaty.Hash) (*treaty.HarmCount, error) {
 	})
 	return x.net.CountHarm(reports), err
 }
+
+// LatestHarm returns the index of the latest remark on harm for each case that has one.
+func (x *Index) LatestHarm() (map[treaty.Hash]uint64, error) {
+	latest, prefix := map[treaty.Hash]uint64{}, x.key(kindHarm)
+	err := kv.Each(x.db, prefix, x.key(kindHarm+1), func(key, value []byte) error {
+		caseID := treaty.Hash(key[len(prefix):])
+		latest[caseID] = max(latest[caseID], binary.BigEndian.Uint64(value))
+		return nil
+	})
+	return latest, err
+}

@@ -68,7 +68,9 @@ func (x *Index) StandingEntry(id treaty.Hash) ([]byte, error) {
 	return entry, err
 }
 
-// caseOf returns the incident that opened an incident's case, or zero if it is unknown.
+// CaseOf returns the incident that opened an incident's case, or zero if it is unknown.
+func (x *Index) CaseOf(incident treaty.Hash) (treaty.Hash, error) { return x.caseOf(x.db, incident) }
+
 func (x *Index) caseOf(db pebble.Reader, incident treaty.Hash) (treaty.Hash, error) {
 	if x.net.IsPublicLog() { // it has no incidents, but each verdict names its case
 		first, err := x.firstVerdictOn(db, incident)

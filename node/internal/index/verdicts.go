@@ -94,11 +94,31 @@ func (x *Index) Matching(f *Filter, from, to uint64, limit int) (indexes []uint6
 		if err != nil {
 			return nil, err
 		}
-		if f.matchesRow(&row) {
-			indexes = append(indexes, binary.BigEndian.Uint64(it.Key()[len(prefix):]))
+		i, matches := binary.BigEndian.Uint64(it.Key()[len(prefix):]), f.matchesRow(&row)
+		if matches && (f.Basis != nil || f.Origin != "") {
+			v, err := x.Verdict(i)
+			if err != nil {
+				return nil, err
+			}
+			matches = f.matchesEntry(v.Verdict)
+		}
+		if matches {
+			indexes = append(indexes, i)
 		}
 	}
 	return indexes, nil
+}
+
+// VerdictsByDay returns the indexes of the verdicts in [from, to), ascending, by the day of the act.
+func (x *Index) VerdictsByDay(from, to uint64) (map[treaty.Time][]uint64, error) {
+	days, bounds := map[treaty.Time][]uint64{}, numberRange(x.key(kindVerdict), from, to)
+	err := kv.Each(x.db, bounds.LowerBound, bounds.UpperBound, func(key, value []byte) error {
+		row, err := decodeVerdictRow(value)
+		day := treaty.DayOf(row.time)
+		days[day] = append(days[day], binary.BigEndian.Uint64(key[len(key)-8:]))
+		return err
+	})
+	return days, err
 }
 
 // FirstDecidedAt returns the index below which all verdicts were decided before ledger time t. A binary search

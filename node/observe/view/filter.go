@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"truceline/internal/events"
 	"truceline/node/internal/index"
 	"truceline/treaty"
 )
@@ -22,12 +23,25 @@ type (
 )
 
 // FilterNames are the parameters that ParseFilter reads.
-var FilterNames = []string{"party", "clause", "outcome", "from", "until", "bbox", "near"}
+var FilterNames = []string{"party", "clause", "outcome", "from", "until", "bbox", "near", "basis", "origin"}
+
+// EventFilterNames are the parameters that ParseEventFilter reads.
+var EventFilterNames = append([]string{"status", "month"}, FilterNames...)
 
 // ParseFilter parses a filter from a query, and ignores all other parameters.
-func ParseFilter(q url.Values) (f Filter, err error) {
+func ParseFilter(q url.Values) (Filter, error) { return parseFilter(q, FilterNames) }
+
+// ParseEventFilter is like ParseFilter, for events.
+func ParseEventFilter(q url.Values) (Filter, error) {
+	if q.Has("month") && (q.Has("from") || q.Has("until")) {
+		return Filter{}, errors.New("give either month, or from and until")
+	}
+	return parseFilter(q, EventFilterNames)
+}
+
+func parseFilter(q url.Values, names []string) (f Filter, err error) {
 	var errs []error
-	for _, name := range FilterNames {
+	for _, name := range names {
 		switch values := q[name]; {
 		case len(values) > 1:
 			errs = append(errs, fmt.Errorf("%s is given %d times, once is enough", name, len(values)))
@@ -54,6 +68,20 @@ func setField(f *Filter, name, value string) (err error) {
 		if !f.Withdrawn && f.Outcome.UnmarshalText([]byte(value)) != nil {
 			err = fmt.Errorf("use %s, %s, %s or WITHDRAWN", treaty.Breach, treaty.NoBreach, treaty.Inconclusive)
 		}
+	case "basis":
+		f.Basis = new(treaty.Basis)
+		if f.Basis.UnmarshalText([]byte(value)) != nil {
+			err = errors.New("use measured, presumed or inquiry")
+		}
+	case "origin":
+		f.Origin, err = treaty.Party(value), checkNotEmpty(value, "a party's code or the word outside")
+	case "status":
+		f.Status = events.Status(value)
+		if !slices.Contains(events.Statuses, f.Status) {
+			err = fmt.Errorf("use one of %v", events.Statuses)
+		}
+	case "month":
+		f.From, f.Until, err = parseMonth(value)
 	case "from":
 		f.From, _, err = parsePeriod(value)
 	case "until":
@@ -71,6 +99,9 @@ func setField(f *Filter, name, value string) (err error) {
 func CheckFilter(a *treaty.Accord, f *Filter) (err error) {
 	if f.Party != "" {
 		err = CheckParty(a, f.Party)
+	}
+	if f.Origin != "" && f.Origin != events.Outside {
+		err = errors.Join(err, CheckParty(a, f.Origin))
 	}
 	if f.Clause != "" && !slices.ContainsFunc(a.Clauses, func(c treaty.Clause) bool { return c.ID == f.Clause }) {
 		err = errors.Join(err, fmt.Errorf("the accord has no clause %q; /v1/network lists them", f.Clause))
@@ -130,6 +161,14 @@ func parsePeriod(s string) (start, end treaty.Time, err error) {
 		return 0, 0, errors.New("there is a space in it: in an address, write a + as %2B")
 	}
 	return 0, 0, errors.New("write a day as 2026-12-20, or a moment as 2026-12-20T03:00:00Z (UTC)")
+}
+
+func parseMonth(s string) (start, end treaty.Time, err error) {
+	first, err := time.Parse("2006-01", s)
+	if err != nil {
+		return 0, 0, errors.New("write a month as 2026-12")
+	}
+	return treaty.TimeOf(first), treaty.TimeOf(first.AddDate(0, 1, 0)), checkYear(first)
 }
 
 // checkYear rejects times that could overflow a count of nanoseconds.

@@ -25,6 +25,7 @@ type Reader struct {
 	Settled func(id treaty.Hash, v *treaty.Verdict) bool
 
 	grounds groundsCache
+	events  eventCache
 	// Reports on past days have their own cache, so that they do not evict today's.
 	todaysActs, pastActs actCache
 }

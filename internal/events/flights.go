@@ -1,0 +1,64 @@
+package events
+
+import (
+	"time"
+
+	"truceline/treaty"
+)
+
+// The judge gives a strike the origin of a crossing that is at most trackedFor earlier. The speeds bound how far a
+// flight gets in that time.
+const (
+	trackedFor    = 180 * time.Second
+	droneSpeed    = 70 // m/s
+	munitionSpeed = 1000
+	positionSlack = 500 // metres
+)
+
+// joinFlights joins each strike to the crossing that it cites. A strike that was decided before its crossing states
+// an origin but cites nothing: it joins the only free crossing that fits.
+func (g *groups) joinFlights() {
+	taken := map[int]bool{}
+	var uncited []int
+	for i, m := range g.members {
+		if m.Role != RoleStrike || !m.joinable() || m.sensed.Flight == nil {
+			continue
+		}
+		switch crossing, cited := g.at[m.sensed.Flight.Passage]; {
+		case cited && g.members[crossing].Role == RoleCrossing && g.members[crossing].joinable():
+			g.merge(i, crossing)
+			taken[crossing] = true
+		case m.sensed.Flight.Passage.IsZero():
+			uncited = append(uncited, i)
+		}
+	}
+	for _, i := range uncited {
+		strike, fits := g.members[i].sensed, []int(nil)
+		for j := i - 1; j >= 0 && strike.Time.Sub(g.members[j].Verdict.Time) <= trackedFor; j-- {
+			if m := g.members[j]; m.Role == RoleCrossing && m.joinable() && !taken[j] && mayReach(m.sensed, strike) {
+				fits = append(fits, j)
+			}
+		}
+		if len(fits) == 1 {
+			taken[fits[0]] = g.merge(i, fits[0])
+		}
+	}
+}
+
+func mayReach(crossing, strike *treaty.Verdict) bool {
+	a, b := crossing.Flight, strike.Flight
+	speed := int64(munitionSpeed)
+	if a.Kind.Class() == treaty.ClassUAV {
+		speed = droneSpeed
+	}
+	reach := positionSlack + speed*int64(strike.Time.Sub(crossing.Time)/time.Second)
+	return a.CameFrom == b.CameFrom && a.Towards == b.Towards && a.Kind.IsMunition() == b.Kind.IsMunition() &&
+		within(crossing.Position, strike.Position, reach)
+}
+
+func within(a, b treaty.Position, metres int64) bool {
+	plane := treaty.PlaneAt(a)
+	north, east := plane.Offset(b)
+	north, east = north/100, east/100
+	return north*north+east*east <= metres*metres
+}

@@ -1,0 +1,151 @@
+package events
+
+import (
+	"cmp"
+	"slices"
+
+	"truceline/treaty"
+)
+
+// Join returns the events of some verdicts, newest first. Every standing verdict is a member of exactly one event.
+//
+// The verdicts may be in any order, and should include the superseded ones. To get the events of a period, pass the
+// verdicts of a day before and after it too, and keep the events whose Time is in the period.
+func Join(judged []Judged) []Event {
+	g := newGroups(standingMembers(judged))
+	g.joinFlights()
+	g.joinFire()
+	all, place := [][]*Member{}, map[int]int{}
+	for i, m := range g.members {
+		lead := g.leadOf(i)
+		if _, known := place[lead]; !known {
+			place[lead], all = len(all), append(all, nil)
+		}
+		all[place[lead]] = append(all[place[lead]], m)
+	}
+	list := make([]Event, 0, len(all))
+	for _, members := range slices.Backward(all) {
+		list = append(list, newEvent(members))
+	}
+	return list
+}
+
+// groups is a disjoint-set forest of members. The root of each tree is the lead of an event.
+type groups struct {
+	members []*Member
+	at      map[treaty.Hash]int
+	parent  []int
+}
+
+func newGroups(members []*Member) *groups {
+	g := &groups{members, indexByVerdict(members), make([]int, len(members))}
+	for i := range g.parent {
+		g.parent[i] = i
+	}
+	return g
+}
+
+func (g *groups) leadOf(i int) int {
+	for g.parent[i] != i {
+		i = g.parent[i]
+	}
+	return i
+}
+
+// merge joins the groups of two members unless their leads contradict each other, and reports whether it did.
+func (g *groups) merge(i, j int) bool {
+	i, j = g.leadOf(i), g.leadOf(j)
+	if contradict(g.members[i], g.members[j]) {
+		return false
+	}
+	if byWeight(g.members[j], g.members[i]) < 0 {
+		i, j = j, i
+	}
+	g.parent[j] = i
+	return true
+}
+
+// contradict reports whether two verdicts accuse different parties.
+func contradict(a, b *Member) bool {
+	return a.Verdict.Party != "" && b.Verdict.Party != "" && a.Verdict.Party != b.Verdict.Party
+}
+
+// joinable reports whether m may share an event. An act that was withdrawn, or that an inquiry has cleared, must not
+// reappear under an accusation.
+func (m *Member) joinable() bool {
+	status := m.status()
+	cleared := m.Verdict.Basis == treaty.BasisInquiry && status != Breach
+	return m.sensed != nil && status != Withdrawn && status != Unconfirmed && !cleared
+}
+
+var (
+	basesByWeight = []treaty.Basis{treaty.BasisMeasured, treaty.BasisInquiry, treaty.BasisPresumed}
+	rolesByWeight = []Role{RoleStrike, RoleFire, RoleCrossing, RoleImpact, RoleOther}
+)
+
+// byWeight orders members by their claim to lead an event: the best proven breach, or else the principal act.
+func byWeight(a, b *Member) int {
+	proof := func(m *Member) int {
+		if m.Verdict.Outcome != treaty.Breach {
+			return len(basesByWeight)
+		}
+		return slices.Index(basesByWeight, m.Verdict.Basis)
+	}
+	role := slices.Index(rolesByWeight, a.Role) - slices.Index(rolesByWeight, b.Role)
+	return cmp.Or(proof(a)-proof(b), role, byAct(a.Judged, b.Judged))
+}
+
+func newEvent(members []*Member) Event {
+	lead := slices.MinFunc(members, byWeight)
+	v := lead.Verdict
+	e := Event{
+		ID:     slices.MinFunc(members, func(a, b *Member) int { return byDecision(a.first, b.first) }).first.ID,
+		Status: lead.status(), Lead: lead.ID, Party: v.Party, Basis: v.Basis, Class: v.Class, Position: v.Position,
+		Origin: OriginOf(v), Time: members[0].Verdict.Time, Last: members[len(members)-1].Verdict.Time,
+	}
+	for _, m := range members {
+		m.Likely = !isCertain(m, lead)
+		e.Members = append(e.Members, *m)
+	}
+	e.From, e.Hit = endOf(members, RoleFire, RoleCrossing), endOf(members, RoleImpact, RoleStrike)
+	e.Harm = harmOf(members)
+	return e
+}
+
+// isCertain reports whether signed verdicts tie m to what its event's lead states. A strike that is no breach stays
+// likely beside a crossing that is one, since the nations did not find it proven.
+func isCertain(m, lead *Member) bool {
+	switch {
+	case m == lead:
+		return true
+	case m.Role == RoleCrossing:
+		return cites(lead, m)
+	case m.Role == RoleStrike:
+		return cites(m, lead) && m.Verdict.Outcome == treaty.Breach
+	}
+	return m.Role == lead.Role && m.Verdict.Outcome == lead.Verdict.Outcome
+}
+
+func cites(strike, crossing *Member) bool {
+	f := strike.sensed.Flight
+	return f != nil && (f.Passage == crossing.ID || slices.Contains(crossing.Replaces, f.Passage))
+}
+
+// endOf summarizes the members with some roles. It takes the position of a certain one, and then of one with harm.
+func endOf(members []*Member, roles ...Role) *End {
+	var best *Member
+	n := 0
+	for _, m := range members {
+		if !slices.Contains(roles, m.Role) {
+			continue
+		}
+		n++
+		if best == nil || best.Likely && !m.Likely || best.Likely == m.Likely && best.Harm == nil && m.Harm != nil {
+			best = m
+		}
+	}
+	if best == nil {
+		return nil
+	}
+	return &End{best.Verdict.Position, n, best.Likely}
+}

@@ -1,0 +1,109 @@
+package events
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"truceline/internal/standing"
+	"truceline/treaty"
+)
+
+// standingMembers returns one member for each act, in the order of the acts.
+func standingMembers(judged []Judged) []*Member {
+	var set standing.Set
+	byID := make(map[treaty.Hash]Judged, len(judged))
+	var distinct []Judged
+	for _, j := range slices.SortedFunc(slices.Values(judged), byDecision) {
+		if set.Verdict(j.ID) == nil {
+			set.Add(j.ID, j.Verdict)
+			byID[j.ID], distinct = j, append(distinct, j)
+		}
+	}
+	var members []*Member
+	var yielding []Judged
+	for _, j := range distinct {
+		status := set.Status(j.ID)
+		j.YieldsTo = cmp.Or(j.YieldsTo, status.YieldsTo)
+		switch {
+		case status.Superseded():
+		case j.YieldsTo.IsZero():
+			members = append(members, newMember(set.Chain(j.ID), byID))
+		default:
+			yielding = append(yielding, j)
+		}
+	}
+	at := indexByVerdict(members)
+	for _, j := range yielding {
+		if i, ok := at[j.YieldsTo]; ok {
+			members[i].Replaces = append(members[i].Replaces, j.ID)
+		}
+	}
+	slices.SortFunc(members, func(a, b *Member) int { return byAct(a.Judged, b.Judged) })
+	return mergeAcrossAccords(members)
+}
+
+func byAct(a, b Judged) int {
+	return cmp.Or(cmp.Compare(a.Verdict.Time, b.Verdict.Time), treaty.CompareHash(a.ID, b.ID))
+}
+
+func byDecision(a, b Judged) int {
+	return cmp.Or(cmp.Compare(a.Verdict.LedgerTime, b.Verdict.LedgerTime), byAct(a, b))
+}
+
+// newMember returns the member for a chain of amendments. An inquiry or a withdrawal keeps the role that the sensors
+// found: the verdict "artillery" of an inquiry into a crater does not make the crater a firing position.
+func newMember(chain []standing.Entry, byID map[treaty.Hash]Judged) *Member {
+	m := &Member{Judged: byID[chain[len(chain)-1].ID], Role: RoleOther, first: byID[chain[0].ID]}
+	for _, e := range chain {
+		if !e.Verdict.Amends.IsZero() {
+			m.Replaces = append(m.Replaces, e.Verdict.Amends)
+		}
+		if e.Verdict.Basis != treaty.BasisInquiry && !e.Verdict.Withdrawn {
+			m.sensed, m.Role = e.Verdict, roleOf(e.Verdict)
+		}
+		m.Harm = cmp.Or(byID[e.ID].Harm, m.Harm)
+	}
+	return m
+}
+
+// indexByVerdict maps the id of every verdict, standing or not, to the index of its member.
+func indexByVerdict(members []*Member) map[treaty.Hash]int {
+	at := make(map[treaty.Hash]int, len(members))
+	for i, m := range members {
+		at[m.ID] = i
+		for _, id := range m.Replaces {
+			at[id] = i
+		}
+	}
+	return at
+}
+
+// mergeAcrossAccords keeps one member for an act that two accords judged at their changeover.
+func mergeAcrossAccords(members []*Member) (merged []*Member) {
+	for _, m := range members {
+		twin := findTwin(merged, m)
+		if twin == nil {
+			merged = append(merged, m)
+			continue
+		}
+		if byWeight(m, twin) < 0 {
+			*m, *twin = *twin, *m
+		}
+		twin.Replaces = append(append(twin.Replaces, m.ID), m.Replaces...)
+		twin.Harm = cmp.Or(twin.Harm, m.Harm)
+	}
+	return merged
+}
+
+func findTwin(earlier []*Member, m *Member) *Member {
+	for _, other := range slices.Backward(earlier) {
+		if m.Verdict.Time.Sub(other.Verdict.Time) > time.Second {
+			break
+		}
+		if other.first.Accord != m.first.Accord && other.Verdict.SameAct(m.Verdict) && !contradict(other, m) {
+			return other
+		}
+	}
+	return nil
+}

@@ -1,0 +1,87 @@
+package events
+
+import "truceline/treaty"
+
+// Totals counts events. Each event is in exactly one count, except a withdrawn one, which is in none.
+type Totals struct {
+	// Parties are in the accord's order.
+	Parties [2]PartyTotals `json:"parties"`
+	// OtherCrossings came from the sea or a third state.
+	OtherCrossings int `json:"other_crossings"`
+	NoBreach       int `json:"no_breach"`
+	Undecided      int `json:"undecided"`
+	Impacts        int `json:"impacts"`
+	Unconfirmed    int `json:"unconfirmed"`
+	// Harm is not split by party, since its link to a gun is seldom proven.
+	Harm Harm `json:"harm"`
+}
+
+// PartyTotals counts one party's breaches by basis, and the crossings from its ground that name nobody.
+type PartyTotals struct {
+	Party     treaty.Party `json:"party"`
+	Measured  int          `json:"measured"`
+	Presumed  int          `json:"presumed"`
+	Inquiry   int          `json:"inquiry"`
+	Crossings int          `json:"crossings"`
+}
+
+// Breaches returns the party's breaches of any basis.
+func (p PartyTotals) Breaches() int { return p.Measured + p.Presumed + p.Inquiry }
+
+// Breaches returns both parties' breaches of any basis.
+func (t Totals) Breaches() int { return t.Parties[0].Breaches() + t.Parties[1].Breaches() }
+
+// Crossings returns the crossings of any origin that name nobody.
+func (t Totals) Crossings() int {
+	return t.Parties[0].Crossings + t.Parties[1].Crossings + t.OtherCrossings
+}
+
+// Count returns the totals of some events.
+func Count(a *treaty.Accord, list []Event) (t Totals) {
+	for i := range t.Parties {
+		t.Parties[i].Party = a.Parties[i].Code
+	}
+	for i := range list {
+		t.add(a, &list[i])
+	}
+	return t
+}
+
+func (t *Totals) add(a *treaty.Accord, e *Event) {
+	switch e.Status {
+	case Withdrawn:
+		return
+	case Breach:
+		if i := a.Party(e.Party); i >= 0 {
+			t.Parties[i].addBreach(e.Basis)
+		}
+	case Crossing:
+		if i := a.Party(e.Origin); i >= 0 {
+			t.Parties[i].Crossings++
+		} else {
+			t.OtherCrossings++
+		}
+	case NoBreach:
+		t.NoBreach++
+	case Undecided:
+		t.Undecided++
+	case Impact:
+		t.Impacts++
+	case Unconfirmed:
+		t.Unconfirmed++
+	}
+	if e.Harm != nil {
+		t.Harm.add(e.Harm.Confirmed, e.Harm.Reported)
+	}
+}
+
+func (p *PartyTotals) addBreach(basis treaty.Basis) {
+	switch basis {
+	case treaty.BasisMeasured:
+		p.Measured++
+	case treaty.BasisPresumed:
+		p.Presumed++
+	case treaty.BasisInquiry:
+		p.Inquiry++
+	}
+}

@@ -1,0 +1,166 @@
+package view
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+	"time"
+
+	"truceline/internal/events"
+	"truceline/treaty"
+)
+
+const oneDay = 24 * time.Hour
+
+// Events returns the events that match f, newest first, including those of earlier accords. The events' members are
+// shared, and must not be modified.
+func (r *Reader) Events(f *Filter) ([]events.Event, error) {
+	list := []events.Event{}
+	for day, err := range r.EventsByDay(f) {
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, day...)
+	}
+	return list, nil
+}
+
+// EventsByDay is like Events, but reads and yields one day at a time.
+func (r *Reader) EventsByDay(f *Filter) iter.Seq2[[]events.Event, error] {
+	return func(yield func([]events.Event, error) bool) {
+		days, err := r.daysWithVerdicts(f.From)
+		if err != nil {
+			yield(nil, err)
+			return
+		}
+		read := map[treaty.Time][]events.Judged{}
+		for _, day := range slices.Backward(days) {
+			if day.Add(oneDay) <= f.From || f.Until != 0 && day >= f.Until {
+				continue
+			}
+			all, err := r.eventsOn(day, read)
+			differs := func(e events.Event) bool { return !f.MatchesEvent(&e) }
+			if !yield(slices.DeleteFunc(slices.Clone(all), differs), err) || err != nil {
+				return
+			}
+		}
+	}
+}
+
+// EventOf returns the event of a verdict or of an incident. The verdict may be superseded, or an earlier accord's.
+func (r *Reader) EventOf(id treaty.Hash) (events.Event, error) {
+	verdict, at, err := r.locate(id)
+	if err != nil {
+		return events.Event{}, err
+	}
+	// The event may have begun the day before, and an amendment may have moved the act over midnight.
+	for day, err := range r.EventsByDay(&Filter{From: at.Add(-2 * oneDay), Until: at.Add(oneDay)}) {
+		if err != nil {
+			return events.Event{}, err
+		}
+		if i := slices.IndexFunc(day, func(e events.Event) bool { return e.Member(verdict) != nil }); i >= 0 {
+			return day[i], nil
+		}
+	}
+	return events.Event{}, notFound("verdict %s is in no event yet", verdict.Short())
+}
+
+// locate returns the verdict that has an id or is the first on that incident, and the time of its act.
+func (r *Reader) locate(id treaty.Hash) (verdict treaty.Hash, at treaty.Time, err error) {
+	indexes, err := r.Index.VerdictsOn(id, 1)
+	if err != nil {
+		return verdict, 0, err
+	}
+	entry, missing := FindVerdict(r.Index, id)
+	if missing == nil {
+		indexes = []uint64{entry.Index}
+	}
+	if len(indexes) > 0 {
+		v, err := r.Index.Verdict(indexes[0])
+		if err != nil {
+			return verdict, 0, err
+		}
+		return v.ID, v.Verdict.Time, nil
+	}
+	err = r.readPrevious(0, func(previous *Reader) (err error) {
+		verdict, at, err = previous.locate(id)
+		return err
+	})
+	if verdict.IsZero() {
+		err = cmp.Or(err, missing)
+	}
+	return verdict, at, err
+}
+
+// readPrevious calls read with the previous accord's Reader, if that accord can have judged acts at or after from.
+func (r *Reader) readPrevious(from treaty.Time, read func(*Reader) error) error {
+	if r.Previous == nil || from > r.Accord().Founded.Add(time.Minute) {
+		return nil
+	}
+	return r.Previous(read)
+}
+
+// daysWithVerdicts returns the days on which acts were judged, ascending. It may omit those before from.
+func (r *Reader) daysWithVerdicts(from treaty.Time) ([]treaty.Time, error) {
+	days, err := r.events.listDays(r.Index)
+	if err != nil {
+		return nil, err
+	}
+	err = r.readPrevious(from, func(previous *Reader) error {
+		earlier, err := previous.daysWithVerdicts(from)
+		days = append(days, earlier...)
+		return err
+	})
+	slices.Sort(days)
+	return slices.Compact(days), err
+}
+
+// eventsOn returns the events that began on a day. It always joins the same three days, so that an event does not
+// depend on the period that was asked for. read holds the verdicts that the previous call has read.
+func (r *Reader) eventsOn(day treaty.Time, read map[treaty.Time][]events.Judged) ([]events.Event, error) {
+	days := [3]treaty.Time{day.Add(-oneDay), day, day.Add(oneDay)}
+	var judged [3][]events.Judged
+	for i, d := range days {
+		judged[i] = read[d]
+		if judged[i] != nil {
+			continue
+		}
+		verdicts, err := r.verdictsOn(d)
+		if err != nil {
+			return nil, err
+		}
+		judged[i] = r.withLaterSuccessors(verdicts)
+	}
+	clear(read)
+	read[days[0]], read[days[1]] = judged[0], judged[1]
+	return r.events.join(day, judged), nil
+}
+
+// verdictsOn returns the verdicts of this and earlier accords on the acts of a day.
+func (r *Reader) verdictsOn(day treaty.Time) ([]events.Judged, error) {
+	judged, err := r.events.verdictsOn(r.Index, day)
+	if err != nil {
+		return nil, err
+	}
+	err = r.readPrevious(day, func(previous *Reader) error {
+		earlier, err := previous.verdictsOn(day)
+		for _, j := range earlier {
+			j.Accord = cmp.Or(j.Accord, r.Accord().Follows)
+			judged = append(judged, j)
+		}
+		return err
+	})
+	return judged, err
+}
+
+// withLaterSuccessors appends the verdicts by which later accords have superseded some of the given ones.
+func (r *Reader) withLaterSuccessors(judged []events.Judged) []events.Judged {
+	for accord, successors := range r.Index.LaterAmendments {
+		for i := 0; i < len(judged); i++ {
+			if later, ok := successors[judged[i].ID]; ok {
+				judged = append(judged, events.Judged{ID: later.ID, Verdict: later.Verdict, Accord: accord})
+			}
+		}
+	}
+	return judged
+}
