@@ -168,7 +168,7 @@ func TestOutsidersSeeNothing(t *testing.T) {
 }
 
 // Some of a stretch's watchers report a shot that the others, who listen, do not hear. Would catch a judge that fewer
-// nations can deceive than accord lint and docs/TRUST.md say: e+2.
+// nations can deceive than accord lint and docs/governments/trust.md say: e+2.
 func TestItTakesTwoMoreThanEToInvent(t *testing.T) {
 	t.Parallel()
 	for e := 1; e <= 2; e++ {

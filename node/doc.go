@@ -1,5 +1,5 @@
 // Package node opens, connects and stops the parts of one nation's machine: its member of the network, its sensors and
-// its listeners. docs/FOLDER.md describes the files and the database.
+// its listeners. docs/operators/storage.md describes the files and the database.
 //
 // # The order of writes
 //

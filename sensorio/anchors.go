@@ -112,7 +112,8 @@ func (a *anchors) check(c *SourceConfig, d *treaty.Detection, recv treaty.Time, 
 	}
 	if !next.follow(d, recv) {
 		return placeError{d.Sensor, fmt.Errorf("%w: %q says %s, which is %.0f m from %s: its satellite navigation may be "+
-			"spoofed. If it was moved, or is mobile, list it in the inventory (docs/SENSORS.md)", errJump, d.Sensor,
+			"spoofed. If it was moved, or is mobile, list it in the inventory "+
+			"(docs/integrators/README.md)", errJump, d.Sensor,
 			d.Pose.Position, inventory.Apart(next.Pose.Position, d.Pose.Position), next.Pose.Position)}
 	}
 	if learn {

@@ -8,6 +8,6 @@
 // disconnections are sealed as gaps (Loss, Live). Malformed input never stops a source. When a queue is full, the
 // sensor waits; datagrams are dropped and counted.
 //
-// Each format and transport has a subpackage, and package sources lists them. docs/FORMATS.md describes the formats,
-// and metrics.go lists the metrics.
+// Each format and transport has a subpackage, and package sources lists them. docs/integrators/formats.md describes the
+// formats, and metrics.go lists the metrics.
 package sensorio

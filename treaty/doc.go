@@ -16,8 +16,8 @@
 //	Certificate  q votes of one round for one checkpoint
 //
 // A decoder encodes the value again and compares, so each value has one encoding. Hashes cover the stored bytes.
-// docs/SIGNATURES.md lists the formats and the meaning of each signature, and docs/DATA.md their versions. A released
-// vector in testdata/vectors never changes.
+// docs/developers/signatures.md lists the formats and the meaning of each signature, and docs/DATA.md their versions. A
+// released vector in testdata/vectors never changes.
 //
 // The files named file_* handle formats for people: YAML, GeoJSON, KML and key files.
 package treaty

@@ -6,7 +6,7 @@ import (
 )
 
 // MisbehaviourKind is how a nation contradicted itself. Each kind is a pair of signed statements that no node which
-// keeps the rules ever makes, whatever its peers do and wherever it crashes (docs/TRUST.md).
+// keeps the rules ever makes, whatever its peers do and wherever it crashes (docs/governments/trust.md).
 type MisbehaviourKind uint8
 
 // The kinds. Numbers are in signed bytes: add at the end only.

@@ -22,7 +22,7 @@ func fsckCommand() *ucli.Command {
 		Description: "Lists the faults, and the repair for each. Without --repair it changes nothing. The exit " +
 			"code is 0 if there is no fault or all are repaired, and 1 otherwise. If the node needs a " +
 			"new store, the repair keeps the data that only this nation has. The node fetches the rest " +
-			"from its peers in backup mode (docs/RECOVER.md).",
+			"from its peers in backup mode (docs/operators/recovery.md).",
 		Flags: []ucli.Flag{
 			term.Text("dir", "", "the node's `FOLDER`"), &ucli.BoolFlag{Name: "repair", Usage: "repair the faults"}, term.JSONFlag(),
 		},

@@ -40,12 +40,14 @@ func Command() *ucli.Command {
 				Flags: []ucli.Flag{
 					term.Text("dir", "", "the node's `FOLDER`"), &ucli.BoolFlag{Name: "log-json", Usage: "log in JSON"},
 					&ucli.BoolFlag{
-						Name:  "from-backup",
-						Usage: "the folder was restored from a backup: sign nothing until it is safe (docs/RECOVER.md)",
+						Name: "from-backup",
+						Usage: "the folder was restored from a backup: sign nothing until it is safe " +
+							"(docs/operators/recovery.md)",
 					},
 					&ucli.BoolFlag{
-						Name:  "vote-anyway",
-						Usage: "end backup mode at once; only when the key has signed nothing beyond this folder (docs/RECOVER.md)",
+						Name: "vote-anyway",
+						Usage: "end backup mode at once; only when the key has signed nothing beyond this folder " +
+							"(docs/operators/recovery.md)",
 					},
 					&ucli.IntFlag{Name: "until-exit", Usage: "also stop when the process `PID` ends; for tests"},
 				},

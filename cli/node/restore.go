@@ -24,7 +24,7 @@ func restoreCommand() *ucli.Command {
 		Name: "restore", Usage: "restore a backup into a node's folder", ArgsUsage: "FILE", Action: nodeRestore,
 		Description: "The folder must have node.yaml and the keys. Each accord whose data is missing\n" +
 			"is restored; the others stay as they are. The node then starts in backup mode\n" +
-			"and signs nothing until that is safe (docs/RECOVER.md).",
+			"and signs nothing until that is safe (docs/operators/recovery.md).",
 		Flags: []ucli.Flag{
 			term.Text("dir", "", "the node's `FOLDER`"),
 			&ucli.BoolFlag{Name: "check", Usage: "write nothing: check the backup and, with --dir, that the node would start"},

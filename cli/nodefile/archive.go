@@ -32,7 +32,7 @@ func (f *File) KeepSeals() (time.Duration, error) {
 // archiveSettings returns the comment and the values of archive and keep, for Encode.
 func (f *File) archiveSettings() (comment string, values any) {
 	comment = "An existing folder, best on another disk. Seals that nothing cites move there when they are older\n" +
-		"than keep (at least 32d). Without it the store keeps every seal. See docs/ARCHIVE.md."
+		"than keep (at least 32d). Without it the store keeps every seal. See docs/operators/storage.md."
 	if f.Archive == "" {
 		return comment + "\narchive: /mnt/archive/truceline\nkeep: 90d", nil
 	}

@@ -18,7 +18,7 @@ func EvaluateCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "evaluate", Usage: "measure the accuracy of attribution",
 		Description: "Prints a table of figures, each with its sample size, " +
-			"a 95 % interval and its requirement (docs/ACCURACY.md), and exits\n" +
+			"a 95 % interval and its requirement (docs/public/accuracy.md), and exits\n" +
 			"with status 1 if a requirement is missed. With --scenes 200 it is quick, but the intervals are wide.\n" +
 			"The first table is that of the reference night.\n" +
 			"\nThese groups take long, and are measured only when --only names them:\n" +
@@ -28,7 +28,8 @@ func EvaluateCommand() *ucli.Command {
 			"  " + accuracy.Pretenders + "  22,000 scenes in which liars choose where they stand\n" +
 			"  " + accuracy.Attacks + "     60,000 scenes in which the attacked side must not be accused",
 		Flags: []ucli.Flag{
-			term.Text("data", "", "folder with the real recordings (docs/DATASETS.md); without it those rows are left out"),
+			term.Text("data", "", "folder with the real recordings "+
+				"(docs/developers/datasets.md); without it those rows are left out"),
 			&ucli.IntFlag{
 				Name: "scenes", Value: 10_000,
 				Usage: "the number of scenes with liars; the other samples scale with it",

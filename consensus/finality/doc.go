@@ -1,5 +1,5 @@
-// Package finality implements the two-round Byzantine agreement on checkpoints of the ledger. docs/FINALITY.md
-// describes the protocol, its rules R1 to R5, and the proof of safety.
+// Package finality implements the two-round Byzantine agreement on checkpoints of the ledger.
+// docs/developers/finality.md describes the protocol, its rules R1 to R5, and the proof of safety.
 //
 // It is a pure state machine. Its inputs are messages, the time and a read-only view of the ledger. Its outputs are
 // effects: state to store, messages to send, and certificates. It does no I/O, signs nothing, reads no clock and starts

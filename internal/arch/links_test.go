@@ -28,7 +28,7 @@ func TestLinks(t *testing.T) {
 	}
 	links := 0
 	for _, f := range files(t) {
-		if path.Ext(f) != ".md" || path.Dir(f) != "docs" && path.Dir(f) != "." {
+		if path.Ext(f) != ".md" {
 			continue
 		}
 		for _, m := range link.FindAllStringSubmatch(read(f), -1) {
@@ -59,14 +59,14 @@ func TestLinks(t *testing.T) {
 // Would catch a guide that sends a developer to a file or package that has moved.
 func TestGuidePaths(t *testing.T) {
 	base := root(t)
-	guide, err := os.ReadFile(filepath.Join(base, "docs", "DEVELOP.md"))
+	guide, err := os.ReadFile(filepath.Join(base, "docs", "developers", "README.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	quoted := regexp.MustCompile("`((?:attribution|cli|consensus|internal|node|sensorio|testnet|treaty)/[a-z_/.-]+)`")
 	for _, m := range quoted.FindAllStringSubmatch(string(guide), -1) {
 		if _, err := os.Stat(filepath.Join(base, m[1])); err != nil {
-			t.Errorf("docs/DEVELOP.md names %s, which does not exist", m[1])
+			t.Errorf("docs/developers/README.md names %s, which does not exist", m[1])
 		}
 	}
 }

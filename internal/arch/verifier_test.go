@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// verifierModules are the other projects' modules in truceline-verify. docs/VERIFY.md states their number.
+// verifierModules are the other projects' modules in truceline-verify. docs/public/verify.md states their number.
 var verifierModules = []string{
 	// signatures, hashes and proofs
 	"filippo.io/mldsa", "filippo.io/torchwood", "github.com/oasisprotocol/curve25519-voi", "golang.org/x/crypto",
@@ -56,7 +56,8 @@ func TestVerifierStaysSmall(t *testing.T) {
 	}
 	for _, mod := range verifierModules {
 		if !used[mod] {
-			t.Errorf("truceline-verify no longer needs %s: take it off the list, and correct docs/VERIFY.md", mod)
+			t.Errorf("truceline-verify no longer needs %s: take it off the list, and correct "+
+				"docs/public/verify.md", mod)
 		}
 	}
 }

@@ -1,5 +1,5 @@
 // Package exhibit reads the files that nations submit to an inquiry: STAC Items, photographs, analysts' annotations
-// and lists of craters. docs/EXHIBITS.md describes the formats.
+// and lists of craters. docs/governments/exhibits.md describes the formats.
 //
 // Any file is a valid exhibit, so reading never fails: a Description lists what could not be read. It depends on the
 // file's bytes alone, and no URL in a file is followed.

@@ -1,5 +1,5 @@
 // Package recordings finds third-party recordings for tests, and skips a test whose recording is missing.
-// docs/DATASETS.md lists them.
+// docs/developers/datasets.md lists them.
 package recordings
 
 import (

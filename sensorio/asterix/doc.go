@@ -1,5 +1,5 @@
-// Package asterix reads and writes ASTERIX, EUROCONTROL's format for surveillance data. docs/FORMATS.md lists the
-// categories and their interpretation.
+// Package asterix reads and writes ASTERIX, EUROCONTROL's format for surveillance data. docs/integrators/formats.md
+// lists the categories and their interpretation.
 //
 //	Parse → Record (Get, Values)      the codec, with one table for each category in cat*.go
 //	Decoder.Decode → Detection        the interpretation: targets.go, quality.go, status.go

@@ -1,5 +1,5 @@
 // Package cot reads and writes Cursor on Target events (MITRE public release, Case 11-3895), as XML and as TAK protocol
-// version 1, over TCP and TLS. docs/FORMATS.md has the interpretation.
+// version 1, over TCP and TLS. docs/integrators/formats.md has the interpretation.
 //
 // Decoding is bounded in size, depth and attributes, and refuses DTDs and custom entities. The values for "unknown",
 // 9999999 in XML and 999999 in protobuf, stay unknown. TAK does not define the statistic of ce and le, so the

@@ -1,5 +1,5 @@
-// Package directory is a source that reads the files that other programs put into a folder. docs/FORMATS.md says which
-// files it takes.
+// Package directory is a source that reads the files that other programs put into a folder. docs/integrators/formats.md
+// says which files it takes.
 //
 // Acknowledged messages are recorded on disk, so a restart or a rewritten file brings only new messages. After a power
 // cut, up to maxUnsynced messages are read again, and the intake drops them as duplicates. The record holds the newest

@@ -1,5 +1,5 @@
 // Package firms reads NASA FIRMS hot spots from CSV: MODIS and VIIRS, from the area API, the 24 h and 7 d files and the
-// country archives. docs/FORMATS.md has the interpretation.
+// country archives. docs/integrators/formats.md has the interpretation.
 //
 // It finds columns by name, and accepts the known spellings of times (0112, 112, 01:12) and confidences (l, low, 30). A
 // bad row is an error that names the column, and does not affect other rows.

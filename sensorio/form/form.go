@@ -5,7 +5,7 @@
 // A report is synced to disk before the page confirms it, and a report that is sent twice is kept once. Only the holder
 // of a token is heard, and only from a page of the same listener.
 //
-// It does not encrypt: phones reach the listener over a VPN or through an HTTPS proxy (docs/SENSORS.md).
+// It does not encrypt: phones reach the listener over a VPN or through an HTTPS proxy (docs/integrators/README.md).
 package form
 
 import (

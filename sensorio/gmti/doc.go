@@ -1,5 +1,5 @@
 // Package gmti reads and writes the Ground Moving Target Indicator Format of STANAG 4607 (AEDP-7 edition 3, AEDP-4607
-// edition A). docs/FORMATS.md has the interpretation.
+// edition A). docs/integrators/formats.md has the interpretation.
 //
 // It decodes the segments Mission, Dwell, Job Definition, Free Text, Test and Status, and Platform Location. Other
 // segments keep their bytes. Numbers stay in the standard's units, so a packet is written back unchanged, apart from

@@ -1,5 +1,5 @@
 // Package metcm reads and writes the artillery weather message METCM (STANAG 4082 and 6015), in the form of TM
-// 11-6660-218-12, section 3-9. docs/FORMATS.md has the interpretation.
+// 11-6660-218-12, section 3-9. docs/integrators/formats.md has the interpretation.
 //
 //	METCM3 480378 221005 021990       octant, place, day and time, height and pressure of the station
 //	00260006 28150990                 zone 00: wind from 2600 mils at 6 knots, 281.5 K, 990 millibars

@@ -1,4 +1,5 @@
-// Package mqtt receives sensors' messages over MQTT 5. docs/FORMATS.md has the settings that a broker needs.
+// Package mqtt receives sensors' messages over MQTT 5. docs/integrators/formats.md has the settings that a broker
+// needs.
 //
 // It uses QoS 1 and a persistent session, and sends PUBACK only after the message is synced. Config.MaxInflight and
 // Config.MaxMessage bound its memory. A sensor's birth and last-will messages become statuses.

@@ -136,7 +136,7 @@ func TestGolden(t *testing.T) {
 
 // Would catch an example in the documentation that does not work.
 func TestDocumentedExample(t *testing.T) {
-	page, err := os.ReadFile("../../docs/LINES.md")
+	page, err := os.ReadFile("../../docs/integrators/line-format.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,5 +1,6 @@
 // Package observer reads the reports of patrols, observation posts and camera crews from CSV, XLSX and GeoJSON.
-// docs/FORMATS.md says how words become numbers, and docs/SENSORS.md lists the structured columns (structured.go).
+// docs/integrators/formats.md says how words become numbers, and docs/integrators/README.md lists the structured
+// columns (structured.go).
 //
 // Columns are found by name, in every sheet that has them. A description is read by whole words, and "no" and "not"
 // negate them. Nothing is guessed: an unknown column or word is an error that says what to write, and does not affect

@@ -1,6 +1,6 @@
 // Package sapient reads and writes SAPIENT messages (BSI Flex 335 v2): a four-byte little-endian length and a protobuf
-// SapientMessage. sapient.proto lists the known fields, and docs/FORMATS.md has their interpretation. Package session
-// implements the exchange, and package network the connections.
+// SapientMessage. sapient.proto lists the known fields, and docs/integrators/formats.md has their interpretation.
+// Package session implements the exchange, and package network the connections.
 //
 // Lengths are bounded before allocation. A missing mandatory field, an unknown enumeration, a repeated field or a
 // number that is not finite is an error. Unknown fields are ignored. A north, zone or datum that cannot be converted is

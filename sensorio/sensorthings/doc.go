@@ -1,4 +1,5 @@
-// Package sensorthings reads Observations of the OGC SensorThings API 1.1. docs/FORMATS.md has the interpretation.
+// Package sensorthings reads Observations of the OGC SensorThings API 1.1. docs/integrators/formats.md has the
+// interpretation.
 //
 //	{"phenomenonTime":"2026-11-22T22:10:00Z","result":21.4,"Datastream":{"@iot.id":7}}
 //

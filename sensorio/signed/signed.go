@@ -1,5 +1,5 @@
 // Package signed reads detections that sensors sign themselves: COSE_Sign1 (RFC 9052) over a canonical line or
-// canonical CBOR. docs/FORMATS.md says when a signature counts.
+// canonical CBOR. docs/integrators/formats.md says when a signature counts.
 //
 // Keys come only from the nation's configuration. The raw log keeps the signed bytes, so the signature can be verified
 // again later.

@@ -135,7 +135,8 @@ func Builtin() *Registry {
 				Options: func() Options { return new(directoryOptions) }, New: newDirectory,
 			},
 			{
-				Name: "program", About: "a nation's own adapter, run and supervised by the node (docs/SENSORS.md)",
+				Name: "program", About: "a nation's own adapter, run and supervised by the node " +
+					"(docs/integrators/README.md)",
 				Sample:  "{type: program, command: [/usr/bin/python3, adapters/east.py, east.spool, east.done]}",
 				Streams: true, Options: func() Options { return new(programOptions) }, New: newProgram,
 			},

@@ -1,5 +1,5 @@
 // Package wav reads WAV (RIFF and RF64) and raw PCM, with the time of each sample, and finds pulses with package
-// picker. docs/FORMATS.md has the interpretation, and StartOf the recorders' metadata.
+// picker. docs/integrators/formats.md has the interpretation, and StartOf the recorders' metadata.
 //
 // A picker needs earlier samples, and a decoder must be stateless. So pulses are picked before the raw log, which
 // stores each with the sound around it.

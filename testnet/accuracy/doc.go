@@ -1,6 +1,6 @@
 // Package accuracy measures the accuracy of attribution: how many events it finds, how near it places them, whether what it
 // says of its own uncertainty is true, and whether liars can turn a finding. Each figure comes with its sample size, a
-// 95 % interval and what it must be; docs/ACCURACY.md lists them, `truceline evaluate` prints them.
+// 95 % interval and what it must be; docs/public/accuracy.md lists them, `truceline evaluate` prints them.
 //
 // Package battle, below this one, plays attacks in which the attacked side must not be accused. For guns there are two
 // kinds of scenes.

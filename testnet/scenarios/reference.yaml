@@ -1,4 +1,4 @@
-# The sensors of the reference night (docs/ACCURACY.md), on the first 120 km of sectors.yaml. It needs 29 nations or more.
+# The sensors of the reference night (docs/public/accuracy.md), on the first 120 km of sectors.yaml. It needs 29 nations or more.
 # truceline evaluate draws the attacks of each night; played by itself, it has three far rounds.
 name: reference
 like: sectors

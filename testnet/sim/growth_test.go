@@ -135,8 +135,9 @@ func TestStatusesDoNotForceSeals(t *testing.T) {
 	})
 }
 
-// TestGrowth is the measurement of docs/CAPACITY.md: the ledger and the traffic of a short time without fire, with the
-// sensors of scenario "busiest", extrapolated to a year. Virtual time is available to tests only, not to benchmarks.
+// TestGrowth is the measurement of docs/operators/capacity.md: the ledger and the traffic of a short time without fire,
+// with the sensors of scenario "busiest", extrapolated to a year. Virtual time is available to tests only, not to
+// benchmarks.
 func TestGrowth(t *testing.T) {
 	if *growthNations == 0 {
 		t.Skip("a measurement: give -growth 35")

@@ -68,8 +68,8 @@ func TestSettled(t *testing.T) {
 	}
 }
 
-// The example of docs/TESTING.md speaks only HTTP, in real time. This catches a line, or an answer, that is no longer
-// as it has them, and a node that does not know why there is a verdict.
+// The example of docs/integrators/testing.md speaks only HTTP, in real time. This catches a line, or an answer, that is
+// no longer as it has them, and a node that does not know why there is a verdict.
 func TestExample(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()

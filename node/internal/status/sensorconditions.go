@@ -54,7 +54,7 @@ func (c *conditions) sensors() {
 			c.add(alert.Condition{
 				Kind: alert.SensorsLate, Class: alert.Task, About: src.ID,
 				Do: "compare its clock and time zone with UTC, and find out what delays its " +
-					"messages (docs/SENSORS.md)",
+					"messages (docs/integrators/README.md)",
 				What: fmt.Sprintf("detections of source %s arrive %s late, and count for less", src.ID,
 					src.LateBy.Round(time.Second)),
 			})
@@ -89,6 +89,6 @@ func (c *conditions) movedSensors() {
 	}
 	c.fault(alert.SensorsMoved, time.Time{},
 		"suspect spoofed satellite navigation, and tell the other nations; if a sensor was really moved, "+
-			"or is mobile, say so in the inventory (docs/SENSORS.md)",
+			"or is mobile, say so in the inventory (docs/integrators/README.md)",
 		"fixed sensors state a position that has jumped, so their detections are refused: %s", names)
 }

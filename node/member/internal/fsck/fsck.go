@@ -221,7 +221,7 @@ func (f *checker) checkAbandoned(db *pebble.DB) error {
 	return nil
 }
 
-// knownPrefixes are the first bytes of the keys that other packages check. docs/FOLDER.md lists them.
+// knownPrefixes are the first bytes of the keys that other packages check. docs/operators/storage.md lists them.
 var knownPrefixes = []byte{
 	kept.Prefix, 'e', 'l', 'o', ledger.PublicPrefix, 'q', raftlog.Prefix, order.AbandonedPrefix[0],
 }
