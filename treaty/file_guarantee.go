@@ -10,46 +10,72 @@ import (
 
 // GuaranteeTerms is what an accord file says of consultations and inquiries. A scenario's land has it too.
 type GuaranteeTerms struct {
-	Stretches []docStretch  `yaml:"stretches,omitempty"`
-	Triggers  []docTrigger  `yaml:"triggers,omitempty"`
-	Answers   *docAnswers   `yaml:"answers,omitempty"`
-	Quiet     docDuration   `yaml:"quiet,omitempty"`
+	// Named parts of the contact line. They must not overlap.
+	Stretches []docStretch `yaml:"stretches,omitempty"`
+	// The conditions that open a consultation. They need `answers`.
+	Triggers []docTrigger `yaml:"triggers,omitempty"`
+	// Enables consultations. Every nation then needs a government key.
+	Answers *docAnswers `yaml:"answers,omitempty"`
+	// The time without a breach of a trigger's clauses after which an affirmed consultation stands down. Only
+	// governments can close it. Required with `answers`.
+	Quiet docDuration `yaml:"quiet,omitempty"`
+	// Enables inquiries. From rules 3.
 	Inquiries *docInquiries `yaml:"inquiries,flow,omitempty"`
 }
 
 type docStretch struct {
-	ID       string `yaml:"id"`
-	FromMm   docKm  `yaml:"from_km"`
-	ToMm     docKm  `yaml:"to_km"`
+	// The stretch's name.
+	ID string `yaml:"id"`
+	// Where it begins, measured along the line from its start.
+	FromMm docKm `yaml:"from_km"`
+	// Where it ends.
+	ToMm     docKm `yaml:"to_km"`
 	docWatch `yaml:",inline"`
 }
 
 // docWatch is who watches a stretch or a zone.
 type docWatch struct {
-	Watchers    []Nation `yaml:"watchers,flow,omitempty"`
-	Resilience  uint32   `yaml:"resilience,omitempty"`
-	Microphones uint32   `yaml:"microphones,omitempty"`
+	// The members whose sensors and weather count here. All members still judge and vote. From rules 2.
+	Watchers []Nation `yaml:"watchers,flow,omitempty"`
+	// The number e of watchers that may lie. Default for w watchers: max(1, ⌊(w-1)/3⌋). It is never less than
+	// `resilience` in `policy`.
+	Resilience uint32 `yaml:"resilience,omitempty"`
+	// How many the watchers deploy here together. It raises each watcher's quota to twice that many statuses, and twice
+	// that many detections in 20 s, up to 700.
+	Microphones uint32 `yaml:"microphones,omitempty"`
 }
 
 type docTrigger struct {
-	ID        string      `yaml:"id"`
-	Clauses   []ClauseID  `yaml:"clauses,flow"`
-	Quarters  uint32      `yaml:"quarters"`
-	WithinNs  docDuration `yaml:"within"`
-	Stretches uint32      `yaml:"stretches,omitempty"`
+	// The trigger's name.
+	ID string `yaml:"id"`
+	// The ids of the clauses whose breaches count.
+	Clauses []ClauseID `yaml:"clauses,flow"`
+	// The number of quarter-hours in which one party must have breached them.
+	Quarters uint32 `yaml:"quarters"`
+	// The period in which they must lie: whole quarter-hours, up to 31d.
+	WithinNs docDuration `yaml:"within"`
+	// The number of stretches in which they must lie. Default: any.
+	Stretches uint32 `yaml:"stretches,omitempty"`
 }
 
 type docAnswers struct {
+	// The first deadline. Silent governments are listed after it.
 	FirstNs docDuration `yaml:"first"`
-	FullNs  docDuration `yaml:"full"`
-	Affirm  uint32      `yaml:"affirm,omitempty"`
-	Close   uint32      `yaml:"close,omitempty"`
+	// The last deadline. A consultation that is not affirmed by then lapses.
+	FullNs docDuration `yaml:"full"`
+	// The number of governments that affirm a consultation: more than f. Default: a quorum.
+	Affirm uint32 `yaml:"affirm,omitempty"`
+	// The number that close it: more than f. Default: a quorum.
+	Close uint32 `yaml:"close,omitempty"`
 }
 
 type docInquiries struct {
+	// The time after an inquiry's opening in which it cannot find a breach.
 	HearingNs docDuration `yaml:"hearing"`
-	WithinNs  docDuration `yaml:"within"`
-	Sources   uint32      `yaml:"sources"`
+	// The time after which an inquiry lapses, at most 30d.
+	WithinNs docDuration `yaml:"within"`
+	// The number of sources that a breach needs, at least 2.
+	Sources uint32 `yaml:"sources"`
 }
 
 // docKm is a distance along the line in kilometres, exact to a millimetre.

@@ -19,30 +19,31 @@ import (
 
 // Spec is one entry of sources in node.yaml.
 type Spec struct {
-	// ID names the source in metrics, logs and the raw log. Keep it when the rest changes.
-	ID        string       `yaml:"id"`
-	Format    TypedOptions `yaml:"format"`
+	// The source's name in metrics and logs. Never change it: stored messages find their decoder by it.
+	ID string `yaml:"id"`
+	// What the bytes mean. `truceline sensor sources` lists the formats and their options.
+	Format TypedOptions `yaml:"format"`
+	// How the bytes arrive. The same command lists the transports.
 	Transport TypedOptions `yaml:"transport"`
-	// Identity says for which sensors it may speak.
+	// Who may send for which sensor (docs/integrators/README.md#identity).
 	Identity Identity `yaml:"identity,omitempty"`
-	// Mode of the detections of a format that does not say it: REAL, EXERCISE, SIMULATED, TEST or REPLAY.
+	// The mode of the detections, if the format has no exercise flag.
 	Mode treaty.Mode `yaml:"mode,omitempty"`
-	// Replay marks a recording: nothing from it may be REAL.
+	// Marks a recording, so that none of its detections is REAL.
 	Replay bool `yaml:"replay,omitempty"`
-	// Anywhere lets people report from places far from the contact line, which are taken for slips otherwise.
+	// Accepts observers' reports from over 100 km off the line, which otherwise count as typing errors.
 	Anywhere bool `yaml:"anywhere,omitempty"`
 }
 
 // Identity binds a source, and each of its peers, to sensors.
 type Identity struct {
-	// Trust is the best that this channel can give: sensor-signed, channel, network or manual.
+	// The highest trust that this channel can give.
 	Trust treaty.Trust `yaml:"trust,omitempty"`
-	// Sensors that the source may speak for, whoever the peer is; "acoustic:*" is all that begin so. None, and no
-	// peers: all that no other source claims.
+	// The sensors for which every sender may report. `"acoustic:7*"` matches a prefix.
 	Sensors []treaty.SensorID `yaml:"sensors,omitempty"`
-	// SensorsFile has more of them, one on each line; what follows a # is a comment.
+	// A file with more of them, one on each line. `#` starts a comment.
 	SensorsFile string `yaml:"sensors_file,omitempty"`
-	// Peers are credentials, as the transport knows them, with the sensors each may speak for.
+	// The sensors of each credential: a token, certificate, topic or address.
 	Peers map[string][]treaty.SensorID `yaml:"peers,omitempty"`
 }
 
