@@ -256,7 +256,7 @@ func (ch *change) supportAndJoin(f founding) error {
 	if err := ch.removeNextKeys(f.Network); err != nil || c.Bool("json") {
 		return err
 	}
-	term.Note(c, "Now renew the offline copy of keys and settings (docs/operators/recovery.md, Back up).\n")
+	term.Note(c, "Now renew the offline copy of keys and settings (docs/operators/recovery.md#back-up).\n")
 	return nil
 }
 

@@ -298,7 +298,7 @@ func sourceLines(s *node.Status, d *term.Display, now time.Time) []string {
 		if src.Anybody {
 			notes = append(notes, term.Folded(src.ID+
 				" does not authenticate senders: it accepts anybody who can reach it "+
-				"(docs/integrators/README.md, Identity)", statusWidth)...)
+				"(docs/integrators/README.md#identity)", statusWidth)...)
 		}
 		if len(src.Unused) > 0 {
 			unused := term.Printable(strings.Join(src.Unused, ", "))

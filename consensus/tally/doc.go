@@ -28,7 +28,7 @@
 //
 // The caller verifies each record's signature. The tally never sees detections, so the attesting nations must judge
 // whether a cited one is plausible. In particular it cannot recognize a copied detection that was sealed on time in a
-// later window (docs/governments/trust.md, Independent evidence).
+// later window (docs/governments/trust.md#independent-evidence).
 //
 // The state is bounded. With horizon H and window W, each nation has at most (H + heartbeat + 1 min)/W + 2 seals of
 // about 200 bytes, MaxProposals incidents with n attestations of about 250 bytes each, MaxCited citations of about 60

@@ -59,7 +59,7 @@ func importError(pkg string, test bool, target string) string {
 	from, to := layerOf(pkg), layerOf(target)
 	switch {
 	case to < 0:
-		return "it is in no layer: put it under one of the folders of docs/ARCHITECTURE.md, Layers"
+		return "it is in no layer: put it under one of the folders of docs/ARCHITECTURE.md#layers"
 	case to > from && pkg != ".":
 		return "imports go down only: a package that knows its users cannot be tested, or trusted, without them"
 	case test:
@@ -80,7 +80,7 @@ func TestLayers(t *testing.T) {
 			continue
 		}
 		if layerOf(s.pkg) < 0 {
-			t.Errorf("%s: folder %s is in no layer: docs/ARCHITECTURE.md, Layers", s.path, s.pkg)
+			t.Errorf("%s: folder %s is in no layer: docs/ARCHITECTURE.md#layers", s.path, s.pkg)
 			continue
 		}
 		for _, i := range s.imports {

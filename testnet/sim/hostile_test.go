@@ -169,7 +169,7 @@ func TestCopycats(t *testing.T) {
 }
 
 // Nations without ears that report the detections which others reveal as their own sensors' may be counted as witnesses
-// of what others heard (docs/governments/trust.md, "Who can lie about one event"); the verdict must stand without them.
+// of what others heard (docs/governments/trust.md#who-can-lie-about-one-event); the verdict must stand without them.
 func TestPlagiarists(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()

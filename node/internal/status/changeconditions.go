@@ -39,7 +39,7 @@ func (c *conditions) retired() bool {
 
 func destroyKeysAdvice(keysAt string) string {
 	return "destroy treaty.key, cosign.key and node.key in " + cmp.Or(keysAt, "its keys' folder") +
-		" and all their copies, and keep the data (Change the accord in docs/governments/accord.md)"
+		" and all their copies, and keep the data (docs/governments/accord.md#change-the-accord)"
 }
 
 // accord returns the state of the machine's node under another accord, or nil.
@@ -165,7 +165,7 @@ func (c *conditions) takesOver(x *Successor) {
 	case a == nil:
 		k.What = takes + ", and this nation's node has not joined it"
 		k.Do = "before that: truceline node join, also if this nation is not a member of it " +
-			"(Change the accord in docs/governments/accord.md)"
+			"(docs/governments/accord.md#change-the-accord)"
 	case a.Outside:
 		k.Kind, k.Class, k.Until = alert.Leaving, alert.News, c.wallTime(LateEvidenceDeadline(x.From))
 		if c.s.Clock.Now >= x.From {

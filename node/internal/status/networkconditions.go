@@ -38,7 +38,7 @@ func finalityStalled(since, now time.Time) *alert.Condition {
 var remedies = map[member.ProblemKind]string{
 	member.LedgerStalled: "the node recovers automatically; if it does not within minutes, check its log",
 	member.BackupMode: "nothing: backup mode ends once enough other nations have finalized a later checkpoint " +
-		"(Restore in docs/operators/recovery.md)",
+		"(docs/operators/recovery.md#restore)",
 	member.KeyElsewhere: "find out who started it, and never run a copy of a node's folder; " +
 		"if it was not you, the keys are stolen: tell the other guarantors",
 	member.KeysAway:    "restart the key agent, unlock it, or check its token; the node then resumes automatically",

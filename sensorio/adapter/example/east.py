@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""east.py SPOOL DONE: an adapter for Truceline (docs/integrators/README.md, "Writing an adapter").
+"""east.py SPOOL DONE: an adapter for Truceline (docs/integrators/README.md#writing-an-adapter).
 
 SPOOL is a file to which a sensor's own software appends one reading a line: time_s level_db azimuth_deg.
 DONE remembers how far the node has acknowledged it.
