@@ -21,7 +21,7 @@ type SheetRow struct {
 
 // ReadSheets returns the rows of an XLSX workbook with any columns, within the size limits for reports.
 func ReadSheets(b []byte) (rows []SheetRow, err error) {
-	strikes, err := measure(b)
+	strikes, err := checkLimits(b)
 	if err != nil {
 		return nil, err
 	}
@@ -40,7 +40,9 @@ func ReadSheets(b []byte) (rows []SheetRow, err error) {
 	if err != nil {
 		return nil, err
 	}
-	s := sheet{f: f, old: props.Date1904 != nil && *props.Date1904, strikes: strikes, styles: map[int]*excelize.Style{}}
+	s := sheet{
+		f: f, date1904: props.Date1904 != nil && *props.Date1904, strikes: strikes, styles: map[int]*excelize.Style{},
+	}
 	for _, s.name = range f.GetSheetList() {
 		table, err := rowsIn(f, s.name)
 		if err != nil {
@@ -78,7 +80,7 @@ func (s sheet) plainCell(column, row int) (string, error) {
 	if _, struck, err := s.struckOut(cell); err != nil || struck {
 		return "", cmp.Or(err, fmt.Errorf("cell %s is struck out", cell))
 	}
-	if dateFormat, _ := s.shows(cell); dateFormat != "" { // text reports the error
+	if dateFormat, _ := s.dateCodes(cell); dateFormat != "" { // text reports the error
 		return s.text(cell, "datetime")
 	}
 	return s.text(cell, "cell "+cell)
