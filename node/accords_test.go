@@ -15,18 +15,18 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a request that another accord's node could answer and nobody asks, one whose body is gone when it is, one
-// that reaches a node which has closed, and a listener that answers for an accord that is not here.
+// Would catch a request that is not forwarded to the accord that can answer it, loses its body when forwarded, or
+// reaches a closed node, and a listener that answers for an accord without a node.
 func TestOneListenerForAllAccords(t *testing.T) {
 	first := treatytest.New(4)
-	old := opened(t, loner(t, vfs.NewMem()))
-	cfg := loner(t, vfs.NewMem())
+	old := openNode(t, isolatedConfig(t, vfs.NewMem()))
+	cfg := isolatedConfig(t, vfs.NewMem())
 	cfg.Net = treatytest.NewWith(4, treatytest.Consulting).Net
 	gone := treaty.HashOf(nil)
 	cfg.Accords = func() []AccordNode {
 		return []AccordNode{{Accord: gone, Why: "no keys"}, {Accord: first.Net.Digest, Node: old}}
 	}
-	n := opened(t, cfg)
+	n := openNode(t, cfg)
 	h := n.routeByAccord(func(n *Node) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			body, _ := io.ReadAll(r.Body)
@@ -44,15 +44,15 @@ func TestOneListenerForAllAccords(t *testing.T) {
 		if w.Code == http.StatusNotFound {
 			return "unknown: " + w.Body.String()
 		}
-		lies := ""
+		location := ""
 		if strings.HasPrefix(w.Body.String(), "old") && !strings.HasPrefix(path, "/accords/") {
-			lies = "/accords/" + first.Net.Digest.String() + path
+			location = "/accords/" + first.Net.Digest.String() + path
 		}
-		if got := w.Header().Get("Content-Location"); got != lies {
-			t.Errorf("%s: is said to lie at %q", path, got)
+		if got := w.Header().Get("Content-Location"); got != location {
+			t.Errorf("%s: wrong Content-Location %q", path, got)
 		}
 		if w.Header().Get("X-Refused") != "" {
-			t.Errorf("%s: has a header of another answer", path)
+			t.Errorf("%s: a header of a discarded response has leaked", path)
 		}
 		return w.Body.String()
 	}
@@ -64,7 +64,8 @@ func TestOneListenerForAllAccords(t *testing.T) {
 		{at + "/report/old", "x", "old /report/old x"},
 		{"/accords/" + cfg.Net.Digest.String() + "/report/new", "x", "new /report/new x"},
 		{at + "/report/new", "x", "unknown: old /report/new x"},
-		{"/v1/successor/old", "x", "unknown: new /v1/successor/old x"}, // what follows the accord before does not follow this one
+		// The predecessor's successor is not this accord's, so the request is not forwarded.
+		{"/v1/successor/old", "x", "unknown: new /v1/successor/old x"},
 		{"/verdict/" + gone.String() + "/old", "x", "old /verdict/" + gone.String() + "/old x"},
 		{
 			"/report/old", strings.Repeat("x", 64<<10+1),
@@ -80,7 +81,7 @@ func TestOneListenerForAllAccords(t *testing.T) {
 	}
 	s := n.Status()
 	if c := Conditions(&s, s.Now); !strings.Contains(s.Accords[0].Why, "no keys") || Quiet(c) {
-		t.Errorf("the node that does not run is not told of: %+v", s.Accords)
+		t.Errorf("the status does not report the node that cannot run: %+v", s.Accords)
 	}
 	old.proxiedRequests.close()
 	defer old.proxiedRequests.Unlock()
@@ -89,9 +90,9 @@ func TestOneListenerForAllAccords(t *testing.T) {
 	}
 }
 
-// Would catch a ledger that nobody can read any more once its accord has ended and its keys are destroyed.
+// Would catch a ledger that becomes unreadable once its accord has ended and its keys are destroyed.
 func TestArchive(t *testing.T) {
-	cfg := loner(t, vfs.NewMem())
+	cfg := isolatedConfig(t, vfs.NewMem())
 	n, err := New(cfg)
 	if err != nil {
 		t.Fatal(err)
@@ -104,10 +105,10 @@ func TestArchive(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	now := loner(t, vfs.NewMem())
+	now := isolatedConfig(t, vfs.NewMem())
 	now.Net = treatytest.NewWith(4, treatytest.Consulting).Net
 	now.Accords = func() []AccordNode { return []AccordNode{{Accord: cfg.Net.Digest, Archive: a}} }
-	h := opened(t, now).routeByAccord((*Node).Observer, (*Archive).Handler)
+	h := openNode(t, now).routeByAccord((*Node).Observer, (*Archive).Handler)
 	get := func(path string) (int, string) {
 		w := httptest.NewRecorder()
 		h.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/accords/"+cfg.Net.Digest.String()+path, http.NoBody))
@@ -124,7 +125,7 @@ func TestArchive(t *testing.T) {
 		t.Error(err)
 	}
 	if code, _ := get("/v1/accord"); code != http.StatusNotFound {
-		t.Errorf("answers %d after it has closed", code)
+		t.Errorf("the closed archive answers %d, want 404", code)
 	}
 }
 
@@ -140,13 +141,13 @@ func TestConsultsElsewhere(t *testing.T) {
 		want bool
 	}{
 		{"the next accord is in force", consulting, from, true},
-		{"it is not yet", consulting, from - 1, false},
-		{"it has no consultations", silent, from, false},
+		{"the next accord is not yet in force", consulting, from - 1, false},
+		{"the next accord has no consultations", silent, from, false},
 	} {
-		cfg := loner(t, vfs.NewMem())
+		cfg := isolatedConfig(t, vfs.NewMem())
 		cfg.HandedOver = &HandedOver{Handover: treaty.Handover{Accord: c.next.Digest}, From: from}
 		cfg.Accords = func() []AccordNode { return []AccordNode{{Accord: c.next.Digest, Net: c.next}} }
-		if got := opened(t, cfg).consultsElsewhere(c.now); got != c.want {
+		if got := openNode(t, cfg).consultsElsewhere(c.now); got != c.want {
 			t.Errorf("%s: %v", c.name, got)
 		}
 	}

@@ -19,12 +19,12 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a rule or a panel for a metric that no node has: such an alarm never comes.
+// Would catch an alerting rule or dashboard panel that names an unknown metric, and so never fires.
 func TestAlarmsNameMetrics(t *testing.T) {
-	cfg := loner(t, vfs.NewMem())
+	cfg := isolatedConfig(t, vfs.NewMem())
 	cfg.Registry = prometheus.NewRegistry()
-	opened(t, cfg)
-	exists := func(name string) bool { // a vector that has counted nothing is not gathered, but its name is taken
+	openNode(t, cfg)
+	exists := func(name string) bool { // an empty vector is not gathered, but its name is registered
 		probe := prometheus.NewGauge(prometheus.GaugeOpts{Name: name, Help: "a probe"})
 		if cfg.Registry.Register(probe) != nil {
 			return true
@@ -32,7 +32,7 @@ func TestAlarmsNameMetrics(t *testing.T) {
 		return !cfg.Registry.Unregister(probe)
 	}
 	if exists("truceline_made_up") {
-		t.Fatal("every name exists")
+		t.Fatal("the probe accepts an unknown metric")
 	}
 	metric := regexp.MustCompile(`\b(truceline|sensorio)_[a-z_]+`)
 	kind := regexp.MustCompile(`kind!?=~?"([^"]*)"`)
@@ -50,7 +50,7 @@ func TestAlarmsNameMetrics(t *testing.T) {
 		}
 		for _, name := range names {
 			if !exists(name) && !exists(strings.TrimSuffix(name, "_bucket")) {
-				t.Errorf("%s: no node has %s", f.Name, name)
+				t.Errorf("%s: unknown metric %s", f.Name, name)
 			}
 		}
 		known := map[string]bool{}
@@ -67,24 +67,28 @@ func TestAlarmsNameMetrics(t *testing.T) {
 	}
 }
 
-// Would catch a public listener that tells that the sensors are silent or what the duty officer has to do, and a status
-// that the operator's own health check does not agree with.
+// Would catch a public listener that reveals silent sensors or the duty officer's tasks, and an operator's health check
+// that disagrees with the status.
 func TestHealth(t *testing.T) {
-	n := opened(t, loner(t, vfs.NewMem()))
+	n := openNode(t, isolatedConfig(t, vfs.NewMem()))
 	s := n.Status()
 	n.duty.set(Conditions(&s, s.Now), s.Breaches)
 	operator, err := n.Operator()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if code, body := get(operator, "/healthz"); code != 503 || !strings.Contains(body, "nations-away: not connected: ") || !strings.Contains(body, "no-quorum: ") {
-		t.Errorf("alone of four: %d %s", code, body)
+	if code, body := get(operator, "/healthz"); code != 503 ||
+		!strings.Contains(body, "nations-away: not connected: ") || !strings.Contains(body, "no-quorum: ") {
+		t.Errorf("health of an isolated node: %d %s", code, body)
 	}
-	if _, body := get(operator, "/metrics"); !strings.Contains(body, `truceline_duty_conditions{kind="nations-away"} 1`) || !strings.Contains(body, `{kind="review"} 0`) {
-		t.Errorf("metrics do not say so: %s", body)
+	_, body := get(operator, "/metrics")
+	if !strings.Contains(body, `truceline_duty_conditions{kind="nations-away"} 1`) ||
+		!strings.Contains(body, `{kind="review"} 0`) {
+		t.Errorf("the metrics lack the conditions: %s", body)
 	}
-	if _, body := get(n.Observer(), "/metrics"); strings.Contains(body, "truceline_duty") || !strings.Contains(body, "truceline_ledger") {
-		t.Error("everybody reads what waits for the duty officer")
+	if _, body := get(n.Observer(), "/metrics"); strings.Contains(body, "truceline_duty") ||
+		!strings.Contains(body, "truceline_ledger") {
+		t.Error("the public metrics reveal the officer's tasks, or lack the ledger")
 	}
 	if code, body := get(n.Observer(), "/healthz"); code != 503 || !strings.Contains(body, "too few nations") {
 		t.Errorf("observers: %d %s", code, body)
@@ -97,12 +101,12 @@ func get(h http.Handler, path string) (code int, body string) {
 	return w.Code, w.Body.String()
 }
 
-// Would catch an alarm for a breach that needs a sample from before it, which a node that was started again does not
-// have, and one for a breach that is withdrawn.
+// Would catch a breach alarm that needs an earlier sample, which a restarted node lacks, and an alarm for a withdrawn
+// breach.
 func TestBreachMetric(t *testing.T) {
-	cfg := loner(t, vfs.NewMem())
+	cfg := isolatedConfig(t, vfs.NewMem())
 	cfg.Registry = prometheus.NewRegistry()
-	n := opened(t, cfg)
+	n := openNode(t, cfg)
 	withdrawn := BreachStatus{ID: treaty.HashOf([]byte("2")), Party: "B", Clause: "1", Decided: 1, Withdrawn: true}
 	final := treaty.TimeOf(time.Unix(1234, 0))
 	stands := BreachStatus{ID: treaty.HashOf([]byte("1")), Party: "A", Clause: "2.1", Decided: final}
@@ -124,36 +128,36 @@ func TestBreachMetric(t *testing.T) {
 	t.Error("no series for the breach")
 }
 
-// Would catch a lone node whose log says so every few seconds, and one that does not say when the others are back.
-func TestLogAway(t *testing.T) {
-	cfg := loner(t, vfs.NewMem())
+// Would catch an isolated node that repeats its warning every few seconds, or does not notice that its peers are back.
+func TestLogDisconnected(t *testing.T) {
+	cfg := isolatedConfig(t, vfs.NewMem())
 	var log bytes.Buffer
 	cfg.Log = slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
-	n := opened(t, cfg)
+	n := openNode(t, cfg)
 	log.Reset()
 	s := n.Status()
-	said := ""
+	logged := ""
 	for range 10 {
-		said = logDisconnected(n.log, said, Conditions(&s, s.Now))
+		logged = logDisconnected(n.log, logged, Conditions(&s, s.Now))
 	}
 	if got := log.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, "not connected: BEL, CZE, DNK") {
 		t.Errorf("the log says %q", got)
 	}
-	said = logDisconnected(n.log, said, nil)
-	if said != "" {
-		t.Errorf("all are back, and %q is remembered", said)
+	logged = logDisconnected(n.log, logged, nil)
+	if logged != "" {
+		t.Errorf("all peers are connected, but the warning %q remains", logged)
 	}
 }
 
 // Would catch a test alert that succeeds although the node itself cannot reach the receiver.
 func TestNodeTriesItsOwnReceivers(t *testing.T) {
-	cfg := loner(t, vfs.NewMem())
+	cfg := isolatedConfig(t, vfs.NewMem())
 	refuses, err := alert.NewCommand(t.TempDir(), []string{"cat", "/nothing/is/here"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	cfg.Receivers = []alert.Receiver{refuses}
-	h, err := opened(t, cfg).Operator()
+	h, err := openNode(t, cfg).Operator()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -36,8 +36,8 @@ type Archive struct {
 	observers
 }
 
-// OpenArchive opens the data folder of a node that will not run again. Of cfg it needs Dir, Net, Nation, Log, Siblings
-// and what is for observers.
+// OpenArchive opens the data folder of a node that will not run again. It uses the fields Dir, Net, Nation, Log and
+// Siblings, and the settings of the public API.
 func OpenArchive(cfg Config) (*Archive, error) {
 	if cfg.FS == nil {
 		cfg.FS = vfs.Default
@@ -70,10 +70,10 @@ func newArchive(cfg Config, db *pebble.DB, ledger *ledger.Ledger) (a *Archive, e
 	return a, nil
 }
 
-// Handler is the public API.
+// Handler returns the public API.
 func (a *Archive) Handler() http.Handler { return a.public.Handler() }
 
-// Run answers until ctx ends, and closes what OpenArchive opened.
+// Run serves the archive until ctx ends, and then closes it.
 func (a *Archive) Run(ctx context.Context) error {
 	if second := kept.OpenCopy(a.cfg.FS, a.cfg.EvidenceCopy, a.cfg.Net.Digest); second != nil {
 		var copying sync.WaitGroup

@@ -18,8 +18,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// askBackup takes a backup of a running node.
-func askBackup(t *testing.T, n *Node) []byte {
+// takeBackup requests a backup through the operator's API.
+func takeBackup(t *testing.T, n *Node) []byte {
 	t.Helper()
 	h, err := n.Operator()
 	if err != nil {
@@ -33,21 +33,21 @@ func askBackup(t *testing.T, n *Node) []byte {
 	return w.Body.Bytes()
 }
 
-// Would catch a restored node that lacks what the backup should hold, or that signs as if nothing had happened.
-func TestRestoredNodeKnowsIt(t *testing.T) {
-	cfg := loner(t, vfs.Default)
+// Would catch a restored node that lacks data from the backup, or that signs without entering backup mode.
+func TestRestoredNodeEntersBackupMode(t *testing.T) {
+	cfg := isolatedConfig(t, vfs.Default)
 	cfg.Dir = filepath.Join(t.TempDir(), "data")
 	if err := os.Mkdir(cfg.Dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	n := opened(t, cfg)
-	memory := []byte("what a source has brought")
+	n := openNode(t, cfg)
+	memory := []byte("the progress of a source")
 	if err := os.WriteFile(filepath.Join(cfg.Dir, "sources", "east.done"), memory, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	backup := askBackup(t, n)
+	backup := takeBackup(t, n)
 	if _, err := os.Stat(filepath.Join(cfg.Dir, "backup")); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("the snapshot stays behind: %v", err)
+		t.Errorf("the temporary snapshot was not removed: %v", err)
 	}
 
 	again := cfg
@@ -56,10 +56,12 @@ func TestRestoredNodeKnowsIt(t *testing.T) {
 	if err != nil || about.Nation != cfg.Nation || size.Files < 5 {
 		t.Fatalf("%+v, %+v, %v", about, size, err)
 	}
-	if got, err := os.ReadFile(filepath.Join(again.Dir, "sources", "east.done")); err != nil || !bytes.Equal(got, memory) {
-		t.Errorf("a source remembers %q, %v", got, err)
+	got, err := os.ReadFile(filepath.Join(again.Dir, "sources", "east.done"))
+	if err != nil || !bytes.Equal(got, memory) {
+		t.Errorf("the restored state of the source is %q, %v", got, err)
 	}
-	if s := opened(t, again).Status(); !slices.ContainsFunc(s.Problems, func(p member.Problem) bool { return p.Kind == member.BackupMode }) {
+	s := openNode(t, again).Status()
+	if !slices.ContainsFunc(s.Problems, func(p member.Problem) bool { return p.Kind == member.BackupMode }) {
 		t.Errorf("the restored node is not in backup mode: %+v", s.Problems)
 	}
 	if _, _, err := RestoreBackup(bytes.NewReader(backup), again.Dir, nil); err == nil {
@@ -67,67 +69,68 @@ func TestRestoredNodeKnowsIt(t *testing.T) {
 	}
 }
 
-// Would catch an operator who reads that his node may contradict itself where it has no backup mode to end.
+// Would catch a warning about contradictory signatures on a node that is not in backup mode.
 func TestVoteAnywayWithoutBackupMode(t *testing.T) {
 	var log bytes.Buffer
-	cfg := loner(t, vfs.NewMem())
+	cfg := isolatedConfig(t, vfs.NewMem())
 	cfg.VoteAnyway, cfg.Log = true, slog.New(slog.NewTextHandler(&log, nil))
-	opened(t, cfg)
+	openNode(t, cfg)
 	if strings.Contains(log.String(), "contradict") {
 		t.Error(&log)
 	}
 }
 
-// Would catch a backup that is taken for whole though a part of it is missing or other, and a restore that leaves half
-// a folder.
-func TestBackupIsWholeOrRefused(t *testing.T) {
-	backup := askBackup(t, opened(t, loner(t, vfs.NewMem())))
+// Would catch the acceptance of a truncated or altered backup, and a failed restore that leaves files behind.
+func TestDamagedBackupIsRefused(t *testing.T) {
+	backup := takeBackup(t, openNode(t, isolatedConfig(t, vfs.NewMem())))
 	if _, _, err := CheckBackup(bytes.NewReader(backup), nil); err != nil {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
 	try := func(name string, b []byte) {
 		t.Helper()
-		if _, _, err := RestoreBackup(bytes.NewReader(b), filepath.Join(dir, "data"), nil); !errors.Is(err, ErrNotWhole) {
+		_, _, err := RestoreBackup(bytes.NewReader(b), filepath.Join(dir, "data"), nil)
+		if !errors.Is(err, ErrNotWhole) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
 	for _, size := range []int{0, 1, 511, 512, len(backup) / 2, len(backup) - 1024 - 512} {
-		try("cut off", backup[:size])
+		try("truncated", backup[:size])
 	}
-	for _, part := range []string{`"nation"`, "[Options]", "  store/OPTIONS"} { // in backup.json, in a file of the store, in the sums
+	// These occur in backup.json, in a file of the store, and in the checksums.
+	for _, part := range []string{`"nation"`, "[Options]", "  store/OPTIONS"} {
 		at := bytes.Index(backup, []byte(part))
 		if at < 0 {
 			t.Fatalf("%s is not in the backup", part)
 		}
 		b := bytes.Clone(backup)
 		b[at+3] ^= 1
-		try("another byte in "+part, b)
+		try("a flipped bit in "+part, b)
 	}
 	try("no backup", []byte("hello"))
 	if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
-		t.Errorf("what was refused has left %v, %v", left, err)
+		t.Errorf("the failed restores have left %v, %v", left, err)
 	}
 }
 
-// Would catch a backup of several accords that lacks one of them, one that is restored in part, and a program that
-// reads the first accord's alone and does not know it for a whole backup.
+// Would catch a backup of several accords that omits one, a partial restore, and a reader that mistakes the first
+// accord's part for the whole backup.
 func TestBackupOfSeveralAccords(t *testing.T) {
-	next := loner(t, vfs.NewMem())
+	next := isolatedConfig(t, vfs.NewMem())
 	next.Net = treatytest.NewWith(4, treatytest.Consulting).Net
-	h, err := opened(t, loner(t, vfs.NewMem())).Operator()
+	h, err := openNode(t, isolatedConfig(t, vfs.NewMem())).Operator()
 	if err != nil {
 		t.Fatal(err)
 	}
 	w := httptest.NewRecorder()
 	body := `{"also": ["` + next.Net.Digest.String() + `"], "files": {"accords/current": "eA=="}}`
 	h.ServeHTTP(w, httptest.NewRequest(http.MethodPost, "http://127.0.0.1/v1/backup", strings.NewReader(body)))
-	first, second := w.Body.Bytes(), askBackup(t, opened(t, next))
+	first, second := w.Body.Bytes(), takeBackup(t, openNode(t, next))
 	dir := t.TempDir()
 	restore := func(b []byte) (found []string, err error) {
 		_, _, err = RestoreBackups(bytes.NewReader(b), func(b BackupInfo) (string, error) {
 			if len(b.Also) == 1 && string(b.Files["accords/current"]) != "x" {
-				t.Errorf("the first names %v", b.Files)
+				t.Errorf("the first part lists the files %v", b.Files)
 			}
 			return filepath.Join(dir, b.Accord.Short()), nil
 		})
@@ -138,9 +141,9 @@ func TestBackupOfSeveralAccords(t *testing.T) {
 		return found, errors.Join(err, bad)
 	}
 	for name, b := range map[string][]byte{
-		"without the second":        first,
-		"the second is cut off":     slices.Concat(first, second[:len(second)/2]),
-		"the first stands for both": slices.Concat(first, first),
+		"without the second":      first,
+		"the second is truncated": slices.Concat(first, second[:len(second)/2]),
+		"the first occurs twice":  slices.Concat(first, first),
 	} {
 		if left, err := restore(b); !errors.Is(err, ErrNotWhole) || len(left) > 0 {
 			t.Errorf("%s: %v, and leaves %v", name, err, left)
@@ -155,18 +158,18 @@ func TestBackupOfSeveralAccords(t *testing.T) {
 	}
 }
 
-// Would catch a backup that is called whole although the store had a flipped bit when it was taken.
+// Would catch a backup that passes its check although the store had a flipped bit when it was taken.
 func TestBackupOfCorruptStore(t *testing.T) {
-	cfg := loner(t, vfs.Default)
+	cfg := isolatedConfig(t, vfs.Default)
 	cfg.Dir = filepath.Join(t.TempDir(), "data")
 	if err := os.Mkdir(cfg.Dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	n := opened(t, cfg)
+	n := openNode(t, cfg)
 	if err := n.member.DB().Flush(); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := CheckBackup(bytes.NewReader(askBackup(t, n)), nil); err != nil {
+	if _, _, err := CheckBackup(bytes.NewReader(takeBackup(t, n)), nil); err != nil {
 		t.Fatal(err)
 	}
 	tables, _ := filepath.Glob(filepath.Join(cfg.Dir, "store", "*.sst"))
@@ -181,7 +184,7 @@ func TestBackupOfCorruptStore(t *testing.T) {
 	if err := os.WriteFile(tables[0], table, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := CheckBackup(bytes.NewReader(askBackup(t, n)), nil); !errors.Is(err, ErrStoreDamaged) {
+	if _, _, err := CheckBackup(bytes.NewReader(takeBackup(t, n)), nil); !errors.Is(err, ErrStoreDamaged) {
 		t.Errorf("got %v, want ErrStoreDamaged", err)
 	}
 }

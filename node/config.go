@@ -24,7 +24,7 @@ import (
 	"truceline/treaty"
 )
 
-// Keys are one nation's private keys: one key, one role.
+// Keys holds one nation's private keys. Each key has a single role.
 type Keys struct {
 	// Treaty signs records and finality votes, Cosign checkpoints; both may sit in hardware.
 	Treaty, Cosign crypto.Signer

@@ -14,15 +14,14 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch an answer, request or reply that is signed into the ledger although it could have no effect, and one that
-// is refused without a word on what to do. That the rest is taken, and that old numbers are refused, shows the script
-// of package cli that runs a network.
+// Would catch an answer, request or reply that enters the ledger although it can have no effect, and a refusal without
+// a remedy. The network script in package cli tests valid submissions and outdated answer numbers.
 func TestConsultationsRefused(t *testing.T) {
 	fix := treatytest.NewWith(4, treatytest.Consulting)
-	cfg := loner(t, vfs.NewMem())
+	cfg := isolatedConfig(t, vfs.NewMem())
 	cfg.Net = fix.Net
-	n := opened(t, cfg)
-	plain := opened(t, loner(t, vfs.NewMem()))
+	n := openNode(t, cfg)
+	plain := openNode(t, isolatedConfig(t, vfs.NewMem()))
 	post := func(n *Node, path string, body []byte) string {
 		t.Helper()
 		h, err := n.Operator()

@@ -35,7 +35,7 @@ func TestDiskForecastSurvivesRestarts(t *testing.T) {
 			time.Sleep(24 * time.Hour)
 		}
 	})
-	n := opened(t, loner(t, fillingDisk{disk, 40}))
+	n := openNode(t, isolatedConfig(t, fillingDisk{disk, 40}))
 	if _, body := get(n.operator, "/healthz"); !strings.Contains(body, "the disk will be full in 20.0 days") {
 		t.Errorf("no alarm: %s", body)
 	}

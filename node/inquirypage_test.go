@@ -75,7 +75,8 @@ func startInquiring(t *testing.T, token string) (nodes []*Node) {
 		treatytest.Inquiring(a)
 		a.Founded, a.Inquiries.HearingNs = treaty.TimeOf(time.Now().Add(-time.Hour)), 1
 		a.Clauses = append(a.Clauses, treaty.Clause{
-			ID: "3", Text: "No artillery.", Act: treaty.ActPresence, Classes: []treaty.EventClass{treaty.ClassArtillery},
+			ID: "3", Text: "No artillery.", Act: treaty.ActPresence,
+			Classes:  []treaty.EventClass{treaty.ClassArtillery},
 			WithinMm: 25e6, Severity: 3, From: a.Founded,
 		})
 	})
@@ -90,8 +91,9 @@ func startInquiring(t *testing.T, token string) (nodes []*Node) {
 	var running sync.WaitGroup
 	t.Cleanup(running.Wait)
 	for _, nation := range fixture.Net.Nations() {
-		cfg, keys := loner(t, vfs.NewMem()), fixture.Keys[nation]
-		cfg.Net, cfg.Nation, cfg.Keys = fixture.Net, nation, Keys{Treaty: keys.Treaty, Cosign: keys.Cosign, Node: keys.Node}
+		cfg, keys := isolatedConfig(t, vfs.NewMem()), fixture.Keys[nation]
+		cfg.Net, cfg.Nation = fixture.Net, nation
+		cfg.Keys = Keys{Treaty: keys.Treaty, Cosign: keys.Cosign, Node: keys.Node}
 		cfg.Listen, cfg.Peers, cfg.Operator, cfg.OperatorToken = peers[nation], peers, "127.0.0.1:0", token
 		_ = reserved[nation].Close()
 		n, err := New(cfg)
@@ -154,7 +156,8 @@ func TestInquiryPage(t *testing.T) {
 
 	id, _ := treaty.ParseHash(path[len("/inquiries/"):])
 	for _, n := range nodes[:2] {
-		if _, err := n.Submit(t.Context(), &treaty.Reply{About: id, Party: "A", Text: "It is a monument."}); err != nil {
+		_, err := n.Submit(t.Context(), &treaty.Reply{About: id, Party: "A", Text: "It is a monument."})
+		if err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -19,8 +19,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// loner is a node without peers.
-func loner(t *testing.T, disk vfs.FS) Config {
+// isolatedConfig returns the configuration of one nation of four, without peers.
+func isolatedConfig(t *testing.T, disk vfs.FS) Config {
 	t.Helper()
 	fix := treatytest.New(4)
 	k := fix.Net.Nations()[0]
@@ -32,8 +32,8 @@ func loner(t *testing.T, disk vfs.FS) Config {
 	}
 }
 
-// opened is a node that does not run.
-func opened(t *testing.T, cfg Config) *Node {
+// openNode opens a node without running it.
+func openNode(t *testing.T, cfg Config) *Node {
 	t.Helper()
 	n, err := New(cfg)
 	if err != nil {
@@ -47,20 +47,20 @@ func opened(t *testing.T, cfg Config) *Node {
 	return n
 }
 
-// Would catch a way to speak for the nation that needs no token, one that takes another's, sensors that are shut out
-// with it, and a node without the setting that asks for one.
+// Would catch a route that signs for the nation with a missing or wrong token, a token that also locks out the sensors,
+// and a node that demands a token although none is configured.
 func TestOperatorToken(t *testing.T) {
-	cfg := loner(t, vfs.NewMem())
+	cfg := isolatedConfig(t, vfs.NewMem())
 	token := strings.Repeat("ab", 32)
 	cfg.OperatorToken = token
-	unprotected, protected := opened(t, loner(t, vfs.NewMem())).operator, opened(t, cfg).operator
+	unprotected, protected := openNode(t, isolatedConfig(t, vfs.NewMem())).operator, openNode(t, cfg).operator
 	ask := func(h http.Handler, path, header string) int {
 		r := httptest.NewRequest(http.MethodPost, "http://127.0.0.1"+path, http.NoBody)
 		r.Header.Set("Authorization", header)
 		w := httptest.NewRecorder()
 		h.ServeHTTP(w, r)
 		if w.Code == http.StatusUnauthorized && !strings.Contains(w.Body.String(), "--dir FOLDER") {
-			t.Errorf("%s: does not say what to do: %s", path, w.Body)
+			t.Errorf("%s: the error gives no remedy: %s", path, w.Body)
 		}
 		return w.Code
 	}
@@ -85,11 +85,11 @@ func TestOperatorToken(t *testing.T) {
 	}
 }
 
-// Would catch a sensors' listener that shows or decides anything of the operator's, or that refuses a sensor.
+// Would catch a sensors' listener that exposes the operator's routes, or refuses a sensor.
 func TestSensorsListener(t *testing.T) {
-	cfg := loner(t, vfs.NewMem())
+	cfg := isolatedConfig(t, vfs.NewMem())
 	cfg.Sensors = "127.0.0.1:0"
-	n := opened(t, cfg)
+	n := openNode(t, cfg)
 	if n.SensorsAddr() == "" {
 		t.Error("sensors have no listener")
 	}
@@ -110,20 +110,20 @@ func TestSensorsListener(t *testing.T) {
 	}
 }
 
-// Would catch a public view that tells where other nations' nodes are, and an operator who is not told why one cannot
-// be reached.
+// Would catch a public view that reveals the peers' addresses, and an operator's status that omits why a peer is
+// unreachable.
 func TestAddressesAreForTheOperator(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	go func() { // a node that hangs up
+	go func() { // a peer that closes every connection
 		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
 			_ = c.Close()
 		}
 	}()
-	cfg := loner(t, vfs.NewMem())
+	cfg := isolatedConfig(t, vfs.NewMem())
 	other, port := cfg.Net.Nations()[1], strconv.Itoa(l.Addr().(*net.TCPAddr).Port)
 	cfg.Peers = map[treaty.Nation][]string{other: {"/ip4/127.0.0.1/tcp/" + port}}
 	n, err := New(cfg)
@@ -139,11 +139,11 @@ func TestAddressesAreForTheOperator(t *testing.T) {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
-			t.Fatalf("the operator reads: %q", n.Status().Network.Members[1].Problem)
+			t.Fatalf("the operator's status lacks the address: %q", n.Status().Network.Members[1].Problem)
 		}
 	}
 	if p := n.Network().Members[1].Problem; p != status.NotConnected {
-		t.Errorf("everybody reads: %q", p)
+		t.Errorf("the public view reveals %q", p)
 	}
 	cancel()
 	if err := <-ended; err != nil {
@@ -156,9 +156,9 @@ func TestAddressesAreForTheOperator(t *testing.T) {
 func TestHideSensors(t *testing.T) {
 	token := strings.Repeat("ab", 32)
 	for _, hide := range []bool{false, true} {
-		cfg := loner(t, vfs.NewMem())
+		cfg := isolatedConfig(t, vfs.NewMem())
 		cfg.OperatorToken, cfg.HideSensors = token, hide
-		n := opened(t, cfg)
+		n := openNode(t, cfg)
 		ask := func(h http.Handler, path, header string) *httptest.ResponseRecorder {
 			r, w := httptest.NewRequest(http.MethodGet, "http://127.0.0.1"+path, nil), httptest.NewRecorder()
 			r.Header.Set("Authorization", header)
@@ -169,12 +169,14 @@ func TestHideSensors(t *testing.T) {
 			"/v1/review": hide, "/review/": hide, "/v1/why": hide, "/v1/letters": hide,
 			"/v1/incidents/" + treaty.HashOf(nil).String(): hide, "/ledger/v1/verdicts": true, "/v1/status": false,
 		} {
-			without, with := ask(n.operatorListener(), path, "").Code, ask(n.operatorListener(), path, "Bearer "+token).Code
+			without := ask(n.operatorListener(), path, "").Code
+			with := ask(n.operatorListener(), path, "Bearer "+token).Code
 			if (without == http.StatusUnauthorized) != guarded || with == http.StatusUnauthorized {
 				t.Errorf("hide_sensors: %v: %s answers %d without the token and %d with it", hide, path, without, with)
 			}
 		}
-		if shown := strings.Contains(ask(n.Observer(), "/metrics", "").Body.String(), "truceline_traffic"); shown == hide {
+		shown := strings.Contains(ask(n.Observer(), "/metrics", "").Body.String(), "truceline_traffic")
+		if shown == hide {
 			t.Errorf("hide_sensors: %v: the public listener shows the node's metrics: %v", hide, shown)
 		}
 	}

@@ -14,17 +14,17 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// waiting is a node that does not run, on whose officer a BREACH of clause 1.2 waits. Two other nations have called it
-// already.
-func waiting(t *testing.T) (n *Node, incident treaty.Hash) {
+// nodeWithPendingReview returns an idle node whose officer must review a BREACH of clause 1.2. Two other nations have
+// already attested it.
+func nodeWithPendingReview(t *testing.T) (n *Node, incident treaty.Hash) {
 	t.Helper()
 	fix := treatytest.NewWith(4, func(a *treaty.Accord) {
 		treatytest.Consulting(a)
 		a.Clauses[2].Text = "No <b>heavy</b> weapons."
 	})
-	cfg := loner(t, vfs.NewMem())
+	cfg := isolatedConfig(t, vfs.NewMem())
 	cfg.Net, cfg.Review, cfg.OperatorToken = fix.Net, true, strings.Repeat("ab", 32)
-	n = opened(t, cfg)
+	n = openNode(t, cfg)
 	at := treatytest.Founded.Add(time.Hour)
 	w := treaty.WindowOf(at, fix.Net.Accord.Policy.Window())
 	seq, ks := map[treaty.Nation]uint64{}, fix.Net.Nations()
@@ -62,10 +62,10 @@ func waiting(t *testing.T) (n *Node, incident treaty.Hash) {
 	return n, in.ID
 }
 
-// Would catch an officer who is not told what his signature would bring about, text that becomes markup, and a decision
-// without the token, a name or a reason, of another site's page, or about a finding that was not shown.
+// Would catch a page that omits the consequences of signing, or renders text as markup. Would also catch the acceptance
+// of a decision without the token, a name or a reason, from another origin, or on a finding that was not displayed.
 func TestReviewPage(t *testing.T) {
-	n, incident := waiting(t)
+	n, incident := nodeWithPendingReview(t)
 	h, err := n.Operator()
 	if err != nil {
 		t.Fatal(err)
@@ -97,7 +97,9 @@ func TestReviewPage(t *testing.T) {
 			"It would meet trigger grave and open a consultation", "BEL: Breach by Southern side, clause 1.2",
 			"Approve and sign: Breach", "48.000000,37.800000 · near Donetsk",
 		},
-		page + "?lang=uk":                   {`<html lang="uk">`, "відкрило б консультації", "Схвалити й підписати: Порушення"},
+		page + "?lang=uk": {
+			`<html lang="uk">`, "відкрило б консультації", "Схвалити й підписати: Порушення",
+		},
 		page + "/map.svg":                   {"<svg", "<ellipse"},
 		"/review/" + treaty.Hash{}.String(): {"This does not wait"},
 	} {
@@ -135,9 +137,9 @@ func TestReviewPage(t *testing.T) {
 		{"no name", "Give your name.", with("officer", " "), 400, nil},
 		{"no reason", "Give the reason", with("why", ""), 400, nil},
 		{"no choice", "Choose what to sign.", with("choice", ""), 400, nil},
-		{"an accusation of his own", "INCONCLUSIVE or NO_BREACH only", with("choice", "change:BREACH"), 400, nil},
+		{"a change to BREACH", "INCONCLUSIVE or NO_BREACH only", with("choice", "change:BREACH"), 400, nil},
 		{
-			"another finding than was shown", "has changed since it was shown", with("seen", treaty.Hash{1}.String()), 400,
+			"an outdated finding", "has changed since it was shown", with("seen", treaty.Hash{1}.String()), 400,
 			nil,
 		},
 		{"another site's page", "refuses cross-origin requests", whole, 403, []string{"Sec-Fetch-Site", "cross-site"}},
@@ -147,11 +149,13 @@ func TestReviewPage(t *testing.T) {
 		},
 	} {
 		w := ask(page, x.form, x.head...)
-		if _, err := n.member.Evidence().Decision(incident); w.Code != x.code || !strings.Contains(w.Body.String(), x.says) || err == nil {
+		_, err := n.member.Evidence().Decision(incident)
+		if w.Code != x.code || !strings.Contains(w.Body.String(), x.says) || err == nil {
 			t.Errorf("%s: %d, decided %v:\n%s", x.name, w.Code, err == nil, w.Body)
 		}
 	}
-	if w := ask(page, with("choice", "decline")); w.Code != http.StatusSeeOther || w.Header().Get("Location") != "/review/#decided" {
+	w := ask(page, with("choice", "decline"))
+	if w.Code != http.StatusSeeOther || w.Header().Get("Location") != "/review/#decided" {
 		t.Errorf("declined: %d %s", w.Code, w.Body)
 	}
 	body := ask("/review/", nil).Body.String()

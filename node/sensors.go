@@ -76,7 +76,7 @@ type Beside = judging.Beside
 // HandedOver records that the governments have replaced an accord whose network could no longer certify entries.
 type HandedOver = judging.HandedOver
 
-// SharedWork is described at its type.
+// SharedWork lets the nodes in one process share the results of their computations.
 type SharedWork = judging.SharedWork
 
 // TellBeside returns the terms and notices that apply at the given change of accord, or nil until they are FINAL.
@@ -119,7 +119,7 @@ func Redrive(
 		line = sources[0].Line
 	}
 	sources = withPush(sources, inv)
-	// Whether it decodes is all that matters here, and the mode does not.
+	// The mode does not affect whether a message decodes.
 	if s := form.InvitedSource(treaty.ModeTest, func(string) string { return "" }); checkNoConflict(s, sources) == nil {
 		sources = append(sources, s)
 	}

@@ -14,9 +14,9 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a node that nobody opens again after backup mode, one whose operator's word is taken twice, so that it
-// never leaves backup mode, and one that is opened again after it has failed.
-func TestKeepOpensAgain(t *testing.T) {
+// Would catch a node that is not reopened after backup mode, a FromBackup that applies again and so keeps it in that
+// mode, and a node that is reopened after a failure.
+func TestSuperviseReopens(t *testing.T) {
 	f := treatytest.New(4)
 	ks := f.Keys["AUT"]
 	cfg := Config{
@@ -29,19 +29,19 @@ func TestKeepOpensAgain(t *testing.T) {
 	cancel()
 	failed := errors.New("the disk is gone")
 	results := []error{fmt.Errorf("%w: in", ErrAgain), fmt.Errorf("%w: out", ErrAgain), failed, nil}
-	var said []bool
+	var fromBackup []bool
 	err := Supervise(cfg, func(n *Node) error {
-		said = append(said, n.cfg.FromBackup)
+		fromBackup = append(fromBackup, n.cfg.FromBackup)
 		if err := n.Run(ended); err != nil {
 			t.Fatal(err)
 		}
-		return results[len(said)-1]
+		return results[len(fromBackup)-1]
 	})
-	if !errors.Is(err, failed) || !slices.Equal(said, []bool{true, false, false}) {
-		t.Errorf("%v after %d times, the operator's word %v", err, len(said), said)
+	if !errors.Is(err, failed) || !slices.Equal(fromBackup, []bool{true, false, false}) {
+		t.Errorf("got %v after %d runs, with FromBackup %v", err, len(fromBackup), fromBackup)
 	}
 	cfg.Nation = "XXX"
 	if err := Supervise(cfg, func(*Node) error { return nil }); err == nil {
-		t.Error("a node of no nation is opened")
+		t.Error("a node of an unknown nation was opened")
 	}
 }

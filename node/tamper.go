@@ -17,20 +17,19 @@ import (
 // network's defences (testnet/adversary); Validate refuses it under any accord that is not an exercise. A Tamper has no
 // more power than a nation has that changed its node: it controls only its own keys and messages.
 type Tamper interface {
-	// Author sees what the pipeline is about to sign (seals, incidents, attestations) and returns what is signed
-	// instead.
+	// Author receives each seal, incident or attestation before it is signed, and returns the body to sign instead.
 	Author(treaty.Body) treaty.Body
-	// Out sees a frame that leaves for one nation and returns the frames that leave instead; they must be new or msg.
+	// Out receives each outgoing frame, and returns the frames to send instead. Each must be msg or a new slice.
 	Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte
-	// In sees a frame that arrives and says whether this node hears it.
+	// In reports whether to deliver an incoming frame.
 	In(from treaty.Nation, c peer.Class, msg []byte) bool
-	// Serve reports whether a nation that asks for a batch is answered.
+	// Serve reports whether to answer a nation's request for a batch.
 	Serve(to treaty.Nation) bool
-	// Run acts without being asked, until ctx ends.
+	// Run initiates the Tamper's own actions, until ctx ends.
 	Run(context.Context, AdversaryAPI) error
 }
 
-// OrderTamper is a Tamper that stands between Raft and the wire as well.
+// OrderTamper is a Tamper that also intercepts Raft's frames.
 type OrderTamper interface {
 	Tamper
 	raftnet.Tamper
@@ -43,14 +42,14 @@ type AdversaryAPI struct {
 	Submit func(context.Context, treaty.Body) (*treaty.Record, error)
 	// Post submits NDJSON lines to the node's sensor intake.
 	Post func(context.Context, []byte) error
-	// Now is its sensor clock.
+	// Now reads the node's sensor clock.
 	Now    func() treaty.Time
 	Status func() Status
-	// Observer is its own public API.
+	// Observer is the node's public API.
 	Observer http.Handler
-	// Certified is the last certificate that it holds, nil at the start.
+	// Certified returns the node's last certificate, or nil before the first.
 	Certified func() *treaty.Certificate
-	// Order sends Raft frames that this node's Raft knows nothing of (raftnet.Group.Inject).
+	// Order sends Raft frames that the node's own Raft did not produce.
 	Order func(ctx context.Context, to string, pace time.Duration, frames ...[]byte) error
 }
 

@@ -11,10 +11,10 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// quietTamper does nothing; it must not even be called.
+// quietTamper panics if any of its methods is called.
 type quietTamper struct{ Tamper }
 
-// A node that counts by rules which it does not know would leave the others' ledger at once.
+// Would catch a node that runs under rules that it does not know. Its ledger would diverge at once.
 func TestUnknownRulesDoNotRun(t *testing.T) {
 	f := treatytest.NewWith(4, func(a *treaty.Accord) { a.Policy.Rules = treaty.NewestRules + 1 })
 	ks := f.Keys["AUT"]
@@ -27,11 +27,12 @@ func TestUnknownRulesDoNotRun(t *testing.T) {
 	}
 }
 
-// A node of a real accord must refuse to be made hostile; in an exercise it may.
+// Would catch a node that accepts a Tamper under a real accord, or refuses one in an exercise.
 func TestTamperInExercisesOnly(t *testing.T) {
 	for _, exercise := range []bool{true, false} {
 		f := treatytest.NewWith(4, func(a *treaty.Accord) {
-			if a.Exercise = exercise; !exercise {
+			a.Exercise = exercise
+			if !exercise {
 				a.Origin = "test.truceline/1"
 			}
 		})

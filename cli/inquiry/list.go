@@ -20,7 +20,7 @@ func readList(c *ucli.Context, node *client.Client) (all []api.Summary, err erro
 	return all, err
 }
 
-// questionWidth is what the other columns leave of 80.
+// questionWidth is the width of the question column that makes the table 80 characters wide.
 const questionWidth = 27
 
 func list(c *ucli.Context) error {

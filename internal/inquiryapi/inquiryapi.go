@@ -56,7 +56,7 @@ type Exhibit struct {
 	Content *exhibit.Description `json:"content,omitempty"`
 }
 
-// FileStatus says whether a node holds the file of an exhibit.
+// FileStatus is the state of an exhibit's file on one node, with the progress of its transfer.
 type FileStatus struct {
 	State    string `json:"state"` // held, fetching or absent
 	Received int64  `json:"received"`

@@ -10,63 +10,63 @@ import (
 	"time"
 )
 
-// Config is what an Alerter needs. Fields without a word on defaults are required.
+// Config configures an Alerter.
 type Config struct {
-	// File keeps what was told.
+	// File stores the sent alerts and the undelivered events.
 	File string
-	// Source names this node in its events, and Nation whose it is.
+	// Source and Nation identify this node in its events.
 	Source, Nation string
 	// Exercise marks events of an exercise.
 	Exercise bool
-	// Receivers are told; each has a name of its own.
+	// Receivers get every event. Their names must be distinct.
 	Receivers []Receiver
 	Log       *slog.Logger
 }
 
-// Receiver takes events. Who starts to use one runs one delivery at a time.
+// Receiver is a destination of events. Callers make one delivery at a time.
 type Receiver interface {
 	Name() string
-	// Deliver hands over a CloudEvent in JSON. nil: it was taken.
+	// Deliver sends a CloudEvent in JSON, and returns nil if it was accepted.
 	Deliver(ctx context.Context, event []byte) error
 }
 
-// Alerter tells conditions to receivers. Safe for concurrent use.
+// Alerter sends conditions to receivers. It is safe for concurrent use.
 type Alerter struct {
 	cfg     Config
 	started time.Time
 	wake    map[string]chan struct{} // by receiver
 
-	mu      sync.Mutex // guards what follows, and the file
-	book    *book
-	sights  map[name]sight
-	failing map[string]failure // by receiver
-	unsaved bool               // the file could not be written
+	mu        sync.Mutex // guards the remaining fields and the file
+	journal   *journal
+	presences map[conditionKey]presence
+	failing   map[string]failure // by receiver
+	unsaved   bool               // the file could not be written
 }
 
-// failure is that a receiver takes nothing.
+// failure describes a receiver's current series of failed deliveries.
 type failure struct {
 	since time.Time
 	err   string
 }
 
-// Status is how the alerts are.
+// Status describes the delivery of alerts.
 type Status struct {
 	Receivers []string `json:"receivers"`
-	Waiting   int      `json:"waiting"` // events that some receiver has not taken
-	// Failing is since when a receiver has refused all; Error is its last answer.
+	Waiting   int      `json:"waiting"` // the events that some receiver has not accepted
+	// Failing is the time since which all deliveries to a receiver have failed. Error is the last failure.
 	Failing time.Time `json:"failing_since,omitzero"`
 	Error   string    `json:"error,omitempty"`
 }
 
-// New reads what was told before. Nothing runs before Run.
+// New returns an Alerter with its stored state. It delivers nothing until Run is called.
 func New(cfg Config) (*Alerter, error) {
-	b, err := openBook(cfg.File)
+	b, err := openJournal(cfg.File)
 	if err != nil {
 		return nil, err
 	}
 	a := &Alerter{
-		cfg: cfg, started: time.Now(), wake: map[string]chan struct{}{}, book: b, sights: map[name]sight{},
-		failing: map[string]failure{},
+		cfg: cfg, started: time.Now(), wake: map[string]chan struct{}{}, journal: b,
+		presences: map[conditionKey]presence{}, failing: map[string]failure{},
 	}
 	for _, r := range cfg.Receivers {
 		if a.wake[r.Name()] != nil {
@@ -74,25 +74,24 @@ func New(cfg Config) (*Alerter, error) {
 		}
 		a.wake[r.Name()] = make(chan struct{}, 1)
 	}
-	// What waits for a receiver that was taken out of the configuration waits for nobody.
+	// Drop the deliveries to receivers that are no longer configured.
 	for i := range b.Out {
 		b.Out[i].To = slices.DeleteFunc(b.Out[i].To, func(to string) bool { return a.wake[to] == nil })
 	}
-	b.tidy()
+	b.dropDelivered()
 	return a, nil
 }
 
-// tidy forgets events that all have taken.
-func (b *book) tidy() {
+// dropDelivered removes the events that all receivers have accepted.
+func (b *journal) dropDelivered() {
 	b.Out = slices.DeleteFunc(b.Out, func(o outgoing) bool { return len(o.To) == 0 })
 }
 
-// Take compares the conditions of this moment with what was told, and writes down what is new before anybody hears of
-// it.
+// Take compares the current conditions with the sent alerts, and stores an event for each change before its delivery.
 func (a *Alerter) Take(now time.Time, conditions []Condition) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	changes := a.book.compare(now, a.started, conditions, a.sights)
+	changes := a.journal.compare(now, a.started, conditions, a.presences)
 	if len(changes) == 0 {
 		return
 	}
@@ -102,7 +101,7 @@ func (a *Alerter) Take(now time.Time, conditions []Condition) {
 	}
 	for _, c := range changes {
 		id, raw := a.cfg.event(c.Condition, c.over, now)
-		a.book.Out = append(a.book.Out, outgoing{id, raw, slices.Clone(to)})
+		a.journal.Out = append(a.journal.Out, outgoing{id, raw, slices.Clone(to)})
 	}
 	a.save()
 	for _, w := range a.wake {
@@ -113,20 +112,21 @@ func (a *Alerter) Take(now time.Time, conditions []Condition) {
 	}
 }
 
-// save writes the book down. That the disk is full must be told all the same, and perhaps again after a restart.
+// save writes the journal. A failure is only logged, because an alert about a full disk must still be sent, even at the
+// risk of a duplicate after a restart.
 func (a *Alerter) save() {
-	err := a.book.save(a.cfg.File)
+	err := a.journal.save(a.cfg.File)
 	if err != nil && !a.unsaved {
 		a.cfg.Log.Error("after a restart alerts may be sent again", slog.Any("error", err))
 	}
 	a.unsaved = err != nil
 }
 
-// Status says how the alerts are.
+// Status returns the current state of delivery.
 func (a *Alerter) Status() Status {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	s := Status{Waiting: len(a.book.Out)}
+	s := Status{Waiting: len(a.journal.Out)}
 	for _, r := range a.cfg.Receivers {
 		s.Receivers = append(s.Receivers, r.Name())
 		if f, ok := a.failing[r.Name()]; ok && (s.Failing.IsZero() || f.since.Before(s.Failing)) {
@@ -136,10 +136,10 @@ func (a *Alerter) Status() Status {
 	return s
 }
 
-// Pauses after a delivery that failed.
+// The bounds of the backoff after a failed delivery.
 const (
-	firstPause = time.Second
-	longPause  = 5 * time.Minute
+	minBackoff = time.Second
+	maxBackoff = 5 * time.Minute
 )
 
 // Run delivers until ctx ends.
@@ -152,8 +152,8 @@ func (a *Alerter) Run(ctx context.Context) error {
 	return nil
 }
 
-// serve hands one receiver its events, one by one. After one that it did not take, the next one's turn comes: what it
-// will never take holds up nothing else.
+// serve delivers events to one receiver. After a failure it moves on to the next event, so that one which the receiver
+// always rejects blocks no other.
 func (a *Alerter) serve(ctx context.Context, r Receiver) {
 	var pause time.Duration
 	last := ""
@@ -172,14 +172,15 @@ func (a *Alerter) serve(ctx context.Context, r Receiver) {
 		if err == nil {
 			pause = 0
 		}
-		if a.done(r.Name(), o.ID, err); err == nil {
+		a.recordResult(r.Name(), o.ID, err)
+		if err == nil {
 			continue
 		}
 		pause *= 2
-		if wish, ok := errors.AsType[*notBefore](err); ok {
-			pause = wish.after
+		if refusal, ok := errors.AsType[*retryAfterError](err); ok {
+			pause = refusal.after
 		}
-		pause = min(max(pause, firstPause), longPause)
+		pause = min(max(pause, minBackoff), maxBackoff)
 		a.cfg.Log.Warn("an alert was not delivered; retrying", slog.String("receiver", r.Name()),
 			slog.String("event", o.ID), slog.Any("error", err),
 			slog.Duration("in", pause))
@@ -191,21 +192,21 @@ func (a *Alerter) serve(ctx context.Context, r Receiver) {
 	}
 }
 
-// next is the event that a receiver gets after another one, in turn.
+// next returns a receiver's first undelivered event after last, wrapping around.
 func (a *Alerter) next(to, last string) (o outgoing, ok bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	from := 1 + slices.IndexFunc(a.book.Out, func(o outgoing) bool { return o.ID == last })
-	for i := range a.book.Out {
-		if o := a.book.Out[(from+i)%len(a.book.Out)]; slices.Contains(o.To, to) {
+	from := 1 + slices.IndexFunc(a.journal.Out, func(o outgoing) bool { return o.ID == last })
+	for i := range a.journal.Out {
+		if o := a.journal.Out[(from+i)%len(a.journal.Out)]; slices.Contains(o.To, to) {
 			return o, true
 		}
 	}
 	return o, false
 }
 
-// done notes what became of a delivery.
-func (a *Alerter) done(to, id string, err error) {
+// recordResult records the outcome of a delivery.
+func (a *Alerter) recordResult(to, id string, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if err != nil {
@@ -218,26 +219,26 @@ func (a *Alerter) done(to, id string, err error) {
 		return
 	}
 	delete(a.failing, to)
-	if i := slices.IndexFunc(a.book.Out, func(o outgoing) bool { return o.ID == id }); i >= 0 {
-		a.book.Out[i].To = slices.DeleteFunc(a.book.Out[i].To, func(r string) bool { return r == to })
-		a.book.tidy()
+	if i := slices.IndexFunc(a.journal.Out, func(o outgoing) bool { return o.ID == id }); i >= 0 {
+		a.journal.Out[i].To = slices.DeleteFunc(a.journal.Out[i].To, func(r string) bool { return r == to })
+		a.journal.dropDelivered()
 	}
 	a.save()
 }
 
 const (
-	// within is how long one delivery may take, and lastWords how long it may go on when the node stops: what is cut
-	// off would come twice.
-	within    = 30 * time.Second
-	lastWords = 3 * time.Second
+	// deliveryTimeout bounds one delivery. shutdownGrace lets it finish when the node stops, because an interrupted
+	// delivery would be repeated.
+	deliveryTimeout = 30 * time.Second
+	shutdownGrace   = 3 * time.Second
 )
 
-// Try hands a receiver an event that says nothing but that events arrive.
+// Try sends a test event to a receiver.
 func Try(ctx context.Context, r Receiver, nation string) error { return deliver(ctx, r, Trial(nation)) }
 
 func deliver(ctx context.Context, r Receiver, event []byte) error {
-	under, cancel := context.WithTimeout(context.WithoutCancel(ctx), within)
+	delivery, cancel := context.WithTimeout(context.WithoutCancel(ctx), deliveryTimeout)
 	defer cancel()
-	defer context.AfterFunc(ctx, func() { time.AfterFunc(lastWords, cancel) })()
-	return r.Deliver(under, event)
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(shutdownGrace, cancel) })()
+	return r.Deliver(delivery, event)
 }

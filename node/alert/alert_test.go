@@ -19,34 +19,34 @@ import (
 	"time"
 )
 
-// ear is a receiver that notes what it is told, as TYPE ABOUT, and refuses while it is deaf.
-type ear struct {
-	mu    sync.Mutex
-	deaf  bool
-	heard []string
-	ids   []string
+// recorder is a receiver that records each event as "TYPE ABOUT". It refuses events while down is set.
+type recorder struct {
+	mu       sync.Mutex
+	down     bool
+	received []string
+	ids      []string
 }
 
-func (e *ear) Name() string { return "ear" }
+func (e *recorder) Name() string { return "recorder" }
 
-func (e *ear) Deliver(_ context.Context, raw []byte) error {
+func (e *recorder) Deliver(_ context.Context, raw []byte) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.deaf {
-		return errors.New("deaf")
+	if e.down {
+		return errors.New("the receiver is down")
 	}
 	var v event
 	if err := json.Unmarshal(raw, &v); err != nil {
 		return err
 	}
-	e.heard = append(e.heard, strings.TrimSpace(strings.TrimPrefix(v.Type, "truceline.")+" "+v.Subject))
+	e.received = append(e.received, strings.TrimSpace(strings.TrimPrefix(v.Type, "truceline.")+" "+v.Subject))
 	e.ids = append(e.ids, v.ID)
 	return nil
 }
 
-// Would catch an alert that comes twice, also over restarts, one for a connection that was gone for a moment, one that
-// never comes again, and one that nobody gets because the receiver was down.
-func TestOnceEach(t *testing.T) {
+// Would catch a duplicate alert, even across restarts, an alert for a brief disconnection, a recurring fault that is
+// not reported again, and an alert that is lost while the receiver is down.
+func TestEachAlertIsSentOnce(t *testing.T) {
 	finality := Condition{Kind: Finality, Class: Fault, After: 15 * time.Second}
 	breach := func(id string) Condition { return Condition{Kind: Breach, Class: News, About: id} }
 	silent := Condition{Kind: SensorsSilent, Class: Fault, About: "array", After: time.Hour}
@@ -54,11 +54,11 @@ func TestOnceEach(t *testing.T) {
 		wait    time.Duration
 		now     []Condition
 		restart bool
-		deaf    bool
-		want    string // heard in this step
+		down    bool
+		want    string // the events delivered in this step
 	}
 	for name, steps := range map[string][]step{
-		"a moment": {{now: []Condition{finality}}, {wait: 14 * time.Second}, {wait: time.Hour}},
+		"a brief fault": {{now: []Condition{finality}}, {wait: 14 * time.Second}, {wait: time.Hour}},
 		"a fault lasts, is over, and comes again": {
 			{now: []Condition{finality}},
 			{wait: 15 * time.Second, now: []Condition{finality}, want: "finality"},
@@ -83,18 +83,20 @@ func TestOnceEach(t *testing.T) {
 			{now: []Condition{breach("1"), silent}, want: "breach 1"},
 			{wait: 15 * time.Second, now: []Condition{breach("1"), silent}, want: "sensors-silent array"},
 			{restart: true, now: []Condition{breach("1"), breach("2")}, want: "breach 2"},
-			{wait: time.Hour, now: []Condition{breach("1"), breach("2")}}, // who has run for an hour cannot say yet that the array spoke
+			// One hour of uptime is too short to conclude that the array is no longer silent.
+			{wait: time.Hour, now: []Condition{breach("1"), breach("2")}},
 			{wait: 2 * time.Minute, now: []Condition{breach("1"), breach("2")}, want: "sensors-silent.over array"},
 			{restart: true, now: []Condition{breach("1"), breach("2")}},
 		},
 		"the receiver is down, over a restart too": {
-			{now: []Condition{breach("1")}, deaf: true},
-			{wait: time.Hour, now: []Condition{breach("1"), breach("2")}, deaf: true},
-			{restart: true, now: []Condition{breach("1"), breach("2")}, deaf: true},
+			{now: []Condition{breach("1")}, down: true},
+			{wait: time.Hour, now: []Condition{breach("1"), breach("2")}, down: true},
+			{restart: true, now: []Condition{breach("1"), breach("2")}, down: true},
 			{wait: time.Hour, now: []Condition{breach("2")}, want: "breach 1, breach 2"},
 		},
 		"not before its time": {
-			{now: []Condition{{Kind: AnswerDue, Class: Task, Tell: time.Date(2000, 1, 1, 1, 0, 0, 0, time.UTC)}}}, // the bubble begins at midnight
+			// Virtual time starts at midnight.
+			{now: []Condition{{Kind: AnswerDue, Class: Task, Tell: time.Date(2000, 1, 1, 1, 0, 0, 0, time.UTC)}}},
 			{wait: time.Hour, now: []Condition{{
 				Kind: AnswerDue, Class: Task,
 				Tell: time.Date(2000, 1, 1, 1, 0, 0, 0, time.UTC),
@@ -104,7 +106,7 @@ func TestOnceEach(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "alerts.json")
 			synctest.Test(t, func(t *testing.T) {
-				e := &ear{}
+				e := &recorder{}
 				start := func() (*Alerter, func()) {
 					a, err := New(Config{
 						File: file, Source: "/x", Nation: "AUT", Receivers: []Receiver{e},
@@ -126,16 +128,16 @@ func TestOnceEach(t *testing.T) {
 						a, stop = start()
 					}
 					e.mu.Lock()
-					e.heard, e.deaf = nil, s.deaf
+					e.received, e.down = nil, s.down
 					e.mu.Unlock()
 					time.Sleep(s.wait)
 					a.Take(time.Now(), s.now)
 					synctest.Wait()
-					slices.Sort(e.heard) // what waited comes in turns
-					if got := strings.Join(e.heard, ", "); got != s.want {
+					slices.Sort(e.received) // retries may reorder events
+					if got := strings.Join(e.received, ", "); got != s.want {
 						t.Errorf("step %d: heard %q, want %q", i, got, s.want)
 					}
-					if st := a.Status(); (st.Waiting > 0) != s.deaf || s.deaf == st.Failing.IsZero() {
+					if st := a.Status(); (st.Waiting > 0) != s.down || s.down == st.Failing.IsZero() {
 						t.Errorf("step %d: %+v", i, st)
 					}
 				}
@@ -148,8 +150,7 @@ func TestOnceEach(t *testing.T) {
 	}
 }
 
-// Would catch a webhook that takes a refusal for an answer, follows a redirect with the secret, or tells the address to
-// the log.
+// Would catch a webhook that treats a refusal as success, follows a redirect with the secret, or logs its address.
 func TestWebhook(t *testing.T) {
 	var got []string
 	code := http.StatusNoContent
@@ -190,18 +191,18 @@ func TestWebhook(t *testing.T) {
 	}
 	for _, header := range []string{"secret", "A: b\nC: d", ": b", "A b: c", "A:"} {
 		if _, err := NewWebhook(srv.URL, header); err == nil {
-			t.Errorf("header %q is taken", header)
+			t.Errorf("the invalid header %q is accepted", header)
 		}
 	}
 }
 
-// Would catch a webhook that is asked again before it wants to be, or hours later because it says so.
+// Would catch a retry before the time in Retry-After, and a header that delays it by hours.
 func TestRetryAfter(t *testing.T) {
 	for header, want := range map[string]time.Duration{
-		"7": 7 * time.Second, "0": firstPause, "86400": longPause,
-		"99999999999999999999": firstPause, "soon": firstPause, "": firstPause,
+		"7": 7 * time.Second, "0": minBackoff, "86400": maxBackoff,
+		"99999999999999999999": minBackoff, "soon": minBackoff, "": minBackoff,
 		"Sat, 01 Jan 2000 00:01:30 GMT": 90 * time.Second, // the bubble begins at midnight
-		"Fri, 31 Dec 1999 23:00:00 GMT": firstPause,
+		"Fri, 31 Dec 1999 23:00:00 GMT": minBackoff,
 	} {
 		file := filepath.Join(t.TempDir(), "alerts.json")
 		synctest.Test(t, func(t *testing.T) {
@@ -211,7 +212,8 @@ func TestRetryAfter(t *testing.T) {
 			}
 			began, asked := time.Now(), []time.Duration{}
 			handler := http.HandlerFunc(func(rw http.ResponseWriter, _ *http.Request) {
-				if asked = append(asked, time.Since(began)); len(asked) == 1 {
+				asked = append(asked, time.Since(began))
+				if len(asked) == 1 {
 					rw.Header().Set("Retry-After", header)
 					rw.WriteHeader(http.StatusTooManyRequests)
 				}
@@ -246,8 +248,7 @@ func (m inMemory) RoundTrip(r *http.Request) (*http.Response, error) {
 	return rec.Result(), nil
 }
 
-// Would catch a command that a shell reads, one that gets words of the event as arguments, and one whose failure passes
-// for success.
+// Would catch a command that passes through a shell, receives the event's text as arguments, or fails unnoticed.
 func TestCommand(t *testing.T) {
 	dir := t.TempDir()
 	run := func(args ...string) error {
@@ -260,7 +261,8 @@ func TestCommand(t *testing.T) {
 	if err := run("tee", "a file; touch y"); err != nil {
 		t.Fatal(err)
 	}
-	if b, err := os.ReadFile(filepath.Join(dir, "a file; touch y")); err != nil || string(b) != `{"what":"$(touch x)"}` {
+	b, err := os.ReadFile(filepath.Join(dir, "a file; touch y"))
+	if err != nil || string(b) != `{"what":"$(touch x)"}` {
 		t.Errorf("it got %q, %v", b, err)
 	}
 	if fs, _ := os.ReadDir(dir); len(fs) != 1 {
@@ -270,7 +272,7 @@ func TestCommand(t *testing.T) {
 		t.Errorf("a failure: %v", err)
 	}
 	if err := run("no-such-program"); err == nil {
-		t.Error("a program that is not there")
+		t.Error("a missing program is accepted")
 	}
 	if err := run("true"); err != nil {
 		t.Errorf("a program that reads nothing: %v", err)

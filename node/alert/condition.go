@@ -2,42 +2,41 @@ package alert
 
 import "time"
 
-// Condition is one thing that the duty officer should know of.
+// Condition is a fault, task or piece of news for the duty officer.
 type Condition struct {
 	Kind  Kind  `json:"kind"`
 	Class Class `json:"class"`
-	// About says which of several of one kind: an incident, a verdict, a source. Kind and About together name a
-	// condition.
+	// About is the subject, such as an incident, a verdict or a source. Kind and About identify a condition.
 	About string `json:"about,omitempty"`
 	What  string `json:"what"`
 	Do    string `json:"do"`
-	// Since is when it began and Until when it will be too late, by this machine's clock; zero: not known, and never.
+	// Since is the start, or zero if unknown. Until is the deadline, or zero if none. Both use this machine's clock.
 	Since time.Time `json:"since,omitzero"`
 	Until time.Time `json:"until,omitzero"`
-	// Tell is before when it is not told, though it is there; zero: at once.
+	// Tell is the earliest time to send an alert. Zero means at once.
 	Tell time.Time `json:"-"`
-	// Silent conditions are shown and never told: another one stands for them.
+	// Silent conditions are displayed but never sent, because another condition covers them.
 	Silent bool `json:"-"`
-	// After is how long it had to last before it counted: a node that has run for less cannot say that it is over.
+	// After is the time needed to detect the condition. A node with less uptime cannot conclude that it is over.
 	After time.Duration `json:"after_ns,omitempty"`
 }
 
-// Class is what a condition asks of people.
+// Class groups conditions by the response that they need.
 type Class string
 
 // The classes.
 const (
-	Fault Class = "fault" // something does not work; it is told when that is over, too
-	Task  Class = "task"  // something waits for a person
-	News  Class = "news"  // something has happened, and nothing is wrong with the node
+	Fault Class = "fault" // a malfunction, whose end is also reported
+	Task  Class = "task"  // a person must act
+	News  Class = "news"  // information only: the node is healthy
 )
 
-// Kind names a condition to programs: it never changes its meaning.
+// Kind is the machine-readable name of a condition. Its meaning never changes.
 type Kind string
 
-// The kinds that are not those of node/member's problems.
+// The kinds of condition.
 const (
-	Finality      Kind = "finality" // nothing becomes FINAL, though something waits to
+	Finality      Kind = "finality" // records are pending, but none becomes FINAL
 	NoMargin      Kind = "no-margin"
 	Away          Kind = "nations-away"
 	Dropped       Kind = "nation-dropped"
@@ -66,8 +65,8 @@ const (
 	Review        Kind = "review"
 	AnswerDue     Kind = "answer-due"
 	Successor     Kind = "successor" // another accord takes over, and this nation's node is not ready for it
-	// Of a change of the accord: too few nations support it, too few did, it is decided, this nation is not a member then,
-	// and an accord has ended.
+	// The stages of a change of accord, in order: it lacks support, has failed, is decided, excludes this nation, and
+	// has ended the old accord.
 	SupportMissing  Kind = "support-missing"
 	ChangeFailed    Kind = "change-failed"
 	Takeover        Kind = "takeover"
@@ -81,8 +80,8 @@ const (
 	Breach          Kind = "breach"
 	BreachUndone    Kind = "breach-withdrawn"
 	Withdrawing     Kind = "withdrawing"    // some nations no longer stand by a finding
-	OtherProblem    Kind = "problem"        // of a node whose version does not name it
-	LedgerStalled   Kind = "ledger-stalled" // from here on those of node/member
+	OtherProblem    Kind = "problem"        // reported by an older node that gives no kind
+	LedgerStalled   Kind = "ledger-stalled" // from here to NoLeader: the values of member.ProblemKind
 	BackupMode      Kind = "backup-mode"
 	KeyElsewhere    Kind = "key-elsewhere"
 	KeysAway        Kind = "keys-away"
@@ -94,10 +93,10 @@ const (
 	HistoryMissing  Kind = "history-missing"
 	NoQuorum        Kind = "no-quorum"
 	NoLeader        Kind = "no-leader"
-	Index           Kind = "index" // what observers ask cannot be read
+	Index           Kind = "index" // the observers' index is unreadable
 )
 
-// Kinds are all of them, for metrics that must be there before anything is wrong.
+// Kinds returns all kinds, so that their metrics can be exported before any condition occurs.
 func Kinds() []Kind {
 	return []Kind{
 		Finality, NoMargin, Away, Dropped, Twice, Flood, VotedTwice, Contradiction, Behind, Clock, DiskFull, DiskLow,

@@ -20,16 +20,16 @@ type event struct {
 	Data            data      `json:"data"`
 }
 
-// data is what an event says.
+// data is an event's payload.
 type data struct {
 	Condition
 	Nation   string `json:"nation"`
 	Exercise bool   `json:"exercise"`
-	// Over: the condition has ended.
+	// Over is set if the condition has ended.
 	Over bool `json:"over"`
 }
 
-// typeOf is an event's type: truceline.finality, and truceline.finality.over when that has ended.
+// typeOf returns an event's type, such as truceline.finality, or truceline.finality.over for the condition's end.
 func typeOf(k Kind, over bool) string {
 	if over {
 		return "truceline." + string(k) + ".over"
@@ -37,7 +37,7 @@ func typeOf(k Kind, over bool) string {
 	return "truceline." + string(k)
 }
 
-// Trial is an event that says nothing but that events arrive.
+// Trial returns a test event.
 func Trial(nation string) []byte {
 	c := Config{Source: "/truceline/trial/" + nation, Nation: nation}
 	_, raw := c.event(Condition{
@@ -47,7 +47,7 @@ func Trial(nation string) []byte {
 	return raw
 }
 
-// maxWhat bounds what an event says in words.
+// maxWhat bounds an event's description, in bytes.
 const maxWhat = 2000
 
 func (c *Config) event(k Condition, over bool, now time.Time) (id string, raw json.RawMessage) {
@@ -63,7 +63,7 @@ func (c *Config) event(k Condition, over bool, now time.Time) (id string, raw js
 		DataContentType: "application/json", Data: data{k, c.Nation, c.Exercise, over},
 	})
 	if err != nil {
-		panic("alert: an event cannot be written: " + err.Error()) // plain data; a bug of ours
+		panic("alert: encode event: " + err.Error()) // plain data always encodes
 	}
 	return id, raw
 }

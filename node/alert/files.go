@@ -11,7 +11,7 @@ type File struct {
 	Bytes []byte
 }
 
-// Files are rules for Prometheus and a dashboard for Grafana.
+// Files returns alerting rules for Prometheus and a dashboard for Grafana.
 func Files() (out []File) {
 	for _, name := range []string{"truceline.rules.yml", "truceline-dashboard.json"} {
 		b, err := embedded.ReadFile("files/" + name)

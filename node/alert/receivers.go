@@ -16,30 +16,31 @@ import (
 	"time"
 )
 
-// maxAnswer bounds what is read of a receiver's answer, for the log.
+// maxAnswer bounds the part of a receiver's response that is read for the log.
 const maxAnswer = 1 << 10
 
 // webhook posts events to an address.
 type webhook struct {
 	url          string
-	name, secret string // of a header; "" for none
+	name, secret string // an optional header and its value
 	http         *http.Client
 }
 
-// NewWebhook is a receiver that gets each event as an HTTP POST and takes it with any status 2xx. header is one line,
-// such as "Authorization: Bearer abc", or empty.
+// NewWebhook returns a receiver that POSTs each event, and treats any 2xx status as success. header is empty or one
+// line, such as "Authorization: Bearer abc".
 func NewWebhook(address, header string) (Receiver, error) {
 	if err := CheckWebhook(address); err != nil {
 		return nil, err
 	}
 	w := &webhook{url: address, http: &http.Client{
 		Timeout: 10 * time.Second,
-		// The secret is for the address in the configuration and no other.
+		// A redirect could leak the secret to another address.
 		CheckRedirect: func(*http.Request, []*http.Request) error {
 			return errors.New("it redirects elsewhere: write its final address")
 		},
 	}}
-	if header = strings.TrimSpace(header); header == "" {
+	header = strings.TrimSpace(header)
+	if header == "" {
 		return w, nil
 	}
 	name, secret, ok := strings.Cut(header, ":")
@@ -51,7 +52,7 @@ func NewWebhook(address, header string) (Receiver, error) {
 	return w, nil
 }
 
-// CheckWebhook says what is wrong with an address.
+// CheckWebhook returns an error unless address is an HTTP or HTTPS URL without credentials.
 func CheckWebhook(address string) error {
 	u, err := url.Parse(address)
 	switch {
@@ -80,24 +81,24 @@ func (w *webhook) Deliver(ctx context.Context, event []byte) error {
 		return withoutAddress(err)
 	}
 	defer resp.Body.Close()
-	said, _ := io.ReadAll(io.LimitReader(resp.Body, maxAnswer)) // the status counts
+	output, _ := io.ReadAll(io.LimitReader(resp.Body, maxAnswer)) // only the status decides success
 	if resp.StatusCode/100 == 2 {
 		return nil
 	}
-	err = fmt.Errorf("it answers %s: %q", resp.Status, said)
+	err = fmt.Errorf("it answers %s: %q", resp.Status, output)
 	if after, ok := retryAfter(resp.Header.Get("Retry-After"), time.Now()); ok {
-		return &notBefore{err, after}
+		return &retryAfterError{err, after}
 	}
 	return err
 }
 
-// notBefore is the refusal of a receiver that says when it wants to be asked again.
-type notBefore struct {
+// retryAfterError is a refusal with a Retry-After header.
+type retryAfterError struct {
 	error
 	after time.Duration
 }
 
-// retryAfter reads the header of that name: seconds, or a date.
+// retryAfter parses a Retry-After header, which holds seconds or a date.
 func retryAfter(header string, now time.Time) (after time.Duration, ok bool) {
 	if seconds, err := strconv.ParseUint(header, 10, 32); err == nil {
 		return time.Duration(seconds) * time.Second, true
@@ -106,7 +107,7 @@ func retryAfter(header string, now time.Time) (after time.Duration, ok bool) {
 	return at.Sub(now), err == nil
 }
 
-// withoutAddress leaves the address out of an error: with many services who knows it may post there.
+// withoutAddress removes the URL from an error, because many services use the URL itself as the credential.
 func withoutAddress(err error) error {
 	var u *url.Error
 	if errors.As(err, &u) {
@@ -121,8 +122,8 @@ type command struct {
 	args []string
 }
 
-// NewCommand is a receiver that runs a program in a folder, without a shell, with the event on its standard input. Exit
-// code 0 takes it.
+// NewCommand returns a receiver that runs a program in dir, without a shell, with the event on its standard input. Exit
+// code 0 means success.
 func NewCommand(dir string, args []string) (Receiver, error) {
 	if len(args) == 0 || args[0] == "" {
 		return nil, errors.New("the alerts' command is empty")
@@ -138,31 +139,31 @@ func (c *command) Name() string { return "command" }
 
 func (c *command) Deliver(ctx context.Context, event []byte) error {
 	cmd := exec.CommandContext(ctx, c.args[0], c.args[1:]...)
-	said := &head{limit: maxAnswer}
-	cmd.Dir, cmd.Stdin, cmd.Stdout, cmd.Stderr = c.dir, bytes.NewReader(event), said, said
+	output := &prefixWriter{limit: maxAnswer}
+	cmd.Dir, cmd.Stdin, cmd.Stdout, cmd.Stderr = c.dir, bytes.NewReader(event), output, output
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + os.Getenv("HOME"), "LANG=C.UTF-8"}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) } // and what it has started
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) } // the whole process group
 	cmd.WaitDelay = time.Second
 	err := cmd.Run()
 	switch {
 	case err != nil && ctx.Err() != nil:
 		return errors.New("it timed out")
-	case errors.Is(err, exec.ErrWaitDelay): // it has ended well, and something that it started holds its output
+	case errors.Is(err, exec.ErrWaitDelay): // the program succeeded, but a child keeps its output open
 		return nil
 	case err != nil:
-		return fmt.Errorf("%w: %q", err, said.kept)
+		return fmt.Errorf("%w: %q", err, output.kept)
 	}
 	return nil
 }
 
-// head keeps the beginning of what is written to it.
-type head struct {
+// prefixWriter keeps the first limit bytes written to it.
+type prefixWriter struct {
 	kept  []byte
 	limit int
 }
 
-func (h *head) Write(b []byte) (int, error) {
+func (h *prefixWriter) Write(b []byte) (int, error) {
 	h.kept = append(h.kept, b[:min(len(b), h.limit-len(h.kept))]...)
 	return len(b), nil
 }

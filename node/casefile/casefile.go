@@ -14,20 +14,19 @@ type CaseFile struct {
 	Exercise bool            `json:"exercise"`
 	Proposer treaty.Nation   `json:"proposer"`
 	Proposed treaty.Incident `json:"proposed"`
-	// Verdict is the latest on this incident, and Outcome what it says; none while it is open.
+	// Verdict and Outcome identify the latest verdict on this incident. Both are zero while it is open.
 	Verdict treaty.Hash    `json:"verdict,omitzero"`
 	Outcome treaty.Finding `json:"outcome,omitzero"`
 	// Withdrawn reports whether the nations have withdrawn the finding in its case.
 	Withdrawn bool `json:"withdrawn,omitempty"`
-	// Own is this nation's assessment, none before it is computed; Signed says whether it was attested or waits for
-	// review.
+	// Own is this nation's assessment, or nil until it is computed. Signed is false while it waits for review.
 	Own    *treaty.Assessment `json:"own,omitempty"`
 	Signed bool               `json:"signed"`
 	// Nations are the attestations that count, in roster order.
 	Nations []NationSays `json:"nations"`
-	// Cited are the detections that Own cites, or the proposal where there is no Own, by time; unknown ones last.
+	// Cited lists the detections that Own, or else the proposal, cites. They are in time order, unavailable ones last.
 	Cited []CitedDetection `json:"cited"`
-	// Notices are those that cover its moment and were filed in time to be weighed.
+	// Notices lists the notices that cover the incident's time, and were filed early enough to count.
 	Notices []Notice           `json:"notices"`
 	Line    []treaty.Position  `json:"line"`
 	LineSD  int64              `json:"line_sigma_mm"`
@@ -35,7 +34,7 @@ type CaseFile struct {
 	Zones   []treaty.Zone      `json:"zones"`
 }
 
-// NationSays is one nation's attestation in short.
+// NationSays summarizes one nation's attestation.
 type NationSays struct {
 	Nation     treaty.Nation   `json:"nation"`
 	Finding    treaty.Finding  `json:"finding"`
@@ -55,17 +54,17 @@ type CitedDetection struct {
 	Detection *treaty.Detection `json:"detection,omitempty"`
 }
 
-// Notice is a notice that some nation has filed, and how far it has got.
+// Notice is a filed notice, with its progress towards the required number of filings.
 type Notice struct {
 	// ID is the hash of the notice's bytes: the same whoever files it.
 	ID     treaty.Hash     `json:"id"`
 	Notice treaty.Notice   `json:"notice"`
 	Filed  []treaty.Filing `json:"filed"` // in the ledger's order; none: under an earlier accord
-	// Needed is how many nations must file it; Since the ledger time from which on it counts, zero while it does not.
+	// Needed is the required number of filings. Since is the ledger time at which it was reached, or zero.
 	Needed int         `json:"needed"`
 	Since  treaty.Time `json:"since,omitzero"`
-	// Covers is the first moment of which it excuses an act under some clause; zero: of none, or not yet.
+	// Covers is the earliest time at which the notice excuses an act under some clause, or zero if it excuses none yet.
 	Covers treaty.Time `json:"covers,omitzero"`
-	// Accord is an earlier one in whose ledger it counts; zero: it was filed under this one.
+	// Accord is the earlier accord under which the notice was filed, or zero for this accord.
 	Accord treaty.Hash `json:"accord,omitzero"`
 }

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// Describe says in plain words what a detection says.
+// Describe returns a plain-language description of a detection.
 func Describe(d *treaty.Detection) string {
 	parts := []string{
 		fmt.Sprintf("%s: %s", d.Sensor, what(d)),
@@ -21,12 +21,12 @@ func Describe(d *treaty.Detection) string {
 	return strings.Join(parts, "; ")
 }
 
-// Brief says in a few plain words what a detection says, and when it was measured.
+// Brief returns a short description of a detection, with the time of its measurement.
 func Brief(d *treaty.Detection) string {
 	return fmt.Sprintf("%s %s, %s UTC", d.Sensor, what(d), d.Time.Value.Std().UTC().Format("15:04:05.00"))
 }
 
-// Originals are what a detection's source said, a line each.
+// Originals returns the source's original statements behind a detection, one on each line.
 func Originals(d *treaty.Detection, indent string) string {
 	var out strings.Builder
 	for _, o := range d.Originals {
@@ -112,7 +112,7 @@ func what(d *treaty.Detection) string {
 	return "says nothing"
 }
 
-// article puts one before a word, or a seismic phase: an S.
+// article prefixes a word or a seismic phase with its indefinite article, as in "an S".
 func article(word string) string {
 	if word != "" && strings.Contains("aeiouIS", word[:1]) {
 		return "an " + word
@@ -120,7 +120,7 @@ func article(word string) string {
 	return "a " + word
 }
 
-// bearing is a direction in degrees with its 1 sigma.
+// bearing formats a direction in degrees, with its standard deviation.
 func bearing(a treaty.Angle) string {
 	const perDegree = 17453.292519943295 // microradians
 	return fmt.Sprintf("%.1f deg (+-%.1f)", float64(a.Urad)/perDegree, float64(a.SigmaUrad)/perDegree)
@@ -131,7 +131,7 @@ func Finding(f treaty.Finding, p treaty.Party, clause treaty.ClauseID) string {
 	return plain.Finding(f, p, clause)
 }
 
-// Reasons are the codes of a finding's reasons.
+// Reasons returns the codes of a finding's reasons.
 func Reasons(rs []treaty.Reason) string {
 	words := make([]string, len(rs))
 	for i, r := range rs {
@@ -143,7 +143,7 @@ func Reasons(rs []treaty.Reason) string {
 	return plain.List(words)
 }
 
-// Ellipse95 is the 95 % region of a covariance: its half axes in metres and the azimuth of the longer one in degrees.
+// Ellipse95 returns the 95 % ellipse of a covariance: its semi-axes in metres, and the major one's azimuth in degrees.
 func Ellipse95(c treaty.Covariance) (major, minor, azimuth float64) {
 	ee, en, nn := float64(c.EE)/1e6, float64(c.EN)/1e6, float64(c.NN)/1e6
 	const chi2 = 5.991464547 // the quantile of chi squared with two degrees of freedom

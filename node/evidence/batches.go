@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// decodeBatch holds stored bytes against the digest they are stored under.
+// decodeBatch verifies a stored batch against its digest, and decodes it.
 func (s *Store) decodeBatch(digest treaty.Hash, raw []byte) (*treaty.Batch, error) {
 	if treaty.HashOf(raw) != digest {
 		return nil, fmt.Errorf("%w: batch %s does not match its digest", ErrCorrupt, digest.Short())
@@ -24,39 +24,39 @@ func (s *Store) decodeBatch(digest treaty.Hash, raw []byte) (*treaty.Batch, erro
 	return b, nil
 }
 
-// PutOwn keeps our own batch, hidden until Reveal, and returns its digest. Order: batch and hiding mark in one synced
-// write; only then may its seal be signed.
+// PutOwn stores one of this nation's batches, hidden until Reveal, and returns its digest. The batch and its hidden
+// marker are synced together. The seal may be signed only afterwards.
 func (s *Store) PutOwn(b *treaty.Batch) (treaty.Hash, error) {
 	if b.Nation != s.nation {
-		return treaty.Hash{}, fmt.Errorf("keep own batch: it is %s's", b.Nation)
+		return treaty.Hash{}, fmt.Errorf("store own batch: it belongs to %s", b.Nation)
 	}
 	return s.put(treaty.Encode(b), true)
 }
 
-// PutRevealed keeps another nation's batch. The caller has compared its digest with a seal's. Order: synced, so that
-// what an attestation of ours cites is never lost.
+// PutRevealed stores another nation's batch, whose digest the caller has checked against a seal. The write is synced,
+// so evidence that this nation's attestations cite is never lost.
 func (s *Store) PutRevealed(raw []byte) (treaty.Hash, error) { return s.put(raw, false) }
 
 func (s *Store) put(raw []byte, own bool) (treaty.Hash, error) {
 	digest := treaty.HashOf(raw)
 	b, err := treaty.DecodeBatch(raw)
 	if err != nil {
-		return digest, fmt.Errorf("keep batch %s: %w", digest.Short(), err)
+		return digest, fmt.Errorf("store batch %s: %w", digest.Short(), err)
 	}
 	if b.Accord != s.net.Digest {
-		return digest, fmt.Errorf("keep batch %s: %w: it names accord %s", digest.Short(), treaty.ErrWrongAccord,
+		return digest, fmt.Errorf("store batch %s: %w: it names accord %s", digest.Short(), treaty.ErrWrongAccord,
 			b.Accord.Short())
 	}
 	if _, ok := s.net.Member(b.Nation); !ok {
-		return digest, fmt.Errorf("keep batch %s: %w: %s", digest.Short(), treaty.ErrUnknownNation, b.Nation)
+		return digest, fmt.Errorf("store batch %s: %w: %s", digest.Short(), treaty.ErrUnknownNation, b.Nation)
 	}
 	if !own && b.Nation == s.nation {
-		// Our own batch coming back from a peer: it must not lift the hiding mark, and needs none.
+		// A peer has returned this nation's own batch. That must neither remove nor add a hidden marker.
 		if have, err := s.has(key(kindBatch, digest[:])); have || err != nil {
 			return digest, err
 		}
 	}
-	if own { // a repeat after a crash must not hide what is revealed
+	if own { // a repeat after a crash must not hide a revealed batch
 		if have, err := s.has(key(kindBatch, digest[:])); have || err != nil {
 			return digest, err
 		}
@@ -71,12 +71,12 @@ func (s *Store) put(raw []byte, own bool) (treaty.Hash, error) {
 		errs = append(errs, w.Set(key(kindHidden, digest[:]), kv.Uint64(uint64(b.Window)), nil))
 	}
 	if err := errors.Join(append(errs, w.Commit(pebble.Sync))...); err != nil {
-		return digest, fmt.Errorf("keep batch %s: %w", digest.Short(), err)
+		return digest, fmt.Errorf("store batch %s: %w", digest.Short(), err)
 	}
 	return digest, nil
 }
 
-// Batch reads a batch, hidden or not: for our own use.
+// Batch returns a batch even if it is hidden, so the result must not be sent to peers.
 func (s *Store) Batch(digest treaty.Hash) (*treaty.Batch, error) {
 	raw, err := s.get(key(kindBatch, digest[:]))
 	if err != nil {
@@ -85,7 +85,7 @@ func (s *Store) Batch(digest treaty.Hash) (*treaty.Batch, error) {
 	return s.decodeBatch(digest, raw)
 }
 
-// Revealed reads a batch's bytes for a peer that asks. An own batch that is hidden is ErrNotFound.
+// Revealed returns an encoded batch for a peer. It returns ErrNotFound for a hidden batch.
 func (s *Store) Revealed(digest treaty.Hash) ([]byte, error) {
 	hidden, err := s.has(key(kindHidden, digest[:]))
 	if err != nil {
@@ -98,22 +98,22 @@ func (s *Store) Revealed(digest treaty.Hash) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("batch %s: %w", digest.Short(), err)
 	}
-	if treaty.HashOf(raw) != digest { // it was parsed before it was kept, and a peer may ask again and again
+	if treaty.HashOf(raw) != digest { // skip decoding: put has validated it, and peers may ask often
 		return nil, fmt.Errorf("%w: batch %s does not match its digest", ErrCorrupt, digest.Short())
 	}
 	return raw, nil
 }
 
-// Has reports whether a batch is here, hidden or not, without reading it.
+// Has reports whether a batch is stored, hidden or not, without decoding it.
 func (s *Store) Has(digest treaty.Hash) (bool, error) { return s.has(key(kindBatch, digest[:])) }
 
-// HasOf reports whether a batch is here that is this nation's of this window, without reading it.
+// HasOf is like Has, but also requires the batch to belong to nation n and window w.
 func (s *Store) HasOf(n treaty.Nation, w treaty.Window, digest treaty.Hash) (bool, error) {
 	return s.has(windowKey(&treaty.Batch{Nation: n, Window: w}, digest))
 }
 
-// Reveal takes the hiding mark off an own batch; its window has passed in final ledger time. Order: synced before the
-// first byte of it leaves, so a node that restarts knows what others may already hold. Repeats are harmless.
+// Reveal unhides an own batch once final ledger time has passed its window. Call it before sending the batch: the write
+// is synced, so that a restarted node knows which batches its peers may hold. Reveal is idempotent.
 func (s *Store) Reveal(digest treaty.Hash) error {
 	if err := s.db.Delete(key(kindHidden, digest[:]), pebble.Sync); err != nil {
 		return fmt.Errorf("reveal batch %s: %w", digest.Short(), err)
@@ -132,24 +132,23 @@ func splitWindowKey(k []byte) (treaty.Window, treaty.Nation, treaty.Hash, error)
 	return treaty.Window(binary.BigEndian.Uint64(k)), treaty.Nation(k[8:11]), treaty.Hash(k[11:]), nil
 }
 
-// pruneStep bounds one deletion, so that pruning a long backlog holds up nobody.
+// pruneStep bounds one write batch, so that pruning a long backlog does not stall other writers.
 const pruneStep = 1024
 
-// Cite keeps a batch that an incident cites until its case is over, also when it is older than the horizon: a
-// nation can then check again, answer an amendment and show auditors what it judged. Order: none; the latest case
-// counts.
+// Cite protects a cited batch from pruning until its case ends, even beyond the horizon. The nation can then reassess
+// the incident, answer an amendment and show auditors its evidence. The latest until wins. The write is not synced.
 func (s *Store) Cite(digest treaty.Hash, until treaty.Window) error {
 	old, err := s.citedUntil(digest)
 	if err != nil || old >= until {
 		return err
 	}
 	if err := s.db.Set(key(kindCitedUntil, digest[:]), kv.Uint64(uint64(until)), pebble.NoSync); err != nil {
-		return fmt.Errorf("keep the cited batch %s: %w", digest.Short(), err)
+		return fmt.Errorf("retain cited batch %s: %w", digest.Short(), err)
 	}
 	return nil
 }
 
-// citedUntil is the window up to which a batch is kept for a case, 0 for none.
+// citedUntil returns the window until which Cite protects a batch, or 0.
 func (s *Store) citedUntil(digest treaty.Hash) (treaty.Window, error) {
 	v, err := s.get(key(kindCitedUntil, digest[:]))
 	switch {
@@ -158,12 +157,12 @@ func (s *Store) citedUntil(digest treaty.Hash) (treaty.Window, error) {
 	case err != nil:
 		return 0, err
 	case len(v) != 8:
-		return 0, fmt.Errorf("%w: how long batch %s is kept", ErrCorrupt, digest.Short())
+		return 0, fmt.Errorf("%w: retention of batch %s", ErrCorrupt, digest.Short())
 	}
 	return treaty.Window(binary.BigEndian.Uint64(v)), nil
 }
 
-// Hidden are the windows of own batches that nobody has been shown.
+// Hidden returns the windows of this nation's unrevealed batches.
 func (s *Store) Hidden() (ws []treaty.Window, err error) {
 	err = s.each(kindHidden, nil, func(_, v []byte) (bool, error) {
 		if len(v) != 8 {
@@ -175,9 +174,8 @@ func (s *Store) Hidden() (ws []treaty.Window, err error) {
 	return ws, err
 }
 
-// Refuse notes that the ledger refused the seal of an own batch that is hidden: nobody may ever see it under this
-// digest, and its detections must be sealed again, also after a restart. Order: synced, for the raw log does not bring
-// them any more.
+// Refuse records that the ledger has refused the seal of a hidden batch. The batch must never be revealed, and its
+// detections must be sealed again. The write is synced, because the raw log will not replay them after a restart.
 func (s *Store) Refuse(digest treaty.Hash) error {
 	k := key(kindHidden, digest[:])
 	hidden, err := s.has(k)
@@ -185,13 +183,13 @@ func (s *Store) Refuse(digest treaty.Hash) error {
 		err = s.db.Set(k, kv.Uint64(refused), pebble.Sync)
 	}
 	if err != nil {
-		return fmt.Errorf("note that batch %s was refused: %w", digest.Short(), err)
+		return fmt.Errorf("mark batch %s as refused: %w", digest.Short(), err)
 	}
 	return nil
 }
 
-// Drop forgets a refused batch whose detections are all under other seals. One that is not hidden stays: another order
-// took its seal, and it is out. Order: synced; before it the detections would be sealed once more after a crash.
+// Drop deletes a refused batch once all its detections have been sealed again. It keeps a revealed batch, whose seal
+// was accepted after a rollback. The write is synced, so that a crash cannot cause yet another sealing.
 func (s *Store) Drop(b *treaty.Batch) error {
 	digest := b.Digest()
 	if hidden, err := s.has(key(kindHidden, digest[:])); err != nil || !hidden {
@@ -210,10 +208,10 @@ func (s *Store) Drop(b *treaty.Batch) error {
 	return nil
 }
 
-// refused stands in a hiding mark in place of the window.
+// refused replaces the window in the hidden marker of a refused batch.
 const refused = 0
 
-// Refused are the digests of own batches whose detections no other batch has yet.
+// Refused returns the digests of the refused batches whose detections must still be sealed again.
 func (s *Store) Refused() (ds []treaty.Hash, err error) {
 	err = s.each(kindHidden, nil, func(k, v []byte) (bool, error) {
 		if len(v) == 8 && binary.BigEndian.Uint64(v) == refused {
@@ -224,11 +222,11 @@ func (s *Store) Refused() (ds []treaty.Hash, err error) {
 	return ds, err
 }
 
-// PruneFrom sets what is asked before each Prune: the first window whose batches somebody still has to copy.
+// PruneFrom limits Prune. first returns the earliest window whose batches may still have to be copied elsewhere.
 func (s *Store) PruneFrom(first func() treaty.Window) { s.pruneFrom = first }
 
-// Prune forgets batches of windows before horizon, except own batches that are still hidden, and those that are cited
-// in a case that goes on. It returns how many went. Order: none; what a crash brings back is pruned again.
+// Prune deletes the batches of windows before horizon, and returns their number. It keeps hidden batches, and those
+// cited in an open case. The write is not synced: batches that reappear after a crash are pruned again.
 func (s *Store) Prune(horizon treaty.Window) (int, error) {
 	if s.pruneFrom != nil {
 		horizon = min(horizon, s.pruneFrom())
@@ -248,7 +246,7 @@ func (s *Store) Prune(horizon treaty.Window) (int, error) {
 	}
 }
 
-// pruneSome prunes among the next pruneStep batches and says where to go on, nil at the end.
+// pruneSome examines up to pruneStep batches. It returns the key at which to continue, or nil at the end.
 func (s *Store) pruneSome(from []byte, horizon treaty.Window) (n int, next []byte, err error) {
 	w := s.db.NewBatch()
 	defer w.Close()
@@ -258,7 +256,8 @@ func (s *Store) pruneSome(from []byte, horizon treaty.Window) (n int, next []byt
 		if err != nil || window >= horizon {
 			return false, err
 		}
-		if looked++; looked > pruneStep {
+		looked++
+		if looked > pruneStep {
 			next = bytes.Clone(k)
 			return false, nil
 		}

@@ -45,7 +45,7 @@ func TestBatches(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := s.Revealed(own); !errors.Is(err, ErrNotFound) {
-		t.Fatalf("hearing it from a peer revealed it: %v", err)
+		t.Fatalf("receiving the batch from a peer revealed it: %v", err)
 	}
 	if b, err := s.Batch(own); err != nil || b.Window != 10 {
 		t.Fatalf("%v %v", b, err)
@@ -116,7 +116,7 @@ func TestCited(t *testing.T) {
 	if kept, err := s.has(key(kindCitedUntil, cited[:])); kept || err != nil {
 		t.Errorf("a pruned batch is remembered: %v, %v", kept, err)
 	}
-	// More than a step of batches that stay must not hide what comes behind them.
+	// More than pruneStep protected batches must not stop the pruning of later ones.
 	for i := range pruneStep + 5 {
 		b := batch("AUT", 50, 1)
 		b.Salt = treaty.HashOf(fmt.Append(nil, i))
@@ -124,15 +124,15 @@ func TestCited(t *testing.T) {
 	}
 	must[treaty.Hash](t)(s.PutRevealed(treaty.Encode(batch("AUT", 51, 1))))
 	if n, err := s.Prune(60); err != nil || n != 1 {
-		t.Errorf("behind many that stay: pruned %d, %v", n, err)
+		t.Errorf("after many protected batches: pruned %d, %v", n, err)
 	}
 	if n, err := s.Prune(91); err != nil || n != pruneStep+5 {
 		t.Errorf("in the end: pruned %d, %v", n, err)
 	}
 }
 
-// TestRefuse would catch a refused batch that is forgotten before others have its detections, or stays for ever after,
-// and one that is out and goes.
+// TestRefuse would catch a refused batch that is lost before its detections are sealed again, or kept afterwards, and
+// the deletion of a revealed batch.
 func TestRefuse(t *testing.T) {
 	fs := vfs.NewCrashableMem()
 	s := open(t, fs)
@@ -143,7 +143,7 @@ func TestRefuse(t *testing.T) {
 	if err := errors.Join(s.Reveal(out.Digest()), s.Refuse(hidden.Digest()), s.Refuse(out.Digest())); err != nil {
 		t.Fatal(err)
 	}
-	s = open(t, fs.CrashClone(vfs.CrashCloneCfg{})) // nothing that was not synced
+	s = open(t, fs.CrashClone(vfs.CrashCloneCfg{})) // loses all unsynced data
 	if ds, err := s.Refused(); err != nil || len(ds) != 1 || ds[0] != hidden.Digest() {
 		t.Fatalf("refused: %v, %v", ds, err)
 	}
@@ -151,7 +151,7 @@ func TestRefuse(t *testing.T) {
 		t.Errorf("a refused batch is shown: %v", err)
 	}
 	must[treaty.Hash](t)(s.PutOwn(batch(self, 3, 1)))
-	// out was taken after all, in another order, and shown
+	// out stands for a batch whose seal was accepted after a rollback, and which was then revealed.
 	if err := errors.Join(s.Drop(hidden), s.Drop(out)); err != nil {
 		t.Fatal(err)
 	}
@@ -166,8 +166,7 @@ func TestRefuse(t *testing.T) {
 	}
 }
 
-// A peer asks for a batch with 32 bytes, as often as it likes. Would catch a store that parses thousands of detections
-// to answer.
+// A request for a batch costs a peer only 32 bytes. Would catch a store that parses thousands of detections for each.
 func TestRevealedIsNotParsed(t *testing.T) {
 	s := open(t, vfs.NewCrashableMem())
 	b := batch("AUT", 1, 1)

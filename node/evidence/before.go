@@ -2,10 +2,10 @@ package evidence
 
 import "errors"
 
-// PutBefore keeps what the accord before leaves to this one: its own network ends, and nobody could tell any more.
+// PutBefore stores the state inherited from the predecessor, which is unobtainable once that accord's network ends.
 func (s *Store) PutBefore(raw []byte) error { return s.write(key(kindBefore), raw) }
 
-// Before is what PutBefore kept; nil: nothing.
+// Before returns the value that PutBefore stored, or nil.
 func (s *Store) Before() ([]byte, error) {
 	raw, err := s.get(key(kindBefore))
 	if errors.Is(err, ErrNotFound) {

@@ -11,9 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// PutCoverage keeps where fire was covered in the quarter-hour that begins at a time, as package judging writes it.
-// What is there already stays: after a restart there may be less left to compute it from. Order: synced, as nothing
-// brings it again.
+// PutCoverage stores the encoded coverage of the quarter-hour that begins at quarter. It never overwrites a value,
+// because a restarted node may have less data to compute it from. The write is synced, since it cannot be replayed.
 func (s *Store) PutCoverage(quarter treaty.Time, cells []byte) error {
 	k := key(kindCoverage, kv.Uint64(uint64(quarter)))
 	if have, err := s.has(k); have || err != nil {
@@ -22,7 +21,7 @@ func (s *Store) PutCoverage(quarter treaty.Time, cells []byte) error {
 	return s.write(k, cells)
 }
 
-// Coverage is what PutCoverage kept; nil: nothing.
+// Coverage returns the value that PutCoverage stored, or nil.
 func (s *Store) Coverage(quarter treaty.Time) ([]byte, error) {
 	raw, err := s.get(key(kindCoverage, kv.Uint64(uint64(quarter))))
 	if errors.Is(err, ErrNotFound) {
@@ -31,13 +30,12 @@ func (s *Store) Coverage(quarter treaty.Time) ([]byte, error) {
 	return raw, err
 }
 
-// PutOverloads stores where evidence went unjudged in a quarter-hour, as package judging encodes it, in place of what
-// was there. Order: synced.
+// PutOverloads replaces the encoded list of places where evidence went unjudged in a quarter-hour. The write is synced.
 func (s *Store) PutOverloads(quarter treaty.Time, marks []byte) error {
 	return s.write(key(kindOverloads, kv.Uint64(uint64(quarter))), marks)
 }
 
-// Overloads returns what PutOverloads stored, or nil.
+// Overloads returns the value that PutOverloads stored, or nil.
 func (s *Store) Overloads(quarter treaty.Time) ([]byte, error) {
 	raw, err := s.get(key(kindOverloads, kv.Uint64(uint64(quarter))))
 	if errors.Is(err, ErrNotFound) {
@@ -46,7 +44,7 @@ func (s *Store) Overloads(quarter treaty.Time) ([]byte, error) {
 	return raw, err
 }
 
-// FirstCoverage is the first quarter-hour of which there is any; 0: there is none.
+// FirstCoverage returns the earliest quarter-hour with stored coverage, or 0.
 func (s *Store) FirstCoverage() (quarter treaty.Time, err error) {
 	err = s.each(kindCoverage, nil, func(k, _ []byte) (bool, error) {
 		if len(k) != 8 {
@@ -58,12 +56,12 @@ func (s *Store) FirstCoverage() (quarter treaty.Time, err error) {
 	return quarter, err
 }
 
-// ForgetCoverage forgets the coverage and overloads of all quarter-hours before a time. Order: none; what a crash
-// brings back is forgotten again.
+// ForgetCoverage deletes the coverage and overloads of all quarter-hours before a time. The write is not synced: values
+// that reappear after a crash are deleted again.
 func (s *Store) ForgetCoverage(before treaty.Time) error {
-	for _, kind := range []byte{kindCoverage, kindOverloads} { // a day that is filed again still finds its overloads
+	for _, kind := range []byte{kindCoverage, kindOverloads} { // overloads last, in case the day is filed again
 		if err := s.db.DeleteRange(key(kind), key(kind, kv.Uint64(uint64(before))), pebble.NoSync); err != nil {
-			return fmt.Errorf("forget the coverage before %s: %w", before, err)
+			return fmt.Errorf("delete coverage before %s: %w", before, err)
 		}
 	}
 	return nil

@@ -19,8 +19,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// told is everything the store has said is on disk: what must still be there after any crash.
-type told struct {
+// acknowledged holds the writes that the store has reported as durable, and that must survive any crash.
+type acknowledged struct {
 	records  map[uint64]treaty.Hash
 	final    uint64
 	batches  []treaty.Hash
@@ -30,15 +30,15 @@ type told struct {
 	revealed map[treaty.Hash]bool
 }
 
-func newTold() *told {
-	return &told{
+func newAcknowledged() *acknowledged {
+	return &acknowledged{
 		records: map[uint64]treaty.Hash{}, attested: map[treaty.Hash]treaty.Hash{}, pending: map[treaty.Hash]bool{},
 		revealed: map[treaty.Hash]bool{},
 	}
 }
 
-// steps are one of every durable operation; each changes told only after the store has returned.
-func steps(s *Store, w *told) []func() error {
+// steps returns one step for each durable operation. A step updates w only after the store has returned.
+func steps(s *Store, w *acknowledged) []func() error {
 	record := func(r *treaty.Record, err error) error {
 		if err == nil {
 			w.records[r.Seq] = r.ID
@@ -121,8 +121,8 @@ func steps(s *Store, w *told) []func() error {
 	}
 }
 
-// check holds a reopened store against what was told.
-func check(s *Store, w *told) error {
+// check compares a reopened store with the acknowledged writes.
+func check(s *Store, w *acknowledged) error {
 	var errs []error
 	bad := func(f string, a ...any) { errs = append(errs, fmt.Errorf(f, a...)) }
 	kept := map[uint64]treaty.Hash{}
@@ -189,12 +189,12 @@ func TestPowerCut(t *testing.T) {
 	for cut := int64(0); ; cut++ {
 		mem := vfs.NewCrashableMem()
 		var crashed *vfs.MemFS
-		var at *told
+		var at *acknowledged
 		var writes atomic.Int64
 		var armed atomic.Bool
-		var now atomic.Pointer[told] // what had been told before the step under way
+		var now atomic.Pointer[acknowledged] // the state before the current step
 		var mu sync.Mutex
-		w := newTold()
+		w := newAcknowledged()
 		now.Store(w.copy())
 		fs := errorfs.Wrap(mem, errorfs.InjectorFunc(func(op errorfs.Op) error {
 			switch op.Kind {
@@ -239,7 +239,7 @@ func TestPowerCut(t *testing.T) {
 			t.Errorf("power cut at write %d: %v", cut, err)
 		}
 		if err := works(again); err != nil {
-			t.Errorf("power cut at write %d: the store does not go on: %v", cut, err)
+			t.Errorf("power cut at write %d: the store cannot sign: %v", cut, err)
 		}
 	}
 	if cuts < 20 {
@@ -247,7 +247,7 @@ func TestPowerCut(t *testing.T) {
 	}
 }
 
-func (w *told) copy() *told {
+func (w *acknowledged) copy() *acknowledged {
 	c := *w
 	c.records, c.attested, c.pending, c.revealed = clone(w.records), clone(w.attested), clone(w.pending),
 		clone(w.revealed)
@@ -273,8 +273,8 @@ func works(s *Store) error {
 	return err
 }
 
-// TestFullDisk fills the disk at every durable step. It would catch a step that calls itself done on a full disk, a
-// store that goes on signing after one, and one that does not open again once there is room.
+// TestFullDisk fills the disk at every durable step. It would catch a step that reports success, a store that keeps
+// signing afterwards, and one that does not reopen once space is free.
 func TestFullDisk(t *testing.T) {
 	const all = 12
 	for full := range all {
@@ -286,7 +286,7 @@ func TestFullDisk(t *testing.T) {
 			}
 			return nil
 		}))
-		w := newTold()
+		w := newAcknowledged()
 		db := openDB(t, fs)
 		s, err := Open(config(db))
 		if err != nil {
@@ -305,7 +305,7 @@ func TestFullDisk(t *testing.T) {
 		err = guarded(list[full])
 		synced := full != 9 // MarkFinal may be lost
 		if synced && err == nil {
-			t.Errorf("step %d calls itself done on a full disk", full)
+			t.Errorf("step %d reports success on a full disk", full)
 		}
 		if synced && err != nil && !strings.Contains(err.Error(), "no space left") {
 			t.Errorf("step %d does not say why: %v", full, err)
@@ -313,7 +313,7 @@ func TestFullDisk(t *testing.T) {
 		if err := guarded(func() error { _, err := s.NextRecord(remark("more")); return err }); err == nil {
 			t.Errorf("after step %d failed a record was signed", full)
 		}
-		// The node ends here, as Pebble demands; there is room again.
+		// Pebble requires the process to exit here. Restart with free space.
 		again := open(t, mem.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 0}))
 		if err := check(again, w); err != nil {
 			t.Errorf("full disk at step %d: %v", full, err)
@@ -324,7 +324,7 @@ func TestFullDisk(t *testing.T) {
 	}
 }
 
-// guarded turns the end of the process, as Pebble has it on a failed log write, into an error.
+// guarded converts Pebble's fatal error on a failed log write into a returned error.
 func guarded(f func() error) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -383,7 +383,7 @@ func FuzzStored(f *testing.F) {
 	})
 }
 
-// BenchmarkNextRecord prints what writing before speaking costs on this disk.
+// BenchmarkNextRecord measures the cost of syncing each record before it is sent.
 func BenchmarkNextRecord(b *testing.B) {
 	db, err := pebble.Open(b.TempDir(), &pebble.Options{Logger: fatalLog{}})
 	if err != nil {

@@ -11,29 +11,28 @@ import (
 )
 
 // maxOfficer and maxWhy bound a duty officer's name and reason.
-const maxOfficer, maxWhy = 200, treaty.MaxText - 16 // a note says a little more
+const maxOfficer, maxWhy = 200, treaty.MaxText - 16 // leaves room for a note's prefix
 
-// Claim is a finding, and whom it says broke which clause.
+// Claim is a finding with, for a breach, the accused party and the clause.
 type Claim struct {
 	Finding treaty.Finding  `cbor:"1,keyasint" json:"finding"`
 	Party   treaty.Party    `cbor:"2,keyasint,omitempty" json:"party,omitempty"`
 	Clause  treaty.ClauseID `cbor:"3,keyasint,omitempty" json:"clause,omitempty"`
 }
 
-// ClaimOf is what an assessment claims.
+// ClaimOf returns the claim of an assessment.
 func ClaimOf(a *treaty.Assessment) Claim { return Claim{a.Finding, a.Party, a.Clause} }
 
-// Decision is what a duty officer has decided about an attestation that waited for him, for this node's own people. It
-// is not signed and never sent.
+// Decision is a duty officer's decision on a pending attestation. It is a local record, never signed or sent.
 type Decision struct {
 	Incident treaty.Hash `cbor:"1,keyasint" json:"incident"`
 	At       treaty.Time `cbor:"2,keyasint" json:"at"`
 	Officer  string      `cbor:"3,keyasint,omitempty" json:"officer,omitempty"`
 	Why      string      `cbor:"4,keyasint,omitempty" json:"why,omitempty"`
-	// Found is what this node had computed, and Signed what the nation attests; nil: nothing.
+	// Found is this node's computed claim. Signed is the claim that the nation attests, or nil if the officer declined.
 	Found  Claim  `cbor:"5,keyasint" json:"found"`
 	Signed *Claim `cbor:"6,keyasint,omitempty" json:"signed,omitempty"`
-	// Again is the incident on which he decided this; zero: this one.
+	// Again is the earlier incident from which the decision was carried over, or zero.
 	Again treaty.Hash `cbor:"7,keyasint,omitzero" json:"again,omitzero"`
 }
 
@@ -65,9 +64,8 @@ func parseDecision(incident treaty.Hash, b []byte) (*Decision, error) {
 	return d, err
 }
 
-// Decide keeps what was decided about an attestation that waits, in place of an earlier decision on the incident. It
-// comes before anything is signed; where nothing is to be signed, the attestation leaves the queue with it. Errors:
-// ErrNotFound. Order: one synced write.
+// Decide stores a decision in one synced write, replacing any earlier one on the incident. Call it before signing. A
+// decision to decline also removes the attestation from the queue. It returns ErrNotFound if none is pending.
 func (s *Store) Decide(d *Decision) error {
 	if err := d.check(); err != nil {
 		return err
@@ -91,15 +89,15 @@ func (s *Store) Decide(d *Decision) error {
 	return nil
 }
 
-// Undecide forgets a decision that could not be carried out: the attestation waits on.
+// Undecide deletes a decision that could not be executed. The attestation remains pending.
 func (s *Store) Undecide(incident treaty.Hash) error {
 	if err := s.db.Delete(key(kindDecision, incident[:]), pebble.Sync); err != nil {
-		return fmt.Errorf("forget the decision on incident %s: %w", incident.Short(), err)
+		return fmt.Errorf("delete the decision on incident %s: %w", incident.Short(), err)
 	}
 	return nil
 }
 
-// Decision is what was decided last about an incident. Errors: ErrNotFound.
+// Decision returns the latest decision on an incident, or ErrNotFound.
 func (s *Store) Decision(incident treaty.Hash) (*Decision, error) {
 	raw, err := s.get(key(kindDecision, incident[:]))
 	if err != nil {
@@ -108,7 +106,7 @@ func (s *Store) Decision(incident treaty.Hash) (*Decision, error) {
 	return parseDecision(incident, raw)
 }
 
-// Decisions are all that were ever made, by incident id. It ends with the first error.
+// Decisions iterates over all decisions by incident id, and stops at the first error.
 func (s *Store) Decisions() iter.Seq2[*Decision, error] {
 	return func(yield func(*Decision, error) bool) {
 		err := s.each(kindDecision, nil, func(k, v []byte) (bool, error) {

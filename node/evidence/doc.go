@@ -18,7 +18,7 @@
 //	e c seal index               incident on which we last called a breach over this detection
 //	e r incident                 an attestation that waits for the duty officer (Pending)
 //	e n number                   an operator's note (Note)
-//	e d incident                 what the duty officer decided about it (Decision)
+//	e d incident                 the duty officer's decision (Decision)
 //	e q time                     where fire was covered in the quarter-hour from then on, until it is filed
 //	e u time                     where evidence went unjudged in that quarter-hour, until it is filed
 //	e p                          the predecessor and its notices, as package judging encodes them

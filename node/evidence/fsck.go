@@ -11,30 +11,30 @@ import (
 	"truceline/treaty"
 )
 
-// StoreName is what findings call what this package stores.
+// StoreName names this package's data in fsck findings.
 const StoreName = "evidence"
 
-// checkEvery is how many keys lie between two calls of progress.
+// checkEvery is the number of keys between two reports of progress.
 const checkEvery = 1 << 12
 
-// forms is how long the keys of each kind are, how long their values (0 for any), and what a finding calls one.
-var forms = map[byte]struct {
+// keyFormats gives each kind of key its length, the length of its value (0 for any), and its name in findings.
+var keyFormats = map[byte]struct {
 	key, value int
 	name       string
 }{
 	kindVersion: {2, 0, "schema"}, kindNumbers: {2, 0, "own record numbers"}, kindOutbox: {10, 0, "own record"},
 	kindNote:  {10, 0, "note"},
 	kindBatch: {34, 0, "batch"}, kindHidden: {34, 8, "hiding mark of batch"}, kindByWindow: {45, 0, "window of batch"},
-	kindCitedUntil: {34, 8, "how long is kept batch"}, kindAttested: {34, 32, "attestation to"},
+	kindCitedUntil: {34, 8, "retention of batch"}, kindAttested: {34, 32, "attestation to"},
 	kindCited: {38, 32, "breach called on a detection of seal"}, kindReview: {34, 0, "review of"},
 	kindDecision: {34, 0, "decision on"},
 	kindBefore:   {2, 0, "the predecessor's handover"}, kindCoverage: {10, 0, "coverage of the quarter-hour at"},
 	kindOverloads: {10, 0, "overloads of the quarter-hour at"},
 }
 
-// nameOf is what a finding calls a key.
+// nameOf returns a key's name in findings.
 func nameOf(k []byte) string {
-	name := forms[k[1]].name
+	name := keyFormats[k[1]].name
 	switch {
 	case len(k) == 10:
 		return fmt.Sprintf("%s %d", name, binary.BigEndian.Uint64(k[2:]))
@@ -46,22 +46,23 @@ func nameOf(k []byte) string {
 	return name
 }
 
-// value is what one key holds, where a check or a repair must know more than that it is sound.
+// value holds the decoded values whose content a check or repair needs.
 type value struct {
 	batch   *treaty.Batch
 	record  *treaty.Record
 	numbers numbers
 }
 
-// read reads a key of a known form and its value, as strictly as it was written.
+// read decodes and fully validates the value of a known key.
 func (s *Store) read(k, v []byte) (x value, err error) {
-	if want := forms[k[1]].value; want > 0 && len(v) != want {
+	if want := keyFormats[k[1]].value; want > 0 && len(v) != want {
 		return x, fmt.Errorf("%w: %d bytes where %d belong", ErrCorrupt, len(v), want)
 	}
 	switch k[1] {
 	case kindVersion:
 		var have schema
-		if have, err = decodeSchema(v); err == nil && have != s.schema() {
+		have, err = decodeSchema(v)
+		if err == nil && have != s.schema() {
 			err = fmt.Errorf("%w: it is of %s, accord %s, format %d", ErrForeign, have.Nation, have.Accord.Short(),
 				have.Version)
 		}
@@ -83,22 +84,23 @@ func (s *Store) read(k, v []byte) (x value, err error) {
 	return x, err
 }
 
-func known(k []byte) bool { return len(k) > 1 && forms[k[1]].key == len(k) }
+func known(k []byte) bool { return len(k) > 1 && keyFormats[k[1]].key == len(k) }
 
-// Check reads every key and adds to out what is wrong. ordered is the number of this nation's last record in the
-// ledger. It changes nothing: the database may be open for reading only.
+// Check validates every key, and adds its findings to out. ordered is the sequence number of this nation's last record
+// in the ledger. Check writes nothing, so the database may be read-only.
 func Check(cfg Config, ordered uint64, out *fsck.Report, progress fsck.Progress) error {
 	if err := cfg.Validate(); err != nil {
 		return fmt.Errorf("check evidence: %w", err)
 	}
 	s := &Store{db: cfg.DB, net: cfg.Net, nation: cfg.Nation}
-	// what is there, and the keys of its windows that are to come
+	// The batches seen so far, and their keys in the window index that the scan has yet to reach.
 	batches, unlisted := map[treaty.Hash]bool{}, map[string]bool{}
 	var n numbers
-	var founded, others, unsure bool
+	var hasSchema, others, unsure bool
 	last, done := uint64(0), uint64(0)
 	row := func(k, v []byte) error {
-		if done++; done%checkEvery == 0 && progress != nil {
+		done++
+		if done%checkEvery == 0 && progress != nil {
 			if err := progress(StoreName, done, 0); err != nil {
 				return err
 			}
@@ -110,11 +112,11 @@ func Check(cfg Config, ordered uint64, out *fsck.Report, progress fsck.Progress)
 			})
 			return nil
 		}
-		founded, others = founded || k[1] == kindVersion, others || k[1] != kindVersion
+		hasSchema, others = hasSchema || k[1] == kindVersion, others || k[1] != kindVersion
 		x, wrong := s.read(k, v)
 		switch k[1] {
 		case kindBatch:
-			batches[treaty.Hash(k[2:])] = true // a damaged one is named once, here
+			batches[treaty.Hash(k[2:])] = true // even if corrupt, so that it is reported only once
 			if wrong == nil {
 				unlisted[string(windowKey(x.batch, treaty.Hash(k[2:])))] = true
 			}
@@ -152,27 +154,28 @@ func Check(cfg Config, ordered uint64, out *fsck.Report, progress fsck.Progress)
 	for k := range unlisted {
 		out.Damaged(StoreName, nameOf([]byte(k)), "the batch is not listed under its window")
 	}
-	if others && !founded {
-		out.Damaged(StoreName, forms[kindVersion].name, "it is gone")
+	if others && !hasSchema {
+		out.Damaged(StoreName, keyFormats[kindVersion].name, "it is gone")
 	}
 	if signed := max(last, ordered); n.Last < signed && !unsure {
-		out.Damaged(StoreName, forms[kindNumbers].name,
+		out.Damaged(StoreName, keyFormats[kindNumbers].name,
 			fmt.Sprintf("own record %d is stored, but only %d are signed", signed, n.Last))
 	}
 	return nil
 }
 
-// Keep copies what only this nation has: its batches, records and their numbers, what it attested, reviews, decisions
-// and notes. read hands over the keys of a range, in order, and says whether that was all of them; set writes to the
-// new store. What is not as it was written stays behind, unless it binds this nation by being there.
+// Keep salvages the data that only this nation has: its batches, records, sequence numbers, attestations, reviews,
+// decisions and notes. read visits the keys of a range in order, and reports whether all were readable. set writes to
+// the new store. A corrupt value is dropped, unless the mere presence of its key restricts what the nation may do.
 func Keep(
-	cfg Config, read func(from, to []byte, do func(k, v []byte) error) (all bool, err error), set func(k, v []byte) error,
+	cfg Config, read func(from, to []byte, do func(k, v []byte) error) (all bool, err error),
+	set func(k, v []byte) error,
 ) error {
 	s := &Store{net: cfg.Net, nation: cfg.Nation}
-	// own ones, and those of them that were hidden
+	// This nation's batches, and those among them with a hidden marker.
 	batches, marked := map[treaty.Hash]treaty.Window{}, map[treaty.Hash]bool{}
 	var n numbers
-	sealed := treaty.Window(0) // at most; for numbers that are lost
+	sealed := treaty.Window(0) // the latest batch's window, in case the stored numbers are lost
 	row := func(k, v []byte) error {
 		if !known(k) {
 			return nil
@@ -183,7 +186,7 @@ func Keep(
 		window, own := batches[digest]
 		switch k[1] {
 		case kindVersion, kindByWindow:
-			return nil // written again
+			return nil // rebuilt instead of copied
 		case kindNumbers:
 			if wrong == nil {
 				n, sealed = x.numbers, 0
@@ -199,12 +202,13 @@ func Keep(
 			if !own {
 				return nil
 			}
-			if marked[digest] = marked[digest] || k[1] == kindHidden; wrong != nil {
+			marked[digest] = marked[digest] || k[1] == kindHidden
+			if wrong != nil {
 				v, wrong = kv.Uint64(uint64(window)), nil
 			}
 		case kindAttested, kindCited:
 			if wrong != nil {
-				v, wrong = k[2:34], nil // the id of no record and no incident
+				v, wrong = k[2:34], nil // a placeholder that matches no other record or incident
 			}
 		case kindOutbox:
 			if wrong == nil {
@@ -222,7 +226,7 @@ func Keep(
 	}
 	all, err := read(marks, behind, row)
 	for digest, window := range batches {
-		// it may be hidden, and must not be shown early: it is shown once its window is closed
+		// The marker may be lost. Hide the batch, so that it is revealed only after its window has closed.
 		if !all && !marked[digest] {
 			err = errors.Join(err, set(key(kindHidden, digest[:]), kv.Uint64(uint64(window))))
 		}

@@ -14,7 +14,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// rows are all keys and values of a store, in order.
+// rows returns all keys and values of a store, in order.
 func rows(t *testing.T, db *pebble.DB) (rs [][2][]byte) {
 	t.Helper()
 	it, err := db.NewIter(nil)
@@ -30,7 +30,7 @@ func rows(t *testing.T, db *pebble.DB) (rs [][2][]byte) {
 	return rs
 }
 
-// keep copies rows to a new store, as a repair does, and opens it. lost is a kind of which not all can be read.
+// keep salvages rows into a new store, as a repair does, and opens it. The keys of kind lost are unreadable.
 func keep(t *testing.T, rs [][2][]byte, lost byte) *Store {
 	t.Helper()
 	db := openDB(t, vfs.NewMem())
@@ -56,8 +56,8 @@ func keep(t *testing.T, rs [][2][]byte, lost byte) *Store {
 	return must[*Store](t)(Open(config(db)))
 }
 
-// A repair begins a new store. Would catch own evidence that is lost with the old one, a number that is used again, and
-// a batch that others see before its time.
+// A repair creates a new store. Would catch the loss of own evidence, a reused sequence number, and a batch that is
+// revealed early.
 func TestKeep(t *testing.T) {
 	s := open(t, vfs.NewMem())
 	hidden, shown := batch(self, 7, 1), batch(self, 5, 2)
@@ -81,14 +81,15 @@ func TestKeep(t *testing.T) {
 	all := rows(t, s.db)
 
 	k := keep(t, all, 0)
-	if last, final := k.Last(); last != 4 || final != 1 || !slices.Equal(outbox(t, k), []uint64{2, 3, 4}) || k.Sealed() != s.Sealed() {
+	if last, final := k.Last(); last != 4 || final != 1 ||
+		!slices.Equal(outbox(t, k), []uint64{2, 3, 4}) || k.Sealed() != s.Sealed() {
 		t.Errorf("records up to %d, final up to %d, waiting %v", last, final, outbox(t, k))
 	}
 	if _, err := k.Revealed(hidden.Digest()); !errors.Is(err, ErrNotFound) {
 		t.Errorf("a hidden batch is shown: %v", err)
 	}
 	if _, err := k.Revealed(shown.Digest()); err != nil {
-		t.Errorf("what others may cite is gone: %v", err)
+		t.Errorf("a revealed own batch is lost: %v", err)
 	}
 	if have, err := k.Has(other); have || err != nil {
 		t.Errorf("a batch that others have is copied: %v", err)
@@ -97,7 +98,7 @@ func TestKeep(t *testing.T) {
 		t.Errorf("%d keys of %d, less two about the other's batch", got, len(all))
 	}
 
-	// Whatever is damaged, the new store is sound, and knows of every attestation.
+	// Whichever value is corrupt, the new store must be valid and remember every attestation.
 	for i, r := range all {
 		for _, v := range [][]byte{nil, {1}, append(bytes.Clone(r[1]), 1)} {
 			bad := slices.Clone(all)
@@ -115,15 +116,15 @@ func TestKeep(t *testing.T) {
 		}
 	}
 	if _, err := keep(t, all, kindHidden).Revealed(hidden.Digest()); !errors.Is(err, ErrNotFound) {
-		t.Errorf("what was hidden is not known, and a hidden batch is shown: %v", err)
+		t.Errorf("the hidden markers are lost, and a hidden batch is revealed: %v", err)
 	}
 	if last, _ := keep(t, all, kindNumbers).Last(); last != 4 {
-		t.Errorf("the numbers are lost, and those up to %d are taken", last)
+		t.Errorf("the stored numbers are lost, and the last is now %d, want 4", last)
 	}
 }
 
-// Any value that can be checked must be found when a bit of it flips, any key without which the node errs when it is
-// lost, and nothing in a sound store.
+// Check must report a flipped bit in any verifiable value and the loss of any essential key, and must accept an intact
+// store.
 func TestCheck(t *testing.T) {
 	s := open(t, vfs.NewMem())
 	must[treaty.Hash](t)(s.PutOwn(batch(self, 7, 1)))
@@ -143,7 +144,8 @@ func TestCheck(t *testing.T) {
 		t.Errorf("a sound store: %+v", found)
 	}
 	for _, r := range rows(t, s.db) {
-		if plain := []byte{kindAttested, kindCited, kindHidden, kindNumbers}; len(r[1]) > 0 && !bytes.Contains(plain, r[0][1:2]) {
+		plain := []byte{kindAttested, kindCited, kindHidden, kindNumbers}
+		if len(r[1]) > 0 && !bytes.Contains(plain, r[0][1:2]) {
 			bad := bytes.Clone(r[1])
 			bad[len(bad)/2] ^= 4
 			if err := s.db.Set(r[0], bad, nil); err != nil {
@@ -157,7 +159,8 @@ func TestCheck(t *testing.T) {
 			t.Fatal(err)
 		}
 		lost := len(check()) > 0
-		if must := bytes.IndexByte([]byte{kindVersion, kindBatch, kindByWindow, kindNumbers}, r[0][1]) >= 0; lost != must {
+		must := bytes.IndexByte([]byte{kindVersion, kindBatch, kindByWindow, kindNumbers}, r[0][1]) >= 0
+		if lost != must {
 			t.Errorf("%q lost: found %v", r[0], lost)
 		}
 		if err := s.db.Set(r[0], r[1], nil); err != nil {

@@ -10,10 +10,10 @@ import (
 	"truceline/treaty"
 )
 
-// NextRecords signs our next n records and writes them down together: one sync for all. sign is called with each number
-// in turn; what it refuses uses no number. Attestations bind us and go one by one, through NextRecord.
+// NextRecords signs this nation's next n records, and stores them with one sync. A record for which sign fails consumes
+// no sequence number. Attestations restrict later ones, and must go through NextRecord.
 //
-// It returns the records and, at the same places, the errors; the last result is fatal as in NextRecord.
+// The two slices have one element for each call of sign. After a failed write the store refuses to sign.
 func (s *Store) NextRecords(
 	n int, sign func(i int, seq uint64) (*treaty.Record, error),
 ) ([]*treaty.Record, []error, error) {
@@ -51,7 +51,7 @@ func (s *Store) NextRecords(
 	if err := w.Set(key(kindNumbers), treaty.Encode(next), nil); err != nil {
 		return nil, nil, fmt.Errorf("own records: %w", err)
 	}
-	s.broken = errors.New("write did not finish") // also true if the database ends this goroutine
+	s.broken = errors.New("write did not finish") // stays set if Commit never returns
 	if err := w.Commit(pebble.Sync); err != nil {
 		s.broken = err
 		return nil, nil, fmt.Errorf("own records %d to %d: %w", s.numbers.Last+1, next.Last, err)

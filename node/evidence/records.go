@@ -13,10 +13,11 @@ import (
 	"truceline/treaty"
 )
 
-// Sign makes our record of one number; it is called once for each number and must not keep what it makes to itself.
+// Sign signs this nation's record with the given sequence number. It is called once for each record, and must not
+// retain the result.
 type Sign func(seq uint64) (*treaty.Record, error)
 
-// decodeOwn holds stored bytes against the number they are stored under.
+// decodeOwn parses a stored record, and checks its nation and sequence number.
 func (s *Store) decodeOwn(seq uint64, raw []byte) (*treaty.Record, error) {
 	r, err := treaty.ParseRecord(raw)
 	if err != nil {
@@ -28,14 +29,14 @@ func (s *Store) decodeOwn(seq uint64, raw []byte) (*treaty.Record, error) {
 	return r, nil
 }
 
-// Last is the highest number ever signed, Final the highest known to be final.
+// Last returns the highest sequence number ever signed, and the highest known to be final.
 func (s *Store) Last() (last, final uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.numbers.Last, s.numbers.Final
 }
 
-// afterRecord is the numbers once a record is written down.
+// afterRecord returns the numbers after r has been stored.
 func (n numbers) afterRecord(r *treaty.Record) numbers {
 	n.Last = r.Seq
 	if r.Seal != nil {
@@ -44,19 +45,20 @@ func (n numbers) afterRecord(r *treaty.Record) numbers {
 	return n
 }
 
-// Sealed is the latest window of which this nation ever wrote a seal down, 0 for none: none up to it is sealed again.
+// Sealed returns the latest window for which this nation has stored a seal, or 0. No window up to it is sealed again.
 func (s *Store) Sealed() treaty.Window {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.numbers.Sealed
 }
 
-// NextRecord signs our next record. Order: sign in memory; then number, bytes, and for an attestation what it binds us
-// to and its leaving the review queue, in one synced write; only then is the record returned, so nothing leaves that a
-// restart would not know of. After a failed write the store refuses to sign until it is opened again.
+// NextRecord signs this nation's next record, and returns it only once it is durable, so a restart cannot forget a
+// record that was sent. One synced write stores the record and its number. For an attestation it also stores the keys
+// that prevent a contradiction, and removes the pending review. After a failed write the store refuses to sign until it
+// is reopened.
 //
-// An attestation to an incident that has ours, or one that calls a breach over a detection on which we called one in
-// another case that binds us still, is refused with ErrAttested, and its number is not used.
+// NextRecord returns ErrAttested, and consumes no number, for a second attestation to an incident, and for a BREACH
+// that cites a detection which this nation has already used for a binding BREACH in another case.
 func (s *Store) NextRecord(sign Sign) (*treaty.Record, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -74,21 +76,20 @@ func (s *Store) NextRecord(sign Sign) (*treaty.Record, error) {
 	return r, nil
 }
 
-// Keep writes down an own record that was made elsewhere: one that came back from a peer or the ledger after our disk
-// lost it. The same bytes again are harmless; other bytes under a number that is taken are ErrDoubleSign. Order: as in
-// NextRecord. A number beyond the last one means that this store is older than what our key has signed: it is said
-// loudly, and the numbers in between are never used.
+// Keep durably stores one of this nation's records that the disk had lost, and that a peer or the ledger has returned.
+// It accepts an exact repeat, and returns ErrDoubleSign for different bytes under a used number. A gap in the numbers
+// shows that the store is stale: Keep logs an error, and the skipped numbers are never used.
 func (s *Store) Keep(r *treaty.Record) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if r.Seq > s.numbers.Last+1 {
-		s.log.Error("our key has signed records that this store does not know: it was restored from a backup, or another "+
-			"node runs with our key; find out which", "last_here", s.numbers.Last, "seen", r.Seq)
+		s.log.Error("our key has signed records that this store does not know: it was restored from a backup, "+
+			"or another node runs with our key; find out which", "last_here", s.numbers.Last, "seen", r.Seq)
 	}
 	return s.writeRecord(r)
 }
 
-// writeRecord is the one place where own records are written. s.mu is held.
+// writeRecord stores and syncs one of this nation's records. The caller holds s.mu.
 func (s *Store) writeRecord(r *treaty.Record) error {
 	fail := func(err error) error { return fmt.Errorf("own record %d: %w", r.Seq, err) }
 	if s.broken != nil {
@@ -96,7 +97,7 @@ func (s *Store) writeRecord(r *treaty.Record) error {
 			s.broken))
 	}
 	if r.Nation != s.nation {
-		return fail(fmt.Errorf("it is %s's", r.Nation))
+		return fail(fmt.Errorf("it belongs to %s", r.Nation))
 	}
 	if r.Seq <= s.numbers.Last {
 		return s.checkRepeat(r)
@@ -104,27 +105,27 @@ func (s *Store) writeRecord(r *treaty.Record) error {
 	w := s.db.NewBatch()
 	defer w.Close()
 	n := s.numbers.afterRecord(r)
-	waited, err := s.addBindings(w, r)
+	dequeued, err := s.addBindings(w, r)
 	if err = errors.Join(err,
 		w.Set(key(kindOutbox, kv.Uint64(r.Seq)), r.Raw(), nil),
 		w.Set(key(kindNumbers), treaty.Encode(n), nil),
 	); err != nil {
 		return fail(err)
 	}
-	s.broken = errors.New("write did not finish") // also true if the database ends this goroutine
+	s.broken = errors.New("write did not finish") // stays set if Commit never returns
 	if err := w.Commit(pebble.Sync); err != nil {
 		s.broken = err
 		return fail(err)
 	}
 	s.broken = nil
 	s.numbers = n
-	if waited {
+	if dequeued {
 		s.pendingReviews--
 	}
 	return nil
 }
 
-// checkRepeat accepts an own record again if it is the one we hold.
+// checkRepeat returns ErrDoubleSign unless r equals the stored record with its sequence number.
 func (s *Store) checkRepeat(r *treaty.Record) error {
 	raw, err := s.get(key(kindOutbox, kv.Uint64(r.Seq)))
 	switch {
@@ -138,9 +139,9 @@ func (s *Store) checkRepeat(r *treaty.Record) error {
 	return nil
 }
 
-// addBindings adds to w what an attestation binds us to, or refuses it. waited: it takes the incident out of the review
-// queue.
-func (s *Store) addBindings(w *pebble.Batch, r *treaty.Record) (waited bool, err error) {
+// addBindings adds to w the keys that stop this nation from contradicting an attestation, or refuses the attestation.
+// dequeued reports whether w also removes the incident from the review queue.
+func (s *Store) addBindings(w *pebble.Batch, r *treaty.Record) (dequeued bool, err error) {
 	if r.Attestation == nil {
 		return false, nil
 	}
@@ -148,7 +149,7 @@ func (s *Store) addBindings(w *pebble.Batch, r *treaty.Record) (waited bool, err
 	if err := s.checkMayAttest(r.Attestation); err != nil {
 		return false, err
 	}
-	if waited, err = s.has(key(kindReview, incident[:])); err != nil {
+	if dequeued, err = s.has(key(kindReview, incident[:])); err != nil {
 		return false, err
 	}
 	errs := []error{
@@ -160,12 +161,11 @@ func (s *Store) addBindings(w *pebble.Batch, r *treaty.Record) (waited bool, err
 			errs = append(errs, w.Set(key(kindCited, ref.Seal[:], be32(ref.Index)), incident[:], nil))
 		}
 	}
-	return waited, errors.Join(errs...)
+	return dequeued, errors.Join(errs...)
 }
 
-// checkMayAttest reports whether we may still attest so. A breach that we called on a case we may call again on an
-// incident that amends it: only one verdict stands in a case, and without us it might be the wrong one. Errors:
-// ErrAttested.
+// checkMayAttest returns ErrAttested if a conflicts with an earlier attestation. A BREACH may be repeated on an
+// amendment of the same case: only one verdict stands in a case, and without this nation it might be the wrong one.
 func (s *Store) checkMayAttest(a *treaty.Attestation) error {
 	if id, err := s.Attested(a.Incident); err == nil {
 		return fmt.Errorf("%w: incident %s, with record %s", ErrAttested, a.Incident.Short(), id.Short())
@@ -189,8 +189,8 @@ func (s *Store) checkMayAttest(a *treaty.Attestation) error {
 	return nil
 }
 
-// breachElsewhere is the incident of another case, on which we called a breach over a detection that binds us still;
-// zero if there is none. first is the incident that our case began with.
+// breachElsewhere returns the incident of another case in which this nation has used ref for a BREACH that is still
+// binding, or zero. first is the first incident of the current case.
 func (s *Store) breachElsewhere(first treaty.Hash, ref treaty.Ref) (treaty.Hash, error) {
 	other, err := s.BreachOn(ref)
 	if errors.Is(err, ErrNotFound) ||
@@ -200,13 +200,13 @@ func (s *Store) breachElsewhere(first treaty.Hash, ref treaty.Ref) (treaty.Hash,
 	return other, err
 }
 
-// BoundBy tells the store what the ledger says of a breach that we called on an incident: whether it keeps us from
-// calling one on the same detections in another case. Without it every one does. It is called as Config.Case is, and
-// set before anything is signed.
+// BoundBy sets the function that reports whether this nation's BREACH on an incident still bars its detections from
+// other cases. By default every BREACH does. Set it before signing. binds may run under the store's lock, and must not
+// call the store.
 func (s *Store) BoundBy(binds func(incident treaty.Hash) bool) { s.binds = binds }
 
-// Unspent is what is left of citations for an incident without those that carry our BREACH in another case: a report of
-// "artillery" may fit two shots of a salvo, and counts for the first.
+// Unspent returns cites without the detections that support this nation's BREACH in another case. For example, one
+// report of artillery may fit two shots of a salvo, but counts only for the first.
 func (s *Store) Unspent(incident treaty.Hash, cites treaty.Cites) (treaty.Cites, error) {
 	first := s.firstOfCase(incident)
 	var left []treaty.Ref
@@ -222,13 +222,13 @@ func (s *Store) Unspent(incident treaty.Hash, cites treaty.Cites) (treaty.Cites,
 	return treaty.NewCites(left), nil
 }
 
-// Attested is the record id of our attestation to an incident. Errors: ErrNotFound.
+// Attested returns the record id of this nation's attestation to an incident, or ErrNotFound.
 func (s *Store) Attested(incident treaty.Hash) (treaty.Hash, error) {
 	return s.getHash(key(kindAttested, incident[:]))
 }
 
-// BreachOn is the incident on which we last called a breach over a detection; a store may hold the first of its case
-// instead. Errors: ErrNotFound.
+// BreachOn returns the incident in which this nation last used a detection for a BREACH, or ErrNotFound. A store may
+// hold the first incident of that case instead.
 func (s *Store) BreachOn(r treaty.Ref) (treaty.Hash, error) {
 	return s.getHash(key(kindCited, r.Seal[:], be32(r.Index)))
 }
@@ -244,7 +244,8 @@ func (s *Store) getHash(k []byte) (treaty.Hash, error) {
 	return treaty.Hash(v), nil
 }
 
-// Outbox is every own record not known to be final, by number: what must be sent again. It ends with the first error.
+// Outbox iterates in sequence over this nation's records that are not known to be final, and so must be sent again. It
+// stops at the first error.
 func (s *Store) Outbox() iter.Seq2[*treaty.Record, error] {
 	return func(yield func(*treaty.Record, error) bool) {
 		err := s.each(kindOutbox, nil, func(k, v []byte) (bool, error) {
@@ -260,11 +261,11 @@ func (s *Store) Outbox() iter.Seq2[*treaty.Record, error] {
 	}
 }
 
-// maxSingly is how many records MarkFinal deletes one by one.
-const maxSingly = 4096
+// maxPointDeletes is the number of records beyond which MarkFinal uses a range deletion.
+const maxPointDeletes = 4096
 
-// MarkFinal forgets the bytes of own records up to seq: the ledger holds them. Order: not synced, because a crash only
-// brings records back that are sent once more; but a number beyond the last one we know (see Keep) is synced.
+// MarkFinal removes the records up to seq from the outbox, since the ledger holds them. The write is not synced, as a
+// crash only causes a retransmission. It is synced if seq exceeds the last stored number, which shows a stale store.
 func (s *Store) MarkFinal(seq uint64) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -278,14 +279,15 @@ func (s *Store) MarkFinal(seq uint64) error {
 	how := pebble.NoSync
 	if seq > s.numbers.Last {
 		how = pebble.Sync
-		s.log.Error("the ledger holds records of ours that this store does not know: it was restored from a backup, or "+
+		s.log.Error("the ledger holds records of ours that this store does not know: "+
+			"it was restored from a backup, or "+
 			"another node runs with our key; find out which", "last_here", s.numbers.Last, "final", seq)
 	}
 	w := s.db.NewBatch()
 	defer w.Close()
-	// One by one while they are few: a range deletion makes every read of the memtable sort its range deletions again.
+	// Prefer point deletions: after each range deletion, a read of the memtable must sort all range deletions again.
 	var errs []error
-	if from := s.numbers.Final + 1; seq-from < maxSingly {
+	if from := s.numbers.Final + 1; seq-from < maxPointDeletes {
 		for k := from; k <= seq; k++ {
 			errs = append(errs, w.Delete(key(kindOutbox, kv.Uint64(k)), nil))
 		}

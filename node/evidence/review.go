@@ -32,8 +32,8 @@ func decodePending(b []byte) (*Pending, error) {
 	return p, nil
 }
 
-// PutReview queues an attestation for the duty officer; a newer one takes the place of an older one for the same
-// incident. Errors: ErrAttested, ErrFull. Order: synced.
+// PutReview durably queues an attestation for the duty officer, replacing any earlier one for the same incident. It may
+// return ErrAttested or ErrFull.
 func (s *Store) PutReview(a *treaty.Attestation, at treaty.Time) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -59,7 +59,7 @@ func (s *Store) PutReview(a *treaty.Attestation, at treaty.Time) error {
 	return nil
 }
 
-// Review is the attestation that waits for an incident. Errors: ErrNotFound.
+// Review returns the pending attestation to an incident, or ErrNotFound.
 func (s *Store) Review(incident treaty.Hash) (*Pending, error) {
 	raw, err := s.get(key(kindReview, incident[:]))
 	if err != nil {
@@ -77,7 +77,7 @@ func (s *Store) parseReview(incident treaty.Hash, raw []byte) (*Pending, error) 
 	return p, err
 }
 
-// Reviews is everything that waits, by incident id. It ends with the first error.
+// Reviews iterates over the pending attestations by incident id, and stops at the first error.
 func (s *Store) Reviews() iter.Seq2[*Pending, error] {
 	return func(yield func(*Pending, error) bool) {
 		err := s.each(kindReview, nil, func(k, v []byte) (bool, error) {
@@ -93,8 +93,7 @@ func (s *Store) Reviews() iter.Seq2[*Pending, error] {
 	}
 }
 
-// Expire takes an attestation out of the queue that can have no effect any more; why is kept as a note. Order: both in
-// one synced write.
+// Expire removes a pending attestation that can no longer take effect, and stores why as a note, in one synced write.
 func (s *Store) Expire(incident treaty.Hash, why string, at treaty.Time) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -111,7 +110,7 @@ func (s *Store) Expire(incident treaty.Hash, why string, at treaty.Time) error {
 	return nil
 }
 
-// Note says why an attestation left the queue unsigned, for this node's own people. It is not signed and never sent.
+// Note explains why an attestation left the queue unsigned. It is a local record, never signed or sent.
 type Note struct {
 	At    treaty.Time `cbor:"1,keyasint" json:"at"`
 	About treaty.Hash `cbor:"2,keyasint,omitzero" json:"about,omitzero"`
@@ -126,7 +125,7 @@ func decodeNote(b []byte) (*Note, error) {
 	return n, nil
 }
 
-// addNote writes a note, and what also belongs to it, in one synced write. s.mu is held.
+// addNote stores a note, and the changes that also adds, in one synced write. The caller holds s.mu.
 func (s *Store) addNote(n Note, also func(*pebble.Batch) error) error {
 	if n.Text == "" || len(n.Text) > treaty.MaxText {
 		return fmt.Errorf("note: a text has 1 to %d bytes, this has %d", treaty.MaxText, len(n.Text))
@@ -155,7 +154,7 @@ func (s *Store) addNote(n Note, also func(*pebble.Batch) error) error {
 	return nil
 }
 
-// Notes is every note in the order they were written. It ends with the first error.
+// Notes iterates over all notes, the oldest first, and stops at the first error.
 func (s *Store) Notes() iter.Seq2[*Note, error] {
 	return func(yield func(*Note, error) bool) {
 		err := s.each(kindNote, nil, func(_, v []byte) (bool, error) {

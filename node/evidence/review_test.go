@@ -37,7 +37,7 @@ func TestReview(t *testing.T) {
 	}
 	for _, s := range []*Store{s, open(t, fs.CrashClone(vfs.CrashCloneCfg{}))} {
 		if s.pendingReviews != 1 {
-			t.Errorf("%d wait by count", s.pendingReviews)
+			t.Errorf("%d reviews are counted as pending, want 1", s.pendingReviews)
 		}
 		for p, err := range s.Reviews() {
 			if err != nil || p.Attestation.Incident != (treaty.Hash{4, 1}) {
@@ -65,8 +65,8 @@ func TestReview(t *testing.T) {
 	}
 }
 
-// TestDecision would catch a decision that a crash takes away or that is there without its effect, one about nothing
-// that waits, and an officer whose name is lost in a repair.
+// TestDecision would catch a decision that a crash loses or leaves half applied, a decision without a pending review,
+// and an officer's name that a repair loses.
 func TestDecision(t *testing.T) {
 	fs := vfs.NewCrashableMem()
 	s := open(t, fs)
@@ -88,7 +88,7 @@ func TestDecision(t *testing.T) {
 	}
 	for _, d := range []*Decision{{Incident: treaty.Hash{2, 1}}, {Incident: treaty.Hash{9, 1}, Signed: &found}} {
 		if err := s.Decide(d); !errors.Is(err, ErrNotFound) {
-			t.Errorf("decided about what does not wait: %v", err)
+			t.Errorf("a decision without a pending review: %v", err)
 		}
 	}
 	for _, d := range []*Decision{

@@ -35,32 +35,33 @@ const (
 	kindOverloads  = 'u'
 )
 
-// Errors of this package; others are of the disk.
+// The errors of this package, apart from I/O errors.
 var (
-	// ErrCorrupt: a stored value is not what was written. The disk is failing, or another program wrote here: restore
-	// the directory from a backup, or start with an empty one and let the node catch up.
+	// ErrCorrupt means that a failing disk or another program has damaged a stored value. Restore the folder from a
+	// backup, or start with an empty one and let the node catch up.
 	ErrCorrupt = errors.New("evidence store is corrupt")
-	// ErrForeign: the store belongs to another nation, accord or release.
+	// ErrForeign means that the store belongs to another nation, accord or release.
 	ErrForeign = errors.New("evidence store is not ours")
-	// ErrNotFound: there is no such thing here.
+	// ErrNotFound means that the requested value is not stored.
 	ErrNotFound = errors.New("not found")
-	// ErrDoubleSign: a second, different record under a number that is taken. Never send it.
+	// ErrDoubleSign means that a record reuses the sequence number of another. It must never be sent.
 	ErrDoubleSign = errors.New("refused to sign twice")
-	// ErrAttested: we have attested to this incident, or called a breach over one of its detections in another case.
+	// ErrAttested means that this nation has already attested to the incident, or has used one of its detections for a
+	// BREACH in another case.
 	ErrAttested = errors.New("already attested")
-	// ErrFull: a bounded queue is full.
+	// ErrFull means that the review queue is full.
 	ErrFull = errors.New("queue is full")
 )
 
-// Config is what the store needs.
+// Config holds a Store's dependencies.
 type Config struct {
 	DB     *pebble.DB
 	Net    *treaty.Network
 	Nation treaty.Nation
 	Log    *slog.Logger
-	// Case is the first incident of the case that an incident belongs to (an incident and those that amend it): itself
-	// if it amends none or is not known any more. It is called while the store is locked and must not call it. Without
-	// it every incident is a case of its own, which refuses more.
+	// Case returns the first incident of an incident's case, which consists of an incident and its amendments. For an
+	// unknown incident it returns the argument. It runs under the store's lock, and must not call the store. If Case is
+	// nil, each incident is its own case, and more attestations are refused.
 	Case func(incident treaty.Hash) treaty.Hash
 }
 
@@ -89,20 +90,20 @@ type Store struct {
 	log         *slog.Logger
 	firstOfCase func(treaty.Hash) treaty.Hash // Config.Case
 	binds       func(treaty.Hash) bool        // BoundBy
-	pruneFrom   func() treaty.Window          // PruneFrom; nil: nobody copies batches
+	pruneFrom   func() treaty.Window          // set by PruneFrom, or nil
 
-	// mu orders everything that signs or remembers what was signed; it guards what follows.
+	// mu serializes the signing and storing of records, and guards the remaining fields.
 	mu      sync.Mutex
 	numbers numbers
-	// broken is the first failed write. After it, what is on disk is not known, so nothing is signed any more.
+	// broken is the error of the first failed write. The state of the disk is then unknown, so signing stops.
 	broken         error
 	pendingReviews int // attestations in the review queue
 }
 
-// version is the format of all keys and values. A change takes the next number and reads this one.
+// version identifies the format of all keys and values. A new format takes the next number, and must read this one.
 const version = 1
 
-// schema is the first thing written and the first thing read.
+// schema identifies a store's format and owner. It is written and read before any other key.
 type schema struct {
 	Version uint32        `cbor:"1,keyasint"`
 	Nation  treaty.Nation `cbor:"2,keyasint"`
@@ -117,11 +118,11 @@ func decodeSchema(b []byte) (schema, error) {
 	return s, nil
 }
 
-// numbers is how far our own records are.
+// numbers holds the high-water marks of this nation's records.
 type numbers struct {
 	Last  uint64 `cbor:"1,keyasint"` // the highest number ever signed
 	Final uint64 `cbor:"2,keyasint"` // every number up to here is final
-	// Sealed is the latest window ever sealed, whatever became of its seal: a window is sealed once.
+	// Sealed is the latest window ever sealed, even if the ledger refused the seal. No window is sealed twice.
 	Sealed treaty.Window `cbor:"3,keyasint,omitempty"`
 }
 
@@ -136,7 +137,7 @@ func decodeNumbers(b []byte) (numbers, error) {
 	return n, nil
 }
 
-// Open checks that the store is this nation's under this accord and in a format this program reads, or founds it.
+// Open opens or initializes the store. It returns ErrForeign for one of another nation, accord or format.
 func Open(c Config) (*Store, error) {
 	if err := c.Validate(); err != nil {
 		return nil, fmt.Errorf("open evidence: %w", err)
@@ -218,7 +219,7 @@ func key(kind byte, parts ...[]byte) []byte { return kv.Key(prefix, kind, parts.
 
 func be32(n uint32) []byte { return binary.BigEndian.AppendUint32(nil, n) }
 
-// get reads one value. Errors: ErrNotFound.
+// get returns a value, or ErrNotFound.
 func (s *Store) get(k []byte) ([]byte, error) {
 	v, err := kv.Get(s.db, k)
 	if err == nil && v == nil {
@@ -227,7 +228,7 @@ func (s *Store) get(k []byte) ([]byte, error) {
 	return v, err
 }
 
-// has reports whether a key is there.
+// has reports whether a key exists.
 func (s *Store) has(k []byte) (bool, error) {
 	_, err := s.get(k)
 	if errors.Is(err, ErrNotFound) {
@@ -236,7 +237,7 @@ func (s *Store) has(k []byte) (bool, error) {
 	return err == nil, err
 }
 
-// write sets one key and waits for the disk.
+// write sets one key and syncs it.
 func (s *Store) write(k, v []byte) error {
 	if err := s.db.Set(k, v, pebble.Sync); err != nil {
 		return fmt.Errorf("write key %q: %w", k[:2], err)
@@ -266,7 +267,8 @@ func (s *Store) each(kind byte, from []byte, f func(k, v []byte) (bool, error)) 
 			ferr = err
 			break
 		}
-		if ok, ferr = f(it.Key()[2:], v); !ok || ferr != nil {
+		ok, ferr = f(it.Key()[2:], v)
+		if !ok || ferr != nil {
 			break
 		}
 	}

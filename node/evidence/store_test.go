@@ -115,8 +115,7 @@ func outbox(t *testing.T, s *Store) (seqs []uint64) {
 	return seqs
 }
 
-// TestDoubleSign would catch a second record under one number, by any way in, before and after reopening and after
-// finality.
+// TestDoubleSign would catch a second record under one number, through any method, even after reopening or finality.
 func TestDoubleSign(t *testing.T) {
 	fs := vfs.NewCrashableMem()
 	s := open(t, fs)
@@ -142,7 +141,9 @@ func TestDoubleSign(t *testing.T) {
 		if _, err := s.NextRecord(func(uint64) (*treaty.Record, error) { return remark("x")(2) }); err == nil {
 			t.Error("a record with another number than asked for was kept")
 		}
-		if err := s.Keep(must[*treaty.Record](t)(fix.Signers["AUT"].SignRecord(9, treatytest.Founded, &treaty.Remark{Text: "x"}))); err == nil {
+		foreign := must[*treaty.Record](t)(
+			fix.Signers["AUT"].SignRecord(9, treatytest.Founded, &treaty.Remark{Text: "x"}))
+		if err := s.Keep(foreign); err == nil {
 			t.Error("another nation's record kept as our own")
 		}
 	}
@@ -208,9 +209,8 @@ func TestAttestOnce(t *testing.T) {
 	}
 }
 
-// A breach that was called on an incident must be callable again on one that amends it, by every way an attestation
-// takes, after a crash, and with what an earlier release stored; or the nations that found it in time are missing when
-// the case is reopened. In another case it must not.
+// A nation must be able to repeat its BREACH on an amendment, or its vote is missing when the case is reopened. That
+// holds with and without review, after a crash, and with an earlier release's data. In another case it must be refused.
 func TestBreachOnAmendment(t *testing.T) {
 	id := func(i byte) treaty.Hash { return treaty.Hash{i, 1} }
 	cases := func(incident treaty.Hash) treaty.Hash { // 2 amends 1, and 3 amends 2
@@ -262,9 +262,9 @@ func TestBreachOnAmendment(t *testing.T) {
 	}
 }
 
-// A breach was called on an incident that came to nothing, or that went with an order that was thrown away. Would catch
-// a nation whose voice is spent on it for good, and one that may take back a breach that counts.
-func TestBreachThatBindsNoMore(t *testing.T) {
+// A BREACH was attested on an incident that had no result, or that a rollback discarded. Would catch detections that
+// stay spent for ever, and a nation that can reuse those of a BREACH that still counts.
+func TestVoidBreachReleasesDetections(t *testing.T) {
 	db := openDB(t, vfs.NewMem())
 	defer db.Close()
 	s := must[*Store](t)(Open(config(db)))
@@ -286,7 +286,7 @@ func TestBreachThatBindsNoMore(t *testing.T) {
 		t.Errorf("one incident twice: %v", err)
 	}
 	if _, err := s.NextRecord(attest(attestation(3, true, 7))); !errors.Is(err, ErrAttested) {
-		t.Errorf("the later breach binds nobody: %v", err)
+		t.Errorf("the later breach does not bind its detections: %v", err)
 	}
 }
 
@@ -323,12 +323,13 @@ func TestForeign(t *testing.T) {
 	if _, err := Open(config(db)); !errors.Is(err, ErrCorrupt) {
 		t.Errorf("keys without a version: %v", err)
 	}
-	if _, err := Open(Config{}); err == nil || !strings.Contains(err.Error(), "logger") || !strings.Contains(err.Error(), "database") {
+	if _, err := Open(Config{}); err == nil || !strings.Contains(err.Error(), "logger") ||
+		!strings.Contains(err.Error(), "database") {
 		t.Errorf("config: %v", err)
 	}
 }
 
-// TestCorrupt would catch a changed value being answered as if it were what was written.
+// TestCorrupt would catch a corrupt value that is returned without an error.
 func TestCorrupt(t *testing.T) {
 	db := openDB(t, vfs.NewMem())
 	defer db.Close()
@@ -359,7 +360,7 @@ func TestCorrupt(t *testing.T) {
 	if _, err := s.Revealed(d); !errors.Is(err, ErrCorrupt) {
 		t.Errorf("revealed: %v", err)
 	}
-	// Whole and sound values under the wrong key.
+	// Valid values under the wrong key.
 	raw, err := s.get(key(kindOutbox, kv.Uint64(1)))
 	if err != nil {
 		t.Fatal(err)

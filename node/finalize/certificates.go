@@ -20,7 +20,7 @@ type reachRequest struct {
 	done chan error
 }
 
-// Fetched is what the nations have certified, with its entries, as it came from a peer.
+// Fetched is the result of a fetch from a peer: a certificate and the entries that it covers.
 type Fetched struct {
 	snapshot *ledger.Snapshot // if set, the entries begin there
 	cert     *treaty.Certificate
@@ -28,7 +28,7 @@ type Fetched struct {
 	err      error
 }
 
-// Reach waits until the final state covers cert, fetching from peers what Raft does not bring.
+// Reach blocks until the certified ledger covers cert. It fetches missing entries from peers.
 func (f *Finalizer) Reach(ctx context.Context, cert *treaty.Certificate) error {
 	if c := f.cfg.Ledger.Certified(); c != nil && c.Checkpoint.Size >= cert.Checkpoint.Size {
 		return nil
@@ -47,7 +47,7 @@ func (f *Finalizer) Reach(ctx context.Context, cert *treaty.Certificate) error {
 	}
 }
 
-// settle makes a certificate durable and begins the next height, if the ledger holds its prefix.
+// settle stores a certificate and begins the next height. If the ledger lacks its entries, it becomes pending instead.
 func (f *Finalizer) settle(cert *treaty.Certificate) ([]finality.Effect, error) {
 	if last := f.cfg.Ledger.Certified(); last != nil && cert.Height <= last.Height {
 		return nil, nil
@@ -70,25 +70,26 @@ func (f *Finalizer) settle(cert *treaty.Certificate) ([]finality.Effect, error) 
 	return f.commitCertificate(b, staged, cert)
 }
 
-// commitCertificate is the one durable order of finality:
+// commitCertificate stores a certificate. The order of its steps matters:
 //
-//  1. make this nation's cosignature of the certified checkpoint (nobody has seen it yet); without its key, go on
-//     without
-//  2. one batch: leaves, tree, certificate, and what we cosigned; synced. Fatal if it fails: we no longer know
-//  3. move the ledger's final pointer in memory
-//  4. only now may the cosignature leave
+//  1. Cosign the checkpoint in memory. If the key is unavailable, continue without a cosignature.
+//  2. Write and sync the leaves, the tree, the certificate and the cosignature in one batch. A failure is fatal,
+//     because the state of the disk is then unknown.
+//  3. Advance the ledger's final size in memory.
+//  4. Only then release the cosignature for sending.
 //
-// While at most f nations lie, a node that lost step 2 in a power cut could only make the same certificate again. It is
-// synced for the day when more lie: a node that forgot what it cosigned could then be led to cosign a second root, and
-// prove-fork would name an honest nation.
+// With at most f hostile nations, a node that lost step 2 in a power cut could only certify the same checkpoint again.
+// The sync matters if there are more: a node that had forgotten its cosignature could be led to cosign a second root,
+// and the proof of the fork would then accuse an honest nation.
 func (f *Finalizer) commitCertificate(
 	b *pebble.Batch, staged *ledger.Staged, cert *treaty.Certificate,
 ) ([]finality.Effect, error) {
-	var cosig *treaty.Cosignature // none while this node must not sign
+	var cosig *treaty.Cosignature // nil while this node may not sign
 	if !f.machine.Muted() {
 		unix := uint64(max(1, time.Now().Unix()))
 		var err error
-		if cosig, err = f.cfg.Net.Ledger().Cosign(f.cfg.Nation, f.cfg.Cosign, cert.Checkpoint, unix); err != nil && !errors.Is(err, treaty.ErrNotSigned) {
+		cosig, err = f.cfg.Net.Ledger().Cosign(f.cfg.Nation, f.cfg.Cosign, cert.Checkpoint, unix)
+		if err != nil && !errors.Is(err, treaty.ErrNotSigned) {
 			return nil, err
 		}
 	}
@@ -107,8 +108,9 @@ func (f *Finalizer) commitCertificate(
 		f.pending, f.pendingSince = nil, time.Time{}
 	}
 	f.releaseReached()
-	if f.uncosigned = nil; cosig == nil && !f.machine.Muted() {
-		f.uncosigned, f.askKeyAt = cert, time.Now().Add(askKeyEvery)
+	f.uncosigned = nil
+	if cosig == nil && !f.machine.Muted() {
+		f.uncosigned, f.cosignRetryAt = cert, time.Now().Add(cosignRetryInterval)
 	}
 	f.cfg.Settled(cert.Checkpoint)
 	if err := f.cosignPublic(); err != nil {
@@ -117,10 +119,10 @@ func (f *Finalizer) commitCertificate(
 	return f.machine.Settled(f.now(), cert, cosig), nil
 }
 
-// cosignLate cosigns the last certified checkpoint if the key did not answer when it was settled: on a quiet line the
-// next one comes only in a minute. The order is that of commitCertificate: on disk before it leaves.
+// cosignLate retries a cosignature for which the key was unavailable, since an idle network may not certify another
+// checkpoint for a minute. The cosignature is synced before it is sent.
 func (f *Finalizer) cosignLate() ([]finality.Effect, error) {
-	f.askKeyAt = time.Now().Add(askKeyEvery)
+	f.cosignRetryAt = time.Now().Add(cosignRetryInterval)
 	cosig, err := f.cfg.Net.Ledger().Cosign(f.cfg.Nation, f.cfg.Cosign, f.uncosigned.Checkpoint,
 		uint64(max(1, time.Now().Unix())))
 	if errors.Is(err, treaty.ErrNotSigned) {
@@ -136,7 +138,7 @@ func (f *Finalizer) cosignLate() ([]finality.Effect, error) {
 	return f.machine.CosignedLate(f.now(), cosig), nil
 }
 
-// releaseReached releases those who waited for the final state to get somewhere.
+// releaseReached wakes the callers of Reach whose certificates the ledger now covers.
 func (f *Finalizer) releaseReached() {
 	last := f.cfg.Ledger.Certified()
 	keep := f.reachWaiters[:0]
@@ -150,7 +152,7 @@ func (f *Finalizer) releaseReached() {
 	f.reachWaiters = keep
 }
 
-// tryPending settles the certificate that waited for the ledger, or starts fetching what Raft does not bring.
+// tryPending settles the pending certificate if its entries have arrived, or else starts a fetch when one is due.
 func (f *Finalizer) tryPending(ctx context.Context, effects *[]finality.Effect) error {
 	cert := f.pending
 	if f.cfg.Ledger.Holds(cert.Checkpoint) {
@@ -185,24 +187,23 @@ func (f *Finalizer) tryPending(ctx context.Context, effects *[]finality.Effect) 
 	return nil
 }
 
-// contradicted says that this node has applied something else than what is certified, or follows an order that has left
-// it.
+// contradicted reports whether the applied entries or the Raft log have diverged from cert.
 func (f *Finalizer) contradicted(cert *treaty.Certificate) bool {
-	_, left := f.cfg.Aside(cert.Checkpoint)
-	return left || !f.cfg.Ledger.Holds(cert.Checkpoint) && f.cfg.Ledger.Frontier().Size >= cert.Checkpoint.Size
+	_, diverged := f.cfg.Aside(cert.Checkpoint)
+	return diverged || !f.cfg.Ledger.Holds(cert.Checkpoint) && f.cfg.Ledger.Frontier().Size >= cert.Checkpoint.Size
 }
 
-// takeFetched takes certified entries that this node lacked. If it has applied others in their place, Raft must stop
-// first.
+// takeFetched stores fetched entries. If they contradict the applied ones, it passes them to Config.Contradicted
+// instead, because Raft must stop first.
 func (f *Finalizer) takeFetched(got Fetched) ([]finality.Effect, error) {
 	if got.err == nil && f.contradicted(got.cert) {
-		f.cfg.Contradicted <- got // nothing more is fetched until TakeCertified, so there is room
+		f.cfg.Contradicted <- got // never blocks: no further fetch starts before TakeCertified
 		return nil, nil
 	}
 	return f.graft(got)
 }
 
-// TakeCertified takes what is certified in place of what this node has applied. It runs in Alone.
+// TakeCertified replaces the applied entries with certified ones. It must be called inside Alone.
 func (f *Finalizer) TakeCertified(ctx context.Context, got Fetched) error {
 	effects, err := f.graft(got)
 	if err != nil {
@@ -211,7 +212,7 @@ func (f *Finalizer) TakeCertified(ctx context.Context, got Fetched) error {
 	return f.perform(ctx, effects)
 }
 
-// graft replaces the tentative state by what a certificate covers.
+// graft replaces the tentative entries with fetched ones, if these match their certificate.
 func (f *Finalizer) graft(got Fetched) ([]finality.Effect, error) {
 	f.fetching = false
 	if got.err != nil {
@@ -248,7 +249,7 @@ func (f *Finalizer) graft(got Fetched) ([]finality.Effect, error) {
 	return effects, nil
 }
 
-// storeCosigned stores a cosigned checkpoint: what observers verify.
+// storeCosigned stores a checkpoint with a quorum's cosignatures, which observers verify.
 func (f *Finalizer) storeCosigned(cosigs []*treaty.Cosignature) error {
 	note, err := f.cfg.Net.Ledger().CheckpointNote(cosigs)
 	if err != nil {
@@ -260,8 +261,8 @@ func (f *Finalizer) storeCosigned(cosigs []*treaty.Cosignature) error {
 	if err != nil {
 		return fmt.Errorf("cosigned checkpoint: %w", err)
 	}
-	// Not synced here: it can be made again from the certificate, which is. The next synced write carries it along, or
-	// rest does when there is none.
+	// No sync is needed yet, since the note can be rebuilt from the synced certificate. The next synced write or
+	// syncWhenIdle makes it durable.
 	if err := b.Commit(pebble.NoSync); err != nil {
 		staged.Drop()
 		return fmt.Errorf("write the cosigned checkpoint: %w", err)
@@ -281,7 +282,7 @@ func (f *Finalizer) noteEquivocation(e finality.Equivocation) {
 	if slices.ContainsFunc(list, func(o finality.Equivocation) bool {
 		return o.Nation == e.Nation && o.A.Height == e.A.Height && o.A.Round == e.A.Round && o.A.Step == e.A.Step
 	}) {
-		return // a liar may repeat it for ever
+		return // a hostile nation may repeat the votes for ever
 	}
 	f.cfg.Log.Error("a nation has voted twice in one step", slog.String("nation", string(e.Nation)),
 		slog.Uint64("height", e.A.Height), slog.Uint64("round", e.A.Round), slog.String("step", e.A.Step.String()))

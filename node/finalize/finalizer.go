@@ -17,8 +17,7 @@ import (
 	"truceline/treaty"
 )
 
-// Finalizer drives the finality machine. One goroutine (Run) owns the machine and is the only one that moves the
-// ledger's final state:
+// Finalizer drives the finality machine. Run's goroutine owns the machine, and alone advances the ledger's final state:
 //
 //	mesh readers ──inbox (a bounded queue each)───────────────────┐
 //	Raft ──applied (signal), also when another leads ──────────────┤
@@ -27,7 +26,7 @@ import (
 //	runOrder ──Alone (request, waits)──────────────────────────────┤
 //	time ──timer──────────────────────────────────────────────────┘
 //
-// The one durable order is in commitCertificate and in perform: nothing is sent before what it says was synced.
+// commitCertificate and perform ensure that no statement is sent before the state behind it is synced.
 type Finalizer struct {
 	cfg     Config
 	machine *finality.Machine // owned by Run
@@ -40,28 +39,28 @@ type Finalizer struct {
 	tasks   chan task
 
 	reachWaiters []reachRequest      // owned by Run
-	pending      *treaty.Certificate // certificate we cannot settle yet; owned by Run
+	pending      *treaty.Certificate // a certificate whose entries the ledger lacks; owned by Run
 	pendingSince time.Time
 	fetching     bool
-	fetchAfter   time.Time // no fetch before: the last one failed; owned by Run
-	// what was signed, as the disk had it at the start; at certified heights it matters no more
-	voted      finality.State
-	uncosigned *treaty.Certificate // the last one, while this nation's key does not answer to cosign it; owned by Run
-	askKeyAt   time.Time           // when it is asked again
-	unsynced   bool                // a cosigned checkpoint is written and not synced; owned by Run
-	ahead      ahead               // owned by Run
-	forks      forks               // owned by Run
-	public     publicCosignatures  // owned by Run
-	toldAll    time.Time           // when a vote last went to all; owned by Run
+	fetchAfter   time.Time // the end of the backoff after a failed fetch; owned by Run
+	// voted is the vote state at startup. A state of an already certified height is irrelevant, and is not kept.
+	voted         finality.State
+	uncosigned    *treaty.Certificate // the last certificate, if the key failed to cosign it; owned by Run
+	cosignRetryAt time.Time           // when to retry that cosignature
+	unsynced      bool                // a cosigned checkpoint is written and not synced; owned by Run
+	future        futureBuffer        // owned by Run
+	forks         forkDetector        // owned by Run
+	public        publicCosignatures  // owned by Run
+	broadcastAt   time.Time           // when a vote was last broadcast; owned by Run
 
-	leader       atomic.Value // treaty.Nation that leads the order
+	leader       atomic.Value // the Raft leader, a treaty.Nation
 	height       atomic.Uint64
 	round        atomic.Uint64
-	lags         atomic.Bool // there is a certificate that this node cannot settle yet
+	lags         atomic.Bool // whether a certificate is pending
 	equivocators atomic.Pointer[[]finality.Equivocation]
 }
 
-// Config is what the finalizer needs from the node.
+// Config holds a Finalizer's dependencies and timeouts.
 type Config struct {
 	Net    *treaty.Network
 	Nation treaty.Nation
@@ -72,28 +71,27 @@ type Config struct {
 	Pool   *pool.Pool
 	// Send sends to one nation, or to all when to is empty.
 	Send func(to treaty.Nation, msg []byte)
-	// Equivocated is told of two votes of one nation for one height, round and step.
+	// Equivocated is called with a nation's two conflicting votes for one height, round and step.
 	Equivocated func(finality.Equivocation)
-	// Fetch gets the ledger entries from a size on from some peer, up to a verified certificate or, when that is far
-	// away, up to one before it, which it returns.
+	// Fetch downloads the entries between the size from and the verified certificate to. It may stop at an earlier
+	// certificate if to is far ahead, and returns the one that covers the entries.
 	Fetch func(ctx context.Context, from uint64, to *treaty.Certificate) (*treaty.Certificate, [][]byte, error)
 	// FetchSnapshot, if set, returns a confirmed snapshot before a certificate, or nil if all entries are needed.
 	FetchSnapshot func(ctx context.Context, before *treaty.Certificate) *ledger.Snapshot
-	// Aside reports whether this node has put the entries up to a checkpoint aside, then Fetch gets them at once; and
-	// whether the order has left them.
-	Aside func(treaty.Checkpoint) (held, left bool)
-	// Prepared is told of every checkpoint that this nation prepares, before it says so.
+	// Aside reports whether a rollback has saved the entries up to a checkpoint, so that Fetch needs no peer, and
+	// whether the Raft log has diverged from them.
+	Aside func(treaty.Checkpoint) (held, diverged bool)
+	// Prepared is called for each checkpoint that this nation prepares, before the vote is sent.
 	Prepared func(height uint64, c treaty.Checkpoint)
 	// Violation counts a breach of the protocol against a peer.
 	Violation func(from treaty.Nation, reason string)
-	// CaughtUp is called after entries [from, to) came from a peer instead of from Raft, up to index of the order.
-	// beyond says that this node had applied more than that.
+	// CaughtUp is called after the entries [from, to), which end at the given Raft index, were fetched from a peer.
+	// beyond reports whether this node had already applied later entries.
 	CaughtUp func(from, to, index uint64, beyond bool)
-	// Contradicted gets what is certified where this node has applied something else; it is to call TakeCertified, with
-	// Raft stopped.
+	// Contradicted receives certified entries that contradict the applied ones. The receiver must stop Raft and call
+	// TakeCertified.
 	Contradicted chan<- Fetched
-	// Forked is called when f+1 other nations hold another order of a view than this node: its leader has told them
-	// different things.
+	// Forked is called when f+1 other nations hold a different Raft log in a view, so its leader has equivocated.
 	Forked func(view uint64)
 	// Settled is called after every certificate, Cosigned after every cosigned checkpoint.
 	Settled  func(c treaty.Checkpoint)
@@ -101,38 +99,38 @@ type Config struct {
 	// Published is called after every cosigned checkpoint of the public log.
 	Published func(size uint64)
 	Fatal     func(error)
-	// Heard is shown every verified statement of finality.
+	// Heard is called with every verified status, proposal, vote and wish.
 	Heard func(*finality.Opened)
 	// Connected reports whether there is a connection to a nation.
 	Connected func(treaty.Nation) bool
 	// BackupMode disables voting, because the stored votes may be unreadable.
 	BackupMode bool
 	Timeout    time.Duration
-	// Inclusion is how long a record may wait before checkpoints without it are objected to.
+	// Inclusion is how long a record may wait before this node objects to checkpoints that omit it.
 	Inclusion time.Duration
 	// CatchUp is how long a certificate may wait for Raft before its entries are fetched from a peer.
 	CatchUp time.Duration
 	Log     *slog.Logger
 }
 
-// Keys of the node's store: what this nation has voted, and what it cosigned last.
+// The store's keys for this nation's vote state and its last cosignature.
 var (
 	KeyVoted  = []byte("v/state")
 	KeyCosign = []byte("v/cosigned")
 )
 
-// What a finality frame on the wire carries, by its first byte.
+// The kinds of finality frame. The kind is a frame's first byte.
 const (
 	wireSigned      = 1 // COSE_Sign1 of a status, proposal, vote or wish
 	WireCertificate = 2
 	wireCosignature = 3
-	WireViewChange  = 4 // treaty.ViewProof with the sender's own view change; it goes to the pacemaker
-	WireViewProof   = 5 // treaty.ViewProof of the sender's view; the same
+	WireViewChange  = 4 // treaty.ViewProof with the sender's own view change, for the pacemaker
+	WireViewProof   = 5 // treaty.ViewProof of the sender's view, for the pacemaker
 	wireCosigned    = 6 // an array of q cosignatures of one checkpoint
 	wirePublic      = 7 // the sender's cosignature of the public log
 )
 
-// New reads what this nation has voted, and says nothing before Run.
+// New returns a Finalizer with this nation's stored votes. It sends nothing until Run is called.
 func New(cfg Config) (*Finalizer, error) {
 	f := &Finalizer{
 		cfg: cfg, start: time.Now(), inbox: newInbox(cfg.Net.Nations()), applied: make(chan struct{}, 1),
@@ -144,7 +142,8 @@ func New(cfg Config) (*Finalizer, error) {
 	}
 	var state *finality.State
 	if voted != nil {
-		if state, err = finality.DecodeState(voted); err != nil && !cfg.BackupMode {
+		state, err = finality.DecodeState(voted)
+		if err != nil && !cfg.BackupMode {
 			return nil, err
 		}
 	}
@@ -156,12 +155,12 @@ func New(cfg Config) (*Finalizer, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.machine.Mute(true) // until Member.allowSigning
+	f.machine.Mute(true) // until the member has checked with its peers that its disk is not stale
 	f.voted = finality.State{Height: f.machine.Height()}
 	if state != nil && state.Height >= f.voted.Height {
 		f.voted = *state
 	}
-	if voted == nil && !cfg.BackupMode { // so that a store without it has lost it (Member.openBackup)
+	if voted == nil && !cfg.BackupMode { // store an empty state, so that a missing one always means data loss
 		if err := cfg.DB.Set(KeyVoted, f.voted.Encode(), pebble.Sync); err != nil {
 			return nil, fmt.Errorf("record that this node has not voted: %w", err)
 		}
@@ -185,14 +184,14 @@ func New(cfg Config) (*Finalizer, error) {
 	return f, nil
 }
 
-// ledgerView is the ledger and pool as the machine asks about them.
+// ledgerView presents the ledger and the pool to the finality machine.
 type ledgerView struct {
 	*ledger.Ledger
 	pool      *pool.Pool
 	inclusion time.Duration
 }
 
-// Boundaries are those within reach of one certificate.
+// Boundaries returns the candidate checkpoints, up to the largest size that one certificate may cover.
 func (v ledgerView) Boundaries() []treaty.Checkpoint {
 	bs, reach := v.Ledger.Boundaries(), v.Reach()
 	for len(bs) > 0 && bs[len(bs)-1].Size > reach {
@@ -201,9 +200,9 @@ func (v ledgerView) Boundaries() []treaty.Checkpoint {
 	return bs
 }
 
-// Objection refuses checkpoints out of reach, which nobody could catch up with, and all while a record that could have
-// been ordered has waited too long: so a leader that leaves a nation out finalises nothing. While the ledger is crowded
-// nothing can be ordered: it waits for a certificate.
+// Objection returns a reason not to vote for c, or "". It rejects a checkpoint that is too far ahead, because a lagging
+// node could not fetch it in one step. It rejects every checkpoint while a record is overdue, so a leader that censors
+// a nation finalizes nothing. A crowded ledger is exempt: no leader can order more before the next certificate.
 func (v ledgerView) Objection(c treaty.Checkpoint) string {
 	switch {
 	case c.Size > v.Reach():
@@ -217,7 +216,7 @@ func (v ledgerView) Objection(c treaty.Checkpoint) string {
 	return ""
 }
 
-// Advance tells the finalizer that the ledger has applied more. It never blocks.
+// Advance signals that the ledger has applied more entries. It never blocks.
 func (f *Finalizer) Advance() {
 	select {
 	case f.applied <- struct{}{}:
@@ -225,20 +224,20 @@ func (f *Finalizer) Advance() {
 	}
 }
 
-// Led tells the finalizer who leads the order. It never blocks.
+// Led records the current Raft leader. It never blocks.
 func (f *Finalizer) Led(leader treaty.Nation) {
 	f.leader.Store(leader)
 	f.Advance()
 }
 
-// task is something that must not run while the finalizer moves the ledger.
+// task is a function that must not run while the finalizer changes the ledger.
 type task struct {
 	fn   func() error
 	done chan error
 }
 
-// Alone runs fn on the finalizer's goroutine, between two steps: no certificate is staged then, and what the ledger
-// holds does not change under it.
+// Alone runs fn on the finalizer's goroutine between two steps, when no certificate is staged and the ledger's final
+// state cannot change.
 func (f *Finalizer) Alone(ctx context.Context, fn func() error) error {
 	t := task{fn, make(chan error, 1)}
 	select {
@@ -254,23 +253,22 @@ func (f *Finalizer) Alone(ctx context.Context, fn func() error) error {
 	}
 }
 
-// Machine is what the finalizer drives. Only what runs before Run, in Alone or in a function of the configuration may
-// touch it.
+// Machine returns the finality machine. Use it only before Run, inside Alone, or in a callback of Config.
 func (f *Finalizer) Machine() *finality.Machine { return f.machine }
 
-// Voted is what was signed, as the disk had it at the start.
+// Voted returns the vote state that was stored at startup.
 func (f *Finalizer) Voted() finality.State { return f.voted }
 
-// Height and Round are what is being agreed on.
+// Height returns the height on which the nations are voting.
 func (f *Finalizer) Height() uint64 { return f.height.Load() }
 
-// Round is the round of Height.
+// Round returns the current round at Height.
 func (f *Finalizer) Round() uint64 { return f.round.Load() }
 
-// Lags reports whether there is a certificate that this node cannot settle yet.
+// Lags reports whether this node knows a certificate whose entries it lacks.
 func (f *Finalizer) Lags() bool { return f.lags.Load() }
 
-// Equivocators are the votes of those who have voted twice in one step.
+// Equivocators returns the pairs of conflicting votes that this node has seen.
 func (f *Finalizer) Equivocators() []finality.Equivocation {
 	if es := f.equivocators.Load(); es != nil {
 		return *es
@@ -278,7 +276,7 @@ func (f *Finalizer) Equivocators() []finality.Equivocation {
 	return nil
 }
 
-// now is the machine's clock.
+// now returns the time on the finality machine's monotonic clock.
 func (f *Finalizer) now() time.Duration { return time.Since(f.start) }
 
 // Run drives the machine until ctx ends.
@@ -291,8 +289,8 @@ func (f *Finalizer) Run(ctx context.Context) error {
 			return err
 		}
 		effects = nil
-		if ripe := f.ahead.ripe(f.machine.Height(), f.cfg.Net.Nations()); len(ripe) > 0 {
-			effects = f.step(ripe)
+		if due := f.future.takeDue(f.machine.Height(), f.cfg.Net.Nations()); len(due) > 0 {
+			effects = f.step(due)
 			continue
 		}
 		if f.pending != nil {
@@ -303,8 +301,8 @@ func (f *Finalizer) Run(ctx context.Context) error {
 				continue
 			}
 		}
-		keyIsAsked := f.uncosigned != nil && !f.machine.Muted()
-		if keyIsAsked && !time.Now().Before(f.askKeyAt) {
+		retryCosign := f.uncosigned != nil && !f.machine.Muted()
+		if retryCosign && !time.Now().Before(f.cosignRetryAt) {
 			var err error
 			if effects, err = f.cosignLate(); err != nil {
 				return err
@@ -321,8 +319,8 @@ func (f *Finalizer) Run(ctx context.Context) error {
 		if f.unsynced {
 			wait = min(wait, idleBeforeSync)
 		}
-		if keyIsAsked {
-			wait = min(wait, time.Until(f.askKeyAt))
+		if retryCosign {
+			wait = min(wait, time.Until(f.cosignRetryAt))
 		}
 		timer.Reset(wait)
 		select {
@@ -357,15 +355,15 @@ func (f *Finalizer) Run(ctx context.Context) error {
 	}
 }
 
-// askKeyEvery is how often a key that does not answer is asked again.
-const askKeyEvery = time.Second
+// cosignRetryInterval is the pause after the key has failed to cosign.
+const cosignRetryInterval = time.Second
 
-// idleBeforeSync is how long nothing may come in before syncWhenIdle: longer than a vote takes, whose synced write does
-// the same.
+// idleBeforeSync is the idle time after which syncWhenIdle runs. It is longer than a vote takes, so that a busy node
+// relies on the vote's sync instead.
 const idleBeforeSync = 20 * time.Millisecond
 
-// syncWhenIdle syncs cosigned checkpoints, which are written unsynced, when nothing else does: observers who saw one
-// see it again after a power cut.
+// syncWhenIdle syncs the last cosigned checkpoint if no other write has, so that observers who have seen it find it
+// again after a power cut.
 func (f *Finalizer) syncWhenIdle() error {
 	if !f.unsynced {
 		return nil

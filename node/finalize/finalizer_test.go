@@ -19,7 +19,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// machine is the tally as the ledger drives it.
+// machine adapts the tally to ledger.Machine.
 type machine struct{ *tally.State }
 
 func (m machine) Apply(r *treaty.Record) (bool, [][]byte) {
@@ -29,8 +29,8 @@ func (m machine) Apply(r *treaty.Record) (bool, [][]byte) {
 
 func (m machine) Clone() ledger.Machine { return machine{m.State.Clone()} }
 
-// newFinalizerAlone is a finalizer on an empty ledger whose fetches are answered by fetch.
-func newFinalizerAlone(t *testing.T, fetch func() error) *Finalizer {
+// newTestFinalizer returns a finalizer with an empty ledger and no peers. Its fetches return the result of fetch.
+func newTestFinalizer(t *testing.T, fetch func() error) *Finalizer {
 	fix := treatytest.New(4)
 	db, err := pebble.Open("db", &pebble.Options{FS: vfs.NewMem()})
 	if err != nil {
@@ -68,12 +68,12 @@ func newFinalizerAlone(t *testing.T, fetch func() error) *Finalizer {
 	return f
 }
 
-// A node that lacks certified entries and reaches nobody must wait between two tries. Catches a fetch that is repeated
-// at once, tens of thousands of times a second.
+// A node lacks certified entries and reaches no peer. Would catch a fetch without backoff, which would be retried tens
+// of thousands of times a second.
 func TestFetchWaitsAfterAFailure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		calls := 0
-		f := newFinalizerAlone(t, func() error { calls++; return errors.New("nobody is connected") })
+		f := newTestFinalizer(t, func() error { calls++; return errors.New("no connected peers") })
 		f.pending = &treaty.Certificate{
 			Height: 7, Step: treaty.StepCommit,
 			Checkpoint: treaty.Checkpoint{Size: 1000, Index: 1000, Term: 1},
@@ -90,17 +90,17 @@ func TestFetchWaitsAfterAFailure(t *testing.T) {
 	})
 }
 
-// What alone runs, runs between two steps of the finalizer, never beside one; the end of the node ends the wait.
+// Would catch a function that runs concurrently with the finalizer, and a call that blocks after the node has stopped.
 func TestAloneRunsOnTheFinalizer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		f := newFinalizerAlone(t, func() error { return nil })
+		f := newTestFinalizer(t, func() error { return nil })
 		ctx, stop := context.WithCancel(t.Context())
 		early := make(chan error, 1)
 		go func() { early <- f.Alone(ctx, f.cfg.Ledger.Reset) }()
 		synctest.Wait()
 		select {
 		case err := <-early:
-			t.Fatalf("ran beside the finalizer: %v", err)
+			t.Fatalf("the function ran outside the finalizer's goroutine: %v", err)
 		default:
 		}
 		go func() { _ = f.Run(ctx) }()
@@ -122,7 +122,7 @@ func TestAloneRunsOnTheFinalizer(t *testing.T) {
 // A full ledger orders nothing before the next certificate. Catches a node that objects to that certificate because a
 // record is overdue: ordering and finality would then wait for each other.
 func TestFullLedgerIsNoObjection(t *testing.T) {
-	cfg := newFinalizerAlone(t, nil).cfg
+	cfg := newTestFinalizer(t, nil).cfg
 	view := ledgerView{cfg.Ledger, cfg.Pool, cfg.Inclusion}
 	r, err := cfg.Signer.SignRecord(1, treatytest.Founded, &treaty.Remark{Text: "overdue"})
 	if err != nil {

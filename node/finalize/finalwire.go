@@ -13,8 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// Receive takes a finality frame from a peer. It blocks its stream while its share of the inbox is full: that peer
-// waits.
+// Receive queues a finality frame from a peer. It blocks that peer's stream while the peer's queue is full.
 func (f *Finalizer) Receive(ctx context.Context, from treaty.Nation, raw []byte) {
 	f.inbox.put(ctx, from, raw)
 }
@@ -22,7 +21,7 @@ func (f *Finalizer) Receive(ctx context.Context, from treaty.Nation, raw []byte)
 // maxDrain bounds the messages verified at once.
 const maxDrain = 256
 
-// step verifies messages in one batch and steps them.
+// step verifies messages in one batch, and passes the valid ones to the machine.
 func (f *Finalizer) step(batch []inboxMessage) (effects []finality.Effect) {
 	var opened []*finality.Opened
 	var signed []*treaty.Signed
@@ -42,8 +41,8 @@ func (f *Finalizer) step(batch []inboxMessage) (effects []finality.Effect) {
 			continue
 		}
 		f.cfg.Heard(opened[i])
-		if msg.Status != nil && msg.From == from[i] { // one that is passed on may be old, and of an order that is gone
-			f.forks.heard(msg.From, msg.Status)
+		if msg.Status != nil && msg.From == from[i] { // a forwarded status may describe a discarded log
+			f.forks.record(msg.From, msg.Status)
 			f.lookForForks()
 		}
 		effects = append(effects, f.machine.Step(f.now(), msg)...)
@@ -51,7 +50,8 @@ func (f *Finalizer) step(batch []inboxMessage) (effects []finality.Effect) {
 	return effects
 }
 
-// open parses one frame. Certificates and cosignatures prove themselves and are stepped at once.
+// open parses a frame, and returns it if its signature must still be verified. It verifies certificates and
+// cosignatures itself, and passes them to the machine at once.
 func (f *Finalizer) open(m inboxMessage, effects *[]finality.Effect) *finality.Opened {
 	if len(m.raw) < 2 {
 		return nil
@@ -63,7 +63,7 @@ func (f *Finalizer) open(m inboxMessage, effects *[]finality.Effect) *finality.O
 		var o *finality.Opened
 		if o, err = finality.Parse(body); err == nil {
 			if now := f.machine.Height(); o.Height > now+1 {
-				f.ahead.keep(m, o.Height, now)
+				f.future.add(m, o.Height, now)
 			}
 			if !f.machine.Wants(o.Signed.Header.Claims.Issuer, o.Place) {
 				return nil
@@ -115,7 +115,7 @@ func (f *Finalizer) open(m inboxMessage, effects *[]finality.Effect) *finality.O
 	return nil
 }
 
-// votesOf is where the votes of a certificate belong.
+// votesOf returns the height, round and step of a certificate's votes.
 func votesOf(c *treaty.Certificate) finality.Place {
 	return finality.Place{Type: treaty.TypeVote, Height: c.Height, Round: c.Round, Step: c.Step}
 }
@@ -123,15 +123,15 @@ func votesOf(c *treaty.Certificate) finality.Place {
 // maxCosigned bounds the cosignatures of one checkpoint: each is a nation, three numbers, a hash and 64 bytes.
 const maxCosigned = treaty.MaxNations * 160
 
-// refuse counts a frame that no honest node sends against the peer that sent it; one that goes on is not heard for a
-// while (peer.Mesh.Violation), so it cannot keep this node busy with refusing.
+// refuse counts an invalid frame as a violation by its sender. The mesh ignores a repeat offender for a while, so that
+// it cannot keep this node busy.
 func (f *Finalizer) refuse(from treaty.Nation, err error) {
 	f.cfg.Log.Debug("a finality frame is refused", slog.String("from", string(from)), slog.Any("error", err))
 	f.cfg.Violation(from, "bad finality frame")
 }
 
-// perform carries effects out, in order, and whatever they lead to. Several states to persist become one write, where
-// the first stands: each later one says everything the earlier ones say.
+// perform executes effects in order, and then the effects that they cause. Of several states to persist, it writes only
+// the last, at the position of the first, since each state subsumes the earlier ones.
 func (f *Finalizer) perform(ctx context.Context, effects []finality.Effect) error {
 	for len(effects) > 0 {
 		var state *finality.State
@@ -170,23 +170,23 @@ func (f *Finalizer) perform(ctx context.Context, effects []finality.Effect) erro
 	return nil
 }
 
-// persist makes durable what we are about to say.
+// persist syncs the vote state. It must precede the sending of the votes.
 func (f *Finalizer) persist(state *finality.State) error {
 	if err := f.cfg.DB.Set(KeyVoted, state.Encode(), pebble.Sync); err != nil {
-		return fmt.Errorf("write down votes: %w", err)
+		return fmt.Errorf("store votes: %w", err)
 	}
-	f.unsynced = false // one log: what was written before is durable too
+	f.unsynced = false // the sync covers all earlier writes to the write-ahead log
 	if p := state.Prepared; p != nil {
 		f.cfg.Prepared(state.Height, p.Checkpoint)
 	}
 	return nil
 }
 
-// tellAllEvery is how often a vote goes to all, though one nation collects them: after its disk was rolled back this
-// nation learns from any q-1 others that it has signed more (node/member/backup.go), and who votes twice is seen.
-const tellAllEvery = 5 * time.Second
+// broadcastInterval is how often a vote goes to all nations instead of only the collector. Any q-1 peers can then tell
+// this nation that its restored disk lacks votes, and equivocation becomes visible.
+const broadcastInterval = 5 * time.Second
 
-// signAndSend signs one statement and sends it. Our own votes and wishes count for us too.
+// signAndSend signs and sends one statement. It also passes this nation's votes and wishes to its own machine.
 func (f *Finalizer) signAndSend(s *finality.Say) ([]finality.Effect, error) {
 	switch {
 	case s.Certificate != nil:
@@ -204,29 +204,29 @@ func (f *Finalizer) signAndSend(s *finality.Say) ([]finality.Effect, error) {
 	switch {
 	case s.Status != nil:
 		if f.machine.Round() >= forkRounds {
-			s.To = "" // not for the proposer alone any more: all look for forks
+			s.To = "" // broadcast, so that every nation can detect a fork
 		}
 		t, v = treaty.TypeStatus, s.Status
 	case s.Proposal != nil:
 		t, v = treaty.TypeProposal, s.Proposal
 	case s.Vote != nil:
-		if now := time.Now(); s.To == "" || now.Sub(f.toldAll) > tellAllEvery {
-			s.To, f.toldAll = "", now
+		if now := time.Now(); s.To == "" || now.Sub(f.broadcastAt) > broadcastInterval {
+			s.To, f.broadcastAt = "", now
 		}
 		t, v = treaty.TypeVote, s.Vote
 	case s.Wish != nil:
 		t, v = treaty.TypeWish, s.Wish
 	default:
-		panic(fmt.Sprintf("finality said nothing: %+v", s))
+		panic(fmt.Sprintf("finality: empty statement: %+v", s))
 	}
 	raw, err := f.cfg.Signer.Sign(t, treaty.Encode(v))
 	if errors.Is(err, treaty.ErrNotSigned) {
-		return nil, nil // like a lost message: the machine says it again, and the others go on without it
+		return nil, nil // like a lost message: the machine retransmits, and the other nations continue
 	}
 	if err != nil {
 		return nil, err
 	}
-	if s.To != f.cfg.Nation { // a vote may be for nobody else
+	if s.To != f.cfg.Nation { // this nation may be the collector of the votes
 		f.cfg.Send(s.To, append([]byte{wireSigned}, raw...))
 	}
 	if s.Vote == nil && s.Wish == nil {

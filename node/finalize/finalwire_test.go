@@ -16,7 +16,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// emptyLedger has applied nothing: the votes in these tests are handed to the driver, not asked of the machine.
+// emptyLedger has no entries. These tests pass votes directly to the finalizer, so the machine need not produce any.
 type emptyLedger struct{}
 
 func (emptyLedger) Frontier() treaty.Checkpoint        { return treaty.Checkpoint{} }
@@ -24,10 +24,9 @@ func (emptyLedger) Boundaries() []treaty.Checkpoint    { return nil }
 func (emptyLedger) Holds(treaty.Checkpoint) bool       { return false }
 func (emptyLedger) Objection(treaty.Checkpoint) string { return "" }
 
-// The power fails at the moment a vote or a wish leaves. What is on the disk then must already say that it was given,
-// or the nation could give another one after its restart. Catches a write after the send, and a write that is not
-// synced.
-func TestVoteIsDurableBeforeItLeaves(t *testing.T) {
+// The power fails at the moment a vote or wish is sent. The disk must already hold it, or the nation could contradict
+// it after a restart. Would catch a write after the send, and a write that is not synced.
+func TestVoteIsDurableBeforeItIsSent(t *testing.T) {
 	fix := treatytest.New(4)
 	self := fix.Net.Nations()[0]
 	fs := vfs.NewCrashableMem()
@@ -58,9 +57,10 @@ func TestVoteIsDurableBeforeItLeaves(t *testing.T) {
 				t.Fatal(err)
 			}
 			if voted == nil {
-				t.Fatal("the vote left before it was durable")
+				t.Fatal("the vote was sent before it was durable")
 			}
-			if s, err := finality.DecodeState(voted); err != nil || s.Round != 2 || s.Prepared == nil || s.Prepared.Checkpoint != c {
+			s, err := finality.DecodeState(voted)
+			if err != nil || s.Round != 2 || s.Prepared == nil || s.Prepared.Checkpoint != c {
 				t.Fatalf("after a power cut at this moment the nation remembers %+v (%v)", s, err)
 			}
 		},
@@ -76,9 +76,9 @@ func TestVoteIsDurableBeforeItLeaves(t *testing.T) {
 	}
 }
 
-// Votes go to one nation, and now and then to all: others must be able to tell a nation whose disk was rolled back that
-// it has signed more. Catches votes that only their collector ever sees.
-func TestVotesAreTold(t *testing.T) {
+// Votes must occasionally go to all nations, so that any peer can tell a nation that its restored disk lacks some.
+// Would catch votes that only their collector ever sees.
+func TestVotesAreBroadcastPeriodically(t *testing.T) {
 	fix := treatytest.New(4)
 	ks := fix.Net.Nations()
 	m, err := finality.New(finality.Config{Net: fix.Net, Self: ks[0], View: emptyLedger{}, Timeout: time.Second}, 0)
@@ -99,8 +99,8 @@ func TestVotesAreTold(t *testing.T) {
 	}
 	vote(ks[1])
 	vote(ks[1])
-	vote(ks[0]) // its own collector
-	f.toldAll = f.toldAll.Add(-2 * tellAllEvery)
+	vote(ks[0]) // this nation is the collector
+	f.broadcastAt = f.broadcastAt.Add(-2 * broadcastInterval)
 	vote(ks[0])
 	if want := []treaty.Nation{"", ks[1], ""}; !slices.Equal(to, want) {
 		t.Errorf("votes went to %q, want %q", to, want)

@@ -5,34 +5,33 @@ import (
 	"truceline/treaty"
 )
 
-// forks notices a leader that shows different nations different orders. Their logs agree in everything that Raft looks
-// at, and where no q nations hold the same, finality stands still. Statuses tell: they name the checkpoint that a
-// nation has applied up to an entry of the order. When f+1 others, so an honest one, have applied something else up to
-// entries of this view that this node has applied, it wants the next view, which begins at the certified point for
-// everybody.
+// forkDetector detects a leader that sends different Raft logs to different nations. Raft cannot, because the indexes
+// and terms match, and finality stalls unless q nations hold the same log. Each status message names its sender's
+// checkpoint at a Raft index. If f+1 nations, and so an honest one, report other checkpoints at indexes that this node
+// has applied in this view, the node requests the next view. That restarts all logs from the last certificate.
 //
-// At least one side of every fork sees f+1 others: of n-f ≥ 2f+1 honest nations in two or more sides, the smaller sides
-// see f+1 on the others.
+// At least one side of every fork detects it: there are n-f ≥ 2f+1 honest nations, so f+1 lie outside the smallest
+// side.
 //
 // It is owned by the finalizer's goroutine.
-type forks struct {
-	last map[treaty.Nation]treaty.Status // where each nation was last: one says nothing of another's
+type forkDetector struct {
+	last map[treaty.Nation]treaty.Status // by sender, so that no nation can displace another's status
 }
 
-// forkRounds is from which round of a height on statuses go to all, and forks are looked for.
+// forkRounds is the first round of a height in which statuses are broadcast and compared.
 const forkRounds = 1
 
-// heard notes how far a nation is.
-func (f *forks) heard(from treaty.Nation, s *treaty.Status) {
+// record stores a nation's latest status.
+func (f *forkDetector) record(from treaty.Nation, s *treaty.Status) {
 	if f.last == nil {
 		f.last = map[treaty.Nation]treaty.Status{}
 	}
 	f.last[from] = *s
 }
 
-// others are the nations that have applied something else in the same view. mine is all that this node has applied,
-// final the certified entry.
-func (f *forks) others(
+// countDiverged counts the nations that have applied different entries in the same view. mine is this node's latest
+// checkpoint, and final the certified Raft index.
+func (f *forkDetector) countDiverged(
 	height uint64, mine treaty.Checkpoint, final uint64, holds func(treaty.Checkpoint) bool,
 ) (n int) {
 	for _, s := range f.last {
@@ -45,7 +44,7 @@ func (f *forks) others(
 	return n
 }
 
-// lookForForks tells the pacemaker when this node is on another side of a fork than an honest nation.
+// lookForForks calls Config.Forked if at least one honest nation holds a different log.
 func (f *Finalizer) lookForForks() {
 	if f.machine.Round() < forkRounds {
 		return
@@ -54,8 +53,9 @@ func (f *Finalizer) lookForForks() {
 	if c := f.cfg.Ledger.Certified(); c != nil {
 		final = c.Checkpoint.Index
 	}
-	if mine := f.cfg.Ledger.Frontier(); f.forks.others(f.machine.Height(), mine, final, f.cfg.Ledger.Holds) > f.cfg.Net.F {
-		f.forks = forks{}
+	mine := f.cfg.Ledger.Frontier()
+	if f.forks.countDiverged(f.machine.Height(), mine, final, f.cfg.Ledger.Holds) > f.cfg.Net.F {
+		f.forks = forkDetector{}
 		f.cfg.Forked(raftnet.ViewOf(mine.Term))
 	}
 }

@@ -11,16 +11,15 @@ type inboxMessage struct {
 	raw  []byte
 }
 
-// inbox holds finality frames that wait for the finalizer, in a queue for each peer: who floods fills its own queue and
-// waits, and the others' frames are taken in turn with its.
+// inbox queues finality frames by sender, and serves the queues round-robin. A peer that floods it blocks only itself.
 type inbox struct {
 	queueOf map[treaty.Nation]int
 	queues  []chan inboxMessage
 	next    int           // the queue that is read first; owned by the reader
-	ready   chan struct{} // something waits
+	ready   chan struct{} // signals that a queue may be non-empty
 }
 
-// queueLen bounds what one peer may have waiting: some five heights of an honest nation.
+// queueLen bounds one peer's queue. It holds about five heights of an honest nation's frames.
 const queueLen = 32
 
 func newInbox(ks []treaty.Nation) *inbox {
@@ -32,7 +31,7 @@ func newInbox(ks []treaty.Nation) *inbox {
 	return b
 }
 
-// put adds a frame; while its queue is full its sender waits. What comes from outside the roster is dropped.
+// put adds a frame, and blocks while its sender's queue is full. It drops frames from outside the roster.
 func (b *inbox) put(ctx context.Context, from treaty.Nation, raw []byte) {
 	i, ok := b.queueOf[from]
 	if !ok {
@@ -52,7 +51,7 @@ func (b *inbox) signal() {
 	}
 }
 
-// take returns up to limit frames, one of each queue in turn, each queue's in its order.
+// take removes up to limit frames round-robin, and preserves each sender's order.
 func (b *inbox) take(limit int) (out []inboxMessage) {
 	empty := 0
 	for empty < len(b.queues) && len(out) < limit {

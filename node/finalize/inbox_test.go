@@ -7,7 +7,7 @@ import (
 	"truceline/treaty"
 )
 
-// A peer that floods must neither push out nor hold up another's frame, and must itself wait.
+// A flooding peer must block itself, and must neither evict nor delay another peer's frames.
 func TestInboxIsFair(t *testing.T) {
 	b := newInbox([]treaty.Nation{"XAA", "XAB", "XAC"})
 	ctx, stop := context.WithCancel(context.Background())

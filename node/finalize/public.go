@@ -12,11 +12,11 @@ import (
 // The public log is a pure function of the certified ledger, so its checkpoints need no vote. Each nation sends its
 // cosignature to all others when the log grows, at most once a minute, and q equal ones make the checkpoint.
 //
-// Nothing more must be written before a cosignature leaves: the entries were synced with their certificate, so this node
-// can never hold another log.
+// Sending a cosignature needs no further write: the entries were synced with their certificate, so this node can never
+// hold a different log.
 
 const (
-	// repeatPublicAfter is the least time after which a cosignature is sent again, for nations that were away.
+	// repeatPublicAfter is the minimum interval at which a cosignature is repeated for nations that were offline.
 	repeatPublicAfter = 30 * time.Second
 	// keepPublic is how many cosignatures of one nation are kept: nations reach a minute at different times.
 	keepPublic = 3
@@ -52,7 +52,8 @@ func (p *publicCosignatures) largestQuorum(net *treaty.Network, above, upTo uint
 	for _, k := range net.Nations() {
 		for _, c := range p.of[k] {
 			at := treaty.Checkpoint{Size: c.Size, Root: c.Root}
-			if groups[at] = append(groups[at], c); len(groups[at]) == net.Q && c.Size > above && c.Size <= upTo {
+			groups[at] = append(groups[at], c)
+			if len(groups[at]) == net.Q && c.Size > above && c.Size <= upTo {
 				best, above = slices.Clone(groups[at]), c.Size
 			}
 		}
@@ -77,7 +78,7 @@ func (f *Finalizer) cosignPublic() error {
 		case err == nil:
 			p.own, p.sentAt = own, time.Time{}
 			p.add(own)
-		case !errors.Is(err, treaty.ErrNotSigned): // else the key is asked again at the next certificate
+		case !errors.Is(err, treaty.ErrNotSigned): // an unavailable key is retried at the next certificate
 			return err
 		}
 	}
@@ -88,7 +89,7 @@ func (f *Finalizer) cosignPublic() error {
 	return f.storePublic(due.Size)
 }
 
-// takePublic takes a peer's cosignature of the public log. An error means that no honest node sends such a frame.
+// takePublic processes a peer's cosignature of the public log. An error means that the peer has violated the protocol.
 func (f *Finalizer) takePublic(from treaty.Nation, body []byte) error {
 	log, c := f.cfg.Ledger.Public(), new(treaty.Cosignature)
 	if err := treaty.Decode(body, treaty.MaxCertificate, c); err != nil {

@@ -23,11 +23,11 @@ import (
 	"truceline/internal/vfsfile"
 )
 
-// Invitation is one observer's.
+// Invitation is one observer's personal link.
 type Invitation struct {
 	Name  string    `json:"name"`
 	Since time.Time `json:"since"`
-	// Until is when it ended; zero: the link works.
+	// Until is the time of revocation, or zero while the link is valid.
 	Until time.Time `json:"until,omitzero"`
 	// Token is the SHA-256 of the link's secret, in hexadecimal.
 	Token string `json:"token_sha256"`
@@ -41,12 +41,12 @@ const (
 )
 
 var (
-	// ErrUnknown: nobody of that name has a link.
+	// ErrUnknown means that no observer of that name has been invited.
 	ErrUnknown = errors.New("no observer of that name is invited: truceline sensor invite lists the invitations")
 	errFull    = fmt.Errorf("%d observers have been invited, which is the limit", maxInvitations)
 )
 
-// Book is the list, in a file. Safe for concurrent use.
+// Book is the stored list of invitations. It is safe for concurrent use.
 type Book struct {
 	fs        vfs.FS
 	dir, file string
@@ -55,10 +55,10 @@ type Book struct {
 	list []Invitation
 }
 
-// fileName is the list's, in the folder that Open is given.
+// fileName is the name of the list in the folder passed to Open.
 const fileName = "invited.json"
 
-// Open reads the list in a folder; there need not be one yet.
+// Open loads the list from a folder. A missing file is an empty list.
 func Open(fs vfs.FS, dir string) (*Book, error) {
 	b := &Book{fs: fs, dir: dir, file: fs.PathJoin(dir, fileName)}
 	f, err := fs.Open(b.file)
@@ -75,19 +75,20 @@ func Open(fs vfs.FS, dir string) (*Book, error) {
 	return b, nil
 }
 
-// CheckName says what is wrong with an observer's name.
+// CheckName returns an error if an observer's name is invalid.
 func CheckName(name string) error {
 	odd := func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune(" .-_'", r)
 	}
 	if name == "" || len(name) > maxName || strings.ContainsFunc(name, odd) ||
 		strings.Join(strings.Fields(name), " ") != name {
-		return fmt.Errorf("%q is not a name for an observer: use letters, digits, single spaces and . - _ ' of at most %d bytes", name, maxName)
+		return fmt.Errorf("%q is not a name for an observer: "+
+			"use letters, digits, single spaces and . - _ ' of at most %d bytes", name, maxName)
 	}
 	return nil
 }
 
-// Invite makes a link's token for an observer. Who has one already gets a new one, and the old one ends.
+// Invite returns the token of a new link for an observer, and revokes any earlier one.
 func (b *Book) Invite(name string, now time.Time) (token string, err error) {
 	if err := CheckName(name); err != nil {
 		return "", err
@@ -101,34 +102,34 @@ func (b *Book) Invite(name string, now time.Time) (token string, err error) {
 	if len(list) >= maxInvitations {
 		return "", errFull
 	}
-	return token, b.keep(append(list,
+	return token, b.save(append(list,
 		Invitation{Name: name, Since: now.UTC().Truncate(time.Second), Token: hashOf(token)}))
 }
 
-// End ends an observer's link.
+// End revokes an observer's link.
 func (b *Book) End(name string, now time.Time) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if !slices.ContainsFunc(b.list, func(i Invitation) bool { return i.Name == name }) {
 		return ErrUnknown
 	}
-	return b.keep(ended(b.list, name, now))
+	return b.save(ended(b.list, name, now))
 }
 
-// Who is the observer whose link has a token; "": nobody.
+// Who returns the name of the observer whose valid link has this token, or "".
 func (b *Book) Who(token string) string {
 	hash := hashOf(token)
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, i := range b.list {
-		if i.Token == hash && i.Until.IsZero() { // of hashes, the time of a comparison tells nothing
+		if i.Token == hash && i.Until.IsZero() { // the timing of a comparison of hashes leaks no secret
 			return i.Name
 		}
 	}
 	return ""
 }
 
-// List is everybody who has or had a link, the oldest first.
+// List returns all current and revoked invitations, the oldest first.
 func (b *Book) List() []Invitation {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -145,14 +146,14 @@ func ended(list []Invitation, name string, now time.Time) []Invitation {
 	return list
 }
 
-// keep writes the list before it counts.
-func (b *Book) keep(list []Invitation) error {
+// save writes the list to disk, and only then puts it into effect.
+func (b *Book) save(list []Invitation) error {
 	raw, err := json.MarshalIndent(list, "", "  ")
 	if err == nil {
 		err = vfsfile.Replace(b.fs, b.dir, b.file, append(raw, '\n'))
 	}
 	if err != nil {
-		return fmt.Errorf("write who is invited: %w", err)
+		return fmt.Errorf("save the invitations: %w", err)
 	}
 	b.list = list
 	return nil

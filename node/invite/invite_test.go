@@ -10,8 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Would catch a link that works after its end, one that is lost at a restart, and a token that can be read from the
-// disk.
+// Would catch a revoked link that still works, a link that a restart loses, and a token that is readable on disk.
 func TestInvitations(t *testing.T) {
 	fs := vfs.NewCrashableMem()
 	if err := fs.MkdirAll("sources", 0o700); err != nil {
@@ -45,7 +44,8 @@ func TestInvitations(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if raw, err := io.ReadAll(f); err != nil || strings.Contains(string(raw), first) || !strings.Contains(string(raw), hashOf(first)) {
+	if raw, err := io.ReadAll(f); err != nil || strings.Contains(string(raw), first) ||
+		!strings.Contains(string(raw), hashOf(first)) {
 		t.Errorf("%s, %v", raw, err)
 	}
 	second, err := open().Invite("Анна Коваль", now.Add(time.Hour)) // her phone is lost

@@ -67,14 +67,15 @@ func (c *Copy) fileOf(from []byte) string {
 	return c.fs.PathJoin(c.dir, hex.EncodeToString(from)+copySuffix)
 }
 
-// frames are waiting to be appended, by the first key of their range.
+// frames buffers encoded frames for appending, by the first key of their range.
 type frames map[string][]byte
 
 func (f frames) add(k, v []byte) {
 	from, _ := rangeOf(k)
 	frame := binary.BigEndian.AppendUint32(append([]byte(frameMagic), byte(len(k))), uint32(len(v)))
 	frame = append(append(frame, k...), v...)
-	f[string(from)] = binary.BigEndian.AppendUint32(append(f[string(from)], frame...), crc32.Checksum(frame, castagnoli))
+	frame = binary.BigEndian.AppendUint32(frame, crc32.Checksum(frame, castagnoli))
+	f[string(from)] = append(f[string(from)], frame...)
 }
 
 // write appends frames, syncs them and empties f.
@@ -103,7 +104,7 @@ func (c *Copy) write(f frames) error {
 	return errors.Join(dir.Sync(), dir.Close())
 }
 
-// read calls do with each sound key and value in the file of a range. They are valid during the call.
+// read calls do with each intact key and value in the file of a range. They are valid only during the call.
 func (c *Copy) read(from []byte, do func(k, v []byte) error) error {
 	file, err := c.fs.Open(c.fileOf(from))
 	if err != nil {
@@ -144,10 +145,10 @@ func peekFrame(r *bufio.Reader) (k, v []byte, size int, err error) {
 	return frame[frameHeader:value], frame[value:end], end + 4, nil
 }
 
-// Reconcile gives the store and the copy each what only the other has whole. It reads all of both, and returns how many
-// values it restored to the store.
+// Reconcile copies intact values in both directions, so that the store and the copy agree. It reads both in full, and
+// returns the number of values restored to the store.
 func (c *Copy) Reconcile(ctx context.Context, db *pebble.DB) (restored int, err error) {
-	// The root is never made here: if its disk is not mounted, the copy would land beside the original.
+	// Never create the root: if its disk is not mounted, the copy would end up on the same disk as the original.
 	if _, err := c.fs.Stat(c.root); err != nil {
 		return 0, fmt.Errorf("the folder for the second copy: %w", err)
 	}
@@ -216,7 +217,7 @@ func (c *Copy) reconcileRange(db *pebble.DB, from []byte) (restored int, err err
 		if !copied[string(k)] && len(v) > 0 && Sound(k, v) == nil {
 			missing.add(k, v)
 		}
-		if len(missing[string(from)]) < pieceBytes {
+		if len(missing[string(from)]) < chunkBytes {
 			return nil
 		}
 		return c.write(missing)

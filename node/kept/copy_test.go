@@ -22,7 +22,7 @@ func (w *world) withCopy(disk vfs.FS) *Copy {
 
 // citeNew seals two detections and has both cited.
 func (w *world) citeNew() {
-	seal := w.hear(2, false)
+	seal := w.detect(2, false)
 	w.cite("AUT", treaty.Ref{Seal: seal}, treaty.Ref{Seal: seal, Index: 1})
 	w.finish()
 }
@@ -41,20 +41,21 @@ func TestCopyRepairsARestoredBackup(t *testing.T) {
 	clear(w.batches)
 	w.open(backup)
 	w.catchUp()
-	if w.wants(1, 0, ErrNotKept); len(w.keeper.Lost()) != 1 || w.keeper.Usage().Gone != 1 {
+	w.expect(1, 0, ErrNotKept)
+	if len(w.keeper.Lost()) != 1 || w.keeper.Usage().Gone != 1 {
 		t.Errorf("without the copy the losses are %v, usage %+v", w.keeper.Lost(), w.keeper.Usage())
 	}
 	w.withCopy(second)
 	w.catchUp()
-	w.wants(1, 0, nil)
-	w.wants(1, 1, nil)
+	w.expect(1, 0, nil)
+	w.expect(1, 1, nil)
 	if u := w.keeper.Usage(); u.Gone != 0 || u.Batches != 2 {
 		t.Errorf("with the copy: %+v", u)
 	}
 }
 
-// Each side is damaged in another place. Would catch a repair that names no loss, and damage in a file that hides the
-// frames behind it.
+// The store and the copy are damaged in different places. Would catch a repair that reports no loss, and a corrupt
+// frame that hides the following ones.
 func TestRecover(t *testing.T) {
 	w, second := newWorld(t), vfs.NewMem()
 	c := w.withCopy(second)
@@ -81,7 +82,8 @@ func TestRecover(t *testing.T) {
 	}
 	frames := 0
 	must(0, c.read(from, func(_, _ []byte) error { frames++; return nil }))
-	if w.wants(1, 1, nil); frames != 4 {
+	w.expect(1, 1, nil)
+	if frames != 4 {
 		t.Errorf("the copy has %d messages of 4", frames)
 	}
 }
@@ -91,7 +93,8 @@ func TestFailingCopyDoesNotStopTheKeeper(t *testing.T) {
 	w.keeper.cfg.Copy = OpenCopy(second, "unmounted", w.f.Net.Digest)
 	w.citeNew()
 	w.catchUp()
-	if w.wants(0, 0, nil); w.keeper.CopyStatus().Problem == "" {
+	w.expect(0, 0, nil)
+	if w.keeper.CopyStatus().Problem == "" {
 		t.Error("a missing folder is not reported")
 	}
 }

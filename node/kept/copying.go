@@ -24,7 +24,7 @@ func (k *Keeper) CopyStatus() CopyStatus {
 
 const retryCopyAfter = time.Minute
 
-// reconcile brings the store and the copy together: at the start, and again after the copy has failed.
+// reconcile synchronizes the store and the copy at startup, and again after the copy has failed.
 func (k *Keeper) reconcile(ctx context.Context) error {
 	if k.cfg.Copy == nil || k.copying || time.Now().Before(k.retryCopyAt) {
 		return nil
@@ -33,7 +33,8 @@ func (k *Keeper) reconcile(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return nil
 	}
-	if k.setCopyResult(err); restored == 0 {
+	k.setCopyResult(err)
+	if restored == 0 {
 		return nil
 	}
 	k.cfg.Log.Info("cited evidence was restored from the second copy", slog.Int("values", restored))
@@ -49,7 +50,8 @@ func (k *Keeper) reconcile(ctx context.Context) error {
 func (k *Keeper) setCopyResult(err error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.copying = err == nil; k.copying {
+	k.copying = err == nil
+	if k.copying {
 		k.copyProblem = ""
 		return
 	}

@@ -12,22 +12,22 @@ import (
 	"truceline/treaty"
 )
 
-// StoreName is what findings call what this package stores.
+// StoreName names this package's data in fsck findings.
 const StoreName = "cited evidence"
 
-// forms is how long the keys of each kind are, and what a finding calls one.
-var forms = map[byte]struct {
+// keyFormats gives each kind of key its length and its name in findings.
+var keyFormats = map[byte]struct {
 	key  int
 	name string
 }{
 	kindState: {2, "state"}, kindBatch: {42, "batch of window"}, kindDetection: {46, "detection of window"},
 	kindMessage: {42, "message of window"}, kindCheckpoint: {10, "checkpoint of size"},
-	kindPlace: {10, "position in the raw logs of window"},
+	kindLocation: {10, "position in the raw logs of window"},
 }
 
-// Sound says what is wrong with a key and its value, nil for nothing.
+// Sound returns an error if a key or its value is invalid.
 func Sound(k, v []byte) error {
-	if len(k) < 2 || forms[k[1]].key != len(k) {
+	if len(k) < 2 || keyFormats[k[1]].key != len(k) {
 		return errors.New("there is no such key")
 	}
 	wrong := false
@@ -44,7 +44,7 @@ func Sound(k, v []byte) error {
 		return err
 	case kindCheckpoint:
 		wrong = len(v) == 0 || len(v) > treaty.MaxCheckpointNote
-	case kindPlace:
+	case kindLocation:
 		wrong = len(v) != 16 && len(v) != 32
 	}
 	if wrong {
@@ -53,18 +53,18 @@ func Sound(k, v []byte) error {
 	return nil
 }
 
-// Check reads every key and adds to out what is wrong. It changes nothing.
+// Check validates every key, and adds its findings to out. It writes nothing.
 func Check(db *pebble.DB, out *fsck.Report) error {
 	if err := kv.Each(db, []byte{Prefix}, []byte{Prefix + 1}, func(k, v []byte) error {
-		if len(k) < 2 || forms[k[1]].key == 0 { // of another program: it is in nobody's way
+		if len(k) < 2 || keyFormats[k[1]].key == 0 { // another release's key, which is harmless
 			return nil
 		}
 		switch wrong := Sound(k, v); {
 		case errors.Is(wrong, errFormat):
-			out.Add(fsck.Finding{Store: StoreName, Key: forms[k[1]].name, Wrong: wrong.Error()})
+			out.Add(fsck.Finding{Store: StoreName, Key: keyFormats[k[1]].name, Wrong: wrong.Error()})
 		case wrong != nil:
 			out.Add(fsck.Finding{
-				Store: StoreName, Key: fmt.Sprintf("%s %x", forms[k[1]].name, k[2:min(len(k), 16)]),
+				Store: StoreName, Key: fmt.Sprintf("%s %x", keyFormats[k[1]].name, k[2:min(len(k), 16)]),
 				Wrong:  wrong.Error(),
 				Repair: "remove it: it proves nothing any more", Remove: [][2][]byte{fsck.Key(bytes.Clone(k))},
 			})

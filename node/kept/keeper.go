@@ -18,33 +18,32 @@ import (
 	"truceline/treaty"
 )
 
-// MaxPerDay is how many bytes the citations of one nation may have this node keep of one day. A liar cannot fill the
-// disk with it, and the 60,000 incidents of a war's busiest day take 250 MB in all where sensors send no sound.
+// MaxPerDay is the daily quota of bytes that one nation's citations can make this node store. It stops a hostile nation
+// from filling the disk. The 60,000 incidents of a war's busiest day need 250 MB in all if sensors send no audio.
 const MaxPerDay = 1 << 30
 
-// Config is what a Keeper needs.
+// Config holds a Keeper's dependencies.
 type Config struct {
 	DB     *pebble.DB
 	Net    *treaty.Network
 	Nation treaty.Nation
 	Ledger *ledger.Ledger
 	Raw    *rawlog.Log
-	// Beside is the raw log of this nation's node under another accord, which shares its detections with this one; nil:
-	// there is none. A nil log: it does not run, or not yet.
+	// Beside returns the raw log of the adjacent node: this nation's node under another accord, which shares its
+	// detections. It returns nil while that node is not running, and is itself nil if there is no such node.
 	Beside func() *rawlog.Log
-	// Batch is an own batch of the evidence store; nil: it is gone.
+	// Batch returns one of this nation's batches from the evidence store, or nil if it has been pruned.
 	Batch func(digest treaty.Hash) (*treaty.Batch, error)
-	// Begin is the first ledger entry whose citations can still be kept, for a node that has never kept any.
+	// Begin returns the first ledger entry whose cited evidence may still exist. A new store starts reading there.
 	Begin func() uint64
-	// Room reports whether the disk has room for more. While it has none the keeper waits, and what is pruned meanwhile
-	// is gone.
+	// Room reports whether the disk has free space. Without it the keeper pauses, and loses evidence pruned meanwhile.
 	Room func() bool
 	// Copy is the second copy, or nil.
 	Copy *Copy
 	Log  *slog.Logger
 }
 
-// Keeper reads the ledger as far as it is cosigned, and keeps what is cited there of this nation's own.
+// Keeper follows the cosigned ledger, and stores this nation's evidence that the records cite.
 type Keeper struct {
 	cfg   Config
 	store *Store
@@ -56,45 +55,45 @@ type Keeper struct {
 	lost        []Loss
 	copyProblem string
 
-	before   place     // up to where the raw logs were sealed at the last Sealed
-	besideBy time.Time // until when the node beside is waited for
+	before           location  // the raw logs' sealed positions at the last call of Sealed
+	adjacentDeadline time.Time // when to stop waiting for the adjacent node
 
-	// What follows is Run's own.
+	// Run owns the remaining fields.
 	state        state
-	seals        map[treaty.Hash]*sealed // nil: another nation's, or none
-	low          bool                    // the disk had no room
-	refused      treaty.Nation           // who has used up the day last, and it was logged
-	cut          treaty.Window           // places of earlier windows are removed
+	seals        map[treaty.Hash]*sealed // nil for an entry that is not an own seal with detections
+	diskLow      bool                    // the last result of Config.Room was false
+	refused      treaty.Nation           // the last nation that was logged as over its quota
+	cut          treaty.Window           // the locations of earlier windows have been deleted
 	afterMissing uint64                  // see unread
-	// aimTime is the ledger time when the ledger was certified up to aimSize: once that is read, batches from before
-	// may go.
-	aimTime treaty.Time
-	aimSize uint64
-	// copying means that the copy has all that the store has. Otherwise they are reconciled at retryCopyAt.
+	// targetTime is the ledger time at targetSize. Once the keeper has read that far, PruneFrom advances to match it.
+	targetTime treaty.Time
+	targetSize uint64
+	// copying is set while the copy is complete. Otherwise it is reconciled with the store at retryCopyAt.
 	copying     bool
 	retryCopyAt time.Time
 }
 
-// maxSeals bounds the seals that are remembered: those of 40 nations in half an hour. maxEntries bounds what is read
-// of the ledger before the keeper looks whether it is to stop.
+// maxSeals bounds the cache of seals, and holds those of 40 nations for half an hour. maxEntries bounds the ledger
+// entries read between two checks for cancellation.
 const maxSeals, maxEntries = 1 << 16, 1 << 16
 
 // sealed is one of this nation's seals with detections.
 type sealed struct {
-	entry  uint64 // its place in the ledger
+	entry  uint64 // its ledger index
 	window treaty.Window
 	digest treaty.Hash
-	done   map[uint32]bool // detections whose messages are kept, or were gone
+	done   map[uint32]bool // the detections whose messages are stored or marked as lost
 }
 
-// New opens what is kept, and starts nothing.
+// New returns a Keeper at its stored ledger position. It stays idle until Run is called.
 func New(cfg Config) (*Keeper, error) {
 	k := &Keeper{
 		cfg: cfg, store: Open(cfg.DB), wake: make(chan struct{}, 1), seals: map[treaty.Hash]*sealed{},
-		besideBy: time.Now().Add(besideWithin),
+		adjacentDeadline: time.Now().Add(adjacentStartTimeout),
 	}
 	var err error
-	if k.state, err = loadState(cfg.DB); errors.Is(err, ErrNotKept) {
+	k.state, err = loadState(cfg.DB)
+	if errors.Is(err, ErrNotKept) {
 		k.state = state{Version: version, Next: cfg.Begin()}
 	}
 	if err := ignore(err, ErrNotKept); err != nil {
@@ -109,10 +108,10 @@ func New(cfg Config) (*Keeper, error) {
 	return k, nil
 }
 
-// Usage is what is kept.
+// Usage returns the totals of the stored evidence.
 func (k *Keeper) Usage() Usage { return *k.usage.Load() }
 
-// Wake tells the keeper that more is cosigned. It never blocks.
+// Wake signals a new cosigned checkpoint. It never blocks.
 func (k *Keeper) Wake() {
 	select {
 	case k.wake <- struct{}{}:
@@ -120,18 +119,17 @@ func (k *Keeper) Wake() {
 	}
 }
 
-// PruneFrom is the first window whose batches the evidence store must still have: incidents that are not read yet may
-// cite them.
+// PruneFrom returns the first window whose batches the evidence store must retain, since unread records may cite them.
 func (k *Keeper) PruneFrom() treaty.Window {
 	policy := k.cfg.Net.Accord.Policy
 	return treaty.WindowOf(max(0, treaty.Time(k.until.Load()).Add(-policy.Horizon())), policy.Window())
 }
 
-// Run keeps what is cited until ctx ends.
+// Run stores cited evidence until ctx ends.
 func (k *Keeper) Run(ctx context.Context) error {
 	for {
 		if err := k.catchUp(ctx); err != nil {
-			return fmt.Errorf("keep what incidents cite: %w", err)
+			return fmt.Errorf("store cited evidence: %w", err)
 		}
 		select {
 		case <-ctx.Done():
@@ -141,15 +139,15 @@ func (k *Keeper) Run(ctx context.Context) error {
 	}
 }
 
-// catchUp reads all that is cosigned.
+// catchUp processes the ledger up to the last cosigned checkpoint.
 func (k *Keeper) catchUp(ctx context.Context) error {
 	if err := k.reconcile(ctx); err != nil {
 		return err
 	}
-	if k.aimSize == 0 {
-		k.aimTime, k.aimSize = k.cfg.Ledger.FinalLedgerTime(), k.cfg.Ledger.FinalSize()
+	if k.targetSize == 0 {
+		k.targetTime, k.targetSize = k.cfg.Ledger.FinalLedgerTime(), k.cfg.Ledger.FinalSize()
 	}
-	for ctx.Err() == nil && k.room() && !k.awaitsBeside() {
+	for ctx.Err() == nil && k.hasRoom() && !k.awaitsAdjacent() {
 		cursor, size := k.unread()
 		if *cursor >= size {
 			break
@@ -158,16 +156,17 @@ func (k *Keeper) catchUp(ctx context.Context) error {
 			return err
 		}
 	}
-	if !k.low && k.state.Next < k.aimSize { // a full disk is not to get fuller for want of pruning
+	if !k.diskLow && k.state.Next < k.targetSize { // on a full disk, let pruning continue so that it frees space
 		return nil
 	}
-	k.until.Store(int64(k.aimTime))
-	k.aimSize = 0
-	return k.forgetPlaces(k.aimTime)
+	k.until.Store(int64(k.targetTime))
+	k.targetSize = 0
+	return k.pruneLocations(k.targetTime)
 }
 
 // unread returns the cursor to advance next, and its limit. While the ledger has missing entries, the stored cursor
-// waits for them, and so no batch is pruned. A second one reads the new entries before the raw log loses their messages.
+// waits for them, and so no batch is pruned. A second one reads the new entries before the raw log loses their
+// messages.
 func (k *Keeper) unread() (cursor *uint64, size uint64) {
 	size, missing := k.cfg.Ledger.CosignedSize(), k.cfg.Ledger.Missing()
 	if k.state.Next >= missing.To {
@@ -180,19 +179,18 @@ func (k *Keeper) unread() (cursor *uint64, size uint64) {
 	return &k.state.Next, min(size, missing.From)
 }
 
-// room reports whether the disk has room, and tells when that changes.
-func (k *Keeper) room() bool {
-	low := !k.cfg.Room()
-	if low && !k.low {
+// hasRoom reports whether the disk has free space, and logs when it runs out.
+func (k *Keeper) hasRoom() bool {
+	diskLow := !k.cfg.Room()
+	if diskLow && !k.diskLow {
 		k.cfg.Log.Error("the disk is almost full: free some space, or cited evidence will be lost within hours")
 	}
-	k.low = low
-	return !low
+	k.diskLow = diskLow
+	return !diskLow
 }
 
-// read reads a piece of the ledger, at most up to a size, and keeps what is cited there. Order: all of it is synced
-// before PruneFrom moves on; after a power cut the same piece is read again, and what is there already is passed
-// over.
+// read processes one chunk of the ledger, at most up to size. The cited evidence is synced before PruneFrom advances.
+// After a power cut the chunk is read again, and evidence that is already stored is skipped.
 func (k *Keeper) read(cursor *uint64, size uint64) error {
 	if len(k.seals) > maxSeals {
 		clear(k.seals)
@@ -202,7 +200,7 @@ func (k *Keeper) read(cursor *uint64, size uint64) error {
 		clear(k.state.Spent)
 	}
 	next := min(size, *cursor+maxEntries)
-	p := &piece{k: k, b: k.cfg.DB.NewBatch(), wanted: map[string]*want{}, frames: frames{}}
+	p := &chunk{k: k, b: k.cfg.DB.NewBatch(), wanted: map[string]*citedDetection{}, frames: frames{}}
 	defer func() { _ = p.b.Close() }()
 	entries, failed := k.cfg.Ledger.Entries(*cursor, next)
 	for i, e := range entries {
@@ -215,8 +213,8 @@ func (k *Keeper) read(cursor *uint64, size uint64) error {
 		}
 		for _, c := range citesOf(r) {
 			s, err := k.seal(c.Seal)
-			if err == nil && s != nil && s.entry < i { // who cites what was not in the ledger yet knows nothing of it
-				err = p.cited(r.Nation, s, c.Indexes)
+			if err == nil && s != nil && s.entry < i { // a record cannot have used a seal that was ordered after it
+				err = p.addCitations(r.Nation, s, c.Indexes)
 			}
 			if err != nil {
 				return err
@@ -233,7 +231,7 @@ func (k *Keeper) read(cursor *uint64, size uint64) error {
 	return p.finish(cursor, next)
 }
 
-// citesOf is what a record cites. Whether the tally took it does not matter: a liar's costs only himself.
+// citesOf returns a record's citations, even if the tally rejected it: a hostile nation only spends its own quota.
 func citesOf(r *treaty.Record) treaty.Cites {
 	switch {
 	case r.Incident != nil:
@@ -244,13 +242,13 @@ func citesOf(r *treaty.Record) treaty.Cites {
 	return nil
 }
 
-// seal finds one of this nation's seals with detections; nil: it is none.
+// seal looks up a record, and returns nil unless it is one of this nation's seals with detections.
 func (k *Keeper) seal(id treaty.Hash) (*sealed, error) {
 	if s, known := k.seals[id]; known {
 		return s, nil
 	}
 	i, final, ok := k.cfg.Ledger.Find(id)
-	if !ok || !final { // it may still come, so this is not remembered
+	if !ok || !final { // not cached, because the seal may still become final
 		return nil, nil
 	}
 	k.seals[id] = nil
@@ -268,12 +266,13 @@ func (k *Keeper) seal(id treaty.Hash) (*sealed, error) {
 	return k.seals[id], nil
 }
 
-// pays reports whether a nation's citations may cost so much more today, and notes it.
-func (k *Keeper) pays(by treaty.Nation, size int) bool {
+// charge deducts size bytes from a nation's daily quota, and reports whether the quota sufficed.
+func (k *Keeper) charge(by treaty.Nation, size int) bool {
 	if k.state.Spent[by]+uint64(size) > MaxPerDay {
 		if k.refused != by {
 			k.refused = by
-			k.cfg.Log.Warn("a nation exceeded its daily quota of cited evidence; other nations' citations are still stored",
+			k.cfg.Log.Warn(
+				"a nation exceeded its daily quota of cited evidence; other nations' citations are still stored",
 				slog.String("nation", string(by)), slog.Int("bytes_a_day", MaxPerDay))
 		}
 		return false
@@ -282,15 +281,15 @@ func (k *Keeper) pays(by treaty.Nation, size int) bool {
 	return true
 }
 
-// forgetPlaces removes where the raw logs had what no incident can cite any more.
-func (k *Keeper) forgetPlaces(at treaty.Time) error {
+// pruneLocations deletes the raw log locations of windows that are too old to be cited.
+func (k *Keeper) pruneLocations(at treaty.Time) error {
 	policy := k.cfg.Net.Accord.Policy
 	cut := treaty.WindowOf(max(0, at.Add(-2*policy.Horizon()-policy.Deadline())), policy.Window())
 	if cut < k.cut+1024 { // seldom: a range deletion makes every read of the memtable slower
 		return nil
 	}
 	k.cut = cut
-	return k.cfg.DB.DeleteRange(key(kindPlace), key(kindPlace, kv.Uint64(uint64(cut))), pebble.NoSync)
+	return k.cfg.DB.DeleteRange(key(kindLocation), key(kindLocation, kv.Uint64(uint64(cut))), pebble.NoSync)
 }
 
 // save adds the state to a batch.

@@ -40,14 +40,14 @@ func (quiet) Fatalf(format string, a ...any) { panic(fmt.Sprintf(format, a...)) 
 
 // world is a real ledger and a real raw log on a disk in memory, and a keeper that reads both.
 type world struct {
-	t      *testing.T
-	f      *treatytest.Fixture
-	disk   *vfs.MemFS
-	db     *pebble.DB
-	ledger *ledger.Ledger
-	raw    *rawlog.Log
-	beside *rawlog.Log // of the node beside, which has the sensors then
-	keeper *Keeper
+	t        *testing.T
+	f        *treatytest.Fixture
+	disk     *vfs.MemFS
+	db       *pebble.DB
+	ledger   *ledger.Ledger
+	raw      *rawlog.Log
+	adjacent *rawlog.Log // the adjacent node's log; if set, the sensors write to it
+	keeper   *Keeper
 
 	seq     map[treaty.Nation]uint64
 	now     treaty.Time
@@ -56,11 +56,11 @@ type world struct {
 	prev    map[treaty.Nation]treaty.Hash // latest seals
 	seals   []*treaty.Record
 	batches map[treaty.Hash]*treaty.Batch // the evidence store's
-	full    bool                          // the disk
-	// onItsWay is called with a seal that is signed and not ordered yet; nil: nothing happens then.
-	onItsWay func(seal treaty.Hash)
-	sound    int          // bytes of it in each message
-	lost     map[int]bool // detections whose messages do not come into the raw log
+	full    bool                          // whether the disk is full
+	// beforeOrder, if set, is called with each seal after it is signed and before it is ordered.
+	beforeOrder func(seal treaty.Hash)
+	sound       int          // the bytes of audio in each message
+	lost        map[int]bool // detections whose messages do not come into the raw log
 }
 
 func newWorld(t *testing.T) *world {
@@ -107,35 +107,35 @@ func (w *world) close() {
 	}
 }
 
-// say orders one record.
-func (w *world) say(k treaty.Nation, body treaty.Body) *treaty.Record {
+// order signs and applies one record.
+func (w *world) order(k treaty.Nation, body treaty.Body) *treaty.Record {
 	w.t.Helper()
 	w.seq[k]++
 	r := must(w.f.Signers[k].SignRecord(w.seq[k], w.now, body))
-	if r.Seal != nil && w.onItsWay != nil {
-		w.onItsWay(r.ID)
+	if r.Seal != nil && w.beforeOrder != nil {
+		w.beforeOrder(r.ID)
 	}
 	w.index++
 	w.ledger.Apply(w.index, 1, []*treaty.Record{r})
 	return r
 }
 
-// message is what a sensor sends for one detection of a window.
+// message returns the sensor message of one detection in a window.
 func (w *world) message(window treaty.Window, i int) []byte {
 	return append(fmt.Appendf(nil, "pulse %d of window %d", i, window), make([]byte, w.sound)...)
 }
 
-// bring puts a message into the raw log.
-func (w *world) bring(text []byte) {
+// appendRaw appends a message to the raw log.
+func (w *world) appendRaw(text []byte) {
 	w.t.Helper()
 	r := rawlog.Raw{SourceID: "east", Recv: w.now, MediaType: "test", Bytes: text}
-	if err := w.heardBy().Append(r); err != nil {
+	if err := w.sensorLog().Append(r); err != nil {
 		w.t.Fatal(err)
 	}
 }
 
-// hear has messages come in and seals what is made of them. behind: they came long before.
-func (w *world) hear(detections int, behind bool) treaty.Hash {
+// detect logs sensor messages and seals their detections. behind puts them before the window's range of the raw log.
+func (w *world) detect(detections int, behind bool) treaty.Hash {
 	w.t.Helper()
 	policy := w.f.Net.Accord.Policy
 	w.now = w.now.Add(policy.Window())
@@ -144,7 +144,7 @@ func (w *world) hear(detections int, behind bool) treaty.Hash {
 	for i := range detections {
 		text := w.message(k, i)
 		if !w.lost[i] {
-			w.bring(text)
+			w.appendRaw(text)
 		}
 		b.Detections = append(b.Detections, treaty.Detection{
 			Sensor: "acoustic:1", Modality: treaty.ModalityAcoustic, Mode: treaty.ModeSimulated,
@@ -157,37 +157,37 @@ func (w *world) hear(detections int, behind bool) treaty.Hash {
 	}
 	if behind {
 		w.sealed(k - 1)
-		w.bring([]byte("something else"))
+		w.appendRaw([]byte("something else"))
 	}
 	w.batches[b.Digest()] = b
-	r := w.say(self, &treaty.Seal{Window: k, Digest: b.Digest(), Count: uint32(detections), Prev: w.prev[self]})
+	r := w.order(self, &treaty.Seal{Window: k, Digest: b.Digest(), Count: uint32(detections), Prev: w.prev[self]})
 	w.prev[self], w.seals = r.ID, append(w.seals, r)
 	for _, other := range w.f.Net.Nations() { // so that ledger time moves on
 		if other != self {
-			w.prev[other] = w.say(other, &treaty.Seal{Window: k, Prev: w.prev[other]}).ID
+			w.prev[other] = w.order(other, &treaty.Seal{Window: k, Prev: w.prev[other]}).ID
 		}
 	}
 	w.sealed(k)
 	return r.ID
 }
 
-// sealed has everything in the raw log count as sealed.
+// sealed marks the whole raw log as sealed.
 func (w *world) sealed(k treaty.Window) {
 	w.t.Helper()
-	log := w.heardBy()
+	log := w.sensorLog()
 	err := log.SetCheckpoint(rawlog.Checkpoint{Sealed: log.End(), Recent: log.End()})
 	if err = errors.Join(err, w.keeper.Sealed(k)); err != nil {
 		w.t.Fatal(err)
 	}
 }
 
-// heardBy is the raw log that the sensors' messages go to.
-func (w *world) heardBy() *rawlog.Log { return cmp.Or(w.beside, w.raw) }
+// sensorLog returns the raw log that receives the sensors' messages.
+func (w *world) sensorLog() *rawlog.Log { return cmp.Or(w.adjacent, w.raw) }
 
 // cite has a nation propose an incident.
 func (w *world) cite(k treaty.Nation, refs ...treaty.Ref) {
 	w.t.Helper()
-	w.say(k, &treaty.Incident{
+	w.order(k, &treaty.Incident{
 		Time: w.now, Position: treaty.Position{LatE7: 48e7, LonE7: 38e7}, Class: treaty.ClassArtillery,
 		Cites: treaty.NewCites(refs),
 	})
@@ -227,8 +227,8 @@ func (w *world) catchUp() {
 	}
 }
 
-// wants says what is kept of one detection of the n-th seal: its message, or why there is none.
-func (w *world) wants(n int, index uint32, want error) {
+// expect checks that a detection of the n-th seal has its message stored, or yields the error want.
+func (w *world) expect(n int, index uint32, want error) {
 	w.t.Helper()
 	seal := w.seals[n].Seal
 	m, err := Open(w.db).Message(seal, index)
@@ -237,14 +237,14 @@ func (w *world) wants(n int, index uint32, want error) {
 	}
 }
 
-// The power fails at each write of the keeper. Would catch evidence that is lost because the ledger counts as read,
-// and what is kept twice.
+// The power fails at each write of the keeper. Would catch a ledger position that is stored before its evidence, and
+// evidence that is stored twice.
 func TestPowerCut(t *testing.T) {
 	w := newWorld(t)
-	w.sound = 1_000_000 // more than is written at once
+	w.sound = 1_000_000 // forces several commits
 	var refs []treaty.Ref
 	for range 3 {
-		seal := w.hear(4, false)
+		seal := w.detect(4, false)
 		refs = append(refs, treaty.Ref{Seal: seal}, treaty.Ref{Seal: seal, Index: 2})
 	}
 	w.cite("AUT", refs...)
@@ -277,15 +277,15 @@ func TestPowerCut(t *testing.T) {
 		w.catchUp()
 		arm(false)
 		if !cut && at < 3 {
-			t.Fatalf("there were %d writes: this tests nothing", at)
+			t.Fatalf("only %d writes, so the test is vacuous", at)
 		}
 		w.close()
 		w.open(after)
 		w.catchUp()
 		for n := range w.seals {
-			w.wants(n, 0, nil)
-			w.wants(n, 1, ErrNotKept)
-			w.wants(n, 2, nil)
+			w.expect(n, 0, nil)
+			w.expect(n, 1, ErrNotKept)
+			w.expect(n, 2, nil)
 		}
 		if got := w.keeper.Usage(); got != want {
 			t.Errorf("power cut at write %d: %+v, want %+v", at, got, want)
@@ -293,38 +293,38 @@ func TestPowerCut(t *testing.T) {
 	}
 }
 
-// A liar has had as much kept as one nation may have in a day. Would catch one who fills the disk, and one whose
-// citations keep honest nations' from being kept.
-func TestLiarPaysAlone(t *testing.T) {
+// A hostile nation has exhausted its daily quota. Would catch one that can still fill the disk, or that prevents the
+// storing of evidence which honest nations cite.
+func TestQuotaIsPerNation(t *testing.T) {
 	w := newWorld(t)
-	seal := w.hear(3, false)
+	seal := w.detect(3, false)
 	w.cite("AUT", treaty.Ref{Seal: seal, Index: 0}, treaty.Ref{Seal: seal, Index: 1})
 	w.finish()
 	w.keeper.state.Day = int64(w.ledger.FinalLedgerTime()) / int64(24*time.Hour)
 	w.keeper.state.Spent["AUT"] = MaxPerDay
 	w.catchUp()
-	w.wants(0, 0, ErrNotKept)
+	w.expect(0, 0, ErrNotKept)
 	w.cite("CZE", treaty.Ref{Seal: seal, Index: 1}, treaty.Ref{Seal: seal, Index: 2})
 	w.finish()
 	w.catchUp()
-	w.wants(0, 0, ErrNotKept)
-	w.wants(0, 1, nil)
-	w.wants(0, 2, nil)
+	w.expect(0, 0, ErrNotKept)
+	w.expect(0, 1, nil)
+	w.expect(0, 2, nil)
 	w.now = w.now.Add(24 * time.Hour)
-	seal = w.hear(1, false)
+	seal = w.detect(1, false)
 	w.cite("AUT", treaty.Ref{Seal: seal})
 	w.finish()
 	w.catchUp()
-	w.wants(1, 0, nil)
+	w.expect(1, 0, nil)
 }
 
-// A seal is cited when other checkpoints have followed. Would catch one that shows a later time than it could.
+// A seal is cited after further checkpoints. Would catch a stored checkpoint that dates it later than necessary.
 func TestFirstCheckpoint(t *testing.T) {
 	w := newWorld(t)
-	seal := w.hear(1, false)
+	seal := w.detect(1, false)
 	w.finish()
 	first := w.ledger.CosignedSize()
-	other := w.hear(1, false)
+	other := w.detect(1, false)
 	w.finish()
 	w.cite("AUT", treaty.Ref{Seal: seal}, treaty.Ref{Seal: other})
 	w.finish()
@@ -335,39 +335,38 @@ func TestFirstCheckpoint(t *testing.T) {
 	}
 }
 
-// A liar who has seen a seal on its way has an incident about it ordered first. Would catch a node that ends because
-// of it, or that takes the seal for nobody's from then on.
+// A hostile nation sees a seal in flight, and gets an incident that cites it ordered first. Would catch a node that
+// stops, or that caches the seal as unknown.
 func TestCitedBeforeItIsSealed(t *testing.T) {
 	w := newWorld(t)
-	w.onItsWay = func(seal treaty.Hash) {
-		w.onItsWay = nil
+	w.beforeOrder = func(seal treaty.Hash) {
+		w.beforeOrder = nil
 		w.cite("AUT", treaty.Ref{Seal: seal})
 		w.finish()
 		w.catchUp()
 		w.cite("AUT", treaty.Ref{Seal: seal})
 	}
-	seal := w.hear(1, false)
+	seal := w.detect(1, false)
 	w.finish()
 	w.catchUp()
-	w.wants(0, 0, ErrNotKept)
+	w.expect(0, 0, ErrNotKept)
 	w.cite("CZE", treaty.Ref{Seal: seal})
 	w.finish()
 	w.catchUp()
-	w.wants(0, 0, nil)
+	w.expect(0, 0, nil)
 }
 
-// What is cited has left the disk already, all of it or the messages. Would catch a node that stops for it, or keeps
-// looking.
+// A cited batch or message has already been deleted. Would catch a node that stops, or that keeps searching.
 func TestGone(t *testing.T) {
 	w := newWorld(t)
 	w.lost = map[int]bool{1: true}
-	pruned, dropped := w.hear(1, false), w.hear(2, false)
+	pruned, dropped := w.detect(1, false), w.detect(2, false)
 	delete(w.batches, w.seals[0].Seal.Digest)
 	w.cite("AUT", treaty.Ref{Seal: pruned}, treaty.Ref{Seal: dropped, Index: 0}, treaty.Ref{Seal: dropped, Index: 1})
 	w.finish()
 	w.catchUp()
-	w.wants(1, 0, nil)
-	w.wants(1, 1, ErrGone)
+	w.expect(1, 0, nil)
+	w.expect(1, 1, ErrGone)
 	if _, err := Open(w.db).Batch(w.seals[0].Seal); !errors.Is(err, ErrGone) {
 		t.Errorf("a batch that was gone: %v", err)
 	}
@@ -376,75 +375,74 @@ func TestGone(t *testing.T) {
 	}
 }
 
-// A seal was refused, and its detections were sealed again later. Would catch messages that are looked for only where
-// the later window's are.
+// A seal was refused, and its detections were sealed again later. Would catch a search that covers only the later
+// window's range.
 func TestSealedAgain(t *testing.T) {
 	w := newWorld(t)
-	w.cite("AUT", treaty.Ref{Seal: w.hear(1, true)})
+	w.cite("AUT", treaty.Ref{Seal: w.detect(1, true)})
 	w.finish()
 	w.catchUp()
-	w.wants(0, 0, nil)
+	w.expect(0, 0, nil)
 }
 
-// Around a change of the accord the sensors belong to the node beside. Would catch messages that are looked for in
-// this node's raw log alone.
-func TestHeardBeside(t *testing.T) {
+// During a change of accord the adjacent node has the sensors. Would catch a search of only this node's raw log.
+func TestMessagesInAdjacentLog(t *testing.T) {
 	w := newWorld(t)
-	w.beside = must(rawlog.Open(rawlog.Config{FS: w.disk, Dir: "beside", Log: slog.New(slog.DiscardHandler)}))
-	w.keeper.cfg.Beside = func() *rawlog.Log { return w.beside }
-	for i := range 2 { // the node beside has sealed the first before this one seals anything
-		w.cite("AUT", treaty.Ref{Seal: w.hear(1, false)})
+	w.adjacent = must(rawlog.Open(rawlog.Config{FS: w.disk, Dir: "beside", Log: slog.New(slog.DiscardHandler)}))
+	w.keeper.cfg.Beside = func() *rawlog.Log { return w.adjacent }
+	for i := range 2 { // the adjacent node seals the first before this node has sealed any
+		w.cite("AUT", treaty.Ref{Seal: w.detect(1, false)})
 		w.finish()
 		w.catchUp()
-		w.wants(i, 0, nil)
+		w.expect(i, 0, nil)
 	}
 }
 
-// Would catch messages that count as gone because the node beside, which has them, starts after this one; and a keeper
-// that waits for ever for a node that cannot start.
-func TestNodeBesideStartsLater(t *testing.T) {
+// Would catch messages that count as lost because the adjacent node, which has them, starts later, and a keeper that
+// waits for ever for a node that cannot start.
+func TestAdjacentNodeStartsLater(t *testing.T) {
 	w := newWorld(t)
-	w.beside = must(rawlog.Open(rawlog.Config{FS: w.disk, Dir: "beside", Log: slog.New(slog.DiscardHandler)}))
+	w.adjacent = must(rawlog.Open(rawlog.Config{FS: w.disk, Dir: "beside", Log: slog.New(slog.DiscardHandler)}))
 	var runs *rawlog.Log
 	w.keeper.cfg.Beside = func() *rawlog.Log { return runs }
 	for i, late := range []bool{false, true} {
 		runs = nil
-		w.cite("AUT", treaty.Ref{Seal: w.hear(1, false)})
+		w.cite("AUT", treaty.Ref{Seal: w.detect(1, false)})
 		w.finish()
 		w.catchUp()
-		w.wants(i, 0, ErrNotKept)
+		w.expect(i, 0, ErrNotKept)
 		if late {
-			w.keeper.besideBy = time.Time{}
+			w.keeper.adjacentDeadline = time.Time{}
 			w.catchUp()
-			w.wants(i, 0, ErrGone)
+			w.expect(i, 0, ErrGone)
 			continue
 		}
-		runs = w.beside
+		runs = w.adjacent
 		w.catchUp()
-		w.wants(i, 0, nil)
+		w.expect(i, 0, nil)
 	}
 }
 
-// While the disk is almost full nothing is kept, and what is old may be pruned all the same; then it goes on.
+// On an almost full disk the keeper must pause without blocking pruning, and must resume afterwards.
 func TestFullDisk(t *testing.T) {
 	w := newWorld(t)
-	w.cite("AUT", treaty.Ref{Seal: w.hear(1, false)})
+	w.cite("AUT", treaty.Ref{Seal: w.detect(1, false)})
 	w.finish()
 	w.full = true
 	w.catchUp()
-	w.wants(0, 0, ErrNotKept)
-	if w.keeper.aimSize != 0 {
-		t.Error("nothing may be pruned on a full disk")
+	w.expect(0, 0, ErrNotKept)
+	if w.keeper.targetSize != 0 {
+		t.Error("the keeper blocks pruning on a full disk")
 	}
 	w.full = false
 	w.catchUp()
-	w.wants(0, 0, nil)
+	w.expect(0, 0, nil)
 }
 
-// Would catch a check that finds fault with what the keeper wrote, and one that does not see a changed byte.
+// Would catch a check that rejects an intact store, or misses a changed byte.
 func TestCheck(t *testing.T) {
 	w := newWorld(t)
-	w.cite("AUT", treaty.Ref{Seal: w.hear(2, false)})
+	w.cite("AUT", treaty.Ref{Seal: w.detect(2, false)})
 	w.finish()
 	w.catchUp()
 	check := func() []fsck.Finding {
@@ -455,13 +453,13 @@ func TestCheck(t *testing.T) {
 		return out.Findings
 	}
 	if fs := check(); len(fs) > 0 {
-		t.Errorf("nothing is wrong, and it finds %+v", fs)
+		t.Errorf("findings in an intact store: %+v", fs)
 	}
 	it := must(w.db.NewIter(&pebble.IterOptions{LowerBound: []byte{Prefix}, UpperBound: []byte{Prefix + 1}}))
 	defer func() { _ = it.Close() }()
 	for ok := it.First(); ok; ok = it.Next() {
 		k, v := it.Key(), append([]byte(nil), it.Value()...)
-		if k[1] == kindPlace || k[1] == kindCheckpoint { // whoever uses a note checks its signatures
+		if k[1] == kindLocation || k[1] == kindCheckpoint { // a checkpoint's signatures are verified on use
 			continue
 		}
 		v = append(v[:len(v)-1], v[len(v)-1]^1, 7)
@@ -469,7 +467,7 @@ func TestCheck(t *testing.T) {
 			t.Fatal(err)
 		}
 		if fs := check(); len(fs) != 1 || fs[0].Remove == nil {
-			t.Errorf("%q is damaged, and it finds %+v", k, fs)
+			t.Errorf("%q is corrupt, but the findings are %+v", k, fs)
 		}
 		if err := w.db.Set(k, it.Value(), nil); err != nil {
 			t.Fatal(err)

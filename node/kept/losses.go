@@ -31,7 +31,7 @@ func (l Loss) String() string {
 	return fmt.Sprintf("%s, sealed at %s", l.What, l.Sealed)
 }
 
-// lossOf describes the loss of what a batch key or a detection key stands for.
+// lossOf describes the loss of the evidence under a batch key or a detection key.
 func lossOf(k []byte, window time.Duration) Loss {
 	l := Loss{
 		Sealed: treaty.Window(binary.BigEndian.Uint64(k[2:])).End(window),
@@ -57,7 +57,7 @@ func (k *Keeper) Lost() []Loss {
 	return slices.Clone(k.lost)
 }
 
-// noteLoss counts, logs and lists the loss of what a key stands for.
+// noteLoss counts, logs and lists the loss of the evidence under a key.
 func (k *Keeper) noteLoss(key []byte) {
 	l := lossOf(key, k.cfg.Net.Accord.Policy.Window())
 	l.found = time.Now()
@@ -68,9 +68,9 @@ func (k *Keeper) noteLoss(key []byte) {
 	k.lost = append(k.lost[max(0, len(k.lost)+1-maxLosses):], l)
 }
 
-// Recover is the last step of a repair that may have removed cited evidence. It restores what the second copy has, which
-// may be nil, and returns what is still missing. It also makes the keeper read the ledger again: the keeper then finds
-// what the raw log still has, and any loss that has left no trace in the store.
+// Recover is the last step of a repair that may have removed cited evidence. It restores values from the second copy,
+// which may be nil, and returns the remaining losses. It also rewinds the keeper, which then recovers messages that are
+// still in the raw log, and detects losses that have left no trace in the store.
 func Recover(db *pebble.DB, second *Copy, window time.Duration) (restored int, lost []Loss, err error) {
 	before, err := loadState(db)
 	if err != nil {
@@ -86,7 +86,8 @@ func Recover(db *pebble.DB, second *Copy, window time.Duration) (restored int, l
 		return restored, nil, err
 	}
 	err = updateState(db, func(s *state) {
-		if s.Next = 0; before.Usage.Batches > s.Usage.Batches+batches {
+		s.Next = 0
+		if before.Usage.Batches > s.Usage.Batches+batches {
 			more := before.Usage.Batches - s.Usage.Batches - batches
 			lost = append(lost, Loss{What: fmt.Sprintf("%d more batches", more)})
 		}
@@ -138,7 +139,8 @@ func updateState(db *pebble.DB, change func(*state)) error {
 		if len(k) < 2 || !slices.Contains(copiedKinds, k[1]) {
 			return nil
 		}
-		if s.Usage.Bytes += uint64(len(k) + len(v)); len(v) == 0 {
+		s.Usage.Bytes += uint64(len(k) + len(v))
+		if len(v) == 0 {
 			s.Usage.Gone++
 		} else if k[1] == kindBatch {
 			s.Usage.Batches++

@@ -22,38 +22,38 @@ const (
 	kindDetection  = 'd'
 	kindMessage    = 'm'
 	kindCheckpoint = 'k'
-	kindPlace      = 'p'
+	kindLocation   = 'p'
 )
 
 var (
-	// ErrNotKept: no incident that this node has read cites it, or its author had used up MaxPerDay.
+	// ErrNotKept means that no record read so far cites the evidence, or that the citing nation was over its quota.
 	ErrNotKept = errors.New("it is not kept")
-	// ErrGone: it is cited, and had left this node's disk before it could be kept.
+	// ErrGone means that the evidence is cited, but was deleted before it could be stored.
 	ErrGone = errors.New("it expired before it could be stored")
-	// ErrCorrupt: the bytes are not those that were written.
+	// ErrCorrupt means that a stored value is damaged.
 	ErrCorrupt = errors.New("the store of cited evidence is corrupt: run truceline node fsck")
 
 	errFormat = errors.New("another release wrote the store of cited evidence: use that release")
 )
 
-// version is the format of all keys and values. A change takes the next number and reads this one.
+// version identifies the format of all keys and values. A new format takes the next number, and must read this one.
 const version = 1
 
-// state is how far the keeper is.
+// state is the keeper's stored progress.
 type state struct {
 	Version uint32 `cbor:"1,keyasint"`
 	Next    uint64 `cbor:"2,keyasint"` // the ledger entry to be read next
 	Usage   Usage  `cbor:"3,keyasint"`
-	// Spent is what the citations of each nation have cost on Day, counted from 1970.
+	// Spent is the quota that each nation has used on Day, which counts days since 1970.
 	Day   int64                    `cbor:"4,keyasint"`
 	Spent map[treaty.Nation]uint64 `cbor:"5,keyasint"`
 }
 
-// Usage is what is kept.
+// Usage holds the totals of the stored evidence.
 type Usage struct {
 	Bytes   uint64 `cbor:"1,keyasint" json:"bytes"`
 	Batches uint64 `cbor:"2,keyasint" json:"batches"`
-	// Gone is how many cited batches and messages had left this node's disk before they could be kept.
+	// Gone counts the cited batches and messages that were deleted before they could be stored.
 	Gone uint64 `cbor:"3,keyasint" json:"gone"`
 }
 
@@ -70,7 +70,7 @@ func decodeState(b []byte) (s state, err error) {
 	return s, nil
 }
 
-// Message is what a sensor sent, byte for byte, with where and when it came in.
+// Message holds a sensor's original bytes, with their source and time of receipt.
 type Message struct {
 	Source    string      `cbor:"1,keyasint"`
 	Peer      string      `cbor:"2,keyasint"`
@@ -93,13 +93,13 @@ func decodeMessage(hash treaty.Hash, b []byte) (*Message, error) {
 	return m, nil
 }
 
-// Store reads what is kept. Safe for concurrent use.
+// Store reads cited evidence. It is safe for concurrent use.
 type Store struct{ db *pebble.DB }
 
-// Open reads what a node's database keeps.
+// Open returns the Store in a node's database.
 func Open(db *pebble.DB) *Store { return &Store{db} }
 
-// Batch is the batch, with its salt, of a seal of this nation. Errors: ErrNotKept, ErrGone.
+// Batch returns the batch of one of this nation's seals, with its salt. It may return ErrNotKept or ErrGone.
 func (s *Store) Batch(seal *treaty.Seal) (*treaty.Batch, error) {
 	raw, err := s.get(batchKey(seal.Window, seal.Digest))
 	if err == nil && treaty.HashOf(raw) != seal.Digest {
@@ -111,7 +111,7 @@ func (s *Store) Batch(seal *treaty.Seal) (*treaty.Batch, error) {
 	return treaty.DecodeBatch(raw)
 }
 
-// Message is what the sensor sent for one detection of a seal. Errors: ErrNotKept, ErrGone.
+// Message returns the sensor message behind one detection of a seal. It may return ErrNotKept or ErrGone.
 func (s *Store) Message(seal *treaty.Seal, index uint32) (*Message, error) {
 	hash, err := s.get(detectionKey(seal.Window, seal.Digest, index))
 	if err == nil && len(hash) != len(treaty.Hash{}) {
@@ -127,8 +127,8 @@ func (s *Store) Message(seal *treaty.Seal, index uint32) (*Message, error) {
 	return decodeMessage(treaty.Hash(hash), raw)
 }
 
-// Checkpoint is the first cosigned checkpoint over a ledger entry, which is a seal with a kept batch. Errors:
-// ErrNotKept.
+// Checkpoint returns the first cosigned checkpoint that covers entry, which must be the index of a seal with a stored
+// batch. It may return ErrNotKept.
 func (s *Store) Checkpoint(entry uint64) (size uint64, note []byte, err error) {
 	it, err := s.db.NewIter(&pebble.IterOptions{
 		LowerBound: key(kindCheckpoint, kv.Uint64(entry+1)), UpperBound: key(kindCheckpoint + 1),
@@ -157,7 +157,7 @@ func (s *Store) CheckpointSizes(from, to uint64) (sizes []uint64, err error) {
 	return sizes, err
 }
 
-// get reads one value. Errors: ErrNotKept, ErrGone.
+// get returns a value, ErrNotKept for a missing key, or ErrGone for an empty value.
 func (s *Store) get(k []byte) ([]byte, error) {
 	v, err := kv.Get(s.db, k)
 	switch {
@@ -171,7 +171,7 @@ func (s *Store) get(k []byte) ([]byte, error) {
 	return v, nil
 }
 
-// has reports whether a key is there, also for something that was gone.
+// has reports whether a key exists, even if it only marks a loss.
 func (s *Store) has(k []byte) (bool, error) {
 	_, err := s.get(k)
 	if errors.Is(err, ErrNotKept) {

@@ -12,9 +12,9 @@ import (
 
 // OpenArchive opens the ledger of a member that will not run again. It uses the fields FS, Dir, Net, Archive and Log.
 // The caller closes the database.
-func OpenArchive(cfg Config) (*pebble.DB, *ledger.Ledger, error) { return openLedgerAlone(cfg, false) }
+func OpenArchive(cfg Config) (*pebble.DB, *ledger.Ledger, error) { return openLedgerOnly(cfg, false) }
 
-func openLedgerAlone(cfg Config, create bool) (*pebble.DB, *ledger.Ledger, error) {
+func openLedgerOnly(cfg Config, create bool) (*pebble.DB, *ledger.Ledger, error) {
 	db, err := pebble.Open(cfg.FS.PathJoin(cfg.Dir, database.Name), &pebble.Options{
 		FS: cfg.FS, ErrorIfNotExists: !create, FormatMajorVersion: database.Format, Logger: database.QuietLogger{},
 	})

@@ -10,10 +10,10 @@ import (
 	"truceline/treaty"
 )
 
-// SubmitFinal makes a record and returns when it is FINAL: under a cosigned checkpoint.
+// SubmitFinal is like Submit, but returns only when a cosigned checkpoint covers the record.
 func (n *Member) SubmitFinal(ctx context.Context, body treaty.Body) (*treaty.Record, error) {
 	done := make(chan struct{})
-	// Asked for before the record leaves, so that it cannot be FINAL yet and need not be looked up.
+	// The waiter is registered before the record is sent, so the record cannot be FINAL yet and needs no lookup.
 	r, err := n.author.SubmitWithHook(ctx, body, func(id treaty.Hash) {
 		n.finalMu.Lock()
 		defer n.finalMu.Unlock()
@@ -25,10 +25,10 @@ func (n *Member) SubmitFinal(ctx context.Context, body treaty.Body) (*treaty.Rec
 	return r, n.awaitFinal(ctx, r.ID, done)
 }
 
-// awaitedRecord is a record that somebody waits for.
+// awaitedRecord holds the waiters of a record that is not FINAL yet.
 type awaitedRecord struct {
 	done []chan struct{}
-	// end is its ledger index plus one, once the order has brought it; 0 before. Then no lookup is needed.
+	// end is the record's ledger index plus one, or 0 until it is applied. It saves a lookup at each checkpoint.
 	end uint64
 }
 
@@ -53,15 +53,16 @@ func (n *Member) WaitFinal(ctx context.Context, id treaty.Hash) error {
 	return n.awaitFinal(ctx, id, done)
 }
 
-// awaitFinal waits for what was asked for, and takes the question back when ctx ends.
+// awaitFinal blocks until done is closed. If ctx ends first, it unregisters done.
 func (n *Member) awaitFinal(ctx context.Context, id treaty.Hash, done chan struct{}) error {
 	select {
 	case <-done:
 		return nil
 	case <-ctx.Done():
 		n.finalMu.Lock()
-		if w := n.awaited[id]; w != nil { // others may wait for the same record: only this one goes
-			if w.done = slices.DeleteFunc(w.done, func(d chan struct{}) bool { return d == done }); len(w.done) == 0 {
+		if w := n.awaited[id]; w != nil { // keep the record's other waiters
+			w.done = slices.DeleteFunc(w.done, func(d chan struct{}) bool { return d == done })
+			if len(w.done) == 0 {
 				delete(n.awaited, id)
 			}
 		}
@@ -76,7 +77,7 @@ func (n *Member) IsFinal(id treaty.Hash) bool {
 	return ok && i < n.ledger.CosignedSize()
 }
 
-// onApplied notes where the order has put records that somebody waits for.
+// onApplied records the ledger positions of awaited records.
 func (n *Member) onApplied(leaves []ledger.Leaf) {
 	n.finalMu.Lock()
 	defer n.finalMu.Unlock()
@@ -89,14 +90,14 @@ func (n *Member) onApplied(leaves []ledger.Leaf) {
 		}
 		if w := n.awaited[l.Record.ID]; w != nil {
 			w.end = 0
-			if i, _, ok := n.ledger.Find(l.Record.ID); ok { // else what was applied is thrown away already
+			if i, _, ok := n.ledger.Find(l.Record.ID); ok { // a rollback may already have discarded it
 				w.end = i + 1
 			}
 		}
 	}
 }
 
-// onRolledBack looks those places up again: the tentative layer was thrown away.
+// onRolledBack refreshes the positions of awaited records after the uncertified entries have been discarded.
 func (n *Member) onRolledBack() {
 	n.finalMu.Lock()
 	defer n.finalMu.Unlock()
@@ -108,8 +109,8 @@ func (n *Member) onRolledBack() {
 	}
 }
 
-// cosigned is called by the finalizer after every cosigned checkpoint.
-func (n *Member) cosigned(size uint64) {
+// onCosigned releases the waiters whose records a new cosigned checkpoint covers. The finalizer calls it.
+func (n *Member) onCosigned(size uint64) {
 	n.metrics.cosigned.Set(float64(size))
 	n.progress.advanced(time.Now())
 	n.finalMu.Lock()

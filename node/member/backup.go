@@ -96,7 +96,8 @@ func (n *Member) openBackup() (err error) {
 		}
 	}
 	if reason != "" && n.backup == nil && n.cfg.Tamper == nil {
-		if n.backup, err = database.MarkBackup(n.db, reason); err != nil {
+		n.backup, err = database.MarkBackup(n.db, reason)
+		if err != nil {
 			return err
 		}
 	}
@@ -136,7 +137,7 @@ func (n *Member) checkInstances(ctx context.Context) error {
 		return n.allowSigning(ctx)
 	}
 	answers := map[treaty.Nation]peermemory.Answer{}
-	allowed := false    // to sign
+	allowed := false    // whether this node may sign
 	target := uint64(0) // the height that ends backup mode
 	for {
 		for _, a := range n.askAll(ctx, answers) {

@@ -12,42 +12,44 @@ import (
 	"truceline/treaty"
 )
 
-// What a node that is behind asks for, and what it answers to one. Nothing a peer sends here is believed: the ledger
-// replays entries and holds them against a certificate, and a certificate proves itself.
+// This file holds both sides of ledger catch-up. No peer is trusted: the ledger replays fetched entries and compares
+// the result with a certificate, which carries a quorum's signatures.
 
-// maxFetch bounds the entries held in memory while catching up, maxFetchBytes their size; who is further behind goes
-// from certificate to certificate. Between two that every peer keeps lie fewer (ledger.Reach, keepEvery).
+// maxFetch and maxFetchBytes bound the entries held in memory during catch-up. A node that is further behind advances
+// from certificate to certificate. The certificates that every peer retains are closer together than these bounds (see
+// ledger.Reach).
 const (
 	maxFetch      = 1 << 18
 	maxFetchBytes = 512 << 20
-	// fetchStep is about 5 MB of seals, which a link of 5 Mbit/s delivers within fetchPatience.
+	// fetchStep is about 5 MB of seals, which a link of 5 Mbit/s delivers within minFetchTimeout.
 	fetchStep = 1 << 14
 )
 
-// fetcher gets ledger entries from peers, one peer at a time. A peer has the turn for no longer than patience, or a
-// liar that hands them out as slowly as it may would keep a node, whose vote may be needed, from catching up for hours.
-// Patience grows when nobody was fast enough, so links that are slow only cost time. One goroutine at a time may fetch.
+// fetcher downloads ledger entries from one peer at a time. Each attempt has a timeout. Otherwise a hostile peer could
+// trickle entries for hours to a node whose vote may be needed. The timeout doubles when no peer meets it, so catch-up
+// still completes over slow links. A fetcher is not safe for concurrent use.
 type fetcher struct {
 	net *treaty.Network
-	// peers are the connected nations; call asks one of them.
+	// peers returns the connected nations, and call sends one of them a request.
 	peers func() []treaty.Nation
 	call  func(context.Context, treaty.Nation, peer.Method, []byte) ([]byte, error)
 
 	step      uint64 // the preferred number of entries in one fetch; 0: maxFetch
-	room      int    // bytes that it holds at most; an answer more
-	firstPeer int    // whose turn is first
-	patience  time.Duration
+	maxBytes  int    // the size limit of one fetch, which the last reply may exceed
+	firstPeer int    // the index of the peer to try first
+	timeout   time.Duration
 }
 
 const (
-	// fetchPatience is a peer's first turn: f liars cost f of them at most. At 10 MB/s it brings 100 MB.
-	fetchPatience = 10 * time.Second
-	// fetchTime is the longest: 100 kB/s bring in it what a step may hold.
-	fetchTime = 90 * time.Minute
+	// minFetchTimeout is the initial timeout, and so the delay that each hostile peer can cause. It allows 100 MB at 10
+	// MB/s.
+	minFetchTimeout = 10 * time.Second
+	// maxFetchTimeout allows maxFetchBytes at 100 kB/s.
+	maxFetchTimeout = 90 * time.Minute
 )
 
-// fetch gets the ledger entries from a size on from whichever peer has them, up to a verified certificate or, if that
-// is more than maxFetch away, up to an earlier one.
+// fetch downloads the entries between the size from and the verified certificate to. If they exceed the limits of one
+// fetch, it stops at an earlier certificate. It returns the certificate that covers the entries.
 func (f *fetcher) fetch(
 	ctx context.Context, from uint64, to *treaty.Certificate,
 ) (cert *treaty.Certificate, entries [][]byte, err error) {
@@ -58,32 +60,32 @@ func (f *fetcher) fetch(
 	return cert, entries, err
 }
 
-// tryPeers gives each peer a turn until try succeeds. The next call begins with the following peer.
+// tryPeers calls try for each peer, with a timeout, until one succeeds. The next call begins with the following peer.
 func (f *fetcher) tryPeers(ctx context.Context, try func(context.Context, treaty.Nation) error) error {
 	last := errors.New("no connected peers")
-	f.patience = max(f.patience, fetchPatience)
+	f.timeout = max(f.timeout, minFetchTimeout)
 	f.firstPeer++
 	peers, slow := f.peers(), false
 	for i := range peers {
 		k := peers[(i+f.firstPeer)%len(peers)]
-		turn, cancel := context.WithTimeout(ctx, f.patience)
-		err := try(turn, k)
-		slow = slow || turn.Err() != nil
+		attempt, cancel := context.WithTimeout(ctx, f.timeout)
+		err := try(attempt, k)
+		slow = slow || attempt.Err() != nil
 		cancel()
 		if err == nil {
-			f.patience, f.firstPeer = fetchPatience, f.firstPeer+i
+			f.timeout, f.firstPeer = minFetchTimeout, f.firstPeer+i
 			return nil
 		}
 		last = fmt.Errorf("from %s: %w", k, err)
 	}
 	if slow {
-		f.patience = min(2*f.patience, fetchTime)
+		f.timeout = min(2*f.timeout, maxFetchTimeout)
 	}
 	return last
 }
 
-// fetchFrom is one peer's turn. Where the entries are so large that not all fit, it is up to a certificate among those
-// that do.
+// fetchFrom is like fetch, but asks only peer k. If the entries exceed maxBytes, it cuts them at the last certificate
+// among those received.
 func (f *fetcher) fetchFrom(
 	ctx context.Context, k treaty.Nation, from uint64, to *treaty.Certificate,
 ) (*treaty.Certificate, [][]byte, error) {
@@ -93,14 +95,15 @@ func (f *fetcher) fetchFrom(
 	}
 	entries, err := f.entries(ctx, k, from, cert.Checkpoint.Size)
 	if got := uint64(len(entries)); err == nil && got < cert.Checkpoint.Size-from {
-		if cert, err = f.certificate(ctx, k, from, from+got); err == nil {
+		cert, err = f.certificate(ctx, k, from, from+got)
+		if err == nil {
 			entries = entries[:cert.Checkpoint.Size-from]
 		}
 	}
 	return cert, entries, err
 }
 
-// stepTowards is to, or a certificate on the way to it that is near enough.
+// stepTowards returns the target of the next fetch: to if it is near enough, or else an earlier certificate.
 func (f *fetcher) stepTowards(
 	ctx context.Context, k treaty.Nation, from uint64, to *treaty.Certificate,
 ) (*treaty.Certificate, error) {
@@ -116,7 +119,7 @@ func (f *fetcher) stepTowards(
 	return f.certificate(ctx, k, from, from+maxFetch)
 }
 
-// certificate is the last one of a peer that covers more than from and at most to entries.
+// certificate fetches and verifies peer k's last certificate whose size is in (from, to].
 func (f *fetcher) certificate(ctx context.Context, k treaty.Nation, from, to uint64) (*treaty.Certificate, error) {
 	b, err := f.call(ctx, k, peer.MethodCertificate, binary.BigEndian.AppendUint64(nil, to))
 	if err != nil {
@@ -127,12 +130,12 @@ func (f *fetcher) certificate(ctx context.Context, k treaty.Nation, from, to uin
 		return nil, err
 	}
 	if size := cert.Checkpoint.Size; size <= from || size > to {
-		return nil, fmt.Errorf("it has no certificate between %d and %d entries", from, to)
+		return nil, fmt.Errorf("the peer has no certificate between %d and %d entries", from, to)
 	}
 	return cert, f.net.VerifyCertificate(cert)
 }
 
-// entries are those of a range, or as many of the first as fit.
+// entries fetches the range [from, to) from peer k. It stops early once it has more than maxBytes.
 func (f *fetcher) entries(ctx context.Context, k treaty.Nation, from, to uint64) (entries [][]byte, err error) {
 	bytes := 0
 	for at := from; at < to; {
@@ -148,21 +151,22 @@ func (f *fetcher) entries(ctx context.Context, k treaty.Nation, from, to uint64)
 		}
 		entries = append(entries, more...)
 		at += uint64(len(more))
-		if bytes += len(b); bytes > f.room {
+		bytes += len(b)
+		if bytes > f.maxBytes {
 			return entries, nil
 		}
-		if at < to && len(b) < fullReply {
-			return nil, fmt.Errorf("it has only %d of %d entries, or sends them in pieces that are too small",
+		if at < to && len(b) < minFullReply {
+			return nil, fmt.Errorf("the peer has only %d of %d entries, or sends them in pieces that are too small",
 				at-from, to-from)
 		}
 	}
 	return entries, nil
 }
 
-// fullReply is the least an honest answer holds unless it is the last: one more entry would not have fitted.
-const fullReply = peer.MaxReply - treaty.MaxRecord - 2
+// minFullReply is the minimum size of an honest reply other than the last. A smaller one has room for another entry.
+const minFullReply = peer.MaxReply - treaty.MaxRecord - 2
 
-// splitEntries takes an answer apart: at most limit entries, each behind its 16-bit length (C2SP tlog-tiles).
+// splitEntries decodes a reply of at most limit entries. Each has a 16-bit length prefix, as in C2SP tlog-tiles.
 func splitEntries(b []byte, limit uint64) (entries [][]byte, err error) {
 	for len(b) > 0 {
 		if len(b) < 2 || uint64(len(entries)) == limit {
@@ -178,14 +182,14 @@ func splitEntries(b []byte, limit uint64) (entries [][]byte, err error) {
 	return entries, nil
 }
 
-// serveEntries answers with as many final entries of the range as fit, each behind its 16-bit length.
+// serveEntries returns as many final entries of the requested range as fit in a reply, each with a length prefix.
 func (n *Member) serveEntries(_ context.Context, _ treaty.Nation, req []byte) ([]byte, error) {
 	return entriesReply(n.ledger, req)
 }
 
 func entriesReply(l *ledger.Ledger, req []byte) ([]byte, error) {
 	if len(req) != 16 {
-		return nil, fmt.Errorf("%w: a range is two numbers", treaty.ErrMalformed)
+		return nil, fmt.Errorf("%w: a request for entries must have two 64-bit indexes", treaty.ErrMalformed)
 	}
 	from, to := binary.BigEndian.Uint64(req), min(binary.BigEndian.Uint64(req[8:]), l.FinalSize())
 	if from >= to {
@@ -200,19 +204,19 @@ func entriesReply(l *ledger.Ledger, req []byte) ([]byte, error) {
 		out = append(binary.BigEndian.AppendUint16(out, uint16(len(e))), e...)
 	}
 	if errors.Is(failed(), ledger.ErrArchived) {
-		return nil, ledger.ErrArchived // without this machine's paths
+		return nil, ledger.ErrArchived // do not reveal local paths to the peer
 	}
 	return out, failed()
 }
 
-// serveCertificate answers with the last certificate of at most so many entries.
+// serveCertificate returns the last certificate that does not exceed the requested ledger size.
 func (n *Member) serveCertificate(_ context.Context, _ treaty.Nation, req []byte) ([]byte, error) {
 	return certificateReply(n.ledger, req)
 }
 
 func certificateReply(l *ledger.Ledger, req []byte) ([]byte, error) {
 	if len(req) != 8 {
-		return nil, fmt.Errorf("%w: a certificate is asked for by a size", treaty.ErrMalformed)
+		return nil, fmt.Errorf("%w: a request for a certificate must have a 64-bit size", treaty.ErrMalformed)
 	}
 	cert, err := l.CertificateUpTo(binary.BigEndian.Uint64(req))
 	if err != nil {

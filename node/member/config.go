@@ -18,110 +18,111 @@ import (
 	"truceline/treaty"
 )
 
-// Keys are one nation's private keys: one key, one role.
+// Keys holds one nation's private keys. Each key has a single role.
 type Keys struct {
-	// Treaty signs records and finality votes, Cosign checkpoints; both may sit in hardware.
+	// Treaty signs records and finality votes. Cosign signs checkpoints. Both may be hardware keys.
 	Treaty, Cosign crypto.Signer
 	// Node is the libp2p identity.
 	Node ed25519.PrivateKey
-	// NodeSigner is the libp2p identity instead of Node, where that key lies outside this program.
+	// NodeSigner replaces Node if that key is held outside this process.
 	NodeSigner crypto.Signer
 }
 
 // Clock is the sensor clock.
 type Clock interface {
 	Now() treaty.Time
-	// Until is how long in real time it takes until the clock shows t.
+	// Until returns the real time that remains until the clock shows t.
 	Until(t treaty.Time) time.Duration
 }
 
-// realTime is the machine's own.
-type realTime struct{}
+// systemClock is the Clock of the operating system.
+type systemClock struct{}
 
-func (realTime) Now() treaty.Time                    { return treaty.TimeOf(time.Now()) }
-func (r realTime) Until(t treaty.Time) time.Duration { return max(0, t.Sub(r.Now())) }
+func (systemClock) Now() treaty.Time                    { return treaty.TimeOf(time.Now()) }
+func (r systemClock) Until(t treaty.Time) time.Duration { return max(0, t.Sub(r.Now())) }
 
-// Config is what a member needs. Fields without a word on defaults are required.
+// Config configures a Member. A field is required unless its comment gives a default or makes it optional.
 type Config struct {
-	// Dir is the data folder, in which store/ is this member's (Pebble). One process at a time.
+	// Dir is the data folder. The member keeps its Pebble database in store/. Only one process may use it at a time.
 	Dir string
-	// FS is the disk; nil is the machine's. Tests put one here that can be crashed.
+	// FS defaults to the real file system. Tests pass one that simulates power cuts.
 	FS     vfs.FS
 	Net    *treaty.Network
 	Nation treaty.Nation
 	Keys   Keys
-	// Listen are libp2p multiaddresses to listen on; Peers where the other nations listen.
+	// Listen holds this node's libp2p multiaddresses, and Peers those of the other nations.
 	Listen []string
 	Peers  map[treaty.Nation][]string
-	// HostOptions are added to the libp2p host; tests simulate the wire with them.
+	// HostOptions are optional settings of the libp2p host. Tests use them to simulate the network.
 	HostOptions []libp2p.Option
-	// ClosedBeside is Member.ClosedUntil of this nation's member of another network that sees the same sensors, around
-	// a change of the accord; nil: there is none.
+	// ClosedBeside calls ClosedUntil on the adjacent member: this nation's member of the other network that shares the
+	// sensors during a change of accord. It is nil if there is no such member.
 	ClosedBeside func() treaty.Time
-	// Beside is Member.TellBeside of that other member, if it is for an accord; nil: there is none.
+	// Beside calls TellBeside on the adjacent member, if that runs under the given accord. It may be nil.
 	Beside func(accord treaty.Hash, change treaty.Time) *judging.Beside
-	// HandedOver is set where the governments have handed over to another accord's network; nil: they have not.
+	// HandedOver is nil unless the governments have handed over to another accord's network.
 	HandedOver *judging.HandedOver
-	// Earlier lets peers copy the ledgers of earlier accords; nil: this member serves none.
+	// Earlier, if set, lets peers copy the ledgers of earlier accords.
 	Earlier EarlierFunc
-	// Clock is the sensor clock; nil is real time. A demo runs it faster.
+	// Clock is the sensor clock. It defaults to the system clock; a demo passes a faster one.
 	Clock Clock
-	// Timing is Raft's; zero is raftnet.DefaultTiming.
+	// Timing holds Raft's timeouts. It defaults to raftnet.DefaultTiming.
 	Timing raftnet.Timing
-	// RoundTimeout is how long finality's round 0 may take; 0 is 2 s.
+	// RoundTimeout is the timeout of the first round of finality at each height. The default is 2 s.
 	RoundTimeout time.Duration
-	// Inclusion is how long a record may be left out before checkpoints without it are objected to; 0 is ten rounds,
-	// and 20 s at least: where rounds are slow no leader can do better, and another would only cost all of them the
-	// change.
+	// Inclusion is how long a record may wait before this node objects to checkpoints that omit it. The default is ten
+	// RoundTimeouts, and at least 20 s. It scales with the rounds because no leader can be faster than they are, and
+	// replacing the leader would only add delay.
 	Inclusion time.Duration
-	// Complain is how long a leader of the order may leave a record out before this node wants another; 0 is half of
-	// Inclusion. Progress is how long finality may stand still under a leader; 0 is three times Complain.
+	// This node requests another Raft leader if a record stays unordered for Complain, or finality stalls for Progress.
+	// Complain defaults to half of Inclusion, and Progress to three times Complain.
 	Complain, Progress time.Duration
-	// Tenure is how long a leader leads; 0 is 10 min.
+	// Tenure is the time after which leadership rotates. The default is 10 min.
 	Tenure time.Duration
-	// TenureEntries is after how many entries of the order another leads before Tenure is over; 0 is 100,000.
+	// TenureEntries is the number of Raft entries after which leadership rotates early. The default is 100,000.
 	TenureEntries uint64
-	// MaxTentative is how many entries of the ledger may wait for a certificate; a leader orders nothing more beyond
-	// half of it. 0 is 1,048,576.
+	// MaxTentative bounds the ledger entries that wait for a certificate. The leader stops proposing at half of it. The
+	// default is 1,048,576.
 	MaxTentative uint64
-	// CatchUp is how long to wait for Raft before certified entries are fetched from a peer; 0 is 3 s.
+	// CatchUp is how long to wait for Raft before fetching certified entries from a peer. The default is 3 s.
 	CatchUp time.Duration
-	// Stagger lies between the ranks of proposers of one incident; 0 is 250 ms.
+	// Stagger is the delay between the nations' turns to propose the same incident. The default is 250 ms.
 	Stagger time.Duration
-	// KeepEntries is how much of the order's log below the certified point is kept for peers that are a little behind;
-	// who is further behind gets a snapshot: the certificate, and the ledger from any peer. 0 is 10,000.
+	// KeepEntries is the number of Raft entries retained below the certified index, for lagging followers. A follower
+	// that is further behind receives the certificate as a snapshot, and fetches the ledger from any peer. The default
+	// is 10,000.
 	KeepEntries uint64
 	// Archive holds the ledger's old seals. It may be nil.
 	Archive *ledger.Archive
 	// Review queues assessments for the duty officer instead of attesting automatically.
 	Review bool
-	// Shared is what members in one process compute together; nil: this one computes alone.
+	// Shared, if set, lets the members in one process share the results of their computations.
 	Shared *judging.SharedWork
-	// Sealed is told which of the detections that Take got are sealed; after a crash they need not come again. Cosigned
-	// is told of every cosigned checkpoint. Nil: nobody is.
+	// Sealed is called with the detections from Take that are now sealed, and so need no replay after a crash. Cosigned
+	// is called for each cosigned checkpoint. Both may be nil.
 	Sealed   func([]treaty.Detection) error
 	Cosigned func(size uint64)
-	// Published is told of each cosigned checkpoint of the public log; it must not block. It may be nil.
+	// Published is called for each cosigned checkpoint of the public log, and must not block. It may be nil.
 	Published func(size uint64)
-	// CacheBytes is Pebble's block cache, MemTableBytes its write buffer; 0: 8 MiB and 16 MiB.
+	// CacheBytes and MemTableBytes size Pebble's block cache and memtable. The defaults are 8 MiB and 16 MiB.
 	CacheBytes, MemTableBytes int64
-	// FlushPatience is how long Pebble may try in vain to write its memory down; 0: 10 s. It tries again at once and
-	// for ever, while writes go on until its memory is full, and then wait without a word.
+	// FlushPatience is how long memtable flushes may keep failing before the node stops. The default is 10 s. Pebble
+	// itself retries for ever, and silently blocks all writes once its memtables are full.
 	FlushPatience time.Duration
-	// FromBackup says that Dir was restored from a backup in a way the node cannot see; VoteAnyway ends backup mode at
-	// once: the operator vouches that the nation's key has signed nothing beyond this disk. For one start.
+	// FromBackup declares that Dir was restored in a way that the node cannot detect. VoteAnyway ends backup mode at
+	// once: the operator vouches that the disk holds everything that the nation has signed. Both apply to one start.
 	FromBackup, VoteAnyway bool
-	// Instance is the same for members that one process opens one after the other: the later ones need not wait until
-	// the others have forgotten the earlier. Zero: a new one.
+	// Instance defaults to a new random value. A process that reopens a member passes the same value again, so that it
+	// need not wait for the peers to expire the previous instance.
 	Instance Instance
-	// Tamper makes the node hostile, under an exercise accord only; nil everywhere else.
+	// Tamper, if set, makes the node hostile. Only an exercise accord allows it.
 	Tamper Tamper
-	// Registry takes the node's metrics; nil makes one.
+	// Registry receives the node's metrics. It defaults to a new registry.
 	Registry *prometheus.Registry
 	Log      *slog.Logger
 }
 
-// WithDefaults fills in what is not set.
+// WithDefaults returns c with the defaults of its unset fields.
 func (c Config) WithDefaults() Config {
 	set := func(d *time.Duration, v time.Duration) {
 		if *d == 0 {
@@ -146,7 +147,7 @@ func (c Config) WithDefaults() Config {
 		c.FS = vfs.Default
 	}
 	if c.Clock == nil {
-		c.Clock = realTime{}
+		c.Clock = systemClock{}
 	}
 	if c.Timing == (raftnet.Timing{}) {
 		c.Timing = raftnet.DefaultTiming()
@@ -172,10 +173,10 @@ func (c Config) WithDefaults() Config {
 	return c
 }
 
-// minTenureEntries is the least of Config.TenureEntries: some seconds of a busy order.
+// minTenureEntries is the minimum of Config.TenureEntries. A busy network orders that many entries in a few seconds.
 const minTenureEntries = 100
 
-// Validate reports all problems.
+// Validate returns an error that lists every invalid field.
 func (c Config) Validate() error {
 	var errs []error
 	need := func(ok bool, format string, args ...any) {

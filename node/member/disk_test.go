@@ -20,8 +20,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// loner is the configuration of one nation of four whose peers are away, on this disk.
-func loner(t *testing.T, disk vfs.FS) Config {
+// isolatedConfig returns the configuration of one nation of four, without peers.
+func isolatedConfig(t *testing.T, disk vfs.FS) Config {
 	t.Helper()
 	fix := treatytest.New(4)
 	k := fix.Net.Nations()[0]
@@ -33,8 +33,8 @@ func loner(t *testing.T, disk vfs.FS) Config {
 	}
 }
 
-// roomFor is a disk that is full after so many writes.
-func roomFor(writes int, disk vfs.FS) vfs.FS {
+// fullAfter wraps disk so that it returns ENOSPC after the given number of writes.
+func fullAfter(writes int, disk vfs.FS) vfs.FS {
 	var left atomic.Int64
 	left.Store(int64(writes))
 	return errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
@@ -49,14 +49,14 @@ func roomFor(writes int, disk vfs.FS) vfs.FS {
 	}))
 }
 
-// The disk is full from some write of a start on, at each write there is. Would catch a node that panics, hangs, sends
-// its operator after damage that there is none of, or does not start, or not as before, once there is room.
+// The disk fills up at each write of a start in turn. Would catch a node that panics, hangs, wrongly reports
+// corruption, or does not start normally once space is free.
 func TestStartOnAFullDisk(t *testing.T) {
-	// the process ended, not the machine
+	// Only the process dies, so unsynced data survives.
 	kept := vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(1, 1))}
 	empty := vfs.NewCrashableMem()
 	used := empty.CrashClone(kept)
-	n, err := New(loner(t, used))
+	n, err := New(isolatedConfig(t, used))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -66,23 +66,23 @@ func TestStartOnAFullDisk(t *testing.T) {
 	for name, disk := range map[string]*vfs.MemFS{"first": empty, "second": used} {
 		for room, err := 0, errors.New("not tried"); err != nil; room++ {
 			mem := disk.CrashClone(kept)
-			n, err = New(loner(t, roomFor(room, mem)))
+			n, err = New(isolatedConfig(t, fullAfter(room, mem)))
 			if err == nil {
 				_ = n.close()
 				if room < 10 {
-					t.Errorf("%s start: done after %d writes: this tests nothing", name, room)
+					t.Errorf("%s start: only %d writes, so the test is vacuous", name, room)
 				}
 				break
 			}
 			if !strings.Contains(err.Error(), "no space left") || strings.Contains(err.Error(), "another process") {
 				t.Errorf("%s start, full at write %d: %v", name, room, err)
 			}
-			again, fails := New(loner(t, mem.CrashClone(kept)))
+			again, fails := New(isolatedConfig(t, mem.CrashClone(kept)))
 			if fails != nil {
-				t.Fatalf("%s start, full at write %d, then with room: %v", name, room, fails)
+				t.Fatalf("%s start, full at write %d, after freeing space: %v", name, room, fails)
 			}
 			if again.backup != nil {
-				t.Errorf("%s start, full at write %d, then with room: backup mode, %s", name, room, again.backup.Reason)
+				t.Errorf("%s start, full at write %d: reopened in backup mode: %s", name, room, again.backup.Reason)
 			}
 			if err := again.close(); err != nil {
 				t.Error(err)
@@ -91,13 +91,13 @@ func TestStartOnAFullDisk(t *testing.T) {
 	}
 }
 
-// The power fails before each change that a first start makes to the disk. Would catch a node that takes what is left
-// then for a damaged store, or for a copy.
+// The power fails before each write of a first start. Would catch a node that mistakes the remains for a corrupt or
+// copied store.
 func TestPowerCutInTheFirstStart(t *testing.T) {
 	disk, rng := vfs.NewCrashableMem(), rand.New(rand.NewPCG(1, 1))
 	var mu sync.Mutex
 	var cuts []*vfs.MemFS
-	n, err := New(loner(t, errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
+	n, err := New(isolatedConfig(t, errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
 		switch op.Kind {
 		case errorfs.OpCreate, errorfs.OpMkdirAll, errorfs.OpFileWrite, errorfs.OpFileSync,
 			errorfs.OpRename, errorfs.OpLink, errorfs.OpRemove:
@@ -114,11 +114,11 @@ func TestPowerCutInTheFirstStart(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(cuts) < 10 {
-		t.Errorf("only %d cuts: this tests nothing", len(cuts))
+		t.Errorf("only %d power cuts, so the test is vacuous", len(cuts))
 	}
 	for i, cut := range cuts {
 		left := cut.String()
-		n, err := New(loner(t, cut))
+		n, err := New(isolatedConfig(t, cut))
 		if err != nil {
 			t.Fatalf("cut %d: %v\n%s", i, err, left)
 		}
@@ -131,12 +131,12 @@ func TestPowerCutInTheFirstStart(t *testing.T) {
 	}
 }
 
-// A repair on a full disk, from each of its writes on. Would catch one that hangs or panics, and one after which the
-// node votes as if it never had.
+// The disk fills up at each write of a repair in turn. Would catch a repair that hangs, panics, or lets the node vote
+// although its earlier votes are lost.
 func TestRepairOnAFullDisk(t *testing.T) {
 	kept := vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(1, 1))}
 	disk := vfs.NewCrashableMem()
-	cfg := loner(t, disk)
+	cfg := isolatedConfig(t, disk)
 	db, err := pebble.Open("/data/"+database.Name,
 		&pebble.Options{FS: disk, FormatMajorVersion: pebble.FormatNewest, Logger: database.QuietLogger{}})
 	if err != nil {
@@ -158,27 +158,27 @@ func TestRepairOnAFullDisk(t *testing.T) {
 		case err := <-done:
 			return err
 		case <-time.After(20 * time.Second):
-			return errors.New("it hangs")
+			return errors.New("the repair hangs")
 		}
 	}
 	for room, err := 0, errors.New("not tried"); err != nil; room++ {
 		mem := disk.CrashClone(kept)
-		if err = repair(roomFor(room, mem)); err != nil && !strings.Contains(err.Error(), "no space left") {
+		if err = repair(fullAfter(room, mem)); err != nil && !strings.Contains(err.Error(), "no space left") {
 			t.Fatalf("full at write %d: %v", room, err)
 		}
 		after := mem.CrashClone(kept)
 		if err := repair(after); err != nil {
-			t.Fatalf("full at write %d, then with room: %v", room, err)
+			t.Fatalf("full at write %d, after freeing space: %v", room, err)
 		}
 		r, err := Fsck(FsckConfig{Dir: "/data", FS: after, Net: cfg.Net, Nation: cfg.Nation, Log: cfg.Log})
 		if err != nil || len(r.Findings) > 0 || !r.Backup {
-			t.Errorf("full at write %d, then with room: %+v, %v", room, r, err)
+			t.Errorf("full at write %d, after freeing space: %+v, %v", room, r, err)
 		}
 	}
 }
 
-// A disk that fails while the node runs. Would catch a node that hangs, ends in a panic of Pebble's, goes on without a
-// word while nothing more can be flushed, or fills the disk of its log by saying so without end.
+// The disk fails while the node runs. Would catch a hang, a panic in Pebble, failing flushes that go unreported, and an
+// error that floods the log.
 func TestFailingDiskEndsTheNode(t *testing.T) {
 	create := func(ext string) func(errorfs.Op) bool {
 		return func(op errorfs.Op) bool { return op.Kind == errorfs.OpCreate && strings.HasSuffix(op.Path, ext) }
@@ -187,27 +187,27 @@ func TestFailingDiskEndsTheNode(t *testing.T) {
 		name  string
 		err   error
 		fails func(errorfs.Op) bool
-		first error // why the node is stopping already
+		first error // an earlier fatal error
 	}{
-		{"no new log", syscall.EIO, create(".log"), nil},
-		{"no table", syscall.ENOSPC, create(".sst"), nil},
-		{"no table, not for want of room", syscall.EIO, create(".sst"), nil},
-		{"no manifest", syscall.ENOSPC, func(op errorfs.Op) bool {
+		{"creating a WAL fails", syscall.EIO, create(".log"), nil},
+		{"no space for a table", syscall.ENOSPC, create(".sst"), nil},
+		{"creating a table fails", syscall.EIO, create(".sst"), nil},
+		{"no space for the manifest", syscall.ENOSPC, func(op errorfs.Op) bool {
 			return op.Kind == errorfs.OpFileWrite && strings.Contains(op.Path, "MANIFEST")
 		}, nil},
-		{"the raw log saw it first", syscall.ENOSPC, create(".log"), errors.New("the raw log is full")},
+		{"the raw log fails first", syscall.ENOSPC, create(".log"), errors.New("the raw log is full")},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			var bad atomic.Bool
-			var said lines
-			cfg := loner(t, errorfs.Wrap(vfs.NewMem(), errorfs.InjectorFunc(func(op errorfs.Op) error {
+			var logged lineCounter
+			cfg := isolatedConfig(t, errorfs.Wrap(vfs.NewMem(), errorfs.InjectorFunc(func(op errorfs.Op) error {
 				if bad.Load() && c.fails(op) {
 					return c.err
 				}
 				return nil
 			})))
-			cfg.MemTableBytes, cfg.Log = 64<<10, slog.New(slog.NewTextHandler(&said, nil))
+			cfg.MemTableBytes, cfg.Log = 64<<10, slog.New(slog.NewTextHandler(&logged, nil))
 			cfg.FlushPatience = time.Second
 			n, err := New(cfg)
 			if err != nil {
@@ -231,22 +231,22 @@ func TestFailingDiskEndsTheNode(t *testing.T) {
 			case err := <-ended:
 				if !strings.Contains(err.Error(), c.err.Error()) ||
 					!strings.Contains(err.Error(), "start the node again") {
-					t.Errorf("the node ends with: %v", err)
+					t.Errorf("the node stopped with the wrong error: %v", err)
 				}
 			case <-time.After(20 * time.Second):
 				t.Errorf("the node hangs")
 			}
-			if k := said.n.Load(); k > 50 {
-				t.Errorf("%d lines in its log", k)
+			if k := logged.n.Load(); k > 50 {
+				t.Errorf("the node logged %d lines, want at most 50", k)
 			}
 		})
 	}
 }
 
-// lines counts what is written.
-type lines struct{ n atomic.Int64 }
+// lineCounter counts the lines of a log.
+type lineCounter struct{ n atomic.Int64 }
 
-func (l *lines) Write(p []byte) (int, error) {
+func (l *lineCounter) Write(p []byte) (int, error) {
 	l.n.Add(1)
 	return len(p), nil
 }

@@ -61,7 +61,9 @@ func (n *Member) serveEarlier(_ context.Context, _ treaty.Nation, req []byte) (r
 	return reply, err
 }
 
-func (n *Member) askEarlier(ctx context.Context, k treaty.Nation, accord treaty.Hash, part byte, args []byte) ([]byte, error) {
+func (n *Member) askEarlier(
+	ctx context.Context, k treaty.Nation, accord treaty.Hash, part byte, args []byte,
+) ([]byte, error) {
 	return n.mesh.Call(ctx, k, peer.MethodEarlier, append(append(accord[:], part), args...))
 }
 
@@ -69,7 +71,8 @@ func (n *Member) askEarlier(ctx context.Context, k treaty.Nation, accord treaty.
 func (n *Member) askEachPeer(try func(treaty.Nation) error) error {
 	peers, err := n.mesh.Serving(peer.MethodEarlier), errors.New("no connected nation serves earlier ledgers")
 	for _, i := range rand.Perm(len(peers)) {
-		if err = try(peers[i]); err == nil {
+		err = try(peers[i])
+		if err == nil {
 			break
 		}
 	}
@@ -79,7 +82,8 @@ func (n *Member) askEachPeer(try func(treaty.Nation) error) error {
 // FetchFounding returns the founding document of an earlier accord, verified.
 func (n *Member) FetchFounding(ctx context.Context, accord treaty.Hash) (founding []byte, err error) {
 	err = n.askEachPeer(func(k treaty.Nation) error {
-		if founding, err = n.askEarlier(ctx, k, accord, earlierFounding, nil); err != nil {
+		founding, err = n.askEarlier(ctx, k, accord, earlierFounding, nil)
+		if err != nil {
 			return err
 		}
 		net, err := treaty.VerifyFounding(founding)
@@ -101,12 +105,12 @@ type Replica struct {
 
 // OpenReplica opens or creates a replica. It uses the fields FS, Dir, Net and Archive.
 func OpenReplica(cfg Config) (*Replica, error) {
-	cfg.Log = slog.New(slog.DiscardHandler) // every step is a graft, which warns
-	db, l, err := openLedgerAlone(cfg, true)
+	cfg.Log = slog.New(slog.DiscardHandler) // Ledger.Graft would log a warning at every step
+	db, l, err := openLedgerOnly(cfg, true)
 	if err != nil {
 		return nil, err
 	}
-	return &Replica{DB: db, Ledger: l, net: cfg.Net, fetch: fetcher{net: cfg.Net, room: maxFetchBytes}}, nil
+	return &Replica{DB: db, Ledger: l, net: cfg.Net, fetch: fetcher{net: cfg.Net, maxBytes: maxFetchBytes}}, nil
 }
 
 // CatchUp takes one step towards the ledger of one of n's peers, and reports whether it has reached that ledger's end.
@@ -124,7 +128,8 @@ func (r *Replica) CatchUp(ctx context.Context, n *Member) (done bool, err error)
 		if err != nil {
 			return err
 		}
-		if done, err = r.graft(ctx, k); err != nil || !done {
+		done, err = r.graft(ctx, k)
+		if err != nil || !done {
 			return err
 		}
 		return r.setCosigned(note, public)
@@ -162,14 +167,16 @@ func (r *Replica) setCosigned(note, public []byte) error {
 	if err != nil || public == nil || r.Ledger.Public() == nil {
 		return err
 	}
-	if size, err = verifyNote(r.net, public); err != nil || size <= r.Ledger.Public().CosignedSize() {
+	size, err = verifyNote(r.net, public)
+	if err != nil || size <= r.Ledger.Public().CosignedSize() {
 		return err
 	}
 	return r.Ledger.Public().SetCosigned(public)
 }
 
 func verifyNote(net *treaty.Network, note []byte) (size uint64, err error) {
-	c, err := treaty.CheckFork(note, note, net.Policy(), nil) // comparing a checkpoint with itself checks its signatures
+	// Comparing a checkpoint with itself checks its signatures.
+	c, err := treaty.CheckFork(note, note, net.Policy(), nil)
 	if err != nil {
 		return 0, err
 	}

@@ -14,16 +14,16 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// provider answers a fetcher: full answers of entries that need `pace` each.
-type provider struct {
-	pace map[treaty.Nation]time.Duration
-	gone error // what the others say
+// pacedPeers serves full replies of entries to a fetcher. Each peer delays each reply by its pace.
+type pacedPeers struct {
+	pace    map[treaty.Nation]time.Duration
+	refusal error // the error of peers without a pace
 }
 
-func (p provider) call(ctx context.Context, k treaty.Nation, m peer.Method, req []byte) ([]byte, error) {
+func (p pacedPeers) call(ctx context.Context, k treaty.Nation, m peer.Method, req []byte) ([]byte, error) {
 	pace, ok := p.pace[k]
 	if m != peer.MethodEntries || !ok {
-		return nil, p.gone
+		return nil, p.refusal
 	}
 	select {
 	case <-ctx.Done():
@@ -40,13 +40,13 @@ func (p provider) call(ctx context.Context, k treaty.Nation, m peer.Method, req 
 	return out, nil
 }
 
-// A liar that hands full answers out as slowly as it may holds a node that catches up for one turn, and each other liar
-// for one more; links that are all slow are waited for. Catches a turn without an end, and patience that does not grow.
-func TestFetchIsNotHeldUp(t *testing.T) {
+// Each hostile peer that trickles full replies may delay catch-up by one timeout, and catch-up must still complete if
+// all links are slow. Would catch a missing timeout, and one that does not grow.
+func TestFetchTimesOutSlowPeers(t *testing.T) {
 	fullset.InCI(t)
 	fix := treatytest.New(4)
 	all := fix.Net.Nations()
-	const size = 2000 // 60 answers
+	const size = 2000 // about 60 replies
 	to := &treaty.Certificate{
 		Height: 9, Step: treaty.StepCommit,
 		Checkpoint: treaty.Checkpoint{Size: size, Index: 9, Term: 1},
@@ -54,22 +54,22 @@ func TestFetchIsNotHeldUp(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		pace   map[treaty.Nation]time.Duration
-		passes int // that it may take
-		most   time.Duration
+		passes int // the maximum number of fetches
+		limit  time.Duration
 	}{
-		{"everybody fast", map[treaty.Nation]time.Duration{
+		{"all peers fast", map[treaty.Nation]time.Duration{
 			all[1]: time.Millisecond, all[2]: time.Millisecond,
 			all[3]: time.Millisecond,
 		}, 1, time.Second},
-		{"one drips", map[treaty.Nation]time.Duration{
+		{"one slow peer", map[treaty.Nation]time.Duration{
 			all[1]: 9 * time.Second, all[2]: time.Millisecond,
 			all[3]: time.Millisecond,
-		}, 1, fetchPatience + time.Second},
-		{"two drip", map[treaty.Nation]time.Duration{
+		}, 1, minFetchTimeout + time.Second},
+		{"two slow peers", map[treaty.Nation]time.Duration{
 			all[1]: 9 * time.Second, all[2]: 9 * time.Second,
 			all[3]: time.Millisecond,
-		}, 1, 2*fetchPatience + time.Second},
-		{"a slow world", map[treaty.Nation]time.Duration{
+		}, 1, 2*minFetchTimeout + time.Second},
+		{"all peers slow", map[treaty.Nation]time.Duration{
 			all[1]: 4 * time.Second, all[2]: 4 * time.Second,
 			all[3]: 4 * time.Second,
 		}, 6, time.Hour},
@@ -77,9 +77,10 @@ func TestFetchIsNotHeldUp(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				for turn := range 3 {
-					f := &fetcher{net: fix.Net, room: maxFetchBytes, firstPeer: turn, peers: func() []treaty.Nation {
-						return all[1:]
-					}, call: provider{pace: c.pace}.call}
+					f := &fetcher{
+						net: fix.Net, maxBytes: maxFetchBytes, firstPeer: turn,
+						peers: func() []treaty.Nation { return all[1:] }, call: pacedPeers{pace: c.pace}.call,
+					}
 					began := time.Now()
 					for pass := 1; ; pass++ {
 						_, entries, err := f.fetch(t.Context(), 0, to)
@@ -90,14 +91,14 @@ func TestFetchIsNotHeldUp(t *testing.T) {
 							break
 						}
 						if pass == c.passes {
-							t.Fatalf("nothing after %d passes and %s: %v", pass, time.Since(began), err)
+							t.Fatalf("no entries after %d fetches and %s: %v", pass, time.Since(began), err)
 						}
 					}
-					if took := time.Since(began); took > c.most {
-						t.Errorf("turn %d: it took %s, want at most %s", turn, took, c.most)
+					if took := time.Since(began); took > c.limit {
+						t.Errorf("first peer %d: catch-up took %s, want at most %s", turn, took, c.limit)
 					}
-					if f.patience != fetchPatience {
-						t.Errorf("patience is %s after a success", f.patience)
+					if f.timeout != minFetchTimeout {
+						t.Errorf("the timeout is %s after a success, want the minimum", f.timeout)
 					}
 				}
 			})
@@ -105,30 +106,31 @@ func TestFetchIsNotHeldUp(t *testing.T) {
 	}
 }
 
-// Who refuses at once does not make anybody more patient.
-func TestFetchPatienceGrowsBySlownessOnly(t *testing.T) {
+// Would catch a timeout that grows although the peers fail at once.
+func TestFetchTimeoutIgnoresRefusals(t *testing.T) {
 	fix := treatytest.New(4)
-	f := &fetcher{net: fix.Net, peers: fix.Net.Nations, call: provider{gone: errors.New("not here")}.call}
+	f := &fetcher{net: fix.Net, peers: fix.Net.Nations, call: pacedPeers{refusal: errors.New("not here")}.call}
 	for range 20 {
-		if _, _, err := f.fetch(t.Context(), 0, &treaty.Certificate{Checkpoint: treaty.Checkpoint{Size: 5}}); err == nil {
-			t.Fatal("fetched from nobody")
+		_, _, err := f.fetch(t.Context(), 0, &treaty.Certificate{Checkpoint: treaty.Checkpoint{Size: 5}})
+		if err == nil {
+			t.Fatal("the fetch succeeded although every peer refused")
 		}
 	}
-	if f.patience != fetchPatience {
-		t.Errorf("patience is %s", f.patience)
+	if f.timeout != minFetchTimeout {
+		t.Errorf("the timeout is %s, want the minimum", f.timeout)
 	}
 }
 
-// What is missing is larger than may be held at once. Catches a node that was away while the order was flooded, and
-// never comes back: it must take a certificate among the entries that fit.
-func TestFetchTakesWhatFits(t *testing.T) {
-	b := newBooks(t)
+// The missing entries exceed the memory limit, so the fetcher must stop at an earlier certificate. Would catch a node
+// that never catches up after it has missed a flood of records.
+func TestFetchStopsAtMemoryLimit(t *testing.T) {
+	b := newTestLedger(t)
 	for i := range uint64(3) {
 		b.certify(10+i, 3, b.record("BEL"), b.record("CZE"))
 	}
 	asked := 0
 	f := &fetcher{
-		net: b.fix.Net, room: 1, peers: func() []treaty.Nation { return []treaty.Nation{"BEL"} },
+		net: b.fix.Net, maxBytes: 1, peers: func() []treaty.Nation { return []treaty.Nation{"BEL"} },
 		call: func(_ context.Context, _ treaty.Nation, m peer.Method, req []byte) ([]byte, error) {
 			if m == peer.MethodCertificate {
 				c, err := b.l.CertificateUpTo(binary.BigEndian.Uint64(req))
@@ -139,7 +141,7 @@ func TestFetchTakesWhatFits(t *testing.T) {
 			}
 			asked++
 			var out []byte
-			// one more than the first certificate covers
+			// Send one entry more than the first certificate covers.
 			entries, failed := b.l.Entries(binary.BigEndian.Uint64(req), 3)
 			for _, e := range entries {
 				out = append(binary.BigEndian.AppendUint16(out, uint16(len(e))), e...)
@@ -153,7 +155,7 @@ func TestFetchTakesWhatFits(t *testing.T) {
 	}
 }
 
-// Entries come from anybody. Catches lengths that reach beyond the answer, empty entries, and more than was asked for.
+// Replies are untrusted. Would catch the acceptance of a length beyond the reply, an empty entry or surplus entries.
 func TestSplitEntries(t *testing.T) {
 	two := append(binary.BigEndian.AppendUint16(nil, 1), 'a', 0, 2, 'b', 'c')
 	if es, err := splitEntries(two, 2); err != nil || len(es) != 2 || string(es[1]) != "bc" {

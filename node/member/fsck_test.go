@@ -21,8 +21,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// fsckOf checks AUT's store on a disk, or has it repaired.
-func fsckOf(t *testing.T, fix *treatytest.Fixture, fs vfs.FS, repair bool) *FsckReport {
+// runFsck checks AUT's store, and optionally repairs it.
+func runFsck(t *testing.T, fix *treatytest.Fixture, fs vfs.FS, repair bool) *FsckReport {
 	t.Helper()
 	r, err := Fsck(FsckConfig{
 		Dir: "/data", FS: fs, Net: fix.Net, Nation: "AUT", Repair: repair,
@@ -55,13 +55,13 @@ func evidenceOf(t *testing.T, fix *treatytest.Fixture, db *pebble.DB) *evidence.
 	return store
 }
 
-// ours is what the tests of a repair put into AUT's store: a vote, a record and a sensor's batch.
-type ours struct {
+// ownData identifies the data that only AUT has: its vote state and a sensor's batch. putOwnData also adds a record.
+type ownData struct {
 	voted []byte
 	batch treaty.Hash
 }
 
-func putOurs(t *testing.T, fix *treatytest.Fixture, fs vfs.FS) (o ours) {
+func putOwnData(t *testing.T, fix *treatytest.Fixture, fs vfs.FS) (o ownData) {
 	t.Helper()
 	db := openStoreOn(t, fs)
 	store := evidenceOf(t, fix, db)
@@ -89,8 +89,8 @@ func putOurs(t *testing.T, fix *treatytest.Fixture, fs vfs.FS) (o ours) {
 	return o
 }
 
-// check says what a store has lost of it; votes: whether these should be there.
-func (o ours) check(t *testing.T, fix *treatytest.Fixture, fs vfs.FS, votes bool) {
+// check fails the test if the store has lost any of o. votes selects whether the vote state must be present or gone.
+func (o ownData) check(t *testing.T, fix *treatytest.Fixture, fs vfs.FS, votes bool) {
 	t.Helper()
 	db := openStoreOn(t, fs)
 	store := evidenceOf(t, fix, db)
@@ -106,25 +106,25 @@ func (o ours) check(t *testing.T, fix *treatytest.Fixture, fs vfs.FS, votes bool
 	}
 }
 
-// Part of a store is damaged. Would catch a repair after which the nation votes on as if it had never voted, uses a
-// record's number twice, or has lost what its sensors heard.
-func TestRepairKeepsWhatIsOurs(t *testing.T) {
+// Part of a store is corrupt. Would catch a repair after which the nation forgets that it has voted, reuses a sequence
+// number, or has lost its own detections.
+func TestRepairKeepsOwnData(t *testing.T) {
 	fix := treatytest.New(4)
 	for _, damaged := range []string{string(finalize.KeyVoted), "lf"} {
 		t.Run(damaged, func(t *testing.T) {
 			fs := vfs.NewMem()
-			o := putOurs(t, fix, fs)
+			o := putOwnData(t, fix, fs)
 			db := openStoreOn(t, fs)
 			if err := errors.Join(db.Set([]byte(damaged), []byte("x"), pebble.Sync), db.Close()); err != nil {
 				t.Fatal(err)
 			}
-			if r := fsckOf(t, fix, fs, false); len(r.Findings) != 1 || r.Backup {
+			if r := runFsck(t, fix, fs, false); len(r.Findings) != 1 || r.Backup {
 				t.Fatalf("backup mode %v before the repair, findings %+v", r.Backup, r.Findings)
 			}
-			if r := fsckOf(t, fix, fs, true); !r.Mended() || r.Aside != "/data/store.damaged-1" {
+			if r := runFsck(t, fix, fs, true); !r.Mended() || r.Aside != "/data/store.damaged-1" {
 				t.Errorf("%+v", r)
 			}
-			if r := fsckOf(t, fix, fs, false); len(r.Findings) != 0 || !r.Backup {
+			if r := runFsck(t, fix, fs, false); len(r.Findings) != 0 || !r.Backup {
 				t.Errorf("after the repair: backup mode %v, findings %+v", r.Backup, r.Findings)
 			}
 			o.check(t, fix, fs, damaged != string(finalize.KeyVoted))
@@ -132,13 +132,13 @@ func TestRepairKeepsWhatIsOurs(t *testing.T) {
 	}
 }
 
-// Files are gone without which Pebble takes the folder for a new one, and removes the tables in it. Would catch a start
-// that does, a check that changes anything, and a repair that does not find what is left.
-func TestNoStartReplacesAStore(t *testing.T) {
+// Without its marker files, Pebble treats a store as new and deletes its tables. Would catch a start that allows this,
+// a check that writes, and a repair that does not salvage the remaining data.
+func TestStartPreservesStoreWithoutMarkers(t *testing.T) {
 	for _, gone := range []string{"marker.manifest.", "marker.format-version.", "marker.", ""} {
 		t.Run("no "+gone, func(t *testing.T) {
 			fs := vfs.NewMem()
-			cfg := loner(t, fs)
+			cfg := isolatedConfig(t, fs)
 			fix := treatytest.New(4)
 			n, err := New(cfg)
 			if err != nil {
@@ -147,7 +147,7 @@ func TestNoStartReplacesAStore(t *testing.T) {
 			if err := n.close(); err != nil {
 				t.Fatal(err)
 			}
-			o := putOurs(t, fix, fs)
+			o := putOwnData(t, fix, fs)
 			names, err := fs.List("/data/" + database.Name)
 			for _, name := range names {
 				if strings.HasPrefix(name, gone) {
@@ -157,24 +157,24 @@ func TestNoStartReplacesAStore(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			left := files(t, fs, database.Name)
+			left := fileSizes(t, fs, database.Name)
 			if n, err := New(cfg); err == nil {
 				_ = n.close()
-				t.Error("the node starts")
+				t.Error("the node started on a damaged store")
 			} else if !strings.Contains(err.Error(), "truceline node fsck --dir D") {
-				t.Errorf("it does not say what to do: %v", err)
+				t.Errorf("the error gives no remedy: %v", err)
 			}
-			if r := fsckOf(t, fix, fs, false); len(r.Findings) != 1 {
+			if r := runFsck(t, fix, fs, false); len(r.Findings) != 1 {
 				t.Errorf("findings: %+v", r.Findings)
 			}
-			if now := files(t, fs, database.Name); !maps.Equal(now, left) {
+			if now := fileSizes(t, fs, database.Name); !maps.Equal(now, left) {
 				t.Errorf("a start or a check has changed the store:\n%v\n%v", left, now)
 			}
-			if r := fsckOf(t, fix, fs, true); !r.Mended() || !r.Backup {
+			if r := runFsck(t, fix, fs, true); !r.Mended() || !r.Backup {
 				t.Errorf("repair: %+v", r)
 			}
-			if aside := files(t, fs, "store.damaged-1"); !maps.Equal(aside, left) {
-				t.Errorf("the store was not put aside whole:\n%v\n%v", left, aside)
+			if aside := fileSizes(t, fs, "store.damaged-1"); !maps.Equal(aside, left) {
+				t.Errorf("the damaged store was not moved intact:\n%v\n%v", left, aside)
 			}
 			if gone != "" {
 				o.check(t, fix, fs, true)
@@ -183,7 +183,7 @@ func TestNoStartReplacesAStore(t *testing.T) {
 				t.Fatal(err)
 			}
 			if n.backup == nil {
-				t.Error("it may sign at once")
+				t.Error("the repaired node is not in backup mode")
 			}
 			if err := n.close(); err != nil {
 				t.Fatal(err)
@@ -192,10 +192,10 @@ func TestNoStartReplacesAStore(t *testing.T) {
 	}
 }
 
-// Would catch a node that does not say why it cannot start on a damaged order, or a repair that does not help.
-func TestStartOnADamagedOrder(t *testing.T) {
+// Would catch a corrupt Raft log that stops the node without a remedy, or that fsck cannot repair.
+func TestStartWithCorruptRaftLog(t *testing.T) {
 	fs := vfs.NewMem()
-	cfg := loner(t, fs)
+	cfg := isolatedConfig(t, fs)
 	start := func() error {
 		n, err := New(cfg)
 		if err != nil {
@@ -214,7 +214,7 @@ func TestStartOnADamagedOrder(t *testing.T) {
 	if err := start(); err == nil || !strings.Contains(err.Error(), "truceline node fsck --dir D --repair") {
 		t.Errorf("a damaged entry: %v", err)
 	}
-	if r := fsckOf(t, treatytest.New(4), fs, true); !r.Mended() || r.Backup {
+	if r := runFsck(t, treatytest.New(4), fs, true); !r.Mended() || r.Backup {
 		t.Errorf("%+v", r)
 	}
 	if err := start(); err != nil {
@@ -222,8 +222,8 @@ func TestStartOnADamagedOrder(t *testing.T) {
 	}
 }
 
-// files are the sizes of the files in a folder of the data folder, without Pebble's lock.
-func files(t *testing.T, fs vfs.FS, folder string) map[string]int64 {
+// fileSizes returns the size of each file in a subfolder of the data folder, except Pebble's lock.
+func fileSizes(t *testing.T, fs vfs.FS, folder string) map[string]int64 {
 	t.Helper()
 	names, err := fs.List("/data/" + folder)
 	sizes := map[string]int64{}
@@ -242,11 +242,12 @@ func files(t *testing.T, fs vfs.FS, folder string) map[string]int64 {
 	return sizes
 }
 
-// A store belongs to another nation. Would catch a repair that takes its votes away from it.
+// Would catch a repair that discards the votes in another nation's store.
 func TestRepairLeavesAForeignStore(t *testing.T) {
 	fix, fs := treatytest.New(4), vfs.NewMem()
 	db := openStoreOn(t, fs)
-	if _, err := evidence.Open(evidence.Config{DB: db, Net: fix.Net, Nation: "BEL", Log: slog.New(slog.DiscardHandler)}); err != nil {
+	cfg := evidence.Config{DB: db, Net: fix.Net, Nation: "BEL", Log: slog.New(slog.DiscardHandler)}
+	if _, err := evidence.Open(cfg); err != nil {
 		t.Fatal(err)
 	}
 	if err := db.Set([]byte("lf"), []byte("x"), pebble.Sync); err != nil {
@@ -255,7 +256,7 @@ func TestRepairLeavesAForeignStore(t *testing.T) {
 	if err := db.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if r := fsckOf(t, fix, fs, true); r.Mended() || r.Aside != "" || len(r.Findings) != 1 {
+	if r := runFsck(t, fix, fs, true); r.Mended() || r.Aside != "" || len(r.Findings) != 1 {
 		t.Errorf("%+v", r)
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"truceline/treaty"
 )
 
-// again starts all nodes with another configuration.
-func (c *cluster) again(change func(*Config)) {
+// restartAll restarts all nodes with a changed configuration.
+func (c *cluster) restartAll(change func(*Config)) {
 	c.t.Helper()
 	for _, k := range c.fix.Net.Nations() {
 		c.stop[k]()
@@ -27,10 +27,10 @@ func (c *cluster) again(change func(*Config)) {
 	}
 }
 
-// A leader orders entries without a record: they change nothing, so there is nothing to certify. However many there
-// are, the next leader must be able to order something, also after a power cut of everybody. Catches a bound on what
-// stands above the certified point: one liar could end the order for good in three seconds.
-func TestEntriesOfNothing(t *testing.T) {
+// Raft entries without records do not change the ledger, and so are never certified. Records must still be ordered
+// after any number of them, and after all nodes restart. Would catch a limit on uncertified Raft entries, with which
+// one hostile leader could halt the network permanently within three seconds.
+func TestEmptyRaftEntries(t *testing.T) {
 	fullset.InCI(t)
 	synctest.Test(t, func(t *testing.T) {
 		if testing.Short() {
@@ -46,7 +46,7 @@ func TestEntriesOfNothing(t *testing.T) {
 		fill := func(many int) {
 			for n := 0; n < many; {
 				if ctx.Err() != nil {
-					t.Fatalf("%d entries in time: this tests nothing", n)
+					t.Fatalf("only %d entries were proposed before the deadline", n)
 				}
 				for _, k := range ks {
 					if _, err := c.nodes[k].group.Propose([]byte{1}); err == nil {
@@ -59,35 +59,35 @@ func TestEntriesOfNothing(t *testing.T) {
 		}
 		fill(40_000)
 		if _, err := c.nodes[ks[1]].SubmitFinal(ctx, &treaty.Remark{Text: "anybody?"}); err != nil {
-			t.Fatalf("nothing can be ordered any more: %v", err)
+			t.Fatalf("no record is ordered after the empty entries: %v", err)
 		}
 		fill(20_000)
-		c.again(func(*Config) {})
+		c.restartAll(func(*Config) {})
 		if _, err := c.nodes[ks[2]].SubmitFinal(ctx, &treaty.Remark{Text: "after the power cut"}); err != nil {
-			t.Fatalf("nothing can be ordered any more after a restart: %v", err)
+			t.Fatalf("no record is ordered after a restart: %v", err)
 		}
 	})
 }
 
-// Finality is out while the order goes on until it is full. Then records wait that nobody can order before the next
-// certificate, and to leave them out is not censorship. Catches nations that object for ever: the order waits for
-// finality, and finality for the order.
-func TestFullOrderIsNoCensorship(t *testing.T) {
+// Finality stalls while Raft continues, until the limit of tentative entries is reached. No leader can order further
+// records before the next certificate, so omitting them is not censorship. Would catch a deadlock in which the nations
+// object to every checkpoint: Raft waits for finality, and finality for Raft.
+func TestFullLedgerIsNotCensorship(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
 		ctx, cancel := context.WithTimeout(t.Context(), 60*time.Second)
 		defer cancel()
 		ks := c.fix.Net.Nations()
-		g := &gag{spot: ks[1]}
+		g := &voteDropper{target: ks[1]}
 		g.above.Store(math.MaxUint64)
-		c.again(func(cfg *Config) {
+		c.restartAll(func(cfg *Config) {
 			cfg.Tamper, cfg.MaxTentative, cfg.Inclusion, cfg.Complain, cfg.Progress = g, 64, time.Second, time.Hour,
 				time.Hour
 		})
 		if _, err := c.nodes[ks[0]].SubmitFinal(ctx, &treaty.Remark{Text: "all is well"}); err != nil {
 			t.Fatal(err)
 		}
-		g.mute.Store(true) // f+1 nations' votes do not arrive
+		g.mute.Store(true) // no quorum of votes arrives
 		submit := func() *treaty.Record {
 			r, err := c.nodes[ks[0]].author.Submit(ctx, &treaty.Remark{Text: "hours of records"})
 			if err != nil {
@@ -99,16 +99,16 @@ func TestFullOrderIsNoCensorship(t *testing.T) {
 			submit()
 			time.Sleep(10 * time.Millisecond)
 		}
-		time.Sleep(time.Second) // what is under way
+		time.Sleep(time.Second) // let the proposals in flight commit
 		last := submit()
 		time.Sleep(2 * time.Second)
 		if _, _, ok := c.nodes[ks[0]].ledger.Find(last.ID); ok {
-			t.Fatal("the order is not full: this tests nothing")
+			t.Fatal("the ledger is not full, so the test is vacuous")
 		}
 		g.mute.Store(false)
 		for _, k := range ks {
 			if err := c.nodes[k].WaitFinal(ctx, last.ID); err != nil {
-				t.Fatalf("%s: finality does not come back: %v", k, err)
+				t.Fatalf("%s: finality did not resume: %v", k, err)
 			}
 		}
 	})

@@ -15,8 +15,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// The order is certified without a record that this node had applied. Nobody may need to wait for its author: this node
-// had it.
+// The nations certify a ledger that lacks a record which this node has applied. Would catch a rollback that drops the
+// record, so that all must wait for its author to resend it.
 func TestGraftKeepsRecords(t *testing.T) {
 	fix := treatytest.New(4)
 	n, other := openAlone(t, fix, vfs.NewMem()), openAlone(t, fix, vfs.NewMem())
@@ -58,16 +58,17 @@ func TestGraftKeepsRecords(t *testing.T) {
 	finalizer.Go(func() { _ = n.final.Run(ctx) })
 	finalizer.Go(func() { _ = n.final.Reach(ctx, cert) })
 	got := <-n.contradicted
-	if err := n.group.Reopen(ctx, func() error { return n.final.Alone(ctx, func() error { return n.rollBackToCertificate(ctx, &got) }) }); err != nil {
+	rollBack := func() error { return n.rollBackToCertificate(ctx, &got) }
+	if err := n.group.Reopen(ctx, func() error { return n.final.Alone(ctx, rollBack) }); err != nil {
 		t.Fatal(err)
 	}
 	stop()
 	finalizer.Wait()
 	if n.ledger.FinalSize() != 1 {
-		t.Error("what is certified did not take the place of what this node had applied")
+		t.Error("the certified entries did not replace the applied ones")
 	}
 	if n.pool.Held("BEL", 1) == nil {
-		t.Error("the record that was applied and thrown away is in no pool of this node")
+		t.Error("the discarded record did not return to the pool")
 	}
 	_, _ = n.close(), other.close()
 }

@@ -39,7 +39,7 @@ const (
 
 // backfill fetches the ledger's missing entries, the oldest first, until ctx ends.
 func (n *Member) backfill(ctx context.Context) error {
-	f := &fetcher{net: n.cfg.Net, room: maxFetchBytes, step: fetchStep, peers: n.mesh.Connected, call: n.mesh.Call}
+	f := &fetcher{net: n.cfg.Net, maxBytes: maxFetchBytes, step: fetchStep, peers: n.mesh.Connected, call: n.mesh.Call}
 	for sleep.For(ctx, backfillInterval) {
 		var err error
 		for err == nil && ctx.Err() == nil && n.ledger.Missing().Len() > 0 && !n.final.Lags() {

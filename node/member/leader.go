@@ -8,8 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// maxProposals bounds the entries of the order under way at once: enough to keep the disk and the wire busy, few enough
-// that records gather into large entries under load.
+// maxProposals bounds the Raft entries in flight. It is high enough to keep the disk and the network busy, and low
+// enough that records are batched into large entries under load.
 const maxProposals = 4
 
 const (
@@ -27,17 +27,18 @@ func nextSealSlot(now treaty.Time, window time.Duration) treaty.Time {
 	return treaty.WindowOf(now.Add(-period/4), period).End(period).Add(period / 4)
 }
 
-// lead packs the pool into entries of the order while this node leads it, and the ledger is not crowded.
+// lead batches the pool's records into Raft entries while this node is the leader. It pauses while too many ledger
+// entries wait for a certificate.
 func (n *Member) lead(ctx context.Context) error {
 	type outcome struct{ err error }
 	g, p := n.group, n.pool
 	paced, sealsDue := n.cfg.Net.N > unpacedNations, false
 	var slot <-chan time.Time
 	done := make(chan outcome, maxProposals)
-	under, wasLeader := 0, false
-	// the order took nothing just now: wait for the next tick or outcome
-	hold := false
-	check := time.NewTicker(250 * time.Millisecond) // leadership may change without a record coming
+	inFlight, wasLeader := 0, false
+	// After Raft refuses a proposal, wait for the next tick or outcome.
+	backOff := false
+	check := time.NewTicker(250 * time.Millisecond) // leadership may change while no record arrives
 	defer check.Stop()
 	for {
 		_, leader := g.Leader()
@@ -48,7 +49,7 @@ func (n *Member) lead(ctx context.Context) error {
 		if leader && paced && slot == nil {
 			slot = time.After(n.cfg.Clock.Until(nextSealSlot(n.cfg.Clock.Now(), n.cfg.Net.Accord.Policy.Window())))
 		}
-		for leader && !hold && under < maxProposals && !n.ledger.Crowded() {
+		for leader && !backOff && inFlight < maxProposals && !n.ledger.Crowded() {
 			if paced && !sealsDue && p.OnlySeals() {
 				break
 			}
@@ -60,10 +61,10 @@ func (n *Member) lead(ctx context.Context) error {
 			proposal, err := g.Propose(entry)
 			if err != nil {
 				p.Repropose()
-				hold = true
+				backOff = true
 				break
 			}
-			under++
+			inFlight++
 			go func() { done <- outcome{proposal.Wait(ctx)} }()
 		}
 		select {
@@ -73,14 +74,14 @@ func (n *Member) lead(ctx context.Context) error {
 		case <-slot:
 			slot, sealsDue = nil, true
 		case <-check.C:
-			hold = false
+			backOff = false
 		case o := <-done:
-			under--
-			hold = false
+			inFlight--
+			backOff = false
 			if o.err != nil {
-				// Ambiguous: it may still be ordered. Proposing it again is harmless, the tally counts a number once.
+				// The entry may still commit. Repeating it is safe: the tally accepts each sequence number once.
 				n.log.Debug("an entry was not ordered", slog.Any("error", o.err))
-				if under == 0 {
+				if inFlight == 0 {
 					p.Repropose()
 				}
 			}

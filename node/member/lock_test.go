@@ -16,32 +16,34 @@ import (
 	"truceline/treaty"
 )
 
-// gag loses votes: all while mute, and above a height all commits, and all prepares but those for one nation, which may
-// not pass them on.
-type gag struct {
-	mute  atomic.Bool
-	above atomic.Uint64
-	spot  treaty.Nation
+// voteDropper is a Tamper that drops all votes while mute is set. At heights greater than above, it drops all commits
+// and prepare certificates, and delivers prepares only to target. Only target can then become locked.
+type voteDropper struct {
+	mute   atomic.Bool
+	above  atomic.Uint64
+	target treaty.Nation
 }
 
-func (g *gag) Author(b treaty.Body) treaty.Body          { return b }
-func (g *gag) In(treaty.Nation, peer.Class, []byte) bool { return true }
-func (g *gag) Serve(treaty.Nation) bool                  { return true }
-func (g *gag) Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte {
+func (g *voteDropper) Author(b treaty.Body) treaty.Body          { return b }
+func (g *voteDropper) In(treaty.Nation, peer.Class, []byte) bool { return true }
+func (g *voteDropper) Serve(treaty.Nation) bool                  { return true }
+func (g *voteDropper) Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte {
 	if c == peer.Votes && len(msg) > 1 {
-		if x, err := treaty.DecodeCertificate(msg[1:]); err == nil && msg[0] == finalize.WireCertificate && x.Step == treaty.StepPrepare && x.Height > g.above.Load() {
+		x, err := treaty.DecodeCertificate(msg[1:])
+		if err == nil && msg[0] == finalize.WireCertificate &&
+			x.Step == treaty.StepPrepare && x.Height > g.above.Load() {
 			return nil
 		}
 		o, err := finality.Parse(msg[1:])
 		if err == nil && o.Type == treaty.TypeVote &&
-			(g.mute.Load() || o.Height > g.above.Load() && (o.Step == treaty.StepCommit || to != g.spot)) {
+			(g.mute.Load() || o.Height > g.above.Load() && (o.Step == treaty.StepCommit || to != g.target)) {
 			return nil
 		}
 	}
 	return [][]byte{msg}
 }
 
-// lockOf is what a node is locked on, at a height or above it.
+// lockOf returns a node's stored lock, or nil if it has none at height or above.
 func lockOf(t *testing.T, n *Member, height uint64) *treaty.Certificate {
 	t.Helper()
 	raw, err := kv.Get(n.db, finalize.KeyVoted)
@@ -58,25 +60,26 @@ func lockOf(t *testing.T, n *Member, height uint64) *treaty.Certificate {
 	return s.Lock
 }
 
-// One nation alone is locked on a checkpoint when everybody takes the order again: as after a leader that showed two
-// orders, and a liar that showed its votes to that one nation only. Nothing else may become final then, and nobody
-// holds it any more. Would catch finality that stands still for good.
-func TestLockOutlivesItsOrder(t *testing.T) {
+// Only one nation is locked on a checkpoint when all nodes discard their Raft logs. This can follow a leader that sent
+// two different logs, and a hostile nation that sent its votes only to that nation. No other checkpoint may then become
+// final, and no ledger contains this one. Would catch finality that stalls permanently.
+func TestLockSurvivesRollback(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
 		ctx, cancel := context.WithTimeout(t.Context(), 60*time.Second)
 		defer cancel()
 		ks := c.fix.Net.Nations()
-		g := &gag{spot: ks[1]}
+		g := &voteDropper{target: ks[1]}
 		g.above.Store(math.MaxUint64)
-		c.again(func(cfg *Config) { cfg.Tamper = g })
+		c.restartAll(func(cfg *Config) { cfg.Tamper = g })
 		if _, err := c.nodes[ks[0]].SubmitFinal(ctx, &treaty.Remark{Text: "all is well"}); err != nil {
 			t.Fatal(err)
 		}
-		c.stop[ks[3]]() // else the three others could do without who is locked
+		c.stop[ks[3]]() // make the locked nation necessary for a quorum
 		ks = ks[:3]
-		// While one height waits, ten entries of the order gather for the next, whose checkpoint is on the last of
-		// them. Ordered again, the same records are in fewer entries: Raft's new log is shorter than what is certified.
+		// While one height is stalled, ten Raft entries accumulate for the next, whose checkpoint names the last of
+		// them. After the rollback the same records fit in fewer entries, so the new log ends before the certified
+		// index.
 		g.mute.Store(true)
 		first := c.nodes[ks[0]].final.Height()
 		var waiting []treaty.Hash
@@ -93,15 +96,15 @@ func TestLockOutlivesItsOrder(t *testing.T) {
 		}
 		g.above.Store(first)
 		g.mute.Store(false)
-		lock := func() *treaty.Certificate { return lockOf(t, c.nodes[g.spot], first+1) }
+		lock := func() *treaty.Certificate { return lockOf(t, c.nodes[g.target], first+1) }
 		for lock() == nil {
 			if ctx.Err() != nil {
-				t.Fatal("nobody is locked: this tests nothing")
+				t.Fatal("no nation is locked, so the test is vacuous")
 			}
 			time.Sleep(10 * time.Millisecond)
 		}
 		on, since := lock().Checkpoint, lock().Round
-		var stopped, done sync.WaitGroup // nobody's Raft runs while anybody has the old order
+		var stopped, done sync.WaitGroup // no Raft restarts until all have discarded the old log
 		stopped.Add(len(ks))
 		for _, k := range ks {
 			n := c.nodes[k]
@@ -112,7 +115,7 @@ func TestLockOutlivesItsOrder(t *testing.T) {
 					defer stopped.Done()
 					err := n.final.Alone(ctx, func() error { return n.rollBackToCertificate(ctx, nil) })
 					if n.ledger.Holds(on) {
-						t.Errorf("%s has what the lock is on: this tests nothing", k)
+						t.Errorf("%s still holds the locked checkpoint, so the test is vacuous", k)
 					}
 					return err
 				}); err != nil {
@@ -121,7 +124,7 @@ func TestLockOutlivesItsOrder(t *testing.T) {
 			})
 		}
 		done.Wait()
-		for _, k := range ks { // votes that are said again would do in the same round
+		for _, k := range ks { // wait for a later round: in the same one, retransmitted votes would suffice
 			for c.nodes[k].final.Round() <= since && ctx.Err() == nil {
 				time.Sleep(10 * time.Millisecond)
 			}

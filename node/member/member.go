@@ -32,8 +32,8 @@ import (
 	"truceline/treaty"
 )
 
-// Member is one nation as member of one network: it seals what its sensors bring, judges, orders and votes. It has a
-// disk, a place among its peers and keys of its own, so that one machine can be member of two networks.
+// Member is one nation's participant in one network. It seals its sensors' detections, judges events, orders records
+// and votes. Each Member has its own store, connections and keys, so one machine can take part in two networks.
 //
 //	detections ─► pipeline ─► author ─► pool ─► leader ─► Raft ─► order ─► ledger ─► finalizer
 //	peers ──► mesh ──┘ (batches)   └─► relay ─► mesh ─► pool (records)           └──► mesh (votes)
@@ -62,55 +62,55 @@ type Member struct {
 	pipeline     *judging.Pipeline
 	closers      []closer
 
-	memory            *peermemory.Memory        // what the others signed last, and which instances of their nodes speak
-	instance          Instance                  // of this start
+	memory            *peermemory.Memory        // the peers' latest signed statements and running instances
+	instance          Instance                  // identifies this start
 	signingAllowed    chan struct{}             // closed once this node may sign
-	startHeight       atomic.Uint64             // of the highest certificate that peers showed before that
-	backup            *database.BackupMark      // not nil: backup mode
-	newerInstanceRuns atomic.Bool               // a newer instance of this nation's node is heard
-	elsewhereAt       atomic.Pointer[time.Time] // when that was so last
+	startHeight       atomic.Uint64             // the highest certified height that peers proved at startup
+	backup            *database.BackupMark      // nil except in backup mode
+	newerInstanceRuns atomic.Bool               // peers report a newer instance with this nation's keys
+	elsewhereAt       atomic.Pointer[time.Time] // when peers last reported one
 
 	fatal            chan error
 	storeFailure     *database.Failure
 	disk             diskLatency
-	keys             keyWatch
+	keys             keyMonitor
 	progress         progress
-	restarts         chan string           // reasons for a rollback
-	contradicted     chan finalize.Fetched // what the nations have certified instead of what this node has applied
+	rollbacks        chan string           // reasons for a rollback
+	contradicted     chan finalize.Fetched // certified entries that contradict the applied ones
 	discardLog       atomic.Bool           // the next rollback also wipes the Raft log
 	started          time.Time
 	running          context.Context // ends when the node stops; set before anything runs
 	stop             context.CancelCauseFunc
-	fetch            *fetcher // used by the finalizer alone
-	stallRestartSize uint64   // final size when the order was last taken again for a stalled ledger; owned by maintain
+	fetch            *fetcher // owned by the finalizer
+	stallRestartSize uint64   // the final size at the last rollback of a stalled ledger; owned by maintain
 
-	snapshots   *snapshot.Client      // used by the finalizer alone
+	snapshots   *snapshot.Client      // owned by the finalizer
 	backfillErr atomic.Pointer[error] // the result of the last step
 
-	arrivals chan arrival // records of peers, to be verified
+	arrivals chan arrival // unverified records from peers
 
 	finalMu sync.Mutex
-	awaited map[treaty.Hash]*awaitedRecord // records somebody waits for to become FINAL
+	awaited map[treaty.Hash]*awaitedRecord // guarded by finalMu
 }
 
-// closer is one thing that was opened, closed in reverse order.
+// closer releases one resource. Closers run in the reverse order of their registration.
 type closer struct {
 	name  string
 	close func() error
 }
 
-// New opens a member in this order; Close closes in reverse:
+// New opens a member's components in the following order. Close closes them in reverse.
 //
-//  1. store        one Pebble database; everything durable is in it or in raw/
-//  2. evidence     own record numbers, batches; before it, whether this is a backup (backup.go)
-//  3. ledger       final state, checked against its root; tentative layer empty
+//  1. store       the Pebble database, which holds all durable state except raw/
+//  2. evidence    backup mode, then this nation's sequence numbers and batches
+//  3. ledger      the certified state, verified against its root, without tentative entries
 //  4. pool, author
-//  5. finalizer    what this node has voted
-//  6. host, mesh   peers may now speak to us
-//  7. order        who leads it; Raft's log, snapshots, group
+//  5. finalizer   this node's stored votes
+//  6. host, mesh  the connections to the peers
+//  7. order       the current view, and Raft's log, snapshots and group
 //  8. pipeline     sealing, judging
 //
-// Run starts the goroutines; nothing runs before.
+// The components stay idle until Run is called.
 func New(cfg Config) (_ *Member, err error) {
 	cfg = cfg.WithDefaults()
 	if err := cfg.Validate(); err != nil {
@@ -118,11 +118,11 @@ func New(cfg Config) (_ *Member, err error) {
 	}
 	n := &Member{
 		cfg: cfg, log: cfg.Log.With(slog.String("nation", string(cfg.Nation))), metrics: newMetrics(cfg.Registry),
-		fatal: make(chan error, 4), restarts: make(chan string, 1), contradicted: make(chan finalize.Fetched, 1),
+		fatal: make(chan error, 4), rollbacks: make(chan string, 1), contradicted: make(chan finalize.Fetched, 1),
 		started: time.Now(),
 		awaited: map[treaty.Hash]*awaitedRecord{},
 	}
-	n.metrics.begin(cfg.Net.Nations())
+	n.metrics.initAlarmCounters(cfg.Net.Nations())
 	n.keys.log = n.log
 	n.running, n.stop = context.WithCancelCause(context.Background())
 	n.storeFailure = database.NewFailure(func(err *database.Error) {
@@ -170,7 +170,7 @@ func (n *Member) close() (err error) {
 	return err
 }
 
-// fail stops the node: what it knows of its disk is no longer certain, and start-up repairs.
+// fail stops the node after an error that leaves the state of its disk unknown. The next start repairs it.
 func (n *Member) fail(err error) {
 	select {
 	case n.fatal <- err:
@@ -178,9 +178,8 @@ func (n *Member) fail(err error) {
 	}
 }
 
-// Run starts everything and waits until ctx ends or something fatal happens. Judging stops first, then the order, then
-// the peers. At the end it calls stopped, which ends whatever else uses this member (nil: nothing does), and closes the
-// disk.
+// Run runs the member until ctx ends or a fatal error occurs. It then disconnects the peers, waits for its goroutines,
+// calls stopped, and closes Raft and the store. stopped must end every other use of the member, and may be nil.
 func (n *Member) Run(ctx context.Context, stopped func() error) error {
 	if stopped == nil {
 		stopped = func() error { return nil }
@@ -208,9 +207,9 @@ func (n *Member) Run(ctx context.Context, stopped func() error) error {
 		})
 	}
 	start("identity", n.checkInstances)
-	start("disk", n.measure)
-	start("slow disk", n.tellSlow)
-	if n.backup == nil { // else nothing is made before the node is opened again
+	start("disk", n.probeDisk)
+	start("slow disk", n.reportSlowDisk)
+	if n.backup == nil { // in backup mode the node creates no records until it is reopened
 		start("replay", n.replayEvents)
 		start("author", n.onceSigningAllowed(n.author.Run))
 		start("pipeline", n.onceSigningAllowed(n.pipeline.Run))
@@ -237,7 +236,7 @@ func (n *Member) Run(ctx context.Context, stopped func() error) error {
 	cause := context.Cause(ctx)
 	var broken *database.Error
 	switch {
-	case errors.As(errors.Join(cause, err), &broken): // whatever came first: this store is not opened again
+	case errors.As(errors.Join(cause, err), &broken): // overrides other causes: the store must not be reopened
 		return fmt.Errorf("%s stopped: %w", n.cfg.Nation, broken)
 	case errors.Is(cause, errStopped):
 		return err
@@ -251,19 +250,19 @@ func (n *Member) Close() error {
 	return n.Guard(n.close)
 }
 
-// Guard does what needs the store, or says why the store cannot go on: a call into a store that failed does not return.
+// Guard returns the result of do, or the store's fatal error, since a call into a failed store never returns.
 func (n *Member) Guard(do func() error) error { return n.storeFailure.Guard(do) }
 
-// errStopped is why a node stops that was asked to.
+// errStopped is the cancellation cause of a requested shutdown.
 var errStopped = errors.New("asked to stop")
 
-// leader returns the nation that leads the order, or "" while none is known.
+// leader returns the Raft leader, or "" while none is known.
 func (n *Member) leader() treaty.Nation {
 	id, _ := n.group.Leader()
 	return treaty.Nation(id)
 }
 
-// maintain checks the clock, the progress of finality and the order's log every second.
+// maintain checks the clock, the progress of finality and the Raft log every second.
 func (n *Member) maintain(ctx context.Context) error {
 	t := time.NewTicker(time.Second)
 	defer t.Stop()
@@ -272,8 +271,8 @@ func (n *Member) maintain(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case now := <-t.C:
-			// The host's certificate is valid from an hour before it was made, by the clock of then: peers refuse one
-			// of the future.
+			// The host's TLS certificate is valid from an hour before its creation. If the clock was fast then, peers
+			// reject it as not yet valid, so the node must reopen with a new one.
 			if back := now.Sub(n.started) - now.Round(0).Sub(n.started.Round(0)); back > 30*time.Minute {
 				return fmt.Errorf("%w: its clock was set back by %s", ErrAgain, back.Round(time.Second))
 			}
@@ -282,19 +281,19 @@ func (n *Member) maintain(ctx context.Context) error {
 			if leader {
 				n.metrics.leader.Set(1)
 			}
-			n.lookAtProgress(now)
+			n.updateProgress(now)
 			n.compact()
 			n.checkOrder()
 		}
 	}
 }
 
-// checkOrder asks for the order to be taken again when it or the ledger can only go on from the certified point.
+// checkOrder requests a rollback if Raft or the ledger can continue only from the last certificate.
 func (n *Member) checkOrder() {
 	if c := n.ledger.Certified(); c != nil && n.logs.Contradicts(c.Checkpoint.Index, c.Checkpoint.Term) {
 		n.requestRollback("this node's Raft log is not the one that the nations have certified")
 	}
-	// A stalled ledger has room again once finality has moved on.
+	// A ledger that is full of tentative entries has room again once finality has advanced.
 	if err, size := n.ledger.Stalled(), n.ledger.FinalSize(); err != nil && size > n.stallRestartSize {
 		n.stallRestartSize = size
 		n.requestRollback(err.Error())
@@ -316,7 +315,7 @@ func (n *Member) compact() {
 	}
 }
 
-// Submit makes a record of this nation; see author.Submit.
+// Submit signs body as this nation's next record, and returns once the record is durable and queued for all peers.
 func (n *Member) Submit(ctx context.Context, body treaty.Body) (*treaty.Record, error) {
 	return n.author.Submit(ctx, body)
 }
@@ -336,32 +335,32 @@ func (n *Member) replayEvents(context.Context) error {
 	return err
 }
 
-// Take hands detections of this nation's own sensors over. They are durable already; after a crash they come again.
+// Take queues this nation's detections for sealing. The caller has stored them, and replays them after a crash.
 func (n *Member) Take(ctx context.Context, ds []treaty.Detection) error {
 	return n.pipeline.Take(ctx, ds)
 }
 
-// Decide carries out the duty officer's decision; see judging.Pipeline.Decide.
+// Decide applies the duty officer's decision on an incident that waits for review.
 func (n *Member) Decide(ctx context.Context, incident treaty.Hash, d judging.Decision) (*treaty.Record, error) {
 	return n.pipeline.Decide(ctx, incident, d)
 }
 
-// Tally reads the live tally.
+// Tally calls read with the tally after the last applied record, which may not be final yet.
 func (n *Member) Tally(read func(*tally.State)) {
 	tallyledger.Read(n.ledger, read)
 }
 
-// Ledger is this member's. Only the member changes it.
+// Ledger returns the member's ledger. Callers must not modify it.
 func (n *Member) Ledger() *ledger.Ledger { return n.ledger }
 
-// Evidence is what this member keeps of its own and others' evidence, and the duty officer's queue.
+// Evidence returns the store of all nations' evidence and of the duty officer's review queue.
 func (n *Member) Evidence() *evidence.Store { return n.store }
 
-// DB is the store that all of it is in.
+// DB returns the member's Pebble database.
 func (n *Member) DB() *pebble.DB { return n.db }
 
-// settled is called by the finalizer after every certificate.
-func (n *Member) settled(c treaty.Checkpoint) {
+// onCertified is called by the finalizer after every certificate.
+func (n *Member) onCertified(c treaty.Checkpoint) {
 	n.metrics.height.Set(float64(n.final.Machine().Height()))
 	n.metrics.final.Set(float64(c.Size))
 	if err := n.abandoned.Prune(n.ledger.Certified().Height); err != nil {

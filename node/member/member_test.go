@@ -19,7 +19,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// cluster is a whole network in this process, in virtual time, on a simulated wire and disks in memory.
+// cluster runs a whole network in this process, with simulated links and in-memory disks.
 type cluster struct {
 	fix   *treatytest.Fixture
 	nodes map[treaty.Nation]*Member

@@ -7,12 +7,12 @@ import (
 	"truceline/treaty"
 )
 
-// metrics are the node's own; the packages below have theirs.
+// metrics holds the member's own metrics. Its components register theirs separately.
 type metrics struct {
 	height, final    prometheus.Gauge
 	cosigned, leader prometheus.Gauge
 	lag              prometheus.Histogram
-	standing         prometheus.Gauge
+	stalled          prometheus.Gauge
 
 	complaints *prometheus.CounterVec
 	deposed    *prometheus.CounterVec
@@ -22,8 +22,9 @@ type metrics struct {
 	twice      *prometheus.GaugeVec
 }
 
-// begin shows the counters whose first count is an alarm at 0: of one that appears with 1, Prometheus sees no increase.
-func (m *metrics) begin(nations []treaty.Nation) {
+// initAlarmCounters exports the counters that trigger alerts as 0. Prometheus sees no increase in a series that first
+// appears as 1.
+func (m *metrics) initAlarmCounters(nations []treaty.Nation) {
 	for _, k := range nations {
 		for _, about := range []view.Reason{view.RecordLeftOut, view.NoProgress, view.TwoOrders} {
 			m.deposed.WithLabelValues(string(k), string(about))
@@ -69,7 +70,7 @@ func newMetrics(r prometheus.Registerer) *metrics {
 			Help: "Age of the present view.",
 		}),
 	}
-	m.standing = prometheus.NewGauge(prometheus.GaugeOpts{
+	m.stalled = prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "truceline_final_standing_seconds",
 		Help: "Time for which records have waited without any becoming FINAL; 0 when none waits.",
 	})
@@ -85,7 +86,7 @@ func newMetrics(r prometheus.Registerer) *metrics {
 		Name: "truceline_seen_twice",
 		Help: "1 while two nodes with one nation's keys are heard at once.",
 	}, []string{"nation"})
-	r.MustRegister(m.standing, m.backup, m.sync, m.twice, m.complaints, m.deposed, m.tenure, m.height, m.final,
+	r.MustRegister(m.stalled, m.backup, m.sync, m.twice, m.complaints, m.deposed, m.tenure, m.height, m.final,
 		m.cosigned, m.leader, m.lag)
 	return m
 }

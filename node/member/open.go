@@ -59,7 +59,8 @@ func (n *Member) caseOf(incident treaty.Hash) (first treaty.Hash) {
 }
 
 func (n *Member) openLedger() (err error) {
-	if n.abandoned, err = order.OpenAbandoned(n.db); err != nil {
+	n.abandoned, err = order.OpenAbandoned(n.db)
+	if err != nil {
 		return err
 	}
 	cfg := tallyledger.Config(n.db, n.cfg.Net, n.log)
@@ -101,9 +102,9 @@ func (n *Member) syncPool(set func(treaty.Nation, uint64)) {
 
 func (n *Member) openFinalizer() (err error) {
 	n.fetch = &fetcher{
-		net: n.cfg.Net, room: maxFetchBytes, step: fetchStep,
+		net: n.cfg.Net, maxBytes: maxFetchBytes, step: fetchStep,
 		peers: func() []treaty.Nation { return n.mesh.Connected() },
-		// the mesh opens later
+		// These are closures because the mesh opens later.
 		call: func(ctx context.Context, k treaty.Nation, m peer.Method, req []byte) ([]byte, error) {
 			return n.mesh.Call(ctx, k, m, req)
 		},
@@ -122,7 +123,7 @@ func (n *Member) openFinalizer() (err error) {
 		Equivocated: n.misbehaviour.NoteVotes, Fetch: n.fetchLedger, Aside: n.abandoned.Has,
 		Violation: n.violation, CaughtUp: n.caughtUp, Contradicted: n.contradicted,
 		Forked:  func(view uint64) { n.pacemaker.NoteFork(view) }, // the pacemaker opens later
-		Settled: n.settled, Cosigned: n.cosigned, Published: n.cfg.Published,
+		Settled: n.onCertified, Cosigned: n.onCosigned, Published: n.cfg.Published,
 		Fatal: n.fail, Heard: n.memory.RememberStatement, BackupMode: n.backup != nil,
 		Prepared: n.abandoned.NotePrepared, Connected: func(k treaty.Nation) bool {
 			return slices.Contains(n.mesh.Connected(), k)
@@ -240,13 +241,13 @@ func (n *Member) openPipeline() error {
 			n.send("", peer.Evidence, raw)
 		}, Fetch: n.fetchBatch, BackupNodeWaits: n.memory.BackupNodeWaits, Sealed: n.cfg.Sealed,
 		LastSeal: lastSeal, Review: n.cfg.Review, ClosedBeside: n.cfg.ClosedBeside, Beside: n.cfg.Beside,
-		HandedOver: n.cfg.HandedOver, Ask: n.ask, Stagger: n.cfg.Stagger, Registerer: n.cfg.Registry, Log: n.log,
-		Behind: n.behindSinceStart,
+		HandedOver: n.cfg.HandedOver, Ask: n.fetchByDigest, Stagger: n.cfg.Stagger, Registerer: n.cfg.Registry,
+		Log: n.log, Behind: n.behindSinceStart,
 	}, sealer)
 	return err
 }
 
-// lastSeal finds this nation's latest seal: in the ledger, or still in its outbox.
+// lastSeal returns this nation's latest seal, from the ledger or the outbox.
 func (n *Member) lastSeal() (id treaty.Hash, w treaty.Window, err error) {
 	n.Tally(func(live *tally.State) {
 		id, w, _ = live.LastSeal(n.cfg.Nation)
@@ -259,6 +260,6 @@ func (n *Member) lastSeal() (id treaty.Hash, w treaty.Window, err error) {
 			id, w = r.ID, r.Seal.Window
 		}
 	}
-	// A window is sealed once, also when the tally refused its seal: two seals of one window are misbehaviour.
+	// Never seal a window again, even if the tally refused its seal: two seals of one window are misbehaviour.
 	return id, max(w, n.store.Sealed()), nil
 }

@@ -18,7 +18,7 @@ import (
 	"truceline/treaty"
 )
 
-// What this node asks of its peers and answers to them.
+// This file connects the member to the mesh: it dispatches incoming messages, and fetches and serves batches.
 
 func (n *Member) openPeers() error {
 	var err error
@@ -65,11 +65,12 @@ func (n *Member) savedAddresses() []byte {
 
 func (n *Member) saveAddresses(b []byte) {
 	if err := vfsfile.Replace(n.cfg.FS, n.cfg.Dir, n.cfg.FS.PathJoin(n.cfg.Dir, addressesName), b); err != nil {
-		n.log.Warn("the addresses of peers cannot be saved; after a restart they are learned again", slog.Any("error", err))
+		n.log.Warn("the addresses of peers cannot be saved; after a restart they are learned again",
+			slog.Any("error", err))
 	}
 }
 
-// receive takes one message of the mesh; blocking it makes that peer wait.
+// receive dispatches a message from the mesh. Blocking here applies backpressure to the sender.
 func (n *Member) receive(from treaty.Nation, c peer.Class, msg []byte) {
 	if n.cfg.Tamper != nil && !n.cfg.Tamper.In(from, c, msg) {
 		return
@@ -94,7 +95,7 @@ type arrival struct {
 	raw  []byte
 }
 
-// receiveRecord hands a record to the verifier; its peer waits while that is busy.
+// receiveRecord queues a record for verification, and blocks while the queue is full.
 func (n *Member) receiveRecord(from treaty.Nation, raw []byte) {
 	select {
 	case n.arrivals <- arrival{from, raw}:
@@ -102,11 +103,11 @@ func (n *Member) receiveRecord(from treaty.Nation, raw []byte) {
 	}
 }
 
-// maxVerify bounds the records verified in one batch: beyond it a batch costs no less for each.
+// maxVerify bounds the records verified in one batch. Larger batches do not lower the cost per signature.
 const maxVerify = 256
 
-// verify checks records that peers send, many at once, and keeps them in the pool. Any nation may pass on any nation's
-// record; its author's signature is what counts.
+// verify checks the signatures of incoming records in batches, and adds the valid records to the pool. Any nation may
+// forward any record, since only the author's signature matters.
 func (n *Member) verify(ctx context.Context) error {
 	for {
 		var rs []*treaty.Record
@@ -136,7 +137,7 @@ func (n *Member) verify(ctx context.Context) error {
 				continue
 			}
 			n.memory.RememberRecord(rs[i])
-			// A record that the pool refuses is not held against the sender: older programs pass such records on.
+			// A record that the pool refuses is no violation by the sender: older releases forward such records.
 			fresh, err := n.pool.Add(rs[i], now)
 			if err != nil && !errors.Is(err, pool.ErrFull) {
 				n.log.Debug("a record is not kept", slog.Any("error", err))
@@ -188,19 +189,19 @@ func (n *Member) badRecord(from treaty.Nation, err error) {
 	n.violation(from, "bad record")
 }
 
-// batchPatience is how long one peer may take over a batch of at most 2 MiB: its author, who may have reasons not to
-// show it, is asked first, and must leave time for the others.
-const batchPatience = 1500 * time.Millisecond
+// batchTimeout bounds one request for a batch of at most 2 MiB. The author is asked first and may want to withhold the
+// batch, so time must remain for the other peers.
+const batchTimeout = 1500 * time.Millisecond
 
-// fetchBatch asks the author first, then everybody, for a batch.
+// fetchBatch requests a batch from its author, and then from the other peers.
 func (n *Member) fetchBatch(ctx context.Context, author treaty.Nation, digest treaty.Hash) ([]byte, error) {
 	return batchFrom(ctx, n.mesh.Connected(), author, digest, n.mesh.Call)
 }
 
-// ask asks one nation for what it has under a digest: a batch, or what the accord of that digest leaves. A program that
-// knows nothing of the latter says that it does not have it.
-func (n *Member) ask(ctx context.Context, from treaty.Nation, digest treaty.Hash) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, batchPatience)
+// fetchByDigest requests a batch from one nation or, given an accord's digest, the state that this accord passes to its
+// successor. Releases that predate the second use reply "not found".
+func (n *Member) fetchByDigest(ctx context.Context, from treaty.Nation, digest treaty.Hash) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, batchTimeout)
 	defer cancel()
 	return n.mesh.Call(ctx, from, peer.MethodBatch, digest[:])
 }
@@ -210,7 +211,7 @@ func batchFrom(ctx context.Context, peers []treaty.Nation, author treaty.Nation,
 ) ([]byte, error) {
 	err := errors.New("no connected peers")
 	for _, k := range firstThenShuffled(peers, author) {
-		ask, cancel := context.WithTimeout(ctx, batchPatience)
+		ask, cancel := context.WithTimeout(ctx, batchTimeout)
 		var raw []byte
 		raw, err = call(ask, k, peer.MethodBatch, digest[:])
 		cancel()
@@ -221,8 +222,8 @@ func batchFrom(ctx context.Context, peers []treaty.Nation, author treaty.Nation,
 	return nil, fmt.Errorf("fetch batch %s of %s: %w", digest.Short(), author, err)
 }
 
-// firstThenShuffled is first before the others, and these in any order: else liars that come early in the roster and
-// answer nothing would use up whoever's time it is, every time.
+// firstThenShuffled returns first, followed by the other peers in random order. In a fixed order, silent hostile peers
+// early in the roster could exhaust the caller's deadline every time.
 func firstThenShuffled(peers []treaty.Nation, first treaty.Nation) []treaty.Nation {
 	ks := slices.Clone(peers)
 	rand.Shuffle(len(ks), func(i, j int) { ks[i], ks[j] = ks[j], ks[i] })
@@ -234,7 +235,7 @@ func firstThenShuffled(peers []treaty.Nation, first treaty.Nation) []treaty.Nati
 
 func (n *Member) serveBatch(_ context.Context, from treaty.Nation, req []byte) ([]byte, error) {
 	if len(req) != len(treaty.Hash{}) {
-		return nil, fmt.Errorf("%w: a batch is asked for by its digest", treaty.ErrMalformed)
+		return nil, fmt.Errorf("%w: a request for a batch must be its digest", treaty.ErrMalformed)
 	}
 	if n.cfg.Tamper != nil && !n.cfg.Tamper.Serve(from) {
 		return nil, peer.ErrNotFound
@@ -242,7 +243,7 @@ func (n *Member) serveBatch(_ context.Context, from treaty.Nation, req []byte) (
 	if raw := n.pipeline.Predecessor(treaty.Hash(req)); raw != nil {
 		return raw, nil
 	}
-	return n.store.Revealed(treaty.Hash(req)) // own batches only once they are revealed
+	return n.store.Revealed(treaty.Hash(req)) // never serves a batch that is still sealed
 }
 
 // Mesh returns the connections to the other nations.

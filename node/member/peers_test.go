@@ -11,10 +11,9 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Of 13 nations the first four in the roster lie: one shows its batch to some only, and the others answer nothing when
-// they are asked for it. Would catch a node that always asks these first, and gives the batch up before it has asked an
-// honest nation.
-func TestSilentPeersWithholdNoBatch(t *testing.T) {
+// The first four of 13 nations are hostile: one reveals its batch selectively, and all ignore requests for it. Would
+// catch a node that always asks them first, and so times out before it reaches an honest nation.
+func TestSilentPeersCannotWithholdBatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		peers, raw := treatytest.New(13).Net.Nations(), []byte("batch")
 		liars := map[treaty.Nation]bool{}
@@ -30,14 +29,15 @@ func TestSilentPeersWithholdNoBatch(t *testing.T) {
 		const tries = 20
 		got := 0
 		for range tries {
-			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second) // as the pipeline has for it (giveUpAfter)
-			if b, err := batchFrom(ctx, peers[:12], peers[0], treaty.HashOf(raw), call); err == nil && string(b) == string(raw) {
+			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second) // the judging pipeline's deadline
+			b, err := batchFrom(ctx, peers[:12], peers[0], treaty.HashOf(raw), call)
+			if err == nil && string(b) == string(raw) {
 				got++
 			}
 			cancel()
 		}
 		if got < tries/2 {
-			t.Errorf("the batch came %d times of %d", got, tries)
+			t.Errorf("%d of %d fetches succeeded", got, tries)
 		}
 	})
 }

@@ -5,52 +5,54 @@ import (
 	"time"
 )
 
-// progress tells finality that stands still from a night in which nothing happens: then nothing waits.
+// progress distinguishes stalled finality from an idle network, in which no record is pending.
 type progress struct {
-	mu     sync.Mutex
-	final  time.Time // when a checkpoint was cosigned last
-	waited time.Time // since when something waits; zero for nothing
+	mu           sync.Mutex
+	final        time.Time // when the last checkpoint was cosigned
+	pendingSince time.Time // since when records have been pending; zero if none is
 }
 
-// advanced notes that something has become FINAL.
+// advanced records that a checkpoint has been cosigned.
 func (p *progress) advanced(now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.final = now
 }
 
-// look notes whether something waits to become FINAL.
-func (p *progress) look(waits bool, now time.Time) {
+// setPending records whether any record waits to become FINAL.
+func (p *progress) setPending(pending bool, now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch {
-	case !waits:
-		p.waited = time.Time{}
-	case p.waited.IsZero():
-		p.waited = now
+	case !pending:
+		p.pendingSince = time.Time{}
+	case p.pendingSince.IsZero():
+		p.pendingSince = now
 	}
 }
 
-// read is when something became FINAL last, and since when something has waited while nothing did, each zero for never.
-func (p *progress) read() (final, waits time.Time) {
+// read returns the time of the last cosigned checkpoint, and the time since which records have been pending without a
+// new one. Each is zero if there is no such time.
+func (p *progress) read() (final, pending time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if waits = p.waited; !waits.IsZero() && p.final.After(waits) {
-		waits = p.final
+	pending = p.pendingSince
+	if !pending.IsZero() && p.final.After(pending) {
+		pending = p.final
 	}
-	return p.final, waits
+	return p.final, pending
 }
 
-// lookAtProgress is called every second.
-func (n *Member) lookAtProgress(now time.Time) {
-	waits := n.ledger.Frontier().Size > n.ledger.CosignedSize()
+// updateProgress samples whether records are pending, and exports how long finality has stalled.
+func (n *Member) updateProgress(now time.Time) {
+	pending := n.ledger.Frontier().Size > n.ledger.CosignedSize()
 	for _, r := range n.pool.NextRecords() {
-		waits = waits || !r.Flooded
+		pending = pending || !r.Flooded
 	}
-	n.progress.look(waits, now)
-	standing := time.Duration(0)
+	n.progress.setPending(pending, now)
+	stalled := time.Duration(0)
 	if _, since := n.progress.read(); !since.IsZero() {
-		standing = now.Sub(since)
+		stalled = now.Sub(since)
 	}
-	n.metrics.standing.Set(standing.Seconds())
+	n.metrics.stalled.Set(stalled.Seconds())
 }

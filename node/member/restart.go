@@ -16,7 +16,7 @@ import (
 // requestRollback schedules a rollback to the last certificate. It never blocks, because Raft's goroutines call it.
 func (n *Member) requestRollback(reason string) {
 	select {
-	case n.restarts <- reason:
+	case n.rollbacks <- reason:
 	default:
 	}
 }
@@ -30,7 +30,7 @@ func (n *Member) runOrder(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case reason = <-n.restarts:
+		case reason = <-n.rollbacks:
 		case got := <-n.contradicted:
 			reason, certified = "the nations have certified a Raft log that differs from the one this node applied",
 				&got
@@ -124,13 +124,13 @@ func (n *Member) requeue(entries [][]byte) error {
 		}
 		r, err := treaty.ParseRecord(e)
 		if err != nil {
-			return fmt.Errorf("an entry that was applied: %w", err)
+			return fmt.Errorf("parse applied entry: %w", err)
 		}
 		add(r)
 	}
 	for r, err := range n.store.Outbox() {
 		if err != nil {
-			return fmt.Errorf("own records waiting to become final: %w", err)
+			return fmt.Errorf("read outbox: %w", err)
 		}
 		add(r)
 	}

@@ -36,7 +36,7 @@ func openAlone(t *testing.T, fix *treatytest.Fixture, fs vfs.FS) *Member {
 
 // Rolled-back entries must survive a power cut, since a nation may be locked on them. Would catch a layer that is
 // discarded, kept only in memory, or kept after its height is certified.
-func TestThrownAwayIsPutAside(t *testing.T) {
+func TestRollbackSavesEntries(t *testing.T) {
 	t.Parallel()
 	fix := treatytest.New(4)
 	fs := vfs.NewCrashableMem()
@@ -53,11 +53,12 @@ func TestThrownAwayIsPutAside(t *testing.T) {
 		}
 		points = append(points, n.ledger.Frontier())
 	}
-	if err := n.group.Reopen(t.Context(), func() error { return n.rollBackToCertificate(t.Context(), nil) }); err != nil {
+	rollBack := func() error { return n.rollBackToCertificate(t.Context(), nil) }
+	if err := n.group.Reopen(t.Context(), rollBack); err != nil {
 		t.Fatal(err)
 	}
 	if n.ledger.Holds(points[1]) {
-		t.Fatal("nothing was thrown away: this tests nothing")
+		t.Fatal("no entry was discarded, so the test is vacuous")
 	}
 	after := fs.CrashClone(vfs.CrashCloneCfg{})
 	if err := n.close(); err != nil {
@@ -71,19 +72,19 @@ func TestThrownAwayIsPutAside(t *testing.T) {
 		}
 		_, got, err := n.fetchLedger(t.Context(), 0, &treaty.Certificate{Checkpoint: c})
 		if err != nil || len(got) != int(c.Size) || !bytes.Equal(bytes.Join(got, nil), bytes.Join(want[:c.Size], nil)) {
-			t.Errorf("of %d entries %d are there, %v", c.Size, len(got), err)
+			t.Errorf("want %d saved entries, got %d, %v", c.Size, len(got), err)
 		}
 	}
 	other := points[1]
 	other.Term++
 	if held, _ := n.abandoned.Has(other); held {
-		t.Error("a checkpoint of another order is taken for this one")
+		t.Error("a checkpoint of another term matches the saved entries")
 	}
 	if err := n.abandoned.Prune(1); err != nil {
 		t.Fatal(err)
 	}
 	if held, _ := n.abandoned.Has(points[0]); held {
-		t.Error("it is kept although the height is settled")
+		t.Error("the entries are kept although their height is certified")
 	}
 	it, err := n.db.NewIter(&pebble.IterOptions{
 		LowerBound: []byte(order.AbandonedPrefix), UpperBound: []byte(order.AbandonedEnd),
@@ -97,7 +98,7 @@ func TestThrownAwayIsPutAside(t *testing.T) {
 }
 
 // After a power cut, prepared entries exist only in the Raft log. Would catch their loss when a new leader truncates
-// it.
+// that log.
 func TestPreparedSurvivesAPowerCut(t *testing.T) {
 	t.Parallel()
 	fix := treatytest.New(4)
@@ -125,19 +126,19 @@ func TestPreparedSurvivesAPowerCut(t *testing.T) {
 	}
 	n = openAlone(t, fix, after)
 	if v.Size != 3 || n.ledger.Frontier().Size != 0 {
-		t.Fatalf("%d leaves before and %d after: this tests nothing", v.Size, n.ledger.Frontier().Size)
+		t.Fatalf("%d leaves before the power cut and %d after it, want 3 and 0", v.Size, n.ledger.Frontier().Size)
 	}
 	if held, left := n.abandoned.Has(v); !held || left {
-		t.Errorf("put aside %v, taken for another order's than Raft's log %v", held, left)
+		t.Errorf("saved: %v, diverged from the Raft log: %v; want true, false", held, left)
 	}
 	if err := n.logs.DeleteRange(2, 4); err != nil {
 		t.Fatal(err)
 	}
 	if _, left := n.abandoned.Has(v); !left {
-		t.Error("the order has left it, and nobody knows")
+		t.Error("the truncation of the Raft log went unnoticed")
 	}
 	if entries, err := n.abandoned.Entries(v); err != nil || len(entries) != 3 {
-		t.Errorf("of what was prepared %d entries are left: %v", len(entries), err)
+		t.Errorf("%d prepared entries are left, want 3: %v", len(entries), err)
 	}
 	if err := n.close(); err != nil {
 		t.Fatal(err)

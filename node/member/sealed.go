@@ -9,8 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// LastSealed are the detections of this nation's latest batches: after a crash they may be sealed without Config.Sealed
-// having heard of it, and must not be sealed twice. The latest seal is in the outbox or, if it was quick, in the
+// LastSealed returns the detections of this nation's latest batches. A crash may have prevented the call of
+// Config.Sealed for them, and they must not be sealed twice. The latest seal is in the outbox or, once final, in the
 // ledger.
 func (n *Member) LastSealed() (sealed []treaty.Detection, err error) {
 	add := func(r *treaty.Record) error {
@@ -19,10 +19,10 @@ func (n *Member) LastSealed() (sealed []treaty.Detection, err error) {
 		}
 		b, err := n.store.Batch(r.Seal.Digest)
 		if errors.Is(err, evidence.ErrNotFound) {
-			return nil // pruned: long noted
+			return nil // pruned, so Config.Sealed was called long ago
 		}
 		if err != nil {
-			return fmt.Errorf("the batch of own seal %s: %w", r.ID.Short(), err)
+			return fmt.Errorf("read the batch of own seal %s: %w", r.ID.Short(), err)
 		}
 		sealed = append(sealed, b.Detections...)
 		return nil
@@ -44,7 +44,7 @@ func (n *Member) LastSealed() (sealed []treaty.Detection, err error) {
 		}
 		r, err := treaty.ParseRecord(entry)
 		if err != nil {
-			return nil, fmt.Errorf("own seal at %d: %w", i, err)
+			return nil, fmt.Errorf("parse own seal at index %d: %w", i, err)
 		}
 		if err := add(r); err != nil {
 			return nil, err

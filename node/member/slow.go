@@ -11,31 +11,31 @@ import (
 )
 
 const (
-	// slowSync is how long a sync of the store may take; slowFor is for how long each must take longer before the disk
-	// is called slow.
+	// The disk counts as slow once every sync has taken at least slowSync for a period of slowFor.
 	slowSync, slowFor = time.Second, 3 * time.Second
-	// syncEvery is the pause between two syncs that are measured.
-	syncEvery = 2 * time.Second
+	// probeInterval is the pause between two measured syncs.
+	probeInterval = 2 * time.Second
 )
 
 // diskLatency tracks how long the store takes to sync.
 type diskLatency struct {
 	mu    sync.Mutex
-	began time.Time     // of the sync under way; zero for none
-	took  time.Duration // the last one
-	since time.Time     // when the first of those that took too long began; zero for none
-	until time.Time     // when the last of them ended
+	began time.Time     // the start of the sync in progress, or zero
+	took  time.Duration // the duration of the last sync
+	since time.Time     // the start of the current series of slow syncs, or zero
+	until time.Time     // the end of the last sync
 }
 
-// now is how long a sync takes, and whether the disk is slow: every vote and every entry of the order waits for one.
-func (s *diskLatency) now() (took time.Duration, slow bool) {
+// current returns the sync latency, and reports whether the disk is slow. Every vote and Raft entry waits for a sync.
+func (s *diskLatency) current() (took time.Duration, slow bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	took, since, until := s.took, s.since, s.until
 	if !s.began.IsZero() {
 		now := time.Now()
-		under := now.Sub(s.began)
-		if took = max(took, under); under >= slowSync {
+		elapsed := now.Sub(s.began)
+		took = max(took, elapsed)
+		if elapsed >= slowSync {
 			until = now
 			if since.IsZero() {
 				since = s.began
@@ -45,8 +45,8 @@ func (s *diskLatency) now() (took time.Duration, slow bool) {
 	return took, until.Sub(since) >= slowFor && !since.IsZero()
 }
 
-// first is when the first of the syncs that take too long began.
-func (s *diskLatency) first() time.Time {
+// slowSince returns the start of the current series of slow syncs.
+func (s *diskLatency) slowSince() time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.since.IsZero() {
@@ -55,7 +55,7 @@ func (s *diskLatency) first() time.Time {
 	return s.since
 }
 
-// measure measures one sync.
+// measure calls write, and records its duration.
 func (s *diskLatency) measure(write func() error) error {
 	s.mu.Lock()
 	s.began = time.Now()
@@ -77,13 +77,13 @@ func (s *diskLatency) measure(write func() error) error {
 }
 
 func (s *diskLatency) String() string {
-	took, _ := s.now()
+	took, _ := s.current()
 	return fmt.Sprintf("this node's disk is slow: a write takes %s; check its health and its other load",
 		took.Round(100*time.Millisecond))
 }
 
-// measure syncs the store from time to time.
-func (n *Member) measure(ctx context.Context) error {
+// probeDisk measures a sync of the store at regular intervals, until ctx ends.
+func (n *Member) probeDisk(ctx context.Context) error {
 	for {
 		if err := n.disk.measure(func() error { return n.db.LogData(nil, pebble.Sync) }); err != nil {
 			return fmt.Errorf("sync the store: %w", err)
@@ -91,37 +91,37 @@ func (n *Member) measure(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(syncEvery):
+		case <-time.After(probeInterval):
 		}
 	}
 }
 
-// diskSlowsLeader reports whether all wait for this node's disk if it leads, and would not for another's: a quorum without
-// it has been quick meanwhile. Where most disks are slow another leader is no quicker.
+// diskSlowsLeader reports whether this node's disk is slow while a quorum of other nodes has been fast. Only then does
+// another leader help: if most disks are slow, so is every leader.
 func (n *Member) diskSlowsLeader() bool {
-	_, slow := n.disk.now()
-	return slow && n.group.Quick(slowSync, n.disk.first()) >= n.cfg.Net.Q
+	_, slow := n.disk.current()
+	return slow && n.group.Quick(slowSync, n.disk.slowSince()) >= n.cfg.Net.Q
 }
 
-// tellSlow tells the operator when the disk becomes slow, and when it is quick again.
-func (n *Member) tellSlow(ctx context.Context) error {
+// reportSlowDisk exports the sync latency, and logs when the disk becomes slow or recovers.
+func (n *Member) reportSlowDisk(ctx context.Context) error {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
-	told := false
+	reported := false
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-tick.C:
 		}
-		took, slow := n.disk.now()
+		took, slow := n.disk.current()
 		n.metrics.sync.Set(took.Seconds())
 		switch {
-		case slow && !told:
+		case slow && !reported:
 			n.log.Warn(n.disk.String())
-		case told && !slow:
+		case reported && !slow:
 			n.log.Info("this node's disk is fast again", slog.Duration("sync", took))
 		}
-		told = slow
+		reported = slow
 	}
 }

@@ -14,8 +14,8 @@ import (
 	"truceline/treaty"
 )
 
-// slowCluster has four nodes whose disks take 2 s a sync while that is set. In real time: virtual time stands still
-// while anybody waits for a mutex, which Pebble holds during a sync.
+// slowCluster returns four nodes, each with a flag that makes its syncs take 2 s. It needs real time: virtual time does
+// not advance while a goroutine waits for a mutex, and Pebble holds one during a sync.
 func slowCluster(t *testing.T) (c *cluster, slow map[string]*atomic.Bool) {
 	c, slow = newCluster(t, 4), map[string]*atomic.Bool{}
 	ks := c.fix.Net.Nations()
@@ -39,9 +39,9 @@ func slowCluster(t *testing.T) (c *cluster, slow map[string]*atomic.Bool) {
 	return c, slow
 }
 
-// The leader's disk takes 2 s a sync. Would catch a leader that has all nations wait for its disk for the ten minutes
-// that it may lead, and a node that does not tell its operator.
-func TestSlowLeaderGoes(t *testing.T) {
+// The leader's syncs take 2 s. Would catch a leader that slows all nations for its whole tenure of ten minutes, and one
+// that does not warn its operator.
+func TestSlowLeaderResigns(t *testing.T) {
 	fullset.Only(t, "syncs of 2 s in real time")
 	c, slow := slowCluster(t)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -51,34 +51,35 @@ func TestSlowLeaderGoes(t *testing.T) {
 		t.Fatal(err)
 	}
 	leader, _ := c.nodes[ks[0]].group.Leader()
-	sick, well := c.nodes[treaty.Nation(leader)], c.nodes[ks[0]]
-	if sick == well {
-		well = c.nodes[ks[1]]
+	slowNode, fastNode := c.nodes[treaty.Nation(leader)], c.nodes[ks[0]]
+	if slowNode == fastNode {
+		fastNode = c.nodes[ks[1]]
 	}
 	slow[leader].Store(true)
-	defer slow[leader].Store(false) // or it takes long to stop
-	go func() { _, _ = well.SubmitFinal(ctx, &treaty.Remark{Text: "all wait"}) }()
-	began, told := time.Now(), false
-	for now := leader; now == leader || now == ""; now, _ = well.group.Leader() {
+	defer slow[leader].Store(false) // for a fast shutdown
+	go func() { _, _ = fastNode.SubmitFinal(ctx, &treaty.Remark{Text: "all wait"}) }()
+	began, reported := time.Now(), false
+	for now := leader; now == leader || now == ""; now, _ = fastNode.group.Leader() {
 		if time.Since(began) > 30*time.Second {
-			t.Fatal("the slow nation leads on")
+			t.Fatal("the slow nation is still the leader")
 		}
-		told = told || strings.Contains(sick.Status().Problem, "disk is slow")
+		reported = reported || strings.Contains(slowNode.Status().Problem, "disk is slow")
 		time.Sleep(100 * time.Millisecond)
 	}
-	t.Logf("gone after %s", time.Since(began))
-	// it may have become slow since the last look
-	if problem := sick.Status().Problem; !told && !strings.Contains(problem, "disk is slow") {
-		t.Errorf("its operator reads: %q", problem)
+	t.Logf("the leader changed after %s", time.Since(began))
+	// The disk may have been classified as slow since the last poll.
+	if problem := slowNode.Status().Problem; !reported && !strings.Contains(problem, "disk is slow") {
+		t.Errorf("the status reports %q, want a slow disk", problem)
 	}
 	at := time.Now()
-	if _, err := well.SubmitFinal(ctx, &treaty.Remark{Text: "one is slow"}); err != nil || time.Since(at) > 5*time.Second {
+	_, err := fastNode.SubmitFinal(ctx, &treaty.Remark{Text: "one is slow"})
+	if err != nil || time.Since(at) > 5*time.Second {
 		t.Errorf("FINAL after %s: %v", time.Since(at), err)
 	}
 }
 
-// All disks are slow. Would catch a leader that goes then: no other is quicker.
-func TestAllSlowStay(t *testing.T) {
+// Would catch a leader that resigns when all disks are slow, although no other leader would be faster.
+func TestLeaderStaysIfAllDisksAreSlow(t *testing.T) {
 	fullset.Only(t, "syncs of 2 s in real time")
 	c, slow := slowCluster(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Second)
@@ -92,24 +93,24 @@ func TestAllSlowStay(t *testing.T) {
 		defer on.Store(false)
 	}
 	go func() { _, _ = n.SubmitFinal(ctx, &treaty.Remark{Text: "all are slow"}) }()
-	told := 0
+	reported := 0
 	for ; ctx.Err() == nil; time.Sleep(20 * time.Millisecond) {
 		for k, n := range c.nodes {
-			if _, slow := n.disk.now(); slow {
-				told++
+			if _, slow := n.disk.current(); slow {
+				reported++
 			}
 			if n.diskSlowsLeader() {
-				t.Fatalf("%s would go", k)
+				t.Fatalf("%s would resign", k)
 			}
 		}
 	}
-	if told == 0 {
-		t.Error("no disk is called slow")
+	if reported == 0 {
+		t.Error("no disk is reported as slow")
 	}
 }
 
-// Would catch a leader that goes because one sync took long, and a disk that is slow each time and not called so.
-func TestSlowIsMoreThanOnce(t *testing.T) {
+// Would catch a leader that resigns after a brief delay, and a persistently slow disk that goes unreported.
+func TestDiskLatency(t *testing.T) {
 	for _, c := range []struct {
 		syncs []time.Duration
 		slow  bool
@@ -125,16 +126,17 @@ func TestSlowIsMoreThanOnce(t *testing.T) {
 				defer close(done)
 				for _, d := range c.syncs {
 					_ = s.measure(func() error { time.Sleep(d); return nil })
-					time.Sleep(syncEvery)
+					time.Sleep(probeInterval)
 				}
 			}()
 			was := false
 			for range 50 {
 				time.Sleep(100 * time.Millisecond)
-				_, slow := s.now()
+				_, slow := s.current()
 				was = was || slow
 			}
-			if <-done; was != c.slow {
+			<-done
+			if was != c.slow {
 				t.Errorf("syncs of %v: slow %v", c.syncs, was)
 			}
 		})

@@ -12,38 +12,36 @@ import (
 	"truceline/treaty"
 )
 
-// Status is where this nation stands in the network, and what it sees of the others.
+// Status describes a member's progress and its view of the other nations.
 type Status struct {
-	// Leader leads the order, "" for nobody. Term, Index and First are of the order: Raft's term, the last entry and
-	// the oldest that is kept.
+	// Leader is the Raft leader, or "". Term is Raft's term. Index and First are the last and the oldest retained index
+	// of the Raft log.
 	Leader             string
 	Term, Index, First uint64
 	Lead               LeadStatus
-	// Height and Round are what is being agreed on; the sizes are of the ledger.
+	// Height and Round identify the current round of finality. Final, Cosigned and Tentative are ledger sizes.
 	Height, Round              uint64
 	Final, Cosigned, Tentative uint64
 	LedgerTime                 treaty.Time
-	// Searched is how far the search for events has come.
+	// Searched is the progress of the search for events.
 	Searched judging.SearchProgress
-	// Connected are the nations there, this one too, and Margin how many of them could go before nothing can be
-	// certified.
+	// Connected lists the connected nations, including this one. Margin is their number minus the quorum.
 	Connected []treaty.Nation
 	Margin    int
 	Peers     []peer.PeerStatus
-	// Waiting is how many records of each nation wait for their place in the order.
+	// Waiting counts each nation's records that are not ordered yet.
 	Waiting map[treaty.Nation]int
-	// Refused counts frames of the order that were refused, by nation and reason.
+	// Refused counts rejected Raft frames, by sender and reason.
 	Refused map[string]map[string]uint64
-	// Equivocators have voted twice, Contradicting have contradicted themselves in a way that others may not know of,
-	// and Twice are seen with two nodes at once.
+	// Equivocators have cast conflicting votes. Contradicting have signed conflicting records, which other nations may
+	// not have noticed. Twice run two nodes at once.
 	Equivocators, Contradicting, Twice []treaty.Nation
-	// FinalAt is when something became FINAL here last, zero for never since the start. WaitsSince is since when
-	// something could have become FINAL and nothing has; zero when nothing waits.
+	// FinalAt is the time of the last cosigned checkpoint, or zero if there was none since startup. WaitsSince is the
+	// time since which records have been pending without a new checkpoint, or zero if none is pending.
 	FinalAt, WaitsSince time.Time
-	// ElsewhereAt is when another node with this nation's keys was heard last, zero for never since the start.
+	// ElsewhereAt is when peers last reported another node with this nation's keys, or zero if not since startup.
 	ElsewhereAt time.Time
-	// Problems are all things that are wrong here, the worst first, and Problem the first of them in words, "" for
-	// nothing.
+	// Problems lists this node's problems, the most severe first. Problem is the text of the first, or "".
 	Problems []Problem
 	Problem  string
 }
@@ -51,32 +49,32 @@ type Status struct {
 // LeadStatus describes the current and the previous Raft leadership.
 type LeadStatus pacemaker.Status
 
-// Problem is something that keeps this node from its part.
+// Problem is a fault that impairs this node's work in the network.
 type Problem struct {
 	Kind ProblemKind `json:"kind"`
 	Text string      `json:"text"`
 }
 
-// ProblemKind names a problem to programs.
+// ProblemKind is the machine-readable name of a problem.
 type ProblemKind string
 
-// The kinds, the worst first.
+// The kinds of problem, the most severe first.
 const (
 	LedgerStalled  ProblemKind = "ledger-stalled"
 	BackupMode     ProblemKind = "backup-mode"
 	KeyElsewhere   ProblemKind = "key-elsewhere" // another node with this nation's keys
-	KeysAway       ProblemKind = "keys-away"     // nothing can be signed
+	KeysAway       ProblemKind = "keys-away"     // a key fails to sign
 	KeysSlow       ProblemKind = "keys-slow"
 	DiskSlow       ProblemKind = "disk-slow"
 	JudgeFailed    ProblemKind = "judge-failed" // a search or an assessment panicked
 	SearchSlow     ProblemKind = "search-slow"
-	NoticesAway    ProblemKind = "notices-away" // those of the accord before
+	NoticesAway    ProblemKind = "notices-away" // the predecessor's notices are missing
 	NoQuorum       ProblemKind = "no-quorum"
 	NoLeader       ProblemKind = "no-leader"
 	HistoryMissing ProblemKind = "history-missing" // after a start from a snapshot
 )
 
-// Status is how the member stands now.
+// Status returns the member's current status.
 func (n *Member) Status() Status {
 	s := Status{
 		Term: n.group.Term(), Index: n.group.LastIndex(), Lead: LeadStatus(n.pacemaker.Status()),
@@ -88,7 +86,7 @@ func (n *Member) Status() Status {
 		Refused: n.group.Refused(),
 	}
 	s.Leader, _ = n.group.Leader()
-	s.First, _ = n.logs.FirstIndex() // it cannot fail
+	s.First, _ = n.logs.FirstIndex() // FirstIndex never fails
 	s.Margin = len(s.Connected) - n.cfg.Net.Q
 	n.Tally(func(live *tally.State) {
 		for _, k := range n.cfg.Net.Nations() {
@@ -114,7 +112,8 @@ func (n *Member) Status() Status {
 	if at := n.elsewhereAt.Load(); at != nil {
 		s.ElsewhereAt = *at
 	}
-	if s.Problems = n.problems(&s); len(s.Problems) > 0 {
+	s.Problems = n.problems(&s)
+	if len(s.Problems) > 0 {
 		s.Problem = s.Problems[0].Text
 	}
 	return s
@@ -134,7 +133,7 @@ func (n *Member) problems(s *Status) (all []Problem) {
 	if kind, text := n.keys.problem(); kind != "" {
 		add(kind, text)
 	}
-	if _, slow := n.disk.now(); slow {
+	if _, slow := n.disk.current(); slow {
 		add(DiskSlow, n.disk.String())
 	}
 	if text := n.pipeline.Failure(); text != "" {

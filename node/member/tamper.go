@@ -8,26 +8,25 @@ import (
 	"truceline/treaty"
 )
 
-// Tamper makes this member hostile: it stands between the real code and the wire, for exercises of the network's
-// defences. One that is a raftnet.Tamper too stands between Raft and the wire as well.
+// Tamper makes a member hostile, for exercises of the network's defences. It intercepts the traffic of the unchanged
+// code. If it also implements raftnet.Tamper, it intercepts Raft's frames too.
 type Tamper interface {
-	// Author sees what the pipeline is about to sign (seals, incidents, attestations) and returns what is signed
-	// instead.
+	// Author receives each seal, incident or attestation before it is signed, and returns the body to sign instead.
 	Author(treaty.Body) treaty.Body
-	// Out sees a frame that leaves for one nation and returns the frames that leave instead; they must be new or msg.
+	// Out receives each outgoing frame, and returns the frames to send instead. Each must be msg or a new slice.
 	Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte
-	// In sees a frame that arrives and says whether this member hears it.
+	// In reports whether to deliver an incoming frame.
 	In(from treaty.Nation, c peer.Class, msg []byte) bool
-	// Serve reports whether a nation that asks for a batch is answered.
+	// Serve reports whether to answer a nation's request for a batch.
 	Serve(to treaty.Nation) bool
 }
 
-// Send sends one frame to one nation as it is, for a Tamper.
+// Send lets a Tamper send a frame to one nation, bypassing Out.
 func (n *Member) Send(to treaty.Nation, c peer.Class, msg []byte) bool {
 	return n.mesh.Send(to, c, msg)
 }
 
-// Inject sends Raft frames that this member's Raft knows nothing of, for a Tamper (raftnet.Group.Inject).
+// Inject lets a Tamper send Raft frames that the member's own Raft did not produce.
 func (n *Member) Inject(ctx context.Context, to string, pace time.Duration, frames ...[]byte) error {
 	return n.group.Inject(ctx, to, pace, frames...)
 }

@@ -25,7 +25,7 @@ const (
 	maxAddresses     = 8
 	maxAddressRecord = 1 << 10
 	maxAddressBook   = treaty.MaxNations * (maxAddressRecord + 8)
-	// A node asks one peer at a time: often while a link is down or there was news, and seldom otherwise.
+	// A node polls one peer at a time: often while a link is down or after a change, and seldom otherwise.
 	askAddressesSoon, askAddressesLater = 5 * time.Second, time.Minute
 )
 
@@ -139,7 +139,8 @@ func (b *addressBook) outsideIP() ma.Multiaddr {
 	defer b.mu.Unlock()
 	votes, best := map[string]int{}, ""
 	for _, ip := range slices.Sorted(maps.Values(b.seenAs)) {
-		if votes[ip]++; votes[ip] > votes[best] {
+		votes[ip]++
+		if votes[ip] > votes[best] {
 			best = ip
 		}
 	}
@@ -176,7 +177,8 @@ func (m *Mesh) learned(k treaty.Nation) []ma.Multiaddr {
 
 // signAddresses renews this node's record if its addresses have changed, and reports whether it did.
 func (m *Mesh) signAddresses() (changed bool, err error) {
-	own := slices.DeleteFunc(slices.Clone(m.cfg.Host.Addrs()), func(a ma.Multiaddr) bool { return !isTransportAddress(a) })
+	own := slices.Clone(m.cfg.Host.Addrs())
+	own = slices.DeleteFunc(own, func(a ma.Multiaddr) bool { return !isTransportAddress(a) })
 	if ip := m.addresses.outsideIP(); ip != nil {
 		for _, a := range own {
 			if a[0].Code() == ip[0].Code() && scope(ip) < scope(a) {

@@ -41,7 +41,8 @@ func TestNationsFindEachOther(t *testing.T) {
 		defer w.sim.Close()
 		hubOnly := map[treaty.Nation][]string{"AUT": {addr(0)}}
 		var saved [3][]byte
-		hub, b, c := w.start(w.fix, 0, 0, nil, &saved[0]), w.start(w.fix, 1, 1, hubOnly, &saved[1]), w.start(w.fix, 2, 2, hubOnly, &saved[2])
+		hub := w.start(w.fix, 0, 0, nil, &saved[0])
+		b, c := w.start(w.fix, 1, 1, hubOnly, &saved[1]), w.start(w.fix, 2, 2, hubOnly, &saved[2])
 		expect := func(when string, at int) {
 			t.Helper()
 			time.Sleep(2 * time.Minute)

@@ -14,7 +14,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// pair is two meshes on loopback over one transport.
+// pair connects two meshes on loopback.
 func pair(b testing.TB, h Handler, listen ...string) (from *Mesh, to treaty.Nation) {
 	b.Helper()
 	fix := treatytest.New(4)
@@ -78,7 +78,7 @@ func TestLoopback(t *testing.T) {
 	}
 }
 
-// BenchmarkOneWay prints what one stream carries: records of 256 bytes and batches of 1 MiB.
+// BenchmarkOneWay measures one stream's throughput, with records of 256 bytes and batches of 1 MiB.
 func BenchmarkOneWay(b *testing.B) {
 	for name, listen := range transports {
 		for _, k := range []struct {
@@ -105,7 +105,7 @@ func BenchmarkOneWay(b *testing.B) {
 	}
 }
 
-// BenchmarkCall prints the time of one request with one under way.
+// BenchmarkCall measures the latency of sequential calls.
 func BenchmarkCall(b *testing.B) {
 	for name, listen := range transports {
 		b.Run(name, func(b *testing.B) {

@@ -21,14 +21,14 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// wire is a simulated network whose cables can be cut. The real hosts, the real QUIC and the real mesh run on it.
+// wire is a simulated network that can be partitioned. The real hosts, QUIC and mesh run on it.
 type wire struct {
 	t   *testing.T
 	sim *simnet.Simnet
 	fix *treatytest.Fixture
 
 	mu  sync.Mutex
-	cut map[string]bool // addresses that are off
+	cut map[string]bool // the addresses that are partitioned from the rest
 }
 
 // oneWay is the wire's delay.
@@ -53,7 +53,7 @@ func newWire(t *testing.T, n int) *wire {
 
 func addrOf(a net.Addr) string { return a.(*net.UDPAddr).IP.String() }
 
-// setCut puts nation i on an island, or brings it back.
+// setCut partitions nation i from the rest, or reconnects it.
 func (w *wire) setCut(i int, off bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -81,7 +81,7 @@ func (w *wire) host(f *treatytest.Fixture, n treaty.Nation, i int) host.Host {
 
 func quiet() *slog.Logger { return slog.New(slog.NewTextHandler(io.Discard, nil)) }
 
-// member is one nation's host, mesh and what it heard.
+// member holds one nation's host, mesh and received messages.
 type member struct {
 	nation treaty.Nation
 	host   host.Host
@@ -89,7 +89,7 @@ type member struct {
 
 	mu    sync.Mutex
 	heard []heard
-	// hold, if set, is called before a message is taken in.
+	// hold, if set, is called before a message is recorded, and may block.
 	hold func(from treaty.Nation, c Class)
 }
 

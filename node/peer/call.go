@@ -18,12 +18,12 @@ type Method uint8
 
 // The methods. The number is the frame type on the wire: add at the end only.
 const (
-	MethodPing        Method = iota + 1 // what time it is there; measures the round trip
+	MethodPing        Method = iota + 1 // the peer's time; also measures the round trip
 	MethodBatch                         // a revealed batch by its digest
 	MethodEntries                       // a range of ledger entries
-	MethodCertificate                   // the last certificate of at most so many entries
-	MethodMemory                        // what the asked nation remembers of the asking one
-	MethodReceipt                       // a leader's promise to order a record: nobody serves it any more
+	MethodCertificate                   // the last certificate up to a ledger size
+	MethodMemory                        // the caller's latest statements that the peer has seen
+	MethodReceipt                       // obsolete: a leader's promise to order a record
 	MethodAddresses                     // the signed addresses of all nations
 	MethodEarlier                       // a part of an earlier accord's ledger
 	MethodExhibit                       // a part of an exhibit's file
@@ -46,10 +46,13 @@ var methods = map[Method]methodRule{
 	MethodCertificate: {name: "certificate", request: 64, reply: treaty.MaxCertificate, deadline: 15 * time.Second},
 	MethodMemory:      {name: "memory", request: 64, reply: MaxMemory, deadline: 5 * time.Second},
 	MethodReceipt:     {name: "receipt", request: 64, reply: treaty.MaxReceipt, deadline: 5 * time.Second},
-	MethodAddresses:   {name: "addresses", request: 32, reply: maxAddressBook, deadline: 15 * time.Second, optional: true},
-	MethodSnapshot:    {name: "snapshot", request: 16, reply: MaxReply, deadline: 30 * time.Second, optional: true},
+	MethodAddresses: {
+		name: "addresses", request: 32, reply: maxAddressBook, deadline: 15 * time.Second, optional: true,
+	},
+	MethodSnapshot: {name: "snapshot", request: 16, reply: MaxReply, deadline: 30 * time.Second, optional: true},
 	MethodEarlier: {
-		name: "earlier", request: 64, reply: max(MaxReply, treaty.MaxFounding), deadline: 30 * time.Second, optional: true,
+		name: "earlier", request: 64, reply: max(MaxReply, treaty.MaxFounding), deadline: 30 * time.Second,
+		optional: true,
 	},
 	MethodExhibit: {name: "exhibit", request: 64, reply: MaxExhibitChunk, deadline: 30 * time.Second, optional: true},
 }
@@ -57,15 +60,14 @@ var methods = map[Method]methodRule{
 // MaxExhibitChunk bounds the reply to MethodExhibit.
 const MaxExhibitChunk = 1 << 20
 
-// MaxMemory bounds what a nation is told of itself: three statements of finality, a record and a certificate.
+// MaxMemory bounds the reply to MethodMemory: two votes, a wish, a record and a certificate.
 const MaxMemory = 3*treaty.MaxVote + treaty.MaxRecord + treaty.MaxCertificate + 1024
 
-// MaxReply bounds the answers that carry a range: whoever serves them stops adding in time, and the caller asks for
-// the rest again.
+// MaxReply bounds a reply that carries a range. The server truncates the range, and the caller requests the rest.
 const MaxReply = 2 << 20
 
-// maxCalls bounds the calls under way to one peer; the peer answers twice as many at once, because the end of a call is
-// seen earlier by the one who made it.
+// maxCalls bounds the concurrent calls to one peer. A server allows twice as many, because the caller sees a call end
+// before the server does.
 const maxCalls = 8
 
 // maxRefusal bounds the text of a refused call.
@@ -73,7 +75,7 @@ const maxRefusal = 1 << 10
 
 const callName = "call"
 
-// String is the method's name in metrics and logs.
+// String returns the method's name in metrics and logs.
 func (k Method) String() string {
 	if r, ok := methods[k]; ok {
 		return r.name
@@ -85,17 +87,17 @@ func (k Method) String() string {
 // caller as such, any other error as a RefusedError with its text.
 type Serve func(ctx context.Context, from treaty.Nation, req []byte) ([]byte, error)
 
-// What a call can end in, beside the context's errors.
+// The errors of a call, apart from those of its context.
 var (
-	// ErrNotFound: the peer does not have it. Ask another.
+	// ErrNotFound means that the peer lacks the requested data. Try another peer.
 	ErrNotFound = errors.New("the peer does not have it")
-	// ErrBusy: the peer answers too many calls already. Ask another, or later.
+	// ErrBusy means that the peer is serving too many calls. Try another peer, or retry later.
 	ErrBusy = errors.New("the peer is busy")
-	// ErrNotConnected: there is no connection now; the mesh goes on dialling.
+	// ErrNotConnected means that there is no connection at present. The mesh keeps dialling.
 	ErrNotConnected = errors.New("not connected")
 )
 
-// RefusedError is the peer's own words.
+// RefusedError carries the text of an error that the peer returned.
 type RefusedError struct{ Text string }
 
 func (e *RefusedError) Error() string { return "the peer refused: " + e.Text }
@@ -108,7 +110,7 @@ const (
 	answerRefused
 )
 
-// Call asks one nation and waits for the answer, at most the method's deadline.
+// Call sends a request to one nation, and waits for the reply until the method's deadline.
 func (m *Mesh) Call(ctx context.Context, to treaty.Nation, k Method, req []byte) ([]byte, error) {
 	began := time.Now()
 	reply, err := m.call(ctx, to, k, req)
@@ -154,10 +156,10 @@ func (m *Mesh) call(ctx context.Context, to treaty.Nation, k Method, req []byte)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = s.Reset() }()                         // after a whole answer it changes nothing
-	defer context.AfterFunc(ctx, func() { _ = s.Reset() })() // a read without data ends with the context
+	defer func() { _ = s.Reset() }()                         // harmless after a complete reply
+	defer context.AfterFunc(ctx, func() { _ = s.Reset() })() // cancellation interrupts a blocked read
 	if d, ok := ctx.Deadline(); ok {
-		_ = s.SetDeadline(d) // the AfterFunc above stands behind it
+		_ = s.SetDeadline(d) // if this fails, the AfterFunc still resets the stream
 	}
 	reply, err := exchange(s, k, rule, req)
 	if errors.Is(err, errFrame) {
@@ -166,7 +168,7 @@ func (m *Mesh) call(ctx context.Context, to treaty.Nation, k Method, req []byte)
 	switch {
 	case err != nil && ctx.Err() != nil:
 		err = ctx.Err()
-	case errors.Is(err, os.ErrDeadlineExceeded): // the stream's clock and the context's are set to one instant
+	case errors.Is(err, os.ErrDeadlineExceeded): // the stream's deadline races with the context's
 		err = context.DeadlineExceeded
 	}
 	return reply, err
@@ -205,7 +207,7 @@ func exchange(s network.Stream, k Method, rule methodRule, req []byte) ([]byte, 
 	case answerBusy:
 		return nil, ErrBusy
 	case answerRefused:
-		return nil, &RefusedError{Text: fmt.Sprintf("%q", body)} // quoted: a peer's bytes do not reach a terminal raw
+		return nil, &RefusedError{Text: fmt.Sprintf("%q", body)} // quoted, to keep control characters out of terminals
 	}
 	return body, nil
 }
@@ -227,7 +229,7 @@ func (m *Mesh) answer(s network.Stream) {
 	case l.served <- struct{}{}:
 		defer func() { <-l.served }()
 	default:
-		_, _ = s.Write(appendFrame(nil, answerBusy, nil)) // it hears of it or it does not
+		_, _ = s.Write(appendFrame(nil, answerBusy, nil)) // best effort
 		_ = s.Close()
 		return
 	}

@@ -6,8 +6,7 @@ import (
 	"truceline/treaty"
 )
 
-// Class is a kind of traffic with its own stream and queue, so that a large batch of evidence never stands in front of
-// a vote.
+// Class is a kind of traffic with its own stream and queue, so that a large batch of evidence never delays a vote.
 type Class uint8
 
 // The classes. The number is the frame type on the wire: add at the end only.
@@ -17,46 +16,46 @@ const (
 	Evidence                  // revealed batches
 )
 
-// headroom is what a user of the mesh may put before the treaty's bytes in one message: a kind, an address.
+// headroom allows for a header, such as a kind or an address, before a message's signed bytes.
 const headroom = 64
 
-// classRule is what the mesh does with one class.
+// classRule holds the limits and the drop policy of one class.
 type classRule struct {
 	name string
-	// limit bounds one message. It is known before a frame is read.
+	// limit bounds one message. It is checked before the frame's body is read.
 	limit int
 	// maxCount and maxBytes bound the outgoing queue to one peer.
 	maxCount, maxBytes int
-	// dropOldest says what gives way when the queue is full; see the rules.
+	// dropOldest makes a full queue drop its oldest message instead of the new one.
 	dropOldest bool
-	// flush is how much is joined in one write.
+	// flush bounds the bytes that are coalesced into one write.
 	flush int
-	// patience is how long one write may wait for a peer that does not read.
-	patience time.Duration
+	// writeTimeout bounds one write to a peer that does not read.
+	writeTimeout time.Duration
 }
 
 var rules = map[Class]classRule{
-	// The newest vote makes the older ones worthless: drop the oldest. Finality asks again by itself.
+	// Drop the oldest: a new vote supersedes older ones, and finality retransmits by itself.
 	Votes: {
 		name: "votes", limit: treaty.MaxVote + headroom, maxCount: 1024, maxBytes: 4 << 20, dropOldest: true,
-		flush: 256 << 10, patience: 10 * time.Second,
+		flush: 256 << 10, writeTimeout: 10 * time.Second,
 	},
-	// Records are numbered and enter the ledger in order: drop the newest, the author sends it again later.
+	// Drop the newest: records enter the ledger in sequence, and the author sends it again later.
 	Records: {
 		name: "records", limit: treaty.MaxRecord + headroom, maxCount: 8192, maxBytes: 16 << 20,
-		flush: 512 << 10, patience: 20 * time.Second,
+		flush: 512 << 10, writeTimeout: 20 * time.Second,
 	},
-	// Whoever misses a batch fetches it by its digest: drop the newest.
+	// Drop the newest: a node that misses a batch fetches it by its digest.
 	Evidence: {
 		name: "evidence", limit: treaty.MaxBatch + headroom, maxCount: 64, maxBytes: 16 << 20,
-		flush: 1 << 20, patience: 60 * time.Second,
+		flush: 1 << 20, writeTimeout: 60 * time.Second,
 	},
 }
 
-// Classes are all of them, most urgent first.
+// Classes lists all classes, the most urgent first.
 var Classes = []Class{Votes, Records, Evidence}
 
-// String is the class's name in metrics and logs.
+// String returns the class's name in metrics and logs.
 func (c Class) String() string {
 	if r, ok := rules[c]; ok {
 		return r.name

@@ -7,7 +7,7 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a clock that is off by more than a round trip and seems right, and one that is right and seems off.
+// Would catch an estimate of a peer's clock offset that is wrong by more than half a round trip.
 func TestClocks(t *testing.T) {
 	const wrong = 3 * time.Second
 	bubble(t, 4, func(i int, m *member) {

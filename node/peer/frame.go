@@ -11,7 +11,7 @@ import (
 // A frame is u32 length of the body | u8 type | body, big-endian.
 const frameHeader = 5
 
-// errFrame is a breach of the framing: a violation by the peer, unlike a broken connection.
+// errFrame marks a framing error. Unlike a broken connection, it is a violation by the peer.
 var errFrame = errors.New("bad frame")
 
 // appendFrame adds one frame to b.
@@ -21,10 +21,10 @@ func appendFrame(b []byte, kind uint8, body []byte) []byte {
 	return append(b, body...)
 }
 
-// trusted is how much is allocated on a peer's word; a longer body is taken in as it arrives.
-const trusted = 64 << 10
+// maxPrealloc bounds the memory allocated for a declared length. A longer body's buffer grows as its bytes arrive.
+const maxPrealloc = 64 << 10
 
-// readHeader reads a frame's header and holds it against the limit of its type (negative: no such type).
+// readHeader reads a frame's header, and checks its length against limit, which is negative for an unknown type.
 func readHeader(r io.Reader, limit func(kind uint8) int) (kind uint8, size int, err error) {
 	var h [frameHeader]byte
 	if _, err := io.ReadFull(r, h[:]); err != nil {
@@ -42,15 +42,15 @@ func readHeader(r io.Reader, limit func(kind uint8) int) (kind uint8, size int, 
 	return kind, int(n), nil
 }
 
-// readBody reads size bytes, already held against a limit.
+// readBody reads size bytes. The caller has checked size against a limit.
 func readBody(r io.Reader, size int) ([]byte, error) {
-	if size <= trusted {
+	if size <= maxPrealloc {
 		b := make([]byte, size)
 		_, err := io.ReadFull(r, b)
 		return b, err
 	}
 	var b bytes.Buffer
-	b.Grow(trusted)
+	b.Grow(maxPrealloc)
 	if _, err := io.CopyN(&b, r, int64(size)); err != nil {
 		return nil, err
 	}

@@ -36,7 +36,7 @@ func newRoster(n *treaty.Network) (*roster, error) {
 	return r, nil
 }
 
-// gater admits roster members and nobody else. A stranger gets as far as the TLS handshake, which shows its key.
+// gater admits only roster members. Any other peer is rejected after the TLS handshake, which reveals its key.
 type gater struct {
 	roster *roster
 	log    *slog.Logger
@@ -52,10 +52,10 @@ func (g *gater) InterceptPeerDial(p peer.ID) bool { return g.member(p) }
 // InterceptAddrDial refuses to dial strangers.
 func (g *gater) InterceptAddrDial(p peer.ID, _ ma.Multiaddr) bool { return g.member(p) }
 
-// InterceptAccept lets the handshake begin: who it is is not known yet. The resource manager bounds how many.
+// InterceptAccept allows every handshake, since the peer is still unknown. The resource manager bounds their number.
 func (g *gater) InterceptAccept(network.ConnMultiaddrs) bool { return true }
 
-// InterceptSecured decides, now that the key is proven.
+// InterceptSecured rejects a peer whose authenticated key is not in the roster.
 func (g *gater) InterceptSecured(_ network.Direction, p peer.ID, a network.ConnMultiaddrs) bool {
 	if g.member(p) {
 		return true
@@ -64,30 +64,30 @@ func (g *gater) InterceptSecured(_ network.Direction, p peer.ID, a network.ConnM
 	return false
 }
 
-// InterceptUpgraded decides once more, for transports that skip a step.
+// InterceptUpgraded repeats the check, for transports that skip InterceptSecured.
 func (g *gater) InterceptUpgraded(c network.Conn) (bool, control.DisconnectReason) {
 	return g.member(c.RemotePeer()), 0
 }
 
-// Sums behind the resource limits. One peer may have two transports in both directions for a moment (4 connections)
-// and the streams of the mesh (3), of calls (maxCalls), of Raft (about 16) and of libp2p's identify (2), each way.
+// The resource limits. One peer may briefly have 4 connections: two transports in both directions. In each direction it
+// needs streams for the mesh (3), calls (maxCalls), Raft (about 16) and libp2p's identify (2).
 const (
 	connsPerPeer   = 4
 	streamsPerPeer = 128
 	memoryPerPeer  = 64 << 20 // flow-control windows: yamux grows a stream's to 16 MiB, QUIC a connection's to 15 MiB
 	memoryTotal    = 1 << 30
-	// transientConns are handshakes under way that we began: with every member twice.
+	// transientConns bounds the outbound handshakes in progress: two for each member.
 	transientConns = 2 * treaty.MaxNations
-	// connsPerAddress is what one address may have.
+	// connsPerAddress bounds the connections of one IP address.
 	connsPerAddress = connsPerPeer*treaty.MaxNations + transientConns
-	// strangeConns are handshakes that others began. Anybody may begin one and say nothing for 15 s, so there is room
-	// for as many as four addresses may have, and ours have their own.
-	strangeConns = 4 * connsPerAddress
+	// inboundHandshakes bounds the inbound handshakes in progress. Anyone can start one and stall it for 15 s, so the
+	// limit covers the quotas of four addresses, and outbound handshakes are counted separately.
+	inboundHandshakes = 4 * connsPerAddress
 )
 
-// newResourceManager bounds what all peers together and each alone may take of connections, streams and memory.
-// Several nations may share one address (a data centre, a NAT, a test machine), so an address may carry the whole
-// roster's connections. The known addresses have limits of their own, which strangers cannot use up.
+// newResourceManager limits connections, streams and memory, in total and for each peer. Several nations may share one
+// address (a data centre, a NAT, a test machine), so an address may carry the whole roster's connections. The known
+// addresses have separate limits, which strangers cannot exhaust.
 func newResourceManager(n int, known []netip.Addr) (network.ResourceManager, error) {
 	var allowed []ma.Multiaddr
 	var rates []rate.PrefixLimit
@@ -114,17 +114,17 @@ func newResourceManager(n int, known []netip.Addr) (network.ResourceManager, err
 	one := conns(connsPerPeer)
 	one.Memory = memoryPerPeer
 	roster := conns(connsPerPeer * n)
-	system := conns(connsPerPeer*n + strangeConns + transientConns)
-	system.ConnsInbound = rcmgr.LimitVal(connsPerPeer*n + strangeConns)
-	transient := conns(strangeConns + transientConns)
-	transient.ConnsInbound = strangeConns
+	system := conns(connsPerPeer*n + inboundHandshakes + transientConns)
+	system.ConnsInbound = rcmgr.LimitVal(connsPerPeer*n + inboundHandshakes)
+	transient := conns(inboundHandshakes + transientConns)
+	transient.ConnsInbound = inboundHandshakes
 	transient.Memory = memoryTotal / 4
 	limits := rcmgr.PartialLimitConfig{
 		System: system, Transient: transient, AllowlistedSystem: system, AllowlistedTransient: transient,
 		ServiceDefault: roster, ServicePeerDefault: one,
 		ProtocolDefault: roster, ProtocolPeerDefault: one,
 		PeerDefault: one,
-	}.Build(rcmgr.DefaultLimits.Scale(memoryTotal, connsPerPeer*n+strangeConns+transientConns))
+	}.Build(rcmgr.DefaultLimits.Scale(memoryTotal, connsPerPeer*n+inboundHandshakes+transientConns))
 	return rcmgr.NewResourceManager(rcmgr.NewFixedLimiter(limits), rcmgr.WithMetricsDisabled(),
 		rcmgr.WithAllowlistedMultiaddrs(allowed),
 		rcmgr.WithLimitPerSubnet(
@@ -145,7 +145,7 @@ func newResourceManager(n int, known []netip.Addr) (network.ResourceManager, err
 				}},
 				IPv6SubnetLimits: []rate.SubnetLimit{
 					{PrefixLength: 56, Limit: rate.Limit{RPS: 20, Burst: connsPerAddress}},
-					{PrefixLength: 48, Limit: rate.Limit{RPS: 20, Burst: connsPerAddress}}, // what one customer may have
+					{PrefixLength: 48, Limit: rate.Limit{RPS: 20, Burst: connsPerAddress}}, // a typical site's prefix
 				},
 				GracePeriod: time.Minute,
 			},

@@ -31,26 +31,26 @@ import (
 // dialTimeout bounds one dial over all addresses of a peer: three round trips of a slow satellite link with losses.
 const dialTimeout = 10 * time.Second
 
-// HostConfig is what a libp2p host of one nation needs.
+// HostConfig configures one nation's libp2p host.
 type HostConfig struct {
 	Net    *treaty.Network
 	Nation treaty.Nation
 	// Key is the private half of the nation's node key in the roster.
 	Key ed25519.PrivateKey
-	// Signer is the same instead of Key, where that lies outside this program.
+	// Signer replaces Key if that key is held outside this process.
 	Signer crypto.Signer
 	// Listen are multiaddresses, such as /ip4/0.0.0.0/tcp/9000 and /ip4/0.0.0.0/udp/9000/quic-v1.
 	Listen []string
 	// Peers are the other nations' addresses. Connections from them are exempt from the limits for strangers.
 	Peers map[treaty.Nation][]string
-	// Registerer takes the host's own counter, nil: it is not shown.
+	// Registerer, if set, receives the host's traffic counter.
 	Registerer prometheus.Registerer
-	// Options come last and may override: the simulated wire of a test.
+	// Options are applied last, and override the defaults. Tests use them to simulate the network.
 	Options []libp2p.Option
 	Log     *slog.Logger
 }
 
-// public is the public half of the node key, nil if there is no such key.
+// public returns the public node key, or nil if no valid key is configured.
 func (c HostConfig) public() crypto.PublicKey {
 	if c.Signer != nil {
 		return c.Signer.Public()
@@ -70,7 +70,8 @@ func (c HostConfig) Validate() error {
 		errs = append(errs, fmt.Errorf("%w: %s; check the nation in the node's configuration", treaty.ErrUnknownNation,
 			c.Nation))
 	} else if pub := c.public(); pub != nil && !m.Node.Equal(pub) {
-		errs = append(errs, fmt.Errorf("node key does not belong to %s: the accord names another public key; use the key made for this accord", c.Nation))
+		errs = append(errs, fmt.Errorf("node key does not belong to %s: the accord names another public key; "+
+			"use the key made for this accord", c.Nation))
 	}
 	if c.Signer == nil && len(c.Key) != ed25519.PrivateKeySize {
 		errs = append(errs, fmt.Errorf("node key has %d bytes, an Ed25519 private key has %d", len(c.Key),
@@ -90,7 +91,7 @@ func (c HostConfig) Validate() error {
 	return errors.Join(errs...)
 }
 
-// agentName is how a node's program calls itself to its peers, before a slash and its version.
+// agentName is the program's name in the libp2p user agent, which has the form name/version.
 const agentName = "truceline"
 
 // Version returns the program's version, followed by the revision that it was built from.
@@ -107,7 +108,7 @@ var version = sync.OnceValue(func() string {
 	return release.Version
 })
 
-// PeerID is the libp2p identity of a node key.
+// PeerID returns the libp2p identity of a node key.
 func PeerID(pub ed25519.PublicKey) (peer.ID, error) {
 	k, err := p2pcrypto.UnmarshalEd25519PublicKey(pub)
 	if err != nil {
@@ -120,9 +121,9 @@ func PeerID(pub ed25519.PublicKey) (peer.ID, error) {
 	return id, nil
 }
 
-// NewHost starts listening as one nation: TCP with TLS first, QUIC second, roster members only. There is no DHT, mDNS,
-// relay, NAT probing or hole punching: addresses are configured, or signed by their nation. Whoever calls it
-// closes the host, after everything that uses it.
+// NewHost returns a listening host that admits only roster members, and prefers TCP with TLS to QUIC. There is no DHT,
+// mDNS, relay, NAT probing or hole punching: addresses are configured, or signed by their nation. The caller closes the
+// host after all its users.
 func NewHost(c HostConfig) (host.Host, error) {
 	if err := c.Validate(); err != nil {
 		return nil, fmt.Errorf("peer host: %w", err)
@@ -171,7 +172,7 @@ func NewHost(c HostConfig) (host.Host, error) {
 	return h, nil
 }
 
-// quicDelay is the head start of TCP: loopback and TLS with AES cost half of the processor time that QUIC does.
+// quicDelay is the head start of TCP. On loopback, TCP with TLS and AES needs half the processor time of QUIC.
 const quicDelay = 500 * time.Millisecond
 
 // rankTCPFirst dials TCP addresses at once and the others after quicDelay, or at once where there is no TCP address.

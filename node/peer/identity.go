@@ -8,18 +8,18 @@ import (
 	"github.com/libp2p/go-libp2p/core/crypto/pb"
 )
 
-// identity is the node key as libp2p wants it.
+// identity returns the node key as a libp2p key.
 func identity(c HostConfig) (p2pcrypto.PrivKey, error) {
 	if c.Signer == nil {
 		return p2pcrypto.UnmarshalEd25519PrivateKey(c.Key)
 	}
-	m, _ := c.Net.Member(c.Nation) // Validate has compared the two
+	m, _ := c.Net.Member(c.Nation) // Validate has checked that Signer matches this member's key
 	pub, err := p2pcrypto.UnmarshalEd25519PublicKey(m.Node)
 	if err != nil {
 		return nil, err
 	}
-	k := &outsideKey{signer: c.Signer, pub: pub}
-	// Any secret will do that others cannot guess and that is the same after a restart.
+	k := &externalKey{signer: c.Signer, pub: pub}
+	// The secret only has to be unguessable and stable across restarts, as an Ed25519 signature is.
 	secret, err := k.Sign([]byte("truceline: from this signature come the secrets of QUIC's tokens; it is never sent"))
 	if err != nil {
 		return nil, err
@@ -28,23 +28,23 @@ func identity(c HostConfig) (p2pcrypto.PrivKey, error) {
 	return k, nil
 }
 
-// outsideKey is a node key that this program can use and cannot read.
-type outsideKey struct {
+// externalKey is a node key with which this process can sign, but which it cannot read.
+type externalKey struct {
 	signer crypto.Signer
 	pub    p2pcrypto.PubKey
 	secret [32]byte
 }
 
-func (k *outsideKey) Sign(message []byte) ([]byte, error) {
+func (k *externalKey) Sign(message []byte) ([]byte, error) {
 	return k.signer.Sign(nil, message, crypto.Hash(0))
 }
-func (k *outsideKey) GetPublic() p2pcrypto.PubKey { return k.pub }
-func (k *outsideKey) Type() pb.KeyType            { return pb.KeyType_Ed25519 }
+func (k *externalKey) GetPublic() p2pcrypto.PubKey { return k.pub }
+func (k *externalKey) Type() pb.KeyType            { return pb.KeyType_Ed25519 }
 
-// Raw is what libp2p derives secrets of QUIC from. It is not the key.
-func (k *outsideKey) Raw() ([]byte, error) { return k.secret[:], nil }
+// Raw returns a substitute for the key's bytes, from which libp2p derives QUIC's secrets.
+func (k *externalKey) Raw() ([]byte, error) { return k.secret[:], nil }
 
-func (k *outsideKey) Equals(o p2pcrypto.Key) bool {
-	other, ok := o.(*outsideKey)
+func (k *externalKey) Equals(o p2pcrypto.Key) bool {
+	other, ok := o.(*externalKey)
 	return ok && k.pub.Equals(other.pub)
 }

@@ -13,8 +13,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Somebody without any key opens connections from one address and says nothing. Would catch a node that members cannot
-// reach meanwhile, nor it them: who lost a connection would be cut off for as long as the stranger likes.
+// A stranger opens many idle connections from one address. Would catch a node that can then neither accept nor dial
+// members, so that the stranger could keep a disconnected member out indefinitely.
 func TestIdleStrangers(t *testing.T) {
 	f := treatytest.New(4)
 	ks := f.Net.Nations()
@@ -45,7 +45,7 @@ func TestIdleStrangers(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 	defer cancel()
 	if err := b.Connect(ctx, peer.AddrInfo{ID: a.ID(), Addrs: []ma.Multiaddr{a.Addrs()[0]}}); err != nil {
-		t.Errorf("a member does not get in: %v", err)
+		t.Errorf("a member cannot connect to the node: %v", err)
 	}
 	c, err := NewHost(HostConfig{Net: f.Net, Nation: ks[2], Key: f.Keys[ks[2]].Node, Listen: listen, Log: quiet()})
 	if err != nil {
@@ -53,6 +53,6 @@ func TestIdleStrangers(t *testing.T) {
 	}
 	defer c.Close()
 	if err := a.Connect(ctx, peer.AddrInfo{ID: c.ID(), Addrs: []ma.Multiaddr{c.Addrs()[0]}}); err != nil {
-		t.Errorf("the node does not get out: %v", err)
+		t.Errorf("the node cannot connect to a member: %v", err)
 	}
 }

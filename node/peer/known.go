@@ -11,7 +11,7 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 )
 
-// resolveTimeout bounds how long a start waits for the names of peers.
+// resolveTimeout bounds the DNS lookups of peers at startup.
 const resolveTimeout = 3 * time.Second
 
 // knownIPs returns the IP addresses of the configured peers. A name that does not resolve now is left out.

@@ -18,19 +18,19 @@ import (
 	"truceline/treaty"
 )
 
-// How connections are kept.
+// The timing of dials and pings.
 const (
 	firstBackoff = 250 * time.Millisecond
 	maxBackoff   = 15 * time.Second
-	// passiveWait: of two nations the one that comes first in the roster dials, and the other only when that has not
-	// worked for so long; otherwise both would dial at once and keep two connections.
+	// passiveWait delays the dials of the nation that comes later in the roster. Otherwise two nations would dial each
+	// other at once, and keep two connections.
 	passiveWait = 2 * time.Second
 	pingEvery   = 20 * time.Second
-	// deadPings is how many unanswered pings in a row end a connection that still calls itself connected.
+	// deadPings is the number of consecutive unanswered pings after which a connection is closed.
 	deadPings = 3
 )
 
-// link is everything about one other nation.
+// link holds the connection state and queues of one peer.
 type link struct {
 	m      *Mesh
 	nation treaty.Nation
@@ -38,15 +38,15 @@ type link struct {
 	addrs  []ma.Multiaddr
 	queues map[Class]*queue // immutable map
 	in     map[Class]*inbound
-	calls  chan struct{} // one token for each call we make of it
-	served chan struct{} // one token for each call of its that we answer
+	calls  chan struct{} // a semaphore for outgoing calls
+	served chan struct{} // a semaphore for incoming calls
 
-	mu      sync.Mutex
-	changed chan struct{} // closed and replaced when up changes
-	status  PeerStatus
-	up      bool
-	told    bool // a trouble since up changed
-	// recent are the times of the last violations, for dropping.
+	mu          sync.Mutex
+	changed     chan struct{} // closed and replaced when up changes
+	status      PeerStatus
+	up          bool
+	errorLogged bool // an error has been logged since up changed
+	// recent holds the times of the violations within violationWindow.
 	recent []time.Time
 }
 
@@ -68,23 +68,25 @@ func newLink(m *Mesh, n treaty.Nation) *link {
 
 // connChanged reads the state of the connection from the host.
 func (l *link) connChanged() {
-	conns, told := l.m.cfg.Host.Network().ConnsToPeer(l.id), l.m.programOf(l.id)
-	if l.setState(conns, told); !told.speaks && told.other != 0 {
-		l.failed(fmt.Sprintf("its program speaks protocol %d, and this one %d", told.other, l.m.version))
-	} else if told.otherAccord && len(conns) > 0 {
+	conns, caps := l.m.cfg.Host.Network().ConnsToPeer(l.id), l.m.capabilitiesOf(l.id)
+	l.setState(conns, caps)
+	if !caps.compatible && caps.other != 0 {
+		l.failed(fmt.Sprintf("its program speaks protocol %d, and this one %d", caps.other, l.m.version))
+	} else if caps.otherAccord && len(conns) > 0 {
 		l.failed("its address leads to its node of another accord: check the port")
 	}
 }
 
-func (l *link) setState(conns []network.Conn, told program) {
+func (l *link) setState(conns []network.Conn, caps capabilities) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.status.OtherProtocol = 0; told.speaks {
-		l.status.Rules = &told.rules
+	l.status.OtherProtocol = 0
+	if caps.compatible {
+		l.status.Rules = &caps.rules
 	} else {
-		l.status.OtherProtocol = told.other
+		l.status.OtherProtocol = caps.other
 	}
-	up := len(conns) > 0 && l.status.OtherProtocol == 0 && !told.otherAccord
+	up := len(conns) > 0 && l.status.OtherProtocol == 0 && !caps.otherAccord
 	if up {
 		l.status.Address = conns[0].RemoteMultiaddr().String()
 		l.status.Transport = "quic"
@@ -95,7 +97,7 @@ func (l *link) setState(conns []network.Conn, told program) {
 	if up == l.up {
 		return
 	}
-	l.up, l.told = up, false
+	l.up, l.errorLogged = up, false
 	l.status.Connected, l.status.Since = up, time.Now()
 	if !up {
 		l.status.Address, l.status.Transport, l.status.RTT, l.status.ClockAhead = "", "", 0, nil
@@ -106,14 +108,14 @@ func (l *link) setState(conns []network.Conn, told program) {
 	l.changed = make(chan struct{})
 }
 
-// state is whether there is a connection, and a channel that is closed when that changes.
+// state reports whether the peer is connected, and returns a channel that is closed when that changes.
 func (l *link) state() (up bool, changed <-chan struct{}) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.up, l.changed
 }
 
-// await waits until there is a connection; false when the mesh closes.
+// await blocks until the peer is connected. It returns false if the mesh closes.
 func (l *link) await() bool {
 	for {
 		up, changed := l.state()
@@ -137,7 +139,7 @@ func (l *link) keepConnected() {
 		up, changed := l.state()
 		wait := jitter(pingEvery)
 		if !up {
-			wait = l.pause(failed)
+			wait = l.backoff(failed)
 		} else if l.rttUnknown() {
 			wait = jitter(time.Second)
 		}
@@ -156,7 +158,8 @@ func (l *link) keepConnected() {
 		case up && l.ping():
 			missed = 0
 		case up:
-			if missed++; missed >= deadPings {
+			missed++
+			if missed >= deadPings {
 				l.failed("connected, but answers nothing; connection closed to try a new one")
 				_ = l.m.cfg.Host.Network().ClosePeer(l.id) // the connection is given up either way
 			}
@@ -168,9 +171,9 @@ func (l *link) keepConnected() {
 	}
 }
 
-// pause is how long to wait before the next dial: nothing at first, then doubling with jitter, so that nodes that lost
-// each other at one moment do not all come back at one moment.
-func (l *link) pause(failed int) time.Duration {
+// backoff returns the delay before the next dial. It grows exponentially with jitter, so that nodes which disconnected
+// together do not all redial together.
+func (l *link) backoff(failed int) time.Duration {
 	d := time.Duration(0)
 	if failed > 0 {
 		d = jitter(min(maxBackoff, firstBackoff<<min(failed-1, 10)))
@@ -181,16 +184,17 @@ func (l *link) pause(failed int) time.Duration {
 	return d
 }
 
-// jitter is d give or take a half.
+// jitter returns a random duration in [d/2, 3d/2).
 func jitter(d time.Duration) time.Duration { return d/2 + rand.N(d) }
 
-// dial tries every address once. libp2p's own back-off (5 s and more) is cleared: there is one dialler, and it waits.
+// dial tries every address once. It clears libp2p's backoff of 5 s or more, because keepConnected is the only dialler
+// and has its own.
 func (l *link) dial() bool {
 	addrs := slices.Concat(l.addrs, l.m.learned(l.nation))
 	if len(addrs) == 0 {
 		return false
 	}
-	if l.m.programOf(l.id).otherAccord { // that connection would stand in for the right one
+	if l.m.capabilitiesOf(l.id).otherAccord { // Connect would reuse the connection to the wrong node
 		_ = l.m.cfg.Host.Network().ClosePeer(l.id)
 		l.m.cfg.Host.Peerstore().ClearAddrs(l.id)
 	}
@@ -217,10 +221,10 @@ func (l *link) dial() bool {
 // failed keeps the last error for Status.
 func (l *link) failed(reason string) {
 	l.mu.Lock()
-	told := l.told
-	l.told, l.status.LastError, l.status.LastErrorAt = true, reason, time.Now()
+	logged := l.errorLogged
+	l.errorLogged, l.status.LastError, l.status.LastErrorAt = true, reason, time.Now()
 	l.mu.Unlock()
-	if !told { // an unreachable peer is one line, though each try fails in other words
+	if !logged { // log once for each outage, although the error texts vary
 		l.m.cfg.Log.Warn("peer trouble", "peer", l.nation, "error", reason)
 	}
 }
@@ -235,7 +239,7 @@ func (l *link) rttUnknown() bool {
 // ping measures the round trip, and how far the peer's clock is ahead.
 func (l *link) ping() bool {
 	began, asked := time.Now(), l.m.cfg.Clock()
-	there, err := l.m.Call(l.m.ctx, l.nation, MethodPing, nil)
+	peerTime, err := l.m.Call(l.m.ctx, l.nation, MethodPing, nil)
 	if err != nil {
 		if l.m.ctx.Err() == nil {
 			l.failed("ping: " + err.Error())
@@ -244,8 +248,9 @@ func (l *link) ping() bool {
 	}
 	rtt, answered := time.Since(began), l.m.cfg.Clock()
 	l.mu.Lock()
-	if l.status.RTT = rtt; len(there) == 8 {
-		ahead := treaty.Time(binary.BigEndian.Uint64(there)).Sub(asked.Add(answered.Sub(asked) / 2))
+	l.status.RTT = rtt
+	if len(peerTime) == 8 {
+		ahead := treaty.Time(binary.BigEndian.Uint64(peerTime)).Sub(asked.Add(answered.Sub(asked) / 2))
 		l.status.ClockAhead = &ahead
 	}
 	l.mu.Unlock()
@@ -253,13 +258,13 @@ func (l *link) ping() bool {
 	return true
 }
 
-// write carries one class's queue to the peer: whatever is queued goes out in one write, nothing waits for more.
+// write sends one class's queue to the peer. It coalesces queued messages into one write, but never waits for more.
 func (l *link) write(c Class) {
 	q, rule := l.queues[c], rules[c]
 	var out outStream
 	defer func() {
 		if out.stream != nil {
-			_ = out.stream.Reset() // the mesh closes: nothing is left to tell
+			_ = out.stream.Reset() // the mesh is closing
 		}
 	}()
 	var buf []byte
@@ -291,7 +296,7 @@ func (l *link) write(c Class) {
 			}
 			l.m.metrics.sent.WithLabelValues(c.String()).Add(float64(len(msgs)))
 			l.m.metrics.sentBytes.WithLabelValues(c.String()).Add(float64(len(buf)))
-			if cap(buf) > 2*rule.flush { // one large batch does not keep its memory for good
+			if cap(buf) > 2*rule.flush { // release the memory of a large batch
 				buf = nil
 			}
 		}
@@ -304,8 +309,8 @@ type outStream struct {
 	epoch  uint64
 }
 
-// deliver writes buf, on a new stream if the old one is gone: a stream that died unnoticed costs one retry, and a peer
-// that refuses costs a pause and the messages.
+// deliver writes buf, and reports whether it succeeded. It retries once on a new stream, since the old one may have
+// died unnoticed. After a second failure it pauses, and the messages are lost.
 func (l *link) deliver(out *outStream, c Class, buf []byte) bool {
 	var err error
 	for range 2 {
@@ -316,10 +321,10 @@ func (l *link) deliver(out *outStream, c Class, buf []byte) bool {
 			cancel()
 		}
 		if err == nil {
-			open := out.stream // it may be let go below while the call is on its way
+			open := out.stream // the callback may run after out.stream is cleared
 			stop := context.AfterFunc(l.m.ctx, func() { _ = open.Reset() })
-			// a stream without deadlines fails at its own pace
-			_ = open.SetWriteDeadline(time.Now().Add(rules[c].patience))
+			// A stream that does not support deadlines is left to its transport's timeouts.
+			_ = open.SetWriteDeadline(time.Now().Add(rules[c].writeTimeout))
 			_, err = open.Write(buf)
 			stop()
 			if err == nil {
@@ -330,7 +335,7 @@ func (l *link) deliver(out *outStream, c Class, buf []byte) bool {
 			_ = out.stream.Reset()
 			out.stream = nil
 		}
-		l.queues[c].epoch.CompareAndSwap(out.epoch, out.epoch+1) // unless the connection's end has counted the loss
+		l.queues[c].epoch.CompareAndSwap(out.epoch, out.epoch+1) // unless connEnded has already advanced it
 		if l.m.ctx.Err() != nil {
 			return false
 		}

@@ -9,9 +9,8 @@ import (
 	"time"
 )
 
-// Would catch a nation that cannot be reached and has a line in the log for every try, because each fails in other
-// words.
-func TestTroubleOnce(t *testing.T) {
+// Would catch a log line for every failed dial of an unreachable peer, when the error texts differ.
+func TestOutageIsLoggedOnce(t *testing.T) {
 	var log bytes.Buffer
 	l := &link{m: &Mesh{cfg: Config{Log: slog.New(slog.NewTextHandler(&log, nil))}}, nation: "POL"}
 	for _, why := range []string{"connection refused", "no answer", "connection refused"} {
@@ -22,9 +21,8 @@ func TestTroubleOnce(t *testing.T) {
 	}
 }
 
-// A nation whose address is not known is waited for until it dials. Would catch a link that keeps a processor busy
-// meanwhile: virtual time then never passes.
-func TestWaitsForWhoHasNoAddress(t *testing.T) {
+// A link without an address must wait for the peer to dial. Would catch a busy loop, which stops virtual time.
+func TestLinkWithoutAddressWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWire(t, 4)
 		defer w.sim.Close()

@@ -19,15 +19,16 @@ import (
 	"truceline/treaty"
 )
 
-// Handler takes in one message. It is called on the goroutine that reads the stream, one message at a time for each
-// nation and class; by blocking it holds back that nation in that class and nobody else. msg is its own to keep.
+// Handler receives one message, and may retain msg. It runs on the stream's goroutine, one message at a time for each
+// nation and class, so blocking delays only that nation's messages of that class.
 //
-// Over QUIC all streams of a connection share one window (768 KiB at first, libp2p's setting), and a class that is held
-// back fills up to 512 KiB of it: two classes held back for long would hold back everything from that nation, Raft too.
-// Over TCP each stream has its own window. So: block while a queue drains, never on the network or a person.
+// A Handler may block while a queue drains, but never on the network or a person. Over QUIC, all streams of a
+// connection share one flow-control window (initially 768 KiB in libp2p), of which a blocked class fills up to 512 KiB.
+// Two blocked classes would stall all traffic from that nation, including Raft. Over TCP each stream has its own
+// window.
 type Handler func(from treaty.Nation, c Class, msg []byte)
 
-// Config is what the mesh needs.
+// Config holds a Mesh's dependencies.
 type Config struct {
 	// Host is shared with Raft's transport; the mesh does not close it.
 	Host   host.Host
@@ -40,7 +41,7 @@ type Config struct {
 	SaveAddresses func([]byte)
 	Addresses     []byte
 	Handler       Handler
-	// Clock is what the others compare their clocks with; nil is the machine's.
+	// Clock provides the time in replies to pings. It defaults to the system clock.
 	Clock      func() treaty.Time
 	Registerer prometheus.Registerer
 	Log        *slog.Logger
@@ -88,16 +89,16 @@ func (c Config) Validate() error {
 type Mesh struct {
 	cfg     Config
 	roster  *roster
-	version int                     // of the nations' protocol
-	links   map[treaty.Nation]*link // without ourselves; immutable
-	order   []treaty.Nation         // the same, rising
+	version int                     // ProtocolVersion, except in tests
+	links   map[treaty.Nation]*link // excludes this nation; immutable
+	order   []treaty.Nation         // the keys of links, in ascending order
 	metrics *metrics
 	serve   map[Method]Serve // immutable after Start
 	notify  *network.NotifyBundle
 
 	addresses   *addressBook
-	maxScope    int         // of the configured addresses
-	reconnected atomic.Bool // since addresses were last asked for
+	maxScope    int         // the most private scope among the configured addresses
+	reconnected atomic.Bool // a peer has connected since the last poll for addresses
 
 	ctx    context.Context // ends at Close
 	cancel context.CancelFunc
@@ -124,7 +125,8 @@ func New(c Config) (*Mesh, error) {
 		return nil, fmt.Errorf("peer mesh: %w", err)
 	}
 	if got := c.Host.ID(); r.id[c.Nation] != got {
-		return nil, fmt.Errorf("peer mesh: the host's identity %s is not %s's node key; make the host with that nation's key", got, c.Nation)
+		return nil, fmt.Errorf("peer mesh: the host's identity %s is not %s's node key; "+
+			"make the host with that nation's key", got, c.Nation)
 	}
 	mt, err := newMetrics(c.Registerer)
 	if err != nil {
@@ -159,7 +161,7 @@ func New(c Config) (*Mesh, error) {
 	return m, nil
 }
 
-// Handle registers what answers a method. Call it before Start.
+// Handle registers the handler of a method. Call it before Start.
 func (m *Mesh) Handle(k Method, f Serve) { m.serve[k] = f }
 
 // Start connects and serves until Close.
@@ -177,7 +179,7 @@ func (m *Mesh) Start() error {
 		return fmt.Errorf("peer mesh: subscribe to peers' protocols: %w", err)
 	}
 	m.wg.Go(func() { m.followProtocols(events) })
-	for _, p := range m.silentProtocols() {
+	for _, p := range m.markerProtocols() {
 		m.cfg.Host.SetStreamHandler(p, func(s network.Stream) { _ = s.Reset() })
 	}
 	for _, c := range Classes {
@@ -201,8 +203,8 @@ func (m *Mesh) Start() error {
 	return nil
 }
 
-// Close ends every stream and waits for every goroutine of the mesh, so for handlers that are running too: whatever
-// they block on must be let go first. The host stays open. Closing twice is harmless.
+// Close ends every stream, and waits for all goroutines of the mesh. These include running handlers, which the caller
+// must unblock first. The host stays open. Close is idempotent.
 func (m *Mesh) Close() {
 	m.mu.Lock()
 	was := m.state
@@ -214,7 +216,7 @@ func (m *Mesh) Close() {
 			m.cfg.Host.RemoveStreamHandler(m.protocol(c.String()))
 		}
 		m.cfg.Host.RemoveStreamHandler(m.protocol(callName))
-		for _, p := range m.silentProtocols() {
+		for _, p := range m.markerProtocols() {
 			m.cfg.Host.RemoveStreamHandler(p)
 		}
 		m.cfg.Host.Network().StopNotify(m.notify)
@@ -225,7 +227,7 @@ func (m *Mesh) Close() {
 	}
 }
 
-// enter counts an incoming stream's goroutine in, unless the mesh is closing. It must call wg.Done when it returns.
+// enter registers a goroutine with wg, and returns false if the mesh is not running. After true, call wg.Done.
 func (m *Mesh) enter() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -236,7 +238,7 @@ func (m *Mesh) enter() bool {
 	return true
 }
 
-// connChanged tells the link that a connection came or went.
+// connChanged updates a link after one of its connections has opened or closed.
 func (m *Mesh) connChanged(c network.Conn) {
 	if l := m.links[m.roster.nation[c.RemotePeer()]]; l != nil {
 		l.connChanged()
@@ -254,8 +256,8 @@ func (m *Mesh) connEnded(c network.Conn) {
 	}
 }
 
-// Send queues a message for one nation and returns at once. False: the queue was full and msg was left out (see the
-// rules of its class), or msg is over its class's limit, or there is no such nation. msg must not be changed later.
+// Send queues a message for one nation without blocking. It returns false if a full queue drops msg, msg exceeds its
+// class's limit, or the nation is unknown. The caller must not modify msg afterwards.
 func (m *Mesh) Send(to treaty.Nation, c Class, msg []byte) bool {
 	l, rule := m.links[to], rules[c]
 	if l == nil || len(msg) == 0 || len(msg) > rule.limit {
@@ -269,7 +271,8 @@ func (m *Mesh) Send(to treaty.Nation, c Class, msg []byte) bool {
 	return taken
 }
 
-// Broadcast is Send to every other nation; it returns how many queues took msg. All of them share its bytes.
+// Broadcast calls Send for every other nation, and returns the number of queues that accepted msg. They share its
+// bytes.
 func (m *Mesh) Broadcast(c Class, msg []byte) int {
 	n := 0
 	for _, to := range m.order {

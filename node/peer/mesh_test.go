@@ -42,7 +42,8 @@ func TestExchange(t *testing.T) {
 					}
 				}
 			}
-			if s := m.status(ms[(index(ms, m)+1)%5].nation); s.Transport != "quic" || s.RTT < 2*oneWay || s.RTT > 6*oneWay {
+			s := m.status(ms[(index(ms, m)+1)%5].nation)
+			if s.Transport != "quic" || s.RTT < 2*oneWay || s.RTT > 6*oneWay {
 				t.Errorf("status %+v: want quic and an RTT near %v", s, 2*oneWay)
 			}
 		}
@@ -96,7 +97,7 @@ func TestCutAndHeal(t *testing.T) {
 				t.Errorf("%s after the cut: %+v", m.nation, s)
 			}
 			if got := len(m.mesh.Connected()); got != 2 {
-				t.Errorf("%s lost more than the one: %d", m.nation, got)
+				t.Errorf("%s is connected to %d peers, want 2", m.nation, got)
 			}
 		}
 		ms[0].mesh.Broadcast(Records, []byte("said on the island"))
@@ -154,7 +155,7 @@ func TestStranger(t *testing.T) {
 		}
 		info := peer.AddrInfo{ID: ms[0].host.ID(), Addrs: []ma.Multiaddr{a}}
 		err = h.Connect(context.Background(), info)
-		time.Sleep(5 * time.Second) // QUIC says yes first and closes then
+		time.Sleep(5 * time.Second) // QUIC completes the handshake before it closes the connection
 		if n := len(ms[0].host.Network().ConnsToPeer(h.ID())); n != 0 {
 			t.Fatalf("the stranger is connected %d times (dial said %v)", n, err)
 		}
@@ -217,7 +218,7 @@ func TestSlowReader(t *testing.T) {
 }
 
 func testSlowReader(t *testing.T, blocked Class) {
-	var block chan struct{} // made in the bubble by whoever comes first
+	var block chan struct{} // created lazily, so that it belongs to the synctest bubble
 	var once sync.Once
 	gate := func() chan struct{} { once.Do(func() { block = make(chan struct{}) }); return block }
 	setup := func(i int, m *member) {
@@ -358,7 +359,8 @@ func TestCalls(t *testing.T) {
 		short, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()
 		began = time.Now()
-		if _, err := ms[0].mesh.Call(short, to, MethodBatch, []byte("hang")); !errors.Is(err, context.DeadlineExceeded) || time.Since(began) > 1500*time.Millisecond {
+		_, err := ms[0].mesh.Call(short, to, MethodBatch, []byte("hang"))
+		if !errors.Is(err, context.DeadlineExceeded) || time.Since(began) > 1500*time.Millisecond {
 			t.Errorf("%v after %v", err, time.Since(began))
 		}
 		// Many calls that hang: the others wait for their turn and no longer than their deadline.
@@ -391,7 +393,8 @@ func TestAnswerLimit(t *testing.T) {
 			_, _ = s.Write([]byte{0x7f, 0, 0, 0, answerOK})
 			_ = s.Close()
 		})
-		if _, err := ms[0].mesh.Call(context.Background(), ms[1].nation, MethodEntries, nil); !errors.Is(err, errFrame) {
+		_, err := ms[0].mesh.Call(context.Background(), ms[1].nation, MethodEntries, nil)
+		if !errors.Is(err, errFrame) {
 			t.Errorf("want a bad frame: %v", err)
 		}
 		if s := ms[0].status(ms[1].nation); s.Violations != 1 {
@@ -419,8 +422,8 @@ func TestConfig(t *testing.T) {
 	}
 }
 
-// TestOtherProtocol would catch a nation that counts as connected while no word of its program is understood, one that
-// disturbs the others, and one that is not taken back once its program speaks as theirs do.
+// TestOtherProtocol would catch a peer with another protocol version that counts as connected, disturbs the other
+// connections, or is not accepted after its upgrade.
 func TestOtherProtocol(t *testing.T) {
 	for _, other := range []int{ProtocolVersion - 1, ProtocolVersion + 1} {
 		speak := func(i int, m *member) {

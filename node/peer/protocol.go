@@ -13,12 +13,12 @@ import (
 	"truceline/treaty"
 )
 
-// ProtocolVersion is that of what nations say to each other. A change that older programs would misread raises it, and
-// all nations that do not speak it yet count as away.
+// ProtocolVersion is the version of the wire protocol. It rises with any change that older releases would misread.
+// Nations with another version count as disconnected.
 const ProtocolVersion = 2
 
-// protocol names streams of one kind. It carries the accord's digest: nodes of two accords may share keys, and
-// have nothing to say to each other.
+// protocol returns the ID of one kind of stream. It includes the accord's digest, because nodes of two accords may
+// share keys but must not exchange messages.
 func (m *Mesh) protocol(what string) protocol.ID {
 	return protocol.ID(fmt.Sprintf("/truceline/%d/%s/%s", m.version, m.cfg.Net.Digest.Short(), what))
 }
@@ -27,24 +27,24 @@ func (m *Mesh) protocol(what string) protocol.ID {
 // offers it.
 const supportsName = "supports"
 
-// rulesName and a number is another: who offers it reads accords' rules up to that set. Programs that know none offer
-// none.
+// rulesName, followed by a number, is a protocol without messages that advertises the newest rules that a node
+// supports. Releases that predate numbered rules do not offer it.
 const rulesName = "rules-"
 
-// program is what a peer has told of its program, as far as it is about this accord.
-type program struct {
-	speaks bool   // this program's protocol
-	other  int    // the newest other version of it
-	rules  uint32 // the newest set of rules that it reads
-	// otherAccord: it offers Truceline's protocols, but none of this accord.
+// capabilities summarizes the protocols that a peer advertises for this accord.
+type capabilities struct {
+	compatible bool   // the peer supports this node's protocol version
+	other      int    // the newest other version that it supports
+	rules      uint32 // the newest rules that it supports
+	// otherAccord is set if the peer offers Truceline's protocols only for other accords.
 	otherAccord bool
 }
 
-// programOf reads what a peer offers; nothing of one that has not told yet.
-func (m *Mesh) programOf(id peer.ID) (t program) {
+// capabilitiesOf returns a peer's capabilities, or the zero value if it has not advertised any yet.
+func (m *Mesh) capabilitiesOf(id peer.ID) (t capabilities) {
 	offers, _ := m.cfg.Host.Peerstore().GetProtocols(id) // the host's peerstore is in memory
 	for _, p := range offers {
-		part := strings.Split(string(p), "/") // as protocol makes it
+		part := strings.Split(string(p), "/") // the format of Mesh.protocol
 		if len(part) != 5 || part[1] != "truceline" {
 			continue
 		}
@@ -60,12 +60,12 @@ func (m *Mesh) programOf(id peer.ID) (t program) {
 			t.other = max(t.other, version)
 			continue
 		}
-		t.speaks = true
+		t.compatible = true
 		if set, err := strconv.ParseUint(strings.TrimPrefix(part[4], rulesName), 10, 32); err == nil {
 			t.rules = max(t.rules, uint32(set))
 		}
 	}
-	t.otherAccord = t.otherAccord && !t.speaks && t.other == 0
+	t.otherAccord = t.otherAccord && !t.compatible && t.other == 0
 	return t
 }
 
@@ -77,8 +77,8 @@ func (m *Mesh) Serving(k Method) []treaty.Nation {
 	})
 }
 
-// silentProtocols tell peers about this program, and carry nothing.
-func (m *Mesh) silentProtocols() []protocol.ID {
+// markerProtocols returns the protocols that only advertise a capability, and carry no messages.
+func (m *Mesh) markerProtocols() []protocol.ID {
 	rules := uint32(treaty.NewestRules)
 	all := []protocol.ID{m.protocol(supportsName), m.protocol(rulesName + fmt.Sprint(rules))}
 	for k := range m.serve {
@@ -89,7 +89,7 @@ func (m *Mesh) silentProtocols() []protocol.ID {
 	return all
 }
 
-// followProtocols tells the links when peers say what they speak, which they do after each connection.
+// followProtocols updates the links when peers advertise their protocols, as they do on each new connection.
 func (m *Mesh) followProtocols(events event.Subscription) {
 	defer func() { _ = events.Close() }()
 	for {

@@ -10,7 +10,7 @@ import (
 // queue is the bounded outgoing queue to one peer for one class. Putting never blocks.
 type queue struct {
 	rule  classRule
-	wake  chan struct{} // one token: there may be something to take
+	wake  chan struct{} // signals that the queue may be non-empty
 	epoch atomic.Uint64 // see QueueState
 
 	mu      sync.Mutex
@@ -21,7 +21,7 @@ type queue struct {
 
 func newQueue(r classRule) *queue { return &queue{rule: r, wake: make(chan struct{}, 1)} }
 
-// put adds a message. It returns whether msg was taken, and how many messages were given up (older ones, or msg).
+// put reports whether msg was queued, and returns the number of dropped messages: older ones, or msg itself.
 func (q *queue) put(msg []byte) (taken bool, lost int) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -46,7 +46,7 @@ func (q *queue) put(msg []byte) (taken bool, lost int) {
 	return true, lost
 }
 
-// take removes what fits into one write: at least one message if there is any.
+// take removes the messages for one write: at least one, unless the queue is empty.
 func (q *queue) take() [][]byte {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -71,17 +71,17 @@ func (q *queue) lose(n int) {
 	q.mu.Unlock()
 }
 
-// state is the queue's length and losses, for Status.
+// state returns the numbers of queued and dropped messages.
 func (q *queue) state() (queued int, dropped uint64) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return len(q.msgs), q.dropped
 }
 
-// QueueState is what a sender needs to know to send each message once per connection.
+// QueueState describes an outgoing queue, so that a sender can send each message once per connection.
 type QueueState struct {
 	Connected bool
-	// Empty reports that no message waits; some may still be on their way.
+	// Empty reports that no message is queued. Some may still be in flight.
 	Empty bool
 	// Epoch rises when a connection ends or a stream breaks: messages sent under an earlier epoch may be lost.
 	Epoch uint64

@@ -10,23 +10,23 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 )
 
-// bodyPatience is how long the rest of a begun frame may take.
-const bodyPatience = 60 * time.Second
+// bodyTimeout bounds the time between a frame's header and the end of its body.
+const bodyTimeout = 60 * time.Second
 
 // maxWaiting bounds the streams of one class that wait for the reader of an older one to finish.
 const maxWaiting = 2
 
-// inbound is the one stream a peer may have in one class. A newer stream takes the place of the older: the peer has
-// lost it, or restarted.
+// inbound tracks a peer's single incoming stream of one class. A new stream replaces the old, since the peer has either
+// lost that or restarted.
 type inbound struct {
-	slot chan struct{} // held by the one that reads
+	slot chan struct{} // a lock held by the current reader
 
 	mu      sync.Mutex
 	current network.Stream
 	waiting int
 }
 
-// claim makes s the current stream and waits for its predecessor's reader. It returns false if s must go.
+// claim makes s the current stream, and waits for the previous reader to finish. It returns false if s must be closed.
 func (in *inbound) claim(ctx context.Context, s network.Stream) bool {
 	in.mu.Lock()
 	if in.waiting >= maxWaiting {
@@ -35,7 +35,7 @@ func (in *inbound) claim(ctx context.Context, s network.Stream) bool {
 	}
 	in.waiting++
 	if in.current != nil {
-		_ = in.current.Reset() // already broken, or now
+		_ = in.current.Reset() // unblock its reader
 	}
 	in.current = s
 	in.mu.Unlock()
@@ -71,13 +71,13 @@ func (in *inbound) drop() {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if in.current != nil {
-		_ = in.current.Reset() // its reader finds out
+		_ = in.current.Reset() // its reader gets an error and returns
 	}
 }
 
 // receive reads one class's stream from a peer until it ends.
 func (m *Mesh) receive(c Class, s network.Stream) {
-	defer func() { _ = s.Reset() }() // however it ends, nothing of it is left open
+	defer func() { _ = s.Reset() }() // release the stream on every path
 	l := m.links[m.roster.nation[s.Conn().RemotePeer()]]
 	if l == nil || l.barred() || !m.enter() {
 		return
@@ -109,7 +109,7 @@ func (m *Mesh) receive(c Class, s network.Stream) {
 		}
 		late := size > r.Buffered()
 		if late {
-			_ = s.SetReadDeadline(time.Now().Add(bodyPatience))
+			_ = s.SetReadDeadline(time.Now().Add(bodyTimeout))
 		}
 		msg, err := readBody(r, size)
 		if err != nil {

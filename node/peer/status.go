@@ -7,35 +7,34 @@ import (
 	"truceline/treaty"
 )
 
-// When a peer that breaks the protocol is dropped.
+// A peer with maxViolations within violationWindow is ignored for barFor.
 const (
 	maxViolations   = 3
 	violationWindow = 10 * time.Minute
 	barFor          = time.Minute
 )
 
-// maxVersion bounds what is shown of a peer's version.
+// maxVersion bounds the displayed length of a peer's user agent.
 const maxVersion = 100
 
-// PeerStatus is what an operator needs to know about one peer.
+// PeerStatus describes the connection to one peer, for the operator.
 type PeerStatus struct {
 	Nation    treaty.Nation `json:"nation"`
 	Peer      string        `json:"peer"`
 	Connected bool          `json:"connected"`
-	// Since is when the connection came up or went; zero if there has been none.
+	// Since is when the peer last connected or disconnected, or zero if it has never connected.
 	Since     time.Time     `json:"since,omitzero"`
 	Transport string        `json:"transport,omitempty"` // tcp or quic
 	Address   string        `json:"address,omitempty"`
 	RTT       time.Duration `json:"rtt_ns,omitempty"`
-	// ClockAhead is how far its clock was ahead of this node's at the last ping, give or take half a round trip; nil:
-	// it has not said.
+	// ClockAhead is the peer's clock offset at the last ping, accurate to half a round trip. It is nil if unknown.
 	ClockAhead *time.Duration `json:"clock_ahead_ns,omitempty"`
-	// Version is the program that it says it runs.
+	// Version is the release that the peer claims to run.
 	Version string `json:"version,omitempty"`
-	// OtherProtocol is the version of the nations' protocol that its program speaks, if not this program's: no message
-	// can pass, and it counts as not connected.
+	// OtherProtocol is the peer's protocol version, if it differs from this node's. Such a peer can exchange no
+	// messages, and counts as disconnected.
 	OtherProtocol int `json:"other_protocol,omitempty"`
-	// Rules is the newest set of accords' rules that its program reads; nil: it has not told yet.
+	// Rules is the newest version of the rules that the peer supports, or nil if unknown.
 	Rules *uint32 `json:"rules,omitempty"`
 	// LastError is the last failed dial, stream or ping.
 	LastError   string    `json:"last_error,omitempty"`
@@ -44,19 +43,19 @@ type PeerStatus struct {
 	// Violations counts breaches of the protocol since the node started.
 	Violations    uint64 `json:"violations"`
 	LastViolation string `json:"last_violation,omitempty"`
-	// DroppedUntil is set while nothing is taken in from the peer because of them.
+	// DroppedUntil is set while the peer is ignored because of its violations.
 	DroppedUntil time.Time     `json:"dropped_until,omitzero"`
 	Queues       []QueueStatus `json:"queues"`
 }
 
-// QueueStatus is one outgoing queue: its length, and what was given up since the node started.
+// QueueStatus gives an outgoing queue's length, and the number of messages dropped since startup.
 type QueueStatus struct {
 	Class   string `json:"class"`
 	Queued  int    `json:"queued"`
 	Dropped uint64 `json:"dropped"`
 }
 
-// Status is every other nation's, in roster order.
+// Status returns the status of every other nation, in roster order.
 func (m *Mesh) Status() []PeerStatus {
 	out := make([]PeerStatus, 0, len(m.order))
 	for _, n := range m.order {
@@ -80,7 +79,7 @@ func (m *Mesh) Status() []PeerStatus {
 	return out
 }
 
-// Connected is the nations with a connection now, rising.
+// Connected returns the connected nations, in ascending order.
 func (m *Mesh) Connected() []treaty.Nation {
 	var out []treaty.Nation
 	for _, n := range m.order {
@@ -91,9 +90,9 @@ func (m *Mesh) Connected() []treaty.Nation {
 	return out
 }
 
-// Violation counts a breach of the protocol against a nation. Users of the mesh report what only they can see, such as
-// a record that does not parse. After maxViolations within violationWindow nothing is taken in from the nation for
-// barFor; we go on sending to it, because its votes are its own affair and what it hears from us may repair it.
+// Violation counts a protocol violation against a nation. Callers report those that the mesh cannot see, such as a
+// malformed record. After maxViolations within violationWindow, the nation's messages are ignored for barFor. Sending
+// to it continues, because it still votes independently, and this node's messages may help it recover.
 func (m *Mesh) Violation(n treaty.Nation, reason string) {
 	l := m.links[n]
 	if l == nil {
@@ -122,7 +121,7 @@ func (m *Mesh) Violation(n treaty.Nation, reason string) {
 	}
 }
 
-// barred reports whether nothing is taken in from the peer now.
+// barred reports whether the peer's messages are currently ignored.
 func (l *link) barred() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

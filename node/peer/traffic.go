@@ -105,7 +105,8 @@ func (m *meteredTLS) SecureOutbound(ctx context.Context, c net.Conn, p peer.ID) 
 }
 
 func (m *meteredTLS) secure(
-	ctx context.Context, raw net.Conn, p peer.ID, handshake func(context.Context, net.Conn, peer.ID) (sec.SecureConn, error),
+	ctx context.Context, raw net.Conn, p peer.ID,
+	handshake func(context.Context, net.Conn, peer.ID) (sec.SecureConn, error),
 ) (sec.SecureConn, error) {
 	c := &meteredConn{Conn: raw, traffic: m.traffic}
 	secured, err := handshake(ctx, c, p)

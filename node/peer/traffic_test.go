@@ -12,7 +12,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Bytes on any stream count, whoever opened it: Raft's do not go through the mesh.
+// Would catch a counter that misses streams outside the mesh, such as Raft's.
 func TestTraffic(t *testing.T) {
 	for name, listen := range transports {
 		t.Run(name, func(t *testing.T) { testTraffic(t, listen) })
@@ -62,7 +62,7 @@ func testTraffic(t *testing.T, listen string) {
 			t.Fatal(err)
 		}
 		for _, m := range families[0].Metric {
-			// Beside them go the handshake, identify, and the headers of TLS, TCP and IP.
+			// The excess is the handshake, identify, and the headers of TLS, TCP and IP.
 			if n := m.Counter.GetValue(); n < size+2000 || n > size+20_000 {
 				t.Errorf("host %d, %s: %.0f bytes, and %d went there and back", i, m.Label[0].GetValue(), n, size)
 			}

@@ -15,23 +15,23 @@ import (
 	"truceline/treaty"
 )
 
-// Limits of one nation's queue. A nation that sends more than fits waits for itself and for nobody else.
+// Each nation's queue has its own limits, so a nation that exceeds them delays only itself.
 const (
-	// MaxPerNation is how many records beyond the last applied one are kept for one author: about 4 s of the fastest
-	// nation measured.
+	// MaxPerNation bounds an author's records beyond its last applied one. It is about 4 s at the highest measured
+	// rate.
 	MaxPerNation = 8192
 	// MaxBytesPerNation bounds their bytes.
 	MaxBytesPerNation = 16 << 20
-	// MaxEntry bounds one entry of the order: hashicorp/raft suggests at most 512 KiB.
+	// MaxEntry bounds one Raft entry. hashicorp/raft suggests at most 512 KiB.
 	MaxEntry = 512 << 10
 	// packSize is how far Pack fills an entry. An entry travels in one frame, which must cross a slow link in seconds.
 	packSize = 64 << 10
 )
 
-// ErrFull says that the author's queue is full: it must wait until some of its records are ordered.
+// ErrFull means that the author's queue is full until some of its records are ordered.
 var ErrFull = errors.New("this nation's queue is full; wait until some of its records are ordered")
 
-// Pool is the queues. The zero value is not usable; call New.
+// Pool holds one queue for each nation. The zero value is not usable; call New.
 type Pool struct {
 	net *treaty.Network
 
@@ -39,14 +39,14 @@ type Pool struct {
 	queues    map[treaty.Nation]*authorQueue
 	nations   []treaty.Nation
 	byID      map[treaty.Hash]*treaty.Record
-	firstTurn int // whose queue the next entry begins with
+	firstTurn int // the queue with which the next entry begins
 	added     chan struct{}
 }
 
 // authorQueue is one author's queue; Pool.mu guards it.
 type authorQueue struct {
-	applied   uint64 // last number in the ledger (tentative or final)
-	proposed  uint64 // last number handed to Raft by us as leader
+	applied   uint64 // the last sequence number in the ledger, tentative or final
+	proposed  uint64 // the last sequence number that this node has proposed as the leader
 	held      map[uint64]heldRecord
 	bytes     int
 	appliedAt time.Time // when applied last rose
@@ -57,7 +57,7 @@ type heldRecord struct {
 	at time.Time
 }
 
-// New makes empty queues for the members of a network.
+// New returns an empty Pool for the members of a network.
 func New(net *treaty.Network) *Pool {
 	nations := net.Nations()
 	p := &Pool{
@@ -71,10 +71,10 @@ func New(net *treaty.Network) *Pool {
 	return p
 }
 
-// Added is signalled, without blocking anybody, when there may be something to propose.
+// Added returns a channel that receives when there may be records to propose. Signalling it never blocks.
 func (p *Pool) Added() <-chan struct{} { return p.added }
 
-// Add keeps a verified record and reports whether it is new here. Errors: ErrFull, and those of treaty.Network.Admit.
+// Add stores a verified record, and reports whether it is new. It may return ErrFull or an error of Network.Admit.
 func (p *Pool) Add(r *treaty.Record, now time.Time) (bool, error) {
 	if err := p.net.Admit(r); err != nil {
 		return false, err
@@ -86,10 +86,10 @@ func (p *Pool) Add(r *treaty.Record, now time.Time) (bool, error) {
 		return false, nil
 	}
 	if _, have := l.held[r.Seq]; have {
-		return false, nil // the same, or a second one of this number: the first we saw stands
+		return false, nil // a duplicate or a conflicting record: the first one stays
 	}
-	// The next one always fits: an author that fills its queue behind a hole cannot make this node, perhaps the leader,
-	// leave out what everybody else holds.
+	// The next record always fits. Otherwise an author could fill its queue behind a gap, and so make the leader omit a
+	// record that all other nodes hold.
 	if r.Seq != l.applied+1 && (r.Seq > l.applied+MaxPerNation || l.bytes+len(r.Raw()) > MaxBytesPerNation) {
 		return false, fmt.Errorf("%s, record %d: %w", r.Nation, r.Seq, ErrFull)
 	}
@@ -107,7 +107,7 @@ func (p *Pool) signal() {
 	}
 }
 
-// Get finds a held record by its id: what is in here need not be verified again.
+// Get returns a record by its id. Records in the pool need no further verification.
 func (p *Pool) Get(id treaty.Hash) (*treaty.Record, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -115,7 +115,7 @@ func (p *Pool) Get(id treaty.Hash) (*treaty.Record, bool) {
 	return r, ok
 }
 
-// Held is what is kept of one author's number, nil if nothing is.
+// Held returns an author's record with the given sequence number, or nil.
 func (p *Pool) Held(n treaty.Nation, seq uint64) *treaty.Record {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -149,8 +149,8 @@ func (p *Pool) Applied(n treaty.Nation, seq uint64) {
 	l.proposed = max(l.proposed, seq)
 }
 
-// Rewind tells the pool that the tentative ledger was thrown away: a nation's last applied number is lower again. What
-// was dropped from the pool must be added again, or comes with the order.
+// Rewind lowers a nation's last applied sequence number after a rollback. The pool has already dropped the records
+// above it, so the caller must add them again unless Raft redelivers them.
 func (p *Pool) Rewind(n treaty.Nation, seq uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -159,7 +159,7 @@ func (p *Pool) Rewind(n treaty.Nation, seq uint64) {
 	}
 }
 
-// Repropose forgets what was handed to Raft and not applied: after a change of leader it may never arrive.
+// Repropose makes proposed but unapplied records available to Pack again, since a change of leader may lose them.
 func (p *Pool) Repropose() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -169,8 +169,8 @@ func (p *Pool) Repropose() {
 	p.signal()
 }
 
-// Pack takes the next entry for the order: records of all nations in their authors' order, each queue in turn so that
-// one nation's flood delays only itself, at most packSize bytes or one record. Nil when there is nothing.
+// Pack returns the next Raft entry, or nil if no record is ready. It serves the queues round-robin and each in
+// sequence, so a flooding nation delays only itself. An entry exceeds packSize only if it holds a single record.
 func (p *Pool) Pack() []byte {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -216,11 +216,11 @@ func (p *Pool) OnlySeals() bool {
 	return true
 }
 
-// entryVersion is the first byte of an entry of the order.
+// entryVersion is the first byte of a Raft entry.
 const entryVersion = 1
 
-// SplitEntry reads an entry of the order: record after record, each with its length, nothing else. The leader that
-// packed it may lie, so everything is bounded; the bytes of the records are not looked at.
+// SplitEntry splits a Raft entry into its length-prefixed records, without parsing them. It checks all lengths, because
+// the leader may be hostile.
 func SplitEntry(b []byte) ([][]byte, error) {
 	if len(b) > MaxEntry || len(b) == 0 || b[0] != entryVersion {
 		return nil, fmt.Errorf("%w: entry of %d bytes", treaty.ErrMalformed, len(b))
@@ -238,9 +238,9 @@ func SplitEntry(b []byte) ([][]byte, error) {
 	return raws, nil
 }
 
-// Overdue is the first record that could have been ordered and was not for longer than limit, nil when there is none:
-// the author's next number, held that long. Of an author that has more than its Share waiting, it has been the next one
-// that long: who floods the order waits for itself, and gives nobody a reason to object.
+// Overdue returns a record that is next in its author's sequence and has waited longer than limit, or nil. If the
+// author exceeds its Share, the wait counts only from when the record became the next. A nation therefore cannot make
+// the leader look like a censor by flooding it.
 func (p *Pool) Overdue(now time.Time, limit time.Duration) *treaty.Record {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -258,19 +258,19 @@ func (p *Pool) Overdue(now time.Time, limit time.Duration) *treaty.Record {
 	return nil
 }
 
-// NextRecord is the record of one author that the order should bring next, held since a time; Flooded says that its
-// author has more than Share waiting, so it may have to queue.
+// NextRecord is an author's first unordered record, with its time of arrival. Flooded means that the author exceeds its
+// Share, so a delay is expected.
 type NextRecord struct {
 	Record  *treaty.Record
 	Since   time.Time
 	Flooded bool
 }
 
-// Share is what one author may have waiting and still expect each record to be ordered in time: 40 nations' shares are
-// 20 MiB, which the slowest network measured orders within seconds.
+// Share is the backlog in bytes up to which an author can expect timely ordering. The shares of 40 nations total 20
+// MiB, which the slowest measured network orders within seconds.
 const Share = 512 << 10
 
-// NextRecords are the next records of all authors that have any waiting.
+// NextRecords returns the next record of each author that has one.
 func (p *Pool) NextRecords() (next []NextRecord) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -317,7 +317,7 @@ func (p *Pool) Waiting(now time.Time, age time.Duration) (byAuthor [][]*treaty.R
 	return byAuthor
 }
 
-// Lens is how many records of each nation wait.
+// Lens returns the length of each nation's queue.
 func (p *Pool) Lens() map[treaty.Nation]int {
 	p.mu.Lock()
 	defer p.mu.Unlock()

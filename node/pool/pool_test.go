@@ -43,7 +43,8 @@ func TestPackKeepsEachAuthorsOrder(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if next[r.Nation]++; r.Seq != next[r.Nation] {
+		next[r.Nation]++
+		if r.Seq != next[r.Nation] {
 			t.Errorf("%s: record %d at place %d", r.Nation, r.Seq, next[r.Nation])
 		}
 	}
@@ -63,8 +64,8 @@ func TestPackKeepsEachAuthorsOrder(t *testing.T) {
 	}
 }
 
-// One nation's flood must not take another's place.
-func TestFloodFillsOnlyItsOwnLane(t *testing.T) {
+// One nation's flood must not use another's quota.
+func TestFloodFillsOnlyItsOwnQueue(t *testing.T) {
 	f := treatytest.New(4)
 	p := New(f.Net)
 	now := time.Now()
@@ -91,14 +92,14 @@ func FuzzSplitEntry(f *testing.F) {
 			n += len(r)
 		}
 		if n > len(b) || !bytes.HasPrefix(b, []byte{1}) {
-			t.Fatal("more came out than went in")
+			t.Fatal("the records are longer than their entry")
 		}
 	})
 }
 
-// Would catch a nation that fills its queue at one node behind a hole: the record that fits the hole, which everybody
-// else holds, must come in there too, or that node is blamed as leader for leaving it out.
-func TestTheNextOneAlwaysFits(t *testing.T) {
+// A nation fills its queue at one node behind a gap. That node must still accept the missing record, which all others
+// hold, or as the leader it would be blamed for omitting it.
+func TestNextRecordAlwaysFits(t *testing.T) {
 	f := treatytest.New(4)
 	p := New(f.Net)
 	now := time.Now()
@@ -155,7 +156,8 @@ func TestRepeatsFitTheLink(t *testing.T) {
 	}
 	size, small := 0, 0
 	for _, r := range slices.Concat(p.Waiting(now.Add(time.Minute), time.Second)...) {
-		if size += len(r.Raw()); r.Nation == "DNK" {
+		size += len(r.Raw())
+		if r.Nation == "DNK" {
 			small++
 		}
 	}
@@ -189,7 +191,7 @@ func TestSmallRecordFitsBesideLargeOnes(t *testing.T) {
 		size += len(put(k, large).Raw())
 	}
 	if size < MaxEntry {
-		t.Fatalf("they are %d bytes and all fit: this tests nothing", size)
+		t.Fatalf("all %d bytes fit in an entry, so the test is vacuous", size)
 	}
 	small := put(ks[11], &treaty.Remark{Text: "x"})
 	if entry := p.Pack(); !bytes.Contains(entry, small.Raw()) {
@@ -197,9 +199,8 @@ func TestSmallRecordFitsBesideLargeOnes(t *testing.T) {
 	}
 }
 
-// A nation that has more waiting than its share waits for itself. Catches one that stops finality by flooding: its
-// backlog would be a reason for everybody to object. And a censor that is excused by it: the next record must still
-// come.
+// Would catch a nation that stops finality by flooding, because all nodes object to its backlog. Would also catch a
+// censor that the flood excuses: the next record must still be ordered in time.
 func TestFloodIsNoObjection(t *testing.T) {
 	f := treatytest.New(4)
 	p := New(f.Net)
@@ -216,17 +217,17 @@ func TestFloodIsNoObjection(t *testing.T) {
 	}
 	limit := 20 * time.Second
 	if r := p.Overdue(time.Now(), limit); r == nil {
-		t.Error("nothing was ordered for a minute, and nobody objects")
+		t.Error("no record is overdue after a minute without ordering")
 	}
 	p.Applied("AUT", 10)
 	if r := p.Overdue(time.Now(), limit); r != nil {
-		t.Errorf("record %d was the next one for no time at all, and everybody objects", r.Seq)
+		t.Errorf("record %d is overdue although it has only just become the next", r.Seq)
 	}
 	if r := p.Overdue(time.Now().Add(time.Minute), limit); r == nil || r.Seq != 11 {
-		t.Errorf("the next record was left out for a minute, and %v is objected to", r)
+		t.Errorf("the overdue record is %v, want number 11", r)
 	}
 	p.Applied("AUT", 180)
 	if r := p.Overdue(time.Now(), limit); r == nil {
-		t.Error("what waits within its author's share was left out for a minute, and nobody objects")
+		t.Error("a backlog within the author's share is not overdue after a minute")
 	}
 }

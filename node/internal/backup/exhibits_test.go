@@ -23,7 +23,8 @@ func TestExhibitsAreRestored(t *testing.T) {
 	private, _, privateErr := store.Put(strings.NewReader("private"), 7)
 	wanted := exhibitstore.File{Hash: treaty.Hash{1}, Size: 1}
 	var archive bytes.Buffer
-	err := errors.Join(filedErr, privateErr, store.Keep(exhibitstore.File{Hash: filed, Size: size}), store.Fetch(wanted),
+	err := errors.Join(filedErr, privateErr, store.Keep(exhibitstore.File{Hash: filed, Size: size}),
+		store.Fetch(wanted),
 		WriteStopped(&archive, data, Info{}))
 	if _, _, restoreErr := Restore(&archive, restored, nil); err != nil || restoreErr != nil {
 		t.Fatal(err, restoreErr)
@@ -31,12 +32,14 @@ func TestExhibitsAreRestored(t *testing.T) {
 	store = exhibitstore.New(exhibitstore.Config{FS: vfs.Default, Dir: restored})
 	_, filedErr = store.Describe(filed)
 	_, privateErr = store.Describe(private)
-	if status := store.Status(wanted.Hash); filedErr != nil || privateErr == nil || status.State != exhibitstore.Fetching {
+	status := store.Status(wanted.Hash)
+	if filedErr != nil || privateErr == nil || status.State != exhibitstore.Fetching {
 		t.Errorf("filed: %v; private: %v; wanted: %+v", filedErr, privateErr, status)
 	}
 
 	path := filepath.Join(data, exhibitstore.Folder, filed.String())
-	if err := errors.Join(os.WriteFile(path, []byte("faked"), 0o600), WriteStopped(&archive, data, Info{})); err != nil {
+	err = errors.Join(os.WriteFile(path, []byte("faked"), 0o600), WriteStopped(&archive, data, Info{}))
+	if err != nil {
 		t.Fatal(err)
 	}
 	_, _, err = Check(&archive, nil)

@@ -44,18 +44,21 @@ func connect(t *testing.T, bitsPerSecond int, oneWay time.Duration) (nations []*
 		bitsPerSecond = 100e6
 		host, err := peer.NewHost(peer.HostConfig{
 			Net: fixture.Net, Nation: name, Key: fixture.Keys[name].Node, Listen: addresses[name], Log: log,
-			Options: []libp2p.Option{simlibp2p.QUICSimnet(wire, simnet.NodeBiDiLinkSettings{Downlink: link, Uplink: link})},
+			Options: []libp2p.Option{
+				simlibp2p.QUICSimnet(wire, simnet.NodeBiDiLinkSettings{Downlink: link, Uplink: link}),
+			},
 		})
 		check(t, err)
 		n := &nation{Store: newStore(t, vfs.NewCrashableMem(), "/data")}
 		n.mesh, err = peer.New(peer.Config{
-			Host: host, Net: fixture.Net, Nation: name, Peers: addresses, Registerer: prometheus.NewRegistry(), Log: log,
+			Host: host, Net: fixture.Net, Nation: name, Peers: addresses,
+			Registerer: prometheus.NewRegistry(), Log: log,
 			Handler: func(treaty.Nation, peer.Class, []byte) {},
 		})
 		check(t, err)
 		if i < 3 {
-			n.mesh.Handle(peer.MethodExhibit, func(ctx context.Context, from treaty.Nation, req []byte) ([]byte, error) {
-				chunk, err := n.Serve(ctx, from, req)
+			n.mesh.Handle(peer.MethodExhibit, func(ctx context.Context, k treaty.Nation, req []byte) ([]byte, error) {
+				chunk, err := n.Serve(ctx, k, req)
 				n.served.Add(int64(len(chunk)))
 				return chunk, err
 			})

@@ -39,8 +39,8 @@ func TestCheckSupport(t *testing.T) {
 			founding: treatytest.New(5).Founding(), now: early,
 			want: "names no accord that it follows",
 		},
-		"a day before, and on": {founding: next.Founding(), now: early.Add(time.Second), want: "1 minute before"},
-		"supported already":    {founding: next.Founding(), own: good, now: early, want: "supports it already"},
+		"less than the lead time": {founding: next.Founding(), now: early.Add(time.Second), want: "1 minute before"},
+		"supported already":       {founding: next.Founding(), own: good, now: early, want: "supports it already"},
 		"after the decision": {
 			founding: next.Founding(), state: decided, now: early,
 			want: "continue with truceline node join",
@@ -49,7 +49,7 @@ func TestCheckSupport(t *testing.T) {
 			founding: treatytest.Next(first, 4, nil).Founding(), state: decided, now: early,
 			want: "needs a successor of that accord",
 		},
-		"nothing to take back": {now: early, want: "supports no successor"},
+		"no support to retract": {now: early, want: "supports no successor"},
 		"unknown rules": {founding: treatytest.Next(first, 5, func(a *treaty.Accord) {
 			a.Policy.Rules = treaty.NewestRules + 1
 		}).Founding(), now: early, want: "upgrade"},
@@ -68,7 +68,7 @@ func TestCheckSupport(t *testing.T) {
 	}
 	b, _, err := checkSupport(first.Net.Accord, succession.New(first.Net), good, early, nil)
 	if err != nil || *b != (treaty.Support{}) {
-		t.Errorf("taken back: %+v, %v", b, err)
+		t.Errorf("retracted support: %+v, %v", b, err)
 	}
 }
 
@@ -94,7 +94,7 @@ func TestOutdatedNations(t *testing.T) {
 			t.Errorf("%+v: %v, %v", c, older, err)
 		}
 		if err != nil && !strings.Contains(err.Error(), "BEL, CZE run versions") {
-			t.Errorf("nobody is named: %v", err)
+			t.Errorf("the error does not name the nations: %v", err)
 		}
 	}
 }

@@ -18,7 +18,8 @@ import (
 )
 
 func open(w *ledgertest.World) *Index {
-	x := ledgertest.Must(Open(Config{Net: w.Net.Ledger(), Log: w.Ledger, DB: w.DB, Logger: slog.New(slog.DiscardHandler)}))
+	cfg := Config{Net: w.Net.Ledger(), Log: w.Ledger, DB: w.DB, Logger: slog.New(slog.DiscardHandler)}
+	x := ledgertest.Must(Open(cfg))
 	return ledgertest.Must(x, x.CatchUp(w.T.Context()))
 }
 
@@ -123,7 +124,8 @@ func BenchmarkFilter(b *testing.B) {
 	ledgertest.Must(0, w.DB.Flush())
 	x.indexed.Store(End)
 	for name, f := range map[string]*Filter{
-		"party=B": {Party: "B"}, "clause=1&near=12,12,5": {Clause: "1", Near: &Near{12, 12, 5}}, "party=A": {Party: "A"},
+		"party=B": {Party: "B"}, "clause=1&near=12,12,5": {Clause: "1", Near: &Near{12, 12, 5}},
+		"party=A": {Party: "A"},
 	} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {

@@ -35,7 +35,8 @@ func TestExhibitFiles(t *testing.T) {
 		{"GET", name, "secret", "", 0, http.StatusOK},
 	} {
 		r := httptest.NewRequest(c.method, "http://127.0.0.1"+exhibitFilesPath+c.name, strings.NewReader(file))
-		r.ContentLength, r.Header = c.size, http.Header{"Authorization": {"Bearer " + c.token}, "Sec-Fetch-Site": {c.site}}
+		r.ContentLength = c.size
+		r.Header = http.Header{"Authorization": {"Bearer " + c.token}, "Sec-Fetch-Site": {c.site}}
 		w = httptest.NewRecorder()
 		h.ServeHTTP(w, r)
 		if w.Code != c.want {

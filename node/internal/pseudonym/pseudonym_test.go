@@ -22,7 +22,8 @@ func report(at treaty.Position) treaty.Detection {
 }
 
 func TestConceal(t *testing.T) {
-	book, original := New(bytes.Repeat([]byte{1}, KeySize)), report(treaty.Position{LatE7: 480_123_456, LonE7: 378_765_432})
+	book := New(bytes.Repeat([]byte{1}, KeySize))
+	original := report(treaty.Position{LatE7: 480_123_456, LonE7: 378_765_432})
 	hidden := book.Conceal(original)
 	if err := hidden.Check(); err != nil || bytes.Contains(treaty.Encode(&hidden), []byte("olena")) ||
 		hidden.Pose.Position == original.Pose.Position {
@@ -41,8 +42,8 @@ func TestConceal(t *testing.T) {
 	}
 }
 
-// Would catch a post that moves farther than its stated uncertainty allows, and a coarse cell that narrows down a fine
-// one.
+// Would catch an observer's position that moves farther than its stated uncertainty allows, and a coarse cell that
+// narrows down a fine one.
 func TestCoarsened(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	for range 5000 {

@@ -45,18 +45,18 @@ func TestChangeOfAccord(t *testing.T) {
 			"2 of 4 nations support it, and 3 must. Missing: AUT, DNK",
 		},
 		{"there is more time", supported("BEL", "CZE"), -0.1, "", ""},
-		{"f nations can call nobody", supported("BEL"), 0, "", ""},
-		{"this nation wants it alone", supported("AUT"), 1, "support-missing!", "BEL, CZE, DNK"},
-		{"it has joined what nobody supports", func(s *Status) {
+		{"f supporters raise no alarm", supported("BEL"), 0, "", ""},
+		{"only this nation supports it", supported("AUT"), 1, "support-missing!", "BEL, CZE, DNK"},
+		{"this nation has joined a successor without support", func(s *Status) {
 			supported()(s)
 			s.Accords = []Accord{joined}
 		}, 1, "support-missing!", "0 of 4 nations support it"},
 		{"too late", supported("AUT", "BEL"), 2, "change-failed!", "2 of 4 nations supported it in time, and 3 must"},
 		{
-			"long ago, and this nation supports it still", supported("AUT", "BEL"), 9, "change-failed!",
+			"failed long ago, still supported here", supported("AUT", "BEL"), 9, "change-failed!",
 			"The present accord stays in force",
 		},
-		{"long ago, and it never did", supported("BEL", "CZE"), 9, "", ""},
+		{"failed long ago, never supported here", supported("BEL", "CZE"), 9, "", ""},
 		{"another is decided", func(s *Status) {
 			decided(joined)(s)
 			s.Successors = append(s.Successors,
@@ -68,20 +68,20 @@ func TestChangeOfAccord(t *testing.T) {
 			"takeover", "",
 		},
 		{
-			"they have not", decided(Accord{Accord: next, Runs: true, Wrong: "no quorum"}), 2, "successor!",
+			"the others are late", decided(Accord{Accord: next, Runs: true, Wrong: "no quorum"}), 2, "successor!",
 			"not ready: no quorum",
 		},
 		{
-			"it cannot run", decided(Accord{Accord: next, Why: "no keys"}), 0, "successor!",
+			"the successor's node cannot run", decided(Accord{Accord: next, Why: "no keys"}), 0, "successor!",
 			"has a fault: no keys",
 		},
 		{
-			"it has taken over", decided(Accord{Accord: next, Runs: true, Front: true, Wrong: "the disk"}), 4, "",
-			"",
+			"the successor has taken over", decided(Accord{Accord: next, Runs: true, Front: true, Wrong: "the disk"}),
+			4, "", "",
 		},
 		{"this nation leaves", decided(outside), 0, "leaving", "AUT is not a member of it"},
-		{"it has left", decided(outside), 33, "leaving", "took over at"},
-		{"its node is needed no more", func(s *Status) {
+		{"this nation has left", decided(outside), 33, "leaving", "took over at"},
+		{"this node is no longer needed", func(s *Status) {
 			decided(outside)(s)
 			s.Network.Node.Margin, s.Peers[0].Connected, s.KeysAt = -2, false, "/k"
 		}, 35, "accord-ended!", "this node is no longer needed"},
@@ -94,7 +94,7 @@ func TestChangeOfAccord(t *testing.T) {
 		{"the next accord lacks a connection", func(s *Status) {
 			s.Accords = []Accord{{Accord: next, From: treaty.TimeOf(at(day)), Away: []treaty.Nation{"EST"}}}
 		}, 0, "successor-unconnected", "no connection yet with EST"},
-		{"they are gone", func(s *Status) { s.Accords = []Accord{{Accord: next, Ended: true}} }, 0, "", ""},
+		{"old keys are destroyed", func(s *Status) { s.Accords = []Accord{{Accord: next, Ended: true}} }, 0, "", ""},
 	} {
 		s := healthy()
 		for _, k := range []treaty.Nation{"AUT", "BEL", "CZE", "DNK"} {
@@ -114,7 +114,7 @@ func TestChangeOfAccord(t *testing.T) {
 				t.Errorf("%s: %+v, want %q", c.history, k, c.words)
 			}
 			if k.Kind == alert.AccordEnded && !strings.Contains(k.Do, "node.key in /k") {
-				t.Errorf("%s: it does not say which keys: %s", c.history, k.Do)
+				t.Errorf("%s: the remedy does not name the keys: %s", c.history, k.Do)
 			}
 		}
 		if g := strings.Join(got, ", "); g != c.want {

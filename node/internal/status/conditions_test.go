@@ -65,13 +65,13 @@ func TestConditions(t *testing.T) {
 	for _, c := range []struct {
 		history string
 		happen  func(*Status)
-		want    string // kind, what it is about, since and until in seconds after noon
+		want    string // kind, subject, and since and until in seconds after noon
 	}{
 		{"a quiet night", func(s *Status) { s.FinalAt = at(-50) }, ""},
 		{"a record has waited for 14 s", func(s *Status) { s.WaitsSince = noon; s.advance(14) }, ""},
-		{"for 15 s", func(s *Status) { s.WaitsSince = noon; s.advance(15) }, "finality since 0"},
-		{"one nation went", func(s *Status) { away(s, 1, -3) }, "no-margin since -3, nations-away since -3"},
-		{"another one", func(s *Status) {
+		{"a record has waited for 15 s", func(s *Status) { s.WaitsSince = noon; s.advance(15) }, "finality since 0"},
+		{"one nation is disconnected", func(s *Status) { away(s, 1, -3) }, "no-margin since -3, nations-away since -3"},
+		{"two nations are disconnected", func(s *Status) {
 			away(s, 1, -3)
 			away(s, 0, -1)
 			s.Problems = []member.Problem{{Kind: member.NoQuorum, Text: "too few"}}
@@ -87,7 +87,7 @@ func TestConditions(t *testing.T) {
 			s.ElsewhereAt, s.Problems = noon, []member.Problem{{Kind: member.KeyElsewhere}}
 			s.advance(3599)
 		}, "key-elsewhere, sensors-silent array since 0"},
-		{"that was an hour ago", func(s *Status) {
+		{"a copy of the node ran an hour ago", func(s *Status) {
 			s.ElsewhereAt = noon
 			s.advance(3600)
 		}, "sensors-silent array since 0"},
@@ -95,10 +95,10 @@ func TestConditions(t *testing.T) {
 			s.Network.Node.Problem = "Raft has no leader"
 		}, "problem"},
 		{"one nation's clock is off", func(s *Status) { *s.Peers[0].ClockAhead = time.Hour }, ""},
-		{"ours is", func(s *Status) {
+		{"this node's clock is off", func(s *Status) {
 			*s.Peers[0].ClockAhead, *s.Peers[2].ClockAhead = 1100*time.Millisecond, time.Hour
 		}, "clock"},
-		{"ours is, and only two say so", func(s *Status) {
+		{"only two peers report a clock offset", func(s *Status) {
 			for i := range 2 {
 				*s.Peers[i].ClockAhead = time.Hour
 			}
@@ -108,7 +108,7 @@ func TestConditions(t *testing.T) {
 		{"a small disk has room", func(s *Status) { s.Disk = Disk{Free: 1 << 30, Total: 2 << 30} }, ""},
 		{"the disk is full", func(s *Status) { s.Disk.Free, s.Sensors.Low = 1<<20, true }, "disk-full"},
 		{"the array is silent", func(s *Status) { s.advance(901) }, "sensors-silent array since 0"},
-		{"it may be", func(s *Status) { s.Silence["array"] = 0; s.advance(1e6) }, ""},
+		{"the array is allowed to be silent", func(s *Status) { s.Silence["array"] = 0; s.advance(1e6) }, ""},
 		{"nothing heard, and the node has just started", func(s *Status) {
 			s.Sensors.Sources[0].Heard, s.Network.Node.Uptime = 0, time.Minute
 		}, ""},
@@ -120,9 +120,9 @@ func TestConditions(t *testing.T) {
 			s.Clock.Speed = 10
 			s.advance(91)
 		}, "sensors-silent array since 0"},
-		{"the array is lost", func(s *Status) { s.Sensors.Sources[0].Connected = false }, "source-down array"},
-		{"the array was lost twice", func(s *Status) { s.Sensors.Sources[0].Losses = []time.Time{noon, noon} }, ""},
-		{"its adapter crashes again and again, and runs just now", func(s *Status) {
+		{"the array is disconnected", func(s *Status) { s.Sensors.Sources[0].Connected = false }, "source-down array"},
+		{"the array dropped twice", func(s *Status) { s.Sensors.Sources[0].Losses = []time.Time{noon, noon} }, ""},
+		{"the adapter keeps crashing, but is running now", func(s *Status) {
 			s.Sensors.Sources[0].Losses = []time.Time{
 				noon, noon.Add(time.Second), noon.Add(2 * time.Second),
 				noon.Add(3 * time.Second), noon.Add(4 * time.Second),
@@ -132,7 +132,7 @@ func TestConditions(t *testing.T) {
 			s.Sensors.Sources[0].LateAt, s.Sensors.Sources[0].LateBy = treaty.TimeOf(noon), time.Hour
 			s.advance(599)
 		}, "sensors-late array"},
-		{"it was put right", func(s *Status) {
+		{"the sensor's clock was corrected", func(s *Status) {
 			s.Sensors.Sources[0].LateAt, s.Sensors.Sources[0].LateBy = treaty.TimeOf(noon), time.Hour
 			s.advance(600)
 		}, ""},
@@ -158,17 +158,17 @@ func TestConditions(t *testing.T) {
 				treaty.TimeOf(at(100)),
 			}}
 		}, "review " + incident.String() + " since -20 until 100"},
-		{"too late", func(s *Status) {
+		{"a review is overdue", func(s *Status) {
 			s.Review, s.Reviews = 3, []Review{{incident, treaty.Breach, treaty.TimeOf(at(-20)), 0}}
 		}, "review " + incident.String() + " since -20, review more"},
-		{"a consultation, and our government is silent", func(s *Status) {
+		{"our government owes an answer in a consultation", func(s *Status) {
 			s.Consultations = []Consultation{{
 				ID: incident, Party: "A", State: treaty.ConsultationOpen, Round: 2,
 				Began: treaty.TimeOf(at(-5)), Owed: true, Due: treaty.TimeOf(at(60)),
 			}}
 		}, "answer-due " + incident.String() + "/2 since -5 until 60, consultation " + incident.String() +
 			"/2 since -5 until 60"},
-		{"it has answered", func(s *Status) {
+		{"our government has answered", func(s *Status) {
 			s.Consultations = []Consultation{{
 				ID: incident, Party: "A", State: treaty.ConsultationOpen, Round: 2,
 				Began: treaty.TimeOf(at(-5)),
@@ -195,7 +195,7 @@ func TestConditions(t *testing.T) {
 				{Accord: treaty.Hash{2}, From: treaty.TimeOf(at(90))},
 			}
 		}, "successor " + incident.String() + " until 90"},
-		{"its node runs already", func(s *Status) {
+		{"the successor's node already runs", func(s *Status) {
 			s.Beside, s.Successors = true,
 				[]Successor{{Accord: incident, From: treaty.TimeOf(at(90)), Decided: true}}
 		}, ""},
@@ -218,7 +218,7 @@ func TestConditions(t *testing.T) {
 			got = append(got, strings.Join(strings.Fields(strings.Join(words, " ")), " "))
 			if k.Class == "" || k.What == "" && len(s.Problems) == 0 && k.Kind != alert.Breach ||
 				k.Do == "" && k.Kind != alert.OtherProblem {
-				t.Errorf("%s: %s does not say what it is or what to do: %+v", c.history, k.Kind, k)
+				t.Errorf("%s: %s lacks a description or a remedy: %+v", c.history, k.Kind, k)
 			}
 			if !slices.Contains(alert.Kinds(), k.Kind) {
 				t.Errorf("%s: metrics do not know %s", c.history, k.Kind)

@@ -18,14 +18,15 @@ func TestCoverageMap(t *testing.T) {
 	day := treaty.DayOf(treatytest.Founded) + treaty.Time(treaty.CoverageDay)
 	if SummarizeCoverage(net, "AUT", judging.Listening{}) != nil ||
 		MapCoverage(net, judging.Listening{}, "AUT", 1, 9000) != nil {
-		t.Error("something is known before anything was read")
+		t.Error("coverage is reported without any data")
 	}
 	l := judging.Listening{Quarter: day, Hearing: cover.NewHearing(net, day)}
 	stops := net.Accord.CoverageStops(day)
 	var silent []cover.Microphone
-	for i := range 10 { // all on the first party's side, so that the other's far edge is out of reach for most
+	for i := range 10 { // all on side A, so that most cannot hear the far edge of side B
 		m := cover.Microphone{Device: cover.Device{Nation: i % 5}, At: stops[70].Beside(3_000_000), ReachM: 7000}
-		if l.Hearing.Add(m); i%5 == 4 {
+		l.Hearing.Add(m)
+		if i%5 == 4 {
 			silent = append(silent, m)
 		}
 	}
@@ -33,7 +34,7 @@ func TestCoverageMap(t *testing.T) {
 	l.Deaf = []cover.Device{{Nation: 0, Sensor: "theirs"}, {Nation: 6, Sensor: "ours"}}
 	m := MapCoverage(net, l, "GRC", 2, 9000)
 	if len(m.Deaf) != 1 || m.Deaf[0] != "ours" {
-		t.Errorf("%v hear less than they say", m.Deaf)
+		t.Errorf("sensors below their declared range: %v, want only ours", m.Deaf)
 	}
 	if len(m.Sides) != 6 || m.Sides[4].Class != treaty.ClassArtillery || m.Sides[4].Party != "A" ||
 		len(m.Sides[5].Lacking) != 149 {

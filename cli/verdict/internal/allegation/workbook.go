@@ -48,7 +48,7 @@ func readWorkbook(b []byte, chosen map[string]string) (t *Table, err error) {
 		}
 	}
 	if t == nil {
-		return nil, cmp.Or(errHeader, fmt.Errorf("the archive is no workbook: unpack it first"))
+		return nil, cmp.Or(errHeader, fmt.Errorf("this ZIP archive is not a workbook: unpack it first"))
 	}
 	t.Skipped = append(t.Skipped, skipped...)
 	t.formatDates(props.Date1904 != nil && *props.Date1904)

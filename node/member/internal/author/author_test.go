@@ -53,7 +53,7 @@ func TestCancelledSubmissionIsNeverSigned(t *testing.T) {
 		go func() { _ = a.Run(t.Context()) }()
 		r, err := a.Submit(t.Context(), &treaty.Remark{Text: "the next"})
 		if err != nil || r.Seq != 1 {
-			t.Fatalf("the next is record %+v, %v: what failed was signed before it", r, err)
+			t.Fatalf("the next record is %+v, %v; want sequence number 1", r, err)
 		}
 	})
 }
@@ -87,7 +87,7 @@ func TestAuthorRefillsThePool(t *testing.T) {
 		submit(5)
 		for seq := uint64(pool.MaxPerNation + 1); seq <= pool.MaxPerNation+15; seq++ {
 			if p.Held("AUT", seq) == nil {
-				t.Fatalf("record %d never came into the pool: nothing behind it is ever ordered", seq)
+				t.Fatalf("record %d never entered the pool, and blocks all later ones", seq)
 			}
 		}
 	})

@@ -11,7 +11,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// relayBench is the relay of AUT with three records of its own and three of DNK waiting. BEL leads.
+// relayBench is AUT's relay. Its pool holds three records of AUT and three of DNK, and BEL is the leader.
 type relayBench struct {
 	t      *testing.T
 	fix    *treatytest.Fixture
@@ -92,7 +92,7 @@ func TestRelaySendsOncePerConnection(t *testing.T) {
 }
 
 // Catches a record that is lost for good because a peer dropped its only copy, and repeats that do not slow down.
-func TestRelayRepeatsWhatIsNotOrdered(t *testing.T) {
+func TestRelayRepeatsUnorderedRecords(t *testing.T) {
 	t.Parallel()
 	b := newRelayBench(t)
 	b.pass(2 * time.Second)

@@ -93,10 +93,12 @@ func MarkFolder(db *pebble.DB, fs vfs.FS, dir string) error {
 		if err == nil {
 			err = errors.Join(folder.Sync(), folder.Close())
 		}
-		if err = errors.Join(err, f.Close()); err != nil {
+		err = errors.Join(err, f.Close())
+		if err != nil {
 			return fmt.Errorf("mark the data folder: %w", err)
 		}
-		if current, ok, err = markerIdentity(fs, dir); err != nil {
+		current, ok, err = markerIdentity(fs, dir)
+		if err != nil {
 			return fmt.Errorf("mark the data folder: %w", err)
 		}
 	}

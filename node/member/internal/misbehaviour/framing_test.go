@@ -20,48 +20,48 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// stage is what an attacker has seen: everything that ever left a nation, honest or not.
-type stage struct {
-	t     *testing.T
-	f     *treatytest.Fixture
-	rng   *rand.Rand
-	liars map[treaty.Nation]bool
-	said  map[treaty.Nation][][]byte
-	had   map[string]bool
-	// amnesia makes restarted nodes forget what they had written down: the fault that this test must notice.
+// simulation runs nations, and collects every statement that any of them sends, as an attacker could.
+type simulation struct {
+	t       *testing.T
+	f       *treatytest.Fixture
+	rng     *rand.Rand
+	hostile map[treaty.Nation]bool
+	sent    map[treaty.Nation][][]byte
+	seen    map[string]bool
+	// amnesia makes nodes lose their stored state at a restart. It is the fault that the test must detect.
 	amnesia bool
 	crashes int
-	refused int // second attestations
+	refused int // the second attestations that the store refused
 }
 
-func newStage(t *testing.T, n int, seed uint64, amnesia bool) *stage {
-	s := &stage{
-		t: t, f: treatytest.New(n), rng: rand.New(rand.NewPCG(seed, 11)), liars: map[treaty.Nation]bool{},
-		said: map[treaty.Nation][][]byte{}, had: map[string]bool{}, amnesia: amnesia,
+func newSimulation(t *testing.T, n int, seed uint64, amnesia bool) *simulation {
+	s := &simulation{
+		t: t, f: treatytest.New(n), rng: rand.New(rand.NewPCG(seed, 11)), hostile: map[treaty.Nation]bool{},
+		sent: map[treaty.Nation][][]byte{}, seen: map[string]bool{}, amnesia: amnesia,
 	}
 	for _, k := range s.f.Net.Nations()[n-s.f.Net.F:] {
-		s.liars[k] = true
+		s.hostile[k] = true
 	}
 	return s
 }
 
-// leave is what every statement does: after it, the attacker has it.
-func (s *stage) leave(k treaty.Nation, raw []byte) {
-	if !s.had[string(raw)] {
-		s.had[string(raw)] = true
-		s.said[k] = append(s.said[k], raw)
+// publish makes a statement available to the attacker.
+func (s *simulation) publish(k treaty.Nation, raw []byte) {
+	if !s.seen[string(raw)] {
+		s.seen[string(raw)] = true
+		s.sent[k] = append(s.sent[k], raw)
 	}
 }
 
-// anySide is most often the first: with a fork all the time nothing would ever be certified.
-func (s *stage) anySide() int { return max(0, s.rng.IntN(5)-3) }
+// anySide picks one of two forks, usually the first: if the nations always disagreed, none would be certified.
+func (s *simulation) anySide() int { return max(0, s.rng.IntN(5)-3) }
 
-// voter is a nation's finality machine on a disk that keeps what was written before a crash and nothing else.
+// voter is a nation's finality machine. Only its persisted state survives a crash.
 type voter struct {
-	s      *stage
+	s      *simulation
 	nation treaty.Nation
 	m      *finality.Machine
-	side   int // which of two orders it has applied: Raft may give it another after a restart
+	side   int // the fork that it has applied, which may change at a restart
 	disk   *finality.State
 	last   *treaty.Certificate
 	inbox  []finality.Message
@@ -100,8 +100,8 @@ func (v *voter) start(now time.Duration) {
 	}
 }
 
-// carry carries effects out in order, as the driver does, and may lose its power before any of them.
-func (v *voter) carry(now time.Duration, effects []finality.Effect) {
+// perform executes effects in order, as the finalizer does, and may crash before any of them.
+func (v *voter) perform(now time.Duration, effects []finality.Effect) {
 	for len(effects) > 0 {
 		e := effects[0]
 		effects = effects[1:]
@@ -155,7 +155,7 @@ func (v *voter) say(now time.Duration, say *finality.Say) []finality.Effect {
 	for _, o := range v.others {
 		if o != v && (say.To == "" || say.To == o.nation) {
 			o.inbox = append(o.inbox, msg)
-			if v.s.liars[v.nation] && say.Vote != nil { // the other side too, to everybody
+			if v.s.hostile[v.nation] && say.Vote != nil { // a hostile nation also votes for the other fork
 				other := *say.Vote
 				other.Checkpoint.Root = treaty.HashOf(fmt.Appendf(nil, "%d on side %d", other.Checkpoint.Size,
 					1-v.side))
@@ -174,7 +174,7 @@ func (v *voter) sign(t treaty.ContentType, body any) finality.Message {
 	if err != nil {
 		v.s.t.Fatal(err)
 	}
-	v.s.leave(v.nation, raw)
+	v.s.publish(v.nation, raw)
 	msg, err := finality.Open(v.s.f.Net, raw)
 	if err != nil {
 		v.s.t.Fatal(err)
@@ -182,8 +182,8 @@ func (v *voter) sign(t treaty.ContentType, body any) finality.Message {
 	return msg
 }
 
-// vote lets the nations agree for a while, over a network that loses and reorders, with power cuts everywhere.
-func (s *stage) vote(steps int) (heights uint64) {
+// vote runs finality for a number of steps, with lost and reordered messages and random power cuts.
+func (s *simulation) vote(steps int) (heights uint64) {
 	var vs []*voter
 	for _, k := range s.f.Net.Nations() {
 		vs = append(vs, &voter{s: s, nation: k, side: s.anySide()})
@@ -198,22 +198,22 @@ func (s *stage) vote(steps int) (heights uint64) {
 		v := vs[s.rng.IntN(len(vs))]
 		switch x := s.rng.IntN(10); {
 		case x == 0:
-			v.carry(now, v.m.Advance(now))
+			v.perform(now, v.m.Advance(now))
 		case x == 1:
-			v.carry(now, v.m.Tick(now))
+			v.perform(now, v.m.Tick(now))
 		case len(v.inbox) > 0:
 			i := s.rng.IntN(min(len(v.inbox), 4))
 			msg := v.inbox[i]
 			v.inbox = append(v.inbox[:i:i], v.inbox[i+1:]...)
-			v.carry(now, v.m.Step(now, msg))
+			v.perform(now, v.m.Step(now, msg))
 		}
 		heights = max(heights, v.m.Height()-1)
 	}
 	return heights
 }
 
-// write lets one honest nation number, seal and attest, on a disk that loses its power after any step.
-func (s *stage) write(k treaty.Nation, steps int) {
+// write makes an honest nation sign remarks, seals and attestations, with random power cuts between them.
+func (s *simulation) write(k treaty.Nation, steps int) {
 	var disk *vfs.MemFS
 	var db *pebble.DB
 	var store *evidence.Store
@@ -231,8 +231,8 @@ func (s *stage) write(k treaty.Nation, steps int) {
 	open(vfs.NewCrashableMem())
 	clock := treatytest.Founded
 	for i := range steps {
-		clock = clock.Add(time.Duration(s.rng.IntN(5)-1) * time.Second) // it is set back at times
-		if s.rng.IntN(6) == 0 {                                         // crash: what was not synced may be lost or not
+		clock = clock.Add(time.Duration(s.rng.IntN(5)-1) * time.Second) // the clock sometimes steps back
+		if s.rng.IntN(6) == 0 {                                         // a crash may lose unsynced data
 			s.crashes++
 			fs := disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: s.rng.IntN(101), RNG: s.rng})
 			if s.amnesia {
@@ -245,10 +245,10 @@ func (s *stage) write(k treaty.Nation, steps int) {
 		switch s.rng.IntN(3) {
 		case 0:
 			body = &treaty.Remark{Text: fmt.Sprint("remark ", i)}
-		case 1: // a window is sealed once (node.lastSeal, sensorio/seal)
+		case 1: // like a real node, never seal a window twice
 			w := max(treaty.WindowOf(clock, 2*time.Second), store.Sealed()+1)
 			body = &treaty.Seal{Window: w, Count: 1, Digest: treaty.HashOf(fmt.Appendf(nil, "batch %d", i))}
-		case 2: // its view of one incident may change: what it signs may not
+		case 2: // the assessment of an incident may change, but the signed attestation must not
 			body = &treaty.Attestation{
 				Incident: treaty.HashOf([]byte{byte(s.rng.IntN(4))}),
 				Assessment: treaty.Assessment{
@@ -265,8 +265,8 @@ func (s *stage) write(k treaty.Nation, steps int) {
 		})
 		switch {
 		case err == nil:
-			s.leave(k, r.Raw())
-		case errors.Is(err, evidence.ErrAttested): // refused: nothing leaves
+			s.publish(k, r.Raw())
+		case errors.Is(err, evidence.ErrAttested): // the store refused it, so it is never sent
 			s.refused++
 		default:
 			s.t.Fatal(err)
@@ -275,15 +275,17 @@ func (s *stage) write(k treaty.Nation, steps int) {
 	_ = db.Close()
 }
 
-func (s *stage) isHonest(k treaty.Nation) bool   { return !s.liars[k] }
-func (s *stage) attacker() (liar *treaty.Signer) { return s.f.Signers[s.f.Net.Nations()[s.f.Net.N-1]] }
+func (s *simulation) isHonest(k treaty.Nation) bool { return !s.hostile[k] }
+func (s *simulation) attacker() (liar *treaty.Signer) {
+	return s.f.Signers[s.f.Net.Nations()[s.f.Net.N-1]]
+}
 
-func (s *stage) forgeries(raw []byte) (out [][]byte) {
+func (s *simulation) forgeries(raw []byte) (out [][]byte) {
 	m, err := treaty.ParseSigned(raw, treaty.MaxRecord)
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	// Other words in the same nation's name, signed with the liar's key; its own signature over other words.
+	// Forge in two ways: sign an altered payload with the attacker's key, and alter a genuinely signed message.
 	as := *s.attacker()
 	as.Nation = m.Header.Claims.Issuer
 	payload := append([]byte{}, m.Payload...)
@@ -300,9 +302,9 @@ var allKinds = []treaty.MisbehaviourKind{
 	treaty.TwoVotes, treaty.TwoAttestations, treaty.TwoSeals, treaty.TwoHeads, treaty.TwoRecords, treaty.Censorship,
 }
 
-// attack tries every pair of what was said, and of what the attacker made of it, as every kind, against everybody. It
-// returns whom the pairs convict.
-func (s *stage) attack() map[treaty.Nation]string {
+// attack submits every pair of a nation's statements and forgeries as proof of every kind of misbehaviour. It returns
+// the convicted nations.
+func (s *simulation) attack() map[treaty.Nation]string {
 	convicted := map[treaty.Nation]string{}
 	try := func(accused treaty.Nation, a, b []byte) {
 		for _, kind := range allKinds {
@@ -317,18 +319,18 @@ func (s *stage) attack() map[treaty.Nation]string {
 	}
 	nations := s.f.Net.Nations()
 	for _, k := range nations {
-		all := s.said[k]
-		for _, raw := range s.said[k][:min(len(s.said[k]), 20)] {
+		all := s.sent[k]
+		for _, raw := range s.sent[k][:min(len(s.sent[k]), 20)] {
 			all = append(all[:len(all):len(all)], s.forgeries(raw)...)
 		}
 		for i, a := range all {
 			for _, b := range all[i+1:] {
 				try(k, a, b)
 			}
-			// Against others, and with what others said.
+			// Also mix the statements of two nations, and accuse others.
 			o := nations[s.rng.IntN(len(nations))]
-			if len(s.said[o]) > 0 {
-				b := s.said[o][s.rng.IntN(len(s.said[o]))]
+			if len(s.sent[o]) > 0 {
+				b := s.sent[o][s.rng.IntN(len(s.sent[o]))]
 				try(o, a, b)
 				try(k, a, b)
 				try(nations[s.rng.IntN(len(nations))], a, b)
@@ -338,19 +340,19 @@ func (s *stage) attack() map[treaty.Nation]string {
 	return convicted
 }
 
-// Would catch a rule that an honest nation can be made to break, by its peers or by a power cut anywhere, and a check
-// that convicts for less than two signatures of the accused: then an innocent nation could be framed.
-func TestNobodyHonestIsFramed(t *testing.T) {
+// Would catch two ways to frame an honest nation: a rule that its peers or a power cut can make it break, and a check
+// that convicts without two signatures of the accused.
+func TestHonestNationCannotBeFramed(t *testing.T) {
 	t.Parallel()
 	fullset.InCI(t)
 	seeds := 12
 	if testing.Short() {
 		seeds = 4
 	}
-	crashes, refused, liars, statements := 0, 0, 0, 0
+	crashes, refused, hostile, statements := 0, 0, 0, 0
 	var heights uint64
 	for seed := range seeds {
-		s := newStage(t, 4+seed%4, uint64(seed), false)
+		s := newSimulation(t, 4+seed%4, uint64(seed), false)
 		heights += s.vote(2_000)
 		for _, k := range s.f.Net.Nations()[:2] {
 			s.write(k, 30)
@@ -359,40 +361,40 @@ func TestNobodyHonestIsFramed(t *testing.T) {
 			if s.isHonest(k) {
 				t.Errorf("seed %d: honest %s is framed: %s", seed, k, text)
 			} else {
-				liars++
+				hostile++
 			}
 		}
 		crashes += s.crashes
 		refused += s.refused
-		for _, said := range s.said {
-			statements += len(said)
+		for _, sent := range s.sent {
+			statements += len(sent)
 		}
 	}
-	t.Logf("%d statements, %d crashes, %d heights, %d liars convicted", statements, crashes, heights, liars)
-	// The test means nothing if nothing happens in it.
-	if crashes < 20*seeds || refused < seeds || heights < uint64(seeds) || liars < seeds {
-		t.Errorf("%d crashes, %d refused, %d heights, %d liars convicted in %d runs", crashes, refused, heights, liars,
-			seeds)
+	t.Logf("%d statements, %d crashes, %d heights, %d liars convicted", statements, crashes, heights, hostile)
+	// Guard against a vacuous run.
+	if crashes < 20*seeds || refused < seeds || heights < uint64(seeds) || hostile < seeds {
+		t.Errorf("%d crashes, %d refused, %d heights, %d liars convicted in %d runs",
+			crashes, refused, heights, hostile, seeds)
 	}
 }
 
-// Would catch a framing test that sees nothing: nations that forget what they wrote down contradict themselves, in
-// votes and in records, and must be seen to.
-func TestFramingTestSees(t *testing.T) {
+// Would catch a simulation that cannot convict. Nations that lose their stored state contradict their own votes and
+// records, and the attack must detect both.
+func TestSimulationDetectsAmnesia(t *testing.T) {
 	t.Parallel()
 	fullset.InCI(t)
 	votes, records := false, false
 	for seed := uint64(0); seed < 20 && !(votes && records); seed++ {
-		s := newStage(t, 4, seed, true)
+		s := newSimulation(t, 4, seed, true)
 		s.vote(2_000)
 		for k := range s.attack() {
 			votes = votes || s.isHonest(k)
 		}
-		s.said = map[treaty.Nation][][]byte{}
+		s.sent = map[treaty.Nation][][]byte{}
 		s.write("AUT", 30)
 		records = records || s.attack()["AUT"] != ""
 	}
 	if !votes || !records {
-		t.Errorf("amnesia goes unseen: in votes %v, in records %v", votes, records)
+		t.Errorf("amnesia detected in votes: %v, in records: %v; want both", votes, records)
 	}
 }

@@ -137,18 +137,17 @@ func TestReporter(t *testing.T) {
 	s.reporter.NoteVotes(finality.Equivocation{Nation: "DNK", A: y, B: x})
 	s.reporter.NoteVotes(finality.Equivocation{Nation: "DNK", A: x, B: s.vote(1, "y")})
 
-	// A second record of a number that waits, of one that was ordered a moment ago, and ordered before the one that
-	// waits.
+	// Two records share a sequence number. The first is in the pool, or recently ordered, or overtaken by the second.
 	s.arrive(s.sign("BEL", 1, remark("one")))
 	s.arrive(s.sign("BEL", 1, remark("one")))
 	s.arrive(s.sign("BEL", 1, remark("other")))
-	s.want("while it waits", treaty.TwoRecords, "BEL")
+	s.want("the first is in the pool", treaty.TwoRecords, "BEL")
 	s.order(s.sign("CZE", 1, remark("one")))
 	s.arrive(s.sign("CZE", 1, remark("other")))
-	s.want("after it was ordered", treaty.TwoRecords, "CZE")
+	s.want("the first is ordered", treaty.TwoRecords, "CZE")
 	s.arrive(s.sign("CZE", 2, remark("one")))
 	s.order(s.sign("CZE", 2, remark("other")))
-	s.want("before the one that waits", treaty.TwoRecords, "CZE")
+	s.want("the second is ordered first", treaty.TwoRecords, "CZE")
 
 	// Two seals of one window, both in the ledger, under two numbers.
 	w := treaty.WindowOf(treatytest.Founded, s.f.Net.Accord.Policy.Window())
@@ -174,7 +173,7 @@ func TestReporter(t *testing.T) {
 	s.order(s.sign("DNK", 7, attest(2)))
 	s.want("attestations", treaty.TwoAttestations, "DNK")
 
-	// What another nation has reported already is not reported again.
+	// An offence that another nation has reported is not reported again.
 	head := func(chain string) []byte {
 		raw, err := s.f.Signers["BEL"].SignHead(treaty.Head{
 			Term: 1, Start: treaty.HashOf([]byte("run")), Index: 1, Chain: treaty.HashOf([]byte(chain)),
@@ -191,13 +190,13 @@ func TestReporter(t *testing.T) {
 	s.order(s.sign("CZE", 3, m))
 	s.reporter.note("BEL", treaty.TwoHeads, head("one"), head("two"))
 	s.reporter.NoteVotes(finality.Equivocation{Nation: "DNK", A: s.vote(2, "x"), B: s.vote(2, "y")})
-	s.want("after one that is known", treaty.TwoVotes, "DNK")
+	s.want("after a known offence", treaty.TwoVotes, "DNK")
 	if len(s.reported) != 0 {
 		t.Errorf("%d reports too many", len(s.reported))
 	}
 }
 
-// Would catch a liar that makes this node remember, or report, without end.
+// Would catch a hostile nation that causes unbounded memory use or reports.
 func TestReporterIsBounded(t *testing.T) {
 	t.Parallel()
 	s := newFixture(t)
@@ -207,7 +206,7 @@ func TestReporterIsBounded(t *testing.T) {
 	for range tally.MaxMisbehaviour {
 		s.want("a vote", treaty.TwoVotes, "DNK")
 	}
-	s.reporter.note("BEL", treaty.TwoVotes, nil, nil) // and nonsense is not a statement
+	s.reporter.note("BEL", treaty.TwoVotes, nil, nil) // malformed statements are ignored
 	s.reporter.mu.Lock()
 	noted := len(s.reporter.reported)
 	s.reporter.mu.Unlock()

@@ -112,14 +112,16 @@ func (s *Abandoned) Put(u ledger.Unfinal) error {
 	if len(u.Bounds) == 0 {
 		return nil
 	}
-	l := abandonedLayer{layerHeader{Height: u.Height, From: u.From}, slices.Clone(u.Bounds[:min(len(u.Bounds), maxBounds)])}
+	bounds := slices.Clone(u.Bounds[:min(len(u.Bounds), maxBounds)])
+	l := abandonedLayer{layerHeader{Height: u.Height, From: u.From}, bounds}
 	top := l.bounds[len(l.bounds)-1]
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	isPrefix := func(o abandonedLayer) bool { // l supersedes its prefixes
 		return o.From == l.From && len(o.bounds) < len(l.bounds) && slices.Equal(o.bounds, l.bounds[:len(o.bounds)])
 	}
-	l.Prepared = slices.ContainsFunc(s.prepared, func(p preparedCheckpoint) bool { return slices.Contains(l.bounds, p.Checkpoint) }) ||
+	inLayer := func(p preparedCheckpoint) bool { return slices.Contains(l.bounds, p.Checkpoint) }
+	l.Prepared = slices.ContainsFunc(s.prepared, inLayer) ||
 		slices.ContainsFunc(s.layers, func(o abandonedLayer) bool { return o.Prepared && isPrefix(o) })
 	if i := s.find(top); i >= 0 {
 		o := &s.layers[i]

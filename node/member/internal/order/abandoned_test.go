@@ -14,7 +14,7 @@ import (
 )
 
 // Two Raft logs can yield the same ledger. Would catch a second layer that overwrites the first on disk.
-func TestSameLedgerOfTwoOrders(t *testing.T) {
+func TestSameLedgerFromTwoRaftLogs(t *testing.T) {
 	t.Parallel()
 	db, err := pebble.Open("db", &pebble.Options{FS: vfs.NewMem(), Logger: database.QuietLogger{}})
 	if err != nil {
@@ -29,7 +29,8 @@ func TestSameLedgerOfTwoOrders(t *testing.T) {
 	old, again := treaty.Checkpoint{Size: 1, Root: root, Index: 9, Term: 2},
 		treaty.Checkpoint{Size: 1, Root: root, Index: 5, Term: 3}
 	for _, c := range []treaty.Checkpoint{old, again} {
-		if err := s.Put(ledger.Unfinal{Height: 1, Entries: [][]byte{[]byte("entry")}, Bounds: []treaty.Checkpoint{c}}); err != nil {
+		err := s.Put(ledger.Unfinal{Height: 1, Entries: [][]byte{[]byte("entry")}, Bounds: []treaty.Checkpoint{c}})
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -65,17 +66,18 @@ func TestPreparedStaysOnDisk(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if err := s.Put(ledger.Unfinal{Height: 1, Entries: [][]byte{[]byte("entry")}, Bounds: []treaty.Checkpoint{at(i)}}); err != nil {
+		err := s.Put(ledger.Unfinal{Height: 1, Entries: [][]byte{[]byte("entry")}, Bounds: []treaty.Checkpoint{at(i)}})
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
 	if held, _ := s.Has(at(0)); !held {
-		t.Error("what was prepared is gone")
+		t.Error("the prepared layer was evicted")
 	}
 	if held, _ := s.Has(at(1)); len(s.layers) != maxLayers+1 || held {
 		t.Errorf("%d layers are kept", len(s.layers))
 	}
-	for i := range uint64(10) { // the same order, longer each time: after every start, for instance
+	for i := range uint64(10) { // the same log grows and is saved again, as after each restart
 		u := ledger.Unfinal{Height: 1, Bounds: []treaty.Checkpoint{at(0)}}
 		for k := range i + 2 {
 			u.Entries = append(u.Entries, []byte("entry"))
@@ -91,10 +93,10 @@ func TestPreparedStaysOnDisk(t *testing.T) {
 		}
 	}
 	if held, _ := s.Has(at(0)); len(s.layers) != maxLayers+1 || !held {
-		t.Errorf("%d layers are kept of orders of which one has grown", len(s.layers))
+		t.Errorf("%d layers are kept after one log has grown", len(s.layers))
 	}
 	if err := s.Prune(1); err != nil || len(s.prepared)+len(s.layers) > 0 {
-		t.Errorf("%d layers are kept when the height is settled, %v", len(s.layers), err)
+		t.Errorf("%d layers are kept after their height is certified, %v", len(s.layers), err)
 	}
 }
 
@@ -114,18 +116,19 @@ func TestPreparedLaterStaysOnDisk(t *testing.T) {
 		return treaty.Checkpoint{Size: 1, Root: treaty.HashOf([]byte("ledger")), Index: 9, Term: 2 + i}
 	}
 	put := func(i uint64) {
-		if err := s.Put(ledger.Unfinal{Height: 1, Entries: [][]byte{[]byte("entry")}, Bounds: []treaty.Checkpoint{at(i)}}); err != nil {
+		err := s.Put(ledger.Unfinal{Height: 1, Entries: [][]byte{[]byte("entry")}, Bounds: []treaty.Checkpoint{at(i)}})
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	put(0)                   // Raft is opened again, and brings the same entries
-	s.NotePrepared(1, at(0)) // now it is voted for
-	put(0)                   // and thrown away
+	put(0)                   // Raft reopens, and applies the same entries again
+	s.NotePrepared(1, at(0)) // this nation votes for them
+	put(0)                   // a second rollback discards them
 	for i := range uint64(maxLayers) {
 		put(i + 1)
 	}
 	if held, _ := s.Has(at(0)); !held {
-		t.Error("what was prepared is gone")
+		t.Error("the prepared layer was evicted")
 	}
 }
 

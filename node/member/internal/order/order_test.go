@@ -35,9 +35,9 @@ func newLedger(t *testing.T, fix *treatytest.Fixture) (*pebble.DB, *ledger.Ledge
 	return db, l
 }
 
-// Would catch a leader that keeps everybody busy with copies of one record; and a record left out because a forged one
-// of its number came first.
-func TestOnlyWhatIsDueIsVerified(t *testing.T) {
+// Would catch a leader that wastes the followers' processors with copies of one record, and a record that is skipped
+// because a forgery with its sequence number came first.
+func TestOnlyRecordsInSequenceAreVerified(t *testing.T) {
 	t.Parallel()
 	fix := treatytest.New(4)
 	_, l := newLedger(t, fix)
@@ -73,7 +73,7 @@ func TestOnlyWhatIsDueIsVerified(t *testing.T) {
 		t.Errorf("%d records are verified, want 3", n)
 	}
 	if got := a.Records(3, entry); len(got) != 2 || got[0].ID != next.ID || got[1].ID != after.ID {
-		t.Errorf("%d records are taken, want 2", len(got))
+		t.Errorf("%d records are accepted, want 2", len(got))
 	}
 }
 
@@ -109,7 +109,7 @@ func TestRestoreRefusesBadCertificate(t *testing.T) {
 	restore := func(c treaty.Certificate) error { return a.Restore(treaty.Encode(&c)) }
 
 	if err := restore(good); !errors.Is(err, context.Canceled) {
-		t.Fatalf("a good certificate was not handed on: %v", err)
+		t.Fatalf("a valid certificate did not reach the finalizer: %v", err)
 	}
 	short, other := good, good
 	short.Sigs = good.Sigs[1:]
@@ -118,7 +118,7 @@ func TestRestoreRefusesBadCertificate(t *testing.T) {
 		t.Errorf("too few signatures: %v", err)
 	}
 	if err := restore(other); !errors.Is(err, treaty.ErrBadSignature) {
-		t.Errorf("signatures for something else: %v", err)
+		t.Errorf("signatures of another checkpoint: %v", err)
 	}
 	if err := a.Restore([]byte("no certificate")); !errors.Is(err, treaty.ErrMalformed) {
 		t.Errorf("no certificate at all: %v", err)

@@ -279,7 +279,8 @@ func (p *Pacemaker) observe() (l view.Look) {
 	heads := p.cfg.Pool.NextRecords()
 	l.Idle = len(heads) == 0 && !l.Unsettled
 	for _, h := range heads {
-		if held := now.Sub(h.Since); held >= max(p.cfg.ForwardAfter, l.Waited+1) && !h.Flooded && !p.cfg.Ledger.Crowded() {
+		held := now.Sub(h.Since)
+		if held >= max(p.cfg.ForwardAfter, l.Waited+1) && !h.Flooded && !p.cfg.Ledger.Crowded() {
 			l.Oldest, l.Waited = h.Record.ID, held
 		}
 	}

@@ -88,8 +88,8 @@ func TestCheckMemoryReply(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		raw    []byte
-		beyond string // part of the reason; "" for none
-		bad    bool   // refused
+		beyond string // a substring of Answer.Unstored, or "" if that must be empty
+		bad    bool   // the reply must be rejected
 	}{
 		{"nothing", enc(reply{}), "", false},
 		{"the same prepare", votes(r.vote(self, treaty.StepPrepare, 5, 2, "p")), "", false},
@@ -110,8 +110,8 @@ func TestCheckMemoryReply(t *testing.T) {
 		{"its last record", enc(reply{Record: r.record(self, 7)}), "", false},
 		{"a later record", enc(reply{Record: r.record(self, 8)}), "record 8", false},
 		{
-			"a certificate without it", enc(reply{Certificate: r.certificate(treaty.StepCommit, 9, others...)}), "",
-			false,
+			"a certificate without its commit",
+			enc(reply{Certificate: r.certificate(treaty.StepCommit, 9, others...)}), "", false,
 		},
 		{
 			"its commit in a certificate",
@@ -119,7 +119,7 @@ func TestCheckMemoryReply(t *testing.T) {
 			false,
 		},
 		{
-			"its commit in one that it knows",
+			"its stored commit in a certificate",
 			enc(reply{Certificate: r.certificate(treaty.StepCommit, 5, self, others[0], others[1])}), "", false,
 		},
 
@@ -134,19 +134,20 @@ func TestCheckMemoryReply(t *testing.T) {
 			"a prepare certificate", enc(reply{Certificate: r.certificate(treaty.StepPrepare, 9, others...)}), "",
 			true,
 		},
-		{"a status where a vote must be", votes(r.signed(self, treaty.TypeStatus, treaty.Status{Height: 9})), "", true},
+		{"a status instead of a vote", votes(r.signed(self, treaty.TypeStatus, treaty.Status{Height: 9})), "", true},
 		{"four votes", votes(r.wish(self, 5, 2), r.wish(self, 5, 1), r.wish(self, 4, 1), r.wish(self, 3, 1)), "", true},
-		{"a fate that there is not", enc(reply{Others: NewerInstanceRuns + 1}), "", true},
-		{"bytes behind", append(enc(reply{}), 0), "", true},
-		{"nothing at all", nil, "", true},
+		{"an unknown instance state", enc(reply{Others: NewerInstanceRuns + 1}), "", true},
+		{"trailing bytes", append(enc(reply{}), 0), "", true},
+		{"no bytes", nil, "", true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			answer, err := VerifyReply(r.f.Net, self, c.raw, onDisk, 7)
 			if (err != nil) != c.bad {
 				t.Fatalf("error %v", err)
 			}
-			if err == nil && ((answer.Unstored == "") != (c.beyond == "") || !strings.Contains(answer.Unstored, c.beyond)) {
-				t.Errorf("beyond its disk: %q, want %q", answer.Unstored, c.beyond)
+			if err == nil && ((answer.Unstored == "") != (c.beyond == "") ||
+				!strings.Contains(answer.Unstored, c.beyond)) {
+				t.Errorf("Unstored is %q, want %q", answer.Unstored, c.beyond)
 			}
 		})
 	}
@@ -159,18 +160,18 @@ func TestNoteInstance(t *testing.T) {
 	first, second := Instance{1}, Instance{2}
 	for _, c := range []struct {
 		name string
-		asks []float64      // negative: of the first start, at that second
-		want OtherInstances // what the last one hears
+		asks []float64      // request times in seconds, negated for the first instance
+		want OtherInstances // the reply to the last request
 	}{
-		{"one that goes on", []float64{-1, -4, -7}, NoOtherInstance},
+		{"a single instance", []float64{-1, -4, -7}, NoOtherInstance},
 		{"restarted at once", []float64{-1, -4, 5}, OtherInstanceRecent},
 		{"restarted, and asked again", []float64{-1, -4, 5, 8}, OtherInstanceRecent},
 		{"restarted long after", []float64{-1, 20}, NoOtherInstance},
-		{"restarted, the first one forgotten", []float64{-1, -4, 5, 8, 11, 14}, NoOtherInstance},
-		{"both go on: the second", []float64{-1, 2, -4, 5, -7, 8}, OlderInstanceRuns},
-		{"both go on: the first", []float64{-1, 2, -4, 5, -7}, NewerInstanceRuns},
-		{"the first one's last word crossed the second's first", []float64{-1, 2, -3, 5}, OtherInstanceRecent},
-		{"the first one's last word comes very late", []float64{-1, -4, 5, 8, -10, 11}, OtherInstanceRecent},
+		{"restarted, the first has expired", []float64{-1, -4, 5, 8, 11, 14}, NoOtherInstance},
+		{"both run: the second", []float64{-1, 2, -4, 5, -7, 8}, OlderInstanceRuns},
+		{"both run: the first", []float64{-1, 2, -4, 5, -7}, NewerInstanceRuns},
+		{"a last request arrives after the restart", []float64{-1, 2, -3, 5}, OtherInstanceRecent},
+		{"a last request arrives very late", []float64{-1, -4, 5, 8, -10, 11}, OtherInstanceRecent},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := New()
@@ -186,7 +187,7 @@ func TestNoteInstance(t *testing.T) {
 				tokens[id] = m.token(now)
 			}
 			if got != c.want {
-				t.Errorf("heard %d, want %d", got, c.want)
+				t.Errorf("got %d, want %d", got, c.want)
 			}
 		})
 	}
@@ -200,11 +201,11 @@ func TestInstancesAreBounded(t *testing.T) {
 		m.noteInstance("AUT", Instance{byte(i), byte(i >> 8)}, 0, time.Unix(int64(i), 0))
 	}
 	if n := len(m.instances["AUT"]); n > maxInstances {
-		t.Errorf("%d starts are remembered, want at most %d", n, maxInstances)
+		t.Errorf("%d instances are tracked, want at most %d", n, maxInstances)
 	}
 }
 
-// FuzzMemoryReply gives a node any reply: it must not panic, and never believe what its own key did not sign.
+// Would catch a reply that causes a panic, or that is believed without this nation's own signature.
 func FuzzMemoryReply(f *testing.F) {
 	r := signer{treatytest.New(4), f}
 	all := r.f.Net.Nations()
@@ -232,11 +233,12 @@ func FuzzMemoryReply(f *testing.F) {
 			t.Fatal(err)
 		}
 		if answer.Unstored != "" && len(x.Votes) == 0 && len(x.Record) == 0 && len(x.Certificate) == 0 {
-			t.Errorf("%q rests on nothing", answer.Unstored)
+			t.Errorf("%q has no proof in the reply", answer.Unstored)
 		}
 		for _, v := range x.Votes {
-			if s, err := treaty.ParseSigned(v, treaty.MaxVote); err != nil || s.Header.Claims.Issuer != all[0] || r.f.Net.Verify(s) != nil {
-				t.Errorf("a vote counts that its nation did not sign: %v", err)
+			s, err := treaty.ParseSigned(v, treaty.MaxVote)
+			if err != nil || s.Header.Claims.Issuer != all[0] || r.f.Net.Verify(s) != nil {
+				t.Errorf("a vote without this nation's signature is accepted: %v", err)
 			}
 		}
 	})

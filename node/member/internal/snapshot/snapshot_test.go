@@ -40,7 +40,8 @@ func TestFetch(t *testing.T) {
 	t.Parallel()
 	const f = 11
 	genuine, forged := newOffer(100), newOffer(200)
-	listed, twice := []ledger.SnapshotInfo{genuine.SnapshotInfo}, slices.Repeat([]ledger.SnapshotInfo{forged.SnapshotInfo}, 2)
+	listed := []ledger.SnapshotInfo{genuine.SnapshotInfo}
+	twice := slices.Repeat([]ledger.SnapshotInfo{forged.SnapshotInfo}, 2)
 	for name, c := range map[string]struct{ hostile, honest testPeer }{
 		"a newer forgery": {testPeer{twice, forged, 0}, testPeer{listed, genuine, 0}},
 		"only a forgery":  {testPeer{twice, forged, 0}, testPeer{}},

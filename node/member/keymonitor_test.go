@@ -14,7 +14,7 @@ import (
 	"truceline/treaty"
 )
 
-// token is a key that can be pulled out.
+// token simulates a hardware key that can be unplugged.
 type token struct {
 	crypto.Signer
 	out *atomic.Bool
@@ -27,9 +27,9 @@ func (k token) Sign(rand io.Reader, message []byte, opts crypto.SignerOpts) ([]b
 	return k.Signer.Sign(rand, message, opts)
 }
 
-// TestKeysAway: while a nation's keys do not sign, the others go on, and the node says why it does not. What it was
-// given to sign is signed once they are back, unless whoever gave it has given up.
-func TestKeysAway(t *testing.T) {
+// While a nation's keys are unavailable, the network continues and the node reports the problem. Pending submissions
+// are signed when the keys return, unless they have been cancelled.
+func TestKeysUnavailable(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
@@ -52,7 +52,7 @@ func TestKeysAway(t *testing.T) {
 		short, giveUp := context.WithTimeout(ctx, 3*time.Second)
 		defer giveUp()
 		if _, err := c.nodes[us].Submit(short, &treaty.Remark{Text: "given up"}); !errors.Is(err, treaty.ErrNotSigned) {
-			t.Errorf("a record that was given up: %v", err)
+			t.Errorf("cancelled submission: got %v, want ErrNotSigned", err)
 		}
 		waits := make(chan error, 1)
 		go func() {
@@ -65,14 +65,14 @@ func TestKeysAway(t *testing.T) {
 				t.Fatal(err)
 			}
 			if err := c.nodes[us].WaitFinal(ctx, r.ID); err != nil {
-				t.Fatalf("without its keys the node does not follow: %v", err)
+				t.Fatalf("the node does not follow the ledger without its keys: %v", err)
 			}
 		}
 		is := func(k ProblemKind) bool {
 			return slices.ContainsFunc(c.nodes[us].Status().Problems, func(p Problem) bool { return p.Kind == k })
 		}
 		if !is(KeysAway) {
-			t.Errorf("the node does not say that its keys are away: %+v", c.nodes[us].Status().Problems)
+			t.Errorf("the status does not report the unavailable keys: %+v", c.nodes[us].Status().Problems)
 		}
 		select {
 		case err := <-waits:
@@ -85,14 +85,14 @@ func TestKeysAway(t *testing.T) {
 			t.Errorf("after the keys came back: %v", err)
 		}
 		if is(KeysAway) {
-			t.Error("the keys are back, and the node still says that they are away")
+			t.Error("the status still reports unavailable keys after their return")
 		}
 	})
 }
 
-// The cosigning keys of two nations of four pause for some seconds, and then nothing else happens. Would catch a record
-// that is certified, and FINAL only when somebody says something again.
-func TestCosignedWhenTheKeysAnswer(t *testing.T) {
+// The cosigning keys of two of four nations fail briefly, and the network is then idle. Would catch a certified record
+// that becomes FINAL only when another record is submitted.
+func TestCosigningIsRetried(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
@@ -109,7 +109,7 @@ func TestCosignedWhenTheKeysAnswer(t *testing.T) {
 		if _, err := n.SubmitFinal(ctx, &treaty.Remark{Text: "the keys answer"}); err != nil {
 			t.Fatal(err)
 		}
-		time.Sleep(10 * time.Second) // of the bubble's clock: nothing else is on its way
+		time.Sleep(10 * time.Second) // virtual time: let the network become idle
 		out.Store(true)
 		r, err := n.Submit(ctx, &treaty.Remark{Text: "they pause"})
 		if err != nil {
@@ -117,12 +117,12 @@ func TestCosignedWhenTheKeysAnswer(t *testing.T) {
 		}
 		time.Sleep(4 * time.Second)
 		if n.IsFinal(r.ID) {
-			t.Fatal("it is FINAL without a quorum of cosignatures, or this tests nothing")
+			t.Fatal("the record is FINAL although two cosigning keys are unavailable")
 		}
 		out.Store(false)
 		time.Sleep(3 * time.Second)
 		if !n.IsFinal(r.ID) {
-			t.Error("the keys answer again, and nobody cosigns what waits")
+			t.Error("the record is not cosigned after the keys have returned")
 		}
 	})
 }

@@ -14,55 +14,55 @@ import (
 	"truceline/treaty"
 )
 
-// piece is what is to be kept of one piece of the ledger. Messages are looked for once for all of it, since the raw
-// log is only read forward.
-type piece struct {
-	k      *Keeper
-	b      *pebble.Batch
-	news   bool             // b has something that must be synced
-	frames frames           // what b adds, for the second copy
-	wanted map[string]*want // by detectionKey
-	// batch is that of the seal last looked at, nil if it is gone.
+// chunk collects the evidence that a range of ledger entries cites. Its messages are searched together, because the raw
+// log can only be read sequentially.
+type chunk struct {
+	k         *Keeper
+	b         *pebble.Batch
+	needsSync bool                       // b holds evidence, and must be synced
+	frames    frames                     // the same evidence, for the second copy
+	wanted    map[string]*citedDetection // by detectionKey
+	// batch caches the batch of the seal last. It is nil if the batch has been pruned.
 	last  *sealed
 	batch *treaty.Batch
 }
 
-// want is a cited detection whose message is looked for.
-type want struct {
+// citedDetection is a detection whose sensor message must be found in the raw log.
+type citedDetection struct {
 	seal  *sealed
 	index uint32
-	by    []treaty.Nation // who cite it: one of them must have something left of MaxPerDay
+	by    []treaty.Nation // the citing nations, one of which must have quota left
 	found bool
-	// What its message is known by.
+	// These fields identify the message.
 	raw    treaty.Hash
 	sensor treaty.SensorID
 	native string
 	time   treaty.Time
 }
 
-// maxWanted and pieceBytes bound a piece.
+// maxWanted and chunkBytes bound a chunk.
 const (
 	maxWanted  = 4096
-	pieceBytes = 4 << 20
+	chunkBytes = 4 << 20
 )
 
-func (p *piece) full() bool { return len(p.wanted) >= maxWanted || p.b.Len() >= pieceBytes }
+func (p *chunk) full() bool { return len(p.wanted) >= maxWanted || p.b.Len() >= chunkBytes }
 
-// cited takes in that a nation cites detections of one seal.
-func (p *piece) cited(by treaty.Nation, s *sealed, indexes []uint32) error {
+// addCitations records that a nation cites detections of one seal.
+func (p *chunk) addCitations(by treaty.Nation, s *sealed, indexes []uint32) error {
 	for _, i := range indexes {
 		if s.done[i] {
 			continue
 		}
-		if err := p.detection(by, s, i); err != nil {
+		if err := p.addDetection(by, s, i); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// detection takes in that a nation cites a detection.
-func (p *piece) detection(by treaty.Nation, s *sealed, index uint32) error {
+// addDetection adds a cited detection to wanted, unless it is already stored.
+func (p *chunk) addDetection(by treaty.Nation, s *sealed, index uint32) error {
 	k := detectionKey(s.window, s.digest, index)
 	if w := p.wanted[string(k)]; w != nil {
 		if !slices.Contains(w.by, by) {
@@ -83,32 +83,33 @@ func (p *piece) detection(by treaty.Nation, s *sealed, index uint32) error {
 		return nil
 	}
 	d := &p.batch.Detections[index]
-	p.wanted[string(k)] = &want{
+	p.wanted[string(k)] = &citedDetection{
 		seal: s, index: index, by: []treaty.Nation{by},
 		raw: d.Raw, sensor: d.Sensor, native: d.NativeID, time: d.Time.Value,
 	}
 	return nil
 }
 
-// open makes a seal the last, and keeps its batch and the first checkpoint over it, unless they are kept already.
-// known is false where the nation that cites it has used up the day.
-func (p *piece) open(by treaty.Nation, s *sealed) (known bool, err error) {
+// open loads a seal's batch into p.batch. If the batch is new, it stores it with the first checkpoint that covers the
+// seal. known is false if the citing nation has exhausted its quota.
+func (p *chunk) open(by treaty.Nation, s *sealed) (known bool, err error) {
 	b, err := p.k.store.Batch(&treaty.Seal{Window: s.window, Digest: s.digest})
 	if errors.Is(err, ErrNotKept) {
 		if b, err = p.k.cfg.Batch(s.digest); err != nil {
 			return false, err
 		}
-		if known, err = p.keepBatch(by, s, b); err != nil || !known {
+		known, err = p.keepBatch(by, s, b)
+		if err != nil || !known {
 			return false, err
 		}
-	} else if err != nil && !errors.Is(err, ErrGone) && !errors.Is(err, ErrCorrupt) { // what is damaged fsck tells
+	} else if err != nil && !errors.Is(err, ErrGone) && !errors.Is(err, ErrCorrupt) { // fsck reports corruption
 		return false, err
 	}
 	p.last, p.batch = s, b
 	return true, nil
 }
 
-func (p *piece) keepBatch(by treaty.Nation, s *sealed, b *treaty.Batch) (bool, error) {
+func (p *chunk) keepBatch(by treaty.Nation, s *sealed, b *treaty.Batch) (bool, error) {
 	k := batchKey(s.window, s.digest)
 	if b == nil {
 		p.k.noteLoss(k)
@@ -119,15 +120,15 @@ func (p *piece) keepBatch(by treaty.Nation, s *sealed, b *treaty.Batch) (bool, e
 		return false, err
 	}
 	raw := treaty.Encode(b)
-	if !p.k.pays(by, len(raw)+len(note)) {
+	if !p.k.charge(by, len(raw)+len(note)) {
 		return false, nil
 	}
 	p.k.state.Usage.Batches++
 	return true, errors.Join(p.put(k, raw), p.put(key(kindCheckpoint, kv.Uint64(size)), note))
 }
 
-func (p *piece) put(k, v []byte) error {
-	p.news = true
+func (p *chunk) put(k, v []byte) error {
+	p.needsSync = true
 	p.k.state.Usage.Bytes += uint64(len(k) + len(v))
 	if p.k.copying && len(v) > 0 {
 		p.frames.add(k, v)
@@ -135,45 +136,45 @@ func (p *piece) put(k, v []byte) error {
 	return p.b.Set(k, v, nil)
 }
 
-// finish looks for the messages and writes everything, synced, with how far the ledger is read.
-func (p *piece) finish(cursor *uint64, next uint64) error {
-	if err := p.messages(); err != nil {
+// finish finds the messages, and commits the chunk together with the new ledger position.
+func (p *chunk) finish(cursor *uint64, next uint64) error {
+	if err := p.storeMessages(); err != nil {
 		return err
 	}
 	*cursor = next
 	return p.commit()
 }
 
-func (p *piece) commit() error {
+func (p *chunk) commit() error {
 	how := pebble.NoSync
-	if p.news {
+	if p.needsSync {
 		how = pebble.Sync
 	}
 	if err := errors.Join(p.k.save(p.b), p.b.Commit(how)); err != nil {
 		return err
 	}
 	p.b.Reset()
-	p.news = false
+	p.needsSync = false
 	if len(p.frames) > 0 {
 		p.k.setCopyResult(p.k.cfg.Copy.write(p.frames))
 	}
 	return nil
 }
 
-// lookBack is how much of the raw log before a window's part is searched too. Detections whose seal the ledger
-// refused are sealed once more in a later window, mostly within a minute.
+// lookBack is the number of raw log bytes before a window's range that a second pass searches. Detections whose seal
+// the ledger refused are sealed again in a later window, usually within a minute.
 const lookBack = 64 << 20
 
-// messages keeps the messages of all wanted detections, and marks those that are gone.
-func (p *piece) messages() error {
+// storeMessages stores the messages of all wanted detections, and marks the missing ones as lost.
+func (p *chunk) storeMessages() error {
 	if len(p.wanted) == 0 {
 		return nil
 	}
-	f := finder{p: p, byRaw: map[treaty.Hash][]*want{}, left: len(p.wanted)}
-	var parts [2][]stretch
+	f := finder{p: p, byRaw: map[treaty.Hash][]*citedDetection{}, left: len(p.wanted)}
+	var parts [2][]logRange
 	for _, w := range p.wanted {
 		f.byRaw[w.raw] = append(f.byRaw[w.raw], w)
-		at, err := p.k.placeOf(w.seal.window)
+		at, err := p.k.locationOf(w.seal.window)
 		if err != nil {
 			return err
 		}
@@ -184,7 +185,7 @@ func (p *piece) messages() error {
 			if log == nil {
 				continue
 			}
-			for _, part := range merged(parts[i], back) {
+			for _, part := range mergeRanges(parts[i], back) {
 				if err := f.read(log, part); err != nil {
 					return err
 				}
@@ -204,13 +205,13 @@ func (p *piece) messages() error {
 
 // finder finds the messages of wanted detections.
 type finder struct {
-	p     *piece
-	byRaw map[treaty.Hash][]*want
+	p     *chunk
+	byRaw map[treaty.Hash][]*citedDetection
 	left  int
 }
 
-// read looks at one part of a raw log.
-func (f *finder) read(log *rawlog.Log, part stretch) error {
+// read scans one range of a raw log.
+func (f *finder) read(log *rawlog.Log, part logRange) error {
 	r := log.Reader(part.from)
 	defer r.Close()
 	removed := false
@@ -221,33 +222,33 @@ func (f *finder) read(log *rawlog.Log, part stretch) error {
 			return nil
 		case errors.Is(err, rawlog.ErrDamaged):
 			continue
-		case errors.Is(err, fs.ErrNotExist) && !removed: // the oldest segment went just now: the next one is there
+		case errors.Is(err, fs.ErrNotExist) && !removed: // the oldest segment was just deleted; try the next
 			removed = true
 			continue
 		case err != nil:
 			return err
 		}
-		if err := f.look(&e.Raw); err != nil {
+		if err := f.match(&e.Raw); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// look keeps a message if one of the wanted detections came in it.
-func (f *finder) look(m *rawlog.Raw) error {
+// match stores a message if it is the source of a wanted detection.
+func (f *finder) match(m *rawlog.Raw) error {
 	hash := treaty.HashOf(m.Bytes)
 	ws := f.byRaw[hash]
-	if len(ws) == 0 { // an adapter names the recording that it made the detection of
+	if len(ws) == 0 { // an adapter's detection carries the hash of a recording, not of the message
 		if d, err := ndjson.Decode(m.Bytes); err == nil {
-			ws = slices.DeleteFunc(slices.Clone(f.byRaw[d.Raw]), func(w *want) bool {
+			ws = slices.DeleteFunc(slices.Clone(f.byRaw[d.Raw]), func(w *citedDetection) bool {
 				sealed := treaty.Detection{Raw: w.raw, Sensor: w.sensor, NativeID: w.native}
 				sealed.Time.Value = w.time
 				return !sealed.SealedFrom(&d)
 			})
 		}
 	}
-	var kept []treaty.Window // under which it is now
+	var kept []treaty.Window // the windows under which the message is now stored
 	for _, w := range ws {
 		if w.found {
 			continue
@@ -255,7 +256,7 @@ func (f *finder) look(m *rawlog.Raw) error {
 		w.found = true
 		f.left--
 		if !slices.Contains(kept, w.seal.window) {
-			if ok, err := f.p.message(w, hash, m); err != nil {
+			if ok, err := f.p.storeMessage(w, hash, m); err != nil {
 				return err
 			} else if !ok {
 				continue
@@ -266,20 +267,21 @@ func (f *finder) look(m *rawlog.Raw) error {
 			return err
 		}
 	}
-	if f.p.b.Len() < pieceBytes {
+	if f.p.b.Len() < chunkBytes {
 		return nil
 	}
 	return f.p.commit()
 }
 
-// message keeps a message, if one of those who cite the detection may have that today.
-func (p *piece) message(w *want, hash treaty.Hash, m *rawlog.Raw) (kept bool, err error) {
+// storeMessage stores a message, if one of the citing nations has enough quota.
+func (p *chunk) storeMessage(w *citedDetection, hash treaty.Hash, m *rawlog.Raw) (kept bool, err error) {
 	k := messageKey(w.seal.window, hash)
-	if kept, err = p.k.store.has(k); kept || err != nil {
+	kept, err = p.k.store.has(k)
+	if kept || err != nil {
 		return kept, err
 	}
 	v := treaty.Encode(&Message{m.SourceID, m.Peer, m.Recv, m.MediaType, m.Bytes})
-	if !slices.ContainsFunc(w.by, func(by treaty.Nation) bool { return p.k.pays(by, len(v)) }) {
+	if !slices.ContainsFunc(w.by, func(by treaty.Nation) bool { return p.k.charge(by, len(v)) }) {
 		return false, nil
 	}
 	return true, p.put(k, v)

@@ -15,8 +15,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// books is a ledger of four nations, in memory, that a test certifies by hand.
-type books struct {
+// testLedger is an in-memory ledger of four nations, which the test itself certifies.
+type testLedger struct {
 	t   *testing.T
 	fix *treatytest.Fixture
 	db  *pebble.DB
@@ -25,8 +25,8 @@ type books struct {
 	h   uint64
 }
 
-func newBooks(t *testing.T) *books {
-	b := &books{t: t, fix: treatytest.New(4), seq: map[treaty.Nation]uint64{}}
+func newTestLedger(t *testing.T) *testLedger {
+	b := &testLedger{t: t, fix: treatytest.New(4), seq: map[treaty.Nation]uint64{}}
 	var err error
 	if b.db, err = pebble.Open("db", &pebble.Options{FS: vfs.NewMem(), Logger: database.QuietLogger{}}); err != nil {
 		t.Fatal(err)
@@ -38,7 +38,7 @@ func newBooks(t *testing.T) *books {
 	return b
 }
 
-func (b *books) record(k treaty.Nation) *treaty.Record {
+func (b *testLedger) record(k treaty.Nation) *treaty.Record {
 	b.seq[k]++
 	r, err := b.fix.Signers[k].SignRecord(b.seq[k], treatytest.Founded.Add(time.Hour), &treaty.Remark{Text: "hear me"})
 	if err != nil {
@@ -47,8 +47,8 @@ func (b *books) record(k treaty.Nation) *treaty.Record {
 	return r
 }
 
-// certify orders records as one entry of the order, certifies the ledger and cosigns it.
-func (b *books) certify(index, term uint64, rs ...*treaty.Record) {
+// certify applies records as one Raft entry, and then certifies and cosigns the ledger.
+func (b *testLedger) certify(index, term uint64, rs ...*treaty.Record) {
 	b.l.Apply(index, term, rs)
 	b.h++
 	c := b.l.Frontier()

@@ -1,0 +1,160 @@
+package alert
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"time"
+
+	"truceline/internal/durable"
+)
+
+// sentAlert is a condition for which an event has been created.
+type sentAlert struct {
+	Condition Condition `json:"condition"`
+	At        time.Time `json:"at"`
+}
+
+// outgoing is an event that some receiver has not accepted yet.
+type outgoing struct {
+	ID    string          `json:"id"`
+	Event json.RawMessage `json:"event"`
+	To    []string        `json:"to"` // the remaining receivers
+}
+
+// journal is the Alerter's durable state: the sent alerts and the undelivered events, the oldest first.
+type journal struct {
+	Version int         `json:"version"`
+	Sent    []sentAlert `json:"told"`
+	Out     []outgoing  `json:"out"`
+}
+
+const (
+	journalVersion = 1
+	// maxSent bounds the remembered tasks and news. Further ones wait until some expire. Faults are naturally few.
+	maxSent    = 2000
+	maxJournal = 32 << 20
+)
+
+func openJournal(file string) (*journal, error) {
+	raw, err := durable.ReadFile(file, maxJournal)
+	if errors.Is(err, fs.ErrNotExist) {
+		return &journal{Version: journalVersion}, nil
+	}
+	b := new(journal)
+	if err == nil {
+		err = json.Unmarshal(raw, b)
+	}
+	if err == nil && b.Version != journalVersion {
+		err = fmt.Errorf("it has version %d, this program writes %d", b.Version, journalVersion)
+	}
+	if err != nil {
+		return nil, fmt.Errorf(
+			"the list of sent alerts cannot be read: remove %s, and active alerts are sent again: %w", file, err)
+	}
+	return b, nil
+}
+
+func (b *journal) save(file string) error {
+	raw, err := json.Marshal(b)
+	if err == nil {
+		err = durable.WriteFile(file, raw, 0o600)
+	}
+	if err != nil {
+		return fmt.Errorf("save the list of sent alerts: %w", err)
+	}
+	return nil
+}
+
+// conditionKey identifies a condition.
+type conditionKey struct {
+	kind  Kind
+	about string
+}
+
+func (c *Condition) key() conditionKey { return conditionKey{c.Kind, c.About} }
+
+const (
+	// raiseAfter is how long a fault must last before it is sent, because connections often drop briefly.
+	raiseAfter = 15 * time.Second
+	// clearAfter is how long a fault must be absent before it counts as over.
+	clearAfter = time.Minute
+	// suppressFor is how long tasks and news are remembered, to prevent repeats. The node lists them for less time.
+	suppressFor = 25 * time.Hour
+)
+
+// change is the start or end of a condition.
+type change struct {
+	Condition
+	over bool
+}
+
+// presence records since when a condition has been continuously present or absent.
+type presence struct{ seen, missed time.Time }
+
+// compare updates the sent alerts from the current conditions, and returns the changes. presences is volatile state
+// that the caller keeps between calls. started is the node's start time.
+func (b *journal) compare(
+	now, started time.Time, conditions []Condition, presences map[conditionKey]presence,
+) (changes []change) {
+	present, known, others := map[conditionKey]bool{}, map[conditionKey]bool{}, 0
+	for _, t := range b.Sent {
+		known[t.Condition.key()] = true
+		if t.Condition.Class != Fault {
+			others++
+		}
+	}
+	for _, c := range conditions {
+		if present[c.key()] {
+			continue
+		}
+		present[c.key()] = true
+		s := presences[c.key()]
+		s.missed = time.Time{}
+		if s.seen.IsZero() {
+			s.seen = now
+		}
+		presences[c.key()] = s
+		if c.Since.IsZero() {
+			c.Since = s.seen
+		}
+		if known[c.key()] || c.Silent || now.Before(c.Tell) || c.Class == Fault && now.Sub(c.Since) < raiseAfter ||
+			c.Class != Fault && others >= maxSent {
+			continue
+		}
+		if c.Class != Fault {
+			others++
+		}
+		b.Sent = append(b.Sent, sentAlert{c, now})
+		changes = append(changes, change{c, false})
+	}
+	b.Sent = slices.DeleteFunc(b.Sent, func(t sentAlert) bool {
+		c := t.Condition
+		if present[c.key()] {
+			return false
+		}
+		if c.Class != Fault {
+			return now.Sub(t.At) > suppressFor
+		}
+		s := presences[c.key()]
+		s.seen = time.Time{}
+		if s.missed.IsZero() {
+			s.missed = now
+		}
+		presences[c.key()] = s
+		over := now.Sub(s.missed) >= clearAfter && now.Sub(started) >= c.After+clearAfter
+		if over {
+			changes = append(changes, change{c, true})
+			delete(presences, c.key())
+		}
+		return over
+	})
+	for k := range presences {
+		if !present[k] && !known[k] {
+			delete(presences, k)
+		}
+	}
+	return changes
+}
