@@ -215,9 +215,13 @@ func batchFrom(ctx context.Context, peers []treaty.Nation, author treaty.Nation,
 		var raw []byte
 		raw, err = call(ask, k, peer.MethodBatch, digest[:])
 		cancel()
-		if err == nil && treaty.HashOf(raw) == digest {
+		if err != nil {
+			continue
+		}
+		if treaty.HashOf(raw) == digest {
 			return raw, nil
 		}
+		err = fmt.Errorf("%s sent a batch with another digest", k)
 	}
 	return nil, fmt.Errorf("fetch batch %s of %s: %w", digest.Short(), author, err)
 }

@@ -2,6 +2,7 @@ package member
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -40,4 +41,14 @@ func TestSilentPeersCannotWithholdBatch(t *testing.T) {
 			t.Errorf("%d of %d fetches succeeded", got, tries)
 		}
 	})
+}
+
+// Would catch a substituted batch that is accepted, or refused with an error that gives no cause.
+func TestSubstitutedBatchIsRefused(t *testing.T) {
+	t.Parallel()
+	call := func(context.Context, treaty.Nation, peer.Method, []byte) ([]byte, error) { return []byte("other"), nil }
+	_, err := batchFrom(t.Context(), []treaty.Nation{"BEL"}, "AUT", treaty.HashOf([]byte("batch")), call)
+	if err == nil || !strings.Contains(err.Error(), "BEL sent") {
+		t.Errorf("got %v, want an error that names BEL", err)
+	}
 }
