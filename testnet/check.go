@@ -314,18 +314,17 @@ func (c *checker) publicLog(ch *Chain) {
 }
 
 func (c *checker) notes(ch *Chain, log *treaty.Network) {
-	policy, err := torchwood.ParsePolicy(log.Policy())
-	if err != nil {
-		c.bad("the policy cannot be read: %v", err)
-		return
-	}
 	last := uint64(0)
 	for note, err := range ch.Notes() {
 		if err != nil {
 			c.bad("%s: its cosigned checkpoints cannot be read: %v", ch.Nation, err)
 			return
 		}
-		cp, _, err := torchwood.VerifyCheckpoint(note, policy)
+		text, _, _ := bytes.Cut(note, []byte("\n\n"))
+		cp, err := torchwood.ParseCheckpoint(string(text) + "\n")
+		if err == nil {
+			err = log.VerifyNote(uint64(cp.N), treaty.Hash(cp.Hash), note)
+		}
 		if err != nil {
 			c.bad("%s shows a checkpoint that is not cosigned by a quorum: %v", ch.Nation, err)
 			continue

@@ -2,11 +2,12 @@ package treaty
 
 import (
 	"crypto/ed25519"
-	"crypto/rand"
 	"fmt"
 	"slices"
 
 	voi "github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
+
+	"truceline/internal/sigcache"
 )
 
 // Network is an accord made ready for checking: roster, quorum, keys. It is immutable and safe for concurrent use.
@@ -34,6 +35,8 @@ type Network struct {
 	// What every cosigned checkpoint needs, made once.
 	logKey   ed25519.PrivateKey
 	logKeyID uint32
+
+	verified *sigcache.Cache // saves time, and changes no answer
 }
 
 // Guarantor is a member with its keys ready for use.
@@ -62,7 +65,7 @@ func NewNetwork(a *Accord) (*Network, error) {
 	net := &Network{
 		Accord: a, Digest: a.Digest(), N: n, F: Faulty(n), Q: Quorum(n), Watches: NewWatchMap(a),
 		index: make(map[Nation]int, n), headers: make(map[Nation]map[ContentType][]byte, n),
-		knownHeaders: map[string]Header{},
+		knownHeaders: map[string]Header{}, verified: new(sigcache.Cache),
 	}
 	for i, m := range a.Members {
 		g := &Guarantor{
@@ -163,8 +166,6 @@ func (n *Network) Missing(have []Nation) []Nation {
 	return slices.DeleteFunc(n.Nations(), func(k Nation) bool { return slices.Contains(have, k) })
 }
 
-var zip215 = &voi.Options{Verify: voi.VerifyOptionsZIP_215}
-
 // checkHeader checks everything about a signed message but its signature.
 func (n *Network) checkHeader(s *Signed) (*Guarantor, error) {
 	h := s.Header
@@ -183,27 +184,12 @@ func (n *Network) checkHeader(s *Signed) (*Guarantor, error) {
 }
 
 // Verify checks one signed message: accord, epoch, roster, key, signature.
-func (n *Network) Verify(s *Signed) error {
-	m, err := n.checkHeader(s)
-	if err != nil {
-		return err
-	}
-	if !voi.VerifyExpandedWithOptions(m.expanded, toBeSigned(s.protected, s.Payload), s.sig, zip215) {
-		return fmt.Errorf("%w: %s by %s", ErrBadSignature, s.Header.Type, m.Nation)
-	}
-	return nil
-}
+func (n *Network) Verify(s *Signed) error { return n.VerifyAll([]*Signed{s})[0] }
 
 // VerifyAll checks many signed messages at once; errs[i] belongs to msgs[i]. The answers are those of Verify.
 func (n *Network) VerifyAll(msgs []*Signed) (errs []error) {
 	errs = make([]error, len(msgs))
-	if len(msgs) < 4 { // a batch of fewer costs more than it saves
-		for i, s := range msgs {
-			errs[i] = n.Verify(s)
-		}
-		return errs
-	}
-	batch := voi.NewBatchVerifierWithCapacity(len(msgs))
+	sigs := make([]treatySignature, 0, len(msgs))
 	at := make([]int, 0, len(msgs))
 	for i, s := range msgs {
 		m, err := n.checkHeader(s)
@@ -211,18 +197,12 @@ func (n *Network) VerifyAll(msgs []*Signed) (errs []error) {
 			errs[i] = err
 			continue
 		}
-		batch.AddExpandedWithOptions(m.expanded, toBeSigned(s.protected, s.Payload), s.sig, zip215)
+		sigs = append(sigs, treatySignature{m, toBeSigned(s.protected, s.Payload), s.sig})
 		at = append(at, i)
 	}
-	if len(at) == 0 {
-		return errs
-	}
-	if ok, each := batch.Verify(rand.Reader); !ok {
-		for j, good := range each {
-			if !good {
-				errs[at[j]] = fmt.Errorf("%w: %s by %s", ErrBadSignature, msgs[at[j]].Header.Type,
-					msgs[at[j]].Header.Claims.Issuer)
-			}
+	for j, valid := range n.verifySignatures(sigs...) {
+		if !valid {
+			errs[at[j]] = fmt.Errorf("%w: %s by %s", ErrBadSignature, msgs[at[j]].Header.Type, sigs[j].by.Nation)
 		}
 	}
 	return errs

@@ -17,6 +17,8 @@ import (
 	voi "github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 	"golang.org/x/mod/sumdb/note"
 	"golang.org/x/mod/sumdb/tlog"
+
+	"truceline/internal/sigcache"
 )
 
 // What observers see is C2SP, byte for byte: tlog-checkpoint, tlog-cosignature, tlog-policy, tlog-proof.
@@ -147,7 +149,9 @@ func (n *Network) VerifyCosignature(c *Cosignature) error {
 	if len(c.Sig) != ed25519.SignatureSize || c.Unix == 0 || c.Unix > 1<<40 || c.Size == 0 || c.Size > 1<<62 {
 		return fmt.Errorf("%w: cosignature of %s", ErrMalformed, c.Nation)
 	}
-	if !voi.VerifyExpandedWithOptions(g.cosign, n.cosignMessage(c.Size, c.Root, c.Unix), c.Sig, stdlib) {
+	message := n.cosignMessage(c.Size, c.Root, c.Unix)
+	verify := func() bool { return voi.VerifyExpandedWithOptions(g.cosign, message, c.Sig, stdlib) }
+	if !n.verified.Verify(sigcache.IDOf("crypto/ed25519", g.Cosign, message, c.Sig), verify) {
 		return fmt.Errorf("%w: cosignature of %s", ErrBadSignature, c.Nation)
 	}
 	return nil
@@ -211,13 +215,18 @@ func (n *Network) VerifyNote(size uint64, root Hash, note []byte) error {
 	if len(note) > MaxCheckpointNote || !strings.HasPrefix(string(note), text+"\n") {
 		return fmt.Errorf("%w: the note does not say size %d and root %s", ErrMalformed, size, root.Short())
 	}
-	policy, err := torchwood.ParsePolicy(n.Policy())
+	id := sigcache.IDOf("tlog-policy", []byte(n.origin), note, nil)
+	if n.verified.Has(id) {
+		return nil
+	}
+	policy, err := n.verified.ParsePolicy(n.Policy())
 	if err != nil {
 		return fmt.Errorf("%w: policy: %v", ErrMalformed, err)
 	}
 	if _, _, err := torchwood.VerifyCheckpoint(note, policy); err != nil {
 		return fmt.Errorf("%w: cosigned checkpoint: %v", ErrBadSignature, err)
 	}
+	n.verified.Add(id)
 	return nil
 }
 

@@ -1,7 +1,6 @@
 package treaty
 
 import (
-	"crypto/rand"
 	"fmt"
 
 	voi "github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
@@ -113,7 +112,7 @@ func (n *Network) VerifyCertificate(c *Certificate) error {
 	if len(c.Sigs) < n.Q {
 		return fmt.Errorf("%w: %d signatures, need %d of %d", ErrNoQuorum, len(c.Sigs), n.Q, n.N)
 	}
-	batch := voi.NewBatchVerifierWithCapacity(len(c.Sigs))
+	sigs := make([]treatySignature, len(c.Sigs))
 	for i, s := range c.Sigs {
 		if i > 0 && c.Sigs[i-1].Nation >= s.Nation {
 			return fmt.Errorf("%w: certificate signatures are not in ascending order", ErrMalformed)
@@ -129,15 +128,12 @@ func (n *Network) VerifyCertificate(c *Certificate) error {
 		if len(s.Sig) != voi.SignatureSize {
 			return fmt.Errorf("%w: signature of %d bytes", ErrMalformed, len(s.Sig))
 		}
-		batch.AddExpandedWithOptions(m.expanded, toBeSigned(n.headers[s.Nation][TypeVote], Encode(v)), s.Sig, zip215)
+		sigs[i] = treatySignature{m, toBeSigned(n.headers[s.Nation][TypeVote], Encode(v)), s.Sig}
 	}
-	if ok, each := batch.Verify(rand.Reader); !ok {
-		for i, good := range each {
-			if !good {
-				return fmt.Errorf("%w: %s of %s in a certificate", ErrBadSignature, c.Step, c.Sigs[i].Nation)
-			}
+	for i, valid := range n.verifySignatures(sigs...) {
+		if !valid {
+			return fmt.Errorf("%w: %s of %s in a certificate", ErrBadSignature, c.Step, c.Sigs[i].Nation)
 		}
-		return fmt.Errorf("%w: certificate", ErrBadSignature)
 	}
 	return nil
 }

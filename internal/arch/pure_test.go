@@ -14,6 +14,7 @@ var pure = []string{
 	"sensorio/detect", "sensorio/decode",
 	"sensorio/sapient/session", "node/judging/internal/cases", "node/judging/search", "internal/sameshot",
 	"internal/decimal", "internal/exhibit/analysis", "internal/exhibit/crater", "internal/events",
+	"internal/sigcache",
 }
 
 const whyPure = "every nation must compute the same from the same input; time, chance and the world come in as arguments"
@@ -28,6 +29,7 @@ var bannedImports = []string{
 var excused = map[string]string{
 	"treaty crypto/rand": "batch verification of Ed25519 draws secret coefficients; its answer does not depend on them " +
 		"(a false accept has a chance of 2^-128, a false reject none)",
+	"internal/sigcache sync": "the cache of valid signatures saves time, and changes no answer",
 }
 
 // bannedCalls in pure packages, by package.

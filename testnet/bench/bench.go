@@ -211,8 +211,13 @@ func start(
 	}
 	pace := testnet.PaceFor(len(made.Seats))
 	for _, s := range made.Seats {
+		// Nodes that share a Network verify each signature only once between them, which would flatter the figures.
+		net, err := treaty.NewNetwork(made.Net.Accord)
+		if err != nil {
+			return nodes, wait, err
+		}
 		x, err := node.New(node.Config{
-			Dir: filepath.Join(s.Dir, testnet.DataName), Net: made.Net, Nation: s.Nation, Keys: s.Keys,
+			Dir: filepath.Join(s.Dir, testnet.DataName), Net: net, Nation: s.Nation, Keys: s.Keys,
 			Listen: peers[s.Nation], Peers: peers,
 			Log: cfg.Log, Timing: pace.Timing, RoundTimeout: pace.RoundTimeout,
 		})
