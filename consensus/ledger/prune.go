@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -96,10 +97,8 @@ func (l *Ledger) archiveTiles(b *pebble.Batch, st *pruneState, r Retention) (uin
 	if cutoff <= 0 || from+tileWidth > to {
 		return from, nil
 	}
-	pinned, err := l.pinned(from, to, r)
-	if err != nil {
-		return 0, err
-	}
+	// Most calls find the first tile too young, and need not read any checkpoint.
+	pinned := sync.OnceValues(func() (map[uint64]bool, error) { return l.pinned(st.Pruned, to, r) })
 	for ; from+tileWidth <= to; from += tileWidth {
 		entries, row, err := l.planTile(from, treaty.WindowOf(cutoff, policy.Window()), pinned)
 		if err != nil || row == nil {
@@ -152,10 +151,15 @@ func (l *Ledger) pinned(from, to uint64, r Retention) (map[uint64]bool, error) {
 
 // planTile reads and verifies the tile that begins at from, and selects the entries that stay. It returns a nil row if
 // the tile is too young: f+1 nations have sealed the cutoff window or a later one in it.
-func (l *Ledger) planTile(from uint64, cutoff treaty.Window, pinned map[uint64]bool) ([][]byte, *prunedTile, error) {
+func (l *Ledger) planTile(
+	from uint64, cutoff treaty.Window, pinned func() (map[uint64]bool, error),
+) ([][]byte, *prunedTile, error) {
 	var entries [][]byte
 	row, young := new(prunedTile), map[treaty.Nation]bool{}
 	err := l.store.eachRetained(from, from+tileWidth, func(i uint64, entry []byte) error {
+		if len(young) > l.cfg.Net.F {
+			return nil
+		}
 		entries = append(entries, bytes.Clone(entry))
 		if treaty.PeekType(entry) != treaty.TypeSeal {
 			row.retain(i)
@@ -167,8 +171,6 @@ func (l *Ledger) planTile(from uint64, cutoff treaty.Window, pinned map[uint64]b
 		}
 		if r.Seal.Window >= cutoff {
 			young[r.Nation] = true
-		}
-		if r.Seal.Window >= cutoff || pinned[i] {
 			row.retain(i)
 		}
 		return nil
@@ -176,7 +178,16 @@ func (l *Ledger) planTile(from uint64, cutoff treaty.Window, pinned map[uint64]b
 	if err != nil || len(young) > l.cfg.Net.F {
 		return nil, nil, err
 	}
+	stays, err := pinned()
+	if err != nil {
+		return nil, nil, err
+	}
 	last := from + tileWidth - 1
+	for i := from; i <= last; i++ {
+		if stays[i] {
+			row.retain(i)
+		}
+	}
 	hashes, _, err := l.store.get(l.store.numberKey(kindHashes, last))
 	if err != nil {
 		return nil, nil, err
