@@ -10,7 +10,6 @@ import (
 	"github.com/marcopolo/simnet"
 
 	"truceline/consensus/raftnet"
-	"truceline/node"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )
@@ -147,7 +146,7 @@ func TestGrowth(t *testing.T) {
 		w := New(t, Options{
 			Seed: seed, Nations: *growthNations, Scenario: "busiest", MemTable: 4 << 20,
 			Accord: func(a *treaty.Accord) { a.Policy.WindowNs = int64(*growthWindow) },
-			Config: func(_ int, cfg *node.Config) { cfg.Timing = raftnet.DefaultTiming() },
+			Timing: raftnet.DefaultTiming(),
 		})
 		w.StartAll()
 		w.Ready()

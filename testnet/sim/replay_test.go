@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/consensus/raftnet"
 	"truceline/internal/fullset"
 	"truceline/node/judging/search"
 	"truceline/node/observe/view"
@@ -108,7 +109,7 @@ flights:
 func scenarioWorld(t *testing.T, seed uint64, nations int, s *feed.Scenario) *World {
 	s.Start = time.Now().Add(time.Hour)
 	fix := treatytest.NewWith(nations, func(a *treaty.Accord) { *a = *must(s.Accord(a.Members, a.Founded)) })
-	w := New(t, Options{Seed: seed, Fixture: fix})
+	w := New(t, Options{Seed: seed, Fixture: fix, Timing: raftnet.DefaultTiming(), SteadyPower: true, MemTable: 2 << 20})
 	w.StartAll()
 	w.Ready()
 	return w

@@ -54,6 +54,11 @@ type Options struct {
 	Archive bool
 	// MemTable is Pebble's write buffer, small so that flushes and compactions happen; 0 is 64 KiB.
 	MemTable int64
+	// Timing is Raft's; the zero value replaces a leader within two seconds, so that short faults change the view. Long
+	// runs take raftnet.DefaultTiming, which sends a third of the heartbeats.
+	Timing raftnet.Timing
+	// SteadyPower gives the nodes disks that cannot lose power, and therefore do not copy a file at every sync.
+	SteadyPower bool
 	// Fixture is the network, with everybody's keys; nil: one of so many Nations is founded.
 	Fixture *treatytest.Fixture
 	// Config changes what a seat's node runs with, at each start; nil changes nothing.
@@ -139,7 +144,11 @@ func New(t testing.TB, o Options) *World {
 	}
 	for i, k := range w.Net.Nations() {
 		s := &seat{i: i, nation: k}
-		s.disk = w.disk(s, vfs.NewCrashableMem())
+		newFS := vfs.NewCrashableMem
+		if o.SteadyPower {
+			newFS = vfs.NewMem
+		}
+		s.disk = w.disk(s, newFS())
 		w.seats = append(w.seats, s)
 	}
 	for i, make := range o.Hostile {
@@ -214,7 +223,7 @@ func (w *World) config(s *seat) (node.Config, error) {
 		Dir: "/data", FS: s.disk.fs(), Net: w.Net, Nation: s.nation,
 		Keys:   node.Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
 		Listen: []string{address(s.i)}, Peers: peers, HostOptions: w.wire.plugLimited(w.opts.Bandwidth[s.i]),
-		Clock: cmp.Or(w.opts.Clock, clock), Timing: timing,
+		Clock: cmp.Or(w.opts.Clock, clock), Timing: cmp.Or(w.opts.Timing, timing),
 		KeepEntries: w.opts.KeepEntries, Tamper: s.tamper, Shared: &w.shared, CacheBytes: 1 << 20,
 		MemTableBytes: w.opts.MemTable,
 		Log:           slog.New(slog.NewTextHandler(w.log, &slog.HandlerOptions{Level: slog.LevelInfo})),
