@@ -11,6 +11,7 @@ import (
 	"truceline/cli/coverage"
 	"truceline/cli/evidence"
 	"truceline/cli/inquiry"
+	"truceline/cli/internal/examples"
 	"truceline/cli/keys"
 	"truceline/cli/ledger"
 	"truceline/cli/node"
@@ -54,7 +55,7 @@ func commands() []*ucli.Command {
 
 // App is the program. Its readers and writers may be replaced before it runs.
 func App() *ucli.App {
-	return term.NewApp(&ucli.App{
+	return term.NewApp(examples.Add(&ucli.App{
 		Name:  "truceline",
 		Usage: "verify a ceasefire among nations that do not trust each other",
 		Description: "Each guarantor nation runs one node. The nodes exchange sensor evidence, each judges it " +
@@ -68,7 +69,7 @@ func App() *ucli.App {
 			"\nExit codes: 0 success, 1 negative result, 2 wrong usage or unusable file, 3 node not " +
 			"reachable, 130 interrupted.",
 		Commands: commands(),
-	})
+	}))
 }
 
 // Main runs the program with the process's arguments and streams, and returns its exit code.

@@ -20,8 +20,7 @@ var shells = []string{"bash", "fish", "zsh"}
 func completionCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "completion", Usage: "print the completion script of a shell", ArgsUsage: strings.Join(shells, "|"),
-		Description: "The Debian package installs it. Elsewhere, for bash:\n\n" +
-			"   truceline completion bash > ~/.local/share/bash-completion/completions/truceline",
+		Description: "The Debian package installs it.",
 		Action: func(c *ucli.Context) error {
 			shell := c.Args().First()
 			if c.NArg() != 1 || !slices.Contains(shells, shell) {

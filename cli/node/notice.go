@@ -24,9 +24,8 @@ func noticeCommand(operator []ucli.Flag) *ucli.Command {
 			{
 				Name: "file", Usage: "file a notice in this nation's name", Action: noticeFile,
 				Description: "A notice counts once f+1 nations have filed it. The other nations confirm it with truceline " +
-					"node notice join.\n\nUnder rules 3 a notice excuses only its --classes, and only in its --zone or --near a place:\n" +
-					"  truceline node notice file --kind observer_flight --classes UAV --near 48.01,37.8,5 \\\n" +
-					"    --from 2027-05-01T06:00:00Z --until 2027-05-01T09:00:00Z",
+					"node notice join.\n\nUnder rules 3 a notice excuses only its --classes, " +
+					"and only in its --zone or --near a place.",
 				Flags: append([]ucli.Flag{
 					term.Text("kind", "", "exercise, return_fire or observer_flight (`KIND`)"),
 					term.Text("party", "", "the acting party (`CODE`); optional for an observers' flight"),

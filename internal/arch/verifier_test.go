@@ -22,7 +22,7 @@ var verifierModules = []string{
 // verifierPackages are the folders of this module that truceline-verify may contain.
 var verifierPackages = []string{
 	"cli/truceline-verify", "cli/internal/verify", "cli/internal/casefolder", "cli/offline", "cli/archive",
-	"cli/document", "cli/internal/inquiryfolder", "cli/term", "=treaty", "internal",
+	"cli/document", "cli/internal/inquiryfolder", "cli/internal/examples", "cli/term", "=treaty", "internal",
 	"consensus/tally",       // recounts a saved ledger
 	"cli/internal/casepage", // renders a case folder's page again, for comparison
 	"sensorio/textio",       // decodes files that an editor has saved

@@ -9,6 +9,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/archive"
+	"truceline/cli/internal/examples"
 	"truceline/cli/term"
 	"truceline/internal/licences"
 )
@@ -21,7 +22,7 @@ func App() *ucli.App {
 	group := func(name string, c *ucli.Command) *ucli.Command {
 		return &ucli.Command{Name: name, Usage: c.Usage, Subcommands: []*ucli.Command{c}}
 	}
-	return term.NewApp(&ucli.App{
+	return term.NewApp(examples.Add(&ucli.App{
 		Name:  "truceline-verify",
 		Usage: "check the files of a Truceline network, offline",
 		Description: "The commands are those of truceline, for example:\n" +
@@ -38,7 +39,7 @@ func App() *ucli.App {
 			Fork(nil),
 			term.LicencesCommand(licences.Verifier),
 		},
-	})
+	}))
 }
 
 // printResult prints the result of a check as JSON or, if the check failed, the reason.
