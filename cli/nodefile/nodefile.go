@@ -10,85 +10,116 @@ import (
 	"truceline/treaty"
 )
 
-// File is node.yaml. Relative paths start at the node's folder.
+// File is node.yaml. docs/reference/node-yaml.md is generated from the comments on the fields.
 type File struct {
+	// The nation that runs this node. Required.
 	Nation treaty.Nation `yaml:"nation"`
-	// Accord is the digest of the accord this node was set up for: another founding document is refused.
-	Accord   string `yaml:"accord"`
+	// The accord's digest. The node refuses any other founding document. Required.
+	Accord string `yaml:"accord"`
+	// The file of the founding document. Required.
 	Founding string `yaml:"founding"`
-	Keys     string `yaml:"keys"`
-	Data     string `yaml:"data"`
-	// Before is the folder of this nation's node under the predecessor. Both nodes run until that accord has ended.
-	Before  string                     `yaml:"before,omitempty"`
-	Listen  []string                   `yaml:"listen"`
-	Peers   map[treaty.Nation][]string `yaml:"peers,omitempty"`
-	Observe string                     `yaml:"observe,omitempty"`
-	// TrustedProxies are addresses and networks of the reverse proxies before the observers' listener.
+	// The folder of the three keys, or `agent:SOCKET` for an ssh-agent. Required.
+	Keys string `yaml:"keys"`
+	// The data folder. Required.
+	Data string `yaml:"data"`
+	// The folder of this nation's node under the predecessor accord, if that runs as a separate process.
+	Before string `yaml:"before,omitempty"`
+	// The libp2p multiaddresses at which peers reach this node, such as `/ip4/0.0.0.0/tcp/4701`. Required.
+	Listen []string `yaml:"listen"`
+	// The other nodes' multiaddresses, as a list for each nation.
+	Peers map[treaty.Nation][]string `yaml:"peers,omitempty"`
+	// HOST:PORT of the public, read-only listener. Default: none.
+	Observe string `yaml:"observe,omitempty"`
+	// The addresses or networks of reverse proxies whose X-Forwarded-For is trusted. The readers behind any other proxy
+	// share one rate limit.
 	TrustedProxies []string `yaml:"trusted_proxies,omitempty"`
-	// Observers are the addresses of other nations' observers' pages, which this node's page names.
+	// The URLs of other nations' public sites, by nation. Readers can compare this node with them.
 	Observers map[treaty.Nation]string `yaml:"observers,omitempty"`
-	Operator  string                   `yaml:"operator,omitempty"`
-	// Sensors is the address of a listener that accepts only sensor input.
+	// HOST:PORT of the operator's listener, which accepts decisions and sensor input. Default: none.
+	Operator string `yaml:"operator,omitempty"`
+	// HOST:PORT of a listener for sensor input only. Default: none.
 	Sensors string `yaml:"sensors,omitempty"`
-	// OperatorTLS and SensorsTLS switch those listeners to HTTPS.
+	// Enables HTTPS on the operator's listener (docs/operators/service.md#tls).
 	OperatorTLS *TLS `yaml:"operator_tls,omitempty"`
-	SensorsTLS  *TLS `yaml:"sensors_tls,omitempty"`
-	// OperatorToken requires the node's operator.token for requests that act for the nation.
+	// Enables HTTPS on the sensors' listener.
+	SensorsTLS *TLS `yaml:"sensors_tls,omitempty"`
+	// Requires the token in `operator.token`. Otherwise anybody who reaches the operator's listener can act for the
+	// nation, under any name. `node init` sets it.
 	OperatorToken bool `yaml:"operator_token,omitempty"`
-	// HideSensors keeps metrics off the public listener, and sensors' positions behind the token.
+	// Keeps the node's metrics off the public listener, and requires the token for sensor positions. `node init` sets
+	// it.
 	HideSensors bool `yaml:"hide_sensors,omitempty"`
-	Review      bool `yaml:"review,omitempty"`
-	// EvidenceCopy is a folder on another disk for a second copy of cited evidence.
+	// The node attests nothing until the duty officer decides (docs/governments/duty-officer.md#reviews).
+	Review bool `yaml:"review,omitempty"`
+	// An existing folder on another disk, for a second copy of cited evidence and exhibits.
 	EvidenceCopy string `yaml:"evidence_copy,omitempty"`
-	// Archive is the folder for old seals, and Keep the age at which they move there, such as "90d".
+	// An existing folder for old seals, best on another disk. Without it the store keeps every seal
+	// (docs/operators/storage.md#the-archive).
 	Archive string `yaml:"archive,omitempty"`
-	Keep    string `yaml:"keep,omitempty"`
-	// SkipEarlierLedgers keeps the node from copying the ledgers of accords that it does not have.
+	// The age at which seals move to the archive, in days: at least `32d`. Default: `90d`.
+	Keep string `yaml:"keep,omitempty"`
+	// The node does not copy the ledgers from before its nation joined. Its pages then lack their verdicts.
 	SkipEarlierLedgers bool `yaml:"skip_earlier_ledgers,omitempty"`
-	// Basemap is a PMTiles or GeoJSON file for the observers' map.
+	// A PMTiles or GeoJSON file that replaces the built-in map (docs/operators/public-site.md#maps-and-place-names).
 	Basemap string `yaml:"basemap,omitempty"`
-	// Places is a CSV file of place names, added to the built-in ones.
+	// A CSV file with further place names.
 	Places string `yaml:"places,omitempty"`
-	// Inventory is the file that lists the nation's sensors.
-	Inventory string         `yaml:"inventory,omitempty"`
-	Sources   []sources.Spec `yaml:"sources,omitempty"`
-	// Silence maps a source's id to its longest silence without an alert. 0 means no limit.
+	// The file that lists the nation's sensors (docs/integrators/README.md#inventory).
+	Inventory string `yaml:"inventory,omitempty"`
+	// The sensor inputs, besides `POST /v1/detections`.
+	Sources []sources.Spec `yaml:"sources,omitempty"`
+	// How long each source, by id, may be silent before an alarm; `0s` means no limit. Default: 15m for live sources,
+	// and for `http` (posted detections) if there is no other source.
 	Silence map[string]time.Duration `yaml:"silence,omitempty"`
-	// Alerts configures the receivers of alerts. It may be nil.
+	// The receivers of alerts (docs/operators/alarms.md).
 	Alerts *Alerts `yaml:"alerts,omitempty"`
-	Timing Timing  `yaml:"timing,omitempty"`
-	Clock  *Clock  `yaml:"clock,omitempty"`
-	// Adversary makes the node hostile, under an exercise accord only: behaviours of truceline testnet adversaries.
-	Adversary string     `yaml:"adversary,omitempty"`
-	LogLevel  slog.Level `yaml:"log_level,omitempty"`
+	// The timeouts of consensus. The defaults suit a wide-area network.
+	Timing Timing `yaml:"timing,omitempty"`
+	// In exercises only: a sensor clock that runs faster than real time. It must be the same on all nodes.
+	Clock *Clock `yaml:"clock,omitempty"`
+	// In exercises only: hostile behaviours, which `truceline testnet adversaries` lists.
+	Adversary string `yaml:"adversary,omitempty"`
+	// The lowest level that is logged. Default: `INFO`.
+	LogLevel slog.Level `yaml:"log_level,omitempty"`
 }
 
-// Alerts lists the receivers of the duty officer's alerts.
+// Alerts are the receivers of alerts.
 type Alerts struct {
-	// Webhook is an address that gets each event as an HTTP POST.
+	// A URL that receives each alert by HTTP POST.
 	Webhook string `yaml:"webhook,omitempty"`
-	// HeaderFile names a file with one HTTP header for the webhook, such as Authorization: Bearer SECRET.
+	// A file with one header for the webhook, such as `Authorization: Bearer SECRET`.
 	HeaderFile string `yaml:"webhook_header_file,omitempty"`
-	// Command is a program and its arguments; it gets each event on its standard input.
+	// A program and its arguments. It runs without a shell, and reads the alert on its standard input.
 	Command []string `yaml:"command,omitempty"`
 }
 
 // Timing overrides the node's timeouts. An unset field keeps its default.
 type Timing struct {
+	// Raft's heartbeat timeout. Default: 3s.
 	Heartbeat time.Duration `yaml:"heartbeat,omitempty"`
-	Election  time.Duration `yaml:"election,omitempty"`
-	Lease     time.Duration `yaml:"lease,omitempty"`
-	Commit    time.Duration `yaml:"commit,omitempty"`
-	Round     time.Duration `yaml:"round,omitempty"`
+	// Raft's election timeout, at least `heartbeat`. Default: 3s.
+	Election time.Duration `yaml:"election,omitempty"`
+	// A leader that reaches no majority for this long steps down; at most `heartbeat`. Default: 2s.
+	Lease time.Duration `yaml:"lease,omitempty"`
+	// An idle leader repeats its commit index this often. Default: 500ms.
+	Commit time.Duration `yaml:"commit,omitempty"`
+	// The length of the first round of a finality vote. Default: 2s.
+	Round time.Duration `yaml:"round,omitempty"`
+	// How long a record may wait before the node refuses checkpoints that omit it. Default: 20s.
 	Inclusion time.Duration `yaml:"inclusion,omitempty"`
-	CatchUp   time.Duration `yaml:"catch_up,omitempty"`
-	Stagger   time.Duration `yaml:"stagger,omitempty"`
+	// How long the node waits for Raft before it fetches certified entries from a peer. Default: 3s.
+	CatchUp time.Duration `yaml:"catch_up,omitempty"`
+	// The delay between the nations' turns to propose an incident. Default: 250ms.
+	Stagger time.Duration `yaml:"stagger,omitempty"`
 }
 
-// Clock is a sensor clock that runs faster than real time: at the real time At it shows Base. All nodes of an exercise
-// must use the same values.
+// Clock is a sensor clock that runs faster than real time: at the real time At it shows Base. All nodes of an
+// exercise must use the same values.
 type Clock struct {
-	At    time.Time `yaml:"at"`
-	Base  time.Time `yaml:"base"`
-	Speed float64   `yaml:"speed"`
+	// A moment in real time.
+	At time.Time `yaml:"at"`
+	// The sensor clock's time at that moment.
+	Base time.Time `yaml:"base"`
+	// The factor by which it runs faster.
+	Speed float64 `yaml:"speed"`
 }

@@ -6,9 +6,11 @@ import (
 
 // TLS names the PEM files of a listener.
 type TLS struct {
+	// The PEM file of the server's certificate.
 	Cert string `yaml:"cert"`
-	Key  string `yaml:"key"`
-	// ClientCA, if set, holds the authorities whose client certificates the listener requires.
+	// The PEM file of its private key.
+	Key string `yaml:"key"`
+	// A PEM file of authorities. Every client then needs a certificate from one of them.
 	ClientCA string `yaml:"client_ca,omitempty"`
 }
 

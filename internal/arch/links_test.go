@@ -11,49 +11,75 @@ import (
 
 var (
 	heading = regexp.MustCompile(`(?m)^#+ (.*)$`)
-	link    = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 	noSlug  = regexp.MustCompile(`[^\w\- ]`)
+	link    = regexp.MustCompile(`\]\(([^):\s]+)\)`)
+	// mention matches the path of a page in the source tree, or in the installed package.
+	mention = regexp.MustCompile(`\b(?:docs|doc/truceline)/([\w/-]+\.md(?:#[\w-]+)?)`)
 )
 
-// Would catch a link in the documentation to a page or a heading that is gone: readers follow it when something is
-// broken.
+// Would catch a reference to a page or heading that is gone, whether in the manual, a help text, an error, a comment or
+// a script, and a page that the manual's first pages do not list.
 func TestLinks(t *testing.T) {
-	base := root(t)
-	read := func(file string) string {
-		b, err := os.ReadFile(filepath.Join(base, filepath.FromSlash(file)))
-		if err != nil {
-			t.Errorf("%v", err)
-		}
-		return string(b)
-	}
-	links := 0
-	for _, f := range files(t) {
-		if path.Ext(f) != ".md" {
+	base, all := root(t), files(t)
+	listed := map[string]bool{}
+	for _, f := range all {
+		if !text.MatchString(f) && !in(f, ".ci") && !in(f, "cli/release") && path.Ext(f) != ".py" {
 			continue
 		}
-		for _, m := range link.FindAllStringSubmatch(read(f), -1) {
-			page, anchor, _ := strings.Cut(m[1], "#")
-			if strings.Contains(page, "://") {
-				continue
-			}
-			links++
-			to := f
-			if page != "" {
-				to = path.Join(path.Dir(f), page)
-			}
-			text, found := read(to), anchor == ""
-			for _, h := range heading.FindAllStringSubmatch(text, -1) {
-				found = found || strings.ReplaceAll(noSlug.ReplaceAllString(strings.ToLower(h[1]), ""), " ",
-					"-") == anchor
-			}
-			if !found {
-				t.Errorf("%s: link to %s: there is no such heading", f, m[1])
+		content, err := os.ReadFile(filepath.Join(base, f))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, target := range linkTargets(f, string(content)) {
+			page, anchor, _ := strings.Cut(target, "#")
+			listed[page] = listed[page] || path.Base(f) == "README.md" && f != page
+			if !hasAnchor(filepath.Join(base, page), anchor) {
+				t.Errorf("%s refers to %s, which does not exist", f, target)
 			}
 		}
 	}
-	if links == 0 {
-		t.Error("no links were found")
+	for _, f := range all {
+		if in(f, "docs") && path.Ext(f) == ".md" && !listed[f] {
+			t.Errorf("no README.md links to %s: add it to its reader's first page", f)
+		}
 	}
+}
+
+// linkTargets returns the targets of a file's links and mentions, as paths from the module's root.
+func linkTargets(file, content string) (targets []string) {
+	for line := range strings.Lines(content) {
+		if !strings.Contains(line, ".md") { // much faster than the expression
+			continue
+		}
+		for _, m := range mention.FindAllStringSubmatch(line, -1) {
+			targets = append(targets, "docs/"+m[1])
+		}
+	}
+	if path.Ext(file) != ".md" {
+		return targets
+	}
+	for _, m := range link.FindAllStringSubmatch(content, -1) {
+		if strings.HasPrefix(m[1], "#") {
+			targets = append(targets, file+m[1])
+		} else {
+			targets = append(targets, path.Join(path.Dir(file), m[1]))
+		}
+	}
+	return targets
+}
+
+// hasAnchor reports whether a file exists and, unless anchor is empty, has that heading.
+func hasAnchor(file, anchor string) bool {
+	content, err := os.ReadFile(file)
+	if err != nil || anchor == "" {
+		return err == nil
+	}
+	for _, h := range heading.FindAllStringSubmatch(string(content), -1) {
+		if strings.ReplaceAll(noSlug.ReplaceAllString(strings.ToLower(h[1]), ""), " ", "-") == anchor {
+			return true
+		}
+	}
+	return false
 }
 
 // Would catch a guide that sends a developer to a file or package that has moved.

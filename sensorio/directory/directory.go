@@ -1,4 +1,4 @@
-// Package directory is a source that reads the files that other programs put into a folder. docs/integrators/formats.md
+// Package directory is a source that reads the files that other programs put into a folder. docs/integrators/README.md
 // says which files it takes.
 //
 // Acknowledged messages are recorded on disk, so a restart or a rewritten file brings only new messages. After a power

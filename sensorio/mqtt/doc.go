@@ -1,4 +1,4 @@
-// Package mqtt receives sensors' messages over MQTT 5. docs/integrators/formats.md has the settings that a broker
+// Package mqtt receives sensors' messages over MQTT 5. docs/integrators/README.md has the settings that a broker
 // needs.
 //
 // It uses QoS 1 and a persistent session, and sends PUBACK only after the message is synced. Config.MaxInflight and

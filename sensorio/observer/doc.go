@@ -1,5 +1,5 @@
 // Package observer reads the reports of patrols, observation posts and camera crews from CSV, XLSX and GeoJSON.
-// docs/integrators/formats.md says how words become numbers, and docs/integrators/README.md lists the structured
+// docs/integrators/observers.md says how words become numbers, and lists the structured
 // columns (structured.go).
 //
 // Columns are found by name, in every sheet that has them. A description is read by whole words, and "no" and "not"

@@ -36,7 +36,7 @@ func (c *conditions) disk() {
 			Kind: alert.DiskFilling, Class: alert.Task,
 			What: fmt.Sprintf("the disk will be full in %.1f days: it fills by %d MiB a day", *f.DaysLeft,
 				f.GrowthPerDay>>20),
-			Do: "enlarge the disk of the data folder, or free space on it (docs/operators/service.md#the-disk)",
+			Do: "enlarge the disk of the data folder, or free space on it (docs/operators/storage.md#the-disk)",
 		})
 	}
 }
