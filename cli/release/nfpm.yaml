@@ -27,7 +27,8 @@ contents:
   - {src: copyright, dst: /usr/share/doc/truceline/copyright, file_info: {mode: 0644}}
   - {src: "${CHANGELOG}", dst: /usr/share/doc/truceline/changelog.Debian.gz, expand: true, file_info: {mode: 0644}}
   - {src: lintian-overrides, dst: /usr/share/lintian/overrides/truceline, file_info: {mode: 0644}}
-  - {src: "../../docs/**.md", dst: /usr/share/doc/truceline/, file_info: {mode: 0644}}
+  # With a trailing slash in dst, nfpm would flatten the folders.
+  - {src: "../../docs/**.md", dst: /usr/share/doc/truceline, file_info: {mode: 0644}}
   - {src: "../../internal/licences/*.LICENCES", dst: /usr/share/doc/truceline/, file_info: {mode: 0644}}
   - {src: ../../NOTICE, dst: /usr/share/doc/truceline/NOTICE, file_info: {mode: 0644}}
   - {src: ../../sensorio/adapter/example/east.py, dst: /usr/share/doc/truceline/examples/east.py, file_info: {mode: 0644}}
