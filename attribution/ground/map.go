@@ -117,11 +117,13 @@ func (g *Map) nearest(p point, withBorders bool) (dist float64, at *segment) {
 
 // within leaves out the corners of the areas' rings that say nothing about a point in a box: those that lie on one side
 // of it with the corners before and after. A ring follows a line for hundreds of kilometres, and a posterior's points
-// lie near each other.
+// lie near each other. Rings that miss the box are left out whole.
 func (g *Map) within(low, high point) {
-	areas := make([]area, len(g.areas))
-	for i := range g.areas {
-		a := g.areas[i]
+	var areas []area
+	for _, a := range g.areas {
+		if a.band == nil && (a.high.x < low.x || a.low.x > high.x || a.high.y < low.y || a.low.y > high.y) {
+			continue
+		}
 		ring := a.ring
 		a.ring = nil
 		for k, p := range ring {
@@ -134,7 +136,7 @@ func (g *Map) within(low, high point) {
 			}
 			a.ring = append(a.ring, p)
 		}
-		areas[i] = a
+		areas = append(areas, a)
 	}
 	g.areas = areas
 }

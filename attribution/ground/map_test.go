@@ -79,16 +79,21 @@ func TestWithin(t *testing.T) {
 		low := point{r.Int64N(12) - 6, r.Int64N(12) - 6}
 		high := point{low.x + r.Int64N(5), low.y + r.Int64N(5)}
 		g := &Map{areas: []area{{ring: ring}}}
+		g.areas[0].low, g.areas[0].high = box(ring)
 		g.within(low, high)
-		left += len(ring) - len(g.areas[0].ring)
+		var kept []point
+		if len(g.areas) > 0 {
+			kept = g.areas[0].ring
+		}
+		left += len(ring) - len(kept)
 		for x := low.x; x <= high.x; x++ {
 			for y := low.y; y <= high.y; y++ {
 				want := inside(ring, point{x, y})
 				if want {
 					in++
 				}
-				if inside(g.areas[0].ring, point{x, y}) != want {
-					t.Fatalf("%v in %v: %v, in what is left of it (%v) not", point{x, y}, ring, want, g.areas[0].ring)
+				if inside(kept, point{x, y}) != want {
+					t.Fatalf("%v in %v: %v, in what is left of it (%v) not", point{x, y}, ring, want, kept)
 				}
 			}
 		}

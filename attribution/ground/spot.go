@@ -164,7 +164,13 @@ func (g *Map) Around(x, y, ee, en, nn, sigmas float64) []Spot {
 	l21 := en / l11
 	l22 := math.Sqrt(max(nn-num.Sq(l21), 1e-9))
 	mid := point{num.Round(float64(x * 1000)), num.Round(float64(y * 1000))}
-	near := g.near(mid, float64(sigmas*math.Sqrt(ee+nn)))
+	radius := float64(sigmas * math.Sqrt(ee+nn))
+	near := g.near(mid, radius)
+	const longRing = 64 // corners from which cropping costs less than it saves
+	if slices.ContainsFunc(g.areas, func(a area) bool { return len(a.ring) > longRing }) {
+		mm := num.Round(float64(min(radius+1, farMm/1000) * 1000))
+		near.within(point{mid.x - mm, mid.y - mm}, point{mid.x + mm, mid.y + mm})
+	}
 	out := make([]Spot, 0, 9)
 	for _, d := range [...][2]float64{
 		{0, 0},

@@ -94,12 +94,14 @@ func (w *watcher) follow(home func(p *plot) int) (out []*track) {
 			_, ok := offCourse(tr.before(p), p)
 			return !ok
 		})
-		own := &track{plots: []plot{*p}, home: home(p)}
+		var own *track // that p begins
 		switch best := nearest(takers, p); {
 		case len(takers) == 0:
+			own = &track{plots: []plot{*p}, home: home(p)}
 		case slices.ContainsFunc(takers, func(tr *track) bool {
 			return tr.home != takers[0].home
 		}), best == nil && takers[0].home < 0:
+			own = &track{plots: []plot{*p}, home: home(p)}
 			open = slices.DeleteFunc(open, func(tr *track) bool { return slices.Contains(takers, tr) })
 			for _, tr := range takers { // what this scan added to one of them is as unknown
 				if n := len(tr.before(p)); n < len(tr.plots) {
@@ -109,13 +111,12 @@ func (w *watcher) follow(home func(p *plot) int) (out []*track) {
 				}
 			}
 		case best == nil: // all that could be this one go on already: another one of theirs
-			own.home = takers[0].home
+			own = &track{plots: []plot{*p}, home: takers[0].home}
 		default:
 			best.plots = append(best.plots, *p)
 			if best.home < 0 {
-				best.home = own.home
+				best.home = home(p)
 			}
-			own = nil
 		}
 		if len(takers) > 1 {
 			for _, tr := range takers {

@@ -81,18 +81,16 @@ func (b *bundle) readWeather(area box) []nationMedian {
 	all, out := make([]told, len(b.nations)), make([]nationMedian, len(b.nations))
 	var present nationSet
 	near := area.widened(b.p.HearingRange + 1)
-	for i := range b.stations {
-		st := &b.stations[i]
-		if near.contains(&st.ecef) && !present.has(st.nation) && area.within(&st.ecef, b.p.HearingRange) {
-			present.add(st.nation)
+	for _, st := range b.sites.slab(&near) {
+		if near.contains(&st.at) && !present.has(st.index) && area.within(&st.at, b.p.HearingRange) {
+			present.add(st.index)
 		}
 	}
-	for i := range b.reports {
-		r := &b.reports[i]
-		if !near.contains(&r.at) || !area.within(&r.at, b.p.HearingRange) || b.outsider[b.nation[r.ev]] {
+	for _, r := range b.reports.slab(&near) {
+		if !near.contains(&r.at) || !area.within(&r.at, b.p.HearingRange) || b.outsider[b.nation[r.index]] {
 			continue
 		}
-		s, n := b.ev[r.ev].Detection.Status, b.nation[r.ev]
+		s, n := b.ev[r.index].Detection.Status, b.nation[r.index]
 		present.add(n)
 		if s.HaveTemp {
 			all[n].temp = append(all[n].temp, float64(s.TempMC)/1000)

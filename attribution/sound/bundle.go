@@ -22,6 +22,7 @@ type bundle struct {
 	medians  []nationMedian  // by nation
 	earshot  int             // how many nations have a microphone within hearing range of the event
 	stations []station       // by their first word
+	sites    placeIndex      // of the stations, into nations
 	around   *neighbourhoods // of the stations, once they are asked for
 	votes    ballot          // room for every sweep
 	sounds   []sound         // the arrivals that can be fitted, in the order of ev
@@ -129,6 +130,11 @@ func (m *PreparedEvidence) bundle(about *event.Event) *bundle {
 			b.linkStations(x-1, m.deaf[k])
 		}
 	}
+	sites := make([]indexedPlace, len(b.stations))
+	for i := range sites {
+		sites[i] = indexedPlace{b.stations[i].nation, b.stations[i].ecef}
+	}
+	b.sites = newPlaceIndex(sites)
 	b.medians = b.readWeather(b.weatherArea(about))
 	b.setMedians()
 	var heard nationSet

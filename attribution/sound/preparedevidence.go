@@ -15,7 +15,7 @@ type PreparedEvidence struct {
 	ev      []*event.Evidence // the caller's own: they are only read
 	nation  []int             // of each of ev, into nations
 	nations []treaty.Nation
-	reports []word         // the statuses of all kinds of sensors, which may tell the weather
+	reports placeIndex     // into ev: the statuses of all kinds of sensors, which may tell the weather
 	times   []moment       // of all sounds that can be fitted, rising
 	words   []word         // those sounds, and what living microphones say of themselves, in the order of ev
 	lines   []int          // what tells more than a lone microphone does, into ev
@@ -54,6 +54,7 @@ func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *
 		accord: j.accord, p: &j.p, ev: ev, nation: make([]int, len(ev)), words: make([]word, 0, len(ev)),
 		times: make([]moment, 0, len(ev)), finder: j,
 	}
+	var reports []indexedPlace
 	devices := map[device]int{}
 	number := func(k device) int {
 		n, ok := devices[k]
@@ -84,7 +85,7 @@ func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *
 		var at ground.Vec
 		if d.Status != nil {
 			at = ground.ECEF(d.Pose.Position)
-			m.reports = append(m.reports, word{ev: i, at: at})
+			reports = append(reports, indexedPlace{i, at})
 		}
 		if sight.HasLine(d) && !(followsFlights && sight.OfFlight(d)) {
 			m.lines = append(m.lines, i)
@@ -97,6 +98,7 @@ func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *
 			m.words = append(m.words, word{i, false, number(device{n, d.Sensor}), at})
 		}
 	}
+	m.reports = newPlaceIndex(reports)
 	m.computeFlights(earlier)
 	return m
 }

@@ -97,8 +97,7 @@ func newNeighbourhoods(b *bundle) *neighbourhoods {
 			all.add(st.ecef)
 		}
 	}
-	size := all.hi.Sub(all.lo)
-	h.axis = slices.Index(size[:], slices.Max(size[:]))
+	h.axis = all.longestAxis()
 	for _, own := range h.byNation {
 		slices.SortFunc(own, func(a, b located) int { return cmp.Compare(a.at[h.axis], b.at[h.axis]) })
 	}
@@ -139,6 +138,14 @@ func (h *neighbourhoods) nearest(own []located, to located, within float64, near
 			}
 		}
 		return num.Sq(v[h.axis]) < within
+	}
+	if len(own) == 0 {
+		return near
+	}
+	// On a long line most nations' stations all lie far to one side.
+	beyond := max(0, own[0].at[h.axis]-to.at[h.axis], to.at[h.axis]-own[len(own)-1].at[h.axis])
+	if num.Sq(beyond) >= within {
+		return near
 	}
 	first := sort.Search(len(own), func(i int) bool { return own[i].at[h.axis] >= to.at[h.axis] })
 	for up, down := first, first-1; up < len(own) || down >= 0; up, down = up+1, down-1 {

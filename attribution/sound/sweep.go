@@ -240,10 +240,11 @@ func (g *grid) gather(x, y, t float64, free []bool) (set []int, sensors int) {
 	cell := g.half / s.air.c
 	for i := range g.ears {
 		e := &g.ears[i]
-		r := math.Sqrt(num.Sq(e.x-x) + num.Sq(e.y-y))
-		if r > e.reach {
+		r2 := num.Sq(e.x-x) + num.Sq(e.y-y)
+		if r2 > num.Sq(e.reach) {
 			continue
 		}
+		r := math.Sqrt(r2)
 		sn := e.sensor
 		travel := r / s.air.c
 		want, far := t+travel, num.Mul(g.tolB, travel)

@@ -1,6 +1,7 @@
 package accuracy
 
 import (
+	"slices"
 	"testing"
 
 	"truceline/internal/fullset"
@@ -22,7 +23,9 @@ func TestLiarsAmongFewWitnesses(t *testing.T) {
 func TestMeasure(t *testing.T) {
 	fullset.InCI(t)
 	dir := recordings.Root(t)
-	_, err := Measure(t.Context(), Config{Data: dir, Scenes: 50}, func(rows []Row) {
+	// TestReferenceNight plays the reference, which costs as much as all others together.
+	only := slices.DeleteFunc(Groups(), func(g string) bool { return g == "reference" || slices.Contains(long, g) })
+	_, err := Measure(t.Context(), Config{Data: dir, Scenes: 50, Only: only}, func(rows []Row) {
 		for _, r := range rows {
 			t.Logf("%-12s %s: %s, n=%d, must be %s: %v; %s", r.Group, r.What, r, r.N, r.Must, r.OK, r.Note)
 			if r.N == 0 && (dir != "" || r.Must != "be measured") {

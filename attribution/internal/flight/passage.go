@@ -178,7 +178,9 @@ func (g *Passage) chooseBest() {
 // repeats reports whether g is an earlier passage once more: the two are close, and no honest nation has a sensor that
 // saw both. Sensors that disagree, or liars who report between them, must not make two breaches of one flight.
 func (g *Passage) repeats(earlier *Passage) bool {
-	if g.Towards != earlier.Towards || !event.Within(g.Time, earlier.Time, sameshot.SightingWindow) {
+	const highest = 50_000 // metres; spares measuring the height of distant passages
+	if g.Towards != earlier.Towards || !event.Within(g.Time, earlier.Time, sameshot.SightingWindow) ||
+		distance(g.middle.at, earlier.middle.at) > sameshot.PassageReach+highest {
 		return false
 	}
 	// A radar without elevation misplaces a flight by up to its height.

@@ -297,16 +297,36 @@ func (w *window) all() []attribution.Evidence { return w.through(allWindows) }
 
 // through returns the evidence of the windows up to the last, in evidence order.
 func (w *window) through(last treaty.Window) []attribution.Evidence {
-	var out []attribution.Evidence
-	since := w.begin(last)
+	statuses, since := w.statuses(last), w.begin(last)
+	size := len(statuses)
+	for _, share := range w.shares {
+		size += len(share)
+	}
+	// Sorting small keys is several times faster than following each detection's pointer.
+	type dated struct {
+		time     treaty.Time
+		evidence *attribution.Evidence
+	}
+	all := make([]dated, 0, size)
 	for key, share := range w.shares {
-		for _, m := range share {
-			if m.window <= last && m.Detection.Time.Value >= key.from(since) {
-				out = append(out, m.Evidence)
+		for i := range share {
+			if m := &share[i]; m.window <= last && m.Detection.Time.Value >= key.from(since) {
+				all = append(all, dated{m.Detection.Time.Value, &m.Evidence})
 			}
 		}
 	}
-	out = append(out, w.statuses(last)...)
-	slices.SortFunc(out, compareEvidence)
+	for i := range statuses {
+		all = append(all, dated{statuses[i].Detection.Time.Value, &statuses[i]})
+	}
+	slices.SortFunc(all, func(a, b dated) int {
+		if a.time != b.time {
+			return cmp.Compare(a.time, b.time)
+		}
+		return a.evidence.Ref.Compare(b.evidence.Ref)
+	})
+	out := make([]attribution.Evidence, len(all))
+	for i := range all {
+		out[i] = *all[i].evidence
+	}
 	return out
 }
