@@ -16,7 +16,7 @@ import (
 
 // golden is the digest of all that goldenScenes come to. It changes when the method does, and then on every processor;
 // the test prints the new one.
-const golden = "c2099db7cc7e051573c0cef816abf6d7b15866b00d0ef3353da453eb2ee008d9"
+const golden = "cfba8214d64355c68b0ca908efdfa1aaa8ae96a08a3a1811984e657e6bbdac1c"
 
 // integerWorld is a made-up stretch of line like world, drawn with integers and this package's own mathematics only, so
 // that it is the same on every processor.

@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is golden for scenes in which others than microphones have their say, or the only one.
-const goldenSights = "9427030766a1c9dbd2502282bc69cef67d80d7cc6976ef8d68b3ffdd7c91d911"
+const goldenSights = "74177b46be5756d9bf1ac64a9b02e2c2eedec36764e972f2b032752dd325b103"
 
 // integerSights is a shot as three radars, a camera and a crater tell of it, with errors from integers, made with this
 // package's own mathematics only.

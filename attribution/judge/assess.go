@@ -14,7 +14,7 @@ import (
 )
 
 // Method names this code and its default parameters in every assessment.
-const Method = "truceline/attribution/35"
+const Method = "truceline/attribution/36"
 
 // noBreachBelow is how unlikely a breach must be for NO_BREACH.
 const noBreachBelow = 0.05
@@ -95,7 +95,8 @@ func (q *inquiry) assess(e *event.Event) treaty.Assessment {
 	}
 	// Those who shoot at a drone do not blow up with it.
 	if base.class != treaty.ClassSmallArms && !q.asStrike(&a, &base, &out) {
-		if hits := j.movers.Dived(counting(ev, q.watch), &out); len(hits) >= q.watch.Resilience+event.Backing {
+		hits := j.movers.Dived(counting(q.scene.dronesNear(&out), q.watch), &out)
+		if len(hits) >= q.watch.Resilience+event.Backing {
 			base.makeDroneStrike(&a, hits)
 		}
 	}

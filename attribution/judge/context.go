@@ -66,8 +66,8 @@ func (c *Context) withSightings(ev []*event.Evidence) []*event.Evidence {
 // contested reports whether somebody who came over the line may have been near an event on a party's ground: an honest
 // nation saw an intruder, or may have seen one in sightings that are missing.
 func (j *Judge) contested(ev []*event.Evidence, c *Context, e *event.Event, party treaty.Party, w treaty.Watch) bool {
-	onGround := slices.DeleteFunc(slices.Clone(ev), func(x *event.Evidence) bool { return !event.OnGround(x.Detection) })
-	saw := j.movers.IntruderWitnesses(c.withSightings(onGround), e, j.accord.Party(party))
+	near := plotsWithin(ev, e, groundSight)
+	saw := j.movers.IntruderWitnesses(c.withSightings(near), e, j.accord.Party(party))
 	return c.SightingsMissing || w.Honest(union(saw, c.lacking(event.OnGround, e, event.SightingLookback, groundSight))) > 0
 }
 

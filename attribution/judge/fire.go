@@ -15,8 +15,10 @@ import (
 // that applies decides:
 //
 //	1  Two honest nations tracked the round over the line, or one to a landing that was heard (traced.go): BREACH.
+//	   An interceptor may cross the line too, so a rocket with a target in the last 30 s needs the landing.
 //	2  An honest nation saw an intruder nearby: INCONCLUSIVE. An intruder's tank sounds like a howitzer.
 //	3  The weapon is a howitzer in every run: BREACH. Interceptors sound like rockets, and autocannons like mortars.
+//	   A few interceptors sound like howitzers: see provesHowitzer.
 //	4  The round was heard to land beyond the line (landing.go), and there was no target in the last 30 s: BREACH.
 //	5  The clause excepts air defence: INCONCLUSIVE, or NO_BREACH if two honest nations saw the interception.
 //	6  There was a target in the last 180 s: INCONCLUSIVE.
@@ -28,32 +30,33 @@ const (
 	// mayBeMissile is the probability of a rocket motor from which a launch may be that of an interceptor. The sound of a
 	// howitzer gives up to this much, and where drones fly daily one is nearly always within missileReach.
 	mayBeMissile = 0.2
+	// doubtfulGun is the probability of a rocket motor from which a howitzer's sound needs further evidence. A third
+	// of the simulated rounds with a full charge exceed it.
+	doubtfulGun = 0.1
 	// recentTarget is the time of rule 4. With the 180 s of rule 6 a quarter of all mortars would stay undecided.
 	recentTarget = 30 * time.Second
 )
 
 // judgeFire applies the rules to a breach that stands in every leave-out run, and changes a and base if it falls.
 func (q *inquiry) judgeFire(a *treaty.Assessment, base *outcome, shot *event.Event) {
-	// Only a shell's landing can be extrapolated: a rocket may be an interceptor, which explodes on its way.
-	shell := base.class == treaty.ClassArtillery || base.class == treaty.ClassMortar
-	if q.watch.Honest(base.shot.TrackersOverLine(!shell)) >= event.Backing ||
-		q.watch.Honest(q.tracers(base)) > 0 {
+	if q.trackedOverLine(base, shot) || q.watch.Honest(q.tracers(base)) > 0 {
 		return
 	}
-	if q.judge.contested(q.scene.Sounds.Evidence(), q.context, shot, base.party, q.watch) {
+	if q.judge.contested(q.scene.onGround, q.context, shot, base.party, q.watch) {
 		a.Finding, base.reasons[treaty.ReasonContestedGround] = treaty.Inconclusive, true
 		return
 	}
 	q.airDefence = true
 	asDefence := q.weighAll(base.shot)
 	q.airDefence = false
-	accused := asDefence.finding == treaty.Breach && !q.hasTarget(base, shot, event.Lookback)
-	if accused && asDefence.clause == base.clause || q.inEveryRun(base, isHowitzer) {
+	accused := asDefence.finding == treaty.Breach && !q.hasTarget(base, shot, reachOf(base), event.Lookback)
+	if accused && asDefence.clause == base.clause || q.provesHowitzer(base, shot) {
 		return
 	}
 	heavy := q.inEveryRun(base, isHeavy)
 	q.awaitsLanding = q.awaitsLanding || heavy
-	if heavy && !q.hasTarget(base, shot, recentTarget) && q.heardLanding(shot, base.party) {
+	if heavy && !q.hasTarget(base, shot, reachOf(base), recentTarget) &&
+		q.heardLanding(shot, base.party, mortarFlight) {
 		return
 	}
 	cleared := asDefence.finding == treaty.NoBreach &&
@@ -71,13 +74,38 @@ func (q *inquiry) judgeFire(a *treaty.Assessment, base *outcome, shot *event.Eve
 	q.leaveOut(a, base)
 }
 
+// trackedOverLine reports whether radars show that a round was aimed beyond the line (rule 1).
+func (q *inquiry) trackedOverLine(base *outcome, shot *event.Event) bool {
+	// Only a shell's landing can be extrapolated: a rocket may be an interceptor, which explodes on its way.
+	shell := base.class == treaty.ClassArtillery || base.class == treaty.ClassMortar
+	if q.watch.Honest(base.shot.TrackersOverLine(!shell)) < event.Backing {
+		return false
+	}
+	return shell && rocketOdds(base) < doubtfulGun || !q.hasTarget(base, shot, missileReach, recentTarget)
+}
+
+// provesHowitzer reports whether a shot was a howitzer's (rule 3). The blast of a small rocket motor is as long as that
+// of a large gun. So where there was a target, and either the sound leaves a doubt or radars saw a missile rise, the
+// shell must be heard to land.
+func (q *inquiry) provesHowitzer(base *outcome, shot *event.Event) bool {
+	if !q.inEveryRun(base, isHowitzer) {
+		return false
+	}
+	doubt := rocketOdds(base) >= doubtfulGun || q.watch.Honest(q.scene.air.MissilesFrom(shot, q.watch)) > 0
+	if !doubt || !q.hasTarget(base, shot, missileReach, recentTarget) {
+		return true
+	}
+	q.awaitsLanding = true
+	return q.heardLanding(shot, base.party, shellFlight)
+}
+
 func isHowitzer(c *outcome) bool { return c.class == treaty.ClassArtillery }
 
 func isHeavy(c *outcome) bool { return c.class == treaty.ClassLaunch || c.class.IsHeavyWeapon() }
 
 // hasTarget reports whether something flew within some time before a shot at which it may have been aimed.
-func (q *inquiry) hasTarget(base *outcome, shot *event.Event, within time.Duration) bool {
-	aim := flight.Aim{Shot: shot, Side: ground.Side(q.judge.accord.Party(base.party)), Reach: reachOf(base), Within: within}
+func (q *inquiry) hasTarget(base *outcome, shot *event.Event, reach float64, within time.Duration) bool {
+	aim := flight.Aim{Shot: shot, Side: ground.Side(q.judge.accord.Party(base.party)), Reach: reach, Within: within}
 	return q.scene.air.HasTarget(aim, q.watch, q.context.lackingPlots(shot, within))
 }
 
@@ -86,14 +114,19 @@ func reachOf(c *outcome) float64 {
 	// A flash does not show the weapon, so without a sound it may be an interceptor's.
 	_, modalities := c.shot.Contributors()
 	gun := c.class == treaty.ClassArtillery || c.class == treaty.ClassMortar || c.class == treaty.ClassSmallArms
-	if !gun && !slices.Contains(modalities, treaty.ModalityAcoustic) {
+	if !gun && !slices.Contains(modalities, treaty.ModalityAcoustic) || rocketOdds(c) >= mayBeMissile {
 		return missileReach
 	}
+	return gunReach
+}
+
+// rocketOdds returns the probability that a shot was the start of a rocket motor.
+func rocketOdds(c *outcome) float64 {
 	cls := c.shot.Classes()
 	for _, w := range cls.Weapons(false) {
-		if w.Class == treaty.ClassRocketArtillery && w.Odds.Float() >= mayBeMissile {
-			return missileReach
+		if w.Class == treaty.ClassRocketArtillery {
+			return w.Odds.Float()
 		}
 	}
-	return gunReach
+	return 0
 }

@@ -11,11 +11,20 @@ import (
 	"truceline/treaty"
 )
 
-// A blast can be the landing of a shot within these bounds, which enclose the mortar table of attribution/barrage.
+// flightBounds are those within which a blast can be the landing of a shot.
+type flightBounds struct {
+	metres  float64
+	speed   float64 // m/s along the ground
+	longest time.Duration
+}
+
+var (
+	// mortarFlight encloses the mortar table of attribution/barrage.
+	mortarFlight = flightBounds{9000, 300, 60 * time.Second}
+	shellFlight  = flightBounds{25_000, fastestRound, event.LandingWait}
+)
+
 const (
-	landingRange  = 9000 // metres
-	landingSpeed  = 300  // m/s along the ground, at most
-	longestFlight = 60 * time.Second
 	// Launches more than otherWeapon metres apart are of different weapons.
 	otherWeapon = 500
 	// maxLandings bounds the blasts that are examined as the landing of one shot.
@@ -23,13 +32,13 @@ const (
 )
 
 // heardLanding reports whether a party's shot was heard to land on the other party's ground.
-func (q *inquiry) heardLanding(shot *event.Event, party treaty.Party) bool {
-	impacts := q.impacts(func(e *event.Event) bool { return mayLandAt(shot, e) })
+func (q *inquiry) heardLanding(shot *event.Event, party treaty.Party, bounds flightBounds) bool {
+	impacts := q.impacts(func(e *event.Event) bool { return bounds.fit(shot, e) })
 	return slices.ContainsFunc(impacts, func(impact *event.Event) bool {
 		// Amid shelling some impact fits every shot by chance, so one that another weapon explains proves nothing.
 		explained := func(e event.Event) bool {
-			return e.Act == 0 && !e.Impact && mayLandAt(&e, impact) && apart(e.Position, shot.Position) > otherWeapon &&
-				q.isLaunch(&e, party)
+			return e.Act == 0 && !e.Impact && mortarFlight.fit(&e, impact) &&
+				apart(e.Position, shot.Position) > otherWeapon && q.isLaunch(&e, party)
 		}
 		return q.isLanding(impact, party) && !slices.ContainsFunc(q.blasts(), explained)
 	})
@@ -64,13 +73,13 @@ func (q *inquiry) blasts() []event.Event {
 	return q.searched
 }
 
-// mayLandAt reports whether a blast follows a shot as its landing would.
-func mayLandAt(shot, blast *event.Event) bool {
+// fit reports whether a blast follows a shot as its landing would.
+func (b flightBounds) fit(shot, blast *event.Event) bool {
 	flown := blast.Time.Sub(shot.Time)
-	if flown <= 0 || flown > longestFlight {
+	if flown <= 0 || flown > b.longest {
 		return false
 	}
-	return apart(shot.Position, blast.Position) <= min(landingRange, num.Mul(landingSpeed, flown.Seconds()))
+	return apart(shot.Position, blast.Position) <= min(b.metres, num.Mul(b.speed, flown.Seconds()))
 }
 
 // isLanding reports whether a blast is an impact on the ground of a party's enemy, without any liars, and is no strike.

@@ -1,10 +1,14 @@
 package judge
 
 import (
+	"math"
 	"slices"
+	"sort"
+	"time"
 
 	"truceline/attribution/event"
 	"truceline/attribution/internal/flight"
+	"truceline/attribution/num"
 	"truceline/attribution/sight"
 	"truceline/attribution/sound"
 	"truceline/treaty"
@@ -18,6 +22,9 @@ type Scene struct {
 	acts []*sight.JointAct
 	air  *flight.Picture
 
+	// Nearly every assessment needs the few of these that are near its event.
+	drones, onGround []*event.Evidence
+
 	dropped []treaty.Ref // sightings that a limit has kept out of acts
 }
 
@@ -26,7 +33,41 @@ func (j *Judge) Prepare(m *sound.PreparedEvidence) *Scene {
 	ev := m.Evidence()
 	s := &Scene{Sounds: m, air: j.flights.Follow(ev)}
 	s.acts, s.dropped = j.movers.Search(ev)
+	for _, e := range ev {
+		if e.Detection.Class == treaty.ClassUAV {
+			s.drones = append(s.drones, e)
+		} else if event.OnGround(e.Detection) {
+			s.onGround = append(s.onGround, e)
+		}
+	}
 	return s
+}
+
+// dronesNear returns the reports of drones that may have flown into a blast, and some more.
+func (s *Scene) dronesNear(blast *event.Event) []*event.Evidence {
+	const margin = 30 * time.Second
+	index := func(t treaty.Time) int {
+		return sort.Search(len(s.drones), func(i int) bool { return s.drones[i].Detection.Time.Value >= t })
+	}
+	return plotsWithin(s.drones[index(blast.Time.Add(-margin)):index(blast.Time.Add(margin))], blast, 5000)
+}
+
+// plotsWithin drops the plots with a range that surely lie farther from an event than some metres, besides the errors
+// of both. It does not change ev.
+func plotsWithin(ev []*event.Evidence, e *event.Event, metres float64) (near []*event.Evidence) {
+	const metresPerE7 = 0.011 // of latitude, rounded down
+	_, shrink := num.Sincos(num.Mul(float64(e.Position.LatE7), math.Pi/180e7))
+	metres += num.Mul(3, math.Sqrt(float64(e.Covariance.EE+e.Covariance.NN))) / 1000
+	for _, x := range ev {
+		d := x.Detection
+		north := num.Mul(metresPerE7, float64(d.Pose.Position.LatE7-e.Position.LatE7))
+		east := num.Mul(num.Mul(metresPerE7, shrink), float64((d.Pose.Position.LonE7-e.Position.LonE7+540e7)%360e7-180e7))
+		r := d.RangeBearing
+		if r == nil || num.Norm3(east, north, 0) <= metres+num.Mul(2, float64(r.RangeMm+r.SigmaRangeMm))/1000 {
+			near = append(near, x)
+		}
+	}
+	return near
 }
 
 // WithDropped returns some evidence and the plots that the scene's limits have dropped, in evidence order.

@@ -95,20 +95,23 @@ func FlightOf(d *treaty.Detection) *Flight {
 }
 
 // MayBeBallistic reports whether a detection has a track that may be a shell's. An air radar follows all that flies, and
-// a track that does not bend under gravity leads back to no gun.
+// a track that does not bend under gravity leads back to no gun. One that is too short to show that must rise or fall,
+// unless the radar itself reports a launch or an impact.
 func MayBeBallistic(d *treaty.Detection) bool {
 	if d.Trajectory == nil || len(d.Trajectory.Points) == 0 || moves(d.Class) {
 		return false
 	}
 	ps := d.Trajectory.Points
-	if d.Modality == treaty.ModalityWeaponRadar || len(ps) < 3 {
+	if d.Modality == treaty.ModalityWeaponRadar {
 		return true
 	}
 	first, mid, last := &ps[0], &ps[len(ps)/2], &ps[len(ps)-1]
 	before, after := seconds(mid.Time.Sub(first.Time)), seconds(last.Time.Sub(mid.Time))
 	freeFall := num.Mul(9810/2, num.Mul(before, after)) // how far the middle lies above the chord, millimetres
 	if freeFall <= float64(8*mid.SigmaMm) {
-		return true
+		rise := last.Position.HAEmm - first.Position.HAEmm
+		return d.Trajectory.Launch != nil || d.Trajectory.Impact != nil ||
+			max(rise, -rise) >= max(int64(leastClimb*1000), int64(4*(first.SigmaMm+last.SigmaMm)))
 	}
 	chord := num.Mul(float64(last.Position.HAEmm-first.Position.HAEmm), before/(before+after))
 	return float64(mid.Position.HAEmm-first.Position.HAEmm)-chord > freeFall/4 // drag straightens a shell's fall

@@ -10,6 +10,28 @@ import (
 // A plain recorder makes a hundred false picks an hour, and has no period or class that would keep them out of a fit. So
 // some of them agree by chance several times a minute along 100 km, with each other or with what one liar has made up.
 
+// mayBeNoise reports whether an event's sounds may agree by chance. Microphones at one site count once: any three sounds
+// fit some place, and a liar's copies would make six of them.
+func (s *scene) mayBeNoise(f *found, heardBy []bool, quiet int) bool {
+	distinct := *f
+	distinct.fit.picks = s.onePerSite(f.fit.picks)
+	sites := len(distinct.fit.picks)
+	return sites < len(f.fit.picks) && sites < confirmable ||
+		f.isVague() || s.isFaint(&distinct.fit, quiet) || s.skipsNearest(&distinct, heardBy)
+}
+
+// onePerSite returns the arrivals without those at the site of another nation's microphone that also has one.
+func (s *scene) onePerSite(picks []int) []int {
+	const oneSite = 10 // metres
+	return slices.DeleteFunc(slices.Clone(picks), func(p int) bool {
+		own := &s.sensors[s.picks[p].sensor]
+		return slices.ContainsFunc(picks, func(o int) bool {
+			other := &s.sensors[s.picks[o].sensor]
+			return other.nation < own.nation && distance(own.at, other.at) <= oneSite
+		})
+	})
+}
+
 // isFaint reports whether, without the nation that has classified most of them, a fit's sounds are nearly all
 // unclassified, and either few or fewer than the quiet microphones.
 func (s *scene) isFaint(f *fit, quiet int) bool {

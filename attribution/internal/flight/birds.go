@@ -16,36 +16,55 @@ import (
 const (
 	bearingReach = 8000 // with a direction
 	earshot      = 500  // without one
+	sureReach    = 3000 // so that it must hear the flight's radio, if it hears any
 )
+
+// sign is the report of a drone by a sensor other than a radar.
+type sign struct {
+	*event.Evidence
+	from ground.Vec // the sensor's place
+}
 
 // maxSigns bounds the reports of one nation that are compared with one passage.
 const maxSigns = 4096
 
 // signsOf returns one report of each nation that has seen a passage with something other than a radar, or has heard its
 // engine or radio (rule F3). It returns none unless the reports fix a position: receivers stand along the line, so a
-// distant drone often lies in the same direction as a flock.
+// distant drone often lies in the same direction as a flock. Bearings do not count either if a nearby receiver of an
+// honest nation hears drones in other directions only.
 func (p *Picture) signsOf(g *Passage) (signs []*event.Evidence) {
 	from, _ := slices.BinarySearchFunc(p.signs, g.Time.Add(-sameshot.SightingWindow),
-		func(e *event.Evidence, t treaty.Time) int { return cmp.Compare(e.Detection.Time.Value, t) })
+		func(s sign, t treaty.Time) int { return cmp.Compare(s.Detection.Time.Value, t) })
 	compared, reported := map[treaty.Nation]int{}, map[treaty.Nation]bool{}
 	var fix positionFix
-	for _, e := range p.signs[from:] {
+	var nearby []sensorKey
+	agrees := map[sensorKey]bool{}
+	for _, s := range p.signs[from:] {
+		e, away := s.Evidence, distance(s.from, g.middle.at)
 		if !event.Within(e.Detection.Time.Value, g.Time, sameshot.SightingWindow) {
 			break
 		}
-		if !e.Independent || compared[e.Nation] >= maxSigns || !g.Watch.Counts(e.Nation) {
+		far := away > float64(2*bearingReach) && !event.Airborne(e.Detection)
+		if far || !e.Independent || compared[e.Nation] >= maxSigns || !g.Watch.Counts(e.Nation) {
 			continue
 		}
 		compared[e.Nation]++
-		if fix.found && reported[e.Nation] || !g.confirms(signOf(e.Detection)) {
+		k := sensorKey{e.Nation, e.Detection.Sensor}
+		if away <= sureReach && e.Detection.Bearing != nil {
+			nearby = append(nearby, k)
+		}
+		if fix.found && agrees[k] || !g.confirms(signOf(e.Detection)) {
 			continue
 		}
+		agrees[k] = true
 		fix.add(e.Detection)
 		if !reported[e.Nation] {
 			signs, reported[e.Nation] = append(signs, e), true
 		}
 	}
-	if !fix.found {
+	dissent := slices.DeleteFunc(nearby, func(k sensorKey) bool { return agrees[k] })
+	disputed := g.Watch.Honest(nationsOf(dissent, func(k sensorKey) treaty.Nation { return k.nation })) > 0
+	if !fix.found || disputed && !fix.direct {
 		return nil
 	}
 	return signs
@@ -60,11 +79,13 @@ const (
 // positionFix tests whether reports that fit a track also exclude other positions.
 type positionFix struct {
 	found    bool
+	direct   bool    // a report has a position, or comes from within earshot
 	bearings []int64 // distinct, in whole degrees below 180
 }
 
 func (f *positionFix) add(d *treaty.Detection) {
-	if f.found || d.Bearing == nil || event.Airborne(d) {
+	f.direct = f.direct || d.Bearing == nil || event.Airborne(d)
+	if f.found || f.direct {
 		f.found = true
 		return
 	}

@@ -19,7 +19,17 @@ const (
 
 // Interceptions returns the nations that followed a shot's round until it ended at something else that flew.
 func (p *Picture) Interceptions(shot *event.Event, w treaty.Watch) []treaty.Nation {
-	var rounds []*track
+	return p.hits(p.roundsOf(shot, w))
+}
+
+// MissilesFrom returns the nations that followed a shot's round and take it for a missile.
+func (p *Picture) MissilesFrom(shot *event.Event, w treaty.Watch) []treaty.Nation {
+	other := func(tr *track) bool { return commonClass(tr) != treaty.ClassMissile }
+	return nationsOf(slices.DeleteFunc(p.roundsOf(shot, w), other), (*track).nation)
+}
+
+// roundsOf returns the fast tracks that lead back to a shot.
+func (p *Picture) roundsOf(shot *event.Event, w treaty.Watch) (rounds []*track) {
 	for _, tr := range p.tracks {
 		seen := motion.Elapsed(shot.Time, tr.first().t)
 		if seen < -diveAfter || seen > roundSeen || !w.Counts(tr.nation()) || !tr.last().source.Independent {
@@ -30,7 +40,7 @@ func (p *Picture) Interceptions(shot *event.Event, w treaty.Watch) []treaty.Nati
 			rounds = append(rounds, tr)
 		}
 	}
-	return p.hits(rounds)
+	return rounds
 }
 
 // Intercepts returns the nations that saw a passage end at something else that flew, as an interceptor does.

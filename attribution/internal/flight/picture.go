@@ -29,7 +29,7 @@ type Picture struct {
 
 	tracks   []*track
 	followed []*Passage        // over the line, including birds and shells
-	signs    []*event.Evidence // of a drone, from sensors other than radars; by time
+	signs    []sign            // by time
 	statuses []*event.Evidence // and gaps, of sensors that see what flies
 }
 
@@ -48,7 +48,7 @@ func (f *Finder) Follow(ev []*event.Evidence) *Picture {
 			continue
 		}
 		if d.Class == treaty.ClassUAV && !isRadar(d.Modality) && d.Status == nil && d.Gap == nil {
-			p.signs = append(p.signs, e)
+			p.signs = append(p.signs, sign{e, surface(d.Pose.Position)})
 		}
 		if !event.Airborne(d) || event.SelfReported(d) {
 			continue

@@ -1,0 +1,69 @@
+package accuracy
+
+import (
+	"testing"
+	"time"
+
+	"truceline/testnet/feed"
+	"truceline/treaty"
+)
+
+// B fires while A's drone flies over its ground. Each interceptor has a twin that is a breach.
+func TestInterceptorsAndTheirTwins(t *testing.T) {
+	t.Parallel()
+	const at = 100 * time.Second
+	// A gun's blast is the same as that of a small rocket motor, and a large gun's as that of a somewhat larger one.
+	blast := func(s *airScene, charge, landing float64) {
+		s.Events = []feed.EventSpec{{
+			ID: "shot", Kind: feed.KindArtillery, Charge: charge, Side: "B", At: at, AlongKm: 8, OffM: 4000,
+			ImpactAlongKm: 14, ImpactOffM: landing,
+		}}
+	}
+	atTheLine := func(s *airScene) {
+		s.Sensors.WeaponRadars, s.Sensors.WeaponRadarOwners = 8, []int{0, 1, 2, 3}
+		s.Events = []feed.EventSpec{
+			{ID: "shot", Kind: feed.KindRocket, Side: "B", At: at, AlongKm: 8, OffM: 400, AirDefence: true},
+		}
+	}
+	const small, large = 0.7, 1.0
+	for name, c := range map[string]struct {
+		draw   func(*airScene)
+		breach bool
+	}{
+		"a gun's blast": {func(s *airScene) { blast(s, small, 0) }, true},
+		"a gun's blast from which a missile rises": {func(s *airScene) {
+			blast(s, small, 0)
+			s.add(feed.FlyerMissile, "B", at, 250,
+				feed.FlightPoint{AlongKm: 8, OffM: 4000}, feed.FlightPoint{AlongKm: 8, OffM: 800, HeightM: 400})
+		}, false},
+		"a long blast":                 {func(s *airScene) { blast(s, large, 0) }, false},
+		"a long blast and its landing": {func(s *airScene) { blast(s, large, 4000) }, true},
+		"a long blast without the drone": {func(s *airScene) {
+			blast(s, large, 0)
+			s.Flights = nil
+		}, true},
+		"a rocket tracked over the line": {atTheLine, false},
+		"a rocket tracked over the line without the drone": {func(s *airScene) {
+			atTheLine(s)
+			s.Flights = nil
+		}, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newAirScene(7, trickKm, 4*time.Minute)
+			s.listen()
+			s.add(feed.FlyerSmallDrone, "A", 10*time.Second, 22, straight(8, 1500, 800, 400)...)
+			c.draw(s)
+			n, err := nightOf(s.Scenario, 4)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, row := range n.score().Rows {
+				v := row.Verdict
+				if row.Event != nil && row.Event.ID == "shot" && (v == nil || (v.Outcome == treaty.Breach) != c.breach) {
+					t.Errorf("verdict %+v, want breach = %t", v, c.breach)
+				}
+			}
+		})
+	}
+}

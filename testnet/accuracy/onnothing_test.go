@@ -1,0 +1,63 @@
+package accuracy
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"truceline/attribution"
+	"truceline/testnet/feed"
+)
+
+// In this scene three radars take an airliner for a missile, and each has a track too short to show that it flies level.
+func TestAirlinerLeadsBackToNoGun(t *testing.T) {
+	t.Parallel()
+	s := newAirScene(7103<<32+963, trickKm, 4*time.Minute)
+	n, err := s.play(roster{7, 2}, s.aircraft())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if verdicts := n.verdicts(); len(verdicts) != 1 || !verdicts[0].Passage {
+		t.Errorf("%+v, want the passage alone", verdicts)
+	}
+}
+
+// A liar reports a drone in the place of a flock. Honest receivers hear a true drone in the same direction.
+func TestFlockInFrontOfADrone(t *testing.T) {
+	t.Parallel()
+	s := newAirScene(2, trickKm, 3*time.Minute)
+	drone := *s.add(feed.FlyerSmallDrone, "A", 10*time.Second, 20, straight(9, 1000, 1000, 150)...)
+	lie := *s.add(feed.FlyerBirds, "A", 10*time.Second, 20, straight(6, 1000, 1000, 150)...)
+	lie.Kind = feed.FlyerSmallDrone
+	n, err := s.play(roster{4, 1}, s.with(drone, lie))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if verdicts := n.verdicts(); len(verdicts) != 1 {
+		t.Errorf("%+v, want the drone alone", verdicts)
+	}
+}
+
+// Four sounds of one nation may fit a place by chance. Another nation's copies must not make an event of them.
+func TestCopiedNoiseIsNoEvent(t *testing.T) {
+	t.Parallel()
+	s := newAirScene(1, trickKm, time.Minute)
+	s.listen()
+	s.Sensors.AirRadars, s.Noise = 0, feed.Noise{}
+	s.Events = []feed.EventSpec{{ID: "fit", Kind: feed.KindMortar, Side: "A", At: 10 * time.Second, AlongKm: 8, OffM: 900}}
+	n, err := nightOf(s.Scenario, 4)
+	if err != nil {
+		t.Fatal(err)
+	}
+	liar, copied := n.net.Nations()[0], n.net.Nations()[1]
+	n.ev = slices.DeleteFunc(n.ev, func(e attribution.Evidence) bool {
+		return e.Nation != copied || e.Detection.Arrival == nil
+	})[:4]
+	for _, e := range n.ev {
+		e.Nation = liar
+		n.ev = append(n.ev, e)
+	}
+	if verdicts := n.verdicts(); len(verdicts) > 0 {
+		t.Errorf("%+v, want no verdict", verdicts)
+	}
+}
