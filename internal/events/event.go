@@ -3,6 +3,9 @@
 //
 // An event is a reading aid: only its verdicts are signed. It accuses a party only if one of its verdicts does, and it
 // marks each link that no verdict states as likely.
+//
+// Exported case folders verify only with the same events. Before changing a result, give cli/internal/casepage a copy
+// of the old code for its released formats.
 package events
 
 import (

@@ -1,6 +1,7 @@
 package events
 
 import (
+	"cmp"
 	"slices"
 
 	"truceline/attribution/barrage"
@@ -16,48 +17,66 @@ func (g *groups) joinFire() {
 		}
 	}
 	incidents := slices.DeleteFunc(barrage.Of(fire), func(i barrage.Incident) bool { return i.Check() != nil })
+	// Sound often mistakes one heavy weapon for another, so the class must neither split a barrage nor exclude a landing.
+	for i := range incidents {
+		if treaty.ClassLaunch.Covers(incidents[i].Class) {
+			incidents[i].Class = treaty.ClassLaunch
+		}
+	}
 	for chunk := range slices.Chunk(incidents, barrage.MaxIncidents) {
 		reading, err := barrage.Read(chunk)
 		if err != nil {
 			panic(err) // Read refuses only invalid incidents, or too many
 		}
 		for _, b := range reading.Barrages {
-			g.joinRounds(b.Verdicts)
+			g.joinRounds(&b)
 		}
 		for _, b := range reading.Barrages {
-			landed := b.Class == treaty.ClassImpact || b.Class == treaty.ClassUndetermined
-			if landed && len(b.LandingOf) == 1 {
-				g.joinImpacts(b.Verdicts, reading.Barrages[b.LandingOf[0]-1].Verdicts)
+			if b.Class == treaty.ClassImpact || b.Class == treaty.ClassUndetermined {
+				g.joinImpacts(reading, &b)
 			}
 		}
 	}
 }
 
-// joinRounds joins the verdicts of one barrage. Permitted rounds form an event of their own.
-func (g *groups) joinRounds(verdicts []treaty.Hash) {
-	first := map[bool]int{}
-	for _, id := range verdicts {
+// joinRounds joins the verdicts of one barrage. Permitted rounds form an event of their own, and so do those for which
+// an inquiry has named another party than the sensors.
+func (g *groups) joinRounds(b *barrage.Barrage) {
+	type finding struct {
+		party     treaty.Party
+		permitted bool
+	}
+	first := map[finding]int{}
+	for _, id := range b.Verdicts {
 		i := g.at[id]
-		permitted := g.members[i].status() == NoBreach
-		if _, known := first[permitted]; !known {
-			first[permitted] = i
+		f := finding{cmp.Or(g.members[i].Verdict.Party, b.Party), g.members[i].status() == NoBreach}
+		if _, known := first[f]; !known {
+			first[f] = i
 		}
-		g.merge(first[permitted], i)
+		g.merge(first[f], i)
 	}
 }
 
-// joinImpacts joins impacts to the rounds of a barrage, unless the rounds are in several events. A blast on the
-// firing party's own ground is more probably the enemy's answer.
-func (g *groups) joinImpacts(impacts, rounds []treaty.Hash) {
-	gun := g.leadOf(g.at[rounds[0]])
-	ground := g.members[gun].sensed.Ground
-	elsewhere := func(id treaty.Hash) bool { return g.leadOf(g.at[id]) != gun }
-	atHome := func(id treaty.Hash) bool { return ground != "" && g.members[g.at[id]].sensed.Ground == ground }
-	if slices.ContainsFunc(rounds, elsewhere) || slices.ContainsFunc(impacts, atHome) {
+// joinImpacts joins impacts to the fire that they fit, if all such fire is one event. Fire from the ground that was
+// hit does not fit: the impacts are more probably the enemy's answer.
+func (g *groups) joinImpacts(reading *barrage.Reading, impacts *barrage.Barrage) {
+	var guns []int
+	for _, number := range impacts.LandingOf {
+		for _, round := range reading.Barrages[number-1].Verdicts {
+			guns = append(guns, g.leadOf(g.at[round]))
+		}
+	}
+	slices.Sort(guns)
+	guns = slices.DeleteFunc(slices.Compact(guns), func(gun int) bool {
+		ground := g.members[gun].sensed.Ground
+		hit := func(id treaty.Hash) bool { return g.members[g.at[id]].sensed.Ground == ground }
+		return ground != "" && slices.ContainsFunc(impacts.Verdicts, hit)
+	})
+	if len(guns) != 1 || g.members[guns[0]].Role != RoleFire {
 		return
 	}
-	for _, id := range impacts {
-		if g.merge(gun, g.at[id]) {
+	for _, id := range impacts.Verdicts {
+		if g.merge(guns[0], g.at[id]) {
 			g.members[g.at[id]].Role = RoleImpact
 		}
 	}

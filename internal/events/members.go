@@ -64,6 +64,9 @@ func newMember(chain []standing.Entry, byID map[treaty.Hash]Judged) *Member {
 		}
 		m.Harm = cmp.Or(byID[e.ID].Harm, m.Harm)
 	}
+	if m.Role == RoleFire && m.Verdict.Basis == treaty.BasisInquiry && m.Verdict.Party != m.sensed.Party {
+		m.Role = RoleOther // the inquiry may have found that the supposed gun was an impact
+	}
 	return m
 }
 

@@ -1,0 +1,49 @@
+package events
+
+import (
+	"fmt"
+
+	"truceline/treaty"
+)
+
+// The sentences in this file are for terminals and alerts. Pages take theirs from internal/words.
+
+// ExplainBasis names a basis and explains it to a layman.
+func ExplainBasis(b treaty.Basis) string {
+	switch b {
+	case treaty.BasisPresumed:
+		return "presumed: it came from that party's ground, but who launched it is not proven"
+	case treaty.BasisInquiry:
+		return "determined by inquiry: the nations' officers examined exhibits"
+	}
+	return "measured: the nations' own sensors and observers recorded it"
+}
+
+// Agreement states how a verdict was reached. The tally does not wait for the nations beyond a quorum, so their absence
+// from a verdict is not silence.
+func Agreement(v *treaty.Verdict) string {
+	answered := len(v.Attesters) + len(v.Dissents)
+	nations := answered + len(v.Missing)
+	if len(v.Attesters) < treaty.Quorum(nations) {
+		return fmt.Sprintf("closed without a finding when %d of %d nations had answered", answered, nations)
+	}
+	text := fmt.Sprintf("decided when %d of %d nations had agreed", len(v.Attesters), nations)
+	if len(v.Dissents) > 0 {
+		text += fmt.Sprintf(", and %d had found otherwise", len(v.Dissents))
+	}
+	return text
+}
+
+// Summary returns a verdict's signed summary, followed by its agreement and the basis of a breach.
+func Summary(v *treaty.Verdict) string {
+	text := v.Summary + " It was " + Agreement(v) + "."
+	if v.Outcome == treaty.Breach {
+		text += " The breach is " + ExplainBasis(v.Basis) + "."
+	}
+	return text
+}
+
+// ByBasis states a party's breaches and their bases.
+func (p PartyTotals) ByBasis() string {
+	return fmt.Sprintf("%d (%d measured, %d presumed, %d by inquiry)", p.Breaches(), p.Measured, p.Presumed, p.Inquiry)
+}

@@ -1,0 +1,133 @@
+package trial
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+
+	"truceline/attribution"
+	"truceline/internal/events"
+	"truceline/internal/fullset"
+	"truceline/node/judging/search"
+	"truceline/testnet/feed"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+func orPanic[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+// duel returns half an hour in which twelve guns and mortars of both parties fire one to five rounds each.
+func duel(seed uint64) *feed.Scenario {
+	s, rng := orPanic(feed.Builtin("impacts")), rand.New(rand.NewPCG(seed, 77))
+	s.Seed, s.Duration, s.Events = seed, 30*time.Minute, nil
+	for i := range 12 {
+		w, km := Weapons[rng.IntN(2)], 4+20*rng.Float64()
+		s.Events = append(s.Events, feed.EventSpec{
+			ID: fmt.Sprint("g", i), Kind: w.Kind, Side: s.Terms.Parties[i%2].Code, AlongKm: km, OffM: w.Distance(rng),
+			At:     time.Duration(30+rng.IntN(1400)) * time.Second,
+			Rounds: 1 + rng.IntN(5), Every: time.Duration(15+rng.IntN(30)) * time.Second,
+			ImpactAlongKm: km + rng.NormFloat64(), ImpactOffM: LandingDepth(rng),
+		})
+	}
+	return s
+}
+
+// judgeNight returns the verdicts of seven nations on a scenario, and the true act behind each verdict that has one.
+func judgeNight(s *feed.Scenario) (judged []events.Judged, truth map[string]*feed.Event) {
+	accord := orPanic(s.Accord(treatytest.Accord(7, nil).Members, treaty.TimeOf(s.Start.Add(-24*time.Hour))))
+	net := orPanic(treaty.NewNetwork(accord))
+	judge, night := orPanic(attribution.New(attribution.Config{Net: net})), orPanic(s.Play(net.Nations()))
+	findings, _ := search.Replay(net, judge, batches(net, Evidence(net, night)), new(treaty.Docket))
+	var scored []feed.Judged
+	for _, a := range findings {
+		id := treaty.HashOf(treaty.Encode(&a)) // a replayed strike cites its passage by this id
+		v := &treaty.Verdict{
+			Incident: id, Outcome: a.Finding, Party: a.Party, Class: a.Class, Time: a.Time, Position: a.Position,
+			Flight: a.Flight, Basis: judge.Basis(&a), Ground: accord.Holder(a.Control), Reasons: a.Reasons,
+			Attesters: net.Nations(),
+		}
+		judged = append(judged, events.Judged{ID: id, Verdict: v})
+		scored = append(scored, feed.JudgedOf(id.String(), v, 0))
+	}
+	truth = map[string]*feed.Event{}
+	for _, row := range feed.Score(night.Truth, scored).Rows {
+		if row.Event != nil && row.Verdict != nil {
+			truth[row.Verdict.ID] = row.Event
+		}
+	}
+	return judged, truth
+}
+
+// joins compares events with the truth.
+type joins struct {
+	verdicts, events, causes       int // a cause is a weapon or flyer with a verdict
+	breachEvents, breachCauses     int // these differ if one cause leads two events
+	links, wrongWeapon, wrongParty int // members other than the lead
+	hits, hitsJoined               int // impacts and strikes whose weapon or flyer has a verdict too
+}
+
+func (n *joins) add(t *testing.T, s *feed.Scenario) {
+	judged, truth := judgeNight(s)
+	cause := func(e *feed.Event) string { return e.ID[:strings.IndexAny(e.ID+".", ".-")] }
+	isHit := func(e *feed.Event) bool { return e.Kind == feed.KindImpact || e.Kind == feed.KindStrike }
+	launched, breached := map[string]bool{}, map[string]bool{}
+	for _, act := range truth {
+		launched[cause(act)] = launched[cause(act)] || !isHit(act)
+	}
+	count := func(counter *int, condition bool) {
+		if condition {
+			*counter++
+		}
+	}
+	for _, e := range events.Join(judged) {
+		n.events++
+		lead := truth[e.Lead.String()]
+		if e.Status == events.Breach {
+			n.breachEvents++
+			breached[cause(lead)] = true
+		}
+		for _, m := range e.Members {
+			act := truth[m.ID.String()]
+			if act == nil || lead == nil {
+				continue
+			}
+			same := cause(act) == cause(lead)
+			count(&n.links, act != lead)
+			count(&n.wrongWeapon, !same)
+			count(&n.wrongParty, act.Party != lead.Party)
+			count(&n.hits, isHit(act) && launched[cause(act)])
+			count(&n.hitsJoined, isHit(act) && same && e.From != nil && e.Hit != nil)
+			if e.Status == events.Breach && !m.Likely && act.Party != e.Party {
+				t.Errorf("%s, seed %d: %s reads as a proven act of %s", s.Name, s.Seed, act.ID, e.Party)
+			}
+		}
+	}
+	n.verdicts += len(judged)
+	n.causes += len(launched)
+	n.breachCauses += len(breached)
+}
+
+// Would catch joins that work on invented verdicts but not on the judge's, and an impact under the wrong party's gun.
+func TestEventsAgainstTruth(t *testing.T) {
+	fullset.Only(t, "judges five nights")
+	t.Parallel()
+	var raid, guns joins
+	raid.add(t, orPanic(feed.Builtin("raid")))
+	for seed := range uint64(4) {
+		guns.add(t, duel(seed+5))
+	}
+	for name, n := range map[string]joins{"raid": raid, "guns": guns} {
+		t.Logf("%s: %+v", name, n)
+		if n.wrongParty > 0 || 20*n.wrongWeapon > n.links || 4*n.hitsJoined <= 3*n.hits ||
+			n.breachEvents != n.breachCauses {
+			t.Errorf("%s: the events differ too much from the truth", name)
+		}
+	}
+}
