@@ -46,6 +46,7 @@ type VerdictView struct {
 	Verdict         *treaty.Verdict   `json:"verdict"`
 	Misbehaviour    []Notice          `json:"misbehaviour,omitempty"`
 	Notices         []NoticeView      `json:"notices,omitempty"`
+	Replied         bool              `json:"replied,omitempty"`
 	Harm            *treaty.HarmCount `json:"harm,omitempty"`
 	Place           *PlaceView        `json:"place,omitempty"`
 	Links           Links             `json:"links"`

@@ -25,6 +25,8 @@ paths:
         - {$ref: "#/components/parameters/until"}
         - {$ref: "#/components/parameters/bbox"}
         - {$ref: "#/components/parameters/near"}
+        - {$ref: "#/components/parameters/basis"}
+        - {$ref: "#/components/parameters/origin"}
       responses:
         "200": {description: A page; its ETag changes when the ledger has grown, content: {application/json: {schema: {$ref: "#/components/schemas/VerdictList"}}}}
         "304": {description: If-None-Match names what there is}
@@ -43,6 +45,8 @@ paths:
         - {$ref: "#/components/parameters/until"}
         - {$ref: "#/components/parameters/bbox"}
         - {$ref: "#/components/parameters/near"}
+        - {$ref: "#/components/parameters/basis"}
+        - {$ref: "#/components/parameters/origin"}
         - {$ref: "#/components/parameters/language"}
       responses:
         "200": {description: The file, content: {text/csv: {}}}
@@ -63,6 +67,8 @@ paths:
         - {$ref: "#/components/parameters/until"}
         - {$ref: "#/components/parameters/bbox"}
         - {$ref: "#/components/parameters/near"}
+        - {$ref: "#/components/parameters/basis"}
+        - {$ref: "#/components/parameters/origin"}
         - {$ref: "#/components/parameters/language"}
       responses:
         "200": {description: The file, content: {application/geo+json: {}}}
@@ -83,6 +89,8 @@ paths:
         - {$ref: "#/components/parameters/until"}
         - {$ref: "#/components/parameters/bbox"}
         - {$ref: "#/components/parameters/near"}
+        - {$ref: "#/components/parameters/basis"}
+        - {$ref: "#/components/parameters/origin"}
         - {$ref: "#/components/parameters/language"}
       responses:
         "200": {description: The file, content: {application/atom+xml: {}}}
@@ -112,6 +120,114 @@ paths:
         "200": {description: A tlog-proof, content: {text/plain: {}}}
         "304": {description: Unchanged}
         "404": {$ref: "#/components/responses/Problem"}
+  /v1/events:
+    get:
+      summary: Events, newest first, in pages.
+      description: >
+        An event joins the verdicts on one occurrence, also from earlier accords. It is not signed. A period selects by the
+        event's start, a place or clause by any of its verdicts, and the other filters by its lead.
+      parameters:
+        - {name: before, in: query, description: "Only events that began before this time, in nanoseconds since 1970", schema: {type: integer, minimum: 1}}
+        - {name: limit, in: query, description: Events of the same instant stay on one page, schema: {type: integer, minimum: 1, maximum: 500, default: 100}}
+        - {$ref: "#/components/parameters/status"}
+        - {$ref: "#/components/parameters/month"}
+        - {$ref: "#/components/parameters/party"}
+        - {$ref: "#/components/parameters/clause"}
+        - {$ref: "#/components/parameters/outcome"}
+        - {$ref: "#/components/parameters/from"}
+        - {$ref: "#/components/parameters/until"}
+        - {$ref: "#/components/parameters/bbox"}
+        - {$ref: "#/components/parameters/near"}
+        - {$ref: "#/components/parameters/basis"}
+        - {$ref: "#/components/parameters/origin"}
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/EventList"}}}}
+        "304": {description: Unchanged}
+        "400": {$ref: "#/components/responses/Problem"}
+  /v1/events/{id}:
+    get:
+      summary: One event.
+      description: >
+        The id of any of its verdicts or incidents finds it.
+      parameters:
+        - {$ref: "#/components/parameters/id"}
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Event"}}}}
+        "304": {description: Unchanged}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+  /v1/events.csv:
+    get:
+      summary: All matching events, one in each row.
+      description: >
+        Column names and codes are the same in every language. A column ending in _link says signed or likely.
+      parameters:
+        - {$ref: "#/components/parameters/status"}
+        - {$ref: "#/components/parameters/month"}
+        - {$ref: "#/components/parameters/party"}
+        - {$ref: "#/components/parameters/clause"}
+        - {$ref: "#/components/parameters/outcome"}
+        - {$ref: "#/components/parameters/from"}
+        - {$ref: "#/components/parameters/until"}
+        - {$ref: "#/components/parameters/bbox"}
+        - {$ref: "#/components/parameters/near"}
+        - {$ref: "#/components/parameters/basis"}
+        - {$ref: "#/components/parameters/origin"}
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "200": {description: OK, content: {text/csv: {}}}
+        "304": {description: Unchanged}
+        "400": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+  /v1/events.geojson:
+    get:
+      summary: All matching events, one point for each.
+      description: >
+        RFC 7946. The properties are the columns of the CSV.
+      parameters:
+        - {$ref: "#/components/parameters/status"}
+        - {$ref: "#/components/parameters/month"}
+        - {$ref: "#/components/parameters/party"}
+        - {$ref: "#/components/parameters/clause"}
+        - {$ref: "#/components/parameters/outcome"}
+        - {$ref: "#/components/parameters/from"}
+        - {$ref: "#/components/parameters/until"}
+        - {$ref: "#/components/parameters/bbox"}
+        - {$ref: "#/components/parameters/near"}
+        - {$ref: "#/components/parameters/basis"}
+        - {$ref: "#/components/parameters/origin"}
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "200": {description: OK, content: {application/geo+json: {}}}
+        "304": {description: Unchanged}
+        "400": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+  /v1/events.atom:
+    get:
+      summary: Events for feed readers, in pages.
+      description: >
+        RFC 4287. An entry is updated when its event gains a verdict.
+      parameters:
+        - {name: before, in: query, description: "Only events that began before this time, in nanoseconds since 1970", schema: {type: integer, minimum: 1}}
+        - {name: limit, in: query, description: Events of the same instant stay on one page, schema: {type: integer, minimum: 1, maximum: 500, default: 100}}
+        - {$ref: "#/components/parameters/status"}
+        - {$ref: "#/components/parameters/month"}
+        - {$ref: "#/components/parameters/party"}
+        - {$ref: "#/components/parameters/clause"}
+        - {$ref: "#/components/parameters/outcome"}
+        - {$ref: "#/components/parameters/from"}
+        - {$ref: "#/components/parameters/until"}
+        - {$ref: "#/components/parameters/bbox"}
+        - {$ref: "#/components/parameters/near"}
+        - {$ref: "#/components/parameters/basis"}
+        - {$ref: "#/components/parameters/origin"}
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "200": {description: OK, content: {application/atom+xml: {}}}
+        "304": {description: Unchanged}
+        "400": {$ref: "#/components/responses/Problem"}
   /v1/complete:
     get:
       summary: Which verdicts there are, and what proves that none is missing.
@@ -394,6 +510,8 @@ paths:
         - {$ref: "#/components/parameters/outcome"}
         - {$ref: "#/components/parameters/bbox"}
         - {$ref: "#/components/parameters/near"}
+        - {$ref: "#/components/parameters/basis"}
+        - {$ref: "#/components/parameters/origin"}
       responses:
         "200": {description: "data: one VerdictView as JSON", content: {text/event-stream: {}}}
         "400": {$ref: "#/components/responses/Problem"}
@@ -508,6 +626,10 @@ components:
     until: {name: until, in: query, description: Only acts before this moment, or up to the end of this day, schema: {type: string}}
     bbox: {name: bbox, in: query, description: "Only acts within WEST,SOUTH,EAST,NORTH in degrees, as GeoJSON has it", schema: {type: string}, example: "37.5,47.9,38.2,48.1"}
     near: {name: near, in: query, description: "Only acts near a point: LATITUDE,LONGITUDE,KILOMETRES", schema: {type: string}, example: "48.012,37.9,5"}
+    basis: {name: basis, in: query, schema: {enum: [measured, presumed, inquiry]}}
+    origin: {name: origin, in: query, description: "Only flights and proven fire from this party's ground; outside selects the sea and third states", schema: {type: string}}
+    status: {name: status, in: query, schema: {$ref: "#/components/schemas/EventStatus"}}
+    month: {name: month, in: query, description: "A month in UTC, instead of from and until", schema: {type: string}, example: "2026-12"}
     id: {name: id, in: path, required: true, description: "SHA-256, hexadecimal", schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}}
   responses:
     Problem: {description: What is wrong and what to do, content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}}
@@ -523,6 +645,75 @@ components:
         size: {type: integer, description: Ledger entries that were read for this answer}
         verdicts: {type: array, items: {$ref: "#/components/schemas/VerdictView"}}
         next: {type: string, description: Path of the next page}
+    EventStatus: {enum: [breach, no_breach, undecided, crossing, impact, unconfirmed, withdrawn]}
+    EventList:
+      type: object
+      required: [exercise, size, events]
+      properties:
+        exercise: {type: boolean}
+        size: {type: integer}
+        events: {type: array, items: {$ref: "#/components/schemas/Event"}}
+        totals: {$ref: "#/components/schemas/EventTotals"}
+        next: {type: string}
+    Event:
+      type: object
+      description: The id is that of its first verdict. Status, party, basis, origin, class and position are those of the verdict lead.
+      required: [id, status, lead, basis, class, position, time, last, verdicts, exercise, title, text]
+      properties:
+        id: {$ref: "#/components/schemas/Hash"}
+        status: {$ref: "#/components/schemas/EventStatus"}
+        lead: {$ref: "#/components/schemas/Hash"}
+        party: {type: string, description: Set exactly for a breach}
+        basis: {enum: [measured, presumed, inquiry]}
+        origin: {type: string, description: "A party's code, or outside. It accuses nobody"}
+        class: {$ref: "#/components/schemas/EventClass"}
+        position: {$ref: "#/components/schemas/Position"}
+        time: {type: string, format: date-time}
+        last: {type: string, format: date-time}
+        from: {$ref: "#/components/schemas/EventEnd"}
+        hit: {$ref: "#/components/schemas/EventEnd"}
+        harm: {$ref: "#/components/schemas/EventHarm"}
+        verdicts: {type: array, items: {$ref: "#/components/schemas/EventMember"}}
+        exercise: {type: boolean}
+        title: {type: string}
+        text: {type: string}
+    Likely: {type: boolean, description: "Only time and place link this to the event, whose accusation does not cover it; absent for false"}
+    EventMember:
+      type: object
+      required: [id, verdict, role]
+      properties:
+        id: {$ref: "#/components/schemas/Hash"}
+        verdict: {$ref: "#/components/schemas/Verdict"}
+        role: {enum: [fire, impact, crossing, strike, other]}
+        likely: {$ref: "#/components/schemas/Likely"}
+        harm: {$ref: "#/components/schemas/Harm"}
+        accord: {type: string, description: Set if the verdict is in another accord's ledger}
+        replaces: {type: array, items: {$ref: "#/components/schemas/Hash"}, description: Verdicts on the same act that do not stand}
+    EventEnd:
+      type: object
+      required: [position, verdicts]
+      properties: {position: {$ref: "#/components/schemas/Position"}, verdicts: {type: integer}, likely: {$ref: "#/components/schemas/Likely"}}
+    Toll: {type: object, properties: {killed: {type: integer}, hurt: {type: integer}, buildings: {type: integer}}}
+    EventHarm:
+      type: object
+      required: [confirmed, reported]
+      properties: {confirmed: {$ref: "#/components/schemas/Toll"}, reported: {$ref: "#/components/schemas/Toll"}, likely: {$ref: "#/components/schemas/Likely"}}
+    EventTotals:
+      type: object
+      description: Counts each matching event of all pages once, and withdrawn ones not at all. Present for a period of at most 62 days.
+      properties:
+        parties:
+          type: array
+          items:
+            type: object
+            description: A party's breaches by basis, and the crossings from its ground that name nobody
+            properties: {party: {type: string}, measured: {type: integer}, presumed: {type: integer}, inquiry: {type: integer}, crossings: {type: integer}}
+        other_crossings: {type: integer}
+        no_breach: {type: integer}
+        undecided: {type: integer}
+        impacts: {type: integer}
+        unconfirmed: {type: integer}
+        harm: {$ref: "#/components/schemas/EventHarm"}
     CompleteView:
       type: object
       required: [exercise, until, verdicts, others]
@@ -635,6 +826,7 @@ components:
         status: {enum: [FINAL, SUPERSEDED]}
         place: {$ref: "#/components/schemas/Place"}
         superseded_by: {$ref: "#/components/schemas/Hash"}
+        replied: {type: boolean, description: A party has replied; the incident lists the replies}
         withdrawn: {type: boolean, description: The later verdict withdraws this one; absent for false}
         superseded_later:
           description: Like withdrawn_later, for the verdict of a later accord's inquiry
@@ -849,6 +1041,7 @@ components:
         party: {type: string}
         text: {type: string}
         nations: {$ref: "#/components/schemas/Nations"}
+        filings: {type: array, items: {type: integer}, description: The ledger indexes of the nations' records}
     InquiryState: {enum: [OPEN, DECIDED, LAPSED, TRANSFERRED]}
     InquiryList:
       type: object

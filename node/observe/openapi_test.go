@@ -71,6 +71,7 @@ func TestOpenAPI(t *testing.T) {
 			200).Misbehaviour[0].Links.Entry[:len("/v1/misbehaviour/")+64]: "MisbehaviourView",
 		"/v1/incidents/" + v.Verdict.Incident.String() + "?limit=1": "IncidentView", "/v1/network": "NetworkView",
 		"/v1/inquiries": "InquiryList", "/v1/verdicts": "VerdictList",
+		"/v1/events?month=" + v.Verdict.Time.Date()[:7]: "EventList", "/v1/events/" + v.ID.String(): "Event",
 		"/none": "Problem",
 	} {
 		got, err := jsonschema.UnmarshalJSON(w.Request("GET", path).Body)

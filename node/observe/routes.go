@@ -60,6 +60,11 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWri
 	direct("GET /v1/verdicts.geojson", feeds.download)
 	queued("GET /v1/verdicts.atom", feeds.verdictsAtom)
 	queued("GET /v1/consultations.atom", feeds.consultationsAtom)
+	queued("GET /v1/events", feeds.events)
+	queued("GET /v1/events/{id}", feeds.event)
+	queued("GET /v1/events.atom", feeds.eventsAtom)
+	direct("GET /v1/events.csv", feeds.downloadEvents)
+	direct("GET /v1/events.geojson", feeds.downloadEvents)
 	direct("GET /v1/stream", feeds.stream)
 
 	gzipped("GET /{$}", pages.home)

@@ -2,6 +2,8 @@ package index
 
 import (
 	"cmp"
+	"encoding/binary"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -14,6 +16,8 @@ type Reply struct {
 	Party   treaty.Party    `json:"party"`
 	Text    string          `json:"text"`
 	Nations []treaty.Nation `json:"nations"`
+	// Filings are the indexes of the nations' records, ascending.
+	Filings []uint64 `json:"filings"`
 }
 
 // maxReplies bounds the replies that are returned for one subject.
@@ -28,22 +32,24 @@ func (w *writer) addReply(i uint64, r *treaty.Record) error {
 	if err != nil || !added {
 		return err
 	}
-	nations, err := w.filersOf(w.batch, r.Reply)
+	nations, _, err := w.filersOf(w.batch, r.Reply)
 	if err != nil || len(nations) != w.net.F+1 {
 		return err
 	}
 	return w.set(w.key(kindReplied, subject[:], kv.Uint64(i)), hash[:])
 }
 
-// filersOf returns the nations that filed a reply, in alphabetical order.
-func (x *Index) filersOf(db pebble.Reader, reply *treaty.Reply) (nations []treaty.Nation, err error) {
+// filersOf returns the nations that filed a reply, in alphabetical order, and the indexes of their records.
+func (x *Index) filersOf(db pebble.Reader, reply *treaty.Reply) (nations []treaty.Nation, at []uint64, err error) {
 	hash := treaty.HashOf(treaty.Encode(reply))
 	prefix := x.key(kindReply, reply.About[:], hash[:])
-	err = eachNation(db, prefix, func(key, _ []byte) error {
+	err = eachNation(db, prefix, func(key, value []byte) error {
+		at = append(at, binary.BigEndian.Uint64(value))
 		nations = append(nations, treaty.Nation(key[len(prefix):]))
 		return nil
 	})
-	return nations, err
+	slices.Sort(at)
+	return nations, at, err
 }
 
 // Replies returns the parties' replies about each subject in turn, oldest first.
@@ -58,11 +64,11 @@ func (x *Index) Replies(subjects ...treaty.Hash) (replies []Reply, err error) {
 			if r.Reply == nil {
 				return nil, cmp.Or(err, errWrongType(i, "a reply"))
 			}
-			nations, err := x.filersOf(x.db, r.Reply)
+			nations, filings, err := x.filersOf(x.db, r.Reply)
 			if err != nil {
 				return nil, err
 			}
-			replies = append(replies, Reply{r.Reply.Party, r.Reply.Text, nations})
+			replies = append(replies, Reply{r.Reply.Party, r.Reply.Text, nations, filings})
 		}
 	}
 	return replies, nil

@@ -80,7 +80,7 @@ func (d *Desk) addReplies(k *api.Case) error {
 	return d.eachIndex(func(x *index.Index) error {
 		replies, err := x.Replies(subject, k.ID)
 		for _, r := range replies {
-			k.Replies = append(k.Replies, api.Reply(r))
+			k.Replies = append(k.Replies, api.Reply{Party: r.Party, Text: r.Text, Nations: r.Nations})
 		}
 		return err
 	})

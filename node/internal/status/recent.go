@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"truceline/internal/events"
 	"truceline/internal/standing"
 	"truceline/node/internal/index"
 	"truceline/node/observe/view"
@@ -23,6 +24,8 @@ type Breach struct {
 	Summary string          `json:"summary"`
 	// Withdrawn is true if a later verdict has reversed the finding. Party is empty if the breach is over a day old.
 	Withdrawn bool `json:"withdrawn,omitempty"`
+	// Explained is Summary, followed by the agreement and the basis in plain words.
+	Explained string `json:"explained,omitempty"`
 }
 
 // Consultation is a consultation of the governments that is open or affirmed.
@@ -124,7 +127,7 @@ func (r *Recent) advance(to uint64, since treaty.Time) error {
 func addVerdict(all []Breach, v index.FinalVerdict) []Breach {
 	b := Breach{
 		ID: v.ID, Verdict: v.ID, Party: v.Verdict.Party, Clause: v.Verdict.Clause, Time: v.Verdict.Time,
-		Decided: v.Verdict.LedgerTime, Summary: v.Verdict.Summary,
+		Decided: v.Verdict.LedgerTime, Summary: v.Verdict.Summary, Explained: events.Summary(v.Verdict),
 	}
 	amended := -1
 	if !v.Verdict.Amends.IsZero() {
@@ -135,7 +138,7 @@ func addVerdict(all []Breach, v index.FinalVerdict) []Breach {
 	if amended >= 0 {
 		old := &all[amended]
 		if standing.Upholds(v.Verdict, treaty.Breach, old.Party) && old.Clause == b.Clause {
-			old.Verdict, old.Summary = b.Verdict, b.Summary
+			old.Verdict, old.Summary, old.Explained = b.Verdict, b.Summary, b.Explained
 			return all
 		}
 		old.Withdrawn, old.Verdict = true, b.Verdict

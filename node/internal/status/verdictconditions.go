@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -82,7 +83,7 @@ func (c *conditions) breaches() {
 	for _, b := range c.s.Breaches {
 		k := alert.Condition{
 			Kind: alert.Breach, Class: alert.News, About: b.ID.String(), Since: c.wallTime(b.Decided),
-			What: b.Summary, Do: "truceline verdict show " + b.Verdict.String(),
+			What: cmp.Or(b.Explained, b.Summary), Do: "truceline verdict show " + b.Verdict.String(),
 			Silent: b.Decided < max(last[b.Party], listedFrom).Add(barragePause),
 		}
 		last[b.Party] = b.Decided

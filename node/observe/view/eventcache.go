@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"maps"
+	"math"
 	"slices"
 	"sync"
 
@@ -23,8 +24,11 @@ type eventCache struct {
 	partial bool                     // the log lacked some history at the last update
 	indexes map[treaty.Time][]uint64 // of all verdicts, by the day of the act
 	harmAt  map[treaty.Hash]uint64   // the index of each case's latest remark on harm
-	days    map[treaty.Time]*cachedDay
-	uses    uint64
+	// inquired holds the verdicts of inquiries, by the verdict that they supersede. An inquiry can move an act to any
+	// other day, and the first day must then no longer count it.
+	inquired map[treaty.Hash]events.Judged
+	days     map[treaty.Time]*cachedDay
+	uses     uint64
 }
 
 type cachedDay struct {
@@ -44,7 +48,7 @@ type cachedVerdict struct {
 func (c *eventCache) update(x *index.Index) error {
 	partial, size := x.LacksHistory(), x.Indexed()
 	if c.indexes == nil || partial != c.partial || size < c.next {
-		c.next, c.partial = 0, partial
+		c.next, c.partial, c.inquired = 0, partial, map[treaty.Hash]events.Judged{}
 		c.indexes, c.days = map[treaty.Time][]uint64{}, map[treaty.Time]*cachedDay{}
 	}
 	if size == c.next {
@@ -52,7 +56,7 @@ func (c *eventCache) update(x *index.Index) error {
 	}
 	added, errDays := x.VerdictsByDay(c.next, size)
 	harmAt, errHarm := x.LatestHarm()
-	if err := errors.Join(errDays, errHarm); err != nil {
+	if err := errors.Join(errDays, errHarm, c.updateInquired(x, size)); err != nil {
 		return err
 	}
 	for day, indexes := range added {
@@ -60,6 +64,47 @@ func (c *eventCache) update(x *index.Index) error {
 	}
 	c.next, c.harmAt = size, harmAt
 	return nil
+}
+
+func (c *eventCache) updateInquired(x *index.Index, size uint64) error {
+	if x.Net().Accord.Inquiries == nil {
+		return nil
+	}
+	derived, err := x.Derived(c.next, size, math.MaxInt)
+	if err != nil {
+		return err
+	}
+	for _, i := range derived {
+		entry, err := x.Log().Entry(i)
+		if err != nil {
+			return err
+		}
+		q, _, _, err := treaty.PeekInquiry(entry)
+		if err != nil {
+			continue // another kind of entry
+		}
+		if at, _, decided := x.Log().Find(q.Verdict); decided {
+			v, err := x.Verdict(at)
+			if err != nil {
+				return err
+			}
+			c.inquired[v.Verdict.Amends] = events.Judged{ID: v.ID, Verdict: v.Verdict}
+		}
+	}
+	return nil
+}
+
+// withMovedActs appends the verdicts of inquiries that have moved one of a day's acts to another day.
+func (c *eventCache) withMovedActs(day treaty.Time, judged []events.Judged) []events.Judged {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, j := range judged {
+		if moved, ok := c.inquired[j.ID]; ok && treaty.DayOf(moved.Verdict.Time) != day {
+			moved.Harm = j.Harm
+			judged = append(judged, moved)
+		}
+	}
+	return judged
 }
 
 // listDays returns the days that have a verdict in this log, in any order.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"truceline/internal/events"
+	"truceline/internal/standing"
 	"truceline/treaty"
 )
 
@@ -53,7 +54,7 @@ func (r *Reader) EventOf(id treaty.Hash) (events.Event, error) {
 	if err != nil {
 		return events.Event{}, err
 	}
-	// The event may have begun the day before, and an amendment may have moved the act over midnight.
+	// The event may have begun the day before.
 	for day, err := range r.EventsByDay(&Filter{From: at.Add(-2 * oneDay), Until: at.Add(oneDay)}) {
 		if err != nil {
 			return events.Event{}, err
@@ -65,7 +66,7 @@ func (r *Reader) EventOf(id treaty.Hash) (events.Event, error) {
 	return events.Event{}, notFound("verdict %s is in no event yet", verdict.Short())
 }
 
-// locate returns the verdict that has an id or is the first on that incident, and the time of its act.
+// locate returns the latest successor of a verdict, or of the first verdict on an incident, and the time of its act.
 func (r *Reader) locate(id treaty.Hash) (verdict treaty.Hash, at treaty.Time, err error) {
 	indexes, err := r.Index.VerdictsOn(id, 1)
 	if err != nil {
@@ -80,7 +81,8 @@ func (r *Reader) locate(id treaty.Hash) (verdict treaty.Hash, at treaty.Time, er
 		if err != nil {
 			return verdict, 0, err
 		}
-		return v.ID, v.Verdict.Time, nil
+		current, err := standing.Current(r.Index, standing.Entry{ID: v.ID, Verdict: v.Verdict})
+		return current.ID, current.Verdict.Time, err
 	}
 	err = r.readPrevious(0, func(previous *Reader) (err error) {
 		verdict, at, err = previous.locate(id)
@@ -150,7 +152,7 @@ func (r *Reader) verdictsOn(day treaty.Time) ([]events.Judged, error) {
 		}
 		return err
 	})
-	return judged, err
+	return r.events.withMovedActs(day, judged), err
 }
 
 // withLaterSuccessors appends the verdicts by which later accords have superseded some of the given ones.

@@ -38,6 +38,8 @@ type Verdict struct {
 	Misbehaviour []Conviction `json:"misbehaviour,omitempty"`
 	// Notices are the notices behind an exception that the verdict names.
 	Notices []Notice `json:"notices,omitempty"`
+	// Replied is true if a party has replied to the verdict. Its incident lists the replies.
+	Replied bool `json:"replied,omitempty"`
 	// Harm is the harm that nations have reported for the event. It is not part of the verdict.
 	Harm  *treaty.HarmCount `json:"harm,omitempty"`
 	Place *Place            `json:"place,omitempty"`
@@ -138,6 +140,11 @@ func (r *Reader) VerdictAt(i uint64) (Verdict, error) {
 		Place: PlaceOf(r.Places, v.Position), Links: linksOf("verdicts", id),
 	}
 	out.Links.Incident = "/v1/incidents/" + v.Incident.String()
+	replies, err := r.Index.Replies(append(out.Subjects(), v.Incident)...)
+	if err != nil {
+		return Verdict{}, err
+	}
+	out.Replied = len(replies) > 0
 	if !status.Superseded() {
 		out.Settled = r.Settled != nil && r.Settled(id, v)
 		return out, nil

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/url"
 	"slices"
+	"strings"
 
 	"truceline/internal/words"
 	"truceline/node/observe/report"
@@ -76,6 +77,29 @@ func (a Atom) newFeed(name, titleKey string) *atomFeed {
 	}
 }
 
+// filteredFeed is like newFeed, for a page of a list that the request has filtered.
+func (a Atom) filteredFeed(name, titleKey, next string) *atomFeed {
+	filter := a.URL.Query()
+	maps.DeleteFunc(filter, func(name string, _ []string) bool { return !slices.Contains(view.EventFilterNames, name) })
+	feed := a.newFeed(name+filter.Encode(), titleKey)
+	if len(filter) > 0 {
+		readable, _ := url.QueryUnescape(filter.Encode())
+		feed.Title += " (" + readable + ")"
+	}
+	if next != "" {
+		feed.Links = append(feed.Links, atomLink{"next", AtomType, a.Base + next})
+	}
+	return feed
+}
+
+// withGrounds appends to a text the basis of a finding, and how many nations had agreed.
+func (a Atom) withGrounds(text string, v *treaty.Verdict) string {
+	if v.Outcome != treaty.Inconclusive {
+		text += " " + report.BasisText(a.Lang, v) + ". " + a.Lang.Text("basis."+v.Basis.String()+".note")
+	}
+	return strings.TrimSpace(text + " " + report.Agreement(a.Lang, v))
+}
+
 func (a Atom) pageLink(path, fragment string) atomLink {
 	return atomLink{"alternate", "text/html", a.Base + path + "?lang=" + a.Lang.Code + fragment}
 }
@@ -87,16 +111,7 @@ func (a Atom) Verdicts(f *view.Filter, p view.Paging) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	filter := a.URL.Query()
-	maps.DeleteFunc(filter, func(name string, _ []string) bool { return !slices.Contains(view.FilterNames, name) })
-	feed := a.newFeed(filter.Encode(), "page.title")
-	if len(filter) > 0 {
-		readable, _ := url.QueryUnescape(filter.Encode())
-		feed.Title += " (" + readable + ")"
-	}
-	if list.Next != "" {
-		feed.Links = append(feed.Links, atomLink{"next", AtomType, a.Base + list.Next})
-	}
+	feed := a.filteredFeed("", "page.title", list.Next)
 	newest := a.Views.Accord().Founded
 	for _, v := range list.Verdicts {
 		successor, err := a.Views.Index.Successor(v.ID)
@@ -106,7 +121,7 @@ func (a Atom) Verdicts(f *view.Filter, p view.Paging) ([]byte, error) {
 		updated := cmp.Or(successor.Verdict, v.Verdict).LedgerTime
 		newest = max(newest, updated)
 		feed.Entries = append(feed.Entries, atomEntry{
-			ID: uuidOf(v.ID), Title: a.title(&v), Summary: v.Verdict.Summary,
+			ID: uuidOf(v.ID), Title: a.title(&v), Summary: a.withGrounds(v.Verdict.Summary, v.Verdict),
 			Updated: updated.String(), Published: v.Verdict.LedgerTime.String(),
 			Links: []atomLink{a.pageLink("/verdict/"+v.ID.String(), "")},
 		})

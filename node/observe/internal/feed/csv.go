@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"truceline/internal/events"
 	"truceline/internal/words"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
@@ -35,7 +36,7 @@ func (e *csvEncoder) Begin(b *bytes.Buffer) {
 	for _, kind := range treaty.HarmKinds {
 		header = append(header, "harm."+kind+".confirmed", "harm."+kind+".most")
 	}
-	header = append(header, "detail.where", "basis", "inquiries.one")
+	header = append(header, "detail.where", "basis", "inquiries.one", "flight.from")
 	for i, key := range header {
 		header[i] = e.lang.Text(key)
 	}
@@ -80,7 +81,8 @@ func (e *csvEncoder) Add(b *bytes.Buffer, shown *view.Verdict) error {
 	}
 	row = append(row, harmCells(shown.Harm)...)
 	row = append(row, report.Cell(report.FullPlaceName(lang, shown.Gazetteer(), v.Position)))
-	return e.writeRow(b, append(row, report.BasisText(lang, v), hashCell(v.Inquiry)))
+	row = append(row, report.BasisText(lang, v), hashCell(v.Inquiry), report.Cell(string(events.OriginOf(v))))
+	return e.writeRow(b, row)
 }
 
 func (e *csvEncoder) separator() rune { return rune(e.lang.Text("csv.separator")[0]) }

@@ -1,4 +1,4 @@
-// Package feed writes verdicts and consultations as CSV, GeoJSON and Atom.
+// Package feed writes verdicts, events and consultations as CSV, GeoJSON and Atom.
 package feed
 
 import (

@@ -4,18 +4,19 @@ import (
 	"bytes"
 	"encoding/json"
 
+	"truceline/internal/events"
 	"truceline/internal/words"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
-// feature is a verdict as a GeoJSON point (RFC 7946), or its flight path as a line.
+// feature is a verdict or an event as a GeoJSON point (RFC 7946), or its flight path as a line.
 type feature struct {
-	Type       string            `json:"type"`
-	ID         string            `json:"id"`
-	Geometry   geometry          `json:"geometry"`
-	Properties featureProperties `json:"properties"`
+	Type       string   `json:"type"`
+	ID         string   `json:"id"`
+	Geometry   geometry `json:"geometry"`
+	Properties any      `json:"properties"`
 }
 
 type geometry struct {
@@ -48,10 +49,12 @@ type featureProperties struct {
 	Index        uint64            `json:"index"`
 	Verdict      treaty.Hash       `json:"verdict"` // repeats the id, which GIS programs do not show
 
-	Place   string       `json:"place"`
-	Basis   treaty.Basis `json:"basis"`
-	Inquiry treaty.Hash  `json:"inquiry,omitzero"`
-	Ground  treaty.Party `json:"ground,omitempty"`
+	Place     string       `json:"place"`
+	Basis     treaty.Basis `json:"basis"`
+	Inquiry   treaty.Hash  `json:"inquiry,omitzero"`
+	Origin    treaty.Party `json:"origin,omitempty"`
+	Agreement string       `json:"agreement,omitempty"`
+	Ground    treaty.Party `json:"ground,omitempty"`
 	// These are set for a passage or a strike.
 	Act      treaty.Act        `json:"act,omitempty"`
 	Kind     treaty.FlightKind `json:"flight_kind,omitempty"`
@@ -95,6 +98,7 @@ func (e *geoJSONEncoder) properties(shown *view.Verdict) featureProperties {
 		Place: report.FullPlaceName(e.lang, shown.Gazetteer(), v.Position), Basis: v.Basis, Ground: v.Ground,
 		Uncertainty: nilIfZero(shown.Uncertainty), SupersededBy: nilIfZero(shown.SupersededBy),
 		Standing: nilIfZero(shown.Standing), Inquiry: v.Inquiry,
+		Origin: events.OriginOf(v), Agreement: report.Agreement(e.lang, v),
 	}
 	if report.HasLikelihood(v) {
 		p.Likelihood = new(float64(v.Likelihood) / 1e4)

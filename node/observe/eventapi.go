@@ -1,0 +1,105 @@
+package observe
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"iter"
+	"log/slog"
+	"net/http"
+
+	"truceline/node/observe/internal/feed"
+	"truceline/node/observe/view"
+)
+
+var (
+	eventFileParams = append([]string{"lang"}, view.EventFilterNames...)
+	eventListParams = append([]string{"before", "limit"}, eventFileParams...)
+)
+
+func (a feedAPI) eventFilter(p *params) *view.Filter {
+	f, err := view.ParseEventFilter(p.Values)
+	p.check(errors.Join(err, view.CheckFilter(a.views.Accord(), &f)))
+	return &f
+}
+
+func (a feedAPI) event(w http.ResponseWriter, r *http.Request) error {
+	p := paramsOf(r).only("lang")
+	id, lang := p.id(), p.language(w)
+	if err := p.err(); err != nil || notModified(w, r, a.tag(lang)) {
+		return err
+	}
+	e, err := a.views.EventOf(id)
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, a.views.Describe(lang, &e), nil)
+}
+
+func (a feedAPI) events(w http.ResponseWriter, r *http.Request) error {
+	p := paramsOf(r).only(eventListParams...)
+	filter, paging, lang := a.eventFilter(p), p.paging(defaultPage, view.MaxPage, eventFileParams...), p.language(w)
+	if err := p.err(); err != nil || notModified(w, r, a.tag(lang)) {
+		return err
+	}
+	list, err := a.views.EventList(lang, filter, paging)
+	return writeJSON(w, list, err)
+}
+
+func (a feedAPI) eventsAtom(w http.ResponseWriter, r *http.Request) error {
+	p := paramsOf(r).only(eventListParams...)
+	filter, paging, lang := a.eventFilter(p), p.paging(defaultPage, view.MaxPage, eventFileParams...), p.language(w)
+	if err := p.err(); err != nil || notModified(w, r, a.tag(lang)) {
+		return err
+	}
+	body, err := feed.Atom{Views: a.views, Lang: lang, Base: baseURL(r), URL: r.URL}.Events(filter, paging)
+	return writeBody(w, atomType, body, err)
+}
+
+// downloadEvents streams all events that match a filter as one file, newest first.
+func (a feedAPI) downloadEvents(w http.ResponseWriter, r *http.Request) error {
+	p := paramsOf(r).only(eventFileParams...)
+	filter, lang := a.eventFilter(p), p.language(w)
+	if err := p.err(); err != nil || notModified(w, r, a.tag(lang)) {
+		return err
+	}
+	encoder := feed.NewEventEncoder(r.URL.Path, a.views, lang)
+	w.Header().Set("Content-Type", encoder.ContentType())
+	return a.streams.serve(w, r, func(out streamWriter) {
+		if err := a.sendEventFile(r.Context(), out, encoder, filter); err != nil {
+			a.log.Debug("a download of events was interrupted", slog.Any("error", err))
+			panic(http.ErrAbortHandler) // as in download
+		}
+	})
+}
+
+// sendEventFile holds a worker while it encodes a day, but not while the client reads it.
+func (a feedAPI) sendEventFile(ctx context.Context, out streamWriter, encoder feed.EventEncoder, f *view.Filter) error {
+	var b bytes.Buffer
+	next, stop := iter.Pull2(a.views.EventsByDay(f))
+	defer stop()
+	encodeDay := func() (more bool, err error) {
+		release := acquire(ctx, a.queue.workers)
+		if release == nil {
+			return false, ctx.Err()
+		}
+		defer release()
+		day, err, more := next()
+		for i := 0; i < len(day) && err == nil; i++ {
+			err = encoder.Add(&b, &day[i])
+		}
+		return more, err
+	}
+	for encoder.Begin(&b); ; b.Reset() {
+		more, err := encodeDay()
+		if err != nil {
+			return err
+		}
+		if !more {
+			encoder.End(&b)
+		}
+		if err := out.send(b.Bytes()); err != nil || !more {
+			return err
+		}
+	}
+}

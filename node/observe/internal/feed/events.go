@@ -1,0 +1,145 @@
+package feed
+
+import (
+	"bytes"
+	"fmt"
+	"math"
+	"strings"
+
+	"truceline/internal/events"
+	"truceline/internal/words"
+	"truceline/node/observe/report"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+)
+
+// An EventEncoder is like an Encoder, for events.
+type EventEncoder interface {
+	ContentType() string
+	Begin(*bytes.Buffer)
+	Add(*bytes.Buffer, *events.Event) error
+	End(*bytes.Buffer)
+}
+
+// NewEventEncoder is like NewEncoder, for events.
+func NewEventEncoder(name string, views *view.Reader, lang *words.Words) EventEncoder {
+	if strings.HasSuffix(name, ".csv") {
+		return &eventCSV{csvEncoder{views.Accord(), lang}, views}
+	}
+	return &eventGeoJSON{geoJSONEncoder{lang: lang}, views}
+}
+
+// eventColumns name the columns of the CSV and the properties of the GeoJSON, in every language. Scripts address
+// columns by position, so a new one goes last.
+var eventColumns = strings.Fields(`time last exercise status party basis origin class clause title text
+	place latitude longitude
+	from_place from_latitude from_longitude from_link hit_place hit_latitude hit_longitude hit_link
+	killed_confirmed killed_reported hurt_confirmed hurt_reported buildings_confirmed buildings_reported harm_link
+	verdicts breach_verdicts agreement event lead_verdict`)
+
+// eventValues returns an event's values by column. An unknown value is absent.
+func eventValues(views *view.Reader, lang *words.Words, e *events.Event) map[string]any {
+	lead, shown := e.LeadVerdict(), views.Describe(lang, e)
+	values := map[string]any{
+		"time": e.Time, "last": e.Last, "exercise": shown.Exercise, "status": e.Status, "party": e.Party,
+		"origin": e.Origin, "class": e.Class, "title": shown.Title, "text": shown.Text,
+		"verdicts": len(e.Members), "breach_verdicts": e.Breaches(), "agreement": report.Agreement(lang, lead),
+		"event": e.ID, "lead_verdict": e.Lead,
+	}
+	if e.Status != events.Withdrawn {
+		values["basis"] = e.Basis
+	}
+	if lead.Clause != "" {
+		values["clause"] = lead.Clause
+	}
+	addPlace := func(prefix string, at treaty.Position) {
+		values[prefix+"place"] = report.FullPlaceName(lang, views.Places, at)
+		values[prefix+"latitude"], values[prefix+"longitude"] = at.Degrees()
+	}
+	addPlace("", e.Position)
+	for prefix, end := range map[string]*events.End{"from_": e.From, "hit_": e.Hit} {
+		if end != nil {
+			addPlace(prefix, end.Position)
+			values[prefix+"link"] = linkName(end.Likely)
+		}
+	}
+	if h := e.Harm; h != nil {
+		for suffix, n := range map[string]events.Toll{"_confirmed": h.Confirmed, "_reported": h.Reported} {
+			values["killed"+suffix], values["hurt"+suffix], values["buildings"+suffix] = n.Killed, n.Hurt, n.Buildings
+		}
+		values["harm_link"] = linkName(h.Likely)
+	}
+	return values
+}
+
+func linkName(likely bool) string {
+	if likely {
+		return "likely"
+	}
+	return "signed"
+}
+
+type eventCSV struct {
+	csvEncoder
+	views *view.Reader
+}
+
+func (c *eventCSV) Begin(b *bytes.Buffer) {
+	b.WriteString("\ufeff")
+	_ = c.writeRow(b, eventColumns) // writing to a buffer cannot fail
+}
+
+func (c *eventCSV) Add(b *bytes.Buffer, e *events.Event) error {
+	values, row := eventValues(c.views, c.lang, e), make([]string, len(eventColumns))
+	for i, column := range eventColumns {
+		switch value := values[column].(type) {
+		case nil:
+		case treaty.Time:
+			row[i] = timeCell(value)
+		case float64:
+			row[i] = c.decimal(int64(math.Round(value*1e7))/100, 5)
+		case treaty.ClauseID: // spreadsheets would read a bare 1.2 as a date
+			row[i] = c.lang.Text("detail.clause", words.Args{"id": value})
+		default:
+			row[i] = report.Cell(fmt.Sprint(value))
+		}
+	}
+	return c.writeRow(b, row)
+}
+
+// eventGeoJSON writes one point for each event, so that a count of features is a count of events.
+type eventGeoJSON struct {
+	geoJSONEncoder
+	views *view.Reader
+}
+
+func (g *eventGeoJSON) Add(b *bytes.Buffer, e *events.Event) error {
+	point := geometry{"Point", coordinates(e.Position)}
+	return g.write(b, &feature{"Feature", e.ID.String(), point, eventValues(g.views, g.lang, e)})
+}
+
+// Events returns a page of the events that match f. An event counts as updated when it gains a verdict.
+func (a Atom) Events(f *view.Filter, p view.Paging) ([]byte, error) {
+	list, err := a.Views.EventList(a.Lang, f, p)
+	if err != nil {
+		return nil, err
+	}
+	feed, newest := a.filteredFeed("events ", "nav.events", list.Next), a.Views.Accord().Founded
+	for _, e := range list.Events {
+		var updated treaty.Time
+		for _, m := range e.Members {
+			updated = max(updated, m.Verdict.LedgerTime)
+		}
+		newest = max(newest, updated)
+		place := report.PlaceName(a.Lang, a.Views.Places, e.Position)
+		feed.Entries = append(feed.Entries, atomEntry{
+			ID:      uuidOf(treaty.HashOf(e.ID[:])), // differs from the entry of its first verdict
+			Title:   fmt.Sprintf("%s, %s, %s UTC", e.Title, place, a.Lang.Time(e.Time.Std())),
+			Summary: a.withGrounds(e.Text, e.LeadVerdict()),
+			Updated: updated.String(), Published: e.Time.String(),
+			Links: []atomLink{a.pageLink("/event/"+e.ID.String(), "")},
+		})
+	}
+	feed.Updated = newest.String()
+	return feed.encode()
+}

@@ -1,0 +1,73 @@
+package view
+
+import (
+	"cmp"
+	"strings"
+
+	"truceline/internal/events"
+	"truceline/internal/words"
+	"truceline/node/observe/report"
+	"truceline/treaty"
+)
+
+// Event is an event with its description in one language.
+type Event struct {
+	events.Event
+	Exercise bool   `json:"exercise"`
+	Title    string `json:"title"`
+	// Text says where it came from, what it hit, and what harm it did.
+	Text string `json:"text"`
+}
+
+// EventList is a page of events, newest first.
+type EventList struct {
+	Exercise bool    `json:"exercise"`
+	Size     uint64  `json:"size"`
+	Events   []Event `json:"events"`
+	// Totals counts the matching events of all pages. It is set if the filter's period is at most maxTotalled.
+	Totals *events.Totals `json:"totals,omitempty"`
+	// Next is the path of the next, older page, if there is one.
+	Next string `json:"next,omitempty"`
+}
+
+const maxTotalled = 62 * oneDay
+
+// Describe adds a title and a text to an event.
+func (r *Reader) Describe(lang *words.Words, e *events.Event) Event {
+	a := r.Accord()
+	text := report.EventSentence(lang, a, r.Places, e) + " " + report.HarmSentence(lang, e.Harm)
+	if e.Hit != nil && e.Hit.Likely || e.From != nil && e.From.Likely || e.Harm != nil && e.Harm.Likely {
+		text = strings.TrimSpace(text) + " " + lang.Text("story.likely.note")
+	}
+	return Event{*e, a.Exercise, report.MarkExercise(lang, a, report.EventTitle(lang, a, e)), strings.TrimSpace(text)}
+}
+
+// EventList returns a page of the events that match f. p.Before is a time, so a page exceeds its limit rather than
+// end between two events of the same instant.
+func (r *Reader) EventList(lang *words.Words, f *Filter, p Paging) (EventList, error) {
+	list := EventList{Exercise: r.Accord().Exercise, Size: r.Index.Indexed(), Events: []Event{}}
+	if f.From != 0 && cmp.Or(f.Until, r.Index.Log().FinalLedgerTime()).Sub(f.From) <= maxTotalled {
+		all, err := r.Events(f)
+		if err != nil {
+			return list, err
+		}
+		list.Totals = new(events.Count(r.Accord(), all))
+	}
+	page := *f
+	if before := treaty.Time(p.Before); before > 0 && (f.Until == 0 || before < f.Until) {
+		page.Until = before
+	}
+	for day, err := range r.EventsByDay(&page) {
+		if err != nil {
+			return list, err
+		}
+		for _, e := range day {
+			if n := len(list.Events); n >= p.Limit && e.Time < list.Events[n-1].Time {
+				list.Next = p.Next(uint64(list.Events[n-1].Time))
+				return list, nil
+			}
+			list.Events = append(list.Events, r.Describe(lang, &e))
+		}
+	}
+	return list, nil
+}
