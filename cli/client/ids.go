@@ -3,6 +3,7 @@ package client
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	ucli "github.com/urfave/cli/v2"
@@ -53,8 +54,8 @@ func ID(c *ucli.Context, thing, where string, list func() ([]treaty.Hash, error)
 		strings.Join(words, "\n"))
 }
 
-// someVerdicts is among how many of the newest verdicts a beginning is looked for.
-const someVerdicts = 2000
+// A prefix is looked up among the newest someVerdicts, and that of a verdict then among manyVerdicts.
+const someVerdicts, manyVerdicts = 2000, 30_000
 
 // VerdictID reads the one argument, a verdict's id.
 func VerdictID(c *ucli.Context) (treaty.Hash, error) {
@@ -71,6 +72,10 @@ func VerdictID(c *ucli.Context) (treaty.Hash, error) {
 			return nil, err
 		}
 		all, err := NewestVerdicts(c, cl, Filter{}, someVerdicts)
+		fits := func(v view.Verdict) bool { return strings.HasPrefix(v.ID.String(), c.Args().First()) }
+		if err == nil && all.Next != "" && !slices.ContainsFunc(all.Verdicts, fits) {
+			all, err = NewestVerdicts(c, cl, Filter{}, manyVerdicts)
+		}
 		if err != nil {
 			return nil, err
 		}

@@ -18,6 +18,8 @@ func FilterFlags() []ucli.Flag {
 		term.Text("party", "", "only breaches by this party (`CODE`)"),
 		term.Text("clause", "", "only breaches of this `CLAUSE` and of those that refine it"),
 		term.Text("outcome", "", "only BREACH, NO_BREACH, INCONCLUSIVE or WITHDRAWN (`OUTCOME`)"),
+		term.Text("basis", "", "only findings of this `BASIS`: measured, presumed or inquiry"),
+		term.Text("origin", "", "only flights and proven fire from the ground of this party (`CODE`), or from outside"),
 		term.Text("since", "", "only acts from this `TIME` on, such as 2026-12-20 or 2026-12-20T03:00:00Z"),
 		term.Text("until", "", "only acts before this `TIME`; a date includes the whole day"),
 		term.Text("bbox", "", "only acts in this `BOX`: WEST,SOUTH,EAST,NORTH in degrees"),

@@ -8,6 +8,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/term"
+	"truceline/internal/events"
 	api "truceline/internal/inquiryapi"
 	"truceline/treaty"
 )
@@ -39,7 +40,7 @@ func printCase(w io.Writer, k *api.Case) {
 			period(q.From, q.Until)))
 	} else {
 		fmt.Fprintf(w, "Subject: verdict %s\n", k.Subject.ID.Short())
-		term.Paragraph(w, "  ", k.Subject.Summary)
+		term.Paragraph(w, "  ", events.Summary(k.Subject.Verdict))
 	}
 	term.Paragraph(w, "", "Requested by "+term.Join(k.Joined))
 	printProgress(w, k)
@@ -73,7 +74,7 @@ func printProgress(w io.Writer, k *api.Case) {
 		printLines(w, k.Needs)
 	case k.Decision != nil:
 		fmt.Fprintf(w, "%s by verdict %s\n", k.State, k.Decision.ID.Short())
-		term.Paragraph(w, "  ", k.Decision.Summary)
+		term.Paragraph(w, "  ", events.Summary(k.Decision.Verdict))
 		if by := k.Decision.SupersededBy; !by.IsZero() {
 			fmt.Fprintf(w, "That verdict no longer stands: verdict %s supersedes it.\n", by.Short())
 		}

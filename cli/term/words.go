@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"truceline/internal/events"
 	"truceline/internal/plain"
 	"truceline/treaty"
 )
@@ -45,6 +46,14 @@ func Basis(v *treaty.Verdict) string {
 		return "-"
 	}
 	return v.Basis.String()
+}
+
+// BasisInWords is like Basis, with an explanation.
+func BasisInWords(v *treaty.Verdict) string {
+	if v.Withdrawn {
+		return "-"
+	}
+	return events.ExplainBasis(v.Basis)
 }
 
 // Minute formats a time to the minute, in UTC.

@@ -1,10 +1,16 @@
 package verdict
 
 import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/client"
 	"truceline/cli/term"
+	"truceline/internal/events"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -17,6 +23,9 @@ func verdictList(c *ucli.Context) error {
 	limit := c.Int("limit")
 	if limit < 1 || limit > maxList {
 		return term.Usagef("--limit %d: want 1 to %d", limit, maxList)
+	}
+	if c.Bool("events") && (c.Bool("barrages") || c.String("policy") != "") {
+		return term.Usagef("--events cannot be combined with --barrages or --policy: use one of them")
 	}
 	if c.Bool("barrages") {
 		if c.String("policy") != "" {
@@ -37,6 +46,9 @@ func verdictList(c *ucli.Context) error {
 	chosen, err := client.FilterIn(c)
 	if err != nil {
 		return err
+	}
+	if c.Bool("events") {
+		return listEvents(c, cl, chosen, limit)
 	}
 	list := client.NewestVerdicts
 	if c.String("policy") != "" {
@@ -64,29 +76,61 @@ func showVerdicts(c *ucli.Context, all *view.VerdictList) error {
 		}
 		return nil
 	}
-	d := term.NewDisplay(c.App.Writer)
-	t := term.Table{Head: []string{"time", "outcome", "party", "clause", "likelihood", "basis", "class", "status", "id"}}
-	for _, v := range all.Verdicts {
-		status := statusOf(&v)
-		if !v.Standing.IsZero() {
-			status = "EARLIER STANDS"
-		}
-		t.Rows = append(t.Rows, []string{
-			v.Verdict.Time.Std().Format("2006-01-02 15:04:05"), outcome(d, v.Verdict),
-			term.Dash(string(v.Verdict.Party)), term.Dash(string(v.Verdict.Clause)),
-			likelihood(v.Verdict), term.Basis(v.Verdict), v.Verdict.Class.String(), status, v.ID.String(),
-		})
-	}
-	for _, l := range t.Lines(0) {
-		term.Printf(c, "%s\n", l)
-	}
+	printVerdicts(c, all.Verdicts)
 	if all.Next != "" {
 		term.Note(c, "There are older verdicts: see --limit.\n")
 	}
 	if c.Command.Name == "list" && c.String("policy") == "" {
-		term.Note(c, "This is what one node says, and it may leave verdicts out: with --policy FILE the whole ledger is read and checked.\n")
+		term.Note(c, "This is what one node says, and it may leave verdicts out: --policy FILE checks the whole ledger.\n")
 	}
 	return nil
+}
+
+// isWide reports whether to print whole ids. verdict wait always does, since scripts read its output.
+func isWide(c *ucli.Context) bool { return c.Bool("wide") || c.Command.Name == "wait" }
+
+func listedID(c *ucli.Context, id treaty.Hash) string {
+	if isWide(c) {
+		return id.String()
+	}
+	return id.Short()
+}
+
+// printVerdicts prints a table that fits 100 columns, unless it is wide.
+func printVerdicts(c *ucli.Context, list []view.Verdict) {
+	d, bases := term.NewDisplay(c.App.Writer), map[treaty.Basis]bool{}
+	t := term.Table{Head: []string{"time", "finding", "basis", "class", "status", "id"}}
+	if isWide(c) {
+		t.Head = slices.Replace(t.Head, 1, 2, "outcome", "party", "clause", "likelihood")
+	}
+	for _, shown := range list {
+		v, status := shown.Verdict, statusOf(&shown)
+		if !shown.Standing.IsZero() {
+			status = "EARLIER STANDS"
+		}
+		finding := []string{outcome(d, v), term.Dash(string(v.Party)), term.Dash(string(v.Clause)), likelihood(v)}
+		switch {
+		case isWide(c):
+		case v.Outcome == treaty.Breach:
+			finding = []string{strings.Join(finding[:3], " ")}
+		default:
+			finding = finding[:1]
+		}
+		bases[v.Basis] = true
+		row := append([]string{v.Time.Std().Format(time.DateTime)}, finding...)
+		t.Rows = append(t.Rows, append(row, term.Basis(v), v.Class.String(), status, listedID(c, shown.ID)))
+	}
+	for _, line := range t.Lines(0) {
+		term.Printf(c, "%s\n", line)
+	}
+	explainBases(c, bases)
+}
+
+// explainBases explains the bases that a table has shown.
+func explainBases(c *ucli.Context, shown map[treaty.Basis]bool) {
+	for _, basis := range slices.Sorted(maps.Keys(shown)) {
+		term.Note(c, "%s\n", events.ExplainBasis(basis))
+	}
 }
 
 // statusOf returns a verdict's status for readers. In JSON a withdrawn verdict is SUPERSEDED, with withdrawn set.

@@ -9,6 +9,7 @@ import (
 
 	"truceline/cli/client"
 	"truceline/cli/term"
+	"truceline/internal/events"
 	"truceline/node/casefile"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
@@ -137,10 +138,11 @@ func showVerdict(c *ucli.Context, v *treaty.Verdict, late map[treaty.Nation]*tre
 		{"what", v.Class.String()},
 		{"when", v.Time.String()},
 		{"where", v.Position.String()},
+		{"agreement", events.Agreement(v)},
 		{"attested by", term.Dash(term.Join(v.Attesters))},
 		{"dissenting", term.Dash(strings.Join(dissents, ", "))},
 		{"answered later", term.Dash(strings.Join(later, ", "))},
-		{"missing", term.Dash(term.Join(missing))},
+		{"no answer shown", term.Dash(term.Join(missing))},
 	}
 	rows = append(rows, basisRows(v)...)
 	if v.Ground != "" {
@@ -165,14 +167,16 @@ func showVerdict(c *ucli.Context, v *treaty.Verdict, late map[treaty.Nation]*tre
 // basisRows returns the rows that state what a verdict rests on.
 func basisRows(v *treaty.Verdict) [][]string {
 	if v.Basis == treaty.BasisInquiry {
-		return [][]string{{"basis", term.Basis(v)}, {"inquiry", v.Inquiry.String()}, {"exhibits from", independent(v)}}
+		return [][]string{
+			{"basis", term.BasisInWords(v)}, {"inquiry", v.Inquiry.String()}, {"exhibits from", independent(v)},
+		}
 	}
 	return [][]string{
 		{"independent evidence", independent(v)},
 		{"resilience", fmt.Sprintf("tested without %d of them", v.Resilience)},
 		{"reasons", casefile.Reasons(v.Reasons)},
 		{"incident", v.Incident.String()},
-		{"basis", term.Basis(v)},
+		{"basis", term.BasisInWords(v)},
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"truceline/cli/internal/inquiryfolder"
 	"truceline/cli/term"
+	"truceline/internal/events"
 	"truceline/treaty"
 )
 
@@ -69,7 +70,7 @@ func showInquiry(c *ucli.Context, r *inquiryfolder.Result) {
 	term.Paragraph(w, "", r.Summary)
 	label := "Verdict: "
 	for _, v := range r.Verdicts {
-		term.Paragraph(w, "", label+v.Summary)
+		term.Paragraph(w, "", label+events.Summary(v))
 		label = "SUPERSEDED by: "
 	}
 	term.Printf(c, "\n")

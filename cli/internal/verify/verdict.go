@@ -9,6 +9,7 @@ import (
 	"truceline/cli/document"
 	"truceline/cli/offline"
 	"truceline/cli/term"
+	"truceline/internal/events"
 	"truceline/treaty"
 )
 
@@ -139,7 +140,8 @@ func showVerdict(c *ucli.Context, v *offline.Verified, history *offline.History)
 		{"accord", under},
 		{"when", v.Verdict.Time.String()},
 		{"where", v.Verdict.Position.String()},
-		{"basis", term.Basis(v.Verdict)},
+		{"basis", term.BasisInWords(v.Verdict)},
+		{"agreement", events.Agreement(v.Verdict)},
 		{"id", v.ID.String()},
 	}
 	if !v.Verdict.Inquiry.IsZero() {
