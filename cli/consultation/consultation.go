@@ -297,7 +297,8 @@ func consultationReply(c *ucli.Context) error {
 	}
 	about, err := treaty.ParseHash(c.Args().First())
 	if err != nil {
-		return term.Usagef("%q is not an id: copy all 64 characters from truceline verdict list or truceline consultation list", c.Args().First())
+		return term.Usagef("%q is not an id: copy all 64 characters from truceline verdict list --wide "+
+			"or truceline consultation list", c.Args().First())
 	}
 	said, err := client.GivenText(c)
 	if err != nil {

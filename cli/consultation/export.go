@@ -83,7 +83,7 @@ type collector struct {
 	ledger *offline.Ledger
 	tiles  *torchwood.Client
 	note   []byte
-	terms  *treaty.Accord
+	net    *treaty.Network
 	views  map[treaty.Hash]view.Verdict // of the breaches fetched so far
 }
 
@@ -97,8 +97,14 @@ func collect(
 		}
 	}
 	k := &collector{c: c, cl: cl, views: map[treaty.Hash]view.Verdict{}}
+	accord, err := k.readAccord()
+	if err != nil {
+		return nil, err
+	}
 	// In this order the events reach beyond the last count, and the checkpoint covers both.
-	counts, err := k.counts(v)
+	counts, err := k.counts(func(last treaty.Time) treaty.Time {
+		return min(v.OpenedAt-1, offline.InquiriesSince(k.net.Accord, last))
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -115,13 +121,6 @@ func collect(
 	if k.tiles, err = torchwood.NewClient(client.Tiles{Client: cl}); err != nil {
 		return nil, err
 	}
-	accord, err := cl.Get(c.Context, "/v1/accord", treaty.MaxAccordFile)
-	if err != nil {
-		return nil, err
-	}
-	if k.terms, err = treaty.ParseAccordYAML(accord, nil); err != nil {
-		return nil, term.Unreachable(fmt.Errorf("the node's accord cannot be read: ask another node: %w", err))
-	}
 	d = &offline.Dossier{Policy: policy, Accord: accord, Checkpoint: k.note}
 	if counts != nil {
 		if d.Complete, err = k.completeness(counts); err != nil {
@@ -132,7 +131,7 @@ func collect(
 	bar := term.NewDisplay(c.App.ErrWriter)
 	defer bar.Close()
 	records := map[treaty.Hash]bool{}
-	if !k.terms.Policy.RoundsBind() { // else an entry tells of each
+	if !k.net.Accord.Policy.RoundsBind() { // else an entry tells of each
 		for _, a := range append(v.Answers, v.Said...) {
 			records[a.Record] = true
 		}
@@ -175,10 +174,29 @@ func collect(
 		return nil, err
 	}
 	bar.Close()
-	if v.Continues != "" && !k.terms.Follows.IsZero() {
-		d.Before, err = collectPredecessor(c, cl, v, k.terms)
+	if counts != nil {
+		d.Period, err = k.period(v, d, counts.Until.Index)
+	}
+	if err == nil && v.Continues != "" && !k.net.Accord.Follows.IsZero() {
+		d.Before, err = collectPredecessor(c, cl, v, k.net.Accord)
 	}
 	return d, err
+}
+
+// readAccord fetches the accord file, and sets k.net.
+func (k *collector) readAccord() ([]byte, error) {
+	file, err := k.cl.Get(k.c.Context, "/v1/accord", treaty.MaxAccordFile)
+	if err != nil {
+		return nil, err
+	}
+	terms, err := treaty.ParseAccordYAML(file, nil)
+	if err == nil {
+		k.net, err = treaty.NewNetwork(terms)
+	}
+	if err != nil {
+		return nil, term.Unreachable(fmt.Errorf("the node's accord cannot be read: ask another node: %w", err))
+	}
+	return file, nil
 }
 
 // collectPredecessor fetches the consultation that v continues. It returns nil if the machine does not have the
@@ -261,36 +279,24 @@ func (k *collector) record(id treaty.Hash) (p offline.Proven, err error) {
 // Whether they are all, and no others, offline.VerifyConsultation says.
 func (k *collector) breaches(told *treaty.Consultation, before uint64) (out []offline.Proven, err error) {
 	g := told.Grounds
-	i := slices.IndexFunc(k.terms.Triggers, func(t treaty.Trigger) bool { return t.ID == g.Trigger })
+	i := slices.IndexFunc(k.net.Accord.Triggers, func(t treaty.Trigger) bool { return t.ID == g.Trigger })
 	if i < 0 {
 		return nil, term.Unreachable(fmt.Errorf("the node's accord has no trigger %q: ask another node", g.Trigger))
 	}
 	var verdicts standing.Set
 	views := map[treaty.Hash]view.Verdict{}
-	for next, at := fmt.Sprintf("/v1/verdicts?before=%d&limit=500", before), before; next != ""; {
-		var page view.VerdictList
-		if err := k.cl.Read(k.c.Context, next, &page); err != nil {
-			return nil, err
+	err = k.eachVerdict(before, func(v view.Verdict) bool {
+		if v.Verdict.LedgerTime < g.From { // whatever was judged before then is about earlier acts
+			return false
 		}
-		next = page.Next
-		for _, v := range page.Verdicts {
-			if v.Verdict == nil || v.Index >= at {
-				return nil, term.Unreachable(errors.New("the node's list of verdicts is not in descending time " +
-					"order: ask another node"))
-			}
-			at = v.Index
-			if v.Verdict.LedgerTime < g.From { // whatever was judged before then is about earlier acts
-				next = ""
-				break
-			}
-			verdicts.Add(v.ID, v.Verdict)
-			views[v.ID] = v
-		}
-		if !strings.HasPrefix(next, "/v1/verdicts?") {
-			next = ""
-		}
+		verdicts.Add(v.ID, v.Verdict)
+		views[v.ID] = v
+		return true
+	})
+	if err != nil {
+		return nil, err
 	}
-	for _, breach := range verdicts.Grounds(told, &k.terms.Triggers[i]) {
+	for _, breach := range verdicts.Grounds(told, &k.net.Accord.Triggers[i]) {
 		v := views[breach.ID]
 		p, err := k.entry(v.Index)
 		if err != nil {

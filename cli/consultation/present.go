@@ -19,27 +19,36 @@ import (
 // This file fetches the evidence of a consultation's present state: that no entry is missing, and what has become of
 // its breaches.
 
-// counts fetches the last hourly count, one from before the consultation opened, and the entries between them. It
-// returns nil if the node cannot serve them, as under rules 0.
-func (k *collector) counts(v *view.Consultation) (*view.Complete, error) {
-	// The node measures the span from its last count, whose time is not known here: double it until it is enough.
-	last := v.Events[len(v.Events)-1].LedgerTime
-	for hours := int64(last.Sub(v.OpenedAt)/time.Hour) + 1; ; hours *= 2 {
+// counts fetches the last hourly count, one from no later than since returns for that count's time, and the entries
+// between them. It returns nil if the node cannot serve them, as under rules 0.
+func (k *collector) counts(since func(last treaty.Time) treaty.Time) (*view.Complete, error) {
+	// The node measures the span from its last count, whose time only its answer tells.
+	for hours, tries := int64(1), 0; tries < 4; tries++ {
 		path, counts := fmt.Sprintf("/v1/complete?hours=%d", hours), new(view.Complete)
 		b, err := k.cl.GetWithRetry(k.c.Context, path+"&verdicts=0", casefolder.MaxBundle)
 		if refused(err) { // an older node always lists the verdicts, and refuses if they are too many
 			b, err = k.cl.GetWithRetry(k.c.Context, path, casefolder.MaxBundle)
 		}
-		if refused(err) || hours <= 0 {
+		if refused(err) {
 			return nil, nil
 		}
 		if err == nil {
 			err = k.cl.Decode(b, path, counts)
 		}
-		if err != nil || counts.From == nil || counts.From.Index < v.Index {
+		if err != nil || counts.From == nil {
 			return counts, err
 		}
+		from, errFrom := k.net.ParseHourlyCount(counts.From.Entry)
+		last, errLast := k.net.ParseHourlyCount(counts.Until.Entry)
+		if errFrom != nil || errLast != nil {
+			break
+		}
+		if from.LedgerTime <= since(last.LedgerTime) {
+			return counts, nil
+		}
+		hours = int64(last.LedgerTime.Sub(since(last.LedgerTime))/time.Hour) + 1
 	}
+	return nil, term.Unreachable(errors.New("the node does not show the ledger's hourly counts: ask another node"))
 }
 
 // completeness proves the counts under the collector's checkpoint, and fetches all entries after the last count.
@@ -127,7 +136,7 @@ func (k *collector) statusAndHarm(withdrawn []treaty.Hash) (related, harm []offl
 				later.Accord.Short(), v.ID.Short())
 		}
 		if v.Harm != nil { // a remark may name any verdict or incident of the event
-			remarks, err := k.harm(v.Verdict.Incident)
+			remarks, _, err := k.harmAndReplies(v.Verdict.Incident)
 			if err != nil {
 				return nil, nil, err
 			}
@@ -146,7 +155,7 @@ func (k *collector) statusAndHarm(withdrawn []treaty.Hash) (related, harm []offl
 // inThisAccord replaces the id of each withdrawn verdict of an earlier accord by that of its successor in this one.
 // It omits the verdict if the node lacks that accord's ledger.
 func (k *collector) inThisAccord(withdrawn []treaty.Hash) (ids []treaty.Hash, err error) {
-	if k.terms.Follows.IsZero() {
+	if k.net.Accord.Follows.IsZero() {
 		return withdrawn, nil
 	}
 	for _, id := range withdrawn {
@@ -167,15 +176,15 @@ func (k *collector) inThisAccord(withdrawn []treaty.Hash) (ids []treaty.Hash, er
 	return ids, nil
 }
 
-// harm fetches the remarks on harm about an incident and its verdicts.
-func (k *collector) harm(incident treaty.Hash) (out []offline.Proven, err error) {
+// harmAndReplies fetches the remarks on harm and the parties' replies about an incident and its verdicts.
+func (k *collector) harmAndReplies(incident treaty.Hash) (out []offline.Proven, replies []view.Reply, err error) {
 	path := "/v1/incidents/" + incident.String()
 	for next, seen := path, uint64(0); strings.HasPrefix(next, path); {
 		var page view.Incident
 		if err := k.read(next, &page); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		next = ""
+		next, replies = "", page.Replies
 		for _, r := range page.Records {
 			if r.Index <= seen || !k.covers(r.Index) {
 				continue
@@ -186,12 +195,12 @@ func (k *collector) harm(incident treaty.Hash) (out []offline.Proven, err error)
 			}
 			p, err := k.entry(r.Index)
 			if err != nil {
-				return nil, err
+				return nil, nil, err
 			}
 			out = append(out, p)
 		}
 	}
-	return out, nil
+	return out, replies, nil
 }
 
 // covers reports whether a ledger index is under the collector's checkpoint.

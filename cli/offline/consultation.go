@@ -37,6 +37,8 @@ type Dossier struct {
 	Related, Harm []Proven
 	// Complete proves that Told lacks no entry; nil in folders of earlier versions and under rules 0.
 	Complete *Completeness
+	// Period proves both parties' verdicts. It is nil in folders from before version 1.1, and ignored without Complete.
+	Period *PeriodProof
 	// Before is the consultation under the previous accord that this one continues, or nil. Its Policy is not read: the
 	// accord names its predecessor's digest.
 	Before *Dossier
@@ -73,6 +75,8 @@ type Consulted struct {
 	Breaches  []Breach    `json:"breaches"` // that met the triggers or were withdrawn meanwhile, each once
 	// Before is the consultation under the previous accord that this one continues.
 	Before *Consulted `json:"before,omitempty"`
+	// Period is nil unless the dossier proves it.
+	Period *Period `json:"-"`
 	// Net and Last are the accord and the last entry, parsed.
 	Net  *treaty.Network      `json:"-"`
 	Last *treaty.Consultation `json:"-"`
@@ -217,6 +221,12 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 			return nil, err
 		}
 		out.Complete = true
+	}
+	if out.Complete && d.Period != nil {
+		out.Period, err = under.period(d, began)
+		if err != nil {
+			return nil, fmt.Errorf("both parties' verdicts of the period: %w", err)
+		}
 	}
 	return out, nil
 }

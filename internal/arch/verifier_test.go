@@ -26,6 +26,7 @@ var verifierPackages = []string{
 	"consensus/tally",       // recounts a saved ledger
 	"cli/internal/casepage", // renders a case folder's page again, for comparison
 	"sensorio/textio",       // decodes files that an editor has saved
+	"attribution/barrage",   // joins the verdicts of that page into events
 	// names the classes of fire and their strips
 	"attribution/cover", "attribution/event", "attribution/num",
 }

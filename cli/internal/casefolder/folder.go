@@ -10,6 +10,8 @@
 //	harm/ID.record            the nations' remarks on the harm done
 //	complete/                 the proof that no entry is missing (offline.Completeness): since.entry, until.entry,
 //	                          between.bundle and after.bundle, both in the form of C2SP entry bundles
+//	period/                   all verdicts since the period began (offline.PeriodProof): since.entry, verdicts.bundle,
+//	                          harm/ID.record and replies/ID.record
 //	before/                   the consultation under the previous accord that this one continues, without a page
 package casefolder
 
@@ -40,6 +42,8 @@ const (
 	relatedDir     = "related"
 	harmDir        = "harm"
 	completeDir    = "complete"
+	periodDir      = "period"
+	repliesDir     = "replies"
 	beforeDir      = "before"
 	proofEnding    = ".tlog-proof"
 )
@@ -75,12 +79,12 @@ func (w *folderWriter) pairs(dir, ending string, all []offline.Proven) {
 	}
 }
 
-func (w *folderWriter) bundle(name string, entries [][]byte) {
+func (w *folderWriter) bundle(dir, name string, entries [][]byte) {
 	var b []byte
 	for _, e := range entries {
 		b = append(binary.BigEndian.AppendUint16(b, uint16(len(e))), e...)
 	}
-	w.file(filepath.Join(completeDir, name), b)
+	w.file(filepath.Join(dir, name), b)
 }
 
 // Write saves a dossier in dir; page may be nil. The policy is written last, so an unfinished folder has none.
@@ -108,8 +112,18 @@ func Write(c *ucli.Context, dir string, d *offline.Dossier, page []byte) error {
 			w.pair(filepath.Join(completeDir, "since"), ".entry", *p.Since)
 		}
 		w.pair(filepath.Join(completeDir, "until"), ".entry", p.Until)
-		w.bundle("between.bundle", p.Between)
-		w.bundle("after.bundle", p.After)
+		w.bundle(completeDir, "between.bundle", p.Between)
+		w.bundle(completeDir, "after.bundle", p.After)
+	}
+	if p := d.Period; p != nil {
+		// The other files can be absent or empty, and some mail programs drop empty files and folders.
+		w.file(filepath.Join(periodDir, "README.txt"), []byte("Both parties' verdicts. "+PageName+" shows them.\n"))
+		if p.Since != nil {
+			w.pair(filepath.Join(periodDir, "since"), ".entry", *p.Since)
+		}
+		w.bundle(periodDir, "verdicts.bundle", p.Verdicts)
+		w.pairs(filepath.Join(periodDir, harmDir), ".record", p.Harm)
+		w.pairs(filepath.Join(periodDir, repliesDir), ".record", p.Replies)
 	}
 	if page != nil {
 		w.file(PageName, page)
@@ -179,8 +193,8 @@ func (r *folderReader) pairs(dir, ending string) (names []string, out []offline.
 }
 
 // bundle reads entries. A bundle that is cut short yields fewer or shorter ones, which do not verify.
-func (r *folderReader) bundle(name string) (entries [][]byte) {
-	name = filepath.Join(completeDir, name)
+func (r *folderReader) bundle(dir, name string) (entries [][]byte) {
+	name = filepath.Join(dir, name)
 	if !r.has(name) { // some mail programs drop empty files
 		return nil
 	}
@@ -189,6 +203,15 @@ func (r *folderReader) bundle(name string) (entries [][]byte) {
 		entries, b = append(entries, b[2:end]), b[end:]
 	}
 	return entries
+}
+
+// since reads the hourly count at which the proof in a subfolder begins, or returns nil if it has none.
+func (r *folderReader) since(dir string) *offline.Proven {
+	name := filepath.Join(dir, "since")
+	if !r.has(name + ".entry") {
+		return nil
+	}
+	return new(r.pair(name, ".entry"))
 }
 
 // Read loads the dossier in dir without verifying it.
@@ -210,12 +233,14 @@ func Read(dir string) (*offline.Dossier, error) {
 	_, d.Harm = r.pairs(harmDir, ".record")
 	if r.has(completeDir) {
 		d.Complete = &offline.Completeness{
-			Until:   r.pair(filepath.Join(completeDir, "until"), ".entry"),
-			Between: r.bundle("between.bundle"), After: r.bundle("after.bundle"),
+			Since: r.since(completeDir), Until: r.pair(filepath.Join(completeDir, "until"), ".entry"),
+			Between: r.bundle(completeDir, "between.bundle"), After: r.bundle(completeDir, "after.bundle"),
 		}
-		if since := filepath.Join(completeDir, "since"); r.has(since + ".entry") {
-			d.Complete.Since = new(r.pair(since, ".entry"))
-		}
+	}
+	if r.has(periodDir) {
+		d.Period = &offline.PeriodProof{Since: r.since(periodDir), Verdicts: r.bundle(periodDir, "verdicts.bundle")}
+		_, d.Period.Harm = r.pairs(filepath.Join(periodDir, harmDir), ".record")
+		_, d.Period.Replies = r.pairs(filepath.Join(periodDir, repliesDir), ".record")
 	}
 	if r.has(beforeDir) {
 		d.Before, r.err = Read(filepath.Join(dir, beforeDir))

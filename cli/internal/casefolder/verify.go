@@ -6,12 +6,16 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"time"
 
 	"truceline/cli/internal/casepage"
 	"truceline/cli/offline"
 	"truceline/cli/term"
+	"truceline/internal/events"
 	"truceline/internal/standing"
 	"truceline/internal/words"
+	"truceline/treaty"
 )
 
 // maxPage bounds a case page: a row of 500 bytes for each of 100,000 breaches.
@@ -20,12 +24,18 @@ const maxPage = 64 << 20
 // Result holds the facts that a case folder proves, and the checks that could not be made.
 type Result struct {
 	*offline.Consulted
-	NotChecked []string `json:"not_checked,omitempty"`
+	// Totals counts both parties' events since PeriodFrom. It is nil if the folder does not prove them.
+	Totals     *events.Totals `json:"totals,omitempty"`
+	PeriodFrom treaty.Time    `json:"period_from,omitempty"`
+	NotChecked []string       `json:"not_checked,omitempty"`
 }
 
 // NewResult returns the result for a verified dossier, with the checks that it has no proofs for.
 func NewResult(done *offline.Consulted) *Result {
 	v := &Result{Consulted: done}
+	if page := Page(done); page.Period != nil {
+		v.Totals, v.PeriodFrom = new(events.Count(done.Net.Accord, page.Events())), page.Period.From
+	}
 	if !done.Complete {
 		v.NotChecked = append(v.NotChecked, "whether entries are missing, such as later answers or withdrawals. "+
 			"The folder has no proof of completeness: an earlier version exported it, the accord has rules 0, or the "+
@@ -41,7 +51,7 @@ func NewResult(done *offline.Consulted) *Result {
 func Page(done *offline.Consulted) *casepage.Case {
 	page := &casepage.Case{
 		ID: done.ID, Net: done.Net, Last: done.Last, Size: done.Checkpoint, Signed: done.Signed,
-		Complete: done.Complete,
+		Complete: done.Complete, Period: periodOf(done),
 	}
 	if done.Before != nil {
 		page.Continues, page.Breaches = done.Before.ID, Page(done.Before).Breaches
@@ -62,6 +72,25 @@ func Page(done *offline.Consulted) *casepage.Case {
 			casepage.Answer{Nation: a.Nation, Answer: a.Answer, Received: a.Received, Late: a.Late, Current: a.Current})
 	}
 	return page
+}
+
+// periodOf returns the period of a consultation together with that of the one it continues. It returns nil unless both
+// are proven without a gap, since a part could omit the breaches of either party.
+func periodOf(done *offline.Consulted) *casepage.Period {
+	if done.Period == nil {
+		return nil
+	}
+	p := casepage.Period(*done.Period)
+	if done.Before != nil {
+		earlier := periodOf(done.Before)
+		signed, err := time.Parse(time.RFC3339, done.Before.Signed)
+		if earlier == nil || err != nil || treaty.TimeOf(signed) < done.Net.Accord.Founded {
+			return nil
+		}
+		p.From = earlier.From
+		p.Verdicts, p.Replies = slices.Concat(earlier.Verdicts, p.Verdicts), slices.Concat(earlier.Replies, p.Replies)
+	}
+	return &p
 }
 
 // Verify checks the dossier that was read from dir, and that the page in dir is the one that the dossier yields.
@@ -103,6 +132,9 @@ func Verify(dir string, d *offline.Dossier) (*Result, error) {
 func isPage(page []byte, c *casepage.Case, format casepage.Format) bool {
 	if format < casepage.Format3 && c.Net.Accord.Policy.Rules > 2 {
 		return false // no release wrote such a page, and format 1 would hide the basis of a breach
+	}
+	if format < casepage.Format4 && c.Period != nil {
+		return false // the page would hide the other party's breaches
 	}
 	plain := func(b []byte) []byte {
 		return bytes.TrimSpace(bytes.ReplaceAll(bytes.TrimPrefix(b, []byte("\uFEFF")), []byte("\r"), nil))

@@ -29,7 +29,7 @@ func (p *page) clusters(breaches []*treaty.Verdict) (all []cluster) {
 		party := p.Net.Accord.Party(v.Party)
 		town, _, _ := nearestTown(v.Position)
 		i := slices.IndexFunc(all, func(c cluster) bool { return c.party == party && c.town == town })
-		if i < 0 {
+		if i < 0 || p.Format >= Format4 { // the mean of a gun and a strike can lie on the wrong side of the line
 			i, all = len(all), append(all, cluster{party: party, town: town})
 		}
 		c := &all[i]
@@ -45,7 +45,8 @@ func (p *page) clusters(breaches []*treaty.Verdict) (all []cluster) {
 		}
 	}
 	slices.SortFunc(all, func(a, b cluster) int {
-		return cmp.Or(b.count-a.count, cmp.Compare(a.name, b.name), a.party-b.party, cmp.Compare(a.lat, b.lat))
+		return cmp.Or(b.count-a.count, cmp.Compare(a.name, b.name), a.party-b.party, cmp.Compare(a.lat, b.lat),
+			cmp.Compare(a.lon, b.lon))
 	})
 	return all
 }
@@ -186,9 +187,19 @@ func (d *drawing) circles(clusters []cluster) {
 		}
 		most = max(most, all[i].count)
 	}
-	radius := func(c circle) float64 { return max(9, 26*math.Sqrt(float64(c.count)/float64(most))) }
-	for _, c := range all {
-		r := radius(c)
+	least := 9.0
+	if d.Format >= Format4 {
+		least = 13 // legible on a phone
+	}
+	radius := func(c circle) float64 { return max(least, 26*math.Sqrt(float64(c.count)/float64(most))) }
+	for i := range all {
+		c, r := &all[i], radius(all[i])
+		if d.Format >= Format4 {
+			c.x, c.y = nearestFree(c.x, c.y, func(x, y float64) bool {
+				covered := func(o circle) bool { return math.Hypot(o.x-x, o.y-y) < r+radius(o) }
+				return !slices.ContainsFunc(all[:i], covered)
+			})
+		}
 		d.Reserve(c.x-r, c.y-r, c.x+r, c.y+r)
 	}
 	for _, c := range all {
@@ -202,6 +213,18 @@ func (d *drawing) circles(clusters []cluster) {
 	}
 }
 
+// nearestFree moves a circle a little, so that one party's count does not hide the other's.
+func nearestFree(x, y float64, free func(x, y float64) bool) (float64, float64) {
+	for step := 0.0; step <= 56; step += 4 {
+		for _, by := range [][2]float64{{step, 0}, {-step, 0}, {0, step}, {0, -step}} {
+			if free(x+by[0], y+by[1]) {
+				return x + by[0], y + by[1]
+			}
+		}
+	}
+	return x, y
+}
+
 // label writes a name beside a circle, or beside a new dot if radius is 0. It reports false if the name is on the map
 // already or has no room.
 func (d *drawing) label(class, name string, x, y, radius float64) bool {
@@ -212,12 +235,15 @@ func (d *drawing) label(class, name string, x, y, radius float64) bool {
 	if !ok {
 		return false
 	}
-	dot := ""
+	dot, anchor := "", ""
+	if d.Format >= Format4 && dx < 0 && math.Abs(dy) < 6 { // a wider font then grows away from the circle
+		dx, anchor = -radius-5, ` text-anchor="end"`
+	}
 	if radius == 0 {
 		dot = `<circle r="2.2"/>`
 	}
-	d.printf(`<g class="%s" transform="translate(%.0f %.0f)">%s<text x="%.0f" y="%.0f">%s</text></g>`,
-		class, x, y, dot, dx, dy, html.EscapeString(name))
+	d.printf(`<g class="%s" transform="translate(%.0f %.0f)">%s<text x="%.0f" y="%.0f"%s>%s</text></g>`,
+		class, x, y, dot, dx, dy, anchor, html.EscapeString(name))
 	d.labelled[name] = true
 	return true
 }

@@ -1,8 +1,8 @@
 // Package casepage renders case.html, the page of an exported consultation.
 //
 // A folder verifies only with the exact page that its proofs yield, so the bytes of a released format never change.
-// The package therefore has its own template, styles, messages and rules for place names. It shares only geometry and
-// the built-in map data with other pages, and its tests pin both.
+// The package therefore has its own template, styles, messages and rules for place names. It shares only geometry, the
+// built-in map data and package events with other pages, and its tests pin all three.
 //
 // To change the page after a release, add a Format and make the change depend on it. A message "KEY@N" replaces KEY
 // from format N on.
@@ -30,8 +30,9 @@ const (
 	Format1 Format = iota + 1 // release 0.3
 	Format2                   // release 1.0.0: adds the summary, the map, statuses and harm
 	Format3                   // states its format, the basis of a breach, and the licences of the map
+	Format4                   // release 1.1.0: adds both parties' events, replies and open inquiries
 
-	Current = Format3
+	Current = Format4
 )
 
 var formatTag = regexp.MustCompile(`<meta name="truceline-case-format" content="(\d{1,6})">`)
@@ -60,6 +61,8 @@ type Case struct {
 	Signed string
 	// Complete reports whether the folder proves that no entry is missing up to Signed.
 	Complete bool
+	// Period is nil if the folder has only the breaches that met a trigger.
+	Period *Period
 }
 
 // Breach is a breach behind a consultation.
@@ -85,26 +88,29 @@ type Answer struct {
 }
 
 var (
-	//go:embed assets/page.html assets/*.json
+	//go:embed assets/*.html assets/*.json
 	assets embed.FS
 	//go:embed assets/format1.css
 	styleFormat1 string
 	//go:embed assets/format2.css
 	styleFormat2 string
+	//go:embed assets/format4.css
+	styleFormat4 string
 
 	catalogue = sync.OnceValue(func() []*words.Words { return words.MustLoad(assets, "assets") })
-	layout    = template.Must(template.ParseFS(assets, "assets/page.html"))
+	layout    = template.Must(template.ParseFS(assets, "assets/*.html"))
 )
 
 // page is a case in one format and language. The template reads its exported names.
 type page struct {
 	*Case
-	Format   Format
-	Language string
-	Title    string
-	Style    template.CSS
-	Summary  *summary
-	Sections []section
+	Format     Format
+	Language   string
+	Title      string
+	Style      template.CSS
+	Summary    *summary
+	Sections   []section
+	Comparison *comparison
 
 	words *words.Words
 }
@@ -125,8 +131,15 @@ func (c *Case) HTML(format Format, language string) ([]byte, error) {
 			p.Title += ". " + p.Text("case.withdrawn", "n", n, "of", len(c.Breaches))
 		}
 	}
+	name := "page.html"
+	if format >= Format4 {
+		name, p.Style = "format4.html", template.CSS(styleFormat4)
+		if c.Period != nil {
+			p.Comparison = p.compare()
+		}
+	}
 	var b bytes.Buffer
-	err := layout.Execute(&b, p)
+	err := layout.ExecuteTemplate(&b, name, p)
 	return b.Bytes(), err
 }
 

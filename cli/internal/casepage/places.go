@@ -43,8 +43,8 @@ func nearestTown(at treaty.Position) (town *gazetteer.Town, eastKm, northKm floa
 	return town, eastKm, northKm
 }
 
-// place names a position by the nearest town and its raion.
-func (p *page) place(at treaty.Position) string {
+// shortPlace names a position by the nearest town.
+func (p *page) shortPlace(at treaty.Position) string {
 	t, east, north := nearestTown(at)
 	if t == nil {
 		return coordinates(at)
@@ -54,7 +54,14 @@ func (p *page) place(at treaty.Position) string {
 	if km := math.Hypot(east, north); km >= max(1.5, radiusKm(t)) {
 		name = p.Text("place.from", "km", int(math.Round(km)), "direction", p.compass(east, north), "town", town)
 	}
-	if t.Raion == "" {
+	return name
+}
+
+// place is like shortPlace, with the town's raion.
+func (p *page) place(at treaty.Position) string {
+	name := p.shortPlace(at)
+	t, _, _ := nearestTown(at)
+	if t == nil || t.Raion == "" {
 		return name
 	}
 	return p.Text("place.raion", "place", name, "raion", p.localName(t.Raion, t.LocalRaion), "code", t.Code)

@@ -24,8 +24,14 @@ func (p *page) sections() []section {
 	if p.Complete {
 		scope = p.Text("case.complete", "time", p.Signed)
 	}
+	if p.Format >= Format4 && p.Period != nil {
+		scope += " " + p.Text("period.complete")
+	}
 	n := p.countAnswers()
 	sections := []section{p.progress(n, n.Affirm-n.Leaving, "held"), p.breaches()}
+	if p.Format >= Format4 {
+		slices.Reverse(sections)
+	}
 	return append(append(sections, p.answers()...), p.howToVerify(scope))
 }
 
@@ -96,6 +102,12 @@ func (p *page) status(b *Breach) string {
 		return p.Text("outcome.WITHDRAWN")
 	case b.Latest != nil:
 		return p.Text("case.superseded", "id", b.LatestID.Short(), "finding", p.finding(b.Latest))
+	case p.Format >= Format4:
+		word := p.finding(b.Verdict)
+		if b.Verdict.Basis == treaty.BasisMeasured {
+			word = p.Text("basis.measured") + ", " + p.likelihood(b.Verdict)
+		}
+		return p.Text("case.stands", "word", word) + ". " + p.agreement(b.Verdict)
 	case b.Verdict.Basis != treaty.BasisMeasured:
 		return p.Text("case.stands", "word", p.finding(b.Verdict))
 	}

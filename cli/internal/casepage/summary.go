@@ -45,7 +45,10 @@ func (p *page) summary() *summary {
 			s.Kinds = append(s.Kinds, kindCount{kind, counts})
 		}
 	}
-	s.Parties, s.Map = accord.In(p.Language).Parties, template.HTML(p.drawMap(standing))
+	s.Parties = accord.In(p.Language).Parties
+	if p.Format < Format4 || p.Period == nil { // otherwise the comparison has the map
+		s.Map = template.HTML(p.drawMap(standing))
+	}
 	return s
 }
 

@@ -19,7 +19,7 @@ func Consultation() *ucli.Command {
 		Action: verifyConsultation,
 		Description: "It shows that a quorum signed all of it, and that exactly these breaches met the triggers:\n" +
 			"none was left out or put in.\n" +
-			"It fails if an entry is missing up to the time that it states, or if " + casefolder.PageName +
+			"It fails if an entry, or a verdict on either party, is missing up to the time that it states, or if " + casefolder.PageName +
 			" was altered.\n" +
 			"The result depends on the policy. Compare its fingerprint with a source that you trust, or " +
 			"give the founding document.",
@@ -96,6 +96,7 @@ func ShowConsultation(c *ucli.Context, v *casefolder.Result) {
 	if status := casefolder.BreachStatus(v.Consulted); status != "" {
 		rows = append(rows, []string{"breaches", status})
 	}
+	rows = append(rows, periodRows(v)...)
 	asOf := v.LastEntry.String() + ", its last entry in this folder"
 	if v.Complete {
 		asOf = v.Signed + ", when they signed: no entry is missing up to then; later entries may follow"
@@ -121,4 +122,16 @@ func ShowConsultation(c *ucli.Context, v *casefolder.Result) {
 	for _, gap := range v.NotChecked {
 		term.Printf(c, "\nNOT CHECKED: %s\n", gap)
 	}
+}
+
+// periodRows counts both parties' breaches.
+func periodRows(v *casefolder.Result) [][]string {
+	if v.Totals == nil {
+		return [][]string{{"both parties", "not in this folder: it has only the breaches that met a trigger"}}
+	}
+	rows := [][]string{{"both parties", "events from " + term.Minute(v.PeriodFrom) + " UTC; no verdict is missing"}}
+	for _, p := range v.Totals.Parties {
+		rows = append(rows, []string{"breaches by " + term.Printable(string(p.Party)), p.ByBasis()})
+	}
+	return rows
 }

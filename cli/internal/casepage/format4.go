@@ -1,0 +1,184 @@
+package casepage
+
+import (
+	"cmp"
+	"html/template"
+	"slices"
+	"strings"
+
+	"truceline/internal/events"
+	"truceline/treaty"
+)
+
+// shownAtOnce is the number of a party's events that the page shows before it folds the rest.
+const shownAtOnce = 8
+
+// comparison is the part of format 4 that shows both parties' events of the period.
+type comparison struct {
+	From, Until string
+	Totals      events.Totals
+	Sides       [2]side
+	Replies     []card
+	Inquiries   []card
+	Map         template.HTML
+}
+
+// side holds one party's breaches: first those that met a trigger, then the others, each newest first.
+type side struct {
+	events.PartyTotals
+	Name        string
+	Triggering  int // events
+	Verdicts    int // of breach; they tell a long barrage from a single shot
+	First, Rest []card
+}
+
+// card is an event, a reply or an inquiry.
+type card struct {
+	Title, Quote string
+	Tags         []string
+	Trigger      string // the tag of an event that met a trigger
+	Lines        []string
+	Note         string
+}
+
+func (p *page) compare() *comparison {
+	accord, all := p.Net.Accord, p.Events()
+	end, _ := p.periodEnd()
+	c := &comparison{From: p.minute(p.Period.From), Until: p.minute(end), Totals: events.Count(accord, all)}
+	met := map[treaty.Hash]bool{}
+	for _, b := range p.Breaches {
+		met[cmp.Or(b.LatestID, b.ID)] = !b.Withdrawn && cmp.Or(b.Latest, b.Verdict).Party == p.Last.Party
+	}
+	var leads []*treaty.Verdict
+	for i, party := range accord.Parties {
+		var triggering, others []card
+		verdicts := 0
+		for _, e := range all {
+			if e.Party != party.Code {
+				continue
+			}
+			leads = append(leads, e.LeadVerdict())
+			verdicts += e.Breaches()
+			k := p.eventCard(&e)
+			if slices.ContainsFunc(e.Members, func(m events.Member) bool { return met[m.ID] }) {
+				k.Trigger = p.Text("event.trigger")
+				triggering = append(triggering, k)
+			} else {
+				others = append(others, k)
+			}
+		}
+		cards := slices.Concat(triggering, others)
+		n := min(len(cards), shownAtOnce)
+		c.Sides[i] = side{c.Totals.Parties[i], p.party(party.Code), len(triggering), verdicts, cards[:n], cards[n:]}
+	}
+	for _, r := range p.Period.Replies {
+		if subject := p.subjectOf(r.About); subject != "" {
+			c.Replies = append(c.Replies, card{Title: p.party(r.Party), Quote: r.Text, Note: subject})
+		}
+	}
+	for _, q := range p.Period.Inquiries {
+		c.Inquiries = append(c.Inquiries, p.inquiryCard(q))
+	}
+	c.Map = template.HTML(p.drawMap(leads))
+	return c
+}
+
+func (p *page) eventCard(e *events.Event) card {
+	k := card{Title: p.minute(e.Time) + " · " + p.Text("kind."+kindOf(e.Class)), Tags: p.texts("basis." + e.Basis.String())}
+	addEnd := func(key string, end *events.End) {
+		if end == nil {
+			return
+		}
+		if end.Likely {
+			key += ".likely"
+		}
+		k.Lines = append(k.Lines, p.Text(key, "place", p.shortPlace(end.Position)))
+	}
+	from := "event.fired"
+	if slices.ContainsFunc(e.Members, func(m events.Member) bool { return m.Role == events.RoleCrossing }) {
+		from = "event.crossed"
+	}
+	addEnd(from, e.From)
+	addEnd("event.hit", e.Hit)
+	if len(k.Lines) == 0 {
+		k.Lines = []string{p.Text("event.place", "place", p.shortPlace(e.Position))}
+	}
+	if harm := p.Toll(e.Harm); harm != "" && e.Harm.Likely {
+		k.Lines = append(k.Lines, harm+" "+p.Text("event.harm.likely"))
+	} else if harm != "" {
+		k.Lines = append(k.Lines, harm)
+	}
+	for _, q := range p.Period.Inquiries {
+		if _, subject := q.Request.Subject(); e.Member(subject) != nil {
+			k.Tags = append(k.Tags, p.Text("event.inquiry"))
+			break
+		}
+	}
+	v := e.LeadVerdict()
+	k.Note = p.Text("event.verdict", "id", e.Lead.Short(), "clause", string(v.Clause)) + " " + p.agreement(v)
+	if n := e.Breaches(); n > 1 {
+		k.Note += " " + p.Text("event.more", "n", n-1)
+	}
+	return k
+}
+
+// Toll states the harm of an event or a period. It returns "" if there is none.
+func (p *page) Toll(h *events.Harm) string {
+	if h == nil {
+		return ""
+	}
+	confirmed := []int{h.Confirmed.Killed, h.Confirmed.Hurt, h.Confirmed.Buildings}
+	reported := []int{h.Reported.Killed, h.Reported.Hurt, h.Reported.Buildings}
+	var sentences []string
+	for i, name := range p.texts("harm.killed", "harm.hurt", "harm.buildings") {
+		var figures []string
+		if confirmed[i] > 0 {
+			figures = append(figures, p.Text("harm.confirmed", "n", confirmed[i]))
+		}
+		if reported[i] > confirmed[i] {
+			figures = append(figures, p.Text("harm.most", "n", reported[i]))
+		}
+		if figures != nil {
+			sentences = append(sentences, name+": "+strings.Join(figures, "; ")+".")
+		}
+	}
+	return strings.Join(sentences, " ")
+}
+
+func (p *page) agreement(v *treaty.Verdict) string {
+	text := p.Text("agreement", "a", len(v.Attesters), "of", len(v.Attesters)+len(v.Dissents)+len(v.Missing))
+	if len(v.Dissents) > 0 {
+		text += " " + p.Text("agreement.dissent", "n", len(v.Dissents))
+	}
+	return text
+}
+
+// subjectOf names the subject of a reply. It returns "" for a subject that is not part of the case.
+func (p *page) subjectOf(id treaty.Hash) string {
+	if id == p.ID || id == p.Continues {
+		return p.Text("reply.consultation")
+	}
+	if slices.ContainsFunc(p.Period.Inquiries, func(q *treaty.Inquiry) bool { return q.Request.ID() == id }) {
+		return p.Text("reply.inquiry", "id", id.Short())
+	}
+	for _, j := range p.Period.Verdicts {
+		if v := j.Verdict; id == j.ID || id == v.Incident || id == v.Inquiry {
+			return p.Text("reply.verdict", "id", j.ID.Short(), "time", p.minute(v.Time), "place", p.shortPlace(v.Position))
+		}
+	}
+	return ""
+}
+
+func (p *page) inquiryCard(q *treaty.Inquiry) card {
+	at, where := q.Request.From, q.Request.Area.Centre
+	if v, _ := q.Request.Subject(); v != nil {
+		at, where = v.Time, v.Position
+	}
+	return card{
+		Title: p.minute(at) + " · " + p.shortPlace(where), Quote: q.Request.Question,
+		Note: p.Text("inquiry.due", "id", q.Request.ID().Short(), "time", p.minute(q.Deadline)),
+	}
+}
+
+// Folded reports whether a table is so long that format 4 folds it.
+func (s section) Folded() bool { return len(s.Rows) > 40 }

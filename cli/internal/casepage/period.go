@@ -1,0 +1,44 @@
+package casepage
+
+import (
+	"slices"
+	"time"
+
+	"truceline/internal/events"
+	"truceline/treaty"
+)
+
+// Period holds all verdicts since From, whichever party they concern.
+type Period struct {
+	From      treaty.Time
+	Verdicts  []events.Judged
+	Inquiries []*treaty.Inquiry // those that are open
+	Replies   []treaty.Reply
+}
+
+// periodEnd returns the end of the day on which the consultation ended, or the time of the checkpoint if that is
+// earlier. ended reports whether it is the former.
+func (c *Case) periodEnd() (end treaty.Time, ended bool) {
+	signed := c.Last.LedgerTime
+	if t, err := time.Parse(time.RFC3339, c.Signed); err == nil {
+		signed = max(signed, treaty.TimeOf(t))
+	}
+	end = treaty.DayOf(c.Last.LedgerTime).Add(24*time.Hour - 1)
+	switch c.Last.State {
+	case treaty.ConsultationLapsed, treaty.ConsultationVoid, treaty.ConsultationClosed:
+		return min(end, signed), end < signed
+	}
+	return signed, false
+}
+
+// Events returns the events with an act in the period, newest first. As for triggers, a breach that an inquiry has
+// found counts at the time of its verdict. c.Period must not be nil.
+func (c *Case) Events() []events.Event {
+	end, ended := c.periodEnd()
+	inPeriod := func(m events.Member) bool {
+		t := m.Verdict.TriggerTime()
+		return t >= c.Period.From && (!ended || t <= end)
+	}
+	outside := func(e events.Event) bool { return !slices.ContainsFunc(e.Members, inPeriod) }
+	return slices.DeleteFunc(events.Join(c.Period.Verdicts), outside)
+}

@@ -1,0 +1,177 @@
+package offline
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"truceline/internal/events"
+	"truceline/internal/standing"
+	"truceline/treaty"
+)
+
+// PeriodProof proves which verdicts a ledger holds since before a consultation's period, so that an exporter cannot
+// omit the breaches of either party. It extends the dossier's Completeness.
+type PeriodProof struct {
+	// Since is an hourly count from before the period; nil stands for the beginning of the ledger.
+	Since *Proven
+	// Verdicts are the entries of all verdicts between Since and Completeness.Until.
+	Verdicts [][]byte
+	// Harm and Replies are records of the nations. No count covers them, so some may be missing.
+	Harm, Replies []Proven
+}
+
+// Period holds the facts that a PeriodProof proves.
+type Period struct {
+	From treaty.Time
+	// Verdicts are all that were decided from PeriodMargin before From up to the checkpoint, and some earlier ones.
+	Verdicts []events.Judged
+	// Inquiries are those that are open at the checkpoint.
+	Inquiries []*treaty.Inquiry
+	// Replies are those that f+1 nations have filed, oldest first.
+	Replies []treaty.Reply
+}
+
+// PeriodMargin is how long before its period a proof begins, so that it shows which barrages were under way.
+const PeriodMargin = time.Hour
+
+// PeriodStart returns the start of the day on which a consultation opened, or on which its first trigger began to
+// count. first is its first entry.
+func PeriodStart(a *treaty.Accord, first *treaty.Consultation) treaty.Time {
+	start := first.LedgerTime
+	if first.Grounds != nil {
+		start = min(start, first.Grounds.From)
+	}
+	return max(treaty.DayOf(start), a.Founded)
+}
+
+// InquiriesSince returns a time before which no inquiry opened that is still open at now.
+func InquiriesSince(a *treaty.Accord, now treaty.Time) treaty.Time {
+	if a.Inquiries == nil {
+		return now
+	}
+	return now.Add(-a.Inquiries.Within() - PeriodMargin)
+}
+
+// period checks a dossier's PeriodProof. Its Completeness is proven already.
+func (c *checked) period(d *Dossier, first *treaty.Consultation) (*Period, error) {
+	p := &Period{From: PeriodStart(c.net.Accord, first)}
+	_, until, err := c.hourlyCount(d.Complete.Until)
+	if err != nil {
+		return nil, err
+	}
+	if d.Before != nil && d.Period.Since != nil {
+		return nil, fmt.Errorf("%w: the proof must begin where the previous accord ended", treaty.ErrMalformed)
+	}
+	since, errVerdicts := c.countBefore(d.Period.Since, p.From.Add(-PeriodMargin))
+	_, errInquiries := c.countBefore(d.Complete.Since, InquiriesSince(c.net.Accord, until.LedgerTime))
+	if err := cmp.Or(errVerdicts, errInquiries); err != nil {
+		return nil, err
+	}
+	running := since.Verdicts
+	for _, e := range d.Period.Verdicts {
+		running = running.Add(treaty.HashOf(e))
+	}
+	if running != until.Verdicts {
+		return nil, fmt.Errorf("%w: the verdicts up to %s are not those that the ledger counts", treaty.ErrMalformed,
+			until.LedgerTime)
+	}
+	for _, e := range slices.Concat(d.Period.Verdicts, d.Complete.Between, d.Complete.After) {
+		if err := p.add(c.net, e); err != nil {
+			return nil, err
+		}
+	}
+	remarks, err := c.harmRemarks(d.Period.Harm)
+	if err != nil {
+		return nil, err
+	}
+	p.addHarm(c.net, remarks)
+	p.Replies, err = c.replies(d.Period.Replies)
+	return p, err
+}
+
+// countBefore proves an hourly count, and checks that it is not later than a time. nil yields the count of nothing.
+func (c *checked) countBefore(p *Proven, latest treaty.Time) (*treaty.HourlyCount, error) {
+	if p == nil {
+		return new(treaty.HourlyCount), nil
+	}
+	_, count, err := c.hourlyCount(*p)
+	if err == nil && count.LedgerTime > latest {
+		err = fmt.Errorf("%w: the proof begins at %s, and must begin by %s", treaty.ErrMalformed, count.LedgerTime, latest)
+	}
+	return count, err
+}
+
+// yieldsText ends the signed summary of an INCONCLUSIVE that left an earlier verdict standing. A folder has no
+// incidents from which to tell that.
+const yieldsText = " stands; this does not supersede it."
+
+// add applies an entry that is a verdict or an inquiry's, and ignores any other.
+func (p *Period) add(net *treaty.Network, entry []byte) error {
+	switch {
+	case treaty.IsVerdict(entry):
+		v, err := net.ParseVerdict(entry)
+		if err != nil || strings.HasSuffix(v.Summary, yieldsText) {
+			return err
+		}
+		p.Verdicts = append(p.Verdicts, events.Judged{ID: treaty.HashOf(entry), Verdict: v, Accord: net.Digest})
+	case treaty.IsInquiry(entry):
+		q, err := net.ParseInquiry(entry)
+		if err != nil {
+			return err
+		}
+		id := q.Request.ID()
+		p.Inquiries = slices.DeleteFunc(p.Inquiries, func(open *treaty.Inquiry) bool { return open.Request.ID() == id })
+		if q.State == treaty.InquiryOpen {
+			p.Inquiries = append(p.Inquiries, q)
+		}
+	}
+	return nil
+}
+
+// addHarm gives each verdict the harm that was reported for any verdict or incident of its chain.
+func (p *Period) addHarm(net *treaty.Network, remarks []harmRemark) {
+	var set standing.Set
+	for _, j := range p.Verdicts {
+		set.Add(j.ID, j.Verdict)
+	}
+	first := map[treaty.Hash]treaty.Hash{}
+	for _, j := range p.Verdicts {
+		id := set.Chain(j.ID)[0].ID
+		first[j.ID], first[j.Verdict.Incident] = id, id
+	}
+	said := map[treaty.Hash][]treaty.SaidHarm{}
+	for _, r := range remarks {
+		said[first[r.about]] = append(said[first[r.about]], r.SaidHarm)
+	}
+	for i, j := range p.Verdicts {
+		p.Verdicts[i].Harm = net.CountHarm(said[first[j.ID]])
+	}
+}
+
+// replies proves the filings of replies, and returns the replies that f+1 nations have filed.
+func (c *checked) replies(filings []Proven) (replies []treaty.Reply, err error) {
+	filers, latest := map[treaty.Reply][]treaty.Nation{}, map[treaty.Reply]uint64{}
+	for _, p := range filings {
+		index, errProof := c.prove(p)
+		r, err := c.net.ReadRecord(p.Entry)
+		if err == nil && (r.Reply == nil || c.net.Accord.Party(r.Reply.Party) < 0) {
+			err = fmt.Errorf("%w: it is not a party's reply", treaty.ErrMalformed)
+		}
+		if err := cmp.Or(errProof, err); err != nil {
+			return nil, fmt.Errorf("record %s: %w", treaty.EntryID(p.Entry).Short(), err)
+		}
+		reply := *r.Reply
+		if slices.Contains(filers[reply], r.Nation) {
+			continue
+		}
+		filers[reply], latest[reply] = append(filers[reply], r.Nation), max(latest[reply], index)
+		if len(filers[reply]) == c.net.F+1 {
+			replies = append(replies, reply)
+		}
+	}
+	slices.SortFunc(replies, func(a, b treaty.Reply) int { return cmp.Compare(latest[a], latest[b]) })
+	return replies, nil
+}
