@@ -23,13 +23,18 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"truceline/cli"
+	"truceline/cli/internal/verify"
+	"truceline/cli/term"
 	"truceline/internal/fullset"
 	"truceline/testnet"
 	"truceline/treaty/treatytest"
 )
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"truceline": func() { os.Exit(cli.Main()) }})
+	testscript.Main(m, map[string]func(){
+		"truceline":        func() { os.Exit(cli.Main()) },
+		"truceline-verify": func() { os.Exit(term.Main(verify.App())) },
+	})
 }
 
 // TestScripts runs the real program, as a person would: testdata/script. It would catch a command that overwrites,

@@ -144,7 +144,9 @@ func (c *computer) Load() (_ *changeover.Contents, err error) {
 	c.changed = false
 	contents := &changeover.Contents{Active: slices.Index(c.parts, c.active)}
 	for _, p := range c.parts {
-		contents.Accords = append(contents.Accords, changeover.Accord{Net: p.world.Net, Part: p, Ended: p.ended})
+		contents.Accords = append(contents.Accords, changeover.Accord{
+			Net: p.world.Net, Part: p, Ended: p.ended, Handover: p.handover,
+		})
 	}
 	contents.ActiveConfig, contents.Release, err = c.active.NodeConfig()
 	return contents, err
@@ -182,6 +184,8 @@ type part struct {
 	world *World
 	seat  *seat
 	ended bool
+	// handover is set if the governments, and not the predecessor's ledger, named this accord.
+	handover *treaty.Link
 }
 
 func (p *part) NodeConfig() (node.Config, func(), error) {

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"encoding/json"
 	"math/rand/v2"
 	"net/http"
 	"slices"
@@ -13,7 +14,9 @@ import (
 	api "truceline/internal/inquiryapi"
 	"truceline/node"
 	"truceline/node/alert"
+	"truceline/node/observe/view"
 	"truceline/testnet/adversary"
+	"truceline/testnet/feed"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -80,6 +83,46 @@ func TestInquiryClosesIncident(t *testing.T) {
 	})
 }
 
+// An inquiry overturns a missile's passage. Would catch a strike that still accuses the party of that passage.
+func TestStrikeFallsWithOverturnedPassage(t *testing.T) {
+	fullset.Only(t, "the same as the withdrawal in TestRaid, by an inquiry")
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := New(t, Options{Scenario: "raid", Accord: allowInquiries})
+		w.StartAll()
+		w.Ready()
+		s := *w.Scenario
+		s.Start, s.Duration = time.Now().Add(time.Second), time.Minute
+		s.Events, s.Faults, s.Noise, s.Sensors.Acoustic = nil, nil, feed.Noise{}, 100
+		s.Flights = []feed.FlightSpec{{
+			ID: "missile", Kind: feed.FlyerMissile, SpeedMS: 240, Side: "A", At: 10 * time.Second, Strikes: true,
+			Path: []feed.FlightPoint{
+				{AlongKm: 11, OffM: 7000, HeightM: 90}, {AlongKm: 11, OffM: -900, HeightM: 90}, {AlongKm: 11, OffM: -1200},
+			},
+		}}
+		night := must(s.Play(w.Net.Nations()))
+		for _, seat := range w.seats {
+			w.playing.Go(func() { w.sensors(seat, night.Feed[seat.nation]) })
+		}
+		strike := func() view.Verdict {
+			for _, v := range w.Verdicts(0) {
+				if f := v.Verdict.Flight; f != nil && f.Act == treaty.ActStrike && v.Verdict.Outcome == treaty.Breach {
+					return v
+				}
+			}
+			return view.Verdict{}
+		}
+		w.Wait("the strike", 5*time.Minute, func() bool { return strike().Verdict != nil })
+		q := w.openInquiry(api.Open{Verdict: strike().Verdict.Flight.Passage, Question: "Did it cross?"}, 0, 1)
+		for i := range w.Net.Q {
+			q.determine(i, api.Determine{Finding: treaty.NoBreach, Reasons: "The radars were spoofed."})
+		}
+		w.Wait("the withdrawal of the strike", 2*time.Minute, func() bool { return strike().Withdrawn })
+		w.playing.Wait()
+		w.End()
+	})
+}
+
 // Two inquiries are open when one nation replaces another. Would catch an exhibit or a vote that the change loses, a
 // new member that cannot take part, and a withdrawn subject that leaves two standing verdicts.
 func TestInquiryOutlastsAccord(t *testing.T) {
@@ -128,6 +171,74 @@ func TestInquiryOutlastsAccord(t *testing.T) {
 		d.end(old)
 		d.end(next)
 	})
+}
+
+// Half of the nations are lost during an inquiry, so the old ledger never transfers it, and the governments hand over.
+// Would catch an inquiry or a vote that is lost then, and a second inquiry that counts the same breach again.
+func TestInquiryAfterHandover(t *testing.T) {
+	fullset.InCI(t)
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		run := NewDecade(1, []int{4})
+		run.peaceful, run.agesQuickly, run.firstRules = true, true, new(uint32(3))
+		d := run.foundDecade(t)
+		old := d.inForce
+		request, breach := old.unseenAct()
+		q := old.openInquiry(request, 0, 3)
+		breach.Exhibits = []treaty.Hash{q.add(0, "fin"), q.add(1, "engine")}
+		q.determine(0, breach)
+		old.Settle(time.Minute)
+		for _, lost := range treatytest.Names[2:4] {
+			d.computers[lost].stop()
+		}
+
+		at, members := d.now().Add(10*time.Second), slices.Concat(treatytest.Names[:2], treatytest.Names[4:6])
+		next := d.open(treatytest.NextOf(old.fix, at, members, nil), 0)
+		link := handoverLink(old, next)
+		for _, survivor := range members[:2] {
+			c := d.computers[survivor]
+			c.stop()
+			c.parts[1].handover = link
+			c.start()
+		}
+		d.pass(at.Add(time.Minute))
+
+		q.World = next.World
+		q.await(2, "the earlier vote", func(k *api.Case) bool { return len(k.Determinations) == 1 })
+		q.determine(2, breach)
+		q.determine(3, breach)
+		verdict := q.decision(3)
+		if verdict.Party != breach.Party {
+			t.Error(verdict.Summary)
+		}
+
+		request.Question = "Who else fired?"
+		again := next.openInquiry(request, 2, 3)
+		breach.Exhibits, breach.Time = []treaty.Hash{again.add(3, "fuse")}, breach.Time.Add(-30*time.Second)
+		code, answer := next.operate(next.seats[3], next.seats[3].up(), again.path("/determinations"),
+			"application/json", must(json.Marshal(breach)))
+		if code != http.StatusBadRequest || !strings.Contains(string(answer), verdict.ID.String()) {
+			t.Errorf("a second breach for the same act: %d %s", code, answer)
+		}
+		breach.Position = &next.Net.Accord.Lines[0].Vertices[1]
+		again.determine(3, breach) // another place is another act
+		d.end(next)
+		d.leave(old)
+	})
+}
+
+// handoverLink has a quorum of governments name a successor and the last checkpoint of the old ledger.
+func handoverLink(old, next *accord) *treaty.Link {
+	link, last := &treaty.Link{Founding: next.fix.Founding()}, treaty.Handover{Accord: next.Net.Digest}
+	_, link.Checkpoint = old.get(0, "/checkpoint")
+	if _, b := old.get(0, "/v1/checkpoint"); json.Unmarshal(b, &last) != nil {
+		old.t.Fatalf("checkpoint: %s", b)
+	}
+	for _, k := range old.Net.Nations()[:old.Net.Q] {
+		link.Handovers = append(link.Handovers, must(treaty.SignHandover(old.Net, k, old.fix.Keys[k].Government, &last)))
+	}
+	must(old.Net.HandedOver(link))
+	return link
 }
 
 // inquireIntoWithdrawn leaves an inquiry open whose subject was since withdrawn. It returns the withdrawal.
