@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"truceline/node"
 	"truceline/sensorio"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -68,36 +69,66 @@ const demoWatchers = 7
 
 // Demo founds a network in one process, plays a night into it, and compares what it decided with what happened. The
 // report is there even when something was wrong; the error says that the demo could not be carried out.
-func Demo(ctx context.Context, c DemoConfig) (_ *Report, err error) {
+func Demo(ctx context.Context, c DemoConfig) (report *Report, err error) {
+	began := time.Now()
+	err = runDemo(ctx, c, nil, func(ctx context.Context, n *Session, s *feed.Scenario) (err error) {
+		kept := ""
+		if c.Dir == "" {
+			kept = " until the end"
+		}
+		net := n.Net.Net
+		c.Watch.say("%d nations have signed accord %s. The quorum is %d, and %d may lie. Their files are in %s%s.",
+			net.N, net.Digest.Short(), net.Q, net.F, n.Net.Dir, kept)
+		if err := n.Join(ctx); err != nil {
+			return err
+		}
+		c.Watch.say("The network reached agreement %s after the start.", time.Since(began).Round(10*time.Millisecond))
+		c.Watch.say("All nodes run in this process and share identical computations.")
+		for _, k := range n.Clients {
+			c.Watch.say("%s  http://%s", k.Nation, k.Observe)
+		}
+		c.Watch.say("Watch the verdicts on the map: http://%s", n.Clients[0].Observe)
+		report, err = n.Scenario(ctx, s)
+		if err == nil {
+			report.Took = time.Since(began).Round(time.Millisecond)
+		}
+		return err
+	})
+	return report, err
+}
+
+// runDemo runs a network in this process until play returns. Unless hostile is nil, it controls the last nation.
+func runDemo(
+	ctx context.Context, c DemoConfig, hostile node.Tamper, play func(context.Context, *Session, *feed.Scenario) error,
+) (err error) {
 	if err := c.Validate(); err != nil {
-		return nil, err
+		return err
 	}
 	if s := c.Scenario; c.Nations > demoWatchers && len(s.Sectors) == 0 && len(s.Terms.Stretches) == 0 {
 		c.Scenario = s.WatchedBy(demoWatchers)
 		c.Watch.say("%d of the %d nations own the sensors and watch the line; all nations judge and vote", demoWatchers,
 			c.Nations)
 	}
-	began := time.Now()
 	dir, cleanup, err := demoDir(c.Dir)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer func() { err = errors.Join(err, cleanup()) }()
 	log, closeLog, err := logTo(filepath.Join(dir, "demo.log"), slog.LevelInfo)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer func() { err = errors.Join(err, closeLog()) }()
 	clock, err := sensorio.NewClock(time.Now(), treaty.TimeOf(c.Scenario.Start), c.Speed)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	ctx, n, stop, err := Local(ctx, LocalConfig{
+	ctx, n, stop, err := foundLocal(ctx, hostile, LocalConfig{
 		Dir: dir, Nations: c.Nations, Scenario: c.Scenario,
 		Founded: treaty.TimeOf(c.Scenario.Start.Add(-24 * time.Hour)), Clock: clock, Log: log,
 	})
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer func() {
 		c.Watch.step("stopping", 0, 1, "network", "")
@@ -105,30 +136,12 @@ func Demo(ctx context.Context, c DemoConfig) (_ *Report, err error) {
 			err = errors.Join(err, e)
 		}
 	}()
-	kept := ""
-	if c.Dir == "" {
-		kept = " until the end"
-	}
-	net := n.Net.Net
-	c.Watch.say("%d nations have signed accord %s. The quorum is %d, and %d may lie. Their files are in %s%s.", net.N,
-		net.Digest.Short(), net.Q, net.F, dir, kept)
 	n.ownClock, n.Watch = true, c.Watch
-	if err := n.Join(ctx); err != nil {
-		return nil, errors.Join(err, context.Cause(ctx))
+	err = play(ctx, n, c.Scenario)
+	if cause := context.Cause(ctx); err != nil && !errors.Is(err, cause) {
+		return errors.Join(err, cause)
 	}
-	c.Watch.say("The network reached agreement %s after the start.",
-		time.Since(began).Round(10*time.Millisecond))
-	c.Watch.say("All nodes run in this process and share identical computations.")
-	for _, k := range n.Clients {
-		c.Watch.say("%s  http://%s", k.Nation, k.Observe)
-	}
-	c.Watch.say("Watch the verdicts on the map: http://%s", n.Clients[0].Observe)
-	report, err := n.Scenario(ctx, c.Scenario)
-	if err != nil {
-		return report, errors.Join(err, context.Cause(ctx))
-	}
-	report.Took = time.Since(began).Round(time.Millisecond)
-	return report, nil
+	return err
 }
 
 // demoDir makes the folder; cleanup removes it when it was temporary.

@@ -67,11 +67,18 @@ type LocalConfig struct {
 // Local founds a network and starts its nodes in this process: they end with it, however it ends. stop ends them
 // before, and says what has stopped by itself; the context ends then.
 func Local(ctx context.Context, c LocalConfig) (_ context.Context, _ *Session, stop func() error, err error) {
+	return foundLocal(ctx, nil, c)
+}
+
+// foundLocal is like Local. Unless hostile is nil, it controls the last nation.
+func foundLocal(
+	ctx context.Context, hostile node.Tamper, c LocalConfig,
+) (_ context.Context, _ *Session, stop func() error, err error) {
 	t, err := Found(Founding{Dir: c.Dir, Nations: c.Nations, Scenario: c.Scenario, Founded: c.Founded})
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	ctx, l, err := startLocal(ctx, t, c.Clock, c.Log)
+	ctx, l, err := startLocal(ctx, t, c.Clock, c.Log, hostile)
 	if err != nil {
 		return nil, nil, nil, err
 	}
@@ -85,7 +92,7 @@ const localCache = 128 << 20
 
 // startLocal starts every node. The context that it returns ends when a node stops by itself; close stops them all.
 func startLocal(
-	ctx context.Context, t *Testnet, clock *sensorio.Clock, log *slog.Logger,
+	ctx context.Context, t *Testnet, clock *sensorio.Clock, log *slog.Logger, hostile node.Tamper,
 ) (_ context.Context, _ *local, err error) {
 	l := &local{}
 	run, stop := context.WithCancel(context.WithoutCancel(ctx))
@@ -101,7 +108,7 @@ func startLocal(
 	// work for each.
 	pace := PaceFor(t.Net.N).times(3)
 	shared := new(node.SharedWork)
-	for _, s := range t.Seats {
+	for i, s := range t.Seats {
 		cfg := node.Config{
 			Shared: shared,
 			Dir:    filepath.Join(s.Dir, DataName), Net: t.Net, Nation: s.Nation, Keys: s.Keys,
@@ -110,6 +117,9 @@ func startLocal(
 			MemTableBytes: localCache / int64(t.Net.N),
 			Registry:      prometheus.NewRegistry(), Log: log,
 			ObserversPerSecond: 2000, // in the end one observer asks every node for every proof
+		}
+		if i == len(t.Seats)-1 {
+			cfg.Tamper = hostile
 		}
 		l.registries = append(l.registries, cfg.Registry)
 		opened := make(chan *Client, 1) // closed when the node has ended

@@ -27,6 +27,7 @@ type Session struct {
 	Usage func() (Usage, error)
 
 	ownClock   bool          // nobody beyond this process goes by Clock: it may be slowed down
+	expecting  bool          // Watch.Live awaits another verdict, so the play lasts until the deadline
 	speed      float64       // at which the last play ran on the mean
 	unfinished string        // why it did not come to its end
 	behind     time.Duration // of the sensor clock, by which the ledger's time was behind it in the end
@@ -98,25 +99,38 @@ func (n *Session) Scenario(ctx context.Context, s *feed.Scenario) (*Report, erro
 	}
 	n.Watch.say("the night has %s, reported by %d detections of %d nations' sensors; the sensor clock runs %g times as fast as real time",
 		events(len(night.Truth)), play.total(), len(play), n.Clock.Speed())
+	r, verdicts, err := n.judgeNight(ctx, s, night, start)
+	if err != nil {
+		return nil, err
+	}
+	r.Outcome = n.outcome(ctx, verdicts)
+	r.Took = time.Since(began).Round(time.Millisecond)
+	return r, nil
+}
+
+// judgeNight plays a night that begins at start. It returns the verdicts, and a report without its Outcome.
+func (n *Session) judgeNight(
+	ctx context.Context, s *feed.Scenario, night *feed.Night, start treaty.Time,
+) (*Report, []Sighting, error) {
 	answered := make(chan error, 1)
 	answering, stop := context.WithCancel(ctx)
 	defer stop()
 	go func() { answered <- n.governments(answering, s, start) }()
 	before, err := n.usage()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	verdicts, err := n.play(ctx, play, start, night.Ends)
+	verdicts, err := n.play(ctx, night.Feed, start, night.Ends)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	after, err := n.usage()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if len(s.Governments) > 0 {
 		if err := <-answered; err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 	}
 	r := &Report{Scenario: s.Name, Seed: s.Seed, Events: len(night.Truth)}
@@ -124,20 +138,23 @@ func (n *Session) Scenario(ctx context.Context, s *feed.Scenario) (*Report, erro
 		r.EachNode = after.each(before, len(n.Clients))
 	}
 	if r.Consultations, err = n.consulted(ctx, s, start); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	var judged []feed.Judged
-	for _, v := range Standing(verdicts) {
-		judged = append(judged, feed.JudgedOf(v.ID.Short(), v.Verdict, v.Final))
-	}
-	r.Table = feed.Score(night.Truth, judged)
+	r.Table = score(night.Truth, verdicts)
 	if n.unfinished != "" {
 		r.Table.Unfinished()
 	}
 	r.measure()
-	r.Outcome = n.outcome(ctx, verdicts)
-	r.Took = time.Since(began).Round(time.Millisecond)
-	return r, nil
+	return r, verdicts, nil
+}
+
+// score compares events with the verdicts that stand.
+func score(events []feed.Event, verdicts []Sighting) *feed.Table {
+	var judged []feed.Judged
+	for _, v := range Standing(verdicts) {
+		judged = append(judged, feed.JudgedOf(v.ID.Short(), v.Verdict, v.Final))
+	}
+	return feed.Score(events, judged)
 }
 
 // falseOrigins is the night as those tell it who say that every shot came from the other side, nil where nobody does.
@@ -256,7 +273,7 @@ func (n *Session) wait(
 			continue
 		}
 		open, ledger := f.Open()
-		if open == 0 && ledger >= until && behind(ctx, n.honest()) < settle/5 {
+		if open == 0 && !n.expecting && ledger >= until && behind(ctx, n.honest()) < settle/5 {
 			n.behind = now.Sub(ledger)
 			return nil
 		}

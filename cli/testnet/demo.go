@@ -24,11 +24,14 @@ import (
 // DemoCommand is truceline demo.
 func DemoCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "demo", Usage: "play a made-up night to a whole network in this process",
-		Description: "Every nation gets its own node: libp2p host, Raft, database on disk, keys. A made-up night is played into\n" +
-			"their sensors. At the end every verdict is verified offline and compared with what really happened.\n" +
-			"Of more than seven nations, seven own the sensors and watch the line, unless the scenario has sectors.\n" +
-			"Exit code 1: a verdict was wrong or did not verify, or two nations hold different ledgers.",
+		Name: "demo", Usage: "show on a simulated ceasefire what the network does",
+		Description: "Every nation gets its own node in this process, with keys, connections and a database.\n\n" +
+			"Without flags it plays the scenario mission: a gun, air defence, a nation that lies, an edited " +
+			"verdict, an inquiry and a consultation. In a terminal the page then stays up until you press Ctrl-C.\n\n" +
+			"With --nations, --seed or --speed the default scenario is night. At the end every verdict is verified " +
+			"offline and compared with what happened. Of more than seven nations, seven own the sensors, unless " +
+			"the scenario has sectors.\n\n" +
+			"Exit code 1: a step did not happen, a verdict was wrong or did not verify, or two ledgers differ.",
 		Flags: []ucli.Flag{
 			&ucli.IntFlag{Name: "nations", Value: 7, Usage: "how many guarantor nations, 4 to 35"},
 			&ucli.Uint64Flag{Name: "seed", Usage: "random seed for the scenario"},
@@ -36,9 +39,11 @@ func DemoCommand() *ucli.Command {
 				Name: "speed", Value: 20,
 				Usage: "speed factor of the sensor clock; it slows down while verdicts are pending",
 			},
-			term.Text("scenario", scenarios.Default,
-				"built-in scenario or YAML file; raid: the night with a drone strike and air defence; "+
-					"escalation: two weeks in which breaches come to the governments"),
+			&ucli.StringFlag{
+				Name: "scenario", Value: scenarios.Default, DefaultText: "mission, or night as described above",
+				Usage: "built-in scenario or YAML file; raid: the night with a drone strike and air defence; " +
+					"escalation: two weeks in which breaches come to the governments",
+			},
 			term.Text("dir", "", "keep the network's files in this folder"),
 			&ucli.BoolFlag{
 				Name: "alone", Hidden: true,
@@ -54,6 +59,12 @@ func runDemo(c *ucli.Context) error {
 	if c.String("scenario") == escalation {
 		return demoEscalation(c)
 	}
+	mission := tellsMission(c)
+	if mission {
+		if err := c.Set("scenario", testnet.MissionScenario); err != nil {
+			return err
+		}
+	}
 	s, err := scenarioOf(c)
 	if err != nil {
 		return err
@@ -61,24 +72,21 @@ func runDemo(c *ucli.Context) error {
 	if name := c.String("scenario"); name == scenarios.Default || name == "raid" {
 		s.Terms.Place.Lat, s.Terms.Place.Lon = 47.5, 35.68 // where the built-in map has villages
 	}
-	d := term.NewDisplay(c.App.ErrWriter)
 	cfg := testnet.DemoConfig{Nations: c.Int("nations"), Scenario: s, Speed: c.Float64("speed"), Dir: c.String("dir")}
 	if err := cfg.Validate(); err != nil {
 		return term.BadInput(err)
 	}
-	view := newNightView(d)
-	cfg.Watch = view.watch()
+	if mission {
+		return demoMission(c, cfg)
+	}
+	d := term.NewDisplay(c.App.ErrWriter)
+	cfg.Watch = newNightView(d).watch()
 	r, err := testnet.Demo(c.Context, cfg)
 	d.Close()
 	if err != nil {
 		return err
 	}
-	err = showReport(c, d, r)
-	if err == nil && !c.IsSet("scenario") && !c.Bool("json") {
-		term.Note(c, "\nWith a drone strike and air defence: truceline demo --scenario raid\n"+
-			"A network that stays up, with its map: truceline testnet --help\n")
-	}
-	return err
+	return showReport(c, d, r)
 }
 
 // scenarioOf reads --scenario and --seed.
@@ -109,6 +117,11 @@ func showReport(c *ucli.Context, d *term.Display, r *testnet.Report) error {
 	} else {
 		printReport(c, d, r)
 	}
+	return reportError(c, r)
+}
+
+// reportError returns the error with which a demo or run exits, or nil.
+func reportError(c *ucli.Context, r *testnet.Report) error {
 	if r.TooSlow() && r.Table.OK() {
 		return &term.ExitError{Code: term.ExitNo, Err: errTooSlow}
 	}

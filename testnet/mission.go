@@ -1,0 +1,177 @@
+package testnet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"truceline/testnet/feed"
+	"truceline/treaty"
+)
+
+// MissionScenario is the name of the built-in scenario that Mission plays.
+const MissionScenario = "mission"
+
+// MissionReport is the result of Mission. Its table compares the sensors' verdicts with the events.
+type MissionReport struct {
+	*Report
+	Steps []string `json:"steps"`
+	// Undecided explains each INCONCLUSIVE verdict.
+	Undecided []string `json:"undecided"`
+}
+
+// Ids of the events that the steps describe. All but inventedID are in the scenario.
+const (
+	gunID      = "gun"
+	defenceID  = "defence"
+	hiddenID   = "hidden"
+	inventedID = "invented"
+)
+
+// A mission is the state of one run of Mission.
+type mission struct {
+	*Session
+	watch  Watch
+	liar   *liar
+	events []feed.Event // the real ones and the invented one
+	steps  []string
+}
+
+// Mission is like Demo for MissionScenario, but the last nation lies, somebody edits a verdict, officers hold an
+// inquiry and governments answer. Watch.Say gets a line for each step once the ledger or the verifier has shown it. A
+// step that does not happen is an error. The nodes keep running until done returns; page is the URL of one of them.
+func Mission(ctx context.Context, c DemoConfig, done func(ctx context.Context, r *MissionReport, page string)) error {
+	m, began := &mission{watch: c.Watch, liar: new(liar)}, time.Now()
+	return runDemo(ctx, c, m.liar, func(ctx context.Context, n *Session, s *feed.Scenario) error {
+		m.Session, n.Watch = n, Watch{Step: c.Watch.Step}
+		n.Hostile = map[treaty.Nation]Hostile{m.liarSeat().Nation: {Cast: "invents a shot and hides another"}}
+		net, page := n.Net.Net, "http://"+n.Clients[0].Observe
+		m.watch.say("%d nations watch a simulated ceasefire between the sides %s and %s. Each runs a real node. "+
+			"A verdict needs %d of them, and %s will lie.",
+			net.N, net.Accord.Parties[0].Code, net.Accord.Parties[1].Code, net.Q, m.liarSeat().Name)
+		if err := n.Join(ctx); err != nil {
+			return err
+		}
+		m.watch.say("Watch the verdicts on the map: %s", page)
+		m.watch.say("")
+		r, err := m.run(ctx, s)
+		if err != nil {
+			return err
+		}
+		r.Took = time.Since(began).Round(time.Millisecond)
+		if err := n.Clock.SetSpeed(1); err != nil { // so that the page keeps showing this day
+			return err
+		}
+		done(ctx, r, page)
+		return nil
+	})
+}
+
+func (m *mission) liarSeat() *Seat { return &m.Net.Seats[len(m.Net.Seats)-1] }
+
+// tell records and prints the next step.
+func (m *mission) tell(format string, args ...any) {
+	m.steps = append(m.steps, fmt.Sprintf(format, args...))
+	m.watch.say("%d. %s", len(m.steps), m.steps[len(m.steps)-1])
+}
+
+func (m *mission) run(ctx context.Context, s *feed.Scenario) (*MissionReport, error) {
+	r, seen, err := m.playNight(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	hidden := seen.verdictOn[hiddenID]
+	if err := m.forge(ctx, hidden.ID); err != nil {
+		return nil, fmt.Errorf("demo: edit a verdict: %w", err)
+	}
+	strike, err := m.inquire(ctx, hidden.Verdict.Party)
+	if err != nil {
+		return nil, fmt.Errorf("demo: hold an inquiry: %w", err)
+	}
+	if err := m.consult(ctx, strike); err != nil {
+		return nil, fmt.Errorf("demo: consult the governments: %w", err)
+	}
+	r.Outcome = m.outcome(ctx, append(seen.verdicts, strike))
+	return &MissionReport{Report: r, Steps: m.steps, Undecided: seen.undecided()}, ctx.Err()
+}
+
+// playNight plays the scenario into the sensors, and tells its steps as their verdicts become FINAL.
+func (m *mission) playNight(ctx context.Context, s *feed.Scenario) (*Report, *findings, error) {
+	night, start, err := m.stage(s)
+	if err != nil {
+		return nil, nil, err
+	}
+	var cases []Case
+	m.Watch.Live = func(_ treaty.Time, done, total int64, latest []Case, verdicts []Sighting) {
+		cases = latest
+		m.watch.step("judging", int(done), int(total), "s", "")
+		m.expecting = m.tellFindings(m.findings(cases, verdicts)) != nil
+	}
+	r, verdicts, err := m.judgeNight(ctx, s, night, start)
+	if err != nil {
+		return nil, nil, err
+	}
+	seen := m.findings(cases, verdicts)
+	if err := m.tellFindings(seen); err != nil {
+		return nil, nil, fmt.Errorf("demo: %w; on a slow computer, try --scenario mission --speed 5\n%s", err, r.Table)
+	}
+	return r, seen, nil
+}
+
+// stage simulates the sensors' reports and instructs the liar. Its sensors omit the hidden shot, and report a shot by
+// the other party a minute earlier.
+func (m *mission) stage(s *feed.Scenario) (*feed.Night, treaty.Time, error) {
+	i := slices.IndexFunc(s.Events, func(e feed.EventSpec) bool { return e.ID == hiddenID })
+	if i < 0 {
+		return nil, 0, fmt.Errorf("demo: scenario %s has no event %q: use scenario mission", s.Name, hiddenID)
+	}
+	story, invented := *s, s.OtherSide().Events[i]
+	invented.ID, invented.At = inventedID, invented.At-time.Minute
+	invented.ImpactAlongKm, invented.ImpactOffM = 0, 0
+	story.Events = slices.Replace(slices.Clone(s.Events), i, i+1, invented)
+
+	night, err := s.Play(m.Net.Net.Nations())
+	lie, lieErr := story.Play(m.Net.Net.Nations())
+	if err := errors.Join(err, lieErr); err != nil {
+		return nil, 0, err
+	}
+	start, nation := m.soon(), m.liarSeat().Nation
+	night.Postpone(start.Sub(treaty.TimeOf(s.Start)))
+	lie.Postpone(start.Sub(treaty.TimeOf(s.Start)))
+	night.Feed[nation] = lie.Feed[nation]
+	m.events = append(slices.Clone(night.Truth), findEvent(lie.Truth, inventedID))
+	m.liar.instruct(nation, findEvent(m.events, inventedID), findEvent(m.events, hiddenID))
+	return night, start, nil
+}
+
+// findEvent returns the event with an id, or the zero event.
+func findEvent(events []feed.Event, id string) feed.Event {
+	if i := slices.IndexFunc(events, func(e feed.Event) bool { return e.ID == id }); i >= 0 {
+		return events[i]
+	}
+	return feed.Event{}
+}
+
+// forge changes the party of a FINAL breach, and verifies the original and the copy as an offline reader does.
+func (m *mission) forge(ctx context.Context, id treaty.Hash) error {
+	entry, proof, err := m.Clients[0].Evidence(ctx, id)
+	if err != nil {
+		return err
+	}
+	if _, _, err := treaty.VerifyEntry(entry, proof, m.Net.Policy); err != nil {
+		return err
+	}
+	net := m.Net.Net
+	v, err := net.ParseVerdict(entry)
+	if err != nil {
+		return err
+	}
+	v.Party = net.Accord.Parties[1-net.Accord.Party(v.Party)].Code
+	if _, _, err := treaty.VerifyEntry(net.VerdictEntry(v), proof, m.Net.Policy); err == nil {
+		return errors.New("the edited verdict verifies")
+	}
+	m.tell("That verdict is edited to blame %s. The original verifies; the copy does not.", v.Party)
+	return nil
+}

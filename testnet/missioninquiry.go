@@ -1,0 +1,212 @@
+package testnet
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	api "truceline/internal/inquiryapi"
+	"truceline/internal/wgs84"
+	"truceline/node/observe"
+	"truceline/node/observe/view"
+	"truceline/testnet/feed"
+	"truceline/treaty"
+)
+
+const (
+	// strikeClause is the clause that a strike breaks under the accord of a scenario.
+	strikeClause = "7"
+	// strikeDepthE7 puts the strike about 100 km north of the line, beyond all sensors.
+	strikeDepthE7 = 9_000_000
+	// stepPatience exceeds the hearing and one heartbeat, even in real time.
+	stepPatience = 3 * time.Minute
+)
+
+// inquire has the honest nations' officers attribute a strike that no sensor saw, and returns the verdict.
+func (m *mission) inquire(ctx context.Context, attacker treaty.Party) (Sighting, error) {
+	net, officers, now := m.Net.Net, m.honest(), m.Clock.Now()
+	line := net.Accord.Lines[0].Vertices
+	front := line[len(line)-1]
+	place := treaty.Position{LatE7: front.LatE7 + strikeDepthE7, LonE7: front.LonE7}
+
+	var receipt api.Receipt
+	request := api.Open{
+		Area: treaty.Circle{Centre: place, RadiusM: 2000}, From: now, Until: now, Question: "Who struck the depot?",
+	}
+	for _, c := range officers[:net.F+1] {
+		if err := c.postJSON(ctx, "/v1/inquiries", request, &receipt); err != nil {
+			return Sighting{}, err
+		}
+	}
+	path := "/v1/inquiries/" + receipt.Inquiry.String()
+	finding := api.Determine{
+		Finding: treaty.Breach, Party: attacker, Clause: strikeClause, Class: treaty.ClassMissile, Time: now,
+		Reasons: fmt.Sprintf("Only %s has missiles of this lot, and the scene shows the fresh crater.", attacker),
+	}
+	for i, x := range strikeExhibits(attacker, place, now) {
+		id, err := officers[i].addExhibit(ctx, path, x)
+		if err != nil {
+			return Sighting{}, err
+		}
+		finding.Exhibits = append(finding.Exhibits, id)
+	}
+	for i, c := range officers[:net.Q] {
+		m.watch.step("inquiry", i, net.Q, "officers", "")
+		if err := c.determine(ctx, path, finding); err != nil {
+			return Sighting{}, err
+		}
+	}
+	m.watch.step("inquiry", net.Q, net.Q, "officers", "the accused may reply")
+	s, err := officers[0].awaitDecision(ctx, receipt.Inquiry)
+	if err != nil {
+		return s, err
+	}
+	v := s.Verdict
+	if v.Outcome != treaty.Breach || v.Party != attacker {
+		return s, fmt.Errorf("the verdict differs from the officers' finding: %s", v.Summary)
+	}
+	m.tell("A missile hits %.0f km behind the line. An inquiry on %d sources: %s by %s.",
+		wgs84.Apart(front, v.Position)/1000, v.IndependentNations(), v.Outcome, v.Party)
+	return s, nil
+}
+
+type exhibitFile struct {
+	api.Add
+	content string
+}
+
+// strikeExhibits returns an invented report on wreckage, and the STAC Item of an invented satellite scene.
+func strikeExhibits(attacker treaty.Party, place treaty.Position, at treaty.Time) []exhibitFile {
+	lat, lon := place.Degrees()
+	return []exhibitFile{{
+		api.Add{Name: "wreckage.txt", Kind: treaty.ExhibitWreckage, Producer: "Patrol 2", From: at, Position: &place},
+		fmt.Sprintf("EXERCISE. Tail section of a missile, from a lot that was delivered to %s.\n", attacker),
+	}, {
+		api.Add{Name: "scene.json", Kind: treaty.ExhibitSatellite, Producer: "Imagery centre"},
+		fmt.Sprintf(`{"type": "Feature", "stac_version": "1.0.0", "id": "exercise", "bbox": [%f, %f, %f, %f], `+
+			`"properties": {"datetime": "%s"}}`, lon-0.05, lat-0.05, lon+0.05, lat+0.05, at),
+	}}
+}
+
+// consult waits for the consultation that a breach opens. The liar's government then rejects, and the others affirm.
+func (m *mission) consult(ctx context.Context, breach Sighting) error {
+	party := breach.Verdict.Party
+	var k view.Consultation
+	awaitState := func(state treaty.ConsultationState, answers int) error {
+		return await(ctx, "the state "+state.String(), func() (bool, error) {
+			list, err := m.Clients[0].Consultations(ctx, party)
+			if len(list) > 0 {
+				k, err = getJSON[view.Consultation](ctx, m.Clients[0], "/v1/consultations/"+list[0].ID.String())
+			}
+			return k.State == state && len(k.Answers) == answers, err
+		})
+	}
+	if err := awaitState(treaty.ConsultationOpen, 0); err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(k.Breaches, func(b view.Breach) bool { return b.ID == breach.ID }) {
+		return errors.New("the consultation does not rest on the inquiry's verdict")
+	}
+	m.tell("That breach opens a consultation: does the guarantee apply because of %s?", k.Party)
+
+	for i, c := range slices.Backward(m.Clients) {
+		answer := feed.GovernmentSpec{About: party, Stance: treaty.StanceAffirm}
+		if m.isHostile(c) {
+			answer.Stance = treaty.StanceReject
+		}
+		if err := m.answer(ctx, i, answer); err != nil {
+			return err
+		}
+	}
+	if err := awaitState(treaty.ConsultationAffirmed, len(m.Clients)); err != nil {
+		return err
+	}
+	m.tell("%d of %d governments answer yes, and %d are needed: the guarantee is %s.",
+		k.Counted.Affirm, len(k.Answers), k.ToAffirm, k.State)
+	return nil
+}
+
+// await polls until a condition holds. It tolerates errors until then, because one node may lag behind another.
+func await(ctx context.Context, what string, holds func() (bool, error)) error {
+	ctx, cancel := context.WithTimeout(ctx, stepPatience)
+	defer cancel()
+	for {
+		ok, err := holds()
+		if ok && err == nil {
+			return nil
+		}
+		if ended := pause(ctx, 100*time.Millisecond); ended != nil {
+			return fmt.Errorf("wait for %s: %w", what, errors.Join(ended, err))
+		}
+	}
+}
+
+// postJSON sends a value to the operator's listener, and decodes the response.
+func (c *Client) postJSON(ctx context.Context, path string, body, into any) error {
+	b, err := json.Marshal(body)
+	if err == nil {
+		b, err = c.speak(ctx, path, "application/json", b)
+	}
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(b, into)
+}
+
+// awaitInquiry waits until the node shows an inquiry as open, with at least a number of exhibits.
+func (c *Client) awaitInquiry(ctx context.Context, path string, exhibits int) error {
+	return await(ctx, "the inquiry and its exhibits", func() (bool, error) {
+		b, err := c.ask(ctx, http.MethodGet, c.Operator, path, nil, nil)
+		if err != nil {
+			return false, err
+		}
+		k, err := decode[api.Case](c, path, b)
+		return err == nil && k.State == treaty.InquiryOpen && len(k.Exhibits) >= exhibits, err
+	})
+}
+
+func (c *Client) addExhibit(ctx context.Context, path string, x exhibitFile) (id treaty.Hash, err error) {
+	if err := c.awaitInquiry(ctx, path, 0); err != nil {
+		return id, err
+	}
+	if _, err := c.speak(ctx, "/v1/exhibit-files", "application/octet-stream", []byte(x.content)); err != nil {
+		return id, err
+	}
+	x.File = treaty.HashOf([]byte(x.content))
+	var receipt api.Receipt
+	err = c.postJSON(ctx, path+"/exhibits", x.Add, &receipt)
+	return receipt.Exhibit, err
+}
+
+// determine has the node fetch the exhibits from its peers, and sign a determination.
+func (c *Client) determine(ctx context.Context, path string, d api.Determine) error {
+	if err := c.awaitInquiry(ctx, path, len(d.Exhibits)); err != nil {
+		return err
+	}
+	err := await(ctx, "the exhibits' files", func() (bool, error) {
+		var files []api.FileStatus
+		err := c.postJSON(ctx, path+"/fetch", api.Fetch{Exhibits: d.Exhibits}, &files)
+		return !slices.ContainsFunc(files, func(s api.FileStatus) bool { return !s.Held() }), err
+	})
+	if err != nil {
+		return err
+	}
+	return c.postJSON(ctx, path+"/determinations", d, new(api.Receipt))
+}
+
+// awaitDecision returns an inquiry's verdict once the node's public listener shows it.
+func (c *Client) awaitDecision(ctx context.Context, inquiry treaty.Hash) (s Sighting, err error) {
+	err = await(ctx, "the verdict", func() (bool, error) {
+		list, err := c.Verdicts(ctx)
+		i := slices.IndexFunc(list, func(v observe.VerdictView) bool { return v.Verdict.Inquiry == inquiry })
+		if i >= 0 {
+			s = Sighting{VerdictView: list[i], From: c.Nation}
+		}
+		return i >= 0, err
+	})
+	return s, err
+}
