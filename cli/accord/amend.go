@@ -26,7 +26,8 @@ func amendCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
 		Description: "Without cards it writes the terms in force into the template, to be edited.\n" +
 			"With cards or --keep-members it drafts the successor from the template, or\n" +
 			"from the terms in force if there is none, and says what changes. Each member\n" +
-			"then runs truceline node change.",
+			"then runs truceline node change.\n\n" +
+			"In place of the URL, give your node's folder to get the newest rules that all\nmembers support.",
 		Flags: []ucli.Flag{
 			term.Text("template", "successor-template.yaml", "the template `FILE`"), out("successor.yaml", "the draft (`FILE`)"),
 			term.Text("from-time", "", "when it takes over, as 2027-03-01T00:00:00Z (`TIME`; default: in two weeks)"),
@@ -78,9 +79,7 @@ func accordAmend(c *ucli.Context) error {
 func draftSuccessor(c *ucli.Context, before *treaty.Accord) (*drafted, error) {
 	template, err := term.ReadFile(c.String("template"), treaty.MaxAccordFile)
 	if errors.Is(err, fs.ErrNotExist) && !c.IsSet("template") {
-		var at treaty.Time
-		at, err = takeoverTime(c, before)
-		template = treaty.FormatAccordTerms(before.Successor(at), nil)
+		template, err = unchangedTerms(c, before)
 	}
 	if err != nil {
 		return nil, err
@@ -97,6 +96,19 @@ func draftSuccessor(c *ucli.Context, before *treaty.Accord) (*drafted, error) {
 		return nil, err
 	}
 	return d, term.BadInput(d.accord.Check())
+}
+
+// unchangedTerms returns the template of a successor with the terms in force. It has at least rules 2, so that members
+// can keep their keys, and newer rules only if all members support them.
+func unchangedTerms(c *ucli.Context, before *treaty.Accord) ([]byte, error) {
+	at, err := takeoverTime(c, before)
+	if err != nil {
+		return nil, err
+	}
+	next, oldest := before.Successor(at), *before
+	oldest.Policy.Rules = max(before.Policy.Rules, 2)
+	_, err = rulesForAll(c, next, &oldest, c.Args().First())
+	return treaty.FormatAccordTerms(next, nil), err
 }
 
 // stayingMembers returns the members that need no card.
@@ -181,7 +193,7 @@ func amendTemplate(c *ucli.Context, before *treaty.Accord) error {
 
 // accordInForce reads the accord that a file has, or that a running node serves.
 func accordInForce(c *ucli.Context, at string) (*treaty.Accord, error) {
-	if !strings.Contains(at, "://") {
+	if !strings.Contains(at, "://") && !isNodeFolder(at) {
 		net, err := document.ReadNetwork(at)
 		if err != nil {
 			return nil, err

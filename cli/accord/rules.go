@@ -1,11 +1,14 @@
 package accord
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/client"
+	"truceline/cli/nodedir"
 	"truceline/cli/term"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -36,9 +39,10 @@ func rulesForAll(c *ucli.Context, next, before *treaty.Accord, at string) (older
 	if newest <= before.Policy.Rules {
 		return nil, nil
 	}
-	if !strings.Contains(at, "://") {
+	// The server of a public log withholds the members' versions.
+	if canAsk := isNodeFolder(at) || strings.Contains(at, "://") && !before.Policy.HasPublicLog(); !canAsk {
 		next.Policy.Rules = before.Policy.Rules
-		term.Note(c, "It keeps rules %d. For rules %d name a node's URL in place of %s: "+
+		term.Note(c, "It keeps rules %d. For rules %d name your node's folder in place of %s: "+
 			"the node knows which rules the members support.\n", before.Policy.Rules, newest, at)
 		return nil, nil
 	}
@@ -56,4 +60,9 @@ func rulesForAll(c *ucli.Context, next, before *treaty.Accord, at string) (older
 			next.Policy.Rules, newest, term.Join(older))
 	}
 	return older, nil
+}
+
+func isNodeFolder(path string) bool {
+	_, err := os.Stat(filepath.Join(path, nodedir.NodeFile))
+	return err == nil
 }
