@@ -66,11 +66,20 @@ func network(ts *testscript.TestScript, _ bool, nations []string) {
 	}
 }
 
-// older sets OLDER to the program of the oldest release that works beside this one.
-func older(ts *testscript.TestScript, _ bool, _ []string) {
+// older [COMMIT] sets OLDER to the program of a release, by default the oldest that works beside this one. It builds
+// the program unless the variable TRUCELINE_PROGRAM_COMMIT names it.
+func older(ts *testscript.TestScript, _ bool, args []string) {
+	commit := fullset.OldestBeside
+	if len(args) > 0 {
+		commit = args[0]
+	}
+	if program := os.Getenv("TRUCELINE_PROGRAM_" + commit); program != "" {
+		ts.Setenv("OLDER", program)
+		return
+	}
 	dir := ts.MkAbs("older")
 	ts.Check(os.Mkdir(dir, 0o755))
-	program, err := fullset.Build(fullset.OldestBeside, dir)
+	program, err := fullset.Build(commit, dir)
 	ts.Check(err)
 	ts.Setenv("OLDER", program)
 }
