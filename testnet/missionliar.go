@@ -62,7 +62,8 @@ func (l *liar) Run(ctx context.Context, api node.AdversaryAPI) error {
 }
 
 func (l *liar) accuse(ctx context.Context, api node.AdversaryAPI, shot feed.Event, cites treaty.Cites) error {
-	r, err := api.Submit(ctx, &treaty.Incident{Time: shot.Time, Position: shot.Position, Class: shot.Class, Cites: cites})
+	incident := &treaty.Incident{Time: shot.Time, Position: shot.Position, Class: shot.Class, Cites: cites}
+	r, err := api.Submit(ctx, incident)
 	if err != nil {
 		return err
 	}

@@ -97,7 +97,9 @@ func TestStrikeFallsWithOverturnedPassage(t *testing.T) {
 		s.Flights = []feed.FlightSpec{{
 			ID: "missile", Kind: feed.FlyerMissile, SpeedMS: 240, Side: "A", At: 10 * time.Second, Strikes: true,
 			Path: []feed.FlightPoint{
-				{AlongKm: 11, OffM: 7000, HeightM: 90}, {AlongKm: 11, OffM: -900, HeightM: 90}, {AlongKm: 11, OffM: -1200},
+				{AlongKm: 11, OffM: 7000, HeightM: 90},
+				{AlongKm: 11, OffM: -900, HeightM: 90},
+				{AlongKm: 11, OffM: -1200},
 			},
 		}}
 		night := must(s.Play(w.Net.Nations()))
