@@ -39,11 +39,10 @@ func DemoCommand() *ucli.Command {
 				Name: "speed", Value: 20,
 				Usage: "speed factor of the sensor clock; it slows down while verdicts are pending",
 			},
-			&ucli.StringFlag{
-				Name: "scenario", Value: scenarios.Default, DefaultText: "mission, or night as described above",
-				Usage: "built-in scenario or YAML file; raid: the night with a drone strike and air defence; " +
-					"escalation: two weeks in which breaches come to the governments",
-			},
+			term.Text("scenario", scenarios.Default,
+				"built-in scenario or YAML file; mission: what demo plays without flags; "+
+					"raid: the night with a drone strike and air defence; "+
+					"escalation: two weeks in which breaches come to the governments"),
 			term.Text("dir", "", "keep the network's files in this folder"),
 			&ucli.BoolFlag{
 				Name: "alone", Hidden: true,
