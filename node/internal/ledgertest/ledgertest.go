@@ -79,7 +79,8 @@ func Must[T any](value T, err error) T {
 
 // Open opens the store and the ledger on FS. The caller must have closed DB.
 func (w *World) Open() {
-	w.DB = Must(pebble.Open("db", &pebble.Options{FS: w.FS, Logger: quiet{}}))
+	// The writer of the default format pools channels, which must not leave a synctest bubble.
+	w.DB = Must(pebble.Open("db", &pebble.Options{FS: w.FS, Logger: quiet{}, FormatMajorVersion: pebble.FormatNewest}))
 	w.Ledger = Must(ledger.Open(w.LedgerConfig()))
 }
 
