@@ -67,10 +67,11 @@ func judgeNight(s *feed.Scenario) (judged []events.Judged, truth map[string]*fee
 
 // joins compares events with the truth.
 type joins struct {
-	verdicts, events, causes       int // a cause is a weapon or flyer with a verdict
-	breachEvents, breachCauses     int // these differ if one cause leads two events
-	links, wrongWeapon, wrongParty int // members other than the lead
-	hits, hitsJoined               int // impacts and strikes whose weapon or flyer has a verdict too
+	verdicts, events, causes   int // a cause is a weapon or flyer with a verdict
+	breachEvents, breachCauses int // these differ if one cause leads two events
+	links, wrongParty          int // members other than the lead
+	neighbours, wrongWeapon    int // links to another weapon, which acted at the same place or elsewhere
+	hits, hitsJoined           int // impacts and strikes whose weapon or flyer has a verdict too
 }
 
 func (n *joins) add(t *testing.T, s *feed.Scenario) {
@@ -93,6 +94,14 @@ func (n *joins) add(t *testing.T, s *feed.Scenario) {
 			n.breachEvents++
 			breached[cause(lead)] = true
 		}
+		atLead := map[string]bool{} // a barrage is all fire from one place, whichever weapons stand there
+		for _, m := range e.Members {
+			if act := truth[m.ID.String()]; act != nil && lead != nil {
+				plane := treaty.PlaneAt(lead.Position)
+				northCm, eastCm := plane.Offset(act.Position)
+				atLead[cause(act)] = atLead[cause(act)] || northCm*northCm+eastCm*eastCm <= 70_000*70_000
+			}
+		}
 		for _, m := range e.Members {
 			act := truth[m.ID.String()]
 			if act == nil || lead == nil {
@@ -100,7 +109,8 @@ func (n *joins) add(t *testing.T, s *feed.Scenario) {
 			}
 			same := cause(act) == cause(lead)
 			count(&n.links, act != lead)
-			count(&n.wrongWeapon, !same)
+			count(&n.neighbours, !same && atLead[cause(act)])
+			count(&n.wrongWeapon, !same && !atLead[cause(act)])
 			count(&n.wrongParty, act.Party != lead.Party)
 			count(&n.hits, isHit(act) && launched[cause(act)])
 			count(&n.hitsJoined, isHit(act) && same && e.From != nil && e.Hit != nil)
