@@ -42,7 +42,8 @@ func TestBothPartiesEvents(t *testing.T) {
 		exits(t, 0, "consultation", "export", id.String(), "--out", folder, "--from", node)
 		listed := exits(t, 0, "verdict", "list", "--events", "--since", c.at.Date(), "--from", node)
 		for _, out := range []string{listed, exits(t, 0, "consultation", "verify", folder)} {
-			contains(t, strings.Join(strings.Fields(out), " "), "breaches by A 1 (1 measured", "breaches by B 2 (2 measured")
+			contains(t, strings.Join(strings.Fields(out), " "),
+				"breaches by A 1 (1 measured", "breaches by B 2 (2 measured")
 		}
 		for line := range strings.SplitSeq(listed+exits(t, 0, "verdict", "list", "--from", node), "\n") {
 			if len(line) > 100 {
@@ -69,7 +70,8 @@ func TestBothPartiesEvents(t *testing.T) {
 		refused("must begin by", func(dir string) {
 			remove(t, dir, "period/verdicts.bundle")
 			for _, ending := range []string{".entry", ".tlog-proof"} {
-				edit(t, dir+"/period/since"+ending, func([]byte) []byte { return must(os.ReadFile(dir + "/complete/until" + ending)) })
+				until := must(os.ReadFile(dir + "/complete/until" + ending))
+				edit(t, dir+"/period/since"+ending, func([]byte) []byte { return until })
 			}
 		})
 	}

@@ -99,7 +99,8 @@ func (c *checked) countBefore(p *Proven, latest treaty.Time) (*treaty.HourlyCoun
 	}
 	_, count, err := c.hourlyCount(*p)
 	if err == nil && count.LedgerTime > latest {
-		err = fmt.Errorf("%w: the proof begins at %s, and must begin by %s", treaty.ErrMalformed, count.LedgerTime, latest)
+		err = fmt.Errorf("%w: the proof begins at %s, and must begin by %s", treaty.ErrMalformed,
+			count.LedgerTime, latest)
 	}
 	return count, err
 }

@@ -99,7 +99,8 @@ func showTotals(c *ucli.Context, t *events.Totals) {
 		code := term.Printable(string(p.Party))
 		breaches = append(breaches, []string{"breaches by " + code, p.ByBasis()})
 		if p.Crossings > 0 {
-			crossings = append(crossings, []string{"crossings from " + code, fmt.Sprint(p.Crossings, ", accusing nobody")})
+			crossings = append(crossings,
+				[]string{"crossings from " + code, fmt.Sprint(p.Crossings, ", accusing nobody")})
 		}
 	}
 	rows := append(breaches, crossings...)

@@ -81,7 +81,8 @@ func showVerdicts(c *ucli.Context, all *view.VerdictList) error {
 		term.Note(c, "There are older verdicts: see --limit.\n")
 	}
 	if c.Command.Name == "list" && c.String("policy") == "" {
-		term.Note(c, "This is what one node says, and it may leave verdicts out: --policy FILE checks the whole ledger.\n")
+		term.Note(c, "This is what one node says, and it may leave verdicts out: "+
+			"--policy FILE checks the whole ledger.\n")
 	}
 	return nil
 }

@@ -17,8 +17,9 @@ func Command() *ucli.Command {
 		Name: "verdict", Usage: "list, export and verify verdicts", Subcommands: []*ucli.Command{
 			{
 				Name: "list", Usage: "list FINAL verdicts, newest first", ArgsUsage: "[ENTRY...]", Action: verdictList,
-				Description: "With --events the command joins verdicts into events, such as a barrage with its impacts " +
-					"or a drone's crossing with its strike. With --since it also counts the events of up to 62 days.\n\n" +
+				Description: "With --events the command joins verdicts into events, such as a barrage with its " +
+					"impacts or a drone's crossing with its strike. With --since it also counts the events " +
+					"of up to 62 days.\n\n" +
 					"With --barrages the command prints one line for each barrage: fire of one kind from one " +
 					"place, without a pause of five minutes. It also marks barrages that may be the impacts of " +
 					"another. This grouping is a reading aid, not a finding. Given ENTRY files, the command " +
@@ -27,7 +28,9 @@ func Command() *ucli.Command {
 					from, &ucli.BoolFlag{Name: "barrages", Usage: "group the verdicts into barrages"},
 					&ucli.BoolFlag{Name: "events", Usage: "join the verdicts into events"},
 					&ucli.BoolFlag{Name: "wide", Usage: "show whole ids and the likelihood"},
-					&ucli.IntFlag{Name: "limit", Value: 50, Usage: "list at most `N` verdicts or events; 2000 with --barrages"},
+					&ucli.IntFlag{
+						Name: "limit", Value: 50, Usage: "list at most `N` verdicts or events; 2000 with --barrages",
+					},
 					term.Text("policy", "", "verify the whole ledger against this policy or founding document (`FILE`), so that the node "+
 						"cannot omit a verdict"),
 					term.Text("checkpoint", "", "`FILE` that remembers the largest ledger seen with --policy (default ACCORD.checkpoint in this folder)"), term.JSONFlag(),

@@ -115,7 +115,7 @@ var histories = []struct {
 		w := n.gun("w", 0, 6, "")
 		w.Amends, w.Withdrawn = idOf("g"), true
 	}},
-	{"an inquiry blames one round on the other party", "g1 breach B inquiry: q; g2 breach A measured: g2 g3", func(n *night) {
+	{"an inquiry blames B for a round", "g1 breach B inquiry: q; g2 breach A measured: g2 g3", func(n *night) {
 		for i := range 3 {
 			n.gun(fmt.Sprint("g", i+1), 20*i, 6, "A")
 		}
@@ -132,7 +132,7 @@ var histories = []struct {
 		n.gun("g", 0, 6, "A")
 		n.gun("p", 20, 6, "").Outcome = treaty.NoBreach
 	}},
-	{"a strike and a homecoming", "c breach A presumed: c s hurt=1; out crossing: out; home crossing: home", func(n *night) {
+	{"a homecoming", "c breach A presumed: c s hurt=1; out crossing: out; home crossing: home", func(n *night) {
 		n.crossing("c", 0, "A", "B")
 		n.crossing("out", 5, "A", "B")
 		n.strike("s", 90, "c")

@@ -17,7 +17,7 @@ func (g *groups) joinFire() {
 		}
 	}
 	incidents := slices.DeleteFunc(barrage.Of(fire), func(i barrage.Incident) bool { return i.Check() != nil })
-	// Sound often mistakes one heavy weapon for another, so the class must neither split a barrage nor exclude a landing.
+	// Sound can confuse heavy weapons, so the class must neither split a barrage nor exclude a landing.
 	for i := range incidents {
 		if treaty.ClassLaunch.Covers(incidents[i].Class) {
 			incidents[i].Class = treaty.ClassLaunch

@@ -84,7 +84,8 @@ func (p *page) compare() *comparison {
 }
 
 func (p *page) eventCard(e *events.Event) card {
-	k := card{Title: p.minute(e.Time) + " · " + p.Text("kind."+kindOf(e.Class)), Tags: p.texts("basis." + e.Basis.String())}
+	k := card{Title: p.minute(e.Time) + " · " + p.Text("kind."+kindOf(e.Class))}
+	k.Tags = p.texts("basis." + e.Basis.String())
 	addEnd := func(key string, end *events.End) {
 		if end == nil {
 			return
@@ -163,7 +164,8 @@ func (p *page) subjectOf(id treaty.Hash) string {
 	}
 	for _, j := range p.Period.Verdicts {
 		if v := j.Verdict; id == j.ID || id == v.Incident || id == v.Inquiry {
-			return p.Text("reply.verdict", "id", j.ID.Short(), "time", p.minute(v.Time), "place", p.shortPlace(v.Position))
+			return p.Text("reply.verdict", "id", j.ID.Short(), "time", p.minute(v.Time),
+				"place", p.shortPlace(v.Position))
 		}
 	}
 	return ""

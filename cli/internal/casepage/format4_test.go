@@ -42,7 +42,9 @@ func addPeriod(c *Case, seed uint64) {
 		rounds, depth := r.IntN(4), 3+r.IntN(9)
 		for range rounds {
 			at = at.Add(time.Duration(10+r.IntN(340)) * time.Second)
-			add(treaty.Verdict{Time: at.Add(35 * time.Second), Position: behind(-2), Class: treaty.ClassImpact, Ground: enemy})
+			add(treaty.Verdict{
+				Time: at.Add(35 * time.Second), Position: behind(-2), Class: treaty.ClassImpact, Ground: enemy,
+			})
 			last = add(treaty.Verdict{
 				Time: at, Position: behind(depth), Party: oneOf(r, party, party, ""), Ground: party,
 				Class: oneOf(r, treaty.ClassArtillery, treaty.ClassMortar),

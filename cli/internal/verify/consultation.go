@@ -19,8 +19,8 @@ func Consultation() *ucli.Command {
 		Action: verifyConsultation,
 		Description: "It shows that a quorum signed all of it, and that exactly these breaches met the triggers:\n" +
 			"none was left out or put in.\n" +
-			"It fails if an entry, or a verdict on either party, is missing up to the time that it states, or if " + casefolder.PageName +
-			" was altered.\n" +
+			"It fails if an entry, or a verdict on either party, is missing up to the time that it states, or if " +
+			casefolder.PageName + " was altered.\n" +
 			"The result depends on the policy. Compare its fingerprint with a source that you trust, or " +
 			"give the founding document.",
 		Flags: trustFlags(),

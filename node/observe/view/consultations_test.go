@@ -73,7 +73,10 @@ func TestConsultations(t *testing.T) {
 			!slices.Equal(a.Silent, []treaty.Nation{"DNK"}) {
 			t.Errorf("%s: %+v", when, a)
 		}
-		want := []view.Reply{{Party: "A", Text: "We did not.", Nations: []treaty.Nation{"AUT", "BEL", "CZE"}}}
+		want := []view.Reply{{
+			Party: "A", Text: "We did not.", Nations: []treaty.Nation{"AUT", "BEL", "CZE"},
+			Filings: []uint64{31, 33, 35},
+		}}
 		if !reflect.DeepEqual(a.Replies, want) {
 			t.Errorf("%s: replies %+v", when, a.Replies)
 		}

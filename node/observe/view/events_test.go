@@ -16,7 +16,9 @@ import (
 )
 
 // judgeAt has the nations judge an act just after a time, and returns the incident. An empty party is INCONCLUSIVE.
-func judgeAt(w *observetest.World, at treaty.Time, class treaty.EventClass, party treaty.Party, lat float64) treaty.Hash {
+func judgeAt(
+	w *observetest.World, at treaty.Time, class treaty.EventClass, party treaty.Party, lat float64,
+) treaty.Hash {
 	w.Advance(at.Sub(w.Now))
 	w.Window, w.Class = treaty.WindowOf(w.Now, w.Net.Accord.Policy.Window()), class
 	finding := treaty.Breach
@@ -48,7 +50,8 @@ func TestEvents(t *testing.T) {
 			t.Fatalf("the days have %d and %d breaches", breaches(first), breaches(second))
 		}
 		for _, k := range w.Net.Nations()[:2] {
-			w.Submit(k, (&treaty.Harm{Numbers: treaty.HarmNumbers{Hurt: new(uint32(3))}, Source: "own-medics"}).Remark(round))
+			harm := treaty.Harm{Numbers: treaty.HarmNumbers{Hurt: new(uint32(3))}, Source: "own-medics"}
+			w.Submit(k, harm.Remark(round))
 		}
 		w.Publish()
 		e := observetest.Get[view.Event](t, w, "/v1/events/"+round.String(), 200)
@@ -67,11 +70,14 @@ func TestEvents(t *testing.T) {
 			rows := ledgertest.Must(csv.NewReader(strings.NewReader(body("/v1/events.csv?" + query))).ReadAll())
 			points := observetest.Get[struct{ Features []any }](t, w, "/v1/events.geojson?"+query, 200).Features
 			entries := strings.Count(body("/v1/events.atom?"+query), "Decided when 3 of 4 nations had agreed.")
-			if got := [4]int{len(list(query).Events), len(rows) - 1, len(points), entries}; got != [4]int{want, want, want, want} {
+			got := [4]int{len(list(query).Events), len(rows) - 1, len(points), entries}
+			if got != [4]int{want, want, want, want} {
 				t.Errorf("%s: JSON, CSV, GeoJSON and Atom have %v events, want %d", query, got, want)
 			}
 		}
-		for _, query := range []string{"origin=C", "basis=proven", "month=12", "month=2020-01&from=2020-01-02", "status=x"} {
+		for _, query := range []string{
+			"origin=C", "basis=proven", "month=12", "month=2020-01&from=2020-01-02", "status=x",
+		} {
 			observetest.Get[any](t, w, "/v1/events?"+query, 400)
 		}
 		observetest.Get[any](t, w, "/v1/events/"+treaty.Hash{1}.String(), 404)
