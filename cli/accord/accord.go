@@ -32,7 +32,7 @@ func Command() *ucli.Command {
 				Name: "init", Usage: "write a template of an accord and its line", Action: accordInit,
 				Flags: []ucli.Flag{
 					term.Text("dir", ".", "`FOLDER` to write to"), term.Text("name", "A made-up line", "the accord's `NAME`"),
-					term.Text("origin", "line.example/1", "the ledger's `NAME` for observers, without the EXERCISE"),
+					term.Text("origin", "line.example/1", "the ledger's `NAME` without the prefix EXERCISE"),
 					term.Text("pack", defaultPack, "the `RULES` to begin with: "+strings.Join(packs.Names(), ", ")),
 					term.Text("watchers", "", "the `NATIONS` whose evidence counts, such as POL,NOR,TUR,CAN"),
 					&ucli.BoolFlag{Name: "flights", Usage: "add clauses on drones, missiles and air defence"},
@@ -86,7 +86,7 @@ func Command() *ucli.Command {
 			{
 				Name: "merge", Usage: "gather signatures into the founding document", ArgsUsage: "SIGNATURE...",
 				Action: accordMerge,
-				Flags:  []ucli.Flag{term.Text("accord", "accord.yaml", "the accord `FILE`"), out("founding.cbor", "the document; signatures in it already are kept (`FILE`)"), term.JSONFlag()},
+				Flags:  []ucli.Flag{term.Text("accord", "accord.yaml", "the accord `FILE`"), out("founding.cbor", "the founding document; existing signatures are kept (`FILE`)"), term.JSONFlag()},
 			},
 			verify.Accord(),
 			{

@@ -19,9 +19,9 @@ import (
 
 func planCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "plan", Usage: "predict what a layout of sensors gives, offline",
+		Name: "plan", Usage: "predict the accuracy of a sensor layout, offline",
 		ArgsUsage: "ACCORD|TEMPLATE|FOUNDING SENSORS.csv",
-		Description: "Plays made-up shots along the line to the real judge. SENSORS.csv has a row\n" +
+		Description: "Simulates shots along the line, and judges them. SENSORS.csv has a row\n" +
 			"for each sensor, with the columns nation, lat and lon in decimal degrees, and\n" +
 			"optionally kind (microphone, array, weapon radar) and classifier (yes, no).\n" +
 			"Keep the result secret: it shows where fire goes unheard.",

@@ -23,7 +23,7 @@ func planCommand() *ucli.Command {
 			&ucli.IntFlag{Name: "sensors", Value: 3, Usage: "the number of microphones to place, 1 to 20"},
 			term.Text("hears", "9km", "the range at which a microphone hears a howitzer (`LENGTH`)"),
 			term.Text("dir", "", "the node's `FOLDER`"), term.Text("operator", "", "the node's operator `ADDRESS`"),
-			term.Text("svg", "", "also draw the holes and the proposed places on a map in `FILE`"), term.JSONFlag(),
+			term.Text("svg", "", "also draw the gaps and the proposed places on a map in `FILE`"), term.JSONFlag(),
 		},
 	}
 }

@@ -15,8 +15,8 @@ import (
 
 func showCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "show", Usage: "show an inquiry's exhibits, arithmetic and votes", ArgsUsage: "INQUIRY",
-		Description: "The arithmetic covers the files that this node holds: run truceline inquiry get first.",
+		Name: "show", Usage: "show an inquiry's exhibits, calculations and votes", ArgsUsage: "INQUIRY",
+		Description: "The calculations cover the files that this node holds: run truceline inquiry get first.",
 		Flags:       nodeFlags(),
 		Action: func(c *ucli.Context) error {
 			s, err := connect(c, 1, 1, "one inquiry's id")

@@ -25,7 +25,7 @@ func MisbehaviourCommand() *ucli.Command {
 				Flags: []ucli.Flag{from, term.JSONFlag()},
 			},
 			{
-				Name: "show", Usage: "show one", ArgsUsage: "ID", Action: misbehaviourShow,
+				Name: "show", Usage: "show one proof of misbehaviour", ArgsUsage: "ID", Action: misbehaviourShow,
 				Flags: []ucli.Flag{from, term.JSONFlag()},
 			},
 			verify.Misbehaviour(),

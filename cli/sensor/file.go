@@ -41,7 +41,7 @@ func formatFlags() []ucli.Flag {
 		term.Text("format", "auto", "the format's `NAME` (see truceline sensor sources), or auto to detect it"),
 		term.Text("options", "", "options of the format, as in node.yaml: {name: value} (`YAML`)"),
 		&ucli.UintFlag{Name: "port", Usage: "in a network capture, read only datagrams to port `N`"},
-		term.Text("at", "", "where a live-fire recording is laid: `LAT,LON` of the surveyed shooter"),
+		term.Text("at", "", "where to place a live-fire recording: `LAT,LON` of the surveyed shooter"),
 	}
 }
 

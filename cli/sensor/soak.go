@@ -21,9 +21,9 @@ func soakCommand() *ucli.Command {
 		Flags: []ucli.Flag{
 			&ucli.IntFlag{Name: "hours", Value: 24, Usage: "virtual hours"},
 			&ucli.IntFlag{Name: "nations", Value: 7, Usage: "how many nations share the line"},
-			&ucli.IntFlag{Name: "sensors", Value: 10_000, Usage: "of all nations together"},
-			&ucli.IntFlag{Name: "detections", Value: 3_000_000, Usage: "of all nations over all hours"},
-			term.Text("dir", "", "folder on the disk to use, some 1 KB a detection (default: where temporary files go)"),
+			&ucli.IntFlag{Name: "sensors", Value: 10_000, Usage: "the number of sensors of all nations"},
+			&ucli.IntFlag{Name: "detections", Value: 3_000_000, Usage: "the total number of detections"},
+			term.Text("dir", "", "folder on the disk to use, some 1 KB a detection (default: the temporary folder)"),
 			term.JSONFlag(),
 		},
 		Action: runSoak,

@@ -42,7 +42,7 @@ func campaignCommand() *ucli.Command {
 			term.Text("logs", "campaign-logs", "folder for the output of runs that fail"),
 			&ucli.BoolFlag{
 				Name: "alone", Hidden: true,
-				Usage: "do the one run in this process; campaign starts itself so",
+				Usage: "for internal use: do one run in this process",
 			},
 			term.JSONFlag(),
 		},

@@ -98,7 +98,7 @@ func Command() *ucli.Command {
 				func(_ context.Context, p *testnet.Processes, s testnet.Seat) error {
 					return p.Pause(s)
 				}),
-			one("resume", "let paused nodes go on", func(_ context.Context, p *testnet.Processes, s testnet.Seat) error {
+			one("resume", "resume paused nodes", func(_ context.Context, p *testnet.Processes, s testnet.Seat) error {
 				return p.Resume(s)
 			}),
 			{
@@ -119,7 +119,7 @@ func Command() *ucli.Command {
 					},
 					&ucli.IntFlag{Name: "every", Value: 1, Usage: "play only every n-th test"}, line, party,
 					term.Text("dir", "", "keep the networks' files in this folder"),
-					&ucli.BoolFlag{Name: "shots", Usage: "a line for every shot and verdict"}, term.JSONFlag(),
+					&ucli.BoolFlag{Name: "shots", Usage: "print a line for every shot and verdict"}, term.JSONFlag(),
 				},
 			},
 		},
