@@ -33,6 +33,7 @@ require (
 	github.com/veraison/go-cose v1.3.0 // signatures that sensors make
 	github.com/xuri/excelize/v2 v2.11.0 // XLSX of observers: formats, merged cells; sensorio/observer bounds a workbook before it is read
 	golang.org/x/crypto v0.57.0 // keys behind the ssh-agent protocol (ssh/agent)
+	golang.org/x/image v0.38.0 // fonts for the pictures of link previews; the Go project
 	golang.org/x/mod v0.42.0 // Merkle tree and signed notes
 	golang.org/x/sync v0.23.0 // groups of goroutines
 	golang.org/x/sys v0.49.0 // processes, disks and sockets of Linux

@@ -78,6 +78,8 @@ type Config struct {
 	Basemap *basemap.Map
 	// Places names places for observers; nil: the built-in list.
 	Places *gazetteer.List
+	// DataLicence states on the public pages under which terms their data may be reused.
+	DataLicence string
 	// Silence maps a source's id to its longest silence without an alarm, on the sensor clock; 0 means no limit. The
 	// default is 15 minutes for live sources, and for PushID if it is the only source. Others have no limit.
 	Silence map[string]time.Duration

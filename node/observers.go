@@ -38,7 +38,7 @@ func forPublic(o *observers) *observe.Server  { return o.public }
 
 // openObservers makes the servers. shared is their configuration, but for what depends on the audience.
 func openObservers(c *Config, l *ledger.Ledger, shared observe.Config) (o observers, err error) {
-	shared.Places = c.Places
+	shared.Places, shared.Licence = c.Places, c.DataLicence
 	shared.Founding, shared.Basemap, shared.HideSensors = c.Founding, c.Basemap, c.HideSensors
 	shared.TrustedProxies, shared.PerSecond = c.TrustedProxies, c.ObserversPerSecond
 	open := func(cfg observe.Config, who audience) (*observe.Server, error) {

@@ -42,7 +42,7 @@ func inheritSettings(f *nodefile.File, dir, before string, next *founding) error
 	}
 	f.Review, f.Clock, f.Timing, f.LogLevel, f.TrustedProxies = f.Review || old.Review, old.Clock, old.Timing,
 		old.LogLevel, old.TrustedProxies
-	f.Sensors, f.Adversary = old.Sensors, old.Adversary
+	f.Sensors, f.Adversary, f.DataLicence = old.Sensors, old.Adversary, old.DataLicence
 	if f.Alerts = old.Alerts; f.Alerts != nil && f.Alerts.HeaderFile != "" {
 		f.Alerts.HeaderFile, err = nodedir.Relative(dir, term.Beside(before, f.Alerts.HeaderFile))
 	}

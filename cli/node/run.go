@@ -128,7 +128,7 @@ func nodeConfig(dir string, f *nodefile.File, log *slog.Logger) (node.Config, er
 	}
 	cfg.Silence, cfg.HideSensors, cfg.EvidenceCopy = f.Silence, public.HideSensors, public.EvidenceCopy
 	cfg.ArchiveDir, cfg.KeepSeals = public.ArchiveDir, public.KeepSeals
-	cfg.KeysPresent, cfg.Places = keysPresent(cfg.KeysAt), public.Places
+	cfg.KeysPresent, cfg.Places, cfg.DataLicence = keysPresent(cfg.KeysAt), public.Places, public.DataLicence
 	if cfg.Receivers, err = receivers(dir, f.Alerts); err != nil {
 		return cfg, err
 	}
@@ -167,6 +167,7 @@ func observersConfig(dir string, f *nodefile.File) (cfg node.Config, err error) 
 	if cfg.Places, err = readPlaces(term.Beside(dir, f.Places)); err != nil {
 		return cfg, err
 	}
+	cfg.DataLicence = f.DataLicence
 	cfg.Basemap, err = readBasemap(term.Beside(dir, f.Basemap))
 	return cfg, err
 }

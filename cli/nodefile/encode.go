@@ -100,6 +100,11 @@ func (f *File) Encode() []byte {
 		put("The observers' map: PMTiles or GeoJSON. The built-in map is detailed around Ukraine only.\n"+
 			"basemap: land.pmtiles", nil)
 	}
+	if f.DataLicence != "" {
+		put("The licence of the data, as the public pages state it.", one("data_licence", f.DataLicence))
+	} else {
+		put("The licence of the data, as the public pages state it.\ndata_licence: CC BY 4.0", nil)
+	}
 	if f.Places != "" {
 		put("More place names: CSV with name, lat, lon.", one("places", f.Places))
 	} else {

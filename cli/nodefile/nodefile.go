@@ -64,6 +64,8 @@ type File struct {
 	Basemap string `yaml:"basemap,omitempty"`
 	// A CSV file with further place names.
 	Places string `yaml:"places,omitempty"`
+	// The terms for reusing the data, such as `CC BY 4.0`. The public site states them. Default: none.
+	DataLicence string `yaml:"data_licence,omitempty"`
 	// The file that lists the nation's sensors (docs/integrators/README.md#inventory).
 	Inventory string `yaml:"inventory,omitempty"`
 	// The sensor inputs, besides `POST /v1/detections`.

@@ -3,14 +3,12 @@ package observer
 import (
 	"fmt"
 	"net/http"
-	"net/url"
 	"path"
 	"strings"
 
 	"truceline/internal/words"
 	"truceline/node/observe"
 	"truceline/node/observe/page"
-	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -92,17 +90,33 @@ func (p *Page) dossier(w http.ResponseWriter, r *http.Request) {
 		}
 		said, replies = append(said, page.Records...), page.Replies
 	}
-	d := page.DossierOf(p.cfg.Net, &v, said, replies)
+	d := &page.Dossier{Net: p.cfg.Net, View: v, Records: said, Replies: replies}
 	tree, _ := p.ledger.now()
 	_, _, d.Time = p.ledger.state()
-	d.Size, d.Root, d.From = uint64(tree.N), treaty.Hash(tree.Hash), (&url.URL{Scheme: "http", Host: r.Host}).String()
-	b, err := d.HTML(language(r), true)
+	d.Size, d.Root = uint64(tree.N), treaty.Hash(tree.Hash)
+	p.render(w, r, func(site *page.Site, request *page.Request) (*page.Page, error) { return site.Dossier(request, d) })
+}
+
+// verifier serves the list of verified verdicts.
+func (p *Page) verifier(w http.ResponseWriter, r *http.Request) {
+	p.render(w, r, (*page.Site).Verifier)
+}
+
+func (p *Page) render(
+	w http.ResponseWriter, r *http.Request, build func(*page.Site, *page.Request) (*page.Page, error),
+) {
+	var network view.Network
+	_ = p.ask(r, "/v1/network", &network) // for the licence alone: the page itself reports a silent node
+	site := &page.Site{Net: p.cfg.Net, Licence: network.Licence, Proxied: p.cfg.Address}
+	request := observe.PageRequest(w, r)
+	content, err := build(site, request)
+	var body []byte
+	if err == nil {
+		body, err = site.Render(request, content)
+	}
 	if err != nil {
 		p.fail(w, err)
 		return
 	}
-	w.Header().Set("Content-Security-Policy",
-		"default-src 'none'; style-src "+report.StyleHash()+
-			"; base-uri 'none'; form-action 'none'; frame-ancestors 'none'")
-	plain(w, "text/html; charset=utf-8", b)
+	plain(w, "text/html; charset=utf-8", body)
 }

@@ -14,6 +14,7 @@ import (
 	"io"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 
 	"filippo.io/torchwood"
@@ -125,7 +126,12 @@ func (p *Page) routes() {
 	m.HandleFunc("GET /v1/verdicts.geojson", p.save)
 	m.HandleFunc("GET /verdict/{id}", p.dossier)
 	m.HandleFunc("GET /v1/verdicts.atom", p.elsewhere)
-	m.HandleFunc("GET /report/{day}", p.elsewhere)
+	m.HandleFunc("GET /{$}", p.verifier)
+	m.HandleFunc("GET /verify", p.verifier)
+	for path := range strings.FieldsSeq(`report/ day/ month month/ events event/ verdicts allegation governments
+		consultation/ inquiry/ id/ accords/ preview.png`) {
+		m.HandleFunc("GET /"+path, p.elsewhere)
+	}
 	for _, path := range []string{"/v1/", "/metrics", "/healthz"} {
 		m.HandleFunc("GET "+path, p.word)
 	}
@@ -135,8 +141,7 @@ func (p *Page) routes() {
 func (p *Page) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
 	h.Set("X-Content-Type-Options", "nosniff")
-	h.Set("Content-Security-Policy",
-		"default-src 'self'; connect-src 'self' http: https:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'")
+	h.Set("Content-Security-Policy", observe.PagePolicy)
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set("Cache-Control", "no-cache")
 	p.mux.ServeHTTP(w, r)

@@ -81,13 +81,13 @@ func verdictDossier(c *ucli.Context) error {
 		}
 		said, replies = append(said, page.Records...), page.Replies
 	}
-	d := page.DossierOf(net, &v, said, replies)
+	d := &page.Dossier{Net: net, View: v, Records: said, Replies: replies}
 	if v.Verdict.Basis == treaty.BasisInquiry {
 		var q view.Inquiry
 		if err := cl.Read(c.Context, "/v1/inquiries/"+v.Verdict.Inquiry.String(), &q); err != nil {
 			return err
 		}
-		d.Question, d.Determinations = q.Question, q.Determinations
+		d.Inquiry = &q
 	}
 	checkpoint, err := cl.Get(c.Context, "/checkpoint", treaty.MaxCheckpointNote)
 	if err != nil {
@@ -97,11 +97,11 @@ func verdictDossier(c *ucli.Context) error {
 	if err != nil {
 		return fmt.Errorf("the node's checkpoint does not verify; nothing was written; ask another node: %w", err)
 	}
-	d.Size, d.Root, d.From = uint64(l.Tree.N), treaty.Hash(l.Tree.Hash), cl.Base.String()
+	d.Size, d.Root = uint64(l.Tree.N), treaty.Hash(l.Tree.Hash)
 	if err := d.Time.UnmarshalText([]byte(l.Signed)); err != nil {
 		return term.Unreachable(err)
 	}
-	b, err := d.HTML(in, false)
+	b, err := d.HTML(page.FileRequest(in, cl.Base.String(), "verdict/"+id.String()))
 	if err != nil {
 		return err
 	}
@@ -111,7 +111,7 @@ func verdictDossier(c *ucli.Context) error {
 			return term.BadInput(err)
 		}
 		what := term.Outcome(v.Verdict)
-		if d.Withdrawn {
+		if v.Withdrawn {
 			what += ", WITHDRAWN"
 		}
 		term.Note(c, "%s. This result is valid only if the accord is the network's: "+

@@ -12,6 +12,7 @@ import (
 	"truceline/cli/term"
 	"truceline/internal/outfile"
 	catalogue "truceline/internal/words"
+	"truceline/node/observe/page"
 	"truceline/node/observe/report"
 )
 
@@ -65,11 +66,9 @@ func reportDay(c *ucli.Context) error {
 		if err != nil {
 			return err
 		}
-		if r.Accord = net.Accord; len(r.Front.Days) != report.FrontDays {
-			r.Front = nil
-		}
+		r.Accord = net.Accord
 	}
-	b, err := r.Write(in, format, false)
+	b, err := page.WriteReport(&r, in, format, cl.Base.String())
 	if err != nil {
 		return err
 	}

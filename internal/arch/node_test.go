@@ -36,7 +36,7 @@ var nodeParts = map[string]string{
 	"observe/report":        "",
 	"observe/match":         "observe/report",
 	"observe/view":          "internal/index observe/match observe/report",
-	"observe/page":          "internal/index observe/report observe/view",
+	"observe/page":          "internal/index observe/match observe/report observe/view",
 	"observe/internal/feed": "observe/report observe/view",
 }
 

@@ -1,4 +1,4 @@
-// Package style holds the stylesheet of all live pages. The class of a page's body selects its layout: observer,
+// Package style holds the stylesheet of all live pages. The class of a page's body selects its layout: site,
 // officer or document. Exported case pages are frozen, and have their own.
 package style
 

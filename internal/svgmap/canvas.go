@@ -3,6 +3,7 @@ package svgmap
 import (
 	"fmt"
 	"html"
+	"math"
 	"strings"
 	"unicode/utf8"
 
@@ -34,6 +35,7 @@ type Canvas struct {
 // New returns an empty map.
 func New(p Projection) *Canvas {
 	c := &Canvas{Layout: Layout{Projection: p}, labelled: map[string]bool{}}
+	c.masks = 1000 * int(p.Width)                     // a page can have one map in two widths, and ids must differ
 	c.Reserve(0, p.Height-28, p.Width/5+70, p.Height) // the scale bar
 	c.Reserve(p.Width-45, 0, p.Width, 30)             // the north arrow
 	return c
@@ -56,6 +58,28 @@ func (c *Canvas) Cross(at treaty.Position) {
 	c.Reserve(x-10, y-10, x+10, y+10)
 	c.Printf(`<path d="M%.1f %.1fl14 14m0-14l-14 14" stroke="%s" stroke-width="3"><title>%s</title></path>`,
 		x-7, y-7, Red, Escape(at.String()))
+}
+
+// Mark draws a labelled dot in a party's colour, within the circle of its uncertainty.
+func (c *Canvas) Mark(at treaty.Position, radiusM float64, party int, label string) {
+	x, y := c.Point(at)
+	c.Reserve(x-7, y-7, x+7, y+7)
+	c.Printf(`<g transform="translate(%.1f %.1f)" fill="%s"><circle class="region" r="%.1f" fill-opacity=".15"/>`+
+		`<circle class="mark %s" r="7"/></g>`, x, y, SideColour(party), radiusM*c.Scale, sideClass(party))
+	c.Label(label, x, y, 8, true)
+}
+
+// Arrow draws a path of at least two positions, with a head at its end.
+func (c *Canvas) Arrow(path []treaty.Position, dashed bool) {
+	fromX, fromY := c.Point(path[len(path)-2])
+	x, y := c.Point(path[len(path)-1])
+	dashes := "none"
+	if dashed {
+		dashes = "5 5"
+	}
+	c.Printf(`<g class="arrow" fill="none" stroke="%s"><path d="%s" stroke-dasharray="%s"/>`+
+		`<path d="M-19-6L0 0L-19 6" transform="translate(%.1f %.1f) rotate(%.0f)"/></g>`,
+		Ink, c.Path(path), dashes, x, y, math.Atan2(y-fromY, x-fromX)*180/math.Pi)
 }
 
 // Count draws a number in a circle of a party's colour.

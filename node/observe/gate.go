@@ -33,7 +33,7 @@ func (g *gate) ServeHTTP(inner http.ResponseWriter, r *http.Request) {
 	defer func() { g.requests.count(r, w.code) }()
 	h := w.Header()
 	h.Set("X-Content-Type-Options", "nosniff")
-	h.Set("Content-Security-Policy", "default-src 'self'; connect-src 'self' http: https:; "+noEmbedding)
+	h.Set("Content-Security-Policy", PagePolicy)
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set("Access-Control-Allow-Origin", "*") // everything here is public
 	h.Set("Access-Control-Expose-Headers", "Content-Range, ETag, Retry-After, X-Truceline-Exercise")
@@ -67,8 +67,10 @@ func (g *gate) ServeHTTP(inner http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// noEmbedding ends every Content-Security-Policy.
-const noEmbedding = "base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+// PagePolicy is the Content-Security-Policy of all responses, except the pages that other sites may embed.
+const PagePolicy = embedPolicy + "; frame-ancestors 'none'"
+
+const embedPolicy = "default-src 'self'; connect-src 'self' http: https:; base-uri 'self'; form-action 'self'"
 
 // statusWriter records the status code of a response.
 type statusWriter struct {

@@ -559,9 +559,137 @@ paths:
         "304": {description: Unchanged}
   /:
     get:
-      summary: The page with the map.
+      summary: Today's page. With a filter of /v1/verdicts, the list of verdicts.
       responses:
         "200": {description: HTML, content: {text/html: {}}}
+  /day/{day}:
+    get:
+      summary: The page of a day (YYYY-MM-DD), with its report.
+      parameters:
+        - {name: day, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "200": {description: The page, content: {text/html: {}}}
+        "404": {description: There is no such page, content: {text/html: {}}}
+  /month:
+    get:
+      summary: The page of the current month.
+      parameters:
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "200": {description: The page, content: {text/html: {}}}
+  /month/{month}:
+    get:
+      summary: The page of a month (YYYY-MM).
+      parameters:
+        - {name: month, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "200": {description: The page, content: {text/html: {}}}
+        "404": {description: There is no such page, content: {text/html: {}}}
+  /events:
+    get:
+      summary: The list of events. It takes the filters of /v1/events, and a settlement as place.
+      parameters:
+        - {name: place, in: query, schema: {type: string}}
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "200": {description: The page, content: {text/html: {}}}
+        "400": {description: The form with its mistake, content: {text/html: {}}}
+  /event/{id}:
+    get:
+      summary: The page of the event to which a verdict or an incident belongs.
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "200": {description: The page, content: {text/html: {}}}
+        "404": {description: There is no such page, content: {text/html: {}}}
+  /verdicts:
+    get:
+      summary: The list of verdicts. It takes the filters of /v1/verdicts, and a settlement as place.
+      parameters:
+        - {name: place, in: query, schema: {type: string}}
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "200": {description: The page, content: {text/html: {}}}
+        "400": {description: The form with its mistake, content: {text/html: {}}}
+  /allegation:
+    get:
+      summary: The form for /v1/match, with the answer.
+      parameters:
+        - {name: place, in: query, schema: {type: string}}
+        - {name: day, in: query, schema: {type: string}}
+        - {name: time, in: query, schema: {type: string}}
+        - {name: kind, in: query, schema: {type: string}}
+        - {name: party, in: query, schema: {type: string}}
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "200": {description: The page, content: {text/html: {}}}
+        "400": {description: The form with its mistake, content: {text/html: {}}}
+  /governments:
+    get:
+      summary: Consultations, inquiries, misbehaviour and the nations.
+      parameters:
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "200": {description: The page, content: {text/html: {}}}
+  /consultation/{id}:
+    get:
+      summary: The page of a consultation.
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "200": {description: The page, content: {text/html: {}}}
+        "404": {description: There is no such page, content: {text/html: {}}}
+  /inquiry/{id}:
+    get:
+      summary: The page of an inquiry.
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "200": {description: The page, content: {text/html: {}}}
+        "404": {description: There is no such page, content: {text/html: {}}}
+  /verify:
+    get:
+      summary: The page that verifies verdicts in the browser.
+      parameters:
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "200": {description: The page, content: {text/html: {}}}
+  /embed/{figure}:
+    get:
+      summary: The chart or the map of a day, a month or today, which other sites may frame.
+      parameters:
+        - {name: figure, in: path, required: true, schema: {type: string}}
+        - {name: day, in: query, schema: {type: string}}
+        - {name: month, in: query, schema: {type: string}}
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "200": {description: The page, content: {text/html: {}}}
+        "404": {description: There is no such page, content: {text/html: {}}}
+  /id/{id}:
+    get:
+      summary: Leads to the page of a verdict, an incident, a consultation or an inquiry.
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "302": {description: Location has the page}
+        "404": {description: There is no such page, content: {text/html: {}}}
+  /preview.png:
+    get:
+      summary: The picture for links to an event, a day, a month or today.
+      parameters:
+        - {name: event, in: query, schema: {type: string}}
+        - {name: day, in: query, schema: {type: string}}
+        - {name: month, in: query, schema: {type: string}}
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "200": {description: 1200 by 630 pixels, content: {image/png: {}}}
+        "404": {$ref: "#/components/responses/Problem"}
   /web/:
     get:
       summary: Files of the page (page.css, page.js, icon.svg below this path).
@@ -788,7 +916,7 @@ components:
         names: {type: object, description: The place in words by language, additionalProperties: {type: string}}
     Front:
       type: object
-      description: Pairs of counts are in the order of the accord's parties. Withdrawn and superseded verdicts count nowhere.
+      description: Pairs of counts are in the order of the accord's parties. Each event counts once, and a withdrawn one nowhere.
       required: [day, kinds, days, villages, undecided, killed, hurt, latest, consultations]
       properties:
         day: {type: string, format: date}
@@ -799,8 +927,13 @@ components:
         undecided: {type: integer}
         killed: {type: integer, description: Confirmed}
         hurt: {type: integer, description: Confirmed}
-        latest: {type: array, description: "Six verdicts, with the nations that agree now", items: {type: object}}
+        latest: {type: array, description: "Six events, each with its lead verdict and the nations that agree now", items: {type: object}}
         consultations: {type: array, items: {type: object}}
+        totals: {type: object, description: "Events by party, basis and status"}
+        presumed_days: {type: array, description: The part of days that is presumed, items: {type: array, items: {type: integer}}}
+        since: {type: string, format: date-time, description: The start of the record. The zeros of earlier days mean nothing}
+        weeks: {type: array, description: "For each party, its breaches in the last 7 days and in the 7 before", items: {type: array}}
+        hit: {type: array, description: Impacts and strikes by nearest settlement, items: {type: object}}
         unheard: {type: object, description: Where artillery was covered in less than half of the hours of the last day assessed}
     MatchView:
       type: object
@@ -1234,6 +1367,7 @@ components:
       type: object
       required: [name, origin, exercise, accord, epoch, n, f, quorum, parties, lines, zones, clauses, members, node]
       properties:
+        data_licence: {type: string, description: The operator's terms for reusing the data}
         name: {type: string}
         origin: {type: string}
         exercise: {type: boolean}

@@ -5,12 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"strings"
+	"time"
 
 	"truceline/node/internal/index"
 	"truceline/node/observe/page"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
+	"truceline/treaty"
 )
 
 // pageAPI serves the pages that depend on the log.
@@ -19,13 +22,63 @@ type pageAPI struct {
 	pages *page.Builder
 }
 
-func (a pageAPI) home(w http.ResponseWriter, r *http.Request) error {
-	lang := paramsOf(r).language(w) // an unknown language falls back to the browser's
-	if notModified(w, r, page.Digest().Short()+"-"+indexTag(a.index)+"-"+lang.Code) {
-		return nil
+// PageRequest describes a request for a page. An unknown language falls back to the browser's.
+func PageRequest(w http.ResponseWriter, r *http.Request) *page.Request {
+	p := paramsOf(r)
+	request := &page.Request{Lang: p.language(w), Path: r.URL.EscapedPath()[1:], Query: p.Values}
+	request.Root = "./" + strings.Repeat("../", strings.Count(request.Path, "/"))
+	prefix := ""
+	if location := w.Header().Get("Content-Location"); location != "" { // accordmux has fallen back to this accord
+		prefix = strings.TrimSuffix(location, r.URL.Path)
+		request.Root += prefix[1:] + "/"
+	} else if original, err := url.ParseRequestURI(r.RequestURI); err == nil {
+		prefix = strings.TrimSuffix(original.Path, r.URL.Path)
 	}
-	body, err := a.pages.Home(lang)
-	return writeBody(w, htmlType, body, err)
+	request.Address = (&url.URL{Scheme: cmp.Or(r.URL.Scheme, "http"), Host: r.Host, Path: prefix}).String()
+	return request
+}
+
+// serve responds with a page. People follow these links, so their mistakes get a page too, instead of JSON.
+func (a pageAPI) serve(build func(*page.Request) (*page.Page, error)) handler {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		request, grown, code := PageRequest(w, r), a.index.Grown(), http.StatusOK
+		p, err := build(request)
+		if errors.Is(err, page.ErrIndexBehind) {
+			select {
+			case <-grown:
+				p, err = build(request)
+			case <-time.After(time.Second):
+			}
+		}
+		switch {
+		case errors.As(err, new(view.NotFoundError)):
+			code = http.StatusNotFound
+			p, err = a.pages.Missing(request, err)
+		case err != nil:
+		case p.Invalid:
+			code = http.StatusBadRequest
+		case p.Redirect != "":
+			w.Header().Set("Location", p.Redirect) // http.Redirect would drop the accord's prefix
+			w.WriteHeader(http.StatusFound)
+			return nil
+		case p.Embedded:
+			w.Header().Set("Content-Security-Policy", embedPolicy)
+		}
+		if err != nil {
+			return err
+		}
+		body, err := a.pages.Render(request, p)
+		if err == nil && (code != http.StatusOK || !notModified(w, r, treaty.HashOf(body).Short())) {
+			writeStatus(w, code, htmlType, body)
+		}
+		return err
+	}
+}
+
+func (a pageAPI) preview(w http.ResponseWriter, r *http.Request) error {
+	w.Header().Set("Cache-Control", "max-age=60")
+	body, err := a.pages.Preview(PageRequest(w, r))
+	return writeBody(w, "image/png", body, err)
 }
 
 func (a pageAPI) today(w http.ResponseWriter, r *http.Request) error {
@@ -36,31 +89,6 @@ func (a pageAPI) today(w http.ResponseWriter, r *http.Request) error {
 	}
 	front, err := a.pages.Today(lang)
 	return writeJSON(w, front, err)
-}
-
-// setPrintHeaders sets the headers of a page that has one inline stylesheet and no scripts.
-func setPrintHeaders(w http.ResponseWriter) {
-	w.Header().Set("Cache-Control", "no-cache")
-	w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src "+report.StyleHash()+"; "+noEmbedding)
-}
-
-func (a pageAPI) dossier(w http.ResponseWriter, r *http.Request) error {
-	p := paramsOf(r).only("lang")
-	lang := p.language(w)
-	if err := p.err(); err != nil {
-		return err
-	}
-	setPrintHeaders(w)
-	// People follow these links, so a malformed or unknown id gets a page instead of JSON.
-	body, err := a.pages.Dossier(p.id(), lang, baseURL(r))
-	if p.err() == nil && !errors.As(err, new(view.NotFoundError)) {
-		return writeBody(w, htmlType, body, err)
-	}
-	body, err = report.NoVerdict(lang, r.PathValue("id"))
-	if err == nil {
-		writeStatus(w, http.StatusNotFound, htmlType, body)
-	}
-	return err
 }
 
 // reportFormats describes each of report.Formats. A format with an extension is served as a download.
@@ -81,12 +109,15 @@ func (a pageAPI) report(w http.ResponseWriter, r *http.Request) error {
 	if err := p.err(); err != nil {
 		return err
 	}
+	if name == "html" {
+		return a.serve(a.pages.Day)(w, r)
+	}
 	daily, err := a.pages.Report(day, lang)
 	if err != nil {
 		return err
 	}
-	setPrintHeaders(w)
-	body, err := daily.Write(lang, name, true)
+	w.Header().Set("Cache-Control", "no-cache")
+	body, err := daily.Write(lang, name)
 	if err == nil && format.extension != "" {
 		w.Header().Set("Content-Disposition", "attachment; filename="+daily.Day+format.extension)
 	}

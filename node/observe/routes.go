@@ -18,8 +18,9 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWri
 		data   = &dataAPI{views: views}
 		proofs = proofAPI{x}
 		feeds  = feedAPI{views, streams, queue, cfg.Log}
-		pages  = pageAPI{x, page.NewBuilder(views)}
 		status = &statusAPI{views: views}
+		site   = page.NewBuilder(views, status.current)
+		pages  = pageAPI{x, site}
 	)
 	direct := func(pattern string, h handler) { mux.Handle(pattern, errs.handle(h)) }
 	queued := func(pattern string, h handler) { direct(pattern, queue.wrap(h)) }
@@ -67,9 +68,23 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWri
 	direct("GET /v1/events.geojson", feeds.downloadEvents)
 	direct("GET /v1/stream", feeds.stream)
 
-	gzipped("GET /{$}", pages.home)
+	gzipped("GET /{$}", pages.serve(site.Home))
+	gzipped("GET /day/{day}", pages.serve(site.Day))
+	gzipped("GET /month/{month}", pages.serve(site.Month))
+	gzipped("GET /month", pages.serve(site.Month))
+	gzipped("GET /events", pages.serve(site.Events))
+	gzipped("GET /event/{id}", pages.serve(site.Event))
+	gzipped("GET /verdicts", pages.serve(site.Verdicts))
+	gzipped("GET /allegation", pages.serve(site.Allegation))
+	gzipped("GET /governments", pages.serve(site.Governments))
+	gzipped("GET /consultation/{id}", pages.serve(site.Consultation))
+	gzipped("GET /inquiry/{id}", pages.serve(site.Inquiry))
+	gzipped("GET /verify", pages.serve(site.Verifier))
+	gzipped("GET /embed/{figure}", pages.serve(site.Embed))
+	queued("GET /id/{id}", pages.serve(site.Find))
+	queued("GET /preview.png", pages.preview)
 	gzipped("GET /v1/today", withKnownParams(pages.today, "lang"))
-	gzipped("GET /verdict/{id}", pages.dossier)
+	gzipped("GET /verdict/{id}", pages.serve(site.Verdict))
 	gzipped("GET /report/{day}", pages.report)
 
 	direct("GET /v1/network", withKnownParams(status.network))

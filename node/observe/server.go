@@ -45,6 +45,8 @@ type Config struct {
 	// Basemap and Places replace the built-in map and place names.
 	Basemap *basemap.Map
 	Places  *gazetteer.List
+	// Licence states the operator's terms for reusing the data.
+	Licence string
 	// NoticesBefore returns the notices of earlier accords that still apply.
 	NoticesBefore func() []treaty.CountedNotice
 	// Before calls read with the views of the previous accord, unless its log cannot be read.
@@ -104,7 +106,7 @@ func New(cfg Config) (*Server, error) {
 		return nil, err
 	}
 	views := &view.Reader{
-		Index: x, Status: cfg.Network, Places: cfg.Places,
+		Index: x, Status: cfg.Network, Places: cfg.Places, Licence: cfg.Licence,
 		CarriedNotices: cfg.NoticesBefore, Previous: cfg.Before, Settled: cfg.Settled,
 	}
 	streams, trusted := newStreamLimit(), proxies(cfg.TrustedProxies)

@@ -57,9 +57,6 @@ func founding(net *treaty.Network, body []byte) handler {
 // PageFiles serves the page's files and the description of the API, without any log.
 func PageFiles() http.Handler {
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) {
-		writeStatus(w, http.StatusOK, htmlType, []byte(page.Skeleton()))
-	})
 	mux.Handle("GET /web/", webFiles())
 	mux.HandleFunc("GET /openapi.yaml", func(w http.ResponseWriter, _ *http.Request) {
 		writeStatus(w, http.StatusOK, "application/x-yaml", openAPI) // the released media type of truceline observe

@@ -15,24 +15,28 @@ import (
 type statusAPI struct {
 	views *view.Reader
 
-	mu      sync.Mutex
-	readAt  time.Time
-	body    []byte
-	problem string
+	mu     sync.Mutex
+	readAt time.Time
+	body   []byte
+	state  view.Network
 }
 
 const networkMaxAge = time.Second
 
-// read returns the JSON of the network, and the node's problem if it has one.
-func (a *statusAPI) read() (body []byte, problem string, err error) {
+// read returns the JSON of the network, and its value.
+func (a *statusAPI) read() (body []byte, state view.Network, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if now := time.Now(); a.body == nil || now.Sub(a.readAt) >= networkMaxAge {
-		network := a.views.Network()
-		a.readAt, a.problem = now, network.Node.Problem
-		a.body, err = json.Marshal(network)
+		a.readAt, a.state = now, a.views.Network()
+		a.body, err = json.Marshal(a.state)
 	}
-	return a.body, a.problem, err
+	return a.body, a.state, err
+}
+
+func (a *statusAPI) current() view.Network {
+	_, state, _ := a.read() // only the JSON can fail
+	return state
 }
 
 func (a *statusAPI) network(w http.ResponseWriter, _ *http.Request) error {
@@ -43,11 +47,11 @@ func (a *statusAPI) network(w http.ResponseWriter, _ *http.Request) error {
 // health responds with "ok", or with status 503 and all problems.
 func (a *statusAPI) health(w http.ResponseWriter, _ *http.Request) error {
 	var problems []string
-	_, problem, err := a.read()
+	_, state, err := a.read()
 	if err != nil {
 		problems = append(problems, "the state of the network cannot be shown: "+err.Error())
 	}
-	if problem != "" {
+	if problem := state.Node.Problem; problem != "" {
 		problems = append(problems, problem)
 	}
 	problems = append(problems, a.views.Index.Problems()...)

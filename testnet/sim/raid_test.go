@@ -79,7 +79,7 @@ func TestRaid(t *testing.T) {
 		missile, crossing, strike, presumed := found[want[2]], found[want[3]], found[want[4]], found[want[5]]
 		for path, parts := range map[string][]string{
 			"/v1/verdicts.geojson":                                      {`"LineString"`, `"basis":"presumed"`, `"passage":"` + crossing.ID.String()},
-			"/verdict/" + presumed.ID.String():                          {"Presumed breach by Northern side", crossing.ID.Short(), "url(#arrow)"},
+			"/verdict/" + presumed.ID.String():                          {"Presumed breach by Northern side", crossing.ID.Short(), `class="arrow"`},
 			"/verdict/" + found[want[1]].ID.String():                    {"ground held by: Southern side"},
 			"/v1/verdicts.csv":                                          {"Presumed breach by Northern side"},
 			"/report/" + s.Start.Format(time.DateOnly) + "?format=json": {`"passage_breaches": 1`, `"strike_breaches": 1`},

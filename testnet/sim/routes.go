@@ -46,6 +46,7 @@ func (w *World) checkRoutes(i int) {
 	w.t.Helper()
 	today, earlier := w.now().Date(), w.now().Add(-3*treaty.CoverageDay).Date()
 	public := map[string]decoder{
+		"/month": asPage, "/events": asPage, "/verdicts": asPage, "/governments": asPage,
 		"/": asPage, "/metrics": asBytes, "/v1/network": asJSON[view.Network],
 		"/v1/checkpoint": asJSON[view.Checkpoint],
 		"/v1/verdicts":   asJSON[view.VerdictList], "/v1/verdicts.csv": asCSV, "/v1/verdicts.atom": asXML,

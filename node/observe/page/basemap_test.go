@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"truceline/internal/basemap"
-	"truceline/internal/fullset"
 	"truceline/node/internal/ledgertest"
 	"truceline/node/observe/internal/observetest"
 	"truceline/node/observe/page"
@@ -49,46 +48,13 @@ func TestBaseMap(t *testing.T) {
 	}
 }
 
-// Would catch a map without towns, one that no key moves, and verdicts in one place of which only the topmost can be
-// chosen.
-func TestPageMap(t *testing.T) {
-	fullset.InCI(t)
-	w := observetest.New(t)
-	for range 12 {
-		w.Judge(treaty.Breach, "B", ledgertest.Place(47.97, 38.05), treaty.Hash{})
-	}
-	w.Judge(treaty.Breach, "A", ledgertest.Place(48.2, 37.7), treaty.Hash{})
-	w.Finish()
-	p := openPage(t, w, "/")
-	p.shows(">Live<", "leaflet-tile-loaded", `aria-label="12 verdicts: Breach by Southern side: 12"`, `"map-credit">© OpenStreetMap`)
-	p.run(`byId("map").focus(); view.before = view.leaflet.getZoom(); ""`)
-	p.press("+", 187)
-	p.press("ArrowLeft", 37)
-	p.shows(`id="fit-verdicts" type="button" aria-pressed="false"`)
-	if by := p.run("String(view.leaflet.getZoom() - view.before)"); by != "1" {
-		t.Errorf("the + key zooms by %s", by)
-	}
-	p.press("0", 48)
-	p.shows(`id="fit-verdicts" type="button" aria-pressed="true"`)
-	chosen := map[string]bool{}
-	for range 12 {
-		p.run(`document.querySelector("#map .many").focus(); ""`)
-		p.press("Enter", 13)
-		p.shows(`"detail.choose">Breach by Southern side`)
-		chosen[p.run("state.chosen")] = true
-	}
-	if len(chosen) != 12 {
-		t.Errorf("of 12 verdicts in one place %d can be chosen", len(chosen))
-	}
-}
-
 // Would catch an operator's map that stays blank, whether it is GeoJSON or has tiles of either schema, and a credit
 // that becomes markup.
-func TestPageDrawsTheOperatorsMap(t *testing.T) {
-	fullset.InCI(t)
+func operatorsMap(t *testing.T, c console) {
+	c.block()
 	const samples = "../../../../shared/data/tiles_samples/"
-	painted := `new Promise((r) => setTimeout(r, 100)).then(() => String([...document.querySelectorAll("#map canvas")].some((c) =>
-		new Set(new Uint32Array(c.getContext("2d").getImageData(0, 0, c.width, c.height).data.buffer)).size > 20)))`
+	painted := `[...document.querySelectorAll("#map canvas")].some((c) =>
+		new Set(new Uint32Array(c.getContext("2d").getImageData(0, 0, c.width, c.height).data.buffer)).size > 20)`
 	for name, at := range map[string]treaty.Position{
 		"east_ukraine_openmaptiles.pmtiles": ledgertest.Place(48, 37.8), "otaniemi_protomaps.pmtiles": ledgertest.Place(60.185, 24.828),
 	} {
@@ -100,17 +66,12 @@ func TestPageDrawsTheOperatorsMap(t *testing.T) {
 				a.Lines[0].Vertices = []treaty.Position{at, {LatE7: at.LatE7, LonE7: at.LonE7 + 1e5}}
 			}))
 			w.Config.Basemap = &basemap.Map{Tiles: samples + name}
-			w.Restart()
-			p := openPage(t, w, "/")
-			page := p.shows(">Live<", "leaflet-tile-loaded", `"map-credit"><a href="http`)
-			if strings.Contains(page, `target="_blank"`) {
-				t.Error("the file's credit is on the page as markup")
-			}
-			for tries := 0; p.run(painted) != "true"; tries++ {
-				if tries == 200 {
-					t.Fatal("the tiles stay blank")
-				}
-			}
+			w.Seal()
+			w.Finish()
+			c := console{t, c.Browser, c.session}
+			c.open(serve(t, w))
+			c.wait(painted)
+			c.expect(`document.querySelectorAll("#map-credit [target]").length`, 0) // the file's own markup
 		})
 	}
 	w := observetest.New(t)
@@ -119,8 +80,12 @@ func TestPageDrawsTheOperatorsMap(t *testing.T) {
 		Towns:  []basemap.Town{{Name: "Upper Ford", Place: ford}},
 		Shapes: []basemap.Shape{{Kind: basemap.Water, Places: []basemap.Place{ford, {LatE7: 47.9e7, LonE7: 38e7}}}},
 	}
-	w.Restart()
-	browse(t, w, ">Upper Ford</text>", `class="base water"`)
+	w.Seal()
+	w.Finish()
+	c.open(serve(t, w))
+	c.wait(`document.querySelector(".base.water") && byId("map").textContent.includes("Upper Ford")`)
+	c.expect(`el("p", {}, ...creditNodes('<b>©</b> <a href="https://maps.example" target="_blank">Maps</a>')).innerHTML`,
+		`© <a href="https://maps.example" rel="noreferrer">Maps</a>`)
 }
 
 // Would catch a blank map where the operator's tiles are unusable, and map data that is served without its licences.

@@ -40,13 +40,18 @@ func consult(w *observetest.World, t *testing.T) {
 func TestPageConsultations(t *testing.T) {
 	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.Consulting))
 	consult(w, t)
-	dom := browse(t, w, "About Northern side \u00b7 Open", "Nation AUT: the guarantee applies",
-		"Sanctions &lt;i&gt;at once&lt;/i&gt;.", "Nation CZE: not yet",
-		"mandate of parliament given, until ", "1, 3 needed", ">Nation BEL</li>", ">Nation DNK</li>",
-		"We are &lt;b&gt;innocent&lt;/b&gt;.", "Reply of Northern side, filed by Nation AUT, Nation BEL",
-		"It was &lt;b&gt;thunder&lt;/b&gt;.", "Our radar saw &lt;img src=x&gt;.", "Last deadline")
-	if strings.Contains(dom, "<img") || strings.Contains(dom, "<b>") {
-		t.Error("people's words became markup")
+	c := observetest.Get[view.ConsultationList](t, w, "/v1/consultations", 200).Consultations[0]
+	reads(t, w, "/consultation/"+c.ID.String(), "About Northern side", "Nation AUT: the guarantee applies",
+		"Sanctions <i>at once</i>.", "Nation CZE: not yet", "mandate of parliament given, until ", "1, 3 needed",
+		"Silent Nation BEL, Nation DNK", "We are <b>innocent</b>.", "Last deadline",
+		"Reply of Northern side, filed by Nation AUT, Nation BEL")
+	breach := c.Breaches[0]
+	reads(t, w, "/event/"+breach.ID.String(), "It was <b>thunder</b>.")
+	reads(t, w, "/verdict/"+breach.ID.String(), "It was <b>thunder</b>.", "Our radar saw <img src=x>.")
+	for kind, id := range map[string]treaty.Hash{"consultation/": c.ID, "event/": breach.Verdict.Incident} {
+		if to := w.Request("GET", "/id/"+id.String()).Header().Get("Location"); !strings.Contains(to, kind+id.String()) {
+			t.Errorf("an old link leads to %q, not to %s", to, kind)
+		}
 	}
 }
 
@@ -64,8 +69,8 @@ func TestPageSaysWhoMayAct(t *testing.T) {
 		Mandate: treaty.MandatePending,
 	})
 	w.Finish()
-	browse(t, w, "1, 3 needed; 1 more if parliaments agree", "Nation AUT: the guarantee does not apply",
-		"answered again since", "Nation AUT: the guarantee applies",
+	reads(t, w, "/consultation/"+id.String(), "1, 3 needed; 1 more if parliaments agree",
+		"Earlier answers Nation AUT: the guarantee does not apply", "Nation AUT: the guarantee applies",
 		"received ", "a government answers")
 }
 
@@ -100,8 +105,8 @@ func TestPageShowsThePresentState(t *testing.T) {
 	if sent := w.Request("GET", "/").Body.String(); !strings.Contains(sent, sentence) {
 		t.Error(sent)
 	}
-	browse(t, w, sentence, "<strong>Withdrawn</strong>", "7 confirmed", act.String(), "2, 3 needed; 1 more taken back",
-		"Nation BEL: the guarantee does not apply", "Earlier answers")
+	reads(t, w, "/consultation/"+c.ID.String(), sentence, "A Withdrawn", "7 confirmed", act.String(),
+		"2, 3 needed; 1 more taken back", "Nation BEL: the guarantee does not apply", "Earlier answers")
 }
 
 // Would catch a consultation that is shown without its breaches after the accord has changed.

@@ -2,74 +2,169 @@ package page
 
 import (
 	"errors"
+	"slices"
 
-	"truceline/internal/words"
 	"truceline/node/internal/index"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
-// Dossier returns the printable page of a verdict. base is the scheme and host by which the reader reaches the server.
-func (b *Builder) Dossier(id treaty.Hash, lang *words.Words, base string) ([]byte, error) {
+// Dossier is a verdict with all records about it.
+type Dossier struct {
+	Net     *treaty.Network
+	View    view.Verdict
+	Records []view.Record // about the verdict and its incident, oldest first
+	Replies []view.Reply
+	Inquiry *view.Inquiry // the one that reached the verdict, if it is known
+	Checkpoint
+}
+
+// Verdict returns the page of a verdict.
+func (b *Builder) Verdict(r *Request) (*Page, error) {
+	id, err := r.id()
+	if err != nil {
+		return nil, err
+	}
 	v, err := b.views.Verdict(id)
 	if err != nil {
 		return nil, err
 	}
-	subjects, log := append([]treaty.Hash{v.Verdict.Incident}, v.Subjects()...), b.index.Log()
+	subjects := append([]treaty.Hash{v.Verdict.Incident}, v.Subjects()...)
 	records, errRecords := b.views.RecordsAbout(subjects, 0, index.MaxRecordsAbout)
 	replies, errReplies := b.index.Replies(subjects...)
-	d := DossierOf(b.index.Net(), &v, records, replies)
-	d.From, d.Size, d.Time = base, log.CosignedSize(), log.FinalLedgerTime()
-	d.Root, err = log.RootAt(d.Size)
-	if err := errors.Join(errRecords, errReplies, err); err != nil {
+	checkpoint, errCheckpoint := b.checkpoint()
+	d := &Dossier{Net: b.Net, View: v, Records: records, Replies: replies, Checkpoint: checkpoint}
+	if v.Verdict.Basis == treaty.BasisInquiry {
+		d.Inquiry = new(view.Inquiry)
+		*d.Inquiry, err = b.views.Inquiry(v.Verdict.Inquiry)
+	}
+	if err := errors.Join(errRecords, errReplies, errCheckpoint, err); err != nil {
 		return nil, err
 	}
-	if v.Verdict.Basis == treaty.BasisInquiry {
-		q, err := b.views.Inquiry(v.Verdict.Inquiry)
-		if err != nil {
-			return nil, err
-		}
-		d.Question, d.Determinations = q.Question, q.Determinations
-	}
-	return d.HTML(lang, true)
+	return b.Dossier(r, d)
 }
 
-// DossierOf assembles a dossier from a node's answers. records are about the verdict and its incident, oldest first.
-func DossierOf(net *treaty.Network, v *view.Verdict, records []view.Record, replies []view.Reply) *report.Dossier {
-	d := &report.Dossier{
-		ID: v.ID, Index: v.Index, Verdict: v.Verdict, Net: net, Uncertainty: v.Uncertainty,
-		SupersededBy: v.SupersededBy, Standing: v.Standing, Withdrawn: v.Withdrawn, Harm: v.Harm, Places: v.Gazetteer(),
-		Said: map[treaty.Nation]report.Said{}, More: len(records) >= index.MaxRecordsAbout,
+// HTML returns the dossier as a document.
+func (d *Dossier) HTML(r *Request) ([]byte, error) {
+	site := &Site{Net: d.Net}
+	p, err := site.Dossier(r, d)
+	if err != nil {
+		return nil, err
 	}
-	// An inquiry shares the incident of its subject, but does not rest on the attestations.
-	attestable := v.Verdict.Inquiry.IsZero()
-	remarks := map[treaty.Nation]int{}
-	for _, r := range records {
-		_, attested := d.Said[r.Nation] // only a nation's first attestation counts
-		if attestable && r.Attestation != nil && r.Attestation.Incident == v.Verdict.Incident && !attested {
-			d.Said[r.Nation] = report.Said{Time: r.Time, Assessment: r.Attestation.Assessment}
-		}
-		if _, isHarm := treaty.ReadHarm(r.Remark); r.Remark == nil || isHarm { // harm has its own section
-			continue
-		}
-		remarks[r.Nation]++
-		if remarks[r.Nation] > index.RemarksPerNation {
-			d.More = true
-			continue
-		}
-		d.Remarks = append(d.Remarks, report.Remark{
-			Nation: r.Nation, Time: r.Time, Text: r.Remark.Text, Withdraws: r.Remark.Withdraws != nil,
-		})
-	}
-	for _, r := range replies {
-		d.Replies = append(d.Replies, report.Reply{Party: r.Party, Text: r.Text, Nations: r.Nations})
-	}
-	for _, m := range v.Misbehaviour {
-		d.Notes = append(d.Notes, report.Note{Nation: m.Nation, Kind: m.Kind})
-	}
-	for _, n := range v.Notices {
-		d.Notices = append(d.Notices, report.Notice{Notice: n.Notice, Nations: n.Nations, Accord: n.Accord})
-	}
-	return d
+	return site.Render(r, p)
 }
+
+// dossierPage presents a dossier.
+type dossierPage struct {
+	*Dossier
+	Request     *Request
+	Map         *report.Overview
+	Remarks     []view.Record
+	MoreRemarks bool
+
+	l            *locale
+	attestations map[treaty.Nation]view.Record
+}
+
+// Dossier returns the page of a verdict.
+func (s *Site) Dossier(r *Request, d *Dossier) (*Page, error) {
+	l, v := s.in(r.Lang), d.View.Verdict
+	p := &dossierPage{
+		Dossier: d, Request: r, Map: l.newMap(v.Time), MoreRemarks: len(d.Records) >= index.MaxRecordsAbout,
+		l: l, attestations: map[treaty.Nation]view.Record{},
+	}
+	l.mark(p.Map, v, l.what(v), d.View.Uncertainty)
+	// An inquiry or a withdrawal shares the incident of its subject, but does not rest on the attestations.
+	attestable, remarks := v.Inquiry.IsZero() && !v.Withdrawn, map[treaty.Nation]int{}
+	for _, record := range d.Records {
+		_, attested := p.attestations[record.Nation] // only a nation's first attestation counts
+		if attestable && record.Attestation != nil && record.Attestation.Incident == v.Incident && !attested {
+			p.attestations[record.Nation] = record
+		}
+		if _, isHarm := treaty.ReadHarm(record.Remark); record.Remark == nil || isHarm { // harm has its own section
+			continue
+		}
+		remarks[record.Nation]++
+		if remarks[record.Nation] > index.RemarksPerNation {
+			p.MoreRemarks = true
+			continue
+		}
+		p.Remarks = append(p.Remarks, record)
+	}
+	title, id := report.Title(r.Lang, l.accord, v), d.View.ID.String()
+	if d.View.Withdrawn {
+		title = l.Text("list.withdrawn") + ": " + title
+	} else if !d.View.SupersededBy.IsZero() {
+		title = l.Text("list.superseded") + ": " + title
+	}
+	return l.page(Page{
+		Title: title, Section: "events", Permalink: "verdict/" + id, Subject: "event=" + id, Checkpoint: d.Checkpoint,
+		Description: l.what(v) + ", " + report.PlaceName(r.Lang, s.Places, v.Position) + ". " + report.Agreement(r.Lang, v),
+	}, "verdict", p)
+}
+
+// Ground returns the party on whose ground the act was. Before rules 3, only the attestations state it.
+func (p *dossierPage) Ground() treaty.Party {
+	a, v, votes := p.l.accord, p.View.Verdict, map[treaty.Party]int{}
+	for _, r := range p.attestations {
+		holder := a.Holder(r.Attestation.Assessment.Control)
+		votes[holder]++
+		if votes[holder] >= p.Net.Q && !a.Policy.NamesGround() && v.Outcome == treaty.Inconclusive {
+			return holder
+		}
+	}
+	return v.Ground
+}
+
+// Clauses returns the broken clause after those that it refines, since the narrow one alone says too little.
+func (p *dossierPage) Clauses() (clauses []treaty.Clause) {
+	for id := p.View.Verdict.Clause; id != ""; id = id.Parent() {
+		clause := treaty.Clause{ID: id, Text: p.l.Text("detail.clause.unknown")}
+		if i := slices.IndexFunc(p.l.accord.Clauses, func(c treaty.Clause) bool { return c.ID == id }); i >= 0 {
+			clause = p.l.accord.Clauses[i]
+		}
+		clauses = slices.Insert(clauses, 0, clause)
+	}
+	return clauses
+}
+
+// AgreedLater counts the nations that attested the same finding after the decision.
+func (p *dossierPage) AgreedLater() (n int) {
+	v := p.View.Verdict
+	for _, nation := range v.Missing {
+		a := p.attestations[nation].Attestation
+		if a != nil && a.Assessment.Finding == v.Outcome && a.Assessment.Party == v.Party {
+			n++
+		}
+	}
+	return n
+}
+
+type vote struct{ Nation, Finding, Likelihood, Signed string }
+
+// Votes returns each nation's finding, in the order of the accord.
+func (p *dossierPage) Votes() (votes []vote) {
+	l, v := p.l, p.View.Verdict
+	for _, nation := range p.Net.Nations() {
+		row := vote{Nation: l.nation(nation), Finding: l.Text("detail.missing")}
+		if r, ok := p.attestations[nation]; ok {
+			a := &r.Attestation.Assessment
+			row.Finding = l.say("verdict.late", "finding", report.FindingText(l.Words, l.accord, a.Finding, a.Party))
+			row.Likelihood, row.Signed = report.LikelihoodText(l.Words, a.Finding, a.Likelihood), report.Second(l.Words, r.Time)
+		} else if p.Net.IsPublicLog() {
+			row.Finding += "; " + l.Text("agreement.unpublished")
+		}
+		if i := slices.IndexFunc(v.Dissents, func(d treaty.Dissent) bool { return d.Nation == nation }); i >= 0 {
+			row.Finding = report.FindingText(l.Words, l.accord, v.Dissents[i].Finding, v.Dissents[i].Party)
+		}
+		if slices.Contains(v.Attesters, nation) {
+			row.Finding = report.Title(l.Words, l.accord, v)
+		}
+		votes = append(votes, row)
+	}
+	return votes
+}
+
+// HasAttestations reports whether the log publishes any attestation behind the verdict.
+func (p *dossierPage) HasAttestations() bool { return len(p.attestations) > 0 }

@@ -26,9 +26,9 @@ func TestDossier(t *testing.T) {
 	body := w.Request("GET", "/verdict/"+breach.ID.String()).Body.String()
 	for _, want := range []string{
 		"<h1>Breach by Northern side</h1>",
-		"3 of 4 nations found, each for itself, that Northern side broke clause 1.2",
+		"Decided when 3 of 4 nations had agreed.", "Clause 1.2",
 		"48.01500 N 37.90200 E, within 25 m",
-		"No heavy weapons.", "No fire of any kind", "<td>Nation DNK (DNK)</td><td>Inconclusive",
+		"No heavy weapons.", "No fire of any kind", "<td>Nation DNK</td><td>Inconclusive",
 		"&lt;b&gt;seen&lt;/b&gt; from the hill", "We stand by it.", "thunder &amp; rain", old.ID.String(),
 		"EXERCISE", "<svg",
 		w.Net.Digest.Fingerprint()[:19],
@@ -47,7 +47,7 @@ func TestDossier(t *testing.T) {
 		breach.ID.String()[:63], strings.Repeat("0", 64), breach.Verdict.Incident.String(),
 		"%3Cscript%3E",
 	} {
-		if rec := w.Request("GET", "/verdict/"+id); rec.Code != 404 || !strings.Contains(rec.Body.String(), "There is no such verdict") || strings.Contains(rec.Body.String(), "<script") {
+		if rec := w.Request("GET", "/verdict/"+id); rec.Code != 404 || !strings.Contains(rec.Body.String(), "There is no such verdict") || strings.Contains(rec.Body.String(), "<script>") {
 			t.Errorf("%s: %d %s", id, rec.Code, rec.Body)
 		}
 	}

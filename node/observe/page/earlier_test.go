@@ -13,7 +13,7 @@ import (
 
 // Would catch an accord that follows another and that no browser can verify, and a link with an earlier accord's
 // fingerprint that the page of the accord in force refuses, or that changes whom its reader trusts.
-func TestPageOfEarlierAccord(t *testing.T) {
+func earlierAccord(t *testing.T, c console) {
 	old := observetest.New(t)
 	old.Judge(treaty.Breach, "A", ledgertest.Place(48.012, 37.9), treaty.Hash{})
 	old.Finish()
@@ -32,20 +32,18 @@ func TestPageOfEarlierAccord(t *testing.T) {
 	text := func(s string) string { return "document.body.innerText.includes(" + js(s) + ")" }
 	link := func(w *observetest.World) string { return srv.URL + "/#fingerprint=" + w.Net.Digest.String() }
 	verifies := func(w *observetest.World) string { return "source.net?.name === " + js(w.Net.Digest) }
-	isOld := verifies(old) + " && " + text("Genuine: 1 verdict") + " && " + text("no longer in force") +
+	isOld := verifies(old) + " && " + text("Genuine: 1 verdict") +
 		" && location.pathname === " +
-		js("/accords/"+old.Net.Digest.String()+"/")
+		js("/accords/"+old.Net.Digest.String()+"/verify")
 
-	c := openConsole(t, link(old))
-	c.wait(isOld)
-	c.eval("localStorage.clear()")
-	c.open("about:blank#")
-	c.open(link(now))
-	c.wait(verifies(now) + " && location.pathname === '/'")
-	c.open("about:blank#")
 	c.open(link(old))
 	c.wait(isOld)
-	if got := string(c.eval("given.read().fingerprint")); !strings.Contains(got, now.Net.Digest.String()) {
+	c.eval("localStorage.clear()")
+	c.open(link(now))
+	c.wait(verifies(now) + " && location.pathname === '/verify'")
+	c.open(link(old))
+	c.wait(isOld)
+	if got := string(c.eval("JSON.parse(localStorage.truceline).fingerprint")); !strings.Contains(got, now.Net.Digest.String()) {
 		t.Errorf("after a link the reader trusts %s", got)
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"truceline/internal/words"
 )
 
-//go:embed web
+//go:embed web templates
 var embedded embed.FS
 
 // Web returns the page's scripts and icon.
@@ -30,6 +30,9 @@ func File(name string) ([]byte, error) {
 	if name == "page.css" {
 		return []byte(style.Sheet), nil
 	}
+	if name == "page.js" {
+		return script(), nil
+	}
 	if name == "NOTICE.txt" {
 		return []byte(licences.Truceline), nil
 	}
@@ -39,5 +42,11 @@ func File(name string) ([]byte, error) {
 	return embedded.ReadFile("web/" + name)
 }
 
-// Skeleton returns the page without any content from a log.
-var Skeleton = sync.OnceValue(func() string { return string(must(File("index.html"))) })
+// script joins the page's own scripts, since each request is slow on a thin link.
+var script = sync.OnceValue(func() (all []byte) {
+	for name := range strings.FieldsSeq(`dom words basemap land map live verify-cbor verify-terms verify verify-node
+		verify-settings verify-whole verify-compare verify-list verify-page start`) {
+		all = append(all, must(embedded.ReadFile("web/"+name+".js"))...)
+	}
+	return all
+})

@@ -2,7 +2,6 @@ package page_test
 
 import (
 	"bufio"
-	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -65,7 +64,7 @@ func (f *firefox) call(command string, params map[string]any) any {
 
 // Would catch a page that works or verifies only in Chromium.
 func TestPageInFirefox(t *testing.T) {
-	fullset.InCI(t)
+	fullset.Only(t, "Firefox takes longer to start than most pages take in Chromium")
 	program, err := exec.LookPath("firefox-esr")
 	if err != nil {
 		t.Skip("no firefox-esr on this machine")
@@ -105,21 +104,13 @@ func TestPageInFirefox(t *testing.T) {
 	f.read() // who it is
 	f.call("WebDriver:NewSession", map[string]any{})
 	f.call("WebDriver:SetTimeouts", map[string]any{"script": 60_000})
-	f.call("WebDriver:Navigate", map[string]any{"url": srv.URL + "/?lang=en#fingerprint=" + w.Net.Digest.String()})
+	f.call("WebDriver:Navigate", map[string]any{"url": srv.URL + "/verify?lang=en#fingerprint=" + w.Net.Digest.String()})
 	got := fmt.Sprint(f.call("WebDriver:ExecuteAsyncScript", map[string]any{"script": `const [tell] = arguments, look = () => {
 		const text = document.body.innerText;
-		if (text.includes("Complete until") && text.includes("Artillery by Northern side") && document.querySelector("#front-map .leaflet-tile-loaded")) tell(text); else if (performance.now() > 50_000) tell("TIMEOUT " + text); else setTimeout(look, 100);
+		if (text.includes("Complete until") && text.includes("Breach by Northern side") && document.querySelector("#map .leaflet-tile-loaded")) tell(text); else if (performance.now() > 50_000) tell("TIMEOUT " + text); else setTimeout(look, 100);
 	}; look();`, "args": []any{}}))
 	if strings.Contains(got, "TIMEOUT ") || !strings.Contains(got, ": 5 verdicts in the day before") {
 		t.Errorf("it shows\n%s", got)
-	}
-	if dir := os.Getenv("TRUCELINE_SHOTS"); dir != "" {
-		f.call("WebDriver:SetWindowRect", map[string]any{"width": 1400, "height": 1100})
-		time.Sleep(2 * time.Second) // for the tiles
-		shot := f.call("WebDriver:TakeScreenshot", map[string]any{"full": false}).(map[string]any)["value"].(string)
-		if err := os.WriteFile(filepath.Join(dir, t.Name()+".png"), ledgertest.Must(base64.StdEncoding.DecodeString(shot)), 0o644); err != nil {
-			t.Error(err)
-		}
 	}
 	f.call("Marionette:Quit", map[string]any{})
 }

@@ -1,7 +1,6 @@
 package page_test
 
 import (
-	"strings"
 	"testing"
 
 	"truceline/node/internal/ledgertest"
@@ -9,8 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// The page verifies with the accord's fingerprint. Would catch a browser that rejects the new fields of the accord or
-// the verdict, an officer's text that becomes markup, and a consultation that hides an overturned breach.
+// Would catch an officer's text that becomes markup, a consultation that hides an overturned breach, and a page that
+// fails on a public log.
 func TestPageShowsInquiries(t *testing.T) {
 	w := observetest.NewWith(t, ledgertest.Inquiring(true))
 	w.Config.Founding = w.Fixture.Founding()
@@ -18,17 +17,19 @@ func TestPageShowsInquiries(t *testing.T) {
 	w.Judge(treaty.Breach, "A", ledgertest.Place(48.01, 37.9), treaty.Hash{})
 	review := &treaty.InquiryRequest{Verdict: w.Net.VerdictEntry(w.Publish().Verdict), Question: "Whose gun was it?"}
 	w.Decide(w.OpenInquiry(review), treaty.Breach, "B")
-	w.Submit("CZE", new(w.OpenInquiry(w.AreaRequest())))
+	area := w.AreaRequest()
+	w.Submit("CZE", new(w.OpenInquiry(area)))
+	w.Misbehave("DNK", 7)
 	w.Publish()
 
-	p := openPage(t, w, "/?lang=en#fingerprint="+w.Net.Digest.String())
-	document := p.shows(`class="verification stale"`, "<dd>Determined by inquiry</dd>", " · Measured<",
-		"Overturned by an inquiry", "&lt;b&gt;depot&lt;/b&gt;?</blockquote>", "&lt;i&gt;fragments",
-		"Determinations (1 of 4; 3 must agree)")
-	if strings.Contains(strings.ToLower(document), "remote") {
-		t.Error("the page gives an inquiry's verdict a likelihood")
-	}
-	p.run(`document.querySelector("#detail a[href='#` + review.ID().String() + `']").click()`)
-	p.shows("Determinations (3 of 4; 3 must agree)", "Verdict under review")
-	p.checkAccessibility()
+	id := ledgertest.Must(w.Server.Views.Inquiry(review.ID())).Verdict.String()
+	about, _, _ := w.Server.Views.LatestConsultation("A")
+	reads(t, w, "/event/"+id, "Breach by Southern side (by inquiry)", "Determined by inquiry.", "!by Northern side")
+	reads(t, w, "/verdict/"+id, "!remote", "later answers are not published")
+	reads(t, w, "/consultation/"+about.ID.String(), "Overturned by an inquiry")
+	reads(t, w, "/governments", "<b>depot</b>?", "Whose gun was it? Decided", "!(missing)",
+		"Nation DNK: signed two orders")
+	reads(t, w, "/inquiry/"+area.ID().String(), "<b>depot</b>?", "<i>fragments", "Determinations (1 of 4; 3 must agree)")
+	reads(t, w, "/inquiry/"+review.ID().String(), "Determinations (3 of 4; 3 must agree)", "Verdict under review")
+	crawl(t, w)
 }

@@ -28,7 +28,8 @@ func TestConsultationIsHeardOf(t *testing.T) {
 	if len(v.Asked) != 2 || v.Asked[0].Text != "Why are there guns?" || v.Asked[1].Nation != "CZE" || v.Because != "" {
 		t.Errorf("asked: %+v, because %q", v.Asked, v.Because)
 	}
-	browse(t, w, `href="#`+v.ID.String()+`">Who said what`, "Does the guarantee apply because of Northern side?", "We see &lt;b&gt;them&lt;/b&gt; too.")
+	reads(t, w, "/", "Who said what", "Does the guarantee apply because of Northern side?")
+	reads(t, w, "/consultation/"+v.ID.String(), "We see <b>them</b> too.")
 	feed := w.Request("GET", "/v1/consultations.atom?lang=en").Body.String()
 	for _, want := range []string{
 		"EXERCISE: About Northern side: Open",

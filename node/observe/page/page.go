@@ -1,22 +1,178 @@
-// Package page builds the pages that people read: the observers' page with its scripts and map, a verdict's dossier,
-// and the daily report. It collects their content from the index; package report lays it out.
+// Package page renders the public site. All pages share one layout, and read without scripts. Scripts add the
+// interactive map, live updates and verification.
+//
+// Links are relative to the page's base element, so that a rendered body is valid below any prefix.
 package page
 
 import (
+	"html/template"
+	"net/url"
+	"strings"
+	"sync"
+
+	"truceline/internal/gazetteer"
+	"truceline/internal/words"
 	"truceline/node/internal/index"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
+	"truceline/treaty"
 )
+
+// Request describes the reader's request.
+type Request struct {
+	Lang  *words.Words
+	Path  string // below the site's root, such as event/ID
+	Query url.Values
+	// Root leads from the page to the site's root. Address is that root's absolute URL, without the final slash.
+	Root, Address string
+	// File asks for a page without scripts that needs no other file.
+	File bool
+}
+
+// FileRequest returns the request for a page as a file, whose links lead to a node.
+func FileRequest(lang *words.Words, node, path string) *Request {
+	node = strings.TrimSuffix(node, "/")
+	return &Request{Lang: lang, Path: path, Root: node + "/", Address: node, File: true}
+}
+
+// argument returns the second part of the path.
+func (r *Request) argument() string {
+	_, argument, _ := strings.Cut(r.Path, "/")
+	return argument
+}
+
+func (r *Request) id() (treaty.Hash, error) {
+	id, err := treaty.ParseHash(r.argument())
+	if err != nil {
+		return id, view.NotFoundError("an id has 64 hexadecimal characters")
+	}
+	return id, nil
+}
+
+// With returns a link to the same page, with one parameter changed.
+func (r *Request) With(name string, value any) string {
+	return link(r.Path+"?"+r.Query.Encode(), name, value)
+}
+
+// under redirects to the same page of an earlier accord, which has the line and the records of that time.
+func (r *Request) under(accord treaty.Hash) *Page {
+	return &Page{Redirect: link("/accords/"+accord.String()+"/"+r.Path, "lang", r.Lang.Code)}
+}
+
+// Checkpoint identifies the state of the log from which a page was made.
+type Checkpoint struct {
+	Size uint64
+	Root treaty.Hash
+	Time treaty.Time
+}
+
+// Page is the content of a page, without the layout.
+type Page struct {
+	Title, Description string
+	Section            string // the current item of the menu
+	Body               template.HTML
+	Live               bool
+	// Permalink is the path to cite, if the page can be cited.
+	Permalink string
+	Checkpoint
+	// Subject is the query that selects the page's picture and figures, and Filter the one for its events.
+	Subject, Filter string
+
+	Embedded bool   // other sites may frame it
+	Invalid  bool   // it explains a mistake in the query
+	Redirect string // the URL of the page to show instead
+}
+
+// HasMap reports whether the page needs the map's libraries.
+func (p *Page) HasMap() bool { return strings.Contains(string(p.Body), `id="map"`) }
+
+// A Site renders the pages of one accord that need no index. It is safe for concurrent use.
+type Site struct {
+	Net     *treaty.Network
+	Places  *gazetteer.List
+	Licence string
+	// Proxied is the node whose answers truceline observe verifies, if that command serves the site.
+	Proxied string
+
+	locales sync.Map // by language
+}
+
+// layout is the data of the template of that name.
+type layout struct {
+	*Page
+	Request  *Request
+	Replaced bool    // a later accord exists
+	Problem  string  // of the node, whose counts may then be outdated
+	Saved    *bundle // set for the page that readers save
+}
+
+// Render returns a page as an HTML document.
+func (s *Site) Render(r *Request, p *Page) ([]byte, error) {
+	return s.in(r.Lang).execute("layout", layout{Page: p, Request: r})
+}
+
+// Verifier returns the page that verifies verdicts in the browser.
+func (s *Site) Verifier(r *Request) (*Page, error) {
+	p := Page{Title: r.Lang.Text("detail.check"), Description: r.Lang.Text("verify.intro"), Section: "verify", Live: true}
+	return s.in(r.Lang).page(p, "verify", r)
+}
+
+// Missing returns the page for an address that names nothing.
+func (s *Site) Missing(r *Request, cause error) (*Page, error) {
+	p := Page{Title: r.Lang.Text("page.missing"), Description: r.Lang.Text("link.unknown", words.Args{"id": r.argument()})}
+	switch kind, _, _ := strings.Cut(r.Path, "/"); kind {
+	case "day", "report", "month", "embed":
+		p.Description = r.Lang.Text("network.problem", words.Args{"problem": cause})
+	case "verdict":
+		p.Title = r.Lang.Text("verdict.none")
+	}
+	return s.in(r.Lang).page(p, "message", p)
+}
 
 // A Builder builds the pages of one log. It is safe for concurrent use.
 type Builder struct {
+	Site
+	// Network returns the state of the network.
+	Network func() view.Network
+
 	views *view.Reader
 	index *index.Index
 
 	fronts  index.Cache[*report.Front] // by language
-	homes   index.Cache[[]byte]        // by language
+	homes   index.Cache[*Page]         // by language
 	sealers sealerCache
 }
 
 // NewBuilder returns a Builder for the log that views reads.
-func NewBuilder(views *view.Reader) *Builder { return &Builder{views: views, index: views.Index} }
+func NewBuilder(views *view.Reader, network func() view.Network) *Builder {
+	return &Builder{
+		Site:    Site{Net: views.Index.Net(), Places: views.Places, Licence: views.Licence},
+		Network: network, views: views, index: views.Index,
+	}
+}
+
+// Render is like Site.Render, but also warns of a later accord and of the node's problem.
+func (b *Builder) Render(r *Request, p *Page) ([]byte, error) {
+	replaced := false
+	for range b.index.LaterAmendments {
+		replaced = strings.Contains(r.Address, "/accords/")
+	}
+	return b.in(r.Lang).execute("layout", layout{
+		Page: p, Request: r, Replaced: replaced, Problem: b.Network().Node.Problem,
+	})
+}
+
+func (b *Builder) checkpoint() (Checkpoint, error) {
+	size := b.index.Indexed()
+	root, err := b.index.Log().RootAt(size)
+	return Checkpoint{size, root, b.now()}, err
+}
+
+// citable renders a page that states the current checkpoint.
+func (b *Builder) citable(r *Request, p Page, name string, data any) (_ *Page, err error) {
+	p.Checkpoint, err = b.checkpoint()
+	if err != nil {
+		return nil, err
+	}
+	return b.in(r.Lang).page(p, name, data)
+}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"truceline/attribution/cover"
+	"truceline/internal/events"
 	"truceline/internal/words"
 	"truceline/node/internal/index"
 	"truceline/node/observe/report"
@@ -60,7 +61,9 @@ func (b *Builder) Report(day time.Time, lang *words.Words) (*report.Report, erro
 	r.Accord, r.Places = accord, b.views.Places
 
 	var errFront, errGaps, errCoverage error
-	r.Front, errFront = b.front(lang, from)
+	var list []events.Event
+	r.Front, list, errFront = b.front(lang, from, until, report.FrontDays)
+	r.CountEvents(accord, list)
 	if !r.UncoveredWithheld {
 		observed := report.Span{From: max(from, start), Until: min(until, now.Add(-p.SealAhead()))}
 		r.Uncovered, errGaps = b.sealers.gaps(b.index, from, observed, r.Size)

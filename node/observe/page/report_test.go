@@ -7,8 +7,11 @@ import (
 	"time"
 
 	"truceline/consensus/ledger"
+	"truceline/internal/style"
+	"truceline/internal/words"
 	"truceline/node/internal/ledgertest"
 	"truceline/node/observe/internal/observetest"
+	"truceline/node/observe/page"
 	"truceline/node/observe/report"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -76,13 +79,23 @@ func TestReport(t *testing.T) {
 	}
 }
 
-// Would catch a report that a browser shows without its style, because the page's own policy forbids it.
-func TestReportInBrowser(t *testing.T) {
-	w := observetest.New(t)
+// Would catch a report file that needs other files, that loses a part on its way through JSON, or in which a name
+// becomes markup. An older node sends no totals.
+func TestReportAsFile(t *testing.T) {
+	const evil = "<script><b>"
+	w := observetest.NewWith(t, treatytest.NewWith(4, func(a *treaty.Accord) { a.Name, a.Parties[0].Name = evil, evil }))
 	w.Night()
-	path := "/report/" + w.Now.Std().Format(time.DateOnly) + "?lang=pl"
-	if style := w.Request("GET", path).Header().Get("Content-Security-Policy"); !strings.Contains(style, report.StyleHash()) {
-		t.Errorf("policy %q", style)
+	day := w.Cover(treaty.DayOf(w.Now), 22, 3)
+	w.Finish()
+	daily := observetest.Get[report.Report](t, w, "/report/"+day+"?format=json", 200)
+	daily.Accord = w.Net.Accord
+	for _, headline := range []string{"2 breaches found", "Report on 1999-12-31"} {
+		file := string(ledgertest.Must(page.WriteReport(&daily, words.For("en"), "html", "http://node.example")))
+		for _, want := range []string{headline, style.Sheet, "&lt;script&gt;&lt;b&gt; (A)", "none found, in 20 of 24"} {
+			if !strings.Contains(file, want) || strings.Contains(file, "<script") || strings.Contains(file, "<link") {
+				t.Errorf("the file loads others, or lacks %.40q", want)
+			}
+		}
+		daily.Front.Totals = nil
 	}
-	browseAt(t, w, path, "Kwadranse z naruszeniami", "Northern side (A)")
 }

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"truceline/internal/events"
 	"truceline/internal/words"
-	"truceline/node/internal/index"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -15,52 +15,60 @@ import (
 
 const oneDay = 24 * time.Hour
 
-// Today returns the first screen for the ledger's current day, or view.ErrNothingFinal.
+// Today returns the summary of the ledger's current day, or view.ErrNothingFinal.
 func (b *Builder) Today(lang *words.Words) (*report.Front, error) {
 	return b.fronts.Get(b.index, lang.Code, func() (*report.Front, error) {
-		now := b.index.Log().FinalLedgerTime()
-		if now == 0 || b.index.Indexed() == 0 {
-			return nil, view.ErrNothingFinal
-		}
-		return b.front(lang, treaty.DayOf(now))
+		day := treaty.DayOf(b.now())
+		f, _, err := b.front(lang, day, day.Add(oneDay), report.FrontDays)
+		return f, err
 	})
 }
 
-// front returns the first screen for a day.
-func (b *Builder) front(lang *words.Words, day treaty.Time) (*report.Front, error) {
-	judged, err := b.views.Acts(view.FirstFrontDay(day))
+func (b *Builder) now() treaty.Time { return b.index.Log().FinalLedgerTime() }
+
+// recordStart returns the time from which this and all readable earlier accords have verdicts.
+func recordStart(r *view.Reader) (treaty.Time, error) {
+	start, err := r.Index.StartTime()
+	start = max(start, r.Accord().Founded)
+	if err == nil && r.Previous != nil {
+		err = r.Previous(func(previous *view.Reader) (err error) {
+			if previous.Index.Indexed() > 0 {
+				start, err = recordStart(previous)
+			}
+			return err
+		})
+	}
+	return start, err
+}
+
+// front returns the summary and the events of the whole days in [from, until), with a chart of some days.
+func (b *Builder) front(lang *words.Words, from, until treaty.Time, days int) (*report.Front, []events.Event, error) {
+	now, a := b.now(), b.views.Accord()
+	if now == 0 || b.index.Indexed() == 0 {
+		return nil, nil, view.ErrNothingFinal
+	}
+	since, err := recordStart(b.views)
+	if err != nil || from > now || until <= min(since, now) {
+		return nil, nil, cmp.Or[error](err, errNoDay)
+	}
+	end, lastDay := min(until, now+1), until.Add(-oneDay)
+	all, err := b.views.Events(&view.Filter{From: min(from, end.Add(-report.FrontDays*oneDay)), Until: until})
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	acts := make([]report.Act, len(judged))
-	for i := range judged {
-		acts[i] = judged[i].Act
+	list := slices.DeleteFunc(slices.Clone(all), func(e events.Event) bool { return e.Time < from })
+	f := report.NewFront(lang, a, b.views.Places, lastDay, list)
+	f.Since = since
+	f.CountDays(a, days, end, all)
+	latest := list
+	if now < until { // just after midnight, the latest events are yesterday's
+		f.Until, latest = now, all
+		f.Ballots, err = b.ballots()
 	}
-	f := report.NewFront(lang, b.views.Accord(), day, acts)
-	for _, a := range judged {
-		if treaty.DayOf(a.Time) != day || a.Incident.IsZero() {
-			continue
-		}
-		harm, err := b.index.Harm(a.Incident)
-		if err != nil {
-			return nil, err
-		}
-		killed, hurt := report.ConfirmedHarm(harm)
-		f.Killed, f.Hurt = f.Killed+killed, f.Hurt+hurt
-	}
-	now, end := b.index.Log().FinalLedgerTime(), day.Add(oneDay)
-	lastReported := treaty.DayOf(now).Add(-2 * oneDay)
-	f.Unheard, err = b.coverageGaps(min(day, lastReported))
-	if err != nil {
-		return nil, err
-	}
-	f.Latest, err = b.latestVerdicts(lang, end)
-	if err != nil || now >= end {
-		return f, err
-	}
-	f.Until = now
-	f.Ballots, err = b.ballots()
-	return f, err
+	var errGaps, errLatest error
+	f.Unheard, errGaps = b.coverageGaps(min(lastDay, treaty.DayOf(now).Add(-2*oneDay)))
+	f.Latest, errLatest = b.latest(lang, latest)
+	return f, list, errors.Join(err, errGaps, errLatest)
 }
 
 // coverageGaps returns where artillery could have gone undetected on a day, or nil if no nation has reported.
@@ -74,42 +82,21 @@ func (b *Builder) coverageGaps(day treaty.Time) (*report.Unheard, error) {
 	return nil, err
 }
 
-// latestVerdicts returns the last standing verdicts on acts before a time. A withdrawn finding appears in place of its
-// withdrawal, so that readers recognize it.
-func (b *Builder) latestVerdicts(lang *words.Words, until treaty.Time) ([]report.Latest, error) {
-	indexes, err := b.index.Matching(&index.Filter{Until: until}, 0, index.End, 10*report.FrontLatest)
-	if err != nil {
-		return nil, err
-	}
+// latest describes the first few events, without the proposals that nobody confirmed.
+func (b *Builder) latest(lang *words.Words, list []events.Event) ([]report.Latest, error) {
 	latest := []report.Latest{}
-	for k := 0; k < len(indexes) && len(latest) < report.FrontLatest; k++ {
-		final, err := b.index.Verdict(indexes[k])
-		if err != nil {
-			return nil, err
-		}
-		status, err := b.index.Status(final)
-		if err != nil {
-			return nil, err
-		}
-		v, withdrawn := final.Verdict, status.Successor.IsWithdrawal()
-		if v.Withdrawn || !status.Stands() && !withdrawn {
+	for i := 0; i < len(list) && len(latest) < report.FrontLatest; i++ {
+		if list[i].Status == events.Unconfirmed {
 			continue
 		}
-		l := report.Latest{
-			ID: final.ID, Time: v.Time, Position: v.Position, Outcome: v.Outcome, Party: v.Party, Class: v.Class,
-			Likelihood: v.Likelihood, Withdrawn: withdrawn, Place: report.PlaceName(lang, b.views.Places, v.Position),
-			Basis: v.Basis,
-		}
-		harm, errHarm := b.index.Harm(v.Incident)
-		attestations, errAttestations := b.index.Attestations(v.Incident)
-		if err := errors.Join(errHarm, errAttestations); err != nil {
+		l, v := report.LatestOf(lang, b.views.Accord(), b.views.Places, &list[i]), list[i].LeadVerdict()
+		attestations, err := b.index.Attestations(v.Incident)
+		if err != nil {
 			return nil, err
 		}
-		l.Killed, l.Hurt = report.ConfirmedHarm(harm)
 		countNations(&l, v, attestations)
 		latest = append(latest, l)
 	}
-	slices.SortStableFunc(latest, func(x, y report.Latest) int { return cmp.Compare(y.Time, x.Time) })
 	return latest, nil
 }
 
@@ -129,7 +116,7 @@ func countNations(l *report.Latest, v *treaty.Verdict, attestations []*treaty.Re
 	for _, d := range v.Dissents {
 		count(d.Finding, d.Party)
 	}
-	if v.Basis == treaty.BasisInquiry {
+	if v.Basis == treaty.BasisInquiry || v.Withdrawn {
 		return // the attestations belong to its subject
 	}
 	for _, nation := range v.Missing {
@@ -147,21 +134,25 @@ func (b *Builder) ballots() ([]report.Ballot, error) {
 	}}, view.MaxConsultations)
 	ballots := []report.Ballot{}
 	for _, c := range active {
-		ballot := report.Ballot{
-			ID: c.ID, Party: c.Party, State: c.State, Yes: c.Counted.Affirm - c.Counted.Leaving, Needed: c.ToAffirm,
-			Deadline: c.FullDeadline, Leaving: c.Counted.Leaving,
-		}
-		for _, a := range c.Answers {
-			if a.Stance == treaty.StanceReject && !slices.Contains(c.Silent, a.Nation) {
-				ballot.No++
-			}
-		}
-		for _, r := range c.Replies {
-			if r.Party == c.Party {
-				ballot.Reply = r.Text
-			}
-		}
-		ballots = append(ballots, ballot)
+		ballots = append(ballots, ballotOf(c))
 	}
 	return ballots, err
+}
+
+func ballotOf(c view.Consultation) report.Ballot {
+	ballot := report.Ballot{
+		ID: c.ID, Party: c.Party, State: c.State, Yes: c.Counted.Affirm - c.Counted.Leaving, Needed: c.ToAffirm,
+		Deadline: c.FullDeadline, Leaving: c.Counted.Leaving,
+	}
+	for _, a := range c.Answers {
+		if a.Stance == treaty.StanceReject && !slices.Contains(c.Silent, a.Nation) {
+			ballot.No++
+		}
+	}
+	for _, r := range c.Replies {
+		if r.Party == c.Party {
+			ballot.Reply = r.Text
+		}
+	}
+	return ballot
 }

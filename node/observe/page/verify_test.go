@@ -4,98 +4,18 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"golang.org/x/mod/sumdb/tlog"
-
-	"truceline/internal/browsertest"
 	"truceline/node/internal/ledgertest"
-	"truceline/node/observe"
 	"truceline/node/observe/internal/observetest"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
 
-// console runs JavaScript in a page of a browser.
-type console struct {
-	t *testing.T
-	*browsertest.Browser
-	session string
-}
-
-// openConsole opens an address in a page of its own.
-func openConsole(t *testing.T, url string) console {
-	t.Helper()
-	b := browsertest.Open(t)
-	c := console{t, b, b.OpenTab()}
-	c.open(url)
-	return c
-}
-
-func (c console) open(url string) {
-	c.t.Helper()
-	c.Call(c.session, "Page.navigate", map[string]any{"url": url}, nil)
-	c.wait("document.readyState === 'complete' && location.href !== 'about:blank'")
-}
-
-// eval returns the value of an expression. An exception becomes a string that starts with "!".
-func (c console) eval(expression string) json.RawMessage {
-	c.t.Helper()
-	var out struct {
-		Result           struct{ Value json.RawMessage }
-		ExceptionDetails json.RawMessage
-	}
-	c.Call(c.session, "Runtime.evaluate", map[string]any{
-		"expression": "(async () => { try { return " + expression + " } catch (e) { return `!${e}` } })()", "awaitPromise": true, "returnByValue": true,
-	}, &out)
-	if out.ExceptionDetails != nil {
-		c.t.Fatalf("%s: %s", expression, out.ExceptionDetails)
-	}
-	return out.Result.Value
-}
-
-// wait waits for up to a minute until an expression is true.
-func (c console) wait(expression string) {
-	c.t.Helper()
-	for end := time.Now().Add(time.Minute); time.Now().Before(end); {
-		if string(c.eval("!!("+expression+") || new Promise((r) => setTimeout(() => r(false), 50))")) == "true" {
-			return
-		}
-	}
-	c.t.Fatalf("it never came to %s; the page says:\n%s", expression, c.eval("document.body.innerText"))
-}
-
-// js writes bytes and texts as JavaScript.
-func js(v any) string {
-	if b, ok := v.([]byte); ok {
-		return "Uint8Array.from(atob(" + js(bytes64(b)) + "), (c) => c.charCodeAt(0))"
-	}
-	b, err := json.Marshal(v)
-	if err != nil {
-		panic(err)
-	}
-	return string(b)
-}
-
 func bytes64(b []byte) string { return strings.Trim(string(ledgertest.Must(json.Marshal(b))), `"`) }
-
-// scripts is a page that has the checking scripts and nothing else.
-func scripts(t *testing.T) console {
-	t.Helper()
-	mux := http.NewServeMux()
-	mux.Handle("GET /web/", observe.PageFiles())
-	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) {
-		for _, f := range []string{"verify-cbor.js", "verify-terms.js", "verify.js"} {
-			fmt.Fprintf(w, "<script src=/web/%s></script>", f)
-		}
-	})
-	srv := observetest.Serve(t, mux)
-	return openConsole(t, srv.URL)
-}
 
 // same reports whether two JSON texts have equal values.
 func same(a, b []byte) bool {
@@ -104,8 +24,10 @@ func same(a, b []byte) bool {
 		bytes.Equal(ledgertest.Must(json.Marshal(x)), ledgertest.Must(json.Marshal(y)))
 }
 
-func TestVerifyInBrowser(t *testing.T) {
-	c := scripts(t) // a browser takes longer to start than all that is asked of it
+func scripts(t *testing.T, c console) {
+	c.open(serve(t, observetest.New(t)) + "/allegation")
+	c.wait("words.plural")
+	browserWritesAlike(c)
 	browserVerifies(t, c)
 	browserComparesLedgers(t, c)
 	browserKnowsAllWords(t, c)

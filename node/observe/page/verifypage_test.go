@@ -20,20 +20,19 @@ import (
 	"truceline/node/internal/ledgertest"
 	"truceline/node/observe/internal/observetest"
 	"truceline/node/observe/page"
-	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
 
 // A slow phone verifies that a busy day is complete, from the public log alone.
-func TestPageVerifiesPublicLog(t *testing.T) {
-	fullset.InCI(t)
-	verdicts, slowdown := 300, 1
+func publicLog(t *testing.T, c console) {
+	verdicts, slowdown := 10, 1
 	if fullset.On() {
 		verdicts, slowdown = 10_000, 4 // a phone's processor
 	}
-	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.Findings))
+	w := observetest.NewWith(t, ledgertest.Inquiring(true))
+	w.Decide(w.OpenInquiry(w.AreaRequest()), treaty.Breach, "A") // the browser must know its fields
 	w.Advance(time.Since(w.Now.Std()) - time.Duration(verdicts)*w.Net.Accord.Policy.Window())
 	w.Advance(time.Hour)
 	for i := range verdicts {
@@ -48,10 +47,10 @@ func TestPageVerifiesPublicLog(t *testing.T) {
 	w.Config.Founding = w.Fixture.Founding()
 	w.Restart()
 	srv := observetest.Serve(t, w.Server.Handler())
-	c := openConsole(t, "about:blank#")
+	defer c.Call(c.session, "Emulation.setCPUThrottlingRate", map[string]any{"rate": 1}, nil)
 	c.Call(c.session, "Emulation.setCPUThrottlingRate", map[string]any{"rate": slowdown}, nil)
 	begin := time.Now()
-	c.open(srv.URL + "/#fingerprint=" + w.Net.Digest.String())
+	c.open(srv.URL + "/verify#fingerprint=" + w.Net.Digest.String())
 	c.wait(`document.getElementById("verification")?.className.includes("whole")`)
 	t.Logf("%d verdicts in %s", verdicts, time.Since(begin))
 	said := string(c.eval(`document.getElementById("verification").textContent.replace(/(\d),(\d)/g, "$1$2")`))
@@ -74,6 +73,7 @@ func (c *changed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		change = c.changes[r.URL.Path]
 	}
 	c.mu.Unlock()
+	w.Header().Set("Vary", "*") // or the browser would keep the unchanged answer
 	if change == nil {
 		c.Handler.ServeHTTP(w, r)
 		return
@@ -94,7 +94,7 @@ func (c *changed) set(changes map[string]func([]byte) []byte) {
 
 // Would catch a saved page that asks its own disk or somebody else for anything, that shows what the node says where
 // the nations signed something else, and one that does not say what is wrong.
-func TestSavedPage(t *testing.T) {
+func savedPage(t *testing.T, c console) {
 	w := observetest.New(t)
 	w.Night()
 	w.Config.Founding = w.Fixture.Founding()
@@ -113,11 +113,9 @@ func TestSavedPage(t *testing.T) {
 	text := func(s string) string { return "document.body.innerText.includes(" + js(s) + ")" }
 	page := "file://" + strings.ReplaceAll(file, " ", "%20")
 
-	c := openConsole(t, page)
-	c.Call(c.session, "Network.enable", map[string]any{}, nil)
-	c.Call(c.session, "Network.setCacheDisabled", map[string]any{"cacheDisabled": true}, nil)
+	c.open(page)
 	c.wait(text("Verify what a node shows"))
-	if got := c.eval("document.querySelector('main').checkVisibility()"); string(got) != "false" {
+	if got := c.eval("byId('verified').checkVisibility()"); string(got) != "false" {
 		t.Error("verdicts are shown before there is anything to verify them by")
 	}
 	if got := c.eval(`[...document.querySelectorAll("style")].filter((s) => !s.sheet).length`); string(got) != "0" {
@@ -128,24 +126,23 @@ func TestSavedPage(t *testing.T) {
 	again := func(how changes) {
 		t.Helper()
 		node.set(how)
-		c.open("about:blank#")
 		c.open(link)
 	}
 
 	again(nil)
-	c.wait(text("Genuine: 5 verdicts") + " && " + text("Live"))
+	c.wait(text("Genuine: 5 verdicts") + " && " + `byId("live").textContent === "Live"`)
 	if got := c.eval(`performance.getEntriesByType("resource").map((r) => r.name).filter((n) => !n.startsWith(` + js(srv.URL+"/") + `))`); string(got) != "[]" {
 		t.Errorf("the saved page asks elsewhere: %s", got)
 	}
 	const credits = `["https://www.openstreetmap.org/copyright", "https://openmaptiles.org/"]` // the map's licences
-	if got := c.eval(`[...document.querySelectorAll("a[href]")].map((a) => a.href).filter((h) => !h.startsWith(` + js(srv.URL+"/") + `) && !h.includes("#") && !` + credits + `.includes(h))`); string(got) != "[]" {
+	if got := c.eval(`[...document.querySelectorAll("a[href]")].map((a) => a.href).filter((h) => !h.startsWith(` + js(srv.URL+"/") + `) && !h.startsWith(location.href) && !` + credits + `.includes(h))`); string(got) != "[]" {
 		t.Errorf("links that lead nowhere: %s", got)
 	}
 
 	// The list says that the other party broke the accord, and names another ledger time.
 	again(changes{"/v1/verdicts": func(b []byte) []byte { return bytes.ReplaceAll(b, []byte(`"party": "A"`), []byte(`"party": "B"`)) }})
-	c.wait(text("Genuine: 5 verdicts") + " && state.verdicts.size === 5")
-	if got := c.eval(`state.verdicts.get(` + js(breach.ID) + `).verdict.party`); string(got) != `"A"` {
+	c.wait(text("Genuine: 5 verdicts") + " && list.verdicts.size === 5")
+	if got := c.eval(`list.verdicts.get(` + js(breach.ID) + `).verdict.party`); string(got) != `"A"` {
 		t.Errorf("a breach by A is shown as one by %s", got)
 	}
 
@@ -170,7 +167,7 @@ func TestSavedPage(t *testing.T) {
 		for _, s := range x.want {
 			c.wait(text(s))
 		}
-		if got := c.eval("document.querySelector('main').checkVisibility() && state.verdicts.has(" + js(breach.ID) + ")"); string(got) != "false" {
+		if got := c.eval("byId('verified').checkVisibility() && list.verdicts.has(" + js(breach.ID) + ")"); string(got) != "false" {
 			t.Errorf("%s: it is shown all the same", x.want)
 		}
 	}
@@ -186,7 +183,7 @@ func TestSavedPage(t *testing.T) {
 }
 
 // Would catch a page that calls a list complete from which its node leaves a verdict out.
-func TestPageKnowsWhatIsMissing(t *testing.T) {
+func withheldVerdicts(t *testing.T, c console) {
 	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
 	w.Advance(time.Since(w.Now.Std())) // only a recent count makes the page green
 	w.Night()
@@ -205,15 +202,19 @@ func TestPageKnowsWhatIsMissing(t *testing.T) {
 		l.Verdicts = slices.DeleteFunc(l.Verdicts, func(v view.Verdict) bool { return v.ID == breach.ID })
 		return ledgertest.Must(json.Marshal(l))
 	}
-	c := openConsole(t, srv.URL+"/#fingerprint="+w.Net.Digest.String())
-	c.Call(c.session, "Page.enable", map[string]any{}, nil)
-	c.Call(c.session, "Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": `self.looks = []; new MutationObserver(() => {
+	c.open(srv.URL + "/verify#fingerprint=" + w.Net.Digest.String())
+	c.onEachPage(`self.looks = []; new MutationObserver(() => {
 		looks.push(document.getElementById("verification")?.className);
-	}).observe(document, { subtree: true, childList: true, attributes: true });`}, nil)
+	}).observe(document, { subtree: true, childList: true, attributes: true });`)
 	text := func(s string) string {
 		return `document.getElementById("verification")?.textContent.includes(` + js(s) + ")"
 	}
 	c.wait(text("Complete until") + " && " + text(": 5 verdicts in the day before"))
+	// A genuine count must lose its green tick once the reader's clock or the checkpoint shows that it is old.
+	const look, later = `, drawVerification(), byId("verification").className`, "new Date().getTime() + 4 * 3600_000"
+	c.expect("Date.now = () => "+later+look, "stale")
+	c.expect("Date.now = () => new Date().getTime()"+look, "whole")
+	c.expect("source.latest.time = new Date("+later+").toISOString()"+look, "stale")
 	for _, x := range []struct {
 		how  map[string]func([]byte) []byte
 		want string
@@ -227,8 +228,7 @@ func TestPageKnowsWhatIsMissing(t *testing.T) {
 		}}, "The node does not show all verdicts that the ledger counts."},
 	} {
 		node.set(x.how)
-		c.open("about:blank#")
-		c.open(srv.URL + "/")
+		c.open(srv.URL + "/verify")
 		c.wait(text(x.want))
 		if got := string(c.eval(`document.getElementById("verification").className`)); !strings.Contains(got, "bad") {
 			t.Errorf("%s: the page looks %s", x.want, got)
@@ -239,73 +239,41 @@ func TestPageKnowsWhatIsMissing(t *testing.T) {
 	}
 }
 
-// Would catch a verifying page that believes the node's count, or its version of a verdict, or that forgets a
-// breach which the node leaves out where it is asked for breaches alone.
-func TestPageCountsForItself(t *testing.T) {
+// Would catch a count that forgets a breach which the node omits from its filtered list, a list that misses verdicts
+// which fill more than one response, and a page of the node that misquotes a verdict unnoticed.
+func recount(t *testing.T, c console) {
 	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
 	w.Advance(time.Unix(ledgertest.CosignedAt, 0).Add(-time.Hour).Sub(w.Now.Std()))
 	w.Night()
 	w.Config.Founding = w.Fixture.Founding()
 	w.Restart()
-	lie := observetest.Get[report.Front](t, w, "/v1/today", 200)
-	lie.Days[report.FrontDays-1], lie.Kinds = [2]int{50, 0}, []report.KindCount{{Kind: "drone", Counts: [2]int{50, 0}}}
-	for i := range lie.Latest {
-		lie.Latest[i].Party = "A"
-	}
-	liar := http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
+	root := observetest.Serve(t, http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 		switch {
-		case r.URL.Path == "/v1/today":
-			_, _ = rw.Write(ledgertest.Must(json.Marshal(lie)))
+		case r.URL.Path == "/verdicts":
+			_, _ = rw.Write(bytes.ReplaceAll(w.Request("GET", "/verdicts").Body.Bytes(), []byte("BREACH,B"), []byte("BREACH,A")))
 		case r.URL.Query().Has("outcome"):
 			_, _ = rw.Write([]byte(`{"verdicts": []}`))
+		case r.URL.Path == "/v1/stream":
+			rw.WriteHeader(http.StatusServiceUnavailable)
 		default:
 			w.Server.Handler().ServeHTTP(rw, r)
 		}
-	})
-	p := openPageOf(t, w, liar, "/?lang=en#fingerprint="+w.Net.Digest.String())
-	got := textOf(t, p.shows(">Live<", `class="leaflet-tile`, `class="count side-1"`))
-	for _, want := range []string{"2 breaches today", "A Northern side 1 B Southern side 1", "Artillery by Southern side"} {
-		if !strings.Contains(got, want) {
-			t.Errorf("the page lacks %q: %s", want, got)
-		}
-	}
-}
-
-// A node shows a genuine hourly count that is old. Would catch a green tick for it, when either the checkpoint or the
-// reader's clock shows its age.
-func TestOldCountIsNotGreen(t *testing.T) {
-	for name, x := range map[string]struct {
-		countAfterCheckpoint, clockAfterCount time.Duration
-		want                                  string
-	}{
-		"recent":               {-10 * time.Minute, 10 * time.Minute, "whole"},
-		"old by the clock":     {-10 * time.Minute, 3 * time.Hour, "stale"},
-		"old by the signature": {-3 * time.Hour, 10 * time.Minute, "stale"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
-			w.Advance(time.Unix(ledgertest.CosignedAt, 0).Add(x.countAfterCheckpoint).Sub(w.Now.Std()))
-			w.Finish()
-			w.Config.Founding = w.Fixture.Founding()
-			w.Restart()
-			srv := observetest.Serve(t, w.Server.Handler())
-			c := openConsole(t, "about:blank#")
-			c.Call(c.session, "Page.enable", map[string]any{}, nil)
-			clock := "Date.now = () => " + js(w.Now.Std().Add(x.clockAfterCount).UnixMilli())
-			c.Call(c.session, "Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": clock}, nil)
-			c.open(srv.URL + "/#fingerprint=" + w.Net.Digest.String())
-			c.wait(`document.querySelector("#verification.whole, #verification.stale")`)
-			if got := string(c.eval(`document.getElementById("verification").classList[1]`)); got != js(x.want) {
-				t.Errorf("the page looks %s, want %s", got, x.want)
-			}
-		})
-	}
+	})).URL
+	c.open(root + "/verify?limit=4#fingerprint=" + w.Net.Digest.String())
+	c.shows("Northern side 1 Southern side 1", "Breach by Southern side")
+	w.Night()
+	c.expect("await catchUp(), list.verdicts.size", 4+5)
+	c.open(root + "/events")
+	c.shows("Verdicts on this page with checked signatures")
+	c.expect("await verifyClaims(), source.refused.size", 0)
+	c.open(root + "/verdicts")
+	c.shows("it was changed")
 }
 
 // Would catch a page that says nothing where it cannot verify, one that cannot tell a node that keeps verdicts back,
 // one that lets a link change whom its reader trusts, a node that sends another page than the program writes, and one
 // that has grown too large for a phone far from a city.
-func TestPageThatCannotVerify(t *testing.T) {
+func cannotVerify(t *testing.T, c console) {
 	w := observetest.New(t)
 	w.Night()
 	if a := w.Request("GET", "/observer.html"); !bytes.Equal(a.Body.Bytes(), page.Standalone()) || !strings.HasPrefix(a.Header().Get("Content-Disposition"), "attachment") {
@@ -316,7 +284,7 @@ func TestPageThatCannotVerify(t *testing.T) {
 	if _, err := z.Write(page.Standalone()); err != nil || z.Close() != nil || packed.Len() > 300<<10 {
 		t.Errorf("the saved page has %d bytes when compressed, over 300 KiB: %v", packed.Len(), err)
 	}
-	if !regexp.MustCompile(`^<!doctype html>\n<html data-saved `).Match(page.Standalone()) || regexp.MustCompile(`<(?:script|link)[^>]* (?:src|href)="/web/`).Match(page.Standalone()) {
+	if !regexp.MustCompile(`^<!doctype html>\n<html data-saved `).Match(page.Standalone()) || regexp.MustCompile(`<(?:script|link)[^>]* (?:src|href)="/?web/`).Match(page.Standalone()) {
 		t.Error("the saved page needs files that it does not have")
 	}
 
@@ -336,20 +304,16 @@ func TestPageThatCannotVerify(t *testing.T) {
 			return ledgertest.Must(json.Marshal(l))
 		}},
 	})
-	c := openConsole(t, srv.URL+"/#fingerprint="+w.Net.Digest.String()+"&other="+liar.URL)
+	c.open(srv.URL + "/verify#fingerprint=" + w.Net.Digest.String() + "&other=" + liar.URL)
 	c.wait(`document.querySelector(".compare button")`)
 	c.eval(`document.querySelector(".compare button").click()`)
-	c.wait(`document.getElementById("verification").textContent.includes(` + js(liar.URL+" keeps back a verdict: Breach by Northern side, 1999-12-31") + `)`)
+	c.wait(`document.body.innerText.includes(` + js(liar.URL+" keeps back a verdict: Breach by Northern side, 1999-12-31") + `)`)
 
-	c.open("about:blank#")
-	c.open(srv.URL + "/#fingerprint=" + treatytest.New(5).Net.Digest.String())
+	c.open(srv.URL + "/verify#fingerprint=" + treatytest.New(5).Net.Digest.String())
 	c.wait(`document.getElementById("verification")?.textContent.includes("The link brings another fingerprint") && source.net?.name === ` + js(w.Net.Digest))
 
 	// browsers trust this machine's own pages, and no others without https
 	at := strings.Replace(srv.URL, "127.0.0.1", "node.example", 1)
-	c.open(at)
-	c.wait(`document.getElementById("verification")`)
-	if got := string(c.eval(`document.getElementById("verification").textContent`)); !strings.Contains(got, "Not verified: ") || !strings.Contains(got, "truceline observe --from "+at+" --policy founding.cbor") {
-		t.Errorf("the page says %s", got)
-	}
+	c.open(at + "/verify")
+	c.shows("This page cannot verify anything", "truceline observe --from "+at+" --policy founding.cbor")
 }

@@ -1,14 +1,14 @@
 package page_test
 
 import (
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
-	"truceline/attribution/barrage"
 	"truceline/internal/words"
-	"truceline/node/observe/internal/observetest"
-	"truceline/node/observe/page"
+	"truceline/node/internal/ledgertest"
 	"truceline/treaty"
 )
 
@@ -44,8 +44,7 @@ func coded() map[string][]string {
 	return out
 }
 
-// Would catch a code that readers would see raw, a message that the page asks for and nobody wrote, a text of the
-// page that its catalogue has otherwise, and a language that cannot be chosen.
+// Would catch a code that readers would see raw, and a message that a page uses and the catalogue lacks.
 func TestPageWords(t *testing.T) {
 	english, _ := words.In("en")
 	for prefix, codes := range coded() {
@@ -58,50 +57,21 @@ func TestPageWords(t *testing.T) {
 			}
 		}
 	}
-	if english.Text("barrages.note") != barrage.Note {
-		t.Error("the note on barrages differs from the one that commands and the API give")
-	}
-	w := observetest.New(t)
-	html := page.Skeleton()
-	for _, m := range regexp.MustCompile(`data-t="([^"]+)"[^>]*>([^<]*)<`).FindAllStringSubmatch(html, -1) {
-		if !english.Has(m[1]) || english.Text(m[1]) != m[2] {
-			t.Errorf("the page has %q for %s, the catalogue %q", m[2], m[1], english.Text(m[1]))
-		}
-	}
-	for _, m := range regexp.MustCompile(`aria-label="([^"]+)" data-label="([^"]+)"`).FindAllStringSubmatch(html, -1) {
-		if english.Text(m[2]) != m[1] {
-			t.Errorf("the page has %q for %s, the catalogue %q", m[1], m[2], english.Text(m[2]))
-		}
-	}
-	for _, l := range words.Languages() {
-		if !strings.Contains(html, `<option value="`+l.Code+`"`) || !strings.Contains(html, ">"+l.Name+"</option>") {
-			t.Errorf("%s cannot be chosen on the page", l.Name)
-		}
-		if in, _ := words.In(l.Code); !strings.Contains(html, `<p lang="`+l.Code+`">`+in.Text("page.noscript")) {
-			t.Errorf("without scripts the page says nothing in %s", l.Name)
-		}
-	}
-	for _, file := range regexp.MustCompile(`<script src="(/web/[^"/]+)"`).FindAllStringSubmatch(html, -1) {
-		for _, m := range regexp.MustCompile(`"([a-z]+(?:\.[a-zA-Z_]+)+)"`).FindAllStringSubmatch(w.Request("GET", file[1]).Body.String(), -1) {
-			if !english.Has(m[1]) {
-				t.Errorf("%s asks for %q, which is not a message", file[1], m[1])
+	keys := regexp.MustCompile(`"([a-z]+(?:\.[a-zA-Z_]+)+)"`)
+	for _, pattern := range []string{"web/*.js", "templates/*"} {
+		for _, file := range ledgertest.Must(filepath.Glob(pattern)) {
+			for _, m := range keys.FindAllStringSubmatch(string(ledgertest.Must(os.ReadFile(file))), -1) {
+				if !english.Has(m[1]) && !strings.Contains("openapi.yaml observer.html match.caveat", m[1]) {
+					t.Errorf("%s uses %q, which is not a message", file, m[1])
+				}
 			}
 		}
 	}
 }
 
-// Would catch a page that ignores the language asked for, numbers without their endings, and a translated verdict.
-func TestPageInUkrainian(t *testing.T) {
-	w := observetest.New(t)
-	w.Night()
-	browseAt(t, w, "/?lang=uk", `<html lang="uk">`, "Порушення: Northern side", "Переклад зробила мовна модель", "4, кворум 3, до 1 можуть брехати", "Inconclusive: possible artillery at ")
-}
-
 // Would catch a number whose sentence differs between the node and the browser, and direction marks that one of
 // them lets loose.
-func TestScriptAndNodeWriteAlike(t *testing.T) {
-	p := openPage(t, observetest.New(t), "/")
-	p.shows(">Live<")
+func browserWritesAlike(c console) {
 	const marked = "\u2069\u202eedis\u2067"
 	for _, l := range words.Languages() {
 		in, _ := words.In(l.Code)
@@ -110,10 +80,9 @@ func TestScriptAndNodeWriteAlike(t *testing.T) {
 			want = append(want, in.Text("front.headline", words.Args{"n": n}))
 		}
 		want = append(want, in.Text("outcome.by", words.Args{"party": marked}))
-		got := p.run(`history.replaceState(null, "", "?lang=` + l.Code + `"); readWords().then(() =>
-			[...Array(126).keys()].map((n) => t("front.headline", { n })).concat(t("outcome.by", { party: "` + marked + `" })).join("|"))`)
-		if got != strings.Join(want, "|") || !strings.Contains(got, "\u2068\u202eedis\u2067\u2069\u2069") {
-			t.Errorf("%s: the script says %q, the node %q", l.Name, got, want)
-		}
+		c.eval("words.code = " + js(l.Code) + ", await readWords()")
+		c.expect(`[...Array(126).keys()].map((n) => t("front.headline", { n }))
+			.concat(t("outcome.by", { party: `+js(marked)+` }))`, want)
 	}
+	c.expect("isolate("+js(marked)+")", "\u2068\u202eedis\u2067\u2069\u2069")
 }

@@ -110,8 +110,8 @@ func (p *CoveredPieces) where(w *words.Words) string {
 }
 
 // coverage is the section of it.
-func (r *Report) coverage(w *words.Words) section {
-	s := section{
+func (r *Report) coverage(w *words.Words) Section {
+	s := Section{
 		Title: w.Text("report.coverage"), Notes: []string{w.Text("report.coverage.later")},
 		Head: heads(w, "line.part", "weapon", "coverage.result"),
 	}

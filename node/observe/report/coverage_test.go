@@ -51,8 +51,8 @@ func TestCovered(t *testing.T) {
 	}
 	r := &Report{Day: "2026-12-20", Coverage: &Coverage{FoundPercent: 98, FoundDespiteLiars: 95, Rows: got}}
 	en, _ := words.In("en")
-	for _, format := range []string{"markdown", "html", "csv"} {
-		b, err := r.Write(en, format, false)
+	for _, format := range []string{"markdown", "csv"} {
+		b, err := r.Write(en, format)
 		if text := string(b); err != nil || !strings.Contains(text, "none found, in 22 of 24 hours") ||
 			!strings.Contains(text, "no claim; fire too dense to judge in 2 of 24 hours") ||
 			!strings.Contains(text, "km 0 to 30") || strings.Contains(strings.ToLower(text), "was quiet") {

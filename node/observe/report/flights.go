@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"truceline/internal/words"
 	"truceline/treaty"
@@ -69,11 +68,11 @@ func one(is bool) int {
 }
 
 // flights returns the section on flights, if there were any.
-func (r *Report) flights(w *words.Words) []section {
+func (r *Report) flights(w *words.Words) []Section {
 	if len(r.Flights) == 0 {
 		return nil
 	}
-	s := section{
+	s := Section{
 		Title: w.Text("report.flights"), Notes: []string{w.Text("report.flights.note")}, Numbers: 4,
 		Head: append([]string{w.Text("flight.kind"), w.Text("flight.from")},
 			heads(w, "passages", "breached", "strikes", "breached")...),
@@ -84,30 +83,10 @@ func (r *Report) flights(w *words.Words) []section {
 			number(w, f.Strikes), number(w, f.StrikeBreaches),
 		})
 	}
-	return []section{s}
+	return []Section{s}
 }
 
-// flightFacts say what flew, where it came from, and which verdicts are about the same flight.
-func (d *Dossier) flightFacts(w *words.Words) [][2]string {
-	f := d.Verdict.Flight
-	if f == nil {
-		return nil
-	}
-	row := flightsOf(d.Net.Accord, f)
-	from := row.origin(w)
-	if f.CameFrom != "" && d.Verdict.Outcome != treaty.Breach {
-		from += ". " + w.Text("flight.from.note")
-	}
-	facts := [][2]string{{w.Text("flight.kind"), w.Text("flight." + f.Kind.String())}, {w.Text("flight.from"), from}}
-	if !f.Passage.IsZero() {
-		facts = append(facts, [2]string{w.Text("flight.passage"), f.Passage.Short()})
-	}
-	var ids []string
-	for _, id := range f.Candidates {
-		ids = append(ids, id.Short())
-	}
-	if len(ids) > 0 {
-		facts = append(facts, [2]string{w.Text("flight.candidates"), strings.Join(ids, ", ")})
-	}
-	return facts
+// FlightOrigin says where a flight came from.
+func FlightOrigin(w *words.Words, a *treaty.Accord, f *treaty.Flight) string {
+	return new(flightsOf(a, f)).origin(w)
 }

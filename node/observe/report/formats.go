@@ -2,22 +2,17 @@ package report
 
 import (
 	"bytes"
-	"crypto/sha256"
-	_ "embed"
-	"encoding/base64"
 	"encoding/csv"
 	"encoding/json"
 	"fmt"
-	"html/template"
 	"strconv"
 	"strings"
 	"time"
 
-	"truceline/internal/style"
 	"truceline/internal/words"
 )
 
-// ParseDay reads a day such as 2026-12-20: when it begins, UTC.
+// ParseDay returns the start of a UTC day such as 2026-12-20.
 func ParseDay(s string) (time.Time, error) {
 	day, err := time.Parse(time.DateOnly, s)
 	if err != nil || day.Year() < 1970 || day.Year() > 2200 {
@@ -26,16 +21,14 @@ func ParseDay(s string) (time.Time, error) {
 	return day, nil
 }
 
-// Formats are what Write knows.
+// Formats are the formats of a report.
 var Formats = []string{"markdown", "html", "csv", "json"}
 
-// Write writes the report in one of Formats. Links are for HTML.
-func (r *Report) Write(w *words.Words, format string, links bool) ([]byte, error) {
+// Write writes the report in one of Formats, except HTML, which package page renders.
+func (r *Report) Write(w *words.Words, format string) ([]byte, error) {
 	switch format {
 	case "markdown":
 		return r.Markdown(w), nil
-	case "html":
-		return r.HTML(w, links)
 	case "csv":
 		return r.CSV(w)
 	case "json":
@@ -47,13 +40,14 @@ func (r *Report) Write(w *words.Words, format string, links bool) ([]byte, error
 
 // markdown keeps people's text from being taken for markup.
 var markdown = strings.NewReplacer(
-	`\`, `\\`, "`", "\\`", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`, "<", "&lt;", ">", "&gt;", "&", "&amp;", "|", `\|`, "#", `\#`, "~", `\~`, "\n", " ", "\r", " ",
+	`\`, `\\`, "`", "\\`", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`, "<", "&lt;", ">", "&gt;", "&", "&amp;",
+	"|", `\|`, "#", `\#`, "~", `\~`, "\n", " ", "\r", " ",
 )
 
 // Markdown writes the report as Markdown with tables.
 func (r *Report) Markdown(w *words.Words) []byte {
 	var b bytes.Buffer
-	title, notes := r.heading(w)
+	title, notes := r.Heading(w)
 	fmt.Fprintf(&b, "# %s: %s\n", markdown.Replace(r.Network), markdown.Replace(title))
 	if r.Exercise {
 		fmt.Fprintf(&b, "\n**%s**: %s\n", w.Text("exercise"), w.Text("exercise.note"))
@@ -61,7 +55,7 @@ func (r *Report) Markdown(w *words.Words) []byte {
 	for _, n := range notes {
 		fmt.Fprintf(&b, "\n%s\n", markdown.Replace(n))
 	}
-	for _, s := range r.sections(w) {
+	for _, s := range append(r.totals(w), r.Sections(w)...) {
 		fmt.Fprintf(&b, "\n## %s\n", s.Title)
 		for _, n := range s.Notes {
 			fmt.Fprintf(&b, "\n%s\n", markdown.Replace(n))
@@ -90,49 +84,6 @@ func (r *Report) Markdown(w *words.Words) []byte {
 		fmt.Fprintf(&b, "\n%s\n", t)
 	}
 	return b.Bytes()
-}
-
-// StyleHash names the page's style for a Content-Security-Policy.
-func StyleHash() string {
-	h := sha256.Sum256([]byte(style.Sheet))
-	return "'sha256-" + base64.StdEncoding.EncodeToString(h[:]) + "'"
-}
-
-//go:embed report.html
-var pageSource string
-
-var page = template.Must(template.New("report").Parse(pageSource))
-
-// HTML writes the report as one page, which needs no other file. With links it also leads to other days, languages and
-// formats of a node.
-func (r *Report) HTML(w *words.Words, links bool) ([]byte, error) {
-	title, notes := r.heading(w)
-	var counts []string // for those who see a link to it
-	for i := range r.Breaches {
-		if row := &r.Breaches[i]; row.Where == Line {
-			counts = append(counts, w.Text("barrages.count", words.Args{"what": row.Name, "n": row.Day}))
-		}
-	}
-	data := map[string]any{
-		"About": w.Text("report.breaches") + ": " + strings.Join(counts, ", "), "Report": r, "Words": w, "Title": title,
-		"Notes": notes, "Sections": r.sections(w), "Style": template.CSS(style.Sheet), "Links": links,
-	}
-	if r.Front != nil && r.Accord != nil {
-		front, err := FrontView{Front: r.Front, Words: w, Accord: r.Accord, Places: r.Places, Links: links}.HTML("front")
-		if err != nil {
-			return nil, err
-		}
-		data["Front"] = front
-	}
-	if day, err := ParseDay(r.Day); links && err == nil {
-		before, after := day.AddDate(0, 0, -1), day.AddDate(0, 0, 1)
-		data["Before"], data["BeforeDay"] = before.Format(time.DateOnly), w.Day(before)
-		data["After"], data["AfterDay"] = after.Format(time.DateOnly), w.Day(after)
-		data["Languages"], data["Formats"] = words.Languages(), Formats
-	}
-	var b bytes.Buffer
-	err := page.Execute(&b, data)
-	return b.Bytes(), err
 }
 
 // Cell keeps a text from being taken for a formula: a spreadsheet shows it without the apostrophe.
@@ -170,6 +121,11 @@ func (r *Report) CSV(w *words.Words) ([]byte, error) {
 				w.Text("class."+p.Class.String()), whole(p.Quarters), "", "", whole(p.Verdicts))
 		}
 	}
+	for _, s := range r.totals(w) {
+		for _, row := range s.Rows {
+			write(s.Title+": "+row[0], "", row[1], "", "", row[2])
+		}
+	}
 	for _, x := range r.Reasons {
 		write(w.Text("report.inconclusive")+": "+w.Text("reason."+x.Reason.String()), "", "", "", "", "", "", "",
 			whole(x.Events))
@@ -191,7 +147,7 @@ func (r *Report) CSV(w *words.Words) ([]byte, error) {
 		write(w.Text("report.consultations")+": "+w.Text("state."+c.State.String()), "", named(c.Party, c.Name), "", "",
 			"", "", "", "", "", until)
 	}
-	_, notes := r.heading(w)
+	_, notes := r.Heading(w)
 	for _, n := range append(notes, w.Text("translation")) {
 		if n != "" {
 			write(n)

@@ -6,16 +6,16 @@ import (
 	"slices"
 	"time"
 
+	"truceline/internal/events"
 	"truceline/internal/gazetteer"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
 
-// FrontDays is the number of days in the bar chart, and FrontLatest that of the verdicts listed.
+// FrontDays is the number of days in the bar chart, and FrontLatest that of the events listed.
 const FrontDays, FrontLatest = 14, 6
 
-// Front is the first screen: one whole day's breaches by party, kind and village, and what follows from them. The node
-// draws it as HTML and SVG (front.html). The page's script draws the same from this JSON (web/today.js).
+// Front summarizes the events of a day, or of a month up to Day. Each count has an event once.
 type Front struct {
 	Day string `json:"day"`
 	// Until is the ledger's time if the day is not over.
@@ -30,6 +30,16 @@ type Front struct {
 	Latest  []Latest `json:"latest"`
 	Ballots []Ballot `json:"consultations"`
 	Unheard *Unheard `json:"unheard,omitempty"` // nil until the nations have assessed a day
+	// Totals is nil in the answers of older nodes, which also lack the fields below.
+	Totals *events.Totals `json:"totals"`
+	// Presumed is the part of Days that is presumed.
+	Presumed [][2]int `json:"presumed_days"`
+	// Since is the start of the record. Earlier days have no counts, although Days has zeros for them.
+	Since treaty.Time `json:"since"`
+	// Weeks has each party's breaches in the last seven days and in the seven before, if the record covers both.
+	Weeks [][2]int `json:"weeks,omitempty"`
+	// Hit counts impacts and strikes by settlement. Their Party is -1.
+	Hit []Village `json:"hit"`
 }
 
 // KindCount is the breaches of one kind of weapon, by party.
@@ -47,9 +57,11 @@ type Village struct {
 	Lon     float64 `json:"lon"`
 	TownLat float64 `json:"town_lat"`
 	TownLon float64 `json:"town_lon"`
+	Link    string  `json:"link,omitempty"` // set on maps only
 }
 
-// Latest is a recent verdict. Agree counts the nations that agree now, which may be more than at the quorum.
+// Latest is an event with its lead verdict. Agree counts the nations that agree now, which may be more than at the
+// decision.
 type Latest struct {
 	ID         treaty.Hash       `json:"id"`
 	Time       treaty.Time       `json:"time"`
@@ -66,6 +78,28 @@ type Latest struct {
 	Disagree   int               `json:"disagree"`
 	Killed     int               `json:"killed"`
 	Hurt       int               `json:"hurt"`
+	Event      treaty.Hash       `json:"event"`
+	Accord     treaty.Hash       `json:"accord,omitzero"` // set if another accord's log has the verdict
+	// These sentences are in the reader's language.
+	Title     string `json:"title"`
+	Story     string `json:"story"`
+	Harm      string `json:"harm,omitempty"`
+	Agreement string `json:"agreement,omitempty"`
+}
+
+// LatestOf describes an event. The caller counts the nations.
+func LatestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *events.Event) Latest {
+	v := e.LeadVerdict()
+	l := Latest{
+		ID: e.Lead, Event: e.ID, Accord: e.Member(e.Lead).Accord, Time: e.Time, Position: v.Position, Outcome: v.Outcome,
+		Party: v.Party, Class: v.Class, Likelihood: v.Likelihood, Basis: v.Basis, Withdrawn: v.Withdrawn,
+		Place: PlaceName(w, places, v.Position), Title: EventTitle(w, a, e), Story: EventSentence(w, a, places, e),
+		Harm: HarmSentence(w, e.Harm), Agreement: Agreement(w, v),
+	}
+	if e.Harm != nil {
+		l.Killed, l.Hurt = e.Harm.Confirmed.Killed, e.Harm.Confirmed.Hurt
+	}
+	return l
 }
 
 // Ballot is the state of a consultation. The other governments have not answered, or have not decided.
@@ -88,27 +122,6 @@ type Unheard struct {
 	Paths [][]treaty.Position `json:"paths"`
 }
 
-// Act is a verdict that stands, with the fields that a day's counts need.
-type Act struct {
-	Time     treaty.Time
-	Position treaty.Position
-	Outcome  treaty.Finding
-	Party    treaty.Party
-	Class    treaty.EventClass
-	Town     *gazetteer.Town // the nearest; nil if there is none
-}
-
-// ActOf returns the act of a verdict. It looks up the town of a breach.
-func ActOf(v *treaty.Verdict, places *gazetteer.List) Act {
-	a := Act{Time: v.Time, Position: v.Position, Outcome: v.Outcome, Party: v.Party, Class: v.Class}
-	if v.Outcome == treaty.Breach {
-		if p := places.Near(v.Position.Degrees()); p != nil {
-			a.Town = p.Town
-		}
-	}
-	return a
-}
-
 // Kinds are the results of KindOf.
 var Kinds = []string{"drone", "missile", "artillery", "mortar", "small_arms", "other"}
 
@@ -129,77 +142,101 @@ func KindOf(c treaty.EventClass) string {
 	return "other"
 }
 
-// NewFront counts the acts of a day and of the days before it. The caller adds the remaining fields.
-func NewFront(w *words.Words, a *treaty.Accord, day treaty.Time, acts []Act) *Front {
+// NewFront counts the events of a period that ends with a day. The caller adds the remaining fields.
+func NewFront(w *words.Words, a *treaty.Accord, places *gazetteer.List, day treaty.Time, list []events.Event) *Front {
+	totals := events.Count(a, list)
 	f := &Front{
-		Day: day.Date(), Days: make([][2]int, FrontDays), Kinds: []KindCount{}, Latest: []Latest{}, Ballots: []Ballot{},
+		Day: day.Date(), Totals: &totals, Undecided: totals.Undecided, Killed: totals.Harm.Confirmed.Killed,
+		Hurt: totals.Harm.Confirmed.Hurt, Kinds: []KindCount{}, Latest: []Latest{}, Ballots: []Ballot{},
 	}
-	var breaches []Act
-	for _, act := range acts {
-		ago, party := int(day.Sub(treaty.DayOf(act.Time))/(24*time.Hour)), a.Party(act.Party)
-		if ago == 0 && act.Outcome == treaty.Inconclusive {
-			f.Undecided++
+	byKind := map[string][2]int{}
+	var breaches, hits []Mark
+	for _, e := range list {
+		if party := a.Party(e.Party); party >= 0 {
+			counts := byKind[KindOf(e.Class)]
+			counts[party]++
+			byKind[KindOf(e.Class)] = counts
+			breaches = append(breaches, Mark{Position: e.Position, Party: party})
 		}
-		if ago < 0 || ago >= FrontDays || act.Outcome != treaty.Breach || party < 0 {
-			continue
-		}
-		f.Days[FrontDays-1-ago][party]++
-		if ago == 0 {
-			breaches = append(breaches, act)
+		if e.Hit != nil && e.Status != events.Withdrawn && e.Status != events.Unconfirmed && e.Status != events.NoBreach {
+			hits = append(hits, Mark{Position: e.Hit.Position, Party: -1})
 		}
 	}
-	f.count(w, a, breaches)
-	return f
-}
-
-// count groups breaches by kind and by village.
-func (f *Front) count(w *words.Words, a *treaty.Accord, breaches []Act) {
-	type key struct {
-		party int
-		town  *gazetteer.Town
-	}
-	byKind, index := map[string][2]int{}, map[key]int{}
-	f.Villages = []Village{}
-	for _, b := range breaches {
-		k, counts := key{a.Party(b.Party), b.Town}, byKind[KindOf(b.Class)]
-		counts[k.party]++
-		byKind[KindOf(b.Class)] = counts
-		i, known := index[k]
-		if !known {
-			i, index[k] = len(f.Villages), len(f.Villages)
-			f.Villages = append(f.Villages, Village{Party: k.party})
-		}
-		v := &f.Villages[i]
-		if b.Town != nil {
-			v.Name, v.TownLat, v.TownLon = b.Town.NameIn(w.Code), b.Town.Lat, b.Town.Lon
-		}
-		lat, lon := b.Position.Degrees()
-		v.Count++
-		v.Lat, v.Lon = v.Lat+(lat-v.Lat)/float64(v.Count), v.Lon+(lon-v.Lon)/float64(v.Count)
-	}
-	for i := range f.Villages {
-		v := &f.Villages[i]
-		v.Lat, v.Lon = math.Round(v.Lat*1e5)/1e5, math.Round(v.Lon*1e5)/1e5
-	}
-	slices.SortFunc(f.Villages, func(x, y Village) int {
-		return cmp.Or(y.Count-x.Count, cmp.Compare(x.Name, y.Name), x.Party-y.Party, cmp.Compare(x.Lat, y.Lat))
-	})
 	for _, kind := range Kinds {
 		if counts, ok := byKind[kind]; ok {
 			f.Kinds = append(f.Kinds, KindCount{kind, counts})
 		}
 	}
+	f.Villages, f.Hit = byVillage(w, places, breaches), byVillage(w, places, hits)
+	return f
 }
 
-// ConfirmedHarm returns the people who are confirmed dead and injured. h may be nil.
-func ConfirmedHarm(h *treaty.HarmCount) (killed, hurt int) {
-	if h != nil && h.Confirmed.Killed != nil {
-		killed = int(*h.Confirmed.Killed)
+// CountDays counts the breaches of each of the days before end, and of the two weeks before it. Since must be set.
+func (f *Front) CountDays(a *treaty.Accord, days int, end treaty.Time, list []events.Event) {
+	const day, week = 24 * time.Hour, 7 * 24 * time.Hour
+	f.Days, f.Presumed = make([][2]int, days), make([][2]int, days)
+	weeks := make([][2]int, 2)
+	for _, e := range list {
+		party, i := a.Party(e.Party), days-1-int(treaty.DayOf(end-1).Sub(treaty.DayOf(e.Time))/day)
+		if party >= 0 && i >= 0 && i < days {
+			f.Days[i][party]++
+			f.Presumed[i][party] += one(e.Basis == treaty.BasisPresumed)
+		}
+		if ago := end.Sub(e.Time) / week; party >= 0 && ago < 2 {
+			weeks[party][ago]++
+		}
 	}
-	if h != nil && h.Confirmed.Hurt != nil {
-		hurt = int(*h.Confirmed.Hurt)
+	if end.Sub(f.Since) >= 2*week {
+		f.Weeks = weeks
 	}
-	return killed, hurt
+}
+
+// byVillage groups places by party and nearest settlement, the largest group first.
+func byVillage(w *words.Words, places *gazetteer.List, marks []Mark) []Village {
+	groups := map[Village][]treaty.Position{}
+	for _, m := range marks {
+		v := Village{Party: m.Party}
+		if p := places.Near(m.Position.Degrees()); p != nil {
+			v.Name, v.TownLat, v.TownLon = p.Town.NameIn(w.Code), p.Town.Lat, p.Town.Lon
+		}
+		groups[v] = append(groups[v], m.Position)
+	}
+	villages := []Village{}
+	for v, positions := range groups {
+		var lat, lon int64
+		for _, p := range positions {
+			lat, lon = lat+p.LatE7, lon+p.LonE7
+		}
+		v.Count = len(positions)
+		v.Lat, v.Lon = float64(lat/int64(v.Count)/100)/1e5, float64(lon/int64(v.Count)/100)/1e5
+		villages = append(villages, v)
+	}
+	slices.SortFunc(villages, func(x, y Village) int {
+		return cmp.Or(y.Count-x.Count, cmp.Compare(x.Name, y.Name), x.Party-y.Party, cmp.Compare(x.Lat, y.Lat))
+	})
+	return villages
+}
+
+// OtherCount counts the events of one status and origin that accuse nobody.
+type OtherCount struct {
+	Name   string
+	Status events.Status
+	Origin treaty.Party
+	Count  int
+}
+
+// OtherCounts returns the totals other than breaches, unless they are zero.
+func (f *Front) OtherCounts(w *words.Words, a *treaty.Accord) (counts []OtherCount) {
+	t := f.Totals
+	for _, p := range t.Parties {
+		name := w.Text("totals.crossings", words.Args{"party": a.PartyName(w.Code, p.Party)})
+		counts = append(counts, OtherCount{name, events.Crossing, p.Party, p.Crossings})
+	}
+	of := func(s events.Status, n int) OtherCount { return OtherCount{w.Text("status." + string(s)), s, "", n} }
+	counts = append(counts, OtherCount{w.Text("totals.outside"), events.Crossing, events.Outside, t.OtherCrossings},
+		of(events.Impact, t.Impacts), of(events.Undecided, t.Undecided), of(events.Unconfirmed, t.Unconfirmed),
+		of(events.NoBreach, t.NoBreach))
+	return slices.DeleteFunc(counts, func(c OtherCount) bool { return c.Count == 0 })
 }
 
 // UnheardOn returns where a day's coverage of artillery, in hours by piece of the line, was poor.
@@ -213,7 +250,9 @@ func UnheardOn(a *treaty.Accord, day treaty.Time, hours []int) *Unheard {
 
 // PartsOfLine cuts the lines in force at a time into pieces of a length. It returns the chosen pieces as paths, and
 // their length in kilometres.
-func PartsOfLine(a *treaty.Accord, at treaty.Time, pieceMm int64, chosen func(piece int) bool) (paths [][]treaty.Position, km int) {
+func PartsOfLine(
+	a *treaty.Accord, at treaty.Time, pieceMm int64, chosen func(piece int) bool,
+) (paths [][]treaty.Position, km int) {
 	paths = [][]treaty.Position{}
 	var before, total int64
 	for _, l := range a.Lines {
@@ -229,12 +268,14 @@ func PartsOfLine(a *treaty.Accord, at treaty.Time, pieceMm int64, chosen func(pi
 			point := func(mm int64) treaty.Position {
 				part := float64(mm-before) / float64(length)
 				return treaty.Position{
-					LatE7: from.LatE7 + int64(part*float64(to.LatE7-from.LatE7)), LonE7: from.LonE7 + int64(part*float64(to.LonE7-from.LonE7)),
+					LatE7: from.LatE7 + int64(part*float64(to.LatE7-from.LatE7)),
+					LonE7: from.LonE7 + int64(part*float64(to.LonE7-from.LonE7)),
 				}
 			}
 			for mm := before; mm < before+length; {
 				end, was := min((mm/pieceMm+1)*pieceMm, before+length), open
-				if open = chosen(int(mm / pieceMm)); open && !was {
+				open = chosen(int(mm / pieceMm))
+				if open && !was {
 					paths = append(paths, []treaty.Position{point(mm)})
 				}
 				if open {

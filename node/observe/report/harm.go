@@ -5,14 +5,14 @@ import (
 	"truceline/treaty"
 )
 
-// Harm is what nations say of the harm that an event of the day did, beside its verdict.
+// Harm is the reported harm of one act. It is not part of the verdict.
 type Harm struct {
 	Verdict treaty.Hash `json:"verdict"`
 	Time    treaty.Time `json:"time"`
 	treaty.HarmCount
 }
 
-// harmCell is one of the numbers in words; "" where nothing is said of it.
+// harmCell describes one kind of harm, or returns "" if none was reported.
 func harmCell(w *words.Words, c *treaty.HarmCount, kind int) string {
 	least, most, confirmed := c.Least.Of(kind), c.Most.Of(kind), c.Confirmed.Of(kind)
 	if most == nil {
@@ -32,8 +32,8 @@ func harmCell(w *words.Words, c *treaty.HarmCount, kind int) string {
 	return sure + "; " + said
 }
 
-// harmRows are the numbers of one event, a row each.
-func harmRows(w *words.Words, c *treaty.HarmCount) (out [][2]string) {
+// HarmRows returns a name and a text for each kind of harm that was reported.
+func HarmRows(w *words.Words, c *treaty.HarmCount) (out [][2]string) {
 	for kind, name := range treaty.HarmKinds {
 		if cell := harmCell(w, c, kind); cell != "" {
 			out = append(out, [2]string{w.Text("harm." + name), cell})
@@ -42,27 +42,27 @@ func harmRows(w *words.Words, c *treaty.HarmCount) (out [][2]string) {
 	return out
 }
 
-// harm is a section of the day; none where nothing is said.
-func (r *Report) harm(w *words.Words) []section {
+// harm returns the section on harm, if any was reported.
+func (r *Report) harm(w *words.Words) []Section {
 	if len(r.Harm) == 0 {
 		return nil
 	}
-	s := section{Title: w.Text("harm"), Notes: []string{w.Text("harm.day")}, Head: []string{w.Text("verdict.time")}}
+	s := Section{Title: w.Text("harm"), Notes: []string{w.Text("harm.day")}, Head: []string{w.Text("verdict.time")}}
 	for _, name := range treaty.HarmKinds {
 		s.Head = append(s.Head, w.Text("harm."+name))
 	}
 	for i := range r.Harm {
-		row := []string{second(w, r.Harm[i].Time)}
+		row := []string{Second(w, r.Harm[i].Time)}
 		for kind := range treaty.HarmKinds {
 			row = append(row, harmCell(w, &r.Harm[i].HarmCount, kind))
 		}
 		s.Rows = append(s.Rows, row)
 	}
-	return []section{s}
+	return []Section{s}
 }
 
-// harmNote says who says it, and from whom they have it.
-func harmNote(w *words.Words, c *treaty.HarmCount) string {
+// HarmNote names the reporting nations and their sources.
+func HarmNote(w *words.Words, c *treaty.HarmCount) string {
 	from := ""
 	for _, s := range c.From {
 		if from != "" {

@@ -12,34 +12,56 @@ import (
 	"truceline/treaty"
 )
 
-// Overview is a map of the line, with a circle for each party and village.
+// Overview is a map of the line with signs on it. The page's script draws the same map from its JSON.
 type Overview struct {
-	Accord   *treaty.Accord
-	At       treaty.Time
-	Places   *gazetteer.List
-	Villages []Village           // the largest first; without any the map shows the whole line
-	Hatched  [][]treaty.Position // parts of the line that are poorly covered
-	Numbered []treaty.Position   // places marked 1, 2, 3 and so on
+	Accord   *treaty.Accord      `json:"-"`
+	Places   *gazetteer.List     `json:"-"`
+	At       treaty.Time         `json:"at"`
+	Villages []Village           `json:"villages,omitempty"` // the largest first
+	Marks    []Mark              `json:"marks,omitempty"`
+	Arrows   []Arrow             `json:"arrows,omitempty"`
+	Hatched  [][]treaty.Position `json:"hatched,omitempty"` // parts of the line that are poorly covered
+	Numbered []treaty.Position   `json:"-"`                 // places marked 1, 2, 3 and so on
+}
+
+// Mark is the place of an act. Party is the index of the accused party, or -1.
+type Mark struct {
+	Position treaty.Position `json:"position"`
+	Party    int             `json:"party"`
+	Label    string          `json:"label"`
+	RadiusM  uint32          `json:"radius_m"` // of the 95 % region
+}
+
+// Arrow is a flight's path, or the link from a gun to its impact. A likely one is dashed.
+type Arrow struct {
+	Path   []treaty.Position `json:"path"`
+	Likely bool              `json:"likely"`
 }
 
 // Document returns the map as an SVG file, with a caption and the credits.
 func (m *Overview) Document(w *words.Words, caption string) string {
-	return string(m.draw(w).Document(m.Accord.Name, caption, strings.SplitAfter(w.Text("map.sources"), ". ")...))
+	credits := strings.SplitAfter(w.Text("map.sources"), ". ")
+	return string(m.draw(w, 800, 620).Document(m.Accord.Name, caption, credits...))
 }
 
 // SVG returns the map for a page, which must show the credits.
-func (m *Overview) SVG(w *words.Words) string { return m.draw(w).SVG(w.Text("map.label")) }
+func (m *Overview) SVG(w *words.Words, width, height float64) string {
+	return m.draw(w, width, height).SVG(w.Text("map.label"))
+}
 
-func (m *Overview) draw(w *words.Words) *svgmap.Canvas {
+func (m *Overview) draw(w *words.Words, width, height float64) *svgmap.Canvas {
 	terms := svgmap.TermsAt(m.Accord.In(w.Code), max(m.At, m.Accord.Founded))
 	var shown []treaty.Position
 	for _, v := range m.Villages {
 		shown = append(shown, svgmap.Degrees(v.Lat, v.Lon))
 	}
+	for _, mark := range m.Marks {
+		shown = append(shown, mark.Position)
+	}
 	if shown == nil {
 		shown = terms.Vertices()
 	}
-	c := svgmap.New(svgmap.Fit(shown, 800, 620, 40_000))
+	c := svgmap.New(svgmap.Fit(shown, width, height, 30_000))
 	c.Shapes(basemap.Detailed())
 	c.Terms(terms)
 	for _, part := range m.Hatched {
@@ -49,27 +71,36 @@ func (m *Overview) draw(w *words.Words) *svgmap.Canvas {
 	if m.Accord.Exercise {
 		c.Stamp(w.Text("exercise"))
 	}
+	for _, a := range m.Arrows {
+		c.Arrow(a.Path, a.Likely)
+	}
+	for _, mark := range m.Marks {
+		c.Mark(mark.Position, float64(mark.RadiusM), mark.Party, mark.Label)
+	}
 	m.drawVillages(c)
 	for i, p := range m.Numbered {
 		x, y := c.Point(p)
 		c.Count(x, y, 9, -1, i+1)
 	}
 	c.PartyNames(terms)
-	c.Settlements(m.Places, w.Code, 45)
+	c.Settlements(m.Places, w.Code, int(width*height/11_000))
 	return c
 }
 
-// drawVillages merges a party's overlapping circles, so that the visible counts add up.
+// drawVillages merges a party's overlapping circles, and moves those of different parties apart, so that the visible
+// counts add up.
 func (m *Overview) drawVillages(c *svgmap.Canvas) {
 	type circle struct {
 		Village
 		x, y float64
 	}
 	var all []circle
-	most := 30
+	most, maxRadius := 30, max(15, c.Width/30)
 	for _, v := range m.Villages {
 		x, y := c.Point(svgmap.Degrees(v.Lat, v.Lon))
-		i := slices.IndexFunc(all, func(o circle) bool { return o.Party == v.Party && math.Hypot(o.x-x, o.y-y) < 30 })
+		i := slices.IndexFunc(all, func(o circle) bool {
+			return o.Party == v.Party && math.Hypot(o.x-x, o.y-y) < 1.7*maxRadius
+		})
 		if i < 0 {
 			i, all = len(all), append(all, circle{v, x, y})
 		} else {
@@ -77,13 +108,20 @@ func (m *Overview) drawVillages(c *svgmap.Canvas) {
 		}
 		most = max(most, all[i].Count)
 	}
-	radius := func(o circle) float64 { return max(9, 26*math.Sqrt(float64(o.Count)/float64(most))) }
-	for _, o := range all {
-		c.Count(o.x, o.y, radius(o), o.Party, o.Count)
+	radius := func(o circle) float64 { return max(10, maxRadius*math.Sqrt(float64(o.Count)/float64(most))) }
+	for i := range all {
+		o := &all[i]
+		covers := func(p circle) bool { return math.Hypot(p.x-o.x, p.y-o.y) < radius(p)+radius(*o)-2 }
+		if k := slices.IndexFunc(all[:i], covers); k >= 0 {
+			for step := math.Copysign(2, o.y-all[k].y); slices.ContainsFunc(all[:i], covers); {
+				o.y += step
+			}
+		}
+		c.Count(o.x, o.y, radius(*o), o.Party, o.Count)
 	}
 	for _, o := range all {
 		x, y := c.Point(svgmap.Degrees(o.TownLat, o.TownLon))
-		if !c.Label(o.Name, x, y, 0, true) {
+		if math.Hypot(x-o.x, y-o.y) < radius(o)+3 || !c.Label(o.Name, x, y, 0, true) {
 			c.Label(o.Name, o.x, o.y, radius(o), true)
 		}
 	}

@@ -49,8 +49,8 @@ func FullPlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) s
 	return w.Text("place.raion", words.Args{"place": name, "raion": p.Town.RaionIn(w.Code), "code": p.Town.Code})
 }
 
-// onLine adds to the name of a verdict's place its stretch and its distance from the line.
-func onLine(w *words.Words, a *treaty.Accord, v *treaty.Verdict, place string) string {
+// OnLine adds to the name of a verdict's place its stretch and its distance from the line.
+func OnLine(w *words.Words, a *treaty.Accord, v *treaty.Verdict, place string) string {
 	mm, ok := a.FromLine(v.Position, v.Time)
 	if !ok {
 		return place
@@ -74,4 +74,16 @@ func decimal(w *words.Words, n string) string {
 // percent cuts a likelihood off to tenths of a percent, as in the summary that the nations sign.
 func percent(w *words.Words, p treaty.PPM) string {
 	return decimal(w, fmt.Sprintf("%d.%d", p/10_000, p/1_000%10)) + "\u00a0%"
+}
+
+// Place formats a position alike in all languages, so that readers can paste it into a map. It truncates, as the
+// signed summary does.
+func Place(p treaty.Position) string {
+	half := func(e7 int64, plus, minus string) string {
+		if e7 < 0 {
+			e7, plus = -e7, minus
+		}
+		return fmt.Sprintf("%d.%05d %s", e7/1e7, e7/100%1e5, plus)
+	}
+	return half(p.LatE7, "N", "S") + " " + half(p.LonE7, "E", "W")
 }

@@ -1,5 +1,5 @@
-// Package report renders verdicts for readers, in their language: the first screen, the day's report and a verdict's
-// dossier. It also names places.
+// Package report counts a day's events, and describes events, verdicts and places in a reader's language. Package page
+// lays them out as HTML.
 //
 // The output depends only on the input, and users' text is escaped in every format. The caller checks that the input is
 // FINAL.
@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"truceline/internal/events"
 	"truceline/internal/gazetteer"
 	"truceline/internal/standing"
 	"truceline/treaty"
@@ -145,11 +146,11 @@ func withoutSuperseded(judged []Judged) []Judged {
 	return slices.DeleteFunc(slices.Clone(judged), func(j Judged) bool { return all.Superseded(j.ID) })
 }
 
-// Since is when the week of a day begins, from which on Make wants the verdicts.
+// Since returns the start of the week that ends with a day.
 func Since(day time.Time) time.Time { return day.AddDate(0, 0, -6) }
 
-// Make fills in breaches and what was undecided, from all verdicts on acts of the day's week. Verdicts that another
-// among them supersedes count for nothing.
+// Make counts the quarter-hours with breaches, given all verdicts on acts of the day's week. It ignores the verdicts
+// that another among them supersedes.
 func (r *Report) Make(a *treaty.Accord, day time.Time, judged []Judged) {
 	r.Day, r.Network, r.Exercise = day.Format(time.DateOnly), a.Name, a.Exercise
 	r.Breaches, r.Reasons = []Row{}, []Reason{}
@@ -158,7 +159,6 @@ func (r *Report) Make(a *treaty.Accord, day time.Time, judged []Judged) {
 	for i := range a.Parties {
 		counts[place{Line, -1, i}] = newCount()
 	}
-	reasons := map[treaty.Reason]int{}
 	for _, j := range judged {
 		v := j.Verdict
 		ago := int(day.Sub(v.Time.Std().Truncate(24*time.Hour)) / (24 * time.Hour)) // days before this one
@@ -178,21 +178,9 @@ func (r *Report) Make(a *treaty.Accord, day time.Time, judged []Judged) {
 		if v.Withdrawn && ago == 0 {
 			r.Withdrawn++
 		}
-		if v.Outcome == treaty.Inconclusive && ago == 0 && !j.Standing && !v.Withdrawn {
-			r.Undecided++
-			for _, why := range v.Reasons {
-				reasons[why]++
-			}
-		}
 		party := a.Party(v.Party)
 		if v.Outcome != treaty.Breach || party < 0 {
 			continue
-		}
-		if ago == 0 && v.Basis == treaty.BasisPresumed {
-			r.Presumed++
-		}
-		if ago == 0 && v.Basis == treaty.BasisInquiry {
-			r.ByInquiry++
 		}
 		at := []place{{Line, -1, party}}
 		if len(a.Stretches) > 0 {
@@ -211,6 +199,22 @@ func (r *Report) Make(a *treaty.Accord, day time.Time, judged []Judged) {
 	}
 	for _, p := range slices.SortedFunc(maps.Keys(counts), place.compare) {
 		r.Breaches = append(r.Breaches, counts[p].row(a, p))
+	}
+}
+
+// CountEvents fills in the counts of the day's events.
+func (r *Report) CountEvents(a *treaty.Accord, list []events.Event) {
+	totals := events.Count(a, list)
+	first, second := totals.Parties[0], totals.Parties[1]
+	r.Undecided, r.Presumed, r.ByInquiry = totals.Undecided, first.Presumed+second.Presumed, first.Inquiry+second.Inquiry
+	reasons := map[treaty.Reason]int{}
+	for _, e := range list {
+		if e.Status != events.Undecided {
+			continue
+		}
+		for _, why := range e.LeadVerdict().Reasons {
+			reasons[why]++
+		}
 	}
 	for why, n := range reasons {
 		r.Reasons = append(r.Reasons, Reason{why, n})

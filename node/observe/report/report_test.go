@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"truceline/internal/style"
 	"truceline/internal/words"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -204,17 +203,12 @@ func nasty() *Report {
 	return r
 }
 
-// It would catch a party's name that a browser runs, a spreadsheet computes or Markdown takes for a column, in any
+// It would catch a party's name that a spreadsheet computes or Markdown takes for a column, in any
 // language; and a report that changes on its way through JSON.
 func TestFormatsKeepText(t *testing.T) {
 	r := nasty()
 	for _, l := range words.Languages() {
 		w, _ := words.In(l.Code)
-		page, err := r.HTML(w, true)
-		if err != nil || strings.Contains(string(page), "<script") || strings.Contains(string(page), "<b>") ||
-			!strings.Contains(string(page), "&lt;script&gt;") || !strings.Contains(string(page), style.Sheet) {
-			t.Errorf("%s: %v\n%s", l.Name, err, page)
-		}
 		columns := 0
 		for line := range strings.Lines(string(r.Markdown(w))) {
 			bars := strings.Count(line, "|") - strings.Count(line, `\|`)

@@ -15,7 +15,7 @@ func EventTitle(w *words.Words, a *treaty.Accord, e *events.Event) string {
 	class, finding := w.Text("class."+e.Class.String()), w.Text("status."+string(e.Status))
 	switch {
 	case e.Status == events.Breach && e.Basis == treaty.BasisMeasured:
-		return capital(w.Text("front.by", words.Args{"what": class, "party": a.PartyName(w.Code, e.Party)}))
+		return Capital(w.Text("front.by", words.Args{"what": class, "party": a.PartyName(w.Code, e.Party)}))
 	case e.Status == events.Breach:
 		finding = Title(w, a, e.LeadVerdict())
 	case e.Status == events.Impact:
@@ -30,7 +30,7 @@ func EventSentence(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *
 	add := func(key string, end *events.End) {
 		sentences = append(sentences, w.Text(key, words.Args{"place": PlaceName(w, places, end.Position)}))
 	}
-	location := capital(PlaceName(w, places, e.Position)) + "."
+	location := Capital(PlaceName(w, places, e.Position)) + "."
 	if e.Status == events.Withdrawn || e.Status == events.Unconfirmed || e.From == nil && e.Hit == nil {
 		return location
 	}

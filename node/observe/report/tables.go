@@ -3,14 +3,15 @@ package report
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"truceline/internal/words"
 	"truceline/treaty"
 )
 
-// section is a part of the page in a reader's language: what Markdown and HTML have in common.
-type section struct {
+// Section is a table of the report with its title and notes, in a reader's language.
+type Section struct {
 	Title string
 	Notes []string
 	Head  []string
@@ -20,10 +21,10 @@ type section struct {
 }
 
 // Right reports whether a column holds numbers.
-func (s section) Right(column int) bool { return column >= len(s.Head)-s.Numbers }
+func (s Section) Right(column int) bool { return column >= len(s.Head)-s.Numbers }
 
-// heading is what stands above the sections.
-func (r *Report) heading(w *words.Words) (title string, notes []string) {
+// Heading returns the title, and the notes on the checkpoint.
+func (r *Report) Heading(w *words.Words) (title string, notes []string) {
 	notes = []string{w.Text("report.basis",
 		words.Args{"size": r.Size, "root": r.Root, "time": w.Time(r.LedgerTime.Std())})}
 	if b := r.Before; b != nil {
@@ -59,11 +60,7 @@ func (r *Report) where(w *words.Words, row *Row) string {
 }
 
 func (row *Row) watchedBy(w *words.Words, stretch string) string {
-	codes := make([]string, len(row.Watchers))
-	for i, k := range row.Watchers {
-		codes[i] = string(k)
-	}
-	return w.Text("report.watchers", words.Args{"stretch": stretch, "nations": strings.Join(codes, ", ")})
+	return w.Text("report.watchers", words.Args{"stretch": stretch, "nations": codes(row.Watchers)})
 }
 
 func named(code treaty.Party, name string) string { return fmt.Sprintf("%s (%s)", name, code) }
@@ -77,16 +74,35 @@ func heads(w *words.Words, keys ...string) (out []string) {
 
 func number(w *words.Words, n int) string { return w.Number(int64(n)) }
 
-func (r *Report) sections(w *words.Words) []section {
-	breaches := section{
+// totals returns the section that counts the day's events. The report of an older node has none.
+func (r *Report) totals(w *words.Words) []Section {
+	if r.Front == nil || r.Front.Totals == nil || r.Accord == nil {
+		return nil
+	}
+	s := Section{
+		Title: w.Text("nav.events"), Notes: []string{w.Text("totals.note")},
+		Head: heads(w, "subject", "party", "day"), Numbers: 1,
+	}
+	for _, p := range r.Front.Totals.Parties {
+		for i, n := range []int{p.Measured, p.Presumed, p.Inquiry} {
+			subject := w.Text("status.breach") + " · " + w.Text("basis."+treaty.Basis(i).String())
+			party := named(p.Party, r.Accord.PartyName(w.Code, p.Party))
+			s.Rows = append(s.Rows, []string{subject, party, strconv.Itoa(n)})
+		}
+	}
+	for _, c := range r.Front.OtherCounts(w, r.Accord) {
+		s.Rows = append(s.Rows, []string{c.Name, "", strconv.Itoa(c.Count)})
+	}
+	return []Section{s}
+}
+
+// Sections returns the tables that follow the day's totals.
+func (r *Report) Sections(w *words.Words) []Section {
+	breaches := Section{
 		Title: w.Text("report.breaches"), Notes: []string{w.Text("report.breaches.note")},
 		Head: heads(w, "stretch", "party", "day", "before", "week", "verdicts"), Numbers: 4,
 	}
-	if r.Presumed+r.ByInquiry > 0 {
-		bases := w.Text("report.bases", words.Args{"presumed": r.Presumed, "inquiry": r.ByInquiry})
-		breaches.Notes = append(breaches.Notes, bases)
-	}
-	parts := section{
+	parts := Section{
 		Title: w.Text("report.parts"),
 		Head:  heads(w, "stretch", "party", "clause", "weapon", "quarters", "verdicts"), Numbers: 2,
 	}
@@ -113,10 +129,10 @@ func (r *Report) sections(w *words.Words) []section {
 	if len(parts.Rows) == 0 {
 		parts.Notes = []string{w.Text("report.nobreach")}
 	}
-	undecided := section{
+	undecided := Section{
 		Title: w.Text("report.inconclusive"),
 		Notes: []string{w.Text("report.inconclusive.n", words.Args{"n": r.Undecided})},
-		Head:  heads(w, "why", "verdicts"), Numbers: 1,
+		Head:  []string{w.Text("report.why"), w.Text("nav.events")}, Numbers: 1,
 	}
 	if r.Withdrawn > 0 {
 		undecided.Notes = append(undecided.Notes, w.Text("report.withdrawn", words.Args{"n": r.Withdrawn}))
@@ -127,7 +143,7 @@ func (r *Report) sections(w *words.Words) []section {
 	for _, x := range r.Reasons {
 		undecided.Rows = append(undecided.Rows, []string{w.Text("reason." + x.Reason.String()), number(w, x.Events)})
 	}
-	uncovered := section{
+	uncovered := Section{
 		Title: w.Text("report.uncovered"), Notes: []string{w.Text("report.covered")},
 		Head: heads(w, "from", "until"),
 	}
@@ -140,7 +156,7 @@ func (r *Report) sections(w *words.Words) []section {
 	for _, s := range r.Uncovered {
 		uncovered.Rows = append(uncovered.Rows, []string{w.Time(s.From.Std()), w.Time(s.Until.Std())})
 	}
-	open := section{Title: w.Text("report.consultations"), Notes: []string{w.Text("none")}, Head: []string{
+	open := Section{Title: w.Text("report.consultations"), Notes: []string{w.Text("none")}, Head: []string{
 		w.Text("report.party"), w.Text("consultation.title"), w.Text("consultation.affirmed"),
 		w.Text("consultation.silent"), w.Text("consultation.full"),
 	}}
@@ -153,12 +169,12 @@ func (r *Report) sections(w *words.Words) []section {
 			c.affirmed(w), c.silent(w), c.until(w),
 		})
 	}
-	all := slices.Concat([]section{breaches, parts}, r.flights(w), r.harm(w))
+	all := slices.Concat([]Section{breaches, parts}, r.flights(w), r.harm(w))
 	all = append(all, undecided, uncovered, r.coverage(w), open)
 	if len(r.Notices) > 0 {
-		announced := section{Title: w.Text("detail.notices")}
+		announced := Section{Title: w.Text("detail.notices")}
 		for i := range r.Notices {
-			announced.Notes = append(announced.Notes, r.Notices[i].words(w, string(r.Notices[i].Party)))
+			announced.Notes = append(announced.Notes, r.Notices[i].Text(w, string(r.Notices[i].Party)))
 		}
 		all = append(all, announced)
 	}
@@ -177,11 +193,7 @@ func (c *Consultation) silent(w *words.Words) string {
 	if len(c.Silent) == 0 {
 		return w.Text("none")
 	}
-	var out []string
-	for _, k := range c.Silent {
-		out = append(out, string(k))
-	}
-	return strings.Join(out, ", ")
+	return codes(c.Silent)
 }
 
 func (c *Consultation) until(w *words.Words) string {

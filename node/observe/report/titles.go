@@ -1,6 +1,9 @@
 package report
 
 import (
+	"unicode"
+	"unicode/utf8"
+
 	"truceline/internal/words"
 	"truceline/treaty"
 )
@@ -48,4 +51,26 @@ func MarkExercise(lang *words.Words, a *treaty.Accord, text string) string {
 		return lang.Text("exercise") + ": " + text
 	}
 	return text
+}
+
+// LikelihoodText returns a finding's likelihood in words and as a percentage. It is empty for an INCONCLUSIVE.
+func LikelihoodText(lang *words.Words, f treaty.Finding, p treaty.PPM) string {
+	if f == treaty.Inconclusive {
+		return ""
+	}
+	return lang.Text("likelihood."+treaty.Likelihood(p)) + " (" + percent(lang, p) + ")"
+}
+
+// Second formats a time to the second.
+func Second(lang *words.Words, t treaty.Time) string {
+	return lang.Day(t.Std()) + " " + t.Std().Format("15:04:05")
+}
+
+// Capital returns a text with its first letter in upper case.
+func Capital(s string) string {
+	first, size := utf8.DecodeRuneInString(s)
+	if size == 0 {
+		return s
+	}
+	return string(unicode.ToUpper(first)) + s[size:]
 }

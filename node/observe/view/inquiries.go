@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"truceline/node/internal/index"
-	"truceline/node/observe/report"
 	"truceline/treaty"
 )
 
@@ -40,7 +39,12 @@ type Inquiry struct {
 }
 
 // Determination is one nation's conclusion in an inquiry. It is not a verdict.
-type Determination = report.Determination
+type Determination struct {
+	Nation treaty.Nation `json:"nation"`
+	Record treaty.Hash   `json:"record"`
+	Signed treaty.Time   `json:"signed"`
+	treaty.Determination
+}
 
 // InquiryList is a page of inquiries, newest first.
 type InquiryList struct {

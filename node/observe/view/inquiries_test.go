@@ -45,7 +45,7 @@ func expect(t *testing.T, w *observetest.World, path string, texts ...string) {
 func breachesOn(t *testing.T, w *observetest.World, v view.Verdict) (n int) {
 	t.Helper()
 	english, _ := words.In("en")
-	r := ledgertest.Must(page.NewBuilder(w.Server.Views).Report(treaty.DayOf(v.Verdict.Time).Std(), english))
+	r := ledgertest.Must(page.NewBuilder(w.Server.Views, nil).Report(treaty.DayOf(v.Verdict.Time).Std(), english))
 	for _, row := range r.Breaches {
 		if row.Where == report.Line { // the other rows are parts of the line
 			n += row.Verdicts
@@ -77,7 +77,8 @@ func TestInquiryIsPublicOnceOpen(t *testing.T) {
 		w.Submit("CZE", &d)
 		w.Publish()
 		expect(t, w, "/v1/inquiries?state=OPEN", "depot", "fragments", d.Exhibits[0].File.String())
-		expect(t, w, "/?lang=en", "&lt;b&gt;depot", "CZE: Inconclusive")
+		expect(t, w, "/?lang=en", "&lt;b&gt;depot")
+		expect(t, w, "/inquiry/"+d.Inquiry.String(), "CZE: Inconclusive")
 		observetest.Get[any](t, w, "/v1/successor/entry", 404)
 
 		w.Advance(treaty.LongestInquiry + time.Hour)
@@ -119,7 +120,8 @@ func TestBreachByInquiry(t *testing.T) {
 		expect(t, w, "/v1/verdicts.geojson", `"basis":"inquiry"`, `"likelihood_percent":null`)
 		expect(t, w, "/v1/verdicts.atom", "Breach by Northern side (by inquiry)")
 		expect(t, w, "/verdict/"+id, "Determined by inquiry", "&lt;i&gt;fragments", "We deny it.", "!remote")
-		expect(t, w, "/report/"+day, "determined by inquiry: 1", "Determined by inquiry · 3 of 4")
+		expect(t, w, "/report/"+day, "Determined by inquiry. Decided when 3 of 4")
+		expect(t, w, "/report/"+day+"?format=markdown", "Determined by inquiry | Northern side (A) | 1 |")
 		expect(t, w, "/v1/match?party=A&place=49.35,37.9&time="+day, `"confirmed"`)
 		expect(t, w, "/v1/barrages", id)
 		expect(t, w, "/v1/consultations?state=OPEN", `"id": "`+id)
@@ -143,7 +145,7 @@ func TestInquiryOverturnsBreach(t *testing.T) {
 		v := w.Publish()
 		expect(t, w, "/v1/verdicts/"+old.ID.String(), `"superseded_by": "`+v.ID.String())
 		expect(t, w, "/v1/consultations?party=A", `"overturned": true`, `"withdrawn": true`)
-		expect(t, w, "/verdict/"+v.ID.String(), "!98.7", "!after the decision", "!95 % certainty</td>")
+		expect(t, w, "/verdict/"+v.ID.String(), "!98.7", "!after the decision", "!95 % certainty</dd>")
 		if n := breachesOn(t, w, old); n != 0 || !v.Standing.IsZero() {
 			t.Errorf("%d breaches remain, and the inquiry's verdict yields to %s", n, v.Standing.Short())
 		}

@@ -31,6 +31,8 @@ type Network struct {
 	Inquiries *treaty.InquiryTerms `json:"inquiries,omitempty"`
 	// Publish is set by the server of a public log. It withholds the state of the members and the node.
 	Publish treaty.Publish `json:"publish,omitempty"`
+	// Licence states the operator's terms for reusing the data.
+	Licence string `json:"data_licence,omitempty"`
 }
 
 // Member is a guarantor as this node sees it.
@@ -79,7 +81,7 @@ type Node struct {
 // Member are built anew, so that a field added later is withheld by default.
 func (r *Reader) Network() Network {
 	v, net, log := r.Status(), r.Index.Net(), r.Index.Log()
-	v.Origin = net.Origin()
+	v.Origin, v.Licence = net.Origin(), r.Licence
 	if !net.IsPublicLog() {
 		return v
 	}

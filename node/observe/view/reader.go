@@ -17,6 +17,8 @@ type Reader struct {
 	Status func() Network
 	// Places names positions. If it is nil, the built-in list does.
 	Places *gazetteer.List
+	// Licence states the operator's terms for reusing the data.
+	Licence string
 	// CarriedNotices returns the notices of earlier accords that still apply.
 	CarriedNotices func() []treaty.CountedNotice
 	// Previous calls read with the Reader of the previous accord, unless its log cannot be read.
@@ -26,8 +28,6 @@ type Reader struct {
 
 	grounds groundsCache
 	events  eventCache
-	// Reports on past days have their own cache, so that they do not evict today's.
-	todaysActs, pastActs actCache
 }
 
 // MaxPage is the largest number of items on a page.

@@ -59,7 +59,7 @@ const readBase = () => baseRead ??= (async () => {
     const url = new URL(source.at("/web/basemap.pmtiles"), location.href).href;
     const { p: file } = new protomapsL.PmtilesSource(url, true), h = await file.getHeader();
     const bounds = L.latLngBounds([h.minLat, h.minLon], [h.maxLat, h.maxLon]);
-    if (state.network.lines.some((l) => l.vertices.some((p) => bounds.contains(latLng(p))))) {
+    if (network.lines.some((l) => l.vertices.some((p) => bounds.contains(latLng(p))))) {
       const { attribution = "" } = await file.getMetadata();
       return { file, minDataZoom: h.minZoom, maxDataZoom: h.maxZoom, credit: String(attribution) };
     }
@@ -90,11 +90,11 @@ class LandMap {
   signs = []; // places that the tiles' names keep away from
 
   // paint is called whenever the map has moved.
-  constructor(element, paint, options = {}) {
+  constructor(element, paint) {
     element.replaceChildren();
     this.leaflet = L.map(element, {
       attributionControl: false, zoomControl: false, zoomAnimation: false, fadeAnimation: false, minZoom: 3, maxZoom: 18,
-      ...options,
+      scrollWheelZoom: false, dragging: !L.Browser.mobile, // one finger scrolls the page, and two move the map
     }).setView([0, 0], 3);
     L.control.zoom({ position: "topright", zoomInTitle: t("map.in"), zoomOutTitle: t("map.out") }).addTo(this.leaflet);
     L.control.scale({ imperial: false }).addTo(this.leaflet);
@@ -123,11 +123,6 @@ class LandMap {
     return [x, y];
   };
 
-  placeAt(x, y) {
-    const { lat, lng } = this.leaflet.containerPointToLatLng([x, y]);
-    return positionOf(lat, clamp(lng, -180, 180));
-  }
-
   inView = (x, y, room = 20) => x > -room && y > -room && x < this.width + room && y < this.height + room;
 
   // quietly moves the map without a call of paint.
@@ -136,11 +131,11 @@ class LandMap {
     try { move(); } finally { this.fitting = false; }
   }
 
-  // show fits places into the map, and at least so many metres.
-  show(places, least) {
+  // show fits places into the map, which is then at least minWidthM wide.
+  show(places, minWidthM) {
     if (!places.length) return;
     const bounds = L.latLngBounds(places.map(latLng));
-    bounds.extend(bounds.getCenter().toBounds(least));
+    bounds.extend(bounds.getCenter().toBounds(minWidthM));
     this.quietly(() => this.leaflet.fitBounds(bounds, { animate: false, padding: [24, 24] }));
   }
 

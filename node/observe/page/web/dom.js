@@ -17,7 +17,9 @@ function isolate(s) {
 
 function el(name, attrs = {}, ...children) {
   const e = document.createElement(name);
-  for (const [k, v] of Object.entries(attrs)) if (v !== undefined && v !== false) e.setAttribute(k, k === "href" && v[0] === "/" ? source.at(v) : v);
+  for (const [k, v] of Object.entries(attrs)) {
+    if (v !== undefined && v !== false) e.setAttribute(k, k === "href" && v[0] === "/" ? source.at(v) : v);
+  }
   e.append(...children.length > 1 ? children.map(isolate) : children);
   return e;
 }
@@ -29,5 +31,4 @@ function draw(name, attrs = {}, ...children) {
   return e;
 }
 
-// These elements need JavaScript, so the HTML hides them.
-for (const e of document.querySelectorAll("main, .aside")) e.hidden = false;
+const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));

@@ -21,31 +21,37 @@ function share() {
     tabs.push(tab);
     if (now) tab.postMessage([now]);
   };
-  follow("/v1/stream", (kind, text) => {
+  follow("../v1/stream", (kind, text) => {
     if (kind !== "verdict") now = kind;
     for (const tab of tabs) tab.postMessage([kind, text]);
   });
 }
 
-// listen keeps the page up to date. A page saved to a disk, and a browser without shared workers, has a stream of its
-// own.
-function listen() {
-  const hear = async (kind, text) => {
-    if (kind === "error") return live(false, t("live.lost"));
-    if (kind === "open") { // what became final between the list and the stream is fetched now
-      live(true, t("live.on"));
-      return catchUp().catch(() => live(false, t("live.stale")));
-    }
-    const v = await source.believe(JSON.parse(text)).catch(() => null); // what does not hold is told above the map
-    if (!v) return;
-    arrive(v);
-    live(true, t("live.new", { what: outcome(v.verdict) }));
+// listen is like follow, but shares the stream unless the page is saved or the browser has no shared workers.
+function listen(tell) {
+  const hear = (kind, text) => {
+    Object.assign(byId("live"), { className: kind, textContent: t(kind === "error" ? "live.lost" : "live.on") });
+    if (kind !== "error") tell(text);
   };
   const alone = () => follow(source.at("/v1/stream"), hear);
-  if (source.node || !self.SharedWorker) return alone();
-  const worker = new SharedWorker("/web/live.js");
+  if (saved || !self.SharedWorker) return alone();
+  const worker = new SharedWorker("web/live.js");
   worker.onerror = alone;
   worker.port.onmessage = (e) => hear(...e.data);
+}
+
+// throttle returns a function that runs job at once, and merges all calls until a pause after its end into one more.
+function throttle(pauseMs, job) {
+  let running = false, wanted = false;
+  return async () => {
+    wanted = true;
+    if (running) return;
+    for (running = true; wanted; await sleep(pauseMs)) {
+      wanted = false;
+      await job().catch(() => Object.assign(byId("live"), { className: "error", textContent: t("live.silent") }));
+    }
+    running = false;
+  };
 }
 
 if (!self.document) share();

@@ -1,55 +1,80 @@
 "use strict";
-// The map of verdicts. It follows the list until the reader moves it.
+// The interactive map. It replaces the node's SVG, and draws the same content (report.Overview).
 
-let view = null; // a LandMap
-const timeline = { until: Infinity, following: "" };
+const chart = { view: null, content: null, moved: false };
+const centreOf = (village) => positionOf(village.lat, village.lon);
 
-// shownBox returns the visible area as a bbox parameter: west, south, east, north.
-function shownBox() {
-  const low = view.placeAt(0, view.height), high = view.placeAt(view.width, 0);
-  return [low.lon_e7, low.lat_e7, high.lon_e7, high.lat_e7].map((e7) => (e7 / 1e7).toFixed(4)).join(",");
-}
-
-// fit lets the map follow the verdicts or the line; "" leaves it where it is.
-function fit(how) {
-  state.fit = how;
-  byId("fit-line").setAttribute("aria-pressed", how === "line");
-  byId("fit-verdicts").setAttribute("aria-pressed", how === "verdicts");
+// showMap draws content in the element "map". The view follows the content until the reader moves it.
+function showMap(content) {
+  chart.content = { villages: [], marks: [], arrows: [], ...content };
+  if (!chart.view) {
+    chart.view = new LandMap(byId("map"), drawMap);
+    chart.view.leaflet.on("movestart", () => { chart.moved ||= !chart.view.fitting; });
+  }
   drawMap();
 }
 
 function drawMap() {
-  if (!view?.width) return;
-  const focused = view.svg.contains(document.activeElement) && document.activeElement.dataset.id, all = newestFirst();
-  if (state.opened && state.chosen !== timeline.following && !byThen(state.opened)) timeline.until = Infinity;
-  drawTime(all);
-  const shown = all.filter(byThen), wanted = state.opened?.verdict.position, places = shown.map((v) => v.verdict.position);
-  if (state.fit) view.show(state.fit === "line" || !places.length ? places.concat(wholeLine()) : places, 12_000);
-  else if (state.chosen !== timeline.following && wanted && !view.inView(...view.pixel(wanted))) {
-    view.quietly(() => view.leaflet.panTo(latLng(wanted), { animate: false }));
-  }
-  timeline.following = state.chosen;
-  drawLand(view, () => drawSigns(shown, focused));
-  byId("map-middle").textContent = t("map.middle", { place: degrees(view.placeAt(view.width / 2, view.height / 2)) });
-  if (!byId("map-credit").textContent) byId("map-credit").replaceChildren(...creditNodes(view.credit));
-}
-
-function openMap() {
-  view = new LandMap(byId("map"), drawMap);
-  view.leaflet.on("movestart", () => view.fitting || fit(""));
-  view.leaflet.on("mousemove mouseout", ({ type, containerPoint: p }) => {
-    byId("map-pointer").textContent = type === "mouseout" ? "" : t("map.pointer", { place: degrees(view.placeAt(p.x, p.y)) });
+  const { view, content } = chart, { villages, marks, arrows } = content;
+  const signs = [...villages.map(centreOf), ...marks.map((m) => m.position)];
+  const shown = [...signs, ...arrows.flatMap((a) => a.path)];
+  if (!chart.moved) view.show(shown.length ? shown : network.lines.flatMap((l) => l.vertices), 12_000);
+  view.keepFree([...signs, ...villages.filter((v) => v.name).map((v) => positionOf(v.town_lat, v.town_lon))]);
+  drawLand(view, content, () => {
+    for (const a of arrows) drawArrow(view, a);
+    drawMarks(view, marks);
+    drawCircles(view, villages);
   });
-  byId("map").addEventListener("keydown", (e) => e.key === "0" && !e.ctrlKey && !e.metaKey && fit("verdicts"));
-  byId("fit-line").addEventListener("click", () => fit("line"));
-  byId("fit-verdicts").addEventListener("click", () => fit("verdicts"));
-  openTime();
+  const isCredited = withoutTags(view.credit).split(/[,\u00a9]/).every((s) => t("map.sources").includes(s.trim()));
+  if (!isCredited) byId("map-credit").replaceChildren(...creditNodes(view.credit));
 }
 
-function drawLegend() {
-  const sign = (o, party, text, superseded) => el("li", {}, icon({ outcome: o, party }, superseded), text);
-  byId("legend").replaceChildren(...state.network.parties.map((p) => sign("BREACH", p.code, t("outcome.by", { party: p.name }))),
-    sign("NO_BREACH", "", t("outcome.NO_BREACH")), sign("INCONCLUSIVE", "", t("outcome.INCONCLUSIVE")), sign("INCONCLUSIVE", "", t("map.struck"), true),
-    el("li", {}, t("map.circle")),
-    ...(state.network.zones || []).filter((z) => !z.until && z.band).map((z) => el("li", {}, t("map.strip", { zone: bandText(z) }))));
+function drawArrow(view, { path: positions, likely }) {
+  const points = positions.map(view.pixel), [[ax, ay], [x, y]] = points.slice(-2), angle = Math.atan2(y - ay, x - ax);
+  const barb = (turn) => [x - 20 * Math.cos(angle + turn), y - 20 * Math.sin(angle + turn)];
+  view.svg.append(draw("path", { class: likely ? "arrow likely" : "arrow", d: path(points) }),
+    draw("path", { class: "arrow", d: path([barb(0.3), [x, y], barb(-0.3)]) }));
+}
+
+function drawMarks(view, marks) {
+  for (const m of marks) {
+    const [x, y] = view.pixel(m.position);
+    view.taken.push([x - 7, y - 7, x + 7, y + 7]);
+    view.svg.append(draw("circle", { class: "region", cx: x, cy: y, r: m.radius_m * view.scale }),
+      draw("circle", { class: `mark side-${m.party}`, cx: x, cy: y, r: 7 }));
+  }
+  for (const m of new Map(marks.map((m) => [m.label, m])).values()) {
+    label(view, "named", m.label, view.pixel(m.position), 8);
+  }
+}
+
+// drawCircles merges a party's overlapping circles, and moves those of different parties apart, so that the visible
+// counts add up.
+function drawCircles(view, villages) {
+  const circles = [], maxRadius = clamp(view.width / 30, 15, 26), named = new Set([""]);
+  for (const v of villages) {
+    const [x, y] = view.pixel(centreOf(v));
+    const near = circles.find((o) => o.party === v.party && Math.hypot(o.x - x, o.y - y) < 1.7 * maxRadius);
+    if (near) Object.assign(near, { count: near.count + v.count, merged: true }); else circles.push({ ...v, x, y });
+  }
+  const most = Math.max(30, ...circles.map((o) => o.count));
+  circles.forEach((o, i) => {
+    o.r = Math.max(10, maxRadius * Math.sqrt(o.count / most));
+    const covering = () => circles.slice(0, i).find((p) => Math.hypot(p.x - o.x, p.y - o.y) < p.r + o.r - 2);
+    for (const step = covering()?.y > o.y ? -2 : 2; covering();) o.y += step;
+    view.taken.push([o.x - o.r, o.y - o.r, o.x + o.r, o.y + o.r]);
+  });
+  for (const o of circles) {
+    const town = view.pixel(positionOf(o.town_lat, o.town_lon));
+    if (!named.has(o.name) && !label(view, "named", o.name, town)) label(view, "named", o.name, [o.x, o.y], o.r);
+    named.add(o.name);
+    const circle = draw("g", { class: `count side-${o.party}`, transform: `translate(${o.x} ${o.y})` },
+      draw("circle", { r: o.r }), draw("text", { y: 4 }, o.count));
+    if (o.link && !o.merged) {
+      const target = top === self ? "_self" : "_blank";
+      view.svg.append(draw("a", { href: o.link, target, "aria-label": `${o.name}: ${o.count}` }, circle));
+    } else {
+      view.svg.appendChild(circle).onclick = () => view.leaflet.setView([o.lat, o.lon], view.leaflet.getZoom() + 2);
+    }
+  }
 }

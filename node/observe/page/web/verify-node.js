@@ -2,17 +2,17 @@
 // Fetches and verifies the page's data. The source is the node that served the page or, for a saved page, the node that
 // the reader names. Once the accord's fingerprint is known, only verified verdicts are shown.
 
-// In the answers of these routes, "verdict" is only an id.
-const NAMES_VERDICT = /^\/v1\/(inquiries|match)\b/;
+const pageRoot = document.baseURI.replace(/\/[^/]*$/, "");
 
 const source = {
-  node: "", //              the address of the node that answers; "" is where the page came from
-  net: null, //             the network of the founding document with that fingerprint; null: nothing is verified here
-  checked: null, //         what truceline observe, on this computer, says that it has verified
-  latest: null, //          the largest checkpoint that holds
-  checkpoints: new Map(), // those that hold, by their text
-  proven: new Map(), //     verdicts that hold, by id
-  refused: new Map(), //    why something was not believed, by what it is
+  node: pageRoot, //        the address of the node that answers
+  top: pageRoot.replace(/\/accords\/\w+$/, ""), // the same, for the accord in force
+  net: null, //             the verified founding document; null if this browser verifies nothing
+  checked: null, //         the report of truceline observe, if it serves this page
+  latest: null, //          the largest verified checkpoint
+  checkpoints: new Map(), // verified checkpoints, by their text
+  proven: new Map(), //     verified verdicts, by id
+  refused: new Map(), //    failures of verification, by subject
   waiting: Promise.resolve(),
   asking: 0,
 
@@ -41,7 +41,7 @@ const source = {
   // own loads one of the page's files. A saved page embeds them, since a node's copy could reword a verdict.
   async own(path) {
     const here = document.getElementById(path);
-    return JSON.parse(here ? here.textContent : await source.text(path, ""));
+    return JSON.parse(here ? here.textContent : await source.text(path));
   },
 
   text: async (path, node) => new TextDecoder().decode(await source.bytes(path, node)),
@@ -99,7 +99,7 @@ const source = {
   async believe(answer, path = "") {
     if (!source.net || source.checked) {
       if (answer.checked && /^(localhost|127\..*|\[::1\])$/.test(location.hostname)) source.checked = answer.checked; // truceline observe, on this computer
-      if (source.checked && !NAMES_VERDICT.test(path)) for (const v of answer.verdicts || [answer]) if (v.verdict) source.proven.set(v.id, v);
+      if (source.checked) for (const v of answer.verdicts || [answer]) if (v.verdict) source.proven.set(v.id, v);
       if (answer.members || source.checked) drawVerification();
       return answer;
     }
@@ -112,7 +112,7 @@ const source = {
         translations: accord.translations, members: accord.members.map((m) => ({ ...said.get(m.nation), nation: m.nation, name: m.name })),
       };
     }
-    if (!NAMES_VERDICT.test(path) && answer.verdict) return source.orRefuse(source.view(answer, /^\/v1\/verdicts\/([0-9a-f]{64})$/.exec(path)?.[1]), answer.id);
+    if (answer.verdict) return source.orRefuse(source.view(answer, /^\/v1\/verdicts\/([0-9a-f]{64})$/.exec(path)?.[1]), answer.id);
     if (!answer.verdicts?.[0]?.verdict) return answer;
     const views = await Promise.all(answer.verdicts.map((v) => source.orRefuse(source.view(v), v.id).catch((e) => { if (!(e instanceof Unproven)) throw e; })));
     return { ...answer, verdicts: views.filter(Boolean) };
@@ -128,3 +128,11 @@ const source = {
     } finally { drawVerification(); }
   },
 };
+
+// ask returns the part of a JSON answer that may be shown.
+async function ask(path) {
+  const r = await source.get(path);
+  if (r.ok) return source.believe(await r.json(), path);
+  const { error } = await r.json().catch(() => ({}));
+  throw Object.assign(new Error(error || `${path}: ${r.status}`), { status: r.status });
+}

@@ -41,10 +41,12 @@ const whole = {
   // shown reports each counted verdict that the list omits. It skips a filtered list, and verdicts older than the
   // loaded pages.
   async shown(answer) {
-    if (state.filter) return;
+    if (list.filter) return;
     const missing = () => {
-      const listed = state.newest.filter((v) => v.index < answer.until.index && v.index > (answer.from?.index ?? -1)).length;
-      return answer.verdicts.slice(state.next ? -listed || answer.verdicts.length : 0).filter((id) => !state.verdicts.has(id) && !source.refused.has(id));
+      const listed = newestFirst()
+        .filter((v) => v.index < answer.until.index && v.index > (answer.from?.index ?? -1)).length;
+      return answer.verdicts.slice(list.next ? -listed || answer.verdicts.length : 0)
+        .filter((id) => !list.verdicts.has(id) && !source.refused.has(id));
     };
     if (missing().length) await catchUp(); // they may have come since
     for (const id of missing()) source.refused.set(id, new Unproven("kept"));

@@ -1,43 +1,50 @@
 "use strict";
-// All messages come from /web/words/LANGUAGE.json. Officers' texts and signed summaries are not translated.
+// Messages and names in the reader's language. Officers' texts and signed summaries are not translated.
 
-const words = { code: "en", texts: {} };
+const saved = "saved" in document.documentElement.dataset; // the page is the reader's file (truceline observe page)
+const words = { code: document.documentElement.lang, texts: {} };
+let network = null; // the answer of /v1/network, translated
 
-// readWords loads the language in ?lang=, or else the browser's first supported language, and translates the page.
+// readWords loads the page's language. A saved page takes it from ?lang=, or else from the browser.
 async function readWords() {
-  const choice = document.getElementById("language"), known = [...choice.options].map((o) => o.value);
-  const wanted = [new URLSearchParams(location.search).get("lang"), ...navigator.languages.map((l) => l.split("-")[0])];
-  words.code = wanted.find((l) => known.includes(l)) || "en";
-  const locale = words.code === "en" ? "en-GB" : words.code;
+  if (saved) {
+    const wanted = [new URLSearchParams(location.search).get("lang"), ...navigator.languages.map((l) => l.slice(0, 2))];
+    document.documentElement.lang = words.code = wanted.find((l) => byId(`/web/words/${l}.json`)) ?? "en";
+  }
   words.texts = await source.own(`/web/words/${words.code}.json`);
-  words.plural = new Intl.PluralRules(locale);
-  const grouped = new Intl.NumberFormat(locale);
-  words.numbers = { format: (n) => Number.isInteger(n) && Math.abs(n) < 10_000 ? String(n) : grouped.format(n) }; // as in Go
-  words.tenths = new Intl.NumberFormat(locale, { minimumFractionDigits: 1, maximumFractionDigits: 1 });
-  words.either = new Intl.ListFormat(locale, { type: "disjunction" });
-  document.documentElement.lang = choice.value = words.code;
+  words.plural = new Intl.PluralRules(words.code);
   for (const e of document.querySelectorAll("[data-t]")) e.textContent = t(e.dataset.t);
-  for (const e of document.querySelectorAll("[data-label]")) e.setAttribute("aria-label", t(e.dataset.label));
-  document.getElementById("translation").hidden = !t("translation");
-  choice.addEventListener("change", () => { 
-    const q = new URLSearchParams(location.search);
-    q.set("lang", choice.value);
-    location.search = q;
-  });
 }
 
-// t returns a message with its placeholders filled. args.n selects the plural form. An unknown key is returned as it
-// is.
+// t returns a message with its placeholders filled, as internal/words does. args.n selects the plural form.
 function t(key, args = {}) {
-  let s = words.texts[key] ?? key;
-  if (typeof s === "object") s = s[words.plural.select(args.n)] ?? s.other;
-  return s.replace(/\{(\w+)\}/g, (all, name) => typeof args[name] === "number" ? words.numbers.format(args[name]) : isolate(args[name]) ?? all);
+  const message = words.texts[key] ?? key, text = message[words.plural.select(args.n)] ?? message.other ?? message;
+  const format = (v) => typeof v === "number" ? v.toLocaleString(words.code, { useGrouping: v >= 10_000 }) : isolate(v);
+  return text.replace(/\{(\w+)\}/g, (all, name) => format(args[name]) ?? all);
 }
 
-// day and time format a timestamp of the API, such as 2026-12-20T03:12:00.5Z. All times are UTC.
-function day(at) {
-  const [y, m, d] = at.slice(0, 10).split("-");
-  return t("date", { y, m, d });
+// day and clock format a timestamp of the API, such as 2026-12-20T03:12:00.5Z.
+const day = (at) => t("date", { y: at.slice(0, 4), m: at.slice(5, 7), d: at.slice(8, 10) });
+const clock = (at) => `${day(at)} ${at.slice(11, 19)} UTC`;
+
+// readNetwork loads the accord's geography, names and clauses.
+async function readNetwork() {
+  const n = await ask("/v1/network");
+  if (network && network.accord !== n.accord) location.reload(); // another accord has another ledger
+  for (const { language, of, id, text } of n.translations ?? []) {
+    const item = language === words.code && n[of]?.find((x) => (x.code ?? x.id) === id);
+    if (item) item[of === "clauses" ? "text" : "name"] = text;
+  }
+  network = n;
 }
-const time = (at) => at.slice(11).replace("Z", "").replace(/\.(\d)\d*$/, `${words.tenths.format(0)[1]}$1`);
-const clock = (at) => at ? `${day(at)} ${time(at)} UTC` : t("none.yet");
+
+const partyIndex = (code) => network.parties.findIndex((p) => p.code === code);
+const partyName = (code) => network.parties[partyIndex(code)]?.name ?? code;
+const sideOf = (code) => `side-${partyIndex(code)}`;
+
+// outcome summarizes a verdict, as report.Title does.
+function outcome({ outcome: found, withdrawn, party, basis }) {
+  const key = withdrawn ? "WITHDRAWN" : found !== "BREACH" ? found : basis === "presumed" ? basis : "by";
+  const finding = t(`outcome.${key}`, { party: partyName(party) });
+  return basis === "inquiry" && !withdrawn ? t("outcome.inquiry", { finding }) : finding;
+}

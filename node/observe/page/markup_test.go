@@ -1,4 +1,4 @@
-package report
+package page_test
 
 import (
 	"encoding/xml"
@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"truceline/internal/words"
+	"truceline/node/observe/page"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -30,35 +32,33 @@ func TestDossierText(t *testing.T) {
 				},
 			}}
 		})
-		d := &Dossier{
-			ID: p.ID, Verdict: p.Verdict, Net: f.Net, Uncertainty: 40, From: "http://node.example",
-			Replies: []Reply{{"A", evil, f.Net.Nations()[:2]}}, Remarks: []Remark{{"AUT", 1, evil, true}},
+		d := &page.Dossier{
+			Net: f.Net, View: view.Verdict{ID: p.ID, Verdict: p.Verdict, Uncertainty: 40},
+			Replies: []view.Reply{{Party: "A", Text: evil}}, Records: []view.Record{{Remark: &treaty.Remark{Text: evil}}},
 		}
 		switch line {
 		case "a vertex twice":
 			l := &f.Net.Accord.Lines[0]
 			l.Vertices = append(l.Vertices[:1:1], l.Vertices...)
 		case "none":
-			d.Verdict.Time = 0 // before the accord
+			f.Net.Accord.Lines[0].Until = 1
 		}
-		for _, l := range words.Languages() {
-			in, _ := words.In(l.Code)
-			b, err := d.HTML(in, true)
-			if page := string(b); err != nil || strings.Contains(page, "<script") || strings.Count(page, "&lt;script&gt;") < 6 || strings.Contains(page, "{") && strings.Contains(page, "{a}") {
-				t.Errorf("%s: %v %s", l.Code, err, b)
-			}
+		b, err := d.HTML(page.FileRequest(words.For("uk"), "http://node.example", "verdict/"+p.ID.String()))
+		document := string(b)
+		if err != nil || strings.Contains(document, "<script") || strings.Count(document, "&lt;script&gt;") < 6 {
+			t.Fatalf("%v %s", err, b)
 		}
-		english, _ := words.In("en")
-		svg := xml.NewDecoder(strings.NewReader(d.drawing(english)))
+		drawing := document[strings.Index(document, "<svg"):strings.LastIndex(document, "</svg>")] + "</svg>"
+		svg := xml.NewDecoder(strings.NewReader(drawing))
 		for {
 			if _, err := svg.Token(); errors.Is(err, io.EOF) {
 				break
 			} else if err != nil {
-				t.Fatalf("%v in %s", err, d.drawing(english))
+				t.Fatalf("%v in %s", err, drawing)
 			}
 		}
-		if strings.Contains(d.drawing(english), "NaN") || strings.Contains(d.drawing(english), "Inf") {
-			t.Error(d.drawing(english))
+		if strings.Contains(drawing, "NaN") || strings.Contains(drawing, "Inf") {
+			t.Error(drawing)
 		}
 	}
 }

@@ -1,0 +1,93 @@
+package page
+
+import (
+	"errors"
+	"slices"
+
+	"truceline/internal/events"
+	"truceline/node/internal/index"
+	"truceline/node/observe/report"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+)
+
+// eventPage presents an event.
+type eventPage struct {
+	*events.Event
+	Text      report.Latest
+	Map       *report.Overview
+	HasLikely bool
+	Replies   []view.Reply
+	Inquiries []view.Inquiry // open ones into its verdicts
+}
+
+// Event returns the page of the event to which a verdict or an incident belongs.
+func (b *Builder) Event(r *Request) (*Page, error) {
+	id, err := r.id()
+	if err != nil {
+		return nil, err
+	}
+	e, err := b.views.EventOf(id)
+	if err != nil {
+		return nil, err
+	}
+	l := b.in(r.Lang)
+	if earlier := e.Member(e.Lead).Accord; !earlier.IsZero() && e.Time < l.accord.Founded {
+		return r.under(earlier), nil
+	}
+	p := eventPage{Event: &e, Text: report.LatestOf(r.Lang, l.accord, b.Places, &e), Map: l.newMap(e.Time)}
+	var subjects []treaty.Hash
+	for _, m := range e.Members {
+		subjects = slices.Concat(subjects, m.Replaces, []treaty.Hash{m.ID, m.Verdict.Incident})
+		p.HasLikely = p.HasLikely || m.Likely
+		l.mark(p.Map, m.Verdict, l.Text("role."+string(m.Role)), 0)
+	}
+	if e.From != nil && e.Hit != nil && p.Map.Arrows == nil {
+		path := []treaty.Position{e.From.Position, e.Hit.Position}
+		p.Map.Arrows = []report.Arrow{{Path: path, Likely: e.From.Likely || e.Hit.Likely}}
+	}
+	open, errOpen := b.views.Inquiries(treaty.InquiryOpen, firstPage(view.MaxPage))
+	p.Inquiries = slices.DeleteFunc(open.Inquiries, func(q view.Inquiry) bool { return e.Member(q.Subject) == nil })
+	p.Replies, err = b.index.Replies(subjects...)
+	if err := errors.Join(errOpen, err); err != nil {
+		return nil, err
+	}
+	return b.citable(r, Page{
+		Title: p.Text.Title + " · " + l.date("long", e.Time), Description: p.Text.Story + " " + p.Text.Harm,
+		Section: "events", Live: true, Permalink: "event/" + e.ID.String(), Subject: "event=" + e.ID.String(),
+	}, "event", p)
+}
+
+// mark adds a verdict's place and flight path to a map.
+func (l *locale) mark(m *report.Overview, v *treaty.Verdict, label string, radiusM uint32) {
+	if p := l.site.Places.Near(v.Position.Degrees()); p != nil && p.Km == 0 { // the mark hides that name
+		label += " · " + p.Town.NameIn(l.Code)
+	}
+	mark := report.Mark{Position: v.Position, Party: l.accord.Party(v.Party), Label: label, RadiusM: radiusM}
+	m.Marks = append(m.Marks, mark)
+	if v.Flight != nil && len(v.Flight.Path) > 1 {
+		m.Arrows = append(m.Arrows, report.Arrow{Path: v.Flight.Path})
+	}
+}
+
+// Find redirects to the page of a verdict, an inquiry, a consultation or an incident.
+func (b *Builder) Find(r *Request) (*Page, error) {
+	id, err := r.id()
+	if err != nil {
+		return nil, err
+	}
+	_, errVerdict := b.views.Verdict(id)
+	_, errInquiry := b.views.Inquiry(id) // precedes the event, since it can stand in for an incident
+	_, errConsultation := b.views.Consultation(id, index.End)
+	e, errEvent := b.views.EventOf(id)
+	if e.Member(id) != nil {
+		errVerdict = nil // an earlier accord has it
+	}
+	errs := []error{errVerdict, errInquiry, errConsultation, errEvent}
+	i := slices.Index(errs, nil)
+	if i < 0 {
+		return nil, errEvent
+	}
+	path := [...]string{"verdict/", "inquiry/", "consultation/", "event/"}[i]
+	return &Page{Redirect: b.in(r.Lang).link(r.Root + path + id.String())}, nil
+}

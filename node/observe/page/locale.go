@@ -1,0 +1,179 @@
+package page
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"html/template"
+	"net/url"
+	"slices"
+	"strings"
+
+	"truceline/internal/events"
+	"truceline/internal/style"
+	"truceline/internal/words"
+	"truceline/node/observe/report"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+)
+
+// A locale is a site in one language.
+type locale struct {
+	*words.Words
+	site      *Site
+	accord    *treaty.Accord // translated
+	templates *template.Template
+}
+
+func (s *Site) in(lang *words.Words) *locale {
+	if l, ok := s.locales.Load(lang); ok {
+		return l.(*locale)
+	}
+	l := &locale{Words: lang, site: s, accord: s.Net.Accord.In(lang.Code)}
+	l.templates = must(template.New("").Funcs(l.functions()).ParseFS(embedded, "templates/*.html"))
+	s.locales.Store(lang, l)
+	return l
+}
+
+func (l *locale) execute(name string, data any) ([]byte, error) {
+	var b bytes.Buffer
+	err := l.templates.ExecuteTemplate(&b, name, data)
+	return b.Bytes(), err
+}
+
+// page completes p with the output of a template.
+func (l *locale) page(p Page, name string, data any) (*Page, error) {
+	body, err := l.execute(name, data)
+	p.Body = template.HTML(body)
+	return &p, err
+}
+
+func (l *locale) functions() template.FuncMap {
+	w, a, places := l.Words, l.accord, l.site.Places
+	return template.FuncMap{
+		"t": l.say, "link": l.link, "party": l.party, "nation": l.nation, "nations": l.nations, "date": l.date,
+		"verdictLink": l.verdictLink, "what": l.what, "svg": l.svg, "ballot": ballotOf, "boxes": l.boxes,
+		"side": a.Party, "capital": report.Capital, "degrees": report.Place, "languages": words.Languages,
+		"fields": strings.Fields, "day": w.Day,
+
+		"site":     func() *Site { return l.site },
+		"accord":   func() *treaty.Accord { return a },
+		"lang":     func() words.Language { return w.Language },
+		"sheet":    func() template.CSS { return template.CSS(style.Sheet) },
+		"json":     func(v any) string { return string(must(json.Marshal(v))) },
+		"minus":    func(x, y int) int { return x - y },
+		"name":     func(kind string, code any) string { return w.Text(fmt.Sprint(kind, ".", code)) },
+		"time":     func(t treaty.Time) string { return w.Time(t.Std()) },
+		"second":   func(t treaty.Time) string { return report.Second(w, t) },
+		"exercise": func(text string) string { return report.MarkExercise(w, a, text) },
+
+		"title":      func(v *treaty.Verdict) string { return report.Title(w, a, v) },
+		"agreement":  func(v *treaty.Verdict) string { return report.Agreement(w, v) },
+		"finding":    func(f treaty.Finding, p treaty.Party) string { return report.FindingText(w, a, f, p) },
+		"likelihood": func(f treaty.Finding, p treaty.PPM) string { return report.LikelihoodText(w, f, p) },
+		"origin":     func(f *treaty.Flight) string { return report.FlightOrigin(w, a, f) },
+		"harm":       func(h *events.Harm) string { return report.HarmSentence(w, h) },
+		"harmRows":   func(h *treaty.HarmCount) [][2]string { return report.HarmRows(w, h) },
+		"harmNote":   func(h *treaty.HarmCount) string { return report.HarmNote(w, h) },
+		"place":      func(p treaty.Position) string { return report.PlaceName(w, places, p) },
+		"fullPlace": func(v *treaty.Verdict) string {
+			return report.OnLine(w, a, v, report.FullPlaceName(w, places, v.Position))
+		},
+		"near": func(p treaty.Position) string { return near(p.Degrees()) },
+		"notice": func(n view.Notice) string {
+			return (&report.Notice{Notice: n.Notice, Nations: n.Nations, Accord: n.Accord}).Text(w, l.party(n.Notice.Party))
+		},
+	}
+}
+
+// say returns a message. Its placeholders are given as pairs of name and value.
+func (l *locale) say(key string, pairs ...any) string {
+	args := words.Args{}
+	for pair := range slices.Chunk(pairs, 2) {
+		args[pair[0].(string)] = pair[1]
+	}
+	return l.Text(key, args)
+}
+
+// link sets parameters, given as pairs of name and value, in a relative URL. An empty value removes its parameter.
+func link(target string, pairs ...any) string {
+	path, query, _ := strings.Cut(target, "?")
+	q, _ := url.ParseQuery(query) // this package has encoded it
+	for pair := range slices.Chunk(pairs, 2) {
+		q.Set(pair[0].(string), fmt.Sprint(pair[1]))
+	}
+	return strings.TrimSuffix(cmp.Or(path, "./")+"?"+withoutEmpty(q).Encode(), "?")
+}
+
+// link is like the function link, but keeps the reader's language.
+func (l *locale) link(target string, pairs ...any) string {
+	return link(target, append(pairs, "lang", l.Code)...)
+}
+
+// verdictLink links to a verdict of the given accord, or of this one if that is zero or absent.
+func (l *locale) verdictLink(id treaty.Hash, accord ...treaty.Hash) string {
+	if other := cmp.Or(accord...); !other.IsZero() {
+		return l.link(fmt.Sprintf("/accords/%s/verdict/%s", other, id))
+	}
+	return l.link("verdict/" + id.String())
+}
+
+func (l *locale) party(p treaty.Party) string { return l.accord.PartyName(l.Code, p) }
+
+func (l *locale) nation(code treaty.Nation) string {
+	for _, m := range l.accord.Members {
+		if m.Nation == code {
+			return m.Name
+		}
+	}
+	return string(code)
+}
+
+func (l *locale) nations(codes []treaty.Nation) string {
+	var names []string
+	for _, code := range codes {
+		names = append(names, l.nation(code))
+	}
+	return cmp.Or(strings.Join(names, ", "), l.Text("none"))
+}
+
+// date formats a day in the form "long" or "short", or its month in the form "month".
+func (l *locale) date(form string, at treaty.Time) string {
+	year, month, day := at.Std().Date()
+	if form == "month" {
+		return fmt.Sprint(strings.Split(l.Text("month.names"), ",")[month-1], " ", year)
+	}
+	return l.say("date."+form, "d", day, "month", strings.Split(l.Text("months"), ",")[month-1], "y", year)
+}
+
+// what names the class of a verdict's act, which an INCONCLUSIVE qualifies as possible.
+func (l *locale) what(v *treaty.Verdict) string {
+	class := l.Text("class." + v.Class.String())
+	if v.Outcome == treaty.Inconclusive && v.Class != treaty.ClassUndetermined {
+		return l.say("list.possible", "what", class)
+	}
+	return report.Capital(class)
+}
+
+func (l *locale) newMap(at treaty.Time) *report.Overview {
+	return &report.Overview{Accord: l.accord, Places: l.site.Places, At: max(at, l.accord.Founded)}
+}
+
+// svg draws a map for wide and for narrow screens: scaled down, its names would be illegible.
+func (l *locale) svg(m *report.Overview) template.HTML {
+	return template.HTML(m.SVG(l.Words, 800, 620) + m.SVG(l.Words, 360, 360))
+}
+
+// boxes returns the class of one box for each government.
+func (l *locale) boxes(b report.Ballot) []string {
+	boxes := slices.Repeat([]string{"open"}, len(l.accord.Members))
+	for i := range boxes {
+		if i < b.Yes {
+			boxes[i] = "yes"
+		} else if i >= len(boxes)-b.No {
+			boxes[i] = "no"
+		}
+	}
+	return boxes
+}

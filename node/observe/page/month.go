@@ -1,0 +1,115 @@
+package page
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"truceline/internal/events"
+	"truceline/internal/words"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+)
+
+type monthTable struct {
+	Title, Column string // messages
+	Rows          []monthRow
+}
+
+// monthRow counts the events of a day or a stretch.
+type monthRow struct {
+	namedPath
+	events.Totals
+	hours []int // of coverage, for each assessed day and piece of the line
+}
+
+// Coverage returns the share of the hours in which artillery would have been detected.
+func (r monthRow) Coverage() string {
+	if len(r.hours) == 0 {
+		return "–"
+	}
+	total := 0
+	for _, hours := range r.hours {
+		total += hours
+	}
+	return fmt.Sprint(100*total/(24*len(r.hours)), "\u00a0%")
+}
+
+// month summarizes a month such as 2026-12, or the current one if name is empty.
+func (b *Builder) month(lang *words.Words, name string) (*period, error) {
+	first, err := time.Parse("2006-01", cmp.Or(name, b.now().Std().Format("2006-01")))
+	if err != nil || first.Year() < 1970 || first.Year() > 2200 {
+		return nil, view.NotFoundError(fmt.Sprintf("%q is not a month: use YYYY-MM", name))
+	}
+	from := treaty.TimeOf(first)
+	until := min(treaty.TimeOf(first.AddDate(0, 1, 0)), treaty.DayOf(b.now()).Add(oneDay))
+	front, list, err := b.front(lang, from, until, int(until.Sub(from)/oneDay))
+	return &period{Front: front, l: b.in(lang), IsMonth: true, events: list}, err
+}
+
+// Month returns the page of a month.
+func (b *Builder) Month(r *Request) (*Page, error) {
+	p, err := b.month(r.Lang, r.argument())
+	if err != nil {
+		return nil, err
+	}
+	if p.Until == 0 && b.precedesAccord(p.ChartEnd()) {
+		return r.under(b.Net.Accord.Follows), nil
+	}
+	a, byDay, byStretch := p.l.accord, map[treaty.Time][]events.Event{}, map[int][]events.Event{}
+	for _, e := range p.events {
+		if e.Status == events.Breach {
+			day, stretch := treaty.DayOf(e.Time), a.StretchOf(e.Position, max(e.Time, a.Founded))
+			byDay[day], byStretch[stretch] = append(byDay[day], e), append(byStretch[stretch], e)
+		}
+	}
+	var days, stretches []monthRow
+	for i, s := range a.Stretches {
+		name := namedPath{Name: a.StretchName(r.Lang.Code, s.ID)}
+		stretches = append(stretches, monthRow{name, events.Count(a, byStretch[i]), nil})
+	}
+	whole := monthRow{namedPath{Name: r.Lang.Text("report.line")}, *p.Totals, nil}
+	for _, bar := range slices.Backward(p.Bars()) {
+		hours, err := artilleryHours(b.views, bar.Day)
+		if err != nil {
+			return nil, err
+		}
+		name := namedPath{p.l.date("short", bar.Day), "day/" + bar.Day.Date()}
+		days = append(days, monthRow{name, events.Count(a, byDay[bar.Day]), hours})
+		whole.hours = append(whole.hours, hours...)
+		if bar.Day < treaty.DayOf(a.Founded) {
+			continue // an earlier accord's pieces may lie on another line
+		}
+		for i, s := range a.Stretches {
+			end := min(int((s.ToMm-1)/treaty.CoveragePieceMm)+1, len(hours))
+			stretches[i].hours = append(stretches[i].hours, hours[min(int(s.FromMm/treaty.CoveragePieceMm), end):end]...)
+		}
+	}
+	if len(stretches) > 0 && len(byStretch[-1]) > 0 {
+		name := namedPath{Name: r.Lang.Text("report.elsewhere")}
+		stretches = append(stretches, monthRow{name, events.Count(a, byStretch[-1]), nil})
+	}
+	p.Tables = []monthTable{
+		{"month.stretches", "report.stretch", append(stretches, whole)}, {"month.days", "filter.day", days},
+	}
+	return b.citable(r, p.page("month"), "month", p)
+}
+
+// artilleryHours returns a day's hours of coverage for each piece of the line, or nil if no nation has reported.
+func artilleryHours(r *view.Reader, day treaty.Time) (hours []int, err error) {
+	if day < treaty.DayOf(r.Accord().Founded) && r.Previous != nil {
+		err = r.Previous(func(previous *view.Reader) (err error) {
+			hours, err = artilleryHours(previous, day)
+			return err
+		})
+		return hours, err
+	}
+	classes, err := r.CoveredClasses(day, r.Index.Indexed())
+	for _, c := range classes {
+		if c.Class == treaty.ClassArtillery && c.Nations > 0 {
+			hours = c.Hours
+		}
+	}
+	return hours, err
+}

@@ -1,0 +1,290 @@
+package page
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+
+	"truceline/internal/events"
+	"truceline/internal/words"
+	"truceline/node/observe/report"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+)
+
+// period presents a day or a month.
+type period struct {
+	*report.Front
+	l       *locale
+	IsMonth bool
+	// A day's page adds its report, and a month's page its tables.
+	Notes    []string
+	Sections []report.Section
+	Tables   []monthTable
+	// Today's page adds the open inquiries.
+	Inquiries []view.Inquiry
+
+	events []events.Event
+}
+
+func startOf(date string) treaty.Time {
+	day, _ := report.ParseDay(date) // a node has formatted it
+	return treaty.TimeOf(day)
+}
+
+// Home returns today's page. With a filter in the query, as in links of earlier versions, it lists verdicts instead.
+func (b *Builder) Home(r *Request) (*Page, error) {
+	if slices.ContainsFunc(view.FilterNames, r.Query.Has) {
+		return b.Verdicts(r)
+	}
+	home, err := b.homes.Get(b.index, r.Lang.Code, func() (*Page, error) {
+		front, errFront := b.Today(r.Lang)
+		open, errOpen := b.views.Inquiries(treaty.InquiryOpen, firstPage(3))
+		if err := errors.Join(errFront, errOpen); err != nil {
+			return nil, err
+		}
+		p := &period{Front: front, l: b.in(r.Lang), Inquiries: open.Inquiries}
+		return b.citable(r, p.page("today"), "day", p)
+	})
+	if !errors.Is(err, view.ErrNothingFinal) {
+		return home, err
+	}
+	p := Page{Title: r.Lang.Text("today"), Description: r.Lang.Text("list.empty"), Section: "today", Live: true}
+	return b.in(r.Lang).page(p, "message", p)
+}
+
+// Day returns the page of a day, with its report.
+func (b *Builder) Day(r *Request) (*Page, error) {
+	day, err := report.ParseDay(r.argument())
+	if err != nil {
+		return nil, view.NotFoundError(err.Error())
+	}
+	if strings.HasPrefix(r.Path, "day/") && b.precedesAccord(treaty.TimeOf(day)) { // accordmux routes /report/
+		return r.under(b.Net.Accord.Follows), nil
+	}
+	daily, err := b.Report(day, r.Lang)
+	if err != nil {
+		return nil, err
+	}
+	return b.in(r.Lang).report(daily)
+}
+
+// precedesAccord reports whether a whole day belongs to an earlier accord that this node has.
+func (b *Builder) precedesAccord(day treaty.Time) bool {
+	since, err := recordStart(b.views)
+	return err == nil && treaty.DayOf(since) <= day && day < treaty.DayOf(b.Net.Accord.Founded)
+}
+
+func (l *locale) report(daily *report.Report) (*Page, error) {
+	title, notes := daily.Heading(l.Words)
+	p, page := &period{l: l, Notes: notes, Sections: daily.Sections(l.Words)}, Page{Title: title}
+	if f := daily.Front; f == nil || f.Totals == nil || len(f.Days) != report.FrontDays { // from an older node
+		return l.page(page, "plain-report", map[string]any{"Title": title, "Report": p})
+	}
+	p.Front = daily.Front
+	page = p.page("month")
+	page.Live, page.Checkpoint = false, Checkpoint{daily.Size, daily.Root, daily.LedgerTime}
+	return l.page(page, "day", p)
+}
+
+// WriteReport returns a node's report as a file in one of report.Formats.
+func WriteReport(daily *report.Report, lang *words.Words, format, node string) ([]byte, error) {
+	if format != "html" {
+		return daily.Write(lang, format)
+	}
+	site := &Site{Net: &treaty.Network{Accord: &treaty.Accord{Name: daily.Network, Exercise: daily.Exercise}}}
+	if daily.Accord != nil {
+		net, err := treaty.NewNetwork(daily.Accord)
+		if err != nil {
+			return nil, err
+		}
+		site.Net = net
+	}
+	p, err := site.in(lang).report(daily)
+	if err != nil {
+		return nil, err
+	}
+	return site.Render(FileRequest(lang, node, "day/"+daily.Day), p)
+}
+
+// periodOf returns the day or month that a query names, or else today.
+func (b *Builder) periodOf(r *Request) (*period, error) {
+	if r.Query.Has("month") {
+		return b.month(r.Lang, r.Query.Get("month"))
+	}
+	if !r.Query.Has("day") {
+		front, err := b.Today(r.Lang)
+		return &period{Front: front, l: b.in(r.Lang)}, err
+	}
+	day, err := report.ParseDay(r.Query.Get("day"))
+	if err != nil {
+		return nil, view.NotFoundError(err.Error())
+	}
+	front, _, err := b.front(r.Lang, treaty.TimeOf(day), treaty.TimeOf(day).Add(oneDay), report.FrontDays)
+	return &period{Front: front, l: b.in(r.Lang)}, err
+}
+
+// Embed returns the chart or the map of a period, for a frame on another site.
+func (b *Builder) Embed(r *Request) (*Page, error) {
+	if figure := r.argument(); figure != "chart" && figure != "map" {
+		return nil, view.NotFoundError("use embed/chart or embed/map")
+	}
+	p, err := b.periodOf(r)
+	if err != nil {
+		return nil, err
+	}
+	page := p.page("")
+	page.Embedded, page.Live = true, false // a newspaper's readers would use up the node's streams
+	return b.citable(r, page, "embed-"+r.argument(), p)
+}
+
+func (p *period) page(section string) Page {
+	var sentences []string
+	for _, party := range p.Totals.Parties {
+		sentences = append(sentences, p.partyTotal(party)+".")
+	}
+	page := Page{
+		Title: p.Headline() + " · " + p.Dateline(), Section: section, Live: p.Until != 0 && !p.IsMonth,
+		Description: strings.Join(append(sentences, report.HarmSentence(p.l.Words, &p.Totals.Harm)), " "),
+		Permalink:   p.linkTo(startOf(p.Day)).Path, Filter: p.Filter(),
+	}
+	page.Subject = strings.Replace(page.Permalink, "/", "=", 1)
+	return page
+}
+
+func (p *period) partyTotal(t events.PartyTotals) string {
+	text := p.l.say("barrages.count", "what", p.l.party(t.Party), "n", t.Breaches())
+	if t.Presumed > 0 {
+		text += " (" + p.l.say("totals.presumed", "n", t.Presumed) + ")"
+	}
+	return text
+}
+
+// Filter returns the query that selects the period's events.
+func (p *period) Filter() string { return "from=" + p.firstDay().Date() + "&until=" + p.Day }
+
+// Link returns a link to the period's events that also match some parameters.
+func (p *period) Link(pairs ...any) string { return p.l.link("events?"+p.Filter(), pairs...) }
+
+func (p *period) firstDay() treaty.Time {
+	if p.IsMonth {
+		return startOf(p.Day[:len("2006-01")] + "-01")
+	}
+	return startOf(p.Day)
+}
+
+type namedPath struct{ Name, Path string }
+
+func (p *period) linkTo(day treaty.Time) *namedPath {
+	if p.IsMonth {
+		return &namedPath{p.l.date("month", day), "month/" + day.Std().Format("2006-01")}
+	}
+	return &namedPath{p.l.date("short", day), "day/" + day.Date()}
+}
+
+// Previous returns the period before, if the record has it.
+func (p *period) Previous() *namedPath {
+	if p.firstDay() <= p.Since {
+		return nil
+	}
+	return p.linkTo(p.firstDay().Add(-oneDay))
+}
+
+// Next returns the period after, if it has begun.
+func (p *period) Next() *namedPath {
+	if p.Until != 0 {
+		return nil
+	}
+	return p.linkTo(startOf(p.Day).Add(oneDay))
+}
+
+// Dateline names the period.
+func (p *period) Dateline() string {
+	day := startOf(p.Day)
+	name, until := p.l.date("long", day), p.Until.Std().Format("15:04")
+	if p.IsMonth {
+		name, until = p.l.date("month", day), p.l.date("short", day)+" "+until
+	}
+	if p.Until == 0 {
+		return name
+	}
+	return p.l.say("front.when", "day", name, "time", until)
+}
+
+func sum(counts [2]int) int { return counts[0] + counts[1] }
+
+// Headline states the number of breaches.
+func (p *period) Headline() string {
+	n, key := p.Totals.Breaches(), "front.headline"
+	asMany := func(day [2]int) bool { return sum(day) >= n }
+	switch {
+	case p.Until == 0 || p.IsMonth:
+		key += ".day"
+	case n == 0:
+		key += ".none"
+	case n > 1 && p.Weeks != nil && !slices.ContainsFunc(p.Days[:len(p.Days)-1], asMany):
+		key += ".most"
+	}
+	return p.l.say(key, "n", n)
+}
+
+// Lead says where most breaches were, and how many the day before had.
+func (p *period) Lead() string {
+	var towns, sentences []string
+	for _, v := range p.Villages {
+		if v.Name != "" && len(towns) < 3 && !slices.Contains(towns, v.Name) {
+			towns = append(towns, v.Name)
+		}
+	}
+	if len(towns) > 0 {
+		sentences = append(sentences, p.l.say("front.where", "towns", strings.Join(towns, ", ")))
+	}
+	if !p.IsMonth && p.Previous() != nil {
+		sentences = append(sentences, p.l.say("front.before", "n", sum(p.Days[len(p.Days)-2])))
+	}
+	return strings.Join(sentences, " ")
+}
+
+// Trend compares each party's last two weeks.
+func (p *period) Trend() (sentences []string) {
+	for i, weeks := range p.Weeks {
+		key := [...]string{"trend.down", "trend.same", "trend.up"}[1+cmp.Compare(weeks[0], weeks[1])]
+		sentences = append(sentences, p.l.say(key, "party", p.l.accord.Parties[i].Name, "a", weeks[0], "b", weeks[1]))
+	}
+	return sentences
+}
+
+// Others returns the counts of the events that accuse nobody.
+func (p *period) Others() []report.OtherCount { return p.OtherCounts(p.l.Words, p.l.accord) }
+
+// Gaps says where fire could have gone undetected.
+func (p *period) Gaps() string {
+	if p.Unheard == nil {
+		return p.l.Text("today.heard.none")
+	}
+	key := "front.all.gaps"
+	if p.Unheard.Km == 0 {
+		key = "front.all.heard"
+	}
+	return p.l.say(key, "day", p.l.date("long", startOf(p.Unheard.Day)), "km", p.Unheard.Km)
+}
+
+// Linked returns up to limit villages, each with a link to the period's events around it.
+func (p *period) Linked(villages []report.Village, limit int) []report.Village {
+	villages = slices.Clone(villages[:min(len(villages), limit)])
+	for i, v := range villages {
+		villages[i].Link = p.Link("near", near(v.Lat, v.Lon))
+	}
+	return villages
+}
+
+// Map returns the map of the period's breaches.
+func (p *period) Map() *report.Overview {
+	m := p.l.newMap(cmp.Or(p.Until, startOf(p.Day).Add(oneDay)-1))
+	m.Villages = p.Linked(p.Villages, len(p.Villages))
+	if p.Unheard != nil && !p.IsMonth {
+		m.Hatched = p.Unheard.Paths
+	}
+	return m
+}

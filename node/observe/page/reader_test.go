@@ -1,0 +1,122 @@
+package page_test
+
+import (
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+
+	"truceline/internal/words"
+	"truceline/node/internal/ledgertest"
+	"truceline/node/observe/internal/observetest"
+	"truceline/treaty"
+)
+
+// A reader answers each question from today's page in at most three taps (fill or follow). Would catch an answer that
+// is missing or out of reach, circles that hide each other or leave the map, and a page wider than the screen.
+func fiveQuestions(t *testing.T, c console) {
+	w := secondMonth(t, 4)
+	c.block("*.js")
+	for _, l := range words.Languages() { // a phone's first screen has the parties and the deadline
+		c.open(observetest.Serve(t, w.Server.Handler()).URL + "/?lang=" + l.Code)
+		c.expect(`[document.documentElement.scrollWidth <= 390, ...[".total", ".brief"]
+			.map((part) => document.querySelector(part).getBoundingClientRect().bottom < 844)].join()`, "true,true,true")
+	}
+	for _, width := range []int{390, 1400} {
+		home := observetest.Serve(t, w.Server.Handler()).URL + "/?lang=en"
+		c.resize(width, 844)
+		c.block()
+		c.open(home)
+		c.wait(`document.querySelector(".leaflet-tile-loaded") && byId("live").textContent`)
+		c.expect(`performance.getEntriesByType("resource").filter((e) => !e.name.startsWith(location.origin)).length`, 0)
+		c.expect(`document.querySelectorAll(".over .strip").length`, 3)
+		c.expect(`byId("map").scrollIntoView(), [...document.querySelectorAll(".over .count")].filter((e) => {
+			const { x, y, width } = e.getBoundingClientRect();
+			return e.contains(document.elementFromPoint(x + width / 2, y + width / 2));
+		}).reduce((sum, e) => sum + Number(e.textContent), 0)`, 120)
+		c.block(baseMaps)
+		if width == 390 {
+			c.checkAccessibility()
+		}
+
+		// Is it getting worse, and because of whom?
+		c.shows("120 breaches today, the most in 14 days", "Northern side: 62 in the last 7 days, up from 5",
+			"Southern side: 100 in the last 7 days, up from 7")
+		// What is proven, and what is presumed?
+		c.shows("observers recorded. 44 67", "not who launched it. The accord makes that party answer for it. 0 9")
+
+		// What hit this village last night, from where, and who was hurt?
+		c.fill("place", "Mala Tokmachka")
+		c.follow("button", "Show")
+		c.follow(".row", "02:00")
+		c.shows("Artillery by Southern side", "Fired from near Robotyne. It probably caused the impact near Mala Tokmachka.",
+			"2 people are confirmed dead. 5 people were injured.", "Decided when 3 of 4 nations had agreed.")
+
+		// What do governments have to decide, and by when?
+		c.open(home)
+		c.follow(".brief, .ballot a", "")
+		c.shows("Does the guarantee apply because of Southern side?", "Answers are due by 21 December",
+			"If 3 of the 4 governments say yes", "Nation BEL: the guarantee does not apply")
+		if width == 1400 {
+			c.checkAccessibility()
+		}
+
+		// How do I check this myself? Every page has this link.
+		c.follow("header a", "Verify")
+		c.fill("fingerprint", w.Net.Digest.Fingerprint())
+		c.follow("button", "Verify")
+		c.shows("3 of 4 nations signed this ledger")
+		c.wait("source.proven.size && !source.refused.size")
+	}
+}
+
+// Would catch a link of an earlier version that opens nothing, or a damaged one that opens some other verdict.
+func oldLinks(t *testing.T, c console) {
+	w := observetest.New(t)
+	id, _ := w.TallyVerdict(w.Judge(treaty.Breach, "A", ledgertest.Place(48.012, 37.9), treaty.Hash{}).ID)
+	w.Finish()
+	below := "/accords/" + w.Net.Digest.String()
+	root := observetest.Serve(t, http.StripPrefix(below, w.Server.Handler())).URL + below
+	c.open(root + "/?party=B&lang=uk#" + id.String()[:63])
+	c.shows("Такої сторінки немає")
+	c.eval("location.hash = " + js(strings.ToUpper(id.String())))
+	c.shows("Порушення: Northern side")
+	c.expect("location.href", root+"/verdict/"+id.String()+"?lang=uk")
+}
+
+// Would catch a filter that the address forgets, a list that misses a verdict from before its stream opened, and tabs
+// that hold a stream each: a browser opens only six connections to a host.
+func liveUpdates(t *testing.T, c console) {
+	w := observetest.New(t)
+	w.Night()
+	released := make(chan struct{})
+	release := sync.OnceFunc(func() { close(released) })
+	defer release()
+	root := observetest.Serve(t, http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/v1/stream" {
+			<-released
+		}
+		w.Server.Handler().ServeHTTP(rw, r)
+	})).URL
+	both := func() {
+		w.Judge(treaty.Breach, "B", ledgertest.Place(47.97, 38.05), treaty.Hash{})
+		w.Judge(treaty.Breach, "A", ledgertest.Place(48.1, 37.9), treaty.Hash{})
+		w.Finish()
+	}
+	const rows = `document.querySelectorAll(".row").length`
+	c.open(root + "/verdicts?lang=en")
+	c.tap("summary", "Filter")
+	c.eval(`document.forms[0].party.value = "A"`)
+	c.follow("button", "Show")
+	c.expect(rows, 1)
+	both()
+	release()
+	c.wait(rows + " === 2")
+	streams := w.OpenStreams()
+	c.expect(`await new Promise((r) => listen(() => r(true)))`, true) // as another tab would
+	if n := w.OpenStreams(); n > streams {
+		t.Errorf("%d streams, %d before", n, streams)
+	}
+	both()
+	c.wait(rows + " === 3")
+}

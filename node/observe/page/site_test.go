@@ -1,0 +1,240 @@
+package page_test
+
+import (
+	"html"
+	"image/png"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"truceline/internal/words"
+	"truceline/node/internal/index"
+	"truceline/node/internal/ledgertest"
+	"truceline/node/observe/internal/observetest"
+	"truceline/node/observe/report"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+func TestSecondMonth(t *testing.T) {
+	w := secondMonth(t, 4)
+	t.Run("Totals", func(t *testing.T) { totalsAddUp(t, w) })
+	t.Run("Lists", func(t *testing.T) { lists(t, w) })
+	t.Run("Newsroom", func(t *testing.T) { newsroom(t, w) })
+	t.Run("Links", func(t *testing.T) { crawl(t, w) })
+}
+
+// Would catch a barrage or a drone that counts twice, a withdrawn breach that counts, landings and crossings among the
+// undecided, and zeros for the days before the founding.
+func totalsAddUp(t *testing.T, w *observetest.World) {
+	f := observetest.Get[report.Front](t, w, "/v1/today", 200)
+	var circles, kinds [2]int
+	for _, v := range f.Villages {
+		circles[v.Party] += v.Count
+	}
+	for _, k := range f.Kinds {
+		kinds[0], kinds[1] = kinds[0]+k.Counts[0], kinds[1]+k.Counts[1]
+	}
+	if want := [2]int{44, 76}; circles != want || kinds != want || f.Days[13] != want || f.Undecided != 0 {
+		t.Errorf("circles %v, kinds %v, bar %v, undecided %d", circles, kinds, f.Days[13], f.Undecided)
+	}
+	for _, path := range []string{"/", "/day/2026-12-18", "/report/2026-12-18"} {
+		reads(t, w, path, "120 breaches today", "2 people are confirmed dead.", "around Robotyne, ", "The day before: 14.",
+			"A Northern side 44 B Southern side 76 of which presumed: 9", "Crossings from ground held by Southern side 3",
+			"Withdrawn, and not counted", "artillery could have gone unheard on 10 km", "Mala Tokmachka (1)", "!Undecided")
+	}
+	reads(t, w, "/?lang=uk", "120 порушень сьогодні", "Південна сторона 76", "Роботине, ", "Переклад зробила мовна модель")
+	reads(t, w, "/report/2026-12-18?format=markdown", "Presumed | Southern side (B) | 9 |", "0 events could not be")
+	reads(t, w, "/month", "174 breaches found", "18 December 44 76 (9) –", "16 December 4 5 88 %",
+		"west 37 107 (9) 100 % east 30 0 75 % Whole line 67 107 (9) 88 %")
+	reads(t, w, "/month/2026-11", "1 breach found", "11 November: 0", "! 9 November", "!October")
+	reads(t, w, "/day/2026-11-10", "The record begins on 10 November 2026", "!The day before", "!November: 0", "!7 days")
+	for _, path := range []string{"/day/2026-11-09", "/month/2026-10", "/month/2027-01", "/month/x", "/embed/x"} {
+		if code := w.Request("GET", path).Code; code != http.StatusNotFound {
+			t.Errorf("%s: %d", path, code)
+		}
+	}
+}
+
+// Would catch pages of a list that skip or repeat an item, and a list under a filter that means nothing.
+func lists(t *testing.T, w *observetest.World) {
+	older := regexp.MustCompile(`rel="next" href="([^"]+)"`)
+	for first, want := range map[string]int{
+		"events?status=breach&from=2026-12-18&party=": 120, "events?basis=presumed": 9, "events?status=crossing&origin=B": 3,
+		"?party=B&from=2026-12-18": 77, "verdicts?party=C": 0, "events?place=Мала+Токмачка": 1, "events?place=Nowhere": 0,
+	} {
+		rows := 0
+		for next := []string{"", first}; next != nil; {
+			document := reads(t, w, "/"+strings.TrimPrefix(html.UnescapeString(next[1]), "./"))
+			rows, next = rows+strings.Count(document, `class="row"`), older.FindStringSubmatch(document)
+		}
+		if rows != want {
+			t.Errorf("%s has %d rows, want %d", first, rows, want)
+		}
+	}
+	reads(t, w, "/?party=C", `the accord has no party "C"`)
+	reads(t, w, "/events?place=Nowhere", "no settlement is named")
+	reads(t, w, "/events?place=Novoselivka", "Several settlements", "Polohivskyi")
+	reads(t, w, "/events?basis=presumed", "Presumed breach by Southern side", "It crossed the line", "!probably")
+}
+
+// Would catch a citation without its checkpoint, a figure that cannot be framed, a page that can, and a slow page.
+func newsroom(t *testing.T, w *observetest.World) {
+	root := observetest.Get[view.Checkpoint](t, w, "/v1/checkpoint", 200).Root.String()
+	reads(t, w, "/", "http://example.com/day/2026-12-18 Accord", root, "Licence of the data: CC BY 4.0",
+		`<iframe src="http://example.com/embed/map?day=2026-12-18&lang=en"`)
+	for path, framed := range map[string]bool{"/": false, "/embed/chart": true, "/embed/map?day=2026-12-18": true} {
+		reads(t, w, path, "120 breaches", "EXERCISE", "CC BY 4.0")
+		policy := w.Request("GET", path).Header().Get("Content-Security-Policy")
+		if strings.Contains(policy, "frame-anc") == framed {
+			t.Errorf("%s: %s", path, policy)
+		}
+	}
+	address := regexp.MustCompile(`og:image" content="([^"]+)`).FindStringSubmatch(reads(t, w, "/month"))[1]
+	if picture, err := png.DecodeConfig(w.Request("GET", html.UnescapeString(address)).Body); picture.Width != 1200 {
+		t.Errorf("%s: %+v, %v", address, picture, err)
+	}
+	size := 0
+	for _, path := range []string{"/", "/web/vendor/leaflet.css", "/web/page.css"} {
+		size += w.Request("GET", path, func(r *http.Request) { r.Header.Set("Accept-Encoding", "gzip") }).Body.Len()
+	}
+	if size > 40_000 {
+		t.Errorf("the first screen takes %d bytes: too many for two seconds at 30 kB/s", size)
+	}
+}
+
+// crawl follows a few links of each form, below a prefix. Would catch a dead link, one that leaves the prefix, and a
+// message that is missing or lacks an argument.
+func crawl(t *testing.T, w *observetest.World) {
+	var (
+		links, base = regexp.MustCompile(` (?:href|src|action)="([^"]+)"`), regexp.MustCompile(`<base href="([^"]+)"`)
+		values      = regexp.MustCompile(`[0-9a-f]{64}|\d[\d-]+|\?.*`)
+		raw         = regexp.MustCompile(`\{\w+\}|>[a-z]+\.[\w.]+<|ZgotmplZ`)
+	)
+	site, visits := http.StripPrefix("/below", w.Server.Handler()), map[string]int{}
+	queue := []*url.URL{{Scheme: "http", Host: "example.com", Path: "/below/"}}
+	for i := 0; i < len(queue); i++ {
+		answer := httptest.NewRecorder()
+		site.ServeHTTP(answer, httptest.NewRequest("GET", queue[i].RequestURI(), nil))
+		if answer.Code != http.StatusOK {
+			t.Errorf("%s: %d %.200s", queue[i], answer.Code, answer.Body)
+		}
+		document := answer.Body.String()
+		root := base.FindStringSubmatch(document)
+		if root == nil {
+			continue
+		}
+		if found := raw.FindString(document); found != "" {
+			t.Errorf("%s shows %s", queue[i], found)
+		}
+		for _, m := range links.FindAllStringSubmatch(document, -1)[1:] {
+			u := ledgertest.Must(ledgertest.Must(queue[i].Parse(root[1])).Parse(html.UnescapeString(m[1])))
+			form := values.ReplaceAllString(u.RequestURI(), "")
+			isNew := !slices.ContainsFunc(queue, func(known *url.URL) bool { return *known == *u })
+			if isNew && u.Host == "example.com" && (visits[form] < 2 || i == 0 && strings.Contains(form, "/event")) {
+				visits[form]++
+				queue = append(queue, u)
+			}
+		}
+	}
+}
+
+// Would catch a month that forgets the earlier accord, and an earlier accord's page whose links lead to the wrong log.
+func TestChangeOfAccord(t *testing.T) {
+	old := observetest.New(t)
+	old.Advance(2 * oneDay)
+	old.Judge(treaty.Breach, "A", ledgertest.Place(48.012, 37.9), treaty.Hash{})
+	id := old.Publish().ID.String()
+	w := observetest.NewWith(t, treatytest.NextOf(old.Fixture, old.Now.Add(oneDay), old.Net.Nations(), nil))
+	w.Config.Before = func(read func(*view.Reader) error) error { return read(old.Server.Views) }
+	old.Config.Later = func() []*index.Index { return []*index.Index{w.Server.Index} }
+	w.Restart()
+	old.Restart()
+	w.Advance(3*oneDay + time.Hour)
+	w.Night()
+	reads(t, w, "/month", "3 breaches found", "2 January 1 0", "The record begins on 2 January")
+	below := "accords/" + old.Net.Digest.String() + "/"
+	mux := http.NewServeMux()
+	mux.Handle("/", w.Server.Handler())
+	mux.Handle("/"+below, http.StripPrefix("/accords/"+old.Net.Digest.String(), old.Server.Handler()))
+	mux.HandleFunc("/verdict/", func(rw http.ResponseWriter, r *http.Request) { // as accordmux falls back
+		rw.Header().Set("Content-Location", "/"+below+r.URL.Path[1:])
+		old.Server.Handler().ServeHTTP(rw, r)
+	})
+	for path, want := range map[string]string{
+		"/event/" + id: below + "event/" + id, "/verdict/" + id: `<base href="./../` + below, "/id/" + id: "verdict/" + id,
+		"/day/2000-01-02": below, "/" + below + "day/2000-01-02": "1 breach today",
+		"/" + below: "A later accord replaces this one",
+	} {
+		answer := httptest.NewRecorder()
+		mux.ServeHTTP(answer, httptest.NewRequest("GET", path, nil))
+		if !strings.Contains(answer.Body.String()+answer.Header().Get("Location"), want) {
+			t.Errorf("%s: %d, without %s", path, answer.Code, want)
+		}
+	}
+}
+
+// Would catch a page that fails or gives no warning while there is no ledger time.
+func TestBeforeFinal(t *testing.T) {
+	w := observetest.New(t)
+	w.Now, w.Problem = 0, "no quorum is connected"
+	for _, path := range []string{"/", "/month", "/events", "/verdicts", "/verify"} {
+		reads(t, w, path, "This node says: no quorum is connected.", "!0 breaches")
+	}
+	reads(t, w, "/governments", "Ledger time none yet", "Nation DNK (missing)")
+}
+
+// Would catch a place that has different names in different outputs.
+func TestPlaceHasOneName(t *testing.T) {
+	w := observetest.NewWith(t, treatytest.NewWith(4, orikhiv))
+	w.Judge(treaty.Breach, "B", ledgertest.Place(47.48751, 35.95902), treaty.Hash{})
+	v := w.Publish()
+	for _, path := range []string{
+		"/", "/v1/verdicts.csv", "/v1/verdicts.geojson", "/v1/verdicts.atom", "/verdict/" + v.ID.String(),
+		"/event/" + v.ID.String(), "/report/" + v.Verdict.Time.Date(),
+	} {
+		reads(t, w, path+"?lang=en", "3 km south-west of Novopokrovka")
+		reads(t, w, path+"?lang=uk", "Новопокровка, 3 км на південний захід")
+	}
+}
+
+// Would catch a form that confirms an allegation against the wrong party, or hides that nothing was found.
+func TestAllegation(t *testing.T) {
+	w := observetest.NewWith(t, treatytest.NewWith(4, orikhiv))
+	w.Judge(treaty.Breach, "B", ledgertest.Place(47.445, 35.84), treaty.Hash{})
+	w.Finish()
+	for _, c := range [][4]string{
+		{"Robotyne", "01:05", "B", "Confirmed."},
+		{"Работино", "", "A", "Not found."}, // the holder's own gun refutes nothing
+		{"47.505,35.84", "01:05", "B", "fired within range"},
+		{"Novoselivka, Polohy raion", "09:00", "B", "Compared with: Novoselivka (Polohivskyi"},
+		{"47.445,35.84", "09:00", "B", "Not found."},
+		{"Nowhere at all", "01:05", "B", "no settlement is named"},
+	} {
+		form := url.Values{"day": {"1999-12-31"}, "place": {c[0]}, "time": {c[1]}, "party": {c[2]}, "kind": {""}}
+		reads(t, w, "/allegation?"+form.Encode(), c[3])
+	}
+}
+
+// Would catch a page that ignores the browser's language, and a link preview that hides an exercise.
+func TestLanguages(t *testing.T) {
+	w := observetest.New(t)
+	w.Night()
+	for _, l := range words.Languages() {
+		in, _ := words.In(l.Code)
+		document := w.Request("GET", "/", func(r *http.Request) { r.Header.Set("Accept-Language", l.Code) }).Body.String()
+		for _, want := range []string{
+			`<html lang="` + l.Code, `"og:title" content="` + in.Text("exercise"), `"og:description" content="Northern side`,
+		} {
+			if !strings.Contains(document, want) {
+				t.Errorf("%s: no %s", l.Name, want)
+			}
+		}
+	}
+}

@@ -1,0 +1,77 @@
+"use strict";
+// Adds the map, live updates and verification to a page that the node has rendered.
+
+// These fragments named sections of the single page of earlier versions.
+const OLD_SECTIONS = {
+  "list": "verdicts", "list-title": "verdicts", "match-title": "allegation", "network-title": "governments",
+  "consultations-title": "governments", "inquiries-title": "governments",
+};
+
+// followFragment opens the page that the URL's fragment names, and reports whether there is one.
+function followFragment() {
+  const fragment = location.hash.slice(1), lang = `?lang=${words.code}`, id = fragment.replace("consultation-", "");
+  const page = fragment.includes("fingerprint=") ? `verify${location.search}${location.hash}`
+    : /^[0-9a-f]{8}/i.test(id) ? `id/${encodeURIComponent(id.toLowerCase())}${lang}`
+      : Object.hasOwn(OLD_SECTIONS, fragment) && OLD_SECTIONS[fragment] + location.search;
+  if (page) location.replace(source.at(`/${page}`));
+  return !!page;
+}
+
+const partsOf = (page) => [...page.querySelector("main").children];
+const rendered = partsOf(document).map((e) => e.outerHTML);
+
+// refresh replaces the parts of the page that have changed, except one in which the reader types or selects.
+async function refresh() {
+  if (document.hidden) return;
+  const page = new DOMParser().parseFromString(await source.text("", location.href), "text/html");
+  const parts = partsOf(document), selection = getSelection();
+  if (page.body.dataset.accord !== document.body.dataset.accord || partsOf(page).length !== parts.length) {
+    return location.reload();
+  }
+  document.title = page.title;
+  partsOf(page).forEach((fresh, i) => {
+    const old = parts[i], map = fresh.querySelector("#map");
+    const inUse = old.querySelector(":focus-visible") || !selection.isCollapsed && selection.containsNode(old, true);
+    if (inUse || fresh.outerHTML === rendered[i]) return;
+    rendered[i] = fresh.outerHTML;
+    if (map) return showMap(JSON.parse(map.dataset.content));
+    old.querySelectorAll("details")
+      .forEach((d, k) => fresh.querySelectorAll("details")[k]?.toggleAttribute("open", d.open));
+    old.replaceWith(fresh);
+  });
+  Object.assign(byId("live") ?? {}, { className: "open", textContent: t("live.on") });
+  await verifyClaims();
+}
+
+async function startPage() {
+  if (byId("map")) {
+    await readNetwork();
+    showMap(JSON.parse(byId("map").dataset.content));
+  }
+  if (document.querySelector("[data-verdict]")) await openSource().then(verifyClaims, () => {}); // the panel says why
+  if (!byId("live")) return;
+  const update = throttle(3000, refresh);
+  listen(update);
+  setInterval(update, 30_000); // the stream has no answers, replies or harm
+  document.addEventListener("visibilitychange", update);
+}
+
+async function start() {
+  try {
+    await readWords();
+    await (byId("verifier") ? startVerifier() : startPage());
+  } catch (e) {
+    if (e instanceof Unproven) return; // the panel says why
+    byId("verifier")?.append(el("p", { class: "problem" }, e.status ? e.message : t("live.silent")));
+    if (e.status === undefined) throw e;
+    if (e.status !== 400) setTimeout(start, 5000);
+  }
+}
+
+if (byId("verifier")) {
+  addEventListener("hashchange", () => location.hash.includes("fingerprint=") && location.reload());
+  start();
+} else if (!followFragment()) {
+  addEventListener("hashchange", followFragment);
+  start();
+}

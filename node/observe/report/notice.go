@@ -1,0 +1,50 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+
+	"truceline/internal/words"
+	"truceline/treaty"
+)
+
+// Notice is a party's announcement behind an exception.
+type Notice struct {
+	treaty.Notice
+	Nations []treaty.Nation `json:"nations,omitempty"`
+	Accord  treaty.Hash     `json:"accord,omitzero"` // an earlier one under which it was filed
+}
+
+// Text describes the notice in a language. party is the name of its party.
+func (n *Notice) Text(w *words.Words, party string) string {
+	kind := w.Text("notice." + n.Kind.String())
+	parts := []string{party}
+	for _, c := range n.Classes.All() {
+		parts = append(parts, w.Text("class."+c.String()))
+	}
+	if n.Area.RadiusM > 0 {
+		parts = append(parts, fmt.Sprintf("%s ± %d m", Place(n.Area.Centre), n.Area.RadiusM))
+	}
+	for _, s := range append(parts, n.Zone) {
+		if s != "" {
+			kind += ", " + s
+		}
+	}
+	args := words.Args{
+		"kind": kind, "from": w.Time(n.From.Std()), "until": w.Time(n.Until.Std()),
+		"nations": codes(n.Nations),
+	}
+	if n.Accord.IsZero() {
+		return w.Text("detail.notice", args)
+	}
+	args["accord"] = n.Accord.Short()
+	return w.Text("detail.notice.before", args)
+}
+
+func codes(ks []treaty.Nation) string {
+	out := make([]string, len(ks))
+	for i, k := range ks {
+		out[i] = string(k)
+	}
+	return strings.Join(out, ", ")
+}

@@ -1,0 +1,59 @@
+package view
+
+import (
+	"errors"
+	"math"
+	"slices"
+
+	"truceline/internal/standing"
+	"truceline/node/internal/index"
+	"truceline/node/observe/report"
+	"truceline/treaty"
+)
+
+// firstVerdictFor returns an index below which no verdict concerns an act at or after t.
+func firstVerdictFor(x *index.Index, t treaty.Time) (uint64, error) {
+	return x.FirstDecidedAt(t.Add(-x.Net().Accord.Policy.SealAhead()))
+}
+
+// Judged returns the verdicts among the first size entries on acts in [from, until), in log order, followed by their
+// successors in later accords. It selects by the time of the act, since a withdrawal or an inquiry can come at any
+// later date. It omits superseded verdicts.
+func (r *Reader) Judged(from, until treaty.Time, size uint64) ([]report.Judged, error) {
+	first, err := firstVerdictFor(r.Index, from)
+	if err != nil {
+		return nil, err
+	}
+	indexes, err := r.Index.Matching(&Filter{From: from, Until: until}, first, size, math.MaxInt)
+	if err != nil {
+		return nil, err
+	}
+	var judged, elsewhere []report.Judged
+	for _, i := range slices.Backward(indexes) {
+		v, err := r.Index.Verdict(i)
+		if err != nil {
+			return nil, err
+		}
+		status, errStatus := r.Index.Status(v)
+		harm, errHarm := r.Index.Harm(v.Verdict.Incident)
+		if err := errors.Join(errStatus, errHarm); err != nil {
+			return nil, err
+		}
+		j := report.Judged{ID: v.ID, Verdict: v.Verdict, Standing: !status.YieldsTo.IsZero(), Harm: harm}
+		if !status.Superseded() {
+			judged = append(judged, j)
+			continue
+		}
+		switch at, _, inThisLog := r.Index.Log().Find(status.Successor.ID); {
+		case !inThisLog:
+			current, err := standing.Current(r.Index, status.Successor)
+			if err != nil {
+				return nil, err
+			}
+			elsewhere = append(elsewhere, report.Judged{ID: current.ID, Verdict: current.Verdict, Harm: harm})
+		case at >= size:
+			judged = append(judged, j)
+		}
+	}
+	return append(judged, elsewhere...), nil
+}
