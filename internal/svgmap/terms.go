@@ -55,12 +55,12 @@ var zoneColours = map[treaty.ZoneKind]string{
 func (c *Canvas) Terms(t Terms) {
 	for _, z := range t.Zones {
 		title := Escape(fmt.Sprintf("%s zone %s: %s", z.Kind, z.ID, z.Name))
+		party := slices.IndexFunc(t.Parties, func(p treaty.PartyInfo) bool { return p.Code == z.Party })
 		if z.Band == nil {
-			c.Printf(`<path class="zone" d="%sZ" fill="%s" fill-opacity=".15" stroke="%[2]s"><title>%s</title></path>`,
-				c.Path(z.Ring), zoneColours[z.Kind], title)
+			c.Printf(`<path class="zone %s" d="%sZ" fill="%s" fill-opacity=".15" stroke="%[3]s"><title>%s</title></path>`,
+				sideClass(party), c.Path(z.Ring), zoneColours[z.Kind], title)
 			continue
 		}
-		party := slices.IndexFunc(t.Parties, func(p treaty.PartyInfo) bool { return p.Code == z.Party })
 		for _, l := range t.Lines {
 			if l.BorderOf == "" {
 				c.band(l.Vertices, z.Band, party, title)

@@ -74,7 +74,7 @@ func (s *search) filter(names []string, now treaty.Time) *view.Filter {
 			"place": q["place"], "time": {max(now, l.accord.Founded).Date()},
 		})
 		if err != nil {
-			s.Problem = err
+			s.Problem = errors.New(l.Text("filter.noplace"))
 			return nil
 		}
 		if len(alleged.Places) > 1 {

@@ -140,6 +140,7 @@ type Builder struct {
 
 	fronts  index.Cache[*report.Front] // by language
 	homes   index.Cache[*Page]         // by language
+	months  index.Cache[*Page]         // by language and month
 	sealers sealerCache
 }
 

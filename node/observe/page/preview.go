@@ -66,15 +66,14 @@ func (b *Builder) Preview(r *Request) ([]byte, error) {
 func (c *card) event(l *locale, e report.Latest) {
 	c.write(28, grey, l.date("long", e.Time)+", "+e.Time.Std().Format("15:04")+" UTC")
 	c.write(56, ink, e.Title)
-	c.y += 20
-	c.write(34, ink, e.Story+" "+e.Harm)
-	c.y += 20
-	c.write(28, grey, e.Agreement)
+	c.write(28, grey, e.Agreement) // the nations agreed on the title, not on the story
+	c.y += 40
+	c.write(38, ink, e.Story+" "+e.Harm)
 }
 
 func (c *card) period(p *period) {
 	c.write(28, grey, p.Dateline())
-	c.write(52, ink, p.Headline())
+	c.write(48, ink, p.Headline())
 	c.y += 10
 	for i, party := range p.Totals.Parties {
 		c.write(32, partyColours[i], p.partyTotal(party))

@@ -117,6 +117,13 @@ func liveUpdates(t *testing.T, c console) {
 	if n := w.OpenStreams(); n > streams {
 		t.Errorf("%d streams, %d before", n, streams)
 	}
+
+	c.open(root + "/?lang=en")
+	c.shows("Northern side 2")
+	c.wait(`byId("live").textContent`)
 	both()
-	c.wait(rows + " === 3")
+	w.Judge(treaty.Breach, "A", ledgertest.Place(48.1, 37.7), treaty.Hash{})
+	w.Finish()
+	c.shows("4 breaches today", "Northern side 3") // the repeated shots continue their barrages
+	c.wait(`[...document.querySelectorAll(".over .count")].reduce((sum, e) => sum + Number(e.textContent), 0) === 4`)
 }

@@ -79,7 +79,7 @@ func lists(t *testing.T, w *observetest.World) {
 		}
 	}
 	reads(t, w, "/?party=C", `the accord has no party "C"`)
-	reads(t, w, "/events?place=Nowhere", "no settlement is named")
+	reads(t, w, "/events?place=Nowhere", "No settlement has this name")
 	reads(t, w, "/events?place=Novoselivka", "Several settlements", "Polohivskyi")
 	reads(t, w, "/events?basis=presumed", "Presumed breach by Southern side", "It crossed the line", "!probably")
 }

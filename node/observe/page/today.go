@@ -73,13 +73,11 @@ func (b *Builder) front(lang *words.Words, from, until treaty.Time, days int) (*
 
 // coverageGaps returns where artillery could have gone undetected on a day, or nil if no nation has reported.
 func (b *Builder) coverageGaps(day treaty.Time) (*report.Unheard, error) {
-	classes, err := b.views.CoveredClasses(day, b.index.Indexed())
-	for _, c := range classes {
-		if c.Class == treaty.ClassArtillery && c.Nations > 0 && len(c.Hours) > 0 {
-			return report.UnheardOn(b.views.Accord(), day, c.Hours), nil
-		}
+	hours, err := artilleryHours(b.views, day)
+	if len(hours) == 0 || day < treaty.DayOf(b.Net.Accord.Founded) {
+		return nil, err
 	}
-	return nil, err
+	return report.UnheardOn(b.Net.Accord, day, hours), nil
 }
 
 // latest describes the first few events, without the proposals that nobody confirmed.

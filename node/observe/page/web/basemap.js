@@ -136,7 +136,7 @@ class LandMap {
     if (!places.length) return;
     const bounds = L.latLngBounds(places.map(latLng));
     bounds.extend(bounds.getCenter().toBounds(minWidthM));
-    this.quietly(() => this.leaflet.fitBounds(bounds, { animate: false, padding: [24, 24] }));
+    this.quietly(() => this.leaflet.fitBounds(bounds, { animate: false, padding: [36, 48] }));
   }
 
   isFree(zoom, { x, y }) {

@@ -87,6 +87,7 @@ function sides(view, line, points) {
       const x = clamp(m.x + m.dy * sign * (half + away), half + 8, view.width - half - 8),
         y = clamp(m.y - m.dx * sign * away, 56, view.height - 44);
       if (!claim(view, [x - half, y - 14, x + half, y + 4])) continue;
+      view.svg.append(draw("rect", { class: "plate", x: x - half, y: y - 14, width: 2 * half, height: 19, rx: 3 }));
       view.svg.append(draw("text", { class: `party side-${i}`, x, y, "text-anchor": "middle" }, text));
       break;
     }
@@ -108,9 +109,10 @@ function drawLand(view, { at, hatched }, drawSigns) {
         draw("title", {}, t("map.uncertain", { m: Math.round(l.sigma_mm / 1000) }))),
       draw("path", { class: "contact", d }));
   });
-  const rings = zones.filter((z) => z.ring).map((z) => [z.ring.map(view.pixel), zoneText(z)]);
-  for (const [ring, text] of rings) svg.append(draw("path", { class: "zone", d: path(ring) + "Z" }, draw("title", {},
-    text)));
+  const rings = zones.filter((z) => z.ring).map((z) => [z.ring.map(view.pixel), z]);
+  for (const [ring, z] of rings) {
+    svg.append(draw("path", { class: `zone ${sideOf(z.party)}`, d: path(ring) + "Z" }, draw("title", {}, zoneText(z))));
+  }
   for (const part of hatched ?? []) svg.append(draw("path", { class: "unheard", d: path(part.map(view.pixel)) }));
   if (network.exercise) {
     const width = 20 + 11 * t("exercise").length;
@@ -120,7 +122,8 @@ function drawLand(view, { at, hatched }, drawSigns) {
   }
   drawSigns();
   lines.forEach((l, k) => sides(view, l, points[k]));
-  for (const [ring, text] of rings) label(view, "town", text, [0, 1].map((i) => ring.reduce((sum, p) => sum + p[i], 0) / ring.length), 1);
+  const centre = (ring) => [0, 1].map((i) => ring.reduce((sum, p) => sum + p[i], 0) / ring.length);
+  for (const [ring, z] of rings) label(view, "town", z.name, centre(ring), 1);
   for (const [name, , lon, lat] of view.towns) {
     const at = view.pixel({ lat_e7: lat * 100, lon_e7: lon * 100 });
     if (view.inView(...at, 0)) label(view, "town", name, at);

@@ -89,7 +89,8 @@ async function recount() {
       { class: "quiet" }));
   const circle = (x, [lat, lon]) =>
     ({ party: partyIndex(x.party), name: "", count: 1, lat, lon, town_lat: 0, town_lon: 0 });
-  showMap({ at: now, villages: breaches.map((x) => circle(x, latLng(x.position))) });
+  showMap({ at: network.node.ledger_time ?? now,
+    villages: breaches.map((x) => circle(x, latLng(x.position))) });
 }
 
 // showLinked shows the verdict in the URL's fragment. It never substitutes another, which could accuse another party.
@@ -109,6 +110,7 @@ async function showLinked() {
 
 async function openList() {
   byId("verified").hidden = false;
+  showMap({ at: new Date().toISOString() });
   byId("filter").textContent = decodeURIComponent(list.filter);
   byId("older").onclick = throttle(0, async () => {
     list.next = (await loadPage(list.next)).next;

@@ -15,21 +15,25 @@ const source = {
   refused: new Map(), //    failures of verification, by subject
   waiting: Promise.resolve(),
   asking: 0,
+  queued: [], //            wakes the requests that wait for their turn
 
   at: (path) => source.node + path,
 
   // get fetches a path from a node. It limits concurrent requests, and retries after HTTP 429.
   async get(path, node = source.node) {
-    while (source.asking > 7) await new Promise((r) => setTimeout(r, 20));
+    while (source.asking > 7) await new Promise((wake) => source.queued.push(wake));
     source.asking++;
     try {
       for (let tries = 1; ; tries++) {
         const r = await fetch(node + path, { headers: { Accept: "application/json, */*" }, signal: AbortSignal.timeout(30_000) })
           .catch((e) => { throw Object.assign(e, { status: 0 }); });
         if (r.status !== 429 || tries > 5) return r;
-        await new Promise((done) => setTimeout(done, 2000));
+        await sleep(2000);
       }
-    } finally { source.asking--; }
+    } finally {
+      source.asking--;
+      source.queued.pop()?.(); // the newest first, so that a verdict's proof follows its entry
+    }
   },
 
   async bytes(path, node) {
