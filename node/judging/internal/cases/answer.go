@@ -3,6 +3,7 @@ package cases
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"truceline/consensus/tally"
@@ -78,6 +79,12 @@ func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, read
 	if !overdue && m.phase(e) == search.Growing {
 		m.waits.LedgerTime = true
 		if !m.settledEarly(e) {
+			return nil, unconfirmed, false
+		}
+	}
+	// Whether an INCONCLUSIVE case of the event must be amended instead depends on the assessment.
+	if !overdue && slices.ContainsFunc(m.answeredWith(e), (*incident).inconclusive) {
+		if _, ok := m.assess(e); !ok {
 			return nil, unconfirmed, false
 		}
 	}

@@ -11,6 +11,14 @@ import (
 // Assessment is the result of an Assess effect.
 type Assessment = search.Assessment
 
+// onAssessed stores an assessment. Its citations can change which incidents are about the event (see takesBreach).
+func (m *Machine) onAssessed(e *event, a Assessment) {
+	for _, c := range m.about(e) {
+		delete(m.subjects, c)
+	}
+	m.events.assessments[e] = a
+}
+
 // reassessStrikes discards the assessments that await a verdict on a passage.
 func (m *Machine) reassessStrikes() {
 	maps.DeleteFunc(m.events.assessments, func(_ *event, a Assessment) bool { return a.AwaitsPassage() })

@@ -42,6 +42,7 @@
 //	P6  An event that continues this node's breach, such as a tank that has not moved, is not a new incident.
 //	P7  After a restart, nothing is proposed or amended until the node has the ledger that its peers had by then. A
 //	    second incident on a judged shot would end INCONCLUSIVE beside the BREACH.
+//	P8  An event behind the horizon is not proposed, because its incident may have been forgotten.
 //
 // # Answering
 //

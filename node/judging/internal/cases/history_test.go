@@ -232,6 +232,9 @@ func (w *world) parseEvent(c command) scriptedEvent {
 	e.Nations = slices.Compact(e.Nations)
 	finds, dated := cmp.Or(c.options["finds"], "breach"), start.Add(c.duration("dated", at.Sub(start).String()))
 	a := assessment(c, finds, dated, treaty.NewCites(slices.Concat(members, e.Corroborating)))
+	if list := c.options["cites"]; list != "" {
+		a.Cites = treaty.NewCites(w.refs(list))
+	}
 	switch {
 	case c.has("tank"):
 		e.Act, e.ClassGuess, a.Class = treaty.ActPresence, treaty.ClassTank, treaty.ClassTank

@@ -203,6 +203,7 @@ func (m *Machine) onQueueFull(id treaty.Hash) {
 
 // forget drops the incidents that were ordered before the horizon.
 func (m *Machine) forget(horizon treaty.Time) {
+	m.horizon = horizon
 	expired := func(c *incident) bool { return c.orderedAt < horizon }
 	if all := m.incidents.byTime; len(all) == 0 || !expired(all[0]) {
 		return

@@ -80,6 +80,7 @@ type Machine struct {
 
 	toAnswer       []*incident // the Open incidents that remain of the last Tick
 	reconsideredAt treaty.Time // View.Searched at the last Reconsider
+	horizon        treaty.Time // of the last HorizonMoved
 	waits          Waits
 
 	now       time.Time
@@ -110,7 +111,7 @@ func (m *Machine) Step(now time.Time, input Input) []Effect {
 	case EventsFound:
 		m.onEvents(in.Events)
 	case EventAssessed:
-		m.events.assessments[in.Event] = in.Result
+		m.onAssessed(in.Event, in.Result)
 	case ProposalSigned:
 		m.onSigned(in.Incident, in.ID)
 	case ReviewQueueFull:

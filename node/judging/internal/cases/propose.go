@@ -16,7 +16,7 @@ import (
 // refusalPause is the real time for which a Refused incident still stands for its event.
 const refusalPause = time.Minute
 
-// propose proposes the settled events that have no incident (rules P1 to P7). The surest come first, so that noise
+// propose proposes the settled events that have no incident (rules P1 to P8). The surest come first, so that noise
 // does not delay a shot.
 func (m *Machine) propose() {
 	var due []*event
@@ -24,6 +24,7 @@ func (m *Machine) propose() {
 		e := &m.events.list[i]
 		passed, ok := m.events.passed[e]
 		switch {
+		case e.Time < m.horizon:
 		case ok && passed.Phase == m.phase(e):
 			m.waits.LedgerTime = m.waits.LedgerTime || passed.awaitsPhase
 		case !m.isProposed(e):

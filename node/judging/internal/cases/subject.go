@@ -66,9 +66,24 @@ func (m *Machine) canDecide(c *incident, e *event) bool {
 	case c.isAmendment():
 		return m.concerns(c.Amends, e)
 	case c.inconclusive():
-		return m.concerns(c.id, e)
+		return m.concerns(c.id, e) && m.takesBreach(c, e)
 	}
 	return true
+}
+
+// takesBreach returns false if e is assessed as a BREACH that the tally would reject in the case of c. A BREACH cites
+// only the arrivals that the judge has kept and that no other BREACH has used, so they can miss the case although the
+// event's arrivals concern it.
+func (m *Machine) takesBreach(c *incident, e *event) bool {
+	a := m.events.assessments[e]
+	if a.Failed || a.Finding != treaty.Breach {
+		return true
+	}
+	takes := true
+	if cites, _ := m.unspent(c, e, &a.Assessment); cites != nil {
+		m.view.Tally(func(s *tally.State) { takes = s.Concerns(c.id, cites) })
+	}
+	return takes
 }
 
 // concerns reports whether the tally would count a finding on e in the case of an incident.
