@@ -22,6 +22,7 @@ func (n *Member) fetchSnapshot(ctx context.Context, before *treaty.Certificate) 
 		n.snapshots.Release()
 		return nil
 	}
+	n.awaitSnapshotPeers(ctx)
 	s, err := n.snapshots.Fetch(ctx, after, before.Checkpoint.Size)
 	if err != nil {
 		n.log.Warn("a snapshot cannot be fetched; fetching entries instead", slog.Any("error", err))
@@ -29,6 +30,19 @@ func (n *Member) fetchSnapshot(ctx context.Context, before *treaty.Certificate) 
 		n.log.Info("continuing from a snapshot", slog.Uint64("size", s.Ledger.Size))
 	}
 	return s
+}
+
+// connectTime is how long after its start a member may still be connecting to its peers.
+const connectTime = 3 * time.Second
+
+// awaitSnapshotPeers lets a member that has just started connect to enough peers to confirm a snapshot. The leader
+// usually connects first, and the member would begin to replay the ledger instead.
+func (n *Member) awaitSnapshotPeers(ctx context.Context) {
+	for time.Since(n.started) < connectTime && len(n.snapshots.Peers()) <= 2*n.cfg.Net.F {
+		if !sleep.For(ctx, 100*time.Millisecond) {
+			return
+		}
+	}
 }
 
 const (
