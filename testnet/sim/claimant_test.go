@@ -30,6 +30,7 @@ type claimant struct {
 	batches map[treaty.Hash]*treaty.Batch
 	hollow  treaty.Hash  // a seal of its own with all that may be cited, and nothing behind it
 	mum     bool         // attests to nothing
+	sole    bool         // only the script proposes incidents
 	holds   bool         // back its batches from now on
 	held    []byte       // the first of them
 	heldAt  time.Time    // when the others began to miss it
@@ -66,6 +67,9 @@ func (c *claimant) Author(b treaty.Body) treaty.Body {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if _, says := b.(*treaty.Attestation); says && c.mum {
+		return &treaty.Remark{Text: "nothing"}
+	}
+	if in, proposes := b.(*treaty.Incident); proposes && c.sole && in.Class != treaty.ClassOther {
 		return &treaty.Remark{Text: "nothing"}
 	}
 	if _, known := c.seals[c.hollow]; !ok || known || s.Count > 0 {

@@ -146,13 +146,16 @@ func (c *claimant) hold(ctx context.Context) []treaty.Ref {
 func TestSplitVotes(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	claimed(t, func(ctx context.Context, c *claimant) {
+		c.mu.Lock()
+		c.sole = true
+		c.mu.Unlock()
 		arrivals := c.hold(ctx)
 		c.propose(ctx, treaty.Hash{}, arrivals...)
 		sleep.For(ctx, time.Until(c.heldAt.Add(4*time.Second)))
 		c.Send(c.w.Net.Nations()[0], peer.Evidence, c.held)
 	}, func(w *World, c *claimant) {
 		kept(w, c)
-		few(w, 6)
+		few(w, 9) // enough to call the breach without the liar, or the votes cannot split
 		whole(w, c)
 		split := 0
 		for _, v := range w.Verdicts(0) {

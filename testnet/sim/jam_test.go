@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// Somebody jams f nations around a shot and its incident's deadline, and most of what heard it is theirs. What the
+// Somebody jams f nations around a shot and its incident's deadline, and the finding needs their sensors. What the
 // others conclude must be no more than INCONCLUSIVE; when the jam ends, the evidence that comes late must reopen the
 // incident, and a BREACH by the right party must stand at every nation. A deadline may put evidence off and never shuts
 // it out.
@@ -20,19 +20,19 @@ func TestJammedAtTheDeadline(t *testing.T) {
 	fullset.Only(t, "long nights of virtual time")
 	t.Parallel()
 	for _, c := range []struct {
-		name    string
-		sensors int  // of each nation that is not jammed
-		judged  bool // the others judge by themselves, and the jam goes on until then
-		after   time.Duration
+		name  string
+		after time.Duration // the first verdict
 	}{
-		{"until the others have judged", 2, true, 0},
-		{"past the deadline", 1, false, 2 * time.Minute},
-		{"until the running look is long past it", 2, true, 8 * time.Minute},
+		{"until the others have judged", 0},
+		{"past the deadline", 2 * time.Minute},
+		{"until the running look is long past it", 8 * time.Minute},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			each(t, func(t *testing.T, seed uint64) {
-				const n, jammed = 7, 2
-				w := New(t, Options{Seed: seed, Nations: n})
+				// A finding must hold without any two nations. So the other five need enough sensors to place the gun
+				// together, and too few to do so without two of their own.
+				const n, jammed, sensorsEach = 7, 2, 3
+				w := New(t, Options{Seed: seed, Nations: n, Timing: realTiming})
 				w.StartAll()
 				w.Ready()
 				w.Cut([]int{n - 2, n - 1})
@@ -43,18 +43,16 @@ func TestJammedAtTheDeadline(t *testing.T) {
 					sensors := map[treaty.SensorID]bool{}
 					return slices.DeleteFunc(slices.Clone(items), func(x feed.Timed) bool {
 						s := x.Detection.Sensor
-						sensors[s] = sensors[s] || len(sensors) < c.sensors
+						sensors[s] = sensors[s] || len(sensors) < sensorsEach
 						return !sensors[s]
 					})
 				}
 				night := w.Play()
-				if c.judged {
-					w.Wait("INCONCLUSIVE", 2*time.Minute, func() bool { return len(w.Verdicts(0)) > 0 })
-				}
+				w.Wait("INCONCLUSIVE", 2*time.Minute, func() bool { return len(w.Verdicts(0)) > 0 })
 				time.Sleep(c.after)
 				for _, v := range w.Verdicts(0) {
 					if v.Verdict.Outcome != treaty.Inconclusive {
-						t.Errorf("while most evidence is jammed: %s", v.Verdict.Outcome)
+						t.Errorf("during the jam: %s", v.Verdict.Outcome)
 					}
 				}
 				w.Heal()
@@ -63,7 +61,7 @@ func TestJammedAtTheDeadline(t *testing.T) {
 				amended := slices.ContainsFunc(w.Verdicts(0), func(v view.Verdict) bool {
 					return v.Verdict.Outcome == treaty.Breach && !v.Verdict.Amends.IsZero()
 				})
-				if c.judged && !amended {
+				if !amended {
 					t.Error("the breach amends nothing: this tests nothing")
 				}
 				w.End()
