@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -13,9 +14,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/cli/archive"
+	"truceline/cli/offline"
 	"truceline/internal/fullset"
 	"truceline/node"
-	"truceline/node/member"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -26,15 +27,24 @@ func quickAging(a *treaty.Accord) {
 	p.HeartbeatNs, p.DeadlineNs, p.HorizonNs = p.WindowNs, int64(30*time.Second), int64(time.Minute)
 }
 
-// Would catch a verdict, dossier or cited recording that needs the archive, a recount that fails with it, and a node
-// that cannot catch up from peers that have pruned.
+// Would catch a verdict, dossier, proof of misbehaviour or cited recording that needs the archive, a recount that fails
+// with it, and a node that cannot catch up from peers that have pruned.
 func TestArchive(t *testing.T) {
 	fullset.Only(t, "four minutes of a network that seals every window")
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Accord: quickAging, Archive: true, KeepEntries: 10})
-		w.Start(0, 1, 2)
+		w.seats[2].tamper = w.play(2, "equivocator")
+		w.StartAll()
 		w.Ready()
+		var proven view.MisbehaviourList
+		w.Wait("the equivocator is convicted", time.Minute, func() bool {
+			_, body := w.get(0, "/v1/misbehaviour")
+			return json.Unmarshal(body, &proven) == nil && len(proven.Misbehaviour) > 0
+		})
+		w.Stop(2, 3)
+		w.seats[2].change = func(cfg *node.Config) { cfg.Tamper = nil } // the quorum needs its votes from now on
+		w.Start(2)
 		w.Play(3)
 		w.Wait("archived", 10*time.Minute, func() bool {
 			return !slices.ContainsFunc(w.seats[:3], func(s *seat) bool { return s.node.Status().Archive.Archived == 0 })
@@ -79,6 +89,12 @@ func TestArchive(t *testing.T) {
 		}
 		if code, body := w.get(0, "/verdict/"+verdicts[0].ID.String()); code != http.StatusOK {
 			t.Errorf("the dossier: %d %s", code, body)
+		}
+		path = "/v1/misbehaviour/" + proven.Misbehaviour[0].ID.String()
+		_, entry = w.get(0, path+"/entry")
+		_, proof = w.get(0, path+"/proof")
+		if m, err := offline.VerifyMisbehaviour(w.Net, entry, proof); err != nil || !m.Final || m.Index >= 256 {
+			t.Errorf("the proof of misbehaviour in the archived tile: %+v, %v", m, err)
 		}
 		w.Stop(0)
 		if w.opened(0) == 0 {
@@ -159,36 +175,5 @@ func TestReplacementStartsFromSnapshot(t *testing.T) {
 		}
 		w.End()
 		w.fsckAll()
-	})
-}
-
-// Would catch a change of accord, a power cut or a hostile nation that a pruned or replaced node does not survive.
-func TestDecadeWithArchives(t *testing.T) {
-	fullset.Only(t, "half an hour of networks that seal every window")
-	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
-		run := NewDecade(seed, []int{4})
-		run.agesQuickly, run.peaceful = true, true // backup mode needs all three other nations
-		d := run.foundDecade(t)
-		first, replaced := d.inForce, d.inForce.seats[3]
-		d.pass(d.now().Add(9 * time.Minute))
-		c := d.computers[replaced.nation]
-		c.cut()
-		replaced.disk, replaced.newDisk = first.disk(replaced, vfs.NewCrashableMem()), true
-		c.start()
-		first.Wait("started from a snapshot", time.Minute, func() bool {
-			n := replaced.up()
-			return n != nil && slices.ContainsFunc(n.Status().Problems, func(p member.Problem) bool {
-				return p.Kind == member.HistoryMissing
-			})
-		})
-		d.pass(d.now().Add(time.Minute))
-		for _, s := range first.seats {
-			if s.up().Status().Archive.Archived == 0 {
-				t.Fatalf("%s has archived nothing", s.nation)
-			}
-		}
-		run.peaceful = false
-		d.play()
 	})
 }

@@ -37,8 +37,8 @@ func newChange(t *testing.T, seed uint64, terms func(*treaty.Accord), alone ...i
 // undecided is newChange while nobody supports the successor.
 func undecided(t *testing.T, seed uint64, terms func(*treaty.Accord), alone ...int) *change {
 	c := &change{t: t, at: treaty.TimeOf(time.Now().Add(3 * time.Minute))}
-	c.old = New(t, Options{Seed: seed, Accord: announced})
-	c.new = New(t, Options{Seed: seed, Accord: func(a *treaty.Accord) {
+	c.old = New(t, Options{Seed: seed, Timing: realTiming, Accord: announced})
+	c.new = New(t, Options{Seed: seed, Timing: realTiming, Accord: func(a *treaty.Accord) {
 		members := a.Members
 		*a = *c.old.Net.Accord.Successor(c.at)
 		a.Members = members

@@ -13,7 +13,7 @@ import (
 func TestDeadlinesOnQuietNetwork(t *testing.T) {
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
-		w := New(t, Options{Seed: seed, Fixture: treatytest.NewWith(4, func(a *treaty.Accord) {
+		w := New(t, Options{Seed: seed, Timing: realTiming, Fixture: treatytest.NewWith(4, func(a *treaty.Accord) {
 			treatytest.ConsultingNewest(a)
 			a.Answers = &treaty.Answers{FirstNs: int64(100 * time.Second), FullNs: int64(140 * time.Second)}
 		})})

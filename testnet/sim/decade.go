@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"truceline/consensus/raftnet"
 	"truceline/node"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -48,9 +49,14 @@ const (
 )
 
 // playDecade lets accords follow one another.
-func (r *Run) playDecade(t *testing.T) { r.foundDecade(t).play() }
-
-func (d *decade) play() {
+func (r *Run) playDecade(t *testing.T) {
+	// The first accord is then peaceful, because among four nations backup mode needs all three others.
+	r.agesQuickly, r.peaceful = r.usesArchives(), r.usesArchives()
+	d := r.foundDecade(t)
+	if r.agesQuickly {
+		d.age()
+		r.peaceful = false
+	}
 	for range changes {
 		d.change()
 	}
@@ -74,7 +80,7 @@ func (r *Run) foundDecade(t *testing.T) *decade {
 		*a = *d.terms(a.Members, treatytest.Founded, 0)
 		a.Policy.Rules = d.rng.Uint32N(treaty.DefaultRules) // older rules, so that an upgrade can follow
 		if r.agesQuickly {
-			a.Policy.HeartbeatNs, a.Policy.HorizonNs = a.Policy.WindowNs, int64(3*time.Minute)
+			a.Policy.HorizonNs = int64(shortHorizon)
 		}
 		if r.firstRules != nil {
 			a.Policy.Rules = *r.firstRules
@@ -132,7 +138,7 @@ func (d *decade) open(fix *treatytest.Fixture, north float64) *accord {
 		d.say("%s is hostile under accord %d: %s", nations[i], fix.Net.Accord.Epoch, text)
 	}
 	a.World = New(d.t, Options{
-		Seed: d.Seed, Fixture: fix, Hostile: hostile, Archive: true,
+		Seed: d.Seed, Fixture: fix, Hostile: hostile, Archive: true, Timing: raftnet.DefaultTiming(),
 		Config: func(_ int, cfg *node.Config) {
 			cfg.Founding = fix.Founding()
 			if d.agesQuickly {
@@ -266,6 +272,10 @@ func (d *decade) observe(old, next *accord) {
 
 // end ends an accord's network, with all that must hold in the end.
 func (d *decade) end(a *accord) {
+	if d.agesQuickly {
+		s := a.seats[a.honest()[0]]
+		d.say("%s has archived %d entries of accord %d", s.nation, s.up().Status().Archive.Archived, a.Net.Accord.Epoch)
+	}
 	a.End()
 	a.fsckAll()
 	d.leave(a)

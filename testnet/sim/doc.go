@@ -15,7 +15,7 @@
 //	truceline testnet campaign --decade --seeds 1 --seed 17
 //
 // In a decade, accords follow one another. Each nation runs node/changeover (computer.go), and acts.go computes the
-// expected verdicts.
+// expected verdicts. One decade in seven, including seed 1, prunes its ledgers and replaces a disk (aging.go).
 //
 // To find liveness faults, use silent adversaries and one-way cuts, and repeat a failing seed many times. A retry
 // without a pause hangs in virtual time.

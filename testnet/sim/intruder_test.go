@@ -18,7 +18,7 @@ func TestIntruderIsRemembered(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
-		w := New(t, Options{Seed: seed, Nations: 4})
+		w := New(t, Options{Seed: seed, Timing: realTiming, Nations: 4})
 		w.StartAll()
 		w.Ready()
 		rehearsal, err := w.Scenario.Play(w.Net.Nations())

@@ -104,7 +104,7 @@ func TestCitedEvidenceStays(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
-		w := New(t, Options{Seed: seed, Accord: shortMemory})
+		w := New(t, Options{Seed: seed, Timing: realTiming, Accord: shortMemory})
 		w.StartAll()
 		w.Ready()
 		w.judge(w.Play())
@@ -129,7 +129,9 @@ func TestCitedWhileAway(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
-		w := New(t, Options{Seed: seed, Accord: func(a *treaty.Accord) { a.Policy.HorizonNs = int64(4 * time.Minute) }})
+		w := New(t, Options{Seed: seed, Timing: realTiming, Accord: func(a *treaty.Accord) {
+			a.Policy.HorizonNs = int64(4 * time.Minute)
+		}})
 		// What the others hear comes late, and the incident with it.
 		w.deafen = func(i int, items []feed.Timed) []feed.Timed {
 			items = slices.Clone(items)

@@ -18,7 +18,7 @@ func TestShotAfterOutageOfSlowLink(t *testing.T) {
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
 		const slow, outage = 1, 4 * time.Minute
-		w := New(t, Options{Seed: seed, Nations: 7, Bandwidth: map[int]int{slow: 1_000_000}})
+		w := New(t, Options{Seed: seed, Timing: realTiming, Nations: 7, Bandwidth: map[int]int{slow: 1_000_000}})
 		w.StartAll()
 		w.Ready()
 		w.Cut([]int{slow})

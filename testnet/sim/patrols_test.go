@@ -20,7 +20,9 @@ func TestPatrolsReportAHowitzer(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
-		w := New(t, Options{Seed: seed, Nations: 4, Accord: func(a *treaty.Accord) { a.Policy.Rules = 2 }})
+		w := New(t, Options{Seed: seed, Timing: realTiming, Nations: 4, Accord: func(a *treaty.Accord) {
+			a.Policy.Rules = 2
+		}})
 		w.StartAll()
 		w.Ready()
 		gun := ground.Shifted(w.Net.Accord.Lines[0].Vertices[1], 0, 2000, 0)

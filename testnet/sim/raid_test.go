@@ -22,7 +22,7 @@ func TestRaid(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
-		w := New(t, Options{Seed: seed, Nations: 4, Scenario: "raid"})
+		w := New(t, Options{Seed: seed, Timing: realTiming, Nations: 4, Scenario: "raid"})
 		w.StartAll()
 		w.Ready()
 		s := *w.Scenario

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/consensus/raftnet"
 	"truceline/internal/fullset"
 	"truceline/node/judging/search"
 	"truceline/node/observe/view"
@@ -109,7 +108,7 @@ flights:
 func scenarioWorld(t *testing.T, seed uint64, nations int, s *feed.Scenario) *World {
 	s.Start = time.Now().Add(time.Hour)
 	fix := treatytest.NewWith(nations, func(a *treaty.Accord) { *a = *must(s.Accord(a.Members, a.Founded)) })
-	w := New(t, Options{Seed: seed, Fixture: fix, Timing: raftnet.DefaultTiming(), SteadyPower: true, MemTable: 2 << 20})
+	w := New(t, Options{Seed: seed, Fixture: fix, Timing: realTiming, SteadyPower: true, MemTable: 2 << 20})
 	w.StartAll()
 	w.Ready()
 	return w

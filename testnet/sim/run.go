@@ -96,6 +96,10 @@ func NewRun(seed uint64, sizes []int) *Run {
 // in every second one for the first accord too.
 func (r *Run) publishesFindings() bool { return r.Seed%3 == 1 && r.firstRules == nil }
 
+// usesArchives reports whether the run is a decade in which nodes prune their ledgers and one starts from a snapshot.
+// The other decades keep the usual horizon.
+func (r *Run) usesArchives() bool { return r.decade && r.Seed%7 == 1 }
+
 // holdsInquiry reports whether the run ends with an inquiry. Its hostile nations are then also framers.
 func (r *Run) holdsInquiry() bool { return r.Seed%4 == 0 && !r.decade }
 
@@ -141,6 +145,9 @@ func (r *Run) String() string {
 	}
 	if r.decade {
 		parts = append(parts, "decade")
+	}
+	if r.usesArchives() {
+		parts = append(parts, "archives")
 	}
 	if r.publishesFindings() {
 		parts = append(parts, "findings")

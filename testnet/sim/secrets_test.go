@@ -44,7 +44,9 @@ func TestPublicRecordHidesSensors(t *testing.T) {
 
 // spyOnGuns returns, for each public source of times, how far the guesses from it are from the named nation's sensors.
 func spyOnGuns(t *testing.T, seed uint64, publish treaty.Publish) map[string]float64 {
-	w := New(t, Options{Seed: seed, Nations: 4, Accord: func(a *treaty.Accord) { a.Policy.Rules, a.Policy.Publish = 2, publish }})
+	w := New(t, Options{Seed: seed, Timing: realTiming, Nations: 4, Accord: func(a *treaty.Accord) {
+		a.Policy.Rules, a.Policy.Publish = 2, publish
+	}})
 	w.StartAll()
 	w.Ready()
 	s := must(feed.Parse(must(os.ReadFile("testdata/guns.yaml"))))

@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"truceline/consensus/raftnet"
 	"truceline/internal/fullset"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -16,6 +17,9 @@ var (
 	seeds = flag.Int("seeds", 1, "how many seeds the random tests run with")
 	first = flag.Uint64("seed", 1, "the first of them")
 )
+
+// realTiming is Options.Timing for tests that run for minutes and are not about a change of leader.
+var realTiming = raftnet.DefaultTiming()
 
 // large says that adversaries play among 7 nations too, not only among 4; it takes as long again.
 func large() bool { return fullset.On() && !testing.Short() }
@@ -35,7 +39,7 @@ func TestQuietNight(t *testing.T) {
 		t.Skip("the night is six minutes long")
 	}
 	each(t, func(t *testing.T, seed uint64) {
-		w := New(t, Options{Seed: seed, Scenario: "quiet"})
+		w := New(t, Options{Seed: seed, Timing: realTiming, Scenario: "quiet"})
 		w.StartAll()
 		w.Ready()
 		w.judge(w.Play())
@@ -71,7 +75,7 @@ func (w *World) judge(night *feed.Night) {
 func TestBreach(t *testing.T) {
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {
-		w := New(t, Options{Seed: seed})
+		w := New(t, Options{Seed: seed, Timing: realTiming})
 		w.StartAll()
 		w.Ready()
 		w.judge(w.Play())
