@@ -182,7 +182,7 @@ func TestInquiryAfterHandover(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		run := NewDecade(1, []int{4})
-		run.peaceful, run.agesQuickly, run.firstRules = true, true, new(uint32(3))
+		run.peaceful, run.firstRules = true, new(uint32(3))
 		d := run.foundDecade(t)
 		old := d.inForce
 		request, breach := old.unseenAct()
@@ -203,7 +203,7 @@ func TestInquiryAfterHandover(t *testing.T) {
 			c.parts[1].handover = link
 			c.start()
 		}
-		d.pass(at.Add(time.Minute))
+		d.pass(at.Add(10 * old.Net.Accord.Policy.Heartbeat())) // until the old network counts as lost
 
 		q.World = next.World
 		q.await(2, "the earlier vote", func(k *api.Case) bool { return len(k.Determinations) == 1 })

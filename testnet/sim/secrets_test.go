@@ -170,7 +170,7 @@ func (s *spy) read(entry []byte) {
 // point is metres east and north of the line's first vertex.
 type point struct{ x, y float64 }
 
-func (p point) to(q point) float64 { return math.Hypot(p.x-q.x, p.y-q.y) }
+func (p point) to(q point) float64 { return math.Sqrt((p.x-q.x)*(p.x-q.x) + (p.y-q.y)*(p.y-q.y)) }
 
 func (s *spy) local(p treaty.Position) point {
 	const metresPerE7 = 0.011113
@@ -203,9 +203,10 @@ func (s *spy) search(signals []treaty.Time) (guesses []point) {
 	}
 	low, high := point{math.Inf(1), math.Inf(1)}, point{math.Inf(-1), math.Inf(-1)}
 	var guns []point
+	var fired []float64 // seconds after begin
 	for _, v := range s.shots {
 		g := s.local(v.Position)
-		guns = append(guns, g)
+		guns, fired = append(guns, g), append(fired, v.Time.Sub(begin).Seconds())
 		low, high = point{min(low.x, g.x), min(low.y, g.y)}, point{max(high.x, g.x), max(high.y, g.y)}
 	}
 	type cell struct {
@@ -224,7 +225,7 @@ func (s *spy) search(signals []treaty.Time) (guesses []point) {
 						if d > rangeM {
 							continue
 						}
-						at := (s.shots[i].Time.Sub(begin).Seconds() + d/speed + delay) / slot.Seconds()
+						at := (fired[i] + d/speed + delay) / slot.Seconds()
 						if c.score++; int(at) >= len(active) || !active[int(at)] {
 							c.score -= 4
 						}
