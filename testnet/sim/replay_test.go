@@ -28,12 +28,24 @@ func playAndReplay(w *World, s *feed.Scenario) (night *feed.Night, ledger, repla
 	for _, seat := range w.seats {
 		w.playing.Go(func() { w.sensors(seat, night.Feed[seat.nation]) })
 	}
+	if s.Duration > 10*time.Minute {
+		w.playing.Go(func() { printProgress(s.Duration) })
+	}
 	w.playing.Wait()
 	time.Sleep(search.LiveDepth)
 	w.Settle(3 * time.Minute)
 	judge := must(attribution.New(attribution.Config{Net: w.Net}))
 	verdicts, _ := trial.Verdicts(w.Net, judge, trial.Evidence(w.Net, night), new(treaty.Docket))
 	return night, feed.Score(night.Truth, w.standing(0)), feed.Score(night.Truth, verdicts)
+}
+
+// printProgress reports each virtual minute of a long night.
+func printProgress(length time.Duration) {
+	for played := time.Minute; played <= length; played += time.Minute {
+		time.Sleep(time.Minute)
+		cpu, peak := processUsage()
+		fmt.Printf("%s of %s played in %s of processor time and %d MB\n", played, length, cpu.Round(time.Second), peak/1e6)
+	}
 }
 
 // differences lists the acts whose verdicts differ between two scores of one night, and counts those that have one.
