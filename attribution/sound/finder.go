@@ -1,6 +1,8 @@
 package sound
 
 import (
+	"slices"
+
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
 	"truceline/treaty"
@@ -34,8 +36,12 @@ func (j *Finder) eventsOf(s *scene) []event.Event {
 			sure = append(sure, fs[i])
 		}
 	}
+	heard := fs
 	for _, f := range s.unheard(sure, j.p.MaxEvents-len(fs)) {
-		if !f.fit.onlyFelt() || !j.offTheLine(s, &f) {
+		// Other sensors confirm sounds that seemed to be noise. As two events, the shot would be two breaches.
+		if i := slices.IndexFunc(heard, f.coincides); i >= 0 {
+			out[i].MayBeNoise = false
+		} else if !f.fit.onlyFelt() || !j.offTheLine(s, &f) {
 			fs, out = append(fs, f), append(out, s.event(&f))
 		}
 	}

@@ -115,6 +115,13 @@ func sameMisplaced(f, heard *found) bool {
 		math.Abs(a.v[nT]-b.v[nT]) < 3+float64(5*math.Sqrt(a.cov[2][2]+b.cov[2][2]))
 }
 
+// coincides is like sameMisplaced without the allowance for errors, by which vague noise would fit every shot.
+func (f *found) coincides(heard found) bool {
+	const metres, seconds = 500, 3
+	a, b := &f.modes[0].v, &heard.modes[0].v
+	return !heard.impact && num.Norm3(a[nX]-b[nX], a[nY]-b[nY], 0) < metres && math.Abs(a[nT]-b[nT]) < seconds
+}
+
 // maySeed reports whether a search may start from a sight.
 func (s *scene) maySeed(w *sight.Line) bool {
 	return w.SigmaT != 0 && sight.TellsOfFire(s.ev[w.Evidence].Detection)

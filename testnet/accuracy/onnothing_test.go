@@ -61,3 +61,32 @@ func TestCopiedNoiseIsNoEvent(t *testing.T) {
 		t.Errorf("%+v, want no verdict", verdicts)
 	}
 }
+
+// A mute liar claims so many microphones that a mortar's sounds may be noise. Radars find the same rounds.
+func TestFaintAndTrackedShotIsOneEvent(t *testing.T) {
+	t.Parallel()
+	s := farScene(3, 1, 2, 3)
+	s.Noise.FalsePerHour = 0
+	s.Events = []feed.EventSpec{{
+		ID: "mortar", Kind: feed.KindMortar, Side: "A", At: 20 * time.Second, AlongKm: 10, OffM: 2500,
+		ImpactAlongKm: 10, ImpactOffM: 1500,
+	}}
+	n, err := nightOf(s.Scenario, 4)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, e := range n.ev {
+		for i := 0; i < 3 && e.Detection.Status != nil; i++ {
+			e.Nation, e.Detection = n.net.Nations()[0], new(*e.Detection)
+			e.Detection.Sensor += "x"
+			e.Ref.Index += 1 << 20
+			n.ev = append(n.ev, e)
+		}
+	}
+	events := slices.DeleteFunc(n.judge.Associate(n.ev), func(e attribution.Event) bool {
+		return e.Time.Sub(n.truth[0].Time).Abs() > time.Second
+	})
+	if len(events) != 1 {
+		t.Errorf("%d events of one round", len(events))
+	}
+}
