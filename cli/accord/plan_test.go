@@ -19,6 +19,7 @@ import (
 
 	"truceline/cli/accord/internal/plan"
 	"truceline/cli/term"
+	"truceline/internal/fullset"
 )
 
 const exampleAccord, exampleSensors = "../../docs/examples/plan-accord.yaml", "../../docs/examples/plan-sensors.csv"
@@ -81,6 +82,7 @@ func TestPlanFindsTheHole(t *testing.T) {
 // Would catch a plan that promises far guns to microphones, advises radars that do not help once they are in the list,
 // or takes recorders for classifiers.
 func TestPlanReach(t *testing.T) {
+	fullset.InCI(t)
 	run := func(sensors string) (r plan.Report) {
 		t.Helper()
 		out, err := runPlan(t, "--json", "--shots", "2", "--add", "1", exampleAccord, sensors)
