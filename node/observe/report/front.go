@@ -153,9 +153,13 @@ func NewFront(w *words.Words, a *treaty.Accord, places *gazetteer.List, day trea
 	var breaches, hits []Mark
 	for _, e := range list {
 		if party := a.Party(e.Party); party >= 0 {
-			counts := byKind[KindOf(e.Class)]
+			kind := KindOf(e.Class)
+			if e.Class == treaty.ClassLaunch { // radars alone do not tell a far gun from a rocket launcher
+				kind = KindOf(treaty.ClassArtillery)
+			}
+			counts := byKind[kind]
 			counts[party]++
-			byKind[KindOf(e.Class)] = counts
+			byKind[kind] = counts
 			breaches = append(breaches, Mark{Position: e.Position, Party: party})
 		}
 		if e.Hit != nil && e.Status != events.Withdrawn && e.Status != events.Unconfirmed && e.Status != events.NoBreach {
