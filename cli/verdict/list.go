@@ -87,8 +87,14 @@ func showVerdicts(c *ucli.Context, all *view.VerdictList) error {
 	return nil
 }
 
-// isWide reports whether to print whole ids. verdict wait always does, since scripts read its output.
-func isWide(c *ucli.Context) bool { return c.Bool("wide") || c.Command.Name == "wait" }
+// isWide reports whether to print whole ids. Without a terminal the list of verdicts does, since scripts use the ids
+// as file names and in routes.
+func isWide(c *ucli.Context) bool {
+	if c.IsSet("wide") || c.Bool("events") {
+		return c.Bool("wide")
+	}
+	return c.Command.Name == "wait" || !term.NewDisplay(c.App.Writer).Live()
+}
 
 func listedID(c *ucli.Context, id treaty.Hash) string {
 	if isWide(c) {

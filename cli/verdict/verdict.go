@@ -27,7 +27,7 @@ func Command() *ucli.Command {
 				Flags: append([]ucli.Flag{
 					from, &ucli.BoolFlag{Name: "barrages", Usage: "group the verdicts into barrages"},
 					&ucli.BoolFlag{Name: "events", Usage: "join the verdicts into events"},
-					&ucli.BoolFlag{Name: "wide", Usage: "show whole ids and the likelihood"},
+					&ucli.BoolFlag{Name: "wide", Usage: "show whole ids and the likelihood, as without a terminal"},
 					&ucli.IntFlag{
 						Name: "limit", Value: 50, Usage: "list at most `N` verdicts or events; 2000 with --barrages",
 					},
