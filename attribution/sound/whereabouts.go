@@ -113,7 +113,7 @@ func (h *squares) search() (f fit, ok bool) {
 		}
 	}
 	h.all = slices.DeleteFunc(h.all, func(q square) bool { return q.odds < float64(unlikely*h.best) })
-	return f, ok && s.finish(&f)
+	return f, ok && len(h.all) > 0 && s.finish(&f)
 }
 
 // nextTo is how far from the middle of a square its fit may end, metres.
