@@ -45,7 +45,8 @@ func TestBothPartiesEvents(t *testing.T) {
 			contains(t, strings.Join(strings.Fields(out), " "),
 				"breaches by A 1 (1 measured", "breaches by B 2 (2 measured")
 		}
-		for line := range strings.SplitSeq(listed+exits(t, 0, "verdict", "list", "--from", node), "\n") {
+		listed += exits(t, 0, "verdict", "list", "--wide=false", "--from", node) // as in a terminal
+		for line := range strings.SplitSeq(listed, "\n") {
 			if len(line) > 100 {
 				t.Errorf("%d columns: %s", len(line), line)
 			}
