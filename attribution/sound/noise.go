@@ -10,8 +10,8 @@ import (
 // A plain recorder makes a hundred false picks an hour, and has no period or class that would keep them out of a fit. So
 // some of them agree by chance several times a minute along 100 km, with each other or with what one liar has made up.
 
-// mayBeNoise reports whether an event's sounds may agree by chance. Microphones at one site count once: any three sounds
-// fit some place, and a liar's copies would make six of them.
+// mayBeNoise reports whether an event's sounds may agree by chance. Microphones at one site count once: any three
+// sounds fit some place, and a liar's copies would make six of them.
 func (s *scene) mayBeNoise(f *found, heardBy []bool, quiet int) bool {
 	distinct := *f
 	distinct.fit.picks = s.onePerSite(f.fit.picks)

@@ -86,7 +86,10 @@ func Command() *ucli.Command {
 			{
 				Name: "merge", Usage: "gather signatures into the founding document", ArgsUsage: "SIGNATURE...",
 				Action: accordMerge,
-				Flags:  []ucli.Flag{term.Text("accord", "accord.yaml", "the accord `FILE`"), out("founding.cbor", "the founding document; existing signatures are kept (`FILE`)"), term.JSONFlag()},
+				Flags: []ucli.Flag{
+					term.Text("accord", "accord.yaml", "the accord `FILE`"),
+					out("founding.cbor", "the founding document; existing signatures are kept (`FILE`)"), term.JSONFlag(),
+				},
 			},
 			verify.Accord(),
 			{

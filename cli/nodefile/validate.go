@@ -87,7 +87,7 @@ func (f *File) checkSilence() error {
 	var errs []error
 	for _, id := range slices.Sorted(maps.Keys(f.Silence)) {
 		if id != sensorio.PushID && !slices.ContainsFunc(f.Sources, func(s sources.Spec) bool { return s.ID == id }) {
-			errs = append(errs, fmt.Errorf("silence: there is no source %q; what is posted to /v1/detections is %q", id,
+			errs = append(errs, fmt.Errorf("silence: there is no source %q; posted detections have the source %q", id,
 				sensorio.PushID))
 		}
 		if f.Silence[id] < 0 {

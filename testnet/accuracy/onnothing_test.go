@@ -9,7 +9,7 @@ import (
 	"truceline/testnet/feed"
 )
 
-// In this scene three radars take an airliner for a missile, and each has a track too short to show that it flies level.
+// In this scene three nations' short tracks of an airliner would lead back to one place if they were a shell's.
 func TestAirlinerLeadsBackToNoGun(t *testing.T) {
 	t.Parallel()
 	s := newAirScene(7103<<32+963, trickKm, 4*time.Minute)

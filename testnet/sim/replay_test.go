@@ -128,8 +128,8 @@ func scenarioWorld(t *testing.T, seed uint64, nations int, s *feed.Scenario) *Wo
 
 var referenceSeed = flag.Uint64("reference", 0, "the reference night that TestReferenceNight plays to 35 nodes; 0: none")
 
-// One whole reference night through 35 nodes, which takes half an hour and 15 GB. The nodes search at other moments than the
-// replay, so a few faint events may differ.
+// One whole reference night through 35 nodes, which takes half an hour and 15 GB. The nodes search at other moments
+// than the replay, so a few faint events may differ.
 func TestReferenceNight(t *testing.T) {
 	if *referenceSeed == 0 {
 		t.Skip("plays 35 nodes for half an hour: -reference SEED runs it")

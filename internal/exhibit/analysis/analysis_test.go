@@ -118,7 +118,7 @@ func TestWarnings(t *testing.T) {
 	expect(t, inquiryAt(0, scene("[-143,-47],[-141,-47],[-142,-49.5]")), "does not cover")
 	again := covering
 	again.AlsoIn, again.Content = []treaty.Hash{{0xab}}, nil
-	expect(t, inquiryAt(0, covering, again), "filed in inquiry ab", "no second source", "not here")
+	expect(t, inquiryAt(0, covering, again), "filed in inquiry ab", "not count as a second source", "not here")
 	mislabelled := file("lat,lon,time\n49,38,1994-07-01T00:00Z")
 	mislabelled.From, mislabelled.Position = noon, new(north(0))
 	expect(t, inquiryAt(0, mislabelled), "days before", "111 km outside")

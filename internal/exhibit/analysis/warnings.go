@@ -38,7 +38,7 @@ func (in *Input) warnings(x Exhibit, duplicate bool) (warnings []Warning) {
 		warn("reused", "the same file was filed in inquiry "+other.Short())
 	}
 	if duplicate {
-		warn("reused", "another exhibit has the same file, so it is no second source")
+		warn("reused", "another exhibit has the same file, so it does not count as a second source")
 	}
 	s, content := in.Subject, x.Content
 	warn("time", s.timeMisfit(x.From, max(x.From, x.Until)))
