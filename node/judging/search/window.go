@@ -28,7 +28,7 @@ type window struct {
 	status   map[treaty.Nation]map[treaty.SensorID]sensorStatus
 	// omitted has one of each sensor's plots or sightings that did not fit into a share.
 	omitted map[shareKey]map[treaty.SensorID]attribution.Evidence
-	// only, if set, selects the detections that are kept. They are copied, so that the rest of their batch can be freed.
+	// only, if set, selects the detections that are kept.
 	only func(*treaty.Detection) bool
 }
 
@@ -158,7 +158,7 @@ func (w *window) add(b Batch) (over []attribution.Evidence, statuses int) {
 			continue
 		}
 		c := countedDetection{window: b.Window, turn: turns[d.Sensor], Evidence: b.evidence(i)}
-		if w.only != nil {
+		if w.only != nil || d.Status != nil { // these outlive their batch, which a copy lets be freed
 			c.Detection = new(*d)
 		}
 		switch {

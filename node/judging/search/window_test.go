@@ -2,8 +2,10 @@ package search
 
 import (
 	"fmt"
+	"runtime"
 	"testing"
 	"time"
+	"weak"
 
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -105,5 +107,26 @@ func shotAt(sensor string, at treaty.Time) treaty.Detection {
 		Pose:  treaty.Pose{Position: treaty.Position{LatE7: 48e7, LonE7: 38e7}, SigmaMm: 1000},
 		Class: treaty.ClassShot, Confidence: 500_000, Trust: treaty.TrustManual,
 		Arrival: &treaty.Arrival{Phase: treaty.PhaseUnknown},
+	}
+}
+
+// Would catch a status, which is kept however old it is, that keeps all other detections of its batch in memory.
+func TestStatusDoesNotRetainItsBatch(t *testing.T) {
+	w := newWindow(treatytest.New(4).Net)
+	now := treatytest.Founded.Add(time.Hour)
+	status := shotAt("mic", now)
+	status.Arrival, status.Status = nil, &treaty.SensorStatus{}
+	b := &treaty.Batch{
+		Nation: "DNK", Window: treaty.WindowOf(now, w.length), Detections: []treaty.Detection{shotAt("mic", now), status},
+	}
+	shot := weak.Make(&b.Detections[0])
+	w.add(Batch{Batch: b})
+	w.forget(now.Add(time.Hour))
+	runtime.GC()
+	if shot.Value() != nil {
+		t.Error("a forgotten detection is still in memory")
+	}
+	if kept := w.all(); len(kept) != 1 || kept[0].Detection.Status == nil {
+		t.Errorf("kept %v, want only the status", kept)
 	}
 }
