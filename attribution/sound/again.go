@@ -63,6 +63,9 @@ func (s *scene) takeOver(last []event.Event, since treaty.Time) {
 	}
 }
 
+// unspent reports whether a pick may belong to an event that is still to be found.
+func (s *scene) unspent(p int) bool { return s.spent == nil || !s.spent[p] }
+
 // mayChange reports whether something new may be of an event, or of one whose arrivals could be mistaken for its own.
 func (s *scene) mayChange(e *event.Event, last []event.Event, since treaty.Time) bool {
 	at := s.frame.Local(e.Position)

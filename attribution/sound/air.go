@@ -75,6 +75,30 @@ func (b *bundle) weatherArea(about *event.Event) (area box) {
 	return area
 }
 
+// weather is a temperature and a wind, as far as they are known.
+type weather struct {
+	temp, east, north float64 // degrees Celsius, m/s
+	warm, windy       bool    // whether the temperature and the wind are known
+	still             bool    // a temperature without a wind: a calm, or a thermometer alone
+}
+
+// weatherReport is the weather in one status of a nation's sensor.
+type weatherReport struct {
+	nation int
+	weather
+}
+
+func weatherOf(nation int, s *treaty.SensorStatus) weatherReport {
+	w := weather{temp: float64(s.TempMC) / 1000, warm: s.HaveTemp, windy: s.WindFrom != nil}
+	w.still = w.warm && !w.windy && s.WindMmS == 0
+	if w.windy {
+		sin, cos := num.Sincos(float64(s.WindFrom.Urad) / 1e6)
+		speed := float64(s.WindMmS) / 1000
+		w.east, w.north = num.Mul(-speed, sin), num.Mul(-speed, cos)
+	}
+	return weatherReport{nation, w}
+}
+
 // readWeather returns, by nation, the median weather that its sensors within hearing range of an area report.
 func (b *bundle) readWeather(area box) []nationMedian {
 	type told struct{ temp, east, north []float64 }
@@ -87,22 +111,20 @@ func (b *bundle) readWeather(area box) []nationMedian {
 		}
 	}
 	for _, r := range b.reports.slab(&near) {
-		if !near.contains(&r.at) || !area.within(&r.at, b.p.HearingRange) || b.outsider[b.nation[r.index]] {
+		w := &b.weather[r.index]
+		if !near.contains(&r.at) || !area.within(&r.at, b.p.HearingRange) || b.outsider[w.nation] {
 			continue
 		}
-		s, n := b.ev[r.index].Detection.Status, b.nation[r.index]
-		present.add(n)
-		if s.HaveTemp {
-			all[n].temp = append(all[n].temp, float64(s.TempMC)/1000)
+		present.add(w.nation)
+		own := &all[w.nation]
+		if w.warm {
+			own.temp = append(own.temp, w.temp)
 		}
-		if s.HaveTemp && s.WindFrom == nil && s.WindMmS == 0 {
-			out[n].still = true
+		if w.still {
+			out[w.nation].still = true
 		}
-		if w := s.WindFrom; w != nil {
-			sa, ca := num.Sincos(float64(w.Urad) / 1e6)
-			v := float64(s.WindMmS) / 1000
-			all[n].east = append(all[n].east, num.Mul(-v, sa))
-			all[n].north = append(all[n].north, num.Mul(-v, ca))
+		if w.windy {
+			own.east, own.north = append(own.east, w.east), append(own.north, w.north)
 		}
 	}
 	for n := range all {
@@ -206,6 +228,7 @@ func (s *scene) inAirOf(c *cluster) *scene {
 		a.unit = s.air.unit
 		c.air = &a
 	}
+	s.bySensor() // allocated before the copy, so that all clusters share it
 	local := *s
 	local.air = *c.air
 	return &local

@@ -37,10 +37,8 @@ type bundle struct {
 
 // nationMedian is what the median of one nation's sensors says.
 type nationMedian struct {
-	lat, lon          float64 // of its stations, 1e-7 degree
-	temp, east, north float64 // degrees Celsius, m/s
-	warm, windy       bool    // whether it says so
-	still             bool    // weather without a wind: a calm, or a thermometer alone
+	lat, lon float64 // of its stations, 1e-7 degree
+	weather
 }
 
 // station is a device that the evidence shows to exist, in one place: elsewhere it is another (movedsensors.go).

@@ -15,11 +15,12 @@ type PreparedEvidence struct {
 	ev      []*event.Evidence // the caller's own: they are only read
 	nation  []int             // of each of ev, into nations
 	nations []treaty.Nation
-	reports placeIndex     // into ev: the statuses of all kinds of sensors, which may tell the weather
-	times   []moment       // of all sounds that can be fitted, rising
-	words   []word         // those sounds, and what living microphones say of themselves, in the order of ev
-	lines   []int          // what tells more than a lone microphone does, into ev
-	deaf    [][]treaty.Gap // of each device
+	weather []weatherReport // from the statuses of all kinds of sensors
+	reports placeIndex      // into weather
+	times   []moment        // of all sounds that can be fitted, rising
+	words   []word          // those sounds, and what living microphones say of themselves, in the order of ev
+	lines   []int           // what tells more than a lone microphone does, into ev
+	deaf    [][]treaty.Gap  // of each device
 	finder  *Finder
 	// computed holds the flights of the first tracks of each nation, which a search and its assessments share.
 	computed map[*treaty.Detection]*sight.Flight
@@ -85,7 +86,8 @@ func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *
 		var at ground.Vec
 		if d.Status != nil {
 			at = ground.ECEF(d.Pose.Position)
-			reports = append(reports, indexedPlace{i, at})
+			reports = append(reports, indexedPlace{len(m.weather), at})
+			m.weather = append(m.weather, weatherOf(n, d.Status))
 		}
 		if sight.HasLine(d) && !(followsFlights && sight.OfFlight(d)) {
 			m.lines = append(m.lines, i)

@@ -88,6 +88,9 @@ func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 		}
 		capped, giving := 0.0, 0.0
 		for n := range plus {
+			if plus[n] == 0 && silence[n] == 1 { // on a long line, most nations are out of earshot
+				continue
+			}
 			quiet := max(-p.QuietCap, num.Log(silence[n]))
 			capped += max(-p.QuietCap, min(p.NationCap, plus[n])+quiet)
 			giving += max(-p.QuietCap, p.softCap(plus[n])+quiet)

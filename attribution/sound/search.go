@@ -273,7 +273,7 @@ func (s *scene) searchAll(cells, limit int) []found {
 	for part := range s.parts {
 		n := 0
 		for p := range free {
-			free[p] = s.picks[p].part == part && (s.spent == nil || !s.spent[p])
+			free[p] = s.picks[p].part == part && s.unspent(p)
 			if free[p] {
 				n++
 			}

@@ -47,7 +47,7 @@ type grid struct {
 	tolB  float64
 	sigma float64
 	width float64 // of a bin of origin times, seconds
-	ears  []ear   // the cluster's sensors that heard something
+	ears  []ear   // the cluster's sensors that have an unspent arrival
 	set   []int   // of the last gather
 }
 
@@ -71,7 +71,9 @@ func (s *scene) newGrid(c *cluster, limit int) grid {
 		if len(sn.picks) == 0 {
 			continue
 		}
-		g.ears = append(g.ears, ear{sn.at[0], sn.at[1], sn.reach, sn})
+		if slices.ContainsFunc(sn.picks, s.unspent) {
+			g.ears = append(g.ears, ear{sn.at[0], sn.at[1], sn.reach, sn})
+		}
 		for k := range 2 {
 			lo[k], hi[k] = min(lo[k], sn.at[k]), max(hi[k], sn.at[k])
 		}
@@ -168,7 +170,8 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 	if m := g.s.moment; m != nil {
 		least, most = max(least, int(float64((m.from-t0)*inv))), min(most, int(float64((m.to-t0)*inv)))
 	}
-	best := map[uint64]candidate{} // by block
+	var out []candidate
+	best := map[uint64]int{} // into out, by block of the current row of blocks
 	span := float64(blockCells * g.size / speed)
 	spans := uint64(float64(float64(bins)*g.width)/span) + 2
 	near := make([]hearer, 0, len(vs))
@@ -180,6 +183,9 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 			_, y := g.centre(cell)
 			rows.enter(g, y)
 			col = 0
+			if cell/g.cols%blockCells == 0 {
+				clear(best)
+			}
 		}
 		if rows.heads += rows.more[col]; rows.heads < need {
 			continue
@@ -206,17 +212,15 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 		}
 		peaks = votes.count(peaks[:0], first, last, need)
 		for _, p := range peaks {
-			row, col := uint64(cell/g.cols/blockCells), uint64(col/blockCells)
 			c := candidate{bound: p.votes, cell: cell, t: t0 + num.Mul(float64(p.end)-0.5, g.width)}
-			at := uint64((row<<32|col)*spans) + uint64(int((c.t-t0)/span))
-			if old, ok := best[at]; !ok || c.before(&old) {
-				best[at] = c
+			at := uint64(uint64(col/blockCells)*spans) + uint64(int((c.t-t0)/span))
+			if i, ok := best[at]; !ok {
+				best[at] = len(out)
+				out = append(out, c)
+			} else if c.before(&out[i]) {
+				out[i] = c
 			}
 		}
-	}
-	out := make([]candidate, 0, len(best))
-	for _, c := range best { // sorted below, by a total order
-		out = append(out, c)
 	}
 	slices.SortFunc(out, func(a, b candidate) int {
 		switch {

@@ -102,7 +102,7 @@ func (s *scene) reachable(c *cluster, f *fit, free []bool) []int {
 	pitch := s.pitch(f)
 	for _, i := range c.sensors {
 		sn := &s.sensors[i]
-		if s.distanceTo(sn, f) > float64(1.2*sn.reach) {
+		if len(sn.picks) == 0 || s.distanceTo(sn, f) > float64(1.2*sn.reach) {
 			continue
 		}
 		want := s.predict(&f.v, sn, nil)
@@ -127,6 +127,9 @@ func (s *scene) claimArrivals(c *cluster, f *fit, free []bool) {
 	}
 	for _, i := range c.sensors {
 		sn := &s.sensors[i]
+		if len(sn.picks) == 0 {
+			continue
+		}
 		h := s.hearing(f, sn)
 		for _, p := range sn.picks {
 			if k := &s.picks[p]; h.own(s, k) {
