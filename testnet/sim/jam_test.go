@@ -172,7 +172,7 @@ func TestHeardByTheJammedAlone(t *testing.T) {
 }
 
 // The few sensors of each nation that report a shot at once take it for a lorry, so nobody is asked; many more were cut
-// off, and report two minutes later, of which the first are too few. Would catch a finding that stands for good
+// off, and report two minutes later in two waves, of which the first is too small. Would catch a finding that stands for good
 // although every nation knows better by now.
 func TestFindingIsAmended(t *testing.T) {
 	fullset.Only(t, "long nights of virtual time")
@@ -182,20 +182,24 @@ func TestFindingIsAmended(t *testing.T) {
 		w.StartAll()
 		w.Ready()
 		w.deafen = func(_ int, items []feed.Timed) []feed.Timed {
-			items, first := slices.Clone(items), map[treaty.SensorID]bool{}
+			const prompt, firstWave = 5, 3 // sensors
+			items, rank := slices.Clone(items), map[treaty.SensorID]int{}
 			for i := range items {
 				x := &items[i]
 				if x.Detection.Status != nil {
 					continue
 				}
 				s := x.Detection.Sensor
-				if _, known := first[s]; !known {
-					first[s] = len(first) < 5
+				if _, known := rank[s]; !known {
+					rank[s] = len(rank)
 				}
-				if first[s] {
+				switch {
+				case rank[s] < prompt:
 					x.Detection.Class, x.Detection.Confidence = treaty.ClassVehicle, 900_000
-				} else {
+				case rank[s] < prompt+firstWave:
 					x.At, x.Detection.Confidence = x.At.Add(2*time.Minute), 990_000
+				default:
+					x.At, x.Detection.Confidence = x.At.Add(150*time.Second), 990_000
 				}
 			}
 			slices.SortStableFunc(items, func(a, b feed.Timed) int { return cmp.Compare(a.At, b.At) })
