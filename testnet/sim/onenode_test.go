@@ -131,6 +131,7 @@ func playOneNode(t *testing.T) {
 	})
 	w.Start(0)
 	w.sensors(w.seats[0], night.Feed[w.seats[0].nation])
+	night.Feed = nil
 	time.Sleep(time.Until(night.Ends.Add(settle).Std()))
 	status, table := w.seats[0].node.Status(), feed.Score(night.Truth, w.standing(0))
 	fmt.Printf("%s\n%d entries, %d certificates, %d incidents open, overloads: %+v\n", table.Summary(),

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+	"github.com/libp2p/go-libp2p/core/host"
+	libp2ppeer "github.com/libp2p/go-libp2p/core/peer"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"truceline/consensus/finality"
@@ -48,8 +50,10 @@ func (w *World) startStandIn(ctx context.Context, i int, items []feed.Timed) (wa
 	host := must(peer.NewHost(peer.HostConfig{
 		Net: w.Net, Nation: k, Key: w.keys[k].Node, Listen: []string{address(i)}, Options: w.wire.plug(), Log: log,
 	}))
+	leader, _ := w.Net.Member(s.leader)
 	s.mesh = must(peer.New(peer.Config{
-		Host: host, Net: w.Net, Nation: k, Peers: map[treaty.Nation][]string{s.leader: {address(0)}},
+		Host: singlePeerHost{host, must(peer.PeerID(leader.Node))},
+		Net:  w.Net, Nation: k, Peers: map[treaty.Nation][]string{s.leader: {address(0)}},
 		Handler: s.receive, Registerer: prometheus.NewRegistry(), Log: log,
 	}))
 	s.mesh.Handle(peer.MethodMemory, func(context.Context, treaty.Nation, []byte) ([]byte, error) {
@@ -70,12 +74,31 @@ func (w *World) startStandIn(ctx context.Context, i int, items []feed.Timed) (wa
 	if err := s.mesh.Start(); err != nil {
 		panic(err)
 	}
-	s.tasks.Go(func() { s.seal(items) })
+	pending := make([]*feed.Timed, len(items)) // one by one, so that each is freed when it is sealed
+	for i := range items {
+		pending[i] = new(items[i])
+	}
+	s.tasks.Go(func() { s.seal(pending) })
 	return func() {
 		s.mesh.Close()
 		s.tasks.Wait()
 		_ = errors.Join(group.Close(), host.Close())
 	}
+}
+
+// singlePeerHost dials only one peer. The stand-ins learn each other's addresses, and their 561 idle connections
+// would add memory, timers and garbage collection to the node's figures.
+type singlePeerHost struct {
+	host.Host
+	only libp2ppeer.ID
+}
+
+func (h singlePeerHost) Connect(ctx context.Context, to libp2ppeer.AddrInfo) error {
+	if to.ID != h.only {
+		<-ctx.Done()
+		return ctx.Err()
+	}
+	return h.Host.Connect(ctx, to)
 }
 
 func must[T any](v T, err error) T {
@@ -116,7 +139,7 @@ func (s *standIn) submit(body treaty.Body) *treaty.Record {
 }
 
 // seal asks for the first view, and then seals every window and reveals each batch one window later.
-func (s *standIn) seal(items []feed.Timed) {
+func (s *standIn) seal(items []*feed.Timed) {
 	for len(s.mesh.Connected()) == 0 && sleep.For(s.ctx, 100*time.Millisecond) {
 	}
 	proof := treaty.ViewProof{Changes: [][]byte{must(s.signer.SignViewChange(1))}}
@@ -137,6 +160,7 @@ func (s *standIn) seal(items []feed.Timed) {
 		hidden = nil
 		for ; len(items) > 0 && items[0].At < end; items = items[1:] {
 			sealer.Add(items[0].At, items[0].Detection)
+			items[0] = nil
 		}
 		for sealer.Due(end) {
 			closed, _ := sealer.Close(end, last, treaty.HashOf(last[:]))
