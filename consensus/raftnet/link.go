@@ -52,7 +52,7 @@ func (t turn) take(ctx context.Context) error {
 func (t turn) give() { <-t }
 
 // maxKeep is the largest write buffer kept between calls.
-const maxKeep = 256 << 10
+const maxKeep = 64 << 10
 
 // send writes the call. It opens a stream only if open is set.
 func (l *link) send(ctx context.Context, c *call, open bool) error {

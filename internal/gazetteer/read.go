@@ -143,7 +143,7 @@ func (t *Town) set(column, cell string) (err error) {
 	switch language, local := strings.CutPrefix(column, "name_"); {
 	case cell == "":
 	case column == "name":
-		t.Name = cell
+		t.Name = strings.Clone(cell) // a cell would keep its whole row in memory
 	case column == "code":
 		t.Code = cell
 	case column == "lat":

@@ -104,7 +104,7 @@ type Config struct {
 	Cosigned func(size uint64)
 	// Published is called for each cosigned checkpoint of the public log, and must not block. It may be nil.
 	Published func(size uint64)
-	// CacheBytes and MemTableBytes size Pebble's block cache and memtable. The defaults are 8 MiB and 16 MiB.
+	// CacheBytes and MemTableBytes size Pebble's block cache and memtable. The defaults are 8 MiB and 4 MiB.
 	CacheBytes, MemTableBytes int64
 	// FlushPatience is how long memtable flushes may keep failing before the node stops. The default is 10 s. Pebble
 	// itself retries for ever, and silently blocks all writes once its memtables are full.
@@ -156,7 +156,7 @@ func (c Config) WithDefaults() Config {
 		c.CacheBytes = 8 << 20
 	}
 	if c.MemTableBytes == 0 {
-		c.MemTableBytes = 16 << 20
+		c.MemTableBytes = 4 << 20
 	}
 	if c.Sealed == nil {
 		c.Sealed = func([]treaty.Detection) error { return nil }
