@@ -222,8 +222,8 @@ var damages = []struct {
 	{"a cosignature", flip("v/cosigned", 0), []string{"votes | cosigned"}, true},
 	{"the observers' index", put("oc", 0, "x"), []string{"observers' index | everything"}, false},
 	{"a key of nobody", func(t testing.TB, mem *vfs.MemFS) {
-		edit(t, mem, func(_ *pebble.DB, b *pebble.Batch) { _ = b.Set([]byte("q1"), nil, nil) })
-	}, []string{"store | \"q1\""}, false},
+		edit(t, mem, func(_ *pebble.DB, b *pebble.Batch) { _ = b.Set([]byte("~1"), nil, nil) })
+	}, []string{"store | \"~1\""}, false},
 	{"the raw log's checkpoint", scratch("/data/raw", "checkpoint", 2), []string{"raw log | checkpoint"}, false},
 	{"a table", scratch("/data/store", ".sst", 2), []string{"store | "}, true},
 	{"no store", func(t testing.TB, mem *vfs.MemFS) {
