@@ -22,8 +22,8 @@ import (
 
 // network NATION... makes a folder n/NATION for each, on free ports of this machine, with peers on both sides. With
 // next before the nations it makes next/NATION under the accord successor.cbor, beside those in n. With join the nodes
-// in n join that accord, and with join=DIR that of DIR; for older:NATION the older program makes one in next instead,
-// as it knows no join.
+// in n join that accord, and with join=DIR that of DIR; for older:NATION the older program makes the folder, and one
+// in next instead of joining, as it knows no join.
 func network(ts *testscript.TestScript, _ bool, nations []string) {
 	dir, keys, founding := "n/", "keys/", "founding.cbor"
 	next, join := nations[0] == "next", nations[0] == "join"
@@ -49,7 +49,10 @@ func network(ts *testscript.TestScript, _ bool, nations []string) {
 			"--listen", addrs[n], "--observe", "127.0.0.1:0", "--operator", "127.0.0.1:0",
 		}
 		if byOlder[n] {
-			program, args = ts.Getenv("OLDER"), append(args, "--before", "n/"+n)
+			program = ts.Getenv("OLDER")
+			if join {
+				args = append(args, "--before", "n/"+n)
+			}
 		} else if join {
 			args = []string{"node", "join", founding, "--dir", "n/" + n, "--keys", keys + n, "--listen", addrs[n]}
 		} else if _, err := os.Stat(ts.MkAbs("n/" + n)); next && err == nil {
