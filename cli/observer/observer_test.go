@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"filippo.io/torchwood"
@@ -23,6 +24,7 @@ import (
 // node is one node's public API over a ledger in memory, whose answers can be changed.
 type node struct {
 	t       *testing.T
+	mu      sync.Mutex // guards answers while a page reads in the background
 	f       *treatytest.Fixture
 	entries [][]byte
 	hashes  []tlog.Hash
@@ -107,7 +109,9 @@ func (n *node) Open(context.Context, string, string) (io.ReadCloser, error) {
 }
 
 func (n *node) Get(_ context.Context, path string, limit int) ([]byte, error) {
+	n.mu.Lock()
 	b, ok := n.answers[path]
+	n.mu.Unlock()
 	if !ok && path == "/checkpoint" {
 		b, ok = n.checkpoint(4), true
 	}

@@ -31,7 +31,9 @@ func TestReadsTheWholeLedger(t *testing.T) {
 		if r := h.Report(); r.Whole.Read != 302 || r.Whole.Of != 302 || r.Whole.Until == 0 || r.Refused != nil {
 			t.Errorf("%+v", r)
 		}
+		n.mu.Lock()
 		n.answers[list] = asJSON(view.VerdictList{})
+		n.mu.Unlock()
 		time.Sleep(time.Minute)
 		if r := strings.Join(h.Report().Refused, "\n"); !strings.Contains(r, "http://node.example withholds it") || !strings.Contains(r, v.ID.Short()) {
 			t.Errorf("a verdict is left out of the list, and refused is %q", r)
