@@ -3,12 +3,13 @@ package model
 import (
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/cockroachdb/datadriven"
+
+	"truceline/internal/fullset"
 )
 
 // drops are the names of weakened rules in testdata.
@@ -75,10 +76,11 @@ func searches(t *testing.T, file string) {
 // in the file.
 func TestSearches(t *testing.T) { searches(t, "searches") }
 
-// The same beyond the bound of issue 3: every order of steps unsorted, more nations, two liars.
+// The same with wider bounds: every order of steps unsorted, more nations, two liars.
 func TestFullBound(t *testing.T) {
-	if os.Getenv("TRUCELINE_MODEL") != "full" {
-		t.Skip("set TRUCELINE_MODEL=full: half a minute and 2 GB")
+	fullset.Only(t, "half a minute and 2 GB")
+	if testing.Short() {
+		t.Skip("half a minute and 2 GB")
 	}
 	searches(t, "full")
 }
