@@ -196,7 +196,7 @@ func (n *Session) onItsLand(s *feed.Scenario) error {
 				"found a testnet for it with truceline testnet up --scenario %s", s.Name, c.Text, s.Name)
 		}
 	}
-	// want has no answers either if the members lack government keys.
+	// Scenario.Accord omits Answers if the members lack government keys, so check the scenario too.
 	needed := want.Answers != nil || len(s.Governments) > 0
 	if needed && (has.Answers == nil || want.Answers == nil || *has.Answers != *want.Answers) {
 		return fmt.Errorf("scenario %s needs consultations that this testnet's accord does not have: "+

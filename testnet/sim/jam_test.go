@@ -172,8 +172,8 @@ func TestHeardByTheJammedAlone(t *testing.T) {
 }
 
 // The few sensors of each nation that report a shot at once take it for a lorry, so nobody is asked; many more were cut
-// off, and report two minutes later in two waves, of which the first is too small. Would catch a finding that stands for good
-// although every nation knows better by now.
+// off, and report two minutes later in two waves, of which the first is too small. Would catch a finding that stands
+// for good although every nation knows better by now.
 func TestFindingIsAmended(t *testing.T) {
 	fullset.Only(t, "long nights of virtual time")
 	t.Parallel()

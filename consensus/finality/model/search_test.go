@@ -80,7 +80,7 @@ func TestSearches(t *testing.T) { searches(t, "searches") }
 func TestFullBound(t *testing.T) {
 	fullset.Only(t, "half a minute and 2 GB")
 	if testing.Short() {
-		t.Skip("half a minute and 2 GB")
+		t.Skip("too large for -short, which the race step uses")
 	}
 	searches(t, "full")
 }

@@ -158,7 +158,7 @@ func (w *window) add(b Batch) (over []attribution.Evidence, statuses int) {
 			continue
 		}
 		c := countedDetection{window: b.Window, turn: turns[d.Sensor], Evidence: b.evidence(i)}
-		if w.only != nil || d.Status != nil { // these outlive their batch, which a copy lets be freed
+		if w.only != nil || d.Status != nil { // a long-lived pointer would keep the whole batch in memory
 			c.Detection = new(*d)
 		}
 		switch {

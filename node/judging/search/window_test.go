@@ -117,7 +117,8 @@ func TestStatusDoesNotRetainItsBatch(t *testing.T) {
 	status := shotAt("mic", now)
 	status.Arrival, status.Status = nil, &treaty.SensorStatus{}
 	b := &treaty.Batch{
-		Nation: "DNK", Window: treaty.WindowOf(now, w.length), Detections: []treaty.Detection{shotAt("mic", now), status},
+		Nation: "DNK", Window: treaty.WindowOf(now, w.length),
+		Detections: []treaty.Detection{shotAt("mic", now), status},
 	}
 	shot := weak.Make(&b.Detections[0])
 	w.add(Batch{Batch: b})
