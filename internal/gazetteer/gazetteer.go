@@ -81,7 +81,10 @@ const kmPerDegree = 111.2
 
 // Within returns the towns in a box, by latitude.
 func (l *List) Within(south, west, north, east float64) (towns []*Town) {
-	all := l.orBuiltIn().towns
+	if l == nil {
+		return builtInIndex().within(south, west, north, east)
+	}
+	all := l.towns
 	i, _ := slices.BinarySearchFunc(all, south, func(t *Town, lat float64) int { return cmp.Compare(t.Lat, lat) })
 	for ; i < len(all) && all[i].Lat <= north; i++ {
 		if t := all[i]; t.Lon >= west && t.Lon <= east {

@@ -2,6 +2,8 @@ package gazetteer
 
 import (
 	"fmt"
+	"math/rand/v2"
+	"slices"
 	"testing"
 )
 
@@ -20,6 +22,22 @@ func TestNear(t *testing.T) {
 	}
 	if p := (*List)(nil).Near(-40, -120); p != nil {
 		t.Errorf("the ocean is near %s", p.Town.Name)
+	}
+}
+
+// Would catch an index that loses, adds or reorders towns, above all those on the edge of a box.
+func TestIndexAgreesWithParsedFiles(t *testing.T) {
+	parsed := newList(append(embedded("ukraine"), embedded("world")...))
+	same := func(a, b *Town) bool { return a.Name == b.Name && a.Lat == b.Lat && a.Lon == b.Lon }
+	rng := rand.New(rand.NewPCG(1, 2))
+	margin := func() float64 { return [...]float64{-1e-9, 0, 0.5}[rng.IntN(3)] }
+	for range 500 {
+		at := parsed.towns[rng.IntN(len(parsed.towns))]
+		south, west, north, east := at.Lat-margin(), at.Lon-margin(), at.Lat+margin(), at.Lon+margin()
+		got, want := (*List)(nil).Within(south, west, north, east), parsed.Within(south, west, north, east)
+		if !slices.EqualFunc(got, want, same) {
+			t.Fatalf("%v,%v to %v,%v: the index's %d towns differ from the files' %d", south, west, north, east, len(got), len(want))
+		}
 	}
 }
 

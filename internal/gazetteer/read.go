@@ -3,8 +3,6 @@ package gazetteer
 import (
 	"bytes"
 	"cmp"
-	"compress/gzip"
-	"embed"
 	"encoding/csv"
 	"errors"
 	"fmt"
@@ -15,47 +13,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"unicode/utf8"
 )
-
-// The page of an exported case folder has names from these files, and is verified byte by byte. A newer list must
-// therefore come beside them, and not in their place.
-//
-//go:embed data
-var data embed.FS
-
-// raionDigits is the length of the raion's code, with which that of a settlement begins.
-const raionDigits = len("UA2310")
-
-var builtIn = sync.OnceValue(func() *List {
-	raions := map[string]*Town{}
-	for _, r := range embedded("raions") {
-		raions[r.Code] = r
-	}
-	towns := embedded("ukraine")
-	for _, t := range towns {
-		if r := raions[t.Code[:raionDigits]]; r != nil {
-			t.Raion, t.LocalRaion = r.Name, r.Local
-		}
-	}
-	return newList(append(towns, embedded("world")...))
-})
-
-func embedded(name string) (towns []*Town) {
-	f, err := data.Open("data/" + name + ".csv.gz")
-	var text io.Reader
-	if err == nil {
-		text, err = gzip.NewReader(f)
-	}
-	if err == nil {
-		towns, _, err = readCSV(text, ',')
-	}
-	if err != nil {
-		panic(fmt.Sprintf("gazetteer %s: %v", name, err)) // embedded at build time
-	}
-	return towns
-}
 
 // MaxFile bounds an operator's list.
 const MaxFile = 32 << 20
@@ -118,11 +77,9 @@ func readCSV(text io.Reader, comma rune) (towns []*Town, ignored []string, err e
 		if cells, err = r.Read(); err != nil {
 			break
 		}
-		t := new(Town)
-		for i, cell := range cells {
-			if err := t.set(header[i], strings.TrimSpace(cell)); err != nil {
-				return nil, nil, fmt.Errorf("row %d: %w", len(towns)+2, err)
-			}
+		t, err := parseTown(header, cells)
+		if err != nil {
+			return nil, nil, fmt.Errorf("row %d: %w", len(towns)+2, err)
 		}
 		towns = append(towns, t)
 	}
@@ -130,6 +87,16 @@ func readCSV(text io.Reader, comma rune) (towns []*Town, ignored []string, err e
 		return nil, nil, err
 	}
 	return towns, ignored, nil
+}
+
+func parseTown(header, cells []string) (*Town, error) {
+	t := new(Town)
+	for i, cell := range cells {
+		if err := t.set(header[i], strings.TrimSpace(cell)); err != nil {
+			return nil, err
+		}
+	}
+	return t, nil
 }
 
 func (t *Town) set(column, cell string) (err error) {

@@ -1,0 +1,132 @@
+package gazetteer
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"compress/gzip"
+	"embed"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"sync"
+)
+
+// The page of an exported case folder has names from these files, and is verified byte by byte. A newer list must
+// therefore come beside them, and not in their place.
+//
+//go:embed data
+var data embed.FS
+
+// raionDigits is the length of the raion's code, with which that of a settlement begins.
+const raionDigits = len("UA2310")
+
+// builtIn is the whole built-in list. Only a lookup by name and an operator's list need it.
+var builtIn = sync.OnceValue(func() *List { return newList(builtInIndex().within(-90, -180, 90, 180)) })
+
+// rowIndex finds built-in towns by position, and parses their rows on first use. A node needs only those near its
+// line, and parsed towns take several times the memory of their text.
+type rowIndex struct {
+	files  []csvFile
+	rows   []row // by latitude
+	raions map[string]*Town
+
+	mu     sync.Mutex
+	parsed map[int]*Town // by index in rows
+	buffer bufio.Reader
+}
+
+type csvFile struct {
+	header []string
+	text   []byte
+}
+
+// row locates a town on the earth and in a file. A float32 tells apart the four decimals that the files have.
+type row struct {
+	lat, lon     float32
+	file, offset int32
+}
+
+var builtInIndex = sync.OnceValue(func() *rowIndex {
+	x := &rowIndex{raions: map[string]*Town{}, parsed: map[int]*Town{}}
+	for _, r := range embedded("raions") {
+		x.raions[r.Code] = r
+	}
+	x.addFile(embeddedText("ukraine"))
+	x.addFile(embeddedText("world"))
+	slices.SortFunc(x.rows, func(a, b row) int {
+		return cmp.Or(cmp.Compare(a.lat, b.lat), cmp.Compare(a.file, b.file), cmp.Compare(a.offset, b.offset))
+	})
+	return x
+})
+
+func (x *rowIndex) addFile(text []byte) {
+	r := csv.NewReader(bytes.NewReader(text))
+	header := must(r.Read())
+	r.ReuseRecord = true
+	lat, lon := slices.Index(header, "lat"), slices.Index(header, "lon")
+	degrees := func(cell string) float32 { return float32(must(strconv.ParseFloat(cell, 64))) }
+	for {
+		offset := r.InputOffset()
+		cells, err := r.Read()
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		cells = must(cells, err)
+		x.rows = append(x.rows, row{degrees(cells[lat]), degrees(cells[lon]), int32(len(x.files)), int32(offset)})
+	}
+	x.files = append(x.files, csvFile{header, text})
+}
+
+// within returns the towns in a box, by latitude.
+func (x *rowIndex) within(south, west, north, east float64) (towns []*Town) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	i, _ := slices.BinarySearchFunc(x.rows, float32(south), func(r row, lat float32) int { return cmp.Compare(r.lat, lat) })
+	for ; i < len(x.rows) && x.rows[i].lat <= float32(north); i++ {
+		if lon := x.rows[i].lon; lon < float32(west) || lon > float32(east) {
+			continue
+		}
+		// Rounding may have let in a town just outside.
+		if t := x.town(i); t.Lat >= south && t.Lat <= north && t.Lon >= west && t.Lon <= east {
+			towns = append(towns, t)
+		}
+	}
+	return towns
+}
+
+// town returns the town of a row. The caller holds x.mu.
+func (x *rowIndex) town(i int) *Town {
+	if t := x.parsed[i]; t != nil {
+		return t
+	}
+	file := x.files[x.rows[i].file]
+	x.buffer.Reset(bytes.NewReader(file.text[x.rows[i].offset:]))
+	t := must(parseTown(file.header, must(csv.NewReader(&x.buffer).Read())))
+	if r := x.raions[t.Code[:min(raionDigits, len(t.Code))]]; r != nil {
+		t.Raion, t.LocalRaion = r.Name, r.Local
+	}
+	x.parsed[i] = t
+	return t
+}
+
+// embedded returns all rows of a built-in file.
+func embedded(name string) []*Town {
+	towns, _, err := readCSV(bytes.NewReader(embeddedText(name)), ',')
+	return must(towns, err)
+}
+
+func embeddedText(name string) []byte {
+	return must(io.ReadAll(must(gzip.NewReader(must(data.Open("data/" + name + ".csv.gz"))))))
+}
+
+// must panics on an error in the files that were embedded at build time.
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(fmt.Sprintf("built-in gazetteer: %v", err))
+	}
+	return v
+}
