@@ -51,10 +51,7 @@ func (j *Finder) Prepare(ev []*event.Evidence) *PreparedEvidence { return j.Prep
 
 // PrepareAfter is like Prepare, and reuses the flights that were computed for earlier evidence, which may be nil.
 func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *PreparedEvidence {
-	m := &PreparedEvidence{
-		accord: j.accord, p: &j.p, ev: ev, nation: make([]int, len(ev)), words: make([]word, 0, len(ev)),
-		times: make([]moment, 0, len(ev)), finder: j,
-	}
+	m := &PreparedEvidence{accord: j.accord, p: &j.p, ev: ev, nation: make([]int, len(ev)), finder: j}
 	var reports []indexedPlace
 	devices := map[device]int{}
 	number := func(k device) int {

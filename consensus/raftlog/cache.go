@@ -4,8 +4,8 @@ import "github.com/hashicorp/raft"
 
 const (
 	cacheEntries = 4_096
-	// cacheBytes bounds the data the cache holds on to: 16 of the largest entries.
-	cacheBytes = 8 << 20
+	// cacheBytes bounds the data the cache holds on to: four of the largest entries, or a minute of heavy fire.
+	cacheBytes = 2 << 20
 )
 
 // cache holds the newest entries: followers are sent what was just written, and raft reads every entry back once to

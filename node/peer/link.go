@@ -260,7 +260,8 @@ func (l *link) ping() bool {
 
 // write sends one class's queue to the peer. It coalesces queued messages into one write, but never waits for more.
 func (l *link) write(c Class) {
-	q, rule := l.queues[c], rules[c]
+	const keptBuffer = 8 << 10 // small, as there is one for each peer and class
+	q := l.queues[c]
 	var out outStream
 	defer func() {
 		if out.stream != nil {
@@ -296,7 +297,7 @@ func (l *link) write(c Class) {
 			}
 			l.m.metrics.sent.WithLabelValues(c.String()).Add(float64(len(msgs)))
 			l.m.metrics.sentBytes.WithLabelValues(c.String()).Add(float64(len(buf)))
-			if cap(buf) > 2*rule.flush { // release the memory of a large batch
+			if cap(buf) > keptBuffer {
 				buf = nil
 			}
 		}

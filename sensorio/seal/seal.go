@@ -222,7 +222,7 @@ func (s *Sealer) Close(now treaty.Time, prev, salt treaty.Hash) (c Closed, ok bo
 			c.Seal.Root = c.Batch.Root()
 		}
 	}
-	s.pending = slices.Delete(s.pending, 0, n)
+	s.pending = slices.Clone(s.pending[n:]) // a copy, so that the memory of a burst is freed
 	for i := range s.pending {
 		if s.pending[i].window > k {
 			break

@@ -97,7 +97,9 @@ func (s *Searcher) prepare() *attribution.Prepared {
 	case s.prepared == nil:
 		s.prepared = s.Judge.Prepare(s.evidence)
 	case s.stale:
-		s.prepared = s.prepared.Next(s.evidence)
+		last := s.prepared
+		s.prepared = nil // so that the old air picture can be freed while the new one is built
+		s.prepared = last.Next(s.evidence)
 	}
 	s.stale = false
 	return s.prepared
