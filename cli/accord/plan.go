@@ -136,7 +136,7 @@ func sayPlan(c *ucli.Context, r *plan.Report) {
 	paragraph("How far behind the line 85 %% of the shots are attributed, with %s:", term.Count(r.WeaponRadars, "weapon radar"))
 	table(reachTable(r))
 	if len(r.AddRadars) > 0 {
-		paragraph("WITH RADARS adds %s (--json has their positions): %s.",
+		paragraph("The rows with more radars add %s (--json has their positions): %s.",
 			term.Count(len(r.AddRadars), "weapon radar"), strings.Join(owners(r.AddRadars), ", "))
 	}
 	paragraph("The fewest nations that together can invent or hide a breach:")
@@ -189,23 +189,23 @@ func resultTable(r *plan.Report) term.Table {
 }
 
 func reachTable(r *plan.Report) term.Table {
-	t := term.Table{Head: []string{"WEAPON", "UP TO", "WITH RADARS", "% RIGHT AT KM"}}
-	distance := func(km float64) string {
-		if km == 0 {
-			return "nowhere"
+	t := term.Table{Head: []string{"WEAPON", "UP TO", "% RIGHT AT KM"}}
+	add := func(name string, km float64, distances []plan.Distance) {
+		upTo := "nowhere"
+		if km > 0 {
+			upTo = fmt.Sprintf("%g km", km)
 		}
-		return fmt.Sprintf("%g km", km)
-	}
-	for _, reach := range r.Reach {
 		var shares []string
-		for _, d := range reach.Distances {
+		for _, d := range distances {
 			shares = append(shares, fmt.Sprintf("%g:%d", d.Km, 100*d.Right/d.Shots))
 		}
-		row := []string{reach.Weapon, distance(reach.Km), "-", strings.Join(shares, " ")}
+		t.Rows = append(t.Rows, []string{name, upTo, strings.Join(shares, " ")})
+	}
+	for _, reach := range r.Reach {
+		add(reach.Weapon, reach.Km, reach.Distances)
 		if reach.KmWithRadars != nil {
-			row[2] = distance(*reach.KmWithRadars)
+			add(reach.Weapon+", more radars", *reach.KmWithRadars, reach.DistancesWithRadars)
 		}
-		t.Rows = append(t.Rows, row)
 	}
 	return t
 }

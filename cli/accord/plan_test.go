@@ -91,21 +91,25 @@ func TestPlanReach(t *testing.T) {
 		}
 		return r
 	}
-	farRight := func(r plan.Report) (n int) {
-		for _, d := range r.Reach[0].Distances[3:] { // guns from 15 km on
+	farRight := func(distances []plan.Distance) (n int) {
+		for _, d := range distances[3:] { // from 15 km on
 			n += d.Right
 		}
 		return n
 	}
 	r := run(exampleSensors)
-	if guns := r.Reach[0]; guns.Km < 3 || farRight(r) > 0 || guns.KmWithRadars == nil || len(r.AddRadars) < 20 {
+	if guns := r.Reach[0]; guns.Km < 3 || farRight(guns.Distances) > 0 || guns.KmWithRadars == nil || len(r.AddRadars) < 20 {
 		t.Fatalf("without radars: %+v, advised %d", guns, len(r.AddRadars))
+	}
+	if with := r.Reach[0].DistancesWithRadars; len(with) != 6 || farRight(with) == 0 {
+		t.Errorf("the report does not show what the advised radars give: %+v", with)
 	}
 	rows := "sensor,nation,lat,lon,kind\n"
 	for _, site := range r.AddRadars {
 		rows += fmt.Sprintf("r,%s,%f,%f,Weapon radar\n", site.Nation, site.Lat, site.Lon)
 	}
-	if r = run(edited(t, exampleSensors, "^sensor,.*\n", rows)); farRight(r) < 4 || len(r.AddRadars) > 0 {
+	r = run(edited(t, exampleSensors, "^sensor,.*\n", rows))
+	if farRight(r.Reach[0].Distances) < 4 || len(r.AddRadars) > 0 {
 		t.Errorf("with the advised radars: %+v, advised %d", r.Reach[0], len(r.AddRadars))
 	}
 	out, err := runPlan(t, "--shots", "1", "--add", "0", exampleAccord,

@@ -41,6 +41,8 @@ type Reach struct {
 	KmWithRadars *float64 `json:"km_with_radars"`
 	// Distances are those at which the accord forbids the weapon to fire, ascending.
 	Distances []Distance `json:"distances"`
+	// DistancesWithRadars are the same shots with Report.AddRadars.
+	DistancesWithRadars []Distance `json:"distances_with_radars,omitempty"`
 }
 
 // Distance counts the shots from one distance behind the line.
@@ -92,7 +94,7 @@ func (r *Report) measureReach(ctx context.Context) error {
 			if distances, err = f.playDistances(ctx, t.Name+" with radars", shots, t.km); err != nil {
 				return err
 			}
-			reach.KmWithRadars = new(reachOf(distances))
+			reach.KmWithRadars, reach.DistancesWithRadars = new(reachOf(distances)), distances
 			r.noteRadars(added)
 		}
 		r.Reach = append(r.Reach, reach)
