@@ -120,9 +120,12 @@ func pick(open []*track, p *plot) (best *track, stillOpen []*track) {
 	var takers []*track
 	least, tier := 0.0, 0
 	for _, tr := range open {
-		off, fits := tr.offCourse(p)
 		rank := min(len(tr.plots), 3)
-		if !fits || rank < tier {
+		if rank < tier {
+			continue
+		}
+		off, fits := tr.offCourse(p)
+		if !fits {
 			continue
 		}
 		if rank > tier {
