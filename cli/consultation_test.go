@@ -230,6 +230,7 @@ func (c *court) open() (url string) {
 }
 
 // exits runs one command in this process, which must end with an exit code.
+// Tests that call it cannot be parallel, because urfave/cli writes to its global help flag.
 func exits(t *testing.T, want int, args ...string) (out string) {
 	t.Helper()
 	var stdout, stderr bytes.Buffer

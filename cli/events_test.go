@@ -14,7 +14,6 @@ import (
 // Would catch a minister's page that shows only the accused party, a folder that verifies without the other party's
 // breaches, and a list that disagrees with it or is too wide.
 func TestBothPartiesEvents(t *testing.T) {
-	t.Parallel()
 	for _, terms := range []func(*treaty.Accord){treatytest.Consulting, treatytest.Findings} {
 		c, folder := newCourt(t, withInquiries(terms)), t.TempDir()
 		byTwo := func(body treaty.Body) {

@@ -53,7 +53,6 @@ func (c *court) blameB(subject []byte) treaty.Hash {
 // An inquiry clears A and accuses B. Would catch a command that rejects or misreports its verdict, and a case folder
 // that looks for the breach at the time of the act.
 func TestCommandsReadAnInquirysVerdict(t *testing.T) {
-	t.Parallel()
 	for _, terms := range []func(*treaty.Accord){treatytest.Consulting, treatytest.Findings} {
 		c, dir := newCourt(t, withInquiries(terms)), t.TempDir()
 		c.judge(treaty.Breach, "A", treaty.Hash{})
@@ -87,7 +86,6 @@ func TestCommandsReadAnInquirysVerdict(t *testing.T) {
 // Would catch a continued consultation that cannot be exported, or still shows its breach, after the next accord has
 // overturned that breach.
 func TestCaseFolderAfterLaterInquiry(t *testing.T) {
-	t.Parallel()
 	old := newCourt(t, withInquiries(treatytest.Consulting))
 	old.judge(treaty.Breach, "A", treaty.Hash{})
 	first, _ := old.standing("A")
