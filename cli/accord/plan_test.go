@@ -98,7 +98,8 @@ func TestPlanReach(t *testing.T) {
 		return n
 	}
 	r := run(exampleSensors)
-	if guns := r.Reach[0]; guns.Km < 3 || farRight(guns.Distances) > 0 || guns.KmWithRadars == nil || len(r.AddRadars) < 20 {
+	if guns := r.Reach[0]; guns.Km < 3 || farRight(guns.Distances) > 0 ||
+		guns.KmWithRadars == nil || len(r.AddRadars) < 20 {
 		t.Fatalf("without radars: %+v, advised %d", guns, len(r.AddRadars))
 	}
 	if with := r.Reach[0].DistancesWithRadars; len(with) != 6 || farRight(with) == 0 {

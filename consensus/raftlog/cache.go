@@ -4,7 +4,7 @@ import "github.com/hashicorp/raft"
 
 const (
 	cacheEntries = 4_096
-	// cacheBytes bounds the data the cache holds on to: four of the largest entries, or a minute of heavy fire.
+	// cacheBytes bounds the data the cache holds on to: four of the largest entries.
 	cacheBytes = 2 << 20
 )
 

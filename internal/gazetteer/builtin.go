@@ -85,7 +85,9 @@ func (x *rowIndex) addFile(text []byte) {
 func (x *rowIndex) within(south, west, north, east float64) (towns []*Town) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	i, _ := slices.BinarySearchFunc(x.rows, float32(south), func(r row, lat float32) int { return cmp.Compare(r.lat, lat) })
+	i, _ := slices.BinarySearchFunc(x.rows, float32(south), func(r row, lat float32) int {
+		return cmp.Compare(r.lat, lat)
+	})
 	for ; i < len(x.rows) && x.rows[i].lat <= float32(north); i++ {
 		if lon := x.rows[i].lon; lon < float32(west) || lon > float32(east) {
 			continue

@@ -36,7 +36,8 @@ func TestIndexAgreesWithParsedFiles(t *testing.T) {
 		south, west, north, east := at.Lat-margin(), at.Lon-margin(), at.Lat+margin(), at.Lon+margin()
 		got, want := (*List)(nil).Within(south, west, north, east), parsed.Within(south, west, north, east)
 		if !slices.EqualFunc(got, want, same) {
-			t.Fatalf("%v,%v to %v,%v: the index's %d towns differ from the files' %d", south, west, north, east, len(got), len(want))
+			t.Fatalf("%v,%v to %v,%v: the index's %d towns differ from the files' %d",
+				south, west, north, east, len(got), len(want))
 		}
 	}
 }
