@@ -18,6 +18,15 @@ import (
 // shotSecond is when B fires in the scenes of this file, in seconds of the world.
 const shotSecond = 2000
 
+// mortarOfB returns a world in which B fires one mortar round.
+func mortarOfB() *worldtest.World {
+	w := worldtest.New(5, 4, 24, 6000, 3000)
+	w.Weather(15_000)
+	mortar := worldtest.Source{Class: treaty.ClassMortar, Level: 166, Period: 0.015, Reach: 9000}
+	w.Shoot(0, -1500, shotSecond, mortar, nil)
+	return w
+}
+
 // plot has the radars of the first two nations, e+1, plot something every two seconds on a straight way.
 func plot(w *worldtest.World, class treaty.EventClass, from, to ground.Vec, begin, end float64) {
 	for n := range 2 {
@@ -143,9 +152,7 @@ func TestNothingIsAccusedOnForgottenEvidence(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			play(t, func(t *testing.T, r *bench) {
-				w := worldtest.New(5, 4, 24, 6000, 3000)
-				w.Weather(15_000)
-				w.Shoot(0, -1500, shotSecond, worldtest.Source{Class: treaty.ClassMortar, Level: 166, Period: 0.015, Reach: 9000}, nil)
+				w := mortarOfB()
 				c.scene(w)
 				r.sealAll(w)
 				shot := w.Start.Add(shotSecond * time.Second)
@@ -167,4 +174,16 @@ func TestNothingIsAccusedOnForgottenEvidence(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Would catch a short horizon under which a shot that waits for its last look is never a breach.
+func TestShortHorizonKeepsLiveBreaches(t *testing.T) {
+	t.Parallel()
+	playWith(t, func(a *treaty.Accord) { a.Policy.HorizonNs = int64(4 * time.Minute) }, func(t *testing.T, r *bench) {
+		w := mortarOfB()
+		r.sealAll(w)
+		if a := r.assessAfter(w.Start.Add(shotSecond*time.Second), search.LastLookAge); a.Party != "B" {
+			t.Errorf("%s by %q, %v", a.Finding, a.Party, a.Reasons)
+		}
+	})
 }

@@ -78,8 +78,9 @@ func (s *sightings) load(t treaty.Time) (known bool) {
 	depth := min(policy.Horizon(), oldestSightings)
 	s.mu.Lock()
 	oldest, until := s.final.Add(-depth), s.complete
-	// An accord with a horizon of minutes keeps no evidence for the whole lookback, and must still find breaches.
-	if t.Add(-min(attribution.SightingLookback, depth/2)) < oldest {
+	// An accord with a horizon of minutes keeps no evidence for the whole lookback, and must still find breaches:
+	// an event of the live search is never too old.
+	if s.final.Sub(t) > max(depth-attribution.SightingLookback, depth/2, search.EvidenceDepth) {
 		s.mu.Unlock()
 		return false
 	}
