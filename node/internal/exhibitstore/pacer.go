@@ -13,6 +13,9 @@ const (
 	maxPause  = 2 * time.Second
 	// baseWindow is the number of chunks after which the shortest round trip is measured again, since routes change.
 	baseWindow = 500
+	// A chunk grows by 1/fastGrowth until the first queue, and then by 1/slowGrowth. A chunk that outgrows QUIC's
+	// congestion window holds up votes for a round trip, so the limit must be probed rarely.
+	fastGrowth, slowGrowth = 4, 32
 )
 
 // A pacer keeps a transfer from delaying votes, without knowing the capacity of the link. Like LEDBAT (RFC 6817) it
@@ -20,11 +23,14 @@ const (
 // that the queue stays near a target, and pauses longer as other traffic fills the link.
 type pacer struct {
 	chunk    int64
+	growth   int64
 	base     time.Duration // the shortest round trip
 	previous time.Duration // the queueing delay of the previous chunk
 }
 
-func newPacer(roundTrip time.Duration) *pacer { return &pacer{chunk: minChunk, base: roundTrip} }
+func newPacer(roundTrip time.Duration) *pacer {
+	return &pacer{chunk: minChunk, growth: fastGrowth, base: roundTrip}
+}
 
 // observe takes the time that a chunk took, and returns the pause before the next.
 func (p *pacer) observe(elapsed time.Duration) time.Duration {
@@ -34,9 +40,9 @@ func (p *pacer) observe(elapsed time.Duration) time.Duration {
 	p.previous = latest
 	switch {
 	case delay > target:
-		p.chunk = max(minChunk, p.chunk*int64(target)/int64(delay))
+		p.chunk, p.growth = max(minChunk, p.chunk*int64(target)/int64(delay)), slowGrowth
 	case latest < target:
-		p.chunk = min(peer.MaxExhibitChunk, p.chunk+p.chunk/4)
+		p.chunk = min(peer.MaxExhibitChunk, p.chunk+p.chunk/p.growth)
 	}
 	load := float64(delay) / float64(target)
 	return time.Duration(min(float64(maxPause), float64(delay)*load*load))

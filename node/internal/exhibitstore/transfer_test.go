@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -139,6 +140,29 @@ func TestWrongCopyIsRejected(t *testing.T) {
 	})
 }
 
+// pingDuringTransfers has each nation ping the filer until it holds the file, and returns the sorted round trips. One
+// nation alone is a poor sample, because its pings fall into step with its chunks.
+func pingDuringTransfers(t *testing.T, nations []*nation, f File) []time.Duration {
+	roundTrips := make([][]time.Duration, len(nations))
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	defer cancel()
+	var pinging sync.WaitGroup
+	for i, n := range nations {
+		pinging.Go(func() {
+			for ; !held(n.Status(f.Hash)); time.Sleep(20 * time.Millisecond) {
+				sent := time.Now()
+				if _, err := n.mesh.Call(ctx, f.Filer, peer.MethodPing, nil); err != nil {
+					t.Errorf("ping at %+v: %v", n.Status(f.Hash), err)
+					return
+				}
+				roundTrips[i] = append(roundTrips[i], time.Since(sent))
+			}
+		})
+	}
+	pinging.Wait()
+	return slices.Sorted(slices.Values(slices.Concat(roundTrips...)))
+}
+
 // Three nations fetch from one on a link of 2 Mbit/s. Would catch transfers that queue in front of its votes.
 func TestThinLinkStaysResponsive(t *testing.T) {
 	for _, oneWay := range []time.Duration{20 * time.Millisecond, 300 * time.Millisecond} {
@@ -149,16 +173,9 @@ func TestThinLinkStaysResponsive(t *testing.T) {
 				n.start(t)
 				check(t, n.Fetch(f))
 			}
-			var delays []time.Duration
-			nations[1].await(t, f, func(s Status) bool {
-				sent := time.Now()
-				_, err := nations[1].mesh.Call(t.Context(), f.Filer, peer.MethodPing, nil)
-				check(t, err)
-				delays = append(delays, time.Since(sent)-2*oneWay)
-				return held(s)
-			})
-			slices.Sort(delays)
-			delay, rate := delays[len(delays)*9/10], float64(8*nations[0].served.Load())/time.Since(start).Seconds()
+			roundTrips := pingDuringTransfers(t, nations[1:], f)
+			delay := roundTrips[len(roundTrips)*9/10] - 2*oneWay
+			rate := float64(8*nations[0].served.Load())/time.Since(start).Seconds()
 			t.Logf("round trip %v: %.2f Mbit/s; 90 %% of messages wait at most %v", 2*oneWay, rate/1e6, delay)
 			if delay > 50*time.Millisecond+oneWay/4 || rate < 0.25e6 {
 				t.Error("the transfers are too greedy or too slow")
