@@ -22,6 +22,7 @@ import (
 	"truceline/cli/term"
 	"truceline/consensus/raftnet"
 	"truceline/internal/durable"
+	"truceline/internal/heapgoal"
 	"truceline/internal/keyagent"
 	"truceline/node"
 	"truceline/node/changeover"
@@ -57,6 +58,7 @@ func nodeRun(c *ucli.Context) error {
 	}
 	ctx, cancel := whileNeeded(c.Context, dir, c.Int("until-exit"), log)
 	defer cancel()
+	defer heapgoal.Start()()
 	folder := newFolder(dir, log)
 	go folder.watchdog.run(ctx, func() { sendHeartbeat(dir, log) })
 	return changeover.Run(ctx, changeover.Config{

@@ -11,7 +11,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"runtime"
-	"runtime/debug"
 	"runtime/pprof"
 	"slices"
 	"syscall"
@@ -23,6 +22,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"truceline/consensus/raftnet"
+	"truceline/internal/heapgoal"
 	"truceline/node"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -58,7 +58,8 @@ const standInLabel = "standin"
 // and the figures do not depend on the machine's load. Its processor time is that of the process without the
 // profile's samples of the stand-ins; its memory is the peak of the whole process.
 func BenchmarkOneNode(b *testing.B) {
-	defer debug.SetGCPercent(debug.SetGCPercent(100)) // as in a node; the package's tests collect less often
+	b.Setenv("GOGC", "")
+	defer heapgoal.Start()() // as truceline node run does
 	for b.Loop() {
 		test := testing.InternalTest{Name: "OneNode", F: func(t *testing.T) { // synctest needs a test
 			var profile bytes.Buffer
