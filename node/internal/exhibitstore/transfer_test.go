@@ -177,7 +177,7 @@ func TestThinLinkStaysResponsive(t *testing.T) {
 			delay := roundTrips[len(roundTrips)*9/10] - 2*oneWay
 			rate := float64(8*nations[0].served.Load()) / time.Since(start).Seconds()
 			t.Logf("round trip %v: %.2f Mbit/s; 90 %% of messages wait at most %v", 2*oneWay, rate/1e6, delay)
-			if delay > 50*time.Millisecond+oneWay/4 || rate < 0.25e6 {
+			if delay > 50*time.Millisecond+oneWay/8 || rate < 0.25e6 {
 				t.Error("the transfers are too greedy or too slow")
 			}
 		})
