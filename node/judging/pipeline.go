@@ -273,6 +273,10 @@ func (p *Pipeline) takeSeal(r *treaty.Record) {
 	ask := func() {
 		p.cfg.Tally(func(s *tally.State) {
 			view, taken = s.Seal(r.ID)
+			if r.Seal.Count == 0 { // the tally remembers an empty seal only until its nation's next seal
+				last, _, _ := s.LastSeal(r.Nation)
+				taken = last == r.ID
+			}
 			latest, _, _ = s.LastSeal(p.cfg.Nation)
 		})
 	}

@@ -1,0 +1,39 @@
+package sim
+
+import (
+	"testing"
+	"time"
+
+	"truceline/testnet/feed"
+	"truceline/treaty"
+)
+
+// One nation hears a sound while all other sensors are silent. Would catch evidence that stays sealed until the next
+// heartbeat, because the nations with nothing to reveal stop sealing.
+func TestQuietLineRevealsPromptly(t *testing.T) {
+	t.Parallel()
+	each(t, func(t *testing.T, seed uint64) {
+		w := New(t, Options{Seed: seed})
+		w.StartAll()
+		w.Ready()
+		first, length := w.seats[0], w.Net.Accord.Policy.Window()
+		pick := w.playStatuses(20*time.Second, 10*time.Second, 0)[first.nation][0].Detection
+		time.Sleep(20 * time.Second)
+		time.Sleep(untilNextMinute() + 21*time.Second) // the statuses are sealed, and no heartbeat is near
+
+		pick.Time.Value, pick.NativeID, pick.Status = w.now(), "pick", nil
+		pick.Class, pick.Arrival = treaty.ClassUndetermined, &treaty.Arrival{Phase: treaty.PhaseUnknown}
+		w.sensors(first, []feed.Timed{{At: w.now(), Detection: pick}})
+		time.Sleep(4 * length)
+		w.Close()
+
+		db, l, err := w.store(first)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer db.Close()
+		if picked := treaty.WindowOf(pick.Time.Value, length); l.FinalClosed() <= picked {
+			t.Errorf("the sound is in window %d, and windows are open from %d on", picked, l.FinalClosed())
+		}
+	})
+}
