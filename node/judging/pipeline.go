@@ -269,15 +269,17 @@ func (p *Pipeline) ordered(l ledger.Leaf) {
 func (p *Pipeline) takeSeal(r *treaty.Record) {
 	var view tally.SealView
 	var taken bool
-	var latest treaty.Hash
+	var ownLatest treaty.Hash
 	ask := func() {
 		p.cfg.Tally(func(s *tally.State) {
 			view, taken = s.Seal(r.ID)
-			if r.Seal.Count == 0 { // the tally remembers an empty seal only until its nation's next seal
-				last, _, _ := s.LastSeal(r.Nation)
-				taken = last == r.ID
+			// The tally stores only seals with detections, and the ID of each nation's latest seal. An empty seal
+			// that has a successor needs no action: following the successor also closes the earlier window.
+			if r.Seal.Count == 0 {
+				authorLatest, _, _ := s.LastSeal(r.Nation)
+				taken = authorLatest == r.ID
 			}
-			latest, _, _ = s.LastSeal(p.cfg.Nation)
+			ownLatest, _, _ = s.LastSeal(p.cfg.Nation)
 		})
 	}
 	if ask(); !taken {
@@ -286,7 +288,7 @@ func (p *Pipeline) takeSeal(r *treaty.Record) {
 		}
 		ask() // it may have done so just now
 	}
-	p.own.ordered(r, taken, latest)
+	p.own.ordered(r, taken, ownLatest)
 	if !taken || r.Seal.Count == 0 || p.batches.knows(r.ID) {
 		return
 	}
