@@ -2,12 +2,14 @@ package cli_test
 
 import (
 	"bytes"
+	"encoding/json"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -194,6 +196,48 @@ func caseFolderShowsThePresentState(t *testing.T, terms func(*treaty.Accord)) {
 		contains(t, exits(t, 0, "consultation", "verify", old), "NOT CHECKED: whether entries are missing",
 			"its last entry in this folder", "1 withdrawn")
 	})
+}
+
+// Would catch a page that depends on the order of the verdicts' files, which are named by hash. The export orders them
+// by time, and every release has written its page in that order.
+func TestCaseFolderOfManyBreaches(t *testing.T) {
+	c := newCourt(t, treatytest.NewWith(4, func(a *treaty.Accord) {
+		treatytest.ConsultingNewest(a)
+		a.Triggers[0].Quarters = 3
+	}))
+	var breaches []string
+	for range 7 {
+		c.judge(treaty.Breach, "A", treaty.Hash{})
+		breach, _ := c.lastVerdict()
+		breaches = append(breaches, breach.Short())
+		c.later(5 * time.Minute)
+	}
+	if slices.IsSorted(breaches) {
+		t.Fatal("the order by hash equals the order by time")
+	}
+	id, _ := c.standing("A")
+	dir := t.TempDir()
+	folder := filepath.Join(dir, "case")
+	var exported struct {
+		Verified struct{ Breaches []struct{ ID treaty.Hash } }
+	}
+	result := exits(t, 0, "consultation", "export", id.String(), "--out", folder, "--from", c.open(), "--json")
+	if err := json.Unmarshal([]byte(result), &exported); err != nil || len(exported.Verified.Breaches) < 6 {
+		t.Fatalf("%v: %s", err, result)
+	}
+	for i, b := range exported.Verified.Breaches {
+		if b.ID.Short() != breaches[i] {
+			t.Errorf("breach %d is %s, want %s", i, b.ID.Short(), breaches[i])
+		}
+	}
+	contains(t, exits(t, 0, "consultation", "verify", folder), "VERIFIED")
+
+	key := treaty.KeyFile{Nation: "DNK", Role: treaty.RoleGovernment, Private: c.Keys["DNK"].Government}
+	if err := os.WriteFile(filepath.Join(dir, "government.key"), key.Encode(), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	exits(t, 0, "consultation", "answer", folder, "--keys", dir, "--founding", folder+"/accord.yaml",
+		"--stance", "affirm", "--mandate", "not-needed", "--out", filepath.Join(dir, "answer"))
 }
 
 // Nodes of earlier versions signed a breach again after it was withdrawn. Would catch a case that hides the withdrawal

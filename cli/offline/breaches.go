@@ -48,6 +48,7 @@ func (c *checked) breaches(d *Dossier, before *Consulted) ([]Breach, error) {
 			return nil, err
 		}
 		withdrawn[told.Withdrawn], announced = true, append(announced, told.Withdrawn)
+		var grounds []standing.Entry
 		for _, p := range t.Verdicts {
 			id := treaty.HashOf(p.Entry)
 			if verdicts.Verdict(id) != nil {
@@ -56,7 +57,12 @@ func (c *checked) breaches(d *Dossier, before *Consulted) ([]Breach, error) {
 			if err := add(p.Entry); err != nil {
 				return nil, err
 			}
-			out = append(out, Breach{ID: id, Verdict: verdicts.Verdict(id)})
+			grounds = append(grounds, standing.Entry{ID: id, Verdict: verdicts.Verdict(id)})
+		}
+		// A folder yields the verdicts in the order of their hashes, and the page must not depend on that.
+		slices.SortFunc(grounds, standing.CompareGrounds)
+		for _, e := range grounds {
+			out = append(out, Breach{ID: e.ID, Verdict: e.Verdict})
 		}
 	}
 	for _, p := range d.Related {

@@ -15,11 +15,15 @@ func (s *Set) Grounds(c *treaty.Consultation, trigger *treaty.Trigger) (breaches
 			breaches = append(breaches, Entry{id, v})
 		}
 	}
-	slices.SortFunc(breaches, func(a, b Entry) int {
-		return cmp.Or(cmp.Compare(a.Verdict.TriggerTime(), b.Verdict.TriggerTime()), treaty.CompareHash(a.ID, b.ID))
-	})
+	slices.SortFunc(breaches, CompareGrounds)
 	// Any surplus dates from before the previous consultation closed, so it is at the start.
 	return breaches[max(0, len(breaches)-int(c.Grounds.Count)):]
+}
+
+// CompareGrounds orders breaches as the tally counts them: by trigger time, and then by id. Released case pages list
+// a trigger's breaches in this order.
+func CompareGrounds(a, b Entry) int {
+	return cmp.Or(cmp.Compare(a.Verdict.TriggerTime(), b.Verdict.TriggerTime()), treaty.CompareHash(a.ID, b.ID))
 }
 
 // MeetsTrigger reports whether v is a breach of the party, the clauses and the period of the trigger in the entry c.
