@@ -17,11 +17,11 @@ type dataAPI struct {
 }
 
 // item serves the view that read returns for the id in the path.
-func item[T any](x *index.Index, read func(treaty.Hash) (T, error)) handler {
+func item[T any](views *view.Reader, read func(treaty.Hash) (T, error)) handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		p := paramsOf(r)
 		id := p.id()
-		if err := p.err(); err != nil || notModified(w, r, indexTag(x)) {
+		if err := p.err(); err != nil || notModified(w, r, revisionTag(views)) {
 			return err
 		}
 		found, err := read(id)
@@ -32,7 +32,7 @@ func item[T any](x *index.Index, read func(treaty.Hash) (T, error)) handler {
 func (a *dataAPI) verdicts(w http.ResponseWriter, r *http.Request) error {
 	p := paramsOf(r).wellFormed()
 	filter, paging := p.verdictList(a.views.Accord(), defaultPage, view.MaxPage)
-	if err := p.err(); err != nil || notModified(w, r, indexTag(a.views.Index)) {
+	if err := p.err(); err != nil || notModified(w, r, revisionTag(a.views)) {
 		return err
 	}
 	list, err := a.views.Verdicts(filter, paging)
@@ -42,7 +42,7 @@ func (a *dataAPI) verdicts(w http.ResponseWriter, r *http.Request) error {
 func (a *dataAPI) incident(w http.ResponseWriter, r *http.Request) error {
 	p := paramsOf(r).wellFormed()
 	id, from, limit := p.id(), p.logIndex("from", 0), p.number("limit", defaultPage, 1, view.MaxPage)
-	if err := p.err(); err != nil || notModified(w, r, indexTag(a.views.Index)) {
+	if err := p.err(); err != nil || notModified(w, r, revisionTag(a.views)) {
 		return err
 	}
 	incident, err := a.views.Incident(id, from, int(limit))
@@ -50,10 +50,10 @@ func (a *dataAPI) incident(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *dataAPI) barrages(w http.ResponseWriter, r *http.Request) error {
-	if notModified(w, r, indexTag(a.views.Index)) {
+	if notModified(w, r, revisionTag(a.views)) {
 		return nil
 	}
-	body, err := a.barrageJSON.Get(a.views.Index, "", func() ([]byte, error) {
+	body, err := a.barrageJSON.Get(a.views.Revision(), "", func() ([]byte, error) {
 		list, err := a.views.Barrages()
 		if err != nil {
 			return nil, err
@@ -75,7 +75,7 @@ func (a *dataAPI) match(w http.ResponseWriter, r *http.Request) error {
 func (a *dataAPI) coverage(w http.ResponseWriter, r *http.Request) error {
 	p := paramsOf(r)
 	day := p.day()
-	if err := p.err(); err != nil || notModified(w, r, indexTag(a.views.Index)) {
+	if err := p.err(); err != nil || notModified(w, r, revisionTag(a.views)) {
 		return err
 	}
 	coverage, err := a.views.Coverage(day)
@@ -85,7 +85,7 @@ func (a *dataAPI) coverage(w http.ResponseWriter, r *http.Request) error {
 func (a *dataAPI) misbehaviours(w http.ResponseWriter, r *http.Request) error {
 	p := paramsOf(r).wellFormed()
 	paging := p.paging(defaultPage, view.MaxPage)
-	if err := p.err(); err != nil || notModified(w, r, indexTag(a.views.Index)) {
+	if err := p.err(); err != nil || notModified(w, r, revisionTag(a.views)) {
 		return err
 	}
 	list, err := a.views.Misbehaviours(paging)
@@ -103,7 +103,7 @@ func (a *dataAPI) consultations(w http.ResponseWriter, r *http.Request) error {
 		filter.States = make([]treaty.ConsultationState, 1)
 		p.check(filter.States[0].UnmarshalText([]byte(p.Get("state"))))
 	}
-	if err := p.err(); err != nil || notModified(w, r, indexTag(a.views.Index)) {
+	if err := p.err(); err != nil || notModified(w, r, revisionTag(a.views)) {
 		return err
 	}
 	list, err := a.views.Consultations(filter, paging)
@@ -113,7 +113,7 @@ func (a *dataAPI) consultations(w http.ResponseWriter, r *http.Request) error {
 func (a *dataAPI) consultation(w http.ResponseWriter, r *http.Request) error {
 	p := paramsOf(r).only("before")
 	id, before := p.id(), p.logIndex("before", index.End)
-	if err := p.err(); err != nil || notModified(w, r, indexTag(a.views.Index)) {
+	if err := p.err(); err != nil || notModified(w, r, revisionTag(a.views)) {
 		return err
 	}
 	consultation, err := a.views.Consultation(id, before)
@@ -127,7 +127,7 @@ func (a *dataAPI) inquiries(w http.ResponseWriter, r *http.Request) error {
 	if p.Has("state") && (state.UnmarshalText([]byte(p.Get("state"))) != nil || state <= treaty.InquiryRequested) {
 		p.check(fmt.Errorf("state is %q: use OPEN, DECIDED, LAPSED or TRANSFERRED", p.Get("state")))
 	}
-	if err := p.err(); err != nil || notModified(w, r, indexTag(a.views.Index)) {
+	if err := p.err(); err != nil || notModified(w, r, revisionTag(a.views)) {
 		return err
 	}
 	list, err := a.views.Inquiries(state, paging)

@@ -25,7 +25,7 @@ var feedParams = append([]string{"lang"}, listParams...)
 
 const atomType = feed.AtomType + "; charset=utf-8"
 
-func (a feedAPI) tag(lang *words.Words) string { return indexTag(a.views.Index) + "-" + lang.Code }
+func (a feedAPI) tag(lang *words.Words) string { return revisionTag(a.views) + "-" + lang.Code }
 
 func (a feedAPI) verdictsAtom(w http.ResponseWriter, r *http.Request) error {
 	p := paramsOf(r).only(feedParams...)

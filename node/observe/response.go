@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"truceline/consensus/ledger"
-	"truceline/node/internal/index"
 	"truceline/node/observe/page"
 	"truceline/node/observe/view"
 )
@@ -139,7 +138,7 @@ func notModified(w http.ResponseWriter, r *http.Request, tag string) bool {
 	return false
 }
 
-// indexTag returns the ETag of a response that depends only on its URL and the index.
-func indexTag(x *index.Index) string {
-	return fmt.Sprintf("%s-%d", x.Net().Digest.Short(), x.Revision())
+// revisionTag returns the ETag of a response that depends only on its URL and the logs.
+func revisionTag(views *view.Reader) string {
+	return fmt.Sprintf("%s-%d", views.Index.Net().Digest.Short(), views.Revision())
 }

@@ -27,17 +27,17 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWri
 	gzipped := func(pattern string, h handler) { mux.Handle(pattern, gzhttp.GzipHandler(errs.handle(queue.wrap(h)))) }
 
 	queued("GET /v1/verdicts", withKnownParams(data.verdicts, listParams...))
-	queued("GET /v1/verdicts/{id}", withKnownParams(item(x, views.Verdict)))
+	queued("GET /v1/verdicts/{id}", withKnownParams(item(views, views.Verdict)))
 	queued("GET /v1/incidents/{id}", withKnownParams(data.incident, "from", "limit"))
 	queued("GET /v1/barrages", withKnownParams(data.barrages))
 	queued("GET /v1/match", withKnownParams(data.match, "time", "place", "kind", "party"))
 	queued("GET /v1/coverage/{day}", withKnownParams(data.coverage))
 	queued("GET /v1/misbehaviour", withKnownParams(data.misbehaviours, "before", "limit"))
-	direct("GET /v1/misbehaviour/{id}", withKnownParams(item(x, views.Misbehaviour)))
+	direct("GET /v1/misbehaviour/{id}", withKnownParams(item(views, views.Misbehaviour)))
 	queued("GET /v1/consultations", data.consultations)
 	queued("GET /v1/consultations/{id}", data.consultation)
 	queued("GET /v1/inquiries", data.inquiries)
-	queued("GET /v1/inquiries/{id}", withoutParams(item(x, views.Inquiry)))
+	queued("GET /v1/inquiries/{id}", withoutParams(item(views, views.Inquiry)))
 
 	direct("GET /v1/verdicts/{id}/entry", proofs.entry(view.FindVerdict))
 	direct("GET /v1/verdicts/{id}/proof", proofs.proof(view.FindVerdict))

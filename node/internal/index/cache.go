@@ -10,11 +10,11 @@ type Cache[V any] struct {
 	values   map[string]V
 }
 
-// Get returns the value for a key, and calls build if the index has changed since it was stored.
-func (c *Cache[V]) Get(x *Index, key string, build func() (V, error)) (V, error) {
+// Get returns the value for a key, and calls build if the revision has changed since it was stored.
+func (c *Cache[V]) Get(revision uint64, key string, build func() (V, error)) (V, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if revision := x.Revision(); c.values == nil || c.revision != revision {
+	if c.values == nil || c.revision != revision {
 		c.revision, c.values = revision, map[string]V{}
 	}
 	if value, ok := c.values[key]; ok {

@@ -50,7 +50,7 @@ func (b *Builder) month(lang *words.Words, name string) (*period, error) {
 
 // Month returns the page of a month.
 func (b *Builder) Month(r *Request) (*Page, error) {
-	return b.months.Get(b.index, r.Lang.Code+r.argument(), func() (*Page, error) { return b.renderMonth(r) })
+	return b.months.Get(b.views.Revision(), r.Lang.Code+r.argument(), func() (*Page, error) { return b.renderMonth(r) })
 }
 
 func (b *Builder) renderMonth(r *Request) (*Page, error) {

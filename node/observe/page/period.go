@@ -38,7 +38,7 @@ func (b *Builder) Home(r *Request) (*Page, error) {
 	if slices.ContainsFunc(view.FilterNames, r.Query.Has) {
 		return b.Verdicts(r)
 	}
-	home, err := b.homes.Get(b.index, r.Lang.Code, func() (*Page, error) {
+	home, err := b.homes.Get(b.views.Revision(), r.Lang.Code, func() (*Page, error) {
 		front, errFront := b.Today(r.Lang)
 		open, errOpen := b.views.Inquiries(treaty.InquiryOpen, firstPage(3))
 		if err := errors.Join(errFront, errOpen); err != nil {

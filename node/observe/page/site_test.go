@@ -145,6 +145,31 @@ func crawl(t *testing.T, w *observetest.World) {
 	}
 }
 
+// An earlier accord's ledger grows for a month after the change, and a new member copies it bit by bit. Would catch a
+// cache or an ETag that watches only the ledger of the accord in force.
+func TestPagesFollowTheEarlierLedger(t *testing.T) {
+	old := observetest.New(t)
+	old.Judge(treaty.Breach, "A", ledgertest.Place(48.012, 37.9), treaty.Hash{})
+	old.Finish()
+	w := observetest.NewWith(t, treatytest.NextOf(old.Fixture, old.Now.Add(time.Hour), old.Net.Nations(), nil))
+	w.Config.Before = func(read func(*view.Reader) error) error { return read(old.Server.Views) }
+	w.Restart()
+	w.Advance(old.Now.Add(2 * time.Hour).Sub(w.Now))
+	w.Finish()
+	reads(t, w, "/", "1 breach")
+	reads(t, w, "/month", "1 breach")
+	tag := w.Request(http.MethodGet, "/v1/events").Header().Get("ETag")
+
+	old.Judge(treaty.Breach, "B", ledgertest.Place(47.97, 38.05), treaty.Hash{})
+	old.Finish()
+	reads(t, w, "/", "2 breaches")
+	reads(t, w, "/month", "2 breaches")
+	cached := func(r *http.Request) { r.Header.Set("If-None-Match", tag) }
+	if code := w.Request(http.MethodGet, "/v1/events", cached).Code; code != http.StatusOK {
+		t.Errorf("the list of events with the old ETag %s: status %d", tag, code)
+	}
+}
+
 // Would catch a month that forgets the earlier accord, and an earlier accord's page whose links lead to the wrong log.
 func TestChangeOfAccord(t *testing.T) {
 	old := observetest.New(t)

@@ -17,7 +17,7 @@ const oneDay = 24 * time.Hour
 
 // Today returns the summary of the ledger's current day, or view.ErrNothingFinal.
 func (b *Builder) Today(lang *words.Words) (*report.Front, error) {
-	return b.fronts.Get(b.index, lang.Code, func() (*report.Front, error) {
+	return b.fronts.Get(b.views.Revision(), lang.Code, func() (*report.Front, error) {
 		day := treaty.DayOf(b.now())
 		f, _, err := b.front(lang, day, day.Add(oneDay), report.FrontDays)
 		return f, err

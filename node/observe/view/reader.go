@@ -64,6 +64,18 @@ func (e InvalidError) Error() string { return string(e) }
 // Accord returns the accord of the log.
 func (r *Reader) Accord() *treaty.Accord { return r.Index.Net().Accord }
 
+// Revision returns a number that changes whenever an answer may change. Answers include the earlier accords' verdicts,
+// whose logs grow independently, and may be unreadable for a while.
+func (r *Reader) Revision() uint64 {
+	const mix = 0x9e3779b97f4a7c15 // so that a change of one log does not cancel that of another
+	revision := r.Index.Revision()
+	_ = r.readPrevious(0, func(previous *Reader) error { // it returns only this function's error
+		revision += mix * previous.Revision()
+		return nil
+	})
+	return revision
+}
+
 // cutPage limits a list that was read with one item to spare, and reports whether another page follows.
 func cutPage[T any](items []T, limit int) (page []T, more bool) {
 	return items[:min(len(items), limit)], len(items) > limit
