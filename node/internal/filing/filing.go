@@ -69,6 +69,9 @@ func (f *Filer) checkEventID(id treaty.Hash) error {
 	if err != nil || entry != nil && (treaty.IsVerdict(entry) || treaty.PeekType(entry) == treaty.TypeIncident) {
 		return err
 	}
-	return fmt.Errorf("%s is not a verdict or incident that is FINAL here: copy the id from truceline verdict list",
-		id.Short())
+	remedy := "copy the id from truceline verdict list"
+	if previous := f.Net.Accord.Follows; !previous.IsZero() {
+		remedy += fmt.Sprintf("; for a verdict of the previous accord, add /accords/%s to --dir or --operator", previous)
+	}
+	return fmt.Errorf("%s is not a verdict or incident that is FINAL here: %s", id.Short(), remedy)
 }
