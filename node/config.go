@@ -5,6 +5,7 @@ import (
 	"crypto/ed25519"
 	"crypto/tls"
 	"log/slog"
+	"net"
 	"net/netip"
 	"time"
 
@@ -60,6 +61,8 @@ type Config struct {
 	// Sensors is the address of a listener that takes sensors' input and observers' reports and nothing else; empty:
 	// none. Operator takes them too.
 	Sensors string
+	// OpenListener replaces net.Listen for those three addresses. The simulator uses it to serve in virtual time.
+	OpenListener func(network, address string) (net.Listener, error)
 	// OperatorTLS and SensorsTLS switch those listeners to HTTPS. Each may be nil.
 	OperatorTLS, SensorsTLS *tls.Config
 	// OperatorToken authorizes requests that act for the nation, such as review decisions, notices and remarks. If it

@@ -19,6 +19,10 @@ type server struct {
 }
 
 func (n *Node) openListeners() error {
+	listen := n.cfg.OpenListener
+	if listen == nil {
+		listen = net.Listen
+	}
 	for _, l := range []struct {
 		addr string
 		tls  *tls.Config
@@ -32,7 +36,7 @@ func (n *Node) openListeners() error {
 		if l.addr == "" {
 			continue
 		}
-		ln, err := net.Listen("tcp", l.addr)
+		ln, err := listen("tcp", l.addr)
 		if err != nil {
 			return fmt.Errorf("%w (is another node using this address?)", err)
 		}
