@@ -26,7 +26,7 @@ import (
 func commands() []*ucli.Command {
 	return []*ucli.Command{
 		testnet.DemoCommand(),
-		testnet.Command(),
+		testnet.Command(App),
 		keys.Command(),
 		accord.Command(),
 		node.Command(),

@@ -13,11 +13,12 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/verify"
 	"truceline/cli/term"
 	"truceline/testnet/sim"
 )
 
-func campaignCommand() *ucli.Command {
+func campaignCommand(newApp func() *ucli.App) *ucli.Command {
 	return &ucli.Command{
 		Name: "campaign", Usage: "test simulated networks with faults and hostile nations",
 		Description: "Each run draws from its seed up to f hostile nations, wrong clocks, broken and slow links, " +
@@ -26,19 +27,17 @@ func campaignCommand() *ucli.Command {
 			"breach, no honest nation convicted, and all records FINAL in time. The exit code is 1 if a " +
 			"run fails. Repeat a run with --seeds 1 --seed N and the same --n. Timers are not seeded, so " +
 			"the repetition is similar but not identical.\n" +
-			"\nWith --decade, accords follow one another in each run. Nations join, leave and turn " +
-			"hostile, keys are stolen, the line moves, drafts fail, nodes upgrade, and guns fire around " +
-			"every change. Every act must be judged under the accord of its time, and an observer must " +
-			"be able to follow the links from the first accord to the last.",
+			"\nWith --rehearsal, each run is a whole ceasefire of 7 to 10 nations, unless --n says otherwise. Both " +
+			"parties fire, links and machines fail, and the accord changes. Officers, governments and readers " +
+			"use the real commands. A separate checker compares what they can read with the truth, and prints " +
+			"a table of eleven promises. A single run also prints its story. A run takes a few minutes.",
 		Flags: []ucli.Flag{
 			&ucli.Uint64Flag{Name: "seeds", Value: 100, Usage: "how many runs"},
 			&ucli.Uint64Flag{Name: "seed", Value: 1, Usage: "the seed of the first run; later runs count up"},
 			term.Text("n", "4,5,6,7", "numbers of nations to draw from"),
 			&ucli.IntFlag{Name: "jobs", Value: runtime.NumCPU(), Usage: "the number of parallel runs, one process each"},
-			&ucli.BoolFlag{
-				Name:  "decade",
-				Usage: "let accords follow one another, for half an hour of virtual time in each run",
-			},
+			&ucli.BoolFlag{Name: "rehearsal", Usage: "play a whole ceasefire in each run, and check every promise"},
+			&ucli.BoolFlag{Name: "decade", Usage: "like --rehearsal, with three changes of accord, and --n as usual"},
 			term.Text("logs", "campaign-logs", "folder for the output of runs that fail"),
 			&ucli.BoolFlag{
 				Name: "alone", Hidden: true,
@@ -46,7 +45,7 @@ func campaignCommand() *ucli.Command {
 			},
 			term.JSONFlag(),
 		},
-		Action: runCampaign,
+		Action: func(c *ucli.Context) error { return runCampaign(c, newApp) },
 	}
 }
 
@@ -59,19 +58,33 @@ type campaignLine struct {
 	Seconds float64     `json:"seconds"`
 	Figures sim.Figures `json:"figures"`
 	Log     string      `json:"log,omitempty"`
+	// Promises and Story are set in a rehearsal.
+	Promises []sim.Promise `json:"promises,omitempty"`
+	Story    []string      `json:"story,omitempty"`
 }
 
-func runCampaign(c *ucli.Context) error {
-	sizes, err := numberList("n", c.String("n"), 4, sim.MostNations)
+// rehearsalSizes is the default of --n in a rehearsal.
+const rehearsalSizes = "7,8,9,10"
+
+func runCampaign(c *ucli.Context, newApp func() *ucli.App) error {
+	draw, n, kind := sim.NewRun, c.String("n"), []string{}
+	switch rehearsal, decade := c.Bool("rehearsal"), c.Bool("decade"); {
+	case decade:
+		draw, kind = sim.NewDecade, []string{"--decade"}
+	case rehearsal:
+		draw, kind = sim.NewRehearsal, []string{"--rehearsal"}
+		if !c.IsSet("n") {
+			n = rehearsalSizes
+		}
+	}
+	sizes, err := numberList("n", n, 4, sim.MostNations)
 	if err != nil {
 		return term.BadInput(err)
 	}
-	draw := sim.NewRun
-	if c.Bool("decade") {
-		draw = sim.NewDecade
-	}
 	if c.Bool("alone") {
-		draw(c.Uint64("seed"), sizes).Alone(c.App.Writer) // ends the process
+		r := draw(c.Uint64("seed"), sizes)
+		r.Truceline, r.Verifier = inProcess(newApp), inProcess(verify.App)
+		r.Alone(c.App.Writer) // ends the process
 	}
 	me, err := os.Executable()
 	if err != nil {
@@ -81,7 +94,8 @@ func runCampaign(c *ucli.Context) error {
 		First: c.Uint64("seed"), Seeds: c.Uint64("seeds"), Sizes: sizes, Jobs: c.Int("jobs"), Logs: c.String("logs"),
 		Draw: draw,
 		Command: func(ctx context.Context, r *sim.Run) *exec.Cmd {
-			return exec.CommandContext(ctx, me, "testnet", "campaign", "--alone", "--seed", strconv.FormatUint(r.Seed, 10), "--n", c.String("n"), fmt.Sprintf("--decade=%t", c.Bool("decade"))) //nolint:gosec // our own program
+			args := []string{"testnet", "campaign", "--alone", "--seed", strconv.FormatUint(r.Seed, 10), "--n", n}
+			return exec.CommandContext(ctx, me, append(args, kind...)...) //nolint:gosec // our own program
 		},
 	}
 	if err := cp.Validate(); err != nil {
@@ -90,8 +104,17 @@ func runCampaign(c *ucli.Context) error {
 	d := term.NewDisplay(c.App.ErrWriter)
 	defer d.Close()
 	done, failed, printing := 0, 0, error(nil)
+	progress := func() {
+		d.Progress(term.Bar{
+			Label: "campaign", Done: int64(done), Total: int64(cp.Seeds), Unit: "runs",
+			Note: fmt.Sprintf("%d failed", failed),
+		})
+	}
+	progress()
+	var promises promiseTable
 	sum, err := cp.Do(c.Context, func(r sim.Result) {
 		done++
+		promises.add(r)
 		result := d.Paint(term.Good, "ok")
 		if !r.OK {
 			failed++
@@ -101,30 +124,28 @@ func runCampaign(c *ucli.Context) error {
 			printing = errors.Join(printing,
 				term.PrintJSON(c, campaignLine{
 					r.Seed, r.Nations, r.String(), r.OK, r.Took.Seconds(), r.Figures,
-					r.Log,
+					r.Log, r.Promises, r.Story,
 				}))
 		} else {
-			for _, line := range r.Story {
-				if cp.Seeds == 1 {
-					d.Line("%s", line)
-				}
-			}
+			printStory(d, r, cp.Seeds == 1)
 			d.Line("%s: %s in %s", r, result, r.Took.Round(10*time.Millisecond))
 		}
-		d.Progress(term.Bar{
-			Label: "campaign", Done: int64(done), Total: int64(cp.Seeds), Unit: "runs",
-			Note: fmt.Sprintf("%d failed", failed),
-		})
+		progress()
 	})
 	d.Close()
 	if err = errors.Join(err, printing); err != nil {
 		return err
 	}
 	if c.Bool("json") {
-		if err := term.PrintJSON(c, sum); err != nil {
+		summary := struct {
+			sim.Summary
+			Promises promiseTable `json:"promises,omitempty"`
+		}{sum, promises}
+		if err := term.PrintJSON(c, summary); err != nil {
 			return err
 		}
 	} else {
+		promises.print(c.App.Writer)
 		t := sum.Total
 		term.Printf(c, "%d runs in %s, %d failed; %s of network time, %d faults, %d ledger entries, %d acknowledged records, %d verdicts, %d convictions; a record waited %s at most\n",
 			sum.Runs, sum.Took.Round(time.Second), len(sum.Failed), t.Virtual.Round(time.Second), t.Faults, t.Entries,

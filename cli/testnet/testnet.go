@@ -22,8 +22,8 @@ import (
 	"truceline/treaty"
 )
 
-// Command is truceline testnet.
-func Command() *ucli.Command {
+// Command is truceline testnet. newApp returns the whole program, whose commands the people of a rehearsal use.
+func Command(newApp func() *ucli.App) *ucli.Command {
 	dir := term.Text("dir", "testnet", "the testnet's folder")
 	one := func(name, usage string, do func(context.Context, *testnet.Processes, testnet.Seat) error) *ucli.Command {
 		return &ucli.Command{
@@ -107,7 +107,7 @@ func Command() *ucli.Command {
 				Action: testnetRestart,
 			},
 			{Name: "down", Usage: "stop all nodes; their folders stay", Flags: []ucli.Flag{dir}, Action: testnetDown},
-			campaignCommand(),
+			campaignCommand(newApp),
 			{
 				Name: "evaluate", Usage: "play a recorded live-fire test, and compare with the survey", Action: testnetEvaluate,
 				Flags: []ucli.Flag{

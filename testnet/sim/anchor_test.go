@@ -22,7 +22,7 @@ func TestEndedAccordIsAnchored(t *testing.T) {
 		run.peaceful = true
 		d := run.foundDecade(t)
 		old, at := d.inForce, d.now().Add(90*time.Second)
-		next := d.open(treatytest.NextOf(old.fix, at, old.Net.Nations(), publishFindings), 0)
+		next := d.open(treatytest.NextOf(old.fix, at, old.Net.Nations(), publishFindings))
 		for i := range old.Net.Q {
 			d.support(old, i, next.fix.Founding())
 		}

@@ -36,7 +36,7 @@ type Campaign struct {
 	// Command makes the process of a run: it must call Run.Alone.
 	Command func(context.Context, *Run) *exec.Cmd
 	// Limit is how long a run may take before it is ended as hung, with every goroutine's stack in its log; 0 is 5 min,
-	// and 5 min more for every ten nations; four times that for a decade.
+	// and 5 min more for every ten nations; four times that for a rehearsal.
 	Limit time.Duration
 }
 
@@ -49,8 +49,9 @@ type Result struct {
 	OK      bool
 	Took    time.Duration
 	Figures Figures
-	// Story is what happened, a line each; only a decade tells one.
-	Story []string
+	// Story is what happened, a line each, beginning with the time of day. Only a rehearsal has a story and promises.
+	Story    []string
+	Promises []Promise
 	// Log is the file with all that a failed run printed.
 	Log string
 }
@@ -137,7 +138,7 @@ func (c Campaign) one(ctx context.Context, r *Run) (Result, error) {
 	limit := c.Limit
 	if limit == 0 {
 		limit = 5 * time.Minute * time.Duration(1+r.Nations/10)
-		if r.decade { // two networks at once, for half an hour of virtual time
+		if r.plot != nil { // up to an hour of virtual time, at times with two networks
 			limit *= 4
 		}
 	}
@@ -158,10 +159,12 @@ func (c Campaign) one(ctx context.Context, r *Run) (Result, error) {
 	if err != nil && !errors.As(err, &exit) && !errors.Is(err, context.DeadlineExceeded) {
 		return res, fmt.Errorf("start the run of %s: %w", r, err)
 	}
-	if at := bytes.LastIndex(out.Bytes(), []byte(figuresMark)); at >= 0 {
-		line, _, _ := bytes.Cut(out.Bytes()[at+len(figuresMark):], []byte("\n"))
-		if err := json.Unmarshal(line, &res.Figures); err != nil {
-			return res, fmt.Errorf("%s: its figures: %w", r, err)
+	for mark, into := range map[string]any{figuresMark: &res.Figures, promisesMark: &res.Promises} {
+		if at := bytes.LastIndex(out.Bytes(), []byte(mark)); at >= 0 {
+			line, _, _ := bytes.Cut(out.Bytes()[at+len(mark):], []byte("\n"))
+			if err := json.Unmarshal(line, into); err != nil {
+				return res, fmt.Errorf("%s: read its result: %w", r, err)
+			}
 		}
 	}
 	for line := range bytes.Lines(out.Bytes()) {
@@ -182,6 +185,9 @@ func (c Campaign) one(ctx context.Context, r *Run) (Result, error) {
 // figuresMark begins the line with a run's figures.
 const figuresMark = "campaign-figures: "
 
+// promisesMark begins the line with a rehearsal's promises.
+const promisesMark = "campaign-promises: "
+
 // storyMark begins a line of the story of a run.
 const storyMark = "story: "
 
@@ -190,14 +196,20 @@ const storyMark = "story: "
 func (r *Run) Alone(stdout io.Writer) {
 	alone("campaign", func(t *testing.T) {
 		r.story = stdout
+		report := func(mark string, result any) {
+			b, err := json.Marshal(result)
+			if err == nil {
+				_, err = fmt.Fprintf(stdout, "%s%s\n", mark, b)
+			}
+			if err != nil {
+				t.Error(err)
+			}
+		}
+		defer func() { // also after a fatal failure
+			report(figuresMark, r.did)
+			report(promisesMark, r.promises)
+		}()
 		synctest.Test(t, r.Play)
-		b, err := json.Marshal(r.did)
-		if err == nil {
-			_, err = fmt.Fprintf(stdout, "%s%s\n", figuresMark, b)
-		}
-		if err != nil {
-			t.Error(err)
-		}
 	})
 }
 

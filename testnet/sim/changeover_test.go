@@ -22,7 +22,7 @@ func TestChangeover(t *testing.T) {
 		d := run.foundDecade(t)
 		old, at := d.inForce, d.now().Add(90*time.Second)
 		nations := old.Net.Nations()
-		next := d.open(d.text(old, at, nations, 0, ""), 0)
+		next := d.open(d.text(old, at, nations))
 		for i := range old.Net.Q {
 			d.support(old, i, next.fix.Founding())
 		}

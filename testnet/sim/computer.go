@@ -10,21 +10,23 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+
 	"truceline/node"
 	"truceline/node/changeover"
 	"truceline/treaty"
 )
 
-// computer is a nation's machine in a decade. It provides a folder in memory, a process that can be stopped, and power
+// computer is a nation's machine in a succession. It provides a folder in memory, a process that can be stopped, and power
 // that can be cut. The process is changeover.Run, which makes all decisions about the nodes.
 type computer struct {
 	t      testing.TB
 	nation treaty.Nation
-	say    func(format string, args ...any) // adds a line to the decade's story
+	say    func(format string, args ...any) // adds a line to the story
 	// onError receives each error that package changeover logs. By default it fails the test.
 	onError func(line string)
-	// sensors holds a status of each sensor that the nation has set up.
-	sensors []treaty.Detection
+	// fromBackup is the operator's flag for the next start.
+	fromBackup bool
 	// stopProcess ends the process and waits for it. It is nil while no process runs.
 	stopProcess func()
 
@@ -49,10 +51,11 @@ func (c *computer) start() {
 		p.world.powerOn(p.seat)
 	}
 	ctx, cancel := context.WithCancel(c.t.Context())
+	cfg := changeover.Config{Folder: c, Clock: changeover.SystemClock{}, FromBackup: c.fromBackup}
+	cfg.Log, c.fromBackup = slog.New(slog.NewTextHandler(processLog{c}, nil)).With("nation", c.nation), false
 	var process sync.WaitGroup
 	process.Go(func() {
-		log := slog.New(slog.NewTextHandler(processLog{c}, nil)).With("nation", c.nation)
-		err := changeover.Run(ctx, changeover.Config{Folder: c, Clock: changeover.SystemClock{}, Log: log})
+		err := changeover.Run(ctx, cfg)
 		if (err != nil || ctx.Err() == nil) && !c.activePart().seat.isDark() {
 			c.t.Errorf("the process of %s has ended: %v", c.nation, err)
 		}
@@ -99,8 +102,31 @@ func (c *computer) join(w *World) {
 	}
 }
 
-// remove stops the process, deletes an accord from the folder and starts the process again. It stands in for the end of
-// an accord, which comes only after 31 days.
+// replace gives the nation an empty machine that knows only the active accord, and starts it as the manual says.
+func (c *computer) replace() {
+	c.cut()
+	c.mu.Lock()
+	c.parts = []*part{c.active}
+	c.mu.Unlock()
+	w, s := c.active.world, c.active.seat
+	s.disk, s.newDisk, c.fromBackup = w.disk(s, vfs.NewCrashableMem()), true, true
+	c.start()
+}
+
+// retire marks an accord as ended, which takes 31 days in reality. The process must be stopped. A nation that is no
+// member of the successor has nothing left to run.
+func (c *computer) retire(w *World) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.active.world == w {
+		c.parts = nil
+	}
+	for _, p := range c.parts {
+		p.ended = p.ended || p.world == w
+	}
+}
+
+// remove stops the process, deletes an accord from the folder and starts the process again.
 func (c *computer) remove(w *World) {
 	c.stop()
 	c.mu.Lock()
@@ -142,7 +168,7 @@ func (c *computer) Load() (_ *changeover.Contents, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.changed = false
-	contents := &changeover.Contents{Active: slices.Index(c.parts, c.active)}
+	contents := &changeover.Contents{Active: slices.Index(c.parts, c.active), HistoryDir: "/earlier"}
 	for _, p := range c.parts {
 		contents.Accords = append(contents.Accords, changeover.Accord{
 			Net: p.world.Net, Part: p, Ended: p.ended, Handover: p.handover,
@@ -217,7 +243,7 @@ func (p *part) Serve(ctx context.Context, n, _ *node.Node) error {
 	return err
 }
 
-// errTooEarly fails a decade through the process's log: no decade lasts until an accord ends.
+// errTooEarly fails a run through the process's log: no run lasts until an accord ends.
 var errTooEarly = errors.New("the accord has ended before its time for late evidence was over")
 
 func (p *part) MarkEnded() error                            { return errTooEarly }

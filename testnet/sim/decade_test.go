@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -19,7 +18,7 @@ func TestNobodyGoesOverToFailedDraft(t *testing.T) {
 		old := d.inForce
 		ledgerTime := func() treaty.Time { return old.seats[old.honest()[0]].up().Network().Node.LedgerTime }
 		at := d.now().Add(4 * time.Minute)
-		next := d.open(d.text(old, at, old.Net.Nations(), 0, ""), 0)
+		next := d.open(d.text(old, at, old.Net.Nations()))
 		stop := next.Chatter(2 * time.Second)
 		d.pass(at.Add(-time.Minute))
 		old.Wait("a minute further", 2*time.Minute, func() bool { return ledgerTime() > at.Add(-time.Minute) })
@@ -28,23 +27,5 @@ func TestNobodyGoesOverToFailedDraft(t *testing.T) {
 		d.mustStay(old, next)
 		d.leave(next)
 		d.end(old)
-	})
-}
-
-// A breach counts as missed only if one judge alone can tell it. Catches a judge who never can: no decade would then
-// fail for a missed breach.
-func TestDecadeDemandsVerdicts(t *testing.T) {
-	fullset.InCI(t)
-	t.Parallel()
-	each(t, func(t *testing.T, seed uint64) {
-		d := NewDecade(seed, []int{4}).foundDecade(t)
-		a, at := d.inForce, d.now().Add(80*time.Second)
-		d.fire(at, "", "", a)
-		if !slices.ContainsFunc(d.acts, func(x act) bool { return a.canTell(&x) }) {
-			t.Errorf("none of %d acts must be judged", len(d.acts))
-		}
-		d.pass(at.Add(judgeFor))
-		d.judged(a)
-		d.end(a)
 	})
 }

@@ -101,6 +101,13 @@ func (d *disk) cut() {
 	}
 }
 
+// hasPower reports whether the disk has not been cut.
+func (d *disk) hasPower() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.after == nil
+}
+
 // arm lets the power fail just before the k-th operation of a kind from now, counted from 0.
 func (d *disk) arm(kind string, k int) {
 	d.mu.Lock()

@@ -12,10 +12,10 @@
 // (Run.Alone), because virtual time needs it:
 //
 //	truceline testnet campaign --seeds 1000 --n 4,5,6,7
-//	truceline testnet campaign --decade --seeds 1 --seed 17
+//	truceline testnet campaign --rehearsal --seeds 1 --seed 17
 //
-// In a decade, accords follow one another. Each nation runs node/changeover (computer.go), and acts.go computes the
-// expected verdicts. One decade in seven, including seed 1, prunes its ledgers and replaces a disk (aging.go).
+// A rehearsal is a whole ceasefire (docs/developers/rehearsal.md). Each nation runs node/changeover on a computer.
+// Below internal, package plot draws the truth, package people acts through commands, and package promise checks.
 //
 // To find liveness faults, use silent adversaries and one-way cuts, and repeat a failing seed many times. A retry
 // without a pause hangs in virtual time.

@@ -10,6 +10,9 @@ import (
 	"truceline/treaty"
 )
 
+// sameAct is how far a measured time may be from that of an act.
+const sameAct = 2500 * time.Millisecond
+
 // checkDuplicates fails the run if the ledger of seat i has an INCONCLUSIVE verdict that stays FINAL beside a BREACH on
 // the same shot: readers would count two events, one of them unsolved. A verdict belongs to a shot by the true time
 // and place, so the nodes' own tests of sameness take no part. The shots must be more than twice sameAct apart.
@@ -36,7 +39,7 @@ func (w *World) checkDuplicates(i int, shots []feed.Event) {
 		for _, v := range about {
 			if v.Verdict.Outcome == treaty.Inconclusive && !w.unpreventable(i, &v, &about[at]) {
 				w.t.Errorf("VIOLATION: the shot at %s is a BREACH, and incident %s on it stays INCONCLUSIVE: %v",
-					clock(shot.Time), v.Verdict.Incident.Short(), v.Verdict.Reasons)
+					shot.Time, v.Verdict.Incident.Short(), v.Verdict.Reasons)
 			}
 		}
 	}

@@ -143,7 +143,7 @@ func TestInquiryOutlastsAccord(t *testing.T) {
 		withdrawal := inquireIntoWithdrawn(old.World)
 
 		at, members := d.now().Add(80*time.Second), slices.Concat(treatytest.Names[:3], treatytest.Names[4:5])
-		next := d.open(treatytest.NextOf(old.fix, at, members, nil), 0)
+		next := d.open(treatytest.NextOf(old.fix, at, members, nil))
 		for i := range old.Net.Q {
 			d.support(old, i, next.fix.Founding())
 		}
@@ -195,7 +195,7 @@ func TestInquiryAfterHandover(t *testing.T) {
 		}
 
 		at, members := d.now().Add(10*time.Second), slices.Concat(treatytest.Names[:2], treatytest.Names[4:6])
-		next := d.open(treatytest.NextOf(old.fix, at, members, nil), 0)
+		next := d.open(treatytest.NextOf(old.fix, at, members, nil))
 		link := handoverLink(old, next)
 		for _, survivor := range members[:2] {
 			c := d.computers[survivor]

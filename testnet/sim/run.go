@@ -13,6 +13,7 @@ import (
 	"truceline/node"
 	"truceline/testnet/adversary"
 	"truceline/testnet/feed"
+	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -30,11 +31,15 @@ type Run struct {
 	rng       *rand.Rand
 	did       Figures
 
-	decade      bool      // see NewDecade
-	peaceful    bool      // no nation of the decade is hostile
-	agesQuickly bool      // the decade's seals are archived within minutes
-	firstRules  *uint32   // of a decade's first accord; nil: they are drawn
-	story       io.Writer // of a decade; nil: the test's output
+	// Truceline and Verifier are the two programs. A rehearsal needs them, and this package cannot import them.
+	Truceline, Verifier Program
+
+	plot     *plot.Plot // nil unless the run is a rehearsal
+	promises []Promise
+	story    io.Writer // nil means the test's output
+
+	peaceful   bool    // in a test of a succession: no nation is hostile
+	firstRules *uint32 // in such a test: the first accord's rules, or nil to draw them
 }
 
 // Figures are what a run was made of: one that did nothing has shown nothing.
@@ -92,16 +97,11 @@ func NewRun(seed uint64, sizes []int) *Run {
 	return r
 }
 
-// publishesFindings reports whether the run's accord has a public log. In a decade that holds for all successors, and
-// in every second one for the first accord too.
+// publishesFindings reports whether the run's accord has a public log.
 func (r *Run) publishesFindings() bool { return r.Seed%3 == 1 && r.firstRules == nil }
 
-// usesArchives reports whether the run is a decade in which nodes prune their ledgers and one starts from a snapshot.
-// The other decades keep the usual horizon.
-func (r *Run) usesArchives() bool { return r.decade && r.Seed%7 == 1 }
-
 // holdsInquiry reports whether the run ends with an inquiry. Its hostile nations are then also framers.
-func (r *Run) holdsInquiry() bool { return r.Seed%4 == 0 && !r.decade }
+func (r *Run) holdsInquiry() bool { return r.Seed%4 == 0 }
 
 // drawCast draws one or two behaviours, as adversary.ParseCast reads them.
 func drawCast(rng *rand.Rand, nations []treaty.Nation) string {
@@ -123,13 +123,6 @@ func drawCast(rng *rand.Rand, nations []treaty.Nation) string {
 	return strings.Join(parts, "+")
 }
 
-// NewDecade draws a run in which accords follow one another: nations join, leave and are hostile, the line moves,
-// drafts fail, and guns fire around every change.
-func NewDecade(seed uint64, sizes []int) *Run {
-	rng := rand.New(rand.NewPCG(seed, 42))
-	return &Run{Seed: seed, Nations: sizes[rng.IntN(len(sizes))], rng: rng, decade: true}
-}
-
 // String is the run in a line: its seed, its size, and by seat who is hostile in what way, or has a wrong clock or
 // a slow link.
 func (r *Run) String() string {
@@ -143,11 +136,8 @@ func (r *Run) String() string {
 	for _, i := range slices.Sorted(maps.Keys(r.bandwidth)) {
 		parts = append(parts, fmt.Sprintf("%d:%dMbit/s", i, r.bandwidth[i]/1_000_000))
 	}
-	if r.decade {
-		parts = append(parts, "decade")
-	}
-	if r.usesArchives() {
-		parts = append(parts, "archives")
+	if r.plot != nil {
+		return parts[0] + " " + r.plot.String()
 	}
 	if r.publishesFindings() {
 		parts = append(parts, "findings")
@@ -167,8 +157,8 @@ func (r *Run) String() string {
 // Play does it, in a bubble: faults one after the other while records come in, and then healing, after which everything
 // must hold.
 func (r *Run) Play(t *testing.T) {
-	if r.decade {
-		r.playDecade(t)
+	if r.plot != nil {
+		r.rehearse(t)
 		return
 	}
 	o := Options{

@@ -39,7 +39,7 @@ func successorWithdraws(t *testing.T, seed uint64, rules uint32) {
 	run.peaceful, run.firstRules = true, &rules
 	d := run.foundDecade(t)
 	old, at := d.inForce, d.now().Add(90*time.Second)
-	next := d.open(treatytest.NextOf(old.fix, at, old.Net.Nations(), func(a *treaty.Accord) { a.Policy.Rules = 2 }), 0)
+	next := d.open(treatytest.NextOf(old.fix, at, old.Net.Nations(), func(a *treaty.Accord) { a.Policy.Rules = 2 }))
 	for i := range old.Net.Q {
 		d.support(old, i, next.fix.Founding())
 	}

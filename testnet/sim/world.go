@@ -83,7 +83,7 @@ type World struct {
 	playing  sync.WaitGroup                               // sensors
 	deafen   func(i int, items []feed.Timed) []feed.Timed // what of its reports a nation's sensors make; nil: all
 
-	// unload is set if computers run the nodes, as in a decade. Close then calls it to stop them.
+	// unload is set if computers run the nodes, as in a succession. Close then calls it to stop them.
 	unload func()
 
 	closed    bool

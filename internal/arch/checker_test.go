@@ -1,0 +1,24 @@
+package arch
+
+import (
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+// Would catch a rehearsal that shares the mistakes of the code that it checks, or whose people bypass the commands.
+func TestRehearsalIsIndependent(t *testing.T) {
+	list := exec.Command("go", "list", "-deps", "./testnet/sim/internal/promise", "./testnet/sim/internal/people")
+	list.Dir = root(t)
+	out, err := list.Output()
+	if err != nil {
+		t.Fatalf("go list: %v", err)
+	}
+	for _, path := range strings.Fields(string(out)) {
+		pkg, ours := strings.CutPrefix(path, module+"/")
+		// The promise of no suppression is defined by what the search finds alone.
+		if ours && pkg != "node/judging/search" && in(pkg, "consensus", "node", "cli", "internal/events", "internal/standing") {
+			t.Errorf("the checker or the people import %s: they may only read what users can, and count for themselves", pkg)
+		}
+	}
+}

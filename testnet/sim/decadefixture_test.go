@@ -1,0 +1,143 @@
+package sim
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"testing"
+	"time"
+
+	"truceline/node"
+	"truceline/node/alert"
+	"truceline/node/observe/view"
+	"truceline/testnet/feed"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// decade is a fixture for tests of one step in a change of accord.
+type decade struct {
+	*succession
+	land *feed.Scenario
+}
+
+// foundDecade starts the first accord's network.
+func (r *Run) foundDecade(t *testing.T) *decade {
+	land, err := feed.Builtin("escalation") // where breaches come to the governments
+	if err != nil {
+		t.Fatal(err)
+	}
+	d := &decade{r.newSuccession(t), land}
+	first := treatytest.NewWith(r.Nations, func(a *treaty.Accord) {
+		treatytest.Consulting(a) // the governments have keys
+		*a = *d.terms(a.Members)
+		a.Policy.Rules = d.rng.Uint32N(treaty.DefaultRules)
+		if r.firstRules != nil {
+			a.Policy.Rules = *r.firstRules
+		}
+		if a.Policy.AllowsInquiries() {
+			allowInquiries(a)
+		}
+		if r.publishesFindings() && r.Seed%2 == 0 {
+			publishFindings(a)
+		}
+	})
+	d.inForce = d.open(first)
+	d.inForce.Ready()
+	return d
+}
+
+// open starts the network of an accord, with up to f nations that are hostile under it.
+func (d *decade) open(fix *treatytest.Fixture) *accord {
+	nations := fix.Net.Nations()
+	hostile := map[int]func(*World, int) node.Tamper{}
+	for _, i := range d.rng.Perm(len(nations))[:d.rng.IntN(fix.Net.F+1)] {
+		if d.peaceful {
+			break
+		}
+		text := drawCast(d.rng, nations)
+		hostile[i] = func(w *World, i int) node.Tamper { return w.play(i, text) }
+		d.say("%s is hostile under accord %d: %s", nations[i], fix.Net.Accord.Epoch, text)
+	}
+	return d.connect(Options{Fixture: fix, Hostile: hostile})
+}
+
+// end ends an accord's network, with all that must hold in the end.
+func (d *decade) end(a *accord) {
+	d.inspect(a)
+	d.leave(a)
+}
+
+// terms returns the text of a first accord.
+func (d *decade) terms(members []treaty.Member) *treaty.Accord {
+	a, err := d.land.Accord(members, treatytest.Founded)
+	if err != nil {
+		d.t.Fatal(err)
+	}
+	announced(a)
+	a.Answers = &treaty.Answers{FirstNs: int64(10 * time.Minute), FullNs: int64(time.Hour)}
+	return a
+}
+
+// text returns an accord that follows another one, with keys for its members.
+func (d *decade) text(old *accord, at treaty.Time, nations []treaty.Nation) *treatytest.Fixture {
+	fix := treatytest.NextOf(old.fix, at, nations, func(a *treaty.Accord) {
+		if d.publishesFindings() {
+			publishFindings(a)
+		}
+	})
+	if err := fix.Net.Accord.CheckFollows(old.Net.Accord); err != nil {
+		d.t.Fatal(err)
+	}
+	return fix
+}
+
+// support posts a founding document, or nothing, as a duty officer does; again if his node does not know yet what he
+// posted last.
+func (d *decade) support(a *accord, i int, founding []byte) {
+	s, tries := a.seats[i], 0
+	a.Wait(fmt.Sprintf("supported by %s", s.nation), time.Minute, func() bool {
+		code, b := a.operate(s, s.up(), "/v1/supports", "application/octet-stream", founding)
+		if tries++; tries == 100 {
+			d.t.Logf("%d %s", code, b)
+		}
+		return code == http.StatusOK
+	})
+}
+
+// wideNotice returns a notice for all classes and the whole line, in the form that the accord's rules require.
+func (w *World) wideNotice(kind treaty.ExceptionKind, party treaty.Party, from, until treaty.Time) *treaty.Notice {
+	n := &treaty.Notice{Kind: kind, Party: party, From: from, Until: until}
+	if a := w.Net.Accord; a.Policy.NarrowsNotices() {
+		n.Classes, n.Area = kind.Excusable(), treaty.Circle{Centre: a.Lines[0].Vertices[0], RadiusM: 50_000}
+	}
+	return n
+}
+
+// announced makes every clause of an accord except exercises that are announced ten seconds ahead.
+func announced(a *treaty.Accord) {
+	for i := range a.Clauses {
+		if a.Clauses[i].ID.Parent() == "" {
+			e := treaty.Exception{Kind: treaty.ExceptExercise, AheadNs: int64(10 * time.Second)}
+			a.Clauses[i].Exceptions = []treaty.Exception{e}
+		}
+	}
+}
+
+// told is what a nation's duty officer is told of an accord.
+func (a *accord) told(i int) []alert.Condition {
+	n := a.seats[i].up()
+	if n == nil {
+		return nil
+	}
+	s := n.Status()
+	return node.Conditions(&s, s.Now)
+}
+
+func (a *accord) consultations() []view.Consultation {
+	var list view.ConsultationList
+	if code, b := a.get(a.honest()[0], "/v1/consultations"); code != http.StatusOK || json.Unmarshal(b, &list) != nil {
+		a.t.Fatalf("consultations: %d %s", code, b)
+	}
+	return list.Consultations
+}

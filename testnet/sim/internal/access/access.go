@@ -1,0 +1,135 @@
+// Package access gives the people of a rehearsal what real users have: the two programs, and HTTP connections to the
+// nodes' listeners. The connections are in memory, so that they work in virtual time.
+package access
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+
+	"truceline/treaty"
+)
+
+// Program runs one command in this process, and returns its exit code. Several may run at once.
+type Program func(ctx context.Context, args []string, stdout, stderr io.Writer) int
+
+// Site is a nation's machine, as its users know it.
+type Site struct {
+	Nation treaty.Nation
+	// Public and Operator are the addresses of the listeners.
+	Public, Operator string
+	// Dir is a folder on disk with the operator's token.
+	Dir, Token string
+}
+
+// Tools are the programs and the network. Commands use http.DefaultTransport, which the caller must set to the
+// network's transport.
+type Tools struct {
+	Truceline, Verifier Program
+	Net                 *Network
+	Sites               map[treaty.Nation]*Site
+}
+
+// Failure is a command's exit code other than 0, with its messages.
+type Failure struct {
+	Command  string
+	Code     int
+	Messages string
+}
+
+func (f *Failure) Error() string {
+	return fmt.Sprintf("%s: exit code %d: %s", f.Command, f.Code, f.Messages)
+}
+
+// Run runs a command of truceline with --json, and decodes its output into result unless that is nil. It also decodes
+// the output of a command that fails.
+func (t *Tools) Run(ctx context.Context, result any, args ...string) error {
+	return t.run(ctx, t.Truceline, result, args)
+}
+
+// RunAt is like Run, for a command that acts through a nation's operator listener, unless it names another.
+func (t *Tools) RunAt(ctx context.Context, k treaty.Nation, result any, args ...string) error {
+	if !slices.Contains(args, "--operator") {
+		args = append(args, "--operator", t.Sites[k].Operator)
+	}
+	return t.Run(ctx, result, append(args, "--dir", t.Sites[k].Dir)...)
+}
+
+// Verify runs a command of truceline-verify.
+func (t *Tools) Verify(ctx context.Context, args ...string) error {
+	return t.run(ctx, t.Verifier, nil, args)
+}
+
+func (t *Tools) run(ctx context.Context, p Program, result any, args []string) error {
+	var stdout, stderr bytes.Buffer
+	code := p(t.Net.newClient(ctx), append(args[:len(args):len(args)], "--json"), &stdout, &stderr)
+	var err error
+	if result != nil {
+		err = json.Unmarshal(stdout.Bytes(), result)
+	}
+	if code != 0 {
+		messages := stderr.String()
+		if _, reason, ok := strings.Cut(messages, "truceline: "); ok { // notes come before it
+			messages = reason
+		} else {
+			messages += stdout.String()
+		}
+		messages = strings.Join(strings.Fields(messages), " ")
+		return &Failure{strings.Join(args[:2], " "), code, fmt.Sprintf("%.300s", messages)}
+	}
+	return err
+}
+
+// StatusError is an HTTP response other than 200.
+type StatusError struct {
+	Path string
+	Code int
+	Body string
+}
+
+func (e *StatusError) Error() string {
+	return fmt.Sprintf("GET %s: status %d: %.200s", e.Path, e.Code, e.Body)
+}
+
+// GetPublic reads a path of a nation's public listener.
+func (t *Tools) GetPublic(ctx context.Context, k treaty.Nation, path string) ([]byte, error) {
+	return t.get(ctx, t.Sites[k].Public, path, "")
+}
+
+// GetLedger reads a path of the members' view of an accord's ledger, from a nation's operator listener.
+func (t *Tools) GetLedger(ctx context.Context, k treaty.Nation, accord treaty.Hash, path string) ([]byte, error) {
+	return t.get(ctx, t.Sites[k].Operator, "/ledger/accords/"+accord.String()+path, t.Sites[k].Token)
+}
+
+func (t *Tools) get(ctx context.Context, address, path, token string) ([]byte, error) {
+	request, err := http.NewRequestWithContext(t.Net.newClient(ctx), http.MethodGet, "http://"+address+path, nil)
+	if err != nil {
+		return nil, err
+	}
+	if token != "" {
+		request.Header.Set("Authorization", "Bearer "+token)
+	}
+	response, err := t.Net.Transport().RoundTrip(request)
+	if err != nil {
+		return nil, err
+	}
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	if err == nil && response.StatusCode != http.StatusOK {
+		return nil, &StatusError{path, response.StatusCode, strings.Join(strings.Fields(string(body)), " ")}
+	}
+	return body, err
+}
+
+// JSON decodes the result of a GET request.
+func JSON[T any](body []byte, err error) (value T, _ error) {
+	if err == nil {
+		err = json.Unmarshal(body, &value)
+	}
+	return value, err
+}

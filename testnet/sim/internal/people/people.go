@@ -1,0 +1,163 @@
+// Package people plays the officers, governments and readers of a rehearsal. They use only commands and HTTP routes.
+//
+// Each person follows a few habits with seeded delays, and knows the plot only as somebody on the ground would. No
+// person waits for a fault, or for another person's mistake. An officer of a hostile nation uses the same commands
+// against the others. A command may fail at any time, since nodes fail; the checker is told what was acknowledged.
+package people
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"truceline/internal/sleep"
+	"truceline/testnet/sim/internal/access"
+	"truceline/testnet/sim/internal/plot"
+	"truceline/testnet/sim/internal/promise"
+	"truceline/treaty"
+)
+
+// Config holds what the people know and use.
+type Config struct {
+	Plot    *plot.Plot
+	Tools   *access.Tools
+	Checker *promise.Checker
+	// Dir is an empty folder for their files.
+	Dir string
+	// Say adds a line to the story.
+	Say func(format string, args ...any)
+}
+
+// People are all the people of one rehearsal.
+type People struct {
+	Config
+	working sync.WaitGroup
+	files   atomic.Int64 // numbers the files in Dir
+	// signing admits one answer of a government at a time, as its signing machine does.
+	signing map[treaty.Nation]chan struct{}
+}
+
+// New writes each accord's founding document and the governments' keys into the folder.
+func New(cfg Config) (*People, error) {
+	p := &People{Config: cfg, signing: map[treaty.Nation]chan struct{}{}}
+	for _, a := range cfg.Plot.Accords {
+		if err := os.WriteFile(p.founding(a), a.Founding(), 0o644); err != nil {
+			return nil, err
+		}
+		for _, k := range a.Nations {
+			p.signing[k] = make(chan struct{}, 1)
+			key := treaty.KeyFile{Nation: k, Role: treaty.RoleGovernment, Private: a.Keys[k].Government}
+			if err := os.Mkdir(p.governmentKeys(a, k), 0o700); err != nil {
+				return nil, err
+			}
+			if err := os.WriteFile(filepath.Join(p.governmentKeys(a, k), "government.key"), key.Encode(), 0o600); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return p, nil
+}
+
+func (p *People) founding(a *plot.Accord) string {
+	return filepath.Join(p.Dir, a.Net.Digest.Short()+".cbor")
+}
+
+func (p *People) governmentKeys(a *plot.Accord, k treaty.Nation) string {
+	return filepath.Join(p.Dir, a.Net.Digest.Short()+"-"+string(k))
+}
+
+// newPath returns an unused path in the folder.
+func (p *People) newPath(name string) string {
+	return filepath.Join(p.Dir, fmt.Sprintf("%d-%s", p.files.Add(1), name))
+}
+
+// Run lets the people work until ctx ends, and returns when all have stopped.
+func (p *People) Run(ctx context.Context) {
+	first := p.person(ctx, 0)
+	first.spawn(person.watchVerdicts)
+	first.spawn(person.watchConsultations)
+	first.spawn(person.browse)
+	first.spawn(person.review)
+	first.spawn(person.followActs)
+	p.working.Wait()
+}
+
+// person is one goroutine with its own dice.
+type person struct {
+	*People
+	*rand.Rand
+	ctx context.Context
+}
+
+func (p *People) person(ctx context.Context, stream uint64) person {
+	return person{p, rand.New(rand.NewPCG(p.Plot.Seed, stream)), ctx}
+}
+
+// spawn lets another person do a task.
+func (p person) spawn(task func(person)) {
+	other := p.person(p.ctx, p.Uint64())
+	p.working.Go(func() { task(other) })
+}
+
+// everyNation lets one person of each member do a task.
+func (p person) everyNation(task func(person, treaty.Nation)) {
+	for _, k := range p.accord().Nations {
+		p.spawn(func(p person) { task(p, k) })
+	}
+}
+
+// pause waits for a random time, and reports whether the person is still at work.
+func (p person) pause(least, most time.Duration) bool {
+	return sleep.For(p.ctx, least+time.Duration(p.Int64N(int64(most-least))))
+}
+
+func (p person) chance(probability float64) bool { return p.Float64() < probability }
+
+func (p person) accord() *plot.Accord { return p.Plot.InForce(now()) }
+
+// honestNations returns the honest members in a random order.
+func (p person) honestNations() []treaty.Nation {
+	nations := p.Plot.Honest(p.accord())
+	p.Shuffle(len(nations), func(i, k int) { nations[i], nations[k] = nations[k], nations[i] })
+	return nations
+}
+
+// receipt is the output of a command that signs a record.
+type receipt struct{ Record, Inquiry, Notice treaty.Hash }
+
+// sign runs a command that signs a record in a nation's name.
+func (p person) sign(k treaty.Nation, args ...string) (r receipt, err error) {
+	err = p.Tools.RunAt(p.ctx, k, &r, args...)
+	if err == nil && !r.Record.IsZero() {
+		p.Checker.Acknowledged(k, r.Record)
+	}
+	return r, err
+}
+
+// attempts is how often a person tries a command that fails.
+const attempts = 4
+
+// insist is like sign, but tries again after a failure. The story notes a command that never succeeds.
+func (p person) insist(k treaty.Nation, args ...string) (r receipt, ok bool) {
+	for attempt := 1; ; attempt++ {
+		r, err := p.sign(k, args...)
+		if err == nil {
+			return r, true
+		}
+		if attempt == attempts {
+			p.Say("%s gives up: %s", k, err)
+		}
+		if attempt == attempts || !p.pause(5*time.Second, 25*time.Second) {
+			return r, false
+		}
+	}
+}
+
+func now() treaty.Time { return treaty.TimeOf(time.Now()) }
+
+func stamp(t treaty.Time) string { return t.Std().UTC().Format(time.RFC3339) }

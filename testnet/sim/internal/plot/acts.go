@@ -1,0 +1,213 @@
+package plot
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"truceline/internal/wgs84"
+	"truceline/testnet/feed"
+	"truceline/treaty"
+)
+
+// ActKind is a kind of act. Its value names the act in the story.
+type ActKind string
+
+// The kinds of act.
+const (
+	Round       ActKind = "a single round"
+	Barrage     ActKind = "a barrage"
+	Exercise    ActKind = "an exercise" // rounds that the party has announced to the guarantors
+	DroneStrike ActKind = "a drone strike"
+	Overflight  ActKind = "a drone over the line"
+	Interceptor ActKind = "an interceptor" // against an Overflight
+	DeepStrike  ActKind = "a deep strike"  // beyond the reach of all sensors
+	Thunder     ActKind = "thunder"
+	Quarry      ActKind = "a quarry blast"
+	Demolition  ActKind = "a demolition that sounds like a gun"
+)
+
+// Act is one occurrence. It can have many events in Plot.Truth, such as the rounds of a barrage and their impacts.
+type Act struct {
+	ID   string
+	Kind ActKind
+	// Party is the actor, or "" for a harmless act.
+	Party  treaty.Party
+	At     treaty.Time
+	Rounds int
+	Killed int
+	// Place is set for a deep strike.
+	Place treaty.Position
+}
+
+// ExerciseAnnounced is how long before an exercise the guarantors learn of it.
+const ExerciseAnnounced = 50 * time.Second
+
+func (a *Act) String() string {
+	text := string(a.Kind)
+	if a.Rounds > 1 {
+		text += fmt.Sprintf(" of %d rounds", a.Rounds)
+	}
+	if a.Party != "" {
+		text = fmt.Sprintf("%s: %s", a.Party, text)
+	}
+	if a.Killed > 0 {
+		text += fmt.Sprintf(", %d dead", a.Killed)
+	}
+	return text
+}
+
+// actNamed returns the act of an event in Plot.Truth. The simulator appends a round's number or a suffix to the id.
+func (p *Plot) actNamed(event string) *Act {
+	id := event[:strings.IndexAny(event+".", ".-")]
+	return p.Acts[slices.IndexFunc(p.Acts, func(a *Act) bool { return a.ID == id })]
+}
+
+// ActOf returns the act that a verdict is about, as somebody on the ground would know it, or nil.
+func (p *Plot) ActOf(v *treaty.Verdict) *Act {
+	const nearM, nearTime = 1000, 30 * time.Second
+	var nearest *feed.Event
+	for i := range p.Truth {
+		e := &p.Truth[i]
+		off := e.Time.Sub(v.Time).Abs()
+		if off < nearTime && wgs84.Apart(e.Position, v.Position) < nearM &&
+			(nearest == nil || off < nearest.Time.Sub(v.Time).Abs()) {
+			nearest = e
+		}
+	}
+	if nearest == nil {
+		return nil
+	}
+	return p.actNamed(nearest.ID)
+}
+
+// Other returns a party's opponent.
+func Other(party treaty.Party) treaty.Party {
+	if party == "A" {
+		return "B"
+	}
+	return "A"
+}
+
+func (d *drawer) addAct(kind ActKind, at treaty.Time) *Act {
+	a := &Act{ID: fmt.Sprintf("act%d", len(d.Acts)+1), Kind: kind, Party: pick[treaty.Party](d.dice, "A", "B"), At: at}
+	d.Acts = append(d.Acts, a)
+	return a
+}
+
+// alongKm draws a place along the line, away from its ends.
+func (d *drawer) alongKm() float64 { return d.within(6, float64(len(d.land.Sectors)*stretchKm-6)) }
+
+func (d *drawer) drawAct(at treaty.Time) {
+	switch kind := pick(d.dice, Round, Barrage, Barrage, Barrage, Exercise, DroneStrike, Overflight, DeepStrike); kind {
+	case Round:
+		d.drawRound(at)
+	case Barrage:
+		a := d.addAct(kind, at)
+		a.Rounds, a.Killed = 5+min(d.IntN(26), d.IntN(26)), d.IntN(5)
+		d.fire(a)
+	case Exercise:
+		a := d.addAct(kind, at.Add(ExerciseAnnounced/2))
+		a.Rounds = 3
+		d.fire(a)
+	case DroneStrike:
+		a := d.addAct(kind, at)
+		a.Killed = d.IntN(4)
+		d.strike(a)
+	case Overflight:
+		d.intercept(d.addAct(kind, at))
+	case DeepStrike:
+		a := d.addAct(kind, at)
+		behind := map[treaty.Party]float64{"A": -1, "B": 1}[a.Party] * d.within(0.8, 1.3) // degrees
+		home := d.land.Terms.Place
+		a.Place = treaty.Position{LatE7: int64((home.Lat + behind) * 1e7), LonE7: int64((home.Lon + d.within(0, 1)) * 1e7)}
+	}
+}
+
+// drawRound draws a single round. If the line moves, the gun may stand on the ground that changes hands.
+func (d *drawer) drawRound(at treaty.Time) {
+	a := d.addAct(Round, at)
+	gun := d.fire(a)
+	next := d.Accords[len(d.Accords)-1]
+	// Within seconds of the change both accords judge an act, and name nobody on such ground.
+	if next.Before == nil || next.NorthKm == next.Before.NorthKm || at.Sub(next.From).Abs() < 15*time.Second ||
+		d.chance(0.4) {
+		return
+	}
+	northKm := 0.75*next.NorthKm + 0.25*next.Before.NorthKm
+	gun.Side, gun.OffM = "A", 1000*northKm
+	if northKm < 0 {
+		gun.Side, gun.OffM = "B", -gun.OffM
+	}
+	if a.Party = "A"; northKm < d.InForce(at).NorthKm {
+		a.Party = "B"
+	}
+}
+
+// fire adds the rounds of an act to the scenario, and returns their entry.
+func (d *drawer) fire(a *Act) *feed.EventSpec {
+	along := d.alongKm()
+	e := feed.EventSpec{
+		ID: a.ID, Kind: pick(d.dice, feed.KindArtillery, feed.KindArtillery, feed.KindMortar), Side: string(a.Party),
+		At: a.At.Sub(d.Start), AlongKm: along, OffM: d.within(1800, 3500),
+		ImpactAlongKm: along + d.within(-1, 1), ImpactOffM: d.within(1800, 3000),
+	}
+	if a.Rounds > 1 {
+		e.Rounds, e.Every = a.Rounds, d.between(4*time.Second, max(6*time.Second, 2*time.Minute/time.Duration(a.Rounds)))
+	}
+	d.land.Events = append(d.land.Events, e)
+	return &d.land.Events[len(d.land.Events)-1]
+}
+
+func (d *drawer) strike(a *Act) {
+	along, height := d.alongKm(), d.within(200, 600)
+	d.land.Flights = append(d.land.Flights, feed.FlightSpec{
+		ID: a.ID, Kind: feed.FlyerWingedDrone, Side: string(a.Party), At: a.At.Sub(d.Start), SpeedMS: 50, Strikes: true,
+		Path: []feed.FlightPoint{
+			{AlongKm: along, OffM: 2500, HeightM: height},
+			{AlongKm: along + 0.5, OffM: -1900, HeightM: height},
+			{AlongKm: along + 0.6, OffM: -2600},
+		},
+	})
+}
+
+// intercept lets a drone cross the line, and the other party shoot it down with a missile.
+func (d *drawer) intercept(a *Act) {
+	const flight, missileFlight, depthM, heightM = 100 * time.Second, 16 * time.Second, 2000, 900
+	along, at, defender := d.alongKm(), a.At.Sub(d.Start), Other(a.Party)
+	defence := d.addAct(Interceptor, a.At.Add(flight-missileFlight))
+	defence.Party = defender
+	launch := defence.At.Sub(d.Start)
+	d.land.Flights = append(d.land.Flights, feed.FlightSpec{
+		ID: a.ID, Kind: feed.FlyerWingedDrone, Side: string(a.Party), At: at, SpeedMS: 50,
+		Path: []feed.FlightPoint{
+			{AlongKm: along, OffM: 3000, HeightM: heightM},
+			{AlongKm: along, OffM: -depthM, HeightM: heightM, After: flight},
+		},
+	}, feed.FlightSpec{
+		ID: defence.ID + "-flight", Kind: feed.FlyerMissile, Side: string(defender), At: launch, SpeedMS: 300,
+		Path: []feed.FlightPoint{
+			{AlongKm: along + 4.5, OffM: 3500},
+			{AlongKm: along, OffM: depthM, HeightM: heightM, After: missileFlight},
+		},
+	})
+	d.land.Events = append(d.land.Events, feed.EventSpec{
+		ID: defence.ID, Kind: feed.KindRocket, Side: string(defender), At: launch, AlongKm: along + 4.5, OffM: 3500,
+		AirDefence: true,
+	})
+}
+
+// drawBackground may draw a blast of which no party may be accused.
+func (d *drawer) drawBackground(at treaty.Time) {
+	if d.chance(0.4) {
+		return
+	}
+	a := d.addAct(pick(d.dice, Thunder, Quarry, Demolition), at)
+	kind := map[ActKind]feed.Kind{Thunder: feed.KindThunder, Quarry: feed.KindQuarry, Demolition: feed.KindArtillery}
+	d.land.Events = append(d.land.Events, feed.EventSpec{
+		ID: a.ID, Kind: kind[a.Kind], Side: string(a.Party), At: at.Sub(d.Start), AlongKm: d.alongKm(),
+		OffM: d.within(2000, 5000), Harmless: a.Kind == Demolition,
+	})
+	a.Party = ""
+}

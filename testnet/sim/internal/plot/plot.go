@@ -1,0 +1,213 @@
+// Package plot draws the truth of a rehearsal from a seed: the accords, the hostile nations, the acts of both parties
+// and the faults. It is pure, and knows nothing of how the network judges.
+//
+// A plot begins and ends with a quiet period. In between, episodes follow one another. Each has a few acts, and either
+// at most one fault or a change of accord. Acts and faults are drawn independently, so no scene suits a mechanism.
+package plot
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"truceline/testnet/feed"
+	"truceline/treaty"
+)
+
+// Plot is one ceasefire. It is immutable once Stage has returned.
+type Plot struct {
+	Seed uint64
+	// Start is when the nodes start. QuietUntil ends the first quiet period, and End the last.
+	Start, QuietUntil, End treaty.Time
+	// Accords are in the order of their drafting. They include drafts that fail.
+	Accords []*Accord
+	// Nations are the members of any accord, in ascending order.
+	Nations []treaty.Nation
+	// Hostile maps each hostile nation to its node's behaviour, in the syntax of adversary.ParseCast.
+	Hostile map[treaty.Nation]string
+	// Liars are the hostile nations whose sensors report every act as the other party's.
+	Liars []treaty.Nation
+	// Reviewer is the nation whose duty officer reviews each assessment, or "".
+	Reviewer treaty.Nation
+	// ThinLinks maps a nation to the capacity of its link, in bits a second.
+	ThinLinks map[treaty.Nation]int
+	Acts      []*Act
+	Faults    []Fault
+
+	// Truth and Reports are set by Stage. Reports are the messages of each nation's sensors.
+	Truth   []feed.Event
+	Reports map[treaty.Nation][]feed.Timed
+
+	land *feed.Scenario
+	terms
+}
+
+// Options are the choices that a seed does not make.
+type Options struct {
+	Nations int
+	// Drafts is the number of successors that are drafted.
+	Drafts int
+	// Rules are the sets of rules to draw from for the first accord. Successors get the last of them.
+	Rules []uint32
+	// DrawCast draws the behaviour of a hostile node.
+	DrawCast func(*rand.Rand, []treaty.Nation) string
+}
+
+const (
+	episodes      = 4
+	episodeFor    = 150 * time.Second
+	firstQuiet    = time.Minute
+	lastQuiet     = 3 * time.Minute
+	faultsBetween = 20 * time.Second // the least time from the end of a fault to the next episode
+)
+
+// epoch is the time at which the clock of a synctest bubble starts.
+var epoch = treaty.TimeOf(time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC))
+
+// drawer draws a plot.
+type drawer struct {
+	*Plot
+	dice
+	opts    Options
+	inForce *Accord
+	now     treaty.Time // the beginning of the next episode
+}
+
+// Draw returns the plot of a seed.
+func Draw(seed uint64, o Options) *Plot {
+	d := &drawer{Plot: &Plot{Seed: seed}, dice: dice{rand.New(rand.NewPCG(seed, 43))}, opts: o}
+	// Quarter-hours and hourly counts then fall anywhere in the plot.
+	d.Start = epoch.Add(d.between(0, time.Hour).Truncate(time.Second))
+	d.QuietUntil = d.Start.Add(firstQuiet)
+	d.now = d.QuietUntil
+	d.drawNetwork()
+	for _, k := range d.Perm(episodes + o.Drafts) {
+		if k < o.Drafts {
+			d.drawChange()
+		} else {
+			d.drawEpisode()
+		}
+	}
+	d.End = d.now.Add(lastQuiet)
+	d.land.Duration = d.End.Sub(d.Start)
+	return d.Plot
+}
+
+func (d *drawer) drawEpisode() {
+	begin := d.now
+	d.now = begin.Add(episodeFor)
+	for range 1 + d.IntN(2) {
+		d.drawAct(begin.Add(d.between(20*time.Second, 70*time.Second)))
+	}
+	d.drawBackground(begin.Add(d.between(0, episodeFor)))
+	if d.chance(0.2) {
+		return
+	}
+	f := d.drawFault(begin.Add(d.between(0, 40*time.Second)))
+	d.Faults, d.now = append(d.Faults, f), max(d.now, f.Until.Add(faultsBetween))
+	for at := begin.Add(episodeFor); at < f.Until; at = at.Add(2 * episodeFor) { // the war does not wait for repairs
+		d.drawAct(at)
+	}
+}
+
+// IsHostile reports whether a nation is hostile.
+func (p *Plot) IsHostile(k treaty.Nation) bool { return p.Hostile[k] != "" }
+
+// CastUnder returns a hostile nation's behaviour under an accord. If its victim has left, it chooses another.
+func (p *Plot) CastUnder(a *Accord, k treaty.Nation) string {
+	cast := p.Hostile[k]
+	for _, victim := range p.Nations {
+		if !slices.Contains(a.Nations, victim) {
+			cast = strings.ReplaceAll(cast, string(victim), string(p.Honest(a)[0]))
+		}
+	}
+	return cast
+}
+
+// Honest returns the honest members of an accord.
+func (p *Plot) Honest(a *Accord) []treaty.Nation {
+	return slices.DeleteFunc(slices.Clone(a.Nations), p.IsHostile)
+}
+
+// InForce returns the accord that is in force at a time.
+func (p *Plot) InForce(t treaty.Time) *Accord {
+	for _, a := range slices.Backward(p.Accords) {
+		if !a.Fails && a.From <= t {
+			return a
+		}
+	}
+	return p.Accords[0]
+}
+
+// String summarizes the plot in a line.
+func (p *Plot) String() string {
+	first := p.Accords[0]
+	parts := []string{fmt.Sprintf("rules=%d publish=%s", first.Rules, p.Publish)}
+	if p.Prunes() {
+		parts = append(parts, "pruning")
+	}
+	for _, k := range slices.Sorted(maps.Keys(p.Hostile)) {
+		parts = append(parts, fmt.Sprintf("%s:%s", k, p.Hostile[k]))
+	}
+	for _, f := range p.Faults {
+		parts = append(parts, string(f.Kind))
+	}
+	return strings.Join(parts, " ")
+}
+
+// Stage founds the accords and simulates the sensors.
+func (p *Plot) Stage() error {
+	for _, a := range p.Accords {
+		if err := p.found(a); err != nil {
+			return err
+		}
+	}
+	night, err := p.land.Play(p.Nations)
+	if err != nil {
+		return err
+	}
+	p.Truth, p.Reports = night.Truth, night.Feed
+	for i := range p.Truth {
+		if e := &p.Truth[i]; e.Party != "" {
+			e.Party = p.actNamed(e.ID).Party // the scenario knows only the first line
+		}
+	}
+	if len(p.Liars) == 0 {
+		return nil
+	}
+	lie, err := p.land.OtherSide().Play(p.Nations)
+	if err != nil {
+		return err
+	}
+	for _, k := range p.Liars {
+		p.Reports[k] = lie.Feed[k]
+	}
+	return nil
+}
+
+// Clock formats a time for the story.
+func Clock(t treaty.Time) string { return t.Std().Format(time.TimeOnly) }
+
+type dice struct{ *rand.Rand }
+
+// fork returns a generator for a choice of varying length, so that a new option there leaves the rest of a plot alone.
+func (d dice) fork() *rand.Rand { return rand.New(rand.NewPCG(d.Uint64(), 44)) }
+
+func (d dice) chance(p float64) bool { return d.Float64() < p }
+
+func (d dice) between(least, most time.Duration) time.Duration {
+	return least + time.Duration(d.Int64N(int64(most-least)))
+}
+
+func (d dice) within(least, most float64) float64 { return least + (most-least)*d.Float64() }
+
+func pick[T any](d dice, from ...T) T { return from[d.IntN(len(from))] }
+
+func shuffled[T any](d dice, items []T) []T {
+	items = slices.Clone(items)
+	d.Shuffle(len(items), func(i, k int) { items[i], items[k] = items[k], items[i] })
+	return items
+}

@@ -1,0 +1,164 @@
+package promise
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"net/http"
+	"slices"
+	"time"
+
+	"truceline/testnet/sim/internal/access"
+	"truceline/testnet/sim/internal/plot"
+	"truceline/treaty"
+)
+
+// reading is what a node's public site showed at one moment.
+type reading struct {
+	nation treaty.Nation
+	at     treaty.Time
+	// accord is the one whose node has the listeners. The site claims to be complete up to the ledger time asOf.
+	accord treaty.Hash
+	asOf   treaty.Time
+	figures
+	reportedDead int
+	// shown maps the id of each verdict in an event to whether it counts as a breach there.
+	shown map[treaty.Hash]bool
+}
+
+// Read reads a nation's public site, and compares its pages with each other. The node may be down, or refuse.
+func (c *Checker) Read(ctx context.Context, k treaty.Nation) {
+	r, err := c.read(ctx, k)
+	status, answered := errors.AsType[*access.StatusError](err)
+	if err == nil {
+		record(c, &c.readings, r)
+	} else if answered {
+		refuses := status.Code == http.StatusServiceUnavailable || status.Code == http.StatusNotFound
+		c.expect(OneAccount, refuses, now(), "%s: %v", k, err)
+	}
+}
+
+var errChanged = errors.New("the site changed while it was read")
+
+func (c *Checker) read(ctx context.Context, k treaty.Nation) (r reading, err error) {
+	get := func(path string) (body []byte) {
+		if err == nil {
+			body, err = c.getPublic(ctx, k, path)
+		}
+		return body
+	}
+	day := now().Date()
+	listPath := "/v1/events?limit=500&from=" + day
+	var list eventList
+	var network struct{ Accord treaty.Hash }
+	var today struct{ Until treaty.Time }
+	before := get(listPath)
+	pages, bodies := pagesOf(day), [][]byte{}
+	for _, p := range pages {
+		bodies = append(bodies, get(p.path))
+	}
+	networkJSON, after := get("/v1/network"), get(listPath)
+	if err != nil {
+		return r, err
+	}
+	if !bytes.Equal(before, after) {
+		return r, errChanged
+	}
+	err = errors.Join(json.Unmarshal(after, &list), json.Unmarshal(networkJSON, &network), json.Unmarshal(bodies[0], &today))
+	if !c.expect(OneAccount, err == nil, now(), "%s sends unreadable JSON: %v", k, err) {
+		return r, err
+	}
+	r = reading{k, now(), network.Accord, today.Until, list.figures(), list.Totals.Harm.Reported.Killed, list.shown()}
+	pages, bodies = append(pages, page{listPath, readTotals}), append(bodies, after)
+	for i, p := range pages {
+		f, err := p.read(bodies[i])
+		c.expect(OneAccount, err == nil && f.agrees(r.figures), r.at, "%s shows %+v at %s (%v), and lists events with %+v",
+			k, f, p.path, err, r.figures)
+	}
+	return r, nil
+}
+
+func (l eventList) shown() map[treaty.Hash]bool {
+	ids := map[treaty.Hash]bool{}
+	for _, e := range l.Events {
+		for _, v := range e.Verdicts {
+			ids[v.ID] = v.Outcome == treaty.Breach
+			for _, other := range v.Replaces { // both accords judge an act at their change
+				ids[other] = false
+			}
+		}
+	}
+	return ids
+}
+
+// checkAccounts compares all honest sites with each other, and every earlier reading with the ledgers.
+func (c *Checker) checkAccounts(ctx context.Context, all ledgers) {
+	superseded := all.superseded()
+	var first reading
+	for _, k := range c.honest() {
+		r, err := c.read(ctx, k)
+		for errors.Is(err, errChanged) {
+			r, err = c.read(ctx, k)
+		}
+		if !c.expect(OneAccount, err == nil, now(), "%s has no site after healing: %v", k, err) {
+			continue
+		}
+		if first.nation == "" {
+			first = r
+		}
+		c.expect(OneAccount, r.figures == first.figures && maps.Equal(r.shown, first.shown), r.at,
+			"%s shows %+v, and %s shows %+v", k, r.figures, first.nation, first.figures)
+		for id, counts := range r.shown {
+			if superseded[id] {
+				c.expect(OneAccount, !counts, r.at, "%s counts the superseded breach %s", k, id.Short())
+			}
+		}
+		c.readings = append(c.readings, r)
+	}
+	for _, r := range c.readings {
+		c.expectComplete(r, all, superseded)
+		c.expectTrueHarm(r)
+	}
+}
+
+// publishedWithin is how far the ledgers behind one site may be apart: each is published once a minute.
+const publishedWithin = 90 * time.Second
+
+// expectComplete demands that a site showed every standing breach from before the time that it stated.
+func (c *Checker) expectComplete(r reading, all ledgers, superseded map[treaty.Hash]bool) {
+	own := slices.IndexFunc(all, func(l *ledger) bool { return l.accord.Net.Digest == r.accord })
+	for i, l := range all[:own+1] {
+		missing := 0
+		for _, v := range l.verdicts {
+			_, shown := r.shown[v.ID]
+			if !shown && v.Outcome == treaty.Breach && !superseded[v.ID] && v.LedgerTime.Add(publishedWithin) < r.asOf {
+				missing++
+			}
+		}
+		copies := !slices.Contains(l.accord.Nations, r.nation) || c.lostDisk(r.nation, l.accord.From, r.at)
+		c.expectOr(OneAccount, symptomIf(i < own && copies, earlierLedger), missing == 0, r.at,
+			"%s shows %v breaches as of %s, without %d standing breaches of accord %d",
+			r.nation, r.Breaches, plot.Clock(r.asOf), missing, l.accord.Net.Accord.Epoch)
+	}
+}
+
+// expectTrueHarm demands that a site confirmed no more dead than there were, and reported no more than anybody claimed.
+func (c *Checker) expectTrueHarm(r reading) {
+	dead, claimed, spread := 0, 0, false
+	for _, act := range c.plot.Acts {
+		most, verdicts := 0, map[treaty.Hash]bool{}
+		for _, h := range c.harm {
+			if h.act == act {
+				most, verdicts[h.verdict] = max(most, h.killed), true
+			}
+		}
+		if act.At < r.at {
+			dead, claimed, spread = dead+act.Killed, claimed+most, spread || len(verdicts) > 1
+		}
+	}
+	c.expectOr(OneAccount, symptomIf(spread, harmAddedUp), r.Dead <= dead && r.reportedDead <= claimed, r.at,
+		"%s shows %d dead as confirmed and %d as reported; %d died, and the highest reports add up to %d",
+		r.nation, r.Dead, r.reportedDead, dead, claimed)
+}

@@ -1,0 +1,146 @@
+package promise
+
+import (
+	"bytes"
+	"encoding/csv"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"truceline/treaty"
+)
+
+// figures are a day's counts, for the parties A and B. A page that does not state a count has -1.
+type figures struct {
+	Breaches, Rounds [2]int
+	Dead             int
+}
+
+var unstated = [2]int{-1, -1}
+
+// agrees reports whether f has the counts of all, as far as it states them.
+func (f figures) agrees(all figures) bool {
+	return f.Breaches == all.Breaches && (f.Rounds == unstated || f.Rounds == all.Rounds) &&
+		(f.Dead == -1 || f.Dead == all.Dead)
+}
+
+func side(party treaty.Party) int { return slices.Index([]treaty.Party{"A", "B"}, party) }
+
+type harm struct{ Confirmed, Reported struct{ Killed int } }
+
+// totals are the sums in a JSON answer.
+type totals struct {
+	Parties [2]struct{ Measured, Presumed, Inquiry int }
+	Harm    harm
+}
+
+func (t totals) figures() figures {
+	f := figures{Rounds: unstated, Dead: t.Harm.Confirmed.Killed}
+	for i, p := range t.Parties {
+		f.Breaches[i] = p.Measured + p.Presumed + p.Inquiry
+	}
+	return f
+}
+
+// eventList is the answer of /v1/events.
+type eventList struct {
+	Events []struct {
+		Status   string
+		Party    treaty.Party
+		Harm     harm
+		Verdicts []struct {
+			verdict
+			Replaces []treaty.Hash
+		}
+	}
+	Totals totals
+}
+
+// figures counts the listed events.
+func (l eventList) figures() (f figures) {
+	for _, e := range l.Events {
+		if e.Status != "withdrawn" {
+			f.Dead += e.Harm.Confirmed.Killed
+		}
+		if e.Status != "breach" {
+			continue
+		}
+		f.Breaches[side(e.Party)]++
+		for _, v := range e.Verdicts {
+			if v.Outcome == treaty.Breach {
+				f.Rounds[side(v.Party)]++
+			}
+		}
+	}
+	return f
+}
+
+// page is a public route that states figures.
+type page struct {
+	path string
+	read func([]byte) (figures, error)
+}
+
+func pagesOf(day string) []page {
+	return []page{
+		{"/v1/today", readTotals},
+		{"/", readHTML},
+		{"/day/" + day, readHTML},
+		{"/month", readHTML},
+		{"/report/" + day + "?format=json", readReport},
+		{"/v1/events.csv?from=" + day, readCSV},
+	}
+}
+
+func readTotals(b []byte) (figures, error) {
+	var answer struct{ Totals totals }
+	err := json.Unmarshal(b, &answer)
+	return answer.Totals.figures(), err
+}
+
+func readReport(b []byte) (figures, error) {
+	var report struct{ Front json.RawMessage }
+	if err := json.Unmarshal(b, &report); err != nil {
+		return figures{}, err
+	}
+	return readTotals(report.Front)
+}
+
+var partyTotal = regexp.MustCompile(`class="total side-([01])"[^>]*>(\d+)<`)
+
+func readHTML(b []byte) (figures, error) {
+	f := figures{Rounds: unstated, Dead: -1}
+	matches := partyTotal.FindAllSubmatch(b, -1)
+	if len(matches) != len(f.Breaches) {
+		return f, fmt.Errorf("the page has %d totals", len(matches))
+	}
+	for _, m := range matches {
+		f.Breaches[m[1][0]-'0'], _ = strconv.Atoi(string(m[2]))
+	}
+	return f, nil
+}
+
+func readCSV(b []byte) (f figures, _ error) {
+	rows, err := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(b, []byte("\ufeff")))).ReadAll()
+	if err != nil || len(rows) == 0 {
+		return f, errors.Join(errors.New("the CSV is unreadable"), err)
+	}
+	for _, row := range rows[1:] {
+		cell := func(column string) string { return row[slices.Index(rows[0], column)] }
+		number := func(column string) int {
+			n, _ := strconv.Atoi(cell(column)) // an empty cell is 0
+			return n
+		}
+		if cell("status") != "withdrawn" {
+			f.Dead += number("killed_confirmed")
+		}
+		if party := side(treaty.Party(cell("party"))); cell("status") == "breach" {
+			f.Breaches[party]++
+			f.Rounds[party] += number("breach_verdicts")
+		}
+	}
+	return f, nil
+}

@@ -1,0 +1,101 @@
+package sim
+
+import (
+	"slices"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"truceline/testnet/sim/internal/plot"
+	"truceline/treaty"
+)
+
+// suffer causes a fault at its time, has the checker look for its alarm, and repairs it.
+func (h *rehearsal) suffer(f plot.Fault) {
+	h.pass(f.From)
+	f.From = h.now()
+	h.say("fault: %s", f)
+	repair := h.cause(f)
+	if repair == nil {
+		return
+	}
+	h.did.Faults++
+	h.pass(f.Until)
+	h.checker.ExpectAlarm(h.ctx, f)
+	repair()
+	f.Until = h.now()
+	h.checker.Fault(f)
+	h.say("repaired: %s", f)
+}
+
+// cause begins a fault, and returns the function that repairs it. It returns nil if the fault cannot happen.
+//
+// Links fail only outside changes of accord, when the accord in force has the only network.
+func (h *rehearsal) cause(f plot.Fault) (repair func()) {
+	w, first := h.inForce.World, f.Nations[0]
+	var seats []int
+	for _, k := range f.Nations {
+		seats = append(seats, w.Net.Index(k))
+	}
+	switch f.Kind {
+	case plot.Outage:
+		w.Cut(slices.Collect(slices.Chunk(seats, 1))...)
+	case plot.Partition:
+		w.Cut(seats)
+	case plot.OneWayCut:
+		w.CutOneWay(seats[0], seats[1])
+	case plot.SlowLink:
+		w.Slow(seats[0], f.By)
+	case plot.PowerCut:
+		for _, k := range f.Nations {
+			h.computers[k].cut()
+		}
+		return func() { h.start(f.Nations...) }
+	case plot.WrongClock:
+		h.setClock(first, f.By)
+		return func() { h.setClock(first, 0) }
+	case plot.Restart:
+		for _, k := range f.Nations {
+			h.computers[k].restart()
+			h.pass(h.now().Add(plot.RestartEvery))
+		}
+	case plot.Replacement:
+		h.computers[first].replace()
+		h.working.Go(func() { h.people.Reload(h.ctx, first) })
+	case plot.LostArchive:
+		return h.loseArchiveFile(w.seats[seats[0]].disk.mem, w.Net.Digest)
+	}
+	return w.Heal
+}
+
+// start switches computers on. Readers reload the site of one honest nation among them.
+func (h *rehearsal) start(nations ...treaty.Nation) {
+	for _, k := range nations {
+		h.computers[k].start()
+	}
+	if k := nations[h.rng.IntN(len(nations))]; !h.plot.IsHostile(k) {
+		h.working.Go(func() { h.people.Reload(h.ctx, k) })
+	}
+}
+
+func (h *rehearsal) setClock(k treaty.Nation, wrongBy time.Duration) {
+	h.mu.Lock()
+	h.clockError[k] = wrongBy
+	h.mu.Unlock()
+	h.computers[k].restart()
+}
+
+// loseArchiveFile moves an archive's first file away. It returns nil if there is none.
+func (h *rehearsal) loseArchiveFile(disk *vfs.MemFS, accord treaty.Hash) (putBack func()) {
+	file := disk.PathJoin(archiveDir, accord.String(), "tile/entries/000.gz")
+	const coldStorage = "/cold-storage.gz"
+	if err := disk.Rename(file, coldStorage); err != nil {
+		h.say("nothing is archived yet")
+		return nil
+	}
+	return func() {
+		if err := vfs.Copy(disk, coldStorage, file); err != nil {
+			h.t.Error(err)
+		}
+	}
+}

@@ -1,0 +1,58 @@
+package sim
+
+import (
+	"math"
+	"runtime"
+	"strings"
+
+	"truceline/testnet/sim/internal/promise"
+)
+
+// heapSampleBytes is the sampling interval of the heap profile. It gives an error of about 0.3 MB a machine.
+const heapSampleBytes = 128 << 10
+
+// simulated are the packages whose memory stands for disks and cables.
+var simulated = []string{"github.com/cockroachdb/pebble/v2/vfs.", "github.com/marcopolo/simnet."}
+
+// usage returns the goroutines and the live heap of the process, without the simulated disks and cables.
+func usage() promise.Usage {
+	for range 3 { // pools survive one collection, and the profile lags by one
+		runtime.GC()
+	}
+	var records []runtime.MemProfileRecord
+	n, complete := runtime.MemProfile(nil, false)
+	for !complete {
+		records = make([]runtime.MemProfileRecord, n+100)
+		n, complete = runtime.MemProfile(records, false)
+	}
+	var live float64
+	for _, r := range records[:n] {
+		if !isSimulated(r.Stack()) {
+			size := float64(r.InUseBytes()) / float64(r.InUseObjects())
+			live += float64(r.InUseBytes()) / -math.Expm1(-size/heapSampleBytes) // divided by the chance of a sample
+		}
+	}
+	return promise.Usage{Goroutines: runtime.NumGoroutine(), HeapBytes: int64(live)}
+}
+
+func isSimulated(stack []uintptr) bool {
+	frames := runtime.CallersFrames(stack)
+	for more := true; more; {
+		var frame runtime.Frame
+		frame, more = frames.Next()
+		for _, prefix := range simulated {
+			if strings.HasPrefix(frame.Function, prefix) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// usageSince returns the growth since the process was idle, for each member of the accord in force.
+func (h *rehearsal) usageSince(idle promise.Usage) promise.Usage {
+	now, n := usage(), h.inForce.Net.N
+	return promise.Usage{
+		Goroutines: (now.Goroutines - idle.Goroutines) / n, HeapBytes: (now.HeapBytes - idle.HeapBytes) / int64(n),
+	}
+}
