@@ -33,7 +33,7 @@ import (
 // loss. It then held a certificate of h-1 with commits of q-1 peers. These share f+1 nations with any q peers, and so
 // an honest one, which has stored a certificate of h-2. If C is the highest certificate in q replies, h is therefore at
 // most C+2, and the mode ends once that height is certified. A hostile peer can withhold its reply, but cannot forge a
-// certificate.
+// certificate. An honest peer may have lost its disk too, so it replies only while it votes (see witnessMode).
 //
 // The check misses statements that reached only peers that are silent or have restarted. Most votes go to one peer, and
 // one every 5 s to all. With n = 3f+1 and f silent peers, the node waits for one of them.
@@ -127,7 +127,8 @@ func (n *Member) onceSigningAllowed(run func(context.Context) error) func(contex
 
 // peerReply is one peer's answer.
 type peerReply struct {
-	from treaty.Nation
+	from         treaty.Nation
+	inBackupMode bool // the peer has said so instead of answering
 	peermemory.Answer
 }
 
@@ -137,11 +138,18 @@ func (n *Member) checkInstances(ctx context.Context) error {
 		return n.allowSigning(ctx)
 	}
 	answers := map[treaty.Nation]peermemory.Answer{}
-	allowed := false    // whether this node may sign
-	target := uint64(0) // the height that ends backup mode
+	inBackupMode := map[treaty.Nation]bool{} // the peers whose latest reply said so
+	allowed := false                         // whether this node may sign
+	target := uint64(0)                      // the height that ends backup mode
 	for {
 		for _, a := range n.askAll(ctx, answers) {
-			answers[a.from] = a.Answer
+			if a.inBackupMode { // an earlier answer may have come from the stale disk
+				delete(answers, a.from)
+				inBackupMode[a.from] = true
+			} else {
+				answers[a.from] = a.Answer
+				delete(inBackupMode, a.from)
+			}
 		}
 		if ctx.Err() != nil {
 			return nil
@@ -161,17 +169,18 @@ func (n *Member) checkInstances(ctx context.Context) error {
 			return ErrElsewhere
 		case allowed:
 		case n.backup != nil:
-			if len(answers) < n.cfg.Net.Q {
-				break
-			}
 			if target == 0 { // set once, since this node has no part in later certificates
+				n.noteWitnesses(len(answers), n.cfg.Net.Q, inBackupMode)
+				if len(answers) < n.cfg.Net.Q {
+					break
+				}
 				for _, a := range answers {
 					target = max(target, a.Height+2)
 				}
 				n.log.Info("enough nations have answered", slog.Uint64("certified", target-2),
 					slog.Uint64("signing after", target))
 			}
-			if c := n.ledger.Certified(); c == nil || c.Height < target {
+			if n.certifiedHeight() < target {
 				break
 			}
 			return n.leaveBackup(ctx, answers)
@@ -185,6 +194,7 @@ func (n *Member) checkInstances(ctx context.Context) error {
 				return n.enterBackup(fmt.Sprintf("the ledger holds our record %d, but the last one on this disk is %d",
 					n.ownLast(), last))
 			}
+			n.noteWitnesses(len(answers), n.cfg.Net.Q-1, inBackupMode)
 			if len(answers) >= n.cfg.Net.Q-1 && reports[peermemory.OtherInstanceRecent] < honest {
 				for _, a := range answers {
 					n.startHeight.Store(max(n.startHeight.Load(), a.Height))
@@ -196,7 +206,7 @@ func (n *Member) checkInstances(ctx context.Context) error {
 			}
 		}
 		wait := peermemory.PollInterval
-		if !allowed && len(answers) < n.cfg.Net.Q {
+		if !allowed && len(answers)+len(inBackupMode) < n.cfg.Net.Q {
 			wait = 200 * time.Millisecond
 		}
 		select {
@@ -241,7 +251,8 @@ func (n *Member) askAll(ctx context.Context, before map[treaty.Nation]peermemory
 					n.violation(k, "bad recollection")
 				}
 			}
-			if err != nil {
+			a.inBackupMode = peermemory.PeerInBackupMode(err)
+			if err != nil && !a.inBackupMode {
 				a.from = ""
 			}
 			got <- a
@@ -263,11 +274,7 @@ func (n *Member) allowSigning(ctx context.Context) error {
 // behindSinceStart reports whether the ledger has yet to reach the certificates that peers showed at the start. A liar
 // cannot prolong that: the certificates are verified, and later ones do not count.
 func (n *Member) behindSinceStart() bool {
-	height := uint64(0)
-	if c := n.ledger.Certified(); c != nil {
-		height = c.Height
-	}
-	return height < n.startHeight.Load()
+	return n.certifiedHeight() < n.startHeight.Load()
 }
 
 // ownLast returns the sequence number of this nation's last record in the ledger.
@@ -337,12 +344,4 @@ func (n *Member) resetUnreadableVotes(b *pebble.Batch) error {
 		return err
 	}
 	return b.Delete(finalize.KeyCosign, nil)
-}
-
-func (n *Member) serveMemory(_ context.Context, from treaty.Nation, req []byte) ([]byte, error) {
-	reply, inBackupMode, err := n.memory.Reply(from, req, n.ledger.Certified())
-	if inBackupMode {
-		n.pipeline.Wake() // the caller needs new certificates
-	}
-	return reply, err
 }

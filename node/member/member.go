@@ -70,6 +70,8 @@ type Member struct {
 	newerInstanceRuns atomic.Bool               // peers report a newer instance with this nation's keys
 	elsewhereAt       atomic.Pointer[time.Time] // when peers last reported one
 
+	shortage atomic.Pointer[witnessShortage] // nil unless this node waits for replies before it may sign
+
 	fatal            chan error
 	storeFailure     *database.Failure
 	disk             diskLatency

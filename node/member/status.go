@@ -124,8 +124,13 @@ func (n *Member) problems(s *Status) (all []Problem) {
 	if err := n.ledger.Stalled(); err != nil {
 		add(LedgerStalled, "the ledger is stalled: "+err.Error())
 	}
+	shortage := n.shortage.Load()
 	if n.backup != nil {
-		add(BackupMode, "backup mode, nothing is signed: "+n.backup.Reason)
+		text := "backup mode, nothing is signed: " + n.backup.Reason
+		if shortage != nil {
+			text += "; " + shortage.String()
+		}
+		add(BackupMode, text)
 	}
 	if n.newerInstanceRuns.Load() {
 		add(KeyElsewhere, "this nation is seen elsewhere: another node with these keys was started; stop it")
@@ -149,6 +154,8 @@ func (n *Member) problems(s *Status) (all []Problem) {
 	}
 	if s.Margin < 0 {
 		add(NoQuorum, "too few nations are connected for anything to become final")
+	} else if n.backup == nil && shortage != nil && len(shortage.inBackupMode) > 0 {
+		add(NoQuorum, "nothing is signed until other nations confirm that this disk is current: "+shortage.String())
 	}
 	if s.Leader == "" {
 		add(NoLeader, "Raft has no leader")

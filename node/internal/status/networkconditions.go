@@ -37,8 +37,8 @@ func finalityStalled(since, now time.Time) *alert.Condition {
 // remedies maps each kind of problem to advice for the operator.
 var remedies = map[member.ProblemKind]string{
 	member.LedgerStalled: "the node recovers automatically; if it does not within minutes, check its log",
-	member.BackupMode: "nothing: backup mode ends once enough other nations have finalized a later checkpoint " +
-		"(docs/operators/recovery.md#restore)",
+	member.BackupMode: "nothing: backup mode ends once a quorum of other nations has finalized a later checkpoint; " +
+		"if too many are down or in backup mode, see docs/operators/recovery.md#restore",
 	member.KeyElsewhere: "find out who started it, and never run a copy of a node's folder; " +
 		"if it was not you, the keys are stolen: tell the other guarantors",
 	member.KeysAway:    "restart the key agent, unlock it, or check its token; the node then resumes automatically",
@@ -51,7 +51,8 @@ var remedies = map[member.ProblemKind]string{
 		"a new member fetches them from the other nations",
 	member.HistoryMissing: "wait; if the range does not shrink, ask a nation to put its archive online, " +
 		"or copy its files into yours",
-	member.NoQuorum: "bring back the nations that are not connected",
+	member.NoQuorum: "bring back the nations that are not connected; " +
+		"if too many are in backup mode, see docs/operators/recovery.md#restore",
 	"index":         "restart the node; if that does not help, truceline node fsck",
 	member.NoLeader: "nothing: the nations choose another within seconds; if not, check the connections",
 }

@@ -103,7 +103,7 @@ func (m *Memory) RememberRecord(r *treaty.Record) {
 	}
 }
 
-// Mode is the state of the caller. Except for Starting, it is the last byte of a request.
+// Mode is the state of a node. Except for Starting, the caller's is the last byte of a request.
 type Mode byte
 
 // The modes.
@@ -189,15 +189,24 @@ func Request(id Instance, token uint64, mode Mode) []byte {
 	return req
 }
 
-// Reply answers a request, and reports whether the caller is in backup mode. last is the last certificate, or nil.
-func (m *Memory) Reply(from treaty.Nation, req []byte, last *treaty.Certificate) (_ []byte, backup bool, _ error) {
+// modeOf checks the form of a request, and returns the caller's mode.
+func modeOf(req []byte) (Mode, error) {
 	const plain = len(Instance{}) + 8
 	mode := Starting
 	if len(req) == plain+1 {
 		mode = Mode(req[plain])
 	}
 	if len(req) != plain && mode != Backup && mode != Signing {
-		return nil, false, fmt.Errorf("%w: an instance and a token have %d bytes", treaty.ErrMalformed, plain)
+		return 0, fmt.Errorf("%w: an instance and a token have %d bytes", treaty.ErrMalformed, plain)
+	}
+	return mode, nil
+}
+
+// Reply answers a request, and reports whether the caller is in backup mode. last is the last certificate, or nil.
+func (m *Memory) Reply(from treaty.Nation, req []byte, last *treaty.Certificate) (_ []byte, backup bool, _ error) {
+	mode, err := modeOf(req)
+	if err != nil {
+		return nil, false, err
 	}
 	now, id, token := time.Now(), Instance(req[:len(Instance{})]), binary.BigEndian.Uint64(req[len(Instance{}):])
 	r := reply{Others: m.noteInstance(from, id, token, now), Token: m.token(now)}

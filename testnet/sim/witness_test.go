@@ -1,0 +1,91 @@
+package sim
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"truceline/node"
+)
+
+// startFromBackup starts nations that are down as `node run --from-backup` does.
+func (w *World) startFromBackup(is ...int) {
+	w.t.Helper()
+	for _, i := range is {
+		w.seats[i].change = func(c *node.Config) { c.FromBackup = true }
+		w.Start(i)
+	}
+}
+
+// Two of six nations are in backup mode, and each reaches only three of the four that vote. Would catch a node that
+// takes the other's reply for the fourth, although that nation may have lost the certificates that matter.
+func TestRestoredNodesDoNotVouchForEachOther(t *testing.T) {
+	t.Parallel()
+	each(t, func(t *testing.T, seed uint64) {
+		w := New(t, Options{Seed: seed, Nations: 6, Timing: realTiming})
+		w.StartAll()
+		w.Ready()
+		leader := w.Leader()
+		restored, hidden := []int{(leader + 3) % 6, (leader + 4) % 6}, (leader+5)%6
+		w.Stop(restored...)
+		for _, i := range restored {
+			w.CutOneWay(i, hidden)
+			w.CutOneWay(hidden, i)
+		}
+		w.startFromBackup(restored...)
+		height := w.seats[leader].node.Network().Node.Height
+		for range 10 {
+			w.SubmitFinal(leader, "the others go on", time.Minute)
+			time.Sleep(time.Second)
+		}
+		for k, i := range restored {
+			if len(w.seats[i].done) > 0 {
+				t.Fatalf("%s has left backup mode on the replies of three voting nations", w.seats[i].nation)
+			}
+			if got := w.seats[i].node.Network().Node.Height; got < height+6 {
+				t.Errorf("%s has only come from height %d to %d: this tests nothing", w.seats[i].nation, height, got)
+			}
+			want := "3 of the 4 nations needed have replied; in backup mode: " + string(w.seats[restored[1-k]].nation)
+			if p := w.problem(i); !strings.Contains(p, want) {
+				t.Errorf("the status of %s says %q, want %q", w.seats[i].nation, p, want)
+			}
+		}
+		w.Heal()
+		for _, i := range restored {
+			w.again(i, 2*time.Minute)
+		}
+		w.SubmitFinal(restored[0], "I may sign again", time.Minute)
+		w.End()
+	})
+}
+
+// Would catch a node that starts to sign on the word of a peer in backup mode, one that waits without saying why, and a
+// network that does not recover by itself once a quorum of intact nodes runs.
+func TestStartBesideRestoredNode(t *testing.T) {
+	t.Parallel()
+	each(t, func(t *testing.T, seed uint64) {
+		w := New(t, Options{Seed: seed})
+		w.StartAll()
+		w.Ready()
+		w.Stop(all(4)...)
+		w.Start(0, 1)
+		w.startFromBackup(2)
+		time.Sleep(15 * time.Second)
+		want := "1 of the 2 nations needed have replied; in backup mode: " + string(w.seats[2].nation)
+		if p := w.problem(0); !strings.Contains(p, want) {
+			t.Errorf("the status says %q, want %q", p, want)
+		}
+		for _, p := range w.seats[0].node.Status().Peers {
+			if p.Violations > 0 {
+				t.Errorf("%s is blamed for %q", p.Nation, p.LastViolation)
+			}
+		}
+		w.Start(3)
+		w.again(2, time.Minute)
+		w.SubmitFinal(2, "I may sign again", time.Minute)
+		if p := w.problem(0); p != "" {
+			t.Errorf("the status still says %q", p)
+		}
+		w.End()
+	})
+}
