@@ -199,7 +199,7 @@ func (w *World) convictions(ch testnet.Chain) map[treaty.Nation][]treaty.Misbeha
 	return out
 }
 
-// Close stops everything without checking.
+// Close stops everything. It checks only the votes that were signed.
 func (w *World) Close() {
 	w.closed = true
 	if w.unload != nil {
@@ -209,6 +209,9 @@ func (w *World) Close() {
 		w.Stop(i)
 	}
 	w.wire.sim.Close()
+	for _, v := range w.votes.takeViolations() {
+		w.t.Errorf("VIOLATION: %s", v)
+	}
 }
 
 // machine is the tally as the ledger drives it.

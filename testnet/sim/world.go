@@ -80,6 +80,7 @@ type World struct {
 	keys     map[treaty.Nation]treatytest.Keys
 	seats    []*seat
 	log      *journal
+	votes    *voteAudit
 	playing  sync.WaitGroup                               // sensors
 	deafen   func(i int, items []feed.Timed) []feed.Timed // what of its reports a nation's sensors make; nil: all
 
@@ -142,6 +143,7 @@ func New(t testing.TB, o Options) *World {
 	} else {
 		w.found()
 	}
+	w.votes = newVoteAudit(w.Net)
 	for i, k := range w.Net.Nations() {
 		s := &seat{i: i, nation: k}
 		newFS := vfs.NewCrashableMem
@@ -238,6 +240,7 @@ func (w *World) config(s *seat) (node.Config, error) {
 		s.change(&cfg)
 		s.change = nil
 	}
+	w.votes.watch(&cfg, s.isDark)
 	return cfg, nil
 }
 

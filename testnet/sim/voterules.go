@@ -1,0 +1,113 @@
+package sim
+
+import (
+	"errors"
+	"slices"
+
+	"truceline/treaty"
+)
+
+// heightVotes holds the distinct votes and wishes of the honest nations at one height, and checks new ones against R1
+// to R4. It shares no code with package finality.
+type heightVotes struct {
+	votes  []signedVote
+	wishes []signedWish
+}
+
+type signedVote struct {
+	by         treaty.Nation
+	step       treaty.Step
+	round      uint64
+	checkpoint treaty.Checkpoint
+}
+
+type signedWish struct {
+	by    treaty.Nation
+	round uint64
+	lock  int64 // the round of its prepare certificate, or noLock
+}
+
+const noLock = -1
+
+var (
+	errSecondVote    = errors.New("R1: a second checkpoint in one round")
+	errNotPrepared   = errors.New("R2: no prepare certificate")
+	errBelowWish     = errors.New("R3: a vote below the round of an earlier wish")
+	errLockHidden    = errors.New("R3: a wish does not carry the lock of a commit")
+	errNoWishesAllow = errors.New("R4: no quorum of wishes allows the checkpoint")
+)
+
+// addVote records a vote, and returns the rule that it breaks. Any vote may be repeated.
+func (h *heightVotes) addVote(k treaty.Nation, vote treaty.Vote, quorum, unwatched int) error {
+	v := signedVote{k, vote.Step, vote.Round, vote.Checkpoint}
+	if slices.Contains(h.votes, v) {
+		return nil
+	}
+	second := slices.ContainsFunc(h.votes, func(o signedVote) bool {
+		return o.by == k && o.step == v.step && o.round == v.round
+	})
+	h.votes = append(h.votes, v)
+	if second {
+		return errSecondVote
+	}
+	for _, w := range h.wishes {
+		// A node may crash between storing a commit and signing it. It sends the commit later, which is safe because its
+		// wishes have carried the lock.
+		if w.by == k && w.round > v.round && (v.step == treaty.StepPrepare || w.lock < int64(v.round)) {
+			return errBelowWish
+		}
+	}
+	switch {
+	case v.step == treaty.StepCommit && h.count(treaty.StepPrepare, v.round, v.checkpoint)+unwatched < quorum:
+		return errNotPrepared
+	case v.step == treaty.StepPrepare && v.round > 0 && !h.wishesAllow(v, quorum-unwatched):
+		return errNoWishesAllow
+	}
+	return nil
+}
+
+// addWish records a wish, and returns the rule that it breaks.
+func (h *heightVotes) addWish(k treaty.Nation, wish treaty.Wish) error {
+	w := signedWish{k, wish.Round, noLock}
+	if wish.Prepared != nil {
+		w.lock = int64(wish.Prepared.Round)
+	}
+	if slices.Contains(h.wishes, w) {
+		return nil
+	}
+	h.wishes = append(h.wishes, w)
+	for _, v := range h.votes {
+		if v.by == k && v.step == treaty.StepCommit && v.round < w.round && w.lock < int64(v.round) {
+			return errLockHidden
+		}
+	}
+	return nil
+}
+
+// count returns how many honest nations have cast a vote.
+func (h *heightVotes) count(step treaty.Step, round uint64, c treaty.Checkpoint) (n int) {
+	for _, v := range h.votes {
+		if v.step == step && v.round == round && v.checkpoint == c {
+			n++
+		}
+	}
+	return n
+}
+
+// wishesAllow reports whether the needed number of honest nations have wished for the round of a prepare, with no lock
+// above the checkpoint's highest prepare certificate.
+func (h *heightVotes) wishesAllow(prepare signedVote, needed int) bool {
+	highest := int64(noLock)
+	for r := range prepare.round {
+		if h.count(treaty.StepPrepare, r, prepare.checkpoint) >= needed {
+			highest = int64(r)
+		}
+	}
+	wishers := map[treaty.Nation]bool{}
+	for _, w := range h.wishes {
+		if w.round == prepare.round && w.lock <= highest {
+			wishers[w.by] = true
+		}
+	}
+	return len(wishers) >= needed
+}
