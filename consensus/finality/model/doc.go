@@ -26,4 +26,6 @@
 //
 // Two values of one height count as a conflict even if one ledger is a prefix of the other. Tests check that weakened
 // rules (type Rules) do lead to a conflict.
+//
+// DiskModel applies the same rules to nations that can lose their disks. It adds backup mode and saved entries.
 package model

@@ -129,56 +129,18 @@ func (m *Model) Search() (res Result) {
 		return res.Conflict == ""
 	}, &res)
 	if path != nil {
-		res.Run = m.replay(path)
+		res.Run = m.graph().replay(path)
 	}
 	return res
 }
 
 // walk shows each canonical state once, until it is told to stop, and then returns the states that led there, last
 // first.
-func (m *Model) walk(show func(s *State, depth int) bool, res *Result) []State {
-	type node struct {
-		state State
-		from  int32
-	}
-	nodes := []node{{m.canonical(State{}), -1}}
-	seen := map[State]struct{}{nodes[0].state: {}}
-	depth, end := 0, 1
-	for at := 0; at < len(nodes); at++ {
-		if at == end {
-			depth, end = depth+1, len(nodes)
-		}
-		s := nodes[at].state
-		res.States = at + 1
-		if !show(&s, depth) {
-			var path []State
-			for k := at; k >= 0; k = int(nodes[k].from) {
-				path = append(path, nodes[k].state)
-			}
-			return path
-		}
-		for _, t := range m.Steps(s) {
-			res.Steps++
-			next := m.canonical(m.Take(s, t))
-			if _, have := seen[next]; !have {
-				seen[next] = struct{}{}
-				nodes = append(nodes, node{next, int32(at)})
-			}
-		}
-	}
-	return nil
+func (m *Model) walk(show func(s *State, depth int) bool, res *Result) (path []State) {
+	path, res.States, res.Steps = m.graph().walk(show)
+	return path
 }
 
-// replay finds one run of named nations and values through canonical states, last first.
-func (m *Model) replay(path []State) (run []Step) {
-	s := State{}
-	for k := len(path) - 2; k >= 0; k-- {
-		for _, t := range m.Steps(s) {
-			if next := m.Take(s, t); m.canonical(next) == path[k] {
-				run, s = append(run, t), next
-				break
-			}
-		}
-	}
-	return run
+func (m *Model) graph() graph[State, Step] {
+	return graph[State, Step]{steps: m.Steps, take: m.Take, canonical: m.canonical}
 }

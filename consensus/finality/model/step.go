@@ -63,25 +63,37 @@ func (m *Model) Steps(s State) (out []Step) {
 
 // Allows reports whether the rules let a nation take a step.
 func (m *Model) Allows(s *State, t Step) bool {
+	return (m.Order == Free || m.place(t) >= s.phase) && m.consistent(s, t) && m.supported(s, t)
+}
+
+// consistent reports whether a step agrees with its nation's own earlier statements. It reads no other nation's.
+func (m *Model) consistent(s *State, t Step) bool {
 	i, h, r := t.Nation, t.Height, t.Round
-	switch {
-	case m.Order != Free && m.place(t) < s.phase,
-		s.get(i, settled(h)) != 0, // it has gone on
-		h > 0 && s.get(i, settled(h-1)) == 0,
-		t.Kind == Wish && r < m.voted(s, i, h),
-		(t.Kind == Prepare || t.Kind == Commit) && r < m.round(s, i, h): // a wish or vote promised not to
-		return false
+	if s.get(i, settled(h)) != 0 || h > 0 && s.get(i, settled(h-1)) == 0 {
+		return false // the nation is at another height
 	}
 	switch t.Kind {
 	case Wish:
-		return r > 0 && s.get(i, wished(h, r)) == 0 && m.mayShow(s, t)
+		return r > 0 && r >= m.voted(s, i, h) && s.get(i, wished(h, r)) == 0 && m.mayShow(s, t)
 	case Prepare:
-		return !m.Rules.NoPrepareRound && m.mayVote(s.get(i, prepared(h, r)), t.Value) &&
-			m.justified(s, h, r, t.Value) != nil
+		return r >= m.round(s, i, h) && m.mayVote(s.get(i, prepared(h, r)), t.Value)
 	case Commit:
-		return m.mayVote(s.get(i, committed(h, r)), t.Value) && m.commits(s, t)
+		return r >= m.round(s, i, h) && m.mayVote(s.get(i, committed(h, r)), t.Value)
 	}
-	return m.count(s, committed(h, r), t.Value)+m.liars >= m.quorum
+	return true
+}
+
+// supported reports whether the quorum that a step needs exists among the statements of all nations.
+func (m *Model) supported(s *State, t Step) bool {
+	switch t.Kind {
+	case Wish:
+		return true
+	case Prepare:
+		return !m.Rules.NoPrepareRound && m.justified(s, t.Height, t.Round, t.Value) != nil
+	case Commit:
+		return m.commits(s, t)
+	}
+	return m.count(s, committed(t.Height, t.Round), t.Value)+m.liars >= m.quorum
 }
 
 func (m *Model) mayVote(was uint8, v Value) bool {
