@@ -89,3 +89,28 @@ func TestStartBesideRestoredNode(t *testing.T) {
 		w.End()
 	})
 }
+
+// All nations are restored, and their operators vouch for one disk after another. Would catch a network that needs more
+// than a quorum of them to do so.
+func TestQuorumVouchesForAllRestored(t *testing.T) {
+	t.Parallel()
+	each(t, func(t *testing.T, seed uint64) {
+		w := New(t, Options{Seed: seed})
+		w.StartAll()
+		w.Ready()
+		w.Stop(all(4)...)
+		w.startFromBackup(all(4)...)
+		for i := range 3 {
+			time.Sleep(10 * time.Second)
+			if p := w.problem(3); !strings.Contains(p, "0 of the 3 nations needed have replied; in backup mode: ") {
+				t.Errorf("after %d operators have vouched, the status says %q", i, p)
+			}
+			w.Stop(i)
+			w.seats[i].change = func(c *node.Config) { c.VoteAnyway = true }
+			w.Start(i)
+		}
+		w.again(3, time.Minute)
+		w.SubmitFinal(3, "I may sign again", time.Minute)
+		w.End()
+	})
+}
