@@ -51,8 +51,8 @@ func (h *heightVotes) addVote(k treaty.Nation, vote treaty.Vote, quorum, unwatch
 		return errSecondVote
 	}
 	for _, w := range h.wishes {
-		// A node may crash between storing a commit and signing it. It sends the commit later, which is safe because its
-		// wishes have carried the lock.
+		// A node may crash between storing a commit and signing it. It sends the commit later, which is safe because
+		// its wishes have carried the lock.
 		if w.by == k && w.round > v.round && (v.step == treaty.StepPrepare || w.lock < int64(v.round)) {
 			return errBelowWish
 		}
