@@ -88,6 +88,7 @@ type Machine struct {
 
 	cosigs         map[uint64]map[treaty.Nation]*treaty.Cosignature // by size
 	ownCosignature *treaty.Cosignature                              // our latest
+	unanswered     unansweredCosignature
 	// q of size cosigned, if we have seen them since the start
 	latestCosigned []*treaty.Cosignature
 	// the latest size whose cosignatures come to us, to be passed on
@@ -182,6 +183,9 @@ func (m *Machine) Deadline() (time.Duration, bool) {
 	d := m.deadline
 	if m.resendAt != 0 && (d == 0 || m.resendAt < d) {
 		d = m.resendAt
+	}
+	if u := &m.unanswered; u.oldest != nil && (d == 0 || u.repeatAt < d) {
+		d = u.repeatAt
 	}
 	return d, d != 0
 }

@@ -97,16 +97,12 @@ func (m *Machine) wishBelow() {
 // repeatLost repeats what may have been lost: streams break, peers restart.
 func (m *Machine) repeatLost() {
 	m.resendAt = m.now + m.cfg.Timeout/2
-	if m.ownCosignature != nil && m.ownCosignature.Size > m.cosigned {
-		m.sayAll(Say{Cosignature: m.ownCosignature})
-	}
 	if m.deadline == 0 {
-		switch {
-		case m.leftBehind() && m.pending == nil: // the answer to our last question may have been lost
+		if m.leftBehind() && m.pending == nil { // the answer to our last question may have been lost
 			s := treaty.Status{Height: m.state.Height, Frontier: m.cfg.View.Frontier(), Certified: m.certified()}
 			m.sayAll(Say{Status: &s})
-		case m.ownCosignature == nil || m.ownCosignature.Size <= m.cosigned:
-			m.resendAt = 0 // nothing to do and nothing owed
+		} else {
+			m.resendAt = 0
 		}
 		return
 	}

@@ -20,6 +20,7 @@ func (m *Machine) Tick(now time.Duration) []Effect {
 	if m.deadline != 0 && now >= m.deadline && m.pending == nil && !m.Muted() {
 		m.giveUp()
 	}
+	m.repeatCosignature()
 	if m.resendAt != 0 && now >= m.resendAt {
 		m.repeatLost()
 	}
@@ -123,8 +124,10 @@ func (m *Machine) Settled(now time.Duration, c *treaty.Certificate, mine *treaty
 		}
 	}
 	if mine != nil {
-		m.ownCosignature = mine
-		m.resendAt = m.now + m.cfg.Timeout/2
+		m.noteOwnCosignature(mine)
+		if m.unanswered.overdue {
+			to = ""
+		}
 		if to != m.cfg.Self {
 			m.say(Say{To: to, Cosignature: mine})
 		}
@@ -141,8 +144,7 @@ func (m *Machine) CosignedLate(now time.Duration, mine *treaty.Cosignature) []Ef
 	if m.last == nil || mine.Size != m.last.Checkpoint.Size {
 		return nil
 	}
-	m.ownCosignature = mine
-	m.resendAt = m.now + m.cfg.Timeout/2
+	m.noteOwnCosignature(mine)
 	m.sayAll(Say{Cosignature: mine})
 	m.onCosignature(mine)
 	return m.takeEffects()
@@ -178,13 +180,18 @@ func (m *Machine) onStatus(from treaty.Nation, s treaty.Status) {
 	}
 }
 
+// mayHelp limits the rate of answers to a nation that is behind. It counts an answer if it returns true.
+func (m *Machine) mayHelp(to treaty.Nation) bool {
+	if at, ok := m.lastHelped[to]; ok && m.now-at < m.cfg.Timeout/4 {
+		return false
+	}
+	m.lastHelped[to] = m.now
+	return true
+}
+
 // sendCertificate sends our certificate to a nation that still works on a height we have settled.
 func (m *Machine) sendCertificate(from treaty.Nation) {
-	if at, ok := m.lastHelped[from]; ok && m.now-at < m.cfg.Timeout/4 {
-		return
-	}
-	m.lastHelped[from] = m.now
-	if m.last == nil {
+	if !m.mayHelp(from) || m.last == nil {
 		return
 	}
 	m.say(Say{To: from, Certificate: m.last})

@@ -230,13 +230,18 @@ func (m *Machine) Late(now time.Duration, from treaty.Nation, size uint64) []Eff
 
 // onLateCosignature helps a nation that repeats its cosignature, because it lacks ours.
 func (m *Machine) onLateCosignature(from treaty.Nation, size uint64) {
-	if from == m.cfg.Self || m.ownCosignature == nil || m.ownCosignature.Size > m.cosigned {
+	if from == m.cfg.Self || m.ownCosignature == nil {
 		return
 	}
-	if m.lateCosignature[from] == size {
+	repeated := size <= m.lateCosignature[from]
+	m.lateCosignature[from] = max(m.lateCosignature[from], size)
+	switch {
+	case !repeated:
+	case m.ownCosignature.Size <= m.cosigned:
 		m.sendCertificate(from)
+	case len(m.latestCosigned) > 0 && m.mayHelp(from): // a collector can keep this node one height behind for ever
+		m.say(Say{To: from, Cosigned: m.latestCosigned})
 	}
-	m.lateCosignature[from] = size
 }
 
 // tryCosigned hands out q cosignatures of a size this node has certified.
@@ -255,6 +260,7 @@ func (m *Machine) tryCosigned(size uint64) {
 		return
 	}
 	m.cosigned, m.latestCosigned = size, list
+	m.updateUnanswered()
 	if size == m.collects {
 		m.sayAll(Say{Cosigned: list})
 	}
@@ -268,10 +274,7 @@ func (m *Machine) Cosigned() uint64 { return m.cosigned }
 // RestoreCosigned tells the machine, at its start, how far the stored cosigned checkpoint goes.
 func (m *Machine) RestoreCosigned(size uint64, mine *treaty.Cosignature) {
 	m.cosigned = max(m.cosigned, size)
-	m.ownCosignature = mine
-	if mine != nil && mine.Size > m.cosigned {
-		m.resendAt = m.now + m.cfg.Timeout/2
-	}
+	m.noteOwnCosignature(mine)
 }
 
 func (m *Machine) forgetOld() {
