@@ -6,7 +6,6 @@
 package pool
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"sync"
@@ -40,7 +39,9 @@ type Pool struct {
 	nations   []treaty.Nation
 	byID      map[treaty.Hash]*treaty.Record
 	firstTurn int // the queue with which the next entry begins
-	added     chan struct{}
+	// arrivals counts the records that were added, and batchEnd is its value when Pack began the present batch.
+	arrivals, batchEnd uint64
+	added              chan struct{}
 }
 
 // authorQueue is one author's queue; Pool.mu guards it.
@@ -53,8 +54,9 @@ type authorQueue struct {
 }
 
 type heldRecord struct {
-	r  *treaty.Record
-	at time.Time
+	r      *treaty.Record
+	at     time.Time
+	serial uint64 // Pool.arrivals after its arrival
 }
 
 // New returns an empty Pool for the members of a network.
@@ -93,7 +95,8 @@ func (p *Pool) Add(r *treaty.Record, now time.Time) (bool, error) {
 	if r.Seq != l.applied+1 && (r.Seq > l.applied+MaxPerNation || l.bytes+len(r.Raw()) > MaxBytesPerNation) {
 		return false, fmt.Errorf("%s, record %d: %w", r.Nation, r.Seq, ErrFull)
 	}
-	l.held[r.Seq] = heldRecord{r, now}
+	p.arrivals++
+	l.held[r.Seq] = heldRecord{r, now, p.arrivals}
 	l.bytes += len(r.Raw())
 	p.byID[r.ID] = r
 	p.signal()
@@ -166,76 +169,8 @@ func (p *Pool) Repropose() {
 	for _, l := range p.queues {
 		l.proposed = l.applied
 	}
+	p.batchEnd = p.arrivals
 	p.signal()
-}
-
-// Pack returns the next Raft entry, or nil if no record is ready. It serves the queues round-robin and each in
-// sequence, so a flooding nation delays only itself. An entry exceeds packSize only if it holds a single record.
-func (p *Pool) Pack() []byte {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	var entry []byte
-	for took := true; took; {
-		took = false
-		for i := range p.nations {
-			l := p.queues[p.nations[(p.firstTurn+i)%len(p.nations)]]
-			h, ok := l.held[l.proposed+1]
-			if !ok {
-				continue
-			}
-			raw := h.r.Raw()
-			if entry != nil && len(entry)+len(raw)+binary.MaxVarintLen32 > packSize {
-				continue // a smaller one of another nation may fit
-			}
-			if entry == nil {
-				entry = append(entry, entryVersion)
-			}
-			entry = append(binary.AppendUvarint(entry, uint64(len(raw))), raw...)
-			l.proposed++
-			took = true
-		}
-	}
-	p.firstTurn = (p.firstTurn + 1) % len(p.nations)
-	return entry
-}
-
-// OnlySeals reports whether all records that Pack would take are seals, and too few to fill half an entry.
-func (p *Pool) OnlySeals() bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	size := 0
-	for _, l := range p.queues {
-		for seq := l.proposed + 1; l.held[seq].r != nil; seq++ {
-			r := l.held[seq].r
-			size += len(r.Raw())
-			if r.Seal == nil || size >= packSize/2 {
-				return false
-			}
-		}
-	}
-	return true
-}
-
-// entryVersion is the first byte of a Raft entry.
-const entryVersion = 1
-
-// SplitEntry splits a Raft entry into its length-prefixed records, without parsing them. It checks all lengths, because
-// the leader may be hostile.
-func SplitEntry(b []byte) ([][]byte, error) {
-	if len(b) > MaxEntry || len(b) == 0 || b[0] != entryVersion {
-		return nil, fmt.Errorf("%w: entry of %d bytes", treaty.ErrMalformed, len(b))
-	}
-	b = b[1:]
-	var raws [][]byte
-	for len(b) > 0 {
-		n, k := binary.Uvarint(b)
-		if k <= 0 || n == 0 || n > treaty.MaxRecord || n > uint64(len(b)-k) {
-			return nil, fmt.Errorf("%w: entry: length of record %d", treaty.ErrMalformed, len(raws))
-		}
-		raws = append(raws, b[k:k+int(n)])
-		b = b[k+int(n):]
-	}
-	return raws, nil
 }
 
 // Overdue returns a record that is next in its author's sequence and has waited longer than limit, or nil. If the
@@ -281,6 +216,26 @@ func (p *Pool) NextRecords() (next []NextRecord) {
 		}
 	}
 	return next
+}
+
+// Orderable returns, in the order of the roster, the sequence number up to which each author's records are applied or
+// held without a gap. Held records count only up to the author's Share, so that a flood makes no leader look slow.
+func (p *Pool) Orderable() []uint64 {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	seqs := make([]uint64, len(p.nations))
+	for i, n := range p.nations {
+		l := p.queues[n]
+		seqs[i] = l.applied
+		for room := Share; room > 0; seqs[i]++ {
+			h, ok := l.held[seqs[i]+1]
+			if !ok {
+				break
+			}
+			room -= len(h.r.Raw())
+		}
+	}
+	return seqs
 }
 
 // After returns an author's waiting records with numbers above seq, in order, up to the first gap.

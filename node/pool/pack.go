@@ -1,0 +1,146 @@
+package pool
+
+import (
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"slices"
+
+	"truceline/treaty"
+)
+
+// Pack returns the next Raft entry, or nil if no record is ready. An entry exceeds packSize only if it holds a single
+// record.
+//
+// Records are packed in batches, first come, first served: a batch is everything that has arrived when the previous
+// batch is exhausted. Within a batch they go by their signed time, so that ledger time passes no seal that is waiting.
+// The order of arrival would not ensure that, because after an outage each author's backlog arrives in one piece. An
+// author that backdates its records gains a place only within their batch.
+//
+// An author over its Share is in no batch. It gets one turn in each round, and so delays only itself.
+func (p *Pool) Pack() []byte { return p.PackWithout(nil) }
+
+// PackWithout is like Pack, but stops at an author's first record for which omit returns true. omit may be nil, and
+// must not call the pool. Hostile leaders use it in exercises.
+func (p *Pool) PackWithout(omit func(*treaty.Record) bool) []byte {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	e := packer{omit: omit}
+	var batched, flooded []*cursor
+	for i := range p.nations {
+		switch c := (&cursor{queue: p.queues[p.nations[(p.firstTurn+i)%len(p.nations)]]}); {
+		case !e.load(c):
+		case c.queue.bytes > Share:
+			flooded = append(flooded, c)
+		default:
+			batched = append(batched, c)
+		}
+	}
+	p.firstTurn = (p.firstTurn + 1) % len(p.nations)
+	for len(batched)+len(flooded) > 0 {
+		for range len(batched) {
+			i := earliest(batched, p.batchEnd)
+			if i < 0 && !e.full {
+				p.batchEnd = p.arrivals
+				i = earliest(batched, p.batchEnd)
+			}
+			if i < 0 { // the rest of the batch goes into the next entry
+				batched = nil
+				break
+			}
+			if !e.take(batched[i]) {
+				batched = slices.Delete(batched, i, i+1)
+			}
+		}
+		flooded = slices.DeleteFunc(flooded, func(c *cursor) bool { return !e.take(c) })
+	}
+	return e.entry
+}
+
+// packer builds one Raft entry.
+type packer struct {
+	omit  func(*treaty.Record) bool
+	entry []byte
+	full  bool // a record of the batch did not fit
+}
+
+// cursor is an author's queue with its next record to propose.
+type cursor struct {
+	queue *authorQueue
+	next  heldRecord
+}
+
+// load reads an author's next record, and reports whether it has one.
+func (e *packer) load(c *cursor) bool {
+	c.next = c.queue.held[c.queue.proposed+1]
+	return c.next.r != nil && (e.omit == nil || !e.omit(c.next.r))
+}
+
+// take appends an author's next record if it fits, and reports whether the author may add another.
+func (e *packer) take(c *cursor) bool {
+	raw := c.next.r.Raw()
+	if e.entry == nil {
+		e.entry = []byte{entryVersion}
+	} else if len(e.entry)+len(raw)+binary.MaxVarintLen32 > packSize {
+		e.full = e.full || c.queue.bytes <= Share
+		return false // a smaller record of another nation may fit
+	}
+	e.entry = append(binary.AppendUvarint(e.entry, uint64(len(raw))), raw...)
+	c.queue.proposed++
+	return e.load(c)
+}
+
+// earliest returns the index of the cursor with the first record of the batch that ends at batchEnd, or -1.
+func earliest(cursors []*cursor, batchEnd uint64) int {
+	first := -1
+	for i, c := range cursors {
+		if c.next.serial <= batchEnd && (first < 0 || c.next.before(cursors[first].next)) {
+			first = i
+		}
+	}
+	return first
+}
+
+// before orders records by their signed time, and then by their arrival.
+func (h heldRecord) before(o heldRecord) bool {
+	return cmp.Or(cmp.Compare(h.r.Time, o.r.Time), h.at.Compare(o.at)) < 0
+}
+
+// OnlySeals reports whether all records that Pack would take are seals, and too few to fill half an entry.
+func (p *Pool) OnlySeals() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	size := 0
+	for _, l := range p.queues {
+		for seq := l.proposed + 1; l.held[seq].r != nil; seq++ {
+			r := l.held[seq].r
+			size += len(r.Raw())
+			if r.Seal == nil || size >= packSize/2 {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// entryVersion is the first byte of a Raft entry.
+const entryVersion = 1
+
+// SplitEntry splits a Raft entry into its length-prefixed records, without parsing them. It checks all lengths, because
+// the leader may be hostile.
+func SplitEntry(b []byte) ([][]byte, error) {
+	if len(b) > MaxEntry || len(b) == 0 || b[0] != entryVersion {
+		return nil, fmt.Errorf("%w: entry of %d bytes", treaty.ErrMalformed, len(b))
+	}
+	b = b[1:]
+	var raws [][]byte
+	for len(b) > 0 {
+		n, k := binary.Uvarint(b)
+		if k <= 0 || n == 0 || n > treaty.MaxRecord || n > uint64(len(b)-k) {
+			return nil, fmt.Errorf("%w: entry: length of record %d", treaty.ErrMalformed, len(raws))
+		}
+		raws = append(raws, b[k:k+int(n)])
+		b = b[k+int(n):]
+	}
+	return raws, nil
+}
