@@ -14,6 +14,8 @@ import (
 type leaf struct {
 	entry []byte
 	id    treaty.Hash
+	// author is set for the records of a layer, and empty for derived entries.
+	author treaty.Nation
 }
 
 // mark is a tally state kept until finality has reached it.
@@ -38,6 +40,8 @@ type layer struct {
 	hashes segment[tlog.Hash] // by stored hash index
 	ids    map[treaty.Hash]uint64
 	bytes  uint64
+	// records counts the leaves by author.
+	records map[treaty.Nation]uint64
 
 	// bounds are the sizes reached at the end of each Raft entry that changed the size, rising, and times what the
 	// machine's clock said there. A zero root has not been asked for yet; once set it never changes.
@@ -55,7 +59,9 @@ type layer struct {
 
 // newLayer starts a layer at a size. r gives the stored hashes below it.
 func newLayer(cfg *Config, m Machine, size uint64, r tlog.HashReader) (*layer, error) {
-	t := &layer{cfg: cfg, machine: m, ids: map[treaty.Hash]uint64{}, lastMark: size}
+	t := &layer{
+		cfg: cfg, machine: m, ids: map[treaty.Hash]uint64{}, records: map[treaty.Nation]uint64{}, lastMark: size,
+	}
 	if err := t.rebase(size, r); err != nil {
 		return nil, err
 	}
@@ -143,6 +149,8 @@ func (t *layer) apply(r *treaty.Record, out []Leaf) (_ []Leaf, taken bool, err e
 	if err := t.push(r.Raw(), r.ID); err != nil {
 		return out, true, err
 	}
+	t.leaves.items[len(t.leaves.items)-1].author = r.Nation
+	t.records[r.Nation]++
 	for _, d := range derived {
 		out = append(out, Leaf{Index: t.end(), Entry: d})
 		if err := t.push(d, treaty.HashOf(d)); err != nil {
@@ -244,6 +252,9 @@ func (t *layer) trim(size uint64) error {
 	for i := t.leaves.base; i < size; i++ {
 		lf := t.leaves.at(i)
 		t.bytes -= uint64(len(lf.entry))
+		if lf.author != "" {
+			t.records[lf.author]--
+		}
 		if t.ids[lf.id] == i { // a later leaf with the same bytes keeps its place
 			delete(t.ids, lf.id)
 		}

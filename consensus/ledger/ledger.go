@@ -247,6 +247,14 @@ func (l *Ledger) With(fn func(live Machine, finalSize uint64)) {
 	fn(l.tentative.machine, l.finalSize)
 }
 
+// WithUncertified is like With, and also passes the number of each nation's records above the last certificate. fn
+// must neither change nor keep the map.
+func (l *Ledger) WithUncertified(fn func(live Machine, finalSize uint64, records map[treaty.Nation]uint64)) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	fn(l.tentative.machine, l.finalSize, l.tentative.records)
+}
+
 // Crowded says that nothing should be ordered before the next certificate: half of what Apply takes without one is
 // there, or it takes nothing more.
 func (l *Ledger) Crowded() bool {

@@ -21,7 +21,7 @@ type Config struct {
 	Nations []treaty.Nation
 	Self    treaty.Nation
 	F, Q    int
-	// Record is how long a record may wait under one leader, and Finality how long finality may stand still.
+	// Under one leader, a record may wait for Record to be ordered, and for Finality to become FINAL.
 	Record, Finality time.Duration
 	// Silence is how long a leader may say nothing; one that nobody is connected to, a quarter of it.
 	Silence time.Duration
@@ -42,6 +42,8 @@ type Look struct {
 	Final     uint64
 	Unsettled bool
 	Idle      bool
+	// Backlog is the time since the last moment up to which every record that this node could order is FINAL.
+	Backlog time.Duration
 	// Silent is for how long nothing was heard of the leader, and Gone says that there is no connection to it.
 	Silent time.Duration
 	Gone   bool
@@ -126,6 +128,7 @@ type Machine struct {
 	waited time.Duration // for how long it has, under this leader
 	final  uint64        // the final size when it was looked at last
 	stuck  time.Duration // for how long it has stood still, under this leader
+	behind time.Duration // the part of Look.Backlog that has passed under this leader
 	moved  bool          // something became FINAL in this view, or nothing waited
 	barren int           // views in a row in which nothing did
 
@@ -169,6 +172,9 @@ func (m *Machine) News(k treaty.Nation, view uint64) bool { return view > m.hear
 
 // Led is for how long this view has lasted here.
 func (m *Machine) Led() time.Duration { return m.now - m.since }
+
+// Backlog returns the part of the last Look.Backlog that is charged to the present leader.
+func (m *Machine) Backlog() time.Duration { return m.behind }
 
 // Wanting are the nations that want a later view than the present one.
 func (m *Machine) Wanting() (ks []treaty.Nation) {
@@ -256,7 +262,7 @@ func (m *Machine) enter(view uint64) Effect {
 		why = Joined
 	}
 	m.view, m.since, m.moved = view, m.now, false
-	m.oldest, m.waited, m.stuck = treaty.Hash{}, 0, 0
+	m.oldest, m.waited, m.stuck, m.behind = treaty.Hash{}, 0, 0, 0
 	m.signed = max(m.signed, view)
 	return Effect{Enter: &Entry{view, m.Leader(), why, m.proofOf(view)}}
 }
@@ -288,6 +294,7 @@ func (m *Machine) count(passed time.Duration, l Look) {
 	if l.Cut || l.Behind {
 		passed = 0
 	}
+	m.behind = min(m.behind+passed, l.Backlog)
 	m.moved = m.moved || l.Idle || l.Final > m.final
 	if m.stuck += passed; l.Final != m.final || !l.Unsettled {
 		m.final, m.stuck = l.Final, 0
@@ -317,7 +324,7 @@ func (m *Machine) reason(l Look) Reason {
 		return TwoOrders
 	case !l.Oldest.IsZero() && m.waited >= m.patience(m.cfg.Record):
 		return RecordLeftOut
-	case m.stuck >= m.patience(m.cfg.Finality):
+	case max(m.stuck, m.behind) >= m.patience(m.cfg.Finality):
 		return NoProgress
 	case led >= m.cfg.Tenure || l.Spent:
 		return TenureOver

@@ -36,7 +36,8 @@ type Kind string
 
 // The kinds of condition.
 const (
-	Finality      Kind = "finality" // records are pending, but none becomes FINAL
+	Finality      Kind = "finality"    // records are pending, but none becomes FINAL
+	LeaderSlow    Kind = "leader-slow" // records have waited too long to become FINAL under one leader
 	NoMargin      Kind = "no-margin"
 	Away          Kind = "nations-away"
 	Dropped       Kind = "nation-dropped"
@@ -105,6 +106,6 @@ func Kinds() []Kind {
 		Takeover, Leaving, AccordEnded, Consultation, Breach, BreachUndone, Withdrawing, OtherProblem,
 		LedgerStalled, BackupMode, KeyElsewhere, KeysAway, KeysSlow, DiskSlow, SearchSlow, NoticesAway, NoQuorum,
 		NoLeader, Index, JudgeFailed, TooDense, OverLimit, EvidenceLost, EvidenceCopy, KeysGone, NextUnconnected,
-		EarlierStalled, DiskFilling, Inquiry, InquiryDue, Archive, HistoryMissing,
+		EarlierStalled, DiskFilling, Inquiry, InquiryDue, Archive, HistoryMissing, LeaderSlow,
 	}
 }

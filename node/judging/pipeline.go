@@ -91,6 +91,8 @@ type Config struct {
 	BackupNodeWaits func() bool
 	// Behind reports whether the ledger lacks entries that were final when this node started; nil means never.
 	Behind func() bool
+	// Waited returns the value for treaty.Seal.Waited. It may be nil.
+	Waited func() treaty.Time
 	// LastSeal is the record id of this nation's latest seal, ordered or still on its way; zero for none.
 	LastSeal   treaty.Hash
 	Registerer prometheus.Registerer

@@ -74,7 +74,7 @@ type Config struct {
 	// RoundTimeouts, and at least 20 s. It scales with the rounds because no leader can be faster than they are, and
 	// replacing the leader would only add delay.
 	Inclusion time.Duration
-	// This node requests another Raft leader if a record stays unordered for Complain, or finality stalls for Progress.
+	// This node requests another Raft leader if a record is not ordered within Complain, or not FINAL within Progress.
 	// Complain defaults to half of Inclusion, and Progress to three times Complain.
 	Complain, Progress time.Duration
 	// Tenure is the time after which leadership rotates. The default is 10 min.

@@ -77,6 +77,7 @@ type Member struct {
 	disk             diskLatency
 	keys             keyMonitor
 	progress         progress
+	backlog          backlogMeasure
 	rollbacks        chan string           // reasons for a rollback
 	contradicted     chan finalize.Fetched // certified entries that contradict the applied ones
 	discardLog       atomic.Bool           // the next rollback also wipes the Raft log
@@ -224,6 +225,7 @@ func (n *Member) Run(ctx context.Context, stopped func() error) error {
 	start("relay", func(ctx context.Context) error { return n.relay.Run(ctx, n.leader) })
 	start("backfill", n.backfill)
 	start("maintenance", n.maintain)
+	start("backlog", n.measureBacklog)
 	start("order", n.runOrder)
 	select {
 	case <-ctx.Done():

@@ -201,6 +201,7 @@ func (n *Member) openPacemaker() (err error) {
 	n.pacemaker, err = pacemaker.New(pacemaker.Config{
 		Net: n.cfg.Net, Nation: n.cfg.Nation, Signer: n.signer, Stable: n.logs, Pool: n.pool, Ledger: n.ledger,
 		Raft: func() *raftnet.Group { return n.group }, Lags: n.final.Lags, Connected: n.mesh.Connected,
+		Backlog:   n.backlogAge,
 		Send:      func(to treaty.Nation, msg []byte) { n.send(to, peer.Votes, msg) },
 		Violation: n.violation, DiskSlowsLeader: n.diskSlowsLeader, BackupMode: n.backup != nil, Entered: func() {
 			n.requestRollback("a view begins")
@@ -242,7 +243,7 @@ func (n *Member) openPipeline() error {
 		}, Fetch: n.fetchBatch, BackupNodeWaits: n.memory.BackupNodeWaits, Sealed: n.cfg.Sealed,
 		LastSeal: lastSeal, Review: n.cfg.Review, ClosedBeside: n.cfg.ClosedBeside, Beside: n.cfg.Beside,
 		HandedOver: n.cfg.HandedOver, Ask: n.fetchByDigest, Stagger: n.cfg.Stagger, Registerer: n.cfg.Registry,
-		Log: n.log, Behind: n.behindSinceStart,
+		Log: n.log, Behind: n.behindSinceStart, Waited: n.waited,
 	}, sealer)
 	return err
 }

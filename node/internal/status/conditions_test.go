@@ -259,3 +259,15 @@ func TestBarragePagesOnce(t *testing.T) {
 		t.Errorf("pages at %v, want %v", pages, want)
 	}
 }
+
+// Would catch a slow leader for which the operator is told to check the node's own disk.
+func TestSlowLeaderIsNamed(t *testing.T) {
+	now := time.Now()
+	s := Status{Lead: Leader{Slow: "BEL", SlowSince: now.Add(-20 * time.Second)}}
+	s.Network.Node.Margin, s.Network.Node.TentativeSize = 1, 2*maxBehind
+	all := Conditions(&s, now)
+	if len(all) == 0 || all[0].Kind != alert.LeaderSlow || all[0].About != "BEL" ||
+		slices.ContainsFunc(all, func(c alert.Condition) bool { return c.Kind == alert.Behind }) {
+		t.Errorf("%+v", all)
+	}
+}

@@ -90,7 +90,18 @@ func (c *conditions) finality() {
 			"bring back the nations that are not connected",
 			"no margin: one more nation lost, and nothing becomes FINAL")
 	}
-	if v.Margin >= 0 && v.TentativeSize > v.CosignedSize+maxBehind {
+	switch lead := &c.s.Lead; {
+	case v.Margin < 0: // no leader can help
+	case lead.Slow != "":
+		c.add(alert.Condition{
+			Kind: alert.LeaderSlow, Class: alert.Fault, About: string(lead.Slow), Since: lead.SlowSince,
+			After: stalledAfter,
+			What: fmt.Sprintf("records have waited %s to become FINAL under the Raft leader %s",
+				c.now.Sub(lead.SlowSince).Round(time.Second), lead.Slow),
+			Do: "the nations replace the leader by themselves; tell the other guarantors if one leader is named " +
+				"again and again, and check this node's links and disk if all are",
+		})
+	case v.TentativeSize > v.CosignedSize+maxBehind:
 		c.fault(alert.Behind, time.Time{},
 			"check this node's disk and clock; it is catching up, or finality has stalled",
 			"%d entries wait to become FINAL", v.TentativeSize-v.CosignedSize)

@@ -108,6 +108,10 @@ type Leader struct {
 	Deposed treaty.Nation `json:"deposed,omitempty"`
 	About   string        `json:"deposed_about,omitempty"`
 	At      time.Time     `json:"deposed_at,omitzero"`
+	// Slow is the last leader under which the backlog grew old, and SlowSince is the time since which records have
+	// waited to become FINAL. Both are zero while the backlog is young.
+	Slow      treaty.Nation `json:"slow,omitempty"`
+	SlowSince time.Time     `json:"slow_since,omitzero"`
 }
 
 // Review is an assessment that awaits the duty officer's decision.

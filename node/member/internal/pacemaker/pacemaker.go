@@ -58,6 +58,8 @@ type Config struct {
 	// Lags reports whether this node lacks certified entries.
 	Lags      func() bool
 	Connected func() []treaty.Nation
+	// Backlog returns view.Look.Backlog.
+	Backlog func() time.Duration
 	// Send sends to one nation, or to all when to is empty.
 	Send      func(to treaty.Nation, msg []byte)
 	Violation func(from treaty.Nation, reason string)
@@ -95,6 +97,10 @@ type Status struct {
 	Deposed treaty.Nation `json:"deposed,omitempty"`
 	About   string        `json:"deposed_about,omitempty"`
 	At      time.Time     `json:"deposed_at,omitzero"`
+	// Slow is the last leader under which the backlog grew old, and SlowSince is the time since which records have
+	// waited to become FINAL. Both are zero while the backlog is young.
+	Slow      treaty.Nation `json:"slow,omitempty"`
+	SlowSince time.Time     `json:"slow_since,omitzero"`
 }
 
 const (
@@ -274,6 +280,7 @@ func (p *Pacemaker) observe() (l view.Look) {
 	l.Gone = now.Sub(p.connectedAt[leader]) > p.cfg.Silence/8
 	l.Cut = len(up)+1 < p.cfg.Net.Q
 	l.Behind = p.cfg.Lags() || group.CommitIndex() > group.AppliedIndex()+maxUnapplied
+	l.Backlog = p.cfg.Backlog()
 	l.Final = p.cfg.Ledger.FinalSize()
 	l.Unsettled = p.cfg.Ledger.Frontier().Size > l.Final
 	heads := p.cfg.Pool.NextRecords()
@@ -360,4 +367,11 @@ func (p *Pacemaker) updateStatus() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.status.Tenure, p.status.Complaining = led, p.machine.Wanting()
+	// Half the leader's time, so that the alarm precedes the view change.
+	switch age, old := p.cfg.Backlog(), p.cfg.Finality/2; {
+	case age < old:
+		p.status.Slow, p.status.SlowSince = "", time.Time{}
+	case p.machine.Backlog() >= old:
+		p.status.Slow, p.status.SlowSince = p.machine.Leader(), time.Now().Add(-age)
+	}
 }

@@ -46,3 +46,15 @@ func LastSeq(l *ledger.Ledger, nation treaty.Nation) (seq uint64) {
 	Read(l, func(s *tally.State) { seq = s.LastSeq(nation) })
 	return seq
 }
+
+// CertifiedSeqs returns the sequence number of each nation's last certified record, and the certified size.
+func CertifiedSeqs(l *ledger.Ledger, nations []treaty.Nation) (seqs []uint64, size uint64) {
+	seqs = make([]uint64, len(nations))
+	l.WithUncertified(func(live ledger.Machine, finalSize uint64, records map[treaty.Nation]uint64) {
+		size = finalSize
+		for i, k := range nations {
+			seqs[i] = live.(machine).LastSeq(k) - records[k] // the tally accepts no gaps
+		}
+	})
+	return seqs, size
+}
