@@ -209,7 +209,8 @@ func (p Policy) Heartbeat() time.Duration { return time.Duration(p.HeartbeatNs) 
 
 // SealWait is how long after a window's end a nation that listens, and whose seal of it is not ordered, is waited for
 // before the window is revealed without it: 30 s. It is longer than a leader can leave a record out unpunished (20 s,
-// the inclusion deadline), and leaves most of the deadline to attest.
+// the inclusion deadline), and leaves most of the deadline to attest. Before rules 4 it is measured in ledger time,
+// which jumps when a backlog is ordered; see Seal.Waited.
 func (p Policy) SealWait() time.Duration { return max(p.Grace(), p.Deadline()/4) }
 
 // SealAhead is how far beyond ledger time the window of a seal may end: ledger time may be a heartbeat old when nothing

@@ -110,10 +110,17 @@ type Seal struct {
 	Prev Hash `cbor:"4,keyasint" json:"prev"`
 	// Root is Batch.Root; set exactly where there are detections and the accord's rules ask for it (Policy.Rules).
 	Root Hash `cbor:"5,keyasint,omitzero" json:"root,omitzero"`
+	// Waited, under rules 4, is the ledger time until which the author has waited for other nations' seals: it saw a
+	// FINAL ledger time of at least Waited minus Policy.SealWait, and every record that it held a SealWait later is
+	// FINAL. It is at most the author's FINAL ledger time, and 0 if the author has not run for long enough.
+	Waited Time `cbor:"6,keyasint,omitempty" json:"waited,omitempty"`
 }
 
 // Check bounds a seal.
 func (s *Seal) Check() error {
+	if s.Waited < 0 {
+		return fmt.Errorf("%w: seal: waited is negative", ErrMalformed)
+	}
 	if s.Count > MaxDetections {
 		return fmt.Errorf("%w: seal of %d detections, at most %d", ErrTooLarge, s.Count, MaxDetections)
 	}

@@ -15,10 +15,12 @@ import (
 const (
 	// NewestRules is the newest set of rules that this program reads. It reads all before it too; 0 is that of accords
 	// that name none.
-	NewestRules = 3
+	NewestRules = 4
 	// DefaultRules is the set that new accords name. A released set never changes: two versions of the program would
 	// count one ledger differently.
 	DefaultRules = 3
+	// frozenRules is the newest set that no longer changes. Only exercises accept a later one.
+	frozenRules = 3
 )
 
 // SealsHaveRoots reports whether a seal commits to a tree over its detections, so that one can be opened without the
@@ -81,6 +83,9 @@ func (p Policy) NarrowsNotices() bool { return p.Rules >= 3 }
 // AllowsInquiries reports whether the accord can have inquiries (inquiry.go).
 func (p Policy) AllowsInquiries() bool { return p.Rules >= 3 }
 
+// SealsReportWait reports whether windows time out by the nations' Seal.Waited, and not by ledger time.
+func (p Policy) SealsReportWait() bool { return p.Rules >= 4 }
+
 // NearestDetection returns a detection as the rules can say it.
 func (p Policy) NearestDetection(d Detection) Detection {
 	if d.NotFiring && !p.JudgesSightings() { // without the mark a weapon's class would mean fire
@@ -135,6 +140,9 @@ func (r *Record) CheckRules(p Policy) error {
 	if r.Seal != nil && r.Seal.Root.IsZero() != (r.Seal.Count == 0 || !p.SealsHaveRoots()) {
 		return fmt.Errorf("%w: seal: a root, or none, against the accord's rules", ErrMalformed)
 	}
+	if r.Seal != nil && r.Seal.Waited != 0 && !p.SealsReportWait() {
+		return fmt.Errorf("%w: seal: waited needs rules 4", ErrMalformed)
+	}
 	if r.Remark != nil && r.Remark.Withdraws != nil && !p.WithdrawsVerdicts() {
 		return fmt.Errorf("%w: remark: this accord's rules know no withdrawal of a verdict", ErrMalformed)
 	}
@@ -174,7 +182,13 @@ var ErrUnknownRules = errors.New("unknown rules")
 
 // CheckRules reports whether this program knows the accord's rules. Without them nobody may run a node, sign, support
 // or found anything under it.
-func (a *Accord) CheckRules() error { return checkRules(a.Policy.Rules) }
+func (a *Accord) CheckRules() error {
+	if set := a.Policy.Rules; set > frozenRules && set <= NewestRules && !a.Exercise {
+		return fmt.Errorf("%w: rules %d may still change, so this version of truceline accepts them only in exercises: "+
+			"use rules %d, or upgrade", ErrUnknownRules, set, frozenRules)
+	}
+	return checkRules(a.Policy.Rules)
+}
 
 func checkRules(set uint32) error {
 	if set <= NewestRules {

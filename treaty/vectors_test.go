@@ -256,6 +256,7 @@ func vectors(t testing.TB) []vector {
 		{"record-seal-root", "record-seal", record(1, &treaty.Seal{Window: batch.Window, Digest: batch.Digest(), Count: 9, Root: batch.Root()})},
 		{"opening-public", "opening", treaty.Encode(must(batch.Open(0, false)))},
 		{"opening-whole", "opening", treaty.Encode(must(batch.Open(8, true)))},
+		{"record-seal-waited", "record-seal", record(2, &treaty.Seal{Window: batch.Window + 1, Waited: at})},
 		{"record-seal-empty", "record-seal", record(2, &treaty.Seal{Window: batch.Window + 1})},
 		{"record-incident", "record-incident", record(3, &treaty.Incident{Time: at, Position: there, Class: treaty.ClassMortar, Cites: fullCites(), Amends: h("incident before")})},
 		{"record-attestation", "record-attestation", record(4, &treaty.Attestation{Incident: h("incident"), Assessment: fullAssessment(), Reviewed: true})},

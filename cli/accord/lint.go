@@ -35,7 +35,7 @@ func accordLint(c *ucli.Context) error {
 		return err
 	}
 	found, rules, courses, triggers := []lint.Problem{}, []ruleWords{}, []lint.Course{}, []triggerWords{}
-	exposures := []lint.Exposure{}
+	exposures, notes := []lint.Exposure{}, []lint.Note{}
 	var where *landAnswer // none while the file cannot be read
 	var before *beforeAnswer
 	a, err := treaty.ParseAccordTerms(b, document.Includes(file))
@@ -54,7 +54,7 @@ func accordLint(c *ucli.Context) error {
 		}
 	} else {
 		found, courses = append(found, lint.Rules(a)...), lint.Courses(a)
-		exposures = lint.Exposures(a)
+		exposures, notes = lint.Exposures(a), lint.Notes(a)
 		if where, err = answerLand(c, a); err != nil {
 			return err
 		}
@@ -78,7 +78,7 @@ func accordLint(c *ucli.Context) error {
 	if c.Bool("json") {
 		v := map[string]any{
 			"file": file, "ok": errs == 0, "problems": found, "rules": rules, "lines": courses,
-			"triggers": triggers, "land": where, "watchers": exposures,
+			"triggers": triggers, "land": where, "watchers": exposures, "notes": notes,
 		}
 		if before != nil {
 			v["before"] = before
@@ -98,6 +98,9 @@ func accordLint(c *ucli.Context) error {
 		}
 		sayBefore(c, before)
 		sayExposures(c, exposures, "")
+		for _, n := range notes {
+			term.Printf(c, "Note: %s.\n", n.Text)
+		}
 		sayLint(c, file, rules, triggers, found, errs)
 	}
 	if errs > 0 {

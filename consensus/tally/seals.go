@@ -8,6 +8,10 @@ import "truceline/treaty"
 // it knows that one of its seals was rejected loses that one alone.
 func (s *State) takeSeal(i int, r *treaty.Record, before, now treaty.Time) (rejected string) {
 	n, b, p := &s.nations[i], r.Seal, &s.net.Accord.Policy
+	if waited := min(b.Waited, now); waited > n.waited { // no nation can have seen a later FINAL time than now
+		replaceTime(s.waited, n.waited, waited)
+		n.waited = waited
+	}
 	named := n.lastOrderedSeal
 	n.lastOrderedSeal = r.ID
 	if !n.lastSeal.IsZero() && b.Window <= n.lastWindow {
@@ -46,15 +50,28 @@ func (s *State) takeSeal(i int, r *treaty.Record, before, now treaty.Time) (reje
 //
 // A nation is listening as long as ledger time has not passed its last seal by a heartbeat and SealWait: who sends
 // nothing for so long is not waited for. A window that is closed stays closed, also when such a nation comes back.
+//
+// Under rules 4 both timeouts use waitedUntil instead of ledger time.
 func (s *State) closeWindows(now treaty.Time) {
 	p := &s.net.Accord.Policy
 	closed := s.firstWindowOpenAt(now.Add(-p.Grace()))
+	waited := s.waitedUntil(now)
 	for i := range s.nations {
-		if s.listens(i, now) {
+		if s.listens(i, waited) {
 			closed = min(closed, s.nations[i].lastWindow+1)
 		}
 	}
-	s.closedBefore = max(s.closedBefore, closed, s.firstWindowOpenAt(now.Add(-p.SealWait())))
+	s.closedBefore = max(s.closedBefore, closed, s.firstWindowOpenAt(waited.Add(-p.SealWait())))
+}
+
+// waitedUntil returns the time by which missing seals time out. Ledger time jumps when a backlog is ordered, and would
+// pass the seals that are ordered last. Under rules 4 a majority must therefore report that it has really waited, and
+// holds no older record.
+func (s *State) waitedUntil(now treaty.Time) treaty.Time {
+	if !s.net.Accord.Policy.SealsReportWait() {
+		return now
+	}
+	return lowerMedian(s.waited)
 }
 
 func (s *State) listens(i int, now treaty.Time) bool {

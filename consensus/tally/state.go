@@ -30,6 +30,7 @@ type State struct {
 	net            *treaty.Network
 	nations        []nation      // in roster order
 	times          []treaty.Time // the nations' latest times, sorted
+	waited         []treaty.Time // the nations' latest Seal.Waited, sorted
 	incidentsTaken uint64
 	seals          map[treaty.Hash]*seal
 	closedBefore   treaty.Window  // every window below it is closed for everybody (closeWindows)
@@ -53,6 +54,7 @@ type State struct {
 type nation struct {
 	lastSeq         uint64
 	lastTime        treaty.Time
+	waited          treaty.Time // its highest Seal.Waited; 0 before rules 4
 	lastSeal        treaty.Hash // zero: none yet
 	lastWindow      treaty.Window
 	lastOrderedSeal treaty.Hash  // its last seal in the ledger, with or without effect
@@ -92,12 +94,12 @@ func New(net *treaty.Network) *State {
 // index rebuilds everything that follows from the nations' entries.
 func (s *State) index() {
 	s.incidents = map[treaty.Hash]*incident{}
-	s.open, s.closing, s.times = nil, nil, nil
+	s.open, s.closing, s.times, s.waited = nil, nil, nil, nil
 	var all []*incident
 	for i := range s.nations {
 		n := &s.nations[i]
 		n.proposals, n.cited = 0, 0
-		s.times = append(s.times, n.lastTime)
+		s.times, s.waited = append(s.times, n.lastTime), append(s.waited, n.waited)
 		for _, k := range n.cases {
 			for _, c := range k.Incidents {
 				c.inCase = k
@@ -109,6 +111,7 @@ func (s *State) index() {
 		}
 	}
 	sortTimes(s.times)
+	sortTimes(s.waited)
 	sortIncidents(all)
 	for _, c := range all {
 		s.incidents[c.ID] = c

@@ -59,6 +59,8 @@ type nationWire struct {
 	Notices []filing `cbor:"12,keyasint,omitempty"`
 	// Remarks is absent before rules 2.
 	Remarks uint32 `cbor:"13,keyasint,omitempty"`
+	// Waited is absent before rules 4.
+	Waited treaty.Time `cbor:"14,keyasint,omitempty"`
 }
 
 const (
@@ -117,6 +119,7 @@ func (s *State) Encode() []byte {
 			Breaches: breaches,
 			Cases:    n.cases, Contradictions: n.contradictions, Last: n.lastContradiction,
 			Misbehaviour: n.misbehaviour, Named: n.lastOrderedSeal, Notices: n.notices, Remarks: n.remarks,
+			Waited: n.waited,
 		})
 	}
 	return treaty.Encode(w)
@@ -194,6 +197,10 @@ func Decode(net *treaty.Network, b []byte) (*State, error) {
 			lastSeq: m.Seq, lastTime: m.Time, lastSeal: m.LastSeal, lastWindow: m.LastWindow, cases: m.Cases,
 			contradictions: m.Contradictions, lastContradiction: m.Last,
 			misbehaviour: m.Misbehaviour, lastOrderedSeal: m.Named, notices: m.Notices, remarks: m.Remarks,
+			waited: m.Waited,
+		}
+		if m.Waited < 0 || m.Waited > maxTime || m.Waited > 0 && !net.Accord.Policy.SealsReportWait() {
+			return nil, fmt.Errorf("%w: tally state: waiting time of nation %d", treaty.ErrMalformed, i)
 		}
 		if m.Remarks > treaty.MaxRemarks || m.Remarks > 0 && !net.Accord.Policy.LimitsRemarks() {
 			return nil, fmt.Errorf("%w: tally state: remarks of nation %d", treaty.ErrMalformed, i)

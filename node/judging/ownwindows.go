@@ -60,7 +60,7 @@ func (w *ownWindows) mustSeal() bool { return !w.clockAhead && w.due() }
 
 // untilDue is the real time until the next window may be sealed.
 func (w *ownWindows) untilDue() time.Duration {
-	if w.clockAhead {
+	if w.clockAhead || w.sealer.Limited(w.cfg.Clock()) && !w.due() {
 		return 100 * time.Millisecond
 	}
 	return w.cfg.Until(w.sealer.Next(w.cfg.Clock()))
@@ -70,6 +70,7 @@ func (w *ownWindows) untilDue() time.Duration {
 // seal is kept, synced, before it leaves (author.publish).
 func (w *ownWindows) seal(ctx context.Context) error {
 	w.clockAhead = false
+	w.limitWindows()
 	for w.due() {
 		if ahead, err := w.clockTooFarAhead(ctx); ahead || err != nil {
 			return err
@@ -84,6 +85,9 @@ func (w *ownWindows) seal(ctx context.Context) error {
 			if _, err := w.cfg.Store.PutOwn(&closed.Batch); err != nil {
 				return fmt.Errorf("keep the batch of window %d: %w", closed.Seal.Window, err)
 			}
+		}
+		if w.cfg.Waited != nil && w.cfg.Net.Accord.Policy.SealsReportWait() {
+			closed.Seal.Waited = w.cfg.Waited()
 		}
 		r, err := w.cfg.Submit(ctx, &closed.Seal)
 		if err != nil {
@@ -112,6 +116,19 @@ func (w *ownWindows) seal(ctx context.Context) error {
 	return nil
 }
 
+// limitWindows keeps this nation, under rules 4, from signing a seal that the tally could reject as ahead of ledger
+// time. After an outage a leader could otherwise void a witness's backlog by ordering it first. The windows that wait
+// do not time out meanwhile, because finality has not passed them. Under older rules they would.
+func (w *ownWindows) limitWindows() {
+	policy := &w.cfg.Net.Accord.Policy
+	if !policy.SealsReportWait() {
+		return
+	}
+	if final := w.cfg.Ledger.FinalLedgerTime(); final > 0 {
+		w.sealer.Limit(treaty.WindowOf(final.Add(policy.SealAhead()), policy.Window()) - 1)
+	}
+}
+
 // clockTooFarAhead reports whether this nation's clock is so far ahead of ledger time that the tally would refuse its
 // seal. A window is sealed once, so one that is sealed by a wrong clock keeps this nation from sealing until that time
 // has come. Where everybody was away it is ledger time that is behind: it moves on as soon as a majority has said what
@@ -121,7 +138,10 @@ func (w *ownWindows) clockTooFarAhead(ctx context.Context) (bool, error) {
 	if now != w.ledgerTime || w.ledgerMovedAt.IsZero() {
 		w.ledgerTime, w.ledgerMovedAt = now, time.Now()
 	}
-	if now == 0 || w.cfg.Clock() <= now.Add(policy.SealAhead()) || time.Since(w.ledgerMovedAt) > 3*policy.Heartbeat() {
+	clock := w.cfg.Clock()
+	excess, stood := clock.Sub(now.Add(policy.SealAhead())), time.Since(w.ledgerMovedAt)
+	// If ledger time has stood still for as long as the excess, the clock was right when it last moved.
+	if now == 0 || excess <= 0 || stood > 3*policy.Heartbeat() || stood >= w.cfg.Until(clock.Add(excess)) {
 		return false, nil
 	}
 	w.clockAhead = true

@@ -3,6 +3,7 @@ package seal
 import (
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 
 	"truceline/treaty"
@@ -45,6 +46,7 @@ type Sealer struct {
 	pending    []item          // by window, not falling
 	asked      []treaty.Window // windows that other nations have sealed and this one has not, ascending
 	unrevealed bool
+	limit      treaty.Window // see Limit
 }
 
 // item is a detection that waits for its window to end.
@@ -67,7 +69,7 @@ func New(cfg Config) (*Sealer, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	return &Sealer{cfg: cfg, last: cfg.Last}, nil
+	return &Sealer{cfg: cfg, last: cfg.Last, limit: math.MaxUint64}, nil
 }
 
 // Closed is one window's seal, and its batch when there were detections.
@@ -118,6 +120,15 @@ func (s *Sealer) CloseFor(k treaty.Window) {
 // Unrevealed sets whether a sealed measurement, or anything else, waits for ledger time. While it does, every window is
 // sealed, because ledger time must advance before a batch may be revealed.
 func (s *Sealer) Unrevealed(yes bool) { s.unrevealed = yes }
+
+// Limit sets the last window that may be sealed. Later windows keep their detections until the limit is raised.
+func (s *Sealer) Limit(last treaty.Window) { s.limit = last }
+
+// Limited reports whether a window has ended that lies beyond the limit. Next may then return a time in the past.
+func (s *Sealer) Limited(now treaty.Time) bool {
+	current := treaty.WindowOf(now, s.cfg.Policy.Window())
+	return current > 0 && current-1 > s.limit
+}
 
 // Pending is the number of detections that wait to be sealed.
 func (s *Sealer) Pending() int { return len(s.pending) }
@@ -170,7 +181,7 @@ func (s *Sealer) next(now treaty.Time) (k treaty.Window, ok bool) {
 		return 0, false
 	}
 	s.right(max(current, s.last+1))
-	ended := current - 1 // the latest window that has ended
+	ended := min(current-1, s.limit) // the latest window that has ended and may be sealed
 	if ended <= s.last {
 		return 0, false
 	}

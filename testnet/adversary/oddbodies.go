@@ -78,6 +78,7 @@ func (o *oddBodies) plausible(now treaty.Time) treaty.Body {
 	if o.rng.IntN(2) == 0 {
 		seal.Count, seal.Digest, seal.Root = 1, o.anyID(), oneOf(o.rng, o.anyID(), treaty.Hash{})
 	}
+	seal.Waited = oneOf(o.rng, 0, 0, 0, now, math.MaxInt64)
 	harm := treaty.Harm{Numbers: treaty.HarmNumbers{Hurt: new(uint32(3))}, Source: treaty.HarmSources[0]}
 	coverage := treaty.Coverage{
 		Day: treaty.DayOf(now.Add(-3 * treaty.CoverageDay)), Class: treaty.ClassMortar,
