@@ -153,6 +153,9 @@ func NewHost(c HostConfig) (host.Host, error) {
 		libp2p.SwarmOpts(swarm.WithDialRanker(rankTCPFirst)),
 		libp2p.WithDialTimeout(dialTimeout),
 		libp2p.UserAgent(agentName + "/" + Version()),
+		// After 100 failed dials libp2p would refuse 99 in 100 more, and so prolong every long outage by minutes.
+		libp2p.UDPBlackHoleSuccessCounter(nil),
+		libp2p.IPv6BlackHoleSuccessCounter(nil),
 		libp2p.DisableRelay(),
 		libp2p.Ping(false),
 		libp2p.DisableMetrics(),

@@ -28,6 +28,8 @@ const (
 	pingEvery   = 20 * time.Second
 	// deadPings is the number of consecutive unanswered pings after which a connection is closed.
 	deadPings = 3
+	// longOutage is the number of failed dials from which the backoff lasts for seconds.
+	longOutage = 5
 )
 
 // link holds the connection state and queues of one peer.
@@ -40,6 +42,7 @@ type link struct {
 	in     map[Class]*inbound
 	calls  chan struct{} // a semaphore for outgoing calls
 	served chan struct{} // a semaphore for incoming calls
+	redial chan struct{} // signals that an outage may be over
 
 	mu          sync.Mutex
 	changed     chan struct{} // closed and replaced when up changes
@@ -54,6 +57,7 @@ func newLink(m *Mesh, n treaty.Nation) *link {
 	l := &link{
 		m: m, nation: n, id: m.roster.id[n], queues: map[Class]*queue{}, in: map[Class]*inbound{},
 		calls: make(chan struct{}, maxCalls), served: make(chan struct{}, 2*maxCalls), changed: make(chan struct{}),
+		redial: make(chan struct{}, 1),
 	}
 	l.status = PeerStatus{Nation: n, Peer: l.id.String()}
 	for _, c := range Classes {
@@ -134,9 +138,17 @@ func (l *link) await() bool {
 func (l *link) keepConnected() {
 	ctx := l.m.ctx
 	l.m.cfg.Host.Peerstore().AddAddrs(l.id, l.addrs, peerstore.PermanentAddrTTL)
-	failed, missed := 0, 0
+	failed, missed, wasUp := 0, 0, false
 	for ctx.Err() == nil {
 		up, changed := l.state()
+		if up && !wasUp {
+			l.m.redialAfterOutage()
+		}
+		wasUp = up
+		var redial <-chan struct{}
+		if !up && failed >= longOutage {
+			redial = l.redial
+		}
 		wait := jitter(pingEvery)
 		if !up {
 			wait = l.backoff(failed)
@@ -149,6 +161,10 @@ func (l *link) keepConnected() {
 		case <-changed:
 			timer.Stop()
 			failed, missed = 0, 0
+			continue
+		case <-redial:
+			timer.Stop()
+			failed = 0
 			continue
 		case <-ctx.Done():
 			timer.Stop()
@@ -167,6 +183,20 @@ func (l *link) keepConnected() {
 			failed = 0
 		default:
 			failed++
+		}
+	}
+}
+
+// redialAfterOutage ends the backoff of all links if this node had no quorum before its latest connection. Finality
+// resumes as soon as a quorum is connected, and the seals of a nation that connects later may be late.
+func (m *Mesh) redialAfterOutage() {
+	if len(m.Connected()) >= m.cfg.Net.Q {
+		return
+	}
+	for _, l := range m.links {
+		select {
+		case l.redial <- struct{}{}:
+		default:
 		}
 	}
 }

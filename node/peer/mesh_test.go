@@ -493,3 +493,23 @@ func FuzzFrame(f *testing.F) {
 		}
 	})
 }
+
+// Would catch libp2p's detector of black holes, which refuses most dials after a long outage, and nations that find
+// each other only one by one, so that finality resumes without some of them.
+func TestAllReconnectTogetherAfterLongOutage(t *testing.T) {
+	bubble(t, 7, nil, func(w *wire, ms []*member) {
+		for i := range ms {
+			w.setCut(i, true)
+		}
+		time.Sleep(20 * time.Minute)
+		for i := range ms {
+			w.setCut(i, false)
+		}
+		time.Sleep(10 * time.Second)
+		for _, m := range ms {
+			if got := m.mesh.Connected(); len(got) < 4 {
+				t.Errorf("%s is connected only to %v", m.nation, got)
+			}
+		}
+	})
+}
