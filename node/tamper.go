@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"truceline/consensus/raftnet"
+	"truceline/node/member"
 	"truceline/node/peer"
 	"truceline/sensorio"
 	"truceline/treaty"
@@ -35,6 +36,12 @@ type OrderTamper interface {
 	raftnet.Tamper
 }
 
+// PackTamper is a Tamper that also chooses when its node, as the Raft leader, orders a record.
+type PackTamper interface {
+	Tamper
+	member.PackTamper
+}
+
 // AdversaryAPI holds the actions that a Tamper can initiate.
 type AdversaryAPI struct {
 	// Send bypasses Out.
@@ -49,6 +56,8 @@ type AdversaryAPI struct {
 	Observer http.Handler
 	// Certified returns the node's last certificate, or nil before the first.
 	Certified func() *treaty.Certificate
+	// Checkpoints returns the checkpoints above that certificate which the node could propose, the oldest first.
+	Checkpoints func() []treaty.Checkpoint
 	// Order sends Raft frames that the node's own Raft did not produce.
 	Order func(ctx context.Context, to string, pace time.Duration, frames ...[]byte) error
 }
@@ -62,6 +71,7 @@ func (n *Node) adversaryAPI() AdversaryAPI {
 	return AdversaryAPI{
 		Send: n.member.Send, Submit: n.member.Submit, Post: n.post, Now: n.cfg.Clock.Now, Status: n.Status,
 		Certified: n.member.Ledger().Certified, Order: n.member.Inject, Observer: n.Observer(),
+		Checkpoints: n.member.Ledger().Boundaries,
 	}
 }
 

@@ -34,6 +34,10 @@ func (n *Member) lead(ctx context.Context) error {
 	g, p := n.group, n.pool
 	paced, sealsDue := n.cfg.Net.N > unpacedNations, false
 	var slot <-chan time.Time
+	var postpone func(*treaty.Record) bool
+	if t, ok := n.cfg.Tamper.(PackTamper); ok {
+		postpone = t.Postpone
+	}
 	done := make(chan outcome, maxProposals)
 	inFlight, wasLeader := 0, false
 	// After Raft refuses a proposal, wait for the next tick or outcome.
@@ -54,7 +58,7 @@ func (n *Member) lead(ctx context.Context) error {
 				break
 			}
 			sealsDue = false
-			entry := p.Pack()
+			entry := p.PackWithout(postpone)
 			if entry == nil {
 				break
 			}

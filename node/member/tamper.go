@@ -21,6 +21,12 @@ type Tamper interface {
 	Serve(to treaty.Nation) bool
 }
 
+// PackTamper is a Tamper that also chooses when its member, as the Raft leader, orders a record.
+type PackTamper interface {
+	// Postpone reports whether a record, and so its author's later ones, must wait. It must not block.
+	Postpone(*treaty.Record) bool
+}
+
 // Send lets a Tamper send a frame to one nation, bypassing Out.
 func (n *Member) Send(to treaty.Nation, c peer.Class, msg []byte) bool {
 	return n.mesh.Send(to, c, msg)

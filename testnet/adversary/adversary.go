@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
@@ -159,6 +160,14 @@ func (a All) Answer(to string, asked, frame []byte) []byte {
 		frame = t.Answer(to, asked, frame)
 	}
 	return frame
+}
+
+// Postpone postpones a record if any behaviour does.
+func (a All) Postpone(r *treaty.Record) bool {
+	return slices.ContainsFunc(a, func(t node.Tamper) bool {
+		p, ok := t.(node.PackTamper)
+		return ok && p.Postpone(r)
+	})
 }
 
 // inOrder are those that meddle with the order.

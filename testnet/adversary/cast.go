@@ -26,6 +26,9 @@ func Behaviours() []Behaviour { return slices.Clone(behaviours) }
 // Cloner runs twice, which takes a second node: who starts its node starts that one too.
 const Cloner = "cloner"
 
+// Laggards names the leaders that order every record in time, and still try to delay or suppress a verdict.
+var Laggards = []string{"cosignature-keeper", "reorderer", "slow-leader"}
+
 var behaviours = []Behaviour{
 	{
 		"accuser", "wants another Raft leader all the time, without cause", "",
@@ -55,6 +58,10 @@ var behaviours = []Behaviour{
 	{
 		"copycat", "seals the digests that others sealed", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewCopycat(s), nil },
+	},
+	{
+		"cosignature-keeper", "collects the cosignatures and passes none on; as Raft leader, begins heights quickly", "",
+		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewCosignatureKeeper(s), nil },
 	},
 	{
 		"equivocator", "tells different nations different votes", "",
@@ -120,12 +127,21 @@ var behaviours = []Behaviour{
 		"pusher", "does nothing: nobody stands for election", "", idle,
 	},
 	{
+		"reorderer", "as Raft leader, orders seals with detections, or a nation's records, 7 s after all others",
+		"[NATION]",
+		func(s Self, k treaty.Nation) (node.Tamper, error) { return newReordererOf(s, k), nil },
+	},
+	{
 		"replayer", "replays old frames, and statements that it signed under another accord", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewReplayer(s) },
 	},
 	{
 		"silent", "hears everything and says nothing", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewSilent(s), nil },
+	},
+	{
+		"slow-leader", "as Raft leader, has only its oldest records certified, as late as possible", "",
+		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewSlowLeader(s), nil },
 	},
 	{
 		"slow-snapshot", "as Raft leader, sends snapshots byte by byte", "",

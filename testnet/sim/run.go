@@ -26,6 +26,7 @@ type Run struct {
 	cast      map[int]string        // hostile seats and what they are, as adversary.ParseCast reads it
 	clock     map[int]time.Duration // by how much a sensor clock is wrong
 	bandwidth map[int]int           // of seats with a slow link, in bits a second
+	witnesses []int                 // the only seats with sensors, in a run that checks suppression; otherwise nil
 	night     bool
 	lie       bool // the sensors of the hostile tell of the shot as one of the other side
 	rng       *rand.Rand
@@ -44,13 +45,15 @@ type Run struct {
 
 // Figures are what a run was made of: one that did nothing has shown nothing.
 type Figures struct {
-	Faults       int           `json:"faults"`
-	Entries      uint64        `json:"entries"`
-	Acknowledged int           `json:"acknowledged"`
-	Verdicts     int           `json:"verdicts"`
-	Withdrawn    int           `json:"withdrawn"`
-	Convicted    int           `json:"convicted"`
-	Virtual      time.Duration `json:"virtualNs"`
+	Faults       int    `json:"faults"`
+	Entries      uint64 `json:"entries"`
+	Acknowledged int    `json:"acknowledged"`
+	Verdicts     int    `json:"verdicts"`
+	Withdrawn    int    `json:"withdrawn"`
+	Convicted    int    `json:"convicted"`
+	// Witnessed counts the breaches that had to be found, since their few witnesses were connected.
+	Witnessed int           `json:"witnessed"`
+	Virtual   time.Duration `json:"virtualNs"`
 	// Included is the longest that an acknowledged record took to be FINAL everywhere, or that it took from healing on.
 	Included time.Duration `json:"includedNs"`
 }
@@ -63,19 +66,26 @@ func (f *Figures) Add(o Figures) {
 	f.Verdicts += o.Verdicts
 	f.Withdrawn += o.Withdrawn
 	f.Convicted += o.Convicted
+	f.Witnessed += o.Witnessed
 	f.Virtual += o.Virtual
 	f.Included = max(f.Included, o.Included)
 }
 
 // NewRun draws a run: its size, up to f adversaries with one or two behaviours each, one time in three a night, and
-// one time in two a slow link.
+// one time in two a slow link. Instead of a night, each run with an odd seed has a gun that only three or four nations
+// hear. It takes a size at which those are a minority, if there is one.
 func NewRun(seed uint64, sizes []int) *Run {
 	rng := rand.New(rand.NewPCG(seed, 41))
+	fewWitnesses := seed%2 == 1
+	large := slices.DeleteFunc(slices.Clone(sizes), func(n int) bool { return n <= 2*leastWitnesses })
+	if fewWitnesses && len(large) > 0 {
+		sizes = large
+	}
 	r := &Run{
 		Seed: seed, Nations: sizes[rng.IntN(len(sizes))], cast: map[int]string{}, clock: map[int]time.Duration{},
 		rng: rng,
 	}
-	r.night = rng.IntN(3) == 0
+	r.night = rng.IntN(3) > 0 && !fewWitnesses
 	hostile := 0 // in one run of five
 	if rng.IntN(5) > 0 {
 		hostile = 1 + rng.IntN(treaty.Faulty(r.Nations))
@@ -85,6 +95,9 @@ func NewRun(seed uint64, sizes []int) *Run {
 		if rng.IntN(4) == 0 {
 			r.clock[i] = time.Duration(rng.Int64N(int64(10*time.Hour))) - 5*time.Hour
 		}
+	}
+	if fewWitnesses {
+		r.drawWitnesses(rng)
 	}
 	if i := rng.IntN(r.Nations); rng.IntN(3) == 0 && r.cast[i] == "" {
 		r.clock[i] = time.Duration(rng.Int64N(int64(6*time.Second))) - 3*time.Second
@@ -139,6 +152,9 @@ func (r *Run) String() string {
 	if r.plot != nil {
 		return parts[0] + " " + r.plot.String()
 	}
+	if r.witnesses != nil {
+		parts = append(parts, "witnesses:"+strings.ReplaceAll(strings.Trim(fmt.Sprint(r.witnesses), "[]"), " ", ","))
+	}
 	if r.publishesFindings() {
 		parts = append(parts, "findings")
 	}
@@ -171,6 +187,9 @@ func (r *Run) Play(t *testing.T) {
 		}
 		if r.holdsInquiry() {
 			allowInquiries(a)
+		}
+		if r.witnesses != nil {
+			watchedBy(a, r.witnesses)
 		}
 	}
 	for i, text := range r.cast {
@@ -208,7 +227,10 @@ func (r *Run) Play(t *testing.T) {
 		w.dump()
 		t.Error(late)
 	}
-	if r.night {
+	switch {
+	case r.witnesses != nil:
+		night = r.checkSuppression(w)
+	case r.night:
 		if r.rng.IntN(3) > 0 {
 			w.withdrawAtRandom(r.rng, night.Ends)
 		} else {
@@ -216,20 +238,21 @@ func (r *Run) Play(t *testing.T) {
 		}
 		w.playing.Wait()
 		time.Sleep(max(0, night.Ends.Sub(treaty.TimeOf(time.Now()))) + 30*time.Second)
+	default: // the sensors of two nights would contradict each other
+		w.checkPhantoms(r.cast)
+	}
+	if night != nil {
 		for _, i := range w.honest() {
 			if table := feed.Score(night.Truth, w.standing(i)); !table.OK() {
 				t.Errorf("%s shows a breach that did not happen:\n%s", w.seats[i].nation, table)
 			}
 		}
 	}
-	if !r.night { // the sensors of two nights would contradict each other
-		w.checkPhantoms(r.cast)
-	}
 	w.checkTalkers(r.cast)
 	r.did.Verdicts = len(w.Verdicts(w.honest()[0]))
 	w.Settle(5 * time.Minute)
 	r.did.Withdrawn = w.checkWithdrawals(w.honest()[0])
-	if r.night {
+	if night != nil {
 		w.checkDuplicates(w.honest()[0], night.Truth)
 	}
 	if r.holdsInquiry() {

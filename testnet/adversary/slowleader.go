@@ -1,0 +1,170 @@
+package adversary
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"truceline/consensus/finality"
+	"truceline/node"
+	"truceline/node/peer"
+	"truceline/treaty"
+)
+
+// This file holds the leaders that order every record in time and obtain certificates, and still delay finality.
+
+// These are kinds of frame in node/finalize.
+const wireSigned, wireCosignature, wireCosigned = 1, 3, 6
+
+// office tracks whether an adversary is the Raft leader.
+type office struct {
+	held   atomic.Bool
+	readAt time.Time // owned by Run
+}
+
+// update reports whether the nation leads. It reads the node's status, which is costly, at most once a second.
+func (o *office) update(b *base, h node.AdversaryAPI) bool {
+	if time.Since(o.readAt) >= time.Second {
+		o.readAt = time.Now()
+		o.held.Store(b.leads(h.Status()))
+	}
+	return o.held.Load()
+}
+
+// SlowLeader proposes only its oldest checkpoint, shortly before the round ends. It adds Raft entries faster than that,
+// so the records that it certifies grow ever older.
+type SlowLeader struct {
+	base
+	manners
+	office office
+}
+
+// NewSlowLeader returns a SlowLeader.
+func NewSlowLeader(s Self) *SlowLeader { return &SlowLeader{base: newBase(s)} }
+
+const (
+	// proposeAfter leaves time for the votes within the default round of 2 s.
+	proposeAfter = 1500 * time.Millisecond
+	// entryEvery is shorter than half a round, after which nations send their votes to all.
+	entryEvery = 400 * time.Millisecond
+)
+
+// Out drops the proposals of the node's own finalizer, and its votes for them.
+func (s *SlowLeader) Out(_ treaty.Nation, c peer.Class, msg []byte) [][]byte {
+	if c != peer.Votes || len(msg) < 2 || msg[0] != wireSigned || s.off.Load() || !s.office.held.Load() {
+		return [][]byte{msg}
+	}
+	o, err := finality.Parse(msg[1:])
+	if err == nil && o.Round == 0 && (o.Type == treaty.TypeProposal || o.Step == treaty.StepPrepare) {
+		return nil
+	}
+	return [][]byte{msg}
+}
+
+// Run adds entries and proposes while the nation leads.
+func (s *SlowLeader) Run(ctx context.Context, h node.AdversaryAPI) error {
+	signer, err := s.signer()
+	if err != nil {
+		return err
+	}
+	var height, proposed uint64
+	var began, added time.Time
+	return s.every(ctx, 2*pace, func() {
+		last := h.Certified()
+		if !s.office.update(&s.base, h) || s.off.Load() || last == nil {
+			return
+		}
+		if time.Since(added) >= entryEvery {
+			added = time.Now()
+			_, _ = h.Submit(ctx, &treaty.Remark{Text: "one more checkpoint"}) // fails only when the node stops
+		}
+		if height != last.Height+1 {
+			height, began = last.Height+1, time.Now()
+		}
+		checkpoints := h.Checkpoints()
+		if proposed == height || time.Since(began) < proposeAfter || len(checkpoints) == 0 {
+			return
+		}
+		p := &treaty.Proposal{Height: height, Checkpoint: checkpoints[0]}
+		raw, err := signer.Sign(treaty.TypeProposal, treaty.Encode(p))
+		if err != nil {
+			return
+		}
+		proposed = height
+		s.lies.Add(1)
+		for _, k := range s.others() {
+			h.Send(k, peer.Votes, append([]byte{wireSigned}, raw...))
+		}
+	})
+}
+
+// CosignatureKeeper collects the cosignatures and passes none on. As leader it begins a height more often than every
+// half round.
+type CosignatureKeeper struct {
+	base
+	manners
+	office office
+}
+
+// NewCosignatureKeeper returns a CosignatureKeeper.
+func NewCosignatureKeeper(s Self) *CosignatureKeeper { return &CosignatureKeeper{base: newBase(s)} }
+
+// Out drops cosignatures.
+func (k *CosignatureKeeper) Out(_ treaty.Nation, c peer.Class, msg []byte) [][]byte {
+	if c == peer.Votes && len(msg) > 0 && (msg[0] == wireCosignature || msg[0] == wireCosigned) && !k.off.Load() {
+		k.lies.Add(1)
+		return nil
+	}
+	return [][]byte{msg}
+}
+
+// Run begins heights while the nation leads.
+func (k *CosignatureKeeper) Run(ctx context.Context, h node.AdversaryAPI) error {
+	return k.every(ctx, 2*entryEvery, func() {
+		if k.office.update(&k.base, h) && !k.off.Load() {
+			_, _ = h.Submit(ctx, &treaty.Remark{Text: "one more height"}) // fails only when the node stops
+		}
+	})
+}
+
+// Reorderer orders some records after all others, but just before the nations would call that censorship. Behind a
+// backlog, ledger time has then passed them by minutes.
+type Reorderer struct {
+	base
+	manners
+	last  func(*treaty.Record) bool
+	since time.Time // when it began to postpone the present records; guarded by mu
+}
+
+const (
+	// postponeFor is below the default of node.Config.Complain.
+	postponeFor = 7 * time.Second
+	// releaseFor is long enough for the leader to pack a backlog.
+	releaseFor = time.Second
+)
+
+// NewReorderer returns a Reorderer that postpones the records for which last returns true.
+func NewReorderer(s Self, last func(*treaty.Record) bool) *Reorderer {
+	return &Reorderer{base: newBase(s), last: last}
+}
+
+// newReordererOf postpones one nation's records or, if victim is empty, all seals with detections.
+func newReordererOf(s Self, victim treaty.Nation) *Reorderer {
+	return NewReorderer(s, func(r *treaty.Record) bool {
+		return r.Nation == victim || victim == "" && r.Seal != nil && r.Seal.Count > 0
+	})
+}
+
+// Postpone holds the victims' records back, and releases them in bursts.
+func (o *Reorderer) Postpone(r *treaty.Record) bool {
+	if o.off.Load() || !o.last(r) {
+		return false
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if time.Since(o.since) >= postponeFor+releaseFor {
+		o.since = time.Now()
+		o.lies.Add(1)
+	}
+	return time.Since(o.since) < postponeFor
+}

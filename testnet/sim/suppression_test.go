@@ -1,0 +1,202 @@
+package sim
+
+import (
+	"flag"
+	"slices"
+	"testing"
+	"time"
+
+	"truceline/internal/fullset"
+	"truceline/node"
+	"truceline/testnet/adversary"
+	"truceline/testnet/feed"
+	"truceline/treaty"
+)
+
+var sceneRules = flag.Uint("rules", treaty.NewestRules, "the rules of the tests with few witnesses")
+
+// fewWitnesses is a network whose last seats are the only witnesses, and whose first seats lead first.
+type fewWitnesses struct {
+	nations, witnesses int // 0 is 7 and 3
+	hostile            []func(w *World, self adversary.Self) node.Tamper
+	config             func(int, *node.Config)
+	guns               []time.Duration
+	// disturb runs while the guns fire, and returns when the network is whole again.
+	disturb func(w *World)
+	// within is the longest time from a shot, or from the end of disturb, to the FINAL breach.
+	within time.Duration
+	// check may be nil. alarms holds the subjects of each kind of alarm that the last seat has raised.
+	check func(w *World, alarms map[string][]string)
+}
+
+// promptly is the time from a shot to its verdict without a fault, with a margin. perLeader is the time that a hostile
+// leader may add.
+const promptly, perLeader = 45 * time.Second, 34 * time.Second
+
+func playing(cast string) func(*World, adversary.Self) node.Tamper {
+	return func(w *World, self adversary.Self) node.Tamper { return w.play(w.Net.Index(self.Nation), cast) }
+}
+
+// allLinksFail returns a disturbance that fails all links for a time.
+func allLinksFail(d time.Duration) func(*World) {
+	return func(w *World) {
+		w.cutAll()
+		time.Sleep(d)
+		w.Heal()
+	}
+}
+
+// play fails the test unless every gun gets its breach in time.
+func (s fewWitnesses) play(t *testing.T) {
+	if s.nations == 0 {
+		s.nations, s.witnesses = 7, 3
+	}
+	each(t, func(t *testing.T, seed uint64) {
+		witnesses, reader := all(s.nations)[s.nations-s.witnesses:], s.nations-1
+		o := Options{
+			Seed: seed, Nations: s.nations, Timing: realTiming, SteadyPower: true, MemTable: 4 << 20, Config: s.config,
+			Hostile: map[int]func(*World, int) node.Tamper{},
+			Accord: func(a *treaty.Accord) {
+				watchedBy(a, witnesses)
+				a.Policy.Rules = uint32(*sceneRules)
+			},
+		}
+		for i, hostile := range s.hostile {
+			o.Hostile[i] = func(w *World, i int) node.Tamper { return hostile(w, w.self(i)) }
+		}
+		w := New(t, o)
+		w.StartAll()
+		w.Ready()
+		night := w.playWitnessed(witnesses, s.guns...)
+		if s.disturb != nil {
+			s.disturb(w)
+		}
+		whole, alarms := w.now(), map[string][]string{}
+		var longest time.Duration
+		found := map[string]bool{}
+		for ; len(found) < len(s.guns) && w.now() < max(whole, night.Ends).Add(2*s.within); time.Sleep(time.Second) {
+			for _, r := range feed.Score(night.Truth, w.standing(reader)).Rows {
+				if r.Result == feed.ResultRight && !found[r.Event.ID] {
+					found[r.Event.ID], longest = true, max(longest, w.now().Sub(max(whole, r.Event.Time)))
+				}
+			}
+			status := w.seats[reader].node.Status()
+			for _, c := range node.Conditions(&status, time.Now()) {
+				if k := string(c.Kind); !slices.Contains(alarms[k], c.About) {
+					alarms[k] = append(alarms[k], c.About)
+				}
+			}
+		}
+		t.Logf("%d of %d breaches, the slowest after %s", len(found), len(s.guns), longest.Round(time.Second))
+		table := feed.Score(night.Truth, w.standing(reader))
+		if len(found) < len(s.guns) || longest > s.within || !table.OK() {
+			w.dump()
+			for _, v := range w.Verdicts(reader) {
+				t.Logf("at %s: %s", v.Verdict.LedgerTime, v.Verdict.Summary)
+			}
+			t.Errorf("want all breaches within %s:\n%s", s.within, table)
+		}
+		if s.check != nil {
+			s.check(w, alarms)
+		}
+		w.playing.Wait()
+		w.Close()
+	})
+}
+
+// replaced checks that the first leader was replaced, and that an alarm has named it.
+func replaced(w *World, alarms map[string][]string) {
+	if !slices.Contains(alarms["leader-slow"], string(w.seats[0].nation)) || w.Leader() == 0 {
+		w.t.Errorf("seat %d leads; alarms: %v", w.Leader(), alarms)
+	}
+}
+
+// Would catch a leader that stays in office because it obtains certificates, however old their records are.
+func TestSlowLeader(t *testing.T) {
+	t.Parallel()
+	fewWitnesses{
+		hostile: slices.Repeat([]func(*World, adversary.Self) node.Tamper{playing("slow-leader")}, 2),
+		guns:    []time.Duration{10 * time.Second}, within: promptly + 2*perLeader, check: replaced,
+	}.play(t)
+}
+
+// Would catch cosignatures that reach only the leader for as long as it begins new heights.
+func TestCosignatureKeeper(t *testing.T) {
+	fullset.InCI(t)
+	t.Parallel()
+	fewWitnesses{
+		hostile: []func(*World, adversary.Self) node.Tamper{playing("cosignature-keeper")},
+		guns:    []time.Duration{10 * time.Second}, within: promptly,
+		check: func(w *World, _ map[string][]string) {
+			if w.Leader() != 0 {
+				w.t.Error("the keeper was replaced, so the test is vacuous")
+			}
+		},
+	}.play(t)
+}
+
+// Two leaders in a row order the witnesses' backlog of an outage after the others', or before it. Would catch seals
+// that are late because ledger time has jumped, or are rejected because it has not.
+func TestReorderingLeader(t *testing.T) {
+	t.Parallel()
+	for name, witnessesLast := range map[string]bool{"witnesses last": true, "witnesses first": false} {
+		reorderer := func(w *World, self adversary.Self) node.Tamper {
+			return adversary.NewReorderer(self, func(r *treaty.Record) bool {
+				return w.Net.Index(r.Nation) >= 4 == witnessesLast
+			})
+		}
+		t.Run(name, fewWitnesses{
+			hostile: []func(*World, adversary.Self) node.Tamper{reorderer, reorderer},
+			guns:    []time.Duration{30 * time.Second, 150 * time.Second}, disturb: allLinksFail(7 * time.Minute),
+			within: promptly + 2*perLeader,
+			check: func(w *World, _ map[string][]string) {
+				if w.seats[0].tamper.(*adversary.Reorderer).Lies()+w.seats[1].tamper.(*adversary.Reorderer).Lies() == 0 {
+					w.t.Error("nothing was reordered, so the test is vacuous")
+				}
+			},
+		}.play)
+	}
+}
+
+// A slow leader fills the tentative layer until it is crowded, so that no nation objects to missing records, and leaves
+// the witnesses' records out. Would catch a leader that a crowded ledger excuses.
+func TestCrowdingCensor(t *testing.T) {
+	fullset.InCI(t)
+	t.Parallel()
+	const room = 64
+	var censor *adversary.Censor
+	fewWitnesses{
+		config: func(_ int, cfg *node.Config) { cfg.MaxTentative = 8 * room },
+		hostile: []func(*World, adversary.Self) node.Tamper{func(w *World, self adversary.Self) node.Tamper {
+			censor = adversary.NewCensor(self, w.Net.Nations()[4:]...)
+			censor.Behave(true)
+			return adversary.All{adversary.NewSlowLeader(self), censor}
+		}},
+		guns: []time.Duration{10 * time.Second}, within: promptly + perLeader, check: replaced,
+		disturb: func(w *World) {
+			for range 8 * room {
+				w.Submit(0, "filler")
+				time.Sleep(10 * time.Millisecond)
+			}
+			if v := w.seats[6].node.Network().Node; v.TentativeSize-v.FinalSize <= 4*room {
+				w.t.Errorf("the ledger is not crowded, so the test is vacuous: %+v", v)
+			}
+			censor.Behave(false)
+		},
+	}.play(t)
+}
+
+// Would catch witnesses whose seals count as late after an outage, only because the other nations are the majority.
+func TestOutageWithFewWitnesses(t *testing.T) {
+	t.Parallel()
+	s := fewWitnesses{
+		guns:    []time.Duration{30 * time.Second, 90 * time.Second, 150 * time.Second},
+		disturb: allLinksFail(4 * time.Minute), within: time.Minute,
+	}
+	t.Run("7 nations", s.play)
+	t.Run("35 nations", func(t *testing.T) {
+		fullset.Only(t, "35 nodes")
+		s.nations, s.witnesses = 35, 4
+		s.play(t)
+	})
+}
