@@ -14,7 +14,7 @@ import (
 // withhold more, but each further amendment costs every nation an answer.
 const maxAmendments = 2
 
-// reconsider proposes the amendments that are due (rules M1 to M5). It goes by events rather than incidents, so that
+// reconsider proposes the amendments that are due (rules M1 to M6). It goes by events rather than incidents, so that
 // no incident about something else can block one.
 func (m *Machine) reconsider() {
 	recent := m.recent()
@@ -92,7 +92,7 @@ func (m *Machine) reconsiderEvent(e *event, about []*incident) (done bool) {
 			return a.Failed
 		}
 		if !m.worthAmending(c, e, &a.Assessment) {
-			c.state, c.lastLook = Upheld, m.look(e)
+			c.state, c.lastLook, c.awaitsPassage = Upheld, m.look(e), a.AwaitsPassage()
 			return true
 		}
 		c.state, c.amendableAt = Amendable, m.now

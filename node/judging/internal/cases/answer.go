@@ -65,6 +65,7 @@ func (m *Machine) attest(c *incident, e *event, a treaty.Assessment) {
 			}
 		}
 	}
+	c.awaitsPassage = (&Assessment{Assessment: a}).AwaitsPassage()
 	m.incidents.setAnswer(c, given)
 	m.emit(effect)
 }

@@ -2,6 +2,7 @@ package cases
 
 import (
 	"maps"
+	"time"
 
 	"truceline/attribution"
 	"truceline/node/judging/search"
@@ -16,11 +17,25 @@ func (m *Machine) onAssessed(e *event, a Assessment) {
 	for _, c := range m.about(e) {
 		delete(m.subjects, c)
 	}
-	m.events.assessments[e] = a
+	if !a.AwaitsPassage() || !m.newPassage {
+		m.events.assessments[e] = a
+	}
 }
 
-// reassessStrikes discards the assessments that await a verdict on a passage.
-func (m *Machine) reassessStrikes() {
+// strikeAfter bounds the time from a passage to its strike, as the tally does.
+const strikeAfter = 10 * time.Minute
+
+// reassessStrikes discards the assessments that await a verdict on a passage, and queues the strikes that this node
+// has left INCONCLUSIVE for want of one (rule M6).
+func (m *Machine) reassessStrikes(passage *treaty.Verdict) {
+	m.newPassage = true
+	for _, c := range m.incidents.since(passage.Time) {
+		if t := m.plausibleTime(c); c.awaitsPassage && c.answer != nil && !c.hasFinding() &&
+			m.citedUntil(c) >= passage.Time && t <= passage.Time.Add(strikeAfter) {
+			c.awaitsPassage, c.answer.arrivals, c.lastLook.Arrivals = false, 0, 0
+			m.emit(Search{Time: t, For: m.cfg.Nation})
+		}
+	}
 	maps.DeleteFunc(m.events.assessments, func(_ *event, a Assessment) bool { return a.AwaitsPassage() })
 	maps.DeleteFunc(m.events.passed, func(_ *event, p passedOver) bool { return p.awaitsPassage })
 }
@@ -45,7 +60,7 @@ func (m *Machine) requestAssessment(e *event) {
 		return
 	}
 	if grounds, ok := m.grounds(e.Time); ok {
-		m.canAssess = false
+		m.canAssess, m.newPassage = false, false
 		m.emit(Assess{Event: e, Grounds: grounds, Phase: m.phase(e)})
 	}
 }

@@ -45,6 +45,8 @@ type incident struct {
 	searchSeq uint64      // View.SearchSeq when all cited batches had arrived; zero before
 	lastLook  search.Look // its event when this node last considered an amendment
 	eventTime treaty.Time // of its event, until this node has considered an amendment
+	// awaitsPassage means that this node last assessed its event as a strike without a verdict on the passage.
+	awaitsPassage bool
 
 	seenAt      time.Time // when it was proposed, first ordered or found to be rolled back
 	retryAt     time.Time // rule A8
@@ -161,7 +163,7 @@ func (m *Machine) track(c *incident) {
 
 func (m *Machine) onVerdict(v *treaty.Verdict) {
 	if v.Flight != nil && v.Flight.Act == treaty.ActPassage {
-		m.reassessStrikes()
+		m.reassessStrikes(v)
 	}
 	c := m.incidents.byID[v.Incident]
 	if c == nil {
@@ -188,6 +190,7 @@ func (m *Machine) onRestored(a *treaty.Attestation) {
 	if said.Finding == treaty.Breach {
 		restored.breach = &said
 	}
+	c.awaitsPassage = (&Assessment{Assessment: said}).AwaitsPassage()
 	m.incidents.setAnswer(c, restored)
 }
 

@@ -81,6 +81,7 @@ type Machine struct {
 	toAnswer       []*incident // the Open incidents that remain of the last Tick
 	reconsideredAt treaty.Time // View.Searched at the last Reconsider
 	horizon        treaty.Time // of the last HorizonMoved
+	newPassage     bool        // a passage has got a verdict since the last Assess effect
 	waits          Waits
 
 	now       time.Time
