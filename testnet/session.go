@@ -252,6 +252,7 @@ func (n *Session) wait(
 	late := until.Add(policy.Deadline() + 2*policy.Heartbeat())
 	const giveUp = 30 * time.Second // real time in which nothing moves
 	var stillSince, nextLook time.Time
+	var backfills backfillWatch
 	var lastOpen int
 	var lastLedger treaty.Time
 	done := false
@@ -274,8 +275,12 @@ func (n *Session) wait(
 		if !done || now < until {
 			continue
 		}
+		backfilling := backfills.waiting(ctx, n.honest())
 		open, ledger := f.Open()
 		if open == 0 && !n.expecting && ledger >= until && behind(ctx, n.honest()) < settle/5 {
+			if backfilling {
+				continue
+			}
 			n.behind = now.Sub(ledger)
 			return nil
 		}

@@ -266,6 +266,8 @@ func (f *eventFinder) markSearched(through treaty.Window) {
 type SearchProgress struct {
 	Searched treaty.Time // all that was sealed until then has been searched
 	Complete treaty.Time // until then all nations' evidence is here
+	// Backfilling means that an earlier period is being searched, or waits for that, as after an outage.
+	Backfilling bool
 }
 
 // TooSlow reports whether searches fall so far behind that this computer cannot keep up: the next may no longer see the
@@ -276,9 +278,11 @@ func (p *SearchProgress) TooSlow() bool {
 
 func (f *eventFinder) noteProgress() {
 	length := f.cfg.Net.Accord.Policy.Window()
+	_, _, due := f.searches.nextBackfill(f.searchedTime())
 	f.progress.Store(&SearchProgress{
-		Searched: max(f.searchedThrough, f.firstCompleted).End(length),
-		Complete: f.batches.completeThrough().End(length),
+		Backfilling: due,
+		Searched:    max(f.searchedThrough, f.firstCompleted).End(length),
+		Complete:    f.batches.completeThrough().End(length),
 	})
 }
 

@@ -41,9 +41,11 @@ type Status struct {
 	Clock Clock     `json:"clock"`
 	// FinalAt is when an entry last became FINAL, or zero if none has since the start. WaitsSince is the start of
 	// the current wait for finality, or zero.
-	FinalAt    time.Time        `json:"final_at,omitzero"`
-	WaitsSince time.Time        `json:"final_waits_since,omitzero"`
-	Problems   []member.Problem `json:"problems,omitempty"`
+	FinalAt    time.Time `json:"final_at,omitzero"`
+	WaitsSince time.Time `json:"final_waits_since,omitzero"`
+	// Backfilling means that the node has yet to search an earlier period for events, as after an outage.
+	Backfilling bool             `json:"backfilling,omitempty"`
+	Problems    []member.Problem `json:"problems,omitempty"`
 	// ElsewhereAt is when another node with this nation's keys was last seen.
 	ElsewhereAt time.Time `json:"elsewhere_at,omitzero"`
 	// Reviews lists the pending reviews, the most urgent first, at most maxReviews.
