@@ -52,13 +52,11 @@ func why(c *ucli.Context) error {
 }
 
 func sayWhy(c *ucli.Context, w *node.Why) {
-	late := 0
 	if len(w.Heard) == 0 {
 		sayFolded(c, "", "No nation has reported anything that fits this time and place.")
 	} else {
 		rows := [][]string{{"NATION", "DETECTIONS THAT FIT", "OF THEM LATE"}}
 		for _, h := range w.Heard {
-			late += h.Late
 			rows = append(rows, []string{
 				term.Printable(string(h.Nation)), fmt.Sprint(h.Detections),
 				fmt.Sprint(h.Late),
@@ -66,10 +64,7 @@ func sayWhy(c *ucli.Context, w *node.Why) {
 		}
 		term.Columns(c.App.Writer, rows)
 	}
-	if late > 0 {
-		sayFolded(c, "", fmt.Sprintf("Detections that arrive over %s after their measurement have less weight.",
-			treaty.MaxBehind))
-	}
+	sayLateWitnesses(c, w)
 	judged := slices.ContainsFunc(w.Events, func(e node.WhyEvent) bool { return !e.Verdict.IsZero() })
 	if !judged && w.Now < w.At.Add(time.Minute) {
 		sayFolded(c, "", "That was less than a minute ago: more may come. Ask again.")
@@ -97,5 +92,27 @@ func sayWhy(c *ucli.Context, w *node.Why) {
 			sayFolded(c, "  ", "No nation has proposed it as an incident: it is too recent, "+
 				"or it was not weapon fire.")
 		}
+	}
+}
+
+// sayLateWitnesses names the nations whose detections are not independent evidence, and the reason.
+func sayLateWitnesses(c *ucli.Context, w *node.Why) {
+	var afterClose, old []treaty.Nation
+	for _, h := range w.Heard {
+		if h.AfterClose > 0 {
+			afterClose = append(afterClose, h.Nation)
+		}
+		if h.Late > h.AfterClose {
+			old = append(old, h.Nation)
+		}
+	}
+	if len(afterClose) > 0 {
+		sayFolded(c, "", fmt.Sprintf("Late: %s. The seal was ordered after other nations could reveal their "+
+			"detections, so it is not independent evidence. The node was cut off, stopped or overloaded.",
+			term.Join(afterClose)))
+	}
+	if len(old) > 0 {
+		sayFolded(c, "", fmt.Sprintf("Late: %s. Detections that arrive over %s after their measurement have less "+
+			"weight: they may not count as independent evidence.", term.Join(old), treaty.MaxBehind))
 	}
 }

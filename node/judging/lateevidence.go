@@ -28,11 +28,6 @@ const (
 // lateBatches is the batches with late detections, by the spans whose events they may tell of.
 type lateBatches map[span]map[treaty.Nation][]batchRef
 
-// isLate reports whether a detection is sealed too late for the searches of its time. end is that of its window.
-func isLate(d *treaty.Detection, end treaty.Time) bool {
-	return d.Status == nil && d.Time.Value.Add(search.TimeUncertainty(d)) < end.Add(-treaty.MaxBehind)
-}
-
 // add notes the late detections of a batch. It returns the spans that are to be searched again. cases are the times of
 // those that are known. overLimit reports that the nation has exceeded maxLateBatches or maxVague.
 func (l lateBatches) add(
@@ -41,7 +36,7 @@ func (l lateBatches) add(
 	vague := 0
 	for i := range b.Detections {
 		d := &b.Detections[i]
-		if !isLate(d, end) || d.Time.Value < horizon {
+		if !search.IsLate(d, end) || d.Time.Value < horizon {
 			continue
 		}
 		if off := search.TimeUncertainty(d); off <= search.SoundTravel {
@@ -76,7 +71,7 @@ func (l lateBatches) add(
 // lateIn returns the late detections of a batch.
 func lateIn(b *treaty.Batch, end treaty.Time) (late []attribution.Evidence) {
 	for i := range b.Detections {
-		if d := &b.Detections[i]; isLate(d, end) {
+		if d := &b.Detections[i]; search.IsLate(d, end) {
 			late = append(late, attribution.Evidence{Nation: b.Nation, Detection: d})
 		}
 	}

@@ -23,6 +23,9 @@ type ownWindows struct {
 	unrevealed []*ownWindow               // oldest first
 	refused    []refusedBatch
 
+	held    bool // sealing waits for the sensors' backlog
+	backlog backlogWait
+
 	clockAhead      bool        // this nation's clock is too far ahead of ledger time to seal
 	ledgerTime      treaty.Time // as last read
 	ledgerMovedAt   time.Time   // real time when it last changed
@@ -50,18 +53,22 @@ func newOwnWindows(cfg *Config, sealer *seal.Sealer) *ownWindows {
 }
 
 // add takes detections of this nation's sensors for the next seal.
-func (w *ownWindows) add(ds []treaty.Detection) { w.sealer.Add(w.cfg.Clock(), ds...) }
+func (w *ownWindows) add(ds []treaty.Detection) {
+	now := w.cfg.Clock()
+	w.sealer.Add(now, ds...)
+	w.backlog.note(ds, now, &w.cfg.Net.Accord.Policy)
+}
 
 // due reports whether a window is to be sealed.
-func (w *ownWindows) due() bool { return w.sealer.Due(w.cfg.Clock()) }
+func (w *ownWindows) due() bool { return !w.held && w.sealer.Due(w.cfg.Clock()) }
 
 // mustSeal reports whether a window is to be sealed and this nation's clock allows it.
 func (w *ownWindows) mustSeal() bool { return !w.clockAhead && w.due() }
 
 // untilDue is the real time until the next window may be sealed.
 func (w *ownWindows) untilDue() time.Duration {
-	if w.clockAhead || w.sealer.Limited(w.cfg.Clock()) && !w.due() {
-		return 100 * time.Millisecond
+	if w.clockAhead || w.held || w.sealer.Limited(w.cfg.Clock()) && !w.due() {
+		return pollHeld
 	}
 	return w.cfg.Until(w.sealer.Next(w.cfg.Clock()))
 }
@@ -71,13 +78,18 @@ func (w *ownWindows) untilDue() time.Duration {
 func (w *ownWindows) seal(ctx context.Context) error {
 	w.clockAhead = false
 	w.limitWindows()
-	for w.due() {
+	for {
+		// One reading of the clock serves the whole step, because the node may be suspended at any moment.
+		now := w.cfg.Clock()
+		if w.held = w.resume(now); w.held || !w.sealer.Due(now) {
+			return nil
+		}
 		if ahead, err := w.clockTooFarAhead(ctx); ahead || err != nil {
 			return err
 		}
 		var salt treaty.Hash
 		_, _ = rand.Read(salt[:]) // crypto/rand never fails
-		closed, ok := w.sealer.Close(w.cfg.Clock(), w.lastSeal, salt)
+		closed, ok := w.sealer.Close(now, w.lastSeal, salt)
 		if !ok {
 			return nil
 		}
@@ -86,9 +98,7 @@ func (w *ownWindows) seal(ctx context.Context) error {
 				return fmt.Errorf("keep the batch of window %d: %w", closed.Seal.Window, err)
 			}
 		}
-		if w.cfg.Waited != nil && w.cfg.Net.Accord.Policy.SealsReportWait() {
-			closed.Seal.Waited = w.cfg.Waited()
-		}
+		closed.Seal.Waited = w.waited(closed.Seal.Window)
 		r, err := w.cfg.Submit(ctx, &closed.Seal)
 		if err != nil {
 			if ctx.Err() != nil {
@@ -113,7 +123,16 @@ func (w *ownWindows) seal(ctx context.Context) error {
 		w.unordered[r.ID] = o
 		w.cfg.metrics.sealed.Inc()
 	}
-	return nil
+}
+
+// waited returns Seal.Waited for this nation's seal of a window. It times out no later window, so that overloaded
+// nations do not close the windows that they have yet to seal themselves.
+func (w *ownWindows) waited(window treaty.Window) treaty.Time {
+	policy := &w.cfg.Net.Accord.Policy
+	if w.cfg.Waited == nil || !policy.SealsReportWait() {
+		return 0
+	}
+	return min(w.cfg.Waited(), window.End(policy.Window()).Add(policy.SealWait()))
 }
 
 // limitWindows keeps this nation, under rules 4, from signing a seal that the tally could reject as ahead of ledger

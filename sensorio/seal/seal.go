@@ -1,6 +1,7 @@
 package seal
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -92,6 +93,18 @@ func (s *Sealer) Add(now treaty.Time, ds ...treaty.Detection) {
 		d = s.cfg.Policy.NearestDetection(d)
 		s.pending = append(s.pending, item{window: w, size: len(treaty.Encode(&d)), d: d})
 	}
+}
+
+// Backdate moves each pending detection back to the window of its own time, or to the first unsealed window after it.
+// Detections from before the window open stay. It is for the backlog of a time in which no nation has sealed.
+func (s *Sealer) Backdate(open treaty.Window) {
+	for i := range s.pending {
+		x := &s.pending[i]
+		if own := treaty.WindowOf(x.d.Time.Value, s.cfg.Policy.Window()); own >= open {
+			x.window = min(x.window, max(own, s.last+1))
+		}
+	}
+	slices.SortStableFunc(s.pending, func(a, b item) int { return cmp.Compare(a.window, b.window) })
 }
 
 // right brings what came while the clock was ahead back to the present window.

@@ -1,7 +1,12 @@
 package sim
 
 import (
+	"encoding/json"
 	"flag"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
 	"slices"
 	"testing"
 	"time"
@@ -186,6 +191,20 @@ func TestCrowdingCensor(t *testing.T) {
 	}.play(t)
 }
 
+// All nodes stand still for seven minutes, and then receive what their sensors heard meanwhile. Would catch detections
+// that are sealed in the present window, where they are too old to be independent.
+func TestAllNodesStandStill(t *testing.T) {
+	t.Parallel()
+	fewWitnesses{
+		guns: []time.Duration{30 * time.Second, 3 * time.Minute, 6 * time.Minute}, within: time.Minute,
+		disturb: func(w *World) {
+			w.Stop(all(len(w.seats))...)
+			time.Sleep(7 * time.Minute)
+			w.StartAll()
+		},
+	}.play(t)
+}
+
 // Would catch witnesses whose seals count as late after an outage, only because the other nations are the majority.
 func TestOutageWithFewWitnesses(t *testing.T) {
 	t.Parallel()
@@ -199,4 +218,59 @@ func TestOutageWithFewWitnesses(t *testing.T) {
 		s.nations, s.witnesses = 35, 4
 		s.play(t)
 	})
+}
+
+// One of the three witnesses is stopped, or cut off, for five minutes while the others go on. Would catch its evidence
+// counting as independent although it could have copied theirs, and a node that cannot explain the verdict.
+func TestWitnessLateAlone(t *testing.T) {
+	fullset.InCI(t)
+	t.Parallel()
+	const late = 6
+	for _, stopped := range []bool{false, true} {
+		each(t, func(t *testing.T, seed uint64) {
+			witnesses := []int{4, 5, late}
+			w := New(t, Options{
+				Seed: seed, Nations: 7, Timing: realTiming, Accord: func(a *treaty.Accord) { watchedBy(a, witnesses) },
+			})
+			w.StartAll()
+			w.Ready()
+			night := w.playWitnessed(witnesses, 30*time.Second)
+			if w.Cut([]int{late}); stopped {
+				w.Stop(late)
+			}
+			time.Sleep(5 * time.Minute)
+			w.Heal()
+			w.StartAll()
+			time.Sleep(2 * time.Minute)
+			if table := feed.Score(night.Truth, w.standing(0)); table.Count[feed.ResultUndecided] != 1 {
+				t.Errorf("stopped %t: want INCONCLUSIVE:\n%s", stopped, table)
+			}
+			for _, h := range w.why(0, &night.Truth[0]).Heard {
+				isLate := h.Nation == w.seats[late].nation
+				if h.Late == h.Detections != isLate || h.AfterClose > 0 && !isLate || isLate && !stopped && h.AfterClose == 0 {
+					t.Errorf("stopped %t: %+v", stopped, h)
+				}
+			}
+			w.End()
+		})
+	}
+}
+
+// why asks a seat's node what it knows of an event.
+func (w *World) why(i int, e *feed.Event) (why node.Why) {
+	h, err := w.seats[i].node.Operator()
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	query := url.Values{
+		"at":   {e.Time.String()},
+		"near": {fmt.Sprintf("%f,%f,1", float64(e.Position.LatE7)/1e7, float64(e.Position.LonE7)/1e7)},
+	}
+	req, answer := httptest.NewRequest(http.MethodGet, "http://localhost/v1/why?"+query.Encode(), nil), httptest.NewRecorder()
+	req.RemoteAddr = "127.0.0.1:1"
+	h.ServeHTTP(answer, req)
+	if err := json.Unmarshal(answer.Body.Bytes(), &why); err != nil || len(why.Heard) != 3 {
+		w.t.Fatalf("why: %v: %s", err, answer.Body)
+	}
+	return why
 }

@@ -32,6 +32,9 @@ type WhyHeard struct {
 	Nation     treaty.Nation `json:"nation"`
 	Detections int           `json:"detections"`
 	Late       int           `json:"late,omitempty"`
+	// AfterClose counts the late detections whose window was closed before their seal was ordered. The others were
+	// sealed more than treaty.MaxBehind after their measurement.
+	AfterClose int `json:"after_close,omitempty"`
 }
 
 // WhyEvent is an event that a new search has found, with its state in the ledger. If this nation has signed an
@@ -168,6 +171,9 @@ func (in *Inspector) countByNation(batches []search.Batch, fit func(*treaty.Dete
 			h.Detections++
 			if !b.Independent || end.Sub(d.Time.Value) > treaty.MaxBehind {
 				h.Late++
+			}
+			if !b.Independent {
+				h.AfterClose++
 			}
 		}
 	}

@@ -89,3 +89,8 @@ func (b *Backfill) withLate(
 func TimeUncertainty(d *treaty.Detection) time.Duration {
 	return time.Duration(2 * min(d.Time.SigmaNs, int64(24*time.Hour)))
 }
+
+// IsLate reports whether a detection is sealed too late for the searches of its time. end is that of its window.
+func IsLate(d *treaty.Detection, end treaty.Time) bool {
+	return d.Status == nil && d.Time.Value.Add(TimeUncertainty(d)) < end.Add(-treaty.MaxBehind)
+}

@@ -23,9 +23,12 @@ type window struct {
 	airShare int                   // in plots, where the accord forbids passages; otherwise what flies has a plain share
 	sensors  int                   // of one nation whose status counts; what its other sensors hear is evidence all the same
 	declared map[treaty.Nation]int // microphones in the areas that each nation watches
-	since    treaty.Time
-	shares   map[shareKey][]countedDetection // each by window and turn
-	status   map[treaty.Nation]map[treaty.SensorID]sensorStatus
+	// strict denies independence to every late detection. Under older rules a network that stood still could not
+	// seal its backlog in time, so a late detection counts there if a search happens to load its window.
+	strict bool
+	since  treaty.Time
+	shares map[shareKey][]countedDetection // each by window and turn
+	status map[treaty.Nation]map[treaty.SensorID]sensorStatus
 	// omitted has one of each sensor's plots or sightings that did not fit into a share.
 	omitted map[shareKey]map[treaty.SensorID]attribution.Evidence
 	// only, if set, selects the detections that are kept.
@@ -115,7 +118,7 @@ func newWindow(net *treaty.Network) *window {
 		airShare = min(mostPlots, floodPlots/net.F)
 	}
 	return &window{
-		declared: declared, airShare: airShare,
+		declared: declared, airShare: airShare, strict: net.Accord.Policy.SealsReportWait(),
 		length: net.Accord.Policy.Window(), maxShare: max(1, floodShare/net.F), sensors: allSensors / net.N,
 		shares: map[shareKey][]countedDetection{}, status: map[treaty.Nation]map[treaty.SensorID]sensorStatus{},
 		omitted: map[shareKey]map[treaty.SensorID]attribution.Evidence{},
@@ -158,6 +161,9 @@ func (w *window) add(b Batch) (over []attribution.Evidence, statuses int) {
 			continue
 		}
 		c := countedDetection{window: b.Window, turn: turns[d.Sensor], Evidence: b.evidence(i)}
+		if w.strict && IsLate(d, b.Window.End(w.length)) {
+			c.Independent = false
+		}
 		if w.only != nil || d.Status != nil { // a long-lived pointer would keep the whole batch in memory
 			c.Detection = new(*d)
 		}
