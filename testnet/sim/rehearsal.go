@@ -15,6 +15,7 @@ import (
 	"truceline/internal/sleep"
 	"truceline/node"
 	"truceline/sensorio"
+	"truceline/testnet/adversary"
 	"truceline/testnet/sim/internal/access"
 	"truceline/testnet/sim/internal/people"
 	"truceline/testnet/sim/internal/plot"
@@ -40,8 +41,8 @@ func newRehearsal(seed uint64, sizes []int, drafts int) *Run {
 	rng := rand.New(rand.NewPCG(seed, 42))
 	r := &Run{Seed: seed, Nations: sizes[rng.IntN(len(sizes))], rng: rng}
 	r.plot = plot.Draw(seed, plot.Options{
-		Nations: r.Nations, Drafts: drafts, DrawCast: drawCast,
-		Rules: []uint32{2, treaty.DefaultRules, treaty.DefaultRules, treaty.DefaultRules},
+		Nations: r.Nations, Drafts: drafts, DrawCast: drawCast, Laggards: adversary.Laggards,
+		Rules: []uint32{2, 3, treaty.NewestRules, treaty.NewestRules},
 	})
 	return r
 }

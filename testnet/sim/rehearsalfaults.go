@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"slices"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -39,7 +38,7 @@ func (h *rehearsal) cause(f plot.Fault) (repair func()) {
 	}
 	switch f.Kind {
 	case plot.Outage:
-		w.Cut(slices.Collect(slices.Chunk(seats, 1))...)
+		w.cutAll()
 	case plot.Partition:
 		w.Cut(seats)
 	case plot.OneWayCut:

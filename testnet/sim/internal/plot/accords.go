@@ -104,18 +104,29 @@ func (p *Plot) watches(k treaty.Nation, s feed.Sector) bool {
 	return slices.Contains(s.Owners, slices.Index(p.Nations, k))
 }
 
-// drawHostile draws up to f hostile nations, and at most e in a stretch.
+// drawHostile draws up to f hostile nations, and at most e in a stretch. Sometimes they are the first to lead.
 func (d *drawer) drawHostile() {
 	d.Hostile = map[treaty.Nation]string{}
-	wanted := d.IntN(treaty.Faulty(len(d.Nations)) + 1)
-	for _, k := range shuffled(d.dice, d.Nations) {
+	wanted := 1 + d.IntN(treaty.Faulty(len(d.Nations)))
+	if d.chance(0.25) {
+		wanted = 0
+	}
+	candidates, leaders := shuffled(d.dice, d.Nations), d.chance(0.4)
+	if leaders {
+		candidates = d.Nations
+	}
+	for _, k := range candidates {
 		exceedsE := slices.ContainsFunc(d.land.Sectors, func(s feed.Sector) bool {
 			return d.watches(k, s) && slices.ContainsFunc(s.Owners, func(i int) bool { return d.IsHostile(d.Nations[i]) })
 		})
 		if len(d.Hostile) == wanted || exceedsE {
 			continue
 		}
-		d.Hostile[k] = d.opts.DrawCast(d.fork(), d.Nations)
+		if rng := d.fork(); leaders {
+			d.Hostile[k] = pick(dice{rng}, d.opts.Laggards...)
+		} else {
+			d.Hostile[k] = d.opts.DrawCast(rng, d.Nations)
+		}
 		if d.chance(0.5) {
 			d.Liars = append(d.Liars, k)
 		}

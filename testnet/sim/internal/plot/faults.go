@@ -52,13 +52,13 @@ func upgrade(from treaty.Time, nations []treaty.Nation) Fault {
 
 func (d *drawer) drawFault(from treaty.Time) Fault {
 	members, honest := shuffled(d.dice, d.inForce.Nations), shuffled(d.dice, d.Honest(d.inForce))
-	kinds := []FaultKind{Outage, Outage, Partition, OneWayCut, SlowLink, PowerCut, WrongClock, Restart}
+	kinds := []FaultKind{Outage, Outage, Partition, OneWayCut, SlowLink, PowerCut, PowerCut, WrongClock, Restart}
 	// A node in backup mode needs answers from a quorum of the others.
 	if d.canLoseOne(d.inForce) {
 		kinds = append(kinds, Replacement, Replacement, Replacement)
 	}
 	if d.Prunes() && from.Sub(max(d.Start, d.inForce.From)) > d.Horizon+2*time.Minute {
-		kinds = append(kinds, LostArchive, LostArchive, LostArchive)
+		kinds = append(kinds, slices.Repeat([]FaultKind{LostArchive}, 6)...) // few episodes are late enough
 	}
 	f := Fault{Kind: pick(d.dice, kinds...), Nations: honest[:1], From: from}
 	f.Until = from.Add(d.between(30*time.Second, 140*time.Second))
@@ -75,7 +75,7 @@ func (d *drawer) drawFault(from treaty.Time) Fault {
 	case SlowLink:
 		f.By = d.between(100*time.Millisecond, 400*time.Millisecond)
 	case PowerCut:
-		f.Nations = members[:1+d.IntN(3)]
+		f.Nations = members[:pick(d.dice, 1, 2, 3, len(members))]
 	case WrongClock:
 		f.By = pick[time.Duration](d.dice, -1, 1) * d.between(2*time.Second, 4*time.Second)
 	case Restart:

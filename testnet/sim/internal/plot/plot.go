@@ -54,10 +54,13 @@ type Options struct {
 	Rules []uint32
 	// DrawCast draws the behaviour of a hostile node.
 	DrawCast func(*rand.Rand, []treaty.Nation) string
+	// Laggards are the behaviours of hostile leaders that delay or reorder records.
+	Laggards []string
 }
 
 const (
-	episodes      = 4
+	// manyNations is the size beyond which a plot is shorter, because the cost grows with its square.
+	manyNations   = 20
 	episodeFor    = 150 * time.Second
 	firstQuiet    = time.Minute
 	lastQuiet     = 3 * time.Minute
@@ -84,6 +87,10 @@ func Draw(seed uint64, o Options) *Plot {
 	d.QuietUntil = d.Start.Add(firstQuiet)
 	d.now = d.QuietUntil
 	d.drawNetwork()
+	episodes := 4
+	if o.Nations > manyNations {
+		episodes = 2
+	}
 	for _, k := range d.Perm(episodes + o.Drafts) {
 		if k < o.Drafts {
 			d.drawChange()

@@ -101,8 +101,7 @@ func (c *Checker) checkBreaches(all ledgers) {
 		if !findable[e.ID] || c.mayBeExcused(e) || !ok && !c.healsWithinHorizon(e) {
 			continue
 		}
-		outage := len(c.faultsDuring(e.Time, e.Time.Add(verdictWithin), plot.Outage)) > 0
-		if c.expectOr(NoSuppression, symptomIf(outage, lostInOutage), ok, e.Time,
+		if c.expect(NoSuppression, ok, e.Time,
 			"the breach by %s at %s (%s, %s) has no verdict; the ledger has %s",
 			e.Party, plot.Clock(e.Time), e.Kind, e.ID, all.near(e)) {
 			c.checkPromptness(e, p.accord, p.index)
@@ -186,8 +185,8 @@ func (c *Checker) lateAlone(a *plot.Accord, k treaty.Nation, at treaty.Time) boo
 	faults := c.faultsDuring(at.Add(-sealWait), at.Add(sealWait),
 		plot.Partition, plot.OneWayCut, plot.PowerCut, plot.WrongClock, plot.Replacement)
 	return slices.ContainsFunc(faults, func(f plot.Fault) bool {
-		othersLackQuorum := f.Kind == plot.Partition && a.Net.N-len(f.Nations) < a.Net.Q
-		return slices.Contains(f.Nations, k) && !othersLackQuorum
+		othersWait := a.Net.N-len(f.Nations) < a.Net.Q && (f.Kind == plot.Partition || f.Kind == plot.PowerCut)
+		return slices.Contains(f.Nations, k) && !othersWait
 	})
 }
 

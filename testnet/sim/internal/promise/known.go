@@ -5,7 +5,6 @@ type symptom string
 
 const (
 	demolitionAccused symptom = "a demolition that classifiers call a launch is a breach"
-	lostInOutage      symptom = "a breach is lost in an outage of all links"
 	staleVotes        symptom = "determinations on an earlier verdict count against its successor"
 	harmAddedUp       symptom = "deaths that nations report under different verdicts are added up"
 	earlierLedger     symptom = "a node that lacks an earlier accord's ledger shows totals without it"
@@ -20,7 +19,6 @@ var knownFaults = []struct {
 	seed    uint64
 }{
 	{Innocence, demolitionAccused, 1},
-	{NoSuppression, lostInOutage, 13},
 	{Consent, staleVotes, 5},
 	{OneAccount, harmAddedUp, 5},
 	{OneAccount, earlierLedger, 5},
