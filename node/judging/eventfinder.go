@@ -186,7 +186,7 @@ func (f *eventFinder) startSearch() {
 
 // liveInterval returns the least real time between the starts of two live searches of so many detections.
 func (f *eventFinder) liveInterval(detections int) time.Duration {
-	if detections < largeSearch {
+	if detections < largeSearch && (f.cfg.Shared == nil || !f.cfg.Shared.LargeNetwork) {
 		return judgeEvery
 	}
 	return max(judgeEvery, f.cfg.Until(f.cfg.Clock().Add(search.Interval)))

@@ -11,6 +11,10 @@ import (
 // SharedWork lets nodes in one process compute once what each of them would compute from the same evidence, as in a
 // demo of many nations. Nations on machines of their own have none: each finds for itself.
 type SharedWork struct {
+	// LargeNetwork makes the nodes pace their live searches as with thousands of sensors, however few they have. In
+	// virtual time a search is instant, so they would otherwise search more often than a real machine can.
+	LargeNetwork bool
+
 	mu      sync.Mutex
 	results map[treaty.Hash]func() any
 	order   []treaty.Hash // of results, the oldest first
