@@ -69,8 +69,9 @@ func printStory(d *term.Display, r sim.Result, whole bool) {
 
 // promiseRow sums up one promise over the runs of a campaign.
 type promiseRow struct {
-	Promise string `json:"promise"`
-	Checks  int    `json:"checks"`
+	Promise    string `json:"promise"`
+	Checks     int    `json:"checks"`
+	CloseCalls int    `json:"close_calls,omitempty"`
 	// Known and Broken are the seeds with a known fault, and those with another violation.
 	Known  []uint64 `json:"known,omitempty"`
 	Broken []uint64 `json:"broken,omitempty"`
@@ -85,6 +86,7 @@ func (t *promiseTable) add(r sim.Result) {
 		}
 		row := &(*t)[i]
 		row.Checks += p.Checks
+		row.CloseCalls += p.CloseCalls
 		if p.Broken() {
 			row.Broken = append(row.Broken, r.Seed)
 		} else if len(p.Violations) > 0 {
@@ -107,6 +109,9 @@ func (t promiseTable) print(w io.Writer) {
 			result = "a known fault in " + term.Count(len(row.Known), "run")
 		case row.Checks == 0:
 			result = "not put to the test"
+		}
+		if row.CloseCalls > 0 {
+			result += "; " + term.Count(row.CloseCalls, "close call") + " in dense fire"
 		}
 		rows = append(rows, []string{row.Promise, strconv.Itoa(row.Checks), result})
 	}

@@ -185,6 +185,7 @@ func (h *rehearsal) open(a *plot.Accord) *accord {
 	if h.plot.Prunes() {
 		o.KeepEntries = 10 // or the Raft log alone would restore an empty disk
 	}
+	o.LargeNetwork = true
 	o.Config = func(_ int, cfg *node.Config) { h.configure(cfg) }
 	return h.connect(o)
 }

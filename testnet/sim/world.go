@@ -59,6 +59,8 @@ type Options struct {
 	Timing raftnet.Timing
 	// SteadyPower gives the nodes disks that cannot lose power, and therefore do not copy a file at every sync.
 	SteadyPower bool
+	// LargeNetwork is node.SharedWork.LargeNetwork.
+	LargeNetwork bool
 	// Fixture is the network, with everybody's keys; nil: one of so many Nations is founded.
 	Fixture *treatytest.Fixture
 	// Config changes what a seat's node runs with, at each start; nil changes nothing.
@@ -137,6 +139,7 @@ func New(t testing.TB, o Options) *World {
 		t: t, opts: o, rng: rand.New(rand.NewPCG(o.Seed, 1)), wire: newWire(o.Nations+1, o.OneWay),
 		keys: treatytest.New(o.Nations).Keys, log: &journal{}, since: map[treaty.Hash]time.Time{},
 	}
+	w.shared.LargeNetwork = o.LargeNetwork
 	t.Logf("seed %d", o.Seed)
 	if o.Fixture != nil {
 		w.Net, w.keys = o.Fixture.Net, o.Fixture.Keys

@@ -58,9 +58,9 @@ func (a *Act) String() string {
 	return text
 }
 
-// actNamed returns the act of an event in Plot.Truth. The simulator appends a round's number or a suffix to the id.
-func (p *Plot) actNamed(event string) *Act {
-	id := event[:strings.IndexAny(event+".", ".-")]
+// ActOfEvent returns the act of an event in Plot.Truth.
+func (p *Plot) ActOfEvent(e *feed.Event) *Act {
+	id := e.ID[:strings.IndexAny(e.ID+".", ".-")] // the simulator appends a round's number, or a suffix
 	return p.Acts[slices.IndexFunc(p.Acts, func(a *Act) bool { return a.ID == id })]
 }
 
@@ -79,7 +79,7 @@ func (p *Plot) ActOf(v *treaty.Verdict) *Act {
 	if nearest == nil {
 		return nil
 	}
-	return p.actNamed(nearest.ID)
+	return p.ActOfEvent(nearest)
 }
 
 // Other returns a party's opponent.
@@ -154,7 +154,8 @@ func (d *drawer) fire(a *Act) *feed.EventSpec {
 		ImpactAlongKm: along + d.within(-1, 1), ImpactOffM: d.within(1800, 3000),
 	}
 	if a.Rounds > 1 {
-		e.Rounds, e.Every = a.Rounds, d.between(4*time.Second, max(6*time.Second, 2*time.Minute/time.Duration(a.Rounds)))
+		e.Rounds, e.Every = a.Rounds, d.between(6*time.Second, max(8*time.Second, episodeFor/time.Duration(a.Rounds)))
+		d.lastRound = max(d.lastRound, a.At.Add(time.Duration(e.Rounds)*e.Every))
 	}
 	d.land.Events = append(d.land.Events, e)
 	return &d.land.Events[len(d.land.Events)-1]

@@ -74,9 +74,10 @@ var epoch = treaty.TimeOf(time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC))
 type drawer struct {
 	*Plot
 	dice
-	opts    Options
-	inForce *Accord
-	now     treaty.Time // the beginning of the next episode
+	opts      Options
+	inForce   *Accord
+	now       treaty.Time // the beginning of the next episode
+	lastRound treaty.Time // a barrage can outlast its episode
 }
 
 // Draw returns the plot of a seed.
@@ -98,7 +99,7 @@ func Draw(seed uint64, o Options) *Plot {
 			d.drawEpisode()
 		}
 	}
-	d.End = d.now.Add(lastQuiet)
+	d.End = max(d.now, d.lastRound).Add(lastQuiet)
 	d.land.Duration = d.End.Sub(d.Start)
 	return d.Plot
 }
@@ -179,7 +180,7 @@ func (p *Plot) Stage() error {
 	p.Truth, p.Reports = night.Truth, night.Feed
 	for i := range p.Truth {
 		if e := &p.Truth[i]; e.Party != "" {
-			e.Party = p.actNamed(e.ID).Party // the scenario knows only the first line
+			e.Party = p.ActOfEvent(e).Party // the scenario knows only the first line
 		}
 	}
 	if len(p.Liars) == 0 {

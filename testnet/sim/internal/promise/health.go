@@ -90,13 +90,13 @@ func (u Usage) String() string {
 	return fmt.Sprintf("%d goroutines and %.1f MB", u.Goroutines, float64(u.HeapBytes)/1e6)
 }
 
-// The margins of the promise of bounds. Evidence stays in memory for the accord's horizon, which is longer than a plot,
+// The margins of the promise of bounds. Caches are empty at first, evidence stays in memory for the accord's horizon,
 // and each ended accord keeps a store open.
 const (
 	goroutineMargin     = 0.1
 	goroutinesPerAccord = 20
-	heapMargin          = 8e6
-	heapPerAccord       = 4e6
+	heapMargin          = 16e6
+	heapPerAccord       = 8e6
 )
 
 // ExpectBounded compares the usage after the last quiet period with that after the first.

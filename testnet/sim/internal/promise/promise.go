@@ -42,7 +42,9 @@ var names = []Name{
 type Outcome struct {
 	Promise Name `json:"promise"`
 	// Checks is the number of times that the promise was put to the test.
-	Checks     int         `json:"checks"`
+	Checks int `json:"checks"`
+	// CloseCalls counts the rounds in dense fire that the search found and the network did not.
+	CloseCalls int         `json:"close_calls,omitempty"`
 	Violations []Violation `json:"violations,omitempty"`
 }
 

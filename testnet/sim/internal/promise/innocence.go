@@ -1,0 +1,52 @@
+package promise
+
+import (
+	"slices"
+	"time"
+
+	"truceline/testnet/feed"
+	"truceline/testnet/sim/internal/plot"
+	"truceline/treaty"
+)
+
+// timeError is how far a measured time may be from the true one.
+const timeError = 3 * time.Second
+
+// checkInnocence matches each standing breach with a true act.
+func (c *Checker) checkInnocence(all ledgers) {
+	for _, l := range all {
+		for _, row := range feed.Score(c.plot.Truth, l.sensorBreaches(all.superseded())).Rows {
+			v := row.Verdict
+			if v == nil {
+				continue
+			}
+			act := c.plot.ActOf(&treaty.Verdict{Time: v.Time, Position: v.Position})
+			demolition := symptomIf(act != nil && act.Kind == plot.Demolition, demolitionAccused)
+			c.expectOr(Innocence, demolition, row.Result == feed.ResultRight && !c.surelyExcused(row.Event), v.Time,
+				"verdict %.12s accuses %s of %s at %s; the truth is %v (%s)", v.ID, v.Party, v.Class, plot.Clock(v.Time),
+				act, row.Result)
+		}
+	}
+}
+
+// sensorBreaches returns a ledger's breaches that rest on sensors, without those in skip.
+func (l *ledger) sensorBreaches(skip map[treaty.Hash]bool) (judged []feed.Judged) {
+	for _, v := range l.verdicts {
+		if v.Outcome == treaty.Breach && v.Basis != treaty.BasisInquiry && !skip[v.ID] {
+			judged = append(judged, feed.JudgedOf(v.ID.String(), v.Verdict, 0))
+		}
+	}
+	return judged
+}
+
+func (c *Checker) surelyExcused(e *feed.Event) bool {
+	return e.Flyer == "" && slices.ContainsFunc(c.notices, func(n Notice) bool {
+		return n.Party == e.Party && n.Covers != 0 && e.Time > n.Covers.Add(timeError) && e.Time < n.Until.Add(-timeError)
+	})
+}
+
+func (c *Checker) mayBeExcused(e *feed.Event) bool {
+	return slices.ContainsFunc(c.notices, func(n Notice) bool {
+		return n.Party == e.Party && e.Time > n.From.Add(-timeError) && e.Time < n.Until.Add(timeError)
+	})
+}

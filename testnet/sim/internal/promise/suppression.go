@@ -1,0 +1,194 @@
+package promise
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"truceline/attribution"
+	"truceline/internal/wgs84"
+	"truceline/testnet/feed"
+	"truceline/testnet/sim/internal/plot"
+	"truceline/testnet/trial"
+	"truceline/treaty"
+)
+
+const (
+	// bothJudge is how long before and after a change both accords judge an act, with a margin for measurement.
+	bothJudge = 14 * time.Second
+	// sealWait is how long the network waits for a nation's seal, with a margin for reconnecting.
+	sealWait = 40 * time.Second
+)
+
+// naming is the first verdict that names the right party for an event.
+type naming struct {
+	accord *plot.Accord
+	index  uint64
+}
+
+// named returns the true events that have such a verdict, by id.
+func (c *Checker) named(all ledgers) map[string]naming {
+	named := map[string]naming{}
+	for _, l := range slices.Backward(all) {
+		for _, row := range feed.Score(c.plot.Truth, l.sensorBreaches(nil)).Rows {
+			if row.Verdict != nil && row.Result == feed.ResultRight {
+				at := slices.IndexFunc(l.verdicts, func(v verdict) bool { return v.ID.String() == row.Verdict.ID })
+				named[row.Event.ID] = naming{l.accord, l.verdicts[at].Index}
+			}
+		}
+	}
+	return named
+}
+
+// checkBreaches demands a verdict, and a prompt one, on each breach that the search finds without a network.
+func (c *Checker) checkBreaches(all ledgers) {
+	named := c.named(all)
+	due := c.due(all, named)
+	spare := c.spareRounds(due)
+	for _, e := range due {
+		n, ok := named[e.ID]
+		act, near := c.plot.ActOfEvent(e), all.near(e)
+		late := slices.ContainsFunc(near, func(v verdict) bool {
+			return slices.Contains(v.Reasons, treaty.ReasonNotIndependent)
+		})
+		if !ok && !late && spare[act] > 0 && c.inDenseFire(e) {
+			spare[act]--
+			c.mu.Lock()
+			c.outcomes[NoSuppression].CloseCalls++
+			c.mu.Unlock()
+			continue
+		}
+		if c.expect(NoSuppression, ok, e.Time, "the breach by %s at %s (%s, %s) is not named; the ledger has %v",
+			e.Party, plot.Clock(e.Time), e.Kind, e.ID, near) {
+			c.checkPromptness(e, n.accord, n.index)
+		}
+	}
+}
+
+// due returns the true breaches that the promise covers. At a change, the searches of both accords must find one.
+func (c *Checker) due(all ledgers, named map[string]naming) (due []*feed.Event) {
+	findable := map[string]bool{}
+	for i, l := range all {
+		from, until := l.accord.From.Add(-bothJudge), c.plot.End
+		if i+1 < len(all) {
+			until = all[i+1].accord.From.Add(bothJudge)
+		}
+		found := c.search(l.accord, from, until, named)
+		for _, e := range c.plot.Truth {
+			if earlier, both := findable[e.ID]; e.Time >= from && e.Time < until {
+				findable[e.ID] = found[e.ID] && (earlier || !both)
+			}
+		}
+	}
+	for i := range c.plot.Truth {
+		e := &c.plot.Truth[i]
+		if _, ok := named[e.ID]; findable[e.ID] && !c.mayBeExcused(e) && (ok || c.healsWithinHorizon(e)) {
+			due = append(due, e)
+		}
+	}
+	return due
+}
+
+// In dense fire the sounds of several blasts overlap, and whether the search separates a round depends on the moment at
+// which it looks. The nodes look at other moments than the checker. So one in five of an act's rounds in dense fire may
+// be missed, unless the network has called its evidence late.
+const (
+	denseWithin    = 10 * time.Second
+	denseWithinM   = 15_000
+	roundsPerSpare = 5
+)
+
+func (c *Checker) inDenseFire(e *feed.Event) bool {
+	return slices.ContainsFunc(c.plot.Truth, func(other feed.Event) bool {
+		return other.ID != e.ID && other.Kind != feed.KindPassage && other.Time.Sub(e.Time).Abs() < denseWithin &&
+			wgs84.Apart(other.Position, e.Position) < denseWithinM
+	})
+}
+
+// spareRounds returns the number of each act's rounds that may be missed.
+func (c *Checker) spareRounds(due []*feed.Event) map[*plot.Act]int {
+	spare := map[*plot.Act]int{}
+	for _, e := range due {
+		if c.inDenseFire(e) {
+			spare[c.plot.ActOfEvent(e)]++
+		}
+	}
+	for act, dense := range spare {
+		spare[act] = (dense + roundsPerSpare - 1) / roundsPerSpare
+	}
+	return spare
+}
+
+// near returns the verdicts at the time and place of an event.
+func (ls ledgers) near(e *feed.Event) (found []verdict) {
+	for _, l := range ls {
+		for _, v := range l.verdicts {
+			if v.Time.Sub(e.Time).Abs() < timeError && wgs84.Apart(v.Position, e.Position) < 1000 {
+				found = append(found, v)
+			}
+		}
+	}
+	return found
+}
+
+func (v verdict) String() string { return fmt.Sprint(v.ID.Short(), " ", v.Word(), " ", v.Reasons) }
+
+// healsWithinHorizon reports whether the faults leave the network time to judge an event.
+func (c *Checker) healsWithinHorizon(e *feed.Event) bool {
+	return !slices.ContainsFunc(c.networkFaults(e, c.limit()), func(f plot.Fault) bool {
+		return f.Until.Add(c.limit()/2) > e.Time.Add(c.plot.Horizon)
+	})
+}
+
+// search runs the nodes' search alone on the evidence of a period, and returns the ids of the true breaches that it finds.
+//
+// A breach must show in the evidence that honest nations delivered on time. It must also survive all other evidence,
+// because the nodes cannot tell a liar's from an honest nation's.
+func (c *Checker) search(a *plot.Accord, from, until treaty.Time, named map[string]naming) map[string]bool {
+	var reliable, all []attribution.Evidence
+	for _, e := range trial.Evidence(a.Net, &feed.Night{Feed: c.plot.Reports}) {
+		at := e.Detection.Time.Value
+		if at > until.Add(verdictWithin) || at < from.Add(-verdictWithin) && e.Detection.Status == nil {
+			continue
+		}
+		e.Independent = e.Detection.Status != nil || !c.lateAlone(a, e.Nation, at)
+		if all = append(all, e); e.Independent && !c.plot.IsHostile(e.Nation) {
+			reliable = append(reliable, e)
+		}
+	}
+	found := c.breachesIn(a, reliable)
+	unnamed := func(id string) bool { return named[id].accord == nil }
+	if len(all) > len(reliable) && slices.ContainsFunc(slices.Collect(maps.Keys(found)), unnamed) {
+		despiteOthers := c.breachesIn(a, all)
+		maps.DeleteFunc(found, func(id string, _ bool) bool { return unnamed(id) && !despiteOthers[id] })
+	}
+	return found
+}
+
+func (c *Checker) breachesIn(a *plot.Accord, evidence []attribution.Evidence) map[string]bool {
+	judge, err := attribution.New(attribution.Config{Net: a.Net})
+	if err != nil {
+		panic(err) // the nodes have run with this accord
+	}
+	findings, _ := trial.Verdicts(a.Net, judge, evidence, &treaty.Docket{Through: c.plot.End.Add(time.Hour)})
+	findings = slices.DeleteFunc(findings, func(f feed.Judged) bool { return f.Outcome != treaty.Breach })
+	found := map[string]bool{}
+	for _, row := range feed.Score(c.plot.Truth, findings).Rows {
+		if row.Verdict != nil && row.Result == feed.ResultRight {
+			found[row.Event.ID] = true
+		}
+	}
+	return found
+}
+
+// lateAlone reports whether a fault may have kept a nation's evidence from a network that went on without it. Such
+// evidence is not independent. In an outage of all links nobody is late alone.
+func (c *Checker) lateAlone(a *plot.Accord, k treaty.Nation, at treaty.Time) bool {
+	faults := c.faultsDuring(at.Add(-sealWait), at.Add(sealWait),
+		plot.Partition, plot.OneWayCut, plot.PowerCut, plot.WrongClock, plot.Replacement)
+	return slices.ContainsFunc(faults, func(f plot.Fault) bool {
+		othersWait := a.Net.N-len(f.Nations) < a.Net.Q && (f.Kind == plot.Partition || f.Kind == plot.PowerCut)
+		return slices.Contains(f.Nations, k) && !othersWait
+	})
+}
