@@ -39,6 +39,16 @@ func (m *Machine) Step(now time.Duration, msg Message) []Effect {
 	return m.takeEffects()
 }
 
+// Enquire tells the machine that records have waited long. If no round runs, the leader may be keeping this node out of
+// the order, so it sends its status to all: a nation at a later height answers with its certificate.
+func (m *Machine) Enquire(now time.Duration) []Effect {
+	m.now = now
+	if m.deadline == 0 && m.pending == nil && !m.Muted() {
+		m.sendStatus("")
+	}
+	return m.takeEffects()
+}
+
 // heightOf is the height a message is about, 0 for one that matters at any.
 func heightOf(msg Message) uint64 {
 	switch {

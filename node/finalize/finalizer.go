@@ -34,6 +34,7 @@ type Finalizer struct {
 
 	inbox   *inbox
 	applied chan struct{}
+	enquire chan struct{}
 	reached chan reachRequest
 	fetched chan Fetched
 	tasks   chan task
@@ -135,6 +136,7 @@ func New(cfg Config) (*Finalizer, error) {
 	f := &Finalizer{
 		cfg: cfg, start: time.Now(), inbox: newInbox(cfg.Net.Nations()), applied: make(chan struct{}, 1),
 		reached: make(chan reachRequest), fetched: make(chan Fetched, 1), tasks: make(chan task),
+		enquire: make(chan struct{}, 1),
 	}
 	voted, err := kv.Get(cfg.DB, KeyVoted)
 	if err != nil {
@@ -220,6 +222,14 @@ func (v ledgerView) Objection(c treaty.Checkpoint) string {
 func (f *Finalizer) Advance() {
 	select {
 	case f.applied <- struct{}{}:
+	default:
+	}
+}
+
+// Enquire asks the peers for a later certificate, unless a round is running. It never blocks.
+func (f *Finalizer) Enquire() {
+	select {
+	case f.enquire <- struct{}{}:
 	default:
 	}
 }
@@ -334,6 +344,8 @@ func (f *Finalizer) Run(ctx context.Context) error {
 		case <-f.applied:
 			leader, _ := f.leader.Load().(treaty.Nation)
 			effects = f.machine.Lead(f.now(), leader)
+		case <-f.enquire:
+			effects = f.machine.Enquire(f.now())
 		case <-f.inbox.ready:
 			effects = f.step(f.inbox.take(maxDrain))
 		case req := <-f.reached:

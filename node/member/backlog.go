@@ -17,9 +17,14 @@ type backlogMeasure struct {
 	waited    atomic.Int64 // a treaty.Time
 }
 
+// enquireAfter is the age of the backlog at which this node asks whether the others have gone on without it, and the
+// interval at which it asks again. It exceeds maxSealDelay.
+const enquireAfter = 4 * time.Second
+
 // measureBacklog samples the pool and the ledger until ctx ends.
 func (n *Member) measureBacklog(ctx context.Context) error {
 	tracker, nations := backlog.New(n.cfg.Net.Accord.Policy.SealWait()), n.cfg.Net.Nations()
+	var enquiredAt time.Duration
 	for sleep.For(ctx, backlog.Interval) {
 		s := backlog.Sample{At: time.Since(n.started), LedgerTime: n.ledger.FinalLedgerTime(), Held: n.pool.Orderable()}
 		s.Certified, s.CertifiedSize = tallyledger.CertifiedSeqs(n.ledger, nations)
@@ -27,6 +32,10 @@ func (n *Member) measureBacklog(ctx context.Context) error {
 		tracker.Add(s)
 		n.backlog.clearedAt.Store(int64(tracker.ClearedAt()))
 		n.backlog.waited.Store(int64(tracker.Waited()))
+		if s.At-max(tracker.ClearedAt(), enquiredAt) >= enquireAfter {
+			enquiredAt = s.At
+			n.final.Enquire()
+		}
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/node"
+	"truceline/node/peer"
 	"truceline/testnet/adversary"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -122,6 +123,43 @@ func TestSlowLeader(t *testing.T) {
 	fewWitnesses{
 		hostile: slices.Repeat([]func(*World, adversary.Self) node.Tamper{playing("slow-leader")}, 2),
 		guns:    []time.Duration{10 * time.Second}, within: promptly + 2*perLeader, check: replaced,
+	}.play(t)
+}
+
+// Would catch a verdict that waits for a timeout although nothing has failed.
+func TestFewWitnessesWithoutFault(t *testing.T) {
+	fullset.InCI(t)
+	t.Parallel()
+	fewWitnesses{guns: []time.Duration{10 * time.Second}, within: 25 * time.Second}.play(t)
+}
+
+// starver is a leader that sends neither Raft's frames nor votes to some nations.
+type starver struct {
+	*adversary.Censor
+	victims []treaty.Nation
+}
+
+func (s starver) Ask(to string, frame []byte) [][]byte {
+	if slices.Contains(s.victims, treaty.Nation(to)) {
+		return nil
+	}
+	return [][]byte{frame}
+}
+
+func (s starver) Out(to treaty.Nation, _ peer.Class, msg []byte) [][]byte { return s.Ask(string(to), msg) }
+
+// The leader tells f witnesses nothing, and they are too few to replace it. Would catch witnesses that learn of
+// finality too rarely to seal and reveal in time.
+func TestLeaderStarvesWitnesses(t *testing.T) {
+	fullset.InCI(t)
+	t.Parallel()
+	fewWitnesses{
+		hostile: []func(*World, adversary.Self) node.Tamper{func(w *World, self adversary.Self) node.Tamper {
+			honest := adversary.NewCensor(self)
+			honest.Behave(true)
+			return starver{honest, w.Net.Nations()[5:]}
+		}},
+		guns: []time.Duration{50 * time.Second, 170 * time.Second, 285 * time.Second}, within: promptly + perLeader,
 	}.play(t)
 }
 
