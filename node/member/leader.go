@@ -27,6 +27,18 @@ func nextSealSlot(now treaty.Time, window time.Duration) treaty.Time {
 	return treaty.WindowOf(now.Add(-period/4), period).End(period).Add(period / 4)
 }
 
+// reconnectWait is how long after an outage the leader waits for the nations that connect after the first quorum. It
+// is half the default of Config.Complain.
+const reconnectWait = 5 * time.Second
+
+// awaitsReconnection reports whether the leader should postpone a backlog. cutAt is when it last had no quorum. Before
+// rules 4 a backlog moves ledger time past the seals of every nation that has not delivered its own yet.
+func (n *Member) awaitsReconnection(cutAt time.Time) bool {
+	policy := &n.cfg.Net.Accord.Policy
+	return !policy.SealsReportWait() && time.Since(cutAt) < min(reconnectWait, n.cfg.Complain/2) &&
+		n.backlogAge() >= policy.SealWait()/2
+}
+
 // lead batches the pool's records into Raft entries while this node is the leader. It pauses while too many ledger
 // entries wait for a certificate.
 func (n *Member) lead(ctx context.Context) error {
@@ -42,10 +54,12 @@ func (n *Member) lead(ctx context.Context) error {
 	inFlight, wasLeader := 0, false
 	// After Raft refuses a proposal, wait for the next tick or outcome.
 	backOff := false
+	var cutAt time.Time
 	check := time.NewTicker(250 * time.Millisecond) // leadership may change while no record arrives
 	defer check.Stop()
 	for {
 		_, leader := g.Leader()
+		leader = leader && !n.awaitsReconnection(cutAt)
 		if leader && !wasLeader {
 			p.Repropose()
 		}
@@ -77,8 +91,11 @@ func (n *Member) lead(ctx context.Context) error {
 		case <-p.Added():
 		case <-slot:
 			slot, sealsDue = nil, true
-		case <-check.C:
+		case now := <-check.C:
 			backOff = false
+			if len(n.mesh.Connected())+1 < n.cfg.Net.Q {
+				cutAt = now
+			}
 		case o := <-done:
 			inFlight--
 			backOff = false

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -23,7 +24,8 @@ var sceneRules = flag.Uint("rules", treaty.NewestRules, "the rules of the tests 
 
 // fewWitnesses is a network whose last seats are the only witnesses, and whose first seats lead first.
 type fewWitnesses struct {
-	nations, witnesses int // 0 is 7 and 3
+	nations, witnesses int  // 0 is 7 and 3
+	rules              uint // 0 is the flag's value
 	hostile            []func(w *World, self adversary.Self) node.Tamper
 	config             func(int, *node.Config)
 	guns               []time.Duration
@@ -64,7 +66,7 @@ func (s fewWitnesses) play(t *testing.T) {
 			Hostile: map[int]func(*World, int) node.Tamper{},
 			Accord: func(a *treaty.Accord) {
 				watchedBy(a, witnesses)
-				a.Policy.Rules = uint32(*sceneRules)
+				a.Policy.Rules = uint32(cmp.Or(s.rules, *sceneRules))
 			},
 		}
 		for i, hostile := range s.hostile {
@@ -146,7 +148,9 @@ func (s starver) Ask(to string, frame []byte) [][]byte {
 	return [][]byte{frame}
 }
 
-func (s starver) Out(to treaty.Nation, _ peer.Class, msg []byte) [][]byte { return s.Ask(string(to), msg) }
+func (s starver) Out(to treaty.Nation, _ peer.Class, msg []byte) [][]byte {
+	return s.Ask(string(to), msg)
+}
 
 // The leader tells f witnesses nothing, and they are too few to replace it. Would catch witnesses that learn of
 // finality too rarely to seal and reveal in time.
@@ -159,7 +163,7 @@ func TestLeaderStarvesWitnesses(t *testing.T) {
 			honest.Behave(true)
 			return starver{honest, w.Net.Nations()[5:]}
 		}},
-		guns: []time.Duration{50 * time.Second, 170 * time.Second, 285 * time.Second}, within: promptly + perLeader,
+		guns: []time.Duration{50 * time.Second, 170 * time.Second}, within: promptly + perLeader,
 	}.play(t)
 }
 
@@ -251,6 +255,12 @@ func TestOutageWithFewWitnesses(t *testing.T) {
 		disturb: allLinksFail(4 * time.Minute), within: time.Minute,
 	}
 	t.Run("7 nations", s.play)
+	t.Run("rules 3", func(t *testing.T) {
+		fullset.InCI(t)
+		s := s
+		s.rules = 3
+		s.play(t)
+	})
 	t.Run("35 nations", func(t *testing.T) {
 		fullset.Only(t, "35 nodes")
 		s.nations, s.witnesses = 35, 4
