@@ -1,0 +1,157 @@
+package promise
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+	"time"
+
+	"truceline/testnet/sim/internal/access"
+	"truceline/testnet/sim/internal/plot"
+	"truceline/treaty"
+)
+
+// consultation is a consultation as the API shows it.
+type consultation struct {
+	ID        treaty.Hash
+	Index     uint64
+	Party     treaty.Party
+	State     treaty.ConsultationState
+	OpenedAt  treaty.Time `json:"opened_at"`
+	Continues string
+	Events    []struct {
+		Index   uint64
+		Grounds *treaty.Grounds
+	}
+	Earlier string
+}
+
+func (c *Checker) readConsultations(ctx context.Context, l *ledger) (all []consultation, _ error) {
+	get := func(path string) ([]byte, error) { return c.tools.GetLedger(ctx, l.reader, l.accord.Net.Digest, path) }
+	list, err := access.JSON[struct{ Consultations []consultation }](get("/v1/consultations"))
+	for _, summary := range list.Consultations {
+		whole, err := access.JSON[consultation](get("/v1/consultations/" + summary.ID.String()))
+		for page := whole; err == nil && page.Earlier != ""; whole.Events = append(whole.Events, page.Events...) {
+			page, err = access.JSON[consultation](get(page.Earlier))
+		}
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, whole)
+	}
+	return all, err
+}
+
+// checkGuarantee compares the consultations with the breaches that stood at each point of each ledger.
+func (c *Checker) checkGuarantee(ctx context.Context, all ledgers) {
+	var previous []verdict
+	var heldBefore []consultation
+	for _, l := range all {
+		held, err := c.readConsultations(ctx, l)
+		if !c.expect(Guarantee, err == nil, now(), "%s does not list the consultations: %v", l.reader, err) {
+			return
+		}
+		for _, party := range l.accord.Net.Accord.Parties {
+			c.expectOpened(l, party.Code, held)
+			if l.accord.Before != nil {
+				c.expectCarriedOver(l, party.Code, previous, heldBefore, held)
+			}
+		}
+		for _, k := range held {
+			c.expectGrounded(l, k, previous)
+		}
+		previous, heldBefore = l.verdicts, held
+	}
+}
+
+// below returns the verdicts below a ledger index.
+func (l *ledger) below(index uint64) []verdict {
+	return slices.DeleteFunc(slices.Clone(l.verdicts), func(v verdict) bool { return v.Index >= index })
+}
+
+// expectOpened demands a consultation as soon as a party's breaches in one ledger meet a trigger, before any further
+// verdict. A breach that confirms an earlier accord's has counted there.
+func (c *Checker) expectOpened(l *ledger, party treaty.Party, held []consultation) {
+	for i, v := range l.verdicts {
+		own := slices.DeleteFunc(l.below(v.Index+1), func(v verdict) bool {
+			return v.CountsAt != 0 && v.CountsAt != v.LedgerTime && (!v.EarlierAccord.IsZero() || v.CountsAt < l.accord.From)
+		})
+		met := l.triggersMet(party, own)
+		if v.Party != party || len(met) == 0 {
+			continue
+		}
+		next := uint64(math.MaxUint64)
+		if i+1 < len(l.verdicts) {
+			next = l.verdicts[i+1].Index
+		}
+		opened := slices.ContainsFunc(held, func(k consultation) bool { return k.Party == party && k.Index < next })
+		c.expect(Guarantee, opened, v.LedgerTime, "with verdict %s the breaches of %s meet the triggers %v, and no "+
+			"consultation opens", v.ID.Short(), party, met)
+		return
+	}
+}
+
+// requestWithin is how long the nodes may take to request a consultation that one ledger cannot open by itself.
+const requestWithin = 90 * time.Second
+
+// expectCarriedOver demands a consultation under a successor if one was unfinished under its predecessor, or if the
+// breaches under both meet a trigger together.
+func (c *Checker) expectCarriedOver(l *ledger, party treaty.Party, previous []verdict, heldBefore, held []consultation) {
+	about := func(k consultation) bool { return k.Party == party }
+	opened, epoch := slices.ContainsFunc(held, about), l.accord.Net.Accord.Epoch
+	if i := slices.IndexFunc(heldBefore, about); i >= 0 {
+		if s := heldBefore[i].State; s == treaty.ConsultationOpen || s == treaty.ConsultationAffirmed {
+			c.expect(Guarantee, opened, l.accord.Judged, "the consultation about %s does not continue under accord %d", party, epoch)
+		}
+		return
+	}
+	// Nodes count across a change while the predecessor runs. In reality that is longer than any trigger's period.
+	settled := slices.DeleteFunc(slices.Concat(previous, l.verdicts), func(v verdict) bool {
+		return v.Outcome == treaty.Breach && v.Amends.IsZero() && v.LedgerTime > l.accord.Judged.Add(-requestWithin)
+	})
+	if met := l.triggersMet(party, settled); len(met) > 0 {
+		c.expect(Guarantee, opened, l.accord.Judged, "the breaches of %s under accord %d and its predecessor meet the triggers %v, "+
+			"and no consultation opens", party, epoch, met)
+	}
+}
+
+// expectGrounded demands that breaches met each trigger that a consultation cites. Honest officers request no
+// consultation, so one without a trigger must rest on the previous accord.
+func (c *Checker) expectGrounded(l *ledger, k consultation, previous []verdict) {
+	// The nodes' requests may have been on their way when a breach was withdrawn.
+	both := slices.DeleteFunc(slices.Concat(previous, l.below(k.Index)), func(v verdict) bool {
+		return v.Outcome != treaty.Breach && v.LedgerTime > k.OpenedAt.Add(-requestWithin)
+	})
+	grounded := l.accord.Before != nil && (k.Continues != "" || len(l.triggersMet(k.Party, both)) > 0)
+	for _, e := range k.Events {
+		if e.Grounds != nil {
+			c.expect(Guarantee, slices.Contains(l.triggersMet(k.Party, l.below(e.Index)), e.Grounds.Trigger), k.OpenedAt,
+				"consultation %s cites the trigger %q, which the breaches of %s do not meet", k.ID.Short(), e.Grounds.Trigger, k.Party)
+			grounded = grounded || e.Index == k.Index
+		}
+	}
+	c.expect(Guarantee, grounded, k.OpenedAt, "consultation %s about %s opened at %s without a trigger",
+		k.ID.Short(), k.Party, plot.Clock(k.OpenedAt))
+}
+
+// triggersMet returns the accord's triggers that a party's standing breaches among some verdicts meet. A plot is shorter
+// than any trigger's period.
+func (l *ledger) triggersMet(party treaty.Party, verdicts []verdict) (ids []string) {
+	superseded := map[treaty.Hash]bool{}
+	for _, v := range verdicts {
+		superseded[v.Amends] = true
+	}
+	for _, t := range l.accord.Net.Accord.Triggers {
+		quarters := map[treaty.Time]bool{}
+		for _, v := range verdicts {
+			if v.Outcome == treaty.Breach && v.Party == party && !superseded[v.ID] && t.Covers(v.Clause) {
+				quarters[cmp.Or(v.CountsAt, v.Time)/treaty.Time(treaty.Quarter)] = true
+			}
+		}
+		if len(quarters) >= int(t.Quarters) {
+			ids = append(ids, t.ID)
+		}
+	}
+	return ids
+}
