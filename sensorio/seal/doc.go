@@ -5,7 +5,7 @@
 //
 // A measurement is sealed in the window of its arrival. A status waits for the next seal, at most until the end of the
 // minute. Every seal takes all statuses that have arrived, so waiting does not change the evidence up to a window that
-// all nations seal.
+// all nations seal. Backdate moves a backlog to the windows of its measurements, and so changes its order.
 //
 // The package is pure: time, salt and the previous seal's id are arguments. The caller syncs the batch, syncs the
 // signed seal, sends it, and then informs sensorio.Intake.
