@@ -184,8 +184,8 @@ var ErrUnknownRules = errors.New("unknown rules")
 // or found anything under it.
 func (a *Accord) CheckRules() error {
 	if set := a.Policy.Rules; set > frozenRules && set <= NewestRules && !a.Exercise {
-		return fmt.Errorf("%w: rules %d may still change, so this version of truceline accepts them only in exercises: "+
-			"use rules %d, or upgrade", ErrUnknownRules, set, frozenRules)
+		return fmt.Errorf("%w: rules %d may still change, so this version of truceline accepts them only in "+
+			"exercises: use rules %d, or upgrade", ErrUnknownRules, set, frozenRules)
 	}
 	return checkRules(a.Policy.Rules)
 }

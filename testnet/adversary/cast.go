@@ -60,7 +60,7 @@ var behaviours = []Behaviour{
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewCopycat(s), nil },
 	},
 	{
-		"cosignature-keeper", "collects the cosignatures and passes none on; as Raft leader, begins heights quickly", "",
+		"cosignature-keeper", "passes no cosignature on; as Raft leader, begins heights quickly", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewCosignatureKeeper(s), nil },
 	},
 	{

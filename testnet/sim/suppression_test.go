@@ -197,7 +197,8 @@ func TestReorderingLeader(t *testing.T) {
 			guns:    []time.Duration{30 * time.Second, 150 * time.Second}, disturb: allLinksFail(7 * time.Minute),
 			within: promptly + 2*perLeader,
 			check: func(w *World, _ map[string][]string) {
-				if w.seats[0].tamper.(*adversary.Reorderer).Lies()+w.seats[1].tamper.(*adversary.Reorderer).Lies() == 0 {
+				lies := func(i int) int64 { return w.seats[i].tamper.(*adversary.Reorderer).Lies() }
+				if lies(0)+lies(1) == 0 {
 					w.t.Error("nothing was reordered, so the test is vacuous")
 				}
 			},
@@ -295,7 +296,8 @@ func TestWitnessLateAlone(t *testing.T) {
 			}
 			for _, h := range w.why(0, &night.Truth[0]).Heard {
 				isLate := h.Nation == w.seats[late].nation
-				if h.Late == h.Detections != isLate || h.AfterClose > 0 && !isLate || isLate && !stopped && h.AfterClose == 0 {
+				afterClose := h.AfterClose > 0
+				if (h.Late == h.Detections) != isLate || afterClose && !isLate || isLate && !stopped && !afterClose {
 					t.Errorf("stopped %t: %+v", stopped, h)
 				}
 			}
@@ -314,7 +316,8 @@ func (w *World) why(i int, e *feed.Event) (why node.Why) {
 		"at":   {e.Time.String()},
 		"near": {fmt.Sprintf("%f,%f,1", float64(e.Position.LatE7)/1e7, float64(e.Position.LonE7)/1e7)},
 	}
-	req, answer := httptest.NewRequest(http.MethodGet, "http://localhost/v1/why?"+query.Encode(), nil), httptest.NewRecorder()
+	req := httptest.NewRequest(http.MethodGet, "http://localhost/v1/why?"+query.Encode(), nil)
+	answer := httptest.NewRecorder()
 	req.RemoteAddr = "127.0.0.1:1"
 	h.ServeHTTP(answer, req)
 	if err := json.Unmarshal(answer.Body.Bytes(), &why); err != nil || len(why.Heard) != 3 {

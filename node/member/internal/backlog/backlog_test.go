@@ -123,7 +123,8 @@ func TestLongOutage(t *testing.T) {
 	if len(n.pending) > maxSamples {
 		t.Errorf("%d samples are kept", len(n.pending))
 	}
-	if n.run(1, func() { n.certified, n.cosigned = n.held-maxSamples, n.held-maxSamples }); n.age() < maxSamples*Interval {
+	n.certified, n.cosigned = n.held-maxSamples, n.held-maxSamples
+	if n.run(1, func() {}); n.age() < maxSamples*Interval {
 		t.Errorf("the backlog is only %s old", n.age())
 	}
 	if n.run(1, n.healthy); n.age() != 0 || len(n.cleared) > maxSamples {
