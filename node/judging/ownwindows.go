@@ -160,7 +160,12 @@ func (w *ownWindows) clockTooFarAhead(ctx context.Context) (bool, error) {
 	clock := w.cfg.Clock()
 	excess, stood := clock.Sub(now.Add(policy.SealAhead())), time.Since(w.ledgerMovedAt)
 	// If ledger time has stood still for as long as the excess, the clock was right when it last moved.
-	if now == 0 || excess <= 0 || stood > 3*policy.Heartbeat() || stood >= w.cfg.Until(clock.Add(excess)) {
+	outage := excess > 0 && stood >= w.cfg.Until(clock.Add(excess))
+	// Before rules 4, a node that has stood still too lets ledger time catch up, or its first seals would be rejected.
+	if !policy.SealsReportWait() && w.sealer.Last().End(policy.Window()).Add(policy.SealAhead()) < clock {
+		outage = false
+	}
+	if now == 0 || excess <= 0 || stood > 3*policy.Heartbeat() || outage {
 		return false, nil
 	}
 	w.clockAhead = true
