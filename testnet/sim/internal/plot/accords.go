@@ -127,7 +127,7 @@ func (d *drawer) drawHostile() {
 		} else {
 			d.Hostile[k] = d.opts.DrawCast(rng, d.Nations)
 		}
-		if d.chance(0.5) {
+		if d.chance(0.3) {
 			d.Liars = append(d.Liars, k)
 		}
 	}

@@ -105,7 +105,7 @@ func (d *drawer) drawAct(at treaty.Time) {
 		d.drawRound(at)
 	case Barrage:
 		a := d.addAct(kind, at)
-		a.Rounds, a.Killed = 5+min(d.IntN(26), d.IntN(26)), d.IntN(5)
+		a.Rounds, a.Killed = 5+min(d.IntN(26), d.IntN(26), d.IntN(26)), d.IntN(5)
 		d.fire(a)
 	case Exercise:
 		a := d.addAct(kind, at.Add(ExerciseAnnounced/2))

@@ -95,7 +95,7 @@ func (u Usage) String() string {
 const (
 	goroutineMargin     = 0.1
 	goroutinesPerAccord = 20
-	heapMargin          = 16e6
+	heapMargin          = 24e6
 	heapPerAccord       = 8e6
 )
 

@@ -83,7 +83,8 @@ func (c *Checker) due(all ledgers, named map[string]naming) (due []*feed.Event) 
 	}
 	for i := range c.plot.Truth {
 		e := &c.plot.Truth[i]
-		if _, ok := named[e.ID]; findable[e.ID] && !c.mayBeExcused(e) && (ok || c.healsWithinHorizon(e)) {
+		_, ok := named[e.ID]
+		if findable[e.ID] && !c.mayBeExcused(e) && (ok || c.healsWithinHorizon(e) && !c.leaderMayReorder(e)) {
 			due = append(due, e)
 		}
 	}
@@ -133,6 +134,16 @@ func (ls ledgers) near(e *feed.Event) (found []verdict) {
 }
 
 func (v verdict) String() string { return fmt.Sprint(v.ID.Short(), " ", v.Word(), " ", v.Reasons) }
+
+// leaderMayReorder reports whether a hostile leader may have had a backlog to reorder. Before rules 4 that can suppress
+// a breach, as trust.md says. The backlog comes from a loss of the quorum, or from another hostile leader.
+func (c *Checker) leaderMayReorder(e *feed.Event) bool {
+	a, hostile := c.plot.InForce(e.Time), len(c.plot.Hostile)
+	lostQuorum := slices.ContainsFunc(c.networkFaults(e, verdictWithin), func(f plot.Fault) bool {
+		return f.Kind != plot.Restart && a.Net.N-len(f.Nations)-hostile < a.Net.Q
+	})
+	return !a.Net.Accord.Policy.SealsReportWait() && (hostile > 1 || hostile == 1 && lostQuorum)
+}
 
 // healsWithinHorizon reports whether the faults leave the network time to judge an event.
 func (c *Checker) healsWithinHorizon(e *feed.Event) bool {
@@ -188,7 +199,8 @@ func (c *Checker) lateAlone(a *plot.Accord, k treaty.Nation, at treaty.Time) boo
 	faults := c.faultsDuring(at.Add(-sealWait), at.Add(sealWait),
 		plot.Partition, plot.OneWayCut, plot.PowerCut, plot.WrongClock, plot.Replacement)
 	return slices.ContainsFunc(faults, func(f plot.Fault) bool {
-		othersWait := a.Net.N-len(f.Nations) < a.Net.Q && (f.Kind == plot.Partition || f.Kind == plot.PowerCut)
+		keepsWindows := f.Kind == plot.Partition || f.Kind == plot.PowerCut && a.Net.Accord.Policy.SealsReportWait()
+		othersWait := keepsWindows && a.Net.N-len(f.Nations) < a.Net.Q
 		return slices.Contains(f.Nations, k) && !othersWait
 	})
 }
