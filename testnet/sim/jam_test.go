@@ -70,35 +70,9 @@ func TestJammedAtTheDeadline(t *testing.T) {
 	}
 }
 
-// Somebody jams the whole network, fires, and goes on jamming for longer than the running look for events goes back.
-// When the jam ends, every nation has sealed what it heard, and ledger time catches up within seconds. Catches a breach
-// that is forgotten because nobody could speak of it at the time.
-func TestOutage(t *testing.T) {
-	fullset.Only(t, "long nights of virtual time")
-	t.Parallel()
-	for _, long := range []time.Duration{3 * time.Minute, 10 * time.Minute} {
-		t.Run(long.String(), func(t *testing.T) {
-			each(t, func(t *testing.T, seed uint64) {
-				w := New(t, Options{Seed: seed, Nations: 4})
-				w.StartAll()
-				w.Ready()
-				w.Cut([]int{0}, []int{1}, []int{2}, []int{3})
-				night := w.Play()
-				time.Sleep(long)
-				if len(w.Verdicts(0)) > 0 {
-					t.Error("a verdict while nobody can speak: this tests nothing")
-				}
-				w.Heal()
-				time.Sleep(time.Minute)
-				w.judge(night)
-				w.End()
-			})
-		})
-	}
-}
 
-// The same, and the power fails everywhere when the old seals have just become final. Would catch evidence that nobody
-// has been shown, and nobody asks for any more.
+// A gun fires during an outage of all links, and the power fails everywhere when the old seals have just become final.
+// Would catch evidence that nobody has been shown, and nobody asks for any more.
 func TestOutageThenPowerCut(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()

@@ -98,7 +98,7 @@ func (r *Run) rehearse(t *testing.T) {
 	r.did.Verdicts += len(h.inForce.Verdicts(h.inForce.honest()[0]))
 	h.inForce.unload = h.stopComputers
 	h.inspect(h.inForce)
-	r.did.Virtual = h.now().Sub(r.plot.Start)
+	r.did.Virtual, r.did.Acknowledged = h.now().Sub(r.plot.Start), h.checker.Receipts()
 	for _, p := range h.checker.Outcomes() {
 		if p.Broken() {
 			t.Errorf("VIOLATION: %s: %+v", p.Promise, p.Violations)

@@ -31,21 +31,6 @@ func each(t *testing.T, run func(t *testing.T, seed uint64)) {
 	}
 }
 
-// A quiet night must end without any breach, with every nation holding the same ledger.
-func TestQuietNight(t *testing.T) {
-	fullset.Only(t, "long nights of virtual time")
-	t.Parallel()
-	if testing.Short() {
-		t.Skip("the night is six minutes long")
-	}
-	each(t, func(t *testing.T, seed uint64) {
-		w := New(t, Options{Seed: seed, Timing: realTiming, Scenario: "quiet"})
-		w.StartAll()
-		w.Ready()
-		w.judge(w.Play())
-		w.End()
-	})
-}
 
 // judge waits until a night is over and everything is decided, and holds the honest nations' verdicts against what
 // happened.

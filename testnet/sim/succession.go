@@ -129,6 +129,5 @@ func (d *succession) inspect(a *accord) {
 	a.End()
 	a.fsckAll()
 	d.did.Entries += a.reach
-	d.did.Acknowledged += len(a.acked)
 	d.did.Convicted += len(a.convicted)
 }

@@ -60,6 +60,13 @@ func (c *Checker) Acknowledged(k treaty.Nation, id treaty.Hash) {
 	record(c, &c.receipts, receipt{k, id, now()})
 }
 
+// Receipts returns the number of acknowledged records.
+func (c *Checker) Receipts() int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return len(c.receipts)
+}
+
 // Stating records that an officer is about to determine or withdraw, after reading the given verdict.
 func (c *Checker) Stating(k treaty.Nation, saw treaty.Hash) {
 	record(c, &c.statements, statement{k, saw})
