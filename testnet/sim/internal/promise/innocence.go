@@ -12,10 +12,15 @@ import (
 // timeError is how far a measured time may be from the true one.
 const timeError = 3 * time.Second
 
-// checkInnocence matches each standing breach with a true act.
+// checkInnocence matches each breach with a true act, unless the nodes have amended it. One that officers had to
+// withdraw has stood, and may have opened a consultation.
 func (c *Checker) checkInnocence(all ledgers) {
 	for _, l := range all {
-		for _, row := range feed.Score(c.plot.Truth, l.sensorBreaches(all.superseded())).Rows {
+		amended := map[treaty.Hash]bool{}
+		for _, v := range l.verdicts {
+			amended[v.Amends] = !v.Withdrawn && v.Basis != treaty.BasisInquiry
+		}
+		for _, row := range feed.Score(c.plot.Truth, l.sensorBreaches(amended)).Rows {
 			v := row.Verdict
 			if v == nil {
 				continue

@@ -18,11 +18,11 @@ var knownFaults = []struct {
 	symptom symptom
 	seed    uint64
 }{
-	{Innocence, demolitionAccused, 1},
-	{Consent, staleVotes, 5},
-	{OneAccount, harmAddedUp, 5},
-	{OneAccount, earlierLedger, 5},
-	{Alarms, silentArchive, 0},
+	{Innocence, demolitionAccused, 8608},
+	{Consent, staleVotes, 8610},
+	{OneAccount, harmAddedUp, 8608},
+	{OneAccount, earlierLedger, 8603},
+	{Alarms, silentArchive, 8616},
 }
 
 // excuse returns the known fault with a symptom, or "".
