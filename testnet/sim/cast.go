@@ -46,12 +46,6 @@ func (w *World) honest() (is []int) {
 	return is
 }
 
-// hostileProposed reports whether a hostile nation proposed an incident, according to the ledger of seat i.
-func (w *World) hostileProposed(i int, incident treaty.Hash) bool {
-	w.t.Helper()
-	return w.isHostile(w.incident(i, incident).Records[0].Nation)
-}
-
 func (w *World) isHostile(k treaty.Nation) bool { return w.seats[w.Net.Index(k)].tamper != nil }
 
 // incident returns an incident and its records as the public API of seat i shows them.

@@ -17,8 +17,8 @@ import (
 	"truceline/treaty"
 )
 
-// computer is a nation's machine in a succession. It provides a folder in memory, a process that can be stopped, and power
-// that can be cut. The process is changeover.Run, which makes all decisions about the nodes.
+// computer is a nation's machine in a succession. It provides a folder in memory, a process that can be stopped, and
+// power that can be cut. The process is changeover.Run, which makes all decisions about the nodes.
 type computer struct {
 	t      testing.TB
 	nation treaty.Nation

@@ -70,7 +70,6 @@ func TestJammedAtTheDeadline(t *testing.T) {
 	}
 }
 
-
 // A gun fires during an outage of all links, and the power fails everywhere when the old seals have just become final.
 // Would catch evidence that nobody has been shown, and nobody asks for any more.
 func TestOutageThenPowerCut(t *testing.T) {

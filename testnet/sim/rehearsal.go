@@ -137,7 +137,8 @@ func (h *rehearsal) begin() {
 	p := h.plot
 	time.Sleep(p.Start.Sub(h.now()))
 	first := p.Accords[0]
-	h.say("%d nations begin under rules %d, and publish %s; the horizon is %s", len(first.Nations), first.Rules, p.Publish, p.Horizon)
+	h.say("%d nations begin under rules %d, and publish %s; the horizon is %s", len(first.Nations), first.Rules,
+		p.Publish, p.Horizon)
 	for _, s := range first.Net.Accord.Stretches {
 		h.say("%v watch stretch %s", *s.Watchers, s.ID)
 	}
@@ -200,7 +201,11 @@ func (h *rehearsal) configure(cfg *node.Config) {
 		cfg.Silence = map[string]time.Duration{sensorio.PushID: 0}
 	}
 	disk := cfg.FS.(recycling).d
-	cfg.OpenListener = func(_, address string) (net.Listener, error) { return h.tools.Net.Listen(address, disk.hasPower) }
+	cfg.OpenListener = func(_, address string) (net.Listener,
+		error,
+	) {
+		return h.tools.Net.Listen(address, disk.hasPower)
+	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	var err error

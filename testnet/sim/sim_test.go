@@ -31,7 +31,6 @@ func each(t *testing.T, run func(t *testing.T, seed uint64)) {
 	}
 }
 
-
 // judge waits until a night is over and everything is decided, and holds the honest nations' verdicts against what
 // happened.
 func (w *World) judge(night *feed.Night) {

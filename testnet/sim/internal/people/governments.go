@@ -69,7 +69,8 @@ func (p person) consult(k treaty.Nation, a *plot.Accord, c consultation) {
 
 func (p person) exportCase(from treaty.Nation, a *plot.Accord, c consultation) (folder string, err error) {
 	folder = p.newPath("case")
-	return folder, p.Tools.Run(p.ctx, nil, "consultation", "export", c.ID.String(), "--out", folder, "--from", p.address(from, a))
+	return folder, p.Tools.Run(p.ctx, nil, "consultation", "export", c.ID.String(), "--out", folder, "--from",
+		p.address(from, a))
 }
 
 // answer verifies a case folder and signs an answer, offline.
@@ -81,7 +82,8 @@ func (p person) answer(k treaty.Nation, a *plot.Accord, folder, stance string) (
 	p.signing[k] <- struct{}{}
 	defer func() { <-p.signing[k] }()
 	file = p.newPath("answer")
-	err := p.Tools.Run(p.uninterrupted(), nil, "consultation", "answer", folder, "--stance", stance, "--mandate", "not-needed",
+	err := p.Tools.Run(p.uninterrupted(), nil, "consultation", "answer", folder, "--stance", stance, "--mandate",
+		"not-needed",
 		"--keys", p.governmentKeys(a, k), "--founding", p.founding(a), "--out", file)
 	return file, p.Checker.Proved(fmt.Sprintf("the government of %s cannot answer", k), err)
 }

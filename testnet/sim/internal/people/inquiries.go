@@ -84,11 +84,13 @@ func (p person) hold(q inquiry, request []string) {
 
 func (p person) addExhibit(k treaty.Nation, q inquiry) {
 	file := p.newPath(promise.Confidential + ".txt")
-	if err := os.WriteFile(file, fmt.Appendf(nil, "EXERCISE. Fragments that %s found for %s.\n", k, q.id), 0o644); err != nil {
+	if err := os.WriteFile(file, fmt.Appendf(nil, "EXERCISE. Fragments that %s found for %s.\n", k, q.id),
+		0o644); err != nil {
 		p.Say("%s cannot write an exhibit: %v", k, err)
 		return
 	}
-	if _, ok := p.insist(k, "inquiry", "add", q.id, file, "--kind", "wreckage", "--producer", promise.Confidential, "--yes"); ok {
+	if _, ok := p.insist(k, "inquiry", "add", q.id, file, "--kind", "wreckage", "--producer", promise.Confidential,
+		"--yes"); ok {
 		p.Say("%s files an exhibit in inquiry %.12s", k, q.id)
 	}
 }
@@ -96,7 +98,8 @@ func (p person) addExhibit(k treaty.Nation, q inquiry) {
 // look waits, and then reads an inquiry. It reports false once the inquiry has ended, or the person has stopped.
 func (p person) look(k treaty.Nation, q inquiry, least, most time.Duration) (f caseFile, pending bool) {
 	for p.pause(least, most) {
-		if f = (caseFile{}); p.Tools.RunAt(p.ctx, k, &f, "inquiry", "show", q.id) == nil && f.State != treaty.InquiryRequested {
+		if f = (caseFile{}); p.Tools.RunAt(p.ctx, k, &f, "inquiry", "show", q.id) == nil &&
+			f.State != treaty.InquiryRequested {
 			return f, f.State == treaty.InquiryOpen
 		}
 	}
@@ -107,7 +110,8 @@ func (p person) look(k treaty.Nation, q inquiry, least, most time.Duration) (f c
 // and some adopt a colleague's determination.
 func (p person) examine(k treaty.Nation, q inquiry) {
 	hasty := p.chance(0.5)
-	for f, pending := p.look(k, q, 15*time.Second, time.Minute); pending; f, pending = p.look(k, q, 20*time.Second, 3*time.Minute) {
+	f, pending := p.look(k, q, 15*time.Second, time.Minute)
+	for ; pending; f, pending = p.look(k, q, 20*time.Second, 3*time.Minute) {
 		var sources []string
 		for _, x := range f.Exhibits {
 			if !p.Plot.IsHostile(x.Nation) {
@@ -119,7 +123,8 @@ func (p person) examine(k treaty.Nation, q inquiry) {
 		})
 		switch {
 		case len(sources) < 4 && hasty:
-			hasty = !p.determine(k, q, f, "inconclusive", "--finding", "inconclusive", "--text", "The exhibits are not in yet.")
+			hasty = !p.determine(k, q, f, "inconclusive", "--finding", "inconclusive", "--text",
+				"The exhibits are not in yet.")
 		case len(sources) < 4:
 		case agreed >= 0 && p.chance(0.5):
 			if p.adopt(k, q, f, f.Determinations[agreed]) {

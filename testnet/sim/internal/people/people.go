@@ -55,7 +55,8 @@ func New(cfg Config) (*People, error) {
 			if err := os.Mkdir(p.governmentKeys(a, k), 0o700); err != nil {
 				return nil, err
 			}
-			if err := os.WriteFile(filepath.Join(p.governmentKeys(a, k), "government.key"), key.Encode(), 0o600); err != nil {
+			if err := os.WriteFile(filepath.Join(p.governmentKeys(a, k), "government.key"), key.Encode(),
+				0o600); err != nil {
 				return nil, err
 			}
 		}

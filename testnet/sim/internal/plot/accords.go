@@ -117,7 +117,8 @@ func (d *drawer) drawHostile() {
 	}
 	for _, k := range candidates {
 		exceedsE := slices.ContainsFunc(d.land.Sectors, func(s feed.Sector) bool {
-			return d.watches(k, s) && slices.ContainsFunc(s.Owners, func(i int) bool { return d.IsHostile(d.Nations[i]) })
+			return d.watches(k, s) && slices.ContainsFunc(s.Owners,
+				func(i int) bool { return d.IsHostile(d.Nations[i]) })
 		})
 		if len(d.Hostile) == wanted || exceedsE {
 			continue

@@ -66,7 +66,8 @@ func (c *Checker) read(ctx context.Context, k treaty.Nation) (r reading, err err
 	if !bytes.Equal(before, after) {
 		return r, errChanged
 	}
-	err = errors.Join(json.Unmarshal(after, &list), json.Unmarshal(networkJSON, &network), json.Unmarshal(bodies[0], &today))
+	err = errors.Join(json.Unmarshal(after, &list), json.Unmarshal(networkJSON, &network),
+		json.Unmarshal(bodies[0], &today))
 	if !c.expect(OneAccount, err == nil, now(), "%s sends unreadable JSON: %v", k, err) {
 		return r, err
 	}
@@ -74,7 +75,8 @@ func (c *Checker) read(ctx context.Context, k treaty.Nation) (r reading, err err
 	pages, bodies = append(pages, page{listPath, readTotals}), append(bodies, after)
 	for i, p := range pages {
 		f, err := p.read(bodies[i])
-		c.expect(OneAccount, err == nil && f.agrees(r.figures), r.at, "%s shows %+v at %s (%v), and lists events with %+v",
+		c.expect(OneAccount, err == nil && f.agrees(r.figures), r.at,
+			"%s shows %+v at %s (%v), and lists events with %+v",
 			k, f, p.path, err, r.figures)
 	}
 	return r, nil

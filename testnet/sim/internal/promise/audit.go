@@ -73,7 +73,8 @@ func (c *Checker) honest() []treaty.Nation { return c.plot.Honest(c.plot.InForce
 func (c *Checker) readLedger(ctx context.Context, a *plot.Accord) (first *ledger) {
 	for _, k := range c.honest() {
 		verdicts, err := c.readVerdicts(ctx, k, a)
-		if !c.expect(OneAccount, err == nil, now(), "%s lacks the verdicts of accord %d: %v", k, a.Net.Accord.Epoch, err) {
+		if !c.expect(OneAccount, err == nil, now(), "%s lacks the verdicts of accord %d: %v", k, a.Net.Accord.Epoch,
+			err) {
 			continue
 		}
 		if first == nil {
@@ -139,7 +140,8 @@ func (c *Checker) checkReceipts(ctx context.Context, all ledgers) {
 		entries, err := readEntries(func(path string) ([]byte, error) {
 			return c.tools.GetLedger(ctx, l.reader, l.accord.Net.Digest, path)
 		})
-		c.expect(Durability, err == nil, now(), "%s lacks entries of accord %d: %v", l.reader, l.accord.Net.Accord.Epoch, err)
+		c.expect(Durability, err == nil, now(), "%s lacks entries of accord %d: %v", l.reader,
+			l.accord.Net.Accord.Epoch, err)
 		for _, e := range entries {
 			present[treaty.EntryID(e)] = true
 		}

@@ -14,7 +14,8 @@ func (c *Checker) checkConsent(all ledgers) {
 		for _, v := range l.verdicts {
 			outcomes[v.ID] = v.Outcome
 			byOfficers := v.Withdrawn || v.Basis == treaty.BasisInquiry
-			stillUndecided := !byOfficers && v.Outcome == treaty.Inconclusive && outcomes[v.Amends] == treaty.Inconclusive
+			stillUndecided := !byOfficers && v.Outcome == treaty.Inconclusive &&
+				outcomes[v.Amends] == treaty.Inconclusive
 			if v.Amends.IsZero() || stillUndecided {
 				continue
 			}

@@ -75,7 +75,8 @@ func (l *ledger) below(index uint64) []verdict {
 func (c *Checker) expectOpened(l *ledger, party treaty.Party, held []consultation) {
 	for i, v := range l.verdicts {
 		own := slices.DeleteFunc(l.below(v.Index+1), func(v verdict) bool {
-			return v.CountsAt != 0 && v.CountsAt != v.LedgerTime && (!v.EarlierAccord.IsZero() || v.CountsAt < l.accord.From)
+			return v.CountsAt != 0 && v.CountsAt != v.LedgerTime &&
+				(!v.EarlierAccord.IsZero() || v.CountsAt < l.accord.From)
 		})
 		met := l.triggersMet(party, own)
 		if v.Party != party || len(met) == 0 {
@@ -102,7 +103,8 @@ func (c *Checker) expectCarriedOver(l *ledger, party treaty.Party, previous []ve
 	opened, epoch := slices.ContainsFunc(held, about), l.accord.Net.Accord.Epoch
 	if i := slices.IndexFunc(heldBefore, about); i >= 0 {
 		if s := heldBefore[i].State; s == treaty.ConsultationOpen || s == treaty.ConsultationAffirmed {
-			c.expect(Guarantee, opened, l.accord.Judged, "the consultation about %s does not continue under accord %d", party, epoch)
+			c.expect(Guarantee, opened, l.accord.Judged,
+				"the consultation about %s does not continue under accord %d", party, epoch)
 		}
 		return
 	}
@@ -111,8 +113,9 @@ func (c *Checker) expectCarriedOver(l *ledger, party treaty.Party, previous []ve
 		return v.Outcome == treaty.Breach && v.Amends.IsZero() && v.LedgerTime > l.accord.Judged.Add(-requestWithin)
 	})
 	if met := l.triggersMet(party, settled); len(met) > 0 {
-		c.expect(Guarantee, opened, l.accord.Judged, "the breaches of %s under accord %d and its predecessor meet the triggers %v, "+
-			"and no consultation opens", party, epoch, met)
+		c.expect(Guarantee, opened, l.accord.Judged,
+			"the breaches of %s under accord %d and its predecessor meet the triggers %v, "+
+				"and no consultation opens", party, epoch, met)
 	}
 }
 
@@ -126,7 +129,8 @@ func (c *Checker) expectGrounded(l *ledger, k consultation, previous []verdict) 
 	grounded := l.accord.Before != nil && (k.Continues != "" || len(l.triggersMet(k.Party, both)) > 0)
 	for _, e := range k.Events {
 		if e.Grounds != nil {
-			c.expect(Guarantee, slices.Contains(l.triggersMet(k.Party, l.below(e.Index)), e.Grounds.Trigger), k.OpenedAt,
+			c.expect(Guarantee, slices.Contains(l.triggersMet(k.Party, l.below(e.Index)), e.Grounds.Trigger),
+				k.OpenedAt,
 				"consultation %s cites the trigger %q, which the breaches of %s do not meet", k.ID.Short(), e.Grounds.Trigger, k.Party)
 			grounded = grounded || e.Index == k.Index
 		}
@@ -135,8 +139,8 @@ func (c *Checker) expectGrounded(l *ledger, k consultation, previous []verdict) 
 		k.ID.Short(), k.Party, plot.Clock(k.OpenedAt))
 }
 
-// triggersMet returns the accord's triggers that a party's standing breaches among some verdicts meet. A plot is shorter
-// than any trigger's period.
+// triggersMet returns the accord's triggers that a party's standing breaches among some verdicts meet. A plot is
+// shorter than any trigger's period.
 func (l *ledger) triggersMet(party treaty.Party, verdicts []verdict) (ids []string) {
 	superseded := map[treaty.Hash]bool{}
 	for _, v := range verdicts {

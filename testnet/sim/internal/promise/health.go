@@ -64,7 +64,8 @@ func (c *Checker) ExpectAlarm(ctx context.Context, f plot.Fault) {
 		return
 	}
 	alarms, err := c.alarms(ctx, witnesses[i])
-	c.expectOr(Alarms, symptomIf(f.Kind == plot.LostArchive && err == nil, silentArchive), slices.ContainsFunc(alarms, right),
+	c.expectOr(Alarms, symptomIf(f.Kind == plot.LostArchive && err == nil, silentArchive),
+		slices.ContainsFunc(alarms, right),
 		now(), "no alarm at %s names the %s; it has %v (%v)", witnesses[i], f, alarms, err)
 }
 
@@ -76,7 +77,8 @@ func (c *Checker) ExpectCalm(ctx context.Context) {
 		alarms = slices.DeleteFunc(alarms, func(a alarm) bool {
 			return slices.ContainsFunc(hostile, a.names) || a.Kind == "no-margin" && len(hostile) > 0
 		})
-		c.expect(Alarms, err == nil && len(alarms) == 0, now(), "%s has alarms without a fault: %v (%v)", k, alarms, err)
+		c.expect(Alarms, err == nil && len(alarms) == 0, now(), "%s has alarms without a fault: %v (%v)", k, alarms,
+			err)
 	}
 }
 

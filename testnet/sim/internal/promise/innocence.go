@@ -46,7 +46,8 @@ func (l *ledger) sensorBreaches(skip map[treaty.Hash]bool) (judged []feed.Judged
 
 func (c *Checker) surelyExcused(e *feed.Event) bool {
 	return e.Flyer == "" && slices.ContainsFunc(c.notices, func(n Notice) bool {
-		return n.Party == e.Party && n.Covers != 0 && e.Time > n.Covers.Add(timeError) && e.Time < n.Until.Add(-timeError)
+		return n.Party == e.Party && n.Covers != 0 && e.Time > n.Covers.Add(timeError) &&
+			e.Time < n.Until.Add(-timeError)
 	})
 }
 

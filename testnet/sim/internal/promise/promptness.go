@@ -70,7 +70,8 @@ func (c *Checker) checkPromptness(e *feed.Event, a *plot.Accord, index uint64) {
 	if len(c.networkFaults(e, min(took, c.limit()))) > 0 {
 		return
 	}
-	c.expect(Promptness, took <= c.limit(), lacking, "%s lacks the verdict on the breach at %s after %s; the limit is %s",
+	c.expect(Promptness, took <= c.limit(), lacking,
+		"%s lacks the verdict on the breach at %s after %s; the limit is %s",
 		slowest, plot.Clock(e.Time), took, c.limit())
 }
 

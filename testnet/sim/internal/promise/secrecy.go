@@ -56,7 +56,8 @@ func (c *Checker) crawl(ctx context.Context, all ledgers) {
 			/v1/misbehaviour /v1/consultations /v1/consultations.atom /v1/complete`)
 		for i, v := range l.verdicts {
 			if id := v.ID.String(); i < crawledVerdicts || v.Basis == treaty.BasisInquiry {
-				paths = append(paths, "/verdict/"+id, "/event/"+id, "/v1/verdicts/"+id, "/v1/incidents/"+v.Incident.String())
+				paths = append(paths, "/verdict/"+id, "/event/"+id, "/v1/verdicts/"+id,
+					"/v1/incidents/"+v.Incident.String())
 			}
 		}
 		inquiries, _ := access.JSON[struct{ Inquiries []struct{ ID treaty.Hash } }](get("/v1/inquiries"))

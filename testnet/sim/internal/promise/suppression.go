@@ -152,7 +152,7 @@ func (c *Checker) healsWithinHorizon(e *feed.Event) bool {
 	})
 }
 
-// search runs the nodes' search alone on the evidence of a period, and returns the ids of the true breaches that it finds.
+// search runs the nodes' search alone on the evidence of a period, and returns the ids of the breaches found.
 //
 // A breach must show in the evidence that honest nations delivered on time. It must also survive all other evidence,
 // because the nodes cannot tell a liar's from an honest nation's.
