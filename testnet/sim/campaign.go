@@ -49,7 +49,7 @@ type Result struct {
 	OK      bool
 	Took    time.Duration
 	Figures Figures
-	// Story is what happened, a line each, beginning with the time of day. Only a rehearsal has a story and promises.
+	// Story has one line for each occurrence, beginning with the time of day. Only a rehearsal sets Story and Promises.
 	Story    []string
 	Promises []Promise
 	// Log is the file with all that a failed run printed.

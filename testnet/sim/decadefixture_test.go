@@ -124,7 +124,7 @@ func announced(a *treaty.Accord) {
 	}
 }
 
-// told is what a nation's duty officer is told of an accord.
+// told returns the conditions that a nation's status shows under an accord.
 func (a *accord) told(i int) []alert.Condition {
 	n := a.seats[i].up()
 	if n == nil {

@@ -15,7 +15,7 @@ import (
 	"truceline/treaty"
 )
 
-// reading is what a node's public site showed at one moment.
+// reading holds the figures and verdicts on a node's public site at one moment.
 type reading struct {
 	nation treaty.Nation
 	at     treaty.Time

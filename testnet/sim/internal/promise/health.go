@@ -82,7 +82,7 @@ func (c *Checker) ExpectCalm(ctx context.Context) {
 	}
 }
 
-// Usage is what the process holds for each machine, after a quiet period.
+// Usage is the number of goroutines and the live heap of one machine, after a quiet period.
 type Usage struct {
 	Goroutines int
 	HeapBytes  int64
