@@ -42,6 +42,8 @@ type Accord struct {
 	Translations []Translation `cbor:"19,keyasint,omitempty" json:"translations,omitempty"` // ascending
 	// Inquiries, under rules 3, is nil if the accord has none (inquiry.go).
 	Inquiries *InquiryTerms `cbor:"20,keyasint,omitempty" json:"inquiries,omitempty"`
+	// Guarantee, under rules 4, is the wording of the commitment that a consultation asks about. It affects no count.
+	Guarantee string `cbor:"21,keyasint,omitempty" json:"guarantee,omitempty"`
 }
 
 // PartyInfo is one side of the conflict.

@@ -37,6 +37,7 @@ type accordDoc struct {
 	GuaranteeTerms `yaml:",inline"`
 
 	// For each language, the texts of `parties`, `stretches`, `zones` and `clauses` by id. From rules 2.
+	// From rules 4 also `guarantee`, with the id `text`.
 	Languages docTranslations `yaml:"translations,omitempty"`
 }
 

@@ -10,6 +10,9 @@ import (
 
 // GuaranteeTerms is what an accord file says of consultations and inquiries. A scenario's land has it too.
 type GuaranteeTerms struct {
+	// What the governments commit to, in the treaty's words: up to 4,096 bytes. A consultation's pages quote it.
+	// From rules 4.
+	Guarantee string `yaml:"guarantee,omitempty"`
 	// Named parts of the contact line. They must not overlap.
 	Stretches []docStretch `yaml:"stretches,omitempty"`
 	// The conditions that open a consultation. They need `answers`.

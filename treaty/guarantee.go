@@ -67,6 +67,16 @@ func (a *Answers) Full() time.Duration { return time.Duration(a.FullNs) }
 // Quiet is how long nothing may happen after a consultation was affirmed, before it stands down.
 func (a *Accord) Quiet() time.Duration { return time.Duration(a.QuietNs) }
 
+// GuaranteeLines returns the lines of the guarantee's wording that are not blank.
+func (a *Accord) GuaranteeLines() (lines []string) {
+	for line := range strings.Lines(a.Guarantee) {
+		if line = strings.TrimSpace(line); line != "" {
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
+
 // ToAffirm is how many governments it takes to affirm.
 func (n *Network) ToAffirm() int { return n.decisive(n.Accord.Answers.Affirm) }
 
@@ -88,12 +98,16 @@ const (
 	MaxTriggers = 32
 	// MaxWithin bounds the span over which breaches are counted: what lies in it is kept by every node.
 	MaxWithin = 31 * 24 * time.Hour
+	// MaxGuarantee bounds the wording of the guarantee, in bytes.
+	MaxGuarantee = 4096
 	// leastAnswer is the shortest time to answer, for exercises; mostAnswer the longest.
 	leastAnswer = 5 * time.Second
 	mostAnswer  = 366 * 24 * time.Hour
 )
 
 func (a *Accord) checkGuarantee(p *problems) {
+	p.text("guarantee", a.Guarantee, 0, MaxGuarantee)
+	p.bad(a.Guarantee != "" && !a.Policy.QuotesGuarantee(), "`guarantee` needs `rules: 4` in the policy")
 	if a.Answers == nil {
 		p.bad(len(a.Triggers) > 0 || len(a.Stretches) > 0 && !a.Policy.NamesWatchers() || a.QuietNs != 0,
 			"triggers, stretches and quiet need answers: how long governments have to answer")

@@ -4,12 +4,14 @@ import (
 	"errors"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"truceline/internal/wgs84"
 	"truceline/treaty"
+	"truceline/treaty/lint"
 	"truceline/treaty/treatytest"
 )
 
@@ -136,5 +138,36 @@ func BenchmarkStretchOf(b *testing.B) {
 	a := &treaty.Accord{Lines: []treaty.Line{l}, Stretches: []treaty.Stretch{{ID: "all", ToMm: 1e9}}}
 	for b.Loop() {
 		a.StretchOf(treaty.Position{LatE7: 481e6, LonE7: 375e6}, 2)
+	}
+}
+
+// Would catch a wording that changes between the file and the signed accord, that released rules accept, or that
+// signers of a successor are not shown.
+func TestGuaranteeWording(t *testing.T) {
+	before := treatytest.Accord(4, func(a *treaty.Accord) { treatytest.Consulting(a); a.Policy.Rules = 4 })
+	file := string(treaty.FormatAccordYAML(before)) + "guarantee: |\n  1. Sanctions return.\n\n  2. Ships: \"ten\".\n" +
+		"translations: {uk: {guarantee: {text: Санкції.}}}\n"
+	a := must(treaty.ParseAccordYAML([]byte(strings.ReplaceAll(file, "\n", "\r\n")), nil))
+	if again := must(treaty.ParseAccordYAML(treaty.FormatAccordYAML(a), nil)); again.Digest() != a.Digest() {
+		t.Errorf("%q became %q", a.Guarantee, again.Guarantee)
+	}
+	want := []string{"1. Sanctions return.", `2. Ships: "ten".`}
+	if !slices.Equal(a.In("fr").GuaranteeLines(), want) || a.In("uk").Guarantee != "Санкції." {
+		t.Errorf("in French %q, in Ukrainian %q", a.In("fr").Guarantee, a.In("uk").Guarantee)
+	}
+	if changes := lint.Changes(before, a); !slices.Equal(changes[len(changes)-1].Now, want) {
+		t.Errorf("signers are shown %v", changes)
+	}
+	if len(lint.Notes(before)) != 1 || len(lint.Notes(a)) != 0 {
+		t.Errorf("notes without the wording: %v; with it: %v", lint.Notes(before), lint.Notes(a))
+	}
+	for wrong, want := range map[string]string{
+		strings.Replace(file, "rules: 4", "rules: 3", 1):                            "`guarantee` needs `rules: 4`",
+		strings.Replace(file, "{text:", "{words:", 1):                               "guarantee with the id text",
+		strings.Replace(file, "Ships", strings.Repeat("x", treaty.MaxGuarantee), 1): "must be 0 to 4096",
+	} {
+		if _, err := treaty.ParseAccordYAML([]byte(wrong), nil); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("want an error with %q, got %v", want, err)
+		}
 	}
 }

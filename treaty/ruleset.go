@@ -86,6 +86,9 @@ func (p Policy) AllowsInquiries() bool { return p.Rules >= 3 }
 // SealsReportWait reports whether windows time out by the nations' Seal.Waited, and not by ledger time.
 func (p Policy) SealsReportWait() bool { return p.Rules >= 4 }
 
+// QuotesGuarantee reports whether the accord can hold the wording of its guarantee (Accord.Guarantee).
+func (p Policy) QuotesGuarantee() bool { return p.Rules >= 4 }
+
 // NearestDetection returns a detection as the rules can say it.
 func (p Policy) NearestDetection(d Detection) Detection {
 	if d.NotFiring && !p.JudgesSightings() { // without the mark a weapon's class would mean fire

@@ -11,7 +11,7 @@ import (
 // the accord's own text.
 type Translation struct {
 	Language string `cbor:"1,keyasint" json:"language"` // such as uk
-	Of       string `cbor:"2,keyasint" json:"of"`       // clauses, parties, stretches or zones
+	Of       string `cbor:"2,keyasint" json:"of"`       // clauses, guarantee, parties, stretches or zones
 	ID       string `cbor:"3,keyasint" json:"id"`
 	Text     string `cbor:"4,keyasint" json:"text"`
 }
@@ -29,8 +29,8 @@ func (a *Accord) translated(language, of, id, otherwise string) string {
 	return otherwise
 }
 
-// In returns a copy of the accord for display, with the names of parties and zones and the texts of clauses in a
-// language, as far as it has them. The copy has another digest.
+// In returns a copy of the accord for display, with the names of parties and zones and the texts of clauses and
+// guarantee in a language, as far as it has them. The copy has another digest.
 func (a *Accord) In(language string) *Accord {
 	if len(a.Translations) == 0 {
 		return a
@@ -46,6 +46,7 @@ func (a *Accord) In(language string) *Accord {
 	for i, c := range b.Clauses {
 		b.Clauses[i].Text = a.translated(language, "clauses", string(c.ID), c.Text)
 	}
+	b.Guarantee = a.translated(language, "guarantee", "text", a.Guarantee)
 	return &b
 }
 
@@ -78,9 +79,12 @@ func (a *Accord) checkTranslations(p *problems) {
 			known = slices.ContainsFunc(a.Stretches, func(s Stretch) bool { return s.ID == t.ID })
 		case "clauses":
 			known, limit = slices.ContainsFunc(a.Clauses, func(c Clause) bool { return string(c.ID) == t.ID }), 2*MaxText
+		case "guarantee":
+			known, limit = t.ID == "text" && a.Guarantee != "", 2*MaxGuarantee
 		}
 		p.bad(!languageCode.MatchString(t.Language), "translations: %q is not a language code such as uk", t.Language)
-		p.bad(!known, "translations: %s: %s: the accord has no %q; use parties, zones, stretches or clauses", t.Language, t.Of, t.ID)
+		p.bad(!known, "translations: %s: %s: the accord has no %q; use parties, zones, stretches or clauses, "+
+			"or guarantee with the id text", t.Language, t.Of, t.ID)
 		p.text("translation of "+t.ID, t.Text, 1, limit)
 		p.bad(i > 0 && compareTranslations(a.Translations[i-1], t) >= 0, "translations are not in ascending order")
 	}

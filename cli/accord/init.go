@@ -22,6 +22,10 @@ type features struct {
 	watchers                     []string
 }
 
+const guaranteeTemplate = `# guarantee: >- # the treaty's own words, which a consultation's page quotes; needs rules 4
+#   The guarantors shall restore their sanctions against the party in breach within ten days.
+`
+
 const inquiriesTemplate = `
 inquiries: # questions that the nations' officers decide on exhibits, such as satellite scenes and wreckage
   hearing: 24h # no breach is found before the accused has had this long to reply
@@ -37,6 +41,7 @@ func template(pack, name, origin string, with features, now time.Time) ([]byte, 
 	if err != nil {
 		return nil, term.Usagef("%v", err)
 	}
+	rules = append(rules, guaranteeTemplate...)
 	if with.inquiries || flights { // only an inquiry can rebut a presumed strike
 		rules = append(rules, inquiriesTemplate...)
 	}

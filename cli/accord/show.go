@@ -163,6 +163,9 @@ func showAccord(c *ucli.Context, a *treaty.Accord, where *landAnswer) {
 
 func showGuarantee(c *ucli.Context, a *treaty.Accord) {
 	term.Printf(c, "\nGuarantee\n")
+	for _, line := range a.GuaranteeLines() {
+		term.Printf(c, "  > %s\n", term.Printable(line))
+	}
 	for _, s := range a.Stretches {
 		term.Printf(c, "  Stretch %s: %s to %s along the line\n", term.Printable(s.ID), metres(s.FromMm),
 			metres(s.ToMm))

@@ -63,6 +63,7 @@ func Changes(before, after *treaty.Accord) (out []Change) {
 	}, func(t *treaty.Trigger) string { return t.ID },
 		func(a *treaty.Accord, t *treaty.Trigger) []string { return a.DescribeTrigger(t)[:1] }, add)
 	add("translations", translationsOnlyIn(before, after), translationsOnlyIn(after, before))
+	add("guarantee", before.GuaranteeLines(), after.GuaranteeLines())
 	add("consultations", answerWords(before), answerWords(after))
 	add("inquiries", before.DescribeInquiries(), after.DescribeInquiries())
 	for i, p := range policyWords(before.Policy) {

@@ -6,19 +6,24 @@ import (
 	"truceline/treaty"
 )
 
-// Note is a weakness of an accord's set of rules. It is not a mistake in the accord, and so is not a Problem.
+// Note is a weakness of an accord that is not a mistake, and so is not a Problem.
 type Note struct {
 	Code string `json:"code"`
 	Text string `json:"text"`
 }
 
-// Notes lists the weaknesses of an accord's set of rules that later sets have removed.
+// Notes lists the weaknesses of an accord's set of rules that later sets have removed, and a missing wording of the
+// guarantee.
 func Notes(a *treaty.Accord) []Note {
 	notes := []Note{}
 	if p := a.Policy; !p.SealsReportWait() {
 		notes = append(notes, Note{"late-seals", fmt.Sprintf("under rules %d a seal is late once ledger time is %s "+
 			"past its window, so an outage or a hostile Raft leader can make a breach INCONCLUSIVE; "+
 			"rules 4 prevent that (docs/governments/trust.md#outages-and-hostile-leaders)", p.Rules, p.SealWait())})
+	}
+	if a.Answers != nil && a.Policy.QuotesGuarantee() && a.GuaranteeLines() == nil {
+		notes = append(notes, Note{"guarantee-missing", "the accord has no `guarantee`, so a consultation's page " +
+			"cannot tell a minister what an affirmation commits the government to"})
 	}
 	return notes
 }
