@@ -148,7 +148,7 @@ func (p *Period) addHarm(net *treaty.Network, remarks []harmRemark) {
 		said[first[r.about]] = append(said[first[r.about]], r.SaidHarm)
 	}
 	for i, j := range p.Verdicts {
-		p.Verdicts[i].Harm = net.CountHarm(said[first[j.ID]])
+		p.Verdicts[i].SetHarm(net, said[first[j.ID]])
 	}
 }
 

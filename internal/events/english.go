@@ -2,6 +2,7 @@ package events
 
 import (
 	"fmt"
+	"strings"
 
 	"truceline/treaty"
 )
@@ -41,6 +42,20 @@ func Summary(v *treaty.Verdict) string {
 		text += " The breach is " + ExplainBasis(v.Basis) + "."
 	}
 	return text
+}
+
+// English states a size, such as "24 rounds, 1 strike". It is empty for the zero Size.
+func (s Size) English() string {
+	var parts []string
+	for i, n := range [...]int{s.Rounds, s.Strikes, s.Blasts, s.Other} {
+		unit := [...]string{"round", "strike", "blast", "other act"}[i]
+		if n == 1 {
+			parts = append(parts, "1 "+unit)
+		} else if n > 1 {
+			parts = append(parts, fmt.Sprintf("%d %ss", n, unit))
+		}
+	}
+	return strings.Join(parts, ", ")
 }
 
 // ByBasis states a party's breaches and their bases.

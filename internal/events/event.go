@@ -4,8 +4,7 @@
 // An event is a reading aid: only its verdicts are signed. It accuses a party only if one of its verdicts does, and it
 // marks each link that no verdict states as likely.
 //
-// Exported case folders verify only with the same events. Before changing a result, give cli/internal/casepage a copy
-// of the old code for its released formats.
+// Exported case folders verify only with the same events: a change of a result must leave JoinAsReleased as it is.
 package events
 
 import (
@@ -22,6 +21,8 @@ type Judged struct {
 	Accord treaty.Hash `json:"accord,omitzero"`
 	// Harm is the harm that nations have reported for the verdict's case.
 	Harm *treaty.HarmCount `json:"harm,omitempty"`
+	// Reports are the statements behind Harm. Without them, an event adds up the Harm of its verdicts.
+	Reports *Reports `json:"-"`
 	// YieldsTo is the verdict that this INCONCLUSIVE left standing (standing.Status).
 	YieldsTo treaty.Hash `json:"-"`
 }
@@ -90,6 +91,8 @@ type Event struct {
 	// From is the firing position or the crossing, and Hit the impact or strike. Each is nil if it is unknown.
 	From *End `json:"from,omitempty"`
 	Hit  *End `json:"hit,omitempty"`
+	// Size counts the acts that share the lead's outcome. It is zero in the answers of version 1.1.
+	Size Size `json:"size"`
 	// Harm is nil unless a nation has reported any.
 	Harm *Harm `json:"harm,omitempty"`
 	// Members are in the order of their acts.

@@ -1,6 +1,12 @@
 package events
 
-import "truceline/treaty"
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"truceline/treaty"
+)
 
 // Toll is a number of people killed and hurt, and of buildings destroyed.
 type Toll struct {
@@ -29,6 +35,11 @@ func tollOf(n treaty.HarmNumbers) Toll {
 	return Toll{value(n.Killed), value(n.Hurt), value(n.Buildings)}
 }
 
+func (t Toll) numbers() treaty.HarmNumbers {
+	value := func(n int) *uint32 { return new(uint32(min(int64(n), math.MaxInt32))) }
+	return treaty.HarmNumbers{Killed: value(t.Killed), Hurt: value(t.Hurt), Buildings: value(t.Buildings)}
+}
+
 func (t Toll) plus(u Toll) Toll {
 	return Toll{t.Killed + u.Killed, t.Hurt + u.Hurt, t.Buildings + u.Buildings}
 }
@@ -41,24 +52,97 @@ func (h *Harm) add(confirmed, reported Toll) {
 	h.Confirmed, h.Reported = h.Confirmed.plus(confirmed), h.Reported.plus(reported)
 }
 
-// harmOf adds up the harm at each end of an event, and takes the larger sum: nations may file the same victims under
-// a gun and under its impact.
+// Reports are the nations' statements on the harm of one case. They are never modified.
+type Reports struct {
+	Net  *treaty.Network   // the network in whose ledger they are
+	Said []treaty.SaidHarm // oldest first
+}
+
+// SetHarm sets Harm and Reports from the statements on the verdict's case, oldest first.
+func (j *Judged) SetHarm(net *treaty.Network, said []treaty.SaidHarm) {
+	j.Harm, j.Reports = net.CountHarm(said), nil
+	if len(said) > 0 {
+		j.Reports = &Reports{net, said}
+	}
+}
+
+// followedBy returns the reports of two ledgers on one act. Either may be nil.
+func (r *Reports) followedBy(later *Reports) *Reports {
+	if r == nil || later == nil || r.Net == later.Net {
+		return cmp.Or(later, r)
+	}
+	return &Reports{stricter(r.Net, later.Net), slices.Concat(r.Said, later.Said)}
+}
+
+// stricter returns the network that needs more nations to confirm harm. a may be nil.
+func stricter(a, b *treaty.Network) *treaty.Network {
+	if a == nil || b.F > a.F {
+		return b
+	}
+	return a
+}
+
+// harmOf counts the harm of an event once. Nobody knows which round of a barrage killed, so nations report the same
+// victims under different verdicts. It therefore adds up each nation's reports from each source first, and confirms
+// the sums across nations.
 func harmOf(members []*Member) *Harm {
-	var from, hit Harm
-	reported, likely := false, false
+	type witness struct {
+		nation treaty.Nation
+		source treaty.HarmSource
+	}
+	var net *treaty.Network
+	sums, likely := map[witness][2]Toll{}, false
 	for _, m := range members {
-		if m.Harm == nil {
+		if m.Reports == nil {
 			continue
 		}
-		end := &hit
-		if m.Role == RoleFire || m.Role == RoleCrossing {
-			end = &from
+		latest := map[witness]Toll{}
+		for _, s := range m.Reports.Said {
+			latest[witness{s.Nation, s.Source}] = tollOf(s.Numbers)
 		}
-		end.add(tollOf(m.Harm.Confirmed), tollOf(m.Harm.Most))
-		reported, likely = true, likely || m.Likely
+		for w, toll := range latest {
+			ends := sums[w]
+			ends[m.end()] = ends[m.end()].plus(toll)
+			sums[w] = ends
+		}
+		net, likely = stricter(net, m.Reports.Net), likely || m.Likely && m.Harm != nil
+	}
+	if net == nil {
+		return harmByVerdict(members)
+	}
+	if !slices.ContainsFunc(members, func(m *Member) bool { return m.Harm != nil }) {
+		return nil // all reports were taken back
+	}
+	var said []treaty.SaidHarm // CountHarm does not depend on the order of different witnesses
+	for w, ends := range sums {
+		harm := treaty.Harm{Numbers: ends[0].atLeast(ends[1]).numbers(), Source: w.source}
+		said = append(said, treaty.SaidHarm{Nation: w.nation, Harm: harm})
+	}
+	count := net.CountHarm(said)
+	return &Harm{tollOf(count.Confirmed), tollOf(count.Most), likely}
+}
+
+// end returns 0 for a member at the origin of its event, and 1 for one at its target. Only the end with more harm
+// counts, since a nation may report the same victims under a gun and under its impact.
+func (m *Member) end() int {
+	if m.Role == RoleFire || m.Role == RoleCrossing {
+		return 0
+	}
+	return 1
+}
+
+// harmByVerdict adds up the harm that was confirmed for each verdict separately, as version 1.1 did.
+func harmByVerdict(members []*Member) *Harm {
+	var ends [2]Harm
+	reported, likely := false, false
+	for _, m := range members {
+		if m.Harm != nil {
+			ends[m.end()].add(tollOf(m.Harm.Confirmed), tollOf(m.Harm.Most))
+			reported, likely = true, likely || m.Likely
+		}
 	}
 	if !reported {
 		return nil
 	}
-	return &Harm{from.Confirmed.atLeast(hit.Confirmed), from.Reported.atLeast(hit.Reported), likely}
+	return &Harm{ends[0].Confirmed.atLeast(ends[1].Confirmed), ends[0].Reported.atLeast(ends[1].Reported), likely}
 }

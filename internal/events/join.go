@@ -30,6 +30,16 @@ func Join(judged []Judged) []Event {
 	return list
 }
 
+// JoinAsReleased is like Join, but returns the harm that version 1.1 computed, which can count a victim twice. Only
+// released formats of the case page may use it.
+func JoinAsReleased(judged []Judged) []Event {
+	judged = slices.Clone(judged)
+	for i := range judged {
+		judged[i].Reports = nil
+	}
+	return Join(judged)
+}
+
 // groups is a disjoint-set forest of members. The root of each tree is the lead of an event.
 type groups struct {
 	members []*Member
@@ -108,7 +118,7 @@ func newEvent(members []*Member) Event {
 		e.Members = append(e.Members, *m)
 	}
 	e.From, e.Hit = endOf(members, RoleFire, RoleCrossing), endOf(members, RoleImpact, RoleStrike)
-	e.Harm = harmOf(members)
+	e.Size, e.Harm = sizeOf(members, lead), harmOf(members)
 	return e
 }
 

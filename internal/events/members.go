@@ -55,6 +55,7 @@ func byDecision(a, b Judged) int {
 // found: the verdict "artillery" of an inquiry into a crater does not make the crater a firing position.
 func newMember(chain []standing.Entry, byID map[treaty.Hash]Judged) *Member {
 	m := &Member{Judged: byID[chain[len(chain)-1].ID], Role: RoleOther, first: byID[chain[0].ID]}
+	m.Reports = nil
 	for _, e := range chain {
 		if !e.Verdict.Amends.IsZero() {
 			m.Replaces = append(m.Replaces, e.Verdict.Amends)
@@ -62,7 +63,7 @@ func newMember(chain []standing.Entry, byID map[treaty.Hash]Judged) *Member {
 		if e.Verdict.Basis != treaty.BasisInquiry && !e.Verdict.Withdrawn {
 			m.sensed, m.Role = e.Verdict, roleOf(e.Verdict)
 		}
-		m.Harm = cmp.Or(byID[e.ID].Harm, m.Harm)
+		m.Harm, m.Reports = cmp.Or(byID[e.ID].Harm, m.Harm), m.Reports.followedBy(byID[e.ID].Reports)
 	}
 	if m.Role == RoleFire && m.Verdict.Basis == treaty.BasisInquiry && m.Verdict.Party != m.sensed.Party {
 		m.Role = RoleOther // the inquiry may have found that the supposed gun was an impact
@@ -94,7 +95,7 @@ func mergeAcrossAccords(members []*Member) (merged []*Member) {
 			*m, *twin = *twin, *m
 		}
 		twin.Replaces = append(append(twin.Replaces, m.ID), m.Replaces...)
-		twin.Harm = cmp.Or(twin.Harm, m.Harm)
+		twin.Harm, twin.Reports = cmp.Or(twin.Harm, m.Harm), m.Reports.followedBy(twin.Reports)
 	}
 	return merged
 }

@@ -14,6 +14,16 @@ type Totals struct {
 	Unconfirmed    int `json:"unconfirmed"`
 	// Harm is not split by party, since its link to a gun is seldom proven.
 	Harm Harm `json:"harm"`
+	// Sizes are those of the events that accuse nobody. Only Measure sets them. A crossing is always one act.
+	Sizes OtherSizes `json:"sizes"`
+}
+
+// OtherSizes holds the size of the events of each status that accuses nobody.
+type OtherSizes struct {
+	NoBreach    Size `json:"no_breach"`
+	Undecided   Size `json:"undecided"`
+	Impacts     Size `json:"impacts"`
+	Unconfirmed Size `json:"unconfirmed"`
 }
 
 // PartyTotals counts one party's breaches by basis, and the crossings from its ground that name nobody.
@@ -23,6 +33,8 @@ type PartyTotals struct {
 	Presumed  int          `json:"presumed"`
 	Inquiry   int          `json:"inquiry"`
 	Crossings int          `json:"crossings"`
+	// Size is that of the breaches. Only Measure sets it.
+	Size
 }
 
 // Breaches returns the party's breaches of any basis.
@@ -36,7 +48,37 @@ func (t Totals) Crossings() int {
 	return t.Parties[0].Crossings + t.Parties[1].Crossings + t.OtherCrossings
 }
 
-// Count returns the totals of some events.
+// Measure returns the totals of some events with their sizes.
+func Measure(a *treaty.Accord, list []Event) Totals {
+	t := Count(a, list)
+	for i := range list {
+		if sum := t.sizeFor(a, &list[i]); sum != nil {
+			*sum = sum.Plus(list[i].Size)
+		}
+	}
+	return t
+}
+
+// sizeFor returns the sum to which an event's size belongs, or nil.
+func (t *Totals) sizeFor(a *treaty.Accord, e *Event) *Size {
+	switch e.Status {
+	case Breach:
+		if i := a.Party(e.Party); i >= 0 {
+			return &t.Parties[i].Size
+		}
+	case NoBreach:
+		return &t.Sizes.NoBreach
+	case Undecided:
+		return &t.Sizes.Undecided
+	case Impact:
+		return &t.Sizes.Impacts
+	case Unconfirmed:
+		return &t.Sizes.Unconfirmed
+	}
+	return nil
+}
+
+// Count is like Measure, but leaves the sizes zero. Texts for people need Measure: one event may be a hundred rounds.
 func Count(a *treaty.Accord, list []Event) (t Totals) {
 	for i := range t.Parties {
 		t.Parties[i].Party = a.Parties[i].Code

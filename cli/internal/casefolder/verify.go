@@ -34,7 +34,7 @@ type Result struct {
 func NewResult(done *offline.Consulted) *Result {
 	v := &Result{Consulted: done}
 	if page := Page(done); page.Period != nil {
-		v.Totals, v.PeriodFrom = new(events.Count(done.Net.Accord, page.Events())), page.Period.From
+		v.Totals, v.PeriodFrom = new(events.Measure(done.Net.Accord, page.Events())), page.Period.From
 	}
 	if !done.Complete {
 		v.NotChecked = append(v.NotChecked, "whether entries are missing, such as later answers or withdrawals. "+

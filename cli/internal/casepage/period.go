@@ -40,5 +40,5 @@ func (c *Case) Events() []events.Event {
 		return t >= c.Period.From && (!ended || t <= end)
 	}
 	outside := func(e events.Event) bool { return !slices.ContainsFunc(e.Members, inPeriod) }
-	return slices.DeleteFunc(events.Join(c.Period.Verdicts), outside)
+	return slices.DeleteFunc(events.JoinAsReleased(c.Period.Verdicts), outside)
 }

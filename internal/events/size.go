@@ -1,0 +1,105 @@
+package events
+
+import (
+	"cmp"
+	"slices"
+
+	"truceline/treaty"
+)
+
+// Size counts the acts of events. It is a lower bound: a round that has no verdict is missing, and a salvo may have one
+// verdict. A round and its impact are one act, and so are a crossing and its strike.
+type Size struct {
+	Rounds  int `json:"rounds"`
+	Strikes int `json:"strikes"`
+	// Blasts are not shown to be fire (IsBlast). A breach has none.
+	Blasts int `json:"blasts"`
+	// Other counts all remaining acts, such as crossings and vehicles.
+	Other int `json:"other_acts"`
+}
+
+// Acts returns the number of acts of any kind.
+func (s Size) Acts() int { return s.Rounds + s.Strikes + s.Blasts + s.Other }
+
+// Plus returns the sum of two sizes.
+func (s Size) Plus(t Size) Size {
+	return Size{s.Rounds + t.Rounds, s.Strikes + t.Strikes, s.Blasts + t.Blasts, s.Other + t.Other}
+}
+
+// IsBlast reports whether a verdict has the class of a weapon or an impact although nothing shows that it was fire. A
+// demolition sounds the same, so texts must not name the class as a fact. A breach, a tracked round, an interception
+// that was seen and an inquiry's finding all show fire.
+func IsBlast(v *treaty.Verdict) bool {
+	if role := roleOf(v); role != RoleFire && role != RoleImpact {
+		return false
+	}
+	cleared := v.Outcome == treaty.NoBreach &&
+		(v.Basis == treaty.BasisInquiry || slices.Contains(v.Reasons, treaty.ReasonAirDefence))
+	return v.Outcome != treaty.Breach && !cleared && !slices.Contains(v.Modalities, treaty.ModalityWeaponRadar)
+}
+
+// IsBlast reports whether no act of the event is shown to be fire.
+func (e *Event) IsBlast() bool { return IsBlast(e.LeadVerdict()) && e.Size.Rounds == 0 }
+
+// sizeOf counts the members with the lead's outcome, so that a party answers only for the rounds that name it. The
+// role with the most such members gives the size.
+func sizeOf(members []*Member, lead *Member) (largest Size) {
+	for _, role := range rolesByWeight {
+		var size Size
+		for _, m := range members {
+			if m.Role == role && m.Verdict.Outcome == lead.Verdict.Outcome {
+				size = size.Plus(m.size())
+			}
+		}
+		if size.Acts() > largest.Acts() {
+			largest = size
+		}
+	}
+	return largest
+}
+
+func (m *Member) size() Size {
+	v := m.Verdict
+	munition := v.Class == treaty.ClassMissile || v.Class == treaty.ClassGlideBomb
+	switch role := roleOf(v); {
+	case m.Role == RoleCrossing:
+		return Size{Other: 1}
+	case m.Role == RoleStrike || role == RoleStrike:
+		return Size{Strikes: 1}
+	case IsBlast(v) || v.Class == treaty.ClassExplosion && v.Outcome != treaty.Breach:
+		return Size{Blasts: 1}
+	case munition && m.Role != RoleFire: // an inquiry has found where it hit
+		return Size{Strikes: 1}
+	case role == RoleFire || role == RoleImpact:
+		return Size{Rounds: 1}
+	}
+	return Size{Other: 1}
+}
+
+// ByGravity orders events, the gravest first: by confirmed dead and injured, then breaches before others, then by
+// destroyed buildings and size. It ignores unconfirmed harm, with which one nation could choose the headline.
+func ByGravity(a, b *Event) int {
+	x, y := a.gravity(), b.gravity()
+	return cmp.Or(slices.Compare(y[:], x[:]), cmp.Compare(b.Time, a.Time), treaty.CompareHash(a.ID, b.ID))
+}
+
+func (e *Event) gravity() [6]int {
+	var toll Toll
+	if e.Harm != nil && e.Status != Withdrawn {
+		toll = e.Harm.Confirmed
+	}
+	if e.Status != Breach {
+		return [6]int{toll.Killed, toll.Hurt, 0, toll.Buildings}
+	}
+	return [6]int{toll.Killed, toll.Hurt, 1, toll.Buildings, e.Size.Rounds + e.Size.Strikes, e.Size.Other}
+}
+
+// Gravest returns the gravest of some events, or nil if none is a breach or did confirmed harm.
+func Gravest(list []Event) (gravest *Event) {
+	for i := range list {
+		if e := &list[i]; e.gravity() != [6]int{} && (gravest == nil || ByGravity(e, gravest) < 0) {
+			gravest = e
+		}
+	}
+	return gravest
+}

@@ -1,0 +1,142 @@
+package events
+
+import (
+	"fmt"
+	"testing"
+
+	"truceline/treaty"
+)
+
+var (
+	twoParties  = &treaty.Accord{Parties: []treaty.PartyInfo{{Code: "A"}, {Code: "B"}}}
+	fourNations = &treaty.Network{F: 1}
+)
+
+// barrage adds rounds "g0", "g1" … of A, and their impacts "i0", "i1" ….
+func (n *night) barrage(rounds int) {
+	for i := range rounds {
+		n.gun(fmt.Sprint("g", i), 37*i, 6, "A")
+		n.impact(fmt.Sprint("i", i), 37*i+30, -2)
+	}
+}
+
+// report adds a nation's report of the dead under a verdict.
+func (n *night) report(name string, nation treaty.Nation, source treaty.HarmSource, killed uint32) {
+	for i := range n.judged {
+		if j := &n.judged[i]; j.ID == idOf(name) {
+			var said []treaty.SaidHarm
+			if j.Reports != nil {
+				said = j.Reports.Said
+			}
+			harm := treaty.Harm{Numbers: treaty.HarmNumbers{Killed: &killed}, Source: source}
+			j.SetHarm(fourNations, append(said, treaty.SaidHarm{Nation: nation, Harm: harm}))
+		}
+	}
+}
+
+func TestHarmCountsOnce(t *testing.T) {
+	t.Parallel()
+	type report struct {
+		under  string
+		nation treaty.Nation
+		killed uint32
+	}
+	for name, c := range map[string]struct {
+		reports                       []report
+		confirmed, reported, released int
+	}{
+		"two nations, two impacts": {[]report{{"i0", "AUT", 5}, {"i2", "BEL", 5}}, 5, 5, 0},
+		"four nations, two impacts": {
+			[]report{{"i0", "AUT", 5}, {"i2", "BEL", 5}, {"i0", "CZE", 5}, {"i2", "DNK", 5}}, 5, 5, 10,
+		},
+		"one nation tells craters apart": {[]report{{"i0", "AUT", 2}, {"i1", "AUT", 3}, {"g1", "BEL", 5}}, 5, 5, 0},
+		"under the gun and its impact":   {[]report{{"g0", "AUT", 2}, {"i0", "AUT", 2}, {"i1", "BEL", 4}}, 2, 4, 0},
+		"one nation confirms nothing":    {[]report{{"i0", "AUT", 9}, {"i1", "AUT", 9}}, 0, 18, 0},
+		"a correction":                   {[]report{{"i0", "AUT", 9}, {"i0", "AUT", 1}, {"i1", "BEL", 1}}, 1, 1, 0},
+	} {
+		var n night
+		n.barrage(3)
+		for _, r := range c.reports {
+			n.report(r.under, r.nation, "own-patrol", r.killed)
+		}
+		h := Count(twoParties, Join(n.judged)).Harm
+		if h.Confirmed.Killed != c.confirmed || h.Reported.Killed != c.reported {
+			t.Errorf("%s: %+v, want %d confirmed and %d reported", name, h, c.confirmed, c.reported)
+		}
+		if got := JoinAsReleased(n.judged)[0].Harm.Confirmed.Killed; got != c.released {
+			t.Errorf("%s: released pages confirm %d, want %d", name, got, c.released)
+		}
+	}
+}
+
+func TestHarmOfAnActThatTwoAccordsJudged(t *testing.T) {
+	t.Parallel()
+	var n night
+	n.strike("s", 0, "")
+	n.strike("t", 0, "")
+	n.report("s", "AUT", "own-medics", 2)
+	n.report("t", "BEL", "own-medics", 2)
+	n.judged[1].Accord, n.judged[1].Reports.Net = idOf("earlier"), &treaty.Network{F: 1}
+	if h := Join(n.judged)[0].Harm; h.Confirmed.Killed != 2 {
+		t.Errorf("%+v", h)
+	}
+}
+
+func TestSizes(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		want Size
+		play func(*night)
+	}{
+		"impacts add no rounds": {Size{Rounds: 4}, func(n *night) { n.barrage(4) }},
+		"an undecided round accuses nobody": {Size{Rounds: 2}, func(n *night) {
+			n.barrage(2)
+			n.gun("u", 90, 6, "")
+		}},
+		"a crossing and its strike both break the accord": {Size{Strikes: 1}, func(n *night) {
+			n.crossing("c", 0, "A", "B")
+			n.judged[0].Verdict.Outcome, n.judged[0].Verdict.Party = treaty.Breach, "A"
+			n.strike("s", 90, "c")
+		}},
+		"an inquiry into a missile": {Size{Strikes: 1}, func(n *night) {
+			n.add("q", 0, -100, treaty.ClassMissile, "A").Basis = treaty.BasisInquiry
+		}},
+		"demolitions": {Size{Blasts: 2}, func(n *night) {
+			n.gun("d", 0, 6, "").Reasons = []treaty.Reason{treaty.ReasonAirDefence}
+			n.gun("e", 60, 6, "")
+		}},
+		"a tracked round": {Size{Rounds: 1}, func(n *night) {
+			n.gun("g", 0, 6, "").Modalities = []treaty.Modality{treaty.ModalityWeaponRadar}
+		}},
+	} {
+		var n night
+		c.play(&n)
+		list := Join(n.judged)
+		sums := Measure(twoParties, list)
+		if len(list) != 1 || list[0].Size != c.want || sums.Parties[0].Plus(sums.Sizes.Undecided) != c.want {
+			t.Errorf("%s: %+v in %s, want %+v", name, sums, describe(list), c.want)
+		} else if list[0].IsBlast() != (c.want.Blasts > 0) {
+			t.Errorf("%s: IsBlast is %v", name, list[0].IsBlast())
+		}
+	}
+}
+
+func TestGravest(t *testing.T) {
+	t.Parallel()
+	var n night
+	expect := func(name string) {
+		t.Helper()
+		if e := Gravest(Join(n.judged)); (e == nil) != (name == "") || e != nil && e.Member(idOf(name)) == nil {
+			t.Errorf("%+v, want the event of %q", e, name)
+		}
+	}
+	n.impact("blast", 9000, -2)
+	expect("")
+	n.barrage(3)
+	n.gun("single", 5000, -6, "B")
+	expect("g0")
+	n.report("blast", "AUT", "own-patrol", 1)
+	expect("g0")
+	n.report("blast", "BEL", "own-patrol", 1)
+	expect("blast")
+}
