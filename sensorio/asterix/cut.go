@@ -29,7 +29,7 @@ func Cut(r io.Reader) sensorio.Cutter {
 // Next returns the next data block, or record.
 func (c *cutter) Next() (sensorio.Piece, error) {
 	p, err := c.next()
-	p.MediaType = c.faults.next(p.Bytes)
+	p.MediaType = c.faults.next(p.Bytes, "", nil)
 	return p, err
 }
 

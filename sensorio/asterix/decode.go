@@ -14,7 +14,7 @@ import (
 )
 
 // Name is the decoder's name and version.
-func (*Decoder) Name() string { return "asterix/2" }
+func (*Decoder) Name() string { return "asterix/3" }
 
 // Decode reads one message, of any number of data blocks. The detections of good records go on beside bad ones.
 func (d *Decoder) Decode(raw sensorio.Raw) ([]treaty.Detection, error) {

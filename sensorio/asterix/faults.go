@@ -146,7 +146,8 @@ func (s *radarFaults) update(r *Record, now int64) {
 type faultTracker map[Source]radarFaults
 
 // next takes the stream's next message, and returns its media type, or "" if none of its radars had a fault.
-func (t faultTracker) next(message []byte) string {
+// It ignores the records of radars for which the sender may not speak.
+func (t faultTracker) next(message []byte, peer string, speaks Speakers) string {
 	// The decoder reports malformed records.
 	records, _ := Parse(message, func(category uint8) bool { return category != 34 && len(t) == 0 })
 	var seen []Source
@@ -155,7 +156,7 @@ func (t faultTracker) next(message []byte) string {
 		r := &records[i]
 		from, named := r.source()
 		now, timed := r.Get(meaningOf(r.Category()).time)
-		if !named || !timed {
+		if !named || !timed || !speaks.allow(peer, from) {
 			continue
 		}
 		state := t[from]
@@ -180,11 +181,19 @@ func (t faultTracker) next(message []byte) string {
 	return MediaType + parameters
 }
 
+// Speakers reports whether a peer (Raw.Peer) may speak for a radar. A nil Speakers allows every peer.
+type Speakers func(peer string, radar Source) bool
+
+func (s Speakers) allow(peer string, radar Source) bool { return s == nil || s(peer, radar) }
+
 // Join marks each message of a source with the faults that its radars have reported earlier, as Cut does in a file.
-func Join(s sensorio.Source) sensorio.Source {
+func Join(s sensorio.Source) sensorio.Source { return JoinFrom(s, nil) }
+
+// JoinFrom is like Join, but only a radar's own peers can report or revoke its faults.
+func JoinFrom(s sensorio.Source, speaks Speakers) sensorio.Source {
 	tracker := faultTracker{}
 	return sensorio.RewriteRaw(s, func(r *sensorio.Raw) {
-		if mediaType := tracker.next(r.Bytes); mediaType != "" {
+		if mediaType := tracker.next(r.Bytes, r.Peer, speaks); mediaType != "" {
 			r.MediaType = mediaType
 		}
 	})

@@ -122,6 +122,13 @@ func TestTargetQuality(t *testing.T) {
 		{62, followed + "080/PSR=0 080/SSR=1 080/MDS=1", "UAV"},
 		{62, followed + "080/PSR=1 080/SSR=1 080/SDS=1", "AIRCRAFT"},
 		{62, followed + "080/PSR=1 080/SDS=2", "UAV"},
+		{62, followed + "080/PSR=1 080/SSR=0 080/MDS=1 080/ADS=1", "AIRCRAFT"},
+		{62, followed + "080/MON=1 290/MDS=6", "AIRCRAFT"},
+		{62, followed + "080/MON=0 290/PSR=255 290/SSR=80", "AIRCRAFT"},
+		{62, followed + "080/MON=0 290/PSR=4 290/SSR=255 290/MDS=255", "UAV"},
+		{62, followed + "080/MON=1 136=400", "AIRCRAFT"},
+		{62, followed + "080/MON=1 340/TYP/TYP=2", "AIRCRAFT"},
+		{62, followed + "080/PSR=0 080/SSR=1 080/MDS=1 136=0", "UAV"},
 		{62, followed + "080/SRC=2 130=80", "UAV high"},
 		{62, followed + "080/SRC=6 130=80", "UAV"},
 		{62, followed + "080/FPLT=1", "skipped"},
@@ -165,5 +172,23 @@ func TestUnused(t *testing.T) {
 	got := strings.Join(d.Unused(sensorio.Raw{Bytes: message, Recv: noon}), ", ")
 	if !strings.HasPrefix(got, "I048/030 code 13, I048/200, some records (the radar did not detect") {
 		t.Error(got)
+	}
+}
+
+// Would catch a compound item without subfields that spoils its message, or that makes a drone an aircraft.
+func TestEmptyCompoundItems(t *testing.T) {
+	t.Parallel()
+	sensor := radar(25, 201)
+	sensor.PlaceSigmaM, sensor.Class = 100, treaty.ClassUAV
+	d, err := NewDecoder(Config{Sensors: []Sensor{sensor}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	// Items 010, 070, 105, an empty 380, 080, and an empty 290 of two octets.
+	const record = "\x99\x16" + "\x19\xc9" + "\x54\x60\x00" + "\x00\x80\x00\x00\x00\x60\x00\x00" + "\x00" + "\x80" + "\x01\x00"
+	message := append([]byte{62, 0, byte(blockHead + 2*len(record))}, record+record...)
+	ds, err := d.Decode(sensorio.Raw{Bytes: message, Recv: noon})
+	if err != nil || len(ds) != 2 || ds[1].Class != treaty.ClassUAV {
+		t.Errorf("%+v, %v", ds, err)
 	}
 }

@@ -3,6 +3,7 @@ package asterix
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"truceline/treaty"
 )
@@ -109,7 +110,7 @@ func follow(slots []item, b []byte, at int, list bool) (out []content, end int, 
 				"the record belongs to a later edition, or to another category", at)
 		}
 	}
-	if count == 0 {
+	if count == 0 && list { // trackers send compound items without subfields
 		return nil, 0, fmt.Errorf(": byte %d: nothing is in it", begin)
 	}
 	if !list {
@@ -128,12 +129,17 @@ func follow(slots []item, b []byte, at int, list bool) (out []content, end int, 
 		if err != nil {
 			return nil, 0, fmt.Errorf("/%s%w", slots[i].name, err)
 		}
-		if list {
+		if list && !slots[i].isEmpty(b[at:at+n]) {
 			out = append(out, content{&slots[i], b[at : at+n]})
 		}
 		at += n
 	}
 	return out, at, nil
+}
+
+// isEmpty reports whether b is a compound item without subfields, which counts as absent.
+func (it *item) isEmpty(b []byte) bool {
+	return it.form == compound && !slices.ContainsFunc(b, func(octet byte) bool { return octet > 1 })
 }
 
 // size says how many octets the item takes at a place.

@@ -37,6 +37,37 @@ func (p *report) applyWarnings() bool {
 // The values of I062/080 SDS.
 const cooperativeOnly, nonCooperativeOnly = 1, 2
 
+// recentAge is the greatest age of a recent update in I062/290, in quarter seconds: one turn of a slow antenna.
+const recentAge = 15 * 4
+
+// hasTransponder reports whether the target of a track of category 062 replies to secondary radar. Such a track need
+// not have a Mode A code.
+func (r *Record) hasTransponder() bool {
+	if r.is("080/SDS", cooperativeOnly) || r.Has("060") || r.Has("380") || r.Has("390") {
+		return true
+	}
+	if r.is("080/SDS", nonCooperativeOnly) {
+		return false
+	}
+	primaryAge, hasPrimaryAge := r.Get("290/PSR")
+	for _, kind := range [][2]string{{"SSR", "SSR"}, {"MDS", "MDS"}, {"MLT", "MLAT"}} {
+		age, ok := r.Get("290/" + kind[0])
+		if ok && !r.flag("080/"+kind[1]) && (age <= recentAge || hasPrimaryAge && age < primaryAge) {
+			return true
+		}
+	}
+	if r.flag("080/SSR") && r.flag("080/MDS") {
+		return false // any reply is old
+	}
+	const primaryPlot = 1
+	lastPlot, _ := r.Get("340/TYP/TYP")
+	return r.flag("080/PSR") || lastPlot > primaryPlot || slices.ContainsFunc(replyItems, r.Has)
+}
+
+// replyItems are the items of category 062 that only a transponder can supply: the flight level, and codes of other
+// modes than A.
+var replyItems = []string{"136", "110", "120", "340/MDA", "340/MDC"}
+
 // broadcastOnly reports whether a track of category 062 follows the target's own position reports, and no sensor has
 // measured it lately.
 func (r *Record) broadcastOnly() bool {
@@ -45,7 +76,7 @@ func (r *Record) broadcastOnly() bool {
 	}
 	// A set flag means that the last update of its kind is old. Trackers may leave 0 for a kind that they do not have,
 	// so the ages of item 290 take precedence.
-	const never, slack = math.MaxInt32, 15 * 4 // quarter seconds: one turn of a slow antenna
+	const never = math.MaxInt32
 	broadcast, measured := int64(never), int64(never)
 	for _, kind := range []string{"ADS", "ES", "VDL", "UAT"} {
 		if age, ok := r.Get("290/" + kind); ok && !r.flag("080/ADS") {
@@ -58,11 +89,11 @@ func (r *Record) broadcastOnly() bool {
 		}
 	}
 	if broadcast != never {
-		return measured > broadcast+slack
+		return measured > broadcast+recentAge
 	}
 	primary := !r.flag("080/PSR") && !r.is("080/SDS", cooperativeOnly)
 	secondary := r.flag("080/SSR") != r.flag("080/MDS") // two zeros prove nothing
-	return r.is("080/ADS", 0) && !primary && !secondary && measured > slack
+	return r.is("080/ADS", 0) && !primary && !secondary && measured > recentAge
 }
 
 // failedValidation reports whether the ground station distrusts a report of category 021.

@@ -19,11 +19,12 @@ const MediaSilence = "application/vnd.truceline.asterix-silence"
 // log like a message, and it decodes to a status that the sensor is down. Nothing on the wire has this form.
 const silenceForm = "%d/%d silent for %d until %d" // SAC, SIC, ns, ns since 1970
 
-// Watch is a source that also says who falls silent. Who may speak for a sensor is not its business: somebody on the
-// wire who speaks as a radar that is down keeps it alive here, and what he says becomes a dead letter where peers are
-// bound to sensors.
+// Watch is a source that also reports senders that fall silent.
 type Watch struct {
 	sensorio.Source
+	// Speakers keeps another peer from hiding a radar's silence. Set it before the first Read.
+	Speakers Speakers
+
 	patience time.Duration
 	senders  []sender
 	left     time.Time // when the last Read ended; zero: none has since Connect
@@ -106,7 +107,7 @@ func (w *Watch) heard(raw sensorio.Raw) {
 	for i := range records {
 		from, ok := records[i].source()
 		for k := range w.senders {
-			if s := &w.senders[k]; ok && s.from == from {
+			if s := &w.senders[k]; ok && s.from == from && w.Speakers.allow(raw.Peer, from) {
 				s.due, s.peer = time.Now().Add(w.patience), raw.Peer
 			}
 		}

@@ -202,7 +202,7 @@ func (p *report) track() error {
 	const uav = 13
 	emitter, _ := p.Get("380/EMC")
 	broadcast := p.broadcastOnly()
-	cooperative := broadcast || p.is("080/SDS", cooperativeOnly) || p.Has("060") || p.Has("380") || p.Has("390")
+	cooperative := broadcast || p.hasTransponder()
 	switch {
 	case p.flag("080/FPLT"):
 		return p.pass("the track is computed from a flight plan")

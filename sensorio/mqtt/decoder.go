@@ -141,6 +141,14 @@ func (d *Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	return ok, errors.Join(errs...)
 }
 
+// SpeaksFor reports whether Decode accepts a sensor's detections in a message of the given origin (Raw.Peer).
+func (d *Decoder) SpeaksFor(peer string, sensor treaty.SensorID) bool {
+	o, err := ParseOrigin(peer)
+	return err == nil && !o.TopicCut && !o.Retained && slices.ContainsFunc(d.cfg.Bindings, func(b Binding) bool {
+		return matches(b.Filter, o.Topic) && slices.Contains(b.Sensors, sensor)
+	})
+}
+
 // PassedOver is the payload's word for it.
 func (d *Decoder) PassedOver(r sensorio.Raw) string { return sensorio.PassedOver(d.cfg.Payload, r) }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -137,11 +138,28 @@ func newAsterix(o Options, p Params) (OpenFormat, error) {
 			sensorio.Station{Sensor: s.ID, Modality: s.Modality, Mode: s.Mode, Pose: s.Pose})
 	}
 	r.Wrap = func(s sensorio.Source) (sensorio.Source, error) {
-		s = asterix.Join(s)
-		if ao.Silence > 0 && !p.File {
-			s = asterix.NewWatch(s, cfg.Sensors, ao.Silence)
+		speakers := asterixSpeakers(cfg.Sensors, p.speaksFor)
+		s = asterix.JoinFrom(s, speakers)
+		if ao.Silence == 0 || p.File {
+			return s, nil
 		}
-		return s, nil
+		watch := asterix.NewWatch(s, cfg.Sensors, ao.Silence)
+		watch.Speakers = speakers
+		return watch, nil
 	}
 	return r, err
+}
+
+// asterixSpeakers translates a check of sensors' peers into one of SAC and SIC.
+func asterixSpeakers(sensors []asterix.Sensor, speaksFor func(string, treaty.SensorID) bool) asterix.Speakers {
+	if speaksFor == nil {
+		return nil
+	}
+	ids := map[asterix.Source][]treaty.SensorID{}
+	for i := range sensors {
+		ids[sensors[i].Source] = append(ids[sensors[i].Source], sensors[i].ID)
+	}
+	return func(peer string, radar asterix.Source) bool {
+		return slices.ContainsFunc(ids[radar], func(id treaty.SensorID) bool { return speaksFor(peer, id) })
+	}
 }

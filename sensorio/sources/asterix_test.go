@@ -1,6 +1,7 @@
 package sources_test
 
 import (
+	"context"
 	"strings"
 	"testing"
 
@@ -92,3 +93,63 @@ func TestASTERIXFile(t *testing.T) {
 		}
 	}
 }
+
+// Would catch a peer that sets or revokes the NOGO of another peer's radar.
+func TestASTERIXFaultOfAnotherPeer(t *testing.T) {
+	const own, other = "udp:192.0.2.1", "udp:192.0.2.2"
+	message := func(peer string, category uint8, values ...asterix.Value) sensorio.Raw {
+		sender := []asterix.Value{{Name: "010/SAC", Number: 25}, {Name: "010/SIC", Number: 201}}
+		b, err := asterix.Encode(category, append(sender, values...))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return sensorio.Raw{Peer: peer, MediaType: asterix.MediaType, Bytes: b}
+	}
+	status := func(peer string, nogo int64) sensorio.Raw {
+		return message(peer, 34, asterix.Value{Name: "000", Number: 1}, asterix.Value{Name: "030", Number: 128},
+			asterix.Value{Name: "050/COM/NOGO", Number: nogo})
+	}
+	plot := message(own, 48, asterix.Value{Name: "140", Number: 256}, asterix.Value{Name: "020/TYP", Number: 1},
+		asterix.Value{Name: "040/RHO", Number: 256})
+	feed := &recordedSource{}
+	registry := sources.Builtin()
+	registry.Transports = append(registry.Transports, sources.Transport{
+		Name: "recorded", Trust: treaty.TrustNetwork, Options: func() sources.Options { return new(recordedOptions) },
+		New: func(sources.Options, sources.OpenFormat, sources.Env) (sources.Input, error) {
+			return sources.Input{Source: feed}, nil
+		},
+	})
+	built, err := registry.Build(specs(t, `[{id: a, transport: {type: recorded}, mode: EXERCISE,
+ identity: {peers: {"`+own+`": ["radar:1"], "`+other+`": ["radar:2"]}},
+ format: {type: asterix, received: "2026-11-22T00:01:00Z", sensors: [{source: 25/201, sensor: "radar:1",
+  modality: radar, lat: 48, lon: 37, pose_sigma_m: 2, time_source: GNSS, time_sigma: 5ms, angle_sigma: 1,
+  range_sigma_m: 40}]}}]`), sources.Env{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, step := range []struct {
+		status sensorio.Raw
+		plots  int
+	}{{status(other, 1), 1}, {status(own, 1), 0}, {status(other, 0), 0}, {status(own, 0), 1}} {
+		var raw sensorio.Raw
+		for _, feed.next = range []sensorio.Raw{step.status, plot} {
+			raw, _, _ = built[0].Source.Read(t.Context())
+		}
+		if ds, err := built[0].Decoder.Decode(raw); err != nil || len(ds) != step.plots {
+			t.Errorf("step %d: %d plots, %v", i, len(ds), err)
+		}
+	}
+}
+
+type recordedSource struct {
+	sensorio.Source
+	next sensorio.Raw
+}
+
+func (s *recordedSource) Read(context.Context) (sensorio.Raw, sensorio.Ack, error) {
+	return s.next, nil, nil
+}
+
+type recordedOptions struct{}
+
+func (*recordedOptions) Validate() error { return nil }

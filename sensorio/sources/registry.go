@@ -72,6 +72,10 @@ type Params struct {
 	Reach func(treaty.SensorID) int64
 	// Log is for what a format leaves out of the files that its options name; nil: nobody reads it.
 	Log *slog.Logger
+
+	// speaksFor reports whether a peer may report for a sensor. Formats that keep state between messages need it before
+	// the intake checks identities. It is nil for a file that is only inspected.
+	speaksFor func(peer string, sensor treaty.SensorID) bool
 }
 
 // reach is Reach, or nothing where nobody knows any.

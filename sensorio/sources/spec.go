@@ -13,6 +13,7 @@ import (
 
 	"truceline/internal/durable"
 	"truceline/sensorio"
+	"truceline/sensorio/mqtt"
 	"truceline/sensorio/textio"
 	"truceline/treaty"
 )
@@ -45,6 +46,17 @@ type Identity struct {
 	SensorsFile string `yaml:"sensors_file,omitempty"`
 	// The sensors of each credential: a token, certificate, topic or address.
 	Peers map[string][]treaty.SensorID `yaml:"peers,omitempty"`
+}
+
+// reserves reports whether a sensor is bound to another peer than the given one.
+func (i *Identity) reserves(sensor treaty.SensorID, peer string) bool {
+	covers := func(listed treaty.SensorID) bool { return sensorio.Covers(listed, sensor) }
+	for other, sensors := range i.Peers {
+		if other != peer && slices.ContainsFunc(sensors, covers) {
+			return true
+		}
+	}
+	return false
 }
 
 // byAddress wants peers that are addresses, and no sensors for whoever it is.
@@ -229,13 +241,18 @@ func (r *Registry) build(s, given *Spec, env Env) (c sensorio.SourceConfig, err 
 	if p.Mode == 0 && s.Replay {
 		p.Mode = treaty.ModeReplay
 	}
+	var in Input
+	p.speaksFor = func(peer string, sensor treaty.SensorID) bool {
+		topics, bindsTopics := in.Decoder.(*mqtt.Decoder)
+		return !s.Identity.reserves(sensor, peer) && (!bindsTopics || topics.SpeaksFor(peer, sensor))
+	}
 	reading, err := b.format.New(b.fo, p)
 	if err != nil {
 		return c, fmt.Errorf("format %s: %w", b.format.Name, err)
 	}
 	reading.Decoder = r.asOf(given, b.format, reading.Decoder, p, env)
 	env.ID, env.Mode = s.ID, p.Mode
-	in, err := b.transport.New(b.to, reading, env)
+	in, err = b.transport.New(b.to, reading, env)
 	if err != nil {
 		return c, fmt.Errorf("transport %s: %w", b.transport.Name, err)
 	}
