@@ -82,6 +82,8 @@ func TestReadRefuses(t *testing.T) {
 		"another JSON":    {[]byte(`{"type":"Topology","objects":{}}`), `its type is "Topology"`},
 		"text in numbers": {collection(one(`"name":"Mill"`, "Point", `["37","48"]`)), "feature 1: its coordinates are not numbers"},
 		"no coordinates":  {[]byte(`{"type":"Feature","properties":{"name":"Mill"},"geometry":{"type":"Point"}}`), "its coordinates are not numbers"},
+		"null in a point": {collection(one(`"name":"Mill"`, "Point", `[37,null]`)), "feature 1: a coordinate is null"},
+		"null in a line":  {collection(one(``, "LineString", `[[37,48],[null,48]]`)), "a coordinate is null"},
 		"half a place":    {collection(one(``, "LineString", `[[37,48],[38]]`)), "feature 1: [38] is not a place"},
 		"a flat line":     {collection(one(``, "LineString", `[37,48,38,48]`)), "not a list of places"},
 		"too many places": {collection(one(``, "LineString", "["+long+"[37,48]]")), "simplify its shapes"},

@@ -27,8 +27,12 @@ func Read(b []byte) (*Map, error) {
 	if len(b) > MaxFile {
 		return nil, fmt.Errorf("the map has %d MB, at most %d: cut it to the land around the line, or simplify its shapes", len(b)>>20, MaxFile>>20)
 	}
+	b, err := geojson.Unwrap(bytes.TrimPrefix(b, []byte("\ufeff")))
+	if err != nil {
+		return nil, err
+	}
 	var f feature
-	if err := json.Unmarshal(bytes.TrimPrefix(b, []byte("\ufeff")), &f); err != nil {
+	if err := json.Unmarshal(b, &f); err != nil {
 		return nil, fmt.Errorf("this is not GeoJSON: %w; save the map as GeoJSON in UTF-8", err)
 	}
 	r := reader{m: new(Map)}
@@ -175,11 +179,11 @@ func (r *reader) points(f *feature, depth int) error {
 		return nil
 	}
 	return r.each(f.Coordinates, depth, func(raw json.RawMessage) error {
-		var at []float64
+		var at geojson.Position
 		if err := json.Unmarshal(raw, &at); err != nil {
-			return errors.New("its coordinates are not numbers")
+			return unlessNull(err, errors.New("its coordinates are not numbers"))
 		}
-		ps, err := r.read([][]float64{at})
+		ps, err := r.read([]geojson.Position{at})
 		if err == nil {
 			r.m.Towns = append(r.m.Towns, Town{Place: ps[0], Name: r.name, People: r.people})
 		}
@@ -190,9 +194,9 @@ func (r *reader) points(f *feature, depth int) error {
 // shapes reads lines or rings, which lie so deep in lists.
 func (r *reader) shapes(f *feature, depth int, area bool) error {
 	return r.each(f.Coordinates, depth, func(raw json.RawMessage) error {
-		var line [][]float64
+		var line []geojson.Position
 		if err := json.Unmarshal(raw, &line); err != nil {
-			return fmt.Errorf("the coordinates of its %s are not a list of places", f.Type)
+			return unlessNull(err, fmt.Errorf("the coordinates of its %s are not a list of places", f.Type))
 		}
 		ps, err := r.read(line)
 		if err == nil && len(ps) > 1 {
@@ -200,6 +204,14 @@ func (r *reader) shapes(f *feature, depth int, area bool) error {
 		}
 		return err
 	})
+}
+
+// unlessNull replaces an error of encoding/json with a plain one.
+func unlessNull(err, plain error) error {
+	if errors.Is(err, geojson.ErrNull) {
+		return err
+	}
+	return plain
 }
 
 // each calls f for all that lies so deep in lists.
@@ -220,7 +232,7 @@ func (r *reader) each(raw json.RawMessage, depth int, f func(json.RawMessage) er
 }
 
 // read checks places: longitude and latitude, whatever follows them.
-func (r *reader) read(coordinates [][]float64) ([]Place, error) {
+func (r *reader) read(coordinates []geojson.Position) ([]Place, error) {
 	if r.places += len(coordinates); r.places > MaxPlaces {
 		return nil, fmt.Errorf("the map has more than %d places: cut it to the land around the line, or simplify its shapes", MaxPlaces)
 	}

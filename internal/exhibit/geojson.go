@@ -29,6 +29,10 @@ type geometry struct {
 }
 
 func (d *Description) readGeoJSON(text []byte) error {
+	text, err := geojson.Unwrap(text)
+	if err != nil {
+		return err
+	}
 	var root geoObject
 	if err := json.Unmarshal(text, &root); err != nil {
 		return fmt.Errorf("invalid GeoJSON: %w", err)
@@ -93,19 +97,19 @@ func (g *geometry) shapes() (shapes [][]treaty.Position, err error) {
 	if g == nil {
 		return nil, nil
 	}
-	var polygons [][][][]float64
+	var polygons [][][]geojson.Position
 	switch g.Type {
 	case "Point":
-		polygons = [][][][]float64{{{nil}}}
+		polygons = [][][]geojson.Position{{{nil}}}
 		err = json.Unmarshal(g.Coordinates, &polygons[0][0][0])
 	case "MultiPoint":
-		var points [][]float64
+		var points []geojson.Position
 		err = json.Unmarshal(g.Coordinates, &points)
 		for _, p := range points {
-			polygons = append(polygons, [][][]float64{{p}})
+			polygons = append(polygons, [][]geojson.Position{{p}})
 		}
 	case "Polygon":
-		polygons = [][][][]float64{nil}
+		polygons = [][][]geojson.Position{nil}
 		err = json.Unmarshal(g.Coordinates, &polygons[0])
 	case "MultiPolygon":
 		err = json.Unmarshal(g.Coordinates, &polygons)
@@ -132,7 +136,7 @@ func (g *geometry) shapes() (shapes [][]treaty.Position, err error) {
 const maxVertices = 10_000
 
 // shapeOf converts coordinates that have the longitude first.
-func shapeOf(coordinates [][]float64) (shape []treaty.Position, err error) {
+func shapeOf[P ~[]float64](coordinates []P) (shape []treaty.Position, err error) {
 	if len(coordinates) == 0 || len(coordinates) > maxVertices {
 		return nil, fmt.Errorf("a shape needs 1 to %d points", maxVertices)
 	}

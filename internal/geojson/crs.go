@@ -1,5 +1,4 @@
-// Package geojson checks the "crs" member of GeoJSON. RFC 7946 removed that member, but programs still write it, and it
-// is the only sign that a file uses another coordinate system.
+// Package geojson holds the checks that all readers of GeoJSON share.
 package geojson
 
 import (
@@ -9,7 +8,8 @@ import (
 	"strings"
 )
 
-// CRS is the member crs of a GeoJSON object, read from JSON or YAML.
+// CRS is the member crs of a GeoJSON object, read from JSON or YAML. RFC 7946 removed that member, but programs
+// still write it, and it is the only sign that a file uses another coordinate system.
 type CRS struct {
 	Type       string
 	Properties struct {

@@ -92,6 +92,8 @@ func features(b []byte) (out []entry, err error) {
 			e.err = errors.Join(e.err, g.CRS.Check())
 			if at := g.point(); len(at) < 2 || len(at) > 3 {
 				bad("want a Point: longitude and latitude of where the observer stood")
+			} else if at[0].Tag == "!!null" || at[1].Tag == "!!null" {
+				bad("%w", geojson.ErrNull)
 			} else {
 				e.row["lon"], e.row["lat"] = at[0].Value, at[1].Value
 			}

@@ -315,6 +315,9 @@ func (d Decoder) place(e entity) (p treaty.Position, err error) {
 	if err != nil || len(c) < 2 || len(c) > 3 {
 		return p, fmt.Errorf("FeatureOfInterest: a %.40q: want a GeoJSON Point of two or three numbers", g.Type)
 	}
+	if slices.Contains(c, "") {
+		return p, fmt.Errorf("FeatureOfInterest: %w", geojson.ErrNull)
+	}
 	var lon, lat, height bool
 	p.LonE7, lon = ndjson.Decimal(string(c[0]), 7)
 	p.LatE7, lat = ndjson.Decimal(string(c[1]), 7)

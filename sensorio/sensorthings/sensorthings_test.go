@@ -188,6 +188,7 @@ func TestRefusals(t *testing.T) {
 		{"", `{"result":1,"Datastream":{"@iot.id":5}}`, "holds no feature"},
 		{"", `{"result":1,"Datastream":{"@iot.id":5},"FeatureOfInterest":{"feature":{"type":"Polygon","coordinates":[[[1,2]]]}}}`, "want a GeoJSON Point"},
 		{"", `{"result":1,"Datastream":{"@iot.id":5},"FeatureOfInterest":{"feature":{"type":"Point","coordinates":[37,98]}}}`, "latitude"},
+		{"", `{"result":1,"Datastream":{"@iot.id":5},"FeatureOfInterest":{"feature":{"type":"Point","coordinates":[37,null]}}}`, "is null"},
 		{"", `{"result":1,"Datastream":{"@iot.id":1}} {}`, "more than 1"},
 		{"", strings.Repeat(" ", MaxObservation+1), "over"},
 	} {

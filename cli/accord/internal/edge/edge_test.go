@@ -150,3 +150,22 @@ func FuzzRead(f *testing.F) {
 		}
 	})
 }
+
+// Would catch a missing coordinate that is read as 0, and a wrapped map that seems to be empty.
+func TestReadGeoJSON(t *testing.T) {
+	polygon := func(corner string) string {
+		return `{"type":"Polygon","coordinates":[[[10,50],` + corner + `,[11,49],[10,50]]]}`
+	}
+	good := polygon("[11,50]")
+	for text, want := range map[string]string{
+		polygon("[11,null]"): "is null", polygon("null"): "is null", polygon("[11]"): "not a longitude",
+		polygon("[11,50,null]"): "", `{"value":` + good + `}`: "", `{"ok":1,"data":[{"map":` + good + `}]}`: "",
+		`{"old":` + good + `,"new":` + good + `}`: `"new" and "old"`, `{"rings":[]}`: "not GeoJSON",
+	} {
+		m, err := Read([]byte(text))
+		if want == "" && (err != nil || m.Polygons[0].Rings[0][1] != Point{11, 50}) ||
+			want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
+			t.Errorf("%s: %v, want %q", text, err, want)
+		}
+	}
+}

@@ -52,11 +52,7 @@ func Read(b []byte) (m *Map, err error) {
 	if bytes.HasPrefix(b, []byte("<")) {
 		err = m.readKML(b)
 	} else {
-		var root object
-		if err := json.Unmarshal(b, &root); err != nil {
-			return nil, fmt.Errorf("it is neither GeoJSON nor KML (unpack a KMZ first): %w", err)
-		}
-		err = m.addObject(&root, nil)
+		err = m.readGeoJSON(b)
 	}
 	if err == nil && len(m.Polygons) == 0 {
 		err = errors.New("it has no polygon; a file of lines can be named in the accord as it is")
@@ -94,12 +90,27 @@ func (m *Map) add(rings [][]Point, props properties) error {
 	return nil
 }
 
-// object is any GeoJSON object. DeepState's site wraps its collection in "map".
+func (m *Map) readGeoJSON(b []byte) error {
+	b, err := geojson.Unwrap(b)
+	if err != nil {
+		return err
+	}
+	var root object
+	if err := json.Unmarshal(b, &root); err != nil {
+		return fmt.Errorf("it is neither GeoJSON nor KML (unpack a KMZ first): %w", err)
+	}
+	if root.Type == "Topology" || root.Type == "" && root.Features == nil && root.Geometry == nil {
+		return errors.New("it is JSON, but not GeoJSON: convert it, as with ogr2ogr map.geojson FILE")
+	}
+	return m.addObject(&root, nil)
+}
+
+// object is any GeoJSON object.
 type object struct {
 	Type                 string
 	CRS                  *geojson.CRS
 	Features, Geometries []*object
-	Geometry, Map        *object
+	Geometry             *object
 	Properties           any
 	Coordinates          json.RawMessage
 }
@@ -114,7 +125,7 @@ func (m *Map) addObject(o *object, props properties) error {
 			props.set(key, fmt.Sprint(cmp.Or(value, "")))
 		}
 	}
-	polygons, err := make([][][]Point, 1), o.CRS.Check()
+	polygons, err := make([][][]geojson.Position, 1), o.CRS.Check()
 	switch {
 	case o.Type == "Polygon":
 		err = cmp.Or(err, json.Unmarshal(o.Coordinates, &polygons[0]))
@@ -124,12 +135,28 @@ func (m *Map) addObject(o *object, props properties) error {
 		m.Others++
 	}
 	for _, rings := range polygons {
-		err = cmp.Or(err, m.add(rings, props))
+		err = cmp.Or(err, m.addPositions(rings, props))
 	}
-	for _, child := range slices.Concat(o.Features, o.Geometries, []*object{o.Geometry, o.Map}) {
+	for _, child := range slices.Concat(o.Features, o.Geometries, []*object{o.Geometry}) {
 		err = cmp.Or(err, m.addObject(child, props))
 	}
 	return err
+}
+
+func (m *Map) addPositions(positions [][]geojson.Position, props properties) error {
+	rings := make([][]Point, len(positions))
+	for i, ring := range positions {
+		if ring == nil {
+			return geojson.ErrNull
+		}
+		for _, p := range ring {
+			if len(p) < 2 {
+				return fmt.Errorf("%v is not a longitude and a latitude", p)
+			}
+			rings[i] = append(rings[i], Point(p))
+		}
+	}
+	return m.add(rings, props)
 }
 
 // element is any KML element.
