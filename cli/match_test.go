@@ -106,6 +106,9 @@ func TestVerdictMatch(t *testing.T) {
 	contains(t, exits(t, 0, append(args, own, "--column", "place=spot", "--column", "accused=who", "--party", "B=The Reds",
 		"--places", save(t, "places.csv", []byte("name,lat,lon,height\nHill Farm,47.44,35.83,90\n")))...),
 		",confirmed,", `Ignored: "ref"`, `ignored: the column "height"`)
+	late := save(t, "late.csv", []byte("date,place\n03/04/2100,Robotyne\n"))
+	contains(t, exits(t, 0, append(args, late, "--zone", "UTC", "--dates", "day-first")...),
+		"may change: 1", "the ledger ends at")
 	bad := save(t, "bad.csv", []byte("time,place,side\n2000-01-01T10:00:00Z,=Atlantis\n03/04/2000,Robotyne\n2000-01-01T05:00:00-05:00,Robotyne,B\n"))
 	code, out, errs := run(t, append(args, bad)...)
 	if code != 2 || !slices.Equal(resultsOf(t, out, ','), []string{"unreadable", "unreadable", "confirmed"}) || !strings.Contains(out, "'=Atlantis") {

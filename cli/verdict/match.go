@@ -39,6 +39,8 @@ func matchCommand(from ucli.Flag) *ucli.Command {
 		Flags: []ucli.Flag{
 			from, term.Text("policy", "", "the founding document (`FILE`), from a source that you trust"),
 			term.Text("zone", "", "time `ZONE` where the list states none, such as Europe/Kyiv or UTC"),
+			term.Text("dates", "", "`ORDER` of dates such as 05/12/2026, day-first or month-first, "+
+				"if the list's other dates do not show it"),
 			&ucli.StringSliceFlag{Name: "column", Usage: "the meaning of a column, as `ROLE=HEADING`; may be repeated"},
 			&ucli.StringSliceFlag{Name: "party", Usage: "another name of a party, as `CODE=NAME`; may be repeated"},
 			term.Text("places", "", "CSV `FILE` with further settlements and names"),
@@ -60,9 +62,12 @@ type matcher struct {
 	client   *client.Client
 	net      *treaty.Network
 	standing []report.Judged
+	end      treaty.Time                           // of the ledger
 	coverage map[treaty.Time][]report.CoveredClass // by day
 	places   *gazetteer.List
 	rules    *match.Matcher
+
+	tooRecent int // unconfirmed rows that reach beyond end
 }
 
 func verdictMatch(c *ucli.Context) error {
@@ -87,11 +92,15 @@ func verdictMatch(c *ucli.Context) error {
 	if m.client, err = client.New(c.String("from")); err != nil {
 		return err
 	}
-	all, err := wholeList(c, m.client, client.Filter{}, -1)
+	all, err := wholeLedger(c, m.client, client.Filter{}, -1)
 	if err != nil {
 		return err
 	}
+	if !all.signed.IsZero() {
+		m.end = treaty.TimeOf(all.signed)
+	}
 	for _, v := range all.Verdicts {
+		m.end = max(m.end, v.Verdict.Time)
 		if v.SupersededBy.IsZero() {
 			m.standing = append(m.standing, report.Judged{ID: v.ID, Verdict: v.Verdict})
 		}
@@ -152,6 +161,10 @@ func (m *matcher) answerAll(list *allegation.Reader) error {
 	for _, result := range append(slices.Clone(match.Results), outOfScope) {
 		term.Note(m.c, "%7d %s\n", counts[string(result)], result)
 	}
+	if m.tooRecent > 0 {
+		term.Note(m.c, "The ledger ends at %s UTC. Later rows, whose answers may change: %d\n",
+			m.end.Std().Format(time.DateTime), m.tooRecent)
+	}
 	if err == nil && counts[unreadable] > 0 {
 		err = term.BadInput(fmt.Errorf("%d of %d rows cannot be read: the column note says why",
 			counts[unreadable], len(list.Rows)))
@@ -182,7 +195,7 @@ func (m *matcher) answer(a *match.Allegation, notes []string) ([]string, error) 
 		notes = slices.Insert(notes, 0, "EXERCISE")
 	}
 	switch names := strings.Join(a.Names(), ", "); {
-	case len(a.Places) > 1:
+	case a.HasNamesakes():
 		notes = append(notes, "the name is ambiguous, so add its raion or code: "+names)
 	case names != "":
 		notes = append(notes, "read as "+names)
@@ -198,6 +211,11 @@ func (m *matcher) answer(a *match.Allegation, notes []string) ([]string, error) 
 	}
 	if a.Until < m.net.Accord.Founded {
 		notes = append(notes, "before this accord began: use the founding document of its predecessor")
+	}
+	if a.Until > m.end && found.Result != match.Confirmed {
+		m.tooRecent++
+		notes = append(notes, "the ledger ends at "+m.end.Std().Format(time.DateTime)+" UTC, before the row's time "+
+			"is over: ask again later, or use the founding document of the accord's successor")
 	}
 	return []string{string(found.Result), hours, id, finding, at, place, km, inRange, strings.Join(notes, "; ")}, nil
 }

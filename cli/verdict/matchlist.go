@@ -22,7 +22,8 @@ func readAllegations(c *ucli.Context, a *treaty.Accord) (*allegation.Reader, err
 	columns, errColumns := columnFlags(c)
 	aliases, errAliases := partyFlags(c, a)
 	places, errPlaces := placesFlag(c)
-	err := errors.Join(errZone, errColumns, errAliases, errPlaces, textio.CheckCodePage(c.String("encoding")))
+	order, errOrder := datesFlag(c)
+	err := errors.Join(errZone, errColumns, errAliases, errPlaces, errOrder, textio.CheckCodePage(c.String("encoding")))
 	if err != nil {
 		return nil, term.Usagef("%w", err)
 	}
@@ -38,7 +39,16 @@ func readAllegations(c *ucli.Context, a *treaty.Accord) (*allegation.Reader, err
 	if err != nil {
 		return nil, term.BadInput(fmt.Errorf("%s: %w", name, err))
 	}
-	return &allegation.Reader{Table: table, Accord: a, Zone: zone, Aliases: aliases, Places: places}, nil
+	return &allegation.Reader{Table: table, Accord: a, Zone: zone, Aliases: aliases, Places: places, Order: order}, nil
+}
+
+func datesFlag(c *ucli.Context) (allegation.DateOrder, error) {
+	orders := map[string]allegation.DateOrder{"": 0, "day-first": allegation.DayFirst, "month-first": allegation.MonthFirst}
+	order, ok := orders[c.String("dates")]
+	if !ok {
+		return 0, fmt.Errorf("--dates %q: use day-first or month-first", c.String("dates"))
+	}
+	return order, nil
 }
 
 func columnFlags(c *ucli.Context) (map[string]string, error) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"time"
 
 	"filippo.io/torchwood"
 	ucli "github.com/urfave/cli/v2"
@@ -23,6 +24,20 @@ import (
 // wholeList reads a node's whole ledger and proves it against a policy: what it lists is all that was final when the
 // checkpoint was signed. The node can be silent, or old, and no more.
 func wholeList(c *ucli.Context, cl *client.Client, chosen client.Filter, limit int) (*view.VerdictList, error) {
+	ledger, err := wholeLedger(c, cl, chosen, limit)
+	if err != nil {
+		return nil, err
+	}
+	return ledger.VerdictList, nil
+}
+
+// A verifiedLedger is a complete list of verdicts, and the time at which the nations signed it.
+type verifiedLedger struct {
+	*view.VerdictList
+	signed time.Time
+}
+
+func wholeLedger(c *ucli.Context, cl *client.Client, chosen client.Filter, limit int) (*verifiedLedger, error) {
 	policy, err := term.ReadFile(c.String("policy"), max(treaty.MaxPolicy, treaty.MaxFounding))
 	if err != nil {
 		return nil, err
@@ -96,7 +111,8 @@ func wholeList(c *ucli.Context, cl *client.Client, chosen client.Filter, limit i
 	}
 	term.Note(c, "VERIFIED: all %d verdicts of a ledger of %d entries, as of %s, when the nations signed it.\n",
 		len(found), l.Tree.N, l.Signed)
-	return all, nil
+	signed, _ := time.Parse(time.RFC3339, l.Signed) // zero without timestamps
+	return &verifiedLedger{all, signed}, nil
 }
 
 // askedInVain tells a node that does not answer from one that answers what is not so.

@@ -18,7 +18,7 @@ import (
 // Allegation is an alleged violation.
 type Allegation struct {
 	From, Until treaty.Time
-	Places      []Place      // several if the name is ambiguous
+	Places      []Place      // several if the name is ambiguous, or if it lists several settlements
 	Kinds       []string     // of report.Kinds; empty for any
 	Accused     treaty.Party // empty if it names no party
 }
@@ -108,15 +108,30 @@ func (m *Matcher) Period(a *Allegation) (first, last treaty.Time) {
 }
 
 // Answer compares an allegation with standing verdicts, which are sorted by time. Namesakes must agree on the answer.
+// Of several alleged places, the one with the best result counts.
 func (m *Matcher) Answer(a *Allegation, standing []report.Judged) Answer {
 	byTime := func(j report.Judged, t treaty.Time) int { return cmp.Compare(j.Verdict.Time, t) }
 	first, last := m.Period(a)
 	start, _ := slices.BinarySearchFunc(standing, first, byTime)
 	standing = standing[start:]
 	end, _ := slices.BinarySearchFunc(standing, last+1, byTime)
-	answer := m.answerAt(a, a.Places[0].Position, standing[:end])
-	for _, p := range a.Places[1:] {
-		other := m.answerAt(a, p.Position, standing[:end])
+	var answers []Answer
+	for _, namesakes := range a.byMention() {
+		answers = append(answers, m.answerAtAll(a, namesakes, standing[:end]))
+	}
+	rank := func(x Answer) int {
+		if x.Result == NotFound { // an ambiguous place may have been hit
+			return len(Results)
+		}
+		return slices.Index(Results, x.Result)
+	}
+	return slices.MinFunc(answers, func(x, y Answer) int { return rank(x) - rank(y) })
+}
+
+func (m *Matcher) answerAtAll(a *Allegation, namesakes []Place, verdicts []report.Judged) Answer {
+	answer := m.answerAt(a, namesakes[0].Position, verdicts)
+	for _, p := range namesakes[1:] {
+		other := m.answerAt(a, p.Position, verdicts)
 		if other.Result != answer.Result || other.ID != answer.ID {
 			return Answer{Result: Ambiguous}
 		}

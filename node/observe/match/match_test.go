@@ -119,3 +119,37 @@ func TestResolve(t *testing.T) {
 		}
 	}
 }
+
+// Would catch a second place that is taken for a region, and a region whose main town confirms the allegation.
+func TestSeveralPlaces(t *testing.T) {
+	t.Parallel()
+	net, noon := treatytest.New(4).Net, treatytest.Founded.Add(12*time.Hour)
+	for _, c := range []struct {
+		named, hit string
+		want       Result
+	}{
+		{"Robotyne, Huliaipole", "Robotyne", Confirmed},
+		{"Bakhmut, Chasiv Yar", "Chasiv Yar", Confirmed},
+		{"с. Роботине та м. Бахмут", "Bakhmut", Confirmed},
+		{"Robotyne (Polohy raion); Chasiv Yar, Donetsk oblast", "Chasiv Yar", Confirmed},
+		{"Robotyne / Chasiv Yar", "Pokrovsk", NotFound},
+		{"Chasiv Yar, Bakhmut", "Bakhmut", NotFound},
+		{"Chasiv Yar, Donetsk, Ukraine", "Chasiv Yar", Confirmed},
+		{"Shebekino, Belgorod", "Shebekino", Confirmed},
+		{"Shebekino, Belgorod", "Belgorod", Ambiguous},
+	} {
+		places, _, err := Resolve(net.Accord, nil, Address{Name: c.named}, noon)
+		hit, _, errHit := Resolve(net.Accord, nil, Address{Name: c.hit}, noon)
+		if err != nil || errHit != nil {
+			t.Fatal(c.named, err, errHit)
+		}
+		strike := &treaty.Verdict{
+			Outcome: treaty.Breach, Party: "B", Clause: "1", Class: treaty.ClassDroneStrike, Time: noon,
+			Position: hit[0].Position,
+		}
+		a := &Allegation{From: noon, Until: noon, Places: places, Accused: "B"}
+		if got := New(net).Answer(a, []report.Judged{{Verdict: strike}}); got.Result != c.want {
+			t.Errorf("%s, with a strike on %s: %s, want %s (%v)", c.named, c.hit, got.Result, c.want, a.Names())
+		}
+	}
+}

@@ -15,10 +15,9 @@ import (
 type Place struct {
 	Position treaty.Position
 	Name     string // with raion and code; empty for coordinates
-}
 
-// Address is a settlement's name as a list gives it. Name may go on with regions, after commas or in brackets.
-type Address struct{ Name, Raion, Oblast string }
+	mention int // the same for namesakes, and different for the several places of one allegation
+}
 
 const (
 	// frontMm is the distance from the line within which a settlement is preferred to its namesakes.
@@ -41,34 +40,49 @@ var (
 	SettlementCode = regexp.MustCompile(`UA\d{10}`)
 )
 
-// Resolve returns the settlements that an address may mean, and notes on each assumption that it made.
-func Resolve(accord *treaty.Accord, list *gazetteer.List, address Address, at treaty.Time) ([]Place, []string, error) {
-	if code := SettlementCode.FindString(address.Name); code != "" {
-		address = Address{Name: code}
+// A resolver finds the settlements of one address.
+type resolver struct {
+	accord  *treaty.Accord
+	list    *gazetteer.List
+	address Address
+	at      treaty.Time
+}
+
+func (r *resolver) regions(m mention) (regions regionFilter) {
+	if SettlementCode.MatchString(m.name) {
+		return regions
 	}
-	parts := strings.Split(strings.NewReplacer("(", ",", ")", ",", "\u00a0", " ").Replace(address.Name), ",")
-	name := settlementWords.ReplaceAllString(strings.TrimSpace(parts[0]), "")
-	var regions regionFilter
-	regions.add(address.Oblast, gazetteer.Oblast)
-	regions.add(address.Raion, gazetteer.Raion)
-	for _, part := range parts[1:] {
-		regions.add(part, gazetteer.Oblast, gazetteer.Raion)
+	regions.add(r.address.Oblast, gazetteer.Oblast)
+	regions.add(r.address.Raion, gazetteer.Raion)
+	for _, name := range m.regions {
+		regions.add(name, gazetteer.Oblast, gazetteer.Raion)
 	}
-	possible := func(t *gazetteer.Town) bool {
-		return regions.contains(t) && kmBetween(positionOf(t), accord.Lines[0].Vertices[0]) < theatreKm
-	}
+	return regions
+}
+
+// towns returns the settlements that lookup finds for a mention, within its regions.
+func (r *resolver) towns(m mention, lookup func(name string) []*gazetteer.Town) []*gazetteer.Town {
+	regions := r.regions(m)
+	return filter(lookup(m.name), func(t *gazetteer.Town) bool {
+		return regions.contains(t) && kmBetween(positionOf(t), r.accord.Lines[0].Vertices[0]) < theatreKm
+	})
+}
+
+// resolve returns the settlements that one name may mean, and notes on its assumptions.
+func (r *resolver) resolve(m mention) ([]Place, []string, error) {
+	regions := r.regions(m)
 	likely := func(t *gazetteer.Town) bool {
-		mm, _ := accord.FromLine(positionOf(t), max(at, accord.Founded))
+		mm, _ := r.accord.FromLine(positionOf(t), max(r.at, r.accord.Founded))
 		return mm <= frontMm || t.People >= cityPeople
 	}
-	exact := filter(list.Named(name), possible)
+	exact := r.towns(m, r.list.Named)
 	towns := exact
 	if !slices.ContainsFunc(exact, func(t *gazetteer.Town) bool { return t.Code != "" || likely(t) }) {
-		towns = slices.Concat(exact, filter(list.Similar(name), possible))
+		towns = slices.Concat(exact, r.towns(m, r.list.Similar))
 	}
 	if len(towns) == 0 {
 		return nil, nil, fmt.Errorf("no settlement is named %q%s: check the spelling, or use latitude and longitude",
-			name, regions.text)
+			m.name, regions.text)
 	}
 	var notes []string
 	for _, region := range regions.unknown {
@@ -81,7 +95,7 @@ func Resolve(accord *treaty.Accord, list *gazetteer.List, address Address, at tr
 	}
 	places := make([]Place, len(towns))
 	for i, t := range towns {
-		places[i] = Place{positionOf(t), fmt.Sprintf("%s (%.3f, %.3f)", t.Name, t.Lat, t.Lon)}
+		places[i] = Place{Position: positionOf(t), Name: fmt.Sprintf("%s (%.3f, %.3f)", t.Name, t.Lat, t.Lon)}
 		if t.Raion != "" {
 			places[i].Name = fmt.Sprintf("%s (%s raion, %s)", t.Name, t.Raion, t.Code)
 		}
@@ -90,16 +104,6 @@ func Resolve(accord *treaty.Accord, list *gazetteer.List, address Address, at tr
 		notes = append(notes, "the name was matched by similar spelling")
 	}
 	return places, notes, nil
-}
-
-// Names returns the names of the settlements that an allegation may mean.
-func (a *Allegation) Names() (names []string) {
-	for _, p := range a.Places {
-		if p.Name != "" {
-			names = append(names, p.Name)
-		}
-	}
-	return names
 }
 
 func positionOf(t *gazetteer.Town) treaty.Position { return svgmap.Degrees(t.Lat, t.Lon) }

@@ -96,6 +96,19 @@ var lists = [][2]string{
 	{ucdpHeader + "1,B,4,Donetsk oblast,2027-07-05,2027-07-05", ErrRegionOnly.Error()},
 	{viinaHeader + "1,20270705,09:00,Bakhmut,ADM3,1,0,1", `Jul4 08:00-Jul5 08:00 [drone] by "B"`},
 	{viinaHeader + "1,20270705,09:00,Donetsk,ADM1", ErrRegionOnly.Error()},
+	{viinaHeader + "1,20270705,00:00,Bakhmut,ADM3,1.0,0.0,TRUE", `Jul3 23:00-Jul5 22:59 [drone] by "B"`},
+	{"event_id_1pd,date,asciiname,GEO_PRECISION,a_rus_init_b\n1,20270705,Bakhmut,ADM3,1", `by "B"`},
+	{"date,asciiname,a_rus_init_b,a_ukr_init_b\n20270705,Bakhmut,1,0", `by "B"`},
+	{"event_id,date,asciiname,GEO_PRECISION,t_airalert_b\n1,20270705,Bakhmut,ADM3,1", ErrOutOfScope.Error()},
+	{ucdpHeader + "1,B,1,Bakhmut,7/15/2027 12:00:00 AM,7/15/2027 12:00:00 AM", "Jul14 23:00-Jul15 22:59"},
+	{"date,place\n2027-07-05T00:00:00.000Z,Bakhmut", "Jul5 00:00-Jul5 23:59"},
+	{"time,place\n2027-07-05 00:00,Bakhmut\n2027-07-07 12:00 AM,Bakhmut", "Jul6 23:00-Jul7 22:59"},
+	{"time,place\n2027-07-05 00:00,Bakhmut\n2027-07-07 00:10,Bakhmut", "Jul4 23:00-Jul4 23:00"},
+	{"date,time,place\n2027-07-05,00:00,Bakhmut\n2027-07-07,0:00,Bakhmut", "Jul6 23:00-Jul7 22:59"},
+	{"date,place\n05/07/2027,Bakhmut\n25/08/2027,Bakhmut", "Jul4 23:00"},
+	{"date,place\n07-05-2027,Bakhmut\n08-25-2027,Bakhmut", "Jul4 23:00"},
+	{"date,end date,place\n7/5/2027,7/15/2027,Bakhmut", "Jul4 23:00-Jul15"},
+	{"date,place\n05/07/2027,Bakhmut\n25/08/2027,Bakhmut\n08/25/2027,Bakhmut", "the day or the month first"},
 }
 
 // Would catch a zone, a weapon, a party or a limit of precision that is dropped in silence.

@@ -10,7 +10,7 @@ import (
 // publisher describes the export of a public dataset, whose headings would mislead a guess. Headings are normalized.
 type publisher struct {
 	about     string
-	signature []string          // the headings that identify it
+	signature []string          // the headings that identify it; "|" separates alternatives
 	roles     map[string]string // by heading
 	extra     map[string]string // the headings that adjust reads, with their use
 	// adjust applies the dataset's conventions to a row. cell returns the row's text under a heading.
@@ -18,10 +18,11 @@ type publisher struct {
 }
 
 func publisherOf(c *Columns) *publisher {
-	missing := func(heading string) bool {
+	present := func(heading string) bool {
 		_, ok := c.byHeading[heading]
-		return !ok
+		return ok
 	}
+	missing := func(headings string) bool { return !slices.ContainsFunc(strings.Split(headings, "|"), present) }
 	for _, p := range []*publisher{acled, ucdp, viina} {
 		if !slices.ContainsFunc(p.signature, missing) {
 			return p
@@ -82,7 +83,7 @@ var ucdp = &publisher{
 
 var viina = &publisher{
 	about:     "An export of VIINA. Its times are those of news reports, so the 24 hours before each are compared.",
-	signature: []string{"event id", "date", "geo precision"},
+	signature: []string{"event id|event id 1pd|viina version|a rus init b", "date", "geo precision|a ukr init b"},
 	roles: map[string]string{
 		"date": "date", "time": "time", "asciiname": "place", "adm1 name": "oblast", "adm2 name": "raion",
 		"latitude": "lat", "longitude": "lon",
@@ -90,16 +91,38 @@ var viina = &publisher{
 	extra: map[string]string{
 		"geo precision": "precision", "t mil b": "military?", "a rus init b": "accused", "a ukr init b": "accused",
 		"t artillery b": "kind", "t airstrike b": "kind", "t uav b": "kind", "t armor b": "kind", "t firefight b": "kind",
+		"t airalert b": "scope", "t arrest b": "scope", "t cyber b": "scope", "t san b": "scope", "t occupy b": "scope",
+		"t retreat b": "scope", "t control b": "scope", "t property b": "scope", "t hospital b": "scope",
+		"t civcas b": "scope", "t milcas b": "scope",
 	},
 	adjust: func(f *fields, cell func(string) string) {
+		is := func(label string) bool { return isSet(cell(label + " b")) }
 		f.regionOnly = slices.Contains([]string{"ADM0", "ADM1", "ADM2"}, cell("geo precision"))
-		f.outOfScope, f.reportDelay = cell("t mil b") == "0", 24*time.Hour
+		f.reportDelay, f.midnightIsUnknown = 24*time.Hour, true
 		for _, label := range []string{"artillery", "airstrike", "uav", "armor", "firefight"} {
-			if cell("t "+label+" b") == "1" {
+			if is("t " + label) {
 				f.text["kind"] += "," + strings.Replace(label, "artillery", "shelling", 1) // includes mortars
 			}
 		}
-		initiator := map[string]string{"10": "Russia", "01": "Ukraine"}[cell("a rus init b")+cell("a ukr init b")]
-		f.text["accused"] = cmp.Or(f.text["accused"], initiator)
+		otherAct := f.text["kind"] == "" && slices.ContainsFunc(viinaOtherActs, is) &&
+			!slices.ContainsFunc(viinaHarms, is)
+		f.outOfScope = cell("t mil b") != "" && !is("t mil") || otherAct
+		if is("a rus init") && !is("a ukr init") {
+			f.text["accused"] = cmp.Or(f.text["accused"], "Russia")
+		}
+		if is("a ukr init") && !is("a rus init") {
+			f.text["accused"] = cmp.Or(f.text["accused"], "Ukraine")
+		}
 	},
+}
+
+// VIINA's labels for events that are neither fire nor a strike, and for harm that an unnamed weapon may have caused.
+var (
+	viinaOtherActs = []string{"t airalert", "t arrest", "t cyber", "t san", "t occupy", "t retreat", "t control"}
+	viinaHarms     = []string{"t property", "t hospital", "t civcas", "t milcas"}
+)
+
+// isSet reads a label, also as R and pandas save it after a join.
+func isSet(label string) bool {
+	return slices.Contains([]string{"1", "1.0", "1,0", "true"}, strings.ToLower(label))
 }

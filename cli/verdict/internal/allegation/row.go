@@ -24,7 +24,10 @@ type Reader struct {
 	Places  *gazetteer.List         // nil for the built-in names
 	Zone    localtime.Zone          // of times for which the list states none
 	Aliases map[string]treaty.Party // further names of the parties
+	Order   DateOrder               // 0 lets the list's dates decide
 
+	dates    *dateHabits
+	parties  map[string]treaty.Party
 	resolved map[addressOnDay]resolution
 	zones    map[string]localtime.Zone
 }
@@ -40,6 +43,7 @@ type fields struct {
 	text                   map[string]string
 	regionOnly, outOfScope bool
 	reportDelay            time.Duration // how long before the stated time the event may have been
+	midnightIsUnknown      bool
 	notes                  []string
 }
 
@@ -134,6 +138,20 @@ var (
 )
 
 func (r *Reader) party(text string) (treaty.Party, error) {
+	if party, known := r.parties[text]; known {
+		return party, nil
+	}
+	party, err := r.findParty(text)
+	if r.parties == nil {
+		r.parties = map[string]treaty.Party{}
+	}
+	if err == nil {
+		r.parties[text] = party
+	}
+	return party, err
+}
+
+func (r *Reader) findParty(text string) (treaty.Party, error) {
 	whole := normalize(text)
 	state := stateOrgan.ReplaceAllString(normalize(regimeYears.ReplaceAllString(text, "")), "")
 	for _, p := range r.Accord.Parties {

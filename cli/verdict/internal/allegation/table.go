@@ -8,13 +8,16 @@ import (
 	"encoding/csv"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
+	"unicode"
 
 	"truceline/sensorio/textio"
 )
 
-// MaxFile bounds a list, and a workbook when it is unpacked.
-const MaxFile = 64 << 20
+// MaxFile bounds a list, and a workbook when it is unpacked. A whole export of 300,000 rows has about 250 MB as CSV,
+// and twice that as a sheet.
+const MaxFile = 1 << 30
 
 // maxTitleLines bounds the lines above a header.
 const maxTitleLines = 20
@@ -48,7 +51,9 @@ func Read(b []byte, codePage string, chosen map[string]string) (t *Table, err er
 	return t, err
 }
 
-func isBlank(cells []string) bool { return strings.TrimSpace(strings.Join(cells, "")) == "" }
+func isBlank(cells []string) bool {
+	return !slices.ContainsFunc(cells, func(cell string) bool { return strings.TrimSpace(cell) != "" })
+}
 
 func readCSV(b []byte, codePage string, chosen map[string]string) (*Table, error) {
 	if err := textio.Foreign(b); err != nil {
@@ -58,7 +63,7 @@ func readCSV(b []byte, codePage string, chosen map[string]string) (*Table, error
 	if err != nil {
 		return nil, err
 	}
-	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(b))
+	text := strings.ReplaceAll(strings.ReplaceAll(string(b), "\r\n", "\n"), "\r", "\n")
 	var titles []string
 	for range maxTitleLines {
 		for _, comma := range ",;\t|" {
@@ -105,11 +110,18 @@ func nextRow(text string, comma rune) (row Row, rest string) {
 		return cells, r.InputOffset(), err
 	}
 	text = strings.TrimLeft(text, "\n")
+	line, rest, _ := strings.Cut(text, "\n")
+	if !strings.Contains(line, `"`) { // the cells share the text's memory
+		row.Cells = strings.Split(line, string(comma))
+		for i := 0; i < len(row.Cells) && comma != '\t'; i++ {
+			row.Cells[i] = strings.TrimLeftFunc(row.Cells[i], unicode.IsSpace)
+		}
+		return row, rest
+	}
 	cells, length, err := read(text, false)
 	if err == nil {
 		return Row{Cells: cells}, text[length:]
 	}
-	line, rest, _ := strings.Cut(text, "\n")
 	row.Cells, _, _ = read(line, true) // fails only on an empty line
 	if errors.Is(err, csv.ErrQuote) {
 		row.Err = errors.New("a quoted cell does not end: remove the quotation mark, or double it")

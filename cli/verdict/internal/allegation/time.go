@@ -19,7 +19,6 @@ var (
 	dayFirst    = regexp.MustCompile(`^(\d{1,2})\.?[ -](\pL{3,})\.?[ -](\d{4}|\d\d)(?: [рг]\.)?([, ].*)?$`)
 	monthFirst  = regexp.MustCompile(`^(\pL{3,})\.? (\d{1,2}),? (\d{4})`)
 	clock       = regexp.MustCompile(`^(?i)(\d{1,2})[:.h](\d\d)(?::(\d\d)(?:\.\d+)?)? ?([AP]M)?`)
-	midnight    = regexp.MustCompile(`[T ]0?0:00(?::00(?:\.0+)?)?$`)
 	rangeDash   = regexp.MustCompile(`^ ?[-–—] ?`)
 	// isoOffset matches a time with a negative offset, which would otherwise read as a range.
 	isoOffset = regexp.MustCompile(`(?:\dT\d\d:\d\d|:\d\d:\d\d(?:\.\d+)?) ?-\d\d:\d\d$`)
@@ -33,14 +32,20 @@ func number(s string) int {
 
 // period returns the first and the last moment that a row may mean.
 func (r *Reader) period(f *fields) (from, until treaty.Time, err error) {
-	start := joinDateTime(f.text["date"], f.text["time"])
+	for _, role := range []string{"time", "end-time"} {
+		if (f.midnightIsUnknown || r.habits().dayOnly[role]) && midnight.MatchString(f.text[role]) {
+			f.text[role] = strings.TrimSpace(midnight.ReplaceAllString(f.text[role], " $1"))
+			f.note("midnight was read as an unknown time, so the whole day was compared")
+		}
+	}
+	start := r.joinDateTime(f.text["date"], f.text["time"])
 	from, until, err = r.parsePeriod(start, f)
 	endDate, endTime := f.text["end-date"], f.text["end-time"]
 	if err != nil || endDate+endTime == "" {
 		return from.Add(-f.reportDelay), until, err
 	}
-	day, _, _ := parseDate(start)
-	end := joinDateTime(cmp.Or(endDate, day.Format(time.DateOnly)), endTime)
+	day, _, _ := r.parseDate(start)
+	end := r.joinDateTime(cmp.Or(endDate, day.Format(time.DateOnly)), endTime)
 	_, until, err = r.parsePeriod(end, f)
 	if until < from && endDate == "" && end != endTime { // past midnight
 		until = until.Add(24 * time.Hour)
@@ -52,18 +57,25 @@ func (r *Reader) period(f *fields) (from, until treaty.Time, err error) {
 }
 
 // joinDateTime joins two cells. Midnight in a column of dates is no time: databases export days that way.
-func joinDateTime(date, timeOfDay string) string {
-	if _, _, err := parseDate(timeOfDay); err == nil {
+func (r *Reader) joinDateTime(date, timeOfDay string) string {
+	if _, _, err := r.parseDate(timeOfDay); err == nil {
 		return timeOfDay
 	}
-	return strings.TrimSpace(midnight.ReplaceAllString(date, "") + " " + timeOfDay)
+	return strings.TrimSpace(midnight.ReplaceAllString(date, "") + " " + cmp.Or(timeOfDay, zoneAfterMidnight(date)))
+}
+
+func zoneAfterMidnight(date string) string {
+	if m := midnight.FindStringSubmatch(date); m != nil {
+		return m[1]
+	}
+	return ""
 }
 
 var errNoTime = errors.New("is not a time: use 2026-12-20 14:30, or a range such as 2026-12-20 14:30-15:00")
 
 // parsePeriod reads a day, optionally with a time or a range of times, and a zone.
 func (r *Reader) parsePeriod(text string, f *fields) (from, until treaty.Time, err error) {
-	day, rest, err := parseDate(text)
+	day, rest, err := r.parseDate(text)
 	if err != nil {
 		return 0, 0, fmt.Errorf("%q %w", text, err)
 	}
@@ -93,20 +105,17 @@ func (r *Reader) parsePeriod(text string, f *fields) (from, until treaty.Time, e
 }
 
 // parseDate reads the date at the start of a text.
-func parseDate(text string) (date time.Time, rest string, err error) {
+func (r *Reader) parseDate(text string) (date time.Time, rest string, err error) {
 	var year, month, day int
 	text = monthFirst.ReplaceAllString(compactDate.ReplaceAllString(text, "$1-$2-$3$4"), "$2 $1 $3")
 	if m := dayFirst.FindStringSubmatch(text); m != nil {
 		year, month, day, rest = number(m[3]), monthNamed(m[2]), number(m[1]), m[4]
 	} else if m := numericDate.FindStringSubmatch(text); m != nil {
 		year, month, day, rest = number(m[4]), number(m[3]), number(m[1]), m[5]
-		switch {
-		case len(m[1]) == 4:
+		if len(m[1]) == 4 {
 			year, day = day, year
-		case m[2] == "/" && month > 12:
-			month, day = day, month
-		case m[2] == "/" && day <= 12 && day != month:
-			return date, "", errors.New("can have the day or the month first: use 2026-12-20")
+		} else if day, month, err = r.dayAndMonth(day, month, m[2]); err != nil {
+			return date, "", err
 		}
 	}
 	if year < 100 {

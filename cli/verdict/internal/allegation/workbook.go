@@ -1,9 +1,13 @@
 package allegation
 
 import (
+	"archive/zip"
+	"bufio"
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
+	"io"
 	"math"
 	"slices"
 	"strconv"
@@ -32,8 +36,9 @@ func readWorkbook(b []byte, chosen map[string]string) (t *Table, err error) {
 	}
 	var skipped []string
 	var errHeader error
+	hasMerges := hasMergedCells(b)
 	for _, sheet := range f.GetSheetList() {
-		rows, err := sheetRows(f, sheet)
+		rows, err := sheetRows(f, sheet, hasMerges)
 		if err != nil {
 			return nil, fmt.Errorf("sheet %q: %w", sheet, err)
 		}
@@ -56,12 +61,15 @@ func readWorkbook(b []byte, chosen map[string]string) (t *Table, err error) {
 }
 
 // sheetRows returns the raw values of the rows that are not blank. A merged cell counts in each of its rows.
-func sheetRows(f *excelize.File, sheet string) ([][]string, error) {
+func sheetRows(f *excelize.File, sheet string, hasMerges bool) ([][]string, error) {
 	rows, err := f.GetRows(sheet, excelize.Options{RawCellValue: true})
 	if err != nil {
 		return nil, err
 	}
-	merged, err := f.GetMergeCells(sheet, true)
+	var merged []excelize.MergeCell
+	if hasMerges {
+		merged, err = f.GetMergeCells(sheet, true)
+	}
 	for _, m := range merged {
 		column, top, errTop := excelize.CellNameToCoordinates(m.GetStartAxis())
 		_, bottom, errBottom := excelize.CellNameToCoordinates(m.GetEndAxis())
@@ -76,6 +84,31 @@ func sheetRows(f *excelize.File, sheet string) ([][]string, error) {
 		}
 	}
 	return slices.DeleteFunc(rows, isBlank), err
+}
+
+// hasMergedCells reports whether a workbook may merge cells. Asking excelize builds a model of the whole sheet, which
+// takes gigabytes for a large export.
+func hasMergedCells(workbook []byte) bool {
+	archive, err := zip.NewReader(bytes.NewReader(workbook), int64(len(workbook)))
+	if err != nil {
+		return true
+	}
+	return slices.ContainsFunc(archive.File, func(f *zip.File) bool {
+		part, err := f.Open()
+		if err != nil {
+			return true
+		}
+		defer part.Close()
+		for r := bufio.NewReader(part); ; {
+			tag, err := r.ReadSlice('>')
+			if bytes.Contains(tag, []byte("mergeCell")) {
+				return true
+			}
+			if err != nil && !errors.Is(err, bufio.ErrBufferFull) {
+				return !errors.Is(err, io.EOF)
+			}
+		}
+	})
 }
 
 func pad(cells []string, n int) []string {
@@ -100,7 +133,7 @@ func tableOf(rows [][]string, chosen map[string]string) (*Table, error) {
 
 // formatDates replaces the serial numbers in the columns of dates and times with text.
 func (t *Table) formatDates(from1904 bool) {
-	for _, role := range []string{"date", "time", "end-date", "end-time"} {
+	for _, role := range timeRoles {
 		for _, row := range t.Rows {
 			days, err := strconv.ParseFloat(t.cell(row.Cells, role), 64)
 			isSerial := days >= 0 && days < 1 || days >= 10_000 && days < 200_000 // unlike 14.30 or 20261220

@@ -1,0 +1,91 @@
+package allegation
+
+import (
+	"errors"
+	"regexp"
+)
+
+// DateOrder is the order of day and month in a date such as 05/12/2026.
+type DateOrder uint8
+
+// The orders. A list that has dates in both has their union.
+const (
+	DayFirst DateOrder = 1 << iota
+	MonthFirst
+)
+
+var timeRoles = []string{"date", "time", "end-date", "end-time"}
+
+// dateHabits are the conventions that only a whole list reveals.
+type dateHabits struct {
+	// orders holds the orders that the unambiguous dates show, by separator: a spreadsheet rewrites only the dates that
+	// it understands, with its own separator.
+	orders map[string]DateOrder
+	// dayOnly holds the columns of times in which every row has midnight.
+	dayOnly map[string]bool
+}
+
+var (
+	// midnight matches the time with which databases export a day, and any zone after it.
+	midnight = regexp.MustCompile(`(?i)(?:^|[T ]|, )(?:0?0:00(?::00(?:\.0+)?)?|12:00(?::00(?:\.0+)?)? ?AM)` +
+		` ?(Z|UTC|\+\d\d(?::?\d\d)?)?$`)
+
+	errDateOrder = errors.New("can have the day or the month first, and the list's other dates do not decide: " +
+		"use 2026-12-20, or --dates day-first or month-first")
+)
+
+// habits examines the list's dates once.
+func (r *Reader) habits() *dateHabits {
+	if r.dates != nil {
+		return r.dates
+	}
+	r.dates = &dateHabits{orders: map[string]DateOrder{}, dayOnly: map[string]bool{}}
+	for _, role := range timeRoles {
+		midnights, others := 0, 0
+		for _, row := range r.Rows {
+			text := r.cell(row.Cells, role)
+			if text == "" || row.Err != nil {
+				continue
+			}
+			if others == 0 && midnight.MatchString(text) {
+				midnights++
+			} else {
+				others++
+			}
+			if m := numericDate.FindStringSubmatch(text); m != nil && len(m[1]) <= 2 {
+				r.dates.orders[m[2]] |= orderOf(number(m[1]), number(m[3]))
+			}
+		}
+		r.dates.dayOnly[role] = midnights > 1 && others == 0
+	}
+	return r.dates
+}
+
+// orderOf returns the order that the first two numbers of a date prove, or 0.
+func orderOf(first, second int) DateOrder {
+	switch {
+	case first > 12 && first <= 31 && second <= 12:
+		return DayFirst
+	case second > 12 && second <= 31 && first <= 12:
+		return MonthFirst
+	}
+	return 0
+}
+
+// dayAndMonth interprets the first two numbers of a date whose year is last.
+func (r *Reader) dayAndMonth(first, second int, separator string) (day, month int, err error) {
+	order := r.Order
+	if order == 0 {
+		order = orderOf(first, second)
+	}
+	if order == 0 {
+		order = r.habits().orders[separator]
+	}
+	switch {
+	case order == MonthFirst:
+		return second, first, nil
+	case order == DayFirst, first == second, order == 0 && separator != "/":
+		return first, second, nil
+	}
+	return 0, 0, errDateOrder
+}

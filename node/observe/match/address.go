@@ -1,0 +1,135 @@
+package match
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"truceline/internal/gazetteer"
+	"truceline/treaty"
+)
+
+// Address is a settlement's name as a list gives it. Name may go on with regions, after commas or in brackets, and
+// with further settlements.
+type Address struct{ Name, Raion, Oblast string }
+
+// addressPart matches a text in brackets, or a separator of names.
+var addressPart = regexp.MustCompile(`(?i)\([^)]*\)?|[,;/&+]| (?:and|та|і|й|и|et|und|oraz) `)
+
+// A mention is one settlement of an address, with the regions that follow its name.
+type mention struct {
+	name    string
+	regions []string
+	// mayBeRegion marks a city after a comma, which may also name the region of the previous settlement.
+	mayBeRegion bool
+}
+
+// Resolve returns the settlements that an address may mean, and notes on each assumption that it made.
+func Resolve(accord *treaty.Accord, list *gazetteer.List, address Address, at treaty.Time) ([]Place, []string, error) {
+	r := resolver{accord, list, address, at}
+	mentions := r.mentions()
+	var all, previous []Place
+	var notes []string
+	for i, m := range mentions {
+		places, more, err := r.resolve(m)
+		if err != nil {
+			return nil, nil, err
+		}
+		candidates := slices.Clone(places)
+		if m.mayBeRegion {
+			candidates = append(candidates, previous...)
+			more = append(more, fmt.Sprintf("%q may be a second place or a region", m.name))
+		}
+		for _, p := range candidates {
+			p.mention = i
+			all = append(all, p)
+		}
+		notes, previous = append(notes, more...), places
+	}
+	if len(mentions) > 1 {
+		notes = append(notes, fmt.Sprintf("%d places are named, and a verdict at any of them counts", len(mentions)))
+	}
+	return all, notes, nil
+}
+
+// mentions splits the address into settlements.
+func (r *resolver) mentions() (mentions []mention) {
+	text := strings.ReplaceAll(r.address.Name, "\u00a0", " ")
+	for _, code := range SettlementCode.FindAllString(text, -1) {
+		mentions = append(mentions, mention{name: code})
+	}
+	if mentions != nil {
+		return mentions
+	}
+	if len(r.list.Named(text)) > 0 { // a name may contain a separator
+		return []mention{{name: text}}
+	}
+	separator, start := "", 0
+	for _, span := range append(addressPart.FindAllStringIndex(text, -1), []int{len(text), len(text)}) {
+		mentions = r.addPart(mentions, strings.TrimSpace(text[start:span[0]]), separator)
+		separator, start = text[span[0]:span[1]], span[1]
+		if inner, ok := strings.CutPrefix(separator, "("); ok {
+			last := &mentions[len(mentions)-1]
+			last.regions = append(last.regions, strings.Split(strings.TrimSuffix(inner, ")"), ",")...)
+			separator = ","
+		}
+	}
+	return mentions
+}
+
+// addPart adds the text after a separator as a settlement, or as a region of the last one.
+func (r *resolver) addPart(mentions []mention, part, separator string) []mention {
+	next := mention{name: settlementWords.ReplaceAllString(part, "")}
+	switch {
+	case mentions == nil:
+		return []mention{next}
+	case part == "":
+		return mentions
+	}
+	last := &mentions[len(mentions)-1]
+	towns := slices.Concat(r.towns(next, r.list.Named), r.towns(next, r.list.Similar))
+	isRegion := countryName.MatchString(part) ||
+		slices.ContainsFunc(regionWords[:], func(word *regexp.Regexp) bool { return word.MatchString(part) })
+	if bare := separator == "," && next.name == part; bare && !isRegion {
+		isRegion = len(towns) == 0 || r.liesIn(*last, part)
+		next.mayBeRegion = slices.ContainsFunc(towns, func(t *gazetteer.Town) bool { return t.People >= cityPeople })
+	}
+	if isRegion {
+		last.regions = append(last.regions, part)
+		return mentions
+	}
+	return append(mentions, next)
+}
+
+// liesIn reports whether region is a known raion or oblast that contains a settlement of the mentioned name.
+func (r *resolver) liesIn(m mention, region string) bool {
+	m.regions = append(slices.Clone(m.regions), region)
+	known := cmp.Or(len(gazetteer.Regions(gazetteer.Oblast, region)), len(gazetteer.Regions(gazetteer.Raion, region)))
+	return known > 0 && len(r.towns(m, r.list.Named))+len(r.towns(m, r.list.Similar)) > 0
+}
+
+// Names returns the names of the settlements that an allegation may mean.
+func (a *Allegation) Names() (names []string) {
+	for _, p := range a.Places {
+		if p.Name != "" && !slices.Contains(names, p.Name) {
+			names = append(names, p.Name)
+		}
+	}
+	return names
+}
+
+// HasNamesakes reports whether one of the allegation's names may mean several settlements.
+func (a *Allegation) HasNamesakes() bool { return len(a.byMention()) < len(a.Places) }
+
+// byMention groups the places by the name that may mean them.
+func (a *Allegation) byMention() (groups [][]Place) {
+	start := 0
+	for i := range a.Places {
+		if i+1 == len(a.Places) || a.Places[i+1].mention != a.Places[i].mention {
+			groups, start = append(groups, a.Places[start:i+1]), i+1
+		}
+	}
+	return groups
+}
