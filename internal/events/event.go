@@ -21,6 +21,8 @@ type Judged struct {
 	Accord treaty.Hash `json:"accord,omitzero"`
 	// Harm is the harm that nations have reported for the verdict's case.
 	Harm *treaty.HarmCount `json:"harm,omitempty"`
+	// UncertaintyM is the radius of the position's 95 % region in metres, or 0 if it is unknown.
+	UncertaintyM uint32 `json:"uncertainty_m,omitempty"`
 	// Reports are the statements behind Harm. Without them, an event adds up the Harm of its verdicts.
 	Reports *Reports `json:"-"`
 	// YieldsTo is the verdict that this INCONCLUSIVE left standing (standing.Status).
@@ -103,6 +105,8 @@ type Event struct {
 type End struct {
 	Position treaty.Position `json:"position"`
 	Verdicts int             `json:"verdicts"`
+	// Verdict is the member that gives the position.
+	Verdict treaty.Hash `json:"verdict,omitzero"`
 	// Likely is true if only time and place link this end to the lead.
 	Likely bool `json:"likely,omitempty"`
 }

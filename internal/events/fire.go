@@ -2,6 +2,7 @@ package events
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 
 	"truceline/attribution/barrage"
@@ -10,8 +11,22 @@ import (
 
 // joinFire joins the rounds of each barrage, and adds the impacts that fit no other barrage.
 func (g *groups) joinFire() {
+	for reading := range readFire(g.members) {
+		for _, b := range reading.Barrages {
+			g.joinRounds(&b)
+		}
+		for _, b := range reading.Barrages {
+			if b.Class == treaty.ClassImpact || b.Class == treaty.ClassUndetermined {
+				g.joinImpacts(reading, &b)
+			}
+		}
+	}
+}
+
+// readFire groups members into barrages, in as few readings as their number allows.
+func readFire(members []*Member) iter.Seq[*barrage.Reading] {
 	var fire []barrage.Judged
-	for _, m := range g.members {
+	for _, m := range members {
 		if m.joinable() && m.Role != RoleCrossing && m.Role != RoleStrike {
 			fire = append(fire, barrage.Judged{ID: m.ID, Verdict: m.sensed})
 		}
@@ -23,17 +38,14 @@ func (g *groups) joinFire() {
 			incidents[i].Class = treaty.ClassLaunch
 		}
 	}
-	for chunk := range slices.Chunk(incidents, barrage.MaxIncidents) {
-		reading, err := barrage.Read(chunk)
-		if err != nil {
-			panic(err) // Read refuses only invalid incidents, or too many
-		}
-		for _, b := range reading.Barrages {
-			g.joinRounds(&b)
-		}
-		for _, b := range reading.Barrages {
-			if b.Class == treaty.ClassImpact || b.Class == treaty.ClassUndetermined {
-				g.joinImpacts(reading, &b)
+	return func(yield func(*barrage.Reading) bool) {
+		for chunk := range slices.Chunk(incidents, barrage.MaxIncidents) {
+			reading, err := barrage.Read(chunk)
+			if err != nil {
+				panic(err) // Read refuses only invalid incidents, or too many
+			}
+			if !yield(reading) {
+				return
 			}
 		}
 	}

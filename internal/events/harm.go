@@ -35,11 +35,6 @@ func tollOf(n treaty.HarmNumbers) Toll {
 	return Toll{value(n.Killed), value(n.Hurt), value(n.Buildings)}
 }
 
-func (t Toll) numbers() treaty.HarmNumbers {
-	value := func(n int) *uint32 { return new(uint32(min(int64(n), math.MaxInt32))) }
-	return treaty.HarmNumbers{Killed: value(t.Killed), Hurt: value(t.Hurt), Buildings: value(t.Buildings)}
-}
-
 func (t Toll) plus(u Toll) Toll {
 	return Toll{t.Killed + u.Killed, t.Hurt + u.Hurt, t.Buildings + u.Buildings}
 }
@@ -82,44 +77,74 @@ func stricter(a, b *treaty.Network) *treaty.Network {
 	return a
 }
 
-// harmOf counts the harm of an event once. Nobody knows which round of a barrage killed, so nations report the same
-// victims under different verdicts. It therefore adds up each nation's reports from each source first, and confirms
-// the sums across nations.
+// harmOf counts the harm of an event once.
 func harmOf(members []*Member) *Harm {
+	if !slices.ContainsFunc(members, func(m *Member) bool { return m.Reports != nil }) {
+		return harmByVerdict(members)
+	}
+	count := countHarm(members)
+	if count == nil {
+		return nil
+	}
+	likely := slices.ContainsFunc(members, func(m *Member) bool { return m.Likely && m.Harm != nil })
+	return &Harm{tollOf(count.Confirmed), tollOf(count.Most), likely}
+}
+
+// HarmCount returns the event's harm with its range, nations and sources. It is nil if no member has Reports of any.
+func (e *Event) HarmCount() *treaty.HarmCount {
+	members := make([]*Member, len(e.Members))
+	for i := range e.Members {
+		members[i] = &e.Members[i]
+	}
+	return countHarm(members)
+}
+
+// countHarm adds up each nation's reports from each source first, and then confirms the sums across nations. Nobody
+// knows which round of a barrage killed, so nations report the same victims under different verdicts.
+func countHarm(members []*Member) *treaty.HarmCount {
 	type witness struct {
 		nation treaty.Nation
 		source treaty.HarmSource
 	}
 	var net *treaty.Network
-	sums, likely := map[witness][2]Toll{}, false
+	sums := map[witness][2]treaty.HarmNumbers{}
 	for _, m := range members {
 		if m.Reports == nil {
 			continue
 		}
-		latest := map[witness]Toll{}
+		latest := map[witness]treaty.HarmNumbers{}
 		for _, s := range m.Reports.Said {
-			latest[witness{s.Nation, s.Source}] = tollOf(s.Numbers)
+			latest[witness{s.Nation, s.Source}] = s.Numbers
 		}
-		for w, toll := range latest {
+		for w, numbers := range latest {
 			ends := sums[w]
-			ends[m.end()] = ends[m.end()].plus(toll)
+			ends[m.end()] = combine(ends[m.end()], numbers, func(a, b int64) int64 { return a + b })
 			sums[w] = ends
 		}
-		net, likely = stricter(net, m.Reports.Net), likely || m.Likely && m.Harm != nil
+		net = stricter(net, m.Reports.Net)
 	}
 	if net == nil {
-		return harmByVerdict(members)
-	}
-	if !slices.ContainsFunc(members, func(m *Member) bool { return m.Harm != nil }) {
-		return nil // all reports were taken back
+		return nil
 	}
 	var said []treaty.SaidHarm // CountHarm does not depend on the order of different witnesses
 	for w, ends := range sums {
-		harm := treaty.Harm{Numbers: ends[0].atLeast(ends[1]).numbers(), Source: w.source}
-		said = append(said, treaty.SaidHarm{Nation: w.nation, Harm: harm})
+		larger := combine(ends[0], ends[1], func(a, b int64) int64 { return max(a, b) })
+		said = append(said, treaty.SaidHarm{Nation: w.nation, Harm: treaty.Harm{Numbers: larger, Source: w.source}})
 	}
-	count := net.CountHarm(said)
-	return &Harm{tollOf(count.Confirmed), tollOf(count.Most), likely}
+	return net.CountHarm(said)
+}
+
+// combine applies an operation to each kind of harm that both a and b state, and keeps those that only one states.
+func combine(a, b treaty.HarmNumbers, operation func(a, b int64) int64) treaty.HarmNumbers {
+	one := func(x, y *uint32) *uint32 {
+		if x == nil || y == nil {
+			return cmp.Or(x, y)
+		}
+		return new(uint32(min(operation(int64(*x), int64(*y)), math.MaxInt32)))
+	}
+	return treaty.HarmNumbers{
+		Killed: one(a.Killed, b.Killed), Hurt: one(a.Hurt, b.Hurt), Buildings: one(a.Buildings, b.Buildings),
+	}
 }
 
 // end returns 0 for a member at the origin of its event, and 1 for one at its target. Only the end with more harm

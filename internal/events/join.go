@@ -157,5 +157,5 @@ func endOf(members []*Member, roles ...Role) *End {
 	if best == nil {
 		return nil
 	}
-	return &End{best.Verdict.Position, n, best.Likely}
+	return &End{best.Verdict.Position, n, best.ID, best.Likely}
 }

@@ -800,6 +800,7 @@ components:
         last: {type: string, format: date-time}
         from: {$ref: "#/components/schemas/EventEnd"}
         hit: {$ref: "#/components/schemas/EventEnd"}
+        size: {$ref: "#/components/schemas/EventSize"}
         harm: {$ref: "#/components/schemas/EventHarm"}
         verdicts: {type: array, items: {$ref: "#/components/schemas/EventMember"}}
         exercise: {type: boolean}
@@ -815,12 +816,21 @@ components:
         role: {enum: [fire, impact, crossing, strike, other]}
         likely: {$ref: "#/components/schemas/Likely"}
         harm: {$ref: "#/components/schemas/Harm"}
+        uncertainty_m: {type: integer, description: "The radius of the position's 95 % region"}
         accord: {type: string, description: Set if the verdict is in another accord's ledger}
         replaces: {type: array, items: {$ref: "#/components/schemas/Hash"}, description: Verdicts on the same act that do not stand}
     EventEnd:
       type: object
       required: [position, verdicts]
-      properties: {position: {$ref: "#/components/schemas/Position"}, verdicts: {type: integer}, likely: {$ref: "#/components/schemas/Likely"}}
+      properties:
+        position: {$ref: "#/components/schemas/Position"}
+        verdicts: {type: integer}
+        verdict: {$ref: "#/components/schemas/Hash"}
+        likely: {$ref: "#/components/schemas/Likely"}
+    EventSize:
+      type: object
+      description: The acts that have the event's outcome. Blasts are not shown to be fire.
+      properties: {rounds: {type: integer}, strikes: {type: integer}, blasts: {type: integer}, other_acts: {type: integer}}
     Toll: {type: object, properties: {killed: {type: integer}, hurt: {type: integer}, buildings: {type: integer}}}
     EventHarm:
       type: object
@@ -834,13 +844,15 @@ components:
           type: array
           items:
             type: object
-            description: A party's breaches by basis, and the crossings from its ground that name nobody
-            properties: {party: {type: string}, measured: {type: integer}, presumed: {type: integer}, inquiry: {type: integer}, crossings: {type: integer}}
+            description: A party's breaches by basis, their size, and the crossings from its ground that name nobody
+            properties: {party: {type: string}, measured: {type: integer}, presumed: {type: integer}, inquiry: {type: integer}, crossings: {type: integer},
+              rounds: {type: integer}, strikes: {type: integer}, blasts: {type: integer}, other_acts: {type: integer}}
         other_crossings: {type: integer}
         no_breach: {type: integer}
         undecided: {type: integer}
         impacts: {type: integer}
         unconfirmed: {type: integer}
+        sizes: {type: object, description: The size of the four counts above, additionalProperties: {$ref: "#/components/schemas/EventSize"}}
         harm: {$ref: "#/components/schemas/EventHarm"}
     CompleteView:
       type: object

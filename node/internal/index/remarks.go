@@ -77,6 +77,12 @@ func (w *writer) addHarm(i uint64, r *treaty.Record, source treaty.HarmSource) e
 
 // Harm returns the harm that nations have reported for an incident's case, or nil.
 func (x *Index) Harm(incident treaty.Hash) (*treaty.HarmCount, error) {
+	reports, err := x.HarmReports(incident)
+	return x.net.CountHarm(reports), err
+}
+
+// HarmReports returns each nation's latest report from each source on the harm of an incident's case.
+func (x *Index) HarmReports(incident treaty.Hash) ([]treaty.SaidHarm, error) {
 	// Finding the case reads the log, which is unnecessary while no nation has reported any harm.
 	reported, err := scanAscending(x.db, x.key(kindHarm), 0, math.MaxUint64, 1)
 	if err != nil || len(reported) == 0 {
@@ -94,7 +100,7 @@ func (x *Index) Harm(incident treaty.Hash) (*treaty.HarmCount, error) {
 		}
 		return err
 	})
-	return x.net.CountHarm(reports), err
+	return reports, err
 }
 
 // LatestHarm returns the index of the latest remark on harm for each case that has one.

@@ -17,7 +17,7 @@ import (
 // unused longest is dropped.
 const maxCachedVerdicts = 50_000
 
-// eventCache decodes each verdict once, and joins a day again only if its verdicts or their harm have changed.
+// eventCache decodes each verdict once, and joins only the events that a new verdict or report of harm can change.
 type eventCache struct {
 	mu      sync.Mutex
 	next    uint64                   // the next index of the log to read
@@ -32,16 +32,34 @@ type eventCache struct {
 }
 
 type cachedDay struct {
-	lastUse  uint64
-	verdicts []cachedVerdict
-	joined   [3][]events.Judged // the input from which events were joined
-	events   []events.Event
+	lastUse uint64
+	journal *journal // nil unless this log has verdicts on the day
+	// events holds the verdicts of this day and the adjacent ones, from this and earlier accords. read says how much
+	// of each journal it has received.
+	events *events.Day
+	read   map[*journal]int
+	size   int // of the day's own journals
 }
 
-type cachedVerdict struct {
-	events.Judged
-	caseID treaty.Hash
-	harmAt uint64
+// journal lists one log's verdicts on the acts of a day. It only grows: a verdict whose harm changes is listed again.
+type journal struct {
+	entries  []events.Judged
+	verdicts int // distinct ones
+	cases    map[treaty.Hash]cachedCase
+	harmRead uint64 // the size of the log when the harm was last read
+}
+
+type cachedCase struct {
+	entries []int // the first entry of each verdict
+	harmAt  uint64
+}
+
+// A source is a journal as of some moment.
+type source struct {
+	day     treaty.Time
+	journal *journal
+	entries []events.Judged
+	accord  treaty.Hash // zero for the reader's own
 }
 
 // update lists the verdicts and remarks on harm that are new in the index. The caller holds c.mu.
@@ -94,17 +112,13 @@ func (c *eventCache) updateInquired(x *index.Index, size uint64) error {
 	return nil
 }
 
-// withMovedActs appends the verdicts of inquiries that have moved one of a day's acts to another day.
-func (c *eventCache) withMovedActs(day treaty.Time, judged []events.Judged) []events.Judged {
+// copyInquired adds the verdicts of this log's inquiries to a map, by the verdict that they supersede.
+func (c *eventCache) copyInquired(x *index.Index, to map[treaty.Hash]events.Judged) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, j := range judged {
-		if moved, ok := c.inquired[j.ID]; ok && treaty.DayOf(moved.Verdict.Time) != day {
-			moved.Harm = j.Harm
-			judged = append(judged, moved)
-		}
-	}
-	return judged
+	err := c.update(x)
+	maps.Copy(to, c.inquired)
+	return err
 }
 
 // listDays returns the days that have a verdict in this log, in any order.
@@ -131,66 +145,122 @@ func (c *eventCache) evict() {
 	newestFirst := func(a, b treaty.Time) int { return cmp.Compare(c.days[b].lastUse, c.days[a].lastUse) }
 	total := 0
 	for i, day := range slices.SortedFunc(maps.Keys(c.days), newestFirst) {
-		total += max(len(c.days[day].verdicts), len(c.days[day].joined[1]))
+		d := c.days[day]
+		if d.journal != nil {
+			d.size = max(d.size, d.journal.verdicts)
+		}
+		total += d.size
 		if i >= alwaysKept && total > maxCachedVerdicts {
 			delete(c.days, day)
 		}
 	}
 }
 
-// verdictsOn returns this log's verdicts on the acts of a day, in log order.
-func (c *eventCache) verdictsOn(x *index.Index, day treaty.Time) ([]events.Judged, error) {
+// source returns this log's verdicts on the acts of a day. Its journal is nil if there are none.
+func (c *eventCache) source(x *index.Index, day treaty.Time) (source, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if err := c.update(x); err != nil || len(c.indexes[day]) == 0 {
-		return nil, err
+		return source{}, err
 	}
 	d := c.day(day)
-	for _, i := range c.indexes[day][len(d.verdicts):] {
-		v, err := loadVerdict(x, i)
-		if err != nil {
-			return nil, err
-		}
-		d.verdicts = append(d.verdicts, v)
+	if d.journal == nil {
+		d.journal = &journal{cases: map[treaty.Hash]cachedCase{}}
 	}
-	judged := make([]events.Judged, len(d.verdicts))
-	for i := range d.verdicts {
-		v := &d.verdicts[i]
-		if at := c.harmAt[v.caseID]; at != v.harmAt {
-			harm, err := x.Harm(v.Verdict.Incident)
-			if err != nil {
-				return nil, err
-			}
-			v.Harm, v.harmAt = harm, at
+	j := d.journal
+	for _, i := range c.indexes[day][j.verdicts:] {
+		if err := j.load(x, i); err != nil {
+			return source{}, err
 		}
-		judged[i] = v.Judged
 	}
-	return judged, nil
+	if j.harmRead != c.next {
+		if err := j.updateHarm(x, c.harmAt); err != nil {
+			return source{}, err
+		}
+		j.harmRead = c.next
+	}
+	return source{day: day, journal: j, entries: j.entries}, nil
 }
 
-func loadVerdict(x *index.Index, i uint64) (cachedVerdict, error) {
+// load appends the verdict at an index of the log, without its harm.
+func (j *journal) load(x *index.Index, i uint64) error {
 	final, err := x.Verdict(i)
 	if err != nil {
-		return cachedVerdict{}, err
+		return err
 	}
-	v := cachedVerdict{Judged: events.Judged{ID: final.ID, Verdict: final.Verdict}}
-	v.caseID, err = x.CaseOf(final.Verdict.Incident)
-	if err != nil || v.caseID == final.Verdict.Incident {
-		return v, err
+	v := events.Judged{ID: final.ID, Verdict: final.Verdict}
+	caseID, errCase := x.CaseOf(final.Verdict.Incident)
+	v.UncertaintyM, err = x.UncertaintyM(i)
+	if err := errors.Join(errCase, err); err != nil {
+		return err
 	}
-	status, err := x.Status(final)
-	v.YieldsTo = status.YieldsTo
-	return v, err
+	if caseID != final.Verdict.Incident {
+		status, err := x.Status(final)
+		if err != nil {
+			return err
+		}
+		v.YieldsTo = status.YieldsTo
+	}
+	j.cases[caseID] = cachedCase{entries: append(j.cases[caseID].entries, len(j.entries))}
+	j.entries, j.verdicts = append(j.entries, v), j.verdicts+1
+	return nil
 }
 
-// join returns the events that began on a day, given the verdicts of the day before, the day and the day after.
-func (c *eventCache) join(day treaty.Time, judged [3][]events.Judged) []events.Event {
+// updateHarm appends again the verdicts of each case whose latest remark on harm it has not read.
+func (j *journal) updateHarm(x *index.Index, latest map[treaty.Hash]uint64) error {
+	for id, at := range latest {
+		k, ok := j.cases[id]
+		if !ok || k.harmAt == at {
+			continue
+		}
+		said, err := x.HarmReports(j.entries[k.entries[0]].Verdict.Incident)
+		if err != nil {
+			return err
+		}
+		for _, i := range k.entries {
+			v := j.entries[i]
+			v.SetHarm(x.Net(), said)
+			j.entries = append(j.entries, v)
+		}
+		j.cases[id] = cachedCase{k.entries, at}
+	}
+	return nil
+}
+
+// join returns the events that began on a day, given the sources of the day before, the day and the day after.
+// successors holds verdicts that no source may list, by the verdict that they supersede.
+func (c *eventCache) join(day treaty.Time, sources []source, successors map[treaty.Hash]events.Judged) []events.Event {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	d := c.day(day)
-	if !slices.EqualFunc(d.joined[:], judged[:], slices.Equal) {
-		otherDay := func(e events.Event) bool { return treaty.DayOf(e.Time) != day }
-		d.joined, d.events = judged, slices.Clone(slices.DeleteFunc(events.Join(slices.Concat(judged[:]...)), otherDay))
+	d, known := c.day(day), 0
+	for _, s := range sources {
+		if _, ok := d.read[s.journal]; ok {
+			known++
+		}
 	}
-	return d.events
+	if d.events == nil || known < len(d.read) { // a journal was dropped, or its accord is unreadable
+		d.events, d.read = events.NewDay(day), map[*journal]int{}
+	}
+	d.size = 0
+	for _, s := range sources {
+		for i := d.read[s.journal]; i < len(s.entries); i++ {
+			v := s.entries[i]
+			v.Accord = s.accord
+			d.events.Add(v)
+			d.read[s.journal] = i + 1
+		}
+		if s.day == day {
+			d.size += len(s.entries)
+		}
+	}
+	for added := true; added; {
+		added = false
+		for superseded, v := range successors {
+			if d.events.Has(superseded) && !d.events.Has(v.ID) {
+				d.events.Add(v)
+				added = true
+			}
+		}
+	}
+	return d.events.Events()
 }

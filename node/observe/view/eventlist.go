@@ -51,7 +51,7 @@ func (r *Reader) EventList(lang *words.Words, f *Filter, p Paging) (EventList, e
 		if err != nil {
 			return list, err
 		}
-		list.Totals = new(events.Count(r.Accord(), all))
+		list.Totals = new(events.Measure(r.Accord(), all))
 	}
 	page := *f
 	if before := treaty.Time(p.Before); before > 0 && (f.Until == 0 || before < f.Until) {

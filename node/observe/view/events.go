@@ -2,6 +2,7 @@ package view
 
 import (
 	"cmp"
+	"errors"
 	"iter"
 	"slices"
 	"time"
@@ -34,14 +35,18 @@ func (r *Reader) EventsByDay(f *Filter) iter.Seq2[[]events.Event, error] {
 			yield(nil, err)
 			return
 		}
-		read := map[treaty.Time][]events.Judged{}
+		successors, err := r.successors(f.From)
+		if err != nil {
+			yield(nil, err)
+			return
+		}
 		for _, day := range slices.Backward(days) {
 			if day.Add(oneDay) <= f.From || f.Until != 0 && day >= f.Until {
 				continue
 			}
-			all, err := r.eventsOn(day, read)
+			all, err := r.eventsOn(day, successors)
 			differs := func(e events.Event) bool { return !f.MatchesEvent(&e) }
-			if !yield(slices.DeleteFunc(slices.Clone(all), differs), err) || err != nil {
+			if !yield(slices.DeleteFunc(all, differs), err) || err != nil {
 				return
 			}
 		}
@@ -118,51 +123,60 @@ func (r *Reader) daysWithVerdicts(from treaty.Time) ([]treaty.Time, error) {
 }
 
 // eventsOn returns the events that began on a day. It always joins the same three days, so that an event does not
-// depend on the period that was asked for. read holds the verdicts that the previous call has read.
-func (r *Reader) eventsOn(day treaty.Time, read map[treaty.Time][]events.Judged) ([]events.Event, error) {
-	days := [3]treaty.Time{day.Add(-oneDay), day, day.Add(oneDay)}
-	var judged [3][]events.Judged
-	for i, d := range days {
-		judged[i] = read[d]
-		if judged[i] != nil {
-			continue
-		}
-		verdicts, err := r.verdictsOn(d)
+// depend on the period that was asked for.
+func (r *Reader) eventsOn(day treaty.Time, successors map[treaty.Hash]events.Judged) ([]events.Event, error) {
+	var all []source
+	for _, d := range [...]treaty.Time{day.Add(-oneDay), day, day.Add(oneDay)} {
+		sources, err := r.sourcesOn(d)
 		if err != nil {
 			return nil, err
 		}
-		judged[i] = r.withLaterSuccessors(verdicts)
+		all = append(all, sources...)
 	}
-	clear(read)
-	read[days[0]], read[days[1]] = judged[0], judged[1]
-	return r.events.join(day, judged), nil
+	return r.events.join(day, all, successors), nil
 }
 
-// verdictsOn returns the verdicts of this and earlier accords on the acts of a day.
-func (r *Reader) verdictsOn(day treaty.Time) ([]events.Judged, error) {
-	judged, err := r.events.verdictsOn(r.Index, day)
+// sourcesOn returns the verdicts of this and earlier accords on the acts of a day.
+func (r *Reader) sourcesOn(day treaty.Time) (sources []source, err error) {
+	own, err := r.events.source(r.Index, day)
 	if err != nil {
 		return nil, err
 	}
+	if own.journal != nil {
+		sources = append(sources, own)
+	}
 	err = r.readPrevious(day, func(previous *Reader) error {
-		earlier, err := previous.verdictsOn(day)
-		for _, j := range earlier {
-			j.Accord = cmp.Or(j.Accord, r.Accord().Follows)
-			judged = append(judged, j)
+		earlier, err := previous.sourcesOn(day)
+		for _, s := range earlier {
+			s.accord = cmp.Or(s.accord, r.Accord().Follows)
+			sources = append(sources, s)
 		}
 		return err
 	})
-	return r.events.withMovedActs(day, judged), err
+	return sources, err
 }
 
-// withLaterSuccessors appends the verdicts by which later accords have superseded some of the given ones.
-func (r *Reader) withLaterSuccessors(judged []events.Judged) []events.Judged {
+// successors returns the verdicts of all inquiries, and those of later accords, by the verdict that they supersede.
+// They may concern another day than that verdict, or be in no log that r reads. It may omit those on acts before from.
+func (r *Reader) successors(from treaty.Time) (map[treaty.Hash]events.Judged, error) {
+	all, err := r.inquired(treaty.DayOf(from).Add(-oneDay))
 	for accord, successors := range r.Index.LaterAmendments {
-		for i := 0; i < len(judged); i++ {
-			if later, ok := successors[judged[i].ID]; ok {
-				judged = append(judged, events.Judged{ID: later.ID, Verdict: later.Verdict, Accord: accord})
-			}
+		for superseded, later := range successors {
+			all[superseded] = events.Judged{ID: later.ID, Verdict: later.Verdict, Accord: accord}
 		}
 	}
-	return judged
+	return all, err
+}
+
+func (r *Reader) inquired(from treaty.Time) (map[treaty.Hash]events.Judged, error) {
+	all := map[treaty.Hash]events.Judged{}
+	err := r.readPrevious(from, func(previous *Reader) error {
+		earlier, err := previous.inquired(from)
+		for superseded, j := range earlier {
+			j.Accord = cmp.Or(j.Accord, r.Accord().Follows)
+			all[superseded] = j
+		}
+		return err
+	})
+	return all, errors.Join(err, r.events.copyInquired(r.Index, all))
 }

@@ -1,0 +1,25 @@
+package barrage
+
+import "truceline/treaty"
+
+// Reach is the longest time between a round and its landing.
+const Reach = maxFlight
+
+// MayBeLandingOf reports whether Read can consider b as the landing of fire. Both may come from different readings of
+// incidents that Of returned. Barrages that it links neither directly nor through others can be read separately.
+func (b *Barrage) MayBeLandingOf(fire *Barrage) bool {
+	// Both margins exceed those of trace, which knows the weight of each position.
+	const metres, seconds = 1000, 3
+	if b.Party != "" || b.Class == treaty.ClassSmallArms || b.First < fire.First || b.First.Sub(fire.Last) > Reach {
+		return false
+	}
+	tables := flights(fire.Class)
+	if tables == nil {
+		return false
+	}
+	from := newPlane(fire.Position)
+	far := length(from.at(b.Position))
+	shortest, longest, ok := timeOfFlight(tables, far-metres, far+metres)
+	return ok && b.First.Sub(fire.First).Seconds() >= shortest-seconds &&
+		b.Last.Sub(fire.Last).Seconds() <= longest+seconds
+}
