@@ -3,6 +3,7 @@ package treaty
 import (
 	"cmp"
 	"fmt"
+	"strings"
 )
 
 // Determination is the conclusion of a nation's officer in an inquiry. The nation's latest one counts.
@@ -19,7 +20,21 @@ type Determination struct {
 	Confidence Confidence     `cbor:"8,keyasint" json:"confidence"`
 	Exhibits   []CitedExhibit `cbor:"9,keyasint" json:"exhibits"` // relied on; by id, ascending
 	Reasons    string         `cbor:"10,keyasint" json:"reasons"`
+	// Successor, under rules 4, is the verdict that the officer saw in place of the requested one.
+	Successor Hash `cbor:"11,keyasint,omitzero" json:"successor,omitzero"`
 }
+
+const placeholderPrefix = "LAPSED. This is not an officer's conclusion."
+
+// PlaceholderReasons returns the reasons of a placeholder. Rules 3 have no abstention, so a node replaces its nation's
+// determination with a placeholder when a successor supersedes the verdict that the officer saw.
+func PlaceholderReasons(successor Hash) string {
+	return fmt.Sprintf("%s The node has replaced a determination that was signed before verdict %s.",
+		placeholderPrefix, successor.Short())
+}
+
+// IsPlaceholder reports whether d has the reasons of a placeholder.
+func (d *Determination) IsPlaceholder() bool { return strings.HasPrefix(d.Reasons, placeholderPrefix) }
 
 // Check validates a determination.
 func (d *Determination) Check() error {

@@ -73,7 +73,7 @@ type docAnswers struct {
 }
 
 type docInquiries struct {
-	// The time after an inquiry's opening in which it cannot find a breach.
+	// The time in which the accused can reply: from the opening or, under rules 4, from its naming by f+1 nations.
 	HearingNs docDuration `yaml:"hearing"`
 	// The time after which an inquiry lapses, at most 30d.
 	WithinNs docDuration `yaml:"within"`

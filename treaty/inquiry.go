@@ -13,7 +13,7 @@ type InquiryTerms struct {
 	Sources uint32 `cbor:"3,keyasint" json:"sources"`
 }
 
-// Hearing returns the time after the opening in which the accused can reply, and no BREACH is derived.
+// Hearing returns the time in which the accused can reply, and no BREACH is derived.
 func (t *InquiryTerms) Hearing() time.Duration { return time.Duration(t.HearingNs) }
 
 // Within returns the time after the opening at which an undecided inquiry lapses.
@@ -152,7 +152,8 @@ func (s *InquiryState) UnmarshalText(b []byte) error {
 	return err
 }
 
-// Inquiry is the entry that the tally derives when an inquiry opens, and again when it ends.
+// Inquiry is the entry that the tally derives when an inquiry opens, and again when it ends. Under rules 4 it also
+// derives one, with the state InquiryOpen, when a hearing starts and when the subject is superseded.
 type Inquiry struct {
 	Request InquiryRequest `cbor:"1,keyasint" json:"request"`
 	State   InquiryState   `cbor:"2,keyasint" json:"state"`
@@ -161,13 +162,18 @@ type Inquiry struct {
 	Opened      Time `cbor:"4,keyasint" json:"opened,omitempty"`
 	HearingEnds Time `cbor:"5,keyasint" json:"hearing_ends,omitempty"`
 	Deadline    Time `cbor:"6,keyasint" json:"deadline,omitempty"`
-	// Votes are the determinations that count, by nation.
+	// Votes are the determinations that count, by nation. The entries of an open inquiry have none.
 	Votes []InquiryVote `cbor:"7,keyasint" json:"votes"`
 	// Verdict is set with InquiryDecided.
 	Verdict    Hash   `cbor:"8,keyasint,omitzero" json:"verdict,omitzero"`
 	LedgerTime Time   `cbor:"9,keyasint" json:"ledger_time,omitempty"`
 	Exercise   bool   `cbor:"10,keyasint,omitempty" json:"exercise,omitempty"`
 	Summary    string `cbor:"11,keyasint" json:"summary,omitempty"`
+	// Successor, under rules 4, is the verdict that stands in place of the requested one.
+	Successor Hash `cbor:"12,keyasint,omitzero" json:"successor,omitzero"`
+	// Accused, under rules 4, is the party whose hearing ends at HearingEnds. While it is empty no hearing has started,
+	// and HearingEnds is only a lower bound.
+	Accused Party `cbor:"13,keyasint,omitempty" json:"accused,omitempty"`
 }
 
 // InquiryVote is the conclusion of a nation's latest determination.

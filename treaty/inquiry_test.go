@@ -99,3 +99,14 @@ func TestMalformedInquiriesAreRefused(t *testing.T) {
 		}
 	}
 }
+
+// Would catch a field of rules 4 in a ledger that older nodes share.
+func TestSuccessorNeedsRules4(t *testing.T) {
+	_, _, d := inquiryBodies()
+	d.Successor = h("successor")
+	for rules, accepted := range map[uint32]bool{3: false, 4: true} {
+		if err := (&treaty.Record{Determination: d}).CheckRules(treaty.Policy{Rules: rules}); (err == nil) != accepted {
+			t.Errorf("rules %d: %v", rules, err)
+		}
+	}
+}

@@ -48,7 +48,8 @@ type InquiryExhibit struct {
 	Until     Time       `cbor:"9,keyasint,omitempty" json:"until,omitempty"`
 	Position  *Position  `cbor:"10,keyasint,omitempty" json:"position,omitempty"`
 	Footprint []Position `cbor:"11,keyasint,omitempty" json:"footprint,omitempty"` // a ring
-	// DerivedFrom holds the File of each exhibit from which this one was made.
+	// DerivedFrom holds the File of each exhibit from which this one was made. The zero hash stands for an original
+	// that the filer has not named.
 	DerivedFrom []Hash `cbor:"12,keyasint,omitempty" json:"derived_from,omitempty"`
 }
 

@@ -89,6 +89,19 @@ func (p Policy) SealsReportWait() bool { return p.Rules >= 4 }
 // QuotesGuarantee reports whether the accord can hold the wording of its guarantee (Accord.Guarantee).
 func (p Policy) QuotesGuarantee() bool { return p.Rules >= 4 }
 
+// BindsDeterminations reports whether a determination counts only for the verdict that its officer saw.
+func (p Policy) BindsDeterminations() bool { return p.Rules >= 4 }
+
+// WeighsSources reports whether only evidence against the accused is a source in an inquiry, and only a file's first
+// exhibit describes it.
+func (p Policy) WeighsSources() bool { return p.Rules >= 4 }
+
+// HearsNamedParty reports whether a hearing starts when f+1 nations have named a party, and not with the inquiry.
+func (p Policy) HearsNamedParty() bool { return p.Rules >= 4 }
+
+// CountsActTimes reports whether a breach by inquiry counts for triggers at the time of its act, and not of its verdict.
+func (p Policy) CountsActTimes() bool { return p.Rules >= 4 }
+
 // NearestDetection returns a detection as the rules can say it.
 func (p Policy) NearestDetection(d Detection) Detection {
 	if d.NotFiring && !p.JudgesSightings() { // without the mark a weapon's class would mean fire
@@ -169,6 +182,9 @@ func (r *Record) CheckRules(p Policy) error {
 	}
 	if !p.AllowsInquiries() && !r.InquiryID().IsZero() {
 		return fmt.Errorf("%w: an inquiry needs rules 3", ErrMalformed)
+	}
+	if d := r.Determination; d != nil && !d.Successor.IsZero() && !p.BindsDeterminations() {
+		return fmt.Errorf("%w: determination: successor needs rules 4", ErrMalformed)
 	}
 	if r.Notice != nil {
 		return r.Notice.CheckRules(p)

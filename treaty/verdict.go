@@ -77,8 +77,8 @@ func (v *Verdict) needsRules3() bool {
 	return v.Basis != BasisMeasured || v.Ground != "" || !v.Inquiry.IsZero() || v.CountsAt != 0
 }
 
-// TriggerTime returns the time at which a BREACH counts for triggers: the time of the act or, if an inquiry was the
-// first to find the breach, the time of its verdict.
+// TriggerTime returns the time at which a BREACH counts for triggers: the time of the act or, under rules 3, the time
+// of the verdict if an inquiry was the first to find the breach. A confirmed breach keeps its earlier time.
 func (v *Verdict) TriggerTime() Time { return cmp.Or(v.CountsAt, v.Time) }
 
 // Overturns reports whether v, which supersedes old, clears the party that old accused.

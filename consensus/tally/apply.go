@@ -99,7 +99,9 @@ func (s *State) Apply(r *treaty.Record) Result {
 	case r.Remark != nil && r.Remark.Withdraws != nil:
 		s.takeWithdrawal(i, r, now, &res)
 	case r.Remark != nil:
-		res.Rejected = s.takeRemark(i)
+		if res.Rejected = s.takeRemark(i); res.Rejected == "" {
+			s.takeRetraction(r)
+		}
 	case r.Misbehaviour != nil:
 		res.Rejected, res.About = s.takeMisbehaviour(r, now)
 	case r.Notice != nil:

@@ -13,7 +13,7 @@ type vote struct {
 	Nation treaty.Nation        `cbor:"1,keyasint"`
 	Record treaty.Hash          `cbor:"2,keyasint"`
 	Body   treaty.Determination `cbor:"3,keyasint"`
-	Number uint32               `cbor:"4,keyasint"` // of the nation's determinations in the inquiry, from 1
+	Number uint32               `cbor:"4,keyasint"` // of the nation's determinations since votes last lapsed, from 1
 }
 
 func (v *vote) agrees(o *vote) bool {
@@ -35,13 +35,15 @@ func (s *State) RefusesDetermination(nation treaty.Nation, d *treaty.Determinati
 	switch at, found := q.findVote(nation); {
 	case !q.Open:
 		return RejectedNotOpen
+	case d.Successor != s.successorOf(q):
+		return RejectedSuperseded
 	case found && bytes.Equal(treaty.Encode(q.Votes[at].Body), treaty.Encode(d)):
 		return RejectedRepeated
 	case found && q.Votes[at].Number >= treaty.MaxDeterminations:
 		return RejectedQuota
 	}
 	for _, cite := range d.Exhibits {
-		if !slices.ContainsFunc(q.Exhibits, func(x exhibit) bool { return x.Cite == cite }) {
+		if !slices.ContainsFunc(q.Exhibits, func(x Exhibit) bool { return x.Cite == cite }) {
 			return RejectedUnknownExhibit
 		}
 	}
@@ -62,6 +64,8 @@ func (s *State) takeDetermination(r *treaty.Record, now treaty.Time, res *Result
 		q.Votes = slices.Insert(q.Votes, at, vote{})
 	}
 	q.Votes[at] = vote{r.Nation, r.ID, *r.Determination, q.Votes[at].Number + 1}
+	q.Lapsed &^= 1 << s.net.Index(r.Nation)
+	s.startHearing(q, r.Determination.Party, now, res)
 	s.decideInquiry(q, now, res)
 }
 
@@ -81,47 +85,20 @@ func (q *inquiry) leading() (largest []*vote) {
 	return largest
 }
 
-// sourcesOf returns the nations on whose files a group relies, and the number of sources with the subject.
-//
-// An exhibit counts if more than f of the group rely on it: otherwise a liar in the quorum could add a source. Of
-// several such exhibits with the same file only the first counts. A derived file does not count, because it would
-// repeat a forged original.
-func (s *State) sourcesOf(q *inquiry, group []*vote) (nations set, count int) {
-	relying := map[treaty.Hash]int{}
-	for _, v := range group {
-		for _, x := range v.Body.Exhibits {
-			relying[x.ID]++
-		}
-	}
-	relied := slices.DeleteFunc(slices.Clone(q.Exhibits), func(x exhibit) bool { return relying[x.Cite.ID] <= s.net.F })
-	excluded := map[treaty.Hash]bool{}
-	for _, x := range relied {
-		excluded[x.Cite.File] = excluded[x.Cite.File] || x.Derived
-	}
-	for _, x := range relied {
-		if !excluded[x.Cite.File] {
-			excluded[x.Cite.File] = true
-			nations.add(s.net.Index(x.Nation))
-		}
-	}
-	count = len(nations.members())
-	// One nation can cause an INCONCLUSIVE with invented detections, so the sensors of one nation are not a source.
-	if v, _ := q.subject(); v != nil && v.Basis != treaty.BasisInquiry && v.IndependentNations() >= 2 {
-		count++
-	}
-	return nations, count
-}
-
 // decideInquiry derives the verdict of an inquiry if its votes carry one, and reports whether they did.
 func (s *State) decideInquiry(q *inquiry, now treaty.Time, res *Result) bool {
 	group := q.leading()
 	if len(group) < s.net.Q {
 		return false
 	}
-	nations, sources := s.sourcesOf(q, group)
-	mayAccuse := now >= s.hearingEnd(q) && sources >= int(s.net.Accord.Inquiries.Sources)
+	sources := s.sourcesOf(q, group)
+	mayAccuse := s.heard(q, group[0].Body.Party, now) && sources.Count() >= int(s.net.Accord.Inquiries.Sources)
 	if group[0].Body.Finding == treaty.Breach && !mayAccuse {
 		return false
+	}
+	var nations set
+	for _, k := range sources.Nations {
+		nations.add(s.net.Index(k))
 	}
 	s.concludeInquiry(q, s.inquiryVerdict(q, group, nations, now), now, res)
 	return true

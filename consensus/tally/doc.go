@@ -22,7 +22,7 @@
 //   - Under rules 2, a strike is a BREACH only by the party of its passage, and each passage has one strike
 //     (flights.go). Under rules 3 a strike can also be a presumed BREACH by the party from whose ground it came.
 //   - Under rules 3, f nations can neither open, block nor decide an inquiry, and one nation's files accuse nobody
-//     (inquiries.go, determinations.go, inquiryverdict.go).
+//     (inquiries.go, determinations.go, sources.go, hearings.go, inquiryverdict.go).
 //   - With a public log, no derived entry has an exact ledger time, a sequence number or a witness's name, and entries
 //     are released at whole minutes (publication.go).
 //

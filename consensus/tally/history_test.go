@@ -124,6 +124,7 @@ func networkOf(t *testing.T, d *datadriven.TestData) (int, func(*treaty.Accord))
 		}
 		if d.HasArg("inquiries") {
 			treatytest.Inquiring(a)
+			a.Policy.Rules = max(a.Policy.Rules, uint32(rules))
 		}
 		if d.HasArg("watchers") {
 			a.Stretches = []treaty.Stretch{

@@ -1,6 +1,7 @@
 package tally
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 
@@ -25,19 +26,13 @@ type inquiry struct {
 	// Since is the ledger time of the opening, and until then of the first request.
 	Since    treaty.Time `cbor:"4,keyasint"`
 	Open     bool        `cbor:"5,keyasint,omitempty"`
-	Exhibits []exhibit   `cbor:"6,keyasint"` // in ledger order
+	Exhibits []Exhibit   `cbor:"6,keyasint"` // in ledger order
 	Votes    []vote      `cbor:"7,keyasint"` // by nation
+	// Hearings and Lapsed are set only under rules 4. Lapsed has the nations whose vote has lapsed and is not renewed.
+	Hearings []hearing `cbor:"8,keyasint,omitempty"`
+	Lapsed   set       `cbor:"9,keyasint,omitempty"`
 
 	id, subjectID treaty.Hash
-}
-
-type exhibit struct {
-	Cite   treaty.CitedExhibit `cbor:"1,keyasint"`
-	Nation treaty.Nation       `cbor:"2,keyasint"`
-	Record treaty.Hash         `cbor:"3,keyasint"`
-	Size   int64               `cbor:"4,keyasint"`
-	// Derived is true for a file that was made from other exhibits, such as annotations of a scene.
-	Derived bool `cbor:"5,keyasint,omitempty"`
 }
 
 // endedMemory is how long the tally remembers an ended inquiry. It exceeds the longest horizon, and the life of any
@@ -76,14 +71,6 @@ func (s *State) findInquiry(id treaty.Hash) *inquiry {
 		return s.inquiries[i]
 	}
 	return nil
-}
-
-func (s *State) hearingEnd(q *inquiry) treaty.Time {
-	return q.Since.Add(s.net.Accord.Inquiries.Hearing())
-}
-
-func (s *State) inquiryDeadline(q *inquiry) treaty.Time {
-	return q.Since.Add(s.net.Accord.Inquiries.Within())
 }
 
 func (s *State) succeeded(now treaty.Time) bool { return s.TakesOver() != 0 && now >= s.TakesOver() }
@@ -126,9 +113,9 @@ func (s *State) takeInquiryRequest(i int, b *treaty.InquiryRequest, now treaty.T
 	}
 	q.Joined.add(i)
 	if !q.Open && len(q.Joined.members()) > s.net.F {
-		// The hearing starts when the accused can read the entry.
+		// The terms start when the parties can read the entry.
 		q.Open, q.Since = true, min(s.net.Accord.Policy.EntryTime(now), maxTime)
-		res.Derived = append(res.Derived, s.inquiryEntry(q, treaty.InquiryOpen, treaty.Hash{}, now))
+		res.Derived = append(res.Derived, s.openEntry(q, now, s.openingText(q)))
 	}
 }
 
@@ -168,7 +155,9 @@ func (s *State) takeExhibit(r *treaty.Record) (rejected string) {
 		return why
 	}
 	q := s.findInquiry(b.Inquiry)
-	q.Exhibits = append(q.Exhibits, exhibit{b.Cite(r.Nation), r.Nation, r.ID, b.Size, len(b.DerivedFrom) > 0})
+	q.Exhibits = append(q.Exhibits, Exhibit{
+		Cite: b.Cite(r.Nation), Nation: r.Nation, Record: r.ID, Size: b.Size, Derived: len(b.DerivedFrom) > 0,
+	})
 	return ""
 }
 
@@ -179,7 +168,8 @@ func (s *State) advanceInquiries(before, now treaty.Time, res *Result) {
 		return
 	}
 	for _, q := range slices.Clone(s.inquiries) {
-		if end := s.hearingEnd(q); before < end && end <= now && s.decideInquiry(q, now, res) {
+		endsNow := func(h hearing) bool { return before < s.hearingEnd(h) && s.hearingEnd(h) <= now }
+		if slices.ContainsFunc(s.hearings(q), endsNow) && s.decideInquiry(q, now, res) {
 			continue
 		}
 		switch {
@@ -200,18 +190,37 @@ func (s *State) endInquiry(q *inquiry, state treaty.InquiryState, e endedInquiry
 	if q.Open {
 		e.ID, e.At = q.id, now
 		s.ended = append(s.ended, e)
-		res.Derived = append(res.Derived, s.inquiryEntry(q, state, e.Verdict, now))
+		res.Derived = append(res.Derived, s.closingEntry(q, state, e.Verdict, now))
 	}
 }
 
 // replaceSubject moves the inquiries into a superseded verdict on to its successor, so that a case never has two
-// standing verdicts.
-func (s *State) replaceSubject(superseded treaty.Hash, entry []byte) {
+// standing verdicts. Under rules 4 their votes lapse, because the officers have not seen the successor.
+func (s *State) replaceSubject(superseded treaty.Hash, entry []byte, now treaty.Time, res *Result) {
 	for _, q := range s.inquiries {
-		if !superseded.IsZero() && q.subjectID == superseded {
-			q.setSubject(entry)
+		if superseded.IsZero() || q.subjectID != superseded {
+			continue
 		}
+		q.setSubject(entry)
+		if !q.Open || !s.net.Accord.Policy.BindsDeterminations() {
+			continue
+		}
+		event := fmt.Sprintf("now concerns verdict %s, which supersedes its subject. Determinations that lapse: %d.",
+			q.subjectID.Short(), len(q.Votes))
+		for _, v := range q.Votes {
+			q.Lapsed.add(s.net.Index(v.Nation))
+		}
+		q.Votes = nil
+		res.Derived = append(res.Derived, s.openEntry(q, now, event))
 	}
+}
+
+// successorOf returns the value of treaty.Determination.Successor that counts in an inquiry.
+func (s *State) successorOf(q *inquiry) treaty.Hash {
+	if !s.net.Accord.Policy.BindsDeterminations() || bytes.Equal(q.Subject, q.Request.Verdict) {
+		return treaty.Hash{}
+	}
+	return q.subjectID
 }
 
 // superseded reports whether the tally knows that a verdict on an incident does not stand.
@@ -259,7 +268,10 @@ func (s *State) restoreInquiries(list []*inquiry, ended []endedInquiry) error {
 func (s *State) validInquiry(q *inquiry) bool {
 	subject, _ := q.subject()
 	valid := q.Request.Check() == nil && (subject != nil) == (len(q.Request.Verdict) > 0) &&
-		q.Joined>>uint(s.net.N) == 0 && q.Since > 0 && q.Since <= maxTime
+		(q.Joined|q.Lapsed)>>uint(s.net.N) == 0 && q.Since > 0 && q.Since <= maxTime
+	for _, h := range q.Hearings {
+		valid = valid && s.net.Accord.Party(h.Party) >= 0 && h.Since > 0 && h.Since <= maxTime
+	}
 	for _, x := range q.Exhibits {
 		valid = valid && s.net.Index(x.Nation) >= 0
 	}

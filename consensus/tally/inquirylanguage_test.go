@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// runInquiry runs a line of the form: inquire|exhibit|determine <inquiry> <nations> ...
+// runInquiry runs a line of the form: inquire|exhibit|retract|determine <inquiry> <nations> ...
 func (h *history) runInquiry(words []string, a args) (string, error) {
 	name, place := words[1], treaty.Position{LatE7: a.num("lat", 481e6), LonE7: 38e7}
 	return h.each(words[2], words[0], a, func(treaty.Nation) (treaty.Body, error) {
@@ -27,6 +27,11 @@ func (h *history) runInquiry(words []string, a args) (string, error) {
 			return q, nil
 		case "exhibit":
 			return exhibitOf(h.ids[name], words[3]), nil
+		case "retract":
+			letter, file, _ := strings.Cut(words[3], ":")
+			filer, err := h.nation(letter)
+			note := treaty.ExhibitNote{Exhibit: exhibitOf(h.ids[name], file).Cite(filer).ID, Retracts: true, Text: "forged"}
+			return note.Remark(), err
 		}
 		return h.determination(h.ids[name], words[3], place, a)
 	})
@@ -38,6 +43,9 @@ func exhibitOf(inquiry treaty.Hash, file string) *treaty.InquiryExhibit {
 		Inquiry: inquiry, File: treaty.HashOf([]byte(file)), Size: 1, MediaType: "image/jpeg", Name: file,
 		Kind: treaty.ExhibitPhoto, Producer: "a patrol",
 	}
+	if file == "denial" {
+		x.Kind = treaty.ExhibitSubmission
+	}
 	if derived {
 		x.DerivedFrom = []treaty.Hash{treaty.HashOf([]byte(original))}
 	}
@@ -48,6 +56,9 @@ func (h *history) determination(id treaty.Hash, finding string, p treaty.Positio
 	d := &treaty.Determination{
 		Inquiry: id, Class: treaty.ClassMissile, Time: a.at("time", start.Add(time.Second)), Position: p,
 		Confidence: treaty.ConfidenceHigh, Reasons: a.get("reasons", "see the exhibits"),
+	}
+	if seen := h.verdicts[a["saw"]]; seen != nil {
+		d.Successor = treaty.HashOf(h.Net.VerdictEntry(seen))
 	}
 	err := d.Finding.UnmarshalText([]byte(strings.ToUpper(finding)))
 	if d.Finding == treaty.Breach {

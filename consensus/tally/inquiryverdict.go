@@ -50,7 +50,11 @@ func (s *State) inquiryVerdict(q *inquiry, quorum []*vote, sources set, now trea
 func (s *State) concludeInquiry(q *inquiry, v *treaty.Verdict, now treaty.Time, res *Result) {
 	subject, _ := q.subject()
 	counted, countedAt := s.alreadyCounted(v, subject)
-	if v.Outcome == treaty.Breach {
+	switch {
+	case v.Outcome != treaty.Breach:
+	case s.net.Accord.Policy.CountsActTimes():
+		v.CountsAt = cmp.Or(countedAt, v.Time)
+	default:
 		v.CountsAt = cmp.Or(countedAt, v.LedgerTime)
 	}
 	entry := s.net.VerdictEntry(v)
@@ -73,7 +77,7 @@ func (s *State) concludeInquiry(q *inquiry, v *treaty.Verdict, now treaty.Time, 
 		c.inCase.Current, c.inCase.Outcome, c.inCase.Closed = id, v.Outcome, true
 	}
 	s.dropWithdrawal(v.Amends)
-	s.replaceSubject(v.Amends, entry)
+	s.replaceSubject(v.Amends, entry, now, res)
 	s.passages = s.passages.With(id, v)
 	if s.consult != nil {
 		res.Derived = append(res.Derived, s.consult.Determined(now, id, v, subject, counted)...)
@@ -128,32 +132,4 @@ func (s *State) inquiryVerdictSummary(v, subject *treaty.Verdict) string {
 		fmt.Fprintf(&b, " This overturns the finding of a breach by %s.", s.partyText(subject.Party))
 	}
 	return b.String()
-}
-
-// inquiryEntry returns the entry that opens or ends an inquiry. Its summary is signed text.
-func (s *State) inquiryEntry(q *inquiry, state treaty.InquiryState, verdict treaty.Hash, now treaty.Time) []byte {
-	e := s.describeInquiry(q)
-	e.State, e.Verdict, e.LedgerTime = state, verdict, s.net.Accord.Policy.EntryTime(now)
-	count := fmt.Sprintf("Determinations: %d of %d nations. Largest agreement: %d; the quorum is %d.",
-		len(q.Votes), s.net.N, len(q.leading()), s.net.Q)
-	var event string
-	switch state {
-	case treaty.InquiryOpen:
-		event = fmt.Sprintf("is open at the request of %d nations, which accuses nobody. "+
-			"The hearing ends at %s, and the inquiry at %s.", len(e.Joined), timeText(e.HearingEnds), timeText(e.Deadline))
-	case treaty.InquiryDecided:
-		event = fmt.Sprintf("is decided by verdict %s. %s", verdict.Short(), count)
-	case treaty.InquiryLapsed:
-		event = "has lapsed without a verdict. " + count
-		if len(q.leading()) >= s.net.Q {
-			event += " The quorum relied on too few sources."
-		}
-	default:
-		event = "ends under this accord, because the next has taken over. " + count
-	}
-	e.Summary = fmt.Sprintf("Inquiry %s %s", q.id.Short(), event)
-	if e.Exercise {
-		e.Summary = "EXERCISE. " + e.Summary
-	}
-	return s.net.InquiryEntry(&e)
 }

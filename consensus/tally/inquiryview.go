@@ -13,6 +13,10 @@ type InquiryView struct {
 	// Agreeing is the largest group of nations that agree, and Sources the number of sources on which it relies.
 	Agreeing []treaty.Nation
 	Sources  int
+	// HeardAt is the end of the hearing of the party that they name; zero if it has not started.
+	HeardAt treaty.Time
+	// Lapsed lists, under rules 4, the nations whose vote has lapsed and is not renewed.
+	Lapsed []treaty.Nation
 }
 
 // Inquiries returns the requested and open inquiries, oldest first.
@@ -39,7 +43,12 @@ func (s *State) viewInquiry(q *inquiry) InquiryView {
 	for _, x := range group {
 		v.Agreeing = append(v.Agreeing, x.Nation)
 	}
-	_, v.Sources = s.sourcesOf(q, group)
+	v.Sources, v.Lapsed = s.sourcesOf(q, group).Count(), s.nationsOf(q.Lapsed)
+	for _, h := range s.hearings(q) {
+		if len(group) > 0 && h.Party == group[0].Body.Party {
+			v.HeardAt = s.hearingEnd(h)
+		}
+	}
 	return v
 }
 
@@ -47,9 +56,13 @@ func (s *State) describeInquiry(q *inquiry) treaty.Inquiry {
 	e := treaty.Inquiry{
 		Request: q.Request, State: treaty.InquiryRequested, Joined: s.nationsOf(q.Joined),
 		Deadline: s.inquiryDeadline(q), Votes: []treaty.InquiryVote{}, Exercise: s.net.Accord.Exercise,
+		Successor: s.successorOf(q),
 	}
 	if q.Open {
-		e.State, e.Opened, e.HearingEnds = treaty.InquiryOpen, q.Since, s.hearingEnd(q)
+		e.State, e.Opened, e.HearingEnds = treaty.InquiryOpen, q.Since, s.hearingEnd(hearing{Since: q.Since})
+	}
+	for _, h := range q.Hearings {
+		e.Accused, e.HearingEnds = h.Party, s.hearingEnd(h)
 	}
 	for _, v := range q.Votes {
 		e.Votes = append(e.Votes, treaty.InquiryVote{

@@ -87,7 +87,8 @@ func (h *history) run(f []string) (string, error) {
 	}
 	need := map[string]int{
 		"tick": 2, "seal": 3, "incident": 3, "attest": 4, "notice": 4, "again": 2, "ask": 3,
-		"answer": 3, "support": 3, "withdraw": 3, "anchor": 2, "inquire": 3, "exhibit": 4, "determine": 4,
+		"answer": 3, "support": 3, "withdraw": 3, "anchor": 2, "inquire": 3, "exhibit": 4,
+		"retract": 4, "determine": 4,
 	}
 	if len(words) < need[words[0]] {
 		return "", fmt.Errorf("needs %d words", need[words[0]])
@@ -180,7 +181,7 @@ func (h *history) run(f []string) (string, error) {
 				Size:    uint64(a.num("size", 1)), Root: treaty.HashOf([]byte(a["root"])),
 			}, nil
 		})
-	case "inquire", "exhibit", "determine":
+	case "inquire", "exhibit", "retract", "determine":
 		return h.runInquiry(words, a)
 	case "again": // again <record name>: the same bytes once more
 		r := h.records[words[1]]

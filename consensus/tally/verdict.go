@@ -55,11 +55,11 @@ func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) 
 	if stands {
 		k.Current, k.Outcome = c.Verdict, v.Outcome
 		s.passages = s.passages.With(c.Verdict, v)
-		s.replaceSubject(v.Amends, entry)
 	}
 	k.LastAt = now
 	s.closing = append(s.closing, decidedCase{k, now})
 	res.Derived = append(res.Derived, entry)
+	s.replaceSubject(v.Amends, entry, now, res)
 	if stands && s.consult != nil {
 		res.Derived = append(res.Derived, s.consult.Judged(now, c.Verdict, v)...)
 	}

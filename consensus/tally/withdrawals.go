@@ -137,8 +137,8 @@ func (s *State) withdrawFinding(k *eventCase, r *treaty.Remark, w *withdrawal, n
 		k.Current, k.Outcome, k.Closed = id, v.Outcome, final
 	}
 	s.passages = s.passages.With(id, v)
-	s.replaceSubject(v.Amends, entry)
 	res.Derived = append(res.Derived, entry)
+	s.replaceSubject(v.Amends, entry, now, res)
 	if s.consult != nil {
 		res.Derived = append(res.Derived, s.consult.Withdrawn(now, id, v, old)...)
 	}

@@ -1214,7 +1214,8 @@ components:
         place: {$ref: "#/components/schemas/Place"}
         requested_by: {$ref: "#/components/schemas/Nations"}
         opened_at: {type: string, format: date-time}
-        hearing_ends: {type: string, format: date-time}
+        hearing_ends: {type: string, format: date-time, description: "Under rules 4, a lower bound until a party is accused"}
+        accused: {type: string, description: "Under rules 4, the party that f+1 nations have named, and whose hearing has started"}
         deadline: {type: string, format: date-time}
         ended_at: {type: string, format: date-time}
         verdict: {$ref: "#/components/schemas/Hash"}
@@ -1240,6 +1241,7 @@ components:
         position: {$ref: "#/components/schemas/Position"}
         confidence: {enum: [low, moderate, high]}
         reasons: {type: string}
+        successor: {description: "Under rules 4, the verdict that the officer saw in place of the requested one", $ref: "#/components/schemas/Hash"}
         exhibits:
           type: array
           items:

@@ -19,7 +19,12 @@ func MetAcross(
 		*treaty.Verdict
 	}
 	var stand []standing
+	// late has the acts before the founding that only an inquiry under this accord has proven.
+	late := map[treaty.Hash]bool{}
 	for id, v := range verdicts {
+		confirms := slices.ContainsFunc(stand, func(x standing) bool { return x.id == v.Amends && !late[x.id] })
+		late[id] = net.Accord.Policy.CountsActTimes() && v.Basis == treaty.BasisInquiry && !confirms &&
+			v.LedgerTime >= founded && v.TriggerTime() < founded
 		stand = slices.DeleteFunc(stand, func(x standing) bool { return x.id == v.Amends })
 		if v.Outcome == treaty.Breach && v.Party == about && v.TriggerTime() >= since {
 			stand = append(stand, standing{id, v})
@@ -32,14 +37,16 @@ func MetAcross(
 	}
 	for t := range net.Accord.Triggers {
 		looked := int64(-1)
-		for b := range s.against(i, t, founded, founded.Add(net.Accord.Triggers[t].Within())) {
-			if quarterOf(b.Time) == looked {
+		for b := range s.against(i, t, 0, founded.Add(net.Accord.Triggers[t].Within())) {
+			if quarterOf(b.Time) == looked || b.Time < founded && !late[b.Verdict] {
 				continue
 			}
 			looked = quarterOf(b.Time)
 			if g := s.met(i, t, looked); g != nil {
-				for range s.against(i, t, g.From, founded) {
-					return net.Accord.Triggers[t].ID
+				for earlier := range s.against(i, t, g.From, min(founded, g.Until)) {
+					if !late[earlier.Verdict] {
+						return net.Accord.Triggers[t].ID
+					}
 				}
 			}
 		}

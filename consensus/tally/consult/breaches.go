@@ -20,6 +20,10 @@ type breach struct {
 	Triggers uint32 `cbor:"5,keyasint"`
 	// Settled says that no verdict can take its place any more.
 	Settled bool `cbor:"6,keyasint"`
+	// Under rules 4, Proven is the time at which an inquiry found the breach. Late has a bit for each trigger whose
+	// party.Since had passed the act by then, until the breach has counted for that trigger.
+	Proven treaty.Time `cbor:"7,keyasint,omitempty"`
+	Late   uint32      `cbor:"8,keyasint,omitempty"`
 }
 
 func (b breach) compare(o breach) int {
@@ -81,8 +85,8 @@ func (s *State) insert(i int, id treaty.Hash, v *treaty.Verdict, line treaty.Tim
 
 // Settled tells that no verdict can take the place of this one any more.
 func (s *State) Settled(verdict treaty.Hash) {
-	if k := slices.IndexFunc(s.Breaches, func(b breach) bool { return b.Verdict == verdict }); k >= 0 {
-		s.Breaches[k].Settled = true
+	if b := s.find(verdict); b != nil {
+		b.Settled = true
 	}
 }
 
@@ -234,7 +238,7 @@ func (s *State) past(now treaty.Time) treaty.Time {
 
 // forget drops breaches that can neither count nor be undone any more.
 func (s *State) forget(now treaty.Time) {
-	old := s.past(now)
+	old := s.past(now).Add(-s.inquiryMemory())
 	for i := range s.Parties {
 		m := s.Parties[i].Matter
 		if m != nil && !s.old() && m.runs() {
@@ -253,5 +257,5 @@ func (s *State) forget(now treaty.Time) {
 			old = min(old, g.From)
 		}
 	}
-	s.Breaches = slices.DeleteFunc(s.Breaches, func(b breach) bool { return b.Settled && b.Time < old })
+	s.Breaches = slices.DeleteFunc(s.Breaches, func(b breach) bool { return b.Settled && max(b.Time, b.Proven) < old })
 }

@@ -239,6 +239,11 @@ func (s *State) close(p *party, now treaty.Time) {
 	}
 	clear(p.Began)
 	clear(p.Asked)
+	for k := range s.Breaches {
+		if b := &s.Breaches[k]; &s.Parties[b.Party] == p {
+			b.Late = 0
+		}
+	}
 }
 
 // Standing is the consultation that stands about a party, if there is one.

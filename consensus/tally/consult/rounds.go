@@ -110,7 +110,10 @@ func (s *State) begin(i int, now treaty.Time, c treaty.Consultation) []byte {
 // triggered begins a round because a trigger is met.
 func (s *State) triggered(i, t int, now treaty.Time, g *treaty.Grounds) []byte {
 	p := &s.Parties[i]
-	p.Since[t] = g.Until
+	p.Since[t] = max(p.Since[t], g.Until)
+	for b := range s.against(i, t, g.From, g.Until) {
+		b.Late &^= 1 << t
+	}
 	entry := s.begin(i, now, treaty.Consultation{Event: treaty.EventTrigger, Grounds: g})
 	if !p.Matter.Firm {
 		p.Matter.Grounds = append(p.Matter.Grounds, ground{uint8(t), g.From, g.Until})
@@ -122,23 +125,33 @@ func (s *State) triggered(i, t int, now treaty.Time, g *treaty.Grounds) []byte {
 // breaches from then on.
 func (s *State) next(i int, now treaty.Time) (entries [][]byte) {
 	for t := range s.net.Accord.Triggers {
-		trigger := &s.net.Accord.Triggers[t]
-		bs := slices.Collect(s.against(i, t, s.Parties[i].Since[t], maxTime+1))
-		first := earliest(trigger, bs)
-		if first < 0 {
-			continue
+		if g := s.metByUncounted(i, t); g != nil {
+			entries = append(entries, s.triggered(i, t, now, g))
 		}
-		bs = bs[first:]
-		c := newTally(quarterOf(bs[0].Time), quarterOf(bs[len(bs)-1].Time)+1)
-		for _, b := range bs {
-			c.add(b)
-		}
-		entries = append(entries, s.triggered(i, t, now, s.grounds(trigger, c, bs)))
 	}
 	if len(entries) > 0 {
 		return entries
 	}
 	return s.asked(i, now)
+}
+
+// metByUncounted returns the grounds on which the breaches that no round has counted meet a trigger, or nil.
+func (s *State) metByUncounted(i, t int) *treaty.Grounds {
+	trigger, since := &s.net.Accord.Triggers[t], s.Parties[i].Since[t]
+	bs := slices.DeleteFunc(slices.Collect(s.against(i, t, 0, maxTime+1)),
+		func(b *breach) bool { return b.Time < since && b.Late&(1<<t) == 0 })
+	first := earliest(trigger, bs)
+	if first < 0 {
+		return nil
+	}
+	from, before := quarterOf(bs[first].Time), quarterOf(bs[len(bs)-1].Time)+1
+	// Readers find the grounds by their period, so these include the counted breaches between late ones.
+	bs = slices.Collect(s.against(i, t, bs[first].Time, startOf(before)))
+	c := newTally(from, before)
+	for _, b := range bs {
+		c.add(b)
+	}
+	return s.grounds(trigger, c, bs)
 }
 
 // asked begins a round if enough nations ask for one and none runs. Before ledger time begins there are no deadlines,
@@ -166,7 +179,11 @@ func (s *State) breached(i int, now treaty.Time, id treaty.Hash, v *treaty.Verdi
 			if b.Triggers&(1<<t) == 0 || b.Time < p.Since[t] {
 				continue
 			}
-			if g := s.met(i, t, quarterOf(b.Time)); g != nil {
+			g := s.met(i, t, quarterOf(b.Time))
+			if g == nil && s.inquiryMemory() > 0 { // a late breach may complete the trigger
+				g = s.metByUncounted(i, t)
+			}
+			if g != nil {
 				entries = append(entries, s.triggered(i, t, now, g))
 			}
 		}

@@ -40,6 +40,7 @@ func (s *State) Restore(net *treaty.Network) error {
 	for i, b := range s.Breaches {
 		if b.Verdict.IsZero() || b.Time <= 0 || b.Time > maxTime || int(b.Party) >= len(s.Parties) ||
 			int(b.Stretch) > len(net.Accord.Stretches) ||
+			b.Late&^b.Triggers != 0 || b.Proven < 0 ||
 			b.Triggers == 0 || uint64(b.Triggers)>>triggers != 0 || i > 0 && s.Breaches[i-1].compare(b) >= 0 {
 			return bad("a breach")
 		}

@@ -22,8 +22,8 @@ func (x *Index) citationKey(inquiry treaty.Hash, cited treaty.CitedExhibit) []by
 // addExhibit ignores a repeated exhibit, and one for an inquiry that has ended.
 func (w *writer) addExhibit(i uint64, r *treaty.Record) error {
 	e, nation := r.InquiryExhibit, []byte(r.Nation)
-	opened, latest, err := w.findInquiry(w.batch, e.Inquiry)
-	if err != nil && !errors.Is(err, ErrNoInquiry) || latest != opened {
+	_, latest, err := w.currentEntry(e.Inquiry)
+	if !errors.Is(err, ErrNoInquiry) && (err != nil || latest.State != treaty.InquiryOpen) {
 		return err
 	}
 	added, err := w.setOnce(w.citationKey(e.Inquiry, e.Cite(r.Nation)), kv.Uint64(i))
@@ -90,4 +90,21 @@ func ExhibitsBy(db pebble.Reader, nation treaty.Nation) (indexes []uint64, err e
 		return nil
 	})
 	return indexes, err
+}
+
+// ExhibitNotes returns the records in which a nation has noted the custody of its exhibit or retracted it, oldest first.
+func (x *Index) ExhibitNotes(exhibit treaty.Hash, filer treaty.Nation) (notes []Record, err error) {
+	var own []uint64
+	prefix, lane := x.key(kindAbout, exhibit[:]), string(filer)+"r"
+	err = kv.Each(x.db, prefix, slices.Concat(prefix, kv.Uint64(End)), func(key, value []byte) error {
+		if string(value) == lane {
+			own = append(own, binary.BigEndian.Uint64(key[len(key)-8:]))
+		}
+		return nil
+	})
+	records, loadErr := Load(own, x.Record)
+	return slices.DeleteFunc(records, func(r Record) bool {
+		_, isNote := treaty.ReadExhibitNote(r.Remark)
+		return !isNote
+	}), cmp.Or(err, loadErr)
 }

@@ -3,6 +3,7 @@ package index
 import (
 	"bytes"
 	"cmp"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"math"
@@ -14,7 +15,7 @@ import (
 	"truceline/treaty"
 )
 
-// InquiryEntry is the tally's entry that opens or ends an inquiry, with its hash and its index in the log.
+// InquiryEntry is one of the tally's entries on an inquiry, with its hash and its index in the log.
 type InquiryEntry struct {
 	*treaty.Inquiry
 	Hash  treaty.Hash
@@ -24,9 +25,9 @@ type InquiryEntry struct {
 // Inquiry is the public part of an inquiry that has opened.
 type Inquiry struct {
 	ID treaty.Hash
-	// Latest is the entry that ended the inquiry. While the inquiry is open, it equals Opening.
+	// Latest has the inquiry's present state. It may equal Opening.
 	Opening, Latest InquiryEntry
-	// Determinations has each nation's latest determination, by nation.
+	// Determinations has each nation's latest determination, by nation, unless that has lapsed.
 	Determinations []Record
 }
 
@@ -39,15 +40,24 @@ func (w *writer) addInquiry(i uint64, entry []byte) error {
 		return err
 	}
 	id := q.Request.ID()
-	if q.State != treaty.InquiryOpen {
-		opened, _, err := w.findInquiry(w.batch, id)
-		if err != nil {
-			return err
-		}
+	opened, latest, err := w.currentEntry(id)
+	switch {
+	case err == nil && latest.State == treaty.InquiryOpen:
 		return w.set(w.key(kindInquiry, kv.Uint64(opened)), kv.Uint64(i))
+	case err != nil && (q.State != treaty.InquiryOpen || !errors.Is(err, ErrNoInquiry)):
+		return err
 	}
 	return errors.Join(w.set(w.key(kindInquiry, kv.Uint64(i)), kv.Uint64(i)),
 		w.set(w.key(kindInquiryID, id[:]), kv.Uint64(i)))
+}
+
+// currentEntry returns the index of an inquiry's first entry, and its latest entry, or ErrNoInquiry.
+func (w *writer) currentEntry(id treaty.Hash) (opened uint64, latest InquiryEntry, err error) {
+	opened, i, err := w.findInquiry(w.batch, id)
+	if err == nil {
+		latest, err = w.inquiryEntry(i)
+	}
+	return opened, latest, err
 }
 
 // findInquiry returns the indexes of an inquiry's first and latest entries, or ErrNoInquiry.
@@ -62,11 +72,11 @@ func (x *Index) findInquiry(db pebble.Reader, id treaty.Hash) (opened, latest ui
 
 // addDetermination lists a determination of an open inquiry, unless the tally rejects it.
 func (w *writer) addDetermination(i uint64, r *treaty.Record) error {
-	opened, latest, err := w.findInquiry(w.batch, r.Determination.Inquiry)
+	opened, latest, err := w.currentEntry(r.Determination.Inquiry)
 	if errors.Is(err, ErrNoInquiry) {
 		return nil
 	}
-	if err != nil || latest != opened {
+	if err != nil || latest.State != treaty.InquiryOpen || latest.Successor != r.Determination.Successor {
 		return err
 	}
 	prefix := w.key(kindDetermination, kv.Uint64(opened), []byte(r.Nation))
@@ -83,8 +93,14 @@ func (w *writer) addDetermination(i uint64, r *treaty.Record) error {
 // prefix lists the nation's earlier determinations.
 func (w *writer) acceptsDetermination(prefix []byte, d *treaty.Determination) (bool, error) {
 	earlier, err := scanDescending(w.batch, prefix, End, treaty.MaxDeterminations)
-	if err != nil || len(earlier) == treaty.MaxDeterminations {
+	if err != nil {
 		return false, err
+	}
+	if len(earlier) == treaty.MaxDeterminations { // the quota starts again when the votes lapse
+		first, err := w.Record(earlier[len(earlier)-1])
+		if err != nil || first.Determination.Successor == d.Successor {
+			return false, err
+		}
 	}
 	if len(earlier) > 0 {
 		last, err := w.Record(earlier[0])
@@ -132,13 +148,31 @@ func (x *Index) Inquiries(state treaty.InquiryState, before uint64, limit int) (
 	return Load(matching, x.inquiryAt)
 }
 
+// InquiriesSince returns the inquiries that have an entry at or above an index.
+func (x *Index) InquiriesSince(from uint64) ([]Inquiry, error) {
+	var changed []uint64
+	err := kv.Each(x.db, x.key(kindInquiry), x.key(kindInquiry+1), func(key, value []byte) error {
+		if !wellFormed(key, value) {
+			return errCorrupt("an inquiry", value)
+		}
+		if binary.BigEndian.Uint64(value) >= from {
+			changed = append(changed, binary.BigEndian.Uint64(key[len(key)-8:]))
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return Load(changed, x.inquiryAt)
+}
+
 func (x *Index) inquiryAt(opened uint64) (Inquiry, error) {
 	opening, errOpening := x.inquiryEntry(opened)
 	latest, errLatest := x.latestInquiryEntry(opened)
 	if err := errors.Join(errOpening, errLatest); err != nil {
 		return Inquiry{}, err
 	}
-	indexes, err := x.countedDeterminations(latest)
+	indexes, err := x.countedDeterminations(opened, latest)
 	if err != nil {
 		return Inquiry{}, err
 	}
@@ -149,12 +183,14 @@ func (x *Index) inquiryAt(opened uint64) (Inquiry, error) {
 		}
 		return r, nil
 	})
+	determinations = slices.DeleteFunc(determinations,
+		func(r Record) bool { return r.Determination.Successor != latest.Successor })
 	return Inquiry{opening.Request.ID(), opening, latest, determinations}, err
 }
 
 // countedDeterminations returns the index of each nation's latest determination. Once an inquiry has ended, its entry
 // names them.
-func (x *Index) countedDeterminations(latest InquiryEntry) (indexes []uint64, err error) {
+func (x *Index) countedDeterminations(opened uint64, latest InquiryEntry) (indexes []uint64, err error) {
 	if latest.State != treaty.InquiryOpen {
 		return Load(latest.Votes, func(vote treaty.InquiryVote) (uint64, error) {
 			i, _, found := x.log.Find(vote.Record)
@@ -165,7 +201,7 @@ func (x *Index) countedDeterminations(latest InquiryEntry) (indexes []uint64, er
 		})
 	}
 	for _, nation := range x.net.Nations() {
-		last, err := scanDescending(x.db, x.key(kindDetermination, kv.Uint64(latest.Index), []byte(nation)), End, 1)
+		last, err := scanDescending(x.db, x.key(kindDetermination, kv.Uint64(opened), []byte(nation)), End, 1)
 		if err != nil {
 			return nil, err
 		}

@@ -8,6 +8,7 @@ import (
 	"truceline/internal/kv"
 	"truceline/node/internal/ledgertest"
 	"truceline/treaty"
+	"truceline/treaty/treatytest"
 )
 
 // Would catch a determination that the index shows although the tally has rejected it, exhibits that are lost or
@@ -52,5 +53,39 @@ func TestInquiryAgreesWithTally(t *testing.T) {
 	store(x, x.key(kindInquiryID, valid.Inquiry[:]), kv.Uint64(1<<40))
 	if damaged := findings(w); len(sound) != 0 || len(damaged) != 1 {
 		t.Errorf("fsck finds %+v before the damage, and %+v after it", sound, damaged)
+	}
+}
+
+// Under rules 4 an open inquiry has several entries. Would catch an index that takes one of them for a new inquiry or
+// for the end, and one that shows a lapsed determination.
+func TestVotesLapseInIndex(t *testing.T) {
+	t.Parallel()
+	w := ledgertest.New(t, treatytest.NewWith(4, func(a *treaty.Accord) {
+		treatytest.Inquiring(a)
+		a.Policy.Rules = 4
+	}))
+	w.Seal()
+	w.Decide(w.OpenInquiry(w.AreaRequest()), treaty.NoBreach, "")
+	w.Cosign(w.Certify())
+	x := open(w)
+	at, _, _ := x.Log().Find(ledgertest.Must(x.InquiriesSince(0))[0].Latest.Verdict)
+	subject := ledgertest.Must(x.Log().Entry(at))
+
+	d := w.OpenInquiry(&treaty.InquiryRequest{Verdict: subject, Question: "Was it?"})
+	d.Finding, d.Party, d.Clause = treaty.Breach, "A", "1.2"
+	w.Submit("AUT", &d)
+	w.Submit("BEL", &d)
+	w.Withdraw(subject)
+	view, _ := w.Tally().Inquiry(d.Inquiry)
+	renewed := d
+	renewed.Successor = view.Successor
+	w.Submit("BEL", &renewed)
+	w.Submit("BEL", &d)
+	w.Cosign(w.Certify())
+
+	all := ledgertest.Must(open(w).Inquiries(treaty.InquiryOpen, End, 10))
+	if len(all) != 1 || all[0].Latest.Accused != "A" || len(all[0].Determinations) != 1 ||
+		all[0].Determinations[0].Determination.Successor.IsZero() {
+		t.Errorf("open inquiries: %+v", all)
 	}
 }

@@ -27,6 +27,7 @@ type Inquiry struct {
 	OpenedAt    treaty.Time     `json:"opened_at"`
 	HearingEnds treaty.Time     `json:"hearing_ends"`
 	Deadline    treaty.Time     `json:"deadline"`
+	Accused     treaty.Party    `json:"accused,omitempty"` // see treaty.Inquiry
 	EndedAt     treaty.Time     `json:"ended_at,omitempty"`
 	Verdict     treaty.Hash     `json:"verdict,omitzero"`
 	// Determinations has each nation's latest determination, and Silent the nations that have none.
@@ -95,6 +96,7 @@ func (r *Reader) inquiryOf(q index.Inquiry) (out Inquiry, err error) {
 		Area: request.Area, From: request.From, Until: request.Until, RequestedBy: q.Opening.Joined,
 		OpenedAt: latest.Opened, HearingEnds: latest.HearingEnds, Deadline: latest.Deadline, Verdict: latest.Verdict,
 		Determinations: []Determination{}, Summary: latest.Summary, Links: linksOf("inquiries", latest.Hash),
+		Accused: latest.Accused,
 	}
 	if latest.State != treaty.InquiryOpen {
 		out.EndedAt = latest.LedgerTime

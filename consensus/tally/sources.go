@@ -1,0 +1,128 @@
+package tally
+
+import (
+	"slices"
+
+	"truceline/treaty"
+)
+
+// Exhibit is the part of a filed exhibit that the tally stores.
+type Exhibit struct {
+	Cite   treaty.CitedExhibit `cbor:"1,keyasint"`
+	Nation treaty.Nation       `cbor:"2,keyasint"`
+	Record treaty.Hash         `cbor:"3,keyasint"`
+	Size   int64               `cbor:"4,keyasint"`
+	// Derived is true for a file that was made from other exhibits, such as annotations of a scene.
+	Derived bool `cbor:"5,keyasint,omitempty"`
+	// Retracted is stored only under rules 4.
+	Retracted bool `cbor:"6,keyasint,omitempty"`
+}
+
+// Discount is the reason why an exhibit is not a source. It is empty for one that is.
+type Discount string
+
+// The discounts.
+const (
+	DiscountUnrelied   Discount = "unrelied"   // at most f of the agreeing nations rely on it
+	DiscountDerived    Discount = "derived"    // it would repeat a forged original
+	DiscountCopy       Discount = "copy"       // an earlier exhibit has the same file
+	DiscountDisputed   Discount = "disputed"   // under rules 3, a later exhibit calls the same file derived
+	DiscountSubmission Discount = "submission" // a party's own statement
+	DiscountRetracted  Discount = "retracted"
+)
+
+// Sources are the independent origins of the evidence for a finding.
+type Sources struct {
+	Nations []treaty.Nation // ascending
+	// Subject is true if the sensors' verdict in question is a source.
+	Subject bool
+	// Discounts has an element for each exhibit.
+	Discounts []Discount
+}
+
+// Count returns the number of sources.
+func (s Sources) Count() int {
+	if s.Subject {
+		return len(s.Nations) + 1
+	}
+	return len(s.Nations)
+}
+
+// WeighSources returns the sources of a group of agreeing determinations. The exhibits are in ledger order, and subject
+// is nil for an area. An exhibit counts only if more than f of the group rely on it: otherwise a liar in the quorum
+// could add a source.
+func WeighSources(
+	p treaty.Policy, f int, exhibits []Exhibit, subject *treaty.Verdict, group []*treaty.Determination,
+) Sources {
+	relying, accused := map[treaty.Hash]int{}, treaty.Party("")
+	for _, d := range group {
+		accused = d.Party
+		for _, x := range d.Exhibits {
+			relying[x.ID]++
+		}
+	}
+	calledDerived := map[treaty.Hash]bool{}
+	for _, x := range exhibits {
+		if x.Derived && relying[x.Cite.ID] > f {
+			calledDerived[x.Cite.File] = true
+		}
+	}
+	s := Sources{Subject: subjectIsSource(p, subject, accused), Discounts: make([]Discount, len(exhibits))}
+	seen := map[treaty.Hash]bool{}
+	for i, x := range exhibits {
+		switch {
+		case x.Retracted && p.WeighsSources():
+			s.Discounts[i] = DiscountRetracted
+			continue
+		case relying[x.Cite.ID] <= f:
+			s.Discounts[i] = DiscountUnrelied
+			continue
+		case seen[x.Cite.File]:
+			s.Discounts[i] = DiscountCopy
+		case x.Derived:
+			s.Discounts[i] = DiscountDerived
+		case calledDerived[x.Cite.File] && !p.WeighsSources():
+			s.Discounts[i] = DiscountDisputed
+		case x.Cite.Kind == treaty.ExhibitSubmission && p.WeighsSources():
+			s.Discounts[i] = DiscountSubmission
+		default:
+			s.Nations = append(s.Nations, x.Nation)
+		}
+		seen[x.Cite.File] = true
+	}
+	slices.Sort(s.Nations)
+	s.Nations = slices.Compact(s.Nations)
+	return s
+}
+
+func subjectIsSource(p treaty.Policy, v *treaty.Verdict, accused treaty.Party) bool {
+	// One nation can cause an INCONCLUSIVE with invented detections, so the sensors of one nation are not a source.
+	if v == nil || v.Basis == treaty.BasisInquiry || v.IndependentNations() < 2 {
+		return false
+	}
+	return !p.WeighsSources() || v.Outcome == treaty.Inconclusive || v.Outcome == treaty.Breach && v.Party == accused
+}
+
+func (s *State) sourcesOf(q *inquiry, group []*vote) Sources {
+	bodies := make([]*treaty.Determination, len(group))
+	for i, v := range group {
+		bodies[i] = &v.Body
+	}
+	subject, _ := q.subject()
+	return WeighSources(s.net.Accord.Policy, s.net.F, q.Exhibits, subject, bodies)
+}
+
+// takeRetraction applies a remark by which a nation retracts its exhibit, and ignores any other remark.
+func (s *State) takeRetraction(r *treaty.Record) {
+	note, ok := treaty.ReadExhibitNote(r.Remark)
+	if !ok || !note.Retracts || !s.net.Accord.Policy.WeighsSources() {
+		return
+	}
+	for _, q := range s.inquiries {
+		for i := range q.Exhibits {
+			if x := &q.Exhibits[i]; x.Cite.ID == note.Exhibit && x.Nation == r.Nation {
+				x.Retracted = true
+			}
+		}
+	}
+}
