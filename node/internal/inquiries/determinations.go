@@ -38,6 +38,7 @@ func (d *Desk) Determine(ctx context.Context, id treaty.Hash, o *api.Determine) 
 		Class: cmp.Or(o.Class, base.Class), Time: cmp.Or(o.Time, base.Time),
 		Position:   *cmp.Or(o.Position, &base.Position),
 		Confidence: cmp.Or(o.Confidence, base.Confidence), Reasons: cmp.Or(o.Reasons, base.Reasons),
+		Successor: k.Successor,
 	}
 	for _, x := range exhibits {
 		b.Exhibits = append(b.Exhibits, x.Cite(x.Nation))
