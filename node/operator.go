@@ -28,7 +28,9 @@ type (
 	NationSays     = casefile.NationSays
 	NoticeItem     = casefile.Notice
 	RestingVerdict = inspect.CitingVerdict
+	ReviewEvent    = inspect.ReviewEvent
 	ReviewItem     = inspect.ReviewItem
+	ReviewQueue    = operator.ReviewQueue
 	Supported      = filing.Supported
 	TriedAlert     = operator.TriedAlert
 	Why            = inspect.Why
@@ -56,7 +58,7 @@ func SeenOf(a *treaty.Assessment) treaty.Hash { return judging.SeenOf(a) }
 // Operator returns the handler of the operator's API, for use without sockets.
 func (n *Node) Operator() (http.Handler, error) { return n.operator, nil }
 
-// Reviews returns the pending reviews, ordered by deadline.
+// Reviews returns the pending reviews, the most urgent first.
 func (n *Node) Reviews() ([]ReviewItem, error) { return n.inspector.Reviews() }
 
 // Decide applies the duty officer's decision. It returns the signed attestation, or nil if the review was declined.

@@ -84,7 +84,7 @@ func (n *Node) openOperator() error {
 		Token: cfg.OperatorToken, HideSensors: cfg.HideSensors,
 		Status: n.Status, Listening: m.Listening, Metrics: cfg.Registry, Receivers: cfg.Receivers,
 		Filer: n.filer, Inspector: n.inspector, Recordings: n.recordings, Backups: n.backups, Decide: m.Decide,
-		Exhibits: n.exhibits, Intake: n.intake, Invites: n.invites, InvitesDisabled: n.invitesDisabled,
+		Events: m.EventDesk(), Exhibits: n.exhibits, Intake: n.intake, Invites: n.invites, InvitesDisabled: n.invitesDisabled,
 		ReportListener: func() (address string, usesTLS bool) {
 			if cfg.Sensors != "" {
 				return n.SensorsAddr(), cfg.SensorsTLS != nil

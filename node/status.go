@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"truceline/consensus/tally"
+	"truceline/internal/events/pending"
 	"truceline/node/alert"
 	"truceline/node/internal/archiver"
 	"truceline/node/internal/status"
@@ -103,16 +104,19 @@ func (n *Node) addCases(s *Status) {
 		s.Withdrawing = t.Withdrawing()
 		s.Inquiries = status.Inquiries(t, n.cfg.Nation)
 	})
+	var waiting []*treaty.Attestation
 	for p, err := range n.member.Evidence().Reviews() {
 		if err != nil {
 			break
 		}
 		s.Review++
 		a := p.Attestation
+		waiting = append(waiting, &a)
 		s.Reviews = append(s.Reviews, ReviewStatus{
 			Incident: a.Incident, Finding: a.Assessment.Finding, Since: p.At, Deadline: deadlines[a.Incident],
 		})
 	}
+	s.FollowingReviews = status.Following(s.Reviews, pending.Join(n.cfg.Net.Accord, waiting))
 	s.Reviews = status.MostUrgent(s.Reviews)
 
 	var err error

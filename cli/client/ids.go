@@ -86,14 +86,14 @@ func VerdictID(c *ucli.Context) (treaty.Hash, error) {
 	})
 }
 
-// WaitingFor lists the incidents that wait for the duty officer.
+// WaitingFor lists the incidents and events that wait for the duty officer.
 func WaitingFor(c *ucli.Context, cl *Client) (ids []treaty.Hash, err error) {
 	var items []node.ReviewItem
 	if err := cl.Read(c.Context, "/v1/review", &items); err != nil {
 		return nil, err
 	}
 	for _, it := range items {
-		ids = append(ids, it.Incident)
+		ids = append(ids, it.Incident, it.Event)
 	}
 	return ids, nil
 }

@@ -75,9 +75,8 @@ func sayCase(c *ucli.Context, f *node.Briefing) {
 		major, minor, azimuth := casefile.Ellipse95(a.Covariance)
 		term.Columns(c.App.Writer, [][]string{
 			{"  finding", term.Finding(a.Finding, a.Party, a.Clause)},
-			{"  likelihood", fmt.Sprintf("%s (%s); confidence %s", treaty.Likelihood(a.Likelihood),
-				term.Percent(a.Likelihood), a.Confidence)},
-			{"  what, when", fmt.Sprintf("%s at %s", a.Class, a.Time)},
+			{"  likelihood", likelihoodWords(a)},
+			{"  what, when", whatAndWhen(a)},
 			{"  where", a.Position.String()},
 			{"  95 % region", fmt.Sprintf("ellipse of %.0f by %.0f m, long axis towards %.0f deg", major, minor,
 				azimuth)},
@@ -116,7 +115,8 @@ func sayCase(c *ucli.Context, f *node.Briefing) {
 	}
 	if !f.Signed && f.Own != nil {
 		sayFolded(c, "", f.Words(english))
-		term.Note(c, "truceline node review approve|change|decline INCIDENT\n")
+		sayEventOf(c, f)
+		term.Note(c, "truceline node review approve|change|decline EVENT|INCIDENT\n")
 	}
 	rows := [][]string{{"NATION", "SAYS", "LIKELIHOOD", "WHERE"}}
 	for _, n := range f.Nations {

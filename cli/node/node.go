@@ -15,6 +15,7 @@ func Command() *ucli.Command {
 	}
 	decide := append([]ucli.Flag{
 		term.Text("officer", "", "the officer's `NAME`, stored with the decision (default: this account)"), term.Text("why", "", "the reason, kept with the decision (`TEXT`)"),
+		&ucli.BoolFlag{Name: "only-waiting", Usage: "for an event: do not cover its further rounds"},
 	}, operator...)
 	return &ucli.Command{
 		Name: "node", Usage: "run and maintain a nation's node", Subcommands: []*ucli.Command{
@@ -73,27 +74,34 @@ func Command() *ucli.Command {
 				Flags: []ucli.Flag{term.Text("out", "alarms", "the `FOLDER` for the two files, made if missing"), term.JSONFlag()},
 			},
 			{
-				Name: "review", Usage: "review assessments as the duty officer", Subcommands: []*ucli.Command{
+				Name: "review", Usage: "review assessments as the duty officer",
+				Description: "A decision on an event covers all its waiting findings, and for up to an hour its " +
+					"further rounds with the same finding. A decision on an incident covers only that incident.",
+				Subcommands: []*ucli.Command{
 					{
-						Name: "list", Usage: "list waiting and recently decided reviews", Action: reviewList,
+						Name: "list", Usage: "list the waiting events, the most urgent first", Action: reviewList,
 						Flags: operator,
 					},
 					{
-						Name: "show", Usage: "show a case with its finding, evidence and deadline", ArgsUsage: "INCIDENT",
+						Name: "show", Usage: "show a case with its finding, evidence and deadline", ArgsUsage: "EVENT|INCIDENT",
 						Action: assessShow, Flags: append([]ucli.Flag{term.Text("svg", "", "draw sensors, bearings, the 95 % ellipse, line and zones into `FILE`")}, operator...),
 					},
 					{
-						Name: "approve", Usage: "attest as computed", ArgsUsage: "INCIDENT",
+						Name: "approve", Usage: "attest as computed", ArgsUsage: "EVENT|INCIDENT",
 						Action: reviewDecide("approve"), Flags: decide,
 					},
 					{
-						Name: "change", Usage: "attest INCONCLUSIVE or NO_BREACH instead", ArgsUsage: "INCIDENT",
+						Name: "change", Usage: "attest INCONCLUSIVE or NO_BREACH instead", ArgsUsage: "EVENT|INCIDENT",
 						Action: reviewDecide("change"),
 						Flags:  append([]ucli.Flag{term.Text("finding", "", "INCONCLUSIVE or NO_BREACH (`FINDING`)")}, decide...),
 					},
 					{
-						Name: "decline", Usage: "attest nothing", ArgsUsage: "INCIDENT", Action: reviewDecide("decline"),
+						Name: "decline", Usage: "attest nothing", ArgsUsage: "EVENT|INCIDENT", Action: reviewDecide("decline"),
 						Flags: decide,
+					},
+					{
+						Name: "stop", Usage: "stop applying earlier decisions to further rounds", Action: reviewStop,
+						Flags: operator,
 					},
 				},
 			},

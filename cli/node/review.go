@@ -23,61 +23,130 @@ func reviewList(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	items := []node.ReviewItem{}
-	if err := cl.Read(c.Context, "/v1/review", &items); err != nil {
-		return err
-	}
 	if c.Bool("json") {
+		items := []node.ReviewItem{}
+		if err := cl.Read(c.Context, "/v1/review", &items); err != nil {
+			return err
+		}
 		return term.PrintJSON(c, items)
 	}
-	if len(items) == 0 {
-		term.Printf(c, "Nothing waits for review.\n")
-		return sayDecisions(c, cl)
-	}
-	english, _ := words.In("en")
-	for _, it := range items {
-		a := it.Assessment
-		term.Printf(c, "%s\n", it.Incident)
-		term.Columns(c.App.Writer, [][]string{
-			{"  finding", term.Finding(a.Finding, a.Party, a.Clause)},
-			{"  likelihood", fmt.Sprintf("%s (%s); confidence %s", term.Printable(it.Likelihood),
-				term.Percent(a.Likelihood), a.Confidence)},
-			{"  what, when", fmt.Sprintf("%s at %s", a.Class, a.Time)},
-			{"  where", a.Position.String()},
-			{"  heard by", fmt.Sprintf("%s; tested without %d of them", term.Join(a.Contributors), a.Resilience)},
-			{"  reasons", casefile.Reasons(a.Reasons)},
-			{"  waits since", it.Since.String()},
-			{"  answered", fmt.Sprintf("%d nations", len(it.Nations))},
-		})
-		if it.Deadline != 0 {
-			sayFolded(c, "  ", it.Words(english))
-		}
-	}
-	term.Note(c, "truceline node review show|approve|change|decline INCIDENT\n")
-	return sayDecisions(c, cl)
-}
-
-// sayDecisions tells of the last day's decisions: one that was carried over to a reopened case nobody else tells the
-// officer of.
-func sayDecisions(c *ucli.Context, cl *client.Client) error {
-	var all []*evidence.Decision
-	err := cl.Read(c.Context, "/v1/decisions", &all)
-	// a node of the release before
-	if answer := (*client.Status)(nil); errors.As(err, &answer) && answer.StatusCode == http.StatusNotFound {
-		return nil
-	} else if err != nil {
+	q, err := readReviewQueue(c, cl)
+	if err != nil {
 		return err
 	}
-	for i, d := range all {
-		if d.At < all[0].At.Add(-24*time.Hour) || i == 20 {
-			break
+	for i, e := range q.Waiting {
+		switch {
+		case e.Settled && (i == 0 || !q.Waiting[i-1].Settled):
+			term.Printf(c, "Already decided by the nations:\n")
+		case i == 0:
+			term.Printf(c, "This nation's vote is needed:\n")
 		}
+		sayEvent(c, &e)
+	}
+	if len(q.Waiting) == 0 {
+		term.Printf(c, "Nothing waits for review.\n")
+	} else {
+		term.Note(c, "truceline node review show|approve|change|decline EVENT\n")
+	}
+	if q.Continuing > 0 {
+		term.Printf(c, "Decisions that still cover further rounds: %d (truceline node review stop)\n", q.Continuing)
+	}
+	for i, d := range q.Decided {
 		if i == 0 {
 			term.Printf(c, "Decided lately:\n")
 		}
-		sayDecision(c, d)
+		sayDecision(c, d.Decision)
+		if d.Others > 0 {
+			term.Printf(c, "    other findings of the event that it covers: %d\n", d.Others)
+		}
 	}
 	return nil
+}
+
+// readReviewQueue reads the queue by event. For a node of version 1.1 or earlier, each incident is its own event.
+func readReviewQueue(c *ucli.Context, cl *client.Client) (q node.ReviewQueue, err error) {
+	lacksRoute := func(err error) bool {
+		s, ok := errors.AsType[*client.Status](err)
+		return ok && (s.StatusCode == http.StatusNotFound || s.StatusCode == http.StatusMethodNotAllowed)
+	}
+	if err := cl.Read(c.Context, "/v1/review/events", &q); !lacksRoute(err) {
+		return q, err
+	}
+	var items []node.ReviewItem
+	if err := cl.Read(c.Context, "/v1/review", &items); err != nil {
+		return q, err
+	}
+	for _, it := range items {
+		q.Waiting = append(q.Waiting, node.ReviewEvent{ID: it.Incident, Lead: it.Incident, Items: []node.ReviewItem{it}})
+	}
+	if err := cl.Read(c.Context, "/v1/decisions", &q.Decided); err != nil && !lacksRoute(err) {
+		return q, err
+	}
+	q.Decided = q.Decided[:min(len(q.Decided), 20)]
+	return q, nil
+}
+
+// sayEvent prints an event's id, its lead's assessment, and the state of its most urgent vote.
+func sayEvent(c *ucli.Context, e *node.ReviewEvent) {
+	lead, urgent := e.Item(e.Lead), e.MostUrgent()
+	a := &lead.Assessment
+	rows := [][]string{
+		{"  finding", term.Finding(a.Finding, a.Party, a.Clause)},
+		{"  likelihood", likelihoodWords(a)},
+		{"  what, when", whatAndWhen(a)},
+		{"  where", a.Position.String()},
+		{"  heard by", fmt.Sprintf("%s; tested without %d of them", term.Join(a.Contributors), a.Resilience)},
+		{"  reasons", casefile.Reasons(a.Reasons)},
+		{"  waits since", lead.Since.String()},
+		{"  answered", fmt.Sprintf("%d nations", len(urgent.Nations))},
+	}
+	if len(e.Items) == 1 {
+		rows = append(rows, []string{"  incident", lead.Incident.Short()})
+	} else {
+		label := "  whole event"
+		for _, f := range e.Findings {
+			count := fmt.Sprintf("%d %s: %s", f.Acts, f.Class, term.Finding(f.Finding, f.Party, f.Clause))
+			rows, label = append(rows, []string{label, count}), ""
+		}
+		rows = append(rows, []string{"  last act", e.Items[len(e.Items)-1].Assessment.Time.String()})
+	}
+	term.Printf(c, "%s\n", e.ID)
+	term.Columns(c.App.Writer, rows)
+	english, _ := words.In("en")
+	sayFolded(c, "  ", urgent.Words(english))
+}
+
+// sayEventOf lists the waiting findings of a case's event, if it has several.
+func sayEventOf(c *ucli.Context, f *node.Briefing) {
+	if f.Event == nil || len(f.Event.Items) < 2 {
+		return
+	}
+	term.Printf(c, "A decision on event %s covers these %d findings:\n", f.Event.ID.Short(), len(f.Event.Items))
+	rows := [][]string{{"  INCIDENT", "TIME", "CLASS", "FINDING"}}
+	for _, it := range f.Event.Items {
+		a := &it.Assessment
+		rows = append(rows, []string{
+			"  " + it.Incident.Short(), a.Time.Std().UTC().Format(time.TimeOnly), f.Event.ClassOf(&it).String(),
+			term.Finding(a.Finding, a.Party, a.Clause),
+		})
+	}
+	term.Columns(c.App.Writer, rows)
+}
+
+func whatAndWhen(a *treaty.Assessment) string {
+	if casefile.ShownClass(a) != a.Class {
+		return fmt.Sprintf("blast (sounds like %s) at %s", a.Class, a.Time)
+	}
+	return fmt.Sprintf("%s at %s", a.Class, a.Time)
+}
+
+// likelihoodWords omits the likelihood of an INCONCLUSIVE, because that number belongs to no finding.
+func likelihoodWords(a *treaty.Assessment) string {
+	if a.Finding == treaty.Inconclusive {
+		return fmt.Sprintf("none without a finding; confidence %s", a.Confidence)
+	}
+	return fmt.Sprintf("%s (%s); confidence %s", treaty.Likelihood(a.Likelihood), term.Percent(a.Likelihood),
+		a.Confidence)
 }
 
 func sayDecision(c *ucli.Context, d *evidence.Decision) {
@@ -98,16 +167,18 @@ func sayDecision(c *ucli.Context, d *evidence.Decision) {
 	}
 	sayFolded(c, "    ", by)
 	if !d.Again.IsZero() {
-		term.Printf(c, "    carried over from incident %s when the case was reopened\n", d.Again.Short())
+		term.Printf(c, "    carried over from incident %s\n", d.Again.Short())
 	}
 }
 
 func reviewDecide(action string) ucli.ActionFunc {
 	return func(c *ucli.Context) error {
-		if err := term.ArgCount(c, 1, 1, "one incident's id"); err != nil {
+		if err := term.ArgCount(c, 1, 1, "the id of one event or incident"); err != nil {
 			return err
 		}
-		d := node.Decision{Action: action, Why: c.String("why"), Officer: c.String("officer")}
+		d := node.Decision{
+			Action: action, Why: c.String("why"), Officer: c.String("officer"), OnlyWaiting: c.Bool("only-waiting"),
+		}
 		if action == "change" {
 			if err := d.Finding.UnmarshalText([]byte(c.String("finding"))); err != nil || d.Finding == treaty.Breach {
 				return term.Usagef("--finding %q: want INCONCLUSIVE or NO_BREACH; "+
@@ -133,9 +204,33 @@ func reviewDecide(action string) ucli.ActionFunc {
 		}
 		if id := done["record"]; id != "" {
 			term.Printf(c, "attested: record %s\n", term.Printable(id))
-			return nil
+		} else {
+			term.Printf(c, "declined: this nation attests nothing about incident %.12s\n",
+				term.Printable(done["declined"]))
 		}
-		term.Printf(c, "declined: this nation attests nothing about incident %s\n", incident.Short())
+		if n := done["findings"]; n != "" {
+			term.Printf(c, "findings of the event that this decides: %s\n", term.Printable(n))
+			if !d.OnlyWaiting {
+				term.Note(c, "It also covers further rounds with the same finding, for up to an hour.\n"+
+					"To be asked again: truceline node review stop\n")
+			}
+		}
 		return nil
 	}
+}
+
+func reviewStop(c *ucli.Context) error {
+	cl, err := client.Operator(c)
+	if err != nil {
+		return err
+	}
+	var done map[string]int
+	if err := cl.Post(c.Context, "/v1/review/stop", struct{}{}, &done); err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		return term.PrintJSON(c, done)
+	}
+	term.Printf(c, "decisions that no longer cover further rounds: %d\n", done["stopped"])
+	return nil
 }

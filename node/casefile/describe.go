@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"truceline/internal/events"
 	"truceline/internal/plain"
 	"truceline/treaty"
 )
@@ -129,6 +130,16 @@ func bearing(a treaty.Angle) string {
 // Finding returns a finding as one phrase.
 func Finding(f treaty.Finding, p treaty.Party, clause treaty.ClauseID) string {
 	return plain.Finding(f, p, clause)
+}
+
+// ShownClass returns the class under which to show an assessment. A blast that is not shown to be fire is an explosion.
+func ShownClass(a *treaty.Assessment) treaty.EventClass {
+	if events.IsBlast(&treaty.Verdict{
+		Outcome: a.Finding, Class: a.Class, Modalities: a.Modalities, Reasons: a.Reasons, Flight: a.Flight,
+	}) {
+		return treaty.ClassExplosion
+	}
+	return a.Class
 }
 
 // Reasons returns the codes of a finding's reasons.

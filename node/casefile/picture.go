@@ -21,7 +21,7 @@ const (
 func Draw(f *File) []byte {
 	title, subtitle := fmt.Sprintf("%s, %s", f.Proposed.Class, f.Proposed.Time), "no assessment of this nation yet"
 	if a := f.Own; a != nil {
-		title = fmt.Sprintf("%s: %s at %s", Finding(a.Finding, a.Party, a.Clause), a.Class, a.Time)
+		title = fmt.Sprintf("%s: %s at %s", Finding(a.Finding, a.Party, a.Clause), ShownClass(a), a.Time)
 		subtitle = fmt.Sprintf("%s (%s), confidence %s; heard by %s", treaty.Likelihood(a.Likelihood),
 			plain.Percent(a.Likelihood), a.Confidence, plain.List(a.Contributors))
 		if len(a.Reasons) > 0 {

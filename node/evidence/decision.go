@@ -32,7 +32,7 @@ type Decision struct {
 	// Found is this node's computed claim. Signed is the claim that the nation attests, or nil if the officer declined.
 	Found  Claim  `cbor:"5,keyasint" json:"found"`
 	Signed *Claim `cbor:"6,keyasint,omitempty" json:"signed,omitempty"`
-	// Again is the earlier incident from which the decision was carried over, or zero.
+	// Again is the incident of the same case or event from which the decision was carried over, or zero.
 	Again treaty.Hash `cbor:"7,keyasint,omitzero" json:"again,omitzero"`
 }
 

@@ -19,6 +19,7 @@ type caseDriver struct {
 	*caseView
 	machine  *cases.Machine
 	officer  *officer
+	desk     *EventDesk
 	mustSeal func() bool // reports whether a window must be sealed before anything else is signed
 
 	reconsidering pause // between two cases.Reconsider inputs
@@ -30,8 +31,9 @@ const reconsiderEvery = 250 * time.Millisecond
 
 func newCaseDriver(view *caseView, mustSeal func() bool) *caseDriver {
 	cfg := view.cfg
+	o := &officer{cfg: cfg}
 	return &caseDriver{
-		caseView: view, officer: &officer{cfg: cfg}, mustSeal: mustSeal,
+		caseView: view, officer: o, desk: &EventDesk{officer: o, withdrawals: view.withdrawals}, mustSeal: mustSeal,
 		machine: cases.New(cases.Config{
 			Net: cfg.Net, Nation: cfg.Nation, Judge: cfg.Judge, View: view, Stagger: cfg.Stagger,
 		}),

@@ -20,7 +20,8 @@ import (
 // One rule carries a decision over when a case is reopened with more evidence: it is signed again at once, unless this
 // node now finds something else; then the officer is asked again. Other waiting answers of the same case are decided
 // with it. So nobody is accused whom the officer has not accused. An earlier decision is not signed at the deadline
-// either: a nation answers an incident once, and a late answer still counts.
+// either: a nation answers an incident once, and a late answer still counts. EventDesk extends a decision to the
+// other cases of an event.
 
 // Decision is the duty officer's decision about a queued incident.
 type Decision struct {
@@ -33,6 +34,8 @@ type Decision struct {
 	Officer string         `json:"officer,omitempty"`
 	// Seen is SeenOf the assessment that the officer saw; the decision applies to no other. Zero matches any.
 	Seen treaty.Hash `json:"seen,omitzero"`
+	// OnlyWaiting keeps a decision on an event from covering the findings that join the event later.
+	OnlyWaiting bool `json:"only_waiting,omitempty"`
 }
 
 // SeenOf names an assessment in a Decision.
@@ -93,7 +96,7 @@ func (o *officer) decide(
 // Decide carries out the duty officer's decision, also on the other queued answers of the case. It returns the
 // attestation's record, or nil if the officer declined. Errors: evidence.ErrNotFound.
 func (p *Pipeline) Decide(ctx context.Context, incident treaty.Hash, d Decision) (*treaty.Record, error) {
-	if err := p.checkNotWithdrawn(incident, d); err != nil {
+	if err := p.cases.withdrawals.checkDecision(incident, d); err != nil {
 		return nil, err
 	}
 	o := p.cases.officer
@@ -149,8 +152,13 @@ func (d *caseDriver) review(ctx context.Context, e cases.Attest) error {
 	if earlier != nil && earlier.Incident == id && earlier.Signed == nil { // declined before a restart
 		return nil
 	}
-	if err := d.queueForReview(e); err != nil || earlier == nil {
+	if err := d.queueForReview(e); err != nil {
 		return err
+	}
+	if earlier == nil {
+		d.desk.remember(nil, e.Attestation)
+		d.desk.continueDecisions(ctx)
+		return nil
 	}
 	decision, holds := sameAgain(earlier, &e.Attestation.Assessment)
 	if !holds {

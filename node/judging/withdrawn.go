@@ -55,17 +55,17 @@ func (w *withdrawals) read(id treaty.Hash) (v *treaty.Verdict) {
 	return v
 }
 
-// checkNotWithdrawn refuses a duty officer's decision that would sign a finding on a withdrawn act. The assessment
+// checkDecision refuses a duty officer's decision that would sign a finding on a withdrawn act. The assessment
 // may have waited for review since before the withdrawal.
-func (p *Pipeline) checkNotWithdrawn(incident treaty.Hash, d Decision) error {
-	pending, err := p.cfg.Store.Review(incident)
+func (w *withdrawals) checkDecision(incident treaty.Hash, d Decision) error {
+	pending, err := w.cfg.Store.Review(incident)
 	if err != nil {
 		return err
 	}
 	a := &pending.Attestation.Assessment
 	signsFinding := d.Action == "approve" && a.Finding != treaty.Inconclusive ||
 		d.Action == "change" && d.Finding == treaty.NoBreach
-	withdrawn := slices.ContainsFunc(p.cases.withdrawals.findings(), func(v *treaty.Verdict) bool {
+	withdrawn := slices.ContainsFunc(w.findings(), func(v *treaty.Verdict) bool {
 		return cases.SameAct(v, a)
 	})
 	if signsFinding && withdrawn {

@@ -349,6 +349,9 @@ func (n *Member) Decide(ctx context.Context, incident treaty.Hash, d judging.Dec
 	return n.pipeline.Decide(ctx, incident, d)
 }
 
+// EventDesk returns the desk for the duty officer's decisions on whole events.
+func (n *Member) EventDesk() *judging.EventDesk { return n.pipeline.EventDesk() }
+
 // Tally calls read with the tally after the last applied record, which may not be final yet.
 func (n *Member) Tally(read func(*tally.State)) {
 	tallyledger.Read(n.ledger, read)

@@ -62,7 +62,7 @@ func (w *World) checkRoutes(i int) {
 	}
 	operator := map[string]decoder{
 		"/v1/status": asJSON[node.Status], "/v1/notices": asJSON[[]node.NoticeItem],
-		"/v1/review": asJSON[[]node.ReviewItem], "/review/": asPage,
+		"/v1/review": asJSON[[]node.ReviewItem], "/v1/review/events": asJSON[node.ReviewQueue], "/review/": asPage,
 	}
 	for _, entry := range w.entries(i) {
 		id := treaty.HashOf(entry).String()

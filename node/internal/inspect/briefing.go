@@ -24,6 +24,10 @@ type Briefing struct {
 	Means    *Meaning       `json:"means,omitempty"` // the consequences of Own
 	// Decisions lists the duty officers' decisions in this case, newest first.
 	Decisions []*evidence.Decision `json:"decisions"`
+	// Settled is true if this nation's vote can no longer change the verdict.
+	Settled bool `json:"settled"`
+	// Event is set by the operator's API while the incident waits for review.
+	Event *ReviewEvent `json:"event,omitempty"`
 }
 
 // Meaning describes the consequences that a finding would have if it became the verdict now.
@@ -51,7 +55,7 @@ func (in *Inspector) Briefing(incident treaty.Hash) (*Briefing, error) {
 		return nil, err
 	}
 	b := &Briefing{CaseFile: *f, Decisions: []*evidence.Decision{}}
-	all, err := in.Decisions()
+	all, err := in.allDecisions()
 	if err != nil {
 		return nil, err
 	}
@@ -67,7 +71,7 @@ func (in *Inspector) Briefing(incident treaty.Hash) (*Briefing, error) {
 			}
 		}
 		if f.Own != nil {
-			b.Means = in.meaning(s, f, v.Current)
+			b.Means, b.Settled = in.meaning(s, f, v.Current), in.isSettled(s, &v, f.Own)
 		}
 	})
 	return b, nil
@@ -140,16 +144,20 @@ func (m *Meaning) Words(w *words.Words) []string {
 }
 
 // Words returns the outcome of the vote, or the time left for it, as a localized sentence.
-func (b *Briefing) Words(w *words.Words) string { return describeVote(w, b.Outcome, b.Deadline, b.Now) }
+func (b *Briefing) Words(w *words.Words) string {
+	return describeVote(w, b.Outcome, b.Settled, b.Deadline, b.Now)
+}
 
 // Words returns the outcome of the vote, or the time left for it, as a localized sentence.
 func (it *ReviewItem) Words(w *words.Words) string {
-	return describeVote(w, it.Outcome, it.Deadline, it.Now)
+	return describeVote(w, it.Outcome, it.Settled, it.Deadline, it.Now)
 }
 
-func describeVote(w *words.Words, outcome treaty.Finding, deadline, now treaty.Time) string {
+func describeVote(w *words.Words, outcome treaty.Finding, settled bool, deadline, now treaty.Time) string {
 	switch {
-	case outcome == treaty.Inconclusive:
+	case deadline == 0:
+		return w.Text("review.expired")
+	case outcome == treaty.Inconclusive && !settled:
 		return w.Text("review.open")
 	case outcome != 0:
 		return w.Text("review.over", words.Args{"finding": w.Text("outcome." + outcome.String())})

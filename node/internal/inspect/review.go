@@ -23,31 +23,78 @@ type ReviewItem struct {
 	// Outcome is zero while the incident has no verdict. Nations lists the attestations that count.
 	Outcome treaty.Finding        `json:"outcome,omitzero"`
 	Nations []casefile.NationSays `json:"nations"`
+	// Settled is true if this nation's vote can no longer change the verdict.
+	Settled bool `json:"settled"`
+	// Event is the id under which one decision covers all pending reviews of the same event.
+	Event treaty.Hash `json:"event,omitzero"`
+
+	firstIncident treaty.Hash // of the case
 }
 
-// Reviews returns the pending reviews, ordered by deadline.
-func (in *Inspector) Reviews() ([]ReviewItem, error) {
-	items := []ReviewItem{}
-	for p, err := range in.Evidence.Reviews() {
-		if err != nil {
-			return nil, err
-		}
-		a := p.Attestation.Assessment
-		items = append(items, ReviewItem{
-			Incident: p.Attestation.Incident, Since: p.At, Likelihood: treaty.Likelihood(a.Likelihood), Assessment: a,
-			Nations: []casefile.NationSays{},
-		})
+func newReviewItem(p *evidence.Pending) ReviewItem {
+	a := p.Attestation.Assessment
+	return ReviewItem{
+		Incident: p.Attestation.Incident, Since: p.At, Likelihood: treaty.Likelihood(a.Likelihood), Assessment: a,
+		Nations: []casefile.NationSays{}, Settled: true,
 	}
-	in.Tally(func(s *tally.State) {
-		for i := range items {
-			it := &items[i]
-			if v, known := s.Incident(it.Incident); known {
-				it.Deadline, it.Now, it.Outcome, it.Nations = v.Deadline, s.LedgerTime(), v.Outcome, summarizeVotes(&v)
+}
+
+func (it *ReviewItem) attestation() *treaty.Attestation {
+	return &treaty.Attestation{Incident: it.Incident, Assessment: it.Assessment}
+}
+
+// addVotes adds the state of the vote, unless the tally has pruned the incident.
+func (in *Inspector) addVotes(it *ReviewItem, s *tally.State) {
+	if v, known := s.Incident(it.Incident); known {
+		it.Deadline, it.Now, it.Outcome, it.Nations = v.Deadline, s.LedgerTime(), v.Outcome, summarizeVotes(&v)
+		it.Settled, it.firstIncident = in.isSettled(s, &v, &it.Assessment), v.First
+	}
+}
+
+// isSettled reports whether no decision on an assessment can change its incident's verdict. Late votes replace an
+// INCONCLUSIVE only if the silent nations can still complete a quorum for the assessment's breach, or for NO_BREACH.
+func (in *Inspector) isSettled(s *tally.State, v *tally.IncidentView, own *treaty.Assessment) bool {
+	if v.Open() {
+		return false
+	}
+	if v.Outcome != treaty.Inconclusive || v.CurrentOutcome != treaty.Inconclusive || s.CaseWithdrawn(v.ID) {
+		return true
+	}
+	canCarry := func(f treaty.Finding, party treaty.Party) bool {
+		against := 0
+		for _, a := range v.Attestations {
+			if a.Finding != f || a.Party != party || a.Withdrawn {
+				against++
 			}
 		}
-	})
-	slices.SortStableFunc(items, func(a, b ReviewItem) int { return cmp.Compare(a.Deadline, b.Deadline) })
-	return items, nil
+		return in.Net.N-against >= in.Net.Q
+	}
+	return !canCarry(treaty.NoBreach, "") && (own.Finding != treaty.Breach || !canCarry(treaty.Breach, own.Party))
+}
+
+// byUrgency puts open incidents first, then those that a late vote can change, and each group by deadline.
+func byUrgency(a, b ReviewItem) int {
+	rank := func(it *ReviewItem) int {
+		switch {
+		case it.Settled:
+			return 2
+		case it.Outcome != 0:
+			return 1
+		}
+		return 0
+	}
+	return cmp.Or(rank(&a)-rank(&b), cmp.Compare(a.Deadline, b.Deadline))
+}
+
+// Reviews returns the pending reviews, the most urgent first.
+func (in *Inspector) Reviews() ([]ReviewItem, error) {
+	list, err := in.ReviewEvents()
+	items := []ReviewItem{}
+	for _, e := range list {
+		items = append(items, e.Items...)
+	}
+	slices.SortStableFunc(items, byUrgency)
+	return items, err
 }
 
 // Notes returns the reasons why reviews were declined or have expired.
@@ -67,6 +114,11 @@ const maxDecisions = 100
 
 // Decisions returns the duty officers' latest decisions, newest first.
 func (in *Inspector) Decisions() ([]*evidence.Decision, error) {
+	all, err := in.allDecisions()
+	return all[:min(len(all), maxDecisions)], err
+}
+
+func (in *Inspector) allDecisions() ([]*evidence.Decision, error) {
 	all := []*evidence.Decision{}
 	for d, err := range in.Evidence.Decisions() {
 		if err != nil {
@@ -77,5 +129,5 @@ func (in *Inspector) Decisions() ([]*evidence.Decision, error) {
 	slices.SortFunc(all, func(a, b *evidence.Decision) int {
 		return cmp.Or(cmp.Compare(b.At, a.At), treaty.CompareHash(a.Incident, b.Incident))
 	})
-	return all[:min(len(all), maxDecisions)], nil
+	return all, nil
 }

@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -25,17 +26,29 @@ func (s *api) postReview(w http.ResponseWriter, r *http.Request) {
 	if !readJSON(w, r, "decision", &d) {
 		return
 	}
-	rec, err := s.decide(r, incident, d)
+	result, err := s.decideByID(r, incident, d)
 	switch {
 	case errors.Is(err, evidence.ErrNotFound):
 		writeError(w, http.StatusNotFound, err)
 	case err != nil:
 		writeError(w, http.StatusBadRequest, err)
-	case rec == nil:
-		writeJSON(w, http.StatusOK, map[string]string{"declined": incident.String()})
 	default:
-		writeJSON(w, http.StatusOK, map[string]string{"record": rec.ID.String(), "incident": incident.String()})
+		writeJSON(w, http.StatusOK, result)
 	}
+}
+
+// decideByID applies a decision to the waiting event with an id, or else to that incident alone.
+func (s *api) decideByID(r *http.Request, id treaty.Hash, d judging.Decision) (map[string]string, error) {
+	if _, err := s.Inspector.Evidence.Review(id); errors.Is(err, evidence.ErrNotFound) {
+		e, isEventID, errEvent := s.Inspector.FindReviewEvent(id)
+		if isEventID {
+			return s.decideEvent(r, e, d)
+		}
+		return nil, cmp.Or(errEvent, fmt.Errorf("%w: it is decided, or its event has another finding now: "+
+			"truceline node review list shows the current ids", err))
+	}
+	rec, err := s.decide(r, id, d)
+	return decisionResult(id, rec), err
 }
 
 // decide applies and audits a review decision.
@@ -57,7 +70,7 @@ func (s *api) getCaseFile(w http.ResponseWriter, r *http.Request) {
 		writeError(w, http.StatusBadRequest, err)
 		return
 	}
-	f, err := s.Inspector.Briefing(incident)
+	f, _, err := s.briefing(incident)
 	switch {
 	case errors.Is(err, inspect.ErrNoIncident):
 		writeError(w, http.StatusNotFound, err)

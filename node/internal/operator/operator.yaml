@@ -40,8 +40,11 @@ paths:
   /v1/letters: {get: {summary: Messages that could not be read., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/redrive: {post: {summary: Decode the rejected messages again., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/review: {get: {summary: The pending reviews., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
+  /v1/review/events: {get: {summary: "The pending reviews by event, and the latest decisions.", responses: {"200": {$ref: "#/components/responses/Answer"}}}}
+  /v1/review/stop:
+    post: {summary: End the decisions that cover further findings of their events., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/review/{incident}:
-    post: {summary: "The duty officer's decision, {action, finding, why}.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
+    post: {summary: "The duty officer's decision on an incident, or on an event by its id: {action, finding, why, only_waiting}.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/incidents/{incident}: {get: {summary: An incident's case file., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/coverage:
     get: {summary: "The current sensor coverage; with format=svg as a map.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}

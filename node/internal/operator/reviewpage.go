@@ -89,13 +89,12 @@ func (p *reviewPage) selectLanguage(r *http.Request) {
 func (s *api) showReviews(w http.ResponseWriter, r *http.Request, code int, problem string) {
 	p := &reviewPage{Problem: problem}
 	p.selectLanguage(r)
-	items, err := s.Inspector.Reviews()
-	decided, err2 := s.Inspector.Decisions()
-	if err := errors.Join(err, err2); err != nil {
+	q, err := s.reviewQueue()
+	if err != nil {
 		writeError(w, http.StatusInternalServerError, err)
 		return
 	}
-	s.fillQueue(p, items, decided)
+	s.fillQueue(p, &q)
 	s.writeReview(w, r, code, p)
 }
 
@@ -104,8 +103,9 @@ func (s *api) showCase(w http.ResponseWriter, r *http.Request, code int, p *revi
 	p.selectLanguage(r)
 	incident, err := treaty.ParseHash(r.PathValue("incident"))
 	var b *inspect.Briefing
+	isEventID := false
 	if err == nil {
-		b, err = s.Inspector.Briefing(incident)
+		b, isEventID, err = s.briefing(incident)
 	}
 	switch {
 	case errors.Is(err, inspect.ErrNoIncident):
@@ -116,6 +116,7 @@ func (s *api) showCase(w http.ResponseWriter, r *http.Request, code int, p *revi
 		return
 	}
 	s.fillCase(p, b)
+	s.fillEvent(p, b, isEventID)
 	s.writeReview(w, r, code, p)
 }
 
@@ -169,7 +170,8 @@ func (s *api) postDecisionForm(w http.ResponseWriter, r *http.Request) {
 		return strings.TrimSpace(strings.ReplaceAll(r.PostForm.Get(name), "\r\n", "\n"))
 	}
 	p.Typed.Choice, p.Typed.Officer, p.Typed.Why = field("choice"), field("officer"), field("why")
-	d := judging.Decision{Officer: p.Typed.Officer, Why: p.Typed.Why}
+	p.Typed.OnlyWaiting = field("further") == ""
+	d := judging.Decision{Officer: p.Typed.Officer, Why: p.Typed.Why, OnlyWaiting: p.Typed.OnlyWaiting}
 	action, finding, change := strings.Cut(p.Typed.Choice, ":")
 	d.Action = action
 	if change {
@@ -189,7 +191,10 @@ func (s *api) postDecisionForm(w http.ResponseWriter, r *http.Request) {
 		d.Seen = seen
 		ctx, cancel := context.WithTimeout(r.Context(), signTimeout)
 		defer cancel()
-		_, err := s.decide(r.WithContext(ctx), incident, d)
+		if event, err := treaty.ParseHash(field("event")); err == nil {
+			incident = event
+		}
+		_, err := s.decideByID(r.WithContext(ctx), incident, d)
 		if err == nil {
 			http.Redirect(w, r, "/review/"+p.Query+"#decided", http.StatusSeeOther)
 			return

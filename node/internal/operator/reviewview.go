@@ -23,17 +23,19 @@ type reviewPage struct {
 	Inquiries                   string // the link to the inquiries, if the accord has them
 	Exercise                    bool
 	Problem                     string
-	Waiting                     []waitingRow
+	Continuing                  string
+	Waiting, Settled            []waitingRow
 	Decided                     []decidedRow
 	Case                        *caseView
 	NeedsToken, BadToken        bool
-	Typed                       struct{ Choice, Officer, Why string }
+	Typed                       struct {
+		Choice, Officer, Why string
+		OnlyWaiting          bool
+	}
 }
 
 // Text returns a message in the page's language.
 func (p *reviewPage) Text(key string) string { return p.Words.Text(key) }
-
-type waitingRow struct{ ID, Head, About, State, Said string }
 
 type decidedRow struct{ ID, Query, What, Time, Officer, Why, Again string }
 
@@ -44,6 +46,9 @@ type caseView struct {
 	Facts                                 []struct{ Name, Value string }
 	Earlier                               []decidedRow
 	Choices                               []struct{ Value, Text string } // empty unless a review is pending
+	// Event is set if the form decides a whole event. PartOf is set if it decides one of an event's findings.
+	Event  *eventView
+	PartOf *struct{ ID, Text string }
 }
 
 // detectionView describes a cited detection. Only this nation's detections have media.
@@ -59,28 +64,6 @@ type mediaView struct {
 
 // A case's page lists at most maxDetections detections, and embeds the media of at most maxRecordings.
 const maxDetections, maxRecordings = 60, 6
-
-// fillQueue adds the pending reviews and the latest decisions to p.
-func (s *api) fillQueue(p *reviewPage, items []inspect.ReviewItem, decided []*evidence.Decision) {
-	for i := range items {
-		it := &items[i]
-		a := &it.Assessment
-		p.Waiting = append(p.Waiting, waitingRow{
-			ID: it.Incident.String(), Head: s.formatClaim(p.Words, evidence.ClaimOf(a)),
-			State: it.Words(p.Words),
-			About: strings.Join([]string{
-				p.Text("class." + a.Class.String()), formatTime(p.Words, a.Time),
-				formatPlace(p.Words, a.Position),
-			}, " \u00b7 "),
-			Said: p.Words.Text("review.said", words.Args{"a": len(it.Nations), "of": s.Net.N}),
-		})
-	}
-	p.Decided = s.decisionRows(p, decided[:min(len(decided), 20)])
-	p.Head = p.Text("review.nothing")
-	if len(items) > 0 {
-		p.Head = p.Words.Text("review.waiting", words.Args{"n": len(items)})
-	}
-}
 
 // fillCase adds one case to p.
 func (s *api) fillCase(p *reviewPage, b *inspect.Briefing) {
@@ -99,14 +82,16 @@ func (s *api) fillCase(p *reviewPage, b *inspect.Briefing) {
 				"finding": s.formatClaim(t, evidence.Claim{Finding: x.Finding, Party: x.Party, Clause: x.Clause}),
 			}))
 	}
-	p.Head = t.Text("class." + b.Proposed.Class.String())
+	p.Head = shownClass(t, &treaty.Assessment{Finding: treaty.Inconclusive, Class: b.Proposed.Class})
 	if b.Own != nil {
 		p.Head, c.Means = s.formatClaim(t, b.Means.Claim), b.Means.Words(t)
 		c.addFacts(t, b.Own)
 		if !b.Signed {
 			c.Seen = judging.SeenOf(b.Own).String()
-			c.addChoices(t, b.Own.Finding, p.Head)
-			c.Earlier = s.decisionRows(p, b.Decisions)
+			c.addChoices(t, t.Text("review.approve", words.Args{"finding": p.Head}), b.Own.Finding)
+			for _, d := range b.Decisions {
+				c.Earlier = append(c.Earlier, s.decisionRow(p, inspect.DecidedEvent{Decision: d}))
+			}
 		}
 	}
 	s.addDetections(t, c, b)
@@ -151,9 +136,11 @@ func (s *api) mediaLinks(incident treaty.Hash, d *casefile.CitedDetection) (out 
 	return out
 }
 
-func (c *caseView) addChoices(t *words.Words, found treaty.Finding, claim string) {
+// addChoices sets the form's choices. found is the finding that needs no change, or zero.
+func (c *caseView) addChoices(t *words.Words, approve string, found treaty.Finding) {
+	c.Choices = nil
 	add := func(value, text string) { c.Choices = append(c.Choices, struct{ Value, Text string }{value, text}) }
-	add("approve", t.Text("review.approve", words.Args{"finding": claim}))
+	add("approve", approve)
 	for _, f := range []treaty.Finding{treaty.Inconclusive, treaty.NoBreach} {
 		if f != found {
 			add("change:"+f.String(), t.Text("review.change", words.Args{"finding": t.Text("outcome." + f.String())}))
@@ -164,11 +151,17 @@ func (c *caseView) addChoices(t *words.Words, found treaty.Finding, claim string
 
 func (c *caseView) addFacts(t *words.Words, a *treaty.Assessment) {
 	add := func(name, value string) { c.Facts = append(c.Facts, struct{ Name, Value string }{t.Text(name), value}) }
-	add("detail.class", t.Text("class."+a.Class.String()))
+	class := shownClass(t, a)
+	if casefile.ShownClass(a) != a.Class {
+		class = t.Text("review.blast", words.Args{"class": t.Text("class." + a.Class.String())})
+	}
+	add("detail.class", class)
 	add("detail.when", formatTime(t, a.Time))
 	add("detail.where", formatPlace(t, a.Position))
-	add("detail.likelihood", fmt.Sprintf("%s (%d %%)", t.Text("likelihood."+treaty.Likelihood(a.Likelihood)),
-		a.Likelihood/10_000))
+	if a.Finding != treaty.Inconclusive { // the number then belongs to no finding
+		add("detail.likelihood", fmt.Sprintf("%s (%d %%)", t.Text("likelihood."+treaty.Likelihood(a.Likelihood)),
+			a.Likelihood/10_000))
+	}
 	add("detail.confidence", t.Text("confidence."+a.Confidence.String()))
 	by := make([]string, len(a.Contributors))
 	for i, k := range a.Contributors {
@@ -180,28 +173,24 @@ func (c *caseView) addFacts(t *words.Words, a *treaty.Assessment) {
 	}
 }
 
-func (s *api) decisionRows(p *reviewPage, ds []*evidence.Decision) (out []decidedRow) {
-	for _, d := range ds {
-		row := decidedRow{
-			ID: d.Incident.String(), Query: p.Query, Time: formatTime(p.Words, d.At), Officer: d.Officer,
-			Why: d.Why,
-		}
-		found := s.formatClaim(p.Words, d.Found)
-		switch {
-		case d.Signed == nil:
-			row.What = p.Words.Text("review.decided.declined", words.Args{"found": found})
-		case *d.Signed == d.Found:
-			row.What = p.Words.Text("review.decided.approved", words.Args{"finding": found})
-		default:
-			row.What = p.Words.Text("review.decided.changed",
-				words.Args{"finding": s.formatClaim(p.Words, *d.Signed), "found": found})
-		}
-		if !d.Again.IsZero() {
-			row.Again = p.Text("review.decided.again")
-		}
-		out = append(out, row)
+func (s *api) decisionRow(p *reviewPage, d inspect.DecidedEvent) decidedRow {
+	row := decidedRow{
+		ID: d.Incident.String(), Query: p.Query, Time: formatTime(p.Words, d.At), Officer: d.Officer, Why: d.Why,
 	}
-	return out
+	found := s.formatClaim(p.Words, d.Found)
+	switch {
+	case d.Signed == nil:
+		row.What = p.Words.Text("review.decided.declined", words.Args{"found": found})
+	case *d.Signed == d.Found:
+		row.What = p.Words.Text("review.decided.approved", words.Args{"finding": found})
+	default:
+		row.What = p.Words.Text("review.decided.changed",
+			words.Args{"finding": s.formatClaim(p.Words, *d.Signed), "found": found})
+	}
+	if d.Others > 0 {
+		row.Again = p.Words.Text("review.decided.others", words.Args{"n": d.Others})
+	}
+	return row
 }
 
 // formatClaim describes a finding, with the party and clause of a breach.

@@ -57,6 +57,7 @@ type Config struct {
 	Backups    *backup.Source
 	// Decide applies a review decision. It returns the signed attestation, or nil if the review was declined.
 	Decide func(context.Context, treaty.Hash, judging.Decision) (*treaty.Record, error)
+	Events *judging.EventDesk
 
 	Intake  *sensorio.Intake
 	Invites *invite.Book
@@ -77,6 +78,8 @@ func Handler(cfg Config) http.Handler {
 	m.HandleFunc("GET /healthz", s.getHealth)
 	m.Handle("GET /metrics", promhttp.HandlerFor(s.Metrics, promhttp.HandlerOpts{MaxRequestsInFlight: 4}))
 	m.HandleFunc("GET /v1/review", s.requireTokenIfHidden(list(s.Inspector.Reviews)))
+	m.HandleFunc("GET /v1/review/events", s.requireTokenIfHidden(s.getReviewQueue))
+	m.HandleFunc("POST /v1/review/stop", s.requireToken(s.postReviewStop))
 	m.HandleFunc("POST /v1/review/{incident}", s.signing(s.postReview))
 	m.HandleFunc("GET /v1/incidents/{incident}", s.requireTokenIfHidden(s.getCaseFile))
 	m.HandleFunc("GET /v1/why", s.requireTokenIfHidden(s.getWhy))

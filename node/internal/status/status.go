@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"truceline/consensus/tally"
+	"truceline/internal/events/pending"
 	"truceline/node/alert"
 	"truceline/node/internal/archiver"
 	"truceline/node/internal/exhibitstore"
@@ -49,9 +50,11 @@ type Status struct {
 	// ElsewhereAt is when another node with this nation's keys was last seen.
 	ElsewhereAt time.Time `json:"elsewhere_at,omitzero"`
 	// Reviews lists the pending reviews, the most urgent first, at most maxReviews.
-	Reviews       []Review       `json:"reviews,omitempty"`
-	Breaches      []Breach       `json:"breaches,omitempty"`
-	Consultations []Consultation `json:"consultations,omitempty"`
+	Reviews []Review `json:"reviews,omitempty"`
+	// FollowingReviews holds the incidents whose event has already raised an alarm.
+	FollowingReviews map[treaty.Hash]bool `json:"-"`
+	Breaches         []Breach             `json:"breaches,omitempty"`
+	Consultations    []Consultation       `json:"consultations,omitempty"`
 	// Withdrawing lists the verdicts that some nations, but not yet a quorum, have withdrawn.
 	Withdrawing []tally.Withdrawal `json:"withdrawing,omitempty"`
 	// Inquiries lists the requested and open inquiries.
@@ -127,6 +130,23 @@ type Review struct {
 
 // maxReviews limits Status.Reviews.
 const maxReviews = 200
+
+// Following returns the incidents of each event but the one that has waited longest.
+func Following(reviews []Review, events []pending.Event) map[treaty.Hash]bool {
+	since, following := map[treaty.Hash]treaty.Time{}, map[treaty.Hash]bool{}
+	for _, r := range reviews {
+		since[r.Incident] = r.Since
+	}
+	for _, e := range events {
+		first := slices.MinFunc(e.Members, func(a, b *treaty.Attestation) int {
+			return cmp.Compare(since[a.Incident], since[b.Incident])
+		})
+		for _, m := range e.Members {
+			following[m.Incident] = m != first
+		}
+	}
+	return following
+}
 
 // MostUrgent sorts reviews by deadline, with overdue ones last, and returns as many as a Status lists.
 func MostUrgent(reviews []Review) []Review {

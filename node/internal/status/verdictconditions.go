@@ -15,8 +15,9 @@ func (c *conditions) tasks() {
 	for _, r := range c.s.Reviews {
 		k := alert.Condition{
 			Kind: alert.Review, Class: alert.Task, About: r.Incident.String(), Since: c.wallTime(r.Since),
-			Until: c.wallTime(r.Deadline),
-			Do:    "truceline node review list, then approve, change or decline it",
+			Until:  c.wallTime(r.Deadline),
+			Do:     "truceline node review list, then approve, change or decline it",
+			Silent: c.s.FollowingReviews[r.Incident],
 		}
 		k.What = fmt.Sprintf("incident %s waits for review: %s", r.Incident.Short(), r.Finding)
 		if r.Deadline == 0 {

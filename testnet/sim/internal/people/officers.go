@@ -110,19 +110,24 @@ func (p person) obstruct(k treaty.Nation, v verdict) {
 	}
 }
 
-// review decides the assessments that wait at the reviewing nation.
+// review decides the assessments that wait at the reviewing nation: by event, or one by one if it is hostile.
 func (p person) review() {
 	k := p.Plot.Reviewer
 	for k != "" && p.pause(10*time.Second, 40*time.Second) {
-		var waiting []struct{ Incident treaty.Hash }
+		var waiting []struct{ Incident, Event treaty.Hash }
 		_ = p.Tools.RunAt(p.ctx, k, &waiting, "node", "review", "list")
+		decided := map[treaty.Hash]bool{}
 		for _, item := range waiting {
-			decision := []string{"approve"}
+			decision, id := []string{"approve"}, item.Event
 			if p.Plot.IsHostile(k) {
-				decision = [][]string{{"decline"}, {"change", "--finding", "NO_BREACH"}}[p.IntN(2)]
+				decision, id = [][]string{{"decline"}, {"change", "--finding", "NO_BREACH"}}[p.IntN(2)], item.Incident
 			}
+			if decided[id] {
+				continue
+			}
+			decided[id] = true
 			_, _ = p.sign(k, slices.Concat([]string{"node", "review"}, decision,
-				[]string{item.Incident.String(), "--officer", "Duty officer", "--why", "I have read the case."})...)
+				[]string{id.String(), "--officer", "Duty officer", "--why", "I have read the case."})...)
 		}
 	}
 }

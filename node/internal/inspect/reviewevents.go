@@ -1,0 +1,152 @@
+package inspect
+
+import (
+	"cmp"
+	"slices"
+
+	"truceline/consensus/tally"
+	"truceline/internal/events/pending"
+	"truceline/node/casefile"
+	"truceline/node/evidence"
+	"truceline/treaty"
+)
+
+// ReviewEvent is an event with findings that await the duty officer's decision.
+type ReviewEvent struct {
+	// ID stays valid while rounds join the event, until it gains another finding that accuses or clears.
+	ID treaty.Hash `json:"id"`
+	// Lead is the incident that gives the event its finding.
+	Lead treaty.Hash `json:"lead"`
+	// Settled is true if this nation's vote can change none of the event's verdicts.
+	Settled  bool           `json:"settled"`
+	Findings []FindingCount `json:"findings"` // the lead's first
+	Items    []ReviewItem   `json:"items"`    // in the order of their acts
+
+	ids []treaty.Hash
+}
+
+// FindingCount counts an event's acts with the same class and claim. A reopened case counts once.
+type FindingCount struct {
+	evidence.Claim
+	Class treaty.EventClass `json:"class"`
+	Acts  int               `json:"acts"`
+}
+
+// Item returns the pending review of an incident in the event.
+func (e *ReviewEvent) Item(incident treaty.Hash) *ReviewItem {
+	return &e.Items[slices.IndexFunc(e.Items, func(it ReviewItem) bool { return it.Incident == incident })]
+}
+
+// ClassOf returns the class under which to show one of the event's items. Beside a breach, a landing keeps its class.
+func (e *ReviewEvent) ClassOf(it *ReviewItem) treaty.EventClass {
+	if it.Assessment.Class == treaty.ClassImpact && len(e.Findings) > 0 && e.Findings[0].Finding == treaty.Breach {
+		return treaty.ClassImpact
+	}
+	return casefile.ShownClass(&it.Assessment)
+}
+
+// MostUrgent returns the item that needs this nation's vote soonest.
+func (e *ReviewEvent) MostUrgent() *ReviewItem { return new(slices.MinFunc(e.Items, byUrgency)) }
+
+// Attestations returns the event's pending attestations: the lead, and then the others by urgency.
+func (e *ReviewEvent) Attestations() []*treaty.Attestation {
+	all := []*treaty.Attestation{e.Item(e.Lead).attestation()}
+	for _, it := range slices.SortedStableFunc(slices.Values(e.Items), byUrgency) {
+		if it.Incident != e.Lead {
+			all = append(all, it.attestation())
+		}
+	}
+	return all
+}
+
+// ReviewEvents returns the pending reviews as events, the most urgent first.
+func (in *Inspector) ReviewEvents() ([]ReviewEvent, error) {
+	var all []*treaty.Attestation
+	items := map[treaty.Hash]ReviewItem{}
+	for p, err := range in.Evidence.Reviews() {
+		if err != nil {
+			return nil, err
+		}
+		all, items[p.Attestation.Incident] = append(all, &p.Attestation), newReviewItem(p)
+	}
+	in.Tally(func(s *tally.State) {
+		for id, it := range items {
+			in.addVotes(&it, s)
+			items[id] = it
+		}
+	})
+	list, urgent := []ReviewEvent{}, map[treaty.Hash]*ReviewItem{}
+	for _, joined := range pending.Join(in.Net.Accord, all) {
+		e := ReviewEvent{Lead: joined.Lead.Incident, ids: joined.IDs()}
+		e.ID = e.ids[0]
+		for _, m := range joined.Members {
+			it := items[m.Incident]
+			it.Event = e.ID
+			e.Items = append(e.Items, it)
+		}
+		urgent[e.ID] = e.MostUrgent()
+		e.Settled = urgent[e.ID].Settled
+		e.countFindings()
+		list = append(list, e)
+	}
+	slices.SortStableFunc(list, func(a, b ReviewEvent) int { return byUrgency(*urgent[a.ID], *urgent[b.ID]) })
+	return list, nil
+}
+
+// FindReviewEvent returns the waiting event with an id, or with the incident of that id. It returns nil if none waits.
+func (in *Inspector) FindReviewEvent(id treaty.Hash) (e *ReviewEvent, isEventID bool, err error) {
+	list, err := in.ReviewEvents()
+	for i := range list {
+		isEventID = slices.Contains(list[i].ids, id)
+		if isEventID || slices.ContainsFunc(list[i].Items, func(it ReviewItem) bool { return it.Incident == id }) {
+			return &list[i], isEventID, nil
+		}
+	}
+	return nil, false, err
+}
+
+func (e *ReviewEvent) countFindings() {
+	type act struct {
+		FindingCount
+		firstIncident treaty.Hash
+	}
+	counted, at := map[act]bool{}, map[FindingCount]int{}
+	for _, it := range slices.Concat([]ReviewItem{*e.Item(e.Lead)}, e.Items) {
+		kind := FindingCount{Claim: evidence.ClaimOf(&it.Assessment), Class: e.ClassOf(&it)}
+		if _, known := at[kind]; !known {
+			at[kind], e.Findings = len(e.Findings), append(e.Findings, kind)
+		}
+		if a := (act{kind, cmp.Or(it.firstIncident, it.Incident)}); !counted[a] {
+			counted[a] = true
+			e.Findings[at[kind]].Acts++
+		}
+	}
+}
+
+// DecidedEvent is a decision, with the number of other incidents to which it was applied.
+type DecidedEvent struct {
+	*evidence.Decision
+	Others int `json:"others"`
+}
+
+// maxDecidedEvents limits the result of DecidedEvents.
+const maxDecidedEvents = 20
+
+// DecidedEvents returns the latest decisions that officers made themselves, newest first.
+func (in *Inspector) DecidedEvents() ([]DecidedEvent, error) {
+	all, err := in.allDecisions()
+	list, at := []DecidedEvent{}, map[treaty.Hash]int{}
+	for _, d := range all {
+		origin := cmp.Or(d.Again, d.Incident)
+		i, known := at[origin]
+		if !known {
+			at[origin], list = len(list), append(list, DecidedEvent{Decision: d})
+			continue
+		}
+		list[i].Others++
+		if d.Incident == origin {
+			list[i].Decision = d
+		}
+	}
+	return list[:min(len(list), maxDecidedEvents)], err
+}

@@ -1,0 +1,81 @@
+package operator
+
+import (
+	"cmp"
+	"log/slog"
+	"net/http"
+	"strconv"
+
+	"truceline/node/internal/inspect"
+	"truceline/node/judging"
+	"truceline/treaty"
+)
+
+// ReviewQueue is the duty officer's work, by event.
+type ReviewQueue struct {
+	Waiting []inspect.ReviewEvent  `json:"waiting"` // the most urgent first
+	Decided []inspect.DecidedEvent `json:"decided"` // newest first
+	// Continuing is the number of decisions that still cover further findings of their events.
+	Continuing int `json:"continuing"`
+}
+
+func (s *api) reviewQueue() (q ReviewQueue, err error) {
+	if q.Waiting, err = s.Inspector.ReviewEvents(); err != nil {
+		return q, err
+	}
+	q.Continuing = s.Events.Continuing()
+	q.Decided, err = s.Inspector.DecidedEvents()
+	return q, err
+}
+
+func (s *api) getReviewQueue(w http.ResponseWriter, _ *http.Request) {
+	q, err := s.reviewQueue()
+	writeResult(w, q, err)
+}
+
+func (s *api) postReviewStop(w http.ResponseWriter, r *http.Request) {
+	n := s.Events.Stop()
+	s.audit(r, "decisions on events no longer cover further findings", slog.Int("stopped", n))
+	writeJSON(w, http.StatusOK, map[string]int{"stopped": n})
+}
+
+// decideEvent applies and audits a decision on an event. Its result has the keys of a decision on the lead incident.
+func (s *api) decideEvent(r *http.Request, e *inspect.ReviewEvent, d judging.Decision) (map[string]string, error) {
+	d.Officer = cmp.Or(d.Officer, callerName(r))
+	records, err := s.Events.Decide(r.Context(), e.Attestations(), d)
+	if err == nil || len(records) > 0 {
+		s.audit(r, "an event's reviews are decided", slog.String("incident", e.Lead.String()),
+			slog.Int("findings", len(e.Items)), slog.String("action", d.Action), slog.String("officer", d.Officer),
+			slog.String("why", d.Why), slog.Bool("only_waiting", d.OnlyWaiting))
+	}
+	var lead *treaty.Record
+	if len(records) > 0 {
+		lead = records[0]
+	}
+	result := decisionResult(e.Lead, lead)
+	result["event"], result["findings"] = e.ID.String(), strconv.Itoa(len(e.Items))
+	return result, err
+}
+
+// decisionResult describes a decision on an incident. r is nil if the officer declined.
+func decisionResult(incident treaty.Hash, r *treaty.Record) map[string]string {
+	if r == nil {
+		return map[string]string{"declined": incident.String()}
+	}
+	return map[string]string{"record": r.ID.String(), "incident": incident.String()}
+}
+
+// briefing returns the briefing for an incident, or for the lead of a waiting event.
+func (s *api) briefing(id treaty.Hash) (b *inspect.Briefing, isEventID bool, err error) {
+	e, isEventID, err := s.Inspector.FindReviewEvent(id)
+	if err != nil {
+		return nil, false, err
+	}
+	if isEventID {
+		id = e.Lead
+	}
+	if b, err = s.Inspector.Briefing(id); err == nil {
+		b.Event = e
+	}
+	return b, isEventID, err
+}

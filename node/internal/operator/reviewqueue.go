@@ -1,0 +1,113 @@
+package operator
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"truceline/internal/words"
+	"truceline/node/casefile"
+	"truceline/node/evidence"
+	"truceline/node/internal/inspect"
+	"truceline/treaty"
+)
+
+// waitingRow is an event in the queue, or a finding of an event.
+type waitingRow struct {
+	ID, Query, Head, About, State, Said string
+	Findings                            []string
+}
+
+// eventView describes the event that a form decides. Members is empty if it has only one finding.
+type eventView struct {
+	ID, About string
+	Findings  []string
+	Members   []waitingRow
+}
+
+// fillQueue adds the waiting events and the latest decisions to p.
+func (s *api) fillQueue(p *reviewPage, q *ReviewQueue) {
+	t, findings := p.Words, 0
+	for i := range q.Waiting {
+		e := &q.Waiting[i]
+		lead, urgent := &e.Item(e.Lead).Assessment, e.MostUrgent()
+		row := waitingRow{
+			ID: e.ID.String(), Query: p.Query, Head: s.formatClaim(t, evidence.ClaimOf(lead)), About: aboutEvent(t, e),
+			State: urgent.Words(t), Said: t.Text("review.said", words.Args{"a": len(urgent.Nations), "of": s.Net.N}),
+			Findings: s.findingCounts(t, e),
+		}
+		if len(e.Items) == 1 {
+			row.ID, row.About, row.Findings = e.Lead.String(), shownClass(t, lead)+" \u00b7 "+row.About, nil
+		}
+		if e.Settled {
+			p.Settled = append(p.Settled, row)
+		} else {
+			p.Waiting = append(p.Waiting, row)
+		}
+		findings += len(e.Items)
+	}
+	for _, d := range q.Decided {
+		p.Decided = append(p.Decided, s.decisionRow(p, d))
+	}
+	if q.Continuing > 0 {
+		p.Continuing = t.Text("review.continuing", words.Args{"n": q.Continuing})
+	}
+	switch n := len(q.Waiting); n {
+	case 0:
+		p.Head = t.Text("review.nothing")
+	case findings:
+		p.Head = t.Text("review.waiting", words.Args{"n": n})
+	default:
+		p.Head = t.Text("review.events", words.Args{"n": n})
+	}
+}
+
+// fillEvent makes the case's form decide the whole event, if the address names the event or its only finding.
+func (s *api) fillEvent(p *reviewPage, b *inspect.Briefing, isEventID bool) {
+	t, c, e := p.Words, p.Case, b.Event
+	switch {
+	case e == nil:
+		return
+	case len(e.Items) == 1:
+		c.Event = &eventView{ID: e.ID.String()}
+		return
+	case !isEventID:
+		c.PartOf = &struct{ ID, Text string }{e.ID.String(), t.Text("review.event.part", words.Args{"n": len(e.Items)})}
+		return
+	}
+	c.Event = &eventView{ID: e.ID.String(), About: aboutEvent(t, e), Findings: s.findingCounts(t, e)}
+	c.State = e.MostUrgent().Words(t)
+	for _, it := range e.Items {
+		a := &it.Assessment
+		c.Event.Members = append(c.Event.Members, waitingRow{
+			ID: it.Incident.String(), Head: s.formatClaim(t, evidence.ClaimOf(a)),
+			About: a.Time.Std().UTC().Format(time.TimeOnly) + " " + t.Text("class."+e.ClassOf(&it).String()),
+		})
+	}
+	common := e.Findings[0].Finding
+	if slices.ContainsFunc(e.Findings, func(f inspect.FindingCount) bool { return f.Finding != common }) {
+		common = 0
+	}
+	c.addChoices(t, t.Text("review.approve.event"), common)
+}
+
+// aboutEvent states an event's period, and the place of its lead.
+func aboutEvent(t *words.Words, e *inspect.ReviewEvent) string {
+	period := formatTime(t, e.Items[0].Assessment.Time)
+	if len(e.Items) > 1 {
+		period += " \u2013 " + e.Items[len(e.Items)-1].Assessment.Time.Std().UTC().Format(time.TimeOnly)
+	}
+	return period + " \u00b7 " + formatPlace(t, e.Item(e.Lead).Assessment.Position)
+}
+
+func (s *api) findingCounts(t *words.Words, e *inspect.ReviewEvent) (lines []string) {
+	for _, f := range e.Findings {
+		lines = append(lines, fmt.Sprintf("%s \u00d7 %s: %s", t.Number(int64(f.Acts)),
+			t.Text("class."+f.Class.String()), s.formatClaim(t, f.Claim)))
+	}
+	return lines
+}
+
+func shownClass(t *words.Words, a *treaty.Assessment) string {
+	return t.Text("class." + casefile.ShownClass(a).String())
+}

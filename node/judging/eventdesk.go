@@ -1,0 +1,194 @@
+package judging
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"truceline/internal/events/pending"
+	"truceline/node/evidence"
+	"truceline/treaty"
+)
+
+const (
+	// A decision covers further rounds for at most continueFor, and ends sooner if none is queued for continueIdle.
+	continueFor, continueIdle = time.Hour, 10 * time.Minute
+	// maxRecent bounds the answers that are joined into events after each new one.
+	maxRecent = 1000
+)
+
+// An EventDesk applies one decision of the duty officer to all queued answers of an event, and to those that join the
+// event later. Decisions continue only in memory, so after a restart the officer is asked again. It is safe for
+// concurrent use.
+type EventDesk struct {
+	officer     *officer
+	withdrawals *withdrawals
+
+	mu     sync.Mutex
+	recent []recentAnswer // oldest first
+}
+
+// recentAnswer is a recently queued answer. decided is nil unless a continuing decision has covered it.
+type recentAnswer struct {
+	*treaty.Attestation
+	at      treaty.Time
+	decided *eventDecision
+}
+
+// eventDecision is a decision with the claims that the officer saw. It never changes.
+type eventDecision struct {
+	Decision
+	lead   treaty.Hash
+	made   treaty.Time
+	claims []evidence.Claim
+}
+
+// covers reports whether the decision applies to a further finding. One that accuses or clears needs the officer to
+// have seen the same claim.
+func (d *eventDecision) covers(a *treaty.Assessment) bool {
+	return a.Finding == treaty.Inconclusive || slices.Contains(d.claims, evidence.ClaimOf(a))
+}
+
+// EventDesk returns the desk for decisions on events.
+func (p *Pipeline) EventDesk() *EventDesk { return p.cases.desk }
+
+// Decide carries out a decision on the answers of one event, as they were shown. The first is the lead, which the
+// others' decisions name. It returns the signed records. An answer that fails stays queued, and is named in the error.
+func (e *EventDesk) Decide(ctx context.Context, shown []*treaty.Attestation, d Decision) ([]*treaty.Record, error) {
+	decision := &eventDecision{Decision: d, made: e.officer.cfg.Clock()}
+	var records []*treaty.Record
+	var done []*treaty.Attestation
+	var failed error
+	for _, a := range shown {
+		r, err := e.decideOne(ctx, a, decision)
+		if err != nil {
+			if failed == nil || errors.Is(failed, evidence.ErrNotFound) {
+				failed = err
+			}
+			continue
+		}
+		if done = append(done, a); len(done) == 1 {
+			decision.lead = a.Incident
+		}
+		if claim := evidence.ClaimOf(&a.Assessment); !slices.Contains(decision.claims, claim) {
+			decision.claims = append(decision.claims, claim)
+		}
+		if r != nil {
+			records = append(records, r)
+		}
+	}
+	if len(done) == 0 {
+		return nil, failed
+	}
+	e.officer.decideRest(ctx, decision.lead)
+	if failed != nil && !errors.Is(failed, evidence.ErrNotFound) { // otherwise another officer was quicker
+		return records, fmt.Errorf("%d of the event's %d findings are decided, and the others still wait: %w",
+			len(done), len(shown), failed)
+	}
+	if !d.OnlyWaiting {
+		e.remember(decision, done...)
+		e.continueDecisions(ctx)
+	}
+	return records, nil
+}
+
+func (e *EventDesk) decideOne(ctx context.Context, a *treaty.Attestation, d *eventDecision) (*treaty.Record, error) {
+	one := d.Decision
+	one.Seen = SeenOf(&a.Assessment)
+	if one.Action == "change" && one.Finding == a.Assessment.Finding && one.Finding != treaty.Breach {
+		one.Action = "approve"
+	}
+	if err := errors.Join(ctx.Err(), e.withdrawals.checkDecision(a.Incident, one)); err != nil {
+		return nil, err
+	}
+	return e.officer.decide(ctx, a.Incident, one, d.lead)
+}
+
+// remember adds answers to the recent ones, in place of earlier answers to their incidents.
+func (e *EventDesk) remember(decided *eventDecision, answers ...*treaty.Attestation) {
+	now, replaced := e.officer.cfg.Clock(), map[treaty.Hash]bool{}
+	for _, a := range answers {
+		replaced[a.Incident] = true
+	}
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.recent = slices.DeleteFunc(e.recent, func(r recentAnswer) bool { return replaced[r.Incident] })
+	for _, a := range answers {
+		e.recent = append(e.recent, recentAnswer{a, now, decided})
+	}
+	e.recent = e.recent[max(0, len(e.recent)-maxRecent):]
+}
+
+// current prunes the recent answers, and returns a copy of the rest.
+func (e *EventDesk) current() []recentAnswer {
+	now := e.officer.cfg.Clock()
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.recent = slices.DeleteFunc(e.recent, func(r recentAnswer) bool {
+		return now.Sub(r.at) > continueIdle || r.decided != nil && now.Sub(r.decided.made) > continueFor
+	})
+	return slices.Clone(e.recent)
+}
+
+// continueDecisions applies the continuing decisions to the queued answers that have joined their events.
+func (e *EventDesk) continueDecisions(ctx context.Context) {
+	cfg, recent := e.officer.cfg, e.current()
+	var all []*treaty.Attestation
+	decided := map[treaty.Hash]*eventDecision{}
+	for _, r := range recent {
+		if all = append(all, r.Attestation); r.decided != nil {
+			decided[r.Incident] = r.decided
+		}
+	}
+	if len(decided) == 0 {
+		return
+	}
+	for _, event := range pending.Join(cfg.Net.Accord, all) {
+		var decisions []*eventDecision
+		for _, m := range event.Members {
+			if d := decided[m.Incident]; d != nil && !slices.Contains(decisions, d) {
+				decisions = append(decisions, d)
+			}
+		}
+		slices.SortStableFunc(decisions, func(a, b *eventDecision) int { return int(b.made.Sub(a.made)) })
+		for _, m := range event.Members {
+			i := slices.IndexFunc(decisions, func(d *eventDecision) bool { return d.covers(&m.Assessment) })
+			if i < 0 || decided[m.Incident] != nil {
+				continue
+			}
+			log := cfg.Log.With(slog.String("incident", m.Incident.Short()),
+				slog.String("decided_on", decisions[i].lead.Short()), slog.String("officer", decisions[i].Officer))
+			switch _, err := e.decideOne(ctx, m, decisions[i]); {
+			case err == nil:
+				e.remember(decisions[i], m)
+				log.Info("the duty officer's decision applies to a further finding of the event")
+			case !errors.Is(err, evidence.ErrNotFound):
+				log.Warn("a decision is not carried over", slog.Any("error", err))
+			}
+		}
+	}
+}
+
+// Continuing returns the number of decisions that still cover further findings.
+func (e *EventDesk) Continuing() int {
+	decisions := map[*eventDecision]bool{}
+	for _, r := range e.current() {
+		if r.decided != nil {
+			decisions[r.decided] = true
+		}
+	}
+	return len(decisions)
+}
+
+// Stop ends the continuing decisions, and returns their number.
+func (e *EventDesk) Stop() int {
+	n := e.Continuing()
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.recent = nil
+	return n
+}

@@ -1,0 +1,148 @@
+package node
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"truceline/node/alert"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// reviewDesk is an idle node of four, into whose ledger and review queue a test puts incidents.
+type reviewDesk struct {
+	*Node
+	t       *testing.T
+	fix     *treatytest.Fixture
+	seq     map[treaty.Nation]uint64
+	seals   map[treaty.Nation]treaty.Hash
+	applied uint64
+}
+
+// queue adds an incident that waits for review, and that some other nations have attested alike.
+func (d *reviewDesk) queue(second, km int, class treaty.EventClass, clause treaty.ClauseID, attesters int) {
+	at, others := treatytest.Founded.Add(time.Hour+time.Duration(second)*time.Second), d.fix.Net.Nations()[1:]
+	var records []*treaty.Record
+	sign := func(k treaty.Nation, body treaty.Body) treaty.Hash {
+		d.seq[k]++
+		r, err := d.fix.Signers[k].SignRecord(d.seq[k], at.Add(5*time.Second), body)
+		if err != nil {
+			d.t.Fatal(err)
+		}
+		records = append(records, r)
+		return r.ID
+	}
+	var cites []treaty.Ref
+	for _, k := range others {
+		w := treaty.WindowOf(at, d.fix.Net.Accord.Policy.Window())
+		d.seals[k] = sign(k, &treaty.Seal{Window: w, Prev: d.seals[k], Digest: treaty.HashOf([]byte(k)), Count: 2})
+		cites = append(cites, treaty.Ref{Seal: d.seals[k]})
+	}
+	a := treaty.Assessment{
+		Finding: treaty.Inconclusive, Class: class, Time: at, Likelihood: 990_000, Confidence: treaty.ConfidenceHigh,
+		Position:   treaty.Position{LatE7: 479e6, LonE7: 372e6 + int64(km)*134_000},
+		Covariance: treaty.Covariance{EE: 1e8, NN: 1e8}, Control: treaty.PartyOdds{B: treaty.Certain},
+		Contributors: others, Modalities: []treaty.Modality{treaty.ModalityAcoustic}, Cites: treaty.NewCites(cites),
+		Resilience: 1, Method: "test/1",
+	}
+	if clause != "" {
+		a.Finding, a.Party, a.Clause = treaty.Breach, "B", clause
+	}
+	incident := sign(others[0], &treaty.Incident{Time: at, Position: a.Position, Class: a.Class, Cites: a.Cites})
+	for _, k := range others[:attesters] {
+		sign(k, &treaty.Attestation{Incident: incident, Assessment: a})
+	}
+	d.applied++
+	d.member.Ledger().Apply(d.applied, 1, records)
+	if err := d.member.Evidence().PutReview(&treaty.Attestation{Incident: incident, Assessment: a}, at); err != nil {
+		d.t.Fatal(err)
+	}
+}
+
+// page sends a form, or gets the page if form is nil.
+func (d *reviewDesk) page(path string, form url.Values) (code int, body string) {
+	if form == nil {
+		return get(d.operator, path)
+	}
+	r := httptest.NewRequest(http.MethodPost, "http://127.0.0.1"+path, strings.NewReader(form.Encode()))
+	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	r.Header.Set("Sec-Fetch-Site", "same-origin")
+	w := httptest.NewRecorder()
+	d.operator.ServeHTTP(w, r)
+	return w.Code, w.Body.String()
+}
+
+func inOrder(t *testing.T, text string, parts ...string) {
+	t.Helper()
+	rest := text
+	for _, part := range parts {
+		found := false
+		if _, rest, found = strings.Cut(rest, part); !found {
+			t.Fatalf("%q is missing or out of order in:\n%s", part, text)
+		}
+	}
+}
+
+// Would catch a form or an alert for every round, decided cases before open ones, a blast that is called fire, and a
+// decision that covers an accusation which arrived after the page was shown.
+func TestReviewByEvent(t *testing.T) {
+	fix, cfg := treatytest.New(4), isolatedConfig(t, vfs.NewMem())
+	cfg.Net, cfg.Review = fix.Net, true
+	d := &reviewDesk{
+		Node: openNode(t, cfg), t: t, fix: fix, seq: map[treaty.Nation]uint64{}, seals: map[treaty.Nation]treaty.Hash{},
+	}
+	d.queue(0, 20, treaty.ClassArtillery, "", 3) // a quorum has agreed on INCONCLUSIVE
+	for i := range 3 {
+		d.queue(10+10*i, 0, treaty.ClassMortar, "1.2", 3-i)
+	}
+	_, queue := d.page("/review/", nil)
+	inOrder(t, queue, "2 events wait", "vote is needed", "3 × mortar: Breach by Southern side, clause 1.2", "Deadline",
+		"Already decided", "explosion", "The nations have decided: Inconclusive")
+	if strings.Contains(queue, "artillery") || strings.Contains(queue, "can still change") {
+		t.Error(queue)
+	}
+	s, alerts := d.Status(), 0
+	for _, c := range Conditions(&s, time.Now()) {
+		if c.Kind == alert.Review && !c.Silent {
+			alerts++
+		}
+	}
+	if alerts != 2 {
+		t.Errorf("%d alerts for 2 events", alerts)
+	}
+
+	barrage := func() string {
+		items, err := d.Reviews()
+		if err != nil || items[0].Settled || !items[len(items)-1].Settled {
+			t.Fatalf("%+v, %v", items, err)
+		}
+		return items[0].Event.String()
+	}
+	decline := func(event string) (int, string) {
+		return d.page("/review/"+event, url.Values{
+			"choice": {"decline"}, "officer": {"Maj. Nowak"}, "why": {"a range"}, "event": {event}, "seen": {event},
+		})
+	}
+	shown := barrage()
+	_, page := d.page("/review/"+shown, nil)
+	inOrder(t, page, "One decision covers this event", `name="event" value="`+shown, "sign every finding", "further")
+	d.queue(40, 0, treaty.ClassMortar, "1.2", 0)
+	if barrage() != shown {
+		t.Error("a further round has changed the event's id")
+	}
+	d.queue(50, 0, treaty.ClassMortar, "1", 0)
+	if code, page := decline(shown); code == http.StatusSeeOther || !strings.Contains(page, "has changed") {
+		t.Errorf("a decision on an outdated event: %d %s", code, page)
+	}
+	if code, page := decline(barrage()); code != http.StatusSeeOther {
+		t.Errorf("%d %s", code, page)
+	}
+	_, queue = d.page("/review/", nil)
+	inOrder(t, queue, "1 finding waits", "Declined, nothing signed: Breach", "this decision covers: 4.")
+}
