@@ -41,7 +41,7 @@ func Command() *ucli.Command {
 			{
 				Name: "export", Usage: "save a consultation with its breaches and all proofs",
 				ArgsUsage: "ID", Action: consultationExport,
-				Flags: []ucli.Flag{from, term.Text("out", "", "the new `FOLDER`"), term.Text("lang", "en", "`LANGUAGE` of its page, "+casefolder.PageName), term.Text("policy", "", "verify against this policy or founding document (`FILE`) instead of trusting the node"), term.JSONFlag()},
+				Flags: []ucli.Flag{from, term.Text("out", "", "the new `FOLDER`"), term.Text("lang", "en", "`LANGUAGE` of its page, "+casefolder.BriefingName), term.Text("policy", "", "verify against this policy or founding document (`FILE`) instead of trusting the node"), term.JSONFlag()},
 			},
 			verify.Consultation(),
 			{

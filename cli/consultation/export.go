@@ -16,7 +16,6 @@ import (
 
 	"truceline/cli/client"
 	"truceline/cli/internal/casefolder"
-	"truceline/cli/internal/casepage"
 	"truceline/cli/internal/verify"
 	"truceline/cli/offline"
 	"truceline/cli/term"
@@ -59,19 +58,21 @@ func consultationExport(c *ucli.Context) error {
 		return fmt.Errorf("the node's answer does not verify; nothing was written; ask another node: %w", err)
 	}
 	done := casefolder.NewResult(proven)
-	page, err := casefolder.Page(proven).HTML(casepage.Current, in.Code)
+	pages, err := casefolder.Render(proven, in.Code)
 	if err != nil {
 		return err
 	}
-	if err := casefolder.Write(c, dir, d, page); err != nil {
+	if err := casefolder.Write(c, dir, d, pages); err != nil {
 		return err
 	}
 	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{"folder": dir, "verified": done})
+		return term.PrintJSON(c, map[string]any{
+			"folder": dir, "page": filepath.Join(dir, casefolder.BriefingName), "verified": done,
+		})
 	}
 	term.Printf(c, "%s\n", dir)
 	verify.ShowConsultation(c, done)
-	term.Note(c, "To read it: %s\n", filepath.Join(dir, casefolder.PageName))
+	term.Note(c, "To read it: %s\n", filepath.Join(dir, casefolder.BriefingName))
 	term.Note(c, "To check it again, anywhere: truceline consultation verify %s\n", dir)
 	return nil
 }
@@ -85,6 +86,8 @@ type collector struct {
 	note   []byte
 	net    *treaty.Network
 	views  map[treaty.Hash]view.Verdict // of the breaches fetched so far
+
+	inquiries map[treaty.Hash]bool // behind the verdicts fetched so far
 }
 
 // collect fetches a consultation and the one that it continues. Without a policy it takes the node's.
@@ -96,7 +99,7 @@ func collect(
 			return nil, err
 		}
 	}
-	k := &collector{c: c, cl: cl, views: map[treaty.Hash]view.Verdict{}}
+	k := &collector{c: c, cl: cl, views: map[treaty.Hash]view.Verdict{}, inquiries: map[treaty.Hash]bool{}}
 	accord, err := k.readAccord()
 	if err != nil {
 		return nil, err
@@ -164,7 +167,7 @@ func collect(
 		}
 	}
 	for _, id := range slices.SortedFunc(maps.Keys(records), treaty.CompareHash) {
-		p, err := k.record(id)
+		p, err := k.record("consultations", id)
 		if err != nil {
 			return nil, err
 		}
@@ -176,6 +179,12 @@ func collect(
 	bar.Close()
 	if counts != nil {
 		d.Period, err = k.period(v, d, counts.Until.Index)
+	}
+	if err == nil {
+		d.Inquiries, d.Determinations, err = k.decidedInquiries()
+	}
+	if err == nil {
+		d.Other, err = k.otherConsultation(v.Party)
 	}
 	if err == nil && v.Continues != "" && !k.net.Accord.Follows.IsZero() {
 		d.Before, err = collectPredecessor(c, cl, v, k.net.Accord)
@@ -260,8 +269,8 @@ func (k *collector) entry(index uint64) (p offline.Proven, err error) {
 }
 
 // record fetches an entry that is known by its id alone: the node's own proof says where it lies.
-func (k *collector) record(id treaty.Hash) (p offline.Proven, err error) {
-	proof, err := k.cl.Get(k.c.Context, "/v1/consultations/"+id.String()+"/proof", treaty.MaxProof)
+func (k *collector) record(collection string, id treaty.Hash) (p offline.Proven, err error) {
+	proof, err := k.cl.GetWithRetry(k.c.Context, "/v1/"+collection+"/"+id.String()+"/proof", treaty.MaxProof)
 	if err != nil {
 		return p, err
 	}

@@ -7,6 +7,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/casefolder"
+	"truceline/cli/internal/verify"
 	"truceline/cli/term"
 	"truceline/treaty"
 )
@@ -42,9 +43,15 @@ func consultationNamed(c *ucli.Context, net *treaty.Network) (treaty.Hash, error
 	tell(c, "The question: does the guarantee apply against %s?%s\n",
 		term.Printable(casefolder.PartyName(done.Consulted)),
 		term.ExerciseMark(done.Exercise))
+	for _, line := range done.Net.Accord.GuaranteeLines() {
+		tell(c, "  > %s\n", term.Printable(line))
+	}
 	tell(c, "The consultation is %s, in round %d.\n", done.State, done.Last.Round)
 	if status := casefolder.BreachStatus(done.Consulted); status != "" {
 		tell(c, "The breaches behind it: %s.\n", status)
+	}
+	for _, row := range verify.ContextRows(done) {
+		tell(c, "%s: %s\n", row[0], row[1])
 	}
 	for _, gap := range done.NotChecked {
 		tell(c, "NOT CHECKED: %s\n", gap)

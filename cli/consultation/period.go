@@ -41,6 +41,7 @@ func (k *collector) period(v *view.Consultation, d *offline.Dossier, until uint6
 	}
 	replies, fetched := slices.Clone(v.Replies), map[treaty.Hash]bool{}
 	for _, shown := range slices.Backward(verdicts) {
+		k.noteInquiry(shown.Verdict)
 		if shown.Index < until {
 			entry, err := k.verdictEntry(&shown)
 			if err != nil {

@@ -20,6 +20,8 @@ type Breach struct {
 	Harm         *treaty.HarmCount `json:"harm,omitempty"`
 	// Overturned is true if an inquiry has cleared the party. The breach then also counts as withdrawn.
 	Overturned bool `json:"overturned,omitempty"`
+	// Group is the same for the breaches of one trigger, and ascends in Consulted.Breaches.
+	Group int `json:"-"`
 }
 
 func (b *Breach) setFate(fate standing.Entry) {
@@ -42,7 +44,7 @@ func (c *checked) breaches(d *Dossier, before *Consulted) ([]Breach, error) {
 		return nil
 	}
 	var announced []treaty.Hash // the withdrawals that the governments were told of, in the ledger's order
-	for _, t := range d.Told {
+	for group, t := range d.Told {
 		told, err := c.net.ParseConsultation(t.Entry)
 		if err != nil {
 			return nil, err
@@ -62,7 +64,7 @@ func (c *checked) breaches(d *Dossier, before *Consulted) ([]Breach, error) {
 		// A folder yields the verdicts in the order of their hashes, and the page must not depend on that.
 		slices.SortFunc(grounds, standing.CompareGrounds)
 		for _, e := range grounds {
-			out = append(out, Breach{ID: e.ID, Verdict: e.Verdict})
+			out = append(out, Breach{ID: e.ID, Verdict: e.Verdict, Group: group})
 		}
 	}
 	for _, p := range d.Related {
@@ -76,7 +78,7 @@ func (c *checked) breaches(d *Dossier, before *Consulted) ([]Breach, error) {
 	for _, id := range announced { // a consultation that nations asked for has no other breaches
 		v := verdicts.Verdict(id)
 		if v != nil && !slices.ContainsFunc(out, func(b Breach) bool { return b.ID == id || b.ID == v.Amends }) {
-			out = append(out, Breach{ID: id, Verdict: v})
+			out = append(out, Breach{ID: id, Verdict: v, Group: len(d.Told) + len(out)})
 		}
 	}
 	for ; before != nil; before = before.Before {

@@ -39,6 +39,10 @@ type Dossier struct {
 	Complete *Completeness
 	// Period proves both parties' verdicts. It is nil in folders from before version 1.1, and ignored without Complete.
 	Period *PeriodProof
+	// Inquiries are the entries that ended the inquiries behind the verdicts, and Determinations the records that they
+	// name. Other is the last entry of a consultation about the other party, or nil. Folders before version 1.2 have none.
+	Inquiries, Determinations []Proven
+	Other                     *Proven
 	// Before is the consultation under the previous accord that this one continues, or nil. Its Policy is not read: the
 	// accord names its predecessor's digest.
 	Before *Dossier
@@ -75,6 +79,11 @@ type Consulted struct {
 	Breaches  []Breach    `json:"breaches"` // that met the triggers or were withdrawn meanwhile, each once
 	// Before is the consultation under the previous accord that this one continues.
 	Before *Consulted `json:"before,omitempty"`
+	// Inquiries are those behind the dossier's verdicts. Other is nil if it shows no consultation about the other party.
+	Inquiries []Decided          `json:"inquiries,omitempty"`
+	Other     *OtherConsultation `json:"other_consultation,omitempty"`
+	// Grounds are those of the last trigger that was met, or nil.
+	Grounds *treaty.Grounds `json:"-"`
 	// Period is nil unless the dossier proves it.
 	Period *Period `json:"-"`
 	// Net and Last are the accord and the last entry, parsed.
@@ -228,6 +237,12 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 			return nil, fmt.Errorf("both parties' verdicts of the period: %w", err)
 		}
 	}
+	if out.Inquiries, err = under.decided(d); err != nil {
+		return nil, err
+	}
+	if out.Other, err = under.other(d, out.Party); err != nil {
+		return nil, err
+	}
 	return out, nil
 }
 
@@ -328,7 +343,7 @@ func (out *Consulted) checkGrounds(c *treaty.Consultation, at uint64, verdicts [
 		return fmt.Errorf("%w: trigger %s was met by %d verdicts, but the %d in the folder differ: "+
 			"some were removed, added or replaced", treaty.ErrMalformed, g.Trigger, g.Count, len(ids))
 	}
-	out.Triggers, out.Verdicts = out.Triggers+1, out.Verdicts+len(ids)
+	out.Triggers, out.Verdicts, out.Grounds = out.Triggers+1, out.Verdicts+len(ids), g
 	return nil
 }
 

@@ -1,7 +1,8 @@
 // Package casefolder writes, reads and verifies an exported consultation. Each entry has a proof of the same name, so
 // that any C2SP tool can check the pair against the policy. The layout:
 //
-//	case.html                 all of it as a page to read
+//	briefing.html             all of it as a page to read
+//	case.html                 the page that versions 1.0.0 and 1.1.0 verify (pages.go)
 //	policy.txt  accord.yaml  checkpoint.txt
 //	0001-trigger.entry        the consultation's entries, in the ledger's order
 //	0001-trigger/ID.verdict   the breaches that met that trigger
@@ -12,6 +13,9 @@
 //	                          between.bundle and after.bundle, both in the form of C2SP entry bundles
 //	period/                   all verdicts since the period began (offline.PeriodProof): since.entry, verdicts.bundle,
 //	                          harm/ID.record and replies/ID.record
+//	events/                   the same, instead of period/, if case.html omits these verdicts
+//	inquiries/                the entries that ended inquiries (ID.entry), and their determinations (ID.record)
+//	other/last.entry          the last entry of a consultation about the other party
 //	before/                   the consultation under the previous accord that this one continues, without a page
 package casefolder
 
@@ -35,6 +39,7 @@ import (
 // Names of the files and subfolders.
 const (
 	PageName       = "case.html"
+	BriefingName   = "briefing.html"
 	policyName     = "policy.txt"
 	accordName     = "accord.yaml"
 	checkpointName = "checkpoint.txt"
@@ -43,10 +48,16 @@ const (
 	harmDir        = "harm"
 	completeDir    = "complete"
 	periodDir      = "period"
+	eventsDir      = "events"
+	inquiriesDir   = "inquiries"
+	otherName      = "other/last"
 	repliesDir     = "replies"
 	beforeDir      = "before"
 	proofEnding    = ".tlog-proof"
 )
+
+const readMe = "Read " + BriefingName + ". It also says how to answer.\n" +
+	PageName + " is the page for signing machines with version 1.0 or 1.1, and may show less.\n"
 
 // MaxBundle bounds a bundle: about ten hours of the ledger of 35 nations.
 const MaxBundle = 256 << 20
@@ -87,10 +98,10 @@ func (w *folderWriter) bundle(dir, name string, entries [][]byte) {
 	w.file(filepath.Join(dir, name), b)
 }
 
-// Write saves a dossier in dir; page may be nil. The policy is written last, so an unfinished folder has none.
-func Write(c *ucli.Context, dir string, d *offline.Dossier, page []byte) error {
+// Write saves a dossier and its pages in dir. The policy is written last, so an unfinished folder has none.
+func Write(c *ucli.Context, dir string, d *offline.Dossier, pages Pages) error {
 	if d.Before != nil {
-		if err := Write(c, filepath.Join(dir, beforeDir), d.Before, nil); err != nil {
+		if err := Write(c, filepath.Join(dir, beforeDir), d.Before, Pages{periodDir: periodDir}); err != nil {
 			return err
 		}
 	}
@@ -115,18 +126,27 @@ func Write(c *ucli.Context, dir string, d *offline.Dossier, page []byte) error {
 		w.bundle(completeDir, "between.bundle", p.Between)
 		w.bundle(completeDir, "after.bundle", p.After)
 	}
-	if p := d.Period; p != nil {
+	if p, sub := d.Period, pages.periodDir; p != nil {
 		// The other files can be absent or empty, and some mail programs drop empty files and folders.
-		w.file(filepath.Join(periodDir, "README.txt"), []byte("Both parties' verdicts. "+PageName+" shows them.\n"))
+		w.file(filepath.Join(sub, "README.txt"), []byte("Both parties' verdicts. "+BriefingName+" shows them.\n"))
 		if p.Since != nil {
-			w.pair(filepath.Join(periodDir, "since"), ".entry", *p.Since)
+			w.pair(filepath.Join(sub, "since"), ".entry", *p.Since)
 		}
-		w.bundle(periodDir, "verdicts.bundle", p.Verdicts)
-		w.pairs(filepath.Join(periodDir, harmDir), ".record", p.Harm)
-		w.pairs(filepath.Join(periodDir, repliesDir), ".record", p.Replies)
+		w.bundle(sub, "verdicts.bundle", p.Verdicts)
+		w.pairs(filepath.Join(sub, harmDir), ".record", p.Harm)
+		w.pairs(filepath.Join(sub, repliesDir), ".record", p.Replies)
 	}
-	if page != nil {
-		w.file(PageName, page)
+	w.pairs(inquiriesDir, ".entry", d.Inquiries)
+	w.pairs(inquiriesDir, ".record", d.Determinations)
+	if d.Other != nil {
+		w.pair(otherName, ".entry", *d.Other)
+	}
+	if pages.briefing != nil {
+		w.file(BriefingName, pages.briefing)
+		w.file("README.txt", []byte(readMe))
+	}
+	if pages.page != nil {
+		w.file(PageName, pages.page)
 	}
 	w.file(checkpointName, d.Checkpoint)
 	w.file(accordName, d.Accord)
@@ -237,10 +257,17 @@ func Read(dir string) (*offline.Dossier, error) {
 			Between: r.bundle(completeDir, "between.bundle"), After: r.bundle(completeDir, "after.bundle"),
 		}
 	}
-	if r.has(periodDir) {
-		d.Period = &offline.PeriodProof{Since: r.since(periodDir), Verdicts: r.bundle(periodDir, "verdicts.bundle")}
-		_, d.Period.Harm = r.pairs(filepath.Join(periodDir, harmDir), ".record")
-		_, d.Period.Replies = r.pairs(filepath.Join(periodDir, repliesDir), ".record")
+	for _, sub := range []string{periodDir, eventsDir} {
+		if r.has(sub) {
+			d.Period = &offline.PeriodProof{Since: r.since(sub), Verdicts: r.bundle(sub, "verdicts.bundle")}
+			_, d.Period.Harm = r.pairs(filepath.Join(sub, harmDir), ".record")
+			_, d.Period.Replies = r.pairs(filepath.Join(sub, repliesDir), ".record")
+		}
+	}
+	_, d.Inquiries = r.pairs(inquiriesDir, ".entry")
+	_, d.Determinations = r.pairs(inquiriesDir, ".record")
+	if r.has(otherName + ".entry") {
+		d.Other = new(r.pair(otherName, ".entry"))
 	}
 	if r.has(beforeDir) {
 		d.Before, r.err = Read(filepath.Join(dir, beforeDir))

@@ -38,17 +38,15 @@ type card struct {
 	Tags         []string
 	Trigger      string // the tag of an event that met a trigger
 	Lines        []string
+	Harm         string // from format 5
 	Note         string
 }
 
 func (p *page) compare() *comparison {
-	accord, all := p.Net.Accord, p.Events()
+	accord, all := p.Net.Accord, p.Events(Format4)
 	end, _ := p.periodEnd()
 	c := &comparison{From: p.minute(p.Period.From), Until: p.minute(end), Totals: events.Count(accord, all)}
-	met := map[treaty.Hash]bool{}
-	for _, b := range p.Breaches {
-		met[cmp.Or(b.LatestID, b.ID)] = !b.Withdrawn && cmp.Or(b.Latest, b.Verdict).Party == p.Last.Party
-	}
+	met := p.triggering()
 	var leads []*treaty.Verdict
 	for i, party := range accord.Parties {
 		var triggering, others []card
@@ -71,6 +69,21 @@ func (p *page) compare() *comparison {
 		n := min(len(cards), shownAtOnce)
 		c.Sides[i] = side{c.Totals.Parties[i], p.party(party.Code), len(triggering), verdicts, cards[:n], cards[n:]}
 	}
+	p.addRepliesAndInquiries(c)
+	c.Map = template.HTML(p.drawMap(leads))
+	return c
+}
+
+// triggering returns the standing verdicts that met a trigger, or replace one that did.
+func (p *page) triggering() map[treaty.Hash]bool {
+	met := map[treaty.Hash]bool{}
+	for _, b := range p.Breaches {
+		met[cmp.Or(b.LatestID, b.ID)] = !b.Withdrawn && cmp.Or(b.Latest, b.Verdict).Party == p.Last.Party
+	}
+	return met
+}
+
+func (p *page) addRepliesAndInquiries(c *comparison) {
 	for _, r := range p.Period.Replies {
 		if subject := p.subjectOf(r.About); subject != "" {
 			c.Replies = append(c.Replies, card{Title: p.party(r.Party), Quote: r.Text, Note: subject})
@@ -79,8 +92,13 @@ func (p *page) compare() *comparison {
 	for _, q := range p.Period.Inquiries {
 		c.Inquiries = append(c.Inquiries, p.inquiryCard(q))
 	}
-	c.Map = template.HTML(p.drawMap(leads))
-	return c
+}
+
+func (p *page) underInquiry(e *events.Event) bool {
+	return slices.ContainsFunc(p.Period.Inquiries, func(q *treaty.Inquiry) bool {
+		_, subject := q.Request.Subject()
+		return e.Member(subject) != nil
+	})
 }
 
 func (p *page) eventCard(e *events.Event) card {
@@ -109,11 +127,8 @@ func (p *page) eventCard(e *events.Event) card {
 	} else if harm != "" {
 		k.Lines = append(k.Lines, harm)
 	}
-	for _, q := range p.Period.Inquiries {
-		if _, subject := q.Request.Subject(); e.Member(subject) != nil {
-			k.Tags = append(k.Tags, p.Text("event.inquiry"))
-			break
-		}
+	if p.underInquiry(e) {
+		k.Tags = append(k.Tags, p.Text("event.inquiry"))
 	}
 	v := e.LeadVerdict()
 	k.Note = p.Text("event.verdict", "id", e.Lead.Short(), "clause", string(v.Clause)) + " " + p.agreement(v)

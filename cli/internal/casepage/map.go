@@ -21,6 +21,7 @@ type cluster struct {
 	town         *gazetteer.Town // may be nil
 	name         string
 	lat, lon     float64
+	hollow       bool // from format 5: the circle is not at a target
 }
 
 // clusters groups breaches by party and town, the largest group first.
@@ -64,8 +65,10 @@ func (d *drawing) printf(format string, args ...any) { fmt.Fprintf(&d.svg, forma
 func inForce(from, until, at treaty.Time) bool { return from <= at && (until == 0 || at < until) }
 
 // drawMap returns an SVG map of the breaches, or of the whole line if there are none.
-func (p *page) drawMap(breaches []*treaty.Verdict) string {
-	accord, clusters := p.Net.Accord, p.clusters(breaches)
+func (p *page) drawMap(breaches []*treaty.Verdict) string { return p.draw(p.clusters(breaches), nil) }
+
+func (p *page) draw(clusters []cluster, shots []shot) string {
+	accord := p.Net.Accord
 	var lines []treaty.Line
 	var shown []treaty.Position
 	for _, l := range accord.Lines {
@@ -78,6 +81,9 @@ func (p *page) drawMap(breaches []*treaty.Verdict) string {
 	}
 	for _, c := range clusters {
 		shown = append(shown, svgmap.Degrees(c.lat, c.lon))
+	}
+	for _, s := range shots {
+		shown = append(shown, s.from)
 	}
 	d := &drawing{page: p, labelled: map[string]bool{}}
 	d.Projection = svgmap.Fit(shown, 800, 620, 40_000)
@@ -98,6 +104,7 @@ func (p *page) drawMap(breaches []*treaty.Verdict) string {
 		d.printf(`<g class="stamp"><rect x="10" y="10" width="%d" height="24" rx="3"/>`+
 			`<text x="20" y="27">%s</text></g>`, width, p.Text("exercise"))
 	}
+	d.shots(shots)
 	d.circles(clusters)
 	if len(lines) > 0 {
 		d.partyNames(lines[0].Vertices)
@@ -176,10 +183,15 @@ func (d *drawing) circles(clusters []cluster) {
 		x, y float64
 	}
 	var all []circle
-	most := 30
+	most, largest := 30, 26.0
+	if d.Format >= Format5 {
+		most, largest = 6, 32
+	}
 	for _, c := range clusters {
 		x, y := d.Point(svgmap.Degrees(c.lat, c.lon))
-		i := slices.IndexFunc(all, func(o circle) bool { return o.party == c.party && math.Hypot(o.x-x, o.y-y) < 30 })
+		i := slices.IndexFunc(all, func(o circle) bool {
+			return o.party == c.party && o.hollow == c.hollow && math.Hypot(o.x-x, o.y-y) < 30
+		})
 		if i < 0 {
 			i, all = len(all), append(all, circle{c, x, y})
 		} else {
@@ -191,7 +203,7 @@ func (d *drawing) circles(clusters []cluster) {
 	if d.Format >= Format4 {
 		least = 13 // legible on a phone
 	}
-	radius := func(c circle) float64 { return max(least, 26*math.Sqrt(float64(c.count)/float64(most))) }
+	radius := func(c circle) float64 { return max(least, largest*math.Sqrt(float64(c.count)/float64(most))) }
 	for i := range all {
 		c, r := &all[i], radius(all[i])
 		if d.Format >= Format4 {
@@ -208,8 +220,12 @@ func (d *drawing) circles(clusters []cluster) {
 			d.label("named", c.name, x, y, 0)
 			d.label("named", c.name, c.x, c.y, radius(c)) // if the town's dot had no room
 		}
-		d.printf(`<g class="count side-%d" transform="translate(%.0f %.0f)"><circle r="%.1f"/>`+
-			`<text y="4">%d</text></g>`, c.party, c.x, c.y, radius(c), c.count)
+		hollow := ""
+		if c.hollow {
+			hollow = " hollow"
+		}
+		d.printf(`<g class="count side-%d%s" transform="translate(%.0f %.0f)"><circle r="%.1f"/>`+
+			`<text y="4">%d</text></g>`, c.party, hollow, c.x, c.y, radius(c), c.count)
 	}
 }
 

@@ -1,11 +1,11 @@
-// Package casepage renders case.html, the page of an exported consultation.
+// Package casepage renders the pages of an exported consultation.
 //
 // A folder verifies only with the exact page that its proofs yield, so the bytes of a released format never change.
 // The package therefore has its own template, styles, messages and rules for place names. It shares only geometry, the
 // built-in map data and package events with other pages, and its tests pin all three.
 //
 // To change the page after a release, add a Format and make the change depend on it. A message "KEY@N" replaces KEY
-// from format N on.
+// from format N on. A new language needs a new format too. Pin a format at its release, as TestFormat4 does.
 package casepage
 
 import (
@@ -18,6 +18,7 @@ import (
 	"strconv"
 	"sync"
 
+	"truceline/internal/events"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
@@ -31,8 +32,9 @@ const (
 	Format2                   // release 1.0.0: adds the summary, the map, statuses and harm
 	Format3                   // states its format, the basis of a breach, and the licences of the map
 	Format4                   // release 1.1.0: adds both parties' events, replies and open inquiries
+	Format5                   // adds sizes, the gravest event, the guarantee, inquiries' reasons and how to answer
 
-	Current = Format4
+	Current = Format5
 )
 
 var formatTag = regexp.MustCompile(`<meta name="truceline-case-format" content="(\d{1,6})">`)
@@ -63,6 +65,10 @@ type Case struct {
 	Complete bool
 	// Period is nil if the folder has only the breaches that met a trigger.
 	Period *Period
+	// Grounds are those of the last trigger that was met, or nil. Other is nil if the folder has no such consultation.
+	Grounds *treaty.Grounds
+	Other   *OtherConsultation
+	Decided []Decided
 }
 
 // Breach is a breach behind a consultation.
@@ -96,6 +102,8 @@ var (
 	styleFormat2 string
 	//go:embed assets/format4.css
 	styleFormat4 string
+	//go:embed assets/format5.css
+	styleFormat5 string
 
 	catalogue = sync.OnceValue(func() []*words.Words { return words.MustLoad(assets, "assets") })
 	layout    = template.Must(template.ParseFS(assets, "assets/*.html"))
@@ -111,8 +119,10 @@ type page struct {
 	Summary    *summary
 	Sections   []section
 	Comparison *comparison
+	Briefing   *briefing
 
-	words *words.Words
+	words  *words.Words
+	events []events.Event // of the period, the gravest first; only format 5 sets them
 }
 
 // HTML renders the case as one self-contained page.
@@ -123,6 +133,9 @@ func (c *Case) HTML(format Format, language string) ([]byte, error) {
 	}
 	p := &page{Case: c, Format: format, Language: language, words: catalogue()[i]}
 	p.Title = p.Text("consultation.about", "party", p.party(c.Last.Party)) + ": " + p.state()
+	if format >= Format5 {
+		p.brief()
+	}
 	if format == Format1 {
 		p.Style, p.Sections = template.CSS(styleFormat1), p.sectionsFormat1()
 	} else {
@@ -132,7 +145,9 @@ func (c *Case) HTML(format Format, language string) ([]byte, error) {
 		}
 	}
 	name := "page.html"
-	if format >= Format4 {
+	if format >= Format5 {
+		name, p.Style = "format5.html", template.CSS(styleFormat4+styleFormat5)
+	} else if format == Format4 {
 		name, p.Style = "format4.html", template.CSS(styleFormat4)
 		if c.Period != nil {
 			p.Comparison = p.compare()

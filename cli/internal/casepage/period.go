@@ -31,14 +31,17 @@ func (c *Case) periodEnd() (end treaty.Time, ended bool) {
 	return signed, false
 }
 
-// Events returns the events with an act in the period, newest first. As for triggers, a breach that an inquiry has
-// found counts at the time of its verdict. c.Period must not be nil.
-func (c *Case) Events() []events.Event {
+// Events returns the events with an act in the period as a format shows them, newest first. A breach that an inquiry
+// has found counts when it does for triggers. c.Period must not be nil.
+func (c *Case) Events(format Format) []events.Event {
 	end, ended := c.periodEnd()
 	inPeriod := func(m events.Member) bool {
 		t := m.Verdict.TriggerTime()
 		return t >= c.Period.From && (!ended || t <= end)
 	}
 	outside := func(e events.Event) bool { return !slices.ContainsFunc(e.Members, inPeriod) }
-	return slices.DeleteFunc(events.JoinAsReleased(c.Period.Verdicts), outside)
+	if format < Format5 {
+		return slices.DeleteFunc(events.JoinAsReleased(c.Period.Verdicts), outside)
+	}
+	return slices.DeleteFunc(events.Join(c.Period.Verdicts), outside)
 }

@@ -85,10 +85,14 @@ func (p *page) breaches() section {
 	case len(p.Breaches) == 0:
 		s.Notes = []string{p.Text("consultation.trigger") + ": " + p.Text("consultation.trigger.asked")}
 	}
+	counted := p.countedWithEvents()
 	for _, b := range p.Breaches {
-		v, accord := b.Verdict, cmp.Or(b.Accord, p.Net.Accord).In(p.Language)
+		v, accord, harm := b.Verdict, cmp.Or(b.Accord, p.Net.Accord).In(p.Language), p.harm(b.Harm)
+		if counted[cmp.Or(b.LatestID, b.ID)] {
+			harm = p.Text("harm.event")
+		}
 		s.Rows = append(s.Rows, []string{
-			p.second(v.Time), p.status(&b), p.place(v.Position), clause(accord, v.Clause), p.harm(b.Harm), b.ID.Short(),
+			p.second(v.Time), p.status(&b), p.place(v.Position), clause(accord, v.Clause), harm, b.ID.Short(),
 		})
 	}
 	return s

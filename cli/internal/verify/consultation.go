@@ -20,7 +20,7 @@ func Consultation() *ucli.Command {
 		Description: "It shows that a quorum signed all of it, and that exactly these breaches met the triggers:\n" +
 			"none was left out or put in.\n" +
 			"It fails if an entry, or a verdict on either party, is missing up to the time that it states, or if " +
-			casefolder.PageName + " was altered.\n" +
+			"a page was altered. A page of a later format is reported as not verified by this version.\n" +
 			"The result depends on the policy. Compare its fingerprint with a source that you trust, or " +
 			"give the founding document.",
 		Flags: trustFlags(),
@@ -96,7 +96,7 @@ func ShowConsultation(c *ucli.Context, v *casefolder.Result) {
 	if status := casefolder.BreachStatus(v.Consulted); status != "" {
 		rows = append(rows, []string{"breaches", status})
 	}
-	rows = append(rows, periodRows(v)...)
+	rows = append(rows, ContextRows(v)...)
 	asOf := v.LastEntry.String() + ", its last entry in this folder"
 	if v.Complete {
 		asOf = v.Signed + ", when they signed: no entry is missing up to then; later entries may follow"
@@ -124,14 +124,26 @@ func ShowConsultation(c *ucli.Context, v *casefolder.Result) {
 	}
 }
 
-// periodRows counts both parties' breaches.
-func periodRows(v *casefolder.Result) [][]string {
-	if v.Totals == nil {
-		return [][]string{{"both parties", "not in this folder: it has only the breaches that met a trigger"}}
+// ContextRows returns labelled lines on both parties' breaches, the harm, and a consultation about the other party.
+func ContextRows(v *casefolder.Result) [][]string {
+	rows := [][]string{{"both parties", "not in this folder: it has only the breaches that met a trigger"}}
+	if t := v.Totals; t != nil {
+		rows[0][1] = "events from " + term.Minute(v.PeriodFrom) + " UTC; no verdict is missing"
+		for _, p := range t.Parties {
+			count := p.ByBasis()
+			if p.Acts() > 0 {
+				count += ": " + p.Size.English()
+			}
+			rows = append(rows, []string{"breaches by " + term.Printable(string(p.Party)), count})
+		}
+		if h := t.Harm; h.Reported.Killed+h.Reported.Hurt > 0 {
+			rows = append(rows, []string{"harm", fmt.Sprintf("confirmed: %d killed, %d injured; reported: up to %d and %d",
+				h.Confirmed.Killed, h.Confirmed.Hurt, h.Reported.Killed, h.Reported.Hurt)})
+		}
 	}
-	rows := [][]string{{"both parties", "events from " + term.Minute(v.PeriodFrom) + " UTC; no verdict is missing"}}
-	for _, p := range v.Totals.Parties {
-		rows = append(rows, []string{"breaches by " + term.Printable(string(p.Party)), p.ByBasis()})
+	if o := v.Other; o != nil && o.State != treaty.ConsultationClosed {
+		rows = append(rows, []string{"other party", fmt.Sprintf("consultation %s about %s is %s", o.ID.Short(),
+			term.Printable(string(o.Party)), o.State)})
 	}
 	return rows
 }

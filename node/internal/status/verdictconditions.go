@@ -42,7 +42,7 @@ func (c *conditions) tasks() {
 			Tell:  began.Add(due.Sub(began) / 2), // a reminder: the consultation itself is announced at once
 			What: fmt.Sprintf("this nation's government has not answered in consultation %s about party %s",
 				q.ID.Short(), q.Party),
-			Do: "bring it to the government: truceline consultation show " + q.ID.String(),
+			Do: "bring it to the government: truceline consultation export " + q.ID.String() + " --out case",
 		})
 	}
 }

@@ -1,9 +1,11 @@
 package people
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -76,6 +78,9 @@ func (p person) exportCase(from treaty.Nation, a *plot.Accord, c consultation) (
 // answer verifies a case folder and signs an answer, offline.
 func (p person) answer(k treaty.Nation, a *plot.Accord, folder, stance string) (file string, ok bool) {
 	defer os.RemoveAll(folder)
+	if a.Net.Index(k)%3 == 0 {
+		asFromALaterVersion(filepath.Join(folder, "briefing.html"))
+	}
 	if !p.verify("an exported consultation", "consultation", "verify", folder, "--policy", p.founding(a)) {
 		return "", false
 	}
@@ -86,6 +91,13 @@ func (p person) answer(k treaty.Nation, a *plot.Accord, folder, stance string) (
 		"not-needed",
 		"--keys", p.governmentKeys(a, k), "--founding", p.founding(a), "--out", file)
 	return file, p.Checker.Proved(fmt.Sprintf("the government of %s cannot answer", k), err)
+}
+
+// asFromALaterVersion gives a page a format that this version does not know. The government must still be able to answer.
+func asFromALaterVersion(file string) {
+	if page, err := os.ReadFile(file); err == nil {
+		_ = os.WriteFile(file, bytes.Replace(page, []byte(`format" content="`), []byte(`format" content="9`), 1), 0o644)
+	}
 }
 
 // tolerate accepts that an export failed because a node was down or behind, but not because its proofs were wrong.

@@ -219,6 +219,9 @@ func (p *Plot) text(a *Accord, members []treaty.Member, founded treaty.Time) (*t
 		return nil, err
 	}
 	text.Policy.Publish, text.Policy.HorizonNs = p.Publish, int64(p.Horizon)
+	if text.Policy.QuotesGuarantee() {
+		text.Guarantee = "The guarantors restore their sanctions against the party in breach."
+	}
 	shelling := treaty.Trigger{ID: "shelling", Clauses: []treaty.ClauseID{"1"}, Quarters: p.quarters, WithinNs: int64(24 * time.Hour)}
 	text.Triggers = append([]treaty.Trigger{shelling}, text.Triggers...)
 	for i := range text.Clauses {

@@ -1,0 +1,79 @@
+package consultation
+
+import (
+	"fmt"
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+
+	"truceline/cli/offline"
+	"truceline/cli/term"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+)
+
+// noteInquiry remembers the inquiry behind a verdict, if there is one.
+func (k *collector) noteInquiry(v *treaty.Verdict) {
+	if !v.Inquiry.IsZero() && !v.Withdrawn {
+		k.inquiries[v.Inquiry] = true
+	}
+}
+
+// decidedInquiries fetches the entries that ended the inquiries behind the fetched verdicts, and their determinations.
+func (k *collector) decidedInquiries() (entries, determinations []offline.Proven, err error) {
+	for _, v := range k.views {
+		k.noteInquiry(v.Verdict)
+	}
+	for _, id := range slices.SortedFunc(maps.Keys(k.inquiries), treaty.CompareHash) {
+		var shown view.Inquiry
+		if err := k.read("/v1/inquiries/"+id.String(), &shown); err != nil {
+			return nil, nil, err
+		}
+		last := strings.TrimSuffix(strings.TrimPrefix(shown.Links.Proof, "/v1/inquiries/"), "/proof")
+		entryID, err := treaty.ParseHash(last)
+		if err != nil {
+			return nil, nil, term.Unreachable(fmt.Errorf("the node shows no proof of inquiry %s: ask another node",
+				id.Short()))
+		}
+		entry, err := k.record("inquiries", entryID)
+		if err != nil {
+			return nil, nil, err
+		}
+		q, err := k.net.ParseInquiry(entry.Entry)
+		if err != nil {
+			return nil, nil, term.Unreachable(fmt.Errorf("inquiry %s: ask another node: %w", id.Short(), err))
+		}
+		entries = append(entries, entry)
+		for _, vote := range q.Votes {
+			p, err := k.record("inquiries", vote.Record)
+			if err != nil {
+				return nil, nil, err
+			}
+			determinations = append(determinations, p)
+		}
+	}
+	return entries, determinations, nil
+}
+
+// otherConsultation fetches the last entry of the latest consultation about the other party. It returns nil if there
+// is none.
+func (k *collector) otherConsultation(own treaty.Party) (*offline.Proven, error) {
+	other := k.net.Accord.Parties[0].Code
+	if other == own {
+		other = k.net.Accord.Parties[1].Code
+	}
+	var list view.ConsultationList
+	if err := k.read("/v1/consultations?limit=2&party="+url.QueryEscape(string(other)), &list); err != nil {
+		return nil, err
+	}
+	for _, c := range list.Consultations {
+		for _, e := range slices.Backward(c.Events) {
+			if k.covers(e.Index) {
+				p, err := k.entry(e.Index)
+				return &p, err
+			}
+		}
+	}
+	return nil, nil
+}

@@ -1,0 +1,206 @@
+package casefolder
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"time"
+
+	"truceline/cli/internal/casepage"
+	"truceline/cli/offline"
+	"truceline/cli/term"
+	"truceline/internal/events"
+	"truceline/treaty"
+)
+
+// A folder has two pages. People read BriefingName. PageName is the page that versions 1.0.0 and 1.1.0 compare with
+// their own rendering before they sign an answer, so it has the format of the oldest release that knows the accord's
+// rules. Later versions skip a page whose format they do not know.
+
+// maxPage bounds a case page: a row of 500 bytes for each of 100,000 breaches.
+const maxPage = 64 << 20
+
+// Page returns the content of the page for a verified dossier.
+func Page(done *offline.Consulted) *casepage.Case { return pageOf(done, false) }
+
+// pageOf is like Page. With byID it lists each trigger's breaches by id, as versions up to 1.1.0 do when they verify.
+func pageOf(done *offline.Consulted, byID bool) *casepage.Case {
+	page := &casepage.Case{
+		ID: done.ID, Net: done.Net, Last: done.Last, Size: done.Checkpoint, Signed: done.Signed,
+		Complete: done.Complete, Period: periodOf(done), Grounds: done.Grounds,
+	}
+	if o := done.Other; o != nil {
+		page.Other = new(casepage.OtherConsultation(*o))
+	}
+	if done.Before != nil {
+		before := pageOf(done.Before, byID)
+		page.Continues, page.Breaches, page.Decided = done.Before.ID, before.Breaches, before.Decided
+		for i := range page.Breaches {
+			page.Breaches[i].Accord = cmp.Or(page.Breaches[i].Accord, done.Before.Net.Accord)
+		}
+	}
+	breaches := slices.Clone(done.Breaches)
+	if byID {
+		slices.SortFunc(breaches, func(a, b offline.Breach) int {
+			return cmp.Or(cmp.Compare(a.Group, b.Group), treaty.CompareHash(a.ID, b.ID))
+		})
+	}
+	for _, b := range breaches {
+		page.Breaches = append(page.Breaches, casepage.Breach{
+			ID: b.ID, Verdict: b.Verdict, Harm: b.Harm, Latest: b.Latest, LatestID: b.SupersededBy,
+			Withdrawn: b.Withdrawn,
+		})
+	}
+	for _, a := range done.Said {
+		page.Answers = append(page.Answers,
+			casepage.Answer{Nation: a.Nation, Answer: a.Answer, Received: a.Received, Late: a.Late, Current: a.Current})
+	}
+	for _, q := range done.Inquiries {
+		decided := casepage.Decided{ID: q.ID, Question: q.Question, Verdict: q.Verdict}
+		for _, d := range q.Determinations {
+			decided.Determinations = append(decided.Determinations, casepage.Determination(d))
+		}
+		page.Decided = append(page.Decided, decided)
+	}
+	return page
+}
+
+// periodOf returns the period of a consultation together with that of the one it continues. It returns nil unless both
+// are proven without a gap, since a part could omit the breaches of either party.
+func periodOf(done *offline.Consulted) *casepage.Period {
+	if done.Period == nil {
+		return nil
+	}
+	p := casepage.Period(*done.Period)
+	if done.Before != nil {
+		earlier := periodOf(done.Before)
+		signed, err := time.Parse(time.RFC3339, done.Before.Signed)
+		if earlier == nil || err != nil || treaty.TimeOf(signed) < done.Net.Accord.Founded {
+			return nil
+		}
+		p.From = earlier.From
+		p.Verdicts, p.Replies = slices.Concat(earlier.Verdicts, p.Verdicts), slices.Concat(earlier.Replies, p.Replies)
+	}
+	return &p
+}
+
+// Pages are the rendered pages of a folder.
+type Pages struct {
+	briefing, page []byte // page is nil if no single page satisfies all releases
+	// periodDir is the subfolder for both parties' verdicts. Only those in periodDir appear on the page.
+	periodDir string
+}
+
+// Render returns the pages of a verified dossier in a language.
+func Render(done *offline.Consulted, language string) (p Pages, err error) {
+	p.periodDir = periodDir
+	if p.briefing, err = Page(done).HTML(casepage.Current, language); err != nil {
+		return p, err
+	}
+	old, format := pageOf(done, true), casepage.Format4
+	switch rules := done.Net.Accord.Policy.Rules; {
+	case rules > 3:
+		p.page = p.briefing
+		return p, nil
+	case rules < 3:
+		format = casepage.Format2
+	}
+	if format == casepage.Format2 || old.Period != nil && format4Misleads(old) {
+		old.Period, p.periodDir = nil, eventsDir
+	}
+	// Version 1.1.0 shows that a later accord has withdrawn a breach, and 1.0.0 does not.
+	withdrawnLater := func(b casepage.Breach) bool { return b.Latest != nil && !b.Latest.EarlierAccord.IsZero() }
+	if format == casepage.Format2 && slices.ContainsFunc(old.Breaches, withdrawnLater) {
+		return p, nil
+	}
+	p.page, err = old.HTML(format, language)
+	return p, err
+}
+
+// format4Misleads reports whether format 4 would count victims twice, or give more breaches to the party that fired
+// less. It counts events without their sizes, and harm for each verdict.
+func format4Misleads(c *casepage.Case) bool {
+	then := events.Count(c.Net.Accord, c.Events(casepage.Format4))
+	now := events.Measure(c.Net.Accord, c.Events(casepage.Current))
+	a, b := now.Parties[0], now.Parties[1]
+	return then.Harm != now.Harm || cmp.Compare(a.Breaches(), b.Breaches())*cmp.Compare(a.Acts(), b.Acts()) < 0
+}
+
+// checkPages compares the pages in dir with those that the dossier yields. It adds the pages that it cannot judge to
+// v.NotChecked.
+func (v *Result) checkPages(dir string) error {
+	hadPage := false
+	for _, name := range []string{PageName, BriefingName} {
+		stored, err := term.ReadFile(filepath.Join(dir, name), maxPage)
+		if errors.Is(err, os.ErrNotExist) {
+			continue // the first versions wrote none, and an office may delete the one that it does not need
+		}
+		if err != nil {
+			return err
+		}
+		format, stated := casepage.StatedFormat(stored)
+		if !stated {
+			format = casepage.Format2
+		}
+		switch {
+		case format > casepage.Current:
+			v.NotChecked = append(v.NotChecked, fmt.Sprintf("%s is not verified by this version: it has format %d, "+
+				"and this program knows formats up to %d. Compare its question and counts with those above, which "+
+				"come from the signed files.", name, format, casepage.Current))
+		case (name == PageName || format >= casepage.Format5) && v.yields(stored, format, dir):
+		case name == PageName && !v.Complete && v.yields(stored, casepage.Format1, dir):
+			v.NotChecked = append(v.NotChecked, "the present status of the breaches on "+name+
+				". The page is unaltered, but an earlier version wrote it: it shows neither withdrawals nor harm.")
+		case name == BriefingName && !hadPage && !v.Complete && v.Net.Accord.Policy.CountsHourly():
+			v.NotChecked = append(v.NotChecked, name+", because the folder has lost proofs from which it was made. "+
+				"Do not rely on that page: export the consultation again.")
+		default:
+			return fmt.Errorf("%s is not the page that the proofs in the folder yield (about %s, %s): "+
+				"the page was altered, or files were removed. Export the consultation again",
+				name, term.Printable(PartyName(v.Consulted)), v.State)
+		}
+		hadPage = true
+	}
+	return nil
+}
+
+// yields reports whether the dossier in dir yields a page in a format.
+func (v *Result) yields(stored []byte, format casepage.Format, dir string) bool {
+	if format >= casepage.Format5 {
+		return isPage(stored, Page(v.Consulted), format)
+	}
+	periodApart := (&folderReader{dir: dir}).has(eventsDir)
+	return slices.ContainsFunc([]bool{true, false}, func(byID bool) bool {
+		c := pageOf(v.Consulted, byID)
+		if periodApart {
+			c.Period = nil
+		}
+		return isPage(stored, c, format)
+	})
+}
+
+var languageTag = regexp.MustCompile(`<html lang="(\w+)"`)
+
+// isPage reports whether a case yields the page in its language, apart from line ends and a byte-order mark.
+func isPage(page []byte, c *casepage.Case, format casepage.Format) bool {
+	if format < casepage.Format3 && c.Net.Accord.Policy.Rules > 2 {
+		return false // no release wrote such a page, and format 1 would hide the basis of a breach
+	}
+	if format < casepage.Format4 && c.Period != nil {
+		return false // the page would hide the other party's breaches
+	}
+	plain := func(b []byte) []byte {
+		return bytes.TrimSpace(bytes.ReplaceAll(bytes.TrimPrefix(b, []byte("\uFEFF")), []byte("\r"), nil))
+	}
+	language := languageTag.FindSubmatch(page)
+	if language == nil {
+		return false
+	}
+	made, err := c.HTML(format, string(language[1]))
+	return err == nil && bytes.Equal(plain(made), plain(page))
+}

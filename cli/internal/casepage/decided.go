@@ -1,0 +1,132 @@
+package casepage
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"truceline/treaty"
+)
+
+// Decided is an inquiry that ended in a verdict.
+type Decided struct {
+	ID             treaty.Hash
+	Question       string
+	Verdict        treaty.Hash
+	Determinations []Determination
+}
+
+// Determination is a determination with its author.
+type Determination struct {
+	Nation treaty.Nation
+	*treaty.Determination
+}
+
+// reasonsAtOnce is the number of the majority's different reasons that the page shows before it folds the rest.
+const reasonsAtOnce = 3
+
+// decidedInquiry is an inquiry on the page. Nations that gave the same reasons share a card.
+type decidedInquiry struct {
+	Title, Question, Exhibits, Note string
+	Reasons, MoreReasons, Dissents  []card
+
+	at treaty.Time
+}
+
+// decidedInquiries returns the inquiries whose verdicts stand and concern the case, the latest act first.
+func (p *page) decidedInquiries() (list []decidedInquiry) {
+	standing := map[treaty.Hash]*treaty.Verdict{}
+	for _, b := range p.Breaches {
+		if b.Latest != nil || !b.Withdrawn {
+			standing[cmp.Or(b.LatestID, b.ID)] = cmp.Or(b.Latest, b.Verdict)
+		}
+	}
+	for _, e := range p.events {
+		for _, m := range e.Members {
+			standing[m.ID] = m.Verdict
+		}
+	}
+	for _, q := range p.Decided {
+		if v := standing[q.Verdict]; v != nil {
+			list = append(list, p.decidedInquiry(&q, v))
+		}
+	}
+	slices.SortStableFunc(list, func(a, b decidedInquiry) int { return cmp.Compare(b.at, a.at) })
+	return list
+}
+
+func (p *page) decidedInquiry(q *Decided, v *treaty.Verdict) decidedInquiry {
+	var majority, dissents []Determination
+	for _, d := range q.Determinations {
+		switch {
+		case slices.Contains(v.Attesters, d.Nation):
+			majority = append(majority, d)
+		case !d.IsPlaceholder():
+			dissents = append(dissents, d)
+		}
+	}
+	reasons := p.reasonCards(majority, false)
+	n := min(len(reasons), reasonsAtOnce)
+	return decidedInquiry{
+		Title: p.finding(v) + " · " + p.minute(v.Time) + " UTC · " + p.shortPlace(v.Position), Question: q.Question,
+		Exhibits: p.exhibits(majority), Reasons: reasons[:n], MoreReasons: reasons[n:],
+		Dissents: p.reasonCards(dissents, true), at: v.Time,
+		Note: p.sureness(v) + " " + p.Text("decided.ids", "id", q.ID.Short(), "verdict", q.Verdict.Short()),
+	}
+}
+
+// reasonCards groups determinations by finding and reasons, the largest group first.
+func (p *page) reasonCards(all []Determination, dissent bool) (cards []card) {
+	var groups [][]Determination
+	for _, d := range all {
+		i := slices.IndexFunc(groups, func(g []Determination) bool {
+			return g[0].Reasons == d.Reasons && g[0].Finding == d.Finding && g[0].Party == d.Party &&
+				g[0].Clause == d.Clause
+		})
+		if i < 0 {
+			i, groups = len(groups), append(groups, nil)
+		}
+		groups[i] = append(groups[i], d)
+	}
+	slices.SortStableFunc(groups, func(a, b []Determination) int { return len(b) - len(a) })
+	for _, g := range groups {
+		var names []string
+		for _, d := range g {
+			name := string(d.Nation)
+			if m, ok := p.Net.Member(d.Nation); ok { // it may have left with the previous accord
+				name = m.Name
+			}
+			names = append(names, name)
+		}
+		k := card{Title: strings.Join(names, ", "), Quote: g[0].Reasons}
+		if dissent {
+			k.Tags, k.Note = []string{p.finding(&treaty.Verdict{Outcome: g[0].Finding, Party: g[0].Party})}, p.exhibits(g)
+			if g[0].Clause != "" {
+				k.Tags = append(k.Tags, p.Text("report.clause")+" "+string(g[0].Clause))
+			}
+		}
+		cards = append(cards, k)
+	}
+	return cards
+}
+
+// exhibits counts the different files on which some determinations rely, by kind.
+func (p *page) exhibits(all []Determination) string {
+	seen, counts := map[treaty.Hash]bool{}, map[treaty.ExhibitKind]int{}
+	for _, d := range all {
+		for _, x := range d.Exhibits {
+			if !seen[x.File] {
+				seen[x.File] = true
+				counts[x.Kind]++
+			}
+		}
+	}
+	var kinds []string
+	for kind := treaty.ExhibitKind(1); kind.Valid(); kind++ {
+		if counts[kind] > 0 {
+			kinds = append(kinds, fmt.Sprintf("%s (%d)", p.Text("exhibit."+kind.String()), counts[kind]))
+		}
+	}
+	return p.Text("decided.exhibits", "kinds", cmp.Or(strings.Join(kinds, ", "), p.Text("none")))
+}

@@ -1,0 +1,222 @@
+package casepage
+
+import (
+	"cmp"
+	"html/template"
+	"slices"
+	"strings"
+
+	"truceline/internal/events"
+	"truceline/treaty"
+)
+
+// OtherConsultation is the state of a consultation about the other party.
+type OtherConsultation struct {
+	ID    treaty.Hash
+	Party treaty.Party
+	State treaty.ConsultationState
+	Due   treaty.Time // zero if the deadline has passed
+}
+
+// briefing is the part of format 5 that earlier formats lack.
+type briefing struct {
+	Guarantee []string // the lines of the accord's wording
+	Cause     string
+	Other     string // "" unless a consultation about the other party is in progress
+	Gravest   *card
+	Sizes     []sizeRow
+	Others    string // the events that accuse nobody
+	Decided   []decidedInquiry
+	// Answerable is false once the consultation is closed.
+	Answerable bool
+}
+
+// sizeRow is a row of both parties' counts.
+type sizeRow struct {
+	Name   string
+	Counts [2]int
+}
+
+// brief fills in the page for format 5.
+func (p *page) brief() {
+	accord := p.Net.Accord
+	p.Briefing = &briefing{
+		Guarantee: accord.In(p.Language).GuaranteeLines(), Cause: p.cause(), Other: p.other(),
+		Answerable: p.Last.State != treaty.ConsultationClosed,
+	}
+	if p.Period != nil {
+		p.events = p.Events(p.Format)
+		slices.SortStableFunc(p.events, func(a, b events.Event) int { return events.ByGravity(&a, &b) })
+		p.Comparison = p.compareSizes()
+	}
+	p.Briefing.Decided = p.decidedInquiries()
+}
+
+// cause states why the governments are asked.
+func (p *page) cause() string {
+	triggers := p.Net.Accord.Triggers
+	i := slices.IndexFunc(triggers, func(t treaty.Trigger) bool { return p.Grounds != nil && t.ID == p.Grounds.Trigger })
+	switch {
+	case i < 0 && !p.Continues.IsZero():
+		return p.Text("case.continues", "id", p.Continues.Short())
+	case i < 0:
+		return p.Text("cause.asked")
+	}
+	var clauses []string
+	for _, id := range triggers[i].Clauses {
+		clauses = append(clauses, string(id))
+	}
+	return p.Text("cause.trigger", "party", p.party(p.Last.Party), "id", triggers[i].ID, "clauses",
+		strings.Join(clauses, ", "), "a", int(p.Grounds.Quarters), "needed", int(triggers[i].Quarters))
+}
+
+func (p *page) other() string {
+	switch o := p.Other; {
+	case o == nil || o.State == treaty.ConsultationClosed || o.State == treaty.ConsultationVoid:
+		return ""
+	case o.State == treaty.ConsultationOpen && o.Due != 0:
+		return p.Text("other.open", "party", p.party(o.Party), "id", o.ID.Short(), "time", p.minute(o.Due))
+	default:
+		return p.Text("other.state", "party", p.party(o.Party), "id", o.ID.Short(),
+			"state", p.Text("state."+o.State.String()))
+	}
+}
+
+// compareSizes is like compare, with each party's gravest events first.
+func (p *page) compareSizes() *comparison {
+	accord, b := p.Net.Accord, p.Briefing
+	end, _ := p.periodEnd()
+	c := &comparison{From: p.minute(p.Period.From), Until: p.minute(end), Totals: events.Measure(accord, p.events)}
+	met := p.triggering()
+	var breaches []events.Event
+	for i, party := range accord.Parties {
+		s := side{PartyTotals: c.Totals.Parties[i], Name: p.party(party.Code)}
+		var cards []card
+		for _, e := range p.events {
+			if e.Party != party.Code {
+				continue
+			}
+			k := p.sizedCard(&e)
+			if slices.ContainsFunc(e.Members, func(m events.Member) bool { return met[m.ID] }) {
+				k.Trigger = p.Text("event.trigger")
+				s.Triggering++
+			}
+			cards, breaches = append(cards, k), append(breaches, e)
+		}
+		n := min(len(cards), shownAtOnce)
+		s.First, s.Rest = cards[:n], cards[n:]
+		c.Sides[i] = s
+	}
+	if e := events.Gravest(p.events); e != nil {
+		k := p.sizedCard(e)
+		k.Lines = slices.Insert(k.Lines, 0, k.Title+".")
+		k.Title = p.Text("gravest.nobody")
+		if e.Status == events.Breach {
+			k.Title = p.finding(e.LeadVerdict())
+		}
+		b.Gravest = &k
+	}
+	left, right := c.Sides[0], c.Sides[1]
+	for _, row := range []sizeRow{
+		{"count.rounds", [2]int{left.Rounds, right.Rounds}},
+		{"count.strikes", [2]int{left.Strikes, right.Strikes}},
+		{"count.other", [2]int{left.Other, right.Other}},
+	} {
+		if row.Counts != [2]int{} || row.Name == "count.rounds" && left.Acts()+right.Acts() == 0 {
+			b.Sizes = append(b.Sizes, sizeRow{p.Text(row.Name), row.Counts})
+		}
+	}
+	b.Sizes = append(b.Sizes, sizeRow{p.Text("count.events"), [2]int{left.Breaches(), right.Breaches()}})
+	if t := c.Totals; t.Undecided+t.Impacts > 0 {
+		b.Others = p.Text("period.undecided", "a", t.Undecided+t.Impacts,
+			"size", p.SizeText(t.Sizes.Undecided.Plus(t.Sizes.Impacts)))
+	}
+	p.addRepliesAndInquiries(c)
+	c.Map = template.HTML(p.drawEvents(breaches))
+	return c
+}
+
+// sizedCard describes an event, the target first. It names the weapon and the firing position only for a breach.
+func (p *page) sizedCard(e *events.Event) card {
+	when, v := p.minute(e.Time), e.LeadVerdict()
+	if last := p.minute(e.Last); last != when {
+		when += "–" + e.Last.Std().Format("15:04")
+	}
+	k := card{Title: when + " UTC · " + p.SizeText(e.Size)}
+	if e.Status == events.Breach {
+		k.Title += " · " + p.Text("kind."+kindOf(e.Class))
+		k.Tags, k.Lines = p.texts("basis."+e.Basis.String()), p.ends(e)
+		k.Note = p.sureness(v) + " " + p.Text("event.verdict", "id", e.Lead.Short(), "clause", string(v.Clause))
+	}
+	if len(k.Lines) == 0 {
+		where := cmp.Or(e.Hit, &events.End{Position: e.Position}).Position
+		k.Lines = []string{p.Text("event.place", "place", p.shortPlace(where))}
+	}
+	if k.Harm = p.Toll(e.Harm); k.Harm != "" && e.Harm.Likely && e.Status == events.Breach {
+		k.Note = p.Text("event.harm.likely") + " " + k.Note
+	}
+	if p.underInquiry(e) {
+		k.Tags = append(k.Tags, p.Text("event.inquiry"))
+	}
+	return k
+}
+
+// ends states where an event hit and on whose ground, and where it came from.
+func (p *page) ends(e *events.Event) (lines []string) {
+	place := func(key string, end *events.End) string {
+		if end.Likely {
+			key += ".likely"
+		}
+		return p.Text(key, "place", p.shortPlace(end.Position))
+	}
+	if e.Hit != nil {
+		line := place("event.hit", e.Hit)
+		i := slices.IndexFunc(e.Members, func(m events.Member) bool { return m.Verdict.Position == e.Hit.Position })
+		if ground := e.Members[i].Verdict.Ground; ground != "" {
+			line += " " + p.Text("event.ground", "party", p.party(ground))
+		}
+		lines = append(lines, line)
+	}
+	switch {
+	case e.From == nil:
+	case slices.ContainsFunc(e.Members, func(m events.Member) bool { return m.Role == events.RoleCrossing }):
+		lines = append(lines, place("event.crossed", e.From))
+	default:
+		lines = append(lines, place("event.fired", e.From))
+	}
+	return lines
+}
+
+// sureness states a verdict's likelihood, if it was measured, its confidence and its agreement.
+func (p *page) sureness(v *treaty.Verdict) string {
+	text := p.Text("event.confidence", "word", p.Text("confidence."+v.Confidence.String())) + " " + p.agreement(v)
+	if v.Basis == treaty.BasisMeasured {
+		text = p.Text("event.likelihood", "word", p.likelihood(v)) + " " + text
+	}
+	return text
+}
+
+// SizeText states a size, such as "9 rounds, 1 strike".
+func (p *page) SizeText(s events.Size) string {
+	var parts []string
+	for i, n := range []int{s.Rounds, s.Strikes, s.Blasts, s.Other} {
+		if n > 0 {
+			parts = append(parts, p.Text("size."+[]string{"rounds", "strikes", "blasts", "other"}[i], "n", n))
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+// countedWithEvents returns the verdicts whose harm the page states for their whole event.
+func (p *page) countedWithEvents() map[treaty.Hash]bool {
+	counted := map[treaty.Hash]bool{}
+	for _, e := range p.events {
+		if e.Status != events.Breach || e.Harm == nil {
+			continue
+		}
+		for _, m := range e.Members {
+			counted[m.ID] = true
+		}
+	}
+	return counted
+}

@@ -1,0 +1,52 @@
+package casepage
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"truceline/internal/events"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// Would catch a message that a language lacks, and people's texts that become markup.
+func TestFormat5(t *testing.T) {
+	t.Parallel()
+	unresolved := regexp.MustCompile(`<b>(school|returned)|\{\w+\}|` +
+		`\b(answer|basis|cause|count|decided|event|gravest|guarantee|harm|other|period|size)\.[a-z]`)
+	for seed := range uint64(7) {
+		c := randomCase(seed)
+		c.Other = &OtherConsultation{Party: "A", State: treaty.ConsultationState(1 + seed%2), Due: c.Last.Full}
+		if seed > 0 {
+			addPeriod(c, seed)
+		}
+		page := must(c.HTML(Format5, languages[seed%6]))
+		_, body, _ := strings.Cut(string(page), "</style>")
+		if found := unresolved.FindString(body); found != "" {
+			t.Errorf("seed %d: the page contains %s", seed, found)
+		}
+	}
+}
+
+// A deadly blast sounds like a gun, and nothing shows a round. Would catch a page that calls it fire.
+func TestBlastIsNotCalledFire(t *testing.T) {
+	t.Parallel()
+	c := sampleCase()
+	blast := events.Judged{ID: treaty.Hash{1}, Verdict: &treaty.Verdict{
+		Incident: treaty.Hash{1}, Outcome: treaty.Inconclusive, Class: treaty.ClassArtillery, Time: treatytest.Founded,
+		Position: treaty.Position{LatE7: 482e6, LonE7: 378e6}, Attesters: c.Net.Nations(),
+	}}
+	harm := treaty.Harm{Numbers: treaty.HarmNumbers{Killed: new(uint32(2))}, Source: "own-patrol"}
+	blast.SetHarm(c.Net, []treaty.SaidHarm{{Nation: "AUT", Harm: harm}, {Nation: "BEL", Harm: harm}})
+	c.Breaches, c.Period = nil, &Period{From: treatytest.Founded, Verdicts: []events.Judged{blast}}
+	page := string(must(c.HTML(Format5, "en")))
+	for _, want := range []string{"No party is accused of it", "1 blast", "People killed: 2 confirmed"} {
+		if !strings.Contains(page, want) {
+			t.Errorf("the page lacks %q", want)
+		}
+	}
+	if found := regexp.MustCompile(`Artillery|Fired from|1 round`).FindString(page); found != "" {
+		t.Errorf("the page contains %q", found)
+	}
+}

@@ -1,0 +1,98 @@
+package offline
+
+import (
+	"fmt"
+	"slices"
+
+	"truceline/treaty"
+)
+
+// Decided is an inquiry that ended in a verdict, with the determinations that counted.
+type Decided struct {
+	ID       treaty.Hash `json:"id"`
+	Question string      `json:"question"`
+	Verdict  treaty.Hash `json:"verdict"`
+	// Determinations are in the order of the nations.
+	Determinations []NationDetermination `json:"determinations"`
+}
+
+// NationDetermination is a determination with its author.
+type NationDetermination struct {
+	Nation treaty.Nation `json:"nation"`
+	*treaty.Determination
+}
+
+// OtherConsultation is the last known state of a consultation about the other party.
+type OtherConsultation struct {
+	ID    treaty.Hash              `json:"id"`
+	Party treaty.Party             `json:"party"`
+	State treaty.ConsultationState `json:"state"`
+	// Due is the last deadline for answers, or zero if it has passed.
+	Due treaty.Time `json:"due,omitempty"`
+}
+
+// decided proves the entries that ended inquiries. Each needs all determinations that it names, so that an exporter
+// cannot omit a dissent.
+func (c *checked) decided(d *Dossier) (list []Decided, err error) {
+	determinations := map[treaty.Hash]*treaty.Determination{}
+	for _, p := range d.Determinations {
+		var r *treaty.Record
+		if _, err = c.prove(p); err == nil {
+			r, err = c.net.ReadRecord(p.Entry)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("determination %s: %w", treaty.EntryID(p.Entry).Short(), err)
+		}
+		determinations[treaty.EntryID(p.Entry)] = r.Determination
+	}
+	for _, p := range d.Inquiries {
+		var q *treaty.Inquiry
+		if _, err = c.prove(p); err == nil {
+			q, err = c.net.ParseInquiry(p.Entry)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("entry %s of an inquiry: %w", treaty.HashOf(p.Entry).Short(), err)
+		}
+		one := Decided{ID: q.Request.ID(), Question: q.Request.Question, Verdict: q.Verdict}
+		for _, vote := range q.Votes {
+			if determinations[vote.Record] == nil {
+				return nil, fmt.Errorf("%w: inquiry %s: the determination of %s is missing, record %s",
+					treaty.ErrMalformed, one.ID.Short(), vote.Nation, vote.Record.Short())
+			}
+			one.Determinations = append(one.Determinations, NationDetermination{vote.Nation, determinations[vote.Record]})
+		}
+		if q.State == treaty.InquiryDecided {
+			list = append(list, one)
+		}
+	}
+	slices.SortFunc(list, func(a, b Decided) int { return treaty.CompareHash(a.Verdict, b.Verdict) })
+	return list, nil
+}
+
+// other returns the latest consultation about another party than own, or nil. The dossier's Completeness is proven
+// already, and overrules d.Other, which matters only if that consultation has no recent entry.
+func (c *checked) other(d *Dossier, own treaty.Party) (*OtherConsultation, error) {
+	var entries [][]byte
+	if d.Other != nil {
+		if _, err := c.prove(*d.Other); err != nil {
+			return nil, fmt.Errorf("the consultation about the other party: %w", err)
+		}
+		entries = append(entries, d.Other.Entry)
+	}
+	if d.Complete != nil {
+		entries = slices.Concat(entries, d.Complete.Between, d.Complete.After)
+	}
+	for _, e := range slices.Backward(entries) {
+		if !treaty.IsConsultation(e) {
+			continue
+		}
+		told, err := c.net.ParseConsultation(e)
+		if err != nil {
+			return nil, err
+		}
+		if told.Party != own {
+			return &OtherConsultation{told.Name(treaty.HashOf(e)), told.Party, told.State, told.Full}, nil
+		}
+	}
+	return nil, nil
+}
