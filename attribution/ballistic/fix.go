@@ -1,6 +1,7 @@
 package ballistic
 
 import (
+	"cmp"
 	"math"
 
 	"truceline/attribution/num"
@@ -29,7 +30,7 @@ func (f *fit) fix(misfit float64) (*Fix, error) {
 	g := *fl.g
 	back.g = &g
 	var err error
-	if out.Origin, err = f.ground(&back, b, -f.w.step(), f.tr.OriginHeight, &cov); err != nil {
+	if out.Origin, err = f.ground(&back, b, -f.w.step(), f.tr.OriginHeight, vague, &cov); err != nil {
 		return nil, err
 	}
 	v := back.state().V
@@ -38,7 +39,8 @@ func (f *fit) fix(misfit float64) (*Fix, error) {
 	out.Elevation = num.Atan2(v[2], level)
 	f.w.to(&fl, b, f.tr.Plots[last].T)
 	// A shell seen only while it climbs is still above the ground at its last plot; below the ground is not a flight.
-	if out.Impact, err = f.ground(&fl, b, f.w.step(), f.tr.ImpactHeight, &cov); err != nil {
+	vaguest := cmp.Or(f.tr.VaguestImpact, vague)
+	if out.Impact, err = f.ground(&fl, b, f.w.step(), f.tr.ImpactHeight, vaguest, &cov); err != nil {
 		return nil, err
 	}
 	return out, nil
@@ -58,7 +60,7 @@ func (f *fit) ends() (first, last int) {
 }
 
 // ground follows a flight to a height and says how well the place is known.
-func (f *fit) ground(fl *flight, b Shell, dt, height float64, cov *[nPar][nPar]float64) (Place, error) {
+func (f *fit) ground(fl *flight, b Shell, dt, height, vaguest float64, cov *[nPar][nPar]float64) (Place, error) {
 	from := fl.state()
 	if err := f.w.cross(fl, b, dt, height, false); err != nil {
 		return Place{}, err
@@ -97,7 +99,7 @@ func (f *fit) ground(fl *flight, b Shell, dt, height float64, cov *[nPar][nPar]f
 		}
 		c[i][i] += num.Sq(f.tr.SurveySigma)
 	}
-	if !(c[0][0]+c[1][1] < vague*vague) {
+	if !(c[0][0]+c[1][1] < num.Sq(vaguest)) {
 		return Place{}, ErrVague
 	}
 	return Place{T: fl.t, East: x[0], North: x[1], EE: c[0][0], EN: c[0][1], NN: c[1][1]}, nil

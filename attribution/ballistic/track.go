@@ -47,6 +47,8 @@ type Track struct {
 	OriginHeight float64 // of the ground at the origin and the impact, metres above the world's origin
 	ImpactHeight float64
 	GroundSigma  float64
+	// VaguestImpact is the largest error of an impact that is accepted, in metres; 0: 3 km, as for the origin.
+	VaguestImpact float64
 }
 
 // Place is a point on the ground with the covariance of east and north, m².

@@ -2,6 +2,7 @@ package sight
 
 import (
 	"math"
+	"slices"
 
 	"truceline/attribution/ballistic"
 	"truceline/attribution/ground"
@@ -45,7 +46,10 @@ type Flight struct {
 }
 
 // FlightOf is nil where the plots are not a shell's free flight, or say too little.
-func FlightOf(d *treaty.Detection) *Flight {
+func FlightOf(d *treaty.Detection) *Flight { return flightOf(d, 0) }
+
+// flightOf is FlightOf with ballistic.Track.VaguestImpact.
+func flightOf(d *treaty.Detection, vaguestImpact float64) *Flight {
 	f := ground.NewFrame(d.Pose.Position)
 	ps := d.Trajectory.Points
 	height := func(l *treaty.Location) float64 {
@@ -58,9 +62,9 @@ func FlightOf(d *treaty.Detection) *Flight {
 		LogK: shellLogK, LogKSigma: shellLogKSigma, WindSigma: 5, NorthSigma: northSigma,
 		SurveySigma:  min(1000, math.Sqrt(num.Sq(surveySigma)+num.Sq(float64(d.Pose.SigmaMm)/1000))),
 		OriginHeight: height(d.Trajectory.Launch), ImpactHeight: height(d.Trajectory.Impact),
-		GroundSigma: groundGuessed,
+		GroundSigma: groundGuessed, VaguestImpact: vaguestImpact,
 	}
-	if d.Trajectory.Launch != nil && d.Trajectory.Impact != nil {
+	if d.Trajectory.Launch != nil && d.Trajectory.Impact != nil && !slices.Contains(d.Originals, extrapolated) {
 		tr.GroundSigma = groundStated
 	}
 	n := min(len(ps), flightPlots)
