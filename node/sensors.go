@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"truceline/attribution/sight"
 	"truceline/node/judging"
 	"truceline/sensorio"
 	"truceline/sensorio/form"
@@ -47,6 +48,7 @@ func (n *Node) openIntake() error {
 	n.intake, err = sensorio.NewIntake(sensorio.IntakeConfig{
 		RawLog: raw, Clock: n.cfg.Clock, Sources: sources, Hand: n.dispatch, Registerer: n.cfg.Registry, Log: n.log,
 		Positions: positionFile{n.cfg.FS, n.cfg.Dir}, Conceal: n.pseudonyms.Conceal,
+		Accord: n.cfg.Net.Accord, Extrapolate: sight.Extrapolate,
 	})
 	if err != nil {
 		return err

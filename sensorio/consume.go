@@ -23,6 +23,7 @@ func (in *Intake) consume(ctx context.Context) error {
 	}
 	r := in.cfg.RawLog.Reader(from)
 	defer r.Close()
+	thin := newThinner(in)
 	var batch []treaty.Detection
 	var newest treaty.Time
 	var began time.Time // of the batch
@@ -46,9 +47,11 @@ func (in *Intake) consume(ctx context.Context) error {
 				return err
 			}
 			in.skipTo(r.Position())
-			if err := in.cfg.RawLog.Wait(ctx, r.Position()); err != nil {
+			ended, err := thin.wait(ctx, r.Position())
+			if err != nil {
 				return err
 			}
+			batch = append(batch, ended...)
 			continue
 		case errors.Is(err, rawlog.ErrDamaged):
 			in.cfg.Log.Error("part of the raw log is lost; reading continues with the rest", slog.Any("error", err))
@@ -67,6 +70,7 @@ func (in *Intake) consume(ctx context.Context) error {
 			}
 		}
 		in.advance(e, old, out)
+		ds = thin.add(e.Raw.Recv, ds, out.waiting)
 		if len(batch) == 0 && len(ds) > 0 {
 			began = time.Now()
 		}

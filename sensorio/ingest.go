@@ -21,8 +21,8 @@ type IntakeConfig struct {
 	RawLog  *rawlog.Log
 	Clock   *Clock
 	Sources []SourceConfig
-	// Hand takes accepted detections over, in the order of the raw log; it blocks while the sealer is not ready. An
-	// error ends the intake.
+	// Hand takes accepted detections over, in the order of the raw log; only the plots of a fast track and a weapon
+	// radar's reports may be some seconds late. It blocks while the sealer is not ready. An error ends the intake.
 	Hand func(context.Context, []treaty.Detection) error
 	// MaxClockError is how much later than its arrival a detection may say it was measured; 0: 5 s.
 	MaxClockError time.Duration
@@ -36,6 +36,11 @@ type IntakeConfig struct {
 	// Conceal returns a detection as it is to be sealed, and always the same for one detection; nil: unchanged. Hand and
 	// Sealed get its results.
 	Conceal func(treaty.Detection) treaty.Detection
+	// Accord supplies the lines beside which thinning keeps more of a track's plots; nil: none.
+	Accord *treaty.Accord
+	// Extrapolate adds the missing origin and impact to a trajectory that was made of a weapon radar's plots, always the
+	// same for the same plots; nil: it gets none.
+	Extrapolate func(*treaty.Detection)
 	// Positions keeps where fixed sensors stand; nil: a restart forgets it.
 	Positions  PositionStore
 	Registerer prometheus.Registerer
@@ -113,7 +118,7 @@ type Intake struct {
 	saving   sync.Mutex // checkpoints do not overlap
 	redrive  sync.Mutex // one Redrive at a time: two would each put a letter back
 
-	duplicates, deadLetters, accepted uint64
+	duplicates, deadLetters, accepted, thinned uint64
 }
 
 // input is one source at run time.

@@ -12,6 +12,7 @@ import (
 type metrics struct {
 	raw, detections, decodeErrors, passed, rejected, gaps, lost, late *prometheus.CounterVec
 	deadBytes, rawBytes, lag, pending                                 prometheus.Gauge
+	thinned                                                           prometheus.Counter
 	inflight, up                                                      *prometheus.GaugeVec
 	clockError, lastSeen                                              *prometheus.GaugeVec
 
@@ -34,7 +35,7 @@ func newMetrics(reg prometheus.Registerer) (*metrics, error) {
 	}
 	m := &metrics{
 		raw:        counter("sensorio_raw_total", "Messages kept in the raw log.", "source"),
-		detections: counter("sensorio_detections_total", "Detections handed to the sealer.", "source", "modality"),
+		detections: counter("sensorio_detections_total", "Detections accepted, before thinning.", "source", "modality"),
 		decodeErrors: counter("sensorio_decode_errors_total", "Messages that went to the dead letters.", "source",
 			"reason"),
 		passed: counter("sensorio_passed_over_total",
@@ -46,6 +47,10 @@ func newMetrics(reg prometheus.Registerer) (*metrics, error) {
 			"Messages that a source has counted as lost; losses without a number are only gaps.", "source"),
 		late: counter("sensorio_late_total",
 			"Detections that arrived too late after their measurement to have full weight.", "source"),
+		thinned: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "sensorio_thinned_total",
+			Help: "Plots that were not sealed, because they added nothing to their track.",
+		}),
 		deadBytes: gauge("sensorio_deadletter_bytes", "Size of the dead letters on disk."),
 		rawBytes:  gauge("sensorio_rawlog_bytes", "Size of the messages on disk."),
 		lag: gauge("sensorio_ingest_lag_seconds",
@@ -61,7 +66,7 @@ func newMetrics(reg prometheus.Registerer) (*metrics, error) {
 	}
 	for _, c := range []prometheus.Collector{
 		m.raw, m.detections, m.decodeErrors, m.passed, m.rejected, m.gaps, m.lost, m.late, m.deadBytes, m.rawBytes,
-		m.lag, m.pending, m.inflight,
+		m.lag, m.pending, m.inflight, m.thinned,
 		m.up, m.clockError, m.lastSeen,
 	} {
 		if err := reg.Register(c); err != nil {

@@ -13,16 +13,18 @@ const KeptLosses = 5
 // Stats is the intake's state for status displays.
 type Stats struct {
 	Sources     []SourceStats `json:"sources"`
-	Accepted    uint64        `json:"accepted"`     // detections handed over since start
+	Accepted    uint64        `json:"accepted"`     // detections accepted since start
 	Duplicates  uint64        `json:"duplicates"`   // detections dropped since start because they had come before
 	DeadLetters uint64        `json:"dead_letters"` // messages that went to the dead letters since start
-	Pending     int           `json:"pending"`      // detections handed over and not sealed
+	Pending     int           `json:"pending"`      // accepted detections that wait to be sealed
 	Backlog     int64         `json:"backlog"`      // bytes of the raw log not decoded yet
 	RawBytes    int64         `json:"raw_bytes"`
 	DeadBytes   int64         `json:"dead_bytes"`
 	Low         bool          `json:"disk_low,omitempty"` // the disk is almost full: sensors wait
 	// Moved are the fixed sensors whose stated position was refused in the last ten minutes.
 	Moved []treaty.SensorID `json:"moved,omitempty"`
+	// Thinned counts the accepted plots that were not sealed, because they added nothing to their track.
+	Thinned uint64 `json:"thinned,omitempty"`
 }
 
 // SourceStats is one source's.
@@ -71,7 +73,7 @@ func (in *Intake) Stats() Stats {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	s.Accepted, s.Duplicates, s.DeadLetters = in.accepted, in.duplicates, in.deadLetters
-	s.Pending = in.track.pending()
+	s.Pending, s.Thinned = in.track.pending()+in.track.held, in.thinned
 	s.Backlog = max(0, int64(in.cfg.RawLog.End())-int64(in.consumed))
 	return s
 }

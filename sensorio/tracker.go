@@ -16,6 +16,14 @@ type tracker struct {
 	// recovering: messages from before the start are still being read.
 	recovering bool
 	end        rawlog.Position // everything before it has been looked at
+
+	held   int // of byID: those that the thinner has not passed on yet
+	listed int // sealed detections of the open messages
+	// replaced holds the detections that each unsealed trajectory stands for.
+	replaced map[treaty.Hash][]treaty.Hash
+	// lastBatch holds the detections of the batch that was in doubt at the start. Unlike done it outlasts the recovery,
+	// because a trajectory is made again only some seconds after its last plot has been read.
+	lastBatch map[treaty.Hash]bool
 }
 
 // message is one message with detections that wait.
@@ -26,7 +34,10 @@ type message struct {
 }
 
 func newTracker(limit int) *tracker {
-	return &tracker{byID: map[treaty.Hash]*message{}, done: map[treaty.Hash]bool{}, limit: limit}
+	return &tracker{
+		byID: map[treaty.Hash]*message{}, done: map[treaty.Hash]bool{}, limit: limit,
+		replaced: map[treaty.Hash][]treaty.Hash{}, lastBatch: map[treaty.Hash]bool{},
+	}
 }
 
 // took notes the detections of the message at pos: those that wait, and those that were sealed before a crash.
@@ -39,7 +50,7 @@ func (t *tracker) took(pos, end rawlog.Position, ids, already []treaty.Hash) {
 		return
 	}
 	m := &message{pos: pos, waiting: len(ids), sealed: already}
-	t.open = append(t.open, m)
+	t.open, t.listed = append(t.open, m), t.listed+len(already)
 	for _, id := range ids {
 		t.byID[id] = m
 	}
@@ -51,30 +62,58 @@ func (t *tracker) wasSealed(id treaty.Hash) bool { return t.done[id] }
 // sealed notes that detections are in a kept batch.
 func (t *tracker) sealed(ids []treaty.Hash) {
 	for _, id := range ids {
+		if parts, ok := t.replaced[id]; ok {
+			delete(t.replaced, id)
+			t.sealed(parts)
+			continue
+		}
 		m := t.byID[id]
 		if m == nil {
 			// After the start there is nothing to be met again: it came past the raw log (a simulation's input).
 			if t.recovering && len(t.done) < t.limit {
-				t.done[id] = true
+				t.done[id], t.lastBatch[id] = true, true
 			}
 			continue
 		}
 		delete(t.byID, id)
 		m.waiting--
-		m.sealed = append(m.sealed, id)
+		m.sealed, t.listed = append(m.sealed, id), t.listed+1
 	}
-	n := 0
-	for n < len(t.open) && t.open[n].waiting == 0 {
-		n++
+	t.trim()
+}
+
+// drop notes that a detection will not be sealed. A restart may decode it again, and then thins it again.
+func (t *tracker) drop(id treaty.Hash) {
+	if m := t.byID[id]; m != nil {
+		delete(t.byID, id)
+		m.waiting--
 	}
-	t.open = append(t.open[:0], t.open[n:]...)
+}
+
+// replace notes that a trajectory stands for some detections, and reports whether it has yet to be sealed.
+func (t *tracker) replace(id treaty.Hash, parts []treaty.Hash) bool {
+	if t.lastBatch[id] {
+		t.sealed(parts)
+		return false
+	}
+	earlier, again := t.replaced[id]
+	t.replaced[id] = append(earlier, parts...)
+	return !again
+}
+
+// trim forgets the oldest messages, as far as none of their detections waits.
+func (t *tracker) trim() {
+	for len(t.open) > 0 && t.open[0].waiting == 0 {
+		t.listed -= len(t.open[0].sealed)
+		t.open[0], t.open = nil, t.open[1:]
+	}
 }
 
 // has reports whether a detection waits to be sealed.
 func (t *tracker) has(id treaty.Hash) bool { return t.byID[id] != nil }
 
 // pending is how many detections are handed over and not sealed.
-func (t *tracker) pending() int { return len(t.byID) }
+func (t *tracker) pending() int { return len(t.byID) - t.held }
 
 // checkpoint says how far everything is sealed.
 func (t *tracker) checkpoint(u *dedupe) rawlog.Checkpoint {

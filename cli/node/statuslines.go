@@ -66,8 +66,12 @@ func summaryLines(s *node.Status, d *term.Display, now time.Time) (out []string)
 	for _, a := range accordsOf(s) {
 		row("accord", "%s %s", a.Accord.Short(), accordState(s, &a))
 	}
-	row("sensors", "%d detections accepted, %d duplicates, %d dead letters, %d not sealed", s.Sensors.Accepted,
-		s.Sensors.Duplicates, s.Sensors.DeadLetters, s.Sensors.Pending)
+	thinned := ""
+	if s.Sensors.Thinned > 0 {
+		thinned = fmt.Sprintf(", %d thinned out", s.Sensors.Thinned)
+	}
+	row("sensors", "%d detections accepted, %d duplicates, %d dead letters, %d not sealed%s", s.Sensors.Accepted,
+		s.Sensors.Duplicates, s.Sensors.DeadLetters, s.Sensors.Pending, thinned)
 	if s.Coverage != nil {
 		row("coverage", "%s", coverageWords(s.Coverage))
 	}

@@ -115,10 +115,13 @@ func (e *Event) made(branch string) bool { return strings.HasPrefix(e.How+"-", b
 // maxAhead is how long after an event was written it may start: more than a sender's rounding is a prediction.
 const maxAhead = 2 * time.Second
 
-// unobserved returns why an event is not its sender's own observation, or "" if it is.
-func unobserved(e *Event, f facts) string {
+func (e *Event) predicted() bool { return e.made("m-p") || e.Start.Sub(e.Time) > maxAhead }
+
+// unobserved returns why an event is not its sender's own observation, or "" if it is. A weapon radar extrapolates
+// both ends of a round, so those may be predictions.
+func unobserved(e *Event, f facts, endOfRound bool) string {
 	switch {
-	case e.made("m-p") || e.Start.Sub(e.Time) > maxAhead:
+	case e.predicted() && !endOfRound:
 		return "it is a prediction (how is m-p, or start is after time)"
 	case e.made("h-t"):
 		return "it is second-hand (how is h-t, transcribed)"

@@ -1,6 +1,7 @@
 package cot
 
 import (
+	"cmp"
 	"encoding/xml"
 	"errors"
 	"fmt"
@@ -110,6 +111,9 @@ func (d *Decoder) PassedOver(r sensorio.Raw) string {
 func (*Decoder) Unused(r sensorio.Raw) (names []string) {
 	e, _ := Parse(r.Bytes) // Decode reports the errors
 	f, _ := scan(e.Detail)
+	if k, _ := kindOf(strings.TrimPrefix(e.Type, "x-")); k.class == treaty.ClassLaunch || k.class == treaty.ClassImpact {
+		f.others = slices.DeleteFunc(f.others, func(name string) bool { return name == "link" })
+	}
 	for _, element := range f.others {
 		names = append(names, "<"+element+">")
 	}
@@ -143,10 +147,12 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 	if e.Dropped() {
 		return out, "a track was dropped (stale is not after start)", nil
 	}
-	if why := unobserved(&e, f); why != "" {
+	s, err := d.station(&e, f, r.Peer)
+	ofRound := s != nil && s.Modality == treaty.ModalityWeaponRadar &&
+		(k.class == treaty.ClassLaunch || k.class == treaty.ClassImpact)
+	if why := unobserved(&e, f, ofRound); why != "" {
 		return out, why, nil
 	}
-	s, err := d.station(&e, f, r.Peer)
 	if err != nil {
 		return out, "", err
 	}
@@ -158,6 +164,9 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 		k.modality = s.Modality
 	}
 	out = s.detection(e.Start, k.class, k.modality)
+	if ofRound && e.predicted() {
+		out.Time.Value = min(e.Start, e.Time)
+	}
 	mode, ok := modeOf(&e, f)
 	if !ok {
 		return out, "", bad("opex %q: must begin with o, e or s; not treated as real", e.Opex)
@@ -171,14 +180,24 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 	if len(out.NativeID) > treaty.MaxName {
 		out.NativeID = treaty.HashOf([]byte(out.NativeID)).String()
 	}
-	if atoms := strings.Split(e.Type, "-"); len(atoms) > 2 && atoms[2] == "A" && e.UID != s.UID {
+	switch atoms := strings.Split(e.Type, "-"); {
+	case ofRound: // an origin and its impact get one name if either links to the other, or both to a third
+		out.SetTrack(cmp.Or(f.linked, e.UID))
+	case len(atoms) > 2 && e.UID != s.UID && (atoms[2] == "A" || atoms[2] == "G" && s.Modality == treaty.ModalityRadar):
 		out.SetTrack(e.UID)
 	}
 	out.Raw = treaty.HashOf(r.Bytes)
 	if f.made != "" && byHand(&e) && !between(&out.Time, f.made) {
 		return out, "the marker was set over a day before it was sent: the time of the observation is unknown", nil
 	}
-	return out, "", s.measure(&out, &e, f)
+	err = s.measure(&out, &e, f)
+	if ofRound && e.predicted() && k.class == treaty.ClassImpact { // nobody has seen it land
+		if out.Location == nil {
+			return out, "a predicted impact has no place", err
+		}
+		out.Class, out.Location, out.Trajectory = treaty.ClassProjectile, nil, &treaty.Trajectory{Impact: out.Location}
+	}
+	return out, "", err
 }
 
 // station finds who reports, and whether this peer may speak for it; nil: nobody that is listed.

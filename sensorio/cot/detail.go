@@ -14,6 +14,7 @@ import (
 type facts struct {
 	mode    treaty.Mode       // EXERCISE or SIMULATED where an element says so, else 0
 	parents []string          // uids of <link relation="p-p">: who made the event
+	linked  string            // uid of the first <link> of another relation
 	made    string            // production_time of the first such link: when a person set the marker
 	remarks string            // the text of all <remarks>
 	sensor  *xml.StartElement // the last <sensor> that has an azimuth; shape reads it
@@ -58,6 +59,9 @@ func scan(detail string) (f facts, err error) {
 		case name == "link" && attr(x, "relation") == "p-p":
 			f.parents = append(f.parents, attr(x, "uid"))
 			f.made = cmp.Or(f.made, attr(x, "production_time"))
+		case name == "link" && f.linked == "" && attr(x, "uid") != "":
+			f.linked = attr(x, "uid")
+			f.others = append(f.others, x.Name.Local)
 		case name == "sensor" && attr(x, "azimuth") != "":
 			f.sensor = &x
 		case p.depth == 2 && !inRemarks:

@@ -140,7 +140,7 @@ func (c Decoder) PassedOver(raw sensorio.Raw) string {
 // why says what keeps a message from being a report for us; m is empty where it cannot be read.
 func (c Decoder) why(m *Message, b []byte) string {
 	id := Sender(b)
-	_, ours := c.Nodes[id]
+	n, ours := c.Nodes[id]
 	switch {
 	case !ours && id != "":
 		return fmt.Sprintf("node_id %s is not one of the nodes: add it with its place and mode if it is a sensor of yours",
@@ -151,7 +151,7 @@ func (c Decoder) why(m *Message, b []byte) string {
 		return "it is not a report: a registration, a task, an alert, or an answer"
 	case m.Detection.lost():
 		return "an object was lost: its place is an old one"
-	case m.Detection.unobserved():
+	case m.Detection.unobserved() && !n.predictsImpact(m.Detection):
 		return "the state of the report says that it is predicted or taken back"
 	}
 	return ""
@@ -223,13 +223,16 @@ func (n *Node) report(d *treaty.Detection, p *DetectionReport) error {
 		belief.Doubt(d)
 	}
 	n.originals(d, p)
-	if d.Modality == treaty.ModalityRadar || d.Class == treaty.ClassUAV {
+	if d.Modality == treaty.ModalityRadar || d.Modality == treaty.ModalityWeaponRadar || d.Class == treaty.ClassUAV {
 		d.SetTrack(p.ObjectID)
 	}
-	if p.Location != nil {
-		return n.location(d, p.Location)
+	if p.Location == nil {
+		return n.rangeBearing(d, p.RangeBearing)
 	}
-	return n.rangeBearing(d, p.RangeBearing)
+	if err := n.location(d, p.Location); err != nil {
+		return err
+	}
+	return n.roundEnds(d, p)
 }
 
 func (n *Node) rangeBearing(d *treaty.Detection, p *RangeBearing) error {

@@ -55,6 +55,7 @@ type DetectionReport struct {
 	Classes            []Classification // 11
 	taxa               []taxon          // Classes with all their sub-classes
 	notes              int
+	prediction         []byte // 9: read only for a weapon radar's launch
 }
 
 // Classification is DetectionReportClassification.

@@ -32,6 +32,8 @@ func parseDetection(b []byte) (*DetectionReport, error) {
 			r.single(v, "detection_confidence", &d.Confidence)
 		case 8, 10:
 			d.note(&r, v)
+		case 9:
+			d.prediction = v.bytes
 		case 11:
 			d.classification(&r, v)
 		}

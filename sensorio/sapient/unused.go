@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"truceline/sensorio"
+	"truceline/treaty"
 )
 
 // reportFields has the fields of each report that the decoder reads, and the names of the standard's other fields.
@@ -32,12 +33,14 @@ func (c Decoder) Unused(raw sensorio.Raw) []string {
 		return nil
 	}
 	var names sensorio.UnusedNames
-	if n := c.Nodes[m.Node]; m.Detection != nil {
+	n := c.Nodes[m.Node]
+	if m.Detection != nil {
 		names.Add(n.unknownClasses(nil, m.Detection.taxa, "", false)...)
 	}
 	fields := reportFields[m.Kind]
 	new(reader).each(m.Body, func(v value) {
-		if !slices.Contains(fields.read, v.num) {
+		predicts := v.num == 9 && m.Detection != nil && n.isEnd(m.Detection, treaty.ClassLaunch)
+		if !slices.Contains(fields.read, v.num) && !predicts {
 			names.Add(cmp.Or(fields.unread[v.num], fmt.Sprintf("field %d of a report", v.num)))
 		}
 	})

@@ -1,0 +1,284 @@
+package thinning
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"truceline/treaty"
+)
+
+// part is the role of a weapon radar's report in the trajectory of a round.
+type part int
+
+const (
+	noPart part = iota
+	plotPart
+	originPart
+	impactPart
+)
+
+func partOf(d *treaty.Detection) part {
+	if d.Modality != treaty.ModalityWeaponRadar || d.NotFiring || d.SelfReported() {
+		return noPart
+	}
+	if t := d.Trajectory; t != nil && len(t.Points) == 0 && t.Launch == nil && t.Impact != nil {
+		return impactPart
+	}
+	hasHeight := d.Location != nil && d.Location.Position.HAEmm != 0 ||
+		d.RangeBearing != nil && d.RangeBearing.Elevation != nil
+	switch d.Class {
+	case treaty.ClassLaunch:
+		if hasPlace(d) {
+			return originPart
+		}
+	case treaty.ClassImpact:
+		if hasPlace(d) {
+			return impactPart
+		}
+	}
+	if hasHeight && d.Track() != "" && (isRound(d.Class) || isUnclassified(d.Class) || d.Class == treaty.ClassMissile) {
+		return plotPart
+	}
+	return noPart
+}
+
+// isRound reports whether a plot's class is that of a round, or of the weapon that fired it.
+func isRound(c treaty.EventClass) bool {
+	return c == treaty.ClassProjectile || c == treaty.ClassArtillery || c == treaty.ClassMortar ||
+		c == treaty.ClassRocketArtillery
+}
+
+// round is a weapon radar's reports under one name.
+type round[T any] struct {
+	key          key
+	began, heard treaty.Time // arrivals
+
+	plots            []report[T] // by time
+	origins, impacts []report[T] // by arrival: a radar may refine its estimates
+
+	// closed is set once the reports have been passed on. Further plots are thinned like any track's.
+	closed  bool
+	removed bool
+	// hasRival marks an origin or an impact that has waited beside others, any of which may be the partner.
+	hasRival bool
+}
+
+const (
+	// roundQuiet is how long after its last report a round is complete.
+	roundQuiet = 5 * time.Second
+	// longestRound bounds the wait for the end of a round, so that its trajectory is sealed in time.
+	longestRound = 40 * time.Second
+	// A round has leastPlots or more, and is faster than slowestRound, in m/s, over speedKnown or longer.
+	leastPlots, slowestRound, speedKnown = 3, 30, 2 * time.Second
+	// roundPoints is how many points a trajectory gets at most: as many as the judge fits a flight to.
+	roundPoints = 16
+)
+
+func (t *Thinner[T]) addToRound(now treaty.Time, x report[T], p part) {
+	k := keyOf(x.Detection)
+	r := t.named[k]
+	if r != nil && r.isOver(x.Time.Value, p) {
+		t.endRound(now, r)
+		r = nil
+	}
+	if r == nil {
+		r = &round[T]{key: k, began: now}
+		t.rounds = append(t.rounds, r)
+		if k.track != "" {
+			t.named[k] = r
+		}
+		t.wake(now.Add(roundQuiet))
+	}
+	r.heard = now
+	switch {
+	case r.closed:
+		r.plots[0] = x
+		t.thin(now, x)
+		return
+	case p == originPart:
+		r.origins = append(r.origins, x)
+	case p == impactPart:
+		r.impacts = append(r.impacts, x)
+	default:
+		i, _ := slices.BinarySearchFunc(r.plots, x.Time.Value, func(o report[T], at treaty.Time) int {
+			return cmp.Compare(o.Time.Value, at)
+		})
+		r.plots = slices.Insert(r.plots, i, x)
+	}
+	switch {
+	case r.span() >= longestRound || r.span() >= speedKnown && !r.isFast():
+		t.closeRound(now, r)
+	case now.Sub(r.began) >= longestRound+roundQuiet:
+		t.endRound(now, r)
+	}
+}
+
+// isOver reports whether a report under the round's name belongs to another round. Radars reuse their numbers.
+func (r *round[T]) isOver(at treaty.Time, p part) bool {
+	apart := func(earlier []report[T]) bool {
+		return len(earlier) > 0 && at.Sub(earlier[len(earlier)-1].Time.Value).Abs() > roundQuiet
+	}
+	return r.closed && p != plotPart || p == plotPart && apart(r.plots) || p == originPart && apart(r.origins)
+}
+
+func (r *round[T]) span() time.Duration {
+	if len(r.plots) == 0 {
+		return 0
+	}
+	return r.plots[len(r.plots)-1].Time.Value.Sub(r.plots[0].Time.Value)
+}
+
+// isFast reports whether the plots move like a round, and not like a bird or the reports of a gun's position.
+func (r *round[T]) isFast() bool {
+	first, _ := placeOf(r.plots[0].Detection)
+	last, _ := placeOf(r.plots[len(r.plots)-1].Detection)
+	return first.distance(last) > slowestRound*r.span().Seconds()
+}
+
+// changesHeight reports whether the plots rise or fall by more than their errors. A few seconds of an aircraft's level
+// flight also fit a shell at its apex, so plots without a round's class must show this.
+func (r *round[T]) changesHeight() bool {
+	const least, heightSigmas = 100, 4
+	lowestTop, highestBottom := math.Inf(1), math.Inf(-1)
+	for _, x := range r.plots {
+		at, sigma := placeOf(x.Detection)
+		height, off := at.position().Height(), max(least/2, heightSigmas*sigma)
+		lowestTop, highestBottom = min(lowestTop, height+off), max(highestBottom, height-off)
+	}
+	return highestBottom > lowestTop
+}
+
+func (t *Thinner[T]) endRound(now treaty.Time, r *round[T]) {
+	if !r.closed {
+		if o := t.partner(r); o != nil {
+			r.origins, r.impacts = append(r.origins, o.origins...), append(r.impacts, o.impacts...)
+			t.remove(o)
+		}
+		t.closeRound(now, r)
+	}
+	t.remove(r)
+}
+
+func (t *Thinner[T]) remove(r *round[T]) {
+	r.removed = true
+	if t.named[r.key] == r {
+		delete(t.named, r.key)
+	}
+}
+
+// sole returns the part of a round that has only an origin or only an impact, and the time of that.
+func (r *round[T]) sole() (part, treaty.Time) {
+	switch {
+	case r.removed || len(r.plots) > 0 || (len(r.origins) > 0) == (len(r.impacts) > 0):
+		return noPart, 0
+	case len(r.origins) > 0:
+		return originPart, r.origins[0].Time.Value
+	}
+	return impactPart, r.impacts[0].Time.Value
+}
+
+// partner returns the other half of an origin or an impact that came under another name, or nil. The two must be the
+// sensor's only waiting halves, or the only ones of their time.
+func (t *Thinner[T]) partner(r *round[T]) *round[T] {
+	own, at := r.sole()
+	if own == noPart {
+		return nil
+	}
+	var waiting, simultaneous []*round[T]
+	for _, o := range t.rounds {
+		p, when := o.sole()
+		if p == noPart || o == r || o.key.sensor != r.key.sensor || o.key.mode != r.key.mode ||
+			when.Sub(at).Abs() > treaty.MaxBehind {
+			continue
+		}
+		if waiting = append(waiting, o); when == at {
+			simultaneous = append(simultaneous, o)
+		}
+	}
+	if len(simultaneous) == 0 && !r.hasRival {
+		simultaneous = waiting
+	}
+	if len(simultaneous) == 1 {
+		if p, _ := simultaneous[0].sole(); p != own {
+			return simultaneous[0]
+		}
+	}
+	for _, o := range waiting {
+		o.hasRival = true
+	}
+	return nil
+}
+
+// closeRound passes on a round's trajectory, or its reports if they make none.
+func (t *Thinner[T]) closeRound(now treaty.Time, r *round[T]) {
+	plots, ends := r.plots, slices.Concat(r.origins, r.impacts)
+	if len(plots) >= leastPlots && r.isFast() && (len(ends) > 0 || isRound(commonClass(plots)) || r.changesHeight()) {
+		d := r.trajectory(plots)
+		if t.cfg.Extrapolate != nil {
+			t.cfg.Extrapolate(d)
+		}
+		t.replace(d, slices.Concat(plots, ends)...)
+		plots, ends = nil, nil
+	} else if len(r.origins) > 0 && len(r.impacts) > 0 {
+		t.replace(r.trajectory(nil), ends...)
+		ends = nil
+	}
+	for _, x := range slices.Concat(plots, ends) {
+		t.thin(now, x)
+	}
+	r.closed, r.origins, r.impacts = true, nil, nil
+	r.plots = slices.Clone(r.plots[max(0, len(r.plots)-1):]) // for isOver
+}
+
+// trajectory returns the round as one detection. It has the time, id and raw digest of its first report, so that the
+// node can show that message as evidence.
+func (r *round[T]) trajectory(plots []report[T]) *treaty.Detection {
+	all := slices.Concat(plots, r.origins, r.impacts)
+	d := *all[0].Detection
+	d.Location, d.RangeBearing, d.Originals, d.Class = nil, nil, nil, commonClass(plots)
+	d.SetTrack(r.key.track)
+	for _, x := range all {
+		d.Confidence, d.Trust = max(d.Confidence, x.Confidence), max(d.Trust, x.Trust) // the least trusted is largest
+	}
+	d.Trajectory = &treaty.Trajectory{Launch: newest(r.origins), Impact: newest(r.impacts)}
+	plots = slices.CompactFunc(slices.Clone(plots), func(a, b report[T]) bool { return a.Time.Value == b.Time.Value })
+	n := min(len(plots), roundPoints)
+	for i := range n {
+		x := plots[i*(len(plots)-1)/max(1, n-1)]
+		at, sigma := placeOf(x.Detection)
+		d.Trajectory.Points = append(d.Trajectory.Points, treaty.TrackPoint{
+			Time: x.Time.Value, Position: at.position(), SigmaMm: max(1, int64(math.Round(sigma*1000))),
+		})
+	}
+	return &d
+}
+
+// commonClass returns the most frequent class of some plots, or PROJECTILE if there are none.
+func commonClass[T any](plots []report[T]) treaty.EventClass {
+	class, votes := treaty.ClassProjectile, map[treaty.EventClass]int{}
+	for _, x := range plots {
+		if votes[x.Class]++; votes[x.Class] > votes[class] {
+			class = x.Class
+		}
+	}
+	return class
+}
+
+// newest returns the place of the last of a round's origins or impacts, or nil.
+func newest[T any](estimates []report[T]) *treaty.Location {
+	if len(estimates) == 0 {
+		return nil
+	}
+	d := estimates[len(estimates)-1].Detection
+	switch {
+	case d.Trajectory != nil:
+		return d.Trajectory.Impact
+	case d.Location != nil:
+		return d.Location
+	}
+	at, sigma := placeOf(d)
+	variance := max(1, int64(min(sigma*sigma*1e6, 1<<62)))
+	return &treaty.Location{Position: at.position(), Covariance: treaty.Covariance{EE: variance, NN: variance}}
+}

@@ -1,0 +1,56 @@
+package sapient
+
+import (
+	"fmt"
+	"strings"
+
+	"truceline/sensorio/internal/belief"
+	"truceline/treaty"
+)
+
+// isEnd reports whether a report is a weapon radar's location of a launch or an impact, as class says.
+func (n *Node) isEnd(p *DetectionReport, class treaty.EventClass) bool {
+	if n.Modality != treaty.ModalityWeaponRadar || p.Location == nil {
+		return false
+	}
+	var d treaty.Detection
+	belief.Classify(&d, n.candidates(p.taxa)...)
+	return d.Class == class
+}
+
+// predictsImpact reports whether a report is a weapon radar's prediction of where a round will land.
+func (n *Node) predictsImpact(p *DetectionReport) bool {
+	state := strings.ToLower(p.State)
+	return (strings.Contains(state, "predict") || strings.Contains(state, "extrapolat")) &&
+		belief.StanceOf(state) != belief.Retracted && n.isEnd(p, treaty.ClassImpact)
+}
+
+// roundEnds turns the location of a predicted impact, or of a launch with a prediction_location, into a trajectory.
+func (n *Node) roundEnds(d *treaty.Detection, p *DetectionReport) error {
+	var ends treaty.Trajectory
+	switch {
+	case n.predictsImpact(p):
+		ends.Impact = d.Location
+	case p.prediction != nil && n.isEnd(p, treaty.ClassLaunch):
+		var at *Location
+		r := reader{name: "prediction_location"}
+		r.each(p.prediction, func(v value) {
+			if v.num == 2 {
+				r.message(v, "location", func(b []byte) (err error) { at, err = parseLocation(b); return err })
+			}
+		})
+		r.need(at != nil, "location")
+		if err := r.err(); err != nil {
+			return err
+		}
+		var impact treaty.Detection
+		if err := n.location(&impact, at); err != nil {
+			return fmt.Errorf("prediction_location: %w", err)
+		}
+		ends.Launch, ends.Impact = d.Location, impact.Location
+	default:
+		return nil
+	}
+	d.Class, d.Location, d.Trajectory = treaty.ClassProjectile, nil, &ends
+	return nil
+}
