@@ -35,6 +35,8 @@ type lintView struct {
 	PassedOver []passedFor `json:"passed_over,omitempty"`
 	// Unused names the parts of the other messages that the decoder does not use.
 	Unused []string `json:"unused,omitempty"`
+	// Warnings are about valid input that will not count.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 type lintProblem struct {
@@ -63,12 +65,14 @@ func sensorLint(c *ucli.Context) error {
 	disp := term.NewDisplay(c.App.ErrWriter)
 	n := 0
 	var same alike
+	rounds := newRoundCheck()
 	err = f.each(func(it item) error {
 		if n++; disp.Live() && n%4096 == 0 {
 			disp.Progress(term.Bar{Label: f.path, Done: it.read, Total: f.total, Unit: "bytes"})
 		}
 		if it.err == nil {
 			v.Good++
+			rounds.add(*it.d)
 			v.Kinds[it.d.Kind()]++
 			v.Modes[it.d.Mode.String()]++
 			return nil
@@ -83,7 +87,7 @@ func sensorLint(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	v.PassedOver, v.Unused = f.passed.Reasons, f.passed.parts
+	v.PassedOver, v.Unused, v.Warnings = f.passed.Reasons, f.passed.parts, rounds.warnings()
 	if f.unplacedSound() {
 		v.Bad++
 		v.Problems = append(v.Problems, lintProblem{Reason: needsChannels})
@@ -102,6 +106,7 @@ func sensorLint(c *ucli.Context) error {
 		if v.Bad > len(v.Problems) {
 			term.Printf(c, "... and %d more\n", v.Bad-len(v.Problems))
 		}
+		printWarnings(c, v.File, v.Warnings)
 		term.Printf(c, "%s", f.passed.lines(v.File))
 		term.Note(c, "%s", f.passed.partsNote(v.File))
 		term.Printf(c, "%s (%s): %d detections%s, %d problems\n", term.Printable(v.File), v.Format, v.Good,
@@ -111,6 +116,12 @@ func sensorLint(c *ucli.Context) error {
 		return term.ErrAnswerIsNo
 	}
 	return nil
+}
+
+func printWarnings(c *ucli.Context, file string, warnings []string) {
+	for _, w := range warnings {
+		term.Printf(c, "%s: warning: %s\n", term.Printable(file), term.Printable(w))
+	}
 }
 
 // plainReason is a decoder's error on one line, without the sentinel that only programs need.
@@ -136,6 +147,7 @@ func lintConfiguration(c *ucli.Context, file string) error {
 		Format   string        `json:"format"`
 		Good     int           `json:"good"`
 		Problems []lintProblem `json:"problems"`
+		Warnings []string      `json:"warnings,omitempty"`
 	}{File: file, Format: "configuration", Problems: []lintProblem{}}
 	b, err := term.ReadFile(file, inventory.MaxFile)
 	if err != nil {
@@ -151,7 +163,7 @@ func lintConfiguration(c *ucli.Context, file string) error {
 			nodedir.LeftOut(log, inv)
 		}
 	} else {
-		total, err = buildOnly(b, filepath.Dir(file), log)
+		total, v.Warnings, err = buildOnly(b, filepath.Dir(file), log)
 	}
 	if err != nil {
 		for l := range strings.SplitSeq(err.Error(), "\n") {
@@ -170,6 +182,7 @@ func lintConfiguration(c *ucli.Context, file string) error {
 		for _, p := range v.Problems {
 			term.Printf(c, "%s: %s\n", term.Printable(file), term.Printable(p.Reason))
 		}
+		printWarnings(c, file, v.Warnings)
 		term.Printf(c, "%s (%s): %d %s, %d problems\n", term.Printable(file), v.Format, total, what, len(v.Problems))
 	}
 	if len(v.Problems) > 0 {
@@ -179,21 +192,22 @@ func lintConfiguration(c *ucli.Context, file string) error {
 }
 
 // buildOnly makes the sources of a configuration and drops them. It returns how many there are.
-func buildOnly(b []byte, dir string, log *slog.Logger) (n int, err error) {
+func buildOnly(b []byte, dir string, log *slog.Logger) (n int, warnings []string, err error) {
 	list, err := nodefile.Sources(b)
 	n = len(list.Sources)
 	if err != nil {
-		return n, err
+		return n, nil, err
 	}
 	inv, err := nodedir.Inventory(dir, list.Inventory)
 	if err != nil {
-		return n, err
+		return n, nil, err
 	}
 	nodedir.LeftOut(log, inv)
 	built, err := sources.Builtin().Build(list.Sources, sources.Env{
 		Dir: dir, Stdin: io.NopCloser(bytes.NewReader(nil)), Log: log, Inventory: inv, At: treaty.TimeOf(time.Now()),
 	})
 	for _, s := range built {
+		warnings = append(warnings, weaponRadarWarnings(&s)...)
 		// the node starts without it, and hears nothing from there
 		if p, ok := s.Source.(interface{ Missing() error }); ok {
 			if missing := p.Missing(); missing != nil {
@@ -207,5 +221,5 @@ func buildOnly(b []byte, dir string, log *slog.Logger) (n int, err error) {
 			err = errors.Join(err, misplaced(inv, net))
 		}
 	}
-	return n, err
+	return n, warnings, err
 }
