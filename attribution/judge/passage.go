@@ -19,10 +19,10 @@ const sureSensor = 0.99
 
 // assessPassage judges a passage. A missile or a glide bomb is a BREACH by the party from whose ground it came, unless
 // it is an interceptor. Anything else may be coming home, or be no party's at all, so it names nobody.
-func (j *Judge) assessPassage(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) treaty.Assessment {
+func (j *Judge) assessPassage(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) Result {
 	g := s.air.Find(e)
 	if g == nil {
-		return notConfirmed(e)
+		return Result{Assessment: notConfirmed(e)}
 	}
 	now := g.Event()
 	a := notConfirmed(&now)
@@ -35,11 +35,13 @@ func (j *Judge) assessPassage(s *Scene, e *event.Event, docket *treaty.Docket, c
 		why[treaty.ReasonNotResilient] = true
 	}
 	j.accusePassage(&a, g, docket, why)
+	lacking := c.lackingPlots(&now, 0)
 	switch {
 	case a.Finding != treaty.Breach:
 	case !g.Kind.IsMunition():
 		why[treaty.ReasonOwnerUnknown] = true
-	case g.Watch.Honest(union(s.air.Intercepts(g), c.lackingPlots(&now, 0))) > 0:
+	case g.Watch.Honest(union(s.air.Intercepts(g), lacking)) > 0 &&
+		!j.inquire(s, &now, docket, c).hitsGround(g, lacking):
 		why[treaty.ReasonAirDefence] = true
 	}
 	if blocks(why) || why[treaty.ReasonOwnerUnknown] || why[treaty.ReasonAirDefence] {
@@ -49,7 +51,24 @@ func (j *Judge) assessPassage(s *Scene, e *event.Event, docket *treaty.Docket, c
 		a.Resilience, a.Confidence = uint32(g.Watch.Resilience), seenConfidence(&a)
 	}
 	a.Reasons = j.listReasons(why)
-	return a
+	return Result{a, why[treaty.ReasonAirDefence]}
+}
+
+// hitsGround reports whether a passage ended in a blast on the ground beyond the line, which no interceptor does.
+func (q *inquiry) hitsGround(g *flight.Passage, lacking []treaty.Nation) bool {
+	return slices.ContainsFunc(q.blasts(), func(blast event.Event) bool {
+		if blast.Act != 0 || blast.Time < g.Time || !q.scene.air.HitsGround(g, &blast, lacking) {
+			return false
+		}
+		r := q.judge.inquire(q.scene, &blast, q.docket, q.context)
+		heard := r.review.Find(r.review.Everybody())
+		if heard == nil || !heard.MayHaveLanded() || heard.Proof() < proof || !r.onGround(heard, g.Towards) {
+			return false
+		}
+		r.doubt(heard)
+		sealed, _ := heard.Contributors()
+		return r.watch.Honest(sealed) > 0
+	})
 }
 
 // accusePassage applies the clauses to a passage as if it were the flight of the party from whose ground it came.

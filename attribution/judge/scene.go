@@ -138,7 +138,7 @@ func (j *Judge) Examine(s *Scene, e *event.Event, docket *treaty.Docket, c *Cont
 	case e.Act == 0:
 		return j.assessSound(s, e, docket, c)
 	case e.Act == treaty.ActPassage:
-		return Result{Assessment: j.assessPassage(s, e, docket, c)}
+		return j.assessPassage(s, e, docket, c)
 	case e.Act == treaty.ActPresence && len(c.Sightings) > 0: // they may show that the weapon came over the line
 		ev = c.withSightings(ev)
 		acts = j.movers.JointActs(ev)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"truceline/attribution/event"
+	"truceline/attribution/ground"
 	"truceline/attribution/internal/motion"
 	"truceline/attribution/num"
 	"truceline/treaty"
@@ -83,4 +84,50 @@ func (tr *track) endsAt(target *track) bool {
 	nearest := min(max(0, -apart.Dot(closing)/closing.Dot(closing)), hitWithin)
 	sigma := num.Norm3(own.Sigma(motion.Later(t, nearest)), own.Bias, 0)
 	return length(motion.Advance(apart, closing, nearest)) <= hitNear+gate(sigma, ps[0].sigma(), 0)
+}
+
+// groundHeight is how far above a radar the ground at a blast may be, in metres, besides the errors of its heights.
+const groundHeight = 100
+
+// HitsGround reports whether two honest nations followed a passage down to the ground at a blast. An interceptor that
+// explodes at a low target looks the same, so nothing else may have flown there. The nations of assumed, whose plots
+// are incomplete, count as if they had tracked what another nation has.
+func (p *Picture) HitsGround(g *Passage, blast *event.Event, assumed []treaty.Nation) bool {
+	own := g.tracks()
+	var dives []*track
+	for _, tr := range p.tracks {
+		if tr.endsIn(blast) && tr.last().source.Independent && g.Watch.Counts(tr.nation()) && tr.isDownBy(blast.Time) &&
+			slices.ContainsFunc(own, func(o *track) bool { return o == tr || o.precedes(tr) }) {
+			dives = append(dives, tr)
+		}
+	}
+	if honest(g.Watch, dives) < event.Backing {
+		return false
+	}
+	at := surface(blast.Position)
+	var targets []*track
+	for _, tr := range p.tracks {
+		if len(tr.plots) < 3 || !g.Watch.Counts(tr.nation()) || !tr.passes(blast.Time, at, hitNear/3) {
+			continue
+		}
+		c := fit(tr.around(blast.Time, 2))
+		itself := func(o *track) bool { return length(o.course.Velocity.Sub(c.Velocity)) < o.course.Speed()/2 }
+		if !slices.ContainsFunc(dives, itself) {
+			targets = append(targets, tr)
+		}
+	}
+	by := slices.Concat(nationsOf(targets, (*track).nation), assumed)
+	return len(targets) == 0 || g.Watch.Honest(slices.Compact(slices.Sorted(slices.Values(by)))) == 0
+}
+
+// isDownBy reports whether the track's last heights lead to the ground by a time.
+func (tr *track) isDownBy(t treaty.Time) bool {
+	ps := tr.plots[max(0, len(tr.plots)-fitPlots):]
+	if slices.ContainsFunc(ps, func(p *plot) bool { return !p.hasHeight }) {
+		return false
+	}
+	c := motion.Fit(len(ps), func(i int) motion.Fix {
+		return motion.Fix{Time: ps[i].t, At: ground.Vec{ps[i].height}, Noise: ps[i].noise}
+	})
+	return c.At(t)[0] <= groundHeight+num.Mul(2, min(c.Sigma(t), groundHeight))
 }

@@ -23,8 +23,8 @@ const (
 	roadSpeed, treeHeight = 50, 30
 	// freeFall is the downward acceleration, in m/s², from which a flight is ballistic: half of gravity.
 	freeFall = 5
-	// measuredPlots is how many plots on each side of a time give speed and height.
-	measuredPlots = 6
+	// Speed and height come from measuredPlots on each side of a time, or from measuredFor seconds if those have more.
+	measuredPlots, measuredFor = 6, 15
 )
 
 // classes are the sensors' classes that tell a kind.
@@ -77,6 +77,22 @@ func verticalAcceleration(ps []*plot) (a float64, known bool) {
 	return float64(2*(after-before)) / motion.Elapsed(first.t, last.t), true
 }
 
+// excludesFreeFall reports whether a vertical acceleration differs from gravity by more than the noise of its plots
+// explains. A few seconds of a rocket's track often seem level.
+func excludesFreeFall(a float64, ps []*plot, noise float64) bool {
+	const gravity, sigmas = 9.81, 2.5
+	const gain = 9.8 // of the noise in verticalAcceleration over one second: 4·√6
+	sigma := num.Mul(gain, noise) / num.Sq(motion.Elapsed(ps[0].t, ps[len(ps)-1].t))
+	return a+gravity > num.Mul(sigmas, sigma)
+}
+
+// measured returns the plots that give the track's speed and height at a time.
+func (tr *track) measured(t treaty.Time) []*plot {
+	ps := tr.around(t, measuredPlots)
+	from, until := min(ps[0].t, motion.Later(t, -measuredFor)), max(ps[len(ps)-1].t, motion.Later(t, measuredFor))
+	return tr.plots[tr.index(from):tr.index(until+1)]
+}
+
 // measurement combines several nations' tracks of one flight. An honest nation has measured at least its speed and
 // its height.
 type measurement struct {
@@ -100,14 +116,14 @@ func measure(tracks []*track, t treaty.Time, w treaty.Watch) measurement {
 		own := slices.DeleteFunc(slices.Clone(tracks), func(tr *track) bool { return tr.nation() != k })
 		class := commonClass(own...)
 		m.said[class] = append(m.said[class], k)
-		ps := slices.MaxFunc(own, func(a, b *track) int { return len(a.plots) - len(b.plots) }).around(t, measuredPlots)
+		ps := slices.MaxFunc(own, func(a, b *track) int { return cmp.Compare(a.length(), b.length()) }).measured(t)
 		c := fit(ps)
 		height, _ := medianHeight(ps)
 		speeds, heights = append(speeds, reading{k, c.Speed()}), append(heights, reading{k, height})
 		switch a, known := verticalAcceleration(ps); {
 		case known && a < -freeFall:
 			m.falls = append(m.falls, k)
-		case known:
+		case known && excludesFreeFall(a, ps, c.Noise):
 			m.level = append(m.level, k)
 		}
 	}

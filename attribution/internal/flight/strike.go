@@ -89,7 +89,7 @@ func (p *Picture) fliesOn(lost []*track, t treaty.Time, w treaty.Watch) bool {
 		if motion.Elapsed(t, tr.last().t) <= diveAfter || slices.Contains(by, tr.nation()) || !w.Counts(tr.nation()) {
 			continue
 		}
-		if slices.ContainsFunc(lost, func(l *track) bool { return tr.passesPlot(l.last()) }) {
+		if slices.ContainsFunc(lost, func(l *track) bool { return tr.passesPlot(l.last()) }) && !p.mayBeStray(tr) {
 			by = append(by, tr.nation())
 		}
 	}

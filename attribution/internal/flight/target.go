@@ -12,7 +12,8 @@ import (
 )
 
 const (
-	// A radar's false tracks are shorter than targetTrack seconds, so a liar that copies one makes no target of it.
+	// A radar's false tracks with a class are shorter than targetTrack seconds, so a liar that copies one makes no
+	// target of it. Those without a class last longer (stray.go).
 	targetTrack = 20
 	// targetAfter is how many seconds after a shot its target may first be plotted.
 	targetAfter = 15
@@ -41,7 +42,7 @@ func (p *Picture) HasTarget(aim Aim, w treaty.Watch, assumed []treaty.Nation) bo
 	for _, tr := range p.tracks {
 		switch {
 		case !w.Counts(tr.nation()) || !tr.comesNear(&aim, at) || !tr.mayBeTarget(&aim):
-		case tr.mayBeClutter():
+		case tr.mayBeClutter() || p.mayBeStray(tr):
 			brief = appendWithinLimit(brief, tr)
 		default:
 			lasting = appendWithinLimit(lasting, tr)

@@ -25,6 +25,9 @@ func (tr *track) nation() treaty.Nation { return tr.sensor.nation }
 func (tr *track) first() *plot          { return tr.plots[0] }
 func (tr *track) last() *plot           { return tr.plots[len(tr.plots)-1] }
 
+// length returns how long the track lasts, in seconds.
+func (tr *track) length() float64 { return motion.Elapsed(tr.first().t, tr.last().t) }
+
 // Times in seconds, distances in metres.
 const (
 	// minStep is the least time between two plots of a track. Video has many a second.
@@ -76,6 +79,10 @@ func (s *sensor) follow(land *tiles) (all []*track, dropped []*event.Evidence) {
 			open, all = append(open, tr), append(all, tr)
 		case motion.Elapsed(tr.last().t, p.t) < minStep:
 			tr.last().continued = p.continued
+			if p.name != (trackName{}) && !p.continued && p.t > tr.last().t {
+				land.place(s, p)
+				tr.endWith(p, land.redrawn(p.t))
+			}
 			continue
 		}
 		land.place(s, p)
@@ -149,6 +156,10 @@ func (tr *track) offCourse(p *plot) (off float64, fits bool) {
 	if l.continued || dt == 0 || dt < minStep && l.name != p.name {
 		return 0, false
 	}
+	// Under another number and another class it is one of the radar's many stray tracks.
+	if l.name.number != "" && p.name.number != l.name.number && p.source.Detection.Class != l.source.Detection.Class {
+		return 0, false
+	}
 	var slack float64
 	speed := topSpeed(p.source.Detection.Class)
 	if len(tr.plots) == 1 {
@@ -165,6 +176,19 @@ func (tr *track) add(p *plot, redrawn int) {
 	tr.plots = append(tr.plots, p)
 	tr.course = fit(tr.plots[max(0, len(tr.plots)-fitPlots):])
 	tr.noteSide(redrawn)
+}
+
+// endWith takes the last plot of a track although it follows the one before within minStep: a missile flies a kilometre
+// in that time. It replaces that plot, which keeps the steps long enough for a course, unless both tell of a side.
+func (tr *track) endWith(p *plot, redrawn int) {
+	switch l := tr.last(); {
+	case len(tr.plots) < 2:
+	case l.side == p.side || l.side == ground.Unsure:
+		tr.plots = tr.plots[:len(tr.plots)-1]
+		tr.add(p, redrawn)
+	case p.side != ground.Unsure:
+		tr.add(p, redrawn)
+	}
 }
 
 // fit returns the course through some plots.
