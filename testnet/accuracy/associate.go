@@ -56,7 +56,7 @@ func nightOf(s *feed.Scenario, nations int) (*night, error) {
 	if n.judge, err = attribution.New(attribution.Config{Net: n.net}); err != nil {
 		return nil, err
 	}
-	play, err := s.Play(n.net.Nations())
+	play, err := s.PlayThinned(n.net.Nations())
 	if err != nil {
 		return nil, err
 	}

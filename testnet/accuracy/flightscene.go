@@ -30,9 +30,11 @@ func newAirScene(seed uint64, km float64, length time.Duration) *airScene {
 	s.Terms.ExerciseZones, s.Terms.NoPassage = nil, true
 	s.Sensors = feed.Sensors{
 		Acoustic: 4, DepthKm: s.Sensors.DepthKm, SurveySigmaM: 3, StatusEvery: 10 * time.Minute,
-		AirRadars: int(radarsPerKm * km), DroneReceivers: int(receiversPerKm * km),
+		AirRadars: int(radarsPerKm * km), DroneReceivers: int(receiversPerKm * km), FastRadars: true,
 	}
-	s.Noise = feed.Noise{Clutter: 2, Echo: s.Noise.Echo, Late: s.Noise.Late, Undecided: s.Noise.Undecided}
+	s.Noise = feed.Noise{
+		Clutter: 2, StrayTracks: 100, Echo: s.Noise.Echo, Late: s.Noise.Late, Undecided: s.Noise.Undecided,
+	}
 	trial.DrawWeather(s.Scenario, s.Rand)
 	return s
 }
@@ -138,7 +140,7 @@ func (s *airScene) play(r roster, lie *feed.Scenario) (*night, error) {
 
 // replace has the first nations of the roster report another scenario.
 func (n *night) replace(liars int, story *feed.Scenario) error {
-	told, err := story.Play(n.net.Nations())
+	told, err := story.PlayThinned(n.net.Nations())
 	if err != nil {
 		return err
 	}

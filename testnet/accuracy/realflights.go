@@ -89,6 +89,7 @@ func (v survey) play(seed uint64, radars int, add func(*airScene)) (found, cross
 	s := newAirScene(seed, v.km, 22*time.Minute)
 	s.Terms.LineKm = [][2]float64{{-v.km / 2, 0}, {v.km / 2, 0}}
 	s.Sensors.AirRadars, s.Sensors.DroneReceivers = radars, min(radars, 12)
+	s.Sensors.FastRadars = false // a recorded path has no detail that a faster radar would see
 	add(s)
 	n, err := nightOf(s.Scenario, 7)
 	if err != nil {

@@ -49,6 +49,7 @@ func ReferenceNight(seed uint64) (*feed.Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
+	s.Sensors.StandardFormats = true
 	before := func(end time.Duration) time.Duration { return time.Duration(s.between(5e9, float64(s.Duration-end))) }
 	for range referenceDrones {
 		s.drone(s.anySide(), before(longestFlight), s.between(0, s.km))

@@ -147,7 +147,7 @@ func (n *sectorNight) mirror() error {
 
 // tellOtherSide replaces the evidence of some nations with that of the mirrored night. All tell the same story.
 func (n *sectorNight) tellOtherSide(nations []int) error {
-	story, err := n.scenario.OtherSide().Play(n.net.Nations())
+	story, err := n.scenario.OtherSide().PlayThinned(n.net.Nations())
 	if err != nil {
 		return err
 	}
@@ -175,7 +175,7 @@ func (n *sectorNight) intrude() error {
 		})
 		story.Sectors[i].Owners = outsiders[:outsidersPerSector]
 	}
-	told, err := story.Play(n.net.Nations())
+	told, err := story.PlayThinned(n.net.Nations())
 	if err != nil {
 		return err
 	}

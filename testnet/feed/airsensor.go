@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"truceline/testnet/feed/internal/wire"
 	"truceline/treaty"
 )
 
@@ -17,6 +18,18 @@ type airSensor struct {
 	north  float64       // how far its north is off, radians
 	output radarOutput
 	salt   uint64 // chooses the ground that is hidden from it
+	fast   bool   // it reports each track every fastStep, and loses and finds it by scans like the others
+}
+
+// fastStep is the time between two reports of a track, as measured at a counter-drone radar.
+const fastStep = 103 * time.Millisecond
+
+// step returns the time between two reports of a target.
+func (x *airSensor) step() time.Duration {
+	if x.fast {
+		return fastStep
+	}
+	return x.every
 }
 
 // radarOutput is how a radar reports. The makes are dealt out by chance.
@@ -64,6 +77,7 @@ func (s *Scenario) airSensors(nations int) (all []*airSensor) {
 			if k.modality == treaty.ModalityPassiveRF {
 				a.every = seconds(8 + 4*rng.Float64())
 			}
+			a.fast = s.Sensors.FastRadars && k.modality == treaty.ModalityRadar && a.output == numbered
 			all = append(all, a)
 		}
 	}
@@ -73,7 +87,7 @@ func (s *Scenario) airSensors(nations int) (all []*airSensor) {
 // scan is an air sensor's whole night.
 func (p *player) scan(x *airSensor) {
 	rng := rand.New(rand.NewPCG(x.salt, 58))
-	reach := airframes[FlyerSmallDrone].reachM
+	reach, first := airframes[FlyerSmallDrone].reachM, len(p.out)
 	if x.modality == treaty.ModalityPassiveRF {
 		reach = receiverReachM
 	}
@@ -92,13 +106,18 @@ func (p *player) scan(x *airSensor) {
 	}
 	if x.modality == treaty.ModalityRadar {
 		p.angels(rng, x)
+		if x.fast {
+			p.strays(rng, x)
+		}
+		format := []wire.Format{wire.ASTERIX, wire.SAPIENT}[x.salt>>63]
+		p.out = append(p.out[:first], p.receive(x.sensor, format, p.out[first:])...)
 	}
 }
 
 // scans calls see at each of the sensor's scans at which a flyer is in sight, with its place as seen from the sensor.
 func (p *player) scans(x *airSensor, f *flyer, reach float64, see func(at time.Duration, o vec)) {
-	phase := time.Duration(x.salt % uint64(x.every))
-	for at := (f.At/x.every+1)*x.every + phase; at <= min(f.ends(), p.s.Duration); at += x.every {
+	step := x.step()
+	for at := (f.At/step+1)*step + time.Duration(x.salt%uint64(step)); at <= min(f.ends(), p.s.Duration); at += step {
 		place := f.where(at)
 		away := math.Hypot(place.x-x.plane.x, place.y-x.plane.y)
 		if math.Hypot(away, place.z) > reach || away < 30 || place.z > 2*away { // it is blind straight above
@@ -127,16 +146,21 @@ func (p *player) track(rng *rand.Rand, x *airSensor, f *flyer, number int) {
 		}
 		points = nil
 	}
+	scan, missed := time.Duration(-1), false
 	p.scans(x, f, f.reachM, func(at time.Duration, o vec) {
-		odds := 0.03
-		if lost {
-			odds = 0.6
+		if at/x.every != scan {
+			odds := 0.03
+			if lost {
+				odds = 0.6
+			}
+			lost = rng.Float64() < odds
+			scan, missed = at/x.every, lost || rng.Float64() > 0.93
+			if !missed && !p.silent(x.nation, at) {
+				f.seen = append(f.seen, glimpse{at: at, by: x.sensor})
+			}
 		}
-		if lost = rng.Float64() < odds; lost || rng.Float64() > 0.93 {
+		if missed {
 			return
-		}
-		if !p.silent(x.nation, at) {
-			f.seen = append(f.seen, glimpse{at: at, by: x.sensor})
 		}
 		d := p.airPlot(rng, x, at, o, class)
 		if rng.Float64() < mistaken {
@@ -159,7 +183,11 @@ func (p *player) track(rng *rand.Rand, x *airSensor, f *flyer, number int) {
 			d.SetTrack(strconv.Itoa(number))
 			fallthrough
 		default:
-			p.out = append(p.out, report{x.sensor, at, at + seconds(0.3+0.4*rng.ExpFloat64()), d})
+			delay := seconds(0.3 + 0.4*rng.ExpFloat64())
+			if x.fast { // a stream keeps its order
+				delay = 700 * time.Millisecond
+			}
+			p.out = append(p.out, report{x.sensor, at, at + delay, d})
 		}
 		last = at
 	})
@@ -210,24 +238,4 @@ func (p *player) intercept(rng *rand.Rand, x *airSensor, f *flyer) {
 		}
 		p.out = append(p.out, report{x.sensor, at, at + time.Second, d})
 	})
-}
-
-// angels are a radar's short tracks of insects, single birds and weather, which no other radar has.
-func (p *player) angels(rng *rand.Rand, x *airSensor) {
-	if p.s.Noise.Clutter == 0 {
-		return
-	}
-	rate := p.s.Noise.Clutter / float64(time.Hour)
-	for at := rng.ExpFloat64() / rate; at < float64(p.s.Duration); at += rng.ExpFloat64() / rate {
-		az, far := 2*math.Pi*rng.Float64(), 300+2700*rng.Float64()
-		o := vec{far * math.Sin(az), far * math.Cos(az), 200 * rng.Float64()}
-		way, step := 2*math.Pi*rng.Float64(), 20*rng.Float64()*x.every.Seconds()
-		class := []treaty.EventClass{treaty.ClassUndetermined, treaty.ClassUAV}[rng.IntN(2)]
-		for k := range 1 + rng.IntN(6) {
-			if when := time.Duration(at) + time.Duration(k)*x.every; when < p.s.Duration {
-				p.out = append(p.out, report{x.sensor, when, when + time.Second, p.airPlot(rng, x, when, o, class)})
-			}
-			o.x, o.y = o.x+step*math.Sin(way), o.y+step*math.Cos(way)
-		}
-	}
 }

@@ -59,6 +59,9 @@ func (s *Scenario) check(p *problems) {
 	p.number("noise.gusts", float64(s.Noise.Gusts), 0, 1000)
 	p.number("noise.convoys", float64(s.Noise.Convoys), 0, 100)
 	p.number("noise.clutter", s.Noise.Clutter, 0, 1000)
+	p.number("noise.stray_tracks", s.Noise.StrayTracks, 0, 1000)
+	p.number("noise.stray_tracks times air radars and hours",
+		s.Noise.StrayTracks*float64(y.AirRadars)*s.Duration.Hours(), 0, 3e5)
 	p.number("noise.echo", s.Noise.Echo, 0, 1)
 	p.number("noise.late", s.Noise.Late, 0, 1)
 	p.number("noise.undecided", s.Noise.Undecided, 0, 1)

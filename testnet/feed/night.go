@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"truceline/internal/thinning"
 	"truceline/treaty"
 )
 
@@ -42,8 +43,12 @@ type player struct {
 
 	weaponRadars []*weaponRadar
 
+	thinned []bool // by nation: whether its radars' reports are thinned
+	lines   thinning.Lines
+
 	out   []report
 	truth []Event
+	err   error
 }
 
 // report is a detection on its way to its node. real is when it truly happened, in the night's time.
@@ -79,8 +84,14 @@ func (s *Scenario) OtherSide() *Scenario {
 	return &o
 }
 
-// Play makes the night up for a roster of 4 to 40 nations.
+// Play makes the night up for a roster of 4 to 40 nations. The feed is what their sensors send.
 func (s *Scenario) Play(nations []treaty.Nation) (*Night, error) {
+	return s.PlayThinned(nations, nations...)
+}
+
+// PlayThinned is like Play for a judge that has no node before it: the radars' reports have passed through the thinning
+// of a node's intake. The nations of except get their reports as they were sent.
+func (s *Scenario) PlayThinned(nations []treaty.Nation, except ...treaty.Nation) (*Night, error) {
 	if err := s.Check(); err != nil {
 		return nil, err
 	}
@@ -99,9 +110,13 @@ func (s *Scenario) Play(nations []treaty.Nation) (*Night, error) {
 		}
 	}
 	p := &player{s: s, nations: len(names), sensors: s.place(len(names)), line: s.Terms.line()}
-	p.weaponRadars = s.weaponRadars(len(names))
+	for _, n := range names {
+		p.thinned = append(p.thinned, !slices.Contains(except, n))
+	}
+	p.lines, p.weaponRadars = p.lines.With(p.line), s.weaponRadars(len(names))
 	p.events()
 	p.watchWeapons()
+	p.receiveWeaponRadars()
 	p.falsePicks()
 	p.gusts()
 	p.convoys()
@@ -109,6 +124,9 @@ func (s *Scenario) Play(nations []treaty.Nation) (*Night, error) {
 	p.watch()
 	p.fly()
 	p.faults()
+	if p.err != nil {
+		return nil, fmt.Errorf("play scenario %s: %w", s.Name, p.err)
+	}
 	return p.night(names), nil
 }
 

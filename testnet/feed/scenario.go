@@ -125,6 +125,11 @@ type Sensors struct {
 	AirRadars      int        `yaml:"air_radars"`
 	DroneReceivers int        `yaml:"drone_receivers"`
 	AirDepthKm     [2]float64 `yaml:"air_depth_km"`
+	// FastRadars makes a third of the air radars report each track ten times a second.
+	FastRadars bool `yaml:"fast_radars"`
+	// StandardFormats sends the air radars' numbered plots and the weapon radars' rounds through ASTERIX, SAPIENT and
+	// CoT, and the node's decoders.
+	StandardFormats bool `yaml:"standard_formats"`
 	// Each of WeaponRadarOwners, by their indices in the roster, has WeaponRadars along the line.
 	WeaponRadars      int   `yaml:"weapon_radars"`
 	WeaponRadarOwners []int `yaml:"weapon_radar_owners"`
@@ -144,6 +149,8 @@ type Noise struct {
 	Undecided float64 `yaml:"undecided"`
 	// RecorderFalsePerHour replaces FalsePerHour for the microphones without a classifier.
 	RecorderFalsePerHour float64 `yaml:"recorder_false_per_hour"`
+	// StrayTracks is how many tracks an hour each of the fast radars has that are not drones. Some last a minute.
+	StrayTracks float64 `yaml:"stray_tracks"`
 }
 
 // EventSpec is one thing that happens, or several rounds of it.

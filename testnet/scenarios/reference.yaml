@@ -21,6 +21,7 @@ sensors:
   observers: 2
   holdover: 40
   air_radars: 480
+  fast_radars: true     # a third of them report each track ten times a second
   drone_receivers: 120
   radars: 100           # for people and vehicles
   cameras: 100
@@ -34,6 +35,7 @@ noise:
   recorder_false_per_hour: 100
   gusts: 15
   clutter: 2
+  stray_tracks: 100     # an hour and fast radar: tracks that are not drones
 
 sectors:
   - {id: s01, to_km: 44, resilience: 1, owners: [13, 25, 13, 16, 9]}

@@ -95,6 +95,7 @@ func addDrones(s *feed.Scenario, perDay int) {
 	}
 	s.Terms.NoPassage = true
 	s.Sensors.AirRadars, s.Sensors.DroneReceivers, s.Noise.Clutter = 4*km, km, 2
+	s.Sensors.FastRadars, s.Noise.StrayTracks = true, 100
 	rng := rand.New(rand.NewPCG(s.Seed, 58))
 	for i := range int(float64(perDay) * s.Duration.Hours() / 24) {
 		along := km * rng.Float64()
@@ -125,7 +126,7 @@ func playOneNode(t *testing.T) {
 			c.Tenure, c.TenureEntries = 48*time.Hour, 1<<40 // a stand-in cannot lead
 			c.Stagger = time.Nanosecond                     // nor propose an incident
 		}})
-		night = must(s.Play(w.Net.Nations()))
+		night = must(s.PlayThinned(w.Net.Nations(), w.seats[0].nation)) // a stand-in has no intake
 		for i := 1; i < nations; i++ {
 			standIns = append(standIns, w.startStandIn(ctx, i, night.Feed[w.seats[i].nation]))
 		}

@@ -70,7 +70,7 @@ func Evidence(net *treaty.Network, night *feed.Night) (ev []attribution.Evidence
 func Verdicts(
 	net *treaty.Network, judge *attribution.Judge, ev []attribution.Evidence, notices *treaty.Docket,
 ) (all []feed.Judged, dropped []attribution.Evidence) {
-	findings, dropped := search.Replay(net, judge, batches(net, ev), notices)
+	findings, dropped := search.Replay(net, judge, batches(net, joinRounds(ev)), notices)
 	for i := range findings {
 		a := &findings[i]
 		all = append(all, feed.JudgedOf("", &treaty.Verdict{
