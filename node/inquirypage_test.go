@@ -172,11 +172,13 @@ func TestInquiryPage(t *testing.T) {
 		return asked.split("\n")[1];`, typed)
 	for _, o := range []officer{second, signIn(2, path)} {
 		o.do(`await see("Both show the gun.");
-			(await get("#determinations [name=fetchFiles] button")).click();
-			await submit("adopt");`)
+			await submit("adopt");`) // the node fetches the files by itself
 	}
 	first.do(`await see("Verdict: Breach by");
 		if (document.querySelector("[onerror], [name=determine]")) throw new Error(document.body.innerHTML);`)
+	second.do(`await see("Nations that hold the file: 4");
+		await submit("retract", {reason: "It is a monument after all."});`)
+	first.do(`await see("Retracted: It is a monument after all.");`)
 	k, err := nodes[0].inquiries.Case(t.Context(), id)
 	if err != nil {
 		t.Fatal(err)

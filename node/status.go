@@ -104,6 +104,11 @@ func (n *Node) addCases(s *Status) {
 		s.Withdrawing = t.Withdrawing()
 		s.Inquiries = status.Inquiries(t, n.cfg.Nation)
 	})
+	for i := range s.Inquiries {
+		q := &s.Inquiries[i]
+		change := n.inquiries.Change(q.ID)
+		q.Owed, q.Lapsed, q.Retracted = q.Owed || change.Lapsed, change.Lapsed, change.Retracted
+	}
 	var waiting []*treaty.Attestation
 	for p, err := range n.member.Evidence().Reviews() {
 		if err != nil {

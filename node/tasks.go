@@ -11,6 +11,8 @@ const (
 	pollInterval = 5 * time.Second
 	// strikePollInterval is the time between two checks for a newly withdrawn passage.
 	strikePollInterval = 2 * time.Second
+	// inquiryPollInterval is short, because under rules 3 a lapsed determination counts until the node replaces it.
+	inquiryPollInterval = 250 * time.Millisecond
 )
 
 // A task is periodic work whose failure does not stop the node.
@@ -41,6 +43,9 @@ func (n *Node) tasks() []task {
 	}
 	if accord.Policy.AnchorsEarlierLogs() && !accord.Follows.IsZero() {
 		tasks = append(tasks, task{"anchor earlier accords", pollInterval, infallible(n.filer.FileAnchors)})
+	}
+	if accord.Inquiries != nil {
+		tasks = append(tasks, task{"maintain the open inquiries", inquiryPollInterval, n.inquiries.Maintain})
 	}
 	if accord.Inquiries != nil && !accord.Follows.IsZero() {
 		tasks = append(tasks, task{"continue the predecessor's inquiries", pollInterval, n.inquiries.Continue})

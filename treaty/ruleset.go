@@ -99,7 +99,7 @@ func (p Policy) WeighsSources() bool { return p.Rules >= 4 }
 // HearsNamedParty reports whether a hearing starts when f+1 nations have named a party, and not with the inquiry.
 func (p Policy) HearsNamedParty() bool { return p.Rules >= 4 }
 
-// CountsActTimes reports whether a breach by inquiry counts for triggers at the time of its act, and not of its verdict.
+// CountsActTimes reports whether a breach by inquiry counts for triggers at the time of its act, not of its verdict.
 func (p Policy) CountsActTimes() bool { return p.Rules >= 4 }
 
 // NearestDetection returns a detection as the rules can say it.

@@ -32,6 +32,11 @@ func addCommand() *ucli.Command {
 			&ucli.StringSliceFlag{
 				Name: "derived-from", Usage: "the id or file name of an `EXHIBIT` that it was made from",
 			},
+			&ucli.BoolFlag{Name: "original", Usage: "its marked objects are this nation's own observation"},
+			&ucli.GenericFlag{
+				Name: "held-by", Value: new(textList),
+				Usage: "who held the object before, and when (`TEXT`; repeat it, oldest first)",
+			},
 			&ucli.BoolFlag{Name: "dry-run", Usage: "show what would be disclosed, and file nothing"}, yesFlag(),
 		),
 	}
@@ -44,6 +49,7 @@ func add(c *ucli.Context) error {
 	}
 	originals, err := s.exhibits(c.StringSlice("derived-from"))
 	a := api.Add{Producer: client.OneText(c.String("producer")), DerivedFrom: idsOf(originals)}
+	a.Original, a.HeldBy = c.Bool("original"), *c.Generic("held-by").(*textList)
 	err = cmp.Or(err, wordFlag(c, "kind", &a.Kind), timeFlag(c, "time", &a.From), timeFlag(c, "until", &a.Until),
 		placeFlag(c, &a.Position))
 	if err != nil {
@@ -107,7 +113,7 @@ func review(c *ucli.Context, a *api.Add, content *exhibit.Description) error {
 	if len(content.Discloses) > 0 && !interactive(c) && !c.Bool("yes") {
 		return term.Usagef("nothing was filed: every member would learn the metadata above; add --yes to accept that")
 	}
-	return confirm(c, "File it? An exhibit cannot be recalled.")
+	return confirm(c, "File it? Every member can then keep a copy.")
 }
 
 func (s *session) upload(file io.Reader, info os.FileInfo) (treaty.Hash, error) {

@@ -2,6 +2,7 @@ package inquiry
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -9,6 +10,7 @@ import (
 
 	"truceline/cli/client"
 	"truceline/cli/term"
+	"truceline/internal/events"
 	api "truceline/internal/inquiryapi"
 	"truceline/treaty"
 )
@@ -26,12 +28,16 @@ func determineCommand() *ucli.Command {
 		term.Text("confidence", "", "low, moderate or high (`LEVEL`, default moderate)"),
 		term.Text("text", "", "the reasons, which become public (`TEXT`)"),
 		term.Text("text-file", "", "a `FILE` with the reasons"),
+		term.Text("subject", "", "sign only if the inquiry still concerns this `VERDICT`"),
+		&ucli.StringSliceFlag{Name: "same-act", Usage: "the `ID` of an overlapping verdict or inquiry on this act"},
+		&ucli.StringSliceFlag{Name: "other-act", Usage: "the `ID` of an overlap that concerns another act, or all"},
 		waitFlag(), yesFlag(),
 	}
 	return &ucli.Command{
 		Name: "determine", Usage: "sign this nation's conclusion", ArgsUsage: "INQUIRY", Action: determine,
 		Description: "The nation's latest determination counts. Class, time and place default to the subject's; " +
-			"a breach in an area needs --class and --time. The node first fetches every file relied on.",
+			"a breach in an area needs --class and --time. The node first fetches every file relied on. " +
+			"If the party is already accused near that place and time, say whether it is the same act.",
 		Flags: nodeFlags(flags...),
 	}
 }
@@ -43,6 +49,9 @@ func determine(c *ucli.Context) error {
 	}
 	s, err := connect(c, 1, 1, "one inquiry's id")
 	if err != nil {
+		return err
+	}
+	if d.Subject, err = s.seenSubject(); err != nil {
 		return err
 	}
 	names := c.StringSlice("exhibit")
@@ -62,7 +71,9 @@ func determine(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := s.fetch(exhibits); err != nil {
+	// The node leaves out a retracted exhibit, whose file may be gone.
+	needed := slices.DeleteFunc(slices.Clone(exhibits), func(x api.Exhibit) bool { return x.Retracted })
+	if err := s.fetch(needed); err != nil {
 		return err
 	}
 	d.Exhibits = idsOf(exhibits)
@@ -76,10 +87,29 @@ func readDetermination(c *ucli.Context) (d api.Determine, err error) {
 	if c.IsSet("finding") || c.IsSet("text") || c.IsSet("text-file") {
 		d.Reasons, err = client.GivenText(c)
 	}
+	d.SameAct, d.OtherAct = c.StringSlice("same-act"), c.StringSlice("other-act")
 	d.Party, d.Clause = treaty.Party(c.String("party")), treaty.ClauseID(c.String("clause"))
 	err = cmp.Or(err, wordFlag(c, "finding", &d.Finding), wordFlag(c, "class", &d.Class),
 		wordFlag(c, "confidence", &d.Confidence), timeFlag(c, "time", &d.Time), placeFlag(c, &d.Position))
 	return d, err
+}
+
+// seenSubject returns the verdict on which the officer determines, or zero for an area. It shows one that has
+// superseded the requested verdict.
+func (s *session) seenSubject() (treaty.Hash, error) {
+	_, requested := s.Request.Subject()
+	switch named := s.c.String("subject"); {
+	case named != "" && (s.Subject == nil || !hasPrefix(s.Subject.ID, named)):
+		return treaty.Hash{}, fmt.Errorf("nothing was filed: the inquiry does not concern verdict %q now: "+
+			"see truceline inquiry show %s", named, s.ID.Short())
+	case s.Subject == nil:
+		return treaty.Hash{}, nil
+	case named != "" || s.Subject.ID == requested || !s.Pending():
+		return s.Subject.ID, nil
+	}
+	term.Paragraph(s.c.App.ErrWriter, "", fmt.Sprintf("Verdict %s has superseded the subject: %s",
+		s.Subject.ID.Short(), events.Summary(s.Subject.Verdict)))
+	return s.Subject.ID, confirm(s.c, "Determine on that verdict?")
 }
 
 // adopt shows the determination of a nation or with an id, and returns it once the officer has confirmed it.

@@ -20,6 +20,16 @@ func nodeFlags(own ...ucli.Flag) []ucli.Flag {
 
 func yesFlag() ucli.Flag { return &ucli.BoolFlag{Name: "yes", Usage: "file without asking"} }
 
+// A textList is a repeatable flag whose values may contain commas.
+type textList []string
+
+func (l *textList) String() string { return strings.Join(*l, "; ") }
+
+func (l *textList) Set(text string) error {
+	*l = append(*l, text)
+	return nil
+}
+
 // The following functions leave their result unchanged if the flag is not set.
 
 // wordFlag reads an enumeration in either case.

@@ -27,8 +27,8 @@ func Command() *ucli.Command {
 			"files, and determine. The same determination by a quorum becomes a verdict. " +
 			"The accord must have `inquiries`.",
 		Subcommands: []*ucli.Command{
-			openCommand(), joinCommand(), listCommand(), showCommand(), addCommand(), getCommand(),
-			determineCommand(), exportCommand(), verify.Inquiry(),
+			openCommand(), joinCommand(), listCommand(), showCommand(), addCommand(), retractCommand(),
+			getCommand(), determineCommand(), exportCommand(), verify.Inquiry(),
 		},
 	}
 }
@@ -92,6 +92,9 @@ func (s *session) file(path string, statement any, done string) error {
 	var receipt api.Receipt
 	if err := s.node.Post(s.c.Context, path, statement, &receipt); err != nil {
 		return err
+	}
+	for _, note := range receipt.Notes {
+		term.Paragraph(s.c.App.ErrWriter, "", note)
 	}
 	if s.c.Bool("json") {
 		return term.PrintJSON(s.c, receipt)

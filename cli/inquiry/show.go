@@ -44,6 +44,7 @@ func printCase(w io.Writer, k *api.Case) {
 	}
 	term.Paragraph(w, "", "Requested by "+term.Join(k.Joined))
 	printProgress(w, k)
+	printOverlaps(w, k.Overlaps)
 	for _, r := range k.Replies {
 		term.Paragraph(w, "", fmt.Sprintf("Reply of %s, filed by %s", r.Party, term.Join(r.Nations)))
 		term.Paragraph(w, "  ", r.Text)
@@ -82,6 +83,24 @@ func printProgress(w io.Writer, k *api.Case) {
 		fmt.Fprintln(w, k.State)
 		term.Paragraph(w, "  ", k.Inquiry.Summary)
 	}
+	if k.Sources != nil {
+		term.Paragraph(w, "  ", k.Sources.String())
+	}
+}
+
+// maxOverlaps bounds the overlaps in the text. A gun's position can have hundreds of verdicts.
+const maxOverlaps = 20
+
+func printOverlaps(w io.Writer, overlaps []api.Overlap) {
+	if len(overlaps) > 0 {
+		fmt.Fprintln(w, "These may concern the same act:")
+	}
+	for _, x := range overlaps[:min(len(overlaps), maxOverlaps)] {
+		term.Paragraph(w, "  ", x.Text)
+	}
+	if more := len(overlaps) - maxOverlaps; more > 0 {
+		fmt.Fprintf(w, "  And %d more: --json lists them.\n", more)
+	}
 }
 
 func printExhibit(w io.Writer, k *api.Case, x api.Exhibit) {
@@ -95,6 +114,9 @@ func printExhibit(w io.Writer, k *api.Case, x api.Exhibit) {
 	}
 	for _, file := range x.DerivedFrom {
 		name := "file " + file.Short()
+		if file.IsZero() {
+			name = "unnamed imagery"
+		}
 		for _, original := range k.Exhibits {
 			if original.File == file {
 				name = original.Name
@@ -108,9 +130,25 @@ func printExhibit(w io.Writer, k *api.Case, x api.Exhibit) {
 		details = append(details, x.Status.Problem)
 	}
 	term.Paragraph(w, "      ", strings.Join(details, "; "))
+	term.Paragraph(w, "      ", fmt.Sprintf("Held by %s: %s", term.Count(len(x.Holders), "nation"),
+		term.Dash(term.Join(x.Holders))))
+	if len(x.HeldBy) > 0 {
+		term.Paragraph(w, "      ", "Before filing, held by: "+strings.Join(x.HeldBy, "; then "))
+	}
+	if x.Retracted {
+		term.Paragraph(w, "      ", "RETRACTED: "+x.Retraction)
+	}
+	if x.NotCounted != "" {
+		term.Paragraph(w, "      ", "Not a source: "+x.NotCounted)
+	}
 }
 
 func printDetermination(w io.Writer, d api.Determination) {
+	if d.Lapsed {
+		term.Paragraph(w, "  ", fmt.Sprintf("%s %s: LAPSED; the tally has it as %s", d.Record.Short(), d.Nation,
+			term.Finding(d.Finding, d.Party, d.Clause)))
+		return
+	}
 	term.Paragraph(w, "  ", fmt.Sprintf("%s %s: %s, %s confidence", d.Record.Short(), d.Nation,
 		term.Finding(d.Finding, d.Party, d.Clause), d.Confidence))
 	term.Paragraph(w, "      ", fmt.Sprintf("%s at %s, %s", d.Class, d.Position, period(d.Time, 0)))

@@ -29,7 +29,8 @@ func (s *State) hearingEnd(h hearing) treaty.Time {
 
 // heard reports whether a party's hearing has ended.
 func (s *State) heard(q *inquiry, party treaty.Party, now treaty.Time) bool {
-	return slices.ContainsFunc(s.hearings(q), func(h hearing) bool { return h.Party == party && s.hearingEnd(h) <= now })
+	return slices.ContainsFunc(s.hearings(q),
+		func(h hearing) bool { return h.Party == party && s.hearingEnd(h) <= now })
 }
 
 // startHearing starts a party's hearing once f+1 nations name it, so that liars alone cannot use it up.

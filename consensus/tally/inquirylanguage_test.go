@@ -30,7 +30,8 @@ func (h *history) runInquiry(words []string, a args) (string, error) {
 		case "retract":
 			letter, file, _ := strings.Cut(words[3], ":")
 			filer, err := h.nation(letter)
-			note := treaty.ExhibitNote{Exhibit: exhibitOf(h.ids[name], file).Cite(filer).ID, Retracts: true, Text: "forged"}
+			id := exhibitOf(h.ids[name], file).Cite(filer).ID
+			note := treaty.ExhibitNote{Exhibit: id, Retracts: true, Text: "forged"}
 			return note.Remark(), err
 		}
 		return h.determination(h.ids[name], words[3], place, a)

@@ -2,7 +2,10 @@
 package inquiryapi
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
+	"strings"
 
 	"truceline/internal/exhibit"
 	"truceline/internal/exhibit/analysis"
@@ -36,6 +39,41 @@ type Case struct {
 	Silent         []treaty.Nation  `json:"silent"`
 	Replies        []Reply          `json:"replies,omitempty"`
 	Report         *analysis.Report `json:"report,omitempty"`
+	// Lapsed lists the nations whose officer has determined only on a verdict that has since been superseded.
+	Lapsed []treaty.Nation `json:"lapsed,omitempty"`
+	// Sources is set if the largest group of agreeing nations finds a breach.
+	Sources  *Sources  `json:"sources,omitempty"`
+	Overlaps []Overlap `json:"overlaps,omitempty"`
+}
+
+// Sources are the origins of the evidence against a party, as the tally counts them.
+type Sources struct {
+	Party   treaty.Party    `json:"party"`
+	Nations []treaty.Nation `json:"nations"`
+	Subject bool            `json:"subject"` // the sensors' verdict in question is a source
+	Needed  int             `json:"needed"`
+}
+
+// String returns the sources in plain words.
+func (s *Sources) String() string {
+	var names []string
+	for _, k := range s.Nations {
+		names = append(names, string(k))
+	}
+	if s.Subject {
+		names = append(names, "the sensors' verdict")
+	}
+	return fmt.Sprintf("Sources against %s: %s (%d of %d needed).", s.Party,
+		cmp.Or(strings.Join(names, ", "), "none"), len(names), s.Needed)
+}
+
+// Overlap is a standing verdict or another open inquiry that may concern the same act.
+type Overlap struct {
+	ID treaty.Hash `json:"id"`
+	// Exactly one of Verdict and Inquiry is set.
+	Verdict *treaty.Verdict `json:"verdict,omitempty"`
+	Inquiry *treaty.Inquiry `json:"inquiry,omitempty"`
+	Text    string          `json:"text"`
 }
 
 // Verdict is a verdict with its id.
@@ -54,6 +92,17 @@ type Exhibit struct {
 	Status FileStatus `json:"status"`
 	// Content is set if the node holds the file.
 	Content *exhibit.Description `json:"content,omitempty"`
+	// Holders lists the nations that held the file when this node last asked them.
+	Holders []treaty.Nation `json:"holders"`
+	// HeldBy lists who held the object before it was filed, oldest first.
+	HeldBy []string `json:"held_by,omitempty"`
+	// Retracted is true if the filer has retracted the exhibit, and Retraction is its reason.
+	Retracted  bool   `json:"retracted,omitempty"`
+	Retraction string `json:"retraction,omitempty"`
+	// RetractedLater is true if the inquiry had already ended. Its verdict then stands until a quorum withdraws it.
+	RetractedLater bool `json:"retracted_later,omitempty"`
+	// NotCounted says why the exhibit is not one of Case.Sources.
+	NotCounted string `json:"not_counted,omitempty"`
 }
 
 // FileStatus is the state of an exhibit's file on one node, with the progress of its transfer.
@@ -72,6 +121,8 @@ type Determination struct {
 	Record treaty.Hash   `json:"record"`
 	Nation treaty.Nation `json:"nation"`
 	*treaty.Determination
+	// Lapsed is true, under rules 3, for a placeholder and for a determination on a verdict that is now superseded.
+	Lapsed bool `json:"lapsed,omitempty"`
 }
 
 // Reply is a party's reply to the inquiry or its subject, which f+1 nations have filed.
@@ -100,6 +151,15 @@ type Add struct {
 	Until       treaty.Time        `json:"until,omitempty"`
 	Position    *treaty.Position   `json:"position,omitempty"`
 	DerivedFrom []treaty.Hash      `json:"derived_from,omitempty"` // ids of exhibits
+	// Original states that marked objects are the filer's own observation, and not read from another's imagery.
+	Original bool     `json:"original,omitempty"`
+	HeldBy   []string `json:"held_by,omitempty"` // see Exhibit
+}
+
+// Retract retracts one of the nation's own exhibits.
+type Retract struct {
+	Exhibit treaty.Hash `json:"exhibit"`
+	Reason  string      `json:"reason"`
 }
 
 // Lacks returns the details that neither the officer nor the file supplies.
@@ -128,6 +188,12 @@ type Determine struct {
 	Confidence treaty.Confidence `json:"confidence,omitempty"`
 	Exhibits   []treaty.Hash     `json:"exhibits,omitempty"`
 	Reasons    string            `json:"reasons,omitempty"`
+	// Subject is the verdict that the officer has read. If it is set, the node refuses once another supersedes it.
+	Subject treaty.Hash `json:"subject,omitzero"`
+	// SameAct and OtherAct answer whether each Overlap concerns the same act. An element is an id, its first eight or
+	// more characters, or "all".
+	SameAct  []string `json:"same_act,omitempty"`
+	OtherAct []string `json:"other_act,omitempty"`
 }
 
 // Receipt confirms that a record is signed and stored.
@@ -137,6 +203,8 @@ type Receipt struct {
 	Record  treaty.Hash `json:"record"`
 	// Final is false if the record is still on its way into the ledger.
 	Final bool `json:"final"`
+	// Notes say in plain words where the record differs from the officer's request.
+	Notes []string `json:"notes,omitempty"`
 }
 
 // Proofs holds the entries of an inquiry, with inclusion proofs under one cosigned checkpoint of the members' ledger.

@@ -77,6 +77,7 @@ const (
 	EarlierStalled  Kind = "earlier-stalled"
 	Inquiry         Kind = "inquiry"
 	InquiryDue      Kind = "inquiry-due"
+	VoteLapsed      Kind = "determination-lapsed"
 	Consultation    Kind = "consultation"
 	Breach          Kind = "breach"
 	BreachUndone    Kind = "breach-withdrawn"
@@ -106,6 +107,6 @@ func Kinds() []Kind {
 		Takeover, Leaving, AccordEnded, Consultation, Breach, BreachUndone, Withdrawing, OtherProblem,
 		LedgerStalled, BackupMode, KeyElsewhere, KeysAway, KeysSlow, DiskSlow, SearchSlow, NoticesAway, NoQuorum,
 		NoLeader, Index, JudgeFailed, TooDense, OverLimit, EvidenceLost, EvidenceCopy, KeysGone, NextUnconnected,
-		EarlierStalled, DiskFilling, Inquiry, InquiryDue, Archive, HistoryMissing, LeaderSlow,
+		EarlierStalled, DiskFilling, Inquiry, InquiryDue, VoteLapsed, Archive, HistoryMissing, LeaderSlow,
 	}
 }

@@ -223,7 +223,8 @@ func TestInquiryAfterHandover(t *testing.T) {
 			t.Errorf("a second breach for the same act: %d %s", code, answer)
 		}
 		breach.Position = &next.Net.Accord.Lines[0].Vertices[1]
-		again.determine(3, breach) // another place is another act
+		breach.OtherAct = []string{verdict.ID.Short()}
+		again.determine(3, breach)
 		d.end(next)
 		d.leave(old)
 	})

@@ -30,6 +30,7 @@ type Result struct {
 	NotChecked     []string          `json:"not_checked"`
 
 	lastVerdict treaty.Hash
+	notes       map[treaty.Nation][]treaty.ExhibitNote
 }
 
 // Exhibit is a verified exhibit. Present is true if the folder has its file.
@@ -37,6 +38,8 @@ type Exhibit struct {
 	Nation treaty.Nation `json:"nation"`
 	*treaty.InquiryExhibit
 	Present bool `json:"present"`
+	// Notes are the filer's statements on custody, and its retraction.
+	Notes []treaty.ExhibitNote `json:"notes,omitempty"`
 }
 
 // Determination is a verified determination.
@@ -54,6 +57,7 @@ func Verify(dir string, net *treaty.Network) (*Result, error) {
 		return nil, err
 	}
 	r := &Result{Accord: net.Digest, Fingerprint: offline.Fingerprint(net.Policy()), MissingFiles: []string{}}
+	r.notes = map[treaty.Nation][]treaty.ExhibitNote{}
 	for _, index := range slices.Sorted(maps.Keys(entries)) {
 		if err := r.add(net, entries[index]); err != nil {
 			return nil, fmt.Errorf("entry %d: %w", index, err)
@@ -62,7 +66,13 @@ func Verify(dir string, net *treaty.Network) (*Result, error) {
 	if err := r.checkComplete(net); err != nil {
 		return nil, err
 	}
-	later := "whether the ledger has later entries, such as a withdrawal, or exhibits that nobody relied on"
+	for i := range r.Exhibits {
+		x := &r.Exhibits[i]
+		x.Notes = slices.DeleteFunc(slices.Clone(r.notes[x.Nation]),
+			func(n treaty.ExhibitNote) bool { return n.Exhibit != x.Cite(x.Nation).ID })
+	}
+	later := "whether the ledger has later entries, such as a withdrawal or a retraction, " +
+		"or exhibits that nobody relied on"
 	if r.State == treaty.InquiryOpen {
 		later = "whether these are all determinations, and the latest: the folder does not show the inquiry's end"
 	}
@@ -119,7 +129,10 @@ func (r *Result) add(net *treaty.Network, entry []byte) error {
 	if err != nil {
 		return err
 	}
-	switch {
+	switch note, isNote := treaty.ReadExhibitNote(rec.Remark); {
+	case isNote:
+		r.notes[rec.Nation] = append(r.notes[rec.Nation], note)
+		return net.Verify(rec.Signed)
 	case rec.InquiryExhibit != nil:
 		r.Exhibits = append(r.Exhibits, Exhibit{Nation: rec.Nation, InquiryExhibit: rec.InquiryExhibit})
 	case rec.Determination != nil:

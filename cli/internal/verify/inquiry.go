@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"strings"
 
 	ucli "github.com/urfave/cli/v2"
 
@@ -90,6 +91,15 @@ func showInquiry(c *ucli.Context, r *inquiryfolder.Result) {
 			[]string{state, string(x.Nation), x.Kind.String(), inquiryfolder.FileName(x.InquiryExhibit)})
 	}
 	term.Columns(w, rows)
+	for _, x := range r.Exhibits {
+		for _, note := range x.Notes {
+			text := "Before filing, held by " + strings.ReplaceAll(note.Text, "\n", "; then ")
+			if note.Retracts {
+				text = "RETRACTED: " + note.Text
+			}
+			term.Paragraph(w, "  ", inquiryfolder.FileName(x.InquiryExhibit)+": "+text)
+		}
+	}
 	term.Printf(c, "\nPolicy:\n%s\n", r.Fingerprint)
 	for _, gap := range r.NotChecked {
 		term.Paragraph(w, "", "NOT CHECKED: "+gap)

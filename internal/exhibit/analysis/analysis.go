@@ -35,13 +35,13 @@ func (s Subject) Period() (from, until treaty.Time) {
 	return s.From.Add(-longestFlight), min(s.Until, math.MaxInt64-treaty.Time(nearbyTime)).Add(nearbyTime)
 }
 
-// distance returns how far a place lies outside the subject's area, in metres.
-func (s Subject) distance(p treaty.Position) float64 {
+// Distance returns how far a place lies outside the subject's area, in metres.
+func (s Subject) Distance(p treaty.Position) float64 {
 	return max(0, exhibit.Distance(s.Area.Centre, p)-float64(s.Area.RadiusM))
 }
 
-// gap returns how far a period lies after the subject's, negative if before, and zero if they overlap.
-func (s Subject) gap(from, until treaty.Time) time.Duration {
+// Gap returns how far a period lies after the subject's, negative if before, and zero if they overlap.
+func (s Subject) Gap(from, until treaty.Time) time.Duration {
 	return max(0, from.Sub(s.Until)) + min(0, until.Sub(s.From))
 }
 

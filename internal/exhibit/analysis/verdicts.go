@@ -55,7 +55,7 @@ func (in *Input) events(match func(*treaty.Verdict) bool) (events []Event) {
 
 func (in *Input) nearby() (nearest []Event, count int) {
 	events := in.events(func(v *treaty.Verdict) bool {
-		return in.Subject.gap(v.Time, v.Time).Abs() <= nearbyTime && in.Subject.distance(v.Position) <= nearbyM
+		return in.Subject.Gap(v.Time, v.Time).Abs() <= nearbyTime && in.Subject.Distance(v.Position) <= nearbyM
 	})
 	return events[:min(len(events), maxEvents)], len(events)
 }
@@ -94,7 +94,7 @@ var performance = []struct {
 
 // inReach ignores a passage's heading, since a drone or a cruise missile can turn back.
 func (s Subject) inReach(v *treaty.Verdict) bool {
-	distance := s.distance(v.Position)
+	distance := s.Distance(v.Position)
 	shortest, longest := s.From.Sub(v.Time), s.Until.Sub(v.Time)+timeTolerance
 	for _, p := range performance {
 		reach := min(p.rangeM, num.Mul(p.speed, min(longest, p.endurance).Seconds()))
@@ -111,7 +111,7 @@ func (in *Input) crossings() Crossings {
 	c.ByOrigin[0].Party, c.ByOrigin[1].Party = accord.Parties[0].Code, accord.Parties[1].Code
 	struckElsewhere := map[treaty.Hash]bool{}
 	for _, v := range in.Verdicts {
-		if v.Flight != nil && v.Flight.Act == treaty.ActStrike && !v.Withdrawn && s.distance(v.Position) > nearbyM {
+		if v.Flight != nil && v.Flight.Act == treaty.ActStrike && !v.Withdrawn && s.Distance(v.Position) > nearbyM {
 			struckElsewhere[v.Flight.Passage] = true
 		}
 	}

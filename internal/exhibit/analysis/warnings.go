@@ -74,7 +74,7 @@ func (in *Input) warnings(x Exhibit, duplicate bool) (warnings []Warning) {
 }
 
 func (s Subject) timeMisfit(from, until treaty.Time) string {
-	switch gap := s.gap(from, until); {
+	switch gap := s.Gap(from, until); {
 	case from == 0:
 	case gap < -time.Minute:
 		return "it dates from " + roughly(-gap) + " before the subject"
@@ -97,7 +97,7 @@ func roughly(d time.Duration) string {
 func (s Subject) placesMisfit(places ...treaty.Position) string {
 	outside, farthest := 0, 0.0
 	for _, p := range places {
-		if d := s.distance(p); d > sightM {
+		if d := s.Distance(p); d > sightM {
 			outside, farthest = outside+1, max(farthest, d)
 		}
 	}

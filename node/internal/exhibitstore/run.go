@@ -34,6 +34,7 @@ func (s *Store) Fetch(f File) error {
 	if err := cmp.Or(checkSize(f.Size), s.checkSpace(f.Size)); err != nil {
 		return fmt.Errorf("exhibit %s: %w", f, err)
 	}
+	s.setProblem(f.Hash, nil)
 	return s.own.writeLabel(f, wanted)
 }
 
@@ -63,6 +64,9 @@ func (d folder) damaged() []File {
 
 // Run transfers wanted files, notices lost ones and maintains the second copy, until ctx ends. No failure stops it.
 func (s *Store) Run(ctx context.Context, peers Peers) {
+	s.mu.Lock()
+	s.peers = peers
+	s.mu.Unlock()
 	var transfers sync.WaitGroup
 	defer transfers.Wait()
 	var running sync.Map

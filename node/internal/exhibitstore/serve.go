@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"io"
+	"time"
 
 	"truceline/node/peer"
 	"truceline/treaty"
@@ -22,7 +23,7 @@ func (r chunkRequest) encode() []byte {
 }
 
 // Serve answers peer.MethodExhibit.
-func (s *Store) Serve(_ context.Context, _ treaty.Nation, raw []byte) ([]byte, error) {
+func (s *Store) Serve(_ context.Context, nation treaty.Nation, raw []byte) ([]byte, error) {
 	var req chunkRequest
 	if _, err := binary.Decode(raw, binary.BigEndian, &req); err != nil || req.Length > peer.MaxExhibitChunk {
 		return nil, treaty.ErrMalformed
@@ -38,5 +39,28 @@ func (s *Store) Serve(_ context.Context, _ treaty.Nation, raw []byte) ([]byte, e
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, errors.New("the file cannot be read") // without the path, which the peer need not learn
 	}
+	// A transfer measures the link with the last byte, and Holders asks for none.
+	if probe := req.Offset > 0 && int64(req.Offset) == d.size(req.Hash, content)-1; n > 0 && !probe {
+		s.logFetch(d, copyAt{nation, req.Hash})
+	}
 	return chunk[:n], nil
+}
+
+// relogAfter is the time after which a nation's further requests for a file are logged again.
+const relogAfter = time.Hour
+
+func (s *Store) logFetch(d folder, c copyAt) {
+	s.mu.Lock()
+	logged := time.Since(s.fetched[c]) < relogAfter
+	if !logged {
+		if len(s.fetched) > maxRemembered {
+			clear(s.fetched)
+		}
+		s.fetched[c] = time.Now()
+	}
+	s.mu.Unlock()
+	if !logged {
+		f, _ := d.readLabel(c.file, label) // the hash suffices
+		s.cfg.Log.Info("a nation fetches an exhibit", "by", c.nation, "exhibit", f.String(), "sha256", c.file.String())
+	}
 }

@@ -16,7 +16,7 @@ type Status struct {
 	State    string `json:"state"`
 	Received int64  `json:"received"`
 	Size     int64  `json:"size"`
-	// Problem says why a transfer is waiting. The node retries by itself.
+	// Problem says why a transfer is waiting, or why Mirror has not started it.
 	Problem string `json:"problem,omitempty"`
 }
 
@@ -27,12 +27,12 @@ func (s *Store) Status(hash treaty.Hash) Status {
 		size := d.size(hash, content)
 		return Status{State: Held, Received: size, Size: size}
 	}
-	if err != nil {
-		return Status{State: Absent}
-	}
 	received := max(0, s.own.size(hash, partial))
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if err != nil {
+		return Status{State: Absent, Problem: s.problems[hash]}
+	}
 	return Status{Fetching, received, f.Size, s.problems[hash]}
 }
 

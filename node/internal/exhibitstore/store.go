@@ -20,6 +20,7 @@ import (
 	"io"
 	"log/slog"
 	"sync"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -84,6 +85,9 @@ type Store struct {
 	mu          sync.Mutex
 	problems    map[treaty.Hash]string // why each transfer is waiting
 	copyProblem string
+	peers       Peers                // set by Run
+	answers     map[copyAt]answer    // see Holders
+	fetched     map[copyAt]time.Time // when each was last logged
 
 	parsing      sync.Mutex // bounds the memory of Describe, and guards its cache
 	descriptions map[treaty.Hash]*exhibit.Description
@@ -101,6 +105,7 @@ func New(cfg Config) *Store {
 	}
 	return &Store{
 		cfg: cfg, own: folderIn(cfg.FS, cfg.Dir), wake: make(chan struct{}, 1),
+		answers: map[copyAt]answer{}, fetched: map[copyAt]time.Time{},
 		problems: map[treaty.Hash]string{}, descriptions: map[treaty.Hash]*exhibit.Description{},
 	}
 }

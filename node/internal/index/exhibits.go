@@ -92,7 +92,7 @@ func ExhibitsBy(db pebble.Reader, nation treaty.Nation) (indexes []uint64, err e
 	return indexes, err
 }
 
-// ExhibitNotes returns the records in which a nation has noted the custody of its exhibit or retracted it, oldest first.
+// ExhibitNotes returns the filer's remarks on the custody or the retraction of an exhibit, oldest first.
 func (x *Index) ExhibitNotes(exhibit treaty.Hash, filer treaty.Nation) (notes []Record, err error) {
 	var own []uint64
 	prefix, lane := x.key(kindAbout, exhibit[:]), string(filer)+"r"

@@ -69,10 +69,30 @@ func (d *Desk) Case(ctx context.Context, id treaty.Hash) (*api.Case, error) {
 			x.Status.Problem = err.Error()
 		}
 	}
+	d.addHolders(ctx, k)
+	addSources(k, d.networkOf(k.Accord))
 	if v, ok := d.pending(id); ok && k.Pending() {
-		k.Needs = d.needs(&v)
+		k.Needs = d.needs(&v, k.Lapsed)
+		var acts []*treaty.Determination
+		for _, x := range k.Determinations {
+			acts = append(acts, x.Determination)
+		}
+		k.Overlaps, err = d.overlaps(k, acts...)
+		if err != nil {
+			return nil, err
+		}
 	}
 	return k, cmp.Or(d.addReplies(k), d.analyse(k))
+}
+
+// networkOf returns the network of an accord on this machine.
+func (d *Desk) networkOf(accord treaty.Hash) *treaty.Network {
+	for _, a := range d.Earlier() {
+		if a.Net.Digest == accord {
+			return a.Net
+		}
+	}
+	return d.Net
 }
 
 func (d *Desk) addReplies(k *api.Case) error {
@@ -122,7 +142,13 @@ func (d *Desk) load(id treaty.Hash) (k *api.Case, err error) {
 		k.Exhibits = slices.DeleteFunc(k.Exhibits,
 			func(x api.Exhibit) bool { return !slices.Contains(v.Exhibits, x.Record) })
 	}
-	return k, d.addVerdicts(k, v.Subject)
+	err = cmp.Or(d.addVerdicts(k, cmp.Or(v.Subject, k.Successor)),
+		d.eachIndex(func(x *index.Index) error { return addNotes(x, k) }))
+	if isPending && k.Pending() {
+		k.Lapsed = v.Lapsed
+		d.markLapsed(k)
+	}
+	return k, err
 }
 
 func (d *Desk) assemble(x *index.Index, s api.Summary, determinations []index.Record) (*api.Case, error) {

@@ -48,7 +48,7 @@ func (d *Desk) unfinished(x *index.Index, live bool) (cases []*api.Case, err err
 		k, caseErr := d.assemble(x, summarize(x, q), q.Determinations)
 		_, subject := k.Request.Subject()
 		chain, chainErr := verdictChain(x, subject)
-		if err := errors.Join(caseErr, chainErr); err != nil {
+		if err := errors.Join(caseErr, chainErr, addNotes(x, k), addNotes(d.Index, k)); err != nil {
 			return nil, err
 		}
 		for _, v := range chain {
@@ -68,10 +68,11 @@ func (d *Desk) continueCase(ctx context.Context, k *api.Case, old *treaty.Accord
 		err = d.refile(ctx, &k.Request)
 	}
 	for _, x := range k.Exhibits {
-		if x.Nation == d.Nation {
+		if x.Nation == d.Nation && !x.Retracted {
 			again := *x.InquiryExhibit
 			again.Inquiry = id
-			err = errors.Join(err, d.refile(ctx, &again, exhibitstore.FileOf(&again, d.Nation)))
+			err = errors.Join(err, d.refile(ctx, &again, exhibitstore.FileOf(&again, d.Nation)),
+				d.refileCustody(ctx, &again, x.HeldBy))
 		}
 	}
 	own := slices.IndexFunc(k.Determinations, func(x api.Determination) bool { return x.Nation == d.Nation })
@@ -86,16 +87,30 @@ func (d *Desk) continueCase(ctx context.Context, k *api.Case, old *treaty.Accord
 	return errors.Join(err, d.refileVote(ctx, b, filesOf(exhibits)))
 }
 
-// refileVote files an earlier determination, unless the officer has signed a newer one.
+// refileVote files an earlier determination, unless the officer has signed a newer one or the subject has changed.
 func (d *Desk) refileVote(ctx context.Context, b *treaty.Determination, files []exhibitstore.File) error {
 	d.voting.Lock()
 	defer d.voting.Unlock()
 	v, _ := d.pending(b.Inquiry)
-	if slices.ContainsFunc(v.Votes, func(x treaty.InquiryVote) bool { return x.Nation == d.Nation }) ||
-		slices.Contains(d.determined, b.Inquiry) {
+	_, signed := d.lastSigned(b.Inquiry)
+	_, requested := v.Request.Subject()
+	if signed || v.Subject != requested ||
+		slices.ContainsFunc(v.Votes, func(x treaty.InquiryVote) bool { return x.Nation == d.Nation }) {
 		return nil
 	}
 	return d.refile(ctx, b, files...)
+}
+
+// refileCustody files the earlier holders of an exhibit again, because a new member may lack the earlier ledger.
+func (d *Desk) refileCustody(ctx context.Context, x *treaty.InquiryExhibit, heldBy []string) error {
+	note := d.custodyNote(x, heldBy)
+	if _, pending := d.pending(x.Inquiry); note == nil || !pending {
+		return nil
+	}
+	if filed, err := d.Index.ExhibitNotes(note.About, d.Nation); err != nil || len(filed) > 0 {
+		return err
+	}
+	return d.refile(ctx, note)
 }
 
 // refile signs a statement once, as soon as it would have an effect.

@@ -20,7 +20,7 @@ import (
 )
 
 // A Desk handles inquiries under one accord. Its exported fields are required and must not change after first use.
-// Its methods may run concurrently, except that Continue must not overlap with itself.
+// Its methods may run concurrently, except that Continue and Maintain must not overlap with themselves.
 type Desk struct {
 	Net    *treaty.Network
 	Nation treaty.Nation
@@ -38,9 +38,14 @@ type Desk struct {
 
 	refiled map[treaty.Hash]bool // the bodies that Continue has submitted
 
-	// voting keeps Continue from replacing a determination that the officer has just signed.
-	voting     sync.Mutex
-	determined []treaty.Hash // the inquiries in which the officer has determined
+	upkeep upkeep
+
+	// voting keeps the node from replacing a determination that the officer has just signed.
+	voting sync.Mutex
+
+	mu      sync.Mutex
+	signed  map[treaty.Hash]signedVote // by inquiry: the latest since the node started
+	changes map[treaty.Hash]Change     // by inquiry
 }
 
 // EarlierAccord gives access to the ledger of an earlier accord.
@@ -103,14 +108,8 @@ func (d *Desk) catchUp(ctx context.Context) {
 
 // sign submits a statement that would have an effect, once the node has verified and kept the files that it names.
 func (d *Desk) sign(ctx context.Context, body treaty.Body, files ...exhibitstore.File) (*treaty.Record, error) {
-	if err := body.Check(); err != nil {
+	if err := d.admit(body); err != nil {
 		return nil, err
-	}
-	if d.Index.LacksHistory() { // the officer may not have seen every exhibit
-		return nil, fmt.Errorf("%w: see truceline node status, and try again later", ledger.ErrIncomplete)
-	}
-	if why := d.refusal(body); why != "" {
-		return nil, d.explain(why)
 	}
 	for _, f := range files {
 		if err := d.Files.Keep(f); err != nil {
@@ -123,22 +122,46 @@ func (d *Desk) sign(ctx context.Context, body treaty.Body, files ...exhibitstore
 	return d.Submit(ctx, body)
 }
 
+// admit returns an error unless a statement is valid and would have an effect.
+func (d *Desk) admit(body treaty.Body) error {
+	if err := body.Check(); err != nil {
+		return err
+	}
+	if d.Index.LacksHistory() { // the officer may not have seen every exhibit
+		return fmt.Errorf("%w: see truceline node status, and try again later", ledger.ErrIncomplete)
+	}
+	if why := d.refusal(body); why != "" {
+		return d.explain(why)
+	}
+	return nil
+}
+
 // file signs an officer's statement, and waits briefly for it to become FINAL.
 func (d *Desk) file(ctx context.Context, body treaty.Body, files ...exhibitstore.File) (*api.Receipt, error) {
 	r, err := d.sign(ctx, body, files...)
 	if err != nil {
 		return nil, err
 	}
+	return d.receipt(ctx, r), nil
+}
+
+// receipt waits briefly for a record to become FINAL.
+func (d *Desk) receipt(ctx context.Context, r *treaty.Record) *api.Receipt {
 	receipt := &api.Receipt{Inquiry: r.InquiryID(), Record: r.ID}
 	if r.InquiryExhibit != nil {
 		receipt.Exhibit = r.InquiryExhibit.Cite(d.Nation).ID
 	}
-	receipt.Final = d.await(ctx, signWait, func() bool {
-		i, final, _ := d.Index.Log().Find(r.ID)
-		return final && i < d.Index.Indexed()
-	})
-	return receipt, nil
+	receipt.Final = d.await(ctx, signWait, func() bool { return d.indexed(r.ID) })
+	return receipt
 }
+
+func (d *Desk) indexed(record treaty.Hash) bool {
+	i, final, _ := d.Index.Log().Find(record)
+	return final && i < d.Index.Indexed()
+}
+
+// rejectedRemark tells the hourly quota of remarks from the quotas of inquiries.
+const rejectedRemark = "REMARK_QUOTA"
 
 // refusal returns the reason why the tally would reject a statement, or "".
 func (d *Desk) refusal(body treaty.Body) (why string) {
@@ -150,6 +173,10 @@ func (d *Desk) refusal(body treaty.Body) (why string) {
 			why = s.RefusesExhibit(d.Nation, b)
 		case *treaty.Determination:
 			why = s.RefusesDetermination(d.Nation, b)
+		case *treaty.Remark:
+			if !s.MayRemark(d.Nation) {
+				why = rejectedRemark
+			}
 		}
 	})
 	return why
@@ -174,6 +201,8 @@ func (d *Desk) explain(why string) error {
 		return fmt.Errorf("the accord has no such party: use %s or %s", parties[0].Code, parties[1].Code)
 	case tally.RejectedUnknownClause:
 		return errors.New("no such clause was in force at the time of the act: see truceline accord show")
+	case rejectedRemark:
+		return fmt.Errorf("this nation has signed %d remarks within an hour: try again later", treaty.MaxRemarks)
 	case tally.RejectedQuota:
 		return fmt.Errorf("this nation has reached a quota, until an inquiry ends: %d inquiries with %d exhibits "+
 			"and %d GB in all, or %d exhibits and %d determinations in one", treaty.MaxInquiries,

@@ -6,11 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
-	"time"
 
 	api "truceline/internal/inquiryapi"
-	"truceline/node/internal/index"
+	"truceline/node/internal/exhibitstore"
 	"truceline/treaty"
 )
 
@@ -20,6 +18,33 @@ func (d *Desk) Determine(ctx context.Context, id treaty.Hash, o *api.Determine) 
 	if err != nil {
 		return nil, err
 	}
+	b, err := d.draft(k, o)
+	if err != nil {
+		return nil, err
+	}
+	if err := d.check(k, b); err != nil {
+		return nil, err
+	}
+	notes := d.omitExhibits(k, b)
+	if err := d.checkSources(k, b); err != nil {
+		return nil, err
+	}
+	exhibits, err := d.findExhibits(k, citedIDs(b))
+	if err != nil {
+		return nil, err
+	}
+	d.awaitPlaceholders(ctx, k, b)
+	r, err := d.voteAsOfficer(ctx, k, b, o, filesOf(exhibits))
+	if err != nil {
+		return nil, err
+	}
+	receipt := d.receipt(ctx, r)
+	receipt.Notes = notes
+	return receipt, nil
+}
+
+// draft completes the officer's input to a determination.
+func (d *Desk) draft(k *api.Case, o *api.Determine) (*treaty.Determination, error) {
 	base, err := defaults(k, o)
 	if err != nil {
 		return nil, err
@@ -29,11 +54,8 @@ func (d *Desk) Determine(ctx context.Context, id treaty.Hash, o *api.Determine) 
 		ids = citedIDs(base)
 	}
 	exhibits, err := d.findExhibits(k, ids)
-	if err != nil {
-		return nil, err
-	}
 	b := &treaty.Determination{
-		Inquiry: id, Finding: cmp.Or(o.Finding, base.Finding),
+		Inquiry: k.ID, Finding: cmp.Or(o.Finding, base.Finding),
 		Party: cmp.Or(o.Party, base.Party), Clause: cmp.Or(o.Clause, base.Clause),
 		Class: cmp.Or(o.Class, base.Class), Time: cmp.Or(o.Time, base.Time),
 		Position:   *cmp.Or(o.Position, &base.Position),
@@ -43,15 +65,65 @@ func (d *Desk) Determine(ctx context.Context, id treaty.Hash, o *api.Determine) 
 	for _, x := range exhibits {
 		b.Exhibits = append(b.Exhibits, x.Cite(x.Nation))
 	}
-	if b.Finding == treaty.Breach {
-		if err := d.checkAccusation(k, b); err != nil {
-			return nil, err
-		}
-	}
+	return b, err
+}
+
+// voteAsOfficer signs a determination, unless its subject or an overlap has changed what the officer must know.
+func (d *Desk) voteAsOfficer(
+	ctx context.Context, k *api.Case, b *treaty.Determination, o *api.Determine, files []exhibitstore.File,
+) (*treaty.Record, error) {
 	d.voting.Lock()
-	d.determined = append(d.determined, id)
-	d.voting.Unlock()
-	return d.file(ctx, b, filesOf(exhibits)...)
+	defer d.voting.Unlock()
+	v, pending := d.pending(k.ID)
+	switch seen := cmp.Or(o.Subject, subjectID(k)); {
+	case k.Subject == nil && !seen.IsZero():
+		return nil, errors.New("the subject of this inquiry is an area, not a verdict")
+	case pending && (seen != v.Subject || subjectID(k) != v.Subject):
+		return nil, fmt.Errorf("the inquiry now concerns verdict %s, not %s: read it again with truceline inquiry show",
+			v.Subject.Short(), seen.Short())
+	}
+	if err := d.checkOverlaps(k, b, o); err != nil {
+		return nil, err
+	}
+	return d.vote(ctx, k, b, files...)
+}
+
+// A signedVote is a determination that this node has signed, with the verdict that was the subject then.
+type signedVote struct{ record, subject treaty.Hash }
+
+// vote signs a determination. The caller holds d.voting.
+func (d *Desk) vote(
+	ctx context.Context, k *api.Case, b *treaty.Determination, files ...exhibitstore.File,
+) (*treaty.Record, error) {
+	r, err := d.sign(ctx, b, files...)
+	if err != nil {
+		return nil, err
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.signed == nil {
+		d.signed = map[treaty.Hash]signedVote{}
+	}
+	d.signed[k.ID] = signedVote{r.ID, subjectID(k)}
+	return r, nil
+}
+
+func (d *Desk) lastSigned(inquiry treaty.Hash) (v signedVote, ok bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	v, ok = d.signed[inquiry]
+	return v, ok
+}
+
+func subjectID(k *api.Case) treaty.Hash {
+	if k.Subject == nil {
+		return treaty.Hash{}
+	}
+	return k.Subject.ID
+}
+
+func agree(a, b *treaty.Determination) bool {
+	return a.Finding == b.Finding && a.Party == b.Party && a.Clause == b.Clause
 }
 
 func citedIDs(b *treaty.Determination) (ids []treaty.Hash) {
@@ -68,6 +140,10 @@ func defaults(k *api.Case, o *api.Determine) (*treaty.Determination, error) {
 		if i < 0 {
 			return nil, errors.New("the determination to adopt is unknown or was replaced: read the inquiry again")
 		}
+		if k.Determinations[i].Lapsed {
+			return nil, errors.New("the determination to adopt has lapsed, because its officer saw an earlier " +
+				"verdict: read the inquiry again, and give a finding")
+		}
 		return k.Determinations[i].Determination, nil
 	}
 	b := &treaty.Determination{Confidence: treaty.ConfidenceModerate, Position: k.Request.Area.Centre}
@@ -78,44 +154,4 @@ func defaults(k *api.Case, o *api.Determine) (*treaty.Determination, error) {
 		b.Class, b.Time = treaty.ClassUndetermined, k.Request.From
 	}
 	return b, nil
-}
-
-const (
-	// actSlack is how far outside the subject's period an act may lie. A larger gap suggests a typing error.
-	actSlack = 24 * time.Hour
-	// An officer's time and place are this close to those of a verdict on the same act.
-	sameActTime = time.Minute
-	sameActKm   = 1
-)
-
-// checkAccusation refuses a BREACH without exhibits, at an impossible time, or for an act that already has one.
-func (d *Desk) checkAccusation(k *api.Case, b *treaty.Determination) error {
-	from, until := k.Request.From, k.Request.Until
-	if k.Subject != nil {
-		from, until = k.Subject.Time, k.Subject.Time
-	}
-	switch {
-	case b.Party == "" || b.Clause == "" || b.Class == 0 || b.Time == 0 || len(b.Exhibits) == 0:
-		return errors.New("a breach needs a party, a clause and at least one exhibit; " +
-			"in an area, also a class and a time")
-	case b.Time > d.Now().Add(sameActTime):
-		return fmt.Errorf("the time of the act, %s, is in the future", b.Time)
-	case from.Sub(b.Time) > actSlack || b.Time.Sub(until) > actSlack:
-		return fmt.Errorf("the time of the act, %s, is over a day outside the inquiry's period", b.Time)
-	case k.Subject != nil:
-		return nil
-	}
-	// The tally forgets a verdict's place after the horizon, so it cannot prevent this double count.
-	lat, lon := b.Position.Degrees()
-	topClause, _, _ := strings.Cut(string(b.Clause), ".")
-	same, _, err := d.standingVerdicts(&index.Filter{
-		Outcome: treaty.Breach, Party: b.Party, Clause: treaty.ClauseID(topClause),
-		From: b.Time.Add(-sameActTime), Until: b.Time.Add(sameActTime),
-		Near: &index.Near{Lat: lat, Lon: lon, Km: sameActKm},
-	})
-	if len(same) > 0 {
-		return fmt.Errorf("this breach already has a verdict, and would count twice: "+
-			"request an inquiry into verdict %s", same[0].ID)
-	}
-	return err
 }

@@ -3,6 +3,7 @@ package inquiries
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -23,6 +24,9 @@ func (d *Desk) Add(ctx context.Context, id treaty.Hash, a *api.Add) (*api.Receip
 	if err != nil {
 		return nil, err
 	}
+	if a.Original && len(originals) > 0 {
+		return nil, errors.New("a file is either an original or derived from other exhibits: give only one of the two")
+	}
 	x, err := d.describe(a)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", a.Name, err)
@@ -31,7 +35,44 @@ func (d *Desk) Add(ctx context.Context, id treaty.Hash, a *api.Add) (*api.Receip
 	for _, original := range originals {
 		x.DerivedFrom = append(x.DerivedFrom, original.File)
 	}
-	return d.file(ctx, x, exhibitstore.FileOf(x, d.Nation))
+	var notes []string
+	if len(originals) == 0 && !a.Original && d.isAnnotation(k, x) {
+		x.DerivedFrom = []treaty.Hash{{}}
+		notes = append(notes, "The file marks objects, so it is filed as derived from imagery, and is not a source. "+
+			"For marks from this nation's own observation, give --original when you file them.")
+	}
+	custody := d.custodyNote(x, a.HeldBy)
+	if custody != nil {
+		if err := d.admit(custody); err != nil {
+			return nil, fmt.Errorf("the earlier holders: %w", err)
+		}
+	}
+	r, err := d.sign(ctx, x, exhibitstore.FileOf(x, d.Nation))
+	if err != nil {
+		return nil, err
+	}
+	if custody != nil {
+		if _, err := d.file(ctx, custody); err != nil {
+			return nil, fmt.Errorf("the exhibit is filed, but its earlier holders are not: %w", err)
+		}
+	}
+	receipt := d.receipt(ctx, r)
+	receipt.Notes = notes
+	return receipt, nil
+}
+
+// isAnnotation reports whether a file marks objects that were presumably read from imagery. Under rules 3 that takes
+// another nation's imagery in the inquiry, so that a nation's marks alone count as they always have.
+func (d *Desk) isAnnotation(k *api.Case, x *treaty.InquiryExhibit) bool {
+	imagery := func(kind treaty.ExhibitKind) bool {
+		return kind == treaty.ExhibitSatellite || kind == treaty.ExhibitAerial || kind == treaty.ExhibitPhoto
+	}
+	content, err := d.Files.Describe(x.File)
+	if err != nil || len(content.Objects) == 0 || !imagery(x.Kind) && x.Kind != treaty.ExhibitDocument {
+		return false
+	}
+	return d.Net.Accord.Policy.WeighsSources() ||
+		slices.ContainsFunc(k.Exhibits, func(o api.Exhibit) bool { return o.Nation != d.Nation && imagery(o.Kind) })
 }
 
 // describe completes the officer's details from the file.

@@ -1,16 +1,18 @@
 package inquiries
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
 	"truceline/consensus/tally"
+	"truceline/internal/plain"
 	"truceline/treaty"
 )
 
 // needs returns what a requested or open inquiry lacks for a verdict.
-func (d *Desk) needs(v *tally.InquiryView) (needs []string) {
+func (d *Desk) needs(v *tally.InquiryView, lapsed []treaty.Nation) (needs []string) {
 	add := func(format string, args ...any) { needs = append(needs, fmt.Sprintf(format, args...)) }
 	if err := d.checkSubject(v); err != nil {
 		add("It cannot be decided: %v.", err)
@@ -19,8 +21,14 @@ func (d *Desk) needs(v *tally.InquiryView) (needs []string) {
 		add("It opens when %d nations have joined (so far %d).", d.Net.F+1, len(v.Joined))
 		return needs
 	}
-	if len(v.Agreeing) < d.Net.Q {
-		add("A verdict needs %d nations that agree (so far %d).", d.Net.Q, len(v.Agreeing))
+	if len(lapsed) > 0 {
+		add("Verdict %s has superseded the subject, so the determinations of %s have lapsed.",
+			v.Subject.Short(), plain.List(lapsed))
+	}
+	agreeing := slices.DeleteFunc(slices.Clone(v.Agreeing),
+		func(k treaty.Nation) bool { return slices.Contains(lapsed, k) })
+	if len(agreeing) < d.Net.Q {
+		add("A verdict needs %d nations that agree (so far %d).", d.Net.Q, len(agreeing))
 	}
 	clears := func(x treaty.InquiryVote) bool { return x.Finding != treaty.Breach && x.Nation == v.Agreeing[0] }
 	if slices.ContainsFunc(v.Votes, clears) {
@@ -30,9 +38,12 @@ func (d *Desk) needs(v *tally.InquiryView) (needs []string) {
 		add("A breach needs %d sources (so far %d). A nation is a source once %d agreeing nations rely on "+
 			"one of its original files.", sources, v.Sources, d.Net.F+1)
 	}
-	if d.Index.Log().FinalLedgerTime() < v.HearingEnds {
-		add("A breach waits for the hearing, until ledger time reaches %s UTC.",
-			v.HearingEnds.Std().Format(time.DateTime))
+	switch end := cmp.Or(v.HeardAt, v.HearingEnds); {
+	case v.HeardAt == 0 && d.Net.Accord.Policy.HearsNamedParty():
+		add("A breach waits for a hearing of %s, which starts when %d nations have named the party.",
+			treaty.SpanWords(d.Net.Accord.Inquiries.Hearing()), d.Net.F+1)
+	case d.Index.Log().FinalLedgerTime() < end:
+		add("A breach waits for the hearing, until ledger time reaches %s UTC.", end.Std().Format(time.DateTime))
 	}
 	return needs
 }

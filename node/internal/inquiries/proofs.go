@@ -27,6 +27,15 @@ func (d *Desk) Proofs(ctx context.Context, id treaty.Hash) (proofs *api.Proofs, 
 		for _, r := range slices.Concat(exhibits, q.Determinations) {
 			indexes = append(indexes, r.Index)
 		}
+		for _, r := range exhibits {
+			notes, err := x.ExhibitNotes(r.InquiryExhibit.Cite(r.Nation).ID, r.Nation)
+			if err != nil {
+				return err
+			}
+			for _, note := range notes {
+				indexes = append(indexes, note.Index)
+			}
+		}
 		for _, v := range verdicts {
 			indexes = append(indexes, v.Index)
 		}

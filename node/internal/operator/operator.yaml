@@ -99,7 +99,14 @@ paths:
   /v1/inquiries/{id}/exhibits:
     post:
       summary: >-
-        File an uploaded file, {sha256, name, kind, producer, from, until, position, derived_from}.
+        File an uploaded file, {sha256, name, kind, producer, from, until, position, derived_from, original, held_by}.
+      security: [{operator: []}]
+      responses: {"200": {$ref: "#/components/responses/Answer"}}
+      parameters: [{$ref: "#/components/parameters/id"}]
+  /v1/inquiries/{id}/retractions:
+    post:
+      summary: >-
+        Retract one of this nation's exhibits, {exhibit, reason}.
       security: [{operator: []}]
       responses: {"200": {$ref: "#/components/responses/Answer"}}
       parameters: [{$ref: "#/components/parameters/id"}]
@@ -114,6 +121,7 @@ paths:
     post:
       summary: >-
         Determine, {finding, party, clause, class, time, position, confidence, exhibits, reasons} or {adopt}.
+        Both take {subject, same_act, other_act}.
       security: [{operator: []}]
       responses: {"200": {$ref: "#/components/responses/Answer"}}
       parameters: [{$ref: "#/components/parameters/id"}]

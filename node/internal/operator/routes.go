@@ -101,6 +101,7 @@ func Handler(cfg Config) http.Handler {
 	m.HandleFunc("GET /v1/inquiries/{id}/proofs", onInquiry(s, s.Inquiries.Proofs))
 	m.HandleFunc("POST /v1/inquiries/{id}/join", onInquiry(s, s.Inquiries.Join))
 	m.HandleFunc("POST /v1/inquiries/{id}/exhibits", postToInquiry(s, "exhibit", s.Inquiries.Add))
+	m.HandleFunc("POST /v1/inquiries/{id}/retractions", postToInquiry(s, "retraction", s.Inquiries.Retract))
 	m.HandleFunc("POST /v1/inquiries/{id}/fetch", postToInquiry(s, "list of exhibits", s.Inquiries.Fetch))
 	m.HandleFunc("POST /v1/inquiries/{id}/determinations", postToInquiry(s, "determination", s.Inquiries.Determine))
 	m.HandleFunc("GET /v1/letters", s.requireTokenIfHidden(s.getLetters))

@@ -3,6 +3,7 @@ package status
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"truceline/consensus/tally"
 	"truceline/internal/plain"
@@ -19,6 +20,10 @@ type Inquiry struct {
 	Deadline treaty.Time         `json:"deadline"`
 	// Owed is true if this nation has not joined the request or, once the inquiry is open, has not determined.
 	Owed bool `json:"owed"`
+	// Lapsed is true if this nation has determined only on a verdict that has since been superseded.
+	Lapsed bool `json:"lapsed,omitempty"`
+	// Retracted is the number of exhibits that other nations have retracted.
+	Retracted int `json:"retracted,omitempty"`
 }
 
 // Inquiries returns the tally's inquiries as they concern a nation.
@@ -26,15 +31,25 @@ func Inquiries(t *tally.State, nation treaty.Nation) (all []Inquiry) {
 	for _, v := range t.Inquiries() {
 		done := slices.ContainsFunc(v.Votes, func(x treaty.InquiryVote) bool { return x.Nation == nation }) ||
 			v.State == treaty.InquiryRequested && slices.Contains(v.Joined, nation)
-		all = append(all, Inquiry{v.ID, v.State, v.Joined, v.Opened, v.Deadline, !done})
+		all = append(all, Inquiry{
+			ID: v.ID, State: v.State, Joined: v.Joined, Opened: v.Opened, Deadline: v.Deadline, Owed: !done,
+		})
 	}
 	return all
 }
 
-// dueInquiries reports a missing determination in the last quarter of an inquiry's time.
+// dueInquiries reports a lapsed determination, and a missing one in the last quarter of an inquiry's time.
 func (c *conditions) dueInquiries() {
 	for _, q := range c.s.Inquiries {
 		since := q.Deadline.Add(-q.Deadline.Sub(q.Opened) / 4)
+		if q.Lapsed {
+			c.add(alert.Condition{
+				Kind: alert.VoteLapsed, Class: alert.Task, About: q.ID.String(), Until: c.wallTime(q.Deadline),
+				What: fmt.Sprintf("this nation's determination in inquiry %s has lapsed, because another verdict "+
+					"supersedes the subject", q.ID.Short()),
+				Do: "truceline inquiry show " + q.ID.Short() + ", then truceline inquiry determine",
+			})
+		}
 		if q.State == treaty.InquiryOpen && q.Owed && c.s.Clock.Now >= since {
 			c.add(alert.Condition{
 				Kind: alert.InquiryDue, Class: alert.Task, About: q.ID.String(),
@@ -46,7 +61,8 @@ func (c *conditions) dueInquiries() {
 	}
 }
 
-// inquiries reports requests and openings. A request is news, not a task: one nation must not make all nodes unhealthy.
+// inquiries reports requests, openings and retractions. They are news, not tasks: one nation must not make all nodes
+// unhealthy.
 func (c *conditions) inquiries() {
 	for _, q := range c.s.Inquiries {
 		k := alert.Condition{
@@ -59,5 +75,10 @@ func (c *conditions) inquiries() {
 			k.Silent = !q.Owed
 		}
 		c.add(k)
+		if q.Retracted > 0 {
+			k.About, k.Since = fmt.Sprintf("%s/retracted/%d", q.ID, q.Retracted), time.Time{}
+			k.What = fmt.Sprintf("exhibits of inquiry %s were retracted (%d so far)", q.ID.Short(), q.Retracted)
+			c.add(k)
+		}
 	}
 }

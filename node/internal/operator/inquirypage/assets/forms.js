@@ -30,7 +30,14 @@ function values(form) {
 
 async function sign(path, body) {
   const receipt = await post(`${inquiry}/${path}`, body);
-  return receipt.final ? texts.signed : texts.pending;
+  return [receipt.final ? texts.signed : texts.pending, ...receipt.notes ?? []].join(" ");
+}
+
+// overlaps returns the officer's answers on whether other verdicts and inquiries concern the same act.
+function overlaps() {
+  const answers = { same_act: [], other_act: [] };
+  for (const { value, dataset } of document.querySelectorAll("[data-overlap]")) answers[value]?.push(dataset.overlap);
+  return answers;
 }
 
 // An action may return a message for the officer.
@@ -49,14 +56,17 @@ const actions = {
 
   join: () => sign("join"),
 
-  async addExhibit(form, { kind, producer, time, place }) {
+  async addExhibit(form, { kind, producer, time, place, custody, original }) {
     const message = await sign("exhibits", {
       ...uploaded, kind, producer, from: utc(time), position: position(place), derived_from: all(form, "originals"),
+      held_by: custody?.split("\n"), original: Boolean(original),
     });
     form.reset();
     form.elements.details.disabled = true;
     return message;
   },
+
+  retract: ({ dataset }, { reason }) => sign("retractions", { exhibit: dataset.exhibit, reason }),
 
   async fetchFiles(form) {
     const states = await post(`${inquiry}/fetch`, { exhibits: all(form, "exhibits") });
@@ -73,14 +83,17 @@ const actions = {
   },
 
   determine(form, { time, place, ...fields }) {
-    const body = { ...fields, time: utc(time), position: position(place), exhibits: all(form, "exhibits") };
+    const body = {
+      ...fields, ...overlaps(), time: utc(time), position: position(place), exhibits: all(form, "exhibits"),
+    };
     const conclusion = ["finding", "party", "clause"].filter((name) => fields[name])
       .map((name) => form.elements[name].selectedOptions[0].text);
     return confirm([texts.confirm, ...conclusion].join("\n")) && sign("determinations", body);
   },
 
   adopt({ dataset }) {
-    return confirm(`${texts.confirm}\n${dataset.conclusion}`) && sign("determinations", { adopt: dataset.record });
+    const body = { adopt: dataset.record, ...overlaps() };
+    return confirm(`${texts.confirm}\n${dataset.conclusion}`) && sign("determinations", body);
   },
 };
 

@@ -1,0 +1,56 @@
+package exhibitstore
+
+import (
+	"errors"
+
+	"truceline/treaty"
+)
+
+// freeShare bounds a file that the node fetches unasked to this fraction of the free disk space.
+const freeShare = 20
+
+var errOverQuota = errors.New("the node does not fetch it unasked, for lack of disk space or quota")
+
+// usage is the store's content from one nation.
+type usage struct {
+	bytes   int64 // held or wanted
+	waiting int   // files
+}
+
+// Mirror fetches files that no officer has asked for, so that they outlast their filer's disk. It skips a file that
+// would exceed the filer's quota, because a hostile nation can cite its own files in one inquiry after another.
+func (s *Store) Mirror(files []File) (err error) {
+	var used map[treaty.Nation]usage
+	for _, f := range files {
+		if s.Status(f.Hash).State != Absent {
+			continue
+		}
+		if used == nil {
+			used = s.own.usage()
+		}
+		u := used[f.Filer]
+		disk, diskErr := s.cfg.FS.GetDiskUsage(s.cfg.Dir)
+		tooLarge := diskErr == nil && uint64(f.Size) > disk.AvailBytes/freeShare || s.checkSpace(f.Size) != nil
+		if tooLarge || u.bytes+f.Size > treaty.MaxOpenExhibitBytes || u.waiting >= treaty.MaxOpenExhibits {
+			s.setProblem(f.Hash, errOverQuota)
+			continue
+		}
+		used[f.Filer] = usage{u.bytes + f.Size, u.waiting + 1}
+		err = errors.Join(err, s.Fetch(f))
+	}
+	return err
+}
+
+// usage skips labels that cannot be read, which Check reports.
+func (d folder) usage() map[treaty.Nation]usage {
+	used := map[treaty.Nation]usage{}
+	for _, f := range d.pending() {
+		used[f.Filer] = usage{used[f.Filer].bytes + f.Size, used[f.Filer].waiting + 1}
+	}
+	held, _ := d.list(content)
+	for _, hash := range held {
+		f, _ := d.readLabel(hash, label)
+		used[f.Filer] = usage{used[f.Filer].bytes + f.Size, used[f.Filer].waiting}
+	}
+	return used
+}

@@ -1,0 +1,107 @@
+package inquiries
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"truceline/internal/exhibit/analysis"
+	api "truceline/internal/inquiryapi"
+	"truceline/treaty"
+)
+
+const (
+	// actSlack is how far outside the subject's period an act may lie. A larger gap suggests a typing error.
+	actSlack = 24 * time.Hour
+	// clockSlack allows for the officer's clock.
+	clockSlack = time.Minute
+	// placeSlackM is how far outside the subject's area any act may lie.
+	placeSlackM = 10_000
+)
+
+// check refuses a determination, the officer's own or an adopted one, that cannot describe the subject's act.
+func (d *Desk) check(k *api.Case, b *treaty.Determination) error {
+	subject := areaOf(k)
+	if b.Finding == treaty.Breach {
+		switch {
+		case b.Party == "" || b.Clause == "" || b.Class == 0 || b.Time == 0 || len(b.Exhibits) == 0:
+			return errors.New("a breach needs a party, a clause and at least one exhibit; " +
+				"in an area, also a class and a time")
+		case b.Time > d.Now().Add(clockSlack):
+			return fmt.Errorf("the time of the act, %s, is in the future", b.Time)
+		case subject.Gap(b.Time, b.Time).Abs() > actSlack:
+			return fmt.Errorf("the time of the act, %s, is over a day outside the inquiry's period", b.Time)
+		}
+		if err := checkClass(d.Net.Accord, b); err != nil {
+			return err
+		}
+	}
+	return checkPlace(subject, b)
+}
+
+// areaOf returns the place and period of a case. Those of a verdict are the standing one's.
+func areaOf(k *api.Case) analysis.Subject {
+	s := analysis.SubjectOf(&k.Request)
+	if v := k.Subject; v != nil {
+		s.Area.Centre, s.From, s.Until = v.Position, v.Time, v.Time
+	}
+	return s
+}
+
+// reachM returns how far a firing position may lie from the impact. Some missiles and drones fly farther, but a bound
+// of thousands of kilometres would pass every typing error.
+func reachM(class treaty.EventClass) float64 {
+	switch class {
+	case treaty.ClassSmallArms, treaty.ClassShot, treaty.ClassBurst, treaty.ClassMortar:
+		return placeSlackM
+	case treaty.ClassTank:
+		return 12_000
+	case treaty.ClassArtillery:
+		return 40_000
+	case treaty.ClassMissile, treaty.ClassUAV, treaty.ClassDroneStrike, treaty.ClassAircraft, treaty.ClassGlideBomb:
+		return 500_000
+	}
+	return 120_000
+}
+
+func checkPlace(subject analysis.Subject, b *treaty.Determination) error {
+	outside := subject.Distance(b.Position)
+	swapped := treaty.Position{LatE7: b.Position.LonE7, LonE7: b.Position.LatE7}
+	switch reach := reachM(b.Class); {
+	case outside <= placeSlackM:
+	case swapped.Check() == nil && subject.Distance(swapped) <= min(placeSlackM, outside/10):
+		return fmt.Errorf("the place of the act, %s, is %.0f km outside the inquiry's area, and its latitude and "+
+			"longitude seem swapped: give the latitude first", b.Position, outside/1000)
+	case outside > reach:
+		return fmt.Errorf("the place of the act, %s, is %.0f km outside the inquiry's area, and the limit for %s is "+
+			"%.0f km: give the place that was struck, or a firing position in range",
+			b.Position, outside/1000, b.Class, reach/1000)
+	}
+	return nil
+}
+
+// unspecific lists the classes that describe a signal, and leave the weapon open. A sensors' verdict may have one, and
+// its class is the officer's default.
+var unspecific = []treaty.EventClass{
+	treaty.ClassUndetermined, treaty.ClassExplosion, treaty.ClassLaunch, treaty.ClassImpact, treaty.ClassProjectile,
+	treaty.ClassBurst, treaty.ClassShot, treaty.ClassMuzzleFlash, treaty.ClassThermal, treaty.ClassOther,
+}
+
+// checkClass refuses a class that a clause, or one above it, cannot cover at any calibre.
+func checkClass(accord *treaty.Accord, b *treaty.Determination) error {
+	i := slices.IndexFunc(accord.Clauses, func(c treaty.Clause) bool { return c.ID == b.Clause })
+	if i < 0 || slices.Contains(unspecific, b.Class) {
+		return nil // the tally refuses an unknown clause
+	}
+	clause := &accord.Clauses[i]
+	conduct := treaty.Conduct{
+		Act: clause.Act, Time: b.Time, Weapons: []treaty.Hypothesis{{Class: b.Class, Odds: treaty.Whole}},
+	}
+	if charge := treaty.NewRules(accord).Weigh(&conduct, new(treaty.Docket))[i]; charge.Silent == 0 &&
+		charge.Class+charge.Maybe == 0 {
+		return fmt.Errorf("clause %s, %q, does not cover the class %s: give another class or clause "+
+			"(truceline accord show)", clause.ID, clause.Text, b.Class)
+	}
+	return nil
+}

@@ -1,0 +1,161 @@
+package inquiries
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"truceline/consensus/tally"
+	"truceline/internal/events"
+	"truceline/internal/exhibit/analysis"
+	api "truceline/internal/inquiryapi"
+	"truceline/node/internal/index"
+	"truceline/treaty"
+)
+
+// Two reports of one act can differ by this much. Only an officer can tell whether two such reports are one act, so
+// the tally cannot prevent the double count.
+const (
+	sameActTime = 5 * time.Minute
+	sameActM    = 2000
+)
+
+// overlaps returns the verdicts and open inquiries near a case's subject, or near the act of a breach in acts. The
+// verdicts are the standing breaches, and the other findings of inquiries.
+func (d *Desk) overlaps(k *api.Case, acts ...*treaty.Determination) (found []api.Overlap, err error) {
+	areas := []analysis.Subject{areaOf(k)}
+	for _, b := range acts {
+		act := analysis.Subject{Area: treaty.Circle{Centre: b.Position}, From: b.Time, Until: b.Time}
+		if b.Finding == treaty.Breach && (areas[0].Distance(b.Position) > 0 || areas[0].Gap(b.Time, b.Time) != 0) &&
+			!slices.Contains(areas, act) {
+			areas = append(areas, act)
+		}
+	}
+	for _, area := range areas {
+		verdicts, err := d.verdictsIn(k, area)
+		if err != nil {
+			return nil, err
+		}
+		for _, x := range slices.Concat(verdicts, d.inquiriesIn(k, area)) {
+			if !slices.ContainsFunc(found, func(o api.Overlap) bool { return o.ID == x.ID }) {
+				found = append(found, x)
+			}
+		}
+	}
+	return found, nil
+}
+
+func (d *Desk) verdictsIn(k *api.Case, s analysis.Subject) (found []api.Overlap, err error) {
+	lat, lon := s.Area.Centre.Degrees()
+	verdicts, _, err := d.standingVerdicts(&index.Filter{
+		From: s.From.Add(-sameActTime), Until: min(s.Until, math.MaxInt64/2).Add(sameActTime),
+		Near: &index.Near{Lat: lat, Lon: lon, Km: (float64(s.Area.RadiusM) + sameActM) / 1000},
+	})
+	for _, v := range verdicts {
+		// The sensors have already told their verdict in question from their others.
+		relevant := v.Basis == treaty.BasisInquiry || v.Outcome == treaty.Breach && k.Subject == nil
+		if relevant && v.ID != subjectID(k) && v.Inquiry != k.ID {
+			text := fmt.Sprintf("verdict %s: %s", v.ID.Short(), events.Summary(v.Verdict))
+			found = append(found, api.Overlap{ID: v.ID, Verdict: v.Verdict, Text: text})
+		}
+	}
+	return found, err
+}
+
+func (d *Desk) inquiriesIn(k *api.Case, s analysis.Subject) (found []api.Overlap) {
+	for _, v := range d.allPending() {
+		other := analysis.SubjectOf(&v.Request)
+		near := s.Distance(other.Area.Centre) <= float64(other.Area.RadiusM)+sameActM &&
+			s.Gap(other.From, other.Until).Abs() <= sameActTime
+		// Of two inquiries into one verdict, the later supersedes the earlier.
+		if near && v.State == treaty.InquiryOpen && v.ID != k.ID && (k.Subject == nil || v.Subject != k.Subject.ID) {
+			text := fmt.Sprintf("open inquiry %s: %q", v.ID.Short(), v.Request.Question)
+			found = append(found, api.Overlap{ID: v.ID, Inquiry: &v.Inquiry, Text: text})
+		}
+	}
+	return found
+}
+
+func (d *Desk) allPending() (views []tally.InquiryView) {
+	d.Tally(func(s *tally.State) { views = s.Inquiries() })
+	return views
+}
+
+// maxListed bounds the overlaps that an error message lists.
+const maxListed = 5
+
+// checkOverlaps refuses a breach that could count twice, unless the officer has said that the acts differ.
+//
+// A nation accuses in only one of two open inquiries into the same act. Any two quorums share an honest nation, so at
+// most one of them finds the breach.
+func (d *Desk) checkOverlaps(k *api.Case, b *treaty.Determination, o *api.Determine) error {
+	if b.Finding != treaty.Breach || k.Subject != nil && k.Subject.Party == b.Party {
+		return nil // a confirmation adds no breach
+	}
+	overlaps, err := d.overlaps(k, b)
+	if err != nil {
+		return err
+	}
+	repeats := func(party treaty.Party, clause treaty.ClauseID) bool {
+		return party == b.Party && topClause(clause) == topClause(b.Clause)
+	}
+	var unanswered []api.Overlap
+	for _, x := range overlaps {
+		var accusers []treaty.Nation
+		if x.Inquiry != nil {
+			for _, v := range x.Inquiry.Votes {
+				if repeats(v.Party, v.Clause) {
+					accusers = append(accusers, v.Nation)
+				}
+			}
+		}
+		switch same := names(o.SameAct, x.ID); {
+		case len(accusers) == 0 && (x.Verdict == nil || !repeats(x.Verdict.Party, x.Verdict.Clause)):
+		case same && x.Verdict != nil:
+			return fmt.Errorf("this breach already has a verdict, and would count twice: "+
+				"request an inquiry into verdict %s", x.ID)
+		case same && slices.Contains(accusers, d.Nation):
+			return fmt.Errorf("this nation already accuses %s of this act in inquiry %s: let that inquiry decide, "+
+				"or first determine there that it is inconclusive", b.Party, x.ID.Short())
+		case !same && !names(o.OtherAct, x.ID):
+			unanswered = append(unanswered, x)
+		}
+	}
+	if len(unanswered) == 0 {
+		return nil
+	}
+	return askSameAct(b.Party, unanswered)
+}
+
+func askSameAct(party treaty.Party, overlaps []api.Overlap) error {
+	var list []string
+	for _, x := range overlaps[:min(len(overlaps), maxListed)] {
+		if x.Verdict != nil {
+			list = append(list, "verdict "+x.ID.String())
+		} else {
+			list = append(list, "open inquiry "+x.ID.String())
+		}
+	}
+	if more := len(overlaps) - maxListed; more > 0 {
+		list = append(list, fmt.Sprintf("%d more", more))
+	}
+	return errors.New(string(party) + " is already accused under this clause near this place and time, in " +
+		strings.Join(list, ", ") + ", and one act must not count twice: say whether it is the same act, " +
+		"with --same-act ID or --other-act ID")
+}
+
+func topClause(id treaty.ClauseID) string {
+	top, _, _ := strings.Cut(string(id), ".")
+	return top
+}
+
+// names reports whether an officer's list has an id, its beginning, or the word "all".
+func names(list []string, id treaty.Hash) bool {
+	const minPrefix = 8
+	return slices.ContainsFunc(list, func(name string) bool {
+		return name == "all" || len(name) >= minPrefix && strings.HasPrefix(id.String(), name)
+	})
+}

@@ -1,0 +1,109 @@
+package inquiries
+
+import (
+	"fmt"
+	"slices"
+
+	"truceline/consensus/tally"
+	api "truceline/internal/inquiryapi"
+	"truceline/treaty"
+)
+
+// rightly is a policy under which only evidence against the accused is a source.
+var rightly = treaty.Policy{Rules: 4}
+
+// weigh returns the sources of some agreeing determinations. An exhibit counts if more than f of them rely on it.
+func weigh(p treaty.Policy, f int, k *api.Case, group ...*treaty.Determination) tally.Sources {
+	exhibits := make([]tally.Exhibit, len(k.Exhibits))
+	for i, x := range k.Exhibits {
+		exhibits[i] = tally.Exhibit{
+			Cite: treaty.CitedExhibit{ID: x.ID, File: x.File, Kind: x.Kind}, Nation: x.Nation,
+			Derived:   len(x.DerivedFrom) > 0,
+			Retracted: x.Retracted && !x.RetractedLater,
+		}
+	}
+	var subject *treaty.Verdict
+	if k.Subject != nil {
+		subject = k.Subject.Verdict
+	}
+	return tally.WeighSources(p, f, exhibits, subject, group)
+}
+
+// addSources names the sources of the largest group of agreeing nations, and says why other exhibits do not count.
+func addSources(k *api.Case, net *treaty.Network) {
+	var leading []*treaty.Determination
+	for _, x := range k.Determinations {
+		var group []*treaty.Determination
+		for _, y := range k.Determinations {
+			if agree(x.Determination, y.Determination) {
+				group = append(group, y.Determination)
+			}
+		}
+		if len(group) > len(leading) {
+			leading = group
+		}
+	}
+	// Some exhibits cannot count whoever relies on them, and the officers should know that before they determine.
+	everything := new(treaty.Determination)
+	for _, x := range k.Exhibits {
+		everything.Exhibits = append(everything.Exhibits, treaty.CitedExhibit{ID: x.ID})
+	}
+	discounts := weigh(rightly, 0, k, everything).Discounts
+	if len(leading) > 0 && leading[0].Finding == treaty.Breach {
+		s := weigh(net.Accord.Policy, net.F, k, leading...)
+		k.Sources = &api.Sources{
+			Party: leading[0].Party, Nations: append([]treaty.Nation{}, s.Nations...), Subject: s.Subject,
+			Needed: int(net.Accord.Inquiries.Sources),
+		}
+		for i, why := range s.Discounts {
+			if why != tally.DiscountUnrelied || discounts[i] == "" {
+				discounts[i] = why
+			}
+		}
+	}
+	for i, why := range discounts {
+		k.Exhibits[i].NotCounted = explainDiscount(why, net.F)
+	}
+}
+
+func explainDiscount(why tally.Discount, f int) string {
+	return map[tally.Discount]string{
+		tally.DiscountUnrelied:   fmt.Sprintf("fewer than %d of the agreeing nations rely on it", f+1),
+		tally.DiscountDerived:    "it is derived from another file",
+		tally.DiscountCopy:       "an earlier exhibit has the same file",
+		tally.DiscountDisputed:   "the nations also rely on a copy that is filed as derived",
+		tally.DiscountSubmission: "it is a party's submission",
+		tally.DiscountRetracted:  "its nation has retracted it",
+	}[why]
+}
+
+// omitExhibits removes the retracted exhibits from a determination, and those that rules 3 would miscount for a
+// breach. It returns a note on each.
+func (d *Desk) omitExhibits(k *api.Case, b *treaty.Determination) (notes []string) {
+	miscounts := b.Finding == treaty.Breach && !d.Net.Accord.Policy.WeighsSources()
+	submitted := map[treaty.Hash]bool{}
+	for i, why := range weigh(rightly, 0, k, b).Discounts {
+		x := &k.Exhibits[i]
+		submitted[x.File] = submitted[x.File] || why == tally.DiscountSubmission
+		// Rules 3 count a submission or its copy, and let a derived copy disqualify its original.
+		wrong := submitted[x.File] || why == tally.DiscountCopy && len(x.DerivedFrom) > 0
+		at := slices.IndexFunc(b.Exhibits, func(c treaty.CitedExhibit) bool { return c.ID == x.ID })
+		if at >= 0 && (x.Retracted || miscounts && wrong) {
+			b.Exhibits = slices.Delete(b.Exhibits, at, at+1)
+			notes = append(notes, fmt.Sprintf("The determination does not cite exhibit %s, %q: %s.",
+				x.ID.Short(), x.Name, explainDiscount(why, 0)))
+		}
+	}
+	return notes
+}
+
+// checkSources refuses a breach for which rules 3 would make up a missing source with a verdict that is no evidence
+// against the accused.
+func (d *Desk) checkSources(k *api.Case, b *treaty.Determination) error {
+	needed, have := int(d.Net.Accord.Inquiries.Sources), weigh(rightly, 0, k, b).Count()
+	if b.Finding != treaty.Breach || have >= needed || weigh(d.Net.Accord.Policy, 0, k, b).Count() < needed {
+		return nil
+	}
+	return fmt.Errorf("a breach needs %d sources and this one has %d, because verdict %s is no evidence against %s: "+
+		"rely on an original exhibit of a further nation", needed, have, subjectID(k).Short(), b.Party)
+}
