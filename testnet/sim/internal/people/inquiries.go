@@ -27,6 +27,33 @@ type caseFile struct {
 		Nation treaty.Nation
 	}
 	Determinations []determination
+	Lapsed         []treaty.Nation
+	Overlaps       []overlap
+}
+
+// overlap is a verdict or another inquiry near the subject.
+type overlap struct {
+	ID      treaty.Hash
+	Verdict *treaty.Verdict
+	Inquiry *treaty.Inquiry
+}
+
+// concerns reports whether an overlap is about an act, which an honest officer can tell.
+func (x overlap) concerns(act *plot.Act) bool {
+	if act.Kind != plot.DeepStrike {
+		return false
+	}
+	if x.Verdict != nil {
+		return x.Verdict.Time.Sub(act.At).Abs() < time.Minute
+	}
+	return x.Inquiry.Request.From.Sub(act.At.Add(-time.Minute)).Abs() < 2*time.Second
+}
+
+// yields reports whether another inquiry into the same act takes precedence, which the officers give to the lower id.
+func (f caseFile) yields(q inquiry) bool {
+	return slices.ContainsFunc(f.Overlaps, func(x overlap) bool {
+		return x.concerns(q.act) && x.Inquiry != nil && x.ID.String() < q.id
+	})
 }
 
 type determination struct {
@@ -34,6 +61,7 @@ type determination struct {
 	Nation  treaty.Nation
 	Finding treaty.Finding
 	Party   treaty.Party
+	Lapsed  bool
 }
 
 // inquire opens an inquiry into an act. Often another officer asks a second question on the same subject.
@@ -90,7 +118,7 @@ func (p person) addExhibit(k treaty.Nation, q inquiry) {
 		return
 	}
 	if _, ok := p.insist(k, "inquiry", "add", q.id, file, "--kind", "wreckage", "--producer", promise.Confidential,
-		"--yes"); ok {
+		"--held-by", promise.Confidential, "--yes"); ok {
 		p.Say("%s files an exhibit in inquiry %.12s", k, q.id)
 	}
 }
@@ -107,11 +135,20 @@ func (p person) look(k treaty.Nation, q inquiry, least, most time.Duration) (f c
 }
 
 // examine is an honest officer's work. Some officers vote before the exhibits are in, some return only much later,
-// and some adopt a colleague's determination.
+// and some adopt a colleague's determination. All determine again if their vote lapses.
 func (p person) examine(k treaty.Nation, q inquiry) {
-	hasty := p.chance(0.5)
+	hasty, done := p.chance(0.5), false
 	f, pending := p.look(k, q, 15*time.Second, time.Minute)
 	for ; pending; f, pending = p.look(k, q, 20*time.Second, 3*time.Minute) {
+		if done && f.yields(q) && slices.ContainsFunc(f.Determinations,
+			func(d determination) bool { return d.Nation == k && d.Finding == treaty.Breach }) {
+			p.determine(k, q, f, "that another inquiry decides", "--finding", "inconclusive", "--text",
+				"Another inquiry decides this act.")
+			return
+		}
+		if done && !slices.Contains(f.Lapsed, k) {
+			continue
+		}
 		var sources []string
 		for _, x := range f.Exhibits {
 			if !p.Plot.IsHostile(x.Nation) {
@@ -119,7 +156,7 @@ func (p person) examine(k treaty.Nation, q inquiry) {
 			}
 		}
 		agreed := slices.IndexFunc(f.Determinations, func(d determination) bool {
-			return d.Party == q.act.Party && !p.Plot.IsHostile(d.Nation)
+			return d.Party == q.act.Party && !p.Plot.IsHostile(d.Nation) && !d.Lapsed
 		})
 		switch {
 		case len(sources) < 4 && hasty:
@@ -127,18 +164,15 @@ func (p person) examine(k treaty.Nation, q inquiry) {
 				"The exhibits are not in yet.")
 		case len(sources) < 4:
 		case agreed >= 0 && p.chance(0.5):
-			if p.adopt(k, q, f, f.Determinations[agreed]) {
-				return
-			}
+			done = p.adopt(k, q, f, f.Determinations[agreed])
 		default:
-			if p.accuse(k, q, f, q.act.Party, sources...) {
-				return
-			}
+			done = p.accuse(k, q, f, q.act.Party, sources...)
 		}
 	}
 }
 
-// sabotage is a hostile officer's work: a forged exhibit, the wrong party, and any vote that hides the breach.
+// sabotage is a hostile officer's work: a forged exhibit, the wrong party, any vote that hides the breach, and
+// at last the retraction of the exhibit.
 func (p person) sabotage(k treaty.Nation, q inquiry) {
 	for try := range 4 {
 		f, pending := p.look(k, q, 20*time.Second, 3*time.Minute)
@@ -151,8 +185,15 @@ func (p person) sabotage(k treaty.Nation, q inquiry) {
 		case try == 0:
 			p.addExhibit(k, q)
 			p.accuse(k, q, f, plot.Other(q.act.Party), "--exhibit", "all")
-		case doubt >= 0:
-			p.adopt(k, q, f, f.Determinations[doubt])
+		case doubt >= 0 && p.adopt(k, q, f, f.Determinations[doubt]):
+		case len(f.Lapsed) > 0: // the node adopts no lapsed vote
+			p.determine(k, q, f, "inconclusive, to join lapsed votes", "--finding", "inconclusive", "--text",
+				"Who knows?")
+		}
+		for _, x := range f.Exhibits {
+			if try == 3 && x.Nation == k {
+				_, _ = p.sign(k, "inquiry", "retract", q.id, x.ID.String(), "--text", promise.Confidential, "--yes")
+			}
 		}
 	}
 }
@@ -172,6 +213,16 @@ func (p person) adopt(k treaty.Nation, q inquiry, seen caseFile, d determination
 
 func (p person) determine(k treaty.Nation, q inquiry, seen caseFile, story string, flags ...string) bool {
 	p.Checker.Stating(k, seen.Subject.ID)
+	if !seen.Subject.ID.IsZero() {
+		flags = append(flags, "--subject", seen.Subject.ID.String())
+	}
+	for _, x := range seen.Overlaps {
+		answer := "--other-act"
+		if x.concerns(q.act) && !p.Plot.IsHostile(k) {
+			answer = "--same-act"
+		}
+		flags = append(flags, answer, x.ID.String())
+	}
 	_, err := p.sign(k, slices.Concat([]string{"inquiry", "determine", q.id, "--yes"}, flags)...)
 	if err == nil {
 		p.Say("%s determines in inquiry %.12s: %s", k, q.id, story)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"truceline/internal/wgs84"
 	"truceline/testnet/sim/internal/access"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
@@ -47,13 +48,15 @@ func (c *Checker) readConsultations(ctx context.Context, l *ledger) (all []consu
 func (c *Checker) checkGuarantee(ctx context.Context, all ledgers) {
 	var previous []verdict
 	var heldBefore []consultation
+	confirming := c.checkTriggerTimes(all)
+	c.expectCountedOnce(all)
 	for _, l := range all {
 		held, err := c.readConsultations(ctx, l)
 		if !c.expect(Guarantee, err == nil, now(), "%s does not list the consultations: %v", l.reader, err) {
 			return
 		}
 		for _, party := range l.accord.Net.Accord.Parties {
-			c.expectOpened(l, party.Code, held)
+			c.expectOpened(l, party.Code, held, confirming)
 			if l.accord.Before != nil {
 				c.expectCarriedOver(l, party.Code, previous, heldBefore, held)
 			}
@@ -65,6 +68,57 @@ func (c *Checker) checkGuarantee(ctx context.Context, all ledgers) {
 	}
 }
 
+// checkTriggerTimes demands that a breach by inquiry counts at the time of its act or, under rules 3, of its verdict,
+// and that a confirmation keeps the earlier time. It returns the verdicts that confirm an earlier accord's breach.
+func (c *Checker) checkTriggerTimes(all ledgers) (confirming map[treaty.Hash]bool) {
+	confirming = map[treaty.Hash]bool{}
+	byID := map[treaty.Hash]verdict{}
+	for _, l := range all {
+		accord, first := l.accord.Net.Accord, map[treaty.Hash]bool{}
+		for _, v := range l.verdicts {
+			byID[v.ID] = v
+			if v.Outcome != treaty.Breach || v.Basis != treaty.BasisInquiry {
+				first[v.ID] = true
+				continue
+			}
+			want := v.LedgerTime
+			if accord.Policy.Rules >= 4 {
+				want = v.Time
+			}
+			old, amends := byID[v.Amends]
+			if amends && old.Party == v.Party &&
+				slices.ContainsFunc(accord.Triggers, func(t treaty.Trigger) bool { return t.Covers(old.Clause) }) {
+				want, confirming[v.ID] = cmp.Or(old.CountsAt, old.Time), !first[old.ID]
+			}
+			first[v.ID] = !confirming[v.ID]
+			c.expect(Guarantee, v.CountsAt == want, v.LedgerTime, "breach %s counts at %s, and not at %s",
+				v.ID.Short(), plot.Clock(v.CountsAt), plot.Clock(want))
+		}
+	}
+	return confirming
+}
+
+// expectCountedOnce demands at most one standing breach for each deep strike, however many inquiries it has.
+func (c *Checker) expectCountedOnce(all ledgers) {
+	superseded := all.superseded()
+	for _, act := range c.plot.Acts {
+		if act.Kind != plot.DeepStrike {
+			continue
+		}
+		var breaches []string
+		for _, l := range all {
+			for _, v := range l.verdicts {
+				if v.Outcome == treaty.Breach && !superseded[v.ID] && v.Time.Sub(act.At).Abs() < time.Minute &&
+					wgs84.Apart(v.Position, act.Place) < 100 {
+					breaches = append(breaches, v.ID.Short())
+				}
+			}
+		}
+		c.expect(Guarantee, len(breaches) <= 1, act.At, "the strike at %s counts as the breaches %v",
+			plot.Clock(act.At), breaches)
+	}
+}
+
 // below returns the verdicts below a ledger index.
 func (l *ledger) below(index uint64) []verdict {
 	return slices.DeleteFunc(slices.Clone(l.verdicts), func(v verdict) bool { return v.Index >= index })
@@ -72,12 +126,9 @@ func (l *ledger) below(index uint64) []verdict {
 
 // expectOpened demands a consultation as soon as a party's breaches in one ledger meet a trigger, before any further
 // verdict. A breach that confirms an earlier accord's has counted there.
-func (c *Checker) expectOpened(l *ledger, party treaty.Party, held []consultation) {
+func (c *Checker) expectOpened(l *ledger, party treaty.Party, held []consultation, confirming map[treaty.Hash]bool) {
 	for i, v := range l.verdicts {
-		own := slices.DeleteFunc(l.below(v.Index+1), func(v verdict) bool {
-			return v.CountsAt != 0 && v.CountsAt != v.LedgerTime &&
-				(!v.EarlierAccord.IsZero() || v.CountsAt < l.accord.From)
-		})
+		own := slices.DeleteFunc(l.below(v.Index+1), func(v verdict) bool { return confirming[v.ID] })
 		met := l.triggersMet(party, own)
 		if v.Party != party || len(met) == 0 {
 			continue
@@ -140,7 +191,7 @@ func (c *Checker) expectGrounded(l *ledger, k consultation, previous []verdict) 
 }
 
 // triggersMet returns the accord's triggers that a party's standing breaches among some verdicts meet. A plot is
-// shorter than any trigger's period.
+// shorter than any trigger's period, and checkTriggerTimes has verified CountsAt.
 func (l *ledger) triggersMet(party treaty.Party, verdicts []verdict) (ids []string) {
 	superseded := map[treaty.Hash]bool{}
 	for _, v := range verdicts {
