@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	joined "truceline/internal/events"
 	language "truceline/internal/words"
 	"truceline/node/observe/report"
 	"truceline/testnet/feed"
@@ -121,7 +122,9 @@ func (f *findings) explain(s Sighting) string {
 		return fmt.Sprintf("A %s from the ground of %s: a track does not show whose it is.",
 			text(v.Flight.Kind), v.Flight.CameFrom)
 	case v.Class == treaty.ClassImpact:
-		return fmt.Sprintf("An impact %s: it alone does not show who fired.", placeName(v.Position))
+		return fmt.Sprintf("A blast %s, perhaps an impact: it alone does not show who fired.", placeName(v.Position))
+	case joined.IsBlast(v):
+		return fmt.Sprintf("A blast %s: its cause is not established.", placeName(v.Position))
 	case slices.Contains(v.Reasons, treaty.ReasonAirDefence):
 		return fmt.Sprintf("Fire %s: it may be air defence.", placeName(v.Position))
 	}

@@ -11,6 +11,7 @@ import (
 	"truceline/cli/accord"
 	"truceline/cli/client"
 	"truceline/cli/term"
+	"truceline/internal/events"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -59,11 +60,15 @@ func verdictBarrages(c *ucli.Context, limit int) error {
 	if c.Bool("json") {
 		return term.PrintJSON(c, out)
 	}
-	showBarrages(c, &out)
+	blasts := map[treaty.Hash]bool{}
+	for _, j := range js {
+		blasts[j.ID] = events.IsBlast(j.Verdict)
+	}
+	showBarrages(c, &out, blasts)
 	return nil
 }
 
-func showBarrages(c *ucli.Context, l *view.BarrageList) {
+func showBarrages(c *ucli.Context, l *view.BarrageList, blasts map[treaty.Hash]bool) {
 	if l.Exercise {
 		term.Printf(c, "EXERCISE: none of these is a real event.\n")
 	}
@@ -76,7 +81,7 @@ func showBarrages(c *ucli.Context, l *view.BarrageList) {
 		"#", "first", "last", "rounds", "a minute", "class", "verdicts", "middle",
 		"may have",
 	}}
-	in := map[treaty.Hash]int{}
+	in, unproven := map[treaty.Hash]int{}, []string{}
 	for i := range l.Barrages {
 		b := &l.Barrages[i]
 		rounds, rate := fmt.Sprint(b.Rounds.Most), "-"
@@ -85,6 +90,9 @@ func showBarrages(c *ucli.Context, l *view.BarrageList) {
 		}
 		if b.PerMinute > 0 {
 			rate = fmt.Sprintf("%.1f", b.PerMinute)
+		}
+		if !slices.ContainsFunc(b.Verdicts, func(id treaty.Hash) bool { return !blasts[id] }) {
+			unproven = append(unproven, fmt.Sprint("#", b.Number))
 		}
 		t.Rows = append(t.Rows, []string{
 			fmt.Sprint(b.Number), b.First.Std().Format("2006-01-02 15:04:05"), b.Last.Std().Format("15:04:05"), rounds,
@@ -102,6 +110,10 @@ func showBarrages(c *ucli.Context, l *view.BarrageList) {
 		term.Printf(c, "One shot of %d can have landed in %d: %.1f s over %.1f km (%s, %s)\n", in[s.Launch],
 			in[s.Impact],
 			float64(s.FlightNs)/1e9, float64(s.RangeM)/1000, s.Launch.Short(), s.Impact.Short())
+	}
+	if len(unproven) > 0 {
+		term.Paragraph(c.App.Writer, "", "Blasts whose cause is not established, and whose class the sensors only "+
+			"suggested: "+strings.Join(unproven, ", ")+".")
 	}
 	term.Printf(c, "%s\n", l.Note)
 }

@@ -72,6 +72,7 @@ func fetchEvents(c *ucli.Context, cl *client.Client, chosen client.Filter, limit
 func showEvents(c *ucli.Context, list []view.Event) {
 	d, bases := term.NewDisplay(c.App.Writer), map[treaty.Basis]bool{}
 	t := term.Table{Head: []string{"time", "finding", "basis", "class", "verdicts", "verdict"}}
+	blasts := false
 	for _, e := range list {
 		finding, basis := strings.ToUpper(term.Printable(string(e.Status))), "-"
 		if e.Status == events.Breach {
@@ -80,8 +81,12 @@ func showEvents(c *ucli.Context, list []view.Event) {
 		if e.Status != events.Withdrawn && e.Status != events.Unconfirmed {
 			basis, bases[e.Basis] = e.Basis.String(), true
 		}
+		class := e.Class.String()
+		if lead := e.Member(e.Lead); lead != nil && lead.Verdict != nil && e.IsBlast() { // a node may send anything
+			class, blasts = blast, true
+		}
 		t.Rows = append(t.Rows, []string{
-			term.Minute(e.Time), finding, basis, e.Class.String(), fmt.Sprint(len(e.Members)), listedID(c, e.Lead),
+			term.Minute(e.Time), finding, basis, class, fmt.Sprint(len(e.Members)), listedID(c, e.Lead),
 		})
 	}
 	for i, line := range t.Lines(0) {
@@ -91,6 +96,9 @@ func showEvents(c *ucli.Context, list []view.Event) {
 		}
 	}
 	explainBases(c, bases)
+	if blasts {
+		explainBlast(c)
+	}
 }
 
 func showTotals(c *ucli.Context, t *events.Totals) {
@@ -104,16 +112,16 @@ func showTotals(c *ucli.Context, t *events.Totals) {
 		}
 	}
 	rows := append(breaches, crossings...)
-	add := func(name string, n int) {
+	add := func(name string, n int, size events.Size) {
 		if n > 0 {
-			rows = append(rows, []string{name, fmt.Sprint(n)})
+			rows = append(rows, []string{name, strings.TrimSuffix(fmt.Sprint(n, ", ", size.English()), ", ")})
 		}
 	}
-	add("crossings from elsewhere", t.OtherCrossings)
-	add("no breach", t.NoBreach)
-	add("undecided", t.Undecided)
-	add("impacts of unknown origin", t.Impacts)
-	add("unconfirmed", t.Unconfirmed)
+	add("crossings from elsewhere", t.OtherCrossings, events.Size{})
+	add("no breach", t.NoBreach, t.Sizes.NoBreach)
+	add("undecided", t.Undecided, t.Sizes.Undecided)
+	add("impacts or blasts", t.Impacts, t.Sizes.Impacts)
+	add("unconfirmed", t.Unconfirmed, t.Sizes.Unconfirmed)
 	term.Printf(c, "\nAll matching events:\n")
 	term.Columns(c.App.Writer, rows)
 }

@@ -110,6 +110,7 @@ func printVerdicts(c *ucli.Context, list []view.Verdict) {
 	if isWide(c) {
 		t.Head = slices.Replace(t.Head, 1, 2, "outcome", "party", "clause", "likelihood")
 	}
+	blasts := false
 	for _, shown := range list {
 		v, status := shown.Verdict, statusOf(&shown)
 		if !shown.Standing.IsZero() {
@@ -125,12 +126,32 @@ func printVerdicts(c *ucli.Context, list []view.Verdict) {
 		}
 		bases[v.Basis] = true
 		row := append([]string{v.Time.Std().Format(time.DateTime)}, finding...)
-		t.Rows = append(t.Rows, append(row, term.Basis(v), v.Class.String(), status, listedID(c, shown.ID)))
+		class := v.Class.String()
+		if events.IsBlast(v) {
+			blasts = true
+			if !isWide(c) { // scripts read the signed class from the wide table
+				class = blast
+			}
+		}
+		t.Rows = append(t.Rows, append(row, term.Basis(v), class, status, listedID(c, shown.ID)))
 	}
 	for _, line := range t.Lines(0) {
 		term.Printf(c, "%s\n", line)
 	}
 	explainBases(c, bases)
+	if blasts && isWide(c) {
+		term.Note(c, "Without a BREACH or a tracked round, a weapon's class is only what the sensors suggested: "+
+			"it was a blast whose cause is not established.\n")
+	} else if blasts {
+		explainBlast(c)
+	}
+}
+
+// blast replaces the class of an act that is not shown to be fire.
+const blast = "BLAST"
+
+func explainBlast(c *ucli.Context) {
+	term.Note(c, "%s: its cause is not established, and it may not have been fire\n", blast)
 }
 
 // explainBases explains the bases that a table has shown.

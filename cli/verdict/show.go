@@ -110,7 +110,12 @@ func showVerdict(c *ucli.Context, v *treaty.Verdict, late map[treaty.Nation]*tre
 		term.Printf(c, "EXERCISE: not a real event\n")
 	}
 	d := term.NewDisplay(c.App.Writer)
-	term.Printf(c, "%s\n%s\n\n", d.Paint(outcomeColour(v.Outcome), term.Outcome(v)), term.Printable(v.Summary))
+	term.Printf(c, "%s\n%s\n\n", d.Paint(outcomeColour(v.Outcome), term.Outcome(v)),
+		term.Printable(events.SignedSummary(v)))
+	what := v.Class.String()
+	if events.IsBlast(v) {
+		what = "a blast, cause not established (signed class " + what + ")"
+	}
 	odds := likelihood(v)
 	if report.HasLikelihood(v) {
 		odds += " (" + term.Percent(v.Likelihood) + ")"
@@ -135,7 +140,7 @@ func showVerdict(c *ucli.Context, v *treaty.Verdict, late map[treaty.Nation]*tre
 	rows := [][]string{
 		{"likelihood", odds},
 		{"confidence", v.Confidence.String()},
-		{"what", v.Class.String()},
+		{"what", what},
 		{"when", v.Time.String()},
 		{"where", v.Position.String()},
 		{"agreement", events.Agreement(v)},

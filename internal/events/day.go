@@ -78,7 +78,9 @@ func (d *Day) rejoin() {
 }
 
 // touches reports whether a cluster has an act of the day.
-func (d *Day) touches(c *cluster) bool { return c.last >= d.start && c.first < d.start.Add(24*time.Hour) }
+func (d *Day) touches(c *cluster) bool {
+	return c.last >= d.start && c.first < d.start.Add(24*time.Hour)
+}
 
 // dissolve marks the cluster's component as outdated, and returns its clusters.
 func (c *cluster) dissolve() []*cluster {

@@ -35,9 +35,20 @@ func Agreement(v *treaty.Verdict) string {
 	return text
 }
 
+// BlastNote accompanies a text that shows the signed class of a blast (IsBlast).
+const BlastNote = "The cause of this blast is not established: the sensors only suggested its class."
+
+// SignedSummary returns a verdict's signed summary, followed by BlastNote if it applies.
+func SignedSummary(v *treaty.Verdict) string {
+	if IsBlast(v) && !v.Withdrawn {
+		return v.Summary + " " + BlastNote
+	}
+	return v.Summary
+}
+
 // Summary returns a verdict's signed summary, followed by its agreement and the basis of a breach.
 func Summary(v *treaty.Verdict) string {
-	text := v.Summary + " It was " + Agreement(v) + "."
+	text := SignedSummary(v) + " It was " + Agreement(v) + "."
 	if v.Outcome == treaty.Breach {
 		text += " The breach is " + ExplainBasis(v.Basis) + "."
 	}
@@ -58,7 +69,8 @@ func (s Size) English() string {
 	return strings.Join(parts, ", ")
 }
 
-// ByBasis states a party's breaches and their bases.
+// ByBasis states a party's breaches, their bases and their size.
 func (p PartyTotals) ByBasis() string {
-	return fmt.Sprintf("%d (%d measured, %d presumed, %d by inquiry)", p.Breaches(), p.Measured, p.Presumed, p.Inquiry)
+	bases := fmt.Sprintf("%d (%d measured, %d presumed, %d by inquiry)", p.Breaches(), p.Measured, p.Presumed, p.Inquiry)
+	return strings.TrimSuffix(bases+", "+p.English(), ", ")
 }

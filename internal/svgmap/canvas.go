@@ -89,6 +89,14 @@ func (c *Canvas) Count(x, y, radius float64, party, n int) {
 		`<circle r="%.1f" fill="%s"/><text y="4">%d</text></g>`, sideClass(party), x, y, radius, SideColour(party), n)
 }
 
+// HollowCount is like Count, but only outlines the circle.
+func (c *Canvas) HollowCount(x, y, radius float64, party, n int) {
+	c.Reserve(x-radius, y-radius, x+radius, y+radius)
+	c.Printf(`<g class="count hollow %s" transform="translate(%.0f %.0f)" fill="%[4]s" font-weight="700" `+
+		`text-anchor="middle"><circle r="%.1f" fill="#fff" stroke="%[4]s" stroke-width="2"/><text y="4">%[6]d</text></g>`,
+		sideClass(party), x, y, SideColour(party), radius, n)
+}
+
 // Stamp writes a warning, such as EXERCISE, in the upper left corner.
 func (c *Canvas) Stamp(text string) {
 	width := 20 + 10*float64(utf8.RuneCountInString(text))

@@ -27,7 +27,7 @@ var samples = map[string][]string{
 	"who": {"Northern side: 2, Southern side: 1"}, "y": {"2026"}, "zone": {"Buffer"}, "presumed": {"2"}, "inquiry": {"1"},
 
 	"act": {"act."}, "direction": {"compass."}, "finding": {"outcome."}, "found": {"outcome."},
-	"kind": {"zone.", "notice."}, "state": {"state."}, "what": {"class."},
+	"kind": {"zone.", "notice."}, "state": {"state."}, "what": {"class."}, "class": {"class."},
 	"word": {"likelihood."},
 }
 

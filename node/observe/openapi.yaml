@@ -758,7 +758,8 @@ components:
     origin: {name: origin, in: query, description: "Only flights and proven fire from this party's ground; outside selects the sea and third states", schema: {type: string}}
     status: {name: status, in: query, schema: {$ref: "#/components/schemas/EventStatus"}}
     month: {name: month, in: query, description: "A month in UTC, instead of from and until", schema: {type: string}, example: "2026-12"}
-    id: {name: id, in: path, required: true, description: "SHA-256, hexadecimal", schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}}
+    id: {name: id, in: path, required: true, description: "SHA-256, hexadecimal. The first 8 to 32 characters of a verdict's, incident's, consultation's or inquiry's id redirect to the whole id, if only one begins so",
+      schema: {type: string, pattern: "^([0-9a-fA-F]{64}|[0-9a-fA-F]{8,32})$"}}
   responses:
     Problem: {description: What is wrong and what to do, content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}}
   schemas:
@@ -946,6 +947,12 @@ components:
         since: {type: string, format: date-time, description: The start of the record. The zeros of earlier days mean nothing}
         weeks: {type: array, description: "For each party, its breaches in the last 7 days and in the 7 before", items: {type: array}}
         hit: {type: array, description: Impacts and strikes by nearest settlement, items: {type: object}}
+        gravest: {type: object, description: "Like an item of latest, with a headline. Absent if no event stands out"}
+        landings: {type: array, description: "Acts by party and by the settlement nearest to their landing, or else to their origin", items: {type: object}}
+        day_sizes: {type: array, description: The size of each count in days, items: {type: array, items: {$ref: "#/components/schemas/EventSize"}}}
+        presumed_acts: {type: array, description: The acts in day_sizes that are presumed, items: {type: array, items: {type: integer}}}
+        week_acts: {type: array, description: The acts behind each count in weeks, items: {type: array}}
+        basis_sizes: {type: array, description: "For each party, the size of its measured, presumed and inquired breaches", items: {type: array}}
         unheard: {type: object, description: Where artillery was covered in less than half of the hours of the last day assessed}
     MatchView:
       type: object

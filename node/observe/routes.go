@@ -22,9 +22,11 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWri
 		site   = page.NewBuilder(views, status.current)
 		pages  = pageAPI{x, site}
 	)
-	direct := func(pattern string, h handler) { mux.Handle(pattern, errs.handle(h)) }
+	direct := func(pattern string, h handler) { mux.Handle(pattern, errs.handle(withShortIDs(views, pattern, h))) }
 	queued := func(pattern string, h handler) { direct(pattern, queue.wrap(h)) }
-	gzipped := func(pattern string, h handler) { mux.Handle(pattern, gzhttp.GzipHandler(errs.handle(queue.wrap(h)))) }
+	gzipped := func(pattern string, h handler) {
+		mux.Handle(pattern, gzhttp.GzipHandler(errs.handle(withShortIDs(views, pattern, queue.wrap(h)))))
+	}
 
 	queued("GET /v1/verdicts", withKnownParams(data.verdicts, listParams...))
 	queued("GET /v1/verdicts/{id}", withKnownParams(item(views, views.Verdict)))

@@ -131,7 +131,7 @@ func showVerdict(c *ucli.Context, v *offline.Verified, history *offline.History)
 	if v.Exercise {
 		term.Printf(c, "EXERCISE: not a real event\n")
 	}
-	term.Printf(c, "%s\n\n", term.Printable(v.Verdict.Summary))
+	term.Printf(c, "%s\n\n", term.Printable(events.SignedSummary(v.Verdict)))
 	rows := [][]string{
 		{"entry", fmt.Sprintf("%d of a ledger of %d", v.Index, v.Checkpoint)},
 		{"signers", fmt.Sprintf("%d of %d nations, quorum %d", v.Signers, v.Witnesses, treaty.Quorum(v.Witnesses))},

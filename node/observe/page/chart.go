@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"truceline/node/observe/report"
 	"truceline/treaty"
 )
 
@@ -15,7 +16,8 @@ type bar struct {
 	Day        treaty.Time
 	X, Width   float32
 	Top, Total int
-	Labelled   bool // there is room for Total
+	Title      string // states the breaches too
+	Labelled   bool   // there is room for Total
 	Parts      []barPart
 }
 
@@ -32,16 +34,37 @@ func (p *period) ChartStart() treaty.Time {
 // ChartEnd returns the last day of the chart.
 func (p *period) ChartEnd() treaty.Time { return startOf(p.Day) }
 
+// ChartTitle names the unit of the bars.
+func (p *period) ChartTitle() string {
+	if !p.HasSizes() {
+		return p.l.Text("front.days")
+	}
+	return p.l.Text("front.days.size")
+}
+
+// acts returns each party's acts on each day, and the presumed part of them.
+func (p *period) acts() (days, presumed [][2]int) {
+	if !p.HasSizes() {
+		return p.Days, p.Presumed
+	}
+	for _, sizes := range p.Sizes {
+		days = append(days, [2]int{sizes[0].Acts(), sizes[1].Acts()})
+	}
+	return days, p.PresumedActs
+}
+
 // Bars returns a bar for each day of the record. Earlier days have none, since nobody counted then.
 func (p *period) Bars() (bars []bar) {
-	tallest := slices.MaxFunc(p.Days, func(a, b [2]int) int { return sum(a) - sum(b) })
-	most, width := max(1, sum(tallest)), 100/float32(len(p.Days))
-	for i, counts := range p.Days {
+	days, presumedActs := p.acts()
+	tallest := slices.MaxFunc(days, func(a, b [2]int) int { return sum(a) - sum(b) })
+	most, width := max(1, sum(tallest)), 100/float32(len(days))
+	fit := len(days) <= 16 && most < 1000 // wider numbers would overlap on a phone
+	for i, counts := range days {
 		b := bar{
 			Day: p.ChartStart().Add(time.Duration(i) * oneDay), X: float32(i) * width, Width: width, Top: chartBottom,
-			Total: sum(counts), Labelled: len(p.Days) <= 16 || i == slices.Index(p.Days, tallest),
+			Total: sum(counts), Title: p.dayTotal(i), Labelled: fit || i == slices.Index(days, tallest),
 		}
-		for party, presumed := range p.Presumed[i] {
+		for party, presumed := range presumedActs[i] {
 			for k, n := range [...]int{counts[party] - presumed, presumed} {
 				if height := (n*chartTallest + most - 1) / most; height > 0 {
 					b.Top -= height
@@ -56,11 +79,21 @@ func (p *period) Bars() (bars []bar) {
 	return bars
 }
 
-// KindWidth returns the length in pixels of a bar in the table of weapons.
-func (p *period) KindWidth(n int) int {
+// kindBar is one party's use of one kind of weapon.
+type kindBar struct {
+	Width int // in pixels
+	Text  string
+}
+
+// KindBars returns both parties' bars for a row of the table of weapons.
+func (p *period) KindBars(row report.KindCount) (bars [2]kindBar) {
+	acts := func(k report.KindCount, party int) int { return max(k.Sizes[party].Acts(), k.Counts[party]) }
 	most := 1
 	for _, k := range p.Kinds {
-		most = max(most, k.Counts[0], k.Counts[1])
+		most = max(most, acts(k, 0), acts(k, 1))
 	}
-	return (85*n + most - 1) / most
+	for party := range bars {
+		bars[party] = kindBar{(60*acts(row, party) + most - 1) / most, p.l.Number(int64(acts(row, party)))}
+	}
+	return bars
 }

@@ -117,16 +117,27 @@ func (p *dossierPage) Ground() treaty.Party {
 	return v.Ground
 }
 
-// Clauses returns the broken clause after those that it refines, since the narrow one alone says too little.
-func (p *dossierPage) Clauses() (clauses []treaty.Clause) {
-	for id := p.View.Verdict.Clause; id != ""; id = id.Parent() {
-		clause := treaty.Clause{ID: id, Text: p.l.Text("detail.clause.unknown")}
-		if i := slices.IndexFunc(p.l.accord.Clauses, func(c treaty.Clause) bool { return c.ID == id }); i >= 0 {
-			clause = p.l.accord.Clauses[i]
+// method is a version of the judge, with the nations whose attestations name it.
+type method struct {
+	Name    string
+	Nations []treaty.Nation
+}
+
+// Methods returns the methods of all published attestations, in the order of the accord's nations.
+func (p *dossierPage) Methods() (methods []method) {
+	for _, nation := range p.Net.Nations() {
+		r, ok := p.attestations[nation]
+		if !ok {
+			continue
 		}
-		clauses = slices.Insert(clauses, 0, clause)
+		name := r.Attestation.Assessment.Method
+		i := slices.IndexFunc(methods, func(m method) bool { return m.Name == name })
+		if i < 0 {
+			i, methods = len(methods), append(methods, method{Name: name})
+		}
+		methods[i].Nations = append(methods[i].Nations, nation)
 	}
-	return clauses
+	return methods
 }
 
 // AgreedLater counts the nations that attested the same finding after the decision.

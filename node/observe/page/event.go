@@ -14,11 +14,13 @@ import (
 // eventPage presents an event.
 type eventPage struct {
 	*events.Event
-	Text      report.Latest
-	Map       *report.Overview
-	HasLikely bool
-	Replies   []view.Reply
-	Inquiries []view.Inquiry // open ones into its verdicts
+	Text report.Latest
+	// Period states the size and its period, and Ground who holds the place that was hit.
+	Period, Ground string
+	Map            *report.Overview
+	HasLikely      bool
+	Replies        []view.Reply
+	Inquiries      []view.Inquiry // open ones into its verdicts
 }
 
 // Event returns the page of the event to which a verdict or an incident belongs.
@@ -36,13 +38,14 @@ func (b *Builder) Event(r *Request) (*Page, error) {
 		return r.under(earlier), nil
 	}
 	p := eventPage{Event: &e, Text: report.LatestOf(r.Lang, l.accord, b.Places, &e), Map: l.newMap(e.Time)}
+	p.Period, p.Ground = report.SizeSentence(r.Lang, &e), report.GroundSentence(r.Lang, l.accord, &e)
 	var subjects []treaty.Hash
 	for _, m := range e.Members {
-		subjects = slices.Concat(subjects, m.Replaces, []treaty.Hash{m.ID, m.Verdict.Incident})
+		subjects = append(append(subjects, m.Replaces...), m.ID, m.Verdict.Incident)
 		p.HasLikely = p.HasLikely || m.Likely
-		l.mark(p.Map, m.Verdict, l.Text("role."+string(m.Role)), 0)
+		l.mark(p.Map, m.Verdict, l.Text(p.RoleKey(m)), 0)
 	}
-	if e.From != nil && e.Hit != nil && p.Map.Arrows == nil {
+	if e.From != nil && e.Hit != nil && p.Map.Arrows == nil && !e.IsBlast() {
 		path := []treaty.Position{e.From.Position, e.Hit.Position}
 		p.Map.Arrows = []report.Arrow{{Path: path, Likely: e.From.Likely || e.Hit.Likely}}
 	}
@@ -53,9 +56,31 @@ func (b *Builder) Event(r *Request) (*Page, error) {
 		return nil, err
 	}
 	return b.citable(r, Page{
-		Title: p.Text.Title + " · " + l.date("long", e.Time), Description: p.Text.Story + " " + p.Text.Harm,
+		Title: p.Text.Heading() + " · " + l.date("long", e.Time), Description: p.Text.Story + " " + p.Text.Harm,
 		Section: "events", Live: true, Permalink: "event/" + e.ID.String(), Subject: "event=" + e.ID.String(),
 	}, "event", p)
+}
+
+// RoleKey returns the message for a member's part in the event. A blast counts as an impact only beside shown fire.
+func (p eventPage) RoleKey(m events.Member) string {
+	landing := m.Role == events.RoleImpact && !p.IsBlast()
+	if events.IsBlast(m.Verdict) && !landing {
+		return "role.blast"
+	}
+	return "role." + string(m.Role)
+}
+
+// Ends returns the members that give the event's positions.
+func (p eventPage) Ends() (ends []events.Member) {
+	for _, end := range []*events.End{p.From, p.Hit} {
+		if end != nil {
+			ends = append(ends, *p.Member(end.Verdict))
+		}
+	}
+	if ends == nil {
+		return []events.Member{*p.Member(p.Lead)}
+	}
+	return ends
 }
 
 // mark adds a verdict's place and flight path to a map.

@@ -55,7 +55,7 @@ func (l *locale) functions() template.FuncMap {
 		"t": l.say, "link": l.link, "party": l.party, "nation": l.nation, "nations": l.nations, "date": l.date,
 		"verdictLink": l.verdictLink, "what": l.what, "svg": l.svg, "ballot": ballotOf, "boxes": l.boxes,
 		"side": a.Party, "capital": report.Capital, "degrees": report.Place, "languages": words.Languages,
-		"fields": strings.Fields, "day": w.Day,
+		"fields": strings.Fields, "day": w.Day, "isBlast": events.IsBlast, "clauses": l.clauses,
 
 		"site":     func() *Site { return l.site },
 		"accord":   func() *treaty.Accord { return a },
@@ -74,6 +74,8 @@ func (l *locale) functions() template.FuncMap {
 		"likelihood": func(f treaty.Finding, p treaty.PPM) string { return report.LikelihoodText(w, f, p) },
 		"origin":     func(f *treaty.Flight) string { return report.FlightOrigin(w, a, f) },
 		"harm":       func(h *events.Harm) string { return report.HarmSentence(w, h) },
+		"size":       func(s events.Size) string { return report.SizeText(w, s) },
+		"partyTotal": func(t events.PartyTotals) string { return report.PartyTotal(w, a, t) },
 		"harmRows":   func(h *treaty.HarmCount) [][2]string { return report.HarmRows(w, h) },
 		"harmNote":   func(h *treaty.HarmCount) string { return report.HarmNote(w, h) },
 		"place":      func(p treaty.Position) string { return report.PlaceName(w, places, p) },
@@ -149,11 +151,23 @@ func (l *locale) date(form string, at treaty.Time) string {
 
 // what names the class of a verdict's act, which an INCONCLUSIVE qualifies as possible.
 func (l *locale) what(v *treaty.Verdict) string {
-	class := l.Text("class." + v.Class.String())
-	if v.Outcome == treaty.Inconclusive && v.Class != treaty.ClassUndetermined {
+	class := report.ClassText(l.Words, v)
+	if v.Outcome == treaty.Inconclusive && v.Class != treaty.ClassUndetermined && !events.IsBlast(v) {
 		return l.say("list.possible", "what", class)
 	}
 	return report.Capital(class)
+}
+
+// clauses returns a clause after those that it refines, since the narrow one alone says too little.
+func (l *locale) clauses(id treaty.ClauseID) (clauses []treaty.Clause) {
+	for ; id != ""; id = id.Parent() {
+		clause := treaty.Clause{ID: id, Text: l.Text("detail.clause.unknown")}
+		if i := slices.IndexFunc(l.accord.Clauses, func(c treaty.Clause) bool { return c.ID == id }); i >= 0 {
+			clause = l.accord.Clauses[i]
+		}
+		clauses = slices.Insert(clauses, 0, clause)
+	}
+	return clauses
 }
 
 func (l *locale) newMap(at treaty.Time) *report.Overview {

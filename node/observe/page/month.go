@@ -71,7 +71,7 @@ func (b *Builder) renderMonth(r *Request) (*Page, error) {
 	var days, stretches []monthRow
 	for i, s := range a.Stretches {
 		name := namedPath{Name: a.StretchName(r.Lang.Code, s.ID)}
-		stretches = append(stretches, monthRow{name, events.Count(a, byStretch[i]), nil})
+		stretches = append(stretches, monthRow{name, events.Measure(a, byStretch[i]), nil})
 	}
 	whole := monthRow{namedPath{Name: r.Lang.Text("report.line")}, *p.Totals, nil}
 	for _, bar := range slices.Backward(p.Bars()) {
@@ -80,7 +80,7 @@ func (b *Builder) renderMonth(r *Request) (*Page, error) {
 			return nil, err
 		}
 		name := namedPath{p.l.date("short", bar.Day), "day/" + bar.Day.Date()}
-		days = append(days, monthRow{name, events.Count(a, byDay[bar.Day]), hours})
+		days = append(days, monthRow{name, events.Measure(a, byDay[bar.Day]), hours})
 		whole.hours = append(whole.hours, hours...)
 		if bar.Day < treaty.DayOf(a.Founded) {
 			continue // an earlier accord's pieces may lie on another line
@@ -92,7 +92,7 @@ func (b *Builder) renderMonth(r *Request) (*Page, error) {
 	}
 	if len(stretches) > 0 && len(byStretch[-1]) > 0 {
 		name := namedPath{Name: r.Lang.Text("report.elsewhere")}
-		stretches = append(stretches, monthRow{name, events.Count(a, byStretch[-1]), nil})
+		stretches = append(stretches, monthRow{name, events.Measure(a, byStretch[-1]), nil})
 	}
 	p.Tables = []monthTable{
 		{"month.stretches", "report.stretch", append(stretches, whole)}, {"month.days", "filter.day", days},

@@ -142,7 +142,7 @@ func (b *Builder) Embed(r *Request) (*Page, error) {
 func (p *period) page(section string) Page {
 	var sentences []string
 	for _, party := range p.Totals.Parties {
-		sentences = append(sentences, p.partyTotal(party)+".")
+		sentences = append(sentences, report.PartyTotal(p.l.Words, p.l.accord, party)+".")
 	}
 	page := Page{
 		Title: p.Headline() + " · " + p.Dateline(), Section: section, Live: p.Until != 0 && !p.IsMonth,
@@ -151,14 +151,6 @@ func (p *period) page(section string) Page {
 	}
 	page.Subject = strings.Replace(page.Permalink, "/", "=", 1)
 	return page
-}
-
-func (p *period) partyTotal(t events.PartyTotals) string {
-	text := p.l.say("barrages.count", "what", p.l.party(t.Party), "n", t.Breaches())
-	if t.Presumed > 0 {
-		text += " (" + p.l.say("totals.presumed", "n", t.Presumed) + ")"
-	}
-	return text
 }
 
 // Filter returns the query that selects the period's events.
@@ -214,7 +206,7 @@ func (p *period) Dateline() string {
 
 func sum(counts [2]int) int { return counts[0] + counts[1] }
 
-// Headline states the number of breaches.
+// Headline states the number of breaches and their size.
 func (p *period) Headline() string {
 	n, key := p.Totals.Breaches(), "front.headline"
 	asMany := func(day [2]int) bool { return sum(day) >= n }
@@ -226,31 +218,83 @@ func (p *period) Headline() string {
 	case n > 1 && p.Weeks != nil && !slices.ContainsFunc(p.Days[:len(p.Days)-1], asMany):
 		key += ".most"
 	}
-	return p.l.say(key, "n", n)
+	return report.WithSize(p.l.Words, p.l.say(key, "n", n), p.Totals.Parties[0].Plus(p.Totals.Parties[1].Size))
 }
 
-// Lead says where most breaches were, and how many the day before had.
+// Lead returns the page's first line: the gravest event, or else the counts. A month without casualties leads with its
+// counts, or a single round would make it look violent.
 func (p *period) Lead() string {
-	var towns, sentences []string
-	for _, v := range p.Villages {
-		if v.Name != "" && len(towns) < 3 && !slices.Contains(towns, v.Name) {
-			towns = append(towns, v.Name)
-		}
+	if g := p.Gravest; g != nil && (!p.IsMonth || g.Killed+g.Hurt > 0) {
+		return g.Headline
 	}
-	if len(towns) > 0 {
-		sentences = append(sentences, p.l.say("front.where", "towns", strings.Join(towns, ", ")))
+	return p.Headline()
+}
+
+// OtherHarm states the harm of the whole period, unless the gravest event accounts for all of it.
+func (p *period) OtherHarm() string {
+	all := report.HarmSentence(p.l.Words, &p.Totals.Harm)
+	switch {
+	case p.Gravest == nil:
+		return all
+	case all == p.Gravest.Harm:
+		return ""
 	}
-	if !p.IsMonth && p.Previous() != nil {
-		sentences = append(sentences, p.l.say("front.before", "n", sum(p.Days[len(p.Days)-2])))
+	return p.l.Text("front.inall") + " " + all
+}
+
+// DayBefore states the breaches of the day before, if the record has it.
+func (p *period) DayBefore() string {
+	if p.IsMonth || p.Previous() == nil {
+		return ""
 	}
-	return strings.Join(sentences, " ")
+	i := len(p.Days) - 2
+	text := p.l.say("front.before", "n", sum(p.Days[i]))
+	if days, _ := p.acts(); p.HasSizes() && sum(days[i]) > 0 {
+		text += " " + p.l.say("barrages.count", "what", p.l.Text("size.title.acts"), "n", sum(days[i])) + "."
+	}
+	return text
+}
+
+// HasSizes is false for the report of a node of version 1.1.
+func (p *period) HasSizes() bool {
+	return len(p.Sizes) == len(p.Days) && len(p.PresumedActs) == len(p.Days)
+}
+
+// dayTotal states the number and size of the breaches on one day of the chart.
+func (p *period) dayTotal(i int) string {
+	count := p.l.Number(int64(sum(p.Days[i])))
+	if !p.HasSizes() {
+		return count
+	}
+	return report.WithSize(p.l.Words, count, p.Sizes[i][0].Plus(p.Sizes[i][1]))
+}
+
+// sizeRow counts both parties' acts of one unit.
+type sizeRow struct {
+	Unit   string // rounds, strikes or other
+	Counts [2]int
+}
+
+// SizeRows returns the units in which either party has a breach.
+func (p *period) SizeRows() []sizeRow {
+	a, b := p.Totals.Parties[0], p.Totals.Parties[1]
+	rows := []sizeRow{
+		{"rounds", [2]int{a.Rounds, b.Rounds}},
+		{"strikes", [2]int{a.Strikes, b.Strikes}},
+		{"other", [2]int{a.Other, b.Other}},
+	}
+	return slices.DeleteFunc(rows, func(r sizeRow) bool { return sum(r.Counts) == 0 })
 }
 
 // Trend compares each party's last two weeks.
 func (p *period) Trend() (sentences []string) {
 	for i, weeks := range p.Weeks {
 		key := [...]string{"trend.down", "trend.same", "trend.up"}[1+cmp.Compare(weeks[0], weeks[1])]
-		sentences = append(sentences, p.l.say(key, "party", p.l.accord.Parties[i].Name, "a", weeks[0], "b", weeks[1]))
+		text := p.l.say(key, "party", p.l.accord.Parties[i].Name, "a", weeks[0], "b", weeks[1])
+		if i < len(p.WeekActs) && sum(weeks) > 0 {
+			text += " " + p.l.say("trend.size", "a", p.WeekActs[i][0], "b", p.WeekActs[i][1])
+		}
+		sentences = append(sentences, text)
 	}
 	return sentences
 }
@@ -279,10 +323,16 @@ func (p *period) Linked(villages []report.Village, limit int) []report.Village {
 	return villages
 }
 
-// Map returns the map of the period's breaches.
+// Map returns the map of the places that the period's rounds and strikes hit.
 func (p *period) Map() *report.Overview {
 	m := p.l.newMap(cmp.Or(p.Until, startOf(p.Day).Add(oneDay)-1))
-	m.Villages = p.Linked(p.Villages, len(p.Villages))
+	m.Villages, m.Landings = p.Linked(p.Landings, len(p.Landings)), p.HasSizes()
+	for i := range m.Villages {
+		m.Villages[i].Count = m.Villages[i].Acts
+	}
+	if !p.HasSizes() {
+		m.Villages = p.Linked(p.Villages, len(p.Villages))
+	}
 	if p.Unheard != nil && !p.IsMonth {
 		m.Hatched = p.Unheard.Paths
 	}

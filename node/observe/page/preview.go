@@ -13,6 +13,7 @@ import (
 	"golang.org/x/image/font/opentype"
 	"golang.org/x/image/math/fixed"
 
+	"truceline/node/internal/index"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -42,9 +43,14 @@ func (b *Builder) Preview(r *Request) ([]byte, error) {
 	c.write(30, ink, report.MarkExercise(r.Lang, l.accord, "Truceline · "+l.accord.Name))
 	c.y += 36
 	if r.Query.Has("event") {
-		id, err := treaty.ParseHash(r.Query.Get("event"))
+		id, err := b.views.ExpandID(r.Query.Get("event"), index.Verdicts|index.Incidents)
 		if err != nil {
-			return nil, view.InvalidError("event is not an id: use 64 hexadecimal characters")
+			return nil, err
+		}
+		if id.IsZero() {
+			if id, err = treaty.ParseHash(r.Query.Get("event")); err != nil {
+				return nil, view.InvalidError("event is not an id: use 64 hexadecimal characters")
+			}
 		}
 		e, err := b.views.EventOf(id)
 		if err != nil {
@@ -65,7 +71,9 @@ func (b *Builder) Preview(r *Request) ([]byte, error) {
 
 func (c *card) event(l *locale, e report.Latest) {
 	c.write(28, grey, l.date("long", e.Time)+", "+e.Time.Std().Format("15:04")+" UTC")
-	c.write(56, ink, e.Title)
+	c.write(48, ink, e.Title)
+	c.write(48, ink, e.SizeText)
+	c.y += 6
 	c.write(28, grey, e.Agreement) // the nations agreed on the title, not on the story
 	c.y += 40
 	c.write(38, ink, e.Story+" "+e.Harm)
@@ -73,10 +81,10 @@ func (c *card) event(l *locale, e report.Latest) {
 
 func (c *card) period(p *period) {
 	c.write(28, grey, p.Dateline())
-	c.write(48, ink, p.Headline())
+	c.write(48, ink, p.Lead())
 	c.y += 10
 	for i, party := range p.Totals.Parties {
-		c.write(32, partyColours[i], p.partyTotal(party))
+		c.write(32, partyColours[i], report.PartyTotal(p.l.Words, p.l.accord, party))
 	}
 	const bottom, percent = cardHeight - 60, (cardWidth - 2*cardMargin) / 100.0
 	y := func(inChart int) int { return c.y + inChart*(bottom-c.y)/chartBottom }
@@ -92,7 +100,7 @@ func (c *card) period(p *period) {
 		}
 	}
 	c.y = bottom + 4
-	c.write(24, grey, p.l.Text("front.days")+", "+p.l.date("short", p.ChartStart())+" – "+p.l.date("short", p.ChartEnd()))
+	c.write(24, grey, p.ChartTitle()+", "+p.l.date("short", p.ChartStart())+" – "+p.l.date("short", p.ChartEnd()))
 }
 
 func (c *card) fill(area image.Rectangle, colour color.Color) {

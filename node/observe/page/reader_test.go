@@ -19,8 +19,8 @@ func fiveQuestions(t *testing.T, c console) {
 	c.block("*.js")
 	for _, l := range words.Languages() { // a phone's first screen has the parties and the deadline
 		c.open(observetest.Serve(t, w.Server.Handler()).URL + "/?lang=" + l.Code)
-		c.expect(`[document.documentElement.scrollWidth <= 390, ...[".total", ".brief"]
-			.map((part) => document.querySelector(part).getBoundingClientRect().bottom < 844)].join()`, "true,true,true")
+		c.expect(`[document.documentElement.scrollWidth <= 390, ...[".total", ".total.rounds", ".brief"]
+			.map((part) => document.querySelector(part).getBoundingClientRect().bottom < 844)].join()`, "true,true,true,true")
 	}
 	for _, width := range []int{390, 1400} {
 		home := observetest.Serve(t, w.Server.Handler()).URL + "/?lang=en"
@@ -33,7 +33,7 @@ func fiveQuestions(t *testing.T, c console) {
 		c.expect(`byId("map").scrollIntoView(), [...document.querySelectorAll(".over .count")].filter((e) => {
 			const { x, y, width } = e.getBoundingClientRect();
 			return e.contains(document.elementFromPoint(x + width / 2, y + width / 2));
-		}).reduce((sum, e) => sum + Number(e.textContent), 0)`, 120)
+		}).reduce((sum, e) => sum + Number(e.textContent), 0)`, 121) // one of the 120 breaches has two rounds
 		c.block(baseMaps)
 		if width == 390 {
 			c.checkAccessibility()
@@ -80,7 +80,7 @@ func oldLinks(t *testing.T, c console) {
 	c.open(root + "/?party=B&lang=uk#" + id.String()[:63])
 	c.shows("Такої сторінки немає")
 	c.eval("location.hash = " + js(strings.ToUpper(id.String())))
-	c.shows("Порушення: Northern side")
+	c.shows("Порушення, винуватець: Northern side")
 	c.expect("location.href", root+"/verdict/"+id.String()+"?lang=uk")
 }
 
@@ -125,5 +125,5 @@ func liveUpdates(t *testing.T, c console) {
 	w.Judge(treaty.Breach, "A", ledgertest.Place(48.1, 37.7), treaty.Hash{})
 	w.Finish()
 	c.shows("4 breaches today", "Northern side 3") // the repeated shots continue their barrages
-	c.wait(`[...document.querySelectorAll(".over .count")].reduce((sum, e) => sum + Number(e.textContent), 0) === 4`)
+	c.wait(`[...document.querySelectorAll(".over .count")].reduce((sum, e) => sum + Number(e.textContent), 0) === 7`)
 }

@@ -45,14 +45,14 @@ func totalsAddUp(t *testing.T, w *observetest.World) {
 		t.Errorf("circles %v, kinds %v, bar %v, undecided %d", circles, kinds, f.Days[13], f.Undecided)
 	}
 	for _, path := range []string{"/", "/day/2026-12-18", "/report/2026-12-18"} {
-		reads(t, w, path, "120 breaches today", "2 people are confirmed dead.", "around Robotyne, ", "The day before: 14.",
+		reads(t, w, path, "120 breaches today", "2 people are confirmed dead.", "Near Mala Tokmachka: 2 dead", "The day before: 14.",
 			"A Northern side 44 B Southern side 76 of which presumed: 9", "Crossings from ground held by Southern side 3",
 			"Withdrawn, and not counted", "artillery could have gone unheard on 10 km", "Mala Tokmachka (1)", "!Undecided")
 	}
 	reads(t, w, "/?lang=uk", "120 порушень сьогодні", "Південна сторона 76", "Роботине, ", "Переклад зробила мовна модель")
 	reads(t, w, "/report/2026-12-18?format=markdown", "Presumed | Southern side (B) | 9 |", "0 events could not be")
-	reads(t, w, "/month", "174 breaches found", "18 December 44 76 (9) –", "16 December 4 5 88 %",
-		"west 37 107 (9) 100 % east 30 0 75 % Whole line 67 107 (9) 88 %")
+	reads(t, w, "/month", "174 breaches found", "18 December 44 76 (9) 44 77 –", "16 December 4 5 4 5 88 %",
+		"west 37 107 (9) 37 108 100 % east 30 0 30 0 75 % Whole line 67 107 (9) 67 108 88 %")
 	reads(t, w, "/month/2026-11", "1 breach found", "11 November: 0", "! 9 November", "!October")
 	reads(t, w, "/day/2026-11-10", "The record begins on 10 November 2026", "!The day before", "!November: 0", "!7 days")
 	for _, path := range []string{"/day/2026-11-09", "/month/2026-10", "/month/2027-01", "/month/x", "/embed/x"} {

@@ -105,12 +105,12 @@ func (r *Report) CSV(w *words.Words) ([]byte, error) {
 		for i := range cells {
 			cells[i] = Cell(cells[i])
 		}
-		_ = out.Write(append(cells, make([]string, 11-len(cells))...)) // Flush has the error
+		_ = out.Write(append(cells, make([]string, 12-len(cells))...)) // Flush has the error
 	}
 	whole := strconv.Itoa
 	// A clause is never alone in its cell: spreadsheets take 1.2 for a date.
-	write(heads(w, "subject", "stretch", "party", "clause", "weapon", "day", "before", "week", "verdicts", "from",
-		"until")...)
+	write(append(heads(w, "subject", "stretch", "party", "clause", "weapon", "day", "before", "week", "verdicts", "from",
+		"until"), w.Text("size"))...)
 	for i := range r.Breaches {
 		row := &r.Breaches[i]
 		where, who := r.where(w, row), named(row.Party, row.Name)
@@ -123,7 +123,7 @@ func (r *Report) CSV(w *words.Words) ([]byte, error) {
 	}
 	for _, s := range r.totals(w) {
 		for _, row := range s.Rows {
-			write(s.Title+": "+row[0], "", row[1], "", "", row[2])
+			write(s.Title+": "+row[0], "", row[1], "", "", row[2], "", "", "", "", "", row[3])
 		}
 	}
 	for _, x := range r.Reasons {

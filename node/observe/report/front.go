@@ -1,9 +1,9 @@
 package report
 
 import (
-	"cmp"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"truceline/internal/events"
@@ -40,24 +40,25 @@ type Front struct {
 	Weeks [][2]int `json:"weeks,omitempty"`
 	// Hit counts impacts and strikes by settlement. Their Party is -1.
 	Hit []Village `json:"hit"`
+
+	// Nodes of version 1.1 send none of the following, and no sizes in Totals.
+	// Gravest is nil unless an event stands out.
+	Gravest *Gravest `json:"gravest,omitempty"`
+	// Landings groups the breaches by the place that they hit, followed by the impacts that accuse nobody.
+	Landings []Village `json:"landings"`
+	// Sizes is the size of each count in Days. PresumedActs and WeekActs count the acts behind Presumed and Weeks.
+	Sizes        [][2]events.Size `json:"day_sizes"`
+	PresumedActs [][2]int         `json:"presumed_acts"`
+	WeekActs     [][2]int         `json:"week_acts,omitempty"`
+	// BasisSizes is the size of each party's breaches, by treaty.Basis.
+	BasisSizes [2][3]events.Size `json:"basis_sizes"`
 }
 
 // KindCount is the breaches of one kind of weapon, by party.
 type KindCount struct {
-	Kind   string `json:"kind"`
-	Counts [2]int `json:"counts"`
-}
-
-// Village is one party's breaches near one settlement. Lat and Lon are the mean of their positions.
-type Village struct {
-	Party   int     `json:"party"`
-	Name    string  `json:"name"`
-	Count   int     `json:"count"`
-	Lat     float64 `json:"lat"`
-	Lon     float64 `json:"lon"`
-	TownLat float64 `json:"town_lat"`
-	TownLon float64 `json:"town_lon"`
-	Link    string  `json:"link,omitempty"` // set on maps only
+	Kind   string         `json:"kind"`
+	Counts [2]int         `json:"counts"`
+	Sizes  [2]events.Size `json:"sizes"`
 }
 
 // Latest is an event with its lead verdict. Agree counts the nations that agree now, which may be more than at the
@@ -85,7 +86,14 @@ type Latest struct {
 	Story     string `json:"story"`
 	Harm      string `json:"harm,omitempty"`
 	Agreement string `json:"agreement,omitempty"`
+	What      string `json:"what"` // the class, unless the event is a blast
+	// SizeText is empty if the title implies the size.
+	SizeText string      `json:"size_text,omitempty"`
+	Size     events.Size `json:"size"`
 }
+
+// Heading returns the title with the size.
+func (l Latest) Heading() string { return strings.TrimSuffix(l.Title+" · "+l.SizeText, " · ") }
 
 // LatestOf describes an event. The caller counts the nations.
 func LatestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *events.Event) Latest {
@@ -94,7 +102,8 @@ func LatestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *event
 		ID: e.Lead, Event: e.ID, Accord: e.Member(e.Lead).Accord, Time: e.Time, Position: v.Position, Outcome: v.Outcome,
 		Party: v.Party, Class: v.Class, Likelihood: v.Likelihood, Basis: v.Basis, Withdrawn: v.Withdrawn,
 		Place: PlaceName(w, places, v.Position), Title: EventTitle(w, a, e), Story: EventSentence(w, a, places, e),
-		Harm: HarmSentence(w, e.Harm), Agreement: Agreement(w, v),
+		Harm: HarmSentence(w, e.Harm), Agreement: Agreement(w, v), What: eventClass(w, e),
+		Size: e.Size, SizeText: SizeText(w, statedSize(e)),
 	}
 	if e.Harm != nil {
 		l.Killed, l.Hurt = e.Harm.Confirmed.Killed, e.Harm.Confirmed.Hurt
@@ -144,34 +153,32 @@ func KindOf(c treaty.EventClass) string {
 
 // NewFront counts the events of a period that ends with a day. The caller adds the remaining fields.
 func NewFront(w *words.Words, a *treaty.Accord, places *gazetteer.List, day treaty.Time, list []events.Event) *Front {
-	totals := events.Count(a, list)
+	totals := events.Measure(a, list)
 	f := &Front{
 		Day: day.Date(), Totals: &totals, Undecided: totals.Undecided, Killed: totals.Harm.Confirmed.Killed,
 		Hurt: totals.Harm.Confirmed.Hurt, Kinds: []KindCount{}, Latest: []Latest{}, Ballots: []Ballot{},
+		Gravest: gravestOf(w, a, places, list),
 	}
-	byKind := map[string][2]int{}
-	var breaches, hits []Mark
+	byKind := map[string]KindCount{}
 	for _, e := range list {
-		if party := a.Party(e.Party); party >= 0 {
-			kind := KindOf(e.Class)
-			if e.Class == treaty.ClassLaunch { // radars alone do not tell a far gun from a rocket launcher
-				kind = KindOf(treaty.ClassArtillery)
-			}
-			counts := byKind[kind]
-			counts[party]++
-			byKind[kind] = counts
-			breaches = append(breaches, Mark{Position: e.Position, Party: party})
+		party := a.Party(e.Party)
+		if party < 0 {
+			continue
 		}
-		if e.Hit != nil && e.Status != events.Withdrawn && e.Status != events.Unconfirmed && e.Status != events.NoBreach {
-			hits = append(hits, Mark{Position: e.Hit.Position, Party: -1})
+		kind := KindOf(e.Class)
+		if e.Class == treaty.ClassLaunch { // radars alone do not tell a far gun from a rocket launcher
+			kind = KindOf(treaty.ClassArtillery)
 		}
+		k := byKind[kind]
+		k.Kind, k.Counts[party], k.Sizes[party] = kind, k.Counts[party]+1, k.Sizes[party].Plus(e.Size)
+		byKind[kind], f.BasisSizes[party][e.Basis] = k, f.BasisSizes[party][e.Basis].Plus(e.Size)
 	}
 	for _, kind := range Kinds {
-		if counts, ok := byKind[kind]; ok {
-			f.Kinds = append(f.Kinds, KindCount{kind, counts})
+		if k, ok := byKind[kind]; ok {
+			f.Kinds = append(f.Kinds, k)
 		}
 	}
-	f.Villages, f.Hit = byVillage(w, places, breaches), byVillage(w, places, hits)
+	f.locate(w, a, places, list)
 	return f
 }
 
@@ -179,46 +186,24 @@ func NewFront(w *words.Words, a *treaty.Accord, places *gazetteer.List, day trea
 func (f *Front) CountDays(a *treaty.Accord, days int, end treaty.Time, list []events.Event) {
 	const day, week = 24 * time.Hour, 7 * 24 * time.Hour
 	f.Days, f.Presumed = make([][2]int, days), make([][2]int, days)
-	weeks := make([][2]int, 2)
+	f.Sizes, f.PresumedActs = make([][2]events.Size, days), make([][2]int, days)
+	weeks, weekActs := make([][2]int, 2), make([][2]int, 2)
 	for _, e := range list {
 		party, i := a.Party(e.Party), days-1-int(treaty.DayOf(end-1).Sub(treaty.DayOf(e.Time))/day)
 		if party >= 0 && i >= 0 && i < days {
 			f.Days[i][party]++
 			f.Presumed[i][party] += one(e.Basis == treaty.BasisPresumed)
+			f.Sizes[i][party] = f.Sizes[i][party].Plus(e.Size)
+			f.PresumedActs[i][party] += one(e.Basis == treaty.BasisPresumed) * e.Size.Acts()
 		}
 		if ago := end.Sub(e.Time) / week; party >= 0 && ago < 2 {
 			weeks[party][ago]++
+			weekActs[party][ago] += e.Size.Acts()
 		}
 	}
 	if end.Sub(f.Since) >= 2*week {
-		f.Weeks = weeks
+		f.Weeks, f.WeekActs = weeks, weekActs
 	}
-}
-
-// byVillage groups places by party and nearest settlement, the largest group first.
-func byVillage(w *words.Words, places *gazetteer.List, marks []Mark) []Village {
-	groups := map[Village][]treaty.Position{}
-	for _, m := range marks {
-		v := Village{Party: m.Party}
-		if p := places.Near(m.Position.Degrees()); p != nil {
-			v.Name, v.TownLat, v.TownLon = p.Town.NameIn(w.Code), p.Town.Lat, p.Town.Lon
-		}
-		groups[v] = append(groups[v], m.Position)
-	}
-	villages := []Village{}
-	for v, positions := range groups {
-		var lat, lon int64
-		for _, p := range positions {
-			lat, lon = lat+p.LatE7, lon+p.LonE7
-		}
-		v.Count = len(positions)
-		v.Lat, v.Lon = float64(lat/int64(v.Count)/100)/1e5, float64(lon/int64(v.Count)/100)/1e5
-		villages = append(villages, v)
-	}
-	slices.SortFunc(villages, func(x, y Village) int {
-		return cmp.Or(y.Count-x.Count, cmp.Compare(x.Name, y.Name), x.Party-y.Party, cmp.Compare(x.Lat, y.Lat))
-	})
-	return villages
 }
 
 // OtherCount counts the events of one status and origin that accuse nobody.
@@ -227,6 +212,8 @@ type OtherCount struct {
 	Status events.Status
 	Origin treaty.Party
 	Count  int
+	// Size is zero for crossings, each of which is one act.
+	Size events.Size
 }
 
 // OtherCounts returns the totals other than breaches, unless they are zero.
@@ -234,12 +221,15 @@ func (f *Front) OtherCounts(w *words.Words, a *treaty.Accord) (counts []OtherCou
 	t := f.Totals
 	for _, p := range t.Parties {
 		name := w.Text("totals.crossings", words.Args{"party": a.PartyName(w.Code, p.Party)})
-		counts = append(counts, OtherCount{name, events.Crossing, p.Party, p.Crossings})
+		counts = append(counts, OtherCount{name, events.Crossing, p.Party, p.Crossings, events.Size{}})
 	}
-	of := func(s events.Status, n int) OtherCount { return OtherCount{w.Text("status." + string(s)), s, "", n} }
-	counts = append(counts, OtherCount{w.Text("totals.outside"), events.Crossing, events.Outside, t.OtherCrossings},
-		of(events.Impact, t.Impacts), of(events.Undecided, t.Undecided), of(events.Unconfirmed, t.Unconfirmed),
-		of(events.NoBreach, t.NoBreach))
+	of := func(s events.Status, n int, size events.Size) OtherCount {
+		return OtherCount{w.Text("status." + string(s)), s, "", n, size}
+	}
+	counts = append(counts,
+		OtherCount{w.Text("totals.outside"), events.Crossing, events.Outside, t.OtherCrossings, events.Size{}},
+		of(events.Impact, t.Impacts, t.Sizes.Impacts), of(events.Undecided, t.Undecided, t.Sizes.Undecided),
+		of(events.Unconfirmed, t.Unconfirmed, t.Sizes.Unconfirmed), of(events.NoBreach, t.NoBreach, t.Sizes.NoBreach))
 	return slices.DeleteFunc(counts, func(c OtherCount) bool { return c.Count == 0 })
 }
 

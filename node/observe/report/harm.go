@@ -1,15 +1,32 @@
 package report
 
 import (
+	"slices"
+
+	"truceline/internal/events"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
 
-// Harm is the reported harm of one act. It is not part of the verdict.
+// Harm is the reported harm of one event, with its first verdict that has any. It is not part of that verdict.
 type Harm struct {
 	Verdict treaty.Hash `json:"verdict"`
 	Time    treaty.Time `json:"time"`
 	treaty.HarmCount
+}
+
+// harmOfEvents returns the harm of the events that have any, oldest first.
+func harmOfEvents(newestFirst []events.Event) (list []Harm) {
+	for _, e := range slices.Backward(newestFirst) {
+		if e.Harm == nil || e.Status == events.Withdrawn {
+			continue
+		}
+		if count := e.HarmCount(); count != nil {
+			m := e.Members[slices.IndexFunc(e.Members, func(m events.Member) bool { return m.Reports != nil })]
+			list = append(list, Harm{m.ID, m.Verdict.Time, *count})
+		}
+	}
+	return list
 }
 
 // harmCell describes one kind of harm, or returns "" if none was reported.

@@ -22,6 +22,18 @@ type Overview struct {
 	Arrows   []Arrow             `json:"arrows,omitempty"`
 	Hatched  [][]treaty.Position `json:"hatched,omitempty"` // parts of the line that are poorly covered
 	Numbered []treaty.Position   `json:"-"`                 // places marked 1, 2, 3 and so on
+	// Landings is true if Villages count acts where they landed, and not breaches.
+	Landings bool `json:"-"`
+}
+
+// HasOrigins reports whether some circle marks an origin instead of a landing.
+func (m *Overview) HasOrigins() bool {
+	return slices.ContainsFunc(m.Villages, func(v Village) bool { return v.Origin })
+}
+
+// HasUnattributed reports whether some circle accuses nobody.
+func (m *Overview) HasUnattributed() bool {
+	return slices.ContainsFunc(m.Villages, func(v Village) bool { return v.Party < 0 })
 }
 
 // Mark is the place of an act. Party is the index of the accused party, or -1.
@@ -95,11 +107,11 @@ func (m *Overview) drawVillages(c *svgmap.Canvas) {
 		x, y float64
 	}
 	var all []circle
-	most, maxRadius := 30, max(15, c.Width/30)
+	most, maxRadius := 10, max(15, c.Width/30)
 	for _, v := range m.Villages {
 		x, y := c.Point(svgmap.Degrees(v.Lat, v.Lon))
 		i := slices.IndexFunc(all, func(o circle) bool {
-			return o.Party == v.Party && math.Hypot(o.x-x, o.y-y) < 1.7*maxRadius
+			return o.Party == v.Party && o.Origin == v.Origin && math.Hypot(o.x-x, o.y-y) < 1.7*maxRadius
 		})
 		if i < 0 {
 			i, all = len(all), append(all, circle{v, x, y})
@@ -117,7 +129,11 @@ func (m *Overview) drawVillages(c *svgmap.Canvas) {
 				o.y += step
 			}
 		}
-		c.Count(o.x, o.y, radius(*o), o.Party, o.Count)
+		if o.Origin {
+			c.HollowCount(o.x, o.y, radius(*o), o.Party, o.Count)
+		} else {
+			c.Count(o.x, o.y, radius(*o), o.Party, o.Count)
+		}
 	}
 	for _, o := range all {
 		x, y := c.Point(svgmap.Degrees(o.TownLat, o.TownLon))

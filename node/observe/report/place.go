@@ -39,6 +39,16 @@ func placeName(w *words.Words, p *gazetteer.Place, at treaty.Position) string {
 	return w.Text("place.from", words.Args{"km": p.Km, "direction": w.Text("compass." + p.Direction), "town": p.Town.NameIn(w.Code)})
 }
 
+// briefPlaceName is like PlaceName, but omits the distance and direction within the surroundings of a town.
+func briefPlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) string {
+	const surroundingsKm = 5
+	p := places.Near(at.Degrees())
+	if p != nil && p.Km <= surroundingsKm {
+		return w.Text("place.near", words.Args{"town": p.Town.NameIn(w.Code)})
+	}
+	return placeName(w, p, at)
+}
+
 // FullPlaceName is PlaceName with the raion and the code of the settlement, since half of all names repeat.
 func FullPlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) string {
 	p := places.Near(at.Degrees())

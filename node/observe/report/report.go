@@ -202,11 +202,12 @@ func (r *Report) Make(a *treaty.Accord, day time.Time, judged []Judged) {
 	}
 }
 
-// CountEvents fills in the counts of the day's events.
+// CountEvents fills in the counts of the day's events, and replaces the harm of each verdict by that of each event.
 func (r *Report) CountEvents(a *treaty.Accord, list []events.Event) {
 	totals := events.Count(a, list)
 	first, second := totals.Parties[0], totals.Parties[1]
 	r.Undecided, r.Presumed, r.ByInquiry = totals.Undecided, first.Presumed+second.Presumed, first.Inquiry+second.Inquiry
+	r.Harm = harmOfEvents(list)
 	reasons := map[treaty.Reason]int{}
 	for _, e := range list {
 		if e.Status != events.Undecided {

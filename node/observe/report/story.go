@@ -12,16 +12,25 @@ import (
 
 // EventTitle summarizes an event in a few words, such as "Artillery by Southern side".
 func EventTitle(w *words.Words, a *treaty.Accord, e *events.Event) string {
-	class, finding := w.Text("class."+e.Class.String()), w.Text("status."+string(e.Status))
+	class, finding := eventClass(w, e), w.Text("status."+string(e.Status))
 	switch {
 	case e.Status == events.Breach && e.Basis == treaty.BasisMeasured:
 		return Capital(w.Text("front.by", words.Args{"what": class, "party": a.PartyName(w.Code, e.Party)}))
 	case e.Status == events.Breach:
 		finding = Title(w, a, e.LeadVerdict())
+	case e.Status == events.Impact && e.IsBlast():
+		return Capital(class)
 	case e.Status == events.Impact:
 		return finding
 	}
 	return w.Text("front.finding", words.Args{"finding": finding, "what": class})
+}
+
+func eventClass(w *words.Words, e *events.Event) string {
+	if e.IsBlast() {
+		return ClassText(w, e.LeadVerdict())
+	}
+	return w.Text("class." + e.Class.String())
 }
 
 // EventSentence says where an event came from and what it hit. It calls a link probable unless a verdict states it.
@@ -31,7 +40,8 @@ func EventSentence(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *
 		sentences = append(sentences, w.Text(key, words.Args{"place": PlaceName(w, places, end.Position)}))
 	}
 	location := Capital(PlaceName(w, places, e.Position)) + "."
-	if e.Status == events.Withdrawn || e.Status == events.Unconfirmed || e.From == nil && e.Hit == nil {
+	dismissed := e.Status == events.Withdrawn || e.Status == events.Unconfirmed
+	if dismissed || e.From == nil && (e.Hit == nil || e.IsBlast()) {
 		return location
 	}
 	flew := slices.ContainsFunc(e.Members, func(m events.Member) bool {
@@ -53,12 +63,32 @@ func EventSentence(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *
 	default: // unproven fire may have been an impact on the victim's ground
 		sentences = append(sentences, location)
 	}
-	if e.Hit != nil && e.Hit.Likely {
-		add("story.hit.likely", e.Hit)
-	} else if e.Hit != nil {
-		add("story.hit", e.Hit)
+	if e.Hit != nil {
+		sentences = append(sentences, hitSentence(w, places, e))
 	}
 	return strings.Join(sentences, " ")
+}
+
+func hitSentence(w *words.Words, places *gazetteer.List, e *events.Event) string {
+	key := "story.hit"
+	if e.IsBlast() {
+		key = "story.followed"
+	} else if e.Hit.Likely {
+		key = "story.hit.likely"
+	}
+	return w.Text(key, words.Args{"place": PlaceName(w, places, e.Hit.Position)})
+}
+
+// GroundSentence says who holds the place that an event hit. It is empty unless a verdict states that.
+func GroundSentence(w *words.Words, a *treaty.Accord, e *events.Event) string {
+	if e.Hit == nil {
+		return ""
+	}
+	v := e.Member(e.Hit.Verdict).Verdict
+	if v.Ground == "" {
+		return ""
+	}
+	return w.Text("story.ground", words.Args{"party": a.PartyName(w.Code, v.Ground)})
 }
 
 // HarmSentence states the confirmed harm, and any higher reports. It is empty if there is none.

@@ -81,17 +81,17 @@ func (r *Report) totals(w *words.Words) []Section {
 	}
 	s := Section{
 		Title: w.Text("nav.events"), Notes: []string{w.Text("totals.note")},
-		Head: heads(w, "subject", "party", "day"), Numbers: 1,
+		Head: append(heads(w, "subject", "party", "day"), w.Text("size")), Numbers: 2,
 	}
-	for _, p := range r.Front.Totals.Parties {
+	for k, p := range r.Front.Totals.Parties {
 		for i, n := range []int{p.Measured, p.Presumed, p.Inquiry} {
 			subject := w.Text("status.breach") + " · " + w.Text("basis."+treaty.Basis(i).String())
 			party := named(p.Party, r.Accord.PartyName(w.Code, p.Party))
-			s.Rows = append(s.Rows, []string{subject, party, strconv.Itoa(n)})
+			s.Rows = append(s.Rows, []string{subject, party, strconv.Itoa(n), SizeText(w, r.Front.BasisSizes[k][i])})
 		}
 	}
 	for _, c := range r.Front.OtherCounts(w, r.Accord) {
-		s.Rows = append(s.Rows, []string{c.Name, "", strconv.Itoa(c.Count)})
+		s.Rows = append(s.Rows, []string{c.Name, "", strconv.Itoa(c.Count), SizeText(w, c.Size)})
 	}
 	return []Section{s}
 }

@@ -4,6 +4,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"truceline/internal/events"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
@@ -29,6 +30,17 @@ func Title(lang *words.Words, a *treaty.Accord, v *treaty.Verdict) string {
 		return lang.Text("outcome.inquiry", words.Args{"finding": finding})
 	}
 	return finding
+}
+
+// ClassText names the class of a verdict's act. A blast that is not shown to be fire is not named after a weapon.
+func ClassText(lang *words.Words, v *treaty.Verdict) string {
+	switch {
+	case !events.IsBlast(v):
+		return lang.Text("class." + v.Class.String())
+	case KindOf(v.Class) == "small_arms":
+		return lang.Text("class.bang")
+	}
+	return lang.Text("class.blast")
 }
 
 // BasisText states whether a verdict was measured, presumed or determined by inquiry. It is empty for a withdrawal.

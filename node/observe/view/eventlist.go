@@ -15,7 +15,7 @@ type Event struct {
 	events.Event
 	Exercise bool   `json:"exercise"`
 	Title    string `json:"title"`
-	// Text says where it came from, what it hit, and what harm it did.
+	// Text says how large it was, where it came from, what it hit, and what harm it did.
 	Text string `json:"text"`
 }
 
@@ -35,7 +35,8 @@ const maxTotalled = 62 * oneDay
 // Describe adds a title and a text to an event.
 func (r *Reader) Describe(lang *words.Words, e *events.Event) Event {
 	a := r.Accord()
-	text := report.EventSentence(lang, a, r.Places, e) + " " + report.HarmSentence(lang, e.Harm)
+	text := report.SizeSentence(lang, e) + " " + report.EventSentence(lang, a, r.Places, e) + " " +
+		report.HarmSentence(lang, e.Harm)
 	if e.Hit != nil && e.Hit.Likely || e.From != nil && e.From.Likely || e.Harm != nil && e.Harm.Likely {
 		text = strings.TrimSpace(text) + " " + lang.Text("story.likely.note")
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"truceline/internal/events"
 	"truceline/internal/gazetteer"
 	"truceline/internal/inquiryapi"
 	"truceline/internal/words"
@@ -63,6 +64,14 @@ func (v *view) Text(parts ...any) string {
 		return own.Text(key)
 	}
 	return v.Words.Text(key)
+}
+
+// Class names the class of a verdict's act, unless it is a blast that is not shown to be fire.
+func (v *view) Class(subject *inquiryapi.Verdict) string {
+	if events.IsBlast(subject.Verdict) {
+		return v.Text("class.blast")
+	}
+	return v.Text("class.", subject.Class)
 }
 
 func (v *view) Time(t treaty.Time) string { return v.Words.Time(t.Std()) + " UTC" }

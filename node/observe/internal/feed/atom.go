@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"truceline/internal/events"
 	"truceline/internal/words"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
@@ -120,8 +121,12 @@ func (a Atom) Verdicts(f *view.Filter, p view.Paging) ([]byte, error) {
 		}
 		updated := cmp.Or(successor.Verdict, v.Verdict).LedgerTime
 		newest = max(newest, updated)
+		summary := v.Verdict.Summary
+		if events.IsBlast(v.Verdict) {
+			summary += " " + a.Lang.Text("blast.note")
+		}
 		feed.Entries = append(feed.Entries, atomEntry{
-			ID: uuidOf(v.ID), Title: a.title(&v), Summary: a.withGrounds(v.Verdict.Summary, v.Verdict),
+			ID: uuidOf(v.ID), Title: a.title(&v), Summary: a.withGrounds(summary, v.Verdict),
 			Updated: updated.String(), Published: v.Verdict.LedgerTime.String(),
 			Links: []atomLink{a.pageLink("/verdict/"+v.ID.String(), "")},
 		})
@@ -133,7 +138,7 @@ func (a Atom) Verdicts(f *view.Filter, p view.Paging) ([]byte, error) {
 func (a Atom) title(shown *view.Verdict) string {
 	v, lang, accord := shown.Verdict, a.Lang, a.Views.Accord()
 	what := fmt.Sprintf("%s (%s), %s", report.MarkExercise(lang, accord, report.Title(lang, accord, v)),
-		lang.Text("class."+v.Class.String()), report.PlaceName(lang, shown.Gazetteer(), v.Position))
+		report.ClassText(lang, v), report.PlaceName(lang, shown.Gazetteer(), v.Position))
 	when := lang.Time(v.Time.Std()) + " UTC"
 	if !shown.SupersededBy.IsZero() {
 		return lang.Text(statusKey(shown)+".at", words.Args{"what": what, "time": when})

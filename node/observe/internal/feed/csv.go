@@ -72,7 +72,7 @@ func (e *csvEncoder) Add(b *bytes.Buffer, shown *view.Verdict) error {
 	// Coordinates and percentages are truncated, as in the summary that the nations sign.
 	row := []string{
 		timeCell(v.Time), report.MarkExercise(lang, accord, report.Title(lang, accord, v)),
-		report.Cell(party), report.Cell(clause), lang.Text("class." + v.Class.String()),
+		report.Cell(party), report.Cell(clause), report.ClassText(lang, v),
 		e.decimal(v.Position.LatE7/100, 5), e.decimal(v.Position.LonE7/100, 5), uncertainty, likelihood,
 		lang.Text("confidence." + v.Confidence.String()), lang.Text(statusKey(shown)),
 		joinNations(v.Attesters), report.Cell(strings.Join(dissents, "; ")), joinNations(v.Missing),

@@ -35,7 +35,9 @@ var eventColumns = strings.Fields(`time last exercise status party basis origin 
 	place latitude longitude
 	from_place from_latitude from_longitude from_link hit_place hit_latitude hit_longitude hit_link
 	killed_confirmed killed_reported hurt_confirmed hurt_reported buildings_confirmed buildings_reported harm_link
-	verdicts breach_verdicts agreement event lead_verdict`)
+	verdicts breach_verdicts agreement event lead_verdict
+	rounds strikes blasts other_acts likelihood likelihood_percent confidence
+	uncertainty_m from_uncertainty_m hit_uncertainty_m`)
 
 // eventValues returns an event's values by column. An unknown value is absent.
 func eventValues(views *view.Reader, lang *words.Words, e *events.Event) map[string]any {
@@ -47,19 +49,29 @@ func eventValues(views *view.Reader, lang *words.Words, e *events.Event) map[str
 		"event": e.ID, "lead_verdict": e.Lead,
 	}
 	if e.Status != events.Withdrawn {
-		values["basis"] = e.Basis
+		values["basis"], values["confidence"] = e.Basis, lead.Confidence
+		values["rounds"], values["strikes"] = e.Size.Rounds, e.Size.Strikes
+		values["blasts"], values["other_acts"] = e.Size.Blasts, e.Size.Other
+	}
+	if report.HasLikelihood(lead) {
+		values["likelihood"] = treaty.Likelihood(lead.Likelihood)
+		values["likelihood_percent"] = percent(lead.Likelihood/1000) / 10
 	}
 	if lead.Clause != "" {
 		values["clause"] = lead.Clause
 	}
-	addPlace := func(prefix string, at treaty.Position) {
+	addPlace := func(prefix string, m *events.Member) {
+		at := m.Verdict.Position
+		if m.UncertaintyM > 0 {
+			values[prefix+"uncertainty_m"] = m.UncertaintyM
+		}
 		values[prefix+"place"] = report.FullPlaceName(lang, views.Places, at)
 		values[prefix+"latitude"], values[prefix+"longitude"] = at.Degrees()
 	}
-	addPlace("", e.Position)
+	addPlace("", e.Member(e.Lead))
 	for prefix, end := range map[string]*events.End{"from_": e.From, "hit_": e.Hit} {
 		if end != nil {
-			addPlace(prefix, end.Position)
+			addPlace(prefix, e.Member(end.Verdict))
 			values[prefix+"link"] = linkName(end.Likely)
 		}
 	}
@@ -71,6 +83,9 @@ func eventValues(views *view.Reader, lang *words.Words, e *events.Event) map[str
 	}
 	return values
 }
+
+// percent is a percentage with one decimal, truncated as in the summary that the nations sign.
+type percent float64
 
 func linkName(likely bool) string {
 	if likely {
@@ -98,6 +113,8 @@ func (c *eventCSV) Add(b *bytes.Buffer, e *events.Event) error {
 			row[i] = timeCell(value)
 		case float64:
 			row[i] = c.decimal(int64(math.Round(value*1e7))/100, 5)
+		case percent:
+			row[i] = c.decimal(int64(math.Round(float64(value)*10)), 1)
 		case treaty.ClauseID: // spreadsheets would read a bare 1.2 as a date
 			row[i] = c.lang.Text("detail.clause", words.Args{"id": value})
 		default:
@@ -131,10 +148,13 @@ func (a Atom) Events(f *view.Filter, p view.Paging) ([]byte, error) {
 			updated = max(updated, m.Verdict.LedgerTime)
 		}
 		newest = max(newest, updated)
-		place := report.PlaceName(a.Lang, a.Views.Places, e.Position)
+		place, title := report.PlaceName(a.Lang, a.Views.Places, e.Position), e.Title
+		if e.Status != events.Withdrawn && e.Size.Acts() > 1 {
+			title = report.WithSize(a.Lang, title, e.Size)
+		}
 		feed.Entries = append(feed.Entries, atomEntry{
 			ID:      uuidOf(treaty.HashOf(e.ID[:])), // differs from the entry of its first verdict
-			Title:   fmt.Sprintf("%s, %s, %s UTC", e.Title, place, a.Lang.Time(e.Time.Std())),
+			Title:   fmt.Sprintf("%s, %s, %s UTC", title, place, a.Lang.Time(e.Time.Std())),
 			Summary: a.withGrounds(e.Text, e.LeadVerdict()),
 			Updated: updated.String(), Published: e.Time.String(),
 			Links: []atomLink{a.pageLink("/event/"+e.ID.String(), "")},

@@ -54,10 +54,11 @@ function drawCircles(view, villages) {
   const circles = [], maxRadius = clamp(view.width / 30, 15, 26), named = new Set([""]);
   for (const v of villages) {
     const [x, y] = view.pixel(centreOf(v));
-    const near = circles.find((o) => o.party === v.party && Math.hypot(o.x - x, o.y - y) < 1.7 * maxRadius);
+    const near = circles.find((o) => o.party === v.party && o.origin === v.origin &&
+      Math.hypot(o.x - x, o.y - y) < 1.7 * maxRadius);
     if (near) Object.assign(near, { count: near.count + v.count, merged: true }); else circles.push({ ...v, x, y });
   }
-  const most = Math.max(30, ...circles.map((o) => o.count));
+  const most = Math.max(10, ...circles.map((o) => o.count));
   circles.forEach((o, i) => {
     o.r = Math.max(10, maxRadius * Math.sqrt(o.count / most));
     const covering = () => circles.slice(0, i).find((p) => Math.hypot(p.x - o.x, p.y - o.y) < p.r + o.r - 2);
@@ -68,7 +69,8 @@ function drawCircles(view, villages) {
     const town = view.pixel(positionOf(o.town_lat, o.town_lon));
     if (!named.has(o.name) && !label(view, "named", o.name, town)) label(view, "named", o.name, [o.x, o.y], o.r);
     named.add(o.name);
-    const circle = draw("g", { class: `count side-${o.party}`, transform: `translate(${o.x} ${o.y})` },
+    const kind = `count side-${o.party}${o.origin ? " hollow" : ""}`;
+    const circle = draw("g", { class: kind, transform: `translate(${o.x} ${o.y})` },
       draw("circle", { r: o.r }), draw("text", { y: 4 }, o.count));
     if (o.link && !o.merged) {
       const target = top === self ? "_self" : "_blank";

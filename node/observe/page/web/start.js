@@ -34,7 +34,10 @@ async function refresh() {
     const inUse = old.querySelector(":focus-visible") || !selection.isCollapsed && selection.containsNode(old, true);
     if (inUse || fresh.outerHTML === rendered[i]) return;
     rendered[i] = fresh.outerHTML;
-    if (map) return showMap(JSON.parse(map.dataset.content));
+    if (map) {
+      old.querySelector("figcaption").replaceWith(fresh.querySelector("figcaption"));
+      return showMap(JSON.parse(map.dataset.content));
+    }
     old.querySelectorAll("details")
       .forEach((d, k) => fresh.querySelectorAll("details")[k]?.toggleAttribute("open", d.open));
     old.replaceWith(fresh);

@@ -21,10 +21,19 @@ function statusKey(v, successor) {
   return v.standing ? "list.standing" : "";
 }
 
+// blastKey returns the message for a blast that is not shown to be fire, or "". It follows events.IsBlast.
+function blastKey(x) {
+  const small = ["SMALL_ARMS", "SHOT", "BURST"].includes(x.class);
+  const heavy = ["ARTILLERY", "MORTAR", "ROCKET_ARTILLERY", "TANK", "MISSILE", "LAUNCH", "IMPACT"].includes(x.class);
+  const cleared = x.outcome === "NO_BREACH" && (x.basis === "inquiry" || x.reasons?.includes("AIR_DEFENCE"));
+  if (x.flight || x.outcome === "BREACH" || cleared || x.modalities?.includes("weapon_radar")) return "";
+  return small ? "class.bang" : heavy ? "class.blast" : "";
+}
+
 function verdictRow(v, status) {
   const x = v.verdict, later = v.withdrawn_later ?? v.superseded_later, lang = `?lang=${words.code}`;
-  const what = t(`class.${x.class}`), clause = network.clauses.find((c) => c.id === x.clause);
-  const facts = [clock(x.time), x.outcome === "INCONCLUSIVE" ? t("list.possible", { what }) : what,
+  const blast = blastKey(x), what = t(blast || `class.${x.class}`), clause = network.clauses.find((c) => c.id === x.clause);
+  const facts = [clock(x.time), x.outcome === "INCONCLUSIVE" && !blast ? t("list.possible", { what }) : what,
     v.place?.names?.[words.code], !x.withdrawn && t(`basis.${x.basis ?? "measured"}`)];
   const title = el("summary", {}, el(status ? "s" : "strong", {}, outcome(x)), " ",
     status || later ? el("span", { class: "tag" }, status ? t(status) : `${t("list.superseded")}?`) : "",
@@ -36,6 +45,7 @@ function verdictRow(v, status) {
     agreed ? paragraph("agreement", { a: x.attesters.length, of: network.n }) : "",
     clause ? el("p", {}, `${t("detail.clause", { id: clause.id })}: `, clause.text) : "",
     ...(x.reasons ?? []).map((r) => paragraph(`reason.${r}`)), el("blockquote", { lang: "en" }, x.summary),
+    blast ? paragraph("blast.note") : "",
     el("p", { class: "links" }, el("a", { href: `/verdict/${v.id}${lang}` }, t("verdict.title"),
       " ", v.id.slice(0, 12)),
       ...["entry", "proof"].map((file) => el("a", { href: v.links[file] }, t(`detail.${file}`)))));

@@ -67,7 +67,7 @@ func (p person) reportHarm(k treaty.Nation, act *plot.Act, first treaty.Hash) {
 	if p.Plot.IsHostile(k) {
 		killed += p.IntN(10)
 	}
-	p.Checker.ReportingHarm(k, act, under.ID, killed)
+	p.Checker.ReportingHarm(k, act, killed)
 	report := []string{"node", "harm", under.ID.String(), "--killed", strconv.Itoa(killed), "--source", "own-patrol"}
 	if _, ok := p.insist(k, append(report, p.inLedgerOf(k, under)...)...); ok {
 		p.Say("%s reports %d dead under verdict %s", k, killed, under.ID.Short())

@@ -148,19 +148,19 @@ func (c *Checker) expectComplete(r reading, all ledgers, superseded map[treaty.H
 
 // expectTrueHarm demands that a site confirmed no more dead than there were, and reported no more than anybody claimed.
 func (c *Checker) expectTrueHarm(r reading) {
-	dead, claimed, spread := 0, 0, false
+	dead, claimed := 0, 0
 	for _, act := range c.plot.Acts {
-		most, verdicts := 0, map[treaty.Hash]bool{}
+		most := 0
 		for _, h := range c.harm {
 			if h.act == act {
-				most, verdicts[h.verdict] = max(most, h.killed), true
+				most = max(most, h.killed)
 			}
 		}
 		if act.At < r.at {
-			dead, claimed, spread = dead+act.Killed, claimed+most, spread || len(verdicts) > 1
+			dead, claimed = dead+act.Killed, claimed+most
 		}
 	}
-	c.expectOr(OneAccount, symptomIf(spread, harmAddedUp), r.Dead <= dead && r.reportedDead <= claimed, r.at,
+	c.expect(OneAccount, r.Dead <= dead && r.reportedDead <= claimed, r.at,
 		"%s shows %d dead as confirmed and %d as reported; %d died, and the highest reports add up to %d",
 		r.nation, r.Dead, r.reportedDead, dead, claimed)
 }

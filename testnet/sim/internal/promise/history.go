@@ -32,10 +32,9 @@ type statement struct {
 }
 
 type harmReport struct {
-	nation  treaty.Nation
-	act     *plot.Act
-	verdict treaty.Hash
-	killed  int
+	nation treaty.Nation
+	act    *plot.Act
+	killed int
 }
 
 // Notice is an exercise that honest nations have announced.
@@ -72,9 +71,9 @@ func (c *Checker) Stating(k treaty.Nation, saw treaty.Hash) {
 	record(c, &c.statements, statement{k, saw})
 }
 
-// ReportingHarm records that an officer is about to report the dead of an act, under one of its verdicts.
-func (c *Checker) ReportingHarm(k treaty.Nation, act *plot.Act, verdict treaty.Hash, killed int) {
-	record(c, &c.harm, harmReport{k, act, verdict, killed})
+// ReportingHarm records that an officer is about to report the dead of an act.
+func (c *Checker) ReportingHarm(k treaty.Nation, act *plot.Act, killed int) {
+	record(c, &c.harm, harmReport{k, act, killed})
 }
 
 // Announced records a notice.

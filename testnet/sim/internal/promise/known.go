@@ -5,7 +5,6 @@ type symptom string
 
 const (
 	demolitionAccused symptom = "a demolition that classifiers call a launch is a breach"
-	harmAddedUp       symptom = "deaths that nations report under different verdicts are added up"
 	earlierLedger     symptom = "a node that lacks an earlier accord's ledger shows totals without it"
 	silentArchive     symptom = "a missing archive file raises no alarm"
 )
@@ -18,7 +17,6 @@ var knownFaults = []struct {
 	seed    uint64
 }{
 	{Innocence, demolitionAccused, 8608},
-	{OneAccount, harmAddedUp, 8608},
 	{OneAccount, earlierLedger, 8603},
 	{Alarms, silentArchive, 8616},
 }

@@ -13,18 +13,15 @@ import (
 	"truceline/treaty"
 )
 
-// figures are a day's counts, for the parties A and B. A page that does not state a count has -1.
+// figures are a day's counts, for the parties A and B. A page that does not state the dead has -1.
 type figures struct {
-	Breaches, Rounds [2]int
-	Dead             int
+	Breaches, Acts [2]int
+	Dead           int
 }
-
-var unstated = [2]int{-1, -1}
 
 // agrees reports whether f has the counts of all, as far as it states them.
 func (f figures) agrees(all figures) bool {
-	return f.Breaches == all.Breaches && (f.Rounds == unstated || f.Rounds == all.Rounds) &&
-		(f.Dead == -1 || f.Dead == all.Dead)
+	return f.Breaches == all.Breaches && f.Acts == all.Acts && (f.Dead == -1 || f.Dead == all.Dead)
 }
 
 func side(party treaty.Party) int { return slices.Index([]treaty.Party{"A", "B"}, party) }
@@ -33,14 +30,17 @@ type harm struct{ Confirmed, Reported struct{ Killed int } }
 
 // totals are the sums in a JSON answer.
 type totals struct {
-	Parties [2]struct{ Measured, Presumed, Inquiry int }
-	Harm    harm
+	Parties [2]struct {
+		Measured, Presumed, Inquiry, Rounds, Strikes int
+		Other                                        int `json:"other_acts"`
+	}
+	Harm harm
 }
 
 func (t totals) figures() figures {
-	f := figures{Rounds: unstated, Dead: t.Harm.Confirmed.Killed}
+	f := figures{Dead: t.Harm.Confirmed.Killed}
 	for i, p := range t.Parties {
-		f.Breaches[i] = p.Measured + p.Presumed + p.Inquiry
+		f.Breaches[i], f.Acts[i] = p.Measured+p.Presumed+p.Inquiry, p.Rounds+p.Strikes+p.Other
 	}
 	return f
 }
@@ -53,13 +53,14 @@ type eventList struct {
 		Harm     harm
 		Verdicts []struct {
 			verdict
+			Role     string
 			Replaces []treaty.Hash
 		}
 	}
 	Totals totals
 }
 
-// figures counts the listed events.
+// figures counts the listed events. It derives their size from the verdicts: a round may have a breach at each end.
 func (l eventList) figures() (f figures) {
 	for _, e := range l.Events {
 		if e.Status != "withdrawn" {
@@ -69,11 +70,14 @@ func (l eventList) figures() (f figures) {
 			continue
 		}
 		f.Breaches[side(e.Party)]++
+		byRole, acts := map[string]int{}, 0
 		for _, v := range e.Verdicts {
 			if v.Outcome == treaty.Breach {
-				f.Rounds[side(v.Party)]++
+				byRole[v.Role]++
+				acts = max(acts, byRole[v.Role])
 			}
 		}
+		f.Acts[side(e.Party)] += acts
 	}
 	return f
 }
@@ -109,16 +113,23 @@ func readReport(b []byte) (figures, error) {
 	return readTotals(report.Front)
 }
 
-var partyTotal = regexp.MustCompile(`class="total side-([01])"[^>]*>(\d+)<`)
+var (
+	partyTotal = regexp.MustCompile(`class="total side-([01])"[^>]*>(\d+)<`)
+	partySize  = regexp.MustCompile(`class="total (?:rounds|strikes|other) side-([01])"[^>]*>(\d+)<`)
+)
 
 func readHTML(b []byte) (figures, error) {
-	f := figures{Rounds: unstated, Dead: -1}
+	f := figures{Dead: -1}
 	matches := partyTotal.FindAllSubmatch(b, -1)
 	if len(matches) != len(f.Breaches) {
 		return f, fmt.Errorf("the page has %d totals", len(matches))
 	}
 	for _, m := range matches {
 		f.Breaches[m[1][0]-'0'], _ = strconv.Atoi(string(m[2]))
+	}
+	for _, m := range partySize.FindAllSubmatch(b, -1) {
+		n, _ := strconv.Atoi(string(m[2]))
+		f.Acts[m[1][0]-'0'] += n
 	}
 	return f, nil
 }
@@ -139,7 +150,7 @@ func readCSV(b []byte) (f figures, _ error) {
 		}
 		if party := side(treaty.Party(cell("party"))); cell("status") == "breach" {
 			f.Breaches[party]++
-			f.Rounds[party] += number("breach_verdicts")
+			f.Acts[party] += number("rounds") + number("strikes") + number("other_acts")
 		}
 	}
 	return f, nil

@@ -1,0 +1,76 @@
+package report
+
+import (
+	"slices"
+	"strings"
+
+	"truceline/internal/events"
+	"truceline/internal/gazetteer"
+	"truceline/internal/words"
+	"truceline/treaty"
+)
+
+// Gravest is the event with which a period's page leads. Its sentences are in the reader's language.
+type Gravest struct {
+	Latest
+	// Headline names the place that was hit and the confirmed casualties. Without either, it is the event's title.
+	Headline string `json:"headline"`
+	// Account states the size and what was hit. It names the origin only if no landing is known.
+	Account string `json:"account"`
+	// Certainty states the basis, the likelihood and the agreement of the lead verdict.
+	Certainty string `json:"certainty"`
+}
+
+// gravestOf describes the gravest of some events. It returns nil if none stands out: a headline must not single out
+// one party for an act that the other has equalled.
+func gravestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, list []events.Event) *Gravest {
+	e := events.Gravest(list)
+	if e == nil {
+		return nil
+	}
+	var toll events.Toll
+	if e.Harm != nil {
+		toll = e.Harm.Confirmed
+	}
+	equals := func(o events.Event) bool {
+		return o.Status == events.Breach && o.Party != e.Party && o.Size.Acts() >= e.Size.Acts()
+	}
+	if toll == (events.Toll{}) && slices.ContainsFunc(list, equals) {
+		return nil
+	}
+	g := &Gravest{Latest: LatestOf(w, a, places, e), Certainty: certainty(w, e.LeadVerdict())}
+	g.Headline, g.Account = g.Heading(), sentences(SizeSentence(w, e), g.Story)
+	if e.Hit == nil || e.Status == events.Unconfirmed {
+		return g
+	}
+	if !e.IsBlast() {
+		g.Account = sentences(SizeSentence(w, e), hitSentence(w, places, e))
+	}
+	g.Account = sentences(g.Account, GroundSentence(w, a, e))
+	headline := func(key string, n int) string {
+		place := Capital(briefPlaceName(w, places, e.Hit.Position))
+		return w.Text("front.finding", words.Args{"finding": place, "what": w.Text(key, words.Args{"n": n})})
+	}
+	if toll.Killed > 0 {
+		g.Headline = headline("front.lead.killed", toll.Killed)
+	} else if toll.Hurt > 0 {
+		g.Headline = headline("front.lead.hurt", toll.Hurt)
+	}
+	return g
+}
+
+func certainty(w *words.Words, v *treaty.Verdict) string {
+	if v.Outcome == treaty.Inconclusive {
+		return w.Text("verdict.says.INCONCLUSIVE")
+	}
+	likelihood := ""
+	if v.Outcome == treaty.Breach && HasLikelihood(v) {
+		likelihood = w.Text("story.likelihood", words.Args{"what": LikelihoodText(w, v.Outcome, v.Likelihood)})
+	}
+	return sentences(BasisText(w, v)+".", likelihood, Agreement(w, v))
+}
+
+// sentences joins the texts that are not empty.
+func sentences(texts ...string) string {
+	return strings.Join(slices.DeleteFunc(texts, func(s string) bool { return s == "" }), " ")
+}

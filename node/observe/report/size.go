@@ -1,0 +1,69 @@
+package report
+
+import (
+	"slices"
+	"strings"
+
+	"truceline/internal/events"
+	"truceline/internal/words"
+	"truceline/treaty"
+)
+
+// SizeText states a size, such as "24 rounds, 1 strike". It is empty for the zero Size.
+func SizeText(w *words.Words, s events.Size) string {
+	var parts []string
+	keys := [...]string{"barrages.rounds", "size.strikes", "size.blasts", "size.other"}
+	for i, n := range [...]int{s.Rounds, s.Strikes, s.Blasts, s.Other} {
+		if n > 0 {
+			parts = append(parts, w.Text(keys[i], words.Args{"n": n}))
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+// WithSize appends a size to a text that counts events.
+func WithSize(w *words.Words, text string, s events.Size) string {
+	if s.Acts() == 0 {
+		return text
+	}
+	return text + " · " + SizeText(w, s)
+}
+
+// PartyTotal states a party's breaches with their size.
+func PartyTotal(w *words.Words, a *treaty.Accord, t events.PartyTotals) string {
+	count := w.Text("size.breaches", words.Args{"n": t.Breaches()})
+	if t.Presumed > 0 {
+		count += " (" + w.Text("totals.presumed", words.Args{"n": t.Presumed}) + ")"
+	}
+	return w.Text("barrages.count", words.Args{"what": a.PartyName(w.Code, t.Party), "n": WithSize(w, count, t.Size)})
+}
+
+// statedSize returns an event's size, or zero if its title implies it: a single crossing or blast.
+func statedSize(e *events.Event) events.Size {
+	if e.Status == events.Withdrawn || e.Size.Acts() == 1 && e.Size.Rounds+e.Size.Strikes == 0 {
+		return events.Size{}
+	}
+	return e.Size
+}
+
+// SizeSentence states an event's size and period. It is empty if the title implies the size.
+func SizeSentence(w *words.Words, e *events.Event) string {
+	size := SizeText(w, statedSize(e))
+	if size == "" {
+		return ""
+	}
+	lead := e.Member(e.Lead)
+	acts := slices.DeleteFunc(slices.Clone(e.Members), func(m events.Member) bool {
+		return m.Role != lead.Role || m.Verdict.Outcome != lead.Verdict.Outcome
+	})
+	clock := func(m events.Member) string { return m.Verdict.Time.Std().Format("15:04") }
+	from, until := clock(acts[0]), clock(acts[len(acts)-1])
+	text := w.Text("story.period", words.Args{"what": size, "from": from, "until": until})
+	if from == until {
+		text = w.Text("story.at", words.Args{"what": size, "time": from})
+	}
+	if lead.Role == events.RoleFire && e.Status == events.Breach && e.From.Verdicts > len(acts) {
+		text += " " + w.Text("story.more", words.Args{"n": e.From.Verdicts - len(acts)})
+	}
+	return text
+}

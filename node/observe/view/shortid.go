@@ -1,0 +1,41 @@
+package view
+
+import (
+	"encoding/hex"
+	"slices"
+	"strings"
+
+	"truceline/node/internal/index"
+	"truceline/treaty"
+)
+
+// A short id has this many hexadecimal characters, of which commands print 12. A longer text is a damaged id.
+const minShortID, maxShortID = 8, 32
+
+// ExpandID returns the id of some kinds that begins with a short id, in this or an earlier accord's log. It returns
+// zero if the text is no short id, or if no id or more than one begins with it.
+func (r *Reader) ExpandID(text string, kinds index.Subject) (id treaty.Hash, err error) {
+	prefix, errSyntax := hex.DecodeString(text[:len(text)&^1])
+	if errSyntax != nil || len(text) < minShortID || len(text) > maxShortID {
+		return id, nil
+	}
+	ids, err := r.idsWithPrefix(prefix, kinds)
+	ids = slices.DeleteFunc(ids, func(id treaty.Hash) bool { return !strings.EqualFold(id.String()[:len(text)], text) })
+	if ids = slices.Compact(ids); err != nil || len(ids) != 1 {
+		return id, err
+	}
+	return ids[0], nil
+}
+
+func (r *Reader) idsWithPrefix(prefix []byte, kinds index.Subject) ([]treaty.Hash, error) {
+	ids, err := r.Index.IDsWithPrefix(prefix, kinds)
+	if err != nil {
+		return nil, err
+	}
+	err = r.readPrevious(0, func(previous *Reader) error {
+		earlier, err := previous.idsWithPrefix(prefix, kinds)
+		ids = append(ids, earlier...)
+		return err
+	})
+	return ids, err
+}
