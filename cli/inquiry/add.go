@@ -12,6 +12,7 @@ import (
 	"truceline/cli/client"
 	"truceline/cli/term"
 	"truceline/internal/exhibit"
+	"truceline/internal/exhibit/confined"
 	api "truceline/internal/inquiryapi"
 	"truceline/treaty"
 )
@@ -61,7 +62,11 @@ func add(c *ucli.Context) error {
 	}
 	defer file.Close()
 	a.Name = info.Name()
-	content := exhibit.Read(file, info.Size())
+	reading, err := confined.Read(file, info.Size())
+	if err != nil {
+		return term.BadInput(err)
+	}
+	content := reading.Description
 	content.Missing = a.Lacks(content)
 	switch {
 	case c.Bool("dry-run") && c.Bool("json"):

@@ -19,6 +19,8 @@ const (
 	fieldID
 	fieldName
 	fieldNote
+	fieldStatus
+	fieldConfidence // also any name that namesConfidence accepts
 	fieldLat
 	fieldLon
 	fieldPlace
@@ -37,16 +39,21 @@ const angleUnit = `(deg|degrees?|(?:nato)?(?:mils?)?(?:6[04]00)?(?:mils?)?)`
 
 // fieldNames match normalized names. The first group, if there is one, is the unit.
 var fieldNames = [fieldCount]*regexp.Regexp{
-	fieldID:      whole(`f?id|no|(?:site|crater)(?:id|no)?`),
-	fieldName:    whole(`name|label|title`),
-	fieldNote:    whole(`description|(?:note|remark|comment)s?|status|confidence`),
-	fieldLat:     whole(`(?:lat|latitude|y)(?:deg|dd)?`),
-	fieldLon:     whole(`(?:lon|long|lng|longitude|x)(?:deg|dd)?`),
-	fieldPlace:   whole(`wkt|wktgeom|geometry|mgrs|position|coordinates`),
-	fieldTime:    whole(`(?:time|date|datetime|timestamp)(utc)?`),
-	fieldClass:   whole(`class|type|category|object|equipment`),
-	fieldWeapon:  whole(`weapon(?:type)?|model|system`),
-	fieldCalibre: whole(`(?:calibre|caliber)(?:mm)?`),
+	fieldID:   whole(`f?id|no|(?:site|crater)(?:id|no)?`),
+	fieldName: whole(`name|label|title|назва|название|nom|nazwa`),
+	fieldNote: whole(`description|descriptio|(?:note|remark|comment)s?|опис|описание|примітк[аи]|примечани[ея]|` +
+		`коментар|комментарий|remarques?|commentaire|beschreibung|bemerkung|opis|uwagi`),
+	fieldStatus: whole(`status|state|condition|assessment|статус|стан|состояние|état|statut|zustand|stan`),
+	// A Shapefile cuts names to ten characters. The group marks a flag, whose 1 means yes.
+	fieldConfidence: whole(`probabilit|reliabilit|рівеньвпевненості|уровеньуверенности|` +
+		`(?:is)?(confirmed|verified|certain|підтверджено|подтверждено)`),
+	fieldLat:     whole(`(?:lat|latitude|y|широта|breite|szerokość)(?:deg|dd)?`),
+	fieldLon:     whole(`(?:lon|long|lng|longitude|x|довгота|долгота|länge|długość)(?:deg|dd)?`),
+	fieldPlace:   whole(`wkt|wktgeom|geometry|mgrs|position|coordinates|координат[иы]`),
+	fieldTime:    whole(`(?:time|date|datetime|timestamp|acquired|дата|час|время|datum)(utc)?`),
+	fieldClass:   whole(`class|type|category|object|equipment|клас|класс|тип|classe|klasse|typ`),
+	fieldWeapon:  whole(`weapon(?:type)?|model|system|зброя|оружие|модель|arme|waffe|broń`),
+	fieldCalibre: whole(`(?:calibre|caliber|kaliber|кал[іи]бр)(?:mm|мм)?`),
 	fieldAzimuth: whole(`(?:back)?(?:azimuth|az|bearing)` + angleUnit),
 	fieldError:   whole(`(?:back)?(?:azimuth|az|bearing)?(?:error|err|sigma|uncertainty)` + angleUnit),
 	fieldUnit:    whole(`(?:azimuth|angle)?units?`),
@@ -67,16 +74,21 @@ func normalize(name string) string {
 type column struct {
 	field field
 	unit  string
+	// negative marks an otherwise unknown column whose name is a reservation, such as "decoy".
+	negative bool
 }
 
 func columnOf(name string) column {
-	name = normalize(name)
+	normalized := normalize(name)
 	for f := fieldUnknown + 1; f < fieldCount; f++ {
-		if match := fieldNames[f].FindStringSubmatch(name); match != nil {
-			return column{f, strings.Join(match[1:], "")}
+		if match := fieldNames[f].FindStringSubmatch(normalized); match != nil {
+			return column{field: f, unit: strings.Join(match[1:], "")}
 		}
 	}
-	return column{}
+	if namesConfidence(name) {
+		return column{field: fieldConfidence}
+	}
+	return column{negative: hasReservation(normalized) && !strings.Contains(normalized, "uncertainty")}
 }
 
 // parseNumber accepts a decimal point or comma, and returns NaN for anything else.

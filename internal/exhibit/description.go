@@ -1,5 +1,5 @@
-// Package exhibit reads the files that nations submit to an inquiry: STAC Items, photographs, analysts' annotations
-// and lists of craters. docs/governments/exhibits.md describes the formats.
+// Package exhibit reads the files that nations submit to an inquiry: scenes and their metadata, photographs, analysts'
+// annotations and lists of craters. docs/governments/exhibits.md describes the formats.
 //
 // Any file is a valid exhibit, so reading never fails: a Description lists what could not be read. It depends on the
 // file's bytes alone, and no URL in a file is followed.
@@ -21,7 +21,7 @@ import (
 type Description struct {
 	Format    string `json:"format,omitempty"` // empty if the file has none of the supported formats
 	MediaType string `json:"media_type"`
-	Kind      string `json:"kind,omitempty"` // the likely kind of exhibit: satellite, photo or crater
+	Kind      string `json:"kind,omitempty"` // the likely kind of exhibit: satellite, aerial, photo or crater
 	Producer  string `json:"producer,omitempty"`
 
 	// From and Until enclose all times in the file. TimeUncertain gives the reason if they are unreliable.
@@ -49,8 +49,10 @@ type Description struct {
 	Discloses []Metadata `json:"discloses,omitempty"`
 	// Problems lists everything that was skipped or assumed.
 	Problems []string `json:"problems,omitempty"`
+	// ParserFailure is set if the parser crashed or exceeded a limit, so that nothing is known about the file.
+	ParserFailure string `json:"parser_failure,omitempty"`
 
-	moreProblems, moreMetadata, vertices int
+	moreProblems, moreMetadata, vertices, features int
 }
 
 // Metadata is a named value in a file.
@@ -67,6 +69,8 @@ type Object struct {
 	CalibreMm uint32            `json:"calibre_mm,omitempty"`
 	Time      treaty.Time       `json:"time,omitempty"`
 	Note      string            `json:"note,omitempty"`
+	// Doubtful is set if the analyst may not be sure that the object is a real and intact weapon.
+	Doubtful bool `json:"doubtful,omitempty"`
 }
 
 // A Crater is one crater or one field of craters. Its class and calibre are those of the weapon.
@@ -91,6 +95,9 @@ func printable(s string) string {
 		}
 		if !unicode.IsPrint(r) {
 			r = ' '
+		}
+		if r == ' ' && out == nil {
+			continue
 		}
 		out = append(out, r)
 	}

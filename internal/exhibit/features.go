@@ -18,6 +18,7 @@ type feature struct {
 	where      string
 	attributes []Metadata
 	shape      []treaty.Position // nil if the attributes give the position
+	doubts     []string          // reservations outside the known columns
 	err        error
 
 	values, units [fieldCount]string
@@ -32,6 +33,7 @@ const (
 
 var (
 	errNoPosition      = errors.New("it has no point or polygon")
+	errNoPlaces        = errors.New("it lists no places")
 	errTooManyFeatures = fmt.Errorf("it lists more than %d places: split it", maxFeatures)
 )
 
@@ -50,12 +52,12 @@ func (f feature) at(shapes [][]treaty.Position, err error) (features []feature) 
 	return features
 }
 
-// readFeatures reads a list of either craters or objects.
+// readFeatures reads one layer: a list of either craters or objects.
 func (d *Description) readFeatures(features []feature) error {
 	if len(features) == 0 {
-		return errors.New("it lists no places")
+		return errNoPlaces
 	}
-	if len(features) > maxFeatures {
+	if d.features += len(features); d.features > maxFeatures {
 		return errTooManyFeatures
 	}
 	columns := map[string]column{}
@@ -68,24 +70,31 @@ func (d *Description) readFeatures(features []feature) error {
 		d.checkAngleUnit(features)
 	}
 	d.reportColumns(columns, craters)
+	scale := scaleOf(features)
 	for i := range features {
 		f := &features[i]
 		switch object, err := d.readObject(f); {
 		case err != nil:
 			d.problemf("%s was skipped: %v", f.where, err)
 		case craters:
-			d.Craters = append(d.Craters, d.readCrater(f, object))
+			crater := d.readCrater(f, object)
+			f.readDoubt(&crater.Object, scale)
+			d.Craters = append(d.Craters, crater)
 		default:
 			labels := []string{f.values[fieldClass], f.values[fieldWeapon]}
 			if cmp.Or(labels...) == "" { // Google Earth has only these two fields
 				labels = []string{f.values[fieldName], f.values[fieldNote]}
 			}
 			d.readWeapon(f, &object, labels...)
+			f.readDoubt(&object, scale)
 			d.Objects = append(d.Objects, object)
 		}
 	}
 	return nil
 }
+
+// displayAttributes are those that GDAL and QGIS add to a layer that came from KML.
+var displayAttributes = strings.Fields("altitudeMode tessellate extrude visibility drawOrder")
 
 // assignFields sorts the attributes into f.values, and adds their names to columns.
 func (f *feature) assignFields(columns map[string]column) {
@@ -94,6 +103,9 @@ func (f *feature) assignFields(columns map[string]column) {
 		return
 	}
 	for _, a := range f.attributes {
+		if slices.Contains(displayAttributes, a.Name) {
+			continue
+		}
 		c, seen := columns[a.Name]
 		if !seen {
 			c = columnOf(a.Name)
@@ -104,9 +116,15 @@ func (f *feature) assignFields(columns map[string]column) {
 			value = printable(value)
 		}
 		switch {
+		case c.negative && !denial.MatchString(normalize(value)):
+			f.doubts = append(slices.Clip(f.doubts), a.Name+": "+value)
 		case value == "" || value == earlier || c.field == fieldUnknown:
 		case earlier == "":
 			f.values[c.field], f.units[c.field] = value, c.unit
+		case c.field == fieldConfidence || c.field == fieldStatus: // each column must be certain
+			if !(confidenceScale{oneIsCertain: c.unit != ""}).isHigh(value) {
+				f.doubts = append(slices.Clip(f.doubts), a.Name+": "+value)
+			}
 		case slices.Contains([]field{fieldID, fieldName, fieldNote, fieldTime, fieldClass, fieldWeapon}, c.field):
 			f.values[c.field], f.units[c.field] = earlier+" "+value, cmp.Or(c.unit, f.units[c.field])
 		default: // a second column for one number, such as both X and lon
@@ -132,6 +150,7 @@ func (d *Description) reportColumns(columns map[string]column, craters bool) {
 	var unused []string
 	for _, name := range slices.Sorted(maps.Keys(columns)) {
 		switch f := columns[name].field; {
+		case columns[name].negative:
 		case f == fieldUnknown, !craters && (f == fieldAzimuth || f == fieldError || f == fieldUnit):
 			unused = append(unused, cmp.Or(name, "(unnamed)"))
 		case f == fieldAzimuth && !strings.HasPrefix(normalize(name), "back"):

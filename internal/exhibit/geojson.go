@@ -1,6 +1,7 @@
 package exhibit
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,17 +12,20 @@ import (
 	"truceline/treaty"
 )
 
-// A geoObject is a GeoJSON Feature or FeatureCollection, with the members that STAC adds.
+// A geoObject is a GeoJSON Feature or FeatureCollection, with the members that STAC and Planet add.
 type geoObject struct {
 	Type        string
 	CRS         *geojson.CRS
 	Features    []json.RawMessage
 	Geometry    *geometry
 	Properties  json.RawMessage
-	STACVersion string `json:"stac_version"`
-	Assets      map[string]stacAsset
-	Links       []struct{ Rel, Href string }
+	STACVersion string          `json:"stac_version"`
+	Assets      json.RawMessage // an object in STAC, and a list at Planet
+	Links       []link
+	PlanetLinks map[string]any `json:"_links"`
 }
+
+type link struct{ Rel, Href string }
 
 type geometry struct {
 	Type        string
@@ -29,7 +33,7 @@ type geometry struct {
 }
 
 func (d *Description) readGeoJSON(text []byte) error {
-	text, err := geojson.Unwrap(text)
+	text, err := geojson.Unwrap(joinSequence(text))
 	if err != nil {
 		return err
 	}
@@ -49,7 +53,7 @@ func (d *Description) readGeoJSON(text []byte) error {
 	}
 	d.Format, d.MediaType = "GeoJSON", "application/geo+json"
 	if err := root.CRS.Check(); err != nil {
-		return err
+		return fmt.Errorf("%w, as with `ogr2ogr -t_srs EPSG:4326 marks.geojson FILE`", err)
 	}
 	if len(root.Features) > maxFeatures {
 		return errTooManyFeatures
@@ -59,11 +63,15 @@ func (d *Description) readGeoJSON(text []byte) error {
 	for i, raw := range root.Features {
 		var item geoObject
 		where := fmt.Sprintf("feature %d", i+1)
-		switch err := json.Unmarshal(raw, &item); {
+		err := json.Unmarshal(raw, &item)
+		switch scene, isPlanet := item.planetScene(); {
 		case err != nil:
 			d.problemf("%s was skipped: %v", where, err)
 		case item.STACVersion != "" || root.STACVersion != "":
 			d.readSTACItem(fmt.Sprintf("item %d", i+1), &item)
+		case isPlanet:
+			d.addPlanetScene(fmt.Sprintf("item %d", i+1), scene)
+			d.readLinks(&item)
 		default:
 			features = append(features, item.features(where)...)
 		}
@@ -77,12 +85,32 @@ func (d *Description) readGeoJSON(text []byte) error {
 	return d.readFeatures(features)
 }
 
+// joinSequence turns newline-delimited GeoJSON into a FeatureCollection, and returns any other text as it is.
+func joinSequence(text []byte) []byte {
+	var lines [][]byte
+	for line := range bytes.Lines(text) {
+		switch line = bytes.TrimSpace(line); {
+		case len(line) == 0:
+		case !json.Valid(line):
+			return text
+		default:
+			lines = append(lines, line)
+		}
+	}
+	if len(lines) < 2 {
+		return text
+	}
+	return fmt.Appendf(nil, `{"type":"FeatureCollection","features":[%s]}`, bytes.Join(lines, []byte(",")))
+}
+
 // features returns one feature for each part of the object's geometry.
 func (o *geoObject) features(where string) []feature {
 	f := feature{where: where}
 	var properties map[string]any
 	if len(o.Properties) > 0 {
-		f.err = json.Unmarshal(o.Properties, &properties)
+		decoder := json.NewDecoder(bytes.NewReader(o.Properties))
+		decoder.UseNumber() // a confidence of 1.0 is a probability, but 1 may be a grade
+		f.err = decoder.Decode(&properties)
 	}
 	for _, name := range slices.Sorted(maps.Keys(properties)) {
 		if value := properties[name]; value != nil {

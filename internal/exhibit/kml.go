@@ -1,12 +1,14 @@
 package exhibit
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/xml"
 	"errors"
 	"fmt"
+	"html"
 	"io"
+	"net/url"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -49,41 +51,116 @@ func (g *kmlGeometry) coordinates() []string {
 	return texts
 }
 
-func (d *Description) readKML(text []byte) error {
-	decoder := xml.NewDecoder(bytes.NewReader(text))
-	decoder.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // already UTF-8
-	var features []feature
-	for count := 0; len(features) <= maxFeatures; {
-		token, err := decoder.Token()
+// A kmlSource locates a KML file in its KMZ archive. It is zero for a file on its own.
+type kmlSource struct {
+	name   string
+	layers map[string]bool // the entryName of each KML file in the archive
+}
+
+// holds reports whether a link leads to another layer of the archive.
+func (s kmlSource) holds(href string) bool {
+	href = strings.TrimSpace(href)
+	unescaped, _ := url.PathUnescape(href)
+	return slices.ContainsFunc([]string{href, unescaped}, func(target string) bool {
+		return s.layers[entryName(target)] || s.layers[entryName(path.Dir(entryName(s.name))+"/"+target)]
+	})
+}
+
+// A kmlReader collects the placemarks of one KML file.
+type kmlReader struct {
+	*xml.Decoder
+	d        *Description
+	source   kmlSource
+	open     []kmlElement // the enclosing elements
+	count    int          // of placemarks
+	features []feature
+}
+
+// A kmlElement is an element that has not ended. Placemarks inherit the name and time of a folder.
+type kmlElement struct{ kind, name, when string }
+
+func (d *Description) readKML(text []byte, source kmlSource) error {
+	if xmlRoot(text).Local != "kml" {
+		return errUnknownFormat
+	}
+	d.Format, d.MediaType = "KML", "application/vnd.google-earth.kml+xml"
+	r := &kmlReader{Decoder: xmlDecoder(text), d: d, source: source, open: []kmlElement{{}}}
+	for len(r.features) <= maxFeatures {
+		token, err := r.Token()
+		switch token := token.(type) {
+		case xml.StartElement:
+			err = r.element(&token)
+		case xml.EndElement:
+			r.open = r.open[:len(r.open)-1]
+		}
 		if errors.Is(err, io.EOF) {
 			break
 		}
 		if err != nil {
 			return err
 		}
-		start, isStart := token.(xml.StartElement)
-		switch name := start.Name.Local; {
-		case !isStart:
-		case name == "kml":
-			d.Format, d.MediaType = "KML", "application/vnd.google-earth.kml+xml"
-		case d.Format == "":
-			return errUnknownFormat
-		case name == "NetworkLink" || name == "TimeStamp" || name == "TimeSpan" || strings.HasSuffix(name, "Overlay"):
-			d.problemf("a %s outside a placemark was not read", name)
-		case name == "Placemark" || name == "author":
-			var p placemark
-			if err := decoder.DecodeElement(&p, &start); err != nil {
-				return err
-			}
-			if name == "author" {
-				d.disclose("author", p.Name)
-				continue
-			}
-			count++
-			features = append(features, p.features(fmt.Sprintf("placemark %d", count))...)
+	}
+	return d.readFeatures(r.features)
+}
+
+// element reads an element whole, or else enters it.
+func (r *kmlReader) element(start *xml.StartElement) (err error) {
+	var e struct {
+		Text string `xml:",chardata"`
+		Name string `xml:"name"`
+		When string `xml:"when"`
+		Link string `xml:"Link>href"`
+		URL  string `xml:"Url>href"`
+		Icon string `xml:"Icon>href"`
+	}
+	parent, kind := &r.open[len(r.open)-1], start.Name.Local
+	inFolder := parent.kind == "Folder" || parent.kind == "Document"
+	switch {
+	case kind == "Placemark":
+		return r.placemark(start)
+	case kind == "name" && inFolder:
+		err = r.DecodeElement(&e, start)
+		parent.name = e.Text
+	case kind == "TimeStamp" && inFolder:
+		err = r.DecodeElement(&e, start)
+		parent.when = e.When
+	case kind == "author":
+		err = r.DecodeElement(&e, start)
+		r.d.disclose("author", e.Name)
+	case kind == "NetworkLink", kind == "TimeSpan" && inFolder, strings.HasSuffix(kind, "Overlay"):
+		err = r.DecodeElement(&e, start)
+		if !r.source.holds(cmp.Or(e.Link, e.URL)) {
+			r.d.problemf("a %s outside a placemark was not read", kind)
+			r.d.discloseAddress(strings.TrimSpace(cmp.Or(e.Link, e.URL, e.Icon)))
+		}
+	case len(r.open) > maxKMLDepth:
+		return fmt.Errorf("its elements are nested more than %d deep", maxKMLDepth)
+	default:
+		r.open = append(r.open, kmlElement{kind: kind})
+	}
+	return err
+}
+
+const maxKMLDepth = 100
+
+func (r *kmlReader) placemark(start *xml.StartElement) error {
+	var p placemark
+	if err := r.DecodeElement(&p, start); err != nil {
+		return err
+	}
+	r.count++
+	f := feature{where: fmt.Sprintf("placemark %d", r.count)}
+	if len(r.source.layers) > 1 {
+		f.where += " of " + r.source.name
+	}
+	for _, folder := range slices.Backward(r.open) {
+		p.When = cmp.Or(p.When, folder.when)
+		if name := printable(folder.name); hasReservation(name) {
+			f.doubts = append(f.doubts, "in "+name)
 		}
 	}
-	return d.readFeatures(features)
+	r.features = append(r.features, p.features(f)...)
+	return nil
 }
 
 var (
@@ -91,10 +168,10 @@ var (
 	spacedComma = regexp.MustCompile(`\s*,\s*`)
 )
 
-func (p *placemark) features(where string) []feature {
-	f := feature{where: where, attributes: []Metadata{
-		{"name", p.Name}, {"description", htmlTag.ReplaceAllString(p.Description, " ")}, {"time", p.When},
-	}}
+// features completes f, and returns a copy for each shape.
+func (p *placemark) features(f feature) []feature {
+	description := html.UnescapeString(htmlTag.ReplaceAllString(p.Description, " "))
+	f.attributes = []Metadata{{"name", p.Name}, {"description", description}, {"time", p.When}}
 	if p.Span != nil {
 		f.attributes = append(f.attributes, Metadata{"TimeSpan", "present"})
 	}

@@ -25,6 +25,7 @@ type imageFormat struct {
 var imageFormats = []imageFormat{
 	{"JPEG", "image/jpeg", imagemeta.JPEG, 0, []string{"\xff\xd8\xff"}},
 	{"TIFF", "image/tiff", imagemeta.TIFF, 0, []string{"II*\x00", "MM\x00*"}},
+	{"BigTIFF", "image/tiff", imagemeta.ImageFormatAuto, 0, []string{"II+\x00", "MM\x00+"}},
 	{"HEIC", "image/heic", imagemeta.HEIF, 4, []string{"ftypheic", "ftypheix", "ftypmif1"}},
 	{"PNG", "image/png", imagemeta.PNG, 0, []string{"\x89PNG\r\n"}},
 	{"WebP", "image/webp", imagemeta.WebP, 8, []string{"WEBPVP8"}},
@@ -85,6 +86,10 @@ func (t photoTags) number(name string) float64 {
 
 func (d *Description) readPhoto(r io.ReadSeeker, format *imageFormat) {
 	d.Format, d.MediaType, d.Kind = format.name, format.mediaType, "photo"
+	if format.decoder == imagemeta.ImageFormatAuto { // imagemeta cannot read it
+		d.disclose("unknown", "the tags of a "+format.name+" file are not listed")
+		return
+	}
 	tags, sources := photoTags{}, imagemeta.EXIF|imagemeta.XMP|imagemeta.IPTC
 	if format.decoder == imagemeta.PNG { // imagemeta would decompress IPTC without a limit
 		sources = imagemeta.EXIF

@@ -1,37 +1,57 @@
 package exhibit
 
 import (
-	"archive/zip"
 	"bytes"
 	"encoding/xml"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
+	"regexp"
 	"strings"
 	"unicode/utf8"
 
 	"truceline/sensorio/textio"
 )
 
-// maxParsed bounds a text or an archive, which is parsed in memory. Photographs of any size are read in place.
+// maxParsed bounds a text, a workbook or the layers of a KMZ file, which are parsed in memory. Images of any size are
+// read in place.
 const maxParsed = 8 << 20
 
 var (
 	errUnknownFormat = errors.New("it is not a STAC Item, a photograph, or a list of places")
-	errTooLarge      = fmt.Errorf("only texts and archives of up to %d MB are parsed", maxParsed>>20)
+	errTooLarge      = fmt.Errorf("only texts, workbooks and layers of up to %d MB are parsed", maxParsed>>20)
 )
 
-// Read describes a file of the given size.
+// errConvert names the command that converts a format of GIS programs, with all its layers and from any coordinate
+// system. A GeoPackage is an SQLite database, and the libraries for those in pure Go are very large.
+func errConvert(format, file string) error {
+	return fmt.Errorf("it is %s; convert it with `ogr2ogr -f LIBKML marks.kmz %s`, or in QGIS with "+
+		"Export > Save Features As > KML, and file the result", format, file)
+}
+
+// Read describes a file of the given size. It parses in the calling process: a node uses package confined.
 func Read(r io.ReaderAt, size int64) *Description {
 	d := new(Description)
 	if err := d.read(io.NewSectionReader(r, 0, size)); err != nil {
 		d = &Description{MediaType: d.MediaType, Discloses: d.Discloses}
-		d.problemf("the file can be filed, but was not read: %v", err)
-		d.disclose("unknown", "the file may have metadata that this program cannot list")
+		d.reportUnread(err)
 	}
 	d.finish()
 	return d
+}
+
+// Unparsed describes a file whose parser has failed.
+func Unparsed(cause error) *Description {
+	d := &Description{MediaType: "application/octet-stream", ParserFailure: printable(cause.Error())}
+	d.reportUnread(cause)
+	d.finish()
+	return d
+}
+
+func (d *Description) reportUnread(cause error) {
+	d.problemf("the file can be filed, but was not read: %v", cause)
+	d.disclose("unknown", "the file may have metadata that this program cannot list")
 }
 
 func (d *Description) read(r *io.SectionReader) error {
@@ -40,94 +60,88 @@ func (d *Description) read(r *io.SectionReader) error {
 	if err != nil {
 		return err
 	}
-	if format := imageFormatOf(head); format != nil {
+	begins := func(signature string) bool { return bytes.HasPrefix(head, []byte(signature)) }
+	switch format := imageFormatOf(head); {
+	case format != nil:
 		d.readPhoto(r, format)
+		if format.mediaType == "image/tiff" {
+			d.readGeoTIFF(r)
+		}
 		return nil
-	}
-	isArchive := bytes.HasPrefix(head, []byte("PK\x03\x04"))
-	if !isArchive && !strings.HasPrefix(d.MediaType, "text/") {
+	case begins("PK\x03\x04"):
+		return d.readArchive(r)
+	case begins("SQLite format 3\x00") && len(head) > 70 && string(head[68:70]) == "GP":
+		d.MediaType = "application/geopackage+sqlite3"
+		return errConvert("a GeoPackage", "FILE.gpkg")
+	case begins("\x00\x00\x27\x0a"):
+		d.MediaType = "application/octet-stream"
+		return errConvert("a part of a Shapefile", "FILE.shp")
+	case !strings.HasPrefix(d.MediaType, "text/"):
 		d.MediaType, _, _ = strings.Cut(http.DetectContentType(head), ";")
 		return errUnknownFormat
 	}
-	if r.Size() > maxParsed {
-		return errTooLarge
-	}
-	content, err := io.ReadAll(r)
+	content, err := readAll(r)
 	if err != nil {
 		return err
-	}
-	if isArchive {
-		return d.readArchive(content)
 	}
 	return d.readText(content)
 }
 
-func (d *Description) readText(content []byte) error {
-	text, err := io.ReadAll(textio.NewReader(bytes.NewReader(content)))
-	if err == nil && !utf8.Valid(text) {
-		d.problemf("the text is not Unicode and was read as Windows-1252: if names look wrong, save it as UTF-8")
-		text, err = textio.Decode(text, "windows-1252")
+func readAll(r *io.SectionReader) ([]byte, error) {
+	if r.Size() > maxParsed {
+		return nil, errTooLarge
 	}
+	return io.ReadAll(r)
+}
+
+func (d *Description) readText(content []byte) error {
+	text, err := d.decodeText(content)
 	switch start := bytes.TrimSpace(text); {
 	case err != nil:
 		return err
 	case bytes.HasPrefix(start, []byte("{")):
 		return d.readGeoJSON(text)
+	case bytes.HasPrefix(start, []byte("<")) && isPlanetXML(xmlRoot(text)):
+		return d.readPlanetXML(text)
 	case bytes.HasPrefix(start, []byte("<")):
-		return d.readKML(text)
+		return d.readKML(text, kmlSource{})
 	}
 	return d.readCSV(text)
 }
 
-// readArchive reads XLSX and KMZ, and the authors of any Office document.
-func (d *Description) readArchive(content []byte) error {
-	d.MediaType = "application/zip"
-	archive, err := zip.NewReader(bytes.NewReader(content), int64(len(content)))
-	if err != nil {
-		return err
+// cyrillicWord matches a text that is Windows-1251 read as Windows-1252. Latin scripts have no such runs of accents.
+var cyrillicWord = regexp.MustCompile(`[À-ÿ]{4}`)
+
+// decodeText converts a text to UTF-8.
+func (d *Description) decodeText(content []byte) ([]byte, error) {
+	raw, err := io.ReadAll(textio.NewReader(bytes.NewReader(content)))
+	if err != nil || utf8.Valid(raw) {
+		return raw, err
 	}
-	var core struct {
-		Creator string `xml:"creator"`
-		Editor  string `xml:"lastModifiedBy"`
+	codePage := "Windows-1252"
+	text, err := textio.Decode(raw, codePage)
+	if err != nil || cyrillicWord.Match(text) {
+		codePage = "Windows-1251"
+		text, err = textio.Decode(raw, codePage)
 	}
-	if b, err := unpack(archive, "docProps/core.xml"); err == nil && xml.Unmarshal(b, &core) == nil {
-		d.disclose("author", core.Creator)
-		d.disclose("last editor", core.Editor)
-	}
-	for _, f := range archive.File {
-		if f.Name == "xl/workbook.xml" {
-			return d.readWorkbook(content)
-		}
-		if strings.HasSuffix(strings.ToLower(f.Name), ".kml") {
-			return d.readKMZ(archive, f.Name)
-		}
-	}
-	return errUnknownFormat
+	d.problemf("the text is not Unicode and was read as %s: if names look wrong, save it as UTF-8", codePage)
+	return text, err
 }
 
-func (d *Description) readKMZ(archive *zip.Reader, name string) error {
-	content, err := unpack(archive, name)
-	if err == nil {
-		err = d.readText(content)
-	}
-	d.Format, d.MediaType = "KMZ", "application/vnd.google-earth.kmz"
-	for _, f := range archive.File {
-		if f.Name != name && !f.FileInfo().IsDir() {
-			d.problemf("%q in the archive was not read", f.Name)
-		}
-	}
-	return err
+// xmlDecoder reads a text that is already UTF-8, whatever it declares.
+func xmlDecoder(text []byte) *xml.Decoder {
+	decoder := xml.NewDecoder(bytes.NewReader(text))
+	decoder.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
+	decoder.Entity = xml.HTMLEntity
+	return decoder
 }
 
-func unpack(archive *zip.Reader, name string) ([]byte, error) {
-	f, err := archive.Open(name)
-	if err != nil {
-		return nil, err
+// xmlRoot returns the name of the first element.
+func xmlRoot(text []byte) xml.Name {
+	for decoder := xmlDecoder(text); ; {
+		token, err := decoder.Token()
+		if start, ok := token.(xml.StartElement); ok || err != nil {
+			return start.Name
+		}
 	}
-	defer f.Close()
-	content, err := io.ReadAll(io.LimitReader(f, maxParsed+1))
-	if len(content) > maxParsed {
-		return nil, errTooLarge
-	}
-	return content, err
 }

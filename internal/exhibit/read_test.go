@@ -202,13 +202,15 @@ func FuzzRead(f *testing.F) {
 	for _, seed := range []string{
 		qgisGeoJSON, earthKML, qgisKML, qgisCSV, stacPage, "x,y,back_az,error\n1,2,15-00,3°", photo,
 		"\xff\xd8\xff\xe1\x00\x36Exif\x00\x00" + photo, "\x00\x00\x00\x0cftypheic\x00\x00\x00\x20meta\x00\x00\x00\x00",
+		planetItem, planetProduct, written(f, "utm.tif"), written(f, "drone.tif"), written(f, "controlled.tif"),
+		kmz("doc.kml", earthKML, "b.kml", qgisKML), "x,y,class,confidence,note\n1,2,gun,0.5,90 %",
 	} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, content string) {
 		d := Read(strings.NewReader(content), int64(len(content)))
 		encoded, err := json.Marshal(d)
-		if err := errors.Join(err, json.Unmarshal(encoded, new(Description)), d.Area.Centre.Check()); err != nil {
+		if err := errors.Join(err, json.Unmarshal(encoded, new(Description)), d.Check()); err != nil {
 			t.Fatal(err)
 		}
 	})

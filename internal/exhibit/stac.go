@@ -3,7 +3,6 @@ package exhibit
 import (
 	"cmp"
 	"encoding/json"
-	"fmt"
 	"maps"
 	"net/url"
 	"path"
@@ -38,7 +37,7 @@ type stacProperties struct {
 var knownSTACVersion = regexp.MustCompile(`^(0\.9|1\.[01])\b|^$`)
 
 func (d *Description) readSTACItem(where string, item *geoObject) {
-	d.Format, d.Kind = "STAC", "satellite"
+	d.Format = "STAC"
 	if !knownSTACVersion.MatchString(item.STACVersion) {
 		d.problemf("STAC %.20s was read as version 1.1", item.STACVersion)
 	}
@@ -46,47 +45,27 @@ func (d *Description) readSTACItem(where string, item *geoObject) {
 	if err := json.Unmarshal(item.Properties, &p); err != nil {
 		d.problemf("%s: some properties were not read: %v", where, err)
 	}
-	for _, text := range []string{cmp.Or(p.Start, p.Datetime), cmp.Or(p.End, p.Datetime)} {
-		t, err := parseTimestamp(text)
-		if err != nil {
-			d.problemf("%s: %v", where, err)
-			continue
-		}
-		d.addTime(t)
+	s := scene{
+		from: cmp.Or(p.Start, p.Datetime), until: cmp.Or(p.End, p.Datetime),
+		platform: cmp.Or(p.Platform, p.Constellation), cloudPercent: p.CloudCover,
+		resolutionM: cmp.Or(p.GSD, p.OldGSD, max(p.RangeResolution, p.AzimuthResolution)),
 	}
-	rings, err := item.Geometry.shapes()
-	d.vertices += len(slices.Concat(rings...))
-	if d.vertices > maxVertices {
-		rings, err = nil, fmt.Errorf("only %d vertices of a file are read", maxVertices)
-	}
-	if len(rings) == 0 {
-		d.problemf("%s has no footprint: %v", where, cmp.Or(err, errNoPosition))
-	}
-	d.Footprint = append(d.Footprint, rings...)
-	platform := printable(cmp.Or(p.Platform, p.Constellation))
-	if platform != "" && !slices.Contains(d.Platforms, platform) {
-		d.Platforms = append(d.Platforms, platform)
-	}
+	s.rings, s.errRings = item.Geometry.shapes()
+	d.addScene(where, s)
 	for _, provider := range p.Providers {
 		if d.Producer == "" && slices.Contains(provider.Roles, "producer") {
 			d.Producer = printable(provider.Name)
 		}
 	}
-	if p.CloudCover >= 50 {
-		d.problemf("%s: clouds cover %.0f %% of the scene", where, p.CloudCover)
-	}
-	d.addResolution(cmp.Or(p.GSD, p.OldGSD, max(p.RangeResolution, p.AzimuthResolution)))
 	d.readAssets(where, item.Assets)
 	d.readLinks(item)
 }
 
-func (d *Description) addResolution(metres float64) {
-	if metres > 0 && (d.ResolutionM == 0 || metres < d.ResolutionM) {
-		d.ResolutionM = metres
+func (d *Description) readAssets(where string, member json.RawMessage) {
+	var assets map[string]stacAsset
+	if err := json.Unmarshal(member, &assets); err != nil && member != nil {
+		d.problemf("%s: some assets were not read: %v", where, err)
 	}
-}
-
-func (d *Description) readAssets(where string, assets map[string]stacAsset) {
 	unbound := 0
 	for _, name := range slices.Sorted(maps.Keys(assets)) {
 		asset := assets[name]
@@ -96,13 +75,21 @@ func (d *Description) readAssets(where string, assets map[string]stacAsset) {
 			unbound++
 		}
 	}
-	if unbound > 0 {
+	if unbound == len(assets) {
+		d.problemf("%s has no file:checksum, so it binds no pixels: any image could be passed off as this scene; "+
+			"add the checksums, or file the image too", where)
+	} else if unbound > 0 {
 		d.problemf("%s: %d of %d assets have no file:checksum, so the Item does not prove their content",
 			where, unbound, len(assets))
 	}
 }
 
 func (d *Description) readLinks(o *geoObject) {
+	for _, rel := range slices.Sorted(maps.Keys(o.PlanetLinks)) {
+		if href, ok := o.PlanetLinks[rel].(string); ok {
+			o.Links = append(o.Links, link{strings.TrimPrefix(rel, "_"), href})
+		}
+	}
 	for _, link := range o.Links {
 		d.discloseAddress(link.Href)
 		if link.Rel == "next" {

@@ -22,24 +22,42 @@ var weaponTerms = []struct {
 	weapon
 }{
 	{term(`rocket artillery|multiple (?:launch )?rocket (?:launcher|system)|mlrs|mrl|rocket|рсзв|рсзо`), rockets(0)},
-	{term(`bm ?21|grad|град`), rockets(122)},
-	{term(`bm ?27|uragan|ураган`), rockets(220)},
-	{term(`himars|m ?142|m ?270`), rockets(227)},
-	{term(`bm ?30|smerch|tornado s|смерч`), rockets(300)},
-	{term(`missile|tochka(?: u)?|iskander`), weapon{class: treaty.ClassMissile}},
-	{term(`anti ?tank gun|artillery|howitzer|gun|гаубиц[яаіы]|гармата|пушка|сау`), artillery(0)},
-	{term(`mt ?12|rapira`), artillery(100)},
-	{term(`[dд] ?30|2[sс]1|gvozdika`), artillery(122)},
-	{term(`[dд] ?20|2[sс](?:3|5|19)|2[aа](?:36|65)|msta|akatsiya|giatsint`), artillery(152)},
-	{term(`m ?777|m ?109|pzh ?2000|caesar|krab|bohdana`), artillery(155)},
-	{term(`2[sс]7|pion`), artillery(203)},
-	{term(`mortar|міномет|мином[её]т`), weapon{class: treaty.ClassMortar}},
-	{term(`(?:main battle )?tank|mbt|танк`), weapon{class: treaty.ClassTank}},
-	{term(`[tт] ?(?:55|62|64|72|80|90)(?:[a-z]{1,3}\d?)?`), weapon{class: treaty.ClassTank}},
-	{term(`vehicle|truck|apc|ifv|bmp|btr`), weapon{class: treaty.ClassVehicle}},
-	{term(`uav|drone`), weapon{class: treaty.ClassUAV}},
+	{term(`(?:bm|бм) ?21|[gh]rad|град|(?:tornado|торнадо) [gг]`), rockets(122)},
+	{term(`(?:bm|бм) ?27|ura[gh]an|ураган`), rockets(220)},
+	{term(`himars|хаймарс|[mм] ?142|[mм] ?270`), rockets(227)},
+	{term(`(?:bm|бм) ?30|smerch|(?:tornado|торнадо) [sс]|смерч`), rockets(300)},
+	{term(`missile|tochka(?: u)?|iskander|точка у|[іи]скандер`), weapon{class: treaty.ClassMissile}},
+	{
+		term(`anti ?tank gun|artillery|howitzer|gun|spg|гаубиц[яаіы]|гармата|пушка|орудие|сау|артилерія|артиллерия|` +
+			`obusier|haubitze|haubica`),
+		artillery(0),
+	},
+	{term(`(?:mt|мт) ?12|rapira|рап[іи]ра`), artillery(100)},
+	{term(`[dд] ?30|2[scс] ?1|[gh]vozd[iy]ka|гвоздика`), artillery(122)},
+	{term(`[mм] ?46`), artillery(130)},
+	{
+		term(`[dд] ?20|2[scс] ?(?:3|5|19)(?:[mм]\d?)?|2[aа] ?(?:36|65)|msta(?: (?:sm|см)\d?)?|мста|akats?i[yi]?a|` +
+			`акац[іи]я|[gh][iy]a[ct]s?int|г[іи]ацинт`),
+		artillery(152),
+	},
+	{
+		term(`[mм] ?777|[mм] ?109(?:[aа]\d)?|fh ?70|pzh ?2000|caesar|цезар|krab|краб|2[scс] ?22|bo[gh]dana|богдана`),
+		artillery(155),
+	},
+	{term(`2[scс] ?7[mм]?|pion|п[іи]он|malka|малка`), artillery(203)},
+	{term(`2[bб] ?11|2[scс] ?12`), weapon{treaty.ClassMortar, 120}},
+	{term(`2[scс] ?4|t[yi]?ulpan|тюльпан`), weapon{treaty.ClassMortar, 240}},
+	{term(`mortar|міномет|мином[её]т|mortier|mörser|moździerz`), weapon{class: treaty.ClassMortar}},
+	{term(`(?:main battle )?tank|mbt|танк|kampfpanzer|czołg`), weapon{class: treaty.ClassTank}},
+	{term(`[tт] ?(?:55|62|64|72|80|90)(?:\pL{1,3}\d?\pL?)?`), weapon{class: treaty.ClassTank}},
+	{term(`vehicle|truck|apc|ifv|bmp|btr|бмп|бтр|вантажівка|грузовик`), weapon{class: treaty.ClassVehicle}},
+	{term(`uav|drone|бпла|дрон`), weapon{class: treaty.ClassUAV}},
 	{term(`aircraft|helicopter`), weapon{class: treaty.ClassAircraft}},
-	{term(`towed|self propelled|heavy|light|field|armou?red|launcher|piece|shell|n[or] \d+|\pL?\d{0,3}`), weapon{}},
+	{
+		term(`towed|self propelled|heavy|light|field|armou?red|launcher|piece|shell|самохідна|самоходная|причіпна|` +
+			`буксирована|буксируемая|n[or] \d+|\pL?\d{0,3}`),
+		weapon{},
+	},
 }
 
 func artillery(mm uint32) weapon { return weapon{treaty.ClassArtillery, mm} }
@@ -73,6 +91,10 @@ func (w *weapon) mergeCalibre(text string) error {
 // parseWeapon reads a label such as "122 mm towed howitzer 3". It refuses a label with any unknown word, because
 // "decoy howitzer", "fuel tank" and "tank?" must not count as weapons.
 func parseWeapon(label string) (w weapon, err error) {
+	const maxWords = 16 // each is tried against every term
+	if len(strings.Fields(label)) > maxWords {
+		return w, errors.New("it is a long text")
+	}
 	label = strings.ToLower(label)
 	for _, match := range calibreInLabel.FindAllStringSubmatch(label, -1) {
 		err = cmp.Or(err, w.mergeCalibre(match[1]))

@@ -9,13 +9,13 @@
 package sandbox
 
 import (
-	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
+	"regexp"
 	"strings"
 	"time"
 )
@@ -195,6 +195,9 @@ func (c *child) body(m message, kind, limit int64) ([]byte, error) {
 	return b, err
 }
 
+// outOfMemory matches the Go runtime's messages for a failed allocation.
+var outOfMemory = regexp.MustCompile(`out of memory|cannot allocate|address space`)
+
 // explain stops the child, and returns the reason why the conversation ended with err.
 func (c *child) explain(err error, limits Limits) string {
 	c.stop()
@@ -207,7 +210,7 @@ func (c *child) explain(err error, limits Limits) string {
 		return fmt.Sprintf("it did not finish within %s", limits.Wall)
 	case state.UserTime()+state.SystemTime() > limits.CPU/2 && !state.Exited() && firstLine == "":
 		return fmt.Sprintf("it needs more than %s of processor time", limits.CPU)
-	case bytes.Contains(failures, []byte("out of memory")), bytes.Contains(failures, []byte("cannot allocate")):
+	case outOfMemory.Match(failures):
 		return fmt.Sprintf("it needs more than %d MB of memory", limits.Memory>>20)
 	case firstLine != "":
 		return fmt.Sprintf("%.200q", firstLine)

@@ -2,7 +2,6 @@ package analysis
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 
 	"truceline/attribution/ground"
@@ -28,10 +27,6 @@ type Ruling struct {
 // sure is the probability from which a side or a breach is stated without reservation.
 const sure = treaty.Whole / 100 * 99
 
-// reservation matches an analyst's common words of doubt. The report quotes every note in any case.
-var reservation = regexp.MustCompile(`(?i)\?|\b(not|low)\b|decoy|dummy|mock|possibl|probabl|likely|` +
-	`suspect|uncertain|unconfirmed|destroyed|wreck|burn|макет`)
-
 // periodShown returns when an exhibit's objects were present: its own time, that of its original, or the subject's.
 func (in *Input) periodShown(x Exhibit) (from, until treaty.Time) {
 	if x.From != 0 {
@@ -54,7 +49,7 @@ func (in *Input) rulings(atlas *ground.Atlas, rules *treaty.Rules, x Exhibit) (r
 		if first.Ground == last.Ground || first.LineM < 0 {
 			r.Ground = last.Ground
 		}
-		established := r.Ground != "" && !reservation.MatchString(o.Name+" "+o.Note)
+		established := r.Ground != "" && !o.Doubtful
 		for _, id := range slices.Concat(last.Breaches, first.Breaches, last.Possible, first.Possible) {
 			list := &r.Possible
 			if established && slices.Contains(first.Breaches, id) && slices.Contains(last.Breaches, id) {

@@ -54,6 +54,9 @@ func (in *Input) warnings(x Exhibit, duplicate bool) (warnings []Warning) {
 		warn("unread", "the file is not here, so its content was not analysed")
 		return warnings
 	}
+	if content.ParserFailure != "" {
+		warn("unread", "its content was not analysed: "+content.ParserFailure)
+	}
 	warn("time", s.timeMisfit(content.From, content.Until))
 	if len(content.Footprint) == 0 {
 		warn("place", s.placesMisfit(content.Places()...))

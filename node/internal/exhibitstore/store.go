@@ -25,6 +25,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/exhibit"
+	"truceline/internal/exhibit/confined"
 	"truceline/treaty"
 )
 
@@ -247,7 +248,8 @@ func (s *Store) Open(hash treaty.Hash) (vfs.File, int64, error) {
 // maxCachedPlaces bounds the cache of descriptions, which is emptied when it is full.
 const maxCachedPlaces = 200_000
 
-// Describe reads a file or an upload. The caller must not modify the result.
+// Describe reads a file or an upload in a sandbox. A failure of the parser gives an empty description, which is cached
+// like any other. The caller must not modify the result.
 func (s *Store) Describe(hash treaty.Hash) (*exhibit.Description, error) {
 	s.parsing.Lock()
 	defer s.parsing.Unlock()
@@ -259,7 +261,20 @@ func (s *Store) Describe(hash treaty.Hash) (*exhibit.Description, error) {
 		return nil, err
 	}
 	defer f.Close()
-	d := exhibit.Read(f, size)
+	reading, err := confined.Read(f, size)
+	if err != nil {
+		return nil, fmt.Errorf("read exhibit %s: %w", hash.Short(), err)
+	}
+	if reading.Failure != nil {
+		s.cfg.Log.Warn("an exhibit has no summary", "file", hash.Short(), "error", reading.Failure)
+	}
+	if reading.Unconfined != "" {
+		s.cfg.Log.Warn("exhibits are not parsed in a full sandbox", "reason", reading.Unconfined)
+	}
+	d := reading.Description
+	if !reading.Final() {
+		return d, nil
+	}
 	if s.cachedPlaces > maxCachedPlaces {
 		clear(s.descriptions)
 		s.cachedPlaces = 0

@@ -1,0 +1,74 @@
+// Package confined reads exhibits in a sandbox. Use it instead of exhibit.Read wherever keys are within reach, because
+// a member can file any bytes.
+package confined
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"truceline/internal/exhibit"
+	"truceline/internal/sandbox"
+)
+
+var parser = sandbox.Register("exhibit",
+	sandbox.Limits{CPU: 10 * time.Second, Wall: time.Minute, Memory: 512 << 20, Output: 16 << 20},
+	func(r *io.SectionReader) []byte {
+		b, _ := json.Marshal(exhibit.Read(r, r.Size())) // the parent refuses empty output
+		return b
+	})
+
+// A Reading is the outcome of Read. Its description states the other fields in words.
+type Reading struct {
+	*exhibit.Description
+	// Failure is the reason why the description is empty, or nil.
+	Failure error
+	// Unconfined names the protection that this machine cannot give. It is normally empty.
+	Unconfined string
+}
+
+// Final reports whether another attempt on the same file would be in vain.
+func (r Reading) Final() bool { return !errors.Is(r.Failure, sandbox.ErrNotStarted) }
+
+// Read describes a file like exhibit.Read. It returns an error only if r does.
+func Read(r io.ReaderAt, size int64) (Reading, error) {
+	result, err := parser.Run(r, size)
+	if err != nil && !errors.Is(err, sandbox.ErrFailed) && !errors.Is(err, sandbox.ErrNotStarted) {
+		return Reading{}, err
+	}
+	return readingOf(result, err), nil
+}
+
+func readingOf(result sandbox.Result, failure error) Reading {
+	r := Reading{Failure: failure, Unconfined: result.Unconfined}
+	if r.Failure == nil {
+		r.Description, r.Failure = decode(result.Output)
+	}
+	if r.Failure != nil {
+		r.Description = exhibit.Unparsed(r.Failure)
+	}
+	if r.Unconfined != "" {
+		r.Problems = append(r.Problems, "on this machine "+r.Unconfined)
+	}
+	return r
+}
+
+// maxValues bounds the elements of the output, each of which may take far more memory than its text.
+const maxValues = 500_000
+
+func decode(output []byte) (*exhibit.Description, error) {
+	d, err := new(exhibit.Description), errors.New("it is too large")
+	if bytes.Count(output, []byte(",")) < maxValues {
+		err = json.Unmarshal(output, d)
+	}
+	if err == nil {
+		err = d.Check()
+	}
+	if err != nil {
+		return nil, fmt.Errorf("the parser's output is invalid: %w", err)
+	}
+	return d, nil
+}
