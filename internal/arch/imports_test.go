@@ -141,7 +141,8 @@ var only = []struct {
 	{"truceline/testnet/trucetest", nil, "it belongs to a test"},
 	{"truceline/internal/recordings", nil, "only tests read the recordings"},
 	{"truceline/internal/fullset", []string{"internal/browsertest"}, "it says which tests to leave out"},
-	{"unsafe", nil, "no bytes from outside may meet it"},
+	// The sandbox passes its own filter to the kernel, before it reads any input.
+	{"unsafe", []string{"internal/sandbox"}, "no bytes from outside may meet it"},
 	{"math/rand", nil, "use math/rand/v2 with a seed from Config, or crypto/rand"},
 }
 
