@@ -11,13 +11,13 @@ import (
 // echoes reports whether an event may be the echo of a shot on ground that is not the accused's.
 func (q *inquiry) echoes(base *outcome, e int) bool {
 	return slices.ContainsFunc(q.review.EchoOf(base.shot, e), func(o *sound.Shot) bool {
-		return !q.onGround(o, base.party)
+		return !q.holds(base.party, o.Places)
 	})
 }
 
-// onGround reports whether an event was surely on a party's ground.
-func (q *inquiry) onGround(o *sound.Shot, party treaty.Party) bool {
-	odds := ground.Control(q.readMap(nil, o.Places, o.Places[0].Time))
+// holds reports whether a party surely holds the ground at an event's places.
+func (q *inquiry) holds(party treaty.Party, places []sound.Place) bool {
+	odds := ground.Control(q.readMap(nil, places, places[0].Time))
 	sure := odds.A
 	if party == q.judge.accord.Parties[1].Code {
 		sure = odds.B

@@ -11,18 +11,21 @@ import (
 	"truceline/treaty"
 )
 
-// Fire that breaks a clause in every leave-out run may still be air defence, or an intruder's. The first of these rules
+// A blast that breaks a clause in every leave-out run may still be air defence, an intruder's fire, or a demolition that
+// all classifiers mishear together. Leaving nations out does not remove an error that they share. The first of these rules
 // that applies decides:
 //
 //	1  Two honest nations tracked the round over the line, or one to a landing that was heard (traced.go): BREACH.
 //	   An interceptor may cross the line too, so a rocket with a target in the last 30 s needs the landing.
-//	2  An honest nation saw an intruder nearby: INCONCLUSIVE. An intruder's tank sounds like a howitzer.
-//	3  The weapon is a howitzer in every run: BREACH. Interceptors sound like rockets, and autocannons like mortars.
-//	   A few interceptors sound like howitzers: see provesHowitzer.
-//	4  The round was heard to land beyond the line (landing.go), and there was no target in the last 30 s: BREACH.
-//	5  The clause excepts air defence: INCONCLUSIVE, or NO_BREACH if two honest nations saw the interception.
-//	6  There was a target in the last 180 s: INCONCLUSIVE.
-//	7  BREACH.
+//	2  An honest nation saw an intruder nearby: INCONCLUSIVE.
+//	3  The round was heard to land beyond the line (landing.go): BREACH. Interceptors sound like rockets, and autocannons
+//	   like mortars, so any weapon but a howitzer also needs 30 s without a target.
+//	4  The clause excepts air defence: INCONCLUSIVE, or NO_BREACH if two honest nations saw the interception.
+//
+// A clause without the exception forbids every shot, wherever its round goes:
+//
+//	5  The sound is a howitzer's and cannot be an interceptor's, or there was no target in the last 180 s: BREACH.
+//	6  INCONCLUSIVE.
 
 const (
 	// How far from its target air defence may stand, in metres.
@@ -33,7 +36,7 @@ const (
 	// doubtfulGun is the probability of a rocket motor from which a howitzer's sound needs further evidence. A third
 	// of the simulated rounds with a full charge exceed it.
 	doubtfulGun = 0.1
-	// recentTarget is the time of rule 4. With the 180 s of rule 6 a quarter of all mortars would stay undecided.
+	// recentTarget is the time of rule 3. With the 180 s of rule 5 a quarter of all mortars would stay undecided.
 	recentTarget = 30 * time.Second
 )
 
@@ -49,14 +52,8 @@ func (q *inquiry) judgeFire(a *treaty.Assessment, base *outcome, shot *event.Eve
 	q.airDefence = true
 	asDefence := q.weighAll(base.shot)
 	q.airDefence = false
-	accused := asDefence.finding == treaty.Breach && !q.hasTarget(base, shot, reachOf(base), event.Lookback)
-	if accused && asDefence.clause == base.clause || q.provesHowitzer(base, shot) {
-		return
-	}
-	heavy := q.inEveryRun(base, isHeavy)
-	q.awaitsLanding = q.awaitsLanding || heavy
-	if heavy && !q.hasTarget(base, shot, reachOf(base), recentTarget) &&
-		q.heardLanding(shot, base.party, mortarFlight) {
+	accused := asDefence.finding == treaty.Breach && q.excludesDefence(base, shot)
+	if accused && asDefence.clause == base.clause || q.roundLanded(base, shot) {
 		return
 	}
 	cleared := asDefence.finding == treaty.NoBreach &&
@@ -81,32 +78,52 @@ func (q *inquiry) trackedOverLine(base *outcome, shot *event.Event) bool {
 	if q.watch.Honest(base.shot.TrackersOverLine(!shell)) < event.Backing {
 		return false
 	}
-	return shell && rocketOdds(base) < doubtfulGun || !q.hasTarget(base, shot, missileReach, recentTarget)
+	return shell && rocketOdds(base) < doubtfulGun || !q.hasRecentTarget(base, shot, missileReach)
 }
 
-// provesHowitzer reports whether a shot was a howitzer's (rule 3). The blast of a small rocket motor is as long as that
-// of a large gun. So where there was a target, and either the sound leaves a doubt or radars saw a missile rise, the
-// shell must be heard to land.
-func (q *inquiry) provesHowitzer(base *outcome, shot *event.Event) bool {
+// roundLanded reports whether a heavy weapon's round was heard to land beyond the line (rule 3).
+func (q *inquiry) roundLanded(base *outcome, shot *event.Event) bool {
+	if !q.inEveryRun(base, isHeavy) {
+		return false
+	}
+	q.awaitsLanding = true
+	if q.trackedToOwnGround(base) { // then a blast beyond the line is a coincidence
+		return false
+	}
+	if q.inEveryRun(base, isHowitzer) {
+		return q.heardLanding(shot, base.party, shellFlight)
+	}
+	return !q.hasRecentTarget(base, shot, reachOf(base)) && q.heardLanding(shot, base.party, mortarFlight)
+}
+
+// excludesDefence reports whether nothing indicates that a shot was air defence (rule 5). The blast of a small rocket
+// motor is as long as that of a large gun, so a howitzer's sound is not enough if it leaves a doubt, or if radars saw a
+// missile rise.
+func (q *inquiry) excludesDefence(base *outcome, shot *event.Event) bool {
+	if !q.hasTarget(base, flight.Aim{Shot: shot, Reach: reachOf(base), Within: event.Lookback}) {
+		return true
+	}
 	if !q.inEveryRun(base, isHowitzer) {
 		return false
 	}
 	doubt := rocketOdds(base) >= doubtfulGun || q.watch.Honest(q.scene.air.MissilesFrom(shot, q.watch)) > 0
-	if !doubt || !q.hasTarget(base, shot, missileReach, recentTarget) {
-		return true
-	}
-	q.awaitsLanding = true
-	return q.heardLanding(shot, base.party, shellFlight)
+	return !doubt || !q.hasTarget(base, flight.Aim{Shot: shot, Reach: missileReach, Within: recentTarget})
 }
 
 func isHowitzer(c *outcome) bool { return c.class == treaty.ClassArtillery }
 
 func isHeavy(c *outcome) bool { return c.class == treaty.ClassLaunch || c.class.IsHeavyWeapon() }
 
-// hasTarget reports whether something flew within some time before a shot at which it may have been aimed.
-func (q *inquiry) hasTarget(base *outcome, shot *event.Event, reach float64, within time.Duration) bool {
-	aim := flight.Aim{Shot: shot, Side: ground.Side(q.judge.accord.Party(base.party)), Reach: reach, Within: within}
-	return q.scene.air.HasTarget(aim, q.watch, q.context.lackingPlots(shot, within))
+// hasTarget reports whether something flew at which a party's shot may have been aimed.
+func (q *inquiry) hasTarget(base *outcome, aim flight.Aim) bool {
+	aim.Side = ground.Side(q.judge.accord.Party(base.party))
+	return q.scene.air.HasTarget(aim, q.watch, q.context.lackingPlots(aim.Shot, aim.Within))
+}
+
+// hasRecentTarget is like hasTarget, for a shot whose round is shown to cross the line. Only such evidence outweighs a
+// track that looks like a wind turbine or road traffic, because a hovering drone looks the same.
+func (q *inquiry) hasRecentTarget(base *outcome, shot *event.Event, reach float64) bool {
+	return q.hasTarget(base, flight.Aim{Shot: shot, Reach: reach, Within: recentTarget, IgnoreFixedClutter: true})
 }
 
 // reachOf returns how far away the target of a weapon may be, if it is one of air defence.

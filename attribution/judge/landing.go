@@ -103,9 +103,12 @@ func (q *inquiry) isImpactOn(blast *event.Event, holder treaty.Party) bool {
 	r := q.judge.inquire(q.scene, blast, q.docket, q.context)
 	base := r.review.Find(r.review.Everybody())
 	landed := func(o *sound.Shot) bool {
-		return o != nil && o.Landed() && o.Proof() >= proof && base.SamePlace(o) && r.onGround(o, holder)
+		return o != nil && o.Landed() && o.Proof() >= proof && base.SamePlace(o) && r.holds(holder, o.Places)
 	}
 	if !landed(base) {
+		return false
+	}
+	if classes := base.Classes(); classes.Heavy() <= noBreachBelow { // a quarry, thunder or a grenade
 		return false
 	}
 	r.doubt(base)

@@ -31,6 +31,24 @@ func (q *inquiry) tracers(c *outcome) (nations []treaty.Nation) {
 	return nations
 }
 
+// trackedToOwnGround reports whether all of an honest nation's tracks of a round end on the ground of the party that
+// fired it, as on a training range.
+func (q *inquiry) trackedToOwnGround(c *outcome) bool {
+	shot := &c.shot.Places[0]
+	var short, other []treaty.Nation
+	for _, t := range c.shot.Tracks() {
+		variance := num.Sq(t.Sigma + num.Mul(landingPart, apart(shot.Position, t.Landing)))
+		end := sound.Place{Weight: 1, Time: shot.Time, Position: t.Landing, Cov: [3][3]float64{{variance}, {0, variance}}}
+		if t.Landing.Check() == nil && q.holds(c.party, []sound.Place{end}) {
+			short = append(short, t.Nation)
+		} else {
+			other = append(other, t.Nation)
+		}
+	}
+	short = slices.DeleteFunc(union(short, nil), func(k treaty.Nation) bool { return slices.Contains(other, k) })
+	return q.watch.Honest(short) > 0
+}
+
 // proveByLanding weighs a blast again that may have been incoming, if a round was followed from it to a landing.
 func (q *inquiry) proveByLanding(c outcome) outcome {
 	suspect := c

@@ -22,7 +22,8 @@ func (l *linter) flights() {
 		switch {
 		case c.Act == treaty.ActFire && !l.exceptsAirDefence(c):
 			l.add(Warning, "no-air-defence", where, "add `except: [{kind: air_defence}]`",
-				"it forbids fire without excepting air defence: a party that fires at a drone that nobody tracked is accused")
+				"it forbids fire without excepting air defence, so a sound alone names a party: it can accuse one that "+
+					"fires at an untracked drone, or that blows up ammunition on its own ground")
 		case c.Act == treaty.ActPresence && l.accusesInterceptors(c):
 			l.add(Warning, "no-air-defence", where, "add `except: [{kind: air_defence}]`",
 				"fire shows that a weapon is present, so air defence breaks this clause although the ban on fire excepts it")

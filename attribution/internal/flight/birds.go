@@ -105,6 +105,32 @@ func (g *Passage) isDrone() bool {
 	return len(by) >= 2 && g.Watch.Honest(by) > 0
 }
 
+// isFlock reports whether a passage is slow, has no sign of a drone, and an honest nation has a radar that takes one of
+// its legs for birds. That radar need not have followed it over the line.
+func (p *Picture) isFlock(g *Passage, legs []*track) bool {
+	if g.isDrone() || measure(g.tracks(), g.Time, g.Watch).speed >= birdSpeed {
+		return false
+	}
+	var birds []*track
+	for _, tr := range p.tracks {
+		if tr.calledBirds() && g.Watch.Counts(tr.nation()) && slices.ContainsFunc(legs, tr.coincides) {
+			birds = append(birds, tr)
+		}
+	}
+	return honest(g.Watch, birds) > 0
+}
+
+// calledBirds reports whether a radar gave most of the track's plots the class OTHER, which stands for birds.
+func (tr *track) calledBirds() bool {
+	other := 0
+	for _, p := range tr.plots {
+		if p.source.Detection.Class == treaty.ClassOther {
+			other++
+		}
+	}
+	return isRadar(tr.sensor.modality) && other > len(tr.plots)-other
+}
+
 // confirms reports whether the track of an honest nation fits a report. A liar's own track must not carry another
 // drone's radio over to a flock of birds.
 func (g *Passage) confirms(fits func(*track) bool) bool {

@@ -8,13 +8,14 @@
 //	F1  A track crosses when it goes from surely one side to surely another (crossing.go).
 //	F2  Crossings of two honest nations at one time and place are a passage. A second passage beside it must be
 //	    resolved by a sensor of an honest nation (passage.go).
-//	F3  Below 30 m/s it may be birds. It is an event only if an honest nation, and two nations in all, have seen it
+//	F3  Below 40 m/s it may be birds. It is an event only if an honest nation, and two nations in all, have seen it
 //	    with something other than a radar, or have heard its engine or radio. Bearings must cross (birds.go).
 //	F4  Its kind follows from speed, height and the sensors' classes. A missile or a glide bomb needs the class from two
 //	    honest nations. A shell is not a passage (kind.go).
 //	F5  A blast is the strike of a passage at most 180 s before it if a chain of honest tracks joins them, and nothing
-//	    else that flew fits those chains (strike.go).
-//	F6  A shot had a target if an honest nation tracked something near it that cannot be a radar's clutter (target.go).
+//	    else that flew fits those chains. A flock of birds carries no strike (strike.go).
+//	F6  A shot had a target if an honest nation tracked something near it that cannot be a radar's clutter (target.go,
+//	    fixedclutter.go).
 //
 // The package is pure. It names no party: package judge does.
 package flight

@@ -12,7 +12,7 @@ import (
 
 // Speeds in m/s, heights in metres above the sensor.
 const (
-	birdSpeed = 30 // birds fly slower
+	birdSpeed = 40 // birds are slower over the ground; ducks with a tailwind reach 34
 	// A small drone is slower than smallSpeed and lower than smallHeight. A winged one reaches wingedSpeed or
 	// wingedHeight. In between it may be either.
 	smallSpeed, wingedSpeed   = 35, 45

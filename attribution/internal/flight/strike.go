@@ -59,7 +59,9 @@ func (p *Picture) StrikeOf(blast *event.Event, w treaty.Watch) *Strike {
 		}
 	}
 	from := motion.Later(blast.Time, -pathBefore)
-	if legs, g := p.traceBack(dives, w, counts); g != nil && g.Kind != 0 && blast.Time.Sub(g.Time) <= event.Lookback && !legs.ambiguous(w) {
+	legs, g := p.traceBack(dives, w, counts)
+	if g != nil && g.Kind != 0 && blast.Time.Sub(g.Time) <= event.Lookback && !legs.ambiguous(w) &&
+		!p.isFlock(g, legs.tracks) {
 		s.Passage, s.Kind, from, dives = g, g.Kind, g.Time, legs.tracks
 	}
 	s.Path = path(dives, from, blast.Time, w)

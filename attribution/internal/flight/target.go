@@ -32,6 +32,8 @@ type Aim struct {
 	Reach float64
 	// Within is how long before the shot a plot counts.
 	Within time.Duration
+	// IgnoreFixedClutter excludes tracks at places that their nation reports all the time.
+	IgnoreFixedClutter bool
 }
 
 // HasTarget reports whether something flew at which a shot may have been aimed (rule F6). The nations of assumed, whose
@@ -42,6 +44,7 @@ func (p *Picture) HasTarget(aim Aim, w treaty.Watch, assumed []treaty.Nation) bo
 	for _, tr := range p.tracks {
 		switch {
 		case !w.Counts(tr.nation()) || !tr.comesNear(&aim, at) || !tr.mayBeTarget(&aim):
+		case aim.IgnoreFixedClutter && p.isFixedClutter(tr, aim.Shot.Time, w):
 		case tr.mayBeClutter() || p.mayBeStray(tr):
 			brief = appendWithinLimit(brief, tr)
 		default:
@@ -79,7 +82,7 @@ func confirmed(tracks []*track, assumed []treaty.Nation, w treaty.Watch, nations
 // comesNear reports whether a sealed plot of the track lies within reach of a shot at a place.
 func (tr *track) comesNear(aim *Aim, at ground.Vec) bool {
 	t := aim.Shot.Time
-	recent := tr.plots[tr.index(t.Add(-aim.Within)):tr.index(motion.Later(t, targetAfter))]
+	recent := tr.between(t.Add(-aim.Within), motion.Later(t, targetAfter))
 	return slices.ContainsFunc(recent, func(p *plot) bool {
 		return p.source.Independent &&
 			distance(p.at, at) <= aim.Reach+num.Mul(targetDrift, max(0, motion.Elapsed(p.t, t)))
