@@ -14,7 +14,7 @@ import (
 )
 
 // Method names this code and its default parameters in every assessment.
-const Method = "truceline/attribution/36"
+const Method = "truceline/attribution/37"
 
 // noBreachBelow is how unlikely a breach must be for NO_BREACH.
 const noBreachBelow = 0.05
@@ -49,8 +49,8 @@ func (j *Judge) assessSound(s *Scene, e *event.Event, docket *treaty.Docket, c *
 	if a.Finding != treaty.Breach {
 		return Result{a, q.awaitsLanding}
 	}
-	// Sensors with spoofed clocks date one shot twice. The earlier date is the breach.
-	for _, twin := range q.review.Twins(q.review.Doubted) {
+	// Sensors with spoofed clocks date one shot twice, and so do radars that disagree on its flight.
+	for _, twin := range slices.Concat(q.review.Twins(q.review.Doubted), q.sameRound(e)) {
 		if j.inquire(s, &twin, docket, c).assess(&twin).Finding == treaty.Breach {
 			a.Finding, a.Party, a.Clause, a.Confidence = treaty.Inconclusive, "", "", treaty.ConfidenceLow
 			a.Reasons = append(a.Reasons, treaty.ReasonPoorFit)

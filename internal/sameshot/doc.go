@@ -1,7 +1,7 @@
 // Package sameshot holds every threshold that decides whether two observations are of the same shot. It is pure and
 // works on counts and distances, so that treaty, attribution, the tally and judging can all use it.
 //
-// The tests compare shared detections (1, 2), time and place (3 to 5, 11, 12), fits with their uncertainty (6 to 8), or
+// The tests compare shared detections (1, 2), time and place (3 to 5, 11 to 13), fits with their uncertainty (6 to 8), or
 // predicted arrivals (9, 10). A new question takes one of these rows. It does not get a threshold of its own.
 //
 //	    Question                       Threshold                      Reason
@@ -56,11 +56,14 @@
 //	    that of a verdict?             tracks. For a verdict 10 s     the same evidence, and the nearest one is meant.
 //	                                   and 500 m
 //
+//	13  Are two events of radars'      RoundWindow: 5 s, and 6;       An origin is extrapolated from seconds of
+//	    tracks one round?              unless one radar tracked both  flight, and can be seconds off.
+//
 // The callers are, by row: (1) the tally's SAME_EVENT and amendments, and judging's choice of an incident's event and
 // of unspent citations; (2) attribution/sound, attribution/judge and judging; (3, 4) judging; (5) Verdict.SameAct in
 // treaty; (6) Shot.SamePlace and Review.Twins in attribution/sound; (7 to 10) attribution/sound; (11) StillThere and
-// the grouping of acts in attribution/sight; (12) attribution/internal/flight.
+// the grouping of acts in attribution/sight; (12) attribution/internal/flight; (13) attribution/judge.
 //
-// Rows 1 and 5 decide what the tally writes into the ledger. A change to row 2 or to rows 6 to 12 changes assessments,
+// Rows 1 and 5 decide what the tally writes into the ledger. A change to row 2 or to rows 6 to 13 changes assessments,
 // and so needs a new attribution.Method.
 package sameshot

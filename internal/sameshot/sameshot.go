@@ -31,6 +31,7 @@ const (
 	ShotWindow     = 100 * time.Millisecond // row 3
 	SplinterWindow = 500 * time.Millisecond // row 4
 	actWindow      = time.Second            // row 5
+	RoundWindow    = 5 * time.Second        // row 13
 )
 
 // The largest differences in latitude and in longitude, in 1e-7 degree.

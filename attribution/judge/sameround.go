@@ -1,0 +1,54 @@
+package judge
+
+import (
+	"slices"
+
+	"truceline/attribution/event"
+	"truceline/internal/sameshot"
+	"truceline/treaty"
+)
+
+// A radar extrapolates a far gun's place and time from a few seconds of its round's flight, and can be off by more than
+// its stated error. The tracks of one round then form two events.
+
+// sameRound returns the surer events that may be of the same round as e, if only radars found e. Two events are of
+// different rounds if one radar has a track in each.
+func (q *inquiry) sameRound(e *event.Event) (twins []event.Event) {
+	if !slices.ContainsFunc(e.Members, func(r treaty.Ref) bool { return slices.Contains(e.Tracks, r) }) {
+		return nil
+	}
+	for _, o := range q.blasts() {
+		surer := o.Score > e.Score || o.Score == e.Score && o.Time < e.Time
+		if surer && o.Act == 0 && !o.Impact && event.Within(o.Time, e.Time, sameshot.RoundWindow) &&
+			event.Match(e.Members, treaty.NewCites(o.Members)) < sameshot.MinOverlap &&
+			apart(o.Position, e.Position) <= sameshot.PlaceRadius(variance(e)+variance(&o)) && !q.trackedBoth(e, &o) {
+			twins = append(twins, o)
+		}
+	}
+	return twins
+}
+
+// variance returns the sum of the east and north variances of an event's place, in square metres.
+func variance(e *event.Event) float64 {
+	c := e.PlaceCovariance()
+	return float64(c.EE+c.NN) / 1e6
+}
+
+// trackedBoth reports whether one radar has different tracks of two events.
+func (q *inquiry) trackedBoth(a, b *event.Event) bool {
+	var ofA, ofB []*event.Evidence
+	for _, x := range q.scene.Sounds.Evidence() {
+		switch {
+		case x.Detection.Trajectory == nil:
+		case slices.Contains(a.Members, x.Ref):
+			ofA = append(ofA, x)
+		case slices.Contains(b.Tracks, x.Ref):
+			ofB = append(ofB, x)
+		}
+	}
+	return slices.ContainsFunc(ofA, func(x *event.Evidence) bool {
+		return slices.ContainsFunc(ofB, func(y *event.Evidence) bool {
+			return x.Nation == y.Nation && x.Detection.Sensor == y.Detection.Sensor
+		})
+	})
+}
