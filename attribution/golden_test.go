@@ -16,7 +16,7 @@ import (
 
 // golden is the digest of all that goldenScenes come to. It changes when the method does, and then on every processor;
 // the test prints the new one.
-const golden = "cfba8214d64355c68b0ca908efdfa1aaa8ae96a08a3a1811984e657e6bbdac1c"
+const golden = "d435b84a2dcf203fdf2784ec3853dedb0cef3206217ffbf3674dcd04c57c62ed"
 
 // integerWorld is a made-up stretch of line like world, drawn with integers and this package's own mathematics only, so
 // that it is the same on every processor.

@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is golden for scenes in which others than microphones have their say, or the only one.
-const goldenSights = "74177b46be5756d9bf1ac64a9b02e2c2eedec36764e972f2b032752dd325b103"
+const goldenSights = "2c9f31b6600d65c1ac2f78ce975c6acbf26af97f8a411c906f7d3e80ff073e91"
 
 // integerSights is a shot as three radars, a camera and a crater tell of it, with errors from integers, made with this
 // package's own mathematics only.

@@ -46,7 +46,7 @@ type Event struct {
 	Score, Misfit float64
 	// Quiet is how many sensors within half their range heard nothing.
 	Quiet int
-	// MayBeNoise says that its sounds may agree by chance, as those of a gust or of false picks do.
+	// MayBeNoise marks an event that may be thunder, a gust, or false reports that agree by chance.
 	MayBeNoise bool
 	ClassGuess treaty.EventClass
 	Impact     bool

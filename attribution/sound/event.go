@@ -78,7 +78,7 @@ func (s *scene) event(f *found) event.Event {
 		late = min(late, s.silentFrom(f))
 	}
 	e.LatestArrival = s.timeAt(late)
-	e.MayBeNoise = len(f.fit.picks) > 0 && s.mayBeNoise(f, heardBy, e.Quiet)
+	e.MayBeNoise = s.mayBeNoise(f, heardBy, e.Quiet)
 	s.tracked(&e, f)
 	e.Corroborating = event.Refs(s.corroborate(f))
 	cls := s.classify(f)

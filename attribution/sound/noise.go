@@ -4,25 +4,33 @@ import (
 	"slices"
 
 	"truceline/attribution/event"
+	"truceline/attribution/ground"
 	"truceline/attribution/num"
+	"truceline/attribution/sight"
+	"truceline/treaty"
 )
 
 // A plain recorder makes a hundred false picks an hour, and has no period or class that would keep them out of a fit. So
 // some of them agree by chance several times a minute along 100 km, with each other or with what one liar has made up.
 
-// mayBeNoise reports whether an event's sounds may agree by chance. Microphones at one site count once: any three
-// sounds fit some place, and a liar's copies would make six of them.
+// oneSite is the distance in metres within which two nations' sensors count as one.
+const oneSite = 10
+
+// mayBeNoise reports whether an event may be thunder, or consist of reports that agree by chance. Sensors at one site
+// count once: any three sounds fit some place, and a liar's copies would make six of them.
 func (s *scene) mayBeNoise(f *found, heardBy []bool, quiet int) bool {
+	if len(f.fit.picks) == 0 {
+		return s.trackedFromOneSite(&f.fit)
+	}
 	distinct := *f
 	distinct.fit.picks = s.onePerSite(f.fit.picks)
 	sites := len(distinct.fit.picks)
 	return sites < len(f.fit.picks) && sites < confirmable ||
-		f.isVague() || s.isFaint(&distinct.fit, quiet) || s.skipsNearest(&distinct, heardBy)
+		f.isVague() || s.isUnrecognized(&distinct.fit, quiet) || s.skipsNearest(&distinct, heardBy)
 }
 
 // onePerSite returns the arrivals without those at the site of another nation's microphone that also has one.
 func (s *scene) onePerSite(picks []int) []int {
-	const oneSite = 10 // metres
 	return slices.DeleteFunc(slices.Clone(picks), func(p int) bool {
 		own := &s.sensors[s.picks[p].sensor]
 		return slices.ContainsFunc(picks, func(o int) bool {
@@ -32,25 +40,56 @@ func (s *scene) onePerSite(picks []int) []int {
 	})
 }
 
-// isFaint reports whether, without the nation that has classified most of them, a fit's sounds are nearly all
-// unclassified, and either few or fewer than the quiet microphones.
-func (s *scene) isFaint(f *fit, quiet int) bool {
-	all, classified := make([]int, len(s.nations)), make([]int, len(s.nations))
-	sum := 0
+// rumblePitch is the decimal logarithm of 70,000 microseconds. A distant gun's period is shorter, and that of thunder
+// or a gust nearly always longer.
+const rumblePitch = 4.845
+
+// isUnrecognized reports whether classifiers recognize no blast in a fit's sounds, and the sounds do not show one either:
+// they are few, fewer than the quiet microphones, or a rumble. The nation that has recognized most of them is left out.
+func (s *scene) isUnrecognized(f *fit, quiet int) bool {
+	all, recognized := s.arrivalsByNation(f), s.recognizedByNation(f)
+	most, rest, others := slices.Max(recognized), len(f.picks), 0
+	for _, n := range recognized {
+		others += n
+	}
+	if others -= most; most > 0 {
+		rest -= all[slices.Index(recognized, most)]
+	}
+	return others < min(rest, event.Backing) && (rest < manyArrivals || quiet >= rest || s.pitch(f) > rumblePitch)
+}
+
+// recognizedByNation returns how many of a fit's arrivals each nation calls fire or an explosion. A classifier errs now
+// and then, so the count is zero where those are less than a third of the arrivals that the nation has analysed.
+func (s *scene) recognizedByNation(f *fit) []int {
+	recognized, analysed := make([]int, len(s.nations)), make([]int, len(s.nations))
 	for _, p := range f.picks {
-		nation := s.sensors[s.picks[p].sensor].nation
-		all[nation]++
-		if !event.Unclassified(s.ev[s.picks[p].ev].Detection) {
-			classified[nation]++
-			sum++
+		k := &s.picks[p]
+		d, nation := s.ev[k.ev].Detection, s.sensors[k.sensor].nation
+		if k.pitch > 0 || !event.Unclassified(d) {
+			analysed[nation]++
+		}
+		if !event.Unclassified(d) && !slices.Contains(noBlast[:], d.Class) {
+			recognized[nation]++
 		}
 	}
-	most := slices.Max(classified)
-	rest := len(f.picks)
-	if most > 0 {
-		rest -= all[slices.Index(classified, most)]
+	for nation, n := range recognized {
+		if int(3*n) < analysed[nation] {
+			recognized[nation] = 0
+		}
 	}
-	return sum-most < min(rest, event.Backing) && (rest < confirmable || quiet >= rest)
+	return recognized
+}
+
+// noBlast lists the classes of sounds that are neither fire nor an explosion.
+var noBlast = [...]treaty.EventClass{treaty.ClassOther, treaty.ClassThunder, treaty.ClassVehicle, treaty.ClassUAV}
+
+// trackedFromOneSite reports whether an event consists of the tracks of radars at one site. A radar's false track and
+// a liar's copy of it make such an event.
+func (s *scene) trackedFromOneSite(f *fit) bool {
+	site := func(w sight.Line) ground.Vec { return ground.ECEF(s.ev[w.Evidence].Detection.Pose.Position) }
+	return !slices.ContainsFunc(f.sights, func(w sight.Line) bool {
+		return s.ev[w.Evidence].Detection.Trajectory == nil || distance(site(w), site(f.sights[0])) > oneSite
+	})
 }
 
 // skipsNearest reports whether more microphones missed an event than heard it, although they are nearer to it than half
