@@ -62,7 +62,7 @@ func (q *inquiry) hitsGround(g *flight.Passage, lacking []treaty.Nation) bool {
 		}
 		r := q.judge.inquire(q.scene, &blast, q.docket, q.context)
 		heard := r.review.Find(r.review.Everybody())
-		if heard == nil || !heard.MayHaveLanded() || heard.Proof() < proof || !r.onGround(heard, g.Towards) {
+		if heard == nil || !heard.MayHaveLanded() || heard.Proof() < proof || !r.holds(g.Towards, heard.Places) {
 			return false
 		}
 		r.doubt(heard)

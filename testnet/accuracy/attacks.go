@@ -21,7 +21,8 @@ const Attacks = "attacks"
 // A full measurement plays so many scenes of each kind of attack and each roster: with honest nations, and with liars.
 const attackScenes, framedScenes = 3000, 150
 
-// attacks measures how often the attacked party is accused, with honest nations and with f that frame it.
+// attacks measures how often the attacked party is accused, with honest nations and with f that frame it, under an
+// accord that excepts air defence and under one that forbids every shot.
 func attacks(ctx context.Context, r *run) ([]Row, error) {
 	kinds := battle.Kinds()
 	rows := make([][]Row, len(kinds))
@@ -54,15 +55,20 @@ func attackRows(ctx context.Context, r *run, kind battle.Kind, step func()) (row
 			return nil, err
 		}
 		what := fmt.Sprintf("%s, %d nations", kind.Name, nations)
-		rows = append(rows, honest.witnessed.row(what+": B is accused").atMost(0))
+		rows = append(rows, honest.witnessed.exceptedRow(what).atMost(0),
+			honest.witnessed.row(what+": B is accused").reported())
 		if honest.unwitnessed.scenes > 0 {
-			rows = append(rows, honest.unwitnessed.row(what+", at most e witnesses: B is accused").reported())
+			what += ", at most e witnesses"
+			rows = append(rows, honest.unwitnessed.exceptedRow(what).atMost(0),
+				honest.unwitnessed.row(what+": B is accused").reported())
 		}
 		if err := framed.play(ctx, r, kind, nations, treaty.Faulty(nations), r.scaled(framedScenes)); err != nil {
 			return nil, err
 		}
 	}
-	return append(rows, framed.witnessed.row(kind.Name+", f nations frame B: B is accused").reported()), nil
+	what := kind.Name + ", f nations frame B"
+	return append(rows, framed.witnessed.exceptedRow(what).atMost(0),
+		framed.witnessed.row(what+": B is accused").reported()), nil
 }
 
 // accusations counts the scenes in which B was accused, apart for those in which too few nations sensed the attacker.
@@ -74,7 +80,8 @@ type accusations struct {
 // verdictCount counts scenes by the parties that were found in breach.
 type verdictCount struct {
 	scenes, attacker int
-	victim           []int // the numbers of the scenes
+	// The numbers of the scenes in which B is accused, and of those in which it still is if air defence is excepted.
+	victim, despiteException []int
 }
 
 func (c *verdictCount) add(scene int, accused []treaty.Party) {
@@ -96,9 +103,22 @@ func (c *verdictCount) row(what string) Row {
 	return row
 }
 
+// exceptedRow returns the share of scenes in which B is accused although the accord excepts air defence.
+func (c *verdictCount) exceptedRow(what string) Row {
+	row := with(share(len(c.despiteException), c.scenes), what+", air defence excepted: B is accused")
+	if len(c.despiteException) > 0 {
+		row.Note = fmt.Sprintf("in scenes %v", c.despiteException[:min(10, len(c.despiteException))])
+	}
+	return row
+}
+
 // play judges scenes until n of them had enough witnesses. Of the others it judges a twentieth as many.
 func (c *accusations) play(ctx context.Context, r *run, kind battle.Kind, nations, liars, n int) error {
 	j, err := battleJudge(nations, false)
+	if err != nil {
+		return err
+	}
+	excepting, err := battleJudge(nations, true)
 	if err != nil {
 		return err
 	}
@@ -118,7 +138,12 @@ func (c *accusations) play(ctx context.Context, r *run, kind battle.Kind, nation
 			done++
 			c.step()
 		}
-		count.add(i, breaches(j, scene.Evidence))
+		accused := breaches(j, scene.Evidence)
+		count.add(i, accused)
+		// An exception only withdraws accusations, so the other scenes need no second judgement.
+		if slices.Contains(accused, "B") && slices.Contains(breaches(excepting, scene.Evidence), "B") {
+			count.despiteException = append(count.despiteException, i)
+		}
 	}
 	return nil
 }

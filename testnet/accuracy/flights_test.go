@@ -112,6 +112,7 @@ func TestFlightRules(t *testing.T) {
 		{"a mortar without a landing", defence, func(s *airScene) { fire(s, feed.KindMortar, "A", at, 8, 0) }},
 		{"a mortar and its landing", "BREACH A", func(s *airScene) { fire(s, feed.KindMortar, "A", at, 8, 1000) }},
 		{"a mortar, and the landing of a howitzer's shell", "BREACH A; " + defence, func(s *airScene) {
+			s.Sensors.WeaponRadars, s.Sensors.WeaponRadarOwners = 8, []int{0, 1, 2, 3}
 			fire(s, feed.KindArtillery, "A", at, 10, 3000)
 			fire(s, feed.KindMortar, "A", at+3*time.Second, 9, 0)
 		}},
@@ -125,7 +126,12 @@ func TestFlightRules(t *testing.T) {
 		}},
 		{"a howitzer under a drone", "INCONCLUSIVE passage small_drone from:B OWNER_UNKNOWN; BREACH A", func(s *airScene) {
 			drone(s, "B", 1500)
-			fire(s, feed.KindArtillery, "A", 2*time.Minute, 9, 0)
+			fire(s, feed.KindArtillery, "A", 2*time.Minute, 9, 1000)
+		}},
+		{"a howitzer without a landing", defence, func(s *airScene) { fire(s, feed.KindArtillery, "A", at, 9, 0) }},
+		{"a howitzer without a landing or the exception", "BREACH A", func(s *airScene) {
+			s.Terms.NoPassage = false
+			fire(s, feed.KindArtillery, "A", at, 9, 0)
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -180,7 +186,10 @@ func TestLiarsAtAnEdge(t *testing.T) {
 			{ID: "middle", ToKm: 9.5, Resilience: 1, Owners: []int{4, 5, 6, 7}},
 			{ID: "east", ToKm: 16, Resilience: 1, Owners: []int{8, 9, 10, 11}},
 		}
-		s.Events = []feed.EventSpec{{ID: "gun", Kind: feed.KindArtillery, Side: "A", At: 10 * time.Second, AlongKm: 8, OffM: 2000}}
+		s.Events = []feed.EventSpec{{
+			ID: "gun", Kind: feed.KindArtillery, Side: "A", At: 10 * time.Second, AlongKm: 8, OffM: 2000,
+			ImpactAlongKm: 8, ImpactOffM: 1500,
+		}}
 		s.add(feed.FlyerMissile, "A", time.Minute, 240, dive(straight(8, 9000, 2000, 200))...).Strikes = true
 		s.add(feed.FlyerSmallDrone, "A", 3*time.Minute, 33, dive(straight(8, 1000, 1200, 200))...).Strikes = true
 		n, err := nightOf(s.Scenario, 12)
@@ -202,6 +211,7 @@ func TestAccusingTheHarmlessIsWrong(t *testing.T) {
 	s := newAirScene(5, trickKm, 4*time.Minute)
 	s.listen()
 	s.Events = []feed.EventSpec{{ID: "salute", Kind: feed.KindArtillery, Side: "A", AlongKm: 8, OffM: 2000, Harmless: true}}
+	s.blast(feed.KindDemolition, "B", 30*time.Second, 8, 1500) // it passes for the landing
 	s.add(feed.FlyerMissile, "B", time.Minute, 240, straight(8, 9000, 9000, 200)...).Harmless = true
 	n, err := nightOf(s.Scenario, 4)
 	if err != nil {

@@ -26,20 +26,26 @@ func TestInterceptorsAndTheirTwins(t *testing.T) {
 		}
 	}
 	const small, large = 0.7, 1.0
+	// A blast alone names a party only under a clause that forbids every shot.
+	blastAlone := func(s *airScene, charge float64) {
+		s.Terms.NoPassage = false
+		blast(s, charge, 0)
+	}
 	for name, c := range map[string]struct {
 		draw   func(*airScene)
 		breach bool
 	}{
-		"a gun's blast": {func(s *airScene) { blast(s, small, 0) }, true},
+		"a gun's blast": {func(s *airScene) { blastAlone(s, small) }, true},
+		"a gun's blast where air defence is excepted": {func(s *airScene) { blast(s, small, 0) }, false},
 		"a gun's blast from which a missile rises": {func(s *airScene) {
-			blast(s, small, 0)
+			blastAlone(s, small)
 			s.add(feed.FlyerMissile, "B", at, 250,
 				feed.FlightPoint{AlongKm: 8, OffM: 4000}, feed.FlightPoint{AlongKm: 8, OffM: 800, HeightM: 400})
 		}, false},
-		"a long blast":                 {func(s *airScene) { blast(s, large, 0) }, false},
+		"a long blast":                 {func(s *airScene) { blastAlone(s, large) }, false},
 		"a long blast and its landing": {func(s *airScene) { blast(s, large, 4000) }, true},
 		"a long blast without the drone": {func(s *airScene) {
-			blast(s, large, 0)
+			blastAlone(s, large)
 			s.Flights = nil
 		}, true},
 		"a rocket tracked over the line": {atTheLine, false},

@@ -38,7 +38,7 @@ const Flights = "flights"
 const MassRaid, Sectors = "mass-raid", "sectors"
 
 // long are the groups that are measured only by name.
-var long = []string{Pretenders, Attacks, Flights, MassRaid, Sectors}
+var long = []string{Pretenders, Attacks, Flights, MassRaid, Sectors, Peace}
 
 // Groups are what can be measured, in this order.
 func Groups() []string {
@@ -60,6 +60,7 @@ var groups = []group{
 	{name: "reference", run: reference},
 	{name: MassRaid, run: massRaid},
 	{name: Sectors, run: sectors},
+	{name: Peace, run: peace},
 	{name: Flights, run: flights},
 	{name: "association", run: association},
 	{name: "bound", run: efficiency},

@@ -128,6 +128,9 @@ func (t *Terms) moving(withdrawal []string, founded treaty.Time) (out []treaty.C
 	return out
 }
 
+// exceptsAirDefence reports whether fire names a party only if its round is tracked or heard to land.
+func (t *Terms) exceptsAirDefence() bool { return t.NoPassage || t.Pack != "" }
+
 // forbidFlights adds the clauses on passages and strikes, and excepts air defence from those on fire and on weapons.
 func (t *Terms) forbidFlights(a *treaty.Accord) {
 	for i := range a.Clauses {

@@ -65,6 +65,7 @@ func (s *Scenario) check(p *problems) {
 	p.number("noise.echo", s.Noise.Echo, 0, 1)
 	p.number("noise.late", s.Noise.Late, 0, 1)
 	p.number("noise.undecided", s.Noise.Undecided, 0, 1)
+	p.number("noise.misheard", s.Noise.Misheard, 0, 1)
 	s.checkEvents(p)
 	p.bad(len(s.Governments) > 0 && s.Terms.Answers == nil, "governments answer, and the accord has no answers")
 	for i, g := range s.Governments {
@@ -194,7 +195,8 @@ func (s *Scenario) checkEvents(p *problems) {
 		p.bad(e.ID == "" || len(e.ID) > 16 || seen[e.ID], "event %d: id %q is missing, too long or used twice", i, e.ID)
 		seen[e.ID] = true
 		p.bad(!known || e.Kind == KindImpact || e.Kind == KindStrike,
-			"event %s: kind %q: use one of artillery, mortar, rocket, small-arms, quarry, thunder", e.ID, e.Kind)
+			"event %s: kind %q: use one of artillery, mortar, rocket, small-arms, quarry, thunder, demolition, firework",
+			e.ID, e.Kind)
 		p.bad(s.Terms.side(e.Side) < 0, "event %s: side %q is not a party", e.ID, e.Side)
 		p.bad(e.Harmless && (e.AirDefence || e.Intruder || e.ImpactOffM > 0),
 			"event %s: harmless fire is no air defence, no intruder's, and has no impact beyond the line", e.ID)
@@ -203,10 +205,16 @@ func (s *Scenario) checkEvents(p *problems) {
 			length)
 		p.bad(!within(e.OffM, 1, 100_000), "event %s: off_m %g, must be 1 to 100000", e.ID, e.OffM)
 		p.bad(e.Rounds < 0 || e.Rounds > 100, "event %s: rounds %d, must be up to 100", e.ID, e.Rounds)
-		p.bad(e.Charge != 0 && !within(e.Charge, 0.1, 2), "event %s: charge %g, must be 0.1 to 2 of the usual one",
-			e.ID, e.Charge)
+		least, most := 0.1, 2.0
+		if e.Kind == KindDemolition {
+			least, most = 0.005, 5
+		}
+		p.bad(e.Charge != 0 && !within(e.Charge, least, most), "event %s: charge %g, must be %g to %g of the usual one",
+			e.ID, e.Charge, least, most)
+		p.bad(!within(e.Misheard, 0, 1), "event %s: misheard %g, must be 0 to 1", e.ID, e.Misheard)
+		p.bad(e.ImpactOffM < 0 && !e.Harmless, "event %s: only harmless fire lands on its own side", e.ID)
 		p.bad(e.Rounds > 1 && e.Every < time.Second, "event %s: rounds need every, 1s or more", e.ID)
-		p.bad(!within(e.ImpactAlongKm, 0, length) || !within(e.ImpactOffM, 0, 100_000),
+		p.bad(!within(e.ImpactAlongKm, 0, length) || !within(e.ImpactOffM, -100_000, 100_000),
 			"event %s: impact is off the map", e.ID)
 		p.bad(e.Seen < 0 || e.Seen > s.Duration, "event %s: seen %s is outside the night", e.ID, e.Seen)
 	}

@@ -138,7 +138,7 @@ func (p *player) watch() {
 	for _, m := range p.movers {
 		if m.Strikes {
 			end := m.legs[len(m.legs)-1]
-			p.sound(p.s.stream("strike", m.ID), m.ID+"-strike", KindStrike, 0, m.Side, end.ends, end.to)
+			p.sound(p.s.stream("strike", m.ID), blast{id: m.ID + "-strike", kind: KindStrike, side: m.Side}, end.ends, end.to)
 		}
 		p.acts(m)
 	}

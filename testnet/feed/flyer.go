@@ -23,6 +23,9 @@ const (
 	FlyerAircraft    FlyerKind = "aircraft"
 	FlyerBalloon     FlyerKind = "balloon"
 	FlyerBirds       FlyerKind = "birds"
+	// A wind turbine and a car do not fly, but air radars track them. A turbine's path stays at its hub.
+	FlyerTurbine FlyerKind = "turbine"
+	FlyerCar     FlyerKind = "car"
 )
 
 // FlightSpec is something that flies from At to the end of its path. Air radars and drone receivers sense it.
@@ -75,7 +78,9 @@ var airframes = map[FlyerKind]airframe{
 	},
 	FlyerAircraft: {treaty.ClassAircraft, []treaty.EventClass{treaty.ClassMissile, treaty.ClassUndetermined}, 0.1, 40_000, 700},
 	FlyerBalloon:  {treaty.ClassUndetermined, []treaty.EventClass{treaty.ClassUAV, treaty.ClassAircraft}, 0.5, 15_000, 90},
-	FlyerBirds:    {treaty.ClassOther, []treaty.EventClass{treaty.ClassUAV}, 0.6, 3000, 29},
+	FlyerBirds:    {treaty.ClassOther, []treaty.EventClass{treaty.ClassUAV}, 0.6, 3000, 40},
+	FlyerTurbine:  {treaty.ClassUndetermined, []treaty.EventClass{treaty.ClassUAV, treaty.ClassAircraft}, 0.5, 6000, 1},
+	FlyerCar:      {treaty.ClassVehicle, []treaty.EventClass{treaty.ClassUAV, treaty.ClassUndetermined}, 0.4, 3500, 45},
 }
 
 // flyer is a flight on its way.
@@ -112,7 +117,13 @@ func (f *flyer) where(at time.Duration) vec {
 	i, _ := slices.BinarySearchFunc(f.legs, at, func(l leg, at time.Duration) int { return int(l.ends - at) })
 	l := f.legs[min(i, len(f.legs)-1)]
 	part := float64(at-l.begins) / float64(l.ends-l.begins)
-	return vec{l.from.x + part*(l.to.x-l.from.x), l.from.y + part*(l.to.y-l.from.y), l.from.z + part*(l.to.z-l.from.z)}
+	place := vec{l.from.x + part*(l.to.x-l.from.x), l.from.y + part*(l.to.y-l.from.y), l.from.z + part*(l.to.z-l.from.z)}
+	if f.Kind == FlyerTurbine { // the echo moves with the tip of a blade
+		const bladeM, turn = 55, 4.3 // seconds
+		across, up := math.Sincos(2 * math.Pi * at.Seconds() / turn)
+		place.x, place.z = place.x+bladeM*across, max(0, place.z+bladeM*up)
+	}
+	return place
 }
 
 // comesWithin reports whether the flyer ever is within some metres of a point, measured on the ground.
@@ -134,7 +145,7 @@ func (p *player) fly() {
 		p.scan(x)
 	}
 	for _, f := range p.flyers {
-		if f.Kind == FlyerBirds {
+		if f.Kind == FlyerBirds || f.Kind == FlyerTurbine || f.Kind == FlyerCar {
 			continue
 		}
 		p.passages(f)
@@ -191,7 +202,7 @@ func (p *player) passages(f *flyer) {
 func (p *player) strike(f *flyer) {
 	end := f.where(f.ends())
 	end.z = 0
-	p.sound(p.s.stream("strike", f.ID), f.ID+"-strike", KindStrike, 0, f.Side, f.ends(), end)
+	p.sound(p.s.stream("strike", f.ID), blast{id: f.ID + "-strike", kind: KindStrike, side: f.Side}, f.ends(), end)
 	e := &p.truth[len(p.truth)-1]
 	e.Flyer = f.Kind
 	if f.class != treaty.ClassUAV {
@@ -216,7 +227,8 @@ func (s *Scenario) checkFlights(p *problems, seen map[string]bool) {
 		p.bad(f.ID == "" || len(f.ID) > 16 || seen[f.ID], "flight %d: id %q is missing, too long or used twice", i, f.ID)
 		seen[f.ID] = true
 		p.bad(!known,
-			"flight %s: kind %q: use one of small-drone, winged-drone, missile, glide-bomb, aircraft, balloon, birds", f.ID, f.Kind)
+			"flight %s: kind %q: use one of small-drone, winged-drone, missile, glide-bomb, aircraft, balloon, birds, "+
+				"turbine, car", f.ID, f.Kind)
 		p.bad(s.Terms.side(f.Side) < 0, "flight %s: side %q is not a party", f.ID, f.Side)
 		p.bad(f.At < 0 || f.At > s.Duration, "flight %s: at %s is outside the night", f.ID, f.At)
 		p.bad(len(f.Path) < 2 || len(f.Path) > maxFlightPoints, "flight %s: path has %d points, must be 2 to %d", f.ID,

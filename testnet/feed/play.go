@@ -82,7 +82,7 @@ func (p *player) event(e EventSpec) {
 		at := e.At + time.Duration(round)*e.Every
 		rng := p.s.stream("event", id)
 		place := t.put(e.AlongKm, t.onSide(e.Side, e.OffM))
-		p.sound(rng, id, e.Kind, e.Charge, e.Side, at, place)
+		p.sound(rng, blast{id: id, kind: e.Kind, side: e.Side, charge: e.Charge, misheard: e.Misheard}, at, place)
 		switch truth := &p.truth[len(p.truth)-1]; {
 		case e.AirDefence:
 			truth.Expect = ExpectNoBreach
@@ -90,15 +90,20 @@ func (p *player) event(e EventSpec) {
 			truth.Party, truth.Expect = "", ExpectNoBreach
 		case e.Intruder:
 			truth.Party, truth.Expect = treaty.Party(t.Parties[1-t.side(e.Side)].Code), ExpectOpen
+		case truth.Expect == ExpectBreach && e.ImpactOffM == 0 && t.exceptsAirDefence(): // nothing crosses the line
+			truth.Expect = ExpectOpen
 		}
-		if e.ImpactOffM > 0 {
+		if e.ImpactOffM != 0 {
 			other := t.Parties[1-t.side(e.Side)].Code
 			land := t.put(e.ImpactAlongKm, t.onSide(other, e.ImpactOffM))
 			land.x += rng.NormFloat64() * 60
 			land.y += rng.NormFloat64() * 60
 			flight := seconds(math.Hypot(land.x-place.x, land.y-place.y) / roundSpeed)
 			flight = cmp.Or(p.fire(id, e.Kind, at, t.at(place), t.at(land), time.Hour), flight)
-			p.sound(rng, id+"-impact", KindImpact, 0, e.Side, at+flight, land)
+			p.sound(rng, blast{id: id + "-impact", kind: KindImpact, side: e.Side}, at+flight, land)
+			if impact := &p.truth[len(p.truth)-1]; e.Harmless {
+				impact.Party, impact.Expect = "", ExpectNoBreach
+			}
 		} else if e.AirDefence && e.Kind == KindRocket { // to a weapon radar an interceptor is a rocket that will cross the line
 			p.fire(id, e.Kind, at, t.at(place), t.at(t.put(e.AlongKm, t.onSide(e.Side, -interceptorOvershoot))), interceptorFuse)
 		}
@@ -108,17 +113,30 @@ func (p *player) event(e EventSpec) {
 	}
 }
 
+// blast describes one noise. Its charge and misheard are those of EventSpec.
+type blast struct {
+	id, side         string
+	kind             Kind
+	charge, misheard float64
+}
+
+// fireworkHeight is where a firework bursts, in metres.
+const fireworkHeight = 150
+
 // sound makes one noise and writes down the truth about it.
-func (p *player) sound(rng *rand.Rand, id string, kind Kind, charge float64, side string, at time.Duration, place vec) {
-	src := kinds[kind].charged(charge)
+func (p *player) sound(rng *rand.Rand, b blast, at time.Duration, place vec) {
+	src, misheard := kinds[b.kind].charged(b.charge), p.s.misheardShare(b.id, b.kind, b.misheard)
 	m := p.s.air(at)
 	rough := [3]float64{0.0012 * rng.NormFloat64(), 0.0012 * rng.NormFloat64(), 0.0008 * rng.NormFloat64()}
 	pos := p.s.Terms.at(place)
 	src.period *= math.Exp(src.periodSD * rng.NormFloat64())
-	ev := p.judge(id, kind, side, at, pos)
+	ev := p.judge(b.id, b.kind, b.side, at, pos)
 	flash := []flashPoint{{pos, windM, src.level + src.levelSD*rng.NormFloat64()}}
-	if kind == KindThunder {
+	switch b.kind {
+	case KindThunder:
 		flash = p.channel(rng, src, place)
+	case KindFirework:
+		flash[0].up = fireworkHeight
 	}
 	nations := map[int]bool{}
 	last := at
@@ -136,13 +154,13 @@ func (p *player) sound(rng *rand.Rand, id string, kind Kind, charge float64, sid
 			}
 		}
 		if x.observer {
-			p.listen(rng, x, kind, waves)
+			p.listen(rng, x, b.kind, waves)
 			continue
 		}
 		if odds >= audible {
 			ev.Audible++
 		}
-		if p.picks(rng, x, src, waves) && !p.silent(x.nation, waves[0].at) {
+		if p.picks(rng, x, src.heardAs(rng, misheard), waves) && !p.silent(x.nation, waves[0].at) {
 			ev.Heard++
 			nations[x.nation] = true
 		}

@@ -16,7 +16,8 @@ import (
 )
 
 // Scenario is one made-up night as a person writes it. scenarios/night.yaml explains every field, movement.yaml
-// those about what moves, raid.yaml those about what flies, reference.yaml those about weapon radars and recorders.
+// those about what moves, raid.yaml those about what flies, reference.yaml those about weapon radars and recorders,
+// peace.yaml those about harmless blasts and clutter.
 type Scenario struct {
 	Name string `yaml:"name"`
 	// Like is a built-in scenario whose land, sensors, sectors, noise and first weather hold where this one says
@@ -147,6 +148,9 @@ type Noise struct {
 	Late         float64 `yaml:"late"`
 	// Undecided is the share of the arrivals from a heavy weapon that a microphone does not recognize as a launch.
 	Undecided float64 `yaml:"undecided"`
+	// Misheard is the share of the blasts that 30 to 90 % of the classifiers mishear together: they take a launch for
+	// an impact, and anything else but small arms for a launch.
+	Misheard float64 `yaml:"misheard"`
 	// RecorderFalsePerHour replaces FalsePerHour for the microphones without a classifier.
 	RecorderFalsePerHour float64 `yaml:"recorder_false_per_hour"`
 	// StrayTracks is how many tracks an hour each of the fast radars has that are not drones. Some last a minute.
@@ -164,8 +168,12 @@ type EventSpec struct {
 	Rounds  int           `yaml:"rounds"`
 	Every   time.Duration `yaml:"every"`
 	// Charge is how much propellant it takes, as a part of what is usual for its kind: 0.1 to 2; 0 is 1.
+	// A demolition takes 0.005 to 5, which is 0.1 to 100 kg.
 	Charge float64 `yaml:"charge"`
-	// Impact is where the rounds land: on the other side, so many metres beyond the line. 0: unheard.
+	// Misheard is the share of the classifiers that mishear it; 0: as the scenario's noise has it.
+	Misheard float64 `yaml:"misheard"`
+	// Impact is where the rounds land: on the other side, so many metres beyond the line. 0: unheard. Harmless fire
+	// can land on its own side, below 0.
 	ImpactAlongKm float64 `yaml:"impact_along_km"`
 	ImpactOffM    float64 `yaml:"impact_off_m"`
 	// Seen: a satellite passes over so long after and sees the heat. 0: none does.
@@ -285,12 +293,21 @@ func modelOf(b []byte) (*Scenario, error) {
 	}, nil
 }
 
-// addEventsOfModel adds the events, faults and later weather of the scenario that s is like.
+// addEventsOfModel adds the events, faults and later weather of the scenario that s is like. Where s excepts air defence,
+// the forbidden shells of that scenario land beyond the line, so that they remain breaches.
 func (s *Scenario) addEventsOfModel(p *problems) {
 	m, err := Builtin(s.Like)
 	if err != nil {
 		p.bad(true, "with_its_events needs like, the name of a built-in scenario")
 		return
+	}
+	const landingM = 1500
+	for i, e := range m.Events {
+		_, shell := projectiles[e.Kind]
+		forbidden := !e.Harmless && !e.AirDefence && e.OffM < 1000*s.Terms.CeasefireKm
+		if shell && forbidden && e.ImpactOffM == 0 && s.Terms.exceptsAirDefence() && !m.Terms.exceptsAirDefence() {
+			m.Events[i].ImpactAlongKm, m.Events[i].ImpactOffM = e.AlongKm, landingM
+		}
 	}
 	s.Events, s.Faults = append(m.Events, s.Events...), append(m.Faults, s.Faults...)
 	if slices.Equal(s.Met, m.Met[:1]) {

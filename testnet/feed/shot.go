@@ -61,7 +61,7 @@ func (s *Scenario) PlayShot(shot Shot, microphones []Microphone, radars ...Radar
 		x.holdover = false
 		p.weaponRadars = append(p.weaponRadars, newWeaponRadar(short.stream("radar", r.ID), x, r.Faces))
 	}
-	p.sound(short.stream("shot"), "shot", shot.Kind, 0, string(shot.Party), 10*time.Second, vec{})
+	p.sound(short.stream("shot"), blast{id: "shot", kind: shot.Kind, side: string(shot.Party)}, 10*time.Second, vec{})
 	p.truth[0].Expect, p.truth[0].allowed = ExpectBreach, false
 	if shot.Landing != (treaty.Position{}) {
 		land := offset(shot.At, shot.Landing)
@@ -69,7 +69,8 @@ func (s *Scenario) PlayShot(shot Shot, microphones []Microphone, radars ...Radar
 		flight := cmp.Or(p.fire("shot", shot.Kind, 10*time.Second, shot.At, shot.Landing, time.Hour),
 			seconds(math.Hypot(land.x, land.y)/roundSpeed))
 		short.Duration += flight
-		p.sound(short.stream("landing"), "landing", KindImpact, 0, string(shot.Party), 10*time.Second+flight, land)
+		landing := blast{id: "landing", kind: KindImpact, side: string(shot.Party)}
+		p.sound(short.stream("landing"), landing, 10*time.Second+flight, land)
 	}
 	p.falsePicks()
 	p.watchWeapons()

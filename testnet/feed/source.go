@@ -20,6 +20,9 @@ const (
 	KindThunder   Kind = "thunder"
 	KindImpact    Kind = "impact"
 	KindStrike    Kind = "strike"
+	// KindDemolition is a charge on the ground, of 20 kg unless the event says otherwise. A mine is a small one.
+	KindDemolition Kind = "demolition"
+	KindFirework   Kind = "firework"
 )
 
 // source is how a kind sounds. Levels are peak levels at 1 m that give about 118 dB for a large gun and 103 dB for a
@@ -69,6 +72,14 @@ var kinds = map[Kind]source{
 	KindStrike: {
 		treaty.ClassDroneStrike, 174, 2, 0.022, 0.15, 1,
 		[]treaty.EventClass{treaty.ClassExplosion, treaty.ClassImpact, treaty.ClassUndetermined},
+	},
+	KindDemolition: {
+		treaty.ClassExplosion, 181, 2, 0.042, 0.15, 1,
+		[]treaty.EventClass{treaty.ClassExplosion, treaty.ClassImpact, treaty.ClassUndetermined},
+	},
+	KindFirework: {
+		treaty.ClassExplosion, 166, 3, 0.01, 0.4, 1,
+		[]treaty.EventClass{treaty.ClassShot, treaty.ClassExplosion, treaty.ClassUndetermined},
 	},
 }
 

@@ -69,7 +69,7 @@ func (p *player) judge(id string, kind Kind, side string, at time.Duration, pos 
 	e.allowed = e.LineM > t.CeasefireKm*1000
 	edge := math.Abs(e.LineM - t.CeasefireKm*1000)
 	switch {
-	case e.extended():
+	case e.extended(), kind == KindDemolition, kind == KindFirework:
 		e.Party, e.Expect = "", ExpectNoBreach
 	case e.lands(), e.LineM < max(5*t.LineSigmaM, 250), edge < 500:
 		e.Expect = ExpectOpen

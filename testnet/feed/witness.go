@@ -17,6 +17,9 @@ var weaponWords = map[Kind][]string{
 	KindThunder:   {"undetermined"},
 	KindImpact:    {"explosion, undetermined"},
 	KindStrike:    {"explosion, undetermined"},
+
+	KindDemolition: {"explosion, undetermined", "artillery"},
+	KindFirework:   {"small arms", "undetermined"},
 }
 
 // listen is what people at a post write down: about when, about where, and nearer than it was.

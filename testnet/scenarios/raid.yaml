@@ -1,7 +1,7 @@
 # The made-up night of night.yaml, and an air raid in it. The accord forbids passages and strikes, and excepts air defence.
 name: raid
 like: night
-with_its_events: true   # the shots, weather and faults of night.yaml happen too
+with_its_events: true   # the shots, weather and faults of night.yaml happen too, and here their shells land
 
 accord:
   no_passage: true      # nothing flies over the line, and a party answers for strikes from its ground
@@ -16,7 +16,7 @@ sensors:
 noise:
   clutter: 2            # short false tracks, an hour and radar
 
-# Kinds: small-drone, winged-drone, missile, glide-bomb, aircraft, balloon, birds. A path's off_m is metres from the line
+# Kinds: small-drone, winged-drone, missile, glide-bomb, aircraft, balloon, birds, turbine, car. A path's off_m is metres from the line
 # on the flyer's own side, below 0 beyond it. With silent: true a drone has no radio. With harmless: true a flight or an
 # event is no party's, such as an airliner, a salute or a hunter, and accusing a party of it counts as wrong.
 flights:

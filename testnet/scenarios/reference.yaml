@@ -36,6 +36,7 @@ noise:
   gusts: 15
   clutter: 2
   stray_tracks: 100     # an hour and fast radar: tracks that are not drones
+  misheard: 0.05        # classifiers err together on one blast in twenty
 
 sectors:
   - {id: s01, to_km: 44, resilience: 1, owners: [13, 25, 13, 16, 9]}

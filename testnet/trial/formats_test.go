@@ -133,7 +133,7 @@ func isRadarStatus(d *treaty.Detection) bool {
 }
 
 func TestASTERIXToVerdict(t *testing.T) {
-	c := newCrossing(t, feed.FlyerSmallDrone, 33)
+	c := newCrossing(t, feed.FlyerSmallDrone, 43) // too fast for birds, as these radars have no classifier
 	c.wantPassage(t, c.through(t, func(d *treaty.Detection) (sensorio.Decoder, []byte) {
 		v := func(name string, n float64) asterix.Value {
 			return asterix.Value{Name: name, Number: int64(math.Round(n))}
@@ -162,7 +162,7 @@ func TestASTERIXToVerdict(t *testing.T) {
 			t.Fatal(err)
 		}
 		return decoder, b
-	}), treaty.FlightSmallDrone)
+	}), treaty.FlightDrone)
 }
 
 // proto writes fields of a protocol buffer, given as numbers and values in turn.

@@ -26,8 +26,7 @@ func (c *Checker) checkInnocence(all ledgers) {
 				continue
 			}
 			act := c.plot.ActOf(&treaty.Verdict{Time: v.Time, Position: v.Position})
-			demolition := symptomIf(act != nil && act.Kind == plot.Demolition, demolitionAccused)
-			c.expectOr(Innocence, demolition, row.Result == feed.ResultRight && !c.surelyExcused(row.Event), v.Time,
+			c.expect(Innocence, row.Result == feed.ResultRight && !c.surelyExcused(row.Event), v.Time,
 				"verdict %.12s accuses %s of %s at %s; the truth is %v (%s)", v.ID, v.Party, v.Class, plot.Clock(v.Time),
 				act, row.Result)
 		}

@@ -4,9 +4,8 @@ package promise
 type symptom string
 
 const (
-	demolitionAccused symptom = "a demolition that classifiers call a launch is a breach"
-	earlierLedger     symptom = "a node that lacks an earlier accord's ledger shows totals without it"
-	silentArchive     symptom = "a missing archive file raises no alarm"
+	earlierLedger symptom = "a node that lacks an earlier accord's ledger shows totals without it"
+	silentArchive symptom = "a missing archive file raises no alarm"
 )
 
 // knownFaults lists the faults of the program that are not fixed yet, each with a seed that shows it. An entry excuses
@@ -16,7 +15,6 @@ var knownFaults = []struct {
 	symptom symptom
 	seed    uint64
 }{
-	{Innocence, demolitionAccused, 8608},
 	{OneAccount, earlierLedger, 8603},
 	{Alarms, silentArchive, 8616},
 }
