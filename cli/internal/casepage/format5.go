@@ -85,7 +85,12 @@ func (p *page) other() string {
 // compareSizes is like compare, with each party's gravest events first.
 func (p *page) compareSizes() *comparison {
 	accord, b := p.Net.Accord, p.Briefing
-	end, _ := p.periodEnd()
+	end, ended := p.periodEnd()
+	for _, j := range p.Period.Verdicts {
+		if !ended { // an exercise's clock can run ahead of the signatures' time
+			end = max(end, j.Verdict.LedgerTime)
+		}
+	}
 	c := &comparison{From: p.minute(p.Period.From), Until: p.minute(end), Totals: events.Measure(accord, p.events)}
 	met := p.triggering()
 	var breaches []events.Event

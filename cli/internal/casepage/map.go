@@ -104,6 +104,9 @@ func (p *page) draw(clusters []cluster, shots []shot) string {
 		d.printf(`<g class="stamp"><rect x="10" y="10" width="%d" height="24" rx="3"/>`+
 			`<text x="20" y="27">%s</text></g>`, width, p.Text("exercise"))
 	}
+	if p.Format >= Format5 {
+		d.Reserve(d.Width-40, 0, d.Width, d.Height) // labels are wider on a phone
+	}
 	d.shots(shots)
 	d.circles(clusters)
 	if len(lines) > 0 {

@@ -121,6 +121,7 @@ func (e *ReviewEvent) countFindings() {
 			e.Findings[at[kind]].Acts++
 		}
 	}
+	slices.SortStableFunc(e.Findings[1:], func(a, b FindingCount) int { return cmp.Compare(a.Finding, b.Finding) })
 }
 
 // DecidedEvent is a decision, with the number of other incidents to which it was applied.

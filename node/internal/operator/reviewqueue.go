@@ -3,6 +3,7 @@ package operator
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"truceline/internal/words"
@@ -95,7 +96,8 @@ func (s *api) fillEvent(p *reviewPage, b *inspect.Briefing, isEventID bool) {
 func aboutEvent(t *words.Words, e *inspect.ReviewEvent) string {
 	period := formatTime(t, e.Items[0].Assessment.Time)
 	if len(e.Items) > 1 {
-		period += " \u2013 " + e.Items[len(e.Items)-1].Assessment.Time.Std().UTC().Format(time.TimeOnly)
+		last := e.Items[len(e.Items)-1].Assessment.Time.Std().UTC()
+		period = strings.TrimSuffix(period, " UTC") + last.Format("\u201315:04:05 UTC")
 	}
 	return period + " \u00b7 " + formatPlace(t, e.Item(e.Lead).Assessment.Position)
 }
