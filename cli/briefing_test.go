@@ -92,12 +92,12 @@ func TestBriefing(t *testing.T) {
 	}
 	contains(t, exits(t, 0, "consultation", "verify", folder), "case.html is not verified by this version")
 	contains(t, c.signAnswer(0, folder), "briefing.html is not verified by this version", "against Southern side (B)?",
-		"Sanctions <return>.", "breaches by A: 2 (2 measured", ": 5 rounds", "confirmed: 3 killed", "about A is OPEN")
+		"Sanctions <return>.", "breaches by A: 2 (2 measured", "5 rounds", "confirmed: 3 killed", "about A is OPEN")
 }
 
-// Versions 1.0.0 and 1.1.0 sign only if case.html is their own rendering: format 2 without period/ under rules 2, format
-// 4 under rules 3, and in both the breaches in the order of their files. Would catch a folder that they refuse, and one
-// whose case.html misleads.
+// Versions 1.0.0 and 1.1.0 sign only if case.html is their own rendering: format 2 without period/ under rules 2,
+// format 4 under rules 3, and in both the breaches in the order of their files. Would catch a folder that they refuse,
+// and one whose case.html misleads.
 func TestFolderForOlderSigningMachines(t *testing.T) {
 	for rules, format := range map[uint32]string{2: "", 3: `format" content="4"`} {
 		t.Run(fmt.Sprint("rules ", rules), func(t *testing.T) {
@@ -118,7 +118,7 @@ func TestFolderForOlderSigningMachines(t *testing.T) {
 				t.Errorf("case.html has the period, or would need it: %s", textOf(folder, "case.html"))
 			}
 			contains(t, textOf(folder, "briefing.html"), "Rounds 2 5 Events 2 1", "does not quote its guarantee")
-			contains(t, c.signAnswer(0, folder), ": 5 rounds")
+			contains(t, c.signAnswer(0, folder), "5 rounds")
 			remove(t, folder, "events")
 			contains(t, c.signAnswer(2, folder), "briefing.html is not the page")
 		})

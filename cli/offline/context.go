@@ -59,7 +59,8 @@ func (c *checked) decided(d *Dossier) (list []Decided, err error) {
 				return nil, fmt.Errorf("%w: inquiry %s: the determination of %s is missing, record %s",
 					treaty.ErrMalformed, one.ID.Short(), vote.Nation, vote.Record.Short())
 			}
-			one.Determinations = append(one.Determinations, NationDetermination{vote.Nation, determinations[vote.Record]})
+			one.Determinations = append(one.Determinations,
+				NationDetermination{vote.Nation, determinations[vote.Record]})
 		}
 		if q.State == treaty.InquiryDecided {
 			list = append(list, one)

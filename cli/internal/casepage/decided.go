@@ -101,7 +101,8 @@ func (p *page) reasonCards(all []Determination, dissent bool) (cards []card) {
 		}
 		k := card{Title: strings.Join(names, ", "), Quote: g[0].Reasons}
 		if dissent {
-			k.Tags, k.Note = []string{p.finding(&treaty.Verdict{Outcome: g[0].Finding, Party: g[0].Party})}, p.exhibits(g)
+			k.Tags = []string{p.finding(&treaty.Verdict{Outcome: g[0].Finding, Party: g[0].Party})}
+			k.Note = p.exhibits(g)
 			if g[0].Clause != "" {
 				k.Tags = append(k.Tags, p.Text("report.clause")+" "+string(g[0].Clause))
 			}

@@ -43,7 +43,7 @@ func (d *drawing) shots(all []shot) {
 	for _, s := range all {
 		x, y := d.Point(s.from)
 		toX, toY := d.Point(s.to)
-		d.printf(`<g class="shot side-%d"><path d="M%.0f %.0fL%.0f %.0f"/><rect x="%.0f" y="%.0f" width="8" height="8"/></g>`,
-			s.party, x, y, toX, toY, x-4, y-4)
+		d.printf(`<g class="shot side-%d"><path d="M%.0f %.0fL%.0f %.0f"/>`+
+			`<rect x="%.0f" y="%.0f" width="8" height="8"/></g>`, s.party, x, y, toX, toY, x-4, y-4)
 	}
 }

@@ -55,7 +55,9 @@ func (p *page) brief() {
 // cause states why the governments are asked.
 func (p *page) cause() string {
 	triggers := p.Net.Accord.Triggers
-	i := slices.IndexFunc(triggers, func(t treaty.Trigger) bool { return p.Grounds != nil && t.ID == p.Grounds.Trigger })
+	i := slices.IndexFunc(triggers, func(t treaty.Trigger) bool {
+		return p.Grounds != nil && t.ID == p.Grounds.Trigger
+	})
 	switch {
 	case i < 0 && !p.Continues.IsZero():
 		return p.Text("case.continues", "id", p.Continues.Short())

@@ -106,6 +106,7 @@ func (p *page) draw(clusters []cluster, shots []shot) string {
 	}
 	if p.Format >= Format5 {
 		d.Reserve(d.Width-40, 0, d.Width, d.Height) // labels are wider on a phone
+		d.Reserve(0, 590, 240, d.Height)            // the scale
 	}
 	d.shots(shots)
 	d.circles(clusters)

@@ -130,15 +130,12 @@ func ContextRows(v *casefolder.Result) [][]string {
 	if t := v.Totals; t != nil {
 		rows[0][1] = "events from " + term.Minute(v.PeriodFrom) + " UTC; no verdict is missing"
 		for _, p := range t.Parties {
-			count := p.ByBasis()
-			if p.Acts() > 0 {
-				count += ": " + p.Size.English()
-			}
-			rows = append(rows, []string{"breaches by " + term.Printable(string(p.Party)), count})
+			rows = append(rows, []string{"breaches by " + term.Printable(string(p.Party)), p.ByBasis()})
 		}
 		if h := t.Harm; h.Reported.Killed+h.Reported.Hurt > 0 {
-			rows = append(rows, []string{"harm", fmt.Sprintf("confirmed: %d killed, %d injured; reported: up to %d and %d",
-				h.Confirmed.Killed, h.Confirmed.Hurt, h.Reported.Killed, h.Reported.Hurt)})
+			toll := fmt.Sprintf("confirmed: %d killed, %d injured; reported: up to %d and %d",
+				h.Confirmed.Killed, h.Confirmed.Hurt, h.Reported.Killed, h.Reported.Hurt)
+			rows = append(rows, []string{"harm", toll})
 		}
 	}
 	if o := v.Other; o != nil && o.State != treaty.ConsultationClosed {

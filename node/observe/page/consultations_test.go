@@ -129,3 +129,21 @@ func TestConsultationKeepsItsBreaches(t *testing.T) {
 		t.Errorf("%+v", c)
 	}
 }
+
+// Would catch a consultation's page that shows only the accused party, hides the consultation about the other one, or
+// does not say what the guarantee is.
+func TestConsultationShowsBothParties(t *testing.T) {
+	w := observetest.NewWith(t, treatytest.NewWith(4, func(a *treaty.Accord) {
+		treatytest.Consulting(a)
+		a.Policy.Rules, a.Guarantee = 4, "Sanctions <b>return</b>."
+	}))
+	w.Judge(treaty.Breach, "A", ledgertest.Place(48.015, 37.902), treaty.Hash{})
+	for range 3 {
+		w.Judge(treaty.Breach, "B", ledgertest.Place(47.95, 37.7), treaty.Hash{})
+	}
+	w.Finish()
+	c := observetest.Get[view.ConsultationList](t, w, "/v1/consultations?party=A", 200).Consultations[0]
+	reads(t, w, "/consultation/"+c.ID.String(), "A Northern side 1 B Southern side 1 Rounds 1 3",
+		"The gravest event", "Sanctions <b>return</b>.", "consultation about the other party, Southern side",
+		"truceline consultation export "+c.ID.Short())
+}

@@ -27,28 +27,6 @@ func (b *Builder) Governments(r *Request) (*Page, error) {
 	})
 }
 
-// Consultation returns the page of a consultation.
-func (b *Builder) Consultation(r *Request) (*Page, error) {
-	id, err := r.id()
-	if err != nil {
-		return nil, err
-	}
-	c, err := b.views.Consultation(id, r.paging("before", 0).Before)
-	if err != nil {
-		return nil, err
-	}
-	current := slices.DeleteFunc(slices.Clone(c.Answers), func(a view.Answer) bool {
-		return slices.Contains(c.Silent, a.Nation) // its answer belongs to an earlier round
-	})
-	earlier := slices.DeleteFunc(slices.Clone(c.Said), func(a view.Answer) bool { return slices.Contains(current, a) })
-	l := b.in(r.Lang)
-	return b.citable(r, Page{
-		Title: l.say("front.question", "party", l.party(c.Party)), Section: "governments", Live: true,
-		Description: l.say("front.brief", "a", ballotOf(c).Yes, "needed", c.ToAffirm),
-		Permalink:   "consultation/" + c.ID.String(),
-	}, "consultation", map[string]any{"Consultation": c, "Current": current, "Earlier": earlier})
-}
-
 // Inquiry returns the page of an inquiry.
 func (b *Builder) Inquiry(r *Request) (*Page, error) {
 	id, err := r.id()

@@ -138,9 +138,10 @@ type Builder struct {
 	views *view.Reader
 	index *index.Index
 
-	fronts  index.Cache[*report.Front] // by language
-	homes   index.Cache[*Page]         // by language
-	months  index.Cache[*Page]         // by language and month
+	fronts  index.Cache[*report.Front]      // by language
+	homes   index.Cache[*Page]              // by language
+	months  index.Cache[*Page]              // by language and month
+	periods index.Cache[consultationPeriod] // by language and consultation
 	sealers sealerCache
 }
 

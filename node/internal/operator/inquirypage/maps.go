@@ -7,6 +7,7 @@ import (
 
 	"truceline/attribution/ground"
 	"truceline/internal/basemap"
+	"truceline/internal/events"
 	"truceline/internal/exhibit"
 	"truceline/internal/svgmap"
 	"truceline/treaty"
@@ -81,8 +82,12 @@ func (v *view) drawReport(c *svgmap.Canvas) {
 	}
 	for _, e := range slices.Concat(report.Nearby, report.Crossings.Nearest) {
 		x, y := c.Point(e.Position)
+		class := v.Text("class.", e.Class)
+		if e.CameFrom == "" && events.IsBlast(&treaty.Verdict{Outcome: e.Outcome, Class: e.Class}) {
+			class = v.Text("class.blast")
+		}
 		c.Printf(`<path d="M%.1f %.1fl6 10h-12z" fill="%s"><title>%s</title></path>`, x, y-6, svgmap.Grey,
-			svgmap.Escape(v.Text("class.", e.Class)+", "+v.Time(e.Time)))
+			svgmap.Escape(class+", "+v.Time(e.Time)))
 	}
 	for _, o := range report.Objects {
 		x, y := c.Point(o.Position)

@@ -93,7 +93,7 @@ func (p person) answer(k treaty.Nation, a *plot.Accord, folder, stance string) (
 	return file, p.Checker.Proved(fmt.Sprintf("the government of %s cannot answer", k), err)
 }
 
-// asFromALaterVersion gives a page a format that this version does not know. The government must still be able to answer.
+// asFromALaterVersion gives a page a format that this version does not know, which must not stop an answer.
 func asFromALaterVersion(file string) {
 	if page, err := os.ReadFile(file); err == nil {
 		_ = os.WriteFile(file, bytes.Replace(page, []byte(`format" content="`), []byte(`format" content="9`), 1), 0o644)

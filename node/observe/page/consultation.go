@@ -1,0 +1,84 @@
+package page
+
+import (
+	"errors"
+	"slices"
+
+	"truceline/internal/words"
+	"truceline/node/observe/report"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+)
+
+// consultationPeriod presents both parties' events in the period of a consultation.
+type consultationPeriod struct {
+	*period
+	From treaty.Time
+}
+
+// Events returns a link to the period's breaches by a party.
+func (p consultationPeriod) Events(party treaty.Party) string {
+	return p.l.link("events", "from", p.From.Date(), "until", p.Day, "party", party)
+}
+
+// Consultation returns the page of a consultation.
+func (b *Builder) Consultation(r *Request) (*Page, error) {
+	id, err := r.id()
+	if err != nil {
+		return nil, err
+	}
+	c, err := b.views.Consultation(id, r.paging("before", 0).Before)
+	if err != nil {
+		return nil, err
+	}
+	both, errPeriod := b.periodOfConsultation(r.Lang, &c)
+	others, errOthers := b.ballots()
+	if err := errors.Join(errPeriod, errOthers); err != nil {
+		return nil, err
+	}
+	others = slices.DeleteFunc(others, func(o report.Ballot) bool { return o.Party == c.Party })
+	current := slices.DeleteFunc(slices.Clone(c.Answers), func(a view.Answer) bool {
+		return slices.Contains(c.Silent, a.Nation) // its answer belongs to an earlier round
+	})
+	earlier := slices.DeleteFunc(slices.Clone(c.Said), func(a view.Answer) bool { return slices.Contains(current, a) })
+	l := b.in(r.Lang)
+	return b.citable(r, Page{
+		Title: l.say("front.question", "party", l.party(c.Party)), Section: "governments", Live: true,
+		Description: l.say("front.brief", "a", ballotOf(c).Yes, "needed", c.ToAffirm),
+		Permalink:   "consultation/" + c.ID.String(),
+	}, "consultation", map[string]any{
+		"Consultation": c, "Current": current, "Earlier": earlier, "Period": both, "Others": others,
+	})
+}
+
+// periodOfConsultation summarizes the days of a case folder: from the one on which the first trigger began to count,
+// until today or the one on which the consultation ended.
+func (b *Builder) periodOfConsultation(lang *words.Words, c *view.Consultation) (consultationPeriod, error) {
+	return b.periods.Get(b.views.Revision(), lang.Code+c.ID.String(), func() (p consultationPeriod, err error) {
+		row, errRow := b.index.Consultation(c.ID)
+		first, errFirst := b.index.Event(c.Index)
+		latest, errLatest := b.index.Event(row.Latest)
+		since, errSince := recordStart(b.views)
+		if err := errors.Join(errRow, errFirst, errLatest, errSince); err != nil {
+			return p, err
+		}
+		from, last := first.LedgerTime, max(b.now(), latest.LedgerTime)
+		if first.Grounds != nil {
+			from = min(from, first.Grounds.From)
+		}
+		if c.Continues != "" && len(c.Breaches) > 0 {
+			from = min(from, c.Breaches[0].Verdict.TriggerTime())
+		}
+		switch c.State {
+		case treaty.ConsultationLapsed, treaty.ConsultationVoid, treaty.ConsultationClosed:
+			last = latest.LedgerTime
+		}
+		from, last = treaty.DayOf(max(from, since)), treaty.DayOf(last)
+		list, err := b.views.Events(&view.Filter{From: from, Until: last.Add(oneDay)})
+		front := report.NewFront(lang, b.views.Accord(), b.views.Places, last, list)
+		return consultationPeriod{&period{Front: front, l: b.in(lang)}, from}, err
+	})
+}
+
+// Last returns the last day of the period.
+func (p consultationPeriod) Last() treaty.Time { return startOf(p.Day) }
