@@ -120,7 +120,8 @@ func merge(a, b *cluster) *cluster {
 	for _, v := range b.verdicts {
 		v.cluster = a
 	}
-	a.verdicts, a.first, a.last, a.read = append(a.verdicts, b.verdicts...), min(a.first, b.first), max(a.last, b.last), false
+	a.verdicts, a.read = append(a.verdicts, b.verdicts...), false
+	a.first, a.last = min(a.first, b.first), max(a.last, b.last)
 	b.verdicts, b.barrages = nil, nil
 	return b
 }

@@ -105,15 +105,18 @@ func BenchmarkBusyDay(b *testing.B) {
 	b.Run("new verdict", func(b *testing.B) {
 		const held = 5000
 		rng.Shuffle(len(n.judged), reflect.Swapper(n.judged))
-		day, i, slowest := load(n.judged[held:]), 0, time.Duration(0)
+		day := load(n.judged[held:])
+		var took []time.Duration
 		b.ReportAllocs()
 		for b.Loop() {
+			i := len(took)
 			j, began := n.judged[i%held], time.Now()
 			j.UncertaintyM = uint32(i) // a verdict that comes again is joined again
 			day.Add(j)
 			day.Events()
-			i, slowest = i+1, max(slowest, time.Since(began))
+			took = append(took, time.Since(began))
 		}
-		b.ReportMetric(slowest.Seconds()*1000, "max-ms")
+		slices.Sort(took)
+		b.ReportMetric(took[len(took)*99/100].Seconds()*1000, "p99-ms")
 	})
 }

@@ -26,7 +26,8 @@ func (x *Index) IDsWithPrefix(prefix []byte, kinds Subject) (ids []treaty.Hash, 
 			return nil, err
 		}
 	}
-	for subject, kind := range map[Subject]byte{Incidents: kindJudged, Consultations: kindEvent, Inquiries: kindInquiryID} {
+	keyedByID := map[Subject]byte{Incidents: kindJudged, Consultations: kindEvent, Inquiries: kindInquiryID}
+	for subject, kind := range keyedByID {
 		if kinds&subject == 0 {
 			continue
 		}

@@ -99,7 +99,8 @@ func TestBlastIsNotCalledFire(t *testing.T) {
 	for _, l := range words.Languages() {
 		in, _ := words.In(l.Code)
 		mortar, blast := in.Text("class.MORTAR"), in.Text("class.blast")[2:] // without the first letter
-		absent := []string{"!" + report.Capital(mortar) + ",", "!" + report.Capital(mortar) + " ·", "!: " + mortar, "!(" + mortar}
+		capital := report.Capital(mortar)
+		absent := []string{"!" + capital + ",", "!" + capital + " ·", "!: " + mortar, "!(" + mortar}
 		for _, key := range []string{"story.hit", "story.hit.likely", "story.fire"} {
 			start, _, _ := strings.Cut(in.Text(key), "{")
 			absent = append(absent, "!"+start)
@@ -134,7 +135,7 @@ func TestShortIDs(t *testing.T) {
 			t.Errorf("%s: status %d at %s", path, answer.StatusCode, got)
 		}
 	}
-	for _, short := range []string{v.Verdict.Incident.Short(), v.ID.String()[:7], "0123456789ab", v.ID.String()[:12] + "x"} {
+	for _, short := range []string{v.Verdict.Incident.Short(), v.ID.String()[:7], "0123456789ab", v.ID.Short() + "x"} {
 		reads(t, w, "/verdict/"+short, "There is no such verdict")
 	}
 }
@@ -142,7 +143,8 @@ func TestShortIDs(t *testing.T) {
 func TestVerdictShowsMethods(t *testing.T) {
 	t.Parallel()
 	for publicLog, want := range map[bool]string{
-		false: "Method of judging test Nation AUT, Nation BEL, Nation CZE, Nation DNK", true: "Method of judging Not published",
+		false: "Method of judging test Nation AUT, Nation BEL, Nation CZE, Nation DNK",
+		true:  "Method of judging Not published",
 	} {
 		w := observetest.NewWith(t, ledgertest.Inquiring(publicLog))
 		w.Judge(treaty.Breach, "A", ledgertest.Place(48.012, 37.9), treaty.Hash{})

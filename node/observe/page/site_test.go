@@ -45,7 +45,8 @@ func totalsAddUp(t *testing.T, w *observetest.World) {
 		t.Errorf("circles %v, kinds %v, bar %v, undecided %d", circles, kinds, f.Days[13], f.Undecided)
 	}
 	for _, path := range []string{"/", "/day/2026-12-18", "/report/2026-12-18"} {
-		reads(t, w, path, "120 breaches today", "2 people are confirmed dead.", "Near Mala Tokmachka: 2 dead", "The day before: 14.",
+		reads(t, w, path, "120 breaches today", "2 people are confirmed dead.", "Near Mala Tokmachka: 2 dead",
+			"The day before: 14.",
 			"A Northern side 44 B Southern side 76 of which presumed: 9", "Crossings from ground held by Southern side 3",
 			"Withdrawn, and not counted", "artillery could have gone unheard on 10 km", "Mala Tokmachka (1)", "!Undecided")
 	}
