@@ -114,7 +114,7 @@ func (p *page) compareSizes() *comparison {
 		s.First, s.Rest = cards[:n], cards[n:]
 		c.Sides[i] = s
 	}
-	if e := events.Gravest(p.events); e != nil {
+	if e := p.gravest(); e != nil {
 		k := p.sizedCard(e)
 		k.Lines = slices.Insert(k.Lines, 0, k.Title+".")
 		k.Title = p.Text("gravest.nobody")
@@ -141,6 +141,20 @@ func (p *page) compareSizes() *comparison {
 	p.addRepliesAndInquiries(c)
 	c.Map = template.HTML(p.drawEvents(breaches))
 	return c
+}
+
+// gravest returns the gravest event, or nil if that would single out one party for an act that the other has equalled.
+func (p *page) gravest() *events.Event {
+	e := events.Gravest(p.events)
+	if e == nil || e.Harm != nil && e.Harm.Confirmed != (events.Toll{}) {
+		return e
+	}
+	if slices.ContainsFunc(p.events, func(o events.Event) bool {
+		return o.Status == events.Breach && o.Party != e.Party && o.Size.Acts() >= e.Size.Acts()
+	}) {
+		return nil
+	}
+	return e
 }
 
 // sizedCard describes an event, the target first. It names the weapon and the firing position only for a breach.

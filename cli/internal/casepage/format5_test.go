@@ -50,3 +50,18 @@ func TestBlastIsNotCalledFire(t *testing.T) {
 		t.Errorf("the page contains %q", found)
 	}
 }
+
+// Would catch a page that leads with one party although both fired one round.
+func TestEqualActsHaveNoGravest(t *testing.T) {
+	t.Parallel()
+	c := sampleCase()
+	c.Period = &Period{From: treatytest.Founded}
+	for i, party := range []treaty.Party{"A", "B"} {
+		v, id := *c.Breaches[0].Verdict, treaty.Hash{byte(i + 1)}
+		v.Incident, v.Party, v.Time = id, party, treatytest.Founded
+		c.Period.Verdicts = append(c.Period.Verdicts, events.Judged{ID: id, Verdict: &v})
+		if leads := strings.Contains(string(must(c.HTML(Format5, "en"))), "The gravest event"); leads != (i == 0) {
+			t.Errorf("%d parties have fired, and the page has a gravest event: %v", i+1, leads)
+		}
+	}
+}
