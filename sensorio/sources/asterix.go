@@ -71,7 +71,7 @@ func (s *asterixSensor) sensor(mode treaty.Mode, trust treaty.Trust) (asterix.Se
 		TimeSigmaNs: s.TimeSigma.Nanoseconds(), Pose: s.pose(),
 		NorthDeg: s.North, RangeBiasM: s.RangeBiasM, AngleSigmaDeg: s.AngleSigma, RangeSigmaM: s.RangeSigmaM,
 		PlaceSigmaM: s.PlaceSigmaM, ReachM: s.ReachM, Class: class, Classes: s.Classes, Aircraft: s.Aircraft,
-		Confidence: cmp.Or(treaty.PPM(whole(s.Confidence, 1e6)), belief.Unstated),
+		Confidence: cmp.Or(treaty.PPM(whole(s.Confidence, 1e6)), belief.UnstatedOf(s.Modality)),
 	}, err
 }
 

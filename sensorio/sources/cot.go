@@ -38,7 +38,7 @@ func (o *cotOptions) stations(mode treaty.Mode, trust treaty.Trust) (out []cot.S
 			UID: s.UID, Peer: s.Peer, Sensor: s.Sensor, Modality: s.Modality, Pose: s.pose(), CE: s.CE,
 			PlaceSigmaMm: whole(s.PlaceSigmaM, 1000),
 			SigmaNs:      s.TimeSigma.Nanoseconds(), TimeSource: s.TimeSource, Trust: trust, Mode: mode,
-			Confidence: cmp.Or(treaty.PPM(whole(s.Confidence, 1e6)), belief.Unstated),
+			Confidence: cmp.Or(treaty.PPM(whole(s.Confidence, 1e6)), belief.UnstatedOf(s.Modality)),
 		})
 	}
 	return out

@@ -49,7 +49,7 @@ func (s *sapientNode) node(mode treaty.Mode, trust treaty.Trust) sapient.Node {
 		TimeSigmaNs: s.TimeSigma.Nanoseconds(), Pose: s.pose(),
 		DeclinationDeg: s.Declination, HeadingDeg: s.Heading, GeoidM: s.GeoidM, SigmaPerError: s.SigmaPerError,
 		AngleSigmaDeg: s.AngleSigma, RangeSigmaM: s.RangeSigmaM, PlaceSigmaM: s.PlaceSigmaM,
-		Confidence: cmp.Or(treaty.PPM(whole(s.Confidence, 1e6)), belief.Unstated), Classes: s.Classes,
+		Confidence: cmp.Or(treaty.PPM(whole(s.Confidence, 1e6)), belief.UnstatedOf(s.Modality)), Classes: s.Classes,
 	}
 }
 

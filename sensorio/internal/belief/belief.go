@@ -20,6 +20,15 @@ const (
 	Unstated treaty.PPM = 800_000
 )
 
+// UnstatedOf returns Unstated, or more for a weapon radar, which reports a round only once its track fits a flight. At
+// Unstated one nation's origin and impact would not show a heavy weapon, so a far gun would need one more nation.
+func UnstatedOf(m treaty.Modality) treaty.PPM {
+	if m == treaty.ModalityWeaponRadar {
+		return 900_000
+	}
+	return Unstated
+}
+
 // Candidate is one class that a source considers, with its probability from 0 to 1.
 type Candidate struct {
 	Class treaty.EventClass
