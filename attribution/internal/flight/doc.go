@@ -15,7 +15,8 @@
 //	F5  A blast is the strike of a passage at most 180 s before it if a chain of honest tracks joins them, and nothing
 //	    else that flew fits those chains. A flock of birds carries no strike (strike.go).
 //	F6  A shot had a target if an honest nation tracked something near it that cannot be a radar's clutter (target.go,
-//	    fixedclutter.go).
+//	    fixedclutter.go, stray.go).
+//	F7  A munition that ends at something else that flew is an interceptor, unless it hits the ground (intercept.go).
 //
 // The package is pure. It names no party: package judge does.
 package flight

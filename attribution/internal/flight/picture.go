@@ -58,10 +58,11 @@ func (f *Finder) Follow(ev []*event.Evidence) *Picture {
 			sensors[k] = &sensor{nation: e.Nation, modality: d.Modality}
 			all = append(all, sensors[k])
 		}
-		sensors[k].read(e)
+		sensors[k].reports = append(sensors[k].reports, e)
 	}
 	slices.SortStableFunc(all, func(a, b *sensor) int { return cmp.Compare(a.nation, b.nation) })
 	for _, s := range all {
+		s.readAll()
 		tracks, dropped := s.follow(land)
 		p.tracks, p.Dropped = append(p.tracks, tracks...), append(p.Dropped, dropped...)
 	}

@@ -37,6 +37,7 @@ func (p *plot) sigma() float64 { return math.Sqrt(num.Sq(p.noise) + num.Sq(p.bia
 type sensor struct {
 	nation   treaty.Nation
 	modality treaty.Modality
+	reports  []*event.Evidence // until readAll
 	plots    []plot
 	pose     treaty.Position
 	frame    *ground.Frame // at pose; nil before the first plot
@@ -50,6 +51,21 @@ const (
 	// vaguest is the largest error of a plot that is followed, in metres.
 	vaguest = 1500
 )
+
+// readAll turns the sensor's reports into plots. It allocates them once, as they are most of a picture's memory.
+func (s *sensor) readAll() {
+	n := len(s.reports)
+	for _, e := range s.reports {
+		if t := e.Detection.Trajectory; t != nil {
+			n += len(t.Points) - 1
+		}
+	}
+	s.plots = make([]plot, 0, n)
+	for _, e := range s.reports {
+		s.read(e)
+	}
+	s.reports = nil
+}
 
 // read adds the plots of a detection.
 func (s *sensor) read(e *event.Evidence) {

@@ -58,7 +58,6 @@ func topSpeed(c treaty.EventClass) float64 {
 
 // follow joins the sensor's plots into tracks of at least two plots. It also returns the plots beyond maxOpen.
 func (s *sensor) follow(land *tiles) (all []*track, dropped []*event.Evidence) {
-	s.plots = slices.Clone(s.plots) // the tracks would keep the spare capacity too
 	slices.SortStableFunc(s.plots, func(a, b plot) int { return cmp.Compare(a.t, b.t) })
 	s.markContinued()
 	var open []*track
