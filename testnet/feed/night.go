@@ -160,15 +160,20 @@ func (p *player) night(names []treaty.Nation) *Night {
 	slices.SortStableFunc(n.Truth, func(a, b Event) int {
 		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.ID, b.ID))
 	})
-	slices.SortStableFunc(p.out, func(a, b report) int {
+	order, counts := make([]*report, len(p.out)), make([]int, len(names))
+	for i := range p.out { // reports are too large to sort
+		order[i] = &p.out[i]
+		counts[p.out[i].x.nation]++
+	}
+	slices.SortStableFunc(order, func(a, b *report) int {
 		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.d.Time.Value, b.d.Time.Value),
 			cmp.Compare(a.d.Sensor, b.d.Sensor))
 	})
-	for _, k := range names {
-		n.Feed[k] = nil
+	for i, k := range names {
+		n.Feed[k] = slices.Grow([]Timed(nil), counts[i])
 	}
 	serial := map[treaty.SensorID]int{}
-	for _, r := range p.out {
+	for _, r := range order {
 		// Numbered as its node sees them come, so that the id tells nothing about the truth.
 		serial[r.d.Sensor]++
 		r.d.NativeID = fmt.Sprintf("%s/%d", r.d.Sensor, serial[r.d.Sensor])

@@ -10,6 +10,8 @@ accord:
 
 sensors:
   air_radars: 116       # four a kilometre; they differ in make, and see a low drone only nearby
+  # fast_radars: true would make a third of them report ten times a second, with noise.stray_tracks false tracks an hour
+  # each. standard_formats: true would send their reports through ASTERIX and SAPIENT, and the node's decoders.
   drone_receivers: 28   # they take the bearing of a drone's radio, which birds do not have
   air_depth_km: [0.3, 1]
 

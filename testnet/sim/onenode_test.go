@@ -11,6 +11,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"runtime"
+	"runtime/debug"
 	"runtime/pprof"
 	"slices"
 	"syscall"
@@ -24,6 +25,7 @@ import (
 	"truceline/consensus/raftnet"
 	"truceline/internal/heapgoal"
 	"truceline/node"
+	"truceline/sensorio/ndjson"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -56,7 +58,7 @@ const standInLabel = "standin"
 //
 // Time is virtual, and computing takes none of it. So the node searches as often as on the fastest machine,
 // and the figures do not depend on the machine's load. Its processor time is that of the process without the
-// profile's samples of the stand-ins; its memory is the peak of the whole process.
+// profile's samples of the stand-ins; its memory is the peak of the whole process from the node's start on.
 func BenchmarkOneNode(b *testing.B) {
 	b.Setenv("GOGC", "")
 	defer heapgoal.Start()() // as truceline node run does
@@ -115,6 +117,7 @@ func playOneNode(t *testing.T) {
 	var w *World
 	var night *feed.Night
 	var standIns []func()
+	var lines []encoded
 	pprof.Do(ctx, pprof.Labels(standInLabel, "yes"), func(ctx context.Context) {
 		s := must(feed.Parse(fmt.Appendf(nil, busiestSectors, *nodeMinutes)))
 		s.Start = time.Now().Add(10 * time.Second)
@@ -130,10 +133,14 @@ func playOneNode(t *testing.T) {
 		for i := 1; i < nations; i++ {
 			standIns = append(standIns, w.startStandIn(ctx, i, night.Feed[w.seats[i].nation]))
 		}
+		lines = encodeAll(night.Feed[w.seats[0].nation], func(d *treaty.Detection) []byte {
+			return append(must(ndjson.Encode(d)), '\n')
+		})
+		night.Feed = nil
+		forgetPeak(t)
 	})
 	w.Start(0)
-	w.sensors(w.seats[0], night.Feed[w.seats[0].nation])
-	night.Feed = nil
+	w.postInTime(w.seats[0], lines)
 	time.Sleep(time.Until(night.Ends.Add(settle).Std()))
 	status, table := w.seats[0].node.Status(), feed.Score(night.Truth, w.standing(0))
 	fmt.Printf("%s\n%d entries, %d certificates, %d incidents open, overloads: %+v\n", table.Summary(),
@@ -160,6 +167,30 @@ func playOneNode(t *testing.T) {
 		wait()
 	}
 	w.Close()
+}
+
+// postInTime posts each line at its time, together with the others of the same moment.
+func (w *World) postInTime(s *seat, lines []encoded) {
+	for len(lines) > 0 {
+		time.Sleep(w.until(lines[0].at))
+		var body []byte
+		for now := w.now(); len(lines) > 0 && lines[0].at <= now; lines = lines[1:] {
+			body, lines[0].bytes = append(body, lines[0].bytes...), nil
+		}
+		for tries := 0; !w.post(s, body); tries++ {
+			if time.Sleep(time.Second); tries == 60 {
+				w.t.Fatal("the node has not accepted its sensors' lines for a minute")
+			}
+		}
+	}
+}
+
+// forgetPeak resets the process's peak memory, which is otherwise that of making the day up.
+func forgetPeak(t *testing.T) {
+	debug.FreeOSMemory()
+	if err := os.WriteFile("/proc/self/clear_refs", []byte("5"), 0); err != nil {
+		t.Logf("the peak memory includes the scenario's: %v", err)
+	}
 }
 
 // processUsage returns the process's processor time, and its peak resident memory in bytes.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
@@ -74,16 +75,28 @@ func (w *World) startStandIn(ctx context.Context, i int, items []feed.Timed) (wa
 	if err := s.mesh.Start(); err != nil {
 		panic(err)
 	}
-	pending := make([]*feed.Timed, len(items)) // one by one, so that each is freed when it is sealed
-	for i := range items {
-		pending[i] = new(items[i])
-	}
+	pending := encodeAll(items, func(d *treaty.Detection) []byte { return treaty.Encode(d) })
 	s.tasks.Go(func() { s.seal(pending) })
 	return func() {
 		s.mesh.Close()
 		s.tasks.Wait()
 		_ = errors.Join(group.Close(), host.Close())
 	}
+}
+
+// encoded is a report that waits for its time. As bytes it adds little to the process's memory, and nothing to the
+// garbage collector's work.
+type encoded struct {
+	at    treaty.Time
+	bytes []byte
+}
+
+func encodeAll(items []feed.Timed, encode func(*treaty.Detection) []byte) []encoded {
+	all := make([]encoded, len(items))
+	for i := range items {
+		all[i] = encoded{items[i].At, slices.Clone(encode(&items[i].Detection))}
+	}
+	return all
 }
 
 // singlePeerHost dials only one peer. The stand-ins learn each other's addresses, and their 561 idle connections
@@ -139,7 +152,7 @@ func (s *standIn) submit(body treaty.Body) *treaty.Record {
 }
 
 // seal asks for the first view, and then seals every window and reveals each batch one window later.
-func (s *standIn) seal(items []*feed.Timed) {
+func (s *standIn) seal(items []encoded) {
 	for len(s.mesh.Connected()) == 0 && sleep.For(s.ctx, 100*time.Millisecond) {
 	}
 	proof := treaty.ViewProof{Changes: [][]byte{must(s.signer.SignViewChange(1))}}
@@ -158,9 +171,13 @@ func (s *standIn) seal(items []*feed.Timed) {
 			s.mesh.Send(s.leader, peer.Evidence, raw)
 		}
 		hidden = nil
-		for ; len(items) > 0 && items[0].At < end; items = items[1:] {
-			sealer.Add(items[0].At, items[0].Detection)
-			items[0] = nil
+		for ; len(items) > 0 && items[0].at < end; items = items[1:] {
+			var d treaty.Detection
+			if err := treaty.Decode(items[0].bytes, treaty.MaxDetection, &d); err != nil {
+				panic(err)
+			}
+			sealer.Add(items[0].at, d)
+			items[0].bytes = nil
 		}
 		for sealer.Due(end) {
 			closed, _ := sealer.Close(end, last, treaty.HashOf(last[:]))
