@@ -33,22 +33,22 @@ const (
 
 // heardLanding reports whether a party's shot was heard to land on the other party's ground.
 func (q *inquiry) heardLanding(shot *event.Event, party treaty.Party, bounds flightBounds) bool {
-	impacts := q.impacts(func(e *event.Event) bool { return bounds.fit(shot, e) })
+	impacts := q.impacts(func(e *event.Event) bool { return e.Impact && bounds.fit(shot, e) })
 	return slices.ContainsFunc(impacts, func(impact *event.Event) bool {
 		// Amid shelling some impact fits every shot by chance, so one that another weapon explains proves nothing.
 		explained := func(e event.Event) bool {
 			return e.Act == 0 && !e.Impact && mortarFlight.fit(&e, impact) &&
 				apart(e.Position, shot.Position) > otherWeapon && q.isLaunch(&e, party)
 		}
-		return q.isLanding(impact, party) && !slices.ContainsFunc(q.blasts(), explained)
+		return q.isLanding(landing{impact, party, false}) && !slices.ContainsFunc(q.blasts(), explained)
 	})
 }
 
-// impacts returns the surest maxLandings impacts that fit.
+// impacts returns the surest maxLandings blasts that fit.
 func (q *inquiry) impacts(fit func(*event.Event) bool) (impacts []*event.Event) {
 	events := q.blasts()
 	for i := range events {
-		if e := &events[i]; e.Impact && fit(e) {
+		if e := &events[i]; e.Act == 0 && fit(e) {
 			impacts = append(impacts, e)
 		}
 	}
@@ -82,28 +82,31 @@ func (b flightBounds) fit(shot, blast *event.Event) bool {
 	return apart(shot.Position, blast.Position) <= min(b.metres, num.Mul(b.speed, flown.Seconds()))
 }
 
-// isLanding reports whether a blast is an impact on the ground of a party's enemy, without any liars, and is no strike.
-func (q *inquiry) isLanding(blast *event.Event, party treaty.Party) bool {
-	key := landingKey{blast, party}
-	is, known := q.landings[key]
+// landing is a blast that may be the landing of a party's round.
+type landing struct {
+	blast *event.Event
+	party treaty.Party
+	// predicted is set if a radar's track leads to the blast. Its class then does not matter: classifiers can mishear
+	// an impact together.
+	predicted bool
+}
+
+// isLanding reports whether a blast is an impact on the ground of the party's enemy, without any liars, and is no strike.
+func (q *inquiry) isLanding(l landing) bool {
+	is, known := q.landings[l]
 	if !known {
-		is = q.isImpactOn(blast, q.judge.accord.Parties[1-q.judge.accord.Party(party)].Code)
-		q.landings[key] = is
+		is = q.testLanding(l)
+		q.landings[l] = is
 	}
 	return is
 }
 
-// landingKey identifies a call of isLanding.
-type landingKey struct {
-	blast *event.Event
-	party treaty.Party
-}
-
-func (q *inquiry) isImpactOn(blast *event.Event, holder treaty.Party) bool {
-	r := q.judge.inquire(q.scene, blast, q.docket, q.context)
-	base := r.review.Find(r.review.Everybody())
+func (q *inquiry) testLanding(l landing) bool {
+	r := q.judge.inquire(q.scene, l.blast, q.docket, q.context)
+	base, enemy := r.review.Find(r.review.Everybody()), q.judge.accord.Parties[1-q.judge.accord.Party(l.party)].Code
 	landed := func(o *sound.Shot) bool {
-		return o != nil && o.Landed() && o.Proof() >= proof && base.SamePlace(o) && r.holds(holder, o.Places)
+		return o != nil && (o.Landed() || l.predicted && o.Heard()) && o.Proof() >= proof && base.SamePlace(o) &&
+			r.holds(enemy, o.Places)
 	}
 	if !landed(base) {
 		return false
@@ -113,7 +116,7 @@ func (q *inquiry) isImpactOn(blast *event.Event, holder treaty.Party) bool {
 	}
 	r.doubt(base)
 	sealed, _ := base.Contributors()
-	if r.watch.Honest(sealed) == 0 || q.scene.air.StrikeOf(blast, r.watch) != nil {
+	if r.watch.Honest(sealed) == 0 || q.scene.air.StrikeOf(l.blast, r.watch) != nil {
 		return false
 	}
 	_, held := withstand(r, func(keep []bool) (struct{}, bool) { return struct{}{}, landed(r.review.Find(keep)) })

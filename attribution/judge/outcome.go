@@ -48,7 +48,7 @@ type inquiry struct {
 	awaitsLanding bool    // set if the finding depends on whether the round is heard to land
 
 	searched []event.Event // see blasts
-	landings map[landingKey]bool
+	landings map[landing]bool
 
 	frame  ground.Frame        // at the event
 	maps   map[int]*ground.Map // in that, by how often lines and zones were redrawn before
@@ -60,7 +60,7 @@ type inquiry struct {
 func (j *Judge) inquire(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) *inquiry {
 	return &inquiry{
 		judge: j, scene: s, event: e, review: s.Sounds.Review(e), docket: docket, context: c, changes: j.withNotices(docket),
-		frame: ground.NewFrame(e.Position), maps: map[int]*ground.Map{}, landings: map[landingKey]bool{},
+		frame: ground.NewFrame(e.Position), maps: map[int]*ground.Map{}, landings: map[landing]bool{},
 	}
 }
 

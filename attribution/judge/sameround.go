@@ -2,6 +2,7 @@ package judge
 
 import (
 	"slices"
+	"time"
 
 	"truceline/attribution/event"
 	"truceline/internal/sameshot"
@@ -19,7 +20,8 @@ func (q *inquiry) sameRound(e *event.Event) (twins []event.Event) {
 	}
 	for _, o := range q.blasts() {
 		surer := o.Score > e.Score || o.Score == e.Score && o.Time < e.Time
-		if surer && o.Act == 0 && !o.Impact && event.Within(o.Time, e.Time, sameshot.RoundWindow) &&
+		window := sameshot.RoundWindow + 3*time.Duration(max(e.TimeSigma, o.TimeSigma))
+		if surer && o.Act == 0 && !o.Impact && event.Within(o.Time, e.Time, window) &&
 			event.Match(e.Members, treaty.NewCites(o.Members)) < sameshot.MinOverlap &&
 			apart(o.Position, e.Position) <= sameshot.PlaceRadius(variance(e)+variance(&o)) && !q.trackedBoth(e, &o) {
 			twins = append(twins, o)

@@ -65,7 +65,7 @@ func (q *inquiry) traced(base *outcome, keep []bool) outcome {
 	return q.weigh(q.review.Traced(keep, func(t sound.Track) bool { return q.landed(base, t) }))
 }
 
-// landed reports whether the track of a breach's round ends in an impact that was heard on the other party's ground.
+// landed reports whether the track of a breach's round ends in a blast that was heard on the other party's ground.
 func (q *inquiry) landed(base *outcome, t sound.Track) bool {
 	q.awaitsLanding = true
 	shot := &base.shot.Places[0]
@@ -80,5 +80,5 @@ func (q *inquiry) landed(base *outcome, t sound.Track) bool {
 		flown := e.Time.Sub(shot.Time).Seconds()
 		return flown >= from && flown <= until && apart(e.Position, t.Landing) <= miss
 	})
-	return slices.ContainsFunc(impacts, func(e *event.Event) bool { return q.isLanding(e, base.party) })
+	return slices.ContainsFunc(impacts, func(e *event.Event) bool { return q.isLanding(landing{e, base.party, true}) })
 }

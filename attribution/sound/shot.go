@@ -65,6 +65,9 @@ func (o *Shot) Event() event.Event { return o.s.event(o.found) }
 // Landed reports whether it is a shell that came down.
 func (o *Shot) Landed() bool { return o.found.impact }
 
+// Heard reports whether microphones located it.
+func (o *Shot) Heard() bool { return len(o.found.fit.picks) > 0 }
+
 // MayHaveLanded reports whether the evidence fails to prove that the blast was outgoing fire.
 func (o *Shot) MayHaveLanded() bool { return !o.traced && !o.s.outgoing(o.found).Fired }
 

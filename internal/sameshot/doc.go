@@ -56,8 +56,9 @@
 //	    that of a verdict?             tracks. For a verdict 10 s     the same evidence, and the nearest one is meant.
 //	                                   and 500 m
 //
-//	13  Are two events of radars'      RoundWindow: 5 s, and 6;       An origin is extrapolated from seconds of
-//	    tracks one round?              unless one radar tracked both  flight, and can be seconds off.
+//	13  Are two events of radars'      RoundWindow: 5 s plus three    An origin is extrapolated from seconds of
+//	    tracks one round?              sigmas, and row 6; unless one  flight, and can be seconds off.
+//	                                   radar tracked both
 //
 // The callers are, by row: (1) the tally's SAME_EVENT and amendments, and judging's choice of an incident's event and
 // of unspent citations; (2) attribution/sound, attribution/judge and judging; (3, 4) judging; (5) Verdict.SameAct in

@@ -165,6 +165,23 @@ func farRounds(t *testing.T, rounds int) *night {
 	return n
 }
 
+// Radars predict the place and time of a landing, so it counts although all microphones call it a launch.
+func TestMisheardLandingOfATrackedRound(t *testing.T) {
+	t.Parallel()
+	n := farRounds(t, 1)
+	n.ev = slices.DeleteFunc(n.ev, func(e attribution.Evidence) bool { // too few nations for the tracks alone
+		return e.Detection.Trajectory != nil && n.net.Index(e.Nation) > 1
+	})
+	for _, e := range n.ev {
+		if d := e.Detection; d.Arrival != nil {
+			d.Class, d.Arrival.Phase = treaty.ClassLaunch, treaty.PhaseMuzzleBlast
+		}
+	}
+	if got := n.score().Count; got[feed.ResultRight] != 2 {
+		t.Errorf("%v, want the gun named, and nobody for its shell's impact: %s", got, story(n))
+	}
+}
+
 // Half of the radars date a round 3 s late, so its tracks form two events. Two true rounds are as far apart.
 func TestOneRoundIsOneBreach(t *testing.T) {
 	t.Parallel()
