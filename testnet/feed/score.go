@@ -96,6 +96,9 @@ func gate(e *Event) (time.Duration, float64) {
 	if e.extended() {
 		return 15 * time.Second, 8000
 	}
+	if e.Heard == 0 { // a radar that reports only a round's origin dates it by its first plot
+		return 20 * time.Second, 2500
+	}
 	return 5 * time.Second, 2500
 }
 
@@ -186,6 +189,15 @@ func Score(truth []Event, verdicts []Judged) *Table {
 		}
 	}
 	ofEvent, ofVerdict := Match(pairs)
+	// A breach beside a nearer INCONCLUSIVE is the event's first breach, and the other verdict is the spare one.
+	for _, q := range pairs {
+		old, matched := ofEvent[q.Event]
+		if _, taken := ofVerdict[q.Verdict]; matched && !taken && verdicts[q.Verdict].Outcome == treaty.Breach &&
+			verdicts[old.Verdict].Outcome == treaty.Inconclusive {
+			delete(ofVerdict, old.Verdict)
+			ofEvent[q.Event], ofVerdict[q.Verdict] = q, q
+		}
+	}
 	out := &Table{Count: map[Result]int{}}
 	for i := range truth {
 		ev := &truth[i]
