@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"syscall"
@@ -136,11 +137,15 @@ func private(ts *testscript.TestScript, _ bool, args []string) {
 
 // ceremony NATION... holds the whole ceremony, each step by the program itself: keys/NATION, accord.yaml,
 // founding.cbor. With government before the nations, their governments have keys too, in gov/NATION. After older the
-// older program holds it.
+// older program holds it. With every-shot first, the accord does not except air defence, so the sound of a shot is a
+// breach at once; otherwise its verdict waits 130 s for a landing.
 func ceremony(ts *testscript.TestScript, _ bool, nations []string) {
 	run := func(args ...string) { ts.Check(ts.Exec(cmp.Or(ts.Getenv("OLDER"), "truceline"), args...)) }
 	var cards, sigs []string
-	accord := []string{"accord", "init"}
+	accord, everyShot := []string{"accord", "init"}, nations[0] == "every-shot"
+	if everyShot {
+		nations = nations[1:]
+	}
 	if pack, ok := strings.CutPrefix(nations[0], "pack="); ok {
 		accord, nations = append(accord, "--pack", pack), nations[1:]
 	}
@@ -159,6 +164,11 @@ func ceremony(ts *testscript.TestScript, _ bool, nations []string) {
 		cards, sigs = append(cards, n+".card.yaml"), append(sigs, n+".accord-sig")
 	}
 	run(accord...)
+	if everyShot {
+		exception := regexp.MustCompile(` *except:\n *- \{kind: air_defence\}.*\n`)
+		template := exception.ReplaceAllString(ts.ReadFile("accord-template.yaml"), "")
+		ts.Check(os.WriteFile(ts.MkAbs("accord-template.yaml"), []byte(template), 0o600))
+	}
 	run(append([]string{"accord", "draft"}, cards...)...)
 	run("accord", "show", "--json", "accord.yaml")
 	var print struct{ Fingerprint, Spoken string }
