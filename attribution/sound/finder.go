@@ -31,6 +31,7 @@ func (j *Finder) eventsOf(s *scene) []event.Event {
 		} else {
 			s.place(f)
 			out = append(out, s.event(f))
+			out[i].MayBeNoise = out[i].MayBeNoise || s.isPartOfLightning(f, fs)
 		}
 		if !out[i].MayBeNoise {
 			sure = append(sure, fs[i])

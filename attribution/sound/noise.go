@@ -1,6 +1,7 @@
 package sound
 
 import (
+	"math"
 	"slices"
 
 	"truceline/attribution/event"
@@ -82,6 +83,24 @@ func (s *scene) recognizedByNation(f *fit) []int {
 
 // noBlast lists the classes of sounds that are neither fire nor an explosion.
 var noBlast = [...]treaty.EventClass{treaty.ClassOther, treaty.ClassThunder, treaty.ClassVehicle, treaty.ClassUAV}
+
+// isPartOfLightning reports whether an event is one of several rumbles that began at once, at different places of a few
+// kilometres. A lightning's channel is that long, so this holds even if classifiers call its thunder a launch.
+func (s *scene) isPartOfLightning(f *found, all []found) bool {
+	const seconds, fromM, toM, others = 8, 500, 7000, 2
+	if s.pitch(&f.fit) <= rumblePitch {
+		return false
+	}
+	parts := 0
+	for i := range all {
+		a, b := &f.fit.v, &all[i].fit.v
+		apart := num.Norm3(a[nX]-b[nX], a[nY]-b[nY], 0)
+		if math.Abs(a[nT]-b[nT]) < seconds && apart > fromM && apart < toM && s.pitch(&all[i].fit) > rumblePitch {
+			parts++
+		}
+	}
+	return parts >= others
+}
 
 // trackedFromOneSite reports whether an event consists of the tracks of radars at one site. A radar's false track and
 // a liar's copy of it make such an event.

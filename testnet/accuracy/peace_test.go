@@ -78,6 +78,9 @@ func TestPeace(t *testing.T) {
 				s.blast(feed.KindThunder, "A", time.Duration(10+70*i)*time.Second, float64(4+4*i), 1500)
 			}
 		}, 0, 0},
+		"thunder that most classifiers call a launch": {func(s *airScene) {
+			s.blast(feed.KindThunder, "A", 10*time.Second, 8, 1000).Misheard = 0.8
+		}, 0, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
