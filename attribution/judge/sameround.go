@@ -20,7 +20,7 @@ func (q *inquiry) sameRound(e *event.Event) (twins []event.Event) {
 	}
 	for _, o := range q.blasts() {
 		surer := o.Score > e.Score || o.Score == e.Score && o.Time < e.Time
-		window := sameshot.RoundWindow + time.Duration(3*max(e.TimeSigma, o.TimeSigma))
+		window := sameshot.RoundWindow + time.Duration(int64(3*max(e.TimeSigma, o.TimeSigma)))
 		if surer && o.Act == 0 && !o.Impact && event.Within(o.Time, e.Time, window) &&
 			event.Match(e.Members, treaty.NewCites(o.Members)) < sameshot.MinOverlap &&
 			apart(o.Position, e.Position) <= sameshot.PlaceRadius(variance(e)+variance(&o)) && !q.trackedBoth(e, &o) {
