@@ -189,11 +189,11 @@ func Score(truth []Event, verdicts []Judged) *Table {
 		}
 	}
 	ofEvent, ofVerdict := Match(pairs)
-	// A breach beside a nearer INCONCLUSIVE is the event's first breach, and the other verdict is the spare one.
+	// A breach at the event's place is its first, even if an INCONCLUSIVE verdict is nearer in time.
 	for _, q := range pairs {
 		old, matched := ofEvent[q.Event]
 		if _, taken := ofVerdict[q.Verdict]; matched && !taken && verdicts[q.Verdict].Outcome == treaty.Breach &&
-			verdicts[old.Verdict].Outcome == treaty.Inconclusive {
+			q.ErrorM <= sameSpot && verdicts[old.Verdict].Outcome == treaty.Inconclusive {
 			delete(ofVerdict, old.Verdict)
 			ofEvent[q.Event], ofVerdict[q.Verdict] = q, q
 		}

@@ -33,6 +33,7 @@ func TestScore(t *testing.T) {
 	nowhere.Time = nowhere.Time.Add(-time.Minute)
 	idle := nowhere
 	idle.Outcome, idle.Party = treaty.Inconclusive, ""
+	later := func(v Judged) Judged { v.Time = v.Time.Add(time.Second); return v }
 	north := func(v Judged, metres int64) Judged { v.Position.LatE7 += metres * 90; return v }
 	for _, c := range []struct {
 		name string
@@ -57,6 +58,12 @@ func TestScore(t *testing.T) {
 		{
 			"a liar's doubt beside the finding",
 			[]Judged{about("a1", treaty.Inconclusive, ""), north(about("a1", treaty.Breach, "A"), 30)},
+			ResultSpurious,
+			true,
+		},
+		{
+			"a breach a second after the doubt",
+			[]Judged{about("a1", treaty.Inconclusive, ""), later(about("a1", treaty.Breach, "A"))},
 			ResultSpurious,
 			true,
 		},
