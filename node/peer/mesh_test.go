@@ -450,7 +450,8 @@ func TestOtherProtocol(t *testing.T) {
 				m.mesh.Broadcast(Votes, []byte("a vote"))
 			}
 			time.Sleep(5 * time.Minute)
-			if s := ms[0].status(away); s.Connected || s.Dials > 30 {
+			const mostDials = 50 // if the jitter halves every backoff
+			if s := ms[0].status(away); s.Connected || s.Dials > mostDials {
 				t.Errorf("after minutes: %+v", s)
 			}
 			if got := len(ms[0].list()); got != 2 {
