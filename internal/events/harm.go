@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 
+	"truceline/attribution/barrage"
+	"truceline/internal/wgs84"
 	"truceline/treaty"
 )
 
@@ -66,7 +68,7 @@ func (r *Reports) followedBy(later *Reports) *Reports {
 	if r == nil || later == nil || r.Net == later.Net {
 		return cmp.Or(later, r)
 	}
-	return &Reports{stricter(r.Net, later.Net), slices.Concat(r.Said, later.Said)}
+	return r.plus(later)
 }
 
 // stricter returns the network that needs more nations to confirm harm. a may be nil.
@@ -75,6 +77,39 @@ func stricter(a, b *treaty.Network) *treaty.Network {
 		return b
 	}
 	return a
+}
+
+// keepHarmWithBarrage moves the reports under a withdrawn or cleared round to another round of its barrage, if there is
+// one. That round becomes an event of its own, and the barrage's victims would otherwise count in both events.
+func keepHarmWithBarrage(members []*Member) {
+	const samePlaceM = 500
+	for _, m := range members {
+		if m.Reports == nil || m.sensed == nil || m.joinable() || m.sensed.Flight != nil {
+			continue
+		}
+		var nearest *Member
+		least := barrage.Pause
+		for _, o := range members {
+			if !o.joinable() || o.Role != roleOf(m.sensed) {
+				continue
+			}
+			gap := o.sensed.Time.Sub(m.sensed.Time).Abs()
+			if gap < least && wgs84.Apart(o.sensed.Position, m.sensed.Position) <= samePlaceM {
+				nearest, least = o, gap
+			}
+		}
+		if nearest != nil {
+			nearest.Reports, m.Reports, m.Harm = m.Reports.plus(nearest.Reports), nil, nil
+		}
+	}
+}
+
+// plus returns the reports of r and of another case, which may be nil. Of a nation's reports on both, the other counts.
+func (r *Reports) plus(other *Reports) *Reports {
+	if other == nil {
+		return r
+	}
+	return &Reports{stricter(r.Net, other.Net), slices.Concat(r.Said, other.Said)}
 }
 
 // harmOf counts the harm of an event once.

@@ -13,6 +13,7 @@ import (
 // verdicts of a day before and after it too, and keep the events whose Time is in the period.
 func Join(judged []Judged) []Event {
 	g := newGroups(standingMembers(judged))
+	keepHarmWithBarrage(g.members)
 	g.joinFlights()
 	g.joinFire()
 	all, place := [][]*Member{}, map[int]int{}

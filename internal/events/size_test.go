@@ -69,6 +69,24 @@ func TestHarmCountsOnce(t *testing.T) {
 	}
 }
 
+func TestHarmStaysWithABarrageThatLosesARound(t *testing.T) {
+	t.Parallel()
+	for rounds, wantEvents := range map[int]int{1: 1, 3: 2} {
+		var n night
+		for i := range rounds {
+			n.gun(fmt.Sprint("g", i), 37*i, 6, "A")
+		}
+		n.report("g0", "AUT", "own-patrol", 4)
+		n.report(fmt.Sprint("g", rounds-1), "BEL", "own-patrol", 4)
+		cleared := n.gun("q", 0, 6, "")
+		cleared.Amends, cleared.Basis = idOf("g0"), treaty.BasisInquiry
+		list := Join(n.judged)
+		if h := Count(twoParties, list).Harm; len(list) != wantEvents || h.Confirmed.Killed != 4 || h.Reported.Killed != 4 {
+			t.Errorf("%d rounds: %+v in %s, want 4 dead", rounds, h, describe(list))
+		}
+	}
+}
+
 func TestHarmOfAnActThatTwoAccordsJudged(t *testing.T) {
 	t.Parallel()
 	var n night
