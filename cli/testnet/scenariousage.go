@@ -7,13 +7,14 @@ import (
 	"truceline/testnet/scenarios"
 )
 
-// scenarioUsage lists the built-in scenarios. They form groups, because help wraps a longer list inside a name.
+// scenarioUsage lists the built-in scenarios. They form groups, because help wraps a longer list inside a name. Scripts
+// read the first group, so no name may leave it.
 func scenarioUsage() string {
+	further := []string{"peace", "shelling"}
 	inquiries := []string{"deep-strike", "false-flag", "howitzers", "mission"}
-	others := slices.DeleteFunc(scenarios.Names(), func(name string) bool { return slices.Contains(inquiries, name) })
-	var groups []string
-	for group := range slices.Chunk(others, 6) {
-		groups = append(groups, strings.Join(group, "|"))
-	}
-	return strings.Join(groups, " or ") + " or, for inquiries, " + strings.Join(inquiries, "|")
+	first := slices.DeleteFunc(scenarios.Names(), func(name string) bool {
+		return slices.Contains(further, name) || slices.Contains(inquiries, name)
+	})
+	return strings.Join(first, "|") + " or " + strings.Join(further, "|") + " or, for inquiries, " +
+		strings.Join(inquiries, "|")
 }
