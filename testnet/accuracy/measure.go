@@ -38,7 +38,7 @@ const Flights = "flights"
 const MassRaid, Sectors = "mass-raid", "sectors"
 
 // long are the groups that are measured only by name.
-var long = []string{Pretenders, Attacks, Flights, MassRaid, Sectors, Peace}
+var long = []string{Pretenders, Attacks, Flights, MassRaid, Sectors, Peace, deepFireGroup}
 
 // Groups are what can be measured, in this order.
 func Groups() []string {
@@ -72,6 +72,7 @@ var groups = []group{
 	{name: Pretenders, run: pretenders},
 	{name: Attacks, run: attacks},
 	{name: "caution", run: caution},
+	{name: deepFireGroup, run: deepFire},
 	{name: "movement", run: movers},
 	{name: "coverage", run: coverage},
 	{name: "live-fire", run: liveFire},

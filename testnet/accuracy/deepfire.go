@@ -1,0 +1,48 @@
+package accuracy
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"truceline/testnet/feed"
+	"truceline/testnet/trial"
+)
+
+const deepFireGroup = "deep-fire"
+
+// deepFireScenes is how many scenes a full measurement plays for each row.
+const deepFireScenes = 4
+
+// deepFire measures the price of the rule that fire names a party only if its round is shown. The guns stand within
+// earshot, and their shells land up to 15 km beyond the line, often too far for microphones.
+func deepFire(ctx context.Context, r *run) (rows []Row, err error) {
+	for _, radars := range []bool{true, false} {
+		for _, excepted := range []bool{false, true} {
+			draw := func(seed uint64) (*feed.Scenario, error) {
+				return peaceScene(seed, func(s *airScene) { s.deepFire(radars, excepted) })
+			}
+			scenes, err := playNights(ctx, r.silent(), max(2, r.scaled(deepFireScenes)), draw)
+			if err != nil {
+				return nil, err
+			}
+			what := fmt.Sprintf("guns with deep targets (weapon radars: %t, air defence excepted: %t)", radars, excepted)
+			rows = append(rows, scenes.attributed(what, gunKind).reported())
+		}
+	}
+	return rows, nil
+}
+
+// deepFire adds single rounds that are too far apart for one's landing to fit another. Nothing else flies.
+func (s *airScene) deepFire(radars, excepted bool) {
+	const rounds, every = 12, 2 * time.Minute
+	s.Duration, s.Terms.NoPassage = rounds/2*every, excepted
+	s.Sensors.AirRadars, s.Sensors.DroneReceivers = 0, 0
+	if !radars {
+		s.Sensors.WeaponRadars, s.Sensors.WeaponRadarOwners = 0, nil
+	}
+	for i := range rounds {
+		km := s.between(5, 40) + float64(i%2)*(s.km-45)
+		s.shoot(trial.Guns, s.anySide(), 5*time.Second+time.Duration(i/2)*every, km).ImpactOffM = s.between(300, 15_000)
+	}
+}
