@@ -11,9 +11,9 @@ import (
 	"truceline/treaty"
 )
 
-// A blast that breaks a clause in every leave-out run may still be air defence, an intruder's fire, or a demolition that
-// all classifiers mishear together. Leaving nations out does not remove an error that they share. The first of these rules
-// that applies decides:
+// A blast that breaks a clause in every leave-out run may still be air defence, an intruder's fire, or a demolition
+// that all classifiers mishear together. Leaving nations out does not remove an error that they share. The first of
+// these rules that applies decides:
 //
 //	1  Two honest nations tracked the round over the line, or one to a landing that was heard (traced.go): BREACH.
 //	   An interceptor may cross the line too, so a rocket with a target in the last 30 s needs the landing.

@@ -91,7 +91,8 @@ type landing struct {
 	predicted bool
 }
 
-// isLanding reports whether a blast is an impact on the ground of the party's enemy, without any liars, and is no strike.
+// isLanding reports whether a blast is an impact on the ground of the party's enemy, without any liars. A strike does
+// not count.
 func (q *inquiry) isLanding(l landing) bool {
 	is, known := q.landings[l]
 	if !known {

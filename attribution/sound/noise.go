@@ -45,8 +45,9 @@ func (s *scene) onePerSite(picks []int) []int {
 // or a gust nearly always longer.
 const rumblePitch = 4.845
 
-// isUnrecognized reports whether classifiers recognize no blast in a fit's sounds, and the sounds do not show one either:
-// they are few, fewer than the quiet microphones, or a rumble. The nation that has recognized most of them is left out.
+// isUnrecognized reports whether classifiers recognize no blast in a fit's sounds, and the sounds do not show one
+// either: they are few, fewer than the quiet microphones, or a rumble. The nation that has recognized most of them is
+// left out.
 func (s *scene) isUnrecognized(f *fit, quiet int) bool {
 	all, recognized := s.arrivalsByNation(f), s.recognizedByNation(f)
 	most, rest, others := slices.Max(recognized), len(f.picks), 0

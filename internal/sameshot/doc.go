@@ -1,8 +1,8 @@
 // Package sameshot holds every threshold that decides whether two observations are of the same shot. It is pure and
 // works on counts and distances, so that treaty, attribution, the tally and judging can all use it.
 //
-// The tests compare shared detections (1, 2), time and place (3 to 5, 11 to 13), fits with their uncertainty (6 to 8), or
-// predicted arrivals (9, 10). A new question takes one of these rows. It does not get a threshold of its own.
+// The tests compare shared detections (1, 2), time and place (3 to 5, 11 to 13), fits with their uncertainty (6 to 8),
+// or predicted arrivals (9, 10). A new question takes one of these rows. It does not get a threshold of its own.
 //
 //	    Question                       Threshold                      Reason
 //	--  -----------------------------  -----------------------------  -----------------------------------------------

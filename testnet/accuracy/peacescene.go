@@ -119,7 +119,8 @@ func (s *airScene) landingFlocks(n int) {
 		end := path[len(path)-1]
 		flight := math.Hypot(1000*(end.AlongKm-path[0].AlongKm), end.OffM-path[0].OffM) / speed
 		at += time.Duration((flight + s.between(0, 10)) * 1e9)
-		s.detonate(mineKg, s.Terms.Parties[1-from].Code, at, end.AlongKm+s.between(-0.14, 0.14), s.between(-140, 140)-end.OffM)
+		mineKm, mineOffM := end.AlongKm+s.between(-0.14, 0.14), s.between(-140, 140)-end.OffM
+		s.detonate(mineKg, s.Terms.Parties[1-from].Code, at, mineKm, mineOffM)
 	}
 }
 

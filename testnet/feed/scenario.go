@@ -293,8 +293,8 @@ func modelOf(b []byte) (*Scenario, error) {
 	}, nil
 }
 
-// addEventsOfModel adds the events, faults and later weather of the scenario that s is like. Where s excepts air defence,
-// the forbidden shells of that scenario land beyond the line, so that they remain breaches.
+// addEventsOfModel adds the events, faults and later weather of the scenario that s is like. Where s excepts air
+// defence, the forbidden shells of that scenario land beyond the line, so that they remain breaches.
 func (s *Scenario) addEventsOfModel(p *problems) {
 	m, err := Builtin(s.Like)
 	if err != nil {

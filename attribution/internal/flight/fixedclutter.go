@@ -12,8 +12,9 @@ import (
 	"truceline/treaty"
 )
 
-// All radars in reach track the blades of a wind turbine and the traffic on a road, and some call them drones. Agreement
-// between nations therefore does not separate them from a target. Their places do: those are reported all the time.
+// All radars in reach track the blades of a wind turbine and the traffic on a road, and some call them drones.
+// Agreement between nations therefore does not separate them from a target. Their places do: those are reported all the
+// time.
 
 const (
 	// A place is busy if a nation has plots within busyRadius metres of it in busySlots of the slots before a shot.
