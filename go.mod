@@ -8,6 +8,7 @@ toolchain go1.26.8
 // Standard library first: each module that the program imports itself says here what it is for.
 require (
 	filippo.io/age v1.3.2 // confidential measures, encrypted to the Ed25519 keys that governments have already (agessh); Filippo Valsorda
+	filippo.io/mldsa v1.0.0 // ML-DSA-44 for post-quantum cosignatures, until Go has crypto/mldsa; Filippo Valsorda
 	filippo.io/torchwood v0.9.1-0.20260706112420-c22a68158d96 // C2SP policies, cosignatures, proofs; Filippo Valsorda
 	github.com/bep/imagemeta v1.0.1 // EXIF, XMP and IPTC of photographs in inquiries; Bjørn Erik Pedersen, for Hugo
 	github.com/cloudflare/circl v1.6.5 // backups of keys that several custodians hold together (secretsharing)
@@ -50,7 +51,6 @@ require (
 	filippo.io/edwards25519 v1.2.0 // indirect
 	filippo.io/hpke v0.4.0 // indirect
 	filippo.io/keygen v1.0.0 // indirect
-	filippo.io/mldsa v1.0.0 // indirect
 	github.com/DataDog/zstd v1.5.7 // indirect
 	github.com/RaduBerinde/axisds v0.1.0 // indirect
 	github.com/RaduBerinde/btreemap v0.0.0-20250419174037-3d62b7205d54 // indirect

@@ -33,6 +33,8 @@ type Keys struct {
 	Node ed25519.PrivateKey
 	// NodeSigner replaces Node if that key is held outside this process.
 	NodeSigner crypto.Signer
+	// PostQuantum is the ML-DSA-44 cosign key (filippo.io/mldsa). It is optional.
+	PostQuantum crypto.Signer
 }
 
 // Identity returns the signer of the libp2p identity.

@@ -26,6 +26,8 @@ type Keys struct {
 	Node ed25519.PrivateKey
 	// NodeSigner replaces Node if that key is held outside this process.
 	NodeSigner crypto.Signer
+	// PostQuantum is the ML-DSA-44 cosign key (filippo.io/mldsa). It is optional.
+	PostQuantum crypto.Signer
 }
 
 // Clock is the sensor clock.
