@@ -21,13 +21,13 @@ import (
 const (
 	maxFetch      = 1 << 18
 	maxFetchBytes = 512 << 20
-	// fetchStep is about 5 MB of seals, which a link of 5 Mbit/s delivers within minFetchTimeout.
+	// fetchStep is about 5 MB of seals.
 	fetchStep = 1 << 14
 )
 
-// fetcher downloads ledger entries from one peer at a time. Each attempt has a timeout. Otherwise a hostile peer could
-// trickle entries for hours to a node whose vote may be needed. The timeout doubles when no peer meets it, so catch-up
-// still completes over slow links. A fetcher is not safe for concurrent use.
+// fetcher downloads ledger entries from one peer at a time. It abandons a peer that makes no progress within a timeout,
+// so a thin link loses no work. It also bounds each attempt as a whole: otherwise a hostile peer could trickle entries
+// for hours to a node whose vote may be needed. A fetcher is not safe for concurrent use.
 type fetcher struct {
 	net *treaty.Network
 	// peers returns the connected nations, and call sends one of them a request.
@@ -37,15 +37,23 @@ type fetcher struct {
 	step      uint64 // the preferred number of entries in one fetch; 0: maxFetch
 	maxBytes  int    // the size limit of one fetch, which the last reply may exceed
 	firstPeer int    // the index of the peer to try first
-	timeout   time.Duration
+
+	timeout  time.Duration // how long a peer may make no progress
+	watchdog *time.Timer   // ends the current attempt after timeout
+	// fastLink is set once a peer has shown that this node's own link is fast. A slow download is then the peer's
+	// fault, and gets a single timeout.
+	fastLink bool
 }
 
 const (
-	// minFetchTimeout is the initial timeout, and so the delay that each hostile peer can cause. It allows 100 MB at 10
-	// MB/s.
+	// minFetchTimeout is the initial timeout, and so the delay that a silent peer causes.
 	minFetchTimeout = 10 * time.Second
-	// maxFetchTimeout allows maxFetchBytes at 100 kB/s.
-	maxFetchTimeout = 90 * time.Minute
+	// timeoutsPerAttempt bounds an attempt that makes progress. At 1 Mbit/s it allows entries of 2 kB on average.
+	timeoutsPerAttempt = 32
+	// maxFetchTimeout allows maxFetchBytes in one attempt at 27 kB/s.
+	maxFetchTimeout = 10 * time.Minute
+	// minPiece is the fewest entries that count as progress: about 80 kB of seals.
+	minPiece = 256
 )
 
 // fetch downloads the entries between the size from and the verified certificate to. If they exceed the limits of one
@@ -60,29 +68,54 @@ func (f *fetcher) fetch(
 	return cert, entries, err
 }
 
-// tryPeers calls try for each peer, with a timeout, until one succeeds. The next call begins with the following peer.
+// tryPeers calls try for each peer until one succeeds. The next call begins with the following peer. If f+1 peers time
+// out, one of them is honest, so the others get more time.
 func (f *fetcher) tryPeers(ctx context.Context, try func(context.Context, treaty.Nation) error) error {
 	last := errors.New("no connected peers")
 	f.timeout = max(f.timeout, minFetchTimeout)
 	f.firstPeer++
-	peers, slow := f.peers(), false
+	peers, slow := f.peers(), 0
 	for i := range peers {
 		k := peers[(i+f.firstPeer)%len(peers)]
-		attempt, cancel := context.WithTimeout(ctx, f.timeout)
-		err := try(attempt, k)
-		slow = slow || attempt.Err() != nil
-		cancel()
+		timedOut, err := f.attempt(ctx, k, try)
 		if err == nil {
 			f.timeout, f.firstPeer = minFetchTimeout, f.firstPeer+i
 			return nil
 		}
 		last = fmt.Errorf("from %s: %w", k, err)
-	}
-	if slow {
-		f.timeout = min(2*f.timeout, maxFetchTimeout)
+		if timedOut {
+			slow++
+		}
+		if slow > f.net.F || slow > 0 && i == len(peers)-1 {
+			if !f.fastLink {
+				f.timeout = min(2*f.timeout, maxFetchTimeout)
+			}
+			slow, f.fastLink = 0, false
+		}
 	}
 	return last
 }
+
+// attempt calls try for peer k, with a context that ends if the peer is too slow.
+func (f *fetcher) attempt(
+	ctx context.Context, k treaty.Nation, try func(context.Context, treaty.Nation) error,
+) (timedOut bool, err error) {
+	limit := timeoutsPerAttempt * f.timeout
+	if f.fastLink {
+		limit = f.timeout
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	f.watchdog = time.AfterFunc(f.timeout, cancel)
+	defer f.watchdog.Stop()
+	if err = try(ctx, k); err != nil && ctx.Err() != nil {
+		return true, fmt.Errorf("the download is too slow: %w", err)
+	}
+	return false, err
+}
+
+// progressed gives the peer of the current attempt another timeout.
+func (f *fetcher) progressed() { f.watchdog.Reset(f.timeout) }
 
 // fetchFrom is like fetch, but asks only peer k. If the entries exceed maxBytes, it cuts them at the last certificate
 // among those received.
@@ -135,30 +168,40 @@ func (f *fetcher) certificate(ctx context.Context, k treaty.Nation, from, to uin
 	return cert, f.net.VerifyCertificate(cert)
 }
 
-// entries fetches the range [from, to) from peer k. It stops early once it has more than maxBytes.
+// entries fetches the range [from, to) from peer k. It stops early once it has more than maxBytes. It asks for pieces
+// that take about a quarter of the timeout, so that progress shows on a thin link, and a fast one needs few requests.
 func (f *fetcher) entries(ctx context.Context, k treaty.Nation, from, to uint64) (entries [][]byte, err error) {
-	bytes := 0
-	for at := from; at < to; {
-		req := binary.BigEndian.AppendUint64(nil, at)
-		req = binary.BigEndian.AppendUint64(req, to)
-		b, err := f.call(ctx, k, peer.MethodEntries, req)
-		if err != nil {
-			return nil, err
+	began, bytes := time.Now(), 0
+	for at, piece := from, uint64(minPiece); at < to; {
+		pieceBegan, end := time.Now(), min(at+piece, to)
+		for at < end {
+			req := binary.BigEndian.AppendUint64(nil, at)
+			req = binary.BigEndian.AppendUint64(req, end)
+			b, err := f.call(ctx, k, peer.MethodEntries, req)
+			if err != nil {
+				return nil, err
+			}
+			more, err := splitEntries(b, end-at)
+			if err != nil {
+				return nil, err
+			}
+			entries = append(entries, more...)
+			at += uint64(len(more))
+			bytes += len(b)
+			if bytes > f.maxBytes {
+				return entries, nil
+			}
+			if at < end && len(b) < minFullReply {
+				return nil, fmt.Errorf("the peer has only %d of %d entries, or sends them in pieces that are too small",
+					at-from, to-from)
+			}
 		}
-		more, err := splitEntries(b, to-at)
-		if err != nil {
-			return nil, err
-		}
-		entries = append(entries, more...)
-		at += uint64(len(more))
-		bytes += len(b)
-		if bytes > f.maxBytes {
-			return entries, nil
-		}
-		if at < to && len(b) < minFullReply {
-			return nil, fmt.Errorf("the peer has only %d of %d entries, or sends them in pieces that are too small",
-				at-from, to-from)
-		}
+		f.progressed()
+		growth := min(8, float64(f.timeout/4)/float64(time.Since(pieceBegan)))
+		piece = min(max(minPiece, uint64(growth*float64(piece))), maxFetch)
+	}
+	if bytes > 2*peer.MaxReply && time.Since(began) < minFetchTimeout/4 {
+		f.fastLink = true
 	}
 	return entries, nil
 }

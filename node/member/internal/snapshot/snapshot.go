@@ -36,10 +36,9 @@ type list struct {
 const (
 	maxListBytes = 1 << 10
 	listTimeout  = 3 * time.Second
-	// firstTimeout is the time that one peer gets for a download. It doubles whenever f+1 peers were too slow, since
-	// one of them is honest.
-	firstTimeout = 10 * time.Second
-	maxDoublings = 7
+	// chunkTimeout is the time that a peer gets for each chunk, which allows 0.6 Mbit/s. It doubles once f+1 peers
+	// were too slow, since one of them is honest. The mesh allows no longer call than that.
+	chunkTimeout = 15 * time.Second
 )
 
 // Client fetches snapshots. It is not safe for concurrent use.
@@ -49,7 +48,7 @@ type Client struct {
 	Peers func() []treaty.Nation
 	Call  func(ctx context.Context, to treaty.Nation, req []byte) ([]byte, error)
 
-	doublings int
+	thinLink bool // f+1 peers have exceeded chunkTimeout
 	// The last download is cached, so that a peer that sends wrong entries after it cannot force another.
 	cachedInfo ledger.SnapshotInfo
 	cached     *ledger.Snapshot
@@ -82,9 +81,7 @@ func (c *Client) Fetch(ctx context.Context, after treaty.Time, size uint64) (*le
 		if errors.Is(err, context.DeadlineExceeded) {
 			slow++
 		}
-		if slow > c.F {
-			slow, c.doublings = 0, min(c.doublings+1, maxDoublings)
-		}
+		c.thinLink = c.thinLink || slow > c.F
 	}
 	return nil, failure
 }
@@ -120,11 +117,15 @@ func (c *Client) offers(ctx context.Context) map[ledger.SnapshotInfo][]treaty.Na
 }
 
 func (c *Client) download(ctx context.Context, from treaty.Nation, info ledger.SnapshotInfo) (*ledger.Snapshot, error) {
-	ctx, cancel := context.WithTimeout(ctx, firstTimeout<<c.doublings)
-	defer cancel()
+	timeout := chunkTimeout
+	if c.thinLink {
+		timeout *= 2
+	}
 	var raw []byte
 	for i := uint64(0); i*ledger.SnapshotChunk < info.Bytes; i++ {
-		chunk, err := c.Call(ctx, from, append(kv.Uint64(info.Size), kv.Uint64(i)...))
+		call, cancel := context.WithTimeout(ctx, timeout)
+		chunk, err := c.Call(call, from, append(kv.Uint64(info.Size), kv.Uint64(i)...))
+		cancel()
 		if err != nil {
 			return nil, err
 		}
