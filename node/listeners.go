@@ -53,7 +53,7 @@ func (n *Node) openListeners() error {
 func (n *Node) operatorListener() http.Handler {
 	api := n.routeByAccord(func(o *Node) http.Handler { return o.operator }, n.archiveOperator)
 	ledger := n.routeByAccord((*Node).LedgerObserver, func(a *Archive) http.Handler { return a.observer.Handler() })
-	return operator.WithLedger(api, ledger, n.cfg.OperatorToken)
+	return operator.WithLedger(api, operator.Private(ledger), n.cfg.OperatorToken)
 }
 
 // routeByAccord returns a handler for all accords of the process. The arguments select the handler of a running accord

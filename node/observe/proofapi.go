@@ -98,7 +98,7 @@ func (a proofAPI) consistency(w http.ResponseWriter, r *http.Request) error {
 		return view.InvalidError("the older size comes first, and is the smaller one")
 	}
 	proof, err := view.Consistency(a.index.Log(), older, newer)
-	return writeImmutable(w, textType, proof, err)
+	return writeTreeData(w, r, textType, proof, err)
 }
 
 func (a proofAPI) checkpoint(w http.ResponseWriter, _ *http.Request) error {
@@ -120,5 +120,5 @@ func (a proofAPI) note(w http.ResponseWriter, r *http.Request) error {
 
 func (a proofAPI) tile(w http.ResponseWriter, r *http.Request) error {
 	tile, err := view.Tile(a.index.Log(), "tile/"+r.PathValue("path"))
-	return writeImmutable(w, binaryType, tile, err)
+	return writeTreeData(w, r, binaryType, tile, err)
 }

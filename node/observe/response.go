@@ -13,6 +13,7 @@ import (
 	"truceline/consensus/ledger"
 	"truceline/node/observe/page"
 	"truceline/node/observe/view"
+	"truceline/treaty"
 )
 
 const (
@@ -101,6 +102,18 @@ func writeBody(w http.ResponseWriter, contentType string, body []byte, err error
 func writeImmutable(w http.ResponseWriter, contentType string, body []byte, err error) error {
 	w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")
 	return writeBody(w, contentType, body, err)
+}
+
+// writeTreeData responds with a part of the log's tree. The same path has other bytes under the next accord, so the
+// response is immutable only if the request names its accord.
+func writeTreeData(w http.ResponseWriter, r *http.Request, contentType string, body []byte, err error) error {
+	if strings.HasPrefix(r.RequestURI, "/accords/") { // r.URL has lost that prefix
+		return writeImmutable(w, contentType, body, err)
+	}
+	if err != nil || notModified(w, r, treaty.HashOf(body).Short()) {
+		return err
+	}
+	return writeBody(w, contentType, body, nil)
 }
 
 func writeJSON(w http.ResponseWriter, value any, err error) error {
