@@ -36,6 +36,7 @@ type (
 	Why            = inspect.Why
 	WhyEvent       = inspect.WhyEvent
 	WhyHeard       = inspect.WhyHeard
+	WhyVerdict     = inspect.WhyVerdict
 )
 
 // OperatorTokenFile is the file in a node's folder that holds the operator's token. Its reader can sign for the nation.

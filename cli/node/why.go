@@ -21,7 +21,7 @@ func WhyCommand() *ucli.Command {
 		Name: "why", Usage: "explain why an event has a verdict, or has none",
 		Action: why,
 		Description: "Asks the operator's listener of a node. The node has all nations' detections a few seconds " +
-			"after the event.",
+			"after the event, and holds them for the accord's horizon. For an earlier time it names the verdicts.",
 		Flags: []ucli.Flag{
 			term.Text("at", "", "when it happened (`TIME`), as 2026-12-20T03:00:00Z, by the sensors' clock"),
 			term.Text("near", "", "where (`PLACE`): LATITUDE,LONGITUDE,KILOMETRES around it"),
@@ -51,7 +51,29 @@ func why(c *ucli.Context) error {
 	return nil
 }
 
+// sayExpired names the verdicts on a time whose detections the node no longer holds.
+func sayExpired(c *ucli.Context, w *node.Why) {
+	sayFolded(c, "", "The detections of that time have expired: a node holds them only for the accord's horizon.")
+	if len(w.Verdicts) == 0 {
+		sayFolded(c, "", "No FINAL verdict fits this time and place.")
+		return
+	}
+	for _, v := range w.Verdicts {
+		finding := term.Finding(v.Outcome, v.Party, v.Clause)
+		if v.Withdrawn {
+			finding = "WITHDRAWN"
+		}
+		sayFolded(c, "", fmt.Sprintf("Verdict %s: %s. It is about %s at %s, %d m from there.",
+			v.ID.Short(), finding, v.Class, v.Time, v.AwayM))
+	}
+	sayFolded(c, "", "truceline verdict show ID gives a verdict's reasons.")
+}
+
 func sayWhy(c *ucli.Context, w *node.Why) {
+	if w.Expired {
+		sayExpired(c, w)
+		return
+	}
 	if len(w.Heard) == 0 {
 		sayFolded(c, "", "No nation has reported anything that fits this time and place.")
 	} else {

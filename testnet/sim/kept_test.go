@@ -2,7 +2,9 @@ package sim
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
+	"net/http/httptest"
 	"slices"
 	"testing"
 	"time"
@@ -10,7 +12,9 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"truceline/internal/fullset"
+	"truceline/node"
 	citedevidence "truceline/node/kept"
+	"truceline/node/observe/view"
 	"truceline/sensorio/ndjson"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -98,6 +102,27 @@ func (w *World) opened(i int) (shown int) {
 	return shown
 }
 
+// whyNamesOldVerdicts checks that a node explains each act by its verdict, after the detections have expired.
+func whyNamesOldVerdicts(t *testing.T, n *node.Node) {
+	t.Helper()
+	var list view.VerdictList
+	answer := httptest.NewRecorder()
+	n.Observer().ServeHTTP(answer, httptest.NewRequest("GET", "/v1/verdicts?limit=1", nil))
+	if err := json.Unmarshal(answer.Body.Bytes(), &list); err != nil || len(list.Verdicts) == 0 {
+		t.Fatalf("no verdict: %s", answer.Body)
+	}
+	v := list.Verdicts[0]
+	lat, lon := v.Verdict.Position.Degrees()
+	near := view.Near{Lat: lat, Lon: lon, Km: 1}
+	why := must(n.Why(v.Verdict.Time, near))
+	if !why.Expired || !slices.ContainsFunc(why.Verdicts, func(x node.WhyVerdict) bool { return x.ID == v.ID }) {
+		t.Errorf("why omits the verdict %s: %+v", v.ID.Short(), why)
+	}
+	if why := must(n.Why(v.Verdict.Time.Add(-time.Hour), near)); !why.Expired || len(why.Verdicts) > 0 {
+		t.Errorf("an hour before the act, why answers %+v", why)
+	}
+}
+
 // A breach is long decided, and all that nodes remember for some hours is pruned. Would catch a recording that can no
 // longer be shown to be the one that was sealed.
 func TestCitedEvidenceStays(t *testing.T) {
@@ -109,6 +134,7 @@ func TestCitedEvidenceStays(t *testing.T) {
 		w.Ready()
 		w.judge(w.Play())
 		time.Sleep(20 * time.Minute)
+		whyNamesOldVerdicts(t, w.seats[0].node)
 		for _, s := range w.seats {
 			if u := s.node.Status().Cited; u.Batches == 0 || u.Bytes == 0 || u.Gone > 0 {
 				t.Errorf("%s keeps %+v", s.nation, u)

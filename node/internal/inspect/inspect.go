@@ -6,8 +6,10 @@ import (
 	"truceline/attribution"
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
+	"truceline/internal/events"
 	"truceline/node/evidence"
 	"truceline/node/internal/pseudonym"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
@@ -24,6 +26,8 @@ type Inspector struct {
 	CarriedNotices func() []treaty.CountedNotice
 	// Sightings returns the sightings around an event, as the node's own search sees them.
 	Sightings func(*attribution.Event) attribution.Context
+	// FinalEvents returns the events of FINAL verdicts, including those of earlier accords.
+	FinalEvents func(*view.Filter) ([]events.Event, error)
 	// Now reads the sensor clock.
 	Now func() treaty.Time
 }

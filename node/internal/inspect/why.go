@@ -25,6 +25,11 @@ type Why struct {
 	Heard []WhyHeard `json:"heard"`
 	// Events lists the events found nearby, nearest first.
 	Events []WhyEvent `json:"events"`
+	// Expired reports that the time lies beyond the horizon, or before this accord. The node no longer holds all
+	// detections, so Heard and Events are incomplete.
+	Expired bool `json:"expired,omitempty"`
+	// Verdicts lists the standing FINAL verdicts on that time and place, nearest first, if Expired is set.
+	Verdicts []WhyVerdict `json:"verdicts,omitempty"`
 }
 
 // WhyHeard counts one nation's matching detections, and those among them that were sealed too late to count in full.
@@ -68,17 +73,20 @@ const (
 func (in *Inspector) Why(at treaty.Time, near view.Near) (*Why, error) {
 	place := treaty.Position{LatE7: int64(math.Round(near.Lat * 1e7)), LonE7: int64(math.Round(near.Lon * 1e7))}
 	out := &Why{At: at, Near: place, Now: in.Now(), Events: []WhyEvent{}}
+	radius := 1000 * near.Km
+	slack := time.Duration((5 + radius/soundSpeed) * float64(time.Second))
+	if err := in.addExpired(out, radius, slack); err != nil {
+		return nil, err
+	}
 	batches, err := in.batchesAround(at)
 	if err != nil {
 		return nil, err
 	}
-	radius := 1000 * near.Km
 	out.Heard = in.countByNation(batches, func(d *treaty.Detection) bool { return fitsEvent(d, at, place, radius) })
 	judge, err := attribution.New(attribution.Config{Net: in.Net})
 	if err != nil {
 		return nil, err
 	}
-	slack := time.Duration((5 + radius/soundSpeed) * float64(time.Second))
 	backfill := search.NewStore(in.Net).Backfill(at.Add(-slack), at.Add(slack), math.MaxUint64)
 	late, _ := slices.BinarySearchFunc(batches, backfill.Last+1, func(b search.Batch, w treaty.Window) int {
 		return cmp.Compare(b.Window, w)

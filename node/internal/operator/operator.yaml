@@ -33,7 +33,7 @@ paths:
       parameters:
         - {name: at, in: query, required: true, schema: {type: string, format: date-time}}
         - {name: near, in: query, required: true, description: "LATITUDE,LONGITUDE,KILOMETRES", schema: {type: string}}
-      responses: {"200": {description: "The nations with detections, the events found, and the reasons for this node's finding", content: {application/json: {}}}}
+      responses: {"200": {description: "The nations with detections, the events found, and the reasons for this node's finding. Beyond the horizon: expired, and the verdicts", content: {application/json: {}}}}
   /healthz: {get: {summary: Whether any condition needs action., responses: {"200": {description: ok}, "503": {description: One line per condition}}}}
   /metrics: {get: {summary: Prometheus metrics., responses: {"200": {description: Metrics}}}}
   /openapi.yaml: {get: {summary: This description., responses: {"200": {description: OpenAPI 3.1}}}}
