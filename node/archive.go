@@ -15,6 +15,7 @@ import (
 
 	"truceline/consensus/ledger"
 	"truceline/node/internal/backup"
+	"truceline/node/internal/cosigner"
 	"truceline/node/kept"
 	"truceline/node/member"
 	"truceline/node/observe"
@@ -25,10 +26,11 @@ import (
 // Archive shows observers the ledger of an accord that has ended. It needs no keys and is member of no network.
 type Archive struct {
 	proxiedRequests
-	cfg     Config
-	backups *backup.Source
-	db      *pebble.DB
-	ledger  *ledger.Ledger
+	cfg      Config
+	backups  *backup.Source
+	db       *pebble.DB
+	ledger   *ledger.Ledger
+	cosigner *cosigner.Cosigner
 	// beforeClose, if set, returns once nothing writes to db any more.
 	beforeClose func()
 	// growing is set while a replica may still receive entries.
@@ -67,6 +69,7 @@ func newArchive(cfg Config, db *pebble.DB, ledger *ledger.Ledger) (a *Archive, e
 	if err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
+	a.cosigner = newArchiveCosigner(a)
 	return a, nil
 }
 

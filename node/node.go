@@ -14,6 +14,7 @@ import (
 	"truceline/node/alert"
 	"truceline/node/internal/archiver"
 	"truceline/node/internal/backup"
+	"truceline/node/internal/cosigner"
 	"truceline/node/internal/exhibitstore"
 	"truceline/node/internal/filing"
 	"truceline/node/internal/inquiries"
@@ -54,6 +55,7 @@ type Node struct {
 
 	archiver   *archiver.Archiver
 	backups    *backup.Source
+	cosigner   *cosigner.Cosigner
 	exhibits   *exhibitstore.Store
 	filer      *filing.Filer
 	inquiries  *inquiries.Desk
@@ -99,6 +101,7 @@ func New(cfg Config) (_ *Node, err error) {
 		{"sensors", n.openIntake},
 		{"cited evidence", n.openKeeper},
 		{"observers", n.openObservers},
+		{"post-quantum cosigner", n.openCosigner},
 		{"exhibits", n.openExhibits},
 		{"inquiries", n.openInquiries},
 		{"alerts", n.openDuty},

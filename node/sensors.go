@@ -84,9 +84,9 @@ type SharedWork = judging.SharedWork
 // TellBeside returns the terms and notices that apply at the given change of accord, or nil until they are FINAL.
 func (n *Node) TellBeside(change treaty.Time) *Beside { return n.member.TellBeside(change) }
 
-// Ended reports whether this node's accord has nothing more to do: its successor has taken over, and the time for late
-// evidence is over too.
-func (n *Node) Ended() bool { return n.member.Ended() }
+// Ended reports whether this node's accord has nothing more to do: its successor has taken over, the time for late
+// evidence is over, and its last entries have their post-quantum note.
+func (n *Node) Ended() bool { return n.member.Ended() && n.cosigner.Finished() }
 
 // withPush adds the built-in source for POST /v1/detections. A configured source with the same id contributes only its
 // bindings of senders to sensors.

@@ -8,6 +8,7 @@ import (
 	"truceline/internal/events/pending"
 	"truceline/node/alert"
 	"truceline/node/internal/archiver"
+	"truceline/node/internal/cosigner"
 	"truceline/node/internal/status"
 	"truceline/node/member"
 	"truceline/node/observe/view"
@@ -33,6 +34,7 @@ type (
 	DiskForecast       = status.DiskForecast
 	DiskStatus         = status.Disk
 	LeadStatus         = status.Leader
+	PostQuantumStatus  = cosigner.Status
 	ProposedPlace      = status.ProposedPlace
 	ReviewStatus       = status.Review
 	SuccessorStatus    = status.Successor
@@ -77,6 +79,7 @@ func (n *Node) localStatus() Status {
 		KeysAt: cfg.KeysAt, KeysGone: cfg.KeysPresent != nil && !cfg.KeysPresent(),
 		Founded: cfg.Net.Accord.Founded, Hostile: cfg.Tamper != nil, Version: peer.Version(),
 	}
+	s.PostQuantum = new(n.cosigner.Status(n.member.Mesh()))
 	status.AddDialErrors(s.Network.Members, s.Peers)
 	for i := range s.Peers {
 		if ahead := s.Peers[i].ClockAhead; ahead != nil {

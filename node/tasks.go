@@ -28,6 +28,7 @@ func (n *Node) tasks() []task {
 	tasks := []task{
 		{"update the conditions", pollInterval, infallible(n.updateConditions)},
 		{"measure the disk", pollInterval, n.disk.update},
+		{"collect post-quantum cosignatures", pollInterval, n.collectNotes},
 	}
 	if siblings.HasAdjacent() {
 		handOver := func(context.Context) error {
@@ -40,6 +41,9 @@ func (n *Node) tasks() []task {
 		takeOver := func(ctx context.Context) error { return n.filer.ContinueConsultations(ctx, siblings.Unfinished()) }
 		tasks = append(tasks, task{"hand over this accord's open consultations", pollInterval, handOver},
 			task{"request the predecessor's open consultations", pollInterval, takeOver})
+	}
+	if !accord.Follows.IsZero() {
+		tasks = append(tasks, task{"fetch earlier accords' post-quantum notes", pollInterval, n.fetchEarlierNotes})
 	}
 	if accord.Policy.AnchorsEarlierLogs() && !accord.Follows.IsZero() {
 		tasks = append(tasks, task{"anchor earlier accords", pollInterval, infallible(n.filer.FileAnchors)})

@@ -55,6 +55,9 @@ func summaryLines(s *node.Status, d *term.Display, now time.Time) (out []string)
 	row("FINAL", "%s; %d entries, %d tentative; height %d, round %d", last, v.CosignedSize,
 		v.TentativeSize-min(v.TentativeSize, v.CosignedSize), v.Height, v.Round)
 	row("ledger", "%s", ago(v.LedgerTime, sensorNow(s, now)))
+	if s.PostQuantum != nil {
+		row("ML-DSA", "%s", describePostQuantum(s, now))
+	}
 	row("order", "leader %s, term %d, entry %d; %d records wait", cmp.Or(v.Leader, "none"), s.Term, s.Index, v.Waiting)
 	out = append(out, fmt.Sprintf("%-10s%s", "nations", margin(s.Network, d)))
 	row("reviews", "%s", reviewWords(s, now))

@@ -19,6 +19,7 @@ import (
 
 	"filippo.io/torchwood"
 
+	"truceline/internal/postquantum"
 	"truceline/node/observe"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -70,6 +71,7 @@ const maxAnswer = 8 << 20
 type Page struct {
 	cfg    Config
 	ledger *ledger
+	note   postQuantumNote
 	mux    *http.ServeMux
 
 	whole reading
@@ -85,6 +87,7 @@ func New(cfg Config) (*Page, error) {
 		return nil, err
 	}
 	p := &Page{cfg: cfg, ledger: l, mux: http.NewServeMux()}
+	p.note.keys, _ = postquantum.NewLog(cfg.Net) // nil under an accord with too few keys
 	p.routes()
 	return p, nil
 }
@@ -121,6 +124,8 @@ func (p *Page) routes() {
 	m.HandleFunc("GET /v1/accord", func(w http.ResponseWriter, _ *http.Request) {
 		plain(w, "application/yaml", treaty.FormatAccordYAML(p.cfg.Net.Accord))
 	})
+	m.HandleFunc("GET /v1/post-quantum/policy", p.postQuantumPolicy)
+	m.HandleFunc("GET /v1/post-quantum/proof/{id}", p.postQuantumProof)
 	m.HandleFunc("GET /v1/founding", p.founding)
 	m.HandleFunc("GET /v1/verdicts.csv", p.save)
 	m.HandleFunc("GET /v1/verdicts.geojson", p.save)

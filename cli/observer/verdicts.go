@@ -51,6 +51,7 @@ func (p *Page) view(ctx context.Context, v *view.Verdict) error {
 		Entry: at + "/entry", Proof: at + "/proof", Policy: "/v1/policy",
 		Incident: "/v1/incidents/" + v.Verdict.Incident.String(),
 	}
+	p.protect(ctx, v)
 	if v.Later() != nil { // this accord's keys cannot prove it, so the page shows it as the node's word
 		v.SupersededBy = treaty.Hash{}
 	}

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"context"
 	"fmt"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 	"truceline/cli/offline"
 	"truceline/cli/term"
 	"truceline/internal/outfile"
+	"truceline/internal/postquantum"
 	catalogue "truceline/internal/words"
 	"truceline/node/observe/page"
 	"truceline/node/observe/view"
@@ -68,6 +70,7 @@ func verdictDossier(c *ucli.Context) error {
 		return err
 	}
 	v.ID, v.Index, v.Verdict = id, proven.Index, proven.Verdict
+	verifyProtection(c.Context, cl, net, entry, &v)
 	var said []view.Record
 	var replies []view.Reply
 	for next := "/v1/incidents/" + v.Verdict.Incident.String() + "?limit=500"; next != "" && len(said) < 2000; {
@@ -120,6 +123,20 @@ func verdictDossier(c *ucli.Context) error {
 	}
 	_, err = c.App.Writer.Write(b)
 	return err
+}
+
+// verifyProtection replaces the protection that the node claims for a verdict with the one that it can prove.
+func verifyProtection(ctx context.Context, cl *client.Client, net *treaty.Network, entry []byte, v *view.Verdict) {
+	keys, _ := postquantum.NewLog(net) // nil under an accord with too few keys
+	var covered uint64
+	if keys != nil {
+		// A missing proof fails the verification.
+		proof, _ := cl.Get(ctx, "/v1/post-quantum/proof/"+v.ID.String(), postquantum.MaxProof)
+		if note, _, err := keys.VerifyEntry(entry, proof); err == nil {
+			covered = note.Size
+		}
+	}
+	v.SetProtection(keys != nil, covered)
 }
 
 // networkOf is the network that a node's accord makes. Its fingerprint tells whether it is the right one.

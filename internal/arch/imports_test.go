@@ -14,7 +14,7 @@ var layers = [][]string{
 	{"sensorio", "attribution", "consensus", "internal/svgmap"},
 	{"internal/exhibit", "internal/events"},
 	{"internal/inquiryapi"},
-	{"node/internal/index", "node/internal/ledgertest"},
+	{"node/internal/index", "node/internal/notes", "node/internal/ledgertest"},
 	{"node/peer", "node/pool", "node/evidence", "node/observe", "node/casefile", "node/alert", "node/kept", "node/invite"},
 	{"node/judging", "node/finalize"},
 	{"node/member"},

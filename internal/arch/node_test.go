@@ -14,11 +14,12 @@ var nodeParts = map[string]string{
 	"internal/accordmux":    "",
 	"internal/exhibitstore": "peer internal/index",
 	"internal/backup":       "internal/exhibitstore member kept internal/index",
+	"internal/cosigner":     "peer internal/notes",
 	"internal/filing":       "casefile peer observe/view internal/index",
 	"internal/inquiries":    "internal/exhibitstore internal/index",
 	"internal/inspect":      "casefile evidence kept judging/search observe/view internal/index internal/pseudonym",
 	"internal/status": "internal/exhibitstore alert judging kept member peer observe/view observe/report " +
-		"internal/archiver internal/index",
+		"internal/archiver internal/cosigner internal/index",
 	"internal/operator": "internal/backup internal/exhibitstore internal/filing internal/inquiries internal/inspect internal/status " +
 		"internal/operator/inquirypage alert casefile evidence invite judging observe/view observe/report",
 
@@ -33,9 +34,10 @@ var nodeParts = map[string]string{
 	"member/internal/tallyledger":  "",
 
 	"internal/index":        "",
+	"internal/notes":        "internal/index",
 	"observe/report":        "",
 	"observe/match":         "observe/report",
-	"observe/view":          "internal/index observe/match observe/report",
+	"observe/view":          "internal/index internal/notes observe/match observe/report",
 	"observe/page":          "internal/index observe/match observe/report observe/view",
 	"observe/internal/feed": "observe/report observe/view",
 }

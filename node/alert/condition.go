@@ -46,6 +46,7 @@ const (
 	TooDense      Kind = "too-dense"
 	OverLimit     Kind = "nation-over-limit"
 	VotedTwice    Kind = "voted-twice"
+	PostQuantum   Kind = "post-quantum"
 	Contradiction Kind = "contradiction"
 	Behind        Kind = "behind"
 	Clock         Kind = "clock"
@@ -102,7 +103,7 @@ const (
 func Kinds() []Kind {
 	return []Kind{
 		Finality, NoMargin, Away, Dropped, Twice, Flood, VotedTwice, Contradiction, Behind, Clock, DiskFull, DiskLow,
-		SensorsSilent, SensorsMoved, SourceDown,
+		SensorsSilent, SensorsMoved, SourceDown, PostQuantum,
 		MessagesLost, SensorsLate, DeadLetters, AlertsFail, Review, AnswerDue, Successor, SupportMissing, ChangeFailed,
 		Takeover, Leaving, AccordEnded, Consultation, Breach, BreachUndone, Withdrawing, OtherProblem,
 		LedgerStalled, BackupMode, KeyElsewhere, KeysAway, KeysSlow, DiskSlow, SearchSlow, NoticesAway, NoQuorum,

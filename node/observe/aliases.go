@@ -25,6 +25,7 @@ type (
 	Notice                = view.Conviction
 	NoticeView            = view.Notice
 	PlaceView             = view.Place
+	Protection            = view.Protection
 	ReplyView             = view.Reply
 )
 
@@ -50,4 +51,5 @@ type VerdictView struct {
 	Harm            *treaty.HarmCount `json:"harm,omitempty"`
 	Place           *PlaceView        `json:"place,omitempty"`
 	Links           Links             `json:"links"`
+	Protection      Protection        `json:"protection,omitempty"`
 }

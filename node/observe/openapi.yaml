@@ -473,6 +473,54 @@ paths:
         "200": {description: "Lines of base64, first the root at the smaller size, then the proof of RFC 9162 section 2.1.4", content: {text/plain: {}}}
         "400": {$ref: "#/components/responses/Problem"}
         "404": {$ref: "#/components/responses/Problem"}
+  /v1/post-quantum/policy:
+    get:
+      summary: C2SP tlog-policy that demands a quorum's ML-DSA-44 cosignatures. Not found if the accord lists too few such keys.
+      responses:
+        "200": {description: A tlog-policy, content: {text/plain: {}}}
+        "304": {description: Unchanged}
+        "404": {$ref: "#/components/responses/Problem"}
+  /v1/post-quantum/checkpoint:
+    get:
+      summary: The latest checkpoint with a quorum's ML-DSA-44 cosignatures (C2SP tlog-cosignature). One follows each hourly count.
+      parameters:
+        - {name: day, in: query, description: The last one of this day instead, schema: {type: string, format: date}}
+      responses:
+        "200": {description: A signed note, content: {text/plain: {}}}
+        "304": {description: Unchanged}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+  /v1/post-quantum/proof/{id}:
+    get:
+      summary: C2SP tlog-proof of an entry under that checkpoint. Not found until a checkpoint covers the entry.
+      parameters:
+        - {name: id, in: path, required: true, description: "The entry's id: of a verdict, a consultation's entry, the successor's entry or any other", schema: {$ref: "#/components/schemas/Hash"}}
+      responses:
+        "200": {description: A tlog-proof, content: {text/plain: {}}}
+        "304": {description: Unchanged}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+  /v1/post-quantum/path/{id}:
+    get:
+      summary: The same proof without the checkpoint, for clients that prove many entries.
+      parameters:
+        - {name: id, in: path, required: true, description: "The entry's id: of a verdict, a consultation's entry, the successor's entry or any other", schema: {$ref: "#/components/schemas/Hash"}}
+        - {name: size, in: query, description: "The size of the client's checkpoint; by default that of the latest", schema: {type: integer, minimum: 1}}
+      responses:
+        "200":
+          description: The inclusion proof of RFC 6962
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [exercise, index, size, path]
+                properties:
+                  exercise: {type: boolean}
+                  index: {type: integer}
+                  size: {type: integer}
+                  path: {type: array, description: Hashes in base64, items: {type: string}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
   /v1/network:
     get:
       summary: The accord's parties, lines, zones and clauses, the members, and this node. At most a second old.
@@ -998,6 +1046,7 @@ components:
         harm: {$ref: "#/components/schemas/Harm"}
         notices: {type: array, description: "Notices behind an exception that the verdict names: announced training, claimed return fire, observers' flights", items: {$ref: "#/components/schemas/NoticeView"}}
         links: {type: object, required: [entry, proof, policy, incident], additionalProperties: {type: string}}
+        protection: {type: string, enum: [ed25519, post-quantum-pending, post-quantum], description: "The signatures that prove the verdict. With post-quantum, links also has post_quantum_proof and post_quantum_policy"}
     AnchorView:
       type: object
       required: [exercise, accord, anchored, entry, proof]

@@ -160,8 +160,9 @@ func (p *params) id() treaty.Hash {
 }
 
 // day returns the date in the path.
-func (p *params) day() treaty.Time {
-	text := p.request.PathValue("day")
+func (p *params) day() treaty.Time { return p.date(p.request.PathValue("day")) }
+
+func (p *params) date(text string) treaty.Time {
 	t, err := time.Parse(time.DateOnly, text)
 	if err != nil || t.Year() < 1971 || t.Year() > 2200 {
 		p.check(fmt.Errorf("%.40q is not a date: use YYYY-MM-DD", text))

@@ -17,6 +17,7 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWri
 	var (
 		data   = &dataAPI{views: views}
 		proofs = proofAPI{x}
+		pq     = postQuantumAPI{views}
 		feeds  = feedAPI{views, streams, queue, cfg.Log}
 		status = &statusAPI{views: views}
 		site   = page.NewBuilder(views, status.current)
@@ -58,6 +59,10 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWri
 	direct("GET /v1/checkpoint", withKnownParams(proofs.checkpoint))
 	direct("GET /checkpoint", proofs.note)
 	gzipped("GET /tile/{path...}", proofs.tile)
+	direct("GET /v1/post-quantum/policy", pq.policy)
+	queued("GET /v1/post-quantum/checkpoint", pq.checkpoint)
+	queued("GET /v1/post-quantum/proof/{id}", withoutParams(pq.proof))
+	direct("GET /v1/post-quantum/path/{id}", pq.path)
 
 	direct("GET /v1/verdicts.csv", feeds.download)
 	direct("GET /v1/verdicts.geojson", feeds.download)

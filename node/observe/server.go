@@ -22,6 +22,7 @@ import (
 	"truceline/internal/gazetteer"
 	"truceline/internal/httplimit"
 	"truceline/node/internal/index"
+	"truceline/node/internal/notes"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -31,7 +32,7 @@ type Config struct {
 	// Net has the origin of Ledger. For the members' ledger, use the result of treaty.Network.Ledger.
 	Net      *treaty.Network
 	Ledger   Log
-	DB       *pebble.DB // stores the index, under a prefix of its own
+	DB       *pebble.DB // stores the index and the post-quantum notes, under prefixes of their own
 	Network  func() view.Network
 	Gatherer prometheus.Gatherer
 	Log      *slog.Logger
@@ -105,8 +106,12 @@ func New(cfg Config) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
+	postQuantum, err := notes.Open(cfg.DB, x, cfg.Log)
+	if err != nil {
+		return nil, err
+	}
 	views := &view.Reader{
-		Index: x, Status: cfg.Network, Places: cfg.Places, Licence: cfg.Licence,
+		Index: x, Notes: postQuantum, Status: cfg.Network, Places: cfg.Places, Licence: cfg.Licence,
 		CarriedNotices: cfg.NoticesBefore, Previous: cfg.Before, Settled: cfg.Settled,
 	}
 	streams, trusted := newStreamLimit(), proxies(cfg.TrustedProxies)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/network"
 
+	"truceline/internal/postquantum"
 	"truceline/treaty"
 )
 
@@ -28,6 +29,7 @@ const (
 	MethodEarlier                       // a part of an earlier accord's ledger
 	MethodExhibit                       // a part of an exhibit's file
 	MethodSnapshot                      // the list of snapshots, or a chunk of one
+	MethodPostQuantum                   // an ML-DSA-44 cosignature, or a note of a quorum's
 )
 
 // methodRule bounds one method on both ends.
@@ -55,6 +57,9 @@ var methods = map[Method]methodRule{
 		optional: true,
 	},
 	MethodExhibit: {name: "exhibit", request: 64, reply: MaxExhibitChunk, deadline: 30 * time.Second, optional: true},
+	MethodPostQuantum: {
+		name: "post-quantum", request: 64, reply: postquantum.MaxNote, deadline: 15 * time.Second, optional: true,
+	},
 }
 
 // MaxExhibitChunk bounds the reply to MethodExhibit.

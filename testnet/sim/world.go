@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -13,6 +14,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/raftnet"
+	"truceline/internal/postquantum"
+	"truceline/internal/postquantum/pqtest"
 	"truceline/node"
 	"truceline/sensorio"
 	"truceline/testnet/feed"
@@ -232,6 +235,9 @@ func (w *World) config(s *seat) (node.Config, error) {
 		KeepEntries: w.opts.KeepEntries, Tamper: s.tamper, Shared: &w.shared, CacheBytes: 1 << 20,
 		MemTableBytes: w.opts.MemTable,
 		Log:           slog.New(slog.NewTextHandler(w.log, &slog.HandlerOptions{Level: slog.LevelInfo})),
+	}
+	if !slices.Contains(postquantum.Lacking(w.Net.Accord), s.nation) {
+		cfg.Keys.PostQuantum = pqtest.Key(w.Net, s.nation)
 	}
 	if w.opts.Archive {
 		cfg.ArchiveDir, cfg.KeepSeals = archiveDir, time.Nanosecond

@@ -23,6 +23,7 @@ func Conditions(s *Status, now time.Time) []alert.Condition {
 	c.nations()
 	c.machine()
 	c.keysAndEvidence()
+	c.postQuantum()
 	c.sensors()
 	c.movedSensors()
 	c.overloads()

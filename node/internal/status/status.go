@@ -12,6 +12,7 @@ import (
 	"truceline/internal/events/pending"
 	"truceline/node/alert"
 	"truceline/node/internal/archiver"
+	"truceline/node/internal/cosigner"
 	"truceline/node/internal/exhibitstore"
 	"truceline/node/internal/index"
 	"truceline/node/judging"
@@ -85,6 +86,8 @@ type Status struct {
 	CitedLost []kept.Loss     `json:"cited_evidence_lost,omitempty"`
 	// Exhibits lists the faults in the store of the inquiries' files.
 	Exhibits exhibitstore.Health `json:"exhibits,omitzero"`
+	// PostQuantum describes the notes with ML-DSA-44 cosignatures. It is nil in the status of an older program.
+	PostQuantum *cosigner.Status `json:"post_quantum,omitempty"`
 	// KeysGone means that the keys' files are no longer at KeysAt.
 	KeysGone bool `json:"keys_gone,omitempty"`
 	// Coverage is the current sensor coverage, or nil if it is not known yet.

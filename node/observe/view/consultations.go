@@ -100,7 +100,7 @@ func (f ConsultationFilter) matcher(x *index.Index) func(index.ConsultationRow) 
 
 // Consultation returns the consultation to which an entry belongs, with its events below the index before.
 func (r *Reader) Consultation(entry treaty.Hash, before uint64) (c Consultation, err error) {
-	e, err := findEntry(r.Index, entry)
+	e, err := FindEntry(r.Index, entry)
 	if err != nil || !treaty.IsConsultation(e.Bytes) {
 		return c, cmp.Or(err, notFound("this id does not name a consultation"))
 	}

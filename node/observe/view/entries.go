@@ -16,7 +16,8 @@ type Entry struct {
 // A Finder returns the entry of one kind that has an id, or a NotFoundError.
 type Finder func(x *index.Index, id treaty.Hash) (Entry, error)
 
-func findEntry(x *index.Index, id treaty.Hash) (Entry, error) {
+// FindEntry is the Finder of entries of any kind.
+func FindEntry(x *index.Index, id treaty.Hash) (Entry, error) {
 	i, final, found := x.Log().Find(id)
 	if !found || !final || i >= x.Log().CosignedSize() {
 		return Entry{}, notFound("no FINAL entry has this id on this node")
@@ -27,7 +28,7 @@ func findEntry(x *index.Index, id treaty.Hash) (Entry, error) {
 
 // FindVerdict is the Finder of verdicts.
 func FindVerdict(x *index.Index, id treaty.Hash) (Entry, error) {
-	e, err := findEntry(x, id)
+	e, err := FindEntry(x, id)
 	if err == nil && !treaty.IsVerdict(e.Bytes) {
 		err = notFound("this id does not name a verdict")
 	}
@@ -36,7 +37,7 @@ func FindVerdict(x *index.Index, id treaty.Hash) (Entry, error) {
 
 // FindMisbehaviour is the Finder of accepted proofs of misbehaviour.
 func FindMisbehaviour(x *index.Index, id treaty.Hash) (Entry, error) {
-	e, err := findEntry(x, id)
+	e, err := FindEntry(x, id)
 	if err != nil {
 		return e, err
 	}
@@ -49,7 +50,7 @@ func FindMisbehaviour(x *index.Index, id treaty.Hash) (Entry, error) {
 
 // FindConsultationEntry is the Finder of consultations' entries and of the records that delivered their answers.
 func FindConsultationEntry(x *index.Index, id treaty.Hash) (Entry, error) {
-	e, err := findEntry(x, id)
+	e, err := FindEntry(x, id)
 	if err != nil || treaty.IsConsultation(e.Bytes) {
 		return e, err
 	}

@@ -73,7 +73,7 @@ func (r *Reader) Incident(id treaty.Hash, from uint64, limit int) (Incident, err
 }
 
 func findProposal(x *index.Index, id treaty.Hash) (index.Record, error) {
-	e, err := findEntry(x, id)
+	e, err := FindEntry(x, id)
 	if err != nil {
 		return index.Record{}, err
 	}

@@ -122,7 +122,7 @@ func (r *Reader) inquiryOf(q index.Inquiry) (out Inquiry, err error) {
 
 // FindInquiryEntry is the Finder of the entries and determinations of inquiries that have opened.
 func FindInquiryEntry(x *index.Index, id treaty.Hash) (Entry, error) {
-	e, err := findEntry(x, id)
+	e, err := FindEntry(x, id)
 	if err != nil || treaty.IsInquiry(e.Bytes) {
 		return e, err
 	}

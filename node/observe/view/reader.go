@@ -7,12 +7,15 @@ import (
 
 	"truceline/internal/gazetteer"
 	"truceline/node/internal/index"
+	"truceline/node/internal/notes"
 	"truceline/treaty"
 )
 
 // A Reader builds views of one log. Only Index and Status are required. It is safe for concurrent use.
 type Reader struct {
 	Index *index.Index
+	// Notes holds the log's post-quantum notes.
+	Notes *notes.Store
 	// Status returns the current state of the network.
 	Status func() Network
 	// Places names positions. If it is nil, the built-in list does.
@@ -39,6 +42,9 @@ type Links struct {
 	Proof    string `json:"proof"`
 	Policy   string `json:"policy"`
 	Incident string `json:"incident,omitempty"`
+	// These are set once a verdict has a post-quantum proof.
+	PostQuantumProof  string `json:"post_quantum_proof,omitempty"`
+	PostQuantumPolicy string `json:"post_quantum_policy,omitempty"`
 }
 
 func linksOf(collection string, id treaty.Hash) Links {
@@ -67,8 +73,8 @@ func (r *Reader) Accord() *treaty.Accord { return r.Index.Net().Accord }
 // Revision returns a number that changes whenever an answer may change. Answers include the earlier accords' verdicts,
 // whose logs grow independently, and may be unreadable for a while.
 func (r *Reader) Revision() uint64 {
-	const mix = 0x9e3779b97f4a7c15 // so that a change of one log does not cancel that of another
-	revision := r.Index.Revision()
+	const mix = 0x9e3779b97f4a7c15                       // so that a change of one log does not cancel that of another
+	revision := r.Index.Revision() + r.covered()         // neither part ever falls
 	_ = r.readPrevious(0, func(previous *Reader) error { // it returns only this function's error
 		revision += mix * previous.Revision()
 		return nil

@@ -44,6 +44,8 @@ type Verdict struct {
 	Harm  *treaty.HarmCount `json:"harm,omitempty"`
 	Place *Place            `json:"place,omitempty"`
 	Links Links             `json:"links"`
+	// Protection is empty in the answer of an older node.
+	Protection Protection `json:"protection,omitempty"`
 }
 
 // The API shows these types of the index unchanged.
@@ -140,6 +142,7 @@ func (r *Reader) VerdictAt(i uint64) (Verdict, error) {
 		Place: PlaceOf(r.Places, v.Position), Links: linksOf("verdicts", id),
 	}
 	out.Links.Incident = "/v1/incidents/" + v.Incident.String()
+	out.SetProtection(r.hasPostQuantumKeys(), r.covered())
 	replies, err := r.Index.Replies(append(out.Subjects(), v.Incident)...)
 	if err != nil {
 		return Verdict{}, err

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"truceline/internal/postquantum/pqtest"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -181,6 +182,7 @@ func (p *Plot) found(a *Accord) (err error) {
 			var first *treaty.Accord
 			if first, err = p.text(a, text.Members, treatytest.Founded); err == nil {
 				*text = *first
+				pqtest.AddKeys(text)
 			}
 		})
 		return err
@@ -197,6 +199,7 @@ func (p *Plot) found(a *Accord) (err error) {
 	}
 	a.Fixture = treatytest.NextOf(a.Before.Fixture, a.From, a.Nations, func(text *treaty.Accord) {
 		text.Policy, text.Clauses, text.Inquiries = whole.Policy, whole.Clauses, whole.Inquiries
+		pqtest.AddKeys(text)
 		if a.NorthKm != a.Before.NorthKm {
 			text.Lines, text.Zones = moved.Lines, moved.Zones
 		}

@@ -64,6 +64,7 @@ func (c *Checker) Audit(ctx context.Context) {
 	c.checkReceipts(ctx, all)
 	c.crawl(ctx, all)
 	c.ExpectCalm(ctx)
+	c.checkPostQuantum(ctx, all)
 }
 
 // honest returns the honest members of the accord in force.
@@ -87,12 +88,17 @@ func (c *Checker) readLedger(ctx context.Context, a *plot.Accord) (first *ledger
 	return first
 }
 
-func (c *Checker) readVerdicts(ctx context.Context, k treaty.Nation, a *plot.Accord) (all []verdict, _ error) {
+func (c *Checker) readVerdicts(ctx context.Context, k treaty.Nation, a *plot.Accord) ([]verdict, error) {
+	return listVerdicts(func(path string) ([]byte, error) { return c.tools.GetLedger(ctx, k, a.Net.Digest, path) })
+}
+
+// listVerdicts returns all verdicts of a log, oldest first.
+func listVerdicts(get func(path string) ([]byte, error)) (all []verdict, _ error) {
 	for path := "/v1/verdicts?limit=500"; path != ""; {
 		page, err := access.JSON[struct {
 			Verdicts []verdict
 			Next     string
-		}](c.tools.GetLedger(ctx, k, a.Net.Digest, path))
+		}](get(path))
 		if err != nil {
 			return nil, err
 		}

@@ -1,0 +1,232 @@
+// Package cosigner signs a node's FINAL trees with ML-DSA-44, and collects a quorum's cosignatures into notes.
+//
+// Each node derives the size to sign from its own log, so there is no vote, and finality never waits for this package.
+// A node only answers requests from memory or from its store, and reads only replies that it has asked for. A hostile
+// peer therefore cannot make it sign, and holds at most one cosignature in its memory for each log.
+package cosigner
+
+import (
+	"context"
+	"crypto"
+	"errors"
+	"log/slog"
+	"maps"
+	"math"
+	"slices"
+	"sync"
+	"time"
+
+	"truceline/node/internal/notes"
+	"truceline/node/peer"
+	"truceline/treaty"
+)
+
+// Peers is the part of a peer.Mesh that a Cosigner uses.
+type Peers interface {
+	Connected() []treaty.Nation
+	Serving(peer.Method) []treaty.Nation
+	Call(ctx context.Context, to treaty.Nation, m peer.Method, request []byte) ([]byte, error)
+}
+
+// Config configures a Cosigner.
+type Config struct {
+	// Logs are the stores of an accord's ledger and, if it has one, of its public log.
+	Logs   []*notes.Store
+	Nation treaty.Nation
+	// Key is the nation's ML-DSA-44 key. Without it the Cosigner only collects.
+	Key crypto.Signer
+	// TermEnded reports whether a successor has taken over. The accord may then stop before its next hourly count.
+	TermEnded func() bool
+	Log       *slog.Logger
+}
+
+// A Cosigner keeps the notes of one accord up to date. It is safe for concurrent use.
+type Cosigner struct {
+	cfg  Config
+	logs []*logState
+
+	stepping sync.Mutex // held during Step and Fetch
+	mu       sync.Mutex // guards the fields of each logState that say so
+}
+
+// logState is the progress on one log.
+type logState struct {
+	*notes.Store
+	// These belong to the holder of Cosigner.stepping.
+	collected map[treaty.Nation]*treaty.Cosignature // verified, and of the target
+	targetAt  time.Time                             // when the target last changed
+	retryAt   time.Time
+
+	// These are guarded by Cosigner.mu.
+	target       uint64
+	own          []*treaty.Cosignature // oldest first
+	waitingSince time.Time             // zero while the latest note covers the target
+	coveredAt    time.Time             // when the last wait ended
+}
+
+const (
+	// keepOwn is the number of its own cosignatures that a node offers, since nations reach a size at different times.
+	keepOwn = 3
+	// maxPause bounds the pause between two attempts at a note that does not come about.
+	maxPause = 2 * time.Minute
+)
+
+// New returns a Cosigner. It does nothing under an accord with too few keys.
+func New(cfg Config) *Cosigner {
+	c := &Cosigner{cfg: cfg}
+	for _, s := range cfg.Logs {
+		if s.Keys == nil {
+			continue
+		}
+		c.logs = append(c.logs, &logState{Store: s, collected: map[treaty.Nation]*treaty.Cosignature{}})
+		if s.Keys.CheckKey(cfg.Nation, c.cfg.Key) != nil {
+			c.cfg.Key = nil
+		}
+	}
+	return c
+}
+
+// Step signs the sizes that are due, and tries to obtain their notes from the accord's members.
+func (c *Cosigner) Step(ctx context.Context, peers Peers) error {
+	return c.forEachDue(func(l *logState, target uint64) error {
+		err := c.collect(ctx, peers, l, target)
+		return errors.Join(err, c.fetchNote(ctx, peers, l, target))
+	})
+}
+
+// Fetch is like Step for an accord whose network has stopped. It asks a later accord's members for finished notes.
+func (c *Cosigner) Fetch(ctx context.Context, peers Peers) error {
+	return c.forEachDue(func(l *logState, target uint64) error { return c.fetchNote(ctx, peers, l, target) })
+}
+
+// forEachDue calls obtain for each log whose latest note does not cover its target, less often the longer that lasts.
+func (c *Cosigner) forEachDue(obtain func(l *logState, target uint64) error) error {
+	c.stepping.Lock()
+	defer c.stepping.Unlock()
+	var errs []error
+	for _, l := range c.logs {
+		target, err := c.dueSize(l)
+		errs = append(errs, err)
+		target, changed := c.advance(l, target)
+		if changed {
+			clear(l.collected)
+			l.targetAt, l.retryAt = time.Now(), time.Time{}
+		}
+		if l.Latest().Size < target && !time.Now().Before(l.retryAt) {
+			l.retryAt = time.Now().Add(min(time.Since(l.targetAt)/4, maxPause))
+			errs = append(errs, obtain(l, target))
+			c.advance(l, target)
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// dueSize returns the size that needs a note: that of the last hourly count, or of the successor's entry, so that a
+// link is protected at once. After the accord's term it also covers the last verdict and consultation.
+func (c *Cosigner) dueSize(l *logState) (size uint64, _ error) {
+	count, at, errCount := l.Index.HourlyCount(math.MaxInt64)
+	if at != 0 {
+		size = count + 1
+	}
+	successor, ok, errSuccessor := l.Index.NextAccord()
+	if ok {
+		size = max(size, successor+1)
+	}
+	var last treaty.Anchor
+	var errLast error
+	if c.cfg.TermEnded() {
+		last, _, errLast = l.Index.Anchor()
+	}
+	if err := errors.Join(errCount, errSuccessor, errLast); err != nil {
+		return 0, err
+	}
+	return max(size, last.Size), nil
+}
+
+// advance raises a log's target to size, and records whether it waits for a note.
+func (c *Cosigner) advance(l *logState, size uint64) (target uint64, changed bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	changed, l.target = size > l.target, max(size, l.target)
+	switch waits := l.Latest().Size < l.target; {
+	case waits && l.waitingSince.IsZero():
+		l.waitingSince = time.Now()
+	case !waits && !l.waitingSince.IsZero():
+		l.waitingSince, l.coveredAt = time.Time{}, time.Now()
+	}
+	return l.target, changed
+}
+
+// collect signs a size, asks the peers for their cosignatures of it, and stores the note if they make a quorum.
+func (c *Cosigner) collect(ctx context.Context, peers Peers, l *logState, size uint64) error {
+	root, err := l.Index.Log().RootAt(size)
+	if err != nil {
+		return err
+	}
+	own, errSign := c.sign(l, size, root)
+	for _, cosig := range append(askForCosignatures(ctx, peers, l, size), own) {
+		if cosig == nil || cosig.Size != size || cosig.Root != root || l.collected[cosig.Nation] != nil {
+			continue
+		}
+		if err := l.Keys.VerifyCosignature(cosig); err != nil {
+			c.cfg.Log.Debug("a post-quantum cosignature is refused", slog.Any("error", err))
+			continue
+		}
+		l.collected[cosig.Nation] = cosig
+	}
+	if len(l.collected) < l.Index.Net().Q {
+		return errSign
+	}
+	note, err := l.Keys.Note(slices.Collect(maps.Values(l.collected)))
+	if err == nil {
+		err = l.Add(note)
+	}
+	return errors.Join(errSign, err)
+}
+
+// sign returns this nation's cosignature of a FINAL tree, or nil if it has no key. The cosignature needs no write,
+// because a FINAL tree never changes.
+func (c *Cosigner) sign(l *logState, size uint64, root treaty.Hash) (*treaty.Cosignature, error) {
+	if own := c.signed(l, size); own != nil || c.cfg.Key == nil {
+		return own, nil
+	}
+	own, err := l.Keys.Cosign(c.cfg.Nation, c.cfg.Key, size, root)
+	if err != nil {
+		return nil, err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	l.own = append(l.own[max(0, len(l.own)+1-keepOwn):], own)
+	return own, nil
+}
+
+// signed returns this nation's recent cosignature of a size, or nil.
+func (c *Cosigner) signed(l *logState, size uint64) *treaty.Cosignature {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if i := slices.IndexFunc(l.own, func(own *treaty.Cosignature) bool { return own.Size == size }); i >= 0 {
+		return l.own[i]
+	}
+	return nil
+}
+
+const (
+	// linger is the time for which a node stays after its last note, so that slower peers can fetch it.
+	linger = 15 * time.Second
+	// maxFinalWait bounds the wait for an accord's last note, which a quorum may never sign.
+	maxFinalWait = 10 * time.Minute
+)
+
+// Finished reports whether the node of an ended accord may stop: its last notes exist, or are not going to.
+func (c *Cosigner) Finished() bool {
+	return !slices.ContainsFunc(c.logs, func(l *logState) bool {
+		due, _ := c.dueSize(l) // Step reports the error
+		c.advance(l, 0)
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		if !l.waitingSince.IsZero() {
+			return time.Since(l.waitingSince) < maxFinalWait
+		}
+		return due > l.target || time.Since(l.coveredAt) < linger
+	})
+}

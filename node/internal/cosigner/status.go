@@ -1,0 +1,73 @@
+package cosigner
+
+import (
+	"slices"
+	"time"
+
+	"truceline/internal/postquantum"
+	"truceline/node/peer"
+	"truceline/treaty"
+)
+
+// Status describes the post-quantum notes of one accord.
+type Status struct {
+	// Keys is the number of nations with an ML-DSA-44 key in the accord. Notes need a quorum of them.
+	Keys int `json:"keys"`
+	// KeyMissing means that the accord lists a key of this nation, and that this node does not have it.
+	KeyMissing bool `json:"key_missing,omitempty"`
+	// Outdated lists the connected nations that have a key, and whose program cannot cosign with it.
+	Outdated []treaty.Nation `json:"outdated,omitempty"`
+	// Latest is the ledger time of the hourly count in the latest note, or 0 if there is no note. With a public log it
+	// is the earlier time of the two logs.
+	Latest treaty.Time `json:"latest,omitzero"`
+	// Overdue means that a log has grown for OverdueAfter without a note.
+	Overdue bool `json:"overdue,omitempty"`
+}
+
+const (
+	// OverdueAfter is the ledger time without a note after which the operator must act.
+	OverdueAfter = 3 * time.Hour
+	// catchUpTime is the time in which a node that was away obtains the latest note.
+	catchUpTime = time.Minute
+)
+
+// Status returns the current status.
+func (c *Cosigner) Status(peers Peers) Status {
+	net := c.cfg.Logs[0].Index.Net()
+	lacking := postquantum.Lacking(net.Accord)
+	s := Status{Keys: net.N - len(lacking)}
+	if len(c.logs) == 0 {
+		return s
+	}
+	s.KeyMissing = c.cfg.Key == nil && !slices.Contains(lacking, c.cfg.Nation)
+	connected := peers.Connected()
+	serving := peers.Serving(peer.MethodPostQuantum)
+	s.Outdated = slices.DeleteFunc(connected, func(k treaty.Nation) bool {
+		return slices.Contains(serving, k) || slices.Contains(lacking, k)
+	})
+	var times []treaty.Time
+	for _, l := range c.logs {
+		size := l.Latest().Size
+		at, err := l.Time(size)
+		if err != nil || size == 0 {
+			times = append(times, 0)
+		} else {
+			times = append(times, at)
+		}
+		// A node that lacks history has its own alarm, and its index is not up to date.
+		old := err == nil && !l.Index.LacksHistory() && l.Index.Log().FinalLedgerTime().Sub(at) > OverdueAfter
+		s.Overdue = s.Overdue || old && c.waited(l) > catchUpTime
+	}
+	s.Latest = slices.Min(times)
+	return s
+}
+
+// waited returns the time since which a log has lacked the note that is due.
+func (c *Cosigner) waited(l *logState) time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if l.waitingSince.IsZero() {
+		return 0
+	}
+	return time.Since(l.waitingSince)
+}

@@ -1,0 +1,165 @@
+// Package notes stores a log's post-quantum notes: checkpoints with a quorum's ML-DSA-44 cosignatures. It accepts a
+// note only for a tree that is FINAL in this node's own log, and keeps the last note of each day.
+//
+// A key is Prefix, the log ('l' for the ledger, 'p' for the public log), the start of the day and the tree's size.
+// Numbers are 8 bytes, big-endian. The value is the note.
+package notes
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"truceline/internal/kv"
+	"truceline/internal/postquantum"
+	"truceline/node/internal/index"
+	"truceline/treaty"
+)
+
+// Prefix is the first byte of all keys.
+const Prefix = 'n'
+
+const day = treaty.Time(24 * time.Hour)
+
+// Note is a verified note. The zero value stands for none.
+type Note struct {
+	Size uint64
+	Text []byte
+}
+
+// Store holds the notes of one log. It is safe for concurrent use.
+type Store struct {
+	// Keys is nil if too few nations have an ML-DSA-44 key. The store is then always empty.
+	Keys  *postquantum.Log
+	Index *index.Index
+
+	db     *pebble.DB
+	log    *slog.Logger
+	kind   byte
+	adding sync.Mutex
+	latest atomic.Pointer[Note]
+}
+
+// Open opens the notes of the log that x indexes.
+func Open(db *pebble.DB, x *index.Index, log *slog.Logger) (_ *Store, err error) {
+	s := &Store{Index: x, db: db, log: log, kind: 'l'}
+	if x.Net().IsPublicLog() {
+		s.kind = 'p'
+	}
+	latest := Note{}
+	s.Keys, err = postquantum.NewLog(x.Net())
+	if err == nil {
+		latest, err = s.UpTo(math.MaxInt64)
+	}
+	if err != nil && !errors.Is(err, postquantum.ErrNoKeys) {
+		return nil, fmt.Errorf("open the post-quantum notes: %w", err)
+	}
+	s.latest.Store(&latest)
+	return s, nil
+}
+
+// Latest returns the note of the largest tree.
+func (s *Store) Latest() Note {
+	if n := s.latest.Load(); n.Size <= s.Index.Log().CosignedSize() { // a repaired log may be shorter for a while
+		return *n
+	}
+	return Note{}
+}
+
+// UpTo returns the note of the largest tree with at most size entries.
+func (s *Store) UpTo(size uint64) (Note, error) {
+	if n := s.latest.Load(); n != nil && n.Size <= size {
+		return *n, nil
+	}
+	return s.last(0, math.MaxInt64, size)
+}
+
+// OfDay returns the last note of the day that begins at a ledger time.
+func (s *Store) OfDay(start treaty.Time) (Note, error) {
+	return s.last(start, start+day, s.Index.Log().CosignedSize())
+}
+
+func (s *Store) dayKey(start treaty.Time) []byte {
+	return kv.Key(Prefix, s.kind, kv.Uint64(uint64(start)))
+}
+
+// last returns the last valid note of the days in [from, to) with at most size entries.
+func (s *Store) last(from, to treaty.Time, size uint64) (n Note, _ error) {
+	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: s.dayKey(from), UpperBound: s.dayKey(to)})
+	if err != nil {
+		return n, err
+	}
+	for ok := it.Last(); ok && s.Keys != nil; ok = it.Prev() {
+		key := it.Key()
+		if len(key) != 2+8+8 || binary.BigEndian.Uint64(key[10:]) > size {
+			continue
+		}
+		c, err := s.Keys.VerifyNote(it.Value())
+		if err == nil {
+			n = Note{c.Size, bytes.Clone(it.Value())}
+			break
+		}
+		s.log.Warn("a stored post-quantum note is corrupt, and is ignored", slog.Any("error", err))
+	}
+	return n, it.Close()
+}
+
+// ErrRefused means that a note is invalid, or is not of a tree that this node has as FINAL.
+var ErrRefused = errors.New("the post-quantum note is refused")
+
+// Add verifies a note and stores it, synced, unless the latest note is as large.
+func (s *Store) Add(text []byte) error {
+	c, err := s.Keys.VerifyNote(text)
+	if err != nil {
+		return fmt.Errorf("%w: %w", ErrRefused, err)
+	}
+	if c.Size > s.Index.Indexed() {
+		return fmt.Errorf("%w: size %d is not FINAL here", ErrRefused, c.Size)
+	}
+	if root, err := s.Index.Log().RootAt(c.Size); err != nil || root != c.Root {
+		return errors.Join(fmt.Errorf("%w: this log lacks its root at size %d", ErrRefused, c.Size), err)
+	}
+	at, err := s.Time(c.Size)
+	if err != nil {
+		return err
+	}
+	s.adding.Lock()
+	defer s.adding.Unlock()
+	if c.Size <= s.Latest().Size {
+		return nil
+	}
+	start, b := at-at%day, s.db.NewBatch()
+	defer func() { _ = b.Close() }()
+	key := append(s.dayKey(start), kv.Uint64(c.Size)...)
+	if err := errors.Join(b.DeleteRange(s.dayKey(start), key, nil), b.Set(key, text, nil)); err != nil {
+		return err
+	}
+	if err := b.Commit(pebble.Sync); err != nil {
+		return fmt.Errorf("store a post-quantum note: %w", err)
+	}
+	s.latest.Store(&Note{c.Size, text})
+	return nil
+}
+
+// Time returns the ledger time of the last hourly count in a tree, or else the time of the log's first entry.
+func (s *Store) Time(size uint64) (treaty.Time, error) {
+	for before := treaty.Time(math.MaxInt64); size > 0; {
+		i, at, err := s.Index.HourlyCount(before)
+		if err != nil || at != 0 && i < size {
+			return at, err
+		}
+		if at == 0 {
+			break
+		}
+		before = at - 1
+	}
+	return s.Index.StartTime()
+}

@@ -1,0 +1,20 @@
+package status
+
+import (
+	"time"
+
+	"truceline/node/alert"
+	"truceline/node/internal/cosigner"
+)
+
+// postQuantum raises an alarm for missing notes, unless a step of the upgrade explains them: the status then advises.
+func (c *conditions) postQuantum() {
+	s := c.s.PostQuantum
+	if s == nil || !s.Overdue || s.KeyMissing || s.Keys-len(s.Outdated) < c.s.Network.Quorum {
+		return
+	}
+	c.fault(alert.PostQuantum, time.Time{},
+		"ask the other operators whether truceline node status shows their ML-DSA-44 key as missing",
+		"no quorum has cosigned the ledger with ML-DSA-44 for over %d hours, so newer verdicts rest on Ed25519 alone",
+		cosigner.OverdueAfter/time.Hour)
+}
