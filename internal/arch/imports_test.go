@@ -10,7 +10,7 @@ import (
 var layers = [][]string{
 	{"internal"},
 	{"treaty"},
-	{"internal/standing", "internal/packs", "internal/thinning"},
+	{"internal/standing", "internal/packs", "internal/thinning", "internal/postquantum"},
 	{"sensorio", "attribution", "consensus", "internal/svgmap"},
 	{"internal/exhibit", "internal/events"},
 	{"internal/inquiryapi"},

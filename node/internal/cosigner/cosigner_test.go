@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/kv"
+	"truceline/internal/postquantum"
 	"truceline/internal/postquantum/pqtest"
 	"truceline/node/internal/index"
 	"truceline/node/internal/ledgertest"
@@ -273,4 +274,27 @@ func TestStatus(t *testing.T) {
 			t.Errorf("healed, at the node without its key: %+v", s)
 		}
 	})
+}
+
+// BenchmarkNote measures one hour's work on one log of 35 nations: sign, verify all cosignatures, join, verify the note.
+func BenchmarkNote(b *testing.B) {
+	net := treatytest.NewWith(35, pqtest.AddKeys).Net
+	keys, root := ledgertest.Must(postquantum.NewLog(net)), treaty.HashOf(nil)
+	var cosigs []*treaty.Cosignature
+	for _, k := range net.Nations() {
+		cosigs = append(cosigs, ledgertest.Must(keys.Cosign(k, pqtest.Key(net, k), 1e9, root)))
+	}
+	own := net.Nations()[0]
+	key, note := pqtest.Key(net, own), []byte(nil)
+	for b.Loop() {
+		cosigs[0] = ledgertest.Must(keys.Cosign(own, key, 1e9, root))
+		for _, c := range cosigs {
+			if err := keys.VerifyCosignature(c); err != nil {
+				b.Fatal(err)
+			}
+		}
+		note = ledgertest.Must(keys.Note(cosigs))
+		ledgertest.Must(keys.VerifyNote(note))
+	}
+	b.ReportMetric(float64(len(note)), "B/note")
 }
