@@ -7,7 +7,7 @@ toolchain go1.26.8
 
 // Standard library first: each module that the program imports itself says here what it is for.
 require (
-	filippo.io/age v1.3.2 // confidential measures, encrypted to the Ed25519 keys that governments have already (agessh); Filippo Valsorda
+	filippo.io/age v1.3.2 // backups; confidential measures, encrypted to the Ed25519 keys that governments have already (agessh); Filippo Valsorda
 	filippo.io/mldsa v1.0.0 // ML-DSA-44 for post-quantum cosignatures, until Go has crypto/mldsa; Filippo Valsorda
 	filippo.io/torchwood v0.9.1-0.20260706112420-c22a68158d96 // C2SP policies, cosignatures, proofs; Filippo Valsorda
 	github.com/bep/imagemeta v1.0.1 // EXIF, XMP and IPTC of photographs in inquiries; Bjørn Erik Pedersen, for Hugo

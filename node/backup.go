@@ -48,5 +48,19 @@ func RestoreBackups(r io.Reader, place func(BackupInfo) (data string, err error)
 	return backup.RestoreAll(r, place)
 }
 
+// BackupAccess writes the officers and the audit log of a node's folder. They follow the backups of all accords, the
+// first of which has BackupFolder.Access set.
+func BackupAccess(w io.Writer, dir string, info BackupInfo) error {
+	return backup.WriteAccess(w, dir, info)
+}
+
+// RestoreBackupsWithAccess is like RestoreBackups, but also extracts the officers and the audit log into the empty or
+// missing folder accessTo, from which Access.Merge takes them.
+func RestoreBackupsWithAccess(
+	r io.Reader, place func(BackupInfo) (data string, err error), accessTo string,
+) (BackupInfo, BackupSize, error) {
+	return backup.RestoreWithAccess(r, place, accessTo)
+}
+
 // Fsck checks all data of a stopped node. The report lists any damage; an error means that the check itself failed.
 func Fsck(cfg FsckConfig) (*FsckReport, error) { return backup.Fsck(cfg) }

@@ -67,9 +67,16 @@ type Config struct {
 	OpenListener func(network, address string) (net.Listener, error)
 	// OperatorTLS and SensorsTLS switch those listeners to HTTPS. Each may be nil.
 	OperatorTLS, SensorsTLS *tls.Config
+	// Certificates returns the certificates behind those two, and Backups the state of the machine's backups. The node
+	// derives alarms and metrics from them. Each may be nil.
+	Certificates func() []CertificateStatus
+	Backups      func() BackupStatus
 	// OperatorToken authorizes requests that act for the nation, such as review decisions, notices and remarks. If it
 	// is empty, anybody who reaches the operator's listener is authorized.
 	OperatorToken string
+	// Access holds the officers and the audit log (OpenAccess). All nodes of a machine share it. If it is nil, only
+	// OperatorToken is accepted, and acts appear only in Log.
+	Access *Access
 	// HideSensors keeps the node's metrics off the public listener, and makes the operator's listener ask for the token
 	// before it shows where sensors stand.
 	HideSensors bool

@@ -108,7 +108,8 @@ func (n *Node) openDuty() (err error) {
 	n.duty = &duty{alerter: n.alerter, outcomes: n.observer.Index.Outcomes}
 	n.disk = newDiskMonitor(n.cfg.FS, n.cfg.Dir)
 	registry := n.cfg.Registry
-	return errors.Join(registry.Register(n.duty), registry.Register(n.disk.metric()), registry.Register(buildInfo()))
+	return errors.Join(registry.Register(n.duty), registry.Register(n.disk.metric()), registry.Register(buildInfo()),
+		registry.Register(upkeepMetrics{&n.cfg}))
 }
 
 func buildInfo() prometheus.Collector {

@@ -23,6 +23,7 @@ func (n *Node) openListeners() error {
 	if listen == nil {
 		listen = net.Listen
 	}
+	forOperator := operator.AuditHandshakes(operator.NewServer(n.operatorListener(), n.log), n.cfg.Access, n.log)
 	for _, l := range []struct {
 		addr string
 		tls  *tls.Config
@@ -30,7 +31,7 @@ func (n *Node) openListeners() error {
 		at   *net.Listener
 	}{
 		{n.cfg.Observe, nil, n.public.HTTPServer(n.routeByAccord((*Node).Observer, (*Archive).Handler)), &n.observeAt},
-		{n.cfg.Operator, n.cfg.OperatorTLS, operator.NewServer(n.operatorListener(), n.log), &n.operatorAt},
+		{n.cfg.Operator, n.cfg.OperatorTLS, forOperator, &n.operatorAt},
 		{n.cfg.Sensors, n.cfg.SensorsTLS, operator.NewServer(n.sensors, n.log), &n.sensorsAt},
 	} {
 		if l.addr == "" {
@@ -53,7 +54,8 @@ func (n *Node) openListeners() error {
 func (n *Node) operatorListener() http.Handler {
 	api := n.routeByAccord(func(o *Node) http.Handler { return o.operator }, n.archiveOperator)
 	ledger := n.routeByAccord((*Node).LedgerObserver, func(a *Archive) http.Handler { return a.observer.Handler() })
-	return operator.WithLedger(api, operator.Private(ledger), n.cfg.OperatorToken)
+	return operator.WithLedger(api, operator.Private(ledger),
+		operator.Config{Token: n.cfg.OperatorToken, Access: n.cfg.Access, Log: n.log})
 }
 
 // routeByAccord returns a handler for all accords of the process. The arguments select the handler of a running accord

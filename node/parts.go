@@ -82,7 +82,7 @@ func (n *Node) openOperator() error {
 	}
 	api := operator.Config{
 		Net: cfg.Net, Nation: cfg.Nation, Places: cfg.Places, Log: n.log,
-		Token: cfg.OperatorToken, HideSensors: cfg.HideSensors,
+		Token: cfg.OperatorToken, Access: cfg.Access, HideSensors: cfg.HideSensors,
 		Status: n.Status, Listening: m.Listening, Metrics: cfg.Registry, Receivers: cfg.Receivers,
 		Filer: n.filer, Inspector: n.inspector, Recordings: n.recordings, Backups: n.backups, Decide: m.Decide,
 		Events: m.EventDesk(), Exhibits: n.exhibits, Intake: n.intake, Invites: n.invites, InvitesDisabled: n.invitesDisabled,
@@ -94,6 +94,7 @@ func (n *Node) openOperator() error {
 		},
 		Inquiries: n.inquiries,
 	}
+	n.closers = append(n.closers, func() error { return n.flushAudit(true) })
 	n.operator, n.sensors = operator.Handler(api), operator.SensorHandler(api)
 	return nil
 }
@@ -101,7 +102,7 @@ func (n *Node) openOperator() error {
 // archiveOperator returns the operator's API for an ended accord, with this node's token and pseudonyms.
 func (n *Node) archiveOperator(a *Archive) http.Handler {
 	return operator.ArchiveHandler(operator.Config{
-		Token: n.cfg.OperatorToken, Log: n.log, Backups: a.backups,
+		Token: n.cfg.OperatorToken, Access: n.cfg.Access, Log: n.log, Backups: a.backups,
 		Recordings: &inspect.Recordings{
 			Net: a.cfg.Net, Nation: a.cfg.Nation, DB: a.db, Ledger: a.ledger, Index: a.observer.Index,
 			Pseudonyms: n.pseudonyms,

@@ -76,6 +76,7 @@ func (n *Node) localStatus() Status {
 		Overloads: n.member.Overloads(), Coverage: status.SummarizeCoverage(cfg.Net, cfg.Nation, n.member.Listening()),
 		Cited: n.keeper.Usage(), CitedCopy: n.keeper.CopyStatus(), CitedLost: n.keeper.Lost(),
 		Archive: n.archiver.Status(), Exhibits: n.exhibits.Health(),
+		Certificates: cfg.certificates(), Backup: cfg.backupStatus(),
 		KeysAt: cfg.KeysAt, KeysGone: cfg.KeysPresent != nil && !cfg.KeysPresent(),
 		Founded: cfg.Net.Accord.Founded, Hostile: cfg.Tamper != nil, Version: peer.Version(),
 	}

@@ -29,6 +29,7 @@ func (n *Node) tasks() []task {
 		{"update the conditions", pollInterval, infallible(n.updateConditions)},
 		{"measure the disk", pollInterval, n.disk.update},
 		{"collect post-quantum cosignatures", pollInterval, n.collectNotes},
+		{"record a flood of refusals", pollInterval, func(context.Context) error { return n.flushAudit(false) }},
 	}
 	if siblings.HasAdjacent() {
 		handOver := func(context.Context) error {

@@ -227,9 +227,16 @@ func (c *Client) PostBytes(ctx context.Context, path, kind string, raw []byte, v
 	return c.Decode(b, path, v)
 }
 
-// Authenticate makes the requests that follow say who speaks, with the operator's token where the node has one.
+// Authenticate makes the requests that follow carry the officer's own token, or else the operator's.
 func (c *Client) Authenticate() error {
 	c.speaker = http.Header{"From": {account()}}
+	if file := os.Getenv(tokenVariable); file != "" {
+		token, err := readToken(file)
+		if err == nil {
+			c.speaker.Set("Authorization", "Bearer "+token)
+		}
+		return term.BadInput(err)
+	}
 	if c.dir != "" {
 		token, err := node.ReadOperatorToken(nodedir.Machine(c.dir))
 		switch {
@@ -297,7 +304,10 @@ func operatorAt(at, dir string) (*Client, error) {
 		return nil, err
 	}
 	cl.dir = dir
-	_ = cl.Authenticate() // most requests need no token; those that do get an error that names it
+	// Most requests need no token, and the others get an error that names it. But an officer's own must be usable.
+	if err := cl.Authenticate(); err != nil && os.Getenv(tokenVariable) != "" {
+		return nil, err
+	}
 	return cl, nil
 }
 

@@ -72,7 +72,7 @@ func (f *folder) addFolder(
 	c.Release = func() { unlock(); release() }
 	var added []changeover.Accord
 	for i, a := range accords {
-		p := newAccordPart(dir, a, &f.watchdog, f.log)
+		p := f.newPart(dir, a)
 		p.lastOfEarlier = i == last
 		described := p.describe()
 		if i == active { // clients of that folder still find its node at the same addresses

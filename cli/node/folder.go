@@ -23,6 +23,7 @@ type folder struct {
 	// known holds every accord that Load has read, so that a rollback works even if the next Load fails.
 	known    map[treaty.Hash]*nodedir.Accord
 	watchdog watchdog
+	access   *node.Access // shared by all accords, and kept when they are reopened
 }
 
 func newFolder(dir string, log *slog.Logger) *folder {
@@ -44,7 +45,9 @@ func (f *folder) Load() (*changeover.Contents, error) {
 	if err != nil {
 		return nil, term.BadInput(err)
 	}
-	c.ActiveConfig, err = f.activeConfig(&accords[active])
+	if err = f.openAccess(file.Before); err == nil {
+		c.ActiveConfig, err = f.activeConfig(&accords[active])
+	}
 	if err == nil {
 		err = term.BadInput(f.addEarlier(c, accords))
 	}
@@ -55,9 +58,20 @@ func (f *folder) Load() (*changeover.Contents, error) {
 	c.Active = len(c.Accords) + active
 	for _, a := range accords {
 		f.known[a.Net.Digest] = &a
-		c.Accords = append(c.Accords, newAccordPart(f.dir, a, &f.watchdog, f.log).describe())
+		c.Accords = append(c.Accords, f.newPart(f.dir, a).describe())
 	}
 	return c, nil
+}
+
+// openAccess opens the officers and the audit log, and takes over those of the predecessor's folder, if there is one.
+func (f *folder) openAccess(before string) (err error) {
+	if f.access == nil {
+		f.access, err = node.OpenAccess(f.dir)
+	}
+	if err == nil && before != "" {
+		err = f.access.Merge(term.Beside(f.dir, before))
+	}
+	return term.BadInput(err)
 }
 
 func (f *folder) Changed() bool { return nodedir.Joined(f.dir) != f.joined }
@@ -91,7 +105,7 @@ func (f *folder) activeConfig(a *nodedir.Accord) (node.Config, error) {
 	if err != nil {
 		return cfg, term.BadInput(err)
 	}
-	cfg.Log = f.log
+	cfg.Log, cfg.Access = f.log, f.access
 	warnOpen(f.log, a.File, cfg.Net)
 	if cfg.Tamper != nil {
 		f.log.Warn("THIS NODE IS HOSTILE ON PURPOSE, for an exercise: it attacks the others as node.yaml says",
@@ -106,6 +120,7 @@ type accordPart struct {
 	folder     string
 	standbyDir string // where the node writes running.json as a standby
 	watchdog   *watchdog
+	access     *node.Access
 	processLog *slog.Logger
 	log        *slog.Logger // names the accord
 	keysAt     func() string
@@ -113,10 +128,12 @@ type accordPart struct {
 	lastOfEarlier bool
 }
 
-func newAccordPart(folder string, a nodedir.Accord, w *watchdog, log *slog.Logger) *accordPart {
+// newPart returns an accord of this folder, or of an earlier one.
+func (f *folder) newPart(folder string, a nodedir.Accord) *accordPart {
 	return &accordPart{
 		Accord: a, folder: folder, standbyDir: nodedir.PartDir(folder, a.Net.Digest),
-		watchdog: w, processLog: log, log: log.With(slog.String("accord", a.Net.Digest.Short())),
+		watchdog: &f.watchdog, access: f.access, processLog: f.log,
+		log:    f.log.With(slog.String("accord", a.Net.Digest.Short())),
 		keysAt: keysLeft(a.Net, a.File.Nation, nodedir.KeyPlace(folder, a.File.Keys)),
 	}
 }
@@ -146,7 +163,7 @@ func (p *accordPart) NodeConfig() (cfg node.Config, release func(), err error) {
 		release()
 		return cfg, nil, err
 	}
-	cfg.Log = p.log
+	cfg.Log, cfg.Access = p.log, p.access
 	return cfg, release, nil
 }
 

@@ -14,7 +14,9 @@ func Command() *ucli.Command {
 		term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag(),
 	}
 	decide := append([]ucli.Flag{
-		term.Text("officer", "", "the officer's `NAME`, stored with the decision (default: this account)"), term.Text("why", "", "the reason, kept with the decision (`TEXT`)"),
+		term.Text("officer", "", "the officer's `NAME`, stored with the decision (default: this account); "+
+			"an officer's own credential overrides it"),
+		term.Text("why", "", "the reason, kept with the decision (`TEXT`)"),
 		&ucli.BoolFlag{Name: "only-waiting", Usage: "for an event: do not cover its further rounds"},
 	}, operator...)
 	return &ucli.Command{
@@ -69,6 +71,8 @@ func Command() *ucli.Command {
 				Flags: []ucli.Flag{term.Text("dir", "", "the node's `FOLDER`")},
 			},
 			harmCommand(),
+			officerCommand(operator),
+			auditCommand(operator),
 			{
 				Name: "alarms", Usage: "write rules for Prometheus and a dashboard for Grafana", Action: nodeAlarms,
 				Flags: []ucli.Flag{term.Text("out", "alarms", "the `FOLDER` for the two files, made if missing"), term.JSONFlag()},

@@ -6,7 +6,9 @@ import (
 	"io"
 	"log/slog"
 	"os"
+	"path/filepath"
 	"slices"
+	"time"
 
 	ucli "github.com/urfave/cli/v2"
 
@@ -28,6 +30,9 @@ func restoreCommand() *ucli.Command {
 		Flags: []ucli.Flag{
 			term.Text("dir", "", "the node's `FOLDER`"),
 			&ucli.BoolFlag{Name: "check", Usage: "write nothing: check the backup and, with --dir, that the node would start"},
+			&ucli.StringSliceFlag{
+				Name: "identity", Usage: "decrypt with the age identity or SSH private key in `FILE`; may be repeated",
+			},
 			term.JSONFlag(),
 		},
 	}
@@ -38,11 +43,15 @@ func nodeRestore(c *ucli.Context) error {
 		return err
 	}
 	file := c.Args().First()
-	r, err := os.Open(file)
+	stored, err := os.Open(file)
 	if err != nil {
 		return term.BadInput(err)
 	}
-	defer r.Close()
+	defer stored.Close()
+	r, err := decryptBackup(c, file, stored)
+	if err != nil {
+		return err
+	}
 	if c.Bool("check") {
 		return checkRestore(c, file, r)
 	}
@@ -88,10 +97,19 @@ func restore(c *ucli.Context, file string, r io.Reader) error {
 		return term.BadInput(fmt.Errorf("%w: stop the node first", err))
 	}
 	defer func() { _ = lock.Unlock() }()
+	if _, err := node.OpenAccess(dir); err != nil { // before the data, which cannot be restored twice
+		return term.BadInput(err)
+	}
+	staging, err := os.MkdirTemp(dir, ".access.tmp-*")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(staging)
+	accessCopy := filepath.Join(staging, "node")
 	made := []string{}
 	var restored, skipped []string
 	var accords []node.BackupInfo
-	about, size, err := node.RestoreBackups(r, func(b node.BackupInfo) (string, error) {
+	about, size, err := node.RestoreBackupsWithAccess(r, func(b node.BackupInfo) (string, error) {
 		accords = append(accords, b)
 		if b.Nation == f.Nation {
 			files, err := nodedir.PutBack(dir, b.Files)
@@ -106,7 +124,7 @@ func restore(c *ucli.Context, file string, r io.Reader) error {
 		}
 		restored = append(restored, data)
 		return data, err
-	})
+	}, accessCopy)
 	if err == nil && len(restored) == 0 {
 		err = fmt.Errorf("%s is not empty: stop the node and move that folder away", skipped[0])
 	}
@@ -116,7 +134,8 @@ func restore(c *ucli.Context, file string, r io.Reader) error {
 		}
 		return term.BadInput(fmt.Errorf("%s was not restored: %w", file, err))
 	}
-	if err := errors.Join(giveTo(dir, append(made, restored...)...), sayBackup(c, file, about, size)); err != nil {
+	if err := errors.Join(restoreAccess(c, dir, accessCopy, about), giveTo(dir, append(made, restored...)...),
+		sayBackup(c, file, about, size)); err != nil {
 		return err
 	}
 	for _, data := range skipped {
@@ -130,6 +149,22 @@ func restore(c *ucli.Context, file string, r io.Reader) error {
 			"and sign nothing until the network has passed everything that it may have signed before.\n", dir)
 	}
 	return nil
+}
+
+// restoreAccess merges a backup's officers and audit log into those of the folder, which may be older or newer.
+func restoreAccess(c *ucli.Context, dir, from string, about node.BackupInfo) error {
+	if about.Taken.After(nodedir.LastBackup(dir)) {
+		if err := nodedir.SetLastBackup(dir, about.Taken); err != nil {
+			return err
+		}
+	}
+	return auditCommandOn(c, dir, func(a *node.Access) (map[string]string, error) {
+		err := a.Merge(from)
+		if len(a.Officers.List()) > 0 && !c.Bool("json") {
+			term.Note(c, "The backup lacks revocations after it was taken. Check truceline node officer list.\n")
+		}
+		return map[string]string{"what": "a backup is restored", "taken": about.Taken.Format(time.RFC3339)}, err
+	})
 }
 
 // wouldStart names all that a folder lacks to run the accords of a backup. The first is the active one.

@@ -134,8 +134,17 @@ func nodeConfig(dir string, f *nodefile.File, log *slog.Logger) (node.Config, er
 	if cfg.Receivers, err = receivers(dir, f.Alerts); err != nil {
 		return cfg, err
 	}
-	if cfg.OperatorTLS, cfg.SensorsTLS, err = listenersTLS(dir, f, log); err != nil {
+	operatorTLS, sensorsTLS, errTLS := listenersTLS(dir, f, log)
+	interval, errInterval := f.BackupInterval()
+	if err := errors.Join(errTLS, errInterval); err != nil {
 		return cfg, err
+	}
+	cfg.OperatorTLS, cfg.SensorsTLS = operatorTLS.Config(), sensorsTLS.Config()
+	cfg.Certificates = func() []node.CertificateStatus {
+		return append(certificatesOf("operator_tls", operatorTLS), certificatesOf("sensors_tls", sensorsTLS)...)
+	}
+	cfg.Backups = func() node.BackupStatus {
+		return node.BackupStatus{Last: nodedir.LastBackup(dir), Interval: interval}
 	}
 	if cfg.Tamper, err = hostile(f, dir, network, keys); err != nil {
 		return cfg, err

@@ -340,7 +340,7 @@ func conditionLines(all []alert.Condition, d *term.Display, now time.Time) (out 
 	// For weeks nothing is wrong, and yet the officer must see these.
 	mustSee := func(c alert.Condition) bool {
 		return c.Kind == alert.Leaving || c.Kind == alert.Withdrawing || c.Kind == alert.NextUnconnected ||
-			c.Kind == alert.Inquiry
+			c.Kind == alert.Inquiry || c.Kind == alert.CertificateExpiring
 	}
 	if node.Quiet(all) && !slices.ContainsFunc(all, mustSee) {
 		return []string{d.Paint(term.Good, "Nothing is wrong.")}

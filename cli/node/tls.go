@@ -1,32 +1,65 @@
 package node
 
 import (
-	"crypto/tls"
+	"bytes"
+	"cmp"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net"
+	"slices"
+	"strings"
 
 	"truceline/cli/internal/httptls"
 	"truceline/cli/nodedir"
 	"truceline/cli/nodefile"
+	"truceline/node"
 )
 
-// listenersTLS returns the TLS configurations of the operator's and the sensors' listeners; nil means plain HTTP.
-func listenersTLS(dir string, f *nodefile.File, log *slog.Logger) (operator, sensors *tls.Config, err error) {
-	load := func(setting string, t *nodefile.TLS) (*tls.Config, error) {
+// listenersTLS loads the TLS files of the operator's and the sensors' listeners; nil means plain HTTP.
+func listenersTLS(dir string, f *nodefile.File, log *slog.Logger) (operator, sensors *httptls.Listener, err error) {
+	load := func(setting string, t *nodefile.TLS) (*httptls.Listener, error) {
 		if t == nil {
 			return nil, nil
 		}
-		cfg, err := httptls.Server(nodedir.TLSFiles(dir, t), log)
+		l, err := httptls.Load(nodedir.TLSFiles(dir, t), log)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", setting, err)
 		}
-		return cfg, nil
+		return l, nil
 	}
 	operator, errOperator := load("operator_tls", f.OperatorTLS)
 	sensors, errSensors := load("sensors_tls", f.SensorsTLS)
 	return operator, sensors, errors.Join(errOperator, errSensors)
+}
+
+// certificatesOf describes the certificates that a listener uses. l may be nil.
+func certificatesOf(setting string, l *httptls.Listener) (all []node.CertificateStatus) {
+	if l == nil {
+		return nil
+	}
+	add := func(key string, c *x509.Certificate, vital bool) {
+		all = append(all, node.CertificateStatus{
+			Use: setting + "." + key, Subject: cmp.Or(c.Subject.String(), strings.Join(c.DNSNames, " ")),
+			NotAfter: c.NotAfter, Vital: vital,
+		})
+	}
+	chain, authorities := l.Certificates()
+	for i, c := range chain {
+		add("cert", c, i == 0) // clients may have another path than the one through an expired intermediate
+	}
+	for _, c := range authorities {
+		outlasts := func(other *x509.Certificate) bool { return other.NotAfter.After(c.NotAfter) }
+		renews := func(other *x509.Certificate) bool {
+			return outlasts(other) && bytes.Equal(other.RawSubject, c.RawSubject) &&
+				bytes.Equal(other.RawSubjectPublicKeyInfo, c.RawSubjectPublicKeyInfo)
+		}
+		if !slices.ContainsFunc(authorities, renews) {
+			add("client_ca", c, !slices.ContainsFunc(authorities, outlasts))
+		}
+	}
+	return all
 }
 
 // withScheme prefixes the address of a TLS listener with https://.

@@ -62,6 +62,7 @@ func (f *File) Encode() []byte {
 		put(copyComment+"\nevidence_copy: /mnt/second/truceline", nil)
 	}
 	put(f.archiveSettings())
+	put(f.Backup.encoded())
 	const skipComment = "true: do not copy the ledgers of accords from before this nation joined. " +
 		"Its pages then lack their verdicts."
 	if f.SkipEarlierLedgers {

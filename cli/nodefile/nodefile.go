@@ -43,8 +43,8 @@ type File struct {
 	OperatorTLS *TLS `yaml:"operator_tls,omitempty"`
 	// Enables HTTPS on the sensors' listener.
 	SensorsTLS *TLS `yaml:"sensors_tls,omitempty"`
-	// Requires the token in `operator.token`. Otherwise anybody who reaches the operator's listener can act for the
-	// nation, under any name. `node init` sets it.
+	// Requires the token in `operator.token`, or an officer's credential. Otherwise anybody who reaches the operator's
+	// listener can act for the nation. `node init` sets it.
 	OperatorToken bool `yaml:"operator_token,omitempty"`
 	// Keeps the node's metrics off the public listener, and requires the token for sensor positions. `node init` sets
 	// it.
@@ -58,6 +58,8 @@ type File struct {
 	Archive string `yaml:"archive,omitempty"`
 	// The age at which seals move to the archive, in days: at least `32d`. Default: `90d`.
 	Keep string `yaml:"keep,omitempty"`
+	// The interval and the encryption of backups (docs/operators/recovery.md#back-up).
+	Backup *Backup `yaml:"backup,omitempty"`
 	// The node does not copy the ledgers from before its nation joined. Its pages then lack their verdicts.
 	SkipEarlierLedgers bool `yaml:"skip_earlier_ledgers,omitempty"`
 	// A PMTiles or GeoJSON file that replaces the built-in map (docs/operators/public-site.md#maps-and-place-names).

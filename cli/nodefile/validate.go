@@ -45,7 +45,7 @@ func (f *File) Validate() error {
 	if err := checkSources(f.Sources, f.Inventory != ""); err != nil {
 		errs = append(errs, err)
 	}
-	if err := errors.Join(f.checkSilence(), f.Alerts.validate()); err != nil {
+	if err := errors.Join(f.checkSilence(), f.checkBackup(), f.Alerts.validate()); err != nil {
 		errs = append(errs, err)
 	}
 	errs = append(errs, f.OperatorTLS.validate("operator", f.Operator), f.SensorsTLS.validate("sensors", f.Sensors))

@@ -11,17 +11,19 @@ import (
 // nodeParts lists, for each part of a node, the packages below node/ that it may import.
 var nodeParts = map[string]string{
 	"internal/archiver":     "",
+	"internal/access":       "",
 	"internal/accordmux":    "",
 	"internal/exhibitstore": "peer internal/index",
-	"internal/backup":       "internal/exhibitstore member kept internal/index",
 	"internal/cosigner":     "peer internal/notes",
+	"internal/backup":       "internal/access internal/exhibitstore member kept internal/index",
 	"internal/filing":       "casefile peer observe/view internal/index",
 	"internal/inquiries":    "internal/exhibitstore internal/index",
 	"internal/inspect":      "casefile evidence kept judging/search observe/view internal/index internal/pseudonym",
 	"internal/status": "internal/exhibitstore alert judging kept member peer observe/view observe/report " +
 		"internal/archiver internal/cosigner internal/index",
 	"internal/operator": "internal/backup internal/exhibitstore internal/filing internal/inquiries internal/inspect internal/status " +
-		"internal/operator/inquirypage alert casefile evidence invite judging observe/view observe/report",
+		"internal/operator/inquirypage alert casefile evidence invite judging observe/view observe/report " +
+		"internal/access",
 
 	"member/internal/author":       "evidence peer pool",
 	"member/internal/database":     "",

@@ -99,9 +99,17 @@ const (
 	Index           Kind = "index" // the observers' index is unreadable
 )
 
+// The kinds of condition about the machine's upkeep.
+const (
+	BackupStale         Kind = "backup-stale"
+	CertificateExpiring Kind = "certificate-expiring"
+	CertificateExpired  Kind = "certificate-expired" // clients cannot connect
+)
+
 // Kinds returns all kinds, so that their metrics can be exported before any condition occurs.
 func Kinds() []Kind {
 	return []Kind{
+		BackupStale, CertificateExpiring, CertificateExpired,
 		Finality, NoMargin, Away, Dropped, Twice, Flood, VotedTwice, Contradiction, Behind, Clock, DiskFull, DiskLow,
 		SensorsSilent, SensorsMoved, SourceDown, PostQuantum,
 		MessagesLost, SensorsLate, DeadLetters, AlertsFail, Review, AnswerDue, Successor, SupportMissing, ChangeFailed,

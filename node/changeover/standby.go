@@ -73,6 +73,7 @@ func (in *instance) standbyConfig(cfg node.Config) node.Config {
 	}
 	cfg.Silence = map[string]time.Duration{sensorio.PushID: 0}
 	cfg.Sensors, cfg.Observe, cfg.Operator = "", in.Observe, in.Operator
+	cfg.Certificates, cfg.Backups = nil, nil // the active node raises the machine's alarms
 	if in.Net.Accord.Founded > cmp.Or(cfg.Clock, sensorio.RealClock()).Now() {
 		cfg.Receivers = nil // the other nations may not have joined yet
 	}

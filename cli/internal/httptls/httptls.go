@@ -12,7 +12,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"sync"
 
 	"truceline/internal/durable"
 )
@@ -25,31 +24,13 @@ type Files struct {
 	CA string
 }
 
-// Server returns a listener's configuration, which requires client certificates if f.CA is set. The listener reloads
-// the files when they change. While they are unusable, as in the middle of a renewal, it keeps the previous ones.
+// Server returns the configuration of a Listener.
 func Server(f Files, log *slog.Logger) (*tls.Config, error) {
-	loaded := f.version()
-	current, err := f.serverConfig()
+	l, err := Load(f, log)
 	if err != nil {
 		return nil, err
 	}
-	var mu sync.Mutex
-	return &tls.Config{GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
-		mu.Lock()
-		defer mu.Unlock()
-		version := f.version()
-		if version == loaded {
-			return current, nil
-		}
-		loaded = version
-		next, err := f.serverConfig()
-		if err != nil {
-			log.Warn("the changed TLS files are unusable, so the previous ones stay in use", slog.Any("error", err))
-			return current, nil
-		}
-		current = next
-		return current, nil
-	}}, nil
+	return l.Config(), nil
 }
 
 // version returns a value that changes with the content of the files.

@@ -109,3 +109,22 @@ func TestRenewal(t *testing.T) {
 		t.Errorf("the new certificate is not served: %v", err)
 	}
 }
+
+// Would catch an alarm that outlasts a renewal, or that ends although the listener cannot use the new files.
+func TestCertificatesInUse(t *testing.T) {
+	authority := issue(t, nil, x509.ExtKeyUsageAny, 9*time.Hour)
+	files := issue(t, &authority, x509.ExtKeyUsageServerAuth, time.Hour)
+	renewed := issue(t, &authority, x509.ExtKeyUsageServerAuth, 5*time.Hour)
+	l := must(Load(files, slog.New(slog.DiscardHandler)))
+	for _, step := range []struct {
+		from, to string
+		inUse    *x509.Certificate
+	}{{renewed.Cert, files.Cert, must(files.keyPair()).Leaf}, {renewed.Key, files.Key, must(renewed.keyPair()).Leaf}} {
+		if err := os.Rename(step.from, step.to); err != nil {
+			t.Fatal(err)
+		}
+		if chain, authorities := l.Certificates(); !chain[0].Equal(step.inUse) || len(authorities) != 1 {
+			t.Errorf("after a change of %s it reports %s", step.to, chain[0].NotAfter)
+		}
+	}
+}

@@ -4,7 +4,7 @@ groups:
   - name: truceline
     rules:
       - alert: TrucelineWaits
-        expr: truceline_duty_conditions{kind!~"disk-filling|breach|breach-withdrawn|consultation|inquiry|support-missing|change-failed|takeover|leaving|accord-ended|successor-unconnected"} > 0
+        expr: truceline_duty_conditions{kind!~"disk-filling|certificate-expiring|breach|breach-withdrawn|consultation|inquiry|support-missing|change-failed|takeover|leaving|accord-ended|successor-unconnected"} > 0
         for: 15s
         labels: {severity: page}
         annotations:
@@ -16,6 +16,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: the disk will be full in {{ $value | humanize }} days"
           description: "Enlarge the disk of the data folder, or free space on it."
+      - alert: TrucelineCertificateExpires
+        expr: (truceline_certificate_expiry_timestamp_seconds - time()) / 86400 <= 30
+        labels: {severity: warn}
+        annotations:
+          summary: "{{ $labels.instance }}: {{ $labels.subject }} ({{ $labels.use }}) expires in {{ $value | humanize }} days"
+          description: "Renew the certificate. The node needs no restart."
       - alert: TrucelineInquiry
         expr: truceline_duty_conditions{kind="inquiry"} > 0
         labels: {severity: warn}

@@ -9,6 +9,7 @@
 //
 // A backup contains no keys. It also omits the file "place", so a restored node starts in backup mode. The backup of a
 // machine with several accords is a concatenation of such archives, the active accord first; tar -i reads them all.
+// A last archive may hold access/, the machine's officers and audit log.
 package backup
 
 import (
@@ -41,6 +42,8 @@ type Info struct {
 type BackupFolder struct {
 	// Also lists the accords whose backups follow in the same file.
 	Also []treaty.Hash `json:"also,omitempty"`
+	// Access means that the archive of WriteAccess follows those.
+	Access bool `json:"access,omitempty"`
 	// Files holds this accord's files, keyed by their paths in the node's folder.
 	Files map[string][]byte `json:"files,omitempty"`
 }

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"truceline/node/internal/access"
 	"truceline/node/internal/exhibitstore"
 )
 
@@ -27,7 +28,7 @@ func (s *Size) add(more Size) { s.Files, s.Bytes = s.Files+more.Files, s.Bytes+m
 var ErrIncomplete = errors.New("this backup is incomplete: take another, or use an older one")
 
 // dataFolders are the folders that a backup may contain.
-var dataFolders = []string{"sources", "raw", "store", exhibitstore.Folder}
+var dataFolders = []string{"sources", "raw", "store", exhibitstore.Folder, access.Folder}
 
 // maxText limits the size of backup.json and SHA256SUMS. It allows for 100,000 files.
 const maxText = 16 << 20
@@ -40,7 +41,7 @@ func Check(r io.Reader, accept func(Info) error) (Info, Size, error) {
 			return nil
 		}
 		return accept(b)
-	}, func(accept func(Info) error) (Info, Size, error) {
+	}, func() {}, func(accept func(Info) error) (Info, Size, error) {
 		var damage error // reported last, because a corrupt backup file also looks like a corrupt store
 		info, size, err := readBackup(r, accept, func(h *tar.Header, r io.Reader) error {
 			err := checkStoreFile(h.Name, h.Size, r)
@@ -53,9 +54,10 @@ func Check(r io.Reader, accept func(Info) error) (Info, Size, error) {
 	})
 }
 
-// eachBackup calls read for each accord's backup, and checks each against the list in the first.
+// eachBackup calls read for each accord's backup, and checks each against the list in the first. If the officers'
+// archive follows, it calls beforeAccess and reads that too.
 func eachBackup(
-	r io.Reader, accept func(Info) error,
+	r io.Reader, accept func(Info) error, beforeAccess func(),
 	read func(accept func(Info) error) (Info, Size, error),
 ) (first Info, all Size, err error) {
 	if first, all, err = read(accept); err != nil {
@@ -72,6 +74,17 @@ func eachBackup(
 			return first, all, err
 		}
 		all.add(size)
+	}
+	if first.Access {
+		beforeAccess()
+		if _, _, err := read(func(b Info) error {
+			if !b.Accord.IsZero() || b.Nation != first.Nation {
+				return incomplete("the officers and the audit log are missing")
+			}
+			return nil
+		}); err != nil {
+			return first, all, err
+		}
 	}
 	_, err = io.Copy(io.Discard, r) // consume the padding, because the caller may be copying r
 	return first, all, err

@@ -27,15 +27,21 @@ func Restore(r io.Reader, data string, accept func(Info) error) (Info, Size, err
 
 // RestoreAll extracts each accord's backup into the data folder that place returns, and skips an accord for which place
 // returns "". On an error it removes all folders that it has restored.
-func RestoreAll(
-	r io.Reader, place func(Info) (data string, err error),
+func RestoreAll(r io.Reader, place func(Info) (data string, err error)) (Info, Size, error) {
+	return RestoreWithAccess(r, place, "")
+}
+
+// RestoreWithAccess is like RestoreAll, but also extracts the officers and the audit log, if the backup has them. They
+// go into accessTo as into a node's folder, which must be empty or missing.
+func RestoreWithAccess(
+	r io.Reader, place func(Info) (data string, err error), accessTo string,
 ) (info Info, size Size, err error) {
 	var done []string
 	data := ""
 	info, size, err = eachBackup(r, func(b Info) (err error) {
 		data, err = place(b)
 		return err
-	}, func(accept func(Info) error) (Info, Size, error) {
+	}, func() { data = accessTo }, func(accept func(Info) error) (Info, Size, error) {
 		info, size, err := restoreNext(r, &data, accept)
 		if err == nil && data != "" {
 			done = append(done, data)

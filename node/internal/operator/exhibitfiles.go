@@ -48,6 +48,7 @@ func (s *api) postExhibitFile(w http.ResponseWriter, r *http.Request) {
 		writeFileError(w, err)
 		return
 	}
+	trailOf(r).details = map[string]string{"what": "a file is uploaded", "sha256": hash.String()}
 	writeJSON(w, http.StatusOK, UploadedFile{hash, size, description, description.Lines()})
 }
 

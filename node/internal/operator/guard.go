@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"truceline/internal/httplimit"
+	"truceline/node/internal/access"
 	"truceline/sensorio/form"
 )
 
@@ -61,6 +62,7 @@ func rejectCrossOrigin(h http.Handler) http.Handler {
 			foreign = !form.OwnPage(r)
 		}
 		if foreign || r.TLS == nil && host != "localhost" && net.ParseIP(strings.Trim(host, "[]")) == nil {
+			trailOf(r).refuse(access.CrossOrigin, http.StatusForbidden, nil)
 			writeError(w, http.StatusForbidden,
 				errors.New("this listener refuses cross-origin requests: use the truceline command, "+
 					"or type the address of the page yourself"))

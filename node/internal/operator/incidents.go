@@ -53,9 +53,7 @@ func (s *api) decideByID(r *http.Request, id treaty.Hash, d judging.Decision) (m
 
 // decide applies and audits a review decision.
 func (s *api) decide(r *http.Request, incident treaty.Hash, d judging.Decision) (*treaty.Record, error) {
-	if d.Officer == "" { // older clients send only the header
-		d.Officer = callerName(r)
-	}
+	d.Officer = deciderName(r, d.Officer)
 	rec, err := s.Decide(r.Context(), incident, d)
 	if err == nil {
 		s.audit(r, "a review is decided", slog.String("incident", incident.String()),

@@ -5,9 +5,9 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
-	"strings"
 	"time"
 
+	"truceline/node/internal/access"
 	"truceline/sensorio"
 	"truceline/treaty"
 )
@@ -32,10 +32,9 @@ func (s *api) postDetections(trustLocal bool) http.HandlerFunc {
 	}
 }
 
-// fromOperator reports whether a request comes from the node's own machine, or with the operator's token.
+// fromOperator reports whether a request comes from the node's own machine, or from an administrator.
 func (s *api) fromOperator(r *http.Request) bool {
-	token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
-	if ok && s.Token != "" && s.validToken(token) {
+	if s.Token != "" && s.identify(r, bearerToken(r)).Role == access.Administrator {
 		return true
 	}
 	for _, h := range []string{"Forwarded", "X-Forwarded-For", "Via"} { // set by a local proxy
@@ -67,5 +66,8 @@ func (s *api) getLetters(w http.ResponseWriter, r *http.Request) {
 
 func (s *api) postRedrive(w http.ResponseWriter, r *http.Request) {
 	result, err := s.Intake.Redrive(r.Context())
+	if err == nil {
+		s.audit(r, "dead letters are decoded again")
+	}
 	writeResult(w, result, err)
 }

@@ -20,9 +20,8 @@ func (s *api) openInquiry(ctx context.Context, _ treaty.Hash, o *inquiryapi.Open
 }
 
 // onInquiry returns a handler that sends the result of call for the inquiry in the path, if the path has one.
-// Reading requires the token too, because requests and exhibits are confidential.
 func onInquiry[R any](s *api, call func(context.Context, treaty.Hash) (R, error)) http.HandlerFunc {
-	return s.requireToken(func(w http.ResponseWriter, r *http.Request) {
+	return func(w http.ResponseWriter, r *http.Request) {
 		id, err := treaty.ParseHash(r.PathValue("id"))
 		if err != nil && r.PathValue("id") != "" {
 			writeError(w, http.StatusBadRequest, err)
@@ -43,17 +42,17 @@ func onInquiry[R any](s *api, call func(context.Context, treaty.Hash) (R, error)
 			}
 			writeJSON(w, http.StatusOK, result)
 		}
-	})
+	}
 }
 
 // postToInquiry is like onInquiry for a request with a JSON body.
 func postToInquiry[B, R any](
 	s *api, subject string, call func(context.Context, treaty.Hash, *B) (R, error),
 ) http.HandlerFunc {
-	return s.requireToken(func(w http.ResponseWriter, r *http.Request) {
+	return func(w http.ResponseWriter, r *http.Request) {
 		var body B
 		if readJSON(w, r, subject, &body) {
 			onInquiry(s, func(ctx context.Context, id treaty.Hash) (R, error) { return call(ctx, id, &body) })(w, r)
 		}
-	})
+	}
 }

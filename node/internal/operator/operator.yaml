@@ -5,8 +5,10 @@ info:
   summary: For the sensors and the operator of one nation's node. The public API has its own listener and description.
   description: >
     The listener belongs on loopback or behind TLS with client certificates, and refuses cross-origin requests. A route with the security
-    `operator` signs for the nation or shows confidential data: it needs the token in the file operator.token of the node's folder. With hide_sensors in node.yaml,
-    routes that show sensor positions need it too. Below /ledger/ is the observers' API on the members' ledger, with the token. An error has the body {"error": "..."}.
+    `operator` needs a credential with the role that it lists: read, duty-officer or administrator. Each role includes the ones before it.
+    The credential is an officer's token or client certificate, or the token in the file operator.token of the node's folder, which is an administrator's.
+    A missing, wrong or revoked credential gets 401, and an insufficient role 403. With hide_sensors in node.yaml, routes that show sensor positions need the role read.
+    So does the observers' API on the members' ledger, below /ledger/. An error has the body {"error": "..."}.
 paths:
   /v1/detections:
     post:
@@ -38,83 +40,83 @@ paths:
   /metrics: {get: {summary: Prometheus metrics., responses: {"200": {description: Metrics}}}}
   /openapi.yaml: {get: {summary: This description., responses: {"200": {description: OpenAPI 3.1}}}}
   /v1/letters: {get: {summary: Messages that could not be read., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
-  /v1/redrive: {post: {summary: Decode the rejected messages again., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
+  /v1/redrive: {post: {summary: Decode the rejected messages again. It needs no credential until the first officer is added., security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/review: {get: {summary: The pending reviews., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/review/events: {get: {summary: "The pending reviews by event, and the latest decisions.", responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/review/stop:
-    post: {summary: End the decisions that cover further findings of their events., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
+    post: {summary: End the decisions that cover further findings of their events., security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/review/{incident}:
-    post: {summary: "The duty officer's decision on an incident, or on an event by its id: {action, finding, why, only_waiting}.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
+    post: {summary: "The duty officer's decision on an incident, or on an event by its id: {action, finding, why, only_waiting}.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/incidents/{incident}: {get: {summary: An incident's case file., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/coverage:
-    get: {summary: "The current sensor coverage; with format=svg as a map.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
+    get: {summary: "The current sensor coverage; with format=svg as a map.", security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/evidence/{verdict}:
-    get: {summary: The measurements behind a verdict., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
+    get: {summary: The measurements behind a verdict., security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/notes: {get: {summary: The reasons why reviews were declined or have expired., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/decisions: {get: {summary: The duty officers' latest decisions., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
-  /v1/remarks: {post: {summary: "A remark, {about, text}.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Record"}}}}
+  /v1/remarks: {post: {summary: "A remark, {about, text}.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}}
   /v1/withdrawals:
-    post: {summary: Withdraw this nation's support for a verdict., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Record"}}}
+    post: {summary: Withdraw this nation's support for a verdict., security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}
   /v1/notices:
     get: {summary: The parties' notices., responses: {"200": {$ref: "#/components/responses/Answer"}}}
-    post: {summary: File a notice., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Record"}}}
+    post: {summary: File a notice., security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}
   /v1/answers:
-    post: {summary: "A government's answer, the file of truceline consultation answer.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Record"}}}
-  /v1/requests: {post: {summary: "A request, {party, text}.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Record"}}}}
-  /v1/replies: {post: {summary: "A party's reply, {about, party, text}.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Record"}}}}
+    post: {summary: "A government's answer, the file of truceline consultation answer.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}
+  /v1/requests: {post: {summary: "A request, {party, text}.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}}
+  /v1/replies: {post: {summary: "A party's reply, {about, party, text}.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}}
   /v1/supports:
-    post: {summary: "Support a successor by its founding document; an empty body withdraws the support.", security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Record"}}}
+    post: {summary: "Support a successor by its founding document; an empty body withdraws the support.", security: [{operator: [administrator]}], responses: {"200": {$ref: "#/components/responses/Record"}}}
   /v1/inquiries:
     get:
       summary: >-
         Requests and inquiries of all accords on this machine. internal/inquiryapi defines the JSON of these routes.
-      security: [{operator: []}]
+      security: [{operator: [read]}]
       responses: {"200": {$ref: "#/components/responses/Answer"}}
     post:
       summary: >-
         Request an inquiry, {verdict, question} or {area, from, until, question}.
-      security: [{operator: []}]
+      security: [{operator: [duty-officer]}]
       responses: {"200": {$ref: "#/components/responses/Answer"}}
   /v1/inquiries/{id}:
     get:
       summary: >-
         An inquiry with its exhibits, determinations and arithmetic.
-      security: [{operator: []}]
+      security: [{operator: [read]}]
       responses: {"200": {$ref: "#/components/responses/Answer"}}
       parameters: [{$ref: "#/components/parameters/id"}]
   /v1/inquiries/{id}/proofs:
     get:
       summary: >-
         Its ledger entries with their inclusion proofs.
-      security: [{operator: []}]
+      security: [{operator: [read]}]
       responses: {"200": {$ref: "#/components/responses/Answer"}}
       parameters: [{$ref: "#/components/parameters/id"}]
   /v1/inquiries/{id}/join:
     post:
       summary: >-
         Join the request.
-      security: [{operator: []}]
+      security: [{operator: [duty-officer]}]
       responses: {"200": {$ref: "#/components/responses/Answer"}}
       parameters: [{$ref: "#/components/parameters/id"}]
   /v1/inquiries/{id}/exhibits:
     post:
       summary: >-
         File an uploaded file, {sha256, name, kind, producer, from, until, position, derived_from, original, held_by}.
-      security: [{operator: []}]
+      security: [{operator: [duty-officer]}]
       responses: {"200": {$ref: "#/components/responses/Answer"}}
       parameters: [{$ref: "#/components/parameters/id"}]
   /v1/inquiries/{id}/retractions:
     post:
       summary: >-
         Retract one of this nation's exhibits, {exhibit, reason}.
-      security: [{operator: []}]
+      security: [{operator: [duty-officer]}]
       responses: {"200": {$ref: "#/components/responses/Answer"}}
       parameters: [{$ref: "#/components/parameters/id"}]
   /v1/inquiries/{id}/fetch:
     post:
       summary: >-
         Fetch files from the other members, {exhibits}. The response has each file's progress.
-      security: [{operator: []}]
+      security: [{operator: [duty-officer]}]
       responses: {"200": {$ref: "#/components/responses/Answer"}}
       parameters: [{$ref: "#/components/parameters/id"}]
   /v1/inquiries/{id}/determinations:
@@ -122,27 +124,45 @@ paths:
       summary: >-
         Determine, {finding, party, clause, class, time, position, confidence, exhibits, reasons} or {adopt}.
         Both take {subject, same_act, other_act}.
-      security: [{operator: []}]
+      security: [{operator: [duty-officer]}]
       responses: {"200": {$ref: "#/components/responses/Answer"}}
       parameters: [{$ref: "#/components/parameters/id"}]
   /v1/invites:
-    get: {summary: Observers who report by phone., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
-    post: {summary: Invite an observer., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
-  /v1/invites/{name}: {delete: {summary: Revoke an invitation., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
-  /v1/alert: {post: {summary: Send a test alert., security: [{operator: []}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
+    get: {summary: Observers who report by phone., security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
+    post: {summary: Invite an observer., security: [{operator: [administrator]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
+  /v1/invites/{name}: {delete: {summary: Revoke an invitation., security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
+  /v1/alert: {post: {summary: Send a test alert., security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/exhibit-files:
     post:
       summary: Upload and describe a file of up to 512 MB. It stays private, and is deleted after a day unless it is filed.
-      security: [{operator: []}]
+      security: [{operator: [duty-officer]}]
       requestBody: {content: {application/octet-stream: {}}}
       responses: {"200": {description: "sha256, size, description, and the description as lines of text"}, "413": {description: Too large}, "507": {description: The disk is too full}}
   /v1/exhibit-files/{sha256}:
     get:
       summary: The verified file of an exhibit.
-      security: [{operator: []}]
+      security: [{operator: [read]}]
       parameters: [{name: sha256, in: path, required: true, schema: {type: string}}]
       responses: {"200": {description: The file}, "404": {description: This node does not hold it}}
-  /v1/backup: {post: {summary: A backup of the node., security: [{operator: []}], responses: {"200": {description: The backup}}}}
+  /v1/backup: {post: {summary: A backup of the node., security: [{operator: [administrator]}], responses: {"200": {description: The backup}}}}
+  /v1/officers:
+    get: {summary: "The officers, including revoked ones.", security: [{operator: [administrator]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
+    post:
+      summary: "Add an officer, {name, role, certificate}. Without a certificate in PEM, the response has a new token."
+      security: [{operator: [administrator]}]
+      responses: {"200": {$ref: "#/components/responses/Answer"}}
+  /v1/officers/{name}: {delete: {summary: Revoke an officer., security: [{operator: [administrator]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
+  /v1/audit:
+    get:
+      summary: Acts and refusals, oldest first.
+      security: [{operator: [administrator]}]
+      parameters:
+        - {name: since, in: query, schema: {type: string, format: date-time}}
+        - {name: until, in: query, schema: {type: string, format: date-time}}
+        - {name: officer, in: query, schema: {type: string}}
+        - {name: refused, in: query, schema: {type: boolean}}
+        - {name: limit, in: query, description: Only the newest entries, schema: {type: integer}}
+      responses: {"200": {$ref: "#/components/responses/Answer"}}
 components:
   securitySchemes: {operator: {type: http, scheme: bearer}}
   parameters: {id: {name: id, in: path, required: true, schema: {type: string}}}

@@ -1,7 +1,6 @@
 package operator
 
 import (
-	"cmp"
 	"log/slog"
 	"net/http"
 	"strconv"
@@ -41,7 +40,7 @@ func (s *api) postReviewStop(w http.ResponseWriter, r *http.Request) {
 
 // decideEvent applies and audits a decision on an event. Its result has the keys of a decision on the lead incident.
 func (s *api) decideEvent(r *http.Request, e *inspect.ReviewEvent, d judging.Decision) (map[string]string, error) {
-	d.Officer = cmp.Or(d.Officer, callerName(r))
+	d.Officer = deciderName(r, d.Officer)
 	records, err := s.Events.Decide(r.Context(), e.Attestations(), d)
 	if err == nil || len(records) > 0 {
 		s.audit(r, "an event's reviews are decided", slog.String("incident", e.Lead.String()),

@@ -15,6 +15,7 @@ import (
 	"truceline/internal/words"
 	"truceline/node/casefile"
 	"truceline/node/evidence"
+	"truceline/node/internal/access"
 	"truceline/node/internal/inspect"
 	"truceline/node/internal/operator/inquirypage"
 	"truceline/node/judging"
@@ -28,9 +29,9 @@ var reviewTemplate = template.Must(template.ParseFS(reviewFiles, "review/page.ht
 
 // reviewRoutes adds the duty officer's pages: the review queue, and each case with a form for the decision. They must
 // stay below /review/, where rejectCrossOrigin admits a page's own requests.
-func (s *api) reviewRoutes(m *http.ServeMux) {
+func (s *api) reviewRoutes(m *router) {
 	page := func(h http.HandlerFunc) http.HandlerFunc {
-		return s.requireTokenIfHidden(func(w http.ResponseWriter, r *http.Request) {
+		return func(w http.ResponseWriter, r *http.Request) {
 			head := w.Header()
 			head.Set("Content-Security-Policy",
 				"default-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'")
@@ -38,28 +39,31 @@ func (s *api) reviewRoutes(m *http.ServeMux) {
 			head.Set("Referrer-Policy", "same-origin") // a stricter policy would suppress the form's Origin
 			head.Set("Cache-Control", "no-store")
 			h(w, r)
-		})
+		}
 	}
-	m.Handle("GET /{$}", http.RedirectHandler("/review/", http.StatusSeeOther))
-	m.HandleFunc("GET /review/{$}", page(func(w http.ResponseWriter, r *http.Request) {
+	m.Handle("GET /{$}", anybody, http.RedirectHandler("/review/", http.StatusSeeOther))
+	m.HandleFunc("GET /review/{$}", readerIfHidden, page(func(w http.ResponseWriter, r *http.Request) {
 		s.showReviews(w, r, http.StatusOK, "")
 	}))
-	m.HandleFunc("GET /review/{incident}", page(func(w http.ResponseWriter, r *http.Request) {
+	m.HandleFunc("GET /review/{incident}", readerIfHidden, page(func(w http.ResponseWriter, r *http.Request) {
 		s.showCase(w, r, http.StatusOK, &reviewPage{})
 	}))
-	m.HandleFunc("POST /review/{incident}", page(s.postDecisionForm))
-	m.HandleFunc("GET /review/{incident}/map.svg", page(s.getCaseMap))
-	m.HandleFunc("GET /review/{incident}/recording/{seal}/{index}/{part}", page(s.getMedia))
+	m.HandleFunc("POST /review/{incident}", readerIfHidden, page(s.postDecisionForm)) // which requires dutyAct
+	m.HandleFunc("GET /review/{incident}/map.svg", readerIfHidden, page(s.getCaseMap))
+	m.HandleFunc("GET /review/{incident}/recording/{seal}/{index}/{part}", readerIfHidden, page(s.getMedia))
 	files := http.FileServerFS(reviewFiles)
-	m.HandleFunc("GET /review/page.css", page(func(w http.ResponseWriter, r *http.Request) {
+	m.HandleFunc("GET /review/page.css", readerIfHidden, page(func(w http.ResponseWriter, r *http.Request) {
 		http.ServeContent(w, r, "page.css", time.Time{}, strings.NewReader(style.Sheet))
 	}))
-	m.HandleFunc("GET /review/page.js", page(files.ServeHTTP))
+	m.HandleFunc("GET /review/page.js", readerIfHidden, page(files.ServeHTTP))
 }
 
 func (s *api) writeReview(w http.ResponseWriter, r *http.Request, code int, p *reviewPage) {
 	p.Languages, p.Exercise = words.Languages(), s.Net.Accord.Exercise
 	p.Accord, p.Nation, p.NeedsToken = s.Net.Accord.Name, string(s.Nation), s.Token != ""
+	if c := s.identify(r, browserToken(r)); c.named() && c.Role.Includes(access.DutyOfficer) {
+		p.Officer, p.NeedsToken = c.Name, false
+	}
 	if m, ok := s.Net.Member(s.Nation); ok {
 		p.Nation = m.Name
 	}
@@ -178,12 +182,21 @@ func (s *api) postDecisionForm(w http.ResponseWriter, r *http.Request) {
 		err = d.Finding.UnmarshalText([]byte(finding))
 	}
 	code := http.StatusBadRequest
+	c := trailOf(r).caller
+	if token := field("token"); token != "" || !c.named() {
+		c = s.identify(r, token)
+	}
+	denied := s.admit(r, c, dutyAct)
 	switch seen, seenErr := treaty.ParseHash(field("seen")); {
-	case !s.validToken(field("token")):
-		p.BadToken, p.Problem, code = true, p.Text("review.missing.token"), http.StatusUnauthorized
+	case denied != nil && denied.status == http.StatusUnauthorized:
+		p.BadToken, p.Problem, code = true, p.Text("review.missing.token"), denied.status
+	case denied != nil && denied.status == http.StatusForbidden:
+		p.BadToken, p.Problem, code = true, p.Text("review.missing.role"), denied.status
+	case denied != nil:
+		p.Problem, code = denied.err.Error(), denied.status
 	case action == "" || err != nil || seenErr != nil:
 		p.Problem = p.Text("review.missing.choice")
-	case d.Officer == "":
+	case d.Officer == "" && !c.named():
 		p.Problem = p.Text("review.missing.officer")
 	case d.Why == "" && action != "approve":
 		p.Problem = p.Text("review.missing.why")

@@ -27,6 +27,7 @@ type reviewPage struct {
 	Waiting, Settled            []waitingRow
 	Decided                     []decidedRow
 	Case                        *caseView
+	Officer                     string // the signed-in duty officer, or ""
 	NeedsToken, BadToken        bool
 	Typed                       struct {
 		Choice, Officer, Why string

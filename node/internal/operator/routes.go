@@ -1,8 +1,9 @@
 // Package operator serves the HTTP API of the operator's and the sensors' listeners. A handler decodes the request,
 // calls one function of package status, filing, inspect or backup, and encodes the result.
 //
-// Signing in the nation's name requires the operator's token. The status does not, so the operator's listener belongs
-// on loopback or behind client certificates. Package observe serves the public API.
+// Every route has a permission (permission.go), and acts and refusals go into the audit log (trail.go). The status
+// needs no credential, so the operator's listener belongs on loopback or behind client certificates. Package observe
+// serves the public API.
 package operator
 
 import (
@@ -17,6 +18,7 @@ import (
 
 	"truceline/internal/gazetteer"
 	"truceline/node/alert"
+	"truceline/node/internal/access"
 	"truceline/node/internal/backup"
 	"truceline/node/internal/exhibitstore"
 	"truceline/node/internal/filing"
@@ -39,9 +41,11 @@ type Config struct {
 	Places *gazetteer.List // nil means the built-in list
 	Log    *slog.Logger
 
-	// Token authorizes requests. If it is empty, every request is authorized.
+	// Token is the operator's token, which has the administrator's role. If it is empty, anybody has that role.
 	Token string
-	// HideSensors also requires the token for routes that show sensor positions.
+	// Access holds the officers and the audit log. It may be nil.
+	Access *access.Store
+	// HideSensors also requires a credential for routes that show sensor positions.
 	HideSensors bool
 
 	Status    func() status.Status
@@ -72,88 +76,107 @@ type api struct{ Config }
 // Handler returns the operator's API for a running accord. operator.yaml documents the routes.
 func Handler(cfg Config) http.Handler {
 	s := &api{cfg}
-	m := s.sensorRoutes(true)
-	m.HandleFunc("GET /v1/status", s.getStatus)
-	m.HandleFunc("GET /openapi.yaml", getOpenAPI)
-	m.HandleFunc("GET /healthz", s.getHealth)
-	m.Handle("GET /metrics", promhttp.HandlerFor(s.Metrics, promhttp.HandlerOpts{MaxRequestsInFlight: 4}))
-	m.HandleFunc("GET /v1/review", s.requireTokenIfHidden(list(s.Inspector.Reviews)))
-	m.HandleFunc("GET /v1/review/events", s.requireTokenIfHidden(s.getReviewQueue))
-	m.HandleFunc("POST /v1/review/stop", s.requireToken(s.postReviewStop))
-	m.HandleFunc("POST /v1/review/{incident}", s.signing(s.postReview))
-	m.HandleFunc("GET /v1/incidents/{incident}", s.requireTokenIfHidden(s.getCaseFile))
-	m.HandleFunc("GET /v1/why", s.requireTokenIfHidden(s.getWhy))
-	m.HandleFunc("GET /v1/coverage", s.requireToken(s.getCoverage))
-	m.HandleFunc("GET /v1/evidence/{verdict}", s.requireToken(s.getExhibit))
-	m.HandleFunc("GET /v1/notes", list(s.Inspector.Notes))
-	m.HandleFunc("GET /v1/decisions", list(s.Inspector.Decisions))
-	m.HandleFunc("POST /v1/remarks", s.signing(file(s, "remark", s.Filer.Remark)))
-	m.HandleFunc("POST /v1/withdrawals", s.signing(file(s, "withdrawal", s.Filer.Withdraw)))
-	m.HandleFunc("GET /v1/notices", s.getNotices)
-	m.HandleFunc("POST /v1/notices", s.signing(s.postNotice))
-	m.HandleFunc("POST /v1/answers", s.signing(s.postAnswer))
-	m.HandleFunc("POST /v1/requests", s.signing(file(s, "request for a consultation", s.Filer.Request)))
-	m.HandleFunc("POST /v1/replies", s.signing(file(s, "party's reply", s.Filer.Reply)))
-	m.HandleFunc("POST /v1/supports", s.signing(s.postSupport))
-	m.HandleFunc("GET /v1/inquiries", s.requireToken(list(s.Inquiries.List)))
-	m.HandleFunc("POST /v1/inquiries", postToInquiry(s, "request for an inquiry", s.openInquiry))
-	m.HandleFunc("GET /v1/inquiries/{id}", onInquiry(s, s.Inquiries.Case))
-	m.HandleFunc("GET /v1/inquiries/{id}/proofs", onInquiry(s, s.Inquiries.Proofs))
-	m.HandleFunc("POST /v1/inquiries/{id}/join", onInquiry(s, s.Inquiries.Join))
-	m.HandleFunc("POST /v1/inquiries/{id}/exhibits", postToInquiry(s, "exhibit", s.Inquiries.Add))
-	m.HandleFunc("POST /v1/inquiries/{id}/retractions", postToInquiry(s, "retraction", s.Inquiries.Retract))
-	m.HandleFunc("POST /v1/inquiries/{id}/fetch", postToInquiry(s, "list of exhibits", s.Inquiries.Fetch))
-	m.HandleFunc("POST /v1/inquiries/{id}/determinations", postToInquiry(s, "determination", s.Inquiries.Determine))
-	m.HandleFunc("GET /v1/letters", s.requireTokenIfHidden(s.getLetters))
-	m.HandleFunc("POST /v1/redrive", s.postRedrive)
-	m.HandleFunc("GET /v1/invites", s.requireToken(s.getInvites))
-	m.HandleFunc("POST /v1/invites", s.requireToken(s.postInvite))
-	m.HandleFunc("DELETE /v1/invites/{name}", s.requireToken(s.deleteInvite))
-	m.HandleFunc("POST /v1/backup", s.requireToken(s.postBackup))
-	m.HandleFunc("POST /v1/alert", s.requireToken(s.postAlert))
-	m.HandleFunc("POST /v1/exhibit-files", s.requireToken(s.postExhibitFile))
-	m.HandleFunc("GET /v1/exhibit-files/{sha256}", s.requireToken(s.getExhibitFile))
-	m.Handle("/inquiries/", inquirypage.Handler(inquirypage.Config{
-		Net: s.Net, Nation: s.Nation, Places: s.Places,
-		Authorized: s.hasToken, List: s.Inquiries.List, Case: s.Inquiries.Case,
-	}))
-	s.reviewRoutes(m)
-	return guard(m)
+	return s.withTrail(guard(s.routes().mux))
 }
 
-// SensorHandler returns the API of the sensors' listener, which accepts input and shows nothing.
-func SensorHandler(cfg Config) http.Handler { return guard((&api{cfg}).sensorRoutes(false)) }
-
-// sensorRoutes returns the routes for sensors and observers' phones.
-func (s *api) sensorRoutes(trustLocal bool) *http.ServeMux {
-	m := http.NewServeMux()
-	m.HandleFunc("POST /v1/detections", s.postDetections(trustLocal))
-	m.HandleFunc("POST /v1/sources/{id}/detections", s.postDetections(trustLocal))
-	m.Handle("/v1/sources/{id}/report", form.HandlerAt(s.Intake, s.currentLine))
-	m.Handle("/report/{token}", form.Invited(s.Intake, s.currentLine))
-	m.Handle("/v1/sources/{id}/v1.1/{path...}", sensorthings.Handler(s.Intake))
+func (s *api) routes() *router {
+	m := s.sensorRoutes(true)
+	m.HandleFunc("GET /v1/status", anybody, s.getStatus)
+	m.HandleFunc("GET /openapi.yaml", anybody, getOpenAPI)
+	m.HandleFunc("GET /healthz", anybody, s.getHealth)
+	m.Handle("GET /metrics", anybody, promhttp.HandlerFor(s.Metrics, promhttp.HandlerOpts{MaxRequestsInFlight: 4}))
+	m.HandleFunc("GET /v1/review", readerIfHidden, list(s.Inspector.Reviews))
+	m.HandleFunc("GET /v1/review/events", readerIfHidden, s.getReviewQueue)
+	m.HandleFunc("POST /v1/review/stop", dutyAct, s.postReviewStop)
+	m.HandleFunc("POST /v1/review/{incident}", dutyAct, signing(s.postReview))
+	m.HandleFunc("GET /v1/incidents/{incident}", readerIfHidden, s.getCaseFile)
+	m.HandleFunc("GET /v1/why", readerIfHidden, s.getWhy)
+	m.HandleFunc("GET /v1/coverage", reader, s.getCoverage)
+	m.HandleFunc("GET /v1/evidence/{verdict}", auditedReader, s.getExhibit)
+	m.HandleFunc("GET /v1/notes", anybody, list(s.Inspector.Notes))
+	m.HandleFunc("GET /v1/decisions", anybody, list(s.Inspector.Decisions))
+	m.HandleFunc("POST /v1/remarks", dutyAct, signing(file(s, "remark", s.Filer.Remark)))
+	m.HandleFunc("POST /v1/withdrawals", dutyAct, signing(file(s, "withdrawal", s.Filer.Withdraw)))
+	m.HandleFunc("GET /v1/notices", anybody, s.getNotices)
+	m.HandleFunc("POST /v1/notices", dutyAct, signing(s.postNotice))
+	m.HandleFunc("POST /v1/answers", dutyAct, signing(s.postAnswer))
+	m.HandleFunc("POST /v1/requests", dutyAct, signing(file(s, "request for a consultation", s.Filer.Request)))
+	m.HandleFunc("POST /v1/replies", dutyAct, signing(file(s, "party's reply", s.Filer.Reply)))
+	m.HandleFunc("POST /v1/supports", administratorAct, signing(s.postSupport))
+	m.HandleFunc("GET /v1/inquiries", reader, list(s.Inquiries.List))
+	m.HandleFunc("POST /v1/inquiries", dutyAct, postToInquiry(s, "request for an inquiry", s.openInquiry))
+	m.HandleFunc("GET /v1/inquiries/{id}", reader, onInquiry(s, s.Inquiries.Case))
+	m.HandleFunc("GET /v1/inquiries/{id}/proofs", reader, onInquiry(s, s.Inquiries.Proofs))
+	m.HandleFunc("POST /v1/inquiries/{id}/join", dutyAct, onInquiry(s, s.Inquiries.Join))
+	m.HandleFunc("POST /v1/inquiries/{id}/exhibits", dutyAct, postToInquiry(s, "exhibit", s.Inquiries.Add))
+	m.HandleFunc("POST /v1/inquiries/{id}/retractions", dutyAct, postToInquiry(s, "retraction", s.Inquiries.Retract))
+	m.HandleFunc("POST /v1/inquiries/{id}/fetch", dutyAct, postToInquiry(s, "list of exhibits", s.Inquiries.Fetch))
+	m.HandleFunc("POST /v1/inquiries/{id}/determinations", dutyAct,
+		postToInquiry(s, "determination", s.Inquiries.Determine))
+	m.HandleFunc("GET /v1/letters", readerIfHidden, s.getLetters)
+	m.HandleFunc("POST /v1/redrive", dutyActOnceNamed, s.postRedrive)
+	m.HandleFunc("GET /v1/invites", dutyOfficer, s.getInvites)
+	m.HandleFunc("POST /v1/invites", administratorAct, s.postInvite)
+	m.HandleFunc("DELETE /v1/invites/{name}", dutyAct, s.deleteInvite)
+	m.HandleFunc("POST /v1/backup", administratorAct, s.postBackup)
+	m.HandleFunc("POST /v1/alert", dutyAct, s.postAlert)
+	m.HandleFunc("POST /v1/exhibit-files", dutyAct, s.postExhibitFile)
+	m.HandleFunc("GET /v1/exhibit-files/{sha256}", reader, s.getExhibitFile)
+	m.HandleFunc("GET /v1/officers", administrator, s.withStore(s.getOfficers))
+	m.HandleFunc("POST /v1/officers", administratorAct, s.withStore(s.postOfficer))
+	m.HandleFunc("DELETE /v1/officers/{name}", administratorAct, s.withStore(s.deleteOfficer))
+	m.HandleFunc("GET /v1/audit", administrator, s.withStore(s.getAudit))
+	m.handleSignIn("/inquiries/", inquirypage.Handler(inquirypage.Config{
+		Net: s.Net, Nation: s.Nation, Places: s.Places,
+		Authorized: s.mayRead, List: s.Inquiries.List, Case: s.Inquiries.Case,
+	}))
+	s.reviewRoutes(m)
 	return m
 }
 
-// ArchiveHandler returns the operator's API for an ended accord. It uses only Token, Log, Backups and Recordings.
-func ArchiveHandler(cfg Config) http.Handler {
-	s, mux := &api{cfg}, http.NewServeMux()
-	mux.HandleFunc("POST /v1/backup", s.requireToken(s.postBackup))
-	mux.HandleFunc("GET /v1/evidence/{verdict}", s.requireToken(s.getExhibit))
-	return guard(mux)
+// SensorHandler returns the API of the sensors' listener, which accepts input and shows nothing.
+func SensorHandler(cfg Config) http.Handler {
+	cfg.Access = nil // this listener knows no officers
+	return guard((&api{cfg}).sensorRoutes(false).mux)
 }
 
-// WithLedger adds the members' view of the ledger to the operator's API, below /ledger/. That view requires the token.
-func WithLedger(operator, ledger http.Handler, token string) http.Handler {
-	s := &api{Config{Token: token}}
-	ledger = rejectCrossOrigin(s.requireToken(http.StripPrefix("/ledger", ledger).ServeHTTP))
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+// sensorRoutes returns the routes for sensors and observers' phones.
+func (s *api) sensorRoutes(trustLocal bool) *router {
+	m := s.newRouter()
+	m.HandleFunc("POST /v1/detections", anybody, s.postDetections(trustLocal))
+	m.HandleFunc("POST /v1/sources/{id}/detections", anybody, s.postDetections(trustLocal))
+	m.Handle("/v1/sources/{id}/report", anybody, form.HandlerAt(s.Intake, s.currentLine))
+	m.Handle("/report/{token}", anybody, form.Invited(s.Intake, s.currentLine))
+	m.Handle("/v1/sources/{id}/v1.1/{path...}", anybody, sensorthings.Handler(s.Intake))
+	return m
+}
+
+// ArchiveHandler returns the operator's API for an ended accord. It uses only Token, Access, Log, Backups and
+// Recordings.
+func ArchiveHandler(cfg Config) http.Handler {
+	s := &api{cfg}
+	return s.withTrail(guard(s.archiveRoutes().mux))
+}
+
+func (s *api) archiveRoutes() *router {
+	archive := s.newRouter()
+	archive.HandleFunc("POST /v1/backup", administratorAct, s.postBackup)
+	archive.HandleFunc("GET /v1/evidence/{verdict}", auditedReader, s.getExhibit)
+	return archive
+}
+
+// WithLedger adds the members' view of the ledger to the operator's API, below /ledger/. It uses only Token, Access and
+// Log.
+func WithLedger(operator, ledger http.Handler, cfg Config) http.Handler {
+	s := &api{cfg}
+	ledger = rejectCrossOrigin(s.require(reader, http.StripPrefix("/ledger", ledger)))
+	return s.withTrail(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasPrefix(r.URL.Path, "/ledger/") {
 			ledger.ServeHTTP(w, r)
 			return
 		}
 		operator.ServeHTTP(w, r)
-	})
+	}))
 }
 
 //go:embed operator.yaml

@@ -3,12 +3,10 @@ package operator
 import (
 	"context"
 	"crypto/rand"
-	"crypto/subtle"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
-	"log/slog"
 	"net/http"
 	"path/filepath"
 	"strings"
@@ -52,64 +50,11 @@ func EnsureToken(dir string) (string, error) {
 // signTimeout limits a request that signs. It is shorter than the clients' timeout, so they learn the result.
 const signTimeout = 15 * time.Second
 
-func (s *api) validToken(token string) bool {
-	want := s.Token
-	return want == "" || subtle.ConstantTimeCompare([]byte(token), []byte(want)) == 1
-}
-
-func (s *api) hasToken(r *http.Request) bool {
-	token, isBearer := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
-	return s.Token == "" || isBearer && s.validToken(token)
-}
-
-// signing wraps a handler that signs for the nation: it requires the token and applies signTimeout.
-func (s *api) signing(h http.HandlerFunc) http.HandlerFunc {
-	return s.requireToken(func(w http.ResponseWriter, r *http.Request) {
+// signing applies signTimeout to a handler that signs for the nation.
+func signing(h http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
 		ctx, cancel := context.WithTimeout(r.Context(), signTimeout)
 		defer cancel()
 		h(w, r.WithContext(ctx))
-	})
-}
-
-// requireToken rejects requests without the operator's bearer token.
-func (s *api) requireToken(h http.HandlerFunc) http.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) {
-		if !s.hasToken(r) {
-			w.Header().Add("WWW-Authenticate", "Bearer")
-			writeError(w, http.StatusUnauthorized,
-				fmt.Errorf("this needs the operator's token: give the truceline command --dir FOLDER, "+
-					"the node's folder; a program sends what FOLDER/%s holds, as Authorization: Bearer TOKEN",
-					TokenFile))
-			return
-		}
-		h(w, r)
 	}
-}
-
-// requireTokenIfHidden protects a route that shows sensor positions, if HideSensors is set. For browsers it also
-// accepts the token as the password of basic authentication.
-func (s *api) requireTokenIfHidden(h http.HandlerFunc) http.HandlerFunc {
-	if !s.HideSensors {
-		return h
-	}
-	withToken := s.requireToken(h)
-	return func(w http.ResponseWriter, r *http.Request) {
-		if _, password, ok := r.BasicAuth(); ok && s.validToken(password) {
-			h(w, r)
-			return
-		}
-		w.Header().Add("WWW-Authenticate", `Basic realm="any user name; the password is in `+TokenFile+`"`)
-		withToken(w, r)
-	}
-}
-
-// audit logs a privileged action with the caller's address and name.
-func (s *api) audit(r *http.Request, message string, attrs ...any) {
-	s.Log.Info(message, append(attrs, slog.String("by", callerName(r)), slog.String("address", r.RemoteAddr))...)
-}
-
-// callerName returns the name that the caller claims in the From header. It is not authenticated.
-func callerName(r *http.Request) string {
-	name := r.Header.Get("From")
-	return name[:min(len(name), 100)]
 }

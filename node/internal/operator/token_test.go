@@ -15,7 +15,7 @@ import (
 	"truceline/internal/durable"
 )
 
-// Would catch an audit log that omits the caller, or that a caller can flood with a long name.
+// Would catch an audit log that believes a header, or that a caller can flood with a long name.
 func TestLogNamesWhoDecided(t *testing.T) {
 	t.Parallel()
 	var log bytes.Buffer
@@ -24,7 +24,8 @@ func TestLogNamesWhoDecided(t *testing.T) {
 	r.Header.Set("From", "officer@post"+strings.Repeat("x", 1000))
 	s.audit(r, "a review is decided", slog.String("action", "decline"))
 	line := log.String()
-	if !strings.Contains(line, "action=decline by=officer@post") || !strings.Contains(line, "address="+r.RemoteAddr) ||
+	if !strings.Contains(line, "action=decline by=anonymous") ||
+		!strings.Contains(line, "claims_to_be=officer@post") || !strings.Contains(line, "address="+r.RemoteAddr) ||
 		len(line) > 400 {
 		t.Error(line)
 	}

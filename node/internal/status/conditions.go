@@ -24,6 +24,7 @@ func Conditions(s *Status, now time.Time) []alert.Condition {
 	c.machine()
 	c.keysAndEvidence()
 	c.postQuantum()
+	c.backups()
 	c.sensors()
 	c.movedSensors()
 	c.overloads()
@@ -31,6 +32,7 @@ func Conditions(s *Status, now time.Time) []alert.Condition {
 	c.dueInquiries()
 	c.accords()
 	c.inquiries()
+	c.certificates()
 	c.news()
 	return c.all
 }

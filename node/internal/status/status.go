@@ -88,6 +88,9 @@ type Status struct {
 	Exhibits exhibitstore.Health `json:"exhibits,omitzero"`
 	// PostQuantum describes the notes with ML-DSA-44 cosignatures. It is nil in the status of an older program.
 	PostQuantum *cosigner.Status `json:"post_quantum,omitempty"`
+	// Certificates lists those of the listeners and the officers.
+	Certificates []Certificate `json:"certificates,omitempty"`
+	Backup       Backup        `json:"backup,omitzero"`
 	// KeysGone means that the keys' files are no longer at KeysAt.
 	KeysGone bool `json:"keys_gone,omitempty"`
 	// Coverage is the current sensor coverage, or nil if it is not known yet.

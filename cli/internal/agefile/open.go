@@ -1,0 +1,44 @@
+package agefile
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"io"
+
+	"filippo.io/age"
+	"filippo.io/age/armor"
+)
+
+// Errors of Open.
+var (
+	ErrNoIdentity    = errors.New("the file is encrypted")
+	ErrWrongIdentity = errors.New("the file is not encrypted to this identity")
+)
+
+// Magic begins an encrypted file that is not armored.
+const Magic = "age-encryption.org/"
+
+func encrypted(start []byte) bool {
+	return bytes.HasPrefix(start, []byte(Magic)) || bytes.HasPrefix(start, []byte(armor.Header))
+}
+
+// Open returns the plaintext of a file that may be encrypted. Reading it fails if the ciphertext was altered or cut.
+func Open(file io.Reader, identities []age.Identity) (plaintext io.Reader, wasEncrypted bool, err error) {
+	buffered := bufio.NewReader(file)
+	start, _ := buffered.Peek(len(armor.Header)) // the next read repeats an error
+	ciphertext := io.Reader(buffered)
+	switch {
+	case !encrypted(start):
+		return buffered, false, nil
+	case len(identities) == 0:
+		return nil, true, ErrNoIdentity
+	case string(start) == armor.Header:
+		ciphertext = armor.NewReader(buffered)
+	}
+	plaintext, err = age.Decrypt(ciphertext, identities...)
+	if _, wrong := errors.AsType[*age.NoIdentityMatchError](err); wrong {
+		err = ErrWrongIdentity
+	}
+	return plaintext, true, err
+}

@@ -1,0 +1,62 @@
+package nodefile
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"truceline/cli/internal/agefile"
+)
+
+// Backup holds the settings for backups of the data.
+type Backup struct {
+	// The time between two backups, such as `7d` or `12h`. The alarm `backup-stale` comes when the last one is older by
+	// a tenth. Default: no alarm.
+	Interval string `yaml:"interval,omitempty"`
+	// The age or SSH public keys to which `node backup` encrypts. Default: no encryption.
+	Recipients []string `yaml:"recipients,omitempty"`
+	// A file with further such keys, one in each line.
+	RecipientsFile string `yaml:"recipients_file,omitempty"`
+}
+
+// BackupInterval returns the interval of backups, or 0 if it is not set.
+func (f *File) BackupInterval() (time.Duration, error) {
+	if f.Backup == nil || f.Backup.Interval == "" {
+		return 0, nil
+	}
+	text := f.Backup.Interval
+	interval, err := time.ParseDuration(text)
+	if number, inDays := strings.CutSuffix(text, "d"); inDays {
+		var days uint64
+		days, err = strconv.ParseUint(number, 10, 16)
+		interval = time.Duration(days) * 24 * time.Hour
+	}
+	if err != nil || interval <= 0 {
+		return 0, fmt.Errorf("backup: interval: %q is not a period: write it like 7d or 12h", text)
+	}
+	return interval, nil
+}
+
+func (f *File) checkBackup() error {
+	if _, err := f.BackupInterval(); err != nil || f.Backup == nil {
+		return err
+	}
+	recipients, err := agefile.ParseRecipients(f.Backup.Recipients)
+	if len(recipients) > 0 {
+		err = agefile.CheckTogether(recipients)
+	}
+	if err != nil {
+		return fmt.Errorf("backup: %w", err)
+	}
+	return nil
+}
+
+// encoded returns the comment and the value of the setting. An unset one appears as an example in the comment.
+func (b *Backup) encoded() (comment string, value any) {
+	comment = "An alarm comes if backups stop. truceline node backup encrypts to the age or SSH public keys in the file."
+	if b == nil {
+		return comment + "\nbackup: {interval: 7d, recipients_file: backup-recipients.txt}", nil
+	}
+	return comment, map[string]*Backup{"backup": b}
+}

@@ -1,0 +1,39 @@
+package node
+
+import (
+	"time"
+
+	"truceline/node/internal/access"
+	"truceline/node/internal/operator"
+)
+
+// A machine's officers and its audit log. Each type is documented at its definition.
+type (
+	Access       = access.Store
+	AuditEntry   = access.Entry
+	AuditExtract = access.Extract
+	AuditQuery   = access.Query
+	NewOfficer   = operator.NewOfficer
+	Officer      = access.Officer
+	OfficerAdded = operator.OfficerAdded
+)
+
+const (
+	// AccessFolder is the subfolder of a node's folder with the officers and the audit log.
+	AccessFolder = access.Folder
+	// OperatorName stands in the audit log for the holder of the operator's token, or of a stopped node's folder.
+	OperatorName = access.Operator
+)
+
+// ErrNoOperatorToken is the reason why a node without the operator's token cannot have officers.
+var ErrNoOperatorToken = operator.ErrNoToken
+
+// OpenAccess opens the officers and the audit log in a node's folder. A caller that writes holds the folder's lock.
+func OpenAccess(dir string) (*Access, error) { return access.Open(dir) }
+
+func (n *Node) flushAudit(stopping bool) error {
+	if n.cfg.Access == nil {
+		return nil
+	}
+	return n.cfg.Access.Audit.Flush(time.Now(), stopping)
+}

@@ -1,0 +1,105 @@
+package access
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+)
+
+// A Query selects acts and refusals. Its zero value selects all.
+type Query struct {
+	// Since is inclusive, and Until exclusive.
+	Since, Until time.Time
+	Officer      string
+	OnlyRefusals bool
+	// Limit keeps only the newest entries.
+	Limit int
+}
+
+func (q *Query) matches(e *Entry) bool {
+	return !e.Time.Before(q.Since) && (q.Until.IsZero() || e.Time.Before(q.Until)) &&
+		(q.Officer == "" || strings.EqualFold(q.Officer, e.Officer)) && (!q.OnlyRefusals || e.Event == Refusal)
+}
+
+// An Extract is the result of a Query.
+type Extract struct {
+	// Entries holds refusals, and acts joined with their results, oldest first.
+	Entries []Entry `json:"entries"`
+	// More means that the limit has left out older entries.
+	More bool `json:"more"`
+	// Unreadable counts the torn or corrupt lines in the files that were read.
+	Unreadable int `json:"unreadable_lines"`
+}
+
+// Read returns the entries that q selects.
+func (l *Log) Read(q Query) (Extract, error) {
+	x := Extract{Entries: []Entry{}}
+	names, err := logNames(l.dir)
+	if err != nil {
+		return x, err
+	}
+	results := map[string]Entry{}
+	for _, name := range slices.Backward(names) {
+		month, _ := time.Parse(logNameLayout, name)
+		if x.More || month.AddDate(0, 1, 0).Before(q.Since) {
+			break
+		}
+		if !q.Until.IsZero() && month.After(q.Until.AddDate(0, 0, 1)) { // a result may follow in the next month
+			continue
+		}
+		text, err := os.ReadFile(filepath.Join(l.dir, name))
+		if err != nil {
+			return x, err
+		}
+		x.addBackwards(text, &q, results)
+	}
+	slices.Reverse(x.Entries)
+	slices.SortStableFunc(x.Entries, func(a, b Entry) int { return a.Time.Compare(b.Time) })
+	return x, nil
+}
+
+// addBackwards adds the matching lines of a file, newest first. results holds the results that still lack their act.
+func (x *Extract) addBackwards(text []byte, q *Query, results map[string]Entry) {
+	for _, line := range slices.Backward(slices.Collect(bytes.Lines(text))) {
+		var e Entry
+		if json.Unmarshal(line, &e) != nil || e.Event == "" {
+			x.Unreadable++
+			continue
+		}
+		if e.Event == Result {
+			results[e.ID] = e
+			continue
+		}
+		if result, ok := results[e.ID]; ok {
+			e.Status, e.Details = result.Status, result.Details
+			delete(results, e.ID)
+		}
+		if !q.matches(&e) {
+			continue
+		}
+		if x.More = q.Limit > 0 && len(x.Entries) == q.Limit; x.More {
+			return
+		}
+		x.Entries = append(x.Entries, e)
+	}
+}
+
+// logNames returns the names of the audit log's files, oldest first.
+func logNames(dir string) (names []string, err error) {
+	list, err := os.ReadDir(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	for _, file := range list {
+		if _, err := time.Parse(logNameLayout, file.Name()); err == nil {
+			names = append(names, file.Name())
+		}
+	}
+	return names, err
+}

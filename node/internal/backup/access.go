@@ -1,0 +1,27 @@
+package backup
+
+import (
+	"errors"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"truceline/node/internal/access"
+)
+
+// WriteAccess writes the archive of the officers and the audit log in a node's folder. It must follow the archives of
+// all accords, the first of which announces it. Version 1.1.0 takes it for padding, and so can restore the rest.
+func WriteAccess(w io.Writer, nodeDir string, info Info) error {
+	dir, err := os.MkdirTemp(nodeDir, ".access.tmp-*")
+	if err != nil {
+		return err
+	}
+	s := &snapshot{fs: vfs.Default, dir: dir}
+	err = s.link(nodeDir, access.Folder, func(name string) bool { return !strings.HasPrefix(name, ".") })
+	if err == nil {
+		err = s.write(w, Info{Nation: info.Nation, Taken: info.Taken})
+	}
+	return errors.Join(err, s.remove())
+}

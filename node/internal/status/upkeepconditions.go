@@ -1,0 +1,70 @@
+package status
+
+import (
+	"fmt"
+	"time"
+
+	"truceline/node/alert"
+)
+
+// Certificate is a TLS certificate on which a listener or an officer depends.
+type Certificate struct {
+	// Use is the setting, such as sensors_tls.client_ca, or "officer NAME".
+	Use      string    `json:"use"`
+	Subject  string    `json:"subject"`
+	NotAfter time.Time `json:"not_after"`
+	// Vital means that no client can connect once the certificate has expired.
+	Vital bool `json:"vital,omitempty"`
+}
+
+// Backup is the state of the machine's backups.
+type Backup struct {
+	// Last is the time of the last complete backup, or zero. Interval is 0 if the operator has set none.
+	Last     time.Time     `json:"last,omitzero"`
+	Interval time.Duration `json:"interval_ns,omitempty"`
+}
+
+// certificates warns 30 days, 7 days and one day before an expiry. A certificate that is still valid is no fault.
+func (c *conditions) certificates() {
+	const day = 24 * time.Hour
+	for _, cert := range c.s.Certificates {
+		left, date := cert.NotAfter.Sub(c.now), cert.NotAfter.UTC().Format("2006-01-02 15:04 UTC")
+		k := alert.Condition{
+			Kind: alert.CertificateExpiring, Class: alert.News,
+			What: fmt.Sprintf("the certificate %s (%s) expires on %s", cert.Subject, cert.Use, date),
+			Do:   "renew it, or remove it if it is no longer needed; the node needs no restart",
+		}
+		stage := ""
+		switch {
+		case left <= 0:
+			k.What, stage = fmt.Sprintf("the certificate %s (%s) expired on %s", cert.Subject, cert.Use, date), "expired"
+			if cert.Vital {
+				k.Kind, k.Class, k.Since = alert.CertificateExpired, alert.Fault, cert.NotAfter
+			}
+		case left <= day:
+			stage = "1 day"
+		case left <= 7*day:
+			stage = "7 days"
+		case left <= 30*day:
+			stage = "30 days"
+		default:
+			continue
+		}
+		k.About = fmt.Sprintf("%s, %s, %s, %s", cert.Use, cert.Subject, date, stage) // each stage sends an alert
+		c.add(k)
+	}
+}
+
+// backups allows a tenth more than the interval, because a timer varies and a backup takes time.
+func (c *conditions) backups() {
+	const remedy = "run truceline node backup, and check its timer: systemctl status truceline-backup"
+	b := c.s.Backup
+	switch due := b.Last.Add(b.Interval + b.Interval/10); {
+	case b.Interval == 0:
+	case b.Last.IsZero():
+		c.fault(alert.BackupStale, time.Time{}, remedy, "node.yaml sets an interval for backups, but none is recorded")
+	case c.now.After(due):
+		c.fault(alert.BackupStale, due, remedy, "the last backup is stale: it was taken on %s",
+			b.Last.UTC().Format("2006-01-02 15:04 UTC"))
+	}
+}

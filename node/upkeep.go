@@ -1,0 +1,69 @@
+package node
+
+import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	"truceline/node/internal/status"
+)
+
+// The parts of a Status that the program around the node supplies. Each is documented at its definition.
+type (
+	BackupStatus      = status.Backup
+	CertificateStatus = status.Certificate
+)
+
+// certificates returns those of the listeners and of the active officers. A standby has neither.
+func (c *Config) certificates() []CertificateStatus {
+	if c.Certificates == nil {
+		return nil
+	}
+	all := c.Certificates()
+	if c.Access == nil {
+		return all
+	}
+	for _, o := range c.Access.Officers.List() {
+		if o.Active() && !o.Expires.IsZero() {
+			all = append(all, CertificateStatus{Use: "officer " + o.Name, Subject: o.Subject, NotAfter: o.Expires})
+		}
+	}
+	return all
+}
+
+func (c *Config) backupStatus() BackupStatus {
+	if c.Backups == nil {
+		return BackupStatus{}
+	}
+	return c.Backups()
+}
+
+var (
+	certificateDesc = prometheus.NewDesc("truceline_certificate_expiry_timestamp_seconds",
+		"When a certificate of a listener, an authority or an officer expires, in Unix time.",
+		[]string{"use", "subject"}, nil)
+	backupDesc = prometheus.NewDesc("truceline_backup_timestamp_seconds",
+		"When the last complete backup was taken, in Unix time.", nil, nil)
+)
+
+// upkeepMetrics exports the expiry of certificates and the time of the last backup.
+type upkeepMetrics struct{ cfg *Config }
+
+func (upkeepMetrics) Describe(ch chan<- *prometheus.Desc) {
+	ch <- certificateDesc
+	ch <- backupDesc
+}
+
+func (u upkeepMetrics) Collect(ch chan<- prometheus.Metric) {
+	seen := map[[2]string]bool{} // a repeated series would fail the whole scrape
+	for _, c := range u.cfg.certificates() {
+		labels := [2]string{c.Use, c.Subject}
+		m, err := prometheus.NewConstMetric(certificateDesc, prometheus.GaugeValue, float64(c.NotAfter.Unix()),
+			labels[:]...)
+		if err == nil && !seen[labels] {
+			ch <- m
+		}
+		seen[labels] = true
+	}
+	if last := u.cfg.backupStatus().Last; !last.IsZero() {
+		ch <- prometheus.MustNewConstMetric(backupDesc, prometheus.GaugeValue, float64(last.Unix()))
+	}
+}
