@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"truceline/internal/durable"
+	"truceline/internal/postquantum"
 	"truceline/node"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -170,7 +171,12 @@ func newSeat(dir string, m *treaty.Member, roles []treaty.KeyRole) (Seat, error)
 		}
 		s.Keys = withKey(s.Keys, r, priv)
 	}
-	return s, nil
+	key, err := postquantum.GenerateKey()
+	if err != nil {
+		return s, fmt.Errorf("testnet: make the ML-DSA-44 key of %s: %w", m.Nation, err)
+	}
+	m.Keys, s.Keys.PostQuantum = postquantum.WithKey(m.Keys, key), key
+	return s, create(filepath.Join(s.Dir, KeysName, postquantum.KeyFileName), postquantum.EncodeKey(m.Nation, key), 0o600)
 }
 
 func withKey(k node.Keys, r treaty.KeyRole, priv ed25519.PrivateKey) node.Keys {

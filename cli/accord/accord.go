@@ -46,7 +46,9 @@ func Command() *ucli.Command {
 					term.Text("name", "", "the nation's `NAME`"), out("", "`FILE` (default CODE.card.yaml)"),
 					term.Text("address", "", "the address of this nation's node under the accord (`HOST:PORT`)"),
 					term.Text("government", "", "the government's public keys, a `FILE` of truceline keys government"),
-					keys.CalledFlag(), term.JSONFlag(),
+					keys.CalledFlag(),
+					&ucli.BoolFlag{Name: "post-quantum", Usage: "demand the ML-DSA-44 key; without this flag it is not taken from an agent"},
+					term.JSONFlag(),
 				}, keysFlags...),
 			},
 			{

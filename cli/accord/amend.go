@@ -243,6 +243,7 @@ func changesOf(before, a *treaty.Accord) *beforeAnswer {
 		Accord: before.Digest(), Changes: append([]lint.Change{}, lint.Changes(before, a)...),
 		Takeover: takeoverOf(before, a),
 	}
+	out.Changes = append(out.Changes, postQuantumChanges(before, a)...)
 	out.Changes = append(out.Changes, townsThatChange(before, a)...)
 	if err := a.CheckFollows(before); err != nil {
 		out.Problem = err.Error()

@@ -8,6 +8,8 @@ import (
 	"truceline/cli/document"
 	"truceline/cli/keys"
 	"truceline/cli/term"
+	"truceline/internal/keyagent"
+	"truceline/internal/postquantum"
 	"truceline/node"
 	"truceline/treaty"
 )
@@ -23,6 +25,14 @@ func accordCard(c *ucli.Context) error {
 	keys, err := keys.LoadCalled(c, c.String("keys"), nation)
 	if err != nil {
 		return err
+	}
+	switch wanted := c.Bool("post-quantum"); {
+	case wanted && keys.PostQuantum == nil:
+		return term.Usagef("%s has no ML-DSA-44 key: run truceline keys post-quantum, and for an agent keys load",
+			c.String("keys"))
+	case !wanted && strings.HasPrefix(c.String("keys"), keyagent.Prefix):
+		// Anybody who can use the agent can copy this key, unlike the others, so listing it is the nation's choice.
+		keys.PostQuantum = nil
 	}
 	government, err := GovernmentKeys(c, nation)
 	if err != nil {
@@ -58,8 +68,11 @@ func WriteCard(c *ucli.Context, nation treaty.Nation, name string, keys node.Key
 	if err != nil {
 		return term.BadInput(err)
 	}
-	if address := c.String("address"); address != "" {
-		if err := card.Locate(address, keys.Treaty); err != nil {
+	if keys.PostQuantum != nil {
+		card.Member.Keys = postquantum.WithKey(card.Member.Keys, keys.PostQuantum)
+	}
+	if address := c.String("address"); address != "" || keys.PostQuantum != nil {
+		if err := card.Locate(address, keys.Treaty); err != nil { // which signs the card again
 			return term.Usagef("--address: %v", err)
 		}
 	}
@@ -78,6 +91,10 @@ func WriteCard(c *ucli.Context, nation treaty.Nation, name string, keys node.Key
 	}
 	term.Printf(c, "%s\n%s\n", file, term.Indent("  ", card.Fingerprint()))
 	term.Note(c, "Send the card to the drafter and read these groups to each other.\n")
+	if keys.PostQuantum == nil {
+		term.Note(c, "The card has no ML-DSA-44 key. To add one, run truceline keys post-quantum,\n"+
+			"and make the card again; from an agent, with accord card --post-quantum.\n")
+	}
 	return nil
 }
 

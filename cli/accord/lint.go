@@ -54,7 +54,7 @@ func accordLint(c *ucli.Context) error {
 		}
 	} else {
 		found, courses = append(found, lint.Rules(a)...), lint.Courses(a)
-		exposures, notes = lint.Exposures(a), lint.Notes(a)
+		exposures, notes = lint.Exposures(a), append(lint.Notes(a), postQuantumNotes(a)...)
 		if where, err = answerLand(c, a); err != nil {
 			return err
 		}

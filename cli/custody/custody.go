@@ -36,6 +36,8 @@ type Share struct {
 	Of     int           `yaml:"of"`
 	Need   int           `yaml:"need"`
 	Keys   []Part        `yaml:"keys"`
+	// Secrets are absent from the shares of version 1.1 and earlier.
+	Secrets []SecretPart `yaml:"post_quantum,omitempty"`
 }
 
 // Part is a custodian's part of one key.
@@ -52,14 +54,14 @@ func check(part []byte) string {
 }
 
 // Split makes one share for each of n custodians, of whom any `need` restore the keys.
-func Split(keys []treaty.KeyFile, need, n int) ([]Share, error) {
+func Split(keys []treaty.KeyFile, need, n int, secrets ...Secret) ([]Share, error) {
 	if need < 2 || n < need || n > MaxCustodians {
 		return nil, fmt.Errorf("%d of %d custodians: the threshold must be at least 2, "+
 			"and there may be at most %d custodians", need, n,
 			MaxCustodians)
 	}
 	if len(keys) == 0 {
-		return nil, errors.New("there are no keys to split")
+		return nil, errors.New("there are no Ed25519 keys to split")
 	}
 	set := make([]byte, 8)
 	_, _ = rand.Read(set) // it never fails
@@ -68,19 +70,57 @@ func Split(keys []treaty.KeyFile, need, n int) ([]Share, error) {
 		shares[i] = Share{Nation: keys[0].Nation, Set: hex.EncodeToString(set), Number: i + 1, Of: n, Need: need}
 	}
 	for _, k := range keys {
-		secret := field.NewScalar().SetBigInt(new(big.Int).SetBytes(k.Private.Seed()))
-		for i, s := range secretsharing.New(rand.Reader, uint(need-1), secret).Share(uint(n)) {
-			part, err := s.Value.MarshalBinary()
-			if err != nil {
-				return nil, err
-			}
+		parts, err := split(k.Private.Seed(), need, n)
+		if err != nil {
+			return nil, err
+		}
+		for i, part := range parts {
 			shares[i].Keys = append(shares[i].Keys, Part{
 				Role: k.Role, Public: hex.EncodeToString(k.Private.Public().(ed25519.PublicKey)),
 				Part: hex.EncodeToString(part), Check: check(part),
 			})
 		}
 	}
+	for _, s := range secrets {
+		if err := s.split(shares); err != nil {
+			return nil, err
+		}
+	}
 	return shares, nil
+}
+
+// split returns n parts of a big-endian number.
+func split(number []byte, need, n int) (parts [][]byte, err error) {
+	secret := field.NewScalar().SetBigInt(new(big.Int).SetBytes(number))
+	for _, s := range secretsharing.New(rand.Reader, uint(need-1), secret).Share(uint(n)) {
+		part, err := s.Value.MarshalBinary()
+		if err != nil {
+			return nil, err
+		}
+		parts = append(parts, part)
+	}
+	return parts, nil
+}
+
+// join restores a number, with leading zeros, from its part in each share.
+func join(shares []*Share, partOf func(*Share) string) ([]byte, error) {
+	var parts []secretsharing.Share
+	for _, s := range shares {
+		value := field.NewScalar()
+		part, err := hex.DecodeString(partOf(s))
+		if err == nil {
+			err = value.UnmarshalBinary(part)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("share %d: %w", s.Number, err)
+		}
+		parts = append(parts, secretsharing.Share{ID: field.NewScalar().SetUint64(uint64(s.Number)), Value: value})
+	}
+	secret, err := secretsharing.Recover(uint(shares[0].Need-1), parts)
+	if err != nil {
+		return nil, err
+	}
+	return secret.MarshalBinary()
 }
 
 const title = "# Truceline: a part of a nation's private keys. Keep it secret, and apart from the others.\n"
@@ -112,11 +152,16 @@ func Parse(b []byte) (*Share, error) {
 			return nil, fmt.Errorf("the part of the %s key has a typing error", k.Role)
 		}
 	}
+	for _, k := range s.Secrets {
+		if part, err := hex.DecodeString(k.Part); err != nil || check(part) != k.Check {
+			return nil, fmt.Errorf("a part of %s has a typing error", k.Name)
+		}
+	}
 	return s, nil
 }
 
-// Join restores the keys from shares of one set. The error says which are missing or do not fit.
-func Join(shares []*Share) ([]treaty.KeyFile, error) {
+// distinct returns each share once, and checks that they are enough shares of one set.
+func distinct(shares []*Share) ([]*Share, error) {
 	if len(shares) == 0 {
 		return nil, errors.New("there are no shares")
 	}
@@ -124,7 +169,8 @@ func Join(shares []*Share) ([]treaty.KeyFile, error) {
 	seen := map[int]bool{}
 	var own []*Share
 	for _, s := range shares {
-		if s.Set != first.Set || s.Nation != first.Nation || s.Need != first.Need || len(s.Keys) != len(first.Keys) {
+		if s.Set != first.Set || s.Nation != first.Nation || s.Need != first.Need || len(s.Keys) != len(first.Keys) ||
+			len(s.Secrets) != len(first.Secrets) {
 			return nil, fmt.Errorf("share %d of %s (set %s) and share %d of %s (set %s) were not made together",
 				first.Number, first.Nation, first.Set, s.Number, s.Nation, s.Set)
 		}
@@ -136,30 +182,26 @@ func Join(shares []*Share) ([]treaty.KeyFile, error) {
 	if len(own) < first.Need {
 		return nil, fmt.Errorf("%d shares are needed, and there are %d different ones", first.Need, len(own))
 	}
+	return own, nil
+}
+
+// Join restores the keys from shares of one set. The error says which are missing or do not fit.
+func Join(shares []*Share) ([]treaty.KeyFile, error) {
+	own, err := distinct(shares)
+	if err != nil {
+		return nil, err
+	}
+	first := own[0]
 	var keys []treaty.KeyFile
 	for i, k := range first.Keys {
-		var parts []secretsharing.Share
 		for _, s := range own {
 			if s.Keys[i].Role != k.Role || s.Keys[i].Public != k.Public {
 				return nil, fmt.Errorf("share %d is about another %s key", s.Number, k.Role)
 			}
-			part, err := hex.DecodeString(s.Keys[i].Part)
-			if err != nil {
-				return nil, err
-			}
-			value := field.NewScalar()
-			if err := value.UnmarshalBinary(part); err != nil {
-				return nil, fmt.Errorf("share %d, %s key: %w", s.Number, k.Role, err)
-			}
-			parts = append(parts, secretsharing.Share{ID: field.NewScalar().SetUint64(uint64(s.Number)), Value: value})
 		}
-		secret, err := secretsharing.Recover(uint(first.Need-1), parts)
+		b, err := join(own, func(s *Share) string { return s.Keys[i].Part })
 		if err != nil {
-			return nil, err
-		}
-		b, err := secret.MarshalBinary()
-		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("the %s key: %w", k.Role, err)
 		}
 		private := ed25519.NewKeyFromSeed(b[len(b)-ed25519.SeedSize:])
 		if hex.EncodeToString(private.Public().(ed25519.PublicKey)) != k.Public {

@@ -58,6 +58,7 @@ var begins = []struct {
 	{"c2sp.org/tlog-proof", Proof},
 	{"Truceline private key", "a private key, which must not leave its machine"},
 	{"# Truceline: a part of a nation's private keys", "a custodian's share of private keys"},
+	{"# Truceline private key", "a private key, which must not leave its machine"},
 	{"%PDF", "a PDF"},
 	{"PK\x03\x04", "a ZIP archive or an office document"},
 	{"\x1f\x8b", "a compressed file (gzip)"},

@@ -17,6 +17,7 @@ import (
 	"truceline/cli/term"
 	"truceline/internal/durable"
 	"truceline/internal/keyagent"
+	"truceline/internal/postquantum"
 	"truceline/node"
 	"truceline/treaty"
 )
@@ -31,9 +32,10 @@ func Command() *ucli.Command {
 	return &ucli.Command{
 		Name: "keys", Usage: "create, store and back up a nation's private keys", Subcommands: []*ucli.Command{
 			{
-				Name: "new", Usage: "create a nation's three keys; never overwrites", Action: keysNew,
-				Description: "Writes treaty.key, cosign.key and node.key, readable by you alone, and prints the fingerprints of the\n" +
-					"public keys. The private keys never leave this machine. Next: truceline accord card.",
+				Name: "new", Usage: "create a nation's keys; never overwrites", Action: keysNew,
+				Description: "Writes treaty.key, cosign.key, node.key and the post-quantum " + postquantum.KeyFileName +
+					", readable by you alone, and prints the fingerprints of the public keys. The private keys " +
+					"never leave this machine. Next: truceline accord card.",
 				Flags: []ucli.Flag{term.Text("nation", "", "ISO 3166-1 alpha-3 `CODE`, such as POL"), term.Text("dir", "", "the keys' `FOLDER`, made if missing"), term.JSONFlag()},
 			},
 			{
@@ -41,9 +43,11 @@ func Command() *ucli.Command {
 				Action: keysGovernment,
 				Description: "Run this on a government machine without a network. It writes government.key, " +
 					"government-spare.key and public.yaml. Keep the spare key in another place. Give public.yaml " +
-					"to the node's operator, for truceline accord card --government public.yaml.",
+					"to the node's operator, for truceline accord card --government public.yaml. For confidential " +
+					"measures it writes confidential.key, and NATION.recipient for the other governments.",
 				Flags: []ucli.Flag{term.Text("nation", "", "ISO 3166-1 alpha-3 `CODE`, such as POL"), term.Text("dir", "", "the keys' `FOLDER`, made if missing"), term.JSONFlag()},
 			},
+			postQuantumCommand(),
 			{
 				Name: "show", Usage: "show the fingerprints of a nation's public keys", Action: keysShow,
 				Flags: []ucli.Flag{
@@ -55,7 +59,8 @@ func Command() *ucli.Command {
 				Name: "load", Usage: "put a folder's keys into a key agent (ssh-agent)", Action: keysLoad,
 				Description: "The agent may run on another machine, or hold the keys in hardware; accord card --called " +
 					"then assigns the keys to their roles. Write agent:SOCKET wherever a command or node.yaml " +
-					"expects the key folder. The keys must be plain Ed25519.\n" +
+					"expects the key folder. The keys must be plain Ed25519. An agent cannot sign with the ML-DSA-44 " +
+					"key: it only stores that key, and the node reads it when it starts.\n" +
 					"\nThe node must reach the agent when it starts. If the agent fails later, the node follows " +
 					"the ledger and signs nothing. A signature should take less than 200 ms. For that, gpg-agent " +
 					"needs s2k-count 65536 in gpg-agent.conf, and therefore a long passphrase. Two nodes that " +
@@ -86,7 +91,11 @@ func keysNew(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := showKeys(c, nation, dir, roles, public); err != nil || c.Bool("json") {
+	cosign, err := ensureCosignKey(dir, nation)
+	if err != nil {
+		return term.BadInput(err)
+	}
+	if err := showKeys(c, nation, dir, roles, public, postQuantumKeys{cosign: cosign}); err != nil || c.Bool("json") {
 		return err
 	}
 	term.Note(c, "Keep an offline copy in a safe, and never start a second node with it.\n"+
@@ -110,9 +119,18 @@ func keysGovernment(c *ucli.Context) error {
 	if err := term.WriteNew(c, file, treaty.FormatGovernmentKeys(nation, keys), 0o644); err != nil {
 		return err
 	}
-	if err := showKeys(c, nation, dir, governmentRoles, public); err != nil || c.Bool("json") {
+	var added postQuantumKeys
+	private, err := loadKey(keyPath(dir, treaty.RoleGovernment), nation, treaty.RoleGovernment)
+	if err == nil {
+		added.confidential, err = ensureConfidentialKey(dir, &treaty.KeyFile{Nation: nation, Private: private})
+	}
+	if err != nil {
+		return term.BadInput(err)
+	}
+	if err := showKeys(c, nation, dir, governmentRoles, public, added); err != nil || c.Bool("json") {
 		return err
 	}
+	noteRecipient(c, dir, nation)
 	term.Note(c, "Move %s to another safe place. %s goes to the operator of the nation's node:\n"+
 		"truceline accord card --nation %s --name NAME --keys KEYS --government public.yaml\n",
 		keyPath(dir, treaty.RoleSpare), file, nation)
@@ -137,6 +155,9 @@ func makeKeys(
 // Generate writes a new set of a node's keys into a folder.
 func Generate(dir string, nation treaty.Nation) error {
 	_, err := generate(dir, nation, roles)
+	if err == nil {
+		_, err = ensureCosignKey(dir, nation)
+	}
 	return err
 }
 
@@ -181,11 +202,12 @@ func keysShow(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
+	cosign, _ := keys.PostQuantum.(*postquantum.PrivateKey)
 	return showKeys(c, nation, c.String("dir"), roles, map[treaty.KeyRole]ed25519.PublicKey{
 		treaty.RoleTreaty: keys.Treaty.Public().(ed25519.PublicKey),
 		treaty.RoleCosign: keys.Cosign.Public().(ed25519.PublicKey),
 		treaty.RoleNode:   keys.Identity().Public().(ed25519.PublicKey),
-	})
+	}, postQuantumKeys{cosign: cosign})
 }
 
 // keyView is one public key.
@@ -196,23 +218,36 @@ type keyView struct {
 	Fingerprint string         `json:"fingerprint"`
 }
 
-func showKeys(
-	c *ucli.Context, nation treaty.Nation, dir string, roles []treaty.KeyRole, public map[treaty.KeyRole]ed25519.PublicKey,
-) error {
-	var keys []keyView
-	for _, r := range roles {
-		file := keyPath(dir, r)
-		if strings.HasPrefix(dir, keyagent.Prefix) {
-			file = dir
-		}
-		print := strings.ReplaceAll(treaty.HashOf(public[r]).Fingerprint(), "\n", " ")
-		keys = append(keys, keyView{r, file, public[r], print})
+// fileIn returns the path of a key file, or the agent that has the key.
+func fileIn(place, name string) string {
+	if strings.HasPrefix(place, keyagent.Prefix) {
+		return place
 	}
+	return filepath.Join(place, name)
+}
+
+func fingerprint(public []byte) string {
+	return strings.ReplaceAll(treaty.HashOf(public).Fingerprint(), "\n", " ")
+}
+
+func showKeys(
+	c *ucli.Context, nation treaty.Nation, dir string, roles []treaty.KeyRole,
+	public map[treaty.KeyRole]ed25519.PublicKey, more postQuantumKeys,
+) error {
+	keys := []keyView{}
+	for _, r := range roles {
+		keys = append(keys, keyView{r, fileIn(dir, keyPath("", r)), public[r], fingerprint(public[r])})
+	}
+	// The post-quantum keys are listed apart, because scripts select a key by its role.
+	others := append([]postQuantumView{}, more.views(dir)...)
 	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{"nation": nation, "keys": keys})
+		return term.PrintJSON(c, map[string]any{"nation": nation, "keys": keys, "post_quantum": others})
 	}
 	for _, k := range keys {
 		term.Printf(c, "%s %-6s  %s\n%12s%s\n", nation, k.Role, k.File, "", k.Fingerprint)
+	}
+	for _, k := range others {
+		term.Printf(c, "%s %s  %s\n%12s%s\n", nation, k.Kind, k.File, "", k.Fingerprint)
 	}
 	return nil
 }
@@ -222,8 +257,8 @@ func Load(dir string, nation treaty.Nation) (node.Keys, error) {
 	return LoadListed(dir, nation, nil, keyagent.ForPerson)
 }
 
-// LoadListed is a nation's three keys, as Signer has each. The error names every key that cannot be used and what to
-// do.
+// LoadListed returns a nation's three Ed25519 keys, as Signer does each; PostQuantum returns the optional fourth. The
+// error names every key that cannot be used, and the remedy.
 func LoadListed(dir string, nation treaty.Nation, listed []treaty.Key, within time.Duration) (node.Keys, error) {
 	var ks node.Keys
 	var errs []error

@@ -85,18 +85,21 @@ func called(c *ucli.Context, place string) (listed []treaty.Key, err error) {
 	return listed, nil
 }
 
-// LoadCalled is Load with the keys that CalledFlag names.
+// LoadCalled is like Load, with the keys that CalledFlag names, and with the ML-DSA-44 key if there is one.
 func LoadCalled(c *ucli.Context, place string, nation treaty.Nation) (node.Keys, error) {
 	listed, err := called(c, place)
 	if err != nil {
 		return node.Keys{}, err
 	}
 	ks, err := LoadListed(place, nation, listed, keyagent.ForPerson)
+	if err == nil {
+		ks.PostQuantum, err = PostQuantum(place, nation, nil, keyagent.ForPerson)
+	}
 	return ks, term.BadInput(err)
 }
 
 func keysLoad(c *ucli.Context) error {
-	nation, keys, err := flagKeys(c, "agent")
+	nation, keys, more, err := flagKeys(c, "agent")
 	if err != nil {
 		return err
 	}
@@ -110,7 +113,12 @@ func keysLoad(c *ucli.Context) error {
 		public[k.Role] = k.Private.Public().(ed25519.PublicKey)
 		roles = append(roles, k.Role)
 	}
-	if err := showKeys(c, nation, c.String("dir"), roles, public); err != nil || c.Bool("json") {
+	if more.confidential = nil; more.cosign != nil { // consultation read takes its keys from files only
+		if err := agent.AddSecret(keyagent.Secret(more.cosign.Bytes()), agentSecretName(nation)); err != nil {
+			return term.BadInput(err)
+		}
+	}
+	if err := showKeys(c, nation, c.String("dir"), roles, public, more); err != nil || c.Bool("json") {
 		return err
 	}
 	term.Note(c, "The agent has them. In node.yaml: keys: %s%s\n", keyagent.Prefix,

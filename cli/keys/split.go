@@ -16,7 +16,7 @@ import (
 	"truceline/treaty"
 )
 
-// keyFiles reads all of a nation's keys that a folder has.
+// keyFiles reads the Ed25519 keys in a folder.
 func keyFiles(dir string, nation treaty.Nation) (keys []treaty.KeyFile, err error) {
 	for _, r := range append(append([]treaty.KeyRole{}, roles...), governmentRoles...) {
 		if _, err := os.Lstat(keyPath(dir, r)); errors.Is(err, fs.ErrNotExist) {
@@ -28,31 +28,38 @@ func keyFiles(dir string, nation treaty.Nation) (keys []treaty.KeyFile, err erro
 		}
 		keys = append(keys, treaty.KeyFile{Nation: nation, Role: r, Private: private})
 	}
-	if len(keys) == 0 {
-		return nil, fmt.Errorf("there are no keys in %s: name the folder that truceline keys new has made", dir)
-	}
 	return keys, nil
 }
 
-// flagKeys is keyFiles as the flags --nation and --dir say; a command needs the flag also, too.
-func flagKeys(c *ucli.Context, also string) (treaty.Nation, []treaty.KeyFile, error) {
+// flagKeys reads all keys in the folder that --nation and --dir name. also is another flag that the command needs.
+func flagKeys(
+	c *ucli.Context, also string,
+) (nation treaty.Nation, keys []treaty.KeyFile, more postQuantumKeys, err error) {
 	if err := term.RequireFlags(c, "nation", "dir", also); err != nil {
-		return "", nil, term.BadInput(err)
+		return "", nil, more, term.BadInput(err)
 	}
-	nation, err := term.Nation(c)
-	if err != nil {
-		return "", nil, err
+	if nation, err = term.Nation(c); err != nil {
+		return "", nil, more, err
 	}
-	keys, err := keyFiles(c.String("dir"), nation)
-	return nation, keys, term.BadInput(err)
+	dir := c.String("dir")
+	if keys, err = keyFiles(dir, nation); err == nil {
+		more.cosign, err = readCosignKey(dir, nation)
+	}
+	if err == nil {
+		more.confidential, err = Confidential(dir)
+	}
+	if err == nil && len(keys) == 0 && more.cosign == nil {
+		err = fmt.Errorf("there are no keys in %s: name the folder that truceline keys new has made", dir)
+	}
+	return nation, keys, more, term.BadInput(err)
 }
 
 func keysSplit(c *ucli.Context) error {
-	nation, keys, err := flagKeys(c, "out")
+	nation, keys, more, err := flagKeys(c, "out")
 	if err != nil {
 		return err
 	}
-	shares, err := custody.Split(keys, c.Int("need"), c.Int("custodians"))
+	shares, err := custody.Split(keys, c.Int("need"), c.Int("custodians"), more.secrets()...)
 	if err != nil {
 		return term.Usagef("%v", err)
 	}
@@ -99,6 +106,10 @@ func keysJoin(c *ucli.Context) error {
 	if err != nil {
 		return term.BadInput(err)
 	}
+	secrets, err := custody.JoinSecrets(shares)
+	if err != nil {
+		return term.BadInput(err)
+	}
 	dir := c.String("dir")
 	if err := term.MakeDir(dir, 0o700); err != nil {
 		return err
@@ -112,5 +123,9 @@ func keysJoin(c *ucli.Context) error {
 		public[k.Role] = k.Private.Public().(ed25519.PublicKey)
 		joined = append(joined, k.Role)
 	}
-	return showKeys(c, keys[0].Nation, dir, joined, public)
+	more, err := restoreSecrets(dir, shares[0].Nation, secrets)
+	if err != nil {
+		return term.BadInput(err)
+	}
+	return showKeys(c, shares[0].Nation, dir, joined, public, more)
 }

@@ -159,6 +159,9 @@ func (ch *change) writeCard() error {
 		}
 	}
 	k, err := keys.LoadListed(place, ch.nation, listed, keyagent.ForPerson)
+	if err == nil {
+		k.PostQuantum, err = keys.PostQuantum(place, ch.nation, listed, keyagent.ForPerson)
+	}
 	if err != nil {
 		return term.BadInput(err)
 	}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -15,6 +16,7 @@ import (
 	"truceline/cli/term"
 	"truceline/internal/durable"
 	"truceline/internal/keyagent"
+	"truceline/internal/postquantum"
 	"truceline/treaty"
 )
 
@@ -133,8 +135,11 @@ func placeKeys(c *ucli.Context, dir, at, place string, before *nodedir.Accord) (
 		return keys, term.BadInput(err)
 	}
 	var files []partFile
-	for _, name := range nodeKeyFiles {
+	for _, name := range append(slices.Clone(nodeKeyFiles), postquantum.KeyFileName) {
 		key, err := durable.ReadKey(filepath.Join(place, name), treaty.MaxKeyFile)
+		if name == postquantum.KeyFileName && errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
 		if err != nil {
 			return "", term.BadInput(err)
 		}

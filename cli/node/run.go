@@ -24,6 +24,7 @@ import (
 	"truceline/internal/durable"
 	"truceline/internal/heapgoal"
 	"truceline/internal/keyagent"
+	"truceline/internal/postquantum"
 	"truceline/node"
 	"truceline/node/changeover"
 	"truceline/sensorio"
@@ -104,12 +105,8 @@ func nodeConfig(dir string, f *nodefile.File, log *slog.Logger) (node.Config, er
 	if err != nil {
 		return cfg, err
 	}
-	listed := keys.Listed(network.Accord, f.Nation)
-	keys, err := keys.LoadListed(nodedir.KeyPlace(dir, f.Keys), f.Nation, listed, keyagent.ForNode)
+	keys, err := loadKeys(nodedir.KeyPlace(dir, f.Keys), network, f.Nation, log)
 	if err != nil {
-		return cfg, err
-	}
-	if err := checkKeys(network, f.Nation, keys); err != nil {
 		return cfg, err
 	}
 	public, err := observersConfig(dir, f)
@@ -212,6 +209,22 @@ func hostile(f *nodefile.File, dir string, network *treaty.Network, keys node.Ke
 	}
 	seed := binary.BigEndian.Uint64(network.Digest[:]) + uint64(network.Index(f.Nation))
 	return cast.Play(adversary.Self{Net: network, Nation: f.Nation, Key: keys.Treaty, Seed: seed, Dir: dir})
+}
+
+// loadKeys returns the keys that a node runs with. It runs without its ML-DSA-44 key too: finality does not need it.
+func loadKeys(place string, net *treaty.Network, nation treaty.Nation, log *slog.Logger) (node.Keys, error) {
+	listed := keys.Listed(net.Accord, nation)
+	k, err := keys.LoadListed(place, nation, listed, keyagent.ForNode)
+	if err == nil {
+		err = checkKeys(net, nation, k)
+	}
+	if err != nil || postquantum.Listed(listed) == nil {
+		return k, err
+	}
+	if k.PostQuantum, err = keys.PostQuantum(place, nation, listed, keyagent.ForNode); err != nil {
+		log.Warn("the node runs without its ML-DSA-44 key", slog.Any("error", err))
+	}
+	return k, nil
 }
 
 // checkKeys holds the three keys against the roster.

@@ -22,7 +22,7 @@ var scalars = map[string]string{
 	"TypedOptions": "a name, or `{type: NAME, …}`",
 	"docDuration":  "duration", "docTime": "time", "docLength": "length", "docCalibre": "length", "docKm": "number",
 	"docPPM": "percentage", "docHash": "text", "docBytes": "text", "docTranslations": "map", "docFlight": "map",
-	"Publish": "`findings`, `everything`", "KeyKind": "`ed25519`; `ml-dsa-44` is accepted but not used",
+	"Publish": "`findings`, `everything`", "KeyKind": "`ed25519`; `ml-dsa-44` for a second `cosign` key",
 
 	"Act": values[treaty.Act](), "Blame": values[treaty.Blame](), "EventClass": values[treaty.EventClass](),
 	"ExceptionKind": values[treaty.ExceptionKind](),

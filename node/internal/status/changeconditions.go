@@ -38,7 +38,7 @@ func (c *conditions) retired() bool {
 }
 
 func destroyKeysAdvice(keysAt string) string {
-	return "destroy treaty.key, cosign.key and node.key in " + cmp.Or(keysAt, "its keys' folder") +
+	return "destroy treaty.key, cosign*.key and node.key in " + cmp.Or(keysAt, "its keys' folder") +
 		" and all their copies, and keep the data (docs/governments/accord.md#change-the-accord)"
 }
 

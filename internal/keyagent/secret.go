@@ -1,0 +1,66 @@
+package keyagent
+
+import (
+	"crypto"
+	"crypto/ed25519"
+	"crypto/sha256"
+	"crypto/subtle"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// The agent protocol has no ML-DSA keys, so an agent keeps such a key's seed as a secret. The secret is encrypted in
+// the comment of an Ed25519 key that is derived from it. That key's signature of a fixed text decrypts it, because
+// Ed25519 is deterministic. Neither the public key nor the comment is ever published.
+
+// Secret is the seed of a key that an agent cannot sign with.
+type Secret [sha256.Size]byte
+
+func (s Secret) carrier() ed25519.PrivateKey {
+	seed := sha256.Sum256(slices.Concat([]byte("truceline/agent-secret/v1/carrier\n"), s[:]))
+	return ed25519.NewKeyFromSeed(seed[:])
+}
+
+// crypt encrypts or decrypts a secret.
+func (s Secret) crypt(carrier crypto.Signer) (Secret, error) {
+	sig, err := carrier.Sign(nil, []byte("truceline/agent-secret/v1/pad\n"), crypto.Hash(0))
+	pad := sha256.Sum256(sig)
+	subtle.XORBytes(s[:], s[:], pad[:])
+	return s, err
+}
+
+// AddSecret stores a secret in the agent under a name.
+func (a *Agent) AddSecret(s Secret, name string) error {
+	encrypted, err := s.crypt(s.carrier())
+	if err != nil {
+		return err
+	}
+	return a.Add(s.carrier(), name+" "+hex.EncodeToString(encrypted[:]))
+}
+
+// Secrets returns the secrets of a name, in the agent's order. Each costs one signature.
+func (a *Agent) Secrets(name string) (secrets []Secret, err error) {
+	keys, err := a.Keys()
+	if err != nil {
+		return nil, err
+	}
+	for _, k := range keys {
+		text, named := strings.CutPrefix(k.Comment, name+" ")
+		encrypted, err := hex.DecodeString(text)
+		if !named || err != nil || len(encrypted) != len(Secret{}) {
+			continue
+		}
+		s, err := Secret(encrypted).crypt(a.Signer(k.Public))
+		if err != nil {
+			return nil, err
+		}
+		if !k.Public.Equal(s.carrier().Public()) {
+			return nil, fmt.Errorf("the key agent at %s has a damaged copy of %q: run truceline keys load again",
+				a.socket, name)
+		}
+		secrets = append(secrets, s)
+	}
+	return secrets, nil
+}
