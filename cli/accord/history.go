@@ -1,6 +1,8 @@
 package accord
 
 import (
+	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
@@ -13,6 +15,7 @@ import (
 	"truceline/cli/internal/verify"
 	"truceline/cli/offline"
 	"truceline/cli/term"
+	"truceline/internal/outfile"
 	"truceline/treaty"
 )
 
@@ -22,13 +25,14 @@ func historyCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
 		ArgsUsage: "FOUNDING [LINK...]", Action: accordHistory,
 		Description: "A link is a file that proves which accord follows another. --next makes a link from the " +
 			"ledger of the last accord (--from). If that network is lost, it makes the link from the " +
-			"governments' statements (--handover, --checkpoint).",
+			"governments' statements (--handover, --checkpoint). The post-quantum proof of a link is the file " +
+			"LINK.post-quantum beside it.",
 		Flags: []ucli.Flag{
 			term.Text("next", "", "make a link to the accord of this founding document, or of a node (`FILE|URL`)"),
 			term.Text("from", "", "`URL` of a node of the predecessor"),
 			&ucli.StringSliceFlag{Name: "handover", Usage: "a `FILE` of truceline accord handover; may be repeated"},
 			term.Text("checkpoint", "", "the cosigned checkpoint that the handovers name (`FILE`)"),
-			out("", "the link (`FILE`; default: ACCORD.link)"), term.JSONFlag(),
+			out("", "the link (`FILE`; default: ACCORD.link)"), verify.PostQuantumFlag(), term.JSONFlag(),
 		},
 	}
 }
@@ -37,7 +41,11 @@ func accordHistory(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, -1, "the founding document that you trust, then links"); err != nil {
 		return err
 	}
-	names, links, err := document.SplitLinks(c.Args().Slice())
+	names, proofs, err := verify.SplitProofs(c.Args().Slice())
+	if err != nil {
+		return err
+	}
+	names, links, err := document.SplitLinks(names)
 	if err != nil {
 		return err
 	}
@@ -53,19 +61,29 @@ func accordHistory(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	file := ""
+	var (
+		file, before = "", h.Last()
+		made         *treaty.Link
+		proof        []byte
+		fetched      *offline.Protection
+	)
 	if c.String("next") != "" {
-		l, err := newLink(c, h.Last())
-		if err != nil {
+		if made, err = newLink(c, before); err != nil {
 			return err
 		}
-		if h, err = offline.Walk(trusted, append(links, l)); err != nil {
+		links = append(links, made)
+		if h, err = offline.Walk(trusted, links); err != nil {
 			return fmt.Errorf("nothing was written: %w", err)
 		}
-		if file = c.String("out"); file == "" {
-			file = h.Last().Digest.Short() + ".link"
-		}
-		if err := term.WriteNew(c, file, treaty.Encode(l), 0o644); err != nil {
+		proof, fetched = protectLink(c, before, made)
+		proofs.Add("the node's answer", proof)
+	}
+	if err := proofs.ProtectHistory(c, h, links); err != nil {
+		return fmt.Errorf("NOT VERIFIED: %w", err)
+	}
+	if made != nil {
+		file = cmp.Or(c.String("out"), h.Last().Digest.Short()+".link")
+		if err := writeLink(c, file, before, made, proof); err != nil {
 			return err
 		}
 	}
@@ -81,10 +99,14 @@ func accordHistory(c *ucli.Context) error {
 			s.Accord.Short(), "from " + s.From.String(), term.Printable(s.Name),
 			term.Join(s.Members), verify.StepStatus(i, s),
 		})
+		if p := s.PostQuantum; p != nil {
+			rows[i] = append(rows[i], map[bool]string{true: "post-quantum", false: "Ed25519 only"}[p.Protected])
+		}
 	}
 	term.Columns(c.App.Writer, rows)
 	if file != "" {
 		term.Printf(c, "%s\n", file)
+		verify.NoteProtection(c, fetched)
 	}
 	term.Note(c, "Compare the first accord's fingerprint with somebody you trust: anybody can found a network.\n")
 	return nil
@@ -92,6 +114,36 @@ func accordHistory(c *ucli.Context) error {
 
 // maxSignature bounds a file with a government's signature.
 const maxSignature = 4 << 10
+
+// protectLink fetches the post-quantum proof of a new link.
+func protectLink(c *ucli.Context, before *treaty.Network, l *treaty.Link) ([]byte, *offline.Protection) {
+	if len(l.Entry) == 0 {
+		return nil, offline.Unprotected("governments sign a handover with Ed25519 alone")
+	}
+	cl, err := client.New(c.String("from"))
+	if err != nil {
+		return nil, offline.Unprotected("%v", err)
+	}
+	return cl.Under(c.Context, before.Digest).ProtectEntry(c.Context, before, l.Entry)
+}
+
+// writeLink writes a link, and its post-quantum proof if that is not nil. The same link may exist with an earlier
+// checkpoint: it is as good, and stays.
+func writeLink(c *ucli.Context, file string, before *treaty.Network, l *treaty.Link, proof []byte) error {
+	if err := term.WriteNew(c, file, treaty.Encode(l), 0o644); err != nil {
+		_, old, _ := document.SplitLinks([]string{file})
+		if proof == nil || len(old) != 1 || !bytes.Equal(old[0].Entry, l.Entry) {
+			return err
+		}
+		if _, _, bad := before.Follow(old[0]); bad != nil {
+			return err
+		}
+	}
+	if proof == nil {
+		return nil
+	}
+	return term.BadInput(outfile.Write(c.Context, file+offline.PostQuantumSuffix, proof, 0o644))
+}
 
 // newLink gathers what leads from an accord to the next.
 func newLink(c *ucli.Context, before *treaty.Network) (l *treaty.Link, err error) {

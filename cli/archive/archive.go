@@ -109,6 +109,10 @@ type Summary struct {
 	LedgerTime    treaty.Time             `json:"ledger_time,omitempty"` // at the last entry
 	// NotRecounted is the reason why the verdicts were not recomputed from the records; empty if they were.
 	NotRecounted string `json:"not_recounted,omitempty"`
+	// PostQuantum covers the entries below its checkpoint's size. Protected summarises those, if there are any.
+	PostQuantum     *offline.Protection `json:"post_quantum"`
+	Protected       *Summary            `json:"-"`
+	PostQuantumNote []byte              `json:"-"`
 }
 
 // Read reads a ledger from its first entry to its last checkpoint, and checks all of it: that a quorum has signed the
@@ -116,6 +120,7 @@ type Summary struct {
 // signed follows from the records before it, if this program knows the accord's rules. What is in Into already
 // is not fetched again. The checkpoint is written last: a folder without one is not whole.
 func Read(ctx context.Context, c Config) (*Summary, error) {
+	note := fetchNote(ctx, c.From) // first, so that the checkpoint is not older
 	checkpoint, err := c.From(ctx, CheckpointPath, maxCheckpoint)
 	if err != nil {
 		return nil, err
@@ -125,6 +130,10 @@ func Read(ctx context.Context, c Config) (*Summary, error) {
 	signed, err := offline.OpenLedger(checkpoint, c.Net.Policy())
 	if err != nil {
 		return nil, offline.Rewritten(fmt.Errorf("%w: %w", ErrWrong, err), CheckpointPath, checkpoint)
+	}
+	protector, err := newProtector(c.Net, note)
+	if err != nil {
+		return nil, err
 	}
 	k := newChecker(c.Net)
 	tree := &tree{keep: c.Into}
@@ -144,6 +153,9 @@ func Read(ctx context.Context, c Config) (*Summary, error) {
 				return nil, err
 			}
 			if err := tree.add(0, tlog.RecordHash(e)); err != nil {
+				return nil, err
+			}
+			if err := protector.passed(&k.Summary, tree); err != nil {
 				return nil, err
 			}
 		}
@@ -168,7 +180,7 @@ func Read(ctx context.Context, c Config) (*Summary, error) {
 		return nil, fmt.Errorf("%w: its %d entries differ from those under the signed checkpoint", ErrWrong,
 			signed.Tree.N)
 	}
-	k.Signed = signed.Signed
+	k.Signed, k.PostQuantum, k.Protected, k.PostQuantumNote = signed.Signed, protector.result, protector.covered, note
 	if c.Into == "" {
 		return &k.Summary, nil
 	}
@@ -176,7 +188,7 @@ func Read(ctx context.Context, c Config) (*Summary, error) {
 		return nil, err
 	}
 	return &k.Summary, errors.Join(write(c.Into, FoundingPath, c.Founding), write(c.Into, PolicyPath, c.Net.Policy()),
-		write(c.Into, CheckpointPath, checkpoint))
+		protector.save(c.Into), write(c.Into, CheckpointPath, checkpoint))
 }
 
 // Checkpoint checks a cosigned checkpoint and returns its tree size.

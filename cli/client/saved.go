@@ -84,6 +84,9 @@ func loadSaved(from archive.Source, checkpoint []byte) (*savedNode, error) {
 	if err == nil {
 		err = server.Index.CatchUp(ctx)
 	}
+	if err == nil && summary.PostQuantum.Protected {
+		err = server.Views.Notes.Add(summary.PostQuantumNote)
+	}
 	if err != nil {
 		return nil, errors.Join(err, db.Close())
 	}

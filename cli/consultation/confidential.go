@@ -18,8 +18,8 @@ import (
 	"truceline/treaty"
 )
 
-// maxEncrypted bounds a file of confidential measures: what is in it, and a header for two keys of every government.
-const maxEncrypted = treaty.MaxConfidential + 64<<10
+// maxEncrypted bounds a file of confidential measures: its content, and a header of 1.6 kB for each government.
+const maxEncrypted = treaty.MaxConfidential + 128<<10
 
 // confidentialOf reads the measures that only some governments are told, and who these are; nil: there are none.
 func confidentialOf(c *ucli.Context, net *treaty.Network) (*treaty.Confidential, []age.Recipient, error) {
@@ -28,6 +28,9 @@ func confidentialOf(c *ucli.Context, net *treaty.Network) (*treaty.Confidential,
 	})
 	if (file == "") != (len(to) == 0) {
 		return nil, nil, term.Usagef("%s: --confidential names the file with the measures, and --to the governments that may read it: give both", term.Path(c))
+	}
+	if file == "" && c.IsSet("recipients") {
+		return nil, nil, term.Usagef("--recipients needs --confidential and --to")
 	}
 	if file == "" {
 		return nil, nil, nil
@@ -41,6 +44,13 @@ func confidentialOf(c *ucli.Context, net *treaty.Network) (*treaty.Confidential,
 		return nil, nil, term.Usagef("%s: the text is empty", file)
 	}
 	_, _ = rand.Read(out.Salt[:]) // crypto/rand never fails
+	if c.IsSet("recipients") {
+		told, err := hybridRecipients(c.String("recipients"), net, to)
+		return out, told, term.BadInput(err)
+	}
+	if !c.Bool("json") {
+		term.Note(c, "A quantum computer could decrypt a copy of the file. --recipients prevents that.\n")
+	}
 	var told []age.Recipient
 	for _, k := range to {
 		more, err := recipients(net, treaty.Nation(strings.ToUpper(k)))
@@ -59,14 +69,23 @@ func confidentialOf(c *ucli.Context, net *treaty.Network) (*treaty.Confidential,
 	return out, told, err
 }
 
-// recipients are a government's keys, either of which opens what is encrypted to it.
-func recipients(net *treaty.Network, nation treaty.Nation) (out []age.Recipient, err error) {
+func memberOf(net *treaty.Network, nation treaty.Nation) (treaty.Member, error) {
 	i := net.Index(nation)
 	if i < 0 {
-		return nil, fmt.Errorf("%s is not a member of this accord: its members are %s", nation, term.Join(net.Nations()))
+		return treaty.Member{}, fmt.Errorf("%s is not a member of this accord: its members are %s", nation,
+			term.Join(net.Nations()))
 	}
-	for _, k := range net.Accord.Members[i].Keys {
-		if k.Role != treaty.RoleGovernment && k.Role != treaty.RoleSpare {
+	return net.Accord.Members[i], nil
+}
+
+// recipients are a government's keys, either of which opens what is encrypted to it.
+func recipients(net *treaty.Network, nation treaty.Nation) (out []age.Recipient, err error) {
+	m, err := memberOf(net, nation)
+	if err != nil {
+		return nil, err
+	}
+	for _, k := range m.Keys {
+		if k.Role != treaty.RoleGovernment && k.Role != treaty.RoleSpare || k.Kind != treaty.KindEd25519 {
 			continue
 		}
 		r, err := recipientOf(k.Public)
@@ -111,7 +130,11 @@ func consultationRead(c *ucli.Context) error {
 	if err != nil {
 		return term.BadInput(err)
 	}
-	r, err := age.Decrypt(bytes.NewReader(raw), anyStanza{own.Private})
+	identity, err := identityFor(raw, c.String("keys"), own)
+	if err != nil {
+		return term.BadInput(fmt.Errorf("%s: %w", file, err))
+	}
+	r, err := age.Decrypt(bytes.NewReader(raw), identity)
 	if none := (*age.NoIdentityMatchError)(nil); errors.As(err, &none) {
 		return term.BadInput(fmt.Errorf("%s was not written for %s, or for another of its keys: ask its government for a file that you can open", file, own.Nation))
 	}

@@ -54,6 +54,9 @@ func consultationExport(c *ucli.Context) error {
 		return err
 	}
 	proven, err := offline.VerifyConsultation(d)
+	if err == nil {
+		proven, err = protect(c, cl, d, proven)
+	}
 	if err != nil {
 		return fmt.Errorf("the node's answer does not verify; nothing was written; ask another node: %w", err)
 	}
@@ -72,6 +75,9 @@ func consultationExport(c *ucli.Context) error {
 	}
 	term.Printf(c, "%s\n", dir)
 	verify.ShowConsultation(c, done)
+	if d.PostQuantum != nil && !done.PostQuantum.Protected {
+		term.Note(c, "To add the post-quantum proof later: truceline consultation protect %s\n", dir)
+	}
 	term.Note(c, "To read it: %s\n", filepath.Join(dir, casefolder.BriefingName))
 	term.Note(c, "To check it again, anywhere: truceline consultation verify %s\n", dir)
 	return nil

@@ -14,6 +14,7 @@ import (
 	"truceline/cli/internal/verify"
 	"truceline/cli/offline"
 	"truceline/cli/term"
+	"truceline/internal/outfile"
 	"truceline/treaty"
 )
 
@@ -81,6 +82,15 @@ func export(c *ucli.Context) error {
 	}
 	if err := term.WriteNew(c, name, b, 0o644); err != nil {
 		return err
+	}
+	proof, gap := cl.ProveTree(c.Context, net, done.Note)
+	if done.PostQuantum = gap; proof != nil {
+		if err := done.Protect(net, proof); err != nil {
+			return err
+		}
+		if err := outfile.Write(c.Context, name+offline.PostQuantumSuffix, proof, 0o644); err != nil {
+			return term.BadInput(err)
+		}
 	}
 	if c.Bool("json") {
 		return term.PrintJSON(c, map[string]any{"file": name, "verified": done})

@@ -12,7 +12,10 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/cli/archive"
+	"truceline/cli/client"
 	"truceline/cli/internal/inquiryfolder"
+	"truceline/cli/internal/verify"
+	"truceline/cli/offline"
 	"truceline/cli/term"
 	api "truceline/internal/inquiryapi"
 	"truceline/treaty"
@@ -55,11 +58,14 @@ func export(c *ucli.Context) error {
 		return err
 	}
 	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{"folder": dir, "missing_files": result.MissingFiles})
+		return term.PrintJSON(c, map[string]any{
+			"folder": dir, "missing_files": result.MissingFiles, "post_quantum": result.PostQuantum,
+		})
 	}
 	term.Printf(c, "wrote %s: %s, %s, %d of %s\n", dir, result.State,
 		term.Count(len(result.Determinations), "determination"), len(result.Exhibits)-len(result.MissingFiles),
 		term.Count(len(result.Exhibits), "file"))
+	verify.NoteProtection(c, result.PostQuantum)
 	if len(result.MissingFiles) > 0 && !c.Bool("no-files") {
 		term.Note(c, "To add the other files: truceline inquiry get %s --out %s\n", s.ID.Short(),
 			filepath.Join(dir, inquiryfolder.Files))
@@ -68,7 +74,7 @@ func export(c *ucli.Context) error {
 }
 
 func (s *session) writeFolder(dir string) (*inquiryfolder.Result, error) {
-	founding, err := s.readFounding()
+	founding, err := s.ledger().File(s.c.Context, archive.FoundingPath, treaty.MaxFounding)
 	if err != nil {
 		return nil, err
 	}
@@ -78,7 +84,15 @@ func (s *session) writeFolder(dir string) (*inquiryfolder.Result, error) {
 	}
 	var summary bytes.Buffer
 	printCase(&summary, &s.Case)
-	err = cmp.Or(s.writeEntries(filepath.Join(dir, inquiryfolder.Entries)),
+	checkpoint, err := s.writeEntries(filepath.Join(dir, inquiryfolder.Entries))
+	if err != nil {
+		return nil, err
+	}
+	proof, gap := s.ledger().ProveTree(s.c.Context, net, checkpoint)
+	if proof != nil {
+		err = term.WriteNew(s.c, filepath.Join(dir, offline.PostQuantumFile), proof, 0o600)
+	}
+	err = cmp.Or(err,
 		term.WriteNew(s.c, filepath.Join(dir, inquiryfolder.Founding), founding, 0o600),
 		term.WriteNew(s.c, filepath.Join(dir, inquiryfolder.Summary), summary.Bytes(), 0o600))
 	for _, x := range s.Exhibits {
@@ -89,21 +103,27 @@ func (s *session) writeFolder(dir string) (*inquiryfolder.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	return inquiryfolder.Verify(dir, net)
+	result, err := inquiryfolder.Verify(dir, net)
+	if err == nil && gap != nil {
+		result.PostQuantum = gap
+	}
+	return result, err
 }
 
-// readFounding returns the founding document of the inquiry's accord, which may be an earlier one.
-func (s *session) readFounding() ([]byte, error) {
+// ledger returns a client of the members' ledger of the inquiry's accord, which may be an earlier one.
+func (s *session) ledger() *client.Client {
 	listener := *s.node
 	listener.Base = new(*s.node.Base)
 	listener.Base.Path, _, _ = strings.Cut(listener.Base.Path, "/accords/")
-	return listener.Get(s.c.Context, "/ledger/accords/"+s.Accord.String()+"/"+archive.FoundingPath, treaty.MaxFounding)
+	listener.Base.Path += "/ledger/accords/" + s.Accord.String()
+	return &listener
 }
 
-func (s *session) writeEntries(dir string) error {
+// writeEntries writes the inquiry's entries with their proofs, and returns the checkpoint of these.
+func (s *session) writeEntries(dir string) (checkpoint []byte, err error) {
 	var proofs api.Proofs
 	if err := cmp.Or(s.read("/proofs", &proofs), term.MakeDir(dir, 0o700)); err != nil {
-		return err
+		return nil, err
 	}
 	for _, p := range proofs.Entries {
 		var path tlog.RecordProof
@@ -114,8 +134,8 @@ func (s *session) writeEntries(dir string) error {
 		err := cmp.Or(term.WriteNew(s.c, name+inquiryfolder.EntrySuffix, p.Entry, 0o600),
 			term.WriteNew(s.c, name+inquiryfolder.ProofSuffix, proof, 0o600))
 		if err != nil {
-			return err
+			return nil, err
 		}
 	}
-	return nil
+	return proofs.Checkpoint, nil
 }

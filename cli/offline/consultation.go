@@ -46,6 +46,8 @@ type Dossier struct {
 	// Before is the consultation under the previous accord that this one continues, or nil. Its Policy is not read: the
 	// accord names its predecessor's digest.
 	Before *Dossier
+	// PostQuantum ties Checkpoint to a checkpoint with ML-DSA-44 cosignatures. It may be nil.
+	PostQuantum []byte
 }
 
 // Consulted holds the facts that a dossier proves.
@@ -80,8 +82,9 @@ type Consulted struct {
 	// Before is the consultation under the previous accord that this one continues.
 	Before *Consulted `json:"before,omitempty"`
 	// Inquiries are those behind the dossier's verdicts. Other is nil if it shows no consultation about the other party.
-	Inquiries []Decided          `json:"inquiries,omitempty"`
-	Other     *OtherConsultation `json:"other_consultation,omitempty"`
+	Inquiries   []Decided          `json:"inquiries,omitempty"`
+	Other       *OtherConsultation `json:"other_consultation,omitempty"`
+	PostQuantum *Protection        `json:"post_quantum"`
 	// Grounds are those of the last trigger that was met, or nil.
 	Grounds *treaty.Grounds `json:"-"`
 	// Period is nil unless the dossier proves it.
@@ -241,6 +244,9 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 		return nil, err
 	}
 	if out.Other, err = under.other(d, out.Party); err != nil {
+		return nil, err
+	}
+	if out.PostQuantum, err = d.protect(net, out.Before); err != nil {
 		return nil, err
 	}
 	return out, nil

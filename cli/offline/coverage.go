@@ -27,6 +27,11 @@ type Covered struct {
 	Classes    []CoveredClass `json:"classes"`
 	// DenseHours is for each piece of the line in how many hours fire was too dense to judge; nil: in none.
 	DenseHours []int `json:"too_dense_hours,omitempty"`
+	// PostQuantum is set by Protect.
+	PostQuantum *Protection `json:"post_quantum,omitempty"`
+	// Note is the cosigned checkpoint, and end the index after the last record.
+	Note []byte `json:"-"`
+	end  uint64
 }
 
 // CoveredClass gives, for each piece of the line, the number of hours in which fire of a class would have been found.
@@ -54,7 +59,7 @@ func VerifyCoverage(file []byte, net *treaty.Network) (*Covered, error) {
 	if err != nil {
 		return nil, err
 	}
-	day, records := treaty.TimeOf(t), []*treaty.Record{}
+	day, records, end := treaty.TimeOf(t), []*treaty.Record{}, uint64(0)
 	for _, p := range f.Records {
 		r, err := openProven(&p, ledger.Tree, net)
 		if err != nil {
@@ -64,11 +69,11 @@ func VerifyCoverage(file []byte, net *treaty.Network) (*Covered, error) {
 			return nil, fmt.Errorf("%w: the record at %d is not about the coverage of %s", treaty.ErrMalformed,
 				p.Index, f.Day)
 		}
-		records = append(records, r)
+		records, end = append(records, r), max(end, p.Index+1)
 	}
 	out := &Covered{
 		Valid: true, Day: f.Day, Exercise: net.Accord.Exercise, Checkpoint: ledger.Tree.N, Signed: ledger.Signed,
-		Records: len(records), DenseHours: net.CountTooDense(day, records),
+		Records: len(records), DenseHours: net.CountTooDense(day, records), Note: []byte(f.Checkpoint), end: end,
 	}
 	for _, k := range cover.Kinds {
 		c := CoveredClass{Class: k.Class, Hours: []int{}}
@@ -78,6 +83,12 @@ func VerifyCoverage(file []byte, net *treaty.Network) (*Covered, error) {
 		out.Classes = append(out.Classes, c)
 	}
 	return out, nil
+}
+
+// Protect checks the post-quantum proof of the records, which may be nil.
+func (v *Covered) Protect(net *treaty.Network, proof []byte) (err error) {
+	v.PostQuantum, err = ProtectTree(net, v.Note, v.end, proof)
+	return err
 }
 
 // openProven checks that an entry is in a ledger, and that the nation that it names signed it. A statement has no

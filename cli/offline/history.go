@@ -22,6 +22,8 @@ type Step struct {
 	// Confirmed reports whether the predecessor's ledger names this accord. It is false if that network had lost its
 	// quorum and a quorum of its governments named the accord instead. It is true for the first, trusted accord.
 	Confirmed bool `json:"confirmed"`
+	// PostQuantum is the protection of the link to this accord, after Protect. It is nil for the first accord.
+	PostQuantum *Protection `json:"post_quantum,omitempty"`
 }
 
 // History is a chain of accords, each proven by its predecessor.
@@ -102,7 +104,7 @@ func (h *History) add(n *treaty.Network, confirmed bool) {
 	h.nets = append(h.nets, n)
 	h.Steps = append(h.Steps, Step{
 		n.Digest, n.Accord.Name, n.Origin(), n.Accord.Epoch, n.Accord.Founded,
-		n.Nations(), confirmed,
+		n.Nations(), confirmed, nil,
 	})
 }
 

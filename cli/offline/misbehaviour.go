@@ -21,6 +21,8 @@ type Convicted struct {
 	Index      uint64 `json:"index,omitempty"`
 	Checkpoint uint64 `json:"checkpoint_size,omitempty"`
 	Signers    int    `json:"signers,omitempty"`
+	// PostQuantum is set by the caller.
+	PostQuantum *Protection `json:"post_quantum,omitempty"`
 }
 
 // VerifyMisbehaviour checks a misbehaviour's ledger entry from the accord and nothing else; proof may be nil.

@@ -44,6 +44,8 @@ type Verified struct {
 	// AnchoredBy is the later accord whose nations vouch for the verdict, if its own accord's keys were not used.
 	// Origin, Signers, Witnesses and Signed are then that accord's.
 	AnchoredBy treaty.Hash `json:"anchored_by,omitzero"`
+	// PostQuantum is set by the caller, who has the founding document.
+	PostQuantum *Protection `json:"post_quantum,omitempty"`
 }
 
 // Verify checks a verdict's ledger entry from three files and nothing else: no network, no node, no clock.

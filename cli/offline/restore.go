@@ -53,6 +53,8 @@ func restore(b []byte) ([]byte, error) {
 	switch {
 	case header == 0:
 		return restoreProof(words)
+	case len(words) > 2 && words[0] == "old" && numberText.MatchString(words[1]): // a post-quantum proof of a tree
+		return restoreHashes(fmt.Appendf(nil, "old %s\n", words[1]), words[2:])
 	case header > 0:
 		return nil, errors.New("other text precedes the proof")
 	case len(words) > 3 && numberText.MatchString(words[1]) && hashText.MatchString(words[2]):
@@ -82,13 +84,21 @@ func textLines(b []byte) (lines []string) {
 
 // restoreProof lays out the words of a proof: header, index, hashes and checkpoint.
 func restoreProof(words []string) ([]byte, error) {
-	const head = 3 // the header, "index" and its number
-	checkpoint := slices.IndexFunc(words, signatureDash.MatchString) - 3
-	if checkpoint < head || words[1] != "index" {
-		return nil, errors.New("the proof is cut short, or has lost its index or signatures")
+	if len(words) < 3 || words[1] != "index" {
+		return nil, errProofCut
 	}
-	out := fmt.Appendf(nil, "%s\nindex %s\n", words[0], words[2])
-	for _, h := range words[head:checkpoint] {
+	return restoreHashes(fmt.Appendf(nil, "%s\nindex %s\n", words[0], words[2]), words[3:])
+}
+
+var errProofCut = errors.New("the proof is cut short, or has lost its index or signatures")
+
+// restoreHashes appends the hashes and the checkpoint of a proof to out.
+func restoreHashes(out []byte, words []string) ([]byte, error) {
+	checkpoint := slices.IndexFunc(words, signatureDash.MatchString) - 3
+	if checkpoint < 0 {
+		return nil, errProofCut
+	}
+	for _, h := range words[:checkpoint] {
 		if !hashText.MatchString(h) {
 			return nil, fmt.Errorf("%.20q is not a hash, which the proof needs here", h)
 		}

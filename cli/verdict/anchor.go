@@ -1,9 +1,7 @@
 package verdict
 
 import (
-	"errors"
 	"fmt"
-	"net/http"
 	"strings"
 
 	"filippo.io/torchwood"
@@ -18,28 +16,35 @@ import (
 )
 
 // anchorOf returns the encoded proof of a verdict under the newest accord that has anchored the verdict's own, or nil
-// if none has. cl reads the verdict's accord.
-func anchorOf(c *ucli.Context, cl *client.Client, v *offline.Verified, entry []byte) ([]byte, error) {
+// if none has, and the anchor's post-quantum proof, if it exists. cl reads the verdict's accord.
+func anchorOf(
+	c *ucli.Context, cl *client.Client, v *offline.Verified, entry []byte,
+) (anchor, postQuantum []byte, err error) {
 	machine, _, earlier := strings.Cut(cl.Base.String(), "/accords/")
 	if !earlier || cl.Ledger {
-		return nil, nil
+		return nil, nil, nil
 	}
 	newest, err := client.New(machine)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	var view view.Anchor
-	err = newest.Read(c.Context, "/v1/anchors/"+v.Accord.String(), &view)
-	if s, ok := errors.AsType[*client.Status](err); ok && s.Code() == http.StatusNotFound {
-		return nil, nil
+	if err = newest.Read(c.Context, "/v1/anchors/"+v.Accord.String(), &view); client.IsNotFound(err) {
+		return nil, nil, nil
 	} else if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	p, err := proveAnchored(c, cl, &view, v.Index, entry)
 	if err != nil {
-		return nil, term.Unreachable(fmt.Errorf("the node's anchor does not prove the verdict; ask another node: %w", err))
+		return nil, nil, term.Unreachable(
+			fmt.Errorf("the node's anchor does not prove the verdict; ask another node: %w", err))
 	}
-	return treaty.Encode(p), nil
+	_, by, _, _ := treaty.PeekAnchored(p.Entry) // proveAnchored has read it
+	postQuantum, protection := newest.Under(c.Context, by).ProtectEntry(c.Context, nil, p.Entry)
+	if postQuantum == nil && !c.Bool("json") {
+		term.Note(c, "The anchor has no post-quantum proof: %s.\n", term.Printable(protection.Reason))
+	}
+	return treaty.Encode(p), postQuantum, nil
 }
 
 func proveAnchored(

@@ -3,12 +3,16 @@ package verdict
 import (
 	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/client"
+	"truceline/cli/internal/verify"
 	"truceline/cli/offline"
 	"truceline/cli/term"
 	"truceline/internal/durable"
@@ -45,14 +49,20 @@ func verdictExport(c *ucli.Context) error {
 	if err != nil {
 		return fmt.Errorf("the node's answer does not verify; nothing was written; ask another node: %w", err)
 	}
-	anchor, err := anchorOf(c, cl, v, entry)
+	anchor, anchorProof, err := anchorOf(c, cl, v, entry)
 	if err != nil {
 		return err
+	}
+	var ownProof []byte
+	ownProof, v.PostQuantum = cl.ProtectEntry(c.Context, nil, entry)
+	if ownProof == nil && anchorProof != nil {
+		v.PostQuantum.Reason = "only the anchor has one: verify with the founding document of the newest accord"
 	}
 	if packed := offline.Pack(entry, proof, policy); c.String("out") != "" {
 		if anchor != nil {
 			packed = append(packed, offline.PackAnchor(anchor)...)
 		}
+		packed = slices.Concat(packed, offline.PackPostQuantum(ownProof), offline.PackPostQuantum(anchorProof))
 		return exportPacked(c, cl, v, packed)
 	}
 	files := []string{id.String() + ".verdict", id.String() + ".tlog-proof", "policy.txt"}
@@ -80,6 +90,22 @@ func verdictExport(c *ucli.Context) error {
 			return term.BadInput(err)
 		}
 		files, written["anchor"] = append(files, file), file
+		if anchorProof == nil { // that of an older anchor would not fit
+			if err := os.Remove(file + offline.PostQuantumSuffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
+				return term.BadInput(err)
+			}
+		}
+	}
+	// Scripts pass the listed files to older programs, so the proofs are not among them. verify finds them by name.
+	for key, proof := range map[string][]byte{"entry": ownProof, "anchor": anchorProof} {
+		if proof == nil {
+			continue
+		}
+		file := written[key].(string) + offline.PostQuantumSuffix
+		if err := outfile.Write(c.Context, file, proof, 0o644); err != nil {
+			return term.BadInput(err)
+		}
+		written[key+"_post_quantum"] = file
 	}
 	hintLater(c, cl, id)
 	if c.Bool("json") {
@@ -89,6 +115,10 @@ func verdictExport(c *ucli.Context) error {
 		term.Printf(c, "%s\n", f)
 	}
 	term.Note(c, "%s%s\n", term.Outcome(v.Verdict), term.ExerciseMark(v.Exercise))
+	verify.NoteProtection(c, v.PostQuantum)
+	if ownProof != nil {
+		term.Note(c, "Keep it with the other files: %s\n", files[0]+offline.PostQuantumSuffix)
+	}
 	term.Note(c, "Verified against the policy that the same node gave. Compare policy.txt with the founding document's\n"+
 		"(truceline accord policy) or another node's; then: truceline verdict verify %s\n", strings.Join(files, " "))
 	return nil
@@ -106,6 +136,7 @@ func exportPacked(c *ucli.Context, cl *client.Client, v *offline.Verified, packe
 	}
 	term.Printf(c, "%s\n", file)
 	term.Note(c, "%s%s\n", term.Outcome(v.Verdict), term.ExerciseMark(v.Exercise))
+	verify.NoteProtection(c, v.PostQuantum)
 	term.Note(c, "Verified against the policy that the same node gave. To check it against the founding document:\n"+
 		"truceline verdict verify %s founding.cbor\n", file)
 	return nil

@@ -20,7 +20,7 @@ type Saved struct {
 
 // NewSaved returns an empty log in memory.
 func NewSaved(log *slog.Logger) (*Saved, error) {
-	db, err := pebble.Open("", &pebble.Options{FS: vfs.NewMem(), DisableWAL: true, Logger: quietLogger{pebble.DefaultLogger}})
+	db, err := pebble.Open("", &pebble.Options{FS: vfs.NewMem(), Logger: quietLogger{pebble.DefaultLogger}})
 	if err != nil {
 		return nil, err
 	}

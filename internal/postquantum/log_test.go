@@ -137,13 +137,19 @@ func TestKeyFile(t *testing.T) {
 	}
 }
 
-func FuzzVerifyEntry(f *testing.F) {
+func FuzzProof(f *testing.F) {
 	fixture := treatytest.NewWith(4, pqtest.AddKeys)
 	log := must(postquantum.NewLog(fixture.Net))
 	_, proof := proven(fixture)
 	f.Add(entries[1], proof)
 	f.Add(entries[0], []byte("c2sp.org/tlog-proof@v1\nindex 0\n\n"))
+	note, _ := proven(fixture)
+	tree := must(postquantum.PeekTree(note))
+	f.Add(entries[0], postquantum.FormatTreeProof(uint64(tree.N), nil, note))
 	f.Fuzz(func(t *testing.T, entry, proof []byte) {
+		if c, err := log.VerifyTree(tree, proof); err == nil && c.Root != treaty.Hash(tree.Hash) {
+			t.Errorf("accepted the root %s", c.Root)
+		}
 		if _, _, err := log.VerifyEntry(entry, proof); err == nil && !bytes.Equal(entry, entries[1]) {
 			t.Errorf("accepted %q", entry)
 		}

@@ -6,47 +6,110 @@ import (
 	"strconv"
 	"strings"
 
+	"filippo.io/torchwood"
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/treaty"
 )
 
-// VerifyEntry checks an entry's post-quantum proof: a C2SP tlog-proof whose checkpoint is a note of this log, as
-// treaty.FormatProof writes it. It returns the checkpoint and the entry's index.
-func (l *Log) VerifyEntry(entry, proof []byte) (*Checkpoint, uint64, error) {
-	index, path, note, err := splitProof(proof)
-	if err != nil {
-		return nil, 0, err
-	}
-	c, err := l.VerifyNote(note)
-	if err != nil {
-		return nil, 0, err
-	}
-	err = tlog.CheckRecord(path, int64(c.Size), tlog.Hash(c.Root), int64(index), tlog.RecordHash(entry))
-	if err != nil {
-		return nil, 0, fmt.Errorf("%w: the entry is not in the log that the ML-DSA-44 cosignatures cover",
-			treaty.ErrNotFinal)
-	}
-	return c, index, nil
+// Two kinds of proof tie files to a note. An entry's proof is a C2SP tlog-proof. A tree's proof serves all entries
+// under an ordinary checkpoint: it is an RFC 6962 consistency proof, laid out as the request of C2SP tlog-witness.
+
+// proofFile is either kind of proof, parsed and not verified.
+type proofFile struct {
+	number uint64 // the entry's index, or the tree's size
+	hashes []tlog.Hash
+	note   []byte
+	tree   tlog.Tree // the note's
 }
 
-// splitProof parses a tlog-proof strictly. It verifies nothing.
-func splitProof(proof []byte) (index uint64, path tlog.RecordProof, note []byte, err error) {
-	if len(proof) > MaxProof {
-		return 0, nil, nil, fmt.Errorf("%w: post-quantum proof of %d bytes, at most %d", treaty.ErrTooLarge,
-			len(proof), MaxProof)
+func formatEntryProof(index uint64, path []tlog.Hash, note []byte) []byte {
+	return treaty.FormatProof(index, path, note)
+}
+
+// FormatTreeProof returns the proof of the tree of a size. hashes prove that the smaller of that tree and the note's
+// is a prefix of the larger.
+func FormatTreeProof(size uint64, hashes []tlog.Hash, note []byte) []byte {
+	b := fmt.Appendf(nil, "old %d\n", size)
+	for _, h := range hashes {
+		b = fmt.Appendf(b, "%s\n", h)
 	}
-	head, note, _ := bytes.Cut(proof, []byte("\n\n"))
-	if lines := strings.Split(string(head), "\n"); len(lines) >= 2 {
+	return append(append(b, '\n'), note...)
+}
+
+// parseProof reads exactly the bytes that format writes. The number is the last word of line numberLine.
+func parseProof(b []byte, numberLine int, format func(uint64, []tlog.Hash, []byte) []byte) (p proofFile, err error) {
+	if len(b) > MaxProof {
+		return p, fmt.Errorf("%w: post-quantum proof of %d bytes, at most %d", treaty.ErrTooLarge, len(b), MaxProof)
+	}
+	head, note, _ := bytes.Cut(b, []byte("\n\n"))
+	if lines := strings.Split(string(head), "\n"); len(lines) > numberLine {
 		// Errors show in the comparison below.
-		index, _ = strconv.ParseUint(strings.TrimPrefix(lines[1], "index "), 10, 62)
-		for _, line := range lines[2:] {
+		_, number, _ := strings.Cut(lines[numberLine], " ")
+		p.number, _ = strconv.ParseUint(number, 10, 62)
+		for _, line := range lines[numberLine+1:] {
 			h, _ := tlog.ParseHash(line)
-			path = append(path, h)
+			p.hashes = append(p.hashes, h)
 		}
 	}
-	if !bytes.Equal(treaty.FormatProof(index, path, note), proof) {
-		return 0, nil, nil, fmt.Errorf("%w: the post-quantum proof is not a C2SP tlog-proof", treaty.ErrMalformed)
+	p.note = note
+	if p.tree, err = PeekTree(note); err != nil || !bytes.Equal(format(p.number, p.hashes, note), b) {
+		return p, fmt.Errorf("%w: this is not a post-quantum proof of the expected kind, or it was changed",
+			treaty.ErrMalformed)
 	}
-	return index, path, note, nil
+	return p, nil
+}
+
+// PeekTree returns the size and root in any cosigned checkpoint. It verifies nothing.
+func PeekTree(note []byte) (tlog.Tree, error) {
+	text, _, _ := bytes.Cut(note, []byte("\n\n"))
+	c, err := torchwood.ParseCheckpoint(string(text) + "\n")
+	if err != nil || c.N == 0 || c.N > 1<<62 {
+		return tlog.Tree{}, fmt.Errorf("%w: this is not a checkpoint", treaty.ErrMalformed)
+	}
+	return c.Tree, nil
+}
+
+func parseEntryProof(entry, proof []byte) (proofFile, error) {
+	p, err := parseProof(proof, 1, formatEntryProof)
+	if err == nil && tlog.CheckRecord(p.hashes, p.tree.N, p.tree.Hash, int64(p.number), tlog.RecordHash(entry)) != nil {
+		err = fmt.Errorf("%w: the entry is not in the log that the ML-DSA-44 cosignatures cover", treaty.ErrNotFinal)
+	}
+	return p, err
+}
+
+// IsAbout reports whether a proof's hashes lead from an entry to its note. It verifies no signature.
+func IsAbout(entry, proof []byte) bool {
+	_, err := parseEntryProof(entry, proof)
+	return err == nil
+}
+
+// VerifyEntry checks an entry's proof, which treaty.FormatProof writes with a note of this log. It returns the
+// checkpoint and the entry's index.
+func (l *Log) VerifyEntry(entry, proof []byte) (*Checkpoint, uint64, error) {
+	p, err := parseEntryProof(entry, proof)
+	if err != nil {
+		return nil, 0, err
+	}
+	c, err := l.VerifyNote(p.note)
+	return c, p.number, err
+}
+
+// VerifyTree checks a tree's proof. It protects the tree's entries below the size of the returned checkpoint, which
+// may be smaller than the tree.
+func (l *Log) VerifyTree(tree tlog.Tree, proof []byte) (*Checkpoint, error) {
+	p, err := parseProof(proof, 0, FormatTreeProof)
+	if err != nil {
+		return nil, err
+	}
+	small, large := tree, p.tree
+	if small.N > large.N {
+		small, large = large, small
+	}
+	if p.number != uint64(tree.N) || large.N > 1<<62 ||
+		tlog.CheckTree(p.hashes, large.N, large.Hash, small.N, small.Hash) != nil {
+		return nil, fmt.Errorf("%w: the checkpoint is not of the log that the ML-DSA-44 cosignatures cover",
+			treaty.ErrNotFinal)
+	}
+	return l.VerifyNote(p.note)
 }

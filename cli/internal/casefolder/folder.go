@@ -4,6 +4,7 @@
 //	briefing.html             all of it as a page to read
 //	case.html                 the page that versions 1.0.0 and 1.1.0 verify (pages.go)
 //	policy.txt  accord.yaml  checkpoint.txt
+//	checkpoint.post-quantum   ties checkpoint.txt to ML-DSA-44 cosignatures, if they exist
 //	0001-trigger.entry        the consultation's entries, in the ledger's order
 //	0001-trigger/ID.verdict   the breaches that met that trigger
 //	answers/ID.record         the records that brought the governments' answers
@@ -33,6 +34,7 @@ import (
 
 	"truceline/cli/offline"
 	"truceline/cli/term"
+	"truceline/internal/outfile"
 	"truceline/treaty"
 )
 
@@ -148,10 +150,24 @@ func Write(c *ucli.Context, dir string, d *offline.Dossier, pages Pages) error {
 	if pages.page != nil {
 		w.file(PageName, pages.page)
 	}
+	if d.PostQuantum != nil {
+		w.file(offline.PostQuantumFile, d.PostQuantum)
+	}
 	w.file(checkpointName, d.Checkpoint)
 	w.file(accordName, d.Accord)
 	w.file(policyName, d.Policy)
 	return w.err
+}
+
+// WritePostQuantum replaces the post-quantum proofs in the folder of a dossier.
+func WritePostQuantum(c *ucli.Context, dir string, d *offline.Dossier) error {
+	for ; d != nil; d, dir = d.Before, filepath.Join(dir, beforeDir) {
+		err := outfile.Write(c.Context, filepath.Join(dir, offline.PostQuantumFile), d.PostQuantum, 0o644)
+		if err != nil {
+			return term.BadInput(err)
+		}
+	}
+	return nil
 }
 
 // folderReader reads files below a folder, and keeps the first error.
@@ -268,6 +284,9 @@ func Read(dir string) (*offline.Dossier, error) {
 	_, d.Determinations = r.pairs(inquiriesDir, ".record")
 	if r.has(otherName + ".entry") {
 		d.Other = new(r.pair(otherName, ".entry"))
+	}
+	if r.has(offline.PostQuantumFile) {
+		d.PostQuantum, r.err = offline.ReadPostQuantum(filepath.Join(dir, offline.PostQuantumFile))
 	}
 	if r.has(beforeDir) {
 		d.Before, r.err = Read(filepath.Join(dir, beforeDir))

@@ -5,6 +5,7 @@
 //	entries/N.tlog-proof  its C2SP proof
 //	files/HASH-NAME       the exhibits' files; any may be absent
 //	summary.txt           the exporting node's account and arithmetic, which nobody signed
+//	checkpoint.post-quantum  ties the proofs' checkpoint to ML-DSA-44 cosignatures, if they exist
 package inquiryfolder
 
 import (

@@ -23,11 +23,12 @@ type Result struct {
 	Fingerprint string      `json:"fingerprint"` // of the observers' policy
 	*treaty.Inquiry
 	// Verdicts holds the inquiry's verdict, and then those in the folder that superseded it.
-	Verdicts       []*treaty.Verdict `json:"verdicts,omitempty"`
-	Exhibits       []Exhibit         `json:"exhibits"`
-	Determinations []Determination   `json:"determinations"`
-	MissingFiles   []string          `json:"missing_files"`
-	NotChecked     []string          `json:"not_checked"`
+	Verdicts       []*treaty.Verdict   `json:"verdicts,omitempty"`
+	Exhibits       []Exhibit           `json:"exhibits"`
+	Determinations []Determination     `json:"determinations"`
+	MissingFiles   []string            `json:"missing_files"`
+	NotChecked     []string            `json:"not_checked"`
+	PostQuantum    *offline.Protection `json:"post_quantum"`
 
 	lastVerdict treaty.Hash
 	notes       map[treaty.Nation][]treaty.ExhibitNote
@@ -52,7 +53,7 @@ type Determination struct {
 // Verify checks a case folder under an accord that the caller trusts. A missing file is reported in the result; a
 // missing entry or an altered file is an error.
 func Verify(dir string, net *treaty.Network) (*Result, error) {
-	entries, err := readEntries(dir, net.Ledger().Policy())
+	entries, checkpoints, err := readEntries(dir, net.Ledger().Policy())
 	if err != nil {
 		return nil, err
 	}
@@ -64,6 +65,9 @@ func Verify(dir string, net *treaty.Network) (*Result, error) {
 		}
 	}
 	if err := r.checkComplete(net); err != nil {
+		return nil, err
+	}
+	if r.PostQuantum, err = protect(dir, net, checkpoints, slices.Max(slices.Collect(maps.Keys(entries)))+1); err != nil {
 		return nil, err
 	}
 	for i := range r.Exhibits {
@@ -80,13 +84,24 @@ func Verify(dir string, net *treaty.Network) (*Result, error) {
 	return r, r.checkFiles(dir)
 }
 
-// readEntries returns the entries by their proven indexes.
-func readEntries(dir string, policy []byte) (map[uint64][]byte, error) {
+// protect checks the folder's post-quantum proof, for the entries below the index end of each checkpoint.
+func protect(dir string, net *treaty.Network, checkpoints []string, end uint64) (p *offline.Protection, err error) {
+	proof, err := offline.ReadPostQuantum(filepath.Join(dir, offline.PostQuantumFile))
+	for _, checkpoint := range checkpoints { // an export has one
+		if err == nil && (p == nil || p.Protected) {
+			p, err = offline.ProtectTree(net, []byte(checkpoint), end, proof)
+		}
+	}
+	return p, err
+}
+
+// readEntries returns the entries by their proven indexes, and the distinct checkpoints of their proofs.
+func readEntries(dir string, policy []byte) (entries map[uint64][]byte, checkpoints []string, err error) {
 	list, err := os.ReadDir(filepath.Join(dir, Entries))
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	entries := map[uint64][]byte{}
+	entries = map[uint64][]byte{}
 	for _, file := range list {
 		name, isEntry := strings.CutSuffix(file.Name(), EntrySuffix)
 		if !isEntry || strings.HasPrefix(name, ".") { // macOS adds such files on a memory stick
@@ -95,13 +110,17 @@ func readEntries(dir string, policy []byte) (map[uint64][]byte, error) {
 		path := filepath.Join(dir, Entries, name)
 		entry, entryErr := outfile.Read(path+EntrySuffix, treaty.MaxRecord)
 		proof, proofErr := outfile.Read(path+ProofSuffix, treaty.MaxProof)
-		_, index, err := treaty.VerifyEntry(entry, offline.Restore(proof), policy)
+		proof = offline.Restore(proof)
+		_, index, err := treaty.VerifyEntry(entry, proof, policy)
 		if err := cmp.Or(entryErr, proofErr, err); err != nil {
-			return nil, fmt.Errorf("%s: %w", filepath.Join(Entries, file.Name()), err)
+			return nil, nil, fmt.Errorf("%s: %w", filepath.Join(Entries, file.Name()), err)
 		}
 		entries[index] = entry
+		if checkpoint := string(offline.CheckpointOf(proof)); !slices.Contains(checkpoints, checkpoint) {
+			checkpoints = append(checkpoints, checkpoint)
+		}
 	}
-	return entries, nil
+	return entries, checkpoints, nil
 }
 
 // add takes the next entry in ledger order.

@@ -31,25 +31,25 @@ func splitAnchor(paths []string) (rest []string, anchor *treaty.AnchorProof, err
 
 // verifyAnchored checks a verdict by its anchor, if the trusted accord is later than the verdict's. done is false if it
 // is not: the verdict's own proof applies then.
-func verifyAnchored(
-	c *ucli.Context, anchor *treaty.AnchorProof, names []string, files [][]byte, links []*treaty.Link,
-) (done bool, err error) {
-	var entry []byte
+func verifyAnchored(c *ucli.Context, export verdictFiles, names []string, files [][]byte) (done bool, err error) {
 	var trusted *treaty.Network
 	for i, b := range files {
 		if treaty.IsVerdict(b) {
-			entry = b
+			export.entry = b
 		} else if net, err := document.FoundingIn(names[i], b); err != nil {
 			return true, err
 		} else if net != nil {
 			trusted = net
 		}
 	}
-	_, _, epoch, err := treaty.PeekVerdict(entry)
+	_, _, epoch, err := treaty.PeekVerdict(export.entry)
 	if err != nil || trusted == nil || trusted.Accord.Epoch <= epoch {
 		return false, nil
 	}
-	v, history, err := followAnchor(entry, anchor, trusted, links)
+	v, history, err := followAnchor(export.entry, export.anchor, trusted, export.links)
+	if err == nil {
+		err = export.protect(c, v, trusted, history)
+	}
 	if c.Bool("json") {
 		return true, printResult(c, v, err)
 	}

@@ -47,6 +47,12 @@ func verifyConsultation(c *ucli.Context) error {
 	if err == nil {
 		done, err = casefolder.Verify(c.Args().First(), d)
 	}
+	if err == nil {
+		err = Demand(c, done.PostQuantum)
+	}
+	if err == nil && c.Bool(postQuantum) {
+		done.RestOnPostQuantum(d)
+	}
 	if c.Bool("json") {
 		return printResult(c, done, err)
 	}
@@ -105,6 +111,7 @@ func ShowConsultation(c *ucli.Context, v *casefolder.Result) {
 		{"entries", fmt.Sprintf("%d, in a ledger of %d", v.Entries, v.Checkpoint)},
 		{"signers", fmt.Sprintf("%d of %d nations, quorum %d", v.Signers, v.Witnesses, treaty.Quorum(v.Witnesses))},
 		{"as of", asOf},
+		ProtectionRow(v.PostQuantum),
 	}...)
 	for _, a := range v.Said {
 		said := a.Stance.String() + ", mandate " + a.Mandate.String() + ", received " + term.Minute(a.Received)

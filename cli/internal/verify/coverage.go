@@ -21,7 +21,9 @@ func Coverage() *ucli.Command {
 		Action: verifyCoverage,
 		Description: "It checks that every record is in a ledger that a quorum signed, and counts the covered hours.\n" +
 			"Leaving out records can only reduce the coverage.",
-		Flags: []ucli.Flag{term.Text("policy", "", "the founding document (`FILE`) of the network"), term.JSONFlag()},
+		Flags: []ucli.Flag{
+			term.Text("policy", "", "the founding document (`FILE`) of the network"), PostQuantumFlag(), term.JSONFlag(),
+		},
 	}
 }
 
@@ -40,7 +42,20 @@ func verifyCoverage(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
+	proof, err := offline.ReadPostQuantum(c.Args().First() + offline.PostQuantumSuffix)
+	if err != nil {
+		return term.BadInput(err)
+	}
 	done, err := offline.VerifyCoverage(b, net)
+	if err == nil {
+		err = done.Protect(net, proof)
+	}
+	if err == nil {
+		err = Demand(c, done.PostQuantum)
+	}
+	if err == nil && c.Bool(postQuantum) {
+		done.Checkpoint, done.Signed = int64(done.PostQuantum.Checkpoint), done.PostQuantum.Signed
+	}
 	if c.Bool("json") {
 		return printResult(c, done, err)
 	}
@@ -90,6 +105,8 @@ func ShowCoverage(c *ucli.Context, v *offline.Covered) {
 		rows = append(rows, []string{"any fire", "too dense to judge", strings.Join(runs(v.DenseHours), "; ")})
 	}
 	term.Columns(c.App.Writer, rows)
+	term.Printf(c, "\n")
+	term.Paragraph(c.App.Writer, "", "Post-quantum proof: "+v.PostQuantum.String())
 	term.Printf(c, "\nIn these hours, fire from there would probably have been found. Simulations\n"+
 		"find at least %d of 100 single shots, and %d with lying nations nearby.\n"+
 		"The absence of a verdict does not prove that nobody fired.\n", cover.FoundHonest, cover.FoundLiars)

@@ -60,7 +60,11 @@ func checkInquiry(c *ucli.Context, founding, policy []byte) (*inquiryfolder.Resu
 	if err := checkFingerprint(c, net.Policy()); err != nil {
 		return nil, err
 	}
-	return inquiryfolder.Verify(c.Args().First(), net)
+	r, err := inquiryfolder.Verify(c.Args().First(), net)
+	if err != nil {
+		return nil, err
+	}
+	return r, Demand(c, r.PostQuantum)
 }
 
 func showInquiry(c *ucli.Context, r *inquiryfolder.Result) {
@@ -100,6 +104,8 @@ func showInquiry(c *ucli.Context, r *inquiryfolder.Result) {
 			term.Paragraph(w, "  ", inquiryfolder.FileName(x.InquiryExhibit)+": "+text)
 		}
 	}
+	term.Printf(c, "\n")
+	term.Paragraph(w, "", "Post-quantum proof: "+r.PostQuantum.String())
 	term.Printf(c, "\nPolicy:\n%s\n", r.Fingerprint)
 	for _, gap := range r.NotChecked {
 		term.Paragraph(w, "", "NOT CHECKED: "+gap)

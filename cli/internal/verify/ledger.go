@@ -23,7 +23,7 @@ import (
 func Ledger(connect Connect) *ucli.Command {
 	c := &ucli.Command{
 		Name: "check", Usage: "verify a whole ledger and recount its verdicts",
-		ArgsUsage: "DIR", Description: "The argument is a folder of truceline ledger save.", Flags: TrustFlags(),
+		ArgsUsage: "DIR", Description: "The argument is a folder of truceline ledger save.", Flags: append(TrustFlags(), PostQuantumFlag()),
 		Action: func(c *ucli.Context) error { return ReadLedger(c, connect, "") },
 	}
 	if connect != nil {
@@ -98,6 +98,13 @@ func ReadLedger(c *ucli.Context, connect Connect, out string) error {
 		return term.BadInput(err)
 	}
 	d.Close()
+	if err := Demand(c, s.PostQuantum); err != nil {
+		return fmt.Errorf("NOT VERIFIED: %w", err)
+	}
+	later := s.Entries - int64(s.PostQuantum.Checkpoint)
+	if c.Bool(postQuantum) {
+		s = s.Protected
+	}
 	if c.Bool("json") {
 		return term.PrintJSON(c, s)
 	}
@@ -119,6 +126,13 @@ func ReadLedger(c *ucli.Context, connect Connect, out string) error {
 			"successor",
 			fmt.Sprintf("accord %s, from %s", s.Successor.Accord, s.Successor.From),
 		})
+	}
+	rows = append(rows, ProtectionRow(s.PostQuantum))
+	switch {
+	case later > 0 && c.Bool(postQuantum):
+		rows = append(rows, []string{"", fmt.Sprintf("not counted above: the last %d entries, which are newer", later)})
+	case later > 0 && s.PostQuantum.Protected:
+		rows = append(rows, []string{"", fmt.Sprintf("except the last %d entries, which are newer", later)})
 	}
 	term.Columns(c.App.Writer, rows)
 	if s.NotRecounted == "" {

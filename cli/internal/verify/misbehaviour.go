@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"fmt"
 
 	ucli "github.com/urfave/cli/v2"
@@ -18,32 +19,47 @@ func Misbehaviour() *ucli.Command {
 		ArgsUsage: "ENTRY ACCORD [PROOF]",
 		Action:    verifyMisbehaviour,
 		Description: "ACCORD is the founding document or the accord file: the nations' keys in it are all\n" +
-			"that the proof needs. With PROOF the command also checks that the entry is FINAL in the ledger.",
-		Flags: []ucli.Flag{term.JSONFlag()},
+			"that the proof needs. With PROOF the command also checks that the entry is FINAL in the ledger.\n" +
+			"A post-quantum proof of the entry may be given as a further file.",
+		Flags: []ucli.Flag{PostQuantumFlag(), term.JSONFlag()},
 	}
 }
 
 func verifyMisbehaviour(c *ucli.Context) error {
-	if err := term.ArgCount(c, 2, 3, "the entry, the accord, and perhaps the proof"); err != nil {
+	if err := term.ArgCount(c, 2, 4, "the entry, the accord, and perhaps the proof"); err != nil {
 		return err
 	}
-	entry, err := term.ReadFile(c.Args().Get(0), treaty.MaxRecord)
+	names, proofs, err := SplitProofs(c.Args().Slice())
 	if err != nil {
 		return err
 	}
-	net, err := document.ReadNetwork(c.Args().Get(1))
+	if len(names) < 2 || len(names) > 3 {
+		return term.Usagef("%s: want the entry, the accord, and perhaps the proof", term.Path(c))
+	}
+	names = append(names, "")
+	entry, err := term.ReadFile(names[0], treaty.MaxRecord)
+	if err != nil {
+		return err
+	}
+	net, err := document.ReadNetwork(names[1])
 	if err != nil {
 		return err
 	}
 	var proof []byte
-	if c.Args().Len() == 3 {
-		if proof, err = term.ReadFile(c.Args().Get(2), treaty.MaxProof); err != nil {
+	if names[2] != "" {
+		if proof, err = term.ReadFile(names[2], treaty.MaxProof); err != nil {
 			return err
 		}
 	}
 	proof = offline.Restore(proof)
 	v, err := offline.VerifyMisbehaviour(net, entry, proof)
-	err = offline.Rewritten(offline.Rewritten(err, c.Args().Get(0), entry), c.Args().Get(2), proof)
+	err = offline.Rewritten(offline.Rewritten(err, names[0], entry), names[2], proof)
+	if err == nil {
+		v.PostQuantum, err = offline.ProtectEntry(net, entry, proofs.files...)
+	}
+	if err == nil {
+		err = cmp.Or(proofs.checkAbout(nil, entry), Demand(c, v.PostQuantum))
+	}
 	if c.Bool("json") {
 		return printResult(c, v, err)
 	}
@@ -57,6 +73,6 @@ func verifyMisbehaviour(c *ucli.Context) error {
 		rows = append(rows, []string{"entry", fmt.Sprintf("%d of a ledger of %d", v.Index, v.Checkpoint)},
 			[]string{"signers", fmt.Sprintf("%d of %d nations, quorum %d", v.Signers, net.N, net.Q)})
 	}
-	term.Columns(c.App.Writer, rows)
+	term.Columns(c.App.Writer, append(rows, ProtectionRow(v.PostQuantum)))
 	return nil
 }

@@ -15,7 +15,7 @@ func trustFlags() []ucli.Flag {
 	return []ucli.Flag{
 		term.Text("fingerprint", "", "the policy's `FINGERPRINT`, from somebody you trust"),
 		term.Text("policy", "", "a trusted policy or founding document (`FILE`), instead of the one in the folder"),
-		term.JSONFlag(),
+		PostQuantumFlag(), term.JSONFlag(),
 	}
 }
 

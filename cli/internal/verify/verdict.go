@@ -25,11 +25,13 @@ func Verdict() *ucli.Command {
 			"the whole policy with another source. That it names the right accord proves nothing.\n" +
 			"With links of truceline accord history, the founding document of a trusted accord is\n" +
 			"enough for the verdicts of all its successors. With the anchor that verdict export adds\n" +
-			"once a verdict's accord has ended, the founding document of the newest accord is enough.",
+			"once a verdict's accord has ended, the founding document of the newest accord is enough.\n" +
+			"A post-quantum proof is read from the one file, or from FILE.post-quantum beside the entry,\n" +
+			"anchor or link that it protects. It can be checked only with the founding document.",
 		Flags: []ucli.Flag{&ucli.BoolFlag{
 			Name:  "own-policy",
 			Usage: "accept a policy that you wrote yourself, whatever its quorum",
-		}, term.JSONFlag()},
+		}, PostQuantumFlag(), term.JSONFlag()},
 	}
 }
 
@@ -37,7 +39,11 @@ func verifyVerdict(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, -1, "a verdict's one file or three files, and any links"); err != nil {
 		return err
 	}
-	names, links, err := document.SplitLinks(c.Args().Slice())
+	names, proofs, err := SplitProofs(c.Args().Slice())
+	if err != nil {
+		return err
+	}
+	names, links, err := document.SplitLinks(names)
 	if err != nil {
 		return err
 	}
@@ -49,8 +55,9 @@ func verifyVerdict(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
+	export := verdictFiles{anchor: anchor, links: links, proofs: proofs}
 	if anchor != nil {
-		if done, err := verifyAnchored(c, anchor, names, files, links); done {
+		if done, err := verifyAnchored(c, export, names, files); done {
 			return err
 		}
 	}
@@ -75,6 +82,9 @@ func verifyVerdict(c *ucli.Context) error {
 	founded := trusted != nil
 	if len(links) > 0 && !founded {
 		return term.Usagef("links start from an accord: give its founding document instead of the policy")
+	}
+	if c.Bool(postQuantum) && !founded {
+		return term.Usagef("--post-quantum needs the founding document: a policy has no ML-DSA-44 keys")
 	}
 	given := parts
 	if parts, err = offline.Sort(parts); err != nil {
@@ -104,7 +114,8 @@ func verifyVerdict(c *ucli.Context) error {
 		}
 	}
 	if err == nil {
-		v.Founded = founded
+		v.Founded, export.entry = founded, parts[0]
+		err = export.protect(c, v, trusted, history)
 		if history != nil {
 			v.History = history.Steps
 		}
@@ -136,6 +147,7 @@ func showVerdict(c *ucli.Context, v *offline.Verified, history *offline.History)
 		{"entry", fmt.Sprintf("%d of a ledger of %d", v.Index, v.Checkpoint)},
 		{"signers", fmt.Sprintf("%d of %d nations, quorum %d", v.Signers, v.Witnesses, treaty.Quorum(v.Witnesses))},
 		{"as of", v.Signed + ", when they signed; a later verdict may supersede or withdraw it"},
+		ProtectionRow(v.PostQuantum),
 		{"ledger", term.Printable(v.Origin)},
 		{"accord", under},
 		{"when", v.Verdict.Time.String()},

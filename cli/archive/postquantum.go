@@ -1,0 +1,90 @@
+package archive
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+
+	"golang.org/x/mod/sumdb/tlog"
+
+	"truceline/cli/offline"
+	"truceline/internal/postquantum"
+	"truceline/treaty"
+)
+
+// Paths of the latest checkpoint with ML-DSA-44 cosignatures and of its policy, as at a node.
+const (
+	PostQuantumPath       = "v1/post-quantum/checkpoint"
+	PostQuantumPolicyPath = "v1/post-quantum/policy"
+)
+
+// protector compares a ledger, while it is read, with its post-quantum checkpoint.
+type protector struct {
+	log        *postquantum.Log // nil if the accord has too few keys
+	note       []byte
+	checkpoint *postquantum.Checkpoint // nil if there is no note
+	result     *offline.Protection
+	covered    *Summary // of the entries under the checkpoint, once they are read
+}
+
+// newProtector verifies a note of a log. note may be nil.
+func newProtector(net *treaty.Network, note []byte) (*protector, error) {
+	log, err := postquantum.NewLog(net)
+	switch {
+	case errors.Is(err, postquantum.ErrNoKeys):
+		return &protector{result: offline.Unprotected("the accord has too few ML-DSA-44 keys")}, nil
+	case err != nil:
+		return nil, err
+	case note == nil:
+		return &protector{log: log, result: offline.Unprotected("there is none before the first hourly count, " +
+			"or from a program older than version 1.2")}, nil
+	}
+	c, err := log.VerifyNote(note)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %s: %w", ErrWrong, PostQuantumPath, err)
+	}
+	return &protector{
+		log: log, note: note, checkpoint: c,
+		result: offline.Unprotected("the ML-DSA-44 cosignatures are of a longer ledger than this one"),
+	}, nil
+}
+
+// fetchNote returns a source's post-quantum checkpoint, or nil. A ledger is valid without one, whatever the cause.
+func fetchNote(ctx context.Context, from Source) []byte {
+	note, err := from(ctx, PostQuantumPath, 2*postquantum.MaxNote) // room for changed line ends
+	if note = offline.Restore(note); err == nil {
+		_, err = postquantum.PeekTree(note) // some web servers answer every path with a page
+	}
+	if err != nil {
+		return nil
+	}
+	return note
+}
+
+// passed must be called after each entry, with the summary and tree so far.
+func (p *protector) passed(s *Summary, t *tree) error {
+	if p.checkpoint == nil || uint64(s.Entries) != p.checkpoint.Size {
+		return nil
+	}
+	if t.root() != tlog.Hash(p.checkpoint.Root) {
+		return fmt.Errorf("%w: its first %d entries differ from those that the ML-DSA-44 cosignatures cover", ErrWrong,
+			s.Entries)
+	}
+	p.result, p.covered = offline.ProtectedBy(p.checkpoint), new(*s)
+	p.covered.Verdicts, p.covered.Records = maps.Clone(s.Verdicts), maps.Clone(s.Records)
+	p.covered.Signed, p.covered.PostQuantum = p.result.Signed, p.result
+	return nil
+}
+
+// save writes the policy, and the note if the ledger has all its entries.
+func (p *protector) save(dir string) error {
+	if p.log == nil {
+		return nil
+	}
+	err := write(dir, PostQuantumPolicyPath, p.log.Policy())
+	if err == nil && p.covered != nil {
+		err = write(dir, PostQuantumPath, p.note)
+	}
+	return err
+}

@@ -1,0 +1,116 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"filippo.io/torchwood"
+	"golang.org/x/mod/sumdb/tlog"
+
+	"truceline/cli/archive"
+	"truceline/cli/offline"
+	"truceline/internal/postquantum"
+	"truceline/treaty"
+)
+
+// An export is valid without its post-quantum proof, so the methods below return no error. If they return no proof,
+// the Protection gives the reason.
+
+const entryProofPath = "/v1/post-quantum/proof/"
+
+// ProtectEntry fetches and verifies the post-quantum proof of an entry. If net is nil, the node's accord is used.
+func (c *Client) ProtectEntry(ctx context.Context, net *treaty.Network, entry []byte) ([]byte, *offline.Protection) {
+	proof, err := c.GetWithRetry(ctx, entryProofPath+treaty.EntryID(entry).String(), postquantum.MaxProof)
+	if err == nil && !postquantum.IsAbout(entry, proof) {
+		err = errors.New("it is not about this entry")
+	}
+	if err == nil && net == nil {
+		net, err = c.network(ctx)
+	}
+	var p *offline.Protection
+	if err == nil {
+		p, err = offline.ProtectEntry(net, entry, proof)
+	}
+	if err != nil {
+		return nil, c.unprotected(ctx, err)
+	}
+	return proof, p
+}
+
+func (c *Client) network(ctx context.Context) (*treaty.Network, error) {
+	b, err := c.GetWithRetry(ctx, "/v1/accord", treaty.MaxAccordFile)
+	if err != nil {
+		return nil, err
+	}
+	a, err := treaty.ParseAccordYAML(b, nil)
+	if err != nil {
+		return nil, err
+	}
+	return treaty.NewNetwork(a)
+}
+
+// ProveTree returns a verified proof that ties an ordinary checkpoint to the node's latest post-quantum one, which may
+// be the earlier of the two. The Protection is nil if there is a proof.
+func (c *Client) ProveTree(ctx context.Context, net *treaty.Network, checkpoint []byte) ([]byte, *offline.Protection) {
+	proof, err := c.proveTree(ctx, checkpoint)
+	if err == nil {
+		_, err = offline.ProtectTree(net, checkpoint, 0, proof)
+	}
+	if err != nil {
+		return nil, c.unprotected(ctx, err)
+	}
+	return proof, nil
+}
+
+func (c *Client) proveTree(ctx context.Context, checkpoint []byte) ([]byte, error) {
+	note, err := c.File(ctx, archive.PostQuantumPath, postquantum.MaxNote)
+	if err != nil {
+		return nil, err
+	}
+	tree, errTree := postquantum.PeekTree(checkpoint)
+	large, errNote := postquantum.PeekTree(note)
+	if err := errors.Join(errTree, errNote); err != nil {
+		return nil, err
+	}
+	small := tree
+	if small.N > large.N {
+		small, large = large, small
+	}
+	hashes, err := tlog.ProveTree(large.N, small.N, torchwood.TileHashReaderWithContext(ctx, large, Tiles{c}))
+	if err != nil {
+		return nil, fmt.Errorf("its tiles: %v", err) // a missing tile is not a missing checkpoint
+	}
+	return postquantum.FormatTreeProof(uint64(tree.N), hashes, note), nil
+}
+
+// Under returns a client of an accord's log. A machine serves each of its accords below /accords/.
+func (c *Client) Under(ctx context.Context, accord treaty.Hash) *Client {
+	under := *c
+	under.Base = new(*c.Base)
+	machine, _, _ := strings.Cut(c.Base.Path, "/accords/")
+	under.Base.Path = machine + "/accords/" + accord.String()
+	if _, err := under.File(ctx, archive.CheckpointPath, treaty.MaxCheckpointNote); err != nil {
+		return c // a node of one accord alone, or a saved ledger
+	}
+	return &under
+}
+
+// unprotected explains why a node gave no post-quantum proof.
+func (c *Client) unprotected(ctx context.Context, err error) *offline.Protection {
+	if !IsNotFound(err) {
+		return offline.Unprotected("the node's proof is unusable; ask another node: %v", err)
+	}
+	if _, err := c.File(ctx, archive.PostQuantumPolicyPath, postquantum.MaxPolicy); IsNotFound(err) {
+		return offline.Unprotected("the accord has too few ML-DSA-44 keys, or the node is older than version 1.2")
+	}
+	return offline.Unprotected("it does not exist yet; export again after the next hourly count")
+}
+
+// IsNotFound reports whether a node has answered with status 404.
+func IsNotFound(err error) bool {
+	s, ok := errors.AsType[*Status](err)
+	return ok && s.StatusCode == http.StatusNotFound
+}

@@ -1,0 +1,147 @@
+package verify
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/offline"
+	"truceline/cli/term"
+	"truceline/internal/postquantum"
+	"truceline/treaty"
+)
+
+const postQuantum = "post-quantum"
+
+// PostQuantumFlag returns the flag --post-quantum.
+func PostQuantumFlag() ucli.Flag {
+	return &ucli.BoolFlag{Name: postQuantum, Usage: "fail if anything in the result rests on Ed25519 alone"}
+}
+
+// Demand returns an error if --post-quantum is set and a result is not protected.
+func Demand(c *ucli.Context, p *offline.Protection) error {
+	if c.Bool(postQuantum) {
+		return p.Err()
+	}
+	return nil
+}
+
+// ProtectionRow returns the labelled line on a result's protection.
+func ProtectionRow(p *offline.Protection) []string {
+	return []string{postQuantum, term.Printable(p.String())}
+}
+
+// NoteProtection tells the user of an export whether it has its post-quantum proof.
+func NoteProtection(c *ucli.Context, p *offline.Protection) {
+	term.Note(c, "%s\n", strings.Join(term.Folded("Post-quantum proof: "+term.Printable(p.String())+".", 78), "\n  "))
+}
+
+// Proofs holds the post-quantum proofs of single entries that came with a command's files.
+type Proofs struct {
+	names []string
+	files [][]byte
+}
+
+// Add adds a proof from a source with a name, unless it is nil.
+func (p *Proofs) Add(name string, proof []byte) {
+	if proof != nil && !slices.ContainsFunc(p.files, func(b []byte) bool { return bytes.Equal(b, proof) }) {
+		p.names, p.files = append(p.names, name), append(p.files, proof)
+	}
+}
+
+// SplitProofs returns the post-quantum proofs that are among the files, inside them or beside them, and the names of
+// the other files.
+func SplitProofs(paths []string) (rest []string, proofs *Proofs, err error) {
+	proofs = new(Proofs)
+	for _, path := range paths {
+		b, err := term.ReadFile(path, max(treaty.MaxLink, treaty.MaxAccordFile))
+		if err != nil {
+			return nil, nil, err
+		}
+		if proof := offline.Restore(b); strings.HasSuffix(path, offline.PostQuantumSuffix) || offline.IsPostQuantum(proof) {
+			proofs.Add(path, proof)
+			continue
+		}
+		rest = append(rest, path)
+		for _, proof := range offline.UnpackPostQuantum(b) {
+			proofs.Add(path, proof)
+		}
+		beside, err := offline.ReadPostQuantum(path + offline.PostQuantumSuffix)
+		if err != nil {
+			return nil, nil, term.BadInput(err)
+		}
+		proofs.Add(path+offline.PostQuantumSuffix, beside)
+	}
+	return rest, proofs, nil
+}
+
+// checkAbout returns an error for a proof that is about none of the entries and links: one of the files is forged or
+// damaged.
+func (p *Proofs) checkAbout(links []*treaty.Link, entries ...[]byte) error {
+	for _, l := range links {
+		entries = append(entries, l.Entry)
+	}
+	for i, proof := range p.files {
+		if !slices.ContainsFunc(entries, func(e []byte) bool { return postquantum.IsAbout(e, proof) }) {
+			return fmt.Errorf("%w: the post-quantum proof in %s proves none of these files: one of them is forged "+
+				"or damaged, or the proof belongs to another export", treaty.ErrNotFinal, p.names[i])
+		}
+	}
+	return nil
+}
+
+// ProtectHistory checks the post-quantum proofs of all links of a history.
+func (p *Proofs) ProtectHistory(c *ucli.Context, h *offline.History, links []*treaty.Link) error {
+	gap, err := h.Protect(links, p.files)
+	if err = cmp.Or(err, p.checkAbout(links)); err != nil || gap == nil {
+		return err
+	}
+	return Demand(c, gap)
+}
+
+// verdictFiles are the parts of a verdict's export that post-quantum proofs can be about.
+type verdictFiles struct {
+	entry  []byte
+	anchor *treaty.AnchorProof // or nil
+	links  []*treaty.Link
+	proofs *Proofs
+}
+
+// protect sets v.PostQuantum. trusted is nil without a founding document, and history without links.
+func (f verdictFiles) protect(
+	c *ucli.Context, v *offline.Verified, trusted *treaty.Network, history *offline.History,
+) (err error) {
+	proven, anchored := f.entry, []byte(nil)
+	if f.anchor != nil {
+		anchored = f.anchor.Entry
+	}
+	if !v.AnchoredBy.IsZero() {
+		proven = anchored
+	}
+	if err := f.proofs.checkAbout(f.links, f.entry, anchored); err != nil {
+		return err
+	}
+	if trusted == nil {
+		v.PostQuantum = offline.Unprotected("not checked: only the founding document has the ML-DSA-44 keys")
+		return Demand(c, v.PostQuantum)
+	}
+	var gap *offline.Protection
+	if history != nil {
+		if gap, err = history.Protect(f.links, f.proofs.files); err != nil {
+			return err
+		}
+		trusted = history.Last()
+	}
+	own, err := offline.ProtectEntry(trusted, proven, f.proofs.files...)
+	if err != nil {
+		return err
+	}
+	if v.PostQuantum = cmp.Or(gap, own); v.PostQuantum.Protected && c.Bool(postQuantum) {
+		v.RestOnPostQuantum()
+	}
+	return Demand(c, v.PostQuantum)
+}

@@ -1,0 +1,247 @@
+package offline
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"time"
+
+	"truceline/internal/durable"
+	"truceline/internal/postquantum"
+	"truceline/treaty"
+)
+
+// Post-quantum proofs are files of their own, because released programs accept no addition to a proof or a link.
+const (
+	// PostQuantumSuffix follows the name of the file that a proof protects.
+	PostQuantumSuffix = ".post-quantum"
+	// PostQuantumFile is the proof in an exported folder.
+	PostQuantumFile = "checkpoint" + PostQuantumSuffix
+)
+
+// ErrUnprotected means that a result rests on Ed25519 signatures alone.
+var ErrUnprotected = errors.New("no post-quantum proof")
+
+// Protection reports whether a result holds even if Ed25519 is broken.
+type Protection struct {
+	Protected bool   `json:"protected"`
+	Reason    string `json:"reason,omitempty"` // why it does not
+	// Checkpoint, Signers and Signed describe the checkpoint with the ML-DSA-44 cosignatures.
+	Checkpoint uint64 `json:"checkpoint_size,omitempty"`
+	Signers    int    `json:"signers,omitempty"`
+	Signed     string `json:"signed,omitempty"`
+	index      uint64 // of the entry, after ProtectEntry
+}
+
+// Unprotected returns the Protection of a result that has none, for a reason.
+func Unprotected(format string, args ...any) *Protection {
+	return &Protection{Reason: fmt.Sprintf(format, args...)}
+}
+
+// ProtectedBy returns the Protection of a verified note.
+func ProtectedBy(c *postquantum.Checkpoint) *Protection {
+	return &Protection{Protected: true, Checkpoint: c.Size, Signers: c.Signers, Signed: c.Signed.Format(time.RFC3339)}
+}
+
+// Err returns ErrUnprotected with the reason, or nil.
+func (p *Protection) Err() error {
+	if p.Protected {
+		return nil
+	}
+	return fmt.Errorf("%w: %s", ErrUnprotected, p.Reason)
+}
+
+func (p *Protection) String() string {
+	if !p.Protected {
+		return "no: " + p.Reason
+	}
+	return fmt.Sprintf("yes: %d nations signed with ML-DSA-44 at %s", p.Signers, p.Signed)
+}
+
+// noProof is the reason if a network has the keys and an export has no proof.
+const noProof = "the export has none; export it again after the next hourly count"
+
+// withLog calls check with the ML-DSA-44 keys of a log, unless the accord has too few.
+func withLog(net *treaty.Network, check func(*postquantum.Log) (*Protection, error)) (*Protection, error) {
+	log, err := postquantum.NewLog(net)
+	if errors.Is(err, postquantum.ErrNoKeys) {
+		return Unprotected("accord %s has too few ML-DSA-44 keys", net.Digest.Short()), nil
+	} else if err != nil {
+		return nil, err
+	}
+	p, err := check(log)
+	if err != nil {
+		return nil, fmt.Errorf("the post-quantum proof: %w", err)
+	}
+	return p, nil
+}
+
+// ProtectEntry checks the proof among proofs that is about an entry of net. A missing proof is no error.
+func ProtectEntry(net *treaty.Network, entry []byte, proofs ...[]byte) (*Protection, error) {
+	var proof []byte
+	if i := slices.IndexFunc(proofs, func(p []byte) bool { return postquantum.IsAbout(entry, p) }); i >= 0 {
+		proof = proofs[i]
+	}
+	return withLog(net.LogOf(proof), func(log *postquantum.Log) (*Protection, error) {
+		if proof == nil {
+			return Unprotected(noProof), nil
+		}
+		c, index, err := log.VerifyEntry(entry, proof)
+		if err != nil {
+			return nil, err
+		}
+		p := ProtectedBy(c)
+		p.index = index
+		return p, nil
+	})
+}
+
+// ProtectTree checks the proof of an ordinary checkpoint of net, for the entries below the index end. proof may be nil.
+func ProtectTree(net *treaty.Network, checkpoint []byte, end uint64, proof []byte) (*Protection, error) {
+	return withLog(net.LogOf(checkpoint), func(log *postquantum.Log) (*Protection, error) {
+		if proof == nil {
+			return Unprotected(noProof), nil
+		}
+		tree, err := postquantum.PeekTree(checkpoint)
+		if err != nil {
+			return nil, err
+		}
+		c, err := log.VerifyTree(tree, proof)
+		if err != nil {
+			return nil, err
+		}
+		if end > c.Size {
+			return Unprotected("its latest entries are newer than the ML-DSA-44 cosignatures; " +
+				"the next hourly count covers them"), nil
+		}
+		return ProtectedBy(c), nil
+	})
+}
+
+// CheckpointOf returns the cosigned checkpoint in a proof.
+func CheckpointOf(proof []byte) []byte {
+	_, checkpoint, _ := bytes.Cut(proof, []byte("\n\n"))
+	return checkpoint
+}
+
+// Protect checks the post-quantum proofs of the links behind a history. Without them the accord at its end, and so its
+// ML-DSA-44 keys, could be a forger's. It records the results in Steps, and returns the first gap, or nil.
+func (h *History) Protect(links []*treaty.Link, proofs [][]byte) (gap *Protection, err error) {
+	for i := 1; i < len(h.nets); i++ {
+		before, next := h.nets[i-1], h.nets[i]
+		p := Unprotected("only the governments' Ed25519 signatures name that accord: compare its own fingerprint")
+		for _, l := range links {
+			if s, err := before.ParseSuccessor(l.Entry); err != nil || s.Accord != next.Digest || p.Protected {
+				continue
+			}
+			if p, err = ProtectEntry(before, l.Entry, proofs...); err != nil {
+				return nil, fmt.Errorf("the link to accord %s: %w", next.Digest.Short(), err)
+			}
+		}
+		if h.Steps[i].PostQuantum = p; !p.Protected {
+			gap = cmp.Or(gap, Unprotected("the link to accord %s: %s", next.Digest.Short(), p.Reason))
+		}
+	}
+	return gap, nil
+}
+
+// RestOnPostQuantum replaces the facts that only Ed25519 cosignatures prove by those of the post-quantum proof.
+func (v *Verified) RestOnPostQuantum() {
+	p := v.PostQuantum
+	if v.Signers, v.Signed = p.Signers, p.Signed; v.AnchoredBy.IsZero() {
+		v.Index, v.Checkpoint = p.index, p.Checkpoint
+	}
+}
+
+// protect checks a verified dossier's post-quantum proof. before is the result for its predecessor, or nil.
+func (d *Dossier) protect(net *treaty.Network, before *Consulted) (*Protection, error) {
+	p, err := ProtectTree(net, d.Checkpoint, d.end(), d.PostQuantum)
+	if err == nil && p.Protected && before != nil && !before.PostQuantum.Protected {
+		p = Unprotected("the consultation under the previous accord: %s", before.PostQuantum.Reason)
+	}
+	return p, err
+}
+
+// end returns the index after the last entry on which the result of a verified dossier depends.
+func (d *Dossier) end() (end uint64) {
+	all := slices.Concat(d.Answers, d.Related, d.Harm, d.Inquiries, d.Determinations)
+	for _, t := range d.Told {
+		all = append(all, t.Proven) // its verdicts precede it
+	}
+	if d.Other != nil {
+		all = append(all, *d.Other)
+	}
+	if d.Period != nil {
+		all = slices.Concat(all, d.Period.Harm, d.Period.Replies)
+	}
+	if c := d.Complete; c != nil {
+		count, _ := IndexOf(c.Until.Proof)
+		end = count + 1
+		for i, e := range c.After {
+			if treaty.IsVerdict(e) || treaty.IsConsultation(e) || treaty.IsInquiry(e) {
+				end = count + uint64(i) + 2
+			}
+		}
+	}
+	for _, p := range all {
+		index, _ := IndexOf(p.Proof)
+		end = max(end, index+1)
+	}
+	return end
+}
+
+// RestOnPostQuantum replaces the time up to which no entry is missing by that of the dossier's last hourly count. A
+// forger of Ed25519 could cut off the later entries, and sign any time.
+func (v *Consulted) RestOnPostQuantum(d *Dossier) {
+	at := v.LastEntry
+	if d.Complete != nil {
+		if count, err := v.Net.ParseHourlyCount(d.Complete.Until.Entry); err == nil {
+			at = count.LedgerTime
+		}
+	}
+	v.Signers, v.Signed = v.PostQuantum.Signers, time.Unix(0, int64(at)).UTC().Format(time.RFC3339)
+	if v.Before != nil {
+		v.Before.RestOnPostQuantum(d.Before)
+	}
+}
+
+// ReadPostQuantum reads a proof, and undoes harmless changes to it. It returns nil if the file does not exist.
+func ReadPostQuantum(path string) ([]byte, error) {
+	b, err := durable.ReadFile(path, 3*postquantum.MaxProof) // an editor may have saved it as UTF-16
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	return Restore(b), err
+}
+
+// postQuantumType marks the further blocks of a packed verdict with post-quantum proofs.
+const postQuantumType = "TRUCELINE POST-QUANTUM PROOF"
+
+// PackPostQuantum returns the block to append to a packed verdict for a post-quantum proof; nil for none.
+func PackPostQuantum(proof []byte) []byte {
+	if proof == nil {
+		return nil
+	}
+	return pem.EncodeToMemory(&pem.Block{Type: postQuantumType, Bytes: proof})
+}
+
+// UnpackPostQuantum returns the post-quantum proofs in a packed verdict.
+func UnpackPostQuantum(b []byte) (proofs [][]byte) {
+	for block, rest := pem.Decode(packedText(b)); block != nil; block, rest = pem.Decode(rest) {
+		if block.Type == postQuantumType {
+			proofs = append(proofs, block.Bytes)
+		}
+	}
+	return proofs
+}
+
+// IsPostQuantum reports whether a restored file is an entry's proof with ML-DSA-44 cosignatures, by their length.
+func IsPostQuantum(b []byte) bool {
+	const longestEd25519Line = 512
+	return bytes.HasPrefix(b, []byte(proofHeader)) &&
+		slices.ContainsFunc(bytes.Split(b, []byte("\n")), func(l []byte) bool { return len(l) > longestEd25519Line })
+}
