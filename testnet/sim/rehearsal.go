@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -53,6 +54,7 @@ type rehearsal struct {
 	tools   *access.Tools
 	people  *people.People
 	checker *promise.Checker
+	stores  map[treaty.Nation]*node.Access // each machine's officers and audit log
 
 	// ctx ends when the people stop working.
 	ctx     context.Context
@@ -94,6 +96,10 @@ func (r *Run) rehearse(t *testing.T) {
 	last := h.usageSince(idle)
 	h.say("a machine holds %s; at first it held %s", last, first)
 	h.checker.ExpectBounded(first, last)
+	site := h.tools.Sites[r.plot.Honest(r.plot.InForce(h.now()))[0]]
+	if err := errors.Join(h.checkOfficers(t.Context(), site), h.checkBackup(t.Context(), site)); err != nil {
+		t.Errorf("VIOLATION: the officers or the backup of %s: %v", site.Nation, err)
+	}
 
 	r.did.Verdicts += len(h.inForce.Verdicts(h.inForce.honest()[0]))
 	h.inForce.unload = h.stopComputers
@@ -114,12 +120,16 @@ func (r *Run) newRehearsalFor(t *testing.T) *rehearsal {
 	h.tools = &access.Tools{
 		Truceline: r.Truceline, Verifier: r.Verifier, Net: access.NewNetwork(), Sites: map[treaty.Nation]*access.Site{},
 	}
+	h.stores = map[treaty.Nation]*node.Access{}
 	http.DefaultTransport = h.tools.Net.Transport()
 	var err error
 	for i, k := range r.plot.Nations {
 		host := fmt.Sprintf("127.255.0.%d", i+1)
 		site := &access.Site{Nation: k, Public: host + ":8701", Operator: host + ":8702", Dir: t.TempDir()}
 		if site.Token, err = node.MakeOperatorToken(site.Dir); err != nil {
+			t.Fatal(err)
+		}
+		if h.stores[k], err = appoint(site); err != nil {
 			t.Fatal(err)
 		}
 		h.tools.Sites[k] = site
@@ -196,7 +206,7 @@ func (h *rehearsal) configure(cfg *node.Config) {
 	k := cfg.Nation
 	site := h.tools.Sites[k]
 	cfg.Observe, cfg.Operator, cfg.OperatorToken, cfg.HideSensors = site.Public, site.Operator, site.Token, true
-	cfg.Review = k == h.plot.Reviewer
+	cfg.Review, cfg.Access = k == h.plot.Reviewer, h.stores[k]
 	if len(h.plot.Reports[k]) == 0 {
 		cfg.Silence = map[string]time.Duration{sensorio.PushID: 0}
 	}

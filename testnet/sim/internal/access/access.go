@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -26,6 +27,12 @@ type Site struct {
 	// Dir is a folder on disk with the operator's token.
 	Dir, Token string
 }
+
+// DutyOfficer is the name of the officer who does a machine's daily work.
+const DutyOfficer = "duty"
+
+// DirOf returns the folder with an officer's own token.
+func (s *Site) DirOf(officer string) string { return filepath.Join(s.Dir, officer) }
 
 // Tools are the programs and the network. Commands use http.DefaultTransport, which the caller must set to the
 // network's transport.
@@ -53,11 +60,16 @@ func (t *Tools) Run(ctx context.Context, result any, args ...string) error {
 }
 
 // RunAt is like Run, for a command that acts through a nation's operator listener, unless it names another.
+// The duty officer runs it, except that the accord's commands need the administrator.
 func (t *Tools) RunAt(ctx context.Context, k treaty.Nation, result any, args ...string) error {
 	if !slices.Contains(args, "--operator") {
 		args = append(args, "--operator", t.Sites[k].Operator)
 	}
-	return t.Run(ctx, result, append(args, "--dir", t.Sites[k].Dir)...)
+	dir := t.Sites[k].DirOf(DutyOfficer)
+	if args[0] == "accord" {
+		dir = t.Sites[k].Dir
+	}
+	return t.Run(ctx, result, append(args, "--dir", dir)...)
 }
 
 // Verify runs a command of truceline-verify.
