@@ -51,7 +51,8 @@ func TestProtectionIsVerified(t *testing.T) {
 	got, refused := shown(v)
 	keys, _ := postquantum.NewLog(n.f.Net)
 	p := page(t, n, nil)
-	if got.Protection != view.PostQuantum || ask(p, got.Links.PostQuantumPolicy).Body.String() != string(keys.Policy()) {
+	policy := ask(p, got.Links.PostQuantumPolicy).Body.String()
+	if got.Protection != view.PostQuantum || policy != string(keys.Policy()) {
 		t.Fatalf("the true note: %q, refused %q", got.Protection, refused)
 	}
 	proof := ask(p, got.Links.PostQuantumProof).Body.Bytes()

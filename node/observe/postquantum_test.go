@@ -25,7 +25,8 @@ func expectProtection(t *testing.T, w *observetest.World, id treaty.Hash, want v
 	v := observetest.Get[view.Verdict](t, w, "/v1/verdicts/"+id.String(), 200)
 	proof := "/v1/post-quantum/proof/" + id.String()
 	has := want == view.PostQuantum
-	if v.Protection != want || (v.Links.PostQuantumProof == proof) != has || (w.Request("GET", proof).Code == 200) != has {
+	if v.Protection != want || (v.Links.PostQuantumProof == proof) != has ||
+		(w.Request("GET", proof).Code == 200) != has {
 		t.Errorf("protection %q with links %+v, want %q", v.Protection, v.Links, want)
 	}
 	for _, l := range words.Languages() {
@@ -40,7 +41,8 @@ func expectProtection(t *testing.T, w *observetest.World, id treaty.Hash, want v
 
 func TestPostQuantumProofs(t *testing.T) {
 	t.Parallel()
-	w := observetest.NewWith(t, treatytest.NewWith(4, func(a *treaty.Accord) { treatytest.Findings(a); pqtest.AddKeys(a) }))
+	f := treatytest.NewWith(4, func(a *treaty.Accord) { treatytest.Findings(a); pqtest.AddKeys(a) })
+	w := observetest.NewWith(t, f)
 	w.World.Night()
 	newest := w.Publish()
 	v := observetest.Get[view.VerdictList](t, w, "/v1/verdicts", 200).Verdicts[1]
@@ -62,7 +64,8 @@ func TestPostQuantumProofs(t *testing.T) {
 	v = expectProtection(t, w, v.ID, view.PostQuantum)
 
 	get := func(path string) []byte { return w.Request("GET", path).Body.Bytes() }
-	policy, proof := ledgertest.Must(torchwood.ParsePolicy(get(v.Links.PostQuantumPolicy))), get(v.Links.PostQuantumProof)
+	policy := ledgertest.Must(torchwood.ParsePolicy(get(v.Links.PostQuantumPolicy)))
+	proof := get(v.Links.PostQuantumProof)
 	if err := torchwood.VerifyProof(policy, tlog.RecordHash(get(v.Links.Entry)), proof); err != nil {
 		t.Errorf("torchwood refuses the proof: %v", err)
 	}

@@ -38,8 +38,8 @@ func noteSize(t *testing.T, log *treaty.Network, h http.Handler) uint64 {
 	return c.Size
 }
 
-// Would catch a note that one nation can spoil, finality that waits for a note, a note without a quorum, and a node that
-// stays without the note after it was down.
+// Would catch a note that one nation can spoil, finality that waits for a note, a note without a quorum, and a node
+// that stays without the note after it was down.
 func TestPostQuantumNotes(t *testing.T) {
 	t.Parallel()
 	each(t, func(t *testing.T, seed uint64) {

@@ -126,9 +126,11 @@ func TestHostilePeerNeitherSpoilsNorBlocks(t *testing.T) {
 			return ledgertest.Must(liar.store.Keys.Cosign(liar.name, key, size, root))
 		}
 		for name, lie := range map[string]func(ctx context.Context, size uint64, root treaty.Hash) []byte{
-			"garbage":      func(context.Context, uint64, treaty.Hash) []byte { return []byte("garbage") },
-			"silence":      func(ctx context.Context, _ uint64, _ treaty.Hash) []byte { <-ctx.Done(); return nil },
-			"another root": func(_ context.Context, size uint64, _ treaty.Hash) []byte { return treaty.Encode(cosign(size, forged)) },
+			"garbage": func(context.Context, uint64, treaty.Hash) []byte { return []byte("garbage") },
+			"silence": func(ctx context.Context, _ uint64, _ treaty.Hash) []byte { <-ctx.Done(); return nil },
+			"another root": func(_ context.Context, size uint64, _ treaty.Hash) []byte {
+				return treaty.Encode(cosign(size, forged))
+			},
 			"another size": func(_ context.Context, size uint64, root treaty.Hash) []byte {
 				return treaty.Encode(cosign(size+1, root))
 			},
@@ -155,7 +157,7 @@ func TestHostilePeerNeitherSpoilsNorBlocks(t *testing.T) {
 					t.Errorf("%s: %s has the note %+v, want size %d: %v", name, n.name, c, size, err)
 				}
 				if l := n.logs[0]; len(l.own) > keepOwn || len(l.collected) > len(honest) {
-					t.Errorf("%s: %s holds %d own and %d collected cosignatures", name, n.name, len(l.own), len(l.collected))
+					t.Errorf("%s: %s holds %d + %d cosignatures", name, n.name, len(l.own), len(l.collected))
 				}
 			}
 		}
@@ -175,7 +177,7 @@ func TestSignsOnlyFinalTrees(t *testing.T) {
 		}
 		steps(all...)
 		if size := all[0].store.Latest().Size; size != before || before == 0 {
-			t.Errorf("the note has grown from %d to %d, although only two nations have that tree as FINAL", before, size)
+			t.Errorf("the note has grown from %d to %d, although it is FINAL at only two nations", before, size)
 		}
 		for _, raw := range [][]byte{nil, make([]byte, 48), bytes.Repeat([]byte{0xff}, 64)} {
 			if reply, err := all[0].Serve(raw); err == nil {
@@ -232,7 +234,7 @@ func TestEndedAccordIsCovered(t *testing.T) {
 		steps(all[:3]...)
 		time.Sleep(linger)
 		if size := n.store.Latest().Size; size != lastVerdict+1 || !n.Finished() {
-			t.Errorf("the note has size %d, and the last verdict index %d; finished: %t", size, lastVerdict, n.Finished())
+			t.Errorf("note of size %d, last verdict at %d, finished: %t", size, lastVerdict, n.Finished())
 		}
 		late.open(nil)
 		late.must(late.Fetch(t.Context(), late))
@@ -264,7 +266,8 @@ func TestStatus(t *testing.T) {
 			passAll(all, 2*time.Hour)
 			steps(n, all[1], all[3])
 			s := n.Status(n)
-			if s.Overdue != overdue || s.Latest != first.Latest || !slices.Equal(s.Outdated, []treaty.Nation{all[2].name}) {
+			if s.Overdue != overdue || s.Latest != first.Latest ||
+				!slices.Equal(s.Outdated, []treaty.Nation{all[2].name}) {
 				t.Errorf("without a quorum: %+v, want overdue: %t", s, overdue)
 			}
 		}
@@ -276,7 +279,7 @@ func TestStatus(t *testing.T) {
 	})
 }
 
-// BenchmarkNote measures one hour's work on one log of 35 nations: sign, verify all cosignatures, join, verify the note.
+// BenchmarkNote measures one hour's work on one log of 35 nations.
 func BenchmarkNote(b *testing.B) {
 	net := treatytest.NewWith(35, pqtest.AddKeys).Net
 	keys, root := ledgertest.Must(postquantum.NewLog(net)), treaty.HashOf(nil)

@@ -77,7 +77,8 @@ func askForCosignatures(ctx context.Context, peers Peers, l *logState, size uint
 		}
 		wg.Go(func() {
 			raw, err := r.call(ctx, peers, k)
-			if cosig := new(treaty.Cosignature); err == nil && treaty.Decode(raw, postquantum.MaxCosignature, cosig) == nil {
+			cosig := new(treaty.Cosignature)
+			if err == nil && treaty.Decode(raw, postquantum.MaxCosignature, cosig) == nil {
 				replies[i] = cosig
 			}
 		})

@@ -13,12 +13,12 @@ func TestPostQuantumAlarm(t *testing.T) {
 		status *cosigner.Status
 		alarm  bool
 	}{
-		"an older program":   {nil, false},
-		"a recent note":      {&cosigner.Status{Keys: 4}, false},
-		"no note for hours":  {&cosigner.Status{Keys: 4, Overdue: true}, true},
-		"one outdated peer":  {&cosigner.Status{Keys: 4, Overdue: true, Outdated: []treaty.Nation{"BEL"}}, true},
-		"two outdated peers": {&cosigner.Status{Keys: 4, Overdue: true, Outdated: []treaty.Nation{"BEL", "CZE"}}, false},
-		"no key of its own":  {&cosigner.Status{Keys: 4, Overdue: true, KeyMissing: true}, false},
+		"an older program":  {nil, false},
+		"a recent note":     {&cosigner.Status{Keys: 4}, false},
+		"no note for hours": {&cosigner.Status{Keys: 4, Overdue: true}, true},
+		"one outdated":      {&cosigner.Status{Keys: 4, Overdue: true, Outdated: []treaty.Nation{"BEL"}}, true},
+		"two outdated":      {&cosigner.Status{Keys: 4, Overdue: true, Outdated: []treaty.Nation{"BEL", "CZE"}}, false},
+		"no key of its own": {&cosigner.Status{Keys: 4, Overdue: true, KeyMissing: true}, false},
 	} {
 		got := &conditions{s: &Status{PostQuantum: c.status}}
 		got.s.Network.Quorum = 3

@@ -36,7 +36,7 @@ func (v *Verdict) SetProtection(hasKeys bool, covered uint64) {
 
 // The reasons why a log has no post-quantum note.
 const (
-	ErrNoPostQuantumKeys = NotFoundError("this accord has no post-quantum proofs: too few nations have an ML-DSA-44 key")
+	ErrNoPostQuantumKeys = NotFoundError("this accord has no post-quantum proofs: it lists too few ML-DSA-44 keys")
 	ErrNoPostQuantumNote = NotFoundError("no post-quantum checkpoint covers this yet: one follows each hourly count")
 )
 

@@ -27,7 +27,9 @@ func (c *Checker) checkPostQuantum(ctx context.Context, all ledgers) {
 		net := l.accord.Net
 		for _, k := range c.honest() {
 			logs := map[*treaty.Network]func(path string) ([]byte, error){}
-			logs[net.Ledger()] = func(path string) ([]byte, error) { return c.tools.GetLedger(ctx, k, net.Digest, path) }
+			logs[net.Ledger()] = func(path string) ([]byte, error) {
+				return c.tools.GetLedger(ctx, k, net.Digest, path)
+			}
 			logs[net] = func(path string) ([]byte, error) {
 				return c.getPublic(ctx, k, "/accords/"+net.Digest.String()+path)
 			}
