@@ -98,7 +98,9 @@ func (d *duty) set(all []alert.Condition, recent []BreachStatus) {
 }
 
 func (n *Node) openDuty() (err error) {
-	n.recent = &status.Recent{Index: queriesOf(n.observer), Nation: n.cfg.Nation, Overturned: n.overturned}
+	n.recent = &status.Recent{
+		Index: queriesOf(n.observer), Nation: n.cfg.Nation, Overturned: n.overturned, Floor: n.observer.Index.Floor,
+	}
 	n.silence = silences(n.cfg.Sources, n.cfg.Silence)
 	if len(n.cfg.Receivers) > 0 {
 		if n.alerter, err = n.newAlerter(); err != nil {

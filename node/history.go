@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"log/slog"
 	"slices"
 	"sync"
 	"time"
@@ -31,6 +30,7 @@ type History struct {
 
 	mu       sync.Mutex
 	replicas []AccordNode // oldest first
+	progress map[treaty.Hash]copyProgress
 }
 
 // NewHistory returns a history in a folder. cfg is the active node's, with Siblings that list all accords of the
@@ -42,7 +42,27 @@ func NewHistory(dir string, cfg Config, active func() *Node) *History {
 	if cfg.Clock == nil {
 		cfg.Clock = sensorio.RealClock()
 	}
-	return &History{dir: dir, cfg: cfg, active: active}
+	h := &History{dir: dir, cfg: cfg, active: active, progress: map[treaty.Hash]copyProgress{}}
+	if cfg.Net != nil {
+		h.nextToCopy(cfg.Net) // the node must know what it lacks before it serves a page
+	}
+	return h
+}
+
+// nextToCopy returns the successor of the latest accord before next that the machine has no node for, or nil. It notes
+// that this accord is missing.
+func (h *History) nextToCopy(next *treaty.Network) *treaty.Network {
+	own := h.cfg.siblings().Accords()
+	for !next.Accord.Follows.IsZero() {
+		digest := next.Accord.Follows
+		i := slices.IndexFunc(own, func(a AccordNode) bool { return a.Accord == digest && a.Net != nil })
+		if i < 0 {
+			h.report(digest, func(p *copyProgress) { p.epoch = next.Accord.Epoch - 1 })
+			return next
+		}
+		next = own[i].Net
+	}
+	return nil
 }
 
 // Accords returns the replicas. A nil History has none.
@@ -55,29 +75,26 @@ func (h *History) Accords() []AccordNode {
 	return slices.Clone(h.replicas)
 }
 
-// A replica asks for news every pollRunning while its accord may still grow, and every pollEnded afterwards.
-const pollRunning, pollEnded = 5 * time.Second, time.Hour
+// A replica asks for news every pollRunning while its accord may still grow, and every pollEnded afterwards. It
+// repeats a failed step after pollStart.
+const pollStart, pollRunning, pollEnded = 2 * time.Second, 5 * time.Second, time.Hour
 
 // Run keeps a replica of each accord before the given one that the machine has no node for, until ctx ends.
 func (h *History) Run(ctx context.Context, next *treaty.Network) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	for !next.Accord.Follows.IsZero() && ctx.Err() == nil {
-		digest, ends := next.Accord.Follows, UntilLate(next.Accord.Founded)
-		own := h.cfg.siblings().Accords()
-		if i := slices.IndexFunc(own, func(a AccordNode) bool { return a.Accord == digest && a.Net != nil }); i >= 0 {
-			next = own[i].Net
-			continue
-		}
+	for next = h.nextToCopy(next); next != nil && ctx.Err() == nil; {
+		digest, replaced := next.Accord.Follows, next.Accord.Founded
 		cfg, err := h.configOf(ctx, digest)
 		if err != nil {
-			h.cfg.Log.Debug("an earlier accord cannot be fetched yet", slog.Any("error", err))
-			sleep.For(ctx, pollRunning)
+			h.report(digest, func(p *copyProgress) { p.failure = err })
+			sleep.For(ctx, pollStart)
 			continue
 		}
-		next = cfg.Net
+		next = h.nextToCopy(cfg.Net)
 		wg.Go(func() {
-			if err := h.replicate(ctx, cfg, ends); err != nil && ctx.Err() == nil {
+			if err := h.replicate(ctx, cfg, replaced); err != nil && ctx.Err() == nil {
+				h.report(digest, func(p *copyProgress) { p.archive, p.failure = nil, err })
 				h.set(AccordNode{
 					Accord: digest, Net: cfg.Net,
 					Why: fmt.Sprintf("%v; remove %s, and its ledger is fetched again", err, cfg.Dir),
@@ -104,7 +121,7 @@ func (h *History) configOf(ctx context.Context, accord treaty.Hash) (cfg Config,
 	}
 	n := h.active()
 	if n == nil {
-		return cfg, errors.New("the node is not running")
+		return cfg, errNotRunning
 	}
 	if cfg.Founding, err = n.member.FetchFounding(ctx, accord); err != nil {
 		return cfg, err
@@ -115,8 +132,8 @@ func (h *History) configOf(ctx context.Context, accord treaty.Hash) (cfg Config,
 	return cfg, errors.Join(disk.MkdirAll(cfg.Dir, 0o700), vfsfile.Replace(disk, cfg.Dir, name, cfg.Founding))
 }
 
-// replicate serves one replica and keeps it up to date. ends is when its accord stops taking late evidence.
-func (h *History) replicate(ctx context.Context, cfg Config, ends treaty.Time) error {
+// replicate serves one replica and keeps it up to date. replaced is the start of its successor.
+func (h *History) replicate(ctx context.Context, cfg Config, replaced treaty.Time) error {
 	r, err := member.OpenReplica(cfg.member())
 	if err != nil {
 		return err
@@ -130,14 +147,27 @@ func (h *History) replicate(ctx context.Context, cfg Config, ends treaty.Time) e
 	a.growing.Store(true)
 	closing := make(chan struct{})
 	a.beforeClose = func() { stop(); <-closing }
+	// A stored copy that reaches beyond the last timely verdict can be shown before a peer has answered.
+	policy := &cfg.Net.Accord.Policy
+	stored := r.Ledger.CosignedSize() > 0 && r.Ledger.FinalLedgerTime() > replaced.Add(policy.Horizon()+policy.Deadline())
+	publish := func(complete bool, failure error) {
+		h.set(AccordNode{Accord: cfg.Net.Digest, Net: cfg.Net, Archive: a, Growing: !complete})
+		h.report(cfg.Net.Digest, func(p *copyProgress) {
+			p.failure, p.offered = failure, r.Offered()
+			if p.archive == nil && (stored || r.Current()) {
+				p.archive, p.size, p.public = a, r.Ledger.CosignedSize(), a.public.Index.Log().CosignedSize()
+			}
+		})
+	}
+	publish(false, nil)
 	go func() {
 		defer close(closing)
 		for ctx.Err() == nil {
-			pause, complete := h.catchUp(ctx, r, ends)
+			pause, complete, err := h.catchUp(ctx, r, cfg.Net.Accord.Epoch, UntilLate(replaced))
 			a.growing.Store(!complete)
 			a.observer.Index.Wake()
 			a.public.Index.Wake()
-			h.set(AccordNode{Accord: cfg.Net.Digest, Net: cfg.Net, Archive: a, Growing: !complete})
+			publish(complete, err)
 			sleep.For(ctx, pause)
 		}
 	}()
@@ -145,22 +175,33 @@ func (h *History) replicate(ctx context.Context, cfg Config, ends treaty.Time) e
 }
 
 // catchUp takes one step. It returns the pause before the next, and whether the ledger is that of an ended accord.
-func (h *History) catchUp(ctx context.Context, r *member.Replica, ends treaty.Time) (pause time.Duration, complete bool) {
+func (h *History) catchUp(
+	ctx context.Context, r *member.Replica, epoch uint32, ends treaty.Time,
+) (pause time.Duration, complete bool, err error) {
 	n := h.active()
-	if u, err := h.cfg.FS.GetDiskUsage(h.dir); n == nil || err == nil && u.AvailBytes < 2*status.LowDisk {
-		return pollRunning, false
+	if n == nil {
+		return pollStart, false, errNotRunning
+	}
+	if u, err := h.cfg.FS.GetDiskUsage(h.dir); err == nil && u.AvailBytes < 2*status.LowDisk {
+		return pollRunning, false, errors.New("the disk is almost full")
+	}
+	later := func(c IncompleteCopy) bool { return c.Epoch > epoch }
+	if n.member.Ledger().Missing().Len() > 0 || slices.ContainsFunc(h.IncompleteCopies(), later) {
+		return pollStart, false, errors.New("later history is fetched first")
 	}
 	ended := h.cfg.Clock.Now() > ends
 	switch done, err := r.CatchUp(ctx, n.member); {
 	case err != nil:
-		h.cfg.Log.Debug("an earlier ledger cannot be fetched now", slog.Any("error", err))
+		return pollStart, false, err
 	case !done:
-		return 0, false
+		return 0, false, nil
 	case ended:
-		return pollEnded, true
+		return pollEnded, true, nil
 	}
-	return pollRunning, false
+	return pollRunning, false, nil
 }
+
+var errNotRunning = errors.New("the node is not running")
 
 func (h *History) set(a AccordNode) {
 	h.mu.Lock()

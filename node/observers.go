@@ -41,6 +41,7 @@ func openObservers(c *Config, l *ledger.Ledger, shared observe.Config) (o observ
 	shared.Places, shared.Licence = c.Places, c.DataLicence
 	shared.Founding, shared.Basemap, shared.HideSensors = c.Founding, c.Basemap, c.HideSensors
 	shared.TrustedProxies, shared.PerSecond = c.TrustedProxies, c.ObserversPerSecond
+	shared.Uncopied = c.uncopied
 	open := func(cfg observe.Config, who audience) (*observe.Server, error) {
 		cfg.Later = func() []*index.Index { return c.laterIndexes(who) }
 		cfg.Before = func(read func(*view.Reader) error) error { return c.previousViews(who, read) }

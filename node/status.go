@@ -57,6 +57,7 @@ func (n *Node) Status() Status {
 	for _, a := range n.cfg.siblings().Accords() {
 		s.Accords = append(s.Accords, a.status(n.cfg.Nation))
 	}
+	n.addHistoryProblem(&s)
 	s.Beside = slices.ContainsFunc(s.Accords, func(a AccordStatus) bool { return a.Runs })
 	supports, next := n.succession()
 	s.Successors = status.Successors(n.cfg.Net, supports, next, s.Accords)

@@ -123,7 +123,7 @@ var (
 	ErrNotFound = errors.New("not in the ledger")
 	// ErrArchived: the request needs pruned seals, and the archive cannot supply them.
 	ErrArchived = errors.New("old seals have moved to an archive that is not available")
-	// ErrIncomplete: the request needs entries that Backfill has not stored yet.
+	// ErrIncomplete: the request needs skipped entries that are not fetched yet.
 	ErrIncomplete = errors.New("this node started from a snapshot, and is still fetching the earlier entries")
 	// ErrBusy: a staged certificate waits for Done or Drop.
 	ErrBusy = errors.New("a staged certificate is not done")

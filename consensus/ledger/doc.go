@@ -14,7 +14,8 @@
 //     lied.
 //   - No proof or tile is served beyond the cosigned size.
 //   - Prune deletes only old, uncited seals, and only after the Archive has them. Every other entry keeps its proof.
-//   - After a start from a Snapshot, reading a skipped entry fails with ErrIncomplete until Backfill has verified it.
+//   - After a start from a Snapshot, reading a skipped entry fails with ErrIncomplete until Backfill or
+//     StoreExcerpt has verified it.
 //
 // The caller verifies the signatures of applied records. The package starts no goroutine and reads no clock.
 //
@@ -30,7 +31,7 @@
 //	z         size of the last cosigned checkpoint
 //	x n       empty: entry n is missing. Only release 1 wrote it; a ledger that has one is removed and fetched again
 //	p         progress of pruning (pruneState), CBOR
-//	t tile    prunedTile, in place of the tile's h keys and of its archived seals
+//	t tile    prunedTile, in place of the tile's h keys and of its archived seals; also for a fetched tile
 //	u n       empty: a record cites entry n, which is not pruned yet
 //	d time    Quarters of the day that begins at this time, CBOR
 //	o size    SnapshotInfo, CBOR

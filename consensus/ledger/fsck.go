@@ -158,17 +158,14 @@ func (c *check) checkEntries() error {
 	st, errState := c.store.pruneState(c.cfg.Net)
 	g, errGap := c.store.gap()
 	err := errors.Join(errState, errGap)
-	for err == nil && c.next < st.Pruned {
-		err = c.checkPrunedTile(c.next / tileWidth)
-	}
 	if err == nil && g.End.Size > 0 {
-		err = c.store.eachRetained(c.next, g.From, c.checkEntry)
+		err = c.checkUpTo(g.From, st.Pruned)
 		if err == nil {
 			c.skipTo(g.End)
 		}
 	}
 	if err == nil {
-		err = c.store.eachRetained(c.next, size, c.checkEntry)
+		err = c.checkUpTo(max(size, st.Pruned), st.Pruned)
 	}
 	if errors.Is(err, ErrCorrupt) { // the later entries cannot be hashed
 		c.wrong(fmt.Sprintf("entry %d", c.next), err)
@@ -182,6 +179,23 @@ func (c *check) checkEntries() error {
 	}
 	if c.progress != nil {
 		return c.progress(StoreName, size, size)
+	}
+	return nil
+}
+
+// checkUpTo checks the entries below an index. All tiles below pruned must be pruned, and fetched ones are too.
+func (c *check) checkUpTo(to, pruned uint64) error {
+	for c.next < to {
+		tile := c.next / tileWidth
+		row, err := c.store.prunedTile(tile)
+		if err == nil && (row != nil || c.next < pruned) {
+			err = c.checkPrunedTile(tile)
+		} else if err == nil {
+			err = c.store.eachRetained(c.next, min(to, (tile+1)*tileWidth), c.checkEntry)
+		}
+		if err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math/bits"
 	"slices"
@@ -22,7 +23,7 @@ type Range struct {
 // Len returns the number of entries.
 func (r Range) Len() uint64 { return r.To - r.From }
 
-// Missing returns the entries that a start from a snapshot has skipped, and that Backfill has yet to store.
+// Missing returns the entries that a start from a snapshot has skipped, and that are not fetched yet.
 func (l *tree) Missing() Range {
 	if r := l.missing.Load(); r != nil && r.Len() > 0 {
 		return *r
@@ -82,10 +83,16 @@ func (s store) gapHash(n uint64, level int) (tlog.Hash, error) {
 		return g.End.hash(n, level)
 	}
 	raw, ok, err := s.get(s.numberKey(kindHashes, n)) // a concurrent Backfill may have stored it
-	if err != nil || !ok {
+	if err != nil {
+		return tlog.Hash{}, err
+	}
+	if ok {
+		return decodeHash(n, level, raw)
+	}
+	if p, err := s.prunedTile(n / tileWidth); err != nil || p == nil { // or a concurrent StoreExcerpt
 		return tlog.Hash{}, cmp.Or(err, fmt.Errorf("%w: no hashes stored for entry %d", ErrCorrupt, n))
 	}
-	return decodeHash(n, level, raw)
+	return s.prunedHash(n, level, map[uint64]*tileTree{})
 }
 
 // skipTo continues the check's tree from the end of a gap.
@@ -157,18 +164,23 @@ func (s store) fillGap(b *pebble.Batch, leaves []leaf) (*layer, error) {
 	if err := s.putLeaves(b, g.From, leaves, t.hashes.items); err != nil {
 		return nil, err
 	}
+	return t, errors.Join(s.keepLaterIDs(b, leaves, g.End.Size), s.putGap(b, gap{t.end(), g.End}))
+}
+
+// keepLaterIDs restores the ids of leaves that are repeated at or after the index end. Derived entries can repeat, and
+// their id must point to the last one.
+func (s store) keepLaterIDs(b *pebble.Batch, leaves []leaf, end uint64) error {
 	for _, lf := range leaves {
 		if !treaty.IsDerived(lf.entry) {
 			continue
 		}
-		// Derived entries can repeat, and their id must keep pointing to the last one.
 		later, found, err := s.indexOf(lf.id)
-		if found && later >= g.End.Size {
+		if found && later >= end {
 			err = b.Set(s.idKey(lf.id), kv.Uint64(later), nil)
 		}
 		if err != nil {
-			return nil, err
+			return err
 		}
 	}
-	return t, s.putGap(b, gap{t.end(), g.End})
+	return nil
 }

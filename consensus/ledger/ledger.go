@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"fmt"
+	"sync"
 	"sync/atomic"
 
 	"truceline/treaty"
@@ -19,7 +20,7 @@ type Leaf struct {
 //
 //   - Raft's state machine calls Apply;
 //   - the finality driver, one goroutine, calls Stage, Graft, SetCosigned, Done, Drop and Reset;
-//   - one goroutine calls Prune, and one Backfill;
+//   - one goroutine calls Prune, and one Backfill and StoreExcerpt;
 //   - anybody reads.
 //
 // Nobody waits for a disk under the lock: Stage takes views of the tentative layer under it (what they show never
@@ -51,6 +52,7 @@ type Ledger struct {
 	version    uint32        // of the store's format
 	markSize   atomic.Uint64 // the size of the stored tally state
 	prunedSize atomic.Uint64
+	surveyMu   sync.Mutex // serializes the updates of the days' Quarters
 }
 
 // Open reads what is final and adds it up: the last certificate's signatures and root, the leaves since the last mark

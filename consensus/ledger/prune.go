@@ -86,14 +86,17 @@ func (l *Ledger) Prune(r Retention) (more bool, err error) {
 
 // archiveTiles archives the next old tiles, adds their pruning to b, and returns the size at which it stopped.
 func (l *Ledger) archiveTiles(b *pebble.Batch, st *pruneState, r Retention) (uint64, error) {
+	limit, err := l.pruneLimit(st, &r)
+	if err != nil {
+		return 0, err
+	}
 	policy := &l.cfg.Net.Accord.Policy
 	now := st.reachedBy(l.cfg.Net.N/2 + 1) // at most the ledger time at st.Surveyed, which is a median too
 	if st.Surveyed == l.FinalSize() {
 		now = max(now, r.Now)
 	}
 	cutoff := now.Add(-max(r.Keep, policy.Horizon()+policy.Deadline()))
-	// Open replays the entries after the stored tally state, and must not need the archive for that.
-	from, to := st.Pruned, min(st.Pruned+pruneStep, st.Surveyed, l.markSize.Load())
+	from, to := st.Pruned, min(st.Pruned+pruneStep, st.Surveyed, limit)
 	if cutoff <= 0 || from+tileWidth > to {
 		return from, nil
 	}

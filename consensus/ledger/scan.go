@@ -55,6 +55,8 @@ func (s store) scan(from, to uint64, mode scanMode, yield func(uint64, []byte) b
 		}
 		if stored {
 			it.Next()
+		} else if mode == skipArchived && absent.row.isEmpty() {
+			i |= tileWidth - 1
 		}
 	}
 	return nil

@@ -67,7 +67,11 @@ func decodeQuarters(raw []byte) (q Quarters, err error) {
 
 // survey advances st.Surveyed to the given size, and stores the results atomically.
 func (l *Ledger) survey(st *pruneState, to uint64) error {
+	l.surveyMu.Lock()
+	defer l.surveyMu.Unlock()
 	cited, days := map[treaty.Hash]bool{}, map[treaty.Time]*Quarters{}
+	var fetched *prunedTile
+	tile := ^uint64(0)
 	err := l.store.eachRetained(st.Surveyed, to, func(i uint64, entry []byte) error {
 		if treaty.IsDerived(entry) {
 			return nil
@@ -78,6 +82,14 @@ func (l *Ledger) survey(st *pruneState, to uint64) error {
 		case err != nil || l.cfg.Net.Index(r.Nation) < 0:
 			return fmt.Errorf("%w: entry %d is not a member's record", ErrCorrupt, i)
 		case r.Seal != nil:
+			// The summaries of fetched tiles came with them. Their few seals would make them differ from the peers'.
+			if i/tileWidth != tile {
+				tile = i / tileWidth
+				fetched, err = l.store.prunedTile(tile)
+			}
+			if err != nil || fetched != nil {
+				return err
+			}
 			return l.surveySeal(st, r, days)
 		case r.Incident != nil:
 			cites = r.Incident.Cites

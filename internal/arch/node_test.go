@@ -32,6 +32,7 @@ var nodeParts = map[string]string{
 	"member/internal/order":        "finalize pool member/internal/tallyledger",
 	"member/internal/pacemaker":    "finalize pool",
 	"member/internal/peermemory":   "peer",
+	"member/internal/history":      "member/internal/snapshot peer",
 	"member/internal/snapshot":     "",
 	"member/internal/tallyledger":  "",
 

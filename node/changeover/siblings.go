@@ -53,6 +53,11 @@ func (s *siblings) Accords() []node.AccordNode {
 	return all
 }
 
+// IncompleteCopies is an optional method of node.Siblings.
+func (s *siblings) IncompleteCopies() []node.IncompleteCopy {
+	return s.group.history.IncompleteCopies()
+}
+
 // keysInUse reports whether an accord that has not ended lists one of the nation's node keys under an ended one.
 func (g *group) keysInUse(ended *instance) bool {
 	return slices.ContainsFunc(g.instances, func(in *instance) bool {

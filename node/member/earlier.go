@@ -7,10 +7,13 @@ import (
 	"log/slog"
 	"math"
 	"math/rand/v2"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 
 	"truceline/consensus/ledger"
+	"truceline/node/member/internal/history"
+	"truceline/node/member/internal/snapshot"
 	"truceline/node/peer"
 	"truceline/treaty"
 )
@@ -101,6 +104,12 @@ type Replica struct {
 	Ledger *ledger.Ledger
 	net    *treaty.Network
 	fetch  fetcher
+
+	member    *Member // the caller of CatchUp
+	snapshots snapshot.Client
+	skipped   backfiller
+	offered   bool
+	current   time.Time // when it last reached its peers' ledger
 }
 
 // OpenReplica opens or creates a replica. It uses the fields FS, Dir, Net and Archive.
@@ -110,45 +119,133 @@ func OpenReplica(cfg Config) (*Replica, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Replica{DB: db, Ledger: l, net: cfg.Net, fetch: fetcher{net: cfg.Net, maxBytes: maxFetchBytes}}, nil
+	r := &Replica{DB: db, Ledger: l, net: cfg.Net}
+	r.fetch = fetcher{net: cfg.Net, maxBytes: maxFetchBytes, call: r.call}
+	r.skipped.all = fetcher{
+		net: cfg.Net, maxBytes: maxFetchBytes, step: fetchStep, call: r.call,
+		peers: func() []treaty.Nation { return r.member.mesh.Serving(peer.MethodEarlier) },
+	}
+	peers := func() []treaty.Nation { return r.member.historyPeers() }
+	ask := func(ctx context.Context, k treaty.Nation, req []byte) ([]byte, error) {
+		return r.member.askHistory(ctx, k, r.net.Digest, req)
+	}
+	r.skipped.retained = history.Client{Ledger: l, Peers: peers, Call: ask}
+	r.snapshots = snapshot.Client{Peers: peers}
+	r.snapshots.Call = func(ctx context.Context, k treaty.Nation, req []byte) ([]byte, error) {
+		return ask(ctx, k, history.SnapshotRequest(req))
+	}
+	return r, nil
 }
 
-// CatchUp takes one step towards the ledger of one of n's peers, and reports whether it has reached that ledger's end.
+// call implements fetcher.call.
+func (r *Replica) call(ctx context.Context, k treaty.Nation, m peer.Method, args []byte) ([]byte, error) {
+	if m == peer.MethodCertificate {
+		return r.member.askEarlier(ctx, k, r.net.Digest, earlierCertificate, args)
+	}
+	return r.member.askEarlier(ctx, k, r.net.Digest, earlierEntries, args)
+}
+
+// Current reports whether CatchUp has reached the end of the peers' ledger. Earlier entries may still be missing.
+func (r *Replica) Current() bool { return !r.current.IsZero() }
+
+// Offered reports whether any peer had the ledger when the peers were last asked.
+func (r *Replica) Offered() bool { return r.offered }
+
+// followEvery is how often a replica asks for new entries while it fetches the skipped ones.
+const followEvery = 30 * time.Second
+
+// CatchUp takes one step towards the ledger of n's peers, and reports whether it has all of that ledger. A replica with
+// an archive starts from a snapshot if it can, and fetches the skipped entries afterwards.
 func (r *Replica) CatchUp(ctx context.Context, n *Member) (done bool, err error) {
-	r.fetch.call = func(ctx context.Context, k treaty.Nation, m peer.Method, args []byte) ([]byte, error) {
-		if m == peer.MethodCertificate {
-			return n.askEarlier(ctx, k, r.net.Digest, earlierCertificate, args)
-		}
-		return n.askEarlier(ctx, k, r.net.Digest, earlierEntries, args)
+	// The peers are members of n's accord, whose f therefore bounds the liars.
+	r.member, r.snapshots.F, r.skipped.retained.F = n, n.cfg.Net.F, n.cfg.Net.F
+	if r.Ledger.Missing().Len() > 0 && time.Since(r.current) < followEvery {
+		return false, r.skipped.step(ctx)
 	}
-	err = n.askEachPeer(func(k treaty.Nation) error {
-		// The checkpoints come first, so that the certificate covers them even if the network still runs.
-		public, _ := n.askEarlier(ctx, k, r.net.Digest, earlierPublicNote, nil) // most accords have none
-		note, err := n.askEarlier(ctx, k, r.net.Digest, earlierNote, nil)
-		if err != nil {
-			return err
-		}
-		done, err = r.graft(ctx, k)
-		if err != nil || !done {
-			return err
-		}
-		return r.setCosigned(note, public)
-	})
-	return done, err
+	if done, err = r.follow(ctx); done {
+		r.current = time.Now()
+		r.snapshots.Release()
+	}
+	return done && r.Ledger.Missing().Len() == 0, err
 }
 
-func (r *Replica) graft(ctx context.Context, k treaty.Nation) (done bool, err error) {
-	last, err := r.fetch.certificate(ctx, k, 0, math.MaxInt64)
-	if err != nil || last.Checkpoint.Size <= r.Ledger.FinalSize() {
-		return true, err
+// follow takes one step towards the end of the ledger. A peer could hide the last entries, so it is done only when f+1
+// peers have no more, or no peer has a later certificate.
+func (r *Replica) follow(ctx context.Context) (done bool, err error) {
+	n := r.member
+	if connected := len(n.mesh.Connected()) + 1; connected < n.cfg.Net.Q {
+		return false, fmt.Errorf("only %d of %d nations are connected", connected, n.cfg.Net.N)
 	}
-	r.fetch.peers = func() []treaty.Nation { return []treaty.Nation{k} }
-	cert, entries, err := r.fetch.fetch(ctx, r.Ledger.FinalSize(), last)
+	peers, reached, behind := n.mesh.Serving(peer.MethodEarlier), 0, 0
+	failure := errors.New("no connected nation has its ledger")
+	r.offered = false
+	for _, i := range rand.Perm(len(peers)) {
+		done, err := r.followPeer(ctx, peers[i])
+		r.offered = r.offered || err == nil || errors.Is(err, errBehind)
+		switch {
+		case errors.Is(err, peer.ErrNotFound):
+		case err != nil:
+			failure = err
+			if errors.Is(err, errBehind) {
+				behind++
+			}
+		case !done:
+			return false, nil
+		default:
+			reached++
+		}
+		if reached > n.cfg.Net.F {
+			break
+		}
+	}
+	if reached > n.cfg.Net.F || reached > 0 && behind == 0 {
+		return true, nil
+	}
+	return false, failure
+}
+
+var errBehind = errors.New("certified entries cannot be fetched")
+
+func (r *Replica) followPeer(ctx context.Context, k treaty.Nation) (done bool, err error) {
+	// The checkpoints come first, so that the certificate covers them even if the network still runs.
+	public, _ := r.member.askEarlier(ctx, k, r.net.Digest, earlierPublicNote, nil) // most accords have none
+	note, err := r.member.askEarlier(ctx, k, r.net.Digest, earlierNote, nil)
 	if err != nil {
 		return false, err
 	}
-	return cert == last, r.commit(func(b *pebble.Batch) (*ledger.Staged, error) {
-		return r.Ledger.Graft(b, cert, func(yield func([]byte, error) bool) {
+	last, err := r.fetch.certificate(ctx, k, 0, math.MaxInt64)
+	if err != nil {
+		return false, err
+	}
+	if last.Checkpoint.Size > r.Ledger.FinalSize() {
+		if err := r.graft(ctx, k, last); err != nil {
+			return false, fmt.Errorf("%w: %v", errBehind, err)
+		}
+	}
+	if last.Checkpoint.Size > r.Ledger.FinalSize() {
+		return false, nil
+	}
+	return true, r.setCosigned(note, public)
+}
+
+// graft stores entries towards a certificate. It asks peer k for them.
+func (r *Replica) graft(ctx context.Context, k treaty.Nation, last *treaty.Certificate) error {
+	var start *ledger.Snapshot
+	from := r.Ledger.FinalSize()
+	if !r.Current() && r.Ledger.Archive() != nil && r.Ledger.Missing().Len() == 0 {
+		after := r.Ledger.FinalLedgerTime().Add(r.net.Accord.Policy.Horizon())
+		start, _ = r.snapshots.Fetch(ctx, after, last.Checkpoint.Size) // without one, all entries are fetched
+	}
+	if start != nil {
+		from = start.Ledger.Size
+	}
+	r.fetch.peers = func() []treaty.Nation { return []treaty.Nation{k} }
+	cert, entries, err := r.fetch.fetch(ctx, from, last)
+	if err != nil {
+		return err
+	}
+	return r.commit(func(b *pebble.Batch) (*ledger.Staged, error) {
+		return r.Ledger.GraftAfter(b, start, cert, func(yield func([]byte, error) bool) {
 			for _, e := range entries {
 				if !yield(e, nil) {
 					return
@@ -161,14 +258,14 @@ func (r *Replica) graft(ctx context.Context, k treaty.Nation) (done bool, err er
 // setCosigned verifies and stores the checkpoints that are newer than the replica's.
 func (r *Replica) setCosigned(note, public []byte) error {
 	size, err := verifyNote(r.net.Ledger(), note)
-	if err == nil && size > r.Ledger.CosignedSize() {
+	if err == nil && size > r.Ledger.CosignedSize() && size >= r.Ledger.Missing().To {
 		err = r.commit(func(b *pebble.Batch) (*ledger.Staged, error) { return r.Ledger.SetCosigned(b, size, note) })
 	}
 	if err != nil || public == nil || r.Ledger.Public() == nil {
 		return err
 	}
 	size, err = verifyNote(r.net, public)
-	if err != nil || size <= r.Ledger.Public().CosignedSize() {
+	if err != nil || size <= r.Ledger.Public().CosignedSize() || size < r.Ledger.Public().Missing().To {
 		return err
 	}
 	return r.Ledger.Public().SetCosigned(public)

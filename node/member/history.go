@@ -2,7 +2,6 @@ package member
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"time"
 
@@ -43,56 +42,4 @@ func (n *Member) awaitSnapshotPeers(ctx context.Context) {
 			return
 		}
 	}
-}
-
-const (
-	backfillInterval = 5 * time.Second
-	// backfillReserve is the disk space that old entries leave free, for example while the archiver is behind.
-	backfillReserve = 2 << 30
-)
-
-// backfill fetches the ledger's missing entries, the oldest first, until ctx ends.
-func (n *Member) backfill(ctx context.Context) error {
-	f := &fetcher{net: n.cfg.Net, maxBytes: maxFetchBytes, step: fetchStep, peers: n.mesh.Connected, call: n.mesh.Call}
-	for sleep.For(ctx, backfillInterval) {
-		var err error
-		for err == nil && ctx.Err() == nil && n.ledger.Missing().Len() > 0 && !n.final.Lags() {
-			if u, unknown := n.cfg.FS.GetDiskUsage(n.cfg.Dir); unknown == nil && u.AvailBytes < backfillReserve {
-				err = errors.New("the disk is almost full")
-			} else {
-				err = backfillStep(ctx, n.ledger, f)
-			}
-			n.backfillErr.Store(new(err))
-			// The indexes wait for these entries, and the next checkpoint may be far off.
-			n.cfg.Cosigned(n.ledger.CosignedSize())
-			if public := n.ledger.Public(); public != nil {
-				n.cfg.Published(public.CosignedSize())
-			}
-		}
-	}
-	return nil
-}
-
-// backfillStep stores the next missing entries. It prefers this node's archive, which may have outlived its store.
-func backfillStep(ctx context.Context, l *ledger.Ledger, f *fetcher) error {
-	missing := l.Missing()
-	// The ledger verifies the last step against the snapshot, so this target needs no signatures.
-	end := &treaty.Certificate{Checkpoint: treaty.Checkpoint{Size: missing.To}}
-	return f.tryPeers(ctx, func(ctx context.Context, k treaty.Nation) error {
-		cert, err := f.stepTowards(ctx, k, missing.From, end)
-		if err != nil {
-			return err
-		}
-		if local := l.Archive().Entries(missing.From, cert.Checkpoint.Size); len(local) > 0 {
-			rest, err := f.entries(ctx, k, missing.From+uint64(len(local)), cert.Checkpoint.Size)
-			if err == nil && l.Backfill(append(local, rest...), cert) == nil {
-				return nil
-			}
-		}
-		cert, entries, err := f.fetchFrom(ctx, k, missing.From, cert)
-		if err != nil {
-			return err
-		}
-		return l.Backfill(entries, cert)
-	})
 }

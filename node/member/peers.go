@@ -47,6 +47,7 @@ func (n *Member) openPeers() error {
 	})
 	n.mesh.Handle(peer.MethodMemory, n.serveMemory)
 	n.mesh.Handle(peer.MethodEarlier, n.serveEarlier)
+	n.mesh.Handle(peer.MethodHistory, n.serveHistory)
 	return nil
 }
 

@@ -161,8 +161,8 @@ func (n *Member) problems(s *Status) (all []Problem) {
 		add(NoLeader, "Raft has no leader")
 	}
 	if missing := n.ledger.Missing(); missing.Len() > 0 {
-		text := fmt.Sprintf("this node started from a snapshot, and shows no verdicts until it has fetched "+
-			"entries %d to %d", missing.From, missing.To-1)
+		text := fmt.Sprintf("this node started from a snapshot, and has yet to fetch entries %d to %d",
+			missing.From, missing.To-1)
 		if err := n.backfillErr.Load(); err != nil && *err != nil {
 			text += ": " + (*err).Error()
 		}

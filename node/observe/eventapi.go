@@ -63,6 +63,9 @@ func (a feedAPI) downloadEvents(w http.ResponseWriter, r *http.Request) error {
 	if err := p.err(); err != nil || notModified(w, r, a.tag(lang)) {
 		return err
 	}
+	if err := a.views.RequireEvents(filter.From); err != nil {
+		return err
+	}
 	encoder := feed.NewEventEncoder(r.URL.Path, a.views, lang)
 	w.Header().Set("Content-Type", encoder.ContentType())
 	return a.streams.serve(w, r, func(out streamWriter) {

@@ -57,9 +57,13 @@ func (a feedAPI) download(w http.ResponseWriter, r *http.Request) error {
 	if err := p.err(); err != nil || notModified(w, r, a.tag(lang)) {
 		return err
 	}
+	missing := a.views.RequireList(filter.From)
 	indexes, err := a.views.Index.Matching(filter, 0, paging.Before, paging.Limit)
 	if err != nil {
 		return err
+	}
+	if missing != nil && len(indexes) < paging.Limit {
+		return missing
 	}
 	encoder := feed.NewEncoder(r.URL.Path, a.views.Accord(), lang)
 	w.Header().Set("Content-Type", encoder.ContentType())

@@ -3,11 +3,8 @@ package observe
 import (
 	"fmt"
 	"net/http"
-	"slices"
 
-	"truceline/consensus/ledger"
 	"truceline/internal/httplimit"
-	"truceline/node/internal/index"
 )
 
 const (
@@ -15,13 +12,9 @@ const (
 	maxURL         = 2048
 )
 
-// pathsWithoutHistory are served even while earlier entries are missing.
-var pathsWithoutHistory = []string{"/checkpoint", "/healthz", "/metrics", "/v1/founding", "/v1/network", "/v1/policy"}
-
 // gate sets the headers that all responses share, and rejects requests that exceed the limits of size or rate.
 type gate struct {
 	next     http.Handler
-	index    *index.Index
 	errs     errorWriter
 	proxies  proxies
 	limiter  *limiter
@@ -58,10 +51,6 @@ func (g *gate) ServeHTTP(inner http.ResponseWriter, r *http.Request) {
 		h.Set("Access-Control-Allow-Headers", "If-None-Match, Last-Event-ID, Range")
 		h.Set("Access-Control-Max-Age", "86400")
 		w.WriteHeader(http.StatusNoContent)
-	case g.index.LacksHistory() && !slices.Contains(pathsWithoutHistory, r.URL.Path):
-		// A partial history could omit a breach, or show one that has been withdrawn.
-		text := ledger.ErrIncomplete.Error() + "; ask another nation's node"
-		g.errs.write(w, &statusError{code: http.StatusServiceUnavailable, text: text, retryAfter: 60})
 	default:
 		g.next.ServeHTTP(w, r)
 	}

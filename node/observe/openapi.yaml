@@ -9,6 +9,8 @@ info:
     or else named in the answer's field ignored. One address may send 50 requests a second,
     200 at once; an address line is at most 2,048 bytes; bodies are refused. Every path may answer Problem with 405, 413,
     414, 429 or 500 beside what is listed, and OPTIONS with 204. Pages of other sites may ask, and read ETag.
+    A node that is still fetching history answers 503 wherever the answer would need it. Its other answers have the header
+    X-Truceline-History-Since, with the time from which it has all verdicts.
   license: {name: Apache-2.0, identifier: Apache-2.0}
 paths:
   /v1/verdicts:
@@ -1437,6 +1439,7 @@ components:
       type: object
       required: [name, origin, exercise, accord, epoch, n, f, quorum, parties, lines, zones, clauses, members, node]
       properties:
+        history_since: {type: string, format: date-time, description: "Set while the node is fetching earlier history. Answers that need it have status 503"}
         data_licence: {type: string, description: The operator's terms for reusing the data}
         name: {type: string}
         origin: {type: string}

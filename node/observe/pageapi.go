@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"truceline/node/internal/index"
 	"truceline/node/observe/page"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
@@ -18,7 +17,7 @@ import (
 
 // pageAPI serves the pages that depend on the log.
 type pageAPI struct {
-	index *index.Index
+	views *view.Reader
 	pages *page.Builder
 }
 
@@ -41,7 +40,7 @@ func PageRequest(w http.ResponseWriter, r *http.Request) *page.Request {
 // serve responds with a page. People follow these links, so their mistakes get a page too, instead of JSON.
 func (a pageAPI) serve(build func(*page.Request) (*page.Page, error)) handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		request, grown, code := PageRequest(w, r), a.index.Grown(), http.StatusOK
+		request, grown, code := PageRequest(w, r), a.views.Index.Grown(), http.StatusOK
 		p, err := build(request)
 		if errors.Is(err, page.ErrIndexBehind) {
 			select {
@@ -50,7 +49,14 @@ func (a pageAPI) serve(build func(*page.Request) (*page.Page, error)) handler {
 			case <-time.After(time.Second):
 			}
 		}
-		switch {
+		err = a.views.Explain(err)
+		switch incomplete, lacks := errors.AsType[*view.IncompleteError](err); {
+		case lacks:
+			code = http.StatusServiceUnavailable
+			markIncomplete(w.Header(), incomplete)
+			if p, err = a.pages.Incomplete(request, incomplete); strings.HasPrefix(request.Path, "embed/") {
+				w.Header().Set("Content-Security-Policy", embedPolicy)
+			}
 		case errors.As(err, new(view.NotFoundError)):
 			code = http.StatusNotFound
 			p, err = a.pages.Missing(request, err)
@@ -73,6 +79,11 @@ func (a pageAPI) serve(build func(*page.Request) (*page.Page, error)) handler {
 		}
 		return err
 	}
+}
+
+// refuse responds with the page for an error.
+func (a pageAPI) refuse(cause error) handler {
+	return a.serve(func(*page.Request) (*page.Page, error) { return nil, cause })
 }
 
 func (a pageAPI) preview(w http.ResponseWriter, r *http.Request) error {

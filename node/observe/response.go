@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"truceline/consensus/ledger"
+	"truceline/node/internal/index"
 	"truceline/node/observe/page"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -58,8 +59,12 @@ func (e errorWriter) handle(h handler) http.HandlerFunc {
 
 func (e errorWriter) write(w http.ResponseWriter, err error) {
 	status := &statusError{text: err.Error()}
+	incomplete := &view.IncompleteError{Since: index.Never}
 	switch {
 	case errors.As(err, &status):
+	case errors.As(err, &incomplete), errors.Is(err, ledger.ErrIncomplete):
+		markIncomplete(w.Header(), incomplete)
+		status.code, status.text = http.StatusServiceUnavailable, incomplete.Error()
 	case errors.As(err, new(view.InvalidError)):
 		status.code = http.StatusBadRequest
 	case errors.As(err, new(view.NotFoundError)):

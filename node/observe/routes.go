@@ -21,12 +21,15 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWri
 		feeds  = feedAPI{views, streams, queue, cfg.Log}
 		status = &statusAPI{views: views}
 		site   = page.NewBuilder(views, status.current)
-		pages  = pageAPI{x, site}
+		pages  = pageAPI{views, site}
 	)
-	direct := func(pattern string, h handler) { mux.Handle(pattern, errs.handle(withShortIDs(views, pattern, h))) }
+	wrap := func(pattern string, h handler) http.Handler {
+		return errs.handle(explained(views, pattern, withShortIDs(views, pattern, h)))
+	}
+	direct := func(pattern string, h handler) { mux.Handle(pattern, wrap(pattern, h)) }
 	queued := func(pattern string, h handler) { direct(pattern, queue.wrap(h)) }
 	gzipped := func(pattern string, h handler) {
-		mux.Handle(pattern, gzhttp.GzipHandler(errs.handle(withShortIDs(views, pattern, queue.wrap(h)))))
+		mux.Handle(pattern, gzhttp.GzipHandler(wrap(pattern, queue.wrap(h))))
 	}
 
 	queued("GET /v1/verdicts", withKnownParams(data.verdicts, listParams...))
@@ -112,5 +115,5 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWri
 	direct("/", func(http.ResponseWriter, *http.Request) error {
 		return view.NotFoundError("no such route; /openapi.yaml lists the routes")
 	})
-	return mux
+	return withHistory(views, pages, errs, mux)
 }

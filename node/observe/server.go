@@ -54,6 +54,8 @@ type Config struct {
 	Before func(read func(*view.Reader) error) error
 	// Later returns the indexes of the later accords in this process.
 	Later func() []*index.Index
+	// Uncopied reports the logs that this machine has yet to copy from its peers.
+	Uncopied func() view.Uncopied
 	// Settled reports whether no open incident could still supersede a verdict.
 	Settled func(id treaty.Hash, v *treaty.Verdict) bool
 	// PerSecond limits the requests of one address. The default is 50.
@@ -112,7 +114,7 @@ func New(cfg Config) (*Server, error) {
 	}
 	views := &view.Reader{
 		Index: x, Notes: postQuantum, Status: cfg.Network, Places: cfg.Places, Licence: cfg.Licence,
-		CarriedNotices: cfg.NoticesBefore, Previous: cfg.Before, Settled: cfg.Settled,
+		CarriedNotices: cfg.NoticesBefore, Previous: cfg.Before, Settled: cfg.Settled, Uncopied: cfg.Uncopied,
 	}
 	streams, trusted := newStreamLimit(), proxies(cfg.TrustedProxies)
 	requests, err := newRequestCounter(cfg.Registerer, streams)
@@ -124,7 +126,7 @@ func New(cfg Config) (*Server, error) {
 		Index: x, Views: views, log: cfg.Log, conns: httplimit.New(trusted.containsHost), streams: streams,
 		gate: &gate{
 			next: routes(&cfg, views, streams, errs), errs: errs, proxies: trusted, requests: requests,
-			index: x, limiter: newLimiter(cmp.Or(cfg.PerSecond, defaultPerSecond)),
+			limiter: newLimiter(cmp.Or(cfg.PerSecond, defaultPerSecond)),
 		},
 	}, nil
 }

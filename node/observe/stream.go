@@ -31,6 +31,9 @@ func (a feedAPI) stream(w http.ResponseWriter, r *http.Request) error {
 	if err := p.err(); err != nil {
 		return err
 	}
+	if err := a.views.Index.CheckCovered(next); err != nil {
+		return a.views.Explain(err)
+	}
 	h := w.Header()
 	h.Set("Content-Type", "text/event-stream")
 	h.Set("Cache-Control", "no-store")
@@ -75,6 +78,9 @@ func (a feedAPI) sendEvents(ctx context.Context, out streamWriter, filter *view.
 	}
 	for ctx.Err() == nil {
 		chunk, err := a.views.Index.Verdicts(next, a.views.Index.Indexed(), chunkSize)
+		if err == nil {
+			err = a.views.Index.CheckCovered(next) // the node may have skipped entries since
+		}
 		if err != nil || len(chunk) == 0 {
 			return next, err
 		}

@@ -30,6 +30,7 @@ const (
 	MethodExhibit                       // a part of an exhibit's file
 	MethodSnapshot                      // the list of snapshots, or a chunk of one
 	MethodPostQuantum                   // an ML-DSA-44 cosignature, or a note of a quorum's
+	MethodHistory                       // the retained entries of a ledger, or their digest
 )
 
 // methodRule bounds one method on both ends.
@@ -56,6 +57,8 @@ var methods = map[Method]methodRule{
 		name: "earlier", request: 64, reply: max(MaxReply, treaty.MaxFounding), deadline: 30 * time.Second,
 		optional: true,
 	},
+	// Its caller adapts the size of the reply to the link, and sets a shorter deadline.
+	MethodHistory: {name: "history", request: 128, reply: maxHistoryReply, deadline: 10 * time.Minute, optional: true},
 	MethodExhibit: {name: "exhibit", request: 64, reply: MaxExhibitChunk, deadline: 30 * time.Second, optional: true},
 	MethodPostQuantum: {
 		name: "post-quantum", request: 64, reply: postquantum.MaxNote, deadline: 15 * time.Second, optional: true,
@@ -64,6 +67,9 @@ var methods = map[Method]methodRule{
 
 // MaxExhibitChunk bounds the reply to MethodExhibit.
 const MaxExhibitChunk = 1 << 20
+
+// maxHistoryReply allows 8 MB of retained entries, followed by 256 entries of the largest size and their proofs.
+const maxHistoryReply = 25 << 20
 
 // MaxMemory bounds the reply to MethodMemory: two votes, a wish, a record and a certificate.
 const MaxMemory = 3*treaty.MaxVote + treaty.MaxRecord + treaty.MaxCertificate + 1024

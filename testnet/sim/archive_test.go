@@ -3,7 +3,6 @@ package sim
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -109,7 +108,7 @@ func TestArchive(t *testing.T) {
 }
 
 // A nation loses its disk while all archives are offline. Would catch a replacement that needs old entries to vote or
-// to judge, that shows a partial history, that loses cited evidence meanwhile, or that never completes its history.
+// to judge, that loses cited evidence meanwhile, or that needs seals to complete its history.
 func TestReplacementStartsFromSnapshot(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
@@ -146,20 +145,12 @@ func TestReplacementStartsFromSnapshot(t *testing.T) {
 				return v.Verdict.Outcome == treaty.Breach
 			}) && w.seats[3].node.Status().Cited.Batches > 0
 		})
-		code, _ := w.get(3, "/v1/verdicts")
-		if code != http.StatusServiceUnavailable || !strings.Contains(w.problem(3), "archive that is not available") {
-			t.Errorf("without its history the node answers %d, and its status says %q", code, w.problem(3))
-		}
-
 		w.PowerCut(3)
-		disk := w.seats[3].disk.mem
-		err := errors.Join(disk.MkdirAll(folder, 0o700),
-			vfs.CopyAcrossFS(w.seats[0].disk.mem, "/cold", disk, folder+"/000.gz"))
-		if err != nil {
-			t.Fatal(err)
-		}
 		w.Start(3)
-		w.Wait("complete, with a copied archive", time.Minute, func() bool { return w.problem(3) == "" })
+		w.Wait("complete, without the file", time.Minute, func() bool {
+			code, _ := w.get(3, "/v1/verdicts")
+			return code == http.StatusOK && w.problem(3) == ""
+		})
 		move("/cold", folder+"/000.gz")
 
 		// The stopped nation is now far enough behind to skip the verdict with a snapshot.
@@ -172,6 +163,9 @@ func TestReplacementStartsFromSnapshot(t *testing.T) {
 		})
 		if len(w.Verdicts(2)) == 0 {
 			t.Error("the node answers before it has indexed the skipped entries")
+		}
+		if _, err := vfs.Clone(w.seats[0].disk.mem, w.seats[3].disk.mem, folder, folder); err != nil { // for the audit
+			t.Fatal(err)
 		}
 		w.End()
 		w.fsckAll()

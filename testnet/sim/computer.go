@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -20,6 +21,8 @@ import (
 // computer is a nation's machine in a succession. It provides a folder in memory, a process that can be stopped, and
 // power that can be cut. The process is changeover.Run, which makes all decisions about the nodes.
 type computer struct {
+	skipsEarlier atomic.Bool // the setting skip_earlier_ledgers
+
 	t      testing.TB
 	nation treaty.Nation
 	say    func(format string, args ...any) // adds a line to the story
@@ -169,6 +172,9 @@ func (c *computer) Load() (_ *changeover.Contents, err error) {
 	defer c.mu.Unlock()
 	c.changed = false
 	contents := &changeover.Contents{Active: slices.Index(c.parts, c.active), HistoryDir: "/earlier"}
+	if c.skipsEarlier.Load() {
+		contents.HistoryDir = ""
+	}
 	for _, p := range c.parts {
 		contents.Accords = append(contents.Accords, changeover.Accord{
 			Net: p.world.Net, Part: p, Ended: p.ended, Handover: p.handover,

@@ -63,6 +63,9 @@ func successorWithdraws(t *testing.T, seed uint64, rules uint32) {
 		reader = old.seats[0].up().Observer()
 	} else {
 		withdraw(0, http.StatusBadRequest, "still runs")
+		for _, c := range d.computers { // no nation keeps the ledger, and the day's pages would wait for it
+			c.skipsEarlier.Store(true)
+		}
 		d.end(old)
 		d.awaitComputers()
 		next.Ready()

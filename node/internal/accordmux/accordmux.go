@@ -133,6 +133,10 @@ type errorReader struct{ err error }
 
 func (f errorReader) Read([]byte) (int, error) { return 0, f.err }
 
+// unknownHeader marks the response of an accord that lacks history, and has not found an object in the rest. It is
+// treated like a 404.
+const unknownHeader = "X-Truceline-Unknown"
+
 // notFoundFilter forwards a response unless its status is 404.
 type notFoundFilter struct {
 	http.ResponseWriter
@@ -143,7 +147,7 @@ type notFoundFilter struct {
 func (u *notFoundFilter) Header() http.Header { return u.header }
 
 func (u *notFoundFilter) WriteHeader(code int) {
-	u.notFound = code == http.StatusNotFound
+	u.notFound = code == http.StatusNotFound || u.header.Get(unknownHeader) != ""
 	if u.notFound || u.started {
 		return
 	}

@@ -43,6 +43,7 @@ type Filer struct {
 // Index is the part of a ledger's index that a Filer reads.
 type Index interface {
 	Indexed() uint64
+	LacksHistory() bool
 	Recent(from, to uint64, since treaty.Time, limit int) ([]index.FinalVerdict, error)
 	StandingEntry(verdict treaty.Hash) ([]byte, error)
 	SupersededBy(verdict treaty.Hash) (treaty.Hash, error)

@@ -26,7 +26,7 @@ type Unfinished struct {
 // nil before the successor is in force or if the ledger has not grown since the last result.
 func (f *Filer) CollectUnfinished() (*Unfinished, error) {
 	indexed, change := f.Index.Indexed(), f.succession().Successor.From
-	if indexed == f.collected || change == 0 || f.Ledger.FinalLedgerTime() < change {
+	if indexed == f.collected || change == 0 || f.Ledger.FinalLedgerTime() < change || f.Index.LacksHistory() {
 		return nil, nil
 	}
 	verdicts, err := f.Index.Recent(0, indexed, change.Add(-treaty.MaxWithin), maxUnfinished)
@@ -52,7 +52,7 @@ func (f *Filer) CollectUnfinished() (*Unfinished, error) {
 // method is periodic, and u may be nil.
 func (f *Filer) ContinueConsultations(ctx context.Context, u *Unfinished) error {
 	accord := f.Net.Accord
-	if u == nil || accord.Answers == nil || f.Ledger.FinalLedgerTime() < accord.Founded {
+	if u == nil || accord.Answers == nil || f.Ledger.FinalLedgerTime() < accord.Founded || f.Index.LacksHistory() {
 		return nil
 	}
 	if f.requestedAt == nil {

@@ -24,6 +24,9 @@ type Answer struct {
 // addAnswer indexes the answer in a delivery, which the tally acknowledged at the index receipt.
 func (w *writer) addAnswer(consultation, delivery treaty.Hash, receipt uint64) error {
 	i, _, found := w.log.Find(delivery)
+	if !found && w.Floor() > 0 { // the index begins between the record and its receipt
+		return nil
+	}
 	if !found {
 		return fmt.Errorf("the log lacks the answer %s", delivery.Short())
 	}

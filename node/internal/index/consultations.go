@@ -58,6 +58,9 @@ func (w *writer) addConsultation(i uint64, entry []byte) error {
 	id, row := c.Name(treaty.HashOf(entry)), ConsultationRow{Opened: i, Party: c.Party}
 	if !c.Opened.IsZero() {
 		row, err = w.findConsultation(w.batch, id)
+		if errors.Is(err, ErrNoConsultation) && w.Floor() > 0 { // it opened earlier, and its news must raise alerts
+			row, err = ConsultationRow{Opened: i, Round: i, Party: c.Party}, nil
+		}
 		if err != nil {
 			return err
 		}

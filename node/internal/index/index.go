@@ -50,16 +50,22 @@ type Config struct {
 type Index struct {
 	net    *treaty.Network
 	log    Log
-	db     *pebble.DB
+	db     *router
+	logger *slog.Logger
 	later  func() []*Index
 	prefix byte
 	wake   chan struct{}
 	floods *floodMeter
 
-	indexed     atomic.Uint64
-	grown       atomic.Pointer[chan struct{}]
-	failure     atomic.Pointer[error]
-	backfilling atomic.Bool // see LacksHistory
+	indexed atomic.Uint64
+	grown   atomic.Pointer[chan struct{}]
+	failure atomic.Pointer[error]
+
+	// While history is missing, served is the partial index in use, and next its replacement. CatchUp owns both.
+	served, next  *Index
+	floor         atomic.Uint64
+	since         atomic.Int64
+	awaitsPartial atomic.Bool // no index covers the entries after the gap yet
 
 	// These summaries of the stored index are immutable, and replaced after a batch that changes them.
 	outcomes    atomic.Pointer[map[treaty.Finding]int]
@@ -70,20 +76,28 @@ type Index struct {
 // Open opens an index. It deletes a stored index that has another version or is ahead of the log.
 func Open(cfg Config) (*Index, error) {
 	x := &Index{
-		net: cfg.Net, log: cfg.Log, db: cfg.DB, later: cfg.Later, prefix: ledgerPrefix,
+		net: cfg.Net, log: cfg.Log, db: &router{DB: cfg.DB}, logger: cfg.Logger, later: cfg.Later, prefix: ledgerPrefix,
 		wake: make(chan struct{}, 1), floods: newFloodMeter(cfg.Net),
 	}
 	if cfg.Net.IsPublicLog() {
 		x.prefix = publicPrefix
 	}
 	x.grown.Store(new(make(chan struct{})))
-	if err := x.loadCursor(cfg.Logger); err != nil {
-		return nil, fmt.Errorf("open %s: %w", StoreName, err)
+	err := x.load()
+	if err == nil {
+		err = x.resumePartial()
 	}
-	if err := errors.Join(x.loadOutcomes(), x.loadConvictions(), x.loadEarlierAmendments()); err != nil {
+	if err != nil {
 		return nil, fmt.Errorf("open %s: %w", StoreName, err)
 	}
 	return x, nil
+}
+
+func (x *Index) load() error {
+	if err := x.loadCursor(x.logger); err != nil {
+		return err
+	}
+	return errors.Join(x.loadOutcomes(), x.loadConvictions(), x.loadEarlierAmendments())
 }
 
 func (x *Index) loadCursor(logger *slog.Logger) error {
@@ -109,9 +123,6 @@ func (x *Index) Log() Log { return x.log }
 
 // Indexed returns the number of entries that have been indexed.
 func (x *Index) Indexed() uint64 { return x.indexed.Load() }
-
-// LacksHistory reports whether entries that a snapshot skipped have yet to be fetched or indexed.
-func (x *Index) LacksHistory() bool { return x.log.Missing().Len() > 0 || x.backfilling.Load() }
 
 // Grown returns a channel that is closed after the next batch. Call it before a query, or a batch may be missed.
 func (x *Index) Grown() <-chan struct{} { return *x.grown.Load() }
@@ -147,25 +158,35 @@ const (
 
 // CatchUp indexes all FINAL entries that are not indexed yet.
 func (x *Index) CatchUp(ctx context.Context) error {
-	for {
-		from, size := x.Indexed(), x.log.CosignedSize()
-		if missing := x.log.Missing(); missing.Len() > 0 {
-			x.backfilling.Store(true)
-			size = min(size, missing.From) // entries must be indexed in order
-		} else if from >= size {
-			x.backfilling.Store(false)
+	for more := true; more && ctx.Err() == nil; {
+		size := x.log.CosignedSize() // first, because a later size may lie beyond a new gap
+		if x.log.Missing().Len() > 0 || x.served != nil || x.awaitsPartial.Load() {
+			var err error
+			if more, err = x.stepPartial(); err != nil {
+				return err
+			}
+		} else if more = x.Indexed() < size; more {
+			if err := x.indexBatch(size, maxBatch); err != nil {
+				return err
+			}
+			x.announce()
 		}
-		if from >= size || ctx.Err() != nil {
-			return nil
-		}
-		to := min(size, from+maxBatch)
-		if err := x.indexRange(from, to); err != nil {
-			return fmt.Errorf("index entries [%d, %d): %w", from, to, err)
-		}
-		x.indexed.Store(to)
-		close(*x.grown.Swap(new(make(chan struct{}))))
 	}
+	return nil
 }
+
+// indexBatch indexes up to limit entries below size.
+func (x *Index) indexBatch(size, limit uint64) error {
+	from := x.Indexed()
+	to := min(size, from+limit)
+	if err := x.indexRange(from, to); err != nil {
+		return fmt.Errorf("index entries [%d, %d): %w", from, to, err)
+	}
+	x.indexed.Store(to)
+	return nil
+}
+
+func (x *Index) announce() { close(*x.grown.Swap(new(make(chan struct{})))) }
 
 // Problems describes why the index is unhealthy, if it is.
 func (x *Index) Problems() (problems []string) {

@@ -35,6 +35,9 @@ type Inquiry struct {
 var ErrNoInquiry = errors.New("no such inquiry")
 
 func (w *writer) addInquiry(i uint64, entry []byte) error {
+	if w.Floor() > 0 { // its opening, exhibits and determinations may be missing
+		return nil
+	}
 	q, err := w.net.ParseInquiry(entry)
 	if err != nil {
 		return err

@@ -20,6 +20,7 @@ const (
 // nation can write is keyed or bounded by nation, so that no nation can displace the records of another.
 const (
 	kindCursor = 'c' // -> version, next index to read
+	kindFloor  = 'L' // -> first index that is covered; only in a partial index
 
 	kindVerdict   = 'v' // index -> verdictRow
 	kindOutcome   = 'g' // outcome -> number of verdicts

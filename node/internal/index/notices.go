@@ -1,13 +1,10 @@
 package index
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/binary"
-	"errors"
+	"math"
 	"slices"
-
-	"github.com/cockroachdb/pebble/v2"
 
 	"truceline/internal/kv"
 	"truceline/treaty"
@@ -35,17 +32,15 @@ func (w *writer) addNotice(i uint64, r *treaty.Record) error {
 // Notices returns the notices that cover the time of an act. It counts the filings below the index before that were
 // signed no later than signedBy.
 func (x *Index) Notices(act, signedBy treaty.Time, before uint64) (notices []Notice, err error) {
-	it, err := x.db.NewIter(&pebble.IterOptions{LowerBound: x.key(kindNotice), UpperBound: x.key(kindNotice + 1)})
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, it.Close()) }()
 	filers := map[treaty.Hash][]treaty.Nation{}
 	var counted []uint64 // one filing of each notice that has f+1
 	for _, nation := range x.net.Nations() {
 		prefix := x.key(kindNotice, []byte(nation))
-		ok := it.SeekGE(slices.Concat(prefix, kv.Uint64(uint64(act)+1)))
-		for n := 0; ok && n < MaxNoticesRead && bytes.HasPrefix(it.Key(), prefix); n, ok = n+1, it.Next() {
+		it, err := x.db.NewIter(numberRange(prefix, uint64(act)+1, math.MaxUint64))
+		if err != nil {
+			return nil, err
+		}
+		for n, ok := 0, it.First(); ok && n < MaxNoticesRead; n, ok = n+1, it.Next() {
 			id, row := treaty.Hash(it.Key()[len(prefix)+8:]), it.Value()
 			i := binary.BigEndian.Uint64(row)
 			signed, from := binary.BigEndian.Uint64(row[8:]), binary.BigEndian.Uint64(row[16:])
@@ -56,6 +51,9 @@ func (x *Index) Notices(act, signedBy treaty.Time, before uint64) (notices []Not
 			if len(filers[id]) == x.net.F+1 {
 				counted = append(counted, i)
 			}
+		}
+		if err := it.Close(); err != nil {
+			return nil, err
 		}
 	}
 	for _, i := range counted {

@@ -57,6 +57,9 @@ func (x *Index) StandingEntry(id treaty.Hash) ([]byte, error) {
 	if !final {
 		return nil, nil
 	}
+	if err := x.CheckCovered(i); err != nil {
+		return nil, err
+	}
 	entry, err := x.log.Entry(i)
 	if err != nil || !treaty.IsVerdict(entry) {
 		return nil, err

@@ -49,8 +49,8 @@ var remedies = map[member.ProblemKind]string{
 		"late events are still judged",
 	member.NoticesAway: "find out why the predecessor's node is not running (truceline node status); " +
 		"a new member fetches them from the other nations",
-	member.HistoryMissing: "wait; if the range does not shrink, ask a nation to put its archive online, " +
-		"or copy its files into yours",
+	member.HistoryMissing: "wait; if the range does not shrink, correct the stated cause " +
+		"(docs/operators/storage.md#a-start-from-a-snapshot)",
 	member.NoQuorum: "bring back the nations that are not connected; " +
 		"if too many are in backup mode, see docs/operators/recovery.md#restore",
 	"index":         "restart the node; if that does not help, truceline node fsck",

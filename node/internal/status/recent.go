@@ -59,8 +59,11 @@ type Recent struct {
 	Nation treaty.Nation
 	// Overturned reports whether an inquiry has overturned a breach.
 	Overturned func(verdict treaty.Hash) bool
+	// Floor, if set, returns the first entry that the index covers. The cache is read again when that changes.
+	Floor func() uint64
 
 	mu       sync.Mutex
+	floor    uint64
 	loaded   bool
 	next     uint64 // the first ledger index that is not read yet
 	breaches []Breach
@@ -72,6 +75,9 @@ type Recent struct {
 func (r *Recent) Read(now treaty.Time) ([]Breach, []Consultation, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.Floor != nil && r.Floor() != r.floor {
+		r.floor, r.next, r.loaded, r.breaches = r.Floor(), 0, false, nil
+	}
 	since := now.Add(-recentWindow)
 	for len(r.breaches) > 0 && r.breaches[0].Decided < since {
 		r.breaches = r.breaches[1:]

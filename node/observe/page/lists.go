@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"truceline/consensus/ledger"
 	"truceline/internal/events"
 	"truceline/node/internal/index"
 	"truceline/node/observe/match"
@@ -120,6 +121,10 @@ func (b *Builder) listEvents(s *search, f *view.Filter) error {
 	}
 	days, last := 0, treaty.Time(0)
 	for day, err := range b.views.EventsByDay(&view.Filter{From: f.From, Until: f.Until}) {
+		if errors.Is(err, ledger.ErrIncomplete) && len(s.Events) > 0 { // the next page says what is missing
+			s.Next = s.With("before", int64(last))
+			return nil
+		}
 		if err != nil {
 			return err
 		}

@@ -81,6 +81,8 @@ type Page struct {
 	Embedded bool   // other sites may frame it
 	Invalid  bool   // it explains a mistake in the query
 	Redirect string // the URL of the page to show instead
+
+	incomplete bool // it reports missing history
 }
 
 // HasMap reports whether the page needs the map's libraries.
@@ -103,6 +105,7 @@ type layout struct {
 	Request  *Request
 	Replaced bool    // a later accord exists
 	Problem  string  // of the node, whose counts may then be outdated
+	Lacks    string  // names the history that the node is still fetching
 	Saved    *bundle // set for the page that readers save
 }
 
@@ -129,6 +132,21 @@ func (s *Site) Missing(r *Request, cause error) (*Page, error) {
 	return s.in(r.Lang).page(p, "message", p)
 }
 
+// Incomplete returns the page for an address that needs history which the node is still fetching.
+func (s *Site) Incomplete(r *Request, cause *view.IncompleteError) (*Page, error) {
+	p := Page{Title: r.Lang.Text("history.title"), Description: s.in(r.Lang).lacks(cause.Since), incomplete: true}
+	p.Embedded = strings.HasPrefix(r.Path, "embed/")
+	return s.in(r.Lang).page(p, "message", p)
+}
+
+// lacks says that the history before a time is missing.
+func (l *locale) lacks(since treaty.Time) string {
+	if since == index.Never {
+		return l.Text("history.all")
+	}
+	return l.say("history.before", "day", l.date("long", since), "time", since.Std().Format("15:04"))
+}
+
 // A Builder builds the pages of one log. It is safe for concurrent use.
 type Builder struct {
 	Site
@@ -153,15 +171,17 @@ func NewBuilder(views *view.Reader, network func() view.Network) *Builder {
 	}
 }
 
-// Render is like Site.Render, but also warns of a later accord and of the node's problem.
+// Render is like Site.Render, but also warns of a later accord, of missing history and of the node's problem.
 func (b *Builder) Render(r *Request, p *Page) ([]byte, error) {
 	replaced := false
 	for range b.index.LaterAmendments {
 		replaced = strings.Contains(r.Address, "/accords/")
 	}
-	return b.in(r.Lang).execute("layout", layout{
-		Page: p, Request: r, Replaced: replaced, Problem: b.Network().Node.Problem,
-	})
+	data := layout{Page: p, Request: r, Replaced: replaced, Problem: b.Network().Node.Problem}
+	if since := b.views.KnownSince(); since != 0 && !p.incomplete {
+		data.Lacks = b.in(r.Lang).lacks(since)
+	}
+	return b.in(r.Lang).execute("layout", data)
 }
 
 func (b *Builder) checkpoint() (Checkpoint, error) {

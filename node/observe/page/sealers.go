@@ -121,9 +121,10 @@ func (s *sealers) update(x *index.Index, day treaty.Time, size uint64) error {
 func firstSealedAt(x *index.Index, t treaty.Time, size uint64) (uint64, error) {
 	var failure error
 	f := x.Net().F
-	first := sort.Search(int(size), func(i int) bool {
+	floor := x.Floor()
+	first := sort.Search(int(size-floor), func(i int) bool {
 		var earlier, later uint64
-		err := eachSeal(x, uint64(i), size, func(r *treaty.Record, nation uint64) bool {
+		err := eachSeal(x, floor+uint64(i), size, func(r *treaty.Record, nation uint64) bool {
 			if r.Time >= t {
 				later |= nation &^ earlier
 			} else {
@@ -134,5 +135,5 @@ func firstSealedAt(x *index.Index, t treaty.Time, size uint64) (uint64, error) {
 		failure = errors.Join(failure, err)
 		return bits.OnesCount64(earlier) <= f
 	})
-	return uint64(first), failure
+	return floor + uint64(first), failure
 }

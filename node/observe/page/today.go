@@ -8,6 +8,7 @@ import (
 
 	"truceline/internal/events"
 	"truceline/internal/words"
+	"truceline/node/internal/index"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -26,9 +27,17 @@ func (b *Builder) Today(lang *words.Words) (*report.Front, error) {
 
 func (b *Builder) now() treaty.Time { return b.index.Log().FinalLedgerTime() }
 
+// startTime is like Index.StartTime, but assumes the accord's start while the first entries are missing.
+func startTime(x *index.Index) (treaty.Time, error) {
+	if x.LacksHistory() {
+		return x.Net().Accord.Founded, nil
+	}
+	return x.StartTime()
+}
+
 // recordStart returns the time from which this and all readable earlier accords have verdicts.
 func recordStart(r *view.Reader) (treaty.Time, error) {
-	start, err := r.Index.StartTime()
+	start, err := startTime(r.Index)
 	start = max(start, r.Accord().Founded)
 	if err == nil && r.Previous != nil {
 		err = r.Previous(func(previous *view.Reader) (err error) {

@@ -44,6 +44,11 @@ var continueRequest = regexp.MustCompile(`^Consultation ([0-9a-f]{12}) under the
 
 // addBreaches adds the breaches behind c, after those of the consultation that c continues.
 func (r *Reader) addBreaches(c *Consultation) error {
+	if r.Index.LacksHistory() { // a partial index also lists consultations that opened before it
+		if _, err := FindEntry(r.Index, c.ID); err != nil {
+			return &IncompleteError{Since: r.KnownSince()}
+		}
+	}
 	indexes, err := r.grounds.get(r.Index, c.ID)
 	if err != nil {
 		return err
@@ -76,6 +81,9 @@ func (r *Reader) addPredecessor(c *Consultation) error {
 		}
 	}
 	if err != nil || c.Continues == "" || r.Previous == nil {
+		return err
+	}
+	if err := r.RequireList(r.Accord().Founded); err != nil {
 		return err
 	}
 	return r.Previous(func(previous *Reader) error {
@@ -162,6 +170,9 @@ func groundsOf(x *index.Index, e index.Event) (indexes []uint64, err error) {
 	trigger := findTrigger(x.Net().Accord, g.Trigger)
 	if trigger == nil {
 		return nil, fmt.Errorf("consultation at %d: the accord has no trigger %q", e.Index, g.Trigger)
+	}
+	if err := requireFrom(g.From, x.KnownSince()); err != nil {
+		return nil, err
 	}
 	// A verdict that was decided before the period concerns an earlier act.
 	verdicts, err := x.Recent(0, e.Index, g.From.Add(-x.Net().Accord.Policy.SealAhead()), math.MaxInt)

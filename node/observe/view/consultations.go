@@ -177,10 +177,10 @@ func summarize(x *index.Index, row index.ConsultationRow, before uint64) (Consul
 	}
 	first, round, latest, net := events[0], events[1], events[2], x.Net()
 	c := Consultation{
-		ID: first.ID, Index: first.Index, Exercise: net.Accord.Exercise, Party: latest.Party, State: latest.State,
+		ID: first.Name(first.ID), Index: first.Index, Exercise: net.Accord.Exercise, Party: latest.Party, State: latest.State,
 		Round: latest.Round, FirstDeadline: latest.First, FullDeadline: latest.Full,
 		ToAffirm: net.ToAffirm(), ToClose: net.ToClose(), OpenedAt: first.LedgerTime,
-		Links: linksOf("consultations", first.ID),
+		Links: linksOf("consultations", first.Name(first.ID)),
 	}
 	c.Replies, err = x.Replies(c.ID)
 	err = errors.Join(err, c.addCause(x, round), c.addAnswers(x, latest), c.addEvents(x, before))

@@ -22,6 +22,9 @@ func FindEntry(x *index.Index, id treaty.Hash) (Entry, error) {
 	if !found || !final || i >= x.Log().CosignedSize() {
 		return Entry{}, notFound("no FINAL entry has this id on this node")
 	}
+	if err := x.CheckCovered(i); err != nil {
+		return Entry{}, err
+	}
 	entry, err := x.Log().Entry(i)
 	return Entry{i, entry}, err
 }

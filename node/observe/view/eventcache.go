@@ -21,7 +21,7 @@ const maxCachedVerdicts = 50_000
 type eventCache struct {
 	mu      sync.Mutex
 	next    uint64                   // the next index of the log to read
-	partial bool                     // the log lacked some history at the last update
+	floor   uint64                   // of the index at the last update
 	indexes map[treaty.Time][]uint64 // of all verdicts, by the day of the act
 	harmAt  map[treaty.Hash]uint64   // the index of each case's latest remark on harm
 	// inquired holds the verdicts of inquiries, by the verdict that they supersede. An inquiry can move an act to any
@@ -64,9 +64,9 @@ type source struct {
 
 // update lists the verdicts and remarks on harm that are new in the index. The caller holds c.mu.
 func (c *eventCache) update(x *index.Index) error {
-	partial, size := x.LacksHistory(), x.Indexed()
-	if c.indexes == nil || partial != c.partial || size < c.next {
-		c.next, c.partial, c.inquired = 0, partial, map[treaty.Hash]events.Judged{}
+	floor, size := x.Floor(), x.Indexed()
+	if c.indexes == nil || floor != c.floor || size < c.next {
+		c.next, c.floor, c.inquired = 0, floor, map[treaty.Hash]events.Judged{}
 		c.indexes, c.days = map[treaty.Time][]uint64{}, map[treaty.Time]*cachedDay{}
 	}
 	if size == c.next {

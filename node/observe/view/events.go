@@ -27,9 +27,10 @@ func (r *Reader) Events(f *Filter) ([]events.Event, error) {
 	return list, nil
 }
 
-// EventsByDay is like Events, but reads and yields one day at a time.
+// EventsByDay is like Events, but reads and yields one day at a time. It fails at the first day that is missing.
 func (r *Reader) EventsByDay(f *Filter) iter.Seq2[[]events.Event, error] {
 	return func(yield func([]events.Event, error) bool) {
+		since := r.KnownSince()
 		days, err := r.daysWithVerdicts(f.From)
 		if err != nil {
 			yield(nil, err)
@@ -44,14 +45,26 @@ func (r *Reader) EventsByDay(f *Filter) iter.Seq2[[]events.Event, error] {
 			if day.Add(oneDay) <= f.From || f.Until != 0 && day >= f.Until {
 				continue
 			}
+			if requireFrom(max(day, f.From).Add(-eventLead), since) != nil {
+				break
+			}
 			all, err := r.eventsOn(day, successors)
 			differs := func(e events.Event) bool { return !f.MatchesEvent(&e) }
 			if !yield(slices.DeleteFunc(all, differs), err) || err != nil {
 				return
 			}
 		}
+		if err := requireFrom(f.From.Add(-eventLead), since); err != nil {
+			yield(nil, err)
+		}
 	}
 }
+
+// eventLead is how long before a period the verdicts must be known, since they may begin an event that reaches into it.
+const eventLead = time.Hour
+
+// RequireEvents is like Require, for the events from a time on.
+func (r *Reader) RequireEvents(from treaty.Time) error { return r.Require(from.Add(-eventLead)) }
 
 // EventOf returns the event of a verdict or of an incident. The verdict may be superseded, or an earlier accord's.
 func (r *Reader) EventOf(id treaty.Hash) (events.Event, error) {

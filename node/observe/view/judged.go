@@ -20,6 +20,9 @@ func firstVerdictFor(x *index.Index, t treaty.Time) (uint64, error) {
 // successors in later accords. It selects by the time of the act, since a withdrawal or an inquiry can come at any
 // later date. It omits superseded verdicts.
 func (r *Reader) Judged(from, until treaty.Time, size uint64) ([]report.Judged, error) {
+	if err := r.Require(from); err != nil {
+		return nil, err
+	}
 	first, err := firstVerdictFor(r.Index, from)
 	if err != nil {
 		return nil, err

@@ -31,6 +31,8 @@ type Network struct {
 	Inquiries *treaty.InquiryTerms `json:"inquiries,omitempty"`
 	// Publish is set by the server of a public log. It withholds the state of the members and the node.
 	Publish treaty.Publish `json:"publish,omitempty"`
+	// HistorySince is set while the node lacks earlier history. It has all verdicts on acts from that time on.
+	HistorySince treaty.Time `json:"history_since,omitzero"`
 	// Licence states the operator's terms for reusing the data.
 	Licence string `json:"data_licence,omitempty"`
 }
@@ -82,6 +84,9 @@ type Node struct {
 func (r *Reader) Network() Network {
 	v, net, log := r.Status(), r.Index.Net(), r.Index.Log()
 	v.Origin, v.Licence = net.Origin(), r.Licence
+	if since := r.KnownSince(); since != 0 {
+		v.HistorySince = min(since, max(log.FinalLedgerTime(), net.Accord.Founded))
+	}
 	if !net.IsPublicLog() {
 		return v
 	}

@@ -26,6 +26,8 @@ type Reader struct {
 	CarriedNotices func() []treaty.CountedNotice
 	// Previous calls read with the Reader of the previous accord, unless its log cannot be read.
 	Previous func(read func(*Reader) error) error
+	// Uncopied reports the logs that this machine has yet to copy from its peers.
+	Uncopied func() Uncopied
 	// Settled reports whether no open incident could still supersede a verdict.
 	Settled func(id treaty.Hash, v *treaty.Verdict) bool
 
@@ -73,8 +75,8 @@ func (r *Reader) Accord() *treaty.Accord { return r.Index.Net().Accord }
 // Revision returns a number that changes whenever an answer may change. Answers include the earlier accords' verdicts,
 // whose logs grow independently, and may be unreadable for a while.
 func (r *Reader) Revision() uint64 {
-	const mix = 0x9e3779b97f4a7c15                       // so that a change of one log does not cancel that of another
-	revision := r.Index.Revision() + r.covered()         // neither part ever falls
+	const mix = 0x9e3779b97f4a7c15 // so that a change of one log does not cancel that of another
+	revision := r.Index.Revision() + r.covered() + uint64(r.KnownSince())
 	_ = r.readPrevious(0, func(previous *Reader) error { // it returns only this function's error
 		revision += mix * previous.Revision()
 		return nil

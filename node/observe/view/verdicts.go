@@ -209,6 +209,7 @@ type Paging struct {
 // Verdicts returns a page of the verdicts that match f.
 func (r *Reader) Verdicts(f *Filter, p Paging) (VerdictList, error) {
 	list := VerdictList{Exercise: r.Accord().Exercise, Size: r.Index.Indexed()}
+	missing := r.RequireList(f.From)
 	indexes, err := r.Index.Matching(f, 0, min(p.Before, list.Size), p.Limit+1)
 	if err != nil {
 		return list, err
@@ -216,6 +217,8 @@ func (r *Reader) Verdicts(f *Filter, p Paging) (VerdictList, error) {
 	indexes, more := cutPage(indexes, p.Limit)
 	if more {
 		list.Next = p.Next(indexes[p.Limit-1])
+	} else if missing != nil { // only a full page ends before the missing history
+		return list, missing
 	}
 	list.Verdicts, err = index.Load(indexes, r.VerdictAt)
 	return list, err

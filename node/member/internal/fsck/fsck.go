@@ -224,6 +224,7 @@ func (f *checker) checkAbandoned(db *pebble.DB) error {
 // knownPrefixes are the first bytes of the keys that other packages check. docs/operators/storage.md lists them.
 var knownPrefixes = []byte{
 	kept.Prefix, 'e', 'l', 'n', 'o', ledger.PublicPrefix, 'q', raftlog.Prefix, order.AbandonedPrefix[0],
+	'O', 'P', 'Q', 'R',
 }
 
 // checkUnknownKeys reports keys that no package writes. Obsolete keys under c/ share kept.Prefix, and are ignored.

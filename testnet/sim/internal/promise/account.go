@@ -131,7 +131,7 @@ const publishedWithin = 90 * time.Second
 // expectComplete demands that a site showed every standing breach from before the time that it stated.
 func (c *Checker) expectComplete(r reading, all ledgers, superseded map[treaty.Hash]bool) {
 	own := slices.IndexFunc(all, func(l *ledger) bool { return l.accord.Net.Digest == r.accord })
-	for i, l := range all[:own+1] {
+	for _, l := range all[:own+1] {
 		missing := 0
 		for _, v := range l.verdicts {
 			_, shown := r.shown[v.ID]
@@ -139,8 +139,7 @@ func (c *Checker) expectComplete(r reading, all ledgers, superseded map[treaty.H
 				missing++
 			}
 		}
-		copies := !slices.Contains(l.accord.Nations, r.nation) || c.lostDisk(r.nation, l.accord.From, r.at)
-		c.expectOr(OneAccount, symptomIf(i < own && copies, earlierLedger), missing == 0, r.at,
+		c.expect(OneAccount, missing == 0, r.at,
 			"%s shows %v breaches as of %s, without %d standing breaches of accord %d",
 			r.nation, r.Breaches, plot.Clock(r.asOf), missing, l.accord.Net.Accord.Epoch)
 	}

@@ -4,7 +4,6 @@ package promise
 type symptom string
 
 const (
-	earlierLedger symptom = "a node that lacks an earlier accord's ledger shows totals without it"
 	silentArchive symptom = "a missing archive file raises no alarm"
 )
 
@@ -15,7 +14,6 @@ var knownFaults = []struct {
 	symptom symptom
 	seed    uint64
 }{
-	{OneAccount, earlierLedger, 8603},
 	{Alarms, silentArchive, 8616},
 }
 

@@ -1,0 +1,250 @@
+package ledger
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"math/bits"
+
+	"golang.org/x/mod/sumdb/tlog"
+
+	"truceline/internal/kv"
+	"truceline/treaty"
+)
+
+// This file serves the retained entries to a peer that has skipped them. fetched.go stores them there.
+
+const (
+	// maxExcerptEntries bounds the range of an Excerpt, and so the work of one request.
+	maxExcerptEntries = 1 << 20
+	// MaxExcerptBudget bounds ExcerptRequest.Budget.
+	MaxExcerptBudget = 8 << 20
+	// MaxExcerpt bounds an encoded Excerpt. Its last tile may exceed the budget.
+	MaxExcerpt = MaxExcerptBudget + (tileWidth+16)*treaty.MaxRecord
+	// certificateEvery is the distance between an Excerpt's certificates, which let peers replay the ledger in steps.
+	certificateEvery = 1 << 16
+)
+
+// ExcerptRequest asks for the newest part of the entries [From, To).
+type ExcerptRequest struct {
+	From uint64 `cbor:"1,keyasint"`
+	To   uint64 `cbor:"2,keyasint"`
+	// PublicTo is the size of the public log at To, or 0 if the requester lacks none of its entries.
+	PublicTo uint64 `cbor:"3,keyasint"`
+	// Budget is the size in bytes at which the Excerpt ends.
+	Budget uint64 `cbor:"4,keyasint"`
+}
+
+// Excerpt holds the retained entries of a range, with the hashes that prove them against the tree's edge at its end.
+type Excerpt struct {
+	// Start and Public are the edges of both logs at the start of the range.
+	Start  edge `cbor:"1,keyasint"`
+	Public edge `cbor:"2,keyasint"`
+	// Tiles holds whole tiles, the newest first. If the range ends within a tile, Entries holds all its entries instead.
+	Tiles        []excerptTile `cbor:"3,keyasint,omitempty"`
+	Entries      [][]byte      `cbor:"4,keyasint,omitempty"`
+	Certificates [][]byte      `cbor:"5,keyasint,omitempty"`
+}
+
+type excerptTile struct {
+	Offsets []byte   `cbor:"1,keyasint,omitempty"` // of Entries within the tile, ascending
+	Entries [][]byte `cbor:"2,keyasint,omitempty"`
+	// Hashes holds those of prunedTile.siblingNodes, or the root if the tile retains no entry.
+	Hashes []byte `cbor:"3,keyasint,omitempty"`
+}
+
+// checkSurveyed returns ErrNotFound unless the citations and the sealers are known for a range that a peer may ask for.
+func (l *Ledger) checkSurveyed(r Range) error {
+	st, err := l.store.pruneState(l.cfg.Net)
+	if err == nil && (r.From >= r.To || r.To > st.Surveyed) {
+		err = fmt.Errorf("%w: this node has surveyed %d entries, and [%d, %d) were requested",
+			ErrNotFound, st.Surveyed, r.From, r.To)
+	}
+	return err
+}
+
+// Excerpt answers a peer's request. It needs the archive only if req.To lies within a pruned tile.
+// Errors: ErrNotFound, ErrArchived.
+func (l *Ledger) Excerpt(ctx context.Context, req ExcerptRequest) (x *Excerpt, err error) {
+	if err := l.checkSurveyed(Range{req.From, req.To}); err != nil {
+		return nil, err
+	}
+	x = new(Excerpt)
+	var derived uint64
+	count := func(index uint64, entry []byte) {
+		if index >= req.From && treaty.IsDerived(entry) {
+			derived++
+		}
+	}
+	from := max(req.From, req.To-req.To%tileWidth)
+	if from < req.To {
+		err = l.store.scan(from, req.To, readArchived, func(i uint64, entry []byte) bool {
+			x.Entries = append(x.Entries, bytes.Clone(entry))
+			count(i, entry)
+			return true
+		})
+	} else {
+		from, err = l.addTiles(ctx, x, req, count)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if x.Start, err = (treeBase{from, l.store}).edgeAfter(nil); err != nil || l.public == nil || derived == 0 {
+		return x, err
+	}
+	if req.PublicTo < derived || req.PublicTo > req.To {
+		return nil, fmt.Errorf("%w: the public log cannot have %d entries there", treaty.ErrMalformed, req.PublicTo)
+	}
+	x.Public, err = treeBase{req.PublicTo - derived, l.public.store}.edgeAfter(nil)
+	return x, err
+}
+
+// addTiles adds tiles and certificates to x, the newest first, and returns the index at which they begin.
+func (l *Ledger) addTiles(
+	ctx context.Context, x *Excerpt, req ExcerptRequest, added func(uint64, []byte),
+) (from uint64, err error) {
+	first := max(req.From, req.To-min(req.To, maxExcerptEntries))
+	cited, err := l.store.numbers(kindCited, first-first%tileWidth, req.To)
+	if err != nil {
+		return 0, err
+	}
+	pinned := map[uint64]bool{}
+	for _, index := range cited {
+		pinned[index] = true
+	}
+	var cert *treaty.Certificate
+	nextCertificate := func(size uint64) (err error) {
+		if cert, err = l.CertificateUpTo(size); err == nil {
+			pinned[cert.Checkpoint.Size-1] = true
+		} else if errors.Is(err, ErrNotFound) {
+			return nil
+		}
+		return err
+	}
+	err = nextCertificate(req.To)
+	size, budget := 0, int(min(req.Budget, MaxExcerptBudget))
+	for from = req.To; err == nil && from > first && size <= budget; err = errors.Join(err, ctx.Err()) {
+		from -= tileWidth
+		var t excerptTile
+		if t, err = l.store.excerptTile(from, pinned); err != nil {
+			break
+		}
+		x.Tiles, size = append(x.Tiles, t), size+len(t.Hashes)+16
+		for i, entry := range t.Entries {
+			added(from+uint64(t.Offsets[i]), entry)
+			size += len(entry) + 4
+		}
+		if cert != nil && cert.Checkpoint.Size > from {
+			raw := treaty.Encode(cert)
+			x.Certificates, size = append(x.Certificates, raw), size+len(raw)
+			err = nextCertificate(from - min(from, certificateEvery))
+		}
+	}
+	return from, err
+}
+
+// excerptTile returns the tile that begins at from as it is, or will be, after pruning.
+func (s store) excerptTile(from uint64, pinned map[uint64]bool) (t excerptTile, err error) {
+	stored, err := s.prunedTile(from / tileWidth)
+	if err != nil {
+		return t, err
+	}
+	if stored != nil && stored.isEmpty() {
+		return excerptTile{Hashes: stored.upper[:tlog.HashSize]}, nil
+	}
+	var row prunedTile
+	err = s.eachRetained(from, from+tileWidth, func(i uint64, entry []byte) error {
+		if stored != nil || treaty.PeekType(entry) != treaty.TypeSeal || pinned[i] {
+			row.retain(i)
+			t.Offsets, t.Entries = append(t.Offsets, byte(i)), append(t.Entries, bytes.Clone(entry))
+		}
+		return nil
+	})
+	if err != nil {
+		return t, err
+	}
+	if stored != nil {
+		t.Hashes = stored.siblings
+		return t, nil
+	}
+	var indexes []int64
+	for _, node := range row.provingNodes() {
+		level := tileHeight + 1 - bits.Len(uint(node))
+		indexes = append(indexes, tlog.StoredHashIndex(level, int64(from+uint64(node<<level-tileWidth))>>level))
+	}
+	hashes, err := s.ReadHashes(indexes)
+	for _, h := range hashes {
+		t.Hashes = append(t.Hashes, h[:]...)
+	}
+	return t, err
+}
+
+func (p *prunedTile) isEmpty() bool { return p.retained == [len(p.retained)]byte{} }
+
+// provingNodes returns the nodes that yield the tile's root together with the retained entries.
+func (p *prunedTile) provingNodes() []int {
+	if p.isEmpty() {
+		return []int{1}
+	}
+	return p.siblingNodes()
+}
+
+// A contentsHash hashes the indexes of all entries but seals. Merkle proofs show that an Excerpt's entries are genuine,
+// and this digest, if an honest nation confirms it, that it omits none.
+type contentsHash []byte
+
+func (c *contentsHash) add(index uint64, entry []byte) {
+	if treaty.PeekType(entry) != treaty.TypeSeal {
+		*c = append(*c, kv.Uint64(index)...)
+	}
+}
+
+func (c contentsHash) sum() treaty.Hash { return sha256.Sum256(c) }
+
+// ContentsDigest returns the digest that confirms an Excerpt of a range. It is the same whether or not the range is
+// pruned. Errors: ErrNotFound, treaty.ErrTooLarge.
+func (l *Ledger) ContentsDigest(ctx context.Context, r Range) (treaty.Hash, error) {
+	if err := l.checkSurveyed(r); err != nil {
+		return treaty.Hash{}, err
+	}
+	if r.Len() > maxExcerptEntries {
+		return treaty.Hash{}, fmt.Errorf("%w: a range of %d entries", treaty.ErrTooLarge, r.Len())
+	}
+	var contents contentsHash
+	err := l.store.eachRetained(r.From, r.To, func(i uint64, entry []byte) error {
+		contents.add(i, entry)
+		if i%tileWidth == 0 {
+			return ctx.Err()
+		}
+		return nil
+	})
+	return contents.sum(), err
+}
+
+// SealedDay says who sealed on one day.
+type SealedDay struct {
+	Midnight treaty.Time `cbor:"1,keyasint"`
+	Quarters Quarters    `cbor:"2,keyasint"`
+}
+
+// MaxSealedDays bounds the result of SealedDays.
+const MaxSealedDays = 128
+
+// SealedDays returns the first summaries of days that begin at or after from. They cover at least size entries.
+// Errors: ErrNotFound.
+func (l *Ledger) SealedDays(size uint64, from treaty.Time) (days []SealedDay, err error) {
+	if err := l.checkSurveyed(Range{0, size}); err != nil {
+		return nil, err
+	}
+	midnights, err := l.store.numbers(kindQuarters, uint64(max(from, 0)), 1<<63)
+	for _, midnight := range midnights[:min(len(midnights), MaxSealedDays)] {
+		q, err := l.SealedQuarters(treaty.Time(midnight))
+		if err != nil {
+			return nil, err
+		}
+		days = append(days, SealedDay{treaty.Time(midnight), q})
+	}
+	return days, err
+}

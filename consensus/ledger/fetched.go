@@ -1,0 +1,339 @@
+package ledger
+
+import (
+	"errors"
+	"fmt"
+	"math/bits"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+	"golang.org/x/mod/sumdb/tlog"
+
+	"truceline/internal/kv"
+	"truceline/treaty"
+)
+
+// A gap closes from its end with Excerpts. An Excerpt must extend the edge at its start to the edge at the gap's end,
+// which proves all its entries and that first edge. Its tiles are stored as pruned ones, without a file in the archive.
+
+// NextExcerpt returns the request for the newest missing entries.
+func (l *Ledger) NextExcerpt(budget uint64) ExcerptRequest {
+	missing := l.Missing()
+	req := ExcerptRequest{From: missing.From, To: missing.To, Budget: budget}
+	if l.public != nil {
+		req.PublicTo = l.public.Missing().To
+	}
+	return req
+}
+
+// StoreExcerpt verifies a peer's answer to NextExcerpt, and stores it, synced. The peer could omit entries, so confirm
+// must return an error unless an honest nation has the given ContentsDigest. StoreExcerpt may run concurrently with any
+// method but itself and Backfill. Errors: ErrMismatch, ErrNotFinal, and those of confirm.
+func (l *Ledger) StoreExcerpt(x *Excerpt, confirm func(Range, treaty.Hash) error) error {
+	g, err := l.store.gap()
+	if err != nil {
+		return err
+	}
+	if l.CosignedSize() < g.End.Size { // the last cosigned checkpoint may lie in a tile that is replaced
+		return fmt.Errorf("%w: no checkpoint after the snapshot is cosigned", ErrNotFinal)
+	}
+	w := &excerptWriter{store: l.store, batch: l.cfg.DB.NewBatch(), gap: g}
+	defer func() { _ = w.batch.Close() }()
+	from := x.Start.Size
+	switch {
+	case from >= g.End.Size || len(x.Start.Hashes) != bits.OnesCount64(from):
+		err = ErrMismatch
+	case g.End.Size%tileWidth != 0:
+		err = w.addEntries(x)
+	default:
+		err = errors.Join(w.addTiles(x), l.stageExcerptCertificates(w.batch, x))
+	}
+	if err == nil && l.public != nil && len(w.derived) > 0 {
+		err = l.public.store.fillGapEnd(w.batch, x.Public, publicLeaves(w.derived))
+	}
+	if err == nil {
+		err = confirm(Range{from, g.End.Size}, w.contents.sum())
+	}
+	if err == nil {
+		err = l.store.putGap(w.batch, gap{min(g.From, from), x.Start})
+	}
+	if err == nil {
+		err = w.batch.Commit(pebble.Sync)
+	}
+	if err == nil && l.public != nil {
+		err = l.public.loadGap()
+	}
+	if err != nil {
+		return fmt.Errorf("entries before %d: %w", g.End.Size, err)
+	}
+	return l.loadGap()
+}
+
+// An excerptWriter verifies an Excerpt while it adds it to a batch.
+type excerptWriter struct {
+	store    store
+	batch    *pebble.Batch
+	gap      gap
+	contents contentsHash
+	derived  []leaf // those within the gap
+}
+
+func (w *excerptWriter) note(index uint64, lf leaf) {
+	w.contents.add(index, lf.entry)
+	if index >= w.gap.From && treaty.IsDerived(lf.entry) {
+		w.derived = append(w.derived, lf)
+	}
+}
+
+// addEntries adds the part of the gap that shares a tile with later entries.
+func (w *excerptWriter) addEntries(x *Excerpt) error {
+	if end := w.gap.End.Size; x.Start.Size != max(w.gap.From, end-end%tileWidth) || len(x.Entries) >= tileWidth {
+		return ErrMismatch
+	}
+	leaves := make([]leaf, len(x.Entries))
+	for i, entry := range x.Entries {
+		leaves[i] = leaf{entry: entry, id: treaty.HashOf(entry)}
+		w.note(x.Start.Size+uint64(i), leaves[i])
+	}
+	return w.store.putBefore(w.batch, w.gap, x.Start, leaves)
+}
+
+// putBefore adds to b the leaves that follow start, if they lead to the edge at the gap's end.
+func (s store) putBefore(b *pebble.Batch, g gap, start edge, leaves []leaf) error {
+	if start.Size < g.From || start.Size+uint64(len(leaves)) != g.End.Size ||
+		len(start.Hashes) != bits.OnesCount64(start.Size) {
+		return ErrMismatch
+	}
+	t, err := treeBase{start.Size, start}.extend(leaves)
+	if err != nil {
+		return fmt.Errorf("%w: %w", ErrMismatch, err)
+	}
+	if e, err := t.edge(); err != nil || !slices.Equal(e.Hashes, g.End.Hashes) {
+		return ErrMismatch
+	}
+	if err := s.putLeaves(b, start.Size, leaves, t.hashes.items); err != nil {
+		return err
+	}
+	return s.keepLaterIDs(b, leaves, g.End.Size)
+}
+
+// fillGapEnd is like putBefore, and also shortens the gap.
+func (s store) fillGapEnd(b *pebble.Batch, start edge, leaves []leaf) error {
+	g, err := s.gap()
+	if err != nil {
+		return err
+	}
+	return errors.Join(s.putBefore(b, g, start, leaves), s.putGap(b, gap{g.From, start}))
+}
+
+func (w *excerptWriter) addTiles(x *Excerpt) error {
+	g, at := w.gap, x.Start.Size
+	if at < g.From-g.From%tileWidth || at+uint64(len(x.Tiles))*tileWidth != g.End.Size {
+		return ErrMismatch
+	}
+	if err := w.dropOwn(at); err != nil {
+		return err
+	}
+	var tree check
+	tree.skipTo(x.Start)
+	for _, t := range slices.Backward(x.Tiles) {
+		row, root, err := t.verify()
+		if err != nil {
+			return err
+		}
+		row.upper = tree.pushSubtree(at, tileHeight, root)
+		if err := w.putTile(at, &t, row); err != nil {
+			return err
+		}
+		at += tileWidth
+	}
+	for i, rest := 0, at; rest > 0; i++ {
+		level := bits.Len64(rest) - 1
+		if tree.levels[level] != g.End.Hashes[i] {
+			return ErrMismatch
+		}
+		rest -= 1 << level
+	}
+	return nil
+}
+
+// verify returns the tile's row, without its upper hashes, and its root.
+func (t *excerptTile) verify() (row *prunedTile, root tlog.Hash, err error) {
+	row = new(prunedTile)
+	if len(t.Offsets) == 0 && len(t.Entries) == 0 && len(t.Hashes) == tlog.HashSize {
+		return row, tlog.Hash(t.Hashes), nil
+	}
+	if len(t.Offsets) == 0 || len(t.Offsets) != len(t.Entries) {
+		return nil, root, ErrMismatch
+	}
+	var tree tileTree
+	for i, offset := range t.Offsets {
+		if i > 0 && offset <= t.Offsets[i-1] {
+			return nil, root, ErrMismatch
+		}
+		row.retain(uint64(offset))
+		tree[tileWidth+int(offset)] = tlog.RecordHash(t.Entries[i])
+	}
+	nodes := row.siblingNodes()
+	if len(t.Hashes) != len(nodes)*tlog.HashSize {
+		return nil, root, ErrMismatch
+	}
+	for i, node := range nodes {
+		tree[node] = tlog.Hash(t.Hashes[i*tlog.HashSize:])
+	}
+	tree.fill()
+	row.siblings = t.Hashes
+	return row, tree[1], nil
+}
+
+func (w *excerptWriter) putTile(from uint64, t *excerptTile, row *prunedTile) error {
+	s, leaves := w.store, make([]leaf, len(t.Entries))
+	err := w.batch.Set(s.numberKey(kindTile, from/tileWidth), row.encode(), nil)
+	for i, entry := range t.Entries {
+		index := from + uint64(t.Offsets[i])
+		leaves[i] = leaf{entry: entry, id: treaty.HashOf(entry)}
+		w.note(index, leaves[i])
+		err = errors.Join(err, w.batch.Set(s.numberKey(kindEntry, index), entry, nil),
+			w.batch.Set(s.idKey(leaves[i].id), kv.Uint64(index), nil))
+	}
+	return errors.Join(err, s.keepLaterIDs(w.batch, leaves, w.gap.End.Size))
+}
+
+// dropOwn removes the stored part of the tile in which the gap begins, since the Excerpt replaces the whole tile. The
+// checkpoints in it go too, because the Excerpt need not prove their roots.
+func (w *excerptWriter) dropOwn(from uint64) (err error) {
+	s, to := w.store, w.gap.From
+	if from >= to {
+		return nil
+	}
+	remove := func(key []byte) { err = errors.Join(err, w.batch.Delete(key, nil)) }
+	readErr := s.eachRetained(from, to, func(i uint64, entry []byte) error {
+		remove(s.numberKey(kindHashes, i))
+		remove(s.numberKey(kindNote, i+1))
+		if treaty.PeekType(entry) == treaty.TypeSeal {
+			remove(s.numberKey(kindEntry, i))
+			remove(s.idKey(treaty.HashOf(entry)))
+		}
+		return nil
+	})
+	it, iterErr := s.db.NewIter(&pebble.IterOptions{
+		LowerBound: s.key(kindCertificate), UpperBound: s.key(kindCertificate + 1),
+	})
+	if iterErr != nil {
+		return iterErr
+	}
+	for ok := it.First(); ok; ok = it.Next() {
+		c, decodeErr := treaty.DecodeCertificate(it.Value())
+		if decodeErr != nil || c.Checkpoint.Size > to {
+			break
+		}
+		if c.Checkpoint.Size > from {
+			remove(it.Key())
+		}
+	}
+	return errors.Join(err, readErr, it.Close())
+}
+
+// stageExcerptCertificates adds the certificates whose last entry the Excerpt has, so that their roots can be checked.
+func (l *Ledger) stageExcerptCertificates(b *pebble.Batch, x *Excerpt) error {
+	if len(x.Certificates) > maxExcerptEntries/certificateEvery+1 {
+		return ErrMismatch
+	}
+	for _, raw := range x.Certificates {
+		c, err := treaty.DecodeCertificate(raw)
+		if err == nil {
+			err = l.checkCertificate(c)
+		}
+		if err != nil {
+			return fmt.Errorf("%w: %w", ErrMismatch, err)
+		}
+		last := c.Checkpoint.Size - 1
+		tile := (last - x.Start.Size) / tileWidth
+		if last < x.Start.Size || tile >= uint64(len(x.Tiles)) ||
+			!slices.Contains(x.Tiles[len(x.Tiles)-1-int(tile)].Offsets, byte(last)) {
+			continue
+		}
+		if err := b.Set(l.store.numberKey(kindCertificate, c.Height), raw, nil); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// AddSealedDays merges summaries of skipped seals, which an honest nation must have confirmed, into the stored ones.
+func (l *Ledger) AddSealedDays(days []SealedDay) error {
+	l.surveyMu.Lock()
+	defer l.surveyMu.Unlock()
+	for _, d := range days {
+		q, err := l.SealedQuarters(d.Midnight)
+		if err != nil {
+			return err
+		}
+		for i, nations := range d.Quarters {
+			q[i] |= nations
+		}
+		// The next StoreExcerpt syncs the write.
+		err = l.cfg.DB.Set(l.store.numberKey(kindQuarters, uint64(d.Midnight)), treaty.Encode(&q), pebble.NoSync)
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// passFetched advances st.Pruned over the surveyed tiles that came from Excerpts. It returns the index of the next such
+// tile, or ok = false if there is none.
+func (l *Ledger) passFetched(st *pruneState) (next uint64, ok bool, err error) {
+	s, from := l.store, st.Pruned
+	it, err := s.db.NewIter(&pebble.IterOptions{
+		LowerBound: s.numberKey(kindTile, from/tileWidth), UpperBound: s.key(kindTile + 1),
+	})
+	if err != nil {
+		return 0, false, err
+	}
+	for ok = it.First(); ok; ok = it.Next() {
+		tile, _ := decodeNumber("key", it.Key()[2:]) // fsck reports a malformed key
+		if next = tile * tileWidth; next != st.Pruned || next+tileWidth > st.Surveyed {
+			break
+		}
+		st.Pruned += tileWidth
+	}
+	if err := it.Close(); err != nil || st.Pruned == from {
+		return next, ok, err
+	}
+	cited, err := s.numbers(kindCited, from, st.Pruned)
+	b := l.cfg.DB.NewBatch()
+	defer func() { _ = b.Close() }()
+	for _, index := range cited {
+		err = errors.Join(err, b.Delete(s.numberKey(kindCited, index), nil))
+	}
+	if err := errors.Join(err, b.Set(s.key(kindPruneState), treaty.Encode(st), nil)); err != nil {
+		return 0, false, err
+	}
+	if err := b.Commit(pebble.NoSync); err != nil { // after a power cut, the same tiles are passed again
+		return 0, false, err
+	}
+	l.prunedSize.Store(st.Pruned)
+	return next, ok, nil
+}
+
+// pruneLimit returns the size beyond which nothing may be pruned, and adapts r.
+func (l *Ledger) pruneLimit(st *pruneState, r *Retention) (uint64, error) {
+	fetched, anyFetched, err := l.passFetched(st)
+	limit := l.markSize.Load() // Open replays the later entries, and must not need the archive for that
+	if err != nil {
+		return 0, err
+	}
+	if anyFetched { // their files are copied only once PrunedSize has passed them
+		limit, r.Keep = min(limit, fetched), 0
+	}
+	if r.Now == 0 {
+		return limit, nil
+	}
+	// A copy of an ended ledger starts from its last snapshot, and must not need the archive either.
+	snapshots, err := l.Snapshots()
+	if len(snapshots) > 0 {
+		limit = min(limit, snapshots[len(snapshots)-1].Size)
+	}
+	return limit, err
+}

@@ -1,0 +1,122 @@
+package node
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"truceline/node/internal/index"
+	"truceline/node/member"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+)
+
+// IncompleteCopy is an earlier accord whose ledger a History does not hold in full. A Siblings reports them with the
+// optional method IncompleteCopies() []IncompleteCopy.
+type IncompleteCopy struct {
+	Accord treaty.Hash
+	Epoch  uint32
+	// Readable is true if the copy has the newest entries. Its index then knows which period is missing.
+	Readable bool
+	// Unavailable is true while no peer is known to have the ledger.
+	Unavailable bool
+	// Why states what is missing, and the last failure.
+	Why string
+}
+
+// copyProgress is the state of one replica.
+type copyProgress struct {
+	epoch   uint32
+	failure error // of the last step
+	offered bool  // a peer had the ledger when it was last asked
+	// archive is set once the replica has reached its peers' ledger, which then had these cosigned sizes.
+	archive      *Archive
+	size, public uint64
+}
+
+// IncompleteCopies returns the accords that are not copied and indexed yet, oldest first. A nil History has none.
+func (h *History) IncompleteCopies() (all []IncompleteCopy) {
+	if h == nil {
+		return nil
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for accord, p := range h.progress {
+		c, a := IncompleteCopy{Accord: accord, Epoch: p.epoch, Why: "it has not copied its ledger yet"}, p.archive
+		c.Readable = a != nil && a.observer.Index.Indexed() >= p.size && a.public.Index.Indexed() >= p.public
+		c.Unavailable = !p.offered
+		switch {
+		case a == nil:
+		case a.ledger.Missing().Len() > 0:
+			c.Why = fmt.Sprintf("it has yet to fetch entries %d to %d", a.ledger.Missing().From, a.ledger.Missing().To-1)
+		case !c.Readable || a.observer.Index.LacksHistory():
+			c.Why = "it is indexing its ledger"
+		default:
+			continue
+		}
+		if p.failure != nil {
+			c.Why += ": " + p.failure.Error()
+		}
+		all = append(all, c)
+	}
+	slices.SortFunc(all, func(a, b IncompleteCopy) int { return int(a.Epoch) - int(b.Epoch) })
+	return all
+}
+
+// report changes the progress of an accord's replica.
+func (h *History) report(accord treaty.Hash, change func(*copyProgress)) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	p := h.progress[accord]
+	change(&p)
+	h.progress[accord] = p
+}
+
+func (c *Config) incompleteCopies() []IncompleteCopy {
+	if s, ok := c.Siblings.(interface{ IncompleteCopies() []IncompleteCopy }); ok {
+		return s.IncompleteCopies()
+	}
+	return nil
+}
+
+// uncopied implements view.Reader.Uncopied.
+func (c *Config) uncopied() (u view.Uncopied) {
+	for _, k := range c.incompleteCopies() {
+		switch {
+		case k.Readable:
+		case k.Accord == c.Net.Accord.Follows:
+			u.Previous, u.Unavailable = true, k.Unavailable
+		case k.Epoch >= c.Net.Accord.Epoch:
+			u.Later = true
+		}
+	}
+	return u
+}
+
+// addHistoryProblem extends the member's report of its own missing entries to the indexes and the earlier accords.
+func (n *Node) addHistoryProblem(s *Status) {
+	i := slices.IndexFunc(s.Problems, func(p member.Problem) bool { return p.Kind == member.HistoryMissing })
+	var parts []string
+	if i >= 0 {
+		parts = append(parts, s.Problems[i].Text)
+	} else if n.observer.Index.LacksHistory() {
+		parts = append(parts, "this node is indexing the entries that it has fetched")
+	}
+	for _, k := range n.cfg.incompleteCopies() {
+		if k.Epoch < n.cfg.Net.Accord.Epoch {
+			parts = append(parts, fmt.Sprintf("this node lacks history of the earlier accord %s: %s", k.Accord.Short(), k.Why))
+		}
+	}
+	if len(parts) == 0 {
+		return
+	}
+	if since := n.observer.Views.KnownSince(); since != 0 && since != index.Never {
+		parts = append(parts, "its pages are complete from "+since.Std().Format("2006-01-02 15:04")+" UTC")
+	}
+	problem := member.Problem{Kind: member.HistoryMissing, Text: strings.Join(parts, "; ")}
+	if s.Problems = slices.Clone(s.Problems); i >= 0 {
+		s.Problems[i] = problem
+	} else {
+		s.Problems = append(s.Problems, problem)
+	}
+}

@@ -1,0 +1,249 @@
+package index
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"truceline/consensus/ledger"
+	"truceline/internal/kv"
+	"truceline/treaty"
+)
+
+// Entries must be indexed in order, but a log that started from a snapshot receives its earlier ones newest first.
+// Meanwhile queries use a partial index, which begins where the gap ended. As the gap shrinks, a longer one is built
+// under another prefix, and replaces it. The last of these is the whole index.
+
+// Never is the result of KnownSince while no period is complete.
+const Never = treaty.Time(math.MaxInt64)
+
+// Floor returns the index of the first entry that queries cover.
+func (x *Index) Floor() uint64 { return x.floor.Load() }
+
+// KnownSince returns the time from which the index has the verdicts on all acts. It is 0 if the index is whole.
+func (x *Index) KnownSince() treaty.Time {
+	if x.log.Missing().To > x.Floor() || x.awaitsPartial.Load() {
+		return Never
+	}
+	return treaty.Time(x.since.Load())
+}
+
+// LacksHistory reports whether entries that a snapshot skipped have yet to be fetched or indexed.
+func (x *Index) LacksHistory() bool { return x.KnownSince() != 0 }
+
+// LaterLacksHistory reports whether a later accord in force may have superseded a verdict without this index knowing.
+func (x *Index) LaterLacksHistory() bool {
+	return x.later != nil && slices.ContainsFunc(x.later(), func(later *Index) bool {
+		return later.LacksHistory() && later.log.FinalLedgerTime() >= later.net.Accord.Founded
+	})
+}
+
+// CheckCovered returns ledger.ErrIncomplete unless the index covers an entry, and so all that may supersede it.
+func (x *Index) CheckCovered(i uint64) error {
+	if i < x.Floor() || x.KnownSince() == Never {
+		return fmt.Errorf("%w: entry %d", ledger.ErrIncomplete, i)
+	}
+	return nil
+}
+
+// router directs reads to the keys of a partial index, if one is in use. Iterators return the keys with that prefix.
+type router struct {
+	*pebble.DB
+	mu     sync.RWMutex
+	prefix byte // 0 for the whole index
+}
+
+func (r *router) route(prefix byte) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.prefix = prefix
+}
+
+func (r *router) translate(key []byte) []byte {
+	if r.prefix == 0 {
+		return key
+	}
+	return append([]byte{r.prefix}, key[1:]...)
+}
+
+func (r *router) Get(key []byte) ([]byte, io.Closer, error) {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return r.DB.Get(r.translate(key))
+}
+
+func (r *router) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return r.DB.NewIter(&pebble.IterOptions{LowerBound: r.translate(o.LowerBound), UpperBound: r.translate(o.UpperBound)})
+}
+
+// partialPrefixes returns the first bytes of the keys of the two partial indexes.
+func (x *Index) partialPrefixes() []byte {
+	if x.prefix == ledgerPrefix {
+		return []byte("OP")
+	}
+	return []byte("QR")
+}
+
+// openPart opens the index under a prefix, for writing. It deletes one that has another version or is ahead of the log.
+func (x *Index) openPart(prefix byte) (*Index, error) {
+	p := &Index{
+		net: x.net, log: x.log, db: &router{DB: x.db.DB}, prefix: prefix, logger: x.logger, floods: newFloodMeter(x.net),
+	}
+	if err := p.load(); err != nil {
+		return nil, err
+	}
+	floor, _, err := getNumber(p.db, p.key(kindFloor))
+	p.floor.Store(floor)
+	return p, err
+}
+
+// dropPartial deletes the partial indexes, except the one in use.
+func (x *Index) dropPartial() (err error) {
+	for _, prefix := range x.partialPrefixes() {
+		if x.served == nil || x.served.prefix != prefix {
+			err = errors.Join(err, x.db.DeleteRange([]byte{prefix}, []byte{prefix + 1}, pebble.NoSync))
+		}
+	}
+	return err
+}
+
+// newPartial returns an empty index that begins at floor.
+func (x *Index) newPartial(floor uint64) (*Index, error) {
+	prefixes := x.partialPrefixes()
+	prefix := prefixes[0]
+	if x.served != nil && x.served.prefix == prefix {
+		prefix = prefixes[1]
+	}
+	err := errors.Join(x.dropPartial(), x.db.Set(kv.Key(prefix, kindFloor), kv.Uint64(floor), pebble.NoSync),
+		x.db.Set(kv.Key(prefix, kindCursor), encodeCursor(floor), pebble.NoSync))
+	if err != nil {
+		return nil, err
+	}
+	return x.openPart(prefix)
+}
+
+// resumePartial continues with the stored partial index that has come furthest, if there is one.
+func (x *Index) resumePartial() error {
+	var best *Index
+	for _, prefix := range x.partialPrefixes() {
+		p, err := x.openPart(prefix)
+		if err != nil {
+			return err
+		}
+		if p.Floor() > 0 && p.Indexed() >= x.Indexed() && (best == nil || p.Indexed() > best.Indexed()) {
+			best = p
+		}
+	}
+	if best == nil {
+		return nil
+	}
+	return x.serve(best)
+}
+
+const (
+	// partialBatch is larger than maxBatch, because most fetched entries are absent seals.
+	partialBatch = 8 * maxBatch
+	// eagerPeriod is the period for which every fetched entry is shown soon. Beyond it, a partial index is replaced
+	// only by one of growthFactor times the length, which bounds the work.
+	eagerPeriod  = 92 * 24 * time.Hour
+	growthFactor = 4
+)
+
+// stepPartial indexes one batch for the index in use, and one for its replacement. It reports whether more is to do.
+func (x *Index) stepPartial() (more bool, err error) {
+	size := x.log.CosignedSize()
+	missing := x.log.Missing()
+	if x.next != nil && x.next.Floor() < missing.To { // another snapshot has made a new gap
+		x.next = nil
+	}
+	usable := x.served != nil && x.served.Floor() >= missing.To
+	x.awaitsPartial.Store(!usable)
+	if size < missing.To {
+		return false, nil
+	}
+	switch {
+	case missing.Len() == 0 && (x.next == nil || x.next.Floor() > 0):
+		x.next, err = x.openPart(x.prefix)
+	case x.next == nil && (!usable || x.isWorthExtending(missing.To, size)):
+		x.next, err = x.newPartial(missing.To)
+	}
+	if err == nil && usable && x.served.Indexed() < size {
+		err = x.served.indexBatch(size, maxBatch)
+		x.mirror(x.served)
+		more = true
+	}
+	if err != nil || x.next == nil {
+		return more, err
+	}
+	if x.next.Indexed() < size {
+		if err := x.next.indexBatch(size, partialBatch); err != nil || x.next.Indexed() < size {
+			return true, err
+		}
+	}
+	if err := x.serve(x.next); err != nil {
+		return false, err
+	}
+	x.next = nil
+	return true, x.dropPartial()
+}
+
+func (x *Index) isWorthExtending(floor, size uint64) bool {
+	have := x.Floor()
+	recent := x.log.FinalLedgerTime().Sub(treaty.Time(x.since.Load())) < eagerPeriod
+	return floor < have && (recent || size-floor >= growthFactor*(size-have))
+}
+
+// serve directs all queries to an index.
+func (x *Index) serve(p *Index) (err error) {
+	var since treaty.Time
+	x.served, p.floods = nil, x.floods
+	if p.Floor() > 0 {
+		if since, err = p.firstCompleteTime(); err != nil {
+			return err
+		}
+		x.served = p
+		x.db.route(p.prefix)
+	} else {
+		x.db.route(0)
+	}
+	x.mirror(p)
+	// Readers check since first, so it changes last.
+	x.floor.Store(p.Floor())
+	x.since.Store(int64(since))
+	x.awaitsPartial.Store(false)
+	x.announce()
+	return nil
+}
+
+// mirror publishes the progress and the summaries of the index in use.
+func (x *Index) mirror(p *Index) {
+	x.outcomes.Store(p.outcomes.Load())
+	x.convictions.Store(p.convictions.Load())
+	x.ofEarlier.Store(p.ofEarlier.Load())
+	x.indexed.Store(p.Indexed())
+	x.announce()
+}
+
+// firstCompleteTime returns a time after every act whose verdict may precede a partial index.
+func (x *Index) firstCompleteTime() (treaty.Time, error) {
+	first := x.log.FinalLedgerTime()
+	counts, errCounts := scanAscending(x.db, x.key(kindHourly), 0, End, 1)
+	indexes, errIndexes := x.Verdicts(0, End, 1)
+	verdicts, err := Load(indexes, x.Verdict)
+	for _, at := range counts {
+		first = min(first, treaty.Time(at))
+	}
+	for _, v := range verdicts {
+		first = min(first, v.Verdict.LedgerTime)
+	}
+	// A public log rounds ledger times down.
+	return first.Add(x.net.Accord.Policy.SealAhead() + treaty.PublishEvery), errors.Join(errCounts, errIndexes, err)
+}

@@ -1,0 +1,78 @@
+package observe
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"truceline/node/internal/index"
+	"truceline/node/observe/view"
+)
+
+// The views withhold every answer that needs missing history. This file covers the routes that have no period.
+
+// pathsWithoutHistory are served whatever is missing, as is everything below /web/.
+var pathsWithoutHistory = []string{
+	"/checkpoint", "/healthz", "/metrics", "/openapi.yaml", "/v1/accord", "/v1/founding", "/v1/network", "/v1/policy",
+}
+
+// pathsOfWholeLog are the prefixes of the paths whose answers may draw on any entry of the log.
+var pathsOfWholeLog = []string{
+	"/governments", "/v1/anchors/", "/v1/barrages", "/v1/complete", "/v1/consultations.atom", "/v1/successor/",
+}
+
+// listsOfWholeLog is like pathsOfWholeLog, but the paths below them name single items.
+var listsOfWholeLog = []string{"/v1/consultations", "/v1/inquiries", "/v1/misbehaviour"}
+
+func needsWholeLog(path string) bool {
+	return slices.Contains(listsOfWholeLog, path) || strings.HasSuffix(path, "/records") ||
+		slices.ContainsFunc(pathsOfWholeLog, func(prefix string) bool { return strings.HasPrefix(path, prefix) })
+}
+
+// historyHeader states from when a node that lacks history has all verdicts.
+const historyHeader = "X-Truceline-History-Since"
+
+// withHistory passes a request to next, unless its route needs history that is missing.
+func withHistory(views *view.Reader, pages pageAPI, errs errorWriter, next http.Handler) http.Handler {
+	return errs.handle(func(w http.ResponseWriter, r *http.Request) (err error) {
+		path := r.URL.Path
+		if slices.Contains(pathsWithoutHistory, path) || strings.HasPrefix(path, "/web/") {
+			next.ServeHTTP(w, r)
+			return nil
+		}
+		switch since := views.KnownSince(); since {
+		case 0:
+		case index.Never:
+			err = &view.IncompleteError{Since: since}
+		default:
+			w.Header().Set(historyHeader, since.Std().Format(time.RFC3339))
+			if needsWholeLog(path) {
+				err = views.RequireWholeLog()
+			}
+		}
+		if err == nil {
+			next.ServeHTTP(w, r)
+		} else if strings.Contains(r.Header.Get("Accept"), "text/html") {
+			return pages.refuse(err)(w, r)
+		}
+		return err
+	})
+}
+
+// explained keeps a handler from denying an item that may be in the missing history.
+func explained(views *view.Reader, pattern string, h handler) handler {
+	if !strings.Contains(pattern, "{id}") && !strings.Contains(pattern, "/report/") {
+		return h
+	}
+	return func(w http.ResponseWriter, r *http.Request) error { return views.Explain(h(w, r)) }
+}
+
+// markIncomplete sets the headers of a response with status 503.
+func markIncomplete(h http.Header, e *view.IncompleteError) {
+	h.Set("Retry-After", "60")
+	h.Set("Cache-Control", "no-cache")
+	if e.Unknown {
+		h.Set("X-Truceline-Unknown", "true") // accordmux then tries the other accords
+	}
+}
