@@ -13,8 +13,11 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
+
+	"filippo.io/torchwood"
 
 	"truceline/cli/offline"
 	"truceline/internal/postquantum"
@@ -201,13 +204,17 @@ func TestForgedSuccessorIsRefused(t *testing.T) {
 		if linkProof != nil {
 			put(t, file+offline.PostQuantumSuffix, linkProof)
 		}
-		packed := slices.Concat(offline.Pack(entry, proof, next.Net.Policy()), offline.PackPostQuantum(alone(next, entry)))
+		packed := slices.Concat(offline.Pack(entry, proof, next.Net.Policy()),
+			offline.PackPostQuantum(alone(next, entry)))
 		return []string{"verdict", "verify", save(t, "verdict.txt", packed), founding, file}
 	}
 	link, forged := first.LinkTo(second), first.LinkTo(fake)
 	truth := check(second, link, alone(first, link.Entry))
 	contains(t, both(t, 0, append(truth, demand)...), "yes: ")
-	contains(t, exits(t, 0, "accord", "history", founding, truth[4], demand), "post-quantum")
+	if got := exits(t, 0, "accord", "history", founding, truth[4], demand); !strings.Contains(got, "  post-quantum\n") ||
+		strings.Contains(got, "warning") {
+		t.Errorf("the link is not shown as protected:\n%s", got)
+	}
 
 	for _, args := range [][]string{check(fake, forged, nil), check(fake, first.HandOver(fake, 3), nil)} {
 		contains(t, both(t, 0, args...), "no: the link to accord "+fake.Net.Digest.Short())
@@ -229,7 +236,8 @@ func TestEntriesAfterTheNoteAreUnprotected(t *testing.T) {
 	c.later(70 * time.Minute)
 	node := c.open()
 	id := newestVerdict(node)
-	contains(t, exits(t, 0, "verdict", "export", id.String(), "--from", node, "--dir", t.TempDir()), "does not exist yet")
+	contains(t, exits(t, 0, "verdict", "export", id.String(), "--from", node, "--dir", t.TempDir()),
+		"does not exist yet")
 	c.cosign(node)
 
 	c.judge(treaty.NoBreach, "", treaty.Hash{}) // in the folder it is only among the entries after the last count
@@ -239,7 +247,7 @@ func TestEntriesAfterTheNoteAreUnprotected(t *testing.T) {
 	contains(t, both(t, 1, append(e.folder, demand)...), "newer than the ML-DSA-44 cosignatures")
 	exits(t, 1, "consultation", "protect", e.folder[2], "--from", node)
 	contains(t, both(t, 0, e.ledger...), "1 NO_BREACH", "except the last")
-	if got := both(t, 0, append(e.ledger, demand)...); bytes.Contains([]byte(got), []byte("NO_BREACH")) {
+	if got := both(t, 0, append(e.ledger, demand)...); strings.Contains(got, "NO_BREACH") {
 		t.Errorf("a verdict after the note is counted:\n%s", got)
 	}
 
@@ -288,7 +296,36 @@ func TestAnchorProtectsAnEarlierAccord(t *testing.T) {
 	both(t, 0, check...)
 	exits(t, 0, append(export, "--out", name)...)
 	both(t, 0, "verdict", "verify", name, newest, demand)
-	contains(t, both(t, 1, "verdict", "verify", name, save(t, "old.cbor", old.Founding()), demand), "too few ML-DSA-44 keys")
+	contains(t, both(t, 1, "verdict", "verify", name, save(t, "old.cbor", old.Founding()), demand),
+		"too few ML-DSA-44 keys")
+}
+
+func TestInquiryWithPostQuantumProof(t *testing.T) {
+	c := newCourt(t, withInquiries(func(a *treaty.Accord) { treatytest.Consulting(a); pqtest.AddKeys(a) }))
+	c.judge(treaty.Breach, "A", treaty.Hash{})
+	_, verdict := c.lastVerdict()
+	for _, k := range c.Net.Nations()[:2] {
+		c.say(k, &treaty.InquiryRequest{Verdict: c.Net.VerdictEntry(verdict), Question: "Whose gun was it?"})
+	}
+	node, dir := c.open(), t.TempDir()
+	tree := must(postquantum.PeekTree(download(node + "/checkpoint")))
+	var opening []byte
+	for bundle := download(fmt.Sprintf("%s/tile/entries/000.p/%d", node, tree.N)); !treaty.IsInquiry(opening); {
+		opening, bundle, _ = torchwood.ReadTileEntry(bundle)
+		if opening == nil {
+			t.Fatal("the ledger has no inquiry")
+		}
+	}
+	proof, _ := c.Prove(opening, c.Net.Q)
+	put(t, filepath.Join(dir, "founding.cbor"), c.Founding())
+	put(t, filepath.Join(dir, "entries/0.cbor"), opening)
+	put(t, filepath.Join(dir, "entries/0.tlog-proof"), proof)
+	contains(t, both(t, 1, "inquiry", "verify", dir, demand), "no post-quantum proof")
+	for code, entry := range [][]byte{opening, []byte("another entry")} {
+		note := pqtest.Note(c.Net, 1, treaty.LeafHash(entry))
+		put(t, filepath.Join(dir, offline.PostQuantumFile), postquantum.FormatTreeProof(1, nil, note))
+		both(t, code, "inquiry", "verify", dir, demand)
+	}
 }
 
 func TestCoverageWithPostQuantumProof(t *testing.T) {

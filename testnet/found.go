@@ -176,7 +176,8 @@ func newSeat(dir string, m *treaty.Member, roles []treaty.KeyRole) (Seat, error)
 		return s, fmt.Errorf("testnet: make the ML-DSA-44 key of %s: %w", m.Nation, err)
 	}
 	m.Keys, s.Keys.PostQuantum = postquantum.WithKey(m.Keys, key), key
-	return s, create(filepath.Join(s.Dir, KeysName, postquantum.KeyFileName), postquantum.EncodeKey(m.Nation, key), 0o600)
+	path := filepath.Join(s.Dir, KeysName, postquantum.KeyFileName)
+	return s, create(path, postquantum.EncodeKey(m.Nation, key), 0o600)
 }
 
 func withKey(k node.Keys, r treaty.KeyRole, priv ed25519.PrivateKey) node.Keys {

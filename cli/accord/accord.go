@@ -47,7 +47,10 @@ func Command() *ucli.Command {
 					term.Text("address", "", "the address of this nation's node under the accord (`HOST:PORT`)"),
 					term.Text("government", "", "the government's public keys, a `FILE` of truceline keys government"),
 					keys.CalledFlag(),
-					&ucli.BoolFlag{Name: "post-quantum", Usage: "demand the ML-DSA-44 key; without this flag it is not taken from an agent"},
+					&ucli.BoolFlag{
+						Name:  "post-quantum",
+						Usage: "demand the ML-DSA-44 key; without this flag it is not taken from an agent",
+					},
 					term.JSONFlag(),
 				}, keysFlags...),
 			},

@@ -67,7 +67,8 @@ func TestHybridRecipients(t *testing.T) {
 	write("to/BEL.recipient", bytes.ReplaceAll(read("BEL/BEL.recipient"), []byte("\n"), []byte("\r\n")))
 	run("a.age", answer+"--recipients to --out a"+id)
 	file := read("a.age")
-	if n := bytes.Count(file, []byte("\n-> mlkem768x25519 ")); n != f.Net.N || bytes.Contains(file, []byte("ssh-ed25519")) {
+	n := bytes.Count(file, []byte("\n-> mlkem768x25519 "))
+	if n != f.Net.N || bytes.Contains(file, []byte("ssh-ed25519")) {
 		t.Errorf("%d hybrid stanzas, want %d and no other", n, f.Net.N)
 	}
 	run("Three ships.", open+"BEL a.age")

@@ -141,6 +141,9 @@ func (h *History) Protect(links []*treaty.Link, proofs [][]byte) (gap *Protectio
 			if p, err = ProtectEntry(before, l.Entry, proofs...); err != nil {
 				return nil, fmt.Errorf("the link to accord %s: %w", next.Digest.Short(), err)
 			}
+			if p.Reason == noProof {
+				p.Reason = "it has no file LINK" + PostQuantumSuffix + " beside it; accord history --next writes one"
+			}
 		}
 		if h.Steps[i].PostQuantum = p; !p.Protected {
 			gap = cmp.Or(gap, Unprotected("the link to accord %s: %s", next.Digest.Short(), p.Reason))

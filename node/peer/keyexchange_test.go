@@ -29,7 +29,9 @@ func TestKeyExchangeIsPostQuantum(t *testing.T) {
 	connect := func(listen string) (from, to host.Host) {
 		var hosts []host.Host
 		for _, k := range f.Net.Nations()[:2] {
-			h, err := NewHost(HostConfig{Net: f.Net, Nation: k, Key: f.Keys[k].Node, Listen: []string{listen}, Log: quiet()})
+			h, err := NewHost(HostConfig{
+				Net: f.Net, Nation: k, Key: f.Keys[k].Node, Listen: []string{listen}, Log: quiet(),
+			})
 			check(err)
 			t.Cleanup(func() { _ = h.Close() })
 			hosts = append(hosts, h)
@@ -68,7 +70,8 @@ func TestKeyExchangeIsPostQuantum(t *testing.T) {
 	}()
 	secured, err := ends[0].SecureOutbound(t.Context(), client, "")
 	check(err)
-	if got := secured.(interface{ ConnectionState() tls.ConnectionState }).ConnectionState().CurveID; got != tls.X25519MLKEM768 {
+	state := secured.(interface{ ConnectionState() tls.ConnectionState }).ConnectionState()
+	if got := state.CurveID; got != tls.X25519MLKEM768 {
 		t.Errorf("TCP uses %s", got)
 	}
 }

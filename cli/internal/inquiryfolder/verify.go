@@ -59,7 +59,8 @@ func Verify(dir string, net *treaty.Network) (*Result, error) {
 	}
 	r := &Result{Accord: net.Digest, Fingerprint: offline.Fingerprint(net.Policy()), MissingFiles: []string{}}
 	r.notes = map[treaty.Nation][]treaty.ExhibitNote{}
-	for _, index := range slices.Sorted(maps.Keys(entries)) {
+	indexes := slices.Sorted(maps.Keys(entries))
+	for _, index := range indexes {
 		if err := r.add(net, entries[index]); err != nil {
 			return nil, fmt.Errorf("entry %d: %w", index, err)
 		}
@@ -67,7 +68,7 @@ func Verify(dir string, net *treaty.Network) (*Result, error) {
 	if err := r.checkComplete(net); err != nil {
 		return nil, err
 	}
-	if r.PostQuantum, err = protect(dir, net, checkpoints, slices.Max(slices.Collect(maps.Keys(entries)))+1); err != nil {
+	if r.PostQuantum, err = protect(dir, net, checkpoints, indexes[len(indexes)-1]+1); err != nil {
 		return nil, err
 	}
 	for i := range r.Exhibits {

@@ -23,7 +23,8 @@ import (
 func Ledger(connect Connect) *ucli.Command {
 	c := &ucli.Command{
 		Name: "check", Usage: "verify a whole ledger and recount its verdicts",
-		ArgsUsage: "DIR", Description: "The argument is a folder of truceline ledger save.", Flags: append(TrustFlags(), PostQuantumFlag()),
+		ArgsUsage: "DIR", Description: "The argument is a folder of truceline ledger save.",
+		Flags:  append(TrustFlags(), PostQuantumFlag()),
 		Action: func(c *ucli.Context) error { return ReadLedger(c, connect, "") },
 	}
 	if connect != nil {

@@ -62,7 +62,8 @@ func SplitProofs(paths []string) (rest []string, proofs *Proofs, err error) {
 		if err != nil {
 			return nil, nil, err
 		}
-		if proof := offline.Restore(b); strings.HasSuffix(path, offline.PostQuantumSuffix) || offline.IsPostQuantum(proof) {
+		proof := offline.Restore(b)
+		if strings.HasSuffix(path, offline.PostQuantumSuffix) || offline.IsPostQuantum(proof) {
 			proofs.Add(path, proof)
 			continue
 		}
@@ -97,10 +98,7 @@ func (p *Proofs) checkAbout(links []*treaty.Link, entries ...[]byte) error {
 // ProtectHistory checks the post-quantum proofs of all links of a history.
 func (p *Proofs) ProtectHistory(c *ucli.Context, h *offline.History, links []*treaty.Link) error {
 	gap, err := h.Protect(links, p.files)
-	if err = cmp.Or(err, p.checkAbout(links)); err != nil || gap == nil {
-		return err
-	}
-	return Demand(c, gap)
+	return cmp.Or(err, p.checkAbout(links), Demand(c, cmp.Or(gap, &offline.Protection{Protected: true})))
 }
 
 // verdictFiles are the parts of a verdict's export that post-quantum proofs can be about.
