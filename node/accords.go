@@ -40,6 +40,9 @@ func (a *AccordNode) status(nation treaty.Nation) AccordStatus {
 		_, member := a.Net.Member(nation)
 		s.Follows, s.From, s.Outside = a.Net.Accord.Follows, a.Net.Accord.Founded, !member
 	}
+	if seals := a.archiver(); seals != nil {
+		s.Archive = new(seals.Status())
+	}
 	n := a.Node
 	if n == nil {
 		return s

@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"truceline/consensus/ledger"
+	"truceline/node/internal/archiver"
 	"truceline/node/internal/backup"
 	"truceline/node/internal/cosigner"
 	"truceline/node/kept"
@@ -31,6 +32,7 @@ type Archive struct {
 	db       *pebble.DB
 	ledger   *ledger.Ledger
 	cosigner *cosigner.Cosigner
+	archiver *archiver.Archiver
 	// beforeClose, if set, returns once nothing writes to db any more.
 	beforeClose func()
 	// growing is set while a replica may still receive entries.
@@ -54,6 +56,7 @@ func OpenArchive(cfg Config) (*Archive, error) {
 // newArchive takes over db, and closes it on an error.
 func newArchive(cfg Config, db *pebble.DB, ledger *ledger.Ledger) (a *Archive, err error) {
 	a = &Archive{cfg: cfg, db: db, ledger: ledger, backups: cfg.backupSource(db)}
+	a.archiver = a.cfg.newArchiver(db, ledger, a.retentionTime, a.laterPeers)
 	view := func() view.Network {
 		v := view.DescribeLog(cfg.Net, ledger)
 		v.Node.Nation = cfg.Nation
@@ -90,7 +93,7 @@ func (a *Archive) Run(ctx context.Context) error {
 	}
 	var archiving sync.WaitGroup
 	ctx, stop := context.WithCancel(ctx)
-	archiving.Go(func() { a.cfg.newArchiver(a.db, a.ledger, a.retentionTime).Run(ctx) })
+	archiving.Go(func() { a.archiver.Run(ctx) })
 	err := a.observers.index(ctx)
 	stop()
 	archiving.Wait()

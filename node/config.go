@@ -111,6 +111,8 @@ type Config struct {
 	// If it is empty, the store keeps every seal.
 	ArchiveDir string
 	KeepSeals  time.Duration
+	// SkipOldSeals means that files older than the oldest in the archive are neither fetched nor reported as lost.
+	SkipOldSeals bool
 	// Tamper makes the node hostile, under an exercise accord only; nil everywhere else.
 	Tamper Tamper
 

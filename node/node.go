@@ -92,7 +92,7 @@ func New(cfg Config) (_ *Node, err error) {
 		return nil, err
 	}
 	n.log = cfg.Log.With(slog.String("nation", string(cfg.Nation)))
-	n.archiver = n.cfg.newArchiver(n.member.DB(), n.member.Ledger(), nil)
+	n.openArchiver()
 	for _, step := range []struct {
 		name string
 		open func() error

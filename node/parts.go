@@ -1,18 +1,14 @@
 package node
 
 import (
-	"log/slog"
 	"net/http"
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"truceline/consensus/ledger"
-	"truceline/node/internal/archiver"
 	"truceline/node/internal/backup"
 	"truceline/node/internal/filing"
 	"truceline/node/internal/inspect"
 	"truceline/node/internal/operator"
-	"truceline/node/kept"
 	"truceline/node/observe"
 	"truceline/node/peer"
 	"truceline/treaty"
@@ -35,20 +31,6 @@ func (c *Config) backupSource(db *pebble.DB) *backup.Source {
 		FS: c.FS, Dir: c.Dir, Nation: c.Nation, Accord: c.Net.Digest,
 		Checkpoint: func(dir string) error { return db.Checkpoint(dir, pebble.WithFlushedWAL()) },
 	}
-}
-
-// newArchiver returns the archiver of a ledger in db. now is nil for a ledger that this node still extends.
-func (c *Config) newArchiver(db *pebble.DB, l *ledger.Ledger, now func() treaty.Time) *archiver.Archiver {
-	return archiver.New(archiver.Config{
-		Ledger: l, Keep: c.KeepSeals, Now: now, Log: c.Log.With(slog.String("nation", string(c.Nation))),
-		Checkpoints: func(from, to uint64) ([]uint64, error) {
-			sizes, err := kept.Open(db).CheckpointSizes(from, to)
-			if c.HandedOver != nil {
-				sizes = append(sizes, c.HandedOver.Size)
-			}
-			return sizes, err
-		},
-	})
 }
 
 func (n *Node) openObservers() (err error) {

@@ -23,6 +23,8 @@ type Status = status.Status
 type (
 	AbsentNation       = status.AbsentNation
 	AccordStatus       = status.Accord
+	ArchiveHolder      = archiver.Holder
+	ArchiveHoldings    = archiver.Holdings
 	ArchiveStatus      = archiver.Status
 	BreachStatus       = status.Breach
 	ClockStatus        = status.Clock

@@ -61,6 +61,7 @@ func Command() *ucli.Command {
 			fsckCommand(),
 			backupCommand(),
 			restoreCommand(),
+			archiveCommand(),
 			noticeCommand(operator),
 			{
 				Name: "status", Usage: "show the node's state, its faults and their remedies", Action: nodeStatus,

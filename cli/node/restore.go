@@ -83,6 +83,7 @@ func checkRestore(c *ucli.Context, file string, r io.Reader) error {
 	if !c.Bool("json") {
 		term.Note(c, "%s", result)
 	}
+	noteArchiveLeftOut(c)
 	return nil
 }
 
@@ -141,6 +142,7 @@ func restore(c *ucli.Context, file string, r io.Reader) error {
 	for _, data := range skipped {
 		term.Note(c, "%s has data, and was left as it is.\n", data)
 	}
+	prepareRestoredArchive(c, dir, f, len(skipped) == 0)
 	if err := wouldStart(dir, accords); err != nil {
 		return fmt.Errorf("the data is in %s now, but the node will NOT start:\n%w", dir, err)
 	}

@@ -126,7 +126,7 @@ func nodeConfig(dir string, f *nodefile.File, log *slog.Logger) (node.Config, er
 		return cfg, err
 	}
 	cfg.Silence, cfg.HideSensors, cfg.EvidenceCopy = f.Silence, public.HideSensors, public.EvidenceCopy
-	cfg.ArchiveDir, cfg.KeepSeals = public.ArchiveDir, public.KeepSeals
+	cfg.ArchiveDir, cfg.KeepSeals, cfg.SkipOldSeals = public.ArchiveDir, public.KeepSeals, public.SkipOldSeals
 	cfg.KeysPresent, cfg.Places, cfg.DataLicence = keysPresent(cfg.KeysAt), public.Places, public.DataLicence
 	if cfg.Receivers, err = receivers(dir, f.Alerts); err != nil {
 		return cfg, err
@@ -165,7 +165,7 @@ func nodeConfig(dir string, f *nodefile.File, log *slog.Logger) (node.Config, er
 // observersConfig returns the settings that a node shares with the archive of an ended accord.
 func observersConfig(dir string, f *nodefile.File) (cfg node.Config, err error) {
 	cfg.Observers, cfg.HideSensors, cfg.EvidenceCopy = f.Observers, f.HideSensors, nodedir.EvidenceCopy(dir, f)
-	cfg.ArchiveDir = term.Beside(nodedir.Machine(dir), f.Archive)
+	cfg.ArchiveDir, cfg.SkipOldSeals = archiveRoot(dir, f), f.SkipOldSeals
 	if cfg.KeepSeals, err = f.KeepSeals(); err != nil {
 		return cfg, err
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -87,7 +86,7 @@ func summaryLines(s *node.Status, d *term.Display, now time.Time) (out []string)
 		row("disk", "%.1f GiB free of %.1f GiB; cited evidence takes %s",
 			float64(s.Disk.Free)/(1<<30), float64(s.Disk.Total)/(1<<30), sizeWords(s.Cited.Bytes))
 		row("growth", "%s", describeGrowth(s.DiskForecast))
-		row("archive", "%s", archiveWords(s.Archive))
+		archiveRows(s, row)
 	}
 	switch {
 	case s.CitedCopy.Dir != "":
@@ -340,7 +339,7 @@ func conditionLines(all []alert.Condition, d *term.Display, now time.Time) (out 
 	// For weeks nothing is wrong, and yet the officer must see these.
 	mustSee := func(c alert.Condition) bool {
 		return c.Kind == alert.Leaving || c.Kind == alert.Withdrawing || c.Kind == alert.NextUnconnected ||
-			c.Kind == alert.Inquiry || c.Kind == alert.CertificateExpiring
+			c.Kind == alert.Inquiry || c.Kind == alert.CertificateExpiring || c.Kind == alert.FewArchives
 	}
 	if node.Quiet(all) && !slices.ContainsFunc(all, mustSee) {
 		return []string{d.Paint(term.Good, "Nothing is wrong.")}
@@ -385,21 +384,4 @@ func describeGrowth(f *node.DiskForecast) string {
 	}
 	return fmt.Sprintf("%s a day: the disk will be full in %s", sizeWords(uint64(f.GrowthPerDay)),
 		term.Count(int(*f.DaysLeft), "day"))
-}
-
-// archiveWords says where the ledger's seals are.
-func archiveWords(a node.ArchiveStatus) string {
-	switch {
-	case a.Dir == "" && a.Archived == 0:
-		return "none, so the store keeps every seal: set archive in node.yaml"
-	case a.Dir == "":
-		return fmt.Sprintf("none, and the store lacks the uncited seals before entry %d", a.Archived)
-	case a.Archived == 0:
-		return fmt.Sprintf("empty; seals move to %s after %d days", filepath.Dir(a.Dir), a.Keep/(24*time.Hour))
-	}
-	text := fmt.Sprintf("uncited seals before entry %d have moved to %s", a.Archived, filepath.Dir(a.Dir))
-	if a.Offline > 0 {
-		text += fmt.Sprintf("; the files before entry %d are no longer there", a.Offline)
-	}
-	return text
 }

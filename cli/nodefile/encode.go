@@ -62,6 +62,12 @@ func (f *File) Encode() []byte {
 		put(copyComment+"\nevidence_copy: /mnt/second/truceline", nil)
 	}
 	put(f.archiveSettings())
+	const coldComment = "true: do not fetch files that are older than the oldest in the archive, as with cold storage."
+	if f.SkipOldSeals {
+		put(coldComment, one("skip_old_seals", true))
+	} else {
+		put(coldComment+"\nskip_old_seals: true", nil)
+	}
 	put(f.Backup.encoded())
 	const skipComment = "true: do not copy the ledgers of accords from before this nation joined. " +
 		"Its pages then lack their verdicts."

@@ -58,6 +58,9 @@ type File struct {
 	Archive string `yaml:"archive,omitempty"`
 	// The age at which seals move to the archive, in days: at least `32d`. Default: `90d`.
 	Keep string `yaml:"keep,omitempty"`
+	// The node does not fetch files that are older than the oldest in its archive, and does not report them as lost
+	// (docs/operators/storage.md#cold-storage).
+	SkipOldSeals bool `yaml:"skip_old_seals,omitempty"`
 	// The interval and the encryption of backups (docs/operators/recovery.md#back-up).
 	Backup *Backup `yaml:"backup,omitempty"`
 	// The node does not copy the ledgers from before its nation joined. Its pages then lack their verdicts.

@@ -8,6 +8,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"filippo.io/torchwood"
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -23,23 +24,38 @@ type Archive struct {
 	fs     vfs.FS
 	root   string
 	accord string
+
+	guard       atomic.Pointer[func() error]
+	failedReads chan uint64
+	ahead       uint64 // the progress of Ledger.RepairCheckpoint
 }
+
+const checkpointName = "checkpoint"
 
 // NewArchive returns an accord's archive in the folder root, or nil if root is empty. It does not access the disk.
 func NewArchive(fs vfs.FS, root string, accord treaty.Hash) *Archive {
 	if root == "" {
 		return nil
 	}
-	return &Archive{fs: fs, root: root, accord: accord.String()}
+	return &Archive{fs: fs, root: root, accord: accord.String(), failedReads: make(chan uint64, 16)}
 }
 
 // Dir returns the accord's subfolder.
 func (a *Archive) Dir() string { return a.fs.PathJoin(a.root, a.accord) }
 
-// Mounted returns an error unless the root folder exists. It is never created, because the files would then land on
-// the wrong disk while the right one is not mounted.
+// Root returns the folder that the archives of all accords share.
+func (a *Archive) Root() string { return a.root }
+
+// Guard sets a further condition for Mounted, and so for every write.
+func (a *Archive) Guard(check func() error) { a.guard.Store(&check) }
+
+// Mounted returns an error unless the root folder exists and passes the guard. The folder is never created, because the
+// files would then land on the wrong disk while the right one is not mounted.
 func (a *Archive) Mounted() error {
 	_, err := a.fs.Stat(a.root)
+	if check := a.guard.Load(); err == nil && check != nil {
+		return (*check)()
+	}
 	return err
 }
 
@@ -53,13 +69,20 @@ func bundlePath(tile uint64) string {
 	return torchwood.TilePath(tlog.Tile{H: tileHeight, L: -1, N: int64(tile), W: tileWidth}) + ".gz"
 }
 
-// put stores a tile's entries durably, and reads them back.
-func (a *Archive) put(tile uint64, entries [][]byte) (err error) {
-	var bundle []byte
+func encodeBundle(entries [][]byte) (bundle []byte, err error) {
 	for _, e := range entries {
 		if bundle, err = torchwood.AppendTileEntry(bundle, e); err != nil {
-			return err
+			return nil, err
 		}
+	}
+	return bundle, nil
+}
+
+// put stores a tile's entries durably, and reads them back.
+func (a *Archive) put(tile uint64, entries [][]byte) error {
+	bundle, err := encodeBundle(entries)
+	if err != nil {
+		return err
 	}
 	var compressed bytes.Buffer
 	w := gzip.NewWriter(&compressed)
@@ -114,6 +137,19 @@ func (a *Archive) Entries(from, to uint64) (entries [][]byte) {
 		entries, from = append(entries, tile[from%tileWidth:][:n]...), from+n
 	}
 	return entries
+}
+
+// verified returns a tile's entries and tree if they match its root. a may be nil. Errors: ErrArchived.
+func (a *Archive) verified(tile uint64, root tlog.Hash) ([][]byte, *tileTree, error) {
+	entries, err := a.get(tile)
+	if err != nil {
+		return nil, nil, fmt.Errorf("%w: %s: %w", ErrArchived, bundlePath(tile), err)
+	}
+	t := newTileTree(entries)
+	if t[1] != root {
+		return nil, nil, fmt.Errorf("%w: %s does not match the ledger", ErrArchived, bundlePath(tile))
+	}
+	return entries, t, nil
 }
 
 // get returns a tile's entries, unverified. a may be nil.

@@ -233,7 +233,7 @@ func (l *Ledger) archiveCheckpoint(from, to uint64) error {
 	if err != nil || !ok {
 		return err
 	}
-	return l.cfg.Archive.writeFile("checkpoint", note)
+	return l.cfg.Archive.writeFile(checkpointName, note)
 }
 
 // raiseVersion moves the store to sparseVersion. It returns false if a staged certificate might write the old version

@@ -103,15 +103,11 @@ func (s store) retainedTree(tile uint64, p *prunedTile) (*tileTree, error) {
 
 // archivedTile reads a pruned tile from the archive, and verifies it against its root. Errors: ErrArchived.
 func (s store) archivedTile(tile uint64, p *prunedTile) ([][]byte, *tileTree, error) {
-	entries, err := s.archive.get(tile)
+	entries, t, err := s.archive.verified(tile, p.root())
 	if err != nil {
-		return nil, nil, fmt.Errorf("%w: %s: %w", ErrArchived, bundlePath(tile), err)
+		s.archive.reportFailedRead(tile)
 	}
-	t := newTileTree(entries)
-	if t[1] != p.root() {
-		return nil, nil, fmt.Errorf("%w: %s does not match the ledger", ErrArchived, bundlePath(tile))
-	}
-	return entries, t, nil
+	return entries, t, err
 }
 
 // prunedHash returns the hash at a level that entry n completes. It reads the archive only for a hash that no retained

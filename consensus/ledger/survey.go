@@ -3,6 +3,7 @@ package ledger
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -56,6 +57,18 @@ func (l *Ledger) SealedQuarters(midnight treaty.Time) (q Quarters, err error) {
 		return q, err
 	}
 	return decodeQuarters(raw)
+}
+
+// FirstSealedQuarter returns the start of the earliest quarter-hour in SealedQuarters, or 0 if there is none.
+func (l *Ledger) FirstSealedQuarter() (treaty.Time, error) {
+	days, err := l.store.numbers(kindQuarters, 0, math.MaxInt64)
+	if err != nil || len(days) == 0 {
+		return 0, err
+	}
+	midnight := treaty.Time(days[0])
+	q, err := l.SealedQuarters(midnight)
+	first := slices.IndexFunc(q[:], func(nations uint64) bool { return nations != 0 })
+	return midnight.Add(time.Duration(max(first, 0)) * treaty.Quarter), err
 }
 
 func decodeQuarters(raw []byte) (q Quarters, err error) {

@@ -54,6 +54,7 @@ const (
 	EvidenceLost  Kind = "evidence-lost"
 	EvidenceCopy  Kind = "evidence-copy"
 	Archive       Kind = "archive"
+	FewArchives   Kind = "few-archives" // fewer than f+1 nations hold some old seals
 	KeysGone      Kind = "keys-gone"
 	DiskLow       Kind = "disk-low"
 	DiskFilling   Kind = "disk-filling"
@@ -117,5 +118,6 @@ func Kinds() []Kind {
 		LedgerStalled, BackupMode, KeyElsewhere, KeysAway, KeysSlow, DiskSlow, SearchSlow, NoticesAway, NoQuorum,
 		NoLeader, Index, JudgeFailed, TooDense, OverLimit, EvidenceLost, EvidenceCopy, KeysGone, NextUnconnected,
 		EarlierStalled, DiskFilling, Inquiry, InquiryDue, VoteLapsed, Archive, HistoryMissing, LeaderSlow,
+		FewArchives,
 	}
 }

@@ -31,6 +31,7 @@ const (
 	MethodSnapshot                      // the list of snapshots, or a chunk of one
 	MethodPostQuantum                   // an ML-DSA-44 cosignature, or a note of a quorum's
 	MethodHistory                       // the retained entries of a ledger, or their digest
+	MethodHolding                       // the entries of an accord's ledger that the peer can serve
 )
 
 // methodRule bounds one method on both ends.
@@ -63,6 +64,7 @@ var methods = map[Method]methodRule{
 	MethodPostQuantum: {
 		name: "post-quantum", request: 64, reply: postquantum.MaxNote, deadline: 15 * time.Second, optional: true,
 	},
+	MethodHolding: {name: "holding", request: 32, reply: 4 << 10, deadline: 15 * time.Second, optional: true},
 }
 
 // MaxExhibitChunk bounds the reply to MethodExhibit.

@@ -20,7 +20,11 @@ func (h *rehearsal) suffer(f plot.Fault) {
 	}
 	h.did.Faults++
 	h.pass(f.Until)
-	h.checker.ExpectAlarm(h.ctx, f)
+	if f.Kind == plot.LostArchive && h.hasArchiveFile(f.Nations[0]) {
+		h.say("%s has fetched the lost archive file", f.Nations[0])
+	} else {
+		h.checker.ExpectAlarm(h.ctx, f)
+	}
 	repair()
 	f.Until = h.now()
 	h.checker.Fault(f)
@@ -84,9 +88,20 @@ func (h *rehearsal) setClock(k treaty.Nation, wrongBy time.Duration) {
 	h.computers[k].restart()
 }
 
+func firstArchiveFile(accord treaty.Hash) string {
+	return archiveDir + accord.String() + "/tile/entries/000.gz"
+}
+
+// hasArchiveFile reports whether a nation has the file that loseArchiveFile moves away.
+func (h *rehearsal) hasArchiveFile(k treaty.Nation) bool {
+	w := h.inForce.World
+	_, err := w.seats[w.Net.Index(k)].disk.mem.Stat(firstArchiveFile(w.Net.Digest))
+	return err == nil
+}
+
 // loseArchiveFile moves an archive's first file away. It returns nil if there is none.
 func (h *rehearsal) loseArchiveFile(disk *vfs.MemFS, accord treaty.Hash) (putBack func()) {
-	file := disk.PathJoin(archiveDir, accord.String(), "tile/entries/000.gz")
+	file := firstArchiveFile(accord)
 	const coldStorage = "/cold-storage.gz"
 	if err := disk.Rename(file, coldStorage); err != nil {
 		h.say("nothing is archived yet")

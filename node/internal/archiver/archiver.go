@@ -1,13 +1,22 @@
-// Package archiver moves a ledger's old seals to its archive in the background, and reports what the node holds.
+// Package archiver maintains a ledger's archive of old seals in the background. It moves seals there, checks the files,
+// fetches those that are missing or corrupt, and reports which nations hold which entries.
+//
+// One goroutine works on the disk (archiver.go, marker.go, check.go) and one with the peers (repair.go, holdings.go),
+// so that a slow peer does not delay pruning. A node that fetched its history without seals has an archive whose files
+// are all missing, and fills it as a repair.
 package archiver
 
 import (
 	"cmp"
 	"context"
+	"errors"
 	"log/slog"
-	"sort"
+	"math"
 	"sync"
+	"sync/atomic"
 	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/ledger"
 	"truceline/internal/sleep"
@@ -17,18 +26,32 @@ import (
 // DefaultKeep is how long seals stay in the store unless the operator sets another period.
 const DefaultKeep = 90 * 24 * time.Hour
 
-// interval is the pause when there is nothing to move, and after an error.
-const interval = 10 * time.Second
+const (
+	// interval is the pause when there is nothing to do, and after an error.
+	interval = 10 * time.Second
+	// startTime is how long a process needs to open its other accords and to connect to its peers.
+	startTime = 3 * time.Second
+)
 
 // Config configures an Archiver.
 type Config struct {
 	Ledger *ledger.Ledger
+	Nation treaty.Nation
+	// FS holds the archive and the data folder Dir.
+	FS  vfs.FS
+	Dir string
 	// Keep and Checkpoints are those of ledger.Retention. A zero Keep means DefaultKeep.
 	Keep        time.Duration
 	Checkpoints func(from, to uint64) ([]uint64, error)
-	// Now, if set, supplies ledger.Retention.Now.
+	// SkipOld means that the files before the oldest in the archive are absent on purpose.
+	SkipOld bool
+	// Now supplies ledger.Retention.Now. It is nil unless the accord has ended.
 	Now func() treaty.Time
-	Log *slog.Logger
+	// Peers returns nil while the machine has no running node.
+	Peers func() Peers
+	// Siblings returns the archivers of the machine's other accords, with nil for those that are not open.
+	Siblings func() []*Archiver
+	Log      *slog.Logger
 }
 
 // Status describes which entries of the ledger a node holds, and where.
@@ -38,71 +61,156 @@ type Status struct {
 	Keep time.Duration `json:"keep_ns,omitempty"`
 	// Archived is the ledger size below which uncited seals have left the store.
 	Archived uint64 `json:"archived_entries"`
-	// Offline is the size below which the folder has no files, assuming that the oldest are moved away first.
-	Offline uint64 `json:"offline_entries"`
-	// Problem is the reason why the last attempt to archive failed.
+	// Offline is the size below which the folder has no files. If SkipsOld is set, they are not fetched.
+	Offline  uint64 `json:"offline_entries"`
+	SkipsOld bool   `json:"skips_old_seals,omitempty"`
+	// Problem is the reason why the archive cannot be read or written.
 	Problem string `json:"problem,omitempty"`
+	// Wanted counts the files that are missing or corrupt, and Fetched those that peers have sent since the start.
+	Wanted  uint64 `json:"wanted_files,omitempty"`
+	Fetched uint64 `json:"fetched_files,omitempty"`
+	// Unavailable is the path of a wanted file that no peer has supplied.
+	Unavailable string `json:"unavailable_file,omitempty"`
+	// Holdings is nil until the peers have been asked.
+	Holdings *Holdings `json:"holdings,omitempty"`
 }
 
-// Archiver prunes one ledger.
+// Archiver maintains the archive of one ledger.
 type Archiver struct {
-	cfg Config
+	cfg           Config
+	archive       *ledger.Archive // nil if none is configured
+	root          string          // the archive's root as an absolute path
+	prunedAtStart uint64
+	saved         atomic.Pointer[state]
+	damaged       chan struct{} // wakes the repair
+	check         checkProgress
 
-	mu     sync.Mutex
-	status Status
+	mu      sync.Mutex
+	mounted bool
+	listed  bool // every folder has been listed since the archive was mounted
+	// These sets hold the numbers of files. unavailable is a subset of the other two.
+	absent, corrupt, unavailable ranges
+	fetched                      uint64
+	diskErr, repairErr           error
+	holdings                     *Holdings
 }
 
 // New returns an Archiver. It does not access the archive, which may be slow.
 func New(cfg Config) *Archiver {
-	a := &Archiver{cfg: cfg, status: Status{Offline: cfg.Ledger.PrunedSize()}}
-	a.cfg.Keep = cmp.Or(cfg.Keep, DefaultKeep)
-	if archive := cfg.Ledger.Archive(); archive != nil {
-		a.status = Status{Dir: archive.Dir(), Keep: a.cfg.Keep}
+	cfg.Keep = cmp.Or(cfg.Keep, DefaultKeep)
+	a := &Archiver{
+		cfg: cfg, archive: cfg.Ledger.Archive(), prunedAtStart: cfg.Ledger.PrunedSize(),
+		damaged: make(chan struct{}, 1),
 	}
+	var s state
+	if a.archive != nil {
+		a.root = absolute(a.archive.Root())
+		if err := readJSON(cfg.FS, cfg.Dir, stateName, &s); err != nil {
+			s = state{}
+		}
+		a.archive.Guard(func() error { _, err := a.readMarker(); return err })
+	}
+	a.saved.Store(&s)
+	// A repair may have replaced the store by a shorter one.
+	a.corrupt, a.check.next = ranges{}.union(s.Corrupt).without(a.files(), math.MaxUint64), s.Next
 	return a
 }
+
+// files returns the number of files that a complete archive has.
+func (a *Archiver) files() uint64 { return a.cfg.Ledger.PrunedSize() / ledger.FileEntries }
 
 // Status returns the state after the last step.
 func (a *Archiver) Status() Status {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	s := a.status
-	s.Archived = a.cfg.Ledger.PrunedSize()
+	s := Status{Archived: a.cfg.Ledger.PrunedSize(), Fetched: a.fetched, Holdings: a.holdings}
+	if a.archive == nil {
+		s.Offline = s.Archived
+		return s
+	}
+	s.Dir, s.Keep, s.SkipsOld = a.archive.Dir(), a.cfg.Keep, a.skipsOld()
+	s.Offline, s.Wanted = a.offline()*ledger.FileEntries, a.wanted().count()
+	if err := cmp.Or(a.diskErr, a.repairErr); err != nil {
+		s.Problem = err.Error()
+	}
+	if !a.mounted && a.diskErr != nil {
+		s.Offline = s.Archived
+	}
+	if lost := a.unavailable.without(0, a.skipped()); len(lost) > 0 {
+		s.Unavailable = a.archive.Path(lost[0].From)
+	}
 	return s
 }
 
-// Run archives until ctx ends. A failure leaves the seals in the store, so it is only reported, and retried.
+// Run works until ctx ends. A failure leaves the seals in the store, so it is only reported, and retried.
 func (a *Archiver) Run(ctx context.Context) {
-	for a.cfg.Ledger.Archive() != nil && ctx.Err() == nil {
-		if !a.step() {
-			sleep.For(ctx, interval)
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	wg.Go(func() { a.workWithPeers(ctx) })
+	if a.archive == nil {
+		return
+	}
+	if a.savedState().Root != a.root && len(a.cfg.Siblings()) > 0 {
+		sleep.For(ctx, startTime) // they may know that an empty folder is not the archive
+	}
+	for ctx.Err() == nil {
+		more, err := a.step()
+		a.report(&a.diskErr, err)
+		if !more || err != nil {
+			a.pause(ctx)
 		}
 	}
 }
 
-// step prunes once, and reports whether more work is waiting.
-func (a *Archiver) step() (more bool) {
-	l := a.cfg.Ledger
+// step does a bounded amount of work on the disk, and reports whether more is waiting.
+func (a *Archiver) step() (more bool, err error) {
+	if err := a.identify(); err != nil {
+		a.forgetFiles()
+		return false, err
+	}
+	a.mu.Lock()
+	a.mounted = true
+	a.mu.Unlock()
 	retention := ledger.Retention{Keep: a.cfg.Keep, Checkpoints: a.cfg.Checkpoints}
 	if a.cfg.Now != nil {
 		retention.Now = a.cfg.Now()
 	}
-	err := l.Archive().Mounted()
-	if err == nil {
-		more, err = l.Prune(retention)
+	files := a.files()
+	pruning, errPrune := a.cfg.Ledger.Prune(retention)
+	checking, errCheck := a.checkFiles(files)
+	if err := errors.Join(errPrune, errCheck); err != nil || pruning || checking {
+		return true, err
 	}
-	offline := sort.Search(int(l.PrunedSize()), func(i int) bool { return l.Archive().Has(uint64(i)) })
+	if !a.archive.Has(a.cfg.Ledger.PrunedSize() - 1) {
+		return false, nil // the whole folder may be in cold storage
+	}
+	return a.cfg.Ledger.RepairCheckpoint()
+}
 
+// pause waits for the next step, and meanwhile checks each file that the ledger fails to read.
+func (a *Archiver) pause(ctx context.Context) {
+	t := time.NewTimer(interval)
+	defer t.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-t.C:
+			return
+		case file := <-a.archive.FailedReads():
+			if err := a.checkFailedRead(file); err != nil {
+				a.report(&a.diskErr, err)
+			}
+		}
+	}
+}
+
+// report stores the result of a step in a field that mu guards, and logs the first of a series of errors.
+func (a *Archiver) report(last *error, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.status.Offline = uint64(offline)
-	if err == nil {
-		a.status.Problem = ""
-		return more
+	if err != nil && *last == nil {
+		a.cfg.Log.Error("the archive cannot be used, so old seals stay in the store", slog.Any("error", err))
 	}
-	if a.status.Problem == "" {
-		a.cfg.Log.Error("old seals cannot be archived, and stay in the store", slog.Any("error", err))
-	}
-	a.status.Problem = err.Error()
-	return false
+	*last = err
 }

@@ -1,8 +1,10 @@
 package index
 
 import (
+	"cmp"
 	"errors"
 
+	"truceline/consensus/ledger"
 	"truceline/internal/kv"
 	"truceline/treaty"
 )
@@ -27,17 +29,34 @@ func (x *Index) HourlyCount(latest treaty.Time) (index uint64, at treaty.Time, e
 	return index, treaty.Time(times[0]), err
 }
 
-// StartTime returns the time of the log's first entry. A public log may begin with an hourly count.
+// StartTime returns the time of the log's first entry. It returns an estimate if that entry is a seal that this node
+// lacks, or an hourly count, with which a public log may begin.
 func (x *Index) StartTime() (treaty.Time, error) {
+	if known := x.start.Load(); known != 0 {
+		return treaty.Time(known), nil
+	}
 	first, err := x.Record(0)
-	if err != nil || first.Time != 0 {
-		return first.Time, err
+	switch {
+	case errors.Is(err, ledger.ErrArchived), errors.Is(err, ledger.ErrIncomplete), err == nil && first.Time == 0:
+		return x.estimateStart()
+	case err == nil:
+		x.start.Store(int64(first.Time))
 	}
+	return first.Time, err
+}
+
+// estimateStart returns the first quarter-hour in the summary of pruned seals. If the summary does not reach back to
+// the first hourly count, it returns the start of that count's hour.
+func (x *Index) estimateStart() (treaty.Time, error) {
+	var quarter treaty.Time
 	counts, err := scanAscending(x.db, x.key(kindHourly), 0, End, 1)
-	if err != nil || len(counts) == 0 {
-		return x.net.Accord.Founded, err
+	if l, prunable := x.log.(*ledger.Ledger); prunable && err == nil {
+		quarter, err = l.FirstSealedQuarter()
 	}
-	return treaty.Time(counts[0]).Add(-treaty.PublishEvery), nil
+	if len(counts) > 0 && (quarter == 0 || quarter > treaty.Time(counts[0])) {
+		return treaty.Time(counts[0]).Add(-treaty.PublishEvery), err
+	}
+	return cmp.Or(quarter, x.net.Accord.Founded), err
 }
 
 // Derived returns up to limit indexes in [from, to) of derived entries other than verdicts, statements and hourly

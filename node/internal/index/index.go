@@ -57,6 +57,7 @@ type Index struct {
 	wake   chan struct{}
 	floods *floodMeter
 
+	start   atomic.Int64 // see StartTime
 	indexed atomic.Uint64
 	grown   atomic.Pointer[chan struct{}]
 	failure atomic.Pointer[error]

@@ -5,6 +5,7 @@ import (
 
 	"truceline/consensus/tally/succession"
 	"truceline/node/alert"
+	"truceline/node/internal/archiver"
 	"truceline/treaty"
 )
 
@@ -27,6 +28,8 @@ type Accord struct {
 	// Stalled is the reason why finality has stalled in its network. Away lists the disconnected nations.
 	Stalled string          `json:"stalled,omitempty"`
 	Away    []treaty.Nation `json:"away,omitempty"`
+	// Archive is the state of its old seals. It is nil while its ledger is not open.
+	Archive *archiver.Status `json:"archive,omitempty"`
 }
 
 // Summarize fills in a from the status of the accord's running node. A network that was handed over is expected to

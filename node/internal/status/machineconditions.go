@@ -25,10 +25,7 @@ func (c *conditions) machine() {
 			off.Abs().Round(100*time.Millisecond), direction, n)
 	}
 	c.disk()
-	if why := c.s.Archive.Problem; why != "" {
-		c.fault(alert.Archive, time.Time{}, "create or mount the folder that archive in node.yaml names, and check its disk",
-			"old seals are not being archived: %s", why)
-	}
+	c.archives()
 	if a := c.s.Alerts; a != nil && !a.Failing.IsZero() {
 		c.fault(alert.AlertsFail, a.Failing,
 			"check alerts in node.yaml and their receiver; delivery is retried",

@@ -99,3 +99,32 @@ func TestReportAsFile(t *testing.T) {
 		daily.Front.Totals = nil
 	}
 }
+
+// Would catch a page or report that reads the ledger's first entry from the archive.
+func TestPagesNeedNoArchive(t *testing.T) {
+	w := observetest.New(t)
+	first := w.Now.Std().Format(time.DateOnly)
+	for range 100 {
+		quarter(w, w.Net.Nations()...)
+	}
+	w.Finish()
+	want := observetest.Get[report.Report](t, w, "/report/"+first+"?format=json", 200)
+	if _, err := w.Ledger.Prune(ledger.Retention{}); err != nil || w.Ledger.PrunedSize() == 0 {
+		t.Fatalf("nothing is archived: %v", err)
+	}
+	if err := w.FS.RemoveAll(w.Ledger.Archive().Dir()); err != nil {
+		t.Fatal(err)
+	}
+	w.Restart()
+	got := observetest.Get[report.Report](t, w, "/report/"+first+"?format=json", 200)
+	if !slices.Equal(got.Uncovered, want.Uncovered) {
+		t.Errorf("uncovered: %+v, want %+v", got.Uncovered, want.Uncovered)
+	}
+	for path, want := range map[string]int{
+		"/": 200, "/day/" + first: 200, "/month/" + first[:7]: 200, "/report/1999-01-01": 404,
+	} {
+		if got := w.Request("GET", path).Code; got != want {
+			t.Errorf("%s answers %d, want %d", path, got, want)
+		}
+	}
+}

@@ -22,7 +22,7 @@ const (
 	WrongClock  FaultKind = "wrong-clock"  // they restart with a clock that is wrong by Fault.By
 	Restart     FaultKind = "restart"      // they restart in turn, as for an upgrade
 	Replacement FaultKind = "replacement"  // they get an empty machine, set up for the accord in force
-	LostArchive FaultKind = "lost-archive" // a file of their archive is missing until the operator puts it back
+	LostArchive FaultKind = "lost-archive" // a file of their archive is lost, and the node must fetch it or raise an alarm
 )
 
 // Fault is a fault from its beginning to its repair.

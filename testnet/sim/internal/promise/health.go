@@ -64,8 +64,7 @@ func (c *Checker) ExpectAlarm(ctx context.Context, f plot.Fault) {
 		return
 	}
 	alarms, err := c.alarms(ctx, witnesses[i])
-	c.expectOr(Alarms, symptomIf(f.Kind == plot.LostArchive && err == nil, silentArchive),
-		slices.ContainsFunc(alarms, right),
+	c.expect(Alarms, slices.ContainsFunc(alarms, right),
 		now(), "no alarm at %s names the %s; it has %v (%v)", witnesses[i], f, alarms, err)
 }
 

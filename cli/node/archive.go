@@ -1,0 +1,102 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/nodedir"
+	"truceline/cli/nodefile"
+	"truceline/cli/term"
+	"truceline/node"
+)
+
+func archiveCommand() *ucli.Command {
+	return &ucli.Command{
+		Name: "archive", Usage: "maintain the archive of old seals", Subcommands: []*ucli.Command{{
+			Name: "init", Usage: "accept a new disk as the archive", Action: archiveInit,
+			Description: "Writes a marker into the folder that archive in node.yaml names. Mount the disk first. " +
+				"The node keeps the files that are there, and fetches the others from its peers. It may be running.",
+			Flags: []ucli.Flag{term.Text("dir", "", "the node's `FOLDER`"), term.JSONFlag()},
+		}},
+	}
+}
+
+// archiveRoot returns the archive's folder, or "" if node.yaml names none.
+func archiveRoot(dir string, f *nodefile.File) string {
+	return term.Beside(nodedir.Machine(dir), f.Archive)
+}
+
+func archiveInit(c *ucli.Context) error {
+	if err := errors.Join(term.RequireFlags(c, "dir"), term.ArgCount(c, 0, 0, "no arguments")); err != nil {
+		return term.BadInput(err)
+	}
+	dir := c.String("dir")
+	f, err := nodedir.Read(dir)
+	if err != nil {
+		return err
+	}
+	root := archiveRoot(dir, f)
+	if root == "" {
+		return term.Usagef("this node has no archive: set archive in node.yaml first")
+	}
+	if info, err := os.Stat(root); err != nil || !info.IsDir() {
+		return term.Usagef("there is no folder %s: create it, or mount its disk", root)
+	}
+	if err := startArchive(dir, root); err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		return term.PrintJSON(c, map[string]string{"archive": root})
+	}
+	term.Printf(c, "%s\n", root)
+	term.Note(c, "This folder is now the archive. The node fetches the missing files; truceline node status shows "+
+		"its progress.\n")
+	return nil
+}
+
+func startArchive(dir, root string) error {
+	marker, err := node.StartArchive(root)
+	if err != nil {
+		return fmt.Errorf("%s cannot be marked as the archive: %w", root, err)
+	}
+	return giveTo(nodedir.Machine(dir), marker)
+}
+
+// noteArchiveLeftOut warns the operator who tests a backup, unless the node's settings name no archive.
+func noteArchiveLeftOut(c *ucli.Context) {
+	if dir := c.String("dir"); dir != "" {
+		if f, err := nodedir.Read(dir); err == nil && f.Archive == "" {
+			return
+		}
+	}
+	term.Note(c, "A backup leaves out the archive of old seals. A restored node fetches the missing files from "+
+		"nations that still hold them. Copy the archive separately (docs/operators/storage.md).\n")
+}
+
+// prepareRestoredArchive starts a new archive if the old one was lost with the rest of the node's folder. Any other
+// empty folder may be a mount point, so the operator must decide.
+func prepareRestoredArchive(c *ucli.Context, dir string, f *nodefile.File, allDataWasLost bool) {
+	root := archiveRoot(dir, f)
+	if root == "" || node.IsArchive(root) {
+		return
+	}
+	if allDataWasLost && isSubfolder(root, nodedir.Machine(dir)) && startArchive(dir, root) == nil {
+		term.Note(c, "The archive %s is empty. The node will fetch its files from the other nations.\n", root)
+		return
+	}
+	term.Note(c, "The backup leaves out the archive, and %s does not hold it. Mount its disk. If it is lost, "+
+		"the node fetches the files after: truceline node archive init --dir %s\n", root, dir)
+}
+
+// isSubfolder reports whether path is a folder below parent, and not a link to one.
+func isSubfolder(path, parent string) bool {
+	info, errStat := os.Lstat(path)
+	path, errPath := filepath.Abs(path)
+	parent, errParent := filepath.Abs(parent)
+	below, errRel := filepath.Rel(parent, path)
+	return errors.Join(errStat, errPath, errParent, errRel) == nil && info.IsDir() && filepath.IsLocal(below)
+}

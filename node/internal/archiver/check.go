@@ -1,0 +1,205 @@
+package archiver
+
+import (
+	"errors"
+	"io/fs"
+	"log/slog"
+	"slices"
+	"time"
+
+	"truceline/consensus/ledger"
+)
+
+// Listing a folder finds missing files cheaply. Only reading a file shows that it is corrupt.
+const (
+	// checkPeriod is the longest time between two readings of a file. The rate grows with the archive, so the accords
+	// of a machine need no common budget.
+	checkPeriod = 30 * 24 * time.Hour
+	// minFiles and foldersPerInterval are the least work in one interval.
+	minFiles           = 16
+	foldersPerInterval = 4
+	// newFolders bounds the folders in one step that have never been listed.
+	newFolders = 256
+	// saveInterval is the longest time for which the position of the check is not saved.
+	saveInterval = 10 * time.Minute
+	// maxSaved bounds state.Corrupt.
+	maxSaved = 1000
+)
+
+// checkProgress belongs to the goroutine that works on the disk.
+type checkProgress struct {
+	listed       uint64 // the files below it have been listed at least once
+	folder, next uint64 // the next folder to list again, and the next file to read
+	at, savedAt  time.Time
+}
+
+// filesPerInterval returns the rate at which an archive is read.
+func filesPerInterval(files uint64) uint64 {
+	return min(files, max(minFiles, files/uint64(checkPeriod/interval)+1))
+}
+
+// checkFiles lists the files that are new to it, and once in each interval checks some of the others. It reports
+// whether more new files are waiting.
+func (a *Archiver) checkFiles(files uint64) (more bool, err error) {
+	p := &a.check
+	for i := 0; p.listed < files; i++ {
+		if i == newFolders {
+			return true, nil
+		}
+		folder := p.listed / ledger.FolderFiles
+		if err := a.list(folder, files); err != nil {
+			return false, err
+		}
+		p.listed = min(files, (folder+1)*ledger.FolderFiles)
+	}
+	a.mu.Lock()
+	a.listed = true
+	a.mu.Unlock()
+	if time.Since(p.at) < interval {
+		return false, nil
+	}
+	p.at = time.Now()
+	folders := (files + ledger.FolderFiles - 1) / ledger.FolderFiles
+	for range min(folders, foldersPerInterval) {
+		p.folder = (p.folder + 1) % folders
+		err = errors.Join(err, a.list(p.folder, files))
+	}
+	for range filesPerInterval(files) {
+		p.next %= files
+		if _, failure := a.verify(p.next); err == nil {
+			err = failure
+		}
+		p.next++
+	}
+	return false, errors.Join(err, a.saveProgress())
+}
+
+// list records which of a folder's files exist.
+func (a *Archiver) list(folder, files uint64) error {
+	present, err := a.archive.List(folder)
+	if err != nil {
+		return err
+	}
+	from, to := folder*ledger.FolderFiles, min(files, (folder+1)*ledger.FolderFiles)
+	var absent ranges
+	for file := from; file < to; file++ {
+		if !present[file-from] {
+			absent = absent.with(file, file+1)
+		}
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	before := a.absent.count()
+	a.absent = a.absent.without(from, to).union(absent)
+	a.unavailable = a.unavailable.minus(a.unavailable.minus(a.absent).minus(a.corrupt))
+	if a.absent.count() > before {
+		a.wakeRepair()
+	}
+	return nil
+}
+
+// verify reads a file, and records and reports whether it is intact. An error concerns the store.
+func (a *Archiver) verify(file uint64) (intact bool, err error) {
+	err = a.cfg.Ledger.CheckFile(file)
+	if err != nil && !errors.Is(err, ledger.ErrArchived) {
+		return false, err
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	known := a.absent.has(file) || a.corrupt.has(file)
+	switch {
+	case err == nil:
+		a.markIntact(file)
+		return true, nil
+	case errors.Is(err, fs.ErrNotExist):
+		a.absent, a.corrupt = a.absent.with(file, file+1), a.corrupt.without(file, file+1)
+	default:
+		a.absent, a.corrupt = a.absent.without(file, file+1), a.corrupt.with(file, file+1)
+	}
+	if !known {
+		a.wakeRepair()
+	}
+	return false, nil
+}
+
+// checkFailedRead checks a file that the ledger could not read. Anybody can cause such reads, so a file that is known
+// to be bad costs nothing.
+func (a *Archiver) checkFailedRead(file uint64) error {
+	a.mu.Lock()
+	known := !a.mounted || a.absent.has(file) || a.corrupt.has(file)
+	a.mu.Unlock()
+	if known || file >= a.files() { // a tile that came without its seals is listed once pruning has passed it
+		return nil
+	}
+	if err := a.archive.Mounted(); err != nil {
+		a.forgetFiles()
+		return err
+	}
+	_, err := a.verify(file)
+	return err
+}
+
+func (a *Archiver) saveProgress() error {
+	s := a.savedState()
+	a.mu.Lock()
+	corrupt := a.corrupt[:min(len(a.corrupt), maxSaved)]
+	a.mu.Unlock()
+	due := time.Since(a.check.savedAt) >= saveInterval && s.Next != a.check.next
+	if !due && slices.Equal(s.Corrupt, corrupt) {
+		return nil
+	}
+	if found := corrupt.minus(s.Corrupt); len(found) > 0 {
+		a.cfg.Log.Warn("an archive file is corrupt: check the disk", slog.String("file", a.archive.Path(found[0].From)))
+	}
+	s.Next, s.Corrupt, a.check.savedAt = a.check.next, corrupt, time.Now()
+	return a.saveState(s)
+}
+
+// forgetFiles drops the results of listing, because another disk may be mounted next.
+func (a *Archiver) forgetFiles() {
+	a.check.listed = 0
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.mounted, a.listed, a.absent, a.unavailable = false, false, nil, nil
+}
+
+func (a *Archiver) wakeRepair() {
+	select {
+	case a.damaged <- struct{}{}:
+	default:
+	}
+}
+
+// The callers of the following methods hold mu.
+
+func (a *Archiver) markIntact(file uint64) {
+	for _, set := range []*ranges{&a.absent, &a.corrupt, &a.unavailable} {
+		*set = set.without(file, file+1)
+	}
+}
+
+// offline returns the number of absent files before the first that exists.
+func (a *Archiver) offline() uint64 {
+	if len(a.absent) == 0 || a.absent[0].From > 0 {
+		return 0
+	}
+	return a.absent[0].To
+}
+
+func (a *Archiver) skipsOld() bool { return a.cfg.SkipOld || a.savedState().Cold }
+
+// skipped returns the number of files that are absent on purpose.
+func (a *Archiver) skipped() uint64 {
+	if a.skipsOld() {
+		return a.offline()
+	}
+	return 0
+}
+
+// wanted returns the files to fetch.
+func (a *Archiver) wanted() ranges {
+	if !a.listed {
+		return nil
+	}
+	return a.absent.union(a.corrupt).without(0, a.skipped())
+}

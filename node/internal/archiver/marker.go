@@ -1,0 +1,171 @@
+package archiver
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"truceline/internal/vfsfile"
+	"truceline/treaty"
+)
+
+// markerName is the file that tells an archive's root from an empty mount point. It is hidden, so that the pattern
+// ROOT/* matches only the folders of accords.
+const markerName = ".truceline-archive"
+
+const markerVersion = 1
+
+type marker struct {
+	Version int `json:"version"`
+	// Started is when the operator chose this folder. It is zero if a node wrote the marker. A node refuses a marker
+	// that is older than one it has seen, such as one that was left below a mount point.
+	Started time.Time `json:"started,omitzero"`
+	// Adopted means that the folder had files before it had a marker.
+	Adopted bool `json:"adopted,omitempty"`
+}
+
+// Mark makes an existing folder the archive, in place of any earlier one, and returns the marker's path.
+func Mark(disk vfs.FS, root string, now time.Time) (string, error) {
+	m := marker{Version: markerVersion, Started: now.UTC()}
+	return disk.PathJoin(root, markerName), writeJSON(disk, root, markerName, m)
+}
+
+// Exists reports whether a folder has an archive's marker or files.
+func Exists(disk vfs.FS, root string) bool {
+	_, err := disk.Stat(disk.PathJoin(root, markerName))
+	return err == nil || hasAccords(disk, root)
+}
+
+func hasAccords(disk vfs.FS, root string) bool {
+	names, _ := disk.List(root) // an unreadable folder is no archive
+	return slices.ContainsFunc(names, func(name string) bool {
+		_, err := treaty.ParseHash(name)
+		return err == nil
+	})
+}
+
+// readMarker returns the archive's marker, or an error unless it is at least as new as the last one seen.
+func (a *Archiver) readMarker() (m marker, err error) {
+	root := a.archive.Root()
+	err = readJSON(a.cfg.FS, root, markerName, &m)
+	seen := a.savedState()
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		err = noMarkerError{root}
+	case err == nil && m.Version != markerVersion:
+		err = fmt.Errorf("the archive %s has version %d, which this program does not know", root, m.Version)
+	case err == nil && seen.Root == a.root && m.Started.Before(seen.Marker.Started):
+		err = fmt.Errorf("%s is not the archive that was started at %s", root, seen.Marker.Started.Format(time.RFC3339))
+	}
+	return m, err
+}
+
+type noMarkerError struct{ root string }
+
+func (e noMarkerError) Error() string {
+	return fmt.Sprintf("%s has no marker, so the archive's disk may not be mounted", e.root)
+}
+
+// marking keeps the archivers of several accords from writing one marker at once.
+var marking sync.Mutex
+
+// identify returns an error unless the configured folder is the archive. It marks a folder that is used for the first
+// time.
+func (a *Archiver) identify() error {
+	if _, err := a.cfg.FS.Stat(a.archive.Root()); err != nil {
+		return err
+	}
+	m, err := a.readMarker()
+	if errors.As(err, new(noMarkerError)) {
+		m, err = a.adopt(err)
+	}
+	seen := a.savedState()
+	if err != nil || seen.Root == a.root && seen.Marker.Started.Equal(m.Started) {
+		return err
+	}
+	// Releases without markers let operators move the oldest files away, and needed no setting for that.
+	cold := m.Adopted && a.prunedAtStart > 0 && !a.archive.Has(0)
+	a.forgetFiles()
+	return a.saveState(state{Root: a.root, Marker: m, Cold: cold})
+}
+
+// adopt marks a folder that has files already, or an empty one if no accord expects files in it. Otherwise it returns
+// refusal.
+func (a *Archiver) adopt(refusal error) (marker, error) {
+	root := a.archive.Root()
+	m := marker{Version: markerVersion, Adopted: hasAccords(a.cfg.FS, root)}
+	all := append(a.cfg.Siblings(), a)
+	marking.Lock()
+	defer marking.Unlock()
+	expected := slices.ContainsFunc(all, func(o *Archiver) bool {
+		return o != nil && o.root == a.root && (o.savedState().Root == a.root || o.prunedAtStart > 0 && !m.Adopted)
+	})
+	if theirs, err := a.readMarker(); !errors.As(err, new(noMarkerError)) {
+		return theirs, err
+	}
+	if expected {
+		return m, refusal
+	}
+	return m, writeJSON(a.cfg.FS, root, markerName, m)
+}
+
+// absolute returns a name for a folder that does not depend on the working directory.
+func absolute(dir string) string {
+	if abs, err := filepath.Abs(dir); err == nil {
+		return abs
+	}
+	return dir
+}
+
+// stateName is the file in the data folder that holds a state.
+const stateName = "archive.json"
+
+// state is the archiver's memory across restarts. If it is lost, the check of the files begins again.
+type state struct {
+	// Root is the folder in which Marker was last seen.
+	Root   string `json:"root"`
+	Marker marker `json:"marker"`
+	// Cold has the effect of Config.SkipOld.
+	Cold bool `json:"cold,omitempty"`
+	// Next is the next file to verify, and Corrupt holds the files that failed and are not replaced yet.
+	Next    uint64 `json:"next"`
+	Corrupt ranges `json:"corrupt,omitempty"`
+}
+
+func (a *Archiver) savedState() state { return *a.saved.Load() }
+
+func (a *Archiver) saveState(s state) error {
+	err := writeJSON(a.cfg.FS, a.cfg.Dir, stateName, s)
+	if err == nil {
+		a.saved.Store(&s)
+	}
+	return err
+}
+
+func readJSON(disk vfs.FS, dir, name string, v any) error {
+	f, err := disk.Open(disk.PathJoin(dir, name))
+	if err != nil {
+		return err
+	}
+	defer f.Close() // read only
+	if err := json.NewDecoder(io.LimitReader(f, 1<<20)).Decode(v); err != nil {
+		return fmt.Errorf("%s is corrupt: %w", disk.PathJoin(dir, name), err)
+	}
+	return nil
+}
+
+func writeJSON(disk vfs.FS, dir, name string, v any) error {
+	b, err := json.Marshal(v)
+	if err != nil {
+		return err
+	}
+	return vfsfile.Replace(disk, dir, disk.PathJoin(dir, name), append(b, '\n'))
+}

@@ -1,0 +1,69 @@
+package member
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"slices"
+
+	"truceline/node/peer"
+	"truceline/treaty"
+)
+
+// SealPeers asks a member's peers for the old seals of its own accord, or of an earlier one. Replies are unverified.
+type SealPeers struct {
+	n      *Member
+	accord treaty.Hash
+}
+
+// SealPeers returns the peers as a source of an accord's seals.
+func (n *Member) SealPeers(accord treaty.Hash) SealPeers { return SealPeers{n, accord} }
+
+// Net returns the network to which the peers belong.
+func (p SealPeers) Net() *treaty.Network { return p.n.cfg.Net }
+
+// Lags reports whether the member is catching up, and so needs its links for itself.
+func (p SealPeers) Lags() bool { return p.n.final.Lags() }
+
+// Sources returns the connected nations that can be asked for entries.
+func (p SealPeers) Sources() []treaty.Nation {
+	if p.accord == p.n.cfg.Net.Digest {
+		return p.n.mesh.Connected()
+	}
+	return p.n.mesh.Serving(peer.MethodEarlier)
+}
+
+// Entries fetches the range [from, to) from one of Sources. It returns fewer entries if the nation has no more.
+func (p SealPeers) Entries(ctx context.Context, k treaty.Nation, from, to uint64) (entries [][]byte, err error) {
+	for full := true; full && from < to; {
+		var reply []byte
+		req := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, from), to)
+		if p.accord == p.n.cfg.Net.Digest {
+			reply, err = p.n.mesh.Call(ctx, k, peer.MethodEntries, req)
+		} else {
+			reply, err = p.n.askEarlier(ctx, k, p.accord, earlierEntries, req)
+		}
+		if err != nil {
+			return nil, err
+		}
+		more, err := splitEntries(reply, to-from)
+		if err != nil {
+			return nil, err
+		}
+		entries, from, full = append(entries, more...), from+uint64(len(more)), len(reply) >= minFullReply
+	}
+	return entries, nil
+}
+
+// Holding returns a nation's reply to peer.MethodHolding, which is empty if the nation lacks the accord's ledger. It
+// does not call a nation whose release predates the method.
+func (p SealPeers) Holding(ctx context.Context, k treaty.Nation) ([]byte, error) {
+	if !slices.Contains(p.n.mesh.Serving(peer.MethodHolding), k) {
+		return nil, errors.ErrUnsupported
+	}
+	reply, err := p.n.mesh.Call(ctx, k, peer.MethodHolding, p.accord[:])
+	if errors.Is(err, peer.ErrNotFound) {
+		return nil, nil
+	}
+	return reply, err
+}

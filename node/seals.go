@@ -1,0 +1,99 @@
+package node
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"truceline/consensus/ledger"
+	"truceline/node/internal/archiver"
+	"truceline/node/kept"
+	"truceline/node/peer"
+	"truceline/treaty"
+)
+
+// This file connects each accord's archiver to the peers and to the machine's other accords.
+
+// StartArchive marks an existing folder as the archive of seals, in place of any earlier one. A node whose
+// Config.ArchiveDir names it fetches the files that it lacks. The node may be running. It returns the marker's path.
+func StartArchive(dir string) (marker string, err error) {
+	return archiver.Mark(vfs.Default, dir, time.Now())
+}
+
+// IsArchive reports whether a folder has an archive's marker or files.
+func IsArchive(dir string) bool { return archiver.Exists(vfs.Default, dir) }
+
+func (n *Node) openArchiver() {
+	peers := n.member.SealPeers(n.cfg.Net.Digest)
+	n.archiver = n.cfg.newArchiver(n.member.DB(), n.member.Ledger(), nil, func() archiver.Peers { return peers })
+	n.member.Mesh().Handle(peer.MethodHolding, n.serveHolding)
+}
+
+// newArchiver returns the archiver of a ledger in db. now is nil for a ledger that this node still extends.
+func (c *Config) newArchiver(
+	db *pebble.DB, l *ledger.Ledger, now func() treaty.Time, peers func() archiver.Peers,
+) *archiver.Archiver {
+	return archiver.New(archiver.Config{
+		Ledger: l, Nation: c.Nation, FS: c.FS, Dir: c.Dir, Keep: c.KeepSeals, SkipOld: c.SkipOldSeals, Now: now,
+		Peers: peers, Log: c.Log.With(slog.String("nation", string(c.Nation))),
+		Checkpoints: func(from, to uint64) ([]uint64, error) {
+			sizes, err := kept.Open(db).CheckpointSizes(from, to)
+			if c.HandedOver != nil {
+				sizes = append(sizes, c.HandedOver.Size)
+			}
+			return sizes, err
+		},
+		Siblings: func() (all []*archiver.Archiver) {
+			for _, a := range c.siblings().Accords() {
+				all = append(all, a.archiver())
+			}
+			return all
+		},
+	})
+}
+
+// archiver returns nil while the accord's ledger is not open.
+func (a *AccordNode) archiver() *archiver.Archiver {
+	switch {
+	case a.Node != nil:
+		return a.Node.archiver
+	case a.Archive != nil:
+		return a.Archive.archiver
+	}
+	return nil
+}
+
+// laterPeers returns the peers of a later accord's node, preferably the active one, or nil if none is running.
+func (a *Archive) laterPeers() (peers archiver.Peers) {
+	for _, later := range a.cfg.siblings().Accords() {
+		n := later.Node
+		if n != nil && n.cfg.Net.Accord.Epoch > a.cfg.Net.Accord.Epoch && (peers == nil || later.Front) {
+			peers = n.member.SealPeers(a.cfg.Net.Digest)
+		}
+	}
+	return peers
+}
+
+// serveHolding answers peer.MethodHolding, whose request is the digest of this accord or of an earlier one.
+func (n *Node) serveHolding(_ context.Context, _ treaty.Nation, req []byte) ([]byte, error) {
+	if len(req) != len(treaty.Hash{}) {
+		return nil, fmt.Errorf("%w: the request names no accord", treaty.ErrMalformed)
+	}
+	if treaty.Hash(req) == n.cfg.Net.Digest {
+		return n.archiver.Holding()
+	}
+	all := n.cfg.siblings().Accords()
+	i := slices.IndexFunc(all, func(a AccordNode) bool {
+		return a.Accord == treaty.Hash(req) && a.Net != nil && a.Net.Accord.Epoch < n.cfg.Net.Accord.Epoch &&
+			a.archiver() != nil
+	})
+	if i < 0 {
+		return nil, peer.ErrNotFound
+	}
+	return all[i].archiver().Holding()
+}
