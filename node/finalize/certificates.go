@@ -152,6 +152,9 @@ func (f *Finalizer) releaseReached() {
 	f.reachWaiters = keep
 }
 
+// maxRaftStart is the largest ledger for which an empty node waits for Raft. Beyond it, a snapshot may be faster.
+const maxRaftStart = 4096
+
 // tryPending settles the pending certificate if its entries have arrived, or else starts a fetch when one is due.
 func (f *Finalizer) tryPending(ctx context.Context, effects *[]finality.Effect) error {
 	cert := f.pending
@@ -163,6 +166,9 @@ func (f *Finalizer) tryPending(ctx context.Context, effects *[]finality.Effect) 
 	conflict := f.contradicted(cert)
 	aside, _ := f.cfg.Aside(cert.Checkpoint)
 	early := !conflict && len(f.reachWaiters) == 0 && time.Since(f.pendingSince) < f.cfg.CatchUp && !aside
+	if f.cfg.Ledger.Certified() == nil && cert.Checkpoint.Size > maxRaftStart {
+		early = false
+	}
 	if f.fetching || time.Now().Before(f.fetchAfter) || early {
 		return nil
 	}

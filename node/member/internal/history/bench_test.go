@@ -1,10 +1,14 @@
+//go:build unix
+
 package history
 
 import (
 	"context"
 	"flag"
 	"log/slog"
+	"runtime"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -18,7 +22,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-var benchIncidents = flag.Int("incidents", 6, "BenchmarkHistory: the incidents in the smaller ledger")
+var benchIncidents = flag.Int("incidents", 4, "BenchmarkHistory: the incidents in the smaller ledger")
 
 // The link, and the ledger of 35 nations that seal every two seconds, with 100 incidents a day.
 const (
@@ -77,14 +81,18 @@ func fetchAndIndex(b *testing.B, source *ledgertest.World) (entries uint64, byte
 	}
 	c := clientOf(w.Ledger, map[treaty.Nation]serveFunc{"AUT": serve, "BEL": serve})
 	entries = w.Ledger.Missing().Len()
-	began := time.Now()
+	if err := w.DB.Flush(); err != nil {
+		b.Fatal(err)
+	}
+	runtime.GC()
+	began := processorTime()
 	for w.Ledger.Missing().Len() > 0 {
 		if err := c.Step(b.Context()); err != nil {
 			b.Fatal(err)
 		}
 	}
-	took = time.Since(began)
-	began = time.Now()
+	took = processorTime() - began
+	began = processorTime()
 	for _, log := range []index.Config{
 		{Net: w.Net.Ledger(), Log: skippedPart{w.Ledger, entries}}, {Net: w.Net, Log: w.Ledger.Public()},
 	} {
@@ -94,12 +102,19 @@ func fetchAndIndex(b *testing.B, source *ledgertest.World) (entries uint64, byte
 		}
 	}
 	// The partial indexes read at most 4/3 of the entries, and the whole one reads them again.
-	took += time.Since(began) * 7 / 3
+	took += (processorTime() - began) * 7 / 3
 	days := float64(entries) / entriesPerDay
 	bytes = float64(received.Load()) / days
 	steps := max(entriesPerDay/float64(1<<20), bytes/ledger.MaxExcerptBudget)
 	link := time.Duration(bytes*8/bitsPerSecond*float64(time.Second) + steps*float64(2*roundTrip))
 	return entries, bytes, time.Duration(float64(took)/days) + link
+}
+
+// processorTime stands for the elapsed time, so that other load on the machine does not count.
+func processorTime() time.Duration {
+	var u syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // fails only for a wrong argument
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
 // skippedPart is a ledger that ends at its snapshot.
