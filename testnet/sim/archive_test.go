@@ -164,9 +164,10 @@ func TestReplacementStartsFromSnapshot(t *testing.T) {
 		if len(w.Verdicts(2)) == 0 {
 			t.Error("the node answers before it has indexed the skipped entries")
 		}
-		if _, err := vfs.Clone(w.seats[0].disk.mem, w.seats[3].disk.mem, folder, folder); err != nil { // for the audit
-			t.Fatal(err)
-		}
+		w.Wait("the replacement has copied the old seals", 2*time.Minute, func() bool {
+			s := w.seats[3].node.Status().Archive
+			return s.Fetched > 0 && s.Wanted == 0
+		})
 		w.End()
 		w.fsckAll()
 	})

@@ -106,7 +106,10 @@ func (a *Archiver) adopt(refusal error) (marker, error) {
 	marking.Lock()
 	defer marking.Unlock()
 	expected := slices.ContainsFunc(all, func(o *Archiver) bool {
-		return o != nil && o.root == a.root && (o.savedState().Root == a.root || o.prunedAtStart > 0 && !m.Adopted)
+		if o == nil || o.root != a.root || o.archive.Mounted() == nil { // it has no archive, or another one
+			return false
+		}
+		return o.savedState().Root == a.root || o.prunedAtStart > 0 && !m.Adopted
 	})
 	if theirs, err := a.readMarker(); !errors.As(err, new(noMarkerError)) {
 		return theirs, err
