@@ -12,6 +12,7 @@ import (
 	"truceline/cli/evidence"
 	"truceline/cli/inquiry"
 	"truceline/cli/internal/examples"
+	"truceline/cli/internal/version"
 	"truceline/cli/keys"
 	"truceline/cli/ledger"
 	"truceline/cli/node"
@@ -48,7 +49,7 @@ func commands() []*ucli.Command {
 		completionCommand(),
 		completeCommand(),
 		manCommand(),
-		versionCommand(),
+		version.Command(),
 		term.LicencesCommand(licences.Truceline),
 	}
 }

@@ -11,6 +11,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/attribution/ground"
+	"truceline/cli/internal/mapfile"
 	"truceline/cli/term"
 	"truceline/internal/basemap"
 	"truceline/internal/outfile"
@@ -60,7 +61,7 @@ func openLand(c *ucli.Context, a *treaty.Accord) (*land, error) {
 		}
 	}
 	l := landAt(a, at)
-	own, err := ReadBasemap(c.String("basemap"))
+	own, err := mapfile.ReadGeoJSON(c.String("basemap"))
 	if own != nil {
 		l.base = own
 		term.NoteIgnored(c, c.String("basemap"), own.Ignored)
@@ -76,22 +77,6 @@ func landAt(a *treaty.Accord, at treaty.Time) *land {
 		}
 	}
 	return l
-}
-
-// ReadBasemap reads the operator's own map; nil: he has none.
-func ReadBasemap(name string) (*basemap.Map, error) {
-	if name == "" {
-		return nil, nil
-	}
-	b, err := term.ReadFile(name, basemap.MaxFile)
-	if err != nil {
-		return nil, err
-	}
-	m, err := basemap.Read(b)
-	if err != nil {
-		return nil, term.BadInput(fmt.Errorf("%s: %w", name, err))
-	}
-	return m, nil
 }
 
 // look reads the ground at a place, as a node does that judges an act there.

@@ -3,59 +3,17 @@ package node
 import (
 	"fmt"
 	"path/filepath"
-	"strings"
 	"time"
 
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/client"
+	"truceline/cli/internal/run"
 	"truceline/cli/nodedir"
-	"truceline/cli/nodefile"
 	"truceline/cli/term"
-	"truceline/internal/durable"
 	"truceline/node"
 	"truceline/node/alert"
 )
-
-// maxHeader bounds the line that goes with a webhook.
-const maxHeader = 8 << 10
-
-// receivers are those that node.yaml names.
-func receivers(dir string, a *nodefile.Alerts) (out []alert.Receiver, err error) {
-	if a == nil {
-		return nil, nil
-	}
-	if a.Webhook != "" {
-		header := ""
-		if a.HeaderFile != "" {
-			b, err := durable.ReadKey(term.Beside(dir, a.HeaderFile), maxHeader)
-			if err != nil {
-				return nil, fmt.Errorf("alerts: webhook_header_file: %w", err)
-			}
-			header = string(b)
-		}
-		w, err := alert.NewWebhook(a.Webhook, header)
-		if err != nil {
-			return nil, fmt.Errorf("alerts: %w", err)
-		}
-		out = append(out, w)
-	}
-	if len(a.Command) > 0 {
-		args := append([]string{}, a.Command...)
-		if strings.Contains(args[0], "/") { // else it is found in PATH
-			args[0] = term.Beside(dir, args[0])
-			if args[0], err = filepath.Abs(args[0]); err != nil {
-				return nil, err
-			}
-		}
-		c, err := alert.NewCommand(dir, args)
-		if err != nil {
-			return nil, fmt.Errorf("alerts: %w", err)
-		}
-		out = append(out, c)
-	}
-	return out, nil
-}
 
 // nodeAlert tries each receiver.
 func nodeAlert(c *ucli.Context) error {
@@ -95,7 +53,7 @@ func tryAlerts(c *ucli.Context) (tried []node.TriedAlert, err error) {
 	if err != nil {
 		return nil, err
 	}
-	to, err := receivers(dir, f.Alerts)
+	to, err := run.Receivers(dir, f.Alerts)
 	if err == nil && len(to) == 0 {
 		err = fmt.Errorf("%s has no alerts: add a receiver, as the comment there shows",
 			filepath.Join(dir, nodedir.NodeFile))

@@ -8,6 +8,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/run"
 	"truceline/cli/nodedir"
 	"truceline/cli/nodefile"
 	"truceline/cli/term"
@@ -25,11 +26,6 @@ func archiveCommand() *ucli.Command {
 	}
 }
 
-// archiveRoot returns the archive's folder, or "" if node.yaml names none.
-func archiveRoot(dir string, f *nodefile.File) string {
-	return term.Beside(nodedir.Machine(dir), f.Archive)
-}
-
 func archiveInit(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "dir"), term.ArgCount(c, 0, 0, "no arguments")); err != nil {
 		return term.BadInput(err)
@@ -39,7 +35,7 @@ func archiveInit(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	root := archiveRoot(dir, f)
+	root := run.ArchiveRoot(dir, f)
 	if root == "" {
 		return term.Usagef("this node has no archive: set archive in node.yaml first")
 	}
@@ -80,7 +76,7 @@ func noteArchiveLeftOut(c *ucli.Context) {
 // prepareRestoredArchive starts a new archive if the old one was lost with the rest of the node's folder. Any other
 // empty folder may be a mount point, so the operator must decide.
 func prepareRestoredArchive(c *ucli.Context, dir string, f *nodefile.File, allDataWasLost bool) {
-	root := archiveRoot(dir, f)
+	root := run.ArchiveRoot(dir, f)
 	if root == "" || node.IsArchive(root) {
 		return
 	}

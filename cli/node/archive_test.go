@@ -9,6 +9,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/run"
 	"truceline/cli/nodefile"
 	"truceline/node"
 )
@@ -27,7 +28,7 @@ func TestRestoreStartsOnlyALostArchive(t *testing.T) {
 	}{{mount, true, false}, {"link", true, false}, {"inside", false, false}, {"inside", true, true}} {
 		f := &nodefile.File{Archive: x.archive}
 		prepareRestoredArchive(c, dir, f, x.allLost)
-		if got := node.IsArchive(archiveRoot(dir, f)); got != x.want {
+		if got := node.IsArchive(run.ArchiveRoot(dir, f)); got != x.want {
 			t.Errorf("%+v: marked: %v", x, got)
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"truceline/cli/accord"
 	"truceline/cli/client"
 	"truceline/cli/document"
+	"truceline/cli/internal/run"
 	"truceline/cli/keys"
 	"truceline/cli/nodedir"
 	"truceline/cli/term"
@@ -113,7 +114,7 @@ func (ch *change) showStanding() error {
 	}
 	command := "truceline node change --dir " + ch.dir
 	next := "For new keys: " + command + " --new-keys\nWhen you get a draft: " + command + " successor.yaml"
-	if keysPresent(filepath.Join(ch.dir, nextKeysDir))() {
+	if run.KeysPresent(filepath.Join(ch.dir, nextKeysDir))() {
 		next = "The card is made. When you get the draft: " + command + " successor.yaml"
 	}
 	for _, x := range s.Successors {
@@ -152,7 +153,7 @@ func (ch *change) writeCard() error {
 		})
 	}
 	if c.Bool("new-keys") {
-		if place, listed = filepath.Join(ch.dir, nextKeysDir), nil; !keysPresent(place)() {
+		if place, listed = filepath.Join(ch.dir, nextKeysDir), nil; !run.KeysPresent(place)() {
 			if err := errors.Join(keys.Generate(place, ch.nation), giveTo(ch.dir, place)); err != nil {
 				return err
 			}
@@ -288,8 +289,8 @@ func (ch *change) support(f founding) error {
 // removeNextKeys removes the new keys once the successor's part has them.
 func (ch *change) removeNextKeys(net *treaty.Network) error {
 	place := filepath.Join(ch.dir, nextKeysDir)
-	copied := keysPresent(filepath.Join(nodedir.PartDir(ch.dir, net.Digest), nodedir.KeysDir))()
-	if k, err := keys.Load(place, ch.nation); !copied || err != nil || checkKeys(net, ch.nation, k) != nil {
+	copied := run.KeysPresent(filepath.Join(nodedir.PartDir(ch.dir, net.Digest), nodedir.KeysDir))()
+	if k, err := keys.Load(place, ch.nation); !copied || err != nil || run.CheckKeys(net, ch.nation, k) != nil {
 		return nil
 	}
 	return os.RemoveAll(place)

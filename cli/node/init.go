@@ -9,6 +9,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/run"
 	"truceline/cli/keys"
 	"truceline/cli/nodedir"
 	"truceline/cli/nodefile"
@@ -32,7 +33,7 @@ func nodeInit(c *ucli.Context) error {
 	net := founding.Network
 	keys, err := keys.LoadListed(c.String("keys"), nation, keys.Listed(net.Accord, nation), keyagent.ForPerson)
 	if err == nil {
-		err = errors.Join(net.Accord.CheckRules(), checkKeys(net, nation, keys))
+		err = errors.Join(net.Accord.CheckRules(), run.CheckKeys(net, nation, keys))
 	}
 	if err != nil {
 		return term.BadInput(err)

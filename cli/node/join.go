@@ -10,6 +10,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/run"
 	"truceline/cli/keys"
 	"truceline/cli/nodedir"
 	"truceline/cli/nodefile"
@@ -135,7 +136,7 @@ func placeKeys(c *ucli.Context, dir, at, place string, before *nodedir.Accord) (
 		return keys, term.BadInput(err)
 	}
 	var files []partFile
-	for _, name := range append(slices.Clone(nodeKeyFiles), postquantum.KeyFileName) {
+	for _, name := range append(slices.Clone(run.KeyFiles), postquantum.KeyFileName) {
 		key, err := durable.ReadKey(filepath.Join(place, name), treaty.MaxKeyFile)
 		if name == postquantum.KeyFileName && errors.Is(err, fs.ErrNotExist) {
 			continue
@@ -170,7 +171,7 @@ func newPart(c *ucli.Context, net *treaty.Network, before *nodedir.Accord) (p no
 	}
 	k, err := keys.LoadListed(place, f.Nation, keys.Listed(net.Accord, f.Nation), keyagent.ForPerson)
 	if err == nil {
-		err = checkKeys(net, f.Nation, k)
+		err = run.CheckKeys(net, f.Nation, k)
 	}
 	if p.Keys = place; err != nil {
 		return p, term.BadInput(err)
@@ -216,7 +217,7 @@ func findKeys(dir string, net *treaty.Network, before *nodedir.Accord) string {
 	list, _ := os.ReadDir(dir) // who cannot read it hears so later
 	for _, e := range list {
 		place := filepath.Join(dir, e.Name())
-		if k, err := keys.Load(place, nation); e.IsDir() && err == nil && checkKeys(net, nation, k) == nil {
+		if k, err := keys.Load(place, nation); e.IsDir() && err == nil && run.CheckKeys(net, nation, k) == nil {
 			return place
 		}
 	}

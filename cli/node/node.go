@@ -5,6 +5,7 @@ package node
 import (
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/run"
 	"truceline/cli/term"
 )
 
@@ -36,28 +37,10 @@ func Command() *ucli.Command {
 					term.JSONFlag(),
 				},
 			},
-			{
-				Name: "run", Usage: "run the node", Action: nodeRun,
-				Description: "SIGINT or SIGTERM stops the node cleanly; a second signal stops it at once. While it runs, " +
-					"FOLDER/running.json lists its addresses.",
-				Flags: []ucli.Flag{
-					term.Text("dir", "", "the node's `FOLDER`"), &ucli.BoolFlag{Name: "log-json", Usage: "log in JSON"},
-					&ucli.BoolFlag{
-						Name: "from-backup",
-						Usage: "the folder was restored from a backup: sign nothing until it is safe " +
-							"(docs/operators/recovery.md)",
-					},
-					&ucli.BoolFlag{
-						Name: "vote-anyway",
-						Usage: "end backup mode at once; only when the key has signed nothing beyond this folder " +
-							"(docs/operators/recovery.md)",
-					},
-					&ucli.IntFlag{Name: "until-exit", Usage: "also stop when the process `PID` ends; for tests"},
-				},
-			},
+			run.Command(hostile),
 			changeCommand(),
 			joinCommand(),
-			healthCommand(),
+			run.HealthCommand(),
 			fsckCommand(),
 			backupCommand(),
 			restoreCommand(),

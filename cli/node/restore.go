@@ -12,6 +12,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/run"
 	"truceline/cli/keys"
 	"truceline/cli/nodedir"
 	"truceline/cli/nodefile"
@@ -194,14 +195,14 @@ func wouldStart(dir string, accords []node.BackupInfo) error {
 
 func checkListedKeys(dir string, a *nodedir.Accord) error {
 	nation, place := a.File.Nation, nodedir.KeyPlace(dir, a.File.Keys)
-	if !keysPresent(place)() {
+	if !run.KeysPresent(place)() {
 		return fmt.Errorf("its keys are missing from %s: put them there from your offline copy", place)
 	}
 	k, err := keys.LoadListed(place, nation, keys.Listed(a.Net.Accord, nation), keyagent.ForPerson)
 	if err != nil {
 		return err
 	}
-	return checkKeys(a.Net, nation, k)
+	return run.CheckKeys(a.Net, nation, k)
 }
 
 // checkSettings reads the files that node.yaml names.
@@ -210,10 +211,10 @@ func checkSettings(dir string, f nodefile.File) (err error) {
 		return err
 	}
 	defer os.RemoveAll(f.Data)
-	_, errPages := observersConfig(dir, &f)
+	_, errPages := run.ObserversConfig(dir, &f)
 	_, _, errSources := nodedir.Sources(dir, &f, slog.New(slog.DiscardHandler))
-	_, errAlerts := receivers(dir, f.Alerts)
-	_, _, errTLS := listenersTLS(dir, &f, slog.New(slog.DiscardHandler))
+	_, errAlerts := run.Receivers(dir, f.Alerts)
+	_, _, errTLS := run.ListenersTLS(dir, &f, slog.New(slog.DiscardHandler))
 	return errors.Join(errTLS, errPages, errSources, errAlerts)
 }
 

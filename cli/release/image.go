@@ -68,7 +68,8 @@ func write(programs, arch, version, dir string) error {
 	config = config.DeepCopy()
 	config.OS, config.Architecture, config.Created = "linux", arch, v1.Time{Time: time.Unix(epoch, 0).UTC()}
 	config.Config = v1.Config{
-		Entrypoint: []string{"/usr/bin/truceline"}, Cmd: []string{"node", "run", "--dir", home},
+		Entrypoint: []string{"/usr/bin/truceline-node"}, Cmd: []string{"run", "--dir", home},
+		Env:  []string{"TRUCELINE_DELEGATE=/usr/bin/truceline"}, // other arguments are commands of truceline
 		User: fmt.Sprintf("%d:%d", user, user), WorkingDir: home,
 		Volumes: map[string]struct{}{home: {}},
 		Labels: map[string]string{
@@ -78,7 +79,7 @@ func write(programs, arch, version, dir string) error {
 		},
 		// Docker restarts only a container that has exited, so the check itself ends a hung node.
 		Healthcheck: &v1.HealthConfig{
-			Test:     []string{"CMD", "/usr/bin/truceline", "node", "health", "--abort", "--dir", home},
+			Test:     []string{"CMD", "/usr/bin/truceline-node", "health", "--abort", "--dir", home},
 			Interval: 30 * time.Second, Timeout: 30 * time.Second, StartPeriod: 5 * time.Minute,
 		},
 	}
@@ -127,12 +128,14 @@ func content(programs string, at time.Time) ([]byte, error) {
 	put("tmp/", 0o1777, 0, nil)
 	put(home[1:]+"/", 0o700, user, nil)
 	put("etc/ssl/certs/ca-certificates.crt", 0o644, 0, roots.Bytes())
-	for _, name := range []string{"truceline", "truceline-verify"} {
+	for _, name := range []string{"truceline", "truceline-node", "truceline-verify"} {
 		binary, err := os.ReadFile(filepath.Join(programs, name))
 		if err != nil {
 			return nil, err
 		}
 		put("usr/bin/"+name, 0o755, 0, binary)
+	}
+	for _, name := range []string{"truceline", "truceline-verify"} {
 		licences, err := os.ReadFile(filepath.Join(programs, name+".LICENCES"))
 		if err != nil {
 			return nil, err

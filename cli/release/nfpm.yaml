@@ -16,6 +16,7 @@ recommends: [ca-certificates, openssh-client]
 umask: 0o022
 contents:
   - {src: "${PROGRAM}", dst: /usr/bin/truceline, expand: true, file_info: {mode: 0755}}
+  - {src: "${NODE}", dst: /usr/bin/truceline-node, expand: true, file_info: {mode: 0755}}
   - {src: "${VERIFIER}", dst: /usr/bin/truceline-verify, expand: true, file_info: {mode: 0755}}
   - {src: check-release, dst: /usr/share/truceline/check-release, file_info: {mode: 0755}}
   - {src: "truceline-backup.*", dst: /usr/lib/systemd/system/, file_info: {mode: 0644}}

@@ -1,9 +1,7 @@
 package arch
 
 import (
-	"os/exec"
 	"slices"
-	"strings"
 	"testing"
 )
 
@@ -33,17 +31,9 @@ var verifierPackages = []string{
 
 // Would catch an import that brings a node's code, a store or a network client into the program that outsiders audit.
 func TestVerifierStaysSmall(t *testing.T) {
-	list := exec.Command("go", "list", "-deps", "-f",
-		`{{with .Module}}{{.Path}} {{$.ImportPath}} {{join $.Imports " "}}{{end}}`, "./cli/truceline-verify")
-	list.Dir = root(t)
-	out, err := list.Output()
-	if err != nil {
-		t.Fatalf("go list: %v", err)
-	}
 	used := map[string]bool{}
-	for line := range strings.Lines(string(out)) {
-		fields := strings.Fields(line)
-		mod, pkg, imports := fields[0], strings.TrimPrefix(fields[1], module+"/"), fields[2:]
+	for _, p := range linked(t, "./cli/truceline-verify") {
+		mod, pkg, imports := p.module, p.path, p.imports
 		used[mod] = true
 		reachesOut := slices.ContainsFunc(imports, func(i string) bool { return in(i, "=net", "net/http", "os/exec") })
 		switch {

@@ -1,4 +1,4 @@
-// Package licences embeds the licences and notices of everything that the two programs contain. The texts are generated
+// Package licences embeds the licences and notices of everything that the programs contain. The texts are generated
 // from each program's imports, and a test fails when they are out of date.
 package licences
 
@@ -8,7 +8,7 @@ import (
 
 //go:generate go run ./generate
 
-// Truceline is the text for the program truceline.
+// Truceline is the text for the program truceline. It also covers truceline-node, which contains a part of that code.
 //
 //go:embed truceline.LICENCES
 var Truceline string

@@ -1,18 +1,15 @@
-package node
+package run
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
-	"log/slog"
 	"os"
 	"path/filepath"
-	"sync/atomic"
+	"slices"
 	"syscall"
 	"time"
 
-	"github.com/coreos/go-systemd/v22/daemon"
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/nodedir"
@@ -20,52 +17,8 @@ import (
 	"truceline/internal/sleep"
 )
 
-const (
-	heartbeatInterval = 5 * time.Second
-	// hungAfter is the time without a heartbeat after which a node counts as hung. The systemd unit uses the same.
-	hungAfter = 2 * time.Minute
-)
-
-// A watchdog sends heartbeats for as long as the active node makes progress. It also sends them while no node is open,
-// because a migration may take long, and a restart would only begin it again.
-type watchdog struct {
-	progress atomic.Pointer[func() uint64]
-}
-
-// watch makes the heartbeats depend on a growing counter, until stop is called.
-func (w *watchdog) watch(progress func() uint64) (stop func()) {
-	w.progress.Store(&progress)
-	return func() { w.progress.Store(nil) }
-}
-
-// run calls heartbeat periodically until ctx ends.
-func (w *watchdog) run(ctx context.Context, heartbeat func()) {
-	var last uint64
-	for sleep.For(ctx, heartbeatInterval) {
-		if progress := w.progress.Load(); progress != nil {
-			count := (*progress)()
-			if count == last {
-				continue
-			}
-			last = count
-		}
-		heartbeat()
-	}
-}
-
-// sendHeartbeat notifies systemd, if it supervises the process, and touches running.json for truceline node health.
-func sendHeartbeat(dir string, log *slog.Logger) {
-	_, errNotify := daemon.SdNotify(false, daemon.SdNotifyWatchdog)
-	errTouch := os.Chtimes(filepath.Join(dir, nodedir.RunningFile), time.Time{}, time.Now())
-	if errors.Is(errTouch, fs.ErrNotExist) { // the node is being opened
-		errTouch = nil
-	}
-	if err := errors.Join(errNotify, errTouch); err != nil {
-		log.Warn("the watchdog's heartbeat failed", slog.Any("error", err))
-	}
-}
-
-func healthCommand() *ucli.Command {
+// HealthCommand returns the command that checks the watchdog's heartbeat.
+func HealthCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "health", Usage: "check that the node is not hung", Action: nodeHealth,
 		Description: "Exits with 1 if the node is not running, or has sent no heartbeat for two minutes. Faults that " +
@@ -123,12 +76,18 @@ func checkHeartbeat(ctx context.Context, file string) (time.Time, error) {
 	}
 }
 
-// abort sends SIGABRT to a node. It refuses a process of another program: outside the node's container the same number
-// names an unrelated process.
+// abort sends SIGABRT to a node. The process must run this program, or a Truceline program in the same folder:
+// outside the node's container the same number names an unrelated process.
 func abort(pid int) error {
 	target, errTarget := os.Stat(fmt.Sprintf("/proc/%d/exe", pid))
-	self, errSelf := os.Stat("/proc/self/exe")
-	if errTarget != nil || errSelf != nil || !os.SameFile(target, self) {
+	self, errSelf := os.Executable()
+	isTarget := func(program string) bool {
+		info, err := os.Stat(program)
+		return err == nil && os.SameFile(target, info)
+	}
+	dir := filepath.Dir(self)
+	programs := []string{"/proc/self/exe", filepath.Join(dir, "truceline"), filepath.Join(dir, "truceline-node")}
+	if errTarget != nil || errSelf != nil || !slices.ContainsFunc(programs, isTarget) {
 		return fmt.Errorf("process %d does not run this program, so it was not aborted: restart the node yourself", pid)
 	}
 	return syscall.Kill(pid, syscall.SIGABRT)

@@ -1,4 +1,4 @@
-package node
+package run
 
 import (
 	"bytes"
@@ -17,8 +17,8 @@ import (
 	"truceline/node"
 )
 
-// listenersTLS loads the TLS files of the operator's and the sensors' listeners; nil means plain HTTP.
-func listenersTLS(dir string, f *nodefile.File, log *slog.Logger) (operator, sensors *httptls.Listener, err error) {
+// ListenersTLS loads the TLS files of the operator's and the sensors' listeners; nil means plain HTTP.
+func ListenersTLS(dir string, f *nodefile.File, log *slog.Logger) (operator, sensors *httptls.Listener, err error) {
 	load := func(setting string, t *nodefile.TLS) (*httptls.Listener, error) {
 		if t == nil {
 			return nil, nil

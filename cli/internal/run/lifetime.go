@@ -1,4 +1,4 @@
-package node
+package run
 
 import (
 	"context"
@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// whileNeeded ends a context once a node runs for nothing: its folder was removed, or the process is gone that it was
-// started for (0: none).
+// whileNeeded returns a context that ends when the node's folder is removed, or when the supervising process ends.
+// process is 0 if there is none.
 func whileNeeded(ctx context.Context, dir string, process int, log *slog.Logger) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
 	go func() {

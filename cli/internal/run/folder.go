@@ -1,4 +1,4 @@
-package node
+package run
 
 import (
 	"context"
@@ -17,17 +17,18 @@ import (
 
 // folder implements changeover.Folder for a node's folder on disk; package nodedir describes the layout.
 type folder struct {
-	dir    string
-	log    *slog.Logger
-	joined string // nodedir.Joined at the last Load
+	dir       string
+	adversary Adversary
+	log       *slog.Logger
+	joined    string // nodedir.Joined at the last Load
 	// known holds every accord that Load has read, so that a rollback works even if the next Load fails.
 	known    map[treaty.Hash]*nodedir.Accord
 	watchdog watchdog
 	access   *node.Access // shared by all accords, and kept when they are reopened
 }
 
-func newFolder(dir string, log *slog.Logger) *folder {
-	return &folder{dir: dir, log: log, known: map[treaty.Hash]*nodedir.Accord{}}
+func newFolder(dir string, adversary Adversary, log *slog.Logger) *folder {
+	return &folder{dir: dir, adversary: adversary, log: log, known: map[treaty.Hash]*nodedir.Accord{}}
 }
 
 func (f *folder) Load() (*changeover.Contents, error) {
@@ -101,12 +102,12 @@ func (f *folder) activeConfig(a *nodedir.Accord) (node.Config, error) {
 	if setting := a.File.Taken(a.File.Listen); setting != "" {
 		return node.Config{}, term.Usagef("listen uses the same port as %s: change one of them", setting)
 	}
-	cfg, err := nodeConfig(f.dir, a.File, f.log)
+	cfg, err := nodeConfig(f.dir, a.File, f.adversary, f.log)
 	if err != nil {
 		return cfg, term.BadInput(err)
 	}
 	cfg.Log, cfg.Access = f.log, f.access
-	warnOpen(f.log, a.File, cfg.Net)
+	warnRisky(f.log, a.File, cfg.Net)
 	if cfg.Tamper != nil {
 		f.log.Warn("THIS NODE IS HOSTILE ON PURPOSE, for an exercise: it attacks the others as node.yaml says",
 			slog.String("adversary", a.File.Adversary))
@@ -119,6 +120,7 @@ type accordPart struct {
 	nodedir.Accord
 	folder     string
 	standbyDir string // where the node writes running.json as a standby
+	adversary  Adversary
 	watchdog   *watchdog
 	access     *node.Access
 	processLog *slog.Logger
@@ -132,7 +134,7 @@ type accordPart struct {
 func (f *folder) newPart(folder string, a nodedir.Accord) *accordPart {
 	return &accordPart{
 		Accord: a, folder: folder, standbyDir: nodedir.PartDir(folder, a.Net.Digest),
-		watchdog: &f.watchdog, access: f.access, processLog: f.log,
+		adversary: f.adversary, watchdog: &f.watchdog, access: f.access, processLog: f.log,
 		log:    f.log.With(slog.String("accord", a.Net.Digest.Short())),
 		keysAt: keysLeft(a.Net, a.File.Nation, nodedir.KeyPlace(folder, a.File.Keys)),
 	}
@@ -158,7 +160,7 @@ func (p *accordPart) NodeConfig() (cfg node.Config, release func(), err error) {
 	if err != nil {
 		return cfg, nil, err
 	}
-	cfg, err = nodeConfig(p.folder, p.File, p.log)
+	cfg, err = nodeConfig(p.folder, p.File, p.adversary, p.log)
 	if err != nil {
 		release()
 		return cfg, nil, err
@@ -172,7 +174,7 @@ func (p *accordPart) ArchiveConfig() (cfg node.Config, release func(), err error
 	if err != nil {
 		return cfg, nil, err
 	}
-	cfg, err = observersConfig(p.folder, p.File)
+	cfg, err = ObserversConfig(p.folder, p.File)
 	if err != nil {
 		return cfg, nil, err
 	}

@@ -1,18 +1,19 @@
-package cli
+// Package version reports the version and revision of the running program.
+package version
 
 import (
 	"runtime/debug"
 
-	"truceline/internal/release"
-
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/term"
+	"truceline/internal/release"
 	"truceline/node/observe/page"
 	"truceline/treaty"
 )
 
-func versionCommand() *ucli.Command {
+// Command returns the command version.
+func Command() *ucli.Command {
 	return &ucli.Command{
 		Name: "version", Usage: "print the program's version", Flags: []ucli.Flag{term.JSONFlag()},
 		Action: func(c *ucli.Context) error {
@@ -27,7 +28,7 @@ func versionCommand() *ucli.Command {
 	}
 }
 
-// build is what the program knows about its own making.
+// build describes how the program was built.
 type build struct {
 	Version  string `json:"version"`
 	Revision string `json:"revision"`

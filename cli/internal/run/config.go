@@ -1,0 +1,191 @@
+package run
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"truceline/cli/internal/mapfile"
+	"truceline/cli/nodedir"
+	"truceline/cli/nodefile"
+	"truceline/cli/term"
+	"truceline/consensus/raftnet"
+	"truceline/internal/durable"
+	"truceline/node"
+	"truceline/node/alert"
+	"truceline/sensorio"
+	"truceline/treaty"
+)
+
+// nodeConfig builds a node's configuration from node.yaml, the founding document and the keys.
+func nodeConfig(dir string, f *nodefile.File, adversary Adversary, log *slog.Logger) (node.Config, error) {
+	var cfg node.Config
+	network, founding, err := nodedir.Founding(dir, f)
+	if err != nil {
+		return cfg, err
+	}
+	keys, err := loadKeys(nodedir.KeyPlace(dir, f.Keys), network, f.Nation, log)
+	if err != nil {
+		return cfg, err
+	}
+	public, err := ObserversConfig(dir, f)
+	if err != nil {
+		return cfg, err
+	}
+	cfg = node.Config{
+		Dir: term.Beside(dir, f.Data), Net: network, Founding: founding, Nation: f.Nation, Keys: keys,
+		KeysAt: nodedir.KeyPlace(dir, f.Keys),
+		Listen: f.Listen, Peers: f.Peers,
+		Observe: f.Observe, Observers: public.Observers, TrustedProxies: public.TrustedProxies, Basemap: public.Basemap,
+		Operator: f.Operator, Sensors: f.Sensors, Review: f.Review, Timing: raftTiming(f.Timing),
+		RoundTimeout: f.Timing.Round, Inclusion: f.Timing.Inclusion, CatchUp: f.Timing.CatchUp,
+		Stagger: f.Timing.Stagger,
+	}
+	if cfg.Sources, cfg.Inventory, err = nodedir.Sources(dir, f, log); err != nil {
+		return cfg, err
+	}
+	cfg.Silence, cfg.HideSensors, cfg.EvidenceCopy = f.Silence, public.HideSensors, public.EvidenceCopy
+	cfg.ArchiveDir, cfg.KeepSeals, cfg.SkipOldSeals = public.ArchiveDir, public.KeepSeals, public.SkipOldSeals
+	cfg.KeysPresent, cfg.Places, cfg.DataLicence = KeysPresent(cfg.KeysAt), public.Places, public.DataLicence
+	if cfg.Receivers, err = Receivers(dir, f.Alerts); err != nil {
+		return cfg, err
+	}
+	operatorTLS, sensorsTLS, errTLS := ListenersTLS(dir, f, log)
+	interval, errInterval := f.BackupInterval()
+	if err := errors.Join(errTLS, errInterval); err != nil {
+		return cfg, err
+	}
+	cfg.OperatorTLS, cfg.SensorsTLS = operatorTLS.Config(), sensorsTLS.Config()
+	cfg.Certificates = func() []node.CertificateStatus {
+		return append(certificatesOf("operator_tls", operatorTLS), certificatesOf("sensors_tls", sensorsTLS)...)
+	}
+	cfg.Backups = func() node.BackupStatus {
+		return node.BackupStatus{Last: nodedir.LastBackup(dir), Interval: interval}
+	}
+	if f.Adversary != "" {
+		if cfg.Tamper, err = adversary(f, dir, network, keys); err != nil {
+			return cfg, err
+		}
+	}
+	if f.OperatorToken {
+		if cfg.OperatorToken, err = node.MakeOperatorToken(dir); err != nil {
+			return cfg, fmt.Errorf("the operator's token: %w", err)
+		}
+	}
+	if f.Clock == nil {
+		return cfg, nil
+	}
+	if !network.Accord.Exercise {
+		return cfg, errors.New("clock: a simulated clock is allowed only under an exercise accord: " +
+			"remove it from node.yaml")
+	}
+	cfg.Clock, err = sensorio.NewClock(f.Clock.At, treaty.TimeOf(f.Clock.Base), f.Clock.Speed)
+	return cfg, err
+}
+
+// ObserversConfig returns the settings that a node shares with the archive of an ended accord.
+func ObserversConfig(dir string, f *nodefile.File) (cfg node.Config, err error) {
+	cfg.Observers, cfg.HideSensors, cfg.EvidenceCopy = f.Observers, f.HideSensors, nodedir.EvidenceCopy(dir, f)
+	cfg.ArchiveDir, cfg.SkipOldSeals = ArchiveRoot(dir, f), f.SkipOldSeals
+	if cfg.KeepSeals, err = f.KeepSeals(); err != nil {
+		return cfg, err
+	}
+	if cfg.TrustedProxies, err = nodefile.Proxies(f.TrustedProxies); err != nil {
+		return cfg, err
+	}
+	if cfg.Places, err = mapfile.ReadPlaces(term.Beside(dir, f.Places)); err != nil {
+		return cfg, err
+	}
+	cfg.DataLicence = f.DataLicence
+	cfg.Basemap, err = mapfile.ReadBasemap(term.Beside(dir, f.Basemap))
+	return cfg, err
+}
+
+// raftTiming returns Raft's default timing, overridden by node.yaml.
+func raftTiming(t nodefile.Timing) raftnet.Timing {
+	out := raftnet.DefaultTiming()
+	for _, x := range []struct {
+		to *time.Duration
+		v  time.Duration
+	}{{&out.Heartbeat, t.Heartbeat}, {&out.Election, t.Election}, {&out.Lease, t.Lease}, {&out.Commit, t.Commit}} {
+		if x.v != 0 {
+			*x.to = x.v
+		}
+	}
+	return out
+}
+
+// warnRisky logs the settings that are allowed, but probably a mistake.
+func warnRisky(log *slog.Logger, f *nodefile.File, network *treaty.Network) {
+	operator := slog.String("operator", f.Operator)
+	if f.Operator != "" && !f.OperatorToken {
+		log.Warn("anybody who reaches the operator's listener can act for the nation: "+
+			"set operator_token: true in node.yaml", operator)
+	}
+	if beyondLoopback(f.Operator) && f.OperatorTLS == nil {
+		log.Warn("the operator's listener is not on loopback: anybody who reaches it sees the pending reviews, "+
+			"and it is not encrypted; set operator_tls in node.yaml", operator)
+	}
+	if beyondLoopback(f.Sensors) && f.SensorsTLS == nil {
+		log.Warn("the sensors' listener is not encrypted: set sensors_tls in node.yaml, unless a VPN protects it",
+			slog.String("sensors", f.Sensors))
+	}
+	for _, k := range network.Missing([]treaty.Nation{f.Nation}) {
+		if len(f.Peers[k]) == 0 {
+			log.Warn("no address of a nation is known: it has to reach this node", slog.String("peer", string(k)))
+		}
+	}
+	for k := range f.Peers {
+		if _, ok := network.Member(k); !ok {
+			log.Warn("node.yaml names a peer that is not in the accord; it is ignored", slog.String("peer", string(k)))
+		}
+	}
+}
+
+// ArchiveRoot returns the archive's folder, or "" if node.yaml names none.
+func ArchiveRoot(dir string, f *nodefile.File) string {
+	return term.Beside(nodedir.Machine(dir), f.Archive)
+}
+
+// maxHeader is the size limit of a webhook's header line.
+const maxHeader = 8 << 10
+
+// Receivers returns the alert receivers that node.yaml names.
+func Receivers(dir string, a *nodefile.Alerts) (out []alert.Receiver, err error) {
+	if a == nil {
+		return nil, nil
+	}
+	if a.Webhook != "" {
+		header := ""
+		if a.HeaderFile != "" {
+			b, err := durable.ReadKey(term.Beside(dir, a.HeaderFile), maxHeader)
+			if err != nil {
+				return nil, fmt.Errorf("alerts: webhook_header_file: %w", err)
+			}
+			header = string(b)
+		}
+		w, err := alert.NewWebhook(a.Webhook, header)
+		if err != nil {
+			return nil, fmt.Errorf("alerts: %w", err)
+		}
+		out = append(out, w)
+	}
+	if len(a.Command) > 0 {
+		args := append([]string{}, a.Command...)
+		if strings.Contains(args[0], "/") { // a bare name is looked up in PATH
+			args[0] = term.Beside(dir, args[0])
+			if args[0], err = filepath.Abs(args[0]); err != nil {
+				return nil, err
+			}
+		}
+		c, err := alert.NewCommand(dir, args)
+		if err != nil {
+			return nil, fmt.Errorf("alerts: %w", err)
+		}
+		out = append(out, c)
+	}
+	return out, nil
+}
