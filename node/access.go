@@ -21,11 +21,12 @@ type (
 const (
 	// AccessFolder is the subfolder of a node's folder with the officers and the audit log.
 	AccessFolder = access.Folder
-	// OperatorName stands in the audit log for the holder of the operator's token, or of a stopped node's folder.
+	// OperatorName is the name that the audit log gives to the holder of the operator's token, or of a stopped node's
+	// folder.
 	OperatorName = access.Operator
 )
 
-// ErrNoOperatorToken is the reason why a node without the operator's token cannot have officers.
+// ErrNoOperatorToken means that a node cannot have officers because it has no operator's token.
 var ErrNoOperatorToken = operator.ErrNoToken
 
 // OpenAccess opens the officers and the audit log in a node's folder. A caller that writes holds the folder's lock.

@@ -18,7 +18,7 @@ type AccordNode struct {
 	Node    *Node           // nil if the node is not running
 	Archive *Archive        // replaces Node once the accord has ended
 	Why     string          // the node's fault, or ""
-	Front   bool            // the node has the machine's listeners and sensors
+	Front   bool            // this is the active node, which has the machine's listeners and sensors
 	KeysAt  string          // the location of keys that have outlived the accord
 	Growing bool            // Archive is a replica that may still get entries
 }
@@ -26,8 +26,8 @@ type AccordNode struct {
 // Unfinished holds the consultations and verdicts that an accord passes on to its successor.
 type Unfinished = filing.Unfinished
 
-// UntilLate returns the end of the period in which a replaced accord still accepts evidence. Its members keep their
-// nodes and keys until then.
+// UntilLate returns the end of the period in which an accord that was replaced at the given time still accepts late
+// evidence. Its members keep their nodes and keys until then.
 func UntilLate(replaced treaty.Time) treaty.Time { return status.LateEvidenceDeadline(replaced) }
 
 // status returns the accord's entry in a sibling's status.
@@ -82,8 +82,8 @@ func (n *Node) consultsElsewhere(now treaty.Time) bool {
 }
 
 // TakenOverBy reports whether the accord of next has replaced this node's: its start has passed and its network works.
-// If the members have chosen no successor, this network must have stopped before that start. Otherwise next is a draft
-// that has failed.
+// If the members have chosen no successor, this network must have stopped before that start. If this network still ran
+// then, next is only a draft that the members did not adopt.
 func (n *Node) TakenOverBy(next *Node) bool {
 	a, now := next.cfg.Net.Accord, next.member.Ledger().FinalLedgerTime()
 	if a.Follows != n.cfg.Net.Digest || now < a.Founded {
@@ -100,7 +100,7 @@ func (n *Node) TakenOverBy(next *Node) bool {
 // each heartbeat advances the ledger time.
 const stalledHeartbeats = 10
 
-// lagsBehind reports whether this node's ledger time has stopped while another node's goes on.
+// lagsBehind reports whether this node's ledger time is more than stalledHeartbeats behind that of other.
 func (n *Node) lagsBehind(other *Node) bool {
 	last := n.member.Ledger().FinalLedgerTime()
 	return other.member.Ledger().FinalLedgerTime() > last.Add(stalledHeartbeats*n.cfg.Net.Accord.Policy.Heartbeat())

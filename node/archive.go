@@ -24,7 +24,7 @@ import (
 	"truceline/treaty"
 )
 
-// Archive shows observers the ledger of an accord that has ended. It needs no keys and is member of no network.
+// Archive serves the ledger of an accord that has ended to observers. It needs no keys, and joins no network.
 type Archive struct {
 	proxiedRequests
 	cfg      Config
@@ -33,7 +33,7 @@ type Archive struct {
 	ledger   *ledger.Ledger
 	cosigner *cosigner.Cosigner
 	archiver *archiver.Archiver
-	// beforeClose, if set, returns once nothing writes to db any more.
+	// beforeClose, if set, stops the goroutines that write to db, and waits for them.
 	beforeClose func()
 	// growing is set while a replica may still receive entries.
 	growing atomic.Bool
@@ -53,7 +53,7 @@ func OpenArchive(cfg Config) (*Archive, error) {
 	return newArchive(cfg, db, l)
 }
 
-// newArchive takes over db, and closes it on an error.
+// newArchive returns an Archive that owns db. It closes db on an error.
 func newArchive(cfg Config, db *pebble.DB, ledger *ledger.Ledger) (a *Archive, err error) {
 	a = &Archive{cfg: cfg, db: db, ledger: ledger, backups: cfg.backupSource(db)}
 	a.archiver = a.cfg.newArchiver(db, ledger, a.retentionTime, a.laterPeers)
@@ -104,7 +104,8 @@ func (a *Archive) Run(ctx context.Context) error {
 	return errors.Join(err, a.db.Close())
 }
 
-// retentionTime returns the time by which the seals of an ended ledger age, since its ledger time stands still.
+// retentionTime returns the current time for computing the age of seals, since the ledger time of an ended accord no
+// longer advances. It returns 0 while a replica still grows.
 func (a *Archive) retentionTime() treaty.Time {
 	switch {
 	case a.growing.Load():

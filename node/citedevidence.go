@@ -11,7 +11,7 @@ import (
 	"truceline/treaty"
 )
 
-// diskReserve is the free space that cited evidence leaves to the store and the sensors.
+// diskReserve is the disk space, in bytes, that the store of cited evidence leaves free for the ledger and the sensors.
 const diskReserve = 256 << 20
 
 // openKeeper opens the permanent store of cited evidence.
@@ -59,7 +59,8 @@ func (n *Node) oldestIncident() uint64 {
 	return l.FinalSize()
 }
 
-// sealed notes that detections are sealed, and where the raw log has their messages.
+// sealed implements member.Config.Sealed. It records that detections are sealed, and where the raw log has their
+// messages.
 func (n *Node) sealed(ds []treaty.Detection) error {
 	if err := n.intake.Sealed(ds); err != nil {
 		return err

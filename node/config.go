@@ -27,7 +27,7 @@ import (
 
 // Keys holds one nation's private keys. Each key has a single role.
 type Keys struct {
-	// Treaty signs records and finality votes, Cosign checkpoints; both may sit in hardware.
+	// Treaty signs records and finality votes. Cosign signs checkpoints. Both may be hardware keys.
 	Treaty, Cosign crypto.Signer
 	// Node is the libp2p identity.
 	Node ed25519.PrivateKey
@@ -47,12 +47,15 @@ func (k Keys) Identity() crypto.Signer {
 
 // Config configures a node's listeners, its sensors and its member of the network.
 type Config struct {
-	// Dir is the node's data folder: store/ (Pebble) and raw/ (the sensors' bytes). One process at a time.
+	// Dir is the node's data folder, with store/ (Pebble) and raw/ (the sensors' messages). Only one process may use it
+	// at a time.
 	Dir string
-	// Founding is the document behind Net, for observers; nil: they get the accord alone.
+	// Founding is the founding document from which Net was loaded, for observers. If it is nil, they get only the
+	// accord.
 	Founding []byte
-	// Observe is the address of the public read-only API ("127.0.0.1:8080"), Operator that of the operator's own
-	// listener for sensors and review; empty: none. Keep Operator on loopback or a guarded network.
+	// Observe is the address of the public read-only API, such as "127.0.0.1:8080". Operator is the address of the
+	// operator's listener, for sensors and review; keep it on loopback or a guarded network. An empty address disables
+	// its listener.
 	Observe, Operator string
 	// TrustedProxies are the reverse proxies of the observers' listener whose X-Forwarded-For is trusted.
 	TrustedProxies []netip.Prefix
@@ -60,14 +63,15 @@ type Config struct {
 	ObserversPerSecond int
 	// Observers are the addresses of other nations' observers' pages, for readers who compare them.
 	Observers map[treaty.Nation]string
-	// Sensors is the address of a listener that takes sensors' input and observers' reports and nothing else; empty:
-	// none. Operator takes them too.
+	// Sensors is the address of an optional listener that accepts only sensors' input and observers' reports. The
+	// operator's listener accepts those too.
 	Sensors string
-	// OpenListener replaces net.Listen for those three addresses. The simulator uses it to serve in virtual time.
+	// OpenListener replaces net.Listen for Observe, Operator and Sensors. The simulator uses it to serve in virtual
+	// time.
 	OpenListener func(network, address string) (net.Listener, error)
-	// OperatorTLS and SensorsTLS switch those listeners to HTTPS. Each may be nil.
+	// OperatorTLS and SensorsTLS switch the operator's and the sensors' listener to HTTPS. Each may be nil.
 	OperatorTLS, SensorsTLS *tls.Config
-	// Certificates returns the certificates behind those two, and Backups the state of the machine's backups. The node
+	// Certificates returns the listeners' TLS certificates, and Backups the state of the machine's backups. The node
 	// derives alarms and metrics from them. Each may be nil.
 	Certificates func() []CertificateStatus
 	Backups      func() BackupStatus
@@ -77,18 +81,18 @@ type Config struct {
 	// Access holds the officers and the audit log (OpenAccess). All nodes of a machine share it. If it is nil, only
 	// OperatorToken is accepted, and acts appear only in Log.
 	Access *Access
-	// HideSensors keeps the node's metrics off the public listener, and makes the operator's listener ask for the token
-	// before it shows where sensors stand.
+	// HideSensors keeps the node's metrics off the public listener, and makes the operator's listener require the token
+	// for the positions of sensors.
 	HideSensors bool
 	// Clock is the sensor clock; nil is real time. A demo runs it faster.
 	Clock *sensorio.Clock
-	// Sources are the sensors' inputs beside POST /v1/detections on the operator's listener.
+	// Sources are the sensors' inputs, in addition to POST /v1/detections on the operator's listener.
 	Sources []sensorio.SourceConfig
 	// Inventory is the nation's list of sensors, applied to posted detections; it may be nil.
 	Inventory *inventory.Inventory
-	// Basemap has towns, rivers and borders for the observers' map; nil: those that are built in.
+	// Basemap has the towns, rivers and borders of the observers' map. If it is nil, the built-in map is used.
 	Basemap *basemap.Map
-	// Places names places for observers; nil: the built-in list.
+	// Places has the place names shown to observers. If it is nil, the built-in list is used.
 	Places *gazetteer.List
 	// DataLicence states on the public pages under which terms their data may be reused.
 	DataLicence string
@@ -97,15 +101,15 @@ type Config struct {
 	Silence map[string]time.Duration
 	// Receivers get the alerts for the duty officer.
 	Receivers []alert.Receiver
-	// Siblings are this nation's nodes under other accords in this process; nil: there are none.
+	// Siblings are this nation's nodes under other accords in this process. It is nil if there are none.
 	Siblings Siblings
-	// HandedOver is described at member.Config.
+	// HandedOver is nil unless the governments have handed over to another accord's network.
 	HandedOver *HandedOver
 	// KeysAt is the location of the keys, for the reminder to destroy them when the accord has ended.
 	KeysAt string
 	// KeysPresent reports whether the keys are still at KeysAt. It may be nil.
 	KeysPresent func() bool
-	// EvidenceCopy is a folder, on another disk, for a second copy of cited evidence; empty: there is none.
+	// EvidenceCopy is an optional folder, on another disk, for a second copy of cited evidence.
 	EvidenceCopy string
 	// ArchiveDir is an existing folder to which uncited seals move once they are older than KeepSeals (0: 90 days).
 	// If it is empty, the store keeps every seal.
@@ -113,7 +117,7 @@ type Config struct {
 	KeepSeals  time.Duration
 	// SkipOldSeals means that files older than the oldest in the archive are neither fetched nor reported as lost.
 	SkipOldSeals bool
-	// Tamper makes the node hostile, under an exercise accord only; nil everywhere else.
+	// Tamper, if set, makes the node hostile. Only an exercise accord allows it.
 	Tamper Tamper
 
 	// The following fields are documented at member.Config.
@@ -187,5 +191,5 @@ func (c *Config) member() member.Config {
 	return m
 }
 
-// Validate reports all problems.
+// Validate returns an error that lists every invalid field.
 func (c Config) Validate() error { return c.member().Validate() }

@@ -24,7 +24,7 @@ import (
 // silentAfter is the default limit on the silence of a live source.
 const silentAfter = 15 * time.Minute
 
-// duty exports conditions, pending alerts and verdicts as metrics.
+// duty is a Prometheus collector for the duty officer: it exports alarm conditions, pending alerts and verdicts.
 type duty struct {
 	alerter  *alert.Alerter // nil without receivers
 	outcomes func() map[treaty.Finding]int
@@ -88,7 +88,7 @@ func (d *duty) Collect(ch chan<- prometheus.Metric) {
 func (d *duty) set(all []alert.Condition, recent []BreachStatus) {
 	counts := map[alert.Kind]int{}
 	for _, c := range all {
-		if !time.Now().Before(c.Tell) { // Prometheus pages no earlier than an alert is sent
+		if !time.Now().Before(c.Tell) { // export a condition only once its alert is due
 			counts[c.Kind]++
 		}
 	}

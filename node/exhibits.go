@@ -7,6 +7,7 @@ import (
 	"truceline/node/peer"
 )
 
+// earlierFolders returns the data folders of the machine's earlier accords, which may hold exhibits.
 func (c *Config) earlierFolders() (earlier []exhibitstore.Earlier) {
 	for _, a := range c.siblings().Accords() {
 		switch {

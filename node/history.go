@@ -44,13 +44,13 @@ func NewHistory(dir string, cfg Config, active func() *Node) *History {
 	}
 	h := &History{dir: dir, cfg: cfg, active: active, progress: map[treaty.Hash]copyProgress{}}
 	if cfg.Net != nil {
-		h.nextToCopy(cfg.Net) // the node must know what it lacks before it serves a page
+		h.nextToCopy(cfg.Net) // record a missing accord now, before the node serves a page
 	}
 	return h
 }
 
-// nextToCopy returns the successor of the latest accord before next that the machine has no node for, or nil. It notes
-// that this accord is missing.
+// nextToCopy follows the chain of accords back from next, to the first one that the machine has no node for. It records
+// that accord as missing, and returns its successor. It returns nil if no accord is missing.
 func (h *History) nextToCopy(next *treaty.Network) *treaty.Network {
 	own := h.cfg.siblings().Accords()
 	for !next.Accord.Follows.IsZero() {
@@ -75,8 +75,8 @@ func (h *History) Accords() []AccordNode {
 	return slices.Clone(h.replicas)
 }
 
-// A replica asks for news every pollRunning while its accord may still grow, and every pollEnded afterwards. It
-// repeats a failed step after pollStart.
+// A replica polls its peers every pollRunning while its accord's ledger may still grow, and every pollEnded afterwards.
+// It repeats a failed step after pollStart.
 const pollStart, pollRunning, pollEnded = 2 * time.Second, 5 * time.Second, time.Hour
 
 // Run keeps a replica of each accord before the given one that the machine has no node for, until ctx ends.
@@ -111,7 +111,7 @@ func (h *History) configOf(ctx context.Context, accord treaty.Hash) (cfg Config,
 	cfg.Dir, cfg.EvidenceCopy = disk.PathJoin(h.dir, accord.String()), ""
 	name := disk.PathJoin(cfg.Dir, "founding.cbor")
 	if f, err := disk.Open(name); err == nil {
-		cfg.Founding, _ = io.ReadAll(io.LimitReader(f, treaty.MaxFounding)) // a damaged one is fetched again
+		cfg.Founding, _ = io.ReadAll(io.LimitReader(f, treaty.MaxFounding)) // a damaged file is fetched again
 		_ = f.Close()
 		if cfg.Net, err = treaty.VerifyFounding(cfg.Founding); err == nil && cfg.Net.Digest == accord {
 			return cfg, nil
@@ -123,7 +123,7 @@ func (h *History) configOf(ctx context.Context, accord treaty.Hash) (cfg Config,
 	if n == nil {
 		return cfg, errNotRunning
 	}
-	if cfg.Founding, err = n.member.FetchFounding(ctx, accord); err != nil {
+	if cfg.Founding, err = n.member.Peers().FetchFounding(ctx, accord); err != nil {
 		return cfg, err
 	}
 	if cfg.Net, err = treaty.VerifyFounding(cfg.Founding); err != nil {
@@ -147,7 +147,7 @@ func (h *History) replicate(ctx context.Context, cfg Config, replaced treaty.Tim
 	a.growing.Store(true)
 	closing := make(chan struct{})
 	a.beforeClose = func() { stop(); <-closing }
-	// A stored copy that reaches beyond the last timely verdict can be shown before a peer has answered.
+	// A stored copy that extends beyond the accord's last regular verdict can be shown before any peer has answered.
 	policy := &cfg.Net.Accord.Policy
 	stored := r.Ledger.CosignedSize() > 0 && r.Ledger.FinalLedgerTime() > replaced.Add(policy.Horizon()+policy.Deadline())
 	publish := func(complete bool, failure error) {
@@ -174,7 +174,8 @@ func (h *History) replicate(ctx context.Context, cfg Config, replaced treaty.Tim
 	return a.Run(ctx)
 }
 
-// catchUp takes one step. It returns the pause before the next, and whether the ledger is that of an ended accord.
+// catchUp advances a replica by one step. It returns the pause before the next step, and whether the replica holds the
+// whole ledger of an accord that has ended.
 func (h *History) catchUp(
 	ctx context.Context, r *member.Replica, epoch uint32, ends treaty.Time,
 ) (pause time.Duration, complete bool, err error) {
@@ -190,7 +191,7 @@ func (h *History) catchUp(
 		return pollStart, false, errors.New("later history is fetched first")
 	}
 	ended := h.cfg.Clock.Now() > ends
-	switch done, err := r.CatchUp(ctx, n.member); {
+	switch done, err := r.CatchUp(ctx, n.member.Peers()); {
 	case err != nil:
 		return pollStart, false, err
 	case !done:

@@ -16,20 +16,21 @@ import (
 type IncompleteCopy struct {
 	Accord treaty.Hash
 	Epoch  uint32
-	// Readable is true if the copy has the newest entries. Its index then knows which period is missing.
+	// Readable is true if the copy has the newest entries. Its index can then report which period is missing.
 	Readable bool
 	// Unavailable is true while no peer is known to have the ledger.
 	Unavailable bool
-	// Why states what is missing, and the last failure.
+	// Why describes the missing part, and the last failure.
 	Why string
 }
 
 // copyProgress is the state of one replica.
 type copyProgress struct {
 	epoch   uint32
-	failure error // of the last step
+	failure error // the error of the last step, or nil
 	offered bool  // a peer had the ledger when it was last asked
-	// archive is set once the replica has reached its peers' ledger, which then had these cosigned sizes.
+	// archive is set once the replica has caught up with its peers. size and public are the cosigned sizes of the
+	// ledger and the public log at that moment.
 	archive      *Archive
 	size, public uint64
 }
@@ -79,7 +80,7 @@ func (c *Config) incompleteCopies() []IncompleteCopy {
 	return nil
 }
 
-// uncopied implements view.Reader.Uncopied.
+// uncopied implements view.Reader.Uncopied: it reports which other accords' logs cannot be read yet.
 func (c *Config) uncopied() (u view.Uncopied) {
 	for _, k := range c.incompleteCopies() {
 		switch {

@@ -20,7 +20,7 @@ func (n *Node) openInquiries() error {
 	return nil
 }
 
-// earlierIndexes implements inquiries.Desk.Earlier.
+// earlierIndexes returns the indexes of the machine's earlier accords, for inquiries.Desk.Earlier.
 func (n *Node) earlierIndexes() (earlier []inquiries.EarlierAccord) {
 	for _, a := range n.cfg.siblings().Accords() {
 		if a.Net == nil || a.Net.Accord.Epoch >= n.cfg.Net.Accord.Epoch {
@@ -36,7 +36,7 @@ func (n *Node) earlierIndexes() (earlier []inquiries.EarlierAccord) {
 	return earlier
 }
 
-// overturned implements status.Recent.Overturned.
+// overturned reports whether the tally lists a verdict as overturned, for status.Recent.Overturned.
 func (n *Node) overturned(verdict treaty.Hash) (yes bool) {
 	n.member.Tally(func(s *tally.State) { yes = slices.Contains(s.Overturned(), verdict) })
 	return yes

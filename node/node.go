@@ -49,7 +49,7 @@ type Node struct {
 	alerter *alert.Alerter           // nil without receivers
 	duty    *duty
 	disk    *diskMonitor
-	checks  atomic.Uint64 // see SelfChecks
+	checks  atomic.Uint64 // the number of completed status checks; see SelfChecks
 	// disconnected is the last logged list of disconnected nations.
 	disconnected string
 
@@ -77,7 +77,7 @@ var (
 	ErrElsewhere = member.ErrElsewhere
 )
 
-// New opens a node: its member, then the sensors' raw log, then the listeners. Nothing runs before Run.
+// New opens a node: its member, then the sensors' raw log, then the listeners. They stay idle until Run is called.
 func New(cfg Config) (_ *Node, err error) {
 	if cfg.Clock == nil {
 		cfg.Clock = sensorio.RealClock()
@@ -124,7 +124,7 @@ func (n *Node) close() (err error) {
 	return err
 }
 
-// Run starts everything, waits until ctx ends or something fatal happens, and closes everything.
+// Run starts all parts of the node, waits until ctx ends or a fatal error occurs, and closes them.
 func (n *Node) Run(ctx context.Context) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)

@@ -13,11 +13,12 @@ import (
 	"truceline/treaty"
 )
 
-// observers are the servers that show one accord's verdicts. Under an accord without a public log they are one.
+// observers holds the two servers that show one accord's verdicts. Under an accord without a public log, both fields
+// point to the same server.
 type observers struct {
-	// observer shows the ledger: to the node itself, and on the operator's listener.
+	// observer serves the members' full ledger, to the node itself and on the operator's listener.
 	observer *observe.Server
-	// public shows what the accord publishes, on the public listener.
+	// public serves the accord's public log, on the public listener.
 	public *observe.Server
 }
 
@@ -29,14 +30,14 @@ type queries struct {
 
 func queriesOf(s *observe.Server) queries { return queries{s.Index, s.Views} }
 
-// audience selects one of an accord's servers. A server asks only those of the same audience under other accords, or
-// the public would see a later accord's withdrawal before it is published.
+// audience selects the members' or the public server of an accord. A server consults only the same audience's servers
+// of other accords, or the public would see a later accord's withdrawal before it is published.
 type audience func(*observers) *observe.Server
 
 func forMembers(o *observers) *observe.Server { return o.observer }
 func forPublic(o *observers) *observe.Server  { return o.public }
 
-// openObservers makes the servers. shared is their configuration, but for what depends on the audience.
+// openObservers opens the two servers. shared holds the settings that do not depend on the audience.
 func openObservers(c *Config, l *ledger.Ledger, shared observe.Config) (o observers, err error) {
 	shared.Places, shared.Licence = c.Places, c.DataLicence
 	shared.Founding, shared.Basemap, shared.HideSensors = c.Founding, c.Basemap, c.HideSensors
@@ -54,13 +55,14 @@ func openObservers(c *Config, l *ledger.Ledger, shared observe.Config) (o observ
 		o.public = o.observer
 		return o, err
 	}
-	members.Registerer = nil // the counters of requests are those of the public listener
+	members.Registerer = nil // only the public server exports request counters
 	if o.observer, err = open(members, forMembers); err != nil {
 		return o, err
 	}
 	public.Net, public.Ledger = c.Net, l.Public()
 	if settled := shared.Settled; settled != nil {
-		// Until the deadline has passed, the moment at which a verdict settles would tell when it was proposed.
+		// Hide the result until the deadline has passed: the moment at which a verdict settles would reveal when it was
+		// proposed.
 		public.Settled = func(id treaty.Hash, v *treaty.Verdict) bool {
 			return l.Public().FinalLedgerTime() >= v.LedgerTime.Add(c.Net.Accord.Policy.Deadline()) && settled(id, v)
 		}
@@ -79,11 +81,11 @@ func (o *observers) index(ctx context.Context) error {
 	return g.Wait()
 }
 
-// Observer is the handler of the public API, for tests without sockets.
+// Observer returns the handler of the public API, for tests without sockets.
 func (n *Node) Observer() http.Handler { return n.public.Handler() }
 
-// LedgerObserver is the handler of the same API for the members' ledger, which the operator's listener has below
-// /ledger. Under an accord that publishes everything it answers as Observer does.
+// LedgerObserver returns the handler of the observers' API for the members' ledger, which the operator's listener
+// serves below /ledger. Under an accord that publishes everything, it is the same as Observer.
 func (n *Node) LedgerObserver() http.Handler { return n.observer.Handler() }
 
 // previousViews calls read with the views of the previous accord, unless its ledger cannot be read.

@@ -92,7 +92,7 @@ func (n *Node) archiveOperator(a *Archive) http.Handler {
 	})
 }
 
-// earlierAccords implements filing.Filer.Earlier.
+// earlierAccords returns the machine's earlier accords, for filing.Filer.Earlier.
 func (n *Node) earlierAccords() (earlier []filing.EarlierAccord) {
 	for _, a := range n.cfg.siblings().Accords() {
 		if a.Net == nil || a.Net.Accord.Epoch >= n.cfg.Net.Accord.Epoch {

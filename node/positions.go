@@ -15,8 +15,8 @@ const (
 	maxPositions  = 32 << 20 // bytes
 )
 
-// positionFile is the intake's PositionStore in a data folder. It lies with the other state of sources, so backups and
-// the next accord take it along.
+// positionFile implements sensorio.PositionStore with a file. The file is in the folder sources, which backups include
+// and the next accord inherits.
 type positionFile struct {
 	fs   vfs.FS
 	data string

@@ -55,7 +55,8 @@ func (c *Config) earlierSiblings() []AccordNode {
 	})
 }
 
-// serveNotes answers for this accord and the earlier ones. A member of an earlier accord learns nothing of later ones.
+// serveNotes answers a peer's request for post-quantum notes of this or an earlier accord. It never serves a later
+// accord's, since the peer may not be a member of that.
 func (n *Node) serveNotes(_ context.Context, _ treaty.Nation, request []byte) ([]byte, error) {
 	reply, err := n.cosigner.Serve(request)
 	for _, a := range n.cfg.earlierSiblings() {

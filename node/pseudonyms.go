@@ -11,10 +11,11 @@ import (
 	"truceline/node/internal/pseudonym"
 )
 
-// pseudonymKeyName lies with the state of the sources, so backups and the next accord take it along.
+// pseudonymKeyName is the file with the secret key of the pseudonyms. It is in the folder sources, which backups
+// include and the next accord inherits.
 const pseudonymKeyName = "pseudonyms.key"
 
-// openPseudonyms reads the secret behind the observers' pseudonyms, or makes it at the first start.
+// openPseudonyms reads the secret key of the observers' pseudonyms, or creates it at the first start.
 func (n *Node) openPseudonyms() error {
 	disk, dir := n.cfg.FS, n.cfg.FS.PathJoin(n.cfg.Dir, "sources")
 	name, key := disk.PathJoin(dir, pseudonymKeyName), make([]byte, pseudonym.KeySize)

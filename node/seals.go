@@ -29,7 +29,7 @@ func StartArchive(dir string) (marker string, err error) {
 func IsArchive(dir string) bool { return archiver.Exists(vfs.Default, dir) }
 
 func (n *Node) openArchiver() {
-	peers := n.member.SealPeers(n.cfg.Net.Digest)
+	peers := n.member.Peers().Seals(n.cfg.Net.Digest)
 	n.archiver = n.cfg.newArchiver(n.member.DB(), n.member.Ledger(), nil, func() archiver.Peers { return peers })
 	n.member.Mesh().Handle(peer.MethodHolding, n.serveHolding)
 }
@@ -57,7 +57,7 @@ func (c *Config) newArchiver(
 	})
 }
 
-// archiver returns nil while the accord's ledger is not open.
+// archiver returns the accord's archiver, or nil while its ledger is not open.
 func (a *AccordNode) archiver() *archiver.Archiver {
 	switch {
 	case a.Node != nil:
@@ -73,7 +73,7 @@ func (a *Archive) laterPeers() (peers archiver.Peers) {
 	for _, later := range a.cfg.siblings().Accords() {
 		n := later.Node
 		if n != nil && n.cfg.Net.Accord.Epoch > a.cfg.Net.Accord.Epoch && (peers == nil || later.Front) {
-			peers = n.member.SealPeers(a.cfg.Net.Digest)
+			peers = n.member.Peers().Seals(a.cfg.Net.Digest)
 		}
 	}
 	return peers

@@ -84,7 +84,7 @@ type SharedWork = judging.SharedWork
 // TellBeside returns the terms and notices that apply at the given change of accord, or nil until they are FINAL.
 func (n *Node) TellBeside(change treaty.Time) *Beside { return n.member.TellBeside(change) }
 
-// Ended reports whether this node's accord has nothing more to do: its successor has taken over, the time for late
+// Ended reports whether this node's accord has finished its work: its successor has taken over, the time for late
 // evidence is over, and its last entries have their post-quantum note.
 func (n *Node) Ended() bool { return n.member.Ended() && n.cosigner.Finished() }
 
@@ -106,8 +106,8 @@ func withPush(sources []sensorio.SourceConfig, inv *inventory.Inventory) []senso
 	return append(sources, push)
 }
 
-// Redrive puts the dead letters of a stopped node's data folder that decode with the given sources back into its raw
-// log; its next start decodes them. The caller holds the folder's lock.
+// Redrive decodes a stopped node's dead letters again with the given sources. It returns those that now decode to the
+// raw log, where the next start reads them. The caller holds the folder's lock.
 func Redrive(
 	ctx context.Context, dir string, sources []sensorio.SourceConfig, inv *inventory.Inventory, log *slog.Logger,
 ) (done sensorio.Redriven, err error) {
@@ -149,8 +149,8 @@ func Letters(ctx context.Context, dir string, log *slog.Logger) (list sensorio.D
 	return sensorio.ReadLetters(ctx, raw)
 }
 
-// Ingest hands detections to the pipeline as if a source had brought them, without raw bytes: for simulations in one
-// process. It refuses detections that are marked REAL.
+// Ingest passes simulated detections directly to the pipeline, bypassing the sources and the raw log. It refuses
+// detections that are marked REAL.
 func (n *Node) Ingest(ctx context.Context, ds []treaty.Detection) error {
 	ds = slices.Clone(ds)
 	for i := range ds {

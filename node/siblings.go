@@ -45,7 +45,7 @@ func (s siblingFuncs) Accords() []AccordNode {
 	return s.cfg.Accords()
 }
 
-// HasAdjacent considers only the fields that a node would not use otherwise.
+// HasAdjacent reports whether one of the functions is set that only a node with an adjacent accord uses.
 func (s siblingFuncs) HasAdjacent() bool {
 	return s.cfg.RawBeside != nil || s.cfg.TellUnfinished != nil || s.cfg.Unfinished != nil
 }

@@ -29,7 +29,7 @@ func Supervise(cfg Config, live func(*Node) error) error {
 	}
 }
 
-// Keep is Supervise.
+// Keep is the former name of Supervise.
 //
 // Deprecated: use Supervise.
 func Keep(cfg Config, live func(*Node) error) error { return Supervise(cfg, live) }

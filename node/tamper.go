@@ -14,9 +14,9 @@ import (
 	"truceline/treaty"
 )
 
-// Tamper makes this node hostile: it stands between the real code and the wire. It exists for exercises of the
-// network's defences (testnet/adversary); Validate refuses it under any accord that is not an exercise. A Tamper has no
-// more power than a nation has that changed its node: it controls only its own keys and messages.
+// Tamper makes this node hostile, by intercepting the traffic of the unchanged code. It exists for exercises of the
+// network's defences (testnet/adversary), and Validate refuses it under any other accord. A Tamper has the power of a
+// nation that has modified its node: it controls only its own keys and messages.
 type Tamper interface {
 	// Author receives each seal, incident or attestation before it is signed, and returns the body to sign instead.
 	Author(treaty.Body) treaty.Body
@@ -44,7 +44,7 @@ type PackTamper interface {
 
 // AdversaryAPI holds the actions that a Tamper can initiate.
 type AdversaryAPI struct {
-	// Send bypasses Out.
+	// Send sends a frame to one nation, bypassing Tamper.Out.
 	Send   func(to treaty.Nation, c peer.Class, msg []byte) bool
 	Submit func(context.Context, treaty.Body) (*treaty.Record, error)
 	// Post submits NDJSON lines to the node's sensor intake.
@@ -62,7 +62,7 @@ type AdversaryAPI struct {
 	Order func(ctx context.Context, to string, pace time.Duration, frames ...[]byte) error
 }
 
-// Hands is AdversaryAPI.
+// Hands is the former name of AdversaryAPI.
 //
 // Deprecated: use AdversaryAPI.
 type Hands = AdversaryAPI
@@ -75,7 +75,7 @@ func (n *Node) adversaryAPI() AdversaryAPI {
 	}
 }
 
-// post hands lines to the intake as POST /v1/detections does.
+// post passes NDJSON lines to the sensor intake, as POST /v1/detections does.
 func (n *Node) post(ctx context.Context, lines []byte) error {
 	h, err := n.intake.Handler(sensorio.PushID)
 	if err != nil {

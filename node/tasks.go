@@ -11,7 +11,8 @@ const (
 	pollInterval = 5 * time.Second
 	// strikePollInterval is the time between two checks for a newly withdrawn passage.
 	strikePollInterval = 2 * time.Second
-	// inquiryPollInterval is short, because under rules 3 a lapsed determination counts until the node replaces it.
+	// inquiryPollInterval is the time between two checks of the open inquiries. It is short because, under version 3 of
+	// the rules, a lapsed determination counts until the node replaces it.
 	inquiryPollInterval = 250 * time.Millisecond
 )
 
@@ -22,7 +23,7 @@ type task struct {
 	run      func(context.Context) error
 }
 
-// tasks returns the periodic tasks that the node's accord and siblings call for.
+// tasks returns the periodic tasks that the node's accord and siblings require.
 func (n *Node) tasks() []task {
 	accord, siblings := n.cfg.Net.Accord, n.cfg.siblings()
 	tasks := []task{

@@ -6,13 +6,14 @@ import (
 	"truceline/node/internal/status"
 )
 
-// The parts of a Status that the program around the node supplies. Each is documented at its definition.
+// The parts of a Status that Config.Backups and Config.Certificates supply. Each is documented at its definition.
 type (
 	BackupStatus      = status.Backup
 	CertificateStatus = status.Certificate
 )
 
-// certificates returns those of the listeners and of the active officers. A standby has neither.
+// certificates returns the TLS certificates of the listeners and of the active officers. It returns nil if
+// Config.Certificates is unset, as on a standby node.
 func (c *Config) certificates() []CertificateStatus {
 	if c.Certificates == nil {
 		return nil

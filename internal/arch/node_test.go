@@ -3,6 +3,7 @@ package arch
 import (
 	"fmt"
 	"go/ast"
+	"go/types"
 	"path"
 	"strings"
 	"testing"
@@ -69,6 +70,9 @@ func nodeViolations(s source) (found []string) {
 			found = append(found, fmt.Sprintf("%s imports %s, which is outside its job", s.path, target))
 		}
 	}
+	if s.pkg == "node/member" {
+		found = append(found, wholeMemberUses(s)...)
+	}
 	for n := range ast.Preorder(s.ast) {
 		selector, ok := n.(*ast.SelectorExpr)
 		if !ok {
@@ -85,6 +89,52 @@ func nodeViolations(s source) (found []string) {
 		}
 	}
 	return found
+}
+
+// wholeMemberUses returns the places where a component inside package member holds or accepts the whole Member.
+func wholeMemberUses(s source) (found []string) {
+	var visit func(ast.Node) bool
+	visit = func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.FuncDecl:
+			return !isMemberMethod(n) && n.Name.Name != "New"
+		case *ast.TypeSpec:
+			return n.Name.Name != "Member"
+		case *ast.SelectorExpr: // the selected name belongs to another package or type
+			ast.Inspect(n.X, visit)
+			return false
+		case *ast.Ident:
+			if n.Name == "Member" {
+				found = append(found, fmt.Sprintf("%s uses a whole Member: pass only the values and functions "+
+					"that it needs", fset.Position(n.Pos())))
+			}
+		}
+		return true
+	}
+	ast.Inspect(s.ast, visit)
+	return found
+}
+
+// isMemberMethod reports whether d declares a method of *Member.
+func isMemberMethod(d ast.Decl) bool {
+	f, ok := d.(*ast.FuncDecl)
+	return ok && f.Recv != nil && types.ExprString(f.Recv.List[0].Type) == "*Member"
+}
+
+// Would catch work that is added to Member, instead of to one of its components.
+func TestMemberStaysSmall(t *testing.T) {
+	const maxMethods = 40
+	methods := 0
+	for _, s := range sources(t) {
+		for _, d := range s.ast.Decls {
+			if s.pkg == "node/member" && !s.test && isMemberMethod(d) {
+				methods++
+			}
+		}
+	}
+	if methods == 0 || methods > maxMethods {
+		t.Errorf("Member has %d methods, want 1 to %d: give new work to a component", methods, maxMethods)
+	}
 }
 
 // Would catch a part of the node that takes on a second job, or that reaches everything through one large type.
@@ -114,6 +164,8 @@ func TestNodePartsRule(t *testing.T) {
 		{"node/internal/index", `import "truceline/node/observe/view"`, 1},
 		{"node/internal/operator", `import "truceline/node"; func f(*node.Node)`, 1},
 		{"node/member/internal/fsck", `import "truceline/node/member"`, 1},
+		{"node/member", `type proposer struct{ n *Member }; func compact(*Member)`, 2},
+		{"node/member", `type Member struct{}; func New() *Member; func (*Member) Run(); var _ raftnet.Member`, 0},
 		{"node/changeover", `import "truceline/node"; func f(*node.Node)`, 0},
 	} {
 		if got := nodeViolations(parse(t, c.pkg+"/x.go", []byte("package x; "+c.code))); len(got) != c.violations {

@@ -1,10 +1,60 @@
 package member
 
 import (
+	"context"
+
+	"github.com/cockroachdb/pebble/v2"
+
 	"truceline/attribution"
+	"truceline/consensus/ledger"
+	"truceline/consensus/tally"
+	"truceline/node/evidence"
 	"truceline/node/judging"
+	"truceline/node/member/internal/tallyledger"
+	"truceline/node/peer"
 	"truceline/treaty"
 )
+
+// Submit signs body as this nation's next record, and returns once the record is durable and queued for all peers.
+func (n *Member) Submit(ctx context.Context, body treaty.Body) (*treaty.Record, error) {
+	return n.author.Submit(ctx, body)
+}
+
+// SubmitFinal is like Submit, but returns only when a cosigned checkpoint covers the record.
+func (n *Member) SubmitFinal(ctx context.Context, body treaty.Body) (*treaty.Record, error) {
+	done := make(chan struct{})
+	// The waiter is registered before the record is sent, so the record cannot be FINAL yet and needs no lookup.
+	r, err := n.author.SubmitWithHook(ctx, body, func(id treaty.Hash) { n.waiters.addNew(id, done) })
+	if err != nil {
+		return nil, err
+	}
+	return r, n.waiters.awaitDone(ctx, r.ID, done)
+}
+
+// WaitFinal returns when the ledger entry with this id is FINAL.
+func (n *Member) WaitFinal(ctx context.Context, id treaty.Hash) error { return n.waiters.wait(ctx, id) }
+
+// IsFinal reports whether the ledger entry with this id is FINAL here.
+func (n *Member) IsFinal(id treaty.Hash) bool {
+	i, _, ok := n.ledger.Find(id)
+	return ok && i < n.ledger.CosignedSize()
+}
+
+// Status returns the member's current status.
+func (n *Member) Status() Status { return n.reporter.status() }
+
+// Take queues this nation's detections for sealing. The caller has stored them, and replays them after a crash.
+func (n *Member) Take(ctx context.Context, ds []treaty.Detection) error {
+	return n.pipeline.Take(ctx, ds)
+}
+
+// Decide applies the duty officer's decision on an incident that waits for review.
+func (n *Member) Decide(ctx context.Context, incident treaty.Hash, d judging.Decision) (*treaty.Record, error) {
+	return n.pipeline.Decide(ctx, incident, d)
+}
+
+// EventDesk returns the desk for the duty officer's decisions on whole events.
+func (n *Member) EventDesk() *judging.EventDesk { return n.pipeline.EventDesk() }
 
 // ClosedUntil returns the time up to which the final ledger has closed every nation's windows.
 func (n *Member) ClosedUntil() treaty.Time {
@@ -29,3 +79,23 @@ func (n *Member) Overloads() []judging.Overload { return n.pipeline.Overloads() 
 
 // Ended reports whether this network has finished all its work.
 func (n *Member) Ended() bool { return n.pipeline.Ended() }
+
+// Tally calls read with the tally after the last applied record, which may not be final yet.
+func (n *Member) Tally(read func(*tally.State)) {
+	tallyledger.Read(n.ledger, read)
+}
+
+// Ledger returns the member's ledger. Callers must not modify it.
+func (n *Member) Ledger() *ledger.Ledger { return n.ledger }
+
+// Evidence returns the store of all nations' evidence and of the duty officer's review queue.
+func (n *Member) Evidence() *evidence.Store { return n.store }
+
+// DB returns the member's Pebble database.
+func (n *Member) DB() *pebble.DB { return n.db }
+
+// Mesh returns the connections to the other nations.
+func (n *Member) Mesh() *peer.Mesh { return n.mesh }
+
+// Peers returns the client that requests data from the other nations.
+func (n *Member) Peers() *Peers { return n.peers }

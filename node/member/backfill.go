@@ -5,26 +5,29 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/ledger"
 	"truceline/internal/sleep"
 	"truceline/node/member/internal/history"
-	"truceline/node/peer"
 	"truceline/treaty"
 )
 
-// A backfiller fetches the entries that a snapshot has skipped. It has two methods: the retained entries, newest first,
-// and all entries, oldest first. The second needs the seals, but no confirmation, and version 1.1.0 serves it.
+// A backfiller fetches the entries that a snapshot has skipped, in one of two ways. If one fails, it tries the other.
 type backfiller struct {
+	// retained fetches the entries without the prunable seals, newest first. Other peers must confirm each download.
 	retained history.Client
-	all      fetcher
-	// A method that has failed yields to the other one until its time here.
+	// all fetches every entry, oldest first. It needs no confirmation, and peers of version 1.1.0 can serve it.
+	all fetcher
+	// retainedAfter and allAfter end the backoff after a failure of retained or all. Until then the other is preferred.
 	retainedAfter, allAfter time.Time
 }
 
-// A gap is fetched with its seals if it has up to shortGap entries, about 20 MB. For a store with earlier entries the
-// limit is shortOutage, because a gap without seals makes it archive those early.
+// A range of missing entries is fetched with its seals if it has up to shortGap entries, about 20 MB. If the store has
+// earlier entries, the limit is shortOutage, because a range without seals forces it to archive those prematurely.
 const shortGap, shortOutage = 1 << 16, 1 << 20
 
 // step stores some missing entries.
@@ -81,69 +84,59 @@ func backfillStep(ctx context.Context, l *ledger.Ledger, f *fetcher) error {
 	})
 }
 
-// A request of peer.MethodHistory is the digest of this or an earlier accord, and a request of package history.
-func (n *Member) serveHistory(ctx context.Context, _ treaty.Nation, req []byte) (reply []byte, err error) {
-	const digest = len(treaty.Hash{})
-	switch {
-	case len(req) < digest:
-		return nil, fmt.Errorf("%w: the request names no accord", treaty.ErrMalformed)
-	case treaty.Hash(req) == n.cfg.Net.Digest:
-		return history.Serve(ctx, n.ledger, req[digest:])
-	case n.cfg.Earlier != nil:
-		err = n.cfg.Earlier(treaty.Hash(req), func(_ []byte, l *ledger.Ledger) (err error) {
-			reply, err = history.Serve(ctx, l, req[digest:])
-			return err
-		})
-	}
-	if err == nil && reply == nil {
-		err = peer.ErrNotFound
-	}
-	return reply, err
-}
-
-func (n *Member) askHistory(ctx context.Context, k treaty.Nation, accord treaty.Hash, req []byte) ([]byte, error) {
-	return n.mesh.Call(ctx, k, peer.MethodHistory, append(accord[:], req...))
-}
-
-func (n *Member) historyPeers() []treaty.Nation { return n.mesh.Serving(peer.MethodHistory) }
-
 const (
 	backfillInterval = 2 * time.Second
 	// backfillReserve is the disk space that old entries leave free, for example while the archiver is behind.
 	backfillReserve = 2 << 30
 )
 
-// backfill fetches the ledger's missing entries until ctx ends.
-func (n *Member) backfill(ctx context.Context) error {
+// backfillWorker runs a backfiller on a member's own ledger, whenever the member is not catching up.
+type backfillWorker struct {
+	ledger *ledger.Ledger
+	peers  *Peers
+	// fs and dir locate the data folder, whose disk must keep backfillReserve free.
+	fs  vfs.FS
+	dir string
+	// cosigned and published are Config.Cosigned and Config.Published, which wake the indexes of the two logs.
+	cosigned, published func(size uint64)
+
+	lastErr atomic.Pointer[error] // the result of the last step, for Status
+}
+
+// run fetches the ledger's missing entries until ctx ends.
+func (w *backfillWorker) run(ctx context.Context) error {
 	b := &backfiller{
 		retained: history.Client{
-			Ledger: n.ledger, F: n.cfg.Net.F, Peers: n.historyPeers,
+			Ledger: w.ledger, F: w.peers.net.F, Peers: w.peers.servingHistory,
 			Call: func(ctx context.Context, k treaty.Nation, req []byte) ([]byte, error) {
-				return n.askHistory(ctx, k, n.cfg.Net.Digest, req)
+				return w.peers.askHistory(ctx, k, w.peers.net.Digest, req)
 			},
 		},
-		all: fetcher{net: n.cfg.Net, maxBytes: maxFetchBytes, step: fetchStep, peers: n.mesh.Connected, call: n.mesh.Call},
+		all: fetcher{
+			net: w.peers.net, maxBytes: maxFetchBytes, step: fetchStep,
+			peers: w.peers.mesh.Connected, call: w.peers.mesh.Call,
+		},
 	}
 	for sleep.For(ctx, backfillInterval) {
 		var err error
-		for err == nil && ctx.Err() == nil && n.ledger.Missing().Len() > 0 && !n.final.Lags() {
-			n.wakeIndexes()
-			if u, unknown := n.cfg.FS.GetDiskUsage(n.cfg.Dir); unknown == nil && u.AvailBytes < backfillReserve {
+		for err == nil && ctx.Err() == nil && w.ledger.Missing().Len() > 0 && !w.peers.lags() {
+			w.wakeIndexes()
+			if u, unknown := w.fs.GetDiskUsage(w.dir); unknown == nil && u.AvailBytes < backfillReserve {
 				err = errors.New("the disk is almost full")
 			} else {
 				err = b.step(ctx)
 			}
-			n.backfillErr.Store(new(err))
-			n.wakeIndexes()
+			w.lastErr.Store(new(err))
+			w.wakeIndexes()
 		}
 	}
 	return nil
 }
 
-// wakeIndexes lets the indexes see which entries are missing. The next checkpoint may be far off.
-func (n *Member) wakeIndexes() {
-	n.cfg.Cosigned(n.ledger.CosignedSize())
-	if public := n.ledger.Public(); public != nil {
-		n.cfg.Published(public.CosignedSize())
+// wakeIndexes makes the indexes read the range of missing entries again, without waiting for the next checkpoint.
+func (w *backfillWorker) wakeIndexes() {
+	w.cosigned(w.ledger.CosignedSize())
+	if public := w.ledger.Public(); public != nil {
+		w.published(public.CosignedSize())
 	}
 }

@@ -5,45 +5,54 @@ import (
 	"sync/atomic"
 	"time"
 
+	"truceline/consensus/ledger"
 	"truceline/internal/sleep"
 	"truceline/node/member/internal/backlog"
 	"truceline/node/member/internal/tallyledger"
+	"truceline/node/pool"
 	"truceline/treaty"
 )
 
-// backlogMeasure publishes the results of a backlog.Tracker to other goroutines.
-type backlogMeasure struct {
-	clearedAt atomic.Int64 // a time.Duration since the member's start
-	waited    atomic.Int64 // a treaty.Time
+// backlogMonitor measures how long records wait to become FINAL. It feeds a backlog.Tracker, and publishes the results
+// to other goroutines.
+type backlogMonitor struct {
+	net     *treaty.Network
+	ledger  *ledger.Ledger
+	pool    *pool.Pool
+	started time.Time // the member's start
+	enquire func()    // asks the peers for certificates that this node has missed
+
+	clearedAt  atomic.Int64 // Tracker.ClearedAt, a time.Duration since started
+	sealWaited atomic.Int64 // Tracker.Waited, a treaty.Time
 }
 
-// enquireAfter is the age of the backlog at which this node asks whether the others have gone on without it, and the
-// interval at which it asks again. It exceeds maxSealDelay.
+// enquireAfter is the age of the backlog at which this node asks its peers for certificates that it may have missed,
+// and the interval at which it asks again. It exceeds maxSealDelay.
 const enquireAfter = 4 * time.Second
 
-// measureBacklog samples the pool and the ledger until ctx ends.
-func (n *Member) measureBacklog(ctx context.Context) error {
-	tracker, nations := backlog.New(n.cfg.Net.Accord.Policy.SealWait()), n.cfg.Net.Nations()
+// run samples the pool and the ledger until ctx ends.
+func (b *backlogMonitor) run(ctx context.Context) error {
+	tracker, nations := backlog.New(b.net.Accord.Policy.SealWait()), b.net.Nations()
 	var enquiredAt time.Duration
 	for sleep.For(ctx, backlog.Interval) {
-		s := backlog.Sample{At: time.Since(n.started), LedgerTime: n.ledger.FinalLedgerTime(), Held: n.pool.Orderable()}
-		s.Certified, s.CertifiedSize = tallyledger.CertifiedSeqs(n.ledger, nations)
-		s.CosignedSize = n.ledger.CosignedSize()
+		s := backlog.Sample{At: time.Since(b.started), LedgerTime: b.ledger.FinalLedgerTime(), Held: b.pool.Orderable()}
+		s.Certified, s.CertifiedSize = tallyledger.CertifiedSeqs(b.ledger, nations)
+		s.CosignedSize = b.ledger.CosignedSize()
 		tracker.Add(s)
-		n.backlog.clearedAt.Store(int64(tracker.ClearedAt()))
-		n.backlog.waited.Store(int64(tracker.Waited()))
+		b.clearedAt.Store(int64(tracker.ClearedAt()))
+		b.sealWaited.Store(int64(tracker.Waited()))
 		if s.At-max(tracker.ClearedAt(), enquiredAt) >= enquireAfter {
 			enquiredAt = s.At
-			n.final.Enquire()
+			b.enquire()
 		}
 	}
 	return nil
 }
 
-// backlogAge returns the time since the last moment up to which every record that this node could order is FINAL.
-func (n *Member) backlogAge() time.Duration {
-	return time.Since(n.started) - time.Duration(n.backlog.clearedAt.Load())
+// age returns the time since the last moment up to which every record that this node could order is FINAL.
+func (b *backlogMonitor) age() time.Duration {
+	return time.Since(b.started) - time.Duration(b.clearedAt.Load())
 }
 
-// waited returns the value for treaty.Seal.Waited.
-func (n *Member) waited() treaty.Time { return treaty.Time(n.backlog.waited.Load()) }
+// waited returns the ledger time until which this node has waited for other nations' seals, for treaty.Seal.Waited.
+func (b *backlogMonitor) waited() treaty.Time { return treaty.Time(b.sealWaited.Load()) }

@@ -30,7 +30,7 @@ type Keys struct {
 	PostQuantum crypto.Signer
 }
 
-// Clock is the sensor clock.
+// Clock is the clock of the sensors' timestamps. A demo or a simulation may run it faster than real time.
 type Clock interface {
 	Now() treaty.Time
 	// Until returns the real time that remains until the clock shows t.

@@ -60,7 +60,7 @@ func TestStartOnAFullDisk(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := n.close(); err != nil {
+	if err := n.closers.closeAll(); err != nil {
 		t.Fatal(err)
 	}
 	for name, disk := range map[string]*vfs.MemFS{"first": empty, "second": used} {
@@ -68,7 +68,7 @@ func TestStartOnAFullDisk(t *testing.T) {
 			mem := disk.CrashClone(kept)
 			n, err = New(isolatedConfig(t, fullAfter(room, mem)))
 			if err == nil {
-				_ = n.close()
+				_ = n.closers.closeAll()
 				if room < 10 {
 					t.Errorf("%s start: only %d writes, so the test is vacuous", name, room)
 				}
@@ -84,7 +84,7 @@ func TestStartOnAFullDisk(t *testing.T) {
 			if again.backup != nil {
 				t.Errorf("%s start, full at write %d: reopened in backup mode: %s", name, room, again.backup.Reason)
 			}
-			if err := again.close(); err != nil {
+			if err := again.closers.closeAll(); err != nil {
 				t.Error(err)
 			}
 		}
@@ -110,7 +110,7 @@ func TestPowerCutInTheFirstStart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := n.close(); err != nil {
+	if err := n.closers.closeAll(); err != nil {
 		t.Fatal(err)
 	}
 	if len(cuts) < 10 {
@@ -125,7 +125,7 @@ func TestPowerCutInTheFirstStart(t *testing.T) {
 		if n.backup != nil {
 			t.Errorf("cut %d: backup mode, %s\n%s", i, n.backup.Reason, left)
 		}
-		if err := n.close(); err != nil {
+		if err := n.closers.closeAll(); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -219,7 +219,7 @@ func TestFailingDiskEndsTheNode(t *testing.T) {
 			go func() {
 				for i := 0; ; i++ {
 					if i == 10 && c.first != nil {
-						n.fail(c.first)
+						n.fatal.raise(c.first)
 					}
 					if err := n.db.Set([]byte("test"), make([]byte, 8<<10), pebble.Sync); err != nil {
 						return

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
+	"github.com/prometheus/client_golang/prometheus"
 )
 
 const (
@@ -82,10 +83,22 @@ func (s *diskLatency) String() string {
 		took.Round(100*time.Millisecond))
 }
 
-// probeDisk measures a sync of the store at regular intervals, until ctx ends.
-func (n *Member) probeDisk(ctx context.Context) error {
+// diskMonitor detects a slow disk by timing syncs of the store, and reports it.
+type diskMonitor struct {
+	db     *pebble.DB
+	quorum int
+	// fastPeers counts the followers that stored this leader's last entries within limit, after the time since.
+	fastPeers   func(limit time.Duration, since time.Time) int
+	syncSeconds prometheus.Gauge
+	log         *slog.Logger
+
+	latency diskLatency
+}
+
+// probe measures a sync of the store at regular intervals, until ctx ends.
+func (d *diskMonitor) probe(ctx context.Context) error {
 	for {
-		if err := n.disk.measure(func() error { return n.db.LogData(nil, pebble.Sync) }); err != nil {
+		if err := d.latency.measure(func() error { return d.db.LogData(nil, pebble.Sync) }); err != nil {
 			return fmt.Errorf("sync the store: %w", err)
 		}
 		select {
@@ -96,15 +109,15 @@ func (n *Member) probeDisk(ctx context.Context) error {
 	}
 }
 
-// diskSlowsLeader reports whether this node's disk is slow while a quorum of other nodes has been fast. Only then does
+// slowsLeader reports whether this node's disk is slow while a quorum of other nodes has been fast. Only then does
 // another leader help: if most disks are slow, so is every leader.
-func (n *Member) diskSlowsLeader() bool {
-	_, slow := n.disk.current()
-	return slow && n.group.Quick(slowSync, n.disk.slowSince()) >= n.cfg.Net.Q
+func (d *diskMonitor) slowsLeader() bool {
+	_, slow := d.latency.current()
+	return slow && d.fastPeers(slowSync, d.latency.slowSince()) >= d.quorum
 }
 
-// reportSlowDisk exports the sync latency, and logs when the disk becomes slow or recovers.
-func (n *Member) reportSlowDisk(ctx context.Context) error {
+// report exports the sync latency, and logs when the disk becomes slow or recovers.
+func (d *diskMonitor) report(ctx context.Context) error {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	reported := false
@@ -114,13 +127,13 @@ func (n *Member) reportSlowDisk(ctx context.Context) error {
 			return nil
 		case <-tick.C:
 		}
-		took, slow := n.disk.current()
-		n.metrics.sync.Set(took.Seconds())
+		took, slow := d.latency.current()
+		d.syncSeconds.Set(took.Seconds())
 		switch {
 		case slow && !reported:
-			n.log.Warn(n.disk.String())
+			d.log.Warn(d.latency.String())
 		case reported && !slow:
-			n.log.Info("this node's disk is fast again", slog.Duration("sync", took))
+			d.log.Info("this node's disk is fast again", slog.Duration("sync", took))
 		}
 		reported = slow
 	}

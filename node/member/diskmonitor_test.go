@@ -96,10 +96,10 @@ func TestLeaderStaysIfAllDisksAreSlow(t *testing.T) {
 	reported := 0
 	for ; ctx.Err() == nil; time.Sleep(20 * time.Millisecond) {
 		for k, n := range c.nodes {
-			if _, slow := n.disk.current(); slow {
+			if _, slow := n.disk.latency.current(); slow {
 				reported++
 			}
-			if n.diskSlowsLeader() {
+			if n.disk.slowsLeader() {
 				t.Fatalf("%s would resign", k)
 			}
 		}

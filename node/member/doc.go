@@ -4,4 +4,24 @@
 // An acknowledged record is on disk and becomes FINAL. The nation never contradicts its own signatures, even after a
 // power cut or a restore (backup.go). Listeners and sensors belong to package node, so that one machine can be a member
 // of two networks.
+//
+// A ledger entry is tentative once Raft has applied it, certified (or final) once a quorum of q nations has committed
+// it, and FINAL once a quorum has cosigned a checkpoint that covers it. Up to f nations may be hostile. A view is the
+// tenure of one Raft leader.
+//
+// Member connects its components in open.go. Besides those of the packages below internal, they are:
+//
+//	signingGuard     allows signing once peers have confirmed the disk; enters and leaves backup mode
+//	witness          answers the signingGuard of a peer
+//	dispatcher       routes incoming messages, and passes records to the recordVerifier
+//	sender           sends messages
+//	peerServer       answers requests for batches and ledgers; Peers makes such requests
+//	proposer         packs records into Raft entries while this node leads
+//	rollbacker       returns Raft and the ledger to the last certificate
+//	finalWaiters     wakes the callers that wait for a record to become FINAL
+//	catchUpSource    fetches missing certified entries, or a snapshot
+//	backfillWorker   fetches the entries that a snapshot has skipped
+//	maintainer       compacts the Raft log, and checks the clock and the progress of finality
+//	statusReporter   assembles a Status, with the readings of diskMonitor and keyMonitor
+//	backlogMonitor   measures how long records wait to become FINAL
 package member

@@ -20,83 +20,6 @@ import (
 
 // A new member copies the ledgers of earlier accords from its peers. It trusts none of them: an accord names the digest
 // of the one before, and that accord's certificates prove its ledger.
-//
-// A request of peer.MethodEarlier is the accord's digest, the part that is wanted, and that part's arguments.
-const (
-	earlierFounding byte = iota
-	earlierCertificate
-	earlierEntries
-	earlierNote
-	earlierPublicNote
-)
-
-// EarlierFunc calls read with the founding document and ledger of another accord, if this machine has them.
-type EarlierFunc func(accord treaty.Hash, read func(founding []byte, l *ledger.Ledger) error) error
-
-func (n *Member) serveEarlier(_ context.Context, _ treaty.Nation, req []byte) (reply []byte, err error) {
-	const digest = len(treaty.Hash{})
-	if len(req) <= digest {
-		return nil, fmt.Errorf("%w: the request names no accord", treaty.ErrMalformed)
-	}
-	if n.cfg.Earlier == nil {
-		return nil, peer.ErrNotFound
-	}
-	err = n.cfg.Earlier(treaty.Hash(req), func(founding []byte, l *ledger.Ledger) (err error) {
-		switch args := req[digest+1:]; req[digest] {
-		case earlierFounding:
-			reply = founding
-		case earlierCertificate:
-			reply, err = certificateReply(l, args)
-		case earlierEntries:
-			reply, err = entriesReply(l, args)
-		case earlierNote:
-			_, reply, _ = l.Cosigned()
-		case earlierPublicNote:
-			if l.Public() != nil {
-				_, reply, _ = l.Public().Cosigned()
-			}
-		}
-		return err
-	})
-	if err == nil && reply == nil {
-		err = peer.ErrNotFound
-	}
-	return reply, err
-}
-
-func (n *Member) askEarlier(
-	ctx context.Context, k treaty.Nation, accord treaty.Hash, part byte, args []byte,
-) ([]byte, error) {
-	return n.mesh.Call(ctx, k, peer.MethodEarlier, append(append(accord[:], part), args...))
-}
-
-// askEachPeer calls try with the peers that serve earlier accords, in random order, until one succeeds.
-func (n *Member) askEachPeer(try func(treaty.Nation) error) error {
-	peers, err := n.mesh.Serving(peer.MethodEarlier), errors.New("no connected nation serves earlier ledgers")
-	for _, i := range rand.Perm(len(peers)) {
-		err = try(peers[i])
-		if err == nil {
-			break
-		}
-	}
-	return err
-}
-
-// FetchFounding returns the founding document of an earlier accord, verified.
-func (n *Member) FetchFounding(ctx context.Context, accord treaty.Hash) (founding []byte, err error) {
-	err = n.askEachPeer(func(k treaty.Nation) error {
-		founding, err = n.askEarlier(ctx, k, accord, earlierFounding, nil)
-		if err != nil {
-			return err
-		}
-		net, err := treaty.VerifyFounding(founding)
-		if err == nil && net.Digest != accord {
-			err = fmt.Errorf("%w: %s sent another founding document", treaty.ErrWrongAccord, k)
-		}
-		return err
-	})
-	return founding, err
-}
 
 // Replica is a copy of an earlier accord's ledger. One goroutine at a time may call CatchUp.
 type Replica struct {
@@ -105,11 +28,11 @@ type Replica struct {
 	net    *treaty.Network
 	fetch  fetcher
 
-	member    *Member // the caller of CatchUp
+	peers     *Peers // the argument of the last call of CatchUp
 	snapshots snapshot.Client
 	skipped   backfiller
-	offered   bool
-	current   time.Time // when it last reached its peers' ledger
+	offered   bool      // see Offered
+	current   time.Time // when the replica last reached the end of the peers' ledger
 }
 
 // OpenReplica opens or creates a replica. It uses the fields FS, Dir, Net and Archive.
@@ -123,11 +46,11 @@ func OpenReplica(cfg Config) (*Replica, error) {
 	r.fetch = fetcher{net: cfg.Net, maxBytes: maxFetchBytes, call: r.call}
 	r.skipped.all = fetcher{
 		net: cfg.Net, maxBytes: maxFetchBytes, step: fetchStep, call: r.call,
-		peers: func() []treaty.Nation { return r.member.mesh.Serving(peer.MethodEarlier) },
+		peers: func() []treaty.Nation { return r.peers.mesh.Serving(peer.MethodEarlier) },
 	}
-	peers := func() []treaty.Nation { return r.member.historyPeers() }
+	peers := func() []treaty.Nation { return r.peers.servingHistory() }
 	ask := func(ctx context.Context, k treaty.Nation, req []byte) ([]byte, error) {
-		return r.member.askHistory(ctx, k, r.net.Digest, req)
+		return r.peers.askHistory(ctx, k, r.net.Digest, req)
 	}
 	r.skipped.retained = history.Client{Ledger: l, Peers: peers, Call: ask}
 	r.snapshots = snapshot.Client{Peers: peers}
@@ -140,9 +63,9 @@ func OpenReplica(cfg Config) (*Replica, error) {
 // call implements fetcher.call.
 func (r *Replica) call(ctx context.Context, k treaty.Nation, m peer.Method, args []byte) ([]byte, error) {
 	if m == peer.MethodCertificate {
-		return r.member.askEarlier(ctx, k, r.net.Digest, earlierCertificate, args)
+		return r.peers.askEarlier(ctx, k, r.net.Digest, earlierCertificate, args)
 	}
-	return r.member.askEarlier(ctx, k, r.net.Digest, earlierEntries, args)
+	return r.peers.askEarlier(ctx, k, r.net.Digest, earlierEntries, args)
 }
 
 // Current reports whether CatchUp has reached the end of the peers' ledger. Earlier entries may still be missing.
@@ -154,11 +77,11 @@ func (r *Replica) Offered() bool { return r.offered }
 // followEvery is how often a replica asks for new entries while it fetches the skipped ones.
 const followEvery = 30 * time.Second
 
-// CatchUp takes one step towards the ledger of n's peers, and reports whether it has all of that ledger. A replica with
+// CatchUp takes one step towards the peers' ledger, and reports whether the replica has all of it. A replica with
 // an archive starts from a snapshot if it can, and fetches the skipped entries afterwards.
-func (r *Replica) CatchUp(ctx context.Context, n *Member) (done bool, err error) {
-	// The peers are members of n's accord, whose f therefore bounds the liars.
-	r.member, r.snapshots.F, r.skipped.retained.F = n, n.cfg.Net.F, n.cfg.Net.F
+func (r *Replica) CatchUp(ctx context.Context, peers *Peers) (done bool, err error) {
+	// The peers belong to the current accord, so its f bounds the hostile ones, not the f of the replica's accord.
+	r.peers, r.snapshots.F, r.skipped.retained.F = peers, peers.net.F, peers.net.F
 	if r.Ledger.Missing().Len() > 0 && time.Since(r.current) < followEvery {
 		return false, r.skipped.step(ctx)
 	}
@@ -172,11 +95,11 @@ func (r *Replica) CatchUp(ctx context.Context, n *Member) (done bool, err error)
 // follow takes one step towards the end of the ledger. A peer could hide the last entries, so it is done only when f+1
 // peers have no more, or no peer has a later certificate.
 func (r *Replica) follow(ctx context.Context) (done bool, err error) {
-	n := r.member
-	if connected := len(n.mesh.Connected()) + 1; connected < n.cfg.Net.Q {
-		return false, fmt.Errorf("only %d of %d nations are connected", connected, n.cfg.Net.N)
+	mesh, net := r.peers.mesh, r.peers.net
+	if connected := len(mesh.Connected()) + 1; connected < net.Q {
+		return false, fmt.Errorf("only %d of %d nations are connected", connected, net.N)
 	}
-	peers, reached, behind := n.mesh.Serving(peer.MethodEarlier), 0, 0
+	peers, reached, behind := mesh.Serving(peer.MethodEarlier), 0, 0
 	failure := errors.New("no connected nation has its ledger")
 	r.offered = false
 	for _, i := range rand.Perm(len(peers)) {
@@ -194,22 +117,24 @@ func (r *Replica) follow(ctx context.Context) (done bool, err error) {
 		default:
 			reached++
 		}
-		if reached > n.cfg.Net.F {
+		if reached > net.F {
 			break
 		}
 	}
-	if reached > n.cfg.Net.F || reached > 0 && behind == 0 {
+	if reached > net.F || reached > 0 && behind == 0 {
 		return true, nil
 	}
 	return false, failure
 }
 
+// errBehind means that a peer has shown a later certificate, but its entries could not be fetched.
 var errBehind = errors.New("certified entries cannot be fetched")
 
+// followPeer takes one step towards peer k's last certificate, and reports whether the replica has reached it.
 func (r *Replica) followPeer(ctx context.Context, k treaty.Nation) (done bool, err error) {
 	// The checkpoints come first, so that the certificate covers them even if the network still runs.
-	public, _ := r.member.askEarlier(ctx, k, r.net.Digest, earlierPublicNote, nil) // most accords have none
-	note, err := r.member.askEarlier(ctx, k, r.net.Digest, earlierNote, nil)
+	public, _ := r.peers.askEarlier(ctx, k, r.net.Digest, earlierPublicNote, nil) // most accords have no public log
+	note, err := r.peers.askEarlier(ctx, k, r.net.Digest, earlierNote, nil)
 	if err != nil {
 		return false, err
 	}
@@ -228,13 +153,13 @@ func (r *Replica) followPeer(ctx context.Context, k treaty.Nation) (done bool, e
 	return true, r.setCosigned(note, public)
 }
 
-// graft stores entries towards a certificate. It asks peer k for them.
+// graft fetches from peer k some of the entries that lead to the certificate last, and stores them.
 func (r *Replica) graft(ctx context.Context, k treaty.Nation, last *treaty.Certificate) error {
 	var start *ledger.Snapshot
 	from := r.Ledger.FinalSize()
 	if !r.Current() && r.Ledger.Archive() != nil && r.Ledger.Missing().Len() == 0 {
 		after := r.Ledger.FinalLedgerTime().Add(r.net.Accord.Policy.Horizon())
-		start, _ = r.snapshots.Fetch(ctx, after, last.Checkpoint.Size) // without one, all entries are fetched
+		start, _ = r.snapshots.Fetch(ctx, after, last.Checkpoint.Size) // without a snapshot, all entries are fetched
 	}
 	if start != nil {
 		from = start.Ledger.Size
@@ -271,6 +196,7 @@ func (r *Replica) setCosigned(note, public []byte) error {
 	return r.Ledger.Public().SetCosigned(public)
 }
 
+// verifyNote verifies a cosigned checkpoint, and returns its size.
 func verifyNote(net *treaty.Network, note []byte) (size uint64, err error) {
 	// Comparing a checkpoint with itself checks its signatures.
 	c, err := treaty.CheckFork(note, note, net.Policy(), nil)
@@ -280,6 +206,7 @@ func verifyNote(net *treaty.Network, note []byte) (size uint64, err error) {
 	return c.Sizes[0], nil
 }
 
+// commit syncs the batch that fill prepares, and only then lets the ledger's staged change take effect.
 func (r *Replica) commit(fill func(*pebble.Batch) (*ledger.Staged, error)) error {
 	b := r.DB.NewBatch()
 	defer func() { _ = b.Close() }()

@@ -7,13 +7,12 @@ import (
 	"fmt"
 	"time"
 
-	"truceline/consensus/ledger"
 	"truceline/node/peer"
 	"truceline/treaty"
 )
 
-// This file holds both sides of ledger catch-up. No peer is trusted: the ledger replays fetched entries and compares
-// the result with a certificate, which carries a quorum's signatures.
+// Catch-up trusts no peer: the ledger replays the fetched entries and compares the result with a certificate, which
+// carries a quorum's signatures.
 
 // maxFetch and maxFetchBytes bound the entries held in memory during catch-up. A node that is further behind advances
 // from certificate to certificate. The certificates that every peer retains are closer together than these bounds (see
@@ -21,12 +20,12 @@ import (
 const (
 	maxFetch      = 1 << 18
 	maxFetchBytes = 512 << 20
-	// fetchStep is about 5 MB of seals.
+	// fetchStep is the preferred number of entries in one fetch: about 5 MB of seals.
 	fetchStep = 1 << 14
 )
 
 // fetcher downloads ledger entries from one peer at a time. It abandons a peer that makes no progress within a timeout,
-// so a thin link loses no work. It also bounds each attempt as a whole: otherwise a hostile peer could trickle entries
+// so a slow link loses no work. It also bounds each attempt as a whole: otherwise a hostile peer could trickle entries
 // for hours to a node whose vote may be needed. A fetcher is not safe for concurrent use.
 type fetcher struct {
 	net *treaty.Network
@@ -69,7 +68,7 @@ func (f *fetcher) fetch(
 }
 
 // tryPeers calls try for each peer until one succeeds. The next call begins with the following peer. If f+1 peers time
-// out, one of them is honest, so the others get more time.
+// out, one of them is honest and the link is to blame, so the timeout grows.
 func (f *fetcher) tryPeers(ctx context.Context, try func(context.Context, treaty.Nation) error) error {
 	last := errors.New("no connected peers")
 	f.timeout = max(f.timeout, minFetchTimeout)
@@ -114,7 +113,7 @@ func (f *fetcher) attempt(
 	return false, err
 }
 
-// progressed gives the peer of the current attempt another timeout.
+// progressed restarts the timeout of the current attempt.
 func (f *fetcher) progressed() { f.watchdog.Reset(f.timeout) }
 
 // fetchFrom is like fetch, but asks only peer k. If the entries exceed maxBytes, it cuts them at the last certificate
@@ -169,7 +168,7 @@ func (f *fetcher) certificate(ctx context.Context, k treaty.Nation, from, to uin
 }
 
 // entries fetches the range [from, to) from peer k. It stops early once it has more than maxBytes. It asks for pieces
-// that take about a quarter of the timeout, so that progress shows on a thin link, and a fast one needs few requests.
+// that take about a quarter of the timeout, so that progress shows on a slow link, and a fast one needs few requests.
 func (f *fetcher) entries(ctx context.Context, k treaty.Nation, from, to uint64) (entries [][]byte, err error) {
 	began, bytes := time.Now(), 0
 	for at, piece := from, uint64(minPiece); at < to; {
@@ -223,47 +222,4 @@ func splitEntries(b []byte, limit uint64) (entries [][]byte, err error) {
 		b = b[2+size:]
 	}
 	return entries, nil
-}
-
-// serveEntries returns as many final entries of the requested range as fit in a reply, each with a length prefix.
-func (n *Member) serveEntries(_ context.Context, _ treaty.Nation, req []byte) ([]byte, error) {
-	return entriesReply(n.ledger, req)
-}
-
-func entriesReply(l *ledger.Ledger, req []byte) ([]byte, error) {
-	if len(req) != 16 {
-		return nil, fmt.Errorf("%w: a request for entries must have two 64-bit indexes", treaty.ErrMalformed)
-	}
-	from, to := binary.BigEndian.Uint64(req), min(binary.BigEndian.Uint64(req[8:]), l.FinalSize())
-	if from >= to {
-		return nil, fmt.Errorf("this node has %d final entries", l.FinalSize())
-	}
-	var out []byte
-	entries, failed := l.AllEntries(from, to)
-	for _, e := range entries {
-		if len(out)+len(e)+2 > peer.MaxReply {
-			break
-		}
-		out = append(binary.BigEndian.AppendUint16(out, uint16(len(e))), e...)
-	}
-	if errors.Is(failed(), ledger.ErrArchived) {
-		return nil, ledger.ErrArchived // do not reveal local paths to the peer
-	}
-	return out, failed()
-}
-
-// serveCertificate returns the last certificate that does not exceed the requested ledger size.
-func (n *Member) serveCertificate(_ context.Context, _ treaty.Nation, req []byte) ([]byte, error) {
-	return certificateReply(n.ledger, req)
-}
-
-func certificateReply(l *ledger.Ledger, req []byte) ([]byte, error) {
-	if len(req) != 8 {
-		return nil, fmt.Errorf("%w: a request for a certificate must have a 64-bit size", treaty.ErrMalformed)
-	}
-	cert, err := l.CertificateUpTo(binary.BigEndian.Uint64(req))
-	if err != nil {
-		return nil, err
-	}
-	return treaty.Encode(cert), nil
 }

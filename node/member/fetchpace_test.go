@@ -54,7 +54,7 @@ func (l downlink) catchUp(t *testing.T, net *treaty.Network, steps uint64, entry
 	}
 }
 
-// Would catch a timeout on a whole download, which discards the bytes that a thin link has delivered.
+// Would catch a timeout on a whole download, which discards the bytes that a slow link has delivered.
 func TestStartOverThinLinks(t *testing.T) {
 	t.Parallel()
 	net := treatytest.New(35).Net
@@ -86,7 +86,7 @@ func TestStartOverThinLinks(t *testing.T) {
 	}
 }
 
-// Would catch patience for thin links that lets each hostile peer hold up a node whose link is known to be fast.
+// Would catch a node on a link known to be fast that still grants each trickling peer the long timeout for slow links.
 func TestFastLinkLeavesTricklers(t *testing.T) {
 	t.Parallel()
 	net := treatytest.New(35).Net

@@ -144,7 +144,7 @@ func TestStartPreservesStoreWithoutMarkers(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := n.close(); err != nil {
+			if err := n.closers.closeAll(); err != nil {
 				t.Fatal(err)
 			}
 			o := putOwnData(t, fix, fs)
@@ -159,7 +159,7 @@ func TestStartPreservesStoreWithoutMarkers(t *testing.T) {
 			}
 			left := fileSizes(t, fs, database.Name)
 			if n, err := New(cfg); err == nil {
-				_ = n.close()
+				_ = n.closers.closeAll()
 				t.Error("the node started on a damaged store")
 			} else if !strings.Contains(err.Error(), "truceline node fsck --dir D") {
 				t.Errorf("the error gives no remedy: %v", err)
@@ -185,7 +185,7 @@ func TestStartPreservesStoreWithoutMarkers(t *testing.T) {
 			if n.backup == nil {
 				t.Error("the repaired node is not in backup mode")
 			}
-			if err := n.close(); err != nil {
+			if err := n.closers.closeAll(); err != nil {
 				t.Fatal(err)
 			}
 		})
@@ -201,7 +201,7 @@ func TestStartWithCorruptRaftLog(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		return n.close()
+		return n.closers.closeAll()
 	}
 	if err := start(); err != nil {
 		t.Fatal(err)

@@ -49,8 +49,8 @@ func TestGraftKeepsRecords(t *testing.T) {
 		}
 		cert.Sigs = append(cert.Sigs, m.Vote.Sig)
 	}
-	n.fetch.peers = func() []treaty.Nation { return []treaty.Nation{"BEL"} }
-	n.fetch.call = func(context.Context, treaty.Nation, peer.Method, []byte) ([]byte, error) {
+	n.catchUp.fetcher.peers = func() []treaty.Nation { return []treaty.Nation{"BEL"} }
+	n.catchUp.fetcher.call = func(context.Context, treaty.Nation, peer.Method, []byte) ([]byte, error) {
 		return append(binary.BigEndian.AppendUint16(nil, uint16(len(theirs.Raw()))), theirs.Raw()...), nil
 	}
 	ctx, stop := context.WithCancel(t.Context())
@@ -58,7 +58,7 @@ func TestGraftKeepsRecords(t *testing.T) {
 	finalizer.Go(func() { _ = n.final.Run(ctx) })
 	finalizer.Go(func() { _ = n.final.Reach(ctx, cert) })
 	got := <-n.contradicted
-	rollBack := func() error { return n.rollBackToCertificate(ctx, &got) }
+	rollBack := func() error { return n.rollbacker.rollBackToCertificate(ctx, &got) }
 	if err := n.group.Reopen(ctx, func() error { return n.final.Alone(ctx, rollBack) }); err != nil {
 		t.Fatal(err)
 	}
@@ -70,5 +70,5 @@ func TestGraftKeepsRecords(t *testing.T) {
 	if n.pool.Held("BEL", 1) == nil {
 		t.Error("the discarded record did not return to the pool")
 	}
-	_, _ = n.close(), other.close()
+	_, _ = n.closers.closeAll(), other.closers.closeAll()
 }

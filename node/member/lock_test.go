@@ -109,11 +109,11 @@ func TestLockSurvivesRollback(t *testing.T) {
 		for _, k := range ks {
 			n := c.nodes[k]
 			done.Go(func() {
-				n.discardLog.Store(true)
+				n.rollbacker.discardLog.Store(true)
 				if err := n.group.Reopen(ctx, func() error {
 					defer stopped.Wait()
 					defer stopped.Done()
-					err := n.final.Alone(ctx, func() error { return n.rollBackToCertificate(ctx, nil) })
+					err := n.final.Alone(ctx, func() error { return n.rollbacker.rollBackToCertificate(ctx, nil) })
 					if n.ledger.Holds(on) {
 						t.Errorf("%s still holds the locked checkpoint, so the test is vacuous", k)
 					}

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -15,7 +15,6 @@ import (
 	"truceline/consensus/ledger"
 	"truceline/consensus/raftlog"
 	"truceline/consensus/raftnet"
-	"truceline/consensus/tally"
 	"truceline/node/evidence"
 	"truceline/node/finalize"
 	"truceline/node/judging"
@@ -25,8 +24,6 @@ import (
 	"truceline/node/member/internal/order"
 	"truceline/node/member/internal/pacemaker"
 	"truceline/node/member/internal/peermemory"
-	"truceline/node/member/internal/snapshot"
-	"truceline/node/member/internal/tallyledger"
 	"truceline/node/peer"
 	"truceline/node/pool"
 	"truceline/treaty"
@@ -35,71 +32,71 @@ import (
 // Member is one nation's participant in one network. It seals its sensors' detections, judges events, orders records
 // and votes. Each Member has its own store, connections and keys, so one machine can take part in two networks.
 //
-//	detections ─► pipeline ─► author ─► pool ─► leader ─► Raft ─► order ─► ledger ─► finalizer
-//	peers ──► mesh ──┘ (batches)   └─► relay ─► mesh ─► pool (records)           └──► mesh (votes)
+// A Member only opens, connects, runs and closes its components. Each receives just the values and functions it needs.
+//
+//	detections ─► pipeline ─► author ─► pool ─► proposer ─► Raft ─► order ─► ledger ─► finalizer
+//	peers ──► mesh ──┘ (batches)   └─► relay ─► mesh ─► pool (records)             └──► mesh (votes)
 type Member struct {
-	cfg     Config
-	log     *slog.Logger
-	metrics *metrics
+	cfg      Config
+	log      *slog.Logger
+	metrics  *metrics
+	started  time.Time
+	instance Instance             // identifies this start to the peers
+	backup   *database.BackupMark // nil except in backup mode
 
-	db           *pebble.DB
-	store        *evidence.Store
-	ledger       *ledger.Ledger
-	abandoned    *order.Abandoned
-	pool         *pool.Pool
-	signer       *treaty.Signer
-	relay        *author.Relay
-	author       *author.Author
-	final        *finalize.Finalizer
-	leafQueue    *order.LeafQueue
-	misbehaviour *misbehaviour.Reporter
-	pacemaker    *pacemaker.Pacemaker
-	host         host.Host
-	mesh         *peer.Mesh
-	logs         *raftlog.Store
-	order        *order.Applier
-	group        *raftnet.Group
+	// These fields control the shutdown.
+	running      context.Context // ends when the member stops
+	stop         context.CancelCauseFunc
+	fatal        fatalErrors
+	storeFailure *database.Failure
+	closers      closers
+
+	// These components hold the durable state.
+	db        *pebble.DB
+	store     *evidence.Store
+	ledger    *ledger.Ledger
+	abandoned *order.Abandoned
+	logs      *raftlog.Store
+
+	// These components create this nation's records, and collect those of all nations.
 	pipeline     *judging.Pipeline
-	closers      []closer
+	leafQueue    *order.LeafQueue
+	signer       *treaty.Signer
+	signing      *signingGuard
+	author       *author.Author
+	relay        *author.Relay
+	verifier     *recordVerifier
+	pool         *pool.Pool
+	misbehaviour *misbehaviour.Reporter
 
-	memory            *peermemory.Memory        // the peers' latest signed statements and running instances
-	instance          Instance                  // identifies this start
-	signingAllowed    chan struct{}             // closed once this node may sign
-	startHeight       atomic.Uint64             // the highest certified height that peers proved at startup
-	backup            *database.BackupMark      // nil except in backup mode
-	newerInstanceRuns atomic.Bool               // peers report a newer instance with this nation's keys
-	elsewhereAt       atomic.Pointer[time.Time] // when peers last reported one
+	// These components order records, and make them FINAL.
+	group        *raftnet.Group
+	pacemaker    *pacemaker.Pacemaker
+	proposer     *proposer
+	applier      *order.Applier
+	final        *finalize.Finalizer
+	waiters      *finalWaiters
+	rollbacker   *rollbacker
+	rollbacks    rollbackRequests
+	contradicted chan finalize.Fetched // carries certified entries from the finalizer to the rollbacker
 
-	shortage atomic.Pointer[witnessShortage] // nil unless this node waits for replies before it may sign
+	// These components communicate with the peers.
+	host       host.Host
+	mesh       *peer.Mesh
+	sender     *sender
+	dispatcher *dispatcher
+	peers      *Peers
+	memory     *peermemory.Memory
+	catchUp    *catchUpSource
+	backfill   *backfillWorker
 
-	fatal            chan error
-	storeFailure     *database.Failure
-	disk             diskLatency
-	keys             keyMonitor
-	progress         progress
-	backlog          backlogMeasure
-	rollbacks        chan string           // reasons for a rollback
-	contradicted     chan finalize.Fetched // certified entries that contradict the applied ones
-	discardLog       atomic.Bool           // the next rollback also wipes the Raft log
-	started          time.Time
-	running          context.Context // ends when the node stops; set before anything runs
-	stop             context.CancelCauseFunc
-	fetch            *fetcher // owned by the finalizer
-	stallRestartSize uint64   // the final size at the last rollback of a stalled ledger; owned by maintain
-
-	snapshots   *snapshot.Client      // owned by the finalizer
-	backfillErr atomic.Pointer[error] // the result of the last step
-
-	arrivals chan arrival // unverified records from peers
-
-	finalMu sync.Mutex
-	awaited map[treaty.Hash]*awaitedRecord // guarded by finalMu
-}
-
-// closer releases one resource. Closers run in the reverse order of their registration.
-type closer struct {
-	name  string
-	close func() error
+	// These components monitor the node's health.
+	disk       *diskMonitor
+	keys       *keyMonitor
+	progress   *progress
+	backlog    *backlogMonitor
+	maintainer *maintainer
+	reporter   *statusReporter
 }
 
 // New opens a member's components in the following order. Close closes them in reverse.
@@ -111,7 +108,7 @@ type closer struct {
 //  5. finalizer   this node's stored votes
 //  6. host, mesh  the connections to the peers
 //  7. order       the current view, and Raft's log, snapshots and group
-//  8. pipeline     sealing, judging
+//  8. pipeline    sealing and judging
 //
 // The components stay idle until Run is called.
 func New(cfg Config) (_ *Member, err error) {
@@ -121,23 +118,21 @@ func New(cfg Config) (_ *Member, err error) {
 	}
 	n := &Member{
 		cfg: cfg, log: cfg.Log.With(slog.String("nation", string(cfg.Nation))), metrics: newMetrics(cfg.Registry),
-		fatal: make(chan error, 4), rollbacks: make(chan string, 1), contradicted: make(chan finalize.Fetched, 1),
-		started: time.Now(),
-		awaited: map[treaty.Hash]*awaitedRecord{},
+		fatal: make(fatalErrors, 4), rollbacks: make(rollbackRequests, 1), contradicted: make(chan finalize.Fetched, 1),
+		started: time.Now(), sender: &sender{net: cfg.Net, nation: cfg.Nation, tamper: cfg.Tamper},
 	}
 	n.metrics.initAlarmCounters(cfg.Net.Nations())
-	n.keys.log = n.log
+	n.keys = &keyMonitor{log: n.log}
 	n.running, n.stop = context.WithCancelCause(context.Background())
 	n.storeFailure = database.NewFailure(func(err *database.Error) {
 		n.log.Error("this node stops", slog.Any("error", err))
 		n.stop(err)
 	})
 	n.leafQueue = order.NewLeafQueue(n.running.Done())
-	n.arrivals = make(chan arrival, 1024)
 	defer func() {
 		if err != nil {
 			n.stop(err)
-			err = errors.Join(err, n.storeFailure.Guard(n.close))
+			err = errors.Join(err, n.storeFailure.Guard(n.closers.closeAll))
 		}
 	}()
 	for _, step := range []struct {
@@ -158,27 +153,8 @@ func New(cfg Config) (_ *Member, err error) {
 			return nil, fmt.Errorf("%s: open %s: %w", cfg.Nation, step.name, err)
 		}
 	}
+	n.connect()
 	return n, nil
-}
-
-func (n *Member) onClose(name string, f func() error) { n.closers = append(n.closers, closer{name, f}) }
-
-func (n *Member) close() (err error) {
-	for i := len(n.closers) - 1; i >= 0; i-- {
-		if e := n.closers[i].close(); e != nil {
-			err = errors.Join(err, fmt.Errorf("close %s: %w", n.closers[i].name, e))
-		}
-	}
-	n.closers = nil
-	return err
-}
-
-// fail stops the node after an error that leaves the state of its disk unknown. The next start repairs it.
-func (n *Member) fail(err error) {
-	select {
-	case n.fatal <- err:
-	default:
-	}
 }
 
 // Run runs the member until ctx ends or a fatal error occurs. It then disconnects the peers, waits for its goroutines,
@@ -199,7 +175,7 @@ func (n *Member) Run(ctx context.Context, stopped func() error) error {
 		}
 	})()
 	if err := n.mesh.Start(); err != nil {
-		return errors.Join(err, stopped(), n.close())
+		return errors.Join(err, stopped(), n.closers.closeAll())
 	}
 	var wg sync.WaitGroup
 	start := func(name string, run func(context.Context) error) {
@@ -209,24 +185,33 @@ func (n *Member) Run(ctx context.Context, stopped func() error) error {
 			}
 		})
 	}
-	start("identity", n.checkInstances)
-	start("disk", n.probeDisk)
-	start("slow disk", n.reportSlowDisk)
+	start("identity", n.signing.run)
+	start("disk", n.disk.probe)
+	start("slow disk", n.disk.report)
 	if n.backup == nil { // in backup mode the node creates no records until it is reopened
-		start("replay", n.replayEvents)
-		start("author", n.onceSigningAllowed(n.author.Run))
-		start("pipeline", n.onceSigningAllowed(n.pipeline.Run))
+		start("replay", func(context.Context) error { // passes the recent entries to the pipeline again
+			leaves, err := n.pipeline.Past()
+			n.leafQueue.PushBacklog(leaves)
+			return err
+		})
+		start("author", n.signing.onceAllowed(n.author.Run))
+		start("pipeline", n.signing.onceAllowed(n.pipeline.Run))
 	}
 	start("reports of misbehaviour", n.misbehaviour.Run)
-	start("verifier", n.verify)
+	start("verifier", n.verifier.run)
 	start("finality", n.final.Run)
-	start("leader", n.lead)
+	start("leader", n.proposer.run)
 	start("pacemaker", n.pacemaker.Run)
-	start("relay", func(ctx context.Context) error { return n.relay.Run(ctx, n.leader) })
-	start("backfill", n.backfill)
-	start("maintenance", n.maintain)
-	start("backlog", n.measureBacklog)
-	start("order", n.runOrder)
+	start("relay", func(ctx context.Context) error {
+		return n.relay.Run(ctx, func() treaty.Nation {
+			leader, _ := n.group.Leader()
+			return treaty.Nation(leader)
+		})
+	})
+	start("backfill", n.backfill.run)
+	start("maintenance", n.maintainer.run)
+	start("backlog", n.backlog.run)
+	start("order", n.rollbacker.run)
 	select {
 	case <-ctx.Done():
 	case err := <-n.fatal:
@@ -235,7 +220,7 @@ func (n *Member) Run(ctx context.Context, stopped func() error) error {
 	err := n.Guard(func() error {
 		n.mesh.Close()
 		wg.Wait()
-		return errors.Join(stopped(), n.close())
+		return errors.Join(stopped(), n.closers.closeAll())
 	})
 	cause := context.Cause(ctx)
 	var broken *database.Error
@@ -251,7 +236,7 @@ func (n *Member) Run(ctx context.Context, stopped func() error) error {
 // Close closes a member that never ran.
 func (n *Member) Close() error {
 	n.stop(errStopped)
-	return n.Guard(n.close)
+	return n.Guard(n.closers.closeAll)
 }
 
 // Guard returns the result of do, or the store's fatal error, since a call into a failed store never returns.
@@ -260,118 +245,36 @@ func (n *Member) Guard(do func() error) error { return n.storeFailure.Guard(do) 
 // errStopped is the cancellation cause of a requested shutdown.
 var errStopped = errors.New("asked to stop")
 
-// leader returns the Raft leader, or "" while none is known.
-func (n *Member) leader() treaty.Nation {
-	id, _ := n.group.Leader()
-	return treaty.Nation(id)
+// fatalErrors carries the errors that stop the member to Run.
+type fatalErrors chan error
+
+// raise stops the member after an error that leaves the state of its disk unknown. The next start repairs the disk.
+// raise never blocks.
+func (f fatalErrors) raise(err error) {
+	select {
+	case f <- err:
+	default:
+	}
 }
 
-// maintain checks the clock, the progress of finality and the Raft log every second.
-func (n *Member) maintain(ctx context.Context) error {
-	t := time.NewTicker(time.Second)
-	defer t.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case now := <-t.C:
-			// The host's TLS certificate is valid from an hour before its creation. If the clock was fast then, peers
-			// reject it as not yet valid, so the node must reopen with a new one.
-			if back := now.Sub(n.started) - now.Round(0).Sub(n.started.Round(0)); back > 30*time.Minute {
-				return fmt.Errorf("%w: its clock was set back by %s", ErrAgain, back.Round(time.Second))
-			}
-			_, leader := n.group.Leader()
-			n.metrics.leader.Set(0)
-			if leader {
-				n.metrics.leader.Set(1)
-			}
-			n.updateProgress(now)
-			n.compact()
-			n.checkOrder()
+// closers lists the resources that a member has opened, in the order of their opening.
+type closers []closer
+
+// closer releases one resource.
+type closer struct {
+	name  string
+	close func() error
+}
+
+func (cs *closers) add(name string, f func() error) { *cs = append(*cs, closer{name, f}) }
+
+// closeAll releases the resources in reverse order, and empties the list.
+func (cs *closers) closeAll() (err error) {
+	for _, c := range slices.Backward(*cs) {
+		if e := c.close(); e != nil {
+			err = errors.Join(err, fmt.Errorf("close %s: %w", c.name, e))
 		}
 	}
-}
-
-// checkOrder requests a rollback if Raft or the ledger can continue only from the last certificate.
-func (n *Member) checkOrder() {
-	if c := n.ledger.Certified(); c != nil && n.logs.Contradicts(c.Checkpoint.Index, c.Checkpoint.Term) {
-		n.requestRollback("this node's Raft log is not the one that the nations have certified")
-	}
-	// A ledger that is full of tentative entries has room again once finality has advanced.
-	if err, size := n.ledger.Stalled(), n.ledger.FinalSize(); err != nil && size > n.stallRestartSize {
-		n.stallRestartSize = size
-		n.requestRollback(err.Error())
-	}
-}
-
-func (n *Member) compact() {
-	floor := min(n.floor(), n.group.AppliedIndex())
-	if floor <= n.cfg.KeepEntries {
-		return
-	}
-	to := floor - n.cfg.KeepEntries
-	if last, err := n.logs.LastIndex(); err == nil && last > 0 && last < to {
-		n.requestRollback("this node's Raft log ends before the certified point")
-		return
-	}
-	if err := n.logs.CompactTo(to); err != nil {
-		n.fail(fmt.Errorf("compact the Raft log: %w", err))
-	}
-}
-
-// Submit signs body as this nation's next record, and returns once the record is durable and queued for all peers.
-func (n *Member) Submit(ctx context.Context, body treaty.Body) (*treaty.Record, error) {
-	return n.author.Submit(ctx, body)
-}
-
-// submit signs a record of the judging pipeline.
-func (n *Member) submit(ctx context.Context, body treaty.Body) (*treaty.Record, error) {
-	if n.cfg.Tamper != nil {
-		body = n.cfg.Tamper.Author(body)
-	}
-	return n.author.Submit(ctx, body)
-}
-
-// replayEvents passes the recent entries to the pipeline after a start.
-func (n *Member) replayEvents(context.Context) error {
-	leaves, err := n.pipeline.Past()
-	n.leafQueue.PushBacklog(leaves)
+	*cs = nil
 	return err
-}
-
-// Take queues this nation's detections for sealing. The caller has stored them, and replays them after a crash.
-func (n *Member) Take(ctx context.Context, ds []treaty.Detection) error {
-	return n.pipeline.Take(ctx, ds)
-}
-
-// Decide applies the duty officer's decision on an incident that waits for review.
-func (n *Member) Decide(ctx context.Context, incident treaty.Hash, d judging.Decision) (*treaty.Record, error) {
-	return n.pipeline.Decide(ctx, incident, d)
-}
-
-// EventDesk returns the desk for the duty officer's decisions on whole events.
-func (n *Member) EventDesk() *judging.EventDesk { return n.pipeline.EventDesk() }
-
-// Tally calls read with the tally after the last applied record, which may not be final yet.
-func (n *Member) Tally(read func(*tally.State)) {
-	tallyledger.Read(n.ledger, read)
-}
-
-// Ledger returns the member's ledger. Callers must not modify it.
-func (n *Member) Ledger() *ledger.Ledger { return n.ledger }
-
-// Evidence returns the store of all nations' evidence and of the duty officer's review queue.
-func (n *Member) Evidence() *evidence.Store { return n.store }
-
-// DB returns the member's Pebble database.
-func (n *Member) DB() *pebble.DB { return n.db }
-
-// onCertified is called by the finalizer after every certificate.
-func (n *Member) onCertified(c treaty.Checkpoint) {
-	n.metrics.height.Set(float64(n.final.Machine().Height()))
-	n.metrics.final.Set(float64(c.Size))
-	if err := n.abandoned.Prune(n.ledger.Certified().Height); err != nil {
-		n.fail(fmt.Errorf("prune abandoned entries: %w", err))
-	}
-	n.pipeline.Wake()
 }

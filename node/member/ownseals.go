@@ -4,8 +4,10 @@ import (
 	"errors"
 	"fmt"
 
+	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
 	"truceline/node/evidence"
+	"truceline/node/member/internal/tallyledger"
 	"truceline/treaty"
 )
 
@@ -51,4 +53,23 @@ func (n *Member) LastSealed() (sealed []treaty.Detection, err error) {
 		}
 	}
 	return sealed, nil
+}
+
+// lastSeal returns the id and window of a nation's latest seal, from the ledger or its own outbox in store.
+func lastSeal(
+	l *ledger.Ledger, store *evidence.Store, nation treaty.Nation,
+) (id treaty.Hash, w treaty.Window, err error) {
+	tallyledger.Read(l, func(live *tally.State) {
+		id, w, _ = live.LastSeal(nation)
+	})
+	for r, err := range store.Outbox() {
+		if err != nil {
+			return id, w, err
+		}
+		if r.Seal != nil && r.Seal.Window > w {
+			id, w = r.ID, r.Seal.Window
+		}
+	}
+	// Never seal a window again, even if the tally refused its seal: two seals of one window are misbehaviour.
+	return id, max(w, store.Sealed()), nil
 }

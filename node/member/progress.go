@@ -3,10 +3,19 @@ package member
 import (
 	"sync"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"truceline/consensus/ledger"
+	"truceline/node/pool"
 )
 
 // progress distinguishes stalled finality from an idle network, in which no record is pending.
 type progress struct {
+	ledger         *ledger.Ledger
+	pool           *pool.Pool
+	stalledSeconds prometheus.Gauge
+
 	mu           sync.Mutex
 	final        time.Time // when the last checkpoint was cosigned
 	pendingSince time.Time // since when records have been pending; zero if none is
@@ -43,16 +52,16 @@ func (p *progress) read() (final, pending time.Time) {
 	return p.final, pending
 }
 
-// updateProgress samples whether records are pending, and exports how long finality has stalled.
-func (n *Member) updateProgress(now time.Time) {
-	pending := n.ledger.Frontier().Size > n.ledger.CosignedSize()
-	for _, r := range n.pool.NextRecords() {
+// update samples whether records are pending, and exports how long finality has stalled.
+func (p *progress) update(now time.Time) {
+	pending := p.ledger.Frontier().Size > p.ledger.CosignedSize()
+	for _, r := range p.pool.NextRecords() {
 		pending = pending || !r.Flooded
 	}
-	n.progress.setPending(pending, now)
+	p.setPending(pending, now)
 	stalled := time.Duration(0)
-	if _, since := n.progress.read(); !since.IsZero() {
+	if _, since := p.read(); !since.IsZero() {
 		stalled = now.Sub(since)
 	}
-	n.metrics.stalled.Set(stalled.Seconds())
+	p.stalledSeconds.Set(stalled.Seconds())
 }

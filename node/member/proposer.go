@@ -5,8 +5,25 @@ import (
 	"log/slog"
 	"time"
 
+	"truceline/consensus/ledger"
+	"truceline/consensus/raftnet"
+	"truceline/node/pool"
 	"truceline/treaty"
 )
+
+// proposer does the Raft leader's work: it packs the pool's records into Raft entries. It idles on a follower.
+type proposer struct {
+	net        *treaty.Network
+	clock      Clock
+	complain   time.Duration // Config.Complain
+	tamper     Tamper        // nil on an honest node
+	group      *raftnet.Group
+	pool       *pool.Pool
+	ledger     *ledger.Ledger
+	connected  func() []treaty.Nation
+	backlogAge func() time.Duration
+	log        *slog.Logger
+}
 
 // maxProposals bounds the Raft entries in flight. It is high enough to keep the disk and the network busy, and low
 // enough that records are batched into large entries under load.
@@ -20,7 +37,7 @@ const (
 )
 
 // nextSealSlot returns the first time after now at which the leader of a large roster proposes the waiting seals. Each
-// entry costs it a round of finality with every nation, so there is one slot a window. Nations seal at the end of a
+// entry costs a round of finality with every nation, so there is one slot per window. Nations seal at the end of a
 // window, and the slot follows when their seals have had time to arrive.
 func nextSealSlot(now treaty.Time, window time.Duration) treaty.Time {
 	period := min(window, maxSealDelay)
@@ -31,43 +48,44 @@ func nextSealSlot(now treaty.Time, window time.Duration) treaty.Time {
 // is half the default of Config.Complain.
 const reconnectWait = 5 * time.Second
 
-// awaitsReconnection reports whether the leader should postpone a backlog. cutAt is when it last had no quorum. Before
-// rules 4 a backlog moves ledger time past the seals of every nation that has not delivered its own yet.
-func (n *Member) awaitsReconnection(cutAt time.Time) bool {
-	policy := &n.cfg.Net.Accord.Policy
-	return !policy.SealsReportWait() && time.Since(cutAt) < min(reconnectWait, n.cfg.Complain/2) &&
-		n.backlogAge() >= policy.SealWait()/2
+// awaitsReconnection reports whether the leader should wait for more nations to reconnect before it orders a backlog.
+// cutAt is when it last lacked a quorum. Under rules older than version 4, ordering the backlog would move ledger time
+// past the seals that those nations have yet to deliver.
+func (pr *proposer) awaitsReconnection(cutAt time.Time) bool {
+	policy := &pr.net.Accord.Policy
+	return !policy.SealsReportWait() && time.Since(cutAt) < min(reconnectWait, pr.complain/2) &&
+		pr.backlogAge() >= policy.SealWait()/2
 }
 
-// lead batches the pool's records into Raft entries while this node is the leader. It pauses while too many ledger
+// run batches the pool's records into Raft entries while this node is the leader. It pauses while too many ledger
 // entries wait for a certificate.
-func (n *Member) lead(ctx context.Context) error {
+func (pr *proposer) run(ctx context.Context) error {
 	type outcome struct{ err error }
-	g, p := n.group, n.pool
-	paced, sealsDue := n.cfg.Net.N > unpacedNations, false
+	g, p := pr.group, pr.pool
+	paced, sealsDue := pr.net.N > unpacedNations, false
 	var slot <-chan time.Time
 	var postpone func(*treaty.Record) bool
-	if t, ok := n.cfg.Tamper.(PackTamper); ok {
+	if t, ok := pr.tamper.(PackTamper); ok {
 		postpone = t.Postpone
 	}
 	done := make(chan outcome, maxProposals)
 	inFlight, wasLeader := 0, false
 	// After Raft refuses a proposal, wait for the next tick or outcome.
 	backOff := false
-	var cutAt time.Time
+	var cutAt time.Time                             // when this node last lacked a quorum of connections
 	check := time.NewTicker(250 * time.Millisecond) // leadership may change while no record arrives
 	defer check.Stop()
 	for {
 		_, leader := g.Leader()
-		leader = leader && !n.awaitsReconnection(cutAt)
+		leader = leader && !pr.awaitsReconnection(cutAt)
 		if leader && !wasLeader {
 			p.Repropose()
 		}
 		wasLeader = leader
 		if leader && paced && slot == nil {
-			slot = time.After(n.cfg.Clock.Until(nextSealSlot(n.cfg.Clock.Now(), n.cfg.Net.Accord.Policy.Window())))
+			slot = time.After(pr.clock.Until(nextSealSlot(pr.clock.Now(), pr.net.Accord.Policy.Window())))
 		}
-		for leader && !backOff && inFlight < maxProposals && !n.ledger.Crowded() {
+		for leader && !backOff && inFlight < maxProposals && !pr.ledger.Crowded() {
 			if paced && !sealsDue && p.OnlySeals() {
 				break
 			}
@@ -93,7 +111,7 @@ func (n *Member) lead(ctx context.Context) error {
 			slot, sealsDue = nil, true
 		case now := <-check.C:
 			backOff = false
-			if len(n.mesh.Connected())+1 < n.cfg.Net.Q {
+			if len(pr.connected())+1 < pr.net.Q {
 				cutAt = now
 			}
 		case o := <-done:
@@ -101,7 +119,7 @@ func (n *Member) lead(ctx context.Context) error {
 			backOff = false
 			if o.err != nil {
 				// The entry may still commit. Repeating it is safe: the tally accepts each sequence number once.
-				n.log.Debug("an entry was not ordered", slog.Any("error", o.err))
+				pr.log.Debug("an entry was not ordered", slog.Any("error", o.err))
 				if inFlight == 0 {
 					p.Repropose()
 				}

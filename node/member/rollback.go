@@ -5,66 +5,105 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
 
+	"truceline/consensus/ledger"
+	"truceline/consensus/raftlog"
+	"truceline/consensus/raftnet"
+	"truceline/consensus/tally"
+	"truceline/node/evidence"
 	"truceline/node/finalize"
+	"truceline/node/member/internal/order"
+	"truceline/node/member/internal/tallyledger"
+	"truceline/node/pool"
 	"truceline/treaty"
 )
 
-// requestRollback schedules a rollback to the last certificate. It never blocks, because Raft's goroutines call it.
-func (n *Member) requestRollback(reason string) {
+// rollbackRequests holds the reason for a pending rollback. Its capacity is 1, since one rollback serves all requests.
+type rollbackRequests chan string
+
+// request schedules a rollback to the last certificate. It never blocks, because Raft's goroutines call it.
+func (q rollbackRequests) request(reason string) {
 	select {
-	case n.rollbacks <- reason:
+	case q <- reason:
 	default:
 	}
 }
 
-// runOrder restarts Raft from the last certificate when a view begins, or when the applied log proves to be wrong.
-func (n *Member) runOrder(ctx context.Context) error {
-	present := n.group.View()
+// rollbacker returns the ledger and Raft to the last certificate. It discards the tentative entries, which Raft has
+// applied but no certificate covers, and puts their records back into the pool.
+type rollbacker struct {
+	net       *treaty.Network
+	ledger    *ledger.Ledger
+	abandoned *order.Abandoned
+	pool      *pool.Pool
+	store     *evidence.Store
+	logs      *raftlog.Store
+	group     *raftnet.Group
+	applier   *order.Applier
+	final     *finalize.Finalizer
+	waiters   *finalWaiters
+	// settleTimeout bounds the wait for the previous leader's last certificate.
+	settleTimeout time.Duration
+	// resign gives up this node's leadership of a view.
+	resign func(view uint64)
+	// replay passes the ledger entries [from, to) to the judging pipeline.
+	replay func(from, to uint64) error
+	fail   func(error) // stops the member
+	log    *slog.Logger
+
+	requests     rollbackRequests
+	contradicted <-chan finalize.Fetched // certified entries that contradict the applied ones
+	discardLog   atomic.Bool             // the next rollback also wipes the Raft log
+}
+
+// run restarts Raft from the last certificate when a view begins, or when the applied log proves to be wrong.
+func (rb *rollbacker) run(ctx context.Context) error {
+	present := rb.group.View()
 	for {
 		var reason string
 		var certified *finalize.Fetched
 		select {
 		case <-ctx.Done():
 			return nil
-		case reason = <-n.rollbacks:
-		case got := <-n.contradicted:
+		case reason = <-rb.requests:
+		case got := <-rb.contradicted:
 			reason, certified = "the nations have certified a Raft log that differs from the one this node applied",
 				&got
-			n.discardLog.Store(true)
+			rb.discardLog.Store(true)
 		}
-		_, leads := n.group.Leader()
-		if v := n.group.View(); v != present {
-			n.awaitSettled(ctx)
-			n.discardLog.Store(true)
+		_, leads := rb.group.Leader()
+		if v := rb.group.View(); v != present {
+			rb.awaitSettled(ctx)
+			rb.discardLog.Store(true)
 			present = v
 		} else {
-			n.log.Warn("rolling the Raft log back to the certified checkpoint",
-				slog.String("reason", reason), slog.Uint64("final", n.ledger.FinalSize()))
-			if leads && n.discardLog.Load() {
-				n.pacemaker.Resign(v.Number) // a leader cannot retract the entries that it has sent
+			rb.log.Warn("rolling the Raft log back to the certified checkpoint",
+				slog.String("reason", reason), slog.Uint64("final", rb.ledger.FinalSize()))
+			if leads && rb.discardLog.Load() {
+				rb.resign(v.Number) // a leader cannot retract the entries that it has sent
 			}
 		}
-		n.order.InterruptRestore() // Raft cannot stop while a Restore waits for the finalizer
-		back := func() error { return n.rollBackToCertificate(ctx, certified) }
-		err := n.group.Reopen(ctx, func() error { return n.final.Alone(ctx, back) })
+		rb.applier.InterruptRestore() // Raft cannot stop while a Restore waits for the finalizer
+		back := func() error { return rb.rollBackToCertificate(ctx, certified) }
+		err := rb.group.Reopen(ctx, func() error { return rb.final.Alone(ctx, back) })
 		if err != nil && ctx.Err() == nil {
 			return fmt.Errorf("roll the Raft log back to the certified checkpoint: %w", err)
 		}
-		n.final.Advance()
+		rb.final.Advance()
 	}
 }
 
 // awaitSettled briefly waits for the previous leader's entries to be certified, since the rest will be discarded.
-func (n *Member) awaitSettled(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, n.cfg.Timing.Heartbeat/3)
+func (rb *rollbacker) awaitSettled(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, rb.settleTimeout)
 	defer cancel()
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
-	for n.final.Lags() || n.ledger.Frontier().Size > n.ledger.FinalSize() {
+	for rb.final.Lags() || rb.ledger.Frontier().Size > rb.ledger.FinalSize() {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
@@ -73,48 +112,48 @@ func (n *Member) awaitSettled(ctx context.Context) {
 	}
 }
 
-// rollBackToCertificate discards the tentative layer. Raft must be stopped, and the call must run on the finalizer's
+// rollBackToCertificate discards the tentative entries. Raft must be stopped, and the call must run on the finalizer's
 // goroutine. certified holds certified entries that contradict the applied ones, or is nil.
-func (n *Member) rollBackToCertificate(ctx context.Context, certified *finalize.Fetched) error {
+func (rb *rollbacker) rollBackToCertificate(ctx context.Context, certified *finalize.Fetched) error {
 	// 1. Save the uncertified entries, because a nation may be locked on them.
-	applied, err := n.ledger.Unfinal()
+	applied, err := rb.ledger.Unfinal()
 	if err == nil {
-		err = n.abandoned.Put(applied)
+		err = rb.abandoned.Put(applied)
 	}
 	// 2. Reset the ledger to the last certificate.
 	if err == nil {
-		err = n.ledger.Reset()
+		err = rb.ledger.Reset()
 	}
 	// 3. Store the contradicting certificate with its entries.
 	if err == nil && certified != nil {
-		err = n.final.TakeCertified(ctx, *certified)
+		err = rb.final.TakeCertified(ctx, *certified)
 	}
 	if err != nil {
 		return err
 	}
 	// 4. Return the discarded records to the pool.
-	n.syncPool(n.pool.Applied)
-	n.syncPool(n.pool.Rewind)
-	if err := n.requeue(applied.Entries); err != nil {
+	syncPool(rb.ledger, rb.net, rb.pool.Applied)
+	syncPool(rb.ledger, rb.net, rb.pool.Rewind)
+	if err := rb.requeue(applied.Entries); err != nil {
 		return err
 	}
-	n.onRolledBack()
+	rb.waiters.onRolledBack()
 	// 5. Keep the Raft log if it agrees with the certificate. Raft then applies it again.
-	n.order.AllowRestore()
-	c := n.ledger.Certified()
-	if !n.discardLog.Swap(false) && (c == nil || n.logs.Aligned(c.Checkpoint.Index, c.Checkpoint.Term)) {
+	rb.applier.AllowRestore()
+	c := rb.ledger.Certified()
+	if !rb.discardLog.Swap(false) && (c == nil || rb.logs.Aligned(c.Checkpoint.Index, c.Checkpoint.Term)) {
 		return nil
 	}
-	n.abandoned.SetLogged(nil)
-	return n.logs.Wipe()
+	rb.abandoned.SetLogged(nil)
+	return rb.logs.Wipe()
 }
 
 // requeue returns discarded records and this nation's pending ones to the pool. No pool has them any more, and their
 // authors consider them sent.
-func (n *Member) requeue(entries [][]byte) error {
+func (rb *rollbacker) requeue(entries [][]byte) error {
 	add := func(r *treaty.Record) {
-		if _, err := n.pool.Add(r, time.Now()); err != nil {
-			n.log.Warn("a record is left to others to send again", slog.String("record", r.ID.Short()),
+		if _, err := rb.pool.Add(r, time.Now()); err != nil {
+			rb.log.Warn("a record is left to others to send again", slog.String("record", r.ID.Short()),
 				slog.Any("error", err))
 		}
 	}
@@ -128,7 +167,7 @@ func (n *Member) requeue(entries [][]byte) error {
 		}
 		add(r)
 	}
-	for r, err := range n.store.Outbox() {
+	for r, err := range rb.store.Outbox() {
 		if err != nil {
 			return fmt.Errorf("read outbox: %w", err)
 		}
@@ -137,61 +176,57 @@ func (n *Member) requeue(entries [][]byte) error {
 	return nil
 }
 
-// fetchLedger returns missing certified entries, from the abandoned entries or else from peers.
-func (n *Member) fetchLedger(
-	ctx context.Context, from uint64, to *treaty.Certificate,
-) (*treaty.Certificate, [][]byte, error) {
-	if held, _ := n.abandoned.Has(to.Checkpoint); held {
-		entries, err := n.abandoned.Entries(to.Checkpoint)
-		if err == nil {
-			return to, entries, nil
-		}
-		n.log.Error("entries saved for a rollback are missing; fetching them from peers", slog.Any("error", err))
-	}
-	return n.fetch.fetch(ctx, from, to)
-}
-
-// caughtUp is called after the entries [from, to), which end at the given Raft index, were fetched from a peer. Later
-// Raft entries were discarded with the tentative layer, and must be applied again.
-func (n *Member) caughtUp(from, to, index uint64, beyond bool) {
-	n.syncPool(n.pool.Applied)
-	n.onRolledBack()
-	leaves, err := n.pipeline.Entries(from, to)
-	n.leafQueue.PushBacklog(leaves)
-	if err != nil {
-		n.fail(err)
+// caughtUp is called after the entries [from, to), which end at the given Raft index, were fetched from a peer. Storing
+// them discarded the tentative entries, so Raft must apply any later ones again.
+func (rb *rollbacker) caughtUp(from, to, index uint64, beyond bool) {
+	syncPool(rb.ledger, rb.net, rb.pool.Applied)
+	rb.waiters.onRolledBack()
+	if err := rb.replay(from, to); err != nil {
+		rb.fail(err)
 		return
 	}
-	if beyond || n.group.AppliedIndex() > index {
-		n.requestRollback("the Raft log grew while this node caught up")
+	if beyond || rb.group.AppliedIndex() > index {
+		rb.requests.request("the Raft log grew while this node caught up")
 	}
+}
+
+// syncPool calls set with the sequence number of each nation's last record in the ledger.
+func syncPool(l *ledger.Ledger, net *treaty.Network, set func(treaty.Nation, uint64)) {
+	tallyledger.Read(l, func(live *tally.State) {
+		for _, k := range net.Nations() {
+			set(k, live.LastSeq(k))
+		}
+	})
 }
 
 // restorePreparedEntries saves the entries that this nation may have prepared before it stopped. They exist only in the
 // Raft log, which the next view discards. Raft must not be running yet.
-func (n *Member) restorePreparedEntries() error {
-	v := n.final.Voted()
-	if v.Prepared == nil || v.Height != n.final.Machine().Height() {
+func restorePreparedEntries(
+	final *finalize.Finalizer, logs *raftlog.Store, applier *order.Applier,
+	l *ledger.Ledger, abandoned *order.Abandoned,
+) error {
+	v := final.Voted()
+	if v.Prepared == nil || v.Height != final.Machine().Height() {
 		return nil
 	}
-	n.abandoned.NotePrepared(v.Height, v.Prepared.Checkpoint)
-	last, err := n.logs.LastIndex()
+	abandoned.NotePrepared(v.Height, v.Prepared.Checkpoint)
+	last, err := logs.LastIndex()
 	if err != nil {
 		return err
 	}
-	for i := n.ledger.LastIndex() + 1; i <= last; i++ {
-		var l raft.Log
-		if err := n.logs.GetLog(i, &l); err != nil {
+	for i := l.LastIndex() + 1; i <= last; i++ {
+		var entry raft.Log
+		if err := logs.GetLog(i, &entry); err != nil {
 			return fmt.Errorf("entry %d of the Raft log, which this nation may have voted for: %w", i, err)
 		}
-		if l.Type == raft.LogCommand {
-			n.ledger.Apply(i, l.Term, n.order.Records(i, l.Data))
+		if entry.Type == raft.LogCommand {
+			l.Apply(i, entry.Term, applier.Records(i, entry.Data))
 		}
 	}
-	u, err := n.ledger.Unfinal()
+	u, err := l.Unfinal()
 	if err != nil {
 		return err
 	}
-	n.abandoned.SetLogged(u.Bounds)
-	return errors.Join(n.abandoned.Put(u), n.ledger.Reset())
+	abandoned.SetLogged(u.Bounds)
+	return errors.Join(abandoned.Put(u), l.Reset())
 }

@@ -53,7 +53,7 @@ func TestRollbackSavesEntries(t *testing.T) {
 		}
 		points = append(points, n.ledger.Frontier())
 	}
-	rollBack := func() error { return n.rollBackToCertificate(t.Context(), nil) }
+	rollBack := func() error { return n.rollbacker.rollBackToCertificate(t.Context(), nil) }
 	if err := n.group.Reopen(t.Context(), rollBack); err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +61,7 @@ func TestRollbackSavesEntries(t *testing.T) {
 		t.Fatal("no entry was discarded, so the test is vacuous")
 	}
 	after := fs.CrashClone(vfs.CrashCloneCfg{})
-	if err := n.close(); err != nil {
+	if err := n.closers.closeAll(); err != nil {
 		t.Fatal(err)
 	}
 	n = openAlone(t, fix, after)
@@ -70,7 +70,7 @@ func TestRollbackSavesEntries(t *testing.T) {
 			t.Errorf("the %d entries up to %s are lost", c.Size, c.Root.Short())
 			continue
 		}
-		_, got, err := n.fetchLedger(t.Context(), 0, &treaty.Certificate{Checkpoint: c})
+		_, got, err := n.catchUp.fetchEntries(t.Context(), 0, &treaty.Certificate{Checkpoint: c})
 		if err != nil || len(got) != int(c.Size) || !bytes.Equal(bytes.Join(got, nil), bytes.Join(want[:c.Size], nil)) {
 			t.Errorf("want %d saved entries, got %d, %v", c.Size, len(got), err)
 		}
@@ -92,7 +92,7 @@ func TestRollbackSavesEntries(t *testing.T) {
 	if err != nil || it.First() || it.Close() != nil {
 		t.Errorf("rows are left on the disk, %v", err)
 	}
-	if err := n.close(); err != nil {
+	if err := n.closers.closeAll(); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -121,7 +121,7 @@ func TestPreparedSurvivesAPowerCut(t *testing.T) {
 		t.Fatal(err)
 	}
 	after := fs.CrashClone(vfs.CrashCloneCfg{})
-	if err := n.close(); err != nil {
+	if err := n.closers.closeAll(); err != nil {
 		t.Fatal(err)
 	}
 	n = openAlone(t, fix, after)
@@ -140,7 +140,7 @@ func TestPreparedSurvivesAPowerCut(t *testing.T) {
 	if entries, err := n.abandoned.Entries(v); err != nil || len(entries) != 3 {
 		t.Errorf("%d prepared entries are left, want 3: %v", len(entries), err)
 	}
-	if err := n.close(); err != nil {
+	if err := n.closers.closeAll(); err != nil {
 		t.Fatal(err)
 	}
 }

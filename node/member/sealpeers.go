@@ -12,25 +12,25 @@ import (
 
 // SealPeers asks a member's peers for the old seals of its own accord, or of an earlier one. Replies are unverified.
 type SealPeers struct {
-	n      *Member
+	peers  *Peers
 	accord treaty.Hash
 }
 
-// SealPeers returns the peers as a source of an accord's seals.
-func (n *Member) SealPeers(accord treaty.Hash) SealPeers { return SealPeers{n, accord} }
+// Seals returns the peers as a source of an accord's seals.
+func (p *Peers) Seals(accord treaty.Hash) SealPeers { return SealPeers{p, accord} }
 
 // Net returns the network to which the peers belong.
-func (p SealPeers) Net() *treaty.Network { return p.n.cfg.Net }
+func (p SealPeers) Net() *treaty.Network { return p.peers.net }
 
-// Lags reports whether the member is catching up, and so needs its links for itself.
-func (p SealPeers) Lags() bool { return p.n.final.Lags() }
+// Lags reports whether the member is catching up, in which case other downloads should wait.
+func (p SealPeers) Lags() bool { return p.peers.lags() }
 
 // Sources returns the connected nations that can be asked for entries.
 func (p SealPeers) Sources() []treaty.Nation {
-	if p.accord == p.n.cfg.Net.Digest {
-		return p.n.mesh.Connected()
+	if p.accord == p.peers.net.Digest {
+		return p.peers.mesh.Connected()
 	}
-	return p.n.mesh.Serving(peer.MethodEarlier)
+	return p.peers.mesh.Serving(peer.MethodEarlier)
 }
 
 // Entries fetches the range [from, to) from one of Sources. It returns fewer entries if the nation has no more.
@@ -38,10 +38,10 @@ func (p SealPeers) Entries(ctx context.Context, k treaty.Nation, from, to uint64
 	for full := true; full && from < to; {
 		var reply []byte
 		req := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, from), to)
-		if p.accord == p.n.cfg.Net.Digest {
-			reply, err = p.n.mesh.Call(ctx, k, peer.MethodEntries, req)
+		if p.accord == p.peers.net.Digest {
+			reply, err = p.peers.mesh.Call(ctx, k, peer.MethodEntries, req)
 		} else {
-			reply, err = p.n.askEarlier(ctx, k, p.accord, earlierEntries, req)
+			reply, err = p.peers.askEarlier(ctx, k, p.accord, earlierEntries, req)
 		}
 		if err != nil {
 			return nil, err
@@ -58,10 +58,10 @@ func (p SealPeers) Entries(ctx context.Context, k treaty.Nation, from, to uint64
 // Holding returns a nation's reply to peer.MethodHolding, which is empty if the nation lacks the accord's ledger. It
 // does not call a nation whose release predates the method.
 func (p SealPeers) Holding(ctx context.Context, k treaty.Nation) ([]byte, error) {
-	if !slices.Contains(p.n.mesh.Serving(peer.MethodHolding), k) {
+	if !slices.Contains(p.peers.mesh.Serving(peer.MethodHolding), k) {
 		return nil, errors.ErrUnsupported
 	}
-	reply, err := p.n.mesh.Call(ctx, k, peer.MethodHolding, p.accord[:])
+	reply, err := p.peers.mesh.Call(ctx, k, peer.MethodHolding, p.accord[:])
 	if errors.Is(err, peer.ErrNotFound) {
 		return nil, nil
 	}

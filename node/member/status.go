@@ -5,10 +5,19 @@ import (
 	"slices"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
+	"truceline/consensus/ledger"
+	"truceline/consensus/raftlog"
+	"truceline/consensus/raftnet"
 	"truceline/consensus/tally"
+	"truceline/node/finalize"
 	"truceline/node/judging"
 	"truceline/node/member/internal/pacemaker"
+	"truceline/node/member/internal/peermemory"
+	"truceline/node/member/internal/tallyledger"
 	"truceline/node/peer"
+	"truceline/node/pool"
 	"truceline/treaty"
 )
 
@@ -33,8 +42,8 @@ type Status struct {
 	Waiting map[treaty.Nation]int
 	// Refused counts rejected Raft frames, by sender and reason.
 	Refused map[string]map[string]uint64
-	// Equivocators have cast conflicting votes. Contradicting have signed conflicting records, which other nations may
-	// not have noticed. Twice run two nodes at once.
+	// Equivocators lists the nations that have cast conflicting votes, and Contradicting those that have signed
+	// conflicting records, which other nations may not have noticed. Twice lists those that run two nodes at once.
 	Equivocators, Contradicting, Twice []treaty.Nation
 	// FinalAt is the time of the last cosigned checkpoint, or zero if there was none since startup. WaitsSince is the
 	// time since which records have been pending without a new checkpoint, or zero if none is pending.
@@ -62,7 +71,7 @@ type ProblemKind string
 const (
 	LedgerStalled  ProblemKind = "ledger-stalled"
 	BackupMode     ProblemKind = "backup-mode"
-	KeyElsewhere   ProblemKind = "key-elsewhere" // another node with this nation's keys
+	KeyElsewhere   ProblemKind = "key-elsewhere" // another node runs with this nation's keys
 	KeysAway       ProblemKind = "keys-away"     // a key fails to sign
 	KeysSlow       ProblemKind = "keys-slow"
 	DiskSlow       ProblemKind = "disk-slow"
@@ -71,99 +80,121 @@ const (
 	NoticesAway    ProblemKind = "notices-away" // the predecessor's notices are missing
 	NoQuorum       ProblemKind = "no-quorum"
 	NoLeader       ProblemKind = "no-leader"
-	HistoryMissing ProblemKind = "history-missing" // after a start from a snapshot
+	HistoryMissing ProblemKind = "history-missing" // entries that a snapshot skipped are not fetched yet
 )
 
-// Status returns the member's current status.
-func (n *Member) Status() Status {
+// statusReporter assembles a Status from a member's components. It changes none of them.
+type statusReporter struct {
+	net       *treaty.Network
+	nation    treaty.Nation
+	ledger    *ledger.Ledger
+	pool      *pool.Pool
+	final     *finalize.Finalizer
+	group     *raftnet.Group
+	logs      *raftlog.Store
+	pacemaker *pacemaker.Pacemaker
+	pipeline  *judging.Pipeline
+	mesh      *peer.Mesh
+	memory    *peermemory.Memory
+	signing   *signingGuard
+	progress  *progress
+	keys      *keyMonitor
+	disk      *diskLatency
+	backfill  *backfillWorker
+	runsTwice *prometheus.GaugeVec // by nation; updated by each call of status
+}
+
+// status returns the member's current status.
+func (r *statusReporter) status() Status {
 	s := Status{
-		Term: n.group.Term(), Index: n.group.LastIndex(), Lead: LeadStatus(n.pacemaker.Status()),
-		Height: n.final.Height(), Round: n.final.Round(),
-		Final: n.ledger.FinalSize(), Cosigned: n.ledger.CosignedSize(), Tentative: n.ledger.Frontier().Size,
-		LedgerTime: n.ledger.FinalLedgerTime(),
-		Searched:   n.pipeline.Progress(),
-		Connected:  append(n.mesh.Connected(), n.cfg.Nation), Peers: n.mesh.Status(), Waiting: n.pool.Lens(),
-		Refused: n.group.Refused(),
+		Term: r.group.Term(), Index: r.group.LastIndex(), Lead: LeadStatus(r.pacemaker.Status()),
+		Height: r.final.Height(), Round: r.final.Round(),
+		Final: r.ledger.FinalSize(), Cosigned: r.ledger.CosignedSize(), Tentative: r.ledger.Frontier().Size,
+		LedgerTime: r.ledger.FinalLedgerTime(),
+		Searched:   r.pipeline.Progress(),
+		Connected:  append(r.mesh.Connected(), r.nation), Peers: r.mesh.Status(), Waiting: r.pool.Lens(),
+		Refused: r.group.Refused(),
 	}
-	s.Leader, _ = n.group.Leader()
-	s.First, _ = n.logs.FirstIndex() // FirstIndex never fails
-	s.Margin = len(s.Connected) - n.cfg.Net.Q
-	n.Tally(func(live *tally.State) {
-		for _, k := range n.cfg.Net.Nations() {
+	s.Leader, _ = r.group.Leader()
+	s.First, _ = r.logs.FirstIndex() // FirstIndex never fails
+	s.Margin = len(s.Connected) - r.net.Q
+	tallyledger.Read(r.ledger, func(live *tally.State) {
+		for _, k := range r.net.Nations() {
 			if c, _ := live.Contradictions(k); c > 0 {
 				s.Contradicting = append(s.Contradicting, k)
 			}
 		}
 	})
-	for _, k := range n.cfg.Net.Nations() {
-		n.metrics.twice.WithLabelValues(string(k)).Set(0)
-		if n.memory.RunsTwice(k, time.Now()) {
-			n.metrics.twice.WithLabelValues(string(k)).Set(1)
+	for _, k := range r.net.Nations() {
+		r.runsTwice.WithLabelValues(string(k)).Set(0)
+		if r.memory.RunsTwice(k, time.Now()) {
+			r.runsTwice.WithLabelValues(string(k)).Set(1)
 			s.Twice = append(s.Twice, k)
 		}
 	}
-	for _, e := range n.final.Equivocators() {
+	for _, e := range r.final.Equivocators() {
 		if !slices.Contains(s.Equivocators, e.Nation) {
 			s.Equivocators = append(s.Equivocators, e.Nation)
 		}
 	}
 	slices.Sort(s.Equivocators)
-	s.FinalAt, s.WaitsSince = n.progress.read()
-	if at := n.elsewhereAt.Load(); at != nil {
+	s.FinalAt, s.WaitsSince = r.progress.read()
+	if at := r.signing.elsewhereAt.Load(); at != nil {
 		s.ElsewhereAt = *at
 	}
-	s.Problems = n.problems(&s)
+	s.Problems = r.problems(&s)
 	if len(s.Problems) > 0 {
 		s.Problem = s.Problems[0].Text
 	}
 	return s
 }
 
-func (n *Member) problems(s *Status) (all []Problem) {
+// problems returns the node's problems, the most severe first. All other fields of s must be set.
+func (r *statusReporter) problems(s *Status) (all []Problem) {
 	add := func(k ProblemKind, text string) { all = append(all, Problem{k, text}) }
-	if err := n.ledger.Stalled(); err != nil {
+	if err := r.ledger.Stalled(); err != nil {
 		add(LedgerStalled, "the ledger is stalled: "+err.Error())
 	}
-	shortage := n.shortage.Load()
-	if n.backup != nil {
-		text := "backup mode, nothing is signed: " + n.backup.Reason
+	shortage := r.signing.shortage.Load()
+	if r.signing.backup != nil {
+		text := "backup mode, nothing is signed: " + r.signing.backup.Reason
 		if shortage != nil {
 			text += "; " + shortage.String()
 		}
 		add(BackupMode, text)
 	}
-	if n.newerInstanceRuns.Load() {
+	if r.signing.newerInstanceRuns.Load() {
 		add(KeyElsewhere, "this nation is seen elsewhere: another node with these keys was started; stop it")
 	}
-	if kind, text := n.keys.problem(); kind != "" {
+	if kind, text := r.keys.problem(); kind != "" {
 		add(kind, text)
 	}
-	if _, slow := n.disk.current(); slow {
-		add(DiskSlow, n.disk.String())
+	if _, slow := r.disk.current(); slow {
+		add(DiskSlow, r.disk.String())
 	}
-	if text := n.pipeline.Failure(); text != "" {
+	if text := r.pipeline.Failure(); text != "" {
 		add(JudgeFailed, text)
 	}
 	if at := s.Searched; at.TooSlow() {
 		add(SearchSlow, fmt.Sprintf("evidence arrives faster than this computer can search it: "+
 			"the search is %s behind", at.Complete.Sub(at.Searched).Round(time.Second)))
 	}
-	if n.pipeline.LacksPredecessor() {
+	if r.pipeline.LacksPredecessor() {
 		add(NoticesAway, "the predecessor's notices have not arrived: "+
 			"this nation attests no breach that a notice could excuse")
 	}
 	if s.Margin < 0 {
 		add(NoQuorum, "too few nations are connected for anything to become final")
-	} else if n.backup == nil && shortage != nil && len(shortage.inBackupMode) > 0 {
+	} else if r.signing.backup == nil && shortage != nil && len(shortage.inBackupMode) > 0 {
 		add(NoQuorum, "nothing is signed until other nations confirm that this disk is current: "+shortage.String())
 	}
 	if s.Leader == "" {
 		add(NoLeader, "Raft has no leader")
 	}
-	if missing := n.ledger.Missing(); missing.Len() > 0 {
+	if missing := r.ledger.Missing(); missing.Len() > 0 {
 		text := fmt.Sprintf("this node started from a snapshot, and has yet to fetch entries %d to %d",
 			missing.From, missing.To-1)
-		if err := n.backfillErr.Load(); err != nil && *err != nil {
+		if err := r.backfill.lastErr.Load(); err != nil && *err != nil {
 			text += ": " + (*err).Error()
 		}
 		add(HistoryMissing, text)

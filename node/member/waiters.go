@@ -4,25 +4,18 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
+	"sync"
 
 	"truceline/consensus/ledger"
 	"truceline/treaty"
 )
 
-// SubmitFinal is like Submit, but returns only when a cosigned checkpoint covers the record.
-func (n *Member) SubmitFinal(ctx context.Context, body treaty.Body) (*treaty.Record, error) {
-	done := make(chan struct{})
-	// The waiter is registered before the record is sent, so the record cannot be FINAL yet and needs no lookup.
-	r, err := n.author.SubmitWithHook(ctx, body, func(id treaty.Hash) {
-		n.finalMu.Lock()
-		defer n.finalMu.Unlock()
-		n.awaited[id] = &awaitedRecord{done: []chan struct{}{done}}
-	})
-	if err != nil {
-		return nil, err
-	}
-	return r, n.awaitFinal(ctx, r.ID, done)
+// finalWaiters holds the callers that wait for ledger entries to become FINAL. It is safe for concurrent use.
+type finalWaiters struct {
+	ledger *ledger.Ledger
+
+	mu      sync.Mutex
+	awaited map[treaty.Hash]*awaitedRecord // by record id
 }
 
 // awaitedRecord holds the waiters of a record that is not FINAL yet.
@@ -32,65 +25,66 @@ type awaitedRecord struct {
 	end uint64
 }
 
-// WaitFinal returns when the ledger entry with this id is FINAL.
-func (n *Member) WaitFinal(ctx context.Context, id treaty.Hash) error {
+// addNew arranges for done to be closed once a record is FINAL. The record must not have been sent to any peer yet.
+func (fw *finalWaiters) addNew(id treaty.Hash, done chan struct{}) {
+	fw.mu.Lock()
+	defer fw.mu.Unlock()
+	fw.awaited[id] = &awaitedRecord{done: []chan struct{}{done}}
+}
+
+// wait blocks until the ledger entry with this id is FINAL, or ctx ends.
+func (fw *finalWaiters) wait(ctx context.Context, id treaty.Hash) error {
 	done := make(chan struct{})
-	n.finalMu.Lock()
-	w := n.awaited[id]
+	fw.mu.Lock()
+	w := fw.awaited[id]
 	if w == nil {
 		w = &awaitedRecord{}
-		if i, _, ok := n.ledger.Find(id); ok {
-			if i < n.ledger.CosignedSize() {
-				n.finalMu.Unlock()
+		if i, _, ok := fw.ledger.Find(id); ok {
+			if i < fw.ledger.CosignedSize() {
+				fw.mu.Unlock()
 				return nil
 			}
 			w.end = i + 1
 		}
-		n.awaited[id] = w
+		fw.awaited[id] = w
 	}
 	w.done = append(w.done, done)
-	n.finalMu.Unlock()
-	return n.awaitFinal(ctx, id, done)
+	fw.mu.Unlock()
+	return fw.awaitDone(ctx, id, done)
 }
 
-// awaitFinal blocks until done is closed. If ctx ends first, it unregisters done.
-func (n *Member) awaitFinal(ctx context.Context, id treaty.Hash, done chan struct{}) error {
+// awaitDone blocks until done is closed. If ctx ends first, it unregisters done.
+func (fw *finalWaiters) awaitDone(ctx context.Context, id treaty.Hash, done chan struct{}) error {
 	select {
 	case <-done:
 		return nil
 	case <-ctx.Done():
-		n.finalMu.Lock()
-		if w := n.awaited[id]; w != nil { // keep the record's other waiters
+		fw.mu.Lock()
+		if w := fw.awaited[id]; w != nil { // keep the record's other waiters
 			w.done = slices.DeleteFunc(w.done, func(d chan struct{}) bool { return d == done })
 			if len(w.done) == 0 {
-				delete(n.awaited, id)
+				delete(fw.awaited, id)
 			}
 		}
-		n.finalMu.Unlock()
+		fw.mu.Unlock()
 		return fmt.Errorf("wait for %s to become final: %w", id.Short(), ctx.Err())
 	}
 }
 
-// IsFinal reports whether the ledger entry with this id is FINAL here.
-func (n *Member) IsFinal(id treaty.Hash) bool {
-	i, _, ok := n.ledger.Find(id)
-	return ok && i < n.ledger.CosignedSize()
-}
-
 // onApplied records the ledger positions of awaited records.
-func (n *Member) onApplied(leaves []ledger.Leaf) {
-	n.finalMu.Lock()
-	defer n.finalMu.Unlock()
-	if len(n.awaited) == 0 {
+func (fw *finalWaiters) onApplied(leaves []ledger.Leaf) {
+	fw.mu.Lock()
+	defer fw.mu.Unlock()
+	if len(fw.awaited) == 0 {
 		return
 	}
 	for _, l := range leaves {
 		if l.Record == nil {
 			continue
 		}
-		if w := n.awaited[l.Record.ID]; w != nil {
+		if w := fw.awaited[l.Record.ID]; w != nil {
 			w.end = 0
-			if i, _, ok := n.ledger.Find(l.Record.ID); ok { // a rollback may already have discarded it
+			if i, _, ok := fw.ledger.Find(l.Record.ID); ok { // a rollback may already have discarded it
 				w.end = i + 1
 			}
 		}
@@ -98,31 +92,27 @@ func (n *Member) onApplied(leaves []ledger.Leaf) {
 }
 
 // onRolledBack refreshes the positions of awaited records after the uncertified entries have been discarded.
-func (n *Member) onRolledBack() {
-	n.finalMu.Lock()
-	defer n.finalMu.Unlock()
-	for id, w := range n.awaited {
+func (fw *finalWaiters) onRolledBack() {
+	fw.mu.Lock()
+	defer fw.mu.Unlock()
+	for id, w := range fw.awaited {
 		w.end = 0
-		if i, _, ok := n.ledger.Find(id); ok {
+		if i, _, ok := fw.ledger.Find(id); ok {
 			w.end = i + 1
 		}
 	}
 }
 
-// onCosigned releases the waiters whose records a new cosigned checkpoint covers. The finalizer calls it.
-func (n *Member) onCosigned(size uint64) {
-	n.metrics.cosigned.Set(float64(size))
-	n.progress.advanced(time.Now())
-	n.finalMu.Lock()
-	for id, w := range n.awaited {
+// onCosigned releases the waiters whose records lie below the size of a new cosigned checkpoint.
+func (fw *finalWaiters) onCosigned(size uint64) {
+	fw.mu.Lock()
+	defer fw.mu.Unlock()
+	for id, w := range fw.awaited {
 		if w.end != 0 && w.end <= size {
 			for _, done := range w.done {
 				close(done)
 			}
-			delete(n.awaited, id)
+			delete(fw.awaited, id)
 		}
 	}
-	n.finalMu.Unlock()
-	n.author.NotifyFinal()
-	n.cfg.Cosigned(size)
 }

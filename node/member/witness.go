@@ -2,26 +2,33 @@ package member
 
 import (
 	"context"
-	"fmt"
-	"maps"
-	"slices"
-	"strings"
 
+	"truceline/consensus/finality"
+	"truceline/consensus/ledger"
 	"truceline/node/member/internal/peermemory"
 	"truceline/treaty"
 )
 
-// A peer's reply bounds what this nation has signed only if the peer still has its own certificates. This file decides
-// when this node may serve as such a witness, and describes a wait for witnesses to the operator.
+// witness answers peers that ask which statements of theirs this node has seen last. Such a reply bounds the caller's
+// signatures only if this node still has all its own certificates, so a node that may have lost some refuses.
+type witness struct {
+	memory         *peermemory.Memory
+	ledger         *ledger.Ledger
+	inBackupMode   bool
+	signingAllowed <-chan struct{}       // closed once this node may sign
+	voted          func() finality.State // returns this node's stored vote state
+	wakePipeline   func()
+}
 
-func (n *Member) serveMemory(_ context.Context, from treaty.Nation, req []byte) ([]byte, error) {
-	mode := n.witnessMode() // first, so that the certificate is at least as recent
-	reply, inBackupMode, err := n.memory.Reply(from, req, n.ledger.Certified())
+// serve answers peer.MethodMemory.
+func (w *witness) serve(_ context.Context, from treaty.Nation, req []byte) ([]byte, error) {
+	mode := w.mode() // read before the certificate, which must be at least as recent as the mode
+	reply, inBackupMode, err := w.memory.Reply(from, req, w.ledger.Certified())
 	if err != nil {
 		return nil, err
 	}
 	if inBackupMode {
-		n.pipeline.Wake() // the caller needs new certificates
+		w.wakePipeline() // the caller needs new certificates to leave backup mode
 	}
 	if err := peermemory.CheckWitness(mode, req); err != nil {
 		return nil, err
@@ -29,14 +36,15 @@ func (n *Member) serveMemory(_ context.Context, from treaty.Nation, req []byte) 
 	return reply, nil
 }
 
-// witnessMode returns Signing only if this node votes. After a repair its ledger may still be behind its own votes.
-func (n *Member) witnessMode() peermemory.Mode {
-	if n.backup != nil {
+// mode returns this node's state as a witness. It is Signing only if the node votes, and its ledger has reached its own
+// votes, which it may not have after a repair.
+func (w *witness) mode() peermemory.Mode {
+	if w.inBackupMode {
 		return peermemory.Backup
 	}
 	select {
-	case <-n.signingAllowed:
-		if n.certifiedHeight()+1 >= n.final.Voted().Height {
+	case <-w.signingAllowed:
+		if certifiedHeight(w.ledger)+1 >= w.voted().Height {
 			return peermemory.Signing
 		}
 	default:
@@ -45,36 +53,9 @@ func (n *Member) witnessMode() peermemory.Mode {
 }
 
 // certifiedHeight returns the height of the last stored certificate, or 0.
-func (n *Member) certifiedHeight() uint64 {
-	if c := n.ledger.Certified(); c != nil {
+func certifiedHeight(l *ledger.Ledger) uint64 {
+	if c := l.Certified(); c != nil {
 		return c.Height
 	}
 	return 0
-}
-
-// witnessShortage describes a node that may not sign because too few peers have replied.
-type witnessShortage struct {
-	replied, needed int
-	inBackupMode    []treaty.Nation
-}
-
-// noteWitnesses records for Status whether this node lacks replies.
-func (n *Member) noteWitnesses(replied, needed int, inBackupMode map[treaty.Nation]bool) {
-	if replied >= needed {
-		n.shortage.Store(nil)
-		return
-	}
-	n.shortage.Store(&witnessShortage{replied, needed, slices.Sorted(maps.Keys(inBackupMode))})
-}
-
-func (s *witnessShortage) String() string {
-	text := fmt.Sprintf("%d of the %d nations needed have replied", s.replied, s.needed)
-	if len(s.inBackupMode) == 0 {
-		return text
-	}
-	names := make([]string, len(s.inBackupMode))
-	for i, k := range s.inBackupMode {
-		names[i] = string(k)
-	}
-	return text + "; in backup mode: " + strings.Join(names, ", ")
 }

@@ -47,7 +47,7 @@ func TestOnlyVotersAreWitnesses(t *testing.T) {
 		}
 		c.start(witness)
 		c.start(ks[2])
-		<-c.nodes[witness].signingAllowed
+		<-c.nodes[witness].signing.allowed
 		check("has voted beyond its ledger", true, false)
 
 		c.stop[witness]()

@@ -37,7 +37,7 @@ type Author struct {
 	queue     chan submission
 	finalized chan struct{}
 
-	// Run owns the remaining fields.
+	// Only Run's goroutine uses the remaining fields.
 	pending       []pendingRecord // not yet FINAL, in ascending order
 	firstUnpooled uint64          // the first record that did not fit into the pool, or 0
 	unsigned      []submission    // submissions that wait for an unavailable key
@@ -293,7 +293,7 @@ func (a *Author) NotifyFinal() {
 
 // markFinal removes FINAL records from the outbox.
 func (a *Author) markFinal() error {
-	// Own records enter the ledger in the order of their numbers, so the final ones come first.
+	// This nation's records enter the ledger in sequence, so the FINAL ones form a prefix of pending.
 	k := sort.Search(len(a.pending), func(i int) bool { return !a.cfg.IsFinal(a.pending[i].id) })
 	if k == 0 {
 		return nil

@@ -50,7 +50,8 @@ const (
 	// ForwardAfter is how long another nation's record waits before it is forwarded to the leader.
 	ForwardAfter = time.Second
 	relayTick    = 250 * time.Millisecond
-	// With the default times, two repeats fall before a leader is blamed for a record.
+	// firstRepeat and maxRepeat bound the interval between repeats of an unordered record. With the default timeouts, a
+	// record is repeated twice before the leader is blamed for it.
 	firstRepeat = 3 * time.Second
 	maxRepeat   = 30 * time.Second
 )
@@ -91,13 +92,15 @@ func (r *Relay) SendOwn() {
 	}
 }
 
-// sendOwnTo reports whether the queue to the peer was connected and empty.
+// sendOwnTo sends this nation's unsent records to one peer. It reports whether the peer's queue was connected and
+// empty.
 func (r *Relay) sendOwnTo(p *relayPeer) (idle bool) {
 	q := r.queue(p.nation)
 	if !q.Connected {
 		return false
 	}
-	// Starting over waits for an empty queue, or a peer whose stream keeps breaking would fill it with copies.
+	// After a reconnection, send everything again, but only once the queue is empty. Otherwise a peer whose stream
+	// keeps breaking would fill the queue with copies.
 	if q.Epoch != p.epoch && q.Empty {
 		p.epoch = q.Epoch
 		clear(p.authors)
@@ -147,7 +150,8 @@ func (p *relayPeer) cursor(author treaty.Nation) *relayCursor {
 	return p.authors[author]
 }
 
-// repeatDue reports whether next has been the author's next record for another interval, and starts the following one.
+// repeatDue reports whether it is time to repeat the author's first unordered record, whose sequence number is next. If
+// so, it doubles the interval.
 func (c *relayCursor) repeatDue(now time.Time, next uint64) bool {
 	if c.next != next {
 		// The record has already waited for ForwardAfter.

@@ -71,7 +71,7 @@ func (b *relayBench) expect(to, author treaty.Nation, want ...uint64) {
 	delete(b.sent, key)
 }
 
-// Catches copies that pile up during an outage, and a backlog that a reconnected or restarted peer never gets.
+// Would catch copies that pile up during an outage, and a backlog that a reconnected or restarted peer never gets.
 func TestRelaySendsOncePerConnection(t *testing.T) {
 	t.Parallel()
 	b := newRelayBench(t)
@@ -91,7 +91,7 @@ func TestRelaySendsOncePerConnection(t *testing.T) {
 	b.expect("BEL", "DNK", 1, 2, 3)
 }
 
-// Catches a record that is lost for good because a peer dropped its only copy, and repeats that do not slow down.
+// Would catch a record that is lost for good because a peer dropped its only copy, and repeats that do not slow down.
 func TestRelayRepeatsUnorderedRecords(t *testing.T) {
 	t.Parallel()
 	b := newRelayBench(t)
@@ -112,7 +112,7 @@ func TestRelayRepeatsUnorderedRecords(t *testing.T) {
 	b.expect("CZE", "AUT", 1, 2, 3)
 }
 
-// Catches repeats and other nations' records that queue up on a busy link in front of a fresh seal.
+// Would catch repeats and other nations' records that queue up on a busy link in front of a fresh seal.
 func TestRelayLeavesBusyLinkToFreshRecords(t *testing.T) {
 	t.Parallel()
 	b := newRelayBench(t)

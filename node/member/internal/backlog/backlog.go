@@ -17,8 +17,8 @@ const Interval = time.Second
 // the backlog look older.
 const maxSamples = 1024
 
-// lostAfter is the number of samples after which a record that the node no longer holds is not waited for. A rollback
-// drops records that do not fit into the pool, and a hostile author need not send them again.
+// lostAfter is the number of samples after which the tracker stops waiting for a record that the node no longer holds.
+// A rollback drops records that do not fit into the pool, and a hostile author need not send them again.
 const lostAfter = 10
 
 // Sample is the state of the pool and the ledger at one moment. Its slices are in the order of the roster.
@@ -40,10 +40,10 @@ type Tracker struct {
 	sealWait time.Duration
 
 	last    time.Duration // the time of the last sample
-	running time.Duration // the same, without the periods in which the node did not run
+	running time.Duration // like last, but without the periods in which the node was suspended
 	recent  [][]uint64    // Held of the last lostAfter samples
 	pending []pending     // samples with records that are not FINAL, the oldest first
-	cleared []reading     // the other samples of the last sealWait, the oldest first
+	cleared []reading     // samples of the last sealWait whose records are all FINAL, the oldest first
 
 	clearedAt time.Duration
 	waited    treaty.Time
@@ -59,7 +59,7 @@ type pending struct {
 	reading
 	at   time.Duration
 	held []uint64 // nil once all of these records are certified
-	size uint64   // from then on, a ledger size that covers them
+	size uint64   // once held is nil, a ledger size that covers those records
 }
 
 // New returns a Tracker for a node that has just started. sealWait is that of the accord's policy.
@@ -68,10 +68,11 @@ func New(sealWait time.Duration) *Tracker { return &Tracker{sealWait: sealWait} 
 // ClearedAt returns the latest time up to which every record that the node could order is FINAL.
 func (t *Tracker) ClearedAt() time.Duration { return t.clearedAt }
 
-// Waited returns the value for treaty.Seal.Waited, or 0 until the node has run for sealWait.
+// Waited returns the ledger time until which this node has waited for seals (treaty.Seal.Waited), or 0 until it has run
+// for sealWait.
 func (t *Tracker) Waited() treaty.Time { return t.waited }
 
-// Add takes the next sample, and keeps its Held.
+// Add processes the next sample. It retains s.Held, which the caller must not modify.
 func (t *Tracker) Add(s Sample) {
 	// A node that was suspended has not waited for seals: it could not have received them.
 	t.running += min(s.At-t.last, 2*Interval)

@@ -46,7 +46,7 @@ func runningNode() *node {
 	return n
 }
 
-// Would catch a leader that passes for prompt because it certifies something, or because it keeps the cosignatures.
+// Would catch a backlog that looks young because the leader certifies a few records, or withholds the cosignatures.
 func TestAge(t *testing.T) {
 	for name, c := range map[string]struct {
 		step func(*node)
@@ -65,8 +65,7 @@ func TestAge(t *testing.T) {
 	}
 }
 
-// Would catch a rollback that makes a backlog look new, and a record that nobody holds any more but that deposes every
-// leader for ever.
+// Would catch a rollback that makes a backlog look new, and a lost record for which every later leader is deposed.
 func TestRollback(t *testing.T) {
 	n := runningNode()
 	n.run(20, func() { n.held++ })
@@ -80,7 +79,7 @@ func TestRollback(t *testing.T) {
 	}
 }
 
-// Would catch a node that reports a wait which it has not made: after its start, when ledger time jumps, while it holds
+// Would catch a node that overstates how long it has waited: after its start, when ledger time jumps, while it holds
 // older records, or while it is suspended.
 func TestWaited(t *testing.T) {
 	n := &node{Tracker: New(wait)}

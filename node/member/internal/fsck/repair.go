@@ -20,7 +20,7 @@ import (
 
 // A repair builds the replacement store beside the damaged one:
 //
-//	store ──what only this nation has──► store.new ──synced, closed──► store.repaired
+//	store ──data only this nation has──► store.new ──synced, closed──► store.repaired
 //	store → store.damaged-1, store.repaired → store
 //
 // Between the last two renames there is no store. database.Open then refuses to create one, which would lack the votes.

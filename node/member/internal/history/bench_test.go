@@ -24,7 +24,8 @@ import (
 
 var benchIncidents = flag.Int("incidents", 4, "BenchmarkHistory: the incidents in the smaller ledger")
 
-// The link, and the ledger of 35 nations that seal every two seconds, with 100 incidents a day.
+// These constants describe the link, and the ledger of 35 nations that seal every two seconds, with 100 incidents a
+// day.
 const (
 	bitsPerSecond      = 100e6
 	roundTrip          = 100 * time.Millisecond
@@ -110,7 +111,8 @@ func fetchAndIndex(b *testing.B, source *ledgertest.World) (entries uint64, byte
 	return entries, bytes, time.Duration(float64(took)/days) + link
 }
 
-// processorTime stands for the elapsed time, so that other load on the machine does not count.
+// processorTime returns this process's CPU time. It replaces the elapsed time, so that other load on the machine does
+// not count.
 func processorTime() time.Duration {
 	var u syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // fails only for a wrong argument

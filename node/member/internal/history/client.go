@@ -22,7 +22,7 @@ const (
 	targetTime = 3 * time.Second
 	// confirmTimeout bounds the wait for the other nations, which read the same range.
 	confirmTimeout = time.Minute
-	// minTurn and minFailure are the least time that a peer is charged for an excerpt, and for a failure.
+	// minTurn and minFailure are the minimum times added to a peer's account for an excerpt, and for a failure.
 	minTurn, minFailure = 100 * time.Millisecond, 10 * time.Second
 )
 
@@ -43,6 +43,7 @@ type Client struct {
 	sealersTo uint64
 }
 
+// account tracks the time spent on one peer, its timeout, and the size in bytes of its next excerpt.
 type account struct {
 	spent, timeout time.Duration
 	budget         uint64
@@ -84,7 +85,8 @@ func (c *Client) leastSpentFirst(peers []treaty.Nation) []treaty.Nation {
 		}
 		known = append(known, c.accounts[k].spent)
 	}
-	// A peer must not save up time by staying away. The median is no liar's choice.
+	// Keep each account near the median, so that a peer cannot gain priority by staying disconnected. A hostile
+	// minority cannot choose the median.
 	slices.Sort(known)
 	for _, k := range peers {
 		c.accounts[k].spent = max(c.accounts[k].spent, known[(len(known)-1)/2]-firstTimeout)
@@ -143,7 +145,8 @@ func (c *Client) download(ctx context.Context, k treaty.Nation) ([]byte, error) 
 	return raw, err
 }
 
-// poll sends a request to all peers at once, and passes each reply to enough. It reports whether that returned true.
+// poll sends a request to all peers at once, and passes each reply to enough until that returns true. It reports
+// whether it did.
 func (c *Client) poll(ctx context.Context, peers []treaty.Nation, req []byte, enough func([]byte) bool) bool {
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 	var calls sync.WaitGroup
@@ -167,7 +170,8 @@ func (c *Client) poll(ctx context.Context, peers []treaty.Nation, req []byte, en
 	return false
 }
 
-// fetchSealers stores who sealed when, which daily reports state. f+1 nations must send the same summaries.
+// fetchSealers fetches and stores the daily summaries of which nations sealed, which the daily reports need. f+1
+// nations must send the same summaries.
 func (c *Client) fetchSealers(ctx context.Context, peers []treaty.Nation) error {
 	size := c.Ledger.Missing().To
 	for from := treaty.Time(0); c.sealersTo < size; {

@@ -20,7 +20,7 @@ const (
 	partExcerpt  byte = iota // ledger.ExcerptRequest -> ledger.Excerpt
 	partDigest               // span -> ledger.Ledger.ContentsDigest
 	partSealers              // span of a time and a ledger size -> sealedDays
-	partSnapshot             // as in package snapshot
+	partSnapshot             // a request and a reply of package snapshot
 )
 
 type span struct {
@@ -37,7 +37,7 @@ func request(part byte, args any) []byte { return append([]byte{part}, treaty.En
 // SnapshotRequest wraps a request of package snapshot.
 func SnapshotRequest(req []byte) []byte { return append([]byte{partSnapshot}, req...) }
 
-// Serve answers a peer.
+// Serve answers a peer's request for a part of l's history.
 func Serve(ctx context.Context, l *ledger.Ledger, req []byte) ([]byte, error) {
 	if len(req) == 0 {
 		return nil, fmt.Errorf("%w: an empty request for history", treaty.ErrMalformed)

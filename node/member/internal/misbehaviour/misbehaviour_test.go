@@ -94,7 +94,7 @@ func (s *fixture) arrive(r *treaty.Record) {
 	}
 }
 
-// want waits for one report, which must convict.
+// want waits for one report, and checks that it proves the accused nation's misbehaviour.
 func (s *fixture) want(what string, kind treaty.MisbehaviourKind, accused treaty.Nation) {
 	s.t.Helper()
 	m := <-s.reported

@@ -58,10 +58,11 @@ const (
 	// AbandonedPrefix and AbandonedEnd delimit the keys of Abandoned.
 	AbandonedPrefix = "s/"
 	AbandonedEnd    = "s0"
-	// maxLayers bounds the layers without a prepared checkpoint; the oldest is evicted. Prepared layers all stay. There
-	// is at most one a round, and from the fifth round on each lasts 16 times the initial timeout.
+	// maxLayers bounds the layers without a prepared checkpoint; the oldest is evicted. Prepared layers are never
+	// evicted. They accumulate slowly: at most one per round, and from the fifth round on a round lasts 16 times the
+	// initial timeout.
 	maxLayers = 64
-	// maxBounds bounds the checkpoints of a layer. The lowest are kept, which cover all that one certificate can
+	// maxBounds bounds the checkpoints of a layer. The lowest are kept, since one certificate can advance only so far
 	// (ledger.Reach).
 	maxBounds = 1 << 17
 	// batchBytes is the size at which a write batch is committed.

@@ -58,7 +58,7 @@ type Config struct {
 	// Lags reports whether this node lacks certified entries.
 	Lags      func() bool
 	Connected func() []treaty.Nation
-	// Backlog returns view.Look.Backlog.
+	// Backlog returns how long records have waited to become FINAL at this node.
 	Backlog func() time.Duration
 	// Send sends to one nation, or to all when to is empty.
 	Send      func(to treaty.Nation, msg []byte)
@@ -70,7 +70,7 @@ type Config struct {
 	// Entered is called after a view change, to restart Raft from the last certificate.
 	Entered func()
 
-	// These are the timeouts of view.Config.
+	// Record, Finality, Silence and Tenure are the timeouts of the same names in view.Config.
 	Record, Finality, Silence, Tenure time.Duration
 	// ForwardAfter is the age at which a record has been forwarded to the leader, who is not blamed for younger ones.
 	ForwardAfter time.Duration
@@ -97,8 +97,8 @@ type Status struct {
 	Deposed treaty.Nation `json:"deposed,omitempty"`
 	About   string        `json:"deposed_about,omitempty"`
 	At      time.Time     `json:"deposed_at,omitzero"`
-	// Slow is the last leader under which the backlog grew old, and SlowSince is the time since which records have
-	// waited to become FINAL. Both are zero while the backlog is young.
+	// Slow is the last leader under which records waited for more than half of Config.Finality. SlowSince is the time
+	// since which they have waited to become FINAL. Both are zero while the wait is shorter.
 	Slow      treaty.Nation `json:"slow,omitempty"`
 	SlowSince time.Time     `json:"slow_since,omitzero"`
 }
@@ -367,7 +367,7 @@ func (p *Pacemaker) updateStatus() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.status.Tenure, p.status.Complaining = led, p.machine.Wanting()
-	// Half the leader's time, so that the alarm precedes the view change.
+	// Report a slow leader at half of its timeout, so that the alarm precedes the view change.
 	switch age, old := p.cfg.Backlog(), p.cfg.Finality/2; {
 	case age < old:
 		p.status.Slow, p.status.SlowSince = "", time.Time{}

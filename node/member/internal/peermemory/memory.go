@@ -16,7 +16,7 @@ import (
 // Instance is a random identifier of one start of a node. It distinguishes machines that share keys or a copied disk.
 type Instance [16]byte
 
-// OtherInstances tells a caller whether other instances of its node are active.
+// OtherInstances is a peer's report of whether other instances of the caller's node are active.
 type OtherInstances uint8
 
 // The values of OtherInstances are part of the wire format.
@@ -38,7 +38,7 @@ const (
 type Memory struct {
 	started       time.Time
 	mu            sync.Mutex
-	votes         map[treaty.Nation]*[3]signedStatement // prepare, commit, wish
+	votes         map[treaty.Nation]*[3]signedStatement // the latest prepare, commit and wish for a new round
 	lastRecords   map[treaty.Nation]*treaty.Record      // the highest sequence number of each nation
 	instances     map[treaty.Nation][]*instanceSeen
 	backupAskedAt time.Time // the last request from a node in backup mode
@@ -103,14 +103,15 @@ func (m *Memory) RememberRecord(r *treaty.Record) {
 	}
 }
 
-// Mode is the state of a node. Except for Starting, the caller's is the last byte of a request.
+// Mode is the state of a node. A request ends with the caller's Mode, unless that is Starting.
 type Mode byte
 
-// The modes.
+// The values of Mode are part of the wire format.
 const (
 	Starting Mode = iota
 	Backup
-	// Signing asks only for other instances, which saves a certificate in every reply. Version 1.0.0 refuses it.
+	// Signing is the mode of a node that votes. It asks only about other instances, which saves a certificate in every
+	// reply. Version 1.0.0 refuses such requests.
 	Signing
 )
 

@@ -9,8 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// reply describes the caller to itself. Votes and records carry the caller's own signature, and a height needs a
-// certificate, so a hostile peer can only withhold them.
+// reply holds the latest statements that a peer has seen from the caller. Votes and records carry the caller's own
+// signature, and a height needs a certificate, so a hostile peer can withhold them but not forge them.
 type reply struct {
 	Certificate []byte         `cbor:"1,keyasint,omitempty"` // the peer's last certificate
 	Votes       [][]byte       `cbor:"2,keyasint,omitempty"` // the caller's latest prepare, commit and wish

@@ -48,8 +48,8 @@ type Client struct {
 	Peers func() []treaty.Nation
 	Call  func(ctx context.Context, to treaty.Nation, req []byte) ([]byte, error)
 
-	thinLink bool // f+1 peers have exceeded chunkTimeout
-	// The last download is cached, so that a peer that sends wrong entries after it cannot force another.
+	thinLink bool // this node's link is slow: f+1 peers have exceeded chunkTimeout
+	// The last snapshot is cached, so that a peer that then sends wrong entries cannot force a second download.
 	cachedInfo ledger.SnapshotInfo
 	cached     *ledger.Snapshot
 }
