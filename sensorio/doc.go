@@ -1,7 +1,7 @@
 // Package sensorio receives sensors' messages, stores them, and decodes them into detections for the sealer.
 //
 // A message passes through Source.Read, a bounded queue and the raw log. After the sync it is acknowledged, decoded,
-// checked against the policy, thinned (thin.go) and handed to the sealer. Sources only move bytes, and decoders are
+// checked against the policy, thinned (thinning.go) and handed to the sealer. Sources only move bytes, and decoders are
 // pure functions of one message.
 //
 // An acknowledged message is handed over exactly once, even across crashes, unless it only repeats a track or becomes
