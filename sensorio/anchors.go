@@ -14,27 +14,27 @@ import (
 	"truceline/treaty"
 )
 
-// Spoofed satellite navigation moves all sensors of all nations at once, and a shot with them. So a fixed sensor that
-// the inventory does not list is held to its anchor: the position that it stated first. The anchor does not follow the
-// sensor, or a slow walk would carry it along.
+// Spoofed satellite navigation shifts the positions of all nations' sensors at once, and with them the computed
+// position of a shot. A fixed sensor that the inventory does not list is therefore checked against its anchor: the
+// first position that it reported. The anchor does not follow the sensor, or a slow drift would go undetected.
 
 const (
-	// A position fits its anchor within jitterSigmas of both, and always within leastJumpM: receivers understate their
-	// error near buildings.
-	jitterSigmas, leastJumpM = 4, 50
-	// A sensor of a kind that vehicles and aircraft carry is fixed once it has stood for settleAfter. It is mobile if it
-	// changes its position travelMoves times before that, or leaves its anchor at least takeOffMm higher.
+	// A position matches its anchor within jitterSigmas times their combined sigma, and always within minJumpM, because
+	// receivers understate their error near buildings.
+	jitterSigmas, minJumpM = 4, 50
+	// A sensor of a kind that vehicles and aircraft carry counts as fixed once it has stood still for settleAfter. It
+	// counts as mobile if it moves travelMoves times before that, or leaves its anchor and climbs at least takeOffMm.
 	settleAfter, travelMoves, takeOffMm = time.Minute, 3, 50_000
-	// maxAnchors bounds the sensors that are remembered; beyond it those that were silent longest are forgotten.
+	// maxAnchors bounds the number of anchors. Beyond it, those of the sensors that were silent longest are evicted.
 	maxAnchors = 20_000
-	// movedFor is how long Stats lists a sensor after its position was refused.
-	movedFor = 10 * time.Minute
+	// reportMovedFor is how long Stats lists a sensor after its position was refused.
+	reportMovedFor = 10 * time.Minute
 )
 
-// errJump is the reason for which a fixed sensor's position is refused.
+// errJump rejects a position that is too far from a fixed sensor's anchor.
 var errJump = errors.New("place: the position of a fixed sensor has jumped")
 
-// placeError is a refused position, with its sensor.
+// placeError is the error for a refused position. It records the sensor, so that Stats can list it.
 type placeError struct {
 	sensor treaty.SensorID
 	error
@@ -42,11 +42,12 @@ type placeError struct {
 
 func (e placeError) Unwrap() error { return e.error }
 
-// anchor is what is remembered of one sensor in one mode: an exercise must not place a real sensor.
+// An anchor is the reference position of one sensor. Each mode has its own, so that an exercise cannot set the position
+// of a real sensor.
 type anchor struct {
 	Pose treaty.Pose `json:"pose"`
-	// Since is the sensor's time when it came there. Changed is when the message arrived that last changed the anchor,
-	// and Heard when the latest did.
+	// Since is the time, by the sensor's own clock, at which it reached Pose. Changed is the arrival time of the
+	// message that last changed the anchor, and Heard that of the sensor's latest message.
 	Since   treaty.Time `json:"since"`
 	Changed treaty.Time `json:"changed"`
 	Heard   treaty.Time `json:"heard"`
@@ -54,18 +55,18 @@ type anchor struct {
 	Moves   int         `json:"moves,omitempty"`
 }
 
-// anchors holds the anchors of a node's sensors. Its methods may run at once.
+// anchors holds the anchors of a node's sensors. mu guards all fields.
 type anchors struct {
 	mu      sync.Mutex
-	of      map[string]anchor
+	byName  map[string]anchor
 	unsaved bool
-	refused map[treaty.SensorID]treaty.Time // when a position was last refused
+	refused map[treaty.SensorID]treaty.Time // when each sensor's position was last refused
 }
 
-// admit is judge, without the detections whose sensor has jumped. Only the consumer learns, so that anchors follow
-// from the order of the raw log.
+// admit is like decodeAndCheck, but also drops detections whose sensor has jumped from its anchor. It updates the
+// anchors only if learn is set. Only the consumer sets it, so that the anchors depend only on the order of the raw log.
 func (in *Intake) admit(c *SourceConfig, r Raw, learn bool) ([]treaty.Detection, error) {
-	ds, err := judge(c, in.cfg.MaxClockError, r)
+	ds, err := decodeAndCheck(c, in.cfg.MaxClockError, r)
 	errs := []error{err}
 	a := &in.anchors
 	a.mu.Lock()
@@ -88,14 +89,14 @@ func (in *Intake) admit(c *SourceConfig, r Raw, learn bool) ([]treaty.Detection,
 
 // check returns an error if d states a position away from its sensor's anchor.
 func (a *anchors) check(c *SourceConfig, d *treaty.Detection, recv treaty.Time, learn bool) error {
-	if !c.mayJump(d) {
+	if !c.needsAnchor(d) {
 		return nil
 	}
 	name := d.Mode.String() + " " + string(d.Sensor)
-	old, known := a.of[name]
-	if len(c.Inventory.Of(d.Sensor)) > 0 { // the operator's word replaces the anchor
+	old, known := a.byName[name]
+	if len(c.Inventory.Of(d.Sensor)) > 0 { // an inventory entry replaces the anchor
 		if learn && known {
-			delete(a.of, name)
+			delete(a.byName, name)
 			a.unsaved = true
 		}
 		return nil
@@ -103,11 +104,11 @@ func (a *anchors) check(c *SourceConfig, d *treaty.Detection, recv treaty.Time, 
 	next := old
 	surveyed, isSurveyed := c.Surveyed[d.Sensor]
 	switch {
-	case isSurveyed && !carried(d.Modality):
+	case isSurveyed && !canBeMobile(d.Modality):
 		next = anchor{Pose: surveyed, Heard: old.Heard, Fixed: true}
-	case !known || isSurveyed && d.Pose == surveyed && old.Fixed && !fits(old.Pose, surveyed):
-		next = anchor{Pose: d.Pose, Since: d.Time.Value, Changed: recv, Fixed: !carried(d.Modality)}
-	case carried(d.Modality) && recv < old.Changed: // read again after a restart: it was accepted then
+	case !known || isSurveyed && d.Pose == surveyed && old.Fixed && !positionsAgree(old.Pose, surveyed):
+		next = anchor{Pose: d.Pose, Since: d.Time.Value, Changed: recv, Fixed: !canBeMobile(d.Modality)}
+	case canBeMobile(d.Modality) && recv < old.Changed: // reread after a restart; it was accepted before
 		return nil
 	}
 	if !next.follow(d, recv) {
@@ -119,17 +120,17 @@ func (a *anchors) check(c *SourceConfig, d *treaty.Detection, recv treaty.Time, 
 	if learn {
 		a.unsaved = a.unsaved || next != old
 		next.Heard = recv
-		a.of[name] = next
+		a.byName[name] = next
 		a.forgetSilent()
 	}
 	return nil
 }
 
-// follow updates the anchor with a detection, and reports whether its position is believed.
+// follow updates the anchor with a detection, and reports whether the detection's position is accepted.
 func (a *anchor) follow(d *treaty.Detection, recv treaty.Time) bool {
 	switch {
 	case a.Moves >= travelMoves:
-	case fits(a.Pose, d.Pose):
+	case positionsAgree(a.Pose, d.Pose):
 		if d.Pose.SigmaMm <= a.Pose.SigmaMm/2 { // a receiver's first fix is coarse
 			a.Pose = d.Pose
 		}
@@ -138,7 +139,7 @@ func (a *anchor) follow(d *treaty.Detection, recv treaty.Time) bool {
 		}
 	case !a.Fixed:
 		*a = anchor{Pose: d.Pose, Since: d.Time.Value, Changed: recv, Moves: a.Moves + 1}
-	case carried(d.Modality) && d.Pose.Position.HAEmm-a.Pose.Position.HAEmm >= takeOffMm:
+	case canBeMobile(d.Modality) && d.Pose.Position.HAEmm-a.Pose.Position.HAEmm >= takeOffMm:
 		a.Fixed, a.Moves = false, travelMoves
 	default:
 		return false
@@ -146,42 +147,42 @@ func (a *anchor) follow(d *treaty.Detection, recv treaty.Time) bool {
 	return true
 }
 
-// fits reports whether two positions agree on the ground.
-func fits(a, b treaty.Pose) bool {
-	limit := max(leastJumpM, jitterSigmas*math.Hypot(float64(a.SigmaMm), float64(b.SigmaMm))/1000)
+// positionsAgree reports whether the horizontal distance between a and b is within their tolerance.
+func positionsAgree(a, b treaty.Pose) bool {
+	limit := max(minJumpM, jitterSigmas*math.Hypot(float64(a.SigmaMm), float64(b.SigmaMm))/1000)
 	return a.Position == b.Position || inventory.Apart(a.Position, b.Position) <= limit
 }
 
-// carried reports whether sensors of a kind also work on a moving vehicle or aircraft.
-func carried(m treaty.Modality) bool {
+// canBeMobile reports whether sensors of a modality also work on a moving vehicle or aircraft.
+func canBeMobile(m treaty.Modality) bool {
 	return m == treaty.ModalityCamera || m == treaty.ModalityRadar || m == treaty.ModalityLidar ||
 		m == treaty.ModalityPassiveRF
 }
 
-// mayJump reports whether a detection's position may be that of a fixed sensor's own receiver. Simulations and
-// recordings have no receiver, and use one name for different places.
-func (c *SourceConfig) mayJump(d *treaty.Detection) bool {
+// needsAnchor reports whether d's position may come from a fixed sensor's satellite receiver, and so may be spoofed.
+// Simulations and recordings are exempt: they have no receiver, and reuse a sensor's name at different positions.
+func (c *SourceConfig) needsAnchor(d *treaty.Detection) bool {
 	return !c.Unanchored && !c.Replay && d.Mode != treaty.ModeSimulated && d.Mode != treaty.ModeReplay &&
 		d.Gap == nil && d.Human == nil && d.Modality != treaty.ModalityHuman && d.Modality != treaty.ModalitySatellite
 }
 
-// forgetSilent makes room when there are too many anchors.
+// forgetSilent evicts the tenth of the anchors that were heard least recently, once there are more than maxAnchors.
 func (a *anchors) forgetSilent() {
-	if len(a.of) <= maxAnchors {
+	if len(a.byName) <= maxAnchors {
 		return
 	}
-	names := slices.SortedFunc(maps.Keys(a.of), func(x, y string) int {
-		return cmp.Or(cmp.Compare(a.of[x].Heard, a.of[y].Heard), cmp.Compare(x, y))
+	names := slices.SortedFunc(maps.Keys(a.byName), func(x, y string) int {
+		return cmp.Or(cmp.Compare(a.byName[x].Heard, a.byName[y].Heard), cmp.Compare(x, y))
 	})
 	for _, name := range names[:maxAnchors/10] {
-		delete(a.of, name)
+		delete(a.byName, name)
 	}
 }
 
-// moved returns the sensors whose position was refused lately, sorted.
+// moved returns the sensors whose position was refused within reportMovedFor, sorted.
 func (a *anchors) moved(now treaty.Time) []treaty.SensorID {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	maps.DeleteFunc(a.refused, func(_ treaty.SensorID, at treaty.Time) bool { return now.Sub(at) > movedFor })
+	maps.DeleteFunc(a.refused, func(_ treaty.SensorID, at treaty.Time) bool { return now.Sub(at) > reportMovedFor })
 	return slices.Sorted(maps.Keys(a.refused))
 }

@@ -14,7 +14,7 @@ import (
 	"truceline/treaty"
 )
 
-// fix is a stated position: seconds after the first, metres to the north and up, and its sigma (0 is 3 m).
+// fix is a reported position: seconds after the first, metres to the north and up, and its sigma (0 means 3 m).
 type fix struct{ s, north, up, sigma int64 }
 
 // believed sends a status from each position through a new intake, and returns for each "y" if it is handed over
@@ -60,8 +60,8 @@ func listing(t *testing.T, entry string) SourceConfig {
 	return SourceConfig{Inventory: inv}
 }
 
-// Would catch a fixed sensor that spoofing moves, at once or slowly; a refusal that status does not show; and a sensor
-// that is refused because it jitters or travels.
+// Would catch a spoofed position that is accepted, whether it jumps or drifts; a refusal that Stats does not show; and
+// a sensor that is refused because it jitters or travels.
 func TestJumps(t *testing.T) {
 	const ear, eye, real = treaty.ModalityAcoustic, treaty.ModalityCamera, treaty.ModeReal
 	jump := []fix{{}, {s: 90}, {s: 100, north: 2000}, {s: 200, north: 2000}, {s: 300}}

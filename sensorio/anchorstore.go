@@ -8,17 +8,17 @@ import (
 	"truceline/treaty"
 )
 
-// PositionStore keeps the positions of fixed sensors across restarts. Its methods are not called at once.
+// A PositionStore keeps the positions of fixed sensors across restarts. Its methods are never called concurrently.
 type PositionStore interface {
-	// Load returns what was saved last, or nil.
+	// Load returns the bytes that were last saved, or nil if there are none.
 	Load() ([]byte, error)
-	// Save returns when b survives a power cut.
+	// Save stores b, and returns once it is durable.
 	Save(b []byte) error
 }
 
 // loadAnchors reads the anchors of earlier runs.
 func (in *Intake) loadAnchors() error {
-	in.anchors.of, in.anchors.refused = map[string]anchor{}, map[treaty.SensorID]treaty.Time{}
+	in.anchors.byName, in.anchors.refused = map[string]anchor{}, map[treaty.SensorID]treaty.Time{}
 	if in.cfg.Positions == nil {
 		return nil
 	}
@@ -26,7 +26,7 @@ func (in *Intake) loadAnchors() error {
 	if err != nil || b == nil {
 		return err
 	}
-	if json.Unmarshal(b, &in.anchors.of) != nil || in.anchors.of == nil {
+	if json.Unmarshal(b, &in.anchors.byName) != nil || in.anchors.byName == nil {
 		return fmt.Errorf("%w: the saved positions of sensors are corrupt: restore data/sources/positions.json from a "+
 			"backup, or remove it and the node learns them again", treaty.ErrMalformed)
 	}
@@ -42,7 +42,7 @@ func (in *Intake) saveAnchors() {
 	if !a.unsaved || in.cfg.Positions == nil {
 		return
 	}
-	b, err := json.Marshal(a.of)
+	b, err := json.Marshal(a.byName)
 	if err == nil {
 		err = in.cfg.Positions.Save(b)
 	}

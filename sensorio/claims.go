@@ -10,20 +10,20 @@ import (
 	"truceline/treaty"
 )
 
-// A sensor's name in a payload is a claim. What binds it to a channel is the configuration: a source lists the sensors
-// that it may speak for, or that each of its peers may, and no sensor has two that speak for it: else one who holds any
-// credential could speak as every sensor of the nation, and nobody would see it.
-// A name that ends in "*" stands for all that begin so.
+// A sensor's name in a payload is only a claim. The configuration binds the name to a channel: each source lists the
+// sensors for which it, or each of its peers, may report. No sensor may be listed twice. Without this binding, the
+// holder of any credential could impersonate every sensor of the nation unnoticed. A listed name that ends in "*"
+// matches every name with that prefix.
 
-// Binding says which sensors one peer of a source may speak for.
+// A Binding lists the sensors for which one peer of a source may report.
 type Binding struct {
-	// Peer is the credential as the transport knows it (Raw.Peer): a certificate's name, a broker's user, a key's name.
-	// Empty: any peer of the source.
+	// Peer is the sender's identity as the transport reports it in Raw.Peer: the name of a certificate, a broker's user
+	// or a key. An empty Peer matches any peer of the source.
 	Peer    string
 	Sensors []treaty.SensorID
 }
 
-// claim is one entry of a source's lists.
+// A claim is the configured right of a source, or of one of its peers, to report for a sensor.
 type claim struct {
 	source, peer string
 	sensor       treaty.SensorID
@@ -41,37 +41,37 @@ func (c *SourceConfig) claims() (out []claim) {
 	return out
 }
 
-// who names the side that claims, for a person.
-func (c claim) who() string {
+// claimant describes the source or peer that holds the claim, for error messages.
+func (c claim) claimant() string {
 	if c.peer == "" {
 		return fmt.Sprintf("source %q", c.source)
 	}
 	return fmt.Sprintf("peer %q of source %q", c.peer, c.source)
 }
 
-// Covers reports whether a listed name stands for a sensor.
+// Covers reports whether a listed name matches a sensor. A listed name that ends in "*" matches by prefix.
 func Covers(listed, sensor treaty.SensorID) bool {
 	prefix, many := strings.CutSuffix(string(listed), "*")
 	return listed == sensor || many && strings.HasPrefix(string(sensor), prefix)
 }
 
-// overlap reports whether some sensor may be meant by both listed names.
+// overlap reports whether some sensor would match both listed names.
 func overlap(a, b treaty.SensorID) bool {
 	x, manyX := strings.CutSuffix(string(a), "*")
 	y, manyY := strings.CutSuffix(string(b), "*")
 	return a == b || manyX && strings.HasPrefix(y, x) || manyY && strings.HasPrefix(x, y)
 }
 
-// claims are the entries of one or more sources, to be found quickly: lists have thousands of names, and every
-// detection is looked up.
+// claims indexes the claims of one or more sources. Lookup must be fast: lists have thousands of names, and every
+// detection is checked.
 type claims struct {
-	exact map[treaty.SensorID]claim
-	many  []claim // those that end in "*"
+	exact    map[treaty.SensorID]claim
+	prefixes []claim // claims whose name ends in "*"
 }
 
 func (cs *claims) add(c claim) {
 	if strings.HasSuffix(string(c.sensor), "*") {
-		cs.many = append(cs.many, c)
+		cs.prefixes = append(cs.prefixes, c)
 		return
 	}
 	if cs.exact == nil {
@@ -87,7 +87,7 @@ func (cs *claims) find(s treaty.SensorID) (claim, bool) {
 	if c, ok := cs.exact[s]; ok {
 		return c, true
 	}
-	for _, c := range cs.many {
+	for _, c := range cs.prefixes {
 		if Covers(c.sensor, s) {
 			return c, true
 		}
@@ -95,14 +95,14 @@ func (cs *claims) find(s treaty.SensorID) (claim, bool) {
 	return claim{}, false
 }
 
-// CheckClaims refuses sensors for which two sources, or two peers of one, would speak. It reports all of them.
+// CheckClaims returns an error for every sensor that is claimed by two sources, or by two peers of one source.
 func CheckClaims(sources []SourceConfig) error {
 	var before claims
 	var errs []error
 	against := func(c, b claim) {
 		if c.source != b.source || c.peer != b.peer {
 			errs = append(errs, fmt.Errorf("%s claims sensor %q, which %s claims already as %q: "+
-				"a sensor can have only one source", c.who(), c.sensor, b.who(), b.sensor))
+				"a sensor can have only one source", c.claimant(), c.sensor, b.claimant(), b.sensor))
 		}
 	}
 	for i := range sources {
@@ -110,7 +110,7 @@ func CheckClaims(sources []SourceConfig) error {
 			if b, ok := before.exact[c.sensor]; ok {
 				against(c, b)
 			}
-			for _, b := range before.many {
+			for _, b := range before.prefixes {
 				if overlap(c.sensor, b.sensor) {
 					against(c, b)
 				}
@@ -128,7 +128,8 @@ func CheckClaims(sources []SourceConfig) error {
 	return errors.Join(errs...)
 }
 
-// bindClaims tells each source what all claim, so that an open list is open only for what is left.
+// bindClaims gives each source an index of all sources' claims, so that a source without a list of sensors accepts only
+// sensors that no other source claims.
 func bindClaims(sources []SourceConfig) {
 	all := new(claims)
 	for i := range sources {
@@ -139,7 +140,7 @@ func bindClaims(sources []SourceConfig) {
 	}
 }
 
-// speaksFor reports whether a peer of the source may deliver for a sensor.
+// speaksFor returns an error unless the given peer of this source may report for the sensor.
 func (c *SourceConfig) speaksFor(peer string, sensor treaty.SensorID) error {
 	address, stranger := strings.CutSuffix(peer, withoutCredential)
 	if stranger {
@@ -151,7 +152,7 @@ func (c *SourceConfig) speaksFor(peer string, sensor treaty.SensorID) error {
 			return nil
 		} else if ok {
 			return fmt.Errorf("%w: %q came from peer %q of source %q, and %s speaks for it", ErrClaimed, sensor, peer,
-				c.ID, m.who())
+				c.ID, m.claimant())
 		}
 	}
 	switch {

@@ -12,7 +12,7 @@ import (
 
 func sensors(s ...treaty.SensorID) []treaty.SensorID { return s }
 
-// Would catch two sources that both speak for one sensor, and a refusal of lists that lie apart.
+// Would catch two sources that may both report for one sensor, and a refusal of lists that do not overlap.
 func TestCheckClaims(t *testing.T) {
 	for _, c := range []struct {
 		name string
@@ -37,7 +37,8 @@ func TestCheckClaims(t *testing.T) {
 	}
 }
 
-// Would catch a sensor that gets in through an open source, or another peer, although somebody else speaks for it.
+// Would catch a sensor that is accepted from a source without a list, or from another peer, although it is claimed
+// elsewhere.
 func TestClaimsAtRunTime(t *testing.T) {
 	all := []SourceConfig{
 		{ID: "guarded", Sensors: sensors("acoustic:1"), Bindings: []Binding{{"CN=seven", sensors("acoustic:7*")}}},
@@ -61,13 +62,13 @@ func TestClaimsAtRunTime(t *testing.T) {
 		d := detection(1)
 		d.Sensor = c.sensor
 		raw := Raw{Peer: c.peer, Recv: d.Time.Value.Add(time.Second)}
-		if err := permit(&all[c.source], time.Second, &raw, &d); !errors.Is(err, c.want) {
+		if err := checkPolicy(&all[c.source], time.Second, &raw, &d); !errors.Is(err, c.want) {
 			t.Errorf("%s from %q through %s: %v, want %v", c.sensor, c.peer, all[c.source].ID, err, c.want)
 		}
 	}
 }
 
-// BenchmarkClaims is what a list of 10,000 sensors costs each detection.
+// BenchmarkClaims measures the cost, for each detection, of a list of 10,000 sensors.
 func BenchmarkClaims(b *testing.B) {
 	c := SourceConfig{ID: "a"}
 	for i := range 10_000 {

@@ -11,26 +11,26 @@ import (
 	"truceline/treaty"
 )
 
-// Clock is the sensor clock: ingest times, windows and deadlines run on it. In service it is real time; a demo or a
-// replay runs it faster (Then, SetSpeed: not all the time), while Raft and finality stay on real time. It is safe for
-// concurrent use, and it uses package time for everything, so that it runs on a testing/synctest bubble's clock too.
+// Clock is the sensor clock, on which ingest times, windows and deadlines run. In production it shows real time. A demo
+// or a replay runs it faster, and may change its speed with Then or SetSpeed, while Raft and finality stay on real
+// time. It is safe for concurrent use. It relies only on package time, so it also works in a testing/synctest bubble.
 type Clock struct {
 	realBase time.Time
 	base     treaty.Time
-	speed    float64               // 0: real time
-	next     *Clock                // what it goes on as, from that clock's realBase on; nil: it goes on as it is
-	changed  atomic.Pointer[Clock] // what it is since SetSpeed; nil: what it was made as
+	speed    float64               // multiple of real time; 0 for the system clock
+	next     *Clock                // takes over at next.realBase; nil if no change is scheduled
+	changed  atomic.Pointer[Clock] // replaces this clock after SetSpeed; nil before
 }
 
 // MaxSpeed bounds how much faster than real time a Clock may run: a window of 2 s must not shrink below the time that
 // one synced write takes.
 const MaxSpeed = 1000
 
-// RealClock is the machine's own clock; steps of NTP show.
+// RealClock returns a Clock that follows the system clock, including any steps made by NTP.
 func RealClock() *Clock { return new(Clock) }
 
-// NewClock is a clock that shows base when real time is realBase, and from there runs speed times as fast. Processes
-// that are given the same three agree on the time.
+// NewClock returns a clock that shows base at the real time realBase, and from then on runs speed times as fast as real
+// time. Processes that pass the same arguments agree on the time.
 func NewClock(realBase time.Time, base treaty.Time, speed float64) (*Clock, error) {
 	var errs []error
 	if !(speed > 0 && speed <= MaxSpeed) {
@@ -45,8 +45,8 @@ func NewClock(realBase time.Time, base treaty.Time, speed float64) (*Clock, erro
 	return &Clock{realBase: realBase, base: base, speed: speed}, nil
 }
 
-// Then is a clock that runs as this one does until real time is at, and from there on at another speed. at lies behind
-// every change so far.
+// Then returns a clock that runs like c until the real time at, and at the given speed afterwards. at must be later
+// than every change of speed that c already has.
 func (c *Clock) Then(at time.Time, speed float64) (*Clock, error) {
 	last := &Clock{realBase: c.realBase, base: c.base, speed: c.speed}
 	if c.next != nil {
@@ -55,16 +55,16 @@ func (c *Clock) Then(at time.Time, speed float64) (*Clock, error) {
 		return last, err
 	}
 	if !at.After(c.realBase) {
-		return nil, errors.New("sensor clock: it changes its speed before it begins to run at that speed")
+		return nil, errors.New("sensor clock: a change of speed must come after the start and all earlier changes")
 	}
 	next, err := NewClock(at, c.At(at), speed)
 	last.next = next
 	return last, err
 }
 
-// SetSpeed has the clock itself run at another speed from now on, whatever was to follow. Who sleeps until some time
-// wakes early if it now runs slower, and goes on sleeping. If it runs faster he wakes late: the first time by what is
-// left of that sleep at most, from then on by a tenth of a second.
+// SetSpeed changes the speed of c from now on, and cancels any change scheduled with Then. If the clock slows down,
+// SleepUntil still does not return early. If it speeds up, SleepUntil may return late: by the rest of its current sleep
+// on the first change, and by at most maxSleep on later ones.
 func (c *Clock) SetSpeed(speed float64) error {
 	now := time.Now()
 	next, err := NewClock(now, c.At(now), speed)
@@ -74,29 +74,29 @@ func (c *Clock) SetSpeed(speed float64) error {
 	return err
 }
 
-// present is the clock as it runs now.
-func (c *Clock) present() *Clock {
+// current returns the clock that SetSpeed last installed, or else c.
+func (c *Clock) current() *Clock {
 	if p := c.changed.Load(); p != nil {
 		return p
 	}
 	return c
 }
 
-// Speed is how many times faster than real time the clock runs, before what is to follow.
+// Speed returns how many times faster than real time the clock runs. It ignores changes scheduled with Then.
 func (c *Clock) Speed() float64 {
-	c = c.present()
+	c = c.current()
 	if c.speed == 0 {
 		return 1
 	}
 	return c.speed
 }
 
-// Now is the sensor time.
+// Now returns the current sensor time.
 func (c *Clock) Now() treaty.Time { return c.At(time.Now()) }
 
-// At is the sensor time at a real time.
+// At returns the sensor time that corresponds to a real time.
 func (c *Clock) At(real time.Time) treaty.Time {
-	c = c.present()
+	c = c.current()
 	if c.next != nil && !real.Before(c.next.realBase) {
 		return c.next.At(real)
 	}
@@ -106,11 +106,11 @@ func (c *Clock) At(real time.Time) treaty.Time {
 	return c.base.Add(time.Duration(float64(real.Sub(c.realBase)) * c.speed))
 }
 
-// Real is how long d of sensor time takes in real time.
+// Real converts a duration of sensor time, starting now, to real time.
 func (c *Clock) Real(d time.Duration) time.Duration {
-	c = c.present()
+	c = c.current()
 	if c.next != nil {
-		return time.Until(c.when(c.Now().Add(d)))
+		return time.Until(c.realTimeOf(c.Now().Add(d)))
 	}
 	if c.speed == 0 {
 		return d
@@ -118,10 +118,10 @@ func (c *Clock) Real(d time.Duration) time.Duration {
 	return time.Duration(float64(d) / c.speed)
 }
 
-// when is the real time at which the clock shows t.
-func (c *Clock) when(t treaty.Time) time.Time {
+// realTimeOf returns the real time at which the clock shows t.
+func (c *Clock) realTimeOf(t treaty.Time) time.Time {
 	if c.next != nil && t >= c.next.base {
-		return c.next.when(t)
+		return c.next.realTimeOf(t)
 	}
 	if c.speed == 0 {
 		return t.Std()
@@ -129,7 +129,7 @@ func (c *Clock) when(t treaty.Time) time.Time {
 	return c.realBase.Add(time.Duration(float64(t.Sub(c.base)) / c.speed))
 }
 
-// Until is how long in real time it takes until the clock shows t; not negative.
+// Until returns the real time that remains until the clock shows t, or 0 if t has passed.
 func (c *Clock) Until(t treaty.Time) time.Duration {
 	d := t.Sub(c.Now())
 	if d <= 0 {
@@ -142,18 +142,18 @@ func (c *Clock) Until(t treaty.Time) time.Duration {
 // AfterFunc calls f in its own goroutine after d of sensor time.
 func (c *Clock) AfterFunc(d time.Duration, f func()) *time.Timer { return time.AfterFunc(c.Real(d), f) }
 
-// NewTimer fires after d of sensor time.
+// NewTimer returns a timer that fires after d of sensor time.
 func (c *Clock) NewTimer(d time.Duration) *time.Timer { return time.NewTimer(c.Real(d)) }
 
-// SleepUntil returns nil when the clock shows t, or the context's error when that is done first.
+// SleepUntil blocks until the clock shows t or ctx is done, and returns ctx.Err().
 func (c *Clock) SleepUntil(ctx context.Context, t treaty.Time) error {
 	for {
 		d := c.Until(t)
 		if d == 0 {
 			return ctx.Err()
 		}
-		if c.changed.Load() != nil { // it may soon run faster
-			d = min(d, lookAgain)
+		if c.changed.Load() != nil { // the speed may change again during the sleep
+			d = min(d, maxSleep)
 		}
 		if !sleep.For(ctx, d) {
 			return ctx.Err()
@@ -161,5 +161,5 @@ func (c *Clock) SleepUntil(ctx context.Context, t treaty.Time) error {
 	}
 }
 
-// lookAgain is how long anybody sleeps at once by a clock whose speed was set.
-const lookAgain = 100 * time.Millisecond
+// maxSleep bounds a single sleep after SetSpeed was called, so that sleepers notice further changes of speed.
+const maxSleep = 100 * time.Millisecond

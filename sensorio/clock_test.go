@@ -8,7 +8,7 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a clock that runs at another speed than it says, or wakes a sleeper early.
+// Would catch a clock that runs at the wrong speed, or wakes a sleeper early.
 func TestClock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		base := treaty.Time(1e18)
@@ -37,7 +37,7 @@ func TestClock(t *testing.T) {
 	})
 }
 
-// A clock that changes its speed must show the same moment whichever way it is asked, before, at and after the change.
+// A clock with a scheduled change of speed must convert times consistently before, at and after the change.
 func TestClockThatChangesItsSpeed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began := time.Now()
@@ -74,7 +74,7 @@ func TestClockThatChangesItsSpeed(t *testing.T) {
 	})
 }
 
-// A clock that is slowed down while somebody sleeps by it must neither jump nor wake the sleeper early.
+// A clock that is slowed down during SleepUntil must neither jump nor wake the sleeper early.
 func TestSetSpeed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began := time.Now()
@@ -103,7 +103,7 @@ func TestSetSpeed(t *testing.T) {
 	})
 }
 
-// Would catch a sleeper who reckons with a slow clock long after it has become fast again.
+// Would catch a SleepUntil that keeps using the slow speed long after the clock has been sped up.
 func TestSleepFollowsSpeed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, err := NewClock(time.Now(), 1e18, 10)

@@ -12,12 +12,12 @@ import (
 	"truceline/treaty"
 )
 
-// consume reads the raw log in its order, decodes, judges and hands over: one goroutine, so that the outcome follows
-// from the log alone, before and after a crash.
+// consume reads the raw log in order, decodes and checks each message, and hands the detections to the sealer. It is a
+// single goroutine, so that the result depends only on the log, and is the same after a crash.
 func (in *Intake) consume(ctx context.Context) error {
 	check := in.cfg.RawLog.Checkpoint()
 	from := min(check.Recent, check.Sealed)
-	spoiled, err := in.cfg.RawLog.Spoiled(from)
+	deadLettered, err := in.cfg.RawLog.Spoiled(from)
 	if err != nil {
 		return err
 	}
@@ -26,7 +26,7 @@ func (in *Intake) consume(ctx context.Context) error {
 	thin := newThinner(in)
 	var batch []treaty.Detection
 	var newest treaty.Time
-	var began time.Time // of the batch
+	var began time.Time // when the batch got its first detection
 	flush := func() error {
 		if len(batch) == 0 {
 			return nil
@@ -60,11 +60,11 @@ func (in *Intake) consume(ctx context.Context) error {
 			return err
 		}
 		old := e.Position < check.Sealed
-		done, again := spoiled[e.Position]
-		delete(spoiled, e.Position)
-		ds, out := in.message(e, old, again, done)
+		done, hasLetter := deadLettered[e.Position]
+		delete(deadLettered, e.Position)
+		ds, out := in.processMessage(e, old, hasLetter, done)
 		if out.letter != nil {
-			// Before the checkpoint may move over the message, its dead letter is there.
+			// Store the dead letter before the checkpoint can advance past its message.
 			if err := in.cfg.RawLog.Dead(*out.letter); err != nil {
 				return err
 			}
@@ -76,36 +76,37 @@ func (in *Intake) consume(ctx context.Context) error {
 		}
 		batch = append(batch, ds...)
 		newest = e.Raw.Recv
-		if len(batch) >= maxHand || len(batch) > 0 && time.Since(began) >= handWithin {
+		if len(batch) >= maxHandover || len(batch) > 0 && time.Since(began) >= maxHandoverDelay {
 			if err := flush(); err != nil {
 				return err
 			}
 		}
-		if err := in.pace(ctx, flush); err != nil {
+		if err := in.throttle(ctx, flush); err != nil {
 			return err
 		}
 	}
 }
 
-// maxHand is how many detections are handed over at once: enough that the hand-over costs little, few enough that the
-// sealer's owner is never held up.
-const maxHand = 256
+// maxHandover is the number of detections at which a batch is handed to the sealer. It is large enough to amortize the
+// handover, and small enough not to stall the sealer's goroutine.
+const maxHandover = 256
 
-// handWithin is how long a detection waits for others while messages without any keep coming, in real time.
-const handWithin = 100 * time.Millisecond
+// maxHandoverDelay bounds the real time for which a partial batch waits while further messages keep arriving.
+const maxHandoverDelay = 100 * time.Millisecond
 
-// saveEvery is how many bytes of messages without detections may pass before the checkpoint moves over them.
+// saveEvery is the number of bytes of messages without detections after which the checkpoint is advanced past them.
 const saveEvery = 4 << 20
 
-// pace waits while too many detections are unsealed, and moves the checkpoint over long stretches without detections.
-func (in *Intake) pace(ctx context.Context, flush func() error) error {
+// throttle blocks while too many detections are unsealed. It also advances the checkpoint past long runs of messages
+// without detections.
+func (in *Intake) throttle(ctx context.Context, flush func() error) error {
 	for {
 		in.mu.Lock()
-		full, moved := in.track.pending() >= in.cfg.MaxPending, in.moved
+		full, moved := in.track.pending() >= in.cfg.MaxPending, in.progress
 		idle := in.track.pending() == 0 && in.track.end > in.saved+saveEvery
 		in.mu.Unlock()
 		if idle {
-			return in.save(false)
+			return in.saveCheckpoint(false)
 		}
 		if !full {
 			return nil
@@ -121,26 +122,30 @@ func (in *Intake) pace(ctx context.Context, flush func() error) error {
 	}
 }
 
-// outcome is what became of one message.
+// outcome is the result of processing one message.
 type outcome struct {
-	waiting, already []treaty.Hash // its detections: to be sealed, and sealed before a crash
-	letter           *rawlog.Letter
+	waiting, alreadySealed []treaty.Hash // ids of its detections: still to be sealed, and sealed before a crash
+	letter                 *rawlog.Letter
 }
 
-// message judges one message. old: it is read only to remember what came before the checkpoint. spoiled: it has a
-// letter already, and kept names what was decoded of it then.
-func (in *Intake) message(e rawlog.Entry, old, spoiled bool, kept []treaty.Hash) (ds []treaty.Detection, done outcome) {
+// processMessage decodes and checks one message, and returns the detections to seal. If old is set, the message
+// precedes the checkpoint, and is reread only to rebuild the duplicate filter. If hasLetter is set, it already has a
+// dead letter, and kept lists the detections that were decoded from it then.
+func (in *Intake) processMessage(
+	e rawlog.Entry, old, hasLetter bool, kept []treaty.Hash,
+) (ds []treaty.Detection, done outcome) {
 	c := in.configFor(e.Raw)
-	good, err := in.admit(c, e.Raw, !old || spoiled) // what was sealed long ago is not news of its sensor
+	good, err := in.admit(c, e.Raw, !old || hasLetter) // sealed messages must not move anchors
 	if err == nil && len(good) == 0 && !old {
-		in.pass(c, e.Raw)
+		in.countPassedOver(c, e.Raw)
 	}
 	if len(good) > 0 && !old {
 		in.recordUnused(e.Raw)
 	}
-	if spoiled {
+	if hasLetter {
 		good = slices.DeleteFunc(good, func(d treaty.Detection) bool {
-			return !slices.Contains(kept, doneKey(&d)) && !slices.Contains(kept, idOf(&d)) // letters of before had ids
+			// older dead letters list ids
+			return !slices.Contains(kept, doneKey(&d)) && !slices.Contains(kept, idOf(&d))
 		})
 	}
 	in.mu.Lock()
@@ -157,25 +162,25 @@ func (in *Intake) message(e rawlog.Entry, old, spoiled bool, kept []treaty.Hash)
 		}
 		switch {
 		case len(e.Done) > 0 && (slices.Contains(e.Done, seen[i]) || slices.Contains(e.Done, idOf(&good[i]))):
-		case in.track.has(id) || in.dedupe.again(&good[i], e.Raw.Recv, e.Position):
+		case in.track.has(id) || in.dedupe.isDuplicate(&good[i], e.Raw.Recv, e.Position):
 			if !old {
 				in.duplicates++
 				in.metrics.rejected.WithLabelValues(c.ID, "duplicate").Inc()
 			}
 		case old:
 		case in.track.wasSealed(id):
-			done.already = append(done.already, id)
+			done.alreadySealed = append(done.alreadySealed, id)
 		default:
 			done.waiting = append(done.waiting, id)
 			ds = append(ds, toSeal)
 			in.accepted++
 			in.metrics.accepted(c.ID, e.Raw.Recv, &good[i])
 			if by := lateBy(&good[i], e.Raw.Recv); by > 0 {
-				in.delay(c, e.Raw.Recv, by)
+				in.recordLate(c, e.Raw.Recv, by)
 			}
 		}
 	}
-	if err == nil || old || spoiled {
+	if err == nil || old || hasLetter {
 		return ds, done
 	}
 	in.deadLetters++
@@ -191,8 +196,8 @@ func (in *Intake) message(e rawlog.Entry, old, spoiled bool, kept []treaty.Hash)
 	return ds, done
 }
 
-// pass counts a message that has brought nothing, where its decoder has a reason.
-func (in *Intake) pass(c *SourceConfig, r Raw) {
+// countPassedOver counts a message that yielded no detection, if its decoder gives a reason for skipping it.
+func (in *Intake) countPassedOver(c *SourceConfig, r Raw) {
 	why := PassedOver(c.Decoder, r)
 	if why == "" {
 		return
@@ -207,8 +212,8 @@ func (in *Intake) pass(c *SourceConfig, r Raw) {
 	}
 }
 
-// delay notes that what a source heard came late, and by how much.
-func (in *Intake) delay(c *SourceConfig, recv treaty.Time, by time.Duration) {
+// recordLate records in the source's statistics that a detection arrived late, and by how much.
+func (in *Intake) recordLate(c *SourceConfig, recv treaty.Time, by time.Duration) {
 	in.metrics.late.WithLabelValues(c.ID).Inc()
 	for _, p := range in.inputs {
 		if p.cfg.ID == c.ID {
@@ -219,15 +224,15 @@ func (in *Intake) delay(c *SourceConfig, recv treaty.Time, by time.Duration) {
 	}
 }
 
-// doneKey is how a letter remembers a detection that was decoded from it: without what the configuration says, which
-// may be what is repaired before the letter is redriven.
+// doneKey returns the key under which a dead letter lists a detection that was decoded from it. The key omits trust and
+// mode, because they come from the configuration, which may be corrected before the letter is redriven.
 func doneKey(d *treaty.Detection) treaty.Hash {
 	c := *d
 	c.Trust, c.Mode = 0, 0
 	return keyOf(&c)
 }
 
-// advance moves on behind a message.
+// advance records that the consumer has processed the message e.
 func (in *Intake) advance(e rawlog.Entry, old bool, done outcome) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -235,35 +240,36 @@ func (in *Intake) advance(e rawlog.Entry, old bool, done outcome) {
 	if e.Position >= in.caughtUp {
 		for _, p := range in.inputs {
 			if p.cfg.ID == e.Raw.SourceID {
-				p.behind = max(0, p.behind-int64(len(e.Raw.Bytes)))
+				p.undecodedBytes = max(0, p.undecodedBytes-int64(len(e.Raw.Bytes)))
 			}
 		}
 	}
-	in.dedupe.forget(e.Raw.Recv) // where no detection follows for hours, the log must not be kept for the last one
+	in.dedupe.forget(e.Raw.Recv) // so that an expired detection does not pin the raw log while no new ones arrive
 	if !old {
-		in.track.took(e.Position, e.End, done.waiting, done.already)
+		in.track.track(e.Position, e.End, done.waiting, done.alreadySealed)
 	}
 	if in.consumed >= in.caughtUp {
 		in.track.recovering = false
-		clear(in.track.done) // what was sealed before the crash has all been met, or lies before the checkpoint
+		// recovery is over: every detection sealed before the crash was reread, or precedes the checkpoint
+		clear(in.track.done)
 	}
 	in.metrics.pending.Set(float64(in.track.pending()))
 	in.signal()
 }
 
-// skipTo notes that all before p is decoded, or cannot be read: then nothing looked at it.
+// skipTo records that the consumer has reached p, including any damaged bytes that the reader skipped.
 func (in *Intake) skipTo(p rawlog.Position) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.consumed = max(in.consumed, p)
 	for _, x := range in.inputs {
-		x.behind = 0
+		x.undecodedBytes = 0
 	}
 	in.signal()
 }
 
-// configFor finds the source a message came from. A source that is gone leaves its messages to one that reads the same
-// media type in the same way; failing that, they are dead letters until one is configured.
+// configFor returns the configuration of the source that r came from. If that source is no longer configured, it
+// returns a placeholder whose decoder turns every message into a dead letter.
 func (in *Intake) configFor(r Raw) *SourceConfig {
 	for _, p := range in.inputs {
 		if p.cfg.ID == r.SourceID {
@@ -273,7 +279,7 @@ func (in *Intake) configFor(r Raw) *SourceConfig {
 	return &SourceConfig{ID: "unconfigured", Decoder: noDecoder{}}
 }
 
-// noDecoder reads nothing.
+// noDecoder rejects every message with errNoDecoder.
 type noDecoder struct{}
 
 func (noDecoder) Name() string                           { return "none" }

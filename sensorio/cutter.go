@@ -12,36 +12,37 @@ import (
 	"truceline/treaty"
 )
 
-// Piece is one message of a file.
+// A Piece is one message that a Cutter has cut from a file or stream.
 type Piece struct {
-	// Line is where it begins, from 1; 0 in files that have no lines.
+	// Line is the 1-based line on which the message begins, or 0 if the format has no lines.
 	Line int
-	// Bytes are the message: at most rawlog.MaxRaw, and the caller's to keep.
+	// Bytes is the message, of at most rawlog.MaxRaw bytes. The caller may retain it.
 	Bytes []byte
-	// Read is how many bytes of the file are read so far.
+	// Read is the number of bytes of the file that have been consumed so far.
 	Read int64
-	// Time is when a recording took it in, where it says so: inspect and replay decode the message as of then, which
-	// formats whose times have no date need. 0: it is not known.
+	// Time is the capture time of the message, or 0 if the recording has none. The commands inspect and replay use it
+	// as the arrival time, from which formats that carry only a time of day take the date.
 	Time treaty.Time
-	// MediaType is the message's own, where it carries what earlier ones said; empty: the format's.
+	// MediaType, if not empty, overrides the format's media type. It marks a message that carries context from earlier
+	// messages.
 	MediaType string
 }
 
-// Cutter cuts a file, a pipe or a program's output into messages. It never holds more than one of them.
+// A Cutter splits a file, a pipe or a program's output into messages. It buffers at most one message.
 type Cutter interface {
-	// Next returns the next message. io.EOF: there is none. Any other error is about the file, not about one message:
-	// a malformed message is a message all the same, and its decoder says what is wrong.
+	// Next returns the next message, or io.EOF at the end. Any other error concerns the whole input. A malformed
+	// message is returned like any other, and its decoder reports the problem.
 	Next() (Piece, error)
 }
 
-// LineCutter cuts text into lines, in whichever way it was saved (textio.NewReader). Empty ones are passed over. A line
-// longer than Limit is cut off one byte behind it, so that the decoder says so; the rest of it is skipped.
+// A LineCutter splits text into lines, in any encoding that textio.NewReader accepts. It skips empty lines. A line
+// longer than Limit is truncated to Limit+1 bytes, so that the decoder rejects it as too long.
 type LineCutter struct {
 	// Limit bounds a line, in bytes.
 	Limit int
-	// Header: the first line is a table's header; every message is that line, a newline, and one row.
+	// Header treats the first line as a table's header. Each message is then the header, a newline and one row.
 	Header bool
-	// Quoted: a quotation mark opens a text that may hold newlines, as RFC 4180 has it.
+	// Quoted allows newlines inside quotation marks, as in RFC 4180.
 	Quoted bool
 
 	r      *bufio.Reader
@@ -50,13 +51,13 @@ type LineCutter struct {
 	read   int64
 }
 
-// NewLineCutter cuts what r brings as the settings say.
+// NewLineCutter returns a LineCutter that reads r with the exported fields of settings.
 func NewLineCutter(r io.Reader, settings LineCutter) *LineCutter {
 	settings.r = bufio.NewReaderSize(textio.NewReader(r), 64<<10)
 	return &settings
 }
 
-// Next returns the next line, or header and row.
+// Next returns the next line, preceded by the header if Header is set.
 func (c *LineCutter) Next() (Piece, error) {
 	for {
 		first := c.line + 1
@@ -98,7 +99,8 @@ func (c *LineCutter) row() (text []byte, err error) {
 	}
 }
 
-// readLine reads up to and including a newline, and keeps at most limit+1 bytes of it; size is what it took.
+// readLine reads up to and including a newline. It returns at most limit+1 bytes of the line, and the number of bytes
+// consumed.
 func readLine(br *bufio.Reader, limit int) (line []byte, size int64, err error) {
 	for {
 		part, err := br.ReadSlice('\n')
@@ -110,13 +112,13 @@ func readLine(br *bufio.Reader, limit int) (line []byte, size int64, err error) 
 	}
 }
 
-// WholeCutter makes one message of a whole file.
+// A WholeCutter returns a whole file as one message.
 type WholeCutter struct{ r io.Reader }
 
-// NewWholeCutter reads all of r, at most rawlog.MaxRaw bytes.
+// NewWholeCutter returns a WholeCutter for r, which may hold at most rawlog.MaxRaw bytes.
 func NewWholeCutter(r io.Reader) *WholeCutter { return &WholeCutter{r} }
 
-// Next returns the file, once.
+// Next returns the whole file on the first call, and io.EOF afterwards.
 func (c *WholeCutter) Next() (Piece, error) {
 	if c.r == nil {
 		return Piece{}, io.EOF

@@ -10,33 +10,33 @@ import (
 	"truceline/treaty"
 )
 
-// DeadLetter is a message that could not be decoded, or that a rule refused, as people read of it.
+// A DeadLetter summarizes, for operators, a message that could not be decoded or that the policy rejected.
 type DeadLetter struct {
 	Source string      `json:"source"`
-	Peer   string      `json:"peer,omitempty"` // who was at the other end, or the file
-	Time   treaty.Time `json:"time"`           // when it came in
+	Peer   string      `json:"peer,omitempty"` // the sender, or the path of the file
+	Time   treaty.Time `json:"time"`           // arrival time
 	Reason string      `json:"reason"`
 	Bytes  int         `json:"bytes"`
-	// Excerpt is what the message begins with; of a table the row, and in hexadecimal where it is not text.
+	// Excerpt is the beginning of the message, or of its row if it is a table. Binary data is shown in hexadecimal.
 	Excerpt string `json:"excerpt,omitempty"`
 }
 
-// DeadLetters are the newest ones, oldest first.
+// DeadLetters lists the newest dead letters, oldest first.
 type DeadLetters struct {
-	Total   int          `json:"total"` // with those that are not listed
+	Total   int          `json:"total"` // including those beyond MaxListed
 	Letters []DeadLetter `json:"letters"`
-	// LetIn is the entry for node.yaml that would let in those senders of them whom nobody knows.
+	// LetIn is a suggested entry for node.yaml that would admit the unidentified senders of these letters.
 	LetIn string `json:"let_in,omitempty"`
 }
 
-// MaxListed bounds the letters of one answer: some MB of JSON at worst.
+// MaxListed bounds the dead letters in one response, and so its size to a few MB of JSON.
 const MaxListed = 500
 
 // maxExcerpt bounds an excerpt, in bytes of the message.
 const maxExcerpt = 200
 
-// newest appends to a list of which the last MaxListed count.
-func newest[T any](list []T, v T) []T {
+// appendBounded appends v to list, and drops the oldest element if list already has MaxListed.
+func appendBounded[T any](list []T, v T) []T {
 	if len(list) == MaxListed {
 		copy(list, list[1:])
 		list = list[:MaxListed-1]
@@ -47,19 +47,19 @@ func newest[T any](list []T, v T) []T {
 // ReadLetters lists the dead letters that no redrive has resolved.
 func ReadLetters(ctx context.Context, l *rawlog.Log) (DeadLetters, error) {
 	out := DeadLetters{Letters: []DeadLetter{}}
-	var strange []Raw
+	var unidentifiedRaws []Raw
 	err := l.Letters(func(m rawlog.Letter) error {
 		out.Total++
 		if strings.Contains(m.Reason, ErrUnidentified.Error()) {
-			strange = newest(strange, m.Raw)
+			unidentifiedRaws = appendBounded(unidentifiedRaws, m.Raw)
 		}
-		out.Letters = newest(out.Letters, letterOf(&m.Raw, m.Reason))
+		out.Letters = appendBounded(out.Letters, letterOf(&m.Raw, m.Reason))
 		return ctx.Err()
 	})
 	if err != nil {
 		return out, fmt.Errorf("read dead letters: %w", err)
 	}
-	out.LetIn = letIn(strange)
+	out.LetIn = suggestEntry(unidentifiedRaws)
 	return out, nil
 }
 
@@ -76,7 +76,7 @@ func letterOf(r *Raw, reason string) DeadLetter {
 }
 
 func excerpt(r *Raw) string {
-	if r.MediaType == MediaUnread { // the reason says it all
+	if r.MediaType == MediaUnread { // the message only repeats the reason
 		return ""
 	}
 	text := string(r.Bytes[:min(len(r.Bytes), 16<<10)])
@@ -90,23 +90,23 @@ func excerpt(r *Raw) string {
 	return strings.ToValidUTF8(text, "\uFFFD")
 }
 
-// Redriven says what Redrive did.
+// Redriven is the result of Redrive.
 type Redriven struct {
-	Letters int `json:"letters"` // dead letters looked at
-	Again   int `json:"again"`   // of them put back for decoding, because they decode now
-	// Each is what became of the newest MaxListed, oldest first.
+	Letters int `json:"letters"` // dead letters examined
+	Again   int `json:"again"`   // dead letters that now decode, and were put back into the raw log
+	// Each has the results for the newest MaxListed dead letters, oldest first.
 	Each []Redone `json:"each,omitempty"`
 }
 
-// Redone is what became of one letter. Its reason is today's, and none where it decodes.
+// Redone is the result of redriving one dead letter. Its Reason is the current error, or empty if it now decodes.
 type Redone struct {
 	DeadLetter
 	Again bool `json:"again"`
 }
 
-// Redrive tries every dead letter with the configured decoders and puts those that decode now back into the raw log,
-// where they take the usual way; what had been decoded from them before is passed over. It works while Run runs, and
-// without: then the next Run decodes them.
+// Redrive decodes every dead letter with the current configuration, and appends those that now pass to the raw log. The
+// consumer then processes them as usual, but skips the detections that it had already taken from them. Redrive may be
+// called while Run is running. Otherwise the next Run processes them.
 func (in *Intake) Redrive(ctx context.Context) (done Redriven, err error) {
 	in.redrive.Lock()
 	defer in.redrive.Unlock()
@@ -116,14 +116,14 @@ func (in *Intake) Redrive(ctx context.Context) (done Redriven, err error) {
 		}
 		done.Letters++
 		if _, err := in.admit(in.configFor(m.Raw), m.Raw, false); err != nil {
-			done.Each = newest(done.Each, Redone{letterOf(&m.Raw, err.Error()), false})
+			done.Each = appendBounded(done.Each, Redone{letterOf(&m.Raw, err.Error()), false})
 			return nil
 		}
 		if err := in.cfg.RawLog.Redrive(m); err != nil {
 			return err
 		}
 		done.Again++
-		done.Each = newest(done.Each, Redone{letterOf(&m.Raw, ""), true})
+		done.Each = appendBounded(done.Each, Redone{letterOf(&m.Raw, ""), true})
 		return nil
 	})
 	if err != nil {

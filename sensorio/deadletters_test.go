@@ -9,8 +9,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Would catch letters without their source, time and reason, one that a redrive took and is listed still, and a redrive
-// that says only how many.
+// Would catch dead letters without their source, time and reason, one that is still listed after its redrive, and a
+// redrive that reports only a count.
 func TestLetters(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		mended := false
@@ -54,8 +54,8 @@ func TestLetters(t *testing.T) {
 	})
 }
 
-// Would catch an excerpt that shows the header of a table and not the row, and text in an old code page that becomes
-// numbers.
+// Would catch an excerpt that shows a table's header instead of its row, and text in a legacy code page that is shown
+// in hexadecimal.
 func TestExcerpt(t *testing.T) {
 	for _, c := range []struct{ media, text, want string }{
 		{"text/csv; profile=x", "a,b\n1,2", "1,2"},
@@ -76,7 +76,7 @@ func TestExcerpt(t *testing.T) {
 func TestNewest(t *testing.T) {
 	var list []int
 	for i := range 2*MaxListed + 3 {
-		list = newest(list, i)
+		list = appendBounded(list, i)
 	}
 	if len(list) != MaxListed || list[0] != MaxListed+3 || list[MaxListed-1] != 2*MaxListed+2 {
 		t.Errorf("%d from %d to %d", len(list), list[0], list[len(list)-1])

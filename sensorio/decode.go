@@ -7,23 +7,23 @@ import (
 	"truceline/treaty"
 )
 
-// ErrNowhere: sensors write latitude 0, longitude 0 where they have no fix, and detectors for a drone whose place they
-// do not know.
+// ErrNowhere rejects latitude 0, longitude 0. Sensors report that position when they have no fix, and drone detectors
+// when they have not located the drone.
 var ErrNowhere = errors.New("latitude 0, longitude 0 is not a place: the sender has no position")
 
-// Explainer is a Decoder that can say why a message has brought nothing.
+// An Explainer is a Decoder that can explain why a message yielded no detection.
 type Explainer interface {
-	// PassedOver is about a message that Decode reads without an error and without a detection, such as another's
-	// report on a shared server. Empty: it is part of the format's own work, and nobody needs to hear of it.
+	// PassedOver returns the reason why Decode returned neither a detection nor an error for a message, such as another
+	// party's report on a shared server. It returns "" for routine protocol messages, which are not worth reporting.
 	PassedOver(Raw) string
 }
 
-// Read decodes one message as the intake does, before the rules of its source are applied.
+// Read decodes one message as the intake does, but without applying the source's policy.
 func Read(d Decoder, r Raw) ([]treaty.Detection, error) {
 	ds, err := tryDecode(d.Decode, r)
 	errs, ok := []error{err}, ds[:0]
 	for i := range ds {
-		if nowhere(&ds[i]) {
+		if hasNullPosition(&ds[i]) {
 			errs = append(errs, fmt.Errorf("sensor %q: %w", ds[i].Sensor, ErrNowhere))
 			continue
 		}
@@ -32,15 +32,15 @@ func Read(d Decoder, r Raw) ([]treaty.Detection, error) {
 	return ok, errors.Join(errs...)
 }
 
-// nowhere reports whether a detection has a place that is none.
-func nowhere(d *treaty.Detection) bool {
+// hasNullPosition reports whether the sensor or the target of d is at latitude 0, longitude 0.
+func hasNullPosition(d *treaty.Detection) bool {
 	none := func(p treaty.Position) bool { return p.LatE7 == 0 && p.LonE7 == 0 }
 	return none(d.Pose.Position) || d.Location != nil && none(d.Location.Position)
 }
 
-// PassedOver says why a message has brought neither a detection nor an error; empty where there is nothing to say.
+// PassedOver returns d's reason why a message yielded neither a detection nor an error, or "" if d gives none.
 func PassedOver(d Decoder, r Raw) string {
-	if e, ok := d.(Explainer); ok && !ownWords(r.MediaType) {
+	if e, ok := d.(Explainer); ok && !isSourceNotice(r.MediaType) {
 		return e.PassedOver(r)
 	}
 	return ""

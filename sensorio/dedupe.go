@@ -8,20 +8,20 @@ import (
 	"truceline/treaty"
 )
 
-// maxRecent bounds how many detections a duplicate is recognised by, whatever the window: 65,536 of 32 bytes and their
-// list entries are 5 MiB, and decoding them again at start takes about a second.
+// maxRecent bounds the number of detections in the duplicate filter. 65,536 keys of 32 bytes with their list entries
+// take 5 MiB, and decoding them again at startup takes about a second.
 const maxRecent = 1 << 16
 
-// restartGap is how far apart in time two sounds or statuses with the same id must be to count as different ones, from
-// a sensor that has restarted its numbering. No sensor restarts faster, or corrects a time by more.
+// restartGap is the time difference beyond which two sound arrivals or statuses with the same id count as distinct,
+// because the sensor has restarted its numbering. No sensor restarts faster, or corrects a timestamp by more.
 const restartGap = 10 * time.Second
 
-// dedupe recognises a detection that comes again within a window of arrival times. It follows from the raw log alone,
-// so it is rebuilt by reading the log from the oldest entry it still held.
+// dedupe is the duplicate filter: it recognises a detection that arrives again within a window of time. Its state
+// depends only on the raw log, so a restart rebuilds it by rereading the log from the filter's oldest entry.
 type dedupe struct {
 	window time.Duration
-	seen   map[treaty.Hash][]treaty.Time // when the sensor measured those of one key, by arrival
-	order  []recent                      // by arrival in the log
+	seen   map[treaty.Hash][]treaty.Time // measurement times for each key, in order of arrival
+	order  []recent                      // in the order of the raw log; entries before head have expired
 	head   int
 }
 
@@ -35,8 +35,8 @@ func newDedupe(window time.Duration) *dedupe {
 	return &dedupe{window: window, seen: map[treaty.Hash][]treaty.Time{}}
 }
 
-// keyOf is what makes two detections the same: the sensor's own id of it where it has one, else all of its content but
-// the digest of the bytes that carried it.
+// keyOf returns the key under which two detections are duplicates: the sensor's own id for the detection if there is
+// one, and otherwise a hash of its content without the digest of the raw message.
 func keyOf(d *treaty.Detection) treaty.Hash {
 	if d.NativeID != "" {
 		return treaty.HashOf([]byte("native\x00" + string(d.Sensor) + "\x00" + d.NativeID))
@@ -46,16 +46,16 @@ func keyOf(d *treaty.Detection) treaty.Hash {
 	return idOf(&c)
 }
 
-// idOf is a detection's ID but for its originals. One report stays the same in two spellings ("SE", "south-east"), and
-// what was sealed before an upgrade is known again when a newer decoder keeps more of what the source said.
-// Older rules seal the nearest class that they have, so that one counts.
+// idOf returns a detection's ID computed without its Originals. A report then has the same id in two spellings ("SE",
+// "south-east"), and after an upgrade to a decoder that keeps more originals. The class is mapped to the nearest one of
+// the older protocol rules, because those rules seal it that way.
 func idOf(d *treaty.Detection) treaty.Hash {
 	c := *d
 	c.Originals, c.Class = nil, d.Class.BeforeFlights()
 	return c.ID()
 }
 
-// forget drops what came too long before recv, and what is too much.
+// forget evicts entries that arrived more than one window before recv, and the oldest entries beyond maxRecent.
 func (u *dedupe) forget(recv treaty.Time) {
 	for u.head < len(u.order) && (recv.Sub(u.order[u.head].recv) > u.window || len(u.order)-u.head >= maxRecent) {
 		key := u.order[u.head].key
@@ -66,8 +66,8 @@ func (u *dedupe) forget(recv treaty.Time) {
 	}
 }
 
-// again reports whether d came before, and remembers it.
-func (u *dedupe) again(d *treaty.Detection, recv treaty.Time, pos rawlog.Position) bool {
+// isDuplicate reports whether d has been seen before. If not, it records d.
+func (u *dedupe) isDuplicate(d *treaty.Detection, recv treaty.Time, pos rawlog.Position) bool {
 	u.forget(recv)
 	if u.head > len(u.order)/2 && u.head > 1024 {
 		u.order = append(u.order[:0], u.order[u.head:]...)
@@ -84,7 +84,7 @@ func (u *dedupe) again(d *treaty.Detection, recv treaty.Time, pos rawlog.Positio
 	return false
 }
 
-// oldest is the position of the oldest detection still remembered, or end when there is none.
+// oldest returns the raw log position of the oldest detection in the filter, or end if the filter is empty.
 func (u *dedupe) oldest(end rawlog.Position) rawlog.Position {
 	if u.head < len(u.order) {
 		return u.order[u.head].pos

@@ -18,44 +18,46 @@ import (
 const (
 	// MaxBody bounds one POST: 1,000 lines of 4 KiB.
 	MaxBody = 4 << 20
-	// MaxBodyLines bounds its lines: what an empty queue takes.
+	// MaxBodyLines bounds the lines of one POST to the capacity of an empty queue.
 	MaxBodyLines = defaultQueueMessages
-	// maxTold bounds the lines that an answer explains.
-	maxTold = 100
+	// maxReportedProblems bounds the length of Answer.Problems.
+	maxReportedProblems = 100
 )
 
-// PushID is the source that POST /v1/detections on a node's operator listener feeds. No other may have its name.
+// PushID is the reserved id of the source that receives POST /v1/detections on a node's operator listener.
 const PushID = "http"
 
-// PushSource is the configuration of a source that Handler serves. Nobody verifies signatures there.
+// PushSource returns the configuration of a source for Handler to serve. That source verifies no signatures, so its
+// trust is at most TrustChannel.
 func PushSource(id string) SourceConfig {
 	return SourceConfig{ID: id, Decoder: NDJSON{}, Trust: treaty.TrustChannel}
 }
 
-// Answer is what a POST of lines gets back, as JSON.
+// Answer is the JSON response to a POST of detection lines.
 type Answer struct {
-	// Lines were kept: they survive a power cut. Of them, Accepted decode and pass policy (one that came before is
-	// dropped later all the same), DeadLetters do not: repair them and send them again.
+	// Lines is the number of lines that were stored durably. Accepted counts those that decode and pass the policy,
+	// including duplicates, which are dropped later. DeadLetters counts the rest, which must be corrected and resent.
 	Lines       int `json:"lines"`
 	Accepted    int `json:"accepted"`
 	DeadLetters int `json:"dead_letters"`
-	// Late are those of the accepted that hold something measured so long ago that it counts for less, or for nothing.
+	// Late counts the accepted lines with a measurement so old that it has reduced weight, or none.
 	Late     int        `json:"late,omitempty"`
-	Problems []LineFate `json:"problems,omitempty"` // of the first 100 dead letters
-	// LetIn is the entry for node.yaml that would let the sender in, where nobody knows who he is.
+	Problems []LineFate `json:"problems,omitempty"` // describes the first 100 dead letters
+	// LetIn is a suggested entry for node.yaml that would admit the sender, if the sender is unidentified.
 	LetIn string `json:"let_in,omitempty"`
-	Error string `json:"error,omitempty"` // why nothing was kept
+	Error string `json:"error,omitempty"` // why the request failed
 }
 
-// LineFate is what is wrong with one line.
+// A LineFate gives the reason why one posted line became a dead letter.
 type LineFate struct {
-	Line   int    `json:"line"` // from 1
+	Line   int    `json:"line"` // 1-based
 	Reason string `json:"reason"`
 }
 
-// Handler takes canonical NDJSON lines by POST for the source id, which must be configured without a Source. It answers
-// 200 only when every line is in the raw log, synced; 503 with Retry-After when the queue is full; 413 when the body is
-// over MaxBody or MaxBodyLines. It belongs on the operator's listener, never on the public one.
+// Handler returns a handler that accepts canonical NDJSON lines by POST for the source id, which must be configured
+// without a Source. It answers 200 only when every line is synced to the raw log, 503 with Retry-After when the queue
+// is full, and 413 when the body exceeds MaxBody or MaxBodyLines. Serve it only on the operator's listener, never on
+// the public one.
 func (in *Intake) Handler(id string) (http.Handler, error) {
 	for _, p := range in.inputs {
 		if _, lines := p.cfg.Decoder.(NDJSON); p.cfg.ID == id && p.cfg.Source == nil && lines {
@@ -65,7 +67,7 @@ func (in *Intake) Handler(id string) (http.Handler, error) {
 	return nil, fmt.Errorf("intake: no source %q to push lines to: configure PushSource(%q)", id, id)
 }
 
-// SourceOf is the source of lines whose credential a request brings; "": it is none's.
+// SourceOf returns the id of the NDJSON push source that accepts the request's credential, or "" if none does.
 func (in *Intake) SourceOf(r *http.Request) string {
 	for _, p := range in.inputs {
 		if _, lines := p.cfg.Decoder.(NDJSON); lines && p.cfg.Source == nil && p.cfg.Authenticate != nil {
@@ -127,7 +129,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.take(w, r, peer, lines, numbers)
 }
 
-// take queues all lines or none, waits until they are kept, and answers.
+// take queues all lines or none, waits until they are durable, and writes the response.
 func (h *handler) take(w http.ResponseWriter, r *http.Request, peer string, lines [][]byte, numbers []int) {
 	kept := make(chan error, len(lines))
 	items := make([]queued, len(lines))
@@ -153,11 +155,11 @@ func (h *handler) take(w http.ResponseWriter, r *http.Request, peer string, line
 				return
 			}
 		case <-r.Context().Done():
-			return // nobody listens any more; what was queued is kept all the same
+			return // the client has gone; the queued lines are still stored
 		}
 	}
 	a := Answer{Lines: len(lines)}
-	var strange []Raw
+	var unidentifiedRaws []Raw
 	for i := range items {
 		ds, err := h.in.admit(&h.p.cfg, items[i].raw, false)
 		if err == nil {
@@ -169,17 +171,17 @@ func (h *handler) take(w http.ResponseWriter, r *http.Request, peer string, line
 		}
 		a.DeadLetters++
 		if errors.Is(err, ErrUnidentified) {
-			strange = append(strange, items[i].raw)
+			unidentifiedRaws = append(unidentifiedRaws, items[i].raw)
 		}
-		if len(a.Problems) < maxTold {
+		if len(a.Problems) < maxReportedProblems {
 			a.Problems = append(a.Problems, LineFate{numbers[i], err.Error()})
 		}
 	}
-	a.LetIn = letIn(strange)
+	a.LetIn = suggestEntry(unidentifiedRaws)
 	answer(w, http.StatusOK, a)
 }
 
-// splitLines returns the first most lines that are not empty, and their numbers from 1.
+// splitLines returns the non-empty lines of body, up to a count of most, with their 1-based line numbers.
 func splitLines(body []byte, most int) (lines [][]byte, numbers []int) {
 	n := 0
 	for line := range bytes.Lines(body) {

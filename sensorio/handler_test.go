@@ -14,7 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Would catch an answer before the bytes are kept, a wrong count, and a full queue that is not told.
+// Would catch a response before the lines are stored, a wrong count, and a full queue that is not reported.
 func TestHandler(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &sealing{}

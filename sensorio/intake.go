@@ -15,33 +15,34 @@ import (
 	"truceline/treaty"
 )
 
-// IntakeConfig is what an Intake needs. Fields without a word on defaults are required.
+// IntakeConfig configures an Intake. Fields that document no default are required.
 type IntakeConfig struct {
 	// RawLog is opened and closed by the caller, who owns its folder.
 	RawLog  *rawlog.Log
 	Clock   *Clock
 	Sources []SourceConfig
-	// Hand takes accepted detections over, in the order of the raw log; only the plots of a fast track and a weapon
-	// radar's reports may be some seconds late. It blocks while the sealer is not ready. An error ends the intake.
+	// Hand passes accepted detections to the sealer, in the order of the raw log. Only the plots of a fast track and a
+	// weapon radar's reports may be delayed by some seconds. Hand blocks while the sealer is not ready, and an error
+	// from it stops the intake.
 	Hand func(context.Context, []treaty.Detection) error
-	// MaxClockError is how much later than its arrival a detection may say it was measured; 0: 5 s.
+	// MaxClockError is how far a detection's timestamp may lie after its arrival time. The default is 5 s.
 	MaxClockError time.Duration
-	// Dedupe is how long, in arrival time, a detection is recognised when it comes again; 0: 10 minutes.
+	// Dedupe is how long after its arrival a detection's duplicates are dropped. The default is 10 minutes.
 	Dedupe time.Duration
-	// MaxPending bounds the detections handed over and not sealed; 0: four full windows.
+	// MaxPending bounds the detections that are handed over but not yet sealed. The default is four full windows.
 	MaxPending int
-	// MaxBacklog bounds the bytes of the raw log that are not decoded yet: beyond it sources wait, and one source
-	// beyond an eighth of it; 0: 64 MiB.
+	// MaxBacklog bounds the undecoded bytes in the raw log. All sources wait when it is exceeded, and a single source
+	// waits when it exceeds an eighth of it. The default is 64 MiB.
 	MaxBacklog int64
-	// Conceal returns a detection as it is to be sealed, and always the same for one detection; nil: unchanged. Hand and
-	// Sealed get its results.
+	// Conceal, if not nil, transforms each detection before it is sealed. It must be deterministic. Hand and Sealed see
+	// its results.
 	Conceal func(treaty.Detection) treaty.Detection
-	// Accord supplies the lines beside which thinning keeps more of a track's plots; nil: none.
+	// Accord, if not nil, supplies the lines near which thinning keeps more of a track's plots.
 	Accord *treaty.Accord
-	// Extrapolate adds the missing origin and impact to a trajectory that was made of a weapon radar's plots, always the
-	// same for the same plots; nil: it gets none.
+	// Extrapolate, if not nil, adds the missing origin and impact to a trajectory that was built from a weapon radar's
+	// plots. It must be deterministic.
 	Extrapolate func(*treaty.Detection)
-	// Positions keeps where fixed sensors stand; nil: a restart forgets it.
+	// Positions, if not nil, stores the positions of fixed sensors across restarts.
 	Positions  PositionStore
 	Registerer prometheus.Registerer
 	Log        *slog.Logger
@@ -81,7 +82,7 @@ func (c IntakeConfig) Validate() error {
 		}
 	}
 	if c.MaxClockError < 0 || c.Dedupe < 0 || c.MaxPending < 0 || c.MaxBacklog < 0 {
-		errs = append(errs, errors.New("intake: a bound is negative"))
+		errs = append(errs, errors.New("intake: MaxClockError, Dedupe, MaxPending and MaxBacklog must not be negative"))
 	}
 	seen := map[string]bool{}
 	for _, s := range c.Sources {
@@ -99,24 +100,24 @@ func (c IntakeConfig) Validate() error {
 	return errors.Join(errs...)
 }
 
-// Intake runs the sources and hands what they bring to the sealer.
+// An Intake runs the sources, stores their messages, and hands the decoded detections to the sealer.
 type Intake struct {
 	cfg     IntakeConfig
 	metrics *metrics
 	inputs  []*input
 	anchors anchors
 
-	mu       sync.Mutex // of what follows
-	track    *tracker
-	dedupe   *dedupe
-	consumed rawlog.Position
-	caughtUp rawlog.Position // end of the raw log when Run began: from here on nothing is decoded twice
-	recent   rawlog.Position // of the checkpoint that Run began with
-	yielded  rawlog.Position // before it nothing is kept for the sake of duplicates
-	moved    chan struct{}   // closed and replaced when something was sealed or consumed
-	saved    rawlog.Position
-	saving   sync.Mutex // checkpoints do not overlap
-	redrive  sync.Mutex // one Redrive at a time: two would each put a letter back
+	mu            sync.Mutex // guards the fields below
+	track         *tracker
+	dedupe        *dedupe
+	consumed      rawlog.Position
+	caughtUp      rawlog.Position // end of the raw log at startup; messages before it may have been decoded already
+	initialRecent rawlog.Position // Checkpoint.Recent at startup
+	releasedTo    rawlog.Position // the duplicate filter no longer pins the raw log before this position
+	progress      chan struct{}   // closed and replaced when something was sealed or consumed
+	saved         rawlog.Position
+	saving        sync.Mutex // serializes writes of the checkpoint
+	redrive       sync.Mutex // serializes Redrive, which would otherwise append a dead letter twice
 
 	duplicates, deadLetters, accepted, thinned uint64
 }
@@ -126,26 +127,26 @@ type input struct {
 	cfg   SourceConfig
 	queue *queue
 
-	behind int64       // bytes that it has brought since the start and that are not decoded; of Intake.mu
-	quota  unusedQuota // only the consumer uses it
+	undecodedBytes int64       // appended since startup and not yet decoded; guarded by Intake.mu
+	quota          unusedQuota // only the consumer uses it
 
 	mu        sync.Mutex
 	connected bool
 	ended     bool
 	lastErr   string
-	losses    []time.Time // SourceStats.Losses
+	losses    []time.Time // times of the latest disconnections
 	kept      uint64
-	latest    treaty.Time // arrival of the latest message that is kept
+	latest    treaty.Time // arrival time of the latest stored message
 	lost      uint64
 	passed    uint64
-	passedFor string        // why the latest was passed over
-	lateAt    treaty.Time   // when something came late last
-	lateBy    time.Duration // and how late
+	passedFor string        // the decoder's reason for the latest skipped message
+	lateAt    treaty.Time   // arrival time of the latest late detection
+	lateBy    time.Duration // delay of the latest late detection
 	unused    UnusedNames
 	outage    outage
 }
 
-// NewIntake makes an intake that does not run yet.
+// NewIntake returns an Intake for cfg. It starts nothing; call Run.
 func NewIntake(cfg IntakeConfig) (*Intake, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -157,7 +158,7 @@ func NewIntake(cfg IntakeConfig) (*Intake, error) {
 	}
 	in := &Intake{
 		cfg: cfg, metrics: m, track: newTracker(4 * cfg.MaxPending), dedupe: newDedupe(cfg.Dedupe),
-		moved: make(chan struct{}),
+		progress: make(chan struct{}),
 	}
 	if err := in.loadAnchors(); err != nil {
 		return nil, fmt.Errorf("intake: %w", err)
@@ -176,13 +177,14 @@ func NewIntake(cfg IntakeConfig) (*Intake, error) {
 	c := cfg.RawLog.Checkpoint()
 	in.track.recovering = c.Sealed < cfg.RawLog.End()
 	in.track.sealed(c.Done)
-	in.saved, in.recent, in.consumed = c.Sealed, c.Recent, min(c.Sealed, c.Recent)
+	in.saved, in.initialRecent, in.consumed = c.Sealed, c.Recent, min(c.Sealed, c.Recent)
 	in.caughtUp, in.track.end = cfg.RawLog.End(), c.Sealed
 	return in, nil
 }
 
-// Run takes in until ctx is done (and then returns nil) or something fails that the node cannot go on with: the raw
-// log, or Hand. What was acknowledged and not sealed by then is handed over again by the next Run on the same raw log.
+// Run receives and decodes messages until ctx is done, and then saves the checkpoint. It returns early with an error if
+// the raw log or Hand fails. Detections that were acknowledged but not sealed are handed over again by the next Run on
+// the same raw log.
 func (in *Intake) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -200,13 +202,13 @@ func (in *Intake) Run(ctx context.Context) error {
 	start(in.consume)
 	for _, p := range in.inputs {
 		if p.cfg.Live != nil {
-			in.since(p)
-			start(func(ctx context.Context) error { return in.listen(ctx, p) })
+			in.initOutage(p)
+			start(func(ctx context.Context) error { return in.reportOutages(ctx, p) })
 		}
 		if p.cfg.Source != nil {
 			start(func(ctx context.Context) error { in.read(ctx, p); return nil })
 		}
-		start(func(ctx context.Context) error { return in.keep(ctx, p) })
+		start(func(ctx context.Context) error { return in.store(ctx, p) })
 	}
 	<-ctx.Done()
 	wg.Wait()
@@ -218,21 +220,21 @@ func (in *Intake) Run(ctx context.Context) error {
 	if failed != nil {
 		return fmt.Errorf("intake: %w", failed)
 	}
-	return in.save(false)
+	return in.saveCheckpoint(false)
 }
 
 var errStopping = errors.New("the node is stopping: send it again")
 
 func acknowledge(ctx context.Context, it queued, err error) {
 	if it.ack != nil {
-		// What the sender makes of it is its business: it sends again what it did not see acknowledged.
+		// The error can be ignored: a sender resends any message whose acknowledgement it did not see.
 		_ = it.ack(ctx, err)
 	}
 }
 
-// Sealed tells the intake that detections are in a kept batch whose seal is kept too. It writes the checkpoint, synced,
-// before it returns, so at most the latest batch is in doubt after a crash: call Sealed with the node's latest own
-// batch before Run.
+// Sealed records that the detections are in a batch that is stored together with its seal. It syncs the checkpoint
+// before it returns, so after a crash only the latest batch may be missing from the checkpoint. The caller must
+// therefore call Sealed with the node's latest batch before Run.
 func (in *Intake) Sealed(ds []treaty.Detection) error {
 	ids := make([]treaty.Hash, len(ds))
 	for i := range ds {
@@ -243,23 +245,23 @@ func (in *Intake) Sealed(ds []treaty.Detection) error {
 	in.metrics.pending.Set(float64(in.track.pending()))
 	in.signal()
 	in.mu.Unlock()
-	return in.save(true)
+	return in.saveCheckpoint(true)
 }
 
 func (in *Intake) signal() {
-	close(in.moved)
-	in.moved = make(chan struct{})
+	close(in.progress)
+	in.progress = make(chan struct{})
 }
 
-// save writes the checkpoint, when there is news or always.
-func (in *Intake) save(always bool) error {
+// saveCheckpoint writes the checkpoint if its sealed position has changed, or if always is set.
+func (in *Intake) saveCheckpoint(always bool) error {
 	in.saving.Lock()
 	defer in.saving.Unlock()
 	in.mu.Lock()
 	c := in.track.checkpoint(in.dedupe)
-	c.Recent = min(max(c.Recent, in.yielded), c.Sealed)
-	if in.consumed < in.caughtUp { // the memory of what was recent is not rebuilt yet
-		c.Recent = min(c.Recent, in.recent)
+	c.Recent = min(max(c.Recent, in.releasedTo), c.Sealed)
+	if in.consumed < in.caughtUp { // the duplicate filter is still being rebuilt
+		c.Recent = min(c.Recent, in.initialRecent)
 	}
 	news := always || c.Sealed != in.saved
 	in.mu.Unlock()
@@ -267,7 +269,7 @@ func (in *Intake) save(always bool) error {
 		return nil
 	}
 	if err := in.cfg.RawLog.SetCheckpoint(c); err != nil {
-		return fmt.Errorf("keep the checkpoint of the raw log: %w", err)
+		return fmt.Errorf("store the checkpoint of the raw log: %w", err)
 	}
 	in.mu.Lock()
 	in.saved = c.Sealed
@@ -278,17 +280,17 @@ func (in *Intake) save(always bool) error {
 	return nil
 }
 
-// yield lets the raw log remove what is sealed and kept only so that the next start knows duplicates: this process
-// remembers them all the same, and sources must not stand still for it.
-func (in *Intake) yield() error {
+// releaseSealed lets the raw log delete sealed messages that it retains only to rebuild the duplicate filter after a
+// restart. The running process keeps its filter in memory, and sources must not stall for that space.
+func (in *Intake) releaseSealed() error {
 	c := in.cfg.RawLog.Checkpoint()
 	in.mu.Lock()
 	sealed := in.track.checkpoint(in.dedupe).Sealed
-	if in.consumed < in.caughtUp || c.Recent >= sealed { // it is being read, or there is nothing to give
+	if in.consumed < in.caughtUp || c.Recent >= sealed { // still rereading, or nothing to release
 		in.mu.Unlock()
 		return nil
 	}
-	in.yielded = sealed
+	in.releasedTo = sealed
 	in.mu.Unlock()
-	return in.save(true)
+	return in.saveCheckpoint(true)
 }

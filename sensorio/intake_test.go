@@ -44,7 +44,7 @@ func line(t testing.TB, d treaty.Detection) []byte {
 	return b
 }
 
-// feed is a source that a test pushes lines into; it tells which were acknowledged.
+// feed is a source of lines that a test supplies. It records which were acknowledged.
 type feed struct {
 	lines [][]byte
 	next  int
@@ -74,7 +74,7 @@ func (f *feed) Read(context.Context) (Raw, Ack, error) {
 	}, nil
 }
 
-// sealing plays the node: it keeps what is handed over in batches and tells the intake.
+// sealing stands in for the node: it collects handed-over detections into batches, and calls Intake.Sealed.
 type sealing struct {
 	mu   sync.Mutex
 	open []treaty.Detection
@@ -88,7 +88,7 @@ func (s *sealing) hand(_ context.Context, ds []treaty.Detection) error {
 	return nil
 }
 
-// seal keeps up to n detections as a batch.
+// seal seals up to n detections as one batch.
 func (s *sealing) seal(t testing.TB, in *Intake, n int) bool {
 	s.mu.Lock()
 	n = min(n, len(s.open))
@@ -248,7 +248,8 @@ func TestCrashNothingLostNothingTwice(t *testing.T) {
 	}
 }
 
-// Would catch input that stops a source, a rule of policy that is passed over, and a dead letter without its reason.
+// Would catch input that stops a source, a rule of the policy that is not applied, and a dead letter without its
+// reason.
 func TestMalformedInputAndPolicy(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		now := treaty.TimeOf(time.Now())
@@ -292,7 +293,7 @@ func TestMalformedInputAndPolicy(t *testing.T) {
 	})
 }
 
-// Would catch a queue without a bound: when nothing is sealed, sources must come to a stand, and go on afterwards.
+// Would catch an unbounded queue: sources must pause while nothing is sealed, and resume afterwards.
 func TestBackPressure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, s := &feed{}, &sealing{}
@@ -324,7 +325,7 @@ func TestBackPressure(t *testing.T) {
 	})
 }
 
-// Would catch a node that acknowledges on a full disk, or goes on as if nothing were.
+// Would catch a node that acknowledges messages on a full disk, or ignores the failure.
 func TestFullDiskStops(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		mem := vfs.NewMem()
@@ -345,7 +346,7 @@ func TestFullDiskStops(t *testing.T) {
 	})
 }
 
-// small is a disk that says how much of it is free.
+// small is a file system whose free space the test sets.
 type small struct {
 	vfs.FS
 	free atomic.Uint64
@@ -355,9 +356,9 @@ func (s *small) GetDiskUsage(string) (vfs.DiskUsage, error) {
 	return vfs.DiskUsage{AvailBytes: s.free.Load()}, nil
 }
 
-// What is left of the disk is the store's. Would catch a nation that stops voting because its sensors have filled the
-// rest, a message that is acknowledged or lost meanwhile,
-// silence that passes for quiet, and a message that waits on when there is room again.
+// The last free space on the disk is reserved for the node's store. Would catch a raw log that uses that space, a
+// message that is acknowledged or lost meanwhile, an outage without a gap, and a message that still waits after space
+// is freed.
 func TestLowDiskWaits(t *testing.T) {
 	for _, free := range []uint64{0, 32 << 20} {
 		synctest.Test(t, func(t *testing.T) {
@@ -444,7 +445,7 @@ func (f *flaky) Read(ctx context.Context) (Raw, Ack, error) {
 	return f.feed.Read(ctx)
 }
 
-// Would catch a source that is given up when its other end is away for a while.
+// Would catch a source that is abandoned after a temporary disconnection.
 func TestReconnect(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, s := &flaky{}, &sealing{}

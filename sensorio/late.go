@@ -6,8 +6,8 @@ import (
 	"truceline/treaty"
 )
 
-// lateBy is how long after its measurement a detection came, 0 unless that was too long for it to count like any other.
-// People and satellites report when they can, and a recording is old.
+// lateBy returns the delay from d's measurement to its arrival if that delay is too long for d to have full weight, and
+// 0 otherwise. Observers' reports, satellite data, recordings, statuses and gaps are never late.
 func lateBy(d *treaty.Detection, recv treaty.Time) time.Duration {
 	by := recv.Sub(d.Time.Value)
 	live := d.Mode != treaty.ModeReplay && d.Human == nil && d.Thermal == nil && d.Status == nil && d.Gap == nil

@@ -16,8 +16,8 @@ import (
 	"truceline/treaty"
 )
 
-// Whoever sends what is too old must read that, and not only that it was accepted. This catches a wrong time zone that
-// nobody notices, and a sensor that is called late although it is not, or although nobody expects it sooner.
+// A sender must learn that its detections are late, not only that they were accepted. Would catch a wrong time zone
+// that goes unnoticed, and a sensor that is reported as late although it is on time or exempt.
 func TestLate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &sealing{}
@@ -61,7 +61,7 @@ func TestLate(t *testing.T) {
 	})
 }
 
-// crashing is a source that says one thing after each start and then fails.
+// crashing is a source that delivers one message after each Connect, and then fails.
 type crashing struct {
 	feed
 	starts int
@@ -76,8 +76,8 @@ func (c *crashing) Read(ctx context.Context) (Raw, Ack, error) {
 	return c.feed.Read(ctx)
 }
 
-// An adapter that crashes after each message is connected whenever somebody looks. This catches one of which nothing is
-// known but that.
+// An adapter that crashes after each message appears connected at almost any moment. Would catch statistics that do not
+// show its disconnections.
 func TestLosses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, c := &sealing{}, &crashing{}
@@ -85,7 +85,7 @@ func TestLosses(t *testing.T) {
 			c.lines = append(c.lines, line(t, detection(i)))
 		}
 		in := intake(t, openLog(t, vfs.NewMem()), s.hand, nil, SourceConfig{ID: "a", Source: c, Decoder: NDJSON{}})
-		if err := run(t, in, func() { time.Sleep(2 * time.Second) }); err != nil { // of the bubble's clock
+		if err := run(t, in, func() { time.Sleep(2 * time.Second) }); err != nil { // synctest's fake time
 			t.Fatal(err)
 		}
 		p := in.Stats().Sources[0]

@@ -9,30 +9,30 @@ import (
 	"truceline/treaty"
 )
 
-// Loss is what a source says when it knows that messages never arrived, and the intake of times without a connection
-// (Live). It is a message of the source itself: it takes the way of all others through the raw log, and decodes to a
-// gap of each of the source's stations, which is sealed. Sources whose senders repeat what was not acknowledged have
-// none.
+// A Loss reports that messages never arrived. A source returns one when it knows of lost messages, and the intake
+// creates one for a time without a connection (see Live). A Loss passes through the raw log like any other message, and
+// decodes to one gap for each of the source's stations. Sources whose senders resend unacknowledged messages have no
+// losses.
 type Loss struct {
-	// Count of lost messages, of all stations together; 0: nobody knows.
+	// Count is the number of lost messages of all stations together, or 0 if it is unknown.
 	Count uint64
-	// Within is how long before Raw.Recv it began; it ended then.
+	// Within is the duration of the loss, which ends at Raw.Recv.
 	Within time.Duration
-	// Cause is a few words, at most treaty.MaxName bytes.
+	// Cause is a short description of at most treaty.MaxName bytes. It is signed as part of the gap.
 	Cause string
 }
 
-// MediaLoss marks a Loss.
+// MediaLoss is the media type of a message that encodes a Loss.
 const MediaLoss = "text/plain; profile=loss"
 
 const lossForm = "lost %d within %d ns: %q"
 
 func (l Loss) String() string { return fmt.Sprintf(lossForm, l.Count, int64(l.Within), l.Cause) }
 
-// Raw is the message that says it.
+// Raw returns the message that encodes l.
 func (l Loss) Raw() Raw { return Raw{MediaType: MediaLoss, Bytes: []byte(l.String())} }
 
-// ParseLoss reads what String writes, and nothing else.
+// ParseLoss parses the output of Loss.String, and rejects any other spelling.
 func ParseLoss(b []byte) (l Loss, err error) {
 	const most = 512
 	if len(b) > most {
@@ -45,7 +45,7 @@ func ParseLoss(b []byte) (l Loss, err error) {
 	return l, nil
 }
 
-// Station is a sensor as the configuration knows it, for what its source has to say about it.
+// A Station is a configured sensor for which a gap is sealed when its source loses messages or its connection.
 type Station struct {
 	Sensor   treaty.SensorID
 	Modality treaty.Modality
@@ -53,13 +53,14 @@ type Station struct {
 	Pose     treaty.Pose
 }
 
-// MaxStations bounds those of one source: a loss is told once a second, and a window of two takes treaty.MaxDetections.
+// MaxStations bounds the stations of one source. A loss yields a gap for each station, up to once a second, and a
+// window of two seconds holds only treaty.MaxDetections.
 const MaxStations = 256
 
-// errNoStation: a loss that nobody can sign for yet. It waits among the dead letters.
+// errNoStation makes a Loss a dead letter while its source has no station to which the gap could be attributed.
 var errNoStation = errors.New("loss: messages were lost, and the source has no stations whose gap it could be: name them and redrive")
 
-// gap is a loss of this station's input. Its time is known as well as clocks of nodes agree.
+// gap returns the detection that records l for this station. Its time sigma is the tolerance between nodes' clocks.
 func (s Station) gap(l Loss, r *Raw) treaty.Detection {
 	begin := r.Recv.Add(-l.Within)
 	return treaty.Detection{
@@ -80,7 +81,7 @@ func (s Station) Validate() error {
 	return nil
 }
 
-// gaps decodes a Loss: nobody knows whose messages they were, so it is a gap of every station.
+// gaps decodes a Loss into one gap for every station, because the senders of the lost messages are unknown.
 func (c *SourceConfig) gaps(r Raw) (out []treaty.Detection, err error) {
 	l, err := ParseLoss(r.Bytes)
 	if err != nil {
@@ -95,7 +96,8 @@ func (c *SourceConfig) gaps(r Raw) (out []treaty.Detection, err error) {
 	return out, nil
 }
 
-// peerFor is a peer that may speak for a sensor over this source, for what the source itself says.
+// peerFor returns a peer of this source that may report for sensor s, so that the source's own gaps pass the identity
+// check.
 func (c *SourceConfig) peerFor(s treaty.SensorID) string {
 	if c.all != nil {
 		if m, ok := c.all.find(s); ok && m.source == c.ID {
@@ -105,11 +107,11 @@ func (c *SourceConfig) peerFor(s treaty.SensorID) string {
 	return ""
 }
 
-// lost tells operators of a loss when it comes in; what was lost before a restart they know.
-func (in *Intake) lost(p *input, r *Raw) {
+// recordLoss logs and counts a Loss on arrival, so that rereading the raw log after a restart does not report it again.
+func (in *Intake) recordLoss(p *input, r *Raw) {
 	l, err := ParseLoss(r.Bytes)
 	if err != nil {
-		return // the decoder says so
+		return // the decoder reports the error
 	}
 	p.mu.Lock()
 	p.lost += l.Count

@@ -21,7 +21,7 @@ func station(id treaty.SensorID) Station {
 	}
 }
 
-// says is a source that says one loss and is then silent.
+// says is a source that reports one Loss, and is then silent.
 type says struct {
 	Loss
 	done bool
@@ -38,9 +38,8 @@ func (s *says) Read(ctx context.Context) (Raw, Ack, error) {
 	return s.Raw(), nil, nil
 }
 
-// Would catch a loss that is silence: one that makes no gap of every station, not even of one that only a peer speaks
-// for; one that no metric shows; one that a crash swallows; and one that vanishes because nobody is configured to have
-// it.
+// Would catch a Loss that does not yield a gap for every station, including one bound to a single peer. Would also
+// catch a Loss that no metric shows, that a crash erases, or that vanishes because no station is configured.
 func TestLossIsGap(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := Loss{Count: 7, Within: 1500 * time.Millisecond, Cause: "datagrams dropped: here"}
@@ -87,7 +86,7 @@ func TestLossIsGap(t *testing.T) {
 			t.Error("no metric shows the loss")
 		}
 
-		// Nothing was sealed: after a power cut the gaps come again, out of the raw log.
+		// Nothing was sealed, so after a restart the gaps are decoded again from the raw log.
 		if err := log.Close(); err != nil {
 			t.Fatal(err)
 		}
@@ -99,7 +98,7 @@ func TestLossIsGap(t *testing.T) {
 		}
 		check(again.open)
 
-		// Without stations it waits among the dead letters until some are named.
+		// Without stations, the Loss stays a dead letter until some are configured.
 		source.Source, source.Stations = &says{Loss: l}, nil
 		log = openLog(t, vfs.NewMem())
 		in = intake(t, log, func(context.Context, []treaty.Detection) error {
@@ -115,8 +114,8 @@ func TestLossIsGap(t *testing.T) {
 	})
 }
 
-// Would catch stations that another source speaks for, a replay whose gaps count as real, and stations that no batch
-// takes.
+// Would catch stations that another source claims, a replay whose gaps count as real, and stations whose gaps no batch
+// could hold.
 func TestStations(t *testing.T) {
 	r := Loss{Count: 1, Cause: "x"}.Raw()
 	r.Recv = 1e18
@@ -124,11 +123,11 @@ func TestStations(t *testing.T) {
 	other := SourceConfig{ID: "b", Decoder: NDJSON{}, Sensors: []treaty.SensorID{"radar:*"}}
 	list := []SourceConfig{c, other}
 	bindClaims(list)
-	if ds, err := judge(&list[0], time.Second, r); len(ds) != 0 || !errors.Is(err, ErrClaimed) {
+	if ds, err := decodeAndCheck(&list[0], time.Second, r); len(ds) != 0 || !errors.Is(err, ErrClaimed) {
 		t.Errorf("%v, %v", ds, err)
 	}
 	c.Replay = true
-	if ds, err := judge(&c, time.Second, r); len(ds) != 0 || !errors.Is(err, ErrReplayReal) {
+	if ds, err := decodeAndCheck(&c, time.Second, r); len(ds) != 0 || !errors.Is(err, ErrReplayReal) {
 		t.Errorf("%v, %v", ds, err)
 	}
 	c.Stations = append(c.Stations, Station{Sensor: "radar:2"})
@@ -150,7 +149,7 @@ func FuzzParseLoss(f *testing.F) {
 			t.Errorf("%q is read as %+v", b, l)
 		}
 		c := SourceConfig{ID: "a", Decoder: NDJSON{}, Stations: []Station{station("radar:1")}}
-		ds, _ := judge(&c, time.Second, Raw{Recv: 1e18, MediaType: MediaLoss, Bytes: b})
+		ds, _ := decodeAndCheck(&c, time.Second, Raw{Recv: 1e18, MediaType: MediaLoss, Bytes: b})
 		for _, d := range ds {
 			if err := d.Check(); err != nil {
 				t.Error(err)

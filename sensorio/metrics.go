@@ -8,7 +8,7 @@ import (
 	"truceline/treaty"
 )
 
-// metrics are the intake's counters. Operators' alarms know their names: a changed name is an alarm that never comes.
+// metrics holds the intake's Prometheus metrics. Do not rename them: operators' alarms would silently stop firing.
 type metrics struct {
 	raw, detections, decodeErrors, passed, rejected, gaps, lost, late *prometheus.CounterVec
 	deadBytes, rawBytes, lag, pending                                 prometheus.Gauge
@@ -20,7 +20,7 @@ type metrics struct {
 	sensors map[treaty.SensorID]string
 }
 
-// maxSensorLabels bounds the label values that sensors' names make; the rest share one.
+// maxSensorLabels bounds the cardinality of the label "sensor". Further sensors share the value "other".
 const maxSensorLabels = 1024
 
 func newMetrics(reg prometheus.Registerer) (*metrics, error) {

@@ -10,105 +10,108 @@ import (
 	"truceline/treaty"
 )
 
-// Live is a transport whose senders do not wait for it: while it is not connected its stations are deaf, and their
-// silence must not pass for quiet. The intake says so with a Loss from the last message on: when the connection is
-// back, and now and then while it is not.
+// Live describes a transport whose senders do not wait for it. While it is disconnected, its stations' messages are
+// lost, and that silence must not be mistaken for an absence of fire. The intake therefore records a Loss that starts
+// at the last message: periodically during the outage, and once more when the connection is back.
 type Live struct {
-	// Resumed says after Connect whether all is coming that was sent since the connection before; nil: it never is.
-	// Only an outage that makes it come too late to be judged by is told then.
+	// Resumed reports, after Connect, whether everything sent since the previous connection will still be delivered. If
+	// so, an outage is recorded only if it delayed the messages too long for them to be judged. If Resumed is nil, the
+	// transport never resumes.
 	Resumed func() bool
-	// Memory is a file whose modification time says up to when everything is kept or told, by the sensor clock, so that
-	// a new start knows how long nobody listened. Empty: only this process knows.
+	// Memory is the path of a file whose modification time is a watermark on the sensor clock: up to that time, every
+	// message is stored or covered by a gap. A restart uses it to find how long the node was down. If Memory is empty,
+	// the time between two runs is not recorded as a gap.
 	Memory string
 }
 
 const (
-	nobodyListened = "nobody listened"
-	// outageTick is how often is looked whether there is something to tell. A deaf source tells it at once, and then
-	// after 20 s, 40 s and every minute: gaps take room in a nation's share of what is judged, which is counted over 20
-	// s. One that comes and goes tells no more.
-	outageTick  = 2 * time.Second
-	outageFirst = 20 * time.Second
-	// outageMost is also the longest gap that is told up to now: those who judge look back for little more than two
-	// minutes, by where a gap begins. Behind it is one gap more, however long.
-	outageMost = time.Minute
-	// unnoticed is how long a connection may be dead before that shows: Go's keep-alive asks after 15 s, and nine times
-	// more.
-	unnoticed = 150 * time.Second
+	causeOutage = "nobody listened"
+	// outageTick is the interval between checks for an outage. An outage is reported at once, and then after 20 s, 40 s
+	// and every minute, even if the connection flaps. The backoff is needed because gaps count against a nation's quota
+	// of judged detections, which is measured over 20 s.
+	outageTick          = 2 * time.Second
+	firstOutageInterval = 20 * time.Second
+	// maxOutageInterval also bounds the length of the most recent gap, because judges select gaps by their start, and
+	// look back little more than two minutes. The earlier part of a longer outage becomes one more gap, of any length.
+	maxOutageInterval = time.Minute
+	// maxUndetectedOutage is how long a dead connection can go unnoticed: Go's TCP keep-alive probes after 15 s, and
+	// then nine more times.
+	maxUndetectedOutage = 150 * time.Second
 )
 
-// outage is what a live source has not heard. Times are the sensor clock's.
+// outage tracks the time for which a live source has been disconnected. All times are on the sensor clock.
 type outage struct {
-	lastMessage treaty.Time // the last message, or the start
-	from        treaty.Time // since when it is deaf, and that is not told; 0: all is told
-	until       treaty.Time // when that ended; 0: it lasts
-	next        treaty.Time // before then nothing is told
+	lastMessage treaty.Time // arrival of the last message, or the time of startup
+	from        treaty.Time // start of the unreported part of the outage; 0 if there is none
+	until       treaty.Time // end of the outage; 0 while it lasts
+	next        treaty.Time // earliest time of the next report
 	wait        time.Duration
 }
 
-// begin is a new start; up to known, 0 where nobody knows, everything was kept or told before.
+// begin resets l at startup. known is the previous run's watermark, up to which all messages were stored or covered by
+// a gap, or 0 if there is none.
 func (l *outage) begin(now, known treaty.Time, resumes bool) {
 	*l = outage{lastMessage: now}
 	if known > 0 {
 		l.lastMessage, l.from = min(known, now), min(known, now)
 	}
 	if resumes {
-		l.next = now.Add(outageMost)
+		l.next = now.Add(maxOutageInterval)
 	}
 }
 
-// down: nobody listens.
+// down records that the source is disconnected.
 func (l *outage) down(now treaty.Time, resumes bool) {
 	if l.from == 0 {
-		l.from = min(now, max(l.lastMessage, now.Add(-unnoticed)))
+		l.from = min(now, max(l.lastMessage, now.Add(-maxUndetectedOutage)))
 		if resumes {
-			l.next = max(l.next, now.Add(outageMost))
+			l.next = max(l.next, now.Add(maxOutageInterval))
 		}
 	}
 	l.until = 0
 }
 
-// up: it is connected, and whatever was sent meanwhile is coming, or is lost.
+// up records that the source is connected. A short outage is discarded if the sender resumes without loss.
 func (l *outage) up(now treaty.Time, resumed bool) {
-	if l.until = now; resumed && now.Sub(l.from) <= outageMost {
+	if l.until = now; resumed && now.Sub(l.from) <= maxOutageInterval {
 		l.from = 0
 	}
 }
 
-// due is what is to be told now.
+// due returns the Loss messages to store now, and schedules the next report.
 func (l *outage) due(now treaty.Time) (out []Raw) {
-	if l.next.Sub(now) > outageMost { // the clock was set back
+	if l.next.Sub(now) > maxOutageInterval { // the clock was set back
 		l.next = now
 	}
 	l.lastMessage, l.until = min(l.lastMessage, now), min(l.until, now)
 	l.from = min(l.from, cmp.Or(l.until, now))
 	switch {
-	case l.from == 0 && now > l.next.Add(outageMost):
+	case l.from == 0 && now > l.next.Add(maxOutageInterval):
 		l.wait = 0
 		return nil
 	case l.from == 0 || now < l.next:
 		return nil
 	}
-	tell := func(end treaty.Time) {
-		r := Loss{Within: end.Sub(l.from), Cause: nobodyListened}.Raw()
+	report := func(end treaty.Time) {
+		r := Loss{Within: end.Sub(l.from), Cause: causeOutage}.Raw()
 		r.Recv, l.from = end, end
 		out = append(out, r)
 	}
 	end := cmp.Or(l.until, now)
-	if end.Sub(l.from) > outageMost {
-		tell(end.Add(-outageMost))
+	if end.Sub(l.from) > maxOutageInterval {
+		report(end.Add(-maxOutageInterval))
 	}
-	tell(end)
+	report(end)
 	if l.until != 0 {
 		l.from = 0
 	}
-	l.wait = min(max(2*l.wait, outageFirst), outageMost)
+	l.wait = min(max(2*l.wait, firstOutageInterval), maxOutageInterval)
 	l.next = now.Add(l.wait)
 	return out
 }
 
-// listen tells what a live source does not hear.
-func (in *Intake) listen(ctx context.Context, p *input) error {
+// reportOutages periodically queues the outages of a live source as Loss messages, and updates its watermark.
+func (in *Intake) reportOutages(ctx context.Context, p *input) error {
 	t := time.NewTicker(outageTick)
 	defer t.Stop()
 	for {
@@ -119,16 +122,17 @@ func (in *Intake) listen(ctx context.Context, p *input) error {
 		}
 		now := in.cfg.Clock.Now()
 		p.mu.Lock()
-		untold, raws := p.outage.from, p.outage.due(now)
+		unreported, raws := p.outage.from, p.outage.due(now)
 		p.mu.Unlock()
-		if safe := p.queue.safe(now); safe > 0 { // what came just now may still be the source's
-			p.cfg.Live.remember(min(safe.Add(-outageTick), cmp.Or(untold, now)))
+		// The watermark lags by one tick, because the source may still hold the newest messages.
+		if safe := p.queue.storedUntil(now); safe > 0 {
+			p.cfg.Live.storeWatermark(min(safe.Add(-outageTick), cmp.Or(unreported, now)))
 		}
 		if len(p.cfg.Stations) == 0 {
-			continue // a dead letter each time would help nobody
+			continue // without stations, each report would only become a dead letter
 		}
 		for _, r := range raws {
-			in.lost(p, &r)
+			in.recordLoss(p, &r)
 			if err := p.queue.put(ctx, queued{in.stamp(p, r), nil}); err != nil {
 				return err
 			}
@@ -136,8 +140,8 @@ func (in *Intake) listen(ctx context.Context, p *input) error {
 	}
 }
 
-// connection notes that a live source is connected, or is not.
-func (in *Intake) connection(p *input, up bool) {
+// recordConnection records that a live source has connected or disconnected.
+func (in *Intake) recordConnection(p *input, up bool) {
 	v := p.cfg.Live
 	if v == nil {
 		return
@@ -153,20 +157,20 @@ func (in *Intake) connection(p *input, up bool) {
 	}
 }
 
-// since is when a live source begins to count as deaf.
-func (in *Intake) since(p *input) {
+// initOutage starts the outage tracking of a live source from the previous run's watermark.
+func (in *Intake) initOutage(p *input) {
 	v := p.cfg.Live
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.outage.begin(in.cfg.Clock.Now(), v.remembered(), v.Resumed != nil)
+	p.outage.begin(in.cfg.Clock.Now(), v.loadWatermark(), v.Resumed != nil)
 	if len(p.cfg.Stations) == 0 {
 		in.cfg.Log.Warn("this source lists no sensors, so no gap is sealed while it is disconnected, "+
 			"and an outage looks like quiet", slog.String("source", p.cfg.ID))
 	}
 }
 
-// remembered is up to when everything was kept or told before this process, 0 where nobody knows.
-func (v *Live) remembered() treaty.Time {
+// loadWatermark returns the time up to which the previous run stored all messages or reported gaps, or 0 if unknown.
+func (v *Live) loadWatermark() treaty.Time {
 	info, err := os.Stat(v.Memory)
 	if err != nil {
 		return 0
@@ -174,9 +178,9 @@ func (v *Live) remembered() treaty.Time {
 	return treaty.TimeOf(info.ModTime())
 }
 
-// remember writes it down for the next process. Where that fails, or the power does, the time stays older, and the gap
-// becomes longer than it was.
-func (v *Live) remember(t treaty.Time) {
+// storeWatermark saves t for the next run. It ignores errors and does not sync: an older watermark only makes the next
+// gap longer than the real outage.
+func (v *Live) storeWatermark(t treaty.Time) {
 	if v.Memory == "" {
 		return
 	}

@@ -60,17 +60,17 @@ func (w *wire) set(down bool) {
 	}
 }
 
-// Would catch an outage that passes for quiet, wholly or in part, or before it is over; one that is told where nothing
-// was lost; one of a stopped node; and a connection that comes and goes and floods the batch.
+// Would catch an outage that gaps do not cover fully and promptly, a gap where nothing was lost, a stopped node without
+// a gap, and a flapping connection that floods the batch with gaps.
 func TestNobodyListened(t *testing.T) {
 	memory := filepath.Join(t.TempDir(), "w.heard")
 	for _, c := range []struct {
 		name    string
 		resumes bool
-		// after one message and 20 s without another; it is longer by up to 20 s, until the next try to connect
+		// outage runs 20 s after the only message. The backoff of Connect prolongs it by up to 20 s.
 		outage  func(w *wire)
-		covered time.Duration // from the message on; 0: no gap
-		most    int           // gaps of one station
+		covered time.Duration // time that gaps must cover, from the message onwards; 0 for no gap
+		most    int           // maximum number of gaps for one station
 	}{
 		{name: "a moment", covered: 20 * time.Second, most: 3, outage: func(w *wire) { w.set(true); w.set(false) }},
 		{name: "long", covered: 620 * time.Second, most: 15, outage: func(w *wire) {
@@ -117,7 +117,7 @@ func TestNobodyListened(t *testing.T) {
 			var last treaty.Time
 			in := intake(t, openLog(t, vfs.NewMem()), sealer.hand, nil, source)
 			if err := run(t, in, func() {
-				time.Sleep(10 * time.Minute) // what was before the process is told
+				time.Sleep(10 * time.Minute) // let the time before startup be reported
 				sealer.mu.Lock()
 				sealer.open = nil
 				sealer.mu.Unlock()
@@ -148,7 +148,7 @@ func TestNobodyListened(t *testing.T) {
 		})
 	}
 
-	// The node stands still for three days, and then for a moment, in which nothing is lost where it resumes.
+	// The node is stopped for three days, and later for a moment, in which a resuming source loses nothing.
 	synctest.Test(t, func(t *testing.T) {
 		for _, c := range []struct {
 			off, least, most time.Duration
@@ -161,7 +161,7 @@ func TestNobodyListened(t *testing.T) {
 			{0, 0, 0, 0, func() bool { return true }},
 		} {
 			before := treaty.TimeOf(time.Now())
-			(&Live{Memory: memory}).remember(before)
+			(&Live{Memory: memory}).storeWatermark(before)
 			time.Sleep(c.off)
 			var sealer sealing
 			source := SourceConfig{
@@ -180,18 +180,18 @@ func TestNobodyListened(t *testing.T) {
 			}
 			g := sealer.open[c.gaps-1].Gap
 			if sealer.open[0].Gap.Begin != before || g.End.Sub(before) < c.least || g.End.Sub(before) > c.most ||
-				g.End.Sub(g.Begin) > outageMost {
+				g.End.Sub(g.Begin) > maxOutageInterval {
 				t.Errorf("%s off: %+v to %+v", c.off, sealer.open[0].Gap, g)
 			}
-			if known := (&Live{Memory: memory}).remembered(); treaty.TimeOf(time.Now()).Sub(known) > 2*outageTick {
+			if known := (&Live{Memory: memory}).loadWatermark(); treaty.TimeOf(time.Now()).Sub(known) > 2*outageTick {
 				t.Errorf("after an hour all is told up to %s only", known)
 			}
 		}
 	})
 }
 
-// Would catch a sensor that is deaf and passes for quiet because the clock was ahead when that was told last: many
-// machines start with a wrong clock, and their network comes up with the right one.
+// Would catch an outage that goes unreported because the clock was ahead at the previous report. Many machines start
+// with a wrong clock, and correct it when their network comes up.
 func TestDeafWhileTheClockIsSetBack(t *testing.T) {
 	const day = 24 * time.Hour
 	now := treaty.Time(1e18)
@@ -201,7 +201,7 @@ func TestDeafWhileTheClockIsSetBack(t *testing.T) {
 		l.down(now.Add(day), resumes)
 		l.due(now.Add(day + 2*time.Second))
 		var told time.Duration
-		for s := time.Duration(0); s < 10*time.Minute; s += outageTick { // the clock is right
+		for s := time.Duration(0); s < 10*time.Minute; s += outageTick { // the clock has been corrected
 			for _, r := range l.due(now.Add(s)) {
 				loss, err := ParseLoss(r.Bytes)
 				if err != nil || r.Recv > now.Add(s) {
@@ -216,13 +216,13 @@ func TestDeafWhileTheClockIsSetBack(t *testing.T) {
 	}
 }
 
-// Would catch a connection that was dead for a while before that showed, and passes for quiet because the last message
-// came while the clock was ahead.
+// Would catch a dead connection whose time before detection gets no gap, because the last message arrived while the
+// clock was ahead.
 func TestDeadSinceTheClockWasSetBack(t *testing.T) {
 	now := treaty.Time(1e18)
 	var l outage
 	l.begin(now.Add(time.Hour), 0, false)
-	l.due(now) // the clock is right
+	l.due(now) // the clock has been corrected
 	l.down(now.Add(2*time.Minute), false)
 	var told time.Duration
 	for _, r := range l.due(now.Add(2*time.Minute + outageTick)) {

@@ -13,8 +13,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a sensor whose word about its own place is believed although the inventory has it elsewhere; a refusal
-// that loses the detection, or that nobody counts; and one that stands although the entry was repaired.
+// Would catch a reported position that is accepted although it contradicts the inventory, a refusal that loses the
+// detection or is not counted, and a refusal that persists after the entry was corrected.
 func TestPlace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		listed := func(lat string) *inventory.Inventory {
@@ -26,7 +26,7 @@ func TestPlace(t *testing.T) {
 		}
 		l, reg := openLog(t, vfs.NewMem()), prometheus.NewRegistry()
 		other := detection(2)
-		other.Sensor = "acoustic:2" // of which it says nothing
+		other.Sensor = "acoustic:2" // not in the inventory
 		source := SourceConfig{
 			ID: "a", Source: &feed{lines: [][]byte{line(t, detection(1)), line(t, other)}}, Decoder: NDJSON{},
 			Inventory: listed("48.01"),

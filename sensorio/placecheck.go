@@ -10,24 +10,24 @@ import (
 	"truceline/treaty"
 )
 
-// A person who writes down where he stood swaps latitude and longitude, forgets a minus or loses a digit. Instruments
-// are held against the inventory; people's reports against the contact line, which they watch.
+// People who write down a position swap latitude and longitude, forget a minus sign or drop a digit. To catch such
+// errors, observers' reports are checked against the contact line, as instruments are checked against the inventory.
 
-// ErrFar: a report that a person wrote is of a place where nobody watches the line.
+// ErrFar rejects an observer's report whose position is implausibly far from the contact line.
 var ErrFar = errors.New("far: the place is odd")
 
-// farM is how far from the contact line nobody sees or hears what happens there.
-const farM = 100_000
+// maxFromLineM is the distance from the contact line beyond which an observer cannot see or hear events on it.
+const maxFromLineM = 100_000
 
-// placeConfirmed ends the media type of a report whose author was asked about its place.
+// placeConfirmed is the media type suffix that exempts a report from the check of its position.
 const placeConfirmed = "; place=confirmed"
 
-// ConfirmedPlace is the media type of a report whose author has said that its place is right, or was not asked since it
-// is near the line.
+// ConfirmedPlace returns mediaType with a mark that the report's position needs no further check, because its author
+// has confirmed it or because it is near the contact line.
 func ConfirmedPlace(mediaType string) string { return mediaType + placeConfirmed }
 
-// LineOf tells the vertices of an accord's contact line at a time. Before the first line and after the last it tells
-// those.
+// LineOf returns a function that gives the vertices of the accord's contact line at a given time. For times before the
+// first line takes effect, the function returns the first line.
 func LineOf(a *treaty.Accord) func(treaty.Time) []treaty.Position {
 	return func(at treaty.Time) (vertices []treaty.Position) {
 		for _, l := range a.Lines {
@@ -39,7 +39,7 @@ func LineOf(a *treaty.Accord) func(treaty.Time) []treaty.Position {
 	}
 }
 
-// checkPlace holds what a person reports against the line.
+// checkPlace returns ErrFar if d is an observer's report from an unconfirmed position far from the contact line.
 func (c *SourceConfig) checkPlace(r *Raw, d *treaty.Detection) error {
 	if c.Line == nil || c.Anywhere || d.Human == nil || r.MediaType == MediaLoss ||
 		strings.HasSuffix(r.MediaType, placeConfirmed) {
@@ -52,16 +52,17 @@ func (c *SourceConfig) checkPlace(r *Raw, d *treaty.Detection) error {
 	return nil
 }
 
-// OddPlace says what is odd about a place that is far from the line, and what it may be meant to be; "": nothing is.
+// OddPlace returns a warning if p is far from the line, with the likely typing error if it finds one. It returns "" if
+// p is near the line.
 func OddPlace(line []treaty.Position, p treaty.Position) string {
 	far := metresFrom(line, p)
-	if far <= farM || len(line) == 0 {
+	if far <= maxFromLineM || len(line) == 0 {
 		return ""
 	}
 	odd := fmt.Sprintf("It is %.0f km from the contact line.", far/1000)
 	near := func(lat, lon int64) bool {
 		q := treaty.Position{LatE7: lat, LonE7: lon}
-		return q.Check() == nil && metresFrom(line, q) <= farM
+		return q.Check() == nil && metresFrom(line, q) <= maxFromLineM
 	}
 	switch {
 	case near(p.LonE7, p.LatE7):
@@ -71,12 +72,12 @@ func OddPlace(line []treaty.Position, p treaty.Position) string {
 	case near(-p.LatE7, p.LonE7):
 		odd += " With north for south, or south for north, it would be near."
 	default:
-		for _, lat := range withDigit(p.LatE7) {
+		for _, lat := range withDigitInserted(p.LatE7) {
 			if near(lat, p.LonE7) {
 				return odd + " A digit of the latitude may be missing."
 			}
 		}
-		for _, lon := range withDigit(p.LonE7) {
+		for _, lon := range withDigitInserted(p.LonE7) {
 			if near(p.LatE7, lon) {
 				return odd + " A digit of the longitude may be missing."
 			}
@@ -85,8 +86,8 @@ func OddPlace(line []treaty.Position, p treaty.Position) string {
 	return odd
 }
 
-// withDigit are the coordinates that become this one when a digit before the point is lost.
-func withDigit(e7 int64) (out []int64) {
+// withDigitInserted returns the coordinates that result from inserting one digit into the whole degrees of e7.
+func withDigitInserted(e7 int64) (out []int64) {
 	const degree = 10_000_000
 	sign, whole, rest := int64(1), e7/degree, e7%degree
 	if e7 < 0 {
@@ -104,13 +105,14 @@ func withDigit(e7 int64) (out []int64) {
 	return out
 }
 
-// metresFrom is how far a place is from the nearest point of a line; to some percent, which is enough for a question.
+// metresFrom returns the distance from p to the nearest point of the line. It is accurate to a few percent, which is
+// enough for a plausibility check.
 func metresFrom(line []treaty.Position, p treaty.Position) float64 {
 	const metre = 6_371_000 * math.Pi / 180
 	lat, lon := p.Degrees()
 	scale := math.Cos(lat * math.Pi / 180)
 	best := math.Inf(1)
-	var ax, ay float64 // from the place to the vertex before
+	var ax, ay float64 // the previous vertex, in metres from p
 	for i, v := range line {
 		y, x := v.Degrees()
 		x, y = math.Remainder(x-lon, 360)*scale*metre, (y-lat)*metre

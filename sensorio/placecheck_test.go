@@ -9,7 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a slip in a report's place that nobody is told of, and a right place that is called one.
+// Would catch a typing error in a report's position that yields no warning, and a warning for a correct position.
 func TestOddPlace(t *testing.T) {
 	at := func(lat, lon float64) treaty.Position {
 		return treaty.Position{LatE7: int64(lat * 1e7), LonE7: int64(lon * 1e7)}
@@ -38,33 +38,33 @@ func TestOddPlace(t *testing.T) {
 	}
 }
 
-// Would catch a swapped place in a table that becomes evidence, and one that its author has confirmed and that is
-// refused.
+// Would catch a report with swapped coordinates that is accepted, and a confirmed far position that is refused.
 func TestReportsAreNearTheLine(t *testing.T) {
 	line := []treaty.Position{detection(1).Pose.Position}
 	d := detection(1)
 	d.Pose.Position = treaty.Position{LatE7: d.Pose.Position.LonE7, LonE7: d.Pose.Position.LatE7}
 	c := SourceConfig{ID: "posts", Line: func(treaty.Time) []treaty.Position { return line }}
 	r := Raw{MediaType: "text/csv", Recv: d.Time.Value}
-	if err := permit(&c, time.Second, &r, &d); err != nil {
+	if err := checkPolicy(&c, time.Second, &r, &d); err != nil {
 		t.Errorf("an instrument: %v", err)
 	}
 	d.Modality, d.Arrival, d.Human = treaty.ModalityHuman, nil,
 		&treaty.HumanReport{Means: "PATROL", Observation: "HEARD", CountMin: 1, CountMax: 1}
-	if err := permit(&c, time.Second, &r, &d); !errors.Is(err, ErrFar) || !strings.Contains(err.Error(), "anywhere: true at source posts") {
+	if err := checkPolicy(&c, time.Second, &r, &d); !errors.Is(err, ErrFar) ||
+		!strings.Contains(err.Error(), "anywhere: true at source posts") {
 		t.Errorf("a swapped place: %v", err)
 	}
 	r.MediaType = ConfirmedPlace(r.MediaType)
-	if err := permit(&c, time.Second, &r, &d); err != nil {
+	if err := checkPolicy(&c, time.Second, &r, &d); err != nil {
 		t.Errorf("a confirmed place: %v", err)
 	}
 	r.MediaType, c.Anywhere = "text/csv", true
-	if err := permit(&c, time.Second, &r, &d); err != nil {
+	if err := checkPolicy(&c, time.Second, &r, &d); err != nil {
 		t.Errorf("a source whose reports may be anywhere: %v", err)
 	}
 }
 
-// Would catch a distance to the line's ends alone, or to the line of the other hemisphere.
+// Would catch a distance that is measured only to the line's vertices, or that ignores the hemisphere.
 func TestDistance(t *testing.T) {
 	line := []treaty.Position{{LatE7: 480e6, LonE7: 1795e6}, {LatE7: 480e6, LonE7: -1795e6}}
 	for want, p := range map[int]treaty.Position{

@@ -11,48 +11,48 @@ import (
 	"truceline/treaty"
 )
 
-// The reasons for which policy keeps a detection from the sealer; dead letters begin with them and metrics carry them.
+// Errors with which the policy rejects a detection. Their first word appears in the reasons of dead letters.
 var (
-	// ErrIdentity: the sensor is not one of those that may report over this source.
+	// ErrIdentity means that the sensor is not listed for this source.
 	ErrIdentity = errors.New("identity: the sensor is not in this source's list")
-	// ErrClaimed: the sensor is another source's, or another peer's of this source.
+	// ErrClaimed means that the sensor belongs to another source, or to another peer of this source.
 	ErrClaimed = errors.New("identity: the sensor is claimed by another")
-	// ErrFuture: measured after it came in, by more than clocks may differ.
+	// ErrFuture means that the detection's time is later than its arrival by more than the allowed clock error.
 	ErrFuture = errors.New("future: the detection's time is later than its arrival")
-	// ErrReplayReal: a replay transport offered a detection as REAL.
+	// ErrReplayReal means that a replay transport delivered a detection of mode REAL.
 	ErrReplayReal = errors.New("exercise: a replay transport may not deliver REAL detections")
-	// ErrSignature: somebody else than the sensor has signed, or what it signed was changed.
+	// ErrSignature means that the message was not signed with the sensor's key, or was changed after signing.
 	ErrSignature = errors.New("signature: it is not by the sensor's key: check who sends for the sensor, and whether its key was changed")
-	// errNoDecoder: the raw log holds a message of a source that is no longer configured.
+	// errNoDecoder means that the raw log holds a message of a source that is no longer configured.
 	errNoDecoder = errors.New("no decoder: no configured source has this id or media type; configure one and redrive")
-	// errPanic: a decoder has a bug. The message is in the raw log by then: a node that ended of it would end of it at
-	// each start.
+	// errPanic means that a decoder panicked. The panic must be recovered: the message is already in the raw log, and
+	// would otherwise crash the node at every start.
 	errPanic = errors.New("the decoder crashed on this message: report it, " +
 		"and redrive with a version that corrects it")
 )
 
-// judge decodes a message and applies every rule that needs no memory. It is a pure function of the message and the
-// source's configuration: the handler asks it for its answer, and the consumer gets the same after a crash.
-func judge(c *SourceConfig, maxClockError time.Duration, r Raw) (ok []treaty.Detection, err error) {
+// decodeAndCheck decodes a message and applies every stateless rule of the policy. It is a pure function of the message
+// and the source's configuration, so the HTTP handler and the consumer get the same result, even across a crash.
+func decodeAndCheck(c *SourceConfig, maxClockError time.Duration, r Raw) (ok []treaty.Detection, err error) {
 	decode := func(r Raw) ([]treaty.Detection, error) { return Read(c.Decoder, r) }
 	switch r.MediaType {
 	case MediaLoss:
 		decode = c.gaps
 	case MediaUnread:
-		decode = unread
+		decode = decodeUnread
 	}
 	ds, err := tryDecode(decode, r)
 	errs := []error{err}
 	trust := c.Trust
-	if strings.HasSuffix(r.Peer, withoutCredential) { // an address proves little
+	if strings.HasSuffix(r.Peer, withoutCredential) { // an IP address is weak proof of identity
 		trust = max(trust, treaty.TrustNetwork)
 	}
 	for i := range ds {
 		d := &ds[i]
-		if trust != 0 && d.Trust < trust { // best first
+		if trust != 0 && d.Trust < trust { // a lower value means higher trust
 			d.Trust = trust
 		}
-		if err := permit(c, maxClockError, &r, d); err != nil {
+		if err := checkPolicy(c, maxClockError, &r, d); err != nil {
 			errs = append(errs, fmt.Errorf("detection %d of sensor %q: %w", i, d.Sensor, err))
 			continue
 		}
@@ -61,7 +61,7 @@ func judge(c *SourceConfig, maxClockError time.Duration, r Raw) (ok []treaty.Det
 	return ok, errors.Join(errs...)
 }
 
-func permit(c *SourceConfig, maxClockError time.Duration, r *Raw, d *treaty.Detection) error {
+func checkPolicy(c *SourceConfig, maxClockError time.Duration, r *Raw, d *treaty.Detection) error {
 	if err := d.Check(); err != nil {
 		return err
 	}
@@ -72,7 +72,7 @@ func permit(c *SourceConfig, maxClockError time.Duration, r *Raw, d *treaty.Dete
 	if err := c.speaksFor(peer, d.Sensor); err != nil {
 		return err
 	}
-	// The position of a loss, and a surveyed one, are the configuration's.
+	// The position of a gap, like a surveyed position, comes from the configuration and needs no check.
 	if r.MediaType != MediaLoss && d.Pose != c.Surveyed[d.Sensor] {
 		if err := c.Inventory.Check(d.Sensor, d.Time.Value, d.Pose); err != nil {
 			return placeError{d.Sensor, err}
@@ -84,15 +84,15 @@ func permit(c *SourceConfig, maxClockError time.Duration, r *Raw, d *treaty.Dete
 	if c.Replay && d.Mode == treaty.ModeReal {
 		return ErrReplayReal
 	}
-	// The comparison is with the arrival here, written down in the raw log, never with a clock: it must come out the
-	// same when the message is decoded again.
+	// Compare with the arrival time in the raw log, not with the current time, so that decoding the message again gives
+	// the same result.
 	if ahead := d.Time.Value.Sub(r.Recv); ahead > maxClockError {
 		return fmt.Errorf("%w by %s, at most %s is allowed: set the sensor's clock", ErrFuture, ahead, maxClockError)
 	}
 	return nil
 }
 
-// reasonOf is the metric label of an error: few values, whatever a sensor sends.
+// reasonOf returns the metric label for err. The set of labels is fixed, so that senders cannot inflate it.
 func reasonOf(err error) string {
 	for _, r := range []struct {
 		err  error
@@ -121,7 +121,7 @@ func reasonOf(err error) string {
 	return "malformed"
 }
 
-// isPolicy reports whether an error is a rule's and not a decoder's.
+// isPolicy reports whether a label from reasonOf denotes a rejection by the policy rather than a decoding error.
 func isPolicy(reason string) bool {
 	return slices.Contains([]string{
 		"unidentified", "identity", "claimed", "future", "exercise", "signature", "place",

@@ -10,16 +10,16 @@ import (
 	"truceline/treaty"
 )
 
-// ErrBusy: the queue is full, or the node is stopping. Nothing was kept; send it again.
+// ErrBusy means that the queue is full or the node is stopping. The message was not stored, and must be resent.
 var ErrBusy = errors.New("the queue is full, or the node is stopping; nothing was kept, send it again")
 
-// PushInput is a source that single messages are pushed to: what a form, or another listener of the node, brings.
+// A PushInput is a source to which a form, or another listener of the node, pushes single messages.
 type PushInput struct {
 	in *Intake
 	p  *input
 }
 
-// PushInput finds the source id, which must be configured without a Source.
+// PushInput returns the push source with the given id, which must be configured without a Source.
 func (in *Intake) PushInput(id string) (*PushInput, error) {
 	for _, p := range in.inputs {
 		if p.cfg.ID == id && p.cfg.Source == nil {
@@ -29,10 +29,10 @@ func (in *Intake) PushInput(id string) (*PushInput, error) {
 	return nil, fmt.Errorf("intake: no source %q that is pushed to", id)
 }
 
-// Decoder is the source's.
+// Decoder returns the source's decoder.
 func (s *PushInput) Decoder() Decoder { return s.p.cfg.Decoder }
 
-// Authenticate names the peer of a request, or says why it is refused.
+// Authenticate returns the peer that sent r, or an error if its credential is refused.
 func (s *PushInput) Authenticate(r *http.Request) (peer string, err error) {
 	return s.in.authenticate(s.p, r)
 }
@@ -47,7 +47,7 @@ func (in *Intake) authenticate(p *input, r *http.Request) (peer string, err erro
 	return peer, err
 }
 
-// Sensors are those that a peer may speak for by name, as the configuration spells them.
+// Sensors returns the configured names of the sensors for which peer may report.
 func (s *PushInput) Sensors(peer string) []treaty.SensorID {
 	list := slices.Clone(s.p.cfg.Sensors)
 	for _, b := range s.p.cfg.Bindings {
@@ -58,12 +58,12 @@ func (s *PushInput) Sensors(peer string) []treaty.SensorID {
 	return list
 }
 
-// Try says what would become of a message, and keeps nothing.
+// Try decodes and checks a message as the intake would, but does not store it.
 func (s *PushInput) Try(raw Raw) ([]treaty.Detection, error) {
 	return s.in.admit(&s.p.cfg, s.in.stamp(s.p, raw), false)
 }
 
-// Keep returns nil when the message survives a power cut. It does not wait for room: ErrBusy.
+// Keep stores a message, and returns nil once it is durable. It returns ErrBusy at once if the queue is full.
 func (s *PushInput) Keep(ctx context.Context, raw Raw) error {
 	kept := make(chan error, 1)
 	it := queued{s.in.stamp(s.p, raw), func(_ context.Context, err error) error { kept <- err; return nil }}
@@ -78,12 +78,12 @@ func (s *PushInput) Keep(ctx context.Context, raw Raw) error {
 	}
 }
 
-// Door is PushInput.
+// Door is the former name of the type PushInput.
 //
 // Deprecated: use PushInput.
 type Door = PushInput
 
-// Door is PushInput.
+// Door is the former name of the method PushInput.
 //
 // Deprecated: use PushInput.
 func (in *Intake) Door(id string) (*Door, error) { return in.PushInput(id) }

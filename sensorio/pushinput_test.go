@@ -77,8 +77,8 @@ func TestPushCredential(t *testing.T) {
 	})
 }
 
-// Would catch a message that is said to be kept and is not, one that waits for ever, and a push into a source with a
-// transport of its own.
+// Would catch a message that is confirmed but not stored, a Keep that blocks forever, and a push into a source that has
+// its own transport.
 func TestPushInput(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &sealing{}
@@ -105,7 +105,8 @@ func TestPushInput(t *testing.T) {
 		if !errors.Is(err, ErrClaimed) {
 			t.Error(err)
 		}
-		// Nobody moves the queue yet: one waits until its sender gives up, and the next finds it full.
+		// The intake is not running yet, so the first message waits until its context expires, and the second finds the
+		// queue full.
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		if err := pushed.Keep(ctx, raw); !errors.Is(err, context.DeadlineExceeded) {
@@ -119,7 +120,7 @@ func TestPushInput(t *testing.T) {
 				t.Error(err)
 			}
 			synctest.Wait()
-			if len(s.open) != 1 { // the second is the first again
+			if len(s.open) != 1 { // the second message is a duplicate of the first
 				t.Errorf("%d handed over", len(s.open))
 			}
 		}); err != nil {

@@ -8,18 +8,18 @@ import (
 	"truceline/treaty"
 )
 
-// queue holds what a source has read and the raw log has not yet. It is bounded by messages and by bytes; a single
-// message always fits into an empty queue. Safe for concurrent use.
+// queue holds the messages that a source has read but that are not yet in the raw log. It is bounded in messages and in
+// bytes, but an empty queue accepts any offer. It is safe for concurrent use.
 type queue struct {
-	messages, bytes int // bounds
+	messages, bytes int // capacity
 
-	mu     sync.Mutex
-	items  []queued
-	size   int
-	open   int         // offered, and not kept yet
-	last   treaty.Time // arrival of the last that is kept
-	closed bool
-	moved  chan struct{} // closed and replaced when anything changes
+	mu       sync.Mutex
+	items    []queued
+	size     int
+	unstored int         // messages that were offered and are not yet in the raw log
+	last     treaty.Time // arrival time of the last stored message
+	closed   bool
+	changed  chan struct{} // closed and replaced when anything changes
 }
 
 type queued struct {
@@ -28,15 +28,15 @@ type queued struct {
 }
 
 func newQueue(messages, bytes int) *queue {
-	return &queue{messages: messages, bytes: bytes, moved: make(chan struct{})}
+	return &queue{messages: messages, bytes: bytes, changed: make(chan struct{})}
 }
 
 func (q *queue) signal() {
-	close(q.moved)
-	q.moved = make(chan struct{})
+	close(q.changed)
+	q.changed = make(chan struct{})
 }
 
-// offer puts all items in, or none when they do not fit.
+// offer enqueues all items, or none if they do not fit, and reports whether it did.
 func (q *queue) offer(items ...queued) bool {
 	size := 0
 	for _, it := range items {
@@ -50,16 +50,16 @@ func (q *queue) offer(items ...queued) bool {
 	}
 	q.items = append(q.items, items...)
 	q.size += size
-	q.open += len(items)
+	q.unstored += len(items)
 	q.signal()
 	return true
 }
 
-// put waits for room.
+// put enqueues one item, and blocks until there is room for it.
 func (q *queue) put(ctx context.Context, it queued) error {
 	for {
 		q.mu.Lock()
-		moved := q.moved
+		moved := q.changed
 		q.mu.Unlock()
 		if q.offer(it) {
 			return nil
@@ -75,8 +75,8 @@ func (q *queue) put(ctx context.Context, it queued) error {
 // maxTake bounds the messages of one append to the raw log: one write and one fsync for all of them.
 const maxTake = 256
 
-// take waits for messages and removes up to maxTake of them and rawlog.MaxRaw bytes. It returns none when the queue is
-// closed and empty.
+// take blocks until the queue has messages, and dequeues up to maxTake messages and rawlog.MaxRaw bytes. It returns
+// none if the queue is closed and empty.
 func (q *queue) take(ctx context.Context) ([]queued, error) {
 	for {
 		q.mu.Lock()
@@ -98,7 +98,7 @@ func (q *queue) take(ctx context.Context) ([]queued, error) {
 			q.mu.Unlock()
 			return nil, nil
 		}
-		moved := q.moved
+		moved := q.changed
 		q.mu.Unlock()
 		select {
 		case <-moved:
@@ -108,7 +108,7 @@ func (q *queue) take(ctx context.Context) ([]queued, error) {
 	}
 }
 
-// drain closes the queue and returns what is left.
+// drain closes the queue and returns the remaining messages.
 func (q *queue) drain() []queued {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -121,26 +121,27 @@ func (q *queue) drain() []queued {
 	return out
 }
 
-// kept notes that messages that were taken are in the raw log.
+// kept records that items returned by take are now in the raw log.
 func (q *queue) kept(items []queued) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.open -= len(items)
+	q.unstored -= len(items)
 	q.last = items[len(items)-1].raw.Recv
 }
 
-// refused notes that messages that were taken are given back.
+// refused records that items returned by take were rejected, and will not be stored.
 func (q *queue) refused(items []queued) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.open -= len(items)
+	q.unstored -= len(items)
 }
 
-// safe is up to when everything that was offered is in the raw log, at most t; 0: that is not known.
-func (q *queue) safe(t treaty.Time) treaty.Time {
+// storedUntil returns the arrival time, at most t, up to which all offered messages are in the raw log, or 0 if
+// unknown.
+func (q *queue) storedUntil(t treaty.Time) treaty.Time {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.open == 0 {
+	if q.unstored == 0 {
 		return t
 	}
 	return min(t, q.last)

@@ -13,27 +13,28 @@ import (
 	"truceline/treaty"
 )
 
-// Backoff of Connect, in real time: the first retry soon, the later ones far apart and scattered, so that a hundred
-// sources that lost one broker do not all come back at once.
+// Bounds of the exponential backoff between calls of Connect, in real time. Jitter is applied, so that many sources
+// that lost the same broker do not all reconnect at once.
 const (
 	backoffFirst = 200 * time.Millisecond
-	backoffMost  = 30 * time.Second
+	backoffMax   = 30 * time.Second
 )
 
-func nextBackoff(d time.Duration) time.Duration { return min(max(2*d, backoffFirst), backoffMost) }
+func nextBackoff(d time.Duration) time.Duration { return min(max(2*d, backoffFirst), backoffMax) }
 
-// jitter is d less up to half of it. It draws from crypto/rand: sources are few and it needs no seed.
+// jitter returns a random duration between d/2 and d. It uses crypto/rand, which needs no seed and is fast enough here.
 func jitter(d time.Duration) time.Duration {
 	var b [8]byte
 	_, _ = rand.Read(b[:]) // never fails
 	return d - time.Duration(binary.BigEndian.Uint64(b[:])%uint64(d/2+1))
 }
 
-// read runs one source until it ends or ctx is done. Nothing that a sensor sends makes it return.
+// read connects one source and reads from it, reconnecting with backoff, until the source ends or ctx is done. No input
+// from a sensor makes it return.
 func (in *Intake) read(ctx context.Context, p *input) {
 	log := in.cfg.Log.With(slog.String("source", p.cfg.ID))
 	defer func() {
-		p.set(false, nil)
+		p.setConnected(false, nil)
 		if err := p.cfg.Source.Close(); err != nil {
 			log.Warn("closing the source failed", slog.Any("error", err))
 		}
@@ -46,8 +47,8 @@ func (in *Intake) read(ctx context.Context, p *input) {
 				p.end()
 				return
 			}
-			p.set(false, err)
-			in.connection(p, false)
+			p.setConnected(false, err)
+			in.recordConnection(p, false)
 			wait = nextBackoff(wait)
 			log.Warn("the source does not connect; trying again", slog.Any("error", err),
 				slog.Duration("in_at_most", wait))
@@ -56,17 +57,17 @@ func (in *Intake) read(ctx context.Context, p *input) {
 			}
 			continue
 		}
-		p.set(true, nil)
-		in.connection(p, true)
+		p.setConnected(true, nil)
+		in.recordConnection(p, true)
 		up.Set(1)
 		got, err := in.readAll(ctx, p)
 		up.Set(0)
-		p.set(false, err)
+		p.setConnected(false, err)
 		if ctx.Err() != nil {
 			return
 		}
 		if errors.Is(err, ErrEnd) {
-			if err == ErrEnd { //nolint:errorlint // with a word on it, something was wrong
+			if err == ErrEnd { //nolint:errorlint // a wrapped ErrEnd carries a failure
 				log.Info("the source has ended")
 			} else {
 				log.Warn("the source has ended", slog.Any("error", err))
@@ -75,10 +76,10 @@ func (in *Intake) read(ctx context.Context, p *input) {
 			return
 		}
 		if got {
-			wait = 0 // what it hears in between counts for more than its crashes, which the operator is told of
+			wait = 0 // a source that delivers messages between crashes is restarted promptly
 		}
-		p.lose()
-		in.connection(p, false)
+		p.recordDisconnect()
+		in.recordConnection(p, false)
 		wait = nextBackoff(wait)
 		log.Warn("the source was lost; connecting again", slog.Any("error", err), slog.Duration("in_at_most", wait))
 		if !sleep.For(ctx, jitter(wait)) {
@@ -87,7 +88,7 @@ func (in *Intake) read(ctx context.Context, p *input) {
 	}
 }
 
-// readAll reads until the source fails. got: at least one message came.
+// readAll queues the source's messages until Read fails. got reports whether at least one message arrived.
 func (in *Intake) readAll(ctx context.Context, p *input) (got bool, err error) {
 	for {
 		raw, ack, err := p.cfg.Source.Read(ctx)
@@ -96,12 +97,12 @@ func (in *Intake) readAll(ctx context.Context, p *input) (got bool, err error) {
 		}
 		got = true
 		if raw.MediaType == MediaLoss {
-			in.lost(p, &raw)
+			in.recordLoss(p, &raw)
 		}
 		it := queued{in.stamp(p, raw), ack}
-		p.hear(it.raw.Recv)
+		p.recordMessage(it.raw.Recv)
 		if len(raw.Bytes) > rawlog.MaxRaw {
-			// A source bounds what it reads; this one did not. Keeping it would let one sensor fill the disk.
+			// The source failed to bound this message. Storing it would let one sensor fill the disk.
 			in.metrics.rejected.WithLabelValues(p.cfg.ID, "too_large").Inc()
 			acknowledge(ctx, it, rawlog.ErrTooLarge)
 			continue
@@ -114,7 +115,7 @@ func (in *Intake) readAll(ctx context.Context, p *input) (got bool, err error) {
 	}
 }
 
-// stamp fills in what the intake knows about a message.
+// stamp returns raw with the source's id, and with the current time as its arrival time if it has none.
 func (in *Intake) stamp(p *input, raw Raw) Raw {
 	raw.SourceID = p.cfg.ID
 	if raw.Recv == 0 {
@@ -123,11 +124,11 @@ func (in *Intake) stamp(p *input, raw Raw) Raw {
 	return raw
 }
 
-// keep moves messages from a source's queue to the raw log and acknowledges them. It returns only what the node cannot
-// go on with.
-func (in *Intake) keep(ctx context.Context, p *input) error {
+// store moves messages from a source's queue to the raw log, and acknowledges them. Any error that it returns, other
+// than the context's, stops the intake.
+func (in *Intake) store(ctx context.Context, p *input) error {
 	for {
-		if err := in.backlog(ctx, p); err != nil {
+		if err := in.waitForBacklog(ctx, p); err != nil {
 			return err
 		}
 		items, err := p.queue.take(ctx)
@@ -143,11 +144,11 @@ func (in *Intake) keep(ctx context.Context, p *input) error {
 			size += len(raws[i].Bytes)
 		}
 		in.mu.Lock()
-		p.behind += int64(size)
+		p.undecodedBytes += int64(size)
 		in.mu.Unlock()
 		err = in.cfg.RawLog.Append(raws...)
-		if errors.Is(err, rawlog.ErrLow) && p.cfg.Source == nil { // who pushes can be told to send it later
-			if err = in.yield(); err == nil {
+		if errors.Is(err, rawlog.ErrLow) && p.cfg.Source == nil { // a push client can be told to retry
+			if err = in.releaseSealed(); err == nil {
 				err = in.cfg.RawLog.Append(raws...)
 			}
 			if errors.Is(err, rawlog.ErrLow) {
@@ -155,29 +156,29 @@ func (in *Intake) keep(ctx context.Context, p *input) error {
 				continue
 			}
 		}
-		var deaf outage  // while there is no room
-		for waits(err) { // until something is sealed, or there is room
+		var diskOutage outage  // the time for which the disk has no room
+		for isRetryable(err) { // retry until sealing or the operator frees space
 			in.mu.Lock()
-			moved := in.moved
+			moved := in.progress
 			in.mu.Unlock()
-			if errors.Is(err, rawlog.ErrBacklog) || in.cfg.RawLog.Spare() { // a checkpoint takes room too
-				if err = in.yield(); err != nil {
+			if errors.Is(err, rawlog.ErrBacklog) || in.cfg.RawLog.Spare() { // a checkpoint needs space too
+				if err = in.releaseSealed(); err != nil {
 					break
 				}
 			}
-			if err = in.cfg.RawLog.Append(raws...); !waits(err) {
+			if err = in.cfg.RawLog.Append(raws...); !isRetryable(err) {
 				break
 			}
 			if now := in.cfg.Clock.Now(); errors.Is(err, rawlog.ErrLow) {
-				if deaf.from == 0 {
-					deaf.from, deaf.next = now, now.Add(outageFirst)
+				if diskOutage.from == 0 {
+					diskOutage.from, diskOutage.next = now, now.Add(firstOutageInterval)
 				}
-				if failed := in.unheard(p, &deaf, now); failed != nil {
+				if failed := in.reportDiskOutage(p, &diskOutage, now); failed != nil {
 					err = failed
 					break
 				}
 			}
-			p.note(err)
+			p.recordError(err)
 			select {
 			case <-moved:
 			case <-time.After(time.Second):
@@ -188,9 +189,9 @@ func (in *Intake) keep(ctx context.Context, p *input) error {
 				return ctx.Err()
 			}
 		}
-		if deaf.from != 0 && err == nil {
-			deaf.until, deaf.next = in.cfg.Clock.Now(), 0
-			err = in.unheard(p, &deaf, deaf.until)
+		if diskOutage.from != 0 && err == nil {
+			diskOutage.until, diskOutage.next = in.cfg.Clock.Now(), 0
+			err = in.reportDiskOutage(p, &diskOutage, diskOutage.until)
 		}
 		for _, it := range items {
 			acknowledge(context.WithoutCancel(ctx), it, err)
@@ -198,31 +199,32 @@ func (in *Intake) keep(ctx context.Context, p *input) error {
 		if err != nil {
 			return err
 		}
-		p.count(raws)
+		p.countStored(raws)
 		p.queue.kept(items)
 		in.metrics.raw.WithLabelValues(p.cfg.ID).Add(float64(len(items)))
 		in.metrics.inflight.WithLabelValues(p.cfg.ID).Set(float64(p.queue.len()))
 	}
 }
 
-// refuse gives messages back to their senders.
+// refuse acknowledges items with an error, so that their senders resend them.
 func (in *Intake) refuse(ctx context.Context, p *input, items []queued, size int64, why error) {
 	in.mu.Lock()
-	p.behind -= size
+	p.undecodedBytes -= size
 	in.mu.Unlock()
-	p.note(why)
+	p.recordError(why)
 	p.queue.refused(items)
 	for _, it := range items {
 		acknowledge(context.WithoutCancel(ctx), it, why)
 	}
 }
 
-// unheard tells that nothing of a source's stations is taken in: their silence must not pass for quiet.
-func (in *Intake) unheard(p *input, deaf *outage, now treaty.Time) error {
+// reportDiskOutage stores the Loss messages that are due while the disk is too full to accept a source's messages, so
+// that the silence of its stations is not mistaken for an absence of fire.
+func (in *Intake) reportDiskOutage(p *input, diskOutage *outage, now treaty.Time) error {
 	if len(p.cfg.Stations) == 0 || !in.cfg.RawLog.Spare() {
 		return nil
 	}
-	for _, r := range deaf.due(now) {
+	for _, r := range diskOutage.due(now) {
 		if err := in.cfg.RawLog.AppendLow(in.stamp(p, r)); err != nil {
 			return err
 		}
@@ -230,20 +232,22 @@ func (in *Intake) unheard(p *input, deaf *outage, now treaty.Time) error {
 	return nil
 }
 
-// waits reports whether the raw log has refused what it may take later.
-func waits(err error) bool { return errors.Is(err, rawlog.ErrBacklog) || errors.Is(err, rawlog.ErrLow) }
+// isRetryable reports whether the raw log refused an append only for lack of space, so that a retry may succeed.
+func isRetryable(err error) bool {
+	return errors.Is(err, rawlog.ErrBacklog) || errors.Is(err, rawlog.ErrLow)
+}
 
-// shares is how many sources it takes to fill the backlog: what one of them sends in excess holds up the others'
-// messages, which come behind it, for some ten seconds and not for minutes.
-const shares = 8
+// backlogShares limits each source to this fraction of MaxBacklog. A flood from one source then delays the other
+// sources' messages by some ten seconds rather than by minutes.
+const backlogShares = 8
 
-// backlog waits while too much of the raw log, or of this source, is not decoded yet: the disk is a queue too, and has
-// a bound.
-func (in *Intake) backlog(ctx context.Context, p *input) error {
+// waitForBacklog blocks while the raw log holds too many undecoded bytes, in total or from this source. The raw log is
+// a queue too, and needs a bound.
+func (in *Intake) waitForBacklog(ctx context.Context, p *input) error {
 	for {
 		in.mu.Lock()
-		behind := max(int64(in.cfg.RawLog.End())-int64(in.consumed), shares*p.behind)
-		moved := in.moved
+		behind := max(int64(in.cfg.RawLog.End())-int64(in.consumed), backlogShares*p.undecodedBytes)
+		moved := in.progress
 		in.mu.Unlock()
 		if behind <= in.cfg.MaxBacklog {
 			return nil
@@ -256,7 +260,7 @@ func (in *Intake) backlog(ctx context.Context, p *input) error {
 	}
 }
 
-func (p *input) set(connected bool, err error) {
+func (p *input) setConnected(connected bool, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.connected = connected
@@ -265,24 +269,24 @@ func (p *input) set(connected bool, err error) {
 	}
 }
 
-// lose notes that the source was lost just now.
-func (p *input) lose() {
+// recordDisconnect records that the source has just lost its connection.
+func (p *input) recordDisconnect() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.losses = append(p.losses[max(0, len(p.losses)-KeptLosses+1):], time.Now().UTC())
 }
 
-func (p *input) hear(t treaty.Time) { p.mu.Lock(); p.outage.lastMessage = t; p.mu.Unlock() }
-func (p *input) note(err error)     { p.mu.Lock(); p.lastErr = err.Error(); p.mu.Unlock() }
-func (p *input) end()               { p.mu.Lock(); p.ended = true; p.mu.Unlock() }
+func (p *input) recordMessage(t treaty.Time) { p.mu.Lock(); p.outage.lastMessage = t; p.mu.Unlock() }
+func (p *input) recordError(err error)       { p.mu.Lock(); p.lastErr = err.Error(); p.mu.Unlock() }
+func (p *input) end()                        { p.mu.Lock(); p.ended = true; p.mu.Unlock() }
 
-// count notes messages that are kept. What the source says itself is nothing that it heard.
-func (p *input) count(raws []Raw) {
+// countStored updates the statistics with stored messages. The source's own notices do not count as signs of life.
+func (p *input) countStored(raws []Raw) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.kept += uint64(len(raws))
 	for i := range raws {
-		if !ownWords(raws[i].MediaType) {
+		if !isSourceNotice(raws[i].MediaType) {
 			p.latest = max(p.latest, raws[i].Recv)
 		}
 	}

@@ -37,7 +37,7 @@ func (c twoForms) Decode(r Raw) ([]treaty.Detection, error) {
 	return ds, errors.Join(errs...)
 }
 
-// Would catch a redrive that doubles what was decoded the first time, or leaves what decodes now.
+// Would catch a redrive that repeats detections from the first attempt, or skips a letter that now decodes.
 func TestRedrive(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		msg := slices.Concat(line(t, detection(1)), []byte("\n!"), line(t, detection(2)), []byte("\n"))
@@ -69,9 +69,9 @@ func TestRedrive(t *testing.T) {
 	})
 }
 
-// Would catch a detection that is taken twice because the configuration that was repaired before the redrive changes its
-// content (here its trust, and with it its id), and one that is lost because its message, read again after the restart,
-// decodes whole by now. Both with the good half sealed before the restart and not.
+// Would catch a detection that is accepted twice because the corrected configuration changes its trust, and so its id.
+// Would also catch one that is lost because its message decodes fully when it is reread after the restart. The valid
+// half of the message is tested both sealed and unsealed before the restart.
 func TestRedriveAfterMend(t *testing.T) {
 	for _, sealed := range []int{0, 1} {
 		synctest.Test(t, func(t *testing.T) {

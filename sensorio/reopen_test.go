@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// A node that opens itself again within its process uses its sources again. Would catch a file that is never read on
-// because it was once closed half way, and one that is read twice although its end was seen.
+// A node that restarts within its process reuses its sources. Would catch a file that is abandoned because it was
+// closed half way, and one that is read again after its end.
 func TestStreamOpensAgain(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "lines")
 	if err := os.WriteFile(path, []byte("1\n2\n"), 0o600); err != nil {

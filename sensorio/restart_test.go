@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a restart that hands over again what was sealed out of order, or a duplicate that a restart makes new.
+// Would catch a restart that hands over detections that were sealed out of order, or that forgets duplicates.
 func TestRestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		mem := vfs.NewMem()
@@ -30,7 +30,7 @@ func TestRestart(t *testing.T) {
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
 		}
-		// The sensor has missed our answer and sends its last one again, and one that is sealed.
+		// The sensor missed the acknowledgement, and resends its last line and one that is already sealed.
 		again, s2 := &feed{lines: [][]byte{f.lines[8], f.lines[0]}}, &sealing{}
 		in = intake(t, openLog(t, mem), s2.hand, nil, SourceConfig{ID: "a", Source: again, Decoder: NDJSON{}})
 		if err := run(t, in, func() {}); err != nil {
@@ -46,7 +46,7 @@ func TestRestart(t *testing.T) {
 	})
 }
 
-// wordy is a decoder whose newer version keeps what the source said.
+// wordy is a decoder whose newer version keeps the source's original wording.
 type wordy struct {
 	NDJSON
 	newer bool
@@ -85,7 +85,8 @@ func TestUpgrade(t *testing.T) {
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
 		}
-		again, s2 := &feed{lines: [][]byte{append([]byte{' '}, f.lines[0]...)}}, &sealing{} // other bytes, other words
+		// same detection, new spelling
+		again, s2 := &feed{lines: [][]byte{append([]byte{' '}, f.lines[0]...)}}, &sealing{}
 		in = intake(t, openLog(t, mem), s2.hand, nil, SourceConfig{ID: "a", Source: again, Decoder: wordy{newer: true}})
 		if err := run(t, in, func() {}); err != nil {
 			t.Fatal(err)

@@ -6,14 +6,15 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// rewritten is a source whose messages are changed before they are kept.
+// rewritten is a source whose messages are transformed before they are stored.
 type rewritten struct {
 	Source
 	change func(*Raw)
 }
 
-// Rewrite passes every message of a source through change before it is kept: for formats that send now and then what
-// each message needs to be understood. change is called by one goroutine, in the order of the messages.
+// Rewrite returns a source that passes every message of s through change before it is stored. It serves formats that
+// send context only occasionally, which change can copy into each message. change is called by one goroutine, in the
+// order of the messages.
 func Rewrite(s Source, change func([]byte) []byte) Source {
 	return RewriteRaw(s, func(r *Raw) { r.Bytes = change(r.Bytes) })
 }
@@ -21,10 +22,10 @@ func Rewrite(s Source, change func([]byte) []byte) Source {
 // RewriteRaw is like Rewrite, but change may also set the media type.
 func RewriteRaw(s Source, change func(*Raw)) Source { return &rewritten{s, change} }
 
-// Read returns the next message, changed.
+// Read returns the next message after transforming it. The source's own notices, such as a Loss, pass unchanged.
 func (r *rewritten) Read(ctx context.Context) (Raw, Ack, error) {
 	raw, ack, err := r.Source.Read(ctx)
-	if err == nil && !ownWords(raw.MediaType) {
+	if err == nil && !isSourceNotice(raw.MediaType) {
 		r.change(&raw)
 	}
 	return raw, ack, err

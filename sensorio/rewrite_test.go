@@ -32,7 +32,7 @@ func (c *counting) Read(context.Context) (sensorio.Raw, sensorio.Ack, error) {
 
 func (c *counting) Measure(prometheus.Registerer, string) error { c.measured = true; return nil }
 
-// Would catch a source that, once its messages are changed, is no longer acknowledged, measured, or ended.
+// Would catch a Rewrite that loses the source's acknowledgements, metrics or end.
 func TestRewrite(t *testing.T) {
 	c := &counting{}
 	s := sensorio.Rewrite(c, func(b []byte) []byte { return append([]byte("a"), b...) })
@@ -51,7 +51,7 @@ func TestRewrite(t *testing.T) {
 	}
 }
 
-// Would catch a loss that is not a record of one any more, because the source's format has put something in front of it.
+// Would catch a Loss that becomes unreadable because Rewrite has changed it.
 func TestRewriteLeavesLosses(t *testing.T) {
 	s := sensorio.Rewrite(&counting{media: sensorio.MediaLoss}, func([]byte) []byte { return nil })
 	if r, _, err := s.Read(t.Context()); err != nil || string(r.Bytes) != "b" {

@@ -8,7 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch an MQTT message of several lines that is lost whole, or whose detections name no message of the raw log.
+// Would catch an MQTT message of several lines that is rejected as a whole, or whose detections carry a hash that is
+// not in the raw log.
 func TestSeveralLinesInAMessage(t *testing.T) {
 	const line = `{"sensor":"mast:%d","modality":"acoustic","mode":"EXERCISE","time":"2027-01-05T08:00:00Z","time_sigma_s":0.01,` +
 		`"time_source":"GNSS","lat":47,"lon":36,"pose_sigma_m":3,"class":"OTHER","confidence":1,"trust":"channel","status":{"system":"OK"}}`

@@ -13,7 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// chatter is a sensor that hears something whenever it is asked.
+// chatter is a source that floods the intake with detections.
 type chatter struct {
 	t *testing.T
 	n int
@@ -32,10 +32,9 @@ func (c *chatter) Read(ctx context.Context) (Raw, Ack, error) {
 	return Raw{MediaType: MediaNDJSON, Bytes: line(c.t, detection(c.n))}, nil, nil
 }
 
-// Would catch a shot that waits for minutes behind what one chattering sensor has sent, until nobody looks at it any
-// more.
+// Would catch a shot that waits behind one sensor's flood until it is too late to be judged.
 func TestShotBehindAChatter(t *testing.T) {
-	const sealed = treaty.MaxDetections / 8 // of a window; and an eighth of the backlog
+	const sealed = treaty.MaxDetections / 8 // an eighth of a window's capacity, like one source's share of the backlog
 	synctest.Test(t, func(t *testing.T) {
 		w, s := newWire(), &sealing{}
 		shot := detection(1)

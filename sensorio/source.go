@@ -17,20 +17,20 @@ import (
 type Raw = rawlog.Raw
 
 var (
-	// ErrEnd: the source has nothing more and never will; a file is read to its end.
+	// ErrEnd means that the source will never deliver another message, as at the end of a file.
 	ErrEnd = errors.New("end of the source")
-	// ErrNotConnected: the source has lost its other end; Connect again.
+	// ErrNotConnected means that the source has lost its connection, and Connect must be called again.
 	ErrNotConnected = errors.New("not connected")
 )
 
-// Source is a transport. One goroutine calls Connect, Read and Close; only an Ack may be called from another.
+// A Source is a transport of messages. One goroutine calls Connect, Read and Close. Only an Ack may be called from
+// another goroutine.
 type Source interface {
 	// Connect is retried with backoff until it returns nil.
 	Connect(ctx context.Context) error
-	// Read blocks for the next message. A message that is malformed is a message all the same: the decoder says so, and
-	// the source goes on. Errors: ErrEnd, ErrNotConnected, the context's; any other is logged and followed by Connect.
-	// Raw.SourceID and Raw.Recv are set by the intake where the source leaves them empty. What a source knows to be
-	// lost it says with a Loss.
+	// Read blocks until the next message arrives. It returns a malformed message like any other, for the decoder to
+	// reject, and reports lost messages as a Loss. The intake sets Raw.SourceID, and Raw.Recv if it is zero. Read may
+	// fail with ErrEnd, ErrNotConnected or the context's error. Any other error is logged and followed by Connect.
 	Read(ctx context.Context) (Raw, Ack, error)
 	Close() error
 }
@@ -40,67 +40,68 @@ type Measured interface {
 	Measure(reg prometheus.Registerer, source string) error
 }
 
-// Ack is called exactly once for each message: with nil when it survives a power cut here, and only then; otherwise
-// with the reason why it is not kept, so that the sender keeps it and sends it again. A source that cannot tell its
-// sender returns a nil Ack from Read.
+// An Ack acknowledges one message, and is called exactly once. err is nil if the message is durable. Otherwise err
+// explains why it was not stored, and the sender should resend it. A source that cannot acknowledge to its sender
+// returns a nil Ack from Read.
 type Ack func(ctx context.Context, err error) error
 
-// Decoder turns one message into detections: a pure function of the message and of the decoder's own configuration, so
-// that the same bytes decode to the same detections after a crash, or years later.
+// A Decoder turns one message into detections. It must be a pure function of the message and its own configuration, so
+// that the same bytes yield the same detections after a crash, or years later.
 type Decoder interface {
-	// Name is the decoder's name and version, such as "ndjson/1"; dead letters carry it.
+	// Name returns the decoder's name and version, such as "ndjson/1". Dead letters record it.
 	Name() string
-	// Decode returns what it could read and, for what it could not, an error that says what to do about it. Both may be
-	// set: the good detections go on, and the message goes to the dead letters with the error.
+	// Decode returns the detections that it could decode, and an error with a remedy for the rest. If it returns both,
+	// the detections are used, and the message also becomes a dead letter.
 	Decode(Raw) ([]treaty.Detection, error)
 }
 
 // SourceConfig is one input of the intake.
 type SourceConfig struct {
-	// ID names it in metrics, logs and the raw log. Keep it when the configuration changes: messages in the raw log
-	// find their decoder by it.
+	// ID names the source in metrics, logs and the raw log. Do not change it: stored messages find their decoder by it.
 	ID string
-	// Source is the transport; nil for a source that is pushed to by Intake.Handler.
+	// Source is the transport. It is nil if messages are pushed through Intake.Handler or a PushInput.
 	Source  Source
 	Decoder Decoder
-	// Replay marks a transport that plays recordings: nothing from it may be REAL.
+	// Replay marks a transport that plays recordings. Detections of mode REAL from it are rejected.
 	Replay bool
-	// Sensors are the sensors that may report here, whoever the peer is; Bindings those that one peer may speak for. A
-	// name that ends in "*" stands for all that begin so. Both empty: any that no other source claims.
+	// Sensors lists the sensors for which any peer may report, and Bindings those reserved for one peer. A name that
+	// ends in "*" matches by prefix. If both are empty, any sensor that no other source claims may report.
 	Sensors  []treaty.SensorID
 	Bindings []Binding
-	// Authenticate, for a source that is pushed to, names the peer of a request or says why it is refused; nil:
-	// anybody.
+	// Authenticate returns the peer that sent a request to a push source, or an error if its credential is refused. If
+	// it is nil, all requests are accepted.
 	Authenticate func(*http.Request) (peer string, err error)
-	// Operators says that who is not an UnidentifiedPeer is the node's operator, and speaks for every sensor that no other
-	// source claims.
+	// Operators treats every peer except an UnidentifiedPeer as the node's operator, who may report for any sensor that
+	// no other source claims.
 	Operators bool
-	// Anybody says that whoever reaches the source is heard: no credential, certificate or address is asked for.
-	// FreeNames says that a message names its sensor itself, and no list of the format does. With both, only sensors in
-	// the lists above may report.
+	// Anybody means that the transport checks no credential, certificate or address. FreeNames means that messages name
+	// their own sensors, and the format's options do not restrict the names. If both are set, only the sensors in
+	// Sensors and Bindings may report.
 	Anybody, FreeNames bool
-	// Trust is the best trust that this transport can give; a detection that claims better is lowered to it. 0: as
-	// claimed.
+	// Trust is the highest trust that this transport can give. A detection that claims more is lowered to it. If Trust
+	// is 0, the claim is kept.
 	Trust treaty.Trust
-	// QueueMessages and QueueBytes bound what is read and not yet in the raw log; 0: 1,000 and 8 MiB.
+	// QueueMessages and QueueBytes bound the messages that are read but not yet stored. The defaults are 1,000 and 8
+	// MiB.
 	QueueMessages int
 	QueueBytes    int
-	// Stations are the sensors that have a gap when the source says Loss, or is not connected.
+	// Stations are the sensors for which a gap is sealed when the source reports a Loss or is disconnected.
 	Stations []Station
-	// Inventory is what sensors that say themselves where they stand are held against. A fixed sensor that it does not
-	// list is held against its entry in Surveyed, or else against the position that it stated first.
+	// Inventory is the reference for the positions that sensors report. A fixed sensor that it does not list is checked
+	// against its entry in Surveyed, or else against the first position that it reported.
 	Inventory *inventory.Inventory
 	Surveyed  map[treaty.SensorID]treaty.Pose
-	// Unanchored exempts unlisted sensors from that: they all move, or their positions come from the configuration.
+	// Unanchored disables the position check for sensors that are not in the inventory, because they all move or take
+	// their positions from the configuration.
 	Unanchored bool
-	// Line tells the vertices of the contact line at a time, near which people's reports must be; nil: they may be
-	// anywhere, as with Anywhere.
+	// Line returns the vertices of the contact line at a time. Observers' reports must be near it, unless Line is nil
+	// or Anywhere is set.
 	Line     func(treaty.Time) []treaty.Position
 	Anywhere bool
-	// Live is nil where senders wait, or repeat what was not acknowledged: files, folders, what is pushed.
+	// Live enables gaps for outages. It is nil if senders wait or resend, as with files, folders and push sources.
 	Live *Live
 
-	all *claims // of all sources, to be looked up; the intake fills it in
+	all *claims // the claims of all sources; set by NewIntake
 }
 
 const (
@@ -128,7 +129,7 @@ func (c SourceConfig) Validate() error {
 		errs = append(errs, fmt.Errorf("source %q: no decoder", c.ID))
 	}
 	if c.QueueMessages < 0 || c.QueueBytes < 0 {
-		errs = append(errs, fmt.Errorf("source %q: a bound of its queue is negative", c.ID))
+		errs = append(errs, fmt.Errorf("source %q: QueueMessages and QueueBytes must not be negative", c.ID))
 	}
 	if c.Trust != 0 && !c.Trust.Valid() {
 		errs = append(errs, fmt.Errorf("source %q: unknown trust %d", c.ID, c.Trust))
@@ -144,8 +145,8 @@ func (c SourceConfig) Validate() error {
 	}
 	for _, m := range c.claims() {
 		if m.sensor == "" || len(m.sensor) > treaty.MaxName {
-			errs = append(errs, fmt.Errorf("%s: a sensor's name has 1 to %d bytes, %q has not", m.who(), treaty.MaxName,
-				m.sensor))
+			errs = append(errs, fmt.Errorf("%s: a sensor's name has 1 to %d bytes: correct %q", m.claimant(),
+				treaty.MaxName, m.sensor))
 		}
 	}
 	for _, b := range c.Bindings {

@@ -16,7 +16,7 @@ import (
 	"truceline/treaty"
 )
 
-// steadySource is a source that brings a line every so often.
+// steadySource is a source that delivers a line at a fixed interval.
 type steadySource struct {
 	feed
 	every time.Duration
@@ -43,7 +43,7 @@ func smallLog(t *testing.T, fs vfs.FS) *rawlog.Log {
 	return l
 }
 
-// none decodes to nothing: a radar that sees only what is passed over.
+// none is a decoder that yields no detections, like a radar whose reports are all skipped.
 type none struct{ NDJSON }
 
 func (n none) Decode(r Raw) ([]treaty.Detection, error) {
@@ -53,9 +53,8 @@ func (n none) Decode(r Raw) ([]treaty.Detection, error) {
 	return n.NDJSON.Decode(r)
 }
 
-// Would catch one detection that is remembered for the sake of duplicates and keeps the raw log from being trimmed,
-// where none follows for hours, or where a flood fills the log within the time of memory: all sources would stand still
-// for good.
+// Would catch a duplicate filter that keeps the raw log from being trimmed, which would stall all sources forever. That
+// could happen if no detection follows for hours, or if a flood fills the log within the filter's window.
 func TestMemoryGivesWay(t *testing.T) {
 	for _, every := range []time.Duration{time.Minute, time.Microsecond} {
 		synctest.Test(t, func(t *testing.T) {
@@ -100,8 +99,8 @@ func (c crowded) GetDiskUsage(dir string) (u vfs.DiskUsage, err error) {
 	return u, err
 }
 
-// The same where the disk is full and not the log. Would catch a node whose own raw log, all sealed, makes it deaf for
-// good.
+// Like TestMemoryGivesWay, but the disk is full rather than the log. Would catch a node that stops receiving forever
+// because its fully sealed raw log fills the disk.
 func TestMemoryGivesWayToTheDisk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, f := &sealing{}, &steadySource{every: time.Microsecond}
@@ -130,12 +129,12 @@ func TestMemoryGivesWayToTheDisk(t *testing.T) {
 	})
 }
 
-// Would catch sources that wait for room in the raw log, and go on waiting when the last seal has made it: they look
-// again before the checkpoint is on the disk.
+// Would catch sources that keep waiting for room in the raw log after the last seal has freed it, because they retried
+// before the checkpoint was stored.
 func TestRoomAfterTheLastSeal(t *testing.T) {
 	fs := errorfs.Wrap(vfs.NewMem(), errorfs.InjectorFunc(func(op errorfs.Op) error {
 		if op.Kind == errorfs.OpFileWrite && strings.Contains(op.Path, "checkpoint") {
-			time.Sleep(5 * time.Millisecond) // a disk takes its time
+			time.Sleep(5 * time.Millisecond) // simulate a slow disk
 		}
 		return nil
 	}))
@@ -202,7 +201,7 @@ func (b broken) Decode(r Raw) ([]treaty.Detection, error) {
 	return b.NDJSON.Decode(r)
 }
 
-// Would catch a node that ends of one message, and again at each start, because the message is in its raw log.
+// Would catch a decoder's panic that crashes the node, and does so at each start because the message is in the raw log.
 func TestDecoderBreaks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, l := &sealing{}, openLog(t, vfs.NewMem())

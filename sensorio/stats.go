@@ -7,14 +7,14 @@ import (
 	"truceline/treaty"
 )
 
-// KeptLosses is how many losses of a source are remembered.
+// KeptLosses is the number of a source's latest disconnections that SourceStats.Losses lists.
 const KeptLosses = 5
 
 // Stats is the intake's state for status displays.
 type Stats struct {
 	Sources     []SourceStats `json:"sources"`
 	Accepted    uint64        `json:"accepted"`     // detections accepted since start
-	Duplicates  uint64        `json:"duplicates"`   // detections dropped since start because they had come before
+	Duplicates  uint64        `json:"duplicates"`   // detections dropped as duplicates since start
 	DeadLetters uint64        `json:"dead_letters"` // messages that went to the dead letters since start
 	Pending     int           `json:"pending"`      // accepted detections that wait to be sealed
 	Backlog     int64         `json:"backlog"`      // bytes of the raw log not decoded yet
@@ -27,34 +27,34 @@ type Stats struct {
 	Thinned uint64 `json:"thinned,omitempty"`
 }
 
-// SourceStats is one source's.
+// SourceStats is the state of one source, for status displays.
 type SourceStats struct {
 	ID        string `json:"id"`
 	Connected bool   `json:"connected"`
 	Ended     bool   `json:"ended,omitempty"`
-	// Heard is when the latest message came in that is kept; 0: none since the start.
+	// Heard is the arrival time of the latest stored message, or 0 if there was none since start.
 	Heard treaty.Time `json:"heard,omitempty"`
-	Kept  uint64      `json:"kept"`           // messages kept since start
+	Kept  uint64      `json:"kept"`           // messages stored since start
 	Lost  uint64      `json:"lost,omitempty"` // messages counted as lost since start
-	// PassedOver counts the messages since the start that report nothing for this node; PassedOverFor is why the latest
-	// was.
+	// PassedOver counts the messages since start that the decoder skipped as irrelevant to this node. PassedOverFor is
+	// the reason for the latest of them.
 	PassedOver    uint64 `json:"passed_over,omitempty"`
 	PassedOverFor string `json:"passed_over_for,omitempty"`
-	Queued        int    `json:"queued"` // messages read and not kept yet
+	Queued        int    `json:"queued"` // messages read but not yet stored
 	LastError     string `json:"last_error,omitempty"`
-	// Losses are the last KeptLosses times at which it was lost after it had connected: an adapter that crashes again
-	// and again is connected whenever somebody looks.
+	// Losses are the times of the last KeptLosses disconnections. They reveal an adapter that keeps crashing, and yet
+	// appears connected at almost any moment.
 	Losses []time.Time `json:"losses,omitempty"`
-	// LateAt is when something that it heard came in too late to count like the rest, last, and LateBy how late.
+	// LateAt is the arrival time of the latest detection that came too late to have full weight, and LateBy its delay.
 	LateAt treaty.Time   `json:"late_at,omitempty"`
 	LateBy time.Duration `json:"late_by_ns,omitempty"`
 	// Unused names the parts of accepted messages that the decoder has not used since the start.
 	Unused []string `json:"unused,omitempty"`
-	// Anybody is SourceConfig's.
+	// Anybody reports that the source does not authenticate senders.
 	Anybody bool `json:"asks_nobody,omitempty"`
 }
 
-// Stats measures.
+// Stats returns a snapshot of the intake's state.
 func (in *Intake) Stats() Stats {
 	s := Stats{Moved: in.anchors.moved(in.cfg.Clock.Now())}
 	for _, p := range in.inputs {

@@ -14,47 +14,47 @@ import (
 	"truceline/treaty"
 )
 
-// MediaNDJSON is the canonical lines' media type.
+// MediaNDJSON is the media type of detections in the canonical line format of package ndjson.
 const MediaNDJSON = "application/x-ndjson"
 
-// Stream is a source that reads one file, pipe or standard input to its end, cut into messages.
+// A Stream is a source that reads one file, pipe or standard input to its end, and cuts it into messages.
 type Stream struct {
-	cfg    StreamConfig
-	r      io.ReadCloser
-	pieces chan scanned
-	stop   chan struct{}
-	ended  bool
-	some   bool  // at least one message came
-	why    error // it cannot be cut any further: that is told, and then it ends
+	cfg        StreamConfig
+	r          io.ReadCloser
+	pieces     chan scanned
+	stop       chan struct{}
+	ended      bool
+	gotMessage bool  // at least one message was read
+	cutErr     error // the cutter's error; the stream reports it, and then ends
 }
 
-// scanned is one message, or why there are no more.
+// scanned is one result of Cutter.Next.
 type scanned struct {
 	Piece
 	err error
 }
 
-// StreamConfig is what a Stream needs.
+// StreamConfig configures a Stream.
 type StreamConfig struct {
-	// Open opens it; it is called by Connect.
+	// Open opens the input. Connect calls it.
 	Open func(context.Context) (io.ReadCloser, error)
-	// Cut cuts it into messages.
+	// Cut returns the Cutter that splits the input into messages.
 	Cut       func(io.Reader) Cutter
 	MediaType string
-	// Peer says where it comes from.
+	// Peer names the input, for example by its path. It becomes Raw.Peer.
 	Peer string
-	// Again reports whether it is opened again when it cannot be cut any further, as a pipe that others go on writing to;
-	// nil: it is not.
+	// Again reports whether to reopen the input after the cutter fails, as suits a pipe that still has writers. If it
+	// is nil, the stream ends instead.
 	Again func() bool
 }
 
-// NewStream makes a source of one stream.
+// NewStream returns a Stream for cfg. Connect opens the input.
 func NewStream(cfg StreamConfig) *Stream { return &Stream{cfg: cfg} }
 
-// CutNDJSON cuts canonical lines.
+// CutNDJSON returns a Cutter that splits r into lines of at most ndjson.MaxLine bytes.
 func CutNDJSON(r io.Reader) Cutter { return NewLineCutter(r, LineCutter{Limit: ndjson.MaxLine}) }
 
-// NDJSONFile reads canonical lines from a file, once, to its end.
+// NDJSONFile returns a source that reads a file of detection lines once, to its end.
 func NDJSONFile(path string) *Stream {
 	return NewStream(StreamConfig{
 		Open: func(context.Context) (io.ReadCloser, error) {
@@ -63,7 +63,7 @@ func NDJSONFile(path string) *Stream {
 	})
 }
 
-// NDJSONReader reads canonical lines from standard input or a pipe, once, to its end.
+// NDJSONReader returns a source that reads detection lines from standard input or a pipe once, to the end.
 func NDJSONReader(r io.ReadCloser, peer string) *Stream {
 	return NewStream(StreamConfig{
 		Open: func(context.Context) (io.ReadCloser, error) {
@@ -72,13 +72,13 @@ func NDJSONReader(r io.ReadCloser, peer string) *Stream {
 	})
 }
 
-// Connect opens the stream. One that has been read to its end, or as far as it can be read, is not read again; one that
-// was closed before is, from its beginning, and the intake recognises what it has.
+// Connect opens the stream, or returns ErrEnd if it has ended. A stream that was closed before its end is read again
+// from the beginning, and the intake drops the duplicates.
 func (s *Stream) Connect(ctx context.Context) error {
 	if s.ended {
 		return ErrEnd
 	}
-	// then it is never closed in between: that would end who is writing into the pipe
+	// A pipe is reopened before the old descriptor is closed, or its writer would be killed by SIGPIPE.
 	again := s.cfg.Again != nil && s.cfg.Again()
 	if !again {
 		if err := s.Close(); err != nil {
@@ -91,20 +91,20 @@ func (s *Stream) Connect(ctx context.Context) error {
 	}
 	if again {
 		if f, ok := s.r.(interface{ SetReadDeadline(time.Time) error }); ok && f.SetReadDeadline(time.Now().Add(time.Millisecond)) == nil {
-			_, _ = io.Copy(io.Discard, s.r) // the rest of what could not be cut
+			_, _ = io.Copy(io.Discard, s.r) // discard the rest of the input that the cutter failed on
 		}
 		if err := s.Close(); err != nil {
 			return errors.Join(err, r.Close())
 		}
 	}
 	s.r, s.pieces, s.stop = r, make(chan scanned), make(chan struct{})
-	// A read from a terminal or pipe cannot be interrupted: it gets its own goroutine, which ends with the stream, or
-	// with the first message after Close.
+	// A read from a terminal or pipe cannot be interrupted, so it runs in its own goroutine. That goroutine exits at
+	// the end of the stream, or on the first message after Close.
 	go scan(s.cfg.Cut(r), s.pieces, s.stop)
 	return nil
 }
 
-// scan reads to the end, or until stop is closed.
+// scan sends the results of c to pieces, until c fails or stop is closed.
 func scan(c Cutter, pieces chan<- scanned, stop <-chan struct{}) {
 	for {
 		p, err := c.Next()
@@ -124,19 +124,19 @@ func (s *Stream) Read(ctx context.Context) (Raw, Ack, error) {
 	if s.ended {
 		return Raw{}, nil, ErrEnd
 	}
-	if s.why != nil {
+	if s.cutErr != nil {
 		s.ended = true
-		return Raw{}, nil, fmt.Errorf("%w: %w", ErrEnd, s.why)
+		return Raw{}, nil, fmt.Errorf("%w: %w", ErrEnd, s.cutErr)
 	}
 	select {
 	case p := <-s.pieces:
 		if p.err == nil {
-			s.some = true
+			s.gotMessage = true
 			return Raw{Peer: s.cfg.Peer, MediaType: cmp.Or(p.MediaType, s.cfg.MediaType), Bytes: p.Bytes}, nil, nil
 		}
 		if s.ended = errors.Is(p.err, io.EOF); s.ended {
-			if f, ok := s.r.(*os.File); ok && !s.some && size(f) > 0 {
-				return Raw{}, nil, fmt.Errorf("%w: %s: %w", ErrEnd, s.cfg.Peer, errNothing)
+			if f, ok := s.r.(*os.File); ok && !s.gotMessage && size(f) > 0 {
+				return Raw{}, nil, fmt.Errorf("%w: %s: %w", ErrEnd, s.cfg.Peer, errNoMessages)
 			}
 			return Raw{}, nil, ErrEnd
 		}
@@ -144,14 +144,14 @@ func (s *Stream) Read(ctx context.Context) (Raw, Ack, error) {
 		if s.cfg.Again != nil && s.cfg.Again() {
 			return Raw{}, nil, why
 		}
-		s.why = why
+		s.cutErr = why
 		return Unread(s.cfg.Peer, p.err), nil, nil
 	case <-ctx.Done():
 		return Raw{}, nil, ctx.Err()
 	}
 }
 
-// size is a file's; 0: it is none, or empty.
+// size returns the size of f, or 0 if f is not a regular file.
 func size(f *os.File) int64 {
 	info, err := f.Stat()
 	if err != nil || !info.Mode().IsRegular() {
@@ -204,7 +204,7 @@ func decodeLines(message []byte) (ds []treaty.Detection, err error) {
 		}
 		d, err := ndjson.Decode(line)
 		if err == nil {
-			d.Raw = hash // the raw log has the message, and not its lines
+			d.Raw = hash // the raw log stores the whole message, not its single lines
 			ds = append(ds, d)
 		} else if len(errs) < maxProblems {
 			errs = append(errs, fmt.Errorf("line %d: %w", number, err))

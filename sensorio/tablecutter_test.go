@@ -11,7 +11,7 @@ import (
 	"truceline/sensorio/textio"
 )
 
-// pieces are all messages of a text, each with its line.
+// pieces returns all messages of c, each with its line number.
 func pieces(t *testing.T, c Cutter) (out []string) {
 	t.Helper()
 	for {
@@ -26,7 +26,7 @@ func pieces(t *testing.T, c Cutter) (out []string) {
 	}
 }
 
-// Would catch a first line that is lost to a byte-order mark, and a file of one line where it has several.
+// Would catch a first line that is lost because of a byte-order mark, and line endings that are not recognised.
 func TestSavedLines(t *testing.T) {
 	want := []string{"1 {1}", "2 {2}"}
 	for _, text := range []string{

@@ -16,8 +16,8 @@ import (
 type thinner struct {
 	in   *Intake
 	core *thinning.Thinner[treaty.Hash]
-	now  treaty.Time        // the latest arrival; recordings bring older ones
-	out  []treaty.Detection // to be handed over
+	now  treaty.Time        // the latest arrival time; it never goes back for a recording's older messages
+	out  []treaty.Detection // detections that are ready for the sealer
 }
 
 func newThinner(in *Intake) *thinner {
@@ -57,16 +57,18 @@ func (t *thinner) add(recv treaty.Time, ds []treaty.Detection, ids []treaty.Hash
 	})
 }
 
-// maxListed bounds the sealed detections that held ones keep in the checkpoint: 1 MiB.
+// maxListed bounds the sealed detections that the checkpoint must list while older ones are held back. Their ids take 1
+// MiB.
 const maxListed = 30_000
 
-// wait waits until the raw log has grown beyond a position, or tracks have ended. It returns their last detections.
+// wait blocks until the raw log grows beyond p, or a held track may have expired. It returns the final detections of
+// expired tracks.
 func (t *thinner) wait(ctx context.Context, p rawlog.Position) ([]treaty.Detection, error) {
 	if t.core.Held() == 0 {
 		return nil, t.in.cfg.RawLog.Wait(ctx, p)
 	}
 	clock := t.in.cfg.Clock
-	limited, cancel := context.WithTimeout(ctx, min(max(clock.Until(t.core.Due()), time.Millisecond), handWithin))
+	limited, cancel := context.WithTimeout(ctx, min(max(clock.Until(t.core.Due()), time.Millisecond), maxHandoverDelay))
 	defer cancel()
 	if err := t.in.cfg.RawLog.Wait(limited, p); ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded) {
 		return nil, err

@@ -7,26 +7,27 @@ import (
 	"truceline/treaty"
 )
 
-// tracker knows which messages of the raw log still have detections that are not sealed. It makes the checkpoint.
+// tracker records which messages of the raw log still have unsealed detections, and derives the checkpoint from that.
 type tracker struct {
 	open  []*message // in the order of the log
 	byID  map[treaty.Hash]*message
-	done  map[treaty.Hash]bool // sealed before a crash, and not met again yet
-	limit int                  // bound of done
-	// recovering: messages from before the start are still being read.
+	done  map[treaty.Hash]bool // detections sealed before a crash that have not been reread yet
+	limit int                  // maximum size of done
+	// recovering is set while messages from before the last start are being reread.
 	recovering bool
-	end        rawlog.Position // everything before it has been looked at
+	end        rawlog.Position // all messages before this position have been processed
 
-	held   int // of byID: those that the thinner has not passed on yet
-	listed int // sealed detections of the open messages
+	held   int // number of detections in byID that the thinner still holds back
+	listed int // number of sealed detections in the open messages
 	// replaced holds the detections that each unsealed trajectory stands for.
 	replaced map[treaty.Hash][]treaty.Hash
-	// lastBatch holds the detections of the batch that was in doubt at the start. Unlike done it outlasts the recovery,
-	// because a trajectory is made again only some seconds after its last plot has been read.
+	// lastBatch holds the detections of the last batch before the start, which the checkpoint may have missed. Unlike
+	// done it outlasts the recovery, because a trajectory is rebuilt only some seconds after its last plot has been
+	// read.
 	lastBatch map[treaty.Hash]bool
 }
 
-// message is one message with detections that wait.
+// message is a message of the raw log that the checkpoint cannot pass yet.
 type message struct {
 	pos     rawlog.Position
 	waiting int
@@ -40,8 +41,9 @@ func newTracker(limit int) *tracker {
 	}
 }
 
-// took notes the detections of the message at pos: those that wait, and those that were sealed before a crash.
-func (t *tracker) took(pos, end rawlog.Position, ids, already []treaty.Hash) {
+// track records the detections of the message at pos: ids are still to be sealed, and already were sealed before a
+// crash.
+func (t *tracker) track(pos, end rawlog.Position, ids, already []treaty.Hash) {
 	t.end = end
 	for _, id := range already {
 		delete(t.done, id)
@@ -59,7 +61,7 @@ func (t *tracker) took(pos, end rawlog.Position, ids, already []treaty.Hash) {
 // wasSealed reports whether a detection that is decoded again after a crash is sealed already.
 func (t *tracker) wasSealed(id treaty.Hash) bool { return t.done[id] }
 
-// sealed notes that detections are in a kept batch.
+// sealed records that the detections with the given ids are in a stored batch.
 func (t *tracker) sealed(ids []treaty.Hash) {
 	for _, id := range ids {
 		if parts, ok := t.replaced[id]; ok {
@@ -69,7 +71,7 @@ func (t *tracker) sealed(ids []treaty.Hash) {
 		}
 		m := t.byID[id]
 		if m == nil {
-			// After the start there is nothing to be met again: it came past the raw log (a simulation's input).
+			// After recovery, an unknown id is that of a simulated detection, which bypassed the raw log.
 			if t.recovering && len(t.done) < t.limit {
 				t.done[id], t.lastBatch[id] = true, true
 			}
@@ -101,7 +103,7 @@ func (t *tracker) replace(id treaty.Hash, parts []treaty.Hash) bool {
 	return !again
 }
 
-// trim forgets the oldest messages, as far as none of their detections waits.
+// trim removes the oldest open messages, up to the first that has an unsealed detection.
 func (t *tracker) trim() {
 	for len(t.open) > 0 && t.open[0].waiting == 0 {
 		t.listed -= len(t.open[0].sealed)
@@ -112,10 +114,10 @@ func (t *tracker) trim() {
 // has reports whether a detection waits to be sealed.
 func (t *tracker) has(id treaty.Hash) bool { return t.byID[id] != nil }
 
-// pending is how many detections are handed over and not sealed.
+// pending returns the number of detections that are handed over but not sealed.
 func (t *tracker) pending() int { return len(t.byID) - t.held }
 
-// checkpoint says how far everything is sealed.
+// checkpoint returns the checkpoint for the current state of t and of the duplicate filter u.
 func (t *tracker) checkpoint(u *dedupe) rawlog.Checkpoint {
 	c := rawlog.Checkpoint{Sealed: t.end}
 	if len(t.open) > 0 {

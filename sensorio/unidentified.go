@@ -12,17 +12,16 @@ import (
 	"truceline/treaty"
 )
 
-// Lines can be posted without a credential (POST /v1/detections). From the node's own machine they are its operator's.
-// From anywhere else nobody knows whose they are: they become dead letters, unless the configuration of the source says
-// for which sensors that address speaks. It is decided when a line is decoded, so a redrive takes what such an entry
-// was made for.
+// POST /v1/detections accepts lines without a credential. Lines from the node's own machine count as its operator's.
+// Lines from any other address become dead letters, unless the source's configuration binds that address to their
+// sensors. The check runs at decoding, so a redrive accepts the lines once such a binding has been added.
 
-// ErrUnidentified: the sender brought no credential, and the configuration does not name his address.
+// ErrUnidentified means that the sender presented no credential, and that its address is not configured.
 var ErrUnidentified = errors.New("credential: the sender is unknown")
 
 const withoutCredential = " without a credential"
 
-// UnidentifiedPeer is the peer of a request that brought no credential, by its HOST:PORT.
+// UnidentifiedPeer returns the Raw.Peer for a request without a credential from the address remote (HOST:PORT).
 func UnidentifiedPeer(remote string) string {
 	host, _, err := net.SplitHostPort(remote)
 	if err != nil {
@@ -34,24 +33,24 @@ func UnidentifiedPeer(remote string) string {
 	return host + withoutCredential
 }
 
-// unidentified errors say what to do.
+// unidentified returns ErrUnidentified for an address, with the remedy.
 func unidentified(address string) error {
 	return fmt.Errorf("%w: %s has no token. truceline sensor letters shows the entry for node.yaml that lets it in; with that, "+
 		"truceline sensor redrive takes this line", ErrUnidentified, address)
 }
 
-// letIn is the entry of sources in node.yaml that lets senders in whom nobody knows, each for the sensors of its dead
-// letters; "": there are none.
-func letIn(raws []Raw) string {
+// suggestEntry returns an entry for sources in node.yaml that would admit each unidentified sender in raws, for the
+// sensors that its messages name. It returns "" if there are no such senders.
+func suggestEntry(raws []Raw) string {
 	senders := map[string]map[treaty.SensorID]bool{}
 	for i := range raws {
 		address, ok := strings.CutSuffix(raws[i].Peer, withoutCredential)
 		if !ok || raws[i].SourceID != PushID {
 			continue
 		}
-		ds, _ := tryDecode(NDJSON{}.Decode, raws[i]) // what cannot be read names no sensor
+		ds, _ := tryDecode(NDJSON{}.Decode, raws[i]) // an undecodable line names no sensor
 		for k := range ds {
-			// in a list that stands for many: no stranger gets to suggest it
+			// A trailing "*" would be a wildcard in node.yaml, which an unknown sender must not be able to suggest.
 			if strings.HasSuffix(string(ds[k].Sensor), "*") {
 				continue
 			}

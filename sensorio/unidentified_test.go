@@ -35,8 +35,8 @@ func post(t *testing.T, h http.Handler, remote string, ds ...treaty.Detection) (
 	return w.Code, a
 }
 
-// Would catch a stranger's lines that are sealed, also after a redrive, and lines of a sender that are lost though his
-// address was entered.
+// Would catch an unidentified sender's lines that are sealed, even after a redrive, and lines that stay rejected after
+// the sender's address was configured.
 func TestStrangers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fs := vfs.NewMem()
@@ -113,7 +113,8 @@ func TestStrangers(t *testing.T) {
 	})
 }
 
-// Would catch a stranger who calls his sensor *, and so gets the operator to let him speak for all.
+// Would catch an unidentified sender that names its sensor "*", so that the suggested entry would admit it for all
+// sensors.
 func TestStrangersSuggestNoWildcard(t *testing.T) {
 	d, many := detection(1), detection(2)
 	d.Sensor, many.Sensor = "acoustic:1", "acoustic:*"
@@ -124,12 +125,12 @@ func TestStrangersSuggestNoWildcard(t *testing.T) {
 			Bytes: line(t, x),
 		})
 	}
-	if entry := letIn(raws); !strings.Contains(entry, `["acoustic:1"]`) {
+	if entry := suggestEntry(raws); !strings.Contains(entry, `["acoustic:1"]`) {
 		t.Error(entry)
 	}
 }
 
-// Would catch a source that anybody reaches, and through which he speaks for a sensor that nobody has listed.
+// Would catch an unauthenticated source that accepts an unlisted sensor.
 func TestOpenSource(t *testing.T) {
 	c := SourceConfig{ID: "net", Source: &feed{}, Decoder: NDJSON{}, Anybody: true, FreeNames: true}
 	raw := Raw{Peer: "192.0.2.7:1", MediaType: MediaNDJSON, Bytes: line(t, detection(1)), Recv: detection(1).Time.Value}
@@ -143,17 +144,17 @@ func TestOpenSource(t *testing.T) {
 		}
 		all := []SourceConfig{src}
 		bindClaims(all)
-		if _, err := judge(&all[0], time.Second, raw); (err == nil) != c.ok {
+		if _, err := decodeAndCheck(&all[0], time.Second, raw); (err == nil) != c.ok {
 			t.Errorf("listed %v: %v", c.listed, err)
 		}
 	}
 	c.Anybody = false
-	if _, err := judge(&c, time.Second, raw); err != nil {
+	if _, err := decodeAndCheck(&c, time.Second, raw); err != nil {
 		t.Error(err)
 	}
 }
 
-// Would catch a post that waits for room on the disk until its sender gives up, instead of being told.
+// Would catch a POST that blocks on a full disk instead of being refused.
 func TestPushToAFullDisk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, err := rawlog.Open(rawlog.Config{
@@ -170,7 +171,7 @@ func TestPushToAFullDisk(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			// it is not sealed, and so the log cannot make room
+			// This detection stays unsealed, so the log cannot free any space.
 			if _, a := post(t, h, "127.0.0.1:1", detection(1)); a.Accepted != 1 {
 				t.Errorf("%+v", a)
 			}

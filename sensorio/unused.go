@@ -18,7 +18,7 @@ type PartialDecoder interface {
 // Unused returns the names of the parts of a message that d does not use.
 func Unused(d Decoder, r Raw) (names []string) {
 	partial, ok := d.(PartialDecoder)
-	if !ok || ownWords(r.MediaType) {
+	if !ok || isSourceNotice(r.MediaType) {
 		return nil
 	}
 	defer func() { _ = recover() }() // a stored message must not stop the node at every start
