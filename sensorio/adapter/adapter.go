@@ -29,48 +29,48 @@ import (
 	"truceline/sensorio/rawlog"
 )
 
-// Config is what a Source needs.
+// Config configures a Source.
 type Config struct {
 	// Command is the program and its arguments.
 	Command []string
-	// Dir is where it runs.
+	// Dir is the program's working directory.
 	Dir string
-	// Env are its variables, NAME=value, beside PATH, LANG and TZ.
+	// Env holds the program's environment variables as NAME=value, in addition to PATH, LANG and TZ.
 	Env []string
-	// Grace is how long it may take to end after its stdin was closed; 0: 5 s.
+	// Grace is how long the program may take to exit after its stdin is closed. The default is 5 s.
 	Grace time.Duration
-	// Cut cuts its output into messages.
+	// Cut returns the Cutter that splits the program's output into messages.
 	Cut       func(io.Reader) sensorio.Cutter
 	MediaType string
 	Log       *slog.Logger
 }
 
-// Source supervises one program. Connect starts it, Read waits for its output and its end.
+// A Source supervises one program. Connect starts it, and Read returns its messages until it exits.
 type Source struct {
 	cfg Config
 	run *run
 }
 
-// run is one life of the program. Four goroutines serve it: one reads its output, one its complaints, one writes
-// acknowledgements, one waits for its end; all of them end after the program has.
+// run is one execution of the program. Four goroutines serve it: they read stdout, read stderr, write acknowledgements
+// and wait for the exit. All of them end after the program has exited.
 type run struct {
-	cmd    *exec.Cmd
-	stdin  *os.File
-	pieces chan sensorio.Piece // closed by the one that reads the output
-	readEr error               // why, unless it was the end
-	quit   chan struct{}       // closed by stop
-	exited chan struct{}       // closed when the program and its group are gone
-	exitEr error
-	wg     sync.WaitGroup
-	count  int // messages read
+	cmd     *exec.Cmd
+	stdin   *os.File
+	pieces  chan sensorio.Piece // closed by read at the end of stdout
+	readErr error               // the cutter's error, if it was not EOF
+	quit    chan struct{}       // closed by Source.Close
+	exited  chan struct{}       // closed when the program and its group are gone
+	exitErr error
+	wg      sync.WaitGroup
+	count   int // messages read
 
-	mu     sync.Mutex
-	acked  int           // how many messages from the first on are kept
-	news   chan struct{} // has one entry when acked has moved
-	failed error         // a message was not kept: the program must send it again
+	mu         sync.Mutex
+	acked      int           // number of messages, counted from the first, that are durable
+	ackChanged chan struct{} // signals that acked has changed
+	failed     error         // set once a message could not be stored; the program must resend it
 }
 
-// New makes a source that has not started its program.
+// New returns a Source for cfg. Connect starts the program.
 func New(cfg Config) *Source {
 	if cfg.Grace == 0 {
 		cfg.Grace = 5 * time.Second
@@ -78,7 +78,7 @@ func New(cfg Config) *Source {
 	return &Source{cfg: cfg}
 }
 
-// Missing says why the program cannot be started: it is not there, or it is not a program.
+// Missing returns an error if the program does not exist or is not executable.
 func (s *Source) Missing() error {
 	path := s.cfg.Command[0]
 	if strings.Contains(path, "/") && !filepath.IsAbs(path) {
@@ -88,7 +88,7 @@ func (s *Source) Missing() error {
 	return err
 }
 
-// Connect starts the program, after ending the one before.
+// Connect stops the previous run of the program, if any, and starts a new one.
 func (s *Source) Connect(context.Context) error {
 	if err := s.Close(); err != nil {
 		return err
@@ -99,7 +99,7 @@ func (s *Source) Connect(context.Context) error {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	r := &run{
 		cmd: cmd, pieces: make(chan sensorio.Piece), quit: make(chan struct{}), exited: make(chan struct{}),
-		news: make(chan struct{}, 1),
+		ackChanged: make(chan struct{}, 1),
 	}
 	var files []*os.File // both ends of three pipes
 	for range 3 {
@@ -119,11 +119,11 @@ func (s *Source) Connect(context.Context) error {
 	closeAll([]*os.File{files[0], files[3], files[5]})
 	stdout, stderr := files[2], files[4]
 	r.wg.Go(func() { r.read(s.cfg.Cut(stdout)); _ = stdout.Close() })
-	r.wg.Go(func() { s.complain(stderr); _ = stderr.Close() })
+	r.wg.Go(func() { s.logStderr(stderr); _ = stderr.Close() })
 	r.wg.Go(r.sendAcknowledgements)
 	go func() {
-		r.exitEr = cmd.Wait()
-		// What it started dies with it. Its number cannot be another's yet: numbers come round late.
+		r.exitErr = cmd.Wait()
+		// Kill the program's children. The group's id cannot have been reused yet, because process ids wrap slowly.
 		_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
 		close(r.exited)
 	}()
@@ -131,7 +131,7 @@ func (s *Source) Connect(context.Context) error {
 	s.cfg.Log.Info("the adapter runs", slog.String("program", s.cfg.Command[0]), slog.Int("pid", cmd.Process.Pid))
 	go func() {
 		<-r.exited
-		// A child that left the group may hold the pipes for ever; nobody listens to it.
+		// A child that left the process group could keep the pipes open forever, so close them after Grace.
 		end := time.AfterFunc(s.cfg.Grace, func() { closeAll([]*os.File{stdout, stderr}) })
 		r.wg.Wait()
 		end.Stop()
@@ -145,14 +145,14 @@ func closeAll(files []*os.File) {
 	}
 }
 
-// read cuts the output.
+// read sends the messages from the program's stdout to r.pieces.
 func (r *run) read(c sensorio.Cutter) {
 	defer close(r.pieces)
 	for {
 		p, err := c.Next()
 		if err != nil {
-			if !errors.Is(err, io.EOF) && !errors.Is(err, os.ErrClosed) { // closed by us: the program has ended
-				r.readEr = err
+			if !errors.Is(err, io.EOF) && !errors.Is(err, os.ErrClosed) { // ErrClosed follows the program's exit
+				r.readErr = err
 			}
 			return
 		}
@@ -164,17 +164,17 @@ func (r *run) read(c sensorio.Cutter) {
 	}
 }
 
-// Bounds of what a program may write into the node's log.
+// Limits on the stderr output that a program may write into the node's log.
 const (
-	maxComplaint     = 1024
-	complaintsSecond = 10
-	complaintsBurst  = 100
+	maxStderrLine        = 1024
+	stderrLinesPerSecond = 10
+	stderrBurst          = 100
 )
 
-// complain logs what the program says on stderr.
-func (s *Source) complain(r io.Reader) {
-	cut := sensorio.NewLineCutter(r, sensorio.LineCutter{Limit: maxComplaint})
-	limit := rate.NewLimiter(complaintsSecond, complaintsBurst)
+// logStderr copies the program's stderr to the node's log, with a rate limit.
+func (s *Source) logStderr(r io.Reader) {
+	cut := sensorio.NewLineCutter(r, sensorio.LineCutter{Limit: maxStderrLine})
+	limit := rate.NewLimiter(stderrLinesPerSecond, stderrBurst)
 	left := 0
 	for {
 		p, err := cut.Next()
@@ -191,12 +191,13 @@ func (s *Source) complain(r io.Reader) {
 	}
 }
 
-// sendAcknowledgements tells the program what was kept. A program that does not read them holds up nobody but itself.
+// sendAcknowledgements writes the number of stored messages to the program's stdin. It has its own goroutine, so a
+// program that does not read its stdin blocks nothing else.
 func (r *run) sendAcknowledgements() {
 	_, err := io.WriteString(r.stdin, "hello 1\n")
 	for told := 0; err == nil; {
 		select {
-		case <-r.news:
+		case <-r.ackChanged:
 		case <-r.quit:
 			return
 		case <-r.exited:
@@ -212,7 +213,8 @@ func (r *run) sendAcknowledgements() {
 	}
 }
 
-// Read returns the next message. When the program has ended and all it wrote is read, it returns the reason.
+// Read returns the next message. After the program has exited and its output is consumed, it returns the cause as an
+// error.
 func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	r := s.run
 	r.mu.Lock()
@@ -224,7 +226,7 @@ func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	select {
 	case p, ok := <-r.pieces:
 		if !ok {
-			return sensorio.Raw{}, nil, s.ended(ctx)
+			return sensorio.Raw{}, nil, s.endReason(ctx)
 		}
 		r.count++
 		n := r.count
@@ -236,11 +238,11 @@ func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	}
 }
 
-// ended says why there is no more output: the program's end, or output that cannot be cut.
-func (s *Source) ended(ctx context.Context) error {
+// endReason returns an error that explains why the output ended: the program exited, or its output cannot be cut.
+func (s *Source) endReason(ctx context.Context) error {
 	r := s.run
-	if r.readEr != nil {
-		return fmt.Errorf("the adapter's output cannot be read: %w", r.readEr)
+	if r.readErr != nil {
+		return fmt.Errorf("the adapter's output cannot be read: %w", r.readErr)
 	}
 	select {
 	case <-r.exited:
@@ -249,26 +251,27 @@ func (s *Source) ended(ctx context.Context) error {
 	case <-time.After(s.cfg.Grace):
 		return fmt.Errorf("%w: the adapter has closed its output and does not exit", sensorio.ErrNotConnected)
 	}
-	if r.exitEr != nil {
-		return fmt.Errorf("%w: the adapter has ended: %w", sensorio.ErrNotConnected, r.exitEr)
+	if r.exitErr != nil {
+		return fmt.Errorf("%w: the adapter has ended: %w", sensorio.ErrNotConnected, r.exitErr)
 	}
 	return fmt.Errorf("%w: the adapter has ended", sensorio.ErrNotConnected)
 }
 
-// acknowledge notes what became of message n. They come in their order.
+// acknowledge records the result of storing message n. Calls arrive in the order of the messages.
 func (r *run) acknowledge(n int, err error) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {
 	case r.failed != nil:
 		return r.failed
-	case err != nil && !errors.Is(err, rawlog.ErrTooLarge): // that one is never to be kept, and would come again for ever
+	// An oversized message counts as acknowledged, or the program would resend it forever.
+	case err != nil && !errors.Is(err, rawlog.ErrTooLarge):
 		r.failed = fmt.Errorf("message %d of the adapter was not kept: %w", n, err)
 		return r.failed
 	}
 	r.acked = n
 	select {
-	case r.news <- struct{}{}:
+	case r.ackChanged <- struct{}{}:
 	default:
 	}
 	return nil

@@ -30,7 +30,8 @@ func shell(t *testing.T, log io.Writer, script string, args ...string) *Source {
 	return shellFor(t, time.Minute, log, script, args...)
 }
 
-// shellFor has it killed when it does not end within a grace; a busy machine may take a second to end an honest one.
+// shellFor is like shell, but sets the grace period. On a busy machine even a well-behaved script may need a second to
+// exit.
 func shellFor(t *testing.T, grace time.Duration, log io.Writer, script string, args ...string) *Source {
 	t.Helper()
 	s := New(Config{
@@ -53,8 +54,8 @@ func next(t *testing.T, s *Source) (string, sensorio.Ack) {
 	return string(raw.Bytes), ack
 }
 
-// Would catch an acknowledgement of a line that is not kept, one that never arrives, and a wrong number: the script
-// tells what it is told.
+// Would catch an acknowledgement of a line that is not stored, a missing one, and a wrong number. The script echoes the
+// acknowledgements that it receives.
 func TestAcknowledge(t *testing.T) {
 	s := shell(t, io.Discard, `read hello; echo "$hello"; echo; echo two; while read word n; do echo "$word $n"; done`)
 	first, ack1 := next(t, s)
@@ -66,10 +67,10 @@ func TestAcknowledge(t *testing.T) {
 		t.Fatal(err)
 	}
 	told, _ := next(t, s)
-	if told == "ack 1" { // the two may be told as one
+	if told == "ack 1" { // the two acknowledgements may be merged
 		told, _ = next(t, s)
 	}
-	if told != "ack 2" { // the empty line between them is none
+	if told != "ack 2" { // the empty line does not count as a message
 		t.Errorf("told %q", told)
 	}
 	_, ack := "", sensorio.Ack(nil)
@@ -156,7 +157,8 @@ func TestEnd(t *testing.T) {
 	}
 }
 
-// Would catch a line without end, complaints that fill the log, and a secret of the node that its adapter sees.
+// Would catch an unbounded line, stderr output that floods the log, and a secret in the node's environment that the
+// adapter sees.
 func TestBounds(t *testing.T) {
 	t.Setenv("NODE_SECRET", "x")
 	var log bytes.Buffer
@@ -173,12 +175,12 @@ func TestBounds(t *testing.T) {
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if n := strings.Count(log.String(), "oh no"); n < complaintsBurst || n > 2*complaintsBurst {
+	if n := strings.Count(log.String(), "oh no"); n < stderrBurst || n > 2*stderrBurst {
 		t.Errorf("%d complaints in the log", n)
 	}
 }
 
-// hands collects what an intake hands over.
+// hands collects the detections that an intake hands over.
 type hands struct {
 	mu  sync.Mutex
 	got map[string]int
@@ -198,7 +200,7 @@ func (h *hands) take(_ context.Context, ds []treaty.Detection) error {
 	return nil
 }
 
-// until runs an intake with the source until ready says so after something was handed over, and returns its statistics.
+// until runs an intake with the source until ready returns true, and returns the intake's statistics.
 func (h *hands) until(t *testing.T, fs vfs.FS, cfg Config, ready func() bool) sensorio.Stats {
 	t.Helper()
 	log := slog.New(slog.DiscardHandler)
@@ -224,7 +226,7 @@ func (h *hands) until(t *testing.T, fs vfs.FS, cfg Config, ready func() bool) se
 	for !ready() {
 		select {
 		case <-h.new:
-		case <-tick.C: // for what shows elsewhere than in the hands
+		case <-tick.C: // ready may also depend on state other than the handed-over detections
 		case <-ctx.Done():
 			t.Fatalf("not ready after a minute: %+v", in.Stats())
 		}
@@ -239,8 +241,8 @@ func (h *hands) until(t *testing.T, fs vfs.FS, cfg Config, ready func() bool) se
 
 func (h *hands) count() int { h.mu.Lock(); defer h.mu.Unlock(); return len(h.got) }
 
-// Would catch a program that is not started again after it died, and a line that is lost or taken twice through it: the
-// script dies before it can hear an acknowledgement, three times, and sends all of it again each time.
+// Would catch a program that is not restarted after it dies, and a line that is lost or duplicated by the restart. The
+// script dies three times before it reads an acknowledgement, and resends all lines each time.
 func TestRestart(t *testing.T) {
 	dir := t.TempDir()
 	var lines []string
@@ -278,7 +280,8 @@ func TestRestart(t *testing.T) {
 	}
 }
 
-// Would catch an example that tells authors of adapters what is not so: runs example/east.py, cuts it off and goes on.
+// Would catch an example that misleads authors of adapters. The test runs example/east.py, interrupts it and resumes
+// it.
 func TestExample(t *testing.T) {
 	python, err := exec.LookPath("python3")
 	if err != nil {

@@ -22,14 +22,14 @@ var (
 	rock  = RockOf(treaty.DefaultPolicy())
 )
 
-// Would catch a delay that comes from a wave that is not the blast's: of a chance trigger, of S for P, of one that two
-// could be.
+// Would catch a delay that is taken from the wrong onset: a chance trigger, the S wave instead of P, or one of two
+// candidates.
 func TestDelays(t *testing.T) {
 	const far = 65_000 // P after 10 s, S after 17.33 s
 	for _, c := range []struct {
 		name   string
 		onsets []float64
-		p, s   float64 // 0: none
+		p, s   float64 // expected delays; 0 if none is found
 		want   string
 	}{
 		{"both", []float64{-40, 10.2, 17.7, 60}, 0.2, 0.367, ""},
@@ -61,7 +61,7 @@ func TestDelays(t *testing.T) {
 	}
 }
 
-// Would catch a mean that is surer than blasts that differ let it be.
+// Would catch a mean whose sigma is too small for the scatter between blasts.
 func TestMean(t *testing.T) {
 	ms := func(by, sigma time.Duration) waveform.Delay {
 		return waveform.Delay{By: by * time.Millisecond, Sigma: sigma * time.Millisecond}
@@ -84,14 +84,14 @@ func TestMean(t *testing.T) {
 	}
 }
 
-// Would catch a real recording in which a node would hear something, and this does not: 20 minutes of SAC and 65 of
-// miniSEED.
+// Would catch onsets in real recordings that a node finds and this package misses. The data are 20 minutes of SAC and
+// 65 of miniSEED.
 func TestRealRecordings(t *testing.T) {
 	seed, err := os.ReadFile(recordings.Path(t, "wire_samples/example_infrasound.mseed"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i := 0; i < len(seed); i += 4096 { // whoever gave it has set its dates to 1970, when no detection may be
+	for i := 0; i < len(seed); i += 4096 { // the file's dates are in 1970, which is invalid for a detection
 		seed[i+20], seed[i+21] = 2020>>8, 2020&0xff
 	}
 	sac, err := os.ReadFile(recordings.Path(t, "infrasound_hrr5/YJ.BRP1..EDF.SAC"))
@@ -108,7 +108,7 @@ func TestRealRecordings(t *testing.T) {
 	} {
 		heard := map[miniseed.SourceID]waveform.Channel{c.id: channel(picker.Infrasound(c.rate))}
 		r := New(waveform.Config{Channels: heard})
-		for range 2 { // the same onsets, once
+		for range 2 { // adding a file twice must not duplicate its onsets
 			if err := r.Add(t.Context(), bytes.NewReader(c.file)); err != nil {
 				t.Fatal(c.id, err)
 			}
@@ -119,7 +119,7 @@ func TestRealRecordings(t *testing.T) {
 			t.Errorf("%s: %d onsets", c.id, len(st.Onsets))
 		}
 		for i := 1; i < len(st.Onsets); i++ {
-			if st.Onsets[i].Time.Sub(st.Onsets[i-1].Time) < apart {
+			if st.Onsets[i].Time.Sub(st.Onsets[i-1].Time) < minOnsetSpacing {
 				t.Errorf("%s: an onset is there twice, at %s", c.id, st.Onsets[i].Time)
 			}
 		}
@@ -135,7 +135,7 @@ func channel(p picker.Config) waveform.Channel {
 	}}
 }
 
-// Would catch a delay from where a station no longer stands, and one from half a recording.
+// Would catch a delay that is measured at a station's former position, or from an incomplete recording.
 func TestStationDelays(t *testing.T) {
 	id := miniseed.SourceID{Network: "XX", Station: "AAA", Band: "H", Source: "H", Subsource: "Z"}
 	rng := rand.New(rand.NewPCG(1, 1))
@@ -161,7 +161,7 @@ func TestStationDelays(t *testing.T) {
 		h.Start = h.Start.Add(time.Second)
 	}
 	here := channel(picker.Seismic(100))
-	here.Delays = waveform.Delays{P: waveform.Delay{By: time.Second, Sigma: 1e6}} // what is set already
+	here.Delays = waveform.Delays{P: waveform.Delay{By: time.Second, Sigma: 1e6}} // must be ignored
 	moved, then := here, here
 	moved.From, then.Until = fired.Add(10*time.Second), fired.Add(10*time.Second)
 	then.Sensor.Pose.Position.LatE7 = 1e7

@@ -9,53 +9,53 @@ import (
 	"truceline/treaty"
 )
 
-// Rock is how fast P and S waves go below a region, m/s, as the accord has it.
+// Rock holds the speeds of P and S waves in a region, in m/s.
 type Rock struct{ P, S float64 }
 
-// RockOf is what attribution places explosions by under an accord with this policy.
+// RockOf returns the wave speeds with which attribution locates explosions under the policy p.
 func RockOf(p treaty.Policy) Rock {
 	primary, secondary := p.SeismicWaves()
 	return Rock{float64(primary) / 1000, float64(secondary) / 1000}
 }
 
-// Blast is one of known time, as far from a station as its place says.
+// A Blast is a reference explosion of known time, at the distance FarM from a station.
 type Blast struct {
 	Time  treaty.Time
 	Sigma time.Duration
 	FarM  float64
 }
 
-// Onset is when a wave came, by the recording, with 1 sigma.
+// An Onset is the arrival time of a wave in a recording, with its standard deviation.
 type Onset struct {
 	Time  treaty.Time
 	Sigma time.Duration
 }
 
-// placeSigma is how well the place of a blast is known, metres: a quarry's face is a hundred wide.
-const placeSigma = 50
+// placeSigmaM is the uncertainty of a blast's position. A quarry's face is about 100 m wide.
+const placeSigmaM = 50
 
-// most is how far from its expected time a wave may come that took so long: soft ground holds it up by some tenths of a
-// second, and no region's rock is a tenth faster or slower than its accord says.
-func most(way time.Duration) time.Duration { return 600*time.Millisecond + way/10 }
+// tolerance returns how far an onset may lie from its expected time, given the wave's travel time. Soft ground adds
+// some tenths of a second, and the true wave speed is within 10 % of the accord's.
+func tolerance(travel time.Duration) time.Duration { return 600*time.Millisecond + travel/10 }
 
-// way is how long a wave of this speed takes.
-func (b Blast) way(speed float64) time.Duration { return time.Duration(b.FarM / speed * 1e9) }
+// travelTime returns the time that a wave of the given speed, in m/s, needs from the blast to the station.
+func (b Blast) travelTime(speed float64) time.Duration { return time.Duration(b.FarM / speed * 1e9) }
 
-// Delays are those of the station with these onsets, sorted by time. With an error the delays are there that could be
-// found: both, P's alone, or none.
+// Delays returns a station's P and S delays for the blast b, from onsets sorted by time. If only the S wave cannot be
+// identified, it returns the P delay together with the error.
 func (r Rock) Delays(b Blast, onsets []Onset) (out waveform.Delays, err error) {
-	p, at, err := b.wave("P", r.P, 0, onsets)
+	p, at, err := b.findWave("P", r.P, 0, onsets)
 	if err != nil {
 		return out, err
 	}
-	s, _, err := b.wave("S", r.S, at, onsets)
+	s, _, err := b.findWave("S", r.S, at, onsets)
 	if err != nil {
-		// What was found for P may be S, of a blast at another time.
-		apart := b.way(r.S) - b.way(r.P)
+		// The onset taken for the P wave may really be the S wave, if the blast's time is wrong.
+		apart := b.travelTime(r.S) - b.travelTime(r.P)
 		for _, o := range onsets {
-			if (at.Sub(o.Time) - apart).Abs() <= most(apart) {
+			if (at.Sub(o.Time) - apart).Abs() <= tolerance(apart) {
 				return out, fmt.Errorf("the onset at %s, where its P wave was expected, comes as long after one at %s "+
-					"as its S wave would: %s", clock(at), clock(o.Time), wrong)
+					"as its S wave would: %s", clock(at), clock(o.Time), wrongInputHint)
 			}
 		}
 	}
@@ -63,15 +63,19 @@ func (r Rock) Delays(b Blast, onsets []Onset) (out waveform.Delays, err error) {
 	return out, err
 }
 
-// wrong is why a blast's waves come at another time than any ground explains.
-const wrong = "the station's clock, the blast's time or a place is wrong"
+// wrongInputHint explains a delay that is too large for any kind of ground.
+const wrongInputHint = "the station's clock, the blast's time or a place is wrong"
 
-// unsure is the sigma from which on a delay is worth less than none: the ground adds no more itself.
-const unsure = time.Second / 2
+// maxDelaySigma is the largest uncertainty at which a measured delay is useful. The ground itself adds no more delay
+// than that.
+const maxDelaySigma = time.Second / 2
 
-// wave finds the only onset after a time that can be a wave of this speed.
-func (b Blast) wave(name string, speed float64, after treaty.Time, all []Onset) (waveform.Delay, treaty.Time, error) {
-	expected, slack := b.Time.Add(b.way(speed)), most(b.way(speed))
+// findWave returns the delay and time of the onset, later than after, that matches a wave of the given speed. It fails
+// unless exactly one onset matches.
+func (b Blast) findWave(
+	name string, speed float64, after treaty.Time, all []Onset,
+) (waveform.Delay, treaty.Time, error) {
+	expected, slack := b.Time.Add(b.travelTime(speed)), tolerance(b.travelTime(speed))
 	off := func(o Onset) time.Duration { return o.Time.Sub(expected) }
 	var fits []Onset
 	var nearest Onset
@@ -92,13 +96,14 @@ func (b Blast) wave(name string, speed float64, after treaty.Time, all []Onset) 
 			name, clock(expected), slack.Seconds())
 		if name == "P" && nearest.Time != 0 {
 			err = fmt.Errorf("%w; the nearest came %.1f s from then, at %s: if that is the blast, %s",
-				err, off(nearest).Abs().Seconds(), clock(nearest.Time), wrong)
+				err, off(nearest).Abs().Seconds(), clock(nearest.Time), wrongInputHint)
 		}
 		return waveform.Delay{}, 0, err
 	}
 	o := fits[0]
-	sigma := time.Duration(math.Ceil(1e9 * math.Sqrt(sq(o.Sigma.Seconds())+sq(b.Sigma.Seconds())+sq(placeSigma/speed))))
-	if sigma > unsure {
+	sigma := time.Duration(math.Ceil(1e9 *
+		math.Sqrt(sq(o.Sigma.Seconds())+sq(b.Sigma.Seconds())+sq(placeSigmaM/speed))))
+	if sigma > maxDelaySigma {
 		return waveform.Delay{}, 0, fmt.Errorf("its %s wave came at %s, give or take %s: "+
 			"choose a blast with a clearer onset, or a time when the clock was locked",
 			name, clock(o.Time), sigma.Round(time.Millisecond))
@@ -110,7 +115,7 @@ func sq(v float64) float64 { return v * v }
 
 func clock(t treaty.Time) string { return t.Std().Format("15:04:05.00") }
 
-// Mean is what several blasts say together, and how much they differ: the standard deviation, 0 for one.
+// Mean returns the mean of the delays from several blasts, and their standard deviation, which is 0 for a single blast.
 func Mean(of []waveform.Delay) (mean waveform.Delay, scatter time.Duration) {
 	n := float64(len(of))
 	if n == 0 {

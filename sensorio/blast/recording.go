@@ -17,39 +17,40 @@ import (
 	"truceline/treaty"
 )
 
-// Station is a seismic channel, or an array's first one, and what a node would find in its recordings.
+// A Station is a seismic channel, or the first element of an array, with the onsets picked from its recordings.
 type Station struct {
 	waveform.Channel
-	Onsets []Onset            // by time
-	came   bool               // any recording has
-	spans  []span             // of those that were made where it stands now
-	epochs []waveform.Channel // in which it stood there
+	Onsets   []Onset            // sorted by time
+	recorded bool               // some recording contains this channel
+	spans    []span             // gapless periods recorded at the station's present position
+	epochs   []waveform.Channel // configurations in which the station had its present position
 }
 
 type span struct{ from, to treaty.Time }
 
 const (
-	// farthest is from where attribution takes no station's word on an explosion, metres.
-	farthest = 250_000
-	// warm is how much of a recording a picker needs before it finds onsets.
-	warm = 5 * time.Second
+	// maxRangeM is the distance beyond which attribution ignores a station's detection of an explosion.
+	maxRangeM = 250_000
+	// warmUp is the length of recording that a picker needs before it can find onsets.
+	warmUp = 5 * time.Second
 )
 
-// stood reports whether the station stood at a time where it does now.
-func (s *Station) stood(at treaty.Time) bool {
+// atPresentPosition reports whether the station already stood at its present position at the given time.
+func (s *Station) atPresentPosition(at treaty.Time) bool {
 	return slices.ContainsFunc(s.epochs, func(c waveform.Channel) bool {
 		return at >= c.From && (c.Until == 0 || at < c.Until)
 	})
 }
 
-// Delays are those of the station by one blast, as far as they could be found: Rock.Delays has the rest.
+// Delays returns the station's delays for one blast, as Rock.Delays does. It first checks that the blast is in range,
+// and that a gapless recording covers it.
 func (s *Station) Delays(r Rock, b Blast) (waveform.Delays, error) {
-	if b.FarM > farthest {
+	if b.FarM > maxRangeM {
 		return waveform.Delays{}, fmt.Errorf("the blast was %.0f km off, but the range is at most %d km: "+
-			"are latitude and longitude swapped?", b.FarM/1000, farthest/1000)
+			"are latitude and longitude swapped?", b.FarM/1000, maxRangeM/1000)
 	}
-	p, end := b.way(r.P), b.way(r.S)
-	from, to := b.Time.Add(p-most(p)-warm), b.Time.Add(end+most(end)+time.Second)
+	p, end := b.travelTime(r.P), b.travelTime(r.S)
+	from, to := b.Time.Add(p-tolerance(p)-warmUp), b.Time.Add(end+tolerance(end)+time.Second)
 	if !slices.ContainsFunc(s.spans, func(r span) bool { return r.from <= from && r.to >= to }) {
 		return waveform.Delays{}, fmt.Errorf("there is no gapless recording from %s to %s, "+
 			"when the blast's waves arrived, at the station's present position", clock(from), clock(to))
@@ -57,18 +58,19 @@ func (s *Station) Delays(r Rock, b Blast) (waveform.Delays, error) {
 	return r.Delays(b, s.Onsets)
 }
 
-// Recorded reports whether any recording is of the station.
-func (s *Station) Recorded() bool { return s.came }
+// Recorded reports whether any recording contains the station's channel.
+func (s *Station) Recorded() bool { return s.recorded }
 
-// Recordings are files, listened to as a node would.
+// Recordings collects onsets from waveform files, with the same picker that a node uses.
 type Recordings struct {
 	Stations map[miniseed.SourceID]*Station
-	// Others are the channels in them that are not among the stations'.
+	// Others holds the names of recorded channels that belong to no configured station.
 	Others map[string]bool
 	cfg    waveform.Config
 }
 
-// New is for the seismic channels of a configuration where they stand now. Their delays are left aside.
+// New returns empty Recordings for the seismic channels of cfg at their present positions. It ignores any delays that
+// cfg already has.
 func New(cfg waveform.Config) *Recordings {
 	r := &Recordings{Stations: map[miniseed.SourceID]*Station{}, Others: map[string]bool{}}
 	r.cfg.Channels, r.cfg.Moved = map[miniseed.SourceID]waveform.Channel{}, map[miniseed.SourceID][]waveform.Channel{}
@@ -84,7 +86,7 @@ func New(cfg waveform.Config) *Recordings {
 			return
 		}
 		ch.Delays, ch.Sensor.HearsM = waveform.Delays{}, 0
-		ch.Sensor.ID = treaty.SensorID(id.String()) // the components of one sensor are told apart
+		ch.Sensor.ID = treaty.SensorID(id.String()) // keeps the components of one sensor distinct
 		if len(st.epochs) == 0 {
 			r.cfg.Channels[id] = ch
 		} else {
@@ -104,13 +106,13 @@ func New(cfg waveform.Config) *Recordings {
 	return r
 }
 
-// ErrFormat: a file is neither miniSEED nor SAC.
+// ErrFormat means that a file is neither miniSEED nor SAC.
 var ErrFormat = errors.New("it is neither miniSEED nor SAC")
 
-// maxSAC bounds a file of SAC, which is read as a whole: four days at 200 Hz.
+// maxSAC bounds a SAC file, which is read into memory whole. It allows four days at 200 Hz.
 const maxSAC = 256 << 20
 
-// Add listens to a file.
+// Add picks the onsets in a miniSEED or SAC file, and adds them to their stations.
 func (r *Recordings) Add(ctx context.Context, in io.Reader) error {
 	head := make([]byte, 4096)
 	n, err := io.ReadFull(in, head)
@@ -128,17 +130,17 @@ func (r *Recordings) Add(ctx context.Context, in io.Reader) error {
 		if err != nil {
 			return err
 		}
-		if in, err = records(b); err != nil {
+		if in, err = sacToMiniSEED(b); err != nil {
 			return err
 		}
 	case !miniseed.Begins(head):
 		return ErrFormat
 	}
-	return r.listen(ctx, &file{in: miniseed.NewReader(in), r: r})
+	return r.pickOnsets(ctx, &file{in: miniseed.NewReader(in), r: r})
 }
 
-// records are a trace of SAC as miniSEED, which is what a node listens to.
-func records(b []byte) (io.Reader, error) {
+// sacToMiniSEED converts a SAC trace to miniSEED, the format that a node's picker reads.
+func sacToMiniSEED(b []byte) (io.Reader, error) {
 	t, err := sac.Decode(b)
 	if err != nil {
 		return nil, err
@@ -159,11 +161,11 @@ func records(b []byte) (io.Reader, error) {
 	return bytes.NewReader(out), nil
 }
 
-// apart is the least time between two onsets: a picker's dead time is a second.
-const apart = time.Second / 2
+// minOnsetSpacing is the interval within which two onsets are duplicates. A picker's dead time is one second.
+const minOnsetSpacing = time.Second / 2
 
-// listen finds the onsets, each once however often its records come.
-func (r *Recordings) listen(ctx context.Context, f *file) error {
+// pickOnsets adds the onsets in f to their stations, and removes the duplicates that repeated records cause.
+func (r *Recordings) pickOnsets(ctx context.Context, f *file) error {
 	cfg := r.cfg
 	cfg.Records = f
 	if len(cfg.Channels) == 0 {
@@ -189,7 +191,7 @@ func (r *Recordings) listen(ctx context.Context, f *file) error {
 		}
 		ds, err := waveform.Decoder{}.Decode(raw)
 		if err != nil || ds[0].Arrival == nil {
-			continue // a record of another channel, which file has noted, or a gap
+			continue // not an onset: a gap, or a record of an unknown channel
 		}
 		id, err := miniseed.ParseSourceID(string(ds[0].Sensor))
 		if err != nil {
@@ -200,12 +202,14 @@ func (r *Recordings) listen(ctx context.Context, f *file) error {
 	}
 	for _, st := range r.Stations {
 		slices.SortFunc(st.Onsets, func(a, b Onset) int { return int(a.Time - b.Time) })
-		st.Onsets = slices.CompactFunc(st.Onsets, func(a, b Onset) bool { return a.Time.Sub(b.Time).Abs() < apart })
+		st.Onsets = slices.CompactFunc(st.Onsets, func(a, b Onset) bool {
+			return a.Time.Sub(b.Time).Abs() < minOnsetSpacing
+		})
 	}
 	return nil
 }
 
-// file is a source of records that notes whose they are, and from when.
+// file is a sensorio.Source of miniSEED records that also notes which channels and periods they cover.
 type file struct {
 	in *miniseed.Reader
 	r  *Recordings
@@ -231,7 +235,7 @@ func (f *file) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 			f.r.Others[rec.Source.String()] = true
 			continue
 		}
-		if st.came = true; !st.stood(rec.Start) {
+		if st.recorded = true; !st.atPresentPosition(rec.Start) {
 			continue
 		}
 		if n := len(st.spans); n > 0 && rec.Start.Sub(st.spans[n-1].to).Abs() < time.Duration(1e9/rec.Rate) {
@@ -244,5 +248,5 @@ func (f *file) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	return sensorio.Raw{}, nil, ctx.Err()
 }
 
-// OtherNames are the channels that are not among the stations', in order.
+// OtherNames returns the sorted names of the recorded channels that belong to no configured station.
 func (r *Recordings) OtherNames() []string { return slices.Sorted(maps.Keys(r.Others)) }

@@ -11,21 +11,21 @@ import (
 // 791).
 const MaxSize = 65_507
 
-// Config is a Source's.
+// Config configures a Source.
 type Config struct {
-	// Listen is the address and port: one of this machine's, all of them (0.0.0.0, and [::] for both families), or a
-	// group's, which is then joined.
+	// Listen is the address and port to listen on: a local address, a wildcard (0.0.0.0, or [::] for IPv4 and IPv6), or
+	// a multicast group to join.
 	Listen netip.AddrPort
-	// Interface is the only network interface that datagrams may come in by; empty: for groups the system's choice,
-	// else any.
+	// Interface restricts reception to one network interface. If it is empty, any interface is used for unicast, and
+	// the system chooses one for multicast.
 	Interface string
-	// Peers are who may send; empty: whoever reaches the port.
+	// Peers are the networks that may send. If it is empty, all senders are accepted.
 	Peers []netip.Prefix
-	// MaxSize bounds a datagram, bytes; 0: MaxSize. A longer one counts as lost.
+	// MaxSize bounds a datagram, in bytes. A longer one counts as lost. The default is the constant MaxSize.
 	MaxSize int
-	// Buffer is the kernel's receive buffer, bytes; 0: 8 MiB. The kernel gives less where net.core.rmem_max says so.
+	// Buffer is the size of the kernel's receive buffer in bytes, which net.core.rmem_max caps. The default is 8 MiB.
 	Buffer int
-	// MediaType is the messages'.
+	// MediaType is the media type given to each message.
 	MediaType string
 	Log       *slog.Logger
 }

@@ -20,7 +20,7 @@ import (
 	"truceline/treaty"
 )
 
-// source makes one that does not listen yet.
+// source returns a Source that does not listen yet.
 func source(t *testing.T, listen string, change func(*Config)) *Source {
 	t.Helper()
 	cfg := Config{
@@ -86,8 +86,8 @@ func loss(t *testing.T, r sensorio.Raw) sensorio.Loss {
 	return l
 }
 
-// Would catch a family that does not work, a datagram that is not its sender's or not whole, and an empty one that
-// stops the source.
+// Would catch a failure of IPv4 or IPv6, a datagram with the wrong peer or content, and an empty one that stops the
+// source.
 func TestUnicast(t *testing.T) {
 	for listen, peer := range map[string]string{"127.0.0.1:0": "udp:127.0.0.1", "[::1]:0": "udp:::1"} {
 		s := connected(t, listen, nil)
@@ -146,7 +146,7 @@ func TestPeersAndSize(t *testing.T) {
 	})
 	send(t, s, "good", "abc")
 	came, lost := next(t, s), next(t, s)
-	if came.MediaType == sensorio.MediaLoss { // a slow machine looks for losses first
+	if came.MediaType == sensorio.MediaLoss { // on a slow machine the Loss may come first
 		came, lost = lost, came
 	}
 	if string(came.Bytes) != "abc" {
@@ -185,8 +185,8 @@ type ready struct{ *Source }
 
 func (ready) Connect(context.Context) error { return nil }
 
-// Would catch datagrams that are lost in silence, and a count that is wrong: a buffer of the kernel, and then the queue
-// here, is made to overflow, and what comes out of the intake must add up to what was sent.
+// Would catch datagrams that are lost without a gap, and a wrong count. The test overflows the kernel's buffer and then
+// the source's queue. Received and lost datagrams must add up to those sent.
 func TestOverflowIsGap(t *testing.T) {
 	const sent = 3000
 	texts := make([]string, sent)
@@ -211,7 +211,7 @@ func TestOverflowIsGap(t *testing.T) {
 				t.Fatal(err)
 			}
 			if name == "kernel" {
-				send(t, s, texts...) // nobody reads yet
+				send(t, s, texts...) // the source is not reading yet
 				if n, err := dropped(s.conn); errors.Is(err, errors.ErrUnsupported) {
 					t.Skip("this system does not tell what its kernel drops")
 				} else if err != nil || n < sent/2 || n >= sent {

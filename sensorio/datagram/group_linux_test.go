@@ -8,7 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// sendToGroup sends over an interface: on its way out a datagram for a group asks no route.
+// sendToGroup sends a multicast datagram through the given interface, so that no route is needed.
 func sendToGroup(via *net.Interface, to netip.AddrPort, text string) error {
 	network := "udp6"
 	if to.Addr().Is4() {

@@ -8,7 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// control calls do with the socket, and returns the error of either.
+// control calls do with the socket's file descriptor, and returns any error from do or from accessing the socket.
 func control(c syscall.Conn, do func(fd int) error) error {
 	raw, err := c.SyscallConn()
 	if err != nil {
@@ -18,12 +18,13 @@ func control(c syscall.Conn, do func(fd int) error) error {
 	return errors.Join(raw.Control(func(fd uintptr) { inner = do(int(fd)) }), inner)
 }
 
-// dropped is how many datagrams the kernel has dropped since the socket was made, because its buffer was full or they
-// were damaged: the number that SO_RXQ_OVFL brings. But that comes only with the next datagram, and after a burst of
-// fire there may be none for hours; SO_MEMINFO (Linux 4.12) answers at any time. It fills nine numbers of 4 bytes
-// (SK_MEMINFO_VARS in linux/sock_diag.h), of which the ninth is this one. x/sys has no such array, and unsafe is barred
-// here; its TCPInfo is long enough, and its Lost lies where the ninth number does, at byte 32. The test that makes a
-// buffer overflow holds it.
+// dropped returns the number of datagrams that the kernel has dropped on this socket, because they were damaged or the
+// buffer was full. SO_RXQ_OVFL delivers the same count, but only with the next datagram, which may be hours away.
+// SO_MEMINFO (Linux 4.12) can be read at any time.
+//
+// SO_MEMINFO fills nine uint32 values (SK_MEMINFO_VARS in linux/sock_diag.h), and the ninth is the count. x/sys has no
+// getter for that array, and this project forbids unsafe. TCPInfo serves instead: it is long enough, and its field Lost
+// is at the same offset, 32. TestOverflowIsGap verifies this.
 func dropped(c *net.UDPConn) (n uint32, err error) {
 	err = control(c, func(fd int) error {
 		info, err := unix.GetsockoptTCPInfo(fd, unix.SOL_SOCKET, unix.SO_MEMINFO)
@@ -35,7 +36,8 @@ func dropped(c *net.UDPConn) (n uint32, err error) {
 	return n, err
 }
 
-// receiveBuffer asks for a size and says what the kernel gives. It doubles the number for its own use (socket(7)).
+// receiveBuffer requests a receive buffer of size bytes, and returns the size granted. Linux reports twice that size
+// (socket(7)).
 func receiveBuffer(c *net.UDPConn, size int) (got int, err error) {
 	if err := c.SetReadBuffer(size); err != nil {
 		return 0, err
@@ -47,8 +49,8 @@ func receiveBuffer(c *net.UDPConn, size int) (got int, err error) {
 	return got / 2, err
 }
 
-// onlyJoined keeps groups away that other programs of this machine have joined: a socket of a group is bound to no
-// address, and Linux gives it those too (ip(7), IP_MULTICAST_ALL).
+// onlyJoined restricts the socket to the multicast groups that it joined itself. By default Linux also delivers groups
+// that other programs on the machine have joined (ip(7), IP_MULTICAST_ALL).
 func onlyJoined(c *net.UDPConn) error {
 	return control(c, func(fd int) error {
 		if family, err := unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_DOMAIN); err != nil || family == unix.AF_INET6 {
@@ -58,7 +60,7 @@ func onlyJoined(c *net.UDPConn) error {
 	})
 }
 
-// bindTo binds a socket to a network interface before it gets its address; "" binds it to none.
+// bindTo returns a net.ListenConfig.Control function that binds a socket to the named interface, unless name is "".
 func bindTo(name string) func(network, address string, c syscall.RawConn) error {
 	return func(_, _ string, c syscall.RawConn) error {
 		if name == "" {

@@ -16,15 +16,15 @@ import (
 	"truceline/sensorio"
 )
 
-// What the receiver has read and nobody has taken yet is bounded by both. No other source has such a queue:
-// only here the sender cannot be held back, and the kernel's own buffer is small where root has not raised it.
+// Bounds of the queue between the receiver and Read. UDP needs this queue because its senders cannot be throttled, and
+// the kernel's buffer is small by default.
 const (
-	maxQueued = 4096
-	maxHeld   = 16 << 20 // bytes
+	maxQueued      = 4096
+	maxQueuedBytes = 16 << 20
 )
 
-// lookEvery is how often losses are looked for.
-const lookEvery = time.Second
+// lossCheckInterval is how often Read checks for lost datagrams.
+const lossCheckInterval = time.Second
 
 // Source is a sensorio.Source of datagrams.
 //
@@ -32,18 +32,18 @@ const lookEvery = time.Second
 //
 // The receiver ends with its socket, which Close closes. The queue outlives it.
 type Source struct {
-	cfg   Config
-	queue chan datagram
-	held  atomic.Int64 // bytes in queue
+	cfg         Config
+	queue       chan datagram
+	queuedBytes atomic.Int64 // bytes in queue
 
-	full, long atomic.Uint64 // datagrams lost here since the last look
-	refused    prometheus.Counter
+	droppedFull, droppedLong atomic.Uint64 // datagrams dropped since lastCheck: queue full, or too long
+	refused                  prometheus.Counter
 
-	conn   *net.UDPConn
-	ended  chan struct{} // closed when the receiver has ended
-	ticker *time.Ticker
-	kernel uint32    // what the kernel had dropped at the last look
-	looked time.Time // the last look: every loss before it is told
+	conn        *net.UDPConn
+	ended       chan struct{} // closed when the receiver has ended
+	ticker      *time.Ticker
+	kernelDrops uint32    // the kernel's count of dropped datagrams at lastCheck
+	lastCheck   time.Time // every loss before this time has been reported
 }
 
 type datagram struct {
@@ -51,7 +51,7 @@ type datagram struct {
 	bytes []byte
 }
 
-// New makes a source that does not listen yet.
+// New returns a Source for cfg. Connect opens its socket.
 func New(cfg Config) (*Source, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -70,7 +70,7 @@ func (s *Source) Measure(reg prometheus.Registerer, source string) error {
 	return prometheus.WrapRegistererWith(prometheus.Labels{"source": source}, reg).Register(s.refused)
 }
 
-// Connect listens.
+// Connect opens the socket, and starts to receive.
 func (s *Source) Connect(ctx context.Context) error {
 	if err := s.Close(); err != nil {
 		return err
@@ -82,7 +82,7 @@ func (s *Source) Connect(ctx context.Context) error {
 	return nil
 }
 
-// Addr is where it listens, after Connect; a group is joined there.
+// Addr returns the socket's local address. It may be called only after Connect.
 func (s *Source) Addr() *net.UDPAddr { return s.conn.LocalAddr().(*net.UDPAddr) }
 
 func (s *Source) listen(ctx context.Context) error {
@@ -106,7 +106,7 @@ func (s *Source) listen(ctx context.Context) error {
 		lc := net.ListenConfig{Control: bindTo(name)}
 		var c net.PacketConn
 		if c, err = lc.ListenPacket(ctx, network, addr.String()); err == nil {
-			s.conn = c.(*net.UDPConn) // what a udp network gives
+			s.conn = c.(*net.UDPConn) // always true for a UDP network
 		}
 	}
 	if err != nil {
@@ -116,7 +116,7 @@ func (s *Source) listen(ctx context.Context) error {
 	return s.prepare(group)
 }
 
-// prepare sets the socket up; what is lost before is counted all the same.
+// prepare sets the socket's options. Datagrams that the kernel dropped before this call are still counted.
 func (s *Source) prepare(group bool) error {
 	size, err := receiveBuffer(s.conn, s.cfg.Buffer)
 	if err != nil {
@@ -138,17 +138,18 @@ func (s *Source) prepare(group bool) error {
 }
 
 func (s *Source) start() {
-	s.kernel, s.ended, s.ticker, s.looked = 0, make(chan struct{}), time.NewTicker(lookEvery), time.Now()
+	s.kernelDrops, s.ended = 0, make(chan struct{})
+	s.ticker, s.lastCheck = time.NewTicker(lossCheckInterval), time.Now()
 	go func(c *net.UDPConn, ended chan struct{}) {
 		defer close(ended)
 		s.receive(c)
 	}(s.conn, s.ended)
 }
 
-// receive reads the socket until it is closed or fails. Nothing here waits.
+// receive queues datagrams until the socket is closed or fails. It drops them rather than block on a full queue.
 func (s *Source) receive(c *net.UDPConn) {
 	buf := make([]byte, s.cfg.MaxSize+1)
-	told := false
+	warned := false
 	for {
 		n, from, err := c.ReadFromUDPAddrPort(buf)
 		if err != nil {
@@ -161,36 +162,36 @@ func (s *Source) receive(c *net.UDPConn) {
 		switch {
 		case !s.cfg.allows(peer):
 			s.refused.Inc()
-			if !told {
+			if !warned {
 				s.cfg.Log.Warn("a sender that is not on the list of peers is ignored",
 					slog.String("peer", peer.String()))
-				told = true
+				warned = true
 			}
 		case n > s.cfg.MaxSize:
-			s.long.Add(1)
+			s.droppedLong.Add(1)
 		case !s.put(datagram{PeerName(peer), append([]byte(nil), buf[:n]...)}):
-			s.full.Add(1)
+			s.droppedFull.Add(1)
 		}
 	}
 }
 
-// put reports whether there was room.
+// put queues d without blocking, and reports whether there was room.
 func (s *Source) put(d datagram) bool {
-	if s.held.Add(int64(len(d.bytes))) <= maxHeld {
+	if s.queuedBytes.Add(int64(len(d.bytes))) <= maxQueuedBytes {
 		select {
 		case s.queue <- d:
 			return true
 		default:
 		}
 	}
-	s.held.Add(-int64(len(d.bytes)))
+	s.queuedBytes.Add(-int64(len(d.bytes)))
 	return false
 }
 
-// PeerName is Raw.Peer of who sends from an address.
+// PeerName returns the Raw.Peer of datagrams from the address a.
 func PeerName(a netip.Addr) string { return "udp:" + a.String() }
 
-// Read returns the next datagram, or what was lost.
+// Read returns the next datagram, or a sensorio.Loss if datagrams were dropped.
 func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	if s.conn == nil {
 		return sensorio.Raw{}, nil, sensorio.ErrNotConnected
@@ -198,16 +199,16 @@ func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	for {
 		select {
 		case d := <-s.queue:
-			s.held.Add(-int64(len(d.bytes)))
+			s.queuedBytes.Add(-int64(len(d.bytes)))
 			return sensorio.Raw{Peer: d.peer, MediaType: s.cfg.MediaType, Bytes: d.bytes}, nil, nil
 		case <-s.ticker.C:
 			now := time.Now()
-			if l := s.count(); l.Count > 0 {
-				l.Within = now.Sub(s.looked) + slack
-				s.looked = now
+			if l := s.takeLosses(); l.Count > 0 {
+				l.Within = now.Sub(s.lastCheck) + lossMargin
+				s.lastCheck = now
 				return l.Raw(), nil, nil
 			}
-			s.looked = now
+			s.lastCheck = now
 		case <-s.ended:
 			return sensorio.Raw{}, nil, sensorio.ErrNotConnected
 		case <-ctx.Done():
@@ -216,22 +217,22 @@ func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	}
 }
 
-// slack is how much wider a loss is told than it was measured: the intake writes its end down a moment later.
-const slack = 100 * time.Millisecond
+// lossMargin is added to the duration of a loss, because the intake timestamps its end slightly later.
+const lossMargin = 100 * time.Millisecond
 
-// count is what was lost since it was called last.
-func (s *Source) count() sensorio.Loss {
+// takeLosses returns the datagrams lost since its previous call, and resets the counters.
+func (s *Source) takeLosses() sensorio.Loss {
 	var kernel uint64
-	if n, err := dropped(s.conn); err == nil { // Connect has told of systems that do not say it
-		kernel = uint64(n - s.kernel) // it may wrap
-		s.kernel = n
+	if n, err := dropped(s.conn); err == nil { // prepare has already logged an unsupported system
+		kernel = uint64(n - s.kernelDrops) // correct even if the 32-bit counter has wrapped
+		s.kernelDrops = n
 	}
 	var l sensorio.Loss
 	var where []string
 	for _, c := range []struct {
 		n    uint64
 		name string
-	}{{kernel, "by the kernel"}, {s.full.Swap(0), "here"}, {s.long.Swap(0), "too long"}} {
+	}{{kernel, "by the kernel"}, {s.droppedFull.Swap(0), "here"}, {s.droppedLong.Swap(0), "too long"}} {
 		if c.n > 0 {
 			l.Count += c.n
 			where = append(where, c.name)

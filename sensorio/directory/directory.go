@@ -1,10 +1,10 @@
 // Package directory is a source that reads the files that other programs put into a folder. docs/integrators/README.md
 // says which files it takes.
 //
-// Acknowledged messages are recorded on disk, so a restart or a rewritten file brings only new messages. After a power
-// cut, up to maxUnsynced messages are read again, and the intake drops them as duplicates. The record holds the newest
-// maxKnown messages; a longer file that was interrupted is read again from its start. The folder is changed only if
-// processed files are to be moved.
+// Acknowledged messages are recorded in a journal on disk, so a restart or a rewritten file yields only new messages.
+// After a power cut, up to maxUnsynced messages are read again, and the intake drops them as duplicates. The journal
+// holds the newest maxKnown messages; a longer file that was interrupted is read again from its start. The folder is
+// changed only if processed files are to be moved.
 package directory
 
 import (
@@ -28,66 +28,66 @@ import (
 	"truceline/treaty"
 )
 
-// Config is what a Source needs.
+// Config configures a Source.
 type Config struct {
 	// Dir is the folder; it must exist when the source connects.
 	Dir string
-	// Match is a pattern of names, as in filepath.Match; empty: all.
+	// Match selects files by name, as in filepath.Match. The default matches all files.
 	Match string
-	// Poll is how often the folder is looked at; 0: 10 s.
+	// Poll is the interval between listings of the folder. The default is 10 s.
 	Poll time.Duration
-	// Renamed: files appear by a rename and are whole at once; otherwise they must stay the same from one look to the
-	// next.
+	// Renamed means that files appear atomically by a rename, and can be read at once. Otherwise a file is read only
+	// when it is unchanged between two polls.
 	Renamed bool
-	// MoveTo is a folder on the same disk for files that are done; empty: they stay where they are.
+	// MoveTo is a folder on the same disk to which processed files are moved. If it is empty, they stay in Dir.
 	MoveTo string
-	// Memory is the file in which is kept what is done. Its folder must exist.
+	// Memory is the path of the journal of processed files and messages. Its folder must exist.
 	Memory string
-	// Cut cuts a file into messages. Its reader has a Name, the file's path.
+	// Cut returns the Cutter for a file. The reader that it gets has a Name method, which returns the file's path.
 	Cut       func(io.Reader) sensorio.Cutter
 	MediaType string
 	Log       *slog.Logger
 }
 
-// MaxFiles bounds the files of a folder: beyond it the source says so and waits for somebody to clear it.
+// MaxFiles bounds the number of files in the folder. Beyond it, the source fails until files are removed.
 const MaxFiles = 20_000
 
-// Source reads a folder for ever. Read is called by one goroutine and acknowledgements come from another; mu guards
-// what both touch.
+// A Source polls a folder, and never ends. One goroutine calls Read, and another the acknowledgements; mu guards the
+// state that they share.
 type Source struct {
-	cfg  Config
-	seen map[string]look // at the last look
-	bad  map[string]look // files that cannot be read as they are
-	shut map[string]look // files that could not be opened, and that is logged
-	cur  *reading
-	todo []string
-	now  map[string]look
-	last bool // a look has been made since Connect
+	cfg        Config
+	previous   map[string]fileState // the listing of the previous poll
+	bad        map[string]fileState // unreadable files, which are skipped until they change
+	unopenable map[string]fileState // files whose failure to open has been logged
+	cur        *reading
+	todo       []string
+	listing    map[string]fileState
+	polled     bool // the folder has been listed since Connect
 
-	mu     sync.Mutex
-	memory *memory
-	open   map[string]*reading // files with messages that are not acknowledged, or not read to the end
-	failed error               // the memory cannot be written, or a message was refused: connect again
+	mu      sync.Mutex
+	journal *journal
+	open    map[string]*reading // files with messages that are not acknowledged, or not read to the end
+	failed  error               // a journal write or a message failed; cleared by Connect
 }
 
-// look is what a folder says about a file.
-type look struct {
+// fileState is a file's size and modification time, by which changes are detected.
+type fileState struct {
 	size, mod int64
 }
 
-// reading is one file on its way.
+// reading is the state of a file that is being read, or that still has unacknowledged messages.
 type reading struct {
-	name       string
-	look       look
-	file       *os.File
-	cut        sensorio.Cutter
-	waiting    int // messages without an acknowledgement
-	taken      int
-	known      int // messages that had come before
-	eof, again bool
+	name            string
+	state           fileState
+	file            *os.File
+	cut             sensorio.Cutter
+	waiting         int // messages without an acknowledgement
+	taken           int
+	known           int // messages skipped because the journal has them
+	eof, incomplete bool
 }
 
-// New makes a source that has not looked yet.
+// New returns a Source for cfg. It does not access the folder before Connect.
 func New(cfg Config) *Source {
 	if cfg.Poll == 0 {
 		cfg.Poll = 10 * time.Second
@@ -98,26 +98,27 @@ func New(cfg Config) *Source {
 	return &Source{cfg: cfg}
 }
 
-// Connect reads the memory and looks whether the folder is there.
+// Connect checks that the folder is readable, and opens the journal.
 func (s *Source) Connect(context.Context) error {
 	if _, err := os.ReadDir(s.cfg.Dir); err != nil {
-		return fmt.Errorf("look into the folder: %w", err)
+		return fmt.Errorf("list the folder: %w", err)
 	}
 	if err := s.Close(); err != nil {
 		return err
 	}
-	m, err := openMemory(s.cfg.Memory)
+	m, err := openJournal(s.cfg.Memory)
 	if err != nil {
 		return err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.memory, s.failed, s.open = m, nil, map[string]*reading{}
-	s.seen, s.bad, s.shut, s.todo, s.last = map[string]look{}, map[string]look{}, map[string]look{}, nil, false
+	s.journal, s.failed, s.open = m, nil, map[string]*reading{}
+	s.previous, s.bad, s.unopenable = map[string]fileState{}, map[string]fileState{}, map[string]fileState{}
+	s.todo, s.polled = nil, false
 	return nil
 }
 
-// Read returns the next message of the file that is read, or waits for a file.
+// Read returns the next message of the current file. It blocks until there is a file with a new message.
 func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	for {
 		if err := s.health(); err != nil {
@@ -141,21 +142,21 @@ func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 			Bytes: p.Bytes,
 		}
 		if err != nil {
-			s.spoiled(r, err)
+			s.markUnreadable(r, err)
 			raw = sensorio.Unread(raw.Peer, err)
 		}
 		key := keyOf(raw.Bytes)
-		if s.begins(r, key) {
+		if s.admit(r, key) {
 			return raw, func(_ context.Context, err error) error { return s.acknowledge(r, key, err) }, nil
 		}
 	}
 }
 
-// begins notes a message on its way; false: it came before.
-func (s *Source) begins(r *reading, key key) bool {
+// admit counts a message of r as in flight. It returns false instead if the journal already has the message.
+func (s *Source) admit(r *reading, key key) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.memory.has(key) {
+	if s.journal.has(key) {
 		r.known++
 		return false
 	}
@@ -170,57 +171,57 @@ func (s *Source) health() error {
 	return s.failed
 }
 
-// acknowledge remembers a message that the raw log keeps, and the file when it was the last.
+// acknowledge records a stored message in the journal, and also its file if this was the file's last message.
 func (s *Source) acknowledge(r *reading, key key, err error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.open[r.name] != r {
-		return nil // of before the last Connect: the file is read again
+		return nil // r predates the last Connect, so the file will be read again
 	}
 	switch {
-	case errors.Is(err, rawlog.ErrTooLarge): // never to be kept: reading it again would be in vain
+	case errors.Is(err, rawlog.ErrTooLarge): // it can never be stored, so do not read it again
 		s.cfg.Log.Error("a message is larger than any may be, and is left out", slog.String("file", r.name))
 	case err != nil:
-		r.again, s.failed = true, fmt.Errorf("a message of %s was not kept: %w", r.name, err)
+		r.incomplete, s.failed = true, fmt.Errorf("a message of %s was not kept: %w", r.name, err)
 		return s.failed
 	}
 	r.waiting--
-	return s.settle(r, s.memory.add(key))
+	return s.settle(r, s.journal.add(key))
 }
 
-// spoiled notes that a file cannot be read on: what was cut off is its last message.
-func (s *Source) spoiled(r *reading, why error) {
+// markUnreadable stops reading a file after an error. The file is skipped until it changes.
+func (s *Source) markUnreadable(r *reading, why error) {
 	s.cfg.Log.Error("a file cannot be read; it is read again when it changes", slog.String("file", r.name),
 		slog.Any("error", why))
-	s.bad[r.name], r.cut = r.look, noMore{}
+	s.bad[r.name], r.cut = r.state, noMore{}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	r.again = true
+	r.incomplete = true
 }
 
-// noMore is what is left of a file that cannot be read on.
+// noMore is an empty Cutter. It replaces the cutter of an unreadable file.
 type noMore struct{}
 
 func (noMore) Next() (sensorio.Piece, error) { return sensorio.Piece{}, io.EOF }
 
-// ended closes a file that is read to its end.
+// ended closes a file that has been read to its end.
 func (s *Source) ended(r *reading) {
 	if err := r.file.Close(); err != nil {
-		s.spoiled(r, err)
+		s.markUnreadable(r, err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r.eof = true
-	_ = s.settle(r, nil) // it is in s.failed
+	_ = s.settle(r, nil) // settle stores the error in s.failed
 }
 
-// settle remembers a file as done when nothing of it is open. mu is held.
+// settle records a file in the journal once it is fully read and acknowledged. The caller holds s.mu.
 func (s *Source) settle(r *reading, err error) error {
 	if err == nil && r.eof && r.waiting == 0 {
 		delete(s.open, r.name)
-		if !r.again {
-			err = s.memory.done(r.name, r.look)
-			if r.taken+r.known == 0 && r.look.size > 0 {
+		if !r.incomplete {
+			err = s.journal.done(r.name, r.state)
+			if r.taken+r.known == 0 && r.state.size > 0 {
 				s.cfg.Log.Warn("nothing was found in a file that is not empty: "+
 					"is the format right? It is read again when it changes", slog.String("file", r.name))
 			} else {
@@ -230,15 +231,16 @@ func (s *Source) settle(r *reading, err error) error {
 		}
 	}
 	if err != nil {
-		s.failed = fmt.Errorf("remember the list of processed files: %w", err)
+		s.failed = fmt.Errorf("store the list of processed files: %w", err)
 	}
 	return err
 }
 
-// next opens the next file, looking and waiting until there is one.
+// next opens the next file, and polls the folder until there is one. It leaves s.cur nil if that file cannot be read
+// now.
 func (s *Source) next(ctx context.Context) error {
 	for len(s.todo) == 0 {
-		if s.last {
+		if s.polled {
 			t := time.NewTimer(s.cfg.Poll)
 			select {
 			case <-t.C:
@@ -247,11 +249,11 @@ func (s *Source) next(ctx context.Context) error {
 				return ctx.Err()
 			}
 		}
-		s.last = true
+		s.polled = true
 		if err := s.health(); err != nil {
 			return err
 		}
-		if err := s.look(); err != nil {
+		if err := s.poll(); err != nil {
 			return err
 		}
 	}
@@ -262,19 +264,19 @@ func (s *Source) next(ctx context.Context) error {
 		return nil
 	}
 	if err != nil {
-		if s.shut[name] != s.now[name] {
+		if s.unopenable[name] != s.listing[name] {
 			s.cfg.Log.Error("a file cannot be opened; it is retried at each poll", slog.String("file", name),
 				slog.Any("error", err))
-			s.shut[name] = s.now[name]
+			s.unopenable[name] = s.listing[name]
 		}
 		return nil
 	}
 	info, err := f.Stat()
-	if err != nil || !info.Mode().IsRegular() || lookOf(info) != s.now[name] {
-		return f.Close() // changed since the look: the next one sees it
+	if err != nil || !info.Mode().IsRegular() || stateOf(info) != s.listing[name] {
+		return f.Close() // the file changed after the poll; the next poll finds it
 	}
 	s.cur = &reading{
-		name: name, look: s.now[name], file: f,
+		name: name, state: s.listing[name], file: f,
 		cut: s.cfg.Cut(named{io.LimitReader(f, info.Size()), f.Name()}),
 	}
 	s.mu.Lock()
@@ -283,7 +285,7 @@ func (s *Source) next(ctx context.Context) error {
 	return nil
 }
 
-// named is a file as far as it is whole.
+// named is a reader with the name of its file.
 type named struct {
 	io.Reader
 	name string
@@ -291,23 +293,23 @@ type named struct {
 
 func (n named) Name() string { return n.name }
 
-func lookOf(i fs.FileInfo) look { return look{i.Size(), i.ModTime().UnixNano()} }
+func stateOf(i fs.FileInfo) fileState { return fileState{i.Size(), i.ModTime().UnixNano()} }
 
-// look lists the folder, moves what is done and finds what is new and whole.
-func (s *Source) look() error {
+// poll lists the folder, moves processed files, and queues the new files that are complete, oldest first.
+func (s *Source) poll() error {
 	list, err := os.ReadDir(s.cfg.Dir)
 	if err != nil {
-		return fmt.Errorf("look into the folder: %w", err)
+		return fmt.Errorf("list the folder: %w", err)
 	}
 	if len(list) > MaxFiles {
 		return fmt.Errorf("%w: %s holds %d files, at most %d: move some away", treaty.ErrTooLarge, s.cfg.Dir, len(list),
 			MaxFiles)
 	}
-	s.now = map[string]look{}
+	s.listing = map[string]fileState{}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err := s.memory.sync(); err != nil {
-		return fmt.Errorf("remember the list of processed files: %w", err)
+	if err := s.journal.sync(); err != nil {
+		return fmt.Errorf("store the list of processed files: %w", err)
 	}
 	for _, e := range list {
 		name := e.Name()
@@ -316,35 +318,35 @@ func (s *Source) look() error {
 		}
 		info, err := e.Info()
 		if err != nil {
-			continue // gone since
+			continue // removed since the listing
 		}
-		now := lookOf(info)
-		s.now[name] = now
+		now := stateOf(info)
+		s.listing[name] = now
 		switch {
 		case s.open[name] != nil, s.bad[name] == now:
-		case s.memory.isDone(name, now):
+		case s.journal.isDone(name, now):
 			s.move(name)
-		case s.cfg.Renamed || s.seen[name] == now:
+		case s.cfg.Renamed || s.previous[name] == now:
 			s.todo = append(s.todo, name)
 		}
 	}
 	slices.SortFunc(s.todo, func(a, b string) int {
-		if x, y := s.now[a].mod, s.now[b].mod; x != y {
+		if x, y := s.listing[a].mod, s.listing[b].mod; x != y {
 			return int(min(1, max(-1, x-y)))
 		}
 		return strings.Compare(a, b)
 	})
-	s.memory.forget(s.now)
-	s.seen = s.now
+	s.journal.forget(s.listing)
+	s.previous = s.listing
 	return nil
 }
 
-// unfinished reports whether a name is one that writers give to what is not whole.
+// unfinished reports whether name is a conventional name for a hidden or partly written file.
 func unfinished(name string) bool {
 	return strings.HasPrefix(name, ".") || strings.HasSuffix(name, ".tmp") || strings.HasSuffix(name, ".part")
 }
 
-// move puts a file that is done where it was told to. What is there already is not overwritten.
+// move moves a processed file to MoveTo, if that is set. It never overwrites an existing file.
 func (s *Source) move(name string) {
 	if s.cfg.MoveTo == "" {
 		return
@@ -362,10 +364,10 @@ func (s *Source) move(name string) {
 		s.cfg.Log.Warn("a processed file cannot be moved", slog.String("file", name), slog.Any("error", err))
 		return
 	}
-	delete(s.now, name)
+	delete(s.listing, name)
 }
 
-// Close closes the file that is read, and the memory.
+// Close closes the current file and the journal.
 func (s *Source) Close() error {
 	var errs []error
 	if s.cur != nil {
@@ -375,9 +377,9 @@ func (s *Source) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.open = nil
-	if s.memory != nil {
-		errs = append(errs, s.memory.close())
-		s.memory = nil
+	if s.journal != nil {
+		errs = append(errs, s.journal.close())
+		s.journal = nil
 	}
 	return errors.Join(errs...)
 }

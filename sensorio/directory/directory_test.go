@@ -26,7 +26,7 @@ import (
 	"truceline/treaty"
 )
 
-// folder is a source with its folder and its memory.
+// folder is a Source under test, with its folder and journal.
 type folder struct {
 	*Source
 	t    *testing.T
@@ -64,7 +64,7 @@ func (f *folder) write(name, text string) {
 	}
 }
 
-// read takes and acknowledges what comes within some looks, and returns it as one text.
+// read reads and acknowledges the messages of a few polls, and returns them as one text.
 func (f *folder) read(ack error) string {
 	f.t.Helper()
 	var got []string
@@ -133,7 +133,7 @@ func TestStable(t *testing.T) {
 		f := newFolder(t, nil)
 		text := ""
 		go func() {
-			for i := range 10 { // it grows between any two looks
+			for i := range 10 { // the file grows between any two polls
 				text += fmt.Sprintln(i)
 				f.write("a", text)
 				time.Sleep(f.cfg.Poll / 2)
@@ -150,13 +150,14 @@ func TestStable(t *testing.T) {
 		f.write("a.csv", "2\n")
 		ctx, cancel := context.WithTimeout(t.Context(), f.cfg.Poll/2)
 		defer cancel()
-		if raw, _, err := f.Read(ctx); err != nil || string(raw.Bytes) != "2" { // at the first look
+		if raw, _, err := f.Read(ctx); err != nil || string(raw.Bytes) != "2" { // read at the first poll
 			t.Errorf("%s, %v", raw.Bytes, err)
 		}
 	})
 }
 
-// Would catch a message that was not kept and counts as done, and a file that is done before all of it is.
+// Would catch a message that counts as processed although it was not stored, and a file that does so before all its
+// messages are.
 func TestNotKept(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFolder(t, nil)
@@ -168,7 +169,7 @@ func TestNotKept(t *testing.T) {
 		f.restart()
 		f.want(f.read(nil), "1 2 3")
 
-		// Read to the end, and the last acknowledgement outstanding at the power cut.
+		// The file is read to its end, but the power fails before the last acknowledgement.
 		f.write("b", "4\n5\n")
 		var acks []sensorio.Ack
 		for range 2 {
@@ -182,11 +183,11 @@ func TestNotKept(t *testing.T) {
 		if err := acks[0](t.Context(), nil); err != nil {
 			t.Fatal(err)
 		}
-		f.want(f.read(nil), "") // looks again, and keeps what is acknowledged
+		f.want(f.read(nil), "") // a further poll syncs the journal
 		f.restart()
 		f.want(f.read(nil), "5")
 
-		// Never to be kept: said once, and not again.
+		// An oversized message can never be stored, so it must not be read again.
 		f.write("c", "6\n")
 		f.want(f.read(rawlog.ErrTooLarge), "6")
 		f.restart()
@@ -216,7 +217,7 @@ func TestMove(t *testing.T) {
 	})
 }
 
-// Would catch a file that cannot be read and stops the others, is complained of at each look, or leaves no dead letter.
+// Would catch an unreadable file that blocks the others, is logged at every poll, or leaves no dead letter.
 func TestBadFile(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder
@@ -238,7 +239,7 @@ func TestBadFile(t *testing.T) {
 	})
 }
 
-// Would catch a file of another format that passes for one without news.
+// Would catch a file of the wrong format that is processed without a warning.
 func TestNothingFound(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder
@@ -253,16 +254,16 @@ func TestNothingFound(t *testing.T) {
 	})
 }
 
-// Would catch a memory that a power cut or a full disk makes useless, and damage that is passed over.
+// Would catch a journal that a power cut or a full disk makes unusable, and corruption that is ignored.
 func TestMemory(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "done")
-	m, err := openMemory(path)
+	m, err := openJournal(path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	a, b := keyOf([]byte("a")), keyOf([]byte("b"))
 	name := "odd \"name\"\nof a file \xff"
-	if err := errors.Join(m.add(a), m.done(name, look{3, 4}), m.add(b), m.close()); err != nil {
+	if err := errors.Join(m.add(a), m.done(name, fileState{3, 4}), m.add(b), m.close()); err != nil {
 		t.Fatal(err)
 	}
 	whole, err := os.ReadFile(path)
@@ -273,17 +274,17 @@ func TestMemory(t *testing.T) {
 		if err := os.WriteFile(path, whole[:cut], 0o600); err != nil {
 			t.Fatal(err)
 		}
-		m, err := openMemory(path)
+		m, err := openJournal(path)
 		if err != nil {
 			t.Fatalf("cut at %d: %v", cut, err)
 		}
-		if m.isDone(name, look{3, 4}) && !m.has(a) || m.has(b) && cut < len(whole) {
+		if m.isDone(name, fileState{3, 4}) && !m.has(a) || m.has(b) && cut < len(whole) {
 			t.Errorf("cut at %d: remembers what comes later and not what was before", cut)
 		}
 		if err := errors.Join(m.add(b), m.close()); err != nil {
 			t.Fatal(err)
 		}
-		if m, err = openMemory(path); err != nil || !m.has(b) {
+		if m, err = openJournal(path); err != nil || !m.has(b) {
 			t.Fatalf("cut at %d and written on: %v", cut, err)
 		}
 		_ = m.close()
@@ -292,14 +293,14 @@ func TestMemory(t *testing.T) {
 	if err := os.WriteFile(path, []byte(damaged), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := openMemory(path); err == nil || !strings.Contains(err.Error(), "line 1") {
+	if _, err := openJournal(path); err == nil || !strings.Contains(err.Error(), "line 1") {
 		t.Errorf("damage: %v", err)
 	}
 }
 
-// Would catch a memory without a bound, and one that forgets the newest.
+// Would catch an unbounded journal, and one that evicts the newest messages.
 func TestMemoryBound(t *testing.T) {
-	m := &memory{known: map[key]bool{}, files: map[string]look{}}
+	m := &journal{known: map[key]bool{}, files: map[string]fileState{}}
 	k := func(i int) (k key) { copy(k[:], fmt.Sprintf("%016d", i)); return k }
 	for i := range 3 * maxKnown {
 		m.remember(k(i))
@@ -310,13 +311,13 @@ func TestMemoryBound(t *testing.T) {
 	}
 }
 
-// Would catch a real row that is lost or taken twice on its way through a folder and the intake: the three days as
-// three files, one of them written again with rows of the day before, over restarts, and with an intake that forgets at
-// once.
+// Would catch a real row that is lost or duplicated between the folder and the intake. Three days come as three files,
+// one of them rewritten with rows of the day before. The test restarts the source, and gives the intake a minimal
+// duplicate filter.
 func TestRealDays(t *testing.T) {
 	rows := realRows(t)
 	synctest.Test(t, func(t *testing.T) {
-		// a bubble begins in 2000, and rows of the future are refused
+		// synctest's clock starts in 2000, and rows from the future are refused.
 		time.Sleep(time.Until(time.Date(2026, 6, 28, 0, 0, 0, 0, time.UTC)))
 		f := newFolder(t, func(c *Config) { c.Cut, c.MediaType = firms.Cut, firms.MediaType })
 		head, days := rows[0], map[string][]string{}
@@ -385,7 +386,7 @@ func TestRealDays(t *testing.T) {
 	})
 }
 
-// acqDate is the column of the day.
+// acqDate is the index of the column acq_date.
 const acqDate = 5
 
 func realRows(t *testing.T) [][]string {
@@ -401,7 +402,7 @@ func realRows(t *testing.T) [][]string {
 	return rows
 }
 
-// Would catch a crash on, or a memory of, bytes that this program did not write.
+// Would catch a panic on a corrupt journal, or corrupt bytes that are accepted.
 func FuzzMemory(f *testing.F) {
 	f.Add([]byte("m 00112233445566778899aabbccddeeff\nf 1 2 \"a\"\nm 0"))
 	f.Add([]byte("f 1 2 a\n"))
@@ -410,7 +411,7 @@ func FuzzMemory(f *testing.F) {
 		if err := os.WriteFile(path, b, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		m, err := openMemory(path)
+		m, err := openJournal(path)
 		if err != nil {
 			return
 		}
@@ -418,14 +419,14 @@ func FuzzMemory(f *testing.F) {
 		if err := errors.Join(m.rewrite(), m.close()); err != nil {
 			t.Fatal(err)
 		}
-		if m, err = openMemory(path); err != nil || len(m.files) != n || len(m.known) != k {
+		if m, err = openJournal(path); err != nil || len(m.files) != n || len(m.known) != k {
 			t.Fatalf("came back different: %v", err)
 		}
 		_ = m.close()
 	})
 }
 
-// BenchmarkRead is one row on its way through a folder, remembered and synced.
+// BenchmarkRead measures reading one row from a folder, including its journal entry and sync.
 func BenchmarkRead(b *testing.B) {
 	dir := b.TempDir()
 	var text strings.Builder

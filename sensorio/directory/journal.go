@@ -16,22 +16,23 @@ import (
 	"truceline/internal/durable"
 )
 
-// memory is what a source has done, in a file of lines that is only appended to:
+// journal is an append-only file that lists the messages and files that a source has processed. It has two kinds of
+// line:
 //
 //	m <32 hexadecimal digits>          a message is in the raw log: the first half of its SHA-256
-//	f <size> <time in ns> <"name">     a file is done, as it was then
+//	f <size> <time in ns> <"name">     a file with this size and modification time is processed
 //
-// A last line that is torn by a power cut is cut off. The file is written again when most of it is out of date.
-type memory struct {
-	path  string
-	f     *os.File
-	known map[key]bool
-	order []key // oldest first, from head on
-	head  int
-	files map[string]look
-	size  int // of the file
-	wait  int // messages written and not synced
-	buf   []byte
+// A last line torn by a power cut is dropped. The file is compacted when most of it is obsolete.
+type journal struct {
+	path     string
+	f        *os.File
+	known    map[key]bool
+	order    []key // the keys of known, oldest first, starting at index head
+	head     int
+	files    map[string]fileState
+	size     int // of the file, in bytes
+	unsynced int // number of messages in buf
+	buf      []byte
 }
 
 type key [16]byte
@@ -43,18 +44,19 @@ func keyOf(message []byte) (k key) {
 }
 
 const (
-	// maxKnown bounds the messages that are remembered: some months of hot spots, 10 MiB of file and 25 MiB of memory.
+	// maxKnown bounds the messages in the journal. It covers some months of satellite hot spots, in 10 MiB of file and
+	// 25 MiB of memory.
 	maxKnown = 1 << 18
-	// maxUnsynced bounds the messages that a power cut may make the source read again: what one append to the raw log
-	// holds.
+	// maxUnsynced bounds the messages that the source may read again after a power cut. It equals the size of one
+	// append to the raw log.
 	maxUnsynced = 256
-	// maxMemory bounds the file, and half of it is what maxKnown messages and MaxFiles names of 255 escaped bytes take.
-	maxMemory = 2 * (maxKnown*35 + MaxFiles*1100)
+	// maxJournalBytes bounds the file at twice the size of maxKnown messages and MaxFiles names of 255 escaped bytes.
+	maxJournalBytes = 2 * (maxKnown*35 + MaxFiles*1100)
 )
 
-func openMemory(path string) (*memory, error) {
-	m := &memory{path: path, known: map[key]bool{}, files: map[string]look{}}
-	b, err := durable.ReadFile(path, maxMemory)
+func openJournal(path string) (*journal, error) {
+	m := &journal{path: path, known: map[key]bool{}, files: map[string]fileState{}}
+	b, err := durable.ReadFile(path, maxJournalBytes)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("the list of processed files: %w", err)
 	}
@@ -73,7 +75,7 @@ func openMemory(path string) (*memory, error) {
 	return m, m.reopen()
 }
 
-func (m *memory) line(text string) error {
+func (m *journal) line(text string) error {
 	kind, rest, _ := strings.Cut(text, " ")
 	switch kind {
 	case "m":
@@ -84,7 +86,7 @@ func (m *memory) line(text string) error {
 		m.remember(k)
 		return nil
 	case "f":
-		var l look
+		var l fileState
 		var name string
 		if n, err := fmt.Sscanf(rest, "%d %d %q", &l.size, &l.mod, &name); n != 3 || err != nil {
 			return fmt.Errorf("%q is not a file", rest)
@@ -95,7 +97,7 @@ func (m *memory) line(text string) error {
 	return fmt.Errorf("it begins with %q", kind)
 }
 
-func (m *memory) remember(k key) {
+func (m *journal) remember(k key) {
 	if m.known[k] {
 		return
 	}
@@ -109,36 +111,36 @@ func (m *memory) remember(k key) {
 	m.order = append(m.order, k)
 }
 
-func (m *memory) has(k key) bool { return m.known[k] }
+func (m *journal) has(k key) bool { return m.known[k] }
 
-func (m *memory) isDone(name string, l look) bool {
+func (m *journal) isDone(name string, l fileState) bool {
 	d, ok := m.files[name]
 	return ok && d == l
 }
 
-// add remembers a message; it is on disk by the next sync.
-func (m *memory) add(k key) error {
+// add records a message. The record is durable only after the next sync.
+func (m *journal) add(k key) error {
 	m.remember(k)
 	m.buf = append(hex.AppendEncode(append(m.buf, "m "...), k[:]), '\n')
-	if m.wait++; m.wait < maxUnsynced {
+	if m.unsynced++; m.unsynced < maxUnsynced {
 		return nil
 	}
 	return m.sync()
 }
 
-// done remembers a file, synced.
-func (m *memory) done(name string, l look) error {
+// done records a file as processed, and syncs the journal.
+func (m *journal) done(name string, l fileState) error {
 	m.files[name] = l
 	m.buf = append(m.buf, fileLine(name, l)...)
 	return m.sync()
 }
 
-func fileLine(name string, l look) string {
+func fileLine(name string, l fileState) string {
 	return fmt.Sprintf("f %d %d %s\n", l.size, l.mod, strconv.QuoteToASCII(name))
 }
 
-// forget drops files that are gone; their lines stay until the file is written again.
-func (m *memory) forget(there map[string]look) {
+// forget drops the files that are not in the listing there. Their lines remain on disk until the next rewrite.
+func (m *journal) forget(there map[string]fileState) {
 	for name := range m.files {
 		if _, ok := there[name]; !ok {
 			delete(m.files, name)
@@ -146,8 +148,8 @@ func (m *memory) forget(there map[string]look) {
 	}
 }
 
-// sync writes what waits, and returns when it survives a power cut.
-func (m *memory) sync() error {
+// sync writes the buffered lines, and returns once they are durable.
+func (m *journal) sync() error {
 	if len(m.buf) == 0 {
 		return nil
 	}
@@ -158,8 +160,8 @@ func (m *memory) sync() error {
 		return err
 	}
 	m.size += len(m.buf)
-	m.buf, m.wait = m.buf[:0], 0
-	if m.size > maxMemory-(1<<20) {
+	m.buf, m.unsynced = m.buf[:0], 0
+	if m.size > maxJournalBytes-(1<<20) {
 		if err := m.f.Close(); err != nil {
 			return err
 		}
@@ -168,8 +170,8 @@ func (m *memory) sync() error {
 	return nil
 }
 
-// rewrite writes the file again, as a whole or not at all.
-func (m *memory) rewrite() error {
+// rewrite atomically replaces the file with a compacted one.
+func (m *journal) rewrite() error {
 	var b []byte
 	for _, k := range m.order[m.head:] {
 		b = append(hex.AppendEncode(append(b, "m "...), k[:]), '\n')
@@ -184,9 +186,9 @@ func (m *memory) rewrite() error {
 	return m.reopen()
 }
 
-func (m *memory) reopen() (err error) {
+func (m *journal) reopen() (err error) {
 	m.f, err = os.OpenFile(m.path, os.O_WRONLY|os.O_APPEND, 0o600)
 	return err
 }
 
-func (m *memory) close() error { return errors.Join(m.sync(), m.f.Close()) }
+func (m *journal) close() error { return errors.Join(m.sync(), m.f.Close()) }

@@ -24,7 +24,7 @@ func TestShutFile(t *testing.T) {
 		if err := os.Chmod(shut, 0); err != nil {
 			t.Fatal(err)
 		}
-		if os.Geteuid() == 0 { // who may open everything, but for this thread
+		if os.Geteuid() == 0 { // root can open every file, so drop that privilege for this thread
 			runtime.LockOSThread()
 			defer runtime.UnlockOSThread()
 			if err := syscall.Setfsuid(65534); err != nil {

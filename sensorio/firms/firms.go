@@ -15,7 +15,8 @@ import (
 	"truceline/treaty"
 )
 
-// Table is what FIRMS tables are like. What FIRMS answers to a wrong key, with a status of 200, has no header.
+// Table describes the columns of a FIRMS table. FIRMS answers a wrong API key with status 200 and a text, which is
+// rejected because it lacks this header.
 var Table = &table.Kind{
 	Name: "firms", About: "NASA FIRMS hot spots: CSV tables of VIIRS and MODIS", Version: 1,
 	Columns: []string{
@@ -35,7 +36,7 @@ var Table = &table.Kind{
 // MediaType marks FIRMS tables: a header line and rows.
 const MediaType = "text/csv; profile=firms"
 
-// Decoder reads FIRMS tables. Its fields are configuration: a table does not say what they say.
+// Decoder decodes FIRMS tables. Its fields supply the mode and trust, which a table does not state.
 type Decoder struct {
 	// Mode of the detections: REAL for a fresh download, REPLAY for a recording.
 	Mode treaty.Mode
@@ -47,7 +48,7 @@ func (c Decoder) decoder() table.Decoder {
 	return table.Decoder{Kind: Table, Mode: c.Mode, Trust: c.Trust}
 }
 
-// Name is the decoder's name and version.
+// Name returns the decoder's name and version.
 func (c Decoder) Name() string { return c.decoder().Name() }
 
 // Decode reads a header and the rows below it.
@@ -84,26 +85,26 @@ func row(r *table.Row) treaty.Detection {
 	class := treaty.ClassThermal
 	switch k := r.Text("type"); k {
 	case "", "0":
-	case "1", "2", "3": // volcano, another static source on land, offshore: hot, and always there
+	case "1", "2", "3": // volcano, other static source on land, offshore: permanent heat sources
 		class = treaty.ClassOther
 	default:
 		r.Bad("type", "%q is not 0 to 3", k)
 	}
-	at, sigma := when(r)
+	at, sigma := acquisitionTime(r)
 	d := treaty.Detection{
 		Sensor: treaty.SensorID("firms:" + t.Satellite + "/" + instrument), Modality: treaty.ModalitySatellite,
 		Time: treaty.TimeQuantity{Value: at, SigmaNs: int64(sigma)}, TimeSource: treaty.TimeGNSS,
-		// The place of a satellite's measurement is its pixel: half the footprint's longer side, as a uniform's sigma.
+		// The position is the pixel's centre. Its sigma is that of a uniform distribution over the longer side.
 		Pose:  treaty.Pose{Position: pos, SigmaMm: max(1, max(t.ScanM, t.TrackM)*1000*289/1000)},
 		Class: class, Confidence: confidence(r, modis), Thermal: t,
 	}
-	if said := r.Text("confidence"); said > ":" { // a word, and no percentage
+	if said := r.Text("confidence"); said > ":" { // begins with a letter, so it is not a percentage
 		d.AddOriginal(treaty.Original{Field: "confidence", Value: said})
 	}
 	return d
 }
 
-// satellite gives each satellite one name.
+// satellite returns the canonical name for the various spellings of a satellite's name.
 func satellite(s string) string {
 	switch strings.ToUpper(s) {
 	case "N", "NPP", "SUOMI NPP":
@@ -120,14 +121,14 @@ func satellite(s string) string {
 	return s
 }
 
-// when reads date and time. Times are full minutes, cut off: the middle of the minute is meant, uniformly. A time with
-// seconds that are not zero is one to the second.
-func when(r *table.Row) (t treaty.Time, sigma time.Duration) {
+// acquisitionTime returns a row's time and its sigma. FIRMS truncates times to the minute, so the result is the middle
+// of that minute. If the time has nonzero seconds, it is the middle of that second.
+func acquisitionTime(r *table.Row) (t treaty.Time, sigma time.Duration) {
 	date, clock := r.Text("acq_date"), r.Text("acq_time")
 	day, err := time.Parse("2006-01-02", date)
 	if err != nil {
 		r.Bad("acq_date", "%q is not YYYY-MM-DD", date)
-	} else if y := day.Year(); y < 1999 || y > 2100 { // Terra's year; and nanoseconds come round again after 584 years
+	} else if y := day.Year(); y < 1999 || y > 2100 { // Terra was launched in 1999; far years overflow treaty.Time
 		r.Bad("acq_date", "the year %d is not of a satellite that FIRMS reads", y)
 	}
 	h, m, s := "", "", "0"
@@ -140,9 +141,9 @@ func when(r *table.Row) (t treaty.Time, sigma time.Duration) {
 		clock = strings.Repeat("0", 4-len(clock)) + clock
 		h, m = clock[:2], clock[2:]
 	}
-	hh, err1 := whole(h, 23)
-	mm, err2 := whole(m, 59)
-	ss, err3 := whole(s, 59)
+	hh, err1 := parseTwoDigits(h, 23)
+	mm, err2 := parseTwoDigits(m, 59)
+	ss, err3 := parseTwoDigits(s, 59)
 	if errors.Join(err1, err2, err3) != nil {
 		r.Bad("acq_time", "%q is not HHMM, HH:MM or HH:MM:SS", clock)
 	}
@@ -153,7 +154,7 @@ func when(r *table.Row) (t treaty.Time, sigma time.Duration) {
 	return treaty.TimeOf(at.Add(30 * time.Second)), 17_321 * time.Millisecond // 60 s / sqrt(12)
 }
 
-func whole(s string, most int) (v int, err error) {
+func parseTwoDigits(s string, most int) (v int, err error) {
 	if s == "" || len(s) > 2 {
 		return 0, errors.New("not a number of one or two digits")
 	}
@@ -169,7 +170,7 @@ func whole(s string, most int) (v int, err error) {
 	return v, nil
 }
 
-// confidence reads both scales: VIIRS's words, MODIS's percentage.
+// confidence returns a row's confidence, which is a word for VIIRS and a percentage for MODIS.
 func confidence(r *table.Row, modis bool) treaty.PPM {
 	s := r.Text("confidence")
 	switch strings.ToLower(s) {

@@ -92,7 +92,7 @@ func TestVariants(t *testing.T) {
 	}
 }
 
-// Would catch a row that is guessed at, and one that spoils its neighbours.
+// Would catch a bad row that is accepted, and one that causes its neighbours to be rejected.
 func TestBadRows(t *testing.T) {
 	const head = "latitude,longitude,bright_ti4,scan,track,acq_date,acq_time,satellite,confidence,frp\n"
 	const good = "48,37,300,0.4,0.4,2025-09-20,112,N20,n,0.5"
@@ -197,8 +197,8 @@ func BenchmarkDecode(b *testing.B) {
 	}
 }
 
-// Would catch an error of the service that is taken for a day without fires, and a table that a spreadsheet has saved
-// again.
+// Would catch an error message from FIRMS that is taken for a day without fires, and a table that is refused after a
+// spreadsheet has saved it.
 func TestSavedFiles(t *testing.T) {
 	const table = "latitude,longitude,bright_ti4,scan,track,acq_date,acq_time,satellite,confidence,frp\n48.5,37,300,0.4,0.4,2025-09-20,112,N20,n,0.5\n"
 	for name, c := range map[string]struct {

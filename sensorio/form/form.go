@@ -2,8 +2,8 @@
 // observer, and for invited observers. It is plain HTML in six languages. Its script adds the buttons "here" and "now",
 // and keeps a report on the phone until it can be sent.
 //
-// A report is synced to disk before the page confirms it, and a report that is sent twice is kept once. Only the holder
-// of a token is heard, and only from a page of the same listener.
+// A report is synced to disk before the page confirms it, and a report that is sent twice counts once. A report needs a
+// token, and must come from a page of the same listener.
 //
 // It does not encrypt: phones reach the listener over a VPN or through an HTTPS proxy (docs/integrators/README.md).
 package form
@@ -25,23 +25,24 @@ import (
 // maxBody bounds a report: a text of 1,500 characters of four bytes, escaped, and short fields.
 const maxBody = 32 << 10
 
-// fields are the form's names that are columns of a report as they are.
+// fields are the form fields that are copied to the report columns of the same name.
 var fields = []string{
 	"observer", "lat", "lon", "date", "offset", "means", "observation", "count", "description", "direction", "distance",
 	"weapon", "text", "what", "fire", "source", "certainty", "position_sigma_m",
 }
 
-// handler serves the page of every source that has one.
+// handler serves the report form of every source of observers' reports.
 type handler struct {
 	in   *sensorio.Intake
 	line func() []treaty.Position
 }
 
-// Handler serves the pages of an intake's sources; the request's path has the source's {id}.
+// Handler returns a handler that serves the report forms of an intake's sources. The path value {id} selects the
+// source.
 func Handler(in *sensorio.Intake) http.Handler { return HandlerAt(in, nil) }
 
-// HandlerAt is Handler for observers of a contact line, whose vertices line tells: it asks again about a place that is
-// far from it.
+// HandlerAt is like Handler, but asks the observer to confirm a position that is far from the contact line. line
+// returns the vertices of that line.
 func HandlerAt(in *sensorio.Intake, line func() []treaty.Position) http.Handler {
 	return newHandler(in, line)
 }
@@ -50,7 +51,8 @@ func newHandler(in *sensorio.Intake, line func() []treaty.Position) *handler {
 	return &handler{in, line}
 }
 
-// OwnPage reports whether a request comes from nowhere or from a page of the same listener: what a form of ours may send.
+// OwnPage reports whether a request has no origin, or comes from a page of the same listener. It guards against
+// cross-site request forgery.
 func OwnPage(r *http.Request) bool {
 	origin, site := r.Header.Get("Origin"), r.Header.Get("Sec-Fetch-Site")
 	return (origin == "" || origin == "http://"+r.Host || origin == "https://"+r.Host) &&
@@ -75,30 +77,31 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.Method == http.MethodGet:
 		newPage(r, source, "").get(w, r)
 	case r.Method == http.MethodPost:
-		h.take(w, r, "", source)
+		h.submit(w, r, "", source)
 	default:
 		head.Set("Allow", "GET, POST")
 		http.Error(w, "use GET or POST", http.StatusMethodNotAllowed)
 	}
 }
 
-// secure keeps other pages out, and this one out of caches.
+// secure sets the response headers that forbid framing, foreign content and caching.
 func secure(head http.Header) {
 	head.Set("Content-Security-Policy",
 		"default-src 'none'; script-src 'self'; connect-src 'self'; style-src 'unsafe-inline'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'")
 	head.Set("X-Content-Type-Options", "nosniff")
-	head.Set("Referrer-Policy", "same-origin") // with less, a browser would not say that our own page sends
+	head.Set("Referrer-Policy", "same-origin") // under no-referrer, browsers would send Origin: null
 	head.Set("Cache-Control", "no-store")
 }
 
 // metres matches a distance without a unit, which the page asks for in metres.
 var metres = regexp.MustCompile(`^\d{2,}(?: ?[-–] ?\d+)?$`)
 
-// nonce is what the page numbers a report with, so that one that is sent twice is recognised.
+// nonce matches the random id that the page gives each report, so that a resent report is recognised as a duplicate.
 var nonce = regexp.MustCompile(`^[0-9a-f]{32}$`)
 
-// take keeps one report, or says what is wrong with it. invited is the name of an observer with a link of their own.
-func (h *handler) take(w http.ResponseWriter, r *http.Request, invited string, source *sensorio.PushInput) {
+// submit stores one report, or responds with its problems. invited is the observer's name if the request came through a
+// personal link.
+func (h *handler) submit(w http.ResponseWriter, r *http.Request, invited string, source *sensorio.PushInput) {
 	typed, part, err := readForm(w, r)
 	if err != nil {
 		http.Error(w, "the form is incomplete, or is over "+fmt.Sprint(maxBody)+" bytes", http.StatusBadRequest)
@@ -147,15 +150,15 @@ func (h *handler) take(w http.ResponseWriter, r *http.Request, invited string, s
 		refuse(http.StatusBadRequest, p.Text("form.problem.again"))
 		return
 	}
-	// Whoever reports here is asked about his place below.
+	// The intake's check of the position is skipped, because the form asks for confirmation itself, below.
 	raw := sensorio.Raw{
 		Peer: peer, MediaType: sensorio.ConfirmedPlace(observer.MediaType),
 		Bytes: observer.Message(cells),
 	}
 	ds, err := source.Try(raw)
-	// a phone begins each text with a capital
+	// Phones capitalize typed text, so retry with the observer's name as it is configured.
 	if errors.Is(err, sensorio.ErrIdentity) || errors.Is(err, sensorio.ErrClaimed) {
-		if name := spelled(source.Sensors(peer), cells["observer"]); name != "" {
+		if name := configuredName(source.Sensors(peer), cells["observer"]); name != "" {
 			cells["observer"] = name
 			raw.Bytes = observer.Message(cells)
 			ds, err = source.Try(raw)
@@ -169,7 +172,7 @@ func (h *handler) take(w http.ResponseWriter, r *http.Request, invited string, s
 		if odd := sensorio.OddPlace(h.line(), place); odd != "" {
 			p.Far = placeText(place)
 			problems := []string{p.Text("form.problem.far")}
-			if p.Code == "en" { // the likely slip is not translated
+			if p.Code == "en" { // the hint at the likely typing error exists only in English
 				problems = append(problems, odd)
 			}
 			refuse(http.StatusConflict, problems...)
@@ -189,7 +192,7 @@ func (h *handler) take(w http.ResponseWriter, r *http.Request, invited string, s
 		what = p.Text(key)
 	}
 	kept.Token, kept.Kept = p.Token, p.Text("form.kept", words.Args{"what": what, "time": p.Time(ds[0].Time.Value.Std())})
-	// the next report is of the same people
+	// Prefill the next form with the fields that rarely change between reports.
 	for _, f := range []string{"observer", "lat", "lon", "date", "offset", "means"} {
 		kept.Cell[f] = p.Cell[f]
 	}
@@ -201,8 +204,9 @@ func placeText(p treaty.Position) string {
 	return fmt.Sprintf("%.5f, %.5f", lat, lon)
 }
 
-// spelled is an observer's name as the list of sensors spells it, "" for none of them: letter case does not count.
-func spelled(list []treaty.SensorID, typed string) string {
+// configuredName returns the spelling in list of the observer's name that was typed, ignoring case. It returns "" if
+// the name is not listed.
+func configuredName(list []treaty.SensorID, typed string) string {
 	const kind = "observer:"
 	typed = strings.TrimPrefix(strings.Join(strings.Fields(typed), " "), kind)
 	for _, s := range list {

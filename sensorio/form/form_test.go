@@ -25,7 +25,7 @@ import (
 	"truceline/treaty"
 )
 
-// desk is an intake with one source of reports and one of lines, and what they hand over.
+// desk is an intake with one source of reports and one of lines, together with the detections that it hands over.
 type desk struct {
 	h    http.Handler
 	mu   sync.Mutex
@@ -127,7 +127,8 @@ func values(change ...string) url.Values {
 	return v
 }
 
-// Would catch a page that says kept and is not, a report that is kept twice, and one that says something else.
+// Would catch a confirmation of a report that is not stored, a report that counts twice, and one whose content is
+// changed.
 func TestReport(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := newDesk(t)
@@ -164,7 +165,7 @@ func TestReport(t *testing.T) {
 	})
 }
 
-// Would catch a report that is taken from anybody, in anybody's name, from any page, or half read.
+// Would catch a report that is accepted without a token, under another's name, from a foreign page, or incomplete.
 func TestRefusals(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := newDesk(t)
@@ -280,7 +281,8 @@ func TestPhones(t *testing.T) {
 	})
 }
 
-// Would catch a place on another continent that nobody asks about, and a question that is asked for ever.
+// Would catch a position on another continent that is accepted without confirmation, and a confirmation that is never
+// accepted.
 func TestFarPlace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := newDesk(t)

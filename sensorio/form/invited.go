@@ -11,25 +11,26 @@ import (
 	"truceline/treaty"
 )
 
-// Observers can have links of their own. What comes by one is a report of the sensor invited:NAME, whoever it says it
-// is of, and nobody else speaks for that sensor.
+// An invited observer has a personal link. Every report sent through it belongs to the sensor invited:NAME, whichever
+// observer the report names, and no other source may report for that sensor.
 
-// InvitedID is the source of these reports, which every node has.
+// InvitedID is the id of the source of invited observers' reports. Every node has this source.
 const InvitedID = "invited"
 
-// invitedNames begin the names of these sensors.
+// invitedNames is the prefix of invited observers' sensor ids.
 const invitedNames = "invited:"
 
-// InvitedSensor is the sensor as which an observer reports.
+// InvitedSensor returns the sensor id of the invited observer with the given name.
 func InvitedSensor(name string) treaty.SensorID { return treaty.SensorID(invitedNames + name) }
 
-// What is taken for the 1 sigma of a phone's clock as people read it off, and of a place that they give.
+// The assumed standard deviations of a time and of a position that an observer reads from a phone.
 const (
 	phoneWatch      = 30 * time.Second
 	phonePositionMm = 100_000
 )
 
-// InvitedSource is the configuration of the source. who names the observer whose link has a token; "": nobody.
+// InvitedSource returns the configuration of the source InvitedID. who returns the name of the observer who holds a
+// token, or "" if the token is unknown.
 func InvitedSource(mode treaty.Mode, who func(token string) string) sensorio.SourceConfig {
 	return sensorio.SourceConfig{
 		ID: InvitedID, Sensors: []treaty.SensorID{invitedNames + "*"}, Trust: treaty.TrustNetwork,
@@ -47,7 +48,7 @@ func InvitedSource(mode treaty.Mode, who func(token string) string) sensorio.Sou
 	}
 }
 
-// invitedDecoder reads reports as those of the peer that sent them.
+// invitedDecoder attributes each report to the authenticated peer that sent it.
 type invitedDecoder struct{ reports observer.Decoder }
 
 func (d invitedDecoder) Name() string { return d.reports.Name() }
@@ -60,7 +61,7 @@ func (d invitedDecoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	return ds, err
 }
 
-// Invited serves the page of observers' own links; the request's path has the {token}.
+// Invited returns the handler for observers' personal links. The path value {token} identifies the observer.
 func Invited(in *sensorio.Intake, line func() []treaty.Position) http.Handler {
 	h := newHandler(in, line)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -78,7 +79,7 @@ func Invited(in *sensorio.Intake, line func() []treaty.Position) http.Handler {
 		case !OwnPage(r):
 			http.Error(w, "only this page itself may send a report", http.StatusForbidden)
 		case r.Method == http.MethodPost:
-			h.take(w, r, name, source)
+			h.submit(w, r, name, source)
 		case r.Method == http.MethodGet || r.Method == http.MethodHead:
 			newPage(r, source, name).get(w, r)
 		default:

@@ -18,8 +18,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a report in another's name, one by a link that has ended, and a link that lets anybody in to the pages of
-// sources.
+// Would catch a report under another's name, one through a revoked link, and a link that gives access to other sources'
+// forms.
 func TestInvited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log := slog.New(slog.DiscardHandler)
@@ -28,7 +28,7 @@ func TestInvited(t *testing.T) {
 			t.Fatal(err)
 		}
 		invited := map[string]string{"abc": "Анна"}
-		var got []treaty.Detection // synctest.Wait orders what follows
+		var got []treaty.Detection // synctest.Wait synchronizes access
 		in, err := sensorio.NewIntake(sensorio.IntakeConfig{
 			RawLog: l, Clock: sensorio.RealClock(), Registerer: prometheus.NewRegistry(), Log: log,
 			Hand: func(_ context.Context, ds []treaty.Detection) error { got = append(got, ds...); return nil },

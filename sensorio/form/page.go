@@ -30,7 +30,7 @@ type page struct {
 	*words.Words
 	answer
 	Nonce, Token string
-	Invited      string // the name of an observer with a link of their own; others give a name and a token
+	Invited      string // the observer's name on a personal link; otherwise the form asks for a name and a token
 	Exercise     bool
 	Cell         map[string]string
 }
@@ -82,10 +82,10 @@ func (p *page) write(w http.ResponseWriter, r *http.Request, code int) {
 	_ = pageTemplate().Execute(w, p) // the client may be gone
 }
 
-// Languages are those that the page links to.
+// Languages returns the languages that the page links to.
 func (p *page) Languages() []words.Language { return words.Languages() }
 
-// ReportsAs says who an invited observer is.
+// ReportsAs returns the sentence that shows invited observers the name under which they report.
 func (p *page) ReportsAs() string { return p.Text("form.as", words.Args{"name": p.Invited}) }
 
 // CarriedOver reports whether the position is that of the previous report, so that the observer must confirm it.
@@ -102,7 +102,7 @@ type option struct {
 	Checked      bool
 }
 
-// Question returns the buttons of a column. Those that can accuse a party have no default.
+// Question returns the radio buttons for a column. Questions whose answer can accuse a party have no default.
 func (p *page) Question(column string) question {
 	q := question{Name: column, Legend: p.Text("form." + column)}
 	chosen := cmp.Or(p.Cell[column], map[string]string{"source": "own", "means": "patrol"}[column])
@@ -112,7 +112,7 @@ func (p *page) Question(column string) question {
 	return q
 }
 
-// explain tells an observer what to correct. The decoder's own messages are for those who configure sources.
+// explain translates a decoding error into advice for the observer. The decoder's own messages are meant for operators.
 func (p *page) explain(err error) (problems []string) {
 	switch {
 	case errors.Is(err, sensorio.ErrIdentity), errors.Is(err, sensorio.ErrClaimed):

@@ -43,8 +43,8 @@ func (d *desk) send(t *testing.T, typed url.Values, name string, photo []byte) (
 	return w.Code, w.Body.String()
 }
 
-// A photo is kept with its report, and the detection's hash binds both. Who may not report, and what is not a photo, is
-// refused; who chose none reports without.
+// A photo must be stored with its report, and the detection's hash must cover both. Unauthorized senders and files that
+// are not photos are refused. The photo is optional.
 func TestPhoto(t *testing.T) {
 	var photo bytes.Buffer
 	if err := jpeg.Encode(&photo, image.NewRGBA(image.Rect(0, 0, 64, 48)), nil); err != nil {

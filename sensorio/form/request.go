@@ -13,15 +13,15 @@ import (
 	"truceline/sensorio/observer"
 )
 
-// photoField comes last in the form, so that it is known by then who sends it.
+// photoField is the last field of the form, so that the sender can be authenticated before the photo is read.
 const photoField = "photo"
 
-// photoPatience is how long a photo may take on a phone's line.
-const photoPatience = 10 * time.Minute
+// photoTimeout bounds the upload of a photo over a slow mobile connection.
+const photoTimeout = 10 * time.Minute
 
 var errTooMuchText = errors.New("more text than a report has")
 
-// readForm reads what was typed. A photo is yet to be read.
+// readForm reads the text fields of the form. It returns the photo's part unread, or nil if there is none.
 func readForm(w http.ResponseWriter, r *http.Request) (typed url.Values, photo *multipart.Part, err error) {
 	if media, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type")); media != "multipart/form-data" {
 		r.Body = http.MaxBytesReader(w, r.Body, maxBody)
@@ -56,12 +56,12 @@ func readForm(w http.ResponseWriter, r *http.Request) (typed url.Values, photo *
 	}
 }
 
-// readPhoto reads the photo of somebody who may report, as it is to be kept; nil if he chose none.
+// readPhoto reads an authenticated observer's photo, and shrinks it for storage. It returns nil if none was attached.
 func readPhoto(w http.ResponseWriter, p *multipart.Part) ([]byte, error) {
 	if p == nil {
 		return nil, nil
 	}
-	until := time.Now().Add(photoPatience) // a server that has no such deadlines needs none
+	until := time.Now().Add(photoTimeout) // errors are ignored: a server without deadlines needs no extension
 	c := http.NewResponseController(w)
 	_, _ = c.SetReadDeadline(until), c.SetWriteDeadline(until.Add(time.Minute))
 	b, err := io.ReadAll(p) // the request's body is bounded
@@ -77,7 +77,7 @@ func readPhoto(w http.ResponseWriter, p *multipart.Part) ([]byte, error) {
 	return observer.KeptPhoto(b)
 }
 
-// discard reads a photo that nobody takes: a browser shows no answer before it has sent all.
+// discard reads and drops a rejected photo, because a browser shows no response until its upload is complete.
 func discard(p *multipart.Part) {
 	if p != nil {
 		_, _ = io.Copy(io.Discard, p)

@@ -11,50 +11,50 @@ import (
 	"truceline/treaty"
 )
 
-// Inventory is sorted by sensor, and then by time. A nil one knows no sensor.
+// An Inventory lists a nation's sensors, sorted by id and then by time. A nil Inventory is empty.
 type Inventory struct {
 	Sensors []Sensor `json:"sensors"`
 	// Problems are the parts of the StationXML document that cannot be used.
 	Problems []error `json:"-"`
 }
 
-// Sensor is one entry: a sensor at one place, between two moves.
+// A Sensor is one entry of the inventory: a sensor at one position during one period.
 type Sensor struct {
 	ID       treaty.SensorID `json:"sensor"`
 	Modality treaty.Modality `json:"modality"`
 	Pose     treaty.Pose     `json:"pose"`
-	// From and Until bound the time in which this is so; 0 is open.
+	// From and Until bound the period in which the entry is valid. 0 means unbounded.
 	From  treaty.Time `json:"from,omitempty"`
 	Until treaty.Time `json:"until,omitempty"`
-	// Mobile sensors say themselves where they are.
+	// Mobile sensors report their own positions, which are not checked.
 	Mobile bool `json:"mobile,omitempty"`
-	// HeadingDeg is where its axis, or the first channel's, points, degrees clockwise from true north; nil: it has
-	// none, or nobody knows.
+	// HeadingDeg is the direction of the sensor's axis or first channel, clockwise from true north. It is nil if
+	// unknown.
 	HeadingDeg *float64 `json:"heading_deg,omitempty"`
-	// Elements are those of an array, from the pose.
+	// Elements are the positions of an array's elements, relative to Pose.
 	Elements    []Element    `json:"elements,omitempty"`
 	Clock       *Clock       `json:"clock,omitempty"`
 	Calibration *Calibration `json:"calibration,omitempty"`
-	// HearsM is how far it hears a howitzer, metres; 0: nobody knows.
+	// HearsM is the range at which the sensor detects a howitzer, or 0 if unknown.
 	HearsM int64 `json:"hears_m,omitempty"`
-	// Channel is the one of StationXML that the entry came from.
+	// Channel is the StationXML channel that the entry came from, if any.
 	Channel string `json:"channel,omitempty"`
 }
 
-// Element is one of an array, metres from its pose.
+// An Element is the offset of one element of an array from the sensor's pose.
 type Element struct {
 	EastM  float64 `yaml:"east_m" json:"east_m"`
 	NorthM float64 `yaml:"north_m" json:"north_m"`
 	UpM    float64 `yaml:"up_m" json:"up_m"`
 }
 
-// Clock is how a sensor knows the time, and how well: 1 sigma.
+// Clock describes a sensor's time source and the standard deviation of its error.
 type Clock struct {
 	Source treaty.TimeSource `yaml:"source" json:"source"`
 	Sigma  time.Duration     `yaml:"sigma" json:"sigma_ns"`
 }
 
-// Calibration says when a sensor was last compared with a standard, and what came out.
+// Calibration is the date and result of a sensor's last calibration.
 type Calibration struct {
 	Date time.Time `yaml:"date" json:"date"`
 	// Sensitivity is in Unit, such as "V/Pa" or "count/(m/s)".
@@ -66,14 +66,14 @@ const (
 	maxSensors  = 20_000
 	maxElements = 64
 	maxArrayM   = 20_000 // the widest infrasound arrays are some kilometres across
-	// Nothing near the line hears a howitzer from farther off than maxHearsM, and who claims it has mixed up its units.
-	leastHearsM, maxHearsM = 100, 50_000
+	// A range beyond maxHearsM is implausible for a howitzer, and suggests a mistake in the unit.
+	minHearsM, maxHearsM = 100, 50_000
 )
 
-// ErrPlace: a sensor is not where the inventory has it.
+// ErrPlace means that a sensor's reported position does not match the inventory.
 var ErrPlace = errors.New("place: it is not where the inventory has the sensor")
 
-// Of is all entries of a sensor, by time.
+// Of returns all entries of a sensor, sorted by time.
 func (inv *Inventory) Of(id treaty.SensorID) []Sensor {
 	if inv == nil {
 		return nil
@@ -88,7 +88,7 @@ func (inv *Inventory) Of(id treaty.SensorID) []Sensor {
 	return inv.Sensors[first:n]
 }
 
-// Reach is how far a sensor hears a howitzer at a time, metres; 0: the inventory does not say.
+// Reach returns the range in metres at which a sensor detects a howitzer at the given time, or 0 if unknown.
 func (inv *Inventory) Reach(id treaty.SensorID, at treaty.Time) int64 {
 	if s, ok := inv.At(id, at); ok {
 		return s.HearsM
@@ -96,7 +96,7 @@ func (inv *Inventory) Reach(id treaty.SensorID, at treaty.Time) int64 {
 	return 0
 }
 
-// At is the entry of a sensor at a time.
+// At returns the entry of a sensor that is valid at the given time, and reports whether there is one.
 func (inv *Inventory) At(id treaty.SensorID, at treaty.Time) (*Sensor, bool) {
 	all := inv.Of(id)
 	for i := range all {
@@ -107,7 +107,7 @@ func (inv *Inventory) At(id treaty.SensorID, at treaty.Time) (*Sensor, bool) {
 	return nil, false
 }
 
-// Now is the entries that hold at a time.
+// Now returns all entries that are valid at the given time.
 func (inv *Inventory) Now(at treaty.Time) (out []Sensor) {
 	if inv == nil {
 		return nil
@@ -122,16 +122,16 @@ func (inv *Inventory) Now(at treaty.Time) (out []Sensor) {
 
 func (s *Sensor) valid(at treaty.Time) bool { return at >= s.From && (s.Until == 0 || at < s.Until) }
 
-// A place is believed within 4 sigma of both positions, and within leastOff, for maps and receivers differ in their
-// datum.
+// A reported position is accepted within toleranceSigmas times the combined sigma of both positions. It is always
+// accepted within minToleranceM, because maps and receivers differ in their datum.
 const (
-	sigmas   = 4
-	leastOff = 10 // metres
+	toleranceSigmas = 4
+	minToleranceM   = 10
 )
 
-// Check holds what a sensor says of its own place against the inventory: ErrPlace where it is further off than both
-// sigmas allow. Heights are not compared: half the world confuses those above the sea with those above the ellipsoid.
-// Sensors that are not listed, and mobile ones, stand where they say.
+// Check compares a sensor's reported position with its entry, and returns ErrPlace if they are further apart than their
+// sigmas allow. It ignores heights, because heights above sea level and above the ellipsoid are often confused. It
+// accepts any position from an unlisted or mobile sensor.
 func (inv *Inventory) Check(id treaty.SensorID, at treaty.Time, p treaty.Pose) error {
 	all := inv.Of(id)
 	if len(all) == 0 {
@@ -146,7 +146,7 @@ func (inv *Inventory) Check(id treaty.SensorID, at treaty.Time, p treaty.Pose) e
 		return nil
 	}
 	off, most := Apart(s.Pose.Position, p.Position),
-		max(leastOff, sigmas*math.Hypot(float64(s.Pose.SigmaMm), float64(p.SigmaMm))/1000)
+		max(minToleranceM, toleranceSigmas*math.Hypot(float64(s.Pose.SigmaMm), float64(p.SigmaMm))/1000)
 	if off > most {
 		return fmt.Errorf("%w: %q says %s, which is %.0f m from %s, and at most %.0f m fit both errors: correct the sensor's place, or the entry",
 			ErrPlace, id, p.Position, off, s.Pose.Position, most)
@@ -154,7 +154,7 @@ func (inv *Inventory) Check(id treaty.SensorID, at treaty.Time, p treaty.Pose) e
 	return nil
 }
 
-// Apart is how far two places are from each other on the ground, metres, on a sphere: to half a per cent.
+// Apart returns the great-circle distance between a and b in metres, accurate to 0.5 %.
 func Apart(a, b treaty.Position) float64 {
 	lat1, lon1 := a.Degrees()
 	lat2, lon2 := b.Degrees()
@@ -189,7 +189,7 @@ func (s *Sensor) check() error {
 	}
 	bad(s.From < 0 || s.Until < 0 || s.Until != 0 && s.Until <= s.From,
 		"it is valid from %s to %s: from must be earlier than to", s.From, s.Until)
-	// What a detection's pose must be, this must.
+	// Validate the id, modality and pose by the rules for a detection.
 	d := treaty.Detection{
 		Sensor: s.ID, Modality: s.Modality, Mode: treaty.ModeTest, Time: treaty.TimeQuantity{Value: 1, SigmaNs: 1},
 		TimeSource: treaty.TimeUnknown,
@@ -207,9 +207,9 @@ func (s *Sensor) check() error {
 			"element %d lies over %d m from its array: write metres from its pose", i+1, maxArrayM)
 		bad(slices.Contains(s.Elements[:i], e), "element %d is there twice", i+1)
 	}
-	bad(s.HearsM != 0 && (s.HearsM < leastHearsM || s.HearsM > maxHearsM),
+	bad(s.HearsM != 0 && (s.HearsM < minHearsM || s.HearsM > maxHearsM),
 		"hears: %d m: say how far it hears a howitzer in an ordinary wind, such as 9km; %d m to %d km", s.HearsM,
-		leastHearsM, maxHearsM/1000)
+		minHearsM, maxHearsM/1000)
 	if c := s.Clock; c != nil {
 		bad(!c.Source.Valid() || c.Sigma <= 0 || c.Sigma > time.Hour,
 			"clock: it needs a source such as GNSS, and a sigma of at most an hour")

@@ -32,7 +32,7 @@ func day(month, d int) treaty.Time {
 	return treaty.TimeOf(time.Date(2026, time.Month(month), d, 0, 0, 0, 0, time.UTC))
 }
 
-// north is a place metres north of the first acoustic:17.
+// north returns a pose that lies the given metres north of the first position of acoustic:17.
 func north(metres float64) treaty.Pose {
 	return treaty.Pose{Position: treaty.Position{
 		LatE7: 480123000 + int64(metres/0.0111319), LonE7: 377654000,
@@ -40,8 +40,8 @@ func north(metres float64) treaty.Pose {
 	}, SigmaMm: 1000}
 }
 
-// Would catch a sensor that is believed wherever it says it stands, one that is refused within its errors, where it
-// stood before or after a move, and one that may move.
+// Would catch a wrong position that is accepted. Would also catch the refusal of a position within tolerance, before or
+// after a move, or of a mobile sensor.
 func TestCheck(t *testing.T) {
 	inv, err := Parse([]byte(good), nil)
 	if err != nil {
@@ -82,7 +82,7 @@ func TestCheck(t *testing.T) {
 	}
 }
 
-// Would catch an entry that nobody can mean, and mistakes of which only the first is told.
+// Would catch an invalid entry that is accepted, and an error that lists only the first mistake.
 func TestRefused(t *testing.T) {
 	one := func(more string) string {
 		return `sensors: [{sensor: s, modality: acoustic, lat: 48, lon: 37, pose_sigma_m: 5, ` + more + `}]`
@@ -118,7 +118,7 @@ func TestRefused(t *testing.T) {
 	}
 }
 
-// Would catch a channel of StationXML whose move, place, turn or errors get lost.
+// Would catch a StationXML channel whose epochs, position, heading or errors are lost.
 func TestStationXML(t *testing.T) {
 	dir := t.TempDir()
 	id := miniseed.SourceID{Network: "UA", Station: "AAA", Band: "H", Source: "H", Subsource: "N"}

@@ -16,24 +16,24 @@ import (
 	"truceline/treaty"
 )
 
-// MaxFile bounds the file: 20,000 entries of 200 bytes. maxStationXML bounds the other, which says much that is not for
-// us.
+// MaxFile bounds the inventory file at 20,000 entries of 200 bytes. maxStationXML bounds the StationXML document, which
+// also holds much unused data.
 const (
 	MaxFile       = 4 << 20
 	maxStationXML = 64 << 20
 )
 
-// file is the inventory as people write it.
+// file is the YAML form of the inventory.
 type file struct {
 	StationXML *document `yaml:"stationxml"`
 	Sensors    []entry   `yaml:"sensors"`
 }
 
-// document is a file of StationXML, from which entries with a channel take their place.
+// document refers to a StationXML file, which supplies the positions of the entries that name a channel.
 type document struct {
 	File string `yaml:"file"`
-	// GeoidM is the height of sea level above the ellipsoid there; PoseSigmaM the uncertainty of places for which it
-	// gives none.
+	// GeoidM is the local height of sea level above the ellipsoid. PoseSigmaM is the uncertainty of positions for which
+	// the file gives none.
 	GeoidM     float64 `yaml:"geoid_m"`
 	PoseSigmaM float64 `yaml:"pose_sigma_m"`
 }
@@ -52,12 +52,13 @@ type entry struct {
 	Elements    []Element       `yaml:"elements"`
 	Clock       *Clock          `yaml:"clock"`
 	Calibration *Calibration    `yaml:"calibration"`
-	Hears       string          `yaml:"hears"` // a length: how far it hears a howitzer
-	// Channel is one of the StationXML document, such as "FDSN:UA_AAA__H_H_Z", instead of a place and times.
+	Hears       string          `yaml:"hears"` // the range at which it detects a howitzer, such as 9km
+	// Channel names a channel of the StationXML document, such as "FDSN:UA_AAA__H_H_Z". It replaces the position and
+	// period.
 	Channel string `yaml:"channel"`
 }
 
-// Load reads an inventory's file, and what it names, from its folder.
+// Load reads the inventory file at path, and the StationXML file that it names, relative to the same folder.
 func Load(path string) (*Inventory, error) {
 	b, err := durable.ReadFile(path, MaxFile)
 	if err != nil {
@@ -98,7 +99,9 @@ func Parse(b []byte, open func(name string) (*stationxml.Inventory, error)) (*In
 	var xml *stationxml.Inventory
 	if s := f.StationXML; s != nil {
 		if !(math.Abs(s.GeoidM) <= 120) || !(s.PoseSigmaM > 0 && s.PoseSigmaM <= 100_000) {
-			return nil, fmt.Errorf("%w: stationxml: geoid_m lies within 120 m of the ellipsoid, and no place is exact: pose_sigma_m", treaty.ErrMalformed)
+			return nil, fmt.Errorf("%w: stationxml: geoid_m is %v and pose_sigma_m is %v: "+
+				"geoid_m must be -120 to 120, and pose_sigma_m above 0 (no place is exact) and at most 100000",
+				treaty.ErrMalformed, s.GeoidM, s.PoseSigmaM)
 		}
 		var err error
 		if xml, err = open(s.File); err != nil {
@@ -130,7 +133,7 @@ func Parse(b []byte, open func(name string) (*stationxml.Inventory, error)) (*In
 	return inv, nil
 }
 
-// sensors is what an entry stands for: one, or each epoch of a channel.
+// sensors converts an entry of the file into one Sensor, or into one for each epoch of its StationXML channel.
 func (e *entry) sensors(from *document, xml *stationxml.Inventory) ([]Sensor, error) {
 	s := Sensor{
 		ID: e.Sensor, Modality: e.Modality, Mobile: e.Mobile, HeadingDeg: e.HeadingDeg, Elements: e.Elements,
@@ -142,7 +145,7 @@ func (e *entry) sensors(from *document, xml *stationxml.Inventory) ([]Sensor, er
 		if err != nil {
 			return nil, fmt.Errorf("sensor %q: hears: %w", e.Sensor, err)
 		}
-		s.HearsM = max(mm/1000, 1) // 0 would say nothing
+		s.HearsM = max(mm/1000, 1) // 0 would mean unknown
 	}
 	if e.Channel == "" {
 		if e.Lat == nil || e.Lon == nil {
@@ -151,9 +154,9 @@ func (e *entry) sensors(from *document, xml *stationxml.Inventory) ([]Sensor, er
 		}
 		s.Pose = treaty.Pose{
 			Position: treaty.Position{
-				LatE7: whole(*e.Lat, 1e7), LonE7: whole(*e.Lon, 1e7),
-				HAEmm: whole(e.HeightM, 1000),
-			}, SigmaMm: whole(e.PoseSigmaM, 1000),
+				LatE7: scaleToInt(*e.Lat, 1e7), LonE7: scaleToInt(*e.Lon, 1e7),
+				HAEmm: scaleToInt(e.HeightM, 1000),
+			}, SigmaMm: scaleToInt(e.PoseSigmaM, 1000),
 		}
 		s.From, s.Until = timeOf(e.From), timeOf(e.To)
 		return []Sensor{s}, nil
@@ -171,7 +174,8 @@ func (e *entry) sensors(from *document, xml *stationxml.Inventory) ([]Sensor, er
 	var out []Sensor
 	for _, c := range xml.Epochs(id) {
 		s := s
-		s.Pose, s.From, s.Until = c.Pose(whole(from.GeoidM, 1000), whole(from.PoseSigmaM, 1000)), c.Begin, c.End
+		s.Pose = c.Pose(scaleToInt(from.GeoidM, 1000), scaleToInt(from.PoseSigmaM, 1000))
+		s.From, s.Until = c.Begin, c.End
 		if c.Azimuth != nil && s.HeadingDeg == nil {
 			deg := math.Round(float64(*c.Azimuth)*180/math.Pi/1e3) / 1e3
 			s.HeadingDeg = &deg
@@ -184,7 +188,7 @@ func (e *entry) sensors(from *document, xml *stationxml.Inventory) ([]Sensor, er
 	return out, nil
 }
 
-// timeOf is -1 for times that ours cannot hold.
+// timeOf converts t to a treaty.Time. It returns 0 for the zero time, and the invalid value -1 for a year out of range.
 func timeOf(t time.Time) treaty.Time {
 	switch {
 	case t.IsZero():
@@ -195,8 +199,8 @@ func timeOf(t time.Time) treaty.Time {
 	return treaty.TimeOf(t)
 }
 
-// whole is a number in whole units; what has none is far out of any range.
-func whole(v, unit float64) int64 {
+// scaleToInt returns v*unit, rounded. For NaN or a huge value it returns MaxInt64, which fails every range check.
+func scaleToInt(v, unit float64) int64 {
 	if !(math.Abs(v*unit) < 1e15) {
 		return math.MaxInt64
 	}

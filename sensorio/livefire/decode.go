@@ -11,17 +11,17 @@ import (
 	"truceline/treaty"
 )
 
-// MediaType marks the messages of this package: JSON of one pulse or one weather report as recorded, with where and
-// when it is laid. They carry all they need, so that they decode the same years later.
+// MediaType marks the messages of this package: one recorded pulse or weather report in JSON, with the position and
+// time at which it is replayed. The messages are self-contained, so that they decode the same way years later.
 const MediaType = "application/json; profile=livefire"
 
-// envelope is one message.
+// envelope is the JSON form of one message. Exactly one of Pulse and Weather is set.
 type envelope struct {
 	Placement Placement `json:"placement"`
-	ShiftNs   int64     `json:"shift_ns"` // from the recording's time to the replay's
-	// Pulse is a pulse as the folder has it; or
+	ShiftNs   int64     `json:"shift_ns"` // added to the recorded times to get the replay's
+	// Pulse is a pulse, exactly as recorded.
 	Pulse json.RawMessage `json:"pulse,omitempty"`
-	// Weather is the weather as the folder has it, for one sensor at one time of the recording.
+	// Weather is the recorded weather report. Serial, At and Where assign it to one sensor and time.
 	Weather json.RawMessage `json:"weather,omitempty"`
 	Serial  string          `json:"serial,omitempty"`
 	At      time.Time       `json:"at,omitzero"`
@@ -31,7 +31,7 @@ type envelope struct {
 // Decoder reads the messages of this package.
 type Decoder struct{}
 
-// Name is the decoder's name and version.
+// Name returns the decoder's name and version.
 func (Decoder) Name() string { return "livefire/1" }
 
 const maxMessage = 16 << 10
@@ -68,13 +68,13 @@ func (Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 }
 
 const (
-	timeSigma  = time.Millisecond
-	windSigma  = 523_599 // 30 degrees, microradians
-	maxLocal   = 100_000 // metres: a test site
-	leastSigma = 10      // mm: what a position in 1e-7 degree can say
+	timeSigma     = time.Millisecond
+	windSigmaUrad = 523_599 // 30 degrees
+	maxLocalM     = 100_000 // the largest plausible extent of a test site
+	minSigmaMm    = 10      // the resolution of a position in units of 1e-7 degree
 )
 
-// at checks and converts a time.
+// at converts a recorded time to the time of the replay, and checks its range.
 func (e *envelope) at(t time.Time) (treaty.Time, error) {
 	if y := t.Year(); y < 1971 || y > 2200 {
 		return 0, fmt.Errorf("%w: time %s is outside the years 1971 to 2200", treaty.ErrMalformed, t)
@@ -90,8 +90,8 @@ func (e *envelope) base(serial string, at time.Time, where Point) (d treaty.Dete
 		where.X - e.Placement.Origin.X, where.Y - e.Placement.Origin.Y,
 		where.Z - e.Placement.Origin.Z,
 	} {
-		if !(math.Abs(v) <= maxLocal) {
-			return d, fmt.Errorf("%w: the sensor stands more than %d m from the origin", treaty.ErrMalformed, maxLocal)
+		if !(math.Abs(v) <= maxLocalM) {
+			return d, fmt.Errorf("%w: the sensor stands more than %d m from the origin", treaty.ErrMalformed, maxLocalM)
 		}
 	}
 	t, err := e.at(at)
@@ -105,7 +105,7 @@ func (e *envelope) base(serial string, at time.Time, where Point) (d treaty.Dete
 		Sensor: SensorID(serial), Modality: treaty.ModalityAcoustic, Mode: treaty.ModeReplay,
 		Time:       treaty.TimeQuantity{Value: t, SigmaNs: int64(timeSigma)},
 		TimeSource: treaty.TimeGNSS,
-		Pose:       treaty.Pose{Position: e.Placement.Position(where), SigmaMm: leastSigma},
+		Pose:       treaty.Pose{Position: e.Placement.Position(where), SigmaMm: minSigmaMm},
 		Class:      treaty.ClassUndetermined, Confidence: treaty.Certain, Trust: treaty.TrustManual,
 	}, nil
 }
@@ -128,7 +128,7 @@ func (e *envelope) pulse() (treaty.Detection, error) {
 		return d, errors.Join(treaty.ErrMalformed, errors.New("pulse_uuid is missing"))
 	}
 	d.NativeID = p.UUID
-	d.Pose.SigmaMm = max(leastSigma, int64(math.Round(p.Error*1000)))
+	d.Pose.SigmaMm = max(minSigmaMm, int64(math.Round(p.Error*1000)))
 	d.Class = treaty.ClassShot
 	snr := int64(math.Round(p.SNR * 100))
 	d.Confidence = treaty.PPM(min(max(50_000+(snr-300)*500, 50_000), 900_000))
@@ -155,7 +155,7 @@ func (e *envelope) weather() (treaty.Detection, error) {
 	d.Status.WindFrom = treaty.AnyDirection()
 	if w.Speed > 0 {
 		from := math.Mod(w.From+e.Placement.RotateDeg, 360)
-		d.Status.WindFrom = &treaty.Angle{Urad: int64(math.Round(from * math.Pi / 180 * 1e6)), SigmaUrad: windSigma}
+		d.Status.WindFrom = &treaty.Angle{Urad: int64(math.Round(from * math.Pi / 180 * 1e6)), SigmaUrad: windSigmaUrad}
 	}
 	return d, nil
 }

@@ -29,7 +29,7 @@ import (
 	"truceline/treaty"
 )
 
-// Point is a place in local metres: x east, y north, z up.
+// A Point is a position in the test site's local frame, in metres: x east, y north, z up.
 type Point struct {
 	X float64 `json:"x"`
 	Y float64 `json:"y"`
@@ -46,10 +46,10 @@ type Pulse struct {
 	SNR      float64   `json:"signal_to_noise_dB"`
 	Level    float64   `json:"power_dB_SPL"`
 
-	raw json.RawMessage // as the folder has it
+	raw json.RawMessage // the pulse's original JSON
 }
 
-// Weather is a station's report.
+// Weather is a weather station's report.
 type Weather struct {
 	TempC float64   `json:"temperature"`
 	Speed float64   `json:"speed"`
@@ -60,7 +60,7 @@ type Weather struct {
 	raw json.RawMessage
 }
 
-// Survey is what really happened.
+// Survey is the ground truth of a test.
 type Survey struct {
 	ID       int    `json:"test_id"`
 	Position string `json:"firing_position"`
@@ -69,13 +69,13 @@ type Survey struct {
 	Shooter  Point  `json:"survey_location"`
 }
 
-// Shot is the labels of one shot: the pulses that belong to it.
+// A Shot lists the pulses that the publisher labelled as belonging to one shot.
 type Shot struct {
 	Index  int      `json:"shot_index"`
 	Pulses []string `json:"pulse_uuids"`
 }
 
-// Test is one test folder.
+// A Test holds the contents of one test's folder.
 type Test struct {
 	Name    string
 	Survey  Survey
@@ -84,7 +84,7 @@ type Test struct {
 	Pulses  []Pulse // by time, then serial number and id
 }
 
-// Recording is one or more tests, by name.
+// A Recording is one or more tests, sorted by name.
 type Recording struct{ Tests []Test }
 
 const (
@@ -165,7 +165,7 @@ func loadTest(dir, name string) (*Test, error) {
 		return nil, err
 	}
 	t.Weather.raw = compact(raw)
-	// Labels are for measuring; a recording without them can be replayed all the same.
+	// The labels serve only for scoring, so a recording without them can still be replayed.
 	if _, err := load(dir, name+".nlos-tuples.json", &t.Shots); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
@@ -199,7 +199,7 @@ func compact(raw []byte) json.RawMessage {
 	return b.Bytes()
 }
 
-// Serials are the sensors of the whole recording, rising.
+// Serials returns the serial numbers of all sensors in the recording, in ascending order.
 func (r *Recording) Serials() []string {
 	var out []string
 	for _, t := range r.Tests {
@@ -211,7 +211,7 @@ func (r *Recording) Serials() []string {
 	return slices.Compact(out)
 }
 
-// Deal gives the sensors to nations 0 to n-1 in turn, in the order of their serial numbers.
+// Deal assigns the sensors to the nations 0 to n-1 round-robin, in the order of their serial numbers.
 func (r *Recording) Deal(n int) map[string]int {
 	to := map[string]int{}
 	for i, s := range r.Serials() {
@@ -220,5 +220,5 @@ func (r *Recording) Deal(n int) map[string]int {
 	return to
 }
 
-// SensorID is the name a sensor gets.
+// SensorID returns the id of the sensor with the given serial number.
 func SensorID(serial string) treaty.SensorID { return treaty.SensorID("acoustic:" + serial) }

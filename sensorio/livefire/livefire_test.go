@@ -26,7 +26,8 @@ func plan(r *Recording, nations int) Plan {
 	}
 }
 
-// distance is between two positions, by Earth-centred coordinates: an oracle of its own for the placement.
+// distance returns the distance between two positions through Earth-centred coordinates, as an independent check of
+// Placement.
 func distance(a, b treaty.Position) float64 {
 	const axis, ecc2 = 6378137.0, 6.69437999014e-3
 	xyz := func(p treaty.Position) [3]float64 {

@@ -7,18 +7,18 @@ import (
 	"truceline/treaty"
 )
 
-// Placement lays local metres on the Earth.
+// A Placement maps a test site's local coordinates to positions on the Earth.
 type Placement struct {
-	// Anchor is where Origin comes to lie.
+	// Anchor is the position to which Origin is mapped.
 	Anchor treaty.Position `json:"anchor"`
-	// Origin is the local point, such as the surveyed shooter.
+	// Origin is a reference point in local coordinates, such as the surveyed shooter.
 	Origin Point `json:"origin"`
-	// RotateDeg turns the plan clockwise about Origin.
+	// RotateDeg rotates the site clockwise about Origin.
 	RotateDeg float64 `json:"rotate_deg,omitempty"`
 }
 
-// Position is where a local point comes to lie: it is taken as east, north and up of a plane that touches the ellipsoid
-// at the anchor, by way of Earth-centred coordinates, so that distances between the points are kept.
+// Position maps a local point to the Earth. The point is taken as east, north and up in the tangent plane at Anchor,
+// and converted through Earth-centred coordinates, which preserves distances.
 func (p Placement) Position(q Point) treaty.Position {
 	s, c := math.Sincos(p.RotateDeg * math.Pi / 180)
 	dx, dy, up := q.X-p.Origin.X, q.Y-p.Origin.Y, q.Z-p.Origin.Z
@@ -37,7 +37,7 @@ func offset(a treaty.Position, east, north, up float64) treaty.Position {
 	x := (n+h)*cf*cl - sl*east - sf*cl*north + cf*cl*up
 	y := (n+h)*cf*sl + cl*east - sf*sl*north + cf*sl*up
 	z := (n*(1-wgs84.Ecc2)+h)*sf + cf*north + sf*up
-	// Back: a few rounds of the fixed point are exact to far below a millimetre this near the surface.
+	// Convert back to geodetic coordinates. Near the surface, six fixed-point iterations are exact to far below 1 mm.
 	r := math.Hypot(x, y)
 	phi := math.Atan2(z, r*(1-wgs84.Ecc2))
 	for range 6 {
@@ -53,8 +53,8 @@ func offset(a treaty.Position, east, north, up float64) treaty.Position {
 	}
 }
 
-// Beside is the point that lies offM metres to the left of a line (to the right when negative), abreast of the middle
-// of its segment i, at height haeMm. The left is Parties[0]'s side of an accord's line.
+// Beside returns the point offM metres to the left of the middle of the line's segment i, at the height haeMm. A
+// negative offM is to the right. The left of an accord's line is the side of Parties[0].
 func Beside(line []treaty.Position, i int, offM float64, haeMm int64) treaty.Position {
 	a, b := line[i], line[i+1]
 	mid := treaty.Position{LatE7: (a.LatE7 + b.LatE7) / 2, LonE7: (a.LonE7 + b.LonE7) / 2, HAEmm: haeMm}

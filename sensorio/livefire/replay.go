@@ -14,18 +14,18 @@ import (
 	"truceline/treaty"
 )
 
-// Plan says where and when a recording is played.
+// A Plan sets the position and time at which a recording is replayed.
 type Plan struct {
 	Placement Placement
 	// Start is when the first test begins: its first pulse comes one second later.
 	Start treaty.Time
-	// Spacing lies between the starts of tests; 0 keeps the recording's own, which are minutes.
+	// Spacing is the interval between the starts of tests. If it is 0, the recorded intervals of some minutes are kept.
 	Spacing time.Duration
-	// Nations is how many the sensors are dealt to.
+	// Nations is the number of nations among which the sensors are divided.
 	Nations int
 }
 
-// lead is how long before a test's first pulse its weather comes.
+// lead is how long the weather report precedes a test's first pulse.
 const lead = time.Second
 
 // message is one message of a replay, with when it is due.
@@ -34,10 +34,10 @@ type message struct {
 	raw []byte
 }
 
-// messages are what the sensors of one nation send, by time.
+// messages returns the messages of one nation's sensors, sorted by time.
 func (r *Recording) messages(p Plan, nation int) ([]message, error) {
 	if p.Nations < 1 || nation < 0 || nation >= p.Nations {
-		return nil, fmt.Errorf("recording: nation %d of %d", nation, p.Nations)
+		return nil, fmt.Errorf("recording: there is no nation %d of %d", nation, p.Nations)
 	}
 	deal := r.Deal(p.Nations)
 	var out []message
@@ -92,8 +92,8 @@ func (r *Recording) messages(p Plan, nation int) ([]message, error) {
 	return out, nil
 }
 
-// Detections are what each nation's node takes in when the recording is played, by time: for tests and solvers that
-// need no network.
+// Detections returns each nation's detections from a replay, sorted by time. It serves tests and solvers that run
+// without a network.
 func (r *Recording) Detections(p Plan) ([][]treaty.Detection, error) {
 	out := make([][]treaty.Detection, p.Nations)
 	for n := range out {
@@ -119,7 +119,7 @@ type Source struct {
 	next  int
 }
 
-// NewSource makes a source for nation 0 to plan.Nations-1.
+// NewSource returns the Source for one nation, numbered from 0 to plan.Nations-1.
 func NewSource(r *Recording, plan Plan, nation int, clock *sensorio.Clock) (*Source, error) {
 	if clock == nil {
 		return nil, errors.New("recording: no clock")
@@ -128,12 +128,12 @@ func NewSource(r *Recording, plan Plan, nation int, clock *sensorio.Clock) (*Sou
 	return &Source{ms: ms, clock: clock}, err
 }
 
-// Config is the source's configuration for the intake: a replay, whatever it says.
+// Config returns the intake's configuration for s, which always marks it as a replay.
 func (s *Source) Config(id string) sensorio.SourceConfig {
 	return sensorio.SourceConfig{ID: id, Source: s, Decoder: Decoder{}, Replay: true, Trust: treaty.TrustManual}
 }
 
-// Connect does nothing; a recording is there.
+// Connect does nothing, because the recording is already in memory.
 func (s *Source) Connect(context.Context) error { return nil }
 
 // Read waits until the next message is due.
@@ -152,8 +152,8 @@ func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 // Close does nothing.
 func (s *Source) Close() error { return nil }
 
-// CutFolder reads the recording in a folder and cuts it into the messages of all its sensors, by time, at the time it
-// was made and with the shooter laid at a place.
+// CutFolder loads the recording in a folder, and returns a Cutter over the messages of all its sensors in order of
+// time. The replay starts at the recording's own date, with the shooter at the position at.
 func CutFolder(folder string, at treaty.Position) (sensorio.Cutter, error) {
 	rec, err := Load(folder)
 	if err != nil {

@@ -30,7 +30,7 @@ type broker struct {
 	bin       string
 }
 
-// startBroker starts mosquitto with what it needs to lose nothing, and the lines in extra.
+// startBroker starts mosquitto with settings that avoid loss, plus the configuration lines in extra.
 func startBroker(t *testing.T, extra string) *broker {
 	t.Helper()
 	bin, err := exec.LookPath("mosquitto")
@@ -104,7 +104,7 @@ func (b *broker) start(t *testing.T) {
 	}
 }
 
-// kill is kill -9.
+// kill stops the broker with SIGKILL.
 func (b *broker) kill() {
 	_ = b.cmd.Process.Kill()
 	_ = b.cmd.Wait()
@@ -133,7 +133,7 @@ func dialPublisher(addr, id string, conf *tls.Config) (*paho.Client, error) {
 	return c, err
 }
 
-// alive is a context that ends with a client's connection: the library would wait for the answer all its PacketTimeout.
+// alive returns a context that ends with the client's connection. Without it, paho would wait out its PacketTimeout.
 func alive(t *testing.T, c *paho.Client) context.Context {
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() { <-c.Done(); cancel() }()
@@ -205,7 +205,7 @@ func (a *authority) files(t *testing.T, dir, name string) (cert, key string) {
 	return cert, key
 }
 
-// readyGuard is the connection of a client that is sent nothing.
+// readyGuard returns a guard that holds nothing back, for a client that only publishes.
 func readyGuard(nc net.Conn) *guard {
 	g := newGuard(nc, 1<<20)
 	close(g.ready)

@@ -16,33 +16,33 @@ import (
 	"truceline/sensorio/rawlog"
 )
 
-// Config says which broker, as whom, and what to listen to.
+// Config holds the broker's address, the client's credentials and the subscriptions.
 type Config struct {
 	// URL is mqtts://host:port, or mqtt://host:port with Plaintext.
 	URL string
-	// Plaintext allows mqtt://: whoever is on the wire may then read the password and forge detections. For a broker on
-	// the same machine only.
+	// Plaintext allows mqtt://, over which anyone on the network can read the password and forge detections. Use it
+	// only for a broker on the same machine.
 	Plaintext bool
-	// TLS is required for mqtts://: whom to trust, and the client certificate. See LoadTLS.
+	// TLS holds the trusted CA and the client certificate, and is required for mqtts://. See LoadTLS.
 	TLS *tls.Config
 	// ClientID names the session at the broker. It must stay the same over restarts, and no two clients may share it.
 	ClientID       string
 	User, Password string
 	// Filters are the topics to subscribe to.
 	Filters []string
-	// Share is the group of a shared subscription: the broker gives each message to one client of the group. Empty:
-	// none.
+	// Share, if not empty, is the group of a shared subscription. The broker gives each message to one client of the
+	// group.
 	Share string
-	// MaxInflight bounds the messages that are received and not acknowledged (Receive Maximum): set it to the queue
-	// bound of the source. 0: 1,000.
+	// MaxInflight bounds the unacknowledged messages (MQTT's Receive Maximum). Set it to the size of the source's
+	// queue. The default is 1,000.
 	MaxInflight int
-	// MaxMessage bounds one packet in bytes; the broker drops longer ones. 0: 64 KiB.
+	// MaxMessage bounds a message in bytes. The broker drops longer ones. The default is 64 KiB.
 	MaxMessage int
-	// SessionExpiry is how long the broker keeps what we missed; 0: 24 hours.
+	// SessionExpiry is how long the broker queues messages for a disconnected client. The default is 24 hours.
 	SessionExpiry time.Duration
-	// KeepAlive is after how long a silent connection is asked whether it lives; 0: 30 s.
+	// KeepAlive is the idle time after which the client pings the broker. The default is 30 s.
 	KeepAlive time.Duration
-	// MediaType is that of messages without a content type.
+	// MediaType is used for messages that have no content type.
 	MediaType string
 	Log       *slog.Logger
 }
@@ -52,7 +52,7 @@ const (
 	defaultMaxMessage    = 64 << 10
 	defaultSessionExpiry = 24 * time.Hour
 	defaultKeepAlive     = 30 * time.Second
-	// packetOverhead is what a packet has besides topic and payload: header and properties we may see.
+	// packetOverhead is the allowance for a packet's header and properties, in addition to MaxMessage.
 	packetOverhead = 4096
 	maxFilters     = 64
 )
@@ -114,16 +114,18 @@ func (c Config) Validate() error {
 		bad("max_inflight %d: 1 to 65535", c.MaxInflight)
 	}
 	if c.MaxMessage < 0 || c.MaxMessage > rawlog.MaxRaw {
-		bad("max_message %d: 1 to %d bytes, what the raw log takes", c.MaxMessage, rawlog.MaxRaw)
+		bad("max_message %d: 1 to %d bytes, the limit of the raw log", c.MaxMessage, rawlog.MaxRaw)
 	}
-	if c.SessionExpiry < 0 || c.KeepAlive < 0 || c.KeepAlive > 65535*time.Second ||
-		c.SessionExpiry >= 1<<32*time.Second {
-		bad("session_expiry or keep_alive is out of range")
+	if c.SessionExpiry < 0 || c.SessionExpiry >= 1<<32*time.Second {
+		bad("session_expiry %s is out of range: use 0 to 4294967295s", c.SessionExpiry)
+	}
+	if c.KeepAlive < 0 || c.KeepAlive > 65535*time.Second {
+		bad("keep_alive %s is out of range: use 0 to 65535s", c.KeepAlive)
 	}
 	return errors.Join(errs...)
 }
 
-// subscriptions are the filters as the broker gets them.
+// subscriptions returns the topic filters, with the prefix for a shared subscription if Share is set.
 func (c Config) subscriptions() []string {
 	out := make([]string, len(c.Filters))
 	for i, f := range c.Filters {
@@ -137,12 +139,13 @@ func (c Config) subscriptions() []string {
 func (c Config) address() (host, addr string, secure bool) {
 	u, err := url.Parse(c.URL)
 	if err != nil {
-		return "", "", true // Validate refused it
+		return "", "", true // unreachable: Validate rejects such a URL
 	}
 	return u.Hostname(), net.JoinHostPort(u.Hostname(), u.Port()), u.Scheme == "mqtts"
 }
 
-// LoadTLS reads PEM files: whom we trust to be the broker, and our own certificate with its key (both empty: none).
+// LoadTLS builds a TLS configuration from PEM files: the broker's CA, and the client's certificate and key. If cert and
+// key are empty, the client presents no certificate.
 func LoadTLS(ca, cert, key string) (*tls.Config, error) {
 	pem, err := os.ReadFile(ca)
 	if err != nil {

@@ -23,7 +23,7 @@ func writeFile(t *testing.T, name, text string) {
 	}
 }
 
-// dialWithWill is a sensor that can die without a word.
+// dialWithWill connects like a sensor that has a last will, so that a test can drop the connection.
 func dialWithWill(addr, topic, will string) (net.Conn, error) {
 	nc, err := net.Dial("tcp", addr)
 	if err != nil {
@@ -82,7 +82,7 @@ func TestFilters(t *testing.T) {
 	}
 }
 
-// Would catch a topic that speaks for a sensor it is not bound to, and what a broker kept taken for news.
+// Would catch a sensor that is accepted on a topic not bound to it, and a retained message that counts as fresh.
 func TestDecoder(t *testing.T) {
 	dec, err := NewDecoder(DecoderConfig{
 		Payload: sensorio.NDJSON{},
@@ -164,7 +164,7 @@ func TestConfig(t *testing.T) {
 	}
 }
 
-// Would catch a broker that makes us set aside more than we agreed to.
+// Would catch a broker that makes the client allocate more than the agreed packet size.
 func TestGuard(t *testing.T) {
 	for _, c := range []struct {
 		bytes []byte
@@ -183,7 +183,7 @@ func TestGuard(t *testing.T) {
 	}
 }
 
-// FuzzGuard: whatever the stream and however it is cut, the same packets are let through.
+// FuzzGuard checks that the guard passes the same packets however the stream is split into reads.
 func FuzzGuard(f *testing.F) {
 	f.Add([]byte{0xd0, 0, 0x30, 2, 1, 2, 0xd0, 0})
 	f.Add([]byte{0x30, 0x80, 0x80, 0x80, 0x80})
@@ -203,7 +203,7 @@ func FuzzGuard(f *testing.F) {
 	})
 }
 
-// FuzzOrigin: what the raw log says about a message has one spelling only.
+// FuzzOrigin checks that an Origin has only one encoding.
 func FuzzOrigin(f *testing.F) {
 	f.Add(Origin{Topic: topic, Retained: true, Expiry: 3}.String())
 	f.Add("mqtt:topic=a&topic=b")

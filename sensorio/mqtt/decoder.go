@@ -10,20 +10,20 @@ import (
 	"truceline/treaty"
 )
 
-// ErrRetained: a broker delivered what it had kept.
+// ErrRetained rejects a retained message, which the broker may have stored for any length of time.
 var ErrRetained = errors.New("retained: the broker stored this message, and its age is unknown: " +
 	"publish detections without retain")
 
-// Binding lets a topic speak for sensors. Where the broker's access list gives each user topics of its own, this binds
-// the user.
+// A Binding lists the sensors that may report on the topics that match Filter. It binds sensors to a user if the
+// broker's access list gives each user separate topics.
 type Binding struct {
 	Filter  string
 	Sensors []treaty.SensorID
 }
 
-// Presence reads birth and last-will messages: a payload of just Up or Down on a topic becomes a status record of each
-// of its sensors. MQTT gives no time of it: the record has that of the arrival, and SigmaNs, which covers the broker's
-// patience (one and a half keep-alives) with a silent client.
+// Presence describes a topic of birth and last-will messages. A payload equal to Up or Down becomes a status for each
+// of the Sensors. MQTT has no timestamp, so the status gets the arrival time. SigmaNs must cover the 1.5 keep-alive
+// periods for which a broker waits for a silent client.
 type Presence struct {
 	Filter   string
 	Up, Down string
@@ -32,16 +32,16 @@ type Presence struct {
 	SigmaNs  int64
 }
 
-// Station is a sensor as the inventory knows it.
+// A Station is a configured sensor that gets a status from presence messages.
 type Station struct {
 	Sensor   treaty.SensorID
 	Modality treaty.Modality
 	Pose     treaty.Pose
 }
 
-// DecoderConfig is what a Decoder needs.
+// DecoderConfig configures a Decoder.
 type DecoderConfig struct {
-	// Payload reads what is on the topics of Bindings.
+	// Payload decodes the messages on the topics of Bindings.
 	Payload  sensorio.Decoder
 	Bindings []Binding
 	Presence []Presence
@@ -82,10 +82,11 @@ func (c DecoderConfig) Validate() error {
 	return errors.Join(errs...)
 }
 
-// Decoder applies the bindings around a decoder of payloads: a pure function of the message and its own configuration.
+// A Decoder wraps a payload decoder, and enforces the bindings of topics to sensors. It is a pure function of the
+// message and its configuration.
 type Decoder struct{ cfg DecoderConfig }
 
-// NewDecoder makes one.
+// NewDecoder validates cfg, and returns a Decoder for it.
 func NewDecoder(cfg DecoderConfig) (*Decoder, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -93,7 +94,7 @@ func NewDecoder(cfg DecoderConfig) (*Decoder, error) {
 	return &Decoder{cfg}, nil
 }
 
-// Name is the decoder's name and version.
+// Name returns the decoder's name and version.
 func (d *Decoder) Name() string {
 	if d.cfg.Payload == nil {
 		return "mqtt/1"
@@ -101,7 +102,7 @@ func (d *Decoder) Name() string {
 	return "mqtt/1+" + d.cfg.Payload.Name()
 }
 
-// Decode reads a message. Presence comes first: its topics carry nothing else.
+// Decode decodes a message. A presence topic takes precedence over any binding that also matches.
 func (d *Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	o, err := ParseOrigin(r.Peer)
 	if err != nil {
@@ -149,10 +150,10 @@ func (d *Decoder) SpeaksFor(peer string, sensor treaty.SensorID) bool {
 	})
 }
 
-// PassedOver is the payload's word for it.
+// PassedOver returns the payload decoder's reason for skipping a message.
 func (d *Decoder) PassedOver(r sensorio.Raw) string { return sensorio.PassedOver(d.cfg.Payload, r) }
 
-// Unused asks the payload's decoder.
+// Unused returns the parts of a message that the payload decoder does not use.
 func (d *Decoder) Unused(r sensorio.Raw) []string { return sensorio.Unused(d.cfg.Payload, r) }
 
 func (p Presence) decode(o Origin, r sensorio.Raw) (out []treaty.Detection, err error) {
@@ -162,7 +163,7 @@ func (p Presence) decode(o Origin, r sensorio.Raw) (out []treaty.Detection, err 
 			p.Up, p.Down)
 	}
 	if o.Retained && system == "OK" {
-		// The birth of a client that may be gone; a retained will is true until the next birth.
+		// A retained birth message may be stale. A retained last will stays true until the next birth replaces it.
 		return nil, ErrRetained
 	}
 	for _, s := range p.Sensors {

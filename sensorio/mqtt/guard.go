@@ -8,13 +8,13 @@ import (
 	"truceline/treaty"
 )
 
-// guard is a connection that ends when the broker announces a packet longer than agreed (MQTT 5, section 2.1.4), before
-// the library makes room for it, and that tells when it is closed. The library writes from several goroutines and locks
-// what it writes to.
+// guard wraps the connection to the broker. It fails a read when the broker announces a packet over the agreed size
+// (MQTT 5, section 2.1.4), before the paho library allocates it, and it signals when the connection is closed. The
+// embedded mutex is for paho, which locks the connection around concurrent writes.
 //
-// What comes behind the broker's first packet, its CONNACK, waits until the library is ready for it: it begins to read
-// a moment before it empties its list of what is to be acknowledged, and a message that a broker sends again at once
-// could then never be.
+// guard also holds back everything after the broker's CONNACK until ready is closed. paho starts to read just before it
+// resets its list of pending acknowledgements, so a message that is redelivered at once could otherwise never be
+// acknowledged.
 type guard struct {
 	net.Conn
 	sync.Mutex
@@ -29,7 +29,7 @@ func newGuard(c net.Conn, limit int) *guard {
 }
 
 func (g *guard) Read(p []byte) (int, error) {
-	if g.frames.met && !g.frames.inSize && g.frames.skip == 0 {
+	if g.frames.sawFirst && !g.frames.inSize && g.frames.skip == 0 {
 		select {
 		case <-g.ready:
 		case <-g.closed:
@@ -48,14 +48,14 @@ func (g *guard) Close() error {
 	return g.Conn.Close()
 }
 
-// framing follows the packets of a stream by their fixed headers.
+// framing tracks the packet boundaries in an MQTT byte stream, by parsing the fixed headers.
 type framing struct {
-	limit  int
-	met    bool // the first packet's length is known
-	skip   int  // bytes left of this packet
-	inSize bool // the length is being read
-	size   int
-	shift  uint
+	limit    int
+	sawFirst bool // the first packet's length is known
+	skip     int  // bytes remaining in the current packet
+	inSize   bool // the next byte belongs to the packet's length field
+	size     int
+	shift    uint
 }
 
 func (f *framing) follow(p []byte) error {
@@ -80,7 +80,7 @@ func (f *framing) follow(p []byte) error {
 			return fmt.Errorf("%w: the broker sends a packet longer than the %d bytes agreed", treaty.ErrTooLarge,
 				f.limit)
 		}
-		f.inSize, f.skip, f.met = false, f.size, true
+		f.inSize, f.skip, f.sawFirst = false, f.size, true
 	}
 	return nil
 }

@@ -87,7 +87,7 @@ func read(t *testing.T, s sensorio.Source) (sensorio.Raw, sensorio.Ack) {
 	return r, ack
 }
 
-// taken is what an intake hands over: how often each detection.
+// taken counts how often an intake hands over each detection.
 type taken struct {
 	mu    sync.Mutex
 	times map[string]int
@@ -110,7 +110,7 @@ func (k *taken) hand(_ context.Context, ds []treaty.Detection) error {
 	return nil
 }
 
-// check waits for all of them, and finds none twice.
+// check waits for all expected detections, and fails if one came twice.
 func (k *taken) check(t *testing.T) {
 	t.Helper()
 	select {
@@ -187,8 +187,8 @@ func TestBrokerKilled(t *testing.T) {
 	for i := 0; i < n; i++ {
 		if len(kills) > 0 && i == kills[0] {
 			kills = kills[1:]
-			// Under load: nothing stops before the broker dies. The sensor notices at its next message.
-			go b.cmd.Process.Kill() //nolint:errcheck // it runs
+			// Kill the broker under load. The sensor notices at its next message.
+			go b.cmd.Process.Kill() //nolint:errcheck // the process is running
 		}
 		if _, err := pub.Publish(ctx, &paho.Publish{QoS: 1, Topic: topic, Payload: line(t, i)}); err == nil {
 			continue
@@ -197,14 +197,15 @@ func TestBrokerKilled(t *testing.T) {
 		b.start(t)
 		pub = publisher(t, b.addr, "sensor", nil)
 		ctx = alive(t, pub)
-		// mosquitto may acknowledge in its last turn what it had no time to write down: see the package comment.
+		// mosquitto may have acknowledged its last messages without storing them, so resend them (see the package
+		// comment).
 		i = max(i-behind, 0) - 1
 	}
 	k.check(t)
 }
 
-// Would catch a message that is acknowledged before it is synced: after a power cut here the broker would not have it
-// any more, and neither would we.
+// Would catch a message that is acknowledged before it is synced. After a power cut neither the broker nor the node
+// would have it.
 func TestPowerCut(t *testing.T) {
 	b := startBroker(t, "")
 	const n = 600
@@ -221,7 +222,7 @@ func TestPowerCut(t *testing.T) {
 		case n / 2:
 			<-before.all // some are synced, decoded and acknowledged
 			src.stall()
-		case n/2 + 100: // and by now others are received and not synced, as many as may be in flight
+		case n/2 + 100: // by now the maximum number of messages is received but not synced
 			disk = src.cut(mem)
 		}
 	}
@@ -262,10 +263,10 @@ func (f *fused) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	}, err
 }
 
-// stall lets no acknowledgement through: the raw log waits, and what is read piles up before it. cut follows.
+// stall blocks all acknowledgements, so that unsynced messages pile up. The caller must call cut next.
 func (f *fused) stall() { f.mu.Lock() }
 
-// cut returns what is on the disk.
+// cut simulates the power cut, and returns the surviving contents of the disk.
 func (f *fused) cut(mem *vfs.MemFS) *vfs.MemFS {
 	defer f.mu.Unlock()
 	f.dead = true
@@ -304,8 +305,8 @@ func TestSlowConsumer(t *testing.T) {
 	}
 }
 
-// A broker sends what was not acknowledged right behind its CONNACK. Would catch that it meets a library which is not
-// ready for it, and can never be acknowledged.
+// A broker redelivers unacknowledged messages right after its CONNACK. Would catch such a message reaching paho before
+// it is ready, so that it can never be acknowledged.
 func TestNothingBeforeReady(t *testing.T) {
 	broker, nc := net.Pipe()
 	defer broker.Close()
@@ -441,15 +442,15 @@ func TestTLS(t *testing.T) {
 	if _, err := forger.Publish(t.Context(), &paho.Publish{QoS: 1, Topic: "sensors/ac-west/detection", Payload: []byte("forged")}); err == nil {
 		t.Error("the broker lets ac-east publish as ac-west: the access list of the package comment does not bind users")
 	}
-	// mosquitto 2.0.11 hangs up on whom it refused.
+	// mosquitto 2.0.11 disconnects a client after refusing its message, so use a new one.
 	publish(t, publisher(t, b.addr, "east", conf), &paho.Publish{Topic: topic, Payload: []byte("east")})
 	if r, _ := read(t, s); string(r.Bytes) != "east" {
 		t.Errorf("%q came", r.Bytes)
 	}
 }
 
-// Would catch what a broker knows about a message and the raw log does not: that it was retained, its content type,
-// what is left of its life; and a last will that nobody hears.
+// Would catch metadata that is missing from the raw log: the retain flag, the content type and the expiry. Would also
+// catch a last will that is not received.
 func TestWillRetainedExpiry(t *testing.T) {
 	b := startBroker(t, "")
 	pub := publisher(t, b.addr, "sensor", nil)
@@ -476,7 +477,7 @@ func TestWillRetainedExpiry(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_ = dying.Close() // the line is cut
+	_ = dying.Close() // drop the connection without a DISCONNECT
 	r, _ = read(t, s)
 	dec, err := NewDecoder(DecoderConfig{Presence: []Presence{presence()}})
 	if err != nil {

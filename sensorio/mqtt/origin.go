@@ -9,21 +9,21 @@ import (
 	"truceline/treaty"
 )
 
-// Origin is what a broker says about a message besides its payload. It is kept in the raw log as Raw.Peer, so that the
-// same message decodes to the same detections years later.
+// Origin is the broker's metadata for a message. It is stored in the raw log as Raw.Peer, so that the message decodes
+// to the same detections years later.
 type Origin struct {
 	Topic string
-	// TopicCut: the topic was longer than any that a sensor may be bound to; Topic is its beginning.
+	// TopicCut means that Topic was truncated, because it was longer than any topic that can be bound to a sensor.
 	TopicCut bool
-	// Retained: the broker kept it from before we subscribed; nobody knows for how long.
+	// Retained means that the broker stored the message before the subscription began, so its age is unknown.
 	Retained bool
-	// Expiry is the seconds that were left of the message's life, 0 where it has no end.
+	// Expiry is the message's remaining lifetime in seconds, or 0 if it does not expire.
 	Expiry uint32
 }
 
 const originPrefix = "mqtt:"
 
-// String is the form in Raw.Peer.
+// String returns the encoding of o that is stored in Raw.Peer.
 func (o Origin) String() string {
 	v := url.Values{"topic": {o.Topic}}
 	if o.TopicCut {
@@ -38,12 +38,12 @@ func (o Origin) String() string {
 	return originPrefix + v.Encode()
 }
 
-// ParseOrigin reads it back; it refuses any other spelling.
+// ParseOrigin parses the output of Origin.String, and rejects any other spelling.
 func ParseOrigin(peer string) (o Origin, err error) {
 	rest, ok := strings.CutPrefix(peer, originPrefix)
 	v, err := url.ParseQuery(rest)
 	if ok && err == nil {
-		expiry, _ := strconv.ParseUint(v.Get("expiry_s"), 10, 32) // a wrong number is not spelled the same again
+		expiry, _ := strconv.ParseUint(v.Get("expiry_s"), 10, 32) // an invalid number fails the comparison below
 		o = Origin{v.Get("topic"), v.Get("cut") == "1", v.Get("retained") == "1", uint32(expiry)}
 	}
 	if !ok || err != nil || o.String() != peer {

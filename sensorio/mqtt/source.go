@@ -17,21 +17,21 @@ import (
 )
 
 const (
-	patience = 10 * time.Second // for connecting, and for each answer of the broker
-	// ackEvery is how often acknowledgements go out, in order; with 1,000 in flight that is not a limit below 200,000 a
-	// second.
+	brokerTimeout = 10 * time.Second // bounds connecting, and each response of the broker
+	// ackEvery is the interval at which acknowledgements are sent, in order. With 1,000 messages in flight it allows
+	// 200,000 messages a second.
 	ackEvery = 5 * time.Millisecond
-	// ready bounds the messages between the library and Read. Those of QoS 0 are dropped when it is full: nothing can
-	// hold their sender back.
-	ready = 256
+	// maxReady bounds the messages buffered between the paho library and Read. When the buffer is full, messages of QoS
+	// 0 are dropped, because their senders cannot be throttled.
+	maxReady = 256
 )
 
 // Source is a subscription. One goroutine calls Connect, Read and Close.
 type Source struct {
-	cfg  Config
-	conn *conn // nil before the first Connect
-	told bool  // the broker has a session of ours
-	kept bool  // it had one at the last Connect
+	cfg        Config
+	conn       *conn // nil before the first Connect
+	hadSession bool  // an earlier Connect has created a session at the broker
+	resumed    bool  // the last Connect resumed an existing session
 
 	lost, dropped atomic.Uint64
 }
@@ -43,7 +43,7 @@ type conn struct {
 	in     chan *paho.Publish
 }
 
-// NewSource makes a source that is not connected yet.
+// NewSource validates cfg, and returns an unconnected Source.
 func NewSource(cfg Config) (*Source, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -51,21 +51,22 @@ func NewSource(cfg Config) (*Source, error) {
 	return &Source{cfg: cfg.withDefaults()}, nil
 }
 
-// SessionsLost counts how often the broker had forgotten us, and with us what we missed; Dropped counts messages of QoS
-// 0 that nobody was quick enough to take. Both may be read at any time.
+// SessionsLost returns how often the broker had lost this client's session, and with it any queued messages. It is safe
+// for concurrent use.
 func (s *Source) SessionsLost() uint64 { return s.lost.Load() }
 
-// Dropped is explained at SessionsLost.
+// Dropped returns the number of QoS 0 messages that were dropped because the buffer was full. It is safe for concurrent
+// use.
 func (s *Source) Dropped() uint64 { return s.dropped.Load() }
 
 // Connect connects, resumes the session and subscribes.
 func (s *Source) Connect(ctx context.Context) error {
 	if s.conn != nil {
 		_ = s.conn.guard.Close()
-		<-s.conn.client.Done() // its acknowledgements must not meet the next connection's
+		<-s.conn.client.Done() // the old client's acknowledgements must not mix with the new one's
 		s.conn = nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, brokerTimeout)
 	defer cancel()
 	host, addr, secure := s.cfg.address()
 	nc, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
@@ -84,40 +85,40 @@ func (s *Source) Connect(ctx context.Context) error {
 		}
 		nc = tc
 	}
-	c := &conn{guard: newGuard(nc, s.packet()), in: make(chan *paho.Publish, ready)}
+	c := &conn{guard: newGuard(nc, s.maxPacket()), in: make(chan *paho.Publish, maxReady)}
 	c.client = paho.NewClient(paho.ClientConfig{
-		ClientID: s.cfg.ClientID, Conn: c.guard, PacketTimeout: patience,
+		ClientID: s.cfg.ClientID, Conn: c.guard, PacketTimeout: brokerTimeout,
 		EnableManualAcknowledgment: true, SendAcksInterval: ackEvery,
 		OnPublishReceived: []func(paho.PublishReceived) (bool, error){
 			func(p paho.PublishReceived) (bool, error) { s.receive(c, p.Packet); return true, nil },
 		},
 	})
-	ack, err := c.client.Connect(ctx, s.hello())
+	ack, err := c.client.Connect(ctx, s.connectPacket())
 	if err != nil {
 		_ = c.guard.Close()
-		return fmt.Errorf("mqtt: the broker at %s refuses us: %w", addr, err)
+		return fmt.Errorf("mqtt: the broker at %s refuses the connection: %w", addr, err)
 	}
 	close(c.guard.ready)
 	s.conn = c
-	if !ack.SessionPresent && s.told {
+	if !ack.SessionPresent && s.hadSession {
 		s.lost.Add(1)
 		s.cfg.Log.Warn("the broker has lost this node's session: messages published while it was " +
 			"disconnected may be lost")
 	}
-	s.told, s.kept = true, ack.SessionPresent
+	s.hadSession, s.resumed = true, ack.SessionPresent
 	return s.subscribe(ctx, c)
 }
 
-// Resumed reports whether the broker has kept for us what was published since the connection before; of the goroutine that
-// calls Connect.
-func (s *Source) Resumed() bool { return s.kept }
+// Resumed reports whether the last Connect resumed a session, so that the broker delivers the messages published
+// meanwhile. Only the goroutine that calls Connect may call it.
+func (s *Source) Resumed() bool { return s.resumed }
 
-// packet is the longest packet we agree to.
-func (s *Source) packet() int { return s.cfg.MaxMessage + packetOverhead }
+// maxPacket returns the Maximum Packet Size that the client announces to the broker.
+func (s *Source) maxPacket() int { return s.cfg.MaxMessage + packetOverhead }
 
-func (s *Source) hello() *paho.Connect {
+func (s *Source) connectPacket() *paho.Connect {
 	expiry := uint32(s.cfg.SessionExpiry / time.Second)
-	inflight, size := uint16(s.cfg.MaxInflight), uint32(s.packet())
+	inflight, size := uint16(s.cfg.MaxInflight), uint32(s.maxPacket())
 	return &paho.Connect{
 		ClientID: s.cfg.ClientID, KeepAlive: uint16(s.cfg.KeepAlive / time.Second), CleanStart: false,
 		Username: s.cfg.User, UsernameFlag: s.cfg.User != "", Password: []byte(s.cfg.Password),
@@ -129,8 +130,8 @@ func (s *Source) hello() *paho.Connect {
 	}
 }
 
-// subscribe asks for all topics, in a resumed session too: the configuration may have grown. The broker sends what it
-// retains only for a subscription that is new to it.
+// subscribe subscribes to all topics, even in a resumed session, because the configuration may have new ones. The
+// broker sends retained messages only for a new subscription.
 func (s *Source) subscribe(ctx context.Context, c *conn) error {
 	var sub paho.Subscribe
 	for _, f := range s.cfg.subscriptions() {
@@ -151,7 +152,8 @@ func (s *Source) subscribe(ctx context.Context, c *conn) error {
 	return nil
 }
 
-// receive runs on the library's goroutine. While it waits, at most MaxInflight messages wait behind it.
+// receive passes a message to Read. It runs on the paho library's goroutine, and while it blocks, at most MaxInflight
+// further messages accumulate.
 func (s *Source) receive(c *conn, p *paho.Publish) {
 	if p.QoS == 0 {
 		select {
@@ -163,7 +165,7 @@ func (s *Source) receive(c *conn, p *paho.Publish) {
 	}
 	select {
 	case c.in <- p:
-	case <-c.guard.closed: // it comes again
+	case <-c.guard.closed: // the broker will redeliver it
 	}
 }
 
@@ -186,8 +188,8 @@ func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	}
 }
 
-// ack acknowledges a message, or hangs up: in MQTT a PUBACK with a reason is an acknowledgement all the same, and only
-// a connection that ends without one makes the broker send a message again.
+// ack returns an Ack that sends PUBACK on success, and closes the connection on failure. In MQTT even a PUBACK with an
+// error code counts as delivery, so only a disconnection makes the broker resend a message.
 func (c *conn) ack(p *paho.Publish) sensorio.Ack {
 	return func(_ context.Context, err error) error {
 		if err != nil {
@@ -217,7 +219,7 @@ func (s *Source) raw(p *paho.Publish) sensorio.Raw {
 	return sensorio.Raw{Peer: o.String(), MediaType: media, Bytes: p.Payload}
 }
 
-// Close says goodbye; the broker keeps the session.
+// Close disconnects from the broker, which keeps the session.
 func (s *Source) Close() error {
 	if s.conn == nil {
 		return nil

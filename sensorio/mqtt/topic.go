@@ -9,7 +9,7 @@ import (
 // maxTopic bounds a topic or filter in bytes; the standard allows 65,535.
 const maxTopic = 256
 
-// checkFilter refuses what is not a topic filter (MQTT 5, section 4.7).
+// checkFilter returns an error unless f is a valid topic filter (MQTT 5, section 4.7).
 func checkFilter(f string) error {
 	if f == "" || len(f) > maxTopic || !utf8.ValidString(f) || strings.ContainsRune(f, 0) {
 		return fmt.Errorf("topic filter %q: 1 to %d bytes of UTF-8", f, maxTopic)
@@ -26,7 +26,7 @@ func checkFilter(f string) error {
 	return nil
 }
 
-// matches reports whether a filter that checkFilter allows takes a topic (section 4.7.1).
+// matches reports whether topic matches a valid filter (MQTT 5, section 4.7.1).
 func matches(filter, topic string) bool {
 	if strings.HasPrefix(topic, "$") {
 		return false
@@ -42,7 +42,7 @@ func matches(filter, topic string) bool {
 		case !moreF && !moreT:
 			return true
 		case !moreT:
-			return restF == "#" // "a/#" takes "a" too
+			return restF == "#" // "a/#" also matches "a"
 		case !moreF:
 			return false
 		}

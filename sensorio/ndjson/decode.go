@@ -39,9 +39,9 @@ func Decode(line []byte) (treaty.Detection, error) {
 			Field: m.str("field", required), Value: m.str("value", required), Datum: m.str("datum", optional),
 			Statistic: m.str("statistic", optional),
 		})
-		m.rest()
+		m.rejectUnknown()
 	}
-	o.rest()
+	o.rejectUnknown()
 	if err := o.err(); err != nil {
 		return treaty.Detection{}, err
 	}
@@ -51,7 +51,7 @@ func Decode(line []byte) (treaty.Detection, error) {
 	return d, nil
 }
 
-// measurements reads whatever measurement is there; Detection.Check says when it is not exactly one.
+// measurements decodes every measurement that is present. Detection.Check later requires exactly one.
 func measurements(o object, d *treaty.Detection) {
 	if m, ok := o.sub("arrival", optional); ok {
 		d.Arrival = &treaty.Arrival{
@@ -59,23 +59,23 @@ func measurements(o object, d *treaty.Detection) {
 			AmplitudeMB: m.num("amplitude_db", 2, optional), PeriodUs: m.num("period_s", 6, optional),
 		}
 		m.word("phase", required, &d.Arrival.Phase)
-		m.rest()
+		m.rejectUnknown()
 	}
 	if m, ok := o.sub("bearing", optional); ok {
 		d.Bearing = &treaty.Bearing{Azimuth: m.angle("azimuth"), Elevation: m.maybeAngle("elevation")}
-		m.rest()
+		m.rejectUnknown()
 	}
 	if m, ok := o.sub("range_bearing", optional); ok {
 		d.RangeBearing = &treaty.RangeBearing{
 			Azimuth: m.angle("azimuth"), Elevation: m.maybeAngle("elevation"),
 			RangeMm: m.num("range_m", 3, required), SigmaRangeMm: m.num("range_sigma_m", 3, required),
 		}
-		m.rest()
+		m.rejectUnknown()
 	}
 	d.Location = location(o, "location")
 	if m, ok := o.sub("trajectory", optional); ok {
 		d.Trajectory = trajectory(m)
-		m.rest()
+		m.rejectUnknown()
 	}
 	if m, ok := o.sub("thermal", optional); ok {
 		d.Thermal = &treaty.ThermalPixel{
@@ -83,7 +83,7 @@ func measurements(o object, d *treaty.Detection) {
 			BrightMK: m.num("bright_k", 3, required), FRPkW: m.num("frp_kw", 0, required),
 			Satellite: m.str("satellite", required), Day: m.flag("day"),
 		}
-		m.rest()
+		m.rejectUnknown()
 	}
 	if m, ok := o.sub("human", optional); ok {
 		d.Human = &treaty.HumanReport{
@@ -93,7 +93,7 @@ func measurements(o object, d *treaty.Detection) {
 			DistanceMinMm: m.num("distance_min_m", 3, optional), DistanceMaxMm: m.num("distance_max_m", 3, optional),
 			Weapon: m.str("weapon", optional), Text: m.str("text", optional),
 		}
-		m.rest()
+		m.rejectUnknown()
 	}
 	if m, ok := o.sub("status", optional); ok {
 		d.Status = &treaty.SensorStatus{
@@ -104,18 +104,19 @@ func measurements(o object, d *treaty.Detection) {
 		}
 		for _, c := range m.list("sectors", optional) {
 			d.Status.Sectors = append(d.Status.Sectors, treaty.Sector{
-				BeginUrad: c.turn("begin_deg"), WidthUrad: c.turn("width_deg"), RangeM: c.num("range_m", 0, required),
+				BeginUrad: c.degrees("begin_deg"), WidthUrad: c.degrees("width_deg"),
+				RangeM: c.num("range_m", 0, required),
 			})
-			c.rest()
+			c.rejectUnknown()
 		}
-		m.rest()
+		m.rejectUnknown()
 	}
 	if m, ok := o.sub("gap", optional); ok {
 		d.Gap = &treaty.Gap{
 			Begin: m.time("begin"), End: m.time("end"), Lost: uint64(m.count("lost", optional)),
 			Cause: m.str("cause", required),
 		}
-		m.rest()
+		m.rejectUnknown()
 	}
 }
 
@@ -131,7 +132,7 @@ func location(o object, name string) *treaty.Location {
 			NN: m.num("cov_nn_m2", 6, required),
 		},
 	}
-	m.rest()
+	m.rejectUnknown()
 	return l
 }
 
@@ -145,7 +146,7 @@ func trajectory(o object) *treaty.Trajectory {
 			Time: m.time("time"), Position: m.position(),
 			SigmaMm: m.num("sigma_m", 3, required),
 		})
-		m.rest()
+		m.rejectUnknown()
 	}
 	return t
 }

@@ -9,9 +9,9 @@ import (
 	"truceline/treaty"
 )
 
-// Encode writes one line, without its newline. Decode reads the same detection back. It refuses what is not a valid
-// detection and what has no such form: a time outside the years 1971 to 2200, a temperature without HaveTemp, more than
-// 2^32 lost.
+// Encode returns d as one line without a newline, from which Decode recovers d. It fails if d is invalid or has no text
+// form: a time outside the years 1971 to 2200, a temperature without HaveTemp, or a gap with 2^32 or more lost
+// messages.
 func Encode(d *treaty.Detection) ([]byte, error) {
 	if err := d.Check(); err != nil {
 		return nil, err
@@ -46,14 +46,14 @@ func Encode(d *treaty.Detection) ([]byte, error) {
 			w.maybeStr("statistic", o.Statistic)
 		})
 	}
-	w.shut()
+	w.close()
 	if len(w.b) > MaxLine {
 		return nil, fmt.Errorf("%w: a line of %d bytes, at most %d", treaty.ErrTooLarge, len(w.b), MaxLine)
 	}
 	return w.b, w.err
 }
 
-// writer appends JSON. The first problem sticks.
+// writer appends JSON to b, and keeps the first error in err.
 type writer struct {
 	b     []byte
 	comma bool
@@ -75,7 +75,7 @@ func (w *writer) open(name string) {
 	w.b, w.comma = append(w.b, '{'), false
 }
 
-func (w *writer) shut() { w.b, w.comma = append(w.b, '}'), true }
+func (w *writer) close() { w.b, w.comma = append(w.b, '}'), true }
 
 // list writes an array of n objects.
 func (w *writer) list(name string, n int, fields func(i int)) {
@@ -84,14 +84,14 @@ func (w *writer) list(name string, n int, fields func(i int)) {
 	for i := range n {
 		w.open("")
 		fields(i)
-		w.shut()
+		w.close()
 	}
 	w.b, w.comma = append(w.b, ']'), true
 }
 
 func (w *writer) str(name, s string) {
 	w.name(name)
-	q, err := json.Marshal(s) // valid UTF-8 by Check's callers: the CBOR form refuses other text
+	q, err := json.Marshal(s) // s is valid UTF-8, because a detection's CBOR form allows no other text
 	if err != nil && w.err == nil {
 		w.err = err
 	}
@@ -135,12 +135,12 @@ func (w *writer) angle(name string, a *treaty.Angle) {
 	if a == nil {
 		return
 	}
-	w.turn(name+"_deg", a.Urad)
-	w.turn(name+"_sigma_deg", a.SigmaUrad)
+	w.degrees(name+"_deg", a.Urad)
+	w.degrees(name+"_sigma_deg", a.SigmaUrad)
 }
 
-// turn writes microradians as degrees.
-func (w *writer) turn(name string, urad int64) {
+// degrees writes an angle given in microradians as degrees.
+func (w *writer) degrees(name string, urad int64) {
 	v, ok := degE7(urad)
 	if !ok {
 		w.fail("%s: %d is too large", name, urad)
@@ -163,10 +163,10 @@ func (w *writer) location(name string, l *treaty.Location) {
 	w.num("cov_ee_m2", l.Covariance.EE, 6)
 	w.maybeNum("cov_en_m2", l.Covariance.EN, 6)
 	w.num("cov_nn_m2", l.Covariance.NN, 6)
-	w.shut()
+	w.close()
 }
 
-// measurement writes the one that is set. Signed fields that Check leaves unbounded on purpose (levels) may be any
+// measurement writes the measurement that d has. Detection.Check does not bound levels in decibels, so num checks their
 // size.
 func (w *writer) measurement(d *treaty.Detection) {
 	switch kind := d.Kind(); kind {
@@ -175,7 +175,7 @@ func (w *writer) measurement(d *treaty.Detection) {
 		return
 	default:
 		w.open(kind)
-		defer w.shut()
+		defer w.close()
 	}
 	switch {
 	case d.Arrival != nil:
@@ -232,8 +232,8 @@ func (w *writer) measurement(d *treaty.Detection) {
 		w.maybeStr("clock", s.Clock)
 		if len(s.Sectors) > 0 {
 			w.list("sectors", len(s.Sectors), func(i int) {
-				w.turn("begin_deg", s.Sectors[i].BeginUrad)
-				w.turn("width_deg", s.Sectors[i].WidthUrad)
+				w.degrees("begin_deg", s.Sectors[i].BeginUrad)
+				w.degrees("width_deg", s.Sectors[i].WidthUrad)
 				w.num("range_m", s.Sectors[i].RangeM, 0)
 			})
 		}

@@ -9,9 +9,9 @@ import (
 	"truceline/treaty"
 )
 
-// encoding/json accepts repeated fields, any case of a name, and turns numbers into floats; a line that is evidence may
-// do none of it. This reader keeps numbers as their digits. It knows objects, arrays, strings, numbers and booleans;
-// there is no null: what is unknown is left out.
+// This package has its own JSON parser, because encoding/json accepts duplicate fields, ignores the case of names and
+// converts numbers to floats. None of that is acceptable for evidence. This parser keeps numbers as digits. It rejects
+// null: an unknown value must be omitted.
 
 // MaxLine bounds one line: a detection has at most treaty.MaxDetection bytes in CBOR; names, digits and escapes make it
 // up to four times as long, and a trajectory of 64 points takes 12 KiB.
@@ -37,24 +37,24 @@ func (k kind) String() string {
 	return [...]string{"nothing", "an object", "a list", "a text", "a number", "true or false"}[k]
 }
 
-// node is one JSON value. All values of a line lie in one list, in its order: what an object or a list holds comes
-// right after it. So a line needs one piece of memory for all, and one without pointers.
+// node is one JSON value. The nodes of a line are stored in one slice in pre-order, so the children of an object or
+// array follow it directly. A line thus needs a single allocation without pointers.
 type node struct {
-	name text  // of a field
-	text text  // of a string, or the digits of a number
-	size int32 // how many nodes it takes: itself and all within
+	name text  // the field's name, if the parent is an object
+	text text  // the contents of a string, or the digits of a number
+	size int32 // number of nodes in this subtree, including this one
 	kind kind
 	yes  bool
 	used bool
 }
 
-// text is where one lies in parser.texts.
+// text is a range of bytes in parser.texts.
 type text struct{ from, to int32 }
 
 type parser struct {
 	b     []byte
 	at    int
-	texts []byte // the line, and after it those texts that had escapes, without them
+	texts []byte // the line, followed by the unescaped copies of strings that had escapes
 	nodes []node
 }
 
@@ -73,22 +73,23 @@ func (p *parser) space() {
 	}
 }
 
-// usual is a number of values that few lines exceed.
-const usual = 28
+// typicalNodes is the initial capacity for a line's nodes. Few lines have more values.
+const typicalNodes = 28
 
-// parse reads one whole line: the first node is its object, and the others are in it.
+// parse parses one line. nodes[0] is the line's object, and the other nodes are its descendants.
 func parse(line []byte) (nodes []node, texts []byte, err error) {
 	if len(line) > MaxLine {
 		return nil, nil, fmt.Errorf("%w: a line of %d bytes, at most %d", treaty.ErrTooLarge, len(line), MaxLine)
 	}
-	if n := len(line); n > 1 && (line[0] >= utf8.RuneSelf || line[0] == 0 || line[1] == 0) { // a mark, or UTF-16
+	// a byte-order mark, or UTF-16
+	if n := len(line); n > 1 && (line[0] >= utf8.RuneSelf || line[0] == 0 || line[1] == 0) {
 		line = textio.Head(line)
 	}
 	if !utf8.Valid(line) {
 		_, err := textio.Decode(line, "")
 		return nil, nil, fmt.Errorf("the line: %w", err)
 	}
-	p := parser{b: line, texts: line[:len(line):len(line)], nodes: make([]node, 0, usual)}
+	p := parser{b: line, texts: line[:len(line):len(line)], nodes: make([]node, 0, typicalNodes)}
 	if err := p.value(text{}, 0); err != nil {
 		return nil, nil, err
 	}
@@ -101,7 +102,7 @@ func parse(line []byte) (nodes []node, texts []byte, err error) {
 	return p.nodes, p.texts, nil
 }
 
-// value reads the next value, and all within it. The name is that of its field.
+// value parses the next value with its descendants. name is the name of its field, if it has one.
 func (p *parser) value(name text, depth int) (err error) {
 	if depth > maxDepth {
 		return p.fail("nested deeper than %d", maxDepth)
@@ -138,7 +139,7 @@ func (p *parser) value(name text, depth int) (err error) {
 	return err
 }
 
-// word passes over a word if it is next.
+// word consumes w if it comes next, and reports whether it did.
 func (p *parser) word(w string) bool {
 	if len(p.b)-p.at < len(w) || string(p.b[p.at:p.at+len(w)]) != w {
 		return false
@@ -147,7 +148,7 @@ func (p *parser) word(w string) bool {
 	return true
 }
 
-// object reads the fields of the object that begins here.
+// object parses the fields of the object at the current offset.
 func (p *parser) object(depth int) error {
 	first := len(p.nodes)
 	p.at++
@@ -185,7 +186,7 @@ func (p *parser) object(depth int) error {
 	}
 }
 
-// array reads the items of the list that begins here.
+// array parses the items of the array at the current offset.
 func (p *parser) array(depth int) error {
 	p.at++
 	if p.space(); p.at < len(p.b) && p.b[p.at] == ']' {
@@ -205,7 +206,7 @@ func (p *parser) array(depth int) error {
 	}
 }
 
-// more reads a comma (go on) or the closing bracket (done).
+// more consumes a comma or the closing bracket end, and reports whether it was the bracket.
 func (p *parser) more(end byte) (done bool, err error) {
 	p.space()
 	if p.at < len(p.b) && (p.b[p.at] == ',' || p.b[p.at] == end) {

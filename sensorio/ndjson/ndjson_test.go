@@ -32,7 +32,7 @@ func base() treaty.Detection {
 	}
 }
 
-// all is one detection of each kind.
+// all returns one detection of each kind.
 func all() (out []treaty.Detection) {
 	pos := treaty.Position{LatE7: 481234567, LonE7: 371234567, HAEmm: -1500}
 	loc := &treaty.Location{Position: pos, Covariance: treaty.Covariance{EE: 4_000_001, EN: -17, NN: 9_000_000}}
@@ -159,7 +159,7 @@ func TestDocumentedExample(t *testing.T) {
 	}
 }
 
-// Would catch a lenient reader: every one of these must be refused with a word about the field.
+// Would catch a lenient decoder: each of these lines must be refused with an error that names the field.
 func TestRefusals(t *testing.T) {
 	d := base()
 	d.Arrival = &treaty.Arrival{Phase: treaty.PhaseP, SNRmB: 100}
@@ -200,7 +200,7 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// Would catch a rounding that depends on floats, and an angle that does not come back.
+// Would catch rounding that depends on floats, and an angle that does not survive a round trip.
 func TestNumbers(t *testing.T) {
 	for _, c := range []struct {
 		s      string
@@ -249,7 +249,7 @@ func TestNumbers(t *testing.T) {
 	}
 }
 
-// Would catch a panic, an invalid detection that is accepted, and one that does not survive the way out and in again.
+// Would catch a panic, an invalid detection that is accepted, and one that does not survive a round trip.
 func FuzzDecode(f *testing.F) {
 	for _, d := range all() {
 		line, err := Encode(&d)
@@ -290,7 +290,7 @@ func FuzzDecode(f *testing.F) {
 	})
 }
 
-// plain turns the first of some nodes into what encoding/json makes of it.
+// plain converts nodes[0] to the value that encoding/json would decode.
 func plain(r *reading, nodes []node) any {
 	n, inside := nodes[0], nodes[1:nodes[0].size]
 	switch n.kind {
@@ -331,7 +331,7 @@ func BenchmarkDecode(b *testing.B) {
 	b.ReportMetric(float64(b.N)/(cpu(b)-begin).Seconds(), "lines/core-s")
 }
 
-// cpu is the processor time that this process has used, so that a figure holds on a busy machine too.
+// cpu returns the processor time that this process has used, which is meaningful even on a busy machine.
 func cpu(b *testing.B) time.Duration {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {

@@ -24,13 +24,13 @@ const (
 	degDecimals = 7                   // enough to tell microradians apart
 )
 
-// urad converts 1e-9 degrees.
+// urad converts units of 1e-9 degree to microradians, and reports whether the result fits.
 func urad(nanoDeg int64) (int64, bool) { return mulDiv(nanoDeg, uradPerDeg, 1_000_000_000_000_000_000) }
 
-// degE7 converts to 1e-7 degrees.
+// degE7 converts microradians to units of 1e-7 degree, and reports whether the result fits.
 func degE7(urad int64) (int64, bool) { return mulDiv(urad, degPerUrad, 1_000_000_000_000) }
 
-// mulDiv is a*m/d, rounded half away from zero. ok is false when it does not fit.
+// mulDiv returns a*m/d, rounded half away from zero, and reports whether the result fits.
 func mulDiv(a int64, m, d uint64) (int64, bool) {
 	u := uint64(a)
 	if a < 0 {

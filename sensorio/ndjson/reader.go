@@ -8,27 +8,27 @@ import (
 	"truceline/treaty"
 )
 
-// reading is one line on its way to a detection.
+// reading is the state that all objects of one line share during decoding.
 type reading struct {
 	texts []byte
-	errs  []error // the first problem of each field, so that one answer lists all that is wrong with a line
+	errs  []error // the first error of each field, so that all of a line's errors are reported together
 }
 
 // object reads the fields of one JSON object by name.
 type object struct {
 	*reading
-	path   string // "" or "arrival."
-	inside []node // the object's fields, each with what is in it
+	path   string // prefix for field names in errors, such as "arrival."
+	inside []node // the object's fields, each followed by its descendants
 }
 
 func (o object) bad(name, format string, args ...any) {
 	o.errs = append(o.errs, fmt.Errorf("%s: %s", o.path+name, fmt.Sprintf(format, args...)))
 }
 
-// text is that of a string, the digits of a number, or a name.
+// text returns the bytes of a string, a number or a field name.
 func (r *reading) text(t text) []byte { return r.texts[t.from:t.to] }
 
-// find returns a field and what is in it; nil: there is none.
+// find returns the node of the named field followed by its descendants, or nil if the field is absent.
 func (o object) find(name string) []node {
 	for i := 0; i < len(o.inside); {
 		n := &o.inside[i]
@@ -43,7 +43,8 @@ func (o object) find(name string) []node {
 
 func (o object) has(name string) bool { return o.find(name) != nil }
 
-// get finds a field of a kind; nil: there is none. It reports a missing one when need is set.
+// get is like find, but marks the field as used. It records an error and returns nil if the field is not of kind k, or
+// is absent although need is set.
 func (o object) get(name string, k kind, need bool) []node {
 	n := o.find(name)
 	if n == nil {
@@ -65,7 +66,7 @@ const (
 	optional = false
 )
 
-// str copies a text, so that a detection does not hold on to its line.
+// str returns a copy of a string field, so that a detection does not retain its line.
 func (o object) str(name string, need bool) string {
 	if n := o.get(name, isString, need); n != nil {
 		return string(o.text(n[0].text))
@@ -73,7 +74,7 @@ func (o object) str(name string, need bool) string {
 	return ""
 }
 
-// word reads a text into an enumeration, a time or a digest.
+// word decodes a string field into an enumeration, a time or a digest.
 func (o object) word(name string, need bool, v encoding.TextUnmarshaler) {
 	if n := o.get(name, isString, need); n != nil {
 		if err := v.UnmarshalText(o.text(n[0].text)); err != nil {
@@ -82,7 +83,7 @@ func (o object) word(name string, need bool, v encoding.TextUnmarshaler) {
 	}
 }
 
-// num reads a number in steps of 10^-places.
+// num returns a number field in units of 10^-places.
 func (o object) num(name string, places int, need bool) int64 {
 	n := o.get(name, isNumber, need)
 	if n == nil {
@@ -114,7 +115,7 @@ func (o object) flag(name string) bool {
 	return n != nil && n[0].yes
 }
 
-// sub opens a field that is an object.
+// sub returns the named field as an object, and reports whether it is one.
 func (o object) sub(name string, need bool) (object, bool) {
 	n := o.get(name, isObject, need)
 	if n == nil {
@@ -123,7 +124,7 @@ func (o object) sub(name string, need bool) (object, bool) {
 	return object{path: o.path + name + ".", inside: n[1:], reading: o.reading}, true
 }
 
-// list opens the objects of an array.
+// list returns the objects in the named array field.
 func (o object) list(name string, need bool) (out []object) {
 	l := o.get(name, isArray, need)
 	for i := 1; i < len(l); i += int(l[i].size) {
@@ -138,8 +139,8 @@ func (o object) list(name string, need bool) (out []object) {
 	return out
 }
 
-// turn reads degrees as microradians.
-func (o object) turn(name string) (v int64) {
+// degrees reads a required field in degrees, and returns it in microradians.
+func (o object) degrees(name string) (v int64) {
 	n := o.get(name, isNumber, required)
 	if n == nil {
 		return 0
@@ -156,10 +157,10 @@ func (o object) turn(name string) (v int64) {
 
 // angle reads name_deg and name_sigma_deg.
 func (o object) angle(name string) treaty.Angle {
-	return treaty.Angle{Urad: o.turn(name + "_deg"), SigmaUrad: o.turn(name + "_sigma_deg")}
+	return treaty.Angle{Urad: o.degrees(name + "_deg"), SigmaUrad: o.degrees(name + "_sigma_deg")}
 }
 
-// maybeAngle is nil where neither field is there.
+// maybeAngle is like angle, but returns nil if both fields are absent.
 func (o object) maybeAngle(name string) *treaty.Angle {
 	if !o.has(name+"_deg") && !o.has(name+"_sigma_deg") {
 		return nil
@@ -180,8 +181,8 @@ func (o object) time(name string) (t treaty.Time) {
 	return t
 }
 
-// rest reports fields that nobody asked for.
-func (o object) rest() {
+// rejectUnknown records an error for each field that has not been read.
+func (o object) rejectUnknown() {
 	for i := 0; i < len(o.inside); i += int(o.inside[i].size) {
 		if n := &o.inside[i]; !n.used {
 			o.bad(string(o.text(n.name)), "is not a field of this form: remove it, or correct its name")

@@ -13,7 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// said is when and where reports were made, or what is wrong with them.
+// said returns the times and positions of the reports in a message, or their errors, as text.
 func said(d Decoder, message []byte) string {
 	ds, err := d.Decode(sensorio.Raw{Bytes: message})
 	var out []string
@@ -26,7 +26,7 @@ func said(d Decoder, message []byte) string {
 	return strings.Join(out, " ")
 }
 
-// Would catch a day, a time or an offset that a row says twice, and of which one is passed over.
+// Would catch a row with two conflicting dates, times or offsets, of which one is silently ignored.
 func TestSaidTwice(t *testing.T) {
 	for _, c := range []struct{ columns, cells, want string }{
 		{"date,time,offset", "2018-09-07,10:25Z,+03:00", "the time has the offset Z, and the column offset +03:00"},
@@ -40,8 +40,8 @@ func TestSaidTwice(t *testing.T) {
 		{"date,time", "2018-09-07 00:00:00,10:25", "2018-09-07T07:25:30Z"},
 		{"date,time", "2018-09-07T00:00:00,10:25", "2018-09-07T07:25:30Z"},
 		{"date,time", "2018-09-07T00:00:00.000Z,10:25", "2018-09-07T07:25:30Z"},
-		{"date,time", "2018-09-06T21:00:00.000Z,10:25", "two times"},     // midnight here, as a script writes it
-		{"datetime", "2018/09/07 10:25:00+02", "2018-09-07T08:25:00.5Z"}, // GDAL
+		{"date,time", "2018-09-06T21:00:00.000Z,10:25", "two times"},     // local midnight, written in UTC by a script
+		{"datetime", "2018/09/07 10:25:00+02", "2018-09-07T08:25:00.5Z"}, // as GDAL writes it
 		{"date,time", "2018-09-07 10:25,", "2018-09-07T07:25:30Z"},
 		{"date,time", "2018-09-07 10:26,10:25", "two times, 10:26 and in the time 10:25"},
 		{"date,time,datetime", "2018-09-07,10:25,2018-09-07 10:25", "2018-09-07T07:25:30Z"},
@@ -55,7 +55,7 @@ func TestSaidTwice(t *testing.T) {
 	}
 }
 
-// Would catch reports that are an hour early for half of the year, and an hour that is guessed on the nights between.
+// Would catch times that ignore daylight saving time, and an ambiguous time at its start or end that is accepted.
 func TestZone(t *testing.T) {
 	d := decoder
 	d.Offset, d.Zone = "", "Europe/Kyiv"
@@ -63,7 +63,7 @@ func TestZone(t *testing.T) {
 		"2026-03-28,10:25":       "2026-03-28T08:25:30Z",
 		"2026-03-29,10:25":       "2026-03-29T07:25:30Z",
 		"2026-03-29,10:25Z":      "2026-03-29T10:25:30Z",
-		"2026-03-29,02:30-04:30": "2026-03-29T01:00:30Z", // an hour, and not two
+		"2026-03-29,02:30-04:30": "2026-03-29T01:00:30Z", // one hour long: the clocks go forward
 		"2026-10-25,03:30":       "comes twice in Europe/Kyiv: write its offset from UTC with it, +03:00 or +02:00",
 		"2026-10-25,03:30+02:00": "2026-10-25T01:30:30Z",
 		"2026-03-29,03:30":       "does not exist",
@@ -121,7 +121,7 @@ func TestDaysInWorkbooks(t *testing.T) {
 	}
 }
 
-// Would catch a report that its author took back by striking it out, or that a filter hides from him.
+// Would catch a struck-out or hidden row that is silently read.
 func TestUnseenRows(t *testing.T) {
 	f, err := excelize.OpenReader(bytes.NewReader(reportBook(t, map[string]any{
 		"A3": "p 1", "B3": 8.5, "C3": 37.5, "D3": "2018-09-07", "E3": "11:30", "F3": "saw",
@@ -158,7 +158,8 @@ func TestUnseenRows(t *testing.T) {
 	}
 }
 
-// Would catch a place in the system of a paper map, and points that GIS programs and phones write in ways of their own.
+// Would catch a position in a local map projection that is accepted, and the notations of GIS programs and phones being
+// misread.
 func TestPlacesOfPrograms(t *testing.T) {
 	point := func(crs, geometry string) string {
 		return `{"type":"FeatureCollection",` + crs + `"features":[{"type":"Feature","geometry":` + geometry +

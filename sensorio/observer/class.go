@@ -11,9 +11,9 @@ import (
 	"truceline/treaty"
 )
 
-// classes are what words say, the strongest first: of two in one description it is the class. Words end as they do in a
-// sentence: shot is also shots. 0 are names of things that are made of the words of events: nobody fired at a launch
-// site.
+// classes maps phrases to event classes, in order of precedence: if a description has several, the earliest entry wins.
+// Inflected forms match too, such as "shots" for "shot". Class 0 marks a phrase that contains an event's word but names
+// no event, such as "launch site".
 var classes = []struct {
 	words string
 	class treaty.EventClass
@@ -57,7 +57,7 @@ var classes = []struct {
 	{"flare stack", 0},
 }
 
-// phrases are the words of classes, taken apart.
+// phrases holds the words of each entry of classes, at the same index.
 var phrases = func() (out [][]string) {
 	for _, c := range classes {
 		out = append(out, strings.Fields(c.words))
@@ -68,8 +68,8 @@ var phrases = func() (out [][]string) {
 // mention is an event or a thing that a description names.
 type mention struct {
 	rank          int      // its index in classes
-	word          string   // its first word
-	before, after []string // its neighbours, as far as the next linking word
+	word          string   // the first word of the phrase
+	before, after []string // the neighbouring words, up to the nearest linking word
 	denied        bool
 }
 
@@ -106,7 +106,8 @@ func clauses(text string) []string {
 	})
 }
 
-// phraseAt returns the longest entry of classes that words begin with, and its length; -1 and 1 for none.
+// phraseAt returns the index and length of the longest entry of classes with which words begins, or -1 and 1 if none
+// matches.
 func phraseAt(words []string) (rank, n int) {
 	rank, n = -1, 1
 	for k, p := range phrases {
@@ -130,7 +131,8 @@ func wordsOf(s string) []string {
 	return strings.FieldsFunc(s, func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) && c != '\'' })
 }
 
-// denied returns the index from which a clause denies its words: 0 if it has "not", else that of "no" or "without".
+// denied returns the index of the first negated word in a clause: 0 if it has "not", otherwise the index of a word such
+// as "no" or "without", and len(words) if it has neither.
 func denied(words []string) int {
 	for _, w := range words {
 		if w == "not" || w == "cannot" || strings.HasSuffix(w, "n't") {
@@ -170,7 +172,8 @@ func classOf(description, remarks string) (class treaty.EventClass, doubted bool
 	return class, doubted, nil
 }
 
-// strongest returns the strongest class that its neighbours leave intact, and the class that remains under doubt.
+// strongest returns the class of highest precedence among the mentions whose context does not alter their meaning.
+// neutral is the class to use instead if the report is doubted.
 func strongest(named []mention, text string) (class, neutral treaty.EventClass) {
 	class, neutral = treaty.ClassUndetermined, treaty.ClassUndetermined
 	best, words := len(classes), wordsOf(text)

@@ -22,34 +22,35 @@ import (
 // MediaType marks reports: a CSV header and rows, an XLSX workbook, or GeoJSON.
 const MediaType = "application/x-observer-report"
 
-// Decoder reads reports. Its fields are configuration: a report does not say what they say.
+// Decoder decodes observers' reports. Its fields supply the settings that a report does not state.
 type Decoder struct {
-	// Mode of the detections. A column mode may only make a row less real.
+	// Mode is the mode of the detections. A row's column mode overrides it only if Mode is REAL.
 	Mode  treaty.Mode
 	Trust treaty.Trust
-	// Offset from UTC of times that do not say theirs; "": such times are refused.
+	// Offset is the UTC offset of times that state none. If Offset and Zone are empty, such times are refused.
 	Offset string
-	// Zone is their time zone, in the place of Offset, such as Europe/Kyiv.
+	// Zone is an alternative to Offset: the name of a time zone, such as Europe/Kyiv.
 	Zone string
-	// Hidden and Struck say what becomes of a workbook's rows that are hidden or struck out; "": they are refused.
+	// Hidden and Struck select the treatment of a workbook's hidden and struck-out rows. By default they are refused.
 	Hidden, Struck Rows
-	// Watch is the 1 sigma of the observers' watches.
+	// Watch is the standard deviation of the error of observers' watches.
 	Watch time.Duration
-	// PositionMm is the 1 sigma of an observer's position, where the row does not say it.
+	// PositionMm is the standard deviation of an observer's position, for rows that state none.
 	PositionMm int64
 	// Places are positions by the observer's name, for tables without lat and lon.
 	Places map[string]treaty.Position
-	// CodePage is that of texts that are not UTF-8, such as windows-1251; "": they are refused.
+	// CodePage is the encoding of text that is not UTF-8, such as windows-1251. If it is empty, such text is refused.
 	CodePage string
 }
 
-// Name is the decoder's name and version.
+// Name returns the decoder's name and version.
 func (Decoder) Name() string { return "observer/1" }
 
 // maxReports bounds the rows of one message.
 const maxReports = 4096
 
-// Decode reads all reports of a message: what is bad is named by its row, and the others are read.
+// Decode decodes all reports in a message. It returns the detections of the valid rows, and an error that names each
+// invalid row.
 func (c Decoder) Decode(r sensorio.Raw) (ds []treaty.Detection, err error) {
 	report, _, err := PhotoOf(r.Bytes)
 	if err != nil {
@@ -82,7 +83,7 @@ func (c Decoder) Decode(r sensorio.Raw) (ds []treaty.Detection, err error) {
 	return ds, errors.Join(errs...)
 }
 
-// means and observations are the words of the OSCE SMM's tables.
+// means and observations map the terms in the tables of the OSCE Special Monitoring Mission to canonical values.
 var (
 	means = map[string]string{
 		"patrol": "PATROL", "camera": "CAMERA", "uav": "UAV", "drone": "UAV", "static": "STATIC", "post": "STATIC",
@@ -91,11 +92,12 @@ var (
 	observations = map[string]string{
 		"heard": "HEARD", "saw": "SAW", "seen": "SAW", "heard and saw": "SAW", "recorded": "RECORDED", "found": "FOUND",
 	}
-	// confidences: what the ear alone says is less sure than what was seen or recorded; what is found is old.
+	// confidences holds the default confidence for each kind of observation. Hearing is less reliable than sight or a
+	// recording, and traces that are found may be old.
 	confidences = map[string]treaty.PPM{"HEARD": 700_000, "SAW": 900_000, "RECORDED": 900_000, "FOUND": 600_000}
 )
 
-// report makes a detection of one row.
+// report converts one row into a detection.
 func (c Decoder) report(r row, received treaty.Time) (d treaty.Detection, err error) {
 	var errs []error
 	bad := func(column string, err error) {
@@ -158,11 +160,11 @@ func (c Decoder) report(r row, received treaty.Time) (d treaty.Detection, err er
 	bad("position", err)
 	var offset time.Duration
 	date, hours, iso, err := r.moment()
-	at, wrong := hoursOf(hours, c.usual(r["offset"], date), iso)
+	at, wrong := hoursOf(hours, c.defaultOffset(r["offset"], date), iso)
 	if err == nil && wrong == nil {
 		var zone localtime.Zone
 		if zone, err = c.zoneOf(at.offset, r["offset"]); err == nil {
-			d.Time, offset, err = when(date, at, zone, c.Watch, received)
+			d.Time, offset, err = eventTime(date, at, zone, c.Watch, received)
 		}
 	} else if _, noDay := day(date); err == nil {
 		err = errors.Join(noDay, wrong)
@@ -194,13 +196,13 @@ func (c Decoder) report(r row, received treaty.Time) (d treaty.Detection, err er
 	if at.offset = cmp.Or(at.offset, r["offset"], c.Offset); at.offset == "" && offset != 0 {
 		at.offset = localtime.Text(offset)
 	}
-	wrote(&d, r, date, at)
+	addOriginals(&d, r, date, at)
 	return d, d.Check()
 }
 
-// wrote keeps the observer's own words for what became numbers. Plain numbers and times of UTC stand in the detection
-// as they are.
-func wrote(d *treaty.Detection, r row, date string, at span) {
+// addOriginals keeps the observer's wording of the values that were converted to numbers. Plain numbers and UTC times
+// need no original, because the detection holds them unchanged.
+func addOriginals(d *treaty.Detection, r row, date string, at span) {
 	off := at.offset
 	if off == "UTC" || off == "Z" {
 		off = ""
@@ -215,17 +217,19 @@ func wrote(d *treaty.Detection, r row, date string, at span) {
 		d.AddOriginal(treaty.Original{Field: "human.distance_min_m", Value: r["distance"]})
 	}
 	if _, err := plainNumber(r["count"]); err != nil {
-		d.AddOriginal(treaty.Original{Field: "human.count_min", Value: r["count"]}) // where there is one
+		// AddOriginal ignores an empty value
+		d.AddOriginal(treaty.Original{Field: "human.count_min", Value: r["count"]})
 	}
 }
 
-// usual is the offset of times that state none, as far as it can be told: by the row, or else by the configuration.
-func (c Decoder) usual(column, date string) string {
+// defaultOffset returns the UTC offset for a time that states none: the row's column offset, or else the configured
+// offset on that date. It returns "" if neither is known.
+func (c Decoder) defaultOffset(column, date string) string {
 	if column != "" || c.Zone == "" {
 		return cmp.Or(column, c.Offset)
 	}
 	zone, _ := localtime.Read("", c.Zone)
-	noon, _ := day(date) // what is wrong with them is said elsewhere
+	noon, _ := day(date) // errors in the zone and the date are reported elsewhere
 	offset, err := zone.Offset(noon.Add(12 * time.Hour))
 	if err != nil {
 		return ""
@@ -233,7 +237,7 @@ func (c Decoder) usual(column, date string) string {
 	return localtime.Text(offset)
 }
 
-// shortened is a text as far as a detection holds it. All of it stays in the raw log.
+// shortened truncates s to treaty.MaxText bytes, with an ellipsis. The raw log keeps the full text.
 func shortened(s string) string {
 	const more = "…"
 	if len(s) <= treaty.MaxText {
@@ -246,7 +250,7 @@ func shortened(s string) string {
 	return s[:end] + more
 }
 
-// sensorOf is the name of an observer among sensors.
+// sensorOf returns the sensor id for an observer's name.
 func sensorOf(name string) treaty.SensorID {
 	name = strings.Join(strings.Fields(name), " ")
 	if name == "" || strings.Contains(name, ":") {
@@ -255,7 +259,7 @@ func sensorOf(name string) treaty.SensorID {
 	return treaty.SensorID("observer:" + name)
 }
 
-// pose is where the observer stood: as the row says, or as the configuration does for the name.
+// pose returns the observer's position from the row, or else from the configured Places.
 func (c Decoder) pose(r row) (p treaty.Pose, err error) {
 	p.SigmaMm = c.PositionMm
 	if s := r["position_sigma_m"]; s != "" {
@@ -286,7 +290,7 @@ func (c Decoder) pose(r row) (p treaty.Pose, err error) {
 	return p, err
 }
 
-// CheckOffset refuses what is not an offset from UTC; "" is none.
+// CheckOffset returns an error unless s is empty or a valid UTC offset.
 func CheckOffset(s string) error {
 	_, err := localtime.Read(s, "")
 	return err

@@ -18,15 +18,15 @@ import (
 	"truceline/treaty"
 )
 
-// geometry is where an observer stood.
+// geometry is a GeoJSON geometry that gives an observer's position.
 type geometry struct {
 	Type        string
 	CRS         *geojson.CRS
 	Coordinates []yaml.Node
 }
 
-// point are the coordinates of a Point, or of a MultiPoint's only one: GIS programs make those of points; nil for
-// other geometries.
+// point returns the coordinates of a Point, or of a MultiPoint with one point, as some GIS programs write it. It
+// returns nil for other geometries.
 func (g *geometry) point() []yaml.Node {
 	if g.Type != "MultiPoint" || len(g.Coordinates) != 1 {
 		if g.Type != "Point" {
@@ -35,25 +35,25 @@ func (g *geometry) point() []yaml.Node {
 		return g.Coordinates
 	}
 	var at []yaml.Node
-	_ = g.Coordinates[0].Decode(&at) // what is not a list has no point
+	_ = g.Coordinates[0].Decode(&at) // at stays nil if the node is not a list
 	return at
 }
 
-// pair is a letter beyond the first 65,536 as JSON escapes it, in two halves that YAML does not know; or an escaped
-// backslash, behind which nothing is escaped.
-var pair = regexp.MustCompile(`\\\\|\\u[dD][89abAB][0-9a-fA-F]{2}\\u[dD][c-fC-F][0-9a-fA-F]{2}`)
+// surrogatePair matches a JSON escape of a UTF-16 surrogate pair, which the YAML parser rejects. It also matches an
+// escaped backslash, so that the text after it is not taken for an escape.
+var surrogatePair = regexp.MustCompile(`\\\\|\\u[dD][89abAB][0-9a-fA-F]{2}\\u[dD][c-fC-F][0-9a-fA-F]{2}`)
 
-func joined(escaped []byte) []byte {
+func joinSurrogates(escaped []byte) []byte {
 	if len(escaped) == 2 {
 		return escaped
 	}
-	high, _ := strconv.ParseUint(string(escaped[2:6]), 16, 16) // the pattern has hexadecimal digits
+	high, _ := strconv.ParseUint(string(escaped[2:6]), 16, 16) // the pattern guarantees hexadecimal digits
 	low, _ := strconv.ParseUint(string(escaped[8:]), 16, 16)
 	return utf8.AppendRune(nil, utf16.DecodeRune(rune(high), rune(low)))
 }
 
-// features reads GeoJSON (RFC 7946): Points where the observers stood, with the columns as properties. JSON is read
-// as the YAML it is, which keeps digits and refuses names that come twice.
+// features decodes GeoJSON (RFC 7946) in which each Point is an observer's position, with the columns as properties. It
+// uses the YAML parser, which accepts JSON, preserves digits and rejects duplicate names.
 func features(b []byte) (out []entry, err error) {
 	var doc struct {
 		Type     string
@@ -68,7 +68,7 @@ func features(b []byte) (out []entry, err error) {
 	if err := yamltext.Keys(b); err != nil {
 		return nil, fmt.Errorf("GeoJSON: %w", err)
 	}
-	if err := yaml.Unmarshal(pair.ReplaceAllFunc(b, joined), &doc); err != nil {
+	if err := yaml.Unmarshal(surrogatePair.ReplaceAllFunc(b, joinSurrogates), &doc); err != nil {
 		return nil, fmt.Errorf("GeoJSON: %w", err)
 	}
 	if doc.Type != "FeatureCollection" {

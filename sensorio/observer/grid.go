@@ -20,31 +20,31 @@ var (
 	mercator = regexp.MustCompile(`^(?:UTM:? *)?(\d{1,2}) *([C-HJ-NP-X])[ ,]+(\d{6})(?:[.,]\d+)? *(?:M? *E)?[ ,]+(\d{1,7}|\d{7}[.,]\d+) *(?:M? *N)?$`)
 )
 
-// Letters of the grid: bands of 8 degrees of latitude from 80 S, and squares of 100 km northward. I and O look like
-// digits.
+// The letters and sizes of the military grid: latitude bands of 8 degrees from 80 S, and squares of 100 km. The letters
+// I and O are omitted, because they look like digits.
 const (
 	bands       = "CDEFGHJKLMNPQRSTUVWX"
 	northward   = "ABCDEFGHJKLMNPQRSTUV"
 	eastward    = "ABCDEFGHJKLMNPQRSTUVWXYZ"
 	squareM     = 100_000
-	roundM      = 20 * squareM // the letters northward come again
+	rowCycleM   = 20 * squareM // the northward letters repeat after this distance
 	finestDigit = 5
 )
 
-// gridSpot reads a grid reference; is: it looks like one.
+// gridSpot parses an MGRS or UTM reference. is reports whether s has the form of one, even if it is invalid.
 func gridSpot(s string) (p spot, is bool, err error) {
 	if m := military.FindStringSubmatch(s); m != nil {
-		p, err = square(m)
+		p, err = parseMGRS(m)
 		return p, true, err
 	}
 	if m := mercator.FindStringSubmatch(s); m != nil {
-		p, err = easting(m)
+		p, err = parseUTM(m)
 		return p, true, err
 	}
 	return p, false, nil
 }
 
-// inBand reports whether a latitude is in a band. The last one goes up to 84 degrees. A square may lie over a band's edge.
+// inBand reports whether a latitude is in a band, with a margin of over degrees. The last band, X, extends to 84 N.
 func inBand(lat float64, band string, over float64) bool {
 	south := float64(strings.Index(bands, band)*8 - 80)
 	north := south + 8
@@ -54,7 +54,7 @@ func inBand(lat float64, band string, over float64) bool {
 	return lat >= south-over && lat <= north+over
 }
 
-// inZone reports whether a longitude can be of a zone: Norway and Svalbard have wider ones.
+// inZone reports whether a longitude is in a UTM zone. It allows for the wider zones of Norway and Svalbard.
 func inZone(lon float64, zone int, band string) bool {
 	off := math.Abs(math.Mod(lon-float64(zone*6-183)+540, 360) - 180)
 	return off < 3.5 || (band == "V" || band == "X") && off < 9
@@ -64,7 +64,7 @@ func positionOf(lat, lon float64) treaty.Position {
 	return treaty.Position{LatE7: int64(math.Round(lat * 1e7)), LonE7: int64(math.Round(lon * 1e7))}
 }
 
-func square(m []string) (p spot, err error) {
+func parseMGRS(m []string) (p spot, err error) {
 	zone, _ := strconv.Atoi(m[1])
 	digits := m[5] + m[6]
 	n := len(digits) / 2
@@ -83,7 +83,7 @@ func square(m []string) (p spot, err error) {
 	east, _ := strconv.ParseFloat(digits[:n], 64)
 	north, _ := strconv.ParseFloat(digits[n:], 64)
 	x := float64(column+1)*squareM + (east+0.5)*width
-	for y := float64(row)*squareM + (north+0.5)*width; y < 10_000_000; y += roundM {
+	for y := float64(row)*squareM + (north+0.5)*width; y < 10_000_000; y += rowCycleM {
 		lat, lon, err := sapient.UTM(zone, m[2] < "N", x, y)
 		if err == nil && inBand(lat, m[2], 0.01) && inZone(lon, zone, m[2]) {
 			return spot{Position: positionOf(lat, lon), widthMm: width * 1000}, nil
@@ -92,9 +92,9 @@ func square(m []string) (p spot, err error) {
 	return p, fmt.Errorf("%q: square %s%s does not lie in %s%s", m[0], m[3], m[4], m[1], m[2])
 }
 
-// easting reads a place of UTM. The letter may be a band's or N and S of the hemisphere: where both would be places, it
-// is refused.
-func easting(m []string) (p spot, err error) {
+// parseUTM converts a match of mercator to a position. Its letter may name a latitude band, or the hemisphere N or S.
+// The reference is refused if both readings are valid.
+func parseUTM(m []string) (p spot, err error) {
 	zone, _ := strconv.Atoi(m[1])
 	x, _ := strconv.ParseFloat(m[3], 64)
 	y, _ := strconv.ParseFloat(strings.Replace(m[4], ",", ".", 1), 64)

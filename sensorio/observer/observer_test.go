@@ -30,7 +30,7 @@ func decode(table string) ([]treaty.Detection, error) {
 
 const head = "observer,lat,lon,date,time,means,observation,count,description,direction,distance,weapon,text\n"
 
-// one decodes a row under head.
+// one decodes a single row under the standard header head.
 func one(t *testing.T, row string) treaty.Detection {
 	t.Helper()
 	ds, err := decode(head + row)
@@ -40,8 +40,8 @@ func one(t *testing.T, row string) treaty.Detection {
 	return ds[0]
 }
 
-// Would catch a report that says something else, or with more certainty, after it was read. The rows are taken from the
-// wording of the OSCE SMM's spot report of 7 September 2018.
+// Would catch a report whose meaning changes, or whose certainty rises, in decoding. The rows follow the wording of the
+// OSCE SMM's spot report of 7 September 2018.
 func TestReports(t *testing.T) {
 	d := one(t, `patrol 7,48.5,38.6,2018-09-07,10:25-11:00,Patrol,Heard,15,undetermined explosion,south-east,5-6km,N/K,`)
 	h := d.Human
@@ -55,7 +55,8 @@ func TestReports(t *testing.T) {
 		h.DistanceMinMm != 5e6 || h.DistanceMaxMm != 6e6 || h.Weapon != "" {
 		t.Errorf("%+v", h)
 	}
-	// The middle of 36 minutes (the last minute whole), in UTC; sigma of the interval and the watch.
+	// Expect the middle of the 36 minutes, counting the last in full, in UTC. The sigma combines the interval and the
+	// watch.
 	if want := time.Date(2018, 9, 7, 7, 43, 0, 0, time.UTC); !d.Time.Value.Std().Equal(want) {
 		t.Errorf("%s, want %s", d.Time.Value, want)
 	}
@@ -73,7 +74,7 @@ func TestReports(t *testing.T) {
 		h.Text != `explosions assessed as impacts, in "Zolote"; all inside the disengagement area` {
 		t.Errorf("%+v %+v", d, h)
 	}
-	if got, want := degrees(h.Azimuth), "146.25 +-12.99"; got != want { // 45 degrees over two winds
+	if got, want := degrees(h.Azimuth), "146.25 +-12.99"; got != want { // two compass points span 45 degrees
 		t.Errorf("azimuth %s, want %s", got, want)
 	}
 	if d = one(t, "p:1,48,38,2018-09-07,10:25:30Z,,saw,about 10,muzzle flashes,135,about 500m,mortar,"); d.Sensor != "p:1" ||
@@ -91,8 +92,8 @@ func TestReports(t *testing.T) {
 	}
 }
 
-// Would catch a report that is refused because its own words are kept: the longest that is taken, with a long word in
-// each cell.
+// Would catch a report that is refused because its originals make it too large. The test uses the longest accepted text
+// in each cell.
 func TestLongWords(t *testing.T) {
 	wide := strings.Repeat("north-north-east, ", 20) + "N"
 	d := one(t, fmt.Sprintf(`%s,48,38,2018-09-07,10:25:00-11:00:00,Patrol,Heard,approximately 5%s to 7,shot,"%s",approximately 5%skm,%s,%s`,
@@ -107,10 +108,10 @@ func degrees(a *treaty.Angle) string {
 	return fmt.Sprintf("%.2f +-%.2f", float64(a.Urad)/uradPerDegree, float64(a.SigmaUrad)/uradPerDegree)
 }
 
-// Would catch a wind that points elsewhere, in either of its spellings, and a direction across north that points south.
+// Would catch a compass point with the wrong angle, in either spelling, and an arc across north that points south.
 func TestWinds(t *testing.T) {
 	long := strings.NewReplacer("n", "north-", "e", "east-", "s", "south-", "w", "west-")
-	for i, w := range winds {
+	for i, w := range compassPoints {
 		for _, s := range []string{
 			w, strings.ToUpper(w), strings.TrimSuffix(long.Replace(w), "-"),
 			strings.ReplaceAll(strings.TrimSuffix(long.Replace(w), "-"), "-", " "),
@@ -145,7 +146,7 @@ func TestWinds(t *testing.T) {
 	}
 }
 
-// Would catch a cell that is guessed at, and a bad row that spoils its neighbours.
+// Would catch an invalid cell that is accepted, and a bad row that causes its neighbours to be rejected.
 func TestRefusals(t *testing.T) {
 	const good = "p:1,48,38,2018-09-07,10:25,Patrol,Heard,3,explosion,N,500 m,,x"
 	for _, c := range []struct{ old, new, want string }{
@@ -178,7 +179,7 @@ func TestRefusals(t *testing.T) {
 		{"500 m", "at least 5 km", "not a distance"},
 		{"500 m", "900 km", "beyond the range"},
 		{"500 m", "6-5 km", "not a distance"},
-		{"500 m,", "500 m,howitzer \xab", "is not UTF-8"}, // a table in Windows' own letters
+		{"500 m,", "500 m,howitzer \xab", "is not UTF-8"}, // text in a Windows code page
 	} {
 		bad := strings.Replace(good, c.old, c.new, 1)
 		ds, err := decode(head + good + "\n" + bad + "\n" + good)
@@ -211,7 +212,7 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// Would catch an exercise that becomes real on its way: the flag in the table, or that of the configuration.
+// Would catch an exercise that is decoded as real, whether the table or the configuration marks it.
 func TestMode(t *testing.T) {
 	for _, c := range []struct {
 		config treaty.Mode
@@ -232,7 +233,8 @@ func TestMode(t *testing.T) {
 	}
 }
 
-// Would catch a report that does not survive its way through the canonical lines, and three forms that differ.
+// Would catch a report that does not survive a round trip through NDJSON, and a difference between CSV, XLSX and
+// GeoJSON.
 func TestForms(t *testing.T) {
 	const row = `SMM camera in Zolote,48.5,38.6,2018-09-07,10:25,Camera,Recorded,about 9,outgoing,SSE,about 1.5 km,120 mm,"a ""q"" & <b>"`
 	want := one(t, row)
@@ -243,7 +245,7 @@ func TestForms(t *testing.T) {
 	if back, err := ndjson.Decode(line); err != nil || back.ID() != want.ID() {
 		t.Errorf("came back as %+v, %v", back, err)
 	}
-	want.Originals = nil // they are the words of each form
+	want.Originals = nil // the original wording differs between the formats
 	same := func(form string, b []byte) {
 		t.Helper()
 		c := Cut(bytes.NewReader(b))
@@ -314,7 +316,7 @@ func book(t testing.TB, strs, sheet string) []byte {
 	return out.Bytes()
 }
 
-// Would catch a reader that reads only workbooks of its own making: openpyxl writes one.
+// Would catch a decoder that reads only workbooks written by excelize. This one is written by openpyxl.
 func TestForeignWorkbook(t *testing.T) {
 	const script = `
 import datetime, sys, openpyxl

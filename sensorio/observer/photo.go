@@ -16,25 +16,25 @@ import (
 	"truceline/treaty"
 )
 
-// A report can have a photo. Then its message is the table and the photo together, so that the detection's hash binds
-// both.
+// A report with a photo is stored as one message that holds both, so that the detection's hash of the raw message
+// covers the photo too.
 
-// photographed is a report with a photo as it is kept.
+// photographed is the JSON form of a report with a photo.
 type photographed struct {
 	Report string `json:"report"`
 	Photo  []byte `json:"photo"`
 }
 
-// photographedBegins tells such a message from a table and from GeoJSON.
+// photographedBegins is the prefix that distinguishes a report with a photo from a table or GeoJSON.
 var photographedBegins = []byte(`{"report":`)
 
-// WithPhoto adds a photo to a message of Message.
+// WithPhoto returns a message that combines a report from Message with a photo.
 func WithPhoto(report, photo []byte) []byte {
-	b, _ := json.Marshal(photographed{string(report), photo}) // a string and bytes can always be written
+	b, _ := json.Marshal(photographed{string(report), photo}) // cannot fail for a string and bytes
 	return b
 }
 
-// PhotoOf takes a message apart. The photo is nil where there is none.
+// PhotoOf splits a message into its report and its photo, which is nil if there is none.
 func PhotoOf(message []byte) (report, photo []byte, err error) {
 	if !bytes.HasPrefix(message, photographedBegins) {
 		return message, nil, nil
@@ -47,28 +47,29 @@ func PhotoOf(message []byte) (report, photo []byte, err error) {
 }
 
 const (
-	// MaxPhoto bounds a photo as it comes, bytes: phones make 2 to 12 MB.
+	// MaxPhoto bounds an uploaded photo, in bytes. Phones produce 2 to 12 MB.
 	MaxPhoto = 24 << 20
-	// keptPhoto bounds it as it is kept: as text it fits into one message.
-	keptPhoto = 700 << 10
+	// maxKeptPhoto bounds a stored photo, so that it fits into one message in base64.
+	maxKeptPhoto = 700 << 10
 	// maxDecoded bounds the memory for decoding a photo: enough for 110 megapixels from a phone's camera.
 	maxDecoded = 165e6
 )
 
-// shrinking is held while a photo is made smaller: the largest takes 165 MB of memory, and many may come at once.
+// shrinking serializes the shrinking of photos, each of which may take 165 MB of memory.
 var shrinking sync.Mutex
 
-// KeptPhoto is a photo as it is kept: as it came, or a smaller JPEG with the same notes of the camera (time, place,
-// which side is up).
+// KeptPhoto returns the photo to store: b itself if it is small enough, and otherwise a smaller JPEG with the same Exif
+// data (time, position, orientation).
 func KeptPhoto(b []byte) ([]byte, error) {
 	c, kind, err := image.DecodeConfig(bytes.NewReader(b))
 	switch {
 	case err != nil:
 		return nil, errors.New("the photo is neither JPEG nor PNG: let the phone save it as JPEG")
-	case len(b) <= keptPhoto:
+	case len(b) <= maxKeptPhoto:
 		return b, nil
 	case kind != "jpeg":
-		return nil, fmt.Errorf("the picture has %d KB: send it as a JPEG, which is made smaller here, or one of at most %d KB", len(b)>>10, keptPhoto>>10)
+		return nil, fmt.Errorf("the picture has %d KB: send it as a JPEG, which is made smaller here, "+
+			"or one of at most %d KB", len(b)>>10, maxKeptPhoto>>10)
 	case float64(c.Width)*float64(c.Height)*bytesPerPixel(b) > maxDecoded:
 		return nil, fmt.Errorf("the photo has %d x %d pixels: send a smaller one", c.Width, c.Height)
 	}
@@ -81,21 +82,21 @@ func KeptPhoto(b []byte) ([]byte, error) {
 	photo, ok := full.(*image.YCbCr)
 	if !ok {
 		return nil, fmt.Errorf("the photo has an unusual colour model, and %d KB: send one of at most %d KB",
-			len(b)>>10, keptPhoto>>10)
+			len(b)>>10, maxKeptPhoto>>10)
 	}
-	notes := cameraNotes(b)
+	notes := exifSegment(b)
 	for k := max(1, max(c.Width, c.Height)/2400); ; k++ {
 		var out bytes.Buffer
 		if err := jpeg.Encode(&out, shrink(photo, k), &jpeg.Options{Quality: 85}); err != nil {
 			return nil, fmt.Errorf("make the photo smaller: %w", err)
 		}
-		if small := out.Bytes(); len(small)+len(notes) <= keptPhoto {
+		if small := out.Bytes(); len(small)+len(notes) <= maxKeptPhoto {
 			return append(append(append([]byte(nil), small[:2]...), notes...), small[2:]...), nil
 		}
 	}
 }
 
-// shrink is a photo of which each pixel is the mean of k x k.
+// shrink returns p scaled down by the factor k. Each pixel is the mean of k x k pixels of p.
 func shrink(p *image.YCbCr, k int) *image.YCbCr {
 	w, h := p.Rect.Dx(), p.Rect.Dy()
 	out := image.NewYCbCr(image.Rect(0, 0, max(1, w/k), max(1, h/k)), p.SubsampleRatio)
@@ -123,7 +124,7 @@ func shrinkPlane(to []byte, toStride int, from []byte, fromStride, k int) {
 	}
 }
 
-// segments yields a JPEG's segments with their markers, up to the picture itself.
+// segments yields a JPEG's segments, each with its marker, up to the start of the image data.
 func segments(b []byte) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		for at := 2; at+4 <= len(b) && b[at] == 0xff && b[at+1] != 0xda; {
@@ -136,8 +137,8 @@ func segments(b []byte) iter.Seq[[]byte] {
 	}
 }
 
-// cameraNotes is a JPEG's Exif segment, nil if it has none.
-func cameraNotes(b []byte) []byte {
+// exifSegment returns a JPEG's Exif segment, or nil if it has none.
+func exifSegment(b []byte) []byte {
 	for s := range segments(b) {
 		if s[1] == 0xe1 && bytes.HasPrefix(s[4:], []byte("Exif\x00\x00")) {
 			return s

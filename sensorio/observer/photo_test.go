@@ -11,11 +11,11 @@ import (
 	"testing"
 )
 
-// exif is a camera's note that the picture stands on its right side.
+// exif is an Exif segment that marks the picture as rotated by 90 degrees.
 var exif = append([]byte{0xff, 0xe1, 0, 34},
 	"Exif\x00\x00MM\x00*\x00\x00\x00\x08\x00\x01\x01\x12\x00\x03\x00\x00\x00\x01\x00\x06\x00\x00\x00\x00\x00\x00"...)
 
-// camera takes a photo of a dark left and a light right side, with as much noise as makes it large, and a note.
+// camera returns a JPEG with a dark left and a light right half, enough noise to make it large, and Exif data.
 func camera(t *testing.T, width, height int, rng *rand.Rand) []byte {
 	p := image.NewYCbCr(image.Rect(0, 0, width, height), image.YCbCrSubsampleRatio420)
 	for i := range p.Y {
@@ -40,10 +40,10 @@ func TestKeptPhoto(t *testing.T) {
 	for _, size := range [][2]int{{320, 240}, {3001, 2003}, {2003, 3001}} {
 		photo := camera(t, size[0], size[1], rng)
 		kept, err := KeptPhoto(photo)
-		if err != nil || len(kept) > keptPhoto || !bytes.Contains(kept, exif) {
+		if err != nil || len(kept) > maxKeptPhoto || !bytes.Contains(kept, exif) {
 			t.Fatalf("%v: %d bytes, %v", size, len(kept), err)
 		}
-		if len(photo) <= keptPhoto {
+		if len(photo) <= maxKeptPhoto {
 			if !bytes.Equal(kept, photo) {
 				t.Errorf("%v: a small photo was changed", size)
 			}
@@ -66,7 +66,7 @@ func TestKeptPhoto(t *testing.T) {
 	}
 }
 
-// What cannot be kept is refused with what to do.
+// A photo that cannot be stored must be refused with a remedy.
 func TestRefusedPhotos(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	noise := image.NewGray(image.Rect(0, 0, 1200, 900))

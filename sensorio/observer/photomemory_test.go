@@ -15,7 +15,7 @@ func TestProgressivePhotoIsBounded(t *testing.T) {
 	if err := jpeg.Encode(&b, image.NewYCbCr(image.Rect(0, 0, 16, 16), image.YCbCrSubsampleRatio420), nil); err != nil {
 		t.Fatal(err)
 	}
-	photo := append(b.Bytes(), make([]byte, keptPhoto)...)
+	photo := append(b.Bytes(), make([]byte, maxKeptPhoto)...)
 	if got := bytesPerPixel(photo); got != 1.5 {
 		t.Errorf("a baseline photo takes %g bytes a pixel", got)
 	}

@@ -12,24 +12,26 @@ import (
 	"truceline/treaty"
 )
 
-// spot is a place as it was written. Grid squares and full minutes are places of some width, whose middle is meant.
+// A spot is a position with the precision in which it was written. For a grid square or a whole arc minute, Position is
+// the centre.
 type spot struct {
 	treaty.Position
-	widthMm float64 // 0: as fine as anybody needs
-	knownMm int64   // 1 sigma that a phone gives; 0: none
+	widthMm      float64 // width of the grid square or last digit; 0 if negligible
+	phoneSigmaMm int64   // the accuracy that a phone reported; 0 if none
 }
 
-// ParsePlace reads "latitude,longitude", in decimal degrees or in any other way that observers write a place.
+// ParsePlace parses a position, written as "latitude,longitude" in decimal degrees or in another supported notation,
+// such as degrees and minutes, MGRS or UTM.
 func ParsePlace(s string) (treaty.Position, error) {
 	p, err := spotOf(s)
 	return p.Position, err
 }
 
-// signs are those of degrees, minutes and seconds, as phones, maps and typists write them.
+// signs normalizes the many symbols that are typed for degrees, minutes, seconds, minus and space.
 var signs = strings.NewReplacer("º", "°", "˚", "°", "′", "'", "’", "'", "‘", "'", "´", "'", "`", "'", "″", `"`, "”", `"`, "“", `"`, "''", `"`, "−", "-", "\u00a0", " ", "\u202f", " ")
 
 var (
-	// pairs are the ways to write two coordinates in one text, where letters or separators tell them apart.
+	// pairs match the notations for two coordinates in one text, and capture each coordinate.
 	pairs = []*regexp.Regexp{
 		regexp.MustCompile(`^([^NSEW]*[NSEW])[ ,;]*([^NSEW]+[NSEW])$`),
 		regexp.MustCompile(`^([NSEW][^NSEW]+?)[ ,;]*([NSEW][^NSEW]+)$`),
@@ -39,15 +41,15 @@ var (
 		regexp.MustCompile(`^([^, ]+|[^,]*°[^,]*),([^, ]+|[^,]*°[^,]*)$`),
 		regexp.MustCompile(`^(-?\d+,\d+),? +(-?\d+,\d+)$`),
 	}
-	// fromPhone is a place as ODK and KoboToolbox write it: latitude, longitude, height and accuracy in metres.
+	// fromPhone matches a position as ODK and KoboToolbox write it: latitude, longitude, height and accuracy in metres.
 	fromPhone = regexp.MustCompile(`^(-?\d+\.\d+) (-?\d+\.\d+) -?\d+(?:\.\d+)? (\d{1,6}(?:\.\d+)?)$`)
-	// scientific is a number as programs print it, and as spreadsheets do, which leave digits out.
+	// scientific matches a number in exponent notation. Spreadsheets drop digits when they use it.
 	scientific = regexp.MustCompile(`^-?\d(?:[.,](\d{1,17}))?E([+-]?\d{1,2})$`)
-	// angular is one coordinate: degrees, and perhaps minutes and seconds.
+	// angular matches one coordinate: degrees, with optional minutes and seconds.
 	angular = regexp.MustCompile(`^(-?)(\d{1,3})(?:[.,](\d{1,15}))?(?: *° *| +|$)(?:(\d{1,2})(?:[.,](\d{1,9}))?(?: *' *| +|$)(?:(\d{1,2})(?:[.,](\d{1,9}))? *"?)?)?$`)
 )
 
-// spotOf reads a place in one text: a pair of coordinates, or a grid reference.
+// spotOf parses a position given as one text: a pair of coordinates, or a grid reference.
 func spotOf(s string) (p spot, err error) {
 	text := strings.ToUpper(strings.TrimSpace(signs.Replace(s)))
 	if p, is, err := gridSpot(text); is {
@@ -55,7 +57,7 @@ func spotOf(s string) (p spot, err error) {
 	}
 	if m := fromPhone.FindStringSubmatch(text); m != nil {
 		p, err = spotAt(m[1], m[2])
-		p.knownMm, _ = ndjson.Decimal(m[3], 3)
+		p.phoneSigmaMm, _ = ndjson.Decimal(m[3], 3)
 		return p, err
 	}
 	for _, pair := range pairs {
@@ -85,13 +87,13 @@ func spotAt(lat, lon string) (p spot, err error) {
 // minuteMm is an arc minute on the ground.
 const minuteMm = 1_852_000
 
-// degreesE7 reads one coordinate digit by digit, without floats. letters are those of its two directions.
+// degreesE7 parses one coordinate into units of 1e-7 degree, without floating point. letters is "NS" or "EW".
 func degreesE7(s, letters string) (v int64, widthMm float64, err error) {
 	text := strings.ToUpper(strings.TrimSpace(signs.Replace(s)))
 	if m := scientific.FindStringSubmatch(text); m != nil {
 		v, ok := ndjson.Decimal(strings.Replace(text, ",", ".", 1), 7)
 		power, _ := strconv.Atoi(m[2])
-		if strings.Contains(s, "E") { // a spreadsheet
+		if strings.Contains(s, "E") { // a capital E suggests a spreadsheet, which has rounded the number
 			widthMm = 60 * minuteMm * math.Pow10(power-len(m[1]))
 		}
 		if ok {
@@ -129,13 +131,14 @@ func degreesE7(s, letters string) (v int64, widthMm float64, err error) {
 	return v, widthMm, nil
 }
 
-// sigmaMm is the 1 sigma of a place that is written with some width, by somebody who knows it with a sigma of his own.
+// sigmaMm returns the standard deviation of p: the phone's accuracy if there is one, and otherwise the observer's own
+// sigma combined with the width of the notation.
 func (p spot) sigmaMm(own int64) int64 {
-	if p.knownMm > 0 {
-		return p.knownMm
+	if p.phoneSigmaMm > 0 {
+		return p.phoneSigmaMm
 	}
 	if p.widthMm == 0 {
 		return own
 	}
-	return int64(math.Round(math.Hypot(uniform(p.widthMm), float64(own))))
+	return int64(math.Round(math.Hypot(uniformSigma(p.widthMm), float64(own))))
 }

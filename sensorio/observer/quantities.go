@@ -13,30 +13,30 @@ import (
 	"truceline/treaty"
 )
 
-// winds are the 16 points of the compass, from north, clockwise.
-var winds = [16]string{
+// compassPoints are the 16 points of the compass, clockwise from north.
+var compassPoints = [16]string{
 	"n", "nne", "ne", "ene", "e", "ese", "se", "sse", "s", "ssw", "sw", "wsw", "w", "wnw", "nw",
 	"nnw",
 }
 
 const (
 	uradPerDegree = 1e6 * math.Pi / 180
-	windWidth     = 22.5 // degrees
-	sigmaDegrees  = 5    // of a number that a person read off a compass
+	pointWidthDeg = 22.5
+	sigmaDegrees  = 5 // of a bearing that an observer reads from a compass
 )
 
-// uniform is the 1 sigma of a quantity of which only an interval of this width is known.
-func uniform(width float64) float64 { return width / math.Sqrt(12) }
+// uniformSigma returns the standard deviation of a uniform distribution of the given width.
+func uniformSigma(width float64) float64 { return width / math.Sqrt(12) }
 
 var (
 	letters = strings.NewReplacer("north", "n", "south", "s", "east", "e", "west", "w", "-", "", " ", "")
 	lists   = strings.NewReplacer(" and ", ",", " to ", ",", "/", ",", ";", ",")
 )
 
-// wind finds a compass word: N, SSE, south-east, south-south-east.
-func wind(word string) (index int, ok bool) {
+// compassPoint returns the index in compassPoints of a word such as "sse" or "south-east".
+func compassPoint(word string) (index int, ok bool) {
 	w := letters.Replace(word)
-	for i, name := range winds {
+	for i, name := range compassPoints {
 		if w == name {
 			return i, true
 		}
@@ -44,7 +44,8 @@ func wind(word string) (index int, ok bool) {
 	return 0, false
 }
 
-// direction reads a compass word, several that lie side by side, or degrees.
+// direction parses a compass point, a list of neighbouring points, or degrees. It returns nil if s is empty or
+// "unknown".
 func direction(s string) (*treaty.Angle, error) {
 	s = strings.ToLower(strings.TrimSpace(s))
 	if s == "" || unknownWord(s) {
@@ -62,7 +63,7 @@ func direction(s string) (*treaty.Angle, error) {
 		if word = strings.TrimSpace(word); word == "" {
 			continue
 		}
-		i, ok := wind(word)
+		i, ok := compassPoint(word)
 		if !ok {
 			return nil, fmt.Errorf("%q is not one of the 16 winds (N, NNE, north-east ...) or a number of degrees", word)
 		}
@@ -71,14 +72,15 @@ func direction(s string) (*treaty.Angle, error) {
 	return arc(hit, s)
 }
 
-// arc is the shortest arc over all winds that were named. Over a half circle they say nothing together.
+// arc returns the centre and sigma of the shortest arc that covers all named compass points. It fails if the arc
+// exceeds a half circle.
 func arc(hit [16]bool, s string) (*treaty.Angle, error) {
 	best, from := 17, 0
 	for i, h := range hit {
 		if !h {
 			continue
 		}
-		n := 0 // winds from i on that cover all
+		n := 0 // number of points, clockwise from i, needed to cover all named ones
 		for k := range 16 {
 			if hit[(i+k)%16] {
 				n = k + 1
@@ -91,8 +93,8 @@ func arc(hit [16]bool, s string) (*treaty.Angle, error) {
 	if best > 8 {
 		return nil, fmt.Errorf("%q spans more than half of the compass: report each direction by itself", s)
 	}
-	middle := (float64(from) + float64(best-1)/2) * windWidth
-	return angle(math.Mod(middle, 360), uniform(windWidth*float64(best))), nil
+	middle := (float64(from) + float64(best-1)/2) * pointWidthDeg
+	return angle(math.Mod(middle, 360), uniformSigma(pointWidthDeg*float64(best))), nil
 }
 
 func angle(degrees, sigma float64) *treaty.Angle {
@@ -102,7 +104,7 @@ func angle(degrees, sigma float64) *treaty.Angle {
 	}
 }
 
-// unknownWord reports whether a cell says that nothing is known.
+// unknownWord reports whether s is a word for "unknown", such as "n/k".
 func unknownWord(s string) bool {
 	switch strings.ToLower(s) {
 	case "n/k", "nk", "n/a", "-", "unknown", "undetermined", "not known":
@@ -120,19 +122,19 @@ func plainNumber(s string) (float64, error) {
 	return strconv.ParseFloat(strings.Replace(s, ",", ".", 1), 64)
 }
 
-// thousands finds a number that is a thousand times another one elsewhere: 1.500 and 1,500.
+// thousands matches a number such as 1.500 or 1,500, whose separator may mark either decimals or thousands.
 var thousands = regexp.MustCompile(`(^|[^0-9.,])[1-9][0-9]{0,2}[.,][0-9]{3}($|[^0-9.,])`)
 
-// rough is a quantity in words: from, to, and how it was qualified.
+// rough is an approximate quantity: a range from lo to hi, its qualifiers, and the remaining text, such as a unit.
 type rough struct {
 	lo, hi  float64
 	about   bool
 	atLeast bool
-	span    bool // two numbers
+	span    bool // the text gave both ends of the range
 	rest    string
 }
 
-// about are the words before a number that is not exact; least those before one that is a lower bound.
+// about lists the words that mark a number as approximate, and least those that mark it as a lower bound.
 var (
 	about = []string{"approximately ", "approx. ", "approx ", "about ", "around ", "circa ", "ca. ", "c. ", "~"}
 	least = []string{"at least ", "no less than ", "not less than ", "more than ", "over ", ">=", "≥", ">"}
@@ -186,10 +188,10 @@ func quantity(s string) (r rough, err error) {
 	return r, nil
 }
 
-// maxDistanceMm: nobody hears or sees further.
+// maxDistanceMm is the limit of an observer's hearing or sight: 200 km.
 const maxDistanceMm = 200_000_000
 
-// distance reads metres and kilometres, as an interval in millimetres; 0, 0 where none was given.
+// distance parses a distance in metres or kilometres into an interval in millimetres. It returns 0, 0 if none is given.
 func distance(s string) (lo, hi int64, err error) {
 	if s = strings.TrimSpace(s); s == "" || unknownWord(s) {
 		return 0, 0, nil
@@ -202,7 +204,7 @@ func distance(s string) (lo, hi int64, err error) {
 	if err != nil || unit == 0 || r.atLeast || r.hi == 0 {
 		return 0, 0, fmt.Errorf("%q is not a distance: write it as 500 m, about 500 m, 5-6 km", s)
 	}
-	if unit == 1e3 && thousands.MatchString(s) { // as kilometres only one of the two can be heard
+	if unit == 1e3 && thousands.MatchString(s) { // in km it must be a decimal: 1,500 km is out of range
 		return 0, 0, fmt.Errorf("%q may be metres or thousands of them: write it as 1500 m or 1.5 km", s)
 	}
 	spread := 0.25
@@ -219,17 +221,17 @@ func distance(s string) (lo, hi int64, err error) {
 	return lo, hi, nil
 }
 
-// maxCount bounds the number of one report: the busiest days of 2017 had some thousands.
+// maxCount bounds the count of events in one report. The busiest days of 2017 had some thousands.
 const maxCount = 100_000
 
-// numerals are numbers as reports write them, from one.
+// numerals are the English words for the numbers 1 to 20.
 var numerals = []string{
 	"one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten", "eleven", "twelve", "thirteen",
 	"fourteen",
 	"fifteen", "sixteen", "seventeen", "eighteen", "nineteen", "twenty",
 }
 
-// count reads how many; one where the cell is empty.
+// count parses a number of events into a range. An empty cell means one.
 func count(s string) (lo, hi uint32, err error) {
 	if s = strings.TrimSpace(s); s == "" {
 		return 1, 1, nil

@@ -14,7 +14,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a thing that becomes an event because its name is made of the same words, and what was not there.
+// Would catch an object that is classified as an event because their names share words, and a negated event that
+// counts.
 func TestClasses(t *testing.T) {
 	for s, want := range map[string]treaty.EventClass{
 		"undetermined explosions": treaty.ClassExplosion, "a burst and four shots": treaty.ClassBurst,
@@ -46,7 +47,8 @@ func TestClasses(t *testing.T) {
 	}
 }
 
-// Would catch somebody who is accused because what he did is made of the words of war, and a shot that is lost for it.
+// Would catch a peaceful activity that is classified as fire because of its wording, and real fire that this caution
+// loses.
 func TestPeace(t *testing.T) {
 	for want, descriptions := range map[treaty.EventClass][]string{
 		treaty.ClassUAV: {
@@ -142,14 +144,14 @@ func TestThisMinute(t *testing.T) {
 		-time.Hour: 30 * time.Second, -10 * time.Second: -10 * time.Second, 0: 0, 8 * time.Second: 4 * time.Second,
 		time.Minute: 30 * time.Second, time.Hour: 30 * time.Second,
 	} {
-		q, _, err := when("2018-09-07", at, localtime.Fixed(0), 30*time.Second, begin.Add(after))
+		q, _, err := eventTime("2018-09-07", at, localtime.Fixed(0), 30*time.Second, begin.Add(after))
 		if err != nil || q.Value.Sub(begin) != want {
 			t.Errorf("received %s after its beginning: %s after it, %v, want %s", after, q.Value.Sub(begin), err, want)
 		}
 	}
 }
 
-// Would catch a place elsewhere. The grid references are as GeographicLib's GeoConvert reads them.
+// Would catch a position that is parsed wrongly. The expected grid positions come from GeographicLib's GeoConvert.
 func TestPlaces(t *testing.T) {
 	for s, want := range map[string]string{
 		"48.0123, 37.8015": "48.01230 37.80150 0", "48.0123,37.8015": "48.01230 37.80150 0",
@@ -198,7 +200,7 @@ func TestPlaces(t *testing.T) {
 	}
 }
 
-// Would catch a decimal comma that multiplies by a thousand, and a dot that does.
+// Would catch a decimal comma or point that is read as a thousands separator.
 func TestNumbers(t *testing.T) {
 	for s, want := range map[string][2]int64{
 		"1,4-1,6 km": {1_400_000, 1_600_000}, "5.500 km": {4_125_000, 6_875_000},
@@ -242,8 +244,8 @@ func messages(t *testing.T, file string) string {
 	}
 }
 
-// Would catch a number of a row that becomes as many explosions, a row that is lost, and a table that is read only in
-// one form.
+// Would catch a row's number that is read as a count of explosions, a lost row, and a table that is read in only one
+// file format.
 func TestFiles(t *testing.T) {
 	const head = "No.,observer,lat,lon,date,time,observation,description\n"
 	row := func(no string) string { return no + ",p,48,38,2018-09-07,10:25,heard,explosion\n" }
@@ -278,7 +280,7 @@ func TestFiles(t *testing.T) {
 	}
 }
 
-// Would catch a letter of Windows that is another one, and a report that is refused for being told in full.
+// Would catch a wrongly decoded character of a Windows code page, and a report that is refused for its long text.
 func TestTexts(t *testing.T) {
 	const head = "observer,lat,lon,date,time,observation,text\np,48,38,2018-09-07,10:25,heard,"
 	d := decoder

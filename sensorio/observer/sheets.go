@@ -10,10 +10,10 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// A SheetRow is a row of a workbook that is not empty.
+// A SheetRow is a non-empty row of a workbook.
 type SheetRow struct {
 	Sheet  string
-	Number int      // from 1
+	Number int      // 1-based
 	Cells  []string // dates are in ISO 8601, and numbers have no format
 	// Err is set if the row is hidden or struck out, or has a cell that cannot be read.
 	Err error
@@ -80,7 +80,7 @@ func (s sheet) plainCell(column, row int) (string, error) {
 	if _, struck, err := s.struckOut(cell); err != nil || struck {
 		return "", cmp.Or(err, fmt.Errorf("cell %s is struck out", cell))
 	}
-	if dateFormat, _ := s.dateCodes(cell); dateFormat != "" { // text reports the error
+	if dateFormat, _ := s.dateCodes(cell); dateFormat != "" { // s.text reports any error of dateCodes
 		return s.text(cell, "datetime")
 	}
 	return s.text(cell, "cell "+cell)

@@ -72,7 +72,7 @@ func choice(column, cell string) (string, error) {
 	return "", fmt.Errorf("%q: use one of %s", cell, strings.ReplaceAll(strings.Join(choices[column], ", "), "_", " "))
 }
 
-// subjects are the classes of the values of the column what, where nothing is said of fire.
+// subjects maps each value of the column "what" to its class, before the column "fire" is considered.
 var subjects = map[string]treaty.EventClass{
 	"explosion": treaty.ClassExplosion, "artillery": treaty.ClassArtillery, "mortar": treaty.ClassMortar,
 	"rockets": treaty.ClassRocketArtillery, "tank": treaty.ClassTank, "missile": treaty.ClassMissile,
@@ -81,10 +81,11 @@ var subjects = map[string]treaty.EventClass{
 	"unknown": treaty.ClassUndetermined,
 }
 
-// statement is the structured columns of a report.
+// statement holds the values of a report's structured columns.
 type statement struct{ what, fire, source, certainty string }
 
-// statementOf reads the structured columns. A description that is only a weapon's name stands for the column what.
+// statementOf reads the structured columns. If the column "what" is empty, a description that is only a weapon's name
+// takes its place.
 func statementOf(r row, bad func(column string, err error)) (s statement) {
 	into := map[string]*string{"what": &s.what, "fire": &s.fire, "source": &s.source, "certainty": &s.certainty}
 	for _, column := range slices.Sorted(maps.Keys(into)) {
@@ -121,7 +122,8 @@ func isModifier(w string) bool {
 	return modifiers[w] || len(w) == 1 || strings.ContainsAny(w, "0123456789")
 }
 
-// class returns the class of what was observed. notFiring reports whether it is a weapon that was only seen.
+// class returns the event class of the statement. notFiring reports whether it is a weapon that was seen but did not
+// fire.
 func (s statement) class(heard bool) (class treaty.EventClass, notFiring bool) {
 	class = subjects[s.what]
 	heavy, small := class.IsHeavyWeapon(), isFire(class)
@@ -143,15 +145,16 @@ func (s statement) class(heard bool) (class treaty.EventClass, notFiring bool) {
 	case heavy && !heard && s.fire != "unknown":
 		return class, true
 	case heavy && (s.fire == "none" || s.fire == "" && class == treaty.ClassTank):
-		return treaty.ClassVehicle, false // an engine
+		return treaty.ClassVehicle, false // heard but not firing, so the sound was its engine
 	}
 	return treaty.ClassExplosion, false
 }
 
-// The highest confidences of a report whose author finds it probable, and of one that somebody else told them.
+// Caps on the confidence of a report that its author rates as probable, and of one that is hearsay.
 const probable, hearsay treaty.PPM = 600_000, 200_000
 
-// classify gives a detection the class of a statement. Remarks can take certainty away, and never add it.
+// classify sets d's class from the statement, and reports whether the remarks express doubt. Remarks can only weaken a
+// report, never strengthen it.
 func (s statement) classify(d *treaty.Detection, remarks string) (doubted bool, err error) {
 	if belief.StanceOf(remarks) >= belief.Hearsay && s.source != "told" {
 		return false, errSecondHand
@@ -168,10 +171,10 @@ func (s statement) classify(d *treaty.Detection, remarks string) (doubted bool, 
 	return doubted, nil
 }
 
-// qualify lowers a detection to what its author is sure of.
+// qualify lowers d's class and confidence according to the columns "source" and "certainty".
 func (s statement) qualify(d *treaty.Detection) {
 	switch {
-	case s.source == "told": // it stays on record, and locates nothing
+	case s.source == "told": // hearsay is recorded, but must not locate anything
 		d.Class, d.Confidence = treaty.ClassUndetermined, min(d.Confidence, hearsay)
 		d.Human.Azimuth, d.Human.DistanceMinMm, d.Human.DistanceMaxMm = nil, 0, 0
 	case s.certainty == "probable" || s.certainty == "unsure":
@@ -185,12 +188,12 @@ func (s statement) qualify(d *treaty.Detection) {
 	d.NotFiring = d.NotFiring && d.Class.IsHeavyWeapon()
 }
 
-// namesFire reports whether a detection says that a weapon was fired where it points.
+// namesFire reports whether d asserts that a weapon was fired from the position that it points to.
 func namesFire(d *treaty.Detection) bool {
 	return isFire(d.Class) || d.Class.IsHeavyWeapon() && !d.NotFiring
 }
 
-// neutral returns the class that remains of one end of a shot if the end is in doubt.
+// neutral returns the class that replaces c when it is uncertain whether the firing or the impact was observed.
 func neutral(c treaty.EventClass) treaty.EventClass {
 	if c == treaty.ClassShot || c == treaty.ClassBurst {
 		return treaty.ClassUndetermined

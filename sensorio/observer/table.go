@@ -21,7 +21,7 @@ const maxLine = 16 << 10
 
 var zipMagic = []byte("PK\x03\x04")
 
-// names are what a column may be called, in small letters; the first is the one this package uses.
+// names lists the accepted headings of each column, in lower case. The first is the canonical name.
 var names = [][]string{
 	{"observer", "sensor", "position", "smm position"},
 	{"id", "ref", "report"},
@@ -52,13 +52,13 @@ var names = [][]string{
 }
 
 const (
-	// numberOfRow is a column that says nothing about a report.
+	// numberOfRow is the name of a column that only numbers the rows. Its content is ignored.
 	numberOfRow = "row"
-	// numberOrCount is a first column No.: of the rows, or of the events in each.
+	// numberOrCount is the provisional name of a first column headed "No.", which may number the rows or count events.
 	numberOrCount = "number or count"
 )
 
-// column is the name that this package uses for a column.
+// column returns the canonical name for a column heading, and reports whether the heading is known.
 func column(name string) (string, bool) {
 	name = strings.ToLower(strings.Join(strings.Fields(name), " "))
 	for _, n := range names {
@@ -72,7 +72,7 @@ func column(name string) (string, bool) {
 // row is one report: cells by column.
 type row map[string]string
 
-// set puts the text of column k into a row.
+// set stores text in r as the cell of column number k.
 func (r row) set(columns []string, k int, text string) error {
 	text = strings.TrimSpace(text)
 	switch {
@@ -85,13 +85,13 @@ func (r row) set(columns []string, k int, text string) error {
 	return nil
 }
 
-// entry is a row, or why it cannot be read.
+// entry is a row, or the error that prevented reading it.
 type entry struct {
 	row row
 	err error
 }
 
-// header finds the columns of a table.
+// header returns the canonical column names for a header row, and an error for unknown, repeated or missing columns.
 func header(cells []string) (columns []string, err error) {
 	var errs []error
 	for i, c := range cells {
@@ -123,7 +123,7 @@ func header(cells []string) (columns []string, err error) {
 	return columns, errors.Join(errs...)
 }
 
-// known counts the columns of a header, and says what is wrong with it.
+// known returns the number of recognised columns in a header row, and the error of header.
 func known(cells []string) (n int, err error) {
 	columns, err := header(cells)
 	for _, c := range columns {
@@ -134,10 +134,10 @@ func known(cells []string) (n int, err error) {
 	return n, err
 }
 
-// counting follows a first column No.: where it goes up by one from 1 on, it numbers the rows.
-type counting struct{ last int }
+// rowCounter decides whether a first column "No." numbers the rows: it does while its values rise by one, from 1.
+type rowCounter struct{ last int }
 
-func (c *counting) isNumber(cell string) bool {
+func (c *rowCounter) isNumber(cell string) bool {
 	n, err := strconv.Atoi(cell)
 	if err != nil {
 		return false
@@ -147,9 +147,10 @@ func (c *counting) isNumber(cell string) bool {
 	return is
 }
 
-// numberRows finds out what a first column No. is of. 1 is also the count where there is none.
+// numberRows removes the ambiguous first column "No." from the entries. A value that is not the row's number is an
+// error, except 1, which is also the default count.
 func numberRows(all []entry) []entry {
-	var c counting
+	var c rowCounter
 	for i := range all {
 		e := &all[i]
 		n, ok := e.row[numberOrCount]
@@ -168,15 +169,15 @@ func numberRows(all []entry) []entry {
 // cutter cuts a table of text into rows under its header.
 type cutter struct {
 	table   *textio.Table
-	rows    counting
+	rows    rowCounter
 	columns []string
-	err     error // of a file that is not a table
+	err     error // set if the file has an unsupported format
 }
 
 // Cut cuts a table into rows under its header; a workbook and GeoJSON are one message each.
 func Cut(r io.Reader) sensorio.Cutter {
 	br := bufio.NewReader(r)
-	_, _ = br.Peek(64) // a reader's error comes again
+	_, _ = br.Peek(64) // a read error recurs at the next read
 	head, _ := br.Peek(br.Buffered())
 	if err := textio.Foreign(head); err != nil {
 		return &cutter{err: err}
@@ -187,8 +188,8 @@ func Cut(r io.Reader) sensorio.Cutter {
 	return &cutter{table: textio.NewTable(br, textio.Table{Limit: maxLine, Header: known})}
 }
 
-// Next returns the next row. By itself it does not say what its No. counts, so a column that numbers the rows is called
-// so.
+// Next returns the next row with its header. If the first column "No." numbers the rows, Next renames it to "row",
+// because the decoder could not tell that from a single row.
 func (c *cutter) Next() (sensorio.Piece, error) {
 	if c.err != nil {
 		return sensorio.Piece{}, c.err
@@ -213,7 +214,7 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 
 func isJSON(text []byte) bool { return bytes.HasPrefix(bytes.TrimLeft(text, " \t\r\n"), []byte{'{'}) }
 
-// Message writes one report as the table of one row that Decode reads, from cells by column; empty ones are left out.
+// Message encodes one report, given as cells by column name, as a one-row table for Decode. Empty cells are omitted.
 func Message(cells map[string]string) []byte {
 	var head, values []string
 	for _, n := range names {
@@ -223,12 +224,12 @@ func Message(cells map[string]string) []byte {
 	}
 	var b bytes.Buffer
 	w := csv.NewWriter(&b)
-	_ = w.WriteAll([][]string{head, values}) // a Buffer takes everything
+	_ = w.WriteAll([][]string{head, values}) // writing to a Buffer cannot fail
 	return b.Bytes()
 }
 
-// Sniff reports whether a file that begins with head looks like reports: a table with a column of who or how it was
-// observed.
+// Sniff reports whether a file that begins with head looks like observers' reports: a workbook, a GeoJSON collection,
+// or a table with the typical columns.
 func Sniff(head []byte) bool {
 	if bytes.HasPrefix(head, zipMagic) {
 		return bytes.Contains(head, []byte("[Content_Types].xml")) || bytes.Contains(head, []byte("xl/"))
@@ -237,7 +238,7 @@ func Sniff(head []byte) bool {
 	if isJSON(head) {
 		return bytes.Contains(head, []byte(`"FeatureCollection"`))
 	}
-	// To look for a header takes long: not in the thousands of datagrams of a capture that are not text.
+	// Searching for a header is slow, so reject binary data first: a capture may hold thousands of datagrams.
 	if first, _, _ := bytes.Cut(head, []byte{'\n'}); bytes.ContainsFunc(first, isBinary) {
 		return false
 	}
@@ -252,7 +253,7 @@ func Sniff(head []byte) bool {
 	return is
 }
 
-// isBinary tells the control characters that no program leaves in a table.
+// isBinary reports whether r is a control character that does not occur in text tables.
 func isBinary(r rune) bool { return r < '\t' || r > '\r' && r < ' ' }
 
 // Unused names the sheets of a workbook that have no header of reports. An unknown column is an error of Decode.
@@ -263,7 +264,7 @@ func (c Decoder) Unused(r sensorio.Raw) (names []string) {
 	return names
 }
 
-// rowsOf reads a message in whichever of the three forms it is.
+// rowsOf returns the rows of a message, which may be a workbook, GeoJSON or a text table.
 func (c Decoder) rowsOf(b []byte) (out []entry, err error) {
 	if err := textio.Foreign(b[:min(len(b), 4096)]); err != nil {
 		return nil, err

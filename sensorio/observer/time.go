@@ -12,14 +12,14 @@ import (
 	"truceline/treaty"
 )
 
-// day reads a date whose day cannot be its month.
+// day parses a date. It accepts only layouts in which the day cannot be mistaken for the month.
 func day(s string) (time.Time, error) {
 	for _, form := range []string{
 		"2006-01-02", "02.01.2006", "2.1.2006", "2006/01/02", "2 January 2006", "2 Jan 2006", "2-Jan-2006",
 		"January 2, 2006", "Jan 2, 2006",
 	} {
 		t, err := time.Parse(form, s)
-		if err == nil && (t.Year() < 1971 || t.Year() > 2100) { // nanoseconds come round again after 584 years
+		if err == nil && (t.Year() < 1971 || t.Year() > 2100) { // far years would overflow treaty.Time
 			return t, fmt.Errorf("%q: the year is not 1971 to 2100", s)
 		}
 		if err == nil {
@@ -30,10 +30,10 @@ func day(s string) (time.Time, error) {
 		s)
 }
 
-// clock reads an hour of the day: what it says, and how wide the interval is that this stands for.
+// clock parses a time of day. width is its resolution: a minute or a second.
 func clock(s string) (at, width time.Duration, err error) {
 	if len(s) == 3 && strings.Trim(s, "0123456789") == "" {
-		s = "0" + s // a spreadsheet takes the zero of 0925 away
+		s = "0" + s // spreadsheets drop the leading zero of 0925
 	}
 	for _, f := range []struct {
 		form  string
@@ -61,9 +61,9 @@ var (
 	dashes = strings.NewReplacer("\u00a0", " ", " to ", "–", "—", "–", "−", "-")
 )
 
-// both takes a date and time apart that stand in one cell. iso: they do as in ISO 8601, where a time cannot be an
-// interval.
-func both(s string) (date, hours string, iso bool) {
+// splitDateTime splits a cell that holds both a date and a time. iso reports whether they are joined by "T" as in ISO
+// 8601, in which case the time cannot be an interval.
+func splitDateTime(s string) (date, hours string, iso bool) {
 	s = strings.TrimSpace(narrow.Replace(s))
 	end := strings.IndexByte(s, ':')
 	if end < 0 {
@@ -73,14 +73,14 @@ func both(s string) (date, hours string, iso bool) {
 	return strings.TrimRight(s[:max(at, 0)], " ,"), s[at+1:], at > 0 && s[at] == 'T'
 }
 
-// midnight is what programs put behind a day.
+// midnight matches the dummy time that programs append to a plain date.
 var midnight = regexp.MustCompile(`^00:00(:00(\.0+)?)?(Z|[+-]\d\d(:?\d\d)?)?$`)
 
-// moment is the day and the hours of a row. Programs put a day into cells of times, and midnight into those of dates;
-// where a row says one of them twice, it must be the same.
+// moment returns the date and the time of day of a row. Programs often add a date to a time cell, or midnight to a date
+// cell. It is an error if the row has two different dates or times.
 func (r row) moment() (date, hours string, iso bool, err error) {
 	for _, column := range []string{"date", "time", "datetime"} {
-		d, h, t := both(r[column])
+		d, h, t := splitDateTime(r[column])
 		switch {
 		case isDay(r[column]), column == "date" && !isDay(d):
 			d, h, t = r[column], "", false
@@ -124,17 +124,17 @@ func sameHours(a, b string) bool {
 	return a == b || err1 == nil && err2 == nil && one == other
 }
 
-// span is a time of the day as it was written: an interval, or one time, and its offset from UTC, "" where it states
-// none.
+// A span is a parsed time of day, or an interval of times. offset is its UTC offset, or "" if it states none.
 type span struct {
 	begin, width time.Duration
-	end          time.Duration // the last time that an interval names
+	end          time.Duration // the end of an interval, as written
 	interval     bool
 	offset       string
-	local        string // as it was written, without the offset
+	local        string // the original text without the offset
 }
 
-// hoursOf reads an hour or an interval of hours. off is the offset that it has if it states none, "": nobody knows.
+// hoursOf parses a time of day or an interval. off is the UTC offset that applies if the text states none, or "" if
+// unknown.
 func hoursOf(hours, off string, iso bool) (s span, err error) {
 	hours = dashes.Replace(hours)
 	for _, end := range []string{"Z", "UTC"} {
@@ -145,7 +145,7 @@ func hoursOf(hours, off string, iso bool) (s span, err error) {
 	if at := strings.LastIndex(hours, "+"); at > 0 {
 		hours, s.offset = strings.TrimSpace(hours[:at]), hours[at:]
 	}
-	// behind an interval there is only an offset
+	// In ISO 8601, or after an interval, a hyphen can only begin a negative offset.
 	if at := strings.LastIndex(hours, "-"); at > 0 && (iso || strings.ContainsAny(hours[:at], "-–")) {
 		hours, s.offset = strings.TrimSpace(hours[:at]), hours[at:]
 	}
@@ -170,14 +170,15 @@ func hoursOf(hours, off string, iso bool) (s span, err error) {
 		}
 	}
 	if end < s.begin {
-		end += 24 * time.Hour // over midnight
+		end += 24 * time.Hour // the interval spans midnight
 	}
 	s.interval, s.end, s.width = true, end, end-s.begin+last
 	return s, nil
 }
 
-// isOffset tells 10:25-05:00, a time west of Greenwich, from 10:25-11:00, an interval. Nobody reports on more than half
-// a day as one event; east of Greenwich nobody writes an offset of the west; and what may be both is refused.
+// isOffset distinguishes a time with a negative UTC offset, such as 10:25-05:00, from an interval, such as 10:25-11:00.
+// It assumes that no interval exceeds 12 hours, and that observers east of Greenwich write no negative offsets. It
+// returns an error if both readings remain possible.
 func isOffset(begin, end time.Duration, second, off string) (bool, error) {
 	west, err := localtime.Offset(second)
 	if err != nil || west < -12*time.Hour || west%(30*time.Minute) != 0 || west == 0 {
@@ -189,7 +190,7 @@ func isOffset(begin, end time.Duration, second, off string) (bool, error) {
 	}
 	here, err := localtime.Offset(off)
 	switch {
-	case off == "" || err != nil || here > 0: // without an offset it is refused in any case
+	case off == "" || err != nil || here > 0: // an interval without any offset is refused later
 		return false, nil
 	case here == 0 && !over, here < 0 && (west-here).Abs() > 2*time.Hour:
 		return false, nil
@@ -197,14 +198,14 @@ func isOffset(begin, end time.Duration, second, off string) (bool, error) {
 	return false, errors.New("may be an interval, or one time with its offset from UTC: write 22:00 to 03:00, or put -03:00 into a column offset")
 }
 
-// zoneOf is the zone of a row's time: by the offset that the time states, by the row's own, or else by the
-// configuration.
+// zoneOf returns the zone of a row's time, from the offset stated with the time, the row's column offset, or else the
+// configuration. It is an error if the first two differ.
 func (c Decoder) zoneOf(stated, column string) (localtime.Zone, error) {
 	if stated == "" || column == "" {
 		if stated+column == "" {
 			return localtime.Read(c.Offset, c.Zone)
 		}
-		if strings.Contains(column, "/") { // the name of a zone does as well
+		if strings.Contains(column, "/") { // the column may also name a zone, such as Europe/Kyiv
 			return localtime.Read("", column)
 		}
 		return localtime.Read(stated+column, "")
@@ -218,12 +219,12 @@ func (c Decoder) zoneOf(stated, column string) (localtime.Zone, error) {
 		fmt.Errorf("the time has the offset %s, and the column offset %s: take the wrong one out", stated, column)
 }
 
-// when makes a time of a date and hours. watch is the 1 sigma of the watch. What was reported had happened when the
-// report came in: a minute that is not over ends there, and so does one that has not begun by a watch that is a little
-// ahead. ahead is how far the time was ahead of UTC.
-func when(date string, s span, zone localtime.Zone, watch time.Duration, received treaty.Time) (q treaty.TimeQuantity,
-	ahead time.Duration, err error,
-) {
+// eventTime converts a date and a span to a time with its uncertainty, and also returns the UTC offset used. watch is
+// the sigma of the observer's watch. An event precedes its report, so the span is cut off at the time received, even if
+// it starts up to watch later.
+func eventTime(
+	date string, s span, zone localtime.Zone, watch time.Duration, received treaty.Time,
+) (q treaty.TimeQuantity, ahead time.Duration, err error) {
 	base, err := day(date)
 	if err != nil {
 		return q, 0, err
@@ -248,6 +249,6 @@ func when(date string, s span, zone localtime.Zone, watch time.Duration, receive
 		s.width = max(since, 0)
 		q.Value = min(begin, received) + treaty.Time(s.width/2)
 	}
-	q.SigmaNs = max(1, int64(math.Round(math.Hypot(uniform(float64(s.width)), float64(watch)))))
+	q.SigmaNs = max(1, int64(math.Round(math.Hypot(uniformSigma(float64(s.width)), float64(watch)))))
 	return q, ahead, nil
 }

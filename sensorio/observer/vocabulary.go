@@ -10,8 +10,9 @@ import (
 	"truceline/treaty"
 )
 
-// A class that names the firing end accuses whoever holds the ground, so it needs a description in which every word is
-// on the lists below. Other classes need that only of their neighbours: a water tank is not a vehicle.
+// A class that names the firing end of a shot accuses the party that holds that ground. It is therefore assigned only
+// if every word of the description is on the lists below. For other classes only the neighbouring words must be listed,
+// so that "water tank" is not a vehicle.
 
 // list returns the set of words that white space separates.
 func list(words string) map[string]bool {
@@ -23,22 +24,22 @@ func list(words string) map[string]bool {
 }
 
 var (
-	// light words count, describe or place an event. None of them may express doubt, time to come or another cause.
-	light = list(`a an the some several many few more another other this these those its their first second third fourth
-		fifth next last single double triple multiple numerous about approximately approx around circa ca least very
-		extremely loud louder heavy big large small huge massive strong powerful weak faint distant close nearby dull
-		muffled bright short long medium light low high deafening audible consecutive simultaneous fresh secondary
-		subsequent separate successive isolated rapid sporadic continuous intense automatic direct indirect aerial ground
-		enemy hostile foreign opposing military armed armoured armored combat battle main fighting infantry tracked wheeled
-		towed self propelled amphibious camouflaged moving stationary parked hidden burning green khaki black white grey
-		gray red yellow orange leopard abrams one two three four five six seven eight nine ten eleven twelve thirteen
-		fourteen fifteen sixteen seventeen eighteen nineteen twenty of was were is are been has have had just all both
-		clearly confirmed definitely again each away km kilometre kilometer metre meter minute sound noise series number
-		group column convoy pair movement presence sighting flash couple dozen hundred exchange total minimum maximum
-		rumble echo concentration battery direction area side line position post checkpoint village town city outskirts
-		road bridge river hill ridge forest wood tree treeline field farm mill church school station tower trench our us
-		horizon sky air house building`)
-	// links end the phrase that belongs to an event.
+	// neutralWords count, describe or locate an event. None of them may express doubt, the future or another cause.
+	neutralWords = list(`a an the some several many few more another other this these those its their first second
+		third fourth fifth next last single double triple multiple numerous about approximately approx around circa ca
+		least very extremely loud louder heavy big large small huge massive strong powerful weak faint distant close
+		nearby dull muffled bright short long medium light low high deafening audible consecutive simultaneous fresh
+		secondary subsequent separate successive isolated rapid sporadic continuous intense automatic direct indirect
+		aerial ground enemy hostile foreign opposing military armed armoured armored combat battle main fighting
+		infantry tracked wheeled towed self propelled amphibious camouflaged moving stationary parked hidden burning
+		green khaki black white grey gray red yellow orange leopard abrams one two three four five six seven eight nine
+		ten eleven twelve thirteen fourteen fifteen sixteen seventeen eighteen nineteen twenty of was were is are been
+		has have had just all both clearly confirmed definitely again each away km kilometre kilometer metre meter
+		minute sound noise series number group column convoy pair movement presence sighting flash couple dozen hundred
+		exchange total minimum maximum rumble echo concentration battery direction area side line position post
+		checkpoint village town city outskirts road bridge river hill ridge forest wood tree treeline field farm mill
+		church school station tower trench our us horizon sky air house building`)
+	// links are the linking words that end the phrase around an event's name.
 	links = list(`from to in into on onto at near towards toward over under above below behind beyond between inside
 		outside across along through with and then after during as by against heard hear hearing saw see seen spotted
 		observed noticed noted recorded detected found filmed assessed located coming came went crossing crossed moved
@@ -50,23 +51,23 @@ var (
 		sam manpads ied mlrs grad uragan smerch katyusha salvo volley mm cal calibre caliber sniper ballistic cruise torpedo
 		launcher bmp ifv antiaircraft antitank origin type`)
 	negations = list(`no none nor neither never nobody nothing without`)
-	// peaceful words say that a bang had another cause, or was long ago.
+	// peaceful words indicate that an explosion had a peaceful cause, or happened long ago.
 	peaceful = list(`controlled deminer demining demined sapper eod disposal demolition quarry blasting firework thunder
 		thunderstorm lightning training exercise drill rehearsal celebration celebratory wedding festival film salute
 		old ago yesterday earlier previously rusty rusted former weeks months years`)
-	// harmless words describe vehicles that nobody drives.
+	// harmless words describe vehicles that are wrecks or dummies.
 	harmless = list(`wreck wreckage wrecked destroyed abandoned derelict scrap hull monument memorial museum toy decoy`)
 
 	compass = regexp.MustCompile(`^(?:(?:north|south|east|west)+(?:ern|wards?)?|[nsew]{2,3})$`)
 	// placeName matches capitalised words after a preposition of place.
 	placeName = regexp.MustCompile(`\b(near|at|in|of|from|towards?|behind|beyond|over)(?: \p{Lu}[\p{Ll}'-]+)+`)
-	// unplain matches what changes the meaning of known words: symbols, odds, being shot, a picture, what is still to
-	// come, and what others perceived.
+	// unplain matches patterns that change the meaning of known words: symbols, odds, "was shot", "shots of the"
+	// (photos), future events, and other posts' observations.
 	unplain = regexp.MustCompile(`[^\pL\pN\s,;:.()!°–-]|^0 |\b(?:50.50|(?:was|were|been|is|are) shot|shots? of the|` +
 		`to (?:launch|fire)|next launch|in \w+ minutes?|(?:an)?other post)\b`)
 )
 
-// unsafeLinks end a phrase too, but may bring an alternative, a future, the other end or another witness.
+// unsafeLinks are linking words that may introduce an alternative, a future event, an impact or another witness.
 const unsafeLinks = `or before while when for going hit hits hitting landed exploded not they he she`
 
 // in reports whether a list has a word, or its singular.
@@ -77,11 +78,11 @@ func has(words []string, list map[string]bool) bool {
 	return slices.ContainsFunc(words, func(w string) bool { return in(list, w) })
 }
 
-// isKnown reports whether a word is known to leave an event as it is.
+// isKnown reports whether w is known not to change the meaning of an event's name.
 func isKnown(w string) bool {
-	return in(light, w) || in(arms, w) || links[w] && !slices.Contains(strings.Fields(unsafeLinks), w) ||
-		len(w) == 1 || strings.ContainsAny(w, "0123456789") || compass.MatchString(w) || // T-72
-		strings.HasSuffix(w, "ian") && w != "civilian" // Georgian
+	return in(neutralWords, w) || in(arms, w) || links[w] && !slices.Contains(strings.Fields(unsafeLinks), w) ||
+		len(w) == 1 || strings.ContainsAny(w, "0123456789") || compass.MatchString(w) || // model names, such as T-72
+		strings.HasSuffix(w, "ian") && w != "civilian" // nationalities, such as Georgian
 }
 
 // allKnown reports whether all words are known, or name a class.
@@ -96,13 +97,13 @@ func allKnown(words []string) bool {
 	return true
 }
 
-// isPlain reports whether every word of a description is known to leave a report of fire as it is.
+// isPlain reports whether a description consists only of words that cannot change the meaning of a report of fire.
 func isPlain(description string) bool {
 	text := belief.Normal(placeName.ReplaceAllString(description, "$1"))
 	return allKnown(wordsOf(text)) && !unplain.MatchString(text) && !strings.Contains(text, "undetermined")
 }
 
-// isLatin reports whether remarks are in letters in which doubt could have been recognised.
+// isLatin reports whether remarks use only ASCII letters. Doubt is recognised only in English text.
 func isLatin(remarks string) bool {
 	return !strings.ContainsFunc(remarks, func(c rune) bool { return unicode.IsLetter(c) && c > unicode.MaxASCII })
 }
@@ -112,7 +113,7 @@ func isFire(c treaty.EventClass) bool {
 	return c == treaty.ClassLaunch || c == treaty.ClassShot || c == treaty.ClassBurst || c == treaty.ClassMuzzleFlash
 }
 
-// endsIn reports which ends of a shot are named.
+// endsIn reports whether the mentions affirm the firing end of a shot, and whether they affirm its impact.
 func endsIn(mentions []mention) (fire, impact bool) {
 	for _, m := range mentions {
 		fire = fire || !m.denied && isFire(classes[m.rank].class)
@@ -121,7 +122,8 @@ func endsIn(mentions []mention) (fire, impact bool) {
 	return fire, impact
 }
 
-// affirmed returns a text without the clauses that only deny another event or cause: "impact, no launch heard" is sure.
+// affirmed returns text without the clauses that only deny another event or cause, so that "impact, no launch heard"
+// does not count as doubt.
 func affirmed(text string) string {
 	return strings.Join(slices.DeleteFunc(clauses(text), func(clause string) bool {
 		words := wordsOf(clause)
@@ -132,14 +134,15 @@ func affirmed(text string) string {
 	}), ",")
 }
 
-// altered reports whether the words around a mention may make it something else than its class.
+// altered reports whether the context may change the meaning of a mention. inPeace and wrecked report whether the
+// description has a word from the lists peaceful and harmless.
 func (m *mention) altered(inPeace, wrecked bool) bool {
 	switch class := classes[m.rank].class; {
 	case class == treaty.ClassUAV || class == treaty.ClassPerson || class == treaty.ClassUndetermined:
 		return false
 	case inPeace, class == treaty.ClassVehicle && wrecked:
 		return true
-	case class == treaty.ClassLaunch || m.word == "incoming": // drones and vehicles come and go too
+	case class == treaty.ClassLaunch || m.word == "incoming": // "incoming drone" is not fire
 		phrase := slices.Concat(m.before, m.after)
 		thing := slices.ContainsFunc(mentionsIn(strings.Join(phrase, " ")), func(o mention) bool {
 			c := classes[o.rank].class

@@ -174,7 +174,7 @@ func (s sheet) entries(header int, table [][]string, columns []string) (out []en
 		if len(e.row) == 0 && e.err == nil {
 			continue
 		}
-		skip, err := s.unseen(i + 1)
+		skip, err := s.skipHidden(i + 1)
 		switch {
 		case struck > 0 && struck == texts && s.Struck == SkipRows:
 			skip = true

@@ -13,7 +13,8 @@ import (
 	"truceline/treaty"
 )
 
-// made packs a workbook as a spreadsheet program does. Cells are by sheet and name; a format stands behind a value.
+// made builds a workbook as a spreadsheet program does. cells is keyed by sheet and cell name, and a value may be
+// followed by its format.
 func made(t testing.TB, cells map[string]any) []byte {
 	t.Helper()
 	f := excelize.NewFile()
@@ -52,7 +53,7 @@ type formatted struct {
 	format string
 }
 
-// report is a workbook of one report, with what is changed.
+// reportBook returns a workbook with one report, in which the cells in change are replaced.
 func reportBook(t testing.TB, change map[string]any) []byte {
 	cells := map[string]any{}
 	for i, c := range []struct {
@@ -79,8 +80,7 @@ func reportBook(t testing.TB, change map[string]any) []byte {
 	return made(t, cells)
 }
 
-// Would catch a number that is another than the one that was typed, a date that becomes a count, and a sheet that is
-// not looked at.
+// Would catch a number that differs from the typed one, a date that becomes a count, and a sheet that is skipped.
 func TestWorkbook(t *testing.T) {
 	const good = "1: 8.0123 10:25 3 67.30 +-5.00 700000"
 	for name, c := range map[string]struct {
@@ -133,7 +133,7 @@ func TestWorkbook(t *testing.T) {
 	}
 }
 
-// Would catch a merged cell that speaks for its first row alone.
+// Would catch a merged cell that applies only to its first row.
 func TestMergedCells(t *testing.T) {
 	f, err := excelize.OpenReader(bytes.NewReader(reportBook(t, map[string]any{
 		"B3": 8.5, "C3": 37.5, "D3": "2018-09-07", "E3": "10:30", "F3": "saw",
@@ -151,7 +151,7 @@ func TestMergedCells(t *testing.T) {
 	}
 }
 
-// Would catch a workbook that is a bomb, and one that ends before its rows do.
+// Would catch a zip bomb, or a truncated workbook, that is accepted.
 func TestWorkbookBounds(t *testing.T) {
 	const head = `<worksheet><sheetData>`
 	for want, b := range map[string][]byte{
@@ -169,7 +169,7 @@ func TestWorkbookBounds(t *testing.T) {
 	}
 }
 
-// Would catch a sheet with foreign headings that is dropped without a word.
+// Would catch a sheet with unknown headings that is dropped silently.
 func TestUnusedSheet(t *testing.T) {
 	t.Parallel()
 	got := Decoder{}.Unused(sensorio.Raw{Bytes: reportBook(t, map[string]any{"Nacht!A1": "Beobachter"})})

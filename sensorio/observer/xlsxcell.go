@@ -49,7 +49,7 @@ func (s sheet) text(cell, column string) (string, error) {
 		return "", err
 	}
 	dated := shown != "" || kind == excelize.CellTypeDate
-	// Spreadsheets know 15 digits, and store 17.
+	// Round to the 15 significant digits that spreadsheets use, although they store 17.
 	v, _ = strconv.ParseFloat(strconv.FormatFloat(v, 'e', 14, 64), 64)
 	form := map[string]string{"date": dayForm, "time": "15:04:05", "datetime": dayForm + " 15:04:05"}[column]
 	switch {
@@ -62,7 +62,7 @@ func (s sheet) text(cell, column string) (string, error) {
 	case form == "", column == "time" && v >= 1 && !dated, column != "time" && (v < 61 || v > 200_000):
 		// Not a serial date. For example, 1025 is military notation for 10:25.
 		return strconv.FormatFloat(v, 'f', -1, 64), nil
-	case column == "time" && v >= 1 && v < 61 && !strings.ContainsAny(shown, "dy"): // 24:30 was typed, and no day
+	case column == "time" && v >= 1 && v < 61 && !strings.ContainsAny(shown, "dy"): // such as 24:30, without a date
 		minutes := int(math.Round(v * 24 * 60))
 		return fmt.Sprintf("%02d:%02d", minutes/60, minutes%60), nil
 	case column == "time" && v >= 1, column == "date" && strings.Contains(shown, "h"):

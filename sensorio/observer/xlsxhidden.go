@@ -7,17 +7,17 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// Rows is what becomes of rows that a workbook does not simply show: their author may have taken them back, or only
-// out of his sight.
+// Rows selects the treatment of a workbook's hidden or struck-out rows. It must be configured, because their author may
+// have retracted them, or merely filtered them from view.
 type Rows string
 
-// The choices; without one such rows are refused.
+// The valid values of Rows. With the empty value, hidden and struck-out rows are refused.
 const (
 	ReadRows Rows = "read"
 	SkipRows Rows = "skip"
 )
 
-// Check refuses other words.
+// Check returns an error unless r is empty, ReadRows or SkipRows.
 func (r Rows) Check() error {
 	if r == "" || r == ReadRows || r == SkipRows {
 		return nil
@@ -25,14 +25,15 @@ func (r Rows) Check() error {
 	return fmt.Errorf("%q: write read or skip", string(r))
 }
 
-// strike begins the element of a font that strikes out.
+// strike is the name of the XML element that marks a font as struck out.
 var strike = []byte("strike")
 
 // canStrike reports whether anything in a part of a workbook may be struck out.
 func canStrike(part []byte) bool { return bytes.Contains(part, strike) }
 
-// unseen reports whether a row of the sheet, from 1, is to be left out, or why that must be asked.
-func (s sheet) unseen(row int) (skip bool, err error) {
+// skipHidden reports whether the 1-based row is hidden and is to be skipped. It returns an error for a hidden row if no
+// treatment is configured.
+func (s sheet) skipHidden(row int) (skip bool, err error) {
 	visible, err := s.f.GetRowVisible(s.name, row)
 	if err != nil || visible || s.Hidden == ReadRows {
 		return false, err
@@ -44,7 +45,7 @@ func (s sheet) unseen(row int) (skip bool, err error) {
 	return true, nil
 }
 
-// struckOut reports whether a cell is: all of it, or a part, as in a text that was repaired.
+// struckOut reports whether all of a cell's text is struck out, and whether any part is, as after a correction.
 func (s sheet) struckOut(cell string) (all, part bool, err error) {
 	if !s.strikes || s.Struck == ReadRows {
 		return false, false, nil
@@ -68,7 +69,7 @@ func (s sheet) struckOut(cell string) (all, part bool, err error) {
 	return all, part, nil
 }
 
-// style is a cell's; nil: it has none.
+// style returns a cell's style, or nil if it has none.
 func (s sheet) style(cell string) (*excelize.Style, error) {
 	id, err := s.f.GetCellStyle(s.name, cell)
 	if err != nil || id == 0 {

@@ -9,27 +9,29 @@ import (
 // Element is one sensor of an array, in metres from any common point.
 type Element struct{ East, North float64 }
 
-// Delay is when a wave reached an element, in seconds after any common time, with 1 sigma.
+// A Delay is the arrival time of a wave at an element, in seconds after a common reference, with its standard
+// deviation.
 type Delay struct{ Seconds, Sigma float64 }
 
-// Direction is where a plane wave came from.
+// A Direction is the result of fitting a plane wave to an array's delays.
 type Direction struct {
-	// BackAzimuth is towards the source, radians clockwise from north, 0 to 2 pi; Sigma its 1 sigma.
+	// BackAzimuth is the direction towards the source, in radians clockwise from north, from 0 to 2 pi. Sigma is its
+	// standard deviation.
 	BackAzimuth, Sigma float64
-	// TraceVelocity is the speed along the ground, m/s, with 1 sigma: 340 for sound from the horizon, kilometres a
-	// second for a P wave from below.
+	// TraceVelocity is the apparent speed along the ground in m/s, and VelocitySigma its standard deviation. It is 340
+	// for sound from the horizon, and several km/s for a P wave from below.
 	TraceVelocity, VelocitySigma float64
-	// Misfit is chi square for each degree of freedom; above 1 the sigmas are widened by its root. 0 for three
-	// elements.
+	// Misfit is the reduced chi-square of the fit, or 0 for three elements. If it exceeds 1, the sigmas are multiplied
+	// by its square root.
 	Misfit float64
 }
 
-// ErrNoDirection: the delays say no direction.
+// ErrNoDirection means that the delays or waveforms do not determine a direction.
 var ErrNoDirection = errors.New("no direction")
 
 const (
 	maxElements = 64
-	// maxSpread is the sigma of a back azimuth above which there is none to speak of: 60 degrees.
+	// maxSpread is the largest useful sigma of a back azimuth: 60 degrees.
 	maxSpread = math.Pi / 3
 )
 
@@ -53,13 +55,13 @@ func PlaneWave(at []Element, delays []Delay) (Direction, error) {
 		w, e, n, t = w+k, e+k*at[i].East, n+k*at[i].North, t+k*d.Seconds
 	}
 	e, n, t = e/w, n/w, t/w
-	var ee, en, nn, et, nt float64 // about the weighted middle, so that t0 falls out
+	var ee, en, nn, et, nt float64 // sums about the weighted centroid, which eliminates t0
 	for i, d := range delays {
 		k, x, y, z := 1/(d.Sigma*d.Sigma), at[i].East-e, at[i].North-n, d.Seconds-t
 		ee, en, nn, et, nt = ee+k*x*x, en+k*x*y, nn+k*y*y, et+k*x*z, nt+k*y*z
 	}
 	det := ee*nn - en*en
-	if !(det > 1e-6*(ee+nn)*(ee+nn)) { // the array is 2,000 times as long as wide, or one point
+	if !(det > 1e-6*(ee+nn)*(ee+nn)) { // the elements coincide, or the array is some 1,000 times as long as wide
 		return Direction{}, fmt.Errorf("%w: the elements stand in one line, or too close to it", ErrNoDirection)
 	}
 	ve, vn, ven := nn/det, ee/det, -en/det // covariance of the slowness

@@ -9,7 +9,7 @@ import (
 
 var array = []Element{{0, 0}, {900, 300}, {-500, 800}, {-200, -950}}
 
-// turn is the angle from b to a, -pi to pi.
+// turn returns the angle from b to a, between -pi and pi.
 func turn(a, b float64) float64 { return math.Remainder(a-b, 2*math.Pi) }
 
 // Would catch a direction that is mirrored, turned, or has a sigma that does not hold, for delays with known errors.
@@ -22,7 +22,7 @@ func TestPlaneWave(t *testing.T) {
 		var ds []Delay
 		for _, e := range array {
 			sigma := 0.01 + 0.05*rng.Float64()
-			// The wave comes from az: it reaches first what stands farthest that way.
+			// The wave comes from the azimuth az, so it first reaches the element farthest in that direction.
 			ds = append(ds, Delay{
 				100 - (e.East*math.Sin(az)+e.North*math.Cos(az))/speed + sigma*rng.NormFloat64(),
 				sigma,
@@ -43,7 +43,7 @@ func TestPlaneWave(t *testing.T) {
 		}
 	}
 	t.Logf("within 1 sigma: back azimuth %.3f, trace velocity %.3f", float64(in)/runs, float64(inV)/runs)
-	// Widening by the misfit with one degree of freedom makes it more than 0.683.
+	// Coverage exceeds 68.3 %, because the misfit, with one degree of freedom, often widens the sigma.
 	if in < runs*68/100 || in > runs*80/100 || inV < runs*68/100 || inV > runs*80/100 {
 		t.Errorf("of %d within 1 sigma: back azimuth %d, trace velocity %d", runs, in, inV)
 	}
@@ -73,7 +73,7 @@ func TestNoDirection(t *testing.T) {
 	}
 }
 
-// band is noise between two corners: high and low pass of the second order.
+// band returns noise that is filtered by second-order high-pass and low-pass filters.
 func band(rng *rand.Rand, n int, low, high float64) []float64 {
 	h, l := highPass(low, 1), lowPass(high, 1)
 	x := make([]float64, n+500)
@@ -83,7 +83,7 @@ func band(rng *rand.Rand, n int, low, high float64) []float64 {
 	return x[500:]
 }
 
-// delayed is a pulse of three swings at t samples.
+// delayed returns n samples with a pulse of three cycles at sample t.
 func delayed(n int, t float64) []float64 {
 	x := make([]float64, n)
 	for i := range x {

@@ -7,26 +7,26 @@ import (
 	"time"
 )
 
-// Config is how one channel is picked.
+// Config holds the picker's settings for one channel.
 type Config struct {
 	// Rate is samples per second, 1 to 200,000.
 	Rate float64
-	// Low and High are the corners of the band that is listened to, Hz: 0 < Low, and High at most 0.45 of the rate, or
-	// 0 for no upper corner.
+	// Low and High are the corner frequencies of the band-pass filter, in Hz. Low must be positive. High is at most
+	// 0.45 times Rate, or 0 for no upper corner.
 	Low, High float64
-	// Short and Long are the time constants of the two averages. Nothing is picked in the first Long of a channel.
+	// Short and Long are the time constants of the short-term and long-term averages of energy (STA and LTA). Nothing
+	// is picked during the first Long of a channel.
 	Short, Long time.Duration
-	// On is the ratio of the averages, of energy, that triggers; below Off the trigger is armed again.
+	// On is the STA/LTA ratio that fires the trigger. The trigger is rearmed when the ratio falls below Off.
 	On, Off float64
-	// Before and After say how far around the trigger the onset is looked for. A pick is made After later than its
-	// trigger.
+	// Before and After bound the search for the onset around a trigger. A pick is emitted After its trigger.
 	Before, After time.Duration
-	// Dead is the least time from one trigger to the next, at least After.
+	// Dead is the minimum time between two triggers. It must be at least After.
 	Dead time.Duration
 }
 
-// Seismic is for explosions at 10 to 200 km on short period stations (Dando et al., Nature 2023: P between 6 and 16 Hz,
-// windows of 0.3 and 3 s).
+// Seismic returns the settings for explosions at 10 to 200 km from short-period stations (Dando et al., Nature 2023: P
+// between 6 and 16 Hz, windows of 0.3 and 3 s).
 func Seismic(rate float64) Config {
 	return Config{
 		Rate: rate, Low: 6, High: min(16, 0.45*rate), Short: 300 * time.Millisecond, Long: 3 * time.Second, On: 5,
@@ -35,7 +35,7 @@ func Seismic(rate float64) Config {
 	}
 }
 
-// Infrasound is for explosions at 50 to 500 km, 0.5 to 5 Hz.
+// Infrasound returns the settings for explosions at 50 to 500 km, in the band of 0.5 to 5 Hz.
 func Infrasound(rate float64) Config {
 	return Config{
 		Rate: rate, Low: 0.5, High: min(5, 0.45*rate), Short: 2 * time.Second, Long: 40 * time.Second, On: 4, Off: 2,
@@ -43,7 +43,7 @@ func Infrasound(rate float64) Config {
 	}
 }
 
-// Acoustic is for shots and bursts within a few kilometres of a microphone, from 150 Hz on.
+// Acoustic returns the settings for shots and bursts within a few kilometres of a microphone, above 150 Hz.
 func Acoustic(rate float64) Config {
 	return Config{
 		Rate: rate, Low: 150, High: min(3000, 0.45*rate), Short: 4 * time.Millisecond, Long: 250 * time.Millisecond,
@@ -56,7 +56,7 @@ const (
 	maxRate = 200_000
 	// maxWindow bounds Before plus After in samples, and with it the memory of a channel: 256 KiB.
 	maxWindow = 1 << 15
-	minSide   = 8 // samples of noise and of signal that an onset needs at least
+	minSide   = 8 // minimum number of samples on each side of an onset
 )
 
 // Validate reports all problems.
@@ -87,7 +87,7 @@ func (c Config) Validate() error {
 	return errors.Join(errs...)
 }
 
-// samples is how many samples d is, in whole ones.
+// samples returns d as a whole number of samples.
 func (c Config) samples(d time.Duration) int {
 	return int(math.Round(min(max(d.Seconds()*c.Rate, 0), 1<<40)))
 }

@@ -40,7 +40,8 @@ func (q *biquad) step(x float64) float64 {
 	return y
 }
 
-// settle sets the state as if x had stood there for ever, so that an offset is not an onset.
+// settle sets the filter to its steady state for the constant input x, so that a DC offset does not trigger a pick. It
+// returns the steady output.
 func (q *biquad) settle(x float64) float64 {
 	y := x * (q.b0 + q.b1 + q.b2) / (1 + q.a1 + q.a2)
 	q.s2 = q.b2*x - q.a2*y
@@ -48,7 +49,7 @@ func (q *biquad) settle(x float64) float64 {
 	return y
 }
 
-// Band is the part of x that the picker listens to; x is left as it is.
+// Band returns a copy of x that has passed through the picker's band-pass filter.
 func (c Config) Band(x []float64) []float64 {
 	out := make([]float64, len(x))
 	if len(x) == 0 {

@@ -5,7 +5,7 @@ import (
 	"math"
 )
 
-// Lag is how much later a wave came to one sensor than to another.
+// A Lag is the delay of a wave at one sensor relative to another, in samples.
 type Lag struct {
 	Samples, Sigma float64
 	// Correlation is the correlation coefficient at that lag.
@@ -13,29 +13,30 @@ type Lag struct {
 }
 
 const (
-	// minCorrelation is what two waveforms must share at least; below it the largest peak is often the wrong one.
+	// minCorrelation is the lowest accepted correlation of two waveforms. Below it, the largest peak is often the wrong
+	// one.
 	minCorrelation = 0.7
-	// memory bounds how far the noise's correlation in time is followed, samples.
-	memory = 256
+	// maxNoiseLag bounds the lags, in samples, over which the noise's autocorrelation is summed.
+	maxNoiseLag = 256
 )
 
-// CrossCorrelate finds the lag of b behind a, waveforms of the same band and time window with no offset, within +-most
-// samples.
+// CrossCorrelate returns the lag of b behind a, searching up to most samples in each direction. The waveforms must
+// cover the same band and time window, and have no DC offset.
 //
-// Sigma: with waveforms s+n1 and s+n2 the least squares lag errs by sum(n s')/sum(s' s'), n the difference of the
-// noises. That difference is what is left when the waveforms are laid on each other, so with its autocorrelation N for
-// one sample and A that of the signal's derivative,
+// For waveforms s+n1 and s+n2, the error of the least-squares lag is sum(n s')/sum(s' s'), where n is the difference of
+// the noises. n is the residual after aligning the waveforms. With N its autocorrelation per sample, and A the
+// autocorrelation of the signal's derivative,
 //
 //	variance = sum_k N(k) A(k) / A(0)^2
 //
-// The lag is refined between samples by a parabola; sigma is not below a hundredth of a sample.
+// The lag is refined by parabolic interpolation. Its sigma is at least a hundredth of a sample.
 func CrossCorrelate(a, b []float64, most int) (Lag, error) {
 	n := len(a)
 	if n != len(b) || n < 4*minSide || n > maxWindow || most < 1 || most > n/2 {
 		return Lag{}, fmt.Errorf("%w: waveforms of %d and %d samples within %d: %d to %d of the same number, and at most half of it apart",
 			ErrNoDirection, n, len(b), most, 4*minSide, maxWindow)
 	}
-	at := func(lag int) float64 { // normalised over the part that both cover
+	at := func(lag int) float64 { // the correlation coefficient over the overlapping samples
 		var ab, aa, bb float64
 		for i := max(0, -lag); i < min(n, n-lag); i++ {
 			ab, aa, bb = ab+a[i]*b[i+lag], aa+a[i]*a[i], bb+b[i+lag]*b[i+lag]
@@ -63,15 +64,15 @@ func CrossCorrelate(a, b []float64, most int) (Lag, error) {
 	if bend := before - 2*peak + after; bend < 0 {
 		part := min(0.5, max(-0.5, (before-after)/2/bend))
 		l.Samples += part
-		l.Correlation = min(1, peak-(before-after)*part/4) // between samples it is higher than at any of them
+		l.Correlation = min(1, peak-(before-after)*part/4) // the height of the parabola's vertex
 	}
 	l.Sigma = math.Sqrt(1e-4 + lagVariance(a, b, l))
 	return l, nil
 }
 
-// lagVariance is the variance of a lag, samples squared.
+// lagVariance returns the variance of the lag l, in samples squared.
 func lagVariance(a, b []float64, l Lag) float64 {
-	var rest, slope []float64 // what the two do not share, and the slope of a
+	var rest, slope []float64 // the residual of the aligned waveforms, and the derivative of a
 	whole := math.Floor(l.Samples)
 	f := l.Samples - whole
 	var aa, ab float64
@@ -80,7 +81,7 @@ func lagVariance(a, b []float64, l Lag) float64 {
 		if j < 1 || j+2 >= len(b) {
 			continue
 		}
-		// Catmull-Rom between the samples of b.
+		// Interpolate b with a Catmull-Rom spline.
 		y := b[j] + f/2*(b[j+1]-b[j-1]+f*(2*b[j-1]-5*b[j]+4*b[j+1]-b[j+2]+f*(3*(b[j]-b[j+1])+b[j+2]-b[j-1])))
 		rest, slope = append(rest, y), append(slope, (a[i+1]-a[i-1])/2)
 		aa, ab = aa+a[i]*a[i], ab+a[i]*y
@@ -88,40 +89,40 @@ func lagVariance(a, b []float64, l Lag) float64 {
 	at := 0
 	for i := 1; i < len(a)-1; i++ {
 		if j := i + int(whole); j >= 1 && j+2 < len(b) {
-			// Elements differ in gain; the noise of the smaller one grows with it.
+			// Scale b to the gain of a, which also scales its noise.
 			rest[at] = rest[at]*aa/ab - a[i]
 			at++
 		}
 	}
-	// Half of what they do not share is noise of a, and so is half of its slope.
+	// Half of the residual's power is noise in a, so half of its derivative's power is subtracted from slope's.
 	noise := make([]float64, len(rest))
 	for i := 1; i < len(rest)-1; i++ {
 		noise[i] = (rest[i+1] - rest[i-1]) / 2
 	}
-	s0, n0 := auto(slope, 0)-auto(noise, 0)/2, auto(rest, 0)
+	s0, n0 := autocorrelation(slope, 0)-autocorrelation(noise, 0)/2, autocorrelation(rest, 0)
 	if !(s0 > 0) {
 		return float64(len(a)) * float64(len(a))
 	}
 	sum := n0 * s0
-	for k := 1; k < min(len(rest), memory); k++ {
-		sum += 2 * auto(rest, k) * (auto(slope, k) - auto(noise, k)/2)
+	for k := 1; k < min(len(rest), maxNoiseLag); k++ {
+		sum += 2 * autocorrelation(rest, k) * (autocorrelation(slope, k) - autocorrelation(noise, k)/2)
 	}
-	// The sum is a quadratic form and positive; cut off at memory it might not be, so a hundredth of its first term
-	// stays. Laying the two on each other has taken a part of the noise away with it: a tenth of sigma
+	// The full sum is a positive quadratic form, but the truncated sum may be negative, so it is floored at 1 % of its
+	// first term. The alignment has absorbed part of the noise, and the factor 1.21 adds the missing 10 % to sigma
 	// (TestCrossCorrelate).
 	return 1.21 * max(sum, n0*s0/100) / float64(len(rest)) / (s0 * s0)
 }
 
-// auto is the autocorrelation of x at k, not divided by anything.
-func auto(x []float64, k int) (sum float64) {
+// autocorrelation returns the unnormalised autocorrelation of x at lag k.
+func autocorrelation(x []float64, k int) (sum float64) {
 	for i := 0; i+k < len(x); i++ {
 		sum += x[i] * x[i+k]
 	}
 	return sum
 }
 
-// Delays are the arrivals at the elements of an array, from the lags of all pairs of their waveforms: for each element
-// the mean of its lags behind all. Rate is samples per second.
+// Delays returns the relative arrival time at each element of an array: the mean of its lags behind all elements. rate
+// is in samples per second, and most bounds each lag in samples.
 func Delays(waves [][]float64, rate float64, most int) ([]Delay, error) {
 	n := len(waves)
 	if n < 3 || n > maxElements || !(rate > 0) {

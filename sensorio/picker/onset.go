@@ -2,20 +2,21 @@ package picker
 
 import "math"
 
-// onset is where a window of samples stops being noise.
+// onset is the point in a window of samples at which noise turns into signal.
 type onset struct {
 	index  float64 // samples from the window's beginning
-	sigma  float64 // 1 sigma, samples
-	noise  float64 // root mean square before
-	signal float64 // root mean square after
+	sigma  float64 // standard deviation of index, in samples
+	noise  float64 // root mean square before the onset
+	signal float64 // root mean square after the onset
 }
 
 // locate finds the sample at which the variance changes (N. Maeda 1985; Akaike's criterion of two stationary parts):
 //
 //	AIC(k) = k ln var(x[0..k]) + (n-k) ln var(x[k..n])
 //
-// AIC is -2 ln likelihood, so exp(-AIC/2) over all k is the posterior of the change, and its spread an uncertainty. c
-// is how many samples of the filtered noise say as much as one independent one. scratch holds the curve.
+// AIC is -2 ln likelihood, so exp(-AIC/2) is the posterior of the change point, and its spread gives the uncertainty. c
+// is the number of filtered samples that equal one independent sample. scratch is a reusable buffer for the AIC values,
+// and is returned.
 func locate(x []float64, c float64, scratch []float64) (onset, []float64) {
 	n := len(x)
 	total := 0.0
@@ -51,16 +52,16 @@ func locate(x []float64, c float64, scratch []float64) (onset, []float64) {
 	return o, scratch
 }
 
-// emergent corrects an onset that rises slowly out of the noise: of such a signal the first part is hidden, and the
-// change of variance comes late. With a rise of r samples to a peak of height h over noise of height n, what is hidden
-// is near
+// emergent corrects the onset of a signal that rises slowly out of the noise. The noise hides the start of such a
+// signal, so the variance changes late. For a linear rise over r samples to a peak of height h, above noise of height
+// n, the hidden part is about
 //
 //	d = r sqrt(n/h)
 //
-// for a rise in a straight line (fitted to synthetic onsets of 10 to 40 dB). Where the peak comes within 3/4 of a
-// period the signal did not rise slowly, from one and a half on it did. The onset is moved by 0.7 d, less where the
-// peak may be noise (under 10 n), and half of d is added to sigma. The half sample is that between the last of the
-// noise and the first of the signal, and 1/12 the variance of where the onset is between the two.
+// (fitted to synthetic onsets of 10 to 40 dB). The correction fades in as the rise grows from 0.75 to 1.5 periods. The
+// onset moves earlier by 0.7 d, or less if the peak is below 10 n and may be noise, and d/2 is added to sigma in
+// quadrature. A further half sample and a variance of 1/12 place the onset between the last sample of noise and the
+// first of the signal.
 func (o *onset) emergent(peak, height, period float64) {
 	rise, d := peak-o.index, 0.0
 	if period > 0 {
@@ -71,9 +72,10 @@ func (o *onset) emergent(peak, height, period float64) {
 	o.sigma = math.Sqrt(o.sigma*o.sigma + 1.0/12 + 0.25*d*d)
 }
 
-// swing is the period of the swing around sample i: twice the distance of the zero crossings on its two sides, or four
-// times that on its left where the window ends first; 0 where there is none.
-func swing(x []float64, i int) float64 {
+// periodAround estimates the period of the oscillation at sample i, as twice the distance between the zero crossings
+// around i. If the window ends before the next crossing, it uses four times the distance to the previous one. It
+// returns 0 if there is no previous crossing.
+func periodAround(x []float64, i int) float64 {
 	l, r := i, i
 	for l >= 0 && x[l]*x[i] > 0 {
 		l--

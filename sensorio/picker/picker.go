@@ -7,38 +7,38 @@ import (
 	"truceline/treaty"
 )
 
-// Pick is one onset.
+// A Pick is one detected onset.
 type Pick struct {
 	Time  treaty.Time
-	Sigma time.Duration // 1 sigma
-	// SNR is the signal to noise ratio in dB: mean energy from the onset on against before it, in the band.
+	Sigma time.Duration // standard deviation of Time
+	// SNR is the ratio of the filtered signal's mean energy after the onset to that before it, in dB.
 	SNR float64
-	// Peak is the largest filtered sample after the onset, in the unit of the samples, with its sign; Period is that of
-	// the swing around it, 0 where it cannot be told.
+	// Peak is the filtered sample of largest magnitude after the onset, with its sign. Period is the period of the
+	// oscillation around it, or 0 if unknown.
 	Peak   float64
 	Period time.Duration
-	// Ratio is the largest ratio of the two averages.
+	// Ratio is the largest STA/LTA ratio after the trigger.
 	Ratio float64
-	// Cell names the onset: the beginning of the half dead time that it lies in, counted from 1970. Two picks of a
-	// channel in one cell are one onset, and who picks the same samples again, from another beginning, finds the same
-	// cell.
+	// Cell identifies the onset: it is Time rounded down to a multiple of half the dead time. Two picks of a channel in
+	// one cell are the same onset, even if the picker was started at different samples.
 	Cell treaty.Time
 }
 
-// Joint says how samples fit to those before them.
+// A Joint describes the discontinuities that Push found in a block of samples.
 type Joint struct {
-	// Gap is what is missing before the samples; the picker has begun again.
+	// Gap is the time missing before the block. A gap restarts the picker.
 	Gap time.Duration
-	// Repeated is how many of the samples were pushed before; they were not looked at.
+	// Repeated is the number of samples that were skipped because they had been pushed before.
 	Repeated int
-	// Bad is how many samples were no numbers, or too large; the picker has begun again after them.
+	// Bad is the number of samples that were NaN or too large. The picker restarts after them.
 	Bad int
-	// Flat is how many samples stood still to the last bit, after Config.Before of them had: a dead sensor, or a
-	// recorder that fills a gap. Zeros in a channel far from zero count at once. The picker has begun again after them.
+	// Flat is the number of samples in runs of identical values, not counting the first Config.Before of each run. They
+	// indicate a dead sensor, or a recorder that fills a gap. Zeros in a channel far from zero count at once. The
+	// picker restarts after them.
 	Flat int
 }
 
-// Picker picks one channel. Its memory is one window of samples, whatever is pushed. It is not safe for concurrent use.
+// A Picker finds the onsets in one channel. It stores only one window of samples. It is not safe for concurrent use.
 type Picker struct {
 	cfg                            Config
 	high, low                      biquad
@@ -46,25 +46,25 @@ type Picker struct {
 	before, after, dead, warm, ind int
 
 	ring     []float64 // the last filtered samples; sample i is at i%len
-	n        int64     // samples since the last beginning
+	n        int64     // samples since the last restart
 	begun    bool
 	base     treaty.Time // time of sample number baseN
 	baseN    int64
 	sta, lta float64
 	armed    bool
-	trigger  int64 // sample of the last trigger
-	previous int64 // and of the one before it
-	pending  bool  // its onset is still to be found
+	trigger  int64 // sample number of the last trigger
+	previous int64 // sample number of the trigger before the last
+	pending  bool  // the last trigger's onset is still to be located
 	last     float64
 	still    int     // samples in a row that equal last
 	jitter   float64 // mean difference between neighbouring samples
-	filled   bool    // a gap that was filled with zeros goes on
+	filled   bool    // the current samples are zeros that fill a gap
 	ratio    float64
 
 	window, curve []float64
 }
 
-// New is a picker with the configuration.
+// New validates cfg, and returns a Picker for it.
 func New(cfg Config) (*Picker, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -79,8 +79,9 @@ func New(cfg Config) (*Picker, error) {
 	return p, nil
 }
 
-// Push takes samples, the first of them at time at, and calls emit for each onset. Samples must come in the order of
-// time; a block that begins more than half a sample late is a gap, one that begins early repeats.
+// Push processes a block of samples whose first is at the time at, and calls emit for each onset. Blocks must come in
+// order of time. A block that starts more than half a sample late follows a gap, and one that starts early repeats
+// samples.
 func (p *Picker) Push(at treaty.Time, x []float64, emit func(Pick)) (j Joint) {
 	if p.begun {
 		late := float64(at-p.time(float64(p.n))) / 1e9 * p.cfg.Rate
@@ -129,10 +130,11 @@ func (p *Picker) Push(at treaty.Time, x []float64, emit func(Pick)) (j Joint) {
 	return j
 }
 
-// A zero begins a filled gap if it comes after fillAfter samples, by a step of fillJump times their usual one.
+// A zero starts a filled gap if it follows at least fillAfter samples, and the step to it exceeds fillJump times the
+// mean step between samples.
 const fillAfter, fillJump = 16, 20
 
-// begin starts again with the sample v.
+// begin restarts the picker, with v as its first sample at the time at.
 func (p *Picker) begin(at treaty.Time, v float64) {
 	p.high = highPass(p.cfg.Low, p.cfg.Rate)
 	v = p.high.settle(v)
@@ -145,7 +147,7 @@ func (p *Picker) begin(at treaty.Time, v float64) {
 	p.trigger, p.previous = math.MinInt64/4, math.MinInt64/4
 }
 
-// time is that of sample i since the beginning, which may lie between two.
+// time returns the time of sample number i, counted from the last restart. i may be fractional.
 func (p *Picker) time(i float64) treaty.Time {
 	return p.base + treaty.Time(math.Round((i-float64(p.baseN))/p.cfg.Rate*1e9))
 }
@@ -161,14 +163,14 @@ func (p *Picker) step(v float64, emit func(Pick)) {
 	}
 	e := v * v
 	p.n++
-	if p.n <= int64(p.warm) { // plain means, until the exponential ones have something to forget
+	if p.n <= int64(p.warm) { // during the warm-up, use a plain mean instead of the exponential averages
 		p.lta += (e - p.lta) / float64(p.n)
 		p.sta = p.lta
 		return
 	}
 	p.sta += (e - p.sta) * p.stepShort
-	// The long average stands still while the short one is high: a shot must not make the next one unheard. So that a
-	// noise that stays becomes the new normal all the same, it moves again after one long window.
+	// Freeze the long-term average while the short-term one is high, so that a shot does not mask the next. Release it
+	// after one long window, so that lasting noise becomes the new background.
 	quiet := p.sta <= p.cfg.Off*p.lta
 	if quiet || p.n-p.trigger > int64(p.warm) {
 		p.lta += (e - p.lta) * p.stepLong
@@ -190,11 +192,11 @@ func (p *Picker) step(v float64, emit func(Pick)) {
 	}
 }
 
-// pick finds the onset of the last trigger; the ring holds exactly its window.
+// pick locates and emits the onset of the last trigger. At this point the ring holds exactly that trigger's window.
 func (p *Picker) pick(emit func(Pick)) {
 	w := p.window[:copy(p.window, p.ring[p.ind:])]
 	w = append(w, p.ring[:p.ind]...)
-	// What follows the peak is not the onset, and its decay would draw the second part's variance down.
+	// End the search just after the peak, because the signal's decay would lower the variance after the onset.
 	peak := p.before
 	for i := p.before; i < len(w); i++ {
 		if math.Abs(w[i]) > math.Abs(w[peak]) {
@@ -202,11 +204,11 @@ func (p *Picker) pick(emit func(Pick)) {
 		}
 	}
 	var o onset
-	// Nor is what belongs to the trigger before, as far as noise enough is left without it.
+	// Exclude the previous trigger's signal too, as long as enough samples of noise remain.
 	from := int(max(0, min(int64(p.before-4*minSide), int64(p.before+p.after)-(p.trigger-p.previous))))
-	o, p.curve = locate(w[from:min(len(w), peak+minSide+1)], p.independent(), p.curve)
+	o, p.curve = locate(w[from:min(len(w), peak+minSide+1)], p.samplesPerIndependent(), p.curve)
 	o.index += float64(from)
-	period := swing(w, peak)
+	period := periodAround(w, peak)
 	o.emergent(float64(peak), math.Abs(w[peak]), period)
 	first := float64(p.n) - float64(len(w))
 	at := p.time(first + o.index)
@@ -221,10 +223,10 @@ func (p *Picker) duration(samples float64) time.Duration {
 	return time.Duration(math.Round(samples / p.cfg.Rate * 1e9))
 }
 
-// independent is how many samples of the band's noise say as much as one: the square root of the oversampling. The
-// oversampling itself would be right for noise before noise; the sharp rise of a signal says more than that, and the
-// square root is what made the sigma hold for both (TestSigma).
-func (p *Picker) independent() float64 {
+// samplesPerIndependent returns the number of filtered samples that count as one independent sample: the square root of
+// the oversampling factor. The factor itself would be right for pure noise, but a sharp rise carries more information.
+// The square root gives a valid sigma in both cases (TestSigma).
+func (p *Picker) samplesPerIndependent() float64 {
 	high := p.cfg.High
 	if high == 0 {
 		high = p.cfg.Rate / 2

@@ -13,13 +13,13 @@ import (
 
 const epoch = treaty.Time(1_750_000_000_000_000_000)
 
-// scene is a synthetic onset of known time: a decaying swing in noise.
+// scene is a synthetic onset of known time: a decaying oscillation in noise.
 type scene struct {
 	name   string
 	cfg    Config
-	cycles float64 // of decay
+	cycles float64 // decay time, in cycles
 	rise   float64 // periods from onset to full height
-	red    float64 // how much of a noise sample is the one before
+	red    float64 // weight of the previous noise sample in the next (red noise)
 }
 
 var scenes = []scene{
@@ -34,7 +34,7 @@ var scenes = []scene{
 	{"infrasound, emergent, red noise", Infrasound(20), 6, 2, 0.9},
 }
 
-// make is the samples and the onset, in samples from the first.
+// make returns the samples, and the onset's index among them.
 func (s scene) make(rng *rand.Rand, snr float64) ([]float64, float64) {
 	pre := 2 * s.cfg.samples(s.cfg.Long)
 	x := make([]float64, pre+6*s.cfg.samples(s.cfg.After))
@@ -71,8 +71,8 @@ func picks(t testing.TB, cfg Config, x []float64, n int) (out []Pick) {
 	return out
 }
 
-// Would catch a sigma that promises too much: at least 68 % of the onsets lie within it, in every kind of scene, and in
-// all of them together no more than 85 %, so that it is not simply wide. The seed is fixed.
+// Would catch a sigma that is too small or too large. In every kind of scene at least 68 % of the onsets must lie
+// within one sigma, and overall at most 85 %. The seed is fixed.
 func TestSigma(t *testing.T) {
 	if testing.Short() {
 		t.Skip("arithmetic by the thousand: slow under the race detector, which has nothing to find in it")
@@ -178,7 +178,7 @@ func TestJoints(t *testing.T) {
 	}
 }
 
-// Would catch a recorder's silence that makes the first sound after it an event.
+// Would catch a false pick at the end of a recorder's silence.
 func TestFlat(t *testing.T) {
 	s := scenes[0]
 	x, onset := s.make(rand.New(rand.NewPCG(2, 3)), 30)
@@ -231,7 +231,7 @@ func TestFlat(t *testing.T) {
 	}
 }
 
-// Would catch a picker that stays deaf after a noise that stays, or that a loud event deafens.
+// Would catch a picker that misses shots after a lasting rise in noise, or after a loud event.
 func TestSecondShot(t *testing.T) {
 	cfg := Acoustic(12000)
 	rng := rand.New(rand.NewPCG(3, 3))
@@ -271,12 +271,12 @@ func TestSecondShot(t *testing.T) {
 			t.Errorf("%d picks at %d: %v", near, at, got)
 		}
 	}
-	if len(got) > len(want)+1 { // the lorry may be one
+	if len(got) > len(want)+1 { // the lorry's arrival may cause one extra pick
 		t.Errorf("picks %v", got)
 	}
 }
 
-// Would catch settings that make a picker deaf, blind in time, or as large as it likes.
+// Would catch accepted settings with which a picker finds nothing, or uses unbounded memory.
 func TestValidate(t *testing.T) {
 	for want, change := range map[string]func(*Config){
 		"rate":        func(c *Config) { c.Rate = math.NaN() },

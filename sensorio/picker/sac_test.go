@@ -11,9 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a picker that is deaf to real infrasound (an array element in Utah, 9 April 2012, 20 minutes at 100 Hz),
-// or that hears more than there is. Nobody reported its arrivals; the twin is the plain energy of the band in steps of
-// 10 s.
+// Would catch missed or spurious picks in real infrasound (an array element in Utah, 9 April 2012, 20 minutes at 100
+// Hz). The recording has no published arrivals, so the reference is the band's energy in steps of 10 s.
 func TestSAC(t *testing.T) {
 	b, err := os.ReadFile(recordings.Path(t, "infrasound_hrr5/YJ.BRP1..EDF.SAC"))
 	if err != nil {

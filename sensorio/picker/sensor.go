@@ -9,33 +9,34 @@ import (
 	"truceline/treaty"
 )
 
-// Sensor is what a pick does not know: who heard it, where, by which clock, and what its kind of sensor usually hears.
+// A Sensor holds the metadata that turns a Pick into a detection: identity, position, clock and expected kind of wave.
 type Sensor struct {
 	ID       treaty.SensorID
 	Modality treaty.Modality
 	Mode     treaty.Mode
 	Trust    treaty.Trust
 	Pose     treaty.Pose
-	// TimeSource is the clock, ClockSigma its 1 sigma, which is added to the onset's.
+	// TimeSource is the sensor's clock. ClockSigma is the clock's standard deviation, which is combined with the
+	// onset's.
 	TimeSource treaty.TimeSource
 	ClockSigma time.Duration
-	// Phase and Class are those of the wave that this sensor is there for; PhaseUnknown and ClassUndetermined say
-	// nothing.
+	// Phase and Class are assigned to every pick. Use PhaseUnknown and ClassUndetermined if they are not known.
 	Phase treaty.Phase
 	Class treaty.EventClass
-	// Pascals is the sound pressure that a sample of 1 stands for; 0 where nobody knows, and for ground motion.
+	// Pascals is the sound pressure of a sample of value 1. It is 0 if unknown, and for ground motion.
 	Pascals float64
-	// HearsM is how far it hears a howitzer, metres; 0 where nobody knows.
+	// HearsM is the range at which the sensor detects a howitzer, or 0 if unknown.
 	HearsM int64
 }
 
-// statusEvery is how often a sensor whose reach is known says that it works. Coverage asks for a word in every
+// statusEvery is the interval between the statuses of a sensor with a known range. Coverage needs one in every
 // quarter-hour.
 const statusEvery = 10 * time.Minute
 
-// Works is a sensor's word, at a time at which its samples came, that it works. last is the turn of its last word, 0
-// for none, and next that of this one; false: it is not time yet, or nobody knows how far it hears. The same turn has
-// the same native id, so a repeat after a lost connection is not a second word.
+// Works returns an OK status for a sensor that delivered samples at the time at. Time is divided into periods of
+// statusEvery: last is the number of the previous status's period, or 0, and next that of this one. due is false if the
+// period already has a status, or if HearsM is unknown. The period determines the native id, so a status repeated after
+// a reconnection is a duplicate.
 func (s Sensor) Works(at, last treaty.Time) (d treaty.Detection, next treaty.Time, due bool) {
 	next = at / treaty.Time(statusEvery)
 	if s.HearsM == 0 || next == last {
@@ -55,7 +56,7 @@ func (s Sensor) Validate() error {
 			s.ClockSigma))
 	}
 	if !(s.Pascals >= 0 && s.Pascals <= 1e9) {
-		errs = append(errs, fmt.Errorf("sensor %q: %v Pa for a sample of 1", s.ID, s.Pascals))
+		errs = append(errs, fmt.Errorf("sensor %q: %v Pa for a sample of 1: must be 0 to 1e9", s.ID, s.Pascals))
 	}
 	d := s.Detection(Pick{Time: 1, Sigma: 1}, treaty.Hash{})
 	if err := d.Check(); err != nil {
@@ -70,10 +71,10 @@ const (
 	maxMillibel      = 100_000
 )
 
-// Detection is the pick as this sensor's detection, raw the digest of the bytes it was found in. Its native id is the
-// onset's cell, so that the same onset picked twice is one detection. Confidence rises with the signal to noise ratio
-// from 0.05 at 3 dB to 0.9 at 20 dB, as for the pulses of package livefire: a trigger says that something was heard,
-// and weak ones are mostly wind and traffic.
+// Detection converts a pick into a detection by this sensor. raw is the digest of the message that holds the samples.
+// The native id is the pick's Cell, so an onset that is picked twice yields duplicates. Confidence rises with the
+// signal-to-noise ratio from 0.05 at 3 dB to 0.9 at 20 dB, as in package livefire, because weak triggers are mostly
+// wind and traffic.
 func (s Sensor) Detection(k Pick, raw treaty.Hash) treaty.Detection {
 	snr := millibel(k.SNR)
 	d := treaty.Detection{
@@ -86,7 +87,7 @@ func (s Sensor) Detection(k Pick, raw treaty.Hash) treaty.Detection {
 		Confidence: treaty.PPM(min(max(50_000+(snr-300)*500, 50_000), 900_000)),
 		Arrival:    &treaty.Arrival{Phase: s.Phase, SNRmB: snr, PeriodUs: k.Period.Microseconds()},
 	}
-	// Behind the filter of Acoustic, a howitzer has the period of a rifle.
+	// Omit the period: after the high-pass filter of Acoustic, it cannot distinguish a howitzer from a rifle.
 	if s.Modality == treaty.ModalityAcoustic && s.Phase != treaty.PhaseInfrasound {
 		d.Arrival.PeriodUs = 0
 	}
@@ -96,7 +97,7 @@ func (s Sensor) Detection(k Pick, raw treaty.Hash) treaty.Detection {
 	return d
 }
 
-// millibel is hundredths of a decibel, kept to a range that no sound leaves.
+// millibel converts decibels to hundredths of a decibel, clamped to ±maxMillibel.
 func millibel(db float64) int64 {
 	return int64(math.Round(min(max(db*100, -maxMillibel), maxMillibel)))
 }

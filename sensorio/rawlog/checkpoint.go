@@ -14,18 +14,18 @@ import (
 	"truceline/treaty"
 )
 
-// Checkpoint says what of the log needs no second look.
+// A Checkpoint records which part of the log need not be processed again after a restart.
 type Checkpoint struct {
-	// Sealed: every detection of the messages before it is in a kept batch, dropped, or a dead letter.
+	// Sealed is the position before which every detection is in a stored batch, dropped, or part of a dead letter.
 	Sealed Position `cbor:"1,keyasint"`
-	// Done are content ids of detections at or after Sealed that are sealed all the same.
+	// Done lists the ids of the detections at or after Sealed that are already sealed.
 	Done []treaty.Hash `cbor:"2,keyasint"`
-	// Recent is the message of the oldest detection that a duplicate would still be recognised by; at most Sealed or a
-	// little behind.
+	// Recent is the position from which the log must be reread to rebuild the duplicate filter. It is at or somewhat
+	// before Sealed.
 	Recent Position `cbor:"3,keyasint"`
 }
 
-// maxCheckpoint bounds the file: the done list is at most a few windows of detections.
+// maxCheckpoint bounds the checkpoint file. Checkpoint.Done holds at most a few windows of detections.
 const maxCheckpoint = 4 << 20
 
 func (l *Log) checkpointName() string { return l.cfg.FS.PathJoin(l.cfg.Dir, "checkpoint") }
@@ -53,15 +53,15 @@ func readCheckpoint(fs vfs.FS, name string) (c Checkpoint, err error) {
 	return c, nil
 }
 
-// Checkpoint is the latest one.
+// Checkpoint returns the latest checkpoint.
 func (l *Log) Checkpoint() Checkpoint {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.check
 }
 
-// SetCheckpoint keeps c. Dead letters are synced first: what is before c.Sealed is not decoded again, so its dead
-// letters must be there. Calls must not overlap.
+// SetCheckpoint stores c durably. It syncs the dead letters first, because messages before c.Sealed are never decoded
+// again. It must not be called concurrently.
 func (l *Log) SetCheckpoint(c Checkpoint) error {
 	if err := l.SyncDead(); err != nil {
 		return err

@@ -10,25 +10,25 @@ import (
 	"truceline/treaty"
 )
 
-// Letter is a message that could not be decoded, or not all of it.
+// A Letter is a dead letter: a message that could not be decoded, in whole or in part.
 type Letter struct {
-	// Position is the letter's own, set when it is read back; it names the letter.
+	// Position is the letter's position among the dead letters, and identifies it. It is set when the letter is read.
 	Position Position
 	// Origin is the message's position in the log.
 	Origin Position
-	// Decoder is the name and version that failed, Reason what it said.
+	// Decoder is the name and version of the decoder that failed, and Reason is its error.
 	Decoder, Reason string
-	// Done names the detections that were decoded from it: redriving passes them over.
+	// Done lists the detections that were decoded from the message. A redrive skips them.
 	Done []treaty.Hash
 	Raw  Raw
 
-	begun bool     // redriving it was begun, perhaps in vain
-	since Position // the log's end before that
+	redriveBegun bool     // a redrive was started, and may have been interrupted
+	redriveFrom  Position // the end of the log when that redrive was started
 }
 
-// Dead keeps letters. They are synced by SyncDead or the next SetCheckpoint: until then the message itself is still
-// ahead of the checkpoint and would be decoded again. A letter whose origin is not newer than the newest kept is passed
-// over, because after a crash messages are decoded again.
+// Dead appends dead letters. They become durable at SyncDead or the next SetCheckpoint; until then a crash causes their
+// messages to be decoded again. To avoid duplicates after such a crash, Dead skips a letter whose Origin is not after
+// that of the newest stored letter.
 func (l *Log) Dead(letters ...Letter) error {
 	var payloads [][]byte
 	l.mu.Lock()
@@ -58,13 +58,14 @@ func (l *Log) Dead(letters ...Letter) error {
 	l.lastOrigin = last
 	if dropped > 0 {
 		l.dropped += dropped
-		l.cfg.Log.Error("dead letters over their bound: the oldest are dropped. Redrive or raise the bound",
+		l.cfg.Log.Error("the dead letters exceed their size limit, so the oldest are dropped: "+
+			"redrive them or raise the limit",
 			slog.Int("segments", dropped), slog.Int64("bound", l.cfg.MaxDeadBytes))
 	}
 	return err
 }
 
-// SyncDead makes all dead letters survive a power cut.
+// SyncDead makes all dead letters durable.
 func (l *Log) SyncDead() error {
 	l.dead.mu.Lock()
 	end := l.dead.end
@@ -72,9 +73,8 @@ func (l *Log) SyncDead() error {
 	return l.dead.syncTo(end)
 }
 
-// Redrive puts a letter's message at the end of the log again, to be decoded once more, and marks the letter as
-// resolved. A crash in between neither loses the message nor adds it twice: what was about to be done is written down
-// first.
+// Redrive appends a letter's message to the log, to be decoded again, and marks the letter as resolved. It first syncs
+// an intent record, so that a crash in between neither loses the message nor appends it twice.
 func (l *Log) Redrive(m Letter) error {
 	done, err := l.redriven(m)
 	if err != nil {
@@ -87,7 +87,7 @@ func (l *Log) Redrive(m Letter) error {
 		}
 		b := appendHashes(binary.BigEndian.AppendUint64([]byte{kindRedriven}, uint64(m.Position)), m.Done)
 		b = appendRaw(b, &m.Raw)
-		if err := l.room(int64(frameHead + len(b))); err != nil {
+		if err := l.makeRoom(int64(frameHead + len(b))); err != nil {
 			return err
 		}
 		_, end, err := l.raw.append(b)
@@ -101,12 +101,12 @@ func (l *Log) Redrive(m Letter) error {
 	return l.mark(binary.BigEndian.AppendUint64([]byte{kindResolved}, uint64(m.Position)))
 }
 
-// redriven reports whether a letter whose redriving was begun before a crash is in the log already.
+// redriven reports whether an interrupted redrive has already appended the letter's message to the log.
 func (l *Log) redriven(m Letter) (bool, error) {
-	if !m.begun {
+	if !m.redriveBegun {
 		return false, nil
 	}
-	r := l.Reader(m.since)
+	r := l.Reader(m.redriveFrom)
 	defer r.Close()
 	for {
 		e, err := r.Next()
@@ -123,7 +123,7 @@ func (l *Log) redriven(m Letter) (bool, error) {
 	}
 }
 
-// mark appends one frame to the dead letters, synced.
+// mark appends one frame to the dead letters, and syncs it.
 func (l *Log) mark(payload []byte) error {
 	_, end, err := l.dead.append(payload)
 	if err != nil {
@@ -132,8 +132,8 @@ func (l *Log) mark(payload []byte) error {
 	return l.dead.syncTo(end)
 }
 
-// Letters calls do for every dead letter that is not resolved, oldest first, until do returns an error. Damage is
-// logged and read around.
+// Letters calls do for every unresolved dead letter, oldest first, until do returns an error. Damaged frames are logged
+// and skipped.
 func (l *Log) Letters(do func(Letter) error) error {
 	resolved, begun := map[Position]bool{}, map[Position]Position{}
 	err := l.scanDead(0, func(kind byte, m Letter) error {
@@ -142,7 +142,7 @@ func (l *Log) Letters(do func(Letter) error) error {
 			resolved[m.Position] = true
 		case kindIntent:
 			if _, again := begun[m.Position]; !again {
-				begun[m.Position] = m.since
+				begun[m.Position] = m.redriveFrom
 			}
 		}
 		return nil
@@ -154,13 +154,14 @@ func (l *Log) Letters(do func(Letter) error) error {
 		if kind != kindLetter || resolved[m.Position] {
 			return nil
 		}
-		m.since, m.begun = begun[m.Position]
+		m.redriveFrom, m.redriveBegun = begun[m.Position]
 		return do(m)
 	})
 }
 
-// Spoiled are the letters of messages from a position on, resolved or not: what was decoded of each, by its origin. A
-// message that is read again yields that and no more, however well it decodes by now: the rest of it is the letter's.
+// Spoiled returns the Done list of every dead letter, resolved or not, whose message is at or after from, keyed by the
+// message's position. When such a message is reread, only those detections may be used, even if it now decodes fully.
+// The rest must come from a redrive.
 func (l *Log) Spoiled(from Position) (map[Position][]treaty.Hash, error) {
 	out := map[Position][]treaty.Hash{}
 	err := l.scanDead(0, func(kind byte, m Letter) error {
@@ -172,7 +173,7 @@ func (l *Log) Spoiled(from Position) (map[Position][]treaty.Hash, error) {
 	return out, err
 }
 
-// scanDead reads letters and marks from a position on.
+// scanDead calls do for each letter, intent record and resolution mark at or after from.
 func (l *Log) scanDead(from Position, do func(kind byte, m Letter) error) error {
 	if err := l.SyncDead(); err != nil {
 		return err
@@ -202,7 +203,7 @@ func (l *Log) scanDead(from Position, do func(kind byte, m Letter) error) error 
 		case kindResolved:
 			m.Position = Position(c.uint(8))
 		case kindIntent:
-			m.Position, m.since = Position(c.uint(8)), Position(c.uint(8))
+			m.Position, m.redriveFrom = Position(c.uint(8)), Position(c.uint(8))
 		default:
 			c.bad = true
 		}
@@ -216,7 +217,8 @@ func (l *Log) scanDead(from Position, do func(kind byte, m Letter) error) error 
 	}
 }
 
-// newestOrigin is the origin of the newest letter. Origins rise, so the newest segment that holds a letter has it.
+// newestOrigin returns the Origin of the newest letter. Origins ascend, so it scans the segments from the newest until
+// one has a letter.
 func (l *Log) newestOrigin() (Position, error) {
 	var newest Position
 	for i := len(l.dead.files) - 1; i >= 0 && newest == 0; i-- {

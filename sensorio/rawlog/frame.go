@@ -9,30 +9,31 @@ import (
 	"truceline/treaty"
 )
 
-// Position is a place in the log: it grows with every message and is never used again.
+// A Position is a byte offset in the log. Positions only grow, and are never reused.
 type Position uint64
 
-// Raw is one message of a source, byte for byte, with where and when it came in.
+// Raw is one message of a source, byte for byte, with its sender and arrival time.
 type Raw struct {
 	// SourceID names the source in the node's configuration.
 	SourceID string
-	// Peer is who was at the other end, as far as the transport knows.
+	// Peer identifies the sender, as far as the transport knows it.
 	Peer string
-	// Recv is when it came in, on the sensor clock.
+	// Recv is the arrival time on the sensor clock.
 	Recv treaty.Time
-	// MediaType says which decoder reads Bytes, such as "application/x-ndjson".
+	// MediaType is the format of Bytes, such as "application/x-ndjson".
 	MediaType string
 	Bytes     []byte
 }
 
 const (
-	// MaxRaw bounds one message: a line of NDJSON is far below, one ring of sensor waveforms would fit.
+	// MaxRaw bounds one message, in bytes. It is far above a line of NDJSON, and leaves room for an excerpt of
+	// waveform.
 	MaxRaw = 1 << 20
-	// maxWord bounds each of the texts of a frame.
+	// maxWord bounds each string in a frame, in bytes.
 	maxWord = 1024
-	// maxDone bounds the detections that a dead letter says were decoded: one message decodes to at most this many.
+	// maxDone bounds the length of Letter.Done. No message decodes to more detections.
 	maxDone = 4096
-	// maxPayload bounds a frame's payload: the message, the done list, three texts and a reason, with room.
+	// maxPayload bounds a frame's payload. It allows for the message, the Done list and all strings, with a margin.
 	maxPayload = MaxRaw + maxDone*32 + 8*maxWord
 
 	frameHead   = 8
@@ -43,7 +44,7 @@ var magic = [8]byte{'T', 'L', 'R', 'A', 'W', '0', '1', '\n'}
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// errTorn: no whole frame here. At the end of the last segment that is a torn tail, elsewhere damage.
+// errTorn reports an incomplete or corrupt frame. At the end of the last segment it is a torn write, elsewhere damage.
 var errTorn = errors.New("not a whole frame")
 
 func appendFrame(b []byte, payload []byte) []byte {
@@ -80,11 +81,11 @@ const (
 	kindRaw byte = iota + 1
 	kindLetter
 	kindResolved
-	kindRedriven // a message that was a dead letter: the letter's position, what was decoded before, the message
-	kindIntent   // a letter is about to be redriven: the letter's position, the log's end before
+	kindRedriven // a redriven message: the letter's position, its Done list and the message
+	kindIntent   // a redrive is about to start: the letter's position and the current end of the log
 )
 
-// Words are length-prefixed with two bytes, the message with four.
+// In a payload, a string has a length prefix of two bytes, and the message one of four.
 
 func appendWord(b []byte, s string) []byte {
 	s = s[:min(len(s), maxWord)]
@@ -100,7 +101,7 @@ func appendRaw(b []byte, r *Raw) []byte {
 	return append(b, r.Bytes...)
 }
 
-// cursor reads a payload front to back; the first problem sticks.
+// cursor reads a payload sequentially. After the first error, bad stays set and all reads return zero values.
 type cursor struct {
 	b   []byte
 	bad bool
@@ -161,7 +162,7 @@ func (c *cursor) raw() (r Raw) {
 	return r
 }
 
-// end reports what is wrong with the whole payload.
+// end returns ErrDamaged if a read failed, or if the payload has bytes left over.
 func (c *cursor) end(what string) error {
 	if c.bad || len(c.b) > 0 {
 		return fmt.Errorf("%w: %s: the payload is malformed", ErrDamaged, what)

@@ -13,13 +13,13 @@ import (
 	"truceline/internal/vfsfile"
 )
 
-// StoreName is what findings call what this package stores.
+// StoreName is the name of the raw log in fsck findings.
 const StoreName = "raw log"
 
-// Aside is what a damaged segment's name is followed by, once a repair has cut it: its bytes are kept for people.
+// Aside is the suffix under which a repair keeps the original of a damaged segment, for manual inspection.
 const Aside = ".damaged"
 
-// Repair is the repair of what one Check found.
+// A Mend is a plan to repair the damage that Check found. Apply carries it out.
 type Mend struct {
 	fs         vfs.FS
 	dir        string
@@ -27,14 +27,15 @@ type Mend struct {
 	checkpoint bool
 }
 
-// cut is a segment of which only the first bytes are whole frames.
+// cut names a damaged segment, of which only the first good bytes are intact.
 type cut struct {
 	name string
 	good int64
 }
 
-// Check reads every frame and adds to out what is wrong. It changes nothing. A torn end of the last segment is what a
-// power cut leaves, and no finding unless the checkpoint says that those bytes were once synced.
+// Check reads every frame, adds its findings to out, and returns a plan for their repair. It changes nothing. A torn
+// end of the last segment is normal after a power cut, and is a finding only if the checkpoint shows that those bytes
+// were synced.
 func Check(fs vfs.FS, dir string, out *fsck.Report, progress fsck.Progress) (*Mend, error) {
 	m := &Mend{fs: fs, dir: dir}
 	if _, err := fs.Stat(dir); oserror.IsNotExist(err) {
@@ -109,7 +110,8 @@ func readSegment(fs vfs.FS, name string, size int64) ([]byte, error) {
 	return b, errors.Join(err, f.Close())
 }
 
-// Apply repairs. Order, for each file: the damaged one gets its second name, synced; then its whole frames replace it.
+// Apply carries out the repair. Each damaged segment is first linked under the suffix Aside and synced, and then
+// replaced by its intact frames.
 func (m *Mend) Apply() error {
 	for _, c := range m.cuts {
 		if err := m.fs.Link(c.name, c.name+Aside); err != nil && !oserror.IsExist(err) {

@@ -13,33 +13,35 @@ import (
 )
 
 var (
-	// ErrDiskFull: there is no room left. The log refuses everything from then on; make room and start again.
+	// ErrDiskFull means that a write failed for lack of space. The log refuses all writes until it is reopened.
 	ErrDiskFull = errors.New("the disk of the raw log is full")
-	// ErrFailed: a write or sync failed. The log refuses everything from then on.
+	// ErrFailed means that a write or sync failed. The log refuses all writes until it is reopened.
 	ErrFailed = errors.New("the raw log cannot write")
-	// ErrBacklog: everything kept is still unsealed and fills MaxBytes. Let the sensors wait and try again.
+	// ErrBacklog means that unsealed messages fill Config.MaxBytes. Nothing was written, and the caller should retry
+	// later.
 	ErrBacklog = errors.New("the raw log is full of messages that are not sealed yet")
-	// ErrLow: what is free on the disk is left to the node's store (Config.MinFree). Nothing was written: let the
-	// sensors wait and try again.
+	// ErrLow means that the disk's remaining space is reserved for the node's store (Config.MinFree). Nothing was
+	// written, and the caller should retry later.
 	ErrLow = errors.New("the disk of the raw log is almost full: free some space")
-	// ErrDamaged: bytes that were once synced do not read back.
+	// ErrDamaged means that synced bytes are corrupt.
 	ErrDamaged = errors.New("the raw log is damaged")
-	// ErrClosed: the log is closed.
+	// ErrClosed is returned after Close.
 	ErrClosed = errors.New("the raw log is closed")
-	// ErrTooLarge: a message over MaxRaw. It is not kept.
+	// ErrTooLarge rejects a message of more than MaxRaw bytes.
 	ErrTooLarge = fmt.Errorf("%w: a raw message has at most %d bytes", treaty.ErrTooLarge, MaxRaw)
 )
 
-// Config is what a Log needs. One process opens a folder at a time: the node locks its data folder.
+// Config configures a Log. Only one process may open Dir at a time; the node ensures that by locking its data folder.
 type Config struct {
 	FS  vfs.FS
 	Dir string
-	// SegmentBytes is when a new segment begins; 0: 32 MiB.
+	// SegmentBytes is the size at which a new segment is started. The default is 32 MiB.
 	SegmentBytes int64
-	// MaxBytes bounds all messages together, MaxDeadBytes all dead letters; 0: 4 GiB and 256 MiB.
+	// MaxBytes bounds the total size of the messages, and MaxDeadBytes that of the dead letters. The defaults are 4 GiB
+	// and 256 MiB.
 	MaxBytes, MaxDeadBytes int64
-	// MinFree is how many bytes of the disk the log leaves to others: the node's store must still be able to write when
-	// the sensors have filled the rest. 0: 64 MiB. Where the file system cannot say what is free, only writes tell.
+	// MinFree is the disk space in bytes that the log leaves free, so that the node's store can still write. The
+	// default is 64 MiB. It has no effect if the file system cannot report its free space.
 	MinFree uint64
 	Log     *slog.Logger
 }
@@ -72,14 +74,21 @@ func (c Config) Validate() error {
 		errs = append(errs, errors.New("raw log: no logger"))
 	}
 	d := c.withDefaults()
-	if d.SegmentBytes < 1024 || d.MaxBytes < 2*d.SegmentBytes || d.MaxDeadBytes < 1024 {
-		errs = append(errs, fmt.Errorf("raw log: segments of %d bytes, at least 1024; in all %d bytes, at least two segments; dead letters %d, at least 1024",
-			d.SegmentBytes, d.MaxBytes, d.MaxDeadBytes))
+	if d.SegmentBytes < 1024 {
+		errs = append(errs, fmt.Errorf("raw log: segments of %d bytes, at least 1024 are needed", d.SegmentBytes))
+	}
+	if d.MaxBytes < 2*d.SegmentBytes {
+		errs = append(errs, fmt.Errorf("raw log: a limit of %d bytes, at least two segments of %d are needed",
+			d.MaxBytes, d.SegmentBytes))
+	}
+	if d.MaxDeadBytes < 1024 {
+		errs = append(errs, fmt.Errorf("raw log: a limit of %d bytes for dead letters, at least 1024 are needed",
+			d.MaxDeadBytes))
 	}
 	return errors.Join(errs...)
 }
 
-// Log is the raw log of one node. Safe for concurrent use.
+// A Log is the raw log of one node. It is safe for concurrent use.
 type Log struct {
 	cfg  Config
 	raw  *segments
@@ -87,13 +96,13 @@ type Log struct {
 
 	mu         sync.Mutex
 	check      Checkpoint
-	lastOrigin Position // of the newest dead letter
-	unchecked  int64    // bytes appended since free space was last looked at
-	low        bool     // the last look found less free than MinFree
+	lastOrigin Position // Origin of the newest dead letter
+	unchecked  int64    // bytes appended since the last check of free space
+	low        bool     // the last check found less than MinFree
 	dropped    int      // dead-letter segments dropped for MaxDeadBytes
 }
 
-// Open reads the folder, repairs a torn tail and is ready to append.
+// Open opens or creates the log in cfg.Dir, and truncates a torn tail.
 func Open(cfg Config) (*Log, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -102,12 +111,12 @@ func Open(cfg Config) (*Log, error) {
 	if err := cfg.FS.MkdirAll(cfg.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("raw log: make %s: %w", cfg.Dir, err)
 	}
-	if up, err := cfg.FS.OpenDir(cfg.FS.PathDir(cfg.Dir)); err == nil { // the folder's own name must survive too
+	if up, err := cfg.FS.OpenDir(cfg.FS.PathDir(cfg.Dir)); err == nil { // make the folder's own entry durable
 		if err := errors.Join(up.Sync(), up.Close()); err != nil {
 			return nil, fmt.Errorf("raw log: sync the folder above %s: %w", cfg.Dir, err)
 		}
 	}
-	l := &Log{cfg: cfg, unchecked: spaceEvery}
+	l := &Log{cfg: cfg, unchecked: spaceCheckBytes}
 	var err error
 	if l.check, err = readCheckpoint(cfg.FS, l.checkpointName()); err != nil {
 		return nil, err
@@ -119,10 +128,10 @@ func Open(cfg Config) (*Log, error) {
 	if l.dead, err = openSegments(cfg.FS, cfg.Dir, "dead", deadSegment, 0, cfg.Log); err != nil {
 		return nil, err
 	}
-	// A crash can leave the log shorter than its checkpoint only if the disk lost synced bytes; new positions must then
-	// lie behind it, or new messages would count as sealed.
+	// The log can be shorter than its checkpoint only if the disk lost synced bytes. Continue at the checkpoint, or new
+	// messages would count as sealed.
 	if s := l.raw; s.end < l.check.Sealed {
-		cfg.Log.Error("the raw log is shorter than what was sealed from it: the disk lost synced bytes",
+		cfg.Log.Error("the raw log ends before its checkpoint: the disk lost synced bytes",
 			slog.Uint64("end", uint64(s.end)), slog.Uint64("sealed", uint64(l.check.Sealed)))
 		s.end, s.synced = l.check.Sealed, l.check.Sealed
 	}
@@ -130,11 +139,11 @@ func Open(cfg Config) (*Log, error) {
 	return l, err
 }
 
-// spaceEvery is how many bytes are appended between looks at the disk's free space.
-const spaceEvery = 4 << 20
+// spaceCheckBytes is the number of bytes appended between checks of the disk's free space.
+const spaceCheckBytes = 4 << 20
 
-// Append keeps messages and returns when they survive a power cut. Only then may their senders be told. Callers that
-// append at the same time share one fsync.
+// Append stores messages, and returns once they are durable. Only then may they be acknowledged. Concurrent callers
+// share one fsync.
 func (l *Log) Append(raws ...Raw) error {
 	if len(raws) == 0 {
 		return nil
@@ -148,23 +157,23 @@ func (l *Log) Append(raws ...Raw) error {
 		payloads[i] = appendRaw([]byte{kindRaw}, &raws[i])
 		size += int64(frameHead + len(payloads[i]))
 	}
-	if err := l.room(size); err != nil {
+	if err := l.makeRoom(size); err != nil {
 		return err
 	}
-	return l.keep(payloads...)
+	return l.appendSynced(payloads...)
 }
 
-// AppendLow keeps a small message, seldom, while Append refuses with ErrLow: that sensors wait must be known. Ask Spare
-// before: a write that fails is final.
-func (l *Log) AppendLow(r Raw) error { return l.keep(appendRaw([]byte{kindRaw}, &r)) }
+// AppendLow stores a small message even while Append fails with ErrLow, so that the outage itself can be recorded. Call
+// it rarely, and check Spare first, because a failed write disables the log.
+func (l *Log) AppendLow(r Raw) error { return l.appendSynced(appendRaw([]byte{kindRaw}, &r)) }
 
-// Spare reports whether there is room for that.
+// Spare reports whether the disk still has room for AppendLow or a checkpoint.
 func (l *Log) Spare() bool {
 	u, err := l.cfg.FS.GetDiskUsage(l.cfg.Dir)
 	return err == nil && u.AvailBytes >= 1<<20
 }
 
-func (l *Log) keep(payloads ...[]byte) error {
+func (l *Log) appendSynced(payloads ...[]byte) error {
 	_, end, err := l.raw.append(payloads...)
 	if err != nil {
 		return err
@@ -172,36 +181,36 @@ func (l *Log) keep(payloads ...[]byte) error {
 	return l.raw.syncTo(end)
 }
 
-// room removes old segments where the bound asks for it, and refuses when there is no room.
-func (l *Log) room(size int64) error {
+// makeRoom removes old sealed segments until size more bytes fit. It returns ErrLow or ErrBacklog if they do not.
+func (l *Log) makeRoom(size int64) error {
 	l.mu.Lock()
 	keep := min(l.check.Sealed, l.check.Recent)
 	l.unchecked += size
-	look := l.low || l.unchecked >= spaceEvery // while it is low, each source looks for itself
+	look := l.low || l.unchecked >= spaceCheckBytes // while space is low, check on every append
 	if look {
 		l.unchecked = 0
 	}
 	l.mu.Unlock()
 	if look {
-		short := l.short(size)
+		short := l.shortfall(size)
 		if short > 0 { // the log may have filled the disk itself
 			total, _ := l.raw.total()
 			if err := l.trim(total-short, keep); err != nil {
 				return err
 			}
-			short = l.short(size)
+			short = l.shortfall(size)
 		}
 		if short > 0 {
 			err := fmt.Errorf("%w: %d bytes more are needed in %s, besides the %d that are reserved "+
 				"for the node's store", ErrLow,
 				short, l.cfg.Dir, l.cfg.MinFree)
-			if l.lower(true) {
+			if l.setLow(true) {
 				l.cfg.Log.Error("sensor intake is paused; the rest of the node keeps running",
 					slog.Any("error", err))
 			}
 			return err
 		}
-		if l.lower(false) {
+		if l.setLow(false) {
 			l.cfg.Log.Info("the disk has space again; sensor intake resumes")
 		}
 	}
@@ -217,8 +226,9 @@ func (l *Log) room(size int64) error {
 	return nil
 }
 
-// short is how many bytes the disk has too few. Not every file system can say; then a failed write is how we learn.
-func (l *Log) short(size int64) int64 {
+// shortfall returns the bytes that must be freed before size bytes can be appended. It returns 0 if the file system
+// cannot report its free space.
+func (l *Log) shortfall(size int64) int64 {
 	u, err := l.cfg.FS.GetDiskUsage(l.cfg.Dir)
 	if need := l.cfg.MinFree + uint64(size); err == nil && u.AvailBytes < need {
 		return int64(need - u.AvailBytes)
@@ -234,25 +244,26 @@ func (l *Log) trim(limit int64, keep Position) error {
 	return err
 }
 
-// lower notes whether too little is free, and says whether that is news. While it is so the next Append looks again.
-func (l *Log) lower(low bool) (news bool) {
+// setLow records whether free space is below MinFree, and reports whether that has changed. While it is low, every
+// Append checks again.
+func (l *Log) setLow(low bool) (news bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if low {
-		l.unchecked = spaceEvery
+		l.unchecked = spaceCheckBytes
 	}
 	news, l.low = l.low != low, low
 	return news
 }
 
-// End is the position after everything that is synced.
+// End returns the position after the last synced byte.
 func (l *Log) End() Position {
 	l.raw.mu.Lock()
 	defer l.raw.mu.Unlock()
 	return l.raw.synced
 }
 
-// Wait returns nil when something after p is synced, or the error that ended the log, or the context's.
+// Wait blocks until data beyond p is synced. It returns an error if the log fails or closes, or if ctx is done.
 func (l *Log) Wait(ctx context.Context, p Position) error {
 	for {
 		l.raw.mu.Lock()
@@ -272,7 +283,7 @@ func (l *Log) Wait(ctx context.Context, p Position) error {
 	}
 }
 
-// Usage says how many bytes messages and dead letters take, and how many a torn tail cost at Open.
+// Usage gives the disk space of the messages and dead letters, and the bytes of torn tails that Open truncated.
 type Usage struct {
 	RawBytes, DeadBytes int64
 	TornBytes           int64
@@ -280,7 +291,7 @@ type Usage struct {
 	Low                 bool // Append refuses with ErrLow
 }
 
-// Usage measures the log.
+// Usage returns the log's current use of the disk.
 func (l *Log) Usage() Usage {
 	raw, _ := l.raw.total()
 	dead, _ := l.dead.total()
@@ -295,25 +306,25 @@ func (l *Log) Usage() Usage {
 // Close syncs and closes the log.
 func (l *Log) Close() error { return errors.Join(l.raw.close(), l.dead.close()) }
 
-// Entry is one message read back.
+// An Entry is one message read from the log.
 type Entry struct {
 	Position Position
-	End      Position // of the next message
+	End      Position // position of the next message
 	Raw      Raw
-	// Done are content ids of detections that were decoded from it before it was redriven.
+	// Done lists, for a redriven message, the detections that were decoded from it the first time.
 	Done []treaty.Hash
 
-	letter Position // of the letter it was redriven from
+	letter Position // for a redriven message, the position of its dead letter
 }
 
-// Reader reads messages forward. One goroutine owns it.
+// A Reader reads messages in order. It is not safe for concurrent use.
 type Reader struct{ f frames }
 
-// Reader starts at p, or at the oldest message kept after it.
+// Reader returns a Reader that starts at p, or at the oldest stored message after p.
 func (l *Log) Reader(p Position) *Reader { return &Reader{frames{l: l.raw, pos: p}} }
 
-// Next returns the next synced message. io.EOF: no more yet, wait with Log.Wait. An error that Is ErrDamaged is about
-// bytes that were skipped: report it and go on.
+// Next returns the next synced message, or io.EOF if there is none yet; use Log.Wait to wait for more. An error that
+// wraps ErrDamaged describes skipped bytes, and the caller may continue after it.
 func (r *Reader) Next() (Entry, error) {
 	payload, at, end, err := r.f.next()
 	if err != nil {
@@ -333,7 +344,7 @@ func (r *Reader) Next() (Entry, error) {
 	return e, c.end("message")
 }
 
-// Position is where the reader stands.
+// Position returns the position at which the next read starts.
 func (r *Reader) Position() Position { return r.f.pos }
 
 // Close releases the reader's file.

@@ -88,7 +88,7 @@ func TestCrashAtEveryWrite(t *testing.T) {
 			if err := l.Dead(Letter{Origin: l.End(), Reason: "r", Raw: message(i)}); err != nil {
 				t.Fatal(err)
 			}
-			sealed := Position(1) // no frame begins there, and Open must do without
+			sealed := Position(1) // not a frame boundary, which Open must tolerate
 			if i%30 == 0 {
 				sealed = l.End()
 			}
@@ -111,7 +111,7 @@ func TestCrashAtEveryWrite(t *testing.T) {
 				t.Fatalf("crash %d: message %d is %q", i, j, e.Raw.Bytes)
 			}
 		}
-		// It goes on from there.
+		// The recovered log accepts further messages.
 		if err := l.Append(message(len(got))); err != nil {
 			t.Fatalf("crash %d: %v", i, err)
 		}
@@ -128,7 +128,7 @@ func TestCrashAtEveryWrite(t *testing.T) {
 	}
 }
 
-// Would catch a log that acknowledges on a full disk, goes on after it, or spoils what it had.
+// Would catch a log that acknowledges on a full disk, accepts writes after that failure, or corrupts earlier messages.
 func TestDiskFull(t *testing.T) {
 	mem := vfs.NewCrashableMem()
 	for _, kind := range []errorfs.OpKind{errorfs.OpFileWrite, errorfs.OpFileSync} {
@@ -195,7 +195,7 @@ func TestRetention(t *testing.T) {
 	}
 }
 
-// fullDisk is a disk of so many bytes, on which is nothing but the log.
+// fullDisk is a disk of a fixed size that holds only the log.
 type fullDisk struct {
 	vfs.FS
 	size uint64
@@ -212,7 +212,7 @@ func (d fullDisk) GetDiskUsage(dir string) (u vfs.DiskUsage, err error) {
 	return u, err
 }
 
-// Would catch sensors that wait for ever for room on a disk that the log itself has filled, with what is sealed.
+// Would catch sensors that wait forever for space on a disk that is full of the log's own sealed messages.
 func TestSealedMakesRoom(t *testing.T) {
 	l := open(t, fullDisk{vfs.NewMem(), 64 << 20}, func(c *Config) {
 		c.SegmentBytes, c.MaxBytes, c.MinFree = 4<<20, 1<<30, 16<<20
@@ -241,7 +241,7 @@ func TestSealedMakesRoom(t *testing.T) {
 	}
 }
 
-// meanwhile is a disk without room, on which something else happens while it is asked for some.
+// meanwhile is a full disk that runs a callback while its free space is queried.
 type meanwhile struct {
 	vfs.FS
 	once func()
@@ -255,7 +255,7 @@ func (d *meanwhile) GetDiskUsage(string) (vfs.DiskUsage, error) {
 	return vfs.DiskUsage{}, nil
 }
 
-// Would catch a source that eats up what is left to the store while another one looks how much there is.
+// Would catch an append that uses the store's reserved space while another append is checking the free space.
 func TestLowForAll(t *testing.T) {
 	d := &meanwhile{FS: vfs.NewMem()}
 	l := open(t, d, func(c *Config) { c.MinFree = 1 << 20 })

@@ -9,21 +9,21 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// frames reads one log of frames forward. One goroutine owns it.
+// frames reads the frames of a segmented log in order. It is not safe for concurrent use.
 type frames struct {
 	l    *segments
 	pos  Position
 	file vfs.File
 	base Position
-	buf  []byte   // bytes of the file
+	buf  []byte   // read-ahead buffer
 	at   Position // position of buf[0]
 }
 
-// readAhead is how much is read at once.
+// readAhead is the number of bytes read from a file at a time.
 const readAhead = 256 << 10
 
-// next returns the next synced frame's payload, valid until the following call. io.EOF: no more yet. An error that Is
-// ErrDamaged names bytes that were skipped; reading goes on behind them.
+// next returns the payload of the next synced frame, which is valid until the following call, or io.EOF if there is
+// none yet. An error that wraps ErrDamaged describes skipped bytes, and the next call continues after them.
 func (f *frames) next() (payload []byte, at, end Position, err error) {
 	for {
 		l := f.l
@@ -36,7 +36,7 @@ func (f *frames) next() (payload []byte, at, end Position, err error) {
 		}
 		seg := l.files[i]
 		l.mu.Unlock()
-		f.pos = max(f.pos, seg.base+segmentHead) // older segments may be gone; a head is not a frame
+		f.pos = max(f.pos, seg.base+segmentHead) // skip removed segments, and the segment's header
 		stop := min(seg.end(), limit)
 		if f.pos >= stop {
 			if stop == limit {
@@ -50,7 +50,7 @@ func (f *frames) next() (payload []byte, at, end Position, err error) {
 		payload, err := f.frame(stop)
 		at := f.pos
 		if errors.Is(err, errTorn) {
-			// The length cannot be trusted either: what follows in this segment is lost to the reader.
+			// The frame's length may be corrupt too, so skip the rest of the segment.
 			f.pos = stop
 			return nil, at, stop, fmt.Errorf("%w: %s: %d bytes from offset %d are corrupt on disk",
 				ErrDamaged, l.name(seg.base), stop-at, at-seg.base)
@@ -95,7 +95,7 @@ func (f *frames) frame(stop Position) ([]byte, error) {
 	return b[frameHead:], checkFrame(b[:frameHead], b[frameHead:])
 }
 
-// bytes returns n bytes from position p, from what was read ahead where it can.
+// bytes returns n bytes at position p, from the read-ahead buffer if possible.
 func (f *frames) bytes(p Position, n int, stop Position) ([]byte, error) {
 	if p+Position(n) > stop {
 		return nil, errTorn

@@ -19,8 +19,8 @@ import (
 	"truceline/internal/vfsfile"
 )
 
-// segments is one append-only log of frames in segment files: the machinery under messages and dead letters alike.
-// Safe for concurrent use.
+// segments is an append-only log of frames, stored in segment files. Messages and dead letters each have one. It is
+// safe for concurrent use.
 type segments struct {
 	fs          vfs.FS
 	dir, prefix string
@@ -29,18 +29,18 @@ type segments struct {
 
 	mu      sync.Mutex
 	changed sync.Cond // synced moved, a sync ended, or err was set
-	files   []segment // by base; the last may be open for writing
+	files   []segment // sorted by base; the last may be open for writing
 	cur     vfs.File  // nil until the first append after open
 	end     Position  // after the last byte written
 	synced  Position  // everything before this survives a power cut
 	syncing bool
 	closed  bool
-	err     error // final: see the package comment
+	err     error // the first failed write or sync; it disables the log
 	watch   chan struct{}
-	torn    int64 // bytes cut off at open
+	torn    int64 // bytes of a torn tail that were truncated at open
 }
 
-// segment is one file.
+// A segment is one file of the log.
 type segment struct {
 	base Position
 	size int64
@@ -52,8 +52,8 @@ func (l *segments) name(base Position) string {
 	return l.fs.PathJoin(l.dir, fmt.Sprintf("%s-%016x.seg", l.prefix, uint64(base)))
 }
 
-// openSegments lists what is there and cuts a torn tail off the last segment. It never appends to an old segment: the
-// first append begins a new one. What is before known was synced.
+// openSegments lists the segments, and truncates a torn tail of the last one. The bytes before known are assumed to be
+// synced. The first append always starts a new segment.
 func openSegments(fs vfs.FS, dir, prefix string, segBytes int64, known Position, log *slog.Logger) (*segments, error) {
 	l, err := listSegments(fs, dir, prefix, segBytes, log)
 	if err != nil {
@@ -69,7 +69,7 @@ func openSegments(fs vfs.FS, dir, prefix string, segBytes int64, known Position,
 	return l, nil
 }
 
-// listSegments lists what is there.
+// listSegments returns the log of the segment files in dir that have the given prefix, without reading them.
 func listSegments(fs vfs.FS, dir, prefix string, segBytes int64, log *slog.Logger) (*segments, error) {
 	l := &segments{fs: fs, dir: dir, prefix: prefix, segBytes: segBytes, log: log, watch: make(chan struct{})}
 	l.changed.L = &l.mu
@@ -108,11 +108,11 @@ func listSegments(fs vfs.FS, dir, prefix string, segBytes int64, log *slog.Logge
 	return l, nil
 }
 
-// repair cuts the last segment after its last whole frame. vfs has no truncate, so the good part is written to a new
-// file that replaces the old one in a single rename.
+// repair truncates the last segment after its last intact frame. vfs cannot truncate, so the intact part is written to
+// a new file, which atomically replaces the old one.
 //
-// Frames are looked at from known on, so that a start is quick. Where none is whole there, be it that none begins
-// there, the segment is read from its beginning.
+// To start quickly, it checks only the frames from known onwards. If no intact frame begins at known, it checks the
+// whole segment.
 func (l *segments) repair(known Position) error {
 	n := len(l.files)
 	if n == 0 {
@@ -154,8 +154,9 @@ func (l *segments) repair(known Position) error {
 	return nil
 }
 
-// wholeFrames is how many bytes of a segment are its head and whole frames. Frames before from are taken for whole,
-// unless the segment ends before it. An error is the disk's: a frame that is not whole is none.
+// wholeFrames returns the length of the intact prefix of a segment: its header and all valid frames. Frames before from
+// are assumed to be valid, if from lies within the segment. It returns only I/O errors; a torn frame just ends the
+// prefix.
 func wholeFrames(f io.ReaderAt, s segment, from Position) (int64, error) {
 	torn := func(err error) error {
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
@@ -207,7 +208,8 @@ func (l *segments) syncDir() error {
 	return nil
 }
 
-// append writes frames, one write for all, and says where each begins and where they end. They are not synced yet.
+// append writes the payloads as frames in a single write, without syncing. It returns the position of each frame, and
+// the end of the last.
 func (l *segments) append(payloads ...[]byte) (at []Position, end Position, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -217,7 +219,7 @@ func (l *segments) append(payloads ...[]byte) (at []Position, end Position, err 
 	if l.cur == nil || l.files[len(l.files)-1].size >= l.segBytes {
 		if err := l.rotate(); err != nil {
 			if u := l.usable(); u != nil {
-				return nil, 0, u // closed, or failed elsewhere, while we waited
+				return nil, 0, u // the log was closed or failed while rotate waited
 			}
 			return nil, 0, l.fail(err)
 		}
@@ -275,8 +277,8 @@ func (l *segments) rotate() error {
 	return nil
 }
 
-// syncTo returns when everything before p survives a power cut. Callers that come together share one fsync: the first
-// one syncs for all that has been written by then, the others wait for it or for the next.
+// syncTo returns once everything before p is durable. It implements group commit: one caller syncs everything written
+// so far, and the others wait for that fsync or the next.
 func (l *segments) syncTo(p Position) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -289,7 +291,7 @@ func (l *segments) syncTo(p Position) error {
 		case l.syncing:
 			l.changed.Wait()
 			continue
-		case l.cur == nil: // closed in between
+		case l.cur == nil: // the log was closed meanwhile
 			return ErrClosed
 		}
 		l.syncing = true
@@ -322,7 +324,7 @@ func (l *segments) usable() error {
 	return nil
 }
 
-// fail makes an error final.
+// fail disables the log with err, unless it has already failed, and returns the first error. The caller holds l.mu.
 func (l *segments) fail(err error) error {
 	if l.err == nil {
 		if errors.Is(err, syscall.ENOSPC) || errors.Is(err, ErrDiskFull) {
@@ -340,7 +342,7 @@ func (l *segments) fail(err error) error {
 	return l.err
 }
 
-// total is the size of all segments, first the position of the oldest byte kept.
+// total returns the size of all segments, and the position of the oldest stored byte.
 func (l *segments) total() (size int64, first Position) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -354,8 +356,8 @@ func (l *segments) total() (size int64, first Position) {
 	return size, first
 }
 
-// trim removes the oldest segments that end at or before keep until all together are at most limit bytes. The segment
-// that is written to stays.
+// trim removes the oldest segments that end at or before keep, until the total size is at most limit. It never removes
+// the last segment.
 func (l *segments) trim(limit int64, keep Position) (removed int, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -76,8 +76,8 @@ func TestTornTail(t *testing.T) {
 	}
 }
 
-// Would catch a start that takes a checkpoint's word for more than what is before it: with any checkpoint, one within a
-// frame too, a log that ends anywhere has the messages that it has without.
+// Would catch an Open that trusts the checkpoint too far. Wherever the log is torn, it must recover the same messages
+// with any checkpoint, even one inside a frame, as without one.
 func TestTornTailAfterCheckpoint(t *testing.T) {
 	mem := vfs.NewMem()
 	l := open(t, mem, nil)
@@ -107,7 +107,7 @@ func TestTornTailAfterCheckpoint(t *testing.T) {
 		for want, end := range ends {
 			for _, cut := range []Position{end - 1, end, end + 1, end + 9} {
 				if cut > l.End() || cut == sealed && cut != end {
-					// beyond what there is, or a torn frame that was sealed: that is damage, and told when it is read
+					// The checkpoint is beyond the intact frames. That is damage, which the reader reports.
 					continue
 				}
 				left := want
@@ -155,8 +155,8 @@ func TestStartReadsFromCheckpoint(t *testing.T) {
 	}
 }
 
-// Would catch a check that passes over a segment which does not read back, one that calls a power cut's torn end
-// damage, and a repair that loses more than the frames from there on, or the damaged bytes.
+// Would catch a Check that misses a corrupt segment, or reports a torn tail as damage. Would also catch a repair that
+// loses intact frames before the damage, or the damaged original.
 func TestCheckAndMend(t *testing.T) {
 	mem := vfs.NewMem()
 	l := open(t, mem, func(c *Config) { c.SegmentBytes = 1024 })

@@ -34,7 +34,8 @@ type Part struct {
 	Bytes     []byte
 }
 
-// PartsOf are what can be heard or seen of a message; none where it has only numbers and words, or cannot be read.
+// PartsOf returns the sounds and pictures that represent a message. It returns none if the message has only numbers and
+// text, or cannot be parsed.
 func PartsOf(mediaType string, message []byte) []Part {
 	switch {
 	case mediaType == wav.MediaType:
@@ -98,7 +99,7 @@ func seismogram(message []byte) []Part {
 			return nil
 		}
 		rate = r.Rate
-		if mark < 0 && onset >= r.Start && onset < r.Next() { // of an array, in the first element's
+		if mark < 0 && onset >= r.Start && onset < r.Next() { // for an array, mark the first element's trace
 			mark = float64(len(all)) + onset.Sub(r.Start).Seconds()*rate
 		}
 		all = s.AppendFloats(all)
@@ -109,14 +110,14 @@ func seismogram(message []byte) []Part {
 	return []Part{{SVG, draw(all, rate, mark)}}
 }
 
-// The drawing, in SVG units.
+// The dimensions of a plot, in SVG units.
 const (
 	width, height = 640, 120
-	axis          = 22 // below the trace
+	axis          = 22 // height of the time axis below the trace
 )
 
-// draw is the lowest and highest sample of each column, around their mean, over seconds, and a line at the sample mark;
-// below 0: none. The colours are for paper and for dark screens.
+// draw returns an SVG plot of the samples' envelope around their mean, with a time axis. It draws a vertical line at
+// the sample number mark, unless mark is negative. The colours suit both paper and dark screens.
 func draw(samples []float64, rate, mark float64) []byte {
 	mean, most := 0.0, 0.0
 	for _, v := range samples {
@@ -125,7 +126,7 @@ func draw(samples []float64, rate, mark float64) []byte {
 	for _, v := range samples {
 		most = max(most, math.Abs(v-mean))
 	}
-	if !(most > 0) || math.IsInf(most, 0) { // silence, or no numbers
+	if !(most > 0) || math.IsInf(most, 0) { // silence, NaN or infinity
 		most = 1
 	}
 	var b bytes.Buffer

@@ -24,7 +24,7 @@ import (
 	"truceline/treaty"
 )
 
-// bang is the message that a node keeps of a shot in raw sound.
+// bang returns the message that a node stores for a shot in raw sound.
 func bang(t *testing.T) []byte {
 	t.Helper()
 	const rate = 8000
@@ -58,7 +58,7 @@ func bang(t *testing.T) []byte {
 	}
 }
 
-// wellFormed reports whether a browser can draw it.
+// wellFormed returns an error unless b is well-formed XML.
 func wellFormed(b []byte) error {
 	for d := xml.NewDecoder(bytes.NewReader(b)); ; {
 		if _, err := d.Token(); errors.Is(err, io.EOF) {
@@ -69,7 +69,7 @@ func wellFormed(b []byte) error {
 	}
 }
 
-// A shot can be listened to and seen, an observer's photo seen; what is only text, broken or of another kind shows
+// A shot must yield its sound and a plot, and an observer's photo its picture. Text, broken and unknown messages yield
 // nothing.
 func TestPartsOf(t *testing.T) {
 	shot := bang(t)
@@ -105,8 +105,8 @@ func TestPartsOf(t *testing.T) {
 	}
 }
 
-// Would catch a line beside the wave, as where the detection's time is the corrected one: whoever looks would take the
-// picture for a lie.
+// Would catch a marker that is drawn at the delay-corrected time instead of the recorded onset, which would make the
+// plot look forged.
 func TestSeismogramMarksTheOnset(t *testing.T) {
 	id := miniseed.SourceID{Network: "XX", Station: "AAA", Band: "H", Source: "H", Subsource: "Z"}
 	begin := treaty.TimeOf(time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC))

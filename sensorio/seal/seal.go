@@ -10,14 +10,14 @@ import (
 	"truceline/treaty"
 )
 
-// Config is what a Sealer needs.
+// Config configures a Sealer.
 type Config struct {
 	// Accord is the accord's digest, bound into every batch.
 	Accord treaty.Hash
 	Nation treaty.Nation
 	Policy treaty.Policy
-	// Last is the window of this nation's last seal, however it ended up in the ledger; 0 when it has never sealed.
-	// A node that has forgotten it would seal a window twice, and the ledger would refuse the second.
+	// Last is the window of this nation's last signed seal, whether or not it reached the ledger, or 0 if there is
+	// none. With too low a value the node would seal a window twice, and the ledger would refuse the second seal.
 	Last treaty.Window
 }
 
@@ -40,14 +40,14 @@ func (c Config) Validate() error {
 	return errors.Join(errs...)
 }
 
-// Sealer holds what has been taken in and not sealed yet. One goroutine owns it.
+// A Sealer holds the detections that are not sealed yet. It is not safe for concurrent use.
 type Sealer struct {
 	cfg        Config
 	last       treaty.Window
-	pending    []item          // by window, not falling
+	pending    []item          // sorted by window
 	asked      []treaty.Window // windows that other nations have sealed and this one has not, ascending
 	unrevealed bool
-	limit      treaty.Window // see Limit
+	limit      treaty.Window // the last window that may be sealed
 }
 
 // item is a detection that waits for its window to end.
@@ -57,15 +57,15 @@ type item struct {
 	d      treaty.Detection
 }
 
-// maxAsked bounds the windows that others may ask us to close. The lowest are kept: a peer that names windows of the
-// far future only displaces its own.
+// maxAsked bounds the windows that CloseFor records. The lowest are kept, so a peer that names windows in the far
+// future displaces only its own requests.
 const maxAsked = 64
 
-// batchOverhead is what a batch takes beside its detections: accord and salt (34 bytes each and a key), nation 5,
-// window 10, the list's head 6, with room.
+// batchOverhead is an upper bound on the bytes of a batch other than its detections: 34 and a key each for accord and
+// salt, 5 for the nation, 10 for the window, and 6 for the list's header.
 const batchOverhead = 128
 
-// New makes a Sealer that goes on after window cfg.Last.
+// New returns a Sealer that continues after the window cfg.Last.
 func New(cfg Config) (*Sealer, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -75,17 +75,17 @@ func New(cfg Config) (*Sealer, error) {
 
 // Closed is one window's seal, and its batch when there were detections.
 type Closed struct {
-	// Batch has no detections when Seal.Count is 0: then there is nothing to keep or to reveal.
+	// Batch has no detections if Seal.Count is 0, and then need not be stored or revealed.
 	Batch treaty.Batch
 	Seal  treaty.Seal
 }
 
-// Add takes detections that arrived at now. They belong to the window in which they arrive, whatever their own time:
-// what comes late is evidence of the window it came in. The caller has checked each one (treaty.Detection.Check).
+// Add queues detections that arrived at now. They belong to the window of their arrival, whatever their own time. The
+// caller must have checked each with treaty.Detection.Check.
 func (s *Sealer) Add(now treaty.Time, ds ...treaty.Detection) {
 	// A clock that was set back must not reopen a sealed window, nor put a detection before an earlier one.
 	w := max(treaty.WindowOf(now, s.cfg.Policy.Window()), s.last+1)
-	s.right(w)
+	s.clampPending(w)
 	if n := len(s.pending); n > 0 {
 		w = max(w, s.pending[n-1].window)
 	}
@@ -95,8 +95,9 @@ func (s *Sealer) Add(now treaty.Time, ds ...treaty.Detection) {
 	}
 }
 
-// Backdate moves each pending detection back to the window of its own time, or to the first unsealed window after it.
-// Detections from before the window open stay. It is for the backlog of a time in which no nation has sealed.
+// Backdate moves each pending detection back to the window of its own time, or to the first unsealed window after that.
+// It leaves detections measured before the window open unchanged. It is meant for the backlog from a period in which no
+// nation sealed.
 func (s *Sealer) Backdate(open treaty.Window) {
 	for i := range s.pending {
 		x := &s.pending[i]
@@ -107,8 +108,8 @@ func (s *Sealer) Backdate(open treaty.Window) {
 	slices.SortStableFunc(s.pending, func(a, b item) int { return cmp.Compare(a.window, b.window) })
 }
 
-// right brings what came while the clock was ahead back to the present window.
-func (s *Sealer) right(w treaty.Window) {
+// clampPending moves pending detections from later windows back to w. They exist if the clock was set back.
+func (s *Sealer) clampPending(w treaty.Window) {
 	for i := len(s.pending) - 1; i >= 0 && s.pending[i].window > w; i-- {
 		s.pending[i].window = w
 	}
@@ -130,8 +131,8 @@ func (s *Sealer) CloseFor(k treaty.Window) {
 	}
 }
 
-// Unrevealed sets whether a sealed measurement, or anything else, waits for ledger time. While it does, every window is
-// sealed, because ledger time must advance before a batch may be revealed.
+// Unrevealed sets whether something, such as an unrevealed batch, waits for ledger time to advance. While it is set,
+// every window is sealed, because seals advance ledger time.
 func (s *Sealer) Unrevealed(yes bool) { s.unrevealed = yes }
 
 // Limit sets the last window that may be sealed. Later windows keep their detections until the limit is raised.
@@ -143,19 +144,19 @@ func (s *Sealer) Limited(now treaty.Time) bool {
 	return current > 0 && current-1 > s.limit
 }
 
-// Pending is the number of detections that wait to be sealed.
+// Pending returns the number of detections that wait to be sealed.
 func (s *Sealer) Pending() int { return len(s.pending) }
 
-// Last is the window sealed last, 0 for none.
+// Last returns the last sealed window, or 0 if there is none.
 func (s *Sealer) Last() treaty.Window { return s.last }
 
-// Due reports whether Close has something to close now.
+// Due reports whether Close would seal a window now.
 func (s *Sealer) Due(now treaty.Time) bool {
 	_, ok := s.next(now)
 	return ok
 }
 
-// Next is when Due may next become true without another call: now, or the end of a window.
+// Next returns the earliest time at which Due can become true without further input: now, or the end of a window.
 func (s *Sealer) Next(now treaty.Time) treaty.Time {
 	if s.Due(now) {
 		return now
@@ -174,8 +175,8 @@ func (s *Sealer) Next(now treaty.Time) treaty.Time {
 	return at
 }
 
-// heartbeat returns when a seal is due even if nothing is heard. With a public log that is also at each whole minute.
-// Otherwise ledger time would pass the minute, and the log would grow, at the moment when the nations hear something.
+// heartbeat returns the time at which a seal is due even without detections. With a public log, one is also due at each
+// whole minute. Otherwise the public log would grow just when the nations detect something, and so leak that time.
 func (s *Sealer) heartbeat() treaty.Time {
 	p := &s.cfg.Policy
 	end := s.last.End(p.Window())
@@ -186,14 +187,14 @@ func (s *Sealer) heartbeat() treaty.Time {
 	return at
 }
 
-// next is the window to close now.
+// next returns the window that is due to be sealed, and reports whether there is one.
 func (s *Sealer) next(now treaty.Time) (k treaty.Window, ok bool) {
 	w := s.cfg.Policy.Window()
 	current := treaty.WindowOf(now, w)
 	if current == 0 {
 		return 0, false
 	}
-	s.right(max(current, s.last+1))
+	s.clampPending(max(current, s.last+1))
 	ended := min(current-1, s.limit) // the latest window that has ended and may be sealed
 	if ended <= s.last {
 		return 0, false
@@ -209,8 +210,8 @@ func (s *Sealer) next(now treaty.Time) (k treaty.Window, ok bool) {
 	if len(s.pending) == 0 {
 		return k, ok
 	}
-	// No window is skipped for which something is pending and due, or which another nation has sealed: the search of
-	// that window must see this nation's statuses.
+	// Do not skip a window for which pending detections are due. Nor skip one that another nation has sealed, because
+	// the search for events in that window must see this nation's statuses.
 	first := s.deadline()
 	if i, _ := slices.BinarySearch(s.asked, s.pending[0].window); i < len(s.asked) {
 		first = min(first, s.asked[i])
@@ -221,8 +222,9 @@ func (s *Sealer) next(now treaty.Time) (k treaty.Window, ok bool) {
 	return k, ok
 }
 
-// Close seals the window that is due, with salt fresh from crypto/rand and prev the record id of this nation's previous
-// seal. It answers false when nothing is due. What it returns has left the Sealer: keep it before doing anything else.
+// Close seals the window that is due, or returns false if none is. salt must be fresh from crypto/rand, and prev is the
+// record id of this nation's previous seal. The Sealer forgets the returned detections, so the caller must store them
+// at once.
 func (s *Sealer) Close(now treaty.Time, prev, salt treaty.Hash) (c Closed, ok bool) {
 	k, ok := s.next(now)
 	if !ok {
@@ -251,7 +253,7 @@ func (s *Sealer) Close(now treaty.Time, prev, salt treaty.Hash) (c Closed, ok bo
 		if s.pending[i].window > k {
 			break
 		}
-		s.pending[i].window = k + 1 // did not fit
+		s.pending[i].window = k + 1 // did not fit into this batch
 	}
 	s.last = k
 	s.asked = slices.DeleteFunc(s.asked, func(a treaty.Window) bool { return a <= k })

@@ -90,7 +90,7 @@ func TestHistories(t *testing.T) {
 					s.Add(at(), detection(id))
 				}
 				return fmt.Sprintf("pending %d\n", s.Pending())
-			case "status": // measured so many seconds before it arrives
+			case "status": // the argument is the status's age on arrival, in seconds
 				var age int
 				d.MaybeScanArgs(t, "age", &age)
 				x := status(d.Input, at().Add(-time.Duration(age)*time.Second))
@@ -182,7 +182,7 @@ func TestOverflow(t *testing.T) {
 	}
 }
 
-// Would catch a liar who makes the list of requested windows grow, or pushes the near ones out of it.
+// Would catch a hostile peer that makes the list of requested windows grow, or pushes the near ones out of it.
 func TestCloseForIsBounded(t *testing.T) {
 	s, err := New(config())
 	if err != nil {

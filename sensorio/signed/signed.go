@@ -27,18 +27,18 @@ const MediaType = `application/cose; cose-type="cose-sign1"`
 // MaxMessage bounds a message in bytes: a line, and 4 KiB for the signature and its headers.
 const MaxMessage = ndjson.MaxLine + 4096
 
-// Decoder reads one COSE_Sign1 a message.
+// A Decoder decodes messages that each hold one COSE_Sign1 structure.
 type Decoder struct {
-	// Keys are those of the sensors that have one: Ed25519, or ECDSA on P-256, P-384 or P-521.
+	// Keys holds the sensors' public keys: Ed25519, or ECDSA on P-256, P-384 or P-521.
 	Keys map[treaty.SensorID]crypto.PublicKey
-	// Trust is the best that a detection of a sensor without a key may claim: that of the channel.
+	// Trust is the trust of the channel. It caps the trust of detections from sensors without a key.
 	Trust treaty.Trust
 }
 
-// Name is the decoder's name and version.
+// Name returns the decoder's name and version.
 func (Decoder) Name() string { return "signed/1" }
 
-// Decode reads one message.
+// Decode decodes one message, and verifies its signature if the sensor has a key.
 func (c Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	if len(r.Bytes) > MaxMessage {
 		return nil, fmt.Errorf("%w: signed detection of %d bytes, at most %d", treaty.ErrTooLarge, len(r.Bytes),
@@ -52,7 +52,8 @@ func (c Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	if err != nil {
 		return nil, err
 	}
-	d.Trust, d.Raw = max(d.Trust, c.Trust, treaty.TrustChannel), treaty.HashOf(r.Bytes) // best first
+	// a higher value means lower trust
+	d.Trust, d.Raw = max(d.Trust, c.Trust, treaty.TrustChannel), treaty.HashOf(r.Bytes)
 	if key := c.Keys[d.Sensor]; key != nil {
 		if err := verify(&m, key); err != nil {
 			return nil, fmt.Errorf("sensor %q: %w: %w", d.Sensor, sensorio.ErrSignature, err)
@@ -72,7 +73,8 @@ func payload(b []byte) (d treaty.Detection, err error) {
 	return d, d.Check()
 }
 
-// verify checks a signature with the algorithm that the protected header names, as far as the key is one for it.
+// verify checks m's signature with the algorithm in its protected header. It fails if that algorithm does not suit the
+// key.
 func verify(m *cose.Sign1Message, key crypto.PublicKey) error {
 	alg, err := m.Headers.Protected.Algorithm()
 	if err != nil {

@@ -44,8 +44,8 @@ func sign(t testing.TB, alg cose.Algorithm, key crypto.Signer, payload []byte) [
 	return b
 }
 
-// Would catch a detection that counts as signed by its sensor because it says so, because somebody else has signed it,
-// or because its signature is over something else; and signed bytes that are not what the detection's digest names.
+// Would catch a detection that counts as signed by its sensor although it only claims so, has another signer, or was
+// altered. Would also catch a detection whose digest is not that of the signed bytes.
 func TestSignatures(t *testing.T) {
 	_, ed, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
@@ -99,7 +99,7 @@ func TestSignatures(t *testing.T) {
 	}
 }
 
-// Would catch a private key, or one that verifies nothing here, that is taken for a sensor's.
+// Would catch a private key, or a key of an unsupported type, that is accepted as a sensor's public key.
 func TestParseKey(t *testing.T) {
 	_, ed, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {

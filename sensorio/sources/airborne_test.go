@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// flight is a file of a radar's: the mission, and in the next packet a vehicle that it sees.
+// flight returns a GMTI file with two packets: the mission, and one detected vehicle.
 func flight(t testing.TB, e gmti.Exercise) string {
 	t.Helper()
 	h := gmti.Header{Version: "30", Platform: "GH-07", Exercise: e, Mission: 1, Job: 2}
@@ -30,7 +30,7 @@ func flight(t testing.TB, e gmti.Exercise) string {
 	return string(file)
 }
 
-// frame is one set of a camera whose crew tracks something.
+// frame returns one KLV metadata set from a camera that tracks a target.
 func frame(mode byte) string {
 	return string(klv.Append(nil, klv.Set{
 		{Tag: klv.TimeStamp, Value: binary.BigEndian.AppendUint64(nil, 1_795_435_200_000_000)},
@@ -41,8 +41,8 @@ func frame(mode byte) string {
 	}))
 }
 
-// Would catch a file from the air that is taken for something else, that needs options before it can be looked at, or
-// that loses on the way to the intake what it says of itself.
+// Would catch a GMTI or KLV file that is detected as another format, needs options for mere inspection, or loses its
+// metadata before the intake.
 func TestAirborne(t *testing.T) {
 	r := sources.Builtin()
 	for _, c := range []struct {

@@ -25,37 +25,40 @@ func asterixFormat() Format {
 	}
 }
 
-// asterixOptions say what ASTERIX does not tell about its senders.
+// asterixOptions supply the facts about the sensors that ASTERIX messages lack.
 type asterixOptions struct {
 	Sensors []asterixSensor `yaml:"sensors"`
-	// Ignore lists categories, such as 063, and senders, such as 25/12, that are passed over.
+	// Ignore lists the categories, such as 063, and the senders, such as 25/12, to skip.
 	Ignore []string `yaml:"ignore"`
-	// Silence is how long nothing may come of a sensor before it counts as down: a few turns of a radar. 0: it never
-	// does, which suits what speaks only when it hears something.
+	// Silence is the time without messages after which a sensor counts as down: a few turns of a radar. 0 disables the
+	// check, which suits sensors that send only when they detect something.
 	Silence time.Duration `yaml:"silence"`
-	// Received is when a recording without times was received: its times of day have no date. Empty: now.
+	// Received is the arrival time to assume for a recording without timestamps, since ASTERIX times have no date. The
+	// default is the current time.
 	Received string `yaml:"received"`
 }
 
-// asterixSensor is asterix.Sensor as a configuration writes it.
+// asterixSensor is the YAML form of asterix.Sensor.
 type asterixSensor struct {
 	Source    string `yaml:"source"` // SAC/SIC
-	Unit      *uint8 `yaml:"unit"`   // I205/170
+	Unit      *uint8 `yaml:"unit"`   // the direction finder's number in data item I205/170
 	timedSite `yaml:",inline"`
-	// North is where its north lies, degrees clockwise from true north, and RangeBiasM what it measures too much.
+	// North is the direction of the sensor's north, in degrees clockwise from true north. RangeBiasM is the amount by
+	// which it overstates ranges.
 	North      float64 `yaml:"north"`
 	RangeBiasM float64 `yaml:"range_bias_m"`
-	// AngleSigma (degrees), RangeSigmaM and PlaceSigmaM stand in for errors that a report leaves out.
+	// AngleSigma (degrees), RangeSigmaM and PlaceSigmaM are the defaults for errors that a report omits.
 	AngleSigma  float64 `yaml:"angle_sigma"`
 	RangeSigmaM float64 `yaml:"range_sigma_m"`
 	PlaceSigmaM float64 `yaml:"place_sigma_m"`
 	Confidence  float64 `yaml:"confidence"`
-	// ReachM is how far it sees a small drone.
+	// ReachM is the range at which the sensor detects a small drone.
 	ReachM float64 `yaml:"reach_m"`
-	// Class is that of targets without one, UNDETERMINED if empty; Classes docks those of I015/300.
+	// Class is the class of unclassified targets, by default UNDETERMINED. Classes maps the codes of data item I015/300
+	// to classes.
 	Class   treaty.EventClass           `yaml:"class"`
 	Classes map[int64]treaty.EventClass `yaml:"classes"`
-	// Aircraft: also report targets that tell by radio who they are.
+	// Aircraft also reports cooperative targets, which identify themselves by transponder.
 	Aircraft bool `yaml:"aircraft"`
 }
 
@@ -71,7 +74,7 @@ func (s *asterixSensor) sensor(mode treaty.Mode, trust treaty.Trust) (asterix.Se
 		TimeSigmaNs: s.TimeSigma.Nanoseconds(), Pose: s.pose(),
 		NorthDeg: s.North, RangeBiasM: s.RangeBiasM, AngleSigmaDeg: s.AngleSigma, RangeSigmaM: s.RangeSigmaM,
 		PlaceSigmaM: s.PlaceSigmaM, ReachM: s.ReachM, Class: class, Classes: s.Classes, Aircraft: s.Aircraft,
-		Confidence: cmp.Or(treaty.PPM(whole(s.Confidence, 1e6)), belief.UnstatedOf(s.Modality)),
+		Confidence: cmp.Or(treaty.PPM(scaleToInt(s.Confidence, 1e6)), belief.UnstatedOf(s.Modality)),
 	}, err
 }
 
@@ -150,7 +153,8 @@ func newAsterix(o Options, p Params) (OpenFormat, error) {
 	return r, err
 }
 
-// asterixSpeakers translates a check of sensors' peers into one of SAC and SIC.
+// asterixSpeakers converts a check of whether a peer may report for a sensor id into the same check for a SAC/SIC
+// address.
 func asterixSpeakers(sensors []asterix.Sensor, speaksFor func(string, treaty.SensorID) bool) asterix.Speakers {
 	if speaksFor == nil {
 		return nil

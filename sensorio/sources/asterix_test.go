@@ -77,7 +77,8 @@ func TestASTERIX(t *testing.T) {
 	}
 }
 
-// Would catch a capture that cannot be read with the options of node.yaml: a watch for silence is for what is live.
+// Would catch a capture that cannot be read with the options of node.yaml. The option silence must apply only to live
+// input.
 func TestASTERIXFile(t *testing.T) {
 	const options = `{silence: 30s, sensors: [{source: 25/201, sensor: "radar:1", modality: radar, lat: 48, lon: 37, pose_sigma_m: 2, ` +
 		`time_source: GNSS, time_sigma: 5ms, angle_sigma: 0.08, range_sigma_m: 40, confidence: 0.8}]}`

@@ -11,7 +11,7 @@ import (
 	"truceline/treaty"
 )
 
-// Builtin lists what this program speaks. Adding a format or a transport is adding its entry here (doc.go says how).
+// Builtin returns the registry of all supported formats and transports. The package comment explains how to add one.
 func Builtin() *Registry {
 	return &Registry{
 		Formats: slices.Concat([]Format{

@@ -80,7 +80,7 @@ func TestCivilFormats(t *testing.T) {
 	}
 }
 
-// Would catch a mistake in their configuration that is passed over, or named so that nobody finds it.
+// Would catch a configuration error in these formats that is ignored, or reported without its location.
 func TestCivilRefusals(t *testing.T) {
 	for options, want := range map[string]string{
 		"{type: remoteid}": "list those that may report",

@@ -16,18 +16,18 @@ import (
 	"truceline/treaty"
 )
 
-// cotOptions say what Cursor on Target does not tell about its senders.
+// cotOptions supply the facts about the senders that Cursor on Target messages lack.
 type cotOptions struct {
 	Stations []cotStation `yaml:"stations"`
 }
 
-// cotStation is cot.Station as a configuration writes it.
+// cotStation is the YAML form of cot.Station.
 type cotStation struct {
 	UID       string `yaml:"uid"`
 	Peer      string `yaml:"peer"`
 	timedSite `yaml:",inline"`
 	CE        cot.Statistic `yaml:"ce"`
-	// PlaceSigmaM stands in for the error of places that come without one.
+	// PlaceSigmaM is the default error of positions that state none.
 	PlaceSigmaM float64 `yaml:"place_sigma_m"`
 	Confidence  float64 `yaml:"confidence"`
 }
@@ -36,16 +36,16 @@ func (o *cotOptions) stations(mode treaty.Mode, trust treaty.Trust) (out []cot.S
 	for _, s := range o.Stations {
 		out = append(out, cot.Station{
 			UID: s.UID, Peer: s.Peer, Sensor: s.Sensor, Modality: s.Modality, Pose: s.pose(), CE: s.CE,
-			PlaceSigmaMm: whole(s.PlaceSigmaM, 1000),
+			PlaceSigmaMm: scaleToInt(s.PlaceSigmaM, 1000),
 			SigmaNs:      s.TimeSigma.Nanoseconds(), TimeSource: s.TimeSource, Trust: trust, Mode: mode,
-			Confidence: cmp.Or(treaty.PPM(whole(s.Confidence, 1e6)), belief.UnstatedOf(s.Modality)),
+			Confidence: cmp.Or(treaty.PPM(scaleToInt(s.Confidence, 1e6)), belief.UnstatedOf(s.Modality)),
 		})
 	}
 	return out
 }
 
-// whole is a number of a configuration in whole units; what has none is far out of any range.
-func whole(v, unit float64) int64 {
+// scaleToInt returns v*unit, rounded. For NaN or a huge value it returns MaxInt64, which fails every range check.
+func scaleToInt(v, unit float64) int64 {
 	if !(math.Abs(v*unit) < 1e15) {
 		return math.MaxInt64
 	}
@@ -70,10 +70,11 @@ func newCoT(o Options, p Params) (OpenFormat, error) {
 	return r, err
 }
 
-// cotServerOptions are a listener for TAK clients.
+// cotServerOptions configure a listener for TAK clients.
 type cotServerOptions struct {
 	Listen string `yaml:"listen"`
-	// CA, Cert and Key are PEM files: who may send, and who we are. Without them anybody on the wire may.
+	// CA, Cert and Key are PEM files: the clients' CA, and the node's certificate and key. Without them, any client may
+	// send.
 	CA         string `yaml:"ca"`
 	Cert       string `yaml:"cert"`
 	Key        string `yaml:"key"`
@@ -86,7 +87,7 @@ func (o *cotServerOptions) config() cot.ServerConfig {
 
 // Validate reports all problems.
 func (o *cotServerOptions) Validate() error {
-	return errors.Join(o.config().Validate(), pemFiles(o.CA, o.Cert, o.Key, true))
+	return errors.Join(o.config().Validate(), checkPEMFiles(o.CA, o.Cert, o.Key, true))
 }
 
 func newCoTServer(o Options, _ OpenFormat, env Env) (Input, error) {
@@ -106,14 +107,14 @@ func newCoTServer(o Options, _ OpenFormat, env Env) (Input, error) {
 	return Input{Source: s, Live: new(sensorio.Live), Anybody: so.CA == ""}, err
 }
 
-// cotClientOptions are a connection to a TAK server.
+// cotClientOptions configure a connection to a TAK server.
 type cotClientOptions struct {
 	Address   string `yaml:"address"`
 	Plaintext bool   `yaml:"plaintext"`
 	CA        string `yaml:"ca"`
 	Cert      string `yaml:"cert"`
 	Key       string `yaml:"key"`
-	Name      string `yaml:"name"` // what people at the server see
+	Name      string `yaml:"name"` // the name that the server shows for this client
 }
 
 func (o *cotClientOptions) config() cot.ClientConfig {
@@ -126,7 +127,7 @@ func (o *cotClientOptions) Validate() error {
 	if o.CA != "" {
 		cfg.TLS = noTLS
 	}
-	return errors.Join(cfg.Validate(), pemFiles(o.CA, o.Cert, o.Key, !o.Plaintext))
+	return errors.Join(cfg.Validate(), checkPEMFiles(o.CA, o.Cert, o.Key, !o.Plaintext))
 }
 
 func newCoTClient(o Options, _ OpenFormat, env Env) (Input, error) {
@@ -142,23 +143,23 @@ func newCoTClient(o Options, _ OpenFormat, env Env) (Input, error) {
 	return Input{Source: s, Live: new(sensorio.Live)}, err
 }
 
-// noTLS stands, in Validate, for settings that are read when the source is built.
+// noTLS is a placeholder for Validate, which must not read the PEM files. They are loaded when the source is built.
 var noTLS = &tls.Config{MinVersion: tls.VersionTLS12}
 
-// pemFiles reports whether the files of a TLS connection are all named, or none is and none is needed.
-func pemFiles(ca, cert, key string, may bool) error {
+// checkPEMFiles returns an error unless ca, cert and key are all empty, or are all set and TLS is allowed.
+func checkPEMFiles(ca, cert, key string, allowed bool) error {
 	if ca == "" && cert == "" && key == "" {
 		return nil
 	}
-	if ca == "" || cert == "" || key == "" || !may {
+	if ca == "" || cert == "" || key == "" || !allowed {
 		return errors.New("ca, cert and key belong together, and to TLS over tcp")
 	}
 	return nil
 }
 
-// loadTLS reads whom we trust, and who we are.
+// loadTLS builds a TLS configuration from the PEM files of the trusted CA, and of the node's certificate and key.
 func loadTLS(dir, ca, cert, key string) (*tls.Config, error) {
-	pem, err := os.ReadFile(beside(dir, ca))
+	pem, err := os.ReadFile(resolvePath(dir, ca))
 	if err != nil {
 		return nil, fmt.Errorf("ca: %w", err)
 	}
@@ -166,7 +167,7 @@ func loadTLS(dir, ca, cert, key string) (*tls.Config, error) {
 	if !cfg.RootCAs.AppendCertsFromPEM(pem) {
 		return nil, fmt.Errorf("ca: %s holds no certificate", ca)
 	}
-	pair, err := durable.ReadKeyPair(beside(dir, cert), beside(dir, key))
+	pair, err := durable.ReadKeyPair(resolvePath(dir, cert), resolvePath(dir, key))
 	if err != nil {
 		return nil, fmt.Errorf("cert and key: %w", err)
 	}
@@ -174,11 +175,11 @@ func loadTLS(dir, ca, cert, key string) (*tls.Config, error) {
 	return cfg, nil
 }
 
-// noDecoder is a decoder in the place of one that is not built yet.
+// noDecoder is a placeholder for validating options before the real decoder is built.
 type noDecoder struct{}
 
-// Name is not a decoder's.
+// Name returns a placeholder name.
 func (noDecoder) Name() string { return "nothing/0" }
 
-// Decode reads nothing.
+// Decode always fails.
 func (noDecoder) Decode(sensorio.Raw) ([]treaty.Detection, error) { return nil, errors.ErrUnsupported }

@@ -14,24 +14,24 @@ import (
 	"truceline/treaty"
 )
 
-// datedDecoder decodes messages of sensors that the inventory places, each by the configuration of its own time: a
-// recording of last month was made where its microphone stood then, and a radar's targets lie around where it was.
+// datedDecoder decodes each message with the sensor positions that the inventory gives for the message's own time. A
+// recording from last month is thus placed where its microphone stood then, even if it has moved since.
 type datedDecoder struct {
-	sensorio.Decoder // by the configuration of the time now
+	sensorio.Decoder // the decoder for the time now
 	now              treaty.Time
 	inv              *inventory.Inventory
 	placed           []treaty.SensorID
-	changes          []treaty.Time // when an entry of one of them begins or ends
+	changes          []treaty.Time // sorted times at which an inventory entry of a placed sensor begins or ends
 	make             func(at treaty.Time) (sensorio.Decoder, error)
 
-	mu   sync.Mutex
-	then map[treaty.Time]sensorio.Decoder // by the beginning of the times between two changes
+	mu       sync.Mutex
+	byPeriod map[treaty.Time]sensorio.Decoder // cached decoders, by the start of their period between two changes
 }
 
-// asOf wraps a source's decoder, where one of its sensors has several entries in the inventory, or one that does not
-// always hold. given is the source as it was configured, before the inventory was looked at.
+// asOf wraps d in a datedDecoder if one of the source's sensors has inventory entries that are limited in time. given
+// is the source as configured, before positions were filled in from the inventory.
 func (r *Registry) asOf(given *Spec, f *Format, d sensorio.Decoder, p Params, env Env) sensorio.Decoder {
-	m := &datedDecoder{Decoder: d, now: env.At, inv: env.Inventory, then: map[treaty.Time]sensorio.Decoder{}}
+	m := &datedDecoder{Decoder: d, now: env.At, inv: env.Inventory, byPeriod: map[treaty.Time]sensorio.Decoder{}}
 	if env.Inventory == nil || given.Format.options == nil || len(f.Placed) == 0 {
 		return d
 	}
@@ -46,7 +46,7 @@ func (r *Registry) asOf(given *Spec, f *Format, d sensorio.Decoder, p Params, en
 	}
 	slices.Sort(m.changes)
 	if m.changes = slices.Compact(m.changes); len(m.changes) == 0 || len(m.changes) == 1 && m.changes[0] == 0 {
-		return d // they have always stood where they stand
+		return d // no position depends on the time
 	}
 	m.make = func(at treaty.Time) (sensorio.Decoder, error) {
 		specs, err := r.Placed([]Spec{*given}, env.Inventory, at)
@@ -63,7 +63,7 @@ func (r *Registry) asOf(given *Spec, f *Format, d sensorio.Decoder, p Params, en
 	return m
 }
 
-// withoutPlace are the sensors under n that leave their place to the inventory.
+// withoutPlace returns the sensors configured under n that have no lat or lon, and so take them from the inventory.
 func withoutPlace(n *yaml.Node) (out []treaty.SensorID) {
 	var sensor *yaml.Node
 	stands := false
@@ -84,8 +84,8 @@ func withoutPlace(n *yaml.Node) (out []treaty.SensorID) {
 	return out
 }
 
-// since is the last change up to a time.
-func (m *datedDecoder) since(t treaty.Time) treaty.Time {
+// periodStart returns the latest change at or before t, or -1 if there is none.
+func (m *datedDecoder) periodStart(t treaty.Time) treaty.Time {
 	i, found := slices.BinarySearch(m.changes, t)
 	switch {
 	case found:
@@ -96,14 +96,14 @@ func (m *datedDecoder) since(t treaty.Time) treaty.Time {
 	return m.changes[i-1]
 }
 
-// Decode decodes by the configuration of the message's time, which is that of its first detection.
+// Decode decodes r with the configuration that was valid at the time of its first detection.
 func (m *datedDecoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	ds, err := m.Decoder.Decode(r)
 	if len(ds) == 0 {
 		return ds, err
 	}
-	if from := m.since(ds[0].Time.Value); from != m.since(m.now) {
-		d, wrong := m.of(from, ds[0].Time.Value)
+	if from := m.periodStart(ds[0].Time.Value); from != m.periodStart(m.now) {
+		d, wrong := m.decoderFor(from, ds[0].Time.Value)
 		if wrong != nil {
 			return nil, wrong
 		}
@@ -122,7 +122,7 @@ func (m *datedDecoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 		return !ok
 	})
 	for i := range ds {
-		// Into sound its place was written when it was cut, by the configuration of that day.
+		// A sound message embeds the position that was configured when it was cut, so replace that position.
 		if s, ok := m.inv.At(ds[i].Sensor, ds[i].Time.Value); ok && r.MediaType == wav.MediaType && slices.Contains(m.placed, s.ID) {
 			ds[i].Pose = s.Pose
 		}
@@ -130,27 +130,27 @@ func (m *datedDecoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	return ds, errors.Join(errs...)
 }
 
-// PassedOver is the format's word for it, which does not hang on where its sensors stood.
+// PassedOver returns the wrapped decoder's reason for skipping a message, which does not depend on positions.
 func (m *datedDecoder) PassedOver(r sensorio.Raw) string { return sensorio.PassedOver(m.Decoder, r) }
 
-// Unused asks the format's decoder.
+// Unused returns the parts of a message that the wrapped decoder does not use.
 func (m *datedDecoder) Unused(r sensorio.Raw) []string { return sensorio.Unused(m.Decoder, r) }
 
-// of is the decoder of the time since a change.
-func (m *datedDecoder) of(from, at treaty.Time) (sensorio.Decoder, error) {
+// decoderFor returns the decoder for the period that starts at from and contains at, and builds it on first use.
+func (m *datedDecoder) decoderFor(from, at treaty.Time) (sensorio.Decoder, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if d := m.then[from]; d != nil {
+	if d := m.byPeriod[from]; d != nil {
 		return d, nil
 	}
 	d, err := m.make(at)
 	if err == nil {
-		m.then[from] = d
+		m.byPeriod[from] = d
 	}
 	return d, err
 }
 
-// formatOf is the format's own decoder, for transports that look into it.
+// formatOf unwraps a datedDecoder, for transports that need the format's concrete decoder.
 func formatOf(d sensorio.Decoder) sensorio.Decoder {
 	if m, ok := d.(*datedDecoder); ok {
 		return m.Decoder

@@ -13,8 +13,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a recording, or a report, of last month that is placed where its sensor stands today; and one of a time
-// of which nobody says where it stood.
+// Would catch an old recording or report that gets its sensor's present position, and one that is accepted although the
+// inventory has no entry for its time.
 func TestMoved(t *testing.T) {
 	inv, err := inventory.Parse([]byte(`
 sensors:
@@ -35,7 +35,7 @@ sensors:
 	}
 	for _, c := range []struct {
 		file, sensor string
-		lat          int64 // 0: nobody knows
+		lat          int64 // 0 if the inventory has no entry
 	}{
 		{"20260312_081500Z.wav", "acoustic:17", 47e7},
 		{"20260512_081500Z.wav", "acoustic:17", 0},
@@ -80,7 +80,7 @@ sensors:
 	}
 }
 
-// check decodes a message of one detection, the sensor of which stood at a latitude; 0: that is not known.
+// check decodes a message with one detection, and expects its sensor at the latitude lat, or an error if lat is 0.
 func check(t *testing.T, what string, d sensorio.Decoder, r sensorio.Raw, lat int64) {
 	t.Helper()
 	ds, err := d.Decode(r)

@@ -12,17 +12,17 @@ import (
 
 type directoryOptions struct {
 	Path string `yaml:"path"`
-	// Match is a pattern of file names, such as "*.csv"; empty: all.
+	// Match selects files by a pattern such as "*.csv". The default matches all files.
 	Match string `yaml:"match"`
-	// Poll is how often the folder is looked at; 0: 10 s.
+	// Poll is the interval between listings of the folder. The default is 10 s.
 	Poll time.Duration `yaml:"poll"`
-	// Renamed: files appear by a rename, and are whole at once.
+	// Renamed means that files appear atomically by a rename, and can be read at once.
 	Renamed bool `yaml:"renamed"`
-	// MoveTo is a folder on the same disk for what is done.
+	// MoveTo is a folder on the same disk to which processed files are moved.
 	MoveTo string `yaml:"move_to"`
 }
 
-// A folder is looked at no more often than this: a look lists all of it.
+// minPoll is the shortest allowed poll interval, because each poll lists the whole folder.
 const minPoll = 100 * time.Millisecond
 
 // Validate reports all problems.
@@ -46,8 +46,8 @@ func (o *directoryOptions) Validate() error {
 func newDirectory(o Options, r OpenFormat, env Env) (Input, error) {
 	d := o.(*directoryOptions)
 	return Input{Source: directory.New(directory.Config{
-		Dir: beside(env.Dir, d.Path), Match: d.Match, Poll: d.Poll, Renamed: d.Renamed,
-		MoveTo: beside(env.Dir, d.MoveTo),
+		Dir: resolvePath(env.Dir, d.Path), Match: d.Match, Poll: d.Poll, Renamed: d.Renamed,
+		MoveTo: resolvePath(env.Dir, d.MoveTo),
 		Memory: filepath.Join(env.State, url.PathEscape(env.ID)+".done"), Cut: r.Cut, MediaType: r.MediaType,
 		Log: env.Log,
 	})}, nil

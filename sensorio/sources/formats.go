@@ -14,7 +14,7 @@ import (
 	"truceline/treaty"
 )
 
-// firstLine is the first line of a file that is not empty, in small letters.
+// firstLine returns the first non-empty line of head, in lower case.
 func firstLine(head []byte) string {
 	head = bytes.TrimLeft(textio.Head(head), " \t\r\n")
 	line, _, _ := bytes.Cut(head, []byte{'\n'})
@@ -44,7 +44,7 @@ const mediaCBOR = "application/cbor"
 // CBOR decodes detections in their one canonical encoding (treaty.Encode): a message is one detection.
 type CBOR struct{}
 
-// Name is the decoder's name and version.
+// Name returns the decoder's name and version.
 func (CBOR) Name() string { return "cbor/1" }
 
 // Decode reads one detection.
@@ -59,14 +59,15 @@ func (CBOR) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	return []treaty.Detection{d}, nil
 }
 
-// cborCutter takes frames: length in 4 bytes, big-endian, then one message.
+// cborCutter cuts a stream of frames, each a 4-byte big-endian length followed by one message.
 type cborCutter struct {
 	r    io.Reader
-	most uint32 // bytes of a message
+	most uint32 // maximum size of a message, in bytes
 	read int64
 }
 
-// CutCBOR cuts frames of CBOR. A length over treaty.MaxDetection ends the stream: what follows cannot be found.
+// CutCBOR returns a Cutter for length-prefixed CBOR detections. A length over treaty.MaxDetection ends the stream,
+// because the next frame cannot be found.
 func CutCBOR(r io.Reader) sensorio.Cutter { return &cborCutter{r: r, most: treaty.MaxDetection} }
 
 // Next returns the next frame.
@@ -91,9 +92,9 @@ func (c *cborCutter) Next() (sensorio.Piece, error) {
 	return sensorio.Piece{Bytes: b, Read: c.read}, nil
 }
 
-// livefireOptions say where a recording is laid.
+// livefireOptions set the position at which a recording is replayed.
 type livefireOptions struct {
-	// At is latitude,longitude in degrees of the surveyed shooter.
+	// At is the position of the surveyed shooter, as "latitude,longitude" in degrees.
 	At string `yaml:"at"`
 }
 

@@ -8,19 +8,19 @@ import (
 	"truceline/treaty"
 )
 
-// gmtiOptions say what STANAG 4607 does not tell about its platforms.
+// gmtiOptions supply the facts about the platforms that STANAG 4607 messages lack.
 type gmtiOptions struct {
 	TimeSigma  time.Duration     `yaml:"time_sigma"` // of the platform's clock
 	TimeSource treaty.TimeSource `yaml:"time_source"`
-	Confidence float64           `yaml:"confidence"` // that something moves where the radar says so
-	// PoseSigmaM, SlantSigmaM and CrossSigma (degrees) stand in for errors that neither a dwell nor a job definition
-	// states.
+	Confidence float64           `yaml:"confidence"` // probability that a reported moving target is real
+	// PoseSigmaM, SlantSigmaM and CrossSigma (degrees) are the defaults for errors that neither a dwell nor a job
+	// definition states.
 	PoseSigmaM  float64 `yaml:"pose_sigma_m"`
 	SlantSigmaM float64 `yaml:"slant_sigma_m"`
 	CrossSigma  float64 `yaml:"cross_sigma"`
 }
 
-// gmtiDefaults are those of a radar of which nothing is known: they make its places vague.
+// gmtiDefaults returns the options for an unknown radar, with deliberately large errors.
 func gmtiDefaults() Options {
 	return &gmtiOptions{
 		TimeSigma: 100 * time.Millisecond, TimeSource: treaty.TimeUnknown, Confidence: 0.5, PoseSigmaM: 50,
@@ -31,7 +31,7 @@ func gmtiDefaults() Options {
 func (o *gmtiOptions) decoder(mode treaty.Mode, trust treaty.Trust) gmti.Decoder {
 	return gmti.Decoder{
 		Mode: mode, Trust: trust, TimeSource: o.TimeSource, TimeSigma: o.TimeSigma,
-		Confidence: treaty.PPM(whole(o.Confidence, 1e6)),
+		Confidence: treaty.PPM(scaleToInt(o.Confidence, 1e6)),
 		PoseSigmaM: o.PoseSigmaM, SlantSigmaM: o.SlantSigmaM, CrossSigmaDeg: o.CrossSigma,
 	}
 }
@@ -41,7 +41,7 @@ func (o *gmtiOptions) Validate() error {
 	return o.decoder(treaty.ModeTest, treaty.TrustManual).Validate()
 }
 
-// gmtiFormat is the entry of STANAG 4607.
+// gmtiFormat returns the registry's entry for STANAG 4607.
 func gmtiFormat() Format {
 	return Format{
 		Name: "gmti", About: "STANAG 4607: vehicles that an airborne radar sees moving; sensors are called gmti: and the platform's ID",

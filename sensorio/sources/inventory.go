@@ -13,23 +13,23 @@ import (
 	"truceline/treaty"
 )
 
-// What the entries of sensors take from the inventory, where they leave it out: Format.Placed and Transport.Placed.
+// The sets of fields that a sensor's configuration can inherit from the inventory, for Format.Placed and
+// Transport.Placed.
 var (
 	placedAt    = []string{"lat", "lon", "height_m", "pose_sigma_m"}
 	placed      = append(placedAt[:4:4], "modality")
 	placedTimed = append(placed[:5:5], "time_source", "time_sigma")
 )
 
-// Placed returns the sources with what the nation's inventory says of their sensors at a time, wherever an entry leaves
-// that out: a mapping with a sensor and no lat and lon. An inventory of nil stands for one that is not read yet: what
-// it gives makes Check look at the rest.
+// Placed returns a copy of specs in which the omitted fields of each sensor are filled in from the inventory at the
+// time at. If inv is nil, it fills in placeholders, so that Check can validate the rest before the inventory is loaded.
 func (r *Registry) Placed(specs []Spec, inv *inventory.Inventory, at treaty.Time) ([]Spec, error) {
 	specs = slices.Clone(specs)
 	var errs []error
 	for i := range specs {
 		s := &specs[i]
 		var format, transport []string
-		if f, err := r.Format(s.Format.Type); err == nil { // Check says what is unknown
+		if f, err := r.Format(s.Format.Type); err == nil { // Check reports unknown formats
 			format = f.Placed
 		}
 		if t, err := r.Transport(s.Transport.Type); err == nil {
@@ -42,7 +42,7 @@ func (r *Registry) Placed(specs []Spec, inv *inventory.Inventory, at treaty.Time
 			if p.part.options == nil || len(p.fields) == 0 {
 				continue
 			}
-			options, _ := plain(p.part.options) // it has no anchors: UnmarshalYAML saw to that
+			options, _ := plain(p.part.options) // cannot fail: UnmarshalYAML has rejected anchors
 			p.part.options = options
 			for _, name := range place(options, p.fields, inv, at) {
 				errs = append(errs, fmt.Errorf("sources: item %d (%q): sensor %q has no place: give lat, lon and pose_sigma_m, or list it in the inventory",
@@ -53,7 +53,8 @@ func (r *Registry) Placed(specs []Spec, inv *inventory.Inventory, at treaty.Time
 	return specs, errors.Join(errs...)
 }
 
-// place fills in the mappings under n, and returns the sensors that are nowhere.
+// place fills in the missing fields of each sensor's mapping under n. It returns the sensors that have no position,
+// either there or in the inventory.
 func place(n *yaml.Node, fields []string, inv *inventory.Inventory, at treaty.Time) (nowhere []string) {
 	for _, c := range n.Content {
 		nowhere = append(nowhere, place(c, fields, inv, at)...)
@@ -70,7 +71,7 @@ func place(n *yaml.Node, fields []string, inv *inventory.Inventory, at treaty.Ti
 	}
 	s, ok := inv.At(treaty.SensorID(has["sensor"].Value), at)
 	if all := inv.Of(treaty.SensorID(has["sensor"].Value)); !ok && len(all) > 0 {
-		// for recordings of when it stood: datedDecoder refuses what it says at other times
+		// Use the sensor's last entry, so that old recordings can be read. datedDecoder rejects other times.
 		s, ok = &all[len(all)-1], true
 	}
 	stands := has["lat"] != nil || has["lon"] != nil
@@ -93,13 +94,13 @@ func place(n *yaml.Node, fields []string, inv *inventory.Inventory, at treaty.Ti
 	return nowhere
 }
 
-// standIn has every field.
+// standIn supplies valid placeholder values while the inventory is not loaded.
 var standIn = inventory.Sensor{
 	Modality: treaty.ModalityAcoustic, Pose: treaty.Pose{SigmaMm: 1000},
 	Clock: &inventory.Clock{Source: treaty.TimeGNSS, Sigma: 1e6},
 }
 
-// valueOf is a field as a configuration writes it; "": the inventory does not say.
+// valueOf returns a field of an inventory entry as YAML text, or "" if the entry does not have it.
 func valueOf(s *inventory.Sensor, field string) string {
 	number := func(v int64, unit float64) string { return strconv.FormatFloat(float64(v)/unit, 'f', -1, 64) }
 	switch p := s.Pose.Position; field {
@@ -123,8 +124,8 @@ func valueOf(s *inventory.Sensor, field string) string {
 	return s.Clock.Sigma.String()
 }
 
-// listed are the stations of sensors that a source names one by one or by how they begin, as the inventory has them.
-func listed(
+// listedStations returns a station for each sensor of the inventory that matches one of the names, up to MaxStations.
+func listedStations(
 	names []treaty.SensorID, inv *inventory.Inventory, at treaty.Time, mode treaty.Mode,
 ) (out []sensorio.Station) {
 	for _, s := range inv.Now(at) {

@@ -12,9 +12,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a place that is typed twice because a format does not take it from the inventory; one of another time; an
-// entry of its own that counts for nothing; a sensor that stands nowhere; and stations that a source has and whose gap
-// is nobody's.
+// Would catch a format that does not take positions from the inventory, an entry from the wrong time, an explicit
+// position that is ignored, a sensor without any position, and a source whose gaps have no stations.
 func TestPlaced(t *testing.T) {
 	inv, err := inventory.Parse([]byte(`
 sensors:

@@ -8,19 +8,19 @@ import (
 	"truceline/treaty"
 )
 
-// klvOptions say what MISB ST 0601 does not tell about a camera.
+// klvOptions supply the facts about a camera that MISB ST 0601 metadata lacks.
 type klvOptions struct {
 	Sensor     treaty.SensorID   `yaml:"sensor"`
 	TimeSigma  time.Duration     `yaml:"time_sigma"` // of the platform's clock
 	TimeSource treaty.TimeSource `yaml:"time_source"`
-	Confidence float64           `yaml:"confidence"` // that there is something where the crew has laid its tracker or laser
+	Confidence float64           `yaml:"confidence"` // probability that the crew's tracker or laser is on a real target
 	PoseSigmaM float64           `yaml:"pose_sigma_m"`
-	// TargetSigmaM stands in for a target without CE90.
+	// TargetSigmaM is the default error of a target that has no CE90 (90 % circular error).
 	TargetSigmaM float64 `yaml:"target_sigma_m"`
-	GeoidM       float64 `yaml:"geoid_m"` // the geoid above the ellipsoid where the camera flies
+	GeoidM       float64 `yaml:"geoid_m"` // height of the geoid above the ellipsoid in the area of flight
 }
 
-// klvDefaults are those of a camera of which nothing is known.
+// klvDefaults returns the options for an unknown camera.
 func klvDefaults() Options {
 	return &klvOptions{
 		Sensor: "klv:camera", TimeSigma: time.Second, TimeSource: treaty.TimeUnknown, Confidence: 0.5, PoseSigmaM: 50,
@@ -31,7 +31,7 @@ func klvDefaults() Options {
 func (o *klvOptions) decoder(mode treaty.Mode, trust treaty.Trust) klv.Decoder {
 	return klv.Decoder{
 		Sensor: o.Sensor, Mode: mode, Trust: trust, TimeSource: o.TimeSource, TimeSigma: o.TimeSigma,
-		Confidence: treaty.PPM(whole(o.Confidence, 1e6)), PoseSigmaM: o.PoseSigmaM, TargetSigmaM: o.TargetSigmaM,
+		Confidence: treaty.PPM(scaleToInt(o.Confidence, 1e6)), PoseSigmaM: o.PoseSigmaM, TargetSigmaM: o.TargetSigmaM,
 		GeoidM: o.GeoidM,
 	}
 }
@@ -41,7 +41,7 @@ func (o *klvOptions) Validate() error {
 	return o.decoder(treaty.ModeTest, treaty.TrustManual).Validate()
 }
 
-// klvFormat is the entry of STANAG 4609's metadata.
+// klvFormat returns the registry's entry for the video metadata of STANAG 4609.
 func klvFormat() Format {
 	return Format{
 		Name: "klv", About: "STANAG 4609: where a drone's camera is and what its crew tracks, by MISB ST 0601 in MPEG-TS or alone",

@@ -9,9 +9,9 @@ import (
 	"truceline/treaty"
 )
 
-// metcmOptions say whose messages they are.
+// metcmOptions identify the weather station that sends the METCM messages.
 type metcmOptions struct {
-	// Sensor is the met station: the latest of its messages holds.
+	// Sensor names the weather station. Its latest message supersedes the earlier ones.
 	Sensor treaty.SensorID `yaml:"sensor"`
 	// Place is "latitude,longitude", for messages that do not say where the station is.
 	Place string `yaml:"place"`

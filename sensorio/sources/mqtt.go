@@ -15,12 +15,12 @@ import (
 	"truceline/treaty"
 )
 
-// mqttOptions are one session at a broker.
+// mqttOptions configure one session with an MQTT broker.
 type mqttOptions struct {
 	URL string `yaml:"url"`
 	// Plaintext allows mqtt://, for a broker on the same machine.
 	Plaintext bool `yaml:"plaintext"`
-	// CA, Cert and Key are PEM files: whom we trust to be the broker, and who we are.
+	// CA, Cert and Key are PEM files: the broker's CA, and the node's certificate and key.
 	CA   string `yaml:"ca"`
 	Cert string `yaml:"cert"`
 	Key  string `yaml:"key"`
@@ -28,9 +28,9 @@ type mqttOptions struct {
 	ClientID     string `yaml:"client_id"`
 	User         string `yaml:"user"`
 	PasswordFile string `yaml:"password_file"`
-	// Topics are what is listened to, and for which sensors each may speak.
+	// Topics maps each subscribed topic to the sensors that may report on it.
 	Topics map[string][]treaty.SensorID `yaml:"topics"`
-	// Presence are the topics of births and last wills.
+	// Presence lists the topics of birth and last-will messages.
 	Presence []mqttPresence `yaml:"presence"`
 	// Share is the group of a shared subscription.
 	Share         string        `yaml:"share"`
@@ -38,16 +38,16 @@ type mqttOptions struct {
 	KeepAlive     time.Duration `yaml:"keep_alive"`
 }
 
-// mqttPresence is a topic on which a client says that it is there, and its broker (the last will) that it is gone.
+// mqttPresence configures a topic on which a client announces that it is online, and its last will that it is offline.
 type mqttPresence struct {
 	Topic string `yaml:"topic"`
-	// Up and Down are the whole payloads; empty: online and offline.
+	// Up and Down are the exact payloads. The defaults are "online" and "offline".
 	Up   string `yaml:"up"`
 	Down string `yaml:"down"`
-	// Sigma is how well the arrival of the word tells the time of the fact; 0: 90 s, one and a half keep-alives of a
-	// minute, which is how long a broker waits for a client that has gone silent.
+	// Sigma is the uncertainty of the arrival time as the time of the change. The default is 90 s, for which a broker
+	// waits for a silent client with a keep-alive of one minute.
 	Sigma time.Duration `yaml:"sigma"`
-	// Mode is that of the status records: a payload of one word does not say whether it is of the world.
+	// Mode is the mode of the statuses, which the one-word payload cannot state.
 	Mode    treaty.Mode `yaml:"mode"`
 	Sensors []site      `yaml:"sensors"`
 }
@@ -76,8 +76,8 @@ func (o *mqttOptions) config() mqtt.Config {
 	}
 }
 
-// around puts what the topics say around a decoder of payloads.
-func (o *mqttOptions) around(payload sensorio.Decoder) mqtt.DecoderConfig {
+// decoderConfig returns the configuration of an MQTT decoder that wraps payload with the topics' bindings.
+func (o *mqttOptions) decoderConfig(payload sensorio.Decoder) mqtt.DecoderConfig {
 	cfg := mqtt.DecoderConfig{Payload: payload}
 	for _, t := range slices.Sorted(maps.Keys(o.Topics)) {
 		cfg.Bindings = append(cfg.Bindings, mqtt.Binding{Filter: t, Sensors: o.Topics[t]})
@@ -97,7 +97,7 @@ func (o *mqttOptions) Validate() error {
 			errs = append(errs, errors.New("ca: name the PEM file of the authority that signed the "+
 				"broker's certificate"))
 		}
-		cfg.TLS = noTLS // read when the source is built
+		cfg.TLS = noTLS // the PEM files are loaded when the source is built
 	}
 	if (o.Cert == "") != (o.Key == "") {
 		errs = append(errs, errors.New("cert and key belong together"))
@@ -107,16 +107,16 @@ func (o *mqttOptions) Validate() error {
 	}
 	errs = append(errs, cfg.Validate())
 	for _, p := range o.Presence {
-		if strings.ContainsAny(p.Topic, "+#") { // one client's farewell would be that of all
+		if strings.ContainsAny(p.Topic, "+#") { // with a wildcard, one client's last will would mark all as offline
 			errs = append(errs, fmt.Errorf("presence: topic %q: name the topic of one client, without + and #",
 				p.Topic))
 		}
 		if p.Sigma < 0 {
-			errs = append(errs, fmt.Errorf("presence: topic %q: a sigma of %s", p.Topic, p.Sigma))
+			errs = append(errs, fmt.Errorf("presence: topic %q: a sigma of %s is negative", p.Topic, p.Sigma))
 		}
 	}
 	if len(o.Topics)+len(o.Presence) > 0 {
-		errs = append(errs, o.around(noDecoder{}).Validate())
+		errs = append(errs, o.decoderConfig(noDecoder{}).Validate())
 	}
 	return errors.Join(errs...)
 }
@@ -127,18 +127,20 @@ func newMQTT(o Options, r OpenFormat, env Env) (Input, error) {
 	cfg.MediaType, cfg.Log = r.MediaType, env.Log
 	var err error
 	if strings.HasPrefix(mo.URL, "mqtts:") {
-		if cfg.TLS, err = mqtt.LoadTLS(beside(env.Dir, mo.CA), beside(env.Dir, mo.Cert), beside(env.Dir, mo.Key)); err != nil {
+		cfg.TLS, err = mqtt.LoadTLS(resolvePath(env.Dir, mo.CA), resolvePath(env.Dir, mo.Cert),
+			resolvePath(env.Dir, mo.Key))
+		if err != nil {
 			return Input{}, err
 		}
 	}
 	if mo.PasswordFile != "" {
-		b, err := durable.ReadKey(beside(env.Dir, mo.PasswordFile), maxToken)
+		b, err := durable.ReadKey(resolvePath(env.Dir, mo.PasswordFile), maxToken)
 		if err != nil {
 			return Input{}, fmt.Errorf("password_file: %w", err)
 		}
 		cfg.Password = strings.TrimRight(string(b), "\r\n")
 	}
-	d, err := mqtt.NewDecoder(mo.around(r.Decoder))
+	d, err := mqtt.NewDecoder(mo.decoderConfig(r.Decoder))
 	if err != nil {
 		return Input{}, err
 	}

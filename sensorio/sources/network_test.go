@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a broker or a TAK server that is taken without TLS unasked, a topic that may speak for anybody, and a
-// configuration whose mistakes show only when the sensors speak.
+// Would catch a connection to a broker or TAK server that omits TLS by default, a topic that accepts any sensor, and
+// configuration errors that show only when messages arrive.
 func TestNetworkOptions(t *testing.T) {
 	const cot = `{type: cot, stations: [{uid: a, sensor: s, modality: acoustic, lat: 48, lon: 38, pose_sigma_m: 5, ce: ce90, time_sigma: 50ms, time_source: GNSS, confidence: 0.7}]}, mode: REAL`
 	for _, c := range []struct{ format, transport, want string }{
@@ -65,15 +65,14 @@ func TestNetworkOptions(t *testing.T) {
 	}
 }
 
-// there is a topic of births and last wills.
+// there is the configuration of a topic for birth and last-will messages.
 const there = `{topic: a/there, mode: REAL, sensors: [{sensor: s, modality: acoustic, lat: 48, lon: 38, pose_sigma_m: 5}]}`
 
 func mqttWith(presence string) string {
 	return `{type: mqtt, url: "mqtt://127.0.0.1:1883", plaintext: true, client_id: n, presence: [` + presence + `]}`
 }
 
-// Would catch a last will that is not listened to, or says nothing about the sensor that has gone, where it stood, or
-// since when.
+// Would catch a last will that is not subscribed to, or whose status lacks the sensor, its position or the time.
 func TestPresence(t *testing.T) {
 	got, err := sources.Builtin().Build(specs(t, `[{id: m, format: ndjson, transport: `+mqttWith(there)+`}]`), sources.Env{Dir: t.TempDir()})
 	if err != nil {
@@ -100,8 +99,8 @@ func TestPresence(t *testing.T) {
 	}
 }
 
-// Would catch a SAPIENT node that anybody may speak for over TLS, one whose reports could never become detections, and
-// a middleware that is taken without TLS unasked.
+// Would catch a SAPIENT node that any TLS client may impersonate, one whose reports could never become detections, and
+// a connection to a middleware that omits TLS by default.
 func TestSapientOptions(t *testing.T) {
 	const (
 		id   = "3f1c2b9a-5a6b-4c7d-8e9f-0123456789ab"
@@ -168,8 +167,8 @@ func TestSapientOptions(t *testing.T) {
 	}
 }
 
-// Would catch a port that nobody can mean, an address that is believed like a certificate, and datagrams whose loss
-// would be nobody's gap; and that a format needs to know of datagrams to come in them.
+// Would catch an invalid port, an address that is trusted like a certificate, a loss without a station for its gap, and
+// a format that does not work over UDP.
 func TestUDPOptions(t *testing.T) {
 	const (
 		station = `stations: [{sensor: s, modality: radar, lat: 48, lon: 38, pose_sigma_m: 5}]`

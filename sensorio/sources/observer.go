@@ -13,19 +13,20 @@ import (
 	"truceline/treaty"
 )
 
-// observerOptions are what a report leaves unsaid.
+// observerOptions supply the settings that an observer's report does not state.
 type observerOptions struct {
-	// Offset from UTC of times that do not say theirs: Z, "+02:00". Empty: such times are refused.
+	// Offset is the UTC offset of times that state none, such as Z or "+02:00". Without Offset or Zone they are
+	// refused.
 	Offset string `yaml:"offset"`
-	// Zone is the time zone of such times, in the place of Offset: Europe/Kyiv.
+	// Zone is an alternative to Offset: the name of a time zone, such as Europe/Kyiv.
 	Zone string `yaml:"zone"`
-	// Hidden and Struck say what becomes of a workbook's rows that are hidden or struck out: read, skip. Empty: they
-	// are refused.
+	// Hidden and Struck select whether a workbook's hidden and struck-out rows are read or skipped. By default they are
+	// refused.
 	Hidden observer.Rows `yaml:"hidden"`
 	Struck observer.Rows `yaml:"struck"`
-	// Watch is the 1 sigma of the observers' watches.
+	// Watch is the standard deviation of the error of observers' watches.
 	Watch time.Duration `yaml:"watch"`
-	// PositionSigmaM is the 1 sigma of an observer's position in metres, where the row does not say it.
+	// PositionSigmaM is the standard deviation of an observer's position, for rows that state none.
 	PositionSigmaM int64 `yaml:"position_sigma_m"`
 	// Places are positions ("latitude,longitude") by the observer's name, for tables without lat and lon.
 	Places map[string]string `yaml:"places"`
@@ -33,7 +34,7 @@ type observerOptions struct {
 	Encoding string `yaml:"encoding"`
 }
 
-// maxWatch: a watch that is further off is not a watch.
+// maxWatch is the largest plausible error of an observer's watch.
 const maxWatch = time.Hour
 
 // Validate reports all problems.

@@ -24,7 +24,7 @@ import (
 	"truceline/treaty"
 )
 
-// takeIn runs sources until enough says that a detection was the last that is wanted, at most for two minutes.
+// takeIn runs the sources until enough returns true for a detection, or for at most two minutes.
 func takeIn(t *testing.T, from []sensorio.SourceConfig, enough func(*treaty.Detection) bool) sensorio.Stats {
 	t.Helper()
 	log := slog.New(slog.DiscardHandler)
@@ -59,14 +59,14 @@ func takeIn(t *testing.T, from []sensorio.SourceConfig, enough func(*treaty.Dete
 	return in.Stats()
 }
 
-// Would catch a connection that is lost, or a program that ends, without a signed word about the sensors behind it.
+// Would catch a lost connection, or a program that exits, without a gap for the affected sensors.
 func TestLostConnection(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	go func() { // a TAK server that hangs up on everybody
+	go func() { // a TAK server that closes every connection at once
 		for {
 			c, err := l.Accept()
 			if err != nil {
@@ -99,7 +99,7 @@ func TestLostConnection(t *testing.T) {
 	}
 }
 
-// Would catch a clock's lost lock, and a node that listens to one side alone, that never reach a batch.
+// Would catch a status that loses a clock's loss of lock, or a node's restricted field of view, before it is sealed.
 func TestStatusRecords(t *testing.T) {
 	dir := t.TempDir()
 	begin := treaty.TimeOf(time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC))

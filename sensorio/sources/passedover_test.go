@@ -10,8 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch others' traffic that raises the alarm about dead letters, or that vanishes without a count; and a drone
-// without a fix that is located off Africa.
+// Would catch irrelevant traffic that becomes dead letters or goes uncounted, and a drone without a fix that is located
+// at latitude 0, longitude 0.
 func TestPassedOver(t *testing.T) {
 	const event = `<event version="2.0" uid="t-%d" type="%s" how="m-r" time="2026-08-02T05:00:08Z" start="2026-08-02T05:00:08Z" stale="2026-08-02T05:01:00Z">` +
 		`<point lat="%s" lon="%s" hae="0" ce="9" le="9999999"/><detail><track speed="9"/><link uid="%s" relation="p-p" type="a-f-G"/></detail></event>`

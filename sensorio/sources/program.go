@@ -13,19 +13,20 @@ import (
 )
 
 type programOptions struct {
-	// Command is the program and its arguments; no shell reads it.
+	// Command is the program and its arguments. It is not interpreted by a shell.
 	Command []string `yaml:"command"`
-	// Dir is where it runs; empty: the node's folder.
+	// Dir is the program's working directory. The default is the node's folder.
 	Dir string `yaml:"dir"`
-	// Env are variables of its environment, which has nothing else of the node's but PATH.
+	// Env holds the program's environment variables. Only PATH is inherited from the node.
 	Env map[string]string `yaml:"env"`
-	// Grace is how long it may take to end; 0: 5 s.
+	// Grace is how long the program may take to exit. The default is 5 s.
 	Grace time.Duration `yaml:"grace"`
-	// Spool: what its sensors say while it does not run, something keeps for it. Without that they are deaf then.
+	// Spool declares that the sensors' messages are buffered while the program is not running, so that a short downtime
+	// is not a gap.
 	Spool bool `yaml:"spool"`
 }
 
-// maxGrace bounds how long a program may hold up the node's end.
+// maxGrace bounds how long a program may delay the node's shutdown.
 const maxGrace = time.Minute
 
 // Validate reports all problems.
@@ -47,7 +48,7 @@ func (o *programOptions) Validate() error {
 
 func newProgram(o Options, r OpenFormat, env Env) (Input, error) {
 	p := o.(*programOptions)
-	dir := beside(env.Dir, p.Dir)
+	dir := resolvePath(env.Dir, p.Dir)
 	if dir == "" {
 		dir = env.Dir
 	}

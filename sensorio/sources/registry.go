@@ -16,61 +16,61 @@ import (
 
 // Options are the settings of a format or a transport: a pointer to a struct with yaml tags.
 type Options interface {
-	// Validate reports all problems. It looks at nothing but the settings.
+	// Validate reports all problems with the settings. It must not access files or the network.
 	Validate() error
 }
 
-// Format is one standard that sensors speak.
+// A Format describes one standard for sensors' messages.
 type Format struct {
-	// Name is the word in a configuration.
+	// Name is the format's name in node.yaml.
 	Name string
-	// About says in a sentence what it is.
+	// About is a one-sentence description.
 	About string
-	// Sample is the value of format in a configuration, as YAML.
+	// Sample is an example value of the key format in node.yaml.
 	Sample string
-	// Extensions are those of its files, with the dot, in small letters.
+	// Extensions are the format's file name extensions, in lower case and with the dot.
 	Extensions []string
-	// Sniff reports whether a file or a message that begins with head (up to SniffBytes) is of this format; nil: it cannot
-	// be told.
+	// Sniff reports whether a file or message that begins with head, of up to SniffBytes, has this format. It is nil if
+	// the format cannot be recognised by its content.
 	Sniff func(head []byte) bool
-	// Files: it can be cut out of files and streams, OpenFormat.Cut. Folder: a recording of it is a folder,
-	// OpenFormat.Folder.
+	// Files means that files and streams can be cut into messages with OpenFormat.Cut. Folder means that a recording is
+	// a folder, which OpenFormat.Folder reads.
 	Files, Folder bool
-	// NeedsMode: it does not say itself whether it is of the world, so the configuration must.
+	// NeedsMode means that the messages do not state whether they are real, so the configuration must give the mode.
 	NeedsMode bool
-	// Signs: its decoder verifies the signatures of sensors, and says itself how far each detection is to be trusted.
-	// Of any other format nothing is trusted as signed by its sensor, whatever it says.
+	// Signs means that the decoder verifies sensors' signatures, and sets each detection's trust itself. No other
+	// format's detections count as signed by their sensor.
 	Signs bool
-	// Placed are the fields of its sensors' entries that the inventory can give; empty but not nil: it places them by
-	// something else. Of formats without, the detections say where they were made.
+	// Placed lists the fields of a sensor's configuration that the inventory can supply. It is empty but not nil if
+	// positions are configured in another way, and nil if each message states its sensor's position.
 	Placed []string
-	// Options makes the default options; nil: it has none.
+	// Options returns the default options. It is nil if the format has none.
 	Options func() Options
-	// New makes what reads it. It may read files that the options name, and starts nothing.
+	// New sets up the format's decoder and cutter. It may read files that the options name, but starts nothing.
 	New func(Options, Params) (OpenFormat, error)
 }
 
-// SniffBytes is how much of a file is looked at to tell its format.
+// SniffBytes is the number of bytes from which a file's format is detected.
 const SniffBytes = 4096
 
-// Params is what a format is told beside its own options.
+// Params are the settings that a format receives in addition to its own options.
 type Params struct {
-	// Dir is where relative paths start.
+	// Dir is the base of relative paths.
 	Dir string
-	// Mode of detections of a format that does not say it.
+	// Mode is the mode of the detections, for formats that do not state one.
 	Mode treaty.Mode
-	// Trust is the best that the transport allows; TrustManual where nothing was said.
+	// Trust is the highest trust that the transport allows. It is TrustManual unless configured.
 	Trust treaty.Trust
-	// Look: somebody looks at a file, and nothing of it goes to a node. Who measured and where may be left unsaid then.
+	// Look means that a file is only being inspected, not sent to a node. Sensors and positions may then be omitted.
 	Look bool
 	// Undated, with Look, returns a stand-in for the start of sound that has neither a time nor channels; nil: such
 	// sound is refused.
 	Undated func(cause error) treaty.Time
-	// File: it is read from a file, at whose end nobody falls silent.
+	// File means that the input is a file, whose end must not be reported as the silence of a sensor.
 	File bool
-	// Reach is how far a sensor hears a howitzer by the inventory, metres; 0, and nil: nobody knows.
+	// Reach, if not nil, returns the range in metres at which a sensor detects a howitzer, or 0 if unknown.
 	Reach func(treaty.SensorID) int64
-	// Log is for what a format leaves out of the files that its options name; nil: nobody reads it.
+	// Log, if not nil, receives warnings about unusable parts of the files that the options name.
 	Log *slog.Logger
 
 	// speaksFor reports whether a peer may report for a sensor. Formats that keep state between messages need it before
@@ -78,7 +78,7 @@ type Params struct {
 	speaksFor func(peer string, sensor treaty.SensorID) bool
 }
 
-// reach is Reach, or nothing where nobody knows any.
+// reach calls p.Reach, or returns 0 if it is nil.
 func (p *Params) reach(id treaty.SensorID) int64 {
 	if p.Reach == nil {
 		return 0
@@ -86,51 +86,51 @@ func (p *Params) reach(id treaty.SensorID) int64 {
 	return p.Reach(id)
 }
 
-// OpenFormat is a format that is set up.
+// An OpenFormat is a format that has been set up with its options.
 type OpenFormat struct {
 	Decoder   sensorio.Decoder
 	MediaType string
-	// Cut cuts a file, a pipe or a program's output into messages. What it gets from a file has its Name, as an
-	// *os.File does.
+	// Cut returns a Cutter for a file, a pipe or a program's output. The reader for a file has a Name method, like an
+	// *os.File.
 	Cut func(io.Reader) sensorio.Cutter
-	// Wrap makes of what the transport brings what the decoder reads, for formats that need what came before; nil: it
-	// is that.
+	// Wrap, if not nil, wraps the transport to make each message self-contained, for formats whose messages depend on
+	// earlier ones.
 	Wrap func(sensorio.Source) (sensorio.Source, error)
-	// Stations are the sensors that the format's options list, for what the transport has to say about them; nil: it
-	// lists none.
+	// Stations are the sensors that the format's options list. Losses and outages of the transport become their gaps.
 	Stations []sensorio.Station
-	// Folder cuts a recording.
+	// Folder returns a Cutter for a recording that is a folder.
 	Folder func(path string) (sensorio.Cutter, error)
 
-	airborne bool // all its sensors fly
+	airborne bool // all sensors are on aircraft, so their positions are not anchored
 	// surveyed are the configured positions of sensors that also state their own.
 	surveyed map[treaty.SensorID]treaty.Pose
 }
 
-// Reading is OpenFormat.
+// Reading is the former name of OpenFormat.
 //
 // Deprecated: use OpenFormat.
 type Reading = OpenFormat
 
-// Transport is one way for messages to come.
+// A Transport describes one way in which messages arrive.
 type Transport struct {
 	// Name, About and Sample are as in Format.
 	Name, About, Sample string
-	// Streams: what it brings must be cut into messages, so only formats with Files fit.
+	// Streams means that the transport delivers a byte stream, and so carries only formats that have Files set.
 	Streams bool
-	// Formats are the only ones that it can carry; nil: all.
+	// Formats, if not nil, lists the only formats that the transport can carry.
 	Formats []string
-	// Trust is the best that it can give; 0: what identity says.
+	// Trust is the highest trust that the transport can give. If it is 0, the source's Identity decides.
 	Trust treaty.Trust
-	// ID is the only one that its source can have: it is part of the node, and the entry says who may use it; "": any.
+	// ID, if not empty, is the id that the source must have. Such a transport is built into the node, and its entry
+	// only configures who may use it.
 	ID string
-	// Once: at most one source may use it.
+	// Once means that at most one source may use the transport.
 	Once bool
 	// Placed is as in Format.
 	Placed []string
-	// Options makes the default options; nil: it has none.
+	// Options returns the default options. It is nil if the transport has none.
 	Options func() Options
-	// New makes the source. It may read files that the options name, and starts nothing.
+	// New builds the source. It may read files that the options name, but starts nothing.
 	New func(Options, OpenFormat, Env) (Input, error)
 }
 
@@ -138,36 +138,35 @@ type Transport struct {
 type Input struct {
 	// Source is nil where messages are pushed.
 	Source sensorio.Source
-	// Decoder is the format's with what the transport knows around it, such as which topic may speak for whom; nil: the
-	// format's.
+	// Decoder, if not nil, replaces the format's decoder, for example to enforce which topic may report for which
+	// sensor.
 	Decoder sensorio.Decoder
-	// Stations are the sensors that have a gap when the source says that something was lost, or is not connected; nil:
-	// the format's.
+	// Stations are the sensors that get a gap on a loss or an outage. If it is nil, the format's stations are used.
 	Stations []sensorio.Station
-	// Lossy: it loses messages while it is connected too, and must have stations whose gap that is.
+	// Lossy means that the transport can lose messages while connected, and so must have stations for the gaps.
 	Lossy bool
-	// Live is nil where senders wait; Build gives it its Memory.
+	// Live is nil if senders wait for the transport. Build sets its Memory.
 	Live *sensorio.Live
-	// Sensors are those that its options let speak, beside the identity's.
+	// Sensors are the sensors that the transport's options admit, in addition to those of the source's Identity.
 	Sensors []treaty.SensorID
-	// Anybody is heard who reaches it: nothing is asked for that says who he is.
+	// Anybody means that the transport does not authenticate senders.
 	Anybody bool
-	// Authenticate is for what is pushed.
+	// Authenticate identifies the sender of a request to a push source.
 	Authenticate func(*http.Request) (peer string, err error)
 }
 
-// Env is what sources get from the node.
+// Env is the environment that the node provides to its sources.
 type Env struct {
-	// ID is the source's; Build sets it.
+	// ID is the source's id. Build sets it.
 	ID string
-	// Mode of the source's detections, 0 where the format says it; Build sets it.
+	// Mode is the mode of the source's detections, or 0 if the format states it. Build sets it.
 	Mode treaty.Mode
-	// Dir is where relative paths start: the folder of node.yaml.
+	// Dir is the base of relative paths: the folder of node.yaml.
 	Dir string
-	// State is the folder for what sources must remember; it exists when the node runs.
+	// State is the folder for the sources' persistent state. It exists while the node runs.
 	State string
 	Stdin io.ReadCloser
-	// Inventory is the nation's; nil: it has none. What holds at the time At is used.
+	// Inventory is the nation's list of sensors, or nil. The entries that are valid at the time At are used.
 	Inventory *inventory.Inventory
 	At        treaty.Time
 	Log       *slog.Logger
@@ -179,7 +178,7 @@ type Registry struct {
 	Transports []Transport
 }
 
-// Format finds one by its name.
+// Format returns the format with the given name.
 func (r *Registry) Format(name string) (*Format, error) {
 	var names []string
 	for i := range r.Formats {
@@ -191,7 +190,7 @@ func (r *Registry) Format(name string) (*Format, error) {
 	return nil, fmt.Errorf("format %q is unknown: use one of %s", name, strings.Join(names, ", "))
 }
 
-// Transport finds one by its name.
+// Transport returns the transport with the given name.
 func (r *Registry) Transport(name string) (*Transport, error) {
 	var names []string
 	for i := range r.Transports {
@@ -224,7 +223,7 @@ func (r *Registry) Open(name, options string, p Params) (OpenFormat, error) {
 	return reading, nil
 }
 
-// Guess tells the format of one message, such as a datagram; "" where no format knows it.
+// Guess returns the name of the format of one message, such as a datagram, or "" if no format recognises it.
 func (r *Registry) Guess(message []byte) string {
 	for i := range r.Formats {
 		if f := &r.Formats[i]; f.Sniff != nil && f.Sniff(message[:min(len(message), SniffBytes)]) {
@@ -234,8 +233,8 @@ func (r *Registry) Guess(message []byte) string {
 	return ""
 }
 
-// Detect tells a file's format from its first bytes, and where those say nothing from its name. A folder is told by the
-// only formats that come as folders.
+// Detect returns the format of a file, judged by its first bytes or else by its name. For a folder it returns the first
+// format whose recordings are folders.
 func (r *Registry) Detect(name string, head []byte, folder bool) (*Format, error) {
 	if err := textio.Foreign(head); err != nil {
 		return nil, fmt.Errorf("%s cannot be read: %w", name, err)
@@ -263,7 +262,7 @@ func (r *Registry) Detect(name string, head []byte, folder bool) (*Format, error
 	return byName, nil
 }
 
-// SampleOfFormat is an entry of sources in node.yaml with the format, on the plainest transport that carries it.
+// SampleOfFormat returns an example entry of sources in node.yaml for f, with the simplest transport that carries it.
 func (r *Registry) SampleOfFormat(f *Format) string {
 	for i := range r.Transports {
 		t := &r.Transports[i]
@@ -279,7 +278,7 @@ func (r *Registry) SampleOfFormat(f *Format) string {
 	return "# for truceline sensor inspect and replay\n" + "format: " + f.Sample
 }
 
-// SampleOfTransport is an entry with the transport, and the first format that it carries.
+// SampleOfTransport returns an example entry of sources in node.yaml for t, with the first format that it carries.
 func (r *Registry) SampleOfTransport(t *Transport) string {
 	for i := range r.Formats {
 		if f := &r.Formats[i]; carries(t, f) {
@@ -301,7 +300,7 @@ func sample(f *Format, t *Transport) string {
 	return s
 }
 
-// carries reports whether a transport and a format go together.
+// carries reports whether the transport t can carry the format f.
 func carries(t *Transport, f *Format) bool {
 	return (t.Formats == nil || slices.Contains(t.Formats, f.Name)) && (!t.Streams || f.Files) && (f.Files || !f.Folder)
 }

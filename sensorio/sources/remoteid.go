@@ -8,22 +8,23 @@ import (
 	"truceline/treaty"
 )
 
-// remoteIDOptions say what receivers do not tell about themselves.
+// remoteIDOptions supply the facts about the receivers that their messages lack.
 type remoteIDOptions struct {
 	Receivers []remoteIDReceiver `yaml:"receivers"`
-	// PlaceSigmaM is the 1 sigma of a place of unknown accuracy: a drone's may be, the operator's always is.
+	// PlaceSigmaM is the sigma of positions of unknown accuracy: always the drone operator's, and sometimes the
+	// drone's.
 	PlaceSigmaM float64 `yaml:"place_sigma_m"`
 }
 
 type remoteIDReceiver struct {
-	Receiver string          `yaml:"receiver"` // the name that it gives itself
+	Receiver string          `yaml:"receiver"` // the name in the receiver's own messages
 	Sensor   treaty.SensorID `yaml:"sensor"`
 	location `yaml:",inline"`
 }
 
 func (o *remoteIDOptions) decoder(mode treaty.Mode, trust treaty.Trust) (remoteid.Decoder, error) {
 	d := remoteid.Decoder{
-		Receivers: map[string]remoteid.Receiver{}, PlaceSigmaMm: whole(o.PlaceSigmaM, 1000),
+		Receivers: map[string]remoteid.Receiver{}, PlaceSigmaMm: scaleToInt(o.PlaceSigmaM, 1000),
 		Mode: mode, Trust: trust,
 	}
 	var errs []error

@@ -18,27 +18,27 @@ import (
 	"truceline/treaty"
 )
 
-// sapientOptions say what SAPIENT does not tell about its nodes.
+// sapientOptions supply the facts about the edge nodes that SAPIENT messages lack.
 type sapientOptions struct {
 	Nodes []sapientNode `yaml:"nodes"`
 }
 
-// sapientNode is sapient.Node as a configuration writes it.
+// sapientNode is the YAML form of sapient.Node.
 type sapientNode struct {
 	NodeID    string `yaml:"node_id"`
 	timedSite `yaml:",inline"`
-	// Declination and Heading are degrees clockwise from true north, GeoidM metres above the ellipsoid; left out: not
-	// known.
+	// Declination and Heading are in degrees clockwise from true north, and GeoidM is the geoid's height above the
+	// ellipsoid. Each is nil if unknown.
 	Declination *float64 `yaml:"declination"`
 	Heading     *float64 `yaml:"heading"`
 	GeoidM      *float64 `yaml:"geoid_m"`
-	// SigmaPerError makes one sigma of the errors in reports.
+	// SigmaPerError is the factor that converts the errors in a node's reports to standard deviations.
 	SigmaPerError float64 `yaml:"sigma_per_error"`
-	// AngleSigma, RangeSigmaM and PlaceSigmaM stand in for errors that a report leaves out.
+	// AngleSigma, RangeSigmaM and PlaceSigmaM are the defaults for errors that a report omits.
 	AngleSigma  float64 `yaml:"angle_sigma"` // degrees
 	RangeSigmaM float64 `yaml:"range_sigma_m"`
 	PlaceSigmaM float64 `yaml:"place_sigma_m"`
-	// Confidence stands in for a report without one.
+	// Confidence is the default for a report that states none.
 	Confidence float64                      `yaml:"confidence"`
 	Classes    map[string]treaty.EventClass `yaml:"classes"`
 }
@@ -49,7 +49,8 @@ func (s *sapientNode) node(mode treaty.Mode, trust treaty.Trust) sapient.Node {
 		TimeSigmaNs: s.TimeSigma.Nanoseconds(), Pose: s.pose(),
 		DeclinationDeg: s.Declination, HeadingDeg: s.Heading, GeoidM: s.GeoidM, SigmaPerError: s.SigmaPerError,
 		AngleSigmaDeg: s.AngleSigma, RangeSigmaM: s.RangeSigmaM, PlaceSigmaM: s.PlaceSigmaM,
-		Confidence: cmp.Or(treaty.PPM(whole(s.Confidence, 1e6)), belief.UnstatedOf(s.Modality)), Classes: s.Classes,
+		Confidence: cmp.Or(treaty.PPM(scaleToInt(s.Confidence, 1e6)), belief.UnstatedOf(s.Modality)),
+		Classes:    s.Classes,
 	}
 }
 
@@ -96,18 +97,19 @@ func newSapient(o Options, p Params) (OpenFormat, error) {
 	return r, err
 }
 
-// sapientLink is what both ends of a SAPIENT connection need.
+// sapientLink holds the options that the SAPIENT server and client share.
 type sapientLink struct {
-	// NodeID is our own.
+	// NodeID is this node's own SAPIENT id.
 	NodeID string `yaml:"node_id"`
-	// Interval is how often a status report is expected until a node says how often it comes; a client sends ours as
-	// often.
+	// Interval is the expected interval between a node's status reports, until the node announces its own. A client
+	// also sends its status at this interval.
 	Interval time.Duration `yaml:"interval"`
-	// CA, Cert and Key are PEM files: whom we trust, and who we are.
+	// CA, Cert and Key are PEM files: the trusted CA, and this node's certificate and key.
 	CA   string `yaml:"ca"`
 	Cert string `yaml:"cert"`
 	Key  string `yaml:"key"`
-	// Peers bind nodes to who may speak for them: "tls:" and the SHA-256 of a certificate, or "tcp:" and an IP address.
+	// Peers maps a node's id to the only peer that may report for it: "tls:" and the SHA-256 of a certificate, or
+	// "tcp:" and an IP address.
 	Peers map[string]string `yaml:"peers"`
 }
 
@@ -128,11 +130,12 @@ func (o *sapientLink) validate() (errs []error) {
 	return errs
 }
 
-// nodes are those of the format, with who may speak for each. over TLS every one of a server's must be bound.
+// nodes maps each of the format's nodes to its bound peer, or to "". If all is set, every node must be bound, as a TLS
+// server requires.
 func (o *sapientLink) nodes(r OpenFormat, all bool) (map[string]string, error) {
 	d, ok := formatOf(r.Decoder).(sapient.Decoder)
 	if !ok {
-		return nil, errors.New("it carries format sapient alone")
+		return nil, errors.New("it carries only format sapient")
 	}
 	out := map[string]string{}
 	var errs []error
@@ -154,11 +157,12 @@ func (o *sapientLink) nodes(r OpenFormat, all bool) (map[string]string, error) {
 	return out, errors.Join(errs...)
 }
 
-// sapientServerOptions are a listener for edge nodes.
+// sapientServerOptions configure a listener for SAPIENT edge nodes.
 type sapientServerOptions struct {
 	sapientLink `yaml:",inline"`
 	Listen      string `yaml:"listen"`
-	// Plaintext allows edge nodes without TLS, which the standard has not: whoever is on the wire may forge detections.
+	// Plaintext allows edge nodes without TLS, which the standard does not include. Anyone on the network can then
+	// forge detections.
 	Plaintext  bool `yaml:"plaintext"`
 	MaxClients int  `yaml:"max_clients"`
 }
@@ -172,7 +176,7 @@ func (o *sapientServerOptions) config() network.ServerConfig {
 
 // Validate reports all problems.
 func (o *sapientServerOptions) Validate() error {
-	errs := append(o.validate(), o.config().Validate(), pemFiles(o.CA, o.Cert, o.Key, !o.Plaintext))
+	errs := append(o.validate(), o.config().Validate(), checkPEMFiles(o.CA, o.Cert, o.Key, !o.Plaintext))
 	if o.CA == "" && !o.Plaintext {
 		errs = append(errs, errors.New("no TLS settings: give ca, cert and key, or set plaintext for nodes on a wire of their own"))
 	}
@@ -202,12 +206,12 @@ func newSapientServer(o Options, r OpenFormat, env Env) (Input, error) {
 	return Input{Source: s, Live: new(sensorio.Live), Anybody: !bound}, err
 }
 
-// sapientClientOptions are a connection to a middleware.
+// sapientClientOptions configure a connection to a SAPIENT middleware.
 type sapientClientOptions struct {
 	sapientLink `yaml:",inline"`
 	Address     string `yaml:"address"`
 	Plaintext   bool   `yaml:"plaintext"`
-	Name        string `yaml:"name"` // what people at the middleware see
+	Name        string `yaml:"name"` // the name that the middleware shows for this client
 }
 
 func (o *sapientClientOptions) config() network.ClientConfig {
@@ -223,7 +227,7 @@ func (o *sapientClientOptions) Validate() error {
 	if o.CA != "" {
 		cfg.TLS = noTLS
 	}
-	return errors.Join(append(o.validate(), cfg.Validate(), pemFiles(o.CA, o.Cert, o.Key, !o.Plaintext))...)
+	return errors.Join(append(o.validate(), cfg.Validate(), checkPEMFiles(o.CA, o.Cert, o.Key, !o.Plaintext))...)
 }
 
 func newSapientClient(o Options, r OpenFormat, env Env) (Input, error) {

@@ -13,27 +13,28 @@ import (
 	"truceline/treaty"
 )
 
-// sensorThingsOptions say which Datastream is which sensor's, and what its results are.
+// sensorThingsOptions map each SensorThings Datastream to a sensor, and name the quantities in its results.
 type sensorThingsOptions struct {
-	// Datastreams by their address: Datastreams(7), MultiDatastreams(3).
+	// Datastreams is keyed by address, such as Datastreams(7) or MultiDatastreams(3).
 	Datastreams map[string]sensorThingsStream `yaml:"datastreams"`
 	// Features are places ("latitude,longitude") by the id of a FeatureOfInterest.
 	Features map[string]string `yaml:"features"`
-	// Unnamed is the Datastream of Observations that do not say theirs, as those of a saved page do not.
+	// Unnamed is the Datastream assumed for Observations that name none, such as those in a saved response.
 	Unnamed string `yaml:"unnamed"`
 }
 
-// sensorThingsStream is sensorthings.Stream as a configuration writes it.
+// sensorThingsStream is the YAML form of sensorthings.Stream.
 type sensorThingsStream struct {
 	Results   []sensorthings.Quantity `yaml:"results"`
 	timedSite `yaml:",inline"`
-	// Class and Confidence are those of its detections; without: UNDETERMINED and 0.5. Weather needs neither.
+	// Class and Confidence apply to the stream's detections, and default to UNDETERMINED and 0.5. Weather needs
+	// neither.
 	Class      treaty.EventClass `yaml:"class"`
 	Confidence *float64          `yaml:"confidence"`
-	// AngleSigma (degrees) and PlaceSigmaM are the 1 sigma of directions and places.
+	// AngleSigma (degrees) and PlaceSigmaM are the standard deviations of directions and positions.
 	AngleSigma  float64 `yaml:"angle_sigma"`
 	PlaceSigmaM float64 `yaml:"place_sigma_m"`
-	// Units are the service's own words for the units of Results, where they are not those of UCUM or QUDT.
+	// Units are the service's own names for the units of Results, if it does not use those of UCUM or QUDT.
 	Units []string `yaml:"units"`
 }
 
@@ -48,9 +49,9 @@ func (s *sensorThingsStream) stream() sensorthings.Stream {
 			Sensor: s.Sensor, Modality: s.Modality, Time: treaty.TimeQuantity{SigmaNs: s.TimeSigma.Nanoseconds()},
 			TimeSource: s.TimeSource,
 			Pose:       s.pose(), Class: max(s.Class, treaty.ClassUndetermined),
-			Confidence: treaty.PPM(whole(confidence, 1e6)),
+			Confidence: treaty.PPM(scaleToInt(confidence, 1e6)),
 		},
-		SigmaUrad: whole(s.AngleSigma, 17_453.293), PlaceSigmaMm: whole(s.PlaceSigmaM, 1000), Units: s.Units,
+		SigmaUrad: scaleToInt(s.AngleSigma, 17_453.293), PlaceSigmaMm: scaleToInt(s.PlaceSigmaM, 1000), Units: s.Units,
 	}
 }
 

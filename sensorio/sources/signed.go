@@ -16,14 +16,14 @@ import (
 
 // signedOptions name the keys of sensors that sign.
 type signedOptions struct {
-	// Keys are files with a public key in PEM, by sensor.
+	// Keys maps each sensor to the PEM file of its public key.
 	Keys map[treaty.SensorID]string `yaml:"keys"`
 }
 
 // maxPublicKey bounds a public key's file: one on P-521 has 268 bytes.
 const maxPublicKey = 4096
 
-// Validate reports all problems that show without the files.
+// Validate reports all problems that can be found without reading the key files.
 func (o *signedOptions) Validate() error {
 	var errs []error
 	for _, s := range slices.Sorted(maps.Keys(o.Keys)) {
@@ -39,7 +39,7 @@ func newSigned(o Options, p Params) (OpenFormat, error) {
 	files := o.(*signedOptions).Keys
 	var errs []error
 	for _, s := range slices.Sorted(maps.Keys(files)) {
-		b, err := durable.ReadFile(beside(p.Dir, files[s]), maxPublicKey)
+		b, err := durable.ReadFile(resolvePath(p.Dir, files[s]), maxPublicKey)
 		if err == nil {
 			d.Keys[s], err = signed.ParseKey(b)
 		}

@@ -16,8 +16,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a signature that is not looked at because a configuration names its key in vain, and a source that may
-// call its detections signed without anybody verifying it.
+// Would catch a configured key that is not used for verification, and a source whose unverified detections count as
+// signed.
 func TestSigned(t *testing.T) {
 	dir := t.TempDir()
 	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))

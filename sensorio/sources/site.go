@@ -7,7 +7,7 @@ import (
 	"truceline/treaty"
 )
 
-// location is where a configuration says that a sensor stands.
+// location is a sensor's configured position.
 type location struct {
 	Lat        float64 `yaml:"lat"`
 	Lon        float64 `yaml:"lon"`
@@ -17,12 +17,14 @@ type location struct {
 
 func (l *location) pose() treaty.Pose {
 	return treaty.Pose{
-		Position: treaty.Position{LatE7: whole(l.Lat, 1e7), LonE7: whole(l.Lon, 1e7), HAEmm: whole(l.HeightM, 1000)},
-		SigmaMm:  whole(l.PoseSigmaM, 1000),
+		Position: treaty.Position{
+			LatE7: scaleToInt(l.Lat, 1e7), LonE7: scaleToInt(l.Lon, 1e7), HAEmm: scaleToInt(l.HeightM, 1000),
+		},
+		SigmaMm: scaleToInt(l.PoseSigmaM, 1000),
 	}
 }
 
-// site is a sensor that a configuration places, for formats that do not say where theirs stand.
+// site is a configured sensor with its position, for formats whose messages do not state it.
 type site struct {
 	Sensor   treaty.SensorID `yaml:"sensor"`
 	Modality treaty.Modality `yaml:"modality"`
@@ -33,7 +35,7 @@ func (s *site) station(mode treaty.Mode) sensorio.Station {
 	return sensorio.Station{Sensor: s.Sensor, Modality: s.Modality, Mode: mode, Pose: s.pose()}
 }
 
-// timedSite is a site with a clock, for formats that do not say how good it is.
+// timedSite is a site with the accuracy of its clock, for formats whose messages do not state it.
 type timedSite struct {
 	site       `yaml:",inline"`
 	TimeSigma  time.Duration     `yaml:"time_sigma"`

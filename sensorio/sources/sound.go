@@ -18,20 +18,20 @@ import (
 	"truceline/treaty"
 )
 
-// soundOptions are what sound does not say itself.
+// soundOptions supply the time, clock and microphones of a sound recording or stream.
 type soundOptions struct {
-	// Start is when the first sample was taken: a time, of which a part of the second must be written to be known;
-	// "arrival" for live sound, which is dated as it comes; or empty: by the time in the file's name or comments,
-	// else by timestamp in the .json file of the same name beside it.
+	// Start is the time of the first sample. Without a fraction it counts as known only to the second. "arrival" dates
+	// live sound as it arrives. If Start is empty, the time comes from the file's name or comments, or else from the
+	// field timestamp in a .json file of the same name.
 	Start string `yaml:"start"`
-	// Offset from UTC of times in names that do not say theirs: Z, "+02:00".
+	// Offset is the UTC offset of times in file names that state none, such as Z or "+02:00".
 	Offset string `yaml:"offset"`
-	// Zone is the time zone of such times, in the place of Offset: Europe/Kyiv.
+	// Zone is an alternative to Offset: the name of a time zone, such as Europe/Kyiv.
 	Zone string `yaml:"zone"`
-	// Clock is how the recorder knows the time, and how well.
+	// Clock is the recorder's time source and its accuracy.
 	Clock soundClock `yaml:"clock"`
-	// Before and After are how much of the sound around a pulse is kept as evidence, such as 5s; without them 0.1 s and
-	// 0.4 s. Live sound is reported only when what comes after is there: at most 1s.
+	// Before and After are the lengths of sound around a pulse that are kept as evidence, by default 0.1 s and 0.4 s.
+	// For live sound After is at most 1 s, because it delays the detection.
 	Before time.Duration `yaml:"before"`
 	After  time.Duration `yaml:"after"`
 	// Channels are the microphones, in the order of the channels.
@@ -43,14 +43,14 @@ type soundClock struct {
 	Sigma  time.Duration     `yaml:"sigma"`
 }
 
-// microphone is a channel; its modality is acoustic if nothing else is said.
+// microphone configures one audio channel. Its modality defaults to acoustic.
 type microphone struct {
 	site `yaml:",inline"`
-	// Pascals is the sound pressure at full scale; 0: nobody has calibrated it.
+	// Pascals is the sound pressure at full scale, or 0 if the microphone is not calibrated.
 	Pascals float64 `yaml:"pascals"`
 }
 
-// pcmOptions are soundOptions with the form of the samples.
+// pcmOptions extend soundOptions with the rate and encoding of raw samples.
 type pcmOptions struct {
 	soundOptions `yaml:",inline"`
 	Rate         int    `yaml:"rate"`
@@ -59,10 +59,10 @@ type pcmOptions struct {
 
 const arrival = "arrival"
 
-// config is all but the start, which is the file's.
+// config converts the options to a wav.Config, except for the start time, which depends on the file.
 func (o *soundOptions) config(mode treaty.Mode, trust treaty.Trust) (cfg wav.Config, err error) {
 	clock := o.Clock
-	if clock == (soundClock{}) && len(o.Channels) == 0 { // a look at a file
+	if clock == (soundClock{}) && len(o.Channels) == 0 { // the file is only being inspected
 		clock = soundClock{treaty.TimeUnknown, time.Second}
 	}
 	base := picker.Sensor{
@@ -89,16 +89,16 @@ func (o *soundOptions) config(mode treaty.Mode, trust treaty.Trust) (cfg wav.Con
 	return cfg, errors.Join(append(errs, cfg.CheckAround(o.Start == arrival))...)
 }
 
-// nowhere is the pose of a microphone that nobody has placed: as far off as a pose can be.
+// nowhere is the pose of an unconfigured microphone. It has the largest allowed uncertainty.
 var nowhere = treaty.Pose{SigmaMm: 1_000_000_000}
 
-// Validate reports all problems that show without a file.
+// Validate reports all problems that can be found without a sound file.
 func (o *soundOptions) Validate() error {
 	_, err1 := o.config(treaty.ModeTest, treaty.TrustManual)
 	_, err2 := localtime.Read(o.Offset, o.Zone)
 	var err3 error
 	if o.Start != "" && o.Start != arrival {
-		if _, err := began(o.Start); err != nil {
+		if _, err := parseStart(o.Start); err != nil {
 			err3 = fmt.Errorf("start: %q: write a time such as 2026-05-12T08:15:00.000Z, or arrival for live sound; leave it out where names say it", o.Start)
 		}
 	}
@@ -114,7 +114,7 @@ func (o *pcmOptions) format() (*wav.Format, error) {
 	return &f, f.Validate()
 }
 
-// Validate reports all problems that show without a file.
+// Validate reports all problems that can be found without a sound file.
 func (o *pcmOptions) Validate() error {
 	_, err := o.format()
 	return errors.Join(err, o.soundOptions.Validate())
@@ -168,18 +168,18 @@ func (o *soundOptions) reading(raw *wav.Format, p Params) (OpenFormat, error) {
 	}, nil
 }
 
-// unreadable is the cutter of a file that cannot be read.
+// unreadable is a Cutter that always fails with err.
 type unreadable struct{ err error }
 
 func (u unreadable) Next() (sensorio.Piece, error) { return sensorio.Piece{}, u.err }
 
-// maxBeside bounds the file beside a recording: a few words about it.
-const maxBeside = 64 << 10
+// maxSidecar bounds the .json file of metadata beside a recording.
+const maxSidecar = 64 << 10
 
-// start is when a file's first sample was taken.
+// start returns the time of the first sample in r, from the sources that soundOptions.Start lists.
 func (o *soundOptions) start(r io.Reader) (at wav.Start, err error) {
 	if o.Start != "" {
-		return began(o.Start)
+		return parseStart(o.Start)
 	}
 	file, ok := r.(interface{ Name() string })
 	if !ok {
@@ -191,7 +191,7 @@ func (o *soundOptions) start(r io.Reader) (at wav.Start, err error) {
 		return at, err
 	}
 	var again io.ReadSeeker
-	if f := regular(name); f != nil {
+	if f := openRegular(name); f != nil {
 		defer f.Close()
 		again = f
 	}
@@ -202,12 +202,12 @@ func (o *soundOptions) start(r io.Reader) (at wav.Start, err error) {
 	var about struct {
 		Timestamp string `json:"timestamp"`
 	}
-	b, err := durable.ReadFile(beside, maxBeside)
+	b, err := durable.ReadFile(beside, maxSidecar)
 	if err == nil {
 		err = json.Unmarshal(b, &about)
 	}
 	if err == nil {
-		at, err = began(about.Timestamp)
+		at, err = parseStart(about.Timestamp)
 	}
 	if err != nil {
 		return at, fmt.Errorf("the recording time of %s is neither in its name (20260512_081500Z) nor in %s "+
@@ -216,8 +216,8 @@ func (o *soundOptions) start(r io.Reader) (at wav.Start, err error) {
 	return at, nil
 }
 
-// began reads the time of the first sample. Who writes no part of the second knows it to the second.
-func began(text string) (at wav.Start, err error) {
+// parseStart parses the time of the first sample. A time without a fraction gets a sigma of half a second.
+func parseStart(text string) (at wav.Start, err error) {
 	t, err := time.Parse(time.RFC3339Nano, text)
 	if !strings.Contains(text, ".") {
 		at.Sigma = time.Second / 2
@@ -226,8 +226,9 @@ func began(text string) (at wav.Start, err error) {
 	return at, err
 }
 
-// regular opens a file that can be read twice, as a pipe cannot; nil for others. Who reads the sound says why.
-func regular(name string) *os.File {
+// openRegular opens name if it is a regular file, which unlike a pipe can be read twice. Otherwise it returns nil, and
+// leaves any error for the reader of the sound to report.
+func openRegular(name string) *os.File {
 	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() {
 		return nil
 	}

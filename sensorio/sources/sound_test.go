@@ -18,7 +18,7 @@ import (
 	"truceline/treaty"
 )
 
-// samples are 4 s of one channel at 8 kHz, 16 bits, with a shot after 2 s.
+// samples returns 4 s of 16-bit mono sound at 8 kHz, with a shot after 2 s.
 func samples() (b []byte) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	for i := range 32_000 {
@@ -31,7 +31,7 @@ func samples() (b []byte) {
 	return b
 }
 
-// recording is samples as a WAV file.
+// recording returns the result of samples as a WAV file.
 func recording() []byte {
 	b := []byte("RIFF\x00\x00\x00\x00WAVEfmt \x10\x00\x00\x00\x01\x00\x01\x00\x40\x1f\x00\x00\x80\x3e\x00\x00\x02\x00\x10\x00data\x00\x00\x00\x00")
 	pcm := samples()
@@ -42,8 +42,8 @@ func recording() []byte {
 
 const channel = `clock: {source: GNSS, sigma: 1ms}, channels: [{sensor: "acoustic:17", lat: 48, lon: 38, pose_sigma_m: 2}]`
 
-// Would catch a recording whose time is taken from somewhere else than its recorder wrote it, a shot that is ascribed
-// to another microphone or place, and one that is marked as of the world though it is an exercise.
+// Would catch a recording with the wrong start time, a shot that gets the wrong microphone or position, and an exercise
+// that is marked as real.
 func TestSound(t *testing.T) {
 	dir := t.TempDir()
 	folder := filepath.Join(dir, "sound")
@@ -91,8 +91,7 @@ func TestSound(t *testing.T) {
 	}
 }
 
-// Would catch options of sound that are passed over, and a node that hears a microphone of which nobody knows where it
-// stands.
+// Would catch sound options that are ignored, and a node that accepts a microphone without a position.
 func TestSoundOptions(t *testing.T) {
 	r := sources.Builtin()
 	for options, want := range map[string]string{

@@ -33,7 +33,7 @@ func specs(t testing.TB, text string) (out []sources.Spec) {
 	return out
 }
 
-// Would catch an entry without a name or words, and a sample that an operator cannot copy.
+// Would catch a registry entry without a name or description, and a sample that an operator cannot copy.
 func TestSamples(t *testing.T) {
 	r := sources.Builtin()
 	seen := map[string]bool{}
@@ -65,7 +65,7 @@ func TestSamples(t *testing.T) {
 	}
 }
 
-// Would catch a mistake in a configuration that is passed over, or named so that nobody finds it.
+// Would catch a configuration error that is ignored, or reported without its location.
 func TestRefusals(t *testing.T) {
 	r := sources.Builtin()
 	for _, c := range []struct{ text, want string }{
@@ -135,7 +135,7 @@ func TestPartRoundTrip(t *testing.T) {
 	}
 }
 
-// Would catch a configuration that builds another source than it says.
+// Would catch a built source that differs from its configuration.
 func TestBuild(t *testing.T) {
 	dir := t.TempDir()
 	write(t, dir, "a.ndjson", string(line(t, 1))+"\nrubbish\n")
@@ -196,7 +196,7 @@ func TestNamedPipe(t *testing.T) {
 	}
 }
 
-// Would catch a pipe that is listened to no more because somebody wrote rubbish into it, or was cut off in the middle of a message.
+// Would catch a pipe that is abandoned after a writer sent garbage, or was cut off in the middle of a message.
 func TestRubbishInAPipe(t *testing.T) {
 	dir := t.TempDir()
 	if err := syscall.Mkfifo(filepath.Join(dir, "pipe"), 0o600); err != nil {
@@ -336,7 +336,8 @@ func TestProgramCBOR(t *testing.T) {
 	}
 }
 
-// Would catch a list of sensors that is read as "any", and a claim that two files, or a file and a list, make on one sensor.
+// Would catch a file of sensors that admits every sensor, and a sensor that two files, or a file and a list, both
+// claim.
 func TestSensorsFile(t *testing.T) {
 	dir := t.TempDir()
 	write(t, dir, "east", "# the eastern arrays\nacoustic:1 # at the mill\n\nacoustic:2*\n")

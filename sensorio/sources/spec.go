@@ -59,7 +59,7 @@ func (i *Identity) reserves(sensor treaty.SensorID, peer string) bool {
 	return false
 }
 
-// byAddress wants peers that are addresses, and no sensors for whoever it is.
+// byAddress returns an error unless the identity binds sensors only to peers, and every peer is an IP address.
 func (i *Identity) byAddress() error {
 	var errs []error
 	if len(i.Peers) == 0 || len(i.Sensors) > 0 || i.SensorsFile != "" {
@@ -73,14 +73,14 @@ func (i *Identity) byAddress() error {
 	return errors.Join(errs...)
 }
 
-// bound is a source before it is built.
+// bound holds a source's format and transport with their decoded options, fo and to.
 type bound struct {
 	format    *Format
 	transport *Transport
 	fo, to    Options
 }
 
-// bind finds and reads a source's parts, and reports all problems.
+// bind looks up a source's format and transport, decodes their options, and reports all problems.
 func (r *Registry) bind(s *Spec) (b bound, err error) {
 	var errs []error
 	bad := func(is bool, format string, args ...any) {
@@ -120,7 +120,7 @@ func (r *Registry) bind(s *Spec) (b bound, err error) {
 	return b, errors.Join(errs...)
 }
 
-// config is what a source is before it has a transport and a decoder.
+// config returns the intake's configuration for s, still without a transport and a decoder.
 func (s *Spec) config() sensorio.SourceConfig {
 	c := sensorio.SourceConfig{
 		ID: s.ID, Replay: s.Replay, Anywhere: s.Anywhere, Sensors: s.Identity.Sensors,
@@ -132,8 +132,8 @@ func (s *Spec) config() sensorio.SourceConfig {
 	return c
 }
 
-// Check reports everything that is wrong with a list of sources, without looking at anything outside of it. taken are
-// ids that the node uses itself.
+// Check reports all problems in a list of sources, without accessing files or the network. taken lists the ids that the
+// node reserves for itself.
 func (r *Registry) Check(specs []Spec, taken ...string) error {
 	var errs []error
 	seen, once := map[string]bool{}, map[string]bool{}
@@ -157,7 +157,7 @@ func (r *Registry) Check(specs []Spec, taken ...string) error {
 		}
 		c := s.config()
 		configs = append(configs, c)
-		c.Decoder = sensorio.NDJSON{} // in its place: bind has looked at the format
+		c.Decoder = sensorio.NDJSON{} // a placeholder; bind has already checked the format
 		if err := c.Validate(); err != nil {
 			bad(err)
 		}
@@ -168,7 +168,7 @@ func (r *Registry) Check(specs []Spec, taken ...string) error {
 	return errors.Join(errs...)
 }
 
-// Build makes the intake's inputs of a list that Check accepts. Nothing is started.
+// Build checks a list of sources, and builds the intake's configuration for each. It starts nothing.
 func (r *Registry) Build(specs []Spec, env Env) (out []sensorio.SourceConfig, err error) {
 	given := specs
 	if env.Inventory != nil {
@@ -189,7 +189,7 @@ func (r *Registry) Build(specs []Spec, env Env) (out []sensorio.SourceConfig, er
 		}
 		out = append(out, c)
 	}
-	if err := sensorio.CheckClaims(out); err != nil { // once more, with those of the files
+	if err := sensorio.CheckClaims(out); err != nil { // check again, now with the sensors from each sensors_file
 		errs = append(errs, fmt.Errorf("sources: %w", err))
 	}
 	return out, errors.Join(errs...)
@@ -198,7 +198,7 @@ func (r *Registry) Build(specs []Spec, env Env) (out []sensorio.SourceConfig, er
 // maxSensorsFile bounds a list of sensors: 60,000 names of 64 bytes.
 const maxSensorsFile = 4 << 20
 
-// sensorsIn reads a list of sensors.
+// sensorsIn reads a file with one sensor name on each line.
 func sensorsIn(path string) (out []treaty.SensorID, err error) {
 	b, err := durable.ReadFile(path, maxSensorsFile)
 	if err != nil {
@@ -220,12 +220,13 @@ func sensorsIn(path string) (out []treaty.SensorID, err error) {
 		out = append(out, treaty.SensorID(name))
 	}
 	if len(out) == 0 {
-		return nil, fmt.Errorf("%s lists no sensors", path) // an empty list would let in any
+		return nil, fmt.Errorf("%s lists no sensors", path) // an empty list would admit every sensor
 	}
 	return out, nil
 }
 
-// build makes one input of a source, given being the same before the inventory placed its sensors.
+// build builds the intake's configuration for s. given is the same source before its positions were filled in from the
+// inventory.
 func (r *Registry) build(s, given *Spec, env Env) (c sensorio.SourceConfig, err error) {
 	b, err := r.bind(s)
 	if err != nil {
@@ -265,7 +266,7 @@ func (r *Registry) build(s, given *Spec, env Env) (c sensorio.SourceConfig, err 
 	c.Decoder, c.Source, c.Authenticate, c.Stations = reading.Decoder, in.Source, in.Authenticate, in.Stations
 	c.Anybody, c.FreeNames = in.Anybody, b.format.Placed == nil && !b.format.Signs
 	if f := s.Identity.SensorsFile; f != "" {
-		list, err := sensorsIn(beside(env.Dir, f))
+		list, err := sensorsIn(resolvePath(env.Dir, f))
 		if err != nil {
 			return c, fmt.Errorf("identity: sensors_file: %w", err)
 		}
@@ -280,7 +281,7 @@ func (r *Registry) build(s, given *Spec, env Env) (c sensorio.SourceConfig, err 
 			for _, b := range c.Bindings {
 				names = append(names, b.Sensors...)
 			}
-			c.Stations = listed(names, env.Inventory, env.At, cmp.Or(p.Mode, treaty.ModeReal))
+			c.Stations = listedStations(names, env.Inventory, env.At, cmp.Or(p.Mode, treaty.ModeReal))
 		}
 		if len(c.Stations) == 0 && in.Lossy {
 			return c, fmt.Errorf("transport %s: stations: datagrams can be lost: name the sensors that report here, "+
@@ -290,14 +291,14 @@ func (r *Registry) build(s, given *Spec, env Env) (c sensorio.SourceConfig, err 
 			c.Live.Memory = filepath.Join(env.State, url.PathEscape(s.ID)+".heard")
 		}
 	}
-	c.Trust = max(cmp.Or(c.Trust, treaty.TrustChannel), b.transport.Trust) // the worse of the two
+	c.Trust = max(cmp.Or(c.Trust, treaty.TrustChannel), b.transport.Trust) // a higher value means lower trust
 	c.Surveyed = reading.surveyed
 	if b.format.Placed == nil || c.Surveyed != nil {
 		c.Inventory = env.Inventory
 	}
 	c.Unanchored = reading.airborne || b.format.Placed != nil && c.Surveyed == nil
 	if b.format.Signs {
-		c.Trust = 0 // a signature is good whatever brings it
+		c.Trust = 0 // a sensor's signature is valid over any transport
 	}
 	if in.Decoder != nil {
 		c.Decoder = in.Decoder

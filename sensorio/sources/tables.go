@@ -5,7 +5,7 @@ import (
 	"truceline/sensorio/table"
 )
 
-// tables are the formats that are CSV tables: a new one is a package with a table.Kind, and its line here.
+// tables lists the formats that are CSV tables. To add one, define a table.Kind in its own package and list it here.
 var tables = []*table.Kind{
 	firms.Table,
 }

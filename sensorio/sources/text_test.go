@@ -7,7 +7,7 @@ import (
 	"truceline/sensorio/sources"
 )
 
-// Would catch a sensor that is bound under a name that it does not have, and so to nobody.
+// Would catch a sensors_file whose encoding corrupts a sensor's name, so that the sensor is not bound.
 func TestSavedSensorsFile(t *testing.T) {
 	dir := t.TempDir()
 	for file, c := range map[string]struct{ text, want string }{

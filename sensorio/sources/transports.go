@@ -18,8 +18,8 @@ import (
 	"truceline/sensorio"
 )
 
-// beside is a path of a configuration, as seen from its folder.
-func beside(dir, path string) string {
+// resolvePath resolves a configured path relative to dir. An empty or absolute path is returned unchanged.
+func resolvePath(dir, path string) string {
 	if path == "" || filepath.IsAbs(path) {
 		return path
 	}
@@ -39,7 +39,7 @@ func (o *fileOptions) Validate() error {
 }
 
 func newFile(o Options, r OpenFormat, env Env) (Input, error) {
-	path := beside(env.Dir, o.(*fileOptions).Path)
+	path := resolvePath(env.Dir, o.(*fileOptions).Path)
 	return Input{Source: sensorio.NewStream(sensorio.StreamConfig{
 		Open: func(context.Context) (io.ReadCloser, error) {
 			return open(path)
@@ -48,8 +48,8 @@ func newFile(o Options, r OpenFormat, env Env) (Input, error) {
 	})}, nil
 }
 
-// open opens a file, or a named pipe: that for writing too, so that it opens before a writer is there, and does not end
-// when the last one goes (pipe(7), fifo(7)).
+// open opens a file for reading. It opens a named pipe for writing too, so that the call does not block until a writer
+// appears, and reads do not end when the last writer leaves (pipe(7), fifo(7)).
 func open(path string) (*os.File, error) {
 	mode := os.O_RDONLY
 	if isPipe(path) {
@@ -74,13 +74,13 @@ func newStdin(_ Options, r OpenFormat, env Env) (Input, error) {
 	})}, nil
 }
 
-// httpOptions name the senders of a source that is pushed to.
+// httpOptions list the senders of a push source.
 type httpOptions struct {
-	// Tokens are files with one secret line each, by the sender's name; the name is the peer of identity.peers.
+	// Tokens maps each sender's name to the file that holds its secret token. identity.peers uses the same names.
 	Tokens map[string]string `yaml:"tokens"`
 }
 
-// A token is text of this many bytes: 16 random bytes in hexadecimal are 32.
+// Bounds on the length of a token, in bytes. The minimum is 16 random bytes in hexadecimal.
 const (
 	minToken = 32
 	maxToken = 256
@@ -104,7 +104,7 @@ func newHTTP(o Options, _ OpenFormat, env Env) (Input, error) {
 	tokens := map[[sha256.Size]byte]string{}
 	var errs []error
 	for _, name := range slices.Sorted(maps.Keys(o.(*httpOptions).Tokens)) {
-		b, err := durable.ReadKey(beside(env.Dir, o.(*httpOptions).Tokens[name]), maxToken)
+		b, err := durable.ReadKey(resolvePath(env.Dir, o.(*httpOptions).Tokens[name]), maxToken)
 		if err != nil {
 			errs = append(errs, fmt.Errorf("token of %q: %w", name, err))
 			continue
@@ -127,7 +127,7 @@ func newHTTP(o Options, _ OpenFormat, env Env) (Input, error) {
 		token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 		sum := sha256.Sum256([]byte(token))
 		name := ""
-		for s, n := range tokens { // all of them, so that the time tells nothing
+		for s, n := range tokens { // compare with all tokens, so that timing reveals nothing
 			if subtle.ConstantTimeCompare(s[:], sum[:]) == 1 {
 				name = n
 			}

@@ -15,21 +15,21 @@ import (
 // TypedOptions is a format or a transport in a configuration: a name, or a mapping of type and options.
 type TypedOptions struct {
 	Type    string
-	options *yaml.Node // a mapping; nil: none
+	options *yaml.Node // a YAML mapping, or nil if there are no options
 }
 
-// Part is TypedOptions.
+// Part is the former name of TypedOptions.
 //
 // Deprecated: use TypedOptions.
 type Part = TypedOptions
 
-// ParsePart reads one from YAML, such as "ndjson" or "{type: file, path: a.ndjson}".
+// ParsePart parses a format or transport from YAML, such as "ndjson" or "{type: file, path: a.ndjson}".
 func ParsePart(text string) (p TypedOptions, err error) {
 	err = yaml.Unmarshal([]byte(text), &p)
 	return p, err
 }
 
-// WithOptions makes a part of a name and a YAML mapping of options, "" for none.
+// WithOptions returns the TypedOptions for a type name and a YAML mapping of options, which may be empty.
 func WithOptions(name, options string) (TypedOptions, error) {
 	var n yaml.Node
 	if err := yaml.Unmarshal([]byte(options), &n); err != nil {
@@ -48,7 +48,7 @@ func WithOptions(name, options string) (TypedOptions, error) {
 	return p, p.UnmarshalYAML(m)
 }
 
-// UnmarshalYAML keeps the options for the one who knows them.
+// UnmarshalYAML reads the type, and keeps the options undecoded until their format or transport is known.
 func (p *TypedOptions) UnmarshalYAML(n *yaml.Node) error {
 	*p = TypedOptions{}
 	switch n.Kind {
@@ -58,7 +58,7 @@ func (p *TypedOptions) UnmarshalYAML(n *yaml.Node) error {
 	default:
 		return &yaml.TypeError{Errors: []string{fmt.Sprintf("line %d: want a name, or type and options", n.Line)}}
 	}
-	if err := n.Decode(new(map[string]any)); err != nil { // a name that comes twice, an alias without end
+	if err := n.Decode(new(map[string]any)); err != nil { // rejects duplicate keys and cyclic aliases
 		return err
 	}
 	rest := &yaml.Node{Kind: yaml.MappingNode, Tag: "!!map", Style: yaml.FlowStyle}
@@ -87,7 +87,8 @@ func (p *TypedOptions) UnmarshalYAML(n *yaml.Node) error {
 	return nil
 }
 
-// plain copies a node without places and comments, so that equal options are equal; an alias is refused.
+// plain returns a copy of n without line numbers and comments, so that equal options compare equal. It returns false if
+// n contains an anchor or alias.
 func plain(n *yaml.Node) (*yaml.Node, bool) {
 	if n.Kind == yaml.AliasNode || n.Anchor != "" {
 		return nil, false
@@ -106,7 +107,7 @@ func plain(n *yaml.Node) (*yaml.Node, bool) {
 	return out, true
 }
 
-// MarshalYAML writes what UnmarshalYAML reads.
+// MarshalYAML returns the form of p that UnmarshalYAML reads.
 func (p TypedOptions) MarshalYAML() (any, error) {
 	if p.options == nil {
 		return p.Type, nil
@@ -120,7 +121,8 @@ func (p TypedOptions) MarshalYAML() (any, error) {
 // lineWords matches the YAML library's line numbers, which would be wrong for a source's options.
 var lineWords = regexp.MustCompile(`line \d+: `)
 
-// read reads the options strictly into what make makes, and validates them. It reports all problems.
+// read decodes the options strictly over the defaults that make returns, and validates them. what is "format" or
+// "transport", for error messages.
 func (p TypedOptions) read(what string, make func() Options) (Options, error) {
 	if make == nil {
 		if p.options != nil {

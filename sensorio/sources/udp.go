@@ -12,24 +12,24 @@ import (
 	"truceline/treaty"
 )
 
-// udpOptions are a port, or a group, that sensors send datagrams to.
+// udpOptions configure a port or multicast group to which sensors send datagrams.
 type udpOptions struct {
 	// Listen is an address with its port: 0.0.0.0:8600, [::]:8600 for both families, or a multicast group's.
 	Listen string `yaml:"listen"`
-	// Interface is the only network interface that datagrams may come in by.
+	// Interface restricts reception to one network interface.
 	Interface string `yaml:"interface"`
-	// Peers are addresses or networks that may send; none: whoever reaches the port.
+	// Peers are the addresses or networks that may send. If it is empty, all senders are accepted.
 	Peers []string `yaml:"peers"`
-	// MaxSize bounds a datagram, bytes.
+	// MaxSize bounds a datagram, in bytes.
 	MaxSize int `yaml:"max_size"`
-	// Stations are the sensors that report here, or a name for all of them: a loss becomes a gap of each. Formats that
-	// list their sensors themselves need none.
+	// Stations are the sensors that report here, or one name for all of them. A loss becomes a gap of each. It may be
+	// omitted if the format's options list the sensors.
 	Stations []site `yaml:"stations"`
 }
 
 func (o *udpOptions) config() (c datagram.Config, err error) {
 	c = datagram.Config{Interface: o.Interface, MaxSize: o.MaxSize}
-	c.Listen, _ = netip.ParseAddrPort(o.Listen) // Validate says what is wrong with it
+	c.Listen, _ = netip.ParseAddrPort(o.Listen) // Validate reports an invalid address
 	var errs []error
 	for _, p := range o.Peers {
 		network, err := netip.ParsePrefix(p)

@@ -22,7 +22,7 @@ import (
 	"truceline/treaty"
 )
 
-// newWaveform listens to channels: what a transport brings, it picks before the raw log.
+// newWaveform sets up the waveform format. It picks onsets from the transport's records before they reach the raw log.
 func newWaveform(o Options, p Params) (OpenFormat, error) {
 	cfg, err := o.(*waveform.Options).Config(p.Dir, p.Mode, p.Trust, treaty.TimeOf(time.Now()))
 	if err != nil {
@@ -45,7 +45,7 @@ func newWaveform(o Options, p Params) (OpenFormat, error) {
 		}, nil
 	}
 	return OpenFormat{
-		Decoder: waveform.Decoder{}, Stations: heardBy(cfg),
+		Decoder: waveform.Decoder{}, Stations: stationsOf(cfg),
 		Wrap: func(s sensorio.Source) (sensorio.Source, error) {
 			cfg.Records = s
 			return waveform.New(cfg)
@@ -53,29 +53,29 @@ func newWaveform(o Options, p Params) (OpenFormat, error) {
 	}, nil
 }
 
-// Waveforms are what a source of waveforms listens to; nil: it is of another format.
+// Waveforms returns the options of a source of format waveform, or nil for any other format.
 func (r *Registry) Waveforms(s *Spec) (*waveform.Options, error) {
 	b, err := r.bind(s)
 	o, _ := b.fo.(*waveform.Options)
 	return o, err
 }
 
-// fewProblems are as many as somebody reads in a log.
-const fewProblems = 10
+// maxLoggedProblems bounds the StationXML problems that are logged individually.
+const maxLoggedProblems = 10
 
-// LogProblems says which parts of a StationXML document cannot be used.
+// LogProblems logs the parts of a StationXML document that cannot be used.
 func LogProblems(log *slog.Logger, problems []error) {
 	for i, err := range problems {
-		if i == fewProblems {
+		if i == maxLoggedProblems {
 			log.Warn("StationXML: further entries cannot be used", slog.Int("number", len(problems)-i))
 			return
 		}
-		log.Warn("StationXML: a part cannot be used, the rest is", slog.Any("error", err))
+		log.Warn("StationXML: a part cannot be used, and is skipped", slog.Any("error", err))
 	}
 }
 
-// heardBy are the sensors that are listened to, each where it stands now.
-func heardBy(cfg waveform.Config) (out []sensorio.Station) {
+// stationsOf returns the sensors of cfg at their present positions, sorted by id.
+func stationsOf(cfg waveform.Config) (out []sensorio.Station) {
 	add := func(s picker.Sensor) {
 		out = append(out, sensorio.Station{Sensor: s.ID, Modality: s.Modality, Mode: s.Mode, Pose: s.Pose})
 	}
@@ -86,7 +86,7 @@ func heardBy(cfg waveform.Config) (out []sensorio.Station) {
 		add(a.Sensor)
 	}
 	slices.SortStableFunc(out, func(a, b sensorio.Station) int { return cmp.Compare(a.Sensor, b.Sensor) })
-	// three components are one sensor
+	// The three components of a seismometer are one sensor.
 	return slices.CompactFunc(out, func(a, b sensorio.Station) bool { return a.Sensor == b.Sensor })
 }
 
@@ -103,10 +103,10 @@ func (o *mseedOptions) Validate() error {
 }
 
 func newMSEED(o Options, _ OpenFormat, env Env) (Input, error) {
-	return Input{Source: &waveform.File{Path: beside(env.Dir, o.(*mseedOptions).Path)}}, nil
+	return Input{Source: &waveform.File{Path: resolvePath(env.Dir, o.(*mseedOptions).Path)}}, nil
 }
 
-// seedlinkOptions are one connection to a SeedLink server.
+// seedlinkOptions configure one connection to a SeedLink server.
 type seedlinkOptions struct {
 	// Address is host:port, 18000 by convention, 18500 with TLS.
 	Address string `yaml:"address"`
@@ -144,7 +144,7 @@ func (o *seedlinkOptions) config() (cfg seedlink.Config, err error) {
 // Validate reports all problems.
 func (o *seedlinkOptions) Validate() error {
 	cfg, err := o.config()
-	cfg.Book = new(seedlink.Book) // each source gets its own
+	cfg.Book = new(seedlink.Book) // a placeholder; newSeedLink opens the real one
 	return errors.Join(err, cfg.Validate())
 }
 
@@ -163,6 +163,6 @@ func newSeedLink(o Options, _ OpenFormat, env Env) (Input, error) {
 		cfg.Dial = func(ctx context.Context) (net.Conn, error) { return d.DialContext(ctx, "tcp", so.Address) }
 	}
 	s, err := seedlink.New(cfg)
-	// The server keeps what was not fetched; what it had no room for the waveforms tell, as missing samples.
+	// A SeedLink server buffers records during an outage. Any that it dropped show up as gaps in the waveforms.
 	return Input{Source: s, Live: &sensorio.Live{Resumed: func() bool { return true }}}, err
 }

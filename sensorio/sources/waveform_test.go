@@ -38,7 +38,7 @@ func inventoryFile(t *testing.T, dir string, begin treaty.Time, id miniseed.Sour
 	}
 }
 
-// records writes samples as miniSEED records, and moves the header on.
+// records encodes samples as miniSEED records, and advances the start time in h.
 func records(t *testing.T, h *miniseed.Header, x []int32) string {
 	t.Helper()
 	var file []byte
@@ -103,7 +103,8 @@ func TestWaveforms(t *testing.T) {
 	}
 }
 
-// Would catch a server's configuration that asks for other channels than it says, and mistakes that show only at night.
+// Would catch a SeedLink request for other channels than those configured, and configuration errors that show only at
+// run time.
 func TestSeedLinkOptions(t *testing.T) {
 	const format = `{type: waveform, inventory: s.xml, pose_sigma_m: 5, clock: {source: GNSS, sigma: 1ms}, channels: [{channel: "FDSN:UA_AAA__H_H_Z", sensor: a, as: seismic}]}`
 	for options, want := range map[string]string{

@@ -19,7 +19,7 @@ type Row struct {
 // Has reports whether the table has a column.
 func (r *Row) Has(column string) bool { _, ok := r.at[column]; return ok }
 
-// Text is what stands in a column, without outer spaces; "" where the table does not have it.
+// Text returns the trimmed cell of a column, or "" if the table has no such column.
 func (r *Row) Text(column string) string {
 	i, ok := r.at[column]
 	if !ok {
@@ -28,12 +28,12 @@ func (r *Row) Text(column string) string {
 	return strings.TrimSpace(r.cells[i])
 }
 
-// Bad says that a column is wrong, and what it should be: the row becomes a dead letter.
+// Bad records an error in a column, which makes the row a dead letter.
 func (r *Row) Bad(column, format string, args ...any) {
 	r.errs = append(r.errs, fmt.Errorf("%s: %w", column, fmt.Errorf(format, args...)))
 }
 
-// Decimal is a column's number in steps of 10^-places: places 7 makes 1e-7 degree of degrees, 3 makes mm of metres.
+// Decimal returns a column's number in units of 10^-places. For example, 3 places convert metres to millimetres.
 func (r *Row) Decimal(column string, places int) int64 {
 	v, err := Decimal(r.Text(column), places)
 	if err != nil {
@@ -42,10 +42,10 @@ func (r *Row) Decimal(column string, places int) int64 {
 	return v
 }
 
-// Time is a column's time in a layout of package time. Where the layout has no offset it is UTC.
+// Time parses a column with a layout of package time. A layout without an offset means UTC.
 func (r *Row) Time(column, layout string) treaty.Time {
 	t, err := time.Parse(layout, r.Text(column))
-	if err != nil || t.Year() < 1970 || t.Year() > 2200 { // nanoseconds come round again after 584 years
+	if err != nil || t.Year() < 1970 || t.Year() > 2200 { // far years would overflow treaty.Time
 		r.Bad(column, "%q is not a time such as %s", r.Text(column), layout)
 		return 0
 	}

@@ -18,32 +18,30 @@ import (
 	"truceline/treaty"
 )
 
-// Kind is one format of tables.
+// A Kind describes one format of CSV tables.
 type Kind struct {
-	// Name is the word in a configuration, and About says in a sentence what it is.
+	// Name is the format's name in node.yaml, and About is a one-sentence description.
 	Name, About string
-	// Version is that of the decoder: the next one when the same row makes another detection.
+	// Version is the decoder's version. Increase it whenever the same row would yield a different detection.
 	Version int
-	// Columns must all be there, by their names in small letters. A file whose header has the first three is taken to
-	// be of this kind.
+	// Columns are the required columns, in lower case. Sniff recognises a file by the first three.
 	Columns []string
-	// Optional are those that may be there.
+	// Optional are the columns that may be absent.
 	Optional []string
-	// Check says what else is wrong with a header; nil: nothing.
+	// Check, if not nil, validates the header further. has reports whether a column is present.
 	Check func(has func(column string) bool) error
-	// Row makes a detection of a row, without mode, trust and digest: these are the configuration's. What is wrong with
-	// the row it tells the row.
+	// Row converts a row to a detection, and reports errors with Row.Bad. The Decoder sets the mode, trust and digest.
 	Row func(*Row) treaty.Detection
 }
 
 const (
-	// maxRows bounds one message.
+	// maxRows bounds the rows of one message.
 	maxRows = 4096
 	// MaxRow bounds a row, in bytes.
 	MaxRow = 16 << 10
 )
 
-// MediaType marks messages of this kind: a header line and rows.
+// MediaType returns the media type of this kind's messages, which hold a header line and rows.
 func (k *Kind) MediaType() string { return "text/csv; profile=" + k.Name }
 
 // Cut cuts a table into rows: every message is the header and one row, so that one bad row is one dead letter.
@@ -69,7 +67,7 @@ func (k *Kind) settings() textio.Table {
 	}}
 }
 
-// columns is where each known column stands.
+// columns returns the index of each known column in the header head.
 func (k *Kind) columns(head []string) (at map[string]int, err error) {
 	at = map[string]int{}
 	var errs []error
@@ -79,7 +77,7 @@ func (k *Kind) columns(head []string) (at map[string]int, err error) {
 			errs = append(errs, fmt.Errorf("column %q comes twice", name))
 		}
 		if slices.Contains(k.Columns, name) || slices.Contains(k.Optional, name) {
-			at[name] = i // others are kept in the raw log
+			at[name] = i // unknown columns remain only in the raw log
 		}
 	}
 	has := func(column string) bool { _, ok := at[column]; return ok }
@@ -94,14 +92,15 @@ func (k *Kind) columns(head []string) (at map[string]int, err error) {
 	return at, errors.Join(errs...)
 }
 
-// Decoder reads tables of a kind. Mode and trust are configuration: a table does not say them.
+// A Decoder decodes tables of one Kind. Mode and Trust come from the configuration, because a table does not state
+// them.
 type Decoder struct {
 	Kind  *Kind
 	Mode  treaty.Mode
 	Trust treaty.Trust
 }
 
-// Name is the decoder's name and version.
+// Name returns the decoder's name and version.
 func (d Decoder) Name() string { return fmt.Sprintf("%s/%d", d.Kind.Name, d.Kind.Version) }
 
 // Decode reads a header and the rows below it.
@@ -155,7 +154,7 @@ func (d Decoder) row(from textio.Row) (x treaty.Detection, err error) {
 	if len(from.Cells) != len(from.Header) {
 		return x, fmt.Errorf("%d columns, the header has %d", len(from.Cells), len(from.Header))
 	}
-	at, _ := d.Kind.columns(from.Header) // the table was found by it
+	at, _ := d.Kind.columns(from.Header) // cannot fail: this header has already been accepted
 	row := Row{cells: from.Cells, at: at}
 	x = d.Kind.Row(&row)
 	if len(row.errs) > 0 {

@@ -51,8 +51,8 @@ func TestColumns(t *testing.T) {
 	}
 }
 
-// Would catch a wrong value that is guessed at, an error that does not name its column, and one that spoils the rows
-// around it.
+// Would catch an invalid value that is accepted, an error that does not name its column, and one that affects other
+// rows.
 func TestWrongRows(t *testing.T) {
 	const head, good = "when,lat,lon,note\n", "2026-05-01 06:00:00,48,37,\n"
 	for bad, want := range map[string]string{

@@ -15,16 +15,15 @@ import (
 	"truceline/treaty"
 )
 
-// ErrCodePage is what a format that takes the name of an encoding can help with.
+// ErrCodePage means that a text is not Unicode, and that no code page was given for it.
 var ErrCodePage = errors.New("not UTF-8")
 
-// Decode makes a whole message UTF-8, as NewReader does. What is in no Unicode encoding is read by the code page of
-// that name, such as windows-1251; without one ("") it is refused. The message itself is not changed, and comes back
-// where nothing is to be done.
+// Decode converts a whole message to UTF-8, as NewReader does. Text that is not Unicode is decoded with the named code
+// page, such as windows-1251, and refused if codePage is empty. Decode does not modify message, but may return it.
 func Decode(message []byte, codePage string) ([]byte, error) {
 	text := message
 	if n := len(text); n > 1 && (text[0] >= utf8.RuneSelf || text[0] == 0 || text[1] == 0) || bytes.IndexByte(text, '\r') >= 0 {
-		text, _ = io.ReadAll(NewReader(bytes.NewReader(message))) // nothing in memory fails to be read
+		text, _ = io.ReadAll(NewReader(bytes.NewReader(message))) // reading from memory cannot fail
 	}
 	if utf8.Valid(text) {
 		return text, nil
@@ -52,14 +51,14 @@ func fromCodePage(text []byte, codePage string) ([]byte, error) {
 	return text, nil
 }
 
-// Head is what a text begins with, of which head are the first bytes, for telling formats apart. It may end with half a
-// letter.
+// Head converts the first bytes of a text to UTF-8, for detecting its format. The result may end in a partial
+// character.
 func Head(head []byte) []byte {
 	text, _ := io.ReadAll(NewReader(bytes.NewReader(head)))
 	return text
 }
 
-// sample is the word around the first byte that is not UTF-8.
+// sample returns the quoted text around the first byte that is not valid UTF-8, for an error message.
 func sample(text []byte) string {
 	at := 0
 	for at < len(text) {
@@ -73,7 +72,7 @@ func sample(text []byte) string {
 	return fmt.Sprintf("%q", text[max(0, at-around):min(len(text), at+around)])
 }
 
-// CheckCodePage refuses a name that Decode does not know; "" is none.
+// CheckCodePage returns an error unless name is empty or a code page that Decode knows.
 func CheckCodePage(name string) error {
 	if name == "" {
 		return nil
@@ -82,8 +81,7 @@ func CheckCodePage(name string) error {
 	return err
 }
 
-// codePages are those in which ordinary programs of Windows, DOS, Unix and old Macs save text, where ASCII is as in
-// UTF-8.
+// codePages are the ASCII-compatible encodings in which common programs on Windows, DOS, Unix and old Macs save text.
 var codePages = map[string]*charmap.Charmap{
 	"windows-1250": charmap.Windows1250, "windows-1251": charmap.Windows1251, "windows-1252": charmap.Windows1252,
 	"windows-1253": charmap.Windows1253, "windows-1254": charmap.Windows1254, "windows-1255": charmap.Windows1255,

@@ -5,8 +5,8 @@ import (
 	"errors"
 )
 
-// foreign are files that people have at hand and that no format here reads: how they begin, what stands further on,
-// and what to do. Small letters stand for both.
+// foreign lists common file types that no format supports. Each has a prefix, a text that occurs further on, and advice
+// for converting it. Matching ignores the case of ASCII letters.
 var foreign = []struct{ begin, within, advice string }{
 	{"pk\x03\x04", "opendocument.spreadsheet", "an OpenDocument spreadsheet (.ods): save it as .xlsx or CSV"},
 	{"pk\x03\x04", ".kml", "a map of Google Earth (.kmz): " + places},
@@ -28,8 +28,8 @@ var foreign = []struct{ begin, within, advice string }{
 
 const places = "save its places as GeoJSON or CSV, with the columns of a report"
 
-// Foreign says what a file is that no format here reads, of its first bytes, and what to save in its place; nil for
-// others.
+// Foreign returns an error with advice for conversion if head begins a file of a known but unsupported type. Otherwise
+// it returns nil.
 func Foreign(head []byte) error {
 	head = bytes.Clone(head)
 	for i, c := range head {
@@ -37,7 +37,7 @@ func Foreign(head []byte) error {
 			head[i] += 'a' - 'A'
 		}
 	}
-	text := bytes.TrimLeft(bytes.TrimPrefix(head, mark), " \t\r\n")
+	text := bytes.TrimLeft(bytes.TrimPrefix(head, utf8BOM), " \t\r\n")
 	for _, f := range foreign {
 		if bytes.HasPrefix(text, []byte(f.begin)) && bytes.Contains(head, []byte(f.within)) {
 			return errors.New("it is " + f.advice)

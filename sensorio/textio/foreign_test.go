@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Would catch a file of a spreadsheet, a map or a recorder whose owner is told about its bytes, and a readable one
+// Would catch an unsupported spreadsheet, map or sound file that gets no advice for conversion, and a supported file
 // that is refused.
 func TestForeign(t *testing.T) {
 	const excel = "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"

@@ -12,20 +12,20 @@ import (
 	"golang.org/x/text/encoding/unicode/utf32"
 )
 
-// mark is the byte-order mark in UTF-8, as Notepad and spreadsheets write it.
-var mark = []byte("\xef\xbb\xbf")
+// utf8BOM is the byte-order mark in UTF-8, as Notepad and spreadsheets write it.
+var utf8BOM = []byte("\xef\xbb\xbf")
 
-// reader is a text whose encoding is found out at the first Read: a pipe may have nothing to say for long.
+// reader converts text to UTF-8. It detects the encoding only at the first Read, because reading a pipe may block.
 type reader struct {
 	in    io.Reader
 	begun bool
-	cr    bool // the last byte was a CR: whether it ends a line by itself, the next one tells
+	cr    bool // the last byte was a CR, which needs an LF unless the next byte is one
 	rest  []byte
-	err   error // comes after rest
+	err   error // returned once rest is consumed
 }
 
-// NewReader makes a text UTF-8 without a byte-order mark, and puts a line feed behind every CR that has none. What is
-// in a code page passes as it is: Decode knows what it means.
+// NewReader returns a reader that converts r to UTF-8 without a byte-order mark, and adds a line feed after every lone
+// CR. Text in a code page passes unchanged, for Decode to convert.
 func NewReader(r io.Reader) io.Reader { return &reader{in: r} }
 
 func (r *reader) Read(p []byte) (int, error) {
@@ -56,7 +56,7 @@ func (r *reader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// feed puts a line feed behind each CR that stands alone.
+// feed returns text with a line feed after each lone CR.
 func (r *reader) feed(text []byte) []byte {
 	out := make([]byte, 0, len(text)+len(text)/16+1)
 	for _, c := range text {
@@ -69,20 +69,19 @@ func (r *reader) feed(text []byte) []byte {
 	return out
 }
 
-// unicodeOf finds the encoding by the mark, or by the zeros that no text has and UTF-16 and UTF-32 put beside each
-// Latin letter. It takes a mark of UTF-8 away; nil: the text is not in UTF-16 or UTF-32. It waits for no more bytes
-// than it needs.
+// unicodeOf detects UTF-16 and UTF-32 by the byte-order mark, or by the zero bytes beside an ASCII character. It
+// returns nil for other text, and discards a UTF-8 byte-order mark. It peeks at no more bytes than it needs.
 func unicodeOf(br *bufio.Reader) encoding.Encoding {
-	head, _ := br.Peek(2) // a reader's error comes again
+	head, _ := br.Peek(2) // a read error recurs at the next read
 	if len(head) < 2 {
 		return nil
 	}
 	a, b := head[0], head[1]
 	var narrow, wide encoding.Encoding
 	switch {
-	case a == mark[0] && b == mark[1]:
-		if head, _ = br.Peek(len(mark)); bytes.Equal(head, mark) {
-			_, _ = br.Discard(len(mark))
+	case a == utf8BOM[0] && b == utf8BOM[1]:
+		if head, _ = br.Peek(len(utf8BOM)); bytes.Equal(head, utf8BOM) {
+			_, _ = br.Discard(len(utf8BOM))
 		}
 		return nil
 	case a == 0xff && b == 0xfe, b == 0 && a != 0 && a < utf8.RuneSelf:

@@ -2,26 +2,26 @@ package textio
 
 import "strings"
 
-// splitter takes a row apart, line by line. It is RFC 4180 with what people and programs do besides: spaces around a
-// quoted text, and quotation marks within an unquoted one, which stand for themselves (a pipe of 5" across).
+// splitter splits a row into cells, one line at a time. It extends RFC 4180 with two common deviations: spaces around a
+// quoted cell, and literal quotation marks inside an unquoted cell, as in 5" pipe.
 type splitter struct {
 	comma byte
 	cells []string
 	cell  []byte
-	at    place
-	torn  bool // text follows behind a closing quotation mark
+	at    splitState
+	torn  bool // malformed: text follows a closing quotation mark
 }
 
-type place byte
+type splitState byte
 
 const (
-	begin  place = iota // of a cell
-	plain               // in a text without quotation marks around it
-	quoted              // in one with them
-	closed              // behind the mark that may close it
+	begin  splitState = iota // at the start of a cell
+	plain                    // inside an unquoted cell
+	quoted                   // inside a quoted cell
+	closed                   // after a quotation mark that may close the cell
 )
 
-// open reports whether a quoted text goes on in the next line.
+// open reports whether a quoted cell continues on the next line.
 func (s *splitter) open() bool { return s.at == quoted && !s.torn }
 
 func (s *splitter) add(line []byte) {
@@ -31,7 +31,7 @@ func (s *splitter) add(line []byte) {
 		switch {
 		case s.at == quoted && c == '"':
 			s.at = closed
-		case s.at == quoted && end && c == '\r': // a line ends in one way within a cell
+		case s.at == quoted && end && c == '\r': // CRLF inside a cell becomes LF
 		case s.at == quoted:
 			s.cell = append(s.cell, c)
 		case s.at == closed && c == '"':
@@ -56,7 +56,7 @@ func (s *splitter) next() {
 	s.cell, s.at = s.cell[:0], begin
 }
 
-// end returns all cells.
+// end finishes the last cell, and returns all cells.
 func (s *splitter) end() []string {
 	s.next()
 	return s.cells

@@ -16,38 +16,38 @@ import (
 type Table struct {
 	// Limit bounds a row, in bytes.
 	Limit int
-	// Header says how many of a row's cells are known as names of columns, and what is wrong with it as the header.
+	// Header returns the number of cells that are known column names, and an error unless they form a valid header.
 	Header func(cells []string) (known int, err error)
-	// CodePage is that of rows that are not UTF-8, as in Decode.
+	// CodePage is the encoding of rows that are not UTF-8, as in Decode.
 	CodePage string
 
-	in      *bufio.Reader
-	ahead   []line // were read to look for an end, or a header, that they do not hold
-	number  int
-	read    int64
-	header  []byte
-	columns []string
-	comma   byte
-	torn    int // rows that could not be taken apart
+	in            *bufio.Reader
+	ahead         []line // lines that were read ahead and then put back
+	number        int
+	read          int64
+	header        []byte
+	columns       []string
+	comma         byte
+	malformedRows int
 }
 
 // Row is one row of a table.
 type Row struct {
-	// Line is where it begins, from 1.
+	// Line is the 1-based line on which the row begins.
 	Line int
-	// Read is how many bytes of the text are read so far, in UTF-8.
+	// Read is the number of bytes consumed so far, after conversion to UTF-8.
 	Read int64
-	// Text is the header, a line feed and the row as they stand there: a table by itself.
+	// Text is the header, a line feed and the row, unparsed. It is a valid table on its own.
 	Text []byte
-	// Header and Cells are what stands between the separators, without quotation marks and outer spaces.
+	// Header and Cells are the cells of the header and of the row, without quotation marks and outer spaces.
 	Header, Cells []string
-	// Comma stands between them.
+	// Comma is the separator between cells.
 	Comma byte
-	// Err says why there are no cells.
+	// Err is set if the row cannot be parsed. Cells is then nil.
 	Err error
 }
 
-// line is one with its end, at most one byte longer than a row may be.
+// line is one line of input with its terminator, truncated just beyond Table.Limit.
 type line struct {
 	text   []byte
 	number int
@@ -56,26 +56,26 @@ type line struct {
 const (
 	// maxTitle bounds the lines above a header.
 	maxTitle = 20
-	// enough columns that are known make a header, though others of it are wrong.
-	enough = 3
-	// maxTorn bounds the rows that cannot be taken apart: with more of them it is not a table.
-	maxTorn = 1000
-	// separators are those of tables, in the order in which they are tried.
+	// minKnownColumns is the number of known names that identifies a row as the header, even if it has errors.
+	minKnownColumns = 3
+	// maxMalformedRows bounds the rows that cannot be parsed. With more, the input is taken not to be a table.
+	maxMalformedRows = 1000
+	// separators are the possible cell separators, in the order in which they are tried.
 	separators = ",;\t|"
 )
 
-// NewTable reads the table that r brings as the settings say.
+// NewTable returns a Table that reads r with the exported fields of settings.
 func NewTable(r io.Reader, settings Table) *Table {
 	size := 64 << 10
-	if whole, ok := r.(interface{ Len() int }); ok { // one row in memory needs little
+	if whole, ok := r.(interface{ Len() int }); ok { // avoid a large buffer for a short input in memory
 		size = min(size, whole.Len()+1)
 	}
 	settings.in = bufio.NewReaderSize(NewReader(r), size)
 	return &settings
 }
 
-// Next returns the next row that is not empty. io.EOF: there is none. Any other error is about the whole table: it has
-// no header, or a wrong one.
+// Next returns the next non-empty row, or io.EOF at the end. Any other error concerns the whole table, such as a
+// missing or invalid header.
 func (t *Table) Next() (Row, error) {
 	if t.header == nil {
 		if err := t.findHeader(); err != nil {
@@ -93,9 +93,9 @@ func (t *Table) Next() (Row, error) {
 		row := Row{Line: l.number, Header: t.columns, Comma: t.comma}
 		text, cells, _, err := t.record(l)
 		if err != nil {
-			if t.torn++; t.torn > maxTorn {
+			if t.malformedRows++; t.malformedRows > maxMalformedRows {
 				return Row{}, fmt.Errorf("line %d: over %d rows cannot be parsed, and the rest is not read: %w",
-					l.number, maxTorn, err)
+					l.number, maxMalformedRows, err)
 			}
 		}
 		if err == nil {
@@ -107,7 +107,7 @@ func (t *Table) Next() (Row, error) {
 	}
 }
 
-// findHeader reads up to the header. Lines above it are titles, or Excel's sep=;
+// findHeader reads up to and including the header, and detects the separator. It skips titles and Excel's sep= line.
 func (t *Table) findHeader() error {
 	var first []byte
 	for range maxTitle {
@@ -128,7 +128,7 @@ func (t *Table) findHeader() error {
 				continue
 			}
 			known, err := t.Header(cells)
-			if err != nil && known >= enough {
+			if err != nil && known >= minKnownColumns {
 				return fmt.Errorf("line %d, the header: %w", l.number, err)
 			}
 			if err == nil {
@@ -146,9 +146,9 @@ func (t *Table) findHeader() error {
 		first[:min(len(first), 80)], err)
 }
 
-// record is the row that begins with a line: with more that follow while a quoted text goes on. Where that has no end,
-// or goes on over a line that is a row of its own, its quotation mark is a stray one, and the first line alone is the
-// bad row.
+// record parses the row that begins with the line first, and reads more lines while a quoted cell continues. If the
+// cell never ends, or runs into a line that looks like a row of its own, its quotation mark is a stray one. Then only
+// the first line is reported as malformed, and the others are put back.
 func (t *Table) record(first line) (text []byte, cells []string, more []line, err error) {
 	if len(bytes.TrimRight(first.text, "\r\n")) > t.Limit {
 		return first.text, nil, nil, fmt.Errorf("%w: a row has at most %d bytes", treaty.ErrTooLarge, t.Limit)
@@ -156,16 +156,16 @@ func (t *Table) record(first line) (text []byte, cells []string, more []line, er
 	s := splitter{comma: t.comma}
 	s.add(first.text)
 	text = first.text
-	wide := false // a further line has as many cells as a row
+	wide := false // a continuation line has as many cells as a whole row
 	for s.open() && len(text) <= t.Limit {
 		l, err := t.next()
 		if err != nil {
-			break // it comes again
+			break // the error recurs at the next read
 		}
 		more = append(more, l)
 		alone := splitter{comma: t.comma}
 		alone.add(l.text)
-		if own := alone.end(); len(t.columns) >= enough && len(own) >= len(t.columns) {
+		if own := alone.end(); len(t.columns) >= minKnownColumns && len(own) >= len(t.columns) {
 			if beginsLike(own, s.cells) {
 				break
 			}
@@ -200,7 +200,7 @@ func beginsLike(cells, start []string) (like bool) {
 	return like
 }
 
-// decode reads the cells of a row that is not UTF-8.
+// decode converts the cells of a row from the code page, unless the row is valid UTF-8.
 func (t *Table) decode(text []byte, cells []string) ([]string, error) {
 	if utf8.Valid(text) {
 		return cells, nil
@@ -219,7 +219,7 @@ func (t *Table) decode(text []byte, cells []string) ([]string, error) {
 	return cells, nil
 }
 
-// next is the next line, with its end. What is longer than a row may be is cut off one byte behind that.
+// next returns the next line with its terminator. A line longer than Limit is truncated, but stays over the limit.
 func (t *Table) next() (l line, err error) {
 	if len(t.ahead) > 0 {
 		l, t.ahead = t.ahead[0], t.ahead[1:]

@@ -18,7 +18,7 @@ import (
 	"truceline/treaty"
 )
 
-// saved is a text as programs save it.
+// saved returns text in the encoding e.
 func saved(t testing.TB, e encoding.Encoding, text string) string {
 	t.Helper()
 	s, err := e.NewEncoder().String(text)
@@ -28,8 +28,8 @@ func saved(t testing.TB, e encoding.Encoding, text string) string {
 	return s
 }
 
-// Would catch a mark that becomes a letter, an encoding that is not known by its first bytes, and a line end that is
-// none.
+// Would catch a byte-order mark that remains in the text, an encoding that is not detected, and a line ending that is
+// not recognised.
 func TestReader(t *testing.T) {
 	const text = "Kyiv, Київ, 北\r\nx"
 	for name, s := range map[string]string{
@@ -74,7 +74,7 @@ func TestReader(t *testing.T) {
 	}
 }
 
-// Would catch a letter that is guessed at.
+// Would catch text in a code page that is decoded by guesswork.
 func TestCodePages(t *testing.T) {
 	const text = "Їжак, гаубиця"
 	b := []byte(saved(t, charmap.Windows1251, text))
@@ -95,7 +95,7 @@ func TestCodePages(t *testing.T) {
 	}
 }
 
-// abc is a header of tests.
+// abc is the Table.Header function of these tests.
 func abc(cells []string) (known int, err error) {
 	for _, c := range []string{"a", "b", "c"} {
 		if slices.Contains(cells, c) {
@@ -108,7 +108,7 @@ func abc(cells []string) (known int, err error) {
 	return known, err
 }
 
-// read lists the rows of a table: line and cells, or what is wrong.
+// read returns the rows of a table as text: each row's line number with its cells or its error.
 func read(s string) string {
 	t := NewTable(strings.NewReader(s), Table{Limit: 40, Header: abc})
 	var out []string
@@ -162,7 +162,8 @@ func TestTable(t *testing.T) {
 			t.Errorf("%q:\n%s, want\n%s", c.text, got, want)
 		}
 	}
-	if got := read("a,b,c\n" + strings.Repeat("\"x\"y\n", maxTorn+1)); !strings.Contains(got, "line 1002: over 1000 rows") {
+	malformed := strings.Repeat("\"x\"y\n", maxMalformedRows+1)
+	if got := read("a,b,c\n" + malformed); !strings.Contains(got, "line 1002: over 1000 rows") {
 		t.Errorf("no table: %.100s", got)
 	}
 	page := NewTable(strings.NewReader("a,b,c\n\xc0,\xe2\xe5\xf0\xf5,3"),
@@ -172,7 +173,8 @@ func TestTable(t *testing.T) {
 	}
 }
 
-// Would catch a table that others read differently, a row that is another when it is read alone, and one that is lost.
+// Would catch a table that another CSV parser reads differently, a row that changes when it is parsed alone, and a lost
+// row.
 func FuzzTable(f *testing.F) {
 	f.Add("a,b,c\n1,\"2\n\"\"\",3\n4,5,6")
 	f.Add("x\r\na;b;c\r1;2\"")

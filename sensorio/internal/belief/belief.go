@@ -20,8 +20,9 @@ const (
 	Unstated treaty.PPM = 800_000
 )
 
-// UnstatedOf returns Unstated, or more for a weapon radar, which reports a round only once its track fits a flight. At
-// Unstated one nation's origin and impact would not show a heavy weapon, so a far gun would need one more nation.
+// UnstatedOf returns the default confidence for a modality. That is Unstated, except for a weapon radar, which reports
+// a round only once its track fits a ballistic flight. With Unstated, one nation's radar could not establish a heavy
+// weapon, and a distant gun would need one more nation.
 func UnstatedOf(m treaty.Modality) treaty.PPM {
 	if m == treaty.ModalityWeaponRadar {
 		return 900_000
@@ -50,9 +51,9 @@ func Sum(candidates []Candidate) (sums []Candidate) {
 // maxTotal is the most that the rounded probabilities of exclusive classes add up to.
 const maxTotal = 1.02
 
-// Classify gives d the likeliest of the candidates, and multiplies its confidence by that probability. If no class is
-// at least as likely as not, or two are equally likely, d becomes UNDETERMINED and keeps its confidence: something is
-// there all the same. Without candidates d is unchanged.
+// Classify gives d the likeliest class among the candidates, and multiplies its confidence by that probability. If no
+// class reaches a probability of one half, or two are equally likely, d becomes UNDETERMINED but keeps its confidence,
+// since something was still detected. Without candidates d is unchanged.
 func Classify(d *treaty.Detection, candidates ...Candidate) {
 	if len(candidates) == 0 {
 		return
@@ -61,7 +62,7 @@ func Classify(d *treaty.Detection, candidates ...Candidate) {
 	for _, c := range candidates {
 		total += c.P
 	}
-	if total <= maxTotal { // several of the source's classes may be one of ours
+	if total <= maxTotal { // exclusive probabilities: merge the source's classes that map to the same class
 		candidates = Sum(candidates)
 	}
 	best := candidates[0]
@@ -84,7 +85,7 @@ func Classify(d *treaty.Detection, candidates ...Candidate) {
 	d.Class, d.Confidence = best.Class, treaty.PPM(math.Round(float64(d.Confidence)*p))
 }
 
-// Doubt marks a report whose source doubts it in words.
+// Doubt caps the confidence of a detection whose source expresses doubt in words, and removes its class.
 func Doubt(d *treaty.Detection) {
 	d.Confidence = min(d.Confidence, Doubtful)
 	DropUnlikely(d)

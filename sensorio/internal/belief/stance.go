@@ -5,10 +5,10 @@ import (
 	"strings"
 )
 
-// Stance is how far the author of an English text stands behind it. A higher value is a weaker report.
+// A Stance is the degree to which the author of an English text vouches for it. A higher value is a weaker report.
 type Stance int
 
-// The stances.
+// The stances, from the strongest to the weakest.
 const (
 	Plain     Stance = iota
 	Doubted          // hedged, denied in part, predicted, or a test
@@ -36,7 +36,7 @@ var (
 		no not cannot \w+n't never none neither nor nothing nobody
 		predict\w* expect\w* forecast\w* anticipat\w* imminent will about_to planned prepar\w* warning threat risk
 		tests? testing exercises? drills? training practice simulat\w* dummy`)
-	// aside matches phrases that look like doubt, but leave the event as it is.
+	// aside matches phrases that contain words of doubt, but do not question the event itself.
 	aside = phrases(`no_(?:casualties|injuries|damage|markings|insignia|lights|plates) not_moving
 		(?:unknown|undetermined|unidentified)_(?:weapons?|type|calib\w+) n/k non_government not_government`)
 )
