@@ -14,12 +14,12 @@ type Beside struct {
 	Accord  *treaty.Accord         `cbor:"1,keyasint"`
 	Notices []treaty.CountedNotice `cbor:"2,keyasint,omitempty"`
 
-	// withdrawn are the findings withdrawn in its ledger. Only this nation's own node there reports them: they are
-	// neither stored nor sent.
+	// withdrawn lists the findings withdrawn in that accord's ledger. It is neither stored nor sent, so it is set only
+	// if this nation runs its own node under that accord.
 	withdrawn []*treaty.Verdict
 }
 
-// ownNodeIn returns what this nation's node under an adjacent accord reports, or nil.
+// ownNodeIn returns the notices and withdrawals that this nation's node under an adjacent accord reports, or nil.
 func (c *Config) ownNodeIn(accord treaty.Hash, change treaty.Time) *Beside {
 	if c.Beside == nil {
 		return nil
@@ -27,8 +27,8 @@ func (c *Config) ownNodeIn(accord treaty.Hash, change treaty.Time) *Beside {
 	return c.Beside(accord, change)
 }
 
-// TellBeside returns what an adjacent accord must know of this one, or nil until the ledger is final that far. It is
-// safe for concurrent use.
+// TellBeside returns this accord with its notices and withdrawals, for the node under an adjacent accord. It returns
+// nil until the notices that count at the change are final. It is safe for concurrent use.
 func (p *Pipeline) TellBeside(change treaty.Time) *Beside {
 	through := cases.NoticesThrough(p.cfg.Net.Accord, change)
 	var d *treaty.Docket
@@ -38,7 +38,7 @@ func (p *Pipeline) TellBeside(change treaty.Time) *Beside {
 	case last != nil && !decided:
 		root, err := p.cfg.Ledger.RootAt(last.Size)
 		if err != nil || root != last.Root || p.cfg.Ledger.Missing().Len() > 0 {
-			return nil // another nation has the whole ledger
+			return nil // this ledger is incomplete or diverges; another nation must answer
 		}
 		d.Filings = slices.DeleteFunc(d.Filings, func(f treaty.Filing) bool {
 			at, _, ok := p.cfg.Ledger.Find(f.Record)
@@ -51,16 +51,16 @@ func (p *Pipeline) TellBeside(change treaty.Time) *Beside {
 	for i := range notices {
 		notices[i].Accord = p.cfg.Net.Digest
 	}
-	notices = append(notices, p.before.carried()...) // a notice may outlast two accords
+	notices = append(notices, p.predecessor.carried()...) // a notice may outlast two accords
 	return &Beside{Accord: p.cfg.Net.Accord, Notices: notices, withdrawn: p.cases.withdrawals.findings()}
 }
 
-// successorWaits reports whether the successor needs this ledger's time to advance. On a quiet line it would move only
-// once a minute.
+// successorWaits reports whether the successor is waiting for this accord's notices to become final. This node must
+// then keep sealing, because ledger time on a quiet line advances only once a minute.
 func (p *Pipeline) successorWaits() bool {
 	var until treaty.Time
 	p.cfg.Tally(func(s *tally.State) { until = s.TakesOver() })
 	now := p.cfg.Clock()
-	return until != 0 && now >= until && now < until.Add(lackAfter) && // later this network may have ended
+	return until != 0 && now >= until && now < until.Add(changeoverGrace) && // later, this network may have stopped
 		p.cfg.Ledger.FinalLedgerTime() <= cases.NoticesThrough(p.cfg.Net.Accord, until)
 }

@@ -11,28 +11,28 @@ import (
 	"truceline/treaty"
 )
 
-// Where events are searched for. The live search covers the last minutes, again with every window that brings
-// something. What comes later than that (after an outage of the whole network, from a jammed nation, when batches were
-// withheld) is searched by backfills, each of one span of a minute:
+// This file schedules the searches for events. The live search covers the last minutes, and is repeated for each window
+// that brings new measurements. Evidence that arrives later (after an outage, from a jammed nation, or in withheld
+// batches) is searched by backfills, each of which covers one span of a minute:
 //
 //	origins    ... │ span 7 │ span 8 │ span 9 ┆ liveFrom ─────────── live search ───────────►
 //	evidence       ├─ lead ─┼────────┼─ tail ─┤                (of the backfill of span 8)
 //
-// An event belongs to where its time is. Evidence before a search's first origin and behind its last is there to be
-// claimed by the events of its neighbours: the tail of an event whose beginning is out of sight would else be taken for
-// another event.
+// An event belongs to the span that contains its origin time. A search also loads the evidence on both sides of its
+// span, so that the late arrivals of a neighbouring event are not mistaken for a new event.
 //
-// Turns are fair: a backfill follows a live search that waits, and nations take turns with the spans that their
-// batches, or incidents, request. So f nations that reveal old windows one by one make the others wait for f backfills
-// each, and not for all of theirs.
+// Scheduling is fair. Backfills alternate with live searches, and nations take turns with the spans that their batches
+// or incidents request. So f nations that reveal old windows one by one delay each request of another nation by only f
+// backfills.
 
-// span numbers spans of origin times.
+// span is the number of a minute since 1970. Each backfill searches the origin times of one span.
 type span int64
 
 const (
 	spanLength = time.Minute
-	// maxBackfills is how many with evidence are held at once, and backfillLife the real time that each has for what it
-	// found to be proposed and answered. A span can be requested again.
+	// maxBackfills bounds the backfills whose evidence is held in memory. backfillLife is the real time after its last
+	// use for which each is safe from eviction, so that its events can be proposed and answered. An evicted span can be
+	// requested again.
 	maxBackfills = 12
 	backfillLife = 20 * time.Second
 )
@@ -51,25 +51,27 @@ func (s span) ends() treaty.Time   { return (s + 1).begins() }
 // searchedEvidence is the snapshot of one search, with its events. It is immutable.
 type searchedEvidence struct {
 	search.Snapshot
-	found []attribution.Event // see search.Result.All
+	found []attribution.Event // all events found, including those outside the period (search.Result.All)
 }
 
-// backfill is the search of one span, and what it found.
+// backfill is the result of searching one span.
 type backfill struct {
-	until            treaty.Time // of the origins; before the span's end if the live search still had the rest
-	seq              uint64      // eventSearches.seq when it began
+	until            treaty.Time // the end of the searched origin times; the live search covered any rest
+	seq              uint64      // eventSearches.seq when the search began
 	events           []attribution.Event
 	searchedEvidence           // zero if there are no events
-	usedAt           time.Time // real time
+	usedAt           time.Time // the real time of its last use, for eviction
 }
 
-// eventSearches is where events were searched for, and where that is to be done again. The pipeline owns it. Searches
-// and requests share one counter, seq: a request is met by a search that began after it.
+// eventSearches tracks which periods have been searched for events, and which must be searched again. Searches and
+// requests are numbered by one counter, seq: a request is satisfied by a search that began after it. The pipeline's
+// goroutine owns it.
 type eventSearches struct {
-	liveFrom treaty.Time // the first origin of the live search
+	liveFrom treaty.Time // the earliest origin time that the live search covers
 	liveSeq  uint64      // seq when the last live search began
 	seq      uint64
-	// by whom, and at which seq: its evidence came, or its incident is about it
+	// requested holds, for each span, the seq of each nation's latest request. A nation requests a span by revealing
+	// evidence in it, or by proposing an incident about it.
 	requested   map[span]map[treaty.Nation]uint64
 	lastTurn    map[treaty.Nation]uint64 // seq at a nation's last turn
 	backfills   map[span]*backfill
@@ -91,7 +93,7 @@ func (l *eventSearches) request(s span, by treaty.Nation) {
 	l.requested[s][by] = l.seq
 }
 
-// noteBatch requests the spans that a batch may have news of.
+// noteBatch requests a search of each span in which the batch's measurements may have their origin.
 func (l *eventSearches) noteBatch(b *treaty.Batch, end treaty.Time) {
 	first, last := end.Add(search.MaxAhead), end.Add(-treaty.MaxBehind)
 	for i := range b.Detections {
@@ -108,8 +110,9 @@ func (l *eventSearches) noteBatch(b *treaty.Batch, end treaty.Time) {
 	}
 }
 
-// gaps reports whether the origins around t have been searched in all evidence that was here at seq. It also returns
-// the spans that need a backfill for that. The slack allows for another nation dating the event slightly differently.
+// gaps reports whether the origin times around t have been searched in all evidence that had arrived by seq. It also
+// returns the spans that still need a backfill. The slack allows for another nation dating the event slightly
+// differently.
 func (l *eventSearches) gaps(t treaty.Time, seq uint64) (spans []span, covered bool) {
 	const slack = 5 * time.Second
 	covered = true
@@ -117,7 +120,8 @@ func (l *eventSearches) gaps(t treaty.Time, seq uint64) (spans []span, covered b
 		s := spanOf(t)
 		if t >= l.liveFrom {
 			for _, at := range l.requested[s] {
-				// Else the next live search has it. A nation's request since seq hides whether it made one before.
+				// The last live search must have begun after the request, or after seq. Only a nation's latest request
+				// is stored, so one made after seq may hide an earlier one.
 				covered = covered && (at <= l.liveSeq || l.liveSeq >= seq)
 			}
 			continue
@@ -130,7 +134,7 @@ func (l *eventSearches) gaps(t treaty.Time, seq uint64) (spans []span, covered b
 	return spans, covered
 }
 
-// requestGaps requests the backfills that gaps names, unless the nation has requested them already.
+// requestGaps requests a backfill of each span that gaps returns, unless the nation has already requested it.
 func (l *eventSearches) requestGaps(t treaty.Time, by treaty.Nation, seq uint64) {
 	spans, _ := l.gaps(t, seq)
 	for _, s := range spans {
@@ -140,7 +144,8 @@ func (l *eventSearches) requestGaps(t treaty.Time, by treaty.Nation, seq uint64)
 	}
 }
 
-// nextBackfill is the span to be searched next, and whose turn it is, of those whose evidence is complete through t.
+// nextBackfill returns the span to search next, and the nation whose turn that uses. It considers only spans whose
+// evidence is complete by t. ok is false if none is due, or if no held backfill may be evicted yet.
 func (l *eventSearches) nextBackfill(t treaty.Time) (s span, by treaty.Nation, ok bool) {
 	for k, want := range l.requested {
 		until := min(k.ends(), l.liveFrom)
@@ -148,9 +153,9 @@ func (l *eventSearches) nextBackfill(t treaty.Time) (s span, by treaty.Nation, o
 			continue
 		}
 		if o := l.backfills[k]; o != nil && o.until == until && o.seq >= slices.Max(slices.Collect(maps.Values(want))) {
-			continue // the rest is the live search's
+			continue // already searched; the live search covers the rest of the span
 		}
-		for n := range want { // the order of the walk does not matter: the least of a set
+		for n := range want { // map order does not affect the minimum
 			if !ok || cmp.Or(cmp.Compare(l.lastTurn[n], l.lastTurn[by]), cmp.Compare(n, by), cmp.Compare(k, s)) < 0 {
 				s, by, ok = k, n, true
 			}
@@ -164,7 +169,7 @@ func (l *eventSearches) nextBackfill(t treaty.Time) (s span, by treaty.Nation, o
 	return s, by, ok
 }
 
-// leastRecentlyUsed is the backfill that was used longest ago of those that hold evidence, and how many do.
+// leastRecentlyUsed returns the least recently used of the backfills that hold evidence, and their number.
 func (l *eventSearches) leastRecentlyUsed() (s span, full int) {
 	for _, k := range slices.Sorted(maps.Keys(l.backfills)) {
 		if l.backfills[k].Evidence == nil {
@@ -178,14 +183,15 @@ func (l *eventSearches) leastRecentlyUsed() (s span, full int) {
 	return s, full
 }
 
-// beginBackfill notes that a backfill begins in a nation's turn. It returns its seq.
+// beginBackfill records that a backfill begins in a nation's turn, and returns the backfill's seq.
 func (l *eventSearches) beginBackfill(by treaty.Nation) uint64 {
 	l.seq++
 	l.lastTurn[by] = l.seq
 	return l.seq
 }
 
-// keepBackfill keeps what the search of a span found.
+// keepBackfill stores the result of a span's search, evicting another if necessary, and drops the requests that it
+// satisfies.
 func (l *eventSearches) keepBackfill(s span, o *backfill) {
 	if stalest, full := l.leastRecentlyUsed(); full >= maxBackfills {
 		delete(l.backfills, stalest)
@@ -194,12 +200,12 @@ func (l *eventSearches) keepBackfill(s span, o *backfill) {
 	switch o.until {
 	case s.ends():
 		l.dropRequests(s, o.seq)
-	case l.liveFrom: // and the live search had the rest
+	case l.liveFrom: // the live search covered the rest of the span
 		l.dropRequests(s, min(o.seq, l.liveSeq))
 	}
 }
 
-// dropRequests forgets the requests for a span that were made by seq.
+// dropRequests deletes the requests for a span that are numbered seq or lower.
 func (l *eventSearches) dropRequests(s span, seq uint64) {
 	for n, at := range l.requested[s] {
 		if at <= seq {
@@ -211,7 +217,7 @@ func (l *eventSearches) dropRequests(s span, seq uint64) {
 	}
 }
 
-// finishLive notes that the last live search stands for all evidence through t.
+// finishLive drops the requests that the last live search has satisfied, given that it saw all evidence up to t.
 func (l *eventSearches) finishLive(t treaty.Time) {
 	for s := range l.requested {
 		if s.begins() >= l.liveFrom && s.ends().Add(search.SoundTravel) <= t {
@@ -220,7 +226,7 @@ func (l *eventSearches) finishLive(t treaty.Time) {
 	}
 }
 
-// forget drops what is older than the horizon.
+// forget drops the requests and backfills of spans before the horizon.
 func (l *eventSearches) forget(horizon treaty.Time) {
 	for s := range l.requested {
 		if s.ends() < horizon {
@@ -234,7 +240,7 @@ func (l *eventSearches) forget(horizon treaty.Time) {
 	}
 }
 
-// events are those of all backfills, by time.
+// events returns the events of all backfills, in time order.
 func (l *eventSearches) events() (out []attribution.Event) {
 	for _, s := range slices.Sorted(maps.Keys(l.backfills)) {
 		out = append(out, l.backfills[s].events...)

@@ -12,7 +12,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// batchAt is a batch of a nation, sealed for a window that ends then, with one arrival so long before.
+// batchAt returns a nation's batch for the window that ends at end, with one arrival the given duration earlier.
 func batchAt(k treaty.Nation, end treaty.Time, before time.Duration) *treaty.Batch {
 	return &treaty.Batch{
 		Nation: k, Window: treaty.WindowOf(end-1, 2*time.Second),
@@ -29,7 +29,7 @@ func (l *eventSearches) covers(t treaty.Time, by treaty.Nation, seq uint64) bool
 
 const minute = treaty.Time(time.Minute)
 
-// Origins belong to the minute that they are in, before 1970 too: a liar may date what it likes.
+// Would catch a time that maps to the wrong span, also before 1970: a hostile nation can choose any date.
 func TestSpanOf(t *testing.T) {
 	for at, want := range map[treaty.Time]span{0: 0, minute - 1: 0, minute: 1, -1: -1, -minute: -1, -minute - 1: -2} {
 		if got := spanOf(at); got != want || at < got.begins() || at >= got.ends() {
@@ -38,8 +38,8 @@ func TestSpanOf(t *testing.T) {
 	}
 }
 
-// f nations show old windows again and again. Catches a jammed nation whose one span waits for more than one backfill
-// of each.
+// f nations keep revealing old windows. Would catch a jammed nation whose span waits for more than one backfill of each
+// of them.
 func TestBackfillsTakeTurns(t *testing.T) {
 	l := newEventSearches()
 	l.liveFrom = 1000 * minute
@@ -72,8 +72,8 @@ func TestBackfillsTakeTurns(t *testing.T) {
 	}
 }
 
-// On a busy line every minute has news. Would catch a node that searches all of it again from the disk because its live
-// searches are 90 s apart.
+// On a busy line every minute has new evidence. Would catch a node that backfills all of it because its live searches
+// are 90 s apart.
 func TestSlowSearchesNeedNoBackfill(t *testing.T) {
 	l := newEventSearches()
 	const apart = 90 * time.Second
@@ -89,7 +89,7 @@ func TestSlowSearchesNeedNoBackfill(t *testing.T) {
 	}
 }
 
-// What is requested must be searched: by the live search as long as that goes back so far, then by a backfill, once.
+// A requested span must be searched: by the live search while that covers it, and otherwise by exactly one backfill.
 func TestBackfillsOnRequest(t *testing.T) {
 	l := newEventSearches()
 	next := func(through treaty.Time) string {
@@ -115,7 +115,7 @@ func TestBackfillsOnRequest(t *testing.T) {
 	if len(l.requested) != 0 {
 		t.Errorf("searched, and still requested: %v", l.requested)
 	}
-	l.noteBatch(batchAt("BEL", at, 0), at) // late
+	l.noteBatch(batchAt("BEL", at, 0), at) // the batch arrives late
 	run(10*minute+minute/2, 13*minute)
 	if !l.covers(12*minute, "CZE", l.seq) {
 		t.Error("the live search does not cover its own origins")
@@ -150,8 +150,8 @@ func TestBackfillsOnRequest(t *testing.T) {
 	}
 }
 
-// Looks hold evidence. Catches one for every minute of a long outage held at once, and one dropped before what it found
-// could be proposed and answered.
+// Backfills hold evidence in memory. Would catch a long outage that keeps one for every minute, and a backfill that is
+// evicted before its events can be proposed and answered.
 func TestBackfillsAreBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newEventSearches()
@@ -187,8 +187,8 @@ func TestBackfillsAreBounded(t *testing.T) {
 	})
 }
 
-// A jammed nation reveals one old window after the other. An incident on the first of them must not be answered before
-// any search had them: that more came from the same nation since says nothing of what came before.
+// A jammed nation reveals one old window after another. Would catch an incident about the first that is answered before
+// its window was searched, because the nation's later request has overwritten the earlier one.
 func TestMoreDoesNotHideWhatCame(t *testing.T) {
 	at := 10*minute + minute/2
 	l := newEventSearches()
@@ -208,8 +208,8 @@ func TestMoreDoesNotHideWhatCame(t *testing.T) {
 	}
 }
 
-// Each nation has other batches yet of a window that is not complete. Catches live searches of that window, which find
-// something else at every nation; and one that takes what it leaves out for searched.
+// Nations hold different batches of an incomplete window. Would catch a live search that includes such a window, and
+// one that omits it but marks it as searched.
 func TestSearchesCompleteWindows(t *testing.T) {
 	r := newBench(t, false)
 	defer func() { _ = r.db.Close() }()
@@ -242,8 +242,8 @@ func TestSearchesCompleteWindows(t *testing.T) {
 	}
 }
 
-// Catches nodes that are behind and search a different window each, so that they find different things; a search that
-// brings nothing new; and one that leaves more than half of what waits.
+// Would catch lagging nodes that search up to different windows and so find different events, a search that adds no
+// window, and one that leaves more than half of the backlog.
 func TestNodesBehindSearchTheSameWindows(t *testing.T) {
 	r := newBench(t, false)
 	defer func() { _ = r.db.Close() }()
@@ -269,8 +269,8 @@ func TestNodesBehindSearchTheSameWindows(t *testing.T) {
 	}
 }
 
-// Catches a node that says after its start, or after a long silence, that it cannot keep up; and one that does not say
-// so when it cannot.
+// Would catch a node that reports itself too slow just after its start or a long silence, and a slow node that does not
+// report it.
 func TestSaysThatItIsTooSlow(t *testing.T) {
 	r := newBench(t, false)
 	defer func() { _ = r.db.Close() }()

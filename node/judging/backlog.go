@@ -7,17 +7,17 @@ import (
 	"truceline/treaty"
 )
 
-// A node that has not run for minutes receives its sensors' backlog within seconds. In the present window those
-// detections would exceed the nation's share of a search, and the oldest would not be independent. Under rules 4 their
-// own windows are still open if the whole network stood still, so the node seals them there. Windows are sealed in
-// order, so it must first wait for the backlog. A node that stood still alone finds the windows closed, and does not
-// wait.
+// A node that was down for minutes receives its sensors' backlog within seconds. If it sealed all of it in the current
+// window, the detections would exceed its share, and the oldest would not be independent. Under rules 4 their original
+// windows are still open if the whole network was down, so the node seals them there. Windows are sealed in order, so
+// it must first wait for the whole backlog. A node that was down alone finds those windows closed, and does not wait.
 const (
 	// backlogSilence is the time without an old detection after which the backlog counts as complete.
 	backlogSilence = 5 * time.Second
-	// maxSilences bounds the whole wait, to less than the default of Policy.SealWait.
+	// maxSilences bounds the whole wait, in multiples of backlogSilence. The result is below the default
+	// Policy.SealWait.
 	maxSilences = 5
-	// maxBacklogStep bounds the time that counts between two checks, since the node may be suspended again.
+	// maxBacklogStep caps the waiting time that one check adds, in case the node was suspended again meanwhile.
 	maxBacklogStep = time.Second
 	// maxHeldBacklog is below the number of unsealed detections at which the intake stops reading.
 	maxHeldBacklog = 2 * treaty.MaxDetections
@@ -57,7 +57,7 @@ func (w *ownWindows) resume(now treaty.Time) (wait bool) {
 	b.checkedAt = time.Now()
 	silence := min(backlogSilence, w.cfg.Until(w.cfg.Clock().Add(policy.Heartbeat()))) // less on a fast sensor clock
 	switch {
-	case w.sealer.Pending() >= maxHeldBacklog: // sealing the oldest lets the intake go on
+	case w.sealer.Pending() >= maxHeldBacklog: // seal the oldest now, so that the intake can keep reading
 		b.total, b.silence = 0, 0
 	case b.silence < silence && b.total < maxSilences*silence:
 		return true

@@ -10,46 +10,46 @@ import (
 	"truceline/treaty"
 )
 
-// batchCollector collects the evidence of all nations. It holds each revealed batch against the seal that the order has
-// brought, keeps it on the disk, asks for what is missing, and goes on without what is withheld: so it knows through
-// which window all evidence is here. The pipeline's goroutine owns it.
+// batchCollector collects the batches of all nations. It checks each revealed batch against its ordered seal, stores
+// it, fetches missing batches, and gives up on withheld ones. It thereby knows up to which window the evidence is
+// complete. The pipeline's goroutine owns it.
 type batchCollector struct {
 	cfg     *Config
-	arrived func(*orderedSeal, *treaty.Batch) // is told of each batch that is evidence
+	arrived func(*orderedSeal, *treaty.Batch) // called for each batch that is accepted as evidence
 
 	seals        map[treaty.Hash]*orderedSeal     // ordered seals with detections within the horizon, by record id
-	windows      map[treaty.Window][]*orderedSeal // the same by window
-	missing      missingBatches                   // those whose batch is not here yet
+	windows      map[treaty.Window][]*orderedSeal // the same seals, by window
+	missing      missingBatches                   // the seals whose batch has not arrived
 	orphans      orphans                          // batches whose seal is not ordered here yet
-	through      treaty.Window                    // see completeThrough
-	unresponsive map[treaty.Nation]bool           // nations whose last batch had to be waited for in vain
+	through      treaty.Window                    // the last complete window; see completeThrough
+	unresponsive map[treaty.Nation]bool           // nations whose last awaited batch timed out
 	fetching     map[treaty.Hash]treaty.Nation    // batches being fetched, and from whom
-	fetched      chan arrivedBatch                // what came of that, for take
+	fetched      chan arrivedBatch                // the results of those fetches, to be passed to take
 }
 
-// orderedSeal is a seal that the order has brought, and what has become of its batch.
+// orderedSeal is a seal in the ledger, with the state of its batch.
 type orderedSeal struct {
 	id           treaty.Hash
 	nation       treaty.Nation
 	window       treaty.Window
 	digest       treaty.Hash
-	root         treaty.Hash // of the batch's tree; zero under accords whose seals have none
-	arrived      bool        // its batch is here
+	root         treaty.Hash // the batch's Merkle root; zero under accords whose seals have none
+	arrived      bool        // the batch has arrived and is stored
 	late         bool
-	missingSince time.Time     // when we first missed the batch
-	askAfter     time.Duration // how long after that it is asked for next
+	missingSince time.Time     // when the batch was first found missing
+	askAfter     time.Duration // the time after missingSince at which to fetch it next
 	givenUp      bool
 }
 
-// matches reports whether a batch is the one of this seal's nation and window.
+// matches reports whether b names the same nation and window as the seal.
 func (s *orderedSeal) matches(b *treaty.Batch) bool {
 	return s.nation == b.Nation && s.window == b.Window
 }
 
-// arrivedBatch is what a peer has revealed, or answered.
+// arrivedBatch is an encoded batch that a peer has pushed, or the result of a fetch.
 type arrivedBatch struct {
 	from treaty.Nation
-	want treaty.Hash // digest asked for, zero when it was pushed
+	want treaty.Hash // the digest that was requested, or zero for a pushed batch
 	raw  []byte
 	err  error
 }
@@ -62,10 +62,11 @@ func newBatchCollector(cfg *Config) *batchCollector {
 	}
 }
 
-// knows reports whether a seal was expected before.
+// knows reports whether expect has been called for a seal.
 func (c *batchCollector) knows(seal treaty.Hash) bool { return c.seals[seal] != nil }
 
-// expect takes an ordered seal with detections in, and its batch if that is here. late: it is not independent evidence.
+// expect registers an ordered seal with detections, and delivers its batch if that has already arrived. late means that
+// the seal was ordered after its window closed, so its batch is not independent evidence.
 func (c *batchCollector) expect(r *treaty.Record, late bool) {
 	s := &orderedSeal{
 		id: r.ID, nation: r.Nation, window: r.Seal.Window, digest: r.Seal.Digest, root: r.Seal.Root,
@@ -74,10 +75,10 @@ func (c *batchCollector) expect(r *treaty.Record, late bool) {
 	c.seals[s.id] = s
 	c.windows[s.window] = append(c.windows[s.window], s)
 	c.missing[s.digest] = append(c.missing[s.digest], s)
-	c.find(s)
+	c.findLocally(s)
 }
 
-// take checks a revealed batch against its seal and keeps it, synced, before anything is concluded from it.
+// take checks a revealed batch against its seal, and syncs it to disk before delivering it as evidence.
 func (c *batchCollector) take(b arrivedBatch) error {
 	delete(c.fetching, b.want)
 	if b.err != nil || b.raw == nil {
@@ -89,7 +90,7 @@ func (c *batchCollector) take(b arrivedBatch) error {
 		return nil
 	}
 	if len(c.missing[digest]) == 0 {
-		// Its seal is not ordered here yet, or it never was, or the batch is here: an honest nation shows it again.
+		// No ordered seal awaits this batch. Unless it is a repeat of a stored one, hold it in case its seal follows.
 		if have, err := c.cfg.Store.Has(digest); !have || err != nil {
 			c.orphans.keep(b.from, digest, b.raw)
 		}
@@ -97,7 +98,7 @@ func (c *batchCollector) take(b arrivedBatch) error {
 	}
 	parsed, err := treaty.DecodeBatch(b.raw)
 	if err == nil && parsed.Accord != c.cfg.Net.Digest {
-		err = fmt.Errorf("%w: a batch under another accord", treaty.ErrMalformed)
+		err = fmt.Errorf("%w: the batch belongs to another accord", treaty.ErrMalformed)
 	}
 	if err == nil {
 		err = parsed.CheckRules(c.cfg.Net.Accord.Policy)
@@ -112,23 +113,23 @@ func (c *batchCollector) take(b arrivedBatch) error {
 		return nil
 	}
 	if !slices.ContainsFunc(c.missing[digest], func(s *orderedSeal) bool { return s.matches(parsed) }) {
-		// Somebody sealed another nation's digest, or a batch of nobody. Whose it is may have its own seal still on the
-		// way.
+		// The waiting seals have copied the digest of a batch that is not theirs. Hold the batch, because its real
+		// author's seal may still be ordered.
 		c.orphans.keep(b.from, digest, b.raw)
 		c.orphans.noteOwner(digest, parsed)
-		c.use(digest, parsed)
+		c.deliver(digest, parsed)
 		return nil
 	}
 	if _, err := c.cfg.Store.PutRevealed(b.raw); err != nil {
-		return fmt.Errorf("keep a revealed batch: %w", err)
+		return fmt.Errorf("store a revealed batch: %w", err)
 	}
-	c.use(digest, parsed)
+	c.deliver(digest, parsed)
 	return nil
 }
 
-// use uses a batch under the seal of the nation and window that it names. A digest is public before its batch is, so
-// anybody can seal it; but the bytes say whose it is, and whatever other seals name it can never be evidence.
-func (c *batchCollector) use(digest treaty.Hash, b *treaty.Batch) {
+// deliver passes b on as evidence under the seal of the nation and window that b names, and gives up on all other seals
+// with its digest. A digest is public before its batch is, so any nation can seal a copy of it.
+func (c *batchCollector) deliver(digest treaty.Hash, b *treaty.Batch) {
 	for _, s := range c.missing[digest] {
 		if !s.matches(b) {
 			s.givenUp = true
@@ -154,16 +155,17 @@ func (c *batchCollector) use(digest treaty.Hash, b *treaty.Batch) {
 	delete(c.missing, digest)
 }
 
-// find looks for the batch of an ordered seal among what is here. One that is known to be another's is not read for
-// it: anybody can seal its digest, in window after window, and reading costs a thousand times what a seal does.
-func (c *batchCollector) find(s *orderedSeal) {
+// findLocally looks for the batch of an ordered seal in the store and among the orphans. It does not read a batch that
+// is known to belong to another seal: a hostile nation could seal that digest in every window, and reading a batch
+// costs a thousand times as much as processing a seal.
+func (c *batchCollector) findLocally(s *orderedSeal) {
 	own, err := c.cfg.Store.HasOf(s.nation, s.window, s.digest)
-	own = own || err != nil              // reading it will tell
-	have, _ := c.cfg.Store.Has(s.digest) // what cannot be read is asked for
+	own = own || err != nil              // after an error, read the batch to find out
+	have, _ := c.cfg.Store.Has(s.digest) // after an error, the batch counts as missing and is fetched
 	switch {
 	case own && have:
 		if b, err := c.cfg.Store.Batch(s.digest); err == nil {
-			c.use(s.digest, b)
+			c.deliver(s.digest, b)
 		}
 	case have || c.orphans.belongsToAnother(s):
 		s.givenUp = true
@@ -173,13 +175,13 @@ func (c *batchCollector) find(s *orderedSeal) {
 	default:
 		if raw := c.orphans.take(s.digest); raw != nil {
 			if err := c.take(arrivedBatch{from: s.nation, raw: raw}); err != nil {
-				c.cfg.Log.Error("a batch cannot be kept", slog.Any("error", err))
+				c.cfg.Log.Error("a revealed batch cannot be stored", slog.Any("error", err))
 			}
 		}
 	}
 }
 
-// forget drops the seals of windows before the first and behind the last that the tally remembers.
+// forget drops the seals outside the windows first to last, which the tally has forgotten too.
 func (c *batchCollector) forget(first, last treaty.Window) {
 	for w, seals := range c.windows {
 		if w >= first && w <= last {
@@ -193,28 +195,27 @@ func (c *batchCollector) forget(first, last treaty.Window) {
 	}
 }
 
-// prune takes the batches of windows before the first that the tally remembers from the disk.
+// prune deletes the stored batches of windows before first, the oldest window that the tally remembers.
 //
-// What no incident can cite any more is not evidence: the tally forgets the seals by the same horizon. What an incident
-// cites stays while its case may go on (keep), at most one horizon and one deadline longer. So one nation's batches
-// take at most (2 horizons + deadline) / window times 2 MiB of the disk, 14 GiB by the default policy, whatever it
-// cites.
+// No new incident can cite those batches. A batch that is already cited stays while its case may continue (see
+// retainCited): at most one horizon and one deadline longer. So one nation's batches occupy at most (2 horizons +
+// deadline) / window times 2 MiB, which is 14 GiB under the default policy, whatever it cites.
 func (c *batchCollector) prune(first treaty.Window) {
 	if _, err := c.cfg.Store.Prune(first); err != nil {
 		c.cfg.Log.Error("old batches cannot be pruned; they only take up disk", slog.Any("error", err))
 	}
 }
 
-// completeThrough is the last window of which, as of all before it, every batch is here or given up.
+// completeThrough returns the last window up to which every batch has either arrived or been given up.
 func (c *batchCollector) completeThrough() treaty.Window { return c.through }
 
-// batchRef is a batch on the disk.
+// batchRef identifies a stored batch and its seal.
 type batchRef struct {
 	seal, digest treaty.Hash
 	late         bool
 }
 
-// between is what has arrived of the windows from first to last.
+// between returns the batches that have arrived for the windows first to last.
 func (c *batchCollector) between(first, last treaty.Window) (refs []batchRef) {
 	for w := first; w <= last; w++ {
 		for _, s := range c.windows[w] {
@@ -226,14 +227,15 @@ func (c *batchCollector) between(first, last treaty.Window) (refs []batchRef) {
 	return refs
 }
 
-// unseen returns the seals of the windows from first to last that were ordered before the start, and not replayed.
+// unseen returns the seals of the windows first to last that the collector does not know, because they were ordered
+// before the node started and were not replayed.
 func (c *batchCollector) unseen(first, last treaty.Window) (seals []tally.SealView) {
 	c.cfg.Tally(func(s *tally.State) { seals = s.SealsBetween(first, last) })
 	return slices.DeleteFunc(seals, func(s tally.SealView) bool { return c.knows(s.ID) })
 }
 
-// keep keeps the cited batches on the disk until a window is beyond the horizon.
-func (c *batchCollector) keep(cites treaty.Cites, until treaty.Window) {
+// retainCited protects the cited batches from pruning until the horizon has passed the window until.
+func (c *batchCollector) retainCited(cites treaty.Cites, until treaty.Window) {
 	for _, x := range cites {
 		s := c.seals[x.Seal]
 		if s == nil {

@@ -13,7 +13,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// A liar seals another nation's digest, which it reads in the ledger seconds before the batch is revealed.
+// A hostile nation seals another nation's digest, which is in the ledger seconds before the batch is revealed.
 func TestCopiedDigest(t *testing.T) {
 	for _, revealedFirst := range []bool{false, true} {
 		r := newBench(t, false)
@@ -45,8 +45,8 @@ func TestCopiedDigest(t *testing.T) {
 	}
 }
 
-// A liar seals another nation's digest for a window so old that its seal is forgotten at once. Catches forgetting of
-// the other seal of that digest with it: the batch is then neither asked for nor given up, and judging stands still.
+// A hostile nation seals another's digest for a window so old that the seal is forgotten at once. Would catch a node
+// that forgets the honest seal with it, and so neither fetches nor gives up on the batch, and stops judging.
 func TestOldCopyOfADigest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newBench(t, false)
@@ -79,7 +79,7 @@ func TestOldCopyOfADigest(t *testing.T) {
 	})
 }
 
-// A liar seals and shows a batch that names a nation outside the roster. Catches a node that ends because of it.
+// A hostile nation seals and reveals a batch that names a nation outside the roster. Would catch a node that stops.
 func TestBatchOfNobody(t *testing.T) {
 	r := newBench(t, false)
 	w := treaty.WindowOf(treatytest.Founded.Add(time.Hour), 2*time.Second)
@@ -93,8 +93,8 @@ func TestBatchOfNobody(t *testing.T) {
 	}
 }
 
-// A nation seals a batch with a root that does not fit it, so that nobody could hold it later to what its sensors
-// heard. Catches evidence that rests on such a seal.
+// A nation seals a batch with the wrong Merkle root, so its detections could never be proven. Would catch a node that
+// uses such a batch as evidence.
 func TestRootThatDoesNotFit(t *testing.T) {
 	fix := treatytest.NewWith(4, func(a *treaty.Accord) { a.Policy.Rules = treaty.DefaultRules })
 	r := newBenchOf(t, false, fix)
@@ -115,7 +115,7 @@ func TestRootThatDoesNotFit(t *testing.T) {
 	}
 }
 
-// A peer's batches whose seal nobody has ordered. Catches one peer that pushes out what others showed, and growth.
+// Peers send batches whose seals are not ordered. Would catch unbounded growth, and a peer that evicts another's.
 func TestOrphans(t *testing.T) {
 	o := orphans{}
 	good := []byte("good")
@@ -133,7 +133,7 @@ func TestOrphans(t *testing.T) {
 	}
 }
 
-// Batches that no incident can cite any more leave the disk, later ones stay.
+// Batches that no incident can cite any more must be deleted, and later ones kept.
 func TestBatchesArePruned(t *testing.T) {
 	r := newBench(t, false)
 	w := treaty.WindowOf(treatytest.Founded.Add(time.Hour), 2*time.Second)
@@ -158,8 +158,8 @@ func TestBatchesArePruned(t *testing.T) {
 	}
 }
 
-// An incident cites a batch when it is nearly beyond the horizon. Catches a batch that is gone while the case goes on,
-// and one that stays for ever because somebody cited it.
+// An incident cites a batch just before it passes the horizon. Would catch a batch that is pruned while its case is
+// open, and a cited batch that is never pruned.
 func TestCitedBatchesStay(t *testing.T) {
 	r := newBench(t, false)
 	defer func() { _ = r.db.Close() }()

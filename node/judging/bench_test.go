@@ -23,7 +23,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// machine is the tally as the ledger drives it.
+// machine adapts the tally to ledger.Machine.
 type machine struct{ *tally.State }
 
 func (m machine) Apply(r *treaty.Record) (bool, [][]byte) {
@@ -33,7 +33,8 @@ func (m machine) Apply(r *treaty.Record) (bool, [][]byte) {
 
 func (m machine) Clone() ledger.Machine { return machine{m.State.Clone()} }
 
-// bench is a pipeline on a real ledger and store, whose inputs a test makes: records in order, batches, certificates.
+// bench is a pipeline on a real ledger and store. The test supplies its inputs: ordered records, batches and
+// certificates.
 type bench struct {
 	t      testing.TB
 	fix    *treatytest.Fixture
@@ -44,9 +45,9 @@ type bench struct {
 	prev   map[treaty.Nation]treaty.Hash
 	index  uint64
 	h      uint64
-	sealed treaty.Window // by all nations, see passUntil
+	sealed treaty.Window // the last window that all nations have sealed; see passUntil
 	sent   []treaty.Body
-	last   *treaty.Record // of the last of them
+	last   *treaty.Record // the last of those seals
 }
 
 func newBench(t testing.TB, review bool) *bench { return newBenchOf(t, review, treatytest.New(4)) }
@@ -80,7 +81,8 @@ func newBenchOf(t testing.TB, review bool, fix *treatytest.Fixture) *bench {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sealer.Close(treatytest.Founded, treaty.Hash{}, treaty.Hash{}) // nothing more is due at that time
+	// Close the first window, so that no seal is due at the founding time.
+	sealer.Close(treatytest.Founded, treaty.Hash{}, treaty.Hash{})
 	r.p = newPipeline(Config{
 		Net: net, Nation: "AUT", Clock: func() treaty.Time { return treatytest.Founded },
 		Until: func(at treaty.Time) time.Duration {
@@ -156,19 +158,19 @@ func (r *bench) finding(in *treaty.Record) treaty.Finding {
 	return 0
 }
 
-// doJob does the job that the pipeline has handed over.
+// doJob runs the finder's pending job, and delivers its result.
 func (r *bench) doJob() {
 	f := r.p.finder
 	r.p.cases.finishJob(f.runGuarded(f.loadBatches(<-f.jobs)))
 }
 
-// found makes these the events that are known, as after a search.
+// found replaces the known events, as a search would.
 func (r *bench) found(es ...attribution.Event) {
 	r.p.finder.events = es
-	r.p.cases.tell(cases.EventsFound{Events: es})
+	r.p.cases.notify(cases.EventsFound{Events: es})
 }
 
-// turn is what Pipeline.Run does with what has come, but sealing and revealing.
+// turn runs one iteration of Pipeline.Run, without sealing and revealing.
 func (r *bench) turn() {
 	r.t.Helper()
 	p := r.p
@@ -245,7 +247,7 @@ func refs(s byte, is ...uint32) (rs []treaty.Ref) {
 	return rs
 }
 
-// shot is an event that everybody would call a breach, on arrivals that BEL has sealed, two a window.
+// shot returns an event that every nation assesses as a breach. BEL has sealed its arrivals, two in each window.
 func (r *bench) shot(arrivals int) attribution.Event {
 	at := treatytest.Founded.Add(time.Hour)
 	e := attribution.Event{
@@ -263,8 +265,7 @@ func (r *bench) shot(arrivals int) attribution.Event {
 	return e
 }
 
-// uneven is a shot that everybody would call a breach: of its arrivals two nations have five each, and a third has
-// twenty.
+// uneven is like shot, but two nations have five of the arrivals each, and a third has twenty.
 func (r *bench) uneven() attribution.Event {
 	e := r.shot(0)
 	w := treaty.WindowOf(e.Time, 2*time.Second)
@@ -283,7 +284,7 @@ func (r *bench) uneven() attribution.Event {
 	return e
 }
 
-// called is what a nation answers that finds a breach.
+// called returns a BREACH assessment that cites the given arrivals.
 func called(at treaty.Time, members []treaty.Ref) treaty.Assessment {
 	a := cases.NotConfirmed(&treaty.Incident{Time: at, Cites: treaty.NewCites(members)})
 	a.Finding, a.Party, a.Clause, a.Class, a.Likelihood, a.Resilience, a.Reasons = treaty.Breach, "B", "1",
@@ -292,7 +293,7 @@ func called(at treaty.Time, members []treaty.Ref) treaty.Assessment {
 	return a
 }
 
-// sigmaOf is the covariance of a place that is uncertain by so many metres in every direction.
+// sigmaOf returns the covariance of a position with the given standard deviation in every direction.
 func sigmaOf(metres int64) treaty.Covariance {
 	mm2 := metres * metres * 1_000_000
 	return treaty.Covariance{EE: mm2, NN: mm2}
@@ -309,7 +310,7 @@ func (r *bench) propose(k treaty.Nation, amends treaty.Hash, cites ...treaty.Ref
 	return in
 }
 
-// answer has nations answer an incident: by a breach on these detections, or by none.
+// answer has nations attest to an incident: a BREACH that cites the given detections, or NotConfirmed for nil.
 func (r *bench) answer(in *treaty.Record, breach []treaty.Ref, ks ...treaty.Nation) {
 	for _, k := range ks {
 		a := cases.NotConfirmed(in.Incident)
@@ -323,14 +324,14 @@ func (r *bench) answer(in *treaty.Record, breach []treaty.Ref, ks ...treaty.Nati
 // play runs a test with a bench, in virtual time.
 func play(t *testing.T, test func(t *testing.T, r *bench)) { playWith(t, nil, test) }
 
-// playWith is play under another accord.
+// playWith is like play, but lets change modify the accord.
 func playWith(t *testing.T, change func(*treaty.Accord), test func(t *testing.T, r *bench)) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newBenchOf(t, false, treatytest.NewWith(4, change))
 		defer func() { _ = r.db.Close() }()
 		submit := r.p.cfg.Submit
 		r.p.cfg.Submit = func(ctx context.Context, b treaty.Body) (*treaty.Record, error) {
-			if err := b.Check(); err != nil { // as the author does
+			if err := b.Check(); err != nil { // validate the body, as the real author does
 				return nil, err
 			}
 			return submit(ctx, b)

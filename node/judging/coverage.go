@@ -14,45 +14,45 @@ import (
 	"truceline/treaty"
 )
 
-// coverage finds out, quarter-hour by quarter-hour, where along the line fire would reach a verdict, and files what
-// came of each day a day after it. It reads what all nations have revealed from the disk, so that a restart leaves no
-// hole, and in a goroutine of its own (run), so that nothing waits for it.
+// coverage computes, for each quarter-hour, where along the line fire would have led to a verdict, and files each day's
+// totals a day later. It reads the revealed batches from disk, so that a restart leaves no gap. It runs on its own
+// goroutine, so that it delays nothing else.
 //
-// A quarter-hour is read 15 minutes after its end, when its batches are here, and decided 45 minutes later: of a gap is
-// told only when the sensor is connected again.
+// A quarter-hour is read 15 minutes after its end, when its batches have arrived. It is decided 45 minutes later,
+// because a sensor's outage is reported only after the sensor has reconnected.
 type coverage struct {
 	cfg       *Config
 	overloads *overloads
-	next      treaty.Time // the quarter-hour that is read next
+	next      treaty.Time // the start of the next quarter-hour to read
 	rolls     []*cover.Roll
 	heard     map[cover.Device]treaty.Time // the last quarter-hour in which each microphone worked
 
-	ears  *cover.Ears        // of what each microphone hears, beside what it says
-	alive []cover.Microphone // that worked in the last quarter-hour, or within a day before it
+	ears  *cover.Ears        // compares each microphone's detections with its claimed range
+	alive []cover.Microphone // the microphones that worked within the last day
 
-	mu     sync.Mutex // guards latest, which others read
+	mu     sync.Mutex // guards latest, which other goroutines read
 	latest Listening
 }
 
 const (
-	readAfter     = 15 * time.Minute
-	undecided     = 3 // quarter-hours that are read before one is decided
-	rememberHeard = 24 * time.Hour
+	readAfter         = 15 * time.Minute
+	undecidedQuarters = 3 // how many later quarter-hours are read before one is decided
+	rememberHeard     = 24 * time.Hour
 )
 
-// Listening is who listened in the last quarter-hour that was read.
+// Listening describes the microphones that were working in the last quarter-hour that was read.
 type Listening struct {
-	Quarter treaty.Time    // its beginning; 0: none was read yet
-	Hearing *cover.Hearing // what they would have heard; shared, so read it only
-	Absent  []cover.Absent // whose microphones worked within a day before it, and not in it
-	Deaf    []cover.Device // microphones that say they work, and hear less than they say
+	Quarter treaty.Time    // the start of the quarter-hour, or 0 if none has been read
+	Hearing *cover.Hearing // the area that they covered; shared, so it must not be modified
+	Absent  []cover.Absent // nations whose microphones worked within the last day but not now
+	Deaf    []cover.Device // microphones that report as working, but miss shots in their claimed range
 }
 
 func newCoverage(cfg *Config, o *overloads) *coverage {
 	return &coverage{cfg: cfg, overloads: o, heard: map[cover.Device]treaty.Time{}, ears: cover.NewEars()}
 }
 
-// run works until ctx ends.
+// run computes and files coverage until ctx ends.
 func (c *coverage) run(ctx context.Context) {
 	for {
 		if err := c.saveOverloads(); err != nil {
@@ -73,13 +73,13 @@ func (c *coverage) run(ctx context.Context) {
 	}
 }
 
-// readNext reads the next quarter-hour if it is time, and decides an older one.
+// readNext reads the next quarter-hour if it is due, decides an older one, and reports whether it did so.
 func (c *coverage) readNext() bool {
 	final, policy := c.cfg.Ledger.FinalLedgerTime(), &c.cfg.Net.Accord.Policy
 	if final == 0 {
 		return false
 	}
-	if kept := quarterOf(final.Add(cover.Quarter - policy.Horizon())); c.next < kept { // what lies before it is pruned
+	if kept := quarterOf(final.Add(cover.Quarter - policy.Horizon())); c.next < kept { // older batches are pruned
 		c.next, c.rolls = kept, nil
 	}
 	if final < c.next.Add(cover.Quarter+readAfter) {
@@ -87,11 +87,11 @@ func (c *coverage) readNext() bool {
 	}
 	c.rolls = append(c.rolls, cover.NewRoll(c.cfg.Net.Accord, c.next))
 	c.read(treaty.WindowOf(c.next, policy.Window()), treaty.WindowOf(c.next.Add(cover.Quarter), policy.Window())-1)
-	if n := len(c.rolls); n > 1 { // of its last shots the sound has come since
-		c.compare(c.rolls[n-2])
+	if n := len(c.rolls); n > 1 { // the sound of the previous quarter-hour's last shots has now arrived
+		c.checkReach(c.rolls[n-2])
 	}
-	c.announce()
-	if c.next = c.next.Add(cover.Quarter); len(c.rolls) > undecided {
+	c.updateListening()
+	if c.next = c.next.Add(cover.Quarter); len(c.rolls) > undecidedQuarters {
 		if err := c.decide(c.rolls[0]); err != nil {
 			c.cfg.Log.Error("a quarter-hour's coverage cannot be stored; this nation will claim none for that hour",
 				slog.Any("error", err))
@@ -103,19 +103,19 @@ func (c *coverage) readNext() bool {
 
 func quarterOf(t treaty.Time) treaty.Time { return t - t%treaty.Time(cover.Quarter) }
 
-// read hands what was revealed of some windows to all quarter-hours that are not decided.
+// read adds the revealed detections of the windows first to last to all undecided quarter-hours.
 func (c *coverage) read(first, last treaty.Window) {
 	var seals []tally.SealView
 	c.cfg.Tally(func(s *tally.State) { seals = s.SealsBetween(first, last) })
 	for _, s := range seals {
 		b, err := c.cfg.Store.Batch(s.Digest)
-		if err != nil || b.Nation != s.Nation || b.Window != s.Window { // withheld, or another's
+		if err != nil || b.Nation != s.Nation || b.Window != s.Window { // withheld, or the seal copied another's digest
 			continue
 		}
 		nation, sealed := c.cfg.Net.Index(s.Nation), s.Window.End(c.cfg.Net.Accord.Policy.Window())
 		for i := range b.Detections {
 			d := &b.Detections[i]
-			late := s.Late || sealed.Sub(d.Time.Value) > treaty.MaxBehind // what it heard then is searched by nobody
+			late := s.Late || sealed.Sub(d.Time.Value) > treaty.MaxBehind // a late detection does not count as coverage
 			c.ears.Hear(nation, d)
 			for _, r := range c.rolls {
 				r.Take(nation, d, late)
@@ -124,11 +124,11 @@ func (c *coverage) read(first, last treaty.Window) {
 	}
 }
 
-// compare holds what microphones say of their reach against the breaches of a quarter-hour: who was near, and heard
-// none of them?
-func (c *coverage) compare(r *cover.Roll) {
+// checkReach tests the microphones' claimed ranges against a quarter-hour's breaches, to find those that were in range
+// but detected nothing.
+func (c *coverage) checkReach(r *cover.Roll) {
 	end := r.Begin().Add(cover.Quarter)
-	var shots []tally.AttestationView // one of each breach
+	var shots []tally.AttestationView // one BREACH attestation for each breach
 	c.cfg.Tally(func(s *tally.State) {
 		for _, v := range s.Kept() {
 			i := slices.IndexFunc(v.Attestations,
@@ -146,15 +146,15 @@ func (c *coverage) compare(r *cover.Roll) {
 	c.ears.Forget(end)
 }
 
-// believed are the microphones that worked in a quarter-hour, but for those that hear less than they say.
-func (c *coverage) believed(r *cover.Roll) []cover.Microphone {
+// reliableMicrophones returns the microphones that worked in a quarter-hour, except those found to be deaf.
+func (c *coverage) reliableMicrophones(r *cover.Roll) []cover.Microphone {
 	return slices.DeleteFunc(r.Microphones(), func(m cover.Microphone) bool { return c.ears.Deaf(m.Device) })
 }
 
-// announce lets others know who listened in the quarter-hour that was just read.
-func (c *coverage) announce() {
+// updateListening publishes the state of the microphones in the quarter-hour that was just read.
+func (c *coverage) updateListening() {
 	now := Listening{Quarter: c.next, Hearing: cover.NewHearing(c.cfg.Net, treaty.DayOf(c.next))}
-	work := c.believed(c.rolls[len(c.rolls)-1])
+	work := c.reliableMicrophones(c.rolls[len(c.rolls)-1])
 	for _, m := range c.rolls[len(c.rolls)-1].Microphones() {
 		if c.ears.Deaf(m.Device) {
 			now.Deaf = append(now.Deaf, m.Device)
@@ -178,7 +178,7 @@ func (c *coverage) announce() {
 	c.latest = now
 }
 
-// listening is who listened lately.
+// listening returns the state of the microphones in the last quarter-hour that was read.
 func (c *coverage) listening() Listening {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -193,7 +193,8 @@ func (c *coverage) marks(quarter treaty.Time) (quarterMarks, error) {
 	return marks, err
 }
 
-// saveOverloads stores new marks. After a restart a quarter-hour may be decided before it has been searched again.
+// saveOverloads stores new marks of unjudged evidence. They must survive a restart, after which a quarter-hour may be
+// decided without being searched again.
 func (c *coverage) saveOverloads() (failed error) {
 	for _, quarter := range c.overloads.takeUnsaved() {
 		marks, err := c.marks(quarter)
@@ -205,18 +206,18 @@ func (c *coverage) saveOverloads() (failed error) {
 	return failed
 }
 
-// decide stores where fire was covered in a quarter-hour.
+// decide computes and stores the coverage of a quarter-hour.
 func (c *coverage) decide(r *cover.Roll) error {
 	day := treaty.DayOf(r.Begin())
 	if !c.cfg.Net.Accord.SameLines(r.Begin(), day.Add(treaty.CoverageDay-1)) {
-		return nil // the line that the day is told along was not there yet
+		return nil // the line moved later that day, and coverage is reported along the new line
 	}
 	marks, err := c.marks(r.Begin())
 	if err != nil {
 		return err
 	}
 	h := cover.NewHearing(c.cfg.Net, day)
-	for _, m := range c.believed(r) {
+	for _, m := range c.reliableMicrophones(r) {
 		if len(marks) > 0 {
 			km, near := c.overloads.line(day).nearest(m.At)
 			if near && marks[markKey{m.Nation, km}].microphones {
@@ -234,7 +235,7 @@ func (c *coverage) decide(r *cover.Roll) error {
 	return c.cfg.Store.PutCoverage(r.Begin(), covered)
 }
 
-// fileDense files in how many hours of a day fire was too dense to judge, if there were any.
+// fileDense files the number of hours of a day in which fire was too dense to judge, unless there were none.
 func (c *coverage) fileDense(ctx context.Context, day treaty.Time) error {
 	a := c.cfg.Net.Accord
 	if !a.Policy.ReportsDenseFire() {
@@ -249,18 +250,18 @@ func (c *coverage) fileDense(ctx context.Context, day treaty.Time) error {
 		}
 		quarters[i] = marks.dense(c.cfg.Net, quarter)
 	}
-	said := treaty.Coverage{Day: day, TooDense: true, Hours: cover.DenseHours(a.CoveragePieces(day), &quarters)}
-	if len(said.Hours) == 0 || slices.Max(said.Hours) == 0 {
+	report := treaty.Coverage{Day: day, TooDense: true, Hours: cover.DenseHours(a.CoveragePieces(day), &quarters)}
+	if len(report.Hours) == 0 || slices.Max(report.Hours) == 0 {
 		return nil
 	}
-	_, err := c.cfg.Submit(ctx, said.Remark())
+	_, err := c.cfg.Submit(ctx, report.Remark())
 	return err
 }
 
-// file says what came of each day of which it is time, and forgets the day. After a crash in between it says it again,
-// which changes nothing.
+// file submits the coverage of each day that is due, and then deletes that day's data. After a crash between the two
+// steps it submits the day again, which is harmless.
 func (c *coverage) file(ctx context.Context) error {
-	ctx, stop := context.WithTimeout(ctx, time.Minute) // a node that signs nothing now would wait for ever
+	ctx, stop := context.WithTimeout(ctx, time.Minute) // Submit blocks while the node may not sign
 	defer stop()
 	for {
 		first, err := c.cfg.Store.FirstCoverage()
@@ -268,8 +269,8 @@ func (c *coverage) file(ctx context.Context) error {
 			return err
 		}
 		day := treaty.DayOf(first)
-		said := treaty.Coverage{Day: day}
-		if min(c.cfg.Clock(), c.cfg.Ledger.FinalLedgerTime()) < said.Due() {
+		report := treaty.Coverage{Day: day}
+		if min(c.cfg.Clock(), c.cfg.Ledger.FinalLedgerTime()) < report.Due() {
 			return nil
 		}
 		var quarters [cover.DayQuarters]cover.Map
@@ -280,11 +281,11 @@ func (c *coverage) file(ctx context.Context) error {
 		}
 		km := len(c.cfg.Net.Accord.CoverageStops(day))
 		for i, k := range cover.Kinds {
-			said.Class, said.Hours = k.Class, cover.Hours(i, km, &quarters)
-			if len(said.Hours) == 0 || slices.Max(said.Hours) == 0 {
-				continue // saying nothing says the same
+			report.Class, report.Hours = k.Class, cover.Hours(i, km, &quarters)
+			if len(report.Hours) == 0 || slices.Max(report.Hours) == 0 {
+				continue // no report means no coverage
 			}
-			if _, err := c.cfg.Submit(ctx, said.Remark()); err != nil {
+			if _, err := c.cfg.Submit(ctx, report.Remark()); err != nil {
 				return fmt.Errorf("%s of %s: %w", k.Class, day.Date(), err)
 			}
 		}

@@ -11,9 +11,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Two days of ten microphones around km 75, of five of seven nations. Would catch hours that are claimed although a
-// nation too many was silent, hours that a restart blanks, a day that is spoken of too early or not at all, and one
-// that is filed again and again.
+// Five of seven nations run ten microphones around km 75 for two days. Would catch coverage that is claimed although
+// too many nations were silent, hours that a restart loses, and a day that is filed too early, never, or repeatedly.
 func TestCoverageIsFiledADayLater(t *testing.T) {
 	fix := treatytest.New(7)
 	r := newBenchOf(t, false, fix)
@@ -33,7 +32,7 @@ func TestCoverageIsFiledADayLater(t *testing.T) {
 	silent := func(k treaty.Nation, at treaty.Time) bool {
 		switch {
 		case k == "FIN" || k == "GRC":
-			return true // they have none there
+			return true // these nations have no microphones there
 		case at >= hour(3) && at < hour(4):
 			return k == "AUT"
 		case at >= hour(10).Add(30*time.Minute) && at < hour(10).Add(45*time.Minute):
@@ -43,7 +42,7 @@ func TestCoverageIsFiledADayLater(t *testing.T) {
 	}
 	for at := day.Add(cover.Quarter); at <= hour(49); at = at.Add(cover.Quarter) {
 		r.quarter(at, func(k treaty.Nation) bool { return silent(k, at-1) })
-		if at == hour(7) || at == hour(12) { // the node starts again
+		if at == hour(7) || at == hour(12) { // restart the node
 			r.p.cover = newCoverage(r.p.cfg, newOverloads(r.fix.Net))
 		}
 		for r.p.cover.readNext() {
@@ -76,8 +75,8 @@ func TestCoverageIsFiledADayLater(t *testing.T) {
 	}
 }
 
-// quarter lets all nations' microphones around km 75 say that they work, but for those that are silent, and ledger time
-// come to the end of the quarter-hour.
+// quarter has the microphones around km 75 report that they work, except those of silent nations, and advances ledger
+// time to the end of the quarter-hour.
 func (r *bench) quarter(end treaty.Time, silent func(treaty.Nation) bool) {
 	net, window := r.fix.Net, treaty.WindowOf(end, 2*time.Second)-1
 	for _, k := range net.Nations() {
@@ -104,7 +103,7 @@ func (r *bench) quarter(end treaty.Time, silent func(treaty.Nation) bool) {
 	r.certify()
 }
 
-// Would catch a goroutine that does not end with its node, or reads nothing.
+// Would catch a coverage goroutine that outlives its node, or that never reads a quarter-hour.
 func TestCoverageRuns(t *testing.T) {
 	play(t, func(t *testing.T, r *bench) {
 		ctx, stop := context.WithCancel(t.Context())

@@ -10,22 +10,24 @@ import (
 )
 
 // When shots follow each other closely, a search cannot tell which arrivals belong together, even within its limits.
-// Many microphones are then left with arrivals that no event explains. A single noisy microphone, or a shot that too
-// few microphones heard, leaves less.
+// The symptom is many neighbouring microphones with arrivals that no event explains. These thresholds distinguish it
+// from a single noisy microphone, and from a shot that too few microphones heard.
 const (
-	// A microphone is crowded with crowdedArrivals unexplained arrivals within crowdedSpan.
+	// A microphone is crowded if it has crowdedArrivals unexplained arrivals within crowdedSpan.
 	crowdedArrivals = 4
 	crowdedSpan     = 20 * time.Second
-	// crowdedMicrophones must be crowded at one time and place: as many as an event needs.
+	// crowdedMicrophones is the number of microphones that must be crowded at one time and place. An event needs as
+	// many.
 	crowdedMicrophones = 4
-	// A place is a block of three by three squares of this size in degrees times 1e7: 3.3 km from south to north.
+	// Microphones are neighbours within a block of 3 by 3 grid squares. A square has this size in 1e-7 degrees, which
+	// is 3.3 km from south to north.
 	squareLatE7, squareLonE7 = 300_000, 450_000
 	// explainWithin is how long an arrival may stay unexplained while its shot's sound reaches other microphones.
 	explainWithin = 20 * time.Second
 )
 
-// crowded returns those unexplained arrivals, dated from one time until another, that crowd neighbouring microphones.
-// unexplained is in time order.
+// crowded returns the unexplained arrivals in [from, until) that belong to a group of crowded, neighbouring
+// microphones. unexplained must be in time order.
 func crowded(unexplained []attribution.Evidence, from, until treaty.Time) (out []attribution.Evidence) {
 	type microphone struct {
 		nation treaty.Nation
@@ -37,7 +39,7 @@ func crowded(unexplained []attribution.Evidence, from, until treaty.Time) (out [
 		return square{p.LatE7 / squareLatE7, p.LonE7 / squareLonE7, int64(d.Time.Value) / int64(crowdedSpan)}
 	}
 	recent, in := map[microphone][]attribution.Evidence{}, map[square][]microphone{}
-	var crowds [][]attribution.Evidence // each of one microphone
+	var crowds [][]attribution.Evidence // each crowd holds the arrivals of one microphone
 	for _, e := range unexplained {
 		t, m := e.Detection.Time.Value, microphone{e.Nation, e.Detection.Sensor}
 		if t < from || t >= until {
@@ -68,8 +70,8 @@ func crowded(unexplained []attribution.Evidence, from, until treaty.Time) (out [
 	return out
 }
 
-// noteUnjudged marks the evidence that a search could not judge. Arrivals before the search's first origin are left
-// out, as their shots may lie before its evidence.
+// noteUnjudged marks the evidence that a search could not judge. It ignores arrivals before the searched period,
+// because their shots may precede the search's evidence.
 func (f *eventFinder) noteUnjudged(r *judgeResult) {
 	until := latestTime
 	if r.backfill {
@@ -85,8 +87,8 @@ func (f *eventFinder) noteUnjudged(r *judgeResult) {
 	}))
 }
 
-// noteCrowded marks the crowds among the last live search's unexplained arrivals, as far as no later window can
-// explain them.
+// noteCrowded marks the crowded arrivals among those that the last live search left unexplained, once they are too old
+// for a later window to explain them.
 func (f *eventFinder) noteCrowded() {
 	until := f.searchedTime().Add(-explainWithin)
 	f.overloads.note(Crowded, crowded(f.unexplained, 0, until))

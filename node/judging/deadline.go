@@ -5,9 +5,9 @@ import (
 	"truceline/treaty"
 )
 
-// deadlineOverdue reports whether a consultation's deadline has passed by this node's clock but not in the ledger.
-// Only records move ledger time, and a quiet network signs one per heartbeat: until then a late answer would count as
-// timely. A heartbeat after the deadline the ledger lags for another reason, and more seals would not help.
+// deadlineOverdue reports whether a consultation's deadline has passed on this node's clock but not in ledger time. The
+// node then seals every window to advance ledger time: a quiet network signs only one record per heartbeat, and
+// meanwhile a late answer would count as timely. It gives up after one heartbeat, since more seals would not help.
 func (p *Pipeline) deadlineOverdue() bool {
 	var deadline treaty.Time
 	p.cfg.Tally(func(s *tally.State) { deadline = s.AnswerDeadline() })

@@ -22,11 +22,11 @@ type caseDriver struct {
 	desk     *EventDesk
 	mustSeal func() bool // reports whether a window must be sealed before anything else is signed
 
-	reconsidering pause // between two cases.Reconsider inputs
-	postponed     bool  // one is due after that pause
+	reconsidering pause // the pause between two cases.Reconsider inputs
+	postponed     bool  // a Reconsider is due as soon as that pause ends
 }
 
-// reconsiderEvery is the least real time between two looks for amendments, which are less urgent than answers.
+// reconsiderEvery is the minimum real time between two checks for amendments, which are less urgent than answers.
 const reconsiderEvery = 250 * time.Millisecond
 
 func newCaseDriver(view *caseView, mustSeal func() bool) *caseDriver {
@@ -42,8 +42,8 @@ func newCaseDriver(view *caseView, mustSeal func() bool) *caseDriver {
 
 // work proposes, answers and amends whatever is due.
 func (d *caseDriver) work(ctx context.Context) error {
-	if d.finder.job == nil && d.before.news.Swap(false) {
-		d.tell(cases.PredecessorKnown{})
+	if d.finder.job == nil && d.predecessor.justArrived.Swap(false) {
+		d.notify(cases.PredecessorKnown{})
 	}
 	grace := d.cfg.Until(d.cfg.Clock().Add(cases.Grace(d.cfg.Net.Accord.Policy)))
 	if err := d.step(ctx, cases.Tick{CanAssess: d.finder.canAssess(), Grace: grace}); err != nil {
@@ -93,8 +93,8 @@ func (d *caseDriver) step(ctx context.Context, in cases.Input) error {
 	return nil
 }
 
-// tell applies an input that leads to no record.
-func (d *caseDriver) tell(in cases.Input) {
+// notify applies an input that cannot lead to a signed record.
+func (d *caseDriver) notify(in cases.Input) {
 	for _, effect := range d.machine.Step(time.Now(), in) {
 		d.apply(effect)
 	}
@@ -129,10 +129,10 @@ func (d *caseDriver) propose(ctx context.Context, in *treaty.Incident) error {
 		return fmt.Errorf("propose an incident: %w", err)
 	}
 	if r == nil {
-		d.tell(cases.ProposalSigned{Incident: in})
+		d.notify(cases.ProposalSigned{Incident: in})
 		return nil
 	}
-	d.tell(cases.ProposalSigned{Incident: in, ID: r.ID})
+	d.notify(cases.ProposalSigned{Incident: in, ID: r.ID})
 	log := d.cfg.Log.With(slog.String("incident", r.ID.Short()), slog.String("time", in.Time.String()),
 		slog.String("place", in.Position.String()), slog.Int("arrivals", in.Cites.Len()))
 	if in.Amends.IsZero() {
@@ -161,8 +161,8 @@ func (d *caseDriver) attest(ctx context.Context, a *treaty.Attestation) error {
 	return nil
 }
 
-// submitIfValid submits a body, or returns no record and no error if the body is invalid. Other nations' incidents
-// shape what this node says, and none of them may stop it.
+// submitIfValid submits a record body. For an invalid body it logs the error and returns nil, nil. Other nations'
+// incidents influence this node's records, and a crafted one must not stop the node.
 func (d *caseDriver) submitIfValid(ctx context.Context, body treaty.Body) (*treaty.Record, error) {
 	r, err := d.cfg.Submit(ctx, body)
 	switch {
@@ -184,9 +184,9 @@ func (d *caseDriver) takeIncident(r *treaty.Record, index uint64) {
 	d.cfg.Tally(func(s *tally.State) { view, accepted = s.Incident(r.ID) })
 	if accepted {
 		policy := d.cfg.Net.Accord.Policy
-		d.batches.keep(r.Incident.Cites, treaty.WindowOf(view.OrderedAt.Add(policy.Deadline()), policy.Window()))
+		d.batches.retainCited(r.Incident.Cites, treaty.WindowOf(view.OrderedAt.Add(policy.Deadline()), policy.Window()))
 	}
-	d.tell(cases.IncidentOrdered{Record: r, Index: index})
+	d.notify(cases.IncidentOrdered{Record: r, Index: index})
 	if d.cfg.Review {
 		d.restoreReview(r.ID)
 	}
@@ -195,7 +195,7 @@ func (d *caseDriver) takeIncident(r *treaty.Record, index uint64) {
 // takeDerived passes a derived entry to the machine if it is a verdict.
 func (d *caseDriver) takeDerived(l ledger.Leaf) {
 	if v, err := d.cfg.Net.ParseVerdict(l.Entry); err == nil {
-		d.tell(cases.VerdictOrdered{Verdict: v})
+		d.notify(cases.VerdictOrdered{Verdict: v})
 	}
 }
 
@@ -204,9 +204,9 @@ func (d *caseDriver) finishJob(r judgeResult) {
 	searched := d.finder.finish(r)
 	switch {
 	case searched:
-		d.tell(cases.EventsFound{Events: d.finder.events})
+		d.notify(cases.EventsFound{Events: d.finder.events})
 	case r.Event != nil:
 		r.assessment.Phase, r.assessment.Failed = r.Phase, r.failure != nil
-		d.tell(cases.EventAssessed{Event: r.Event, Result: r.assessment})
+		d.notify(cases.EventAssessed{Event: r.Event, Result: r.assessment})
 	}
 }

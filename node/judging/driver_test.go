@@ -11,8 +11,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// One nation's incidents about nothing, all to be answered at one moment, and each answer is a synced write. Would
-// catch a nation that neither seals nor reveals meanwhile; and a shot that waits behind them.
+// One nation proposes many invented incidents, and each answer is a synced write. Would catch a node that neither seals
+// nor reveals while it answers them, and a real shot that waits behind them.
 func TestAnswersHoldUpNoSeal(t *testing.T) {
 	play(t, func(t *testing.T, r *bench) {
 		r.p.cfg.Clock = func() treaty.Time { return treaty.TimeOf(time.Now()) }
@@ -54,7 +54,7 @@ func TestAnswersHoldUpNoSeal(t *testing.T) {
 	})
 }
 
-// Other nations' incidents shape what this node says. Would catch a node that stops when a record is too large to sign.
+// Other nations' incidents influence this node's records. Would catch a node that stops when one is too large to sign.
 func TestInvalidRecordStopsNobody(t *testing.T) {
 	play(t, func(t *testing.T, r *bench) {
 		r.setStagger(0)
@@ -77,9 +77,8 @@ func TestInvalidRecordStopsNobody(t *testing.T) {
 	})
 }
 
-// A leader shows a nation an order in which an honest incident comes first, and the others one in which a liar's does,
-// which is then the only one. Would catch a nation whose breach went with the order that was thrown away, and that has
-// no other to say.
+// A hostile leader shows this nation a log in which an honest incident comes first, and the others a log with only its
+// own incident. Would catch a nation whose BREACH in the discarded log bars it from attesting the surviving incident.
 func TestVoiceOutlivesAnOrder(t *testing.T) {
 	play(t, func(t *testing.T, r *bench) {
 		r.p.cfg.Submit = func(_ context.Context, b treaty.Body) (*treaty.Record, error) {
@@ -105,7 +104,7 @@ func TestVoiceOutlivesAnOrder(t *testing.T) {
 		liars := r.make("DNK", e.Time,
 			&treaty.Incident{Time: e.Time, Class: treaty.ClassOther, Cites: treaty.NewCites(e.Members[:1])})
 		for _, order := range [][]*treaty.Record{{s, honest}, {s, liars, honest}} {
-			if err := r.l.Reset(); err != nil { // the order is taken again from the certified point on (Member.goBack)
+			if err := r.l.Reset(); err != nil { // roll back to the last certificate
 				t.Fatal(err)
 			}
 			r.order(order...)

@@ -15,15 +15,16 @@ import (
 )
 
 const (
-	// A decision covers further rounds for at most continueFor, and ends sooner if none is queued for continueIdle.
+	// A duty officer's decision on an event also covers its later findings, for at most continueFor. It expires sooner
+	// if no finding is queued for continueIdle.
 	continueFor, continueIdle = time.Hour, 10 * time.Minute
-	// maxRecent bounds the answers that are joined into events after each new one.
+	// maxRecent bounds the recent answers, which are grouped into events again whenever one is added.
 	maxRecent = 1000
 )
 
-// An EventDesk applies one decision of the duty officer to all queued answers of an event, and to those that join the
-// event later. Decisions continue only in memory, so after a restart the officer is asked again. It is safe for
-// concurrent use.
+// An EventDesk applies one decision of the duty officer to all queued answers of an event, such as a barrage. The
+// decision then continues: it also applies to answers that join the event later. Continuing decisions are held only in
+// memory, so after a restart the officer is asked again. It is safe for concurrent use.
 type EventDesk struct {
 	officer     *officer
 	withdrawals *withdrawals
@@ -47,8 +48,8 @@ type eventDecision struct {
 	claims []evidence.Claim
 }
 
-// covers reports whether the decision applies to a further finding. One that accuses or clears needs the officer to
-// have seen the same claim.
+// covers reports whether the decision applies to a later assessment of its event. A BREACH or NO_BREACH is covered only
+// if the officer has seen the same claim.
 func (d *eventDecision) covers(a *treaty.Assessment) bool {
 	return a.Finding == treaty.Inconclusive || slices.Contains(d.claims, evidence.ClaimOf(a))
 }
@@ -56,8 +57,9 @@ func (d *eventDecision) covers(a *treaty.Assessment) bool {
 // EventDesk returns the desk for decisions on events.
 func (p *Pipeline) EventDesk() *EventDesk { return p.cases.desk }
 
-// Decide carries out a decision on the answers of one event, as they were shown. The first is the lead, which the
-// others' decisions name. It returns the signed records. An answer that fails stays queued, and is named in the error.
+// Decide applies a decision to the answers of one event, as they were shown to the officer, and returns the signed
+// records. The first answer is the lead, to which the stored decisions on the others refer. An answer that fails stays
+// queued, and the error reports it.
 func (e *EventDesk) Decide(ctx context.Context, shown []*treaty.Attestation, d Decision) ([]*treaty.Record, error) {
 	decision := &eventDecision{Decision: d, made: e.officer.cfg.Clock()}
 	var records []*treaty.Record
@@ -85,7 +87,7 @@ func (e *EventDesk) Decide(ctx context.Context, shown []*treaty.Attestation, d D
 		return nil, failed
 	}
 	e.officer.decideRest(ctx, decision.lead)
-	if failed != nil && !errors.Is(failed, evidence.ErrNotFound) { // otherwise another officer was quicker
+	if failed != nil && !errors.Is(failed, evidence.ErrNotFound) { // ErrNotFound: another officer decided first
 		return records, fmt.Errorf("%d of the event's %d findings are decided, and the others still wait: %w",
 			len(done), len(shown), failed)
 	}
@@ -108,7 +110,7 @@ func (e *EventDesk) decideOne(ctx context.Context, a *treaty.Attestation, d *eve
 	return e.officer.decide(ctx, a.Incident, one, d.lead)
 }
 
-// remember adds answers to the recent ones, in place of earlier answers to their incidents.
+// remember adds answers to e.recent, replacing any earlier answers to the same incidents.
 func (e *EventDesk) remember(decided *eventDecision, answers ...*treaty.Attestation) {
 	now, replaced := e.officer.cfg.Clock(), map[treaty.Hash]bool{}
 	for _, a := range answers {

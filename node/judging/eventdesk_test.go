@@ -66,7 +66,7 @@ func TestDecisionCoversABarrage(t *testing.T) {
 		before   func(*reviewedGun)
 		pause    time.Duration
 		further  func(*treaty.Assessment)
-		want     treaty.Finding // on the further round
+		want     treaty.Finding // the finding signed for the next round
 	}{
 		"the same finding":   {decision: approve, want: treaty.Breach},
 		"a changed finding":  {decision: acquit, want: treaty.NoBreach},

@@ -15,51 +15,51 @@ import (
 	"truceline/treaty"
 )
 
-// eventFinder schedules the searches for events in the evidence of all nations, and their assessments. The pipeline's
-// goroutine owns it; another one computes for it (judgejobs.go).
+// eventFinder schedules the searches for events in the evidence of all nations, and the assessments of those events.
+// The pipeline's goroutine owns it. A worker goroutine does the computation (judgejobs.go).
 type eventFinder struct {
 	cfg     *Config
 	batches *batchCollector
 
-	store           *search.Store  // what the live search sees
-	sightings       *sightings     // of people and vehicles before that
-	evidenceChanged bool           // since the last live search began
-	windowCompleted bool           // the batches of one more window are here since then
-	searches        *eventSearches // where events were searched for
-	live, backfill  pause          // between two searches of a kind
+	store           *search.Store  // the evidence of the live search
+	sightings       *sightings     // older sightings of people and vehicles
+	evidenceChanged bool           // new evidence has arrived since the last live search began
+	windowCompleted bool           // a window has become complete since the last live search began
+	searches        *eventSearches // the periods that are searched or requested
+	live, backfill  pause          // the pauses between two searches of each kind
 	late            lateBatches
 	caseTimes       func() []treaty.Time // see cases.Machine.ConfirmedTimes
 
 	overloads   *overloads             // where evidence was not judged
-	unexplained []attribution.Evidence // by the last live search, see noteCrowded
+	unexplained []attribution.Evidence // the arrivals that the last live search left unexplained
 
-	events          []attribution.Event            // what all searches found, by time
-	lastLive        searchedEvidence               // of the last live search
-	liveFound       []attribution.Event            // its own events
-	searchedThrough treaty.Window                  // the last window that events were searched for in
-	firstCompleted  treaty.Window                  // the first one that was completed since the start
-	progress        atomic.Pointer[SearchProgress] // for other goroutines
-	// how many assessments were started since the last search ended
+	events          []attribution.Event            // the events of all searches, in time order
+	lastLive        searchedEvidence               // the evidence of the last live search
+	liveFound       []attribution.Event            // the events of the last live search
+	searchedThrough treaty.Window                  // the last window that has been searched
+	firstCompleted  treaty.Window                  // the first complete window since the node started
+	progress        atomic.Pointer[SearchProgress] // published for other goroutines
+	// assessed counts the assessments started since the last search ended.
 	assessed int
 
-	job      *judgeJob        // being done; nil for none
-	jobs     chan judgeJob    // to runJobs
-	results  chan judgeResult // from it, for finish
+	job      *judgeJob        // the running job, or nil
+	jobs     chan judgeJob    // carries jobs to runJobs
+	results  chan judgeResult // carries results from runJobs, to be passed to finish
 	runJob   func(judgeJob) judgeResult
 	searcher search.Searcher // only runJobs uses it
 
-	failure         atomic.Pointer[jobFailure] // the last one, for other goroutines
+	failure         atomic.Pointer[jobFailure] // the last failed job, published for other goroutines
 	failureLoggedAt time.Time
 }
 
-// judgeEvery is the real time that searches begin apart, at least.
+// judgeEvery is the minimum real time between the starts of two searches, and between two passes over the cases.
 const judgeEvery = 40 * time.Millisecond
 
 // largeSearch is the number of detections, statuses included, from which live searches begin search.Interval apart.
 const largeSearch = 8000
 
-// maxAssessments is how many assessments may go before the next search that waits: a flood of incidents must not
-// blind a nation, nor a flood of noise make it dumb.
+// maxAssessments bounds the assessments that may run while a search is waiting. Thus a flood of incidents cannot starve
+// the searches, and a flood of noise cannot starve the assessments.
 const maxAssessments = 32
 
 func newEventFinder(cfg *Config, batches *batchCollector) *eventFinder {
@@ -73,10 +73,10 @@ func newEventFinder(cfg *Config, batches *batchCollector) *eventFinder {
 	return f
 }
 
-// latestTime is after everything.
+// latestTime is later than any real time.
 const latestTime = treaty.Time(math.MaxInt64)
 
-// add adds a batch to what events are searched for in.
+// add adds a batch to the evidence, and requests the searches that it makes necessary.
 func (f *eventFinder) add(s *orderedSeal, b *treaty.Batch) {
 	batch := search.Batch{Batch: b, Seal: s.id, Independent: !s.late}
 	intake := f.store.Add(batch)
@@ -87,14 +87,14 @@ func (f *eventFinder) add(s *orderedSeal, b *treaty.Batch) {
 	}
 	end := b.Window.End(f.cfg.Net.Accord.Policy.Window())
 	f.searches.noteBatch(b, end)
-	f.noteNews()
+	f.noteNewEvidence()
 	horizon := end.Add(-f.cfg.Net.Accord.Policy.Horizon())
 	again, overLimit := f.late.add(batchRef{s.id, s.digest, s.late}, b, end, horizon, f.caseTimes)
 	for _, span := range again {
 		f.searches.request(span, b.Nation)
 	}
 	if overLimit {
-		f.overloads.note(OverShare, lateIn(b, end))
+		f.overloads.note(OverShare, lateDetections(b, end))
 	}
 	if left := intake.Uncounted; left > 0 {
 		f.cfg.metrics.uncounted.WithLabelValues(string(s.nation)).Add(float64(left))
@@ -104,23 +104,24 @@ func (f *eventFinder) add(s *orderedSeal, b *treaty.Batch) {
 	}
 }
 
-// noteCompleted notes that the batches of one more window are here.
+// noteCompleted records that all batches of another window have arrived or been given up.
 func (f *eventFinder) noteCompleted() {
 	f.windowCompleted = true
 	if f.firstCompleted == 0 {
 		f.firstCompleted = f.batches.completeThrough()
 	}
-	f.noteNews()
+	f.noteNewEvidence()
 	f.noteProgress()
 }
 
-// noteNews notes whether there is something that the next live search would see for the first time.
-func (f *eventFinder) noteNews() {
+// noteNewEvidence sets evidenceChanged if a complete window holds measurements that no live search has seen.
+func (f *eventFinder) noteNewEvidence() {
 	f.evidenceChanged = f.evidenceChanged || f.store.HasNews(f.batches.completeThrough())
 }
 
-// nextThrough is the last window of the next live search. Who cannot search every window searches the same ones as the
-// others: of the newer half of what waits, the one whose number has the most factors of two.
+// nextThrough returns the last window for the next live search. Nodes that cannot search after every window should all
+// search up to the same windows, so that they find the same events. So it picks, from the newer half of the backlog, a
+// window whose number is a multiple of a large power of two.
 func (f *eventFinder) nextThrough() treaty.Window {
 	complete := f.batches.completeThrough()
 	if complete < f.searchedThrough+2 || f.searchedThrough == 0 {
@@ -130,7 +131,7 @@ func (f *eventFinder) nextThrough() treaty.Window {
 	return complete - complete%step
 }
 
-// forget drops what is too old at a final ledger time.
+// forget drops the state that has expired at the given final ledger time.
 func (f *eventFinder) forget(final treaty.Time) {
 	f.store.Forget(final)
 	f.sightings.forget(final)
@@ -139,12 +140,12 @@ func (f *eventFinder) forget(final treaty.Time) {
 	f.late.forget(final.Add(-f.cfg.Net.Accord.Policy.Horizon()))
 }
 
-// liveSearchDue reports whether the live search is due: a window was completed, and something has changed.
+// liveSearchDue reports whether a window has become complete and there is new evidence to search.
 func (f *eventFinder) liveSearchDue() bool { return f.windowCompleted && f.evidenceChanged }
 
-// untilSearch is the real time until a search may begin; never, if none waits.
+// untilSearch returns the real time until a waiting search may begin, or forever if none is waiting.
 func (f *eventFinder) untilSearch() time.Duration {
-	d := never
+	d := forever
 	if f.liveSearchDue() {
 		d = f.live.left()
 	}
@@ -154,11 +155,10 @@ func (f *eventFinder) untilSearch() time.Duration {
 	return d
 }
 
-// never is longer than anything lasts.
-const never = time.Duration(math.MaxInt64)
+// forever is longer than any real duration.
+const forever = time.Duration(math.MaxInt64)
 
-// startSearch starts the live search, once for each window that was completed, if anything has changed; and in turn
-// with that, the backfill of a span of which evidence came late.
+// startSearch starts a live search or a backfill, if one is due and no job is running. If both are due, they alternate.
 func (f *eventFinder) startSearch() {
 	if f.job != nil {
 		return
@@ -184,7 +184,7 @@ func (f *eventFinder) startSearch() {
 	}
 }
 
-// liveInterval returns the least real time between the starts of two live searches of so many detections.
+// liveInterval returns the minimum real time between the starts of two live searches of the given size.
 func (f *eventFinder) liveInterval(detections int) time.Duration {
 	if detections < largeSearch && (f.cfg.Shared == nil || !f.cfg.Shared.LargeNetwork) {
 		return judgeEvery
@@ -201,7 +201,7 @@ func (f *eventFinder) startBackfill(s span, by treaty.Nation) {
 	f.start(job)
 }
 
-// skipEmptyWindows notes windows that hold nothing to search: what was found before them stands for them too.
+// skipEmptyWindows marks complete windows without new evidence as searched, since the last result also holds for them.
 func (f *eventFinder) skipEmptyWindows() {
 	searching := f.job != nil && f.job.Event == nil
 	if f.windowCompleted && !f.liveSearchDue() && !searching {
@@ -210,7 +210,7 @@ func (f *eventFinder) skipEmptyWindows() {
 	}
 }
 
-// finish takes the result of a job in. It says whether events were searched for.
+// finish stores the result of a job, and reports whether it was a search that has updated f.events.
 func (f *eventFinder) finish(r judgeResult) (searched bool) {
 	f.job = nil
 	if r.failure != nil {
@@ -246,7 +246,7 @@ func (f *eventFinder) finish(r judgeResult) (searched bool) {
 	return true
 }
 
-// liveEvents are the events of the live search.
+// liveEvents returns the events in the period of the live search.
 func (f *eventFinder) liveEvents() []attribution.Event {
 	i, _ := slices.BinarySearchFunc(f.events, f.searches.liveFrom, func(e attribution.Event, t treaty.Time) int {
 		return cmp.Compare(e.Time, t)
@@ -254,7 +254,7 @@ func (f *eventFinder) liveEvents() []attribution.Event {
 	return f.events[i:]
 }
 
-// markSearched says through when events were searched for.
+// markSearched records that all windows up to through have been searched.
 func (f *eventFinder) markSearched(through treaty.Window) {
 	f.searchedThrough = through
 	f.searches.finishLive(f.searchedTime())
@@ -262,16 +262,16 @@ func (f *eventFinder) markSearched(through treaty.Window) {
 	f.noteProgress()
 }
 
-// SearchProgress is how far a node has come with the search for events.
+// SearchProgress reports how far a node's search for events has advanced.
 type SearchProgress struct {
-	Searched treaty.Time // all that was sealed until then has been searched
-	Complete treaty.Time // until then all nations' evidence is here
+	Searched treaty.Time // all evidence sealed up to this time has been searched
+	Complete treaty.Time // all nations' evidence up to this time has arrived or been given up
 	// Backfilling means that an earlier period is being searched, or waits for that, as after an outage.
 	Backfilling bool
 }
 
-// TooSlow reports whether searches fall so far behind that this computer cannot keep up: the next may no longer see the
-// beginning of what was measured.
+// TooSlow reports whether the searches lag so far that this machine cannot keep up: the next live search may miss the
+// oldest unsearched evidence.
 func (p *SearchProgress) TooSlow() bool {
 	return p.Complete.Sub(p.Searched) > search.LiveDepth/2
 }
@@ -286,24 +286,24 @@ func (f *eventFinder) noteProgress() {
 	})
 }
 
-// searchedTime is the end of the last window that was completely revealed here when events were last looked for.
-// Windows may have come in since; an answer from the older events would not know what is in them.
+// searchedTime returns the end of the last window that has been searched. Later windows may be complete already, but
+// the known events do not reflect them.
 func (f *eventFinder) searchedTime() treaty.Time {
 	return f.searchedThrough.End(f.cfg.Net.Accord.Policy.Window())
 }
 
-// canAssess reports whether startAssessment may be called: it is its turn, and nothing else is computed.
+// canAssess reports whether startAssessment may be called: no job is running, and no search has waited too long.
 func (f *eventFinder) canAssess() bool {
 	return f.job == nil && (f.assessed < maxAssessments || f.untilSearch() > 0)
 }
 
-// startAssessment has an event assessed, on the evidence that it was found in.
+// startAssessment starts a job that assesses an event, using the evidence in which it was found.
 func (f *eventFinder) startAssessment(a cases.Assess) {
 	f.assessed++
 	f.start(judgeJob{searchedEvidence: f.evidenceFor(a.Event), through: f.searchedThrough, Assess: a})
 }
 
-// evidenceFor is what an event was found in.
+// evidenceFor returns the evidence of the search that found e.
 func (f *eventFinder) evidenceFor(e *attribution.Event) searchedEvidence {
 	if o := f.searches.backfills[spanOf(e.Time)]; o != nil && e.Time < f.searches.liveFrom {
 		o.usedAt = time.Now()

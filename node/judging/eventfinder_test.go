@@ -16,8 +16,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// slowBench is a running pipeline, in the time of a bubble, whose search for events takes a minute. sealed is the
-// latest window it has sealed, searched how often it has searched.
+// slowBench starts a pipeline in virtual time whose searches take a minute each. sealed holds the latest window that it
+// has sealed, and searched counts its searches.
 func slowBench(t *testing.T) (r *bench, sealed *atomic.Uint64, searched *atomic.Int32, stop func()) {
 	sealed, searched = new(atomic.Uint64), new(atomic.Int32)
 	r = newBench(t, false)
@@ -58,8 +58,8 @@ func slowBench(t *testing.T) (r *bench, sealed *atomic.Uint64, searched *atomic.
 	}
 }
 
-// The search for events takes a minute, because one nation makes noise. Catches an own window that is not sealed
-// meanwhile: it would be late, and this nation's evidence independent of nobody's.
+// One nation's noise makes a search take a minute. Would catch a node that stops sealing meanwhile, so that its seals
+// are late and its evidence is not independent.
 func TestSealsWhileItJudges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, sealed, searched, stop := slowBench(t)
@@ -83,7 +83,7 @@ func TestSealsWhileItJudges(t *testing.T) {
 	})
 }
 
-// While the search for events goes on, windows complete. Catches answers and proposals that claim to know of those.
+// Windows complete while a search runs. Would catch a result that counts those windows as searched.
 func TestFindingIsAsOldAsItSays(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newBench(t, false)
@@ -110,8 +110,8 @@ func TestFindingIsAsOldAsItSays(t *testing.T) {
 	})
 }
 
-// A gun fires a minute before the accord begins, which judges it not. Catches a search that forgets what it was, and
-// makes another event, one of this accord's, of its last echoes.
+// A gun fires a minute before the accord takes effect, so the accord does not judge it. Would catch a search that
+// forgets that event, and turns its last arrivals into a new event within the term.
 func TestSearchKnowsActsOfAccordBefore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newBench(t, false)
@@ -137,8 +137,8 @@ func TestSearchKnowsActsOfAccordBefore(t *testing.T) {
 	})
 }
 
-// On a busy line something new comes all the time. Catches a node that searches without a pause, and one that does
-// nothing else meanwhile.
+// On a busy line new evidence never stops. Would catch a node that searches without a pause, and one that does no other
+// work during the pause.
 func TestSearchesRest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newBench(t, false)
@@ -166,7 +166,7 @@ func TestSearchesRest(t *testing.T) {
 	})
 }
 
-// Incidents wait for assessments without end, and windows complete. Catches a flood of the one that starves the other.
+// Assessments and searches are both always due. Would catch either kind of job starving the other.
 func TestAssessmentsAndSearchesTakeTurns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newBench(t, false)
@@ -194,8 +194,8 @@ func TestAssessmentsAndSearchesTakeTurns(t *testing.T) {
 	})
 }
 
-// Windows come in faster than they are associated: then what has been revealed is further than what has been searched.
-// An answer given from the older events would say of a real event that there is none. Catches that.
+// Windows complete faster than they are searched. Would catch an answer that denies a real event because the window
+// with its evidence has not been searched yet.
 func TestAnswersWaitForTheAssociation(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newBench(t, false)
@@ -206,7 +206,8 @@ func TestAnswersWaitForTheAssociation(t *testing.T) {
 		in := &treaty.Incident{Time: at, Class: treaty.ClassOther, Cites: treaty.NewCites([]treaty.Ref{{Seal: s.ID}})}
 		r.order(s, r.make("DNK", at, in))
 		r.p.batches.seals[s.ID].givenUp = true
-		r.p.finder.live.start(judgeEvery) // associated a moment ago, and now a backlog of windows completes
+		// A search has just started, and now a backlog of windows completes.
+		r.p.finder.live.start(judgeEvery)
 		r.p.batches.through, r.p.finder.windowCompleted, r.p.finder.evidenceChanged = w+100, true, true
 		r.judge()
 		if len(r.sent) != 0 {
@@ -220,7 +221,7 @@ func TestAnswersWaitForTheAssociation(t *testing.T) {
 	})
 }
 
-// An incident dated 1970 cites one detection of today. Would catch a nation that searches there again and again.
+// An incident dated 1970 cites a detection of today. Would catch a node that repeatedly searches that date.
 func TestNobodyLooksIn1970(t *testing.T) {
 	play(t, func(t *testing.T, r *bench) {
 		const long = 2 * time.Second
@@ -255,8 +256,8 @@ func TestNobodyLooksIn1970(t *testing.T) {
 	})
 }
 
-// One sensor says goodbye minutes after a span, and another is set up then. Would catch a backfill that goes by what
-// they say now: it finds other events than the live search did, and a shot may be judged twice.
+// Minutes after a span, one sensor reports its shutdown and another starts. Would catch a backfill that uses these
+// newer statuses: it would find other events than the live search did, and a shot could be judged twice.
 func TestBackfillSeesSensorsAsTheyWere(t *testing.T) {
 	play(t, func(t *testing.T, r *bench) {
 		f, s := r.p.finder, spanOf(treatytest.Founded.Add(time.Hour))

@@ -8,7 +8,7 @@ import (
 )
 
 // All nodes judge the same evidence with the same code, so a panic in attribution would stop the whole network, and
-// again after each restart. A job changes nothing outside its result, so the node can drop the job and go on.
+// again after each restart. A job modifies nothing but its result, so the node can recover by discarding the job.
 
 // failureLogEvery is the least real time between two logged stack traces: a failing job is repeated with each window.
 const failureLogEvery = time.Minute

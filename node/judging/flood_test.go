@@ -11,9 +11,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// One nation shows a batch that everybody has, as fast as it is taken. Would catch a pipeline that only takes in what
-// comes, and works on it when a window is to be sealed: one step to a verdict in two seconds, or in a minute, so a
-// barrage is out of time before it is judged.
+// One nation resends a known batch as fast as the pipeline accepts it. Would catch a pipeline that works on its cases
+// only when a window must be sealed, so that a barrage would pass its deadline unjudged.
 func TestRepeatsHoldUpNoWork(t *testing.T) {
 	r := newBench(t, false)
 	defer func() { _ = r.db.Close() }()
@@ -23,11 +22,12 @@ func TestRepeatsHoldUpNoWork(t *testing.T) {
 	if err := r.p.batches.take(arrivedBatch{from: "DNK", raw: raw}); err != nil {
 		t.Fatal(err)
 	}
-	for len(r.p.arrivals) < cap(r.p.arrivals) { // the flood is there first
+	for len(r.p.arrivals) < cap(r.p.arrivals) { // fill the queue before Run starts
 		r.p.Receive(t.Context(), "DNK", raw)
 	}
 	var rounds atomic.Int64
-	r.p.cfg.Until = func(treaty.Time) time.Duration { rounds.Add(1); return time.Second } // asked once in each
+	// The pipeline calls Until once in each round of its loop.
+	r.p.cfg.Until = func(treaty.Time) time.Duration { rounds.Add(1); return time.Second }
 	ctx, stop := context.WithCancel(t.Context())
 	var all sync.WaitGroup
 	all.Go(func() {
@@ -48,8 +48,8 @@ func TestRepeatsHoldUpNoWork(t *testing.T) {
 	}
 }
 
-// A nation seals the digest of another's large batch in one window after the other. Would catch a pipeline that reads
-// the batch again for each: a record of 200 bytes would cost every node what four thousand detections do.
+// A nation seals the digest of another's large batch in window after window. Would catch a pipeline that reads the
+// batch again for each seal: a record of 200 bytes would cost every node as much as 4,000 detections.
 func TestCopiedDigestsCostLittle(t *testing.T) {
 	t.Run("of evidence", func(t *testing.T) { copiedDigests(t, true) })
 	t.Run("of what nobody else has sealed", func(t *testing.T) { copiedDigests(t, false) })
@@ -81,7 +81,7 @@ func copiedDigests(t *testing.T, sealed bool) {
 	}
 }
 
-// largeBatch is a batch with as many detections as one may have.
+// largeBatch returns an encoded batch with the maximum number of detections.
 func largeBatch(r *bench, k treaty.Nation, w treaty.Window) []byte {
 	b := r.batch(k, w)
 	for len(b.Detections) < treaty.MaxDetections {

@@ -11,37 +11,36 @@ import (
 	"truceline/treaty"
 )
 
-// Searching for events and assessing them may take seconds when nations make noise, and the pipeline must seal in time
-// meanwhile. So both are jobs of one goroutine beside it, on evidence that nobody changes any more:
+// A search or an assessment can take seconds when nations flood the network with noise, and the pipeline must keep
+// sealing on time. So both run as jobs on one worker goroutine, on immutable evidence:
 //
 //	eventFinder ──judgeJob──► runJobs ──judgeResult──► eventFinder
 //
-// The finder has one job done at a time and takes its result before the next, so neither channel (of capacity one) ever
-// makes anybody wait. What the pipeline concludes, it concludes from the last result and from how far that says it
-// searched.
+// The finder starts a job only after it has taken the previous result, so a send on either channel, of capacity one,
+// never blocks. The pipeline decides only on the basis of the last result, and of the period that it covers.
 
-// judgeJob is one thing to compute: a search for the events in some evidence, or the assessment of one of them.
+// judgeJob is a unit of work: either a search of some evidence for events, or the assessment of one event.
 type judgeJob struct {
 	searchedEvidence
-	through      treaty.Window // every window up to here is in the evidence, or given up
+	through      treaty.Window // every batch up to this window is in the evidence, or was given up
 	cases.Assess               // its Event is nil in a search
 
 	seq  uint64              // eventSearches.seq when a search began
-	last []attribution.Event // what the previous live search found
+	last []attribution.Event // the events of the previous live search
 
 	backfill bool
 	span     span
-	unloaded *unloadedBackfill // the backfill's evidence is yet to be read
+	unloaded *unloadedBackfill // set until a backfill's evidence has been read from disk
 }
 
 // unloadedBackfill lists the batches of a backfill.
 type unloadedBackfill struct {
 	*search.Backfill
 	batches, late []batchRef
-	unseen        []tally.SealView // those that the pipeline has not seen since its start
+	unseen        []tally.SealView // seals that were ordered before the node started
 }
 
-// judgeResult is what came of a job.
+// judgeResult is a finished job with its result.
 type judgeResult struct {
 	judgeJob
 	search.Result
@@ -49,7 +48,7 @@ type judgeResult struct {
 	failure    *jobFailure // nil unless the job panicked
 }
 
-// compute does a job.
+// compute runs a search or an assessment.
 func (f *eventFinder) compute(job judgeJob) judgeResult {
 	r := judgeResult{judgeJob: job}
 	if job.Event == nil {
@@ -61,14 +60,14 @@ func (f *eventFinder) compute(job judgeJob) judgeResult {
 	return r
 }
 
-// runJobs does the jobs until ctx ends.
+// runJobs is the worker goroutine. It runs jobs until ctx ends.
 func (f *eventFinder) runJobs(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case job := <-f.jobs:
-			f.results <- f.runGuarded(f.loadBatches(job)) // there is room: the last one is taken
+			f.results <- f.runGuarded(f.loadBatches(job)) // never blocks: the previous result has been taken
 		}
 	}
 }
@@ -104,7 +103,7 @@ func (f *eventFinder) stored(refs []batchRef, seals []tally.SealView) iter.Seq[s
 	}
 }
 
-// start hands a job over. No other may start until its result is there.
+// start passes a job to the worker. The caller must take its result before starting another.
 func (f *eventFinder) start(job judgeJob) {
 	f.job = &job
 	f.jobs <- job

@@ -10,26 +10,26 @@ import (
 	"truceline/treaty"
 )
 
-// What is measured long before it is sealed is looked at too, as far back as the accord's horizon: a sensor that
-// buffered, a node that was away, a crater that is measured the next day. The minute that it is about is searched again
-// (backfills.go), with it.
+// Late evidence is a measurement that is sealed long after it was made: for example by a sensor that buffered it, by a
+// node that was offline, or at a crater on the next day. It is considered as far back as the accord's horizon, by a
+// backfill of the minute that it concerns (backfills.go).
 //
-// It is not independent witness: by then the others have revealed what they heard, and anybody could seal a copy. And
-// one nation has only so much of it in each minute, so its noise costs the others a bounded time.
+// Late evidence is not independent, because it could be a copy of other nations' revealed detections. Each nation has a
+// limit for each minute, so that its noise costs the others bounded time.
 
 const (
-	// maxLateBatches bounds how many of a nation's late batches are read for one span, the first ones that came.
+	// maxLateBatches bounds the late batches of one nation that are read for one span. The first to arrive are kept.
 	maxLateBatches = 8
-	// maxNearCases is how many cases a late detection may concern that is dated no better than to hours, and maxVague
-	// how many such detections of a batch are looked at.
+	// A late detection is vague if its time is too uncertain to select a span. It triggers a backfill for at most
+	// maxNearCases known incidents, and at most maxVague such detections of a batch are considered.
 	maxNearCases, maxVague = 8, 16
 )
 
-// lateBatches is the batches with late detections, by the spans whose events they may tell of.
+// lateBatches indexes the batches with late detections by nation, and by each span whose events they may concern.
 type lateBatches map[span]map[treaty.Nation][]batchRef
 
-// add notes the late detections of a batch. It returns the spans that are to be searched again. cases are the times of
-// those that are known. overLimit reports that the nation has exceeded maxLateBatches or maxVague.
+// add indexes the late detections of a batch, and returns the spans to search again. cases returns the times of the
+// known incidents. overLimit reports that the nation has exceeded maxLateBatches or maxVague.
 func (l lateBatches) add(
 	ref batchRef, b *treaty.Batch, end, horizon treaty.Time, cases func() []treaty.Time,
 ) (again []span, overLimit bool) {
@@ -48,7 +48,7 @@ func (l lateBatches) add(
 		if vague++; vague > maxVague {
 			continue
 		}
-		for _, t := range nearest(cases(), d) {
+		for _, t := range nearestTimes(cases(), d) {
 			again = append(again, spanOf(t))
 		}
 	}
@@ -68,8 +68,8 @@ func (l lateBatches) add(
 	return again, overLimit || vague > maxVague
 }
 
-// lateIn returns the late detections of a batch.
-func lateIn(b *treaty.Batch, end treaty.Time) (late []attribution.Evidence) {
+// lateDetections returns the late detections of a batch whose window ends at end.
+func lateDetections(b *treaty.Batch, end treaty.Time) (late []attribution.Evidence) {
 	for i := range b.Detections {
 		if d := &b.Detections[i]; search.IsLate(d, end) {
 			late = append(late, attribution.Evidence{Nation: b.Nation, Detection: d})
@@ -78,17 +78,18 @@ func lateIn(b *treaty.Batch, end treaty.Time) (late []attribution.Evidence) {
 	return late
 }
 
-// nearest are the times within a detection's uncertainty, the nearest maxNearCases of them.
-func nearest(ts []treaty.Time, d *treaty.Detection) []treaty.Time {
+// nearestTimes returns up to maxNearCases of the times ts within the uncertainty of d, the nearest first. It modifies
+// ts.
+func nearestTimes(ts []treaty.Time, d *treaty.Detection) []treaty.Time {
 	off := func(t treaty.Time) time.Duration { return t.Sub(d.Time.Value).Abs() }
 	ts = slices.DeleteFunc(ts, func(t treaty.Time) bool { return off(t) > search.TimeUncertainty(d) })
 	slices.SortFunc(ts, func(a, b treaty.Time) int { return cmp.Or(cmp.Compare(off(a), off(b)), cmp.Compare(a, b)) })
 	return ts[:min(len(ts), maxNearCases)]
 }
 
-// of is the late batches for a span.
+// of returns the late batches that may concern a span.
 func (l lateBatches) of(s span) (refs []batchRef) {
-	for _, rs := range l[s] { // in any order: the evidence is sorted
+	for _, rs := range l[s] { // map order is harmless: the evidence is sorted later
 		refs = append(refs, rs...)
 	}
 	return refs

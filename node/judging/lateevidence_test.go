@@ -11,13 +11,13 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Two nations have heard a shot, which is not enough; what a third knows of it comes a day later, in one of three ways.
-// Would catch evidence that nobody looks at unless he is asked, because it came late.
+// Two nations hear a shot, which is too few for a breach. A third nation's evidence arrives a day later, in one of
+// three forms. Would catch late evidence that triggers no search.
 func TestLateEvidenceIsLookedAt(t *testing.T) {
 	const long, day = 2 * time.Second, 24 * time.Hour
 	at := treatytest.Founded.Add(time.Hour)
 	heard := shotAt("mic", at)
-	crater := shotAt("patrol", at.Add(40*time.Minute)) // the patrol's guess
+	crater := shotAt("patrol", at.Add(40*time.Minute)) // the patrol's estimate of the time
 	crater.Time.SigmaNs, crater.Arrival, crater.Modality = int64(time.Hour), nil, treaty.ModalityHuman
 	crater.Human = &treaty.HumanReport{Means: "DIRECT", Observation: "FOUND", CountMin: 1, CountMax: 1}
 	for _, x := range []struct {
@@ -43,7 +43,7 @@ func TestLateEvidenceIsLookedAt(t *testing.T) {
 				r.setStagger(0)
 				var members []treaty.Ref
 				var proposed *treaty.Record
-				// two that tell of it are an event, three a breach
+				// Two nations' detections make an event, and three a breach.
 				r.p.finder.runJob = func(q judgeJob) judgeResult {
 					f := judgeResult{judgeJob: q}
 					e := attribution.Event{
@@ -67,8 +67,7 @@ func TestLateEvidenceIsLookedAt(t *testing.T) {
 					}
 					return f
 				}
-				// window lets a nation seal a window with some detections and show it, and the others say that they
-				// heard nothing.
+				// window has some nations seal and reveal detections in a window, and the others seal it empty.
 				window := func(w treaty.Window, seen map[treaty.Nation][]treaty.Detection, tells int) {
 					for _, k := range r.fix.Net.Nations() {
 						if len(seen[k]) == 0 {
@@ -108,7 +107,7 @@ func TestLateEvidenceIsLookedAt(t *testing.T) {
 				id := proposed.ID
 				r.answer(proposed, nil, "BEL", "CZE", "DNK")
 				next := treaty.WindowOf(at.Add(day), long)
-				for w := next - 1000; w < next-990; w++ { // the shot goes out of sight, and is looked for once more
+				for w := next - 1000; w < next-990; w++ { // the shot leaves the live search, and is searched once more
 					window(w, nil, 0)
 				}
 				sent := len(r.sent)

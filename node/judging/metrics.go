@@ -2,7 +2,7 @@ package judging
 
 import "github.com/prometheus/client_golang/prometheus"
 
-// metrics are the pipeline's.
+// metrics holds the pipeline's Prometheus metrics.
 type metrics struct {
 	sealed, revealed prometheus.Counter
 	attested         *prometheus.CounterVec

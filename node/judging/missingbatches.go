@@ -11,19 +11,19 @@ import (
 	"truceline/treaty"
 )
 
-// Patience with batches that are missing, in real time.
+// The timeouts for missing batches are in real time.
 const (
-	askAfter    = 500 * time.Millisecond // before a missing batch is asked for, and again
-	giveUpAfter = 5 * time.Second        // before a window goes on without it: it then comes as late evidence
-	giveUpSoon  = time.Second            // the same for a nation that was waited for in vain last time
-	giveUpLate  = 30 * time.Second       // the same where the window has gone on already
-	maxFetching = 4                      // batches of one nation fetched at once
+	askAfter           = 500 * time.Millisecond // the delay before each fetch of a missing batch
+	giveUpAfter        = 5 * time.Second        // the wait before a window completes without the batch
+	giveUpUnresponsive = time.Second            // replaces giveUpAfter for a nation whose last batch timed out
+	giveUpLate         = 30 * time.Second       // replaces giveUpAfter if the window is already complete
+	maxFetching        = 4                      // the limit of concurrent fetches from one nation
 )
 
-// missingBatches are ordered seals whose batch is not here, by its digest.
+// missingBatches holds the ordered seals whose batch has not arrived, by the batch's digest.
 type missingBatches map[treaty.Hash][]*orderedSeal
 
-// remove takes one seal out: others may name the same digest.
+// remove deletes one seal, and keeps any others with the same digest.
 func (m missingBatches) remove(s *orderedSeal) {
 	list := slices.DeleteFunc(m[s.digest], func(x *orderedSeal) bool { return x == s })
 	if m[s.digest] = list; len(list) == 0 {
@@ -41,13 +41,13 @@ func (c *batchCollector) waits() bool {
 	return false
 }
 
-// advance moves through on, window by window until last, and asks for batches that are missing. It says whether a
-// window was completed. Where there is nothing to go on from, horizon is the first window that counts.
+// advance fetches missing batches, and moves c.through over the complete windows up to last. It reports whether any
+// window became complete. After a start or a long gap, it skips the windows before horizon.
 func (c *batchCollector) advance(ctx context.Context, last, horizon treaty.Window) (completed bool) {
 	if c.through == 0 || last > c.through+1<<20 {
 		c.through = max(c.through, c.firstWindow(last), horizon)
 	}
-	// All that is missing is missed at once: who withholds in every window delays by one patience, not by one for each.
+	// Time all missing batches concurrently, so that a nation that withholds in every window costs only one timeout.
 	heldBack := c.heldBack(last)
 	for _, list := range c.missing {
 		for _, s := range list {
@@ -65,8 +65,9 @@ func (c *batchCollector) advance(ctx context.Context, last, horizon treaty.Windo
 	return completed
 }
 
-// heldBack reports whether honest nations seem to delay their reveals for an adjacent network: more than f nations that
-// used to reveal owe a batch. A nation that joins or leaves has no node in that network, and cannot tell otherwise.
+// heldBack reports whether honest nations appear to be delaying their reveals for an adjacent accord's network: more
+// than f responsive nations owe a batch. A nation that joins or leaves has no node in that network, so this is its only
+// sign of the delay.
 func (c *batchCollector) heldBack(last treaty.Window) (yes bool) {
 	if len(c.missing) <= c.cfg.Net.F {
 		return false
@@ -85,7 +86,8 @@ func (c *batchCollector) heldBack(last treaty.Window) (yes bool) {
 	return yes
 }
 
-// firstWindow is where a node that has just started begins to look: before the first window it knows of.
+// firstWindow returns the initial value of c.through: the window before the earliest known seal, or last if that is
+// earlier.
 func (c *batchCollector) firstWindow(last treaty.Window) treaty.Window {
 	first := last
 	for k := range c.windows {
@@ -94,21 +96,21 @@ func (c *batchCollector) firstWindow(last treaty.Window) treaty.Window {
 	return first
 }
 
-// fetchMissing asks for a batch that should be here, and gives it up when its time is over: nothing waits for it any
-// more. It is asked for still, ever more rarely, when nothing else of its nation is: it may have been us who could not
-// be reached.
+// fetchMissing fetches an overdue batch, and gives up on it after a timeout so that its window can complete. Even then
+// it retries, one batch of a nation at a time and with exponential backoff, because the fault may be this node's own
+// connection.
 func (c *batchCollector) fetchMissing(ctx context.Context, s *orderedSeal, heldBack bool) {
 	if s.missingSince.IsZero() {
 		s.missingSince, s.askAfter = time.Now(), askAfter
 	}
 	waited, patience := time.Since(s.missingSince), giveUpAfter
 	if c.unresponsive[s.nation] {
-		patience = giveUpSoon
+		patience = giveUpUnresponsive
 	} else if heldBack {
-		patience = besideAway
+		patience = maxAdjacentLag
 	}
 	if s.window <= c.through {
-		patience = giveUpLate // nobody waits for it but an incident that cites it
+		patience = giveUpLate // only an incident that cites the batch still waits for it
 	}
 	if waited > patience && !s.givenUp {
 		s.givenUp, s.askAfter = true, 2*waited
@@ -138,7 +140,7 @@ func (c *batchCollector) fetchMissing(ctx context.Context, s *orderedSeal, heldB
 	}()
 }
 
-// askAgain has what was given up of a nation asked for at once: it is back, and shows batches.
+// askAgain cancels the backoff of a nation's given-up batches, because the nation is revealing again.
 func (c *batchCollector) askAgain(n treaty.Nation) {
 	for _, list := range c.missing {
 		for _, s := range list {
@@ -149,7 +151,7 @@ func (c *batchCollector) askAgain(n treaty.Nation) {
 	}
 }
 
-// fetchingOf is how many batches of a nation are being fetched.
+// fetchingOf returns the number of a nation's batches that are being fetched.
 func (c *batchCollector) fetchingOf(n treaty.Nation) (k int) {
 	for _, of := range c.fetching {
 		if of == n {

@@ -14,7 +14,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// A liar seals every window and reveals none. How far is the judging behind after two minutes?
+// A hostile nation seals every window and reveals none. Would catch judging that falls ever further behind.
 func TestWithheldBatches(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newBench(t, false)
@@ -26,7 +26,7 @@ func TestWithheldBatches(t *testing.T) {
 				r.sealOf("CZE", last, treaty.Hash{}, 0),
 				r.sealOf("DNK", last, treaty.HashOf(fmt.Append(nil, i)), 1))
 			r.certify()
-			for range 50 { // 2 s of the pipeline's own pace
+			for range 50 { // 2 s, in steps of judgeEvery
 				time.Sleep(40 * time.Millisecond)
 				for len(r.p.batches.fetched) > 0 {
 					if err := r.p.batches.take(<-r.p.batches.fetched); err != nil {
@@ -45,8 +45,8 @@ func TestWithheldBatches(t *testing.T) {
 	})
 }
 
-// Nobody is connected, so every question about a missing batch fails at once. Catches asking again at once too: the
-// node then does nothing else until it gives up. Found by the campaign, where no time passed and so it never gave up.
+// No peer is connected, so every fetch fails at once. Would catch a retry without delay, which would keep the node busy
+// until it gives up on the batch.
 func TestFailedFetchIsNotRepeatedAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newBench(t, false)
@@ -66,7 +66,7 @@ func TestFailedFetchIsNotRepeatedAtOnce(t *testing.T) {
 			}
 		}
 		r.certify()
-		for range 2000 { // two seconds, and as many turns of the pipeline as there are answers
+		for range 2000 { // two seconds, with one pipeline iteration for each reply
 			for r.p.completeWindows(t.Context()); len(r.p.batches.fetching) > 0 && asked.Load() < 1000; r.p.completeWindows(t.Context()) {
 				b := <-r.p.batches.fetched
 				if err := r.p.batches.take(b); err != nil {
@@ -81,9 +81,8 @@ func TestFailedFetchIsNotRepeatedAtOnce(t *testing.T) {
 	})
 }
 
-// A node cannot reach anybody for longer than it waits for a batch. Catches a batch that is never asked for again, so
-// that this nation judges without it for ever; and one that is asked for all the time, by which a nation that withholds
-// costs the others work.
+// A node is cut off for longer than the timeout for a batch. Would catch a batch that is never fetched again, and one
+// that is fetched without backoff, so that withholding it would cost the other nations work.
 func TestGivenUpBatchIsAskedForAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newBench(t, false)
@@ -102,7 +101,8 @@ func TestGivenUpBatchIsAskedForAgain(t *testing.T) {
 		for _, k := range []treaty.Nation{"AUT", "CZE", "DNK"} {
 			r.order(r.sealOf(k, w, treaty.Hash{}, 0))
 		}
-		r.order(r.sealOf("BEL", w, b.Digest(), 1), r.sealOf("DNK", w+1, treaty.Hash{9}, 1)) // which DNK withholds
+		// DNK withholds its batch.
+		r.order(r.sealOf("BEL", w, b.Digest(), 1), r.sealOf("DNK", w+1, treaty.Hash{9}, 1))
 		for _, k := range []treaty.Nation{"AUT", "BEL", "CZE"} {
 			r.order(r.sealOf(k, w+20, treaty.Hash{}, 0))
 		}
@@ -126,8 +126,8 @@ func TestGivenUpBatchIsAskedForAgain(t *testing.T) {
 	})
 }
 
-// A nation was away with two batches and shows the second. Would catch a first one that is asked for minutes later:
-// until then a shot stays inconclusive.
+// A nation returns from an outage with two unrevealed batches, and reveals the second. Would catch a node that waits
+// minutes before it fetches the first, and leaves a shot INCONCLUSIVE meanwhile.
 func TestNationThatIsBackIsAskedAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newBench(t, false)
@@ -157,7 +157,7 @@ func TestNationThatIsBackIsAskedAtOnce(t *testing.T) {
 				}
 			}
 		}
-		pass(100) // asked for after 80 s, and again after 160
+		pass(100) // the backoff fetches at 80 s, and next at 160 s
 		back = true
 		if err := r.p.batches.take(arrivedBatch{from: "BEL", raw: treaty.Encode(second)}); err != nil {
 			t.Fatal(err)
@@ -169,8 +169,8 @@ func TestNationThatIsBackIsAskedAtOnce(t *testing.T) {
 	})
 }
 
-// At the founding one nation seals a window of 1970, and shows its batch. Would catch a pipeline that goes through half
-// a century of windows one by one, when nothing is sealed nor judged.
+// At the founding, one nation seals and reveals a window of 1970. Would catch a pipeline that steps through half a
+// century of windows, and neither seals nor judges meanwhile.
 func TestAncientSealHoldsUpNobody(t *testing.T) {
 	r := newBench(t, false)
 	defer func() { _ = r.db.Close() }()
@@ -196,8 +196,8 @@ func TestAncientSealHoldsUpNobody(t *testing.T) {
 	}
 }
 
-// Before ledger time begins one nation seals a window of the year 2100. Would catch a node that waits for that window
-// to be revealed: all would seal every window until then, also when nobody hears anything.
+// Before ledger time begins, one nation seals a window of the year 2100. Would catch a node that waits for its batch,
+// and so makes all nations seal every window until then.
 func TestFarSealIsNotWaitedFor(t *testing.T) {
 	r := newBench(t, false)
 	defer func() { _ = r.db.Close() }()

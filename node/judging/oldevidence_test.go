@@ -15,7 +15,7 @@ import (
 	"truceline/treaty"
 )
 
-// shotSecond is when B fires in the scenes of this file, in seconds of the world.
+// shotSecond is the simulated time, in seconds, at which B fires in this file's tests.
 const shotSecond = 2000
 
 // mortarOfB returns a world in which B fires one mortar round.
@@ -27,7 +27,7 @@ func mortarOfB() *worldtest.World {
 	return w
 }
 
-// plot has the radars of the first two nations, e+1, plot something every two seconds on a straight way.
+// plot has the radars of the first two nations (e+1) track an object on a straight path, with a plot every two seconds.
 func plot(w *worldtest.World, class treaty.EventClass, from, to ground.Vec, begin, end float64) {
 	for n := range 2 {
 		for at := begin; at <= end; at += 2 {
@@ -135,7 +135,7 @@ func TestNothingIsAccusedOnForgottenEvidence(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		scene  func(*worldtest.World)
-		excuse treaty.Reason // 0: a breach
+		excuse treaty.Reason // 0 means that a breach is expected
 	}{
 		"nothing else": {func(*worldtest.World) {}, 0},
 		"a drone":      {drone, treaty.ReasonException},

@@ -2,18 +2,18 @@ package judging
 
 import "truceline/treaty"
 
-// orphans are revealed batches whose seal has not been ordered here yet, a few of each peer that showed them: the order
-// is a fraction of a second behind at most, and what is lost here is asked for once its seal comes.
+// orphans holds revealed batches whose seal this node has not seen ordered yet, by the peer that sent them. A few for
+// each peer suffice: ordering lags by a fraction of a second, and an evicted batch is fetched when its seal arrives.
 type orphans map[treaty.Nation][]orphan
 
 type orphan struct {
 	digest treaty.Hash
 	raw    []byte
-	nation treaty.Nation // whose it is, and of which window, once it was read; else ""
+	nation treaty.Nation // the batch's author once it has been decoded, and "" before
 	window treaty.Window
 }
 
-// maxOrphans bounds what is kept of one peer: 8 of at most 2 MiB, the newest.
+// maxOrphans bounds the orphans of one peer, each of which is at most 2 MiB. The oldest is evicted first.
 const maxOrphans = 8
 
 func (o orphans) keep(from treaty.Nation, digest treaty.Hash, raw []byte) {
@@ -32,7 +32,7 @@ func (o orphans) keep(from treaty.Nation, digest treaty.Hash, raw []byte) {
 	o[from] = append(list, orphan{digest: digest, raw: raw})
 }
 
-// noteOwner notes whose a batch is.
+// noteOwner records the nation and window that the decoded batch b names.
 func (o orphans) noteOwner(digest treaty.Hash, b *treaty.Batch) {
 	for _, list := range o {
 		for i := range list {
@@ -43,7 +43,7 @@ func (o orphans) noteOwner(digest treaty.Hash, b *treaty.Batch) {
 	}
 }
 
-// belongsToAnother reports whether the batch that a seal names is known to be another's.
+// belongsToAnother reports whether the batch with the digest of s is known to belong to another nation or window.
 func (o orphans) belongsToAnother(s *orderedSeal) bool {
 	for _, list := range o {
 		for _, x := range list {
@@ -55,7 +55,7 @@ func (o orphans) belongsToAnother(s *orderedSeal) bool {
 	return false
 }
 
-// take removes a batch, whoever showed it; nil if there is none.
+// take removes and returns the batch with a digest, whichever peer sent it. It returns nil if there is none.
 func (o orphans) take(digest treaty.Hash) (raw []byte) {
 	for from, list := range o {
 		kept := list[:0]

@@ -19,7 +19,7 @@ type Overload struct {
 	Until  treaty.Time `json:"until"`
 	FromKm int         `json:"from_km"`
 	ToKm   int         `json:"to_km"`
-	// Nations are those whose detections were not judged.
+	// Nations lists the nations whose detections were not judged.
 	Nations []treaty.Nation `json:"nations"`
 	Causes  []OverloadCause `json:"causes"`
 }
@@ -39,7 +39,8 @@ func (v *Overload) add(nation treaty.Nation, m mark) {
 func (o *overloads) list(now treaty.Time) (out []Overload) {
 	for q := quarterOf(max(0, now.Add(-overloadShownFor))); q <= now; q = q.Add(cover.Quarter) {
 		marks := o.of(q)
-		maps.DeleteFunc(marks, func(_ markKey, m mark) bool { return m.from >= q.Add(cover.Quarter) }) // the next has it
+		// the next quarter lists it
+		maps.DeleteFunc(marks, func(_ markKey, m mark) bool { return m.from >= q.Add(cover.Quarter) })
 		out = append(out, marks.list(o.net, q)...)
 	}
 	return out
@@ -49,7 +50,7 @@ func (o *overloads) list(now treaty.Time) (out []Overload) {
 // elsewhere. Noise at one nation's microphones is left out, since all of it was examined.
 func (q quarterMarks) list(net *treaty.Network, quarter treaty.Time) (out []Overload) {
 	dense := q.dense(net, quarter)
-	runNear := map[int]int{} // by kilometre, into out
+	runNear := map[int]int{} // maps a kilometre to the index in out of a dense run near it
 	for km, is := range dense {
 		if !is {
 			continue

@@ -14,18 +14,17 @@ import (
 )
 
 // Evidence goes unjudged when a nation exceeds its share, when a search reaches a limit, or when sounds follow each
-// other too closely to be told apart. The node marks the nation, the kilometre of the line and the quarter-hour of each
-// such detection.
+// other too closely to be separated. For each such detection the node records a mark: its nation, its kilometre of the
+// line and its quarter-hour.
 //
-// A mark counts against its own nation only: coverage ignores that nation's microphones in that kilometre, as if they
-// were silent. A place is too dense when more than e of its watchers have marks near it, or two
-// nations where the accord names no watchers. So a nation that floods gains nothing that silence would not give it, and
-// the status names it.
+// A mark counts only against its own nation: coverage ignores that nation's microphones in that kilometre, as if they
+// were silent. A place is too dense to judge when more than e of its watchers have marks near it, or two nations if the
+// accord names no watchers. So flooding gains a nation no more than silence would, and the status names that nation.
 
-// OverloadCause is why evidence was not judged.
+// OverloadCause is the reason why evidence was not judged.
 type OverloadCause string
 
-// The causes.
+// The causes of an overload.
 const (
 	OverShare   OverloadCause = "share"        // the nation sealed more than its share
 	SearchLimit OverloadCause = "search-limit" // a search reached one of its limits
@@ -33,9 +32,10 @@ const (
 )
 
 const (
-	// denseWithinKm is how far along the line a mark bears on a place: about as far as a mortar is heard.
+	// denseWithinKm is the distance along the line over which a mark affects a place: about the range at which a mortar
+	// is heard.
 	denseWithinKm = 5
-	// offLineCm is the distance from the line beyond which a detection says nothing of it: 50 km.
+	// offLineCm is the distance from the line, 50 km, beyond which a detection is not marked.
 	offLineCm = 5_000_000
 	// overloadShownFor is how long in ledger time the status lists a quarter-hour's marks after its end.
 	overloadShownFor = time.Hour
@@ -44,7 +44,7 @@ const (
 // markKey is a nation, by its index in the roster, and a kilometre of the line.
 type markKey struct{ nation, km int }
 
-// mark sums up the unjudged detections of one markKey in one quarter-hour.
+// mark summarizes one nation's unjudged detections at one kilometre of the line, in one quarter-hour.
 type mark struct {
 	from, until treaty.Time // zero in a mark that was read from the disk
 	causes      []OverloadCause
@@ -72,10 +72,10 @@ func newOverloads(net *treaty.Network) *overloads {
 	}
 }
 
-// kilometres are the middles of the kilometres of a day's line.
+// kilometres holds a local tangent plane at the midpoint of each kilometre of the line.
 type kilometres []treaty.Plane
 
-// nearest returns the kilometre that is next to a position, or false if the line is far away.
+// nearest returns the kilometre of the line that is nearest to p. ok is false if p is beyond offLineCm.
 func (l kilometres) nearest(p treaty.Position) (km int, ok bool) {
 	least := int64(offLineCm * offLineCm)
 	for i := range l {
@@ -178,7 +178,7 @@ func (o *overloads) takeUnsaved() []treaty.Time {
 // markSize is the length of an encoded mark: one byte for the nation, four for the kilometre.
 const markSize = 5
 
-// encode returns the marks of microphones, which are all that coverage needs.
+// encode serializes the marks that involve microphones. Coverage needs no others.
 func (q quarterMarks) encode() (b []byte) {
 	for _, k := range q.keys() {
 		if q[k].microphones {
@@ -188,7 +188,7 @@ func (q quarterMarks) encode() (b []byte) {
 	return b
 }
 
-// merge adds encoded marks.
+// merge adds the marks in b, a result of encode.
 func (q quarterMarks) merge(b []byte) {
 	for ; len(b) >= markSize; b = b[markSize:] {
 		k := markKey{int(b[0]), int(binary.BigEndian.Uint32(b[1:]))}

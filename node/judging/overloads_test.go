@@ -14,8 +14,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// hear makes a node of seven nations, and gives it the detections of 42 microphones along km 63 to 87 of its line.
-// happens adds the sounds. It returns the node and the time from which they count.
+// hear creates one node of a network of seven, and gives it the detections of 42 microphones along km 63 to 87. The
+// function happens adds the sounds. It returns the node and the time at which the sounds begin.
 func hear(t *testing.T, happens func(*worldtest.World)) (*bench, treaty.Time) {
 	t.Helper()
 	w := worldtest.New(1, 7, 42, 24_000, 3000)
@@ -84,8 +84,8 @@ func TestFireBeyondTheSharesIsReported(t *testing.T) {
 	}
 }
 
-// Would catch a search that misses shots in silence although all evidence is within the shares, and an alarm about fire
-// and noise that the search handles.
+// Would catch a search that misses shots without reporting it although all evidence is within the shares, and a false
+// alarm about fire and noise that the search can handle.
 func TestFireBeyondTheSearchIsReported(t *testing.T) {
 	for shots, want := range map[int][]OverloadCause{4: nil, 50: {Crowded, SearchLimit}} {
 		r, start := hear(t, fire(mortar, shots, 25))
@@ -103,7 +103,7 @@ func TestFireBeyondTheSearchIsReported(t *testing.T) {
 	}
 }
 
-// noise returns arrivals at 20 microphones within one window, a few more than a share where two nations may lie.
+// noise returns arrivals at 20 microphones within one window. Their number slightly exceeds a share with f = 2.
 func noise(at func(i int) treaty.Position, w treaty.Window) (ds []treaty.Detection) {
 	for i := range 350 + 20 {
 		d := shotAt(fmt.Sprint("noisy", i%20), w.End(2*time.Second).Add(-time.Duration(i*7919%2000)*time.Millisecond))
@@ -128,10 +128,10 @@ func TestFloodIsLaidToItsAuthor(t *testing.T) {
 	}
 }
 
-// Nine nations cover km 75 all day. Two exceed their shares there at 05:20, and the node restarts before it decides
-// that quarter-hour; one does at 09:20, whose microphones are needed for mortars only. Would catch a dense hour that
-// counts as covered, microphones that count although their detections were dropped, one nation that makes a place too
-// dense, marks that a restart loses, and a remark under rules that do not have it.
+// Nine nations cover km 75 all day. At 05:20 two of them exceed their shares, and the node restarts before it decides
+// that quarter-hour. At 09:20 one does, whose microphones are needed only for mortars. Would catch a dense hour that
+// counts as covered, microphones that count although their detections were dropped, a single nation that makes a place
+// too dense, marks that a restart loses, and a report of dense fire under rules that have none.
 func TestDenseFireIsNotCovered(t *testing.T) {
 	covered := []string{"COVERAGE 1999-12-31 MORTAR\n7*0 1*22 7*0", "COVERAGE 1999-12-31 ARTILLERY\n7*0 1*23 7*0"}
 	for rules, want := range map[uint32][]string{

@@ -12,14 +12,14 @@ import (
 	"truceline/treaty"
 )
 
-// ownWindows seals what this nation's sensors have heard, window by window, and reveals each window once it is closed
-// for everybody. What the tally refuses is sealed again (refused.go): no detection is lost by a wrong clock or a
-// restart. The pipeline's goroutine owns it.
+// ownWindows seals this nation's detections window by window, and reveals each window once it is closed for all
+// nations. If the tally refuses a seal, its detections are sealed again (refusedseals.go), so neither a wrong clock nor
+// a restart loses any. The pipeline's goroutine owns it.
 type ownWindows struct {
 	cfg        *Config
 	sealer     *seal.Sealer
 	lastSeal   treaty.Hash                // record id of the latest seal
-	unordered  map[treaty.Hash]*ownWindow // on their way into the order, by record id of the seal
+	unordered  map[treaty.Hash]*ownWindow // sealed but not yet ordered, by the seal's record id
 	unrevealed []*ownWindow               // oldest first
 	refused    []refusedBatch
 
@@ -27,9 +27,9 @@ type ownWindows struct {
 	backlog backlogWait
 
 	clockAhead      bool        // this nation's clock is too far ahead of ledger time to seal
-	ledgerTime      treaty.Time // as last read
-	ledgerMovedAt   time.Time   // real time when it last changed
-	clockReportedAt time.Time   // real time of the last remark that says what time it is here
+	ledgerTime      treaty.Time // the tentative ledger time at the last check
+	ledgerMovedAt   time.Time   // the real time at which ledgerTime last changed
+	clockReportedAt time.Time   // the real time of the last remark that reported this node's clock
 }
 
 // ownWindow is a sealed window with its encoded batch.
@@ -52,7 +52,7 @@ func newOwnWindows(cfg *Config, sealer *seal.Sealer) *ownWindows {
 	return &ownWindows{cfg: cfg, sealer: sealer, lastSeal: cfg.LastSeal, unordered: map[treaty.Hash]*ownWindow{}}
 }
 
-// add takes detections of this nation's sensors for the next seal.
+// add queues detections from this nation's sensors for the next seal.
 func (w *ownWindows) add(ds []treaty.Detection) {
 	now := w.cfg.Clock()
 	w.sealer.Add(now, ds...)
@@ -65,7 +65,7 @@ func (w *ownWindows) due() bool { return !w.held && w.sealer.Due(w.cfg.Clock()) 
 // mustSeal reports whether a window is to be sealed and this nation's clock allows it.
 func (w *ownWindows) mustSeal() bool { return !w.clockAhead && w.due() }
 
-// untilDue is the real time until the next window may be sealed.
+// untilDue returns the real time until the next window may be sealed.
 func (w *ownWindows) untilDue() time.Duration {
 	if w.clockAhead || w.held || w.sealer.Limited(w.cfg.Clock()) && !w.due() {
 		return pollHeld
@@ -73,8 +73,8 @@ func (w *ownWindows) untilDue() time.Duration {
 	return w.cfg.Until(w.sealer.Next(w.cfg.Clock()))
 }
 
-// seal closes the windows that are due. The durable order: the batch is kept, synced, before its seal is made; the
-// seal is kept, synced, before it leaves (author.publish).
+// seal seals the windows that are due. The order of writes matters: each batch is synced to disk before its seal is
+// signed, and the author syncs the seal before sending it.
 func (w *ownWindows) seal(ctx context.Context) error {
 	w.clockAhead = false
 	w.limitWindows()
@@ -95,7 +95,7 @@ func (w *ownWindows) seal(ctx context.Context) error {
 		}
 		if closed.Seal.Count > 0 {
 			if _, err := w.cfg.Store.PutOwn(&closed.Batch); err != nil {
-				return fmt.Errorf("keep the batch of window %d: %w", closed.Seal.Window, err)
+				return fmt.Errorf("store the batch of window %d: %w", closed.Seal.Window, err)
 			}
 		}
 		closed.Seal.Waited = w.waited(closed.Seal.Window)
@@ -107,7 +107,8 @@ func (w *ownWindows) seal(ctx context.Context) error {
 			return fmt.Errorf("seal window %d: %w", closed.Seal.Window, err)
 		}
 		w.lastSeal = r.ID
-		for _, old := range w.fullyResealed(&closed.Batch) { // only now: nothing else would bring its detections back
+		// Delete a refused batch only now that the new seal is durable, or a crash would lose its detections.
+		for _, old := range w.fullyResealed(&closed.Batch) {
 			if err := w.cfg.Store.Drop(old); err != nil {
 				return err
 			}
@@ -116,7 +117,7 @@ func (w *ownWindows) seal(ctx context.Context) error {
 			continue
 		}
 		if err := w.cfg.Sealed(closed.Batch.Detections); err != nil {
-			return fmt.Errorf("note that window %d is sealed: %w", closed.Seal.Window, err)
+			return fmt.Errorf("mark the messages of window %d as sealed: %w", closed.Seal.Window, err)
 		}
 		o := newOwnWindow(r, &closed.Batch)
 		w.unrevealed = append(w.unrevealed, o)
@@ -125,8 +126,8 @@ func (w *ownWindows) seal(ctx context.Context) error {
 	}
 }
 
-// waited returns Seal.Waited for this nation's seal of a window. It times out no later window, so that overloaded
-// nations do not close the windows that they have yet to seal themselves.
+// waited returns the value of Seal.Waited for this nation's seal of a window. The value is capped so that it times out
+// no later window; otherwise overloaded nations would close windows that they have yet to seal themselves.
 func (w *ownWindows) waited(window treaty.Window) treaty.Time {
 	policy := &w.cfg.Net.Accord.Policy
 	if w.cfg.Waited == nil || !policy.SealsReportWait() {
@@ -136,8 +137,8 @@ func (w *ownWindows) waited(window treaty.Window) treaty.Time {
 }
 
 // limitWindows keeps this nation, under rules 4, from signing a seal that the tally could reject as ahead of ledger
-// time. After an outage a leader could otherwise void a witness's backlog by ordering it first. The windows that wait
-// do not time out meanwhile, because finality has not passed them. Under older rules they would.
+// time. After an outage, a hostile leader could otherwise invalidate a nation's backlog by ordering it first. Under
+// rules 4 the delayed windows do not time out, because finality has not passed them. Under older rules they would.
 func (w *ownWindows) limitWindows() {
 	policy := &w.cfg.Net.Accord.Policy
 	if !policy.SealsReportWait() {
@@ -149,9 +150,12 @@ func (w *ownWindows) limitWindows() {
 }
 
 // clockTooFarAhead reports whether this nation's clock is so far ahead of ledger time that the tally would refuse its
-// seal. A window is sealed once, so one that is sealed by a wrong clock keeps this nation from sealing until that time
-// has come. Where everybody was away it is ledger time that is behind: it moves on as soon as a majority has said what
-// time it is. And where it stands still nobody is there to agree with: what is sealed then counts when they are back.
+// seal. Sealing must then pause: each window is sealed only once, so a seal from a wrong clock would block this nation
+// until that time arrives.
+//
+// After an outage of the whole network it is ledger time that lags. So the node submits a remark, whose signed time
+// helps ledger time to catch up. If ledger time has stopped altogether, the node keeps sealing, and its seals count
+// when the other nations return.
 func (w *ownWindows) clockTooFarAhead(ctx context.Context) (bool, error) {
 	now, policy := w.cfg.Ledger.TentativeLedgerTime(), w.cfg.Net.Accord.Policy
 	if now != w.ledgerTime || w.ledgerMovedAt.IsZero() {
@@ -161,7 +165,7 @@ func (w *ownWindows) clockTooFarAhead(ctx context.Context) (bool, error) {
 	excess, stood := clock.Sub(now.Add(policy.SealAhead())), time.Since(w.ledgerMovedAt)
 	// If ledger time has stood still for as long as the excess, the clock was right when it last moved.
 	outage := excess > 0 && stood >= w.cfg.Until(clock.Add(excess))
-	// Before rules 4, a node that has stood still too lets ledger time catch up, or its first seals would be rejected.
+	// Before rules 4, a node that was itself down waits for ledger time to catch up, or its first seals are rejected.
 	if !policy.SealsReportWait() && w.sealer.Last().End(policy.Window()).Add(policy.SealAhead()) < clock {
 		outage = false
 	}
@@ -177,24 +181,24 @@ func (w *ownWindows) clockTooFarAhead(ctx context.Context) (bool, error) {
 		"check the clock, unless the whole network was down",
 		slog.String("clock", w.cfg.Clock().String()), slog.String("ledger", now.String()))
 	if _, err := w.cfg.Submit(ctx, &treaty.Remark{Text: "this is what time it is here"}); err != nil && ctx.Err() == nil {
-		return true, fmt.Errorf("say what time it is: %w", err)
+		return true, fmt.Errorf("submit a remark to advance ledger time: %w", err)
 	}
 	return true, nil
 }
 
-// reveal shows windows to everybody, once the FINAL state has them closed for everybody, so that whoever copies from
-// them is late (tally.State.Closed), and our own seal of them is final.
+// reveal sends this nation's batches to all nations. A batch is revealed only when its seal is final and the final
+// state has closed its window (tally.State.Closed), so that any seal of a copy would be late.
 func (w *ownWindows) reveal() error {
 	closed := w.cfg.Ledger.FinalClosed()
 	for len(w.unrevealed) > 0 {
 		o := w.unrevealed[0]
-		if o.window >= closed || w.openBeside(o.window) {
+		if o.window >= closed || w.openInAdjacent(o.window) {
 			break
 		}
 		if _, isFinal, ok := w.cfg.Ledger.Find(o.seal); !ok || !isFinal {
 			break
 		}
-		if err := w.cfg.Store.Reveal(o.digest); err != nil { // from now on whoever asks for it gets it
+		if err := w.cfg.Store.Reveal(o.digest); err != nil { // from now on, peers can also fetch it
 			return fmt.Errorf("reveal window %d: %w", o.window, err)
 		}
 		w.cfg.Reveal(o.raw)
@@ -203,32 +207,32 @@ func (w *ownWindows) reveal() error {
 	return nil
 }
 
-// besideAway is how far behind the network beside may be and still be waited for. One that is further behind does not
-// run yet.
-const besideAway = time.Minute
+// maxAdjacentLag is how far the adjacent accord's network may lag and still delay this network's reveals. A network
+// that lags more is assumed not to be running.
+const maxAdjacentLag = time.Minute
 
-// openBeside reports whether a window is still open in this nation's other network: whoever copied from here could then
-// pass there for a witness.
-func (w *ownWindows) openBeside(window treaty.Window) bool {
+// openInAdjacent reports whether a window is still open in the adjacent accord's network. If it were revealed here, a
+// nation could seal a copy there and count as an independent witness.
+func (w *ownWindows) openInAdjacent(window treaty.Window) bool {
 	if w.cfg.ClosedBeside == nil {
 		return false
 	}
 	closed, end := w.cfg.ClosedBeside(), window.End(w.cfg.Net.Accord.Policy.Window())
-	return closed < end && closed > end.Add(-besideAway)
+	return closed < end && closed > end.Add(-maxAdjacentLag)
 }
 
-// keepSealing has every window sealed, even an empty one, while a measurement of this nation waits to be revealed or
-// something else waits for ledger time. The other nations follow each of these seals (ordered). They do not start
-// seals of their own for another nation's batch: they cannot tell whether it holds only statuses, and each of their
-// seals would carry new statuses, without end.
+// keepSealing makes the sealer seal every window, even an empty one, while this nation has an unrevealed measurement or
+// otherwise needs ledger time to advance. The other nations answer each such seal with their own (see ordered). They do
+// not keep sealing for another nation's batch: it may hold only statuses, and each of their seals would carry new
+// statuses, without end.
 func (w *ownWindows) keepSealing(elseWaits bool) {
 	urgent := slices.ContainsFunc(w.unrevealed, func(o *ownWindow) bool { return o.urgent })
-	w.sealer.Unrevealed(urgent || elseWaits || w.cfg.BackupNodeWaits() || w.holdsShared())
+	w.sealer.Unrevealed(urgent || elseWaits || w.cfg.BackupNodeWaits() || w.holdsAdjacentStatuses())
 }
 
-// holdsShared reports whether pending statuses may have come from this nation's node under an adjacent accord. Those
-// are in no raw log of this node, so they must not wait: a changeover would lose them.
-func (w *ownWindows) holdsShared() bool {
+// holdsAdjacentStatuses reports whether unsealed statuses may have come from this nation's node under an adjacent
+// accord. Those are not in this node's raw log, so they must be sealed promptly or a changeover would lose them.
+func (w *ownWindows) holdsAdjacentStatuses() bool {
 	return w.sealer.Pending() > 0 && w.cfg.ClosedBeside != nil && w.cfg.ClosedBeside() != 0
 }
 
@@ -236,7 +240,7 @@ func (w *ownWindows) holdsShared() bool {
 // of this nation that the tally accepted.
 func (w *ownWindows) ordered(r *treaty.Record, taken bool, latest treaty.Hash) {
 	if r.ID == w.lastSeal && latest != r.ID {
-		// The tally refused our latest seal: chain the next one to the one it has.
+		// The tally refused this nation's latest seal, so the next must chain to the last accepted one.
 		w.cfg.Log.Error("own seal was refused by the tally; check this node's clock",
 			slog.Uint64("window", uint64(r.Seal.Window)))
 		w.lastSeal = latest
@@ -249,14 +253,14 @@ func (w *ownWindows) ordered(r *treaty.Record, taken bool, latest treaty.Hash) {
 	case o != nil:
 		w.sealAgain(o)
 	default:
-		if o := w.sealedBefore(r); o != nil {
+		if o := w.unrevealedWindow(r); o != nil {
 			w.sealAgain(o)
 		}
 	}
 }
 
-// restore takes up a window of ours that was sealed before a restart: it may not have been revealed yet, and showing it
-// again is harmless.
+// restore queues one of this nation's windows for revealing, in case a restart came between its seal and its reveal.
+// Revealing a batch twice is harmless.
 func (w *ownWindows) restore(r *treaty.Record) {
 	for _, o := range w.unrevealed {
 		if o.digest == r.Seal.Digest {

@@ -12,9 +12,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// The tally refuses an own seal, here because its window is far ahead of ledger time. Catches detections that are lost
-// with it: they must go into the next window, also where the node was started again since it sealed them, or the tally
-// took the seal in an order that was thrown away.
+// The tally refuses this nation's seal because its window is far ahead of ledger time. Would catch detections that are
+// lost instead of sealed again, also after a restart, or after a rollback of an order that had accepted the seal.
 func TestRefusedSealIsSealedAgain(t *testing.T) {
 	for _, was := range []string{"sealed", "sealed before a restart", "taken before"} {
 		refusedSeal(t, was)
@@ -24,7 +23,7 @@ func TestRefusedSealIsSealedAgain(t *testing.T) {
 func refusedSeal(t *testing.T, was string) {
 	r := newBench(t, false)
 	w := treaty.WindowOf(treatytest.Founded.Add(time.Hour), 2*time.Second)
-	for _, k := range []treaty.Nation{"BEL", "CZE", "DNK"} { // ledger time runs
+	for _, k := range []treaty.Nation{"BEL", "CZE", "DNK"} { // start ledger time
 		r.order(r.sealOf(k, w, treaty.Hash{}, 0))
 	}
 	b := r.batch("AUT", w+10_000)
@@ -43,8 +42,8 @@ func refusedSeal(t *testing.T, was string) {
 	if len(r.p.own.unrevealed) != 0 || len(r.p.own.unordered) != 0 {
 		t.Errorf("%s: a refused window still waits to be revealed: %v, %v", was, r.p.own.unrevealed, r.p.own.unordered)
 	}
-	r.order(ahead) // again, as after a catch-up
-	// The operator sets the clock right, and starts the node again before it has sealed anything.
+	r.order(ahead) // delivered again, as after catching up
+	// The operator corrects the clock, and restarts the node before it has sealed anything.
 	cfg := *r.p.cfg
 	now := treatytest.Founded.Add(time.Hour)
 	cfg.Clock = func() treaty.Time { return now }
@@ -53,7 +52,7 @@ func refusedSeal(t *testing.T, was string) {
 	for i, want := range []int{0, 1, 0} {
 		r.sent = nil
 		cfg.Submit = submit
-		if i == 0 { // the power fails when the new batch is kept, and has no seal yet
+		if i == 0 { // the power fails after the new batch is stored, before it is sealed
 			cfg.Submit = func(context.Context, treaty.Body) (*treaty.Record, error) {
 				return nil, errors.New("no power")
 			}
@@ -88,9 +87,8 @@ func refusedSeal(t *testing.T, was string) {
 	}
 }
 
-// An own seal is ordered, and before the pipeline hears of it the order is taken again, as when a node catches up: the
-// tally does not have the seal now, and will again. Catches detections that are then sealed twice, and a seal in the
-// ledger whose batch is gone.
+// This nation's seal is ordered, and then rolled back before the pipeline processes it. It will be ordered again. Would
+// catch detections that are sealed twice, and a seal in the ledger whose batch was deleted.
 func TestSealComesAgain(t *testing.T) {
 	for _, restarted := range []bool{false, true} {
 		r := newBench(t, false)
@@ -120,8 +118,8 @@ func TestSealComesAgain(t *testing.T) {
 	}
 }
 
-// This nation was cut off for ten minutes, sealing on. Its seals are FINAL now, and it is restarted before it has
-// revealed what they hold. Would catch evidence that nobody ever sees.
+// This nation kept sealing while it was cut off for ten minutes. Its seals are now FINAL, and it restarts before
+// revealing their batches. Would catch batches that are never revealed.
 func TestRestartBeforeReveal(t *testing.T) {
 	play(t, func(t *testing.T, r *bench) {
 		const long = 2 * time.Second
@@ -129,7 +127,7 @@ func TestRestartBeforeReveal(t *testing.T) {
 		revealed := 0
 		r.p.cfg.Reveal = func([]byte) { revealed++ }
 		var others []*treaty.Record
-		for i := range treaty.Window(20) { // the others go on
+		for i := range treaty.Window(20) { // the other nations keep sealing
 			for _, k := range []treaty.Nation{"BEL", "CZE", "DNK"} {
 				s := r.make(k, now.Add(time.Duration(i)*long),
 					&treaty.Seal{Window: treaty.WindowOf(now, long) + i - 1, Prev: r.prev[k]})
@@ -154,7 +152,7 @@ func TestRestartBeforeReveal(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		leaves, err := past(r.p.cfg, 0, hidden) // and no others
+		leaves, err := past(r.p.cfg, 0, hidden) // replay only the hidden windows' seals
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -2,31 +2,31 @@ package judging
 
 import "time"
 
-// A search goes through the evidence of minutes, however little is new, and on a busy line something new comes in all
-// the time. So the next one of its kind waits for pauseFactor times as long as the last took: sealing, answering and
-// the order need the machine too. The live search must not lose sight of anything, and waits for longestPause at most;
-// a backfill costs more and is in less of a hurry.
+// Each search processes minutes of evidence, however little is new, and on a busy line new evidence never stops. To
+// leave processor time for sealing, answering and ordering, the next search of a kind waits pauseFactor times as long
+// as the last one took. The live search must not miss evidence, so it waits at most longestPause. A backfill costs more
+// and is less urgent.
 const (
 	pauseFactor          = 9
 	longestPause         = 5 * time.Second
 	longestBackfillPause = 10 * time.Second
 )
 
-// pause is the time between two searches of a kind, in real time.
+// pause enforces the real-time delay between two searches of one kind.
 type pause struct{ startedAt, until time.Time }
 
-// start notes that a search begins. The next one begins no sooner than shortest after it.
+// start records that a search begins. The next may begin no sooner than shortest from now.
 func (p *pause) start(shortest time.Duration) {
 	p.startedAt = time.Now()
 	p.until = p.startedAt.Add(shortest)
 }
 
-// end notes that it has ended.
+// end records that the search has ended, and extends the pause in proportion to its duration, by at most longest.
 func (p *pause) end(longest time.Duration) {
 	if until := time.Now().Add(min(pauseFactor*time.Since(p.startedAt), longest)); until.After(p.until) {
 		p.until = until
 	}
 }
 
-// left is how long it lasts yet.
+// left returns the remaining duration of the pause.
 func (p *pause) left() time.Duration { return max(0, time.Until(p.until)) }

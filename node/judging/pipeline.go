@@ -18,103 +18,104 @@ import (
 	"truceline/treaty"
 )
 
-// Pipeline is the way of the data from detections to attestations. It connects five parts, none of which knows the
-// pipeline:
+// Pipeline turns detections into attestations. It connects five parts, none of which refers to the Pipeline:
 //
-//	own      seals and reveals what this nation's sensors have heard
-//	batches  collects what all nations reveal
-//	finder   finds events in that, and assesses them
+//	own      seals and reveals this nation's detections
+//	batches  collects the batches that all nations reveal
+//	finder   finds events in those batches, and assesses them
 //	cases    drives the state machine that proposes, answers and amends incidents
-//	coverage says where fire would have been found
+//	cover    computes where fire would have been detected
 //
-// One goroutine (run) owns them all, and another computes for it (judgejobs.go). The three queues where two paces meet
-// are
+// The goroutine of Run owns the first four, and a worker computes for it (judgejobs.go). Three bounded queues apply
+// backpressure:
 //
 //	sensor → decode      sensorio.Intake, bounded per source: the sensor waits
-//	peers → search       arrivals below: the peer's stream waits
+//	peers → search       Pipeline.arrivals: the peer's stream waits
 //	records → leader     node/pool: the author waits
 //
-// Every hand-over is one treaty value with a content-hash id, so whatever is repeated after a crash is harmless.
+// Every value passed between stages is identified by the hash of its content, so repeats after a crash are harmless.
 type Pipeline struct {
-	cfg     *Config
-	own     *ownWindows
-	batches *batchCollector
-	finder  *eventFinder
-	cases   *caseDriver
-	before  *predecessor
-	cover   *coverage
+	cfg         *Config
+	own         *ownWindows
+	batches     *batchCollector
+	finder      *eventFinder
+	cases       *caseDriver
+	predecessor *predecessor
+	cover       *coverage
 
-	prunedAt     treaty.Time   // final ledger time when prune last had anything to do
-	prunedBefore treaty.Window // what lies before it is gone from the disk
+	prunedAt     treaty.Time   // the final ledger time at the last call of prune
+	prunedBefore treaty.Window // batches of earlier windows have been deleted from disk
 
 	arrivals   chan arrivedBatch
 	detections chan []treaty.Detection
 	wakeups    chan struct{}
 }
 
-// Config is what the pipeline needs from the node.
+// Config holds a Pipeline's dependencies.
 type Config struct {
 	Net    *treaty.Network
 	Nation treaty.Nation
 	Clock  func() treaty.Time
-	// Until is how long in real time it takes until the sensor clock shows t.
+	// Until returns the real time until the sensor clock shows t.
 	Until func(t treaty.Time) time.Duration
 	Judge *attribution.Judge
-	// Shared is what nodes in one process compute together; nil: this one computes alone.
+	// Shared lets the nodes in one process share their computations. It may be nil.
 	Shared *SharedWork
 	Store  *evidence.Store
 	Ledger *ledger.Ledger
-	// Tally reads the live tally.
+	// Tally calls read with the tally of all ordered records, final or not.
 	Tally func(read func(*tally.State))
-	// Leaves are new leaves of the ledger, in order.
+	// Leaves delivers the ledger's new leaves, in order.
 	Leaves <-chan []ledger.Leaf
 	Submit func(context.Context, treaty.Body) (*treaty.Record, error)
-	// Sealed tells the intake that detections are sealed, so that it does not bring them again.
+	// Sealed reports sealed detections to the intake, so that it does not deliver them again.
 	Sealed func([]treaty.Detection) error
-	// Reveal sends a batch to every nation; Fetch asks one nation after the other for a batch by digest.
+	// Reveal sends a batch to all nations. Fetch requests a batch by its digest from one nation after another.
 	Reveal func([]byte)
 	Fetch  func(ctx context.Context, author treaty.Nation, digest treaty.Hash) ([]byte, error)
-	// ClosedBeside is that of the member's Config.
+	// ClosedBeside returns the time up to which the adjacent accord's network has closed its windows. It is nil if this
+	// nation has no node there.
 	ClosedBeside func() treaty.Time
-	// Beside is that of the member's Config.
+	// Beside returns the result of TellBeside at this nation's node under the given adjacent accord. It may be nil.
 	Beside func(accord treaty.Hash, change treaty.Time) *Beside
-	// HandedOver is that of the member's Config.
+	// HandedOver is nil unless the governments have handed over to another accord's network.
 	HandedOver *HandedOver
-	// Ask asks one nation for what it has under a digest. A batch it has to hold against that itself.
+	// Ask requests the data with a digest from one nation. The caller must verify the reply.
 	Ask func(ctx context.Context, from treaty.Nation, digest treaty.Hash) ([]byte, error)
 	// Review queues assessments for the duty officer instead of attesting at once.
 	Review bool
-	// Stagger is the real time between the ranks of proposers of one incident.
+	// Stagger is the real time between the turns of two nations to propose one incident.
 	Stagger time.Duration
-	// BackupNodeWaits reports whether a nation in backup mode waits for certificates: then every window is sealed, or
-	// there may be no certificate for a minute.
+	// BackupNodeWaits reports whether a nation in backup mode is waiting for a certificate. Every window is then
+	// sealed, because a quiet network may otherwise produce no certificate for a minute.
 	BackupNodeWaits func() bool
 	// Behind reports whether the ledger lacks entries that were final when this node started; nil means never.
 	Behind func() bool
 	// Waited returns the value for treaty.Seal.Waited. It may be nil.
 	Waited func() treaty.Time
-	// LastSeal is the record id of this nation's latest seal, ordered or still on its way; zero for none.
+	// LastSeal is the record id of this nation's latest seal, whether ordered or not. It is zero if there is none.
 	LastSeal   treaty.Hash
 	Registerer prometheus.Registerer
 	Log        *slog.Logger
 
-	metrics *metrics // made by New
+	metrics *metrics // set by New
 }
 
-// horizon is the first window of which the tally remembers anything.
+// horizon returns the oldest window that the tally remembers at the given final ledger time.
 func (c *Config) horizon(final treaty.Time) treaty.Window {
 	policy := c.Net.Accord.Policy
 	return treaty.WindowOf(max(0, final.Add(-policy.Horizon())), policy.Window())
 }
 
-// New makes a pipeline that goes on with what was refused before the last start.
+// New returns a Pipeline. It loads the stored predecessor, and queues for resealing any detections whose seal was
+// refused before the last shutdown.
 func New(cfg Config, sealer *seal.Sealer) (*Pipeline, error) {
 	cfg.metrics = newMetrics(cfg.Registerer)
 	p := newPipeline(cfg, sealer)
-	return p, errors.Join(p.before.load(), p.own.resumeRefused())
+	return p, errors.Join(p.predecessor.load(), p.own.resumeRefused())
 }
 
-// pruneEvery is how many windows lie between two prunings of the disk.
+// pruneEvery is the number of windows by which the horizon advances between two prunings of the disk.
 const pruneEvery = 32
 
 func newPipeline(cfg Config, sealer *seal.Sealer) *Pipeline {
@@ -123,11 +124,12 @@ func newPipeline(cfg Config, sealer *seal.Sealer) *Pipeline {
 		arrivals:   make(chan arrivedBatch, 64),
 		detections: make(chan []treaty.Detection, 256),
 	}
-	p.finder, p.before = newEventFinder(&cfg, p.batches), &predecessor{cfg: &cfg}
+	p.finder, p.predecessor = newEventFinder(&cfg, p.batches), &predecessor{cfg: &cfg}
 	p.cover = newCoverage(&cfg, p.finder.overloads)
 	p.batches.arrived = p.finder.add
 	p.cases = newCaseDriver(&caseView{
-		cfg: &cfg, batches: p.batches, finder: p.finder, before: p.before, withdrawals: &withdrawals{cfg: &cfg},
+		cfg: &cfg, batches: p.batches, finder: p.finder, predecessor: p.predecessor,
+		withdrawals: &withdrawals{cfg: &cfg},
 	}, p.own.mustSeal)
 	p.finder.caseTimes = p.cases.machine.ConfirmedTimes
 	cfg.Store.BoundBy(func(incident treaty.Hash) (binds bool) {
@@ -137,7 +139,7 @@ func newPipeline(cfg Config, sealer *seal.Sealer) *Pipeline {
 	return p
 }
 
-// Take hands detections of this nation's own sensors over. They are in the raw log; after a crash they come again.
+// Take queues detections from this nation's sensors. They are already in the raw log, which replays them after a crash.
 func (p *Pipeline) Take(ctx context.Context, ds []treaty.Detection) error {
 	select {
 	case p.detections <- ds:
@@ -155,7 +157,7 @@ func (p *Pipeline) Wake() {
 	}
 }
 
-// Receive takes a batch that a peer revealed.
+// Receive queues a batch that a peer has revealed. It blocks while the queue is full.
 func (p *Pipeline) Receive(ctx context.Context, from treaty.Nation, raw []byte) {
 	select {
 	case p.arrivals <- arrivedBatch{from: from, raw: raw}:
@@ -163,7 +165,7 @@ func (p *Pipeline) Receive(ctx context.Context, from treaty.Nation, raw []byte) 
 	}
 }
 
-// Progress is how far the search for events has come; zero: it has not begun.
+// Progress returns how far the search for events has advanced, or the zero value before it begins.
 func (p *Pipeline) Progress() SearchProgress {
 	if at := p.finder.progress.Load(); at != nil {
 		return *at
@@ -171,22 +173,23 @@ func (p *Pipeline) Progress() SearchProgress {
 	return SearchProgress{}
 }
 
-// Listening is who listened along the line lately.
+// Listening returns the state of all nations' microphones in the last quarter-hour that was evaluated.
 func (p *Pipeline) Listening() Listening { return p.cover.listening() }
 
-// Run is the pipeline: input, then every stage in turn.
+// Run processes inputs until ctx ends or a fatal error occurs. After taking the waiting inputs, it runs each stage in
+// turn.
 func (p *Pipeline) Run(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	var jobs sync.WaitGroup
 	jobs.Go(func() { p.finder.runJobs(ctx) })
-	jobs.Go(func() { p.before.run(ctx) })
+	jobs.Go(func() { p.predecessor.run(ctx) })
 	jobs.Go(func() { p.cover.run(ctx) })
 	defer jobs.Wait()
 	defer stop()
 	timer := time.NewTimer(0)
 	defer timer.Stop()
-	var worked time.Time // when the cases were worked on last
-	judged := false      // whether a search or an assessment has ended since
+	var worked time.Time // when p.cases.work last ran
+	judged := false      // whether a search or an assessment has ended since then
 	for {
 		select {
 		case <-ctx.Done():
@@ -211,8 +214,9 @@ func (p *Pipeline) Run(ctx context.Context) error {
 		case <-p.wakeups:
 		case <-timer.C:
 		}
-		// Take in what has come before working on it. What peers send may never end, and holds the work up for
-		// judgeEvery at most; of the order all must be in: after a start it brings what this nation has said already.
+		// Drain the inputs before working on them. Peers can send batches without end, so those delay the work by at
+		// most judgeEvery. The ledger's leaves are drained fully, because after a start they include this nation's
+		// earlier attestations.
 		if (len(p.cfg.Leaves) > 0 || len(p.arrivals) > 0 && time.Since(worked) < judgeEvery) && !p.own.due() {
 			continue
 		}
@@ -225,21 +229,22 @@ func (p *Pipeline) Run(ctx context.Context) error {
 		p.own.keepSealing(p.cases.machine.Waits().LedgerTime || p.successorWaits() || p.deadlineOverdue())
 		p.completeWindows(ctx)
 		p.finder.skipEmptyWindows()
-		// In a war's worst hours there are thousands of cases, and turns come by the hundred a second.
+		// Limit the rate of work on cases: in heavy fighting there are thousands, and this loop runs hundreds of times
+		// a second.
 		rest := judgeEvery - time.Since(worked)
 		if judged || rest <= 0 {
 			if err := p.cases.work(ctx); err != nil {
 				return err
 			}
-			judged, worked, rest = false, time.Now(), never
+			judged, worked, rest = false, time.Now(), forever
 		}
 		p.finder.startSearch()
-		timer.Reset(min(p.sleep(), rest))
+		timer.Reset(min(p.untilNextWork(), rest))
 	}
 }
 
-// sleep is the real time until something may be due without any input.
-func (p *Pipeline) sleep() time.Duration {
+// untilNextWork returns the real time for which Run may sleep if no input arrives.
+func (p *Pipeline) untilNextWork() time.Duration {
 	d := p.own.untilDue()
 	if p.cases.waits() || p.batches.waits() {
 		d = min(d, judgeEvery)
@@ -250,7 +255,7 @@ func (p *Pipeline) sleep() time.Duration {
 	return min(max(d, time.Millisecond), time.Second)
 }
 
-// ordered takes one leaf of the ledger in.
+// ordered dispatches one leaf of the ledger to the part that handles it.
 func (p *Pipeline) ordered(l ledger.Leaf) {
 	r := l.Record
 	if r == nil {
@@ -259,7 +264,7 @@ func (p *Pipeline) ordered(l ledger.Leaf) {
 	}
 	switch {
 	case r.Attestation != nil && r.Nation == p.cfg.Nation:
-		p.cases.tell(cases.AnswerRestored{Attestation: r.Attestation})
+		p.cases.notify(cases.AnswerRestored{Attestation: r.Attestation})
 	case r.Seal != nil:
 		p.takeSeal(r)
 	case r.Incident != nil:
@@ -267,7 +272,7 @@ func (p *Pipeline) ordered(l ledger.Leaf) {
 	}
 }
 
-// takeSeal takes an ordered seal in, unless the tally refused it.
+// takeSeal processes an ordered seal. If the tally accepted it and it has detections, its batch is then expected.
 func (p *Pipeline) takeSeal(r *treaty.Record) {
 	var view tally.SealView
 	var taken bool
@@ -286,9 +291,9 @@ func (p *Pipeline) takeSeal(r *treaty.Record) {
 	}
 	if ask(); !taken {
 		if _, _, here := p.cfg.Ledger.Find(r.ID); !here {
-			return // the order was taken again since, and brings it again
+			return // the seal was rolled back, and will be delivered again
 		}
-		ask() // it may have done so just now
+		ask() // the seal may have been ordered again since the first query
 	}
 	p.own.ordered(r, taken, ownLatest)
 	if !taken || r.Seal.Count == 0 || p.batches.knows(r.ID) {
@@ -300,21 +305,21 @@ func (p *Pipeline) takeSeal(r *treaty.Record) {
 	p.batches.expect(r, view.Late)
 }
 
-// concerns reports whether ordered has any use for a record.
-func concerns(r *treaty.Record) bool {
+// isRelevant reports whether Pipeline.ordered handles records of this kind.
+func isRelevant(r *treaty.Record) bool {
 	return r.Seal != nil || r.Incident != nil || r.Attestation != nil
 }
 
-// completeWindows goes on to the windows of which all evidence is here, and forgets what is too old.
+// completeWindows advances over the closed windows whose evidence is complete, and prunes expired state.
 func (p *Pipeline) completeWindows(ctx context.Context) {
 	final, closed := p.cfg.Ledger.FinalLedgerTime(), p.cfg.Ledger.FinalClosed()
 	if closed == 0 {
 		return
 	}
-	// The other nations also hold back the windows that are open in an adjacent network. If each went on without the
-	// others' batches, each would propose its own fragment of the same shot.
+	// All nations delay revealing the windows that are still open in an adjacent network, so those must not time out.
+	// Otherwise each nation would judge by its own batches alone, and propose its own fragment of the same shot.
 	last := closed - 1
-	for p.own.openBeside(last) {
+	for p.own.openInAdjacent(last) {
 		last--
 	}
 	if p.batches.advance(ctx, last, p.cfg.horizon(final)) {
@@ -323,7 +328,7 @@ func (p *Pipeline) completeWindows(ctx context.Context) {
 	p.prune(final)
 }
 
-// prune drops what lies behind the horizon.
+// prune drops the seals, incidents, batches and reviews that are older than the horizon.
 func (p *Pipeline) prune(final treaty.Time) {
 	if final == p.prunedAt {
 		return
@@ -332,10 +337,10 @@ func (p *Pipeline) prune(final treaty.Time) {
 	policy := p.cfg.Net.Accord.Policy
 	p.finder.forget(final)
 	old := p.cfg.horizon(final)
-	// Before ledger time began any window could be sealed; the tally has forgotten those of the future since.
+	// Before ledger time began, any window could be sealed. The tally has since forgotten seals of the far future.
 	ahead := treaty.WindowOf(max(final, p.cfg.Ledger.TentativeLedgerTime()).Add(policy.SealAhead()), policy.Window())
 	p.batches.forget(old, ahead)
-	p.cases.tell(cases.HorizonMoved{Horizon: final.Add(-policy.Horizon())})
+	p.cases.notify(cases.HorizonMoved{Horizon: final.Add(-policy.Horizon())})
 	if old < p.prunedBefore+pruneEvery {
 		return
 	}

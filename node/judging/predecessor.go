@@ -12,19 +12,20 @@ import (
 	"truceline/treaty"
 )
 
-// predecessor is the accord before this one, and the notices that it leaves. A nation that was a member of it has them
-// from its own node there. Another one asks the others, and takes what f+1 say alike, for one of these is honest. They
-// are kept: the old network ends, and an exercise may have been announced for a year later.
+// predecessor obtains and stores the preceding accord and its notices. A nation that was a member of that accord gets
+// them from its own node there. A new member asks its peers, and accepts a reply that f+1 of them give, since one of
+// those is honest. The result is stored on disk, because a notice can outlast the old network.
 type predecessor struct {
-	cfg   *Config
-	known atomic.Pointer[Beside]
-	news  atomic.Bool // it has become known since the last look
+	cfg         *Config
+	known       atomic.Pointer[Beside]
+	justArrived atomic.Bool // known was set, and the case driver has not been notified yet
 }
 
-// askEvery is the real time between two attempts to learn of it, and askLater that once nobody is held back any more.
+// askEvery is the real time between two attempts to obtain the predecessor. askLater replaces it once all of the
+// predecessor's notices have expired.
 const askEvery, askLater = 5 * time.Second, 10 * time.Minute
 
-// load takes up again what was kept. What is damaged is asked for again.
+// load reads the stored predecessor, if any. A corrupt value is logged and ignored, so that run fetches it again.
 func (p *predecessor) load() error {
 	raw, err := p.cfg.Store.Before()
 	if err != nil || raw == nil {
@@ -39,14 +40,14 @@ func (p *predecessor) load() error {
 	return nil
 }
 
-// decode reads what somebody says that the accord before leaves.
+// decode parses and validates an encoded predecessor from the disk or a peer.
 func (p *predecessor) decode(raw []byte) (*Beside, error) {
 	b := new(Beside)
 	if err := treaty.Decode(raw, treaty.MaxBatch, b); err != nil {
 		return nil, err
 	}
 	if b.Accord == nil || b.Accord.Digest() != p.cfg.Net.Accord.Follows {
-		return nil, fmt.Errorf("%w: it is another accord", treaty.ErrMalformed)
+		return nil, fmt.Errorf("%w: the accord is not the predecessor of this one", treaty.ErrMalformed)
 	}
 	for i := range b.Notices {
 		if err := b.Notices[i].Notice.Check(); err != nil {
@@ -56,7 +57,8 @@ func (p *predecessor) decode(raw []byte) (*Beside, error) {
 	return b, nil
 }
 
-// run learns of it, once the change is there.
+// run obtains and stores the predecessor, starting when this accord takes effect. It returns on success or when ctx
+// ends.
 func (p *predecessor) run(ctx context.Context) {
 	a := p.cfg.Net.Accord
 	tick := time.NewTicker(askEvery)
@@ -85,60 +87,61 @@ func (p *predecessor) run(ctx context.Context) {
 			continue
 		}
 		p.known.Store(b)
-		p.news.Store(true)
+		p.justArrived.Store(true)
 		p.cfg.Log.Info("the predecessor's notices have arrived", slog.Int("notices", len(b.Notices)))
 	}
 }
 
-// fromOthers is what f+1 other nations say alike.
+// fromOthers asks the peers for the predecessor, and returns the reply on which f+1 of them agree, or nil.
 func (p *predecessor) fromOthers(ctx context.Context) *Beside {
-	said := map[treaty.Hash]int{}
+	replies := map[treaty.Hash]int{}
 	for _, k := range p.cfg.Net.Nations() {
 		if k == p.cfg.Nation || p.cfg.Ask == nil {
 			continue
 		}
 		raw, err := p.cfg.Ask(ctx, k, p.cfg.Net.Accord.Follows)
-		if err != nil { // it has nothing, or runs an older program
+		if err != nil { // the peer lacks it, or runs an older release
 			continue
 		}
 		b, err := p.decode(raw)
 		if err != nil {
 			continue
 		}
-		if said[treaty.HashOf(raw)]++; said[treaty.HashOf(raw)] > p.cfg.Net.F {
+		if replies[treaty.HashOf(raw)]++; replies[treaty.HashOf(raw)] > p.cfg.Net.F {
 			return b
 		}
 	}
 	return nil
 }
 
-// NoticesBefore are those that count in the ledger of the accord before and hold under this one, as they were filed.
+// NoticesBefore returns the notices that counted under the preceding accord and still apply under this one.
 func (p *Pipeline) NoticesBefore() []treaty.CountedNotice {
-	return slices.DeleteFunc(p.before.carried(), func(n treaty.CountedNotice) bool { return n.Since == 0 })
+	return slices.DeleteFunc(p.predecessor.carried(), func(n treaty.CountedNotice) bool { return n.Since == 0 })
 }
 
-// lackAfter is for how long after the change nobody wonders that the old ledger is not known.
-const lackAfter = 5 * time.Minute
+// changeoverGrace is the time after a change of accord within which the predecessor's notices normally arrive.
+const changeoverGrace = 5 * time.Minute
 
-// LacksPredecessor reports whether this nation holds accusations back because it does not know the old ledger's notices.
+// LacksPredecessor reports whether this nation is withholding accusations because the predecessor's notices are
+// overdue.
 func (p *Pipeline) LacksPredecessor() bool {
 	a, now := p.cfg.Net.Accord, p.cfg.Ledger.FinalLedgerTime()
 	_, asked := a.NoticesUntil(now)
-	return asked && !a.Follows.IsZero() && p.before.known.Load() == nil && now > a.Founded.Add(lackAfter) &&
+	return asked && !a.Follows.IsZero() && p.predecessor.known.Load() == nil && now > a.Founded.Add(changeoverGrace) &&
 		now < a.Founded.Add(cases.LongestNotice)
 }
 
-// Predecessor is what the accord before leaves, for nations that ask for it by that accord's digest; nil: it is not
-// known here, or another one is asked for.
+// Predecessor returns the encoded preceding accord with its notices, in reply to a peer. It returns nil if they are
+// unknown here, or if accord is not the predecessor's digest.
 func (p *Pipeline) Predecessor(accord treaty.Hash) []byte {
-	b := p.before.known.Load()
+	b := p.predecessor.known.Load()
 	if b == nil || accord != p.cfg.Net.Accord.Follows {
 		return nil
 	}
 	return treaty.Encode(b)
 }
 
-// carried are the notices of the accord before that hold under this one.
+// carried returns the predecessor's notices that apply under this accord, or nil while they are unknown.
 func (p *predecessor) carried() []treaty.CountedNotice {
 	b := p.known.Load()
 	if b == nil {

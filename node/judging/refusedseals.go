@@ -8,16 +8,16 @@ import (
 	"truceline/treaty"
 )
 
-// refusedBatch is an own batch whose seal the tally refused, because this node's clock was wrong or ledger time stood
-// still. Its detections are sealed once more; until all of them are, the batch stays on the disk, for nothing else
-// brings them back after a restart.
+// refusedBatch is one of this nation's batches whose seal the tally refused, because this node's clock was wrong or
+// ledger time had stopped. Its detections are sealed again. Until all of them are, the batch stays on disk, as the only
+// source from which a restart can recover them.
 type refusedBatch struct {
 	batch    *treaty.Batch
-	unsealed map[treaty.Hash]bool // detections that no other batch has yet
+	unsealed map[treaty.Hash]bool // the ids of the detections that have not been sealed again yet
 }
 
-// sealAgain puts the detections of an own seal that the tally refused into the next window: no evidence is lost by a
-// wrong clock.
+// sealAgain marks a batch as refused, and queues its detections for the next window, so that a wrong clock loses no
+// evidence.
 func (w *ownWindows) sealAgain(o *ownWindow) {
 	w.unrevealed = slices.DeleteFunc(w.unrevealed, func(x *ownWindow) bool { return x.seal == o.seal })
 	if err := w.cfg.Store.Refuse(o.digest); err != nil {
@@ -26,9 +26,9 @@ func (w *ownWindows) sealAgain(o *ownWindow) {
 	w.resealDetections(o.digest)
 }
 
-// sealedBefore is an own window that was sealed before the last start and shown to nobody, nil where r is not a seal of
-// one.
-func (w *ownWindows) sealedBefore(r *treaty.Record) *ownWindow {
+// unrevealedWindow returns the window of r, if r is this nation's seal of a stored batch that is not revealed yet, and
+// otherwise nil. It finds the windows that were sealed before a restart.
+func (w *ownWindows) unrevealedWindow(r *treaty.Record) *ownWindow {
 	if r.Nation != w.cfg.Nation || r.Seal.Count == 0 {
 		return nil
 	}
@@ -42,11 +42,11 @@ func (w *ownWindows) sealedBefore(r *treaty.Record) *ownWindow {
 	return &ownWindow{window: r.Seal.Window, digest: r.Seal.Digest, seal: r.ID}
 }
 
-// resumeRefused takes back what was refused before the last start and is in no other batch.
+// resumeRefused queues for resealing the detections of all batches that were refused before the last shutdown.
 func (w *ownWindows) resumeRefused() error {
 	ds, err := w.cfg.Store.Refused()
 	if err != nil {
-		return fmt.Errorf("look for refused batches: %w", err)
+		return fmt.Errorf("list refused batches: %w", err)
 	}
 	for _, d := range ds {
 		w.resealDetections(d)
@@ -68,7 +68,7 @@ func (w *ownWindows) resealDetections(digest treaty.Hash) {
 	w.add(b.Detections)
 }
 
-// fullyResealed are the refused batches that are not needed any more once the seal of b is kept.
+// fullyResealed records that the detections of b are sealed, and returns the refused batches that this makes obsolete.
 func (w *ownWindows) fullyResealed(b *treaty.Batch) (done []*treaty.Batch) {
 	if len(w.refused) == 0 {
 		return nil

@@ -12,10 +12,10 @@ import (
 	"truceline/treaty"
 )
 
-// What the pipeline is shown that the order does not bring it: what came from a peer instead, and after a start the
-// past.
+// This file reads the ledger entries that the pipeline does not receive from Raft: those that were fetched from a peer,
+// and those that were ordered before the node started.
 
-// Entries are those final entries of a range that the pipeline has any use for.
+// Entries returns the final entries in [from, to) that the pipeline processes.
 func (p *Pipeline) Entries(from, to uint64) (leaves []ledger.Leaf, err error) {
 	entries, failed := p.cfg.Ledger.Entries(from, to)
 	for i, e := range entries {
@@ -23,7 +23,7 @@ func (p *Pipeline) Entries(from, to uint64) (leaves []ledger.Leaf, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if leaf.Record == nil || concerns(leaf.Record) {
+		if leaf.Record == nil || isRelevant(leaf.Record) {
 			leaves = append(leaves, leaf)
 		}
 	}
@@ -42,7 +42,8 @@ func leafOf(i uint64, entry []byte) (ledger.Leaf, error) {
 	return leaf, nil
 }
 
-// Past is what the pipeline is to be shown after a start, so that incidents still open are answered.
+// Past returns the entries to replay into the pipeline after a start, so that it answers the incidents that are still
+// open.
 func (p *Pipeline) Past() ([]ledger.Leaf, error) {
 	hidden, err := p.cfg.Store.Hidden()
 	if err != nil {
@@ -51,14 +52,17 @@ func (p *Pipeline) Past() ([]ledger.Leaf, error) {
 	return past(p.cfg, pastSeals, hidden)
 }
 
-// pastSeals is how many of the latest seals with detections the pipeline sees again after a start: the last 10 minutes
-// of 40 nations that hear something in every window, which is more than a live search holds.
+// pastSeals is the number of the latest seals with detections that are replayed after a start. It covers 10 minutes of
+// 40 nations that detect something in every window, which is more than a live search needs.
 const pastSeals = 12_000
 
-// past is what a pipeline that has just begun must know of the ledger, in its order: all incidents within the horizon
-// with their verdicts and what this nation said of them, the latest seals, those that open incidents cite, and this
-// nation's own that it has shown to nobody (hidden). It asks the tally what there is, for anybody can fill the ledger
-// with what matters to nobody.
+// past returns the final entries that a new pipeline needs, in ledger order:
+//
+//   - all incidents within the horizon, with their verdicts and this nation's attestations;
+//   - the latest seals, and those that open incidents cite;
+//   - this nation's seals of the hidden windows, which it has not revealed yet.
+//
+// It selects them through the tally instead of scanning the ledger, which any nation can fill with irrelevant records.
 func past(c *Config, latest int, hidden []treaty.Window) (leaves []ledger.Leaf, err error) {
 	var ids []treaty.Hash
 	c.Tally(func(s *tally.State) {
@@ -84,7 +88,7 @@ func past(c *Config, latest int, hidden []treaty.Window) (leaves []ledger.Leaf, 
 	})
 	var at []uint64
 	for _, id := range ids {
-		if i, final, ok := c.Ledger.Find(id); ok && final { // the rest the order brings again
+		if i, final, ok := c.Ledger.Find(id); ok && final { // Raft delivers the tentative ones again
 			at = append(at, i)
 		}
 	}
@@ -103,15 +107,15 @@ func past(c *Config, latest int, hidden []treaty.Window) (leaves []ledger.Leaf, 
 	return leaves, nil
 }
 
-// sealedBatch reads the batch of a seal that the pipeline may not have seen since its start. It returns nil if the
-// batch was withheld, or is no evidence under that seal.
+// sealedBatch reads the stored batch of a seal that may predate the node's start. It returns nil if the batch was
+// withheld, does not match the seal, or the seal is not final.
 func (c *Config) sealedBatch(seal tally.SealView) (*treaty.Batch, error) {
 	b, err := c.Store.Batch(seal.Digest)
 	if errors.Is(err, evidence.ErrNotFound) || err == nil && (b.Nation != seal.Nation || b.Window != seal.Window) {
 		return nil, nil
 	}
 	index, final, _ := c.Ledger.Find(seal.ID)
-	if err != nil || !final { // the order brings what is not final
+	if err != nil || !final { // a tentative seal reaches the pipeline through Raft
 		return nil, err
 	}
 	entry, err := c.Ledger.Entry(index)

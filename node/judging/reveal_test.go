@@ -16,7 +16,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// unveiling is a pipeline of AUT on a ledger that a test orders and certifies by hand.
+// unveiling is a fixture for tests of revealing: the pipeline of AUT, on a ledger that the test orders and certifies.
 type unveiling struct {
 	t      *testing.T
 	fix    *treatytest.Fixture
@@ -60,7 +60,7 @@ func sure[T any](v T, err error) func(*testing.T) T {
 	}
 }
 
-// order orders one nation's seal of a window, signed that long after its end; AUT's has a batch behind it.
+// order orders nation k's seal of a window, signed the given time after the window's end. Only AUT's has a batch.
 func (u *unveiling) order(w treaty.Window, after time.Duration, k treaty.Nation) {
 	u.t.Helper()
 	s := &treaty.Seal{Window: w, Prev: u.prev[k]}
@@ -108,7 +108,7 @@ func (u *unveiling) certify() {
 	st.Done()
 }
 
-// reveals lets the pipeline reveal and says how many batches it has shown so far.
+// reveals runs the reveal step, and checks the number of batches that have been revealed so far.
 func (u *unveiling) reveals(why string, want int) {
 	u.t.Helper()
 	if err := u.p.own.reveal(); err != nil {
@@ -119,8 +119,8 @@ func (u *unveiling) reveals(why string, want int) {
 	}
 }
 
-// A batch may be shown only when the FINAL state has its window closed for everybody: else somebody could read it and
-// still seal, in time, what fits it. Neither ledger time alone nor what is only ordered is enough.
+// A batch may be revealed only when the FINAL state has closed its window for all nations. Otherwise a nation could
+// read it and still seal matching detections in time. Would catch a reveal based on ledger time or tentative state.
 func TestRevealOnlyWhatIsClosed(t *testing.T) {
 	u := newUnveiling(t)
 	w := treaty.WindowOf(treatytest.Founded.Add(time.Hour), u.fix.Net.Accord.Policy.Window())
@@ -139,7 +139,7 @@ func TestRevealOnlyWhatIsClosed(t *testing.T) {
 	u.reveals("its seal is final", 1)
 
 	u.order(w+10, 0, "AUT")
-	u.order(w+30, 0, "AUT") // not closed before the end
+	u.order(w+30, 0, "AUT") // this window stays open until the test ends
 	for _, k := range []treaty.Nation{"BEL", "CZE"} {
 		u.order(w+10, u.fix.Net.Accord.Policy.SealWait()+time.Second, k)
 	}

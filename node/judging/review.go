@@ -15,30 +15,30 @@ import (
 	"truceline/treaty"
 )
 
-// Where a nation's duty officer reviews, answers wait in a queue and only the officer releases them.
+// If a nation has review enabled, its answers wait in a queue until the duty officer decides on them.
 //
-// One rule carries a decision over when a case is reopened with more evidence: it is signed again at once, unless this
-// node now finds something else; then the officer is asked again. Other waiting answers of the same case are decided
-// with it. So nobody is accused whom the officer has not accused. An earlier decision is not signed at the deadline
-// either: a nation answers an incident once, and a late answer still counts. EventDesk extends a decision to the
-// other cases of an event.
+// When a case is reopened with more evidence, the officer's decision carries over and is signed at once, unless this
+// node's finding has changed. In that case the officer is asked again, so the nation never makes an accusation that the
+// officer has not approved. A decision also applies to the other queued answers of its case. The deadline does not
+// force a signature: a nation answers each incident only once, and a late answer still counts. EventDesk extends a
+// decision to the other cases of an event.
 
 // Decision is the duty officer's decision about a queued incident.
 type Decision struct {
-	// Action is "approve", "change" or "decline". Change attests Finding instead, which must be INCONCLUSIVE or
-	// NO_BREACH: a person may doubt what the computation found, but not accuse where it does not. Decline attests
-	// nothing.
+	// Action is "approve", "change" or "decline". "change" attests Finding instead, which must be INCONCLUSIVE or
+	// NO_BREACH: an officer may doubt the computed finding, but may not add an accusation. "decline" attests nothing.
 	Action  string         `json:"action"`
 	Finding treaty.Finding `json:"finding,omitzero"`
 	Why     string         `json:"why,omitempty"`
 	Officer string         `json:"officer,omitempty"`
-	// Seen is SeenOf the assessment that the officer saw; the decision applies to no other. Zero matches any.
+	// Seen is the SeenOf digest of the assessment that the officer saw. The decision applies only to that assessment,
+	// or to any if Seen is zero.
 	Seen treaty.Hash `json:"seen,omitzero"`
 	// OnlyWaiting keeps a decision on an event from covering the findings that join the event later.
 	OnlyWaiting bool `json:"only_waiting,omitempty"`
 }
 
-// SeenOf names an assessment in a Decision.
+// SeenOf returns the digest that identifies an assessment in Decision.Seen.
 func SeenOf(a *treaty.Assessment) treaty.Hash { return treaty.HashOf(treaty.Encode(a)) }
 
 // officer carries out the duty officer's decisions, one at a time.
@@ -47,9 +47,10 @@ type officer struct {
 	cfg *Config
 }
 
-// decide signs the decided answer, or removes it from the queue and returns no record. The decision is stored first:
-// after a crash the incident is answered again and the decision carried out then. again is the incident on which the
-// decision was first made, if that was another. Errors: evidence.ErrNotFound.
+// decide executes a decision on a queued answer: it signs the answer, or for "decline" removes it and returns no
+// record. The decision is stored first, so that after a crash it is executed when the incident is answered again. again
+// is the incident from which the decision was carried over, or zero. It returns evidence.ErrNotFound if no answer is
+// queued.
 func (o *officer) decide(
 	ctx context.Context, incident treaty.Hash, d Decision, again treaty.Hash,
 ) (*treaty.Record, error) {
@@ -93,8 +94,8 @@ func (o *officer) decide(
 	return r, nil
 }
 
-// Decide carries out the duty officer's decision, also on the other queued answers of the case. It returns the
-// attestation's record, or nil if the officer declined. Errors: evidence.ErrNotFound.
+// Decide executes the duty officer's decision on an incident, and on the other queued answers of its case. It returns
+// the attestation's record, or nil if the officer declined. It returns evidence.ErrNotFound if no answer is queued.
 func (p *Pipeline) Decide(ctx context.Context, incident treaty.Hash, d Decision) (*treaty.Record, error) {
 	if err := p.cases.withdrawals.checkDecision(incident, d); err != nil {
 		return nil, err
@@ -107,7 +108,8 @@ func (p *Pipeline) Decide(ctx context.Context, incident treaty.Hash, d Decision)
 	return r, err
 }
 
-// decideRest carries a decision over to the other queued answers of its case, where it holds. The rest stay queued.
+// decideRest applies the decision on an incident to the other queued answers of its case. Those with a different
+// finding stay queued.
 func (o *officer) decideRest(ctx context.Context, incident treaty.Hash) {
 	made, err := o.cfg.Store.Decision(incident)
 	if err != nil {
@@ -130,12 +132,13 @@ func (o *officer) decideRest(ctx context.Context, incident treaty.Hash) {
 		})
 	})
 	for _, p := range waiting {
-		d, holds := sameAgain(made, &p.Attestation.Assessment)
+		d, holds := carryOver(made, &p.Attestation.Assessment)
 		if !holds {
 			continue
 		}
 		d.Seen = SeenOf(&p.Attestation.Assessment)
-		if _, err := o.decide(ctx, p.Attestation.Incident, d, madeOn(made, p.Attestation.Incident)); err != nil {
+		_, err := o.decide(ctx, p.Attestation.Incident, d, originalIncident(made, p.Attestation.Incident))
+		if err != nil {
 			o.cfg.Log.Warn("a decision is not carried over", slog.String("incident", p.Attestation.Incident.Short()),
 				slog.Any("error", err))
 		}
@@ -160,11 +163,11 @@ func (d *caseDriver) review(ctx context.Context, e cases.Attest) error {
 		d.desk.continueDecisions(ctx)
 		return nil
 	}
-	decision, holds := sameAgain(earlier, &e.Attestation.Assessment)
+	decision, holds := carryOver(earlier, &e.Attestation.Assessment)
 	if !holds {
 		return nil
 	}
-	r, err := d.officer.decide(ctx, id, decision, madeOn(earlier, id))
+	r, err := d.officer.decide(ctx, id, decision, originalIncident(earlier, id))
 	switch {
 	case errors.Is(err, evidence.ErrNotFound) || errors.Is(err, evidence.ErrAttested): // not queued, or decided already
 		return nil
@@ -179,17 +182,18 @@ func (d *caseDriver) review(ctx context.Context, e cases.Attest) error {
 	return nil
 }
 
-// restoreReview restores a queued answer after a restart, so that it does not change under the officer's eyes when
-// its evidence is gone. An answer that was decided but not signed is given again, and the decision then carried out.
+// restoreReview restores a queued answer after a restart, so that the officer sees the same finding even if its
+// evidence is gone. An answer that was decided but not signed is not restored: it is computed again, and the stored
+// decision is then executed.
 func (d *caseDriver) restoreReview(incident treaty.Hash) {
 	p, err := d.cfg.Store.Review(incident)
 	if _, undecided := d.cfg.Store.Decision(incident); err == nil && errors.Is(undecided, evidence.ErrNotFound) {
-		d.tell(cases.AnswerRestored{Attestation: &p.Attestation})
+		d.notify(cases.AnswerRestored{Attestation: &p.Attestation})
 	}
 }
 
-// madeOn returns the incident on which a decision was first made, or zero if that is on.
-func madeOn(d *evidence.Decision, on treaty.Hash) treaty.Hash {
+// originalIncident returns the incident on which the officer first made the decision d, or zero if that incident is on.
+func originalIncident(d *evidence.Decision, on treaty.Hash) treaty.Hash {
 	switch {
 	case !d.Again.IsZero():
 		return d.Again
@@ -214,14 +218,14 @@ func (d *caseDriver) lastDecision(incident treaty.Hash) (last *evidence.Decision
 	return last, nil
 }
 
-// sameAgain applies an earlier decision to a new assessment, if it holds. An accusation that this node can no longer
-// confirm is not repeated: the node's own doubt is signed.
-func sameAgain(earlier *evidence.Decision, a *treaty.Assessment) (d Decision, holds bool) {
+// carryOver returns the decision that an earlier one implies for a new assessment. holds is false if the officer must
+// be asked again. If this node can no longer confirm an approved accusation, it signs its INCONCLUSIVE instead.
+func carryOver(earlier *evidence.Decision, a *treaty.Assessment) (d Decision, holds bool) {
 	d = Decision{Action: "approve", Officer: earlier.Officer, Why: earlier.Why}
-	found, nothing := evidence.ClaimOf(a), slices.Contains(a.Reasons, treaty.ReasonNotConfirmed)
+	found, unconfirmed := evidence.ClaimOf(a), slices.Contains(a.Reasons, treaty.ReasonNotConfirmed)
 	switch {
 	case earlier.Signed != nil && *earlier.Signed == found:
-	case earlier.Found != found && !nothing:
+	case earlier.Found != found && !unconfirmed:
 		return d, false
 	case earlier.Signed == nil:
 		d.Action = "decline"
@@ -244,7 +248,7 @@ func (d *caseDriver) queueForReview(e cases.Attest) error {
 	switch {
 	case errors.Is(err, evidence.ErrAttested): // before a restart, or for another incident of the same event
 	case errors.Is(err, evidence.ErrFull):
-		d.tell(cases.ReviewQueueFull{Incident: a.Incident})
+		d.notify(cases.ReviewQueueFull{Incident: a.Incident})
 		d.cfg.Log.Error("the review queue is full, so an incident must wait: decide the queued ones",
 			slog.String("incident", a.Incident.Short()))
 	case err != nil:
@@ -264,7 +268,7 @@ func (d *caseDriver) expireReviews() {
 		}
 		id, known := r.Attestation.Incident, false
 		d.cfg.Tally(func(s *tally.State) { _, known = s.Incident(id) })
-		// The tally may be behind, just after a rebuild: young reviews wait.
+		// Keep recent reviews of unknown incidents, because the tally may lag just after a rebuild.
 		if !known && r.At < now.Add(-d.cfg.Net.Accord.Policy.Horizon()) {
 			gone = append(gone, id)
 		}

@@ -16,7 +16,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// The duty officer's queue is full: 10,000 incidents by a flooding nation.
+// A hostile nation fills the duty officer's queue with 10,000 incidents.
 func TestFullReviewQueue(t *testing.T) {
 	r := newBench(t, true)
 	w := treaty.WindowOf(treatytest.Founded.Add(time.Hour), 2*time.Second)
@@ -42,8 +42,8 @@ func TestFullReviewQueue(t *testing.T) {
 	}
 }
 
-// Nobody decides a review until nobody can attest to its incident any more. Catches a queue that fills up for ever with
-// what has no effect, without a word, and one that drops what still counts.
+// A review stays undecided until its incident has passed the horizon. Would catch a queue that silently fills with
+// expired reviews, and one that drops a review that can still count.
 func TestReviewsExpire(t *testing.T) {
 	r := newBench(t, true)
 	defer func() { _ = r.db.Close() }()
@@ -88,8 +88,8 @@ func TestReviewsExpire(t *testing.T) {
 	}
 }
 
-// Our breach on one incident waits for the duty officer when our voice goes over to another, where more have called it.
-// Would catch both in the queue: approved in the wrong order, the second takes the vote back from where the others are.
+// A BREACH awaits review when this nation's vote moves to another incident with more accusers. Would catch a queue that
+// keeps both: approving them in the wrong order would move the vote back.
 func TestOneBreachWaitsForReview(t *testing.T) {
 	play(t, func(t *testing.T, _ *bench) {
 		r := newBenchOf(t, true, treatytest.New(5))
@@ -113,8 +113,8 @@ func TestOneBreachWaitsForReview(t *testing.T) {
 	})
 }
 
-// A case is reopened with more evidence after the duty officer has decided. Would catch an accusation that he has not
-// made, a nation that is missing although he has decided, and one that is silent where he should look again.
+// A case is reopened with more evidence after the duty officer has decided. Would catch an accusation that the officer
+// has not approved, a decision that is not carried over, and a changed finding that is not queued again.
 func TestReopenedAfterReview(t *testing.T) {
 	inconclusive := func(a treaty.Assessment) treaty.Assessment {
 		a.Finding, a.Party, a.Clause, a.Reasons = treaty.Inconclusive, "", "",
@@ -195,7 +195,7 @@ func TestReopenedAfterReview(t *testing.T) {
 				}
 				r.sent = nil
 				finds = x.now
-				r.found(e) // again, in more evidence
+				r.found(e) // the same event, with more evidence
 				second := first
 				if x.own {
 					r.setStagger(time.Hour)
@@ -230,8 +230,8 @@ func TestReopenedAfterReview(t *testing.T) {
 	}
 }
 
-// A node starts again while a finding waits for its officer. Would catch a finding that changes before his eyes, as its
-// evidence is gone, and a decision that is forgotten when the node stops before it is signed.
+// A node restarts while a finding awaits review. Would catch a queued finding that changes because its evidence is
+// gone, and a decision that is lost if the node stops before signing it.
 func TestReviewOverRestart(t *testing.T) {
 	for _, decided := range []bool{false, true} {
 		r := newBench(t, true)
@@ -262,8 +262,8 @@ func TestReviewOverRestart(t *testing.T) {
 	}
 }
 
-// A case is reopened before the officer has decided. Would catch him being asked twice about the same, and a decision
-// on one case that settles another.
+// A case is reopened before the officer has decided. Would catch an officer who is asked twice about one case, and a
+// decision on one case that settles another.
 func TestOneDecisionForACase(t *testing.T) {
 	r := newBench(t, true)
 	defer func() { _ = r.db.Close() }()
@@ -290,8 +290,8 @@ func TestOneDecisionForACase(t *testing.T) {
 	}
 }
 
-// Would catch a decision about a finding that the officer has not seen, an accusation that nobody computed, and one
-// that could not be signed and counts all the same.
+// Would catch a decision on a finding that the officer has not seen, an accusation that the node did not compute, and a
+// decision that is kept although it could not be signed.
 func TestOfficerDecides(t *testing.T) {
 	r := newBench(t, true)
 	defer func() { _ = r.db.Close() }()

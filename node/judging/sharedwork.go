@@ -8,8 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// SharedWork lets nodes in one process compute once what each of them would compute from the same evidence, as in a
-// demo of many nations. Nations on machines of their own have none: each finds for itself.
+// SharedWork lets the nodes in one process, as in a demo, share the results of identical searches and assessments. A
+// real node has none, and computes everything itself.
 type SharedWork struct {
 	// LargeNetwork makes the nodes pace their live searches as with thousands of sensors, however few they have. In
 	// virtual time a search is instant, so they would otherwise search more often than a real machine can.
@@ -17,10 +17,10 @@ type SharedWork struct {
 
 	mu      sync.Mutex
 	results map[treaty.Hash]func() any
-	order   []treaty.Hash // of results, the oldest first
+	order   []treaty.Hash // the keys of results, oldest first
 }
 
-// sharedResults is how many results are kept: the last minutes' of a network.
+// sharedResults is the number of cached results. It covers the last few minutes of a network.
 const sharedResults = 256
 
 // cacheOf returns the cache for the nodes of one accord. Without SharedWork there is none.
@@ -33,7 +33,7 @@ func (s *SharedWork) cacheOf(accord treaty.Hash) search.Cache {
 	}
 }
 
-// result returns a function that computes once for each key, at whichever node asks first.
+// result returns a memoized compute function for a key. The first node to call it does the work.
 func (s *SharedWork) result(key treaty.Hash, compute func() any) func() any {
 	s.mu.Lock()
 	defer s.mu.Unlock()

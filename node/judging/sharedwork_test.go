@@ -7,7 +7,7 @@ import (
 	"truceline/treaty"
 )
 
-// The same evidence gives other results under another accord.
+// Would catch a result that is shared between accords, which may judge the same evidence differently.
 func TestSharedWorkTellsAccordsApart(t *testing.T) {
 	var s SharedWork
 	for accord := range byte(2) {
@@ -17,8 +17,8 @@ func TestSharedWorkTellsAccordsApart(t *testing.T) {
 	}
 }
 
-// Many nodes ask for the same at once, and for more than is kept: each input is computed once while it is kept, and
-// everybody gets its own result.
+// Many nodes concurrently request more results than the cache holds. Would catch a cached result that is computed
+// twice, and a node that gets the result of another key.
 func TestSharedWorkComputesOnce(t *testing.T) {
 	const inputs = 2 * sharedResults
 	var s SharedWork

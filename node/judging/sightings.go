@@ -11,14 +11,15 @@ import (
 	"truceline/treaty"
 )
 
-// A search sees only minutes of evidence, so a breach is assessed again with the earlier sightings of people and
-// vehicles. They are cached here, and read from the disk where the cache does not reach: a node that has restarted, or
-// that judges an old shot, has the same sightings as one that judged it at once.
+// A search sees only minutes of evidence, so each breach is assessed again with the earlier sightings of people and
+// vehicles. This file caches them, and reads older ones from disk. Thus a node that has restarted, or that judges an
+// old shot, uses the same sightings as one that judged the shot at once.
 
 const (
-	// oldestSightings bounds how far back they are read, whatever the horizon.
+	// oldestSightings bounds the age of the sightings that are read from disk, however long the horizon is.
 	oldestSightings = 2 * time.Hour
-	// holdOldSightings is the ledger time for which older ones stay once they were read: late shots come in runs.
+	// holdOldSightings is the ledger time for which sightings read from disk stay cached, since late shots come in
+	// groups.
 	holdOldSightings = 5 * time.Minute
 )
 
@@ -26,13 +27,13 @@ const (
 type sightings struct {
 	cfg *Config
 
-	recalling sync.Mutex // held while the cache is being completed, so that nobody reads it half full
+	recalling sync.Mutex // held during a load from disk, so that no caller sees a partly filled cache
 
 	mu        sync.Mutex
 	cache     *search.Sightings
-	complete  treaty.Time // from then on the cache has all sightings that are on the disk
-	final     treaty.Time // ledger time
-	heldUntil treaty.Time // nothing is forgotten before that ledger time
+	complete  treaty.Time // the cache has all stored sightings from this time on
+	final     treaty.Time // the final ledger time at the last call of forget
+	heldUntil treaty.Time // no sighting is evicted before this ledger time
 }
 
 func newSightings(cfg *Config) *sightings {
@@ -46,7 +47,7 @@ func (s *sightings) add(b search.Batch) {
 	s.cache.Add(b)
 }
 
-// forget drops what is too old at a final ledger time.
+// forget evicts the sightings that have expired at the given final ledger time.
 func (s *sightings) forget(final treaty.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -72,14 +73,15 @@ func (s *sightings) recall(e *attribution.Event) attribution.Context {
 	return c
 }
 
-// load completes the cache for an event at t, and reports whether all sightings that it needs are still known.
+// load reads from disk the sightings that an event at t needs and the cache lacks. It returns false if some of them
+// have been pruned or cannot be read.
 func (s *sightings) load(t treaty.Time) (known bool) {
 	policy := s.cfg.Net.Accord.Policy
 	depth := min(policy.Horizon(), oldestSightings)
 	s.mu.Lock()
 	oldest, until := s.final.Add(-depth), s.complete
-	// An accord with a horizon of minutes keeps no evidence for the whole lookback, and must still find breaches:
-	// an event of the live search is never too old.
+	// An accord with a horizon of minutes does not keep sightings for the whole lookback, but must still find breaches.
+	// So an event of the live search never counts as too old.
 	if s.final.Sub(t) > max(depth-attribution.SightingLookback, depth/2, search.EvidenceDepth) {
 		s.mu.Unlock()
 		return false

@@ -8,15 +8,15 @@ import (
 	"truceline/treaty"
 )
 
-// HandedOver is how a network ends that can certify nothing any more: a quorum of its governments name the accord that
-// takes its place, and the last checkpoint, up to which its ledger counts.
+// HandedOver describes the end of a network that can no longer certify entries. A quorum of its governments has named
+// the succeeding accord, and the last checkpoint up to which the old ledger counts.
 type HandedOver struct {
 	treaty.Handover
-	From treaty.Time // when that accord takes over
+	From treaty.Time // when the succeeding accord takes over
 }
 
-// successor is the accord that takes this one's place: the one that the ledger names, or else its governments; zero
-// while there is none.
+// successor returns the accord that succeeds this one, according to the ledger or else to the governments' handover. It
+// returns the zero value if there is none.
 func (c *Config) successor(s *tally.State) treaty.Support {
 	if next := s.Successor(); next.From != 0 || c.HandedOver == nil {
 		return next
@@ -34,16 +34,16 @@ func (c *Config) term(s *tally.State) (t cases.Term) {
 	return t
 }
 
-// LateEvidence is for how long after its term an accord's ledger takes what tells of acts within it.
+// LateEvidence is how long after the end of its term an accord still accepts evidence about acts within the term.
 const LateEvidence = 31 * 24 * time.Hour
 
-// Ended reports whether this network has nothing more to do: a successor has taken over, and the time for late evidence is
-// over too.
+// Ended reports whether this network's work is over: a successor has taken over, and the period for late evidence has
+// passed.
 func (p *Pipeline) Ended() bool {
 	var until treaty.Time
 	p.cfg.Tally(func(s *tally.State) { until = p.cfg.successor(s).From })
 	now := p.cfg.Ledger.FinalLedgerTime()
-	if p.cfg.HandedOver != nil { // its time may stand still
+	if p.cfg.HandedOver != nil { // ledger time may have stopped for good
 		now = max(now, p.cfg.Clock())
 	}
 	return until != 0 && now > until.Add(LateEvidence)

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a term that does not begin or end when the ledger says so.
+// Would catch an accord's term that does not begin or end at the times in the ledger.
 func TestTerm(t *testing.T) {
 	first := treatytest.New(4)
 	next := treatytest.Next(first, 4, nil)
@@ -38,13 +38,13 @@ func TestTerm(t *testing.T) {
 	}
 }
 
-// Would catch detections that are shown in one of a nation's two networks while copies of them still count in the
-// other, and a network that waits for one that does not run.
+// Would catch a batch that is revealed while its window is still open in the adjacent accord's network, and a node that
+// waits for an adjacent network that is not running.
 func TestRevealWaitsForNetworkBeside(t *testing.T) {
 	play(t, func(t *testing.T, r *bench) {
 		const long = 2 * time.Second
 		window := treaty.WindowOf(r.p.cfg.Clock(), long)
-		if r.p.own.openBeside(window) {
+		if r.p.own.openInAdjacent(window) {
 			t.Error("there is no other network, and it is waited for")
 		}
 		for ahead, open := range map[time.Duration]bool{
@@ -52,15 +52,15 @@ func TestRevealWaitsForNetworkBeside(t *testing.T) {
 			-time.Hour: false,
 		} {
 			r.p.cfg.ClosedBeside = func() treaty.Time { return window.End(long).Add(ahead) }
-			if r.p.own.openBeside(window) != open {
+			if r.p.own.openInAdjacent(window) != open {
 				t.Errorf("the other network is %s ahead of the window's end: open is %v", ahead, !open)
 			}
 		}
 	})
 }
 
-// The adjacent network lags by half a minute, so all nations delay their reveals. Would catch a node that gives their
-// batches up meanwhile and judges a shot by its own evidence alone, and one that never goes on.
+// The adjacent network lags by half a minute, so all nations delay their reveals. Would catch a node that gives up on
+// their batches meanwhile and judges a shot by its own evidence alone, and one that waits for ever.
 func TestSearchWaitsForAdjacentNetwork(t *testing.T) {
 	play(t, func(t *testing.T, r *bench) {
 		const long = 2 * time.Second
@@ -83,11 +83,11 @@ func TestSearchWaitsForAdjacentNetwork(t *testing.T) {
 	})
 }
 
-// A nation that joins has no node in the predecessor's network, for which the others delay their reveals. Would catch
-// it judging by its own evidence alone meanwhile, and f nations that can make it wait as long.
+// A new member has no node in the predecessor's network, for which the others delay their reveals. Would catch a new
+// member that judges by its own evidence alone meanwhile, and f nations that can force the same long wait.
 func TestNewMemberWaitsForDelayedReveals(t *testing.T) {
 	successor := func(a *treaty.Accord) { a.Follows, a.Epoch = treaty.Hash{1}, a.Epoch+1 }
-	for owing, wait := range map[int]time.Duration{1: giveUpAfter, 2: besideAway} {
+	for owing, wait := range map[int]time.Duration{1: giveUpAfter, 2: maxAdjacentLag} {
 		playWith(t, successor, func(t *testing.T, r *bench) {
 			shot := treaty.WindowOf(treatytest.Founded.Add(time.Hour), 2*time.Second)
 			for i, k := range r.fix.Net.Nations()[1 : 1+owing] {

@@ -12,15 +12,14 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// The arrivals of a third nation come half a minute late. By then two nations have answered that they cannot tell, and
-// one has called the breach; and the third is down, so the incident is open until its deadline. Would catch a shot that
-// nobody looks at again, though all have all of it now: because it went out of sight while it was undecided, or because
-// nothing has come since the verdict.
+// A third nation's arrivals come half a minute late. By then two nations have answered INCONCLUSIVE and one BREACH. The
+// third is down, so the incident stays open until its deadline. Would catch a shot that is never reassessed, because it
+// left the live search while undecided, or because no evidence has arrived since the verdict.
 func TestUndecidedUntilTheDeadline(t *testing.T) {
 	for _, x := range []struct {
 		name           string
-		decided, quiet bool          // the third answers too; nothing more comes
-		heard          time.Duration // until the farthest sensor in range may have heard it
+		decided, quiet bool          // decided: the third nation answers too; quiet: no more evidence arrives
+		heard          time.Duration // the time until the sound reaches the farthest sensor in range
 	}{
 		{"INCONCLUSIVE at once", true, false, 40 * time.Second},
 		{"INCONCLUSIVE at once, and then silence", true, true, 40 * time.Second},
@@ -28,7 +27,7 @@ func TestUndecidedUntilTheDeadline(t *testing.T) {
 		{"at the deadline, sensors 13 km away", false, false, 40 * time.Second},
 	} {
 		t.Run(x.name, func(t *testing.T) {
-			// then the live search has left the shot behind
+			// By this deadline the shot has left the live search.
 			deadline := func(a *treaty.Accord) { a.Policy.DeadlineNs = int64(search.LiveDepth) }
 			playWith(t, deadline, func(t *testing.T, r *bench) {
 				const long = 2 * time.Second
@@ -40,7 +39,7 @@ func TestUndecidedUntilTheDeadline(t *testing.T) {
 					LatestArrival: at.Add(x.heard), Covariance: treaty.Covariance{EE: 1, NN: 1},
 				}
 				var members []treaty.Ref
-				// two arrivals are an event, three a breach
+				// Two arrivals make an event, and three a breach.
 				r.p.finder.runJob = func(q judgeJob) judgeResult {
 					f, e := judgeResult{judgeJob: q}, e
 					for _, v := range q.Evidence {
@@ -63,11 +62,12 @@ func TestUndecidedUntilTheDeadline(t *testing.T) {
 				var in *treaty.Record
 				reopened := false
 				for w := first - 20; w < first+300; w++ {
-					r.order(r.make("AUT", w.End(long), &treaty.Remark{Text: "here"})) // its clock goes too
+					// This remark advances AUT's signed time too.
+					r.order(r.make("AUT", w.End(long), &treaty.Remark{Text: "here"}))
 					for i, k := range []treaty.Nation{"BEL", "CZE", "DNK"} {
 						over := w > late+1
 						if k == "DNK" && !x.decided && over {
-							continue // it is down
+							continue // this nation is down
 						}
 						shot := w == first && i < 2 || w == late && k == "DNK"
 						if noise := k == "BEL" && w%5 == 0 && !(x.quiet && over); !noise && !shot {
@@ -115,13 +115,13 @@ func TestUndecidedUntilTheDeadline(t *testing.T) {
 	}
 }
 
-// A node starts again while an incident is open, and one nation has filled the order with remarks since. Would catch an
-// incident that this nation never answers, and one whose evidence it does not know any more.
+// A node restarts while an incident is open, after one nation has filled the ledger with remarks. Would catch an
+// incident that this nation never answers, and one whose evidence it no longer knows.
 func TestRestartBehindManyEntries(t *testing.T) {
 	play(t, func(t *testing.T, r *bench) {
 		e := r.shot(6)
 		in := r.propose("CZE", treaty.Hash{}, e.Members...)
-		r.answer(in, e.Members, "BEL", "CZE") // one is missing
+		r.answer(in, e.Members, "BEL", "CZE") // one vote short of a quorum
 		for range 9000 {
 			r.order(r.make("DNK", e.Time, &treaty.Remark{Text: "x"}))
 		}

@@ -11,7 +11,7 @@ type caseView struct {
 	cfg         *Config
 	batches     *batchCollector
 	finder      *eventFinder
-	before      *predecessor
+	predecessor *predecessor
 	withdrawals *withdrawals
 }
 
@@ -29,7 +29,7 @@ func (v *caseView) Term() (t cases.Term) {
 }
 
 func (v *caseView) Adjacent(accord treaty.Hash, change treaty.Time) *cases.Adjacent {
-	b := v.before.known.Load()
+	b := v.predecessor.known.Load()
 	if change != v.cfg.Net.Accord.Founded {
 		b = v.cfg.ownNodeIn(accord, change)
 	}

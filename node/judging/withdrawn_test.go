@@ -47,8 +47,8 @@ func (r *bench) findBreach(e attribution.Event) {
 
 func newestRules(a *treaty.Accord) { a.Policy.Rules = treaty.DefaultRules }
 
-// Other detections tell of the withdrawn act. Would catch a new incident on it, and a withdrawal that silences the
-// next shot of the same gun.
+// New detections reveal the withdrawn act again. Would catch a new incident on that act, and a withdrawal that also
+// suppresses the next shot of the same gun.
 func TestWithdrawnActIsNotProposedAgain(t *testing.T) {
 	for after, want := range map[time.Duration]int{300 * time.Millisecond: 0, 5 * time.Second: 1} {
 		playWith(t, newestRules, func(t *testing.T, r *bench) {
@@ -64,7 +64,8 @@ func TestWithdrawnActIsNotProposedAgain(t *testing.T) {
 	}
 }
 
-// Both accords judge an act at the change. Would catch the successor proposing what was withdrawn under the other.
+// Both accords judge an act at the change. Would catch a successor that proposes an act withdrawn under its
+// predecessor.
 func TestActWithdrawnUnderTheAccordBefore(t *testing.T) {
 	var told *Beside
 	var act treaty.Time
@@ -78,7 +79,7 @@ func TestActWithdrawnUnderTheAccordBefore(t *testing.T) {
 		playWith(t, successor, func(t *testing.T, r *bench) {
 			r.setStagger(0)
 			r.p.cfg.Beside = func(treaty.Hash, treaty.Time) *Beside { return beside }
-			r.p.before.known.Store(&Beside{Accord: told.Accord})
+			r.p.predecessor.known.Store(&Beside{Accord: told.Accord})
 			r.uneven()
 			if r.judge(); len(r.sent) != want {
 				t.Errorf("%d withdrawn before: %d incidents, want %d", len(beside.withdrawn), len(r.sent), want)
@@ -87,7 +88,7 @@ func TestActWithdrawnUnderTheAccordBefore(t *testing.T) {
 	}
 }
 
-// A breach waits for the duty officer while the others withdraw it. Would catch his approval signing it again.
+// A BREACH awaits review while the other nations withdraw the verdict. Would catch an approval that signs it again.
 func TestWithdrawnBreachCannotBeApproved(t *testing.T) {
 	playWith(t, newestRules, func(t *testing.T, r *bench) {
 		e, in, _ := r.withdrawnShot()

@@ -9,10 +9,10 @@ import (
 	"truceline/treaty"
 )
 
-// Backfill is the search of a past period, whose batches are read from the disk. It does not refer to its store, so
-// another goroutine may load it.
+// Backfill is a search of a past period, whose batches are read from disk. It holds no reference to its Store, so Load
+// may run on another goroutine.
 type Backfill struct {
-	// First and Last are the windows whose batches Load needs.
+	// First and Last delimit the windows whose batches Load needs, inclusively.
 	First, Last treaty.Window
 
 	net               *treaty.Network
@@ -20,24 +20,25 @@ type Backfill struct {
 	statuses, reports []attribution.Evidence
 }
 
-// Backfill prepares the search for the events from one time on and before another, in the windows up to searched.
+// Backfill prepares a search for the events in [from, until), using no window later than searched.
 func (s *Store) Backfill(from, until treaty.Time, searched treaty.Window) *Backfill {
-	length := s.window.length
+	length := s.buffer.length
 	b := &Backfill{
 		First: treaty.WindowOf(max(0, from.Add(-Lead-airLead-MaxAhead)), length),
 		Last:  min(treaty.WindowOf(until.Add(attribution.LandingWait+treaty.MaxBehind), length), searched),
 		net:   s.net, from: from, until: until, reports: s.weapons.through(searched),
 	}
-	b.statuses = s.window.statuses(min(treaty.WindowOf(until.Add(SoundTravel), length), b.Last))
+	b.statuses = s.buffer.statuses(min(treaty.WindowOf(until.Add(SoundTravel), length), b.Last))
 	return b
 }
 
-// Load returns the backfill's snapshot, and the measurements that exceed their nation's share. stored are the batches
-// from First to Last, and late are later ones with detections that may be of the period.
+// Load returns the backfill's snapshot, and the measurements that exceed their nation's share. stored yields the
+// batches of the windows First to Last. late yields later batches that may hold detections from the period.
 //
-// A status from after the last sound is left out: the live search did not have it, and both must find the same events.
+// Load omits sensor statuses sealed after the period's last sound could arrive. The live search did not have them, and
+// both searches must find the same events.
 func (b *Backfill) Load(stored, late iter.Seq[Batch]) (s Snapshot, overShare []attribution.Evidence) {
-	w := newWindow(b.net)
+	w := newEvidenceBuffer(b.net)
 	w.forget(b.from.Add(-Lead))
 	for _, e := range b.statuses {
 		w.keepStatus(countedDetection{Evidence: e})
@@ -55,8 +56,8 @@ func (b *Backfill) Load(stored, late iter.Seq[Batch]) (s Snapshot, overShare []a
 	return Snapshot{Evidence: evidence, Omitted: w.allOmitted(), From: b.from, Until: b.until}, append(overShare, over...)
 }
 
-// withLate adds the late detections that may be of the period, up to a share of each nation. They are not independent:
-// by then the others had revealed theirs, and anybody could seal a copy.
+// withLate adds to ev the late detections that may belong to the period, up to one share for each nation. They are
+// marked as not independent, because they were sealed after other nations' reveals and could be copies.
 func (b *Backfill) withLate(
 	ev []attribution.Evidence, late iter.Seq[Batch], share func(treaty.Nation) int,
 ) (all, overShare []attribution.Evidence) {
@@ -85,12 +86,13 @@ func (b *Backfill) withLate(
 	return ev, overShare
 }
 
-// TimeUncertainty returns how far from its stated time a detection may have been, either way.
+// TimeUncertainty returns the largest plausible error of a detection's time: two standard deviations.
 func TimeUncertainty(d *treaty.Detection) time.Duration {
 	return time.Duration(2 * min(d.Time.SigmaNs, int64(24*time.Hour)))
 }
 
-// IsLate reports whether a detection is sealed too late for the searches of its time. end is that of its window.
+// IsLate reports whether a measurement was sealed more than treaty.MaxBehind after it was made, so that the regular
+// searches of its time miss it. end is the end of the window that holds it.
 func IsLate(d *treaty.Detection, end treaty.Time) bool {
 	return d.Status == nil && d.Time.Value.Add(TimeUncertainty(d)) < end.Add(-treaty.MaxBehind)
 }

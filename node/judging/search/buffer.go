@@ -11,35 +11,39 @@ import (
 	"truceline/treaty"
 )
 
-// window holds what was measured within the last minutes, and the latest status of every sensor, however old.
+// evidenceBuffer holds the measurements of the last minutes, and the latest status of every sensor, however old.
 //
-// A search takes longer the more evidence it has, so only a share of each nation counts: the first shareOf measurements
-// of each span of 20 s, by window, and within a window one of each sensor before the second of any. That depends on the
-// nation's own batches alone and not on their order, so it is the same at all nodes, and no nation's noise displaces
-// another's evidence. What does not count stays on disk and in the ledger.
-type window struct {
-	length   time.Duration // of a sealing window
-	maxShare int
-	airShare int                   // in plots, where the accord forbids passages; otherwise what flies has a plain share
-	sensors  int                   // of one nation whose status counts; what its other sensors hear is evidence all the same
-	declared map[treaty.Nation]int // microphones in the areas that each nation watches
-	// strict denies independence to every late detection. Under older rules a network that stood still could not
-	// seal its backlog in time, so a late detection counts there if a search happens to load its window.
+// The cost of a search grows with its evidence, so each nation has a quota, its share. In each span of 20 s only its
+// first shareOf measurements count. They are ranked by window, and within a window round-robin by sensor. The ranking
+// depends only on the nation's own batches and not on their order of arrival. It is therefore the same at all nodes,
+// and no nation's noise displaces another's evidence. Measurements over the share remain on disk and in the ledger.
+type buffer struct {
+	length   time.Duration // the duration of a sealing window
+	maxShare int           // the share of a nation without declared microphones
+	// airShare is the share of airborne detections, in plots. It is 0 unless the accord forbids passages; the ordinary
+	// share then applies.
+	airShare int
+	// sensors is the default number of a nation's sensors whose status is kept. Measurements of further sensors still
+	// count.
+	sensors  int
+	declared map[treaty.Nation]int // the number of microphones in the areas that each nation watches
+	// strict marks every late detection as not independent. It is off under older rules, where a network cannot seal
+	// its backlog in time after an outage. There a late detection counts in full if a search loads its window.
 	strict bool
 	since  treaty.Time
-	shares map[shareKey][]countedDetection // each by window and turn
+	shares map[shareKey][]countedDetection // each sorted by window and ordinal
 	status map[treaty.Nation]map[treaty.SensorID]sensorStatus
-	// omitted has one of each sensor's plots or sightings that did not fit into a share.
+	// omitted holds one sample for each sensor whose plots or sightings did not fit into a share.
 	omitted map[shareKey]map[treaty.SensorID]attribution.Evidence
-	// only, if set, selects the detections that are kept.
-	only func(*treaty.Detection) bool
+	// filter, if set, selects the detections to keep.
+	filter func(*treaty.Detection) bool
 }
 
-// sensorStatus is what a sensor said of itself last, and the last time before: while the window of the latest is not
-// searched, that still holds.
+// sensorStatus holds a sensor's last two status reports. The previous one applies to searches that end before the
+// window of the latest.
 type sensorStatus struct {
-	latest, before countedDetection
-	first          treaty.Window // of the earliest status that is known
+	latest, previous countedDetection
+	first            treaty.Window // the window of the earliest known status
 }
 
 func (s *sensorStatus) add(d countedDetection) {
@@ -48,31 +52,31 @@ func (s *sensorStatus) add(d countedDetection) {
 	}
 	switch {
 	case s.latest.Detection == nil || compareEvidence(s.latest.Evidence, d.Evidence) < 0:
-		s.latest, s.before = d, s.latest
-	case s.before.Detection == nil || compareEvidence(s.before.Evidence, d.Evidence) < 0:
-		s.before = d
+		s.latest, s.previous = d, s.latest
+	case s.previous.Detection == nil || compareEvidence(s.previous.Evidence, d.Evidence) < 0:
+		s.previous = d
 	}
 }
 
-// through is what the sensor had said last by the end of a window, or the oldest that is kept if it has spoken twice
-// since; false: it had said nothing.
+// through returns the sensor's latest status sealed up to the window last. If both stored statuses are newer, it
+// returns the older as a substitute. It returns false if the sensor had sent no status by then.
 func (s *sensorStatus) through(last treaty.Window) (attribution.Evidence, bool) {
-	for _, d := range [...]*countedDetection{&s.latest, &s.before} {
+	for _, d := range [...]*countedDetection{&s.latest, &s.previous} {
 		if d.Detection != nil && d.window <= last {
 			return d.Evidence, true
 		}
 	}
-	return s.before.Evidence, s.before.Detection != nil && s.first <= last
+	return s.previous.Evidence, s.previous.Detection != nil && s.first <= last
 }
 
-// shareKey is one nation's windows of one stretch of time.
+// shareKey identifies a share: one nation's ground or airborne measurements in one span of 20 s.
 type shareKey struct {
 	nation treaty.Nation
-	number treaty.Window
+	span   treaty.Window
 	air    bool
 }
 
-// from returns from when on the share's measurements are needed by evidence that begins at a time.
+// from returns the time of the earliest measurement in this share that a search starting at begin needs.
 func (k shareKey) from(begin treaty.Time) treaty.Time {
 	if k.air {
 		return begin.Add(-airLead)
@@ -80,62 +84,64 @@ func (k shareKey) from(begin treaty.Time) treaty.Time {
 	return begin
 }
 
-// countedDetection is a detection that counts.
+// countedDetection is a detection within its nation's share, with the keys by which it is ranked.
 type countedDetection struct {
-	window treaty.Window
-	turn   int // its number in its batch among those of its sensor
+	window  treaty.Window
+	ordinal int // its position among its sensor's detections in the batch
 	attribution.Evidence
 }
 
-// What f nations that make nothing but noise may add to a live search: 12 spans of their shares and a status of each
-// sensor. A search then takes some seconds (BenchmarkFlood) and verdicts come so much later; a smaller share would
-// leave out shots of an honest barrage, which is worse. Short spans, so that a barrage uses a share up for seconds and
-// not for minutes.
+// These limits bound the noise that f flooding nations can add to a live search: their shares of 12 spans, and one
+// status for each sensor. Such a search takes some seconds (see BenchmarkFlood), and delays verdicts by as much. A
+// smaller share would drop shots of a real barrage, which is worse. Spans are short, so that a barrage exhausts a share
+// for seconds instead of minutes.
 const (
-	shareSpan  = 20 * time.Second
+	shareSpan = 20 * time.Second
+	// floodShare is the number of measurements in a span that f nations have between them.
 	floodShare = 700
-	// floodPlots is the same for plots of what flies, which cost far less. No nation has more than mostPlots.
-	floodPlots, mostPlots = 24_000, 6_000
-	// allSensors is how many sensors' statuses count, divided equally among the nations: twice as many as the longest
-	// line has. Without one it is not known how far a sensor hears, and what it heard of one shot may be taken for
-	// another's.
-	allSensors = 20_000
-	// perMicrophone is how many measurements in a span, and how many statuses, a declared microphone allows.
+	// floodPlots is like floodShare for radar plots, which cost far less to search. maxPlots caps one nation's part.
+	floodPlots, maxPlots = 24_000, 6_000
+	// maxSensors is the number of sensors whose status is kept, divided equally among the nations. It is twice the
+	// number on the longest line. Without a status a sensor's range is unknown, and its arrivals may be assigned to the
+	// wrong shot.
+	maxSensors = 20_000
+	// perMicrophone is the allowance for each declared microphone: of measurements in a span, and of sensor statuses.
 	perMicrophone = 2
 )
 
-// airLead is how much longer than other measurements the plots of what flies are kept. Even the oldest event of a search
-// then has all that may excuse it: attribution.Lookback, and 30 s more for the beginning of a track.
+// airLead is how much longer radar plots are kept than other measurements. Even the oldest event of a search then has
+// every track that could excuse it: attribution.Lookback, plus 30 s for the start of the track.
 const airLead = attribution.Lookback + 30*time.Second - Lead
 
-func newWindow(net *treaty.Network) *window {
+func newEvidenceBuffer(net *treaty.Network) *buffer {
 	declared := map[treaty.Nation]int{}
 	for _, k := range net.Nations() {
 		declared[k] = net.Accord.DeclaredMicrophones(k)
 	}
 	airShare := 0
 	if net.Accord.FollowsFlights() {
-		airShare = min(mostPlots, floodPlots/net.F)
+		airShare = min(maxPlots, floodPlots/net.F)
 	}
-	return &window{
+	return &buffer{
 		declared: declared, airShare: airShare, strict: net.Accord.Policy.SealsReportWait(),
-		length: net.Accord.Policy.Window(), maxShare: max(1, floodShare/net.F), sensors: allSensors / net.N,
+		length: net.Accord.Policy.Window(), maxShare: max(1, floodShare/net.F), sensors: maxSensors / net.N,
 		shares: map[shareKey][]countedDetection{}, status: map[treaty.Nation]map[treaty.SensorID]sensorStatus{},
 		omitted: map[shareKey]map[treaty.SensorID]attribution.Evidence{},
 	}
 }
 
-// shareOf returns how many of a nation's measurements count in a span. The accord does not say how an area's
-// microphones are divided among its watchers, so each has room for all of them, but never more than f liars share.
-func (w *window) shareOf(k treaty.Nation) int {
+// shareOf returns the number of a nation's measurements that count in one span. The accord does not state how an area's
+// microphones are divided among its watchers, so each watcher has room for all of them, up to floodShare.
+func (w *buffer) shareOf(k treaty.Nation) int {
 	return max(w.maxShare, min(floodShare, perMicrophone*w.declared[k]))
 }
 
-// sensorsOf returns of how many of a nation's sensors the status counts.
-func (w *window) sensorsOf(k treaty.Nation) int {
+// sensorsOf returns the number of a nation's sensors whose status is kept.
+func (w *buffer) sensorsOf(k treaty.Nation) int {
 	return max(w.sensors, perMicrophone*w.declared[k])
 }
 
+// compareEvidence orders evidence by time, and then by reference.
 func compareEvidence(a, b attribution.Evidence) int {
 	if by := cmp.Compare(a.Detection.Time.Value, b.Detection.Time.Value); by != 0 {
 		return by
@@ -143,12 +149,12 @@ func compareEvidence(a, b attribution.Evidence) int {
 	return a.Ref.Compare(b.Ref)
 }
 
-// perSpan is how many windows share a share.
-func (w *window) perSpan() treaty.Window { return treaty.Window(max(1, shareSpan/w.length)) }
+// perSpan returns the number of windows in one span.
+func (w *buffer) perSpan() treaty.Window { return treaty.Window(max(1, shareSpan/w.length)) }
 
 // add adds a batch. It returns the nation's measurements that exceed its share, and how many of its statuses exceed its
 // limit of sensors.
-func (w *window) add(b Batch) (over []attribution.Evidence, statuses int) {
+func (w *buffer) add(b Batch) (over []attribution.Evidence, statuses int) {
 	latest := b.Window.End(w.length).Add(MaxAhead)
 	if latest < w.since.Add(-airLead) {
 		return nil, 0
@@ -157,14 +163,14 @@ func (w *window) add(b Batch) (over []attribution.Evidence, statuses int) {
 	turns := map[treaty.SensorID]int{}
 	for i := range b.Detections {
 		d := &b.Detections[i]
-		if w.only != nil && !w.only(d) {
+		if w.filter != nil && !w.filter(d) {
 			continue
 		}
-		c := countedDetection{window: b.Window, turn: turns[d.Sensor], Evidence: b.evidence(i)}
+		c := countedDetection{window: b.Window, ordinal: turns[d.Sensor], Evidence: b.evidence(i)}
 		if w.strict && IsLate(d, b.Window.End(w.length)) {
 			c.Independent = false
 		}
-		if w.only != nil || d.Status != nil { // a long-lived pointer would keep the whole batch in memory
+		if w.filter != nil || d.Status != nil { // a long-lived pointer would keep the whole batch in memory
 			c.Detection = new(*d)
 		}
 		switch {
@@ -188,20 +194,20 @@ func (w *window) add(b Batch) (over []attribution.Evidence, statuses int) {
 }
 
 // addToShare adds measurements to a share, and returns those that do not fit.
-func (w *window) addToShare(key shareKey, added []countedDetection) (over []attribution.Evidence) {
+func (w *buffer) addToShare(key shareKey, added []countedDetection) (over []attribution.Evidence) {
 	if len(added) == 0 {
 		return nil
 	}
 	share := append(w.shares[key], added...)
 	slices.SortFunc(share, func(a, b countedDetection) int {
-		return cmp.Or(cmp.Compare(a.window, b.window), cmp.Compare(a.turn, b.turn), a.Ref.Compare(b.Ref))
+		return cmp.Or(cmp.Compare(a.window, b.window), cmp.Compare(a.ordinal, b.ordinal), a.Ref.Compare(b.Ref))
 	})
 	share = slices.CompactFunc(share, func(a, b countedDetection) bool { return a.Ref == b.Ref })
 	fit := min(len(share), w.shareOf(key.nation))
 	if key.air && w.airShare > 0 {
 		fit = fitPlots(share, w.airShare)
 	}
-	if key.air || w.only != nil {
+	if key.air || w.filter != nil {
 		w.noteOmitted(key, share[fit:])
 	}
 	for _, c := range share[fit:] {
@@ -211,7 +217,8 @@ func (w *window) addToShare(key shareKey, added []countedDetection) (over []attr
 	return over
 }
 
-// fitPlots returns how many detections of a list hold at most so many plots. A trajectory has one for each point.
+// fitPlots returns the length of the longest prefix of list that holds at most the given number of plots. Each point of
+// a trajectory counts as one plot.
 func fitPlots(list []countedDetection, plots int) int {
 	for i := range list {
 		if t := list[i].Detection.Trajectory; t != nil {
@@ -225,8 +232,8 @@ func fitPlots(list []countedDetection, plots int) int {
 	return len(list)
 }
 
-// noteOmitted remembers which sensors have lost measurements of a share.
-func (w *window) noteOmitted(key shareKey, over []countedDetection) {
+// noteOmitted records which sensors have measurements that did not fit into a share.
+func (w *buffer) noteOmitted(key shareKey, over []countedDetection) {
 	for _, c := range over {
 		if w.omitted[key] == nil {
 			w.omitted[key] = map[treaty.SensorID]attribution.Evidence{}
@@ -237,8 +244,8 @@ func (w *window) noteOmitted(key shareKey, over []countedDetection) {
 	}
 }
 
-// allOmitted returns what attribution.Context.Omitted needs, in evidence order.
-func (w *window) allOmitted() (all []attribution.Evidence) {
+// allOmitted returns the samples of omitted measurements for attribution.Context.Omitted, sorted by compareEvidence.
+func (w *buffer) allOmitted() (all []attribution.Evidence) {
 	for _, sensors := range w.omitted {
 		all = slices.AppendSeq(all, maps.Values(sensors))
 	}
@@ -246,8 +253,8 @@ func (w *window) allOmitted() (all []attribution.Evidence) {
 	return all
 }
 
-// keepStatus keeps a sensor's latest status, unless its nation has too many sensors.
-func (w *window) keepStatus(d countedDetection) bool {
+// keepStatus stores a sensor's status. It returns false if the sensor is new and its nation has reached its limit.
+func (w *buffer) keepStatus(d countedDetection) bool {
 	all := w.status[d.Nation]
 	if all == nil {
 		all = map[treaty.SensorID]sensorStatus{}
@@ -262,19 +269,20 @@ func (w *window) keepStatus(d countedDetection) bool {
 	return true
 }
 
-// forget drops what was measured before t. A share is full also of what is forgotten, until all of it is.
-func (w *window) forget(t treaty.Time) {
+// forget expires the measurements before t. Expired measurements keep occupying their share until its whole span has
+// expired.
+func (w *buffer) forget(t treaty.Time) {
 	w.since = max(w.since, t)
 	for m := range w.shares {
-		if ((m.number+1)*w.perSpan() - 1).End(w.length).Add(MaxAhead) < m.from(w.since) {
+		if ((m.span+1)*w.perSpan() - 1).End(w.length).Add(MaxAhead) < m.from(w.since) {
 			delete(w.shares, m)
 			delete(w.omitted, m)
 		}
 	}
 }
 
-// statuses are the sensors' latest ones of the windows up to the last.
-func (w *window) statuses(last treaty.Window) (out []attribution.Evidence) {
+// statuses returns each sensor's latest status as of the window last, sorted by compareEvidence.
+func (w *buffer) statuses(last treaty.Window) (out []attribution.Evidence) {
 	for _, sensors := range w.status {
 		for _, s := range sensors {
 			if e, ok := s.through(last); ok {
@@ -286,23 +294,23 @@ func (w *window) statuses(last treaty.Window) (out []attribution.Evidence) {
 	return out
 }
 
-// begin is when what a search through a window sees begins. Nothing else but the window says it, unless the node is
-// more than a minute behind: then it has forgotten some.
-func (w *window) begin(last treaty.Window) treaty.Time {
+// begin returns the time at which the evidence starts for a search up to the window last. It depends on last alone, so
+// all nodes agree, unless this node's search lags by over a minute and some evidence has expired.
+func (w *buffer) begin(last treaty.Window) treaty.Time {
 	if last == allWindows {
 		return w.since
 	}
 	return max(last.End(w.length).Add(-EvidenceDepth), w.since.Add(-MaxAhead))
 }
 
-// allWindows is after every window.
+// allWindows is later than any real window.
 const allWindows = treaty.Window(math.MaxUint64)
 
-// all is the evidence of all windows, in its one order.
-func (w *window) all() []attribution.Evidence { return w.through(allWindows) }
+// all returns the evidence of all windows, sorted by compareEvidence.
+func (w *buffer) all() []attribution.Evidence { return w.through(allWindows) }
 
-// through returns the evidence of the windows up to the last, in evidence order.
-func (w *window) through(last treaty.Window) []attribution.Evidence {
+// through returns the evidence of the windows up to last, sorted by compareEvidence.
+func (w *buffer) through(last treaty.Window) []attribution.Evidence {
 	statuses, since := w.statuses(last), w.begin(last)
 	size := len(statuses)
 	for _, share := range w.shares {

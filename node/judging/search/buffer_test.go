@@ -11,9 +11,10 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// A liar's batches hold detections dated in the future, or the status of sensors that do not exist.
+// Would catch a buffer that grows without bound from detections dated in the future, or from statuses of invented
+// sensors.
 func TestWindowForgets(t *testing.T) {
-	w := newWindow(treatytest.New(4).Net)
+	w := newEvidenceBuffer(treatytest.New(4).Net)
 	now := treatytest.Founded.Add(time.Hour)
 	for i := range 20 {
 		b := &treaty.Batch{Nation: "DNK", Window: treaty.WindowOf(now, 2*time.Second)}
@@ -35,12 +36,12 @@ func TestWindowForgets(t *testing.T) {
 	}
 }
 
-// The longest line has 10,000 sensors. Catches a node that does not know how far some of them hear; and one that says
-// nothing when a nation has more than it looks at.
+// The longest line has 10,000 sensors. Would catch a node that drops some of their statuses, and one that does not
+// report the statuses beyond a nation's limit.
 func TestStatusOfEverySensorOfALongLine(t *testing.T) {
 	for _, n := range []int{4, 7, 35} {
 		net := treatytest.New(n).Net
-		w := newWindow(net)
+		w := newEvidenceBuffer(net)
 		tell := func(nation treaty.Nation, sensors int) (left int) {
 			at := treatytest.Founded.Add(time.Hour)
 			b := &treaty.Batch{Nation: nation, Window: treaty.WindowOf(at, w.length)}
@@ -75,7 +76,7 @@ func TestSharesFollowDeclaredMicrophones(t *testing.T) {
 	}).Net
 	at := treatytest.Founded.Add(time.Hour)
 	for nation, want := range map[int][2]int{0: {0, 0}, 4: {630 - 571, 630 - 63}} {
-		w := newWindow(net)
+		w := newEvidenceBuffer(net)
 		var left [2]int
 		for kind := range left {
 			b := &treaty.Batch{Nation: net.Nations()[nation], Window: treaty.WindowOf(at, w.length)}
@@ -95,7 +96,7 @@ func TestSharesFollowDeclaredMicrophones(t *testing.T) {
 }
 
 // uncounted adds a batch, and returns how many detections of its nation do not count.
-func uncounted(w *window, seal treaty.Hash, b *treaty.Batch) int {
+func uncounted(w *buffer, seal treaty.Hash, b *treaty.Batch) int {
 	over, statuses := w.add(Batch{b, seal, true})
 	return len(over) + statuses
 }
@@ -112,7 +113,7 @@ func shotAt(sensor string, at treaty.Time) treaty.Detection {
 
 // Would catch a status, which is kept however old it is, that keeps all other detections of its batch in memory.
 func TestStatusDoesNotRetainItsBatch(t *testing.T) {
-	w := newWindow(treatytest.New(4).Net)
+	w := newEvidenceBuffer(treatytest.New(4).Net)
 	now := treatytest.Founded.Add(time.Hour)
 	status := shotAt("mic", now)
 	status.Arrival, status.Status = nil, &treaty.SensorStatus{}

@@ -9,19 +9,19 @@ import (
 	"truceline/treaty"
 )
 
-// Cache returns the result of compute, or that of an earlier call with the same key. Nobody may change the result.
+// Cache returns the result of compute, or that of an earlier call with the same key. Callers must not modify it.
 type Cache func(key treaty.Hash, compute func() any) any
 
-// question holds the inputs of an assessment besides the evidence.
-type question struct {
+// assessmentInputs holds the inputs of an assessment other than the evidence. It is part of the cache key.
+type assessmentInputs struct {
 	event   *attribution.Event
 	docket  *treaty.Docket
 	phase   Phase
 	omitted []attribution.Evidence
 }
 
-// cached returns the answer to a question about the searcher's evidence. The question of a search is nil.
-func cached[T any](s *Searcher, q *question, compute func() T) T {
+// cached returns the result of compute through s.Cache, keyed by the searcher's evidence and q. q is nil for a search.
+func cached[T any](s *Searcher, q *assessmentInputs, compute func() T) T {
 	if s.Cache == nil {
 		return compute()
 	}
@@ -32,7 +32,8 @@ func cached[T any](s *Searcher, q *question, compute func() T) T {
 	return answer
 }
 
-// evidenceHash is the same for the same evidence: a seal's hash binds what was sealed.
+// evidenceHash returns a digest that identifies a list of evidence. Hashing the references suffices, because a seal's
+// id commits to its detections.
 func evidenceHash(ev []attribution.Evidence) treaty.Hash {
 	h := sha256.New()
 	var b []byte
@@ -47,12 +48,12 @@ func evidenceHash(ev []attribution.Evidence) treaty.Hash {
 	return treaty.Hash(h.Sum(nil))
 }
 
-// key identifies a question about the evidence with some hash.
-func (q *question) key(evidence treaty.Hash) treaty.Hash {
+// key returns the cache key for q and the evidence with the given hash. q may be nil.
+func (q *assessmentInputs) key(evidence treaty.Hash) treaty.Hash {
 	h := sha256.New()
 	h.Write(evidence[:])
 	if q != nil {
-		// The value has no maps, and a hash accepts all that is written.
+		// The encoding is deterministic, because the value has no maps. Writing to a hash cannot fail.
 		_ = gob.NewEncoder(h).Encode(struct {
 			Event   attribution.Event
 			Docket  treaty.Docket

@@ -1,11 +1,20 @@
-// Package search is the path from evidence to finding. A node, truceline why, truceline evaluate and truceline accord
-// plan all take it, so the published accuracy is that of the nodes.
+// Package search turns evidence into assessments. Nodes, truceline why, truceline evaluate and truceline accord plan
+// all use it, so the published accuracy is that of the nodes.
 //
 //	batches ──► Store ──Live, Backfill──► Snapshot ──Searcher.Find──► events ──Searcher.Assess──► Assessment
 //
-// A [Store] holds minutes of evidence, within each nation's share. A [Snapshot] is the evidence of one search. [Settled]
-// and the predicates beside it say when an assessment is final, and when two events are one. [Replay] drives all of
+// A [Store] holds the last minutes of evidence. A [Snapshot] is the evidence of one search. [Settled] decides when an
+// assessment may be signed, and [Overlaps] and [Continues] decide when two events are the same. [Replay] runs all of
 // this over a recording, as one honest node would without a network.
+//
+// The package uses these terms:
+//
+//   - The live search covers the last minutes, and is repeated as windows complete.
+//   - A backfill searches an older period again, from disk.
+//   - An arrival is a sound's detection at one sensor. A plot is one radar position of an airborne object.
+//   - A sighting is a detection of people or vehicles on the ground.
+//   - A nation's share is the number of its measurements that a search considers for each 20 s.
+//   - An event's last look is its final assessment, shortly before it leaves the live search (see [Phase]).
 //
 // The package is pure. Its callers own the clock, the disk and all goroutines.
 package search

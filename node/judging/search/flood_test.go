@@ -12,11 +12,11 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// flood is evidence of EvidenceDepth in which f of n nations seal full batches of noise and the others hear a little:
-// some false picks and a few shots. ghosts: every arrival of the flooders is of another sensor.
-func flood(n int, ghosts bool) (*treaty.Network, *window) {
+// flood returns EvidenceDepth of evidence in which f of n nations seal full batches of noise, and the others a few
+// shots and false detections. If ghosts is set, each noise arrival comes from a different sensor.
+func flood(n int, ghosts bool) (*treaty.Network, *buffer) {
 	net := treatytest.New(n).Net
-	w, r := newWindow(net), rand.New(rand.NewPCG(1, uint64(n)))
+	w, r := newEvidenceBuffer(net), rand.New(rand.NewPCG(1, uint64(n)))
 	start := treatytest.Founded.Add(time.Hour)
 	places := map[string]treaty.Position{}
 	arrival := func(sensor string, at treaty.Time) treaty.Detection {
@@ -34,7 +34,7 @@ func flood(n int, ghosts bool) (*treaty.Network, *window) {
 			b := &treaty.Batch{Nation: nation, Window: k}
 			count := max(0, r.IntN(4)-2)
 			if i < net.F {
-				count = treaty.MaxDetections / 8 // the rest only costs the benchmark's memory
+				count = treaty.MaxDetections / 8 // more would only use memory
 			}
 			for j := range count {
 				sensor := fmt.Sprint(nation, j%8)
@@ -52,7 +52,7 @@ func flood(n int, ghosts bool) (*treaty.Network, *window) {
 	return net, w
 }
 
-// BenchmarkFlood prints how long a search for events takes while f nations make as much noise as they may.
+// BenchmarkFlood measures a search for events while f nations fill their shares with noise.
 func BenchmarkFlood(b *testing.B) {
 	for _, n := range []int{4, 7, 35} {
 		for _, ghosts := range []bool{false, true} {
@@ -72,8 +72,8 @@ func BenchmarkFlood(b *testing.B) {
 	}
 }
 
-// A nation floods. Catches evidence that depends on the order in which its batches came, grows without bound, or lacks
-// what others measured; and a share that one sensor of many takes up.
+// A nation floods. Would catch evidence that depends on the order of its batches, grows without bound, or displaces
+// other nations' measurements, and a share that one sensor of many can fill.
 func TestShare(t *testing.T) {
 	net := treatytest.New(7).Net
 	start := treaty.WindowOf(treatytest.Founded.Add(time.Hour), 2*time.Second) / 30 * 30
@@ -90,7 +90,7 @@ func TestShare(t *testing.T) {
 		}
 	}
 	seen := func(batches []*treaty.Batch) (all []treaty.Ref, by map[treaty.Nation]int, mics int, left int) {
-		w := newWindow(net)
+		w := newEvidenceBuffer(net)
 		by = map[treaty.Nation]int{}
 		for _, b := range batches {
 			n := uncounted(w, treaty.HashOf(fmt.Append(nil, b.Nation, b.Window)), b)
@@ -107,7 +107,8 @@ func TestShare(t *testing.T) {
 	}
 	want, by, mics, left := seen(batches)
 	flooder, limit := net.Nations()[0], floodShare/net.F
-	if want := 4*limit + min(limit, 5*64); by[flooder] != want || left != 45*64-want { // the last span is a half one
+	// The last span is only half as long.
+	if want := 4*limit + min(limit, 5*64); by[flooder] != want || left != 45*64-want {
 		t.Errorf("%d detections of the flooder count, %d do not; its share is %d a span", by[flooder], left, limit)
 	}
 	for _, k := range net.Nations()[1:] {

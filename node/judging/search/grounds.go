@@ -11,7 +11,8 @@ import (
 type Grounds struct {
 	Docket *treaty.Docket
 
-	// NearChange says that a BREACH needs the adjacent accord too. Adjacent is nil while that is unknown.
+	// NearChange is true if the act is so near a change of accord that the adjacent accord must confirm a BREACH.
+	// Adjacent is nil while that accord is unknown.
 	NearChange     bool
 	Adjacent       *attribution.Judge
 	AdjacentDocket *treaty.Docket
@@ -36,7 +37,7 @@ func (g *Grounds) Confirm(a treaty.Assessment, ev []attribution.Evidence, e *att
 	return a
 }
 
-// Unconfirmed returns what remains of a BREACH near a change that the adjacent accord has not confirmed.
+// Unconfirmed downgrades a BREACH to INCONCLUSIVE, for example because the adjacent accord has not confirmed it.
 func Unconfirmed(a treaty.Assessment) treaty.Assessment {
 	a.Finding, a.Party, a.Clause, a.Confidence = treaty.Inconclusive, "", "", treaty.ConfidenceLow
 	a.Reasons = WithReason(a.Reasons, treaty.ReasonNearThreshold)

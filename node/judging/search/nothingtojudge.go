@@ -7,13 +7,13 @@ import (
 	"truceline/treaty"
 )
 
-// An event that may be fire is proposed whatever the finding, since an undecided or allowed shot is of public interest
-// too. Thunder and noise are not proposed unless they gain evidence.
+// Any event that may be weapons fire is proposed, whatever the finding, because an undecided or permitted shot is also
+// of public interest. Thunder and noise are not proposed unless they gain evidence.
 
-// nothingToJudge reports whether the nations need not judge an assessed event. At the last look that must also hold
-// without any one nation, or a liar could have a shot taken for thunder.
+// nothingToJudge reports whether an assessed event needs no verdict. At the last look this must also hold with each
+// nation left out in turn, so that one Byzantine nation cannot disguise a shot as thunder.
 func (s *Searcher) nothingToJudge(e *attribution.Event, a *Assessment, docket *treaty.Docket) bool {
-	if e.MayBeNoise { // a liar can make a shot look like noise, but cannot hide a breach that way
+	if e.MayBeNoise { // forged evidence can make a shot look like noise, so a BREACH is always judged
 		return a.Finding != treaty.Breach
 	}
 	return e.Act == 0 && a.Flight == nil && !mayBeFire(e, &a.Assessment) &&
@@ -24,26 +24,26 @@ func (s *Searcher) nothingToJudge(e *attribution.Event, a *Assessment, docket *t
 		}))
 }
 
-// mayBeFire reports whether a sound may have been fire: it is that of a weapon, wherever that stood, for a shell comes
-// down elsewhere than it was fired; or nobody can tell, and a breach is likelier than not, whichever party held the
-// place.
+// mayBeFire reports whether an event may have been weapons fire. That is so if it sounds like a weapon, at any place,
+// since a shell lands away from its gun. It is also so if a breach is more likely than not, given the party that most
+// probably holds the place.
 func mayBeFire(e *attribution.Event, a *treaty.Assessment) bool {
 	for _, r := range a.Reasons {
 		if r == treaty.ReasonNotFire || r == treaty.ReasonNotConfirmed || r == treaty.ReasonExcluded {
 			return false
 		}
 	}
-	// Air radars take an aircraft's climb for a shell's now and then.
+	// Air surveillance radars sometimes mistake a climbing aircraft for a shell.
 	if a.Finding == treaty.Inconclusive && slices.Equal(a.Modalities, []treaty.Modality{treaty.ModalityRadar}) {
 		return false
 	}
-	// Radars hear no explosion: their tracks lead back to one place, and none of them shows fire.
-	if a.Class == treaty.ClassExplosion && len(a.Modalities) > 0 && !slices.ContainsFunc(a.Modalities, isNoRadar) {
+	// Radars cannot detect an explosion. With radars alone, this class only means that tracks begin at one place.
+	if a.Class == treaty.ClassExplosion && len(a.Modalities) > 0 && !slices.ContainsFunc(a.Modalities, isNonRadar) {
 		return false
 	}
 	return soundsLikeWeapon(e) || 2*a.Likelihood > max(a.Control.A, a.Control.B)
 }
 
-func isNoRadar(m treaty.Modality) bool {
+func isNonRadar(m treaty.Modality) bool {
 	return m != treaty.ModalityRadar && m != treaty.ModalityWeaponRadar
 }

@@ -10,12 +10,11 @@ import (
 	"truceline/treaty"
 )
 
-// Replay returns the last assessment that one honest node would sign of each event, in the order of time. batches come
-// in the order of their windows, and notices hold for all events.
+// Replay returns the last assessment that one honest node would sign for each event, in time order, and the evidence
+// that was dropped because of a limit. batches must be ordered by window. notices apply to all events.
 //
-// It makes a live search every Interval, and takes each settled assessment for the verdict, as if all nations agreed.
-// Lost messages, votes and evidence that comes too late for the live search are not played. It also returns the
-// evidence that a limit has kept from being judged.
+// Replay runs a live search every Interval, and treats each settled assessment as the verdict, as if all nations
+// agreed. It does not simulate lost messages, voting, or evidence that arrives too late for the live search.
 func Replay(
 	net *treaty.Network, judge *attribution.Judge, batches iter.Seq[Batch], notices *treaty.Docket,
 ) (findings []treaty.Assessment, dropped []attribution.Evidence) {
@@ -54,9 +53,9 @@ type replay struct {
 	store     *Store
 	sightings *Sightings
 	searcher  Searcher
-	docket    treaty.Docket // with the passages of all findings
+	docket    treaty.Docket // the notices, and the verdicts on passages so far
 
-	snapshot Snapshot // of the last search
+	snapshot Snapshot // the evidence of the last search
 	found    Result
 
 	findings []*finding
@@ -65,10 +64,10 @@ type replay struct {
 	dropped  map[treaty.Ref]attribution.Evidence
 }
 
-// finding is the verdict on an event.
+// finding is the assessment that a replay treats as the verdict on an event.
 type finding struct {
 	treaty.Assessment
-	members treaty.Cites // of the event when it got its first verdict
+	members treaty.Cites // the event's arrivals at the time of its first verdict
 	last    Look
 }
 
@@ -85,7 +84,7 @@ func (r *replay) drop(ev []attribution.Evidence) {
 	}
 }
 
-// search makes the live search of the windows up to one, and considers each event.
+// search runs the live search up to the given window, and judges or reassesses each event that it finds.
 func (r *replay) search(through treaty.Window) {
 	searched := through.End(r.net.Accord.Policy.Window())
 	r.store.Forget(searched)
@@ -106,7 +105,7 @@ func (r *replay) search(through treaty.Window) {
 	}
 }
 
-// findingOn returns the finding on the event that an earlier search found in the same detections, or nil.
+// findingOn returns the earlier finding whose arrivals overlap those of e, or nil.
 func (r *replay) findingOn(e *attribution.Event) *finding {
 	for _, ref := range e.Members {
 		if f := r.byMember[ref]; f != nil && Overlaps(e, f.members) {
@@ -126,7 +125,7 @@ func (r *replay) assess(e *attribution.Event, phase Phase) Assessment {
 	return r.searcher.Assess(&r.snapshot, r.found.All, e, Grounds{Docket: &r.docket}, phase)
 }
 
-// conclude gives an event its first finding, if its assessment is settled and has something to judge.
+// conclude records the first finding on e, if its assessment is settled and it needs a verdict.
 func (r *replay) conclude(e *attribution.Event, look Look) {
 	p, known := r.passed[Key(e)]
 	if known && p.Phase == look.Phase && !Changed(p.event, e, p.Look) || !WorthAssessing(r.net, e, look.Phase) {
@@ -148,7 +147,8 @@ func (r *replay) conclude(e *attribution.Event, look Look) {
 	r.decide(f, a.Assessment)
 }
 
-// repeats reports whether a BREACH rests on the detections of another finding than f, or is a fragment of its shot.
+// repeats reports whether a is a BREACH that duplicates a finding other than f: it relies on that finding's detections,
+// or is a fragment of the same shot.
 func (r *replay) repeats(f *finding, e *attribution.Event, a *Assessment) bool {
 	if a.Finding != treaty.Breach {
 		return false
@@ -166,7 +166,8 @@ func (r *replay) repeats(f *finding, e *attribution.Event, a *Assessment) bool {
 	return Spent(e, &a.Assessment, treaty.NewCites(free))
 }
 
-// amend assesses an event again if it has gained arrivals, and an undecided one also at its last look.
+// amend reassesses e if it has gained arrivals, or if f is INCONCLUSIVE and e has reached its last look. It replaces
+// the finding f if the new assessment overturns it.
 func (r *replay) amend(f *finding, e *attribution.Event, look Look) {
 	lastLookDue := f.Finding == treaty.Inconclusive && f.last.Phase != LastLook && look.Phase == LastLook
 	if look.Arrivals <= f.last.Arrivals && !lastLookDue {
@@ -178,7 +179,7 @@ func (r *replay) amend(f *finding, e *attribution.Event, look Look) {
 	}
 }
 
-// decide makes an assessment the verdict. A verdict on a passage is what strikes wait for.
+// decide makes a the verdict of f. If a is about a passage, the strikes that awaited such a verdict are assessed again.
 func (r *replay) decide(f *finding, a treaty.Assessment) {
 	f.Assessment = a
 	if a.Flight == nil || a.Flight.Act != treaty.ActPassage {

@@ -8,17 +8,17 @@ import (
 	"truceline/treaty"
 )
 
-// Key identifies an event across searches by its least member.
+// Key returns an identifier of e that is stable across searches: the smallest reference among its arrivals.
 func Key(e *attribution.Event) treaty.Ref { return slices.MinFunc(e.Members, treaty.Ref.Compare) }
 
-// Look is the state of an event when it was last considered.
+// Look records an event's phase and number of arrivals at the moment when it was considered.
 type Look struct {
 	Phase    Phase
 	Arrivals int
 }
 
-// Changed reports whether an event has other evidence than at an earlier look. A growing event gains arrivals with every
-// search, so it must have a quarter more.
+// Changed reports whether the evidence of e differs from that of old, the same event in an earlier search. A growing
+// event gains arrivals with every search, so it counts as changed only once it has 25 % more than at last.
 func Changed(old, e *attribution.Event, last Look) bool {
 	if last.Phase == Growing && 4*len(e.Members) < 5*last.Arrivals {
 		return false
@@ -27,7 +27,7 @@ func Changed(old, e *attribution.Event, last Look) bool {
 		!slices.Equal(old.Tracks, e.Tracks)
 }
 
-// Overlaps reports whether cites are the arrivals of e, as an earlier or later search found them.
+// Overlaps reports whether cites share enough arrivals with e to be the same event, as found by another search.
 func Overlaps(e *attribution.Event, cites treaty.Cites) bool {
 	return sameshot.Overlaps(CountCited(e, cites), len(e.Members), cites.Len())
 }
@@ -42,20 +42,20 @@ func CountCited(e *attribution.Event, cites treaty.Cites) (n int) {
 	return n
 }
 
-// Continues reports whether e shows a breach again: a weapon that has not moved, or the same shot found in other
-// arrivals. A second drone at the same place is a second passage.
+// Continues reports whether e is the same act as an earlier breach: a weapon that has not moved, or the same shot found
+// from other arrivals. A passage never continues a breach, because a second drone at one place is a new act.
 func Continues(j *attribution.Judge, e *attribution.Event, breach *treaty.Assessment) bool {
 	sameShot := e.Act == 0 && sameshot.Shot(origin(e.Time, e.Position), origin(breach.Time, breach.Position))
 	return sameShot || e.Act != treaty.ActPassage && j.StillThere(e, breach)
 }
 
-// Splinter reports whether a blast, assessed as a, is a fragment of the shot of another breach.
+// Splinter reports whether the blast e, assessed as a, is a fragment of the shot behind another breach.
 func Splinter(e *attribution.Event, a, breach *treaty.Assessment) bool {
 	return e.Act == 0 && sameshot.Splinter(origin(e.Time, e.Position), origin(a.Time, a.Position), origin(breach.Time, breach.Position))
 }
 
-// Spent reports whether too few citations of a breach are free, that is, not cited by other breaches. Only arrivals
-// decide, since a barrage gathers many reports that fit several shots.
+// Spent reports whether other breaches have used up too many of the detections that a cites. free holds the citations
+// that remain. Only arrivals are counted, because many reports in a barrage fit several shots.
 func Spent(e *attribution.Event, a *treaty.Assessment, free treaty.Cites) bool {
 	arrivals := CountCited(e, a.Cites)
 	return free.Len() == 0 || arrivals > 0 && CountCited(e, free) < sameshot.Majority(arrivals)

@@ -7,36 +7,37 @@ import (
 	"truceline/treaty"
 )
 
-// Searcher finds and assesses the events of snapshots. Its results depend on their arguments alone. It keeps the last
-// snapshot prepared, as events are mostly assessed right after their search, so it is not safe for concurrent use.
+// Searcher finds and assesses the events in snapshots. Its results depend only on the arguments of each call. It caches
+// the preprocessed evidence of the last snapshot, because events are mostly assessed right after their search. It is
+// not safe for concurrent use.
 type Searcher struct {
 	Judge *attribution.Judge
-	// Sightings returns the sightings before an event, such as Sightings.Before. Nil means that there are none.
+	// Sightings returns the sightings that precede an event, as Sightings.Before does. If it is nil, there are none.
 	Sightings func(*attribution.Event) attribution.Context
 	// Cache, unless nil, shares results with other searchers under the same accord.
 	Cache Cache
 
 	evidence []attribution.Evidence
-	prepared *attribution.Prepared // of evidence, or of earlier evidence while it is stale
+	prepared *attribution.Prepared // the preprocessed evidence; outdated while stale is set
 	stale    bool
-	hash     treaty.Hash // of evidence; zero until it is needed
+	hash     treaty.Hash // the evidenceHash of evidence; zero until it is needed
 }
 
-// Result is what a search has found.
+// Result is the outcome of a search.
 type Result struct {
-	// Events are those of the snapshot's period, by time. All also has those before and after it.
+	// Events lists the events within the snapshot's period, in time order. All also includes those outside it.
 	Events, All []attribution.Event
 	Unjudged    attribution.Unjudged
 }
 
-// Assessment is a finding with what is needed to tell whether it is settled.
+// Assessment is a treaty.Assessment with the details that decide when it may be signed.
 type Assessment struct {
 	treaty.Assessment
-	// NothingToJudge marks an event, such as thunder, that the nations need not be asked about.
+	// NothingToJudge marks an event that needs no verdict, such as thunder.
 	NothingToJudge bool
-	// AwaitsLanding marks a finding that depends on whether the round is heard to land.
+	// AwaitsLanding marks a finding that depends on whether the round's impact is detected.
 	AwaitsLanding bool
-	// Phase is that in which the event was assessed.
+	// Phase is the event's phase at the time of the assessment.
 	Phase Phase
 	// Failed is set by a caller that has caught an internal error. The other fields are then meaningless.
 	Failed bool
@@ -48,8 +49,8 @@ func (a *Assessment) AwaitsPassage() bool {
 	return f != nil && f.Act == treaty.ActStrike && f.Towards != "" && f.Passage.IsZero()
 }
 
-// Find searches a snapshot for events. previous are the Events of the last live search, which only save time; a backfill
-// has none.
+// Find searches a snapshot for events. previous holds the Events of the last live search, and only speeds up this one.
+// It is nil for a backfill.
 func (s *Searcher) Find(in *Snapshot, previous []attribution.Event) Result {
 	s.use(in)
 	r := cached(s, nil, func() (r Result) {
@@ -62,20 +63,21 @@ func (s *Searcher) Find(in *Snapshot, previous []attribution.Event) Result {
 	return r
 }
 
-// Assess judges an event. all are the events that Find has found in the same snapshot.
+// Assess judges the event e. all must be the Result.All that Find returned for the same snapshot.
 func (s *Searcher) Assess(in *Snapshot, all []attribution.Event, e *attribution.Event, g Grounds, phase Phase) Assessment {
 	s.use(in)
 	examine := func(c attribution.Context) (treaty.Assessment, bool) {
 		c.Events, c.Omitted = all, slices.Concat(c.Omitted, in.Omitted)
 		return s.prepare().Examine(*e, g.Docket, c)
 	}
-	a := cached(s, &question{e, g.Docket, phase, in.Omitted}, func() Assessment {
+	a := cached(s, &assessmentInputs{e, g.Docket, phase, in.Omitted}, func() Assessment {
 		a := Assessment{Phase: phase}
 		a.Assessment, a.AwaitsLanding = examine(attribution.Context{})
 		a.NothingToJudge = s.nothingToJudge(e, &a, g.Docket)
 		return a
 	})
-	// Reading the sightings may take seconds, so only a breach that an intruder could have committed gets them.
+	// Loading sightings can take seconds. They are needed only for a BREACH that an intruder from the other side could
+	// have committed.
 	if s.Sightings != nil && a.Finding == treaty.Breach && a.Flight == nil && (e.Act == 0 || e.Act == treaty.ActPresence) {
 		if c := s.Sightings(e); len(c.Sightings) > 0 || len(c.Omitted) > 0 || c.SightingsMissing {
 			a.Assessment, a.AwaitsLanding = examine(c)
@@ -85,7 +87,8 @@ func (s *Searcher) Assess(in *Snapshot, all []attribution.Event, e *attribution.
 	return a
 }
 
-// use switches to a snapshot's evidence, and keeps what was computed if it is the last one's.
+// use selects the evidence of a snapshot, and invalidates the cached preprocessing unless it is the same slice as
+// before.
 func (s *Searcher) use(in *Snapshot) {
 	if n := len(in.Evidence); n != len(s.evidence) || n > 0 && &in.Evidence[0] != &s.evidence[0] {
 		s.evidence, s.stale, s.hash = in.Evidence, true, treaty.Hash{}
@@ -98,7 +101,7 @@ func (s *Searcher) prepare() *attribution.Prepared {
 		s.prepared = s.Judge.Prepare(s.evidence)
 	case s.stale:
 		last := s.prepared
-		s.prepared = nil // so that the old air picture can be freed while the new one is built
+		s.prepared = nil // lets the old radar tracks be freed while the new ones are built
 		s.prepared = last.Next(s.evidence)
 	}
 	s.stale = false

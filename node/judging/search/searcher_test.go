@@ -11,8 +11,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// An event's first arrivals are out of sight, and the others look like an event of their own. Would catch a second
-// verdict on it, as when a jammed nation reveals its arrivals while those of the others are being forgotten.
+// An event's first arrivals have expired, and the rest look like a new event. That happens when a jammed nation reveals
+// late. Would catch a second verdict on the same shot.
 func TestTailIsNoEvent(t *testing.T) {
 	net := treatytest.New(4).Net
 	j, err := attribution.New(attribution.Config{Net: net})
@@ -38,7 +38,8 @@ func TestTailIsNoEvent(t *testing.T) {
 	}
 }
 
-// heardShot is one shot as twelve microphones of the nations in turn hear it, 1 to 9 km away, by time.
+// heardShot returns the arrivals of one shot, in time order, at twelve microphones of alternating nations 1 to 9 km
+// away.
 func heardShot(net *treaty.Network, at treaty.Time) (out []attribution.Evidence) {
 	for i := range 12 {
 		km := 1 + 8*float64(i)/11
@@ -55,7 +56,7 @@ func heardShot(net *treaty.Network, at treaty.Time) (out []attribution.Evidence)
 	return out
 }
 
-// Nodes that have other evidence or other notices must not get each other's results.
+// Would catch a cache that shares results between nodes with different evidence or notices.
 func TestCacheKeysTellInputsApart(t *testing.T) {
 	evidence := func(index uint32, independent bool) []attribution.Evidence {
 		return []attribution.Evidence{{Ref: treaty.Ref{Seal: treaty.Hash{1}, Index: index}, Independent: independent}}
@@ -64,18 +65,20 @@ func TestCacheKeysTellInputsApart(t *testing.T) {
 	seen := map[treaty.Hash]int{}
 	for i, in := range []struct {
 		evidence []attribution.Evidence
-		*question
+		*assessmentInputs
 	}{
 		{one, nil},
 		{evidence(2, true), nil},
 		{evidence(1, false), nil},
 		{append(evidence(1, true), evidence(2, true)...), nil},
-		{one, &question{event: event, docket: docket}},
-		{one, &question{event: event, docket: docket, phase: LastLook}},
-		{one, &question{event: event, docket: docket, omitted: evidence(3, true)}},
-		{one, &question{event: event, docket: &treaty.Docket{Through: 8}}},
-		{one, &question{event: &attribution.Event{Time: 5, Score: 2.6}, docket: docket}},
-		{one, &question{event: event, docket: &treaty.Docket{Through: 7, Filings: []treaty.Filing{{Record: treaty.Hash{3}}}}}},
+		{one, &assessmentInputs{event: event, docket: docket}},
+		{one, &assessmentInputs{event: event, docket: docket, phase: LastLook}},
+		{one, &assessmentInputs{event: event, docket: docket, omitted: evidence(3, true)}},
+		{one, &assessmentInputs{event: event, docket: &treaty.Docket{Through: 8}}},
+		{one, &assessmentInputs{event: &attribution.Event{Time: 5, Score: 2.6}, docket: docket}},
+		{one, &assessmentInputs{
+			event: event, docket: &treaty.Docket{Through: 7, Filings: []treaty.Filing{{Record: treaty.Hash{3}}}},
+		}},
 	} {
 		key := in.key(evidenceHash(in.evidence))
 		if before, known := seen[key]; known {

@@ -8,36 +8,37 @@ import (
 	"truceline/treaty"
 )
 
-// KeepSightings is how long sightings are needed. It also covers a shot that is found some minutes late.
+// KeepSightings is how long sightings are retained. It includes a margin for shots that are found some minutes late.
 const KeepSightings = attribution.SightingLookback + 15*time.Minute
 
-// Sightings holds the sightings of people and vehicles, within the same share for each nation as a Store. Fire may be
-// an intruder's long after the sensors saw him come over the line. It is not safe for concurrent use.
-type Sightings struct{ window *window }
+// Sightings holds the sightings of people and vehicles, limited to the same share for each nation as in a Store. They
+// outlive other evidence, because an intruder may fire long after crossing the line. It is not safe for concurrent use.
+type Sightings struct{ buffer *buffer }
 
 // NewSightings returns an empty set.
 func NewSightings(net *treaty.Network) *Sightings {
-	w := newWindow(net)
-	w.only = attribution.OnGround
+	w := newEvidenceBuffer(net)
+	w.filter = attribution.OnGround
 	return &Sightings{w}
 }
 
-// Add keeps the sightings of a batch, unless they are forgotten already.
+// Add stores the sightings in a batch, unless they are older than the retention period.
 func (s *Sightings) Add(b Batch) {
 	b.Independent = false
-	s.window.add(b)
+	s.buffer.add(b)
 }
 
-// Forget drops what is too old at a final ledger time, and returns from when on sightings are kept.
+// Forget drops the sightings that have expired at the given final ledger time, and returns the start of the period that
+// is retained.
 func (s *Sightings) Forget(final treaty.Time) (since treaty.Time) {
-	s.window.forget(final.Add(-KeepSightings))
-	return s.window.since
+	s.buffer.forget(final.Add(-KeepSightings))
+	return s.buffer.since
 }
 
-// KeepFrom lets Add take older sightings again, until the next Forget.
-func (s *Sightings) KeepFrom(t treaty.Time) { s.window.since = min(s.window.since, t) }
+// KeepFrom extends the retained period back to t until the next Forget, so that Add accepts older sightings again.
+func (s *Sightings) KeepFrom(t treaty.Time) { s.buffer.since = min(s.buffer.since, t) }
 
-// Before returns the sightings that may bear on an event.
+// Before returns the sightings that precede e and are near enough to affect its assessment.
 func (s *Sightings) Before(e *attribution.Event) (c attribution.Context) {
 	from := e.Time.Add(-attribution.SightingLookback)
 	bears := func(x *attribution.Evidence, until treaty.Time) bool {
@@ -48,21 +49,21 @@ func (s *Sightings) Before(e *attribution.Event) (c attribution.Context) {
 		}
 		return d.Time.Value >= from && d.Time.Value <= until && isNear(at, e.Position)
 	}
-	for _, share := range s.window.shares { // the judge sorts its evidence
+	for _, share := range s.buffer.shares { // map order is harmless: the judge sorts its evidence
 		for i := range share {
 			if bears(&share[i].Evidence, e.Time) {
 				c.Sightings = append(c.Sightings, share[i].Evidence)
 			}
 		}
 	}
-	c.Omitted = slices.DeleteFunc(s.window.allOmitted(), func(x attribution.Evidence) bool {
+	c.Omitted = slices.DeleteFunc(s.buffer.allOmitted(), func(x attribution.Evidence) bool {
 		return !bears(&x, e.Time.Add(shareSpan))
 	})
 	return c
 }
 
-// isNear reports whether two places may be within 20 km of each other, up to 70 degrees of latitude. Attribution decides
-// what is near; this bound only saves work.
+// isNear is a cheap prefilter that returns true for any two positions within 20 km of each other, at latitudes up to 70
+// degrees. Package attribution applies the exact distances.
 func isNear(a, b treaty.Position) bool {
 	lat, lon := a.LatE7-b.LatE7, a.LonE7-b.LonE7
 	return max(lat, -lat) <= 2_000_000 && max(lon, -lon) <= 6_000_000

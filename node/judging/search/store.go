@@ -11,7 +11,7 @@ import (
 type Batch struct {
 	*treaty.Batch
 	Seal treaty.Hash
-	// Independent says that it was sealed before any nation revealed that window.
+	// Independent is true if the batch was sealed before any nation revealed its window, so it cannot be a copy.
 	Independent bool
 }
 
@@ -25,69 +25,70 @@ func (b Batch) evidence(i int) attribution.Evidence {
 // Store holds the evidence of the live search. It is not safe for concurrent use.
 type Store struct {
 	net        *treaty.Network
-	window     *window
+	buffer     *buffer
 	weapons    weaponReports
 	unsearched unsearched
 }
 
 // NewStore returns an empty store.
 func NewStore(net *treaty.Network) *Store {
-	return &Store{net: net, window: newWindow(net), unsearched: unsearched{}}
+	return &Store{net: net, buffer: newEvidenceBuffer(net), unsearched: unsearched{}}
 }
 
-// Intake is what came of adding a batch.
+// Intake is the result of Store.Add.
 type Intake struct {
-	// OverShare are the measurements of its nation that do not count, because its share is full.
+	// OverShare lists the nation's measurements that are not searched, because its share is full.
 	OverShare []attribution.Evidence
-	// Uncounted is their number, plus that of the statuses of sensors beyond the nation's limit.
+	// Uncounted is len(OverShare) plus the number of statuses from sensors beyond the nation's limit.
 	Uncounted int
-	// Revisit are the times of earlier reports of a standing weapon that the batch may make an event of.
+	// Revisit lists the times to search again, because the batch's reports of a stationary weapon may complete an event
+	// there.
 	Revisit []treaty.Time
 }
 
 // Add adds a batch. The order of batches does not matter.
 func (s *Store) Add(b Batch) Intake {
 	s.unsearched.add(b.Batch)
-	over, statuses := s.window.add(b)
+	over, statuses := s.buffer.add(b)
 	return Intake{OverShare: over, Uncounted: len(over) + statuses, Revisit: s.weapons.add(b)}
 }
 
-// Forget drops what is too old at a final ledger time.
+// Forget drops the evidence that has expired at the given final ledger time.
 func (s *Store) Forget(final treaty.Time) {
-	s.window.forget(final.Add(-EvidenceDepth))
+	s.buffer.forget(final.Add(-EvidenceDepth))
 	s.weapons.forget(final)
 }
 
-// HasNews reports whether the windows up to the last hold a measurement that no live snapshot has had.
+// HasNews reports whether any window up to last holds a measurement that was in no live snapshot yet.
 func (s *Store) HasNews(last treaty.Window) bool { return s.unsearched.any(last) }
 
-// Evidence returns all that counts, in evidence order.
-func (s *Store) Evidence() []attribution.Evidence { return s.window.all() }
+// Evidence returns all evidence within the nations' shares, sorted by time and reference.
+func (s *Store) Evidence() []attribution.Evidence { return s.buffer.all() }
 
 // Snapshot is the evidence of one search. It is immutable.
 type Snapshot struct {
-	Evidence []attribution.Evidence // in evidence order
+	Evidence []attribution.Evidence // sorted by time and reference
 	Omitted  []attribution.Evidence // see attribution.Context
-	// The search reports the events from From on and before Until. The evidence reaches further both ways, or the tail of
-	// a neighbouring event would be taken for another event.
+	// From and Until delimit the times of the events to report: [From, Until). The evidence extends beyond both ends,
+	// so that the stray arrivals of a neighbouring event are not mistaken for a new event.
 	From, Until treaty.Time
 	// NewSince is the time of the earliest measurement that the previous live snapshot lacked.
 	NewSince treaty.Time
 }
 
-// Live returns the last minutes of evidence, up to a window whose batches are all here. Nations hold different batches
-// of an incomplete window, and would find different events.
+// Live returns the snapshot for a live search: the last minutes of evidence, up to the window through. That window must
+// be complete, or nations would hold different batches of it and find different events.
 func (s *Store) Live(through treaty.Window) Snapshot {
 	return Snapshot{
-		Evidence: withReports(s.window.through(through), s.weapons.through(through)), Omitted: s.window.allOmitted(),
-		From: s.window.begin(through).Add(Lead), Until: never, NewSince: s.unsearched.take(through),
+		Evidence: withReports(s.buffer.through(through), s.weapons.through(through)), Omitted: s.buffer.allOmitted(),
+		From: s.buffer.begin(through).Add(Lead), Until: never, NewSince: s.unsearched.take(through),
 	}
 }
 
-// never is after every time.
+// never is later than any real time.
 const never = treaty.Time(math.MaxInt64)
 
-// unsearched holds, by window, the earliest measurement that no live snapshot has had.
+// unsearched maps each window to the time of its earliest measurement that was in no live snapshot yet.
 type unsearched map[treaty.Window]treaty.Time
 
 func (u unsearched) add(b *treaty.Batch) {
@@ -102,7 +103,7 @@ func (u unsearched) add(b *treaty.Batch) {
 	}
 }
 
-// any reports whether there is something of the windows up to the last.
+// any reports whether a window up to last has unsearched measurements.
 func (u unsearched) any(last treaty.Window) bool {
 	for w := range u {
 		if w <= last {
@@ -112,7 +113,7 @@ func (u unsearched) any(last treaty.Window) bool {
 	return false
 }
 
-// take removes the windows up to the last, and returns their earliest measurement.
+// take removes the windows up to last, and returns the time of their earliest measurement, or never.
 func (u unsearched) take(last treaty.Window) (earliest treaty.Time) {
 	earliest = never
 	for w, first := range u {

@@ -9,17 +9,17 @@ import (
 )
 
 const (
-	// keepReports also covers a report that a phone sends an hour late.
+	// keepReports is how long a report is retained. It allows for a phone that sends its report an hour late.
 	keepReports = 2 * sameshot.ReportWindow
-	// maxReports bounds the reports of one nation that are kept: the newest.
+	// maxReports bounds the retained reports of one nation. The oldest are dropped first.
 	maxReports = 64
 )
 
-// weaponReports holds recent reports of heavy weapons that were not firing. Patrols of several nations pass a weapon
-// within an hour, and a search sees only minutes, so every search gets these reports too.
-type weaponReports struct{ list []countedDetection } // in evidence order
+// weaponReports holds recent reports of heavy weapons that were not firing. Patrols of different nations may see one
+// weapon up to an hour apart, but a search spans only minutes. So these reports are added to every search.
+type weaponReports struct{ list []countedDetection } // sorted by compareEvidence
 
-// add keeps the reports of a revealed batch. It returns the times at which they may complete an event.
+// add stores the reports in a revealed batch. It returns the times at which they may complete an event.
 func (w *weaponReports) add(b Batch) (times []treaty.Time) {
 	for i := range b.Detections {
 		if !b.Detections[i].NotFiring {
@@ -60,7 +60,7 @@ func (w *weaponReports) limit(k treaty.Nation) {
 	}
 }
 
-// forget drops the reports that are too old at a final ledger time, and those that are dated in the future.
+// forget drops the reports dated more than keepReports before or after the given final ledger time.
 func (w *weaponReports) forget(final treaty.Time) {
 	w.list = slices.DeleteFunc(w.list, func(c countedDetection) bool {
 		return c.Detection.Time.Value.Sub(final).Abs() > keepReports
@@ -77,7 +77,7 @@ func (w *weaponReports) through(last treaty.Window) (out []attribution.Evidence)
 	return out
 }
 
-// withReports returns sorted evidence with the reports that it lacks.
+// withReports merges reports into the sorted evidence ev, without duplicates.
 func withReports(ev, reports []attribution.Evidence) []attribution.Evidence {
 	if len(reports) == 0 {
 		return ev

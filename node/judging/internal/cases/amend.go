@@ -10,17 +10,18 @@ import (
 	"truceline/treaty"
 )
 
-// maxAmendments bounds rules M2 and M3. A first amendment gives all nations the evidence that only some had. Liars can
-// withhold more, but each further amendment costs every nation an answer.
+// maxAmendments bounds the amendments that this node proposes for one event under rules M2 and M3. The first gives all
+// nations the evidence that only some had. Byzantine nations can withhold more, but each further amendment costs every
+// nation an attestation.
 const maxAmendments = 2
 
-// reconsider proposes the amendments that are due (rules M1 to M6). It goes by events rather than incidents, so that
-// no incident about something else can block one.
+// reconsider proposes the amendments that are due (rules M1 to M6). It iterates over events, not incidents, so that an
+// incident about another event cannot block an amendment.
 func (m *Machine) reconsider() {
 	recent := m.recent()
 	m.view.Tally(func(s *tally.State) {
 		for _, c := range recent {
-			if c.state != Proposed && c.state != Refused && !s.Knows(c.id) { // rolled back
+			if c.state != Proposed && c.state != Refused && !s.Knows(c.id) { // a rollback has removed it
 				c.state, c.seenAt = Refused, m.now
 			}
 		}
@@ -49,29 +50,29 @@ func (m *Machine) reconsider() {
 			if c.verdict != nil {
 				c.eventTime = 0
 			}
-			if c.state == Amendable { // another nation was quicker, so the next attempt starts from a new assessment
+			if c.state == Amendable { // another nation amended first: reassess before the next attempt
 				c.state = Decided
 			}
 		}
 	}
 }
 
-// recent returns the incidents that can be about an event of the live search or can have been decided since their
-// event left it, and the incidents about older known events.
+// recent returns the incidents that reconsider must visit: those recent enough to be about an event of the live search,
+// or to have been decided since their event left it, and those about older events that a backfill has found.
 func (m *Machine) recent() []*incident {
 	from := m.view.FinalTime().Add(-search.EvidenceDepth)
 	recent := slices.Clip(m.incidents.since(from.Add(-2*m.cfg.Net.Accord.Policy.Deadline() - citedAhead)))
 	oldest := treaty.Time(math.MaxInt64)
 	if len(recent) > 0 {
-		oldest = recent[0].latest
+		oldest = recent[0].sortTime
 	}
 	for i := range m.events.list {
 		e := &m.events.list[i]
 		if e.Time >= from {
 			break
 		}
-		for _, c := range m.about(e) {
-			if c.latest < oldest {
+		for _, c := range m.incidentsAbout(e) {
+			if c.sortTime < oldest {
 				recent = append(recent, c)
 			}
 		}
@@ -79,8 +80,8 @@ func (m *Machine) recent() []*incident {
 	return recent
 }
 
-// reconsiderEvent amends one of the incidents about an event if there is a reason. It returns false while it waits
-// for an assessment or for this nation's turn.
+// reconsiderEvent proposes an amendment to one of the incidents about e, if a new assessment warrants it. It returns
+// false while it waits for that assessment or for this nation's turn to propose.
 func (m *Machine) reconsiderEvent(e *event, about []*incident) (done bool) {
 	c := m.incidentToAmend(e, about)
 	if c == nil {
@@ -92,7 +93,7 @@ func (m *Machine) reconsiderEvent(e *event, about []*incident) (done bool) {
 			return a.Failed
 		}
 		if !m.worthAmending(c, e, &a.Assessment) {
-			c.state, c.lastLook, c.awaitsPassage = Upheld, m.look(e), a.AwaitsPassage()
+			c.state, c.reconsidered, c.awaitsPassage = Upheld, m.look(e), a.AwaitsPassage()
 			return true
 		}
 		c.state, c.amendableAt = Amendable, m.now
@@ -101,12 +102,12 @@ func (m *Machine) reconsiderEvent(e *event, about []*incident) (done bool) {
 		m.waits.Soon = true
 		return false
 	}
-	c.state, c.lastLook = Decided, m.look(e)
+	c.state, c.reconsidered = Decided, m.look(e)
 	m.emit(Propose{m.proposal(e, c.id)})
 	return true
 }
 
-// incidentToAmend returns the incident about an event that deserves a new assessment, or nil.
+// incidentToAmend returns the incident about e whose verdict should be checked against a new assessment, or nil.
 func (m *Machine) incidentToAmend(e *event, about []*incident) *incident {
 	var ordered []*incident
 	attempts := 0
@@ -134,33 +135,35 @@ func (m *Machine) incidentToAmend(e *event, about []*incident) *incident {
 	return c
 }
 
-// hasFinding reports whether any incident that this node has answered with an event ended in a finding.
+// hasFinding reports whether any incident that this node has answered with an assessment of e ended in BREACH or
+// NO_BREACH.
 func (m *Machine) hasFinding(e *event) bool {
 	return slices.ContainsFunc(m.answeredWith(e), func(c *incident) bool {
 		return c.state != Refused && c.hasFinding()
 	})
 }
 
-// inconclusiveToAmend applies rules M1, M2 and M4 to the answered incidents about an event. Of several first incidents
-// it prefers the one that cites the evidence of most nations well, and then the earliest.
+// inconclusiveToAmend returns the INCONCLUSIVE incident about e that is due for reassessment (rules M1, M2 and M4), or
+// nil. Among several cases it prefers the one that cites the arrivals of the most nations, and then the earliest.
 func (m *Machine) inconclusiveToAmend(e *event, answered []*incident, attempts int) (best *incident) {
-	knownArrivals, called := 0, false
+	knownArrivals, accused := 0, false
 	for _, c := range answered {
 		var decided, hasFinding, counted bool
 		m.view.Tally(func(s *tally.State) {
 			_, _, decided = s.Verdict(c.id)
 			hasFinding, counted = s.Binds(c.id), s.Attested(c.id, m.cfg.Nation)
 		})
-		decided = decided && c.state != Answered // the tally can be ahead of the inputs
-		knownArrivals = max(knownArrivals, c.lastLook.Arrivals)
+		decided = decided && c.state != Answered // the tally may have a verdict that is not yet reported here
+		knownArrivals = max(knownArrivals, c.reconsidered.Arrivals)
 		if hasFinding || !decided && c.finding() != treaty.Inconclusive {
 			return nil
 		}
-		if !decided { // and this node expects no finding there
+		if !decided { // undecided, and this node expects it to end INCONCLUSIVE
 			continue
 		}
-		if counted || !m.view.Signed(c.id) { // a signed answer that a rollback has removed must be given again
-			knownArrivals, called = max(knownArrivals, c.answer.arrivals), called || c.finding() == treaty.Breach
+		// An answer that was signed but rolled back is ignored, because it must be given again in an amendment.
+		if counted || !m.view.Signed(c.id) {
+			knownArrivals, accused = max(knownArrivals, c.answer.arrivals), accused || c.finding() == treaty.Breach
 		}
 		if c.isAmendment() {
 			continue
@@ -173,32 +176,34 @@ func (m *Machine) inconclusiveToAmend(e *event, answered []*incident, attempts i
 	if best == nil {
 		return nil
 	}
-	// Among other guns a finding also depends on their arrivals, hence the last look.
-	lastLookDue := best.lastLook.Phase != search.LastLook && m.phase(e) == search.LastLook
-	splitVote := called && best.state != Upheld
+	// When several guns fire, a finding also depends on the other events' arrivals. So an event is reassessed at its
+	// last look even if it has gained no arrivals itself.
+	lastLookDue := best.reconsidered.Phase != search.LastLook && m.phase(e) == search.LastLook
+	splitVote := accused && best.state != Upheld
 	if len(e.Members) <= knownArrivals && !lastLookDue && !splitVote {
 		return nil
 	}
-	if called && (attempts >= maxAmendments || m.accusers(e) < m.cfg.Net.Q) {
+	if accused && (attempts >= maxAmendments || m.accusers(e) < m.cfg.Net.Q) {
 		return nil
 	}
 	return best
 }
 
-// accusers returns how many nations have called a breach on any arrival of an event, in any case.
+// accusers returns the number of nations that have attested a BREACH citing any arrival of e, across all cases.
 func (m *Machine) accusers(e *event) (n int) {
 	m.view.Tally(func(s *tally.State) { n = s.Accusers(treaty.NewCites(e.Members)) })
 	return n
 }
 
-// findingToAmend applies rules M3 and M4 to the answered incidents about an event.
+// findingToAmend returns the incident about e whose BREACH or NO_BREACH is due for reassessment because e has gained
+// arrivals (rules M3 and M4), or nil.
 func (m *Machine) findingToAmend(e *event, answered []*incident, attempts int) (found *incident) {
 	knownArrivals := 0
 	for _, c := range answered {
 		if c.state == Answered {
 			return nil
 		}
-		knownArrivals = max(knownArrivals, c.answer.arrivals, c.lastLook.Arrivals)
+		knownArrivals = max(knownArrivals, c.answer.arrivals, c.reconsidered.Arrivals)
 	}
 	if len(e.Members) <= knownArrivals || attempts >= maxAmendments {
 		return nil
@@ -211,27 +216,28 @@ func (m *Machine) findingToAmend(e *event, answered []*incident, attempts int) (
 			found = c
 		}
 	}
-	if found == nil || !m.concerns(found.id, e) { // its proposer may have cited more than the event
+	if found == nil || !m.concernsCase(found.id, e) { // the proposer may have cited detections outside e
 		return nil
 	}
 	return found
 }
 
-// worthAmending reports whether an assessment is a reason to amend an incident's verdict.
+// worthAmending reports whether the assessment a of e justifies an amendment to the verdict on c.
 func (m *Machine) worthAmending(c *incident, e *event, a *treaty.Assessment) bool {
 	if a.Finding == treaty.Breach {
-		if cites, _ := m.unspent(c, e, a); cites == nil {
+		if cites, _ := m.unspentCites(c, e, a); cites == nil {
 			return false
 		}
 	}
 	return search.Overturns(a, c.verdict.Outcome, c.verdict.Party)
 }
 
-// reassessInconclusive queues this node's INCONCLUSIVE incidents again once the predecessor's notices have arrived.
+// reassessInconclusive schedules the reassessment of all incidents that this node has answered INCONCLUSIVE. It runs
+// when the notices of the preceding accord arrive.
 func (m *Machine) reassessInconclusive() {
 	for _, c := range m.incidents.byTime {
 		if c.finding() == treaty.Inconclusive && !c.hasFinding() {
-			c.answer.arrivals, c.lastLook.Arrivals = 0, 0
+			c.answer.arrivals, c.reconsidered.Arrivals = 0, 0
 			m.emit(Search{Time: m.plausibleTime(c), For: m.cfg.Nation})
 		}
 	}

@@ -11,8 +11,9 @@ import (
 	"truceline/treaty"
 )
 
-// answerOrder returns the Open incidents in the order of rule A1. Of two incidents on one event all nations then
-// answer the earlier, and a flood of incidents about nothing does not delay a shot.
+// answerOrder returns the Open incidents in the order in which to answer them (rule A1): first those about a known
+// event, each group in ledger order. Thus all nations answer the earlier of two incidents on one event, and a flood of
+// invented incidents does not delay a real one.
 func (m *Machine) answerOrder() []*incident {
 	var withEvent, rest []*incident
 	for _, c := range m.incidents.openIncidents() {
@@ -27,7 +28,7 @@ func (m *Machine) answerOrder() []*incident {
 	return append(withEvent, rest...)
 }
 
-// answerNext answers the first remaining incident that is ready.
+// answerNext takes incidents from m.toAnswer until it finds one whose answer is ready, and attests that one.
 func (m *Machine) answerNext() {
 	for len(m.toAnswer) > 0 {
 		c := m.toAnswer[0]
@@ -44,13 +45,13 @@ func (m *Machine) answerNext() {
 	}
 }
 
-// inTally reports whether the tally knows an incident. After a rollback it does not, until it is ordered again.
+// inTally reports whether the tally knows c. An incident that was rolled back is unknown until it is ordered again.
 func (m *Machine) inTally(c *incident) (known bool) {
 	m.view.Tally(func(s *tally.State) { known = s.Knows(c.id) })
 	return known
 }
 
-// attest records an answer and emits it. e is the event that was assessed, or nil.
+// attest records a as this node's answer to c, and emits an Attest effect. e is the event that was assessed, or nil.
 func (m *Machine) attest(c *incident, e *event, a treaty.Assessment) {
 	given := &answer{finding: a.Finding}
 	effect := Attest{Attestation: &treaty.Attestation{Incident: c.id, Assessment: a}}
@@ -60,7 +61,7 @@ func (m *Machine) attest(c *incident, e *event, a treaty.Assessment) {
 	if a.Finding == treaty.Breach {
 		given.breach = &a
 		for _, other := range m.answeredWith(e) {
-			if other.finding() == treaty.Breach && other.first != c.first && search.Overlaps(e, other.answerCites()) {
+			if other.finding() == treaty.Breach && other.caseID != c.caseID && search.Overlaps(e, other.answerCites()) {
 				effect.Replaces = append(effect.Replaces, other.id)
 			}
 		}
@@ -70,8 +71,8 @@ func (m *Machine) attest(c *incident, e *event, a treaty.Assessment) {
 	m.emit(effect)
 }
 
-// decideAnswer returns the answer to an incident once it is ready (rules A2 to A7), and the event that it assesses.
-// The event is nil if the answer is NotConfirmed.
+// decideAnswer returns the answer to c, the event that the answer assesses, and whether the answer is ready to be
+// signed (rules A2 to A7). The event is nil if the answer is NotConfirmed.
 func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, ready bool) {
 	e, overdue, unconfirmed := m.subject(c), m.overdue(c), NotConfirmed(c.Incident)
 	if e == nil {
@@ -83,13 +84,14 @@ func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, read
 			return nil, unconfirmed, false
 		}
 	}
-	// Whether an INCONCLUSIVE case of the event must be amended instead depends on the assessment.
+	// If e already has an INCONCLUSIVE case, answeredElsewhere needs the assessment to decide whether that case must be
+	// amended instead.
 	if !overdue && slices.ContainsFunc(m.answeredWith(e), (*incident).inconclusive) {
 		if _, ok := m.assess(e); !ok {
 			return nil, unconfirmed, false
 		}
 	}
-	if m.answeredElsewhere(c, e) { // while the other incident is undecided, the vote may yet move here
+	if m.answeredElsewhere(c, e) { // wait for the other verdict: rule A5 may yet move the vote to c
 		return nil, unconfirmed, overdue || !m.accusesElsewhere(c, e)
 	}
 	assessed, ok := m.assess(e)
@@ -101,15 +103,15 @@ func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, read
 		return nil, unconfirmed, false
 	}
 	a := assessed.Assessment
-	pending, decided := m.saidInCase(c, &a)
+	pending, decided := m.sameFindingInCase(c, &a)
 	switch {
-	case decided: // repeating it would only replace the verdict, and anybody can ask again
+	case decided: // a repeat would only supersede an equal verdict, and could be requested without end
 		return nil, unconfirmed, true
 	case pending && !overdue:
 		return nil, unconfirmed, false
 	}
 	if a.Finding == treaty.Breach {
-		cites, err := m.unspent(c, e, &a)
+		cites, err := m.unspentCites(c, e, &a)
 		if cites == nil {
 			return nil, unconfirmed, err == nil
 		}
@@ -122,6 +124,7 @@ func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, read
 	return e, a, true
 }
 
+// settledEarly reports whether the assessment of an event that is still growing is already settled (rule S2).
 func (m *Machine) settledEarly(e *event) bool {
 	if !search.WorthAssessing(m.cfg.Net, e, search.Growing) {
 		return false
@@ -130,11 +133,12 @@ func (m *Machine) settledEarly(e *event) bool {
 	return ok && m.settled(e, &a)
 }
 
-// Grace returns the ledger time that rule A3 adds to half the deadline. On a quiet line ledger time moves by a minute
-// at once, and only then is an incident's evidence revealed and searched. The driver converts it to real time.
+// Grace returns the extra wait that rule A3 allows after half the deadline, in ledger time. It is needed because on a
+// quiet line ledger time jumps by a minute, and an incident's evidence is revealed and searched only after the jump.
+// The driver converts the result to real time.
 func Grace(p treaty.Policy) time.Duration { return p.Deadline() / 24 }
 
-// overdue reports whether an incident must be answered with whatever is known (rule A3).
+// overdue reports whether c can wait no longer, and must be answered from the evidence at hand (rule A3).
 func (m *Machine) overdue(c *incident) bool {
 	if m.ledgerTime() <= c.orderedAt.Add(m.cfg.Net.Accord.Policy.Deadline()/2) {
 		return false
@@ -145,7 +149,8 @@ func (m *Machine) overdue(c *incident) bool {
 	return m.now.Sub(c.halfTimeAt) >= m.grace
 }
 
-// searchedFor reports whether a search has seen all evidence that could confirm an incident, and requests one if not.
+// searchedFor reports whether all evidence that could confirm c has been searched. If the evidence is complete but
+// unsearched, it requests a search.
 func (m *Machine) searchedFor(c *incident) bool {
 	if m.view.Searched() < m.citedUntil(c).Add(time.Minute) { // the sound may still be travelling
 		return false
@@ -167,8 +172,8 @@ func (m *Machine) searchedFor(c *incident) bool {
 	return false
 }
 
-// citedUntil returns the end of the last window that an incident cites. Its own date is unreliable: a liar can date it
-// back to have it answered before anybody has found the event, or so far ahead that the arithmetic overflows.
+// citedUntil returns the end of the last window that c cites. It is used instead of c.Time, which a Byzantine proposer
+// could backdate to force an answer before the event is found, or postdate until the arithmetic overflows.
 func (m *Machine) citedUntil(c *incident) (until treaty.Time) {
 	for _, cite := range c.Cites {
 		if seal, known := m.view.Seal(cite.Seal); known {
@@ -178,7 +183,7 @@ func (m *Machine) citedUntil(c *incident) (until treaty.Time) {
 	return cmp.Or(until, min(c.Time, c.orderedAt)) // after a restart the cited seals may be too old to be known
 }
 
-// plausibleTime returns an incident's date, limited to what its citations allow.
+// plausibleTime returns the time that c claims, clamped to the range that its cited windows allow.
 func (m *Machine) plausibleTime(c *incident) treaty.Time {
 	until := m.citedUntil(c)
 	return min(max(c.Time, until.Add(-treaty.MaxBehind-search.SoundTravel)), until)

@@ -12,9 +12,10 @@ import (
 // Assessment is the result of an Assess effect.
 type Assessment = search.Assessment
 
-// onAssessed stores an assessment. Its citations can change which incidents are about the event (see takesBreach).
+// onAssessed caches the assessment of e, unless a new verdict on a passage has made it stale. It also invalidates the
+// cached subjects of the incidents about e, which depend on the assessment (see tallyAcceptsBreach).
 func (m *Machine) onAssessed(e *event, a Assessment) {
-	for _, c := range m.about(e) {
+	for _, c := range m.incidentsAbout(e) {
 		delete(m.subjects, c)
 	}
 	if !a.AwaitsPassage() || !m.newPassage {
@@ -22,17 +23,17 @@ func (m *Machine) onAssessed(e *event, a Assessment) {
 	}
 }
 
-// strikeAfter bounds the time from a passage to its strike, as the tally does.
+// strikeAfter is the longest time between a passage and the strike in which it ends. The tally has the same bound.
 const strikeAfter = 10 * time.Minute
 
-// reassessStrikes discards the assessments that await a verdict on a passage, and queues the strikes that this node
-// has left INCONCLUSIVE for want of one (rule M6).
+// reassessStrikes handles a new verdict on a passage (rule M6). It discards the cached assessments that awaited such a
+// verdict, and schedules the reassessment of the strikes that this node answered INCONCLUSIVE without it.
 func (m *Machine) reassessStrikes(passage *treaty.Verdict) {
 	m.newPassage = true
 	for _, c := range m.incidents.since(passage.Time) {
 		if t := m.plausibleTime(c); c.awaitsPassage && c.answer != nil && !c.hasFinding() &&
 			m.citedUntil(c) >= passage.Time && t <= passage.Time.Add(strikeAfter) {
-			c.awaitsPassage, c.answer.arrivals, c.lastLook.Arrivals = false, 0, 0
+			c.awaitsPassage, c.answer.arrivals, c.reconsidered.Arrivals = false, 0, 0
 			m.emit(Search{Time: t, For: m.cfg.Nation})
 		}
 	}
@@ -40,7 +41,8 @@ func (m *Machine) reassessStrikes(passage *treaty.Verdict) {
 	maps.DeleteFunc(m.events.passed, func(_ *event, p passedOver) bool { return p.awaitsPassage })
 }
 
-// assess returns the assessment of an event if there is one. Otherwise it requests one if it can (rules S1, S3 to S5).
+// assess returns the cached assessment of e, after applying withdrawals and the accord's term (rules S1, S3 to S5). If
+// the assessment is missing or stale, it requests a new one and returns false. It also returns false for a failed one.
 func (m *Machine) assess(e *event) (a Assessment, ok bool) {
 	a, ok = m.events.assessments[e]
 	switch {
@@ -55,6 +57,7 @@ func (m *Machine) assess(e *event) (a Assessment, ok bool) {
 	return m.view.Term().restrict(a, e), true
 }
 
+// requestAssessment emits an Assess effect for e, if the driver allows one and the grounds for judging e are complete.
 func (m *Machine) requestAssessment(e *event) {
 	if !m.canAssess {
 		return
@@ -65,25 +68,25 @@ func (m *Machine) requestAssessment(e *event) {
 	}
 }
 
-// dismissed returns the assessment of an event on which this node makes no finding.
+// dismissed returns a with its finding replaced by NotConfirmed, and marked so that e is not proposed.
 func dismissed(a Assessment, e *event) Assessment {
 	a.Assessment = NotConfirmed(&treaty.Incident{Time: e.Time, Position: e.Position, Cites: a.Cites})
 	a.NothingToJudge = true
 	return a
 }
 
-// NotConfirmed returns the answer of a nation that finds no event behind an incident.
+// NotConfirmed returns the INCONCLUSIVE assessment with which a nation answers an incident that it cannot confirm.
 func NotConfirmed(in *treaty.Incident) treaty.Assessment {
-	const unknown = 1_000_000_000_000 // (1 km)² in mm²
+	const unknownMm2 = 1_000_000_000_000 // a variance of (1 km)²
 	return treaty.Assessment{
 		Finding: treaty.Inconclusive, Class: treaty.ClassUndetermined, Time: in.Time, Position: in.Position,
-		Covariance: treaty.Covariance{EE: unknown, NN: unknown}, Confidence: treaty.ConfidenceLow,
+		Covariance: treaty.Covariance{EE: unknownMm2, NN: unknownMm2}, Confidence: treaty.ConfidenceLow,
 		Control: treaty.PartyOdds{Neither: treaty.Certain}, Reasons: []treaty.Reason{treaty.ReasonNotConfirmed},
 		Cites: in.Cites, Method: attribution.Method,
 	}
 }
 
-// settled reports whether more arrivals can no longer change an assessment (rules S2, S6 and S7).
+// settled reports whether a is final enough to sign, without waiting for more arrivals of e (rules S2, S6 and S7).
 func (m *Machine) settled(e *event, a *Assessment) bool {
 	return search.Settled(m.cfg.Net, e, a, m.phase(e))
 }

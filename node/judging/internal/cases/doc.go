@@ -1,9 +1,10 @@
-// Package cases decides what one nation says about events: which it proposes as incidents, how it answers each
-// incident, and which verdicts it asks to amend. An incident and its amendments are a case.
+// Package cases decides which events one nation proposes as incidents, how it answers each incident, and which
+// verdicts it asks to amend. An incident and its amendments form a case. An answer is this nation's attestation, and
+// counts as its vote. An event's arrivals are the detections that the search has assigned to it.
 //
 // It is a pure state machine: [Machine.Step] takes the time and one [Input], reads a [View], and returns effects. It
 // does no I/O, signs nothing, assesses nothing and reads no clock; the driver (node/judging) does. The files in
-// testdata/histories play each rule, and name it. Package search holds the predicates that search.Replay shares with
+// testdata/histories test each rule by its number. Package search holds the predicates that search.Replay shares with
 // these rules, and package sameshot defines when two observations are one shot.
 //
 // # The life of an incident
@@ -18,7 +19,8 @@
 // log removes it from any state. An Open incident stays Open after its verdict, since a late answer still counts.
 // Incidents are forgotten at the accord's horizon.
 //
-// An event is growing while a sensor may yet hear it, then complete, and 130 s after its origin it gets a last look.
+// An event is growing while its sound may still reach more sensors, and then complete. 130 s after its origin it gets
+// a last look: a final assessment before it leaves the live search. An assessment is settled when it may be signed.
 //
 // # Assessing
 //
@@ -33,12 +35,12 @@
 //
 // # Proposing
 //
-//	P1  A settled event without an incident is proposed, the surest first. Nations take turns by a keyed rank.
+//	P1  A settled event without an incident is proposed, highest score first. Nations take turns by a keyed rank.
 //	P2  An event with nothing to judge, such as thunder or noise, is passed over until it gains evidence or changes phase.
 //	P3  An incident is about the event that holds most of its citations, if a finding on that event can still come
 //	    of it. An event is not proposed if its incident would be about another event.
 //	P4  A proposal omits the detections of another event's case, for which the tally would refuse it.
-//	P5  A Refused incident stands for its event for one more minute. Then the event is proposed again.
+//	P5  A Refused incident blocks a new proposal of its event for one minute. Then the event is proposed again.
 //	P6  An event that continues this node's breach, such as a tank that has not moved, is not a new incident.
 //	P7  After a restart, nothing is proposed or amended until the node has the ledger that its peers had by then. A
 //	    second incident on a judged shot would end INCONCLUSIVE beside the BREACH.
@@ -61,11 +63,11 @@
 // # Amending
 //
 //	M1  An INCONCLUSIVE incident is reassessed when its event gains arrivals, at the last look, and when the
-//	    predecessor's notices arrive. It is amended if this node could now call the breach. So a deadline can delay
+//	    predecessor's notices arrive. It is amended if this node now finds a BREACH. So a deadline can delay
 //	    evidence but never exclude it.
-//	M2  If this node has called the breach already, it amends only if q nations have called it, and at most twice.
-//	M3  A finding is amended, at most twice, if more arrivals give another finding or party and the tally would take
-//	    it. Mere doubt amends nothing, because a liar can create doubt.
+//	M2  If this node has already attested a BREACH, it amends only if q nations have done so, and at most twice.
+//	M3  A finding is amended, at most twice, if more arrivals give another finding or party and the tally would count
+//	    it. An INCONCLUSIVE assessment amends nothing, because a single liar can cause one.
 //	M4  Nothing is amended while an incident of the event can still lead to a finding. Nations take turns as in P1.
 //	M5  If an event leaves the live search before its INCONCLUSIVE verdict, its minute is searched again.
 //	M6  An INCONCLUSIVE strike is reassessed when an earlier passage gets a verdict. In a backlog the strike can be

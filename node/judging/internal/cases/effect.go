@@ -6,43 +6,44 @@ import (
 	"truceline/treaty"
 )
 
-// Effect is one of the types in this file.
+// Effect is an action that the machine asks its driver to perform. The types in this file implement it.
 type Effect interface{ effect() }
 
-// Assess asks for the assessment of an event. The driver answers with EventAssessed, at any later time.
+// Assess asks the driver to assess an event. The driver delivers the result as EventAssessed, at any later time.
 type Assess struct {
 	Event   *attribution.Event
 	Grounds search.Grounds
 	Phase   search.Phase
 }
 
-// Propose asks to sign and submit an incident or an amendment. The driver answers with ProposalSigned before it
-// carries out the next effect.
+// Propose asks the driver to sign and submit an incident or an amendment. The driver must deliver ProposalSigned before
+// it performs the next effect.
 type Propose struct{ Incident *treaty.Incident }
 
-// Attest asks to sign and submit an answer, or to queue it for the duty officer.
+// Attest asks the driver to sign and submit an attestation, or to queue it for the duty officer's review.
 type Attest struct {
 	Attestation *treaty.Attestation
-	// Replaces are the incidents of other cases from which this BREACH takes the nation's vote (rule A5). Their answers
-	// must leave the duty officer's queue, or a later approval would move the vote back.
+	// Replaces lists the incidents of other cases from which this BREACH moves the nation's vote (rule A5). The driver
+	// must remove their attestations from the review queue, or a later approval would move the vote back.
 	Replaces []treaty.Hash
 }
 
-// Search asks to search for events around a time again, in the turn of a nation.
+// Search asks the driver to search the evidence around Time again. The search uses up a turn of the nation For.
 type Search struct {
 	Time treaty.Time
 	For  treaty.Nation
-	// Seq limits the request to the parts that View.Covers finds lacking at this mark. Zero requests the whole minute.
+	// Seq is a result of View.SearchSeq. Only the periods that were not searched in all evidence up to Seq are
+	// requested. Zero requests the whole minute.
 	Seq uint64
 }
 
-// Dismiss reports an event that is not proposed because there is nothing to judge.
+// Dismiss reports an event that is not proposed because it needs no verdict, such as thunder.
 type Dismiss struct {
 	Event *attribution.Event
-	Class treaty.EventClass // as assessed
+	Class treaty.EventClass // the class according to the assessment
 }
 
-// Fault reports an error that the machine has worked around, for the log.
+// Fault reports an error from which the machine has recovered. The driver only logs it.
 type Fault struct{ Err error }
 
 func (Assess) effect()  {}

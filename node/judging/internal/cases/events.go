@@ -12,11 +12,11 @@ import (
 
 type event = attribution.Event
 
-// passedOver records why an event was not proposed.
+// passedOver records the state in which an event was found unfit to propose, and the changes that could make it fit.
 type passedOver struct {
 	search.Look
-	awaitsPhase   bool // it may be proposed in its next phase
-	awaitsPassage bool // or after the verdict on a passage
+	awaitsPhase   bool // the event may be proposed in its next phase
+	awaitsPassage bool // the event may be proposed once a passage has a verdict
 }
 
 // events holds the result of the last search. A pointer into list identifies an event until the next search.
@@ -25,14 +25,14 @@ type events struct {
 	byMember    map[treaty.Ref][]int // indexes into list
 	assessments map[*event]Assessment
 	passed      map[*event]passedOver
-	settledAt   map[treaty.Ref]time.Time // by search.Key
+	settledAt   map[treaty.Ref]time.Time // when each event first became fit to propose, by search.Key
 }
 
 func newEvents() *events {
 	return &events{assessments: map[*event]Assessment{}, settledAt: map[treaty.Ref]time.Time{}}
 }
 
-// onEvents takes in the result of a search, without the events that another accord judges.
+// onEvents stores the result of a search, omitting the events outside this accord's term.
 func (m *Machine) onEvents(found []event) {
 	term := m.view.Term()
 	m.events.replace(slices.DeleteFunc(slices.Clone(found), func(e event) bool { return !term.judges(e.Time) }))
@@ -41,7 +41,8 @@ func (m *Machine) onEvents(found []event) {
 	m.waits.Reconsider = true
 }
 
-// replace discards the assessments of the old events. An event stays passed over unless it has changed.
+// replace installs the events of a new search, and discards all cached assessments. An event that was passed over
+// remains so unless its evidence has changed.
 func (es *events) replace(list []event) {
 	wasPassed := map[treaty.Ref]*event{}
 	for i := range es.list {

@@ -11,10 +11,11 @@ import (
 	"truceline/treaty"
 )
 
-// An exercise that was announced under one accord continues under its successor, and both accords judge acts near the
-// change. Neither ledger refers to the other, so each nation weighs both when it assesses (rules S1 and S3).
+// Notices cross a change of accord: an exercise announced under one accord continues under its successor, and both
+// accords judge the acts near the change. Neither ledger refers to the other, so each nation combines the notices of
+// both when it assesses an event (rules S1 and S3).
 
-// LongestNotice is the longest period for which a notice can run.
+// LongestNotice is the longest period that a notice can cover.
 const LongestNotice = 30 * 24 * time.Hour
 
 // Adjacent is the predecessor or successor of an accord, with the notices that count in its ledger at the change.
@@ -23,22 +24,23 @@ type Adjacent struct {
 	Notices []treaty.CountedNotice
 }
 
-// NoticesThrough returns the ledger time up to which an accord's notices count for the adjacent accord: that of the
-// last act that both judge.
+// NoticesThrough returns the ledger time up to which notices filed under a also count for the adjacent accord. It is
+// the filing deadline for the last act that both accords judge.
 func NoticesThrough(a *treaty.Accord, change treaty.Time) treaty.Time {
 	through, _ := a.NoticesUntil(change.Add(NearChange))
 	return through
 }
 
-// adjacentJudge is an adjacent accord, prepared for judging.
+// adjacentJudge is an adjacent accord with a Judge that applies its lines and clauses.
 type adjacentJudge struct {
 	*Adjacent
 	judge   *attribution.Judge
-	through treaty.Time            // its notices are complete up to here
-	carried []treaty.CountedNotice // its notices, in the terms of this accord
+	through treaty.Time            // the ledger time up to which its notices are complete
+	carried []treaty.CountedNotice // its notices, converted to apply under this accord
 }
 
-// grounds returns the grounds for an act at t, once they are complete.
+// grounds returns the notices, passages and adjacent accord by which an act at t is judged. ok is false while some of
+// them may still arrive.
 func (m *Machine) grounds(t treaty.Time) (g search.Grounds, ok bool) {
 	g.Docket, ok = m.docket(t)
 	if !ok {
@@ -46,7 +48,8 @@ func (m *Machine) grounds(t treaty.Time) (g search.Grounds, ok bool) {
 	}
 	var passages treaty.Passages
 	m.view.Tally(func(s *tally.State) { passages = s.Passages(t) })
-	// A quiet ledger's time moves once a minute, so the wait lasts nearly as long as the live search knows the act.
+	// patience bounds the wait for the adjacent accord. Ledger time on a quiet line advances only once a minute, so the
+	// wait is nearly as long as the act stays in the live search.
 	const patience = search.LiveDepth - 40*time.Second
 	term, own := m.view.Term(), m.cfg.Net.Accord
 	_, usesNotices := own.NoticesUntil(t)
@@ -64,7 +67,7 @@ func (m *Machine) grounds(t treaty.Time) (g search.Grounds, ok bool) {
 		case m.view.FinalTime() <= t.Add(patience):
 			m.waits.LedgerTime = true
 			return g, false
-		default: // an empty docket accuses nobody whom a notice could excuse
+		default: // timed out: with an empty docket, no act that a notice could excuse is a BREACH
 			g.Docket = new(treaty.Docket)
 		}
 		g.NearChange = g.NearChange || near
@@ -77,7 +80,8 @@ func (m *Machine) grounds(t treaty.Time) (g search.Grounds, ok bool) {
 	return g, true
 }
 
-// docket returns the notices filed about an act at t, once final ledger time has passed their deadline.
+// docket returns the notices that may excuse an act at t. ok is false until final ledger time has passed the deadline
+// for filing them.
 func (m *Machine) docket(t treaty.Time) (d *treaty.Docket, ok bool) {
 	through, usesNotices := m.cfg.Net.Accord.NoticesUntil(t)
 	if !usesNotices {
@@ -92,7 +96,8 @@ func (m *Machine) docket(t treaty.Time) (d *treaty.Docket, ok bool) {
 	for _, f := range d.Filings {
 		filers[f.Notice]++
 	}
-	// A notice of at most f nations never counts. Dropping it keeps liars from slowing the leave-out runs.
+	// A notice filed by at most f nations never counts. Dropping it here keeps Byzantine nations from slowing the
+	// assessment, which is repeated with each nation left out.
 	d.Filings = slices.DeleteFunc(d.Filings, func(f treaty.Filing) bool { return filers[f.Notice] <= m.cfg.Net.F })
 	return d, true
 }

@@ -172,7 +172,7 @@ func (w *world) do(c command) {
 	}
 }
 
-// wait lets real time pass in steps of a second, and prints when something happens.
+// wait advances real time in steps of a second, and prints the time of each step that has an effect.
 func (w *world) wait(d time.Duration) {
 	var out strings.Builder
 	for passed := time.Second; passed <= d; passed += time.Second {
@@ -186,7 +186,7 @@ func (w *world) wait(d time.Duration) {
 	w.out.WriteString(out.String())
 }
 
-// north returns the position so many metres north of the histories' origin.
+// north returns the position at the given distance north of the histories' origin.
 func north(metres int64) treaty.Position {
 	return treaty.Position{LatE7: 48e7 + metres*90, LonE7: 38e7}
 }

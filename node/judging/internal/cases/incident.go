@@ -19,7 +19,7 @@ const (
 	Open                       // ordered and not answered by this node
 	Answered                   // answered, without a verdict
 	Decided                    // answered, with a verdict
-	Amendable                  // this node now finds otherwise, and waits for its turn to propose an amendment
+	Amendable                  // reassessed with another result; awaits this nation's turn to amend
 	Upheld                     // reassessed without a reason to amend
 )
 
@@ -27,38 +27,38 @@ func (s State) String() string {
 	return [...]string{"unknown", "Proposed", "Refused", "Open", "Answered", "Decided", "Amendable", "Upheld"}[s]
 }
 
-// incident is a proposed incident and this node's dealings with it.
+// incident is a proposed incident with this node's state for it: its answer, its verdict and its timers.
 type incident struct {
 	*treaty.Incident
 	id       treaty.Hash
 	proposer treaty.Nation
 	state    State
 
-	index     uint64      // in the ledger, once ordered
-	first     treaty.Hash // the first incident of its case, once ordered
+	index     uint64      // its position in the ledger, once ordered
+	caseID    treaty.Hash // the id of the first incident of its case, once ordered
 	orderedAt treaty.Time
-	latest    treaty.Time // orderedAt, or the end of the last cited window if that is later
+	sortTime  treaty.Time // the later of orderedAt and the end of the last cited window
 
 	answer  *answer         // nil until this node has answered
-	verdict *treaty.Verdict // the latest, or nil
+	verdict *treaty.Verdict // the latest verdict, or nil
 
-	searchSeq uint64      // View.SearchSeq when all cited batches had arrived; zero before
-	lastLook  search.Look // its event when this node last considered an amendment
-	eventTime treaty.Time // of its event, until this node has considered an amendment
-	// awaitsPassage means that this node last assessed its event as a strike without a verdict on the passage.
+	searchSeq    uint64      // View.SearchSeq at the moment when all cited batches had arrived, or zero
+	reconsidered search.Look // the state of its event when this node last considered an amendment
+	eventTime    treaty.Time // the time of its event; cleared once an amendment has been considered
+	// awaitsPassage is true if this node last assessed the event as a strike whose passage had no verdict yet.
 	awaitsPassage bool
 
 	seenAt      time.Time // when it was proposed, first ordered or found to be rolled back
-	retryAt     time.Time // rule A8
-	halfTimeAt  time.Time // when half of its deadline was found to be over
+	retryAt     time.Time // the earliest time to answer again after a full review queue (rule A8)
+	halfTimeAt  time.Time // when this node first saw that half the deadline had passed
 	amendableAt time.Time // when it became Amendable
 }
 
-// answer is what this node has said about an incident. After a restart parts of it are unknown, and zero.
+// answer summarizes this node's attestation on an incident. After a restart, the fields that are unknown are zero.
 type answer struct {
 	finding  treaty.Finding
 	cites    treaty.Cites       // the arrivals of the event that was assessed; empty if there was none
-	arrivals int                // their number
+	arrivals int                // the number of those arrivals
 	breach   *treaty.Assessment // the assessment, if it is a BREACH
 }
 
@@ -92,7 +92,7 @@ func (c *incident) inconclusive() bool {
 // hasFinding reports whether the verdict is BREACH or NO_BREACH.
 func (c *incident) hasFinding() bool { return c.verdict != nil && !c.inconclusive() }
 
-// breachStands reports whether this node has called a breach and the nations have not decided otherwise.
+// breachStands reports whether this node has attested a BREACH on c, and no verdict has decided otherwise.
 func (c *incident) breachStands() bool {
 	return c.breach() != nil && (c.verdict == nil || c.verdict.Outcome == treaty.Breach)
 }
@@ -128,10 +128,11 @@ func (m *Machine) onOrdered(r *treaty.Record, index uint64) {
 		return
 	}
 	c := &incident{
-		Incident: r.Incident, id: r.ID, proposer: r.Nation, index: index, first: view.First, orderedAt: now,
+		Incident: r.Incident, id: r.ID, proposer: r.Nation, index: index, caseID: view.First, orderedAt: now,
 		seenAt: m.now,
 	}
-	// After a restart, a verdict whose evidence has left the live search is not this node's to doubt.
+	// After a restart, treat a decided incident as answered if its evidence has left the live search: this node could
+	// no longer check the verdict.
 	if attested || !view.Open() && c.Time < now.Add(-search.EvidenceDepth) {
 		c.answer = &answer{}
 	}
@@ -152,12 +153,12 @@ func (m *Machine) reorder(c *incident, index uint64, view *tally.IncidentView, a
 	}
 	c.state = Refused
 	if amended := m.incidents.byID[c.Amends]; amended != nil {
-		amended.lastLook.Arrivals = 0 // a refused amendment is not an attempt
+		amended.reconsidered.Arrivals = 0 // a refused amendment is not an attempt
 	}
 }
 
 func (m *Machine) track(c *incident) {
-	c.latest = max(c.orderedAt, m.citedUntil(c))
+	c.sortTime = max(c.orderedAt, m.citedUntil(c))
 	m.incidents.add(c)
 }
 
@@ -173,24 +174,25 @@ func (m *Machine) onVerdict(v *treaty.Verdict) {
 	if c.state == Answered {
 		c.state = Decided
 	}
-	for _, other := range m.incidents.byCase[c.first] { // a verdict can change what the case is about
+	for _, other := range m.incidents.byCase[c.caseID] { // a verdict can change what the case is about
 		delete(m.subjects, other)
 	}
 }
 
+// onRestored recovers an answer that this node gave before a restart from its attestation.
 func (m *Machine) onRestored(a *treaty.Attestation) {
-	c, said := m.incidents.byID[a.Incident], a.Assessment
+	c, attested := m.incidents.byID[a.Incident], a.Assessment
 	if c == nil || c.finding() != 0 {
 		return
 	}
-	restored := &answer{finding: said.Finding}
-	if said.Finding != treaty.Inconclusive {
-		restored.cites = said.Cites
+	restored := &answer{finding: attested.Finding}
+	if attested.Finding != treaty.Inconclusive {
+		restored.cites = attested.Cites
 	}
-	if said.Finding == treaty.Breach {
-		restored.breach = &said
+	if attested.Finding == treaty.Breach {
+		restored.breach = &attested
 	}
-	c.awaitsPassage = (&Assessment{Assessment: said}).AwaitsPassage()
+	c.awaitsPassage = (&Assessment{Assessment: attested}).AwaitsPassage()
 	m.incidents.setAnswer(c, restored)
 }
 

@@ -8,16 +8,16 @@ import (
 	"truceline/treaty"
 )
 
-// index holds the incidents within the horizon. A day of heavy fighting leaves thousands, and nearly all queries
-// concern the last minutes or a few detections, so no frequent query visits them all.
+// index holds the incidents within the horizon, with one lookup table for each frequent query. A day of heavy fighting
+// leaves thousands of incidents, too many to scan for each query.
 type index struct {
 	byID     map[treaty.Hash]*incident
-	byCase   map[treaty.Hash][]*incident // by incident.first
-	byTime   []*incident                 // sorted by incident.latest
-	byCite   byDetection                 // by the detections that each cites
-	byAnswer byDetection                 // by the arrivals of this node's answer
-	breaches []*incident                 // those that this node has called a breach, sorted by the time of the breach
-	open     map[*incident]bool          // at least all that are Open
+	byCase   map[treaty.Hash][]*incident // by incident.caseID
+	byTime   []*incident                 // sorted by incident.sortTime
+	byCite   byDetection                 // by each detection that the incident cites
+	byAnswer byDetection                 // by each arrival that this node's answer cites
+	breaches []*incident                 // the incidents that this node answered BREACH, sorted by the act's time
+	open     map[*incident]bool          // all Open incidents; openIncidents removes those that no longer are
 }
 
 func newIndex() *index {
@@ -53,13 +53,13 @@ func without(list []*incident, c *incident) []*incident {
 	return slices.DeleteFunc(list, func(other *incident) bool { return other == c })
 }
 
-// add inserts an incident whose answer, if any, cites nothing.
+// add inserts c into all tables except byAnswer and breaches, which setAnswer maintains.
 func (x *index) add(c *incident) {
 	x.byID[c.id] = c
-	x.byCase[c.first] = append(x.byCase[c.first], c)
+	x.byCase[c.caseID] = append(x.byCase[c.caseID], c)
 	x.byCite.add(c, c.Cites)
 	i := len(x.byTime)
-	for i > 0 && x.byTime[i-1].latest > c.latest {
+	for i > 0 && x.byTime[i-1].sortTime > c.sortTime {
 		i--
 	}
 	x.byTime = slices.Insert(x.byTime, i, c)
@@ -73,7 +73,7 @@ func (x *index) remove(gone func(*incident) bool) {
 		if gone(c) {
 			delete(x.byID, c.id)
 			delete(x.open, c)
-			removeFrom(x.byCase, c.first, c)
+			removeFrom(x.byCase, c.caseID, c)
 			x.byCite.remove(c, c.Cites)
 			x.byAnswer.remove(c, c.answerCites())
 		}
@@ -82,8 +82,8 @@ func (x *index) remove(gone func(*incident) bool) {
 }
 
 func (x *index) setCase(c *incident, first treaty.Hash) {
-	removeFrom(x.byCase, c.first, c)
-	c.first = first
+	removeFrom(x.byCase, c.caseID, c)
+	c.caseID = first
 	x.byCase[first] = append(x.byCase[first], c)
 }
 
@@ -114,17 +114,17 @@ func (x *index) setAnswer(c *incident, a *answer) {
 
 func compareBreachTime(c *incident, t treaty.Time) int { return cmp.Compare(c.breach().Time, t) }
 
-// breachesAround returns the incidents that this node has called a breach, dated within d of t.
+// breachesAround returns the incidents on which this node has attested a BREACH dated within d of t.
 func (x *index) breachesAround(t treaty.Time, d time.Duration) []*incident {
 	from, _ := slices.BinarySearchFunc(x.breaches, t.Add(-d), compareBreachTime)
 	to, _ := slices.BinarySearchFunc(x.breaches, t.Add(d+1), compareBreachTime)
 	return x.breaches[from:to]
 }
 
-// since returns the incidents whose latest time is t or later.
+// since returns the incidents whose sortTime is t or later.
 func (x *index) since(t treaty.Time) []*incident {
 	i, _ := slices.BinarySearchFunc(x.byTime, t, func(c *incident, t treaty.Time) int {
-		return cmp.Compare(c.latest, t)
+		return cmp.Compare(c.sortTime, t)
 	})
 	return x.byTime[i:]
 }

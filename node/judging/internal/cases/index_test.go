@@ -50,8 +50,8 @@ func TestNearInTime(t *testing.T) {
 	}
 }
 
-// A minute that was searched again can be an hour old. Would catch a machine that then visits all incidents of that
-// hour with each verdict, and one that skips the incidents about that minute.
+// A backfilled minute can be an hour old. Would catch a machine that then visits all incidents of that hour after each
+// verdict, and one that skips the incidents about that minute.
 func TestRecent(t *testing.T) {
 	w := newWorld(t, treatytest.New(4), 0)
 	m, final := w.machine, w.FinalTime()
@@ -69,7 +69,8 @@ func TestRecent(t *testing.T) {
 	}
 }
 
-// Measures the work after each search when f = 11 nations have proposed all they may, about nothing.
+// BenchmarkIncidentFlood measures the work after each search when f = 11 nations have used their whole quota of
+// incidents on invented events.
 func BenchmarkIncidentFlood(b *testing.B) {
 	w := newWorld(b, treatytest.New(4), 0)
 	for i := range 11 * tally.MaxProposals {

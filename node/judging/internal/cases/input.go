@@ -7,10 +7,12 @@ import (
 	"truceline/treaty"
 )
 
-// Input is one of the types in this file. Only Tick, NextAnswer and Reconsider lead to records.
+// Input is an argument of Machine.Step. The types in this file implement it. Only Tick, NextAnswer and Reconsider can
+// lead to signed records.
 type Input interface{ input() }
 
-// IncidentOrdered reports an incident in the ledger, whether or not the tally accepted it. It repeats after a rollback.
+// IncidentOrdered reports an incident in the ledger, whether or not the tally accepted it. After a rollback the same
+// incident is reported again.
 type IncidentOrdered struct {
 	Record *treaty.Record
 	Index  uint64
@@ -19,11 +21,12 @@ type IncidentOrdered struct {
 // VerdictOrdered reports a verdict in the ledger.
 type VerdictOrdered struct{ Verdict *treaty.Verdict }
 
-// AnswerRestored reports an answer of this nation that is in the ledger or waits for the duty officer. After a restart
-// the machine learns its earlier answers this way.
+// AnswerRestored reports one of this nation's attestations, from the ledger or the review queue. It lets the machine
+// recover its earlier answers after a restart.
 type AnswerRestored struct{ Attestation *treaty.Attestation }
 
-// EventsFound replaces the known events, sorted by time. It must not arrive between Assess and EventAssessed.
+// EventsFound replaces the known events with the result of a search, sorted by time. The driver must not send it
+// between an Assess effect and its EventAssessed.
 type EventsFound struct{ Events []attribution.Event }
 
 // EventAssessed is the result of an Assess effect.
@@ -41,26 +44,27 @@ type ProposalSigned struct {
 // ReviewQueueFull reports that the duty officer's queue had no room for an Attest effect.
 type ReviewQueueFull struct{ Incident treaty.Hash }
 
-// PredecessorKnown reports that the notices of the preceding accord have arrived. It must not arrive between Assess
-// and EventAssessed.
+// PredecessorKnown reports that the notices of the preceding accord have arrived. The driver must not send it between
+// an Assess effect and its EventAssessed.
 type PredecessorKnown struct{}
 
 // HorizonMoved reports that the tally has forgotten the incidents that were ordered before Horizon.
 type HorizonMoved struct{ Horizon treaty.Time }
 
-// Tick proposes the events that are due, and answers the first incident that is ready.
+// Tick makes the machine propose the events that are due, and answer the first incident that is ready.
 type Tick struct {
-	// CanAssess allows one Assess effect.
+	// CanAssess permits the machine to emit at most one Assess effect.
 	CanAssess bool
-	// Grace is the real time for which rule A3 waits; see [Grace].
+	// Grace is the result of the function [Grace], converted to real time.
 	Grace time.Duration
 }
 
-// NextAnswer answers the next incident that is ready. Each answer is a synced write and one nation may propose
-// thousands of incidents, so the driver asks for one at a time and stops when a window must be sealed.
+// NextAnswer makes the machine answer one more incident. Each answer is a synced write, and one nation may propose
+// thousands of incidents, so the driver requests answers singly and stops when it must seal a window.
 type NextAnswer struct{}
 
-// Reconsider proposes the amendments that are due. It visits every event, so the driver sends it less often than Tick.
+// Reconsider makes the machine propose the amendments that are due. This visits every event, so the driver sends it
+// less often than Tick.
 type Reconsider struct{ CanAssess bool }
 
 func (IncidentOrdered) input()  {}

@@ -9,11 +9,11 @@ import (
 	"truceline/treaty"
 )
 
-// Config is the fixed setting of a Machine.
+// Config configures a Machine.
 type Config struct {
 	Net    *treaty.Network
 	Nation treaty.Nation
-	Judge  *attribution.Judge // only compares events here; the driver runs the assessments
+	Judge  *attribution.Judge // used only to compare events; the driver runs the assessments
 	View   View
 	// Stagger is the real time between the turns of two proposers.
 	Stagger time.Duration
@@ -26,7 +26,7 @@ type View interface {
 	Tally(read func(*tally.State))
 	// FinalTime returns the ledger time of the last certificate.
 	FinalTime() treaty.Time
-	// Behind reports whether this node has restarted and still lacks entries that were final by then.
+	// Behind reports whether this node still lacks entries that were already final when it restarted.
 	Behind() bool
 	// Term returns the period in which the accord is in force.
 	Term() Term
@@ -37,29 +37,30 @@ type View interface {
 	// WithdrawnUnder is like Withdrawn for the predecessor or successor.
 	WithdrawnUnder(accord treaty.Hash, change treaty.Time) []*treaty.Verdict
 
-	// Seal describes an ordered seal with detections.
+	// Seal looks up an ordered seal by its record id. Seals without detections are unknown.
 	Seal(id treaty.Hash) (s Seal, known bool)
 	// Searched returns the time until which all sealed evidence has been searched for events.
 	Searched() treaty.Time
-	// SearchSeq returns a mark for the evidence that has arrived so far.
+	// SearchSeq returns a sequence number that increases as evidence arrives.
 	SearchSeq() uint64
-	// Covers reports whether the time around t has been searched in all evidence up to a mark of SearchSeq.
+	// Covers reports whether the period around t has been searched in all evidence that had arrived when SearchSeq
+	// returned seq.
 	Covers(t treaty.Time, seq uint64) bool
 
 	// Signed reports whether this nation has signed an answer to an incident.
 	Signed(incident treaty.Hash) bool
-	// Unspent returns cites without the detections that this nation's BREACH in another case has used up.
+	// Unspent returns cites without the detections that this nation has cited for a BREACH in another case.
 	Unspent(incident treaty.Hash, cites treaty.Cites) (treaty.Cites, error)
 }
 
-// Seal is what the machine needs to know of an ordered seal.
+// Seal describes an ordered seal: its author, its window, and whether its batch is outstanding.
 type Seal struct {
 	Nation  treaty.Nation
 	Window  treaty.Window
 	Awaited bool // its batch is missing and may still arrive
 }
 
-// Waits tells the driver when to step the machine again without other news.
+// Waits lists the conditions for which the driver must step the machine again, even without new input.
 type Waits struct {
 	Soon       bool // a Tick is due shortly, in real time
 	LedgerTime bool // progress needs ledger time to advance, so the node must keep sealing
@@ -74,14 +75,14 @@ type Machine struct {
 
 	incidents *index
 	events    *events
-	subjects  map[*incident]*event           // cache of subject; a nil value means no event
-	proposals map[*event]*incident           // cache of isProposed
+	subjects  map[*incident]*event           // caches Machine.subject; a nil value means no event
+	proposals map[*event]*incident           // caches the incident that isProposed has found
 	adjacent  map[treaty.Time]*adjacentJudge // by the time of the change
 
-	toAnswer       []*incident // the Open incidents that remain of the last Tick
+	toAnswer       []*incident // the Open incidents that the last Tick has not examined yet
 	reconsideredAt treaty.Time // View.Searched at the last Reconsider
-	horizon        treaty.Time // of the last HorizonMoved
-	newPassage     bool        // a passage has got a verdict since the last Assess effect
+	horizon        treaty.Time // the Horizon of the last HorizonMoved input
+	newPassage     bool        // a verdict on a passage has arrived since the last Assess effect
 	waits          Waits
 
 	now       time.Time
@@ -143,7 +144,7 @@ func (m *Machine) Step(now time.Time, input Input) []Effect {
 
 func (m *Machine) emit(e Effect) { m.effects = append(m.effects, e) }
 
-// Waits returns what the machine is waiting for.
+// Waits returns the conditions on which the machine is waiting.
 func (m *Machine) Waits() Waits {
 	w := m.waits
 	w.NextAnswer = len(m.toAnswer) > 0
@@ -162,7 +163,7 @@ func (m *Machine) State(id treaty.Hash) State {
 // Case returns the ids of the incidents in the case of an ordered incident, including its own.
 func (m *Machine) Case(id treaty.Hash) (ids []treaty.Hash) {
 	if c := m.incidents.byID[id]; c != nil {
-		for _, other := range m.incidents.byCase[c.first] {
+		for _, other := range m.incidents.byCase[c.caseID] {
 			ids = append(ids, other.id)
 		}
 	}

@@ -9,14 +9,15 @@ import (
 	"truceline/treaty"
 )
 
-// This file keeps a nation to one vote for each event, whoever chose the citations (rules A4 to A7).
+// This file ensures that a nation casts only one vote on each event, however proposers divide its detections among
+// incidents (rules A4 to A7).
 
-// answeredElsewhere reports whether this node has judged e under an incident that c does not amend, or has made a
-// finding on another event in the case that c amends.
+// answeredElsewhere reports whether assessing e for c would violate rule A4: either this node has answered e in another
+// case, or c amends a case in which this node has made a finding on a different event.
 func (m *Machine) answeredElsewhere(c *incident, e *event) bool {
 	same := m.answeredWith(e)
 	if c.isAmendment() {
-		for _, other := range m.incidents.byCase[c.first] {
+		for _, other := range m.incidents.byCase[c.caseID] {
 			found := other.finding() == treaty.Breach || other.finding() == treaty.NoBreach
 			if found && other != c && other.state != Refused && !slices.Contains(same, other) {
 				return true
@@ -25,9 +26,9 @@ func (m *Machine) answeredElsewhere(c *incident, e *event) bool {
 	}
 	return slices.ContainsFunc(same, func(other *incident) bool {
 		switch {
-		case other == c || other.state == Refused || c.isAmendment() && other.first == c.first:
+		case other == c || other.state == Refused || c.isAmendment() && other.caseID == c.caseID:
 			return false
-		case other.inconclusive(): // an amendment of that incident is the way forward
+		case other.inconclusive(): // e must be reopened by amending other, not by a new incident
 			return !c.isAmendment() && m.canDecide(other, e)
 		case other.verdict == nil:
 			return !m.voteMoves(other, c, e)
@@ -36,9 +37,10 @@ func (m *Machine) answeredElsewhere(c *incident, e *event) bool {
 	})
 }
 
-// voteMoves reports whether this node's vote on e moves from one undecided incident to another (rule A5). A lead of
-// more than f includes an honest nation, so f liars who show their evidence to this node alone cannot keep it apart
-// from the rest. Ties go to the earlier incident, or two halves of the nations could swap places.
+// voteMoves reports whether this node should move its vote on e from one undecided incident to another (rule A5). The
+// target must lead by the accusers or the cited evidence of more than f nations. These include an honest nation, so f
+// Byzantine nations cannot separate this node from the rest by showing it alone their evidence. A tie goes to the
+// earlier incident; otherwise two halves of the nations could swap their votes.
 func (m *Machine) voteMoves(from, to *incident, e *event) bool {
 	leads := func(there, here int) bool {
 		return there > m.cfg.Net.F && (there > here || there == here && to.index < from.index)
@@ -60,7 +62,7 @@ func countMissing(a, b []treaty.Nation) (n int) {
 	return n
 }
 
-// otherAccusers returns how many other nations have a counted BREACH on an incident.
+// otherAccusers returns the number of other nations whose BREACH attestation on c counts in the tally.
 func (m *Machine) otherAccusers(c *incident) (n int) {
 	m.view.Tally(func(s *tally.State) {
 		view, _ := s.Incident(c.id)
@@ -73,21 +75,22 @@ func (m *Machine) otherAccusers(c *incident) (n int) {
 	return n
 }
 
-// accusesElsewhere reports whether this node has called e a breach in another case that is undecided.
+// accusesElsewhere reports whether this node has attested a BREACH on e in an undecided case other than that of c.
 func (m *Machine) accusesElsewhere(c *incident, e *event) bool {
 	return slices.ContainsFunc(m.nearInTime(e), func(other *incident) bool {
-		return other.state == Answered && other.first != c.first && other.finding() == treaty.Breach &&
+		return other.state == Answered && other.caseID != c.caseID && other.finding() == treaty.Breach &&
 			search.Overlaps(e, other.answerCites())
 	})
 }
 
-// saidInCase reports whether this node has given the same finding on an earlier, undecided incident of the case, and
-// whether that finding is the verdict of the case already (rule A6).
-func (m *Machine) saidInCase(c *incident, a *treaty.Assessment) (pending, decided bool) {
+// sameFindingInCase checks the finding of a against the rest of the case of c (rule A6). pending reports that this node
+// has attested the same finding on an earlier incident that is undecided. decided reports that the finding is already
+// the verdict of the case.
+func (m *Machine) sameFindingInCase(c *incident, a *treaty.Assessment) (pending, decided bool) {
 	if a.Finding == treaty.Inconclusive || !c.isAmendment() {
 		return false, false
 	}
-	for _, other := range m.incidents.byCase[c.first] {
+	for _, other := range m.incidents.byCase[c.caseID] {
 		switch {
 		case other.state == Refused || other == c:
 		case other.state == Answered:
@@ -111,10 +114,10 @@ func (m *Machine) verdictStands(c *incident) (yes bool) {
 	return yes
 }
 
-// unspent returns the citations that a BREACH on e may use in the case of c, or nil if it must not be called (rule A7).
-// A report of artillery can fit two shots. It counts for the first, whatever comes of that one, or the second vote
-// would cancel the first.
-func (m *Machine) unspent(c *incident, e *event, a *treaty.Assessment) (treaty.Cites, error) {
+// unspentCites returns the detections that the BREACH a on e may cite in the case of c, or nil if this node must not
+// attest that BREACH (rule A7). A detection can fit two shots, as a report of artillery does. It counts only for the
+// first, whatever its verdict, because citing it again would cancel the first vote.
+func (m *Machine) unspentCites(c *incident, e *event, a *treaty.Assessment) (treaty.Cites, error) {
 	cites, err := m.view.Unspent(c.id, a.Cites)
 	if err != nil {
 		m.emit(Fault{fmt.Errorf("cannot read this nation's attestations: %w", err)})
@@ -122,15 +125,15 @@ func (m *Machine) unspent(c *incident, e *event, a *treaty.Assessment) (treaty.C
 	}
 	free, same := slices.Collect(cites.All()), m.answeredWith(e)
 	for _, other := range m.nearInTime(e) {
-		was := other.breach()
-		if was == nil || other == c || other.state == Refused || other.first == c.first ||
+		otherBreach := other.breach()
+		if otherBreach == nil || other == c || other.state == Refused || other.caseID == c.caseID ||
 			slices.Contains(same, other) {
 			continue
 		}
-		if other.breachStands() && search.Splinter(e, a, was) {
+		if other.breachStands() && search.Splinter(e, a, otherBreach) {
 			return nil, nil
 		}
-		free = slices.DeleteFunc(free, was.Cites.Has)
+		free = slices.DeleteFunc(free, otherBreach.Cites.Has)
 	}
 	if cites = treaty.NewCites(free); search.Spent(e, a, cites) {
 		return nil, nil

@@ -13,11 +13,12 @@ import (
 	"truceline/treaty"
 )
 
-// refusalPause is the real time for which a Refused incident still stands for its event.
+// refusalPause is the real time after its proposal for which a Refused incident keeps its event from being proposed
+// again (rule P5).
 const refusalPause = time.Minute
 
-// propose proposes the settled events that have no incident (rules P1 to P8). The surest come first, so that noise
-// does not delay a shot.
+// propose proposes the settled events that have no incident (rules P1 to P8). Events with the highest score come first,
+// so that noise does not delay a real shot.
 func (m *Machine) propose() {
 	var due []*event
 	for i := range m.events.list {
@@ -41,7 +42,8 @@ func (m *Machine) propose() {
 			continue
 		}
 		in := m.proposal(e, treaty.Hash{})
-		// The searches of two minutes can claim the same arrivals. An incident on them is about the earlier event.
+		// Searches of adjacent minutes can assign the same arrivals to two events. An incident that cites them would be
+		// about the earlier event, so the later one is not proposed.
 		if m.events.match(in.Cites) != e {
 			m.passOver(e, false)
 			continue
@@ -50,7 +52,7 @@ func (m *Machine) propose() {
 	}
 }
 
-// worthProposing reports whether an event is settled and has something to judge. Otherwise it arranges the next look.
+// worthProposing reports whether e is settled and needs a verdict. If not, it records when to consider e again.
 func (m *Machine) worthProposing(e *event) bool {
 	if phase := m.phase(e); !search.WorthAssessing(m.cfg.Net, e, phase) {
 		m.passOver(e, phase == search.Growing)
@@ -72,14 +74,14 @@ func (m *Machine) worthProposing(e *event) bool {
 	return false
 }
 
-// passOver leaves an event alone until it changes or enters its next phase.
+// passOver excludes e from proposals until its evidence changes or it enters its next phase.
 func (m *Machine) passOver(e *event, awaitsPhase bool) {
 	a := m.events.assessments[e]
 	m.events.passed[e] = passedOver{m.look(e), awaitsPhase, a.AwaitsPassage()}
 	m.waits.LedgerTime = m.waits.LedgerTime || awaitsPhase
 }
 
-// settledSince returns when an event was first worth proposing.
+// settledSince returns the real time at which e first became fit to propose. The first call for e records that time.
 func (m *Machine) settledSince(e *event) time.Time {
 	key := search.Key(e)
 	if m.events.settledAt[key].IsZero() {
@@ -88,14 +90,14 @@ func (m *Machine) settledSince(e *event) time.Time {
 	return m.events.settledAt[key]
 }
 
-// isProposed reports whether an event has an incident. A Refused one counts only for a while: its citations may have
-// been missing after a rollback, and be ordered again since.
+// isProposed reports whether e already has an incident. A Refused incident counts only for refusalPause, because the
+// seals that it cites may have been rolled back and ordered again since.
 func (m *Machine) isProposed(e *event) bool {
 	stands := func(c *incident) bool { return c.state != Refused || m.now.Sub(c.seenAt) <= refusalPause }
 	if c := m.proposals[e]; c != nil && stands(c) && m.subject(c) == e {
 		return true
 	}
-	for _, c := range m.about(e) {
+	for _, c := range m.incidentsAbout(e) {
 		if stands(c) {
 			m.proposals[e] = c
 			return true
@@ -104,8 +106,9 @@ func (m *Machine) isProposed(e *event) bool {
 	return slices.ContainsFunc(m.continuedBy(e), stands)
 }
 
-// isOwnTurn reports whether the nations ranked before this one have had their turns to propose an event. Usually only
-// one incident appears, and no nation can prevent it. A node that is behind cannot know what they did (rule P7).
+// isOwnTurn reports whether this nation may propose e: each nation ranked before it has had one Stagger to do so. Thus
+// usually only one incident appears, yet no nation can suppress it. A node that is catching up never has the turn,
+// since it may have missed another nation's proposal (rule P7).
 func (m *Machine) isOwnTurn(e *event, since time.Time) bool {
 	return !m.view.Behind() && m.now.Sub(since) >= time.Duration(m.rank(e))*m.cfg.Stagger
 }
@@ -131,9 +134,9 @@ func (m *Machine) proposal(e *event, amends treaty.Hash) *treaty.Incident {
 	}
 }
 
-// citations returns the arrivals of an event without those for which the tally would refuse its incident (rule P4).
-// One arrival can fit two events, and a liar can propose each arrival by itself. If no majority of the arrivals is
-// left, it returns them all.
+// citations returns the arrivals that an incident on e should cite (rule P4). It omits those for which the tally would
+// refuse the incident as a duplicate: one arrival can fit two events, and a Byzantine nation can propose each arrival
+// separately. If fewer than a majority would remain, it returns all arrivals.
 func (m *Machine) citations(e *event, amends treaty.Hash) treaty.Cites {
 	left := slices.Clone(e.Members)
 	for len(left) >= sameshot.Majority(len(e.Members)) {
@@ -148,7 +151,7 @@ func (m *Machine) citations(e *event, amends treaty.Hash) treaty.Cites {
 			return cites
 		}
 		if c := m.incidents.byID[blocker.ID]; amends.IsZero() && (c == nil || m.subject(c) == e) {
-			break // the event has its incident already
+			break // the blocking incident is about e itself
 		}
 		left = slices.DeleteFunc(left, blocker.Incident.Cites.Has)
 	}
@@ -167,7 +170,7 @@ func (m *Machine) onSigned(in *treaty.Incident, id treaty.Hash) {
 		Incident: in, id: id, proposer: m.cfg.Nation, state: Proposed, orderedAt: m.view.FinalTime(), seenAt: m.now,
 	}
 	if amended := m.incidents.byID[in.Amends]; amended != nil {
-		c.first, c.lastLook.Arrivals = amended.first, amended.lastLook.Arrivals
+		c.caseID, c.reconsidered.Arrivals = amended.caseID, amended.reconsidered.Arrivals
 	}
 	m.track(c)
 }

@@ -10,10 +10,10 @@ import (
 	"truceline/treaty"
 )
 
-// This file relates incidents to events (rules P3 and P6). Proposals and answers use the same relation, so an event
-// is either judged under an incident or proposed as one.
+// This file determines the subject of an incident: the event that it is about (rules P3 and P6). Proposing and
+// answering use the same relation, so each event is either judged under an existing incident or proposed as a new one.
 
-// citedAhead is how much later than the last cited window the event of an incident or of its answer can be.
+// citedAhead bounds how long after an incident's last cited window an event that relates to it can be dated.
 const citedAhead = search.MaxAhead + search.SoundTravel + 10*time.Second
 
 // subject returns the event that an incident is about, or nil.
@@ -30,9 +30,9 @@ func (m *Machine) subject(c *incident) *event {
 	return e
 }
 
-// match returns the event that holds a majority of cites, as the tally's SAME_EVENT rule would. If cites include
-// unknown detections, it returns the event of which a majority is cited, provided that no other comes near. Scraps of
-// several events match none: otherwise one incident could keep them all from being proposed.
+// match returns the event that contains a majority of cites, as in the tally's SAME_EVENT rule. Failing that, it
+// returns an event of whose arrivals a majority is cited, if no other event shares more than half as many. Citations
+// scattered over several events match none; otherwise one incident could keep all those events from being proposed.
 func (es *events) match(cites treaty.Cites) *event {
 	counts := make([]int, len(es.list))
 	for r := range cites.All() {
@@ -57,43 +57,43 @@ func (es *events) match(cites treaty.Cites) *event {
 	return nil
 }
 
-// canDecide reports whether a finding on e can still come of an incident. It cannot if this node has answered with
-// another event, or if it needs an amendment that the tally would refuse. The tally then accepts e as a new incident.
+// canDecide reports whether the incident c can still lead to a finding on e. It cannot if this node has answered c with
+// another event, or if c needs an amendment that the tally would refuse. The tally then accepts a new incident on e.
 func (m *Machine) canDecide(c *incident, e *event) bool {
 	switch {
 	case c.answerCites().Len() > 0 && !search.Overlaps(e, c.answerCites()):
 		return false
 	case c.isAmendment():
-		return m.concerns(c.Amends, e)
+		return m.concernsCase(c.Amends, e)
 	case c.inconclusive():
-		return m.concerns(c.id, e) && m.takesBreach(c, e)
+		return m.concernsCase(c.id, e) && m.tallyAcceptsBreach(c, e)
 	}
 	return true
 }
 
-// takesBreach returns false if e is assessed as a BREACH that the tally would reject in the case of c. A BREACH cites
-// only the arrivals that the judge has kept and that no other BREACH has used, so they can miss the case although the
-// event's arrivals concern it.
-func (m *Machine) takesBreach(c *incident, e *event) bool {
+// tallyAcceptsBreach reports whether the tally would count this node's BREACH on e in the case of c. It is true unless
+// e is assessed as a BREACH. A BREACH cites only the arrivals that the judge kept and that no other BREACH has used, so
+// it can overlap the case too little even if the whole event overlaps enough.
+func (m *Machine) tallyAcceptsBreach(c *incident, e *event) bool {
 	a := m.events.assessments[e]
 	if a.Failed || a.Finding != treaty.Breach {
 		return true
 	}
 	takes := true
-	if cites, _ := m.unspent(c, e, &a.Assessment); cites != nil {
+	if cites, _ := m.unspentCites(c, e, &a.Assessment); cites != nil {
 		m.view.Tally(func(s *tally.State) { takes = s.Concerns(c.id, cites) })
 	}
 	return takes
 }
 
-// concerns reports whether the tally would count a finding on e in the case of an incident.
-func (m *Machine) concerns(id treaty.Hash, e *event) (yes bool) {
+// concernsCase reports whether the tally would count a finding on e in the case of the incident id.
+func (m *Machine) concernsCase(id treaty.Hash, e *event) (yes bool) {
 	m.view.Tally(func(s *tally.State) { yes = s.Concerns(id, treaty.NewCites(e.Members)) })
 	return yes
 }
 
-// about returns the incidents whose subject is e.
-func (m *Machine) about(e *event) (found []*incident) {
+// incidentsAbout returns the incidents whose subject is e.
+func (m *Machine) incidentsAbout(e *event) (found []*incident) {
 	for _, r := range e.Members {
 		for _, c := range m.incidents.byCite[r] {
 			if !slices.Contains(found, c) && m.subject(c) == e {
@@ -104,7 +104,8 @@ func (m *Machine) about(e *event) (found []*incident) {
 	return found
 }
 
-// nearInTime returns a superset of the incidents that can be about e. A weapon may stand where it was seen long ago.
+// nearInTime returns a superset of the incidents that can be about e. For an act that lasts, such as a weapon's
+// presence, it returns all incidents, because the weapon may have been reported long ago.
 func (m *Machine) nearInTime(e *event) []*incident {
 	if e.Act != 0 && e.Act != treaty.ActPassage {
 		return m.incidents.byTime
@@ -112,7 +113,8 @@ func (m *Machine) nearInTime(e *event) []*incident {
 	return m.incidents.since(e.Time.Add(-citedAhead))
 }
 
-// answeredWith returns the incidents that this node has answered with e, or with a breach that e continues.
+// answeredWith returns the incidents that this node has answered with an assessment of e, or with a BREACH that e
+// continues.
 func (m *Machine) answeredWith(e *event) []*incident {
 	var found []*incident
 	shared := map[*incident]int{}
@@ -135,7 +137,7 @@ func (m *Machine) answeredWith(e *event) []*incident {
 	return found
 }
 
-// continuedBy returns the incidents whose breach e shows again.
+// continuedBy returns the incidents whose standing BREACH is the same act as e (see search.Continues).
 func (m *Machine) continuedBy(e *event) (found []*incident) {
 	candidates := m.incidents.breaches
 	switch e.Act {
@@ -152,8 +154,8 @@ func (m *Machine) continuedBy(e *event) (found []*incident) {
 	return found
 }
 
-// wellCited returns the nations of whose arrivals in e an incident cites a majority. It counts nations, because one
-// nation can seal any number of arrivals.
+// wellCited returns the nations for which c cites a majority of their arrivals in e. Callers count nations instead of
+// arrivals, because one nation can seal any number of arrivals.
 func (m *Machine) wellCited(c *incident, e *event) (nations []treaty.Nation) {
 	cited, all := map[treaty.Nation]int{}, map[treaty.Nation]int{}
 	for _, r := range e.Members {

@@ -24,7 +24,8 @@ func (c Change) isNear(at treaty.Time) bool {
 	return c.Time != 0 && at >= c.Time.Add(-NearChange) && at < c.Time.Add(NearChange)
 }
 
-// judges reports whether the accord judges an act at a time.
+// judges reports whether the accord judges an act at the given time: within its term, extended by NearChange at both
+// ends.
 func (t Term) judges(at treaty.Time) bool {
 	return at >= t.Begin.Time.Add(-NearChange) && (t.End.Time == 0 || at < t.End.Time.Add(NearChange))
 }
@@ -32,14 +33,15 @@ func (t Term) judges(at treaty.Time) bool {
 // nearChange reports whether an adjacent accord also judges an act at a time.
 func (t Term) nearChange(at treaty.Time) bool { return t.Begin.isNear(at) || t.End.isNear(at) }
 
-// restrict applies the term to the time that an assessment states. The event was admitted, and its grounds were chosen,
-// by the time that the search gave it; but an assessment locates it again, and a fit of few arrivals can move by many
-// seconds.
+// restrict checks the time in the assessment a against the term. The event e was admitted by the time that the search
+// estimated, but the assessment fits the origin again, and with few arrivals that can move by many seconds. An act
+// outside the term is dismissed, and a BREACH that has moved near a change of accord becomes INCONCLUSIVE.
 func (t Term) restrict(a Assessment, e *event) Assessment {
 	switch {
 	case !t.judges(a.Time):
 		return dismissed(a, e)
-	case a.Finding == treaty.Breach && t.nearChange(a.Time) && !t.nearChange(e.Time): // the other accord was not asked
+	// The grounds were chosen for e.Time, so the adjacent accord has not confirmed this BREACH.
+	case a.Finding == treaty.Breach && t.nearChange(a.Time) && !t.nearChange(e.Time):
 		a.Assessment = search.Unconfirmed(a.Assessment)
 	}
 	return a

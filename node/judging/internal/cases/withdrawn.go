@@ -7,11 +7,11 @@ import (
 	"truceline/treaty"
 )
 
-// Under rules 0 and 1 the tally would count a new finding on a withdrawn act, and the evidence that led to the first
-// finding is still there. So every node refrains (rule S4). The same holds for an act that an inquiry has decided.
+// Nodes never judge a withdrawn act again (rule S4), nor one that an inquiry has decided. They must enforce this
+// themselves: the evidence for the first finding still exists, and under rules 0 and 1 the tally would count a new one.
 
-// isWithdrawn reports whether a finding on an event was withdrawn. Late evidence can move an event or replace its
-// detections, so either identifies it: the detections of an incident, or the time and place of the finding.
+// isWithdrawn reports whether a finding on e was withdrawn. Late evidence can move an event or replace its detections,
+// so a match of either suffices: an incident's detections, or the finding's time and place.
 func (m *Machine) isWithdrawn(e *event, a *treaty.Assessment) bool {
 	if m.hasWithdrawnIncident(e) {
 		return true
@@ -36,7 +36,7 @@ func (m *Machine) hasWithdrawnIncident(e *event) (yes bool) {
 	if len(withdrawn) == 0 {
 		return false
 	}
-	incidents := append(m.answeredWith(e), m.about(e)...)
+	incidents := append(m.answeredWith(e), m.incidentsAbout(e)...)
 	m.view.Tally(func(s *tally.State) {
 		yes = slices.ContainsFunc(incidents, func(c *incident) bool {
 			verdict, _, _ := s.Verdict(c.id)
@@ -46,8 +46,8 @@ func (m *Machine) hasWithdrawnIncident(e *event) (yes bool) {
 	return yes
 }
 
-// withdrawnNear returns the withdrawn findings of this accord, and those of an adjacent accord that can be about an
-// event: both judge an act near the change, and a weapon may stay in place across it.
+// withdrawnNear returns the withdrawn findings that e must be compared with: all of this accord's, and an adjacent
+// accord's if e is near the change or is a weapon that may have stayed in place across it.
 func (m *Machine) withdrawnNear(e *event) []*treaty.Verdict {
 	found, term := slices.Clip(m.view.Withdrawn()), m.view.Term()
 	begin, end := term.Begin, term.End

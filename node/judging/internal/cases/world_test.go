@@ -37,7 +37,7 @@ type world struct {
 	log          []*treaty.Record // in ledger order
 	finalSize    int
 	outbox       []*treaty.Record // all own records
-	holding      bool             // own records are not ordered
+	holding      bool             // while set, own records are not ordered
 	queueFull    bool
 	behind       bool
 
@@ -143,7 +143,7 @@ func (w *world) Unspent(id treaty.Hash, cites treaty.Cites) (treaty.Cites, error
 
 func (w *world) printf(format string, args ...any) { fmt.Fprintf(&w.out, "    "+format+"\n", args...) }
 
-// say signs a record and orders it.
+// say signs a nation's record and orders it.
 func (w *world) say(k treaty.Nation, at treaty.Time, body treaty.Body) *treaty.Record {
 	if k == w.self {
 		r := must(w.signOwn(at, body))
