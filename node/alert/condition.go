@@ -83,21 +83,22 @@ const (
 	Consultation    Kind = "consultation"
 	Breach          Kind = "breach"
 	BreachUndone    Kind = "breach-withdrawn"
-	Withdrawing     Kind = "withdrawing"    // some nations no longer stand by a finding
-	OtherProblem    Kind = "problem"        // reported by an older node that gives no kind
-	LedgerStalled   Kind = "ledger-stalled" // from here to NoLeader: the values of member.ProblemKind
-	BackupMode      Kind = "backup-mode"
-	KeyElsewhere    Kind = "key-elsewhere"
-	KeysAway        Kind = "keys-away"
-	KeysSlow        Kind = "keys-slow"
-	NoticesAway     Kind = "notices-away"
-	DiskSlow        Kind = "disk-slow"
-	JudgeFailed     Kind = "judge-failed"
-	SearchSlow      Kind = "search-slow"
-	HistoryMissing  Kind = "history-missing"
-	NoQuorum        Kind = "no-quorum"
-	NoLeader        Kind = "no-leader"
-	Index           Kind = "index" // the observers' index is unreadable
+	Withdrawing     Kind = "withdrawing" // some nations no longer stand by a finding
+	OtherProblem    Kind = "problem"     // reported by an older node that gives no kind
+	// The kinds from here to NoLeader are the values of member.ProblemKind.
+	LedgerStalled  Kind = "ledger-stalled"
+	BackupMode     Kind = "backup-mode"
+	KeyElsewhere   Kind = "key-elsewhere"
+	KeysAway       Kind = "keys-away"
+	KeysSlow       Kind = "keys-slow"
+	NoticesAway    Kind = "notices-away"
+	DiskSlow       Kind = "disk-slow"
+	JudgeFailed    Kind = "judge-failed"
+	SearchSlow     Kind = "search-slow"
+	HistoryMissing Kind = "history-missing"
+	NoQuorum       Kind = "no-quorum"
+	NoLeader       Kind = "no-leader"
+	Index          Kind = "index" // the observers' index is unreadable
 )
 
 // The kinds of condition about the machine's upkeep.

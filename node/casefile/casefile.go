@@ -7,8 +7,8 @@ import "truceline/treaty"
 // File is the short name of CaseFile. The long one also names the embedded field of node.Briefing.
 type File = CaseFile
 
-// CaseFile holds all data on one incident: what was proposed, what this node computed, what the nations say,
-// the detections behind it, and the map.
+// CaseFile holds all data on one incident: the proposal, this node's assessment, the nations' attestations, the cited
+// detections and the map.
 type CaseFile struct {
 	Incident treaty.Hash     `json:"incident"`
 	Exercise bool            `json:"exercise"`
@@ -44,22 +44,22 @@ type NationSays struct {
 	Likelihood treaty.PPM      `json:"likelihood_ppm"`
 }
 
-// CitedDetection is one detection behind an incident. Detection is nil where its batch was never revealed to this node,
-// or is gone by its age.
+// CitedDetection is one detection behind an incident. Detection is nil if its batch was never revealed to this node, or
+// has been pruned.
 type CitedDetection struct {
 	Seal      treaty.Hash       `json:"seal"`
 	Index     uint32            `json:"index"`
 	Nation    treaty.Nation     `json:"nation,omitempty"`
-	Late      bool              `json:"late"` // sealed when others may have been seen: evidence, but not independent
+	Late      bool              `json:"late"` // sealed after others were revealed, so not independent
 	Detection *treaty.Detection `json:"detection,omitempty"`
 }
 
 // Notice is a filed notice, with its progress towards the required number of filings.
 type Notice struct {
-	// ID is the hash of the notice's bytes: the same whoever files it.
+	// ID is the hash of the notice, which is the same for all nations that file it.
 	ID     treaty.Hash     `json:"id"`
 	Notice treaty.Notice   `json:"notice"`
-	Filed  []treaty.Filing `json:"filed"` // in the ledger's order; none: under an earlier accord
+	Filed  []treaty.Filing `json:"filed"` // in ledger order; empty if filed under an earlier accord
 	// Needed is the required number of filings. Since is the ledger time at which it was reached, or zero.
 	Needed int         `json:"needed"`
 	Since  treaty.Time `json:"since,omitzero"`

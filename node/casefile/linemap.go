@@ -62,7 +62,8 @@ func (m *LineMap) tintSides(c *svgmap.Canvas) {
 		party  int     // -1 for neither
 		toLine float64 // SVG units
 	}
-	withoutZones := &treaty.Accord{Parties: m.Accord.Parties, Lines: m.Accord.Lines} // a buffer has two sides too
+	// Ignore the zones, so that land in a buffer zone is also assigned to a side.
+	withoutZones := &treaty.Accord{Parties: m.Accord.Parties, Lines: m.Accord.Lines}
 	atlas, cache := ground.NewAtlas(withoutZones), map[[2]float64]sample{}
 	sampleAt := func(x, y float64) sample {
 		s, ok := cache[[2]float64{x, y}]

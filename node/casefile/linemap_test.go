@@ -13,8 +13,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// It would catch a drafter's or a map's text that becomes markup in a picture which signers open in a browser, and a
-// strip or a town that is left out.
+// Would catch text from an accord or a map that becomes markup in the SVG, which signers open in a browser, and a
+// missing zone or town.
 func TestLineMap(t *testing.T) {
 	a := treatytest.New(4).Net.Accord
 	a.Name, a.Parties[0].Name = "<script>alert(1)</script>", `"><b>North`

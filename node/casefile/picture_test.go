@@ -13,7 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// caseAt is a case file with a sensor of every kind that points somewhere, and names that an attacker chose.
+// caseAt returns a case file with one sensor of every kind that gives a direction, and with hostile names.
 func caseAt(at treaty.Position) *File {
 	near := func(east, north int64) treaty.Pose {
 		return treaty.Pose{Position: treaty.Position{LatE7: at.LatE7 + north, LonE7: at.LonE7 + east}, SigmaMm: 3000}
@@ -106,7 +106,7 @@ func TestPicture(t *testing.T) {
 	}
 }
 
-// It would catch words that no person would write: "heard a impact blast".
+// Would catch an ungrammatical description, such as "heard a impact blast".
 func TestWords(t *testing.T) {
 	for _, x := range [][2]string{
 		{what(&treaty.Detection{Arrival: &treaty.Arrival{Phase: treaty.PhaseImpactBlast}}), "heard an impact blast"},
@@ -120,8 +120,7 @@ func TestWords(t *testing.T) {
 	}
 }
 
-// It would catch a map without the towns that its place is known by, one that names towns far away, and a page's map
-// with a title of its own.
+// Would catch a map that omits the nearby towns or names distant ones, and an embedded map that has its own title.
 func TestMap(t *testing.T) {
 	var donetsk treaty.Position
 	for _, t := range basemap.NaturalEarth().Towns {

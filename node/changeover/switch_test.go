@@ -7,7 +7,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch nations that all change over at once, and are deaf together, when the ledger's time leaps.
+// Would catch nations that all change over at once when ledger time jumps, so that no sensor is recorded meanwhile.
 func TestOneNationAfterTheOther(t *testing.T) {
 	net, ready := treatytest.New(4).Net, time.Unix(1, 0)
 	for i, nation := range net.Nations() {

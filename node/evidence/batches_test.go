@@ -88,8 +88,8 @@ func TestBatches(t *testing.T) {
 	}
 }
 
-// TestCited would catch a batch that is pruned while a case cites it, one that stays for ever because somebody cited
-// it, and a shorter case that cuts a longer one off.
+// TestCited would catch a batch that is pruned while a case cites it, a cited batch that is never pruned, and a shorter
+// case that cancels the protection of a longer one.
 func TestCited(t *testing.T) {
 	s := open(t, vfs.NewMem())
 	cite := func(d treaty.Hash, until treaty.Window) {

@@ -182,8 +182,8 @@ func notesOf(s *Store) (out []*Note) {
 	return out
 }
 
-// TestPowerCut cuts the power at every write to the disk, losing any part of what was not synced. It would catch every
-// durable step that returns before its bytes are safe, or that leaves half of itself behind.
+// TestPowerCut cuts the power at every write to the disk, losing any part of the unsynced data. It would catch a
+// durable step that returns before it has synced, or that is not atomic.
 func TestPowerCut(t *testing.T) {
 	cuts := 0
 	for cut := int64(0); ; cut++ {
@@ -263,7 +263,7 @@ func clone[K comparable, V any](m map[K]V) map[K]V {
 	return out
 }
 
-// works signs one more record.
+// works checks that the store can still sign a record.
 func works(s *Store) error {
 	last, _ := s.Last()
 	r, err := s.NextRecord(remark("afterwards"))
@@ -338,7 +338,7 @@ func guarded(f func() error) (err error) {
 	return f()
 }
 
-// FuzzStored would catch a decoder of stored values that panics, or that takes bytes it would not write.
+// FuzzStored would catch a decoder of stored values that panics, or that accepts a non-canonical encoding.
 func FuzzStored(f *testing.F) {
 	r, err := remark("x")(1)
 	if err != nil {

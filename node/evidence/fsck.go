@@ -164,9 +164,10 @@ func Check(cfg Config, ordered uint64, out *fsck.Report, progress fsck.Progress)
 	return nil
 }
 
-// Keep salvages the data that only this nation has: its batches, records, sequence numbers, attestations, reviews,
-// decisions and notes. read visits the keys of a range in order, and reports whether all were readable. set writes to
-// the new store. A corrupt value is dropped, unless the mere presence of its key restricts what the nation may do.
+// Keep salvages, during a repair, the data that only this nation has: its batches, records, sequence numbers,
+// attestations, reviews, decisions and notes. read visits the keys of a range in order, and reports whether all were
+// readable. set writes to the new store. A corrupt value is dropped, unless its key alone prevents a conflicting
+// signature.
 func Keep(
 	cfg Config, read func(from, to []byte, do func(k, v []byte) error) (all bool, err error),
 	set func(k, v []byte) error,

@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// MaxPending bounds the review queue: a duty officer who is this far behind needs help, not more to read.
+// MaxPending bounds the review queue. It is far more than a duty officer can work through.
 const MaxPending = 10_000
 
 // Pending is an attestation that waits for the duty officer.

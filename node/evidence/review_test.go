@@ -28,7 +28,8 @@ func TestReview(t *testing.T) {
 	if err := s.Expire(treaty.Hash{2, 1}, "thunder", 6); err != nil {
 		t.Fatal(err)
 	}
-	must[*treaty.Record](t)(s.NextRecord(attest(attestation(3, true, 3)))) // automatic after all
+	// The attestation is signed without a review.
+	must[*treaty.Record](t)(s.NextRecord(attest(attestation(3, true, 3))))
 	if err := s.PutReview(attestation(5, true, 5), 5); err != nil {
 		t.Fatal(err)
 	}

@@ -65,7 +65,7 @@ type Config struct {
 	Case func(incident treaty.Hash) treaty.Hash
 }
 
-// Validate reports every problem at once.
+// Validate checks the configuration, and reports all problems in one error.
 func (c Config) Validate() error {
 	var errs []error
 	if c.DB == nil {
@@ -89,7 +89,7 @@ type Store struct {
 	nation      treaty.Nation
 	log         *slog.Logger
 	firstOfCase func(treaty.Hash) treaty.Hash // Config.Case
-	binds       func(treaty.Hash) bool        // BoundBy
+	binds       func(treaty.Hash) bool        // set by BoundBy
 	pruneFrom   func() treaty.Window          // set by PruneFrom, or nil
 
 	// mu serializes the signing and storing of records, and guards the remaining fields.

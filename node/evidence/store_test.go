@@ -73,7 +73,7 @@ func remark(text string) Sign {
 	}
 }
 
-// attestation finds a breach in incident i over the detections of one seal.
+// attestation returns an attestation to incident i that cites the given detections of one seal.
 func attestation(i byte, breach bool, indexes ...uint32) *treaty.Attestation {
 	a := treaty.Assessment{
 		Finding: treaty.NoBreach, Class: treaty.ClassExplosion, Time: treatytest.Founded,
@@ -386,8 +386,8 @@ func TestCorrupt(t *testing.T) {
 	}
 }
 
-// Would catch a window that is sealed twice after a restart, because the ledger took no notice of its first seal: two
-// seals of one window are misbehaviour, and an honest nation could be convicted.
+// Would catch a window that is sealed again after a restart, because the ledger ignored its first seal. Two seals of
+// one window are misbehaviour, so an honest nation could be convicted.
 func TestSealedSurvives(t *testing.T) {
 	fs := vfs.NewCrashableMem()
 	s := open(t, fs)

@@ -79,8 +79,8 @@ type Config struct {
 	Fetch func(ctx context.Context, from uint64, to *treaty.Certificate) (*treaty.Certificate, [][]byte, error)
 	// FetchSnapshot, if set, returns a confirmed snapshot before a certificate, or nil if all entries are needed.
 	FetchSnapshot func(ctx context.Context, before *treaty.Certificate) *ledger.Snapshot
-	// Aside reports whether a rollback has saved the entries up to a checkpoint, so that Fetch needs no peer, and
-	// whether the Raft log has diverged from them.
+	// Aside reports whether the entries up to a checkpoint were saved during a rollback, so that Fetch needs no peer,
+	// and whether the Raft log has diverged from them.
 	Aside func(treaty.Checkpoint) (held, diverged bool)
 	// Prepared is called for each checkpoint that this nation prepares, before the vote is sent.
 	Prepared func(height uint64, c treaty.Checkpoint)
@@ -204,7 +204,8 @@ func (v ledgerView) Boundaries() []treaty.Checkpoint {
 
 // Objection returns a reason not to vote for c, or "". It rejects a checkpoint that is too far ahead, because a lagging
 // node could not fetch it in one step. It rejects every checkpoint while a record is overdue, so a leader that censors
-// a nation finalizes nothing. A crowded ledger is exempt: no leader can order more before the next certificate.
+// a nation finalizes nothing. That rule is waived while the tentative ledger is full, since no leader can order more
+// before the next certificate.
 func (v ledgerView) Objection(c treaty.Checkpoint) string {
 	switch {
 	case c.Size > v.Reach():

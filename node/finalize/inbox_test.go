@@ -46,5 +46,5 @@ func TestInboxIsFair(t *testing.T) {
 		b.put(ctx, "XAB", nil)
 	}
 	stop()
-	b.put(ctx, "XAB", nil) // full, and the node stops: put returns
+	b.put(ctx, "XAB", nil) // the queue is full, so put must return when ctx ends
 }

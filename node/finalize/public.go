@@ -18,7 +18,8 @@ import (
 const (
 	// repeatPublicAfter is the minimum interval at which a cosignature is repeated for nations that were offline.
 	repeatPublicAfter = 30 * time.Second
-	// keepPublic is how many cosignatures of one nation are kept: nations reach a minute at different times.
+	// keepPublic is the number of one nation's cosignatures that are kept, since nations publish each minute's
+	// checkpoint at slightly different times.
 	keepPublic = 3
 )
 

@@ -73,8 +73,8 @@ type Keeper struct {
 	retryCopyAt time.Time
 }
 
-// maxSeals bounds the cache of seals, and holds those of 40 nations for half an hour. maxEntries bounds the ledger
-// entries read between two checks for cancellation.
+// maxSeals bounds the cache of seals: enough for 40 nations and half an hour. maxEntries bounds the ledger entries that
+// are read between two checks for cancellation.
 const maxSeals, maxEntries = 1 << 16, 1 << 16
 
 // sealed is one of this nation's seals with detections.
@@ -164,9 +164,9 @@ func (k *Keeper) catchUp(ctx context.Context) error {
 	return k.pruneLocations(k.targetTime)
 }
 
-// unread returns the cursor to advance next, and its limit. While the ledger has missing entries, the stored cursor
-// waits for them, and so no batch is pruned. A second one reads the new entries before the raw log loses their
-// messages.
+// unread returns the cursor to advance next, and its limit. While the ledger has a gap, the stored cursor waits at the
+// gap, so no batch is pruned. A second cursor, afterMissing, reads the entries after the gap before the raw log deletes
+// their messages.
 func (k *Keeper) unread() (cursor *uint64, size uint64) {
 	size, missing := k.cfg.Ledger.CosignedSize(), k.cfg.Ledger.Missing()
 	if k.state.Next >= missing.To {

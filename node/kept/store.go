@@ -57,7 +57,7 @@ type Usage struct {
 	Gone uint64 `cbor:"3,keyasint" json:"gone"`
 }
 
-// maxState bounds an encoded state: MaxNations names and numbers.
+// maxState bounds the size of an encoded state, which has a name and a number for each nation.
 const maxState = 128 + treaty.MaxNations*16
 
 func decodeState(b []byte) (s state, err error) {
@@ -79,7 +79,7 @@ type Message struct {
 	Bytes     []byte      `cbor:"5,keyasint"`
 }
 
-// maxMessage bounds an encoded message: three texts of the raw log's 1 KiB, and numbers.
+// maxMessage bounds the size of an encoded message: the raw bytes, three text fields of up to 1 KiB, and numbers.
 const maxMessage = rawlog.MaxRaw + 4<<10
 
 func decodeMessage(hash treaty.Hash, b []byte) (*Message, error) {

@@ -71,7 +71,7 @@ func (a feedAPI) downloadEvents(w http.ResponseWriter, r *http.Request) error {
 	return a.streams.serve(w, r, func(out streamWriter) {
 		if err := a.sendEventFile(r.Context(), out, encoder, filter); err != nil {
 			a.log.Debug("a download of events was interrupted", slog.Any("error", err))
-			panic(http.ErrAbortHandler) // as in download
+			panic(http.ErrAbortHandler) // cut the connection, so that the client sees the file as incomplete
 		}
 	})
 }

@@ -18,7 +18,7 @@ import (
 	"truceline/treaty"
 )
 
-// deaf is a client that asks and does not read.
+// deaf is a client that sends a request and never reads the response.
 type deaf struct {
 	*httptest.ResponseRecorder
 	held *atomic.Int32
@@ -31,8 +31,7 @@ func (d deaf) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// Would catch a node whose memory fills with answers that nobody reads, and one address that keeps others from
-// theirs.
+// Would catch a node whose memory fills with unread responses, and one address that blocks the responses to others.
 func TestSlowReadersHoldLittle(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

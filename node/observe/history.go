@@ -10,7 +10,8 @@ import (
 	"truceline/node/observe/view"
 )
 
-// The views withhold every answer that needs missing history. This file covers the routes that have no period.
+// Package view refuses each query about a period whose history is missing. This file does the same for the routes that
+// name no period.
 
 // pathsWithoutHistory are served whatever is missing, as is everything below /web/.
 var pathsWithoutHistory = []string{
@@ -60,7 +61,7 @@ func withHistory(views *view.Reader, pages pageAPI, errs errorWriter, next http.
 	})
 }
 
-// explained keeps a handler from denying an item that may be in the missing history.
+// explained wraps h so that "not found" becomes "history incomplete" if the item may be in the missing history.
 func explained(views *view.Reader, pattern string, h handler) handler {
 	if !strings.Contains(pattern, "{id}") && !strings.Contains(pattern, "/report/") {
 		return h

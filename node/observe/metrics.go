@@ -49,12 +49,13 @@ func visibleMetrics(cfg *Config) prometheus.Gatherer {
 	})
 }
 
-// operatorMetrics would reveal the node's weak points, such as silent sensors, a full disk or an old version.
+// operatorMetrics are hidden from observers, because they reveal the node's weak points, such as silent sensors, a full
+// disk or an old version.
 var operatorMetrics = []string{
 	"truceline_duty_conditions", "truceline_alerts_waiting", "truceline_disk_days_left", "truceline_build_info",
 }
 
-// publicMetrics hides individual sensors and sources, whose silence would tell an attacker where nobody listens.
+// publicMetrics hides individual sensors and sources, whose silence would show an attacker the gaps in coverage.
 func publicMetrics(g prometheus.Gatherer) prometheus.Gatherer {
 	return prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
 		families, err := g.Gather()

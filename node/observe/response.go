@@ -109,8 +109,8 @@ func writeImmutable(w http.ResponseWriter, contentType string, body []byte, err 
 	return writeBody(w, contentType, body, err)
 }
 
-// writeTreeData responds with a part of the log's tree. The same path has other bytes under the next accord, so the
-// response is immutable only if the request names its accord.
+// writeTreeData responds with a part of the log's Merkle tree. The same path has different content under the next
+// accord, so the response is marked immutable only if the request names its accord.
 func writeTreeData(w http.ResponseWriter, r *http.Request, contentType string, body []byte, err error) error {
 	if strings.HasPrefix(r.RequestURI, "/accords/") { // r.URL has lost that prefix
 		return writeImmutable(w, contentType, body, err)

@@ -18,8 +18,8 @@ var subjects = map[string]index.Subject{
 	"id": index.Verdicts | index.Incidents | index.Consultations | index.Inquiries,
 }
 
-// withShortIDs redirects an address with a short id to the one with the whole id, which is the one to cite, and by
-// which accordmux finds an earlier accord. h answers all other requests.
+// withShortIDs redirects a URL with a short id to the URL with the full id. That is the URL to cite, and accordmux
+// needs it to find an earlier accord. h serves all other requests.
 func withShortIDs(views *view.Reader, pattern string, h handler) handler {
 	before, after, hasID := strings.Cut(pattern, "/{id}")
 	kinds := subjects[before[strings.LastIndex(before, "/")+1:]]

@@ -104,8 +104,8 @@ func (b *addressBook) add(signed []byte) (newer bool, err error) {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	// Unlike libp2p's RFC 0003, a tie is broken, so that all books agree if a nation signs one number twice. Only the
-	// payload breaks it, because any member can alter the rest of an envelope.
+	// Unlike libp2p's RFC 0003, break ties, so that all books agree even if a nation signs one sequence number twice.
+	// Compare only the payloads, because any member can alter the rest of an envelope.
 	r.payload = envelope.RawPayload
 	old := b.records[k]
 	if old != nil && cmp.Or(cmp.Compare(r.Seq, old.Seq), bytes.Compare(r.payload, old.payload)) <= 0 {
@@ -155,7 +155,7 @@ func isTransportAddress(a ma.Multiaddr) bool {
 		len(a) == 3 && a[1].Code() == ma.P_UDP && a[2].Code() == ma.P_QUIC_V1)
 }
 
-// scope orders addresses from the public internet (0) over private networks (1) to loopback (2).
+// scope ranks an address: 0 for the public internet, 1 for a private network, and 2 for loopback.
 func scope(a ma.Multiaddr) int {
 	switch {
 	case manet.IsIPLoopback(a) || manet.IsIPUnspecified(a):
@@ -166,8 +166,8 @@ func scope(a ma.Multiaddr) int {
 	return 1
 }
 
-// learned returns the addresses in a nation's record that may be dialled. A hostile member must not aim this node at
-// its own private network, so addresses there count only if a configured peer is in one too.
+// learned returns the addresses in a nation's record that may be dialled. A hostile member must not be able to direct
+// this node into the node's own private network, so private addresses count only if a configured peer has one too.
 func (m *Mesh) learned(k treaty.Nation) []ma.Multiaddr {
 	addrs, _ := m.addresses.of(k)
 	return slices.DeleteFunc(slices.Clone(addrs), func(a ma.Multiaddr) bool {

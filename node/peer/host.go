@@ -61,7 +61,7 @@ func (c HostConfig) public() crypto.PublicKey {
 	return c.Key.Public()
 }
 
-// Validate reports every problem at once.
+// Validate checks the configuration, and reports all problems in one error.
 func (c HostConfig) Validate() error {
 	var errs []error
 	if c.Net == nil {

@@ -47,7 +47,7 @@ type Config struct {
 	Log        *slog.Logger
 }
 
-// Validate reports every problem at once.
+// Validate checks the configuration, and reports all problems in one error.
 func (c Config) Validate() error {
 	var errs []error
 	if c.Host == nil {

@@ -85,8 +85,8 @@ func TestOrder(t *testing.T) {
 	})
 }
 
-// TestCutAndHeal would catch a mesh that does not come back after a partition, that calls a dead connection alive for
-// ever, or that does not say why there is none.
+// TestCutAndHeal would catch a mesh that does not reconnect after a partition, that never detects a dead connection, or
+// that does not report why a peer is disconnected.
 func TestCutAndHeal(t *testing.T) {
 	bubble(t, 4, nil, func(w *wire, ms []*member) {
 		w.setCut(0, true)
@@ -168,8 +168,8 @@ func TestStranger(t *testing.T) {
 	})
 }
 
-// TestViolations would catch a frame over its limit or of a foreign type being taken in, its nation not being named,
-// or a peer that goes on breaking the protocol not being dropped, or being dropped for ever.
+// TestViolations would catch an oversized or unknown frame that is accepted or not attributed to its nation, and a
+// repeat offender that is never ignored, or ignored for ever.
 func TestViolations(t *testing.T) {
 	bubble(t, 4, nil, func(w *wire, ms []*member) {
 		bad := func(frame []byte) {
@@ -307,7 +307,7 @@ func TestQueue(t *testing.T) {
 }
 
 // TestCalls would catch an answer that reaches the wrong caller, a call that outlives its deadline, limits that are not
-// held at both ends, and errors that cannot be told apart.
+// enforced at both ends, and errors that cannot be distinguished.
 func TestCalls(t *testing.T) {
 	setup := func(i int, m *member) {
 		m.mesh.Handle(MethodBatch, func(ctx context.Context, from treaty.Nation, req []byte) ([]byte, error) {
@@ -386,7 +386,7 @@ func TestCalls(t *testing.T) {
 	})
 }
 
-// TestAnswerLimit would catch a peer that answers with more than the method allows being believed.
+// TestAnswerLimit would catch a caller that accepts a reply larger than the method allows.
 func TestAnswerLimit(t *testing.T) {
 	bubble(t, 4, nil, func(w *wire, ms []*member) {
 		ms[1].host.SetStreamHandler(ms[1].mesh.protocol(callName), func(s network.Stream) {
@@ -403,7 +403,8 @@ func TestAnswerLimit(t *testing.T) {
 	})
 }
 
-// TestConfig would catch a key, address or nation that is wrong being found out only at run time, or one at a time.
+// TestConfig would catch an invalid key, address or nation that Validate misses, and errors that are reported one at a
+// time.
 func TestConfig(t *testing.T) {
 	f := treatytest.New(4)
 	_, err := NewHost(HostConfig{

@@ -110,7 +110,7 @@ func TestFloodTakesTurns(t *testing.T) {
 	}
 }
 
-// Would catch an author that holds finality's measure back with a record behind a gap, which no leader can order.
+// Would catch a record behind a gap, which no leader can order, that counts as backlog and makes the leader look slow.
 func TestOrderableStopsAtAGap(t *testing.T) {
 	a := newAuthors(t)
 	a.add("AUT", 3, 0, 0)

@@ -63,7 +63,8 @@ type Entry struct {
 }
 
 const (
-	// Each officer and reason has refusalBurst single entries, and then one for each refusalInterval.
+	// For each officer and reason, the first refusalBurst refusals are logged singly, and then one entry in each
+	// refusalInterval.
 	refusalBurst    = 200
 	refusalInterval = time.Minute
 	// maxField limits the bytes of a field that a caller controls.

@@ -36,7 +36,8 @@ const (
 	ByCertificate = "certificate"
 )
 
-// An Officer is a person or program with one credential. A name can return after a revocation, but a credential cannot.
+// An Officer is a person or program with one credential. A revoked name can be used again, but a revoked credential
+// cannot.
 type Officer struct {
 	Name       string `json:"name"`
 	Role       Role   `json:"role"`
@@ -209,7 +210,8 @@ func (b *Officers) WithCertificate(c *x509.Certificate) (Officer, bool) {
 	if c.NotAfter.After(b.list[i].Expires) {
 		list := slices.Clone(b.list)
 		list[i].Subject, list[i].Expires = Subject(c), c.NotAfter
-		_ = b.save(list) // after a failure the alarm about the old certificate stays, and the next request retries
+		// If this fails, the alarm about the old certificate stays, and the next request retries.
+		_ = b.save(list)
 	}
 	return b.list[i], true
 }
@@ -242,7 +244,8 @@ func (b *Officers) AwaitRevocation(ctx context.Context, officers ...Officer) boo
 // Subject returns a certificate's subject, shortened for the audit log.
 func Subject(c *x509.Certificate) string { return clip(c.Subject.String()) }
 
-// hash needs no salt and no stretching, because a token has 256 random bits.
+// hash returns the digest under which a credential is stored. It needs no salt or key stretching, because a token has
+// 256 random bits.
 func hash(b []byte) string {
 	sum := sha256.Sum256(b)
 	return hex.EncodeToString(sum[:])

@@ -151,7 +151,7 @@ func (a *Archiver) Run(ctx context.Context) {
 		return
 	}
 	if a.savedState().Root != a.root && len(a.cfg.Siblings()) > 0 {
-		sleep.For(ctx, startTime) // they may know that an empty folder is not the archive
+		sleep.For(ctx, startTime) // wait for the other accords, which may recognize an unmounted archive
 	}
 	for ctx.Err() == nil {
 		more, err := a.step()

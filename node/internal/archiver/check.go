@@ -38,8 +38,8 @@ func filesPerInterval(files uint64) uint64 {
 	return min(files, max(minFiles, files/uint64(checkPeriod/interval)+1))
 }
 
-// checkFiles lists the files that are new to it, and once in each interval checks some of the others. It reports
-// whether more new files are waiting.
+// checkFiles lists the folders of files that have never been checked, and once in each interval verifies some older
+// files. It reports whether more new files are waiting.
 func (a *Archiver) checkFiles(files uint64) (more bool, err error) {
 	p := &a.check
 	for i := 0; p.listed < files; i++ {
@@ -122,8 +122,8 @@ func (a *Archiver) verify(file uint64) (intact bool, err error) {
 	return false, nil
 }
 
-// checkFailedRead checks a file that the ledger could not read. Anybody can cause such reads, so a file that is known
-// to be bad costs nothing.
+// checkFailedRead verifies a file that the ledger could not read. Any client can cause such reads, so a file that is
+// already known to be bad is skipped.
 func (a *Archiver) checkFailedRead(file uint64) error {
 	a.mu.Lock()
 	known := !a.mounted || a.absent.has(file) || a.corrupt.has(file)

@@ -13,7 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// Holdings says which nations can serve which entries of a ledger, by their own account.
+// Holdings lists the entries of a ledger that each nation claims to be able to serve.
 type Holdings struct {
 	// Nations has the holders in the roster's order, this nation included.
 	Nations []Holder `json:"nations"`
@@ -148,7 +148,8 @@ func (c census) summarize(net *treaty.Network, pruned uint64) *Holdings {
 			ends = append(ends, a.held[len(a.held)-1].To)
 		}
 	}
-	// The answers differ in age, so the newest entries always seem scarce. Of 2f+1 answers, f+1 are honest.
+	// The answers differ in age, so the newest entries always seem scarce. Consider only those that are
+	// pruned here, or below the ends of 2f+1 answers, of which f+1 are honest.
 	old := pruned
 	if slices.Sort(ends); len(ends) > 2*net.F {
 		old = max(old, ends[len(ends)-1-2*net.F])

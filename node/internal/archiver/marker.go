@@ -17,8 +17,8 @@ import (
 	"truceline/treaty"
 )
 
-// markerName is the file that tells an archive's root from an empty mount point. It is hidden, so that the pattern
-// ROOT/* matches only the folders of accords.
+// markerName is the file that distinguishes an archive's root from an empty mount point. It is hidden, so that the
+// pattern ROOT/* matches only the folders of accords.
 const markerName = ".truceline-archive"
 
 const markerVersion = 1
@@ -97,8 +97,8 @@ func (a *Archiver) identify() error {
 	return a.saveState(state{Root: a.root, Marker: m, Cold: cold})
 }
 
-// adopt marks a folder that has files already, or an empty one if no accord expects files in it. Otherwise it returns
-// refusal.
+// adopt writes a marker into a folder that already has archive files, or into an empty one if no accord expects files
+// there. Otherwise it returns the error refusal.
 func (a *Archiver) adopt(refusal error) (marker, error) {
 	root := a.archive.Root()
 	m := marker{Version: markerVersion, Adopted: hasAccords(a.cfg.FS, root)}

@@ -10,7 +10,7 @@ import (
 // ranges is a set of numbers, as ascending ranges that neither overlap nor touch. Its methods never modify it.
 type ranges []ledger.Range
 
-// with returns the set and [from, to).
+// with returns the union of s and [from, to).
 func (s ranges) with(from, to uint64) ranges {
 	if from >= to {
 		return s
@@ -23,7 +23,7 @@ func (s ranges) with(from, to uint64) ranges {
 	return slices.Concat(s[:i], ranges{{From: from, To: to}}, s[j:])
 }
 
-// without returns the set less [from, to).
+// without returns s minus [from, to).
 func (s ranges) without(from, to uint64) ranges {
 	i := sort.Search(len(s), func(i int) bool { return s[i].To > from })
 	j := sort.Search(len(s), func(j int) bool { return s[j].From >= to })
@@ -59,7 +59,7 @@ func (s ranges) count() (n uint64) {
 	return n
 }
 
-// nth returns the number that has n smaller ones in the set. n must be below count.
+// nth returns the element of s with index n, in ascending order. n must be less than s.count().
 func (s ranges) nth(n uint64) uint64 {
 	for n >= s[0].Len() {
 		n, s = n-s[0].Len(), s[1:]

@@ -30,7 +30,7 @@ type Peers interface {
 const (
 	// batchFiles is the number of files in one request: about 600 kB.
 	batchFiles = 8
-	// maxFailures bounds the files that the peers are asked for in vain in one interval.
+	// maxFailures bounds the failed requests to peers in one interval.
 	maxFailures = 3
 	// settleTime lets an operator finish replacing a file before the node fetches it.
 	settleTime = time.Second
@@ -175,7 +175,7 @@ func (r *repairer) markUnavailable(file uint64) {
 		r.cfg.Log.Error("an archive file is missing or corrupt, and no peer supplies it",
 			slog.String("file", r.archive.Path(file)))
 	}
-	// Samples of a large loss would otherwise pile up.
+	// Bound the list, which would otherwise keep growing after a large loss.
 	if len(r.unavailable) < maxSaved {
 		r.unavailable = r.unavailable.with(file, file+1)
 	}

@@ -46,14 +46,14 @@ type Cosigner struct {
 	logs []*logState
 
 	stepping sync.Mutex // held during Step and Fetch
-	mu       sync.Mutex // guards the fields of each logState that say so
+	mu       sync.Mutex // guards the fields of logState that are marked so
 }
 
 // logState is the progress on one log.
 type logState struct {
 	*notes.Store
 	// These belong to the holder of Cosigner.stepping.
-	collected map[treaty.Nation]*treaty.Cosignature // verified, and of the target
+	collected map[treaty.Nation]*treaty.Cosignature // the verified cosignatures of the target size
 	targetAt  time.Time                             // when the target last changed
 	retryAt   time.Time
 
@@ -67,7 +67,7 @@ type logState struct {
 const (
 	// keepOwn is the number of its own cosignatures that a node offers, since nations reach a size at different times.
 	keepOwn = 3
-	// maxPause bounds the pause between two attempts at a note that does not come about.
+	// maxPause bounds the backoff between two failed attempts to obtain a note.
 	maxPause = 2 * time.Minute
 )
 
@@ -99,7 +99,7 @@ func (c *Cosigner) Fetch(ctx context.Context, peers Peers) error {
 	return c.forEachDue(func(l *logState, target uint64) error { return c.fetchNote(ctx, peers, l, target) })
 }
 
-// forEachDue calls obtain for each log whose latest note does not cover its target, less often the longer that lasts.
+// forEachDue calls obtain for each log whose latest note does not cover its target size, with increasing backoff.
 func (c *Cosigner) forEachDue(obtain func(l *logState, target uint64) error) error {
 	c.stepping.Lock()
 	defer c.stepping.Unlock()
@@ -217,7 +217,8 @@ const (
 	maxFinalWait = 10 * time.Minute
 )
 
-// Finished reports whether the node of an ended accord may stop: its last notes exist, or are not going to.
+// Finished reports whether the node of an ended accord may stop: its last notes exist, or the wait for them has timed
+// out.
 func (c *Cosigner) Finished() bool {
 	return !slices.ContainsFunc(c.logs, func(l *logState) bool {
 		due, _ := c.dueSize(l) // Step reports the error

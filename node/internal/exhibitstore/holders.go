@@ -20,7 +20,7 @@ const (
 	maxRemembered = 100_000
 )
 
-// copyAt is one nation's copy of a file.
+// copyAt identifies one nation's copy of a file.
 type copyAt struct {
 	nation treaty.Nation
 	file   treaty.Hash
@@ -31,7 +31,7 @@ type answer struct {
 	asked time.Time
 }
 
-// Holders returns, for each file, the other nations that said that they hold it when they were last reached.
+// Holders returns, for each file, the other nations that reported holding it when they were last reached.
 func (s *Store) Holders(ctx context.Context, files []treaty.Hash) map[treaty.Hash][]treaty.Nation {
 	ctx, cancel := context.WithTimeout(ctx, askWait)
 	defer cancel()
@@ -62,8 +62,8 @@ func (s *Store) Holders(ctx context.Context, files []treaty.Hash) map[treaty.Has
 	return holders
 }
 
-// ask requests no bytes of each file, which a node answers only if it has the file. The oldest answers come first, so
-// that several calls cover a list that is too long for one.
+// ask probes a nation for each file by requesting zero bytes, which succeeds only if it holds the file. Files with the
+// oldest answers go first, so that successive calls cover a list that is too long for one.
 func (s *Store) ask(ctx context.Context, peers Peers, nation treaty.Nation, files []treaty.Hash) {
 	last := func(file treaty.Hash) answer {
 		s.mu.Lock()

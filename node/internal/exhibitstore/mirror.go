@@ -6,7 +6,7 @@ import (
 	"truceline/treaty"
 )
 
-// freeShare bounds a file that the node fetches unasked to this fraction of the free disk space.
+// A file that no officer has requested is fetched only if it needs at most 1/freeShare of the free disk space.
 const freeShare = 20
 
 var errOverQuota = errors.New("the node does not fetch it unasked, for lack of disk space or quota")
@@ -41,7 +41,7 @@ func (s *Store) Mirror(files []File) (err error) {
 	return err
 }
 
-// usage skips labels that cannot be read, which Check reports.
+// usage returns the disk usage by filing nation. It skips unreadable labels, which Check reports.
 func (d folder) usage() map[treaty.Nation]usage {
 	used := map[treaty.Nation]usage{}
 	for _, f := range d.pending() {

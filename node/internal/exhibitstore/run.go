@@ -199,7 +199,7 @@ func (s *Store) updateCopy(ctx context.Context) {
 	s.copyProblem = problem
 }
 
-// restore makes a file held if the machine has a sound copy of it.
+// restore recovers a file from an intact local copy, if the machine has one.
 func (s *Store) restore(f File) error {
 	s.labels.Lock()
 	defer s.labels.Unlock()

@@ -31,16 +31,17 @@ const (
 
 var errNoSource = errors.New("no connected nation has the file")
 
-// A transfer fetches one file. Only the whole file can be verified, so it stays with a source as long as that answers.
+// A transfer fetches one file. Only the whole file can be verified, so the transfer keeps using one source for as long
+// as that source responds.
 type transfer struct {
 	store *Store
 	peers Peers
 	file  File
 	slots chan struct{}
 
-	// contributors sent the bytes so far. The empty nation stands for the sources before a restart.
+	// contributors holds the nations that sent the bytes so far. The empty name stands for sources before a restart.
 	contributors map[treaty.Nation]bool
-	distrusted   map[treaty.Nation]time.Time // until when
+	distrusted   map[treaty.Nation]time.Time // the time until which each nation is not asked
 	// mismatch is set once the bytes were wrong. From then on, sources are not mixed, so that the liar can be named.
 	mismatch error
 }

@@ -26,7 +26,7 @@ type ConsultationRow struct {
 // ErrNoConsultation means that an id does not name an indexed consultation.
 var ErrNoConsultation = errors.New("no such consultation")
 
-// encode omits Opened, which is part of the key.
+// encode serializes the row without Opened, which is part of the key.
 func (c *ConsultationRow) encode() []byte {
 	return slices.Concat(kv.Uint64(c.Latest), kv.Uint64(c.Round), []byte{byte(c.State)}, []byte(c.Party))
 }
@@ -58,7 +58,8 @@ func (w *writer) addConsultation(i uint64, entry []byte) error {
 	id, row := c.Name(treaty.HashOf(entry)), ConsultationRow{Opened: i, Party: c.Party}
 	if !c.Opened.IsZero() {
 		row, err = w.findConsultation(w.batch, id)
-		if errors.Is(err, ErrNoConsultation) && w.Floor() > 0 { // it opened earlier, and its news must raise alerts
+		// The consultation opened before this partial index begins. Its later entries must still raise alerts.
+		if errors.Is(err, ErrNoConsultation) && w.Floor() > 0 {
 			row, err = ConsultationRow{Opened: i, Round: i, Party: c.Party}, nil
 		}
 		if err != nil {

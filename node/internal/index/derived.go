@@ -74,7 +74,8 @@ func (x *Index) NextAccord() (index uint64, ok bool, err error) {
 	return found[0], true, nil
 }
 
-// addAnchor overwrites any previous anchor of the same accord, since the latest covers the most entries.
+// addAnchor indexes an anchor. It overwrites any previous one of the same accord, since the latest covers the most
+// entries.
 func (w *writer) addAnchor(i uint64, entry []byte) error {
 	a, _, _, err := treaty.PeekAnchored(entry)
 	if err != nil {

@@ -19,7 +19,7 @@ func (x *Index) citationKey(inquiry treaty.Hash, cited treaty.CitedExhibit) []by
 	return x.key(kindCitation, hash[:])
 }
 
-// addExhibit ignores a repeated exhibit, and one for an inquiry that has ended.
+// addExhibit indexes an exhibit, unless it is a repeat or its inquiry has ended.
 func (w *writer) addExhibit(i uint64, r *treaty.Record) error {
 	e, nation := r.InquiryExhibit, []byte(r.Nation)
 	_, latest, err := w.currentEntry(e.Inquiry)

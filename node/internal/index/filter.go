@@ -83,7 +83,7 @@ func (b *Box) contains(lat, lon float64) bool {
 	return lon >= b.West || lon <= b.East
 }
 
-// contains uses the haversine formula, whose error is at most 0.6 %.
+// contains reports whether a point is in the circle. It uses the haversine formula, whose error is at most 0.6 %.
 func (n *Near) contains(lat, lon float64) bool {
 	const radiusKm, radian = 6371.009, math.Pi / 180
 	if math.Abs(lat-n.Lat)*radian*radiusKm > n.Km {

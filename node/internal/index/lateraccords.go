@@ -30,7 +30,8 @@ func (w *writer) addEarlierAmendment(i uint64, v *treaty.Verdict) error {
 	return w.set(w.key(kindEarlier, kv.Uint64(i)), nil)
 }
 
-// loadEarlierAmendments keeps them in memory, where other indexes can read them even after this store has closed.
+// loadEarlierAmendments loads the amendments of earlier accords' verdicts into memory, where other indexes can read
+// them even after this store has closed.
 func (x *Index) loadEarlierAmendments() error {
 	indexes, err := scanAscending(x.db, x.key(kindEarlier), 0, End, math.MaxInt)
 	if err != nil {

@@ -66,7 +66,7 @@ func (x *Index) Convictions(nation treaty.Nation) []Conviction {
 	return (*x.convictions.Load())[nation]
 }
 
-// loadConvictions reads all proofs, whose number tally.MaxMisbehaviour keeps small.
+// loadConvictions reads all proofs of misbehaviour into memory. tally.MaxMisbehaviour keeps their number small.
 func (x *Index) loadConvictions() error {
 	indexes, err := x.Misbehaviours(End, math.MaxInt)
 	if err != nil {

@@ -215,7 +215,7 @@ func (x *Index) serve(p *Index) (err error) {
 		x.db.route(0)
 	}
 	x.mirror(p)
-	// Readers check since first, so it changes last.
+	// Readers check x.since first, so it must be updated after x.floor.
 	x.floor.Store(p.Floor())
 	x.since.Store(int64(since))
 	x.awaitsPartial.Store(false)

@@ -8,10 +8,10 @@ import (
 	"truceline/treaty"
 )
 
-// Subject is a set of the kinds of things that have ids.
+// Subject is a bit set of the kinds of object that an id can name, such as verdicts and incidents.
 type Subject uint8
 
-// The kinds. Incidents are only those that have a verdict.
+// The kinds of Subject. An incident is included only if it has a verdict.
 const (
 	Verdicts Subject = 1 << iota
 	Incidents
@@ -19,7 +19,7 @@ const (
 	Inquiries
 )
 
-// IDsWithPrefix returns the ids of some kinds that begin with some bytes. They may repeat.
+// IDsWithPrefix returns the ids of the given kinds that begin with prefix. The result may contain duplicates.
 func (x *Index) IDsWithPrefix(prefix []byte, kinds Subject) (ids []treaty.Hash, err error) {
 	if kinds&Verdicts != 0 {
 		if ids, err = x.verdictsWithPrefix(prefix); err != nil {
@@ -44,7 +44,8 @@ func (x *Index) IDsWithPrefix(prefix []byte, kinds Subject) (ids []treaty.Hash, 
 	return ids, nil
 }
 
-// verdictsWithPrefix ignores other entries: a nation can choose the id of its own record, and could spoil a short id.
+// verdictsWithPrefix returns the ids of the verdicts that begin with prefix. It ignores other entries, because a nation
+// could craft a record whose id makes a verdict's short id ambiguous.
 func (x *Index) verdictsWithPrefix(prefix []byte) (verdicts []treaty.Hash, err error) {
 	log, ok := x.log.(interface {
 		IDsWithPrefix([]byte) ([]treaty.Hash, error)

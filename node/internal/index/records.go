@@ -16,7 +16,7 @@ const (
 	MaxRecordsAbout = 2000
 	// RemarksPerNation is the number of one nation's remarks that a dossier shows. The index lists at least one more.
 	RemarksPerNation = 20
-	// remarksOfLiars is the number of remarks about one subject that f nations share.
+	// remarksOfLiars is the number of remarks about one subject that f nations may have indexed between them.
 	remarksOfLiars = 300
 	// findingsPerNation bounds a nation's attestations and withdrawals, of which only the first counts.
 	findingsPerNation = 8
@@ -47,8 +47,8 @@ func errWrongType(i uint64, want string) error {
 	return fmt.Errorf("the %s is corrupt: entry %d is not %s", StoreName, i, want)
 }
 
-// addAbout lists an attestation or remark under its subject, unless its nation has used up its share. Findings have a
-// lane of their own, so that a nation's remarks do not displace them.
+// addAbout lists an attestation or remark under its subject, unless its nation has used up its quota. Findings have a
+// separate quota (a lane), so that a nation's remarks do not displace them.
 func (w *writer) addAbout(i uint64, r *treaty.Record, subject treaty.Hash) error {
 	if subject.IsZero() {
 		return nil

@@ -75,7 +75,7 @@ func (x *Index) StandingEntry(id treaty.Hash) ([]byte, error) {
 func (x *Index) CaseOf(incident treaty.Hash) (treaty.Hash, error) { return x.caseOf(x.db, incident) }
 
 func (x *Index) caseOf(db pebble.Reader, incident treaty.Hash) (treaty.Hash, error) {
-	if x.net.IsPublicLog() { // it has no incidents, but each verdict names its case
+	if x.net.IsPublicLog() { // a public log has no incidents, but each verdict names its case
 		first, err := x.firstVerdictOn(db, incident)
 		if err != nil || first.Verdict == nil {
 			return incident, err
@@ -99,7 +99,7 @@ func (x *Index) caseOf(db pebble.Reader, incident treaty.Hash) (treaty.Hash, err
 	}
 }
 
-// firstVerdictOn returns the zero value if the incident has no verdict.
+// firstVerdictOn returns the first verdict on an incident, or the zero value if there is none.
 func (x *Index) firstVerdictOn(db pebble.Reader, incident treaty.Hash) (FinalVerdict, error) {
 	indexes, err := scanAscending(db, x.key(kindJudged, incident[:]), 0, End, 1)
 	if err != nil || len(indexes) == 0 {

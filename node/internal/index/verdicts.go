@@ -43,7 +43,8 @@ func (w *writer) addVerdict(i uint64, entry []byte) error {
 // Outcomes returns the number of indexed verdicts for each outcome.
 func (x *Index) Outcomes() map[treaty.Finding]int { return maps.Clone(*x.outcomes.Load()) }
 
-// loadOutcomes reads the counters, which are stored so that a node starts without reading any verdict.
+// loadOutcomes reads the stored count of each outcome. Storing the counts lets a node start without reading any
+// verdict.
 func (x *Index) loadOutcomes() error {
 	counts := map[treaty.Finding]int{}
 	for _, outcome := range []treaty.Finding{treaty.Breach, treaty.NoBreach, treaty.Inconclusive} {

@@ -50,7 +50,7 @@ func summarize(x *index.Index, q index.Inquiry) api.Summary {
 	return s
 }
 
-// Case returns an inquiry with the content of the files that this node holds, and the arithmetic on them.
+// Case returns an inquiry with the content of the files that this node holds, and the analysis of them.
 func (d *Desk) Case(ctx context.Context, id treaty.Hash) (*api.Case, error) {
 	d.catchUp(ctx)
 	k, err := d.load(id)
@@ -128,7 +128,7 @@ func (d *Desk) load(id treaty.Hash) (k *api.Case, err error) {
 		k, err = d.assemble(x, summarize(x, q), q.Determinations)
 		return err
 	})
-	// A request takes the place of an earlier accord's inquiry only if that was unfinished.
+	// A new request replaces an earlier accord's inquiry only if that inquiry was unfinished.
 	unfinished := err == nil && k.Accord != d.Net.Digest && (k.Pending() || k.State == treaty.InquiryTransferred)
 	v, isPending := d.pending(id)
 	if isPending && (unfinished || errors.Is(err, ErrUnknown)) {

@@ -40,7 +40,8 @@ func (d *Desk) check(k *api.Case, b *treaty.Determination) error {
 	return checkPlace(subject, b)
 }
 
-// areaOf returns the place and period of a case. Those of a verdict are the standing one's.
+// areaOf returns the place and period of an inquiry's subject. If the subject is a verdict, they come from the verdict
+// that now stands.
 func areaOf(k *api.Case) analysis.Subject {
 	s := analysis.SubjectOf(&k.Request)
 	if v := k.Subject; v != nil {
@@ -81,8 +82,8 @@ func checkPlace(subject analysis.Subject, b *treaty.Determination) error {
 	return nil
 }
 
-// unspecific lists the classes that describe a signal, and leave the weapon open. A sensors' verdict may have one, and
-// its class is the officer's default.
+// unspecific lists the classes that describe a signal without identifying a weapon. A verdict from sensors may have
+// such a class, which then becomes the default in the officer's determination.
 var unspecific = []treaty.EventClass{
 	treaty.ClassUndetermined, treaty.ClassExplosion, treaty.ClassLaunch, treaty.ClassImpact, treaty.ClassProjectile,
 	treaty.ClassBurst, treaty.ClassShot, treaty.ClassMuzzleFlash, treaty.ClassThermal, treaty.ClassOther,

@@ -64,7 +64,7 @@ func (d *Desk) unfinished(x *index.Index, live bool) (cases []*api.Case, err err
 func (d *Desk) continueCase(ctx context.Context, k *api.Case, old *treaty.Accord) (err error) {
 	id := k.Request.ID() // differs from k.ID if the subject was superseded
 	v, _ := d.pending(id)
-	if v.State != treaty.InquiryOpen { // every nation joins, because those that asked may have left
+	if v.State != treaty.InquiryOpen { // all nations join, since the requesters may have left the accord
 		err = d.refile(ctx, &k.Request)
 	}
 	for _, x := range k.Exhibits {

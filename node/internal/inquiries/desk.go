@@ -160,7 +160,7 @@ func (d *Desk) indexed(record treaty.Hash) bool {
 	return final && i < d.Index.Indexed()
 }
 
-// rejectedRemark tells the hourly quota of remarks from the quotas of inquiries.
+// rejectedRemark is the reason for a refusal by the hourly quota of remarks, as opposed to a quota of inquiries.
 const rejectedRemark = "REMARK_QUOTA"
 
 // refusal returns the reason why the tally would reject a statement, or "".

@@ -61,8 +61,8 @@ func (d *Desk) Add(ctx context.Context, id treaty.Hash, a *api.Add) (*api.Receip
 	return receipt, nil
 }
 
-// isAnnotation reports whether a file marks objects that were presumably read from imagery. Under rules 3 that takes
-// another nation's imagery in the inquiry, so that a nation's marks alone count as they always have.
+// isAnnotation reports whether a file marks objects that were presumably read from imagery. Under rules 3 this also
+// requires another nation's imagery in the inquiry, so that a nation's marks alone still count as a source.
 func (d *Desk) isAnnotation(k *api.Case, x *treaty.InquiryExhibit) bool {
 	imagery := func(kind treaty.ExhibitKind) bool {
 		return kind == treaty.ExhibitSatellite || kind == treaty.ExhibitAerial || kind == treaty.ExhibitPhoto
@@ -91,7 +91,7 @@ func (d *Desk) describe(a *api.Add) (*treaty.InquiryExhibit, error) {
 		Producer: cmp.Or(a.Producer, content.Producer), From: a.From, Until: a.Until,
 		Position: cmp.Or(a.Position, content.Position),
 	}
-	if x.From == 0 && content.TimeUncertain == "" { // a signed time would lose its caveat
+	if x.From == 0 && content.TimeUncertain == "" { // the record cannot state that a time is uncertain
 		x.From, x.Until = content.From, cmp.Or(a.Until, content.Until)
 	}
 	if x.Position == nil {

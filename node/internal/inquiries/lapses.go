@@ -12,12 +12,13 @@ import (
 // Rules 3 keep counting a determination after its subject is superseded or its exhibit is retracted. The functions in
 // this file let each node protect its own nation's vote, as far as that is possible without an abstention.
 
-// markLapsed marks, under rules 3, the determinations of a pending case whose officer has not seen its subject.
+// markLapsed marks, under rules 3, the determinations in a pending case that were signed before its subject changed.
 func (d *Desk) markLapsed(k *api.Case) {
 	if k.Subject == nil || d.Net.Accord.Policy.BindsDeterminations() {
 		return
 	}
-	// The sensors' INCONCLUSIVE supersedes only another. It tells nothing new, and one nation can cause it.
+	// An INCONCLUSIVE from sensors supersedes only another INCONCLUSIVE. It adds no information, and a single nation
+	// can cause it, so it makes no determination lapse.
 	_, requested := k.Request.Subject()
 	undecided := k.Subject.Outcome == treaty.Inconclusive && k.Subject.Basis != treaty.BasisInquiry &&
 		!k.Subject.Withdrawn
@@ -36,8 +37,8 @@ func (d *Desk) markLapsed(k *api.Case) {
 	}
 }
 
-// placeholder returns the vote that replaces a nation's lapsed one. Whatever quorum it completes, the same party stays
-// accused, or none.
+// placeholder returns the determination that replaces a nation's lapsed one. It is chosen so that no quorum that it
+// completes changes which party, if any, is accused.
 func placeholder(k *api.Case, nation treaty.Nation) *treaty.Determination {
 	v := k.Subject
 	// A breach without exhibits has no sources, so placeholders and liars alone cannot confirm it.
@@ -45,7 +46,7 @@ func placeholder(k *api.Case, nation treaty.Nation) *treaty.Determination {
 		Inquiry: k.ID, Finding: v.Outcome, Party: v.Party, Clause: v.Clause, Class: v.Class, Time: v.Time,
 		Position: v.Position, Confidence: treaty.ConfidenceLow, Reasons: treaty.PlaceholderReasons(v.ID),
 	}
-	// The other findings need no sources. The nations alternate between them, or their placeholders would be a quorum.
+	// The other findings need no sources. Nations alternate between them, so that placeholders cannot form a quorum.
 	if slices.Index(k.Lapsed, nation)%2 == 1 {
 		switch v.Outcome {
 		case treaty.NoBreach:

@@ -55,7 +55,7 @@ func (d *Desk) verdictsIn(k *api.Case, s analysis.Subject) (found []api.Overlap,
 		Near: &index.Near{Lat: lat, Lon: lon, Km: (float64(s.Area.RadiusM) + sameActM) / 1000},
 	})
 	for _, v := range verdicts {
-		// The sensors have already told their verdict in question from their others.
+		// If the subject is a verdict from sensors, they have already distinguished it from their other verdicts.
 		relevant := v.Basis == treaty.BasisInquiry || v.Outcome == treaty.Breach && k.Subject == nil
 		if relevant && v.ID != subjectID(k) && v.Inquiry != k.ID {
 			text := fmt.Sprintf("verdict %s: %s", v.ID.Short(), events.Summary(v.Verdict))
@@ -152,7 +152,7 @@ func topClause(id treaty.ClauseID) string {
 	return top
 }
 
-// names reports whether an officer's list has an id, its beginning, or the word "all".
+// names reports whether an officer's list contains id, a prefix of it, or the word "all".
 func names(list []string, id treaty.Hash) bool {
 	const minPrefix = 8
 	return slices.ContainsFunc(list, func(name string) bool {

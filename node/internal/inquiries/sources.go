@@ -9,7 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// rightly is a policy under which only evidence against the accused is a source.
+// rightly is the policy of rules 4, under which only evidence against the accused counts as a source.
 var rightly = treaty.Policy{Rules: 4}
 
 // weigh returns the sources of some agreeing determinations. An exhibit counts if more than f of them rely on it.
@@ -43,7 +43,7 @@ func addSources(k *api.Case, net *treaty.Network) {
 			leading = group
 		}
 	}
-	// Some exhibits cannot count whoever relies on them, and the officers should know that before they determine.
+	// Find the exhibits that cannot count even if all nations rely on them, so that officers learn it beforehand.
 	everything := new(treaty.Determination)
 	for _, x := range k.Exhibits {
 		everything.Exhibits = append(everything.Exhibits, treaty.CitedExhibit{ID: x.ID})
@@ -97,8 +97,8 @@ func (d *Desk) omitExhibits(k *api.Case, b *treaty.Determination) (notes []strin
 	return notes
 }
 
-// checkSources refuses a breach for which rules 3 would make up a missing source with a verdict that is no evidence
-// against the accused.
+// checkSources refuses a BREACH that would have enough sources under rules 3 only by counting a verdict that is not
+// evidence against the accused.
 func (d *Desk) checkSources(k *api.Case, b *treaty.Determination) error {
 	needed, have := int(d.Net.Accord.Inquiries.Sources), weigh(rightly, 0, k, b).Count()
 	if b.Finding != treaty.Breach || have >= needed || weigh(d.Net.Accord.Policy, 0, k, b).Count() < needed {

@@ -23,10 +23,10 @@ type upkeep struct {
 	subjects []treaty.Hash
 }
 
-// A Change is news in an open inquiry that the nation's officer must know.
+// A Change describes developments in an open inquiry of which the nation's officer must be informed.
 type Change struct {
-	Lapsed    bool // the nation's determination
-	Retracted int  // exhibits
+	Lapsed    bool // the nation's determination has lapsed
+	Retracted int  // the number of retracted exhibits
 }
 
 // Change returns the news in an open inquiry, as of the last pass of Maintain.

@@ -51,7 +51,7 @@ func (rs *Recordings) VerdictsCiting(sensor treaty.SensorID) ([]CitingVerdict, e
 // A citationCounter counts the citations of one sensor. It skips batches that are lost.
 type citationCounter struct {
 	*Recordings
-	sensor, pseudonym treaty.SensorID // earlier versions sealed the name
+	sensor, pseudonym treaty.SensorID // older releases sealed the real name, not the pseudonym
 	store             *kept.Store
 	seals             map[treaty.Hash]map[uint32]bool // the indexes of the sensor's detections, by seal
 }

@@ -150,7 +150,8 @@ func (rs *Recordings) buildExhibit(
 ) (*treaty.Exhibit, error) {
 	x := &treaty.Exhibit{Seal: c.seal.Raw(), Index: c.index, Cited: [][]byte{}}
 	size, note, err := store.Checkpoint(c.at)
-	if errors.Is(err, kept.ErrNotKept) { // lost in a repair: a later checkpoint proves less about the time
+	// The checkpoint was lost in a repair. Use a later one, which dates the seal less tightly.
+	if errors.Is(err, kept.ErrNotKept) {
 		size, note, err = rs.Ledger.CosignedOver(c.at)
 	}
 	if err != nil {

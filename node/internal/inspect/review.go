@@ -28,7 +28,7 @@ type ReviewItem struct {
 	// Event is the id under which one decision covers all pending reviews of the same event.
 	Event treaty.Hash `json:"event,omitzero"`
 
-	firstIncident treaty.Hash // of the case
+	firstIncident treaty.Hash // the first incident of its case
 }
 
 func newReviewItem(p *evidence.Pending) ReviewItem {

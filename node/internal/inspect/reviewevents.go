@@ -13,7 +13,7 @@ import (
 
 // ReviewEvent is an event with findings that await the duty officer's decision.
 type ReviewEvent struct {
-	// ID stays valid while rounds join the event, until it gains another finding that accuses or clears.
+	// ID stays the same while more rounds join the event, until it gains a different BREACH or NO_BREACH finding.
 	ID treaty.Hash `json:"id"`
 	// Lead is the incident that gives the event its finding.
 	Lead treaty.Hash `json:"lead"`
@@ -37,7 +37,8 @@ func (e *ReviewEvent) Item(incident treaty.Hash) *ReviewItem {
 	return &e.Items[slices.IndexFunc(e.Items, func(it ReviewItem) bool { return it.Incident == incident })]
 }
 
-// ClassOf returns the class under which to show one of the event's items. Beside a breach, a landing keeps its class.
+// ClassOf returns the class under which to show one of the event's items. An impact keeps its class if the event also
+// has a breach.
 func (e *ReviewEvent) ClassOf(it *ReviewItem) treaty.EventClass {
 	if it.Assessment.Class == treaty.ClassImpact && len(e.Findings) > 0 && e.Findings[0].Finding == treaty.Breach {
 		return treaty.ClassImpact

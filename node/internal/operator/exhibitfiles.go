@@ -72,7 +72,7 @@ func (s *api) getExhibitFile(w http.ResponseWriter, r *http.Request) {
 	head.Set("X-Content-Type-Options", "nosniff")
 	head.Set("Cache-Control", "no-store")
 	head.Set("Content-Length", strconv.FormatInt(size, 10))
-	_, _ = io.Copy(&streamWriter{w: w}, f) // the length reveals an interruption
+	_, _ = io.Copy(&streamWriter{w: w}, f) // the client detects an interruption by Content-Length
 }
 
 // streamReader renews both deadlines before each read, so that a long upload does not time out.

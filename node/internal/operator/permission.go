@@ -8,7 +8,7 @@ import (
 	"truceline/node/internal/access"
 )
 
-// A permission says who may use a route. Its zero value admits nobody.
+// A permission specifies who may use a route. Its zero value denies all requests.
 type permission struct {
 	role access.Role
 	// open reports whether the route needs no credential at present. It may be nil.
@@ -20,9 +20,9 @@ type permission struct {
 }
 
 var (
-	// anybody is for the status and for sensors, which have credentials of their own.
+	// anybody is the permission for the status, and for sensor input, which has its own credentials.
 	anybody = permission{role: access.Read, open: func(*api) bool { return true }}
-	// readerIfHidden is for routes that show sensor positions.
+	// readerIfHidden is for routes that show sensor positions. It requires a credential only if HideSensors is set.
 	readerIfHidden = permission{role: access.Read, basic: true, open: func(s *api) bool { return !s.HideSensors }}
 	reader         = permission{role: access.Read}
 	auditedReader  = permission{role: access.Read, audited: true}

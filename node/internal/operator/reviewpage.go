@@ -48,7 +48,8 @@ func (s *api) reviewRoutes(m *router) {
 	m.HandleFunc("GET /review/{incident}", readerIfHidden, page(func(w http.ResponseWriter, r *http.Request) {
 		s.showCase(w, r, http.StatusOK, &reviewPage{})
 	}))
-	m.HandleFunc("POST /review/{incident}", readerIfHidden, page(s.postDecisionForm)) // which requires dutyAct
+	// The handler itself requires the permission dutyAct.
+	m.HandleFunc("POST /review/{incident}", readerIfHidden, page(s.postDecisionForm))
 	m.HandleFunc("GET /review/{incident}/map.svg", readerIfHidden, page(s.getCaseMap))
 	m.HandleFunc("GET /review/{incident}/recording/{seal}/{index}/{part}", readerIfHidden, page(s.getMedia))
 	files := http.FileServerFS(reviewFiles)

@@ -159,7 +159,7 @@ func (c *caseView) addFacts(t *words.Words, a *treaty.Assessment) {
 	add("detail.class", class)
 	add("detail.when", formatTime(t, a.Time))
 	add("detail.where", formatPlace(t, a.Position))
-	if a.Finding != treaty.Inconclusive { // the number then belongs to no finding
+	if a.Finding != treaty.Inconclusive { // the likelihood of an INCONCLUSIVE is meaningless
 		add("detail.likelihood", fmt.Sprintf("%s (%d %%)", t.Text("likelihood."+treaty.Likelihood(a.Likelihood)),
 			a.Likelihood/10_000))
 	}

@@ -13,7 +13,7 @@ import (
 	"truceline/node/internal/access"
 )
 
-// A trail writes one request to the audit log. A request that is tried on several accords has only one.
+// A trail records one request in the audit log. A request that is tried on several accords has a single trail.
 type trail struct {
 	http.ResponseWriter
 	api     *api // nil in a trail that records nothing
@@ -28,7 +28,7 @@ type trail struct {
 
 type trailKey struct{}
 
-// trailOf never returns nil. Requests to the sensors' listener get a trail that records nothing.
+// trailOf returns a request's trail, never nil. Requests to the sensors' listener get one that records nothing.
 func trailOf(r *http.Request) *trail {
 	if t, ok := r.Context().Value(trailKey{}).(*trail); ok {
 		return t

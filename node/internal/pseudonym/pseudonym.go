@@ -21,7 +21,7 @@ const KeySize = 32
 // remembered bounds the reports that a Book can restore: more than a nation's observers send within an accord's horizon.
 const remembered = 8192
 
-// Book gives observers pseudonyms. Its methods may run at once.
+// Book assigns pseudonyms to observers. It is safe for concurrent use.
 type Book struct {
 	key []byte
 
@@ -98,8 +98,9 @@ func (b *Book) Restore(d *treaty.Detection) *treaty.Detection {
 	return d
 }
 
-// Posts are moved to the middle of a square cell. Its side is the largest of 50, 100, ... 800 m that the report's own
-// error allows. The grid is fixed and its cells are nested, so many reports from one post do not average out.
+// An observer's position, the post, is moved to the centre of a square cell. Its side is the largest of 50, 100, ...
+// 800 m that the report's own error allows. The grid is fixed and its cells are nested, so averaging many reports from
+// one post does not reveal it.
 const (
 	smallestCellMm = 50_000
 	largestCellMm  = 800_000
@@ -151,7 +152,8 @@ func coarsened(p treaty.Pose, toleranceMm float64) treaty.Pose {
 	width := int64(smallestE7/max(math.Cos(latitude), 0.05)) * cell / smallestCellMm
 	at := treaty.Position{
 		LatE7: middle(p.Position.LatE7, height), LonE7: middle(p.Position.LonE7, width),
-		HAEmm: p.Position.HAEmm / smallestCellMm * smallestCellMm, // an exact height would select a contour line
+		// An exact height would confine the observer to one contour line.
+		HAEmm: p.Position.HAEmm / smallestCellMm * smallestCellMm,
 	}
 	out := treaty.Pose{Position: at, SigmaMm: int64(math.Hypot(float64(p.SigmaMm), float64(cell)/math.Sqrt(12)))}
 	if at.Check() != nil { // at a pole or the date line
@@ -160,5 +162,5 @@ func coarsened(p treaty.Pose, toleranceMm float64) treaty.Pose {
 	return out
 }
 
-// middle returns the middle of the interval of a length that x lies in.
+// middle returns the centre of the grid interval of the given length that contains x.
 func middle(x, length int64) int64 { return x - (x%length+length)%length + length/2 }

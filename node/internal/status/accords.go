@@ -21,9 +21,9 @@ type Accord struct {
 	From    treaty.Time `json:"from,omitempty"`
 	Until   treaty.Time `json:"until,omitempty"`
 	Outside bool        `json:"outside,omitempty"` // this nation is not a member of it
-	Wrong   string      `json:"wrong,omitempty"`   // its node's most severe condition
+	Wrong   string      `json:"wrong,omitempty"`   // the most severe condition of that accord's node
 	KeysAt  string      `json:"keys_at,omitempty"` // the location of keys that have outlived the accord
-	// Growing means that this machine is copying its ledger from other nations.
+	// Growing means that this machine is still copying the accord's ledger from other nations.
 	Growing bool `json:"growing,omitempty"`
 	// Stalled is the reason why finality has stalled in its network. Away lists the disconnected nations.
 	Stalled string          `json:"stalled,omitempty"`

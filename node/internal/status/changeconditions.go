@@ -174,7 +174,7 @@ func (c *conditions) takesOver(x *Successor) {
 		k.What = takes + ", and " + string(n.Node.Nation) +
 			" is not a member of it: this node takes late evidence for 31 days more"
 		k.Do = "keep it running; then it says which keys to destroy"
-	case a.Why != "" || !c.isActive(): // accords reports the fault, or the changeover is done
+	case a.Why != "" || !c.isActive(): // reported by c.accords, or the changeover is already done
 		return
 	case a.Wrong != "" && c.s.Clock.Now >= x.DecideBy: // until then the others may still join
 		k.Class = alert.Fault

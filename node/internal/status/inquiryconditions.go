@@ -11,7 +11,7 @@ import (
 	"truceline/treaty"
 )
 
-// Inquiry is a requested or open inquiry. It lacks the question, because the status needs no token.
+// Inquiry is a requested or open inquiry. It omits the question, because the status is readable without a token.
 type Inquiry struct {
 	ID       treaty.Hash         `json:"id"`
 	State    treaty.InquiryState `json:"state"`

@@ -7,7 +7,8 @@ import (
 	"truceline/node/internal/cosigner"
 )
 
-// postQuantum raises an alarm for missing notes, unless a step of the upgrade explains them: the status then advises.
+// postQuantum raises an alarm if post-quantum notes are overdue. If an unfinished upgrade explains that, the status
+// gives advice instead.
 func (c *conditions) postQuantum() {
 	s := c.s.PostQuantum
 	if s == nil || !s.Overdue || s.KeyMissing || s.Keys-len(s.Outdated) < c.s.Network.Quorum {

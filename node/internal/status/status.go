@@ -119,8 +119,8 @@ type Leader struct {
 	Deposed treaty.Nation `json:"deposed,omitempty"`
 	About   string        `json:"deposed_about,omitempty"`
 	At      time.Time     `json:"deposed_at,omitzero"`
-	// Slow is the last leader under which the backlog grew old, and SlowSince is the time since which records have
-	// waited to become FINAL. Both are zero while the backlog is young.
+	// Slow is the last leader under which records waited too long to become FINAL, and SlowSince is the start of that
+	// wait. Both are zero while records become FINAL promptly.
 	Slow      treaty.Nation `json:"slow,omitempty"`
 	SlowSince time.Time     `json:"slow_since,omitzero"`
 }
@@ -137,7 +137,7 @@ type Review struct {
 // maxReviews limits Status.Reviews.
 const maxReviews = 200
 
-// Following returns the incidents of each event but the one that has waited longest.
+// Following returns the incidents that need no alarm of their own: in each event, all but the longest-waiting one.
 func Following(reviews []Review, events []pending.Event) map[treaty.Hash]bool {
 	since, following := map[treaty.Hash]treaty.Time{}, map[treaty.Hash]bool{}
 	for _, r := range reviews {

@@ -55,7 +55,8 @@ func (c *conditions) certificates() {
 	}
 }
 
-// backups allows a tenth more than the interval, because a timer varies and a backup takes time.
+// backups reports an overdue backup. It allows 10 % more than the interval, because timers vary and a backup takes
+// time.
 func (c *conditions) backups() {
 	const remedy = "run truceline node backup, and check its timer: systemctl status truceline-backup"
 	b := c.s.Backup

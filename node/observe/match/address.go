@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// Address is a settlement's name as a list gives it. Name may go on with regions, after commas or in brackets, and
-// with further settlements.
+// Address is a settlement's name as it appears in a list of allegations. Name may also contain regions, after commas or
+// in brackets, and further settlements.
 type Address struct{ Name, Raion, Oblast string }
 
 // addressPart matches a text in brackets, or a separator of names.

@@ -1,7 +1,7 @@
-// Package match answers an allegation from the verdicts that stand.
+// Package match compares an alleged violation with the standing verdicts.
 //
-// An allegation names the place that was hit. A verdict locates an impact, or else a weapon. So a weapon never refutes
-// an allegation, and a weapon of the party that holds the place says nothing about who hit it.
+// An allegation names the place that was hit. A verdict locates either an impact or a weapon. So a verdict on a weapon
+// never refutes an allegation, and a weapon of the party that holds the place is no evidence of who hit it.
 package match
 
 import (
@@ -53,7 +53,7 @@ const (
 // Answer is a result and the verdict behind it.
 type Answer struct {
 	Result        Result
-	report.Judged         // zero if there is no such verdict
+	report.Judged         // the verdict behind the result; zero if there is none
 	Km            float64 // from the alleged place
 	Caveat        Caveat
 	// Fire is a breach with the alleged weapon, within its range. Nothing proves that it hit the place.
@@ -95,7 +95,8 @@ type holderKey struct {
 
 // New returns a matcher with the default tolerances.
 func New(net *treaty.Network) *Matcher {
-	withoutZones := &treaty.Accord{Parties: net.Accord.Parties, Lines: net.Accord.Lines} // a buffer has two sides too
+	// Ignore the zones, so that land in a buffer zone is also assigned to a side.
+	withoutZones := &treaty.Accord{Parties: net.Accord.Parties, Lines: net.Accord.Lines}
 	return &Matcher{
 		Km: DefaultKm, Slack: DefaultSlack, net: net, atlas: ground.NewAtlas(withoutZones),
 		holders: map[holderKey]treaty.Party{},
@@ -107,8 +108,8 @@ func (m *Matcher) Period(a *Allegation) (first, last treaty.Time) {
 	return a.From.Add(-m.Slack - maxFlightTime), a.Until.Add(m.Slack)
 }
 
-// Answer compares an allegation with standing verdicts, which are sorted by time. Namesakes must agree on the answer.
-// Of several alleged places, the one with the best result counts.
+// Answer compares an allegation with standing verdicts, which are sorted by time. If a name may mean several
+// settlements, all must give the same answer. Of several alleged places, the one with the best result counts.
 func (m *Matcher) Answer(a *Allegation, standing []report.Judged) Answer {
 	byTime := func(j report.Judged, t treaty.Time) int { return cmp.Compare(j.Verdict.Time, t) }
 	first, last := m.Period(a)
@@ -169,7 +170,8 @@ func (m *Matcher) answerAt(a *Allegation, place treaty.Position, verdicts []repo
 	return best
 }
 
-// compare returns what one verdict says about an allegation. wasHit reports whether any impact was found at the place.
+// compare returns the result of one verdict for an allegation. wasHit reports whether any impact was found at the
+// place.
 func (m *Matcher) compare(a *Allegation, place treaty.Position, v *treaty.Verdict, wasHit bool) (Result, Caveat) {
 	km, near := kmBetween(place, v.Position), m.isNear(place, v) && v.Time >= a.From.Add(-m.Slack)
 	sameKind := len(a.Kinds) == 0 || slices.Contains(a.Kinds, kindOf(v))
@@ -243,7 +245,7 @@ func kmBetween(a, b treaty.Position) float64 {
 // CoveredHours returns in how many hours of a day the alleged fire would have been found there, for the worst covered
 // of its kinds. It reports false for an ambiguous place, and for a place or kind without a claim of coverage.
 func (m *Matcher) CoveredHours(a *Allegation, classes []report.CoveredClass) (hours int, ok bool) {
-	const reachMm = 15_000_000 // of microphones
+	const reachMm = 15_000_000 // the range of microphones
 	if len(classes) == 0 || len(a.Places) != 1 {
 		return 0, false
 	}

@@ -16,7 +16,7 @@ type Place struct {
 	Position treaty.Position
 	Name     string // with raion and code; empty for coordinates
 
-	mention int // the same for namesakes, and different for the several places of one allegation
+	mention int // the index of the name in the allegation; namesakes share it
 }
 
 const (

@@ -48,8 +48,8 @@ func (m *Matcher) isAttack(v *treaty.Verdict) bool {
 	return clauses[i].Act == treaty.ActFire || clauses[i].Act == treaty.ActStrike
 }
 
-// corroborated reports whether an event rests on more than one nation's word. Every proposal gets a verdict, even an
-// invented one.
+// corroborated reports whether more than one nation confirmed an event. A verdict alone does not show that, because
+// even an invented incident gets one.
 func (m *Matcher) corroborated(v *treaty.Verdict) bool {
 	if v.Outcome != treaty.Inconclusive || len(v.Dissents) > m.net.F {
 		return true

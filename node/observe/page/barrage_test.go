@@ -87,7 +87,8 @@ func TestEqualEventsGetNoHeadline(t *testing.T) {
 	reads(t, w, "/", "2 breaches today · 2 rounds", "!The gravest event")
 }
 
-// A demolition sounds like a howitzer, and a second blast like its shell. Would catch a text that believes it.
+// A demolition sounds like a howitzer, and a second blast like its shell. Would catch a page that describes them as
+// fire.
 func TestBlastIsNotCalledFire(t *testing.T) {
 	t.Parallel()
 	w := observetest.NewWith(t, treatytest.NewWith(4, orikhiv))

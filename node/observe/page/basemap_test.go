@@ -18,7 +18,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a page that gets the whole world or somebody else's towns, and one that loads them again at each visit.
+// Would catch a base map that covers the whole world or the wrong region, and one that is not cached.
 func TestBaseMap(t *testing.T) {
 	w := observetest.New(t)
 	packed := func(r *http.Request) { r.Header.Set("Accept-Encoding", "gzip, br") }

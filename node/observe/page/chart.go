@@ -16,7 +16,7 @@ type bar struct {
 	Day        treaty.Time
 	X, Width   float32
 	Top, Total int
-	Title      string // states the breaches too
+	Title      string // the tooltip, which also states the breaches
 	Labelled   bool   // there is room for Total
 	Parts      []barPart
 }
@@ -53,7 +53,7 @@ func (p *period) acts() (days, presumed [][2]int) {
 	return days, p.PresumedActs
 }
 
-// Bars returns a bar for each day of the record. Earlier days have none, since nobody counted then.
+// Bars returns a bar for each day since the ledger began. Earlier days have no bar, since no data exists for them.
 func (p *period) Bars() (bars []bar) {
 	days, presumedActs := p.acts()
 	tallest := slices.MaxFunc(days, func(a, b [2]int) int { return sum(a) - sum(b) })

@@ -35,8 +35,8 @@ func consult(w *observetest.World, t *testing.T) {
 	w.Finish()
 }
 
-// Would catch a government that answered and is not shown, one that is silent and not named, a deadline or a reply
-// that is missing, and words of governments and parties that the browser takes for markup.
+// Would catch a page that omits a government's answer, a silent government, a deadline or a reply, and text from a
+// government or party that becomes markup.
 func TestPageConsultations(t *testing.T) {
 	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.Consulting))
 	consult(w, t)
@@ -55,8 +55,8 @@ func TestPageConsultations(t *testing.T) {
 	}
 }
 
-// Would catch a reader who is told that governments affirm which must wait for their parliaments, or who sees only
-// their latest word.
+// Would catch a page that counts a government as affirming while it awaits its parliament, or that shows only its
+// latest answer.
 func TestPageSaysWhoMayAct(t *testing.T) {
 	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
 	w.Judge(treaty.Breach, "A", ledgertest.Place(48.015, 37.902), treaty.Hash{})

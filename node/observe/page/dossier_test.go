@@ -10,8 +10,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a page that leaves out who was late, what a party replied, or that the verdict stands no more; text
-// that becomes markup; and an address that is damaged and leads to a failure in place of an explanation.
+// Would catch a page that omits a late nation, a party's reply or the fact that the verdict is superseded; text that
+// becomes markup; and a malformed URL that gives an internal error instead of an explanation.
 func TestDossier(t *testing.T) {
 	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.Consulting))
 	w.Night()

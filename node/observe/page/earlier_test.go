@@ -11,8 +11,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch an accord that follows another and that no browser can verify, and a link with an earlier accord's
-// fingerprint that the page of the accord in force refuses, or that changes whom its reader trusts.
+// Would catch a successor accord that the browser cannot verify, and a link with an earlier accord's fingerprint that
+// the current page refuses, or that changes the reader's trusted accord.
 func earlierAccord(t *testing.T, c console) {
 	old := observetest.New(t)
 	old.Judge(treaty.Breach, "A", ledgertest.Place(48.012, 37.9), treaty.Hash{})

@@ -61,7 +61,8 @@ func (b *Builder) Event(r *Request) (*Page, error) {
 	}, "event", p)
 }
 
-// RoleKey returns the message for a member's part in the event. A blast counts as an impact only beside shown fire.
+// RoleKey returns the message key for a verdict's role in the event. A blast is called an impact only if the event
+// includes proven fire.
 func (p eventPage) RoleKey(m events.Member) string {
 	landing := m.Role == events.RoleImpact && !p.IsBlast()
 	if events.IsBlast(m.Verdict) && !landing {
@@ -70,7 +71,7 @@ func (p eventPage) RoleKey(m events.Member) string {
 	return "role." + string(m.Role)
 }
 
-// Ends returns the members that give the event's positions.
+// Ends returns the verdicts that locate the event's origin and impact.
 func (p eventPage) Ends() (ends []events.Member) {
 	for _, end := range []*events.End{p.From, p.Hit} {
 		if end != nil {
@@ -85,7 +86,7 @@ func (p eventPage) Ends() (ends []events.Member) {
 
 // mark adds a verdict's place and flight path to a map.
 func (l *locale) mark(m *report.Overview, v *treaty.Verdict, label string, radiusM uint32) {
-	if p := l.site.Places.Near(v.Position.Degrees()); p != nil && p.Km == 0 { // the mark hides that name
+	if p := l.site.Places.Near(v.Position.Degrees()); p != nil && p.Km == 0 { // the marker would hide the town's name
 		label += " · " + p.Town.NameIn(l.Code)
 	}
 	mark := report.Mark{Position: v.Position, Party: l.accord.Party(v.Party), Label: label, RadiusM: radiusM}
@@ -102,7 +103,7 @@ func (b *Builder) Find(r *Request) (*Page, error) {
 		return nil, err
 	}
 	_, errVerdict := b.views.Verdict(id)
-	_, errInquiry := b.views.Inquiry(id) // precedes the event, since it can stand in for an incident
+	_, errInquiry := b.views.Inquiry(id) // checked before events, since an inquiry's id can also name an incident
 	_, errConsultation := b.views.Consultation(id, index.End)
 	e, errEvent := b.views.EventOf(id)
 	if e.Member(id) != nil {

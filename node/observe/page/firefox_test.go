@@ -101,7 +101,7 @@ func TestPageInFirefox(t *testing.T) {
 		}
 	}
 	f.from = bufio.NewReader(f.conn)
-	f.read() // who it is
+	f.read() // discard Firefox's greeting
 	f.call("WebDriver:NewSession", map[string]any{})
 	f.call("WebDriver:SetTimeouts", map[string]any{"script": 60_000})
 	f.call("WebDriver:Navigate", map[string]any{"url": srv.URL + "/verify?lang=en#fingerprint=" + w.Net.Digest.String()})

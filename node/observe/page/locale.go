@@ -89,7 +89,7 @@ func (l *locale) functions() template.FuncMap {
 	}
 }
 
-// say returns a message. Its placeholders are given as pairs of name and value.
+// say returns a localized message. pairs holds the names and values of its placeholders, alternating.
 func (l *locale) say(key string, pairs ...any) string {
 	args := words.Args{}
 	for pair := range slices.Chunk(pairs, 2) {
@@ -149,7 +149,7 @@ func (l *locale) date(form string, at treaty.Time) string {
 	return l.say("date."+form, "d", day, "month", strings.Split(l.Text("months"), ",")[month-1], "y", year)
 }
 
-// what names the class of a verdict's act, which an INCONCLUSIVE qualifies as possible.
+// what returns the name of a verdict's class of act. For an INCONCLUSIVE it is worded as "possible".
 func (l *locale) what(v *treaty.Verdict) string {
 	class := report.ClassText(l.Words, v)
 	if v.Outcome == treaty.Inconclusive && v.Class != treaty.ClassUndetermined && !events.IsBlast(v) {
@@ -158,7 +158,7 @@ func (l *locale) what(v *treaty.Verdict) string {
 	return report.Capital(class)
 }
 
-// clauses returns a clause after those that it refines, since the narrow one alone says too little.
+// clauses returns a clause, preceded by its parent clauses, without which it would be unclear.
 func (l *locale) clauses(id treaty.ClauseID) (clauses []treaty.Clause) {
 	for ; id != ""; id = id.Parent() {
 		clause := treaty.Clause{ID: id, Text: l.Text("detail.clause.unknown")}

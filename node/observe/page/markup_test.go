@@ -14,8 +14,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// It would catch a name or a reply that becomes markup, also in the map, a map that is not XML, and one that hangs or
-// goes wrong where a line has a vertex twice or there is none.
+// Would catch a name or reply that becomes markup, also in the map; a map that is not valid XML; and a map that hangs
+// or fails if the line has a repeated vertex or is absent.
 func TestDossierText(t *testing.T) {
 	const evil = `<script>"&'`
 	for _, line := range []string{"as it is", "a vertex twice", "none"} {

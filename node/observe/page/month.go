@@ -13,7 +13,7 @@ import (
 )
 
 type monthTable struct {
-	Title, Column string // messages
+	Title, Column string // message keys
 	Rows          []monthRow
 }
 
@@ -21,7 +21,7 @@ type monthTable struct {
 type monthRow struct {
 	namedPath
 	events.Totals
-	hours []int // of coverage, for each assessed day and piece of the line
+	hours []int // the hours of coverage, for each assessed day and piece of the line
 }
 
 // Coverage returns the share of the hours in which artillery would have been detected.

@@ -1,4 +1,4 @@
-// Package page renders the public site. All pages share one layout, and read without scripts. Scripts add the
+// Package page renders the public site. All pages share one layout, and are readable without scripts. Scripts add the
 // interactive map, live updates and verification.
 //
 // Links are relative to the page's base element, so that a rendered body is valid below any prefix.
@@ -54,7 +54,7 @@ func (r *Request) With(name string, value any) string {
 	return link(r.Path+"?"+r.Query.Encode(), name, value)
 }
 
-// under redirects to the same page of an earlier accord, which has the line and the records of that time.
+// under returns a redirect to the same page under an earlier accord, which has the line and records of that time.
 func (r *Request) under(accord treaty.Hash) *Page {
 	return &Page{Redirect: link("/accords/"+accord.String()+"/"+r.Path, "lang", r.Lang.Code)}
 }
@@ -104,7 +104,7 @@ type layout struct {
 	*Page
 	Request  *Request
 	Replaced bool    // a later accord exists
-	Problem  string  // of the node, whose counts may then be outdated
+	Problem  string  // the node's current problem; its counts may then be outdated
 	Lacks    string  // names the history that the node is still fetching
 	Saved    *bundle // set for the page that readers save
 }
@@ -139,7 +139,7 @@ func (s *Site) Incomplete(r *Request, cause *view.IncompleteError) (*Page, error
 	return s.in(r.Lang).page(p, "message", p)
 }
 
-// lacks says that the history before a time is missing.
+// lacks returns the message that the history before a time is missing.
 func (l *locale) lacks(since treaty.Time) string {
 	if since == index.Never {
 		return l.Text("history.all")

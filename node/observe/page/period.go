@@ -175,7 +175,7 @@ func (p *period) linkTo(day treaty.Time) *namedPath {
 	return &namedPath{p.l.date("short", day), "day/" + day.Date()}
 }
 
-// Previous returns the period before, if the record has it.
+// Previous returns the preceding period, or nil if it predates the ledgers.
 func (p *period) Previous() *namedPath {
 	if p.firstDay() <= p.Since {
 		return nil
@@ -222,7 +222,7 @@ func (p *period) Headline() string {
 }
 
 // Lead returns the page's first line: the gravest event, or else the counts. A month without casualties leads with its
-// counts, or a single round would make it look violent.
+// counts, because a headline about a single round would make it look violent.
 func (p *period) Lead() string {
 	if g := p.Gravest; g != nil && (!p.IsMonth || g.Killed+g.Hurt > 0) {
 		return g.Headline
@@ -242,7 +242,7 @@ func (p *period) OtherHarm() string {
 	return p.l.Text("front.inall") + " " + all
 }
 
-// DayBefore states the breaches of the day before, if the record has it.
+// DayBefore describes the previous day's breaches, unless that day predates the ledgers.
 func (p *period) DayBefore() string {
 	if p.IsMonth || p.Previous() == nil {
 		return ""
@@ -299,10 +299,10 @@ func (p *period) Trend() (sentences []string) {
 	return sentences
 }
 
-// Others returns the counts of the events that accuse nobody.
+// Others returns the counts of the events that are not breaches.
 func (p *period) Others() []report.OtherCount { return p.OtherCounts(p.l.Words, p.l.accord) }
 
-// Gaps says where fire could have gone undetected.
+// Gaps describes where fire could have gone undetected.
 func (p *period) Gaps() string {
 	if p.Unheard == nil {
 		return p.l.Text("today.heard.none")

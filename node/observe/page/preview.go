@@ -27,7 +27,7 @@ var (
 	partyColours      = [2]color.NRGBA{{0x5a, 0x4a, 0x9f, 0xff}, {0xb4, 0x57, 0x0b, 0xff}}
 )
 
-// card is a picture that is written from top to bottom.
+// card is a link preview image, to which text is added from top to bottom.
 type card struct {
 	*image.RGBA
 	y int
@@ -74,7 +74,7 @@ func (c *card) event(l *locale, e report.Latest) {
 	c.write(48, ink, e.Title)
 	c.write(48, ink, e.SizeText)
 	c.y += 6
-	c.write(28, grey, e.Agreement) // the nations agreed on the title, not on the story
+	c.write(28, grey, e.Agreement) // the agreement applies to the title, not to the description
 	c.y += 40
 	c.write(38, ink, e.Story+" "+e.Harm)
 }

@@ -30,9 +30,8 @@ func quarter(w *observetest.World, nations ...treaty.Nation) {
 	w.Now = w.Window.End(length)
 }
 
-// Would catch a report of the wrong day, a superseded or undecided event counted as a breach, a quarter-hour called
-// covered in which too few nations listened or the other way round, a day that grows without its report, and a
-// consultation that is left out.
+// Would catch a report of the wrong day, a superseded or undecided event that counts as a breach, a quarter-hour that
+// is wrongly listed as covered or uncovered, a stale report after new verdicts, and a missing consultation.
 func TestReport(t *testing.T) {
 	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.Consulting))
 	all := w.Net.Nations()

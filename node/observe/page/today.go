@@ -89,7 +89,7 @@ func (b *Builder) coverageGaps(day treaty.Time) (*report.Unheard, error) {
 	return report.UnheardOn(b.Net.Accord, day, hours), nil
 }
 
-// latest describes the first few events, without the proposals that nobody confirmed.
+// latest describes the first few events, omitting the incidents that no other nation confirmed.
 func (b *Builder) latest(lang *words.Words, list []events.Event) ([]report.Latest, error) {
 	latest := []report.Latest{}
 	for i := 0; i < len(list) && len(latest) < report.FrontLatest; i++ {
@@ -124,7 +124,7 @@ func countNations(l *report.Latest, v *treaty.Verdict, attestations []*treaty.Re
 		count(d.Finding, d.Party)
 	}
 	if v.Basis == treaty.BasisInquiry || v.Withdrawn {
-		return // the attestations belong to its subject
+		return // the attestations are about the earlier verdict, not this one
 	}
 	for _, nation := range v.Missing {
 		if i := slices.IndexFunc(attestations, func(r *treaty.Record) bool { return r.Nation == nation }); i >= 0 {

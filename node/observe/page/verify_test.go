@@ -120,8 +120,8 @@ func browserVerifies(t *testing.T, c console) {
 	}
 }
 
-// Would catch a browser that takes one ledger for the beginning of another, at sizes where a Merkle tree has other
-// shapes.
+// Would catch a browser that wrongly accepts one ledger as a prefix of another, at sizes with differently shaped Merkle
+// trees.
 func browserComparesLedgers(t *testing.T, c console) {
 	var hashes []tlog.Hash
 	reader := tlog.HashReaderFunc(func(at []int64) ([]tlog.Hash, error) {

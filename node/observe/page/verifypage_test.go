@@ -79,7 +79,7 @@ func (c *changed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	rec := httptest.NewRecorder()
-	r.Header.Del("If-None-Match") // who changes an answer does not say that it is the same as before
+	r.Header.Del("If-None-Match") // never answer 304, since the response is altered
 	c.Handler.ServeHTTP(rec, r)
 	w.Header().Set("Access-Control-Allow-Origin", "*")
 	w.WriteHeader(rec.Code)
@@ -92,8 +92,8 @@ func (c *changed) set(changes map[string]func([]byte) []byte) {
 	c.changes = changes
 }
 
-// Would catch a saved page that asks its own disk or somebody else for anything, that shows what the node says where
-// the nations signed something else, and one that does not say what is wrong.
+// Would catch a saved page that loads a local file or contacts a third party, that shows the node's claims instead of
+// the signed data, or that does not explain a failed verification.
 func savedPage(t *testing.T, c console) {
 	w := observetest.New(t)
 	w.Night()
@@ -139,7 +139,7 @@ func savedPage(t *testing.T, c console) {
 		t.Errorf("links that lead nowhere: %s", got)
 	}
 
-	// The list says that the other party broke the accord, and names another ledger time.
+	// The node's list blames the other party, and gives a different ledger time.
 	again(changes{"/v1/verdicts": func(b []byte) []byte { return bytes.ReplaceAll(b, []byte(`"party": "A"`), []byte(`"party": "B"`)) }})
 	c.wait(text("Genuine: 5 verdicts") + " && list.verdicts.size === 5")
 	if got := c.eval(`list.verdicts.get(` + js(breach.ID) + `).verdict.party`); string(got) != `"A"` {
@@ -172,7 +172,7 @@ func savedPage(t *testing.T, c console) {
 		}
 	}
 
-	// A node that shows less than it did before: this browser remembers.
+	// The node now serves a shorter ledger than before, which the browser must notice.
 	w.Judge(treaty.Breach, "B", ledgertest.Place(47.97, 38.05), treaty.Hash{})
 	before := w.Request("GET", "/checkpoint").Body.Bytes()
 	w.Finish()
@@ -182,7 +182,7 @@ func savedPage(t *testing.T, c console) {
 	c.wait(text("it is behind, or hides later entries."))
 }
 
-// Would catch a page that calls a list complete from which its node leaves a verdict out.
+// Would catch a page that reports a list as complete although the node has omitted a verdict.
 func withheldVerdicts(t *testing.T, c console) {
 	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
 	w.Advance(time.Since(w.Now.Std())) // only a recent count makes the page green
@@ -270,9 +270,9 @@ func recount(t *testing.T, c console) {
 	c.shows("it was changed")
 }
 
-// Would catch a page that says nothing where it cannot verify, one that cannot tell a node that keeps verdicts back,
-// one that lets a link change whom its reader trusts, a node that sends another page than the program writes, and one
-// that has grown too large for a phone far from a city.
+// Would catch a page that fails silently when it cannot verify, misses a node that withholds verdicts, or lets a link
+// change the reader's trusted accord; a node that serves a different page than the program writes; and a page that is
+// too large for a slow mobile connection.
 func cannotVerify(t *testing.T, c console) {
 	w := observetest.New(t)
 	w.Night()
@@ -288,7 +288,7 @@ func cannotVerify(t *testing.T, c console) {
 		t.Error("the saved page needs files that it does not have")
 	}
 
-	// Two nodes, one of which keeps a verdict back. The page comes from the other, and may ask both.
+	// One of two nodes withholds a verdict. The page comes from the other, and may query both.
 	w.Config.Founding = w.Fixture.Founding()
 	w.Restart()
 	srv := observetest.Serve(t, w.Server.Handler())
@@ -312,7 +312,7 @@ func cannotVerify(t *testing.T, c console) {
 	c.open(srv.URL + "/verify#fingerprint=" + treatytest.New(5).Net.Digest.String())
 	c.wait(`document.getElementById("verification")?.textContent.includes("The link brings another fingerprint") && source.net?.name === ` + js(w.Net.Digest))
 
-	// browsers trust this machine's own pages, and no others without https
+	// Without HTTPS, browsers treat only localhost as a secure context.
 	at := strings.Replace(srv.URL, "127.0.0.1", "node.example", 1)
 	c.open(at + "/verify")
 	c.shows("This page cannot verify anything", "truceline observe --from "+at+" --policy founding.cbor")

@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// coded are the enumerations whose codes the pages and reports put into words, with a value beyond the last of each.
+// coded returns the codes of each enumeration that the pages and reports translate, and one code beyond the last.
 func coded() map[string][]string {
 	out := map[string][]string{}
 	list := func(prefix string, valid func(uint8) (string, bool)) {
@@ -69,8 +69,8 @@ func TestPageWords(t *testing.T) {
 	}
 }
 
-// Would catch a number whose sentence differs between the node and the browser, and direction marks that one of
-// them lets loose.
+// Would catch a sentence with a number that the node and the browser format differently, and unbalanced bidirectional
+// control characters.
 func browserWritesAlike(c console) {
 	const marked = "\u2069\u202eedis\u2067"
 	for _, l := range words.Languages() {

@@ -7,38 +7,38 @@ import (
 	"truceline/treaty"
 )
 
-// Coverage is where along the line fire would have been found on the day, beside what was. It says never which hours,
-// and never that it was quiet.
+// Coverage states where along the line fire would have been detected on a day, and the verdicts there. It never names
+// the hours, and never claims that a place was quiet.
 type Coverage struct {
-	// FoundPercent is how often single shots from covered places got the right verdict in made-up nights, at least;
-	// FoundDespiteLiars the same with liars near.
+	// FoundPercent is a lower bound on the share of simulated single shots from covered places that got the right
+	// verdict. FoundDespiteLiars is the same with Byzantine nations nearby.
 	FoundPercent      int             `json:"found_percent"`
 	FoundDespiteLiars int             `json:"found_percent_despite_liars"`
 	Rows              []CoveredPieces `json:"rows"`
 }
 
-// CoveredPieces are pieces of the line in a row of which the same is said.
+// CoveredPieces is a run of adjacent pieces of the line that have the same coverage.
 type CoveredPieces struct {
 	Class  treaty.EventClass `json:"class"`
 	FromKm int               `json:"from_km"`
 	ToKm   int               `json:"to_km"`
-	// Hours is in how many of 24 fire would have been found; 0: nothing is claimed.
+	// Hours is the number of the day's hours in which fire would have been detected. Zero makes no claim.
 	Hours int `json:"hours"`
-	// Verdicts is how many of the day's are about fire there that is of the class, or may be.
+	// Verdicts counts the day's verdicts on fire in these pieces that is, or may be, of this class.
 	Verdicts int `json:"verdicts"`
-	// DenseHours is in how many hours fire there was too dense to judge. They are not among Hours.
+	// DenseHours is the number of hours in which fire was too dense to judge. Hours does not include them.
 	DenseHours int `json:"too_dense_hours,omitempty"`
 }
 
-// CoveredClass is in how many hours fire of a class was covered, by piece of the line.
+// CoveredClass holds the hours of coverage for one class of fire, for each piece of the line.
 type CoveredClass struct {
 	Class      treaty.EventClass
 	Hours      []int
-	DenseHours []int // nil: none
+	DenseHours []int // nil if fire was never too dense
 }
 
-// Covered puts the day's verdicts beside what the nations say of its coverage. Verdicts that another among them
-// supersedes count for nothing.
+// Covered combines the nations' coverage of a day with the day's verdicts. It ignores the verdicts that another in
+// judged supersedes.
 func Covered(a *treaty.Accord, day treaty.Time, said []CoveredClass, judged []Judged) (out []CoveredPieces) {
 	judged = withoutSuperseded(judged)
 	const pieceKm = int(treaty.CoveragePieceMm / treaty.CoverageKmMm)
@@ -70,8 +70,8 @@ func Covered(a *treaty.Accord, day treaty.Time, said []CoveredClass, judged []Ju
 	return out
 }
 
-// mayBeFire reports whether a verdict is about fire of a class, or fire that nobody could name: then "none found" would be
-// wrong.
+// mayBeFire reports whether a verdict is about fire of the given class or of an unidentified one. The report must then
+// not state that no such fire was found.
 func mayBeFire(v *treaty.Verdict, class treaty.EventClass) bool {
 	if v.Outcome == treaty.NoBreach && slices.Contains(v.Reasons, treaty.ReasonNotFire) {
 		return false
@@ -87,7 +87,7 @@ func mayBeFire(v *treaty.Verdict, class treaty.EventClass) bool {
 	return v.Class == class
 }
 
-// says is the row in words.
+// says describes the row in a reader's language.
 func (p *CoveredPieces) says(w *words.Words) string {
 	if p.DenseHours > 0 {
 		return p.result(w) + "; " + w.Text("report.coverage.dense", words.Args{"hours": p.DenseHours})
@@ -109,7 +109,7 @@ func (p *CoveredPieces) where(w *words.Words) string {
 	return w.Text("report.coverage.km", words.Args{"from": p.FromKm, "to": p.ToKm})
 }
 
-// coverage is the section of it.
+// coverage returns the report's section on coverage.
 func (r *Report) coverage(w *words.Words) Section {
 	s := Section{
 		Title: w.Text("report.coverage"), Notes: []string{w.Text("report.coverage.later")},

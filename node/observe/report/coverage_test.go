@@ -9,8 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch "none found" beside a shot that was found or that nobody could name, a claim where nations make none, and
-// the word quiet.
+// Would catch a report of "none found" where a shot of that or an unknown class has a verdict, a claim of coverage that
+// the nations did not make, and any use of the word "quiet".
 func TestCovered(t *testing.T) {
 	a, at := accord(), treaty.TimeOf(day)
 	verdict := func(id byte, lon int64, class treaty.EventClass, outcome treaty.Finding,

@@ -11,10 +11,10 @@ import (
 // Flights counts a day's passages and strikes of one kind and origin.
 type Flights struct {
 	Kind treaty.FlightKind `json:"kind"`
-	// CameFrom is the party from whose ground they came. Without one they came from Outside, which is the sea or a third
-	// state, or nobody knows from where.
+	// CameFrom is the party from whose territory the flights came. If it is empty, they came from Outside (the sea or a
+	// third state), or their origin is unknown.
 	CameFrom treaty.Party `json:"came_from,omitempty"`
-	Name     string       `json:"name,omitempty"` // of that party
+	Name     string       `json:"name,omitempty"` // the name of that party
 	Outside  bool         `json:"outside,omitempty"`
 
 	Passages        int `json:"passages"`

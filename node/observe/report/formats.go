@@ -38,7 +38,7 @@ func (r *Report) Write(w *words.Words, format string) ([]byte, error) {
 	return nil, fmt.Errorf("there is no format %q: use one of %s", format, strings.Join(Formats, ", "))
 }
 
-// markdown keeps people's text from being taken for markup.
+// markdown escapes text so that it is not interpreted as Markdown.
 var markdown = strings.NewReplacer(
 	`\`, `\\`, "`", "\\`", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`, "<", "&lt;", ">", "&gt;", "&", "&amp;",
 	"|", `\|`, "#", `\#`, "~", `\~`, "\n", " ", "\r", " ",
@@ -86,7 +86,7 @@ func (r *Report) Markdown(w *words.Words) []byte {
 	return b.Bytes()
 }
 
-// Cell keeps a text from being taken for a formula: a spreadsheet shows it without the apostrophe.
+// Cell prefixes a text with an apostrophe if a spreadsheet would otherwise evaluate it as a formula.
 func Cell(s string) string {
 	if s != "" && strings.ContainsRune("=+-@\t\r\n", rune(s[0])) {
 		return "'" + s
@@ -94,8 +94,8 @@ func Cell(s string) string {
 	return s
 }
 
-// CSV writes one table for spreadsheets, in UTF-8 with its mark, and with the separator that spreadsheets of the
-// language expect.
+// CSV returns the report as one table, in UTF-8 with a byte order mark, and with the separator that spreadsheets expect
+// in the language.
 func (r *Report) CSV(w *words.Words) ([]byte, error) {
 	var b bytes.Buffer
 	b.WriteString("\ufeff")
@@ -105,10 +105,10 @@ func (r *Report) CSV(w *words.Words) ([]byte, error) {
 		for i := range cells {
 			cells[i] = Cell(cells[i])
 		}
-		_ = out.Write(append(cells, make([]string, 12-len(cells))...)) // Flush has the error
+		_ = out.Write(append(cells, make([]string, 12-len(cells))...)) // the error is checked after Flush
 	}
 	whole := strconv.Itoa
-	// A clause is never alone in its cell: spreadsheets take 1.2 for a date.
+	// A clause number never fills a cell by itself, because spreadsheets would read 1.2 as a date.
 	write(append(heads(w, "subject", "stretch", "party", "clause", "weapon", "day", "before", "week", "verdicts", "from",
 		"until"), w.Text("size"))...)
 	for i := range r.Breaches {

@@ -12,10 +12,10 @@ import (
 	"truceline/treaty"
 )
 
-// FrontDays is the number of days in the bar chart, and FrontLatest that of the events listed.
+// FrontDays is the number of days in the bar chart, and FrontLatest the number of latest events that are listed.
 const FrontDays, FrontLatest = 14, 6
 
-// Front summarizes the events of a day, or of a month up to Day. Each count has an event once.
+// Front summarizes the events of a day, or of a month up to Day, for the top of a page. Each event counts once.
 type Front struct {
 	Day string `json:"day"`
 	// Until is the ledger's time if the day is not over.
@@ -32,7 +32,7 @@ type Front struct {
 	Unheard *Unheard `json:"unheard,omitempty"` // nil until the nations have assessed a day
 	// Totals is nil in the answers of older nodes, which also lack the fields below.
 	Totals *events.Totals `json:"totals"`
-	// Presumed is the part of Days that is presumed.
+	// Presumed counts the breaches in Days whose party is presumed instead of measured.
 	Presumed [][2]int `json:"presumed_days"`
 	// Since is the start of the record. Earlier days have no counts, although Days has zeros for them.
 	Since treaty.Time `json:"since"`
@@ -46,7 +46,8 @@ type Front struct {
 	Gravest *Gravest `json:"gravest,omitempty"`
 	// Landings groups the breaches by the place that they hit, followed by the impacts that accuse nobody.
 	Landings []Village `json:"landings"`
-	// Sizes is the size of each count in Days. PresumedActs and WeekActs count the acts behind Presumed and Weeks.
+	// Sizes holds the rounds and strikes behind each count in Days. PresumedActs and WeekActs count the acts behind
+	// Presumed and Weeks.
 	Sizes        [][2]events.Size `json:"day_sizes"`
 	PresumedActs [][2]int         `json:"presumed_acts"`
 	WeekActs     [][2]int         `json:"week_acts,omitempty"`
@@ -54,7 +55,7 @@ type Front struct {
 	BasisSizes [2][3]events.Size `json:"basis_sizes"`
 }
 
-// KindCount is the breaches of one kind of weapon, by party.
+// KindCount counts each party's breaches with one kind of weapon.
 type KindCount struct {
 	Kind   string         `json:"kind"`
 	Counts [2]int         `json:"counts"`
@@ -113,18 +114,19 @@ func LatestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *event
 
 // Ballot is the state of a consultation. The other governments have not answered, or have not decided.
 type Ballot struct {
-	ID       treaty.Hash              `json:"id"`
-	Party    treaty.Party             `json:"party"`
-	State    treaty.ConsultationState `json:"state"`
-	Yes      int                      `json:"yes"`
-	Leaving  int                      `json:"leaving,omitempty"` // have taken their yes back, with effect later
-	No       int                      `json:"no"`
-	Needed   int                      `json:"needed"`
-	Deadline treaty.Time              `json:"deadline,omitzero"`
-	Reply    string                   `json:"reply,omitempty"` // the party's latest
+	ID    treaty.Hash              `json:"id"`
+	Party treaty.Party             `json:"party"`
+	State treaty.ConsultationState `json:"state"`
+	Yes   int                      `json:"yes"`
+	// governments that have given notice to withdraw their yes
+	Leaving  int         `json:"leaving,omitempty"`
+	No       int         `json:"no"`
+	Needed   int         `json:"needed"`
+	Deadline treaty.Time `json:"deadline,omitzero"`
+	Reply    string      `json:"reply,omitempty"` // the party's latest
 }
 
-// Unheard is the part of the line on which artillery would have been found in less than half of a day's hours.
+// Unheard is the part of the line on which artillery would have been detected in fewer than half of a day's hours.
 type Unheard struct {
 	Day   string              `json:"day"`
 	Km    int                 `json:"km"`
@@ -166,7 +168,7 @@ func NewFront(w *words.Words, a *treaty.Accord, places *gazetteer.List, day trea
 			continue
 		}
 		kind := KindOf(e.Class)
-		if e.Class == treaty.ClassLaunch { // radars alone do not tell a far gun from a rocket launcher
+		if e.Class == treaty.ClassLaunch { // radars alone cannot distinguish a distant gun from a rocket launcher
 			kind = KindOf(treaty.ClassArtillery)
 		}
 		k := byKind[kind]

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// Gravest is the event with which a period's page leads. Its sentences are in the reader's language.
+// Gravest is the most serious event of a period, which heads its page. Its sentences are in the reader's language.
 type Gravest struct {
 	Latest
 	// Headline names the place that was hit and the confirmed casualties. Without either, it is the event's title.

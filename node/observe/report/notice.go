@@ -8,11 +8,11 @@ import (
 	"truceline/treaty"
 )
 
-// Notice is a party's announcement behind an exception.
+// Notice is a party's advance notification that excuses an act.
 type Notice struct {
 	treaty.Notice
 	Nations []treaty.Nation `json:"nations,omitempty"`
-	Accord  treaty.Hash     `json:"accord,omitzero"` // an earlier one under which it was filed
+	Accord  treaty.Hash     `json:"accord,omitzero"` // set if it was filed under an earlier accord
 }
 
 // Text describes the notice in a language. party is the name of its party.

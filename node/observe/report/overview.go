@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// Overview is a map of the line with signs on it. The page's script draws the same map from its JSON.
+// Overview is a map of the line with symbols for events. The page's script draws the same map from its JSON.
 type Overview struct {
 	Accord   *treaty.Accord      `json:"-"`
 	Places   *gazetteer.List     `json:"-"`
@@ -31,7 +31,7 @@ func (m *Overview) HasOrigins() bool {
 	return slices.ContainsFunc(m.Villages, func(v Village) bool { return v.Origin })
 }
 
-// HasUnattributed reports whether some circle accuses nobody.
+// HasUnattributed reports whether any circle stands for impacts that are attributed to no party.
 func (m *Overview) HasUnattributed() bool {
 	return slices.ContainsFunc(m.Villages, func(v Village) bool { return v.Party < 0 })
 }

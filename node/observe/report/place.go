@@ -59,7 +59,7 @@ func FullPlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) s
 	return w.Text("place.raion", words.Args{"place": name, "raion": p.Town.RaionIn(w.Code), "code": p.Town.Code})
 }
 
-// OnLine adds to the name of a verdict's place its stretch and its distance from the line.
+// OnLine appends the stretch and the distance from the line to the name of a verdict's place.
 func OnLine(w *words.Words, a *treaty.Accord, v *treaty.Verdict, place string) string {
 	mm, ok := a.FromLine(v.Position, v.Time)
 	if !ok {
@@ -81,7 +81,7 @@ func decimal(w *words.Words, n string) string {
 	return n
 }
 
-// percent cuts a likelihood off to tenths of a percent, as in the summary that the nations sign.
+// percent formats a likelihood, truncated to tenths of a percent as in the summary that the nations sign.
 func percent(w *words.Words, p treaty.PPM) string {
 	return decimal(w, fmt.Sprintf("%d.%d", p/10_000, p/1_000%10)) + "\u00a0%"
 }

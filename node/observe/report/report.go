@@ -18,45 +18,45 @@ import (
 	"truceline/treaty"
 )
 
-// Report is one day, as of a checkpoint.
+// Report summarizes the verdicts on one day's acts, as of a checkpoint.
 type Report struct {
 	Day      string `json:"day"` // 2026-12-20, UTC
 	Network  string `json:"network"`
 	Exercise bool   `json:"exercise"`
-	// Size and Root are of the ledger that the report was made from, LedgerTime is its time.
+	// Size, Root and LedgerTime identify the ledger checkpoint from which the report was made.
 	Size       uint64      `json:"size"`
 	Root       treaty.Hash `json:"root"`
 	LedgerTime treaty.Time `json:"ledger_time"`
-	// Open says that acts of the day can still be judged, or judged again.
+	// Open is true while acts of the day can still be judged or amended.
 	Open     bool  `json:"open"`
 	Breaches []Row `json:"breaches"`
-	// Undecided is how many events had no finding, Reasons why; one event can have several.
+	// Undecided counts the events without a finding. Reasons breaks them down; one event can have several.
 	Undecided int `json:"undecided"`
-	Withdrawn int `json:"withdrawn,omitempty"` // findings on acts of the day that nations no longer stand by
+	Withdrawn int `json:"withdrawn,omitempty"` // counts the withdrawn findings on the day's acts
 	// Presumed and ByInquiry count the day's breaches that were not measured.
 	Presumed  int      `json:"presumed,omitempty"`
 	ByInquiry int      `json:"by_inquiry,omitempty"`
 	Reasons   []Reason `json:"reasons"`
 	// Flights counts the day's passages and strikes, whatever their outcome.
 	Flights []Flights `json:"flights,omitempty"`
-	// Harm is what nations say of events of the day, beside the verdicts.
+	// Harm lists the casualties and damage that nations have reported for the day's events. It is part of no verdict.
 	Harm []Harm `json:"harm,omitempty"`
-	// Uncovered is when fewer nations listened than Needed, as many as a finding needs.
+	// Uncovered lists the periods in which fewer than Needed nations were sealing, too few for a finding.
 	Uncovered []Span `json:"uncovered"`
 	// UncoveredWithheld means that the accord does not publish those times.
 	UncoveredWithheld bool `json:"uncovered_withheld,omitempty"`
 	Needed            int  `json:"needed"`
-	// Coverage is what the nations say of the day; nil: nothing yet.
+	// Coverage is the day's sensor coverage, or nil until the nations have reported it.
 	Coverage *Coverage `json:"coverage,omitempty"`
-	// Consultations are those that have not ended, as of the checkpoint.
+	// Consultations lists the consultations that had not ended at the checkpoint.
 	Consultations []Consultation `json:"consultations"`
-	// Before is the ledger of the accord before, where acts of the week are in it too.
+	// Before is the checkpoint of the previous accord's ledger, if that also has acts of the week.
 	Before *Basis `json:"accord_before,omitempty"`
 	// Notices were filed under earlier accords and excuse acts of the day.
 	Notices []Notice `json:"notices_before,omitempty"`
-	// Front is the day's first screen; nil from a node of an earlier version.
+	// Front is the summary at the top of the day's page. It is nil in the report of an older node.
 	Front *Front `json:"front,omitempty"`
-	// Accord and Places are for the map and for names. Without Accord the report has no first screen.
+	// Accord and Places supply the map and the place names. Without Accord the report is rendered without Front.
 	Accord *treaty.Accord  `json:"-"`
 	Places *gazetteer.List `json:"-"`
 }
@@ -68,10 +68,10 @@ type Basis struct {
 	Root   treaty.Hash `json:"root"`
 }
 
-// Where is which part of the line a row counts.
+// Where is the kind of part of the line that a Row counts.
 type Where string
 
-// The parts. An accord without stretches has only the whole line.
+// The values of Where. An accord without stretches has only Line.
 const (
 	Line      Where = "line"
 	Stretch   Where = "stretch"
@@ -93,7 +93,7 @@ type Row struct {
 	Parts    []Part          `json:"parts"`
 }
 
-// Part is a row's day by clause and weapon. Quarter-hours with two weapons are in two parts.
+// Part counts a Row's breaches of the day for one clause and weapon. A quarter-hour with two weapons counts in two.
 type Part struct {
 	Clause   treaty.ClauseID   `json:"clause"`
 	Text     string            `json:"text"`
@@ -102,38 +102,38 @@ type Part struct {
 	Verdicts int               `json:"verdicts"`
 }
 
-// Reason is how many of the day's undecided events have a reason.
+// Reason counts the day's undecided events that have one reason.
 type Reason struct {
 	Reason treaty.Reason `json:"reason"`
 	Events int           `json:"events"`
 }
 
-// Span is a time from quarter to quarter.
+// Span is a period of whole quarter-hours.
 type Span struct {
 	From  treaty.Time `json:"from"`
 	Until treaty.Time `json:"until"`
 }
 
-// Consultation is how far the governments are about a party.
+// Consultation summarizes the state of the governments' consultation about a party.
 type Consultation struct {
 	ID       treaty.Hash              `json:"id"`
 	Party    treaty.Party             `json:"party"`
 	Name     string                   `json:"name"`
 	State    treaty.ConsultationState `json:"state"`
 	Affirmed int                      `json:"affirmed"`
-	Leaving  int                      `json:"leaving,omitempty"` // of Affirmed: taken back, with effect later
+	Leaving  int                      `json:"leaving,omitempty"` // those of Affirmed who have given notice to withdraw
 	ToAffirm int                      `json:"to_affirm"`
 	Silent   []treaty.Nation          `json:"silent"`
-	Deadline treaty.Time              `json:"deadline,omitempty"` // the last one; 0 once it has passed
+	Deadline treaty.Time              `json:"deadline,omitempty"` // the final deadline, or 0 once it has passed
 }
 
-// Judged is a verdict and its id. Standing says that an earlier verdict on the event goes on to stand beside it.
+// Judged is a verdict with its id. Standing is true if an earlier verdict on the same event remains in force.
 type Judged struct {
 	ID       treaty.Hash
 	Verdict  *treaty.Verdict
 	Standing bool
-	Harm     *treaty.HarmCount // nil: nothing is said
-	// Before is the accord before, if the verdict is in the ledger of that one. An act that is in both counts once.
+	Harm     *treaty.HarmCount // nil if no nation has reported harm
+	// Before is the previous accord, if the verdict is in its ledger. An act that is in both ledgers counts once.
 	Before *treaty.Accord
 }
 
@@ -225,7 +225,7 @@ func (r *Report) CountEvents(a *treaty.Accord, list []events.Event) {
 	})
 }
 
-// place is where and by whom: a part of the line, the stretch's place in the accord, and the party's.
+// place identifies a Row: a part of the line, and the indexes of the stretch and the party in the accord.
 type place struct {
 	where          Where
 	stretch, party int
@@ -235,7 +235,7 @@ func (p place) compare(q place) int {
 	return cmp.Or(cmp.Compare(p.stretch, q.stretch), cmp.Compare(p.party, q.party))
 }
 
-// count collects quarters; a quarter is in it once.
+// count accumulates the sets of quarter-hours with breaches for one Row.
 type count struct {
 	day, before, week map[treaty.Time]bool
 	verdicts          int
@@ -245,7 +245,7 @@ type count struct {
 type kind struct {
 	clause treaty.ClauseID
 	class  treaty.EventClass
-	text   string // of the clause: the next accord may say it otherwise
+	text   string // the clause's text, which may differ between accords
 }
 
 type part struct {

@@ -26,7 +26,7 @@ func accord() *treaty.Accord {
 	return a
 }
 
-// acts are verdicts on made-up acts around the week of day; some supersede others, or leave them standing.
+// acts returns verdicts on random acts around the week that ends on day. Some supersede others, or leave them standing.
 func acts(a *treaty.Accord, r *rand.Rand) (out []Judged) {
 	line := a.Lines[0].Vertices
 	for i := range 60 {
@@ -53,9 +53,9 @@ func acts(a *treaty.Accord, r *rand.Rand) (out []Judged) {
 	return out
 }
 
-// It would catch shots counted in place of quarter-hours, a superseded breach that still accuses, a day or week that is
-// off by one, and a breach in the wrong stretch. The twin asks of every quarter-hour of the week, for every row,
-// whether any verdict is in it.
+// Would catch shots that are counted instead of quarter-hours, a superseded breach that still counts, a day or week
+// that is off by one, and a breach in the wrong stretch. The slow twin checks each row and each quarter-hour of the
+// week against every verdict.
 func TestMakeTwin(t *testing.T) {
 	a, seed := accord(), uint64(time.Now().UnixNano())
 	for round := range uint64(40) {
@@ -154,8 +154,8 @@ func TestReportNamesWatchers(t *testing.T) {
 	}
 }
 
-// A gun at the change of the accord is in both ledgers, another of the day before only in the old one. Catches an act
-// that counts twice, one that is left out, and a clause in the words of an accord that does not have it.
+// One shot at the change of accord is in both ledgers, and one of the day before only in the old one. Would catch an
+// act that counts twice or not at all, and a clause that is quoted from the wrong accord.
 func TestMakeOverChange(t *testing.T) {
 	before, a := accord(), accord()
 	a.Founded = treaty.Time(day.UnixNano())
@@ -179,7 +179,7 @@ func TestMakeOverChange(t *testing.T) {
 	}
 }
 
-// nasty is a report whose texts try to be something else.
+// nasty returns a report whose texts look like markup and formulas.
 func nasty() *Report {
 	r := &Report{
 		Size: 12, LedgerTime: treaty.Time(day.Add(30 * time.Hour).UnixNano()), Needed: 3,
@@ -203,8 +203,8 @@ func nasty() *Report {
 	return r
 }
 
-// It would catch a party's name that a spreadsheet computes or Markdown takes for a column, in any
-// language; and a report that changes on its way through JSON.
+// Would catch a party's name that a spreadsheet evaluates or Markdown splits into columns, in any language, and a
+// report that changes in a round trip through JSON.
 func TestFormatsKeepText(t *testing.T) {
 	r := nasty()
 	for _, l := range words.Languages() {

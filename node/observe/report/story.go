@@ -33,7 +33,8 @@ func eventClass(w *words.Words, e *events.Event) string {
 	return w.Text("class." + e.Class.String())
 }
 
-// EventSentence says where an event came from and what it hit. It calls a link probable unless a verdict states it.
+// EventSentence describes an event's origin and the place that it hit. It words the link between the two as probable
+// unless a verdict states it.
 func EventSentence(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *events.Event) string {
 	var sentences []string
 	add := func(key string, end *events.End) {

@@ -16,7 +16,7 @@ type Section struct {
 	Notes []string
 	Head  []string
 	Rows  [][]string
-	// Numbers is how many columns, the last ones, hold numbers.
+	// Numbers is the number of trailing columns that hold numbers.
 	Numbers int
 }
 
@@ -37,7 +37,7 @@ func (r *Report) Heading(w *words.Words) (title string, notes []string) {
 	return w.Text("report.title", words.Args{"day": r.date(w)}), notes
 }
 
-// date is the day as people of the language write it.
+// date returns the report's day in the date format of a language.
 func (r *Report) date(w *words.Words) string {
 	day, err := ParseDay(r.Day)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// Village is one party's breaches near one settlement. Lat and Lon are the mean of their positions.
+// Village counts one party's breaches near one settlement. Lat and Lon are the mean of their positions.
 type Village struct {
 	Party   int     `json:"party"`
 	Name    string  `json:"name"`
@@ -20,13 +20,13 @@ type Village struct {
 	TownLat float64 `json:"town_lat"`
 	TownLon float64 `json:"town_lon"`
 	Link    string  `json:"link,omitempty"` // set on maps only
-	// Acts is the size of the Count events.
+	// Acts is the number of rounds, strikes and other acts in the Count events.
 	Acts int `json:"acts"`
 	// Origin is true in Front.Landings for breaches without a known landing, which are placed where they began.
 	Origin bool `json:"origin,omitempty"`
 }
 
-// spot is one end of an event.
+// spot is an event's origin or its point of impact.
 type spot struct {
 	position    treaty.Position
 	party, acts int

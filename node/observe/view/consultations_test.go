@@ -19,9 +19,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch an answer that is shown although it has no effect, or missed; a government called silent that is not;
-// a state, round or trigger that is not the latest; a reply of one liar; and an index that answers otherwise once it is
-// made again.
+// Would catch an ineffective answer that is shown, a valid one that is missed, a government wrongly listed as silent, a
+// stale state, round or trigger, a reply that only one nation filed, and an index that differs after a rebuild.
 func TestConsultations(t *testing.T) {
 	t.Parallel()
 	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.Consulting))

@@ -41,10 +41,11 @@ type cachedDay struct {
 	size   int // of the day's own journals
 }
 
-// journal lists one log's verdicts on the acts of a day. It only grows: a verdict whose harm changes is listed again.
+// journal lists one log's verdicts on the acts of a day. It is append-only: a verdict is appended again when its
+// reported harm changes.
 type journal struct {
 	entries  []events.Judged
-	verdicts int // distinct ones
+	verdicts int // the number of distinct verdicts
 	cases    map[treaty.Hash]cachedCase
 	harmRead uint64 // the size of the log when the harm was last read
 }
@@ -54,7 +55,7 @@ type cachedCase struct {
 	harmAt  uint64
 }
 
-// A source is a journal as of some moment.
+// A source is a snapshot of a journal.
 type source struct {
 	day     treaty.Time
 	journal *journal

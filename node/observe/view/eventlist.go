@@ -15,7 +15,7 @@ type Event struct {
 	events.Event
 	Exercise bool   `json:"exercise"`
 	Title    string `json:"title"`
-	// Text says how large it was, where it came from, what it hit, and what harm it did.
+	// Text describes the event's size, origin, place of impact and harm.
 	Text string `json:"text"`
 }
 

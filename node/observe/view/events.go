@@ -60,7 +60,8 @@ func (r *Reader) EventsByDay(f *Filter) iter.Seq2[[]events.Event, error] {
 	}
 }
 
-// eventLead is how long before a period the verdicts must be known, since they may begin an event that reaches into it.
+// eventLead is how long before a period the verdicts must be known, since an event that overlaps the period may begin
+// with an earlier verdict.
 const eventLead = time.Hour
 
 // RequireEvents is like Require, for the events from a time on.

@@ -10,8 +10,8 @@ import (
 	"truceline/node/observe/view"
 )
 
-// Would catch a filter that finds what it must not or leaves out what it must find, alone or joined with others, and
-// pages that lose it.
+// Would catch a filter that matches too much or too little, alone or combined with others, and links to further pages
+// that drop it.
 func TestFilters(t *testing.T) {
 	t.Parallel()
 	w := observetest.New(t)
@@ -31,7 +31,7 @@ func TestFilters(t *testing.T) {
 		"from=2000-01-01&until=2000-01-01":      {},
 		"from=1999-12-31&until=1999-12-31":      {0, 1, 2, 3, 4},
 		"bbox=37.85,48,38,48.02":                {1, 4},
-		"bbox=170,-90,37.95,90":                 {0, 1, 4}, // over 180 degrees
+		"bbox=170,-90,37.95,90":                 {0, 1, 4}, // crosses the antimeridian
 		"near=48.0149,37.9019,0.02":             {1},
 		"near=48.0149,37.9019,0.6":              {1, 4},
 		"near=48,38,20000":                      {0, 1, 2, 3, 4},
@@ -73,7 +73,7 @@ func TestUncertainty(t *testing.T) {
 	t.Parallel()
 	w := observetest.New(t)
 	w.Night()
-	// sigma is 10 m; 2.448 of it hold 95 %
+	// Sigma is 10 m, and the 95 % radius is 2.448 sigma.
 	if v := observetest.Get[view.VerdictList](t, w, "/v1/verdicts?limit=1", 200).Verdicts[0]; v.Uncertainty != 25 {
 		t.Errorf("%d m", v.Uncertainty)
 	}

@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// Nations say what harm a shot did: of the verdict, of the incident, and after the case was amended. Would catch harm
-// that is counted into a verdict, lost with its first incident, or shown under another event.
+// Nations report a shot's harm on its verdict, on its incident, and after an amendment. Would catch harm that alters a
+// verdict, is lost when the case is amended, or is shown under another event.
 func TestHarmStandsBesideVerdict(t *testing.T) {
 	t.Parallel()
 	w := observetest.New(t)

@@ -30,9 +30,9 @@ func (e *IncompleteError) Error() string {
 // Is matches ledger.ErrIncomplete.
 func (e *IncompleteError) Is(target error) bool { return target == ledger.ErrIncomplete }
 
-// Uncopied says which accords' logs a machine cannot read yet.
+// Uncopied identifies the accords whose logs this machine has not copied yet.
 type Uncopied struct {
-	// Previous is the previous accord's log, and Later this accord's or a later one's.
+	// Previous is true if the previous accord's log is missing, and Later if this accord's or a later one's is.
 	Previous, Later bool
 	// Unavailable is set with Previous while no peer is known to have that log. It may be lost for good.
 	Unavailable bool

@@ -13,8 +13,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch an accusation that is shown without proof or before it is FINAL, one shown twice, a list that differs
-// from the tally's or from itself after a restart, and a verdict that does not name what is recorded of its attesters.
+// Would catch misbehaviour that is shown without proof, before it is FINAL, or twice; a list that differs from the
+// tally's or changes with a restart; and a verdict that omits its attesters' convictions.
 func TestMisbehaviour(t *testing.T) {
 	t.Parallel()
 	w := observetest.New(t)

@@ -53,9 +53,9 @@ func TestAccordBefore(t *testing.T) {
 	}
 }
 
-// Two nations of four have announced training, one another, one a third time too late, and one floods the ledger with
-// them. Catches a verdict that does not say what it rests on, or names what one liar wrote, what came too late, or what
-// covers another time.
+// Two of four nations file one notice of training, a single nation files another, a third notice is filed too late, and
+// one nation floods the ledger with notices. Would catch a verdict that omits the notice behind it, or lists one that
+// only one nation filed, that came too late, or that covers another time.
 func TestNoticesOfVerdicts(t *testing.T) {
 	t.Parallel()
 	w := observetest.NewWith(t, treatytest.NewWith(4, func(a *treaty.Accord) {
@@ -71,7 +71,7 @@ func TestNoticesOfVerdicts(t *testing.T) {
 	drill, lie, over := notice("range", -time.Hour, time.Hour), notice("", -time.Hour, time.Hour),
 		notice("range", -time.Hour, -time.Minute)
 	late := notice("late", -time.Hour, time.Hour)
-	for range 2 { // again changes nothing
+	for range 2 { // a repeat changes nothing
 		w.Submit("DNK", drill)
 		w.Submit("DNK", lie)
 	}

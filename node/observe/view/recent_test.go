@@ -10,8 +10,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a verdict that the duty officer is not told of, or told twice, and a consultation that is over and still
-// waits.
+// Would catch a verdict that the duty officer's status omits or lists twice, and an ended consultation that is still
+// listed.
 func TestRecent(t *testing.T) {
 	t.Parallel()
 	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.Consulting))

@@ -12,8 +12,8 @@ import (
 // A short id has this many hexadecimal characters, of which commands print 12. A longer text is a damaged id.
 const minShortID, maxShortID = 8, 32
 
-// ExpandID returns the id of some kinds that begins with a short id, in this or an earlier accord's log. It returns
-// zero if the text is no short id, or if no id or more than one begins with it.
+// ExpandID returns the full id of the given kinds that begins with text, in this or an earlier accord's log. It returns
+// zero if text is not a short id, or unless exactly one id matches.
 func (r *Reader) ExpandID(text string, kinds index.Subject) (id treaty.Hash, err error) {
 	prefix, errSyntax := hex.DecodeString(text[:len(text)&^1])
 	if errSyntax != nil || len(text) < minShortID || len(text) > maxShortID {

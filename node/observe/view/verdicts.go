@@ -163,7 +163,7 @@ func (r *Reader) VerdictAt(i uint64) (Verdict, error) {
 	return out, nil
 }
 
-// convictionsOfAttesters includes the nations that dissented.
+// convictionsOfAttesters returns the proven misbehaviour of all nations that attested, including the dissenters.
 func convictionsOfAttesters(x *index.Index, v *treaty.Verdict) (all []Conviction) {
 	for _, nation := range v.Attesters {
 		all = append(all, x.Convictions(nation)...)

@@ -45,8 +45,8 @@ func TestListPagesAndSupersedes(t *testing.T) {
 	}
 }
 
-// Would catch an INCONCLUSIVE on an amendment that reads as if it took the place of the breach that still stands:
-// also of one that amends another such, and after the breach itself was superseded.
+// Would catch an INCONCLUSIVE on an amendment that is shown as replacing the breach that still stands, also after a
+// second such amendment, and after the breach itself was superseded.
 func TestInconclusiveBesideAStandingBreach(t *testing.T) {
 	t.Parallel()
 	w := observetest.New(t)

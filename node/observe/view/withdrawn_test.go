@@ -12,7 +12,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// A quorum withdraws a breach. Would catch pages and reports on which it still stands, or was replaced "with more
+// A quorum withdraws a breach. Would catch a page or report that shows it as standing, or as replaced "with more
 // evidence".
 func TestWithdrawnBreachIsCalledSo(t *testing.T) {
 	t.Parallel()

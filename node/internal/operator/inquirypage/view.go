@@ -151,7 +151,8 @@ func (v *view) Lacking(cited []treaty.CitedExhibit) (ids []treaty.Hash) {
 // maxPreview bounds a photograph that the page loads without being asked.
 const maxPreview = 32 << 20
 
-// HasPreview trusts only this node's reading of the file, never the media type or size that the filer declared.
+// HasPreview reports whether the page may show an exhibit as a picture. It trusts only this node's analysis of the
+// file, never the media type or size that the filer declared.
 func (*view) HasPreview(x inquiryapi.Exhibit) bool {
 	return x.Content != nil && x.Content.Kind == "photo" && x.Status.Size <= maxPreview
 }

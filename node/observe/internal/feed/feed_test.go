@@ -14,8 +14,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a table with numbers that a German spreadsheet reads a thousand times too large, rows that say nothing
-// of the exercise, a list cut at a page's length, and columns that shift.
+// Would catch numbers that a German spreadsheet reads a thousand times too large, rows without the exercise mark, a
+// list that ends after one page, and columns that shift.
 func TestVerdictsCSV(t *testing.T) {
 	t.Parallel()
 	w := observetest.New(t)
@@ -87,8 +87,8 @@ func TestVerdictsGeoJSON(t *testing.T) {
 	}
 }
 
-// Would catch a feed whose pages leave verdicts out, two feeds or entries with one id, and a superseded verdict that
-// readers are not told of again.
+// Would catch a feed whose pages omit verdicts, two feeds or entries with one id, and a superseded verdict that is not
+// marked as updated.
 func TestVerdictsAtom(t *testing.T) {
 	t.Parallel()
 	w := observetest.New(t)
