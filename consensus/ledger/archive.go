@@ -27,7 +27,7 @@ type Archive struct {
 
 	guard       atomic.Pointer[func() error]
 	failedReads chan uint64
-	ahead       uint64 // the progress of Ledger.RepairCheckpoint
+	copiedTo    uint64 // the size up to which Ledger.RepairCheckpoint has copied entries
 }
 
 const checkpointName = "checkpoint"
@@ -46,7 +46,7 @@ func (a *Archive) Dir() string { return a.fs.PathJoin(a.root, a.accord) }
 // Root returns the folder that the archives of all accords share.
 func (a *Archive) Root() string { return a.root }
 
-// Guard sets a further condition for Mounted, and so for every write.
+// Guard sets a check that Mounted runs in addition to its own. Every write to the archive must pass it.
 func (a *Archive) Guard(check func() error) { a.guard.Store(&check) }
 
 // Mounted returns an error unless the root folder exists and passes the guard. The folder is never created, because the

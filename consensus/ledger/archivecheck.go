@@ -25,7 +25,7 @@ const (
 // FailedReads delivers the numbers of files that the ledger could not read or verify. A slow receiver misses some.
 func (a *Archive) FailedReads() <-chan uint64 { return a.failedReads }
 
-// reportFailedRead never blocks. a may be nil.
+// reportFailedRead sends a file's number to FailedReads, without blocking. a may be nil.
 func (a *Archive) reportFailedRead(file uint64) {
 	if a == nil {
 		return
@@ -85,9 +85,10 @@ func (l *Ledger) prunedRow(tile uint64) (*prunedTile, error) {
 	return row, err
 }
 
-// RepairCheckpoint gives the archive the last cosigned checkpoint within PrunedSize, and reports whether more work is
-// waiting. A ledger that began with a snapshot or as a copy has no checkpoint that old. It takes its first one instead,
-// and copies the entries up to it ahead of pruning. It must not run concurrently with itself or with Prune.
+// RepairCheckpoint writes the last cosigned checkpoint within PrunedSize to the archive, and reports whether it must be
+// called again. A ledger that began with a snapshot or as a copy has no checkpoint that old. It then uses its first
+// checkpoint, and copies the entries up to that size to the archive before they are pruned. It must not run
+// concurrently with itself or with Prune.
 func (l *Ledger) RepairCheckpoint() (more bool, err error) {
 	a, pruned := l.cfg.Archive, l.PrunedSize()
 	if pruned == 0 || l.Missing().Len() > 0 {
@@ -95,19 +96,19 @@ func (l *Ledger) RepairCheckpoint() (more bool, err error) {
 	}
 	size, note, err := l.noteNear(pruned)
 	if err != nil || note == nil || bytes.Equal(a.checkpoint(), note) {
-		a.ahead = 0
+		a.copiedTo = 0
 		return false, err
 	}
-	a.ahead = max(a.ahead, pruned)
-	for stop := a.ahead + pruneStep; a.ahead < size; a.ahead += tileWidth {
-		if a.ahead == stop {
+	a.copiedTo = max(a.copiedTo, pruned)
+	for stop := a.copiedTo + pruneStep; a.copiedTo < size; a.copiedTo += tileWidth {
+		if a.copiedTo == stop {
 			return true, nil
 		}
-		if err := l.copyAhead(a.ahead, size); err != nil {
+		if err := l.copyAhead(a.copiedTo, size); err != nil {
 			return false, err
 		}
 	}
-	a.ahead = 0
+	a.copiedTo = 0
 	return false, a.writeFile(checkpointName, note)
 }
 

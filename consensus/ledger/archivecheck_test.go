@@ -13,8 +13,8 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-// A copy of an ended ledger has only its last checkpoint. Would catch an archive that gets none, or that lacks entries
-// which its checkpoint covers.
+// A copy of an ended ledger has only its last checkpoint. Would catch an archive that gets no checkpoint, or that lacks
+// entries which its checkpoint covers.
 func TestArchiveOfACopyHasACheckpoint(t *testing.T) {
 	t.Parallel()
 	s := newSealedLedger(t)

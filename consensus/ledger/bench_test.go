@@ -13,7 +13,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// everything is the cheapest tally: what is measured is the ledger.
+// everything is a trivial tally that takes every record, so that benchmarks measure only the ledger.
 type everything struct{ n uint64 }
 
 func (m *everything) Apply(*treaty.Record) (bool, [][]byte) { m.n++; return true, nil }
@@ -42,7 +42,7 @@ func benchLedger(b *testing.B, fs vfs.FS, dir string) (*treatytest.Fixture, *peb
 	return f, db, l
 }
 
-// benchRecords are records of 256 bytes as far as the ledger can tell: it reads their bytes and id only.
+// benchRecords returns fake records of 256 bytes. They suffice because the ledger reads only their bytes and id.
 func benchRecords(n int) []*treaty.Record {
 	rs := make([]*treaty.Record, n)
 	for i := range rs {
@@ -56,7 +56,7 @@ func benchRecords(n int) []*treaty.Record {
 	return rs
 }
 
-// BenchmarkApply is the tentative layer alone, per leaf.
+// BenchmarkApply measures the cost per leaf of the tentative layer alone.
 func BenchmarkApply(b *testing.B) {
 	_, _, l := benchLedger(b, vfs.NewMem(), "db")
 	rs := benchRecords(1 << 14)
@@ -76,8 +76,8 @@ func BenchmarkApply(b *testing.B) {
 	}
 }
 
-// BenchmarkApplyStage is Apply, Stage, commit and Done, per leaf, with so many leaves in a certificate; in memory and
-// on a disk with fsync.
+// BenchmarkApplyStage measures the cost per leaf of Apply, Stage, commit and Done for several sizes of certificate, in
+// memory and on a disk with fsync.
 func BenchmarkApplyStage(b *testing.B) {
 	for _, disk := range []string{"mem", "fsync"} {
 		for _, per := range []int{1, 16, 256, 4096} {
@@ -118,7 +118,8 @@ func BenchmarkApplyStage(b *testing.B) {
 	}
 }
 
-// BenchmarkBoundaries is what the finality machine asks on every step, with a thousand outstanding.
+// BenchmarkBoundaries measures Boundaries, which the finality machine calls at every step, with 1,000 uncertified
+// checkpoints.
 func BenchmarkBoundaries(b *testing.B) {
 	_, _, l := benchLedger(b, vfs.NewMem(), "db")
 	rs := benchRecords(1000)
@@ -130,7 +131,7 @@ func BenchmarkBoundaries(b *testing.B) {
 	}
 }
 
-// BenchmarkTile is one full tile of level 0 and its entries.
+// BenchmarkTile measures reading one full tile of level 0, and its entries.
 func BenchmarkTile(b *testing.B) {
 	_, _, n, _ := cosignedNode(b)
 	t := tlog.Tile{H: 8, L: 0, N: 1, W: 256}

@@ -10,8 +10,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Cosigning stands still (a liar that commits and never cosigns, and one honest nation that is slow) while 1,024
-// certificates are made; then the node restarts. Catches thinning away the very note that observers are shown.
+// Cosigning stalls for 1,024 certificates, because a liar never cosigns and one honest nation is slow. Then the node
+// restarts. Would catch pruning of the note that observers are still served.
 func TestThinKeepsTheCosigned(t *testing.T) {
 	f := treatytest.New(4)
 	n := newNode(t, f, vfs.NewMem())
@@ -41,7 +41,8 @@ func TestThinKeepsTheCosigned(t *testing.T) {
 	}
 }
 
-// steps walks from certificate to certificate as who catches up does, each at most so many leaves from the last.
+// steps counts the certificates that a node needs to catch up, if each may cover at most the given number of new
+// leaves.
 func (n *node) steps(most uint64) (count int) {
 	n.t.Helper()
 	for from, end := uint64(0), n.Certified().Checkpoint.Size; from < end; count++ {
@@ -54,8 +55,8 @@ func (n *node) steps(most uint64) (count int) {
 	return count
 }
 
-// Would catch old certificates so far apart that who was away cannot fetch what lies between two: after a flood, for
-// instance.
+// Would catch old certificates that are kept so far apart, as after a flood of records, that a returning node cannot
+// fetch the entries between two.
 func TestThinLeavesSteps(t *testing.T) {
 	f := treatytest.New(4)
 	n := newNode(t, f, vfs.NewMem())
@@ -72,15 +73,16 @@ func TestThinLeavesSteps(t *testing.T) {
 		n.Apply(i+2, 1, rs)
 		n.certify(n.Frontier())
 		if i == keepCertificates+100 {
-			n.open() // what stays does not depend on who remembers it
+			n.open() // a restart must not change which certificates are kept
 		}
 	}
-	if got := n.steps(keepEvery + 100); got < 3 {
+	if got := n.steps(keepEveryLeaves + 100); got < 3 {
 		t.Errorf("%d steps: this tests nothing", got)
 	}
 }
 
-// Would catch one certificate over more than anybody can fetch at once: after an outage of finality under load.
+// Would catch a certificate that covers more entries than a node can fetch at once, as after an outage of finality
+// under load.
 func TestReach(t *testing.T) {
 	f := treatytest.New(4)
 	n := &node{t: t, f: f, fs: vfs.NewMem(), db: openDB(t, vfs.NewMem()), cfg: func(c *Config) { c.MaxTentative = 800 }}

@@ -10,44 +10,46 @@ import (
 	"truceline/treaty"
 )
 
-// Machine is the tally, seen from here: what turns the order of records into leaves. It is deterministic.
+// Machine is the ledger's interface to the tally: a deterministic state machine that takes records in order and derives
+// further entries from them.
 type Machine interface {
-	// Apply counts one record. taken says whether it enters the ledger; a record that is not taken changes nothing and
-	// derives nothing, so that the entries alone rebuild the state. derived are the leaves that follow it, each at most
-	// treaty.MaxRecord bytes; they belong to the ledger afterwards.
+	// Apply applies one record, and reports whether the record enters the ledger. A record that is not taken must
+	// neither change the state nor derive anything, so that a replay of the entries rebuilds the state. derived holds
+	// the entries that follow the record, each of at most treaty.MaxRecord bytes. The ledger takes ownership of them.
 	Apply(r *treaty.Record) (taken bool, derived [][]byte)
-	// LedgerTime never goes back: what was in time stays in time.
+	// LedgerTime returns the current ledger time. It never decreases, so a record that met a deadline cannot miss it
+	// later.
 	LedgerTime() treaty.Time
-	// Closed is the first window that is not closed for everybody; it never goes back, for what was sealed for those
-	// before it has been revealed.
+	// Closed returns the first window that is still open for some nation's seal. It never decreases, because the
+	// detections of earlier windows may already have been revealed.
 	Closed() treaty.Window
-	// Published is how many of the derived leaves the public log may show, under an accord that has one. It never goes
-	// back.
+	// Published returns the number of derived entries that the public log may show, if the accord has one. It never
+	// decreases.
 	Published() uint64
-	// Encode is the whole state; Config.Load reads it.
+	// Encode serializes the whole state, for Config.Load.
 	Encode() []byte
-	// Clone is a copy that shares nothing that changes.
+	// Clone returns a copy that shares no mutable state.
 	Clone() Machine
 }
 
-// Config is what a ledger needs.
+// Config holds the dependencies and limits of a Ledger.
 type Config struct {
 	DB *pebble.DB
 	// Prefix is the first byte of all keys of the ledger in DB; 0 means 'l'.
 	Prefix byte
 	Net    *treaty.Network
-	// New is the tally at the start, Load the tally from Machine.Encode.
+	// New returns the tally's initial state. Load restores a tally from the output of Machine.Encode.
 	New  func() Machine
 	Load func([]byte) (Machine, error)
 	// Verify checks the signatures of records that a peer sent (Graft). nil means Net.VerifyAll.
 	Verify func([]*treaty.Record) error
-	// MarkEvery is how many leaves lie between two stored tally states; 0 means 4096: replaying that many on opening
-	// takes about a tenth of a second.
+	// MarkEvery is the number of entries between two stored tally states; 0 means 4096. Replaying that many in Open
+	// takes about 0.1 s.
 	MarkEvery uint64
-	// MaxTentative bounds the leaves of the tentative layer, and of one Graft; 0 means 1<<20, half an hour of 500 a
-	// second.
+	// MaxTentative bounds the number of entries in the tentative layer, and in one Graft; 0 means 1<<20, which is half
+	// an hour at 500 entries a second.
 	MaxTentative uint64
-	// MaxTentativeBytes bounds their entries; 0 means 1 GiB: 1<<20 leaves of 1 KiB.
+	// MaxTentativeBytes bounds the total size of the entries in the tentative layer, and in one Graft; 0 means 1 GiB.
 	MaxTentativeBytes uint64
 	// Archive receives the seals that Prune removes. It may be nil, even for a pruned store. A ledger
 	// stores snapshots only if it has an archive.
@@ -55,7 +57,7 @@ type Config struct {
 	Log     *slog.Logger
 }
 
-// Validate reports everything that is wrong.
+// Validate returns an error that lists every missing field.
 func (c Config) Validate() error {
 	var errs []error
 	need := func(ok bool, what string) {
@@ -102,29 +104,33 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// What can be wrong with what the ledger is asked.
+// Errors that the ledger's methods return, usually wrapped.
 var (
-	// ErrNotHeld: this node has not applied exactly that checkpoint. Fetch what is missing and Graft it.
+	// ErrNotHeld means that this node has not applied exactly the certified checkpoint. The caller should fetch the
+	// entries and call Graft.
 	ErrNotHeld = errors.New("checkpoint not held")
-	// ErrOld: a certificate at or below the last one, which agrees with it. Nothing to do.
+	// ErrOld means that a certificate is at or below the last one, and agrees with it. The caller can ignore it.
 	ErrOld = errors.New("already certified")
-	// ErrConflict: a verified certificate contradicts the final ledger. More than f nations lied, or this store is not
-	// what it was: keep both certificates as evidence, stop, and call people.
+	// ErrConflict means that a verified certificate contradicts the final layer: more than f nations lied, or this
+	// store was altered. The caller must keep both certificates as evidence, stop, and alert the operator.
 	ErrConflict = errors.New("certificate contradicts the final ledger")
-	// ErrMismatch: entries of a peer do not lead to the certified root. Drop the peer, ask another one.
+	// ErrMismatch means that a peer's entries do not lead to the certified root. The caller should ask another peer.
 	ErrMismatch = errors.New("entries do not match the certificate")
-	// ErrCorrupt: the store does not add up. Restore it, or delete it and fetch everything from peers.
+	// ErrCorrupt means that the stored data is inconsistent. The store must be restored, or deleted and fetched again
+	// from peers.
 	ErrCorrupt = errors.New("ledger store is inconsistent")
-	// ErrFull: the tentative layer has reached its bound. Wait for a certificate, then Reset and apply again.
+	// ErrFull means that the tentative layer has reached its limit. The caller should wait for a certificate, then call
+	// Reset and apply the Raft entries again.
 	ErrFull = errors.New("tentative layer is full")
-	// ErrNotFinal: asked for an entry, proof or tile beyond what is final (for proofs and tiles: cosigned).
+	// ErrNotFinal means that the requested entry is beyond the final size, or that the requested proof or tile is
+	// beyond the cosigned size.
 	ErrNotFinal = errors.New("not final yet")
-	// ErrNotFound: nothing is stored under that height or size.
+	// ErrNotFound means that nothing is stored for the requested height or size.
 	ErrNotFound = errors.New("not in the ledger")
-	// ErrArchived: the request needs pruned seals, and the archive cannot supply them.
+	// ErrArchived means that the request needs pruned seals, and the archive cannot supply them.
 	ErrArchived = errors.New("old seals have moved to an archive that is not available")
-	// ErrIncomplete: the request needs skipped entries that are not fetched yet.
+	// ErrIncomplete means that the request needs entries that a snapshot has skipped, and that are not fetched yet.
 	ErrIncomplete = errors.New("this node started from a snapshot, and is still fetching the earlier entries")
-	// ErrBusy: a staged certificate waits for Done or Drop.
+	// ErrBusy means that an earlier staged write still awaits Done or Drop.
 	ErrBusy = errors.New("a staged certificate is not done")
 )

@@ -16,9 +16,9 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// The power fails at each step between Stage, commit and Done, with any part of what was not synced lost. The ledger
-// must open at the certificate before or the one after, with everything of it; after a synced commit at the one after
-// only. Catches a final pointer in another batch than its leaves, and a Done before the sync.
+// The power fails at each step between Stage, commit and Done, and any part of the unsynced data is lost. The ledger
+// must open complete at the previous certificate or the new one, and at the new one after a synced commit. Would catch
+// a final pointer in another batch than its entries, and a Done before the sync.
 func TestCrashAtEveryStep(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 7)
@@ -48,7 +48,7 @@ func TestCrashAtEveryStep(t *testing.T) {
 			default:
 				t.Fatalf("%s: opened at height %d, neither before nor after %d", step, got, newer.Height)
 			}
-			// From wherever it is, the same Raft log leads to the same place.
+			// From either certificate, applying the same Raft log must lead to the same ledger.
 			last := h.entries[len(h.entries)-1]
 			c.apply(h.entries...)
 			c.check(h, last.index)
@@ -77,7 +77,7 @@ func TestCrashAtEveryStep(t *testing.T) {
 			t.Fatal(err)
 		}
 		crash("staged", last, cert)
-		if i%12 == 5 { // first without sync: the crash may keep it or lose it, whole
+		if i%12 == 5 { // commit without sync first: a crash keeps or loses the whole batch
 			if err := b.Commit(pebble.NoSync); err != nil {
 				t.Fatal(err)
 			}
@@ -100,7 +100,8 @@ func TestCrashAtEveryStep(t *testing.T) {
 	}
 }
 
-// The power fails around a cosigned checkpoint: it is there or not, and never without the leaves it covers.
+// The power fails while a cosigned checkpoint is stored. Would catch a checkpoint that survives without the entries
+// that it covers.
 func TestCrashAroundCosigned(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 8)
@@ -138,8 +139,8 @@ func TestCrashAroundCosigned(t *testing.T) {
 	}
 }
 
-// The disk is full from some write of the log on, at each write there is. Whatever was said to be durable must be there
-// afterwards, and the store must open. Catches a Done that does not wait for its batch.
+// The disk fills up at each write in turn. The store must open afterwards, with everything that was reported as
+// durable. Would catch a Done that does not wait for its batch.
 func TestDiskFull(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 9)
@@ -162,7 +163,7 @@ func TestDiskFull(t *testing.T) {
 	}
 }
 
-// untilFull runs the driver's loop until the disk is full; said is the last height that was done.
+// untilFull stages and commits certificates until the disk is full. said is the last height for which Done was called.
 func untilFull(t *testing.T, f *treatytest.Fixture, h *history, disk vfs.FS, room int) (said uint64, refused bool) {
 	t.Helper()
 	var counting atomic.Bool
@@ -177,7 +178,7 @@ func untilFull(t *testing.T, f *treatytest.Fixture, h *history, disk vfs.FS, roo
 		return errorfs.ErrInjected
 	}))
 	defer func() {
-		if r := recover(); r != nil { // quiet.Fatalf: pebble ends the program when it cannot write its log
+		if r := recover(); r != nil { // Pebble calls quiet.Fatalf, which panics, if it cannot write its log
 			if !strings.Contains(fmt.Sprint(r), "injected") {
 				panic(r)
 			}
@@ -215,7 +216,7 @@ func untilFull(t *testing.T, f *treatytest.Fixture, h *history, disk vfs.FS, roo
 	return said, false
 }
 
-// Between commit and Done the leaves are on disk and not yet final: nobody may be told that they are.
+// Would catch entries that are reported as final between the commit and Done.
 func TestNothingIsFinalBeforeDone(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 10)

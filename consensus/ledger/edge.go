@@ -14,7 +14,8 @@ type edge struct {
 	Hashes []tlog.Hash `cbor:"2,keyasint,omitempty"`
 }
 
-// hash returns the hash at a level that entry n completes. Errors: ErrIncomplete if it is not on the edge.
+// hash returns the root of the subtree of the given level that ends with entry n. It returns ErrIncomplete if that root
+// is not on the edge.
 func (e edge) hash(n uint64, level int) (tlog.Hash, error) {
 	i := bits.OnesCount64(e.Size >> (level + 1))
 	if e.Size>>level&1 == 0 || n+1 != e.Size>>level<<level || i >= len(e.Hashes) {
@@ -54,7 +55,7 @@ type treeBase struct {
 	hashes tlog.HashReader
 }
 
-// extend returns a layer with the given leaves, and without a tally.
+// extend returns a layer that appends the given leaves to base. The layer has no tally.
 func (base treeBase) extend(leaves []leaf) (*layer, error) {
 	t, err := newLayer(nil, nil, base.size, base.hashes)
 	for i := 0; i < len(leaves) && err == nil; i++ {
@@ -63,6 +64,7 @@ func (base treeBase) extend(leaves []leaf) (*layer, error) {
 	return t, err
 }
 
+// edgeAfter returns the edge of the tree after appending the given leaves to base.
 func (base treeBase) edgeAfter(leaves []leaf) (edge, error) {
 	t, err := base.extend(leaves)
 	if err != nil {

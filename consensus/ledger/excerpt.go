@@ -14,7 +14,7 @@ import (
 	"truceline/treaty"
 )
 
-// This file serves the retained entries to a peer that has skipped them. fetched.go stores them there.
+// This file serves the retained entries to a peer that has skipped them. The peer stores them in excerptstore.go.
 
 const (
 	// maxExcerptEntries bounds the range of an Excerpt, and so the work of one request.
@@ -23,7 +23,8 @@ const (
 	MaxExcerptBudget = 8 << 20
 	// MaxExcerpt bounds an encoded Excerpt. Its last tile may exceed the budget.
 	MaxExcerpt = MaxExcerptBudget + (tileWidth+16)*treaty.MaxRecord
-	// certificateEvery is the distance between an Excerpt's certificates, which let peers replay the ledger in steps.
+	// certificateEvery is the number of entries between an Excerpt's certificates, which let peers replay the ledger in
+	// steps.
 	certificateEvery = 1 << 16
 )
 
@@ -49,13 +50,14 @@ type Excerpt struct {
 }
 
 type excerptTile struct {
-	Offsets []byte   `cbor:"1,keyasint,omitempty"` // of Entries within the tile, ascending
+	Offsets []byte   `cbor:"1,keyasint,omitempty"` // each entry's offset within the tile, ascending
 	Entries [][]byte `cbor:"2,keyasint,omitempty"`
-	// Hashes holds those of prunedTile.siblingNodes, or the root if the tile retains no entry.
+	// Hashes holds the hashes of prunedTile.siblingNodes, or the tile's root if the tile retains no entry.
 	Hashes []byte `cbor:"3,keyasint,omitempty"`
 }
 
-// checkSurveyed returns ErrNotFound unless the citations and the sealers are known for a range that a peer may ask for.
+// checkSurveyed returns ErrNotFound unless r is not empty and the survey has covered it. Until then this node does not
+// know which seals in r are cited.
 func (l *Ledger) checkSurveyed(r Range) error {
 	st, err := l.store.pruneState(l.cfg.Net)
 	if err == nil && (r.From >= r.To || r.To > st.Surveyed) {
@@ -145,7 +147,8 @@ func (l *Ledger) addTiles(
 	return from, err
 }
 
-// excerptTile returns the tile that begins at from as it is, or will be, after pruning.
+// excerptTile returns the tile that begins at from in its pruned form, even if it is not pruned yet. pinned holds the
+// indexes of the seals to retain.
 func (s store) excerptTile(from uint64, pinned map[uint64]bool) (t excerptTile, err error) {
 	stored, err := s.prunedTile(from / tileWidth)
 	if err != nil {
@@ -191,8 +194,8 @@ func (p *prunedTile) provingNodes() []int {
 	return p.siblingNodes()
 }
 
-// A contentsHash hashes the indexes of all entries but seals. Merkle proofs show that an Excerpt's entries are genuine,
-// and this digest, if an honest nation confirms it, that it omits none.
+// A contentsHash hashes the indexes of all entries but seals. Merkle proofs show that an Excerpt's entries are genuine.
+// This digest shows that the Excerpt omits none, if an honest nation confirms it.
 type contentsHash []byte
 
 func (c *contentsHash) add(index uint64, entry []byte) {
@@ -223,7 +226,7 @@ func (l *Ledger) ContentsDigest(ctx context.Context, r Range) (treaty.Hash, erro
 	return contents.sum(), err
 }
 
-// SealedDay says who sealed on one day.
+// SealedDay records which nations sealed in each quarter-hour of one day.
 type SealedDay struct {
 	Midnight treaty.Time `cbor:"1,keyasint"`
 	Quarters Quarters    `cbor:"2,keyasint"`
@@ -232,8 +235,8 @@ type SealedDay struct {
 // MaxSealedDays bounds the result of SealedDays.
 const MaxSealedDays = 128
 
-// SealedDays returns the first summaries of days that begin at or after from. They cover at least size entries.
-// Errors: ErrNotFound.
+// SealedDays returns the summaries of up to MaxSealedDays days, beginning with the first at or after from. It returns
+// ErrNotFound unless the survey has covered at least size entries.
 func (l *Ledger) SealedDays(size uint64, from treaty.Time) (days []SealedDay, err error) {
 	if err := l.checkSurveyed(Range{0, size}); err != nil {
 		return nil, err

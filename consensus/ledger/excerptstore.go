@@ -13,8 +13,9 @@ import (
 	"truceline/treaty"
 )
 
-// A gap closes from its end with Excerpts. An Excerpt must extend the edge at its start to the edge at the gap's end,
-// which proves all its entries and that first edge. Its tiles are stored as pruned ones, without a file in the archive.
+// Excerpts fill the gap (the entries that a snapshot skipped) from its end backwards. Appending an Excerpt to the
+// tree's edge at its start must yield the known edge at the gap's end. That proves both its entries and its starting
+// edge. Its tiles are stored in pruned form, without a file in the archive.
 
 // NextExcerpt returns the request for the newest missing entries.
 func (l *Ledger) NextExcerpt(budget uint64) ExcerptRequest {
@@ -26,7 +27,7 @@ func (l *Ledger) NextExcerpt(budget uint64) ExcerptRequest {
 	return req
 }
 
-// StoreExcerpt verifies a peer's answer to NextExcerpt, and stores it, synced. The peer could omit entries, so confirm
+// StoreExcerpt verifies a peer's answer to NextExcerpt, and stores it durably. The peer could omit entries, so confirm
 // must return an error unless an honest nation has the given ContentsDigest. StoreExcerpt may run concurrently with any
 // method but itself and Backfill. Errors: ErrMismatch, ErrNotFinal, and those of confirm.
 func (l *Ledger) StoreExcerpt(x *Excerpt, confirm func(Range, treaty.Hash) error) error {
@@ -42,7 +43,7 @@ func (l *Ledger) StoreExcerpt(x *Excerpt, confirm func(Range, treaty.Hash) error
 	from := x.Start.Size
 	switch {
 	case from >= g.End.Size || len(x.Start.Hashes) != bits.OnesCount64(from):
-		err = ErrMismatch
+		err = fmt.Errorf("%w: the excerpt has an invalid starting edge at size %d", ErrMismatch, from)
 	case g.End.Size%tileWidth != 0:
 		err = w.addEntries(x)
 	default:
@@ -75,10 +76,11 @@ type excerptWriter struct {
 	batch    *pebble.Batch
 	gap      gap
 	contents contentsHash
-	derived  []leaf // those within the gap
+	derived  []leaf // the derived entries within the gap, for the public log
 }
 
-func (w *excerptWriter) note(index uint64, lf leaf) {
+// track adds an entry to the contents digest and, if it belongs in the public log, to w.derived.
+func (w *excerptWriter) track(index uint64, lf leaf) {
 	w.contents.add(index, lf.entry)
 	if index >= w.gap.From && treaty.IsDerived(lf.entry) {
 		w.derived = append(w.derived, lf)
@@ -88,12 +90,13 @@ func (w *excerptWriter) note(index uint64, lf leaf) {
 // addEntries adds the part of the gap that shares a tile with later entries.
 func (w *excerptWriter) addEntries(x *Excerpt) error {
 	if end := w.gap.End.Size; x.Start.Size != max(w.gap.From, end-end%tileWidth) || len(x.Entries) >= tileWidth {
-		return ErrMismatch
+		return fmt.Errorf("%w: %d entries from %d are not the gap's partial tile", ErrMismatch,
+			len(x.Entries), x.Start.Size)
 	}
 	leaves := make([]leaf, len(x.Entries))
 	for i, entry := range x.Entries {
 		leaves[i] = leaf{entry: entry, id: treaty.HashOf(entry)}
-		w.note(x.Start.Size+uint64(i), leaves[i])
+		w.track(x.Start.Size+uint64(i), leaves[i])
 	}
 	return w.store.putBefore(w.batch, w.gap, x.Start, leaves)
 }
@@ -102,14 +105,15 @@ func (w *excerptWriter) addEntries(x *Excerpt) error {
 func (s store) putBefore(b *pebble.Batch, g gap, start edge, leaves []leaf) error {
 	if start.Size < g.From || start.Size+uint64(len(leaves)) != g.End.Size ||
 		len(start.Hashes) != bits.OnesCount64(start.Size) {
-		return ErrMismatch
+		return fmt.Errorf("%w: %d entries after an edge at size %d do not end the gap [%d, %d)", ErrMismatch,
+			len(leaves), start.Size, g.From, g.End.Size)
 	}
 	t, err := treeBase{start.Size, start}.extend(leaves)
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrMismatch, err)
 	}
 	if e, err := t.edge(); err != nil || !slices.Equal(e.Hashes, g.End.Hashes) {
-		return ErrMismatch
+		return errGapEdge
 	}
 	if err := s.putLeaves(b, start.Size, leaves, t.hashes.items); err != nil {
 		return err
@@ -126,15 +130,17 @@ func (s store) fillGapEnd(b *pebble.Batch, start edge, leaves []leaf) error {
 	return errors.Join(s.putBefore(b, g, start, leaves), s.putGap(b, gap{g.From, start}))
 }
 
+// addTiles verifies the Excerpt's whole tiles against the edge at the gap's end, and adds them to the batch.
 func (w *excerptWriter) addTiles(x *Excerpt) error {
 	g, at := w.gap, x.Start.Size
 	if at < g.From-g.From%tileWidth || at+uint64(len(x.Tiles))*tileWidth != g.End.Size {
-		return ErrMismatch
+		return fmt.Errorf("%w: %d tiles from entry %d do not end the gap [%d, %d)", ErrMismatch,
+			len(x.Tiles), at, g.From, g.End.Size)
 	}
-	if err := w.dropOwn(at); err != nil {
+	if err := w.dropPartialTile(at); err != nil {
 		return err
 	}
-	var tree check
+	var tree checker
 	tree.skipTo(x.Start)
 	for _, t := range slices.Backward(x.Tiles) {
 		row, root, err := t.verify()
@@ -150,33 +156,35 @@ func (w *excerptWriter) addTiles(x *Excerpt) error {
 	for i, rest := 0, at; rest > 0; i++ {
 		level := bits.Len64(rest) - 1
 		if tree.levels[level] != g.End.Hashes[i] {
-			return ErrMismatch
+			return errGapEdge
 		}
 		rest -= 1 << level
 	}
 	return nil
 }
 
-// verify returns the tile's row, without its upper hashes, and its root.
+// verify checks the tile's structure, and returns its root and its prunedTile, in which upper is not yet set.
 func (t *excerptTile) verify() (row *prunedTile, root tlog.Hash, err error) {
 	row = new(prunedTile)
 	if len(t.Offsets) == 0 && len(t.Entries) == 0 && len(t.Hashes) == tlog.HashSize {
 		return row, tlog.Hash(t.Hashes), nil
 	}
 	if len(t.Offsets) == 0 || len(t.Offsets) != len(t.Entries) {
-		return nil, root, ErrMismatch
+		return nil, root, fmt.Errorf("%w: a tile has %d offsets for %d entries", ErrMismatch,
+			len(t.Offsets), len(t.Entries))
 	}
 	var tree tileTree
 	for i, offset := range t.Offsets {
 		if i > 0 && offset <= t.Offsets[i-1] {
-			return nil, root, ErrMismatch
+			return nil, root, fmt.Errorf("%w: a tile's offsets do not ascend", ErrMismatch)
 		}
 		row.retain(uint64(offset))
 		tree[tileWidth+int(offset)] = tlog.RecordHash(t.Entries[i])
 	}
 	nodes := row.siblingNodes()
 	if len(t.Hashes) != len(nodes)*tlog.HashSize {
-		return nil, root, ErrMismatch
+		return nil, root, fmt.Errorf("%w: a tile has %d bytes of hashes for %d nodes", ErrMismatch,
+			len(t.Hashes), len(nodes))
 	}
 	for i, node := range nodes {
 		tree[node] = tlog.Hash(t.Hashes[i*tlog.HashSize:])
@@ -192,16 +200,17 @@ func (w *excerptWriter) putTile(from uint64, t *excerptTile, row *prunedTile) er
 	for i, entry := range t.Entries {
 		index := from + uint64(t.Offsets[i])
 		leaves[i] = leaf{entry: entry, id: treaty.HashOf(entry)}
-		w.note(index, leaves[i])
+		w.track(index, leaves[i])
 		err = errors.Join(err, w.batch.Set(s.numberKey(kindEntry, index), entry, nil),
 			w.batch.Set(s.idKey(leaves[i].id), kv.Uint64(index), nil))
 	}
 	return errors.Join(err, s.keepLaterIDs(w.batch, leaves, w.gap.End.Size))
 }
 
-// dropOwn removes the stored part of the tile in which the gap begins, since the Excerpt replaces the whole tile. The
-// checkpoints in it go too, because the Excerpt need not prove their roots.
-func (w *excerptWriter) dropOwn(from uint64) (err error) {
+// dropPartialTile removes this node's own hashes and seals from the tile in which the gap begins, because the Excerpt
+// replaces that whole tile. It also removes the certificates and cosigned checkpoints that end in the tile, because the
+// Excerpt may lack the hashes for their roots.
+func (w *excerptWriter) dropPartialTile(from uint64) (err error) {
 	s, to := w.store, w.gap.From
 	if from >= to {
 		return nil
@@ -234,10 +243,11 @@ func (w *excerptWriter) dropOwn(from uint64) (err error) {
 	return errors.Join(err, readErr, it.Close())
 }
 
-// stageExcerptCertificates adds the certificates whose last entry the Excerpt has, so that their roots can be checked.
+// stageExcerptCertificates verifies the Excerpt's certificates. It adds to b those whose last entry the Excerpt
+// contains, because only their roots can be recomputed.
 func (l *Ledger) stageExcerptCertificates(b *pebble.Batch, x *Excerpt) error {
 	if len(x.Certificates) > maxExcerptEntries/certificateEvery+1 {
-		return ErrMismatch
+		return fmt.Errorf("%w: too many certificates in an excerpt: %d", ErrMismatch, len(x.Certificates))
 	}
 	for _, raw := range x.Certificates {
 		c, err := treaty.DecodeCertificate(raw)
@@ -260,7 +270,8 @@ func (l *Ledger) stageExcerptCertificates(b *pebble.Batch, x *Excerpt) error {
 	return nil
 }
 
-// AddSealedDays merges summaries of skipped seals, which an honest nation must have confirmed, into the stored ones.
+// AddSealedDays merges a peer's summaries of skipped seals into the stored summaries. An honest nation must have
+// confirmed them.
 func (l *Ledger) AddSealedDays(days []SealedDay) error {
 	l.surveyMu.Lock()
 	defer l.surveyMu.Unlock()
@@ -281,9 +292,9 @@ func (l *Ledger) AddSealedDays(days []SealedDay) error {
 	return nil
 }
 
-// passFetched advances st.Pruned over the surveyed tiles that came from Excerpts. It returns the index of the next such
-// tile, or ok = false if there is none.
-func (l *Ledger) passFetched(st *pruneState) (next uint64, ok bool, err error) {
+// skipFetchedTiles advances st.Pruned over the surveyed tiles that came from Excerpts, which are already in pruned
+// form. It returns the first index of the next such tile, or ok = false if there is none.
+func (l *Ledger) skipFetchedTiles(st *pruneState) (next uint64, ok bool, err error) {
 	s, from := l.store, st.Pruned
 	it, err := s.db.NewIter(&pebble.IterOptions{
 		LowerBound: s.numberKey(kindTile, from/tileWidth), UpperBound: s.key(kindTile + 1),
@@ -310,21 +321,21 @@ func (l *Ledger) passFetched(st *pruneState) (next uint64, ok bool, err error) {
 	if err := errors.Join(err, b.Set(s.key(kindPruneState), treaty.Encode(st), nil)); err != nil {
 		return 0, false, err
 	}
-	if err := b.Commit(pebble.NoSync); err != nil { // after a power cut, the same tiles are passed again
+	if err := b.Commit(pebble.NoSync); err != nil { // after a power cut, the same tiles are skipped again
 		return 0, false, err
 	}
 	l.prunedSize.Store(st.Pruned)
 	return next, ok, nil
 }
 
-// pruneLimit returns the size beyond which nothing may be pruned, and adapts r.
+// pruneLimit returns the size beyond which nothing may be pruned. It sets r.Keep to zero while fetched tiles lie ahead.
 func (l *Ledger) pruneLimit(st *pruneState, r *Retention) (uint64, error) {
-	fetched, anyFetched, err := l.passFetched(st)
+	fetched, anyFetched, err := l.skipFetchedTiles(st)
 	limit := l.markSize.Load() // Open replays the later entries, and must not need the archive for that
 	if err != nil {
 		return 0, err
 	}
-	if anyFetched { // their files are copied only once PrunedSize has passed them
+	if anyFetched { // prune up to the fetched tiles at once: they get archive files only below PrunedSize
 		limit, r.Keep = min(limit, fetched), 0
 	}
 	if r.Now == 0 {

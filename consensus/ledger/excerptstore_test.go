@@ -41,9 +41,9 @@ func unprunedCopy(t *testing.T, s *sealedLedger) *node {
 	return n
 }
 
-// An empty and an outdated store fetch tile by tile, in turn from a peer that has pruned and one that has not, and lose
-// their power after every step. Would catch a need for the archive, a lost record, proof or citation, digests that
-// depend on pruning, and a store that cannot pass its history on.
+// An empty and an outdated store fetch tile by tile, alternately from a pruned and an unpruned peer, and lose power
+// after every step. Would catch a need for the archive; a lost record, proof or citation; digests that depend on
+// pruning; and a store that cannot serve its history to others.
 func TestFetchWithoutSeals(t *testing.T) {
 	t.Parallel()
 	s := newSealedLedger(t)
@@ -135,7 +135,7 @@ func TestHostileExcerpts(t *testing.T) {
 	}
 }
 
-// without returns a tile with a valid proof that lacks the seals and some other entries.
+// without returns a tile with a valid proof that lacks the seals, and the entries for which omit returns true.
 func (s *sealedLedger) without(from uint64, omit func([]byte) bool) (t excerptTile) {
 	var row prunedTile
 	entries := s.leaves[from : from+tileWidth]

@@ -26,7 +26,7 @@ type counter struct {
 	Time treaty.Time `cbor:"4,keyasint"`
 
 	net *treaty.Network
-	// derive, if set, makes other leaves: a tally that disagrees.
+	// derive, if set, alters the derived leaves, to simulate a tally that disagrees.
 	derive func(n uint64, leaf []byte) []byte
 }
 
@@ -74,7 +74,7 @@ func loadCounter(net *treaty.Network, b []byte) (Machine, error) {
 	return c, nil
 }
 
-// rootOf is RFC 6962 section 2.1, from scratch: the slow twin of everything here.
+// rootOf computes a Merkle root from scratch by RFC 6962 section 2.1, as the reference for all tests.
 func rootOf(leaves [][]byte) treaty.Hash {
 	switch len(leaves) {
 	case 0:
@@ -90,7 +90,7 @@ func rootOf(leaves [][]byte) treaty.Hash {
 	return sha256.Sum256(append(append([]byte{1}, l[:]...), r[:]...))
 }
 
-// entry is one entry of a made-up Raft log, and what the twin says the ledger is behind it.
+// entry is one entry of a synthetic Raft log, with the expected state of the ledger after it.
 type entry struct {
 	index, term uint64
 	records     []*treaty.Record
@@ -99,7 +99,7 @@ type entry struct {
 	checkpoint  treaty.Checkpoint // zero when the entry changed nothing
 }
 
-// history is a made-up Raft log and the plain slice of leaves that it makes.
+// history is a synthetic Raft log, with the plain slice of leaves that it must produce.
 type history struct {
 	f       *treatytest.Fixture
 	rng     *rand.Rand
@@ -128,7 +128,8 @@ func (h *history) record(t testing.TB, seqs []uint64) *treaty.Record {
 	return r
 }
 
-// grow adds n Raft entries of up to four records, some of them repeats that the tally refuses, some empty of effect.
+// grow adds n Raft entries of up to four records. Some records are repeats that the tally refuses, so some entries have
+// no effect.
 func (h *history) grow(t testing.TB, n int) {
 	t.Helper()
 	for range n {
@@ -159,7 +160,7 @@ func (h *history) grow(t testing.TB, n int) {
 	}
 }
 
-// boundaries are the twin's checkpoints above a size, up to a Raft index.
+// boundaries returns the Raft entries up to index whose expected checkpoints are larger than above.
 func (h *history) boundaries(above, index uint64) []entry {
 	var out []entry
 	for _, e := range h.entries {
@@ -170,7 +171,7 @@ func (h *history) boundaries(above, index uint64) []entry {
 	return out
 }
 
-// certify signs a commit certificate by the first q nations.
+// certify returns a commit certificate that the first q nations have signed.
 func certify(t testing.TB, f *treatytest.Fixture, height uint64, c treaty.Checkpoint) *treaty.Certificate {
 	t.Helper()
 	cert := &treaty.Certificate{Height: height, Round: 0, Step: treaty.StepCommit, Checkpoint: c}
@@ -210,7 +211,7 @@ func cosign(t testing.TB, f *treatytest.Fixture, c treaty.Checkpoint) []byte {
 	return note
 }
 
-// node is a ledger on a disk in memory.
+// node is a ledger on an in-memory file system.
 type node struct {
 	t   testing.TB
 	f   *treatytest.Fixture
@@ -280,7 +281,7 @@ func (n *node) apply(es ...entry) {
 	}
 }
 
-// settle commits what fill stages and calls Done.
+// settle commits the batch that fill stages, and calls Done.
 func (n *node) settle(fill func(b *pebble.Batch) (*Staged, error)) {
 	n.t.Helper()
 	b := n.db.NewBatch()
@@ -295,7 +296,7 @@ func (n *node) settle(fill func(b *pebble.Batch) (*Staged, error)) {
 	s.Done()
 }
 
-// certify stages a certificate that the ledger holds, as the driver does.
+// certify stages and commits a certificate for a checkpoint that the ledger holds, as the finality driver does.
 func (n *node) certify(c treaty.Checkpoint) *treaty.Certificate {
 	n.t.Helper()
 	cert := certify(n.t, n.f, n.height()+1, c)
@@ -316,7 +317,7 @@ func (n *node) height() uint64 {
 	return 0
 }
 
-// peer sends leaves as a peer would.
+// peer returns leaves as a stream from a peer.
 func peer(leaves [][]byte) iter.Seq2[[]byte, error] {
 	return func(yield func([]byte, error) bool) {
 		for _, e := range leaves {
@@ -327,7 +328,7 @@ func peer(leaves [][]byte) iter.Seq2[[]byte, error] {
 	}
 }
 
-// check holds everything the ledger says against the history, applied up to a Raft index.
+// check compares the ledger's answers with the history, applied up to a Raft index.
 func (n *node) check(h *history, index uint64) {
 	n.t.Helper()
 	final := n.FinalSize()

@@ -13,30 +13,31 @@ import (
 	"truceline/treaty"
 )
 
-// StoreName is what findings call what this package stores.
+// StoreName is the name of this store in fsck findings.
 const StoreName = "ledger"
 
-// check is one walk over everything that is stored.
-type check struct {
+// checker is the state of one consistency check of the whole store.
+type checker struct {
 	cfg      Config
 	store    store
 	out      *fsck.Report
 	progress fsck.Progress
 
-	damaged bool
-	next    uint64                // the first entry that is not checked yet
-	certs   []*treaty.Certificate // that verify, by height
-	notes   []uint64              // sizes
-	ids     int                   // in the index, less the entries that it leads to
-	levels  [65]tlog.Hash         // roots of the full subtrees that the entries so far end with
+	damaged      bool
+	next         uint64                // the first entry that is not checked yet
+	certs        []*treaty.Certificate // the certificates that verify, by height
+	notes        []uint64              // the sizes of the cosigned checkpoints
+	unmatchedIDs int                   // the number of stored ids that no checked entry has matched yet
+	levels       [65]tlog.Hash         // the edge of the tree checked so far: a subtree's root for each level
 }
 
-// Check goes through everything stored, bounded in memory, and adds to out what is wrong. It changes nothing: the
-// database may be open for reading only. It returns the ledger if it is sound, else nil. Errors are the disk's.
+// Check verifies the whole store in bounded memory, and adds each fault to out. It writes nothing, so the database may
+// be read-only. It returns the opened ledger if the store is sound, and nil otherwise. It returns an error only if
+// reading or progress fails.
 func Check(cfg Config, out *fsck.Report, progress fsck.Progress) (*Ledger, error) {
 	cfg = cfg.withDefaults()
-	c := &check{cfg: cfg, store: store{db: cfg.DB, prefix: cfg.Prefix}, out: out, progress: progress}
-	if err := c.everything(); err != nil {
+	c := &checker{cfg: cfg, store: store{db: cfg.DB, prefix: cfg.Prefix}, out: out, progress: progress}
+	if err := c.run(); err != nil {
 		return nil, fmt.Errorf("check ledger: %w", err)
 	}
 	if c.damaged {
@@ -44,7 +45,7 @@ func Check(cfg Config, out *fsck.Report, progress fsck.Progress) (*Ledger, error
 	}
 	l, err := openLedger(cfg)
 	switch {
-	case errors.Is(err, errReplay): // the entries are as they were certified, so a peer would send the same
+	case errors.Is(err, errReplay): // the entries match their certificates, so fetching them again would not help
 		out.Add(fsck.Finding{
 			Store: StoreName, Key: "entries",
 			Wrong: "this program tallies the certified entries differently from the release that wrote them; " +
@@ -52,21 +53,21 @@ func Check(cfg Config, out *fsck.Report, progress fsck.Progress) (*Ledger, error
 				err.Error(),
 		})
 	case errors.Is(err, ErrCorrupt):
-		c.wrong("final pointer or tally state", err)
+		c.damage("final pointer or tally state", err)
 	case err != nil:
 		return nil, fmt.Errorf("check ledger: %w", err)
 	case l.certified() != c.last():
-		c.wrong("final pointer", errors.New("it does not name the last certificate"))
+		c.damage("final pointer", errors.New("it does not name the last certificate"))
 	case len(c.notes) > 0 && l.cosignedSize != c.notes[len(c.notes)-1]:
-		c.wrong("cosigned size", errors.New("it does not name the last cosigned checkpoint"))
+		c.damage("cosigned size", errors.New("it does not name the last cosigned checkpoint"))
 	default:
 		return l, checkPublicLog(l, out)
 	}
 	return nil, nil
 }
 
-// everything is the whole walk. Errors are the disk's, or progress's.
-func (c *check) everything() error {
+// run checks all keys, entries and roots. It returns an error only if reading or c.progress fails.
+func (c *checker) run() error {
 	for _, step := range []func() error{c.checkKeys, c.checkEntries, c.checkRoots} {
 		if err := step(); err != nil {
 			return err
@@ -75,20 +76,21 @@ func (c *check) everything() error {
 	return nil
 }
 
-func (c *check) wrong(key string, why error) {
+// damage reports a fault that only a new store can repair.
+func (c *checker) damage(key string, why error) {
 	c.damaged = true
 	c.out.Damaged(StoreName, key, why.Error())
 }
 
-// last is the checkpoint of the last certificate that verifies, zero for none.
-func (c *check) last() (last treaty.Checkpoint) {
+// last returns the checkpoint of the last valid certificate, or the zero value if there is none.
+func (c *checker) last() (last treaty.Checkpoint) {
 	if n := len(c.certs); n > 0 {
 		last = c.certs[n-1].Checkpoint
 	}
 	return last
 }
 
-// keyLengths is how long the keys of each kind are.
+// keyLengths maps each kind of key to its length in bytes.
 var keyLengths = map[byte]int{
 	kindEntry: numberedKey, kindHashes: numberedKey, kindID: 34, kindCertificate: numberedKey, kindFinal: 2,
 	kindMark: 2,
@@ -97,12 +99,12 @@ var keyLengths = map[byte]int{
 	kindGap: 2, kindSnapshotInfo: numberedKey, kindSnapshot: numberedKey + 8,
 }
 
-// progressEvery is how many entries lie between two calls of progress.
+// progressEvery is the number of entries between two calls of progress.
 const progressEvery = 1 << 14
 
-// checkKeys looks for keys that the ledger does not write, verifies the certificates, and lists what the next steps
-// need.
-func (c *check) checkKeys() error {
+// checkKeys reports unknown keys, verifies certificates and snapshots, and collects the certificates, note sizes and
+// number of ids for the later steps.
+func (c *checker) checkKeys() error {
 	it, err := c.store.db.NewIter(&pebble.IterOptions{
 		LowerBound: []byte{c.cfg.Prefix},
 		UpperBound: []byte{c.cfg.Prefix + 1},
@@ -121,10 +123,10 @@ func (c *check) checkKeys() error {
 		}
 		switch k[1] {
 		case kindID:
-			c.ids++
+			c.unmatchedIDs++
 		case kindQuarters:
 			if _, err := decodeQuarters(it.Value()); err != nil {
-				c.wrong(fmt.Sprintf("%q", k), err)
+				c.damage(fmt.Sprintf("%q", k), err)
 			}
 		case kindSnapshotInfo:
 			if err := c.checkSnapshot(binary.BigEndian.Uint64(k[2:]), it.Value()); err != nil {
@@ -143,7 +145,7 @@ func (c *check) checkKeys() error {
 				err = errors.New("it covers fewer entries than its predecessor")
 			}
 			if err != nil {
-				c.wrong(fmt.Sprintf("certificate %d", height), err)
+				c.damage(fmt.Sprintf("certificate %d", height), err)
 				continue
 			}
 			c.certs = append(c.certs, cert)
@@ -152,8 +154,8 @@ func (c *check) checkKeys() error {
 	return errors.Join(it.Error(), it.Close())
 }
 
-// checkEntries hashes every certified entry again and holds it against the Merkle tree and the index by id.
-func (c *check) checkEntries() error {
+// checkEntries rehashes every certified entry, and compares it with the stored Merkle hashes and the index by id.
+func (c *checker) checkEntries() error {
 	size := c.last().Size
 	st, errState := c.store.pruneState(c.cfg.Net)
 	g, errGap := c.store.gap()
@@ -168,14 +170,14 @@ func (c *check) checkEntries() error {
 		err = c.checkUpTo(max(size, st.Pruned), st.Pruned)
 	}
 	if errors.Is(err, ErrCorrupt) { // the later entries cannot be hashed
-		c.wrong(fmt.Sprintf("entry %d", c.next), err)
+		c.damage(fmt.Sprintf("entry %d", c.next), err)
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	if c.ids != 0 && !c.damaged {
-		c.wrong("index", errors.New("an id in it points to a missing or wrong entry"))
+	if c.unmatchedIDs != 0 && !c.damaged {
+		c.damage("index", errors.New("an id in it points to a missing or wrong entry"))
 	}
 	if c.progress != nil {
 		return c.progress(StoreName, size, size)
@@ -183,8 +185,9 @@ func (c *check) checkEntries() error {
 	return nil
 }
 
-// checkUpTo checks the entries below an index. All tiles below pruned must be pruned, and fetched ones are too.
-func (c *check) checkUpTo(to, pruned uint64) error {
+// checkUpTo checks the entries below the index to. Every tile below pruned must be in pruned form; a fetched tile above
+// it may be too.
+func (c *checker) checkUpTo(to, pruned uint64) error {
 	for c.next < to {
 		tile := c.next / tileWidth
 		row, err := c.store.prunedTile(tile)
@@ -201,7 +204,7 @@ func (c *check) checkUpTo(to, pruned uint64) error {
 }
 
 // advance counts n entries as checked, and reports progress.
-func (c *check) advance(n uint64) (err error) {
+func (c *checker) advance(n uint64) (err error) {
 	if c.next%progressEvery == 0 && c.progress != nil {
 		err = c.progress(StoreName, c.next, c.last().Size)
 	}
@@ -210,7 +213,7 @@ func (c *check) advance(n uint64) (err error) {
 }
 
 // checkPrunedTile verifies a tile's retained entries, their ids and the tile's hashes. It does not read the archive.
-func (c *check) checkPrunedTile(tile uint64) error {
+func (c *checker) checkPrunedTile(tile uint64) error {
 	p, err := c.store.prunedTile(tile)
 	if err != nil {
 		return err
@@ -232,16 +235,16 @@ func (c *check) checkPrunedTile(tile uint64) error {
 	return c.advance(tileWidth)
 }
 
-// checkID checks the value that is stored under the id of entry n.
-func (c *check) checkID(n uint64, raw []byte) {
+// checkID checks that raw, the value stored under the id of entry n, points to that entry or to a later one.
+func (c *checker) checkID(n uint64, raw []byte) {
 	if at, err := decodeNumber("index", raw); err != nil || at < n {
-		c.wrong(fmt.Sprintf("index of entry %d", n), errors.New("the index by id does not lead to the entry"))
-	} else if at == n { // else it leads to a later one with the same bytes
-		c.ids--
+		c.damage(fmt.Sprintf("index of entry %d", n), errors.New("the index by id does not lead to the entry"))
+	} else if at == n { // a larger index is that of a later entry with the same bytes
+		c.unmatchedIDs--
 	}
 }
 
-func (c *check) checkEntry(n uint64, e []byte) error {
+func (c *checker) checkEntry(n uint64, e []byte) error {
 	id, leaf := treaty.HashOf(e), tlog.RecordHash(e)
 	stored, _, err := c.store.get(c.store.numberKey(kindHashes, n))
 	if err != nil {
@@ -252,22 +255,22 @@ func (c *check) checkEntry(n uint64, e []byte) error {
 		return err
 	}
 	if !found && !bytes.HasPrefix(stored, leaf[:]) && len(stored) >= len(leaf) {
-		c.wrong(fmt.Sprintf("entry %d", n), errors.New("its bytes do not hash to what the Merkle tree holds for them"))
+		c.damage(fmt.Sprintf("entry %d", n), errors.New("its bytes do not hash to the stored leaf hash"))
 		leaf = tlog.Hash(stored[:len(leaf)])
 	} else {
 		c.checkID(n, raw)
 	}
 	if !bytes.Equal(c.push(n, leaf), stored) {
-		c.wrong(fmt.Sprintf("hashes of entry %d", n), errors.New("they do not match the Merkle tree"))
+		c.damage(fmt.Sprintf("hashes of entry %d", n), errors.New("they do not match the Merkle tree"))
 	}
 	return c.advance(1)
 }
 
-// push adds a leaf to the tree and returns the hashes it completes, as they are stored (RFC 6962 section 2.1).
-func (c *check) push(n uint64, h tlog.Hash) []byte { return c.pushSubtree(n, 0, h) }
+// push adds leaf n to the tree, and returns the hashes that it completes in their stored form (RFC 6962 section 2.1).
+func (c *checker) push(n uint64, h tlog.Hash) []byte { return c.pushSubtree(n, 0, h) }
 
 // pushSubtree is like push, for a full subtree of the given level that begins at leaf n.
-func (c *check) pushSubtree(n uint64, level int, h tlog.Hash) (stored []byte) {
+func (c *checker) pushSubtree(n uint64, level int, h tlog.Hash) (stored []byte) {
 	stored = append(stored, h[:]...)
 	for ; n>>level&1 == 1; level++ {
 		h = tlog.NodeHash(c.levels[level], h)
@@ -277,8 +280,8 @@ func (c *check) pushSubtree(n uint64, level int, h tlog.Hash) (stored []byte) {
 	return stored
 }
 
-// checkRoots holds every certificate and cosigned checkpoint against the tree, which is sound.
-func (c *check) checkRoots() error {
+// checkRoots compares every certificate and cosigned checkpoint with the Merkle tree, unless damage was already found.
+func (c *checker) checkRoots() error {
 	if c.damaged {
 		return nil
 	}
@@ -290,7 +293,7 @@ func (c *check) checkRoots() error {
 		if h, err := root(cert.Checkpoint.Size); err != nil {
 			return err
 		} else if h != cert.Checkpoint.Root {
-			c.wrong(fmt.Sprintf("certificate %d", cert.Height),
+			c.damage(fmt.Sprintf("certificate %d", cert.Height),
 				errors.New("the entries do not hash to its root"))
 		}
 	}
@@ -308,7 +311,7 @@ func (c *check) checkRoots() error {
 			bad = c.cfg.Net.Ledger().VerifyNote(size, h, note)
 		}
 		if bad != nil {
-			c.wrong(fmt.Sprintf("cosigned checkpoint %d", size), bad)
+			c.damage(fmt.Sprintf("cosigned checkpoint %d", size), bad)
 		}
 	}
 	return nil

@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// fsckOf checks a stored ledger; it must be returned exactly if nothing is wrong.
+// fsckOf runs Check and returns its findings. It requires that Check returns a ledger exactly if there are none.
 func fsckOf(t *testing.T, cfg Config) []fsck.Finding {
 	t.Helper()
 	var out fsck.Report
@@ -26,7 +26,7 @@ func fsckOf(t *testing.T, cfg Config) []fsck.Finding {
 	return out.Findings
 }
 
-// damageOf is a copy of a node's ledger that one batch has changed.
+// damageOf returns a copy of a node's database after applying change to it.
 func damageOf(t *testing.T, n *node, change func(b *pebble.Batch)) *pebble.DB {
 	t.Helper()
 	db := openDB(t, vfs.NewMem())
@@ -48,8 +48,8 @@ func damageOf(t *testing.T, n *node, change func(b *pebble.Batch)) *pebble.DB {
 	return db
 }
 
-// Any stored value flipped, lost, or cut must be found, whatever it is, and all that is said of it must be that a new
-// store repairs it.
+// Would catch a flipped, lost or truncated value that Check misses, or for which it proposes another repair than a new
+// store.
 func TestCheck(t *testing.T) {
 	f, _, n, _ := cosignedNode(t)
 	if found := fsckOf(t, config(f, n.db)); len(found) > 0 {
@@ -90,7 +90,7 @@ func TestCheck(t *testing.T) {
 				}
 			})
 			found := fsckOf(t, config(f, db))
-			// What is kept to save work only: a tally state, and a certificate or a note that lies on the way.
+			// Tally states and intermediate certificates and notes only save work, so losing one is harmless.
 			spare := harm == "lose" && (k[1] == kindMark || k[1] == kindCertificate || k[1] == kindNote)
 			if len(found) == 0 && !spare {
 				t.Errorf("%s %q: not found", harm, k)
@@ -110,8 +110,8 @@ func TestCheck(t *testing.T) {
 	}
 }
 
-// A program counts otherwise than the one that wrote the ledger. Would catch a repair that throws a sound ledger away,
-// on every node at once.
+// The program's tally differs from the one that wrote the ledger. Would catch a repair that discards a sound ledger,
+// which would happen on every node at once.
 func TestCheckByAnotherTally(t *testing.T) {
 	f, _, n, _ := cosignedNode(t)
 	cfg := config(f, damageOf(t, n, func(b *pebble.Batch) { _ = b.Delete(n.store.key(kindMark), nil) }))
@@ -129,8 +129,8 @@ type refusing struct{ Machine }
 
 func (refusing) Apply(*treaty.Record) (bool, [][]byte) { return false, nil }
 
-// The first release took a bad entry out, and stopped before it was back. Would catch a node that cannot start any
-// more, or serves a ledger with a gap.
+// Release 1 removed a bad entry, and stopped before fetching it again. Would catch a node that can no longer start, or
+// that serves a ledger with a missing entry.
 func TestLedgerWithAHole(t *testing.T) {
 	f, h, n, _ := cosignedNode(t)
 	d := &node{t: t, f: f, db: damageOf(t, n, func(b *pebble.Batch) {

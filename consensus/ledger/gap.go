@@ -14,7 +14,7 @@ import (
 	"truceline/treaty"
 )
 
-// Range is the entries [From, To).
+// Range is the half-open range of entry indexes [From, To).
 type Range struct {
 	From uint64 `json:"from"`
 	To   uint64 `json:"to"`
@@ -38,6 +38,9 @@ func (l *tree) checkPresent(from, to uint64) error {
 	}
 	return nil
 }
+
+// errGapEdge means that a peer's entries do not hash to the stored edge at the end of the gap.
+var errGapEdge = fmt.Errorf("%w: they do not lead to the hashes at the end of the gap", ErrMismatch)
 
 // gap is the stored form of the missing range. A log has at most one, and the zero value means none.
 type gap struct {
@@ -73,7 +76,8 @@ func (l *tree) loadGap() error {
 	return err
 }
 
-// gapHash returns a hash of entry n, which had no stored hashes a moment ago.
+// gapHash returns a hash of entry n after a lookup has found neither stored hashes nor a pruned tile. It takes the hash
+// from the gap's edge, or from the store if a concurrent fetch has just filled that part of the gap.
 func (s store) gapHash(n uint64, level int) (tlog.Hash, error) {
 	g, err := s.gap()
 	if err != nil {
@@ -89,14 +93,15 @@ func (s store) gapHash(n uint64, level int) (tlog.Hash, error) {
 	if ok {
 		return decodeHash(n, level, raw)
 	}
-	if p, err := s.prunedTile(n / tileWidth); err != nil || p == nil { // or a concurrent StoreExcerpt
+	// a concurrent StoreExcerpt may have added the tile
+	if p, err := s.prunedTile(n / tileWidth); err != nil || p == nil {
 		return tlog.Hash{}, cmp.Or(err, fmt.Errorf("%w: no hashes stored for entry %d", ErrCorrupt, n))
 	}
 	return s.prunedHash(n, level, map[uint64]*tileTree{})
 }
 
-// skipTo continues the check's tree from the end of a gap.
-func (c *check) skipTo(e edge) {
+// skipTo sets the checker's tree to the edge e, so that checking can continue after a gap.
+func (c *checker) skipTo(e edge) {
 	c.next = e.Size
 	for i, rest := 0, e.Size; rest > 0; i++ {
 		level := bits.Len64(rest) - 1
@@ -104,9 +109,9 @@ func (c *check) skipTo(e edge) {
 	}
 }
 
-// Backfill stores the first missing entries, synced. They are untrusted: they must either close the gap, or lead to
-// the root of cert, which is ignored otherwise. It may run concurrently with any other method, but not with itself.
-// Errors: ErrMismatch.
+// Backfill durably stores the first missing entries, which come from an untrusted peer. If they close the gap, they
+// must lead to the edge at its end. Otherwise they must lead to the root of cert. Backfill may run concurrently with
+// any other method, but not with itself. Errors: ErrMismatch.
 func (l *Ledger) Backfill(entries [][]byte, cert *treaty.Certificate) error {
 	missing := l.Missing()
 	if len(entries) == 0 || uint64(len(entries)) > missing.Len() {
@@ -142,7 +147,7 @@ func (l *Ledger) stageBackfilledCertificate(b *pebble.Batch, t *layer, cert *tre
 		return fmt.Errorf("%w: %w", ErrMismatch, err)
 	}
 	if root, err := t.root(t.end()); err != nil || root != cert.Checkpoint.Root || t.end() != cert.Checkpoint.Size {
-		return cmp.Or(err, ErrMismatch)
+		return cmp.Or(err, fmt.Errorf("%w: height %d has another size or root", ErrMismatch, cert.Height))
 	}
 	return b.Set(l.store.numberKey(kindCertificate, cert.Height), treaty.Encode(cert), nil)
 }
@@ -159,7 +164,7 @@ func (s store) fillGap(b *pebble.Batch, leaves []leaf) (*layer, error) {
 	}
 	e, err := t.edge()
 	if err != nil || e.Size >= g.End.Size && !slices.Equal(e.Hashes, g.End.Hashes) {
-		return nil, cmp.Or(err, ErrMismatch)
+		return nil, cmp.Or(err, errGapEdge)
 	}
 	if err := s.putLeaves(b, g.From, leaves, t.hashes.items); err != nil {
 		return nil, err

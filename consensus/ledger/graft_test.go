@@ -13,9 +13,9 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// A peer lies about entries in every way there is. The ledger must refuse them, stay as it was, and take the honest
-// entries from the next peer. Catches belief in the root alone (a forged record in a certified tree is impossible, but
-// a tally that came out different is not) and belief in the entries alone.
+// A peer sends entries that are wrong in many ways. The ledger must refuse them, stay unchanged, and accept the honest
+// entries from the next peer. Would catch a Graft that checks only the root, and so misses a diverging tally, or that
+// checks only the entries.
 func TestGraftRefuses(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 11)
@@ -40,7 +40,7 @@ func TestGraftRefuses(t *testing.T) {
 	for treaty.IsDerived(honest[record]) {
 		record++
 	}
-	// A record of the right nation and number, but not signed by it.
+	// forged returns a record with the right nation and number, but an invalid signature.
 	forged := func(e []byte) []byte {
 		e = bytes.Clone(e)
 		e[len(e)-1] ^= 1
@@ -112,7 +112,7 @@ func TestGraftRefuses(t *testing.T) {
 	n.check(h, c.Index)
 }
 
-// A tally that comes out different from the certified one must not follow: its own derived leaf differs.
+// Would catch a Graft that succeeds although this node's tally derives other entries than the certified ones.
 func TestGraftComparesDerivedLeaves(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 12)
@@ -135,8 +135,8 @@ func TestGraftComparesDerivedLeaves(t *testing.T) {
 	}
 }
 
-// A newcomer that lacks everything takes certificate after certificate, and one too large for its memory is refused
-// with the way out. More than one group of entries goes through.
+// An empty node grafts one certificate after another, some with more than one replay group. A certificate that is too
+// large for its memory must be refused with ErrFull.
 func TestGraftFromNothing(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 13)
@@ -154,7 +154,8 @@ func TestGraftFromNothing(t *testing.T) {
 		t.Errorf("all at once: %v", err)
 	}
 	b.Close()
-	for i, step := 0, len(top)/2; i < len(top); i, step = i+step, 2 { // one of several groups, then small ones
+	// a long step of several replay groups, then short steps
+	for i, step := 0, len(top)/2; i < len(top); i, step = i+step, 2 {
 		c := top[min(i+step, len(top))-1].checkpoint
 		cert := certify(t, f, n.height()+1, c)
 		n.settle(func(b *pebble.Batch) (*Staged, error) {
@@ -173,7 +174,7 @@ func TestGraftFromNothing(t *testing.T) {
 	n.check(h, last.Index)
 }
 
-// reusing is a peer whose stream keeps one buffer, as readers from a network do.
+// reusing yields leaves in one reused buffer, as a reader from the network does.
 func reusing(leaves [][]byte) iter.Seq2[[]byte, error] {
 	return func(yield func([]byte, error) bool) {
 		buf := make([]byte, 0, treaty.MaxRecord)
@@ -187,8 +188,8 @@ func reusing(leaves [][]byte) iter.Seq2[[]byte, error] {
 	}
 }
 
-// What a peer sends must end with the certificate's last leaf, also when that leaf is derived and so is known without
-// it; and a peer that goes on sending must be stopped at the first entry too many.
+// A peer's entries must include the certificate's last leaf, even if the tally derives that leaf itself. A peer that
+// sends more must be stopped at the first surplus entry.
 func TestGraftEndsAtTheCertificate(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 14)

@@ -7,8 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// IDsWithPrefix returns the ids of the stored entries that begin with some bytes. Give at least four, or the list is
-// long. Use Find to learn whether an entry is final.
+// IDsWithPrefix returns the ids of stored entries that begin with prefix. A prefix of fewer than four bytes can give a
+// long list. Use Find to learn whether an entry is final.
 func (l *tree) IDsWithPrefix(prefix []byte) (ids []treaty.Hash, err error) {
 	var first treaty.Hash
 	last := treaty.Hash(bytes.Repeat([]byte{0xff}, len(first)))

@@ -10,29 +10,31 @@ import (
 	"truceline/treaty"
 )
 
-// leaf is one entry and its name.
+// leaf is an entry with its id.
 type leaf struct {
 	entry []byte
 	id    treaty.Hash
-	// author is set for the records of a layer, and empty for derived entries.
+	// author is the nation that signed the record. It is set only by layer.apply, and is empty for derived entries.
 	author treaty.Nation
 }
 
-// mark is a tally state kept until finality has reached it.
+// mark is a copy of the tally's state at a ledger size. It stays in memory until that size is final.
 type mark struct {
 	size    uint64
 	machine Machine
 }
 
-// maxMarks bounds the tally states held in memory. Beyond it every second one goes: they only save replay.
+// maxMarks bounds the tally states in memory. Beyond it, every second one is dropped, which only lengthens a later
+// replay.
 const maxMarks = 16
 
-// layer is a stretch of the log in memory, from base on, with the tally behind its last leaf. It has no lock.
+// layer is the end of the log in memory: the entries from index base on, and the tally's state after the last one. It
+// is not safe for concurrent use.
 type layer struct {
 	cfg     *Config
 	machine Machine
-	// base is the first leaf that is not final; edgeHashes are the roots of the full subtrees below it, which is all
-	// that hashing from there on ever asks for.
+	// base is the index of the first entry that is not final. edgeHashes holds the roots of the full subtrees below
+	// base, which are the only earlier hashes that extending the tree needs.
 	base       uint64
 	edgeHashes map[int64]tlog.Hash
 
@@ -40,24 +42,24 @@ type layer struct {
 	hashes segment[tlog.Hash] // by stored hash index
 	ids    map[treaty.Hash]uint64
 	bytes  uint64
-	// records counts the leaves by author.
+	// records counts each nation's records in the layer.
 	records map[treaty.Nation]uint64
 
-	// bounds are the sizes reached at the end of each Raft entry that changed the size, rising, and times what the
-	// machine's clock said there. A zero root has not been asked for yet; once set it never changes.
+	// bounds holds a checkpoint for each Raft entry that changed the size, in ascending order, and clocks the tally's
+	// clock at each. Roots are computed lazily: a root is zero until it is needed, and never changes afterwards.
 	bounds       []treaty.Checkpoint
-	times        []clockReading
-	rootsKnown   int // the first so many of bounds have a root
+	clocks       []clockReading
+	rootsKnown   int // the length of the prefix of bounds whose roots are all computed
 	marks        []mark
-	lastMark     uint64      // size of the last mark, here or stored
+	lastMark     uint64      // ledger size at the last mark, in memory or stored
 	lastMarkTime treaty.Time // zero until this layer has made a mark
 
-	snapshots []mark // not stored yet, the oldest first
+	snapshots []mark // tally states for snapshots that are not stored yet, oldest first
 
 	lastIndex uint64 // last Raft index applied
 }
 
-// newLayer starts a layer at a size. r gives the stored hashes below it.
+// newLayer returns an empty layer that begins at size. r supplies the stored hashes below size.
 func newLayer(cfg *Config, m Machine, size uint64, r tlog.HashReader) (*layer, error) {
 	t := &layer{
 		cfg: cfg, machine: m, ids: map[treaty.Hash]uint64{}, records: map[treaty.Nation]uint64{}, lastMark: size,
@@ -69,7 +71,8 @@ func newLayer(cfg *Config, m Machine, size uint64, r tlog.HashReader) (*layer, e
 	return t, nil
 }
 
-// rebase moves base and edgeHashes. The hashes that the root of a size is made of are exactly its full subtrees.
+// rebase sets base to size, and loads edgeHashes from r. It records the hashes that tlog.TreeHash reads, because those
+// are exactly the roots of the full subtrees.
 func (t *layer) rebase(size uint64, r tlog.HashReader) error {
 	edge := map[int64]tlog.Hash{}
 	_, err := tlog.TreeHash(int64(size), tlog.HashReaderFunc(func(indexes []int64) ([]tlog.Hash, error) {
@@ -86,10 +89,10 @@ func (t *layer) rebase(size uint64, r tlog.HashReader) error {
 	return nil
 }
 
-// end is the size of the log with this layer.
+// end returns the size of the log including this layer.
 func (t *layer) end() uint64 { return t.leaves.end() }
 
-// hash is one stored hash at or right of the edge.
+// hash returns the hash with a stored hash index, which must be in the layer or in edgeHashes.
 func (t *layer) hash(index int64) (tlog.Hash, error) {
 	if i := uint64(index); i >= t.hashes.base {
 		if i < t.hashes.end() {
@@ -101,7 +104,7 @@ func (t *layer) hash(index int64) (tlog.Hash, error) {
 	return tlog.Hash{}, fmt.Errorf("%w: stored hash %d is not at the edge of %d leaves", ErrCorrupt, index, t.base)
 }
 
-// ReadHashes is tlog.HashReader over the layer and its edge.
+// ReadHashes implements tlog.HashReader for the layer and its edge.
 func (t *layer) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
 	hashes := make([]tlog.Hash, len(indexes))
 	for i, index := range indexes {
@@ -113,8 +116,8 @@ func (t *layer) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
 	return hashes, nil
 }
 
-// push adds one leaf and the hashes it completes. This is tlog.StoredHashesForRecordHash without its allocations; a
-// test holds the two together.
+// push appends an entry and the hashes that it completes. It computes the same hashes as
+// tlog.StoredHashesForRecordHash, without the allocations; TestPushIsTlog compares the two.
 func (t *layer) push(entry []byte, id treaty.Hash) error {
 	if len(entry) > treaty.MaxRecord {
 		return fmt.Errorf("%w: leaf %d has %d bytes, at most %d", treaty.ErrTooLarge, t.end(), len(entry),
@@ -138,7 +141,8 @@ func (t *layer) push(entry []byte, id treaty.Hash) error {
 	return nil
 }
 
-// apply gives one record to the tally and adds it and the leaves it derives.
+// apply passes a record to the tally. If the tally takes it, apply appends the record and its derived entries to the
+// layer and to out.
 func (t *layer) apply(r *treaty.Record, out []Leaf) (_ []Leaf, taken bool, err error) {
 	before := t.machine.LedgerTime()
 	taken, derived := t.machine.Apply(r)
@@ -161,7 +165,7 @@ func (t *layer) apply(r *treaty.Record, out []Leaf) (_ []Leaf, taken bool, err e
 	return out, true, nil
 }
 
-// clockReading is ledger time, the first window that is not closed and the published size, as a machine has them.
+// clockReading holds the results of a Machine's LedgerTime, Closed and Published at one ledger size.
 type clockReading struct {
 	time      treaty.Time
 	closed    treaty.Window
@@ -170,10 +174,10 @@ type clockReading struct {
 
 func clockOf(m Machine) clockReading { return clockReading{m.LedgerTime(), m.Closed(), m.Published()} }
 
-// endEntry notes that a Raft entry ends here, and keeps a mark when one is due.
-func (t *layer) endEntry(index, term uint64) {
+// endRaftEntry records a checkpoint at the end of a Raft entry, and copies the tally's state if a mark is due.
+func (t *layer) endRaftEntry(index, term uint64) {
 	t.bounds = append(t.bounds, treaty.Checkpoint{Size: t.end(), Index: index, Term: term})
-	t.times = append(t.times, clockOf(t.machine))
+	t.clocks = append(t.clocks, clockOf(t.machine))
 	// Pruning stops at the last mark, so with an archive a quiet ledger is also marked once in every horizon.
 	now := t.machine.LedgerTime()
 	stale := t.cfg.Archive != nil && now.Sub(t.lastMarkTime) >= t.cfg.Net.Accord.Policy.Horizon()
@@ -194,13 +198,13 @@ func (t *layer) endEntry(index, term uint64) {
 	}
 }
 
-// root is the root at a size from base to end.
+// root returns the Merkle root at a size between base and end.
 func (t *layer) root(size uint64) (treaty.Hash, error) {
 	h, err := tlog.TreeHash(int64(size), t)
 	return treaty.Hash(h), err
 }
 
-// checkpoint is boundary i with its root.
+// checkpoint returns bounds[i], and computes its root if necessary.
 func (t *layer) checkpoint(i int) (treaty.Checkpoint, error) {
 	if t.bounds[i].Root.IsZero() {
 		root, err := t.root(t.bounds[i].Size)
@@ -212,7 +216,7 @@ func (t *layer) checkpoint(i int) (treaty.Checkpoint, error) {
 	return t.bounds[i], nil
 }
 
-// find is the boundary that is exactly c.
+// find returns the index of the checkpoint in bounds that equals c.
 func (t *layer) find(c treaty.Checkpoint) (i int, ok bool) {
 	i, ok = slices.BinarySearchFunc(t.bounds, c.Size, func(b treaty.Checkpoint, size uint64) int {
 		return cmp.Compare(b.Size, size)
@@ -224,7 +228,7 @@ func (t *layer) find(c treaty.Checkpoint) (i int, ok bool) {
 	return i, err == nil && own == c
 }
 
-// boundaries are all bounds with their roots.
+// boundaries returns all checkpoints in bounds, with their roots computed.
 func (t *layer) boundaries() ([]treaty.Checkpoint, error) {
 	for ; t.rootsKnown < len(t.bounds); t.rootsKnown++ {
 		if _, err := t.checkpoint(t.rootsKnown); err != nil {
@@ -234,7 +238,7 @@ func (t *layer) boundaries() ([]treaty.Checkpoint, error) {
 	return t.bounds[:t.rootsKnown:t.rootsKnown], nil
 }
 
-// markAt is the last mark at or below a size.
+// markAt returns the last mark at or below size.
 func (t *layer) markAt(size uint64) (mark, bool) {
 	for _, m := range slices.Backward(t.marks) {
 		if m.size <= size {
@@ -244,7 +248,7 @@ func (t *layer) markAt(size uint64) (mark, bool) {
 	return mark{}, false
 }
 
-// trim forgets everything below a size, which has become final.
+// trim removes the entries below size, which have become final, with their hashes, checkpoints and marks.
 func (t *layer) trim(size uint64) error {
 	if err := t.rebase(size, t); err != nil {
 		return err
@@ -255,25 +259,25 @@ func (t *layer) trim(size uint64) error {
 		if lf.author != "" {
 			t.records[lf.author]--
 		}
-		if t.ids[lf.id] == i { // a later leaf with the same bytes keeps its place
+		if t.ids[lf.id] == i { // otherwise the id points to a later entry with the same bytes
 			delete(t.ids, lf.id)
 		}
 	}
 	if len(t.ids) == 0 {
-		t.ids = map[treaty.Hash]uint64{} // a map never shrinks
+		t.ids = map[treaty.Hash]uint64{} // release the memory, because a map never shrinks
 	}
 	t.leaves.drop(size)
 	t.hashes.drop(uint64(tlog.StoredHashCount(int64(size))))
 	n, _ := slices.BinarySearchFunc(t.bounds, size+1, func(b treaty.Checkpoint, size uint64) int {
 		return cmp.Compare(b.Size, size)
 	})
-	t.bounds, t.times, t.rootsKnown = dropped(t.bounds, n), dropped(t.times, n), max(0, t.rootsKnown-n)
+	t.bounds, t.clocks, t.rootsKnown = dropFirst(t.bounds, n), dropFirst(t.clocks, n), max(0, t.rootsKnown-n)
 	isFinal := func(m mark) bool { return m.size <= size }
 	t.marks, t.snapshots = slices.DeleteFunc(t.marks, isFinal), slices.DeleteFunc(t.snapshots, isFinal)
 	return nil
 }
 
-// segment is a stretch of a sequence: items[i] has number base+i.
+// segment is a contiguous part of a longer sequence: items[i] has the index base+i.
 type segment[T any] struct {
 	base  uint64
 	items []T
@@ -285,12 +289,12 @@ func (s *segment[T]) push(v T)                 { s.items = append(s.items, v) }
 func (s *segment[T]) view(from, to uint64) []T { return s.items[from-s.base : to-s.base : to-s.base] }
 
 func (s *segment[T]) drop(to uint64) {
-	s.items, s.base = dropped(s.items, int(to-s.base)), to
+	s.items, s.base = dropFirst(s.items, int(to-s.base)), to
 }
 
-// dropped is s without its first n. What stays is copied when it is the smaller part, so that memory is given back and
-// each item is copied once on average; views taken before stay what they were.
-func dropped[T any](s []T, n int) []T {
+// dropFirst returns s without its first n items. It copies the rest if that is the smaller part, which releases memory
+// at an amortized cost of one copy per item. It never modifies s, so earlier slices of s stay valid.
+func dropFirst[T any](s []T, n int) []T {
 	if rest := s[n:]; n < len(rest) {
 		return rest
 	}

@@ -12,52 +12,55 @@ import (
 type Leaf struct {
 	Index uint64
 	Entry []byte
-	// Record is what the entry says; nil for a leaf that the tally derived.
+	// Record is the parsed entry, or nil if the tally derived the entry.
 	Record *treaty.Record
 }
 
-// Ledger is one node's log. These goroutines use it:
+// Ledger is one node's Merkle log. It supports this concurrent use:
 //
 //   - Raft's state machine calls Apply;
-//   - the finality driver, one goroutine, calls Stage, Graft, SetCosigned, Done, Drop and Reset;
-//   - one goroutine calls Prune, and one Backfill and StoreExcerpt;
-//   - anybody reads.
+//   - the finality driver, a single goroutine, calls Stage, Graft, SetCosigned, Done, Drop and Reset;
+//   - one goroutine calls Prune, and one calls Backfill and StoreExcerpt;
+//   - any goroutine may read.
 //
-// Nobody waits for a disk under the lock: Stage takes views of the tentative layer under it (what they show never
-// changes) and fills the batch outside. Reset replays under it, because there is nothing to serve meanwhile, and a
-// certificate that seems to contradict the final layer is compared with it there.
+// The mutex is normally not held during disk I/O: Stage takes immutable slices of the tentative layer under it, and
+// fills the batch after unlocking. There are exceptions. Reset replays entries under the mutex, because the ledger
+// has nothing to serve meanwhile. Stage and Graft read stored hashes under it, to check an older checkpoint for a
+// conflict.
 type Ledger struct {
 	cfg Config
-	// tree is the final layer. Its mutex is held for a few microseconds a leaf, and guards everything below too.
+	// tree is the final layer. Its mutex also guards the fields below, and is held for a few microseconds per entry.
 	tree
-	public *PublicLog // nil under an accord without one
+	public *PublicLog // nil if the accord has no public log
 
-	// tentative is owned by Apply, between Done, Reset and Graft's Done, which trim or replace it.
+	// tentative holds the entries above the last certificate. Apply extends it, Done trims it, and Reset or a graft
+	// replaces it.
 	tentative *layer
-	// stalled is why Apply takes nothing more; Reset clears it.
+	// stalled is the error for which Apply rejects all further entries, or nil. Reset clears it.
 	stalled error
 
-	// cert, finalSize and finalClock move in Done only: they say what is durable.
+	// cert is the last durable certificate, and finalClock the tally's clock at it. After Open, only Done changes them
+	// and finalSize.
 	cert       *treaty.Certificate
 	finalClock clockReading
-	// staged is the certificate that waits for Done or Drop. While it is set, nobody replaces tentative.
+	// staged is the certificate that awaits Done or Drop. While it is set, tentative must not be replaced.
 	staged *Staged
-	// cosigning is the cosigned checkpoint that does.
-	cosigning *Staged
-	// lastKeptSize is the size of the last of the old certificates that stays (pruneCertificates), 0 for none, once it
-	// is read. Owned by Stage and Graft, without mu.
+	// stagedNote is the cosigned checkpoint that awaits Done or Drop.
+	stagedNote *Staged
+	// lastKeptSize is the size of the newest old certificate that pruneCertificates has kept, or 0. It is valid once
+	// lastKeptRead is set. Only Stage and Graft use both fields, without mu.
 	lastKeptSize uint64
 	lastKeptRead bool
 
-	version    uint32        // of the store's format
+	version    uint32        // the format version of the store
 	markSize   atomic.Uint64 // the size of the stored tally state
 	prunedSize atomic.Uint64
 	surveyMu   sync.Mutex // serializes the updates of the days' Quarters
 }
 
-// Open reads what is final and adds it up: the last certificate's signatures and root, the leaves since the last mark
-// replayed through the tally, the cosigned checkpoint. An empty store opens as an empty ledger.
-// Errors: ErrCorrupt, saying what and where; whatever the disk says.
+// Open loads and verifies the final layer. It checks the last certificate's signatures and root, replays the entries
+// since the last stored tally state, and checks the last cosigned checkpoint. An empty store opens as an empty ledger.
+// Errors: ErrCorrupt, and I/O errors.
 func Open(cfg Config) (*Ledger, error) {
 	l, err := openLedger(cfg)
 	if err != nil || !cfg.Net.Accord.Policy.HasPublicLog() {
@@ -69,12 +72,12 @@ func Open(cfg Config) (*Ledger, error) {
 	return l, nil
 }
 
-// openLedger is Open without the public log.
+// openLedger is like Open, but does not open the public log.
 func openLedger(cfg Config) (*Ledger, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	l := &Ledger{cfg: cfg.withDefaults(), version: finalVersion}
+	l := &Ledger{cfg: cfg.withDefaults(), version: denseVersion}
 	l.store, l.log = store{db: l.cfg.DB, prefix: l.cfg.Prefix, archive: cfg.Archive}, l.cfg.Log
 	if err := l.load(); err != nil {
 		return nil, fmt.Errorf("open ledger: %w", err)
@@ -82,9 +85,10 @@ func openLedger(cfg Config) (*Ledger, error) {
 	return l, nil
 }
 
-// Apply takes one Raft entry: records in order, their signatures verified. It returns the leaves that this added.
-// An entry at or below the certified index, or already applied, adds nothing. When the tentative layer is full, or the
-// tally derives what cannot be an entry, this and all later entries add nothing and Stalled says why.
+// Apply applies the records of one Raft entry in order, and returns the leaves that this added. The caller must have
+// verified their signatures. Apply ignores a Raft entry that is certified or already applied. If the tentative layer is
+// full, or the tally derives an oversized entry, the ledger stalls: this and all later calls add nothing, and Stalled
+// returns the reason.
 func (l *Ledger) Apply(index, term uint64, rs []*treaty.Record) []Leaf {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -93,7 +97,7 @@ func (l *Ledger) Apply(index, term uint64, rs []*treaty.Record) []Leaf {
 	case l.stalled != nil || index <= l.certified().Index:
 		return nil
 	case index <= t.lastIndex:
-		l.cfg.Log.Error("ledger: Raft applied an entry twice, or another one in its place; if it is another, reset and reopen Raft",
+		l.cfg.Log.Error("ledger: Raft applied an index twice; if the entry differs, reset and reopen Raft",
 			"index", index, "term", term, "applied", t.lastIndex)
 		return nil
 	}
@@ -111,7 +115,7 @@ func (l *Ledger) Apply(index, term uint64, rs []*treaty.Record) []Leaf {
 	}
 	t.lastIndex = index
 	if t.end() > from {
-		t.endEntry(index, term)
+		t.endRaftEntry(index, term)
 	}
 	return out
 }
@@ -122,14 +126,14 @@ func (l *Ledger) stall(index uint64, err error) {
 		err)
 }
 
-// Stalled says why Apply takes nothing more, nil if it does.
+// Stalled returns the error for which Apply rejects all entries, or nil if Apply works.
 func (l *Ledger) Stalled() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.stalled
 }
 
-// certified is the last certificate's checkpoint, zero at the start.
+// certified returns the last certificate's checkpoint, or the zero value if there is none.
 func (l *Ledger) certified() treaty.Checkpoint {
 	if l.cert == nil {
 		return treaty.Checkpoint{}
@@ -137,8 +141,8 @@ func (l *Ledger) certified() treaty.Checkpoint {
 	return l.cert.Checkpoint
 }
 
-// Frontier is everything applied: size and root, and the Raft entry that last changed the size. It is zero at the
-// start.
+// Frontier returns the checkpoint of all applied entries: their size and root, and the Raft entry that last changed the
+// size. It is zero for an empty ledger.
 func (l *Ledger) Frontier() treaty.Checkpoint {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -150,15 +154,15 @@ func (l *Ledger) Frontier() treaty.Checkpoint {
 	return l.certified()
 }
 
-// LastIndex is the last Raft index that needs no applying any more.
+// LastIndex returns the highest Raft index that is applied or certified.
 func (l *Ledger) LastIndex() uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.tentative.lastIndex
 }
 
-// Holds reports whether exactly this checkpoint was applied: the same prefix, ending with the same Raft entry. It knows
-// the certified checkpoint and those above it.
+// Holds reports whether this node has applied exactly the checkpoint c: the same entries, ending with the same Raft
+// entry. It returns false for checkpoints below the last certificate.
 func (l *Ledger) Holds(c treaty.Checkpoint) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -166,6 +170,7 @@ func (l *Ledger) Holds(c treaty.Checkpoint) bool {
 	return ok
 }
 
+// clockAt returns the tally's clock at c, and reports whether the ledger holds c. The caller holds l.mu.
 func (l *Ledger) clockAt(c treaty.Checkpoint) (clockReading, bool) {
 	if l.cert != nil && c == l.cert.Checkpoint {
 		return l.finalClock, true
@@ -174,11 +179,11 @@ func (l *Ledger) clockAt(c treaty.Checkpoint) (clockReading, bool) {
 	if !ok {
 		return clockReading{}, false
 	}
-	return l.tentative.times[i], true
+	return l.tentative.clocks[i], true
 }
 
-// Boundaries are the checkpoints above the certified one, rising: one for each Raft entry that changed the size. Roots
-// are computed on the first call that needs them, a few microseconds each. The caller must not change the slice.
+// Boundaries returns the checkpoints above the last certificate in ascending order: one for each Raft entry that
+// changed the size. Each root is computed on first use, in a few microseconds. The caller must not modify the slice.
 func (l *Ledger) Boundaries() []treaty.Checkpoint {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -189,14 +194,14 @@ func (l *Ledger) Boundaries() []treaty.Checkpoint {
 	return bs
 }
 
-// Reach is the largest size that the next certificate should be about: who catches up holds all between two
-// certificates in memory. It covers an eighth of the leaves that Apply takes without one, a quarter of their bytes, or
-// one entry of the order.
+// Reach returns the largest size that the next certificate should cover. The limit exists because a node that catches
+// up holds all entries between two certificates in memory. It allows an eighth of MaxTentative entries and a quarter of
+// MaxTentativeBytes, but always at least one Raft entry.
 func (l *Ledger) Reach() uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	t, leaves, most := l.tentative, l.cfg.MaxTentative/8, l.cfg.MaxTentativeBytes/4
-	if t.end()-l.finalSize <= leaves && t.bytes <= most {
+	t, maxLeaves, maxBytes := l.tentative, l.cfg.MaxTentative/8, l.cfg.MaxTentativeBytes/4
+	if t.end()-l.finalSize <= maxLeaves && t.bytes <= maxBytes {
 		return t.end()
 	}
 	end, size, bytes := l.finalSize, l.finalSize, uint64(0)
@@ -204,7 +209,7 @@ func (l *Ledger) Reach() uint64 {
 		for ; size < b.Size; size++ {
 			bytes += uint64(len(t.leaves.at(size).entry))
 		}
-		if end > l.finalSize && (size-l.finalSize > leaves || bytes > most) {
+		if end > l.finalSize && (size-l.finalSize > maxLeaves || bytes > maxBytes) {
 			break
 		}
 		end = max(end, b.Size)
@@ -212,37 +217,37 @@ func (l *Ledger) Reach() uint64 {
 	return end
 }
 
-// Certified is the last certificate, nil at the start. It must not be changed.
+// Certified returns the last certificate, or nil if there is none. The caller must not modify it.
 func (l *Ledger) Certified() *treaty.Certificate {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.cert
 }
 
-// FinalLedgerTime is the ledger time at the last certificate.
+// FinalLedgerTime returns the ledger time at the last certificate.
 func (l *Ledger) FinalLedgerTime() treaty.Time {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.finalClock.time
 }
 
-// FinalClosed is the first window that was not closed for everybody at the last certificate: earlier ones may be
-// revealed.
+// FinalClosed returns the first window that was still open for some nation at the last certificate. The detections of
+// earlier windows may be revealed.
 func (l *Ledger) FinalClosed() treaty.Window {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.finalClock.closed
 }
 
-// TentativeLedgerTime is the ledger time behind the last applied record.
+// TentativeLedgerTime returns the ledger time after the last applied record.
 func (l *Ledger) TentativeLedgerTime() treaty.Time {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.tentative.machine.LedgerTime()
 }
 
-// With shows the tally behind the last applied record. fn runs under the ledger's lock: it must be short, must not call
-// the ledger, and must neither change nor keep the machine (Clone it).
+// With calls fn with the tally's state after the last applied record. fn runs under the ledger's mutex, so it must be
+// short and must not call the ledger. It must not modify the machine, and must Clone it to keep it.
 func (l *Ledger) With(fn func(live Machine, finalSize uint64)) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -257,8 +262,8 @@ func (l *Ledger) WithUncertified(fn func(live Machine, finalSize uint64, records
 	fn(l.tentative.machine, l.finalSize, l.tentative.records)
 }
 
-// Crowded says that nothing should be ordered before the next certificate: half of what Apply takes without one is
-// there, or it takes nothing more.
+// Crowded reports whether the leader should stop proposing entries until the next certificate, because the tentative
+// layer is more than half full or the ledger has stalled.
 func (l *Ledger) Crowded() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -266,23 +271,23 @@ func (l *Ledger) Crowded() bool {
 		l.tentative.bytes > l.cfg.MaxTentativeBytes/2
 }
 
-// Tentative is how much lies above the last certificate.
+// Tentative returns the number and the total size of the entries above the last certificate.
 func (l *Ledger) Tentative() (leaves, bytes uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.tentative.end() - l.finalSize, l.tentative.bytes
 }
 
-// Unfinal is what lies above the last certificate.
+// Unfinal is the content of the tentative layer: the entries above the last certificate.
 type Unfinal struct {
-	// Height is the one that is being agreed on, From the final size.
+	// Height is the height of the next certificate. From is the final size, which is the index of Entries[0].
 	Height, From uint64
 	Entries      [][]byte
-	// Bounds are the checkpoints that the entries lead to, rising.
+	// Bounds holds the checkpoint after each Raft entry, in ascending order.
 	Bounds []treaty.Checkpoint
 }
 
-// Unfinal is what Reset throws away. The caller must not change it.
+// Unfinal returns the entries that Reset would discard. The caller must not modify them.
 func (l *Ledger) Unfinal() (u Unfinal, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -300,8 +305,8 @@ func (l *Ledger) Unfinal() (u Unfinal, err error) {
 	return u, err
 }
 
-// Reset throws the tentative layer away: the tally stands at the last certificate again, and Raft's entries above its
-// index are to be applied again. Errors: ErrBusy; ErrCorrupt, after which the ledger is as it was.
+// Reset discards the tentative layer, and returns the tally to its state at the last certificate. The Raft entries
+// above the certified index must then be applied again. Errors: ErrBusy; ErrCorrupt, which leaves the ledger unchanged.
 func (l *Ledger) Reset() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -312,7 +317,7 @@ func (l *Ledger) Reset() error {
 	if err != nil {
 		return fmt.Errorf("reset ledger: %w", err)
 	}
-	l.cfg.Log.Warn("ledger: tentative layer thrown away", "leaves", l.tentative.end()-l.finalSize, "final", l.finalSize)
+	l.cfg.Log.Warn("ledger: tentative layer discarded", "leaves", l.tentative.end()-l.finalSize, "final", l.finalSize)
 	l.tentative, l.stalled = t, nil
 	return nil
 }

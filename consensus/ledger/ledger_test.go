@@ -14,9 +14,9 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Any order of applying, certifying, resetting, grafting and reopening must leave the same roots, leaves, times and
-// lookups as a plain slice hashed from scratch. Catches edges that are cut wrong, marks that are not where they say,
-// leaves lost or doubled between the layers.
+// Any sequence of applying, certifying, resetting, grafting and reopening must give the same roots, leaves, times and
+// lookups as a plain slice that is hashed from scratch. Would catch a wrong edge, a mark with the wrong size, and
+// leaves that are lost or duplicated between the layers.
 func TestAgainstTwin(t *testing.T) {
 	f := treatytest.New(4)
 	for seed := range int64(12) {
@@ -31,7 +31,7 @@ func TestAgainstTwin(t *testing.T) {
 				}
 				return 0
 			}
-			rewind := func() { // what Raft does when it is reopened: everything again from the start of its log
+			rewind := func() { // a reopened Raft applies its log again from the start
 				next = 0
 			}
 			for range 120 {
@@ -85,8 +85,8 @@ func TestAgainstTwin(t *testing.T) {
 	}
 }
 
-// The hashes pushed one by one are those of x/mod; Apply returns the leaves in order, derived ones behind their record,
-// and nothing for a repeat or for what is certified.
+// The hashes must equal those of x/mod. Apply must return the leaves in order, derived ones after their record, and
+// nothing for a repeated or certified Raft entry.
 func TestApplyReturnsLeaves(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 1)
@@ -122,8 +122,8 @@ func TestApplyReturnsLeaves(t *testing.T) {
 	}
 }
 
-// A certificate that the ledger cannot take is refused with the reason that decides what the node does next. Taking a
-// contradicting one, or mistaking it for a missing prefix, would hide that more than f nations lied.
+// Stage must refuse each bad certificate with the right error, because the error decides the node's next step.
+// Accepting a contradicting certificate, or mistaking it for missing entries, would hide that more than f nations lied.
 func TestStageRefuses(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 2)
@@ -167,7 +167,7 @@ func TestStageRefuses(t *testing.T) {
 		}
 		b.Close()
 	}
-	// One at a time: Done of the second would otherwise run before that of the first.
+	// Only one certificate may be staged at a time. Otherwise the second one's Done could run before the first one's.
 	b := n.db.NewBatch()
 	defer b.Close()
 	s, err := n.Stage(b, certify(t, f, 3, top))
@@ -186,7 +186,7 @@ func TestStageRefuses(t *testing.T) {
 		t.Error("a dropped certificate became final")
 	}
 	n.certify(top)
-	n.certify(top) // a heartbeat: the next height says the same
+	n.certify(top) // the next height may certify the same checkpoint again
 	if n.height() != 4 || n.FinalSize() != top.Size {
 		t.Errorf("height %d, size %d", n.height(), n.FinalSize())
 	}
@@ -199,7 +199,8 @@ func TestStageRefuses(t *testing.T) {
 	}
 }
 
-// When nobody certifies, memory must stay bounded, and the node must be told rather than go on with a hole in its log.
+// Without certificates, memory must stay bounded, and the ledger must report that it has stalled instead of skipping
+// entries.
 func TestTentativeIsBounded(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 3)
@@ -215,7 +216,7 @@ func TestTentativeIsBounded(t *testing.T) {
 		t.Fatalf("%d tentative leaves with a bound of 20", leaves)
 	}
 	stopped := n.LastIndex()
-	n.check(h, stopped) // what it took is whole
+	n.check(h, stopped) // the entries before the stall are intact
 	n.certify(n.Frontier())
 	if n.Apply(h.entries[39].index, 1, h.entries[39].records); n.LastIndex() != stopped {
 		t.Fatal("it went on behind a hole")
@@ -240,7 +241,7 @@ func TestTentativeIsBounded(t *testing.T) {
 	}
 }
 
-// A tally that derives what no tile can carry must stop the ledger before such an entry gets a root.
+// If the tally derives an entry that is too large for a tile, the ledger must stall before that entry gets a root.
 func TestOversizeDerivedLeafStalls(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 4)
@@ -263,8 +264,8 @@ func TestOversizeDerivedLeafStalls(t *testing.T) {
 	}
 }
 
-// The layer keeps few tally states however long finality takes, and the one that is stored is at or below the
-// certificate.
+// The tentative layer must keep few tally states, however long finality takes. The stored state must be at or below the
+// last certificate.
 func TestMarksAreBounded(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 5)
@@ -303,7 +304,7 @@ func TestMarksAreBounded(t *testing.T) {
 	}
 }
 
-// The bound in bytes counts what is held now, not what ever was.
+// Would catch a limit on bytes that also counts entries which have already become final.
 func TestTentativeBytesAreBounded(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 6)
@@ -334,8 +335,8 @@ func TestTentativeBytesAreBounded(t *testing.T) {
 	}
 }
 
-// Raft's goroutine, the finality driver and readers work at once, as in a node: under -race this finds a field that
-// somebody touches without the lock; without it, a view that changes under its reader.
+// Raft's goroutine, the finality driver and readers run concurrently, as in a node. Would catch a slice that changes
+// while it is read and, under -race, a field that is accessed without the lock.
 func TestConcurrentUse(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 41)

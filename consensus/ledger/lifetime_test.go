@@ -20,7 +20,7 @@ var (
 // BenchmarkLifetime grows a ledger of 35 nations that seal every window, with 500 incidents a day that cite 12 seals
 // each. At two sizes, one ten times the other, it measures a start from a snapshot. At the end it measures the disk.
 func BenchmarkLifetime(b *testing.B) {
-	const window, incidentEvery = 2 * time.Second, 86 // windows
+	const window, incidentEvery = 2 * time.Second, 86 // incidentEvery counts windows
 	f := treatytest.NewWith(35, func(a *treaty.Accord) {
 		withPublicLog(a)
 		a.Policy.HorizonNs = int64(*lifetimeHorizon)
@@ -35,7 +35,8 @@ func BenchmarkLifetime(b *testing.B) {
 				s.rng.Shuffle(len(refs), func(i, j int) { refs[i], refs[j] = refs[j], refs[i] })
 				s.incident(refs[:12], refs[:12])
 			}
-			if s.Frontier().Size-s.FinalSize() >= keepEvery { // a running node keeps as many old certificates
+			// certify as often as a running node keeps old certificates
+			if s.Frontier().Size-s.FinalSize() >= keepEveryLeaves {
 				s.finalize()
 			}
 		}
@@ -48,7 +49,7 @@ func BenchmarkLifetime(b *testing.B) {
 	}
 	perYear := func(bytes int64) float64 { return float64(bytes) / 1e9 * float64(365*day) / float64(10*age) }
 	b.ReportMetric(perYear(s.growingBytes()), "unpruned-GB/year")
-	s.markSize.Store(s.FinalSize()) // the entries after the last mark are a constant too
+	s.markSize.Store(s.FinalSize()) // exclude the entries after the last mark, whose number does not grow
 	if err := s.pruneAll(Retention{Now: s.now.Add(365 * day)}); err != nil {
 		b.Fatal(err)
 	}

@@ -7,8 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// After an upgrade that cannot read the old tally state every entry is replayed once: not again by every Reset, nor by
-// the next start.
+// After an upgrade that cannot read the old tally state, all entries are replayed once. Would catch a replay that every
+// Reset or the next start repeats.
 func TestUnreadableMarkIsReplayedOnce(t *testing.T) {
 	_, _, n, _ := cosignedNode(t)
 	raw, _, err := n.store.get(n.store.key(kindMark))

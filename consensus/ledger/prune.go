@@ -91,7 +91,7 @@ func (l *Ledger) archiveTiles(b *pebble.Batch, st *pruneState, r Retention) (uin
 		return 0, err
 	}
 	policy := &l.cfg.Net.Accord.Policy
-	now := st.reachedBy(l.cfg.Net.N/2 + 1) // at most the ledger time at st.Surveyed, which is a median too
+	now := st.reachedBy(l.cfg.Net.N/2 + 1) // a median like ledger time, and never later than it at st.Surveyed
 	if st.Surveyed == l.FinalSize() {
 		now = max(now, r.Now)
 	}
@@ -152,8 +152,8 @@ func (l *Ledger) pinned(from, to uint64, r Retention) (map[uint64]bool, error) {
 	return pinned, nil
 }
 
-// planTile reads and verifies the tile that begins at from, and selects the entries that stay. It returns a nil row if
-// the tile is too young: f+1 nations have sealed the cutoff window or a later one in it.
+// planTile reads and verifies the tile that begins at from, and selects the entries to retain. It returns a nil
+// prunedTile if the tile is too recent: it holds seals of f+1 nations for the cutoff window or a later one.
 func (l *Ledger) planTile(
 	from uint64, cutoff treaty.Window, pinned func() (map[uint64]bool, error),
 ) ([][]byte, *prunedTile, error) {
@@ -206,7 +206,7 @@ func (l *Ledger) planTile(
 	return entries, row, nil
 }
 
-// pruneTile adds to b the replacement of the tile that begins at from.
+// pruneTile adds to b the writes that replace the hashes and archived seals of the tile at from by row.
 func (s store) pruneTile(b *pebble.Batch, from uint64, entries [][]byte, row *prunedTile) error {
 	err := b.Set(s.numberKey(kindTile, from/tileWidth), row.encode(), nil)
 	remove := func(key []byte) { err = errors.Join(err, b.Delete(key, nil)) }
@@ -223,7 +223,8 @@ func (s store) pruneTile(b *pebble.Batch, from uint64, entries [][]byte, row *pr
 	return err
 }
 
-// archiveCheckpoint copies the last cosigned checkpoint in (from, to] to the archive, which makes it verifiable alone.
+// archiveCheckpoint copies the last cosigned checkpoint in (from, to] to the archive, so that the archive can be
+// verified without the ledger.
 func (l *Ledger) archiveCheckpoint(from, to uint64) error {
 	sizes, err := l.store.numbers(kindNote, from+1, to+1)
 	if err != nil || len(sizes) == 0 {

@@ -131,7 +131,7 @@ func TestPruneKeepsYoungSeals(t *testing.T) {
 		tiles   uint64 // each covers a little over an hour
 		version uint32
 	}{
-		{Retention{Keep: 8 * time.Hour}, 0, finalVersion},
+		{Retention{Keep: 8 * time.Hour}, 0, denseVersion},
 		{Retention{Keep: 5 * time.Hour}, 2, sparseVersion},
 		{Retention{Keep: 5 * time.Hour, Now: end.Add(time.Hour)}, 3, sparseVersion},
 		{Retention{Keep: time.Second}, 5, sparseVersion},
@@ -248,7 +248,7 @@ func TestCheckPrunedLedger(t *testing.T) {
 	}
 }
 
-// Would catch a daily report that takes archived seals for silence.
+// Would catch a daily report that mistakes archived seals for an outage.
 func TestSealedQuarters(t *testing.T) {
 	t.Parallel()
 	s := prunedLedger(t, Retention{})

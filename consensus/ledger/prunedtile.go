@@ -68,7 +68,7 @@ func (p *prunedTile) siblingNodes() (nodes []int) {
 	return nodes
 }
 
-// prunedTile returns the row of a tile, or nil if the tile is not pruned.
+// prunedTile returns the stored prunedTile of a tile, or nil if the tile is not pruned.
 func (s store) prunedTile(tile uint64) (*prunedTile, error) {
 	raw, ok, err := s.get(s.numberKey(kindTile, tile))
 	if err != nil || !ok {
@@ -84,7 +84,8 @@ func (s store) prunedTile(tile uint64) (*prunedTile, error) {
 	return p, nil
 }
 
-// retainedTree returns the paths of a pruned tile's retained entries, verified against its root.
+// retainedTree returns the partial Merkle tree that proves a pruned tile's retained entries, verified against the
+// tile's root.
 func (s store) retainedTree(tile uint64, p *prunedTile) (*tileTree, error) {
 	t := &tileTree{1: p.root()}
 	for i, node := range p.siblingNodes() {
@@ -110,8 +111,9 @@ func (s store) archivedTile(tile uint64, p *prunedTile) ([][]byte, *tileTree, er
 	return entries, t, err
 }
 
-// prunedHash returns the hash at a level that entry n completes. It reads the archive only for a hash that no retained
-// entry needs. trees caches the tiles between calls.
+// prunedHash returns the root of the subtree of the given level that ends with entry n, whose own hashes are not
+// stored. It reads the archive only if the hash cannot be computed from the retained entries. trees caches the tiles
+// between calls.
 func (s store) prunedHash(n uint64, level int, trees map[uint64]*tileTree) (h tlog.Hash, err error) {
 	tile := n / tileWidth
 	p, err := s.prunedTile(tile)

@@ -15,19 +15,19 @@ import (
 // PublicPrefix is the first byte of the public log's keys.
 const PublicPrefix = 'p'
 
-// PublicLog is the log of the ledger's derived entries, under an accord that publishes findings only (treaty.Publish).
-// Its entries are stored in the batch that makes them final, but no reader sees one before a quorum has cosigned it.
-// The finality driver calls Due and SetCosigned; anybody may call the other methods.
+// PublicLog is the log of the ledger's derived entries, for an accord that publishes findings only (treaty.Publish).
+// Its entries are stored in the batch that makes them final, but are served only after a quorum has cosigned them. Only
+// the finality driver may call Due and SetCosigned; any goroutine may call the other methods.
 type PublicLog struct {
 	tree
 	ledger *Ledger
-	stored uint64 // owned by the finality driver
+	stored uint64 // the number of stored entries; only the finality driver uses it
 }
 
-// publicPointer says how far the public log is stored.
+// publicPointer records the stored size of the public log, and the matching size of the ledger.
 type publicPointer struct {
 	Size   uint64 `cbor:"1,keyasint"`
-	Ledger uint64 `cbor:"2,keyasint"` // it has the derived entries below this index of the ledger
+	Ledger uint64 `cbor:"2,keyasint"` // the public log has all derived entries below this ledger index
 }
 
 // Public returns the public log, or nil under an accord that publishes the ledger.
@@ -37,7 +37,7 @@ func newPublicLog(l *Ledger) *PublicLog {
 	return &PublicLog{tree: tree{store: store{db: l.cfg.DB, prefix: PublicPrefix}, log: l.cfg.Log}, ledger: l}
 }
 
-// openPublicLog opens the log, and first takes from the ledger any entries that a repair has removed.
+// openPublicLog opens the public log. If a repair has removed entries, it rebuilds them from the ledger.
 func openPublicLog(l *Ledger) (*PublicLog, error) {
 	p := newPublicLog(l)
 	at, err := p.pointer()
@@ -96,11 +96,11 @@ func (p *PublicLog) rebuild(from, to uint64) error {
 		return err
 	}
 	p.stored = stored
-	return b.Commit(pebble.NoSync) // after a power cut the same entries are taken again
+	return b.Commit(pebble.NoSync) // after a power cut, the same entries are rebuilt again
 }
 
-// stage adds the derived ones of the ledger's leaves up to a size to a batch, and returns the log's size with them. It
-// does nothing if p is nil.
+// stage adds the derived entries among leaves to b, and returns the public log's new size. ledgerSize is the ledger's
+// size after leaves. stage does nothing if p is nil.
 func (p *PublicLog) stage(b *pebble.Batch, base treeBase, leaves []leaf, ledgerSize uint64) (size uint64, err error) {
 	if p == nil {
 		return 0, nil
@@ -119,7 +119,7 @@ func (p *PublicLog) stage(b *pebble.Batch, base treeBase, leaves []leaf, ledgerS
 	return size, b.Set(p.store.key(kindFinal), treaty.Encode(publicPointer{size, ledgerSize}), nil)
 }
 
-// publicLeaves returns the derived ones of the ledger's leaves, with their ids in the public log.
+// publicLeaves returns the derived entries among leaves, with their ids in the public log.
 func publicLeaves(leaves []leaf) (public []leaf) {
 	for _, lf := range leaves {
 		if treaty.IsDerived(lf.entry) {
@@ -129,7 +129,8 @@ func publicLeaves(leaves []leaf) (public []leaf) {
 	return public
 }
 
-// Due returns the checkpoint that the last certificate publishes. Its size is 0 while there is none.
+// Due returns the checkpoint of the public log as of the last certificate, which the nations should cosign next. Its
+// size is 0 if there is none.
 func (p *PublicLog) Due() (treaty.Checkpoint, error) {
 	size := p.published()
 	if size == 0 || size < p.Missing().To {
@@ -166,8 +167,8 @@ func (p *PublicLog) checkNote(note []byte) (size uint64, err error) {
 	return size, nil
 }
 
-// SetCosigned stores a checkpoint note with q verified cosignatures, synced, and shows readers all entries under it.
-// Errors: ErrOld, ErrNotFinal, ErrConflict.
+// SetCosigned durably stores a checkpoint note with q verified cosignatures, and makes the entries that it covers
+// readable. Errors: ErrOld, ErrNotFinal, ErrConflict.
 func (p *PublicLog) SetCosigned(note []byte) error {
 	size, err := p.checkNote(note)
 	if err != nil {
@@ -185,7 +186,8 @@ func (p *PublicLog) SetCosigned(note []byte) error {
 	return nil
 }
 
-// Find looks a cosigned entry up by its treaty.EntryID. Both results are the same: the log has no tentative entries.
+// Find returns the index of the cosigned entry whose treaty.EntryID is id. final always equals ok, because the public
+// log has no tentative entries.
 func (p *PublicLog) Find(id treaty.Hash) (index uint64, final, ok bool) {
 	if index, ok = p.findBelow(id, p.CosignedSize()); !ok {
 		return 0, false, false

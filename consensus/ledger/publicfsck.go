@@ -11,11 +11,12 @@ import (
 	"truceline/treaty"
 )
 
-// publicName is what findings call the public log.
+// publicName is the name of the public log in fsck findings.
 const publicName = "public log"
 
-// checkPublicLog compares the public log with a sound ledger. Damaged entries are removed, and Open takes them from the
-// ledger again. The cosigned checkpoint is kept where it can be: once an accord has ended, nobody signs another.
+// checkPublicLog compares the public log with a sound ledger. The repair for damaged entries removes them, and Open
+// then rebuilds them from the ledger. A valid cosigned checkpoint is kept, because no nation signs another after the
+// accord has ended.
 func checkPublicLog(l *Ledger, out *fsck.Report) error {
 	if !l.cfg.Net.Accord.Policy.HasPublicLog() {
 		return nil
@@ -27,7 +28,7 @@ func checkPublicLog(l *Ledger, out *fsck.Report) error {
 		return err
 	}
 	noteFits, err := p.compare(note)
-	if errors.Is(err, ErrCorrupt) && l.Missing().Len() > 0 { // only a complete ledger can rebuild it
+	if errors.Is(err, ErrCorrupt) && l.Missing().Len() > 0 { // only a complete ledger can rebuild the public log
 		out.Damaged(publicName, "entries", err.Error())
 	} else if errors.Is(err, ErrCorrupt) {
 		out.Add(fsck.Finding{
@@ -53,7 +54,7 @@ func (p *PublicLog) compare(note []byte) (noteFits bool, err error) {
 	if at.Ledger > p.ledger.finalSize {
 		wrong = fmt.Errorf("%w: the public log is ahead of the ledger", ErrCorrupt)
 	}
-	var hashes check
+	var hashes checker
 	var size, stored uint64
 	checkNote := func() {
 		if bytes.Contains(note[:min(len(note), 256)], fmt.Appendf(nil, "\n%d\n", size)) {
@@ -97,7 +98,7 @@ func (p *PublicLog) compareEntry(n uint64, entry, hashes []byte) error {
 	if err := errors.Join(errEntry, errHashes); err != nil {
 		return err
 	}
-	// A later entry with the same bytes has the id.
+	// If a later entry has the same bytes, the id points to that one, so at may exceed n.
 	at, found := p.findBelow(treaty.EntryID(entry), 1<<62)
 	if !bytes.Equal(storedEntry, entry) || !bytes.Equal(storedHashes, hashes) || !found || at < n {
 		return fmt.Errorf("%w: entry %d of the public log, its hashes or its id differ from the ledger", ErrCorrupt, n)
@@ -106,7 +107,7 @@ func (p *PublicLog) compareEntry(n uint64, entry, hashes []byte) error {
 }
 
 // root returns the root of the size leaves that have been pushed.
-func (c *check) root(size uint64) (h tlog.Hash) {
+func (c *checker) root(size uint64) (h tlog.Hash) {
 	first := true
 	for level := range 64 {
 		switch {

@@ -11,7 +11,7 @@ import (
 	"truceline/treaty"
 )
 
-// CosignedAt is the cosigned checkpoint of one size. Errors: ErrNotFound.
+// CosignedAt returns the cosigned checkpoint of exactly the given size. Errors: ErrNotFound.
 func (l *Ledger) CosignedAt(size uint64) ([]byte, error) {
 	if size > l.CosignedSize() {
 		return nil, fmt.Errorf("%w: cosigned checkpoint of size %d", ErrNotFound, size)
@@ -23,9 +23,9 @@ func (l *Ledger) CosignedAt(size uint64) ([]byte, error) {
 	return note, err
 }
 
-// CosignedOver is the first cosigned checkpoint over an entry that is still kept. Errors: ErrNotFinal.
+// CosignedOver returns the earliest stored cosigned checkpoint that covers the entry at index. Errors: ErrNotFinal.
 func (l *Ledger) CosignedOver(index uint64) (size uint64, note []byte, err error) {
-	if err := l.observable("cosigned checkpoint", index+1); err != nil {
+	if err := l.checkCosigned("cosigned checkpoint", index+1); err != nil {
 		return 0, nil, err
 	}
 	it, err := l.store.db.NewIter(&pebble.IterOptions{
@@ -43,8 +43,8 @@ func (l *Ledger) CosignedOver(index uint64) (size uint64, note []byte, err error
 	return size, note, errors.Join(err, it.Error(), it.Close())
 }
 
-// CertificateAt is the certificate of one height. Heights that this node skipped by a Graft are not there.
-// Errors: ErrNotFound.
+// CertificateAt returns the certificate of a height. It returns ErrNotFound if the certificate was pruned, or skipped
+// by a Graft.
 func (l *Ledger) CertificateAt(height uint64) (*treaty.Certificate, error) {
 	if c := l.Certified(); c == nil || height > c.Height {
 		return nil, fmt.Errorf("%w: certificate of height %d", ErrNotFound, height)
@@ -52,8 +52,8 @@ func (l *Ledger) CertificateAt(height uint64) (*treaty.Certificate, error) {
 	return l.store.certificate(height)
 }
 
-// CertificateUpTo is the last certificate of at most that many leaves: what a peer that lacks the prefix should graft
-// next, when the last one is more than it can take at once. Errors: ErrNotFound.
+// CertificateUpTo returns the last stored certificate that covers at most size entries. A peer that cannot graft the
+// latest certificate at once uses it as an intermediate step. Errors: ErrNotFound.
 func (l *Ledger) CertificateUpTo(size uint64) (*treaty.Certificate, error) {
 	last := l.Certified()
 	if last == nil {
@@ -70,7 +70,8 @@ func (l *Ledger) CertificateUpTo(size uint64) (*treaty.Certificate, error) {
 		return nil, err
 	}
 	defer it.Close() // read only
-	// Sizes rise with heights, and heights have gaps where this node grafted: search by height, read what is next.
+	// Sizes rise with heights, so a binary search by height works. Some heights are not stored, so at returns the first
+	// certificate at or above a height.
 	at := func(height uint64) (*treaty.Certificate, error) {
 		if !it.SeekGE(l.store.numberKey(kindCertificate, height)) {
 			return nil, cmp.Or(it.Error(), ErrNotFound)
@@ -79,10 +80,10 @@ func (l *Ledger) CertificateUpTo(size uint64) (*treaty.Certificate, error) {
 		if err != nil {
 			return nil, err
 		}
-		return decodeCertificate(next, it.Value()) // not from the store, where it may be gone by now
+		return decodeCertificate(next, it.Value()) // use the iterator's copy: the store may have pruned it
 	}
 	var best *treaty.Certificate
-	// the first height whose next certificate is too large lies in [lo, hi]
+	// Invariant: the first height for which at returns too large a certificate lies in [lo, hi].
 	for lo, hi := uint64(0), last.Height; lo < hi; {
 		mid := lo + (hi-lo)/2
 		c, err := at(mid)
@@ -101,8 +102,8 @@ func (l *Ledger) CertificateUpTo(size uint64) (*treaty.Certificate, error) {
 	return best, nil
 }
 
-// Find looks an entry up by the SHA-256 of its bytes. final says whether it is certified; an entry that is not may yet
-// go away, and Find does not know it then. To an observer only what lies below CosignedSize is FINAL.
+// Find returns the index of the entry whose SHA-256 is id. final reports whether the entry is certified; otherwise it
+// may still be discarded. For observers, only entries below CosignedSize are FINAL.
 func (l *Ledger) Find(id treaty.Hash) (index uint64, final, ok bool) {
 	l.mu.Lock()
 	i, tentative := l.tentative.ids[id]

@@ -44,8 +44,8 @@ func (s *tiles) ReadEndpoint(context.Context, string) ([]byte, error) {
 	return note, nil
 }
 
-// cosignedNode has a ledger of more than one full tile, cosigned at two sizes, and a tail that is only certified and
-// only applied.
+// cosignedNode returns a ledger of more than one full tile that is cosigned at two sizes. Entries that are only
+// certified follow, and then entries that are only applied.
 func cosignedNode(t testing.TB) (*treatytest.Fixture, *history, *node, [2]treaty.Checkpoint) {
 	t.Helper()
 	f := treatytest.New(4)
@@ -67,7 +67,7 @@ func cosignedNode(t testing.TB) (*treatytest.Fixture, *history, *node, [2]treaty
 	return f, h, n, cs
 }
 
-// A client that nobody here wrote reads the whole log from the tiles and verifies every entry against the cosigned
+// A third-party client must be able to read the whole log from the tiles, and verify every entry against the cosigned
 // root.
 func TestTilesWithTorchwoodClient(t *testing.T) {
 	_, h, n, cs := cosignedNode(t)
@@ -91,7 +91,7 @@ func TestTilesWithTorchwoodClient(t *testing.T) {
 	}
 }
 
-// Tiles end exactly at the cosigned size, whatever is asked for: a tile beyond would show observers what is not final.
+// Would catch a tile that extends beyond the cosigned size, and so shows observers entries that are not FINAL.
 func TestTilesEndAtCosignedSize(t *testing.T) {
 	_, _, n, cs := cosignedNode(t)
 	size := int64(cs[1].Size)
@@ -135,8 +135,8 @@ func TestTilesEndAtCosignedSize(t *testing.T) {
 	}
 }
 
-// Each entry's proof must verify offline with nothing but entry, proof and policy, at both cosigned sizes, and the two
-// trees must be consistent. Nothing is proved beyond the cosigned size.
+// Each entry must verify offline with only its proof and the policy, at both cosigned sizes, and the two trees must be
+// consistent. No proof may be served beyond the cosigned size.
 func TestProofsVerifyOffline(t *testing.T) {
 	f, h, n, cs := cosignedNode(t)
 	policy := f.Net.Policy()
@@ -196,7 +196,7 @@ func TestProofsVerifyOffline(t *testing.T) {
 
 func second[T any](_ T, err error) error { return err }
 
-// A cosigned checkpoint must be of a final size, say that size and root, and grow.
+// A cosigned checkpoint must have a final size, state that size and its root, and be larger than the previous one.
 func TestSetCosignedRefuses(t *testing.T) {
 	f, _, n, cs := cosignedNode(t)
 	final := n.Certified().Checkpoint
@@ -246,8 +246,7 @@ func TestSetCosignedRefuses(t *testing.T) {
 	}
 }
 
-// Damage to any one stored value must be found on opening, and the error must say what and where. Catches a check that
-// looks and does not see.
+// Would catch damage to the last certificate, the final pointer or the data under them that Open does not detect.
 func TestOpenFindsDamage(t *testing.T) {
 	_, _, n, _ := cosignedNode(t)
 	final := n.FinalSize()
@@ -297,7 +296,7 @@ func TestOpenFindsDamage(t *testing.T) {
 		},
 		"hashes at end flipped": func(b *pebble.Batch) {
 			v, _, _ := l.store.get(s.numberKey(kindHashes, final-1))
-			v[len(v)-1] ^= 1 // written after the last mark: replaying alone does not read it
+			v[len(v)-1] ^= 1 // a replay from the last mark does not read this hash
 			b.Set(s.numberKey(kindHashes, final-1), v, nil)
 		},
 		"cosigned size cut": func(b *pebble.Batch) { b.Set(s.key(kindCosigned), []byte{1}, nil) },
@@ -313,7 +312,7 @@ func TestOpenFindsDamage(t *testing.T) {
 			b := n.db.NewBatch()
 			defer b.Close()
 			harm(b)
-			undo := n.db.NewBatch() // puts back what the harm overwrites
+			undo := n.db.NewBatch() // restores the values that harm overwrites
 			defer undo.Close()
 			for _, key := range touched(t, b) {
 				if v, ok, _ := l.store.get(key); ok {
@@ -336,7 +335,7 @@ func TestOpenFindsDamage(t *testing.T) {
 			}
 		})
 	}
-	n.open() // everything was put back
+	n.open() // the restored store must open again
 }
 
 // touched lists the keys a batch writes.
@@ -355,7 +354,7 @@ func touched(t *testing.T, b *pebble.Batch) (keys [][]byte) {
 	}
 }
 
-// A stored tally state that an older program wrote and this one cannot read costs a replay and no more.
+// A stored tally state that this release cannot read must only cause a replay, and no error.
 func TestUnreadableMarkIsReplayed(t *testing.T) {
 	_, h, n, _ := cosignedNode(t)
 	n.cfg = func(c *Config) {
@@ -366,8 +365,8 @@ func TestUnreadableMarkIsReplayed(t *testing.T) {
 	n.check(h, h.entries[len(h.entries)-1].index)
 }
 
-// A bit that went bad long ago, which Open has no reason to look at, must be found by an audit; a sound store must pass
-// it. Catches an audit that compares a thing with itself.
+// Audit must find corruption in old data that Open does not read, and must pass a sound store. Would catch an audit
+// that compares a value with itself.
 func TestAuditFindsOldDamage(t *testing.T) {
 	_, _, n, cs := cosignedNode(t)
 	calls := 0
@@ -416,7 +415,7 @@ func TestAuditFindsOldDamage(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// A certificate that is sound in itself and out of its place.
+	// Store a valid certificate under the wrong height.
 	first, _, err := s.get(s.numberKey(kindCertificate, 1))
 	if err != nil {
 		t.Fatal(err)
@@ -437,7 +436,7 @@ func TestAuditFindsOldDamage(t *testing.T) {
 	}
 }
 
-// A peer that serves a newcomer must find the largest certificate it can take, also where heights are missing.
+// CertificateUpTo must find the largest certificate within a size, even if some heights are not stored.
 func TestCertificateUpTo(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 31)

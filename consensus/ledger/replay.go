@@ -13,9 +13,9 @@ import (
 	"truceline/treaty"
 )
 
-// load reads and checks the final layer (Open).
+// load reads and verifies the final layer, for Open.
 func (l *Ledger) load() error {
-	if err := l.removeHoled(); err != nil {
+	if err := l.removeIfHoles(); err != nil {
 		return err
 	}
 	raw, ok, err := l.store.get(l.store.key(kindFinal))
@@ -56,14 +56,15 @@ func (l *Ledger) load() error {
 	}
 	l.markSize.Store(l.tentative.lastMark)
 	if _, more, err := l.store.get(l.store.numberKey(kindEntry, l.finalSize)); err != nil || more {
-		return fmt.Errorf("%w: there is an entry %d behind the certified size (%v)", ErrCorrupt, l.finalSize, err)
+		return fmt.Errorf("%w: entry %d is stored beyond the certified size (%v)", ErrCorrupt, l.finalSize, err)
 	}
 	return l.loadCosigned()
 }
 
-// removeHoled empties a ledger with a mark for a missing entry: release 1 repaired by taking bad entries out, and the
-// node stopped before it had fetched them. The entries are fetched from peers again.
-func (l *Ledger) removeHoled() error {
+// removeIfHoles deletes the whole ledger if it has a kindHole key, so that the node fetches it from peers again.
+// Release 1 wrote that key when a repair removed a bad entry, and left it if the node stopped before fetching the
+// entry.
+func (l *Ledger) removeIfHoles() error {
 	it, err := l.store.db.NewIter(&pebble.IterOptions{
 		LowerBound: l.store.key(kindHole),
 		UpperBound: l.store.key(kindHole + 1),
@@ -79,8 +80,8 @@ func (l *Ledger) removeHoled() error {
 	return l.cfg.DB.DeleteRange([]byte{l.store.prefix}, []byte{l.store.prefix + 1}, pebble.Sync)
 }
 
-// storeMark writes the tally state down where many entries had to be replayed, all of them after an upgrade that counts
-// otherwise: or every Reset would replay them again, and so would the next start.
+// storeMark stores the tally's state if Open had to replay many entries, as after an upgrade that cannot read the old
+// state. Otherwise every Reset and the next start would repeat that replay.
 func (l *Ledger) storeMark() error {
 	if l.finalSize-l.tentative.lastMark < l.cfg.MarkEvery && l.tentative.lastMark >= l.PrunedSize() {
 		return nil
@@ -93,14 +94,14 @@ func (l *Ledger) storeMark() error {
 	return err
 }
 
-// checkEmpty refuses a store that has something of a ledger and no final pointer.
+// checkEmpty returns ErrCorrupt if the store has any ledger key. It is called when the final pointer is missing.
 func (s store) checkEmpty() error {
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{s.prefix}, UpperBound: []byte{s.prefix + 1}})
 	if err != nil {
 		return err
 	}
 	if it.First() {
-		err = fmt.Errorf("%w: key %q and no final pointer", ErrCorrupt, it.Key())
+		err = fmt.Errorf("%w: key %q is stored, but there is no final pointer", ErrCorrupt, it.Key())
 	}
 	if cerr := it.Close(); err == nil {
 		err = cerr
@@ -115,12 +116,12 @@ func (l *Ledger) checkCertificate(c *treaty.Certificate) error {
 	return l.cfg.Net.VerifyCertificate(c)
 }
 
-// errReplay: the tally does not make the stored entries of the stored records.
+// errReplay means that replaying the stored records does not reproduce the stored entries.
 var errReplay = errors.New("replay")
 
-// rebuild makes the layer that stands exactly at the last certificate: from the last mark, or from the start, by
-// replaying the entries since. It changes nothing of l, and reads only cert, finalSize and finalClock, which stand
-// still as long as the driver does nothing else.
+// rebuild returns an empty layer at the last certificate. It replays the entries since the last mark, and verifies the
+// result against the certificate. It does not modify l. It needs no lock in the finality driver, which alone changes
+// cert, finalSize and finalClock.
 func (l *Ledger) rebuild() (*layer, error) {
 	size, m, err := l.loadMark()
 	if err != nil {
@@ -145,7 +146,7 @@ func (l *Ledger) rebuild() (*layer, error) {
 		return nil, fmt.Errorf("%w: ledger time at %d is %s, it was %s when it was certified", ErrCorrupt, c.Size, now,
 			l.finalClock.time)
 	}
-	// What the replayed leaves were hashed to is what is stored for them: else a proof would come out wrong later.
+	// The stored hashes must yield the certified root too, or later proofs would be wrong.
 	if root, err := tlog.TreeHash(int64(l.finalSize), l.store); err != nil || c.Size > 0 && treaty.Hash(root) != c.Root {
 		return nil, fmt.Errorf("%w: the stored hashes of %d leaves do not yield the certified root (%v)", ErrCorrupt,
 			c.Size, err)
@@ -154,7 +155,7 @@ func (l *Ledger) rebuild() (*layer, error) {
 	return t, t.trim(l.finalSize)
 }
 
-// loadMark reads the last tally state, or makes the first one.
+// loadMark returns the stored tally state and its ledger size, or else the initial state at size 0.
 func (l *Ledger) loadMark() (uint64, Machine, error) {
 	raw, ok, err := l.store.get(l.store.key(kindMark))
 	if err != nil {
@@ -173,8 +174,7 @@ func (l *Ledger) loadMark() (uint64, Machine, error) {
 	}
 	m, err := l.cfg.Load(state)
 	if err != nil {
-		// The sum was right, so these are the bytes that were written: an older program's. The entries say it all
-		// again.
+		// The checksum was right, so another release wrote this state. A replay of all entries rebuilds it.
 		l.cfg.Log.Warn("ledger: this program cannot read the stored tally state; replaying every entry", "size", size,
 			"err", err)
 		return 0, l.cfg.New(), nil
@@ -182,20 +182,21 @@ func (l *Ledger) loadMark() (uint64, Machine, error) {
 	return size, m, nil
 }
 
-// replayGroup is how many entries are parsed and verified together: enough for a batch of signatures, 16 MiB at most.
+// replayGroup is the number of entries that are parsed and verified together. It is enough for batch verification of
+// signatures, and takes at most 16 MiB.
 const replayGroup = 256
 
-// replay runs entries through the tally: each is the next derived leaf, byte for byte, or a record that is taken.
-// verify, if not nil, checks the records' signatures first; then nothing is forgotten on the way. Without it (our own
-// entries) the layer is trimmed as it goes.
+// replay runs entries through the tally. Each must be either a record that the tally takes, or the next derived entry,
+// byte for byte. For a peer's entries, verify checks the records' signatures first, and the layer keeps all entries.
+// For this node's own entries verify is nil, and the layer is trimmed during the replay.
 func (t *layer) replay(entries iter.Seq2[[]byte, error], verify func([]*treaty.Record) error) error {
-	next := t.end() // the next entry to come; below end() while derived leaves are outstanding
+	next := t.end() // index of the next input entry; below t.end() while derived entries are expected
 	var group [][]byte
 	flush := func() error {
 		recs := make([]*treaty.Record, len(group))
 		var signed []*treaty.Record
 		for i, e := range group {
-			if r, err := treaty.ParseRecord(e); err == nil { // else it had better be a derived leaf
+			if r, err := treaty.ParseRecord(e); err == nil { // any other entry must match a derived one below
 				recs[i], signed = r, append(signed, r)
 			}
 		}
@@ -207,21 +208,21 @@ func (t *layer) replay(entries iter.Seq2[[]byte, error], verify func([]*treaty.R
 		for i, e := range group {
 			if next < t.end() {
 				if own := t.leaves.at(next).entry; !bytes.Equal(own, e) {
-					return fmt.Errorf("entry %d: %d bytes that are not the leaf the tally derives there (%d bytes)",
+					return fmt.Errorf("entry %d (%d bytes) differs from the entry that the tally derives (%d bytes)",
 						next, len(e), len(own))
 				}
 				next++
 				continue
 			}
 			if recs[i] == nil {
-				return fmt.Errorf("entry %d: neither a record nor a leaf that the tally derives there", next)
+				return fmt.Errorf("entry %d is not a record, and the tally derives no entry at that index", next)
 			}
 			_, taken, err := t.apply(recs[i], nil)
 			if err != nil {
 				return fmt.Errorf("entry %d: %w", next, err)
 			}
 			if !taken {
-				return fmt.Errorf("entry %d: the tally does not take record %s of %s", next, recs[i].ID.Short(),
+				return fmt.Errorf("entry %d: the tally rejects record %s of %s", next, recs[i].ID.Short(),
 					recs[i].Nation)
 			}
 			next++
@@ -254,7 +255,7 @@ func (t *layer) replay(entries iter.Seq2[[]byte, error], verify func([]*treaty.R
 		return err
 	}
 	if next < t.end() {
-		return fmt.Errorf("the entries end at %d, and the tally derives %d more leaves there", next, t.end()-next)
+		return fmt.Errorf("the entries end at %d, but the tally derives %d more", next, t.end()-next)
 	}
 	return nil
 }
@@ -283,7 +284,8 @@ func (l *Ledger) loadCosigned() error {
 	return nil
 }
 
-// checkNote holds a checkpoint note to the final tree. It checks no signatures: who joined them has.
+// checkNote returns an error unless a checkpoint note states the final tree's root at size. It does not verify
+// signatures: the code that assembled the note has done that.
 func (l *Ledger) checkNote(size, final uint64, note []byte) error {
 	if size == 0 || size > final {
 		return fmt.Errorf("%w: checkpoint of size %d, the last certificate is of size %d", ErrNotFinal, size, final)
@@ -297,7 +299,7 @@ func (l *Ledger) checkNote(size, final uint64, note []byte) error {
 	}
 	text := l.cfg.Net.Ledger().CheckpointText(treaty.Checkpoint{Size: size, Root: treaty.Hash(root)})
 	if !strings.HasPrefix(string(note), text+"\n") {
-		return fmt.Errorf("the note does not say size %d and root %s", size, treaty.Hash(root).Short())
+		return fmt.Errorf("the note does not state size %d and root %s", size, treaty.Hash(root).Short())
 	}
 	return nil
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // Saved is a ledger or public log that was read from files, without certificates. It has the methods that observers
-// need. The caller verifies the entries, appends them, and calls Seal before anybody reads.
+// need. The caller verifies the entries, appends them, and calls Seal before the first read.
 type Saved struct {
 	tree
 	db   *pebble.DB
@@ -31,10 +31,10 @@ type quietLogger struct{ pebble.Logger }
 
 func (quietLogger) Infof(string, ...any) {}
 
-// DB returns the log's database, which has room for an index. The caller closes it.
+// DB returns the log's database, in which the caller may also store an index. The caller closes it.
 func (s *Saved) DB() *pebble.DB { return s.db }
 
-// Append adds entries.
+// Append adds entries to the end of the log.
 func (s *Saved) Append(entries [][]byte) error {
 	t, err := newLayer(nil, nil, s.finalSize, s.store)
 	if err != nil {

@@ -18,9 +18,9 @@ const (
 	readArchived scanMode = true
 )
 
-// scan calls yield for the entries [from, to) until it returns false. An entry is valid only during the call. A
-// concurrent prune is harmless: it stores a tile's row in the batch that deletes the entries.
-// Errors: ErrCorrupt, ErrArchived.
+// scan calls yield for the entries [from, to) until yield returns false. An entry is valid only during the call. A
+// concurrent Prune is harmless, because it stores a tile's prunedTile in the batch that deletes the entries. Errors:
+// ErrCorrupt, ErrArchived.
 func (s store) scan(from, to uint64, mode scanMode, yield func(uint64, []byte) bool) error {
 	if from >= to {
 		return nil
@@ -81,7 +81,7 @@ func (s store) eachRetained(from, to uint64, do func(uint64, []byte) error) (err
 	return cmp.Or(err, readErr)
 }
 
-// absentEntries resolves entries that have no row in the store. It caches one tile.
+// absentEntries looks up entries that have no key in the store, and caches the last tile that it read.
 type absentEntries struct {
 	store store
 	mode  scanMode

@@ -17,7 +17,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// realTally runs the tally that ships, because pruning depends on the kinds of entries.
+// realTally adapts the production tally, because pruning depends on the kinds of entries.
 type realTally struct{ *tally.State }
 
 func (m realTally) Apply(r *treaty.Record) (bool, [][]byte) {
@@ -120,7 +120,8 @@ func (s *sealer) finalize() *treaty.Certificate {
 	return cert
 }
 
-// sealedLedger is eight hours of four nations under an accord with a public log, and the facts to check it against.
+// sealedLedger is a ledger with eight hours of four nations' seals and a public log, together with its expected
+// content.
 type sealedLedger struct {
 	*sealer
 	disk   *vfs.MemFS

@@ -17,7 +17,8 @@ import (
 // horizon. The position and the encoding depend only on the entries, so all honest nodes store the same bytes.
 
 const (
-	// keepSnapshots leaves two that are older than the horizon, so that nodes a moment apart share one.
+	// keepSnapshots is the number of stored snapshots. At least two of them are older than the horizon, so that nodes
+	// at slightly different sizes offer one in common.
 	keepSnapshots = 4
 	// SnapshotChunk is the size of the pieces in which a snapshot is stored and sent.
 	SnapshotChunk = 1 << 20
@@ -32,7 +33,7 @@ type Snapshot struct {
 
 // SnapshotInfo identifies an encoded Snapshot.
 type SnapshotInfo struct {
-	Size   uint64      `cbor:"1,keyasint"` // of the ledger
+	Size   uint64      `cbor:"1,keyasint"` // the ledger's size at the snapshot
 	Time   treaty.Time `cbor:"2,keyasint"` // ledger time
 	Bytes  uint64      `cbor:"3,keyasint"`
 	Digest treaty.Hash `cbor:"4,keyasint"`
@@ -50,7 +51,8 @@ func (info SnapshotInfo) Decode(raw []byte) (*Snapshot, error) {
 	return s, nil
 }
 
-// snapshotIfDue is called after each record, with the ledger time before it.
+// snapshotIfDue copies the tally's state if the last record has moved ledger time into a new half of the horizon.
+// before is the ledger time before that record.
 func (t *layer) snapshotIfDue(before treaty.Time) {
 	period := treaty.Time(t.cfg.Net.Accord.Policy.Horizon() / 2)
 	if t.cfg.Archive == nil || t.machine.LedgerTime()/period == before/period {
@@ -132,7 +134,7 @@ func (l *Ledger) ReadSnapshot(size, chunk uint64) ([]byte, error) {
 }
 
 // checkSnapshot compares a stored snapshot with its digest.
-func (c *check) checkSnapshot(size uint64, rawInfo []byte) error {
+func (c *checker) checkSnapshot(size uint64, rawInfo []byte) error {
 	var raw []byte
 	err := kv.Each(c.store.db, c.store.chunkKey(size, 0), c.store.chunkKey(size+1, 0), func(_, v []byte) error {
 		raw = append(raw, v...)

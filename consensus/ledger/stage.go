@@ -13,30 +13,30 @@ import (
 	"truceline/treaty"
 )
 
-// Staged is something that lies in a batch and waits for it to be durable. Call exactly one of Done, after the batch
-// was committed with Sync, and Drop, when it was not. Both may be called again without effect.
+// Staged is a ledger update that has been added to a batch, but is not durable yet. Call Done after committing the
+// batch with Sync, or Drop if the batch was not committed. Further calls have no effect.
 type Staged struct {
-	// From and To are the leaves that Done makes final (for SetCosigned: observable).
+	// From and To delimit the entries that Done makes final or, after SetCosigned, visible to observers.
 	From, To uint64
 
-	// Beyond says, after Done, that what a graft threw away went further than its certificate: Raft must bring it
-	// again.
+	// Beyond is set by the Done of a graft if the discarded tentative layer extended beyond the certificate. Raft must
+	// then apply those entries again.
 	Beyond bool
 
 	l        *Ledger
-	snapshot *Snapshot // the state that the leaves follow, if that is not the last certified one
-	// publish moves the pointers in memory, under the lock.
+	snapshot *Snapshot // the snapshot at which the entries begin; nil if they follow the last certificate
+	// publish updates the ledger's state in memory to match the batch. It runs under the ledger's mutex.
 	publish func()
 }
 
-// Done moves the pointers in memory to what is durable now: the leaves leave the tentative layer. It touches no disk
-// and cannot fail.
-func (s *Staged) Done() { s.end(true) }
+// Done updates the ledger in memory after the batch has become durable: a certificate's entries move from the tentative
+// to the final layer. It does no I/O and cannot fail.
+func (s *Staged) Done() { s.finish(true) }
 
-// Drop forgets a batch that was not committed.
-func (s *Staged) Drop() { s.end(false) }
+// Drop abandons an update whose batch was not committed.
+func (s *Staged) Drop() { s.finish(false) }
 
-func (s *Staged) end(durable bool) {
+func (s *Staged) finish(durable bool) {
 	s.l.mu.Lock()
 	defer s.l.mu.Unlock()
 	if s.publish == nil {
@@ -49,12 +49,13 @@ func (s *Staged) end(durable bool) {
 	if s.l.staged == s {
 		s.l.staged = nil
 	}
-	if s.l.cosigning == s {
-		s.l.cosigning = nil
+	if s.l.stagedNote == s {
+		s.l.stagedNote = nil
 	}
 }
 
-// reserve makes s the one staged certificate, after checking what the certificate claims against what is final.
+// reserve checks cert against the final layer, and makes s the only staged certificate. Errors: ErrBusy, ErrConflict,
+// ErrOld.
 func (l *Ledger) reserve(s *Staged, cert *treaty.Certificate) error {
 	if cert == nil || cert.Step != treaty.StepCommit || cert.Checkpoint.Size == 0 {
 		return fmt.Errorf("%w: not a commit certificate", treaty.ErrMalformed)
@@ -64,24 +65,25 @@ func (l *Ledger) reserve(s *Staged, cert *treaty.Certificate) error {
 	if l.staged != nil {
 		return ErrBusy
 	}
-	c, have := cert.Checkpoint, l.certified()
+	c, last := cert.Checkpoint, l.certified()
 	old := l.cert != nil && cert.Height <= l.cert.Height
-	if c.Size <= have.Size && c != have {
+	if c.Size <= last.Size && c != last {
 		root, err := tlog.TreeHash(int64(c.Size), l.store)
 		switch {
 		case err != nil:
 			return err
-		case treaty.Hash(root) != c.Root, c.Size == have.Size && c != have:
-			return fmt.Errorf("%w: height %d says %d leaves with root %s at index %d, term %d; here they have root %s, certified at "+
-				"height %d for index %d, term %d", ErrConflict, cert.Height, c.Size, c.Root.Short(), c.Index, c.Term,
-				treaty.Hash(root).Short(), l.cert.Height, have.Index, have.Term)
-		case !old && c.Size < have.Size:
-			return fmt.Errorf("%w: height %d goes back from %d leaves to %d", ErrConflict, cert.Height, have.Size,
+		case treaty.Hash(root) != c.Root, c.Size == last.Size && c != last:
+			return fmt.Errorf("%w: height %d certifies %d leaves with root %s at index %d, term %d; "+
+				"here they have root %s, certified at height %d for index %d, term %d",
+				ErrConflict, cert.Height, c.Size, c.Root.Short(), c.Index, c.Term,
+				treaty.Hash(root).Short(), l.cert.Height, last.Index, last.Term)
+		case !old && c.Size < last.Size:
+			return fmt.Errorf("%w: height %d goes back from %d leaves to %d", ErrConflict, cert.Height, last.Size,
 				c.Size)
 		}
-	} else if old && c != have {
-		return fmt.Errorf("%w: height %d has %d leaves, and height %d already %d", ErrConflict, cert.Height, c.Size,
-			l.cert.Height, have.Size)
+	} else if old && c != last {
+		return fmt.Errorf("%w: height %d has %d leaves, but the later height %d has %d", ErrConflict,
+			cert.Height, c.Size, l.cert.Height, last.Size)
 	}
 	if old {
 		return fmt.Errorf("%w: height %d, the last is %d", ErrOld, cert.Height, l.cert.Height)
@@ -91,9 +93,10 @@ func (l *Ledger) reserve(s *Staged, cert *treaty.Certificate) error {
 	return nil
 }
 
-// Stage adds to a batch everything that a verified certificate makes final: leaves, hashes, ids, the certificate, the
-// final pointer, and a mark if one is due. The caller may add its own keys, commits with Sync, and calls Done.
-// Errors: ErrNotHeld (fetch and Graft), ErrOld, ErrConflict, ErrBusy. On an error the batch is to be thrown away.
+// Stage adds to b everything that a verified certificate makes final: entries, hashes, ids, the certificate, the final
+// pointer, and the tally's state if a mark is due. The caller may add its own keys, then commits b with Sync and calls
+// Done. After an error the caller must discard b. Errors: ErrNotHeld (fetch the entries and Graft them), ErrOld,
+// ErrConflict, ErrBusy.
 func (l *Ledger) Stage(b *pebble.Batch, cert *treaty.Certificate) (*Staged, error) {
 	s := new(Staged)
 	if err := l.reserve(s, cert); err != nil {
@@ -102,11 +105,11 @@ func (l *Ledger) Stage(b *pebble.Batch, cert *treaty.Certificate) (*Staged, erro
 	c := cert.Checkpoint
 	l.mu.Lock()
 	t := l.tentative
-	at, ok := l.clockAt(c)
+	clock, ok := l.clockAt(c)
 	l.mu.Unlock()
 	err := error(nil)
 	if ok {
-		err = l.write(b, s, t, cert, at)
+		err = l.fillBatch(b, s, t, cert, clock)
 	} else {
 		err = fmt.Errorf("%w: height %d, size %d, root %s at index %d, term %d", ErrNotHeld, cert.Height, c.Size,
 			c.Root.Short(), c.Index, c.Term)
@@ -118,6 +121,7 @@ func (l *Ledger) Stage(b *pebble.Batch, cert *treaty.Certificate) (*Staged, erro
 	return s, nil
 }
 
+// release undoes reserve after staging has failed.
 func (s *Staged) release() {
 	s.l.mu.Lock()
 	defer s.l.mu.Unlock()
@@ -126,12 +130,14 @@ func (s *Staged) release() {
 	}
 }
 
-// Graft stages a certificate whose prefix this node lacks. entries are those from the final size up to the
-// certificate's, from a peer: untrusted. They are replayed on the last certified state, signatures checked by
-// Config.Verify, each derived leaf compared, and believed only if they end in the certified root. Nothing of the
-// tentative layer is used; Done replaces it, and Raft is then to be reopened at the certificate's index. Until Done the
-// layer stays as it is. Errors: ErrMismatch and treaty's (ask another peer), ErrFull (graft an earlier certificate
-// first), ErrOld, ErrConflict, ErrBusy. On an error the batch is to be thrown away.
+// Graft is like Stage, for a certificate whose entries this node has not applied. entries comes from a peer, is
+// untrusted, and covers the range from the final size to the certificate's size. Graft replays it on the last certified
+// state, verifies signatures with Config.Verify, compares each derived entry, and requires the certified root at the
+// end.
+//
+// Done replaces the tentative layer, and Raft must then be reopened at the certificate's index. After an error the
+// caller must discard b. Errors: ErrMismatch and those of package treaty (ask another peer), ErrFull (graft an earlier
+// certificate first), ErrOld, ErrConflict, ErrBusy.
 func (l *Ledger) Graft(b *pebble.Batch, cert *treaty.Certificate, entries iter.Seq2[[]byte, error]) (*Staged, error) {
 	return l.GraftAfter(b, nil, cert, entries)
 }
@@ -142,7 +148,7 @@ func (l *Ledger) GraftAfter(
 	b *pebble.Batch, snapshot *Snapshot, cert *treaty.Certificate, entries iter.Seq2[[]byte, error],
 ) (*Staged, error) {
 	s := &Staged{snapshot: snapshot}
-	if err := l.checkCertificate(cert); err != nil { // seldom called, so it need not rely on its caller
+	if err := l.checkCertificate(cert); err != nil { // grafts are rare, so verifying again is cheap
 		return nil, fmt.Errorf("graft: %w", err)
 	}
 	if err := l.reserve(s, cert); err != nil {
@@ -168,14 +174,14 @@ func (l *Ledger) graft(b *pebble.Batch, s *Staged, cert *treaty.Certificate, ent
 	if err != nil {
 		return err
 	}
-	if err := t.replay(limited(entries, c.Size-s.From), l.cfg.Verify); err != nil {
+	if err := t.replay(limitEntries(entries, c.Size-s.From), l.cfg.Verify); err != nil {
 		if errors.Is(err, ErrFull) {
 			return err
 		}
 		return fmt.Errorf("%w: %w", ErrMismatch, err)
 	}
 	if t.end() != c.Size {
-		return fmt.Errorf("%w: they end at %d, the certificate at %d", ErrMismatch, t.end(), c.Size)
+		return fmt.Errorf("%w: the entries end at %d, the certificate at %d", ErrMismatch, t.end(), c.Size)
 	}
 	root, err := t.root(c.Size)
 	if err != nil {
@@ -186,8 +192,8 @@ func (l *Ledger) graft(b *pebble.Batch, s *Staged, cert *treaty.Certificate, ent
 			c.Root.Short())
 	}
 	t.lastIndex = c.Index
-	t.endEntry(c.Index, c.Term)
-	if err := l.write(b, s, t, cert, clockOf(t.machine)); err != nil {
+	t.endRaftEntry(c.Index, c.Term)
+	if err := l.fillBatch(b, s, t, cert, clockOf(t.machine)); err != nil {
 		return err
 	}
 	settle := s.publish
@@ -225,10 +231,11 @@ func (l *Ledger) layerToGraft(b *pebble.Batch, s *Staged) (*layer, error) {
 	return t, nil
 }
 
-// errSurplus ends a peer's stream that sends more than was asked for.
+// errSurplus ends a peer's stream that has more entries than were requested.
 var errSurplus = errors.New("more entries than the certificate covers")
 
-func limited(entries iter.Seq2[[]byte, error], n uint64) iter.Seq2[[]byte, error] {
+// limitEntries yields the first n entries, and then errSurplus if there are more.
+func limitEntries(entries iter.Seq2[[]byte, error], n uint64) iter.Seq2[[]byte, error] {
 	return func(yield func([]byte, error) bool) {
 		for e, err := range entries {
 			if err == nil && n == 0 {
@@ -242,8 +249,9 @@ func limited(entries iter.Seq2[[]byte, error], n uint64) iter.Seq2[[]byte, error
 	}
 }
 
-// write fills the batch from layer t, outside the lock: the views it takes never change.
-func (l *Ledger) write(b *pebble.Batch, s *Staged, t *layer, cert *treaty.Certificate, at clockReading) error {
+// fillBatch adds to b the entries of layer t that cert makes final, and sets s.publish. It holds the mutex only to take
+// immutable slices of t.
+func (l *Ledger) fillBatch(b *pebble.Batch, s *Staged, t *layer, cert *treaty.Certificate, clock clockReading) error {
 	l.mu.Lock()
 	leaves := t.leaves.view(s.From, s.To)
 	hashes := t.hashes.view(uint64(tlog.StoredHashCount(int64(s.From))), uint64(tlog.StoredHashCount(int64(s.To))))
@@ -266,7 +274,7 @@ func (l *Ledger) write(b *pebble.Batch, s *Staged, t *layer, cert *treaty.Certif
 		return err
 	}
 	if due {
-		// m's machine is a clone that nobody else holds.
+		// The mark's machine is a private clone, so encoding it needs no lock.
 		if err := b.Set(l.store.key(kindMark), encodeMark(m.size, m.machine.Encode()), nil); err != nil {
 			return err
 		}
@@ -277,17 +285,18 @@ func (l *Ledger) write(b *pebble.Batch, s *Staged, t *layer, cert *treaty.Certif
 	if err := l.pruneCertificates(b, cert.Height); err != nil {
 		return err
 	}
-	final := treaty.Encode(finalPointer{Version: version, Height: cert.Height, Time: at.time})
+	final := treaty.Encode(finalPointer{Version: version, Height: cert.Height, Time: clock.time})
 	if err := b.Set(l.store.key(kindFinal), final, nil); err != nil {
 		return err
 	}
 	s.publish = func() {
 		if err := l.tentative.trim(s.To); err != nil {
-			// Cannot be: the root at s.To was computed from the same hashes. Say so, and let Open sort it out.
+			// This cannot happen, because the root at s.To was computed from the same hashes. Stall, so that a restart
+			// rebuilds the layer.
 			l.stalled = err
-			l.cfg.Log.Error("ledger: cannot move the edge; restart this node", "size", s.To, "err", err)
+			l.cfg.Log.Error("ledger: cannot trim the tentative layer; restart this node", "size", s.To, "err", err)
 		}
-		l.cert, l.finalSize, l.finalClock = cert, s.To, at
+		l.cert, l.finalSize, l.finalClock = cert, s.To, clock
 		if due {
 			l.markSize.Store(m.size)
 		}
@@ -298,23 +307,23 @@ func (l *Ledger) write(b *pebble.Batch, s *Staged, t *layer, cert *treaty.Certif
 	return nil
 }
 
-// keepCertificates is how many of the latest certificates, and the cosigned checkpoints of their sizes, are all kept;
-// of older ones every keepCertificates-th stays, and one in at most keepEvery leaves, 256 MiB. Only the latest matter
-// for safety; the others serve newcomers that catch up in steps. At several a second all of them would be gigabytes a
-// day.
+// The store keeps the latest keepCertificates certificates, with the cosigned checkpoints of their sizes. Of older ones
+// it keeps every keepCertificates-th, and one about every keepEveryLeaves entries (at most 256 MiB). Safety needs only
+// the latest; the others let a node catch up in steps. Keeping all would take gigabytes a day.
 const (
 	keepCertificates = 1024
-	keepEvery        = 4096
+	keepEveryLeaves  = 4096
 )
 
-// pruneCertificates forgets the certificate that falls out of the latest ones.
+// pruneCertificates adds to b the deletion of the certificate that has just dropped out of the latest keepCertificates,
+// unless it is needed as a step for catching up.
 func (l *Ledger) pruneCertificates(b *pebble.Batch, height uint64) error {
 	if height <= keepCertificates {
 		return nil
 	}
 	old, err := l.store.certificate(height - keepCertificates)
 	if errors.Is(err, ErrNotFound) {
-		return nil // this node caught up beyond it
+		return nil // a graft skipped that height
 	}
 	if err != nil {
 		return err
@@ -325,7 +334,7 @@ func (l *Ledger) pruneCertificates(b *pebble.Batch, height uint64) error {
 			l.lastKeptSize = c.Checkpoint.Size
 		}
 	}
-	if old.Height%keepCertificates == 0 || old.Checkpoint.Size-l.lastKeptSize >= keepEvery {
+	if old.Height%keepCertificates == 0 || old.Checkpoint.Size-l.lastKeptSize >= keepEveryLeaves {
 		l.lastKeptSize = old.Checkpoint.Size
 		return nil
 	}
@@ -333,19 +342,19 @@ func (l *Ledger) pruneCertificates(b *pebble.Batch, height uint64) error {
 		return err
 	}
 	if old.Checkpoint.Size == l.cosignedSize {
-		return nil // cosigning is far behind: this note is still the one that observers are shown
+		return nil // cosigning lags far behind, and observers are still served this note
 	}
 	return b.Delete(l.store.numberKey(kindNote, old.Checkpoint.Size), nil)
 }
 
-// SetCosigned adds to a batch the cosigned checkpoint of a final size: a note that holds q verified cosignatures. From
-// its Done on, observers may see and prove everything below it. Errors: ErrOld at or below the last size, ErrNotFinal,
-// ErrBusy (one at a time, so that on disk too the size only ever grows).
+// SetCosigned adds to b the cosigned checkpoint of a final size. note must hold q verified cosignatures. After Done,
+// observers can read and prove all entries below size. Only one checkpoint can be staged at a time, so that the stored
+// size never decreases. Errors: ErrOld, ErrNotFinal, ErrBusy.
 func (l *Ledger) SetCosigned(b *pebble.Batch, size uint64, note []byte) (*Staged, error) {
-	if l.busyCosigning() {
+	if l.hasStagedNote() {
 		return nil, fmt.Errorf("set cosigned checkpoint: %w", ErrBusy)
 	}
-	if size <= l.cosignedSize { // this goroutine alone moves it, and finalSize
+	if size <= l.cosignedSize { // no lock needed: only this goroutine changes cosignedSize and finalSize
 		return nil, fmt.Errorf("set cosigned checkpoint: %w: size %d, the last is %d", ErrOld, size, l.cosignedSize)
 	}
 	if err := l.checkNote(size, l.finalSize, note); err != nil {
@@ -361,12 +370,12 @@ func (l *Ledger) SetCosigned(b *pebble.Batch, size uint64, note []byte) (*Staged
 	s.publish = func() { l.cosignedSize, l.cosignedNote = size, note }
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.cosigning = s
+	l.stagedNote = s
 	return s, nil
 }
 
-func (l *Ledger) busyCosigning() bool {
+func (l *Ledger) hasStagedNote() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.cosigning != nil
+	return l.stagedNote != nil
 }

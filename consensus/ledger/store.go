@@ -13,14 +13,14 @@ import (
 	"truceline/treaty"
 )
 
-// store is the keys and values of the final layer; it has no state of its own.
+// store reads and encodes the keys and values of the final layer. It caches nothing.
 type store struct {
 	db      pebble.Reader
 	prefix  byte
 	archive *Archive // may be nil
 }
 
-// The kinds of key, see the package comment.
+// The second byte of each key, which gives its kind. The package comment describes the values.
 const (
 	kindEntry        = 'e'
 	kindHashes       = 'h'
@@ -40,7 +40,7 @@ const (
 	kindSnapshot     = 's'
 )
 
-const numberedKey = 10 // prefix, kind, number
+const numberedKey = 10 // length of a key with a prefix, a kind and a number
 
 func (s store) key(kind byte) []byte { return []byte{s.prefix, kind} }
 
@@ -50,7 +50,7 @@ func (s store) numberKey(kind byte, n uint64) []byte {
 
 func (s store) idKey(id treaty.Hash) []byte { return append([]byte{s.prefix, kindID}, id[:]...) }
 
-// get reads one value; ok is false when there is none.
+// get returns the value of a key, and reports whether the key exists.
 func (s store) get(key []byte) (v []byte, ok bool, err error) {
 	if v, err = kv.Get(s.db, key); err != nil {
 		err = fmt.Errorf("ledger: %w", err)
@@ -78,24 +78,24 @@ func (s store) numbers(kind byte, from, to uint64) (all []uint64, err error) {
 	return all, err
 }
 
-// Began reports whether a database holds a ledger with anything final. prefix is Config.Prefix.
+// Began reports whether db holds a ledger with at least one certificate. prefix is Config.Prefix.
 func Began(db *pebble.DB, prefix byte) (bool, error) {
 	s := store{db: db, prefix: Config{Prefix: prefix}.withDefaults().Prefix}
 	_, ok, err := s.get(s.key(kindFinal))
 	return ok, err
 }
 
-// The format versions of all keys and values. A change takes the next number, and reads the earlier ones.
+// Format versions of the store. A new format takes the next number, and the earlier ones must stay readable.
 const (
-	finalVersion  = 1 // every entry is stored
-	sparseVersion = 2 // entries may be absent
+	denseVersion  = 1 // every entry is stored
+	sparseVersion = 2 // entries may be absent, after pruning or a start from a snapshot
 )
 
-// finalPointer says which certificate is the last.
+// finalPointer is the stored reference to the last certificate.
 type finalPointer struct {
 	Version uint32 `cbor:"1,keyasint"`
 	Height  uint64 `cbor:"2,keyasint"`
-	// Time is the ledger time at its checkpoint.
+	// Time is the ledger time at the last certificate's checkpoint.
 	Time treaty.Time `cbor:"3,keyasint"`
 }
 
@@ -104,14 +104,14 @@ func decodeFinal(b []byte) (finalPointer, error) {
 	if err := treaty.Decode(b, 64, &f); err != nil {
 		return f, fmt.Errorf("%w: final pointer: %w", ErrCorrupt, err)
 	}
-	if f.Version != finalVersion && f.Version != sparseVersion {
+	if f.Version != denseVersion && f.Version != sparseVersion {
 		return f, fmt.Errorf("%w: format version %d, this program reads %d; use the release that wrote it", ErrCorrupt,
 			f.Version, sparseVersion)
 	}
 	return f, nil
 }
 
-// encodeMark joins a tally state with its place and a sum over both.
+// encodeMark encodes a tally state with its ledger size, after a SHA-256 checksum of both.
 func encodeMark(size uint64, state []byte) []byte {
 	b := make([]byte, 32, 40+len(state))
 	b = binary.BigEndian.AppendUint64(b, size)
@@ -123,16 +123,16 @@ func encodeMark(size uint64, state []byte) []byte {
 
 func decodeMark(b []byte) (size uint64, state []byte, err error) {
 	if len(b) < 40 || treaty.HashOf(b[32:]) != treaty.Hash(b[:32]) {
-		return 0, nil, fmt.Errorf("%w: the tally state of %d bytes does not match its sum", ErrCorrupt, len(b))
+		return 0, nil, fmt.Errorf("%w: the tally state of %d bytes does not match its checksum", ErrCorrupt, len(b))
 	}
 	return binary.BigEndian.Uint64(b[32:]), b[40:], nil
 }
 
-// hashesCompletedBy is how many stored hashes entry n completes: its own and one for each subtree it is the last leaf
-// of.
+// hashesCompletedBy returns the number of hashes that are stored with entry n: its leaf hash, and the root of each full
+// subtree that ends with it.
 func hashesCompletedBy(n uint64) int { return 1 + bits.TrailingZeros64(n+1) }
 
-// decodeHash takes the hash of one level out of what is stored for entry n.
+// decodeHash returns the hash of the given level from b, the stored hashes of entry n.
 func decodeHash(n uint64, level int, b []byte) (tlog.Hash, error) {
 	if len(b) != hashesCompletedBy(n)*tlog.HashSize || level >= hashesCompletedBy(n) {
 		return tlog.Hash{}, fmt.Errorf("%w: %d bytes of hashes at entry %d, level %d", ErrCorrupt, len(b), n, level)
@@ -147,13 +147,13 @@ func decodeNumber(what string, b []byte) (uint64, error) {
 	return binary.BigEndian.Uint64(b), nil
 }
 
-// ReadHashes is tlog.HashReader over the final layer.
+// ReadHashes implements tlog.HashReader for the final layer.
 func (s store) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
 	hashes := make([]tlog.Hash, len(indexes))
 	key, trees := s.numberKey(kindHashes, 0), map[uint64]*tileTree{}
 	for i, index := range indexes {
 		level, k := tlog.SplitStoredHashIndex(index)
-		n := (uint64(k)+1)<<level - 1 // the entry that completed it
+		n := (uint64(k)+1)<<level - 1 // the last leaf of the subtree, which stores its hash
 		binary.BigEndian.PutUint64(key[2:], n)
 		raw, closer, err := s.db.Get(key)
 		if errors.Is(err, pebble.ErrNotFound) {
@@ -173,7 +173,7 @@ func (s store) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
 	return hashes, nil
 }
 
-// putLeaves adds entries [from, from+len(leaves)), their hashes and their ids.
+// putLeaves adds to b the entries [from, from+len(leaves)), their hashes and their ids.
 func (s store) putLeaves(b *pebble.Batch, from uint64, leaves []leaf, hashes []tlog.Hash) error {
 	for i, lf := range leaves {
 		n := from + uint64(i)
@@ -206,7 +206,7 @@ func (s store) putLeaves(b *pebble.Batch, from uint64, leaves []leaf, hashes []t
 	return nil
 }
 
-// certificate reads the certificate of a height.
+// certificate returns the stored certificate of a height. Errors: ErrNotFound, ErrCorrupt.
 func (s store) certificate(height uint64) (*treaty.Certificate, error) {
 	raw, ok, err := s.get(s.numberKey(kindCertificate, height))
 	if err != nil {

@@ -10,8 +10,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Whatever bytes a damaged disk gives for a stored value, decoding must not panic, and what is accepted must be exactly
-// what was written.
+// Would catch a decoder that panics on a corrupt stored value, or accepts bytes that the encoder does not write.
 func FuzzStoredValues(f *testing.F) {
 	f.Add(uint64(0), treaty.Encode(finalPointer{Version: 1, Height: 3, Time: 9}))
 	f.Add(uint64(7), encodeMark(5, []byte("state")))
@@ -39,7 +38,8 @@ func FuzzStoredValues(f *testing.F) {
 	})
 }
 
-// A tally state sum must notice any flipped bit: a wrong state would derive wrong verdicts after a restart.
+// The checksum of a tally state must detect any flipped bit, because a wrong state would derive wrong verdicts after a
+// restart.
 func TestMarkSum(t *testing.T) {
 	good := encodeMark(77, []byte("tally state"))
 	for i := range good {
@@ -53,8 +53,8 @@ func TestMarkSum(t *testing.T) {
 	}
 }
 
-// The layer's own hashing and tlog.StoredHashesForRecordHash must give the same hashes at the same places, from any
-// base: what is stored is what x/mod later reads.
+// layer.push and tlog.StoredHashesForRecordHash must give the same hashes at the same indexes, from any base, because
+// x/mod later reads the stored hashes.
 func TestPushIsTlog(t *testing.T) {
 	var all []tlog.Hash
 	reader := tlog.HashReaderFunc(func(indexes []int64) ([]tlog.Hash, error) {
@@ -96,7 +96,7 @@ func TestPushIsTlog(t *testing.T) {
 	}
 }
 
-// Dropping from the front must give memory back and never change a view taken before.
+// Dropping items from the front of a segment must release memory, and must not change a slice that was taken earlier.
 func TestSpanDrop(t *testing.T) {
 	var s segment[int]
 	for i := range 1000 {

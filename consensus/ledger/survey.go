@@ -12,7 +12,8 @@ import (
 	"truceline/treaty"
 )
 
-// The survey runs ahead of pruning. It marks the seals that records cite, and summarizes who sealed when.
+// The survey is a scan that runs ahead of pruning. It marks the seals that records cite, and records which nations
+// sealed in each quarter-hour.
 
 // pruneState is the stored progress of the survey and of pruning.
 type pruneState struct {
@@ -50,7 +51,8 @@ const SealDisorder = time.Hour
 // Quarters holds, for each quarter-hour of a day, the nations that sealed a window of it, as bits in roster order.
 type Quarters [day / treaty.Quarter]uint64
 
-// SealedQuarters returns who sealed on the day that begins at midnight. It covers at least the archived seals.
+// SealedQuarters returns the nations that sealed in each quarter-hour of the day that begins at midnight. It covers at
+// least the archived seals.
 func (l *Ledger) SealedQuarters(midnight treaty.Time) (q Quarters, err error) {
 	raw, ok, err := l.store.get(l.store.numberKey(kindQuarters, uint64(midnight)))
 	if err != nil || !ok {
@@ -95,7 +97,8 @@ func (l *Ledger) survey(st *pruneState, to uint64) error {
 		case err != nil || l.cfg.Net.Index(r.Nation) < 0:
 			return fmt.Errorf("%w: entry %d is not a member's record", ErrCorrupt, i)
 		case r.Seal != nil:
-			// The summaries of fetched tiles came with them. Their few seals would make them differ from the peers'.
+			// Skip seals in fetched tiles. Their summaries came from peers, and counting the few retained seals again
+			// could make this node's summaries differ.
 			if i/tileWidth != tile {
 				tile = i / tileWidth
 				fetched, err = l.store.prunedTile(tile)

@@ -7,26 +7,27 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-// maxTileLevel is the highest level of 256-wide tiles a tree of 2^62 leaves has.
+// maxTileLevel is the highest tile level in a tree of 2^62 leaves, with tiles of width 256.
 const maxTileLevel = 7
 
-// checkTile bounds a tile that somebody asked for and refuses what lies beyond the cosigned size.
+// checkTile returns ErrNotFound if a requested tile is malformed, and ErrNotFinal if it extends beyond the cosigned
+// size.
 func (l *tree) checkTile(t tlog.Tile) error {
 	if t.H != torchwood.TileHeight || t.L < -1 || t.L > maxTileLevel || t.N < 0 || t.W < 1 ||
 		t.W > torchwood.TileWidth {
 		return fmt.Errorf("%w: no tile of height %d, level %d, number %d, width %d", ErrNotFound, t.H, t.L, t.N, t.W)
 	}
 	level := max(t.L, 0) * torchwood.TileHeight
-	// How many hashes the level has; computed this way round nothing overflows.
+	// have is the number of cosigned hashes at this level. The first comparison keeps the second from overflowing.
 	if have := l.CosignedSize() >> level; uint64(t.N) > have/torchwood.TileWidth || uint64(t.N)*torchwood.TileWidth+uint64(t.W) > have {
 		return fmt.Errorf("%w: %s", ErrNotFinal, torchwood.TilePath(t))
 	}
 	return nil
 }
 
-// Tile is the bytes of a C2SP tlog-tiles tile, as torchwood.ParseTilePath names it: level -1 is an entry bundle. A
-// partial tile of any width is served as soon as the cosigned tree has that many. The bytes of a tile never change.
-// Errors: ErrNotFinal (404: it may come), ErrNotFound (404: there is no such tile).
+// Tile returns a C2SP tlog-tiles tile, as named by torchwood.ParseTilePath; level -1 is an entry bundle. A partial tile
+// of any width is served once the cosigned tree covers it. The bytes of a tile never change. Errors: ErrNotFinal if the
+// tile may exist later, ErrNotFound if it never will.
 func (l *tree) Tile(t tlog.Tile) ([]byte, error) {
 	if t.L == -1 {
 		return l.EntryTile(t)
@@ -37,7 +38,7 @@ func (l *tree) Tile(t tlog.Tile) ([]byte, error) {
 	return tlog.ReadTileData(t, l.store)
 }
 
-// EntryTile is the bytes of a C2SP tlog-tiles entry bundle: each entry behind its 16-bit length.
+// EntryTile returns a C2SP tlog-tiles entry bundle, in which a 16-bit length precedes each entry.
 func (l *tree) EntryTile(t tlog.Tile) ([]byte, error) {
 	t.L = -1
 	if err := l.checkTile(t); err != nil {

@@ -19,33 +19,34 @@ type tree struct {
 	missing atomic.Pointer[Range]
 
 	mu           sync.Mutex
-	finalSize    uint64 // no entry at or above it is read
-	cosignedSize uint64 // no entry at or above it is proven
+	finalSize    uint64 // entries at or above this index are not served
+	cosignedSize uint64 // proofs and tiles are served only below this index
 	cosignedNote []byte
 }
 
-// FinalSize is the size at the last certificate.
+// FinalSize returns the number of final entries.
 func (l *tree) FinalSize() uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.finalSize
 }
 
-// CosignedSize is the size that observers may see: the largest under a cosigned checkpoint, 0 if there is none.
+// CosignedSize returns the size of the last cosigned checkpoint, or 0 if there is none. Observers may see the entries
+// below it.
 func (l *tree) CosignedSize() uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.cosignedSize
 }
 
-// Cosigned is the last cosigned checkpoint. The note must not be changed.
+// Cosigned returns the last cosigned checkpoint, and reports whether there is one. The caller must not modify the note.
 func (l *tree) Cosigned() (size uint64, note []byte, ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.cosignedSize, l.cosignedNote, l.cosignedSize > 0
 }
 
-// Entry is the entry at an index below the final size. Errors: ErrNotFinal, ErrArchived, ErrIncomplete.
+// Entry returns the final entry at index i. Errors: ErrNotFinal, ErrArchived, ErrIncomplete.
 func (l *tree) Entry(i uint64) ([]byte, error) {
 	if size := l.FinalSize(); i >= size {
 		return nil, fmt.Errorf("%w: entry %d, the final size is %d", ErrNotFinal, i, size)
@@ -88,17 +89,19 @@ func (l *tree) scan(from, to uint64, mode scanMode) (iter.Seq2[uint64, []byte], 
 	return seq, func() error { return failed }
 }
 
-// observable refuses sizes that are not under a cosigned checkpoint.
-func (l *tree) observable(what string, size uint64) error {
+// checkCosigned returns ErrNotFinal unless size is between 1 and the cosigned size. what names the request in the
+// error.
+func (l *tree) checkCosigned(what string, size uint64) error {
 	if have := l.CosignedSize(); size == 0 || size > have {
 		return fmt.Errorf("%w: %s at size %d, the cosigned size is %d", ErrNotFinal, what, size, have)
 	}
 	return nil
 }
 
-// ProveRecord is the inclusion proof of an entry in the tree of a size, at most the cosigned one. Errors: ErrNotFinal.
+// ProveRecord returns the inclusion proof of an entry in the tree of the given size, which must not exceed the cosigned
+// size. Errors: ErrNotFinal.
 func (l *tree) ProveRecord(index, size uint64) (tlog.RecordProof, error) {
-	if err := l.observable("inclusion proof", size); err != nil {
+	if err := l.checkCosigned("inclusion proof", size); err != nil {
 		return nil, err
 	}
 	if index >= size {
@@ -107,9 +110,10 @@ func (l *tree) ProveRecord(index, size uint64) (tlog.RecordProof, error) {
 	return tlog.ProveRecord(int64(size), int64(index), l.store)
 }
 
-// ProveTree is the consistency proof between two sizes, at most the cosigned one. Errors: ErrNotFinal.
+// ProveTree returns the consistency proof between two sizes, which must not exceed the cosigned size. Errors:
+// ErrNotFinal.
 func (l *tree) ProveTree(older, newer uint64) (tlog.TreeProof, error) {
-	if err := l.observable("consistency proof", newer); err != nil {
+	if err := l.checkCosigned("consistency proof", newer); err != nil {
 		return nil, err
 	}
 	if older == 0 || older > newer {
@@ -118,7 +122,7 @@ func (l *tree) ProveTree(older, newer uint64) (tlog.TreeProof, error) {
 	return tlog.ProveTree(int64(newer), int64(older), l.store)
 }
 
-// RootAt is the root at a size that is final. Errors: ErrNotFinal.
+// RootAt returns the Merkle root at a size, which must not exceed the final size. Errors: ErrNotFinal.
 func (l *tree) RootAt(size uint64) (treaty.Hash, error) {
 	if have := l.FinalSize(); size > have {
 		return treaty.Hash{}, fmt.Errorf("%w: root at %d, the final size is %d", ErrNotFinal, size, have)

@@ -4,12 +4,12 @@ import "github.com/hashicorp/raft"
 
 const (
 	cacheEntries = 4_096
-	// cacheBytes bounds the data the cache holds on to: four of the largest entries.
+	// cacheBytes bounds the data in the cache. It fits four entries of the largest size.
 	cacheBytes = 2 << 20
 )
 
-// cache holds the newest entries: followers are sent what was just written, and raft reads every entry back once to
-// apply it. The entries from..to are held, without gaps; from > to means none.
+// cache is a ring buffer of the newest entries, which Raft reads back soon after writing them, to replicate and apply
+// them. It holds all indexes in [from, to], and is empty if from > to.
 type cache struct {
 	ring     []raft.Log
 	from, to uint64
@@ -38,7 +38,7 @@ func (c *cache) evictFirst() {
 	c.from++
 }
 
-// add appends the entry behind the last one held; one that does not follow it starts the cache again.
+// add appends an entry. If the entry does not follow the last cached one, add empties the cache first.
 func (c *cache) add(l *raft.Log) {
 	if c.from > c.to || l.Index != c.to+1 {
 		c.reset()
@@ -55,8 +55,8 @@ func (c *cache) add(l *raft.Log) {
 	}
 }
 
-// keep forgets everything outside of from..to.
-func (c *cache) keep(from, to uint64) {
+// retain evicts all entries outside [from, to].
+func (c *cache) retain(from, to uint64) {
 	for c.from <= c.to && c.from < from {
 		c.evictFirst()
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Would catch a decoder that panics, takes bytes the encoder does not write, or gives back another entry.
+// Would catch a decoder that panics, accepts bytes that the encoder does not write, or returns a different entry.
 func FuzzEntry(f *testing.F) {
 	f.Add(encodeEntry(nil, &raft.Log{Index: 7, Term: 3, Type: raft.LogCommand, Data: []byte("data")}))
 	f.Add(encodeEntry(nil, &raft.Log{Index: 7, Term: 3, Type: raft.LogNoop}))

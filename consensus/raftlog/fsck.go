@@ -13,55 +13,55 @@ import (
 	"truceline/treaty"
 )
 
-// StoreName is what findings call what this package stores.
+// StoreName is the name of this store in fsck findings.
 const StoreName = "order"
 
-// The stable values: raft's own; the vote in an election that this nation has signed, and the proof of the term
-// (raftnet).
+// Keys of the stable store. hashicorp/raft writes the first three. Only earlier releases wrote signedVote and
+// termProof.
 const (
 	currentTerm = "CurrentTerm"
 	voteTerm    = "LastVoteTerm"
 	voteFor     = "LastVoteCand"
 	signedVote  = "truceline/election"
 	termProof   = "truceline/term"
-	viewProof   = "truceline/view" // node/member keeps it
+	viewProof   = "truceline/view" // written by node/member/internal/pacemaker
 )
 
-// checkEvery is how many entries lie between two calls of progress.
-const checkEvery = 1 << 14
+// progressEvery is the number of keys between two calls of progress.
+const progressEvery = 1 << 14
 
-// StableRange is where the stable values lie: what this nation has voted in elections.
+// StableRange returns the key range of the stable store, which holds this node's term and vote.
 func StableRange() (from, to []byte) {
 	return []byte{Prefix, stableSpace}, []byte{Prefix, stableSpace + 1}
 }
 
-// binds are the values that say what this nation has voted.
-var binds = map[string]bool{currentTerm: true, voteTerm: true, voteFor: true}
+// voteKeys holds the keys that record this node's term and vote. If one is damaged, the repair needs backup mode.
+var voteKeys = map[string]bool{currentTerm: true, voteTerm: true, voteFor: true}
 
-// CheckStable says what is wrong with a stable value.
+// CheckStable returns an error unless v is a valid value for key, a database key of the stable store.
 func CheckStable(key, v []byte) error {
 	switch name := string(key[2:]); name {
 	case currentTerm, voteTerm:
 		if len(v) != 8 {
-			return fmt.Errorf("%d bytes, a number has 8", len(v))
+			return fmt.Errorf("the number has %d bytes, want 8", len(v))
 		}
 	case voteFor:
 		if len(v) == 0 || len(v) > maxStableKey {
-			return fmt.Errorf("a candidate's name of %d bytes", len(v))
+			return fmt.Errorf("the candidate's name has %d bytes, want 1 to %d", len(v), maxStableKey)
 		}
-	case signedVote, termProof: // of elections by vote, which an earlier version held
-	case viewProof: // a new one comes with the next change of leader
+	case signedVote, termProof: // written by earlier releases, and no longer read
+	case viewProof: // safe to remove if invalid: the next view change writes a new one
 		_, err := treaty.DecodeViewProof(v)
 		return err
 	default:
-		return errors.New("raft keeps no such value")
+		return errors.New("the Raft stable store has no such key")
 	}
 	return nil
 }
 
-// Check reads every entry and every stable value and adds to out what is wrong, of the entries only the first. It
-// changes nothing. A bad log is removed whole: what of it is certified is in the ledger, and a leader sends the rest
-// again.
+// Check reads all entries and stable values, and adds the faults to out; of the entries it reports only the first bad
+// one. It writes nothing. The repair for a bad entry removes the whole log, because the certified entries are in the
+// ledger and the leader sends the others again.
 func Check(db *pebble.DB, out *fsck.Report, progress fsck.Progress) error {
 	remove := func(key string, wrong error, keys [2][]byte) {
 		out.Add(fsck.Finding{
@@ -73,19 +73,19 @@ func Check(db *pebble.DB, out *fsck.Report, progress fsck.Progress) error {
 	if err != nil {
 		return fmt.Errorf("check the Raft log: %w", err)
 	}
-	var last raft.Log // entry that was read
-	var bad error     // about the first that is wrong
+	var last raft.Log // the last entry that was read
+	var bad error     // the fault of the first bad entry
 	var term []byte
 	done := uint64(0)
 	for ok := it.First(); ok && err == nil; ok = it.Next() {
 		k, v := bytes.Clone(it.Key()), it.Value()
-		if done++; done%checkEvery == 0 && progress != nil {
+		if done++; done%progressEvery == 0 && progress != nil {
 			err = progress(StoreName, done, 0)
 		}
 		switch {
 		case len(k) == 10 && k[1] == logSpace:
 			if bad == nil {
-				bad = follows(&last, binary.BigEndian.Uint64(k[2:]), v)
+				bad = readNext(&last, binary.BigEndian.Uint64(k[2:]), v)
 			}
 		case len(k) < 2 || k[1] != stableSpace:
 			remove(fmt.Sprintf("%q", k), errors.New("the Raft store has no such key"), fsck.Key(k))
@@ -96,7 +96,7 @@ func Check(db *pebble.DB, out *fsck.Report, progress fsck.Progress) error {
 			}
 			switch {
 			case wrong == nil:
-			case binds[name]:
+			case voteKeys[name]:
 				out.Damaged(StoreName, name, wrong.Error())
 			default:
 				remove(name, wrong, fsck.Key(k))
@@ -110,7 +110,7 @@ func Check(db *pebble.DB, out *fsck.Report, progress fsck.Progress) error {
 		out.Damaged(StoreName, currentTerm, "the current term is missing")
 	}
 	if len(term) == 8 && bad == nil && last.Term > binary.BigEndian.Uint64(term) {
-		bad = fmt.Errorf("term %d, and the current one is %d", last.Term, binary.BigEndian.Uint64(term))
+		bad = fmt.Errorf("term %d is above the current term %d", last.Term, binary.BigEndian.Uint64(term))
 	}
 	if bad != nil {
 		remove(fmt.Sprintf("entry %d", last.Index), bad, [2][]byte{logKey(0), logEnd()})
@@ -118,8 +118,9 @@ func Check(db *pebble.DB, out *fsck.Report, progress fsck.Progress) error {
 	return nil
 }
 
-// follows reads the entry that comes after last, and takes its place: numbers have no gaps, and terms never fall.
-func follows(last *raft.Log, index uint64, v []byte) error {
+// readNext decodes the entry at index into last. It returns an error if the entry is malformed, does not directly
+// follow last, or has a lower term.
+func readNext(last *raft.Log, index uint64, v []byte) error {
 	before := *last
 	last.Index = index
 	if before.Index > 0 && index != before.Index+1 {

@@ -10,8 +10,8 @@ import (
 	"truceline/internal/fsck"
 )
 
-// One value is damaged. Would catch a log that raft cannot start on and nobody repairs, and one whose repair forgets what
-// this nation voted without backup mode.
+// Each case damages one value. Would catch a log on which Raft cannot start but that Check passes, and a repair that
+// erases this node's vote without backup mode.
 func TestCheck(t *testing.T) {
 	key := func(kind string, index byte) []byte { return append([]byte("r"+kind), 0, 0, 0, 0, 0, 0, 0, index) }
 	for _, c := range []struct {

@@ -10,45 +10,45 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// MaxSnapshot bounds what raft calls a snapshot and is here the bytes of one certificate.
+// MaxSnapshot bounds the size of a Raft snapshot, which here is one encoded certificate.
 const MaxSnapshot = 8 << 10
 
-// configurationIndex is where every node's log holds the roster: entry 1, written at the founding.
+// configurationIndex is the index of the only configuration entry, which lists the members.
 const configurationIndex = 1
 
-// Certified is the node's knowledge of certified points. Both methods are called from raft's goroutines.
+// Certified gives access to the node's certificates. Raft's goroutines call both methods.
 type Certified interface {
-	// Latest is the highest certified point this node has the final state of: the raft entry it ends with, and the
-	// certificate. ok is false before the first.
+	// Latest returns the highest certificate whose state this node holds, with the index and term of its last Raft
+	// entry. ok is false before the first certificate.
 	Latest() (index, term uint64, data []byte, ok bool)
-	// Accept checks a certificate from a peer against the raft entry it is said to end with. When it returns nil, the
-	// certificate is kept for good; what the state machine lacks up to there is fetched when raft restores from data.
+	// Accept verifies that data is a certificate that ends with the given Raft entry. If it returns nil, it has stored
+	// the certificate durably. Missing entries are fetched later, when Raft restores from data.
 	Accept(index, term uint64, data []byte) error
 }
 
-// SnapshotsConfig is what Snapshots needs.
+// SnapshotsConfig holds the dependencies of Snapshots.
 type SnapshotsConfig struct {
 	Certified Certified
-	// Configuration is the roster as raft sees it; a snapshot with any other is refused.
+	// Configuration returns the members as a Raft configuration. A snapshot with another configuration is refused.
 	Configuration func() raft.Configuration
-	// Log is asked whether its entries agree with an accepted certificate.
+	// Log is the Raft log, which is compared with each accepted certificate.
 	Log *Store
-	// OnDiverged is told that the log contradicts a certificate just accepted: the node must re-open raft at the
-	// certified point (Align, or Wipe). It runs on raft's main goroutine: note it and return.
+	// OnDiverged is called if the log contradicts a certificate that was just accepted. The node must then reopen Raft
+	// at that certificate, after Align or Wipe. OnDiverged runs on Raft's main goroutine, so it must not block.
 	OnDiverged func(index uint64)
 }
 
-// Validate reports every problem at once.
+// Validate returns an error that lists every missing field.
 func (c *SnapshotsConfig) Validate() error {
 	var errs []error
 	if c.Certified == nil {
-		errs = append(errs, errors.New("no Certified"))
+		errs = append(errs, errors.New("Certified is missing"))
 	}
 	if c.Configuration == nil {
-		errs = append(errs, errors.New("no Configuration"))
+		errs = append(errs, errors.New("Configuration is missing"))
 	}
 	if c.Log == nil {
-		errs = append(errs, errors.New("no Log"))
+		errs = append(errs, errors.New("Log is missing"))
 	}
 	if c.OnDiverged == nil {
 		errs = append(errs, errors.New("OnDiverged is missing"))
@@ -59,15 +59,16 @@ func (c *SnapshotsConfig) Validate() error {
 	return nil
 }
 
-// Snapshots is a raft.SnapshotStore that stores nothing: what it lists is the latest certified point, and what it
-// takes in goes to Certified.Accept. So a leader's snapshot counts only if it is a certificate, and a refused one
-// leaves no trace: a store of files would drop the last good snapshot for it, and the node could not start again.
+// Snapshots is a raft.SnapshotStore without storage of its own. It lists the node's latest certificate, and passes an
+// incoming snapshot to Certified.Accept. A leader's snapshot therefore counts only if it is a valid certificate. A
+// file-based store would replace its last good snapshot by an invalid one, and the node could not start again.
 type Snapshots struct {
 	cfg SnapshotsConfig
 
 	mu sync.Mutex
-	// staged was accepted from a peer and waits for raft to restore from it; listed was shown to raft last. Both stay
-	// openable though Latest moves on: raft takes index and term from the first and bytes from a later call.
+	// staged is the snapshot that was accepted from a peer, until Raft has restored from it. listed is the last result
+	// of List. Open must find both after Latest has advanced, because Raft reads a snapshot's metadata and its bytes in
+	// separate calls.
 	staged, listed *snapshot
 }
 
@@ -79,7 +80,7 @@ type snapshot struct {
 	data        []byte
 }
 
-// NewSnapshots makes the store.
+// NewSnapshots returns a snapshot store, or an error if cfg is incomplete.
 func NewSnapshots(cfg SnapshotsConfig) (*Snapshots, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -96,7 +97,7 @@ func (s *Snapshots) meta(p *snapshot) *raft.SnapshotMeta {
 	}
 }
 
-// List is the latest certified point, or nothing before the first.
+// List returns the latest certificate as the only snapshot, or nothing before the first certificate.
 func (s *Snapshots) List() ([]*raft.SnapshotMeta, error) {
 	index, term, data, ok := s.cfg.Certified.Latest()
 	if !ok {
@@ -113,35 +114,36 @@ func (s *Snapshots) List() ([]*raft.SnapshotMeta, error) {
 	return []*raft.SnapshotMeta{s.meta(p)}, nil
 }
 
-// Open gives the bytes of the snapshot accepted or listed last.
+// Open returns the snapshot with the given id, which must be the last one that was accepted or listed.
 func (s *Snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, p := range []*snapshot{s.staged, s.listed} {
 		if p != nil && p.id == id {
-			return s.meta(p), &reader{Reader: bytes.NewReader(p.data), store: s, of: p}, nil
+			return s.meta(p), &reader{Reader: bytes.NewReader(p.data), store: s, source: p}, nil
 		}
 	}
 	return nil, nil, fmt.Errorf("raft snapshots: %s is not the latest certified point any more", id)
 }
 
-// reader gives the staged snapshot up once raft has read it.
+// reader reads a snapshot. Closing it releases the snapshot if that is the staged one.
 type reader struct {
 	*bytes.Reader
-	store *Snapshots
-	of    *snapshot
+	store  *Snapshots
+	source *snapshot
 }
 
 func (r *reader) Close() error {
 	r.store.mu.Lock()
 	defer r.store.mu.Unlock()
-	if r.store.staged == r.of {
+	if r.store.staged == r.source {
 		r.store.staged = nil
 	}
 	return nil
 }
 
-// Create takes in a certificate from a peer. Raft's own periodic snapshots are switched off and never come here.
+// Create returns a sink for a certificate from a peer. Raft's own periodic snapshots are disabled, so they never reach
+// it.
 func (s *Snapshots) Create(version raft.SnapshotVersion, index, term uint64, configuration raft.Configuration,
 	configIndex uint64, _ raft.Transport,
 ) (raft.SnapshotSink, error) {
@@ -155,7 +157,7 @@ func (s *Snapshots) Create(version raft.SnapshotVersion, index, term uint64, con
 	return &sink{store: s, index: index, term: term}, nil
 }
 
-// sink gathers at most MaxSnapshot bytes.
+// sink buffers an incoming snapshot of at most MaxSnapshot bytes.
 type sink struct {
 	store       *Snapshots
 	index, term uint64
@@ -163,10 +165,10 @@ type sink struct {
 	done        bool
 }
 
-// ID names the snapshot.
+// ID returns the snapshot's id.
 func (k *sink) ID() string { return snapshotID(k.index, k.term) }
 
-// Write takes bytes up to the limit.
+// Write appends p to the snapshot. It fails if the total would exceed MaxSnapshot.
 func (k *sink) Write(p []byte) (int, error) {
 	if k.done || len(k.data)+len(p) > MaxSnapshot {
 		return 0, fmt.Errorf("raft snapshots: more than %d bytes", MaxSnapshot)
@@ -175,16 +177,16 @@ func (k *sink) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Cancel forgets it.
+// Cancel discards the snapshot.
 func (k *sink) Cancel() error {
 	k.done, k.data = true, nil
 	return nil
 }
 
-// Close has the certificate checked, and only then makes it the snapshot to restore from.
+// Close passes the certificate to Certified.Accept. Only if that succeeds can Raft restore from the snapshot.
 func (k *sink) Close() error {
 	if k.done {
-		return errors.New("raft snapshots: closed already")
+		return errors.New("raft snapshots: the sink is already closed")
 	}
 	k.done = true
 	s := k.store

@@ -11,7 +11,7 @@ import (
 	"truceline/consensus/raftlog"
 )
 
-// ledger plays the node's certificates: "good" data is accepted and becomes the latest.
+// ledger is a fake Certified. It accepts the data "good", which then becomes the latest certificate.
 type ledger struct {
 	index, term uint64
 	data        []byte
@@ -64,8 +64,8 @@ func list(t *testing.T, s *raftlog.Snapshots) *raft.SnapshotMeta {
 	return ms[0]
 }
 
-// Would catch a refused snapshot that leaves a trace or evicts the good one, one that is not bounded, a foreign roster,
-// and an accepted one that raft can no longer open because finality has moved on.
+// Would catch a refused snapshot that is kept or evicts the good one, a snapshot of unbounded size or with other
+// members, and an accepted snapshot that Raft cannot open after finality has advanced.
 func TestSnapshots(t *testing.T) {
 	f := open(t, vfs.NewMem())
 	defer f.close(t)
@@ -79,7 +79,7 @@ func TestSnapshots(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l.index, l.term, l.data = 20, 3, []byte("later") // finality moves on before raft restores
+	l.index, l.term, l.data = 20, 3, []byte("later") // finality advances before Raft restores
 	m, r, err := s.Open(id)
 	if err != nil {
 		t.Fatal(err)
@@ -122,8 +122,8 @@ func TestSnapshots(t *testing.T) {
 	}
 }
 
-// Would catch a node that goes on with a log that contradicts the certificate it has just accepted: raft would refuse
-// its leader's entries for ever.
+// Would catch a node that keeps a log which contradicts the certificate that it has just accepted. Raft would then
+// refuse the leader's entries forever.
 func TestDivergedLog(t *testing.T) {
 	for _, c := range []struct {
 		last uint64

@@ -14,17 +14,17 @@ const (
 	maxStableValue = treaty.MaxViewProof
 )
 
-// errNotFound has exactly the text that raft compares with; Pebble's own ("pebble: not found") stops raft from
-// starting.
+// errNotFound has the exact text that Raft expects for a missing key. With Pebble's "pebble: not found", Raft fails to
+// start.
 var errNotFound = errors.New("not found")
 
-// Set keeps one value, synced.
+// Set stores a value, and syncs it to disk.
 func (s *Store) Set(key, val []byte) error {
 	if len(key) > maxStableKey || len(val) > maxStableValue {
-		return fmt.Errorf("raft stable store: %q: %d bytes of value: over the limit", key, len(val))
+		return fmt.Errorf("raft stable store: key %q or its value of %d bytes is too large", key, len(val))
 	}
-	s.write.Lock()
-	defer s.write.Unlock()
+	s.writeMu.Lock()
+	defer s.writeMu.Unlock()
 	b := s.cfg.DB.NewBatch()
 	defer b.Close()
 	err := b.Set(stableKey(key), val, nil)
@@ -32,12 +32,12 @@ func (s *Store) Set(key, val []byte) error {
 		err = s.commit(b)
 	}
 	if err != nil {
-		return s.fatal(fmt.Errorf("raft stable store: keep %q: %w", key, err))
+		return s.fatal(fmt.Errorf("raft stable store: set %q: %w", key, err))
 	}
 	return nil
 }
 
-// Get reads one value. A missing one is an error with the text "not found".
+// Get returns the value of a key. For a missing key, the error has the text "not found".
 func (s *Store) Get(key []byte) ([]byte, error) {
 	v, err := kv.Get(s.cfg.DB, stableKey(key))
 	if err != nil {
@@ -49,19 +49,19 @@ func (s *Store) Get(key []byte) ([]byte, error) {
 	return v, nil
 }
 
-// SetUint64 keeps one number, synced.
+// SetUint64 stores a number, and syncs it to disk.
 func (s *Store) SetUint64(key []byte, val uint64) error {
 	return s.Set(key, binary.BigEndian.AppendUint64(nil, val))
 }
 
-// GetUint64 reads one number. A missing one is an error with the text "not found".
+// GetUint64 returns the number under a key. For a missing key, the error has the text "not found".
 func (s *Store) GetUint64(key []byte) (uint64, error) {
 	b, err := s.Get(key)
 	if err != nil {
 		return 0, err
 	}
 	if len(b) != 8 {
-		return 0, fmt.Errorf("raft stable store: %q has %d bytes, a number has 8", key, len(b))
+		return 0, fmt.Errorf("raft stable store: %q has %d bytes, want 8", key, len(b))
 	}
 	return binary.BigEndian.Uint64(b), nil
 }

@@ -10,36 +10,37 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// ErrCertified: somebody wanted to truncate what a certificate covers. The certificate wins; the peer that asked is
-// wrong or lying.
+// ErrCertified means that a truncation would remove certified entries. The leader that caused it is faulty or hostile.
 var ErrCertified = errors.New("entries at or below the certified point are never truncated")
 
-// Config is what a Store needs.
+// Config holds the dependencies of a Store.
 type Config struct {
-	// DB is shared with other packages; this one keeps to Prefix. Its Logger's Fatalf must not return: Pebble calls it
-	// when a commit fails (a full disk) and then reports success. Let it panic: the Store turns that into an error.
+	// DB is shared with other packages; the Store uses only keys under Prefix. The Fatalf of its Logger must panic,
+	// because Pebble calls it when a commit fails, as on a full disk, and would then report success. The Store turns
+	// that panic into an error.
 	DB *pebble.DB
-	// Floor is the index of the latest certified entry this node holds the final state of, 0 before the first.
+	// Floor returns the index of the latest certified entry whose state this node holds, or 0 before the first
+	// certificate.
 	Floor func() uint64
-	// OnTruncate is called before entries from min on are removed because a new leader's log overwrites them. The node
-	// must put those that it had applied aside, and rebuild its tentative layer; where it returns an error they stay.
-	// It runs on raft's main goroutine: do not wait.
+	// OnTruncate is called before the entries from min on are removed, because a new leader overwrites them. The node
+	// must set aside those that it has applied, and rebuild its tentative layer. If OnTruncate returns an error, the
+	// entries stay. It runs on Raft's main goroutine, so it must not block.
 	OnTruncate func(min uint64) error
 	// OnFatal is called once, when a write has failed. The node must stop.
 	OnFatal func(error)
 }
 
-// Validate reports every problem at once.
+// Validate returns an error that lists every missing field.
 func (c *Config) Validate() error {
 	var errs []error
 	if c.DB == nil {
 		errs = append(errs, errors.New("DB is missing"))
 	}
 	if c.Floor == nil {
-		errs = append(errs, errors.New("no Floor: without it certified entries are not protected"))
+		errs = append(errs, errors.New("Floor is missing: without it certified entries are not protected"))
 	}
 	if c.OnTruncate == nil {
-		errs = append(errs, errors.New("OnTruncate is missing: raft never un-applies, the node must"))
+		errs = append(errs, errors.New("OnTruncate is missing: the node must roll back applied entries itself"))
 	}
 	if c.OnFatal == nil {
 		errs = append(errs, errors.New("OnFatal is missing"))
@@ -54,10 +55,10 @@ func (c *Config) Validate() error {
 type Store struct {
 	cfg Config
 
-	write sync.Mutex // one writer at a time; readers do not wait for its fsync
+	writeMu sync.Mutex // serializes writers, so that readers do not wait for an fsync
 
 	mu          sync.RWMutex
-	first, last uint64 // 0 and 0 when empty
+	first, last uint64 // the range of stored indexes; both are 0 if the log is empty
 	cache       cache
 	failed      error
 }
@@ -68,7 +69,7 @@ var (
 	_ raft.MonotonicLogStore = (*Store)(nil)
 )
 
-// Open reads where the log begins and ends.
+// Open returns a Store for the log in cfg.DB, after reading its first and last index.
 func Open(cfg Config) (*Store, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -97,25 +98,25 @@ func indexOf(key []byte) (uint64, error) {
 	return binary.BigEndian.Uint64(key[2:]), nil
 }
 
-// IsMonotonic tells raft that the log has no gaps, so that after InstallSnapshot it empties it.
+// IsMonotonic returns true: the log allows no gaps, so Raft must empty it after installing a snapshot.
 func (s *Store) IsMonotonic() bool { return true }
 
-// FirstIndex is the lowest index held, 0 for none.
+// FirstIndex returns the lowest stored index, or 0 if the log is empty.
 func (s *Store) FirstIndex() (uint64, error) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.first, nil
 }
 
-// LastIndex is the highest index held, 0 for none.
+// LastIndex returns the highest stored index, or 0 if the log is empty.
 func (s *Store) LastIndex() (uint64, error) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.last, nil
 }
 
-// GetLog reads one entry. An index not held gives raft.ErrLogNotFound itself: raft compares with ==, and sends no
-// snapshot for a wrapped one.
+// GetLog reads the entry at index into l. For a missing entry it returns raft.ErrLogNotFound unwrapped, because Raft
+// compares with == to decide whether to send a snapshot.
 func (s *Store) GetLog(index uint64, l *raft.Log) error {
 	s.mu.RLock()
 	e, ok := s.cache.get(index)
@@ -130,7 +131,7 @@ func (s *Store) GetLog(index uint64, l *raft.Log) error {
 	}
 	b, closer, err := s.cfg.DB.Get(logKey(index))
 	if errors.Is(err, pebble.ErrNotFound) {
-		return raft.ErrLogNotFound // removed in the meantime
+		return raft.ErrLogNotFound // removed by a concurrent writer
 	}
 	if err != nil {
 		return fmt.Errorf("raft log: read index %d: %w", index, err)
@@ -139,16 +140,16 @@ func (s *Store) GetLog(index uint64, l *raft.Log) error {
 	return errors.Join(err, closer.Close())
 }
 
-// StoreLog is StoreLogs of one entry.
+// StoreLog appends one entry, like StoreLogs.
 func (s *Store) StoreLog(l *raft.Log) error { return s.StoreLogs([]*raft.Log{l}) }
 
-// StoreLogs appends entries in one synced batch. They must follow the last one held.
+// StoreLogs appends entries in one synced batch. They must directly follow the last stored entry.
 func (s *Store) StoreLogs(logs []*raft.Log) error {
 	if len(logs) == 0 {
 		return nil
 	}
-	s.write.Lock()
-	defer s.write.Unlock()
+	s.writeMu.Lock()
+	defer s.writeMu.Unlock()
 	next := logs[0].Index
 	switch {
 	case s.last > 0 && next != s.last+1:
@@ -158,13 +159,13 @@ func (s *Store) StoreLogs(logs []*raft.Log) error {
 	}
 	size := 0
 	for i, l := range logs {
-		if err := storable(l); err != nil {
+		if err := checkStorable(l); err != nil {
 			return fmt.Errorf("raft log: store: %w", err)
 		}
 		if l.Index != next+uint64(i) {
 			return fmt.Errorf("raft log: entry %d is at the index of entry %d", l.Index, next+uint64(i))
 		}
-		size += entryHead + len(l.Data) + 24
+		size += entryHeaderLen + len(l.Data) + 24
 	}
 	b := s.cfg.DB.NewBatchWithSize(size)
 	defer b.Close()
@@ -190,7 +191,8 @@ func (s *Store) StoreLogs(logs []*raft.Log) error {
 	return nil
 }
 
-// commit syncs a batch. Pebble reports a failed commit by calling its logger's Fatalf; one that panics ends up here.
+// commit commits a batch with Sync, unless the store has failed. It turns the panic of Pebble's Fatalf into an error
+// (see Config.DB).
 func (s *Store) commit(b *pebble.Batch) (err error) {
 	s.mu.RLock()
 	err = s.failed
@@ -210,21 +212,21 @@ func (s *Store) commit(b *pebble.Batch) (err error) {
 	return b.Commit(pebble.Sync)
 }
 
-// fatal marks the store as failed and tells the node, once.
+// fatal marks the store as failed, and returns err. Only the first call invokes OnFatal.
 func (s *Store) fatal(err error) error {
 	s.mu.Lock()
-	told := s.failed != nil
-	if !told {
+	failedBefore := s.failed != nil
+	if !failedBefore {
 		s.failed = err
 	}
 	s.mu.Unlock()
-	if !told {
-		s.cfg.OnFatal(fmt.Errorf("%w (free the disk and start the node again; what was acknowledged is intact)", err))
+	if !failedBefore {
+		s.cfg.OnFatal(fmt.Errorf("%w (free the disk and start the node again; acknowledged data is intact)", err))
 	}
 	return err
 }
 
-// Failed is the error that made the store stop, nil while it works.
+// Failed returns the write error that stopped the store, or nil.
 func (s *Store) Failed() error {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

@@ -20,18 +20,18 @@ import (
 	"truceline/consensus/raftlog"
 )
 
-// fixture is a store whose node is played by the test.
+// fixture is a Store whose callbacks the test controls.
 type fixture struct {
 	*raftlog.Store
 	db        *pebble.DB
 	floor     uint64
 	truncated []uint64
-	refuse    error // what OnTruncate answers
+	refuse    error // the error that OnTruncate returns
 	mu        sync.Mutex
 	fatal     []error
 }
 
-// fatalPanics makes Pebble's fatal commit errors reach the store, as Config.DB asks.
+// fatalPanics is a Pebble logger whose Fatalf panics, as Config.DB requires.
 type fatalPanics struct{}
 
 func (fatalPanics) Infof(string, ...any)      {}
@@ -101,8 +101,8 @@ func wantBounds(t *testing.T, s raft.LogStore, first, last uint64) {
 	}
 }
 
-// Would catch every way in which this store differs from what raft expects of one: empty bounds, sentinel errors,
-// order, gaps, what is kept of an entry, and the same after a restart (where nothing is cached).
+// Would catch a deviation from Raft's contract for a store: the bounds of an empty log, sentinel errors, order, gaps
+// and stored fields, also after a restart empties the cache.
 func TestConformance(t *testing.T) {
 	fs := vfs.NewMem()
 	f := open(t, fs)
@@ -146,7 +146,7 @@ func TestConformance(t *testing.T) {
 	f.close(t)
 }
 
-// Would catch a stable store raft cannot start on: it compares the text of the error for a missing key.
+// Would catch a stable store on which Raft cannot start, because Raft compares the text of the error for a missing key.
 func TestStable(t *testing.T) {
 	fs := vfs.NewMem()
 	f := open(t, fs)
@@ -178,8 +178,8 @@ func TestStable(t *testing.T) {
 	wantBounds(t, f, 0, 0)
 }
 
-// Would catch a certified entry being truncated, a hole in the log, a truncation the node is not told of, and
-// compaction beyond what is certified or of the anchor a leader needs after sending a snapshot.
+// Would catch truncation of a certified entry, a hole in the log, and a truncation without OnTruncate. Would also catch
+// compaction of uncertified entries, or of the entry that a leader needs after sending a snapshot.
 func TestTruncateAndCompact(t *testing.T) {
 	f := open(t, vfs.NewMem())
 	defer f.close(t)
@@ -220,7 +220,7 @@ func TestTruncateAndCompact(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantBounds(t, f, 6, 12)
-	f.floor = 12 // as after InstallSnapshot: all of it is certified, raft empties the log
+	f.floor = 12 // as after InstallSnapshot: the whole log is certified, and Raft empties it
 	if err := f.DeleteRange(6, 12); err != nil {
 		t.Fatal(err)
 	}
@@ -235,7 +235,7 @@ func TestTruncateAndCompact(t *testing.T) {
 	wantBounds(t, f, 13, 15)
 }
 
-// Would catch a log of another history surviving a start at a certified point, and a good one being thrown away.
+// Would catch a log that contradicts the certificate and survives Align, and a consistent log that Align wipes.
 func TestAlign(t *testing.T) {
 	for _, c := range []struct {
 		name        string
@@ -270,8 +270,8 @@ func TestAlign(t *testing.T) {
 	}
 }
 
-// Would catch a log of an order that the nations have not certified, which is kept, and one that is only behind, taken
-// for such.
+// Would catch a log that conflicts with the certified history and is not detected, and a log that is merely shorter and
+// is reported as a conflict.
 func TestContradicts(t *testing.T) {
 	f := open(t, vfs.NewMem())
 	defer f.close(t)
@@ -289,8 +289,8 @@ func TestContradicts(t *testing.T) {
 	}
 }
 
-// Would catch a write that is acknowledged before it is on the disk: the power is cut after every single operation, and
-// every acknowledged one must be there, whatever part of the unsynced data the disk kept.
+// Would catch a write that is acknowledged before it is on disk. The power is cut after every operation, and every
+// acknowledged write must survive, whichever unsynced data the disk kept.
 func TestPowerCutAfterEveryWrite(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	mem := vfs.NewCrashableMem()
@@ -342,8 +342,8 @@ func TestPowerCutAfterEveryWrite(t *testing.T) {
 	f.close(t)
 }
 
-// Would catch a full disk that is not reported, reported twice, or leaves a store that pretends to work; and
-// acknowledged entries missing after it.
+// Would catch a full disk that is not reported or is reported twice, a store that still accepts writes afterwards, and
+// the loss of acknowledged entries.
 func TestFullDisk(t *testing.T) {
 	mem := vfs.NewCrashableMem()
 	var full errorfs.Toggle

@@ -6,16 +6,16 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// DeleteRange removes min..max, both included. It is the last line against a leader that overwrites what is certified,
-// and against compaction of what is not, which could never be taken back. Raft calls it for two reasons:
+// DeleteRange removes the entries in [min, max]. It is the last defence against two irreversible losses: overwriting
+// certified entries, and compacting uncertified ones. Raft calls it in two cases:
 //
-//   - a new leader's log overwrites a suffix: allowed above the certified point only, and OnTruncate is told;
-//   - after InstallSnapshot it empties the log: allowed when all of it lies at or below the certified point. Where
-//     entries above it are held the call is refused, raft logs that and goes on, and they stay usable: they follow the
-//     certified entry (Snapshots says so through OnDiverged when they do not).
+//   - A new leader overwrites a suffix. This is allowed only above the certified index, and calls OnTruncate.
+//   - Raft empties the log after InstallSnapshot. This is allowed only if all entries are certified. Otherwise Raft
+//     logs the error and continues with the remaining entries. If they do not follow the certified entry,
+//     Snapshots calls OnDiverged.
 func (s *Store) DeleteRange(min, max uint64) error {
-	s.write.Lock()
-	defer s.write.Unlock()
+	s.writeMu.Lock()
+	defer s.writeMu.Unlock()
 	if s.last == 0 || min > max || max < s.first || min > s.last {
 		return nil
 	}
@@ -25,9 +25,9 @@ func (s *Store) DeleteRange(min, max uint64) error {
 	case min > s.first && !suffix:
 		return fmt.Errorf("raft log: remove %d to %d: would leave a hole in %d to %d", min, max, s.first, s.last)
 	case !suffix && max > floor:
-		return fmt.Errorf("raft log: compact to %d: only up to the certified point, %d", max, floor)
+		return fmt.Errorf("raft log: compact to %d: beyond the certified point, %d", max, floor)
 	case suffix && s.last <= floor && min <= s.first:
-		return s.remove(s.first, s.last) // all of it is certified: compaction
+		return s.remove(s.first, s.last) // the whole log is certified, so this is a compaction
 	case suffix && (min <= floor || min <= 1):
 		return fmt.Errorf("raft log: truncate from %d, certified up to %d: %w", min, floor, ErrCertified)
 	}
@@ -43,15 +43,16 @@ func (s *Store) DeleteRange(min, max uint64) error {
 	return s.remove(min, s.last)
 }
 
-// CompactTo removes the entries below index, which must be certified. Entry index itself stays: after sending a
-// snapshot a leader reads the entry at the certified point to send what follows it, and where it is gone, it sends
-// the snapshot again, for ever. Never compact to an index raft has not applied yet: raft panics on the missing entry.
-// Leave as many entries as a follower may lag without needing a snapshot.
+// CompactTo removes the entries below index, which must be certified. The entry at index stays, because a leader reads
+// it to continue after sending a snapshot; without it, the leader would resend the snapshot forever.
+//
+// The caller must not compact beyond Raft's applied index, or Raft panics on the missing entry. It should leave as many
+// entries as a follower may lag without needing a snapshot.
 func (s *Store) CompactTo(index uint64) error {
-	s.write.Lock()
-	defer s.write.Unlock()
+	s.writeMu.Lock()
+	defer s.writeMu.Unlock()
 	if floor := s.cfg.Floor(); index > floor {
-		return fmt.Errorf("raft log: compact to %d: only up to the certified point, %d", index, floor)
+		return fmt.Errorf("raft log: compact to %d: beyond the certified point, %d", index, floor)
 	}
 	if s.last == 0 || index <= s.first {
 		return nil
@@ -63,20 +64,20 @@ func (s *Store) CompactTo(index uint64) error {
 	return s.remove(s.first, index-1)
 }
 
-// Wipe removes every entry and keeps term and vote, so that raft can be opened again at the certified point. Raft must
+// Wipe removes all entries but keeps the term and vote, so that Raft can be reopened at the last certificate. Raft must
 // be stopped.
 func (s *Store) Wipe() error {
-	s.write.Lock()
-	defer s.write.Unlock()
+	s.writeMu.Lock()
+	defer s.writeMu.Unlock()
 	if s.last == 0 {
 		return nil
 	}
 	return s.remove(s.first, s.last)
 }
 
-// Align makes the log agree with a certified point, and says whether it had to wipe it: where the log ends before
-// index, begins behind the entry after it, or holds another term there, its entries are from another history. Raft must
-// be stopped; call it before every start.
+// Align wipes the log unless it can continue from the certified entry with the given index and term, and reports
+// whether it did. The log cannot continue if it ends before index, begins after index+1, or has another term at index.
+// Call Align before every start, while Raft is stopped.
 func (s *Store) Align(index, term uint64) (wiped bool, err error) {
 	if s.Aligned(index, term) {
 		return false, nil
@@ -90,8 +91,8 @@ func (s *Store) Aligned(index, term uint64) bool {
 	return last == 0 || last >= index && first <= index+1 && s.agrees(index, term)
 }
 
-// Contradicts reports whether the log shows another history than one in which entry index has this term. One that is only
-// behind does not: terms rise along a log.
+// Contradicts reports whether the log conflicts with a history in which the entry at index has the given term. A
+// shorter log conflicts only if its last term is higher, because terms never decrease along a log.
 func (s *Store) Contradicts(index, term uint64) bool {
 	_, last := s.bounds()
 	if last >= index {
@@ -107,7 +108,7 @@ func (s *Store) bounds() (first, last uint64) {
 	return s.first, s.last
 }
 
-// agrees reports whether the log does not contradict entry index having this term.
+// agrees reports whether the entry at index has the given term, or is not in the log.
 func (s *Store) agrees(index, term uint64) bool {
 	var l raft.Log
 	err := s.GetLog(index, &l)
@@ -117,7 +118,8 @@ func (s *Store) agrees(index, term uint64) bool {
 	return err == nil && l.Term == term
 }
 
-// remove deletes from..to, which is a prefix, a suffix or all of the log. The write lock is held.
+// remove deletes the entries in [from, to], which must be a prefix, a suffix or all of the log. The caller holds
+// writeMu.
 func (s *Store) remove(from, to uint64) error {
 	b := s.cfg.DB.NewBatch()
 	defer b.Close()
@@ -140,6 +142,6 @@ func (s *Store) remove(from, to uint64) error {
 	default:
 		s.last = from - 1
 	}
-	s.cache.keep(s.first, s.last)
+	s.cache.retain(s.first, s.last)
 	return nil
 }

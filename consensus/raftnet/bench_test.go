@@ -30,14 +30,14 @@ type counter struct{ n int }
 func (c *counter) Apply(uint64, uint64, []byte) { c.n++ }
 func (c *counter) Restore([]byte) error         { return nil }
 
-// none is a node before its first certificate.
+// none is a source of certificates that has no certificate yet.
 type none struct{}
 
 func (none) Latest() (uint64, uint64, []byte, bool) { return 0, 0, nil, false }
 func (none) Accept(uint64, uint64, []byte) error    { return nil }
 
-// BenchmarkCommit is raft's own commit of 256-byte entries at n = 4 on loopback TCP with TLS, fsync on, all nodes in
-// this process on one disk, with 1 and 256 proposals in flight.
+// BenchmarkCommit measures Raft's commits of 256-byte entries, with 1 and 256 proposals in flight. Four nodes run in
+// this process, over loopback TCP with TLS, and fsync to one disk.
 func BenchmarkCommit(b *testing.B) {
 	const n = 4
 	fix := treatytest.New(n)
@@ -158,7 +158,7 @@ func load(b *testing.B, l *raftnet.Group, c int) {
 	b.ReportMetric(float64((rusage()-cpu).Microseconds())/float64(len(took)), "cpu-us/entry")
 }
 
-// rusage is the processor time of the whole process: all nodes and the load.
+// rusage returns the processor time of the whole process, including all nodes and the load generator.
 func rusage() time.Duration {
 	var r syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &r); err != nil {

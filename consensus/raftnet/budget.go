@@ -3,25 +3,25 @@ package raftnet
 import "time"
 
 const (
-	// A leader may send budgetBurst bytes of entries at once, and budgetRate a second in the long run: ten times what a
-	// network at full load orders, so that a node catches up in good time and no leader fills a disk in a minute. A
-	// burst is what raft sends in one request, 512 of the largest entries: with less, who is far behind would never get
-	// one through.
+	// A leader's entries are limited by a token bucket of budgetBurst bytes, which refills at budgetRate bytes a
+	// second. The rate is ten times that of a network at full load: a node catches up quickly, but no leader fills a
+	// disk in a minute. The burst is Raft's largest request, 512 entries of the largest size. With a smaller burst,
+	// such a request could never pass.
 	budgetBurst = 512 * (MaxEntry + budgetEntry)
 	budgetRate  = 32 << 20
-	// budgetEntry is what an entry costs beside its data, several times what it takes on the disk: 262,656 at once,
-	// 32,768 a second.
+	// budgetEntry is the charge in bytes for each entry in addition to its data, several times its overhead on disk. It
+	// limits a leader to 262,656 entries at once, and 32,768 a second.
 	budgetEntry = 1 << 10
 )
 
-// budget is how many bytes of entries a member may send now, or how often it may do something, as of some time.
+// budget is a member's remaining allowance, in bytes or in events, with the time at which it was last refilled.
 type budget struct {
-	left int64
-	at   time.Time
+	remaining int64
+	since     time.Time
 }
 
-// spend takes n bytes from a member's budget, if they are there.
-func (g *guard) spend(from string, n int) bool {
+// spendBytes deducts n bytes from a member's token bucket, and reports whether the bucket held that many.
+func (g *guard) spendBytes(from string, n int) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	b, now := g.budgets[from], time.Now()
@@ -29,49 +29,50 @@ func (g *guard) spend(from string, n int) bool {
 		b = &budget{budgetBurst, now}
 		g.budgets[from] = b
 	}
-	if gone := min(now.Sub(b.at), (budgetBurst/budgetRate+1)*time.Second); gone > 0 {
-		b.left = min(budgetBurst, b.left+int64(gone.Microseconds())*budgetRate/1e6)
-		b.at = now
+	if elapsed := min(now.Sub(b.since), (budgetBurst/budgetRate+1)*time.Second); elapsed > 0 {
+		b.remaining = min(budgetBurst, b.remaining+int64(elapsed.Microseconds())*budgetRate/1e6)
+		b.since = now
 	}
-	if b.left < int64(n) {
+	if b.remaining < int64(n) {
 		return false
 	}
-	b.left -= int64(n)
+	b.remaining -= int64(n)
 	return true
 }
 
-// A member may have so many streams ended for what it sent, in an election timeout; then none is taken from it until
-// that is over. Each may cost a line in the log; an honest member has none.
+// maxFaults is the number of a member's streams that may be refused in one election timeout. After that, all its
+// streams are reset until the period ends, because each refusal writes a log line. An honest member causes none.
 const maxFaults = 32
 
-// fault counts one.
-func (g *guard) fault(who string) { g.count(g.faults, who, maxFaults) }
+// countFault records that a member's stream was refused.
+func (g *guard) countFault(who string) { g.consume(g.faults, who, maxFaults) }
 
-// deaf reports whether there were too many.
-func (g *guard) deaf(who string) bool { return g.spent(g.faults, who) }
+// tooManyFaults reports whether a member has reached maxFaults in the current period.
+func (g *guard) tooManyFaults(who string) bool { return g.exhausted(g.faults, who) }
 
-// Raft may refuse so many AppendEntries of a member in an election timeout; then it is asked no more until that is
-// over. Each is a line in the log. An honest leader that looks for where a log parts from its own goes back one entry
-// each time.
-const maxMisses = 256
+// maxRejections is the number of a member's AppendEntries that Raft may reject in one election timeout. Further ones do
+// not reach Raft until the period ends, because each rejection writes a log line. An honest leader causes one rejection
+// per entry while it searches for the point at which the logs diverge.
+const maxRejections = 256
 
-// spent reports whether a member has nothing left of what count gives it.
-func (g *guard) spent(of map[string]*budget, who string) bool {
+// exhausted reports whether a member has used up its allowance for the current period (see consume).
+func (g *guard) exhausted(budgets map[string]*budget, who string) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	b := of[who]
-	return b != nil && b.left <= 0 && time.Since(b.at) < g.pace
+	b := budgets[who]
+	return b != nil && b.remaining <= 0 && time.Since(b.since) < g.period
 }
 
-// count takes one from what a member has left of most in this election timeout; false if there was nothing.
-func (g *guard) count(of map[string]*budget, who string, most int64) bool {
+// consume deducts one event from a member's allowance of limit events per election timeout. It returns false if the
+// allowance was already used up.
+func (g *guard) consume(budgets map[string]*budget, who string, limit int64) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	b, now := of[who], time.Now()
-	if b == nil || now.Sub(b.at) >= g.pace {
-		b = &budget{most, now}
-		of[who] = b
+	b, now := budgets[who], time.Now()
+	if b == nil || now.Sub(b.since) >= g.period {
+		b = &budget{limit, now}
+		budgets[who] = b
 	}
-	b.left--
-	return b.left >= 0
+	b.remaining--
+	return b.remaining >= 0
 }

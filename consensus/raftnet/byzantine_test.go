@@ -16,13 +16,13 @@ import (
 	"truceline/consensus/raftnet"
 )
 
-// A member that speaks raft's frames by hand: what it may say when it does not lead, and when it does.
+// These tests play a Byzantine member that writes Raft frames directly, both as a follower and as the leader.
 
 func (c *cluster) protocol(class string) protocol.ID {
 	return protocol.ID(fmt.Sprintf("/truceline/%x/raft/%s/3", c.fix.Net.Digest[:8], class))
 }
 
-// stream opens one from a liar's host.
+// stream opens a stream of the given class from n's host to another node.
 func (n *node) stream(to *node, class string) network.Stream {
 	n.c.t.Helper()
 	s, err := n.host.NewStream(context.Background(), to.host.ID(), n.c.protocol(class))
@@ -31,7 +31,7 @@ func (n *node) stream(to *node, class string) network.Stream {
 	return s
 }
 
-// ask writes frames and reads one answer; nil when the stream was ended instead.
+// ask writes frames and returns one reply, or nil if the peer ended the stream.
 func ask(t *testing.T, s network.Stream, frames ...[]byte) []byte {
 	t.Helper()
 	for _, f := range frames {
@@ -49,7 +49,7 @@ func ask(t *testing.T, s network.Stream, frames ...[]byte) []byte {
 	return append(head, body...)
 }
 
-// answers has a stopped node answer every request of a class by hand.
+// answers makes a stopped node reply to every request of a class with the result of answer.
 func (n *node) answers(class string, answer func(asked []byte) []byte) {
 	n.host.SetStreamHandler(n.c.protocol(class), func(s network.Stream) {
 		defer func() { _ = s.Reset() }()
@@ -62,26 +62,26 @@ func (n *node) answers(class string, answer func(asked []byte) []byte) {
 			if _, err := io.ReadFull(s, body); err != nil {
 				return
 			}
-			if _, err := s.Write(answer(append(head, body...))); err != nil { // nothing for nil
+			if _, err := s.Write(answer(append(head, body...))); err != nil { // a nil answer sends nothing
 				return
 			}
 		}
 	})
 }
 
-// byHand stops a node and has it lead the next view by hand, from the certified point on: its term, and the entry that
-// the others end with.
+// byHand stops a node and makes it the leader of the next view, so that the test can send its frames. It returns the
+// view's term, and the index and term of the other nodes' last entry.
 func (c *cluster) byHand(l *node) (term, index, indexTerm uint64) {
 	l.stop()
 	c.lead(l)
 	other := c.nodes[(l.i+1)%len(c.nodes)]
 	if index, indexTerm, _, _ = other.Latest(); index == 0 {
-		index, indexTerm = 1, 1 // the founding
+		index, indexTerm = 1, 1 // the configuration entry
 	}
 	return 64 * c.view.Number, index, indexTerm
 }
 
-// say is a frame in a node's own name.
+// say encodes a message with n as its sender.
 func (n *node) say(m raftnet.Message) []byte {
 	m.From = n.id
 	f, err := m.Frame()
@@ -89,7 +89,7 @@ func (n *node) say(m raftnet.Message) []byte {
 	return f
 }
 
-// begin is the first order of a leader: the Noop of its term, and entries behind it.
+// begin returns a leader's first AppendEntries: the Noop of its term, followed by the given entries.
 func (n *node) begin(term, index, indexTerm uint64, data ...string) []byte {
 	m := raftnet.Message{
 		Kind: raftnet.Append, Term: term, Index: index, IndexTerm: indexTerm,
@@ -118,7 +118,7 @@ func TestOnlyTheLeaderIsObeyed(t *testing.T) {
 			if got := victim.group.Refused()[liar.id]["not-the-leader"]; got != 1 {
 				t.Errorf("refused: %v", victim.group.Refused())
 			}
-			for _, other := range []uint64{5, term + 64, 1 << 39} { // of a view before, of the next, and far away
+			for _, other := range []uint64{5, term + 64, 1 << 39} { // terms of an earlier, the next and a distant view
 				b := ask(t, liar.stream(victim, "append"), liar.begin(other, index, 1, "x"))
 				if m, err := raftnet.ReadMessage(b); err == nil {
 					t.Errorf("%s obeys in term %d: %+v", victim.id, other, m)
@@ -140,7 +140,7 @@ func TestOnlyTheLeaderIsObeyed(t *testing.T) {
 	})
 }
 
-// Would catch frames being believed that speak in another member's name.
+// Would catch a node that accepts frames sent in another member's name.
 func TestForgedIdentityRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
@@ -161,8 +161,8 @@ func TestForgedIdentityRefused(t *testing.T) {
 	})
 }
 
-// Would catch a leader that takes back what a node has applied: raft never un-applies, so its state and its log would
-// tell two histories.
+// Would catch a leader that overwrites entries which a node has applied. Raft never rolls back, so the node's state and
+// log would diverge.
 func TestAppliedIsNotOverwritten(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
@@ -181,7 +181,7 @@ func TestAppliedIsNotOverwritten(t *testing.T) {
 		if ask(t, s, frames...) == nil {
 			t.Fatalf("not obeyed: %v", victim.group.Refused())
 		}
-		time.Sleep(time.Second) // virtual
+		time.Sleep(time.Second) // virtual time, under synctest
 		if got := len(victim.have()); got != 8 {
 			t.Fatalf("%d entries are applied, want 8: this tests nothing", got)
 		}
@@ -190,7 +190,7 @@ func TestAppliedIsNotOverwritten(t *testing.T) {
 			Entries: []raftnet.LogEntry{{Type: uint8(raft.LogNoop), Term: term + 1}},
 		})
 		_ = ask(t, s, again)
-		time.Sleep(time.Second) // virtual
+		time.Sleep(time.Second) // virtual time, under synctest
 		var e raft.Log
 		must(t, victim.store.GetLog(index+2, &e))
 		if string(e.Data) != "a" || len(victim.have()) != 8 {
@@ -202,8 +202,8 @@ func TestAppliedIsNotOverwritten(t *testing.T) {
 	})
 }
 
-// A node that was restored from a certificate has an empty log. Would catch a leader that gives it the founding entry
-// again: nothing that any later leader has follows on that.
+// A node that was restored from a certificate has an empty log. Would catch a node that accepts entry 1 again, after
+// which no later leader's entries would fit its log.
 func TestFoundingAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
@@ -231,8 +231,7 @@ func TestFoundingAgain(t *testing.T) {
 	})
 }
 
-// Would catch a snapshot that no certificate vouches for, or an older one, being restored, kept, or costing the good
-// one.
+// Would catch an uncertified or outdated snapshot that is restored or stored, or that evicts the good one.
 func TestBadSnapshot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
@@ -267,8 +266,8 @@ func TestBadSnapshot(t *testing.T) {
 	})
 }
 
-// Would catch a node that dies of a genuine snapshot which lies behind the end of its log: a lying leader withholds its
-// commit index, so that raft has applied less than is certified.
+// Would catch a node that crashes on a genuine snapshot which ends before its log does. A hostile leader causes this by
+// withholding its commit index, so that Raft has applied fewer entries than are certified.
 func TestSnapshotBehindTheLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
@@ -303,7 +302,7 @@ func TestSnapshotBehindTheLog(t *testing.T) {
 	})
 }
 
-// Would catch a snapshot that comes in drops and holds up the node meanwhile, or for ever.
+// Would catch a snapshot that arrives byte by byte, and blocks the node meanwhile.
 func TestSlowSnapshot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
@@ -321,7 +320,7 @@ func TestSlowSnapshot(t *testing.T) {
 		c.agree(5, c.nodes...)
 		began := time.Now()
 		for i := range f[50:] { // a byte a second
-			time.Sleep(time.Second) // virtual
+			time.Sleep(time.Second) // virtual time, under synctest
 			if _, err := s.Write(f[50+i : 51+i]); err != nil {
 				break
 			}
@@ -334,7 +333,7 @@ func TestSlowSnapshot(t *testing.T) {
 	})
 }
 
-// Would catch a member that exhausts a node with streams: the newest of a class replaces the one before.
+// Would catch a member that exhausts a node with streams. A new stream must replace the previous one of its class.
 func TestOneStreamOfAClass(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
@@ -345,7 +344,7 @@ func TestOneStreamOfAClass(t *testing.T) {
 			_, err := liar.stream(victim, "append").Write([]byte{0})
 			must(t, err)
 		}
-		time.Sleep(time.Second) // virtual
+		time.Sleep(time.Second) // virtual time, under synctest
 		open := 0
 		for _, conn := range victim.host.Network().ConnsToPeer(liar.host.ID()) {
 			for _, s := range conn.GetStreams() {

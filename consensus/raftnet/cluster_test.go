@@ -33,20 +33,20 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// cluster is real raft on real libp2p (QUIC over simnet) and real Pebble on a crashable disk. It lives in a synctest
-// bubble: time is virtual.
+// cluster runs real Raft over real libp2p (QUIC on simnet), with Pebble on a crashable disk. It runs in a synctest
+// bubble, so time is virtual.
 type cluster struct {
 	t     *testing.T
 	net   *simnet.Simnet
 	nodes []*node
 	cut   []atomic.Bool
-	near  atomic.Int64 // one more than the number of a node whose packets take a tenth of the time
+	near  atomic.Int64 // 1 + the index of the node whose packets have a tenth of the latency
 	certs *certs
 	fix   *treatytest.Fixture
-	view  raftnet.View // the present one, as every node has heard
+	view  raftnet.View // the current view
 }
 
-// certs stands for the finality protocol: the certified points every node could fetch from any peer.
+// certs replaces the finality protocol. It holds the certificates that any node could fetch from a peer.
 type certs struct {
 	mu sync.Mutex
 	by map[string][]entry // certificate bytes → the entries up to it
@@ -64,7 +64,7 @@ type node struct {
 	id    string
 	key   crypto.PrivKey
 	fs    *vfs.MemFS
-	full  *errorfs.Toggle // the disk is full
+	full  *errorfs.Toggle // when on, writes fail as on a full disk
 	log   slog.Handler
 	db    *pebble.DB
 	host  host.Host
@@ -72,19 +72,19 @@ type node struct {
 	group *raftnet.Group
 
 	mu        sync.Mutex
-	entries   []entry // what the Applier holds
+	entries   []entry // the entries that the Applier has applied
 	restores  int
 	truncated []uint64
-	behind    []string // members in an earlier view
+	behind    []string // members that OtherView has reported
 	diverged  []uint64
 	cert      certPoint
-	fatal     error // by the store
+	fatal     error // the error that the log store passed to OnFatal
 	raftFatal error
-	unread    atomic.Uint64 // from this entry on the log cannot be read; 0: all can
-	slow      atomic.Int64  // nanoseconds that a truncation takes, and ten times what an entry takes to apply
+	unread    atomic.Uint64 // the first index that cannot be read, or 0
+	slow      atomic.Int64  // nanoseconds per truncation; applying an entry takes a tenth of that
 }
 
-// slowLog is a log on a busy disk, parts of which cannot be read.
+// slowLog is a log store that simulates a slow disk and unreadable entries.
 type slowLog struct {
 	*raftlog.Store
 	n *node
@@ -102,7 +102,7 @@ func (s slowLog) GetLog(i uint64, l *raft.Log) error {
 	return s.Store.GetLog(i, l)
 }
 
-// certPoint is kept in the node's database as a real node keeps its certificates.
+// certPoint is a fake certificate, which is stored in the node's database like a real one.
 type certPoint struct {
 	index, term uint64
 	data        []byte
@@ -157,8 +157,8 @@ func newCluster(t *testing.T, n int) *cluster {
 	return c
 }
 
-// lead begins the next view under a node, at every other that runs and is not cut off: as node/member does once q
-// nations want it.
+// lead starts the next view with l as its leader, on every node that is running and connected. node/member does the
+// same once q nations request a view.
 func (c *cluster) lead(l *node) {
 	c.view = raftnet.View{Number: c.view.Number + 1, Leader: l.id}
 	for _, n := range c.nodes {
@@ -168,7 +168,7 @@ func (c *cluster) lead(l *node) {
 	}
 }
 
-// enter begins the present view at a node: at the certified point.
+// enter moves the node into the current view, and reopens Raft at its last certificate.
 func (n *node) enter() {
 	n.group.Enter(n.c.view)
 	must(n.c.t, n.group.Reopen(context.Background(), n.back))
@@ -225,7 +225,7 @@ var timing = raftnet.Timing{
 	Heartbeat: time.Second, Election: time.Second, Lease: 500 * time.Millisecond, Commit: 200 * time.Millisecond,
 }
 
-// start opens the database and the group on whatever the disk holds.
+// start opens the database and the group from the disk's current content.
 func (n *node) start() {
 	t := n.c.t
 	for _, o := range n.c.nodes {
@@ -291,32 +291,32 @@ func (quiet) Infof(string, ...any)      {}
 func (quiet) Errorf(string, ...any)     {}
 func (quiet) Fatalf(f string, a ...any) { panic(fmt.Errorf(f, a...)) }
 
-// stop ends the group and the database; the host stays.
+// stop closes the group and the database, but not the libp2p host.
 func (n *node) stop() {
 	if n.group != nil {
 		must(n.c.t, n.group.Close())
-		must(n.c.t, n.group.Close()) // twice is harmless
+		must(n.c.t, n.group.Close()) // Close must be idempotent
 		n.group = nil
 		n.closeDB()
 	}
 }
 
-// closeDB closes the database; one whose disk was full may say so.
+// closeDB closes the database. It tolerates a failure that a full disk causes.
 func (n *node) closeDB() {
-	defer func() { _ = recover() }() // Pebble's Fatalf, made a panic by quiet
+	defer func() { _ = recover() }() // the quiet logger turns Pebble's Fatalf into a panic
 	if err := n.db.Close(); err != nil && n.fatal == nil {
 		n.c.t.Error(err)
 	}
 }
 
-// crash is a power cut: what was not synced may or may not be on the disk that comes back.
+// crash simulates a power cut, in which a random part of the unsynced data is lost.
 func (n *node) crash(rng *rand.Rand) {
 	clone := n.fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 50, RNG: rng})
 	n.stop()
 	n.fs = clone
 }
 
-// Latest, Accept, Apply and Restore stand for the node's ledger.
+// Latest, Accept, Apply and Restore simulate the node's ledger.
 
 func (n *node) Latest() (uint64, uint64, []byte, bool) {
 	n.mu.Lock()
@@ -339,7 +339,7 @@ func (n *node) Accept(index, term uint64, data []byte) error {
 		return err
 	}
 	if last, _, _, _ := n.Latest(); index <= last {
-		return nil // a node keeps what is further on
+		return nil // keep the later certificate
 	}
 	return n.keep(certPoint{index, term, slices.Clone(data)})
 }
@@ -383,7 +383,7 @@ func (n *node) have() []entry {
 	return slices.Clone(n.entries)
 }
 
-// certify makes a certificate of everything the node has applied and gives it to the nodes named.
+// certify makes a certificate of all entries that from has applied, and gives it to the nodes in to.
 func (c *cluster) certify(from *node, to ...*node) uint64 {
 	es := from.have()
 	last := es[len(es)-1]
@@ -421,7 +421,7 @@ func (c *cluster) leader() *node {
 				return l
 			}
 		}
-		time.Sleep(50 * time.Millisecond) // virtual
+		time.Sleep(50 * time.Millisecond) // virtual time, under synctest
 	}
 	for _, n := range c.nodes {
 		if n.group != nil {
@@ -445,7 +445,7 @@ func (c *cluster) propose(l *node, from, to int) {
 	}
 }
 
-// agree waits until the nodes have applied the same entries, at least want of them.
+// agree waits until the nodes have applied the same entries, and at least want of them.
 func (c *cluster) agree(want int, nodes ...*node) {
 	c.t.Helper()
 	deadline := time.Now().Add(2 * time.Minute)
@@ -460,7 +460,7 @@ func (c *cluster) agree(want int, nodes ...*node) {
 		if same {
 			return
 		}
-		time.Sleep(50 * time.Millisecond) // virtual
+		time.Sleep(50 * time.Millisecond) // virtual time, under synctest
 	}
 	for _, n := range nodes {
 		es := n.have()

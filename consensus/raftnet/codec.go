@@ -1,4 +1,4 @@
-//lint:file-ignore SA1019 raft still reads the deprecated identity fields of a request, so what stands in them is checked too
+//lint:file-ignore SA1019 Raft still reads a request's deprecated identity fields, so they are checked too
 
 package raftnet
 
@@ -9,10 +9,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Requests begin with the header: version (1) | ID | address | leader or candidate, each a length byte and text. Then
-// numbers of 8 bytes, big-endian. Every size is checked before its bytes. Entries carry no index (they follow
-// PrevLogEntry), no extensions and no clock: what cannot be said need not be checked.
-// Answers carry no names: the stream says whose they are.
+// A request begins with a header: the protocol version (1 byte), then ID, address and leader, each as a length byte and
+// text. Numbers have 8 bytes, big-endian. Every length is checked before its bytes are read. Entries have no index
+// (they follow PrevLogEntry), extensions or timestamp on the wire, so a peer cannot forge those. Replies have no
+// header, because the stream identifies their sender.
 
 func put64(b []byte, vs ...uint64) []byte {
 	for _, v := range vs {
@@ -23,7 +23,7 @@ func put64(b []byte, vs ...uint64) []byte {
 
 func putName(b, name []byte) ([]byte, error) {
 	if len(name) > maxName {
-		return nil, fmt.Errorf("name of %d bytes", len(name))
+		return nil, fmt.Errorf("name has %d bytes, the limit is %d", len(name), maxName)
 	}
 	return append(append(b, byte(len(name))), name...), nil
 }
@@ -49,10 +49,10 @@ func putFlag(b []byte, v bool) []byte {
 	return append(b, 0)
 }
 
-// entryHead is type (1), term (8), length (4).
+// entryHead is the length of an entry's header on the wire: type (1), term (8) and data length (4).
 const entryHead = 13
 
-// encodeRequest writes a whole frame into buf's space. data is the body of a snapshot.
+// encodeRequest encodes a request as a whole frame, reusing buf. data is the body of a snapshot.
 func encodeRequest(buf []byte, req any, data []byte) (_ []byte, err error) {
 	b := startFrame(buf)
 	var t frameType
@@ -66,7 +66,7 @@ func encodeRequest(buf []byte, req any, data []byte) (_ []byte, err error) {
 		b = binary.BigEndian.AppendUint32(b, uint32(len(r.Entries)))
 		for i, e := range r.Entries {
 			if e.Index != r.PrevLogEntry+1+uint64(i) || len(e.Extensions) > 0 || len(e.Data) > MaxEntry {
-				return nil, fmt.Errorf("raft frame: entry %d behind %d with %d bytes and %d of extensions cannot be sent",
+				return nil, fmt.Errorf("raft frame: cannot send entry %d after %d, with %d bytes and %d of extensions",
 					e.Index, r.PrevLogEntry+uint64(i), len(e.Data), len(e.Extensions))
 			}
 			b = put64(append(b, byte(e.Type)), e.Term)
@@ -87,15 +87,16 @@ func encodeRequest(buf []byte, req any, data []byte) (_ []byte, err error) {
 	return endFrame(b, t)
 }
 
-// take reads a body; the first shortage makes everything after it zero and bad true.
-type take struct {
-	b   []byte
-	bad bool
+// decoder reads the fields of a frame's body. After the first missing or invalid field it sets failed, and returns zero
+// values.
+type decoder struct {
+	b      []byte
+	failed bool
 }
 
-func (t *take) n(n int) []byte {
-	if t.bad || n < 0 || len(t.b) < n {
-		t.bad = true
+func (t *decoder) n(n int) []byte {
+	if t.failed || n < 0 || len(t.b) < n {
+		t.failed = true
 		return nil
 	}
 	v := t.b[:n:n]
@@ -103,70 +104,70 @@ func (t *take) n(n int) []byte {
 	return v
 }
 
-func (t *take) u8() byte {
+func (t *decoder) u8() byte {
 	if v := t.n(1); v != nil {
 		return v[0]
 	}
 	return 0
 }
 
-func (t *take) u32() uint32 {
+func (t *decoder) u32() uint32 {
 	if v := t.n(4); v != nil {
 		return binary.BigEndian.Uint32(v)
 	}
 	return 0
 }
 
-func (t *take) u64() uint64 {
+func (t *decoder) u64() uint64 {
 	if v := t.n(8); v != nil {
 		return binary.BigEndian.Uint64(v)
 	}
 	return 0
 }
 
-func (t *take) flag() bool {
+func (t *decoder) flag() bool {
 	v := t.u8()
-	t.bad = t.bad || v > 1
+	t.failed = t.failed || v > 1
 	return v == 1
 }
 
-func (t *take) name() []byte {
+func (t *decoder) name() []byte {
 	n := int(t.u8())
-	t.bad = t.bad || n > maxName
+	t.failed = t.failed || n > maxName
 	return t.n(n)
 }
 
-func (t *take) bytes(limit int) []byte {
+func (t *decoder) bytes(limit int) []byte {
 	n := t.u32()
 	if uint64(n) > uint64(limit) {
-		t.bad = true
+		t.failed = true
 		return nil
 	}
 	return t.n(int(n))
 }
 
-func (t *take) header() (h raft.RPCHeader, named []byte) {
+func (t *decoder) header() (h raft.RPCHeader, named []byte) {
 	h.ProtocolVersion = raft.ProtocolVersion(t.u8())
 	h.ID, h.Addr, named = t.name(), t.name(), t.name()
 	return h, named
 }
 
-func (t *take) end() error {
-	if t.bad || len(t.b) > 0 {
-		return fmt.Errorf("%w: short, long or out of range", errFrame)
+func (t *decoder) end() error {
+	if t.failed || len(t.b) > 0 {
+		return fmt.Errorf("%w: the body is truncated, has trailing bytes, or has a field out of range", errFrame)
 	}
 	return nil
 }
 
-// snapshotCall is an InstallSnapshot with the bytes that came in the same frame.
+// snapshotCall is an InstallSnapshot request with the snapshot's bytes, which arrive in the same frame.
 type snapshotCall struct {
 	raft.InstallSnapshotRequest
 	data []byte
 }
 
-// decodeRequest is the strict inverse of encodeRequest. The result points into body.
+// decodeRequest accepts only the output of encodeRequest. The result aliases body.
 func decodeRequest(ft frameType, body []byte) (any, error) {
-	t := &take{b: body}
+	t := &decoder{b: body}
 	switch ft {
 	case frameAppend:
 		r := &raft.AppendEntriesRequest{}

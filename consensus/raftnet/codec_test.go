@@ -1,4 +1,4 @@
-//lint:file-ignore SA1019 raft still reads the deprecated identity fields of a request, so what stands in them is checked too
+//lint:file-ignore SA1019 Raft still reads a request's deprecated identity fields, so they are checked too
 
 package raftnet
 
@@ -38,7 +38,7 @@ func encodeAny(req any) ([]byte, error) {
 	return encodeRequest(nil, req, nil)
 }
 
-// Would catch a field lost or swapped on the way.
+// Would catch a request's field that is lost or swapped in encoding.
 func TestRequestRoundTrip(t *testing.T) {
 	for _, req := range requests() {
 		b, err := encodeAny(req)
@@ -56,7 +56,7 @@ func TestRequestRoundTrip(t *testing.T) {
 	}
 }
 
-// Would catch the same in the answers.
+// Would catch a reply's field that is lost or swapped in encoding.
 func TestReplyRoundTrip(t *testing.T) {
 	h := header("FRA")
 	for _, rep := range []any{
@@ -75,7 +75,7 @@ func TestReplyRoundTrip(t *testing.T) {
 	}
 }
 
-// Would catch an entry sent that the wire cannot say, and so arrive as another one.
+// Would catch an entry that is sent although the wire format cannot represent it, and so arrives changed.
 func TestEncodeRefuses(t *testing.T) {
 	for _, e := range []*raft.Log{
 		{Index: 10, Term: 1},
@@ -88,7 +88,8 @@ func TestEncodeRefuses(t *testing.T) {
 	}
 }
 
-// Would catch memory being set aside on a peer's word: a head beyond its type's limit is refused before its body.
+// Would catch an allocation of whatever size a peer claims. A length beyond the type's limit must be refused before the
+// body is read.
 func TestFrameLimits(t *testing.T) {
 	for ft := range 256 {
 		limit := frameType(ft).maxBody()
@@ -116,7 +117,7 @@ func TestSplit(t *testing.T) {
 	prev, prevTerm, n := a.PrevLogEntry, a.PrevLogTerm, 0
 	for rest := a; rest != nil; {
 		var p *raft.AppendEntriesRequest
-		p, rest = cut(rest, maxAppendFrame-appendRoom)
+		p, rest = splitRequest(rest, maxAppendFrame-appendHeaderRoom)
 		if p.PrevLogEntry != prev || p.PrevLogTerm != prevTerm {
 			t.Fatalf("part follows %d/%d, want %d/%d", p.PrevLogEntry, p.PrevLogTerm, prev, prevTerm)
 		}
@@ -131,7 +132,7 @@ func TestSplit(t *testing.T) {
 	}
 }
 
-// Would catch a decoder that panics on a peer's bytes, or takes two spellings of one request.
+// Would catch a decoder that panics on a peer's bytes, or accepts two encodings of one request.
 func FuzzRequest(f *testing.F) {
 	for _, req := range requests() {
 		b, err := encodeAny(req)
@@ -153,11 +154,11 @@ func FuzzRequest(f *testing.F) {
 		if err != nil || !bytes.Equal(again[frameHead:], body) {
 			t.Errorf("%T: %x encodes again to %x, %v", req, body, again, err)
 		}
-		g.request("FRA", req, View{Leader: "FRA"}, 0)
+		g.checkRequest("FRA", req, View{Leader: "FRA"}, 0)
 	})
 }
 
-// Would catch the same for answers.
+// Would catch a decoder that panics on a peer's bytes, or accepts two encodings of one reply.
 func FuzzReply(f *testing.F) {
 	f.Add(byte(frameAppendReply), make([]byte, 18))
 	f.Add(byte(frameFailure), []byte{1})

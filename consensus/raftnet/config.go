@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	// MaxEntry bounds the data of one entry: raft's own suggestion, which raft does not enforce.
+	// MaxEntry bounds the data of one entry. It equals raft.SuggestedMaxDataSize, which Raft does not enforce.
 	MaxEntry = 512 << 10
-	// maxAppendEntries bounds the entries of one AppendEntries; raft's own ceiling.
+	// maxAppendEntries bounds the entries of one AppendEntries. It is also Raft's own limit.
 	maxAppendEntries = 1024
 	// maxMembers bounds the roster.
 	maxMembers = 64
@@ -24,7 +24,7 @@ const (
 	maxName = 32
 )
 
-// Member is one guarantor's node. ID is the nation's code; it is raft's server ID and address too.
+// Member is one nation's node. ID is the nation's code, which also serves as Raft's server ID and address.
 type Member struct {
 	ID   string
 	Peer peer.ID
@@ -32,9 +32,9 @@ type Member struct {
 
 // Applier is the state machine. It is called from one goroutine, in order, and must not call Reopen or Close.
 type Applier interface {
-	// Apply takes one committed entry. It never fails: what is not valid is recorded as such.
+	// Apply applies one committed entry. It cannot fail: the state machine must handle invalid data itself.
 	Apply(index, term uint64, data []byte)
-	// Restore goes back (or forward) to the certified point these bytes describe, throwing everything else away.
+	// Restore discards the current state, and moves back or forward to the certificate in data.
 	Restore(data []byte) error
 }
 
@@ -44,21 +44,21 @@ type LogStore interface {
 	raft.MonotonicLogStore
 }
 
-// Timing are raft's timeouts.
+// Timing holds Raft's timeouts.
 type Timing struct {
-	// Heartbeat: a leader says ten times in it that it is there. Who leads the view and has lost its lease leads again
-	// after one to two.
+	// Heartbeat is Raft's heartbeat timeout, within which a leader sends ten heartbeats. A view's leader that has lost
+	// its lease leads again after one to two such timeouts.
 	Heartbeat time.Duration
-	// Election is for how long what a member may do too often is counted.
+	// Election is Raft's election timeout. It is also the period of the rate limits on each member.
 	Election time.Duration
-	// Lease: a leader that has not reached a majority for this long steps down.
+	// Lease is how long a leader may fail to reach a majority before it steps down.
 	Lease time.Duration
-	// Commit: an idle leader repeats its commit index this often. The nudge has told everybody already; this is for
-	// what a broken stream swallowed, and it is most of what an idle network does.
+	// Commit is the interval at which an idle leader repeats its commit index. Commits are also announced at once
+	// (follower.go), so this only covers lost messages. It causes most of an idle network's traffic.
 	Commit time.Duration
 }
 
-// DefaultTiming fits a wide-area network and a slow disk.
+// DefaultTiming returns timeouts that suit a wide-area network and a slow disk.
 func DefaultTiming() Timing {
 	return Timing{
 		Heartbeat: 3 * time.Second, Election: 3 * time.Second, Lease: 2 * time.Second,
@@ -66,19 +66,22 @@ func DefaultTiming() Timing {
 	}
 }
 
-// call is how long one remote procedure call may take: a slow disk must not look like a dead peer.
-func (t Timing) call() time.Duration { return min(max(2*t.Heartbeat, 2*time.Second), 10*time.Second) }
+// callTimeout returns the timeout of one remote call. It is long enough that a slow disk is not mistaken for a dead
+// peer.
+func (t Timing) callTimeout() time.Duration {
+	return min(max(2*t.Heartbeat, 2*time.Second), 10*time.Second)
+}
 
-// Config is what a Group needs.
+// Config holds the dependencies and settings of a Group.
 type Config struct {
 	Self    string
 	Members []Member
-	// Net is the accord's roster and quorum: the Members are its nations.
+	// Net is the accord's network. Members must list exactly its nations.
 	Net *treaty.Network
-	// View is the one to begin in.
+	// View is the view in which the group starts.
 	View View
-	// OtherView is told of a member that works in an earlier view than this node: it lacks the proof of this one. It
-	// must not block.
+	// OtherView is called for a member that is in an earlier view than this node, and so needs the proof of the current
+	// view. It must not block.
 	OtherView func(member string)
 	// Host carries the streams. Its peerstore must hold the members' addresses.
 	Host      host.Host
@@ -88,21 +91,21 @@ type Config struct {
 	Applier   Applier
 	Log       *slog.Logger
 	Timing    Timing
-	// MaxAppendEntries is how many entries one AppendEntries carries; 0 means 512.
+	// MaxAppendEntries is the most entries in one AppendEntries; 0 means 512.
 	MaxAppendEntries int
-	// Certified is the entry that the last certificate ends with, and that entry's term.
+	// Certified returns the index and term of the Raft entry with which the last certificate ends.
 	Certified func() (index, term uint64)
-	// Accept checks what a leader calls a snapshot, before raft may touch it: a certificate of exactly that entry. It
-	// keeps nothing.
+	// Accept verifies a leader's snapshot before Raft sees it: data must be a certificate that ends with exactly the
+	// given entry. Accept must not store it.
 	Accept func(index, term uint64, data []byte) error
-	// Tamper makes this member hostile, under an exercise accord only; nil everywhere else.
+	// Tamper makes this member hostile. It must be nil unless the accord is an exercise.
 	Tamper Tamper
-	// OnFatal is called once when raft cannot go on because its store failed. The node must stop. It runs on raft's
-	// main goroutine: note it and return.
+	// OnFatal is called once if Raft cannot continue because its store has failed. The node must then stop. OnFatal
+	// runs on Raft's main goroutine, so it must not block.
 	OnFatal func(error)
 }
 
-// Validate reports every problem at once.
+// Validate returns an error that lists every invalid field.
 func (c *Config) Validate() error {
 	var errs []error
 	need := func(ok bool, what string) {
@@ -127,12 +130,12 @@ func (c *Config) Validate() error {
 		"a member may be made hostile in an exercise only: remove Tamper")
 	need(c.OnFatal != nil, "OnFatal is missing")
 	need(c.MaxAppendEntries >= 0 && c.MaxAppendEntries <= maxAppendEntries,
-		fmt.Sprintf("MaxAppendEntries is %d: 1 to %d", c.MaxAppendEntries, maxAppendEntries))
+		fmt.Sprintf("MaxAppendEntries is %d, want 0 to %d", c.MaxAppendEntries, maxAppendEntries))
 	need(len(c.Members) > 0 && len(c.Members) <= maxMembers,
-		fmt.Sprintf("%d members: 1 to %d", len(c.Members), maxMembers))
+		fmt.Sprintf("%d members, want 1 to %d", len(c.Members), maxMembers))
 	ids, peers := map[string]bool{}, map[peer.ID]bool{}
 	for _, m := range c.Members {
-		need(m.ID != "" && len(m.ID) <= maxName, fmt.Sprintf("member ID %q: 1 to %d bytes", m.ID, maxName))
+		need(m.ID != "" && len(m.ID) <= maxName, fmt.Sprintf("member ID %q must have 1 to %d bytes", m.ID, maxName))
 		need(m.Peer != "", fmt.Sprintf("member %s has no peer identity", m.ID))
 		need(!ids[m.ID] && !peers[m.Peer], fmt.Sprintf("member %s or its key is listed twice", m.ID))
 		ids[m.ID], peers[m.Peer] = true, true
@@ -152,7 +155,8 @@ func (c *Config) Validate() error {
 	return nil
 }
 
-// roster is the one configuration raft ever has here, in the accord's order, the same bytes on every node.
+// roster returns the only Raft configuration that the group ever has: all members as voters, in the accord's order. Its
+// encoding is the same on every node.
 func (c *Config) roster() raft.Configuration {
 	var r raft.Configuration
 	for _, m := range c.Members {
@@ -163,5 +167,5 @@ func (c *Config) roster() raft.Configuration {
 	return r
 }
 
-// Roster is the raft configuration of these members: what a snapshot store must say.
+// Roster returns the Raft configuration of the given members, which a snapshot store must report.
 func Roster(members []Member) raft.Configuration { return (&Config{Members: members}).roster() }

@@ -15,8 +15,7 @@ import (
 	"truceline/consensus/raftnet"
 )
 
-// Would catch a full disk that takes the process down (raft panics when it cannot keep its term), hangs Close, goes
-// unreported, or loses what was acknowledged.
+// Would catch a full disk that crashes the process, blocks Close, is not reported, or loses acknowledged entries.
 func TestFullDiskStopsTheNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 5)
@@ -26,8 +25,8 @@ func TestFullDiskStopsTheNode(t *testing.T) {
 		c.agree(5, c.nodes...)
 		sick := c.nodes[(l.i+1)%5]
 		sick.full.On()
-		c.propose(l, 5, 8)          // the other four do not need it
-		time.Sleep(5 * time.Second) // virtual
+		c.propose(l, 5, 8)          // the other four nodes commit without it
+		time.Sleep(5 * time.Second) // virtual time, under synctest
 		sick.mu.Lock()
 		store := sick.fatal
 		sick.mu.Unlock()
@@ -46,7 +45,7 @@ func TestFullDiskStopsTheNode(t *testing.T) {
 	})
 }
 
-// Would catch the same where it is the term that cannot be kept: then it is raft that would panic.
+// Would catch a crash or an unreported error if a full disk prevents storing the term, on which Raft itself panics.
 func TestFullDiskInRaft(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
@@ -63,8 +62,8 @@ func TestFullDiskInRaft(t *testing.T) {
 	})
 }
 
-// Would catch a damaged entry that takes the process down, hangs Close or goes unreported: raft panics when it cannot
-// read what it has to apply, and a leader tries for ever to send what it cannot read.
+// Would catch a damaged entry that crashes the process, blocks Close or is not reported. Raft panics if it cannot read
+// an entry to apply, and a leader retries forever if it cannot read an entry to send.
 func TestUnreadableEntryStopsTheNode(t *testing.T) {
 	for i, role := range []string{"leader", "follower"} {
 		t.Run(role, func(t *testing.T) {
@@ -78,7 +77,7 @@ func TestUnreadableEntryStopsTheNode(t *testing.T) {
 				sick.unread.Store(l.group.LastIndex() + 1)
 				_, err := l.group.Propose([]byte("x"))
 				must(t, err)
-				time.Sleep(5 * time.Second) // virtual
+				time.Sleep(5 * time.Second) // virtual time, under synctest
 				said := func() string { sick.mu.Lock(); defer sick.mu.Unlock(); return fmt.Sprint(sick.raftFatal) }()
 				if !strings.Contains(said, syscall.EIO.Error()) || !strings.Contains(said, "truceline node fsck") {
 					t.Errorf("reported: %s", said)
@@ -88,7 +87,8 @@ func TestUnreadableEntryStopsTheNode(t *testing.T) {
 	}
 }
 
-// Would catch an AppendEntries that does not fit in a frame being refused for ever: raft counts entries, not bytes.
+// Would catch an AppendEntries that is refused forever because it exceeds a frame. Raft limits only the number of
+// entries, and not their bytes.
 func TestLargeEntries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)

@@ -14,8 +14,8 @@ import (
 	"truceline/consensus/raftnet"
 )
 
-// Would catch a follower that has its leader read and send the log again and again, as fast as the network goes, by
-// refusing every entry, or all but snapshots.
+// Would catch a follower that makes its leader resend the log in a tight loop, by rejecting every request or all but
+// snapshots.
 func TestFollowerRefusesWithoutEnd(t *testing.T) {
 	for name, last := range map[string]uint64{
 		"has nothing": 0, "a number that wraps": math.MaxUint64,
@@ -50,7 +50,7 @@ func TestFollowerRefusesWithoutEnd(t *testing.T) {
 					must(t, l.store.CompactTo(c.certify(l, l)))
 					c.propose(l, 20, 40)
 				}
-				time.Sleep(30 * time.Second) // virtual
+				time.Sleep(30 * time.Second) // virtual time, under synctest
 				if n := refused.Load(); n == 0 || n > 60 {
 					t.Errorf("the leader sent entries %d times in half a minute to who refuses them", n)
 				}
@@ -59,7 +59,7 @@ func TestFollowerRefusesWithoutEnd(t *testing.T) {
 	}
 }
 
-// Would catch a member that keeps a node busy with refusing it, and fills the disk with what the log says of that.
+// Would catch a member that keeps a node busy with invalid frames, and fills its disk with log lines about them.
 func TestRefusedWithoutEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
@@ -80,7 +80,7 @@ func TestRefusedWithoutEnd(t *testing.T) {
 		if most := 32 * (1 + uint64(took/timing.Election)); n < 32 || n > most {
 			t.Errorf("%d streams refused within %s, want 32 to %d", n, took, most)
 		}
-		time.Sleep(timing.Election) // virtual
+		time.Sleep(timing.Election) // virtual time, under synctest
 		if ask(t, liar.stream(victim, "append"), order); refused() != n+1 {
 			t.Error("not heard again")
 		}
@@ -89,8 +89,8 @@ func TestRefusedWithoutEnd(t *testing.T) {
 	})
 }
 
-// Would catch a leader that piles requests up in a node whose raft is busy: a stream that takes another's place does
-// not end what that one has asked.
+// Would catch a leader that piles up requests in a node whose Raft is busy. Replacing a stream does not cancel its
+// pending request.
 func TestRequestsDoNotPileUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
@@ -102,29 +102,29 @@ func TestRequestsDoNotPileUp(t *testing.T) {
 			t.Fatal("not obeyed")
 		}
 		victim.slow.Store(int64(10 * time.Second))
-		_, err := s.Write(liar.say(raftnet.Message{ // it overwrites what was not applied, which takes its time
+		_, err := s.Write(liar.say(raftnet.Message{ // truncating unapplied entries keeps Raft busy
 			Kind: raftnet.Append, Term: term + 1, Index: index, IndexTerm: before,
 			Entries: []raftnet.LogEntry{{Type: uint8(raft.LogNoop), Term: term + 1}},
 		}))
 		must(t, err)
-		time.Sleep(100 * time.Millisecond) // virtual
+		time.Sleep(100 * time.Millisecond) // virtual time, under synctest
 		beat := liar.say(raftnet.Message{Kind: raftnet.Append, Term: term + 1})
 		for range 500 {
 			_, err := liar.stream(victim, "append").Write(beat)
 			must(t, err)
 		}
-		time.Sleep(100 * time.Millisecond) // virtual
+		time.Sleep(100 * time.Millisecond) // virtual time, under synctest
 		stacks := make([]byte, 16<<20)
 		stacks = stacks[:runtime.Stack(stacks, true)]
-		if n := bytes.Count(stacks, []byte("raftnet.(*session).hand(")); n == 0 || n > 10 {
+		if n := bytes.Count(stacks, []byte("raftnet.(*session).dispatch(")); n == 0 || n > 10 {
 			t.Errorf("%d requests of one member wait", n)
 		}
 		victim.slow.Store(0)
-		time.Sleep(20 * time.Second) // virtual
+		time.Sleep(20 * time.Second) // virtual time, under synctest
 	})
 }
 
-// Would catch a leader that keeps raft busy with requests that it can only refuse, each with a line in the log.
+// Would catch a leader that floods Raft with requests that it must reject, each with a log line.
 func TestRefusedByRaftWithoutEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
@@ -150,8 +150,7 @@ func TestRefusedByRaftWithoutEnd(t *testing.T) {
 		if heard != 256 {
 			t.Errorf("raft refused %d of 3000 requests", heard)
 		}
-		// An honest leader of a node with a long tail that is not its own is refused as often: its heartbeats must go
-		// on.
+		// An honest leader is rejected as often by a node with a long divergent log, so its heartbeats must still pass.
 		_, err := s.Write(liar.say(raftnet.Message{Kind: raftnet.Append, Term: term}))
 		must(t, err)
 		if m, err := raftnet.ReadMessage(ask(t, s)); err != nil || m.Kind != raftnet.Append+1 {

@@ -1,4 +1,4 @@
-//lint:file-ignore SA1019 raft still reads the deprecated identity fields of a request, so what stands in them is checked too
+//lint:file-ignore SA1019 Raft still reads a request's deprecated identity fields, so they are checked too
 
 package raftnet
 
@@ -12,82 +12,82 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// follower is what this node, as leader, knows of a member beside what raft keeps: how far it has acknowledged, and
-// which commit index it was told.
+// follower is the leader's state for one member, in addition to Raft's own: the member's acknowledged index, and the
+// commit index that it was sent.
 //
-// The nudge: raft tells followers of a commit only with the next AppendEntries, up to CommitTimeout later (finality at
-// one record in flight: 81 ms without, 1.4 ms with). So when an entry commits, and again when a later acknowledgement
-// comes, an empty AppendEntries tells the follower at once. It names the last entry this follower has acknowledged in
-// this term as the previous one and never a commit index beyond it, so it says nothing raft would not say itself.
+// Raft announces a commit only with the next AppendEntries, up to CommitTimeout later. So the follower sends a nudge,
+// an empty AppendEntries, as soon as an entry is both committed and acknowledged. This cuts the finality of a single
+// record from 81 ms to 1.4 ms. A nudge is a request that Raft itself could send: its previous entry is the last one
+// acknowledged in this term, and its commit index never exceeds that entry.
 type follower struct {
-	t     *Transport
-	id    string
-	links [classes]*link
-	poke  chan struct{}
+	t      *Transport
+	id     string
+	links  [classes]*link
+	wakeup chan struct{}
 
-	mu        sync.Mutex
-	term      uint64 // of the leadership (ours) the rest is about
-	acked     uint64
-	ackedTerm uint64 // of the entry
-	told      uint64
-	commit    uint64
-	// the lowest entry that it was not content with as the one before; 0 once it has acknowledged any
-	refused uint64
-	free    bool          // it has acknowledged something since it refused last
-	busy    bool          // one nudge on its way
-	back    time.Time     // when it may next ask for what it has acknowledged
-	kept    time.Time     // when it last acknowledged entries
-	took    time.Duration // for how long it had them then
+	mu         sync.Mutex
+	term       uint64 // the term of this node's leadership to which the fields below refer
+	acked      uint64
+	ackedTerm  uint64 // the term of the entry at index acked
+	sentCommit uint64
+	commit     uint64
+	// minRejected is the lowest PrevLogEntry that the member has rejected in this term. Progress resets it to 0.
+	minRejected uint64
+	progressed  bool          // whether the member has acknowledged new entries since its last rejection
+	nudging     bool          // whether a nudge is in flight
+	nextRewind  time.Time     // the earliest time at which the member may ask again for acknowledged entries
+	lastAckAt   time.Time     // when the member last acknowledged entries
+	ackLatency  time.Duration // how long the last acknowledgement of entries took
 }
 
-// backEvery is how many heartbeat timeouts lie between two times a follower may go back.
-const backEvery = 10
+// rewindEvery is the least number of heartbeat timeouts between two occasions on which a follower may ask again for
+// acknowledged entries.
+const rewindEvery = 10
 
-var errBack = errors.New("peer asks again for entries that it acknowledged")
+var errRewind = errors.New("peer asks again for entries that it acknowledged")
 
 func newFollower(t *Transport, m Member) *follower {
-	f := &follower{t: t, id: m.ID, poke: make(chan struct{}, 1)}
+	f := &follower{t: t, id: m.ID, wakeup: make(chan struct{}, 1)}
 	for c := range f.links {
-		f.links[c] = &link{t: t, to: m, class: class(c), turn: newTurn()}
+		f.links[c] = &link{t: t, to: m, class: class(c), mu: newChanMutex()}
 	}
 	return f
 }
 
-// acknowledged notes a successful AppendEntries: the follower's log is ours up to the request's last entry.
-func (f *follower) acknowledged(a *raft.AppendEntriesRequest) {
+// recordAck records a successful AppendEntries: the member's log matches the leader's up to the request's last entry.
+func (f *follower) recordAck(a *raft.AppendEntriesRequest) {
 	last, lastTerm := a.PrevLogEntry, a.PrevLogTerm
 	if n := len(a.Entries); n > 0 {
 		last, lastTerm = a.Entries[n-1].Index, a.Entries[n-1].Term
 	}
 	f.mu.Lock()
-	f.begin(a.Term)
+	f.enterTerm(a.Term)
 	if a.Term == f.term {
 		if last > f.acked {
-			f.acked, f.ackedTerm, f.refused, f.free = last, lastTerm, 0, true
+			f.acked, f.ackedTerm, f.minRejected, f.progressed = last, lastTerm, 0, true
 		}
-		f.told = max(f.told, min(a.LeaderCommitIndex, last))
+		f.sentCommit = max(f.sentCommit, min(a.LeaderCommitIndex, last))
 	}
 	f.mu.Unlock()
 	f.wake()
 }
 
-// wrote notes how long a follower took to acknowledge entries: its disk has them then.
-func (f *follower) wrote(a *raft.AppendEntriesRequest, sent time.Time) {
+// recordLatency records how long the member took to acknowledge entries, which includes writing them to its disk.
+func (f *follower) recordLatency(a *raft.AppendEntriesRequest, sent time.Time) {
 	if len(a.Entries) == 0 {
 		return
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.kept = time.Now()
-	f.took = f.kept.Sub(sent)
+	f.lastAckAt = time.Now()
+	f.ackLatency = f.lastAckAt.Sub(sent)
 }
 
-// Quick is how many followers have taken less than d to keep the last entries that this node, as leader, sent them, if
-// that was after since.
+// Quick returns the number of followers whose last acknowledgement of entries came after since, and took less than d.
 func (g *Group) Quick(d time.Duration, since time.Time) (n int) {
-	for _, f := range g.t.to {
+	for _, f := range g.t.followers {
 		f.mu.Lock()
-		if f.took < d && f.kept.After(since) {
+		if f.ackLatency < d && f.lastAckAt.After(since) {
 			n++
 		}
 		f.mu.Unlock()
@@ -95,59 +95,61 @@ func (g *Group) Quick(d time.Duration, since time.Time) (n int) {
 	return n
 }
 
-// begin forgets what was of an earlier leadership. f.mu is held.
-func (f *follower) begin(term uint64) {
+// enterTerm resets the state if term is newer than f.term. The caller holds f.mu.
+func (f *follower) enterTerm(term uint64) {
 	if term > f.term {
-		f.term, f.acked, f.ackedTerm, f.told, f.commit, f.refused = term, 0, 0, 0, 0, math.MaxUint64
+		f.term, f.acked, f.ackedTerm, f.sentCommit, f.commit, f.minRejected = term, 0, 0, 0, 0, math.MaxUint64
 	}
 }
 
-// wentBack judges a refusal that asks for entries which this follower has acknowledged in the same term. A node that
-// wiped its log to re-open at a certified point has lost them; one that says so all the time would have the leader read
-// and send its log for ever. So it is believed once in backEvery heartbeat timeouts.
+// checkRejection limits how often a member's rejections make the leader resend entries. It returns errRewind if the
+// member asks too often for entries that it has acknowledged in this term. An honest node does that after wiping its
+// log, but a hostile one could make the leader resend its log forever. So it is allowed once in rewindEvery heartbeat
+// timeouts.
 //
-// Who looks for the place where its log parts from the leader's refuses an earlier entry each time, and raft tries
-// again at once. Who has acknowledged something since may refuse once more: entries that were on their way when a cable
-// was cut have not come, and raft takes them for sent. Who refuses the same again, or what it acknowledged and is not
-// believed to have lost, waits as after any failure.
-func (f *follower) wentBack(a *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+// checkRejection also clears resp.NoRetryBackoff, unless an immediate retry is useful. That is the case if the member
+// rejects an earlier entry than before, as it does while the leader searches for the point at which the logs diverge.
+// It is also the case for the first rejection after progress, because a broken connection loses entries that Raft
+// considers sent.
+func (f *follower) checkRejection(a *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if resp.Success || resp.Term > a.Term {
 		return nil
 	}
-	if f.begin(a.Term); a.Term != f.term {
-		return nil // raft leads that term no more
+	if f.enterTerm(a.Term); a.Term != f.term {
+		return nil // the reply is for an earlier term
 	}
 	atOnce := resp.NoRetryBackoff
-	resp.NoRetryBackoff = atOnce && (a.PrevLogEntry < f.refused || f.free)
-	f.free = false
-	f.refused = min(f.refused, a.PrevLogEntry)
+	resp.NoRetryBackoff = atOnce && (a.PrevLogEntry < f.minRejected || f.progressed)
+	f.progressed = false
+	f.minRejected = min(f.minRejected, a.PrevLogEntry)
 	if resp.LastLog >= f.acked {
 		return nil
 	}
 	now := time.Now()
-	if now.Before(f.back) {
-		f.t.guard.note(f.id, maskedBack)
-		return errBack
+	if now.Before(f.nextRewind) {
+		f.t.guard.countRefusal(f.id, maskedRewind)
+		return errRewind
 	}
-	f.back = now.Add(backEvery * f.t.heartbeat)
-	f.acked, f.ackedTerm, f.told = 0, 0, 0
-	resp.NoRetryBackoff = atOnce // raft may have come to wait 10 s by now
+	f.nextRewind = now.Add(rewindEvery * f.t.heartbeat)
+	f.acked, f.ackedTerm, f.sentCommit = 0, 0, 0
+	resp.NoRetryBackoff = atOnce // skip Raft's backoff, which may have grown to 10 s
 	return nil
 }
 
-// wake has the goroutine look whether there is something to tell.
+// wake prompts the goroutine in run to check whether a nudge is due.
 func (f *follower) wake() {
 	select {
-	case f.poke <- struct{}{}:
+	case f.wakeup <- struct{}{}:
 	default:
 	}
 }
 
-// committed is called on the leader when an entry has committed in its term.
-func (t *Transport) committed(term, index uint64) {
-	for _, f := range t.to {
+// announceCommit records on the leader that the entry at index has committed in term, and triggers nudges to all
+// followers.
+func (t *Transport) announceCommit(term, index uint64) {
+	for _, f := range t.followers {
 		f.mu.Lock()
 		if f.term == term && index > f.commit {
 			f.commit = index
@@ -157,15 +159,15 @@ func (t *Transport) committed(term, index uint64) {
 	}
 }
 
-// next is the nudge to send now, nil for none.
-func (f *follower) next() *raft.AppendEntriesRequest {
+// nextNudge returns the nudge to send now, or nil if none is due.
+func (f *follower) nextNudge() *raft.AppendEntriesRequest {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	commit := min(f.commit, f.acked)
-	if f.busy || commit <= f.told || f.acked == 0 {
+	if f.nudging || commit <= f.sentCommit || f.acked == 0 {
 		return nil
 	}
-	f.busy = true
+	f.nudging = true
 	self := []byte(f.t.self)
 	return &raft.AppendEntriesRequest{
 		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: self, Addr: self},
@@ -173,44 +175,44 @@ func (f *follower) next() *raft.AppendEntriesRequest {
 	}
 }
 
-func (f *follower) nudged(a *raft.AppendEntriesRequest, reply any, err error) {
+func (f *follower) nudgeDone(a *raft.AppendEntriesRequest, reply any, err error) {
 	r, _ := reply.(*raft.AppendEntriesResponse)
 	f.mu.Lock()
-	f.busy = false
+	f.nudging = false
 	f.mu.Unlock()
 	switch {
 	case err == nil && r != nil && r.Success:
-		f.acknowledged(a)
+		f.recordAck(a)
 	default:
-		// Raft's own next AppendEntries tells it; do not insist.
+		// Do not retry the nudge. Raft's next AppendEntries carries the commit index.
 		f.mu.Lock()
 		if f.term == a.Term {
-			f.told = max(f.told, a.LeaderCommitIndex)
+			f.sentCommit = max(f.sentCommit, a.LeaderCommitIndex)
 		}
 		f.mu.Unlock()
 	}
 }
 
-// run sends nudges until the transport closes. It has a goroutine of its own because a write may wait for a slow peer,
-// and the state machine, which learns of commits first, must not.
+// run sends nudges until the transport closes. It runs on its own goroutine, because a write may block on a slow peer,
+// and the state machine that reports commits must not block.
 func (f *follower) run() {
 	for {
 		select {
-		case <-f.poke:
+		case <-f.wakeup:
 		case <-f.t.stop:
 			return
 		}
-		a := f.next()
+		a := f.nextNudge()
 		if a == nil {
 			continue
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		err := f.links[classAppend].send(ctx, &call{req: a, done: func(r any, err error) {
-			f.nudged(a, r, err)
+			f.nudgeDone(a, r, err)
 		}}, false)
 		cancel()
 		if err != nil {
-			f.nudged(a, nil, err)
+			f.nudgeDone(a, nil, err)
 		}
 	}
 }

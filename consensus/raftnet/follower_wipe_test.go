@@ -8,8 +8,9 @@ import (
 	"time"
 )
 
-// A node that catches up wipes its log twice within the time in which its leader believes that once. Would catch a
-// leader that lets it wait for longer than that, because raft has come to wait 10 s between its attempts.
+// A node that catches up wipes its log twice, although the leader resends acknowledged entries only once in rewindEvery
+// heartbeat timeouts. Would catch a leader that delays the node beyond that period, because Raft's backoff has grown to
+// 10 s.
 func TestWipedTwice(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
@@ -21,7 +22,7 @@ func TestWipedTwice(t *testing.T) {
 		victim := c.nodes[(l.i+1)%4]
 		ctx, stop := context.WithCancel(t.Context())
 		done := make(chan struct{})
-		go func() { // the order goes on
+		go func() { // keep proposing entries
 			defer close(done)
 			for n := 10; ctx.Err() == nil; n++ {
 				p, err := l.group.Propose(fmt.Appendf(nil, "entry %d", n))
@@ -31,10 +32,10 @@ func TestWipedTwice(t *testing.T) {
 			}
 		}()
 		for range 2 {
-			time.Sleep(time.Second) // virtual
+			time.Sleep(time.Second) // virtual time, under synctest
 			must(t, victim.group.Reopen(t.Context(), victim.back))
 		}
-		time.Sleep(10*timing.Heartbeat + 5*time.Second) // virtual
+		time.Sleep(10*timing.Heartbeat + 5*time.Second) // virtual time, under synctest
 		if has, of := len(victim.have()), len(l.have()); has < of-10 {
 			t.Errorf("it has %d of %d entries", has, of)
 		}

@@ -7,8 +7,8 @@ import (
 	"io"
 )
 
-// A frame is length (4 bytes, of type and body) | type (1) | body. The length is checked against the type's own limit
-// before the body is read.
+// frameType identifies the content of a frame. A frame is length (4 bytes, of type and body) | type (1) | body. The
+// length is checked against the type's limit before the body is read.
 type frameType byte
 
 const (
@@ -20,24 +20,24 @@ const (
 )
 
 const (
-	// maxAppendFrame holds eight of the largest entries; a longer AppendEntries is sent as several.
+	// maxAppendFrame fits eight entries of the largest size. A longer AppendEntries is split.
 	maxAppendFrame = 4<<20 + 64<<10
-	// appendRoom is what of it is not entries: the header.
-	appendRoom = 1024
-	// MaxSnapshot bounds the bytes of a snapshot, which here are one certificate.
-	MaxSnapshot = 8 << 10
-	maxConfig   = 8 << 10
-	maxSmall    = 256
-	maxReply    = 32
+	// appendHeaderRoom is the part of maxAppendFrame that is reserved for the request's header.
+	appendHeaderRoom = 1024
+	// MaxSnapshot bounds the size of a snapshot, which here is one encoded certificate.
+	MaxSnapshot       = 8 << 10
+	maxConfig         = 8 << 10
+	maxSnapshotHeader = 256
+	maxReply          = 32
 )
 
-// maxBody is each type's limit.
+// maxBody returns the largest body that a frame of this type may have, or -1 for an unknown type.
 func (t frameType) maxBody() int {
 	switch t {
 	case frameAppend:
 		return maxAppendFrame
 	case frameSnapshot:
-		return MaxSnapshot + maxConfig + maxSmall
+		return MaxSnapshot + maxConfig + maxSnapshotHeader
 	case frameAppendReply, frameSnapshotReply:
 		return maxReply
 	case frameFailure:
@@ -47,7 +47,8 @@ func (t frameType) maxBody() int {
 	}
 }
 
-// class is what a stream is for. Each has its own stream, so that a long append does not hold up a heartbeat.
+// class is the kind of traffic on a stream. Each class has its own stream, so that a long append does not delay a
+// heartbeat.
 type class byte
 
 const (
@@ -59,20 +60,20 @@ const (
 
 func (c class) String() string { return [classes]string{"heartbeat", "append", "snapshot"}[c] }
 
-// carries says which requests belong on a stream of this class.
+// carries reports whether a request of type t is allowed on a stream of this class.
 func (c class) carries(t frameType) bool {
 	return c == classSnapshot && t == frameSnapshot || c != classSnapshot && t == frameAppend
 }
 
-// errFrame: the stream does not speak this protocol.
+// errFrame means that a peer sent bytes that are not a valid frame.
 var errFrame = errors.New("malformed frame")
 
 const frameHead = 5
 
-// startFrame leaves room for the head in front of a body appended later.
+// startFrame resets dst to an empty frame header, to which the caller appends the body.
 func startFrame(dst []byte) []byte { return append(dst[:0], 0, 0, 0, 0, 0) }
 
-// endFrame fills the head in.
+// endFrame writes the length and type into the header that startFrame reserved.
 func endFrame(b []byte, t frameType) ([]byte, error) {
 	if n := len(b) - frameHead; n > t.maxBody() {
 		return nil, fmt.Errorf("raft frame type %d: %d bytes, the limit is %d", t, n, t.maxBody())
@@ -82,7 +83,7 @@ func endFrame(b []byte, t frameType) ([]byte, error) {
 	return b, nil
 }
 
-// readHead reads and checks a frame's head.
+// readHead reads and validates a frame's header, and returns the frame's type and the length of its body.
 func readHead(r io.Reader) (frameType, int, error) {
 	var h [frameHead]byte
 	if _, err := io.ReadFull(r, h[:]); err != nil {

@@ -9,27 +9,27 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// fsm hands committed entries to the Applier.
+// fsm is the raft.FSM that passes committed entries to the Applier.
 type fsm struct {
-	to Applier
-	// before is told what has committed, before it is applied.
-	before func(last *raft.Log)
-	// after is told which entries the Applier has taken.
-	after func(entries []*raft.Log)
+	applier Applier
+	// beforeApply is called with the last entry of a committed batch, before the batch is applied.
+	beforeApply func(last *raft.Log)
+	// afterApply is called with each batch after it has been applied.
+	afterApply func(entries []*raft.Log)
 
-	applied atomic.Uint64         // highest index the Applier has taken or was restored to
-	back    atomic.Pointer[place] // of the last Restore
+	applied    atomic.Uint64            // the highest index that was applied or restored
+	restoredTo atomic.Pointer[position] // the certified point of the last Restore
 }
 
-// place is an entry of the order.
-type place struct{ index, term uint64 }
+// position identifies an entry of the Raft log.
+type position struct{ index, term uint64 }
 
-// restored is the certified point that raft was restored to last; zero for none.
-func (f *fsm) restored() place {
-	if p := f.back.Load(); p != nil {
+// restored returns the certified point of the last Restore, or the zero value if there was none.
+func (f *fsm) restored() position {
+	if p := f.restoredTo.Load(); p != nil {
 		return *p
 	}
-	return place{}
+	return position{}
 }
 
 var (
@@ -37,33 +37,33 @@ var (
 	_ raft.BatchingFSM = (*fsm)(nil)
 )
 
-// Apply takes one entry.
+// Apply applies one entry.
 func (f *fsm) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 
-// ApplyBatch takes entries that committed together. Configurations are entry 1 only and mean nothing to the Applier.
+// ApplyBatch applies entries that committed together. Only commands reach the Applier.
 func (f *fsm) ApplyBatch(ls []*raft.Log) []any {
 	none := make([]any, len(ls))
 	if len(ls) == 0 {
 		return none
 	}
-	f.before(ls[len(ls)-1])
+	f.beforeApply(ls[len(ls)-1])
 	for _, l := range ls {
 		if l.Type == raft.LogCommand {
-			f.to.Apply(l.Index, l.Term, l.Data)
+			f.applier.Apply(l.Index, l.Term, l.Data)
 		}
 	}
 	f.applied.Store(ls[len(ls)-1].Index)
-	f.after(ls)
+	f.afterApply(ls)
 	return none
 }
 
-// Restore goes to a certified point.
+// Restore resets the Applier to the certificate that r holds.
 func (f *fsm) Restore(r io.ReadCloser) error {
 	defer r.Close()
-	var at place
+	var at position
 	if w, ok := r.(raft.ReadCloserWrapper); ok {
 		if o, ok := w.WrappedReadCloser().(*openedSnapshot); ok {
-			at = o.place
+			at = o.position
 		}
 	}
 	if at.index == 0 {
@@ -74,15 +74,15 @@ func (f *fsm) Restore(r io.ReadCloser) error {
 		return fmt.Errorf("raft restore: %d bytes, the limit is %d: %w", len(b), MaxSnapshot,
 			errors.Join(err, errFrame))
 	}
-	if err := f.to.Restore(b); err != nil {
+	if err := f.applier.Restore(b); err != nil {
 		return fmt.Errorf("raft restore to entry %d: %w", at.index, err)
 	}
-	f.back.Store(&at)
+	f.restoredTo.Store(&at)
 	f.applied.Store(at.index)
 	return nil
 }
 
-// Snapshot is never taken: snapshots are certified points, and raft's periodic ones are off.
+// Snapshot always fails. Raft's periodic snapshots are disabled, because only certificates serve as snapshots.
 func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	return nil, errors.New("raft takes no snapshots here: only certified points are kept")
 }

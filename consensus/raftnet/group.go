@@ -15,33 +15,34 @@ import (
 )
 
 var (
-	// ErrNotLeader: the entry was not taken; another node may lead.
+	// ErrNotLeader means that the entry was not proposed, because this node is not the leader.
 	ErrNotLeader = errors.New("not the leader")
-	// ErrLost: nobody knows whether the entry will be ordered. Propose it again; records repeat harmlessly.
+	// ErrLost means that it is unknown whether the entry will commit. The caller should propose it again; a repeated
+	// record is harmless.
 	ErrLost = errors.New("leadership lost or raft stopped before the entry was applied")
-	// ErrBusy: too many proposals wait.
+	// ErrBusy means that too many proposals are waiting to commit.
 	ErrBusy = errors.New("too many proposals in flight")
-	// ErrTooLarge: an entry has 1 to MaxEntry bytes.
+	// ErrTooLarge means that an entry is empty, or has more than MaxEntry bytes.
 	ErrTooLarge = errors.New("entry is empty or too large")
 )
 
-// Group is this node's part in ordering: raft, its transport, its state machine.
+// Group is this node's Raft instance, with its transport and state machine.
 type Group struct {
 	cfg Config
 	t   *Transport
 
-	change turn // held while starting and stopping
-	closed bool
-	raft   atomic.Pointer[raft.Raft]
-	fsm    atomic.Pointer[fsm]
-	stopFn func()
+	lifecycle mu // held while starting and stopping
+	closed    bool
+	raft      atomic.Pointer[raft.Raft]
+	fsm       atomic.Pointer[fsm]
+	stopFn    func()
 
 	proposals proposals
 	watch     watchers
 	fatalOnce sync.Once
 }
 
-// Open starts raft. On an empty log it writes the roster as entry 1, the same bytes on every node.
+// Open starts Raft. If the log is empty, it first writes the configuration as entry 1, which is the same on every node.
 func Open(cfg Config) (*Group, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -49,11 +50,11 @@ func Open(cfg Config) (*Group, error) {
 	if cfg.MaxAppendEntries == 0 {
 		cfg.MaxAppendEntries = 512
 	}
-	g := &Group{cfg: cfg, change: newTurn()}
+	g := &Group{cfg: cfg, lifecycle: newChanMutex()}
 	g.proposals.init(4 * cfg.MaxAppendEntries)
 	g.t = newTransport(&g.cfg)
-	_ = g.change.take(context.Background())
-	defer g.change.give()
+	_ = g.lifecycle.lock(context.Background())
+	defer g.lifecycle.unlock()
 	if err := g.start(); err != nil {
 		g.t.close()
 		return nil, err
@@ -61,9 +62,10 @@ func Open(cfg Config) (*Group, error) {
 	return g, nil
 }
 
-// found writes what every node's log begins with, if there is nothing yet. raft.BootstrapCluster refuses once a term
-// is kept, so after a wipe, or a power cut between its two writes, it would leave a node without a roster for good.
-func (g *Group) found() error {
+// bootstrap writes the configuration as entry 1, unless the node has a log or a snapshot. It replaces
+// raft.BootstrapCluster, which refuses to run once a term is stored. After a wipe, or a power cut between its two
+// writes, that function would leave the node without a configuration forever.
+func (g *Group) bootstrap() error {
 	last, err := g.cfg.Logs.LastIndex()
 	if err != nil || last > 0 {
 		return err
@@ -85,7 +87,7 @@ func (g *Group) found() error {
 	})
 }
 
-// lastEntry is where this node's log ends, or the certified point if nothing follows it.
+// lastEntry returns the index and term of the log's last entry, or those of the last certificate if the log is empty.
 func (g *Group) lastEntry() (index, term uint64, err error) {
 	last, err := g.cfg.Logs.LastIndex()
 	if err != nil {
@@ -105,9 +107,10 @@ func (g *Group) lastEntry() (index, term uint64, err error) {
 	return snaps[0].Index, snaps[0].Term, nil
 }
 
-// routine is what Raft says again with every try to reach nations that are away, and of elections, which signed views
-// decide before they begin. Who is connected and who leads is said once, by node/peer and node/member.
-var routine = []string{
+// routineMessages lists the Raft log messages that are lowered to debug level. Raft repeats some at every attempt to
+// reach an absent nation. The others concern elections, whose outcome the view has already fixed. node/peer and
+// node/member log connections and leaders once.
+var routineMessages = []string{
 	"added peer, starting replication", "pipelining replication", "aborting pipeline replication",
 	"failed to appendEntries to", "failed to heartbeat to", "failed to contact",
 	"failed to contact quorum of nodes, stepping down", "heartbeat timeout reached, starting election",
@@ -125,35 +128,35 @@ func (g *Group) raftConfig() *raft.Config {
 	c.MaxAppendEntries = g.cfg.MaxAppendEntries
 	c.BatchApplyCh = true
 	c.ShutdownOnRemove = false
-	// Raft's own snapshots are off: certified points are the only ones, and Store.CompactTo compacts.
+	// Disable Raft's own snapshots and compaction. Certificates serve as snapshots, and raftlog.Store.CompactTo
+	// compacts the log.
 	c.SnapshotThreshold = math.MaxUint64
 	c.SnapshotInterval = 1000 * time.Hour
 	c.TrailingLogs = math.MaxUint64
 	c.NoLegacyTelemetry = true
-	c.Logger = hclogx.New(g.cfg.Log, routine...)
+	c.Logger = hclogx.New(g.cfg.Log, routineMessages...)
 	return c
 }
 
-// start opens a raft instance. g.change is held.
+// start starts a Raft instance. The caller holds g.lifecycle.
 func (g *Group) start() error {
-	if err := g.found(); err != nil {
-		return fmt.Errorf("raft group: founding entry: %w", err)
+	if err := g.bootstrap(); err != nil {
+		return fmt.Errorf("raft group: write the founding entry: %w", err)
 	}
-	ses := g.t.attach()
-	if err := g.ground(ses.view); err != nil {
-		return errors.Join(fmt.Errorf("raft group: the current term: %w", err), ses.Close())
+	ses := g.t.newSession()
+	if err := g.initTerm(ses.view); err != nil {
+		return errors.Join(fmt.Errorf("raft group: set the current term: %w", err), ses.Close())
 	}
-	m := &fsm{to: g.cfg.Applier}
+	m := &fsm{applier: g.cfg.Applier}
 	ses.fsm.Store(m)
-	m.before = func(last *raft.Log) {
+	m.beforeApply = func(last *raft.Log) {
 		if r := ses.raft.Load(); r != nil && r.State() == raft.Leader {
-			g.t.committed(r.CurrentTerm(), last.Index)
+			g.t.announceCommit(r.CurrentTerm(), last.Index)
 		}
 	}
-	m.after = g.proposals.applied
+	m.afterApply = g.proposals.resolve
 
-	// On a goroutine of its own: where the store cannot keep the term, the wrapper ends it instead of letting raft
-	// panic.
+	// NewRaft runs on its own goroutine, because guardedStable calls runtime.Goexit if the term cannot be stored.
 	var r *raft.Raft
 	err := errors.New("the store failed while raft was starting")
 	finished := make(chan struct{})
@@ -164,8 +167,8 @@ func (g *Group) start() error {
 				err = fmt.Errorf("raft cannot start on this log: %v", p)
 			}
 		}()
-		r, err = raft.NewRaft(g.raftConfig(), m, &logs{g.cfg.Logs, ses, m, g.fatal}, &stable{g.cfg.Stable, g.fatal},
-			snapshots{g.cfg.Snapshots}, ses)
+		r, err = raft.NewRaft(g.raftConfig(), m, &guardedLogs{g.cfg.Logs, ses, m, g.fatal},
+			&guardedStable{g.cfg.Stable, g.fatal}, indexedSnapshots{g.cfg.Snapshots}, ses)
 	}()
 	<-finished
 	if err != nil {
@@ -179,7 +182,7 @@ func (g *Group) start() error {
 	g.fsm.Store(m)
 	g.raft.Store(r)
 	if ses.view.Leader == g.cfg.Self {
-		g.t.track(ses.stand)
+		g.t.spawn(ses.campaign)
 	}
 
 	events := make(chan raft.Observation, 1)
@@ -195,7 +198,7 @@ func (g *Group) start() error {
 	go func() {
 		defer close(gone)
 		for {
-			g.proposals.lead(r.State() == raft.Leader, r.CurrentTerm())
+			g.proposals.failStale(r.State() == raft.Leader, r.CurrentTerm())
 			g.watch.notify(leaderOf(r, g.cfg.Self))
 			select {
 			case <-events:
@@ -205,13 +208,13 @@ func (g *Group) start() error {
 		}
 	}()
 	g.stopFn = func() {
-		_ = ses.Close() // first, so that nothing raft waits for takes its full time
+		_ = ses.Close() // close the session first, so that Shutdown does not wait for calls to time out
 		_ = r.Shutdown().Error()
 		r.DeregisterObserver(obs)
 		close(quit)
 		<-gone
 		g.raft.Store(nil)
-		g.proposals.lead(false, math.MaxUint64)
+		g.proposals.failStale(false, math.MaxUint64)
 		g.watch.notify("", false)
 	}
 	return nil
@@ -221,7 +224,7 @@ func (g *Group) fatal(err error) {
 	g.fatalOnce.Do(func() { g.cfg.OnFatal(err) })
 }
 
-// stop ends the raft instance, if one runs. g.change is held.
+// stop stops the Raft instance, if one is running. The caller holds g.lifecycle.
 func (g *Group) stop() {
 	if g.stopFn != nil {
 		g.stopFn()
@@ -229,15 +232,15 @@ func (g *Group) stop() {
 	}
 }
 
-// Reopen stops raft, runs prepare (wipe or align the log, reset the tentative layer), and starts raft again on the same
-// transport, in the view that was entered last: raft restores from the latest certified point and applies what follows
-// it. When prepare fails the group stays stopped and Reopen may be tried again. It must not be called from the Applier
-// or a store's callback.
+// Reopen stops Raft, calls prepare, and starts Raft again in the view that was last entered. prepare may wipe or align
+// the log, and reset the tentative layer. Raft then restores from the latest certificate, and applies the entries after
+// it. If prepare fails, the group stays stopped, and Reopen may be called again. Reopen must not be called from the
+// Applier or from a store's callback.
 func (g *Group) Reopen(ctx context.Context, prepare func() error) error {
-	if err := g.change.take(ctx); err != nil {
+	if err := g.lifecycle.lock(ctx); err != nil {
 		return err
 	}
-	defer g.change.give()
+	defer g.lifecycle.unlock()
 	if g.closed {
 		return errClosed
 	}
@@ -248,10 +251,10 @@ func (g *Group) Reopen(ctx context.Context, prepare func() error) error {
 	return g.start()
 }
 
-// Close stops raft and ends every stream. The stores stay open: they are the caller's.
+// Close stops Raft and resets all streams. It does not close the stores, which belong to the caller.
 func (g *Group) Close() error {
-	_ = g.change.take(context.Background())
-	defer g.change.give()
+	_ = g.lifecycle.lock(context.Background())
+	defer g.lifecycle.unlock()
 	if g.closed {
 		return nil
 	}
@@ -266,7 +269,7 @@ func leaderOf(r *raft.Raft, self string) (string, bool) {
 	return string(id), string(id) == self && r.State() == raft.Leader
 }
 
-// Leader is the leader this node follows, "" for none; self says that it is this node.
+// Leader returns the ID of the current leader, or "" if there is none, and reports whether this node is the leader.
 func (g *Group) Leader() (id string, self bool) {
 	if r, ses := g.raft.Load(), g.t.session.Load(); r != nil && ses != nil && ses.view == *g.t.view.Load() {
 		return leaderOf(r, g.cfg.Self)
@@ -274,14 +277,14 @@ func (g *Group) Leader() (id string, self bool) {
 	return "", false
 }
 
-// Heard is when the leader of the present view was heard last.
-func (g *Group) Heard() time.Time { return time.Unix(0, g.t.heard.Load()) }
+// Heard returns the time of the last request from a view's leader.
+func (g *Group) Heard() time.Time { return time.Unix(0, g.t.leaderHeardNs.Load()) }
 
-// WatchLeader has fn called with the leader now and after every change, from one goroutine. Changes in quick
-// succession may be seen as one. fn must return soon.
+// WatchLeader calls fn with the current leader, and again after every change. Calls never overlap, and rapid changes
+// may be merged into one. fn must not block.
 func (g *Group) WatchLeader(fn func(id string, self bool)) { g.watch.add(fn) }
 
-// Term is raft's current term, 0 while stopped.
+// Term returns Raft's current term, or 0 while Raft is stopped.
 func (g *Group) Term() uint64 {
 	if r := g.raft.Load(); r != nil {
 		return r.CurrentTerm()
@@ -289,7 +292,7 @@ func (g *Group) Term() uint64 {
 	return 0
 }
 
-// LastIndex is the highest index of the log or the certified point, 0 while stopped.
+// LastIndex returns the highest index in the log or the last snapshot, or 0 while Raft is stopped.
 func (g *Group) LastIndex() uint64 {
 	if r := g.raft.Load(); r != nil {
 		return r.LastIndex()
@@ -297,7 +300,7 @@ func (g *Group) LastIndex() uint64 {
 	return 0
 }
 
-// CommitIndex is up to where the order stands, by what the leader says; 0 while stopped.
+// CommitIndex returns the highest index that the leader has reported as committed, or 0 while Raft is stopped.
 func (g *Group) CommitIndex() uint64 {
 	if r := g.raft.Load(); r != nil {
 		return r.CommitIndex()
@@ -305,7 +308,7 @@ func (g *Group) CommitIndex() uint64 {
 	return 0
 }
 
-// AppliedIndex is the highest index the Applier has taken or was restored to.
+// AppliedIndex returns the highest index that the Applier has applied or was restored to.
 func (g *Group) AppliedIndex() uint64 {
 	if m := g.fsm.Load(); m != nil {
 		return m.applied.Load()
@@ -313,5 +316,5 @@ func (g *Group) AppliedIndex() uint64 {
 	return 0
 }
 
-// Refused counts what peers sent and was refused, by member (or peer identity) and reason.
+// Refused returns the number of refused messages, by member (or peer identity) and reason.
 func (g *Group) Refused() map[string]map[string]uint64 { return g.t.Refused() }

@@ -16,8 +16,8 @@ import (
 	"truceline/consensus/raftnet"
 )
 
-// Would catch a transport that cannot lead, lose an entry, or tell followers of a commit only with the next
-// AppendEntries: 10 ms one way, so a follower has it 40 ms after the proposal, and not CommitTimeout (200 ms) later.
+// Would catch a group that elects no leader, loses an entry, or announces a commit only with the next AppendEntries.
+// With 10 ms of latency, a follower must apply an entry 40 ms after the proposal, and not CommitTimeout (200 ms) later.
 func TestLeadAndCommit(t *testing.T) {
 	for _, n := range []int{4, 5} {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
@@ -50,8 +50,8 @@ func TestLeadAndCommit(t *testing.T) {
 	}
 }
 
-// Would catch an old leader that goes on, or cannot come back, a proposal whose waiter is never told, and an entry of
-// the old view in the new one.
+// Would catch an old leader that keeps leading or cannot rejoin, a Wait that never returns, and an entry of the old
+// view that survives into the new one.
 func TestNextView(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 5)
@@ -76,7 +76,7 @@ func TestNextView(t *testing.T) {
 		}
 		c.propose(l, 7, 10)
 		c.cut[old.i].Store(false)
-		time.Sleep(10 * time.Second) // virtual
+		time.Sleep(10 * time.Second) // virtual time, under synctest
 		if l.mu.Lock(); !slices.Contains(l.behind, old.id) {
 			t.Errorf("nobody is told that %s is behind: %v", old.id, l.behind)
 		}
@@ -91,7 +91,8 @@ func TestNextView(t *testing.T) {
 	})
 }
 
-// A leader that has lost its lease leads again, in the next term of its view; one that has used them up does not.
+// A leader that has lost its lease must lead again in the next term of its view, unless it has used up the view's
+// terms.
 func TestLeadsAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
@@ -99,7 +100,7 @@ func TestLeadsAgain(t *testing.T) {
 		l := c.leader()
 		c.propose(l, 0, 3)
 		c.cut[l.i].Store(true)
-		time.Sleep(5 * time.Second) // virtual
+		time.Sleep(5 * time.Second) // virtual time, under synctest
 		c.cut[l.i].Store(false)
 		c.propose(c.leader(), 3, 6)
 		c.agree(6, c.nodes...)
@@ -107,7 +108,7 @@ func TestLeadsAgain(t *testing.T) {
 			t.Errorf("it leads in term %d", term)
 		}
 		l.stop()
-		must(t, func() error { // it was started again all the time
+		must(t, func() error { // simulate many restarts, which use up the view's terms
 			db, err := pebble.Open("db", &pebble.Options{FS: l.fs, Logger: quiet{}})
 			if err != nil {
 				return err
@@ -121,14 +122,15 @@ func TestLeadsAgain(t *testing.T) {
 			return errors.Join(store.SetUint64([]byte("CurrentTerm"), 127), db.Close())
 		}())
 		l.start()
-		time.Sleep(10 * time.Second) // virtual
+		time.Sleep(10 * time.Second) // virtual time, under synctest
 		if id, self := l.group.Leader(); self || l.group.CanLead() {
 			t.Errorf("%q leads in term %d, and may: %v", id, l.group.Term(), l.group.CanLead())
 		}
 		c.lead(c.nodes[1])
 		c.propose(c.leader(), 6, 9)
 		l = c.leader()
-		l.group.Enter(raftnet.View{Number: c.view.Number + 1, Leader: c.nodes[2].id}) // and has not begun it yet
+		// enter the next view, without reopening Raft
+		l.group.Enter(raftnet.View{Number: c.view.Number + 1, Leader: c.nodes[2].id})
 		if _, self := l.group.Leader(); self {
 			t.Error("it leads on although the next view was entered")
 		}
@@ -173,9 +175,9 @@ func TestPowerCut(t *testing.T) {
 	})
 }
 
-// Would catch the three ways a certified point stands in for a snapshot: a leader that cannot send it, or sends it for
-// ever, to a follower behind its compacted log; a restart on a compacted log; a follower that ends up with other
-// entries; and a follower restored from it that cannot restart.
+// A certificate serves as the snapshot for a follower behind the leader's compacted log. Would catch a leader that
+// cannot send it or sends it forever, a follower that ends up with other entries, and a failed restart from a snapshot
+// or a compacted log.
 func TestFarBehindFollower(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
@@ -206,7 +208,7 @@ func TestFarBehindFollower(t *testing.T) {
 		}
 		c.propose(c.leader(), 60, 65)
 
-		for _, n := range []*node{lag, l} { // restart from what a snapshot left, and from a compacted log
+		for _, n := range []*node{lag, l} { // restart one node from a snapshot, and one from a compacted log
 			n.stop()
 			n.start()
 			if first, _ := n.store.FirstIndex(); first < floor {
@@ -220,8 +222,7 @@ func TestFarBehindFollower(t *testing.T) {
 	})
 }
 
-// Would catch a Reopen that loses the cluster: wipe everything above the certified point, come back, get the rest
-// again.
+// Would catch a node that cannot rejoin after Reopen has wiped the entries above its last certificate.
 func TestReopenAtCertifiedPoint(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
@@ -252,8 +253,8 @@ func TestReopenAtCertifiedPoint(t *testing.T) {
 	})
 }
 
-// Would catch a node that is lost to the network with a term that lies far ahead, as an earlier version might have left
-// it.
+// Would catch a node that cannot rejoin because its stored term is far ahead of the view, as an earlier release may
+// have left it.
 func TestTermOfNoView(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)

@@ -1,4 +1,4 @@
-//lint:file-ignore SA1019 raft still reads the deprecated identity fields of a request, so what stands in them is checked too
+//lint:file-ignore SA1019 Raft still reads a request's deprecated identity fields, so they are checked too
 
 package raftnet
 
@@ -9,32 +9,35 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// guard.go is where a peer's request is judged before raft sees it. hashicorp/raft believes its peers: a self-declared
-// sender, an index gap, an unknown entry type or a malformed configuration makes it obey, or panic at every start.
+// The guard validates a peer's request before Raft sees it, because hashicorp/raft trusts its peers. It would obey a
+// forged sender, and panic at every start after a gap in the indexes, an unknown entry type or a malformed
+// configuration.
 //
-// What can be done to raft, and where it is answered:
+// These are the attacks that a member can attempt, and the defence against each:
 //
-//	lead without being the leader     leading below: one member for each view, in the terms that the view owns
-//	claim a later term in an answer   transport.go: no term rises by what another member says
-//	vote, ask for votes, transfer     have no frame
-//	say another sender in the header  sender below: all three names are the stream's peer, the version is 3
-//	lie about what is committed       harmless: it means ORDERED, and only certificates make anything FINAL
-//	overwrite what was applied        stores.go refuses; below the certified point raftlog does too
-//	configurations, unknown types     entries.go: byte for byte the accord's roster, as entry 1, or nothing
-//	gaps, repeats, disorder           codec.go: entries have no index on the wire; entries.go: terms never fall
-//	floods                            entries.go: sizes, numbers, no Noop but the one that begins a term; budget.go: bytes and entries
-//	                                  a second. How far the order is above the certified point is not a measure: entries without a new
-//	                                  record certify nothing, and would end it for ever
-//	snapshots: false, old, slow       entries.go: a certificate of that very entry, ahead of what is applied; one frame of 8 KiB, read
-//	                                  whole and in time before raft hears of it; budget.go: one an election timeout
-//	acknowledge what one has not      harmless: it moves ORDERED only; nudge.go: who asks for it again without end waits
-//	show two orders                   harmless beyond the view: the next begins at the certified point
-//	streams                           serve.go: members only, one of a class each, and few that are refused; node/peer limits the rest
-//	frames that are none              codec.go: every size before its bytes, fuzzed
+//	lead without being the leader  checkLeader: each view has one leader, and its own range of terms
+//	claim a later term in a reply  claimsLaterTerm: a reply never raises the term
+//	vote, or transfer leadership   these calls have no frame type
+//	forge the sender               checkLeader: all three names must be the stream's peer, and the version must be 3
+//	lie about the commit index     harmless: committed means ORDERED, and only certificates make entries FINAL
+//	overwrite applied entries      guardedLogs.DeleteRange refuses, and raftlog also protects certified entries
+//	change the configuration       checkEntries: only the accord's roster, as entry 1; no unknown entry types
+//	skip or reorder entries        codec.go sends no indexes, and checkEntries refuses a falling term
+//	flood the log                  checkEntries bounds sizes and Noops, and budget.go bounds bytes and entries a second
+//	send a false or old snapshot   checkSnapshot: it must be a certificate of that entry, above the applied index
+//	stall Raft with snapshots      serve reads the whole frame first, and checkSnapshot allows one per election timeout
+//	acknowledge falsely            harmless: it affects ORDERED only. checkRejection delays repeated requests to resend
+//	send different logs            harmless after the view, because the next one begins at the last certificate
+//	open many streams              serve.go: members only, one per class, few refusals; node/peer limits the rest
+//	send malformed frames          codec.go checks every length before reading, and is fuzzed
 //
-// A request that is refused ends its stream and is counted by member and reason; Group.Refused goes to the status page.
+// The number of uncertified Raft entries is deliberately not limited. Entries without a new record are never certified,
+// so they would block the log forever.
+//
+// A refused request ends its stream, and is counted by member and reason. The status page shows Group.Refused.
 
-// refusal is why a peer's frame was refused: the reason it is counted under. The empty one means "not refused".
+// refusal is the reason for refusing a peer's frame, under which the refusal is counted. It is empty if the frame is
+// allowed.
 type refusal string
 
 const (
@@ -51,95 +54,97 @@ const (
 	refusedConfig   refusal = "configuration"
 	refusedSnapshot refusal = "snapshot"
 	refusedLeader   refusal = "not-the-leader"
-	// delayed ones are answered "busy": an honest peer tries again.
+	// A delayed request is answered with failBusy, so that an honest peer retries it.
 	delayedSnapshot refusal = "snapshot-too-soon"
 	delayedBudget   refusal = "more-bytes-than-its-budget"
-	delayedMisses   refusal = "entries-that-do-not-fit-too-often"
-	// otherView is not a fault: its sender, or this node, has yet to hear of the later view.
+	delayedRejected refusal = "entries-that-do-not-fit-too-often"
+	// otherView is not a fault: either the sender or this node has not learned of the later view yet.
 	otherView refusal = "of-another-view"
-	// masked ones are counted, but what the peer sent is only corrected, not refused.
-	maskedTerm refusal = "term-claim-not-believed"
-	maskedBack refusal = "asks-again-for-acknowledged-entries"
+	// A masked reply is counted and treated as a failed call, but does not end the stream.
+	maskedTerm   refusal = "term-claim-not-believed"
+	maskedRewind refusal = "asks-again-for-acknowledged-entries"
 )
 
-// maxTerm is the ceiling of terms: a new one every second for 30,000 years.
+// maxTerm is the highest valid term. It allows a new term every second for 30,000 years.
 const maxTerm = 1 << 40
 
-// guard judges requests.
+// guard validates peers' requests, enforces their rate limits, and counts refusals.
 type guard struct {
-	config    []byte // the roster, as raft encodes it
+	config    []byte // the encoded Raft configuration
 	certified func() (index, term uint64)
 	accept    func(index, term uint64, data []byte) error
-	pace      time.Duration // an election timeout
+	period    time.Duration // the period of the rate limits: one election timeout
 
-	mu      sync.Mutex
-	counted map[string]map[refusal]uint64
-	budgets map[string]*budget // of each member
-	faults  map[string]*budget // streams of each that may be ended for what it sent
-	misses  map[string]*budget // requests of each that raft may refuse
-	snaps   map[string]*budget // snapshots that are taken from each: one an election timeout
+	mu         sync.Mutex
+	refusals   map[string]map[refusal]uint64
+	budgets    map[string]*budget // bytes of entries that each member may still send
+	faults     map[string]*budget // streams of each member that may still be refused
+	rejections map[string]*budget // requests of each member that Raft may still reject
+	snaps      map[string]*budget // snapshots that each member may still send: one per period
 }
 
 func newGuard(c *Config) *guard {
 	return &guard{
-		config: raft.EncodeConfiguration(c.roster()), certified: c.Certified, accept: c.Accept, pace: c.Timing.Election,
-		counted: map[string]map[refusal]uint64{}, budgets: map[string]*budget{}, faults: map[string]*budget{},
-		misses: map[string]*budget{}, snaps: map[string]*budget{},
+		config: raft.EncodeConfiguration(c.roster()), certified: c.Certified, accept: c.Accept,
+		period:   c.Timing.Election,
+		refusals: map[string]map[refusal]uint64{}, budgets: map[string]*budget{}, faults: map[string]*budget{},
+		rejections: map[string]*budget{}, snaps: map[string]*budget{},
 	}
 }
 
-// maxStrangers bounds the peers outside of the roster that are counted by name.
+// maxStrangers bounds the peers outside the roster whose refusals are counted separately.
 const maxStrangers = 64
 
-// note counts a refusal.
-func (g *guard) note(who string, why refusal) {
+// countRefusal increments a peer's counter for a reason. If too many peers have counters, it counts under "others".
+func (g *guard) countRefusal(who string, why refusal) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	m := g.counted[who]
+	m := g.refusals[who]
 	if m == nil {
-		if len(g.counted) >= maxMembers+maxStrangers {
+		if len(g.refusals) >= maxMembers+maxStrangers {
 			who = "others"
-			m = g.counted[who]
+			m = g.refusals[who]
 		}
 		if m == nil {
 			m = map[refusal]uint64{}
-			g.counted[who] = m
+			g.refusals[who] = m
 		}
 	}
 	m[why]++
 }
 
-// request judges one request from a member, in the view that this node is in. applied is the highest index that raft
-// has handed to the state machine.
-func (g *guard) request(from string, req any, v View, applied uint64) refusal {
+// checkRequest validates a member's request in this node's view v, and charges it to the member's budget. applied is
+// the highest index that Raft has passed to the state machine.
+func (g *guard) checkRequest(from string, req any, v View, applied uint64) refusal {
 	switch r := req.(type) {
 	case *raft.AppendEntriesRequest:
-		if why := leading(from, r.RPCHeader, r.Leader, r.Term, v); why != allowed {
+		if why := checkLeader(from, r.RPCHeader, r.Leader, r.Term, v); why != allowed {
 			return why
 		}
-		if why := g.entries(r); why != allowed {
+		if why := g.checkEntries(r); why != allowed {
 			return why
 		}
 		bytes := 0
 		for _, e := range r.Entries {
 			bytes += len(e.Data) + budgetEntry
 		}
-		if !g.spend(from, bytes) {
+		if !g.spendBytes(from, bytes) {
 			return delayedBudget
 		}
 		return allowed
 	case *snapshotCall:
-		if why := leading(from, r.RPCHeader, r.Leader, r.Term, v); why != allowed {
+		if why := checkLeader(from, r.RPCHeader, r.Leader, r.Term, v); why != allowed {
 			return why
 		}
-		return g.certificate(from, r, applied)
+		return g.checkSnapshot(from, r, applied)
 	default:
 		return refusedFrame
 	}
 }
 
-// leading checks that a request speaks in the name of the stream's peer, and that this one leads the view.
-func leading(from string, h raft.RPCHeader, named []byte, term uint64, v View) refusal {
+// checkLeader refuses a request unless every name in it is that of the stream's peer, that peer leads the view, and the
+// view owns the request's term.
+func checkLeader(from string, h raft.RPCHeader, named []byte, term uint64, v View) refusal {
 	switch {
 	case from == "" || string(h.ID) != from || string(h.Addr) != from || string(named) != from:
 		return refusedIdentity

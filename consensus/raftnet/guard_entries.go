@@ -6,25 +6,26 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// certificate judges what a leader calls a snapshot.
-func (g *guard) certificate(from string, r *snapshotCall, applied uint64) refusal {
+// checkSnapshot refuses a leader's snapshot unless it is a valid certificate above the applied index. It delays a
+// member's second snapshot within an election timeout.
+func (g *guard) checkSnapshot(from string, r *snapshotCall, applied uint64) refusal {
 	switch {
 	case !bytes.Equal(r.Configuration, g.config) || r.ConfigurationIndex != 1:
 		return refusedConfig
 	case r.SnapshotVersion != 1 || r.LastLogIndex == 0 || r.LastLogTerm == 0 || r.LastLogTerm > r.Term:
 		return refusedSnapshot
 	case r.LastLogIndex <= applied:
-		return refusedSnapshot // it would take the state machine back
+		return refusedSnapshot // restoring it would roll the state machine back
 	case g.accept(r.LastLogIndex, r.LastLogTerm, r.data) != nil:
 		return refusedSnapshot
-	case !g.count(g.snaps, from, 1):
+	case !g.consume(g.snaps, from, 1):
 		return delayedSnapshot
 	}
 	return allowed
 }
 
-// entries checks what raft would store, or panic on.
-func (g *guard) entries(a *raft.AppendEntriesRequest) refusal {
+// checkEntries refuses entries that Raft must not store, or that would make it panic.
+func (g *guard) checkEntries(a *raft.AppendEntriesRequest) refusal {
 	if len(a.Entries) > maxAppendEntries {
 		return refusedSize
 	}
@@ -42,10 +43,10 @@ func (g *guard) entries(a *raft.AppendEntriesRequest) refusal {
 		switch e.Type {
 		case raft.LogCommand, raft.LogNoop:
 			if e.Index == 1 {
-				return refusedConfig // entry 1 is the founding
+				return refusedConfig // entry 1 must be the configuration
 			}
 			if noop := e.Type == raft.LogNoop; noop != (len(e.Data) == 0) || noop != (e.Term > term) {
-				return refusedSize // a leader begins its term with one Noop, and has no other use for it
+				return refusedSize // each term begins with one Noop, and only a Noop is empty
 			}
 		case raft.LogConfiguration:
 			if e.Index != 1 || e.Term != 1 || !bytes.Equal(e.Data, g.config) {

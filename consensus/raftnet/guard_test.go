@@ -1,4 +1,4 @@
-//lint:file-ignore SA1019 raft still reads the deprecated identity fields of a request, so what stands in them is checked too
+//lint:file-ignore SA1019 Raft still reads a request's deprecated identity fields, so they are checked too
 
 package raftnet
 
@@ -14,8 +14,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// What one request can try. Each test starts from a request that is allowed and breaks one rule; byhand_test.go has
-// what needs a network.
+// These tests check single requests. Each starts from a valid request, and breaks one rule. The tests that need a
+// network are in byzantine_test.go.
 
 var fix = treatytest.New(4)
 
@@ -35,7 +35,7 @@ func testGuard() *guard {
 	return g
 }
 
-// bel leads the view that owns terms 0 to 63. The follower that it speaks to has applied 10 entries.
+// bel is the view that owns terms 0 to 63, with BEL as its leader. In these tests the follower has applied 10 entries.
 var bel = View{Leader: "BEL"}
 
 const seen = 10
@@ -78,7 +78,7 @@ func snap(change func(*snapshotCall)) *snapshotCall {
 	return s
 }
 
-// tried is one request and what the guard must say of it.
+// tried is a test case: a request, and the guard's expected result.
 type tried struct {
 	name string
 	req  any
@@ -88,13 +88,13 @@ type tried struct {
 func try(t *testing.T, v View, cases ...tried) {
 	t.Helper()
 	for _, c := range cases {
-		if got := testGuard().request("BEL", c.req, v, seen); got != c.want {
+		if got := testGuard().checkRequest("BEL", c.req, v, seen); got != c.want {
 			t.Errorf("%s: %q, want %q", c.name, got, c.want)
 		}
 	}
 }
 
-// Would catch obedience to whoever says that it leads, and a leader of another view taken for a liar.
+// Would catch a guard that accepts any member as leader, or counts the leader of another view as hostile.
 func TestLeaderOfTheView(t *testing.T) {
 	all := func(want refusal) []tried {
 		return []tried{
@@ -112,7 +112,8 @@ func TestLeaderOfTheView(t *testing.T) {
 	}), otherView}, tried{"a term beyond all", ae(func(a *appends) { a.Term = 1 << 41 }), refusedTerm})
 }
 
-// Would catch a request that speaks in another's name, or in none, or in an old version that skips the checks.
+// Would catch an accepted request with another member's name, with no name, or with an old protocol version that skips
+// Raft's checks.
 func TestIdentity(t *testing.T) {
 	try(t, bel, tried{"other ID", ae(func(a *appends) { a.ID = []byte("CZE") }), refusedIdentity},
 		tried{"empty ID", ae(func(a *appends) { a.ID = nil }), refusedIdentity},
@@ -141,7 +142,7 @@ func TestEntryTypes(t *testing.T) {
 		case raft.LogCommand:
 			want = allowed
 		case raft.LogNoop:
-			want = refusedSize // it is not the first of its term
+			want = refusedSize // a Noop must be the first entry of its term
 		case raft.LogConfiguration:
 			want = refusedConfig
 		}
@@ -166,7 +167,7 @@ func TestEntryTerm(t *testing.T) {
 		tried{"previous above the leader's", ae(func(a *appends) { a.PrevLogTerm, a.Entries = 7, nil }), refusedOrder})
 }
 
-// Would catch a leader that fills the disk, or hides something beside the data.
+// Would catch a leader that fills the disk, or smuggles bytes in an entry's other fields.
 func TestFloods(t *testing.T) {
 	many := func(n int) *appends {
 		return ae(func(a *appends) {
@@ -191,7 +192,8 @@ func TestFloods(t *testing.T) {
 		tried{"more", many(maxAppendEntries + 1), refusedSize})
 }
 
-// Would catch a leader that sends large entries without end, and an honest one stopped by what another sent.
+// Would catch a leader that sends large entries without limit, and an honest leader that is charged for another
+// member's bytes.
 func TestBudget(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := testGuard()
@@ -199,7 +201,7 @@ func TestBudget(t *testing.T) {
 			a.Entries = []*raft.Log{entry(11, 4, raft.LogCommand, string(make([]byte, MaxEntry)))}
 		})
 		sent := func() (n int) {
-			for n < 10_000 && g.request("BEL", large, bel, seen) == allowed {
+			for n < 10_000 && g.checkRequest("BEL", large, bel, seen) == allowed {
 				n++
 			}
 			return n
@@ -207,28 +209,28 @@ func TestBudget(t *testing.T) {
 		if n := sent(); n != budgetBurst/(MaxEntry+budgetEntry) {
 			t.Errorf("%d large entries at once, want %d", n, budgetBurst/(MaxEntry+budgetEntry))
 		}
-		if got := g.request("BEL", large, bel, seen); got != delayedBudget {
+		if got := g.checkRequest("BEL", large, bel, seen); got != delayedBudget {
 			t.Errorf("beyond the budget: %q", got)
 		}
-		if got := g.request("BEL", ae(func(a *appends) { a.Entries = nil }), bel, seen); got != allowed {
+		if got := g.checkRequest("BEL", ae(func(a *appends) { a.Entries = nil }), bel, seen); got != allowed {
 			t.Errorf("a heartbeat beyond the budget: %q", got)
 		}
-		if !g.spend("CZE", budgetBurst) {
+		if !g.spendBytes("CZE", budgetBurst) {
 			t.Error("one leader's budget is spent by another")
 		}
-		time.Sleep(time.Second) // virtual
+		time.Sleep(time.Second) // virtual time, under synctest
 		const both = (budgetBurst + budgetRate) / (MaxEntry + budgetEntry)
 		if n := sent(); n != both-budgetBurst/(MaxEntry+budgetEntry) {
 			t.Errorf("%d large entries in the next second, want %d", n, both-budgetBurst/(MaxEntry+budgetEntry))
 		}
-		time.Sleep(24 * time.Hour) // virtual
+		time.Sleep(24 * time.Hour) // virtual time, under synctest
 		if n := sent(); n != budgetBurst/(MaxEntry+budgetEntry) {
 			t.Errorf("%d large entries a day later, want %d", n, budgetBurst/(MaxEntry+budgetEntry))
 		}
 	})
 }
 
-// Would catch a snapshot that takes the state back, changes the roster, or that no certificate vouches for.
+// Would catch an accepted snapshot that rolls back the state, changes the configuration, or is not a valid certificate.
 func TestSnapshot(t *testing.T) {
 	try(t, bel, tried{"certified", snap(func(*snapshotCall) {}), allowed},
 		tried{"goes back", snap(func(s *snapshotCall) { s.LastLogIndex = 10 }), refusedSnapshot},
@@ -239,13 +241,13 @@ func TestSnapshot(t *testing.T) {
 		tried{"not certified", snap(func(s *snapshotCall) { s.data = []byte("poison") }), refusedSnapshot})
 }
 
-// monotonic is a log in memory that says so.
+// monotonic is an in-memory log that implements raft.MonotonicLogStore.
 type monotonic struct{ *raft.InmemStore }
 
 func (monotonic) IsMonotonic() bool { return true }
 
-// Would catch a node that dies of a snapshot which is older than what it has: a leader that withholds its commit index
-// can have raft take one behind the end of a log that is certified in whole.
+// Would catch a node that crashes on a snapshot which ends before its log does. A leader can make Raft install one by
+// withholding its commit index.
 func TestOlderSnapshot(t *testing.T) {
 	for restored, stays := range map[uint64]bool{100: true, 102: false} {
 		store := monotonic{raft.NewInmemStore()}
@@ -254,9 +256,9 @@ func TestOlderSnapshot(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		l := &logs{store, &session{}, &fsm{}, nil}
-		l.fsm.back.Store(&place{index: restored})
-		err := l.DeleteRange(1, 102) // what raft does after it has installed a snapshot
+		l := &guardedLogs{store, &session{}, &fsm{}, nil}
+		l.fsm.restoredTo.Store(&position{index: restored})
+		err := l.DeleteRange(1, 102) // as Raft does after installing a snapshot
 		if got := l.GetLog(101, &raft.Log{}) == nil; got != stays || (err != nil) != stays {
 			t.Errorf("restored to %d: entry 101 is there: %v; %v", restored, got, err)
 		}
@@ -268,15 +270,16 @@ func TestSnapshotChurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := testGuard()
 		for i, want := range []refusal{allowed, delayedSnapshot, allowed, delayedSnapshot} {
-			if got := g.request("BEL", snap(func(s *snapshotCall) { s.LastLogIndex += uint64(i) }), bel, seen); got != want {
+			got := g.checkRequest("BEL", snap(func(s *snapshotCall) { s.LastLogIndex += uint64(i) }), bel, seen)
+			if got != want {
 				t.Errorf("number %d: %q, want %q", i, got, want)
 			}
-			time.Sleep(g.pace * 2 / 3) // virtual
+			time.Sleep(g.period * 2 / 3) // virtual time, under synctest
 		}
 	})
 }
 
-// Would catch raft making a snapshot of what is not final, which nobody could take back.
+// Would catch a snapshot that Raft takes of uncertified state, which could never be rolled back.
 func TestNoOwnSnapshot(t *testing.T) {
 	if s, err := (&fsm{}).Snapshot(); err == nil {
 		t.Errorf("a snapshot was taken: %v", s)
@@ -286,43 +289,43 @@ func TestNoOwnSnapshot(t *testing.T) {
 	}
 }
 
-// Would catch a follower that has its leader send the whole log again and again, and one that lost it being left
-// behind.
+// Would catch a follower that makes its leader resend the whole log repeatedly, and an honest follower that never gets
+// its lost log back.
 func TestAsksAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &follower{
 			t: &Transport{guard: testGuard(), heartbeat: time.Second}, id: "CZE",
-			poke: make(chan struct{}, 1),
+			wakeup: make(chan struct{}, 1),
 		}
 		sent := &appends{Term: 6, PrevLogEntry: 100, PrevLogTerm: 6}
 		no := func(last uint64) error {
-			return f.wentBack(sent, &raft.AppendEntriesResponse{Term: 6, LastLog: last})
+			return f.checkRejection(sent, &raft.AppendEntriesResponse{Term: 6, LastLog: last})
 		}
-		f.acknowledged(sent)
+		f.recordAck(sent)
 		if err := no(100); err != nil {
 			t.Errorf("at what it has: %v", err)
 		}
 		if err := no(3); err != nil {
 			t.Errorf("a log wiped once: %v", err)
 		}
-		f.acknowledged(sent)
-		if err := no(3); !errors.Is(err, errBack) || f.t.guard.counted["CZE"][maskedBack] != 1 {
+		f.recordAck(sent)
+		if err := no(3); !errors.Is(err, errRewind) || f.t.guard.refusals["CZE"][maskedRewind] != 1 {
 			t.Errorf("wiped at once again: %v", err)
 		}
-		time.Sleep(backEvery * time.Second) // virtual
+		time.Sleep(rewindEvery * time.Second) // virtual time, under synctest
 		if err := no(3); err != nil {
 			t.Errorf("wiped again later: %v", err)
 		}
 	})
 }
 
-// Would catch the counters growing without bound under strangers.
+// Would catch refusal counters that grow without bound as unknown peers connect.
 func TestRefusedIsBounded(t *testing.T) {
 	g := testGuard()
 	for i := range 10_000 {
-		g.note(string(rune('a'+i%26))+string(rune(i)), refusedStranger)
+		g.countRefusal(string(rune('a'+i%26))+string(rune(i)), refusedStranger)
 	}
-	if n := len(g.counted); n > maxMembers+maxStrangers+1 {
+	if n := len(g.refusals); n > maxMembers+maxStrangers+1 {
 		t.Errorf("%d names are counted", n)
 	}
 }

@@ -12,35 +12,35 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 )
 
-// call is one request on its way. done is called exactly once, if send returned nil, and must not block.
+// call is an outgoing request. If send returns nil, done is called exactly once. done must not block.
 type call struct {
-	req  any
-	data []byte
-	kind frameType
-	at   time.Time
-	done func(reply any, err error)
+	req    any
+	data   []byte
+	kind   frameType
+	sentAt time.Time
+	done   func(reply any, err error)
 }
 
-// link keeps one outgoing stream to one member for one class, opened when needed. Answers come in the order of the
-// calls. Any fault resets the stream and fails every call on it; the next call opens a new one.
+// link manages the outgoing stream of one class to one member, and opens it on demand. Replies arrive in the order of
+// the calls. Any error resets the stream and fails all its calls, and the next call opens a new stream.
 type link struct {
 	t     *Transport
 	to    Member
 	class class
 
-	turn  turn // held while opening and writing
-	out   *outStream
-	until time.Time // no dialling before this
-	buf   []byte
+	mu       mu // held while opening the stream or writing to it
+	out      *outStream
+	redialAt time.Time // the earliest time for the next dial after a failure
+	buf      []byte
 }
 
-// turn is a lock that may be held while waiting for the network: whoever waits for it can give up, and in a synctest
-// bubble time goes on meanwhile, which it does not for a sync.Mutex.
-type turn chan struct{}
+// chanMutex is a mutex that may be held during network I/O. Unlike with sync.Mutex, a waiter can give up when its
+// context ends, and does not stop virtual time in testing/synctest.
+type mu chan struct{}
 
-func newTurn() turn { return make(turn, 1) }
+func newChanMutex() mu { return make(mu, 1) }
 
-func (t turn) take(ctx context.Context) error {
+func (t mu) lock(ctx context.Context) error {
 	select {
 	case t <- struct{}{}:
 		return nil
@@ -49,25 +49,25 @@ func (t turn) take(ctx context.Context) error {
 	}
 }
 
-func (t turn) give() { <-t }
+func (t mu) unlock() { <-t }
 
-// maxKeep is the largest write buffer kept between calls.
-const maxKeep = 64 << 10
+// maxKeptBuffer is the largest write buffer that is reused between calls.
+const maxKeptBuffer = 64 << 10
 
-// send writes the call. It opens a stream only if open is set.
+// send writes a call to the stream. If there is no stream, it opens one only if open is true.
 func (l *link) send(ctx context.Context, c *call, open bool) error {
-	if err := l.turn.take(ctx); err != nil {
+	if err := l.mu.lock(ctx); err != nil {
 		return err
 	}
-	defer l.turn.give()
-	if err := l.ready(ctx, open); err != nil {
+	defer l.mu.unlock()
+	if err := l.ensureStream(ctx, open); err != nil {
 		return err
 	}
 	b, err := encodeRequest(l.buf, c.req, c.data)
 	if err != nil {
 		return err
 	}
-	if l.buf = b[:0]; cap(b) > maxKeep {
+	if l.buf = b[:0]; cap(b) > maxKeptBuffer {
 		l.buf = nil
 	}
 	if l.t.tamper != nil {
@@ -76,30 +76,32 @@ func (l *link) send(ctx context.Context, c *call, open bool) error {
 	return l.write(c, b, 0)
 }
 
-// ready sees to a stream that can be written to. The turn is held.
-func (l *link) ready(ctx context.Context, open bool) error {
+// ensureStream returns nil if the link has a usable stream. It opens one if necessary and if open is true. The caller
+// holds l.mu.
+func (l *link) ensureStream(ctx context.Context, open bool) error {
 	if l.out != nil && !l.out.isDead() {
 		return nil
 	}
 	l.out = nil
 	if !open {
-		return errors.New("no stream")
+		return errors.New("no open stream")
 	}
 	return l.open(ctx)
 }
 
-// write sends a call's frame. The turn is held.
+// write queues c for its reply, and sends the frame b. A positive pace is the delay between bytes. The caller holds
+// l.mu.
 func (l *link) write(c *call, b []byte, pace time.Duration) error {
 	c.kind = frameType(b[4])
-	c.at = time.Now()
+	c.sentAt = time.Now()
 	o := l.out
 	if !o.push(c) {
 		return errors.New("the stream just failed")
 	}
-	_ = o.s.SetWriteDeadline(c.at.Add(l.t.timeout))
+	_ = o.s.SetWriteDeadline(c.sentAt.Add(l.t.timeout))
 	var err error
 	if pace > 0 {
-		err = o.drip(b, pace)
+		err = o.writeSlowly(b, pace)
 	} else {
 		_, err = o.s.Write(b)
 	}
@@ -109,20 +111,21 @@ func (l *link) write(c *call, b []byte, pace time.Duration) error {
 	return nil
 }
 
-// open dials (through whatever connection there is) and starts the reader.
+// open opens a new stream, dialling the peer if necessary, and starts the goroutine that reads replies.
 func (l *link) open(ctx context.Context) error {
-	if now := time.Now(); now.Before(l.until) {
-		return fmt.Errorf("%s could not be reached just now", l.to.ID)
+	if now := time.Now(); now.Before(l.redialAt) {
+		return fmt.Errorf("the last dial to %s failed: backing off", l.to.ID)
 	}
 	ctx, cancel := context.WithTimeout(ctx, l.t.timeout)
 	defer cancel()
-	// libp2p's dial back-off grows to minutes; a healed network must be found in one heartbeat timeout.
+	// Clear libp2p's dial backoff, which grows to minutes. A peer that is reachable again must be found within one
+	// heartbeat timeout.
 	if n, ok := l.t.host.Network().(interface{ Backoff() *swarm.DialBackoff }); ok {
 		n.Backoff().Clear(l.to.Peer)
 	}
 	s, err := l.t.host.NewStream(ctx, l.to.Peer, l.t.protocol(l.class))
 	if err != nil {
-		l.until = time.Now().Add(l.t.pause)
+		l.redialAt = time.Now().Add(l.t.redialDelay)
 		return fmt.Errorf("open %s stream to %s: %w", l.class, l.to.ID, err)
 	}
 	if s.Conn().RemotePeer() != l.to.Peer {
@@ -130,7 +133,7 @@ func (l *link) open(ctx context.Context) error {
 		return fmt.Errorf("open %s stream to %s: a different peer answered", l.class, l.to.ID)
 	}
 	o := &outStream{l: l, s: s}
-	if !l.t.track(o.read) {
+	if !l.t.spawn(o.read) {
 		_ = s.Reset()
 		return errClosed
 	}
@@ -138,10 +141,10 @@ func (l *link) open(ctx context.Context) error {
 	return nil
 }
 
-// drop fails everything under way.
+// drop resets the stream, and fails its pending calls.
 func (l *link) drop() {
-	_ = l.turn.take(context.Background())
-	defer l.turn.give()
+	_ = l.mu.lock(context.Background())
+	defer l.mu.unlock()
 	if l.out != nil {
 		l.out.fail(errClosed)
 		l.out = nil
@@ -172,16 +175,17 @@ func (o *outStream) push(c *call) bool {
 	}
 	o.pending = append(o.pending, c)
 	if len(o.pending) == 1 {
-		o.arm()
+		o.resetDeadline()
 	}
 	return true
 }
 
-// arm gives the oldest call its deadline; with none waiting the other side ends an idle stream.
-func (o *outStream) arm() {
+// resetDeadline sets the read deadline to that of the oldest pending call. Without a pending call there is no deadline,
+// because the peer closes an idle stream. The caller holds o.mu.
+func (o *outStream) resetDeadline() {
 	var at time.Time
 	if len(o.pending) > 0 {
-		at = o.pending[0].at.Add(2 * o.l.t.timeout)
+		at = o.pending[0].sentAt.Add(2 * o.l.t.timeout)
 	}
 	_ = o.s.SetReadDeadline(at)
 }
@@ -198,7 +202,7 @@ func (o *outStream) fail(err error) {
 	}
 }
 
-// read matches answers to calls until the stream fails.
+// read matches replies to pending calls until the stream fails.
 func (o *outStream) read() {
 	var buf [maxReply]byte
 	for {
@@ -220,11 +224,11 @@ func (o *outStream) read() {
 			c = o.pending[0]
 			o.pending[0] = nil
 			o.pending = o.pending[1:]
-			o.arm()
+			o.resetDeadline()
 		}
 		o.mu.Unlock()
 		if c == nil {
-			o.l.t.guard.note(o.l.to.ID, refusedFrame)
+			o.l.t.guard.countRefusal(o.l.to.ID, refusedFrame)
 			o.fail(fmt.Errorf("%s stream to %s: response without a request: %w", o.l.class, o.l.to.ID, errFrame))
 			return
 		}

@@ -10,8 +10,7 @@ import (
 	"time"
 )
 
-// Would catch a leader that writes to the log with each try to reach nations that are away: its disk is full before
-// they are back.
+// Would catch a leader that logs every attempt to reach absent nations, and so fills its disk.
 func TestAloneAndQuiet(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
@@ -24,14 +23,14 @@ func TestAloneAndQuiet(t *testing.T) {
 		var log lines
 		l.log = slog.NewTextHandler(&log, nil)
 		l.start()
-		time.Sleep(time.Minute) // virtual
+		time.Sleep(time.Minute) // virtual time, under synctest
 		if got := log.String(); strings.Count(got, "\n") > 5 {
 			t.Errorf("in a minute the log says\n%s", got[:min(len(got), 5000)])
 		}
 	})
 }
 
-// lines is a log that several goroutines write to.
+// lines collects log output from several goroutines.
 type lines struct {
 	mu sync.Mutex
 	b  bytes.Buffer

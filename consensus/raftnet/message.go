@@ -1,4 +1,4 @@
-//lint:file-ignore SA1019 raft still reads the deprecated identity fields of a request, so what stands in them is checked too
+//lint:file-ignore SA1019 Raft still reads a request's deprecated identity fields, so they are checked too
 
 package raftnet
 
@@ -10,38 +10,38 @@ import (
 	"truceline/treaty"
 )
 
-// Message is a frame as a Tamper reads and makes it. Fields that its kind does not have are zero.
+// Message is a decoded frame, which a Tamper can inspect or construct. Fields that its Kind does not use are zero.
 type Message struct {
 	Kind Kind
-	// From is who it says it is from; answers do not say.
+	// From is the claimed sender of a request. It is empty in a reply.
 	From string
 	Term uint64
-	// Index and IndexTerm are the entry before an Append's, or the one that a Snapshot stands for. In an answer to an
-	// Append Index is the last of the log.
+	// Index and IndexTerm identify the entry that precedes an Append's entries, or the last entry of a Snapshot. In a
+	// reply to an Append, Index is the follower's last index.
 	Index, IndexTerm uint64
 	Commit           uint64
 	Entries          []LogEntry
-	Config, Data     []byte // of a Snapshot
-	Yes              bool   // of an answer: success
+	Config, Data     []byte // the Raft configuration and the certificate of a Snapshot
+	Yes              bool   // whether a reply reports success
 }
 
-// LogEntry is an entry of the order in a Message; its index follows from its place.
+// LogEntry is a Raft entry in a Message. Its index follows from its position in Message.Entries.
 type LogEntry struct {
 	Type byte
 	Term uint64
 	Data []byte
 }
 
-// Kind says what a frame is.
+// Kind is the type of a frame.
 type Kind = frameType
 
-// The kinds of requests; the kind of an answer is one more.
+// The kinds of requests. The kind of a reply is that of its request plus one.
 const (
 	Append   = frameAppend
 	Snapshot = frameSnapshot
 )
 
-// RosterBytes are the configuration that raft has here, the only one it may have.
+// RosterBytes returns the encoding of the only valid Raft configuration for net.
 func RosterBytes(net *treaty.Network) []byte {
 	var ms []Member
 	for _, k := range net.Nations() {
@@ -50,7 +50,7 @@ func RosterBytes(net *treaty.Network) []byte {
 	return raft.EncodeConfiguration(Roster(ms))
 }
 
-// ReadMessage reads a request, or an answer of a kind that says more than that it came.
+// ReadMessage decodes a request or a reply. It returns an error for a failure frame.
 func ReadMessage(frame []byte) (*Message, error) {
 	if len(frame) < frameHead {
 		return nil, errFrame
@@ -86,7 +86,8 @@ func ReadMessage(frame []byte) (*Message, error) {
 	return m, nil
 }
 
-// Frame is the message's bytes, whatever stands in it; an error says that no frame can say it.
+// Frame encodes the message without validating its content. It returns an error if the wire format cannot represent the
+// message.
 func (m *Message) Frame() ([]byte, error) {
 	id := []byte(m.From)
 	h := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: id, Addr: id}

@@ -8,16 +8,17 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Proposal is an entry on its way.
+// Proposal is a proposed entry whose outcome the caller can wait for.
 type Proposal struct {
 	term uint64
 	done chan struct{}
 	err  error
-	// Index is where the entry stands in the log, once Wait has returned nil.
+	// Index is the entry's index in the Raft log. It is valid after Wait has returned nil.
 	Index uint64
 }
 
-// Wait returns when this node's Applier has taken the entry, or nobody can say whether it will (ErrLost).
+// Wait blocks until this node has applied the entry. It returns ErrLost if leadership ended first, so that the outcome
+// is unknown.
 func (p *Proposal) Wait(ctx context.Context) error {
 	select {
 	case <-p.done:
@@ -27,62 +28,62 @@ func (p *Proposal) Wait(ctx context.Context) error {
 	}
 }
 
-// proposals are the entries proposed here and not yet applied, by the address of their first byte: on the leader raft
-// applies the very slice it was given. Raft's own futures are not used, because some are never answered when raft
-// stops, and whoever waits would wait for ever.
+// proposals tracks the entries that this node has proposed but not yet applied. The key is the address of an entry's
+// first byte, because on the leader Raft applies the same slice that it was given. Raft's own futures are not used,
+// because some of them never complete when Raft stops.
 type proposals struct {
-	mu    sync.Mutex
-	limit int
-	by    map[*byte]*Proposal
+	mu      sync.Mutex
+	limit   int
+	pending map[*byte]*Proposal
 }
 
-func (ps *proposals) init(limit int) { ps.limit, ps.by = limit, map[*byte]*Proposal{} }
+func (ps *proposals) init(limit int) { ps.limit, ps.pending = limit, map[*byte]*Proposal{} }
 
 func (ps *proposals) add(data []byte, term uint64) (*Proposal, error) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
-	if len(ps.by) >= ps.limit {
+	if len(ps.pending) >= ps.limit {
 		return nil, ErrBusy
 	}
 	p := &Proposal{term: term, done: make(chan struct{})}
-	ps.by[&data[0]] = p
+	ps.pending[&data[0]] = p
 	return p, nil
 }
 
-// applied resolves those among the entries.
-func (ps *proposals) applied(ls []*raft.Log) {
+// resolve completes the proposals whose entries are among ls.
+func (ps *proposals) resolve(ls []*raft.Log) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
-	if len(ps.by) == 0 {
+	if len(ps.pending) == 0 {
 		return
 	}
 	for _, l := range ls {
 		if len(l.Data) == 0 {
 			continue
 		}
-		if p := ps.by[&l.Data[0]]; p != nil {
-			delete(ps.by, &l.Data[0])
+		if p := ps.pending[&l.Data[0]]; p != nil {
+			delete(ps.pending, &l.Data[0])
 			p.Index = l.Index
 			close(p.done)
 		}
 	}
 }
 
-// lead fails what was proposed in another leadership than the one that holds now.
-func (ps *proposals) lead(leading bool, term uint64) {
+// failStale fails proposals with ErrLost: all of them if this node is not leading, and otherwise those of other terms.
+func (ps *proposals) failStale(leading bool, term uint64) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
-	for k, p := range ps.by {
+	for k, p := range ps.pending {
 		if !leading || p.term != term {
-			delete(ps.by, k)
+			delete(ps.pending, k)
 			p.err = ErrLost
 			close(p.done)
 		}
 	}
 }
 
-// Propose gives the leader's raft one entry to order. It returns at once unless raft is more than 512 entries behind.
-// ErrNotLeader, ErrBusy and ErrTooLarge mean it was not taken.
+// Propose submits one entry to Raft on the leader. It blocks only if Raft's queue of MaxAppendEntries entries is full.
+// After ErrNotLeader, ErrBusy or ErrTooLarge the entry was not submitted.
 func (g *Group) Propose(data []byte) (*Proposal, error) {
 	if len(data) == 0 || len(data) > MaxEntry {
 		return nil, ErrTooLarge
@@ -92,20 +93,21 @@ func (g *Group) Propose(data []byte) (*Proposal, error) {
 		return nil, ErrNotLeader
 	}
 	term := r.CurrentTerm()
-	data = bytes.Clone(data) // raft keeps it, and its address names the proposal
+	data = bytes.Clone(data) // Raft retains the slice, and its address identifies the proposal
 	p, err := g.proposals.add(data, term)
 	if err != nil {
 		return nil, err
 	}
 	r.Apply(data, 0)
-	// Leadership may have been lost before the entry was noted, and the watcher been told already.
+	// Leadership may have ended before the proposal was added, in which case the observer in start has already called
+	// failStale.
 	if r.State() != raft.Leader || r.CurrentTerm() != term {
-		g.proposals.lead(r.State() == raft.Leader, r.CurrentTerm())
+		g.proposals.failStale(r.State() == raft.Leader, r.CurrentTerm())
 	}
 	return p, nil
 }
 
-// watchers are told of the leader.
+// watchers holds the callbacks of WatchLeader, and the leader that was last reported to them.
 type watchers struct {
 	mu     sync.Mutex
 	fns    []func(string, bool)

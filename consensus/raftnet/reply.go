@@ -6,13 +6,13 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// failure is why a peer did not answer a call. It is a number and never a text: raft reads meaning into error texts
-// ("unexpected command" counts as a granted pre-vote).
+// failure is the reason why a peer could not process a call. It is sent as a number and never as text, because Raft
+// interprets error texts: "unexpected command" counts as a granted pre-vote.
 type failure byte
 
 const (
-	failBusy  failure = 1 // raft did not take or answer the call in time, or is stopped
-	failRaft  failure = 2 // raft answered with an error
+	failBusy  failure = 1 // the peer's Raft is stopped, or did not respond in time
+	failRaft  failure = 2 // the peer's Raft returned an error
 	failView  failure = 3 // the peer is in another view
 	failKinds failure = 4
 )
@@ -27,7 +27,7 @@ func (f failure) Error() string {
 	return "peer's raft failed"
 }
 
-// encodeReply writes a whole frame into buf's space.
+// encodeReply encodes a reply as a whole frame, reusing buf.
 func encodeReply(buf []byte, reply any) ([]byte, error) {
 	b := startFrame(buf)
 	switch r := reply.(type) {
@@ -42,12 +42,12 @@ func encodeReply(buf []byte, reply any) ([]byte, error) {
 	}
 }
 
-// replyTo is the type of frame that answers a request (beside frameFailure).
+// replyTo returns the frame type of the reply to a request of type t. Any request may also get a frameFailure.
 func replyTo(t frameType) frameType { return t + 1 }
 
-// decodeReply is the strict inverse. from is the identity of the stream, which the header is made of.
+// decodeReply accepts only the output of encodeReply. It fills the reply's header with from, the stream's peer.
 func decodeReply(ft frameType, body []byte, from string) (any, error) {
-	t := &take{b: body}
+	t := &decoder{b: body}
 	h := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(from), Addr: []byte(from)}
 	switch ft {
 	case frameAppendReply:
@@ -62,10 +62,10 @@ func decodeReply(ft frameType, body []byte, from string) (any, error) {
 	case frameFailure:
 		f := failure(t.u8())
 		if f == 0 || f >= failKinds {
-			t.bad = true
+			t.failed = true
 		}
 		return f, t.end()
 	default:
-		return nil, fmt.Errorf("%w: type %d is not an answer", errFrame, ft)
+		return nil, fmt.Errorf("%w: type %d is not a reply", errFrame, ft)
 	}
 }

@@ -2,21 +2,22 @@ package raftnet
 
 import "github.com/hashicorp/raft"
 
-// behind.go is for a node that was restored to a certified point, whose log begins behind it. A leader may take it to
-// be further back, and step back itself with every answer that raft gives then, down to the founding entry; what the
-// node has is certified, so it says so.
+// This file handles a follower that was restored to a certified point, and whose log begins after that point. A leader
+// may believe that the follower is further behind. Raft would reject each request, and the leader would back off all
+// the way to entry 1. The follower therefore acknowledges the certified entries without passing them to Raft.
 
-// restored is the certified point that this run of raft was restored to last; zero for none.
-func (s *session) restored() place {
+// restored returns the certified point to which this Raft instance was last restored, or the zero value.
+func (s *session) restored() position {
 	if m := s.fsm.Load(); m != nil {
 		return m.restored()
 	}
-	return place{}
+	return position{}
 }
 
-// skip leaves out of a request what lies at or below that point: to that part the answer is yes, whoever asks. Only a
-// leader that has the certified entry may go on from there.
-func (s *session) skip(a *raft.AppendEntriesRequest) refusal {
+// skipCertified removes from a request the entries at or below the restored point, which the follower acknowledges
+// without having them in its log. It refuses a request whose entry at that point has another term than the certified
+// one.
+func (s *session) skipCertified(a *raft.AppendEntriesRequest) refusal {
 	at := s.restored()
 	if a.PrevLogEntry >= at.index || len(a.Entries) == 0 {
 		return allowed

@@ -7,9 +7,8 @@ import (
 	"time"
 )
 
-// A node fetches what is certified from others while its leader still takes it to be far behind. Would catch one that
-// never gets an entry from that leader again: it steps back to the founding entry, or to a certificate that the node is
-// beyond.
+// A node fetches certified entries from peers while its leader still believes it to be far behind. Would catch a node
+// that gets no further entries, because the leader backs off to entry 1 or to an outdated certificate.
 func TestRestoredBeyondItsLeader(t *testing.T) {
 	for _, compacted := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
@@ -32,7 +31,7 @@ func TestRestoredBeyondItsLeader(t *testing.T) {
 				return victim.back()
 			}))
 			c.propose(l, 20, 23)
-			time.Sleep(10 * time.Second) // virtual
+			time.Sleep(10 * time.Second) // virtual time, under synctest
 			if got := len(victim.have()); got != 23 {
 				t.Errorf("compacted %v: after 10 s it has %d of 23 entries; refused %v", compacted, got,
 					victim.group.Refused())

@@ -12,41 +12,41 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 )
 
-// idleStream is how long a peer may leave a stream silent. A leader writes on it many times a second.
+// idleStream is the idle timeout of an incoming stream. A leader writes many times a second.
 const idleStream = 2 * time.Minute
 
-// inbound is who may hold one incoming stream: a member has one for each class, a new one replaces the old.
-type inbound struct {
+// inboundKey identifies an incoming stream. A member has one stream per class, and a new one replaces the old.
+type inboundKey struct {
 	from  string
 	class class
 }
 
-// maxServed is how many streams of a class by one member may be served: the one, and those whose place it took, until
-// raft has answered what they asked. An honest member has one, and for a moment more when its connection was lost.
+// maxServed bounds the handlers that run for one member and class: that of the current stream, and those of replaced
+// streams whose last request Raft is still processing. An honest member has one, and briefly more after a reconnection.
 const maxServed = 4
 
-// accept is the stream handler of one class.
+// accept returns the handler for incoming streams of class c.
 func (t *Transport) accept(c class) network.StreamHandler {
 	return func(s network.Stream) {
 		from, ok := t.byPeer[s.Conn().RemotePeer()]
 		if !ok || from == t.self {
-			t.guard.note(s.Conn().RemotePeer().String(), refusedStranger)
+			t.guard.countRefusal(s.Conn().RemotePeer().String(), refusedStranger)
 			_ = s.Reset()
 			return
 		}
-		if t.guard.deaf(from) {
+		if t.guard.tooManyFaults(from) {
 			_ = s.Reset()
 			return
 		}
-		key := inbound{from, c}
+		key := inboundKey{from, c}
 		t.mu.Lock()
 		if t.closed || t.served[key] >= maxServed {
 			t.mu.Unlock()
 			_ = s.Reset()
 			return
 		}
-		old := t.in[key]
-		t.in[key] = s
+		old := t.incoming[key]
+		t.incoming[key] = s
 		t.served[key]++
 		t.wg.Add(1)
 		t.mu.Unlock()
@@ -58,8 +58,8 @@ func (t *Transport) accept(c class) network.StreamHandler {
 		_ = s.Reset()
 		t.mu.Lock()
 		t.served[key]--
-		if t.in[key] == s {
-			delete(t.in, key)
+		if t.incoming[key] == s {
+			delete(t.incoming, key)
 		}
 		t.mu.Unlock()
 		if err != nil && !errors.Is(err, io.EOF) {
@@ -73,14 +73,14 @@ func (t *Transport) accept(c class) network.StreamHandler {
 var errRefused = errors.New("refused")
 
 func (t *Transport) refuse(from string, c class, why refusal) error {
-	t.guard.note(from, why)
-	t.guard.fault(from)
+	t.guard.countRefusal(from, why)
+	t.guard.countFault(from)
 	t.log.Warn("raft frame refused", slog.String("peer", from), slog.String("class", c.String()),
 		slog.String("reason", string(why)))
 	return errRefused
 }
 
-// serve answers one stream's requests, one at a time, in order.
+// serve answers a stream's requests one at a time, in order.
 func (t *Transport) serve(s network.Stream, from string, c class) error {
 	var out []byte
 	for {
@@ -95,13 +95,13 @@ func (t *Transport) serve(s network.Stream, from string, c class) error {
 		if !c.carries(ft) {
 			return t.refuse(from, c, refusedClass)
 		}
-		// Raft hears of a request when all of it is here, and it is here in time or never.
+		// Read the whole request within the timeout before Raft sees it, so that a slow sender cannot block Raft.
 		_ = s.SetReadDeadline(time.Now().Add(t.timeout))
-		body := make([]byte, n) // the entries will point into it
+		body := make([]byte, n) // not reused, because the decoded entries alias it
 		if _, err := io.ReadFull(s, body); err != nil {
 			return err
 		}
-		var asked []byte // for a Tamper: the whole frame
+		var asked []byte // the whole request frame, for a Tamper
 		if t.tamper != nil {
 			if asked, err = endFrame(append(startFrame(nil), body...), ft); err != nil {
 				return err
@@ -131,51 +131,53 @@ func (t *Transport) serve(s network.Stream, from string, c class) error {
 	}
 }
 
-// answer has raft process a request, if the guard lets it through: a response, a failure or a refusal.
+// answer passes a request to Raft if the guard allows it. It returns Raft's response, a failure or a refusal.
 func (t *Transport) answer(from string, req any) any {
 	v, ses := *t.view.Load(), t.session.Load()
-	why := t.guard.request(from, req, v, ses.applied())
+	why := t.guard.checkRequest(from, req, v, ses.applied())
 	if why != otherView && v.Leader == from {
-		t.heard.Store(time.Now().UnixNano())
+		t.leaderHeardNs.Store(time.Now().UnixNano())
 	}
 	if why == otherView {
-		t.guard.note(from, why)
-		if termOf(req) < v.Number*termsOfView {
+		t.guard.countRefusal(from, why)
+		if termOf(req) < v.Number*termsPerView {
 			t.otherView(from)
 		}
 		return failView
 	}
 	if ses == nil || ses.view != v {
-		return failBusy // this node is about to begin the view
+		return failBusy // Raft has not been reopened in this view yet
 	}
 	switch r := req.(type) {
 	case *raft.AppendEntriesRequest:
-		if why == allowed && r.PrevLogEntry > 0 && t.guard.spent(t.guard.misses, from) { // heartbeats name none
-			why = delayedMisses
+		// PrevLogEntry is 0 in heartbeats, which must always pass
+		if why == allowed && r.PrevLogEntry > 0 && t.guard.exhausted(t.guard.rejections, from) {
+			why = delayedRejected
 		}
 		if why == allowed {
-			why = ses.skip(r)
+			why = ses.skipCertified(r)
 		}
 	case *snapshotCall:
 		if at := ses.restored(); why == refusedSnapshot && r.LastLogIndex > 0 && r.LastLogIndex <= at.index {
-			return &raft.InstallSnapshotResponse{Term: r.Term, Success: true} // it has that, and more
+			// already restored to this point or beyond
+			return &raft.InstallSnapshotResponse{Term: r.Term, Success: true}
 		}
 	}
 	switch why {
 	case allowed:
-	case delayedSnapshot, delayedBudget, delayedMisses:
-		t.guard.note(from, why)
+	case delayedSnapshot, delayedBudget, delayedRejected:
+		t.guard.countRefusal(from, why)
 		return failBusy
 	default:
 		return why
 	}
 	switch r := req.(type) {
-	case *snapshotCall: // raft would read it from the network while nothing else moves; ours is in memory already
-		return ses.hand(&r.InstallSnapshotRequest, bytes.NewReader(r.data))
+	case *snapshotCall: // Raft blocks while it reads a snapshot, so pass the copy in memory
+		return ses.dispatch(&r.InstallSnapshotRequest, bytes.NewReader(r.data))
 	case *raft.AppendEntriesRequest:
-		reply := ses.hand(r, nil)
+		reply := ses.dispatch(r, nil)
 		if a, ok := reply.(*raft.AppendEntriesResponse); ok && !a.Success {
-			t.guard.count(t.guard.misses, from, maxMisses)
+			t.guard.consume(t.guard.rejections, from, maxRejections)
 		}
 		return reply
 	default:
@@ -193,8 +195,8 @@ func termOf(req any) uint64 {
 	return 0
 }
 
-// hand gives raft a request: its response, or a failure.
-func (s *session) hand(req any, data io.Reader) any {
+// dispatch passes a request to Raft's main loop, and returns the response or a failure.
+func (s *session) dispatch(req any, data io.Reader) any {
 	ctx, cancel := context.WithTimeout(s.ctx, s.timeout)
 	defer cancel()
 	answered := make(chan raft.RPCResponse, 1)

@@ -9,42 +9,45 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Raft's answer to some store errors is to panic. These wrappers know where, and stop raft instead.
+// hashicorp/raft panics on some errors of its stores. The wrappers in this file prevent those errors, or stop Raft in
+// an orderly way.
 
-// logs watches for truncations of what was applied, and for entries that cannot be read.
-type logs struct {
+// guardedLogs wraps the log store. It refuses to truncate applied entries, and stops the node if an entry is
+// unreadable.
+type guardedLogs struct {
 	LogStore
 	ses   *session
 	fsm   *fsm
 	fatal func(error)
 }
 
-var errBeyond = errors.New("entries beyond the certified point that raft was restored to stay in the log")
+var errAfterSnapshot = errors.New("entries beyond the certified point that raft was restored to stay in the log")
 
-// DeleteRange keeps what lies beyond a snapshot. Raft removes its whole log after it has installed one, and goes on
-// believing that it ends where it did: it would panic on the missing entries when they commit. It logs the refusal and
-// goes on.
+// DeleteRange refuses two kinds of deletion. Raft logs the error and continues.
 //
-// It also refuses to overwrite entries that were applied: raft never un-applies, and within a view no honest leader
-// asks for it.
-func (l *logs) DeleteRange(min, max uint64) error {
+// It keeps the entries after a snapshot. Raft deletes its whole log after installing a snapshot, but keeps its old last
+// index, and would panic when the missing entries commit.
+//
+// It also keeps applied entries, because Raft never rolls back its state machine. Within a view, no honest leader
+// overwrites them.
+func (l *guardedLogs) DeleteRange(min, max uint64) error {
 	last, err := l.LastIndex()
 	if err != nil {
 		return err
 	}
 	restored := l.fsm.restored().index
 	if min <= restored && restored < last && max >= last {
-		return errBeyond
+		return errAfterSnapshot
 	}
 	if max >= last && min <= l.ses.applied() && min > restored {
-		return fmt.Errorf("entries from %d on were applied: the leader of a view does not take them back", min)
+		return fmt.Errorf("cannot truncate from entry %d: a view's leader must not overwrite applied entries", min)
 	}
 	return l.LogStore.DeleteRange(min, max)
 }
 
-// StoreLogs drops a log that ends before the certified point raft was restored to: what comes now follows that point
-// (behind.go).
-func (l *logs) StoreLogs(es []*raft.Log) error {
+// StoreLogs appends entries. It first deletes a log that ends before the restored certificate, because the new entries
+// follow that certificate (see restored.go).
+func (l *guardedLogs) StoreLogs(es []*raft.Log) error {
 	last, err := l.LastIndex()
 	if err != nil {
 		return err
@@ -57,12 +60,12 @@ func (l *logs) StoreLogs(es []*raft.Log) error {
 	return l.LogStore.StoreLogs(es)
 }
 
-// GetLog also knows the term of the entry that raft was restored to, which a log that begins behind it does not hold:
-// raft compares with it. It is none to be sent on: a leader looks for the entry before it first, and no follower takes
-// a Barrier.
+// GetLog reads an entry. If the log lacks the entry to which Raft was restored, GetLog returns a Barrier with that
+// entry's term, because Raft compares the term. The Barrier is never replicated: a leader first needs the entry before
+// it, and followers refuse Barriers.
 //
-// An entry that cannot be read stops the node. What raft must apply it must have: there it would panic.
-func (l *logs) GetLog(i uint64, e *raft.Log) error {
+// An unreadable entry stops the node. So does a missing entry that Raft is about to apply, on which Raft would panic.
+func (l *guardedLogs) GetLog(i uint64, e *raft.Log) error {
 	err := l.LogStore.GetLog(i, e)
 	if at := l.fsm.restored(); errors.Is(err, raft.ErrLogNotFound) && i > 0 && i == at.index {
 		*e = raft.Log{Index: at.index, Term: at.term, Type: raft.LogBarrier}
@@ -74,7 +77,7 @@ func (l *logs) GetLog(i uint64, e *raft.Log) error {
 		l.fatal(err)
 	}
 	if applying {
-		runtime.Goexit() // as in SetUint64. Elsewhere raft takes the error, and waits for the goroutine that asked
+		runtime.Goexit() // avoid Raft's panic, as in SetUint64; Raft's other callers handle the error
 	}
 	return err
 }
@@ -83,7 +86,7 @@ func unreadable(i uint64, err error) error {
 	return fmt.Errorf("entry %d of the Raft log cannot be read: %w (run truceline node fsck --dir D --repair)", i, err)
 }
 
-// calledBy reports whether a function is on the stack.
+// calledBy reports whether the function with the given name is on the current goroutine's stack.
 func calledBy(name string) bool {
 	var stack [32]uintptr
 	frames := runtime.CallersFrames(stack[:runtime.Callers(1, stack[:])])
@@ -95,18 +98,20 @@ func calledBy(name string) bool {
 	}
 }
 
-// StoreLog is StoreLogs of one entry.
-func (l *logs) StoreLog(e *raft.Log) error { return l.StoreLogs([]*raft.Log{e}) }
+// StoreLog appends one entry, like StoreLogs.
+func (l *guardedLogs) StoreLog(e *raft.Log) error { return l.StoreLogs([]*raft.Log{e}) }
 
-// stable ends the goroutine that cannot keep raft's term. Raft would panic and take the process with it; this way
-// raft's main loop stops, its deferred functions run, and the node, which OnFatal tells, can stop in good order.
-type stable struct {
+// guardedStable wraps the stable store, and ends the calling goroutine if the term cannot be stored. Raft would panic
+// and crash the process. Instead, its main loop stops and runs its deferred functions, and OnFatal lets the node shut
+// down in order.
+type guardedStable struct {
 	raft.StableStore
 	fatal func(error)
 }
 
-// SetUint64 keeps a number, or ends the calling goroutine if it is raft's term and cannot be kept.
-func (s *stable) SetUint64(key []byte, v uint64) error {
+// SetUint64 stores a number. If that fails for Raft's current term, it reports a fatal error and ends the calling
+// goroutine.
+func (s *guardedStable) SetUint64(key []byte, v uint64) error {
 	err := s.StableStore.SetUint64(key, v)
 	if err != nil && string(key) == "CurrentTerm" {
 		s.fatal(fmt.Errorf("raft: cannot keep term %d: %w", v, err))
@@ -115,19 +120,20 @@ func (s *stable) SetUint64(key []byte, v uint64) error {
 	return err
 }
 
-// snapshots lets the state machine know which index it is restored to: raft hands it bytes only.
-type snapshots struct{ raft.SnapshotStore }
+// indexedSnapshots attaches a snapshot's index and term to its reader, because Raft passes only the reader to
+// fsm.Restore.
+type indexedSnapshots struct{ raft.SnapshotStore }
 
 type openedSnapshot struct {
 	io.ReadCloser
-	place
+	position
 }
 
-// Open remembers the index beside the reader.
-func (s snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
+// Open returns a snapshot whose reader is an *openedSnapshot.
+func (s indexedSnapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	m, r, err := s.SnapshotStore.Open(id)
 	if err != nil {
 		return nil, nil, err
 	}
-	return m, &openedSnapshot{r, place{m.Index, m.Term}}, nil
+	return m, &openedSnapshot{r, position{m.Index, m.Term}}, nil
 }

@@ -7,28 +7,27 @@ import (
 	"time"
 )
 
-// Tamper makes this member hostile, in exercises of the network's defences (node.OrderTamper): it stands between raft
-// and the wire, behind all framing, with no more power than a nation has that changed its node. It is called from
-// many goroutines, must not block, and may keep or change no frame that it is shown. A frame has its head at least,
-// five bytes; message.go reads and makes them.
+// Tamper makes this member hostile, to exercise the network's defences (node.OrderTamper). It intercepts whole frames
+// between Raft and the wire, so it has no more power than a nation that modifies its node. Its methods are called
+// concurrently, must not block, and must neither keep nor modify their arguments. Every frame includes its five-byte
+// header. ReadMessage and Message.Frame decode and encode frames.
 type Tamper interface {
-	// Ask sees a request that leaves for a member and returns the frames that leave instead. Raft is told the answer to
-	// the last one, which must be of the same kind; with none the call fails.
+	// Ask intercepts an outgoing request, and returns the frames to send instead. Raft receives the reply to the last
+	// frame, if that has the request's kind. Otherwise the call fails.
 	Ask(to string, frame []byte) [][]byte
-	// Hear sees a request that came. What it returns is the answer, and raft never hears of the request; nil lets raft
-	// answer.
+	// Hear intercepts an incoming request. A non-nil result is used as the reply, and Raft never sees the request.
 	Hear(from string, frame []byte) []byte
-	// Answer sees raft's answer to a request and returns the frame that is sent instead.
+	// Answer intercepts the reply to the request asked, and returns the frame to send instead.
 	Answer(to string, asked, frame []byte) []byte
 }
 
 var errTampered = errors.New("this node's tampering dropped the call")
 
-// tampered sends what the Tamper makes of a request. l.turn is held.
+// tampered sends the frames with which the Tamper replaces a request. The caller holds l.mu.
 func (l *link) tampered(c *call, frame []byte) error {
 	frames := l.t.tamper.Ask(l.to.ID, frame)
 	for i, f := range frames {
-		this := ownCall()
+		this := injectedCall()
 		if i == len(frames)-1 && f[4] == frame[4] {
 			this = c
 		}
@@ -39,40 +38,40 @@ func (l *link) tampered(c *call, frame []byte) error {
 	return errTampered
 }
 
-// ownCall is a call that raft knows nothing of.
-func ownCall() *call { return &call{done: func(any, error) {}} }
+// injectedCall returns a call that does not come from Raft, and whose reply is discarded.
+func injectedCall() *call { return &call{done: func(any, error) {}} }
 
-// Inject sends frames that raft knows nothing of, on the stream where the first belongs. With a pace, each byte is sent
-// so long after the one before. It is for a Tamper only.
+// Inject sends frames that do not come from Raft, on the stream for the first frame's type. A positive pace is the
+// delay between bytes. Inject fails unless Config.Tamper is set.
 func (g *Group) Inject(ctx context.Context, to string, pace time.Duration, frames ...[]byte) error {
-	f := g.t.to[to]
+	f := g.t.followers[to]
 	if g.cfg.Tamper == nil || f == nil || len(frames) == 0 {
 		return fmt.Errorf("cannot inject a call for %q: it is empty or not permitted", to)
 	}
 	c := classAppend
 	for k := class(0); k < classes; k++ {
 		if k.carries(frameType(frames[0][4])) {
-			c = k // where two do, the later: entries and not heartbeats
+			c = k // the last match wins, so an append does not use the heartbeat stream
 		}
 	}
 	l := f.links[c]
-	if err := l.turn.take(ctx); err != nil {
+	if err := l.mu.lock(ctx); err != nil {
 		return err
 	}
-	defer l.turn.give()
-	if err := l.ready(ctx, true); err != nil {
+	defer l.mu.unlock()
+	if err := l.ensureStream(ctx, true); err != nil {
 		return err
 	}
 	for _, b := range frames {
-		if err := l.write(ownCall(), b, pace); err != nil {
+		if err := l.write(injectedCall(), b, pace); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// drip writes a frame byte by byte.
-func (o *outStream) drip(b []byte, pace time.Duration) error {
+// writeSlowly writes a frame one byte at a time, and sleeps for pace before each.
+func (o *outStream) writeSlowly(b []byte, pace time.Duration) error {
 	for i := range b {
 		time.Sleep(pace)
 		_ = o.s.SetWriteDeadline(time.Now().Add(o.l.t.timeout))

@@ -1,4 +1,4 @@
-//lint:file-ignore SA1019 raft still reads the deprecated identity fields of a request, so what stands in them is checked too
+//lint:file-ignore SA1019 Raft still reads a request's deprecated identity fields, so they are checked too
 
 package raftnet
 
@@ -13,8 +13,8 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a hostile member of an exercise that sends something else than its behaviour says: then its test is about
-// nothing.
+// Would catch a Message that is encoded wrongly, so that an exercise's hostile member would not perform its intended
+// attack.
 func TestMessages(t *testing.T) {
 	for _, m := range []*Message{
 		{
@@ -45,7 +45,7 @@ func TestMessages(t *testing.T) {
 	}
 }
 
-// Would catch a member made hostile where it is not an exercise.
+// Would catch a Tamper that is accepted outside an exercise.
 func TestTamperInExercisesOnly(t *testing.T) {
 	real := *fix.Net.Accord
 	real.Exercise, real.Origin = false, strings.TrimPrefix(real.Origin, "EXERCISE")

@@ -19,60 +19,62 @@ import (
 )
 
 var (
-	errClosed   = errors.New("raft transport is closed")
-	errMasked   = errors.New("peer claims a later term; terms increase only with views")
-	errTransfer = errors.New("a leader cannot choose its successor")
+	errClosed    = errors.New("raft transport is closed")
+	errLaterTerm = errors.New("peer claims a later term; terms increase only with views")
+	errTransfer  = errors.New("a leader cannot choose its successor")
 )
 
-// Transport carries raft's calls. It outlives the raft instances of a Group: each gets a session on it.
+// Transport carries Raft's calls between members. It outlives a Group's Raft instances, each of which uses it through
+// its own session.
 type Transport struct {
-	self    string
-	host    host.Host
-	log     *slog.Logger
-	timeout time.Duration // of one call
-	pause   time.Duration // between dials
-	byPeer  map[peer.ID]string
-	guard   *guard
-	prefix  string // of the protocols' names
-	tamper  Tamper // nil for an honest member
-	to      map[string]*follower
-	session atomic.Pointer[session]
-	view    atomic.Pointer[View]
-	heard   atomic.Int64 // when the view's leader was heard last, in Unix nanoseconds
-	// otherView is told of a member that works in an earlier view.
+	self          string
+	host          host.Host
+	log           *slog.Logger
+	timeout       time.Duration // the timeout of one call
+	redialDelay   time.Duration // the delay after a failed dial
+	byPeer        map[peer.ID]string
+	guard         *guard
+	prefix        string // the common prefix of the libp2p protocol IDs
+	tamper        Tamper // nil for an honest member
+	followers     map[string]*follower
+	session       atomic.Pointer[session]
+	view          atomic.Pointer[View]
+	leaderHeardNs atomic.Int64 // when a request last came from the view's leader, in Unix nanoseconds
+	// otherView is called for a member that is in an earlier view.
 	otherView func(member string)
 
 	heartbeat time.Duration
 
-	mu     sync.Mutex
-	in     map[inbound]network.Stream
-	served map[inbound]int
-	closed bool
-	wg     sync.WaitGroup
-	stop   chan struct{}
+	mu       sync.Mutex
+	incoming map[inboundKey]network.Stream
+	served   map[inboundKey]int
+	closed   bool
+	wg       sync.WaitGroup
+	stop     chan struct{}
 }
 
-// newTransport takes the host's raft protocols.
+// newTransport returns a transport that has registered its stream handlers on c.Host, and started one goroutine for
+// each follower.
 func newTransport(c *Config) *Transport {
 	t := &Transport{
-		self: c.Self, host: c.Host, log: c.Log, timeout: c.Timing.call(),
-		pause:  min(max(c.Timing.Heartbeat/6, 20*time.Millisecond), 500*time.Millisecond),
-		byPeer: map[peer.ID]string{},
-		prefix: "/truceline/" + hex.EncodeToString(c.Net.Digest[:8]) + "/raft/", tamper: c.Tamper,
+		self: c.Self, host: c.Host, log: c.Log, timeout: c.Timing.callTimeout(),
+		redialDelay: min(max(c.Timing.Heartbeat/6, 20*time.Millisecond), 500*time.Millisecond),
+		byPeer:      map[peer.ID]string{},
+		prefix:      "/truceline/" + hex.EncodeToString(c.Net.Digest[:8]) + "/raft/", tamper: c.Tamper,
 		heartbeat: c.Timing.Heartbeat,
 		guard:     newGuard(c), otherView: c.OtherView,
-		to: map[string]*follower{}, in: map[inbound]network.Stream{}, served: map[inbound]int{},
+		followers: map[string]*follower{}, incoming: map[inboundKey]network.Stream{}, served: map[inboundKey]int{},
 		stop: make(chan struct{}),
 	}
 	t.view.Store(&c.View)
 	for _, m := range c.Members {
 		t.byPeer[m.Peer] = m.ID
 		if m.ID != c.Self {
-			t.to[m.ID] = newFollower(t, m)
+			t.followers[m.ID] = newFollower(t, m)
 		}
 	}
-	for _, f := range t.to {
-		t.track(f.run)
+	for _, f := range t.followers {
+		t.spawn(f.run)
 	}
 	for k := class(0); k < classes; k++ {
 		t.host.SetStreamHandler(t.protocol(k), t.accept(k))
@@ -80,11 +82,12 @@ func newTransport(c *Config) *Transport {
 	return t
 }
 
-// protocol names a class's streams, the accord and the version of the frames.
+// protocol returns the libp2p protocol ID for a class of stream. It includes the accord's digest and the version of the
+// wire format.
 func (t *Transport) protocol(c class) protocol.ID { return protocol.ID(t.prefix + c.String() + "/3") }
 
-// track runs f and makes Close wait for it; false after Close.
-func (t *Transport) track(f func()) bool {
+// spawn runs f in a goroutine that close waits for. It returns false, and does not run f, if the transport is closed.
+func (t *Transport) spawn(f func()) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.closed {
@@ -94,9 +97,9 @@ func (t *Transport) track(f func()) bool {
 	return true
 }
 
-// dropLinks fails every call under way.
+// dropLinks resets all outgoing streams, and fails their pending calls.
 func (t *Transport) dropLinks() {
-	for _, f := range t.to {
+	for _, f := range t.followers {
 		for _, l := range f.links {
 			l.drop()
 		}
@@ -112,8 +115,8 @@ func (t *Transport) close() {
 	}
 	t.closed = true
 	close(t.stop)
-	streams := t.in
-	t.in = map[inbound]network.Stream{}
+	streams := t.incoming
+	t.incoming = map[inboundKey]network.Stream{}
 	t.mu.Unlock()
 	for k := class(0); k < classes; k++ {
 		t.host.RemoveStreamHandler(t.protocol(k))
@@ -125,12 +128,12 @@ func (t *Transport) close() {
 	t.wg.Wait()
 }
 
-// Refused counts what peers sent and was refused (or corrected), by member (or peer identity) and reason.
+// Refused returns the number of refused, delayed or masked messages, by member (or peer identity) and reason.
 func (t *Transport) Refused() map[string]map[string]uint64 {
 	t.guard.mu.Lock()
 	defer t.guard.mu.Unlock()
 	out := map[string]map[string]uint64{}
-	for who, whys := range t.guard.counted {
+	for who, whys := range t.guard.refusals {
 		out[who] = map[string]uint64{}
 		for why, n := range whys {
 			out[who][string(why)] = n
@@ -139,8 +142,8 @@ func (t *Transport) Refused() map[string]map[string]uint64 {
 	return out
 }
 
-// session is the transport as one raft instance sees it: closing it, which raft does on Shutdown, ends the instance's
-// calls and leaves the streams' handlers to the next one.
+// session is the raft.Transport of one Raft instance. Raft closes it on Shutdown. That fails the instance's calls, but
+// leaves the stream handlers in place for the next instance.
 type session struct {
 	*Transport
 	view   View
@@ -159,14 +162,14 @@ var (
 	_ raft.WithClose   = (*session)(nil)
 )
 
-func (t *Transport) attach() *session {
+func (t *Transport) newSession() *session {
 	s := &session{Transport: t, view: *t.view.Load(), rpcs: make(chan raft.RPC), done: make(chan struct{})}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	t.session.Store(s)
 	return s
 }
 
-// Close ends the session; raft and the Group both call it.
+// Close ends the session. It is idempotent, because both Raft and the Group call it.
 func (s *session) Close() error {
 	s.once.Do(func() {
 		s.session.CompareAndSwap(s, nil)
@@ -177,7 +180,7 @@ func (s *session) Close() error {
 	return nil
 }
 
-// applied is the highest index that raft has handed to the state machine.
+// applied returns the highest index that Raft has passed to the state machine. s may be nil.
 func (s *session) applied() uint64 {
 	if s == nil {
 		return 0
@@ -188,25 +191,25 @@ func (s *session) applied() uint64 {
 	return 0
 }
 
-// Consumer gives raft the requests that passed the guard.
+// Consumer returns the channel of incoming requests that have passed the guard.
 func (s *session) Consumer() <-chan raft.RPC { return s.rpcs }
 
-// LocalAddr is the member's ID: libp2p finds the way to it.
+// LocalAddr returns this member's ID, which serves as its address because libp2p does the routing.
 func (s *session) LocalAddr() raft.ServerAddress { return raft.ServerAddress(s.self) }
 
-// EncodePeer is the address.
+// EncodePeer returns the address as bytes.
 func (s *session) EncodePeer(_ raft.ServerID, a raft.ServerAddress) []byte { return []byte(a) }
 
-// DecodePeer is the address.
+// DecodePeer returns the bytes as an address.
 func (s *session) DecodePeer(b []byte) raft.ServerAddress { return raft.ServerAddress(b) }
 
-// SetHeartbeatHandler does nothing: raft would run the handler beside its main loop, where it changes term and state
-// without a lock (hashicorp/raft #695). Heartbeats go through the main loop like every other request.
+// SetHeartbeatHandler does nothing, so heartbeats go through Raft's main loop like other requests. The handler would
+// run concurrently with that loop, and change the term and state without a lock (hashicorp/raft #695).
 func (s *session) SetHeartbeatHandler(func(raft.RPC)) {}
 
 // roundTrip sends one call and waits for its answer.
 func (s *session) roundTrip(id raft.ServerID, c class, req any, data []byte) (any, error) {
-	f := s.to[string(id)]
+	f := s.followers[string(id)]
 	if f == nil {
 		return nil, fmt.Errorf("%s is not a member", id)
 	}
@@ -229,13 +232,13 @@ func (s *session) roundTrip(id raft.ServerID, c class, req any, data []byte) (an
 	}
 }
 
-// claims reports whether an answer claims a later term than this leader's. No honest member does: terms rise by views
-// alone.
-func (t *Transport) claims(id raft.ServerID, ours, claimed uint64) bool {
+// claimsLaterTerm reports whether a reply claims a later term than the request's, and counts it if so. An honest member
+// never does that, because only a view's leader starts terms.
+func (t *Transport) claimsLaterTerm(id raft.ServerID, ours, claimed uint64) bool {
 	if claimed <= ours {
 		return false
 	}
-	t.guard.note(string(id), maskedTerm)
+	t.guard.countRefusal(string(id), maskedTerm)
 	return true
 }
 
@@ -247,37 +250,37 @@ func (s *session) AppendEntries(
 	if a.PrevLogEntry == 0 && a.PrevLogTerm == 0 && len(a.Entries) == 0 && a.LeaderCommitIndex == 0 {
 		c = classHeartbeat
 	}
-	for rest, room := a, firstPart; rest != nil; {
+	for rest, room := a, firstPartBytes; rest != nil; {
 		var part *raft.AppendEntriesRequest
-		part, rest = cut(rest, room)
+		part, rest = splitRequest(rest, room)
 		sent := time.Now()
 		r, err := s.roundTrip(id, c, part, nil)
 		if err != nil {
 			return err
 		}
 		*resp = *r.(*raft.AppendEntriesResponse)
-		if s.claims(id, a.Term, resp.Term) {
-			return errMasked
+		if s.claimsLaterTerm(id, a.Term, resp.Term) {
+			return errLaterTerm
 		}
 		if !resp.Success {
-			return s.to[string(id)].wentBack(a, resp)
+			return s.followers[string(id)].checkRejection(a, resp)
 		}
-		s.to[string(id)].wrote(part, sent)
-		s.to[string(id)].acknowledged(part)
+		s.followers[string(id)].recordLatency(part, sent)
+		s.followers[string(id)].recordAck(part)
 		if time.Since(sent) < s.timeout/4 {
-			room = min(2*room, maxAppendFrame-appendRoom)
+			room = min(2*room, maxAppendFrame-appendHeaderRoom)
 		}
 	}
 	return nil
 }
 
-// InstallSnapshot sends a certificate, whole, in one frame.
+// InstallSnapshot sends a snapshot, which is one certificate, in a single frame.
 func (s *session) InstallSnapshot(
 	id raft.ServerID, _ raft.ServerAddress, a *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader,
 ) error {
 	b, err := io.ReadAll(io.LimitReader(data, MaxSnapshot+1))
 	if err != nil || len(b) > MaxSnapshot || int64(len(b)) != a.Size {
-		return fmt.Errorf("raft snapshot of %d bytes (says %d) cannot be sent: %w", len(b), a.Size,
+		return fmt.Errorf("raft snapshot of %d bytes (declared as %d) cannot be sent: %w", len(b), a.Size,
 			errors.Join(err, errFrame))
 	}
 	r, err := s.roundTrip(id, classSnapshot, a, b)
@@ -285,11 +288,11 @@ func (s *session) InstallSnapshot(
 		return err
 	}
 	*resp = *r.(*raft.InstallSnapshotResponse)
-	if s.claims(id, a.Term, resp.Term) {
-		return errMasked
+	if s.claimsLaterTerm(id, a.Term, resp.Term) {
+		return errLaterTerm
 	}
-	if resp.Success { // it has that entry, as if it had been sent
-		s.to[string(id)].acknowledged(&raft.AppendEntriesRequest{
+	if resp.Success { // a successful install acknowledges the snapshot's last entry
+		s.followers[string(id)].recordAck(&raft.AppendEntriesRequest{
 			Term: a.Term, PrevLogEntry: a.LastLogIndex,
 			PrevLogTerm: a.LastLogTerm,
 		})
@@ -297,20 +300,20 @@ func (s *session) InstallSnapshot(
 	return nil
 }
 
-// TimeoutNow has no frame: nobody here asks a peer to stand for election.
+// TimeoutNow always fails. Leadership cannot be transferred, because the view determines the leader.
 func (s *session) TimeoutNow(
 	raft.ServerID, raft.ServerAddress, *raft.TimeoutNowRequest, *raft.TimeoutNowResponse,
 ) error {
 	return errTransfer
 }
 
-// firstPart is the size in bytes of the first part of a long AppendEntries. A frame that misses its deadline is sent
-// again from its start, so on a slow link a large one would never arrive. The parts grow while they are answered fast.
-const firstPart = 64 << 10
+// firstPartBytes is the size of the first part of a long AppendEntries. A frame that misses its deadline is sent again
+// from its start, so on a slow link a large one would never arrive. The parts double in size while replies are fast.
+const firstPartBytes = 64 << 10
 
-// cut splits a request into a head of at most room bytes of entries, but at least one entry, and the rest. The rest is
-// nil if the head is the whole request.
-func cut(a *raft.AppendEntriesRequest, room int) (head, rest *raft.AppendEntriesRequest) {
+// splitRequest splits a request into a head with at most room bytes of entries, but at least one entry, and the rest.
+// The rest is nil if the head is the whole request.
+func splitRequest(a *raft.AppendEntriesRequest, room int) (head, rest *raft.AppendEntriesRequest) {
 	for n, e := range a.Entries {
 		room -= len(e.Data) + entryHead
 		if room >= 0 || n == 0 {

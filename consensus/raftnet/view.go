@@ -6,34 +6,34 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// View is under whom raft orders: a node takes entries from the view's leader alone, in the terms that the view owns.
-// Who leads is agreed on outside of raft (consensus/view), so no vote crosses the wire: the leader's own transport
-// grants them.
+// View is a period with one fixed Raft leader. A node accepts entries only from that leader, and only in the terms that
+// the view owns. Package consensus/view chooses the leader, so no Raft vote is sent: the leader's own transport grants
+// all votes.
 type View struct {
 	Number uint64
-	// Leader is a member's ID; "" in view 0, where nobody leads.
+	// Leader is the leading member's ID. It is "" in view 0, which has no leader.
 	Leader string
 }
 
-// termsOfView is how many raft terms a view owns: its leader leads in the next one each time that it has lost its lease
-// or was started again.
-const termsOfView = 64
+// termsPerView is the number of Raft terms that a view owns. Its leader needs a new term after each restart or loss of
+// its lease.
+const termsPerView = 64
 
-// ViewOf is the view that owns a raft term.
-func ViewOf(term uint64) uint64 { return term / termsOfView }
+// ViewOf returns the number of the view that owns a Raft term.
+func ViewOf(term uint64) uint64 { return term / termsPerView }
 
 func (v View) owns(term uint64) bool { return ViewOf(term) == v.Number }
 
-// Enter ends the view before: nothing more is taken from its leader, and this node orders nothing more if it was that.
-// Reopen then begins the new one.
+// Enter switches to the view v. From then on the node refuses the previous leader's entries, and stops proposing if it
+// was that leader. The caller must then call Reopen to start Raft in v.
 func (g *Group) Enter(v View) { g.t.view.Store(&v) }
 
-// View is the one that was entered last.
+// View returns the view that was last entered.
 func (g *Group) View() View { return *g.t.view.Load() }
 
-// ground sets the term that raft begins with: the last before the view's own, or the one in which it was stopped in
-// this view.
-func (g *Group) ground(v View) error {
+// initTerm stores the term with which Raft starts in the view v. It keeps a stored term that v owns, unless the log has
+// a later one. Otherwise it uses the last term before v, or the log's last term if that is later.
+func (g *Group) initTerm(v View) error {
 	key := []byte("CurrentTerm")
 	term, err := g.cfg.Stable.GetUint64(key)
 	if err != nil {
@@ -44,21 +44,21 @@ func (g *Group) ground(v View) error {
 		return err
 	}
 	if v.Number > 0 {
-		last = max(last, v.Number*termsOfView-1)
+		last = max(last, v.Number*termsPerView-1)
 	}
 	return g.cfg.Stable.SetUint64(key, last)
 }
 
-// CanLead reports whether the present view owns the term in which this node would lead next. It has led too often, or the
-// certified order ends in a later view, where it does not.
+// CanLead reports whether this node is leading, or the current view owns the term in which it would lead next. It
+// returns false if the leader has used up the view's terms, or if the certified log ends in a later view.
 func (g *Group) CanLead() bool {
 	r, ses := g.raft.Load(), g.t.session.Load()
 	return r == nil || ses == nil || ses.view != g.View() || r.State() == raft.Leader ||
 		ses.view.owns(r.CurrentTerm()+1)
 }
 
-// stand has raft begin to lead at once, without waiting for its timers.
-func (s *session) stand() {
+// campaign makes Raft start an election at once, without waiting for a timeout.
+func (s *session) campaign() {
 	id := []byte(s.self)
 	ctx, cancel := context.WithTimeout(s.ctx, s.timeout)
 	defer cancel()
@@ -74,23 +74,24 @@ func (s *session) stand() {
 	}
 }
 
-// leads reports whether this node may lead in a term.
-func (s *session) leads(term uint64) bool {
+// mayLead reports whether this node leads the current view, and that view owns the term.
+func (s *session) mayLead(term uint64) bool {
 	return s.view.Leader == s.self && s.view.owns(term) && *s.Transport.view.Load() == s.view
 }
 
-// RequestVote answers in the member's place, at once: yes if this node is the leader of the view that owns the term.
+// RequestVote answers locally on the member's behalf. It grants the vote if this node leads the view that owns the
+// term.
 func (s *session) RequestVote(
 	_ raft.ServerID, _ raft.ServerAddress, a *raft.RequestVoteRequest, resp *raft.RequestVoteResponse,
 ) error {
-	*resp = raft.RequestVoteResponse{RPCHeader: a.RPCHeader, Term: a.Term, Granted: s.leads(a.Term)}
+	*resp = raft.RequestVoteResponse{RPCHeader: a.RPCHeader, Term: a.Term, Granted: s.mayLead(a.Term)}
 	return nil
 }
 
-// RequestPreVote does the same.
+// RequestPreVote answers locally on the member's behalf, like RequestVote.
 func (s *session) RequestPreVote(
 	_ raft.ServerID, _ raft.ServerAddress, a *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse,
 ) error {
-	*resp = raft.RequestPreVoteResponse{RPCHeader: a.RPCHeader, Term: a.Term, Granted: s.leads(a.Term)}
+	*resp = raft.RequestPreVoteResponse{RPCHeader: a.RPCHeader, Term: a.Term, Granted: s.mayLead(a.Term)}
 	return nil
 }
